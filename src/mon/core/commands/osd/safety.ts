@@ -1,6 +1,6 @@
 // `ceph osd ok-to-stop` and `safe-to-destroy`: check that data stays available without some OSDs, and that none would be lost with them.
 import { SepiolaError } from '../../../../base/mod.ts'
-import { answer, wantsJson } from '../../common/command-output.ts'
+import { answer, failure, wantsJson } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult } from '../../common/service.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'
 import { countPgs } from '../../pgmap/pg-state.ts'
@@ -8,6 +8,7 @@ import type { PgMapService } from '../../pgmap/service.ts'
 import { mapOf, missing, osdIds } from '../args.ts'
 
 const named = (ids: readonly number[]): string => ids.join(',')
+const undecided = (pgs: number): string => `${pgs} pgs have unknown state; cannot draw any conclusions`
 
 export function osdSafetyCommands(osdmap: OsdMapService, pgmap: PgMapService): Command[] {
   /** An OSD is safe to destroy if no PG maps to it and it cannot hold a replica that is missing elsewhere. */
@@ -16,7 +17,7 @@ export function osdSafetyCommands(osdmap: OsdMapService, pgmap: PgMapService): C
     const ids = osdIds(request, 'ids', map)
     const views = pgmap.views()
     const unknown = countPgs(pgmap.groups(), ({ states }) => states.has('unknown'))
-    if (unknown > 0) throw new SepiolaError('EAGAIN', `${unknown} pgs have unknown state; cannot draw any conclusions`)
+    if (unknown > 0) throw new SepiolaError('EAGAIN', undecided(unknown))
     const allClean = pgmap.groups().every(({ states }) => states.has('active') && states.has('clean'))
     const wanted = new Set(ids)
     const isWanted = (id: number): boolean => wanted.has(id)
@@ -57,21 +58,23 @@ export function osdSafetyCommands(osdmap: OsdMapService, pgmap: PgMapService): C
     const unknownOsd = ids.find((id) => !map.exists(id))
     if (unknownOsd !== undefined) throw missing(`osd.${unknownOsd} does not exist`)
     const wanted = new Set(ids)
-    const touched = pgmap.views().filter(({ placed }) => placed.acting.some((id) => wanted.has(id)))
-    const unknown = countPgs(pgmap.groups(), ({ states }) => states.has('unknown'))
-    if (unknown > 0) throw new SepiolaError('EAGAIN', `${unknown} pgs have unknown state; cannot draw any conclusions`)
+    const views = pgmap.views()
+    const touched = views.filter(({ placed, states }) => !states.has('unknown') && placed.acting.some((id) => wanted.has(id)))
+    const unknown = views.filter(({ states }) => states.has('unknown')).map(({ id }) => id)
     const inactive = touched.filter(({ pg, placed, states }) => {
       const left = placed.acting.filter((id) => map.isUp(id) && !ids.includes(id)).length
       return !states.has('active') || left < (map.pools.get(pg.pool)?.minSize ?? 1)
     })
     const json = {
-      ok_to_stop: inactive.length === 0,
+      ok_to_stop: inactive.length + unknown.length === 0,
       osds: ids,
       num_ok_pgs: touched.length - inactive.length,
       num_not_ok_pgs: inactive.length,
+      ...(unknown.length > 0 && { unknown_pgs: unknown }),
       bad_become_inactive: inactive.map(({ id }) => id),
       ok_become_degraded: touched.filter((view) => !inactive.includes(view)).map(({ id }) => id),
     }
+    if (unknown.length > 0) return { ...failure('EAGAIN', undecided(unknown.length)), out: answer(request, json, '').out }
     const text =
       inactive.length === 0
         ? `OSD(s) ${named(ids)} are ok to stop without reducing availability or risking data, provided there are no other concurrent failures or interventions.\n${touched.length} PGs are likely to be degraded (but remain available) as a result.`

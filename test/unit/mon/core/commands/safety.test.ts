@@ -28,6 +28,7 @@ describe('ok-to-stop', () => {
     const driver = threeOsds()
     driver.run('osd pool create data 8')
     expect(driver.run('osd ok-to-stop 1')).toMatchObject({ rc: EAGAIN, outs: expect.stringContaining('8 pgs have unknown state') })
+    expect(driver.json('osd ok-to-stop 1')).toMatchObject({ ok_to_stop: false, unknown_pgs: { length: 8 } })
     driver.report()
     expect(driver.run('osd ok-to-stop 1').rc).toBe(0)
   })
