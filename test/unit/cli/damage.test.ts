@@ -166,6 +166,8 @@ test("a scan lists exactly the damage, by the users' names", slow, async () => {
   const large = damage.find(({ name }) => name === 's3://plain/large')
   expect(large).toMatchObject({ type: 's3', bucket: 'plain', key: 'large', state: 'unreadable' })
 
+  // The other commands ask only the PGs that have reported their damage to the monitors.
+  await expect.poll(listed, patience).toEqual({ damage, ...rest })
   const { pool, oid } = large?.objects[0] ?? {}
   expect((await sepiola('locate', `rados:${pool}/${oid}`)).stdout).toContain('damaged: s3://plain/large  unreadable')
   expect((await sepiola('locate', 's3://plain/large')).stdout.match(/damaged: /g)).toHaveLength(2)
