@@ -62,7 +62,7 @@ export async function leave(dir: string, options: LeaveOptions = {}): Promise<st
   const layout = readLayout(dir)
   if (!isAmongOthers(dir, layout))
     throw new SepiolaError('EINVAL', `cannot leave: the cluster in ${dir} has no other machines; to stop it, use 'sepiola down'`)
-  return withDirectoryLock(dir, async () => {
+  const drainAndRemove = async (): Promise<string> => {
     await assertRunFilesKept(dir, layout)
     assertReplaceable(
       dir,
@@ -88,5 +88,6 @@ export async function leave(dir: string, options: LeaveOptions = {}): Promise<st
     abandonCreation(dir)
     clearDirectory(dir, hasJoined(layout) ? [] : [paths.keyring(dir)])
     return name
-  })
+  }
+  return withDirectoryLock(dir, drainAndRemove, options.signal)
 }

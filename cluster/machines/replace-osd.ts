@@ -123,7 +123,8 @@ async function stopOld(
   const current = diskOf(dir, name)
   if (path === undefined || (current !== undefined && isSameFile(current, path)))
     throw refusal(name, 'it is running', `Name the new disk with --disk, or stop the OSD with 'sepiola cluster kill ${name}' to erase it.`)
-  const advice = "Add the new disk with 'sepiola cluster add-osd --disk PATH' and drain this OSD instead."
+  const advice =
+    "Start any OSD that 'sepiola health detail' reports as down, and try again. Otherwise, add the new disk with 'sepiola cluster add-osd --disk PATH' and drain this OSD."
   const refuse = (why: string): Error => refusal(name, `it is running, and without it some data might be unavailable (${why})`, advice)
   if (!options.force) await whenDecided(() => assertOkToStop(name, command), refuse, options)
   await runner.stop(name)
@@ -184,9 +185,10 @@ async function prepareSuccessor(dir: string, name: string, runner: Runner, optio
  * @throws SepiolaError EBUSY (data would be lost, or the OSD is running), ENOENT or EEXIST (the disk), ETIMEDOUT (no quorum).
  */
 export function replaceOsd(dir: string, name: string, runner: Runner, options: ReplaceOptions): Promise<void> {
-  return withDirectoryLock(dir, async () => {
+  const replace = async (): Promise<void> => {
     const id = await prepareSuccessor(dir, name, runner, options)
     if (!runner.states().some((state) => state.name === name && isAlive(state))) await runner.start(name, options.signal)
     recordReplacement(dir, id, undefined)
-  })
+  }
+  return withDirectoryLock(dir, replace, options.signal)
 }

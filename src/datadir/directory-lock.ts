@@ -70,7 +70,7 @@ async function takeOver(dir: string): Promise<void> {
  * @throws SepiolaError EBUSY (it is locked, or the cluster runs in another container), EEXIST (it contains other files), EACCES, EROFS or
  * similar (it is not writable).
  */
-export async function lockDirectory(disk: Disk, dir: string, patienceMs = 0): Promise<DirectoryLock> {
+export async function lockDirectory(disk: Disk, dir: string, patienceMs = 0, signal?: AbortSignal): Promise<DirectoryLock> {
   if (isDataDirectory(dir)) assertPermitted(dir, directoryContents)
   let made: string[]
   let lock: { release(): Promise<void> }
@@ -92,7 +92,7 @@ export async function lockDirectory(disk: Disk, dir: string, patienceMs = 0): Pr
         const text = `${who} is currently starting or changing the cluster in ${dir}: wait for it to finish, or stop it`
         throw new SepiolaError('EBUSY', text, { cause })
       }
-      await sleep(100)
+      await sleep(100, undefined, { signal })
     }
   }
   const release = async (): Promise<void> => {

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import type { Runner } from '../../../../cluster/daemons/runner.ts'
 import { type ReplaceOptions, replaceOsd } from '../../../../cluster/machines/replace-osd.ts'
+import { withDirectoryLock } from '../../../../cluster/provision/osds.ts'
 import { diskPathsOf } from '../../../../src/datadir/disks.ts'
 import { Cluster, type ClusterOptions } from '../../../../src/entry/library.ts'
 import { createNodeEnv } from '../../../../src/env/node/mod.ts'
@@ -251,6 +252,12 @@ test.for<[string, (cluster: Cluster) => Promise<unknown>]>([
   await unsettle(cluster)
   await replace(cluster, 'osd.1', { disk: fresh })
   expect([diskPathsOf(cluster.dir), await read(cluster)]).toEqual([[kept, fresh], 'hello'])
+})
+
+test('a signal ends the wait for another change to the directory', async () => {
+  const cluster = await start({ disks: [newFolder()] })
+  const signal = AbortSignal.timeout(50)
+  await withDirectoryLock(cluster.dir, () => expect(replace(cluster, 'osd.0', { signal })).rejects.toMatchObject({ name: 'AbortError' }))
 })
 
 test('the only copy of some data is given up only by force, and its pool then works again', async () => {
