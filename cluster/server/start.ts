@@ -70,7 +70,9 @@ export async function startServer(
   const gateways = cluster.daemons().filter(({ name }) => name.startsWith('rgw.'))
   if (!gateways.some(isAlive) && cluster.startedHealth !== 'NO_QUORUM') {
     await cluster.stop()
-    throw new SepiolaError('EIO', `the S3 gateway ${gateways[0]?.ended ?? "does not exist: add it with 'sepiola up --rgw 1'"}`)
+    const [gateway] = gateways
+    if (!gateway) throw new SepiolaError('EIO', "the S3 gateway does not exist: add it with 'sepiola up --rgw 1'")
+    throw new SepiolaError('EIO', `the S3 gateway ${gateway.ended ?? 'could not start; the warning above names the cause'}`)
   }
   // `sepiola cluster add-osd` starts a daemon in its own process, which must exit with this process.
   own(dir, false)

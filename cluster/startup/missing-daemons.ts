@@ -62,8 +62,9 @@ export function describeMissing(
   const { kind, id } = parseDaemonId(name)
   const data = paths.data(dir, name)
   const command = (words: string): string => `'sepiola ${words} --dir ${commandWord(dir)}'`
-  const up = basename(dir) === SERVER_FOLDER ? `'sepiola server ${commandWord(dirname(dir))}'` : command('up')
-  const start = serves === 'none' ? up : isInline ? `cluster.start('${name}')` : command(`cluster start ${name}`)
+  const isServer = basename(dir) === SERVER_FOLDER
+  const up = isServer ? `'sepiola server ${commandWord(dirname(dir))}'` : command('up')
+  const start = serves === 'none' || (isServer && isInline) ? up : isInline ? `cluster.start('${name}')` : command(`cluster start ${name}`)
   const replace = command(`cluster replace-osd ${name}`)
   const noDisk = hasCluster(dir) && !reason.startsWith(`cannot use ${data}:`) ? whyDiskMissing(dir, name) : undefined
   if (noDisk !== undefined) {

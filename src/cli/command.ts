@@ -174,7 +174,7 @@ export async function main(
       await close()
     }
   } catch (error) {
-    const status = explain(error, io, (code) => failedCode(words, code, connected))
+    const status = await explain(error, io, (code) => failedCode(words, code, connected))
     if (nameOnCeph !== undefined && error instanceof SepiolaError && BARE_DENIAL.test(error.message))
       io.err(`note: the capabilities of ${nameOnCeph} may not allow this; 'ceph auth ls' shows them`)
     return status
@@ -232,7 +232,14 @@ async function printVersion(io: CliIo): Promise<number> {
   return 0
 }
 
-function explain(error: unknown, io: CliIo, failed: (code: unknown) => number): number {
+/** Adds the cause and the remedy to a file system error that no command has explained, if the machine is the cause. */
+async function messageOf(error: NodeJS.ErrnoException): Promise<string> {
+  if (error.syscall === undefined || error.path === undefined) return error.message
+  const explanation = (await import('../env/node/mod.ts')).explainObstacle(error.code ?? '', error.path)
+  return explanation === undefined ? error.message : `${error.message}. ${explanation}`
+}
+
+async function explain(error: unknown, io: CliIo, failed: (code: unknown) => number): Promise<number> {
   if (error instanceof UsageError) {
     io.err(`sepiola: ${error.message}`)
     return WRONG_USAGE
@@ -244,6 +251,8 @@ function explain(error: unknown, io: CliIo, failed: (code: unknown) => number): 
   // File system errors have a code and a message in Node's format.
   const code = error instanceof Error ? (error as { code?: unknown }).code : undefined
   const isExpected = error instanceof SepiolaError || error instanceof TypeError || typeof code === 'string'
-  io.err(`sepiola: ${isExpected ? (error as Error).message : error instanceof Error ? (error.stack ?? error.message) : String(error)}`)
+  io.err(
+    `sepiola: ${isExpected ? await messageOf(error as Error) : error instanceof Error ? (error.stack ?? error.message) : String(error)}`,
+  )
   return failed(code)
 }

@@ -3,6 +3,7 @@ import { chmodSync, chownSync, mkdirSync, mkdtempSync, readdirSync, rmSync, stat
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { Cluster } from '../../cluster/mod.ts'
 import { copyPathOf } from '../../src/datadir/copies/names.ts'
 import { isRelease } from '../support/length.ts'
 import { hasProgram, program, type RunResult, run } from '../support/program.ts'
@@ -74,6 +75,24 @@ describe.runIf(canBeUser)('for a user other than root', () => {
     const { code, stderr } = await asUser(...UP, '--dir', dir)
     expect([code, stderr]).toEqual([0, expect.stringMatching(/osd\.0 could not start: .*osd\.0 is owned by user 0/)])
     expect(stderr).not.toMatch(BLAMES_DATA)
+    await asUser('cluster', 'kill', 'osd.0', '--dir', dir)
+    chmodSync(join(dir, 'osd.0'), 0o700)
+    const replaced = await asUser('cluster', 'replace-osd', 'osd.0', '--dir', dir)
+    expect([replaced.code > 0, replaced.stderr]).toEqual([true, expect.stringMatching(/osd\.0 is owned by user 0/)])
+  })
+
+  test('a server names a closed key of its gateway, and advises its own command', async () => {
+    const folder = join(parent, 'server')
+    mkdirSync(folder)
+    await (await Cluster.start({ dir: join(folder, '.sepiola'), mons: 1, osds: 1, mds: 0, rgw: 1, store: 'block' })).stop()
+    await run('chown', ['-R', `${USER}:${USER}`, folder])
+    chownSync(join(folder, '.sepiola', 'rgw.a', 'keyring'), 0, 0)
+    const { code, stdout, stderr } = await asUser('server', folder, '--address', '127.0.0.1:0')
+    expect([code > 0, stdout + stderr]).toEqual([
+      true,
+      expect.stringMatching(/keyring is owned by user 0.*start it with 'sepiola server /s),
+    ])
+    expect(stderr).toContain('sepiola: the S3 gateway could not start')
   })
 })
 

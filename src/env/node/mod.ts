@@ -62,6 +62,8 @@ export { addBallast } from './heap.ts'
 /** @internal */
 export { copyReadable, copyStore } from './leveldb/salvage/salvage.ts'
 /** @internal */
+export { explainObstacle } from './obstacles.ts'
+/** @internal */
 export { overlayOn } from './overlay-file.ts'
 /** @internal */
 export { hasSemiSpaceOption, MALLOC_SETTINGS, semiSpaceOption } from './process/memory-settings.ts'
