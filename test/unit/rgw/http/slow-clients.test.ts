@@ -94,8 +94,9 @@ test('a slow download completes, and blocks no other client', async () => {
     await body?.cancel()
     return status
   }
-  await expect.poll(another, { timeout: 20_000 }).toBe(503)
-  await patient.s3.send(new PutObjectCommand({ Bucket, Key: 'k', Body: 'x' }))
+  const upload = () => refusal(patient.s3.send(new PutObjectCommand({ Bucket, Key: 'k', Body: 'x' })))
+  // Until their sockets are full, the downloads read from storage and count as active, so every further request is refused.
+  await expect.poll(async () => [(await upload()).name, await another()]).toEqual(['accepted', 503])
   for (const { socket } of slow) socket.resume()
   for (const { answer } of slow) expect((await answer).endsWith(data.toString('latin1', data.byteLength - 1000))).toBe(true)
 })
