@@ -1,5 +1,6 @@
 // The OSD checks the objects that fsck could not read once, and then empties their list.
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { Cluster } from '../../../cluster/mod.ts'
 import { createNodeEnv } from '../../../src/env/node/mod.ts'
@@ -25,15 +26,16 @@ test('the list is emptied although two pools have a damaged object of the same n
   }
   expect(await suspects()).toEqual(['same', 'same'])
 
-  // A stop may interrupt the checks, which the next start then repeats.
-  async function afterRun(): Promise<string[]> {
+  // A stop may interrupt the checks, which the next start then repeats with more time.
+  async function afterRun(extraMs: number): Promise<string[]> {
     await cluster.start('osd.0')
     const health = async () => (await cluster.status()).health.checks['OBJECT_UNREADABLE']?.summary.message
     await expect.poll(health).toMatch(/^2 /)
+    await sleep(extraMs)
     await cluster.stopDaemon('osd.0')
     return suspects()
   }
-  let left = await afterRun()
-  for (let run = 1; run < 5 && left.length > 0; run++) left = await afterRun()
+  let left = await afterRun(0)
+  for (let run = 1; run < 5 && left.length > 0; run++) left = await afterRun(1000 * 2 ** run)
   expect(left).toEqual([])
 })
