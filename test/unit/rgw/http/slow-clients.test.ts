@@ -43,7 +43,7 @@ interface Conversation {
   readonly socket: Socket
   readonly answer: Promise<string>
 }
-/** A request whose client does the rest by hand; a PUT is waiting for its body. */
+/** A request whose client does the rest by hand; a PUT is waiting for its body, and a GET has begun to answer. */
 async function open(command: PutObjectCommand | GetObjectCommand, length: number, { s3 } = fixture): Promise<Conversation> {
   const url = new URL(await getSignedUrl(s3, command as GetObjectCommand, { expiresIn: 60 }))
   const socket = connect(Number(url.port), url.hostname)
@@ -56,7 +56,7 @@ async function open(command: PutObjectCommand | GetObjectCommand, length: number
     socket.on('error', () => {})
     socket.on('close', () => resolve(Buffer.concat(chunks).toString('latin1')))
   })
-  if (method === 'PUT') await once(socket, 'data')
+  await once(socket, 'data')
   return { socket, answer }
 }
 
@@ -86,8 +86,12 @@ test('a slow download completes, and blocks no other client', async () => {
   const data = randomBytes(24 << 20)
   await patient.s3.send(new PutObjectCommand({ Bucket, Key: 'large', Body: data }))
   const command = new GetObjectCommand({ Bucket, Key: 'large' })
-  const slow = await Promise.all([1, 2].map(() => open(command, 0, patient)))
-  for (const { socket } of slow) socket.pause()
+  const slow: Conversation[] = []
+  for (let n = 0; n < 2; n++) {
+    const download = await open(command, 0, patient)
+    download.socket.pause()
+    slow.push(download)
+  }
   const url = await getSignedUrl(patient.s3, command, { expiresIn: 60 })
   const another = async (): Promise<number> => {
     const { status, body } = await fetch(url)
