@@ -3,5 +3,5 @@
 /** File systems with checksums report a bad sector with codes of their own, of which Node knows only some. */
 export function isBadSector(error: unknown): boolean {
   const { code = '' } = error as NodeJS.ErrnoException
-  return code === 'EIO' || code === 'EBADMSG' || code === 'EILSEQ' || code.toUpperCase().startsWith('UNKNOWN')
+  return ['EIO', 'ENODATA', 'EBADMSG', 'EILSEQ'].includes(code) || code.toUpperCase().startsWith('UNKNOWN')
 }

@@ -177,6 +177,7 @@ test.each([
   ['EACCES', false],
   ['EMFILE', false],
   ['EIO', true],
+  ['ENODATA', true],
 ])('after %s, the copy of the master keys counts as damaged: %s', async (code, isDamaged) => {
   const [copy, read] = [join(dir, 'master-keys.json'), fs.readFileSync]
   const intact = readFileSync(copy, 'utf8')
