@@ -4,7 +4,7 @@ import type { Job, S3Bucket } from './types.ts'
 
 /** @returns undefined if the key may not make this call, or if the server lacks it. */
 export function minioAdmin({ signal }: Job, { client, bucket }: S3Bucket, call: string): Promise<Record<string, unknown> | undefined> {
-  const request = { method: 'GET', bucket: 'minio', key: `admin/v3/${call}`, query: { bucket }, signal } as const
+  const request = { method: 'GET', bucket: 'minio', key: `admin/v3/${call}`, query: { bucket }, isAdminCall: true, signal } as const
   const read = async (): Promise<Record<string, unknown>> => {
     const { body } = await client.sendOnce(request)
     try {

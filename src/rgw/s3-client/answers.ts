@@ -31,10 +31,8 @@ export function parseDocument(body: Buffer): XmlElement | undefined {
   }
 }
 
-export function isAboutData({ method, bucket, key, query = {} }: S3Request): boolean {
-  // The paths of MinIO's admin API look like keys.
-  if (bucket === 'minio' && key?.startsWith('admin/v3/')) return false
-  if (!key || method === 'POST' || method === 'DELETE' || (method === 'GET' && query['uploadId'] !== undefined)) return false
+export function isAboutData({ method, key, isAdminCall, query = {} }: S3Request): boolean {
+  if (isAdminCall || !key || method === 'POST' || method === 'DELETE' || (method === 'GET' && query['uploadId'] !== undefined)) return false
   return Object.entries(query).every(([name, value]) => value === undefined || DATA_PARAMETERS.includes(name))
 }
 

@@ -45,6 +45,8 @@ export interface S3Request {
   readonly body?: string | Uint8Array | StreamedBody
   /** For a HEAD of an object that probably does not exist. A GET is sent first, so that one request proves the absence. */
   readonly expectsAbsence?: boolean
+  /** @internal The bucket and the key spell a path of MinIO's admin API, and name no object. */
+  readonly isAdminCall?: boolean
   readonly signal?: AbortSignal | undefined
 }
 

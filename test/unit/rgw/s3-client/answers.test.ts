@@ -107,6 +107,13 @@ test('only a missing key is ENOENT, and wrong credentials are a class of their o
     ).toBeInstanceOf(S3CredentialsError)
 })
 
+test("an object whose name resembles a call of MinIO's admin API is data", async () => {
+  const { client } = scripted(() => answer(200, '<html></html>', OBJECT))
+  const request = { method: 'GET', bucket: 'minio', key: 'admin/v3/info' } as const
+  expect(String((await client.send(request)).body)).toBe('<html></html>')
+  await expect(client.send({ ...request, isAdminCall: true })).rejects.toThrow('returned a web page')
+})
+
 test('an object that is expected to be absent costs one request', async () => {
   const { client, sent } = scripted(() => answer(404, errorDocument('NoSuchKey')))
   await client.send({ method: 'HEAD', bucket, key: 'k', expectsAbsence: true }).catch(ignoring('NoSuchKey'))
