@@ -107,18 +107,19 @@ async function afterClearing(rados: Rados, isRepaired: (entry: DamageEntry) => b
 
 /**
  * The snapshots of a killed backup would keep the damaged bytes after their repair. The lock proves that no backup still reads them.
- * @returns the error if they could not be removed. The repair continues, because it also works with a read-only repository.
+ * A failure is returned instead of thrown, because the repair also works with a read-only repository.
  */
-async function removeAbandonedCuts(repository: Repository, rados: Rados): Promise<Error | undefined> {
+async function removeAbandonedCuts(repository: Repository, rados: Rados): Promise<{ removed: boolean; failure?: Error }> {
   const prefix = `${SNAPSHOT_PREFIX}${repository.keys.repositoryId}`
   await rados.waitForLatestOsdMap()
-  if (!rados.osdMap.pools.values().some(({ poolSnaps }) => poolSnaps.some(({ name }) => name.startsWith(`${prefix}.`)))) return undefined
+  if (!rados.osdMap.pools.values().some(({ poolSnaps }) => poolSnaps.some(({ name }) => name.startsWith(`${prefix}.`))))
+    return { removed: false }
   try {
     await repository.locked('restore', () => removeCuts(rados, prefix))
-    return undefined
+    return { removed: true }
   } catch (error) {
     if (!isError(error)) throw error
-    return error
+    return { removed: false, failure: error }
   }
 }
 
@@ -155,8 +156,12 @@ async function repair(repository: Repository, rados: Rados, options: RepairOptio
     if (isUnreadable(error)) return error.message
     throw error
   }
-  const cutsFailure = options.dryRun ? undefined : await removeAbandonedCuts(repository, rados)
-  let list = await listDamage(rados, { signal, asksAll: true })
+  const cuts = options.dryRun ? undefined : await removeAbandonedCuts(repository, rados)
+  if (cuts?.removed) options.onNote?.('removed the temporary snapshots of an interrupted backup')
+  // The OSDs release the data of a removed snapshot in the background.
+  let list = await (cuts?.removed
+    ? afterClearing(rados, (entry) => isOnlyInCut(rados, entry), signal)
+    : listDamage(rados, { signal, asksAll: true }))
   // A repair can uncover more damage: in a snapshot, or beyond the length of a PG's list.
   for (;;) {
     const entries = list.damage.filter((entry) => !isRepaired(entry) && !reasons.has(entry.name) && !isOnlyInCut(rados, entry))
@@ -183,10 +188,10 @@ async function repair(repository: Repository, rados: Rados, options: RepairOptio
   for (const { name } of left) repaired.delete(name)
   const warnings = [...list.warnings, ...(list.more ? ['more objects are damaged than the cluster can list'] : [])]
   // The snapshots keep the replaced bytes even if no scrub has found them there yet.
-  if (cutsFailure && (isHeldByCuts || repaired.size > 0)) {
-    const text = `cannot remove the temporary snapshots of a backup: ${cutsFailure.message}`
+  if (cuts?.failure && (isHeldByCuts || repaired.size > 0)) {
+    const text = `cannot remove the temporary snapshots of a backup: ${cuts.failure.message}`
     // A running backup removes its snapshots itself.
-    if (hasCode(cutsFailure, 'EBUSY')) options.onNote?.(text)
+    if (hasCode(cuts.failure, 'EBUSY')) options.onNote?.(text)
     else warnings.push(text)
   }
   return { repaired: [...repaired.values()], left, warnings }

@@ -50,7 +50,7 @@ async function repair(
     },
     total > 0
       ? `${verb} ${repaired.length} of ${counted(total, 'damaged item')}\n`
-      : "no damage is known, so nothing was changed; 'sepiola damage scan' reads all data\n",
+      : "no item is known to be damaged, so nothing was repaired; 'sepiola damage scan' reads all data\n",
   )
   return left.length + warnings.length > 0 ? PARTIAL : 0
 }

@@ -1,29 +1,35 @@
-// Images and plain objects with bad sectors in the only OSD's block file: what a backup keeps of them, and their repair in place.
+// Images and objects with bad sectors in the only OSD's block file: what a backup keeps of them, and their repair in place.
+import { S3 } from '@aws-sdk/client-s3'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { Cluster } from '../../../cluster/mod.ts'
 import { imagesKind } from '../../../src/backup/images/mod.ts'
 import { createBackup, Repository, repairFromBackups, restoreBackup, type Unreadable } from '../../../src/backup/mod.ts'
 import { poolsKind } from '../../../src/backup/pools/mod.ts'
+import { takeCut } from '../../../src/backup/s3/cut.ts'
+import { s3Kind } from '../../../src/backup/s3/mod.ts'
 import type { IoCtx } from '../../../src/librados/mod.ts'
 import { listDamage } from '../../../src/locate/mod.ts'
 import { Image, RBD } from '../../../src/rbd/mod.ts'
 import { damageMarked, marked } from '../../support/marked-data.ts'
 import { memoryTarget } from '../../support/memory-target.ts'
 
-const kinds = [poolsKind, imagesKind]
 const [BLOCK, OBJECT] = [4096, 1 << 18]
 const SLOW = { timeout: 180_000 }
 
-async function start() {
-  const cluster = await Cluster.start({ mode: 'inline', mons: 1, osds: 1, mds: 0, rgw: 0, store: 'block' })
+async function start({ rgw = 0 } = {}) {
+  const cluster = await Cluster.start({ mode: 'inline', mons: 1, osds: 1, mds: 0, rgw, store: 'block' })
   onTestFinished(() => cluster.stop())
   const rados = await cluster.connect()
   await rados.createPool('p', { pgNum: 1 })
   const repository = await Repository.create(rados.env, memoryTarget(new Map()), 'test', 4)
-  const call = { kinds, signal: new AbortController().signal }
+  const notes: string[] = []
+  const kinds = rgw > 0 ? [s3Kind] : [poolsKind, imagesKind]
+  const call = { kinds, signal: new AbortController().signal, onNote: (note: string) => void notes.push(note) }
   return {
     cluster,
     rados,
+    repository,
+    notes,
     io: await rados.openPool('p'),
     /** @returns what the backup has of each item that it lacks in its current state. */
     async backUp() {
@@ -125,4 +131,30 @@ test('damage that a repair leaves to a pool snapshot is not blamed on the disk',
   await expect(io.read('o')).rejects.toMatchObject({ code: 'EIO' })
   expect((await repairAll()).left).toEqual([{ name: 'rados:p/o', reason: expect.stringContaining('belongs to a snapshot') }])
   expect(data.equals(await io.read('o'))).toBe(true)
+})
+
+test("damage that only a killed backup's snapshots hold is gone when a repair returns", SLOW, async () => {
+  const { cluster, rados, repository, notes, backUp, repairAll } = await start({ rgw: 1 })
+  const s3 = new S3(cluster.s3.client)
+  onTestFinished(() => s3.destroy())
+  const object = { Bucket: 'plain', Key: 'doc' }
+  await s3.createBucket(object)
+  await s3.putObject({ ...object, Body: marked('mark:replaced', OBJECT, BLOCK) })
+  await backUp()
+  await takeCut({
+    rados,
+    signal: new AbortController().signal,
+    prefix: `sepiola-backup-${repository.keys.repositoryId}`,
+    poolsOf: async (map) => [...map.pools.values()].filter(({ name }) => name === 'default.rgw.buckets.data'),
+    list: async () => {},
+  })
+  await s3.putObject({ ...object, Body: 'new' })
+  await damageMarked(cluster, ['mark:replaced'])
+  expect((await listDamage(rados, { scan: true })).damage).toHaveLength(1)
+  await expect.poll(async () => (await cluster.status()).health.checks).toHaveProperty('OBJECT_UNREADABLE')
+
+  notes.length = 0
+  expect(await repairAll()).toEqual({ repaired: [], left: [], warnings: [] })
+  expect(notes).toEqual(['removed the temporary snapshots of an interrupted backup'])
+  expect((await cluster.status()).health.checks).not.toHaveProperty('OBJECT_UNREADABLE')
 })
