@@ -20,6 +20,12 @@ import { exited, hasProgram, program, run, sepiola, spawn } from '../../support/
 
 const SLOW = { timeout: 600_000 }
 const LONG_NAME = 'x'.repeat(101)
+const DIRECTORY_SETTINGS = {
+  'ceph.dir.pin': '0',
+  'ceph.dir.pin.distributed': '1',
+  'ceph.dir.pin.random': '0.01',
+  'ceph.dir.subvolume': '1',
+}
 const hasAttr = await hasProgram('getfattr')
 
 async function startSepiola(options: ClusterOptions) {
@@ -137,11 +143,15 @@ const release = cephRelease(16)
 describe.skipIf(release.isMissing || !hasAttr)('files', () => {
   const useCluster = useCeph(release)
 
-  test("files move with their snapshots and quotas to Ceph's CephFS and back", SLOW, async ({ skip }) => {
+  test("files move with their snapshots and settings to Ceph's CephFS and back", SLOW, async ({ skip }) => {
     skip(!(await hasProgram('ceph-fuse')) || !(await hasProgram('ceph-mds')) || !mayUseFuse() || process.getuid?.() !== 0)
     const ceph = useCluster()
     const [source, back] = await Promise.all([startSepiola({ mds: 1 }), startSepiola({ mds: 1 })])
     await world.fillFiles(source.fs)
+    for (const [name, value] of Object.entries(DIRECTORY_SETTINGS)) {
+      await source.fs.mkdir(`/${name}`)
+      await source.fs.setxattr(`/${name}`, name, value)
+    }
     for (const pool of ['meta', 'data']) await ceph.createPool(pool, { application: 'cephfs' })
     await ceph.command({ prefix: 'fs new', fs_name: 'cephfs', metadata: 'meta', data: 'data' })
     await ceph.addDaemon('mds.a', 'ceph-mds')
@@ -155,11 +165,14 @@ describe.skipIf(release.isMissing || !hasAttr)('files', () => {
     expect((await migrate(source.dir, ceph.conf)).findings).toEqual([expect.stringContaining('name the directory with --mount')])
     for (const change of [undefined, world.changeFiles]) {
       await change?.(source.fs)
-      expect(await migrate(source.dir, ceph.conf, '--mount', mount.path)).toMatchObject({ code: 0, findings: [] })
+      const notes = [expect.stringContaining('does not carry layouts, subvolume marks')]
+      expect(await migrate(source.dir, ceph.conf, '--mount', mount.path)).toMatchObject({ code: 0, findings: [], notes })
       expect(await migrate(source.dir, ceph.conf, '--mount', mount.path, '--compare')).toMatchObject({ code: 0, notes: [] })
       expect(await migrate(ceph.conf, back.dir, '--mount', mount.path)).toMatchObject({ code: 0, findings: [] })
       expect(await world.describeFiles(back.fs)).toEqual(await world.describeFiles(source.fs))
     }
     expect((await run('getfattr', ['--only-values', '-n', 'ceph.quota.max_files', join(mount.path, 'moved')])).stdout).toBe('1000')
+    for (const [name, value] of Object.entries({ ...DIRECTORY_SETTINGS, 'ceph.dir.subvolume': '0' }))
+      expect([name, Number(Buffer.from(await back.fs.getxattr(`/${name}`, name)).toString())]).toEqual([name, Number(value)])
   })
 })

@@ -131,15 +131,15 @@ export class TreeCopy {
     }
     if (job.writes) {
       job.report.step(`copying snapshot ${from.label}${place}`)
+      const isExact = areExact(from, to)
       let ancestor = ''
       for (const part of path.split('/').slice(1)) {
         ancestor += `/${part}`
         const stats = await from.fs.lstat(locate(from, ancestor), { bigint: true })
         await this.#clearTemporaries(ancestor.slice(0, ancestor.lastIndexOf('/')))
         const found = await this.#ensureDirectory({ source: ancestor, path: ancestor, stats }, await statOf(to, ancestor))
-        if (to.exact) await this.#unmark(ancestor, found, (await to.xattrsOf([{ path: ancestor, isDirectory: true }], false))[0] ?? NONE)
+        if (isExact) await this.#unmark(ancestor, found, (await to.xattrsOf([{ path: ancestor, isDirectory: true }], false))[0] ?? NONE)
       }
-      const isExact = areExact(from, to)
       const { settings } = await this.#pass(place, path)
       for (const [item, present] of isExact ? settings : []) await this.#writer.setSettings(item, present)
       await to.flush()
@@ -188,7 +188,7 @@ export class TreeCopy {
 
   /** The subvolume mark of an earlier run would refuse what the source did before it was marked. @returns the remaining xattrs. */
   async #unmark(path: string, found: BigIntStats | undefined, xattrs: Xattrs): Promise<Xattrs> {
-    if (!xattrs.has(SUBVOLUME) || !this.#job.writes || !this.#to.exact || !found || !(await this.#writer.isOwn(found))) return xattrs
+    if (!xattrs.has(SUBVOLUME) || !this.#job.writes || !found || !(await this.#writer.isOwn(found))) return xattrs
     await this.#to.setXattr(path, SUBVOLUME, undefined)
     return new Map([...xattrs].filter(([name]) => name !== SUBVOLUME))
   }

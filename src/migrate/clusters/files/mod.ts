@@ -53,7 +53,9 @@ function treeOf(job: Job, { tree, fsid, dataPool = '' }: Mount): Tree {
 /** Says what the two trees keep the migration from copying. */
 async function noteLimits({ report }: Job, from: Tree, to: Tree): Promise<void> {
   if (!areExact(from, to))
-    report.note("a mount does not carry layouts, birth times, the dates and metadata of snapshots, or the values of 'fs set'")
+    report.note(
+      "a mount does not carry layouts, subvolume marks, birth times, the dates and metadata of snapshots, or the values of 'fs set'",
+    )
   for (const tree of [from, to])
     if ((await tree.exact?.listsSettings()) === false)
       report.note(

@@ -117,7 +117,10 @@ export async function xattrsIn(
     [...entries].map(([name, stats]) => ({ path: name === '' ? directory : `${directory}/${name}`, isDirectory: stats.isDirectory() })),
     isExact,
   )
-  return new Map([...entries.keys()].map((name, n) => [name, all[n] ?? new Map()]))
+  // Most Ceph releases accept the subvolume mark but do not return it, so a mount could neither supply it nor confirm its copy.
+  const carried = (xattrs: Xattrs = new Map()): Xattrs =>
+    areExact(tree, other) ? xattrs : new Map([...xattrs].filter(([name]) => name !== SUBVOLUME))
+  return new Map([...entries.keys()].map((name, n) => [name, carried(all[n])]))
 }
 
 /** Reads until the buffer is full or the file ends. */
