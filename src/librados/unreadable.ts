@@ -80,16 +80,19 @@ export async function unreadableObjects(
 }
 
 /**
- * Returns the objects that their PGs still list. A search for an object's owner ends with this check, because it finds a wrong owner or
- * none for an object that was removed meanwhile. The objects of a PG that is silent or lists only a part of its damage are kept.
+ * Asks the PGs again. A search for an object's owner ends with this check, because it finds a wrong owner or none for an object that was
+ * removed meanwhile.
+ * @returns `kept`, the objects that are still listed or whose PG is silent or lists only a part of its damage, and `clones`, the newly
+ * listed clones to which a write has left the damage of a head.
  */
 export async function stillUnreadable<T extends UnreadableObject>(
   rados: Pick<Rados, 'tellPg' | 'waitForLatestOsdMap' | 'osdMap'>,
   objects: readonly T[],
   signal: AbortSignal,
-): Promise<T[]> {
+): Promise<{ kept: T[]; clones: UnreadableObject[] }> {
   const keyOf = ({ namespace, oid, snap }: PgDamage['objects'][number]): string => JSON.stringify([namespace, oid, snap])
   const cleared = new Set<T>()
+  const clones: UnreadableObject[] = []
   await forEachLimit(
     Map.groupBy(objects, ({ pgid }) => pgid),
     PGS_AT_A_TIME,
@@ -98,6 +101,11 @@ export async function stillUnreadable<T extends UnreadableObject>(
       if (!reply || reply.more) return
       const listed = new Set(reply.objects.map(keyOf))
       for (const object of own) if (!listed.has(keyOf(object))) cleared.add(object)
+      const known = new Set(own.map(keyOf))
+      for (const object of reply.objects) {
+        const head = keyOf({ ...object, snap: 0 })
+        if (!known.has(keyOf(object)) && known.has(head) && !listed.has(head)) clones.push({ ...object, pgid })
+      }
     },
   )
   if (cleared.size > 0) await rados.waitForLatestOsdMap()
@@ -106,7 +114,7 @@ export async function stillUnreadable<T extends UnreadableObject>(
     const pg = rados.osdMap.objectToPg(Number.parseInt(pgid, 10), { name: oid, namespace })
     return pg !== undefined && pgIdString(pg) !== pgid
   }
-  return objects.filter((object) => !cleared.has(object) || hasMoved(object))
+  return { kept: objects.filter((object) => !cleared.has(object) || hasMoved(object)), clones }
 }
 
 /** Returns the unreadable objects that the monitors know of. Ceph and earlier releases keep no such list, so it is empty there. */

@@ -54,14 +54,20 @@ export async function listDamage(rados: Rados, options: DamageOptions = {}): Pro
   ]
   if (objects.length > 0) await rados.waitForLatestOsdMap()
   const poolOf = (pgid: string): string => rados.osdMap.pools.get(Number.parseInt(pgid, 10))?.name ?? pgid
-  const damaged = objects.map((object) => ({ pool: poolOf(object.pgid), ...object })).filter(options.only ?? (() => true))
   const resolved = new Map<DamagedObject, Resolved>()
-  for (const [what, searcher] of SEARCHES) {
-    const left = damaged.filter((object) => !resolved.has(object))
-    const failure = left.length > 0 && (await runSearch(rados, searcher, left, resolved, signal))
-    if (failure) warnings.push(`the search for ${what} ended early, so some objects have only their RADOS names: ${failure}`)
+  let remaining: DamagedObject[] = []
+  // A second round has only clones, so it is the last.
+  for (let listed = objects; listed.length > 0; ) {
+    const damaged = listed.map((object) => ({ pool: poolOf(object.pgid), ...object })).filter(options.only ?? (() => true))
+    for (const [what, searcher] of SEARCHES) {
+      const left = damaged.filter((object) => !resolved.has(object))
+      const failure = left.length > 0 && (await runSearch(rados, searcher, left, resolved, signal))
+      if (failure) warnings.push(`the search for ${what} ended early, so some objects have only their RADOS names: ${failure}`)
+    }
+    const { kept, clones } = await stillUnreadable(rados, damaged, signal)
+    remaining = remaining.concat(kept)
+    listed = clones
   }
-  const remaining = await stillUnreadable(rados, damaged, signal)
   const deleted = remaining.filter((object) => resolved.get(object)?.owner === 'deleted').length
   return { damage: entriesOf(remaining, resolved), more, deleted_objects: deleted, warnings }
 }

@@ -122,7 +122,7 @@ export async function damageInBucket(
   const owners = new Map<RadosObject, S3Owner | 'deleted'>()
   if (objects.length > 0)
     await findS3Owners(store, objects, { signal, progress() {}, found: (object, owner) => owners.set(object, owner) }, bucket)
-  return (await stillUnreadable(monitors as Rados, objects, signal)).flatMap((object) => {
+  return (await stillUnreadable(monitors as Rados, objects, signal)).kept.flatMap((object) => {
     const owner = owners.get(object)
     if (owner === 'deleted') return []
     return [

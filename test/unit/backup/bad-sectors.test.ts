@@ -158,3 +158,21 @@ test("damage that only a killed backup's snapshots hold is gone when a repair re
   expect(notes).toEqual(['removed the temporary snapshots of an interrupted backup'])
   expect((await cluster.status()).health.checks).not.toHaveProperty('OBJECT_UNREADABLE')
 })
+
+test('damage that a write moves to a snapshot while a list is made stays on that list', SLOW, async () => {
+  const { cluster, rados, io } = await start()
+  await io.writeFull('o', marked('mark:moved', 200_000, BLOCK))
+  await io.snapCreate('s')
+  await damageMarked(cluster, ['mark:moved'])
+  await expect(io.read('o')).rejects.toMatchObject({ code: 'EIO' })
+  const listedSnaps = async () =>
+    (await listDamage(rados, { asksAll: true })).damage.flatMap(({ objects }) => objects.map(({ snap }) => snap))
+  const tellPg = rados.tellPg.bind(rados)
+  vi.spyOn(rados, 'tellPg').mockImplementationOnce(async (...args) => {
+    const before = await tellPg(...args)
+    await io.writeFull('o', Buffer.from('new'))
+    await expect.poll(listedSnaps).toEqual([1])
+    return before
+  })
+  expect(await listedSnaps()).toEqual([1])
+})
