@@ -344,6 +344,12 @@ export class S3Objects {
     throw new S3Error('InvalidArgument', 'Invalid version id specified', { ArgumentName: 'versionId', ArgumentValue: id })
   }
 
+  /** Returns the record for a request about versions. A cached record may be from before another process enabled versioning. */
+  async forVersions(bucket: Bucket): Promise<Bucket> {
+    const now = bucket.versioning === '' ? await this.#reread(bucket) : bucket
+    return now.id === bucket.id ? now : bucket
+  }
+
   /** Returns the current head, or undefined if the key does not exist. */
   async peek(bucket: Bucket, key: string, signal?: AbortSignal): Promise<Head | undefined> {
     try {
@@ -362,13 +368,15 @@ export class S3Objects {
   }
 
   async #openMaybe(
-    bucket: Bucket,
+    given: Bucket,
     key: string,
     want?: ReadRange,
     signal?: AbortSignal,
     versionId?: string,
   ): Promise<OpenedObject | undefined> {
-    if (bucket.versioning === '' && versionId !== undefined && versionId !== 'null') return undefined
+    const isById = versionId !== undefined && versionId !== 'null'
+    const bucket = isById ? await this.forVersions(given) : given
+    if (isById && bucket.versioning === '') return undefined
     const opened = await (bucket.versioning === ''
       ? openHead(this.#context, headName(bucket.id, key), key, want, signal)
       : this.#versions.open(bucket, key, want, signal, versionId))

@@ -31,7 +31,7 @@ export const listObjectVersions: Operation = async (call) => {
   const markerId = checkedVersion(idMarker || undefined)
   // A marker that is too long to be a key has no versions to continue in.
   const afterId = Buffer.byteLength(keyMarker) > KEY_MAX_BYTES ? undefined : markerId
-  const bucket = await ownBucket(call)
+  const bucket = await store.objects.forVersions(await ownBucket(call))
   await store.objects.checkVersionId(bucket, markerId)
   const listing =
     max === 0
