@@ -1,7 +1,7 @@
 // `backup restore --damaged`: replaces the items on the cluster's damage list with their copies from the backups, while the cluster
 // serves. A copy that is not known to be current is used only with the user's consent.
 import { forEachLimit, isError, SepiolaError } from '../base/mod.ts'
-import type { Rados } from '../librados/mod.ts'
+import { isCode, type Rados } from '../librados/mod.ts'
 import { damagedPgs } from '../librados/unreadable.ts'
 import { type DamagedObject, type DamageEntry, type DamageList, listDamage } from '../locate/mod.ts'
 import { hasCode, isDamage, isUnreadable } from './errors.ts'
@@ -105,6 +105,9 @@ async function afterClearing(rados: Rados, isRepaired: (entry: DamageEntry) => b
   }
 }
 
+const hasSnapshots = ({ osdMap }: Rados, prefix: string): boolean =>
+  osdMap.pools.values().some(({ poolSnaps }) => poolSnaps.some(({ name }) => name.startsWith(prefix)))
+
 /**
  * The snapshots of a killed backup would keep the damaged bytes after their repair. The lock proves that no backup still reads them.
  * A failure is returned instead of thrown, because the repair also works with a read-only repository.
@@ -112,8 +115,7 @@ async function afterClearing(rados: Rados, isRepaired: (entry: DamageEntry) => b
 async function removeAbandonedCuts(repository: Repository, rados: Rados): Promise<{ removed: boolean; failure?: Error }> {
   const prefix = `${SNAPSHOT_PREFIX}${repository.keys.repositoryId}`
   await rados.waitForLatestOsdMap()
-  if (!rados.osdMap.pools.values().some(({ poolSnaps }) => poolSnaps.some(({ name }) => name.startsWith(`${prefix}.`))))
-    return { removed: false }
+  if (!hasSnapshots(rados, `${prefix}.`)) return { removed: false }
   try {
     await repository.locked('restore', () => removeCuts(rados, prefix))
     return { removed: true }
@@ -152,14 +154,14 @@ async function repair(repository: Repository, rados: Rados, options: RepairOptio
   const rewritten = new Set<string>()
   const isRepaired = ({ objects }: DamageEntry): boolean => objects.some((object) => rewritten.has(keyOf(object)))
   const explain = (error: unknown): string => {
-    if (hasCode(error, 'ESTALE')) return 'a client changed it during the repair; run the command again'
+    if (hasCode(error, 'ESTALE') || isCode(error, 'ENOENT')) return 'a client changed it during the repair; run the command again'
     if (isUnreadable(error)) return error.message
     throw error
   }
   const cuts = options.dryRun ? undefined : await removeAbandonedCuts(repository, rados)
   if (cuts?.removed) options.onNote?.('removed the temporary snapshots of an interrupted backup')
-  // The OSDs release the data of a removed snapshot in the background.
-  let list = await (cuts?.removed
+  // The OSDs release the data of a removed snapshot in the background, unless a backup to another repository still holds it.
+  let list = await (cuts?.removed && !hasSnapshots(rados, SNAPSHOT_PREFIX)
     ? afterClearing(rados, (entry) => isOnlyInCut(rados, entry), signal)
     : listDamage(rados, { signal, asksAll: true }))
   // A repair can uncover more damage: in a snapshot, or beyond the length of a PG's list.
@@ -179,7 +181,7 @@ async function repair(repository: Repository, rados: Rados, options: RepairOptio
   const isHeldByCuts = live.length < list.damage.length
   if (isHeldByCuts)
     options.onNote?.(
-      'the temporary snapshots of a backup still hold damaged bytes that no object uses; the health clears when that backup has ended, or after the next backup if it was killed',
+      'the temporary snapshots of a backup still hold damaged bytes that no object uses; the health clears when that backup has ended, or, if it was killed, after the next backup to its repository',
     )
   const left = live.flatMap(({ name }) => {
     const reason = reasons.get(name) ?? (options.dryRun ? undefined : 'it is unreadable again after its repair; check the disk')

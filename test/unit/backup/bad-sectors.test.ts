@@ -8,6 +8,7 @@ import { poolsKind } from '../../../src/backup/pools/mod.ts'
 import { takeCut } from '../../../src/backup/s3/cut.ts'
 import { s3Kind } from '../../../src/backup/s3/mod.ts'
 import type { IoCtx } from '../../../src/librados/mod.ts'
+import { RadosPoolIoCtx } from '../../../src/librados/pool/rados-ioctx.ts'
 import { listDamage } from '../../../src/locate/mod.ts'
 import { Image, RBD } from '../../../src/rbd/mod.ts'
 import { damageMarked, marked } from '../../support/marked-data.ts'
@@ -175,4 +176,25 @@ test('damage that a write moves to a snapshot while a list is made stays on that
     return before
   })
   expect(await listedSnaps()).toEqual([1])
+})
+
+test('an object that a client deletes at any point of its repair does not end the command', SLOW, async () => {
+  const { rados, io, backUp, repairAll } = await start()
+  await io.snapCreate('s')
+  const { operateRead } = RadosPoolIoCtx.prototype
+  for (let reads = 0; ; reads++) {
+    for (const oid of ['deleted', 'kept']) await io.writeFull(oid, marked(oid, BLOCK))
+    await backUp()
+    for (const objname of ['deleted', 'kept']) {
+      await rados.tellOsd(0, { prefix: 'injectdataerr', pool: 'p', objname })
+      await expect(io.read(objname)).rejects.toMatchObject({ code: 'EIO' })
+    }
+    let left = reads
+    using _spy = vi.spyOn(RadosPoolIoCtx.prototype, 'operateRead').mockImplementation(async function (this: RadosPoolIoCtx, ...args) {
+      if (args[0] === 'deleted' && left-- === 0) await io.remove('deleted')
+      return operateRead.apply(this, args)
+    })
+    expect((await repairAll()).repaired.map(({ name }) => name)).toContain('rados:p/kept')
+    if (left >= 0) return expect(reads).toBeGreaterThanOrEqual(3)
+  }
 })
