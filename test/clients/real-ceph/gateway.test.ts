@@ -166,7 +166,7 @@ describeEachCeph('the S3 gateway', (release) => {
       secretKey: FIRST_KEY.secretAccessKey,
       ca,
     })
-    const { body } = await minio.send({ method: 'GET', bucket: 'minio', key: 'admin/v3/info' })
+    const { body } = await minio.send({ method: 'GET', bucket: 'minio', key: 'admin/v3/info', isAdminCall: true })
     expect(JSON.parse(Buffer.from(body).toString())).toMatchObject({ backend: { onlineDisks: 2 } })
     minio.close()
     s3.destroy()
