@@ -4,7 +4,7 @@ import * as fs from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { decodeName, nameBytes, SepiolaError } from '../../base/mod.ts'
 import { programOutput } from '../../env/node/program-output.ts'
-import { type Mount, SETTINGS, SNAP_DIRECTORY, type Tree } from '../../migrate/clusters/mod.ts'
+import { type Mount, SETTINGS, SNAP_DIRECTORY, SUBVOLUME, type Tree } from '../../migrate/clusters/mod.ts'
 import { UsageError } from '../common/io.ts'
 
 const PATHS_PER_CALL = 200
@@ -14,6 +14,8 @@ const SNAPSHOT_TIME = 'ceph.snap.btime'
 const FSID = 'ceph.cluster_fsid'
 const DATA_POOL = 'ceph.dir.layout.pool'
 const INODE_BITS = 48
+/** A mount does not carry subvolume marks. */
+const CARRIED_SETTINGS = [...SETTINGS.keys()].filter((name) => name !== SUBVOLUME)
 /** These describe the cluster or the machine instead of the file. */
 const isLocal = (name: string): boolean => name.startsWith('ceph.') || name === 'security.selinux'
 
@@ -90,7 +92,7 @@ export async function openMount(directory: string, note: (text: string) => void)
       const [all, directories] = [reachable, withSettings].map((some) => some.map(({ path }) => root + path || '/')) as [string[], string[]]
       const [plain, ...settings] = await Promise.all([
         getfattr(['-d', '-m', '-'], all),
-        ...Array.from(SETTINGS.keys(), (name) => getfattr(['-n', name], directories)),
+        ...CARRIED_SETTINGS.map((name) => getfattr(['-n', name], directories)),
       ])
       return entries.map(({ path }) => {
         const set = settings

@@ -19,6 +19,7 @@ import {
   snapshotPath,
   statOf,
   type Tree,
+  withoutSubvolumeMark,
   type Xattrs,
   xattrsIn,
 } from './tree.ts'
@@ -190,7 +191,7 @@ export class TreeCopy {
   async #unmark(path: string, found: BigIntStats | undefined, xattrs: Xattrs): Promise<Xattrs> {
     if (!xattrs.has(SUBVOLUME) || !this.#job.writes || !found || !(await this.#writer.isOwn(found))) return xattrs
     await this.#to.setXattr(path, SUBVOLUME, undefined)
-    return new Map([...xattrs].filter(([name]) => name !== SUBVOLUME))
+    return withoutSubvolumeMark(xattrs)
   }
 
   async #directory(pass: Pass, directory: Item, found: BigIntStats | undefined, foundXattrs: Xattrs): Promise<void> {

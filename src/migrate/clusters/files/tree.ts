@@ -104,6 +104,8 @@ export const differingXattrs = (a: Xattrs, b: Xattrs): string[] =>
     return !ours || !theirs || Buffer.compare(ours, theirs) !== 0
   })
 
+export const withoutSubvolumeMark = (xattrs: Xattrs): Xattrs => new Map([...xattrs].filter(([name]) => name !== SUBVOLUME))
+
 /** Returns the xattrs of a directory's entries by name. Both sides have none unless both can reach them. */
 export async function xattrsIn(
   tree: Tree,
@@ -118,8 +120,7 @@ export async function xattrsIn(
     isExact,
   )
   // Most Ceph releases accept the subvolume mark but do not return it, so a mount could neither supply it nor confirm its copy.
-  const carried = (xattrs: Xattrs = new Map()): Xattrs =>
-    areExact(tree, other) ? xattrs : new Map([...xattrs].filter(([name]) => name !== SUBVOLUME))
+  const carried = (xattrs: Xattrs = new Map()): Xattrs => (areExact(tree, other) ? xattrs : withoutSubvolumeMark(xattrs))
   return new Map([...entries.keys()].map((name, n) => [name, carried(all[n])]))
 }
 
