@@ -2,10 +2,12 @@
 // its permissions, and run it.
 import { quote } from '../access/policy-error.ts'
 import { ServiceError } from '../common/service-error.ts'
+import { refusalToManage } from '../identity/guard.ts'
 import type { S3Response } from '../s3/operation.ts'
 import { accountOperations } from './account.ts'
-import { authorize } from './authorize.ts'
-import { answerOf, errorOf, type ServiceOperation, type ServiceRequest } from './call.ts'
+import { accessDenied, authorize } from './authorize.ts'
+import { answerOf, errorOf, type ServiceCall, type ServiceOperation, type ServiceRequest } from './call.ts'
+import { USER } from './entities.ts'
 import { groupOperations } from './groups.ts'
 import { decodeInput } from './input.ts'
 import { managedPolicyOperations } from './managed-policies.ts'
@@ -42,6 +44,13 @@ export const servedOperations: ReadonlyMap<string, ServedOperation> = new Map([
   ...served('sns', snsOperations),
 ])
 
+/** Refuses a change to a user that has more rights than the caller. @throws ServiceError AccessDenied. */
+async function guardUser(call: ServiceCall, name: string): Promise<void> {
+  const target = /^(?:Get|List|CreateUser)/.test(name) ? undefined : await USER.find(call, USER.nameIn(call))
+  const reason = target && refusalToManage(call, target)
+  if (reason) throw accessDenied(call, `iam:${name}`, '*', { reason, cause: `because ${reason}` })
+}
+
 /** Serves a call. @throws internal errors of the gateway. */
 export async function serveCall({ params, ...request }: ServiceRequest): Promise<S3Response> {
   const [named, versioned] = ['Action', 'Version'].map((wanted) => params.find(([key]) => key === wanted))
@@ -56,6 +65,7 @@ export async function serveCall({ params, ...request }: ServiceRequest): Promise
     const rest = params.filter((param) => param !== named && param !== versioned)
     const call = { ...request, input: decodeInput(name, operation.shape, operation.takes, rest) }
     for (const permission of await operation.needs(call, `${operation.service}:${name}`)) authorize(call, permission)
+    if (operation.takes.includes('UserName')) await guardUser(call, name)
     return answerOf(name, namespace, request.id, await operation.run(call))
   } catch (error) {
     return errorOf(error, namespace, request.id)

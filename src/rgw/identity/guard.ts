@@ -1,0 +1,23 @@
+// The guard behind every administration API: a caller cannot obtain, change or see credentials that have more rights, a wider scope or a
+// longer life than its own.
+import type { Requester } from '../access/policy.ts'
+import type { User } from './users.ts'
+
+/** The authenticated sender of an administrative call. For a role session, `user` is the user that opened the session. */
+export interface Caller {
+  readonly user: User
+  readonly requester: Requester
+}
+
+/** Whether the caller has a capability with a permission: `read`, `write` or `*`. A role session has none. */
+export function hasCapability({ user, requester }: Caller, type: string, permission: string): boolean {
+  const granted = requester.role ? [] : (user.caps.find(({ name }) => name === type)?.value.split(/[,\s]+/) ?? [])
+  return granted.includes('*') || granted.includes(permission)
+}
+
+/** Returns the reason why the caller cannot change a user that has rights over the whole gateway. */
+export function refusalToManage(caller: Caller, target: User): string | undefined {
+  if (caller.requester.admin || hasCapability(caller, 'users', 'write')) return undefined
+  const isStronger = target.admin || target.caps.some(({ name, value }) => !hasCapability(caller, name, value))
+  return isStronger ? 'the user has the admin flag or capabilities, which apply to the whole gateway' : undefined
+}

@@ -1,0 +1,31 @@
+// The three ways in which a caller of release 9d14cb47 could gain rights.
+import { afterEach, beforeEach, expect, test } from 'vitest'
+import { changeCaps } from '../../../../src/rgw/mod.ts'
+import { addAccount, addUser, setPolicy } from '../accounts/harness.ts'
+import { type Fixture, startFixture } from '../harness.ts'
+import { allow, call, outcome } from '../iam/harness.ts'
+
+const RED = '111111111111'
+
+let fixture: Fixture
+beforeEach(async () => {
+  fixture = await startFixture()
+})
+afterEach(() => fixture.stop())
+
+test("an account's administrators cannot create a key for a member that has rights over the gateway", async () => {
+  const root = await addAccount(fixture, RED)
+  const manager = await addUser(fixture, 'manager', { accountId: RED })
+  await setPolicy(fixture, `${RED}-manager`, allow('iam:*'))
+  for (const name of ['plain', 'operator', 'admin']) await addUser(fixture, name, { accountId: RED })
+  await changeCaps(fixture.rgw.store, `${RED}-operator`, 'users=read', true)
+  await fixture.rgw.users.modify(`${RED}-admin`, { admin: true })
+  for (const by of [root, manager]) {
+    expect(outcome(await call(fixture, 'CreateAccessKey', { UserName: 'plain' }, by))).toBe('ok')
+    for (const UserName of ['operator', 'admin']) {
+      const reply = await call(fixture, 'CreateAccessKey', { UserName }, by)
+      expect(outcome(reply)).toBe('AccessDenied')
+      expect(reply.body).toContain('the admin flag or capabilities')
+    }
+  }
+})
