@@ -7,6 +7,7 @@ import { S3Error, s3ErrorOf } from '../common/errors.ts'
 import { ServiceError } from '../common/service-error.ts'
 import type { StallGuard } from '../common/stall-guard.ts'
 import { readParams } from '../iam/call.ts'
+import { limitOfKey } from '../identity/guard.ts'
 import { bucketOfHost, type ParsedRequest, type WireRequest } from '../request/request.ts'
 import type { S3Response } from '../s3/operation.ts'
 import { accountOperations } from './accounts.ts'
@@ -95,11 +96,13 @@ async function serve(
   const [operation, selector] = operationOf(request, params)
   const { env, log } = store.context
   const context = { who, peer, headers, region: verified.claim.scope.region, nowMs: env.clock.now() }
-  const may = (capability: string): boolean => refusalOf(user, context, capability) === undefined
+  const limit = (capability: string): string | undefined =>
+    ['users=read', 'users=write', 'metadata=read'].includes(capability) ? limitOfKey({ user, requester: who }) : undefined
+  const may = (capability: string): boolean => (refusalOf(user, context, capability) ?? limit(capability)) === undefined
   // The query is omitted, because it can contain a secret key.
   const action = `${method} /admin/${key}${selector && `?${selector}`}`
   if (!operation.needs.some(may)) {
-    const reason = refusalOf(user, context, operation.needs[0] as string)
+    const reason = refusalOf(user, context, operation.needs[0] as string) ?? limit(operation.needs[0] as string)
     log.info({ id, user: user.uid, action, reason }, 'access denied')
     throw new S3Error('AccessDenied', `User '${user.uid}' cannot call ${action}: ${reason}.`)
   }

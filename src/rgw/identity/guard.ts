@@ -21,3 +21,10 @@ export function refusalToManage(caller: Caller, target: User): string | undefine
   const isStronger = target.admin || target.caps.some(({ name, value }) => !hasCapability(caller, name, value))
   return isStronger ? 'the user has the admin flag or capabilities, which apply to the whole gateway' : undefined
 }
+
+/** Returns the reason why the caller's key is weaker than its user. Such a key can neither create keys nor see secret keys. */
+export function limitOfKey({ user, requester }: Caller): string | undefined {
+  const service = user.keys.find(({ accessKey }) => accessKey === requester.serviceAccount)?.service
+  const isLimited = service?.expiresMs !== undefined || service?.policy !== undefined
+  return isLimited ? 'a service account with an expiry or a policy cannot create, change or read access keys' : undefined
+}

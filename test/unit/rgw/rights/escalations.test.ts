@@ -2,8 +2,9 @@
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { changeCaps } from '../../../../src/rgw/mod.ts'
 import { addAccount, addUser, setPolicy } from '../accounts/harness.ts'
-import { type Fixture, startFixture } from '../harness.ts'
-import { allow, call, outcome } from '../iam/harness.ts'
+import { credentials, type Fixture, startFixture } from '../harness.ts'
+import { allow, call, outcome, policy } from '../iam/harness.ts'
+import { askSigned } from '../wire.ts'
 
 const RED = '111111111111'
 
@@ -28,4 +29,19 @@ test("an account's administrators cannot create a key for a member that has righ
       expect(reply.body).toContain('the admin flag or capabilities')
     }
   }
+})
+
+test.each([
+  ['an expiry', { expiresMs: Date.now() + 3_600_000 }],
+  ['a policy', { policy: policy(allow('rgw:*')) }],
+])("an admin's key with %s neither creates nor reads a key through the Admin Operations API", async (_, limit) => {
+  const by = { accessKey: 'limited', secret: 'limited-secret' }
+  await fixture.rgw.users.addKey('tester', { accessKey: by.accessKey, secretKey: by.secret, service: { name: '', description: '', ...limit } })
+  for (const line of ['PUT user?key&uid=tester', 'POST user?uid=tester&generate-key=true', 'PUT user?uid=new&display-name=New']) {
+    const [method = '', path] = line.split(' ')
+    expect((await askSigned(fixture, method, `/admin/${path}`, by)).status, line).toBe(403)
+  }
+  for (const path of ['user?uid=tester', 'metadata/user?key=tester'])
+    expect((await askSigned(fixture, 'GET', `/admin/${path}`, by)).body).not.toContain(credentials.secretAccessKey)
+  expect((await askSigned(fixture, 'GET', '/admin/user?uid=tester', by)).status).toBe(200)
 })
