@@ -63,7 +63,7 @@ export function prohibition(call: ServiceCall, question: AccessQuery): Refusal |
 }
 
 /** Whether the user has the radosgw-admin capability for an action. */
-function hasCapability({ user }: ServiceCall, action: string): boolean {
+export function hasCapability({ user }: ServiceCall, action: string): boolean {
   const type = /Role/.test(action)
     ? 'roles'
     : /OpenID/.test(action)

@@ -5,7 +5,7 @@ import { ServiceError } from '../common/service-error.ts'
 import { refusalToManage } from '../identity/guard.ts'
 import type { S3Response } from '../s3/operation.ts'
 import { accountOperations } from './account.ts'
-import { accessDenied, authorize } from './authorize.ts'
+import { accessDenied, authorize, hasCapability } from './authorize.ts'
 import { answerOf, errorOf, type ServiceCall, type ServiceOperation, type ServiceRequest } from './call.ts'
 import { USER } from './entities.ts'
 import { groupOperations } from './groups.ts'
@@ -47,7 +47,7 @@ export const servedOperations: ReadonlyMap<string, ServedOperation> = new Map([
 /** Refuses a change to a user that has more rights than the caller. @throws ServiceError AccessDenied. */
 async function guardUser(call: ServiceCall, name: string): Promise<void> {
   const target = /^(?:Get|List|CreateUser)/.test(name) ? undefined : await USER.find(call, USER.nameIn(call))
-  const reason = target && refusalToManage(call, target)
+  const reason = target && refusalToManage(call, target, !call.requester.role && hasCapability(call, `iam:${name}`))
   if (reason) throw accessDenied(call, `iam:${name}`, '*', { reason, cause: `because ${reason}` })
 }
 

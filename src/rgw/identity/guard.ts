@@ -1,6 +1,9 @@
 // The guard behind every administration API: a caller cannot obtain, change or see credentials that have more rights, a wider scope or a
 // longer life than its own.
+
+import { ownerOf } from '../access/accounts.ts'
 import type { Requester } from '../access/policy.ts'
+import { isRoot, ownerIdOf } from '../access/principals.ts'
 import type { User } from './users.ts'
 
 /** The authenticated sender of an administrative call. For a role session, `user` is the user that opened the session. */
@@ -15,11 +18,16 @@ export function hasCapability({ user, requester }: Caller, type: string, permiss
   return granted.includes('*') || granted.includes(permission)
 }
 
-/** Returns the reason why the caller cannot change a user that has rights over the whole gateway. */
-export function refusalToManage(caller: Caller, target: User): string | undefined {
-  if (caller.requester.admin || hasCapability(caller, 'users', 'write')) return undefined
-  const isStronger = target.admin || target.caps.some(({ name, value }) => !hasCapability(caller, name, value))
-  return isStronger ? 'the user has the admin flag or capabilities, which apply to the whole gateway' : undefined
+/** Returns the reason why the caller cannot change a user. @param isByCapability whether a capability grants the call, and not a policy. */
+export function refusalToManage(caller: Caller, target: User, isByCapability: boolean): string | undefined {
+  const { requester } = caller
+  if (requester.admin || hasCapability(caller, 'users', 'write')) return undefined
+  if (target.admin || target.caps.some(({ name, value }) => !hasCapability(caller, name, value)))
+    return 'the user has the admin flag or capabilities, which apply to the whole gateway'
+  if (isByCapability) return undefined
+  if (ownerOf(target) !== ownerIdOf(requester)) return 'the user belongs to another account'
+  const isTargetRoot = target.accountRoot || ownerOf(target) === target.uid
+  return isTargetRoot && !isRoot(requester) ? "the user is the account's root user" : undefined
 }
 
 /** Returns the reason why the caller's key is weaker than its user. Such a key can neither create keys nor see secret keys. */

@@ -174,8 +174,9 @@ const kindsFor = ({ kinds }: Caller, { action }: Probe): Kind[] =>
     kind === 'trust' ? action.startsWith('sts:Assume') : kind !== 'bucket' || (action.startsWith('s3:') && action !== 's3:CreateBucket'),
   )
 
-/** The topics belong to another user, so SNS refuses in any case, and only the message shows a Deny. */
-const isRefusal = ({ code, body }: Reply): boolean => code === 'AccessDenied' || body.includes('explicit deny')
+/** The topics and the IAM entities belong to another user. Calls on them are refused in any case, so only the message shows a Deny. */
+const isRefusal = ({ code, body }: Reply): boolean =>
+  (code === 'AccessDenied' && !body.includes('belongs to another account')) || body.includes('explicit deny')
 
 /** The keys whose Deny is refused or has no effect on a request, or has an effect on other values too. */
 async function failures(caller: Caller, kind: Kind, probe: Probe, values: Params, { control = true } = {}): Promise<string[]> {

@@ -85,7 +85,7 @@ test.each([
 ])("an admin's IAM user with %s cannot reach a standalone user", async (_what, statement) => {
   const fixture = await startFixture()
   try {
-    await populate(fixture, provider)
+    await populate(fixture, provider, {}, {})
     const member = await createMember(fixture, 'member')
     if (statement) await must(call(fixture, 'PutUserPolicy', { UserName: 'member', PolicyName: 'p', PolicyDocument: policy(statement) }))
     const onUsers = managing.filter(({ name, input }) => input.members?.['UserName'] && name !== 'CreateUser')

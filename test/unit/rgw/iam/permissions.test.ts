@@ -87,9 +87,7 @@ test.each(guarded)('$service $name needs its actions on its resource, and nothin
     const withAccount = resource.replace(/:(?:default)?::/, ':eu-west-1:123456789012:')
     expect(await may(allow('*'), { Effect: 'Deny', Action: '*', Resource: withAccount }), `Deny on ${withAccount}`).toBe(false)
   }
-  // These standalone users are outside the group's account, so the action must also be allowed on them.
-  const member = /UserToGroup|UserFromGroup/.test(name) ? [resource.replace(':group/', ':user/')] : []
-  expect(await may(allow(actions, [resource, ...member]))).toBe(true)
+  expect(await may(allow(actions, resource))).toBe(true)
 })
 
 test('the gateway serves exactly the operations that policies are checked against', async () => {

@@ -26,19 +26,24 @@ const tags = [
 ]
 const trust = policy(trusting('*', { Condition: { StringEqualsIfExists: { 'sts:ExternalId': 'agreed' } } }))
 
-/** The groups and policies of the shared namespace belong to the fixture's admin. */
+/** The users, groups and policies of the shared namespace belong to the fixture's admin. */
 const ownedBy = (account: Membership): Membership => (account.accountId ? account : { rootUid: 'tester' })
 export const samplePolicy = (name: string, account: Membership = {}): string => policyArn({ name, path: PATH, ...ownedBy(account) })
 
-/** `full` and `other` have two of everything. `empty` can be deleted. By default, the users are standalone users. */
-export async function populate(fixture: Fixture, provider: IdentityProvider, account: Membership = {}): Promise<void> {
+/** `full` and `other` have two of everything. `empty` can be deleted. @param ofUsers the account of the users. */
+export async function populate(
+  fixture: Fixture,
+  provider: IdentityProvider,
+  account: Membership = {},
+  ofUsers = ownedBy(account),
+): Promise<void> {
   const { users, roles, groups, policies, providers, events } = fixture.rgw.store
   const scope = scopeOf(account)
   const inline = ['p', 'q'].map((name) => ({ name, value: policy(allow(`s3:Get${name}*`)) }))
   const filled = { policies: inline, attached: [READ_ONLY, ADMINISTRATOR, samplePolicy('full', account)] }
   const groupIds: string[] = []
   for (const name of ['full', 'other', 'empty']) {
-    await users.create({ uid: name, displayName: name, keyless: true, path: PATH, tags, boundary: BOUNDARY, ...account })
+    await users.create({ uid: name, displayName: name, keyless: true, path: PATH, tags, boundary: BOUNDARY, ...ofUsers })
     await roles.create({ name, trust, path: PATH, tags, boundary: BOUNDARY, ...account })
     groupIds.push((await groups.create({ name, path: PATH, ...ownedBy(account) })).id)
     await policies.create({ name, path: PATH, tags, document: policy(allow('s3:List*')), ...ownedBy(account) })

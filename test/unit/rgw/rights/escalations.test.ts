@@ -4,6 +4,7 @@ import { changeCaps } from '../../../../src/rgw/mod.ts'
 import { addAccount, addUser, setPolicy } from '../accounts/harness.ts'
 import { credentials, type Fixture, startFixture } from '../harness.ts'
 import { allow, call, outcome, policy } from '../iam/harness.ts'
+import { Admin, keysOf } from '../minio/harness.ts'
 import { askSigned } from '../wire.ts'
 
 const RED = '111111111111'
@@ -36,7 +37,11 @@ test.each([
   ['a policy', { policy: policy(allow('rgw:*')) }],
 ])("an admin's key with %s neither creates nor reads a key through the Admin Operations API", async (_, limit) => {
   const by = { accessKey: 'limited', secret: 'limited-secret' }
-  await fixture.rgw.users.addKey('tester', { accessKey: by.accessKey, secretKey: by.secret, service: { name: '', description: '', ...limit } })
+  await fixture.rgw.users.addKey('tester', {
+    accessKey: by.accessKey,
+    secretKey: by.secret,
+    service: { name: '', description: '', ...limit },
+  })
   for (const line of ['PUT user?key&uid=tester', 'POST user?uid=tester&generate-key=true', 'PUT user?uid=new&display-name=New']) {
     const [method = '', path] = line.split(' ')
     expect((await askSigned(fixture, method, `/admin/${path}`, by)).status, line).toBe(403)
@@ -45,3 +50,19 @@ test.each([
     expect((await askSigned(fixture, 'GET', `/admin/${path}`, by)).body).not.toContain(credentials.secretAccessKey)
   expect((await askSigned(fixture, 'GET', '/admin/user?uid=tester', by)).status).toBe(200)
 })
+
+test.each([true, false])(
+  'a consoleAdmin with IAMFullAccess gets no key of its root or of another account (admin flag: %s)',
+  async (admin) => {
+    const root = new Admin(fixture)
+    const manager = await root.addUser('manager')
+    await root.addUser('colleague')
+    await root.must('POST idp/builtin/policy/attach', { policies: ['consoleAdmin'], user: 'manager' })
+    await manager.must('POST idp/builtin/policy/attach', { policies: ['IAMFullAccess'], user: 'manager' })
+    await addUser(fixture, 'stranger')
+    await fixture.rgw.users.modify('tester', { admin })
+    const create = async (UserName: string): Promise<string> =>
+      outcome(await call(fixture, 'CreateAccessKey', { UserName }, keysOf('manager')))
+    expect([await create('tester'), await create('stranger'), await create('colleague')]).toEqual(['AccessDenied', 'AccessDenied', 'ok'])
+  },
+)
