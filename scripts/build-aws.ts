@@ -2,7 +2,7 @@
 import { join } from 'node:path'
 import { build, type Metafile, type Plugin } from 'esbuild'
 
-const SOURCE = join(import.meta.dirname, '../src/rgw/s3-client/aws-packages.ts')
+const SOURCE = join(import.meta.dirname, '../src/rgw/remote/aws-packages.ts')
 /** It is in the same folder as the chunk that requires it. */
 const AWS_FILE = 'aws-credentials.cjs'
 
@@ -11,7 +11,7 @@ export const requireAws: Plugin = {
   name: 'require-aws',
   setup({ onResolve, onLoad }) {
     onResolve({ filter: /aws-credentials\.cjs$/ }, ({ path }) => ({ path, external: true }))
-    onLoad({ filter: /s3-client[\\/]aws-packages\.ts$/ }, async () => ({
+    onLoad({ filter: /remote[\\/]aws-packages\.ts$/ }, async () => ({
       contents: `export const { ${Object.keys(await import(SOURCE)).join(', ')} } = require('./${AWS_FILE}')`,
     }))
   },

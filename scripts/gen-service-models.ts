@@ -1,11 +1,11 @@
-// Writes src/rgw/iam/service-models.ts: the input parameters of the IAM, STS and SNS operations that the gateway serves, from AWS's
+// Writes src/rgw/api/iam/service-models.ts: the input parameters of the IAM, STS and SNS operations that the gateway serves, from AWS's
 // service models as botocore ships them.
 //
 //   node scripts/gen-service-models.ts SITE-PACKAGES/botocore/data && npm run format
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
-import { iamActions, snsActions } from '../src/rgw/access/known-actions.ts'
+import { iamActions, snsActions } from '../src/rgw/access/policies/known-actions.ts'
 
 interface Reference {
   readonly shape: string
@@ -86,4 +86,4 @@ export const serviceModels: Readonly<Record<'iam' | 'sts' | 'sns', ServiceModel>
 ${tables.join('\n')}
 }
 `
-writeFileSync(join(import.meta.dirname, '..', 'src', 'rgw', 'iam', 'service-models.ts'), text)
+writeFileSync(join(import.meta.dirname, '..', 'src', 'rgw', 'api', 'iam', 'service-models.ts'), text)

@@ -38,7 +38,7 @@ export async function checkS3(asked: ClusterOptions): Promise<void> {
   if (typeof asked.s3Tls === 'object') await readFiles(asked.s3Tls)
   if (typeof asked.s3AnyCredentials === 'string' && asked.s3AnyCredentials !== 'everywhere')
     throw invalid(`s3AnyCredentials must be true, false or 'everywhere', not ${JSON.stringify(asked.s3AnyCredentials)}`)
-  if (asked.s3Webhooks) (await import('../../src/rgw/events/webhooks.ts')).checkWebhooks(asked.s3Webhooks)
+  if (asked.s3Webhooks) (await import('../../src/rgw/workers/events/webhooks.ts')).checkWebhooks(asked.s3Webhooks)
   for (const [name, access] of Object.entries(asked.publicBuckets ?? {})) {
     if (!buckets.includes(name))
       throw invalid(`publicBuckets names the bucket '${name}', which is not in the option 'buckets': add it there`)

@@ -1,8 +1,8 @@
 // The gateway's store as a backup uses it: without the background repairs of a gateway.
 import { Options, silentLogger } from '../base/mod.ts'
 import type { Rados } from '../librados/mod.ts'
-import { Store } from '../rgw/store.ts'
-import { type Bucket, defaultLimits, listAllKeys, type Pools } from '../rgw/stored.ts'
+import { Store } from '../rgw/service/store.ts'
+import { type Bucket, defaultLimits, listAllKeys, type Pools } from '../rgw/stored-format.ts'
 
 /** The store never repairs a pending entry, because it only reads, or writes a bucket that no client can reach yet. */
 export function storeOn({ env }: Rados, pools: Pools): Store {

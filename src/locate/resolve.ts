@@ -118,7 +118,7 @@ async function resolveRados(rados: Rados, { pool, oid }: TargetOf<'rados'>, { na
 async function resolveS3(rados: Rados, { bucket, key, offset }: TargetOf<'s3'>): Promise<LocateResult> {
   const [{ openStore, whereIsS3Object }, { clusterKindOf, gatewayPoolNames }] = await Promise.all([
     import('../rgw/mod.ts'),
-    import('../rgw/stored.ts'),
+    import('../rgw/stored-format.ts'),
   ])
   const { meta } = gatewayPoolNames(await clusterKindOf(rados))
   if (!rados.listPools().some(({ name }) => name === meta)) {

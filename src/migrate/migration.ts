@@ -1,7 +1,7 @@
 // A migration between this cluster and a remote S3 server: identities first, then each bucket, and at last the settings that act on objects.
 import { Options as ConfigOptions, type FormatSource, SepiolaError, silentLogger } from '../base/mod.ts'
 import type { Env } from '../env/mod.ts'
-import { defaultLimits, ensurePools, isCode, localS3, type RgwRados, S3Error, Store, type Webhook } from '../rgw/migration/mod.ts'
+import { defaultLimits, ensurePools, isCode, localS3, type RgwRados, S3Error, Store, type Webhook } from '../rgw/for-migration.ts'
 import {
   isRefusal,
   isUnanswered,
@@ -11,7 +11,7 @@ import {
   type S3Endpoint,
   type Transport,
   textIn,
-} from '../rgw/s3-client/mod.ts'
+} from '../rgw/remote/mod.ts'
 import { IdentityImport } from './identities/create.ts'
 import type { Identities } from './identities/types.ts'
 import type { Location } from './locations.ts'

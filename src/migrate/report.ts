@@ -1,6 +1,6 @@
 // The report of a migration: progress, totals, and everything that it left behind. Items are passed on and counted, never collected.
 import { SepiolaError } from '../base/mod.ts'
-import { S3Error, ServiceError } from '../rgw/migration/mod.ts'
+import { S3Error, ServiceError } from '../rgw/for-migration.ts'
 
 /** Notes can quote a server, so their number is limited. */
 const NOTES_MAX = 200

@@ -1,8 +1,9 @@
 // Names that earlier releases exported. They remain as aliases, so that existing programs keep working.
-import type { BulkOptions } from './admin/buckets.ts'
-import type { S3ObjectExtent, S3ObjectLocation } from './admin/locate.ts'
-import type { GcResult } from './bucket/gc-early.ts'
+
 import type { InProcessRequest, InProcessResponse } from './gateway/in-process.ts'
+import type { BulkOptions } from './service/admin/buckets.ts'
+import type { S3ObjectExtent, S3ObjectLocation } from './service/admin/locate.ts'
+import type { GcResult } from './storage/buckets/gc-early.ts'
 
 /** @deprecated Use `BulkOptions`. */
 export type Work = BulkOptions

@@ -1,5 +1,13 @@
 // The S3 gateway: `startRgw` serves S3 over a librados connection, `UserStore` manages its users.
-export { type AccessTest, policy, testAccess } from './admin/access.ts'
+
+export { isBucketName } from './common/bucket-names.ts'
+export * from './deprecated.ts'
+export { checkFault, type S3Fault } from './gateway/faults.ts'
+/** @internal */
+export { Front } from './gateway/front.ts'
+export type { InProcessRequest, InProcessResponse } from './gateway/in-process.ts'
+export { type Rgw, type RgwOptions, startRgw } from './gateway/start.ts'
+export { type AccessTest, policy, testAccess } from './service/admin/access.ts'
 export {
   type BulkOptions,
   checkUser,
@@ -9,17 +17,17 @@ export {
   radosObjectsOf,
   removeBucket,
   unlinkBucket,
-} from './admin/buckets.ts'
-export { checkBucket } from './admin/check.ts'
-export { garbageList } from './admin/gc.ts'
-export { userJson } from './admin/json.ts'
-export { lifecycleGet, lifecycleList, lifecycleProcess } from './admin/lifecycle.ts'
-export { type S3ObjectExtent, type S3ObjectLocation, whereIsS3Object } from './admin/locate.ts'
-export { objectManifest, objectStat, putObject, reindexObject, removeObject } from './admin/objects.ts'
-export { openStore } from './admin/open-store.ts'
-export { notificationList, topicGet, topicList } from './admin/topics.ts'
-export { bucketStats, limitCheck, userStats } from './admin/usage.ts'
-export { renameUser } from './admin/user-changes.ts'
+} from './service/admin/buckets.ts'
+export { checkBucket } from './service/admin/check.ts'
+export { garbageList } from './service/admin/gc.ts'
+export { userJson } from './service/admin/json.ts'
+export { lifecycleGet, lifecycleList, lifecycleProcess } from './service/admin/lifecycle.ts'
+export { type S3ObjectExtent, type S3ObjectLocation, whereIsS3Object } from './service/admin/locate.ts'
+export { objectManifest, objectStat, putObject, reindexObject, removeObject } from './service/admin/objects.ts'
+export { openStore } from './service/admin/open-store.ts'
+export { notificationList, topicGet, topicList } from './service/admin/topics.ts'
+export { bucketStats, limitCheck, userStats } from './service/admin/usage.ts'
+export { renameUser } from './service/admin/user-changes.ts'
 export {
   attach,
   attachedJson,
@@ -29,7 +37,7 @@ export {
   type SubuserChange,
   setSubuser,
   subuserNames,
-} from './admin/users.ts'
+} from './service/admin/users.ts'
 export {
   metadataGet,
   metadataList,
@@ -39,20 +47,13 @@ export {
   zonegroupList,
   zoneJson,
   zoneList,
-} from './admin/zone.ts'
-export { collectEarly, type GcResult } from './bucket/gc-early.ts'
-export { isBucketName } from './common/bucket-names.ts'
-export * from './deprecated.ts'
-export type { S3EventListener } from './events/mod.ts'
-export type { S3Event } from './events/record.ts'
-/** @internal */
-export { Front } from './front.ts'
-export { checkFault, type S3Fault } from './gateway/faults.ts'
-export type { InProcessRequest, InProcessResponse } from './gateway/in-process.ts'
-export { providerJson } from './identity/providers.ts'
-export { checkPolicy } from './identity/records.ts'
-export { checkSessionLength, type Role, roleJson } from './identity/roles.ts'
-export { UserStore } from './identity/user-store.ts'
-export { type AccessKey, checkKey, checkUid, type User, type UserChange } from './identity/users.ts'
-export { type Rgw, type RgwOptions, startRgw } from './rgw.ts'
-export type { Store } from './store.ts'
+} from './service/admin/zone.ts'
+export type { Store } from './service/store.ts'
+export { collectEarly, type GcResult } from './storage/buckets/gc-early.ts'
+export { providerJson } from './storage/identities/providers.ts'
+export { checkPolicy } from './storage/identities/records.ts'
+export { checkSessionLength, type Role, roleJson } from './storage/identities/roles.ts'
+export { UserStore } from './storage/identities/user-store.ts'
+export { type AccessKey, checkKey, checkUid, type User, type UserChange } from './storage/identities/users.ts'
+export type { S3EventListener } from './workers/events/mod.ts'
+export type { S3Event } from './workers/events/record.ts'

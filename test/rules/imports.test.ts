@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { cyclesOf } from './sources/cycles.ts'
-import { isShell, moduleOf, modules } from './sources/modules.ts'
+import { gatewayLayers, isShell, moduleOf, modules } from './sources/modules.ts'
 import { blank, files, filesIn, type Import, importsOf, isLocal, lines, read, root, target } from './sources/reader.ts'
 
 const allImports = files.flatMap(importsOf)
@@ -47,23 +47,23 @@ const packages: Readonly<Record<string, readonly string[]>> = {
   'classic-level': ['src/env/node/'],
   '@opentelemetry/exporter-trace-otlp-proto': ['src/env/node/otlp.ts'],
   '@opentelemetry/resources': ['src/env/node/otlp.ts'],
-  '@aws-sdk/credential-provider-http': ['src/rgw/s3-client/aws-packages.ts'],
-  '@aws-sdk/credential-provider-ini': ['src/rgw/s3-client/aws-packages.ts'],
-  '@aws-sdk/credential-provider-web-identity': ['src/rgw/s3-client/aws-packages.ts'],
-  '@smithy/core': ['src/rgw/s3-client/aws-packages.ts'],
-  '@smithy/credential-provider-imds': ['src/rgw/s3-client/aws-packages.ts'],
+  '@aws-sdk/credential-provider-http': ['src/rgw/remote/aws-packages.ts'],
+  '@aws-sdk/credential-provider-ini': ['src/rgw/remote/aws-packages.ts'],
+  '@aws-sdk/credential-provider-web-identity': ['src/rgw/remote/aws-packages.ts'],
+  '@smithy/core': ['src/rgw/remote/aws-packages.ts'],
+  '@smithy/credential-provider-imds': ['src/rgw/remote/aws-packages.ts'],
   pino: ['src/env/node/'],
   vitest: ['src/entry/vitest.ts'],
   testcontainers: ['cluster/containers/'],
   '@grpc/grpc-js': ['src/mon/grpc/'],
-  '@fastify/busboy': ['src/rgw/post/'],
+  '@fastify/busboy': ['src/rgw/api/post/'],
   ssh2: ['src/cephfs/sftp/'],
   preact: ['dashboard/page/'],
   '@preact/signals': ['dashboard/page/'],
-  re2js: ['src/base/caps/argument-rules.ts', 'src/rgw/events/filter.ts'],
+  re2js: ['src/base/caps/argument-rules.ts', 'src/rgw/workers/events/filter.ts'],
   chardet: ['dashboard/page/browse/'],
   uplot: ['dashboard/page/'],
-  '@noble/hashes': ['dashboard/lab/runtime/', 'src/rgw/minio/derived-keys.ts'],
+  '@noble/hashes': ['dashboard/lab/runtime/', 'src/rgw/api/minio/derived-keys.ts'],
   '@noble/ciphers': ['dashboard/lab/runtime/'],
   buffer: ['dashboard/lab/runtime/'],
   events: ['dashboard/lab/runtime/'],
@@ -176,6 +176,25 @@ describe('modules', () => {
       }),
     ]
     expect(lines(problems)).toBe('')
+  })
+})
+
+describe('the gateway', () => {
+  const partsOf = (file: string): string[] => file.split('/').slice(2)
+  /** The files beside the layers only export. */
+  const layerOf = (file: string): number =>
+    partsOf(file).length === 1 ? gatewayLayers.length : gatewayLayers.indexOf(partsOf(file)[0] as string)
+  const inside = local.filter((i) => moduleOf(i.from) === 'src/rgw' && moduleOf(target(i)) === 'src/rgw')
+
+  test('every folder is a layer, and no layer imports a higher layer', () => {
+    expect(lines(filesIn('src/rgw').filter((file) => layerOf(file) < 0))).toBe('')
+    expect(lines(inside.filter((i) => layerOf(i.from) < layerOf(target(i))).map((i) => `${i.from} may not import ${target(i)}`))).toBe('')
+  })
+
+  test('no API imports another', () => {
+    const apiOf = (file: string): string | undefined => (partsOf(file)[0] === 'api' ? partsOf(file)[1] : undefined)
+    const problems = inside.filter((i) => apiOf(i.from) && apiOf(target(i)) && apiOf(i.from) !== apiOf(target(i)))
+    expect(lines(problems.map((i) => `${i.from} may not import ${target(i)}`))).toBe('')
   })
 })
 

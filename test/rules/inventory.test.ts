@@ -4,7 +4,7 @@ import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { type Fate, INVENTORY, kindOfConfigKey, namesIn, type StoredNames } from '../../src/backup/inventory/kinds.ts'
-import { gatewayPoolNames } from '../../src/rgw/stored.ts'
+import { gatewayPoolNames } from '../../src/rgw/stored-format.ts'
 import { inventoryOf, RELEASED } from './formats/inventory.ts'
 
 const root = join(import.meta.dirname, '..', '..')

@@ -1,5 +1,5 @@
 // The replication view: the backlog of each destination, the failed versions, and the registered targets.
-import type { ReplicationStatus } from '../../../src/rgw/admin/replication-status.ts'
+import type { ReplicationStatus } from '../../../src/rgw/service/admin/replication-status.ts'
 import { Action, ask, Badge, Card, CommandLine, formatBytes, formatDuration, formatNumber, Loaded, Table, useFetched } from '../kit/mod.ts'
 import { latest } from '../live/store.ts'
 import { text } from './texts.ts'

@@ -1,5 +1,5 @@
 // Metrics of bucket replication. They are read from the queues, so they stay correct while no gateway runs.
-import { replicationStatus } from '../../../src/rgw/admin/mod.ts'
+import { replicationStatus } from '../../../src/rgw/service/admin/mod.ts'
 import type { ClusterHost } from '../host.ts'
 import { withStore } from '../s3/store.ts'
 import type { Scrape } from './scrape.ts'

@@ -1,6 +1,7 @@
 // Sign-in with an S3 access key. The gateway's own lookup decides whether the key works.
-import { holderOf, type KeyHolder } from '../../../src/rgw/auth/key-holder.ts'
+
 import type { Store } from '../../../src/rgw/mod.ts'
+import { holderOf, type KeyHolder } from '../../../src/rgw/service/callers/key-holder.ts'
 import type { ClusterHost } from '../host.ts'
 import { HttpError, type UserKey } from '../http/route.ts'
 import { isSameSecret } from '../http/secrets.ts'

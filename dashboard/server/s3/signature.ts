@@ -8,7 +8,7 @@ import {
   signingKey,
   stringToSign,
   uriEncode,
-} from '../../../src/rgw/signatures/canonical.ts'
+} from '../../../src/rgw/access/signatures/canonical.ts'
 import type { UserKey } from '../http/route.ts'
 
 const ALGORITHM = 'AWS4-HMAC-SHA256'

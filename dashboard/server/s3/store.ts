@@ -1,7 +1,7 @@
 // Opens the gateway's store for one piece of work. Each store starts with empty caches, so it sees every earlier change.
 import type { Rados } from '../../../src/librados/mod.ts'
 import { openStore } from '../../../src/rgw/mod.ts'
-import { Store } from '../../../src/rgw/store.ts'
+import { Store } from '../../../src/rgw/service/store.ts'
 import type { ClusterHost } from '../host.ts'
 import { HttpError } from '../http/route.ts'
 import { READ_MS, withTimeout } from '../timeouts.ts'

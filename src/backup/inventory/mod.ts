@@ -1,6 +1,6 @@
 // The inventory's part in a backup: it names what the other kinds of data leave out, and holds the users' `config-key` entries.
 import { compareUtf8, equalBytes, fromUtf8, utf8 } from '../../base/mod.ts'
-import { clusterKindOf } from '../../rgw/stored.ts'
+import { clusterKindOf } from '../../rgw/stored-format.ts'
 import { command } from '../pools/monitors.ts'
 import type { DataKind, RestoreContext, RestoreStep, SectionReader } from '../section.ts'
 import { configKeyValue } from './config-keys.ts'

@@ -1,6 +1,6 @@
 // The cluster that a survey examines, and the form of a detector.
 import type { Rados } from '../../librados/mod.ts'
-import type { ClusterKind } from '../../rgw/stored.ts'
+import type { ClusterKind } from '../../rgw/stored-format.ts'
 import { command } from '../pools/monitors.ts'
 import type { KindId } from './kinds.ts'
 

@@ -4,8 +4,17 @@ import { pb } from '../../../proto/mod.ts'
 import { SepiolaError, xxh32 } from '../../base/mod.ts'
 import { absent } from '../../librados/mod.ts'
 import type { Pool } from '../../maps/mod.ts'
-import type { Store } from '../../rgw/store.ts'
-import { type Bucket, decodeRecord, ensurePools, keyOfHead, listIndexRecords, pendingName, readEntry, S3Error } from '../../rgw/stored.ts'
+import type { Store } from '../../rgw/service/store.ts'
+import {
+  type Bucket,
+  decodeRecord,
+  ensurePools,
+  keyOfHead,
+  listIndexRecords,
+  pendingName,
+  readEntry,
+  S3Error,
+} from '../../rgw/stored-format.ts'
 import { hasCode } from '../errors.ts'
 import { listedEntry, storeOn } from '../gateway-store.ts'
 import { hasGateway, strayAmongBuckets } from './pool-contents.ts'

@@ -2,7 +2,7 @@
 import { pb } from '../../../proto/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
 import { absent, type IoCtx, type ObjectStat } from '../../librados/mod.ts'
-import { ByteBudget } from '../../rgw/stored.ts'
+import { ByteBudget } from '../../rgw/stored-format.ts'
 import { captureObject, readObject } from '../object-data.ts'
 import type { BackupRecord, CaptureContext, ChunkId, ChunkReader, SectionWriter } from '../section.ts'
 import { captureAttributes, readAttributes } from './attributes.ts'

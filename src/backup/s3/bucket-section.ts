@@ -4,7 +4,7 @@
 // A record without a value is a hole. It stands for a RADOS object that the cluster could not read.
 import { pb } from '../../../proto/mod.ts'
 import { EMPTY_BYTES } from '../../base/mod.ts'
-import { type Bucket, decodeRecord } from '../../rgw/stored.ts'
+import { type Bucket, decodeRecord } from '../../rgw/stored-format.ts'
 import { damaged } from '../errors.ts'
 import { decodeValue, joinKey, splitKey } from '../pools/records.ts'
 import type { BackupRecord, ChunkReader, Gap, Lost, ReadContext, SectionReader, Selection } from '../section.ts'

@@ -5,7 +5,7 @@
 import { pb } from '../../../proto/mod.ts'
 import { compareUtf8, EMPTY_BYTES, equalBytes, SepiolaError } from '../../base/mod.ts'
 import { absent } from '../../librados/mod.ts'
-import type { Store } from '../../rgw/store.ts'
+import type { Store } from '../../rgw/service/store.ts'
 import {
   type Bucket,
   clientVersionId,
@@ -21,7 +21,7 @@ import {
   TAG_XATTR,
   tagOf,
   tagValue,
-} from '../../rgw/stored.ts'
+} from '../../rgw/stored-format.ts'
 import { isUnreadable, unlessDamaged } from '../errors.ts'
 import { notInBackup } from '../inventory/survey.ts'
 import { inOrder } from '../pools/ahead.ts'

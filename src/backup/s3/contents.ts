@@ -1,7 +1,7 @@
 // Walks the keys and versions of the buckets in a backup, without a cluster.
 import { pb } from '../../../proto/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
-import { type Bucket, clientVersionId, decodeRecord, splitBucketName } from '../../rgw/stored.ts'
+import { type Bucket, clientVersionId, decodeRecord, splitBucketName } from '../../rgw/stored-format.ts'
 import { lostIfDamaged } from '../errors.ts'
 import { readAttributes } from '../pools/attributes.ts'
 import { decodeValue, splitKey } from '../pools/records.ts'

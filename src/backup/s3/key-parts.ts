@@ -1,8 +1,8 @@
 // Follows the RADOS objects of one key while a bucket is restored, and removes the versions that damage has left incomplete.
 import { pb } from '../../../proto/mod.ts'
 import { absent, type IoCtx } from '../../librados/mod.ts'
-import type { Store } from '../../rgw/store.ts'
-import { type Bucket, clientVersionId, historyName, readWholeHistory, replaceHistory } from '../../rgw/stored.ts'
+import type { Store } from '../../rgw/service/store.ts'
+import { type Bucket, clientVersionId, historyName, readWholeHistory, replaceHistory } from '../../rgw/stored-format.ts'
 import { joinKey } from '../pools/records.ts'
 import type { BackupRecord, RestoreContext, SectionReader } from '../section.ts'
 import { bucketOf, isHole, itemName, ONLY_VERSION } from './bucket-section.ts'

@@ -3,7 +3,7 @@
 import { pb } from '../../../proto/mod.ts'
 import { compareBytes, equalBytes, fromUtf8, joinChunks, SepiolaError } from '../../base/mod.ts'
 import { absent, type IoCtx, isCode } from '../../librados/mod.ts'
-import { decodeRecord, encodeRecord, type Pools, queueName, userBuckets } from '../../rgw/stored.ts'
+import { decodeRecord, encodeRecord, type Pools, queueName, userBuckets } from '../../rgw/stored-format.ts'
 import { isUnreadable, lostIfDamaged } from '../errors.ts'
 import { inOrder } from '../pools/ahead.ts'
 import type { Entry } from '../pools/attributes.ts'
@@ -133,7 +133,7 @@ export async function restoreRecords(context: RestoreContext, pools: Pools): Pro
 
 /**
  * Adds the omap entries that an object lacks. @returns the names of the entries that have another value.
- * @param isTable whether the object is an IAM table (src/rgw/identity/table.ts). Its "i" entries precede the "n" entries that they name.
+ * @param isTable whether the object is an IAM table (src/rgw/storage/identities/table.ts). Its "i" entries precede the "n" entries that they name.
  */
 export async function addEntries(io: IoCtx, oid: string, entries: readonly Entry[], isTable: boolean): Promise<string[]> {
   const ownerOf = ([key, value]: Entry): string => (isTable && key.startsWith('i') ? `n${fromUtf8(value).toLowerCase()}` : key)

@@ -3,7 +3,7 @@
 import { pb } from '../../../proto/mod.ts'
 import { compareBytes, forEachLimit, fromUtf8, requireLatestFormat, SepiolaError, utf8 } from '../../base/mod.ts'
 import { absent, type IoCtx, isCode } from '../../librados/mod.ts'
-import type { Store } from '../../rgw/store.ts'
+import type { Store } from '../../rgw/service/store.ts'
 import {
   type Bucket,
   bucketArn,
@@ -21,7 +21,7 @@ import {
   newTag,
   pendingName,
   plainBucketName,
-} from '../../rgw/stored.ts'
+} from '../../rgw/stored-format.ts'
 import { isDamage } from '../errors.ts'
 import { inOrder } from '../pools/ahead.ts'
 import { type Attributes, type Entry, readAttributes } from '../pools/attributes.ts'

@@ -1,8 +1,8 @@
 // Adds versions from a backup to a bucket that clients use. Each is imported like a replica, with its ID, date and metadata, and commits
 // like a PUT. A version that the bucket has is never replaced.
 import { forEachLimit, SepiolaError } from '../../base/mod.ts'
-import type { Store } from '../../rgw/store.ts'
-import { type Bucket, hasObjectLock, type ImportedContent, readEntry, S3Error } from '../../rgw/stored.ts'
+import type { Store } from '../../rgw/service/store.ts'
+import { type Bucket, hasObjectLock, type ImportedContent, readEntry, S3Error } from '../../rgw/stored-format.ts'
 import { lostIfDamaged } from '../errors.ts'
 import type { RestoreContext, SectionReader } from '../section.ts'
 import { knownDamage } from '../unreadable.ts'

@@ -12,7 +12,7 @@ import {
   stripeName,
   stripesOf,
   unsealKey,
-} from '../../rgw/stored.ts'
+} from '../../rgw/stored-format.ts'
 import { damaged } from '../errors.ts'
 import { inOrder } from '../pools/ahead.ts'
 import { type Entry, readAttributes } from '../pools/attributes.ts'

@@ -2,7 +2,7 @@
 import { pb } from '../../../proto/mod.ts'
 import { SERVER_ROOT_UID } from '../../datadir/layout.ts'
 import { absent, type IoCtx } from '../../librados/mod.ts'
-import { decodeRecord, uniqueIdOf } from '../../rgw/stored.ts'
+import { decodeRecord, uniqueIdOf } from '../../rgw/stored-format.ts'
 import type { RestoreContext } from '../section.ts'
 
 const decode = (bytes: Uint8Array): pb.RgwUser => decodeRecord(pb.RgwUser, bytes, 'a user')

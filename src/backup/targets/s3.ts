@@ -1,7 +1,7 @@
 // A repository under a prefix of an S3 bucket.
 import { hash } from 'node:crypto'
 import { EMPTY_BYTES, SepiolaError } from '../../base/mod.ts'
-import { ignoring, isRefusal, listObjects, type S3Client, type S3Request } from '../../rgw/s3-client/mod.ts'
+import { ignoring, isRefusal, listObjects, type S3Client, type S3Request } from '../../rgw/remote/mod.ts'
 import type { Target, TargetFile } from './types.ts'
 
 const QUOTA_CODES = ['QuotaExceeded', 'XMinioAdminBucketQuotaExceeded']

@@ -1,7 +1,7 @@
 // The `mc admin` commands with which compose files create a user or a key for their application.
 import { randomBytes } from 'node:crypto'
 import { readFileSync } from 'node:fs'
-import { encryptBody, PBKDF2_AES } from '../../rgw/minio/encrypted-body.ts'
+import { encryptBody, PBKDF2_AES } from '../../rgw/api/minio/encrypted-body.ts'
 import { type Client, ignoring } from './client.ts'
 import { ANY, type McCommand, type McCommands } from './command.ts'
 

@@ -1,5 +1,5 @@
 // The `mc` commands that create, configure and remove buckets: mb, rb, version and event add.
-import { contentOf, type XmlElement, xmlDocument } from '../../rgw/xml/mod.ts'
+import { contentOf, type XmlElement, xmlDocument } from '../../rgw/http/xml/mod.ts'
 import { ignoring, keyIn, type Target, textIn } from './client.ts'
 import { ANY, forEach, type McCommand, type McCommands, type McContext } from './command.ts'
 

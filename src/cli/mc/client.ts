@@ -13,8 +13,8 @@ import {
   signingKey,
   stringToSign,
   uriEncode,
-} from '../../rgw/signatures/canonical.ts'
-import { parseTrustedXml, type XmlElement } from '../../rgw/xml/mod.ts'
+} from '../../rgw/access/signatures/canonical.ts'
+import { parseTrustedXml, type XmlElement } from '../../rgw/http/xml/mod.ts'
 import type { Alias } from './aliases.ts'
 
 const IDLE_TIMEOUT_MS = 60_000

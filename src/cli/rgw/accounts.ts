@@ -1,5 +1,6 @@
 // The handlers of `radosgw-admin account|quota|ratelimit|usage ...`.
 import { UsageError } from '../../base/mod.ts'
+import type { Store } from '../../rgw/mod.ts'
 import {
   accountJson,
   accountStats,
@@ -14,8 +15,7 @@ import {
   showUsage,
   trimUsage,
   type UsageSelection,
-} from '../../rgw/admin/mod.ts'
-import type { Store } from '../../rgw/mod.ts'
+} from '../../rgw/service/admin/mod.ts'
 import { parseSize } from '../common/sizes.ts'
 import type { ParsedFlags } from './flags.ts'
 import type { Command } from './usage.ts'

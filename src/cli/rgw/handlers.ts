@@ -2,24 +2,6 @@
 
 import { SepiolaError } from '../../base/mod.ts'
 import {
-  bucketNames,
-  createUser,
-  findAccount,
-  type MoveProgress,
-  modifyUser,
-  moveBucket,
-  ownerBehind,
-  qualifiedBucket,
-  qualifiedUid,
-  removeUser,
-  repairBuckets,
-  splitBucketName,
-  statsOfBuckets,
-  storedTopicName,
-  tenantOf,
-  type UserSettings,
-} from '../../rgw/admin/mod.ts'
-import {
   type BulkOptions,
   bucketStats,
   checkBucket,
@@ -60,6 +42,24 @@ import {
   zoneJson,
   zoneList,
 } from '../../rgw/mod.ts'
+import {
+  bucketNames,
+  createUser,
+  findAccount,
+  type MoveProgress,
+  modifyUser,
+  moveBucket,
+  ownerBehind,
+  qualifiedBucket,
+  qualifiedUid,
+  removeUser,
+  repairBuckets,
+  splitBucketName,
+  statsOfBuckets,
+  storedTopicName,
+  tenantOf,
+  type UserSettings,
+} from '../../rgw/service/admin/mod.ts'
 import type { CliIo } from '../common/io.ts'
 import { bytesText } from '../common/text.ts'
 import { accounts } from './accounts.ts'

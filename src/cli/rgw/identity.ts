@@ -1,6 +1,5 @@
 // The handlers of `radosgw-admin key|role|subuser|caps ...`, which manage identities.
 import { parseJsonFile, SepiolaError } from '../../base/mod.ts'
-import { attaching, scopeOf } from '../../rgw/admin/mod.ts'
 import {
   attach,
   attachedJson,
@@ -18,6 +17,7 @@ import {
   subuserNames,
   userJson,
 } from '../../rgw/mod.ts'
+import { attaching, scopeOf } from '../../rgw/service/admin/mod.ts'
 import type { ParsedFlags } from './flags.ts'
 import type { Command } from './usage.ts'
 

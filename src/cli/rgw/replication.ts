@@ -1,5 +1,6 @@
 // The handlers of `sepiola replication ...`.
 import { textOf, UsageError } from '../../base/mod.ts'
+import type { Store } from '../../rgw/mod.ts'
 import {
   addTarget,
   listTargets,
@@ -10,8 +11,7 @@ import {
   resyncBucket,
   retryReplication,
   type TargetSettings,
-} from '../../rgw/admin/mod.ts'
-import type { Store } from '../../rgw/mod.ts'
+} from '../../rgw/service/admin/mod.ts'
 import type { CliIo } from '../common/io.ts'
 import type { ParsedFlags } from './flags.ts'
 import type { Command } from './usage.ts'

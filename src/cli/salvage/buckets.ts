@@ -16,7 +16,7 @@ import {
   historyName,
   keyOfHead,
   splitTagged,
-} from '../../rgw/stored.ts'
+} from '../../rgw/stored-format.ts'
 
 const POOLS = gatewayPoolNames('sepiola')
 const BUCKET_LIST = '/buckets'

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import { pb } from '../../../proto/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
 import type { Catalog, StoredObject } from '../../osd/mod.ts'
-import { decodeRecord, extentsOf, keyStream, type Piece, piecesOf, unsealKey } from '../../rgw/stored.ts'
+import { decodeRecord, extentsOf, keyStream, type Piece, piecesOf, unsealKey } from '../../rgw/stored-format.ts'
 import type { ReadableVersion } from './buckets.ts'
 
 const CHUNK_BYTES = 1 << 20

@@ -5,7 +5,7 @@ import { type Cluster, checkDashboard, replaceFile } from '../../../cluster/mod.
 import { hostPort, type Logger, SepiolaError, warningsLogger } from '../../base/mod.ts'
 import { isInImage, serverRecordPath } from '../../datadir/server-folder.ts'
 import { commandWord } from '../../env/node/mod.ts'
-import { webhookArn } from '../../rgw/events/webhooks.ts'
+import { webhookArn } from '../../rgw/workers/events/webhooks.ts'
 import { trustAuthorities } from '../common/authorities.ts'
 import type { Globals } from '../common/globals.ts'
 import type { CliIo } from '../common/io.ts'

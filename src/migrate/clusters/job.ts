@@ -1,7 +1,7 @@
 // The context that all parts of a migration between clusters share.
 import { isError, SepiolaError } from '../../base/mod.ts'
 import type { IoCtx, Rados } from '../../librados/mod.ts'
-import type { ByteBudget, ClusterKind } from '../../rgw/stored.ts'
+import type { ByteBudget, ClusterKind } from '../../rgw/stored-format.ts'
 import { reasonOf } from '../report.ts'
 import { digestOf, type Ledger } from './ledger.ts'
 import type { ClusterReport, Finding } from './report.ts'

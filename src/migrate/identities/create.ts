@@ -12,7 +12,7 @@ import {
   policyFromMinio,
   type Store,
   type User,
-} from '../../rgw/migration/mod.ts'
+} from '../../rgw/for-migration.ts'
 import { Refusal, reasonOf } from '../report.ts'
 import { ADDRESS_NOTE, hasAddressCondition } from '../s3/access.ts'
 import type { Job } from '../s3/types.ts'

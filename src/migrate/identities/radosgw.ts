@@ -1,6 +1,6 @@
 // Reads what `radosgw-admin metadata get user:UID` and `radosgw-admin user info` print, for any number of users. Only the first includes a
 // user's policies, in an attribute in Ceph's encoding. The output of `role list`, `topic list` and `bucket stats` can follow.
-import { parseOpMask, type Quota, withCaps } from '../../rgw/migration/mod.ts'
+import { parseOpMask, type Quota, withCaps } from '../../rgw/for-migration.ts'
 import { badExport, type ExportedUser, type Identities, type Json, listOf, objectOf, parseJson, stringOf } from './types.ts'
 
 const PERMISSIONS = new Map([

@@ -1,6 +1,6 @@
 // Users, groups and policies as an export describes them, before they are created in this cluster.
 import { SepiolaError } from '../../base/mod.ts'
-import type { AccessKey, User } from '../../rgw/migration/mod.ts'
+import type { AccessKey, User } from '../../rgw/for-migration.ts'
 import type { LeftBehind } from '../report.ts'
 import type { BucketQuotas } from '../s3/types.ts'
 

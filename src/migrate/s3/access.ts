@@ -3,7 +3,7 @@
 // Before the objects are copied, the target is narrowed to what both it and the source allow. It gets the source's grants, and loses
 // obsolete limits, only after the objects are up to date. If a limit cannot be read or kept, the target is closed instead. If it cannot be
 // closed, nothing is copied into it.
-import { publicAccessBlocks } from '../../rgw/migration/mod.ts'
+import { publicAccessBlocks } from '../../rgw/for-migration.ts'
 import { Refusal } from '../report.ts'
 import {
   ACL,

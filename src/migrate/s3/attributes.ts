@@ -1,5 +1,5 @@
 // Compares the tags and locks of a version and its copy.
-import type { Lock } from '../../rgw/migration/mod.ts'
+import type { Lock } from '../../rgw/for-migration.ts'
 import type { Tag } from './types.ts'
 
 type Tags = readonly { readonly name?: string | null; readonly value?: string | null }[]

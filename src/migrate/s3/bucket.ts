@@ -1,5 +1,5 @@
 // The migration of one bucket: settings that protect, passes over the versions, and then the remaining settings.
-import type { Quota } from '../../rgw/migration/mod.ts'
+import type { Quota } from '../../rgw/for-migration.ts'
 import { Refusal } from '../report.ts'
 import { Access } from './access.ts'
 import { type Cluster, ClusterTarget, type Owners } from './cluster-target.ts'

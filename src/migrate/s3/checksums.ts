@@ -8,7 +8,7 @@ import {
   S3Error,
   startChecksum,
   supportsType,
-} from '../../rgw/migration/mod.ts'
+} from '../../rgw/for-migration.ts'
 import type { Description } from './types.ts'
 
 type Stated = Pick<Description, 'headers' | 'parts'>

@@ -18,7 +18,7 @@ import {
   type Store,
   storedBucketName,
   tenantOf,
-} from '../../rgw/migration/mod.ts'
+} from '../../rgw/for-migration.ts'
 import { Refusal } from '../report.ts'
 import { areSameTags, stricterLock } from './attributes.ts'
 import { algorithmOf, ChecksumCheck } from './checksums.ts'

@@ -2,7 +2,7 @@
 // Versions in this cluster need no entry, because each names its origin.
 import { hash } from 'node:crypto'
 import { pb } from '../../../proto/mod.ts'
-import { type Bucket, decodeRecord, encodeRecord, type IoCtx, isCode, type Store } from '../../rgw/migration/mod.ts'
+import { type Bucket, decodeRecord, encodeRecord, type IoCtx, isCode, type Store } from '../../rgw/for-migration.ts'
 import type { Version } from './types.ts'
 
 export type Pushed = pb.RgwPushedVersion

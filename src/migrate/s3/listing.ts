@@ -1,5 +1,5 @@
 // Lists the versions of a bucket on any S3 server, page by page.
-import { type ListedEntry, listPages, textIn, wrongAnswer } from '../../rgw/s3-client/mod.ts'
+import { type ListedEntry, listPages, textIn, wrongAnswer } from '../../rgw/remote/mod.ts'
 import type { Job, S3Bucket, Version } from './types.ts'
 
 export const PAGE_SIZE = 1000

@@ -4,8 +4,8 @@
 // said that the original is gone. A server that lists in another order therefore costs requests, but no data. Memory holds a few pages and
 // the versions in flight. Keys are processed concurrently, and the versions of one key in turn.
 import { compareUtf8, SepiolaError } from '../../base/mod.ts'
-import { ByteBudget } from '../../rgw/migration/mod.ts'
-import { S3CredentialsError, S3SignatureError } from '../../rgw/s3-client/mod.ts'
+import { ByteBudget } from '../../rgw/for-migration.ts'
+import { S3CredentialsError, S3SignatureError } from '../../rgw/remote/mod.ts'
 import { Refusal, reasonOf } from '../report.ts'
 import { audit } from './audit.ts'
 import { Cursor, PAGE_SIZE } from './listing.ts'

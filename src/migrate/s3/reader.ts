@@ -1,6 +1,7 @@
 // Reads a bucket and its versions over S3. It is the only way to the source of a migration, and sends only GET and HEAD.
 import { forEachLimit, range, SepiolaError } from '../../base/mod.ts'
-import type { Lock } from '../../rgw/migration/mod.ts'
+import type { Lock } from '../../rgw/for-migration.ts'
+import { parseTrustedXml, type XmlElement } from '../../rgw/http/xml/mod.ts'
 import {
   type HeaderValues,
   ignoring,
@@ -10,8 +11,7 @@ import {
   type S3Request,
   textIn,
   UNSUPPORTED,
-} from '../../rgw/s3-client/mod.ts'
-import { parseTrustedXml, type XmlElement } from '../../rgw/xml/mod.ts'
+} from '../../rgw/remote/mod.ts'
 import { Refusal } from '../report.ts'
 import { listVersions, unquoted } from './listing.ts'
 import type { Attributes, Description, Grant, Job, Part, S3Bucket, Shape, Tag, Version } from './types.ts'

@@ -2,8 +2,8 @@
 // bucket that held no other data: a lifecycle rule or a policy would otherwise delete or expose objects that the migration did not bring.
 import { hash } from 'node:crypto'
 import { SepiolaError } from '../../base/mod.ts'
-import { asWideAsInMinio } from '../../rgw/migration/mod.ts'
-import { isRefusal, isUnanswered, RemoteS3Error } from '../../rgw/s3-client/mod.ts'
+import { asWideAsInMinio } from '../../rgw/for-migration.ts'
+import { isRefusal, isUnanswered, RemoteS3Error } from '../../rgw/remote/mod.ts'
 import { Refusal, reasonOf } from '../report.ts'
 import type { Ledger, MigrationRecord } from './ledger.ts'
 import type { BucketReader } from './reader.ts'

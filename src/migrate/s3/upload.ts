@@ -1,8 +1,8 @@
 // Writes one version to a remote S3 server, with the original's part sizes, so that it gets the same ETag.
 import { createHash, hash } from 'node:crypto'
-import { type Lock, REDIRECT, standardHeaders } from '../../rgw/migration/mod.ts'
-import { type S3Request, textIn } from '../../rgw/s3-client/mod.ts'
-import { parseTrustedXml, xmlDocument } from '../../rgw/xml/mod.ts'
+import { type Lock, REDIRECT, standardHeaders } from '../../rgw/for-migration.ts'
+import { parseTrustedXml, xmlDocument } from '../../rgw/http/xml/mod.ts'
+import { type S3Request, textIn } from '../../rgw/remote/mod.ts'
 import { unquoted } from './listing.ts'
 import { type BucketReader, SSE } from './reader.ts'
 import type { Description, Job, S3Bucket, Version } from './types.ts'

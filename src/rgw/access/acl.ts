@@ -1,5 +1,5 @@
 // Access control lists (S3 user guide, "Access control list (ACL) overview"): grants on buckets and objects, and canned ACLs.
-import type { Requester } from './policy.ts'
+import type { Requester } from './policies/policy.ts'
 import { isRoot, ownerIdOf } from './principals.ts'
 
 /** READ_OBJECTS is Swift's permission to read the objects in a bucket. S3 has no equivalent, and FULL_CONTROL does not include it. */

@@ -9,7 +9,15 @@
 //
 // The decision is pure and synchronous. The caller supplies the bucket record and the object's head.
 import { type AclRule, aclRuleOf, type Grant, grants } from './acl.ts'
-import { type AccessQuery, explain, findStatement, type Policy, type Requester, type StatementMatch, supportedPart } from './policy.ts'
+import {
+  type AccessQuery,
+  explain,
+  findStatement,
+  type Policy,
+  type Requester,
+  type StatementMatch,
+  supportedPart,
+} from './policies/policy.ts'
 import { isRoot, ownerIdOf } from './principals.ts'
 import { limitOf, ownDenial, type Refusal } from './refusals.ts'
 

@@ -1,9 +1,9 @@
 // The access decision for a user who manages their own service accounts in the dashboard. As in MinIO's admin API, that needs no Allow, but a
 // Deny for the admin action or for its IAM equivalent applies, and so does the permissions boundary.
-import { carriesKey } from './condition-keys.ts'
-import { globalKey, type RequestContext } from './global-keys.ts'
-import { EVERY_BUCKET } from './minio-actions.ts'
-import type { AccessQuery } from './policy.ts'
+import { carriesKey } from './policies/condition-keys.ts'
+import { globalKey, type RequestContext } from './policies/global-keys.ts'
+import { EVERY_BUCKET } from './policies/minio-actions.ts'
+import type { AccessQuery } from './policies/policy.ts'
 import { arnOf, userArn } from './principals.ts'
 import { limitOf, ownDenial } from './refusals.ts'
 

@@ -4,9 +4,9 @@
 // path, or another account ID than an entity of the shared namespace), a Deny interprets it broadly and an Allow narrowly.
 import { trimTrailing } from '../../base/mod.ts'
 import { accountIdOf, arnAccount, type Membership, type Owner, ownerOf, tenantOf } from './accounts.ts'
-import type { Budget } from './budget.ts'
-import { arnParts, Pattern } from './pattern.ts'
-import { PolicyError, quote } from './policy-error.ts'
+import type { Budget } from './policies/budget.ts'
+import { arnParts, Pattern } from './policies/pattern.ts'
+import { PolicyError, quote } from './policies/policy-error.ts'
 
 export interface Tag {
   readonly name: string

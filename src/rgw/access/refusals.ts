@@ -1,6 +1,6 @@
 // The refusals that follow from a requester's own policies, in every service: an explicit Deny, or a limit that lacks an Allow. Their causes
 // are worded as in AWS's error messages (IAM user guide, "Troubleshoot access denied error messages").
-import { type AccessQuery, explain, findStatement, type Policy, type StatementMatch } from './policy.ts'
+import { type AccessQuery, explain, findStatement, type Policy, type StatementMatch } from './policies/policy.ts'
 import { arnOf } from './principals.ts'
 
 export interface Refusal {

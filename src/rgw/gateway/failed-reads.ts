@@ -1,6 +1,6 @@
-// Records the loss behind a read that has missed a head, a stripe or a master key, which raises the health error (bucket/losses.ts).
+// Records the loss behind a read that has missed a head, a stripe or a master key, which raises the health error (losses.ts).
 // The OSDs report only the data that they have and cannot read.
-import type { Store } from '../store.ts'
+import type { Store } from '../service/store.ts'
 
 /** A key is examined once in this time, however often clients retry. */
 const PERIOD_MS = 60_000
@@ -31,7 +31,7 @@ export class FailedReads {
     this.#seen.add(id)
     this.#waiting++
     this.#examining = this.#examining
-      .then(async () => (await import('../admin/data-check.ts')).recordLosses(this.#store, bucket, key))
+      .then(async () => (await import('../service/admin/data-check.ts')).recordLosses(this.#store, bucket, key))
       .catch((error: unknown) => log.warn({ bucket, key, err: String(error) }, 'cannot record the loss of an object'))
       .then(() => void this.#waiting--)
   }

@@ -1,11 +1,11 @@
 // S3 fault injection: makes matching requests fail, stall or lose their connection, as requests to AWS sometimes do.
 import { checkOptions, isBytes, misspelledKey, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
-import { sleep } from '../bucket/context.ts'
+import { operationNames } from '../api/s3/operation-names.ts'
 import { messageOf } from '../common/errors.ts'
-import type { S3Response } from '../s3/operation.ts'
-import { operationNames } from '../s3/operation-names.ts'
-import { xmlDocument } from '../xml/mod.ts'
+import type { S3Response } from '../http/response.ts'
+import { xmlDocument } from '../http/xml/mod.ts'
+import { sleep } from '../storage/buckets/context.ts'
 
 /** A fault to inject into matching S3 requests. Without `status`, `cut` or `half`, the requests are only delayed. */
 export interface S3Fault {

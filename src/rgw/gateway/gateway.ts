@@ -3,21 +3,20 @@
 
 import type { Options } from '../../base/mod.ts'
 import { plainBucketName } from '../access/accounts.ts'
-import { mayBeForAdminApi } from '../admin-api/paths.ts'
-import { Authenticator, type AuthenticatorOptions, bucketOf, type Sender } from '../auth/authenticator.ts'
-import type { KeyHolder } from '../auth/key-holder.ts'
+import { errorOf, isServiceCall, paramsOf } from '../api/iam/call.ts'
+import { isForMinioAdmin, isWatch, mayBeForMinioAdmin } from '../api/minio/paths.ts'
+import { readForm } from '../api/post/form.ts'
+import { formUpload, isForm } from '../api/post/upload.ts'
+import { mayBeForAdminApi } from '../api/radosgw/paths.ts'
+import { route } from '../api/s3/mod.ts'
+import { operationName } from '../api/s3/operation-names.ts'
+import { serveWebsite, siteBucketOf } from '../api/s3/website-endpoint.ts'
+import { isForSwift, mayBeForSwift } from '../api/swift/paths.ts'
 import { isBucketName, isContainerName } from '../common/bucket-names.ts'
-import { S3Error, s3ErrorOf } from '../common/errors.ts'
+import { S3Error } from '../common/errors.ts'
 import type { RgwRados } from '../common/rados.ts'
 import type { StallGuard } from '../common/stall-guard.ts'
-import { errorOf, isServiceCall, paramsOf, readParams } from '../iam/call.ts'
-import type { FetchJson } from '../identity/provider-keys.ts'
-import { ownerFor } from '../identity/requesters.ts'
-import type { MasterKeys } from '../kms/master-keys.ts'
-import type { LogBatcher } from '../logs/batcher.ts'
-import { isForMinioAdmin, isWatch, mayBeForMinioAdmin } from '../minio/paths.ts'
-import { readForm } from '../post/form.ts'
-import { formUpload, isForm } from '../post/upload.ts'
+import { readParams } from '../http/form-body.ts'
 import {
   bucketOfHost,
   claimsSignature,
@@ -27,18 +26,20 @@ import {
   parseRequest,
   Query,
   type WireRequest,
-} from '../request/request.ts'
-import { corsHeaders, preflight } from '../s3/cors.ts'
-import { logCall, logFailure } from '../s3/log-record.ts'
-import { type Route, route } from '../s3/mod.ts'
-import type { CallAccess } from '../s3/operation.ts'
-import { type Operation, protocolOf, type S3Call, type S3Response } from '../s3/operation.ts'
-import { operationName } from '../s3/operation-names.ts'
-import { isCharged } from '../s3/request-payment.ts'
-import { usageNoteOf } from '../s3/usage-note.ts'
-import { serveWebsite, siteBucketOf } from '../s3/website-endpoint.ts'
-import { isForSwift, mayBeForSwift } from '../swift/paths.ts'
-import { xmlDocument } from '../xml/mod.ts'
+} from '../http/request.ts'
+import { protocolOf, type S3Response } from '../http/response.ts'
+import type { Handler, PendingResponse } from '../http/server/handler.ts'
+import { Authenticator, type AuthenticatorOptions, bucketOf, type Sender } from '../service/callers/authenticator.ts'
+import type { KeyHolder } from '../service/callers/key-holder.ts'
+import type { CallAccess, Operation, Route, S3Call } from '../service/calls/call.ts'
+import { corsHeaders, preflight } from '../service/calls/cors.ts'
+import { logCall, logFailure } from '../service/calls/log-record.ts'
+import { isCharged } from '../service/calls/request-payment.ts'
+import { usageNoteOf } from '../service/calls/usage-note.ts'
+import type { FetchJson } from '../storage/identities/provider-keys.ts'
+import { ownerFor } from '../storage/identities/requesters.ts'
+import type { MasterKeys } from '../storage/keys/master-keys.ts'
+import type { LogBatcher } from '../workers/logs/batcher.ts'
 import type { FaultPoint } from './faults.ts'
 
 export interface GatewayOptions extends AuthenticatorOptions {
@@ -55,19 +56,8 @@ export interface GatewayOptions extends AuthenticatorOptions {
   readonly startedMs: number
 }
 
-export interface PendingResponse {
-  readonly response: Promise<S3Response>
-  /** Whether the operation may take so long that the HTTP server should send keep-alive bytes. */
-  readonly slow: boolean
-}
-
 /** A request with its operation and its authenticated sender. */
 type RoutedRequest = Route & Sender & Pick<S3Call, 'key' | 'query' | 'body'>
-
-/** The interface through which the HTTP server passes requests to the gateway. */
-export interface Handler {
-  handle(wire: WireRequest): Promise<PendingResponse>
-}
 
 /** The memory that is reserved while a listing page is built: 1,000 of the longest keys, as records and as text. */
 const LISTING_BYTES = 4 << 20
@@ -90,16 +80,16 @@ export class Gateway implements Handler {
     const request = site === undefined ? parsed : { ...parsed, bucket: site }
     if (mayBeForSwift(request) && (await isForSwift(request, domains, store))) {
       wire.notes.operation = 'Swift'
-      const { serveSwift } = await import('../swift/mod.ts')
+      const { serveSwift } = await import('../api/swift/mod.ts')
       return { response: serveSwift(this.#options, request, withPeer(wire, request, options)), slow: false }
     }
     if (mayBeForMinioAdmin(request) && (await guard.run(() => isForMinioAdmin(request, domains, store)))) {
       wire.notes.operation = 'MinioAdmin'
-      const { serveMinioAdmin } = await import('../minio/mod.ts')
+      const { serveMinioAdmin } = await import('../api/minio/mod.ts')
       return { response: serveMinioAdmin(this.#options, this.#authenticator, request, withPeer(wire, request, options)), slow: false }
     }
     if (mayBeForAdminApi(request)) {
-      const { isForAdminApi, serveAdminApi } = await import('../admin-api/mod.ts')
+      const { isForAdminApi, serveAdminApi } = await import('../api/radosgw/mod.ts')
       if (await guard.run(() => isForAdminApi(this.#options, this.#authenticator, request))) {
         wire.notes.operation = 'AdminOps'
         return { response: serveAdminApi(this.#options, this.#authenticator, request, withPeer(wire, request, options)), slow: false }
@@ -207,7 +197,7 @@ export class Gateway implements Handler {
     const query = new Query(request.query)
     const { user, requester, verified, headers } = await this.#authenticator.ofRequest(request)
     const { operation, action, slow } = isWatch(method, key, query)
-      ? (await import('../minio/watch.ts')).watchRoute(request, wire)
+      ? (await import('../api/minio/watch.ts')).watchRoute(request, wire)
       : route(method, bucket, key, query, headers)
     return { user, requester, verified, headers, key, query, body, operation, action, slow }
   }
@@ -259,7 +249,7 @@ export class Gateway implements Handler {
   async #serveCall(request: ParsedRequest, wire: WireRequest): Promise<S3Response> {
     const { store, fetchJson, region, options } = this.#options
     const { id } = wire
-    const { STS, serveCall } = await import('../iam/mod.ts')
+    const { STS, serveCall } = await import('../api/iam/mod.ts')
     let sender: KeyHolder & { readonly region?: string }
     let form: string
     try {
@@ -307,21 +297,3 @@ const withPeer = (wire: WireRequest, request: ParsedRequest, options: Options): 
   ...wire,
   peer: peerOf(wire, request, options),
 })
-
-/** Returns the error response. A HEAD request receives no body. */
-export function errorResponse(error: unknown, wire: Pick<WireRequest, 'id' | 'method' | 'url'>): S3Response {
-  const { code, status, message, fields, headers } = s3ErrorOf(error)
-  if (wire.method === 'HEAD' || status === 304) return { status, headers }
-  const named = fields['BucketName'] === undefined ? {} : { BucketName: plainBucketName(fields['BucketName']) }
-  const resource = wire.url.split('?')[0] ?? ''
-  const body = xmlDocument(
-    'Error',
-    { Code: code, Message: message, ...fields, ...named, Resource: resource, RequestId: wire.id, HostId: wire.id },
-    '',
-  )
-  return {
-    status,
-    body,
-    headers: code === 'InvalidRange' ? { 'content-range': `bytes */${fields['ActualObjectSize'] ?? '*'}` } : headers,
-  }
-}

@@ -4,10 +4,10 @@
 import type { Timers } from '../../env/mod.ts'
 import { isCode } from '../common/errors.ts'
 import type { Pools } from '../common/rados.ts'
-import { claimsSignature, parseRequest, type WireRequest } from '../request/request.ts'
-import type { S3Response } from '../s3/operation.ts'
-import type { Store } from '../store.ts'
-import type { Handler, PendingResponse } from './gateway.ts'
+import { claimsSignature, parseRequest, type WireRequest } from '../http/request.ts'
+import type { S3Response } from '../http/response.ts'
+import type { Handler, PendingResponse } from '../http/server/handler.ts'
+import type { Store } from '../service/store.ts'
 
 /** The operations that the gateway's pools can serve now. */
 export interface Availability {

@@ -4,9 +4,9 @@ import { isBytes } from '../../base/mod.ts'
 import type { Random } from '../../env/mod.ts'
 import { headerValue, isHeaderName } from '../common/header-text.ts'
 import type { MemoryBudget } from '../common/memory-budget.ts'
-import { newRequestId, type WireRequest } from '../request/request.ts'
-import type { S3Response } from '../s3/operation.ts'
-import { errorResponse, type Handler } from './gateway.ts'
+import { newRequestId, type WireRequest } from '../http/request.ts'
+import type { S3Response } from '../http/response.ts'
+import { errorResponse, type Handler } from '../http/server/handler.ts'
 
 /** The body is passed to the gateway in pieces of this size, as a socket would deliver it. */
 const PIECE_BYTES = 64 << 10

@@ -1,8 +1,8 @@
 // The users and buckets that a gateway creates at startup, and the earlier keys of the initial user that it revokes.
 import { SepiolaError } from '../../base/mod.ts'
 import { isCode, S3Error } from '../common/errors.ts'
-import type { UserStore } from '../identity/user-store.ts'
-import type { Store } from '../store.ts'
+import type { Store } from '../service/store.ts'
+import type { UserStore } from '../storage/identities/user-store.ts'
 
 export interface InitialUser {
   readonly uid: string

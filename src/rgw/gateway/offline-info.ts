@@ -1,13 +1,13 @@
 // `mc admin info` while the gateway cannot read its users. The root user's key is known from the configuration, and the monitors know the
 // drives, so the root user still gets an answer. Other keys cannot be checked, and receive the error.
 import type { Clock } from '../../env/mod.ts'
+import { parseClaim, SigningKeys, verifySignature } from '../access/signatures/version-4.ts'
 import type { RgwRados } from '../common/cluster.ts'
 import { s3ErrorOf } from '../common/errors.ts'
 import type { StallGuard } from '../common/stall-guard.ts'
-import { bucketOfHost, type ParsedRequest, parseRequest, type WireRequest } from '../request/request.ts'
-import type { S3Response } from '../s3/operation.ts'
-import { parseClaim, SigningKeys, verifySignature } from '../signatures/version-4.ts'
-import type { Handler, PendingResponse } from './gateway.ts'
+import { bucketOfHost, type ParsedRequest, parseRequest, type WireRequest } from '../http/request.ts'
+import type { S3Response } from '../http/response.ts'
+import type { Handler, PendingResponse } from '../http/server/handler.ts'
 import type { InitialUser } from './initial-records.ts'
 
 export interface OfflineInfoOptions {
@@ -73,7 +73,7 @@ export class OfflineInfo implements Handler {
       if (s3ErrorOf(error).status !== 503 || !monitors()) throw error
       why = s3ErrorOf(error).message
     }
-    const { infoWithoutUsage } = await import('../minio/cluster.ts')
+    const { infoWithoutUsage } = await import('../api/minio/cluster.ts')
     wire.notes.error = undefined
     return infoWithoutUsage({ monitors: monitors() ?? {}, headers, region, uptimeMs: clock.monotonic() - this.#startedMs }, why)
   }

@@ -2,8 +2,8 @@
 // cluster is being restored. They are refused while the gateway is known to be unable to start.
 import { S3Error, unreachable } from '../common/errors.ts'
 import type { StallGuard } from '../common/stall-guard.ts'
-import type { WireRequest } from '../request/request.ts'
-import type { Handler, PendingResponse } from './gateway.ts'
+import type { WireRequest } from '../http/request.ts'
+import type { Handler, PendingResponse } from '../http/server/handler.ts'
 
 const isAdminPath = (url: string): boolean => url.startsWith('/admin/') || url.startsWith('/minio/admin/')
 

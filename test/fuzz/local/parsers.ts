@@ -31,7 +31,7 @@ import { mayRun, parseMonCaps, reviewMonCaps } from '../../../src/mon/core/auth/
 import { formatToken, parseToken } from '../../../src/mon/core/machines/token-text.ts'
 import { cephKeyOf, formatKey, formatKeyring, parseKeyring } from '../../../src/msg/mod.ts'
 import { parseImageSpec, parsePskFile } from '../../../src/rbd/mod.ts'
-import { checkWebhooks } from '../../../src/rgw/events/webhooks.ts'
+import { checkWebhooks } from '../../../src/rgw/workers/events/webhooks.ts'
 import { parseTraceparent } from '../../../src/trace/traceparent.ts'
 import { accepts, checkText } from '../engine/defects.ts'
 import type { Target } from '../engine/target.ts'

@@ -1,6 +1,6 @@
 // The fuzzer starts from a sample of every XML document that the gateway parses.
 import { expect, test } from 'vitest'
-import { documentSchemas } from '../../../src/rgw/xml/documents.ts'
+import { documentSchemas } from '../../../src/rgw/http/xml/documents.ts'
 import { documentSamples } from './document-samples.ts'
 
 test('every document schema has a sample', () => {

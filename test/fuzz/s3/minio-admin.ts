@@ -1,6 +1,6 @@
 // Calls of MinIO's admin API: parameters, JSON documents before they are encrypted, and the encrypted bytes.
 import { randomBytes } from 'node:crypto'
-import { encryptBody, PBKDF2_AES } from '../../../src/rgw/minio/encrypted-body.ts'
+import { encryptBody, PBKDF2_AES } from '../../../src/rgw/api/minio/encrypted-body.ts'
 import type { Target } from '../engine/target.ts'
 import { mutateJson } from '../mutate/json.ts'
 import { mutateValue } from '../mutate/text.ts'

@@ -1,5 +1,5 @@
 // Replicas from another Sepiola: mutated records and framing. Whatever the gateway accepts must be readable and listable afterwards.
-import { encodeReplica } from '../../../src/rgw/replication/replica-record.ts'
+import { encodeReplica } from '../../../src/rgw/workers/replication/replica-record.ts'
 import type { Target } from '../engine/target.ts'
 import { mutateBytes } from '../mutate/bytes.ts'
 import { mutateMessage } from '../mutate/protobuf.ts'

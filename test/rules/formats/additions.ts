@@ -4,7 +4,7 @@
 /** Written or sent only after `sepiola upgrade finalize`. The key is the file that checks the format. */
 export const gated: Readonly<Record<string, string>> = {
   'src/mon/core/cluster/store-scrub.ts': 'monitorServices.scrub',
-  'src/rgw/replication/notes.ts': 'RgwVersionInTransit',
+  'src/rgw/workers/replication/notes.ts': 'RgwVersionInTransit',
 }
 
 /** The previous release ignores these, or drops them when it rewrites a record. The key says why that is safe. */

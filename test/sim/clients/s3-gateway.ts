@@ -1,13 +1,13 @@
 // A simulated S3 gateway: the store of a real gateway, without HTTP. It works on keys that it shares with other gateways.
 import type { SimRandom } from '../../../src/env/sim/mod.ts'
-import { collectEarly } from '../../../src/rgw/bucket/gc-early.ts'
-import type { Bucket } from '../../../src/rgw/bucket/layout.ts'
-import type { Lock } from '../../../src/rgw/bucket/locks.ts'
-import type { StoredHead } from '../../../src/rgw/bucket/versions.ts'
 import { S3Error } from '../../../src/rgw/common/errors.ts'
-import { serviceCause } from '../../../src/rgw/events/record.ts'
-import { uploadOfBytes } from '../../../src/rgw/request/verified-body.ts'
-import type { Store } from '../../../src/rgw/store.ts'
+import { uploadOfBytes } from '../../../src/rgw/http/verified-body.ts'
+import type { Store } from '../../../src/rgw/service/store.ts'
+import { collectEarly } from '../../../src/rgw/storage/buckets/gc-early.ts'
+import type { Bucket } from '../../../src/rgw/storage/buckets/layout.ts'
+import type { Lock } from '../../../src/rgw/storage/buckets/locks.ts'
+import type { StoredHead } from '../../../src/rgw/storage/buckets/versions.ts'
+import { serviceCause } from '../../../src/rgw/workers/events/record.ts'
 import { dataOf, EXPIRING_BYTES, etagOf, type KnownVersion, type S3Ledger, type Write } from './s3-ledger.ts'
 
 export const [PLAIN, KEPT] = ['plain', 'kept']

@@ -2,9 +2,9 @@
 // with each other.
 import { range } from '../../../src/base/mod.ts'
 import type { SimRandom } from '../../../src/env/sim/mod.ts'
-import { listObjects } from '../../../src/rgw/bucket/list.ts'
-import { uploadOfBytes } from '../../../src/rgw/request/verified-body.ts'
-import type { Store } from '../../../src/rgw/store.ts'
+import { uploadOfBytes } from '../../../src/rgw/http/verified-body.ts'
+import type { Store } from '../../../src/rgw/service/store.ts'
+import { listObjects } from '../../../src/rgw/storage/buckets/list.ts'
 import { readData } from './s3-gateway.ts'
 import { dataOf, EXPIRING_BYTES, etagOf, type S3Ledger } from './s3-ledger.ts'
 

@@ -443,37 +443,37 @@ export const mutants: readonly Mutant[] = [
   // --- S3 ---
   ofGateways(
     "a key's history is updated without checking for concurrent changes",
-    'src/rgw/bucket/history.ts',
+    'src/rgw/storage/buckets/history.ts',
     'op.assertExists().assertVersion(now.version)',
     'op.assertExists()',
   ),
   ofGateways(
     'a frozen index shard accepts writes while it is copied',
-    'src/rgw/bucket/shards/write.ts',
+    'src/rgw/storage/buckets/shards/write.ts',
     "op.assertExists().cmpXattr(FROZEN_XATTR, 'lt', frozenMark(shard))",
     'op.assertExists()',
   ),
   ofGateways(
     'a listing trusts an index shard that has been replaced',
-    'src/rgw/bucket/shards/read.ts',
+    'src/rgw/storage/buckets/shards/read.ts',
     'if (!includes(list, shard)) continue',
     'void includes',
   ),
   ofGateways(
     'lifecycle removes an object that was written since it was listed',
-    'src/rgw/lifecycle/run.ts',
+    'src/rgw/workers/lifecycle/run.ts',
     '(head) => checkSame(version, head)',
     'undefined',
   ),
   ofGateways(
     'a transition assigns its stripes to the object that replaced the original',
-    'src/rgw/bucket/transitions.ts',
+    'src/rgw/storage/buckets/transitions.ts',
     'tagValue(current) !== tagValue(head)',
     'false',
   ),
   ofGateways(
     'an event overtakes a refused event of the same key',
-    'src/rgw/events/queue.ts',
+    'src/rgw/workers/events/queue.ts',
     'refused = true\n          return',
     'refused = true\n          continue',
   ),

@@ -2,9 +2,9 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { RadosPoolIoCtx } from '../../../src/librados/pool/rados-ioctx.ts'
 import { listDamage } from '../../../src/locate/mod.ts'
-import { damageInBucket } from '../../../src/rgw/admin/damage.ts'
-import { DamagedGarbage } from '../../../src/rgw/bucket/gc-damaged.ts'
 import { collectEarly, openStore } from '../../../src/rgw/mod.ts'
+import { damageInBucket } from '../../../src/rgw/service/admin/damage.ts'
+import { DamagedGarbage } from '../../../src/rgw/storage/buckets/gc-damaged.ts'
 import { simulated } from '../backup/clusters.ts'
 
 const DATA = 'default.rgw.buckets.data'

@@ -1,7 +1,7 @@
 // A copy is never more open than its source: at any moment of a run, in both directions, and if a restriction cannot be read or kept.
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
-import { Buckets } from '../../../src/rgw/bucket/buckets.ts'
+import { Buckets } from '../../../src/rgw/storage/buckets/buckets.ts'
 import { isLong } from '../../support/length.ts'
 import { answer, errorDocument } from '../../support/wrong-answers.ts'
 import { blockOf, edited, type Intercept, policyOf, run, SERVER, type Site, type Sites, startSites, stopSites } from './harness.ts'

@@ -3,7 +3,13 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
 import { readIdentities } from '../../../src/migrate/mod.ts'
 import { ChecksumCheck } from '../../../src/migrate/s3/checksums.ts'
-import { type ChecksumAlgorithm, checksumAlgorithms, checksumHeader, startChecksum, supportsType } from '../../../src/rgw/checksum/mod.ts'
+import {
+  type ChecksumAlgorithm,
+  checksumAlgorithms,
+  checksumHeader,
+  startChecksum,
+  supportsType,
+} from '../../../src/rgw/common/checksum/mod.ts'
 import { radosgwUser } from '../../support/identity-exports.ts'
 import { answer, errorDocument } from '../../support/wrong-answers.ts'
 import { edited, type Intercept, run, SERVER, type Sites, startSites, stopSites } from './harness.ts'

@@ -1,9 +1,9 @@
 // Gateways that crash at a write, and the checks that run afterwards.
 import { expect } from 'vitest'
-import type { Bucket } from '../../../src/rgw/bucket/layout.ts'
-import { listObjects } from '../../../src/rgw/bucket/list.ts'
-import type { Upload } from '../../../src/rgw/bucket/objects.ts'
-import type { Store } from '../../../src/rgw/store.ts'
+import type { Upload } from '../../../src/rgw/common/upload.ts'
+import type { Store } from '../../../src/rgw/service/store.ts'
+import type { Bucket } from '../../../src/rgw/storage/buckets/layout.ts'
+import { listObjects } from '../../../src/rgw/storage/buckets/list.ts'
 import type { MemoryRados } from '../../support/memory-ioctx.ts'
 import { testRados } from './cluster-rados.ts'
 import { openTestStore } from './harness.ts'

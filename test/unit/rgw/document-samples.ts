@@ -1,6 +1,6 @@
 // Valid request documents that together contain every element of S3's service model, in the SDK's form.
 import { InventoryOptionalField } from '@aws-sdk/client-s3'
-import { topicArn } from '../../../src/rgw/events/topics.ts'
+import { topicArn } from '../../../src/rgw/workers/events/topics.ts'
 import type { Fields } from '../../support/s3-tour.ts'
 
 export const Tag = { Key: 'a', Value: 'b' }

@@ -1,6 +1,6 @@
 // Every way of reading an object records every kind of missing data, under the name of the object that was read.
 import { expect, test } from 'vitest'
-import { lossOf, lossRecords } from '../../../src/rgw/bucket/losses.ts'
+import { lossOf, lossRecords } from '../../../src/rgw/storage/buckets/losses.ts'
 import { swiftGateway } from './swift/harness.ts'
 import { askSigned, sendSigned } from './wire.ts'
 

@@ -1,8 +1,8 @@
 // The S3 gateway before and after `sepiola upgrade finalize`.
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { FormatTooOld } from '../../../src/base/mod.ts'
-import { withSetting } from '../../../src/rgw/bucket/settings.ts'
-import type { User } from '../../../src/rgw/identity/users.ts'
+import { withSetting } from '../../../src/rgw/storage/buckets/settings.ts'
+import type { User } from '../../../src/rgw/storage/identities/users.ts'
 import { MemoryRados } from '../../support/memory-ioctx.ts'
 import { type Fixture, startFixture } from './harness.ts'
 import { allow, call, credentialsOf, must, policy, send, tagParams, textOf, trusting } from './iam/harness.ts'

@@ -1,7 +1,7 @@
 // The list of buckets: all buckets for an administrator, and an S3 user's own buckets.
 import { ownerOf, splitBucketName } from '../../../../src/rgw/access/accounts.ts'
+import { parseTrustedXml } from '../../../../src/rgw/http/xml/mod.ts'
 import type { Store } from '../../../../src/rgw/mod.ts'
-import { parseTrustedXml } from '../../../../src/rgw/xml/mod.ts'
 import { type BucketEntry, PAGE_ENTRIES, type Page, type Versioning } from '../../../contract/browse.ts'
 import { HttpError } from '../../http/route.ts'
 import { field, type SendS3 } from '../../s3/gateways.ts'

@@ -3,8 +3,18 @@
 import { type Attributes, expiryOf, inOrder, listedEntry, withoutReplication } from '../../../backup/shared.ts'
 import { forEachLimit, range } from '../../../base/mod.ts'
 import { absent } from '../../../librados/mod.ts'
-import type { Store } from '../../../rgw/store.ts'
-import { type Bucket, headName, headOf, historyName, newTag, olderVersions, openHead, stripeName, stripesOf } from '../../../rgw/stored.ts'
+import type { Store } from '../../../rgw/service/store.ts'
+import {
+  type Bucket,
+  headName,
+  headOf,
+  historyName,
+  newTag,
+  olderVersions,
+  openHead,
+  stripeName,
+  stripesOf,
+} from '../../../rgw/stored-format.ts'
 import { Refusal } from '../../report.ts'
 import { checkSourcePool, type Job } from '../job.ts'
 import { digestOf, type Table } from '../ledger.ts'

@@ -15,7 +15,7 @@ import {
 } from '../../../backup/shared.ts'
 import { decodeName, equalBytes, forEachLimit, nameBytes } from '../../../base/mod.ts'
 import { absent, isCode } from '../../../librados/mod.ts'
-import { decodeRecord, type Pools, queueName } from '../../../rgw/stored.ts'
+import { decodeRecord, type Pools, queueName } from '../../../rgw/stored-format.ts'
 import { Refusal } from '../../report.ts'
 import { attempt, check, type Job } from '../job.ts'
 import type { Table } from '../ledger.ts'

@@ -1,7 +1,7 @@
 // Opens the S3 gateway's store on either side of a migration.
 import { Options, silentLogger } from '../../../base/mod.ts'
-import { Store } from '../../../rgw/store.ts'
-import { defaultLimits, ensurePools, gatewayApplication, gatewayPoolNames } from '../../../rgw/stored.ts'
+import { Store } from '../../../rgw/service/store.ts'
+import { defaultLimits, ensurePools, gatewayApplication, gatewayPoolNames } from '../../../rgw/stored-format.ts'
 import type { Side } from '../job.ts'
 
 /** Whether a gateway has created all its pools, so that opening the store changes nothing. */

@@ -1,6 +1,6 @@
 // Classifies the pools of a cluster. Only a plain pool is copied object by object.
 import type { Pool } from '../../../maps/mod.ts'
-import { type ClusterKind, gatewayPoolName } from '../../../rgw/stored.ts'
+import { type ClusterKind, gatewayPoolName } from '../../../rgw/stored-format.ts'
 import { TEMPORARY_PREFIX } from '../job.ts'
 import { LEDGER_POOL } from '../ledger.ts'
 

@@ -2,9 +2,9 @@
 // never touches a key again after an operation with an unknown outcome.
 import type { SimRandom } from '../../../../src/env/sim/mod.ts'
 import type { IoCtx } from '../../../../src/librados/mod.ts'
-import { allVersions } from '../../../../src/rgw/bucket/list-versions.ts'
-import { uploadOfBytes } from '../../../../src/rgw/request/verified-body.ts'
-import type { Store } from '../../../../src/rgw/store.ts'
+import { uploadOfBytes } from '../../../../src/rgw/http/verified-body.ts'
+import type { Store } from '../../../../src/rgw/service/store.ts'
+import { allVersions } from '../../../../src/rgw/storage/buckets/list-versions.ts'
 import { COLD, KEPT, PLAIN, readData, STRIPE_BYTES } from '../../clients/s3-gateway.ts'
 import { checked, dataOf, type Item, type Timeline } from './timeline.ts'
 

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { utf8 } from '../../../../src/base/mod.ts'
 import type { RadosIoCtx, WriteOp } from '../../../../src/librados/mod.ts'
 import { type Image, RBD } from '../../../../src/rbd/mod.ts'
-import { headName, historyName } from '../../../../src/rgw/stored.ts'
+import { headName, historyName } from '../../../../src/rgw/stored-format.ts'
 import { bytes, command, S3_OPTIONS, withImage } from '../../../support/migration-world.ts'
 import { CLEAN, kinds, migrate, migrated, startSite } from './harness.ts'
 

@@ -31,8 +31,8 @@ import {
   type S3Client,
 } from '@aws-sdk/client-s3'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
-import { bucketActions, objectActions } from '../../../../src/rgw/s3/actions.ts'
-import { bucketOperations, objectOperations } from '../../../../src/rgw/s3/mod.ts'
+import { bucketOperations, objectOperations } from '../../../../src/rgw/api/s3/mod.ts'
+import { bucketActions, objectActions } from '../../../../src/rgw/service/calls/actions.ts'
 import { type Fixture, refusal, startFixture } from '../harness.ts'
 import { sendSigned } from '../wire.ts'
 

@@ -2,11 +2,11 @@
 import { describe, expect, test } from 'vitest'
 import { SimRandom } from '../../../../src/env/sim/mod.ts'
 import { type BucketAccess, decide } from '../../../../src/rgw/access/decide.ts'
-import { parsePolicy } from '../../../../src/rgw/access/parse-policy.ts'
-import { Pattern } from '../../../../src/rgw/access/pattern.ts'
-import type { Requester } from '../../../../src/rgw/access/policy.ts'
-import { type AccessQuery, mismatch, type Policy } from '../../../../src/rgw/access/policy.ts'
-import { isPublicPolicy } from '../../../../src/rgw/access/public.ts'
+import { parsePolicy } from '../../../../src/rgw/access/policies/parse-policy.ts'
+import { Pattern } from '../../../../src/rgw/access/policies/pattern.ts'
+import type { Requester } from '../../../../src/rgw/access/policies/policy.ts'
+import { type AccessQuery, mismatch, type Policy } from '../../../../src/rgw/access/policies/policy.ts'
+import { isPublicPolicy } from '../../../../src/rgw/access/policies/public.ts'
 
 const named = (uid: string | undefined, more: Partial<Requester> = {}): Requester => ({ uid, admin: false, policies: [], ...more })
 /** A variable of a policy. */

@@ -1,7 +1,7 @@
 // Accounts over HTTP: ownership, groups, boundaries, service accounts, roles across accounts, and the reasons of refusals.
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { accountIdOf } from '../../../../src/rgw/access/accounts.ts'
-import { policyArn } from '../../../../src/rgw/identity/managed-policies.ts'
+import { policyArn } from '../../../../src/rgw/storage/identities/managed-policies.ts'
 import { type Fixture, startFixture } from '../harness.ts'
 import { allow, assume, call, credentialsOf, must, outcome, policy, type Signer, send, textOf, textsOf, trusting } from '../iam/harness.ts'
 import { addAccount, addUser, inline, setPolicy, signerOf } from './harness.ts'

@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest'
 import { accountIdOf } from '../../../../src/rgw/access/accounts.ts'
 import { decide } from '../../../../src/rgw/access/decide.ts'
-import { parsePolicy } from '../../../../src/rgw/access/parse-policy.ts'
-import type { Policy, Requester } from '../../../../src/rgw/access/policy.ts'
+import { parsePolicy } from '../../../../src/rgw/access/policies/parse-policy.ts'
+import type { Policy, Requester } from '../../../../src/rgw/access/policies/policy.ts'
 import { allow, policy } from '../iam/harness.ts'
 
 const [A, B] = ['111111111111', 'RGW22222222222222222']

@@ -1,6 +1,6 @@
 // `bucket policy test` and `policy`: access decisions and their explanations.
 import { expect, test } from 'vitest'
-import { withSetting } from '../../../../src/rgw/bucket/settings.ts'
+import { withSetting } from '../../../../src/rgw/storage/buckets/settings.ts'
 import { commandLine } from '../command-line.ts'
 import { openTestStore } from '../harness.ts'
 

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { CreateMultipartUploadCommand, PutObjectCommand, UploadPartCommand } from '@aws-sdk/client-s3'
 import { afterEach, describe, expect, test } from 'vitest'
-import { entryKey, HEAD_XATTR, headName, uploadName } from '../../../../src/rgw/bucket/layout.ts'
+import { entryKey, HEAD_XATTR, headName, uploadName } from '../../../../src/rgw/storage/buckets/layout.ts'
 import { type CommandLine, commandLine } from '../command-line.ts'
 import { type Fixture, openTestStore, startFixture } from '../harness.ts'
 

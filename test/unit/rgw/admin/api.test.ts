@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { resources } from '../../../../src/rgw/admin-api/mod.ts'
+import { resources } from '../../../../src/rgw/api/radosgw/mod.ts'
 import { changeCaps, setSubuser } from '../../../../src/rgw/mod.ts'
 import { type Fixture, startFixture } from '../harness.ts'
 import { type SignedRequestArgs, sendSigned } from '../wire.ts'

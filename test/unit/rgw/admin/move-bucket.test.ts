@@ -1,9 +1,9 @@
 // `bucket move`. The `s3` simulation (test/sim/runs/s3.ts) runs it against concurrent clients, crashes and cluster faults.
 import { randomBytes } from 'node:crypto'
 import { expect, test } from 'vitest'
-import { type MoveResult, moveBucket } from '../../../../src/rgw/admin/move-bucket.ts'
-import { withSetting } from '../../../../src/rgw/bucket/settings.ts'
 import { whereIsS3Object } from '../../../../src/rgw/mod.ts'
+import { type MoveResult, moveBucket } from '../../../../src/rgw/service/admin/move-bucket.ts'
+import { withSetting } from '../../../../src/rgw/storage/buckets/settings.ts'
 import { fail } from '../../../support/memory-state.ts'
 import { testRados } from '../cluster-rados.ts'
 import { HOUR, options, put, readWhole, type Scene, STRIPE, scene, stripes, uploadOf } from '../crashes.ts'

@@ -1,8 +1,8 @@
 // A user's bucket list: the cost of adding a bucket does not depend on the number of buckets.
 import { expect, test } from 'vitest'
 import { pb } from '../../../../proto/mod.ts'
-import { encodeRecord, userBuckets } from '../../../../src/rgw/bucket/layout.ts'
-import type { Store } from '../../../../src/rgw/store.ts'
+import type { Store } from '../../../../src/rgw/service/store.ts'
+import { encodeRecord, userBuckets } from '../../../../src/rgw/storage/buckets/layout.ts'
 import type { MemoryRados } from '../../../support/memory-ioctx.ts'
 import { testRados } from '../cluster-rados.ts'
 import { holdBefore, openTestStore } from '../harness.ts'

@@ -1,7 +1,7 @@
 // A part that arrives while its upload ends is refused or collected, never left behind.
 
 import { expect, test } from 'vitest'
-import { uploadsOf } from '../../../../src/rgw/admin/usage.ts'
+import { uploadsOf } from '../../../../src/rgw/service/admin/usage.ts'
 import { HOUR, put, scene, stripes, uploadOf } from '../crashes.ts'
 import { holdBefore } from '../harness.ts'
 

@@ -2,8 +2,8 @@
 // its pending entry.
 import { expect, test } from 'vitest'
 import { RadosError } from '../../../../src/librados/mod.ts'
-import type { Bucket } from '../../../../src/rgw/bucket/layout.ts'
-import { allVersions } from '../../../../src/rgw/bucket/list-versions.ts'
+import type { Bucket } from '../../../../src/rgw/storage/buckets/layout.ts'
+import { allVersions } from '../../../../src/rgw/storage/buckets/list-versions.ts'
 import { copyToCeph, DATA, type Gateway, type Gateways, INDEX, listed, putText, STALE_MS, simulate } from './gateways.ts'
 
 /** Returns a gateway that has a session in a bucket with the keys a and b, and a second gateway. */

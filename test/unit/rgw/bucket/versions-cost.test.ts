@@ -2,11 +2,11 @@
 
 import { expect, test } from 'vitest'
 import { pb } from '../../../../proto/mod.ts'
-import { versionId } from '../../../../src/rgw/bucket/history.ts'
-import { encodeRecord, historyName } from '../../../../src/rgw/bucket/layout.ts'
-import { listObjects } from '../../../../src/rgw/bucket/list.ts'
-import { listVersions, type VersionQuery } from '../../../../src/rgw/bucket/list-versions.ts'
-import { withSetting } from '../../../../src/rgw/bucket/settings.ts'
+import { versionId } from '../../../../src/rgw/storage/buckets/history.ts'
+import { encodeRecord, historyName } from '../../../../src/rgw/storage/buckets/layout.ts'
+import { listObjects } from '../../../../src/rgw/storage/buckets/list.ts'
+import { listVersions, type VersionQuery } from '../../../../src/rgw/storage/buckets/list-versions.ts'
+import { withSetting } from '../../../../src/rgw/storage/buckets/settings.ts'
 import { isOnCluster } from '../cluster-rados.ts'
 import { put, type Scene, scene, uploadOf } from '../crashes.ts'
 

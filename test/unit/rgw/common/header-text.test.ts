@@ -1,7 +1,7 @@
 // No text that is stored or echoed can fail a response or split it, even text that an older release has accepted.
 import { afterAll, expect, test } from 'vitest'
-import type { Head } from '../../../../src/rgw/bucket/layout.ts'
 import { setSubuser } from '../../../../src/rgw/mod.ts'
+import type { Head } from '../../../../src/rgw/storage/buckets/layout.ts'
 import { startFixture } from '../harness.ts'
 import { headersOf, type SignedRequestArgs, sendSigned } from '../wire.ts'
 

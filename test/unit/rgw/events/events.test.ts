@@ -14,7 +14,7 @@ import {
   PutObjectTaggingCommand,
 } from '@aws-sdk/client-s3'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
-import { isForbiddenAddress, push } from '../../../../src/rgw/http/push.ts'
+import { isForbiddenAddress, push } from '../../../../src/rgw/http/client/push.ts'
 import type { S3Event } from '../../../../src/rgw/mod.ts'
 import { testRados } from '../cluster-rados.ts'
 import { type Fixture, refusal, startFixture } from '../harness.ts'

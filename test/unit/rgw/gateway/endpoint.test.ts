@@ -2,7 +2,7 @@
 import { request } from 'node:http'
 import { CreateBucketCommand, GetObjectCommand, ListBucketsCommand, PutBucketCorsCommand, PutObjectCommand } from '@aws-sdk/client-s3'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { bucketOfHost } from '../../../../src/rgw/request/request.ts'
+import { bucketOfHost } from '../../../../src/rgw/http/request.ts'
 import { makeCertificates } from '../../../support/certificates.ts'
 import { credentials, type Fixture, refusal, startFixture } from '../harness.ts'
 

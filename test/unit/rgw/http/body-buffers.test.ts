@@ -4,7 +4,7 @@ import { Readable } from 'node:stream'
 import { expect, onTestFinished, test } from 'vitest'
 import { allocateBytes, markReceived } from '../../../../src/base/mod.ts'
 import { SimRandom } from '../../../../src/env/sim/mod.ts'
-import { ReceivedBuffers } from '../../../../src/rgw/bucket/received-buffers.ts'
+import { ReceivedBuffers } from '../../../../src/rgw/storage/buckets/received-buffers.ts'
 import { startFixture } from '../harness.ts'
 
 const BUFFER_BYTES = 64 << 10

@@ -5,7 +5,7 @@ import { connect, type Socket } from 'node:net'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { DigestThreads } from '../../../../src/env/node/digests/threads.ts'
 import { createNodeEnv } from '../../../../src/env/node/mod.ts'
-import { httpTime } from '../../../../src/rgw/s3/operation.ts'
+import { httpTime } from '../../../../src/rgw/http/response.ts'
 import { type Fixture, startFixture } from '../harness.ts'
 import { sendSigned } from '../wire.ts'
 

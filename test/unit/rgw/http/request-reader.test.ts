@@ -3,8 +3,8 @@ import { createServer } from 'node:http'
 import { Duplex } from 'node:stream'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { expect, test } from 'vitest'
-import { BadMessage, parseHead } from '../../../../src/rgw/http/request-head.ts'
-import { RequestReader } from '../../../../src/rgw/http/request-reader.ts'
+import { BadMessage, parseHead } from '../../../../src/rgw/http/server/request-head.ts'
+import { RequestReader } from '../../../../src/rgw/http/server/request-reader.ts'
 
 interface Request {
   url: string

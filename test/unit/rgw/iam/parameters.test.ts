@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { createNodeEnv } from '../../../../src/env/node/mod.ts'
 import { SimRandom } from '../../../../src/env/sim/mod.ts'
 import { accountIdOf } from '../../../../src/rgw/access/accounts.ts'
-import type { Shape } from '../../../../src/rgw/iam/shape.ts'
+import type { Shape } from '../../../../src/rgw/api/iam/shape.ts'
 import { type Fixture, startFixture } from '../harness.ts'
 import {
   ADMINISTRATOR,

@@ -1,9 +1,9 @@
 // Policies that are costly or ambiguous are refused, or fail closed within a bounded amount of work.
 import { expect, test } from 'vitest'
-import { duplicateKeys } from '../../../../src/rgw/access/duplicate-keys.ts'
-import { parsePolicy } from '../../../../src/rgw/access/parse-policy.ts'
-import { findStatement } from '../../../../src/rgw/access/policy.ts'
-import { PolicyError } from '../../../../src/rgw/access/policy-error.ts'
+import { duplicateKeys } from '../../../../src/rgw/access/policies/duplicate-keys.ts'
+import { parsePolicy } from '../../../../src/rgw/access/policies/parse-policy.ts'
+import { findStatement } from '../../../../src/rgw/access/policies/policy.ts'
+import { PolicyError } from '../../../../src/rgw/access/policies/policy-error.ts'
 import { startFixture } from '../harness.ts'
 import { allow, policy, variable } from './harness.ts'
 

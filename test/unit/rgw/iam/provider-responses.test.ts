@@ -3,7 +3,7 @@ import { X509Certificate } from 'node:crypto'
 import type { AddressInfo } from 'node:net'
 import { createServer } from 'node:tls'
 import { expect, test } from 'vitest'
-import { fetchProviderJson } from '../../../../src/rgw/http/provider-json.ts'
+import { fetchProviderJson } from '../../../../src/rgw/http/client/provider-json.ts'
 import { makeCertificates } from '../../../support/certificates.ts'
 
 const { ca, cert, key } = makeCertificates('provider', ['127.0.0.1'])

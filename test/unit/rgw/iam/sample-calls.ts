@@ -1,10 +1,10 @@
 // One valid call of every operation of IAM, STS and SNS, and the entities that these calls act on.
 import { arnAccount, type Membership, scopeOf } from '../../../../src/rgw/access/accounts.ts'
-import { storedTopicName, topicArn } from '../../../../src/rgw/events/topics.ts'
-import { serviceModels } from '../../../../src/rgw/iam/service-models.ts'
-import type { Shape } from '../../../../src/rgw/iam/shape.ts'
-import { policyArn } from '../../../../src/rgw/identity/managed-policies.ts'
-import { uniqueIdOf } from '../../../../src/rgw/identity/users.ts'
+import { serviceModels } from '../../../../src/rgw/api/iam/service-models.ts'
+import type { Shape } from '../../../../src/rgw/api/iam/shape.ts'
+import { policyArn } from '../../../../src/rgw/storage/identities/managed-policies.ts'
+import { uniqueIdOf } from '../../../../src/rgw/storage/identities/users.ts'
+import { storedTopicName, topicArn } from '../../../../src/rgw/workers/events/topics.ts'
 import type { Fixture } from '../harness.ts'
 import { ADMINISTRATOR, allow, type IdentityProvider, type Params, policy, tagParams, trusting } from './harness.ts'
 

@@ -1,6 +1,6 @@
 // Policies that an earlier release stored, and that are refused today, still load, fail closed, and can be replaced.
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { withSetting } from '../../../../src/rgw/bucket/settings.ts'
+import { withSetting } from '../../../../src/rgw/storage/buckets/settings.ts'
 import { type Fixture, startFixture } from '../harness.ts'
 import {
   allow,

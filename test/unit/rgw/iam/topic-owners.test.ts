@@ -2,8 +2,8 @@
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { withSetting } from '../../../../src/rgw/bucket/settings.ts'
 import { renameUser } from '../../../../src/rgw/mod.ts'
+import { withSetting } from '../../../../src/rgw/storage/buckets/settings.ts'
 import { type Fixture, startFixture } from '../harness.ts'
 import { allow, assume, call, createRole, createUser, credentialsOf, must, outcome, type Signer, send, trusting } from './harness.ts'
 

@@ -14,11 +14,11 @@ import {
   PutObjectCommand,
 } from '@aws-sdk/client-s3'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { allVersions } from '../../../../src/rgw/bucket/list-versions.ts'
-import { withSetting } from '../../../../src/rgw/bucket/settings.ts'
-import { rulesOf } from '../../../../src/rgw/lifecycle/rules.ts'
+import { parseXml } from '../../../../src/rgw/http/xml/mod.ts'
 import { lifecycleProcess } from '../../../../src/rgw/mod.ts'
-import { parseXml } from '../../../../src/rgw/xml/mod.ts'
+import { allVersions } from '../../../../src/rgw/storage/buckets/list-versions.ts'
+import { withSetting } from '../../../../src/rgw/storage/buckets/settings.ts'
+import { rulesOf } from '../../../../src/rgw/workers/lifecycle/rules.ts'
 import { put, type Scene, scene, uploadOf } from '../crashes.ts'
 import { type Fixture, refusal, startFixture } from '../harness.ts'
 

@@ -1,11 +1,11 @@
 // MinIO's admin API: who may do what, the conversion of policies, encrypted bodies, and watching. test/clients/mc.test.ts compares the
 // ordinary cases with MinIO.
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
-import { minioAdminActions } from '../../../../src/rgw/access/minio-actions.ts'
-import { WATCHERS_PER_USER_MAX } from '../../../../src/rgw/events/watchers.ts'
-import { deriveKey, portableArgon2id, WAITING_PER_USER_MAX } from '../../../../src/rgw/minio/derived-keys.ts'
-import { ARGON2_CHACHA, decryptBody, encryptBody, PBKDF2_AES } from '../../../../src/rgw/minio/encrypted-body.ts'
-import { adminOperations } from '../../../../src/rgw/minio/mod.ts'
+import { minioAdminActions } from '../../../../src/rgw/access/policies/minio-actions.ts'
+import { deriveKey, portableArgon2id, WAITING_PER_USER_MAX } from '../../../../src/rgw/api/minio/derived-keys.ts'
+import { ARGON2_CHACHA, decryptBody, encryptBody, PBKDF2_AES } from '../../../../src/rgw/api/minio/encrypted-body.ts'
+import { adminOperations } from '../../../../src/rgw/api/minio/mod.ts'
+import { WATCHERS_PER_USER_MAX } from '../../../../src/rgw/workers/events/watchers.ts'
 import { isLong } from '../../../support/length.ts'
 import { type Fixture, startFixture } from '../harness.ts'
 import { askSigned, headersOf } from '../wire.ts'

@@ -1,6 +1,6 @@
 // Calls of MinIO's admin API, with the cheap cipher suite.
 import { randomBytes } from 'node:crypto'
-import { decryptBody, encryptBody, PBKDF2_AES } from '../../../../src/rgw/minio/encrypted-body.ts'
+import { decryptBody, encryptBody, PBKDF2_AES } from '../../../../src/rgw/api/minio/encrypted-body.ts'
 import { credentials, type Fixture } from '../harness.ts'
 import { headersOf } from '../wire.ts'
 

@@ -1,6 +1,6 @@
 // The bytes that two clusters must agree on.
 import { expect, test } from 'vitest'
-import { encodeReplica, readReplica } from '../../../../src/rgw/replication/replica-record.ts'
+import { encodeReplica, readReplica } from '../../../../src/rgw/workers/replication/replica-record.ts'
 
 const replica = { versionId: 'v', mtimeMs: 5, hasData: true, size: 2, etag: 'e', parts: [{ size: 2 }], lock: { legalHold: true } }
 const GOLDEN = '00000018080110011a0176200530013802420165520210025a021801'

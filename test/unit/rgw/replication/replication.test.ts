@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import type { ReplicationRule, S3 } from '@aws-sdk/client-s3'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { lossOf, lossRecords } from '../../../../src/rgw/bucket/losses.ts'
+import { lossOf, lossRecords } from '../../../../src/rgw/storage/buckets/losses.ts'
 import { credentials, refusal } from '../harness.ts'
 import {
   bucketPair,

@@ -13,7 +13,7 @@ import {
   UploadPartCommand,
 } from '@aws-sdk/client-s3'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { type ChecksumAlgorithm, checksumAlgorithms, startChecksum } from '../../../../src/rgw/checksum/mod.ts'
+import { type ChecksumAlgorithm, checksumAlgorithms, startChecksum } from '../../../../src/rgw/common/checksum/mod.ts'
 import { type Fixture, refusal, startFixture } from '../harness.ts'
 import { type SignedRequestArgs, sendSigned } from '../wire.ts'
 

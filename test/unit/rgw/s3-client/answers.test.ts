@@ -11,7 +11,7 @@ import {
   S3Client,
   S3CredentialsError,
   S3Outage,
-} from '../../../../src/rgw/s3-client/mod.ts'
+} from '../../../../src/rgw/remote/mod.ts'
 import { answer, errorDocument, sweep, WrongAnswers } from '../../../support/wrong-answers.ts'
 import { Site } from '../../migrate/harness.ts'
 import { clientOver, ENDPOINT, env, listen, OBJECT, scripted } from './harness.ts'

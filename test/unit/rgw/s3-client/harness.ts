@@ -2,7 +2,7 @@
 import { once } from 'node:events'
 import type { AddressInfo, Server, Socket } from 'node:net'
 import { createNodeEnv } from '../../../../src/env/node/mod.ts'
-import { type OpenResponse, S3Client, type S3Endpoint, type SignedRequest, type Transport } from '../../../../src/rgw/s3-client/mod.ts'
+import { type OpenResponse, S3Client, type S3Endpoint, type SignedRequest, type Transport } from '../../../../src/rgw/remote/mod.ts'
 
 const real = createNodeEnv()
 const after = (_ms: number, act: () => void) => {

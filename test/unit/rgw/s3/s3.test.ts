@@ -41,7 +41,7 @@ import {
 } from '@aws-sdk/client-s3'
 import { getSignedUrl } from '@aws-sdk/s3-request-presigner'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
-import { combineChecksums, startChecksum } from '../../../../src/rgw/checksum/mod.ts'
+import { combineChecksums, startChecksum } from '../../../../src/rgw/common/checksum/mod.ts'
 import { type Fixture, refusal, startFixture } from '../harness.ts'
 
 let fixture: Fixture

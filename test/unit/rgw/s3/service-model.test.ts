@@ -1,9 +1,9 @@
 // S3's service model, as the newest SDK brings it, against the gateway: every operation is implemented or refused by name, and meaningless values are
 // refused. operations/parameters.test.ts shows the effect of meaningful values.
 import { describe, expect, onTestFinished, test } from 'vitest'
+import { route } from '../../../../src/rgw/api/s3/mod.ts'
 import { S3Error } from '../../../../src/rgw/common/errors.ts'
-import { Query } from '../../../../src/rgw/request/request.ts'
-import { route } from '../../../../src/rgw/s3/mod.ts'
+import { Query } from '../../../../src/rgw/http/request.ts'
 import { tour } from '../../../support/s3-tour.ts'
 import { refusal, startFixture } from '../harness.ts'
 import { callsBy, elsewhere, implemented, notThere, operations } from '../service-model.ts'

@@ -2,10 +2,10 @@
 import { gzipSync } from 'node:zlib'
 import type { CSVInput, CSVOutput } from '@aws-sdk/client-s3'
 import { describe, expect, test } from 'vitest'
-import { CsvReader } from '../../../../src/rgw/select/formats/csv-reader.ts'
-import { jsonReader } from '../../../../src/rgw/select/formats/json-reader.ts'
-import type { RecordReader } from '../../../../src/rgw/select/formats/types.ts'
-import { jsonOf } from '../../../../src/rgw/select/values/value.ts'
+import { CsvReader } from '../../../../src/rgw/api/s3/select/formats/csv-reader.ts'
+import { jsonReader } from '../../../../src/rgw/api/s3/select/formats/json-reader.ts'
+import type { RecordReader } from '../../../../src/rgw/api/s3/select/formats/types.ts'
+import { jsonOf } from '../../../../src/rgw/api/s3/select/values/value.ts'
 import { ALL, json, jsonLines, type SelectOptions, Tables, toJson, withHeader } from './harness.ts'
 
 const tables = new Tables()

@@ -5,7 +5,7 @@ import { CreateBucketCommand, PutBucketVersioningCommand, type SelectObjectConte
 import { describe, expect, test } from 'vitest'
 import { silentLogger } from '../../../../src/base/mod.ts'
 import { createNodeEnv } from '../../../../src/env/node/mod.ts'
-import { select } from '../../../../src/rgw/select/mod.ts'
+import { select } from '../../../../src/rgw/api/s3/select/mod.ts'
 import { sendSigned } from '../wire.ts'
 import { ALL, rowsOf, Tables } from './harness.ts'
 

@@ -1,10 +1,10 @@
 // Signature Version 4 against the worked examples of the S3 API reference, and the aws-chunked body cut and damaged everywhere.
 import { describe, expect, test } from 'vitest'
+import { ChunkedDecoder, type ChunkSigning } from '../../../../src/rgw/access/signatures/aws-chunked.ts'
+import { parseClaimV2, verifySignatureV2 } from '../../../../src/rgw/access/signatures/version-2.ts'
+import { parseClaim, SigningKeys, verifySignature } from '../../../../src/rgw/access/signatures/version-4.ts'
 import { S3Error } from '../../../../src/rgw/common/errors.ts'
-import { parseRequest } from '../../../../src/rgw/request/request.ts'
-import { ChunkedDecoder, type ChunkSigning } from '../../../../src/rgw/signatures/aws-chunked.ts'
-import { parseClaimV2, verifySignatureV2 } from '../../../../src/rgw/signatures/version-2.ts'
-import { parseClaim, SigningKeys, verifySignature } from '../../../../src/rgw/signatures/version-4.ts'
+import { parseRequest } from '../../../../src/rgw/http/request.ts'
 
 const accessKey = 'AKIAIOSFODNN7EXAMPLE'
 const secret = 'wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY'

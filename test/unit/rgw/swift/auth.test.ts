@@ -1,8 +1,8 @@
 // Swift authentication with keys, tokens and TempURLs. S3 buckets named swift, auth and info remain reachable.
 import { createHmac } from 'node:crypto'
 import { expect, test } from 'vitest'
+import { callerOfToken } from '../../../../src/rgw/api/swift/tokens.ts'
 import { removeSubuser } from '../../../../src/rgw/mod.ts'
-import { callerOfToken } from '../../../../src/rgw/swift/tokens.ts'
 import { commandLine } from '../command-line.ts'
 import { openTestStore } from '../harness.ts'
 import { ACCOUNT, status, swiftGateway, text } from './harness.ts'

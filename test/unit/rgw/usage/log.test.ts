@@ -1,7 +1,7 @@
 // The usage log's storage: several gateways, filters, limits, and its writes.
 import { expect, test } from 'vitest'
-import type { Store } from '../../../../src/rgw/store.ts'
-import type { UsageFilter } from '../../../../src/rgw/usage/mod.ts'
+import type { Store } from '../../../../src/rgw/service/store.ts'
+import type { UsageFilter } from '../../../../src/rgw/workers/usage/mod.ts'
 import { testRados } from '../cluster-rados.ts'
 import { HOUR } from '../crashes.ts'
 import { openTestStore } from '../harness.ts'

@@ -1,7 +1,7 @@
 // Quotas as clients see them: every path that adds data, the kinds of quota, and the figures in responses.
 import { request } from 'node:http'
 import { expect, test } from 'vitest'
-import type { Quota } from '../../../../src/rgw/identity/quota.ts'
+import type { Quota } from '../../../../src/rgw/storage/identities/quota.ts'
 import { signedForm } from '../../../support/signed-form.ts'
 import { credentials, openTestStore, refusal } from '../harness.ts'
 import { ACCOUNT, status, swiftGateway } from '../swift/harness.ts'

@@ -1,8 +1,8 @@
 // The bucket service: each client runs the store of an S3 gateway, and each name is a key of one bucket.
 import { utf8 } from '../../../../../src/base/mod.ts'
 // The module's mod.ts also loads the HTTP server, which needs Node.
-import { putObject } from '../../../../../src/rgw/admin/objects.ts'
-import { openStore } from '../../../../../src/rgw/admin/open-store.ts'
+import { putObject } from '../../../../../src/rgw/service/admin/objects.ts'
+import { openStore } from '../../../../../src/rgw/service/admin/open-store.ts'
 import { BUCKET, LARGE, STRIPE_BYTES } from './contents.ts'
 import type { Service } from './types.ts'
 import { textOf } from './values.ts'

@@ -1,6 +1,6 @@
 // A valid call of every S3 operation that the gateway implements, each in a bucket of its own. The tables in this folder vary these calls.
 import type { S3 } from '@aws-sdk/client-s3'
-import { type ChecksumAlgorithm, startChecksum } from '../../../../../src/rgw/checksum/mod.ts'
+import { type ChecksumAlgorithm, startChecksum } from '../../../../../src/rgw/common/checksum/mod.ts'
 import { type Call, type Fields, settingsOf, withIds } from '../../../../support/s3-tour.ts'
 import type { Fixture } from '../../harness.ts'
 import { callsBy, implemented, type Operation } from '../../service-model.ts'

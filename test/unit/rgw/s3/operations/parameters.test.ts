@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto'
 import type { S3 } from '@aws-sdk/client-s3'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { checksumAlgorithms } from '../../../../../src/rgw/checksum/mod.ts'
+import { checksumAlgorithms } from '../../../../../src/rgw/common/checksum/mod.ts'
 import { isLong } from '../../../../support/length.ts'
 import { type Fields, withIds } from '../../../../support/s3-tour.ts'
 import { type Fixture, startFixture } from '../../harness.ts'

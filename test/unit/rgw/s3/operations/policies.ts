@@ -1,6 +1,6 @@
 // Gives a caller exactly the permissions that a test names: through a bucket policy, or through the policy of a role session.
 import type { S3 } from '@aws-sdk/client-s3'
-import { withSetting } from '../../../../../src/rgw/bucket/settings.ts'
+import { withSetting } from '../../../../../src/rgw/storage/buckets/settings.ts'
 import type { Fixture } from '../../harness.ts'
 import { sendSigned } from '../../wire.ts'
 

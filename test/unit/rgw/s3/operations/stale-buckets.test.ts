@@ -1,9 +1,9 @@
 // A change of a bucket is decided on the record that it replaces. The record that a request saw first may be outdated: it was cached, or the request's
 // document arrived late. Here a second gateway makes the changes that the first has not seen.
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
-import type { Bucket } from '../../../../../src/rgw/bucket/layout.ts'
-import { withSetting } from '../../../../../src/rgw/bucket/settings.ts'
-import type { Store } from '../../../../../src/rgw/store.ts'
+import type { Store } from '../../../../../src/rgw/service/store.ts'
+import type { Bucket } from '../../../../../src/rgw/storage/buckets/layout.ts'
+import { withSetting } from '../../../../../src/rgw/storage/buckets/settings.ts'
 import { type Fixture, openTestStore, startFixture } from '../../harness.ts'
 import { callsBy, implemented } from '../../service-model.ts'
 import { exampleOf, newUser, outcomeOf } from './examples.ts'

@@ -1,0 +1,62 @@
+// Built-in identity-based policies: the managed policies of AWS and MinIO, and the permission limits of subusers.
+import { knownActions } from './known-actions.ts'
+import { parsePolicy } from './parse-policy.ts'
+import type { Policy } from './policy.ts'
+
+const allow = (actions: string | readonly string[]): object => ({ Effect: 'Allow', Action: actions, Resource: '*' })
+const documentOf = (statements: object): string => JSON.stringify({ Version: '2012-10-17', Statement: statements })
+const managed = (actions: string | readonly string[]): string => documentOf(allow(actions))
+
+const AWS = 'arn:aws:iam::aws:policy/'
+/** The prefix of the ARNs of MinIO's built-in policies. */
+export const MINIO_POLICY = 'arn:minio:iam:::policy/'
+const onBuckets = (actions: readonly string[]): object => ({ Effect: 'Allow', Action: actions, Resource: ['arn:aws:s3:::*'] })
+const onServer = (actions: readonly string[]): object => ({ Effect: 'Allow', Action: actions, Resource: ['*'] })
+/** The documents of the AWS managed policies that apply to this gateway and of MinIO's built-in policies, by ARN. */
+export const builtInPolicies: ReadonlyMap<string, string> = new Map([
+  [`${AWS}AdministratorAccess`, managed('*')],
+  [`${AWS}AmazonS3FullAccess`, managed('s3:*')],
+  [`${AWS}AmazonS3ReadOnlyAccess`, managed(['s3:Get*', 's3:List*'])],
+  [`${AWS}AmazonSNSFullAccess`, managed('sns:*')],
+  [`${AWS}AmazonSNSReadOnlyAccess`, managed(['sns:GetTopicAttributes', 'sns:List*'])],
+  [`${AWS}IAMFullAccess`, managed('iam:*')],
+  [`${AWS}IAMReadOnlyAccess`, managed(['iam:Get*', 'iam:List*'])],
+  [`${MINIO_POLICY}consoleAdmin`, documentOf([onServer(['admin:*']), onBuckets(['s3:*'])])],
+  [`${MINIO_POLICY}diagnostics`, documentOf([onServer(['admin:ServerInfo'])])],
+  // The second statement is what service/identities/minio-dialect.ts would add.
+  [
+    `${MINIO_POLICY}readonly`,
+    documentOf([
+      onBuckets(['s3:GetBucketLocation', 's3:GetObject']),
+      { ...onBuckets(['s3:GetBucketLocation', 's3:GetObject', 's3:GetObjectVersion']), Sid: 'AsInMinio1' },
+    ]),
+  ],
+  [`${MINIO_POLICY}readwrite`, documentOf([onBuckets(['s3:*'])])],
+  [`${MINIO_POLICY}writeonly`, documentOf([onBuckets(['s3:PutObject'])])],
+])
+export const managedPolicy = (arn: string): string | undefined => builtInPolicies.get(arn)
+
+export const emptyPolicy = (name: string): Policy => ({ name, statements: [] })
+
+const reads = ['s3:Get*', 's3:List*']
+const writes = knownActions.filter((action) => /^s3:(?:Put|Delete|Create|Abort|Restore|TagResource|Bypass)/.test(action))
+/** With these actions a subuser that may only write could open existing objects to everyone, and then read them. */
+const isSharing = (action: string): boolean => /(?:Acl|BucketPolicy|PublicAccessBlock|OwnershipControls)$/.test(action)
+/** A write-only subuser can still set the ACL of an object that it uploads. Only uploads carry this key. */
+const uploadWithAcl = { ...allow(['s3:PutObject', 's3:PutObjectAcl']), Condition: { Null: { 's3:ObjectCreationOperation': 'false' } } }
+const bounds: Readonly<Record<string, Policy>> = Object.fromEntries(
+  Object.entries({
+    read: allow(reads),
+    write: [allow(writes.filter((action) => !isSharing(action))), uploadWithAcl],
+    readwrite: allow([...reads, ...writes]),
+    full: allow('*'),
+  }).map(([permission, statements]) => [
+    permission,
+    parsePolicy(documentOf(statements), { kind: 'identity' }, `the subuser's '${permission}' access level`),
+  ]),
+)
+export const subuserPermissions = Object.keys(bounds)
+/** Returns the policy that limits a subuser. A subuser without an access level is denied everything. */
+export const subuserBound = (permission: string): Policy =>
+  bounds[permission] ??
+  parsePolicy(managed('*').replace('Allow', 'Deny'), { kind: 'identity' }, 'the default policy for a subuser without an access level')

@@ -1,0 +1,145 @@
+// STS operations, which issue temporary credentials for the caller or for a role that the caller can assume.
+import { accountIdOf, arnAccount, scopeOf, WEB_IDENTITY } from '../../access/accounts.ts'
+import { claimKeys, sessionClaims } from '../../access/policies/condition-keys.ts'
+import { userIdOf } from '../../access/policies/global-keys.ts'
+import type { Requester } from '../../access/policies/policy.ts'
+import { arnOf, ownerIdOf, sessionArn } from '../../access/principals.ts'
+import { ServiceError } from '../../common/service-error.ts'
+import type { XmlNode } from '../../http/xml/mod.ts'
+import { providerArn, providerName } from '../../storage/identities/providers.ts'
+import { checkPolicy } from '../../storage/identities/records.ts'
+import type { Role } from '../../storage/identities/roles.ts'
+import type { Session } from '../../storage/identities/sessions.ts'
+import { uniqueIdOf } from '../../storage/identities/users.ts'
+import type { ServiceCall, ServiceOperations } from './call.ts'
+import { type SessionTags, tagsOfRequest } from './session-tags.ts'
+import { roleScopeIn, trustingRole } from './trust.ts'
+import { webIdentityOf } from './web-identity.ts'
+
+/** The maximum length of a session policy, and of a session's claims. Both are sent in the session token with every request. */
+const PACKED_MAX = 2048
+const POLICY_ARNS_MAX = 10
+const SELF_S = 43_200
+const ROLE_S = 3600
+/** The maximum duration of a session that is created by role chaining. */
+const CHAINED_MAX_S = 3600
+
+async function credentialsNode({ store }: ServiceCall, identity: Omit<Session, 'expiresMs'>, seconds: number): Promise<XmlNode> {
+  const expiresMs = store.context.env.clock.now() + seconds * 1000
+  const { accessKey, secretKey, token } = await store.sessions.issue({ ...identity, expiresMs })
+  return { AccessKeyId: accessKey, SecretAccessKey: secretKey, SessionToken: token, Expiration: new Date(expiresMs).toISOString() }
+}
+
+/** Returns the session policies of a call. @throws ServiceError, SepiolaError. */
+async function policiesIn({ input, store }: ServiceCall, scope: string): Promise<Pick<Session, 'policies' | 'policyArns'>> {
+  const [policy, arns] = [input.text('Policy'), input.policyArns]
+  if (packedLength(input) > PACKED_MAX)
+    throw new ServiceError('PackedPolicyTooLarge', `The session policy is longer than the limit of ${PACKED_MAX} characters.`)
+  if (arns.length > POLICY_ARNS_MAX) throw new ServiceError('ValidationError', `PolicyArns can list at most ${POLICY_ARNS_MAX} policies.`)
+  for (const arn of arns) {
+    if ((await store.policies.documentOf(scope, arn)) === undefined)
+      throw new ServiceError('MalformedPolicyDocument', `The policy ${arn} in PolicyArns does not exist in the account of the role.`)
+  }
+  return { policies: policy === undefined ? undefined : [checkPolicy(policy, 'identity')], policyArns: arns.length > 0 ? arns : undefined }
+}
+const packedLength = (input: ServiceCall['input']): number => (input.text('Policy') ?? '').length + input.policyArns.join('').length
+const packedSize = ({ input }: ServiceCall): number | undefined => Math.ceil((packedLength(input) * 100) / PACKED_MAX) || undefined
+
+/** @throws ServiceError, SepiolaError. */
+async function openRoleSession(
+  call: ServiceCall,
+  role: Role,
+  origin: Pick<Session, 'uid' | 'userId' | 'provider' | 'claims'>,
+  { tags, transitiveKeys }: SessionTags,
+): Promise<XmlNode> {
+  const { input, requester } = call
+  const name = input.required('RoleSessionName')
+  const seconds = input.integer('DurationSeconds') ?? Math.min(ROLE_S, role.maxSessionS)
+  if (seconds > role.maxSessionS)
+    throw new ServiceError('ValidationError', 'The requested DurationSeconds exceeds the MaxSessionDuration set for this role.')
+  if (requester.role && seconds > CHAINED_MAX_S)
+    throw new ServiceError(
+      'ValidationError',
+      'The requested DurationSeconds exceeds the 1 hour session limit for roles assumed by role chaining.',
+    )
+  const limits = { ...(await policiesIn(call, scopeOf(role))), ...(tags.length > 0 ? { tags, transitiveKeys } : {}) }
+  const session = { ...origin, ...limits, accountId: role.accountId, role: role.name, roleId: role.id, name }
+  return {
+    Credentials: await credentialsNode(call, session, seconds),
+    AssumedRoleUser: { AssumedRoleId: `${role.id}:${name}`, Arn: sessionArn(role.name, name, arnAccount(role)) },
+    PackedPolicySize: packedSize(call),
+  }
+}
+
+/** Returns a session with the caller's own permissions. */
+function ownSession({ user, requester: { subuser, subuserKey, serviceAccount } }: ServiceCall): Omit<Session, 'expiresMs'> {
+  const key = user.keys.find(({ accessKey }) => accessKey === serviceAccount)
+  const serviceKey = key && { accessKey: key.accessKey, createdMs: key.createdMs }
+  return { uid: user.uid, userId: uniqueIdOf(user), subuser, subuserKey, serviceKey }
+}
+
+/** MinIO's AssumeRole takes no role. SDKs require the parameter, so MinIO's documentation has clients send a placeholder. */
+const lacksRole = ({ input }: ServiceCall): boolean => /^(?:$|arn:(?:xxx|minio):)/.test(input.text('RoleArn') ?? '')
+
+/** Issues credentials with the caller's own permissions, limited by the session policies. @throws ServiceError, SepiolaError. */
+async function assumeNoRole(call: ServiceCall): Promise<XmlNode> {
+  const { input, user } = call
+  if (input.tags.length + input.list('TransitiveTagKeys').length > 0 || input.text('ExternalId') !== undefined)
+    throw new ServiceError('ValidationError', 'Tags, TransitiveTagKeys and ExternalId require a role. Set RoleArn, or remove them.')
+  const session = { ...ownSession(call), ...(await policiesIn(call, scopeOf(user))) }
+  return {
+    Credentials: await credentialsNode(call, session, input.integer('DurationSeconds') ?? ROLE_S),
+    AssumedRoleUser: { AssumedRoleId: userIdOf(call.requester) ?? '', Arn: arnOf(call.requester) ?? '' },
+    PackedPolicySize: packedSize(call),
+  }
+}
+
+/** For calls that need no permission, or that `trustingRole` decides. */
+const nothing = async (): Promise<[]> => []
+const ownCredentials = [['sts:GetSessionToken', { arn: '*' }]] as const
+
+export const stsOperations: ServiceOperations = {
+  AssumeRole: {
+    takes: ['RoleArn', 'RoleSessionName', 'DurationSeconds', 'Policy', 'PolicyArns', 'ExternalId', 'Tags', 'TransitiveTagKeys'],
+    needs: async (call) => (lacksRole(call) ? ownCredentials : []),
+    async run(call) {
+      if (lacksRole(call)) return assumeNoRole(call)
+      const { input, requester, user } = call
+      input.required('RoleSessionName')
+      const tags = tagsOfRequest(input.tags, input.list('TransitiveTagKeys'), requester.token?.transitiveTags)
+      const role = await trustingRole(call, 'sts:AssumeRole', tags.tags)
+      return openRoleSession(call, role, { uid: user.uid, userId: uniqueIdOf(user) }, tags)
+    },
+  },
+  AssumeRoleWithWebIdentity: {
+    takes: ['RoleArn', 'RoleSessionName', 'DurationSeconds', 'Policy', 'PolicyArns', 'WebIdentityToken'],
+    needs: nothing,
+    async run(unsigned) {
+      const { provider, subject, audience, claims, tags } = await webIdentityOf(unsigned, await roleScopeIn(unsigned))
+      const name = providerName(provider.url)
+      // Two providers may use the same subject.
+      const uid = `${WEB_IDENTITY}${name}/${subject}`
+      const requester: Requester = { uid, admin: false, policies: [], provider: providerArn(provider) }
+      const call = { ...unsigned, requester }
+      const role = await trustingRole(call, 'sts:AssumeRoleWithWebIdentity', tags.tags, claimKeys(name, claims))
+      const kept = Object.fromEntries(Object.entries(claims).filter(([claim]) => sessionClaims.includes(claim)))
+      if (JSON.stringify(kept).length > PACKED_MAX)
+        throw new ServiceError(
+          'PackedPolicyTooLarge',
+          `The token's claims ${sessionClaims.join(', ')} exceed the limit of ${PACKED_MAX} characters in total.`,
+        )
+      const result = await openRoleSession(call, role, { uid, provider: name, claims: kept }, tags)
+      return { ...result, SubjectFromWebIdentityToken: subject, Audience: audience, Provider: provider.url }
+    },
+  },
+  GetCallerIdentity: {
+    takes: [],
+    needs: nothing,
+    run: async ({ requester: who }) => ({ Arn: arnOf(who) ?? '', UserId: userIdOf(who) ?? '', Account: accountIdOf(ownerIdOf(who) ?? '') }),
+  },
+  GetSessionToken: {
+    takes: ['DurationSeconds'],
+    needs: async () => ownCredentials,
+    run: async (call) => ({ Credentials: await credentialsNode(call, ownSession(call), call.input.integer('DurationSeconds') ?? SELF_S) }),
+  },
+}

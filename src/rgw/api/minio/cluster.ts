@@ -1,0 +1,188 @@
+// `mc admin info`, `mc quota`, and the usage that `mc stat` shows for a bucket. Figures cover the buckets of the caller's account, and each
+// OSD is shown as a drive.
+import { fromUtf8, version } from '../../../base/mod.ts'
+import { splitBucketName, storedBucketName, tenantOf } from '../../access/accounts.ts'
+import { isContainerName } from '../../common/bucket-names.ts'
+import { S3Error } from '../../common/errors.ts'
+import type { S3Response } from '../../http/response.ts'
+import type { Bucket } from '../../storage/buckets/layout.ts'
+import { NO_QUOTA, quotaOf } from '../../storage/identities/quota.ts'
+import { webhookArn } from '../../workers/events/webhooks.ts'
+import { Account } from './account.ts'
+import { accessDenied, permit } from './authorize.ts'
+import {
+  type AdminCall,
+  type AdminOperations,
+  done,
+  invalidArgument,
+  json,
+  oneOf,
+  optional,
+  parseFields,
+  required,
+  timeText,
+} from './call.ts'
+
+/** The cluster and its quotas are the operator's concern. A root user must not be able to lift a quota that an admin has set. */
+async function permitOperator(call: AdminCall, action: string): Promise<void> {
+  permit(call, { action })
+  if (call.requester.admin || (await new Account(call).roots()).some(({ admin }) => admin)) return
+  const reason = 'the root user of the account is not an admin of the gateway'
+  throw accessDenied(call, action, { reason, cause: `because ${reason}` })
+}
+
+async function namedBucket(call: AdminCall): Promise<Bucket> {
+  const name = required(call, 'bucket')
+  const bucket = isContainerName(name) ? await call.store.buckets.find(storedBucketName(tenantOf(call.user.uid), name)) : undefined
+  if (!bucket) throw new S3Error('NoSuchBucket')
+  if (!call.requester.admin && bucket.owner !== new Account(call).owner)
+    throw new S3Error('AccessDenied', 'The bucket belongs to another account.')
+  return bucket
+}
+
+async function usageOf(call: AdminCall) {
+  const buckets = await call.store.usage.byBucket(new Account(call).owner)
+  const sum = (field: 'size' | 'objects'): number => buckets.reduce((total, bucket) => total + bucket[field], 0)
+  return { buckets, size: sum('size'), objects: sum('objects') }
+}
+
+interface ServerFacts extends Pick<AdminCall, 'monitors' | 'headers' | 'region'> {
+  readonly uptimeMs: number
+  /** Why the data cannot be reached. An OSD that it names is offline, even if the monitors have not noticed that yet. */
+  readonly error?: string
+}
+
+interface OsdUsage {
+  readonly nodes: readonly {
+    readonly name: string
+    readonly status: string
+    readonly kb: number
+    readonly kb_used: number
+    readonly kb_avail: number
+  }[]
+}
+/** Returns no drives for a gateway that has no connection to monitors. */
+async function drivesOf({ monitors, error = '' }: ServerFacts) {
+  const result = await monitors.monCommand?.({ prefix: 'osd df', format: 'json' })
+  if (result && result.rc !== 0) throw new S3Error('ServiceUnavailable', `The monitors did not report the OSDs: ${result.outs}`)
+  const { nodes }: OsdUsage = result ? JSON.parse(fromUtf8(result.out)) : { nodes: [] }
+  return nodes.map(({ name, status, kb, kb_used: used, kb_avail: available }, index) => ({
+    endpoint: name,
+    path: name,
+    state: status === 'up' && !error.includes(`${name} `) ? 'ok' : 'offline',
+    totalspace: kb * 1024,
+    usedspace: used * 1024,
+    availspace: available * 1024,
+    pool_index: 0,
+    set_index: 0,
+    disk_index: index,
+  }))
+}
+
+async function serverInfo(facts: ServerFacts): Promise<object> {
+  const { headers, region } = facts
+  const drives = await drivesOf(facts)
+  const onlineDisks = drives.filter(({ state }) => state === 'ok').length
+  const endpoint = headers.get('host') ?? ''
+  const uptime = Math.floor(facts.uptimeMs / 1000)
+  return {
+    mode: 'online',
+    region,
+    backend: {
+      backendType: 'Erasure',
+      onlineDisks,
+      offlineDisks: drives.length - onlineDisks,
+      totalSets: [1],
+      totalDrivesPerSet: [drives.length],
+    },
+    servers: [
+      {
+        state: 'online',
+        endpoint,
+        uptime,
+        version: `sepiola ${version}`,
+        network: { [endpoint]: 'online' },
+        drives,
+        poolNumber: 1,
+        poolNumbers: [1],
+      },
+    ],
+  }
+}
+
+async function infoWithUsage(call: AdminCall): Promise<object> {
+  const { store, region } = call
+  const uptimeMs = store.context.env.clock.monotonic() - call.startedMs
+  const [info, usage] = await Promise.all([serverInfo({ ...call, uptimeMs }), usageOf(call)])
+  return {
+    ...info,
+    sqsARN: store.events.webhooks.map(({ id }) => webhookArn(id, region)),
+    buckets: { count: usage.buckets.length },
+    objects: { count: usage.objects },
+    usage: { size: usage.size },
+  }
+}
+
+/** The answer to `mc admin info` while the data cannot be reached. As in MinIO, each missing figure has an error. */
+export async function infoWithoutUsage(facts: ServerFacts, error: string): Promise<S3Response> {
+  return json({
+    ...(await serverInfo({ ...facts, error })),
+    buckets: { count: 0, error },
+    objects: { count: 0, error },
+    usage: { size: 0, error },
+  })
+}
+
+export const clusterOperations: AdminOperations = {
+  'GET info': {
+    takes: ['metrics'],
+    async run(call) {
+      await permitOperator(call, 'ServerInfo')
+      oneOf('metrics', optional(call, 'metrics'), ['', 'false'])
+      return json(await infoWithUsage(call))
+    },
+  },
+  'GET datausageinfo': {
+    // mc always sends capacity=true, but reads only the figures of the buckets.
+    takes: ['capacity'],
+    async run(call) {
+      permit(call, { action: 'DataUsageInfo' })
+      const { buckets, size, objects } = await usageOf(call)
+      const entries = buckets.map((one) => [
+        splitBucketName(one.name).name,
+        { size: one.size, objectsCount: one.objects, versionsCount: one.objects },
+      ])
+      const lastUpdate = timeText(call.store.context.env.clock.now())
+      return json({
+        lastUpdate,
+        objectsCount: objects,
+        objectsTotalSize: size,
+        bucketsCount: buckets.length,
+        bucketsUsageInfo: Object.fromEntries(entries),
+      })
+    },
+  },
+  'GET get-bucket-quota': {
+    takes: ['bucket'],
+    async run(call) {
+      permit(call, { action: 'GetBucketQuota' })
+      const { enabled, maxSize } = await call.store.usage.quotaOfBucket(await namedBucket(call))
+      return json(enabled && maxSize >= 0 ? { quota: maxSize, size: maxSize, quotatype: 'hard' } : { quota: 0, size: 0 })
+    },
+  },
+  'PUT set-bucket-quota': {
+    takes: ['bucket'],
+    async run(call) {
+      await permitOperator(call, 'SetBucketQuota')
+      const given = parseFields(call.body, { quota: 'count', size: 'count', rate: 'count', requests: 'count', quotatype: 'string' })
+      if (given.rate || given.requests) throw invalidArgument('A quota can limit only the size of a bucket, not its bandwidth or requests.')
+      oneOf('quotatype', given.quotatype ?? '', ['', 'hard'])
+      const bucket = await namedBucket(call)
+      // MinIO has no limit on objects, so a limit from another API is kept.
+      const { enabled, maxObjects } = quotaOf(bucket.quota) ?? NO_QUOTA
+      const limits = { maxSize: given.size || given.quota || -1, maxObjects: enabled ? maxObjects : -1 }
+      await call.store.usage.setBucketQuota(bucket.name, { ...limits, enabled: limits.maxSize >= 0 || limits.maxObjects >= 0 })
+      return done()
+    },
+  },
+}

@@ -1,0 +1,44 @@
+// Key derivation for the encrypted bodies of MinIO's admin API. An Argon2id derivation needs 64 MiB, so a process runs one at a time and
+// limits the number that wait.
+
+import { S3Error } from '../../common/errors.ts'
+import { argon2idKey, pbkdf2Key } from './thread-pool-keys.ts'
+
+export type Derivation = 'argon2id' | 'pbkdf2'
+
+/** The client that a key is derived for. */
+export interface KeyOwner {
+  readonly secret: string
+  /** The waiting derivations are counted for each user, so that one user cannot fill the queue. */
+  readonly uid: string
+  readonly signal: AbortSignal
+}
+
+const ARGON2 = { passes: 1, memoryKiB: 64 << 10, lanes: 4 }
+const PBKDF2_ITERATIONS = 8192
+const WAITING_MAX = 64
+export const WAITING_PER_USER_MAX = 16
+
+/** The user of each running or waiting derivation. */
+const waiting: string[] = []
+let last: Promise<unknown> = Promise.resolve()
+
+/** Argon2id for runtimes that lack it. It yields to the event loop every few milliseconds. */
+export async function portableArgon2id(secret: string, salt: Uint8Array): Promise<Uint8Array> {
+  const { argon2idAsync } = await import('@noble/hashes/argon2.js')
+  return argon2idAsync(secret, salt, { t: ARGON2.passes, m: ARGON2.memoryKiB, p: ARGON2.lanes, dkLen: 32, asyncTick: 4 })
+}
+
+/** @throws S3Error SlowDown. */
+export async function deriveKey(derivation: Derivation, { secret, uid, signal }: KeyOwner, salt: Uint8Array): Promise<Uint8Array> {
+  if (derivation === 'pbkdf2') return pbkdf2Key(secret, salt, PBKDF2_ITERATIONS)
+  if (waiting.length >= WAITING_MAX || waiting.filter((one) => one === uid).length >= WAITING_PER_USER_MAX)
+    throw new S3Error('SlowDown', 'Too many encrypted admin requests are in progress. Try again shortly.')
+  waiting.push(uid)
+  const key = last.then(async () => {
+    signal.throwIfAborted()
+    return (await argon2idKey(secret, salt, ARGON2)) ?? portableArgon2id(secret, salt)
+  })
+  last = key.catch(() => {})
+  return key.finally(() => waiting.splice(waiting.indexOf(uid), 1))
+}

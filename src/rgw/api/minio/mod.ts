@@ -1,0 +1,99 @@
+// MinIO's admin API, served below /minio/admin/v3/ on the S3 endpoint. It manages the IAM entities of the caller's account.
+import { SepiolaError } from '../../../base/mod.ts'
+import { quote } from '../../access/policies/policy-error.ts'
+import { S3Error, s3ErrorOf } from '../../common/errors.ts'
+import { ServiceError } from '../../common/service-error.ts'
+import type { StallGuard } from '../../common/stall-guard.ts'
+import type { ParsedRequest, WireRequest } from '../../http/request.ts'
+import type { S3Response } from '../../http/response.ts'
+import { readDocument } from '../../http/verified-body.ts'
+import type { Authenticator } from '../../service/callers/authenticator.ts'
+import { holderOf, tokenOf } from '../../service/callers/key-holder.ts'
+import { accessKeyOperations } from './access-keys.ts'
+import { attachmentOperations } from './attachments.ts'
+import { AdminRefusal } from './authorize.ts'
+import { type AdminCall, type AdminOperation, invalidArgument, json } from './call.ts'
+import { clusterOperations } from './cluster.ts'
+import { groupOperations } from './groups.ts'
+import { policyOperations } from './policies.ts'
+import { userOperations } from './users.ts'
+
+export const adminOperations: ReadonlyMap<string, AdminOperation> = new Map(
+  [userOperations, groupOperations, policyOperations, attachmentOperations, accessKeyOperations, clusterOperations].flatMap(Object.entries),
+)
+
+const PREFIX = 'admin/v3/'
+const BODY_MAX_BYTES = 256 << 10
+
+type AdminContext = Pick<AdminCall, 'store' | 'region' | 'monitors' | 'startedMs'> & { readonly guard: StallGuard }
+
+function notImplemented(name: string): ServiceError {
+  const advice = "It supports users, groups, policies, access keys, quotas and info. For other tasks, see 'sepiola --help'."
+  return new ServiceError('NotImplemented', `Sepiola does not implement the MinIO admin operation ${quote(name)}. ${advice}`, 501)
+}
+
+function operationOf({ method, key, query }: ParsedRequest): AdminOperation {
+  if (key.startsWith('kms/')) throw notImplemented(`${method} ${key}`)
+  // Newer clients repeat the request with version 3 after this status.
+  if (!key.startsWith(PREFIX)) throw new ServiceError('XMinioAdminVersionMismatch', 'Sepiola supports version 3 of the admin API.', 426)
+  const name = `${method} ${key.slice(PREFIX.length)}`
+  const operation = adminOperations.get(name)
+  if (!operation) throw notImplemented(name)
+  const unknown = query.find(([parameter]) => !operation.takes.includes(parameter))
+  if (unknown) throw invalidArgument(`The parameter ${quote(unknown[0])} is not supported by ${name}.`)
+  return operation
+}
+
+async function serve(context: AdminContext, authenticator: Authenticator, request: ParsedRequest, wire: WireRequest): Promise<S3Response> {
+  const { store, region, monitors, startedMs } = context
+  const { user, requester, verified, headers } = await authenticator.ofRequest(request)
+  // Only this form of signature covers the query and the body.
+  if (!headers.get('authorization')?.startsWith('AWS4-'))
+    throw new S3Error('AccessDenied', 'An admin request must have a Signature Version 4 in its Authorization header.')
+  const operation = operationOf(request)
+  const { accessKey } = verified.claim
+  const { secret } = await holderOf(store, accessKey, tokenOf(request)).catch((error) => {
+    const message = "The admin API does not accept any credentials, because it encrypts with the secret key. Use the root user's keys."
+    throw verified.isUnchecked && error instanceof S3Error ? new S3Error('InvalidAccessKeyId', message) : error
+  })
+  const { body } = await readDocument(wire.body, headers, verified, BODY_MAX_BYTES)
+  const { id, peer, signal } = wire
+  const sender = { user, requester, accessKey, keyOwner: { secret, uid: user.uid, signal }, peer }
+  const call: AdminCall = { id, query: request.query, headers, body, ...sender, region, store, monitors, startedMs, decided: false }
+  const response = await operation.run(call)
+  if (!call.decided) throw new Error(`internal error: ${request.key} returned without an access decision`)
+  return response
+}
+
+const storeErrors: Partial<Record<SepiolaError['code'], readonly [code: string, status: number]>> = {
+  EINVAL: ['XMinioAdminInvalidArgument', 400],
+  ENOENT: ['XMinioAdminResourceNotFound', 404],
+  EEXIST: ['XMinioAdminNameInUse', 409],
+  ENOTEMPTY: ['XMinioIAMActionNotAllowed', 409],
+  EDQUOT: ['XMinioAdminLimitExceeded', 409],
+}
+function describe(error: unknown): Pick<ServiceError, 'code' | 'status' | 'message'> {
+  if (error instanceof ServiceError) return error
+  const known = error instanceof SepiolaError && storeErrors[error.code]
+  if (known) return { code: known[0], status: known[1], message: error.message }
+  const found = s3ErrorOf(error)
+  if (found.status === 500) throw found
+  return found
+}
+
+/** Serves a call. @throws internal errors of the gateway, so that the HTTP server logs them. */
+export async function serveMinioAdmin(
+  context: AdminContext,
+  authenticator: Authenticator,
+  request: ParsedRequest,
+  wire: WireRequest,
+): Promise<S3Response> {
+  try {
+    return await context.guard.run(() => serve(context, authenticator, request, wire))
+  } catch (error) {
+    const { code, status, message } = describe(error)
+    if (status === 503) wire.notes.error = s3ErrorOf(error)
+    const detail = error instanceof AdminRefusal ? error.detail : undefined
+    return json({ Code: code, Message: message, Detail: detail, Resource: request.rawPath, RequestId: wire.id, HostId: wire.id }, status)
+  }
+}

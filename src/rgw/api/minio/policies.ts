@@ -1,0 +1,105 @@
+// `mc admin policy create`, `info`, `list` and `remove`: customer-managed policies. Replacing a policy adds a default version.
+import { userName } from '../../access/accounts.ts'
+import { quote } from '../../access/policies/policy-error.ts'
+import { ServiceError } from '../../common/service-error.ts'
+import { strictText } from '../../http/request.ts'
+import { policyForMinio, policyFromMinio } from '../../service/identities/minio-dialect.ts'
+import { defaultDocument, type ManagedPolicy, policyArn, VERSIONS_MAX } from '../../storage/identities/managed-policies.ts'
+import { Account, type NamedPolicy, noSuch, notAllowed } from './account.ts'
+import { permit } from './authorize.ts'
+import { type AdminCall, type AdminOperations, done, json, oneOf, optional, required, timeText } from './call.ts'
+
+/** Authorizes a call for the policy in the parameter name, and returns the policy if it exists. */
+async function permitFor(call: AdminCall, action: string, iamAction: (isStored: boolean) => string): Promise<NamedPolicy | undefined> {
+  const account = new Account(call)
+  const name = required(call, 'name')
+  const policy = await account.findPolicy(name)
+  permit(call, { action, iam: [account.iam(iamAction(policy?.stored !== undefined), 'policy', name, policy?.stored?.path)] })
+  return policy
+}
+
+/** Drops the oldest version if the policy has as many as IAM allows. */
+function withDocument(policy: ManagedPolicy, document: string, createdMs: number): ManagedPolicy {
+  if (defaultDocument(policy) === document) return policy
+  const lastVersion = policy.lastVersion + 1
+  const version = { id: `v${lastVersion}`, document, createdMs }
+  return { ...policy, lastVersion, defaultVersion: version.id, versions: [...policy.versions, version].slice(-VERSIONS_MAX) }
+}
+
+/** As in MinIO, a policy with the name of a built-in policy replaces it for the users and groups that have it. */
+async function replaceAttachments(call: AdminCall, from: string, to: string): Promise<void> {
+  const { users, groups } = call.store
+  const account = new Account(call)
+  const replace = <T extends { readonly attached: readonly string[] }>(holder: T): T => ({
+    ...holder,
+    attached: [...new Set(holder.attached.map((arn) => (arn === from ? to : arn)))],
+  })
+  for (const { uid, attached } of await account.users()) if (attached.includes(from)) await users.update(uid, replace)
+  for (const { name, attached } of await account.groups()) if (attached.includes(from)) await groups.update(account.scope, name, replace)
+}
+
+/** Returns a user, group or role that refers to a policy. In the shared namespace it can belong to another account. */
+async function holderOf({ store }: AdminCall, scope: string, arn: string): Promise<string | undefined> {
+  const uses = (holder: { readonly attached: readonly string[]; readonly boundary?: string | undefined }): boolean =>
+    holder.attached.includes(arn) || holder.boundary === arn
+  const user = (await store.users.inScope(scope)).find(uses)
+  if (user) return `user ${quote(userName(user))}`
+  const group = (await store.groups.list(scope)).find(uses)
+  if (group) return `group ${quote(group.name)}`
+  const role = (await store.roles.list('/', scope)).find(uses)
+  return role && `role ${quote(role.name)}`
+}
+
+export const policyOperations: AdminOperations = {
+  'PUT add-canned-policy': {
+    takes: ['name'],
+    async run(call) {
+      const { policies, context } = call.store
+      const account = new Account(call)
+      const name = required(call, 'name')
+      const before = await permitFor(call, 'CreatePolicy', (isStored) => (isStored ? 'CreatePolicyVersion' : 'CreatePolicy'))
+      const document = policyFromMinio(strictText(call.body) ?? '')
+      if (before?.stored) await policies.update(account.scope, name, (policy) => withDocument(policy, document, context.env.clock.now()))
+      else {
+        const created = await policies.create({ name, document, ...account.membership })
+        if (before) await replaceAttachments(call, before.arn, policyArn(created))
+      }
+      return done()
+    },
+  },
+  'GET list-canned-policies': {
+    takes: [],
+    async run(call) {
+      const account = new Account(call)
+      permit(call, { action: 'ListUserPolicies', iam: [account.iam('ListPolicies', 'policy')] })
+      return json(Object.fromEntries((await account.policies()).map(({ name, document }) => [name, policyForMinio(document)])))
+    },
+  },
+  'GET info-canned-policy': {
+    takes: ['name', 'v'],
+    async run(call) {
+      const policy = await permitFor(call, 'GetPolicy', () => 'GetPolicy')
+      if (!policy) throw noSuch('Policy', required(call, 'name'))
+      const { name, document, stored } = policy
+      if (oneOf('v', optional(call, 'v'), ['', '2']) === '') return json(policyForMinio(document))
+      const updatedMs = stored?.versions.find(({ id }) => id === stored.defaultVersion)?.createdMs ?? 0
+      const dates = stored && { CreateDate: timeText(stored.createdMs), UpdateDate: timeText(updatedMs) }
+      return json({ PolicyName: name, Policy: policyForMinio(document), ...dates })
+    },
+  },
+  'DELETE remove-canned-policy': {
+    takes: ['name'],
+    async run(call) {
+      const policy = await permitFor(call, 'DeletePolicy', () => 'DeletePolicy')
+      if (!policy) return done()
+      const { name, arn, stored } = policy
+      if (!stored) throw notAllowed(`The policy ${quote(name)} is built in, and cannot be removed.`)
+      const { scope } = new Account(call)
+      await call.store.policies.remove(scope, name, async () => {
+        const holder = await holderOf(call, scope, arn)
+        if (holder) throw new ServiceError('XMinioIAMPolicyInUse', `The policy ${quote(name)} is in use. Detach it from ${holder} first.`)
+      })
+      return done()
+    },
+  },
+}

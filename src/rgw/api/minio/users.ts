@@ -1,0 +1,125 @@
+// `mc admin user`: a MinIO user is an IAM user with an access key that equals its name.
+import { tenantOf, userName } from '../../access/accounts.ts'
+import { quote } from '../../access/policies/policy-error.ts'
+import { ServiceError } from '../../common/service-error.ts'
+import type { Group } from '../../storage/identities/groups.ts'
+import { newEntityId } from '../../storage/identities/records.ts'
+import type { User } from '../../storage/identities/users.ts'
+import { Account, noSuch, notAllowed, policyName } from './account.ts'
+import { permit, refuseIfLimited } from './authorize.ts'
+import {
+  type AdminCall,
+  type AdminOperations,
+  decryptFields,
+  done,
+  encrypted,
+  isEnabling,
+  json,
+  oneOf,
+  required,
+  timeText,
+} from './call.ts'
+
+/** Checks MinIO's rules for an access key, within the characters of an IAM name. */
+export function checkAccessKey(accessKey: string): string {
+  if (/^[\w.+@-]{3,64}$/.test(accessKey)) return accessKey
+  const message = `The access key ${quote(accessKey)} is invalid: expected 3 to 64 letters, digits or characters from . _ + @ -`
+  throw new ServiceError('XMinioAdminInvalidAccessKey', message)
+}
+export function checkSecretKey(secretKey: string): string {
+  if (/^[^\p{Cc}\p{Cs}]{8,256}$/u.test(secretKey) && secretKey.trim() === secretKey) return secretKey
+  throw new ServiceError(
+    'XMinioAdminInvalidSecretKey',
+    'The secret key is invalid: expected 8 to 256 characters, without control characters and without a space at either end',
+  )
+}
+
+export const policyNames = ({ attached }: { readonly attached: readonly string[] }): string[] => attached.map(policyName).sort()
+
+function infoOf(user: User, groups: readonly Group[]): object {
+  const memberOf = groups.filter(({ id }) => user.groups?.includes(id)).map(({ name }) => name)
+  return {
+    policyName: policyNames(user).join(',') || undefined,
+    status: user.suspended ? 'disabled' : 'enabled',
+    memberOf: memberOf.length > 0 ? memberOf : undefined,
+    updatedAt: timeText(user.createdMs),
+  }
+}
+
+/** Authorizes a call for the user in the parameter accessKey, and returns the user. */
+async function namedUser(call: AdminCall, action: string, iamAction: string): Promise<User> {
+  const account = new Account(call)
+  const name = required(call, 'accessKey')
+  const user = await account.findUser(name)
+  permit(call, { action, iam: [account.onUser(iamAction, name, user)] })
+  if (!user) throw noSuch('User', name)
+  return user
+}
+async function userToChange(call: AdminCall, action: string, iamAction: string): Promise<User> {
+  const user = await namedUser(call, action, iamAction)
+  if (user.uid === call.user.uid) throw notAllowed('A user cannot remove itself or change its own status. Use another user.')
+  new Account(call).checkManageable(user)
+  return user
+}
+
+async function addUser(call: AdminCall): Promise<void> {
+  const { store, requester } = call
+  const account = new Account(call)
+  const accessKey = required(call, 'accessKey')
+  const user = await account.findUser(accessKey)
+  // A user can change its own secret key.
+  const isOwn = user?.uid === requester.uid && call.accessKey === accessKey
+  const iamActions = user ? ['CreateAccessKey'] : ['CreateUser', 'CreateAccessKey']
+  permit(call, { action: 'CreateUser', isOwn, iam: iamActions.map((action) => account.onUser(action, accessKey, user)) })
+  checkAccessKey(accessKey)
+  refuseIfLimited(call)
+  if (user) account.checkManageable(user)
+  const holder = await store.users.byAccessKey(accessKey)
+  if (holder && (holder.uid !== user?.uid || holder.keys.some((key) => key.accessKey === accessKey && (key.service || key.subuser))))
+    throw new ServiceError('XMinioInvalidIAMCredentials', `The access key ${quote(accessKey)} is already in use. Choose another name.`, 403)
+  const fields = await decryptFields(call, { secretKey: 'string', status: 'string' })
+  const secretKey = checkSecretKey(fields.secretKey ?? '')
+  const suspended = oneOf('status', fields.status ?? 'enabled', ['enabled', 'disabled']) === 'disabled'
+  const tenant = tenantOf(call.user.uid)
+  const newUid = account.scope === '' ? accessKey : (tenant && `${tenant}$`) + newEntityId(store.context.env.random, 'AIDA')
+  const saved = user
+    ? await store.users.addKey(user.uid, { accessKey, secretKey, inactive: false })
+    : await store.users.create({ uid: newUid, displayName: accessKey, accessKey, secretKey, ...account.membership })
+  if (saved.suspended !== suspended && !isOwn) await store.users.modify(saved.uid, { suspended })
+}
+
+export const userOperations: AdminOperations = {
+  'PUT add-user': { takes: ['accessKey'], run: (call) => addUser(call).then(done) },
+  'GET list-users': {
+    takes: [],
+    async run(call) {
+      const account = new Account(call)
+      permit(call, { action: 'ListUsers', iam: [account.iam('ListUsers', 'user')] })
+      const groups = await account.groups()
+      return encrypted(call, Object.fromEntries((await account.users()).map((user) => [userName(user), infoOf(user, groups)])))
+    },
+  },
+  'GET user-info': {
+    takes: ['accessKey'],
+    async run(call) {
+      const user = await namedUser(call, 'GetUser', 'GetUser')
+      return json(infoOf(user, await call.store.groups.ofUser(user)))
+    },
+  },
+  'PUT set-user-status': {
+    takes: ['accessKey', 'status'],
+    async run(call) {
+      const isEnabled = isEnabling(call)
+      const { uid } = await userToChange(call, isEnabled ? 'EnableUser' : 'DisableUser', 'UpdateAccessKey')
+      await call.store.users.modify(uid, { suspended: !isEnabled })
+      return done()
+    },
+  },
+  'DELETE remove-user': {
+    takes: ['accessKey'],
+    async run(call) {
+      await call.store.users.rm((await userToChange(call, 'DeleteUser', 'DeleteUser')).uid)
+      return done()
+    },
+  },
+}

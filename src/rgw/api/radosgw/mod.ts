@@ -1,0 +1,155 @@
+// radosgw's Admin Operations API: authenticates a call, finds its operation, checks the capability, and sends the result or error as JSON.
+import { SepiolaError } from '../../../base/mod.ts'
+import { storedBucketName, tenantOf } from '../../access/accounts.ts'
+import { S3Error, s3ErrorOf } from '../../common/errors.ts'
+import { ServiceError } from '../../common/service-error.ts'
+import type { StallGuard } from '../../common/stall-guard.ts'
+import { readParams } from '../../http/form-body.ts'
+import { bucketOfHost, type ParsedRequest, type WireRequest } from '../../http/request.ts'
+import type { S3Response } from '../../http/response.ts'
+import { AdminError } from '../../service/admin/errors.ts'
+import type { Authenticator, Sender } from '../../service/callers/authenticator.ts'
+import { limitOfKey } from '../../service/identities/guard.ts'
+import { accountOperations } from './accounts.ts'
+import { refusalOf } from './authorize.ts'
+import { bucketOperations, rateLimitOperations } from './buckets.ts'
+import { type AdminCall, type AdminOperation, type AdminOperations, invalidArgument, Parameters } from './call.ts'
+import { isAdminResource, isUnlikeS3, lacksPayloadHash } from './paths.ts'
+import { infoOperations, metadataOperations, usageOperations } from './reports.ts'
+import { userOperations } from './users.ts'
+
+type AdminContext = Pick<AdminCall, 'store' | 'monitors'> & { readonly domains: readonly string[]; readonly guard: StallGuard }
+
+export const resources: ReadonlyMap<string, AdminOperations> = new Map([
+  ['user', userOperations],
+  ['bucket', bucketOperations],
+  ['account', accountOperations],
+  ['usage', usageOperations],
+  ['ratelimit', rateLimitOperations],
+  ['metadata', metadataOperations],
+  ['info', infoOperations],
+])
+/** The parameters that select an operation in radosgw. */
+const selectors = 'key subuser caps quota list policy index object sync'.split(' ')
+const UNSIGNED = 'UNSIGNED-PAYLOAD'
+
+/** A request that an S3 client could have sent is for the bucket named admin, if the gateway or the sender's tenant has one. */
+export async function isForAdminApi(
+  { store, domains }: AdminContext,
+  authenticator: Authenticator,
+  request: ParsedRequest,
+): Promise<boolean> {
+  if (bucketOfHost(request.headers.get('host') ?? '', domains) !== undefined) return false
+  if (isAdminResource(request) && isUnlikeS3(request)) return true
+  if (await store.buckets.find('admin')) return false
+  const sender = await authenticator.ofRequest(request).catch(() => undefined)
+  const tenant = tenantOf(sender?.user.uid ?? '')
+  return tenant === '' || !(await store.buckets.find(storedBucketName(tenant, 'admin')))
+}
+
+/** Without a declared hash, go-ceph signs UNSIGNED-PAYLOAD, and curl and botocore sign the hash of the body. */
+async function senderOf(authenticator: Authenticator, request: ParsedRequest, hash: string): Promise<Sender> {
+  if (!request.headers.has('authorization'))
+    throw new S3Error('AccessDenied', 'A call of the Admin Operations API must have a signature in its Authorization header.')
+  const sender = await authenticator.ofRequest({ ...request, impliedPayloadHash: UNSIGNED }).catch((error: unknown) => {
+    if (!lacksPayloadHash(request) || !(error instanceof S3Error && error.code === 'SignatureDoesNotMatch')) throw error
+    return authenticator.ofRequest({ ...request, impliedPayloadHash: hash })
+  })
+  if (![UNSIGNED, hash].includes(sender.verified.claim.payloadHash)) throw new S3Error('XAmzContentSHA256Mismatch')
+  return sender
+}
+
+/** @returns the operation, and the parameter that selects it. */
+function operationOf(request: ParsedRequest, params: Parameters): readonly [AdminOperation, string] {
+  const { method, key } = request
+  const operations = isAdminResource(request) ? resources.get(key.split('/')[0] as string) : undefined
+  for (const [name, operation] of Object.entries(operations ?? {})) {
+    const [verb, selector = ''] = name.split(' ')
+    if (verb === method && (selector === '' || params.has(selector))) return [operation, selector]
+  }
+  const selector = selectors.find((name) => params.has(name))
+  const supported = [...resources.keys()].map((name) => `/admin/${name}`).join(', ')
+  const message = `${method} /admin/${key}${selector ? `?${selector}` : ''} is not supported${operations ? '' : `; the API has ${supported}`}`
+  throw isAdminResource(request) ? new ServiceError('NotImplemented', message, 501) : new ServiceError('MethodNotAllowed', message, 405)
+}
+
+function checkParameters({ takes, takesBody }: AdminOperation, selector: string, params: Parameters, body: string): void {
+  const known = [...takes.split(' '), selector, 'format'].filter((name) => name !== '')
+  const unknown = params.names().find((name) => !known.includes(name))
+  if (unknown !== undefined) throw invalidArgument(`the parameter '${unknown}' is not supported here: expected ${known.join(', ')}`)
+  const format = params.text('format') ?? 'json'
+  if (format !== 'json') throw new ServiceError('NotImplemented', `the format '${format}' is not supported; use format=json`, 501)
+  if (body !== '' && !takesBody) throw invalidArgument('this operation accepts no body; send its parameters in the query')
+}
+
+async function serve(
+  { store, monitors }: AdminContext,
+  authenticator: Authenticator,
+  request: ParsedRequest,
+  wire: WireRequest,
+): Promise<unknown> {
+  const { id, peer, signal } = wire
+  const { method, key, headers } = request
+  const { text: body, hash } = await readParams(wire.body)
+  const { user, requester: who, verified } = await senderOf(authenticator, request, hash)
+  const params = new Parameters(request.query)
+  const [operation, selector] = operationOf(request, params)
+  const { env, log } = store.context
+  const context = { who, peer, headers, region: verified.claim.scope.region, nowMs: env.clock.now() }
+  const limit = (capability: string): string | undefined =>
+    ['users=read', 'users=write', 'metadata=read'].includes(capability) ? limitOfKey({ user, requester: who }) : undefined
+  const may = (capability: string): boolean => (refusalOf(user, context, capability) ?? limit(capability)) === undefined
+  // The query is omitted, because it can contain a secret key.
+  const action = `${method} /admin/${key}${selector && `?${selector}`}`
+  if (!operation.needs.some(may)) {
+    const reason = refusalOf(user, context, operation.needs[0] as string) ?? limit(operation.needs[0] as string)
+    log.info({ id, user: user.uid, action, reason }, 'access denied')
+    throw new S3Error('AccessDenied', `User '${user.uid}' cannot call ${action}: ${reason}.`)
+  }
+  checkParameters(operation, selector, params, body)
+  const result = await operation.run({ store, monitors, params, section: key.split('/')[1] ?? '', body, signal, may })
+  if (method !== 'GET') log.info({ id, user: user.uid, action, uid: params.text('uid'), bucket: params.text('bucket') }, 'admin operation')
+  return result
+}
+
+/** Ceph's names for the errors of its stores. */
+const storeErrors: Partial<Record<SepiolaError['code'], readonly [code: string, status: number]>> = {
+  EINVAL: ['InvalidArgument', 400],
+  ENOENT: ['NoSuchKey', 404],
+  ENOTEMPTY: ['BucketNotEmpty', 409],
+  EACCES: ['AccessDenied', 403],
+  EDQUOT: ['LimitExceeded', 409],
+}
+function describe(error: unknown, { key }: ParsedRequest): Pick<ServiceError, 'code' | 'status' | 'message'> {
+  if (error instanceof ServiceError) return error
+  if (error instanceof AdminError) return { code: error.reason, status: error.status, message: error.message }
+  if (error instanceof SepiolaError) {
+    const exists = [key.startsWith('user') ? 'UserAlreadyExists' : 'BucketAlreadyExists', 409] as const
+    const known = error.code === 'EEXIST' ? exists : storeErrors[error.code]
+    if (known) return { code: known[0], status: known[1], message: error.message }
+  }
+  const found = s3ErrorOf(error)
+  if (found.code === 'InternalError') throw found
+  return found
+}
+
+const json = (status: number, value: unknown): S3Response => ({
+  status,
+  headers: { 'content-type': 'application/json', 'cache-control': 'no-store' },
+  body: Buffer.from(value === undefined ? '' : JSON.stringify(value)),
+})
+
+/** Serves a call. @throws internal errors of the gateway, so that the HTTP server logs them. */
+export async function serveAdminApi(
+  context: AdminContext,
+  authenticator: Authenticator,
+  request: ParsedRequest,
+  wire: WireRequest,
+): Promise<S3Response> {
+  try {
+    return json(200, await context.guard.run(() => serve(context, authenticator, request, wire)))
+  } catch (error) {
+    const { code, status, message } = describe(error, request)
+    return json(status, { Code: code, Message: message, RequestId: wire.id, HostId: wire.id })
+  }
+}

@@ -1,0 +1,16 @@
+// Transfer acceleration (`?accelerate`). The setting is stored and returned, but has no effect.
+import { S3Error } from '../../common/errors.ts'
+import { xmlDocument } from '../../http/xml/mod.ts'
+import type { Setting } from '../../service/calls/call.ts'
+
+export const acceleration: Setting = {
+  name: 'accelerate',
+  root: 'AccelerateConfiguration',
+  absent: { document: xmlDocument('AccelerateConfiguration', '') },
+  check: (document, bucket) => {
+    if (bucket.name.includes('.')) {
+      throw new S3Error('InvalidRequest', 'S3 Transfer Acceleration is not supported for buckets with periods (.) in their names')
+    }
+    if (!['Enabled', 'Suspended'].includes(document.must('Status').text)) throw new S3Error('MalformedXML')
+  },
+}

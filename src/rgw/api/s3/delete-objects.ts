@@ -1,0 +1,88 @@
+// DeleteObjects: POST /bucket?delete, with up to 1,000 keys.
+
+import { forEachLimit } from '../../../base/mod.ts'
+import { isStalled, S3Error, s3ErrorOf } from '../../common/errors.ts'
+import { KEY_MAX_BYTES } from '../../http/request.ts'
+import { readDocument } from '../../http/verified-body.ts'
+import { parseXml, type XmlNode, xmlDocument } from '../../http/xml/mod.ts'
+import { actionFor } from '../../service/calls/actions.ts'
+import { announceRemoval } from '../../service/calls/announce.ts'
+import { expectedBucket, permit, precheckObjects } from '../../service/calls/authorize.ts'
+import type { Operation, S3Call } from '../../service/calls/call.ts'
+import { journalRemoval } from '../../service/calls/journal.ts'
+import { failureOf, logTouch } from '../../service/calls/log-touch.ts'
+import { bypassOf } from '../../service/objects/locks.ts'
+import { removalCondition } from '../../service/objects/preconditions.ts'
+import { isForeignId } from '../../storage/buckets/history.ts'
+import type { Bucket } from '../../storage/buckets/layout.ts'
+import { metadataToRemove } from '../../workers/events/removals.ts'
+
+const KEYS_MAX = 1000
+const DOCUMENT_MAX_BYTES = 4 << 20
+const AT_A_TIME = 16
+
+/** Policy conditions on s3:if-match see the ETag of an entry. The request's own If-Match header has no effect, so it must not satisfy them. */
+function withIfMatch(call: S3Call, etag: string | undefined): S3Call {
+  if (etag === call.headers.get('if-match')) return call
+  const headers = new Map(call.headers)
+  if (etag === undefined) headers.delete('if-match')
+  else headers.set('if-match', etag)
+  return { ...call, headers }
+}
+
+/** @throws S3Error NoSuchVersion for an ID that the bucket cannot have. */
+async function checkVersion({ store }: S3Call, bucket: Bucket, id: string): Promise<void> {
+  if (!isForeignId(id)) throw new S3Error('NoSuchVersion')
+  await store.objects.checkVersionId(bucket, id).catch((error: unknown) => {
+    throw error instanceof S3Error && error.code === 'InvalidArgument' ? new S3Error('NoSuchVersion') : error
+  })
+}
+
+export const deleteObjects: Operation = async (call) => {
+  const { store } = call
+  const bucket = await expectedBucket(call)
+  precheckObjects(call, bucket, ['s3:DeleteObject', 's3:DeleteObjectVersion'])
+  const { body, verifiedBy } = await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)
+  if (verifiedBy !== 'md5' && verifiedBy !== 'checksum') {
+    throw new S3Error('InvalidRequest', 'Missing required header for this request: Content-MD5 OR x-amz-checksum-*')
+  }
+  const document = parseXml(body, 'Delete')
+  const quiet = document.one('Quiet')?.text.trim() === 'true'
+  const objects = document.all('Object').map((object) => ({
+    key: object.must('Key').text,
+    version: object.one('VersionId')?.text,
+    demands: { etag: object.one('ETag')?.text, modified: object.one('LastModifiedTime')?.text, size: object.one('Size')?.text },
+  }))
+  if (objects.length === 0 || objects.length > KEYS_MAX) throw new S3Error('MalformedXML')
+  const results: XmlNode[] = new Array(objects.length)
+  await forEachLimit(objects.entries(), AT_A_TIME, async ([n, { key, version, demands }]) => {
+    const versionId = version || undefined
+    const target = { key, versionId }
+    const touch = { ...target, operation: 'BATCH.DELETE.OBJECT' }
+    try {
+      permit(withIfMatch(call, demands.etag), bucket, { ...target, action: actionFor('s3:DeleteObject', versionId) })
+      if (key === '' || Buffer.byteLength(key) > KEY_MAX_BYTES) throw new S3Error(key === '' ? 'InvalidArgument' : 'KeyTooLongError')
+      if (versionId !== undefined) await checkVersion(call, bucket, versionId)
+      const metadata = await metadataToRemove(store.objects, bucket, key, versionId)
+      const removed = await store.objects.remove(bucket, key, removalCondition(call, bucket, target, demands), {
+        versionId,
+        owner: call.owner.id,
+        bypass: bypassOf(call, bucket, target),
+      })
+      logTouch(call, bucket, { ...touch, status: 204 })
+      await journalRemoval(call, bucket, 'REST.POST.DELETE_MULTI_OBJECT', key, removed)
+      await announceRemoval(call, bucket, key, versionId, removed, metadata)
+      const marker = removed.marker ? { DeleteMarker: true, DeleteMarkerVersionId: removed.versionId } : {}
+      results[n] = { Deleted: { Key: key, VersionId: versionId, ...marker } }
+    } catch (error) {
+      // Each further key would wait too. A deletion can be repeated, so the whole request fails.
+      if (isStalled(error)) throw error
+      const { code, message } = s3ErrorOf(error)
+      logTouch(call, bucket, { ...touch, ...failureOf(error) })
+      results[n] = { Error: { Key: key, VersionId: versionId, Code: code, Message: message } }
+    }
+  })
+  const shown = quiet ? results.filter((result) => result['Error'] !== undefined) : results
+  const of = (name: string): XmlNode[] => shown.map((result) => result[name] as XmlNode | undefined).filter((node) => node !== undefined)
+  return { status: 200, body: xmlDocument('DeleteResult', { Deleted: of('Deleted'), Error: of('Error') }) }
+}

@@ -1,0 +1,49 @@
+// The ?lifecycle operations.
+
+import { S3Error } from '../../common/errors.ts'
+import { readDocument } from '../../http/verified-body.ts'
+import { contentOf, parseXml, xmlDocument } from '../../http/xml/mod.ts'
+import { ownBucket, updateBucket } from '../../service/calls/authorize.ts'
+import type { Operation, Setting } from '../../service/calls/call.ts'
+import { newTag } from '../../storage/buckets/context.ts'
+import { settingOf, withSetting } from '../../storage/buckets/settings.ts'
+import { LIFECYCLE_SETTING, MINIMUM_SETTING, rulesOf } from '../../workers/lifecycle/rules.ts'
+import { getSetting } from './settings.ts'
+
+const DOCUMENT_MAX_BYTES = 1 << 20
+const MINIMUM = 'x-amz-transition-default-minimum-object-size'
+
+export const lifecycle: Setting = {
+  name: LIFECYCLE_SETTING,
+  root: 'LifecycleConfiguration',
+  absent: 'NoSuchLifecycleConfiguration',
+}
+
+export const getLifecycle: Operation = async (call) => {
+  const minimum = settingOf(await ownBucket(call), MINIMUM_SETTING)
+  return { ...(await getSetting(lifecycle)(call)), headers: { [MINIMUM]: minimum && new TextDecoder().decode(minimum) } }
+}
+
+/** As in AWS, a rule without an ID receives a generated one. */
+export const putLifecycle: Operation = async (call) => {
+  await ownBucket(call)
+  const { body } = await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)
+  const minimum = call.headers.get(MINIMUM)
+  if (minimum !== undefined && minimum !== 'all_storage_classes_128K' && minimum !== 'varies_by_storage_class')
+    throw new S3Error('InvalidRequest', `Invalid TransitionDefaultMinimumObjectSize found: ${minimum}`)
+  const document = parseXml(body, lifecycle.root)
+  const classes = await call.store.classes.all()
+  for (const { storageClass } of rulesOf(document).flatMap((rule) => [...rule.transitions, ...rule.oldTransitions])) {
+    if (!classes.has(storageClass)) throw new S3Error('InvalidStorageClass', undefined, { StorageClassRequested: storageClass })
+  }
+  const named = xmlDocument(lifecycle.root, {
+    Rule: document.children.map(({ children }) => ({
+      ID: children.find(({ name }) => name === 'ID')?.text || newTag(call.store.context),
+      '': children.filter(({ name }) => name !== 'ID').map((child) => ({ [child.name]: contentOf(child) })),
+    })),
+  })
+  await updateBucket(call, (bucket) =>
+    withSetting(withSetting(bucket, LIFECYCLE_SETTING, Buffer.from(named)), MINIMUM_SETTING, minimum && Buffer.from(minimum)),
+  )
+  return { status: 200, headers: { [MINIMUM]: minimum } }
+}

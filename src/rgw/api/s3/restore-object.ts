@@ -1,0 +1,40 @@
+// RestoreObject (POST /bucket/key?restore), and the state of a restore in listings. A restore completes immediately.
+
+import { S3Error } from '../../common/errors.ts'
+import { isoTime } from '../../http/response.ts'
+import { readDocument } from '../../http/verified-body.ts'
+import { parseXml, type XmlNode } from '../../http/xml/mod.ts'
+import { announce } from '../../service/calls/announce.ts'
+import { openObject, ownBucket } from '../../service/calls/authorize.ts'
+import type { Operation, S3Call } from '../../service/calls/call.ts'
+import { isRestored } from '../../service/objects/archived.ts'
+import type { DirEntry } from '../../storage/buckets/layout.ts'
+import { classOf, isArchive } from '../../storage/buckets/storage-classes.ts'
+import { dueMs } from '../../workers/lifecycle/rules.ts'
+
+const DOCUMENT_MAX_BYTES = 64 << 10
+const DAYS_MAX = 30_000
+
+/** Returns the RestoreStatus element of a listing, if the client requests it. */
+export const restoreStatus = (call: S3Call, entry: DirEntry): XmlNode | undefined =>
+  call.headers.get('x-amz-optional-object-attributes')?.toLowerCase() === 'restorestatus' && isRestored(call, entry)
+    ? { IsRestoreInProgress: false, RestoreExpiryDate: isoTime(entry.restoredUntilMs) }
+    : undefined
+
+export const restoreObject: Operation = async (call) => {
+  const { store, options } = call
+  const bucket = await ownBucket(call)
+  const opened = await openObject(call, bucket, undefined)
+  const document = parseXml((await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)).body, 'RestoreRequest')
+  const days = Number(document.must('Days').text)
+  if (days < 1 || days > DAYS_MAX)
+    throw new S3Error('InvalidArgument', `Days in the restore request must be from 1 to ${DAYS_MAX}, not ${days}.`)
+  if (!isArchive(opened.head.storageClass))
+    throw new S3Error('InvalidObjectState', "Restore is not allowed for the object's current storage class", {
+      StorageClass: classOf(opened.head),
+    })
+  const untilMs = dueMs(store.context.env.clock.now(), days, options.get('rgw_lc_debug_interval'))
+  const restored = await store.transitions.restore(bucket, opened, untilMs)
+  for (const event of ['Post', 'Completed']) await announce(call, bucket, `ObjectRestore:${event}`, restored)
+  return { status: isRestored(call, opened.head) ? 200 : 202 }
+}

@@ -1,0 +1,48 @@
+// GetBucketVersioning and PutBucketVersioning: GET and PUT /bucket?versioning
+
+import { S3Error } from '../../common/errors.ts'
+import { readDocument } from '../../http/verified-body.ts'
+import { parseXml, xmlDocument } from '../../http/xml/mod.ts'
+import { ownBucket, permitAgain } from '../../service/calls/authorize.ts'
+import type { Operation } from '../../service/calls/call.ts'
+import { hasObjectLock } from '../../storage/buckets/locks.ts'
+import { configurationOf } from '../../workers/replication/rules.ts'
+
+const DOCUMENT_MAX_BYTES = 64 << 10
+
+export const getBucketVersioning: Operation = async (call) => {
+  const { versioning } = await ownBucket(call)
+  // MinIO checks a new replication target with this request. It would then upload each version with its own ID, which S3 does not allow.
+  if (call.headers.get('user-agent')?.includes(' minio-replication-target/')) {
+    const message = "MinIO replicates only to another MinIO. Copy the bucket to Sepiola with 'sepiola migrate' or 'mc mirror --watch'."
+    throw new S3Error('NotImplemented', message)
+  }
+  return { status: 200, body: xmlDocument('VersioningConfiguration', versioning === '' ? '' : { Status: versioning }) }
+}
+
+export const putBucketVersioning: Operation = async (call) => {
+  await ownBucket(call)
+  const { body } = await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)
+  const document = parseXml(body, 'VersioningConfiguration')
+  const mfa = document.one('MfaDelete')?.text.trim()
+  if (call.headers.has('x-amz-mfa') || (mfa !== undefined && mfa !== 'Disabled')) {
+    throw new S3Error('NotImplemented', 'MFA Delete is not implemented.', { Header: 'x-amz-mfa' })
+  }
+  const status = document.one('Status')?.text.trim()
+  if (status !== 'Enabled' && status !== 'Suspended') {
+    if (status === undefined) throw new S3Error('IllegalVersioningConfigurationException')
+    throw new S3Error('MalformedXML')
+  }
+  await call.store.buckets.setVersioning(call.bucket, status, (current) => {
+    permitAgain(call, current)
+    if (status === 'Suspended' && hasObjectLock(current)) {
+      const message = 'An Object Lock configuration is present on this bucket, so the versioning state cannot be changed.'
+      throw new S3Error('InvalidBucketState', message)
+    }
+    if (status === 'Suspended' && configurationOf(current)) {
+      const message = 'A replication configuration is present on this bucket, so you cannot change the versioning state. Delete it first.'
+      throw new S3Error('InvalidBucketState', message)
+    }
+  })
+  return { status: 200, body: new Uint8Array(0) }
+}

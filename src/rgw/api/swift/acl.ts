@@ -1,0 +1,107 @@
+// Container ACLs. X-Container-Read and X-Container-Write are stored as grants in the bucket ACL, so Block Public Access and Object
+// Ownership apply to them.
+
+import { type Grant, isPublicAcl, ofOwner, type Permission } from '../../access/acl.ts'
+import { S3Error } from '../../common/errors.ts'
+import { permit } from '../../service/calls/authorize.ts'
+import { checkPayer } from '../../service/calls/request-payment.ts'
+import { checkAcl } from '../../service/objects/grantees.ts'
+import { headerText } from '../../service/objects/metadata.ts'
+import { aclRecord, grantsOf, isBlocked } from '../../storage/buckets/access.ts'
+import type { Bucket } from '../../storage/buckets/layout.ts'
+import { isUid } from '../../storage/identities/users.ts'
+import { asS3, type Fields, type SwiftCall } from './call.ts'
+import { notImplemented, SwiftError } from './errors.ts'
+
+const ELEMENTS_MAX = 30
+
+type Side = 'read' | 'write'
+const granted: Readonly<Record<Side, readonly Permission[]>> = { read: ['READ_OBJECTS', 'READ'], write: ['WRITE'] }
+
+async function grantsOfElement({ store }: SwiftCall, side: Side, element: string): Promise<Grant[]> {
+  const to = (grantee: Omit<Grant, 'permission'>): Grant[] => granted[side].map((permission) => ({ ...grantee, permission }))
+  if (element === '*') return to({ group: 'AllUsers' })
+  if (element === '*:*') return to({ group: 'AuthenticatedUsers' })
+  if (side === 'read') {
+    if (element === '.rlistings') return [{ group: 'AllUsers', permission: 'READ' }]
+    const referrer = /^\.(?:r|ref|referr?er):(.*)$/.exec(element)?.[1]?.trim()
+    if (referrer === '*') return [{ group: 'AllUsers', permission: 'READ_OBJECTS' }]
+    if (referrer !== undefined) throw notImplemented(`Access by referrer in x-container-read (${element})`)
+  }
+  const id = element.replace(/:\*$/, '')
+  if (!isUid(id) || !(await store.users.byUid(id)))
+    throw new SwiftError(400, `The user '${element}' in x-container-${side} does not exist.`)
+  return to({ id })
+}
+
+const elementsOf = (text: string): string[] => [...new Set(text.split(',').map((one) => one.trim()))].filter((one) => one !== '')
+
+const GROUPS = 'http://acs.amazonaws.com/groups/global'
+
+/** The headers by which an S3 request would make these grants, so that policy conditions on s3:x-amz-acl and s3:x-amz-grant-* apply. */
+function asS3Headers(side: Side, text: string): Fields {
+  const elements = elementsOf(text)
+  const isEverybody = (element: string): boolean => element === '*' || element.startsWith('.')
+  const granteeOf = (element: string): string =>
+    isEverybody(element)
+      ? `uri=${GROUPS}/AllUsers`
+      : element === '*:*'
+        ? `uri=${GROUPS}/AuthenticatedUsers`
+        : `id=${element.replace(/:\*$/, '')}`
+  const open = side === 'read' ? 'public-read' : 'public-read-write'
+  return {
+    'x-amz-acl': elements.some(isEverybody) ? open : elements.includes('*:*') ? 'authenticated-read' : undefined,
+    [`x-amz-grant-${side}`]: [...new Set(elements.map(granteeOf))].join(',') || undefined,
+  }
+}
+
+async function grantsOfHeader(call: SwiftCall, side: Side, text: string): Promise<Grant[]> {
+  const elements = elementsOf(text)
+  if (elements.length > ELEMENTS_MAX) throw new SwiftError(400, `x-container-${side} has more than the limit of ${ELEMENTS_MAX} elements.`)
+  const grants = (await Promise.all(elements.map((element) => grantsOfElement(call, side, element)))).flat()
+  const isPublic = grants.some(({ group, permission }) => group === 'AllUsers' && permission === 'READ_OBJECTS')
+  if (elements.includes('.rlistings') && !isPublic)
+    throw new SwiftError(400, 'x-container-read contains .rlistings without .r:*. Add .r:* or remove .rlistings.')
+  return grants
+}
+
+/** Policy conditions on the ACL of a new bucket apply to a new container. @throws S3Error AccessDenied. */
+export function permitNewAcl(call: SwiftCall): void {
+  for (const side of ['read', 'write'] as const) {
+    const text = call.headers.get(`x-container-${side}`)
+    if (text) permit(asS3(call, 's3:CreateBucket', { headers: asS3Headers(side, text) }), undefined)
+  }
+}
+
+/** The bucket's ACL after this request. Each header replaces the grants of its own kind. @throws SwiftError, S3Error. */
+export async function changedAcl(call: SwiftCall, bucket: Bucket): Promise<Bucket['acl']> {
+  let { acl } = bucket
+  for (const side of ['read', 'write'] as const) {
+    const text = call.headers.get(`x-container-${side}`) ?? (call.headers.has(`x-remove-container-${side}`) ? '' : undefined)
+    if (text === undefined) continue
+    const change = asS3(call, 's3:PutBucketAcl', { headers: asS3Headers(side, text) })
+    checkPayer(change, bucket)
+    permit(change, bucket)
+    // In S3 only a policy can open all objects of a bucket, so the permission to set the bucket ACL is not enough.
+    if (side === 'read' && text !== '') permit(asS3(call, 's3:PutBucketPolicy'), bucket)
+    const given = await grantsOfHeader(call, side, text)
+    if (given.length > 0) checkAcl(bucket, given)
+    if (side === 'read' && isPublicAcl(given) && isBlocked(bucket, 'BlockPublicPolicy')) throw new S3Error('AccessDenied')
+    const kept = (grantsOf(acl) ?? [ofOwner(bucket.owner)]).filter(({ permission }) => !granted[side].includes(permission))
+    acl = aclRecord([...kept, ...given])
+  }
+  return acl
+}
+
+export function aclHeaders(bucket: Bucket): Fields {
+  const grants = grantsOf(bucket.acl) ?? []
+  const holders = (wanted: Permission, everybody: string): string[] =>
+    grants
+      .filter(({ permission, group }) => permission === wanted && group !== 'LogDelivery')
+      .map(({ id, group }) => id ?? (group === 'AllUsers' ? everybody : '*:*'))
+  const listings = grants.some(({ group, permission }) => group === 'AllUsers' && permission === 'READ') ? ['.rlistings'] : []
+  return {
+    'x-container-read': headerText([...holders('READ_OBJECTS', '.r:*'), ...listings].join()) || undefined,
+    'x-container-write': headerText(holders('WRITE', '*').join()) || undefined,
+  }
+}

@@ -1,0 +1,152 @@
+// The OpenStack Swift API on S3 buckets: authenticates, routes and serves a request. This module is loaded on the first Swift request.
+import { type S3Error, s3ErrorOf } from '../../common/errors.ts'
+import { type ParsedRequest, Query, type RequestNotes, type WireRequest } from '../../http/request.ts'
+import type { S3Response } from '../../http/response.ts'
+import { corsHeaders, preflight } from '../../service/calls/cors.ts'
+import { logCall } from '../../service/calls/log-record.ts'
+import { usageNoteOf } from '../../service/calls/usage-note.ts'
+import { checkedVersion } from '../../service/calls/version-ids.ts'
+import { anonymousRequester } from '../../storage/identities/requesters.ts'
+import { anonymous } from '../../storage/identities/users.ts'
+import { asS3, bucketNameOf, type Caller, checkNames, type SwiftCall } from './call.ts'
+import { hasCode, refusalOf, SwiftError, unauthorized } from './errors.ts'
+import { textResponse } from './formats.ts'
+import { info } from './info.ts'
+import { targetOf } from './paths.ts'
+import { routesOf } from './routes.ts'
+import { callerOfTempUrl } from './temp-url.ts'
+import { callerOfToken, signIn } from './tokens.ts'
+import { refuseUnsupported } from './unsupported.ts'
+
+type Services = Pick<SwiftCall, 'store' | 'keys' | 'logs' | 'region' | 'options'>
+
+const TOKEN_HEADERS = ['x-auth-token', 'x-storage-token']
+
+type Names = Readonly<Record<string, string>>
+const accountOperations: Names = { GET: 'ListBuckets', HEAD: 'StatAccount', POST: 'PutAccountMetadata', DELETE: 'BulkDelete' }
+const containerOperations: Names = {
+  GET: 'ListObjects',
+  HEAD: 'HeadBucket',
+  PUT: 'CreateBucket',
+  POST: 'PutBucketMetadata',
+  DELETE: 'DeleteBucket',
+}
+const objectOperations: Names = {
+  GET: 'GetObject',
+  HEAD: 'HeadObject',
+  PUT: 'PutObject',
+  POST: 'PutObjectMetadata',
+  COPY: 'CopyObject',
+  DELETE: 'DeleteObject',
+}
+
+const anonymousCaller: Caller = { user: anonymous, requester: anonymousRequester }
+const notAllowed = (allow: string): SwiftError =>
+  new SwiftError(405, `The method is not allowed for this resource. Allowed methods: ${allow}.`, { allow })
+
+async function callerOf(call: SwiftCall): Promise<Caller> {
+  if (call.query.has('temp_url_sig')) return callerOfTempUrl(call)
+  const token = call.headers.get('x-auth-token') ?? call.headers.get('x-storage-token')
+  return token === undefined ? anonymousCaller : callerOfToken(call.store, token)
+}
+
+/** Returns the name of the corresponding S3 operation, which determines the category in the usage log. */
+function operationOf({ method, container, object }: SwiftCall): string {
+  const names = object !== '' ? objectOperations : container !== '' ? containerOperations : accountOperations
+  return names[method] ?? ''
+}
+
+/** Returns a function that records the call's result in its container's access log and in the usage log. */
+async function loggerOf(call: SwiftCall, notes: RequestNotes): Promise<(outcome: S3Response | S3Error) => void> {
+  const { store, container, method, query, headers } = call
+  const startedMs = store.context.env.clock.now()
+  const logged = { ...asS3(call, ''), method, query, headers }
+  if (container !== '') logged.access.bucket = await store.buckets.find(bucketNameOf(call))
+  return (outcome) => {
+    logCall(logged, 'SWIFT', startedMs, outcome)
+    notes.usage = usageNoteOf(logged, operationOf(call), outcome.status < 400)
+  }
+}
+
+async function perform(notes: RequestNotes, call: SwiftCall): Promise<S3Response> {
+  const routes = routesOf(call)
+  const route = routes[call.method]
+  if (!route) {
+    const allow = [...Object.keys(routes), 'OPTIONS'].join(', ')
+    if (call.method === 'OPTIONS') return { status: 200, headers: { allow } }
+    throw notAllowed(allow)
+  }
+  const [operation, ...obeyed] = route
+  refuseUnsupported(call, obeyed)
+  const caller = await callerOf(call)
+  const log = await loggerOf({ ...call, ...caller }, notes)
+  try {
+    const response = await operation({ ...call, ...caller })
+    log(response)
+    return response
+  } catch (error) {
+    log(error instanceof SwiftError ? { status: error.status } : s3ErrorOf(error))
+    if (hasCode(error, 'NoSuchBucket')) call.store.buckets.forget(bucketNameOf(call))
+    throw caller === anonymousCaller && hasCode(error, 'AccessDenied')
+      ? unauthorized('This request requires an X-Auth-Token header.')
+      : error
+  }
+}
+
+/**
+ * Whether a request has a token or a TempURL signature, or is a preflight that declares a token. As in S3, a container without CORS rules
+ * allows only these requests from any origin. Otherwise every website could read public containers on its visitor's network.
+ */
+function bringsCredentials({ method, headers, query }: ParsedRequest): boolean {
+  const announced = method === 'OPTIONS' ? (headers.get('access-control-request-headers') ?? '').toLowerCase().split(',') : []
+  const names = announced.map((name) => name.trim())
+  return TOKEN_HEADERS.some((name) => headers.has(name) || names.includes(name)) || query.some(([name]) => name === 'temp_url_sig')
+}
+
+async function answer({ store, keys, logs, region, options }: Services, request: ParsedRequest, wire: WireRequest): Promise<S3Response> {
+  const { method, headers, rawPath } = request
+  const { id, body, signal, memory, peer } = wire
+  const target = targetOf(request)
+  if (typeof target !== 'object') {
+    if (method !== 'GET' && method !== 'HEAD') throw notAllowed('GET, HEAD')
+    return target === 'auth' ? signIn(store, headers, peer) : info(options)
+  }
+  if (target.container !== '') checkNames(target)
+  if (headers.has('origin')) {
+    const bucket = target.container === '' ? undefined : await store.buckets.find(bucketNameOf(target))
+    const ofPage = { method, headers, bucket, openToAll: options.get('rgw_cors_any_origin') && bringsCredentials(request) }
+    if (method === 'OPTIONS') return preflight(ofPage)
+    wire.addHeaders(corsHeaders(ofPage))
+  }
+  const query = new Query(request.query)
+  return perform(wire.notes, {
+    ...anonymousCaller,
+    ...target,
+    id,
+    method,
+    rawPath,
+    query,
+    versionId: checkedVersion(query.get('version-id')),
+    aclBuckets: new Set(),
+    headers,
+    body,
+    signal,
+    memory,
+    peer,
+    store,
+    keys,
+    logs,
+    region,
+    options,
+  })
+}
+
+export async function serveSwift(services: Services, request: ParsedRequest, wire: WireRequest): Promise<S3Response> {
+  wire.addHeaders({ 'x-trans-id': wire.id, 'x-openstack-request-id': wire.id })
+  try {
+    return await answer(services, request, wire)
+  } catch (error) {
+    const { status, message, headers } = refusalOf(error)
+    return textResponse(status, 'text/plain', `${message}\n`, headers)
+  }
+}

@@ -1,0 +1,43 @@
+// Swift paths: distinguishes Swift requests from requests for S3 buckets named swift, auth and info. This is the only file of the folder
+// that a gateway loads at startup.
+import { storedBucketName, tenantOf } from '../../access/accounts.ts'
+import { isContainerName } from '../../common/bucket-names.ts'
+import { bucketOfHost, type ParsedRequest } from '../../http/request.ts'
+import type { Store } from '../../service/store.ts'
+
+/** An account, a container or an object; '' for each part that is left out. */
+export interface Place {
+  /** A user's id. */
+  readonly account: string
+  readonly container: string
+  readonly object: string
+}
+
+export function targetOf({ bucket, key }: ParsedRequest): Place | 'auth' | 'info' | undefined {
+  if (bucket === 'auth') return /^(v?1\.0\/?|v1\/?)?$/.test(key) ? 'auth' : undefined
+  if (bucket === 'info') return key === '' ? 'info' : undefined
+  if (key === 'info') return 'info'
+  const [whole, account = '', container = '', object = ''] = /^v1(?:\/AUTH_([^/]+))?(?:\/|\/([^/]+)(?:\/(.*))?)?$/s.exec(key) ?? []
+  return whole === undefined ? undefined : { account, container, object }
+}
+
+export const mayBeForSwift = ({ bucket }: ParsedRequest): boolean => bucket === 'swift' || bucket === 'auth' || bucket === 'info'
+
+const credentials = ['x-auth-token', 'x-storage-token', 'x-auth-user', 'x-storage-user']
+
+/** Whether a request is for Swift, judged by its credentials. A request without credentials is for the S3 bucket, if that exists. */
+export async function isForSwift(request: ParsedRequest, domains: readonly string[], { buckets }: Store): Promise<boolean> {
+  const { method, headers, query } = request
+  if (headers.get('authorization')?.startsWith('AWS') || query.some(([name]) => /^(x-amz-)?signature$/i.test(name))) return false
+  const target = targetOf(request)
+  if (target === undefined || bucketOfHost(headers.get('host') ?? '', domains) !== undefined) return false
+  if (credentials.some((name) => headers.has(name)) || query.some(([name]) => name === 'temp_url_sig')) return true
+  const isFree = !(await buckets.find(request.bucket))
+  if (typeof target === 'string') return isFree && method === 'GET' && query.length === 0
+  // The owner of a bucket named swift must not be able to intercept requests for other users' public containers.
+  return (
+    isFree ||
+    (isContainerName(target.container) &&
+      (await buckets.find(storedBucketName(tenantOf(target.account), target.container)))?.owner === target.account)
+  )
+}

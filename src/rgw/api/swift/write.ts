@@ -1,0 +1,78 @@
+// Writes of Swift objects through S3's PutObject and CopyObject.
+import { splitBucketName } from '../../access/accounts.ts'
+import { ownerIdOf } from '../../access/principals.ts'
+import { type S3Response, unquoted } from '../../http/response.ts'
+import { parseTrustedXml } from '../../http/xml/mod.ts'
+import { permit } from '../../service/calls/authorize.ts'
+import type { S3Call } from '../../service/calls/call.ts'
+import { copyObject } from '../../service/objects/copy.ts'
+import { cryptHeaders } from '../../service/objects/encryption.ts'
+import { putObject } from '../../service/objects/put.ts'
+import { accessOf } from '../../storage/buckets/access.ts'
+import type { Head, Metadata } from '../../storage/buckets/layout.ts'
+import { classOf } from '../../storage/buckets/storage-classes.ts'
+import { asS3, bucketNameOf, containerOf, encodePath, type Fields, type SwiftCall } from './call.ts'
+import { scheduleExpiry } from './expiry.ts'
+
+export interface Written {
+  readonly etag: string
+  readonly versionId: string | undefined
+}
+
+export const pathOf = ({ container, object }: SwiftCall): string => encodePath(`${container}/${object}`)
+export const versionIdOf = ({ headers }: S3Response): string | undefined => headers?.['x-amz-version-id'] as string | undefined
+export const versionHeader = ({ versionId }: Pick<Written, 'versionId'>): Record<string, string> =>
+  versionId === undefined ? {} : { 'x-object-version-id': versionId }
+
+/** Returns the S3 call that writes the object. In Swift, a container's owner can read all its objects, regardless of who wrote them. */
+export async function writingCall(call: SwiftCall, metadata: Metadata, more: Fields = {}): Promise<S3Call> {
+  const bucket = await containerOf(call)
+  const { owner, ownership } = accessOf(bucket)
+  // An expiry time is a deferred deletion.
+  if (metadata.deleteAtMs) permit(asS3(call, 's3:DeleteObject'), bucket)
+  const isGuest = (ownerIdOf(call.requester) ?? owner) !== owner && ownership !== 'BucketOwnerEnforced'
+  const headers = {
+    ...Object.fromEntries((metadata.user ?? []).map(({ name, value }) => [`x-amz-meta-${name}`, value ?? ''])),
+    'x-amz-acl': isGuest ? 'bucket-owner-full-control' : undefined,
+    'if-match': call.headers.get('if-match'),
+    'if-none-match': call.headers.get('if-none-match'),
+    ...more,
+  }
+  return { ...asS3(call, 's3:PutObject', { headers }), metadata }
+}
+
+/** Writes the call's body. */
+export async function putBody(call: SwiftCall, metadata: Metadata, headers: Fields): Promise<Written> {
+  const answer = await putObject(await writingCall(call, metadata, headers))
+  await scheduleExpiry(call, metadata)
+  return { etag: unquoted(String(answer.headers?.['etag'])), versionId: versionIdOf(answer) }
+}
+
+/** Copies an object's stored bytes if its ETag still matches `head`. */
+export async function copyStored(
+  source: SwiftCall,
+  head: Head,
+  target: SwiftCall,
+  metadata: Metadata,
+  more: Fields = {},
+): Promise<Written> {
+  // S3 looks for the source in the caller's tenant, unless the name states another.
+  const { tenant } = splitBucketName(bucketNameOf(source))
+  const qualifier = tenant === (source.requester.owner?.tenant ?? '') ? '' : `${tenant}:`
+  const headers = {
+    'x-amz-copy-source': qualifier + pathOf(source) + (source.versionId === undefined ? '' : `?versionId=${source.versionId}`),
+    'x-amz-copy-source-if-match': head.etag,
+    'x-amz-metadata-directive': 'REPLACE',
+  }
+  const answer = await copyObject(await writingCall(target, metadata, { ...headers, ...more }))
+  await scheduleExpiry(target, metadata)
+  const etag = unquoted(parseTrustedXml(Buffer.from(String(answer.body)), 'CopyObjectResult').must('ETag').text)
+  return { etag, versionId: versionIdOf(answer) }
+}
+
+/** The headers that give a copy the encryption and the storage class of its source. */
+export const sameStorage = ({ crypt, storageClass }: Head): Fields => ({
+  ...cryptHeaders(crypt),
+  'x-amz-server-side-encryption-context': crypt?.context || undefined,
+  'x-amz-storage-class': classOf({ storageClass }),
+})

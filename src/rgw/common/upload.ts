@@ -1,0 +1,20 @@
+// The data of a new object or part, as a request's body or a copy passes it to the storage layer.
+
+import type { ChecksumAlgorithm } from './checksum/mod.ts'
+
+/** The bytes of an upload, as a pull stream. The hashes have been verified when `next` reports the end. */
+export interface Upload {
+  /** The exact size, declared in advance. */
+  readonly size: number
+  /** If true, `size` is only an upper limit. */
+  readonly mayBeShorter?: boolean
+  /** Returns undefined at the end. @throws S3Error if the body does not match its declared size or hashes. */
+  next(): Promise<Uint8Array | undefined>
+  /** Available after the end has been reached. */
+  digest(): { readonly md5: string; readonly checksum: StoredChecksum | undefined }
+}
+export interface StoredChecksum {
+  readonly algorithm: ChecksumAlgorithm
+  readonly type: 'FULL_OBJECT' | 'COMPOSITE'
+  readonly value: string
+}

@@ -1,0 +1,41 @@
+// The parts of the gateway that src/migrate uses. The package does not export them.
+export { storedBucketName, tenantOf } from './access/accounts.ts'
+export { groupOf, isPublicAcl } from './access/acl.ts'
+export { builtInPolicies, MINIO_POLICY } from './access/policies/built-in.ts'
+export { parseStoredPolicy } from './access/policies/parse-policy.ts'
+export { isPublicPolicy } from './access/policies/public.ts'
+export { isBucketName } from './common/bucket-names.ts'
+export {
+  type ChecksumAlgorithm,
+  checksumAlgorithms,
+  checksumHeader,
+  combineChecksums,
+  startChecksum,
+  supportsType,
+} from './common/checksum/mod.ts'
+export { type ClusterKind, clusterKindOf } from './common/cluster.ts'
+export { isCode, S3Error } from './common/errors.ts'
+export { gatewayApplication, gatewayPoolName, gatewayPoolNames } from './common/pool-names.ts'
+export { ensurePools, type IoCtx, type RgwRados } from './common/rados.ts'
+export { ServiceError } from './common/service-error.ts'
+export { type LocalS3, localS3 } from './gateway/local-client.ts'
+export { KEY_MAX_BYTES } from './http/request.ts'
+export { withCaps } from './service/admin/users.ts'
+export { asWideAsInMinio, policyFromMinio } from './service/identities/minio-dialect.ts'
+export { newCrypt } from './service/objects/encryption.ts'
+export { newLockSetting } from './service/objects/locks.ts'
+export { metadataOf, REDIRECT, standard as standardHeaders } from './service/objects/metadata.ts'
+export { Store } from './service/store.ts'
+export { BINDS_OWNER, blocks as publicAccessBlocks } from './storage/buckets/access.ts'
+export { defaultLimits } from './storage/buckets/context.ts'
+export { readHistory } from './storage/buckets/history.ts'
+export { type Bucket, decodeRecord, encodeRecord } from './storage/buckets/layout.ts'
+export { allVersions } from './storage/buckets/list-versions.ts'
+export { hasObjectLock, type Lock } from './storage/buckets/locks.ts'
+export { ByteBudget } from './storage/buckets/stripes.ts'
+export { defaultDocument, policyArn } from './storage/identities/managed-policies.ts'
+export { parseOpMask } from './storage/identities/op-mask.ts'
+export type { Quota } from './storage/identities/quota.ts'
+export { checkPolicy } from './storage/identities/records.ts'
+export type { AccessKey, User } from './storage/identities/users.ts'
+export type { Webhook } from './workers/events/webhooks.ts'

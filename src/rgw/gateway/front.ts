@@ -1,0 +1,96 @@
+// The front of a gateway: its port, and the answers that need no cluster. It can outlive a connection to the cluster, so a gateway that
+// cannot start still answers with the cause.
+import { type Logger, silentLogger } from '../../base/mod.ts'
+import type { Env } from '../../env/mod.ts'
+import type { Tracer } from '../../trace/mod.ts'
+import type { RgwRados } from '../common/cluster.ts'
+import { MemoryBudget } from '../common/memory-budget.ts'
+import { StallGuard } from '../common/stall-guard.ts'
+import { RgwCounters } from '../http/server/counters.ts'
+import type { Handler } from '../http/server/handler.ts'
+import { defaultHttpLimits, type HttpLimits } from '../http/server/limits.ts'
+import { HttpServer } from '../http/server/server.ts'
+import type { Store } from '../service/store.ts'
+import { defaultLimits, type StoreLimits } from '../storage/buckets/context.ts'
+import { type AvailabilityCheck, HealthRoutes } from './health.ts'
+import type { InitialUser } from './initial-records.ts'
+import { OfflineInfo } from './offline-info.ts'
+import { RequestGate } from './request-gate.ts'
+
+export interface FrontOptions {
+  readonly env: Pick<Env, 'clock' | 'timers' | 'random' | 'isBackground'>
+  readonly host: string
+  readonly port: number | 'none'
+  readonly tls?: { readonly cert: string; readonly key: string } | undefined
+  readonly region?: string | undefined
+  readonly domains?: readonly string[] | undefined
+  readonly log?: Logger | undefined
+  readonly initialUser?: InitialUser | undefined
+  readonly beforeRequest?: (() => Promise<void> | undefined) | undefined
+  readonly limits?: Partial<StoreLimits & HttpLimits> | undefined
+}
+
+/** The parts of a gateway that belong to its connection to the cluster. */
+export interface Backend {
+  readonly rados: RgwRados
+  readonly tracer: Tracer | undefined
+  readonly check: AvailabilityCheck | undefined
+  /** Returns undefined until the initial users and buckets exist. */
+  readyStore(): Store | undefined
+}
+
+export class Front {
+  readonly limits: StoreLimits & HttpLimits
+  readonly counters = new RgwCounters()
+  readonly memory: MemoryBudget
+  readonly guard: StallGuard
+  readonly gate: RequestGate
+  readonly handler: Handler
+  readonly server: HttpServer
+  port = 0
+  backend: Backend | undefined
+  /** Why the gateway is not ready, if its owner knows. The health routes report it. */
+  cause: string | undefined
+  /** While this is true, `stop` leaves the port open for the next backend. */
+  isKept = false
+
+  private constructor(given: FrontOptions) {
+    const { env, host, tls, region = 'us-east-1', log = silentLogger, initialUser: root } = given
+    const front = this
+    const domains = [...(given.domains ?? []), 'localhost']
+    this.limits = { ...defaultLimits, ...defaultHttpLimits, ...given.limits }
+    this.memory = new MemoryBudget(env, this.limits.memoryBytesMax)
+    this.guard = new StallGuard(env.timers, { oldestWait: () => this.backend?.rados.oldestWait?.() })
+    this.gate = new RequestGate(given.beforeRequest, this.guard)
+    const monitors = () => this.backend?.rados
+    const info = new OfflineInfo(this.gate, { clock: env.clock, guard: this.guard, domains, region, root, monitors })
+    this.handler = new HealthRoutes(info, {
+      timers: env.timers,
+      domains,
+      readyStore: () => this.backend?.readyStore(),
+      cause: () => this.cause ?? this.backend?.rados.oldestWait?.()?.cause,
+      get check() {
+        return front.backend?.check
+      },
+    })
+    const { limits, counters, memory, handler: gateway } = this
+    this.server = new HttpServer({
+      ...{ env, gateway, host, port: given.port === 'none' ? 0 : given.port, tls, log, limits, counters, memory },
+      get tracer() {
+        return front.backend?.tracer
+      },
+    })
+  }
+
+  /** @throws SepiolaError EBUSY if the port is in use. */
+  static async open(given: FrontOptions): Promise<Front> {
+    const front = new Front(given)
+    if (given.port !== 'none') front.port = await front.server.listen()
+    return front
+  }
+
+  /** Closes the port, and waits up to `graceMs` for the requests in progress. */
+  async stop(graceMs: number): Promise<void> {
+    if (!this.isKept) await this.server.stop(graceMs)
+  }
+}

@@ -1,0 +1,317 @@
+// S3 gateway startup: the HTTP server, the pools, the zone record and the initial users.
+
+import { checkOptions, checkOverrides, type Logger, Options, SepiolaError, silentLogger } from '../../base/mod.ts'
+import type { Env } from '../../env/mod.ts'
+import type { Tracer } from '../../trace/mod.ts'
+import { deliverLog } from '../api/s3/logging.ts'
+import { isStalled } from '../common/errors.ts'
+import { ensurePools, type RgwRados } from '../common/rados.ts'
+import { fetchProviderJson as fetchJson } from '../http/client/provider-json.ts'
+import { Vault } from '../http/client/vault.ts'
+import type { RgwCounters } from '../http/server/counters.ts'
+import { defaultHttpLimits, type HttpLimits } from '../http/server/limits.ts'
+import { startReplicator } from '../service/replicas/mod.ts'
+import { Store } from '../service/store.ts'
+import { defaultLimits, type StoreContext, type StoreLimits, sleep } from '../storage/buckets/context.ts'
+import { DamagedGarbage } from '../storage/buckets/gc-damaged.ts'
+import { Leftovers } from '../storage/buckets/leftovers.ts'
+import { Roster } from '../storage/buckets/roster.ts'
+import type { UserStore } from '../storage/identities/user-store.ts'
+import { MasterKeys } from '../storage/keys/master-keys.ts'
+import type { S3EventListener } from '../workers/events/mod.ts'
+import { checkWebhooks, type Webhook } from '../workers/events/webhooks.ts'
+import { LogBatcher } from '../workers/logs/batcher.ts'
+import { FailedReads } from './failed-reads.ts'
+import { FaultPoint, type S3Fault } from './faults.ts'
+import { Front } from './front.ts'
+import { Gateway } from './gateway.ts'
+import type { AvailabilityCheck } from './health.ts'
+import { type InProcessRequest, type InProcessResponse, serveInProcess } from './in-process.ts'
+import { ensureRecords, type InitialRecords } from './initial-records.ts'
+
+export interface RgwOptions extends InitialRecords {
+  readonly env: Pick<Env, 'clock' | 'timers' | 'random' | 'isBackground' | 'digests' | 'processes'>
+  readonly rados: RgwRados
+  /**
+   * A name that only one gateway of the cluster has at a time. A gateway blocklists the previous holder of its name, and frees the space of
+   * its interrupted uploads. Without a name, that happens only if the previous gateway ran on the same machine.
+   */
+  readonly name?: string | undefined
+  readonly host: string
+  /** The port to listen on. 0 selects a free port. With 'none' the gateway does not listen, and serves requests only through `answer`. */
+  readonly port: number | 'none'
+  /** A certificate and key in PEM format. If set, the gateway uses HTTPS. */
+  readonly tls?: { readonly cert: string; readonly key: string } | undefined
+  /** The region that the gateway reports. Default: us-east-1. */
+  readonly region?: string | undefined
+  /** The domains for virtual-hosted-style requests (BUCKET.DOMAIN), in addition to localhost. */
+  readonly domains?: readonly string[] | undefined
+  readonly options?: Options | undefined
+  /** Default: no logging. */
+  readonly log?: Logger | undefined
+  /** Aborting this signal releases the port of a gateway that is still waiting for the cluster. */
+  readonly givenUp?: AbortSignal | undefined
+  /** Traces requests. If `rados` uses the same tracer, the traces include the RADOS operations. */
+  readonly tracer?: Tracer | undefined
+  /**
+   * Treats unsigned requests as requests of the initial user, in all buckets or for the objects of the listed buckets. Cross-site browser
+   * requests remain anonymous.
+   */
+  readonly unsignedIsInitialUser?: boolean | readonly string[] | undefined
+  /** Treats requests with an unknown access key as requests of the initial user, without checking their signatures. */
+  readonly anyCredentials?: boolean | undefined
+  /** The targets that bucket notifications name as arn:minio:sqs::ID:webhook. */
+  readonly webhooks?: readonly Webhook[] | undefined
+  /** Reports the state of the pools for /minio/health/. Default: a read from each pool. */
+  readonly availability?: AvailabilityCheck | undefined
+  /** Receives every change in every bucket at least once, in order for each key. If it throws, it is called again with the same event. */
+  readonly onEvent?: S3EventListener | undefined
+  /** Called when a request arrives. The request waits for the returned promise. */
+  readonly beforeRequest?: (() => Promise<void> | undefined) | undefined
+  readonly limits?: Partial<StoreLimits & HttpLimits> | undefined
+  /** @internal A front that is already listening. Its owner reports a failed start. */
+  readonly front?: Front | undefined
+}
+
+export interface Rgw {
+  /** The URL of the gateway, such as http://host:port. */
+  readonly endpoint: string
+  readonly users: UserStore
+  readonly store: Store
+  readonly counters: RgwCounters
+  /** Serves a request in-process, without HTTP. */
+  answer(request: InProcessRequest): Promise<InProcessResponse>
+  /** Replaces the injected faults. @param onUse called before the response for each request that matches a fault with `times`. */
+  setFaults(faults: readonly S3Fault[], onUse: (fault: S3Fault) => void): void
+  /** Whether the initial users and buckets have been created. */
+  readonly isReady: boolean
+  /** Resolves once the gateway serves requests. Rejects if the start fails after `startRgw` has stopped waiting for the OSDs. */
+  whenReady(): Promise<void>
+  /**
+   * Holds new requests until `renew`, and stops background work once the other requests have finished. Call it repeatedly until it returns
+   * true.
+   */
+  comeToRest(): boolean
+  /** Resumes serving with empty caches, after the pools have been restored from a snapshot. */
+  renew(): void
+  /** Closes the port, waits up to 5 seconds for requests in progress, and flushes pending index updates. */
+  stop(): Promise<void>
+  /** Destroys the HTTP connections immediately. They bypass the Env, so call this when you kill the Env of an in-process daemon. */
+  abandon(): Promise<void>
+}
+
+const STARTUP_WAIT_MS = 5000
+const STOP_GRACE_MS = 5000
+
+/**
+ * Starts an S3 gateway, and resolves once it is listening and its pools exist. The gateway checks its records and creates the initial users
+ * as soon as the OSDs respond. Requests wait until then. @throws SepiolaError EBUSY if the port is in use, EIO if a newer version wrote the
+ * pools, EINVAL if one of its pools on Ceph belongs to radosgw or another application.
+ */
+export async function startRgw(given: RgwOptions): Promise<Rgw> {
+  checkOptions(given, {
+    env: 'object',
+    rados: 'object',
+    name: 'string',
+    host: 'string',
+    port: 'number|string',
+    tls: 'object',
+    region: 'string',
+    domains: 'string[]',
+    options: 'object',
+    log: 'object',
+    givenUp: 'signal',
+    tracer: 'object',
+    initialUser: 'object',
+    unsignedIsInitialUser: 'boolean|string[]',
+    users: 'array',
+    buckets: 'string[]',
+    publicBuckets: 'object',
+    revokedKeys: 'string[]',
+    anyCredentials: 'boolean',
+    webhooks: 'array',
+    availability: 'function',
+    onEvent: 'function',
+    beforeRequest: 'function',
+    limits: 'object',
+    front: 'object',
+  })
+  checkOverrides(given.limits, { ...defaultLimits, ...defaultHttpLimits }, 'limit')
+  for (const user of [given.initialUser, ...(given.users ?? [])])
+    checkOptions(user, { uid: 'string', displayName: 'string', accessKey: 'string', secretKey: 'string' }, 'user option')
+  checkWebhooks(given.webhooks ?? [])
+  const { env, rados, host, region = 'us-east-1', log = silentLogger, tls, tracer } = given
+  const options = given.options ?? new Options()
+  const front = given.front ?? (await Front.open(given))
+  const { limits, counters, memory, gate, guard, server, port, handler: gateway } = front
+  let readyStore = (): Store | undefined => undefined
+  front.backend = { rados, tracer, check: given.availability, readyStore: () => readyStore() }
+  const limitWaits = (): void => rados.limitWaits?.(options.get('rgw_stall_timeout_ms'), () => front.cause)
+  const unwatch = options.onChange((name) => name === 'rgw_stall_timeout_ms' && limitWaits())
+  limitWaits()
+  const freePort = (): void => void front.server.stop(0)
+  given.givenUp?.addEventListener('abort', freePort)
+  try {
+    given.givenUp?.throwIfAborted()
+    const parts = {
+      context: { env, pools: await ensurePools(rados), options, log, limits },
+      faults: new FaultPoint(env.timers),
+      region,
+      memory,
+      gate,
+      guard,
+    }
+    let instance = new GatewayInstance(given, parts, true)
+    gate.open(instance.ready)
+    readyStore = () => (instance.isReady ? instance.store : undefined)
+    await Promise.race([instance.ready, sleep(env.timers, STARTUP_WAIT_MS)])
+    const shown = host.includes(':') ? `[${host}]` : host
+    log.info({ host, port, region }, 'S3 gateway is listening')
+    return {
+      endpoint: `${tls ? 'https' : 'http'}://${shown}:${port}`,
+      get users() {
+        return instance.store.users
+      },
+      get store() {
+        return instance.store
+      },
+      counters,
+      answer: (request) => serveInProcess(gateway, env.random, memory, request),
+      setFaults: (next, onUse) => parts.faults.set(next, onUse),
+      get isReady() {
+        return instance.isReady
+      },
+      whenReady: async () => void (await instance.ready),
+      comeToRest(): boolean {
+        gate.close()
+        instance.store.events.watchers.close()
+        if (server.requests === gate.waiting) void instance.stop()
+        return instance.hasStopped
+      },
+      renew(): void {
+        instance = new GatewayInstance(given, parts, false)
+        gate.open(instance.ready)
+      },
+      async stop(): Promise<void> {
+        unwatch()
+        instance.giveUp()
+        await front.stop(STOP_GRACE_MS)
+        await Promise.race([instance.stop(), sleep(env.timers, STOP_GRACE_MS)])
+      },
+      async abandon(): Promise<void> {
+        instance.giveUp()
+        await front.stop(0)
+      },
+    }
+  } catch (error) {
+    unwatch()
+    await front.stop(0)
+    throw error
+  } finally {
+    given.givenUp?.removeEventListener('abort', freePort)
+  }
+}
+
+interface InstanceParts extends Pick<Front, 'memory' | 'gate' | 'guard'> {
+  readonly context: StoreContext
+  readonly faults: FaultPoint
+  readonly region: string
+}
+
+/** The caches and background tasks of a gateway. `Rgw.renew` replaces the instance. */
+class GatewayInstance {
+  readonly store: Store
+  readonly ready: Promise<Gateway>
+  isReady = false
+  hasStopped = false
+  readonly #logs: LogBatcher
+  readonly #leftovers: Leftovers
+  #replicator: { stop(): Promise<void> } | undefined
+  #damagedGarbage: DamagedGarbage | undefined
+  #isGivenUp = false
+  #stopping: Promise<void> | undefined
+
+  /** @param isFirst whether the zone record, the initial users and their buckets may need to be created. */
+  constructor(given: RgwOptions, { context, faults, region, memory, gate, guard }: InstanceParts, isFirst: boolean) {
+    const { env, options, log } = context
+    const roster = new Roster({ ...context, env: given.env }, { name: given.name ?? '' })
+    const store: Store = new Store(
+      { ...context, roster, onMissingData: (bucket, key) => failedReads.note(bucket, key) },
+      {
+        addLogRecord: (bucket, record) => logs.add(bucket, record),
+        region,
+        webhooks: given.webhooks,
+        memory,
+      },
+    )
+    const failedReads = new FailedReads(store)
+    const keys = new MasterKeys(env.random, given.rados, new Vault(options))
+    const logs = new LogBatcher(context, (batch) => deliverLog({ store, keys, region }, batch))
+    const leftovers = new Leftovers(store)
+    const prepare = async (): Promise<Gateway> => {
+      for (let lastError = ''; ; ) {
+        try {
+          if (isFirst) await ensureRecords(store, given)
+          this.isReady = true
+          leftovers.start()
+          store.gc.start()
+          store.lifecycle.start()
+          store.expirer.start()
+          if (!this.#stopping) this.#replicator ??= startReplicator({ store, keys, region })
+          if (!this.#stopping) this.#damagedGarbage ??= DamagedGarbage.start(context, store.gc, given.rados)
+          await store.events.start(given.onEvent)
+          const domains = [...new Set([...(given.domains ?? []), 'localhost'])]
+          const unsigned = given.unsignedIsInitialUser ? given.initialUser?.accessKey : undefined
+          const unsignedIn = typeof given.unsignedIsInitialUser === 'object' ? given.unsignedIsInitialUser : undefined
+          const anyCredentialsAs = given.anyCredentials ? given.initialUser?.accessKey : undefined
+          return new Gateway({
+            monitors: given.rados,
+            startedMs: env.clock.monotonic(),
+            anyCredentialsAs,
+            fetchJson,
+            store,
+            keys,
+            logs,
+            region,
+            domains,
+            options,
+            unsigned,
+            unsignedIn,
+            faults,
+            guard,
+          })
+        } catch (error) {
+          if (this.#isGivenUp || !(error instanceof SepiolaError && error.retriable)) throw error
+          if (isStalled(error)) gate.refuse(error.why)
+          if (error.message !== lastError) log.warn({ err: error.message }, 'waiting for the cluster')
+          lastError = error.message
+          await sleep(env.timers, 500)
+        }
+      }
+    }
+    this.store = store
+    this.#logs = logs
+    this.#leftovers = leftovers
+    this.ready = prepare()
+    this.ready.catch((error: unknown) => this.#isGivenUp || given.front || log.error({ err: String(error) }, 'the gateway failed to start'))
+  }
+
+  /** Stops waiting for the cluster, and ends the responses that would never end. */
+  giveUp(): void {
+    this.store.events.watchers.close()
+    this.#isGivenUp = true
+  }
+  /** Stops background work, and flushes access logs and index updates. */
+  stop(): Promise<void> {
+    if (this.#stopping) return this.#stopping
+    this.#damagedGarbage?.stop()
+    this.#stopping = Promise.all([this.store.lifecycle.stop(), this.store.expirer.stop(), this.#replicator?.stop()]).then(async () => {
+      await this.#logs.stop()
+      const stopped = this.store.stop()
+      await Promise.all([stopped, this.#leftovers.stop(() => stopped.then(() => !this.store.gc.hasLeases))])
+      this.hasStopped = true
+    })
+    this.#stopping.catch(() => {}) // the caller may not await it
+    return this.#stopping
+  }
+}

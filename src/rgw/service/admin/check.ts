@@ -1,0 +1,182 @@
+// `radosgw-admin bucket check`: compares a bucket index with the head objects, and repairs the index and the histories from them.
+
+import { pb } from '../../../../proto/mod.ts'
+import { checkOptions, forEachLimit } from '../../../base/mod.ts'
+import { newTag } from '../../storage/buckets/context.ts'
+import { olderVersions, readHistory } from '../../storage/buckets/history.ts'
+import { readEntry } from '../../storage/buckets/index.ts'
+import { type Bucket, type DirEntry, decodeRecord, historyName, splitHeadName, uploadName } from '../../storage/buckets/layout.ts'
+import { restoreIndex } from '../../storage/buckets/shards/lifetime.ts'
+import { readAll } from '../../storage/buckets/shards/read.ts'
+import type { Store } from '../store.ts'
+import type { BulkOptions } from './buckets.ts'
+import { damageInBucket } from './damage.ts'
+import { DataCheck } from './data-check.ts'
+import { Findings, settledEntry } from './findings.ts'
+import { inBucket } from './open-store.ts'
+import { count, newTally, objectsOf, type Tally, uploadsOf, uploadUsage, usageJson } from './usage.ts'
+import { repairVersions } from './version-repair.ts'
+
+const CONCURRENCY = 32
+
+export interface CheckOptions extends BulkOptions {
+  /** Called for each lost object or version, before a repair removes it from the listings. `instance` is the version ID, or empty. */
+  readonly onLoss?: ((loss: { readonly bucket: string; readonly name: string; readonly instance: string }) => void) | undefined
+  /** Whether to repair the problems that are found. */
+  readonly fix: boolean
+  /** Whether to check every head object, including unindexed ones. This lists all objects in the data pool, and names known damage. */
+  readonly heads: boolean
+}
+
+/** Returns the totals in the index and the calculated totals, as `radosgw-admin bucket check` prints them. @throws SepiolaError ENOENT. */
+export async function checkBucket(store: Store, name: string, options: CheckOptions): Promise<object> {
+  checkOptions(options, {
+    fix: 'boolean',
+    heads: 'boolean',
+    atOnce: 'number',
+    signal: 'signal',
+    onProgress: 'function',
+    onLoss: 'function',
+  })
+  return inBucket(name, async () => {
+    const bucket = await store.buckets.get(name)
+    if (options.fix && options.heads) await restoreIndex(store.context, bucket)
+    const findings = new Findings(options.signal, (version) => options.onLoss?.({ bucket: name, ...version }))
+    if (options.fix) await findings.attempt('', () => store.index.recover(bucket).then(() => store.index.tidy(bucket)))
+    const invalid = await danglingUploads(store, bucket, options.fix, findings)
+    const uploads = await uploadUsage(store, bucket)
+    const indexed = new Map<string, DirEntry>()
+    const existing = newTally()
+    for await (const [key, entry] of indexEntries(store, bucket)) {
+      await findings.attempt(key, () => countKey(store, bucket, existing, key, entry))
+      if (options.heads) indexed.set(key, entry)
+    }
+    const calculated = newTally()
+    const wrong = options.heads ? await compareHeads(store, bucket, indexed, calculated, findings, options) : undefined
+    if (!wrong) for await (const { entry } of objectsOf(store, bucket)) count(calculated, entry.size)
+    if (options.heads) findings.addDamage(await damageInBucket(store, bucket, options.signal))
+    const usage = (main: Tally): object => ({ usage: usageJson({ main, uploads }) })
+    return {
+      invalid_multipart_entries: invalid,
+      ...(wrong ? { objects: wrong } : {}),
+      ...findings.toJSON(),
+      check_result: { existing_header: usage(existing), calculated_header: usage(calculated) },
+    }
+  })
+}
+
+/** Lists all index entries, including delete markers. */
+async function* indexEntries({ index }: Store, bucket: Bucket): AsyncGenerator<[string, DirEntry]> {
+  for (const kind of bucket.versioning === '' ? (['k'] as const) : (['k', 'o'] as const)) {
+    for await (const { key, value } of readAll(index.directoryOf(bucket), kind))
+      yield [key, decodeRecord(pb.RgwDirEntry, value, 'an index entry')]
+  }
+}
+
+/** Adds all versions of a key to the tally. */
+async function countKey(
+  { context }: Store,
+  bucket: Bucket,
+  tally: Tally,
+  key: string,
+  { size, more }: pb.RgwDirEntry.$Properties,
+): Promise<void> {
+  count(tally, size ?? 0)
+  if (!more) return
+  const newest = (await readHistory(context, bucket.id, key, {}, 1))?.newest[0]
+  for (let page = { versions: newest ? [newest] : [], more: newest !== undefined }; page.more; ) {
+    page = await olderVersions(context, bucket.id, key, page.versions.at(-1)?.id ?? '', 1000)
+    for (const { entry } of page.versions) count(tally, entry?.size ?? 0)
+  }
+}
+
+/** Finds uploads that are in the index but have no record, which can happen after a crash. */
+async function danglingUploads(store: Store, bucket: Bucket, fix: boolean, findings: Findings): Promise<string[]> {
+  const found: string[] = []
+  for await (const { key, uploadId } of uploadsOf(store, bucket)) {
+    const exists = await findings.attempt(key, () => store.multipart.has(bucket, key, uploadId), uploadName(bucket.id, key, uploadId))
+    if (exists !== false) continue
+    found.push(`_multipart_${key}.${uploadId}.meta`)
+    if (fix) await store.multipart.abort(bucket, key, uploadId)
+  }
+  return found
+}
+
+/** Returns every key that has a head, a history or an index entry, with the names of its heads. */
+async function headsByKey({ context }: Store, bucket: Bucket, indexed: Iterable<string>, signal: AbortSignal | undefined) {
+  const heads = new Map<string, string[]>([...indexed].map((key) => [key, []]))
+  let hasVersions = false
+  for await (const { oid } of context.pools.data.list()) {
+    signal?.throwIfAborted()
+    const { key, tag } = splitHeadName(bucket.id, oid) ?? {}
+    if (key === undefined) continue
+    hasVersions ||= tag !== undefined
+    if (!heads.get(key)?.push(oid)) heads.set(key, [oid])
+  }
+  const histories = historyName(bucket.id, '')
+  if (bucket.versioning !== '' || hasVersions) {
+    for await (const { oid } of context.pools.index.list()) {
+      const key = oid.slice(histories.length)
+      if (oid.startsWith(histories) && !heads.has(key)) heads.set(key, [])
+    }
+  }
+  return { heads, hasVersions }
+}
+
+/** @returns the sorted keys whose index entry differs from the head. */
+async function compareHeads(
+  store: Store,
+  given: Bucket,
+  indexed: ReadonlyMap<string, DirEntry>,
+  calculated: Tally,
+  findings: Findings,
+  { fix, atOnce = CONCURRENCY, signal, onProgress }: CheckOptions,
+): Promise<string[]> {
+  const { heads, hasVersions } = await headsByKey(store, given, indexed.keys(), signal)
+  // The OSD may have returned to a record from before versioning was enabled.
+  const bucket = fix && hasVersions && given.versioning === '' ? await restoreVersioning(store, given.name) : given
+  if (bucket.versioning !== '') await repairVersions(store, bucket, { heads, indexed, fix, atOnce, findings })
+  const data = new DataCheck(store, bucket, fix, findings)
+  const wrong: string[] = []
+  let done = 0
+  await forEachLimit(heads.keys(), atOnce, async (key) => {
+    await findings.attempt(key, async () => {
+      const head = await readEntry(store.context, bucket, key)
+      const entry = indexed.get(key)
+      if (!head && entry?.versionId === '' && (await isLost(store, bucket, key))) {
+        findings.lost.push({ name: key, instance: '' })
+        if (fix) findings.beforeRemoval({ name: key, instance: '' })
+      }
+      if (head?.entry) await countKey(store, bucket, calculated, key, head.entry)
+      if (!isSame(entry, head?.entry)) {
+        wrong.push(key)
+        // The entry of a busy key may be the last trace of its newest version.
+        if (fix && !findings.busy.has(key)) await store.index.reconcile(bucket, key, newTag(store.context))
+      }
+      if (head?.entry) await data.check(key, head.head)
+    })
+    done++
+    onProgress?.(done)
+  })
+  if (fix) await data.removeOutdated()
+  return wrong.sort()
+}
+
+async function restoreVersioning({ buckets, context }: Store, name: string): Promise<Bucket> {
+  const enabled = { versioning: 'Enabled', versionedMs: context.env.clock.now() }
+  await buckets.update(name, (bucket) => (bucket.versioning === '' ? { ...bucket, ...enabled } : bucket))
+  return buckets.get(name)
+}
+
+/** Tells a lost head from a head that a client has just deleted. */
+async function isLost(store: Store, bucket: Bucket, key: string): Promise<boolean> {
+  return (await settledEntry(store, bucket, key))?.entry !== undefined && !(await readEntry(store.context, bucket, key))
+}
+
+function isSame(entry: DirEntry | undefined, head: pb.RgwDirEntry.$Properties | undefined): boolean {
+  if (!entry || !head) return !entry === !head
+  const isSameVersion =
+    entry.versionId === (head.versionId ?? '') && entry.marker === (head.marker ?? false) && entry.more === (head.more ?? false)
+  const isSameData = entry.size === (head.size ?? 0) && entry.etag === (head.etag ?? '')
+  return isSameVersion && isSameData && entry.mtimeMs === head.mtimeMs && entry.owner === head.owner
+}

@@ -1,0 +1,46 @@
+// Checks and prepares the pool to which a bucket is about to move. A pool that cannot take writes would stall every upload to the bucket.
+import { type ErrorCode, fromUtf8, SepiolaError } from '../../../base/mod.ts'
+import { isCode } from '../../common/errors.ts'
+import { type StoreContext, sleep } from '../../storage/buckets/context.ts'
+
+const EPERM = 1
+const ENOENT = 2
+/** How long the PGs of a new pool may take to become active. */
+const ACTIVE_WAIT_MS = 20_000
+const POLL_MS = 250
+
+const refusal = (code: ErrorCode, pool: string, why: string): SepiolaError =>
+  new SepiolaError(code, `cannot move the bucket to pool '${pool}': ${why}`)
+
+/** Returns the state of a PG that is not active or lacks an OSD, if the pool has one. */
+async function unfitState({ pools }: StoreContext, pool: string): Promise<string | undefined> {
+  const result = await pools.monitors.monCommand?.({ prefix: 'pg ls-by-pool', poolstr: pool, format: 'json' })
+  if (!result) return undefined
+  // Ceph's manager learns of a new pool later than the monitors, and omits an empty list.
+  if (result.rc === -ENOENT) return 'unknown'
+  if (result.rc < 0) throw refusal('EIO', pool, result.outs)
+  const { pg_stats: pgs = [] } = JSON.parse(fromUtf8(result.out)) as { pg_stats?: readonly { state: string }[] }
+  if (pgs.length === 0) return 'unknown'
+  return pgs.map(({ state }) => state).find((state) => !state.split('+').includes('active') || state.includes('undersized'))
+}
+
+/** @throws SepiolaError ENOENT, EINVAL if the pool has another purpose, and EAGAIN if it lacks OSDs. */
+export async function prepareTarget(context: StoreContext, pool: string, signal: AbortSignal | undefined): Promise<void> {
+  const { pools, env } = context
+  if ([pools.root, pools.buckets, pools.gc, pools.index, pools.nonEc].some(({ poolName }) => poolName === pool))
+    throw refusal('EINVAL', pool, "it holds the gateway's metadata; choose another pool")
+  pools.check(pool)
+  const opened = await pools.ofStripes(pool).catch((error: unknown) => (isCode(error, 'ENOENT') ? undefined : Promise.reject(error)))
+  if (opened?.poolName !== pool) throw refusal('ENOENT', pool, `it does not exist; create it with '${pools.kind} osd pool create'`)
+  const endMs = env.clock.monotonic() + ACTIVE_WAIT_MS
+  for (let state = await unfitState(context, pool); state !== undefined; state = await unfitState(context, pool)) {
+    if (env.clock.monotonic() >= endMs)
+      throw refusal('EAGAIN', pool, `it has a PG that is ${state}; the pool needs a running OSD for each of its shards or replicas`)
+    await sleep(env.timers, POLL_MS)
+    signal?.throwIfAborted()
+  }
+  if (pools.kind === 'ceph') return void (await pools.ensure(pool))
+  const result = await pools.monitors.monCommand?.({ prefix: 'osd pool application enable', pool, app: 'rgw' })
+  if (result?.rc === -EPERM) throw refusal('EINVAL', pool, 'another application uses it; choose another pool')
+  if (result && result.rc < 0) throw refusal('EIO', pool, result.outs)
+}

@@ -1,0 +1,203 @@
+// Bucket, user and account statistics in radosgw-admin's format. Every call computes them from the bucket index.
+
+import { forEachLimit } from '../../../base/mod.ts'
+import { absent } from '../../../librados/mod.ts'
+import { splitBucketName } from '../../access/accounts.ts'
+import { isCode } from '../../common/errors.ts'
+import type { Bucket } from '../../storage/buckets/layout.ts'
+import { listUploads } from '../../storage/buckets/list.ts'
+import { allVersions, type ListedVersion } from '../../storage/buckets/list-versions.ts'
+import { LOCK_SETTING } from '../../storage/buckets/locks.ts'
+import { settingOf } from '../../storage/buckets/settings.ts'
+import { dataPoolOf, defaultClassOf } from '../../storage/buckets/storage-classes.ts'
+import { quotaOf } from '../../storage/identities/quota.ts'
+import type { Store } from '../store.ts'
+import { quotaJson } from './json.ts'
+import { inBucket } from './open-store.ts'
+import { ownerBehind } from './owners.ts'
+
+/** The totals for one kind of index entry. */
+export interface Tally {
+  objects: number
+  bytes: number
+  /** The sum of the object sizes, each rounded up to whole blocks. */
+  rounded: number
+}
+export interface Usage {
+  readonly main: Tally
+  /** Incomplete multipart uploads and their parts. */
+  readonly uploads: Tally
+}
+
+const BLOCK = 4096
+const MAX_PARTS = 10_000
+const AT_A_TIME = 32
+export const newTally = (): Tally => ({ objects: 0, bytes: 0, rounded: 0 })
+export function count(tally: Tally, size: number): void {
+  tally.objects++
+  tally.bytes += size
+  tally.rounded += Math.ceil(size / BLOCK) * BLOCK
+}
+
+/** Lists every version of every object in key order, starting after the key `after`. */
+export const objectsOf = ({ context, index }: Store, bucket: Bucket, after = ''): AsyncGenerator<ListedVersion> =>
+  allVersions(context, index, bucket, { after })
+
+export async function* uploadsOf({ context }: Store, bucket: Bucket): AsyncGenerator<{ readonly key: string; readonly uploadId: string }> {
+  for (let after = ''; ; ) {
+    const { uploads, truncated } = await listUploads(context, bucket, { prefix: '', delimiter: '', after, max: 1000 })
+    yield* uploads
+    const last = uploads.at(-1)
+    if (!truncated || !last) return
+    after = `${last.key}\u0000${last.uploadId}`
+  }
+}
+
+export async function usageOf(store: Store, bucket: Bucket): Promise<Usage> {
+  const main = newTally()
+  for await (const { entry } of objectsOf(store, bucket)) count(main, entry.size)
+  return { main, uploads: await uploadUsage(store, bucket) }
+}
+
+/** Counts the incomplete multipart uploads and the bytes of their parts. */
+export async function uploadUsage(store: Store, bucket: Bucket): Promise<Tally> {
+  const uploads = newTally()
+  const open: { key: string; uploadId: string }[] = []
+  for await (const upload of uploadsOf(store, bucket)) open.push(upload)
+  await forEachLimit(open, AT_A_TIME, async ({ key, uploadId }) => {
+    const parts = await store.multipart.listParts(bucket, key, uploadId, 0, MAX_PARTS).catch(() => ({ parts: [] }))
+    count(
+      uploads,
+      parts.parts.reduce((sum, { size }) => sum + size, 0),
+    )
+  })
+  return uploads
+}
+
+const kib = (bytes: number): number => Math.ceil(bytes / 1024)
+export const tallyJson = ({ objects, bytes, rounded }: Tally): object => ({
+  size: bytes,
+  size_actual: rounded,
+  size_utilized: bytes,
+  size_kb: kib(bytes),
+  size_kb_actual: kib(rounded),
+  size_kb_utilized: kib(bytes),
+  num_objects: objects,
+})
+export const usageJson = ({ main, uploads }: Usage): object => ({
+  ...(main.objects > 0 ? { 'rgw.main': tallyJson(main) } : {}),
+  ...(uploads.objects > 0 ? { 'rgw.multimeta': tallyJson(uploads) } : {}),
+})
+
+export const noPlacement = { data_pool: '', data_extra_pool: '', index_pool: '' }
+
+/** Returns a bucket's statistics, as `radosgw-admin bucket stats` prints them. @throws SepiolaError ENOENT. */
+export function bucketStats(store: Store, name: string): Promise<object> {
+  return inBucket(name, async () => {
+    const bucket = await store.buckets.get(name)
+    const { index, buckets } = store.context.pools
+    const shards = await store.index.shardObjects(bucket)
+    const usage = await usageOf(store, bucket)
+    const [record, versions] = await Promise.all([
+      buckets.stat(name),
+      Promise.all(shards.map(async (oid) => (await absent(index.stat(oid)))?.version)),
+    ])
+    const each = (value: (n: number) => number | string): string => shards.map((_, n) => `${n}#${value(n)}`).join()
+    return {
+      bucket: splitBucketName(name).name,
+      num_shards: shards.length,
+      tenant: splitBucketName(name).tenant,
+      zonegroup: 'default',
+      placement_rule: ['default-placement', defaultClassOf(bucket) ?? []].flat().join('/'),
+      explicit_placement: { ...noPlacement, data_pool: store.context.pools.currentName(dataPoolOf(bucket) ?? '') },
+      id: bucket.id,
+      marker: bucket.id,
+      index_type: 'Normal',
+      owner: bucket.owner,
+      ver: each((n) => versions[n] ?? 0),
+      master_ver: each(() => 0),
+      mtime: record.mtime.toISOString(),
+      creation_time: new Date(bucket.createdMs).toISOString(),
+      versioning: { '': 'off', Enabled: 'enabled' }[bucket.versioning] ?? 'suspended',
+      versioned: bucket.versioning !== '',
+      versioning_enabled: bucket.versioning === 'Enabled',
+      object_lock_enabled: settingOf(bucket, LOCK_SETTING) !== undefined,
+      mfa_enabled: false,
+      max_marker: each(() => ''),
+      usage: usageJson(usage),
+      bucket_quota: quotaJson(quotaOf(bucket.quota)),
+    }
+  })
+}
+
+/** Returns the statistics of several buckets, except for buckets that have been deleted since they were listed. */
+export async function statsOfBuckets(store: Store, names: readonly string[]): Promise<object[]> {
+  const all: object[] = []
+  for (const name of names) {
+    try {
+      all.push(await bucketStats(store, name))
+    } catch (error) {
+      if (!isCode(error, 'ENOENT')) throw error
+    }
+  }
+  return all
+}
+
+/** Lists the buckets in an owner's bucket list that still exist. */
+async function* bucketsOf({ buckets }: Store, owner: string): AsyncGenerator<Bucket> {
+  for (const { name } of await buckets.list(owner)) {
+    const bucket = await buckets.find(name)
+    if (bucket) yield bucket
+  }
+}
+
+/** Counts the objects of a user or an account. A member of an account stands for the account. @throws SepiolaError ENOENT. */
+export async function ownerTally(store: Store, id: string): Promise<Tally> {
+  const total = newTally()
+  for await (const bucket of bucketsOf(store, await ownerBehind(store, id))) {
+    for await (const { entry } of objectsOf(store, bucket)) count(total, entry.size)
+  }
+  return total
+}
+const nowText = (store: Store): string => new Date(store.context.env.clock.now()).toISOString()
+
+/** Returns a user's statistics, as `radosgw-admin user stats` prints them. @throws SepiolaError ENOENT. */
+export async function userStats(store: Store, uid: string): Promise<object> {
+  return { stats: tallyJson(await ownerTally(store, uid)), last_stats_sync: nowText(store), last_stats_update: nowText(store) }
+}
+/** Returns an account's statistics, as `radosgw-admin account stats` prints them. @throws SepiolaError ENOENT. */
+export async function accountStats(store: Store, id: string): Promise<object> {
+  return { stats: tallyJson(await ownerTally(store, id)), last_synced: nowText(store), last_updated: nowText(store) }
+}
+
+/** The number of objects above which an index shard is reported as full (Ceph's rgw_safe_max_objects_per_shard). */
+const SAFE_PER_SHARD = 100 * 1024
+const WARN_PERCENT = 90
+
+/** Reports how full each user's bucket indexes are, as `radosgw-admin bucket limit check` prints it. */
+export async function limitCheck(store: Store, uids: readonly string[], warningsOnly: boolean): Promise<object[]> {
+  const found: object[] = []
+  for (const uid of uids) {
+    const buckets: object[] = []
+    for await (const bucket of bucketsOf(store, uid)) {
+      let objects = 0
+      for await (const _ of objectsOf(store, bucket)) objects++
+      for await (const _ of uploadsOf(store, bucket)) objects++
+      const shards = (await store.index.shardObjects(bucket)).length
+      const perShard = Math.floor(objects / shards)
+      const percent = Math.floor((perShard * 100) / SAFE_PER_SHARD)
+      const status = percent > 100 ? `OVER ${percent}%` : percent >= WARN_PERCENT ? `WARN ${percent}%` : 'OK'
+      if (warningsOnly && status === 'OK') continue
+      buckets.push({
+        bucket: splitBucketName(bucket.name).name,
+        tenant: splitBucketName(bucket.name).tenant,
+        num_objects: objects,
+        num_shards: shards,
+        objects_per_shard: perShard,
+        fill_status: status,
+      })
+    }
+    found.push({ user_id: uid, buckets })
+  }
+  return found
+}

@@ -1,0 +1,121 @@
+// Admin commands for users: subusers, capabilities and attached policies, as in radosgw-admin.
+import { checkOptions, SepiolaError } from '../../../base/mod.ts'
+import { managedPolicy, subuserPermissions } from '../../access/policies/built-in.ts'
+import { invalid, type NameValue } from '../../storage/identities/records.ts'
+import type { AccessKey, User } from '../../storage/identities/users.ts'
+import type { Store } from '../store.ts'
+import { AdminError } from './errors.ts'
+
+const capTypes =
+  'users buckets metadata usage zone info bilog mdlog datalog roles user-policy oidc-provider amz-cache user-info-without-keys accounts ratelimit'.split(
+    ' ',
+  )
+
+/** Parses capabilities such as `users=read, write; roles=*`. */
+function parseCaps(text: string): NameValue[] {
+  return text
+    .split(';')
+    .filter((part) => part.trim() !== '')
+    .map((part) => {
+      const [name = '', given = '*'] = part.split('=').map((one) => one.trim())
+      const all = given.split(/[\s,]+/).filter((one) => one !== '')
+      if (!capTypes.includes(name))
+        throw new AdminError('InvalidCapability', `unknown capability '${name}': expected one of ${capTypes.join(', ')}`)
+      if (all.length === 0 || all.some((one) => !['*', 'read', 'write'].includes(one)))
+        throw new AdminError('InvalidCapability', `invalid permission '${given}' for capability '${name}': expected read, write or *`)
+      return { name, value: all.includes('*') || new Set(all).size === 2 ? '*' : (all[0] as string) }
+    })
+}
+const bits = (value: string | undefined): number => (value === '*' ? 3 : value === 'read' ? 1 : value === 'write' ? 2 : 0)
+const capOf = (sum: number): string => ['', 'read', 'write', '*'][sum] as string
+
+/** Returns a list of capabilities with those in `text` added or removed. @throws SepiolaError EINVAL. */
+export function withCaps(caps: readonly NameValue[], text: string, add: boolean): NameValue[] {
+  const sums = new Map(caps.map(({ name, value }) => [name, bits(value)]))
+  for (const { name, value } of parseCaps(text)) {
+    const before = sums.get(name) ?? 0
+    sums.set(name, add ? before | bits(value) : before & ~bits(value))
+  }
+  const kept = [...sums].filter(([, sum]) => sum > 0).map(([name, sum]) => ({ name, value: capOf(sum) }))
+  return kept.sort((a, b) => (a.name < b.name ? -1 : 1))
+}
+/** Adds or removes a user's capabilities, such as `users=read; roles=*`. @throws SepiolaError ENOENT, EINVAL. */
+export const changeCaps = (store: Store, uid: string, text: string, add: boolean): Promise<User> =>
+  store.users.update(uid, (user) => ({ ...user, caps: withCaps(user.caps, text, add) }))
+
+/** Activates or deactivates an access key. @throws SepiolaError ENOENT. */
+export const setKeyActive = (store: Store, uid: string, accessKey: string, active: boolean): Promise<User> =>
+  store.users.update(uid, (user) => {
+    if (!user.keys.some((key) => key.accessKey === accessKey))
+      throw new AdminError('InvalidAccessKeyId', `user '${uid}' has no access key '${accessKey}'`)
+    return { ...user, keys: user.keys.map((key) => (key.accessKey === accessKey ? { ...key, inactive: !active } : key)) }
+  })
+
+/** Parses a subuser name: `alice:reader`, or `reader` if `uid` is given. @throws SepiolaError EINVAL. */
+export function subuserNames(uid: string | undefined, text: string): { uid: string; name: string } {
+  const at = text.indexOf(':')
+  const [owner, name] = at < 0 ? [uid, text] : [text.slice(0, at), text.slice(at + 1)]
+  if (!owner || (uid !== undefined && uid !== owner)) throw invalid(`invalid subuser '${text}': expected ${uid ?? 'UID'}:NAME`)
+  if (!/^[\w.-]{1,64}$/.test(name)) throw invalid(`invalid subuser name '${name}': expected 1 to 64 letters, digits, '.', '_' or '-'`)
+  return { uid: owner, name }
+}
+
+const SUBUSERS_MAX = 1000
+
+export interface SubuserChange {
+  /** The access level: read, write, readwrite, full, or '' for none. If undefined, an existing subuser keeps its level and a new one has no access. */
+  readonly access?: string | undefined
+  readonly key?: Pick<Partial<AccessKey>, 'accessKey' | 'secretKey'> | undefined
+  readonly swiftKey?: Pick<Partial<AccessKey>, 'secretKey'> | undefined
+}
+/** Creates or modifies a subuser. @throws SepiolaError ENOENT, EINVAL. */
+export async function setSubuser(store: Store, uid: string, name: string, options: SubuserChange, mustBeThere = false): Promise<User> {
+  checkOptions(options, { access: 'string', key: 'object', swiftKey: 'object' })
+  const { access, key, swiftKey } = options
+  if (access && !subuserPermissions.includes(access))
+    throw invalid(`invalid access level '${access}': expected one of ${subuserPermissions.join(', ')}`)
+  const user = await store.users.update(uid, (current) => {
+    const before = current.subusers.find((one) => one.name === name)
+    if (mustBeThere && !before) throw new AdminError('NoSuchSubUser', `user '${uid}' has no subuser '${name}'`)
+    const others = current.subusers.filter((one) => one.name !== name)
+    if (!before && others.length >= SUBUSERS_MAX) throw invalid(`cannot add a subuser to user '${uid}': the limit is ${SUBUSERS_MAX}`)
+    return { ...current, subusers: [...others, { name, value: access ?? before?.value ?? '' }] }
+  })
+  if (swiftKey) return store.users.setSwiftKey(uid, name, swiftKey.secretKey)
+  return key ? store.users.addKey(uid, { ...key, subuser: name }) : user
+}
+/** Removes a subuser and its keys. @throws SepiolaError ENOENT. */
+export async function removeSubuser(store: Store, uid: string, name: string): Promise<User> {
+  const { keys, subusers } = await store.users.info(uid)
+  if (!subusers.some((one) => one.name === name)) throw new AdminError('NoSuchSubUser', `user '${uid}' has no subuser '${name}'`)
+  for (const key of keys.filter((one) => one.subuser === name)) await store.users.removeKey(uid, key.accessKey)
+  return store.users.update(uid, (user) => ({ ...user, subusers: without(user.subusers, name), swiftKeys: without(user.swiftKeys, name) }))
+}
+/** Removes a subuser's Swift key. @throws SepiolaError ENOENT. */
+export function removeSwiftKey(store: Store, uid: string, name: string): Promise<User> {
+  return store.users.update(uid, (user) => {
+    if (!user.swiftKeys.some((one) => one.name === name))
+      throw new AdminError('InvalidAccessKeyId', `subuser '${uid}:${name}' has no Swift key`)
+    return { ...user, swiftKeys: without(user.swiftKeys, name) }
+  })
+}
+const without = (list: readonly NameValue[], name: string): NameValue[] => list.filter((one) => one.name !== name)
+
+interface AttachedPolicyHolder {
+  readonly attached: readonly string[]
+}
+/** Returns a copy of a user or role with an AWS managed policy attached or detached. @throws SepiolaError ENOENT. */
+export function attach<T extends AttachedPolicyHolder>(holder: T, arn: string, add: boolean): T {
+  if (add ? managedPolicy(arn) === undefined : !holder.attached.includes(arn))
+    throw new SepiolaError('ENOENT', `policy '${arn}' ${add ? 'does not exist' : 'is not attached'}`)
+  const others = holder.attached.filter((one) => one !== arn)
+  return { ...holder, attached: add ? [...others, arn] : others }
+}
+/** Returns the change that attaches a built-in policy, or a customer-managed policy of the namespace `scope`. @throws SepiolaError ENOENT. */
+export async function attaching(store: Store, scope: string, arn: string): Promise<<T extends AttachedPolicyHolder>(holder: T) => T> {
+  if ((await store.policies.documentOf(scope, arn)) === undefined) throw new SepiolaError('ENOENT', `policy '${arn}' does not exist`)
+  return (holder) => ({ ...holder, attached: [...holder.attached.filter((one) => one !== arn), arn] })
+}
+export const attachedJson = ({ attached }: AttachedPolicyHolder): object => ({
+  AttachedPolicies: attached.map((arn) => ({ PolicyName: arn.split('/').at(-1), PolicyArn: arn })),
+})

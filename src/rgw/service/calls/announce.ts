@@ -1,0 +1,43 @@
+// Publishes the events of a call to the topics of its bucket's notifications.
+
+import type { Bucket } from '../../storage/buckets/layout.ts'
+import type { OpenedObject } from '../../storage/buckets/objects.ts'
+import type { KeyChange } from '../../workers/events/record.ts'
+import type { S3Call } from './call.ts'
+
+/** Publishes an event to its subscribers. Durable once resolved. @param event an event name such as ObjectCreated:Put. */
+export async function announce(
+  call: S3Call,
+  bucket: Bucket,
+  event: string,
+  change: Omit<KeyChange, 'key'> & { key?: string },
+): Promise<void> {
+  const { events } = call.store
+  if (events.isHeard(bucket)) await events.announce(call, bucket, event, { ...change, key: change.key ?? call.key })
+}
+
+/** Publishes MinIO's event for a GET or HEAD. The read succeeds even if the event cannot be stored, as on a full cluster. */
+export async function announceRead(call: S3Call, bucket: Bucket, { head, versionId }: OpenedObject): Promise<void> {
+  try {
+    await announce(call, bucket, `ObjectAccessed:${call.method === 'HEAD' ? 'Head' : 'Get'}`, { ...head, key: call.key, versionId })
+  } catch (error) {
+    call.store.context.log.warn({ id: call.id, bucket: bucket.name, err: String(error) }, 'the event of a read was dropped')
+  }
+}
+
+/** Publishes the event of a deletion. @param asked the version ID in the request. @param removed the result of the deletion. */
+export const announceRemoval = (
+  call: S3Call,
+  bucket: Bucket,
+  key: string,
+  asked: string | undefined,
+  removed: { readonly versionId?: string | undefined; readonly marker?: boolean | undefined },
+  removedMetadata: KeyChange['removedMetadata'],
+): Promise<void> => {
+  const isMarked = removed.marker === true && asked === undefined
+  return announce(call, bucket, `ObjectRemoved:${isMarked ? 'DeleteMarkerCreated' : 'Delete'}`, {
+    key,
+    versionId: removed.versionId,
+    removedMetadata,
+  })
+}

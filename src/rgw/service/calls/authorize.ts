@@ -1,0 +1,211 @@
+// Authorizes S3 calls. `ownBucket` loads the bucket's record and checks the call's action. An action that the object's ACL or tags can affect is checked
+// once the head has been read (`openObject`, `permitHead`). A call that ends without a decision fails (gateway.ts).
+import { accountIdOf, bucketArn, resourceNames } from '../../access/accounts.ts'
+import { aclRuleOf } from '../../access/acl.ts'
+import { type Decision, decide, needsObject, type ObjectAccess, type Relation } from '../../access/decide.ts'
+import { Budget, REQUEST_STEPS } from '../../access/policies/budget.ts'
+import type { PendingValues } from '../../access/policies/policy.ts'
+import { type Refusal, refusalMessage } from '../../access/refusals.ts'
+import { S3Error } from '../../common/errors.ts'
+import { Query } from '../../http/request.ts'
+import { accessOf, grantsOf } from '../../storage/buckets/access.ts'
+import type { Bucket, Head } from '../../storage/buckets/layout.ts'
+import type { OpenedObject } from '../../storage/buckets/objects.ts'
+import { actionFor } from './actions.ts'
+import type { S3Call } from './call.ts'
+import { requestKeys } from './condition-key-values.ts'
+import { checkPayer } from './request-payment.ts'
+import type { Tag } from './tagging-header.ts'
+import { versionOf } from './version-ids.ts'
+
+/** The action and resource to authorize. The defaults are the call's own action and key. */
+export interface AccessScope {
+  readonly action?: string
+  /** '' for the bucket itself. */
+  readonly key?: string
+  readonly requestTags?: readonly Tag[] | undefined
+  /** The version of `key`, if `key` is set. */
+  readonly versionId?: string | undefined
+  readonly locationConstraint?: string | undefined
+  readonly relation?: Relation | undefined
+}
+
+const objectOf = (head: Head): ObjectAccess => ({ owner: head.owner, acl: grantsOf(head.acl) })
+
+function decisionOf(call: S3Call, bucket: Bucket | undefined, asked: AccessScope, head?: Head, pending?: PendingValues): Decision {
+  const { access } = call
+  if (access.isOperator) return { allowed: true, reason: 'the requester operates the cluster' }
+  const { requestTags, locationConstraint } = asked
+  const versionId = asked.key === undefined ? call.query.get('versionId') : asked.versionId
+  const action = asked.action ?? access.action
+  const { resource, synonym } = resourceNames(bucket?.name ?? call.bucket, asked.key ?? call.key)
+  const question = {
+    who: access.requester,
+    action,
+    resource: pending?.isObject ? `${resource}/` : resource,
+    synonym,
+    keys: requestKeys(call, { action, bucket, head, requestTags, versionId, locationConstraint }),
+    budget: (access.budget ??= new Budget(REQUEST_STEPS)),
+    pending,
+  }
+  return decide(question, bucket && accessOf(bucket), head && objectOf(head), asked.relation)
+}
+
+/** Logs the reason. As in AWS, only a requester in the bucket's own account learns the cause. */
+function refuse(call: S3Call, bucket: Bucket | undefined, asked: AccessScope, { reason, cause }: Refusal): S3Error {
+  const { access, id, store, owner } = call
+  const { requester: who } = access
+  const [action, resource] = [asked.action ?? access.action, bucketArn(bucket?.name ?? call.bucket, asked.key ?? call.key)]
+  store.context.log.info({ id, user: who.uid ?? 'anonymous', action, resource, reason }, 'access denied')
+  const isInformed = who.uid !== undefined && (!bucket || bucket.owner === owner.id)
+  return new S3Error('AccessDenied', isInformed ? refusalMessage({ who, action }, `"${resource}"`, cause) : undefined)
+}
+
+export const isAllowed = (call: S3Call, bucket: Bucket | undefined, asked: AccessScope, head?: Head): boolean =>
+  decisionOf(call, bucket, asked, head).allowed
+
+/** Authorizes an action. @param bucket undefined for an action on the service itself. @throws S3Error AccessDenied. */
+export function permit(call: S3Call, bucket: Bucket | undefined, asked: AccessScope = {}, head?: Head): void {
+  call.access.decided = true
+  const decision = decisionOf(call, bucket, asked, head)
+  if (!decision.allowed) throw refuse(call, bucket, asked, decision)
+  if (decision.byAcl && bucket) call.access.aclBuckets = (call.access.aclBuckets ?? new Set<string>()).add(bucket.id)
+}
+
+/** For an action that needs no Allow of its own in this call. @throws S3Error AccessDenied if a policy denies it explicitly. */
+export function checkNotDenied(call: S3Call, bucket: Bucket | undefined, asked: AccessScope, head?: Head): void {
+  const decision = decisionOf(call, bucket, asked, head)
+  if (!decision.allowed && decision.by) throw refuse(call, bucket, asked, decision)
+}
+
+/** Prefixes of the condition keys whose values can come from a request's document or from a stored object. */
+const lateKeys = [
+  's3:existingobjecttag',
+  's3:resourcetag',
+  's3:requestobjecttag',
+  'aws:requesttag',
+  'aws:tagkeys',
+  's3:object-lock-',
+  's3:locationconstraint',
+]
+const isLateKey = (name: string): boolean => lateKeys.some((prefix) => name.startsWith(prefix))
+const pendingDocument: PendingValues = { isKey: isLateKey, isObject: false }
+const pendingObjects: PendingValues = {
+  isKey: (name) => name === 's3:versionid' || name === 's3:if-match' || isLateKey(name),
+  isObject: true,
+}
+
+/**
+ * Refuses a call that no document and no object could make acceptable, so that it costs no parsing. This does not replace `permit`.
+ * @throws S3Error AccessDenied.
+ */
+export function precheck(call: S3Call, bucket: Bucket | undefined): void {
+  const decision = decisionOf(call, bucket, {}, undefined, pendingDocument)
+  if (!decision.allowed) throw refuse(call, bucket, {}, decision)
+}
+
+/** As `permit`, where the values of some more condition keys can no longer be known and nothing depends on them. @throws S3Error AccessDenied. */
+export function permitDespite(call: S3Call, bucket: Bucket, isUnknown: (name: string) => boolean): void {
+  call.access.decided = true
+  const decision = decisionOf(call, bucket, {}, undefined, {
+    isKey: (name) => isUnknown(name) || isLateKey(name),
+    isObject: false,
+  })
+  if (!decision.allowed) throw refuse(call, bucket, {}, decision)
+}
+
+/** As `precheck`, for a call whose document names the objects. @throws S3Error AccessDenied unless one of the actions could be allowed on an object. */
+export function precheckObjects(call: S3Call, bucket: Bucket, actions: readonly string[]): void {
+  const decisions = actions.map((action) => decisionOf(call, bucket, { action }, undefined, pendingObjects))
+  if (!decisions.some(({ allowed }) => allowed)) throw refuse(call, bucket, {}, decisions[0] ?? { reason: '' })
+}
+
+/** The call's bucket, if it has the expected owner and the call's action is allowed as far as the bucket decides it. @throws S3Error NoSuchBucket, AccessDenied. */
+export async function ownBucket(call: S3Call): Promise<Bucket> {
+  const bucket = await expectedBucket(call)
+  const { action } = call.access
+  if (!needsObject(action)) permit(call, bucket)
+  else if (!aclRuleOf(action)) precheck(call, bucket)
+  return bucket
+}
+
+/**
+ * Repeats the decision of `ownBucket` on the record that is about to be replaced. The first decision may rest on a cached record, and the document may
+ * have arrived much later: the caller may have lost its rights since, or another user may have created a bucket of that name.
+ * @throws S3Error AccessDenied, OperationAborted.
+ */
+export function permitAgain(call: S3Call, current: Bucket): void {
+  permit(call, current)
+  if (current.owner !== call.access.bucket?.owner) throw new S3Error('OperationAborted')
+}
+/** Changes the record of the call's bucket, after `ownBucket`. @throws S3Error as `permitAgain`, NoSuchBucket, and what `change` throws. */
+export const updateBucket = (call: S3Call, change: (current: Bucket) => Bucket): Promise<Bucket> =>
+  call.store.buckets.update(call.bucket, (current) => {
+    permitAgain(call, current)
+    return change(current)
+  })
+
+/**
+ * Returns the call's bucket without authorizing the call. The operation must do that for each key. @throws S3Error NoSuchBucket,
+ * AccessDenied.
+ */
+export const expectedBucket = (call: S3Call): Promise<Bucket> => bucketOf(call, call.bucket, 'x-amz-expected-bucket-owner')
+/** The bucket that a copy reads. */
+export const sourceBucket = async (call: S3Call, name: string): Promise<Bucket> =>
+  bucketOf(call, await call.store.buckets.resolve(name, call.owner.tenant), 'x-amz-source-expected-bucket-owner')
+
+async function bucketOf(call: S3Call, name: string, expectation: string): Promise<Bucket> {
+  const bucket = await call.store.buckets.get(name)
+  if (name === call.bucket) {
+    const isFirstUse = call.access.bucket === undefined
+    call.access.bucket = bucket
+    if (isFirstUse && bucket.settings.length > 0) call.store.usage.rates.admit(bucket, call.method, call.access.action)
+  }
+  const expected = call.headers.get(expectation)
+  if (expected !== undefined && expected !== bucket.owner && expected !== accountIdOf(bucket.owner)) throw new S3Error('AccessDenied')
+  checkPayer(call, bucket)
+  return bucket
+}
+
+/** Returns an existing head if the call is authorized for it. @throws S3Error AccessDenied. */
+export function permitHead(call: S3Call, bucket: Bucket, head: Head, asked: AccessScope = {}): Head {
+  permit(call, bucket, asked, head)
+  return head
+}
+
+/** Reports a missing object or a delete marker only to a requester that can list the key. Other requesters receive AccessDenied. */
+export async function concealing<T>(call: S3Call, bucket: Bucket, asked: AccessScope, work: Promise<T>): Promise<T> {
+  try {
+    return await work
+  } catch (error) {
+    if (!(error instanceof S3Error && ['NoSuchKey', 'NoSuchVersion', 'MethodNotAllowed'].includes(error.code))) throw error
+    checkNotDenied(call, bucket, asked)
+    const listing = decisionOf({ ...call, query: new Query([['prefix', asked.key ?? call.key]]) }, bucket, {
+      action: 's3:ListBucket',
+      key: '',
+    })
+    if (listing.allowed) throw error
+    // The message is that for an existing object, unless the requester could have read that object.
+    const decision = decisionOf(call, bucket, asked)
+    const reason = 'the object does not exist; without the s3:ListBucket permission, a missing object is reported as AccessDenied'
+    throw decision.allowed
+      ? refuse(call, bucket, { action: 's3:ListBucket', key: '' }, { reason, cause: listing.cause })
+      : refuse(call, bucket, asked, { reason, cause: decision.cause })
+  }
+}
+
+/** Like `S3Objects.open`, but also authorizes the read. @throws S3Error NoSuchKey, AccessDenied. */
+export async function openObject(
+  call: S3Call,
+  bucket: Bucket,
+  want: { readonly offset: number; readonly length: number | undefined } | undefined,
+  asked: AccessScope = {},
+): Promise<OpenedObject> {
+  const [key, versionId] = asked.key === undefined ? [call.key, versionOf(call.query)] : [asked.key, asked.versionId]
+  const opened = await concealing(call, bucket, asked, call.store.objects.open(bucket, key, want, call.signal, versionId))
+  permitHead(call, bucket, opened.head, asked)
+  return opened
+}
+
+/** The action of reading an object, or the named version of it. */
+export const readAction = (versionId: string | undefined): string => actionFor('s3:GetObject', versionId)

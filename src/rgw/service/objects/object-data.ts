@@ -1,0 +1,162 @@
+// Opens an object to read its data within the memory budget, for GET, copies, Select and Swift.
+//
+// A PUT replaces an object's head immediately, whereas its stripes stay readable. The data in the head is therefore read in the same
+// operation as the metadata. It is read again later only if memory is short. That read fails if the object has been replaced, and never
+// returns other data.
+import { EMPTY_BYTES, markExclusive, releaseBuffer } from '../../../base/mod.ts'
+import { MINIMUM_BYTES, type Reclaimable } from '../../common/memory-budget.ts'
+import type { OpenedObject } from '../../storage/buckets/heads.ts'
+import { decrypted } from '../../storage/buckets/key-stream.ts'
+import type { Bucket } from '../../storage/buckets/layout.ts'
+import { type AccessScope, openObject } from '../calls/authorize.ts'
+import type { S3Call } from '../calls/call.ts'
+
+/** How long a request waits for the memory to read a head in one piece. */
+const HEAD_TIMEOUT_MS = 2000
+const SMALL_BYTES = 512 << 10
+/** The memory that the manifest of a multipart object uses for each part. */
+const PART_BYTES = 200
+/** A head has at most this many bytes, whatever the stripe size was when it was written. */
+export const HEAD_MAX_BYTES = 64 << 20
+
+/** The bytes that the caller expects to read. Without a length: to the end. */
+export interface ExpectedRange {
+  readonly offset: number
+  readonly length?: number | undefined
+}
+
+/** @param wanted undefined: the caller will probably read no data. @throws S3Error NoSuchKey, AccessDenied. */
+export async function openData(call: S3Call, bucket: Bucket, wanted: ExpectedRange | undefined, asked?: AccessScope): Promise<ObjectData> {
+  const opened = await (wanted ? openWithData(call, bucket, wanted, asked) : openObject(call, bucket, undefined, asked))
+  if (opened.parts.length > 0) await call.memory.reserve(PART_BYTES * opened.parts.length)
+  return new ObjectData(call, bucket, opened)
+}
+
+async function openWithData(call: S3Call, bucket: Bucket, wanted: ExpectedRange, asked?: AccessScope): Promise<OpenedObject> {
+  const { memory, options } = call
+  const { offset, length = HEAD_MAX_BYTES } = wanted
+  // The size is not known yet. Unless memory is plentiful, the first attempt is for a small object.
+  const whole = Math.min(length, options.get('rgw_obj_stripe_size_bytes'))
+  const guess = memory.budget.isPlentiful(whole) ? whole : Math.min(whole, Math.max(MINIMUM_BYTES, memory.budget.spare(SMALL_BYTES)))
+  memory.charge(guess)
+  let opened = await openCharged(call, bucket, offset, guess, asked)
+  const inHead = Math.min(length, opened.head.headSize - offset)
+  if (inHead > guess) {
+    memory.release(opened.data.byteLength)
+    releaseBuffer(opened.data)
+    opened = { ...opened, data: EMPTY_BYTES }
+    if (await memory.tryReserve(inHead, HEAD_TIMEOUT_MS)) opened = await openCharged(call, bucket, offset, inHead, asked)
+  }
+  return opened
+}
+
+/** The caller has charged `length` bytes. On return, only the data that was read remains charged. */
+async function openCharged(call: S3Call, bucket: Bucket, offset: number, length: number, asked?: AccessScope): Promise<OpenedObject> {
+  try {
+    const opened = await openObject(call, bucket, { offset, length }, asked)
+    call.memory.charge(opened.data.byteLength)
+    return opened
+  } finally {
+    call.memory.release(length)
+  }
+}
+
+export class ObjectData {
+  /** Without data. */
+  readonly opened: OpenedObject
+  readonly #call: S3Call
+  readonly #bucket: Bucket
+  /** The bytes that were read with the metadata, from `opened.dataOffset` on. */
+  #first: Uint8Array
+  #kept: (Reclaimable & { sinceMs: number }) | undefined
+
+  constructor(call: S3Call, bucket: Bucket, opened: OpenedObject) {
+    this.opened = { ...opened, data: EMPTY_BYTES }
+    this.#call = call
+    this.#bucket = bucket
+    this.#first = opened.data
+  }
+
+  /** Bytes [from, to) as they are stored, if they are few and have been read already. */
+  small(from: number, to: number): Uint8Array | undefined {
+    const bytes = this.#first.byteLength <= MINIMUM_BYTES ? this.#firstOf(from, to) : undefined
+    return bytes?.byteLength === to - from ? bytes : undefined
+  }
+
+  /**
+   * Reads bytes [from, to). A chunk is charged to the budget until the next is requested. The caller owns the chunk and may release it.
+   * @param key the key of an encrypted object.
+   */
+  read(from: number, to: number, key: Uint8Array | undefined): AsyncGenerator<Uint8Array> {
+    return this.#plain(this.#stored(from, to), from, key)
+  }
+
+  /** Keeps the head's data for `readPieces`, until it has been unused for a while and memory is short. */
+  keep(): { sinceMs: number } {
+    const { memory } = this.#call
+    if (this.#kept) return this.#kept
+    this.#kept = { sinceMs: memory.budget.now(), shed: () => this.#dropFirst() }
+    memory.watch(this.#kept)
+    return this.#kept
+  }
+
+  /** As `read`, in small pieces, for a caller that reads several ranges or takes long over each piece. */
+  readPieces(from: number, to: number, key: Uint8Array | undefined): AsyncGenerator<Uint8Array> {
+    return this.#plain(this.#pieces(from, to), from, key)
+  }
+
+  #plain(chunks: AsyncGenerator<Uint8Array>, from: number, key: Uint8Array | undefined): AsyncGenerator<Uint8Array> {
+    return key ? decrypted(chunks, this.opened, from, key, releaseBuffer) : chunks
+  }
+
+  /** Releases what the object holds before the request ends. It cannot be read afterwards. */
+  close(): void {
+    if (this.#kept) this.#call.memory.unwatch(this.#kept)
+    this.#call.memory.release(PART_BYTES * this.opened.parts.length)
+    this.#dropFirst()
+  }
+
+  #firstOf(from: number, to: number): Uint8Array {
+    const { dataOffset, head } = this.opened
+    return from < dataOffset ? EMPTY_BYTES : this.#first.subarray(from - dataOffset, Math.max(0, Math.min(to, head.headSize) - dataOffset))
+  }
+
+  #rest(from: number, to: number, pieceBytes?: number): AsyncGenerator<Uint8Array> {
+    const { store, signal, memory } = this.#call
+    return store.objects.read(this.#bucket, this.opened, from, to, signal, undefined, { memory, pieceBytes })
+  }
+
+  async *#stored(from: number, to: number): AsyncGenerator<Uint8Array> {
+    // In a list, so that this generator keeps no reference to the chunk once it has been taken.
+    const first = [this.#firstOf(from, to)]
+    const [length, charged] = [first[0]?.byteLength ?? 0, this.#first.byteLength]
+    this.#first = EMPTY_BYTES
+    try {
+      if (length > 0) yield first.pop() as Uint8Array
+    } finally {
+      this.#call.memory.release(charged)
+    }
+    if (from + length < to) yield* this.#rest(from + length, to)
+  }
+
+  async *#pieces(from: number, to: number): AsyncGenerator<Uint8Array> {
+    const { memory } = this.#call
+    const kept = this.keep()
+    let at = from
+    while (at < to) {
+      const piece = markExclusive(new Uint8Array(this.#firstOf(at, Math.min(to, at + MINIMUM_BYTES))))
+      if (piece.byteLength === 0) break
+      at += piece.byteLength
+      kept.sinceMs = memory.budget.now()
+      yield piece
+    }
+    if (at < to) yield* this.#rest(at, to, Math.max(MINIMUM_BYTES, memory.budget.spare(4 * MINIMUM_BYTES)))
+  }
+
+  #dropFirst(): void {
+    const first = this.#first
+    this.#first = EMPTY_BYTES
+    this.#call.memory.release(first.byteLength)
+    releaseBuffer(first)
+  }
+}

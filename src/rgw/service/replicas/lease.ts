@@ -1,0 +1,70 @@
+// A lease on one part of a bucket's queues, so that one gateway works on it at a time. The holder renews it while it works, and its signal
+// aborts if a renewal is late. Like event delivery, it relies on gateway clocks that agree within a few seconds.
+
+import { isCode } from '../../common/errors.ts'
+import { EVEN_IF_FULL } from '../../common/rados.ts'
+import { newTag, type StoreContext } from '../../storage/buckets/context.ts'
+import type { BucketQueues } from '../../workers/replication/queue.ts'
+
+/** Runs `work` while this gateway holds the lease `name` in a shard. @returns 'taken' if another gateway holds it. */
+export async function withLease<T>(
+  context: StoreContext,
+  { queues, shard, name, stop }: { queues: BucketQueues; shard: number; name: string; stop: AbortSignal },
+  work: (signal: AbortSignal) => Promise<T>,
+): Promise<T | 'taken'> {
+  const { clock, timers } = context.env
+  const leaseMs = context.limits.eventLeaseMs
+  const [oid, key, self] = [queues.oid(shard), `l${name}`, newTag(context)]
+  let held = Buffer.from((await queues.read(shard, key)) ?? '').toString()
+  if (Number.parseInt(held, 10) > clock.now()) return 'taken'
+
+  const ended = new AbortController()
+  const end = (): void => ended.abort(new Error('the lease on the replication queue has ended'))
+  let expiry: { cancel(): void } | undefined
+  const renew = async (): Promise<void> => {
+    const next = `${Math.floor(clock.now()) + leaseMs} ${self}`
+    // The work stops a third of the lease before another gateway can take over.
+    const limit = timers.after((leaseMs * 2) / 3, end)
+    try {
+      await queues.pool.operate(
+        oid,
+        (op) =>
+          op
+            .assertExists()
+            .omapCmp(key, 'eq', held)
+            .omapSet([[key, next]]),
+        EVEN_IF_FULL,
+      )
+    } catch (error) {
+      limit.cancel()
+      throw error
+    }
+    expiry?.cancel()
+    ;[held, expiry] = [next, limit]
+  }
+  try {
+    await renew()
+  } catch (error) {
+    if (isCode(error, 'ECANCELED', 'ENOENT')) return 'taken'
+    throw error
+  }
+  let renewing: Promise<void> | undefined
+  const renewals = timers.every(leaseMs / 5, () => {
+    if (!ended.signal.aborted)
+      renewing ??= renew()
+        .catch(end)
+        .finally(() => (renewing = undefined))
+  })
+  stop.addEventListener('abort', end)
+  if (stop.aborted) end()
+  try {
+    return await work(ended.signal)
+  } finally {
+    stop.removeEventListener('abort', end)
+    renewals.cancel()
+    await renewing
+    expiry?.cancel()
+    // The lease expires anyway.
+    await queues.pool.operate(oid, (op) => op.omapCmp(key, 'eq', held).omapRmKeys([key]), EVEN_IF_FULL).catch(() => {})
+  }
+}

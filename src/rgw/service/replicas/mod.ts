@@ -1,0 +1,38 @@
+// Starts replication in a gateway. The replicator's code is loaded only when a bucket has replication queues.
+
+import type { Bucket } from '../../storage/buckets/layout.ts'
+import { registeredBuckets } from '../../workers/replication/queue.ts'
+import type { ReplicatorServices } from './outgoing.ts'
+import type { Replicator } from './replicator.ts'
+
+/** @param load returns the replicator's module. */
+export function startReplicator(
+  services: ReplicatorServices,
+  load = (): Promise<{ Replicator: typeof Replicator }> => import('./replicator.ts'),
+): { stop(): Promise<void> } {
+  const { context, replication } = services.store
+  let loaded: Promise<Replicator> | undefined
+  let sweeping: Promise<unknown> | undefined
+  let isStopped = false
+  const warn = (error: unknown): void => context.log.warn({ err: String(error) }, 'cannot look for versions to replicate; retrying')
+  const use = async (act: (replicator: Replicator) => unknown): Promise<unknown> =>
+    isStopped || act(await (loaded ??= load().then((module) => new module.Replicator(services))))
+  replication.listener = {
+    queued: (bucket: Bucket, arn, shard) => void use((replicator) => replicator.queued(bucket, arn, shard)).catch(warn),
+    scanStarted: (bucket) => void use((replicator) => replicator.scanStarted(bucket)).catch(warn),
+  }
+  const timer = context.env.timers.every(context.limits.replicationSweepMs, () => {
+    sweeping ??= registeredBuckets(context)
+      .then((registered) => registered.length > 0 && use((replicator) => replicator.sweep(registered)))
+      .catch(warn)
+      .finally(() => (sweeping = undefined))
+  })
+  return {
+    async stop(): Promise<void> {
+      isStopped = true
+      timer.cancel()
+      await (await loaded)?.stop()
+      await sweeping
+    },
+  }
+}

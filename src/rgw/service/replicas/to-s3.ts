@@ -1,0 +1,155 @@
+// Sends versions to any S3 server with ordinary requests. The server assigns new version IDs. A multipart object is sent in its original
+// parts, so that it keeps its ETag.
+
+import { forEachLimit } from '../../../base/mod.ts'
+import { parseTrustedXml, xmlDocument } from '../../http/xml/mod.ts'
+import { type HeaderValues, ignoring, textIn } from '../../remote/mod.ts'
+import type { OpenedObject } from '../../storage/buckets/heads.ts'
+import type { Lock } from '../../storage/buckets/locks.ts'
+import { headersOf, type Outgoing, payloadOf, type Sender, SSE } from './outgoing.ts'
+import { Refusal } from './refusals.ts'
+import type { RemoteBucket } from './remote-bucket.ts'
+
+const PUT_BYTES_MAX = 5 * 2 ** 30
+const SPLIT_BYTES = 2 ** 30
+/** The names, or their beginnings, of the headers that never change after an upload. */
+const METADATA =
+  'x-amz-meta- x-amz-website- content-type content-disposition content-encoding content-language cache-control expires'.split(' ')
+
+/** Returns the sizes of the parts to upload, or none for a single PUT. */
+function partSizes({ head: { size }, parts }: OpenedObject): number[] {
+  if (parts.length > 0) return parts.map((part) => part.size ?? 0)
+  const count = size > PUT_BYTES_MAX ? Math.ceil(size / SPLIT_BYTES) : 0
+  return Array.from({ length: count }, (_, n) => Math.min(SPLIT_BYTES, size - n * SPLIT_BYTES))
+}
+
+export class S3Sender implements Sender {
+  readonly keepsOrder = false
+  readonly reader: RemoteBucket
+  readonly #isMinio: boolean
+  readonly #now: () => number
+
+  constructor(bucket: RemoteBucket, isMinio: boolean, now: () => number) {
+    this.reader = bucket
+    this.#isMinio = isMinio
+    this.#now = now
+  }
+
+  get hidesKeys(): boolean {
+    return this.#isMinio
+  }
+
+  close(): void {
+    this.reader.client.close()
+  }
+
+  async copy(outgoing: Outgoing): Promise<string> {
+    const { key, opened, version, state } = outgoing
+    if (this.#isMinio && key.startsWith('/')) throw new Refusal('MinIO would store it under the key without the first slash')
+    if (!opened) {
+      const { headers } = await this.reader.send('DELETE', key, {}, this.#replicaHeaders())
+      // MinIO creates no marker for a key that has no version.
+      if (headers['x-amz-version-id'] === undefined) await this.reader.checkBucket()
+      return headers['x-amz-version-id'] === undefined ? '' : idIn(outgoing, headers)
+    }
+    const { mode, until, hold } = this.#lockValues(version.lock)
+    const headers = {
+      ...headersOf(opened.head, state),
+      ...this.#replicaHeaders(),
+      ...(mode && { 'x-amz-object-lock-mode': mode, 'x-amz-object-lock-retain-until-date': until }),
+      ...(hold && { 'x-amz-object-lock-legal-hold': hold }),
+    }
+    const sizes = partSizes(opened)
+    if (sizes.length > 0) return this.#upload(outgoing, headers, sizes)
+    const payload = await payloadOf(opened.head.size, () => outgoing.read(0, opened.head.size))
+    const response = await this.reader.send('PUT', key, {}, { ...headers, ...payload.headers }, payload.body)
+    const versionId = idIn(outgoing, response.headers)
+    if (isDowngraded(headers, response.headers)) {
+      await this.reader.send('DELETE', key, { versionId }).catch(ignoring('AccessDenied'))
+      throw downgrade()
+    }
+    return versionId
+  }
+
+  async findCopy({ key, opened, state }: Outgoing): Promise<string | undefined> {
+    const { headers } = (await this.reader.send('HEAD', key, {}).catch(ignoring('NoSuchKey'))) ?? {}
+    if (!opened || headers?.['etag'] !== `"${opened.head.etag}"`) return undefined
+    const own = headersOf(opened.head, state)
+    const names = Object.keys({ ...own, ...headers }).filter((name) => METADATA.some((start) => name.startsWith(start)))
+    const isSame = names.every((name) => own[name] === headers[name]) && !isDowngraded(own, headers)
+    return isSame ? headers['x-amz-version-id'] : undefined
+  }
+
+  async update({ key, opened, version, state: { remoteId: versionId } }: Outgoing): Promise<void> {
+    const bucket = this.reader
+    if (!versionId) return
+    // A delete marker has nothing to update. S3 answers MethodNotAllowed if the marker exists.
+    if (!opened) return void (await bucket.send('GET', key, { versionId }).then(notAMarker, ignoring('MethodNotAllowed')))
+    const Tag = opened.head.metadata?.tags?.map(({ name, value }) => ({ Key: name ?? '', Value: value ?? '' })) ?? []
+    if (Tag.length > 0) await bucket.put(key, versionId, 'tagging', 'Tagging', { TagSet: { Tag } })
+    else await bucket.send('DELETE', key, { tagging: '', versionId })
+    const { mode, until, hold } = this.#lockValues(version.lock)
+    if (hold) await bucket.put(key, versionId, 'legal-hold', 'LegalHold', { Status: hold })
+    if (mode) await bucket.put(key, versionId, 'retention', 'Retention', { Mode: mode, RetainUntilDate: until })
+  }
+
+  /** The server does not know which of its markers are replicas, and its null version can be an object by now. */
+  async removeMarker(key: string, versionId: string, isOwn: boolean): Promise<void> {
+    if (!isOwn || versionId === 'null') return
+    await this.reader.send('DELETE', key, { versionId }, this.#replicaHeaders()).catch(ignoring('NoSuchKey', 'NoSuchVersion'))
+  }
+
+  async #upload(outgoing: Outgoing, headers: HeaderValues, sizes: readonly number[]): Promise<string> {
+    const { key } = outgoing
+    const created = await this.reader.send('POST', key, { uploads: '' }, headers)
+    const uploadId = textIn(parseTrustedXml(created.body, 'InitiateMultipartUploadResult'), 'UploadId')
+    try {
+      let offset = 0
+      const parts = sizes.map((size, n) => ({ PartNumber: n + 1, ETag: '', to: (offset += size), size }))
+      await forEachLimit(parts, 1, async (part) => {
+        const payload = await payloadOf(part.size, () => outgoing.read(part.to - part.size, part.to))
+        const query = { uploadId, partNumber: String(part.PartNumber) }
+        const stored = await this.reader.send('PUT', key, query, payload.headers, payload.body)
+        // MinIO confirms the encryption only for the parts.
+        if (isDowngraded(headers, created.headers) && isDowngraded(headers, stored.headers)) throw downgrade()
+        part.ETag = stored.headers['etag'] ?? ''
+      })
+      const body = xmlDocument('CompleteMultipartUpload', { Part: parts.map(({ PartNumber, ETag }) => ({ PartNumber, ETag })) })
+      return idIn(outgoing, (await this.reader.send('POST', key, { uploadId }, this.#replicaHeaders(), body)).headers)
+    } catch (error) {
+      await this.reader.send('DELETE', key, { uploadId }).catch(() => {}) // the destination's lifecycle rules remove it
+      throw error
+    }
+  }
+
+  /** S3 refuses a retention that has already ended. */
+  #lockValues(lock: Lock | null | undefined): { mode: string; until: string; hold: string } {
+    const untilMs = lock?.retainUntilMs ?? 0
+    return {
+      mode: untilMs > this.#now() ? (lock?.mode ?? '') : '',
+      until: new Date(untilMs).toISOString(),
+      hold: lock?.legalHold ? 'ON' : lock?.holdOff ? 'OFF' : '',
+    }
+  }
+
+  /** MinIO does not replicate such a version onward. */
+  #replicaHeaders(): HeaderValues {
+    return this.#isMinio ? { 'x-amz-replication-status': 'REPLICA' } : {}
+  }
+}
+
+/** Without versioning, each further version would overwrite the previous one, so the queue waits. */
+function idIn({ key }: Outgoing, headers: HeaderValues): string {
+  const id = headers['x-amz-version-id'] ?? 'null'
+  // MinIO keeps no versions of a folder, even in a bucket with versioning.
+  if (id === 'null' && key.endsWith('/')) return id
+  if (id === 'null' || id.length > 1024) throw new Error('the destination returned no usable version ID; enable versioning on its bucket')
+  return id
+}
+
+function notAMarker(): never {
+  throw new Error('the destination returned data for a delete marker')
+}
+
+const isDowngraded = (asked: HeaderValues, got: HeaderValues): boolean => asked[SSE] !== undefined && got[SSE] !== asked[SSE]
+const downgrade = (): Refusal => new Refusal('the destination did not confirm the server-side encryption of the object')

@@ -1,0 +1,175 @@
+// The gateway's store: connects buckets, objects, uploads, identities, events and garbage collection on one set of pools.
+
+import { pb } from '../../../proto/mod.ts'
+import { SepiolaError } from '../../base/mod.ts'
+import { isAccountId } from '../access/accounts.ts'
+import { isCode } from '../common/errors.ts'
+import { MemoryBudget } from '../common/memory-budget.ts'
+import { gatewayApplication } from '../common/pool-names.ts'
+import { push } from '../http/client/push.ts'
+import { Buckets } from '../storage/buckets/buckets.ts'
+import type { StoreContext } from '../storage/buckets/context.ts'
+import { GarbageCollector } from '../storage/buckets/gc.ts'
+import { Imports } from '../storage/buckets/imports.ts'
+import { BucketIndex } from '../storage/buckets/index.ts'
+import { type Bucket, decodeRecord, encodeRecord } from '../storage/buckets/layout.ts'
+import { Multipart } from '../storage/buckets/multipart.ts'
+import { S3Objects } from '../storage/buckets/objects.ts'
+import { SlowUploads } from '../storage/buckets/slow-uploads.ts'
+import { StorageClasses } from '../storage/buckets/storage-classes.ts'
+import { ByteBudget } from '../storage/buckets/stripes.ts'
+import { Transitions } from '../storage/buckets/transitions.ts'
+import { Versions } from '../storage/buckets/versions.ts'
+import type { Accounts } from '../storage/identities/accounts.ts'
+import { Groups } from '../storage/identities/groups.ts'
+import { ManagedPolicies } from '../storage/identities/managed-policies.ts'
+import { Providers } from '../storage/identities/providers.ts'
+import { Requesters } from '../storage/identities/requesters.ts'
+import { Roles } from '../storage/identities/roles.ts'
+import { Sessions } from '../storage/identities/sessions.ts'
+import { UserStore } from '../storage/identities/user-store.ts'
+import { isUid } from '../storage/identities/users.ts'
+import { Events, type Push } from '../workers/events/mod.ts'
+import type { Webhook } from '../workers/events/webhooks.ts'
+import { Expirer } from '../workers/lifecycle/expirer.ts'
+import type { ReportServices } from '../workers/lifecycle/report.ts'
+import { Lifecycle } from '../workers/lifecycle/scheduler.ts'
+import { Replication } from '../workers/replication/mod.ts'
+import { Usage } from '../workers/usage/mod.ts'
+
+const ZONE_OBJECT = 'zone_info.default'
+
+export class Store {
+  readonly context: StoreContext
+  readonly memory: MemoryBudget
+  readonly index: BucketIndex
+  readonly gc: GarbageCollector
+  readonly buckets: Buckets
+  readonly versions: Versions
+  readonly replication: Replication
+  readonly objects: S3Objects
+  readonly multipart: Multipart
+  readonly imports: Imports
+  readonly classes: StorageClasses
+  readonly transitions: Transitions
+  readonly lifecycle: Lifecycle
+  readonly expirer: Expirer
+  readonly usage: Usage
+  readonly users: UserStore
+  readonly events: Events
+  readonly accounts: Accounts
+  readonly groups: Groups
+  readonly policies: ManagedPolicies
+  readonly requesters: Requesters
+  readonly roles: Roles
+  readonly sessions: Sessions
+  readonly providers: Providers
+
+  /** @param given.region the region in lifecycle events. @param given.send delivers events to push endpoints. */
+  constructor(
+    context: StoreContext,
+    given: {
+      readonly region?: string
+      readonly send?: Push
+      readonly webhooks?: readonly Webhook[] | undefined
+      readonly addLogRecord?: ReportServices['addLogRecord']
+      readonly memory?: MemoryBudget
+    } = {},
+  ) {
+    const { region = 'us-east-1', send = push, memory = new MemoryBudget(context.env, context.limits.memoryBytesMax) } = given
+    const budget = new ByteBudget(context.limits.uploadBytesMax)
+    const slow = new SlowUploads(context.env.timers, context.limits.heldBytesMax, memory)
+    this.context = context
+    this.memory = memory
+    this.index = new BucketIndex(
+      context,
+      (bucket, key, tag) => this.versions.deferLost(bucket, key, tag),
+      (error) => this.gc.pressure.noteError(error),
+    )
+    this.gc = new GarbageCollector(context)
+    this.buckets = new Buckets(context, this.index, async (owner) => (await this.accounts.find(owner)) !== undefined)
+    this.replication = new Replication(context)
+    this.versions = new Versions(context, this.index, this.gc, this.replication)
+    const { index, gc, versions } = this
+    const reread = (bucket: Bucket): Promise<Bucket> => {
+      this.buckets.forget(bucket.name)
+      return this.buckets.get(bucket.name)
+    }
+    const gaugeOf = (bucket: Bucket) => this.usage.quotas.gaugeOf(bucket)
+    this.objects = new S3Objects(context, { index, gc, budget, slow, versions, reread, gaugeOf })
+    this.multipart = new Multipart(context, this.index, this.gc, this.objects, budget, slow)
+    this.imports = new Imports(context, { buckets: this.buckets, objects: this.objects, versions, gc, budget, slow })
+    this.classes = new StorageClasses(context)
+    this.transitions = new Transitions(context, { objects: this.objects, versions, gc, budget, slow })
+    this.users = new UserStore(context.env, context.pools)
+    this.events = new Events(context, send, this.users, given.webhooks)
+    const { objects, multipart, classes, transitions, events } = this
+    // A user of an earlier release may have a uid that looks like an account ID.
+    const ownerOf = (id: string) =>
+      isAccountId(id) ? this.accounts.brief(id).then(async (account) => account ?? this.users.byUid(id)) : this.users.byUid(id)
+    this.usage = new Usage({ context, buckets: this.buckets, index, objects, multipart, ownerOf })
+    const reports = { events, region, addLogRecord: given.addLogRecord }
+    this.lifecycle = new Lifecycle(context, this.buckets, { index, objects, multipart, classes, transitions, ...reports })
+    this.expirer = new Expirer(context, { buckets: this.buckets, objects, ...reports })
+    this.accounts = this.users.accounts
+    this.roles = new Roles(context.env, context.pools, this.accounts)
+    const forgetPolicies = (): void => {
+      this.users.forget()
+      this.roles.forget()
+    }
+    this.groups = new Groups(context.env, context.pools, this.accounts, forgetPolicies)
+    this.policies = new ManagedPolicies(context.env, context.pools, this.accounts, forgetPolicies)
+    this.requesters = new Requesters(this.users, this.groups, this.policies)
+    this.sessions = new Sessions(context.env, context.pools)
+    this.providers = new Providers(context.env, context.pools)
+  }
+
+  /** Returns the display name of the account or user with an ID, or undefined if neither exists. */
+  async ownerName(id: string): Promise<string | undefined> {
+    return (await this.accounts.find(id))?.name ?? (isUid(id) ? (await this.users.find(id))?.displayName : undefined)
+  }
+
+  /**
+   * Creates the zone record if it is missing, and checks that this gateway can read the stored format. It reads first, because a full
+   * cluster refuses even a write that would change nothing. @throws SepiolaError EIO; EPERM if the key has no access to the pool.
+   */
+  async checkZone(): Promise<void> {
+    const { root, kind } = this.context.pools
+    try {
+      const { name } = decodeRecord(pb.RgwZone, await this.#readOrCreateZone(), 'the zone record')
+      if (name !== 'default')
+        throw new SepiolaError('EIO', `the gateway's pools belong to zone '${name}', but only the zone 'default' is supported`)
+    } catch (cause) {
+      if (!isCode(cause, 'EPERM')) throw cause
+      const advice = `give it the osd capability 'allow rw tag ${gatewayApplication(kind)} *=*'`
+      throw new SepiolaError('EPERM', `the key has no access to the S3 gateway's pool '${root.poolName}'; ${advice}`, { cause })
+    }
+  }
+
+  async #readOrCreateZone(): Promise<Uint8Array> {
+    const { env, pools } = this.context
+    try {
+      return await pools.root.read(ZONE_OBJECT)
+    } catch (error) {
+      if (!isCode(error, 'ENOENT')) throw error
+    }
+    const zone = encodeRecord(pb.RgwZone, { name: 'default', createdMs: env.clock.now() })
+    try {
+      await pools.root.operate(ZONE_OBJECT, (op) => op.create({ exclusive: true }).writeFull(zone))
+      return zone
+    } catch (error) {
+      if (!isCode(error, 'EEXIST')) throw error
+      return pools.root.read(ZONE_OBJECT)
+    }
+  }
+
+  /** Stops background work, and flushes pending index updates. */
+  async stop(): Promise<void> {
+    await this.lifecycle.stop()
+    await this.expirer.stop()
+    await this.usage.stop()
+    await this.events.stop()
+    await this.gc.stop()
+    await this.index.stop()
+  }
+}

@@ -1,0 +1,74 @@
+// Converts bucket and object records to the input of an access decision. A bucket policy is parsed once per record, not per request.
+
+import type { pb } from '../../../../proto/mod.ts'
+import { splitBucketName } from '../../access/accounts.ts'
+import type { Grant, Group, Permission } from '../../access/acl.ts'
+import type { BucketAccess, Ownership } from '../../access/decide.ts'
+import { parseStoredPolicy } from '../../access/policies/parse-policy.ts'
+import type { Policy } from '../../access/policies/policy.ts'
+import { isPublicPolicy } from '../../access/policies/public.ts'
+import type { Tag } from '../../access/principals.ts'
+import { parseTrustedXml } from '../../http/xml/mod.ts'
+import type { Bucket } from './layout.ts'
+import { settingOf } from './settings.ts'
+
+export const grantsOf = (acl: pb.RgwAcl.$Properties | null | undefined): Grant[] | undefined =>
+  acl?.grants?.map(({ id, group, permission }) => ({
+    id: id || undefined,
+    group: (group || undefined) as Group | undefined,
+    permission: permission as Permission,
+  })) ?? (acl ? [] : undefined)
+
+export const aclRecord = (grants: readonly Grant[]): pb.RgwAcl.$Properties => ({
+  grants: grants.map(({ id, group, permission }) => ({ id, group, permission })),
+})
+
+function policyOf(bucket: Bucket): Policy | undefined {
+  const document = settingOf(bucket, 'policy')
+  return document && parseStoredPolicy(new TextDecoder().decode(document), 'bucket', 'the bucket policy')
+}
+
+/** The setting that records that the policy was set with x-amz-confirm-remove-self-bucket-access. */
+export const BINDS_OWNER = 'policy-binds-owner'
+
+export const blocks = ['BlockPublicAcls', 'IgnorePublicAcls', 'BlockPublicPolicy', 'RestrictPublicBuckets'] as const
+export function isBlocked(bucket: Bucket, name: (typeof blocks)[number]): boolean {
+  const document = settingOf(bucket, 'publicAccessBlock')
+  return (
+    document !== undefined && parseTrustedXml(document, 'PublicAccessBlockConfiguration').one(name)?.text.trim().toLowerCase() === 'true'
+  )
+}
+
+function ownershipOf(bucket: Bucket): Ownership {
+  const document = settingOf(bucket, 'ownershipControls')
+  if (!document) return 'ObjectWriter'
+  return parseTrustedXml(document, 'OwnershipControls').must('Rule').must('ObjectOwnership').text.trim() as Ownership
+}
+
+export function bucketTagsOf(bucket: Bucket): Tag[] {
+  const document = settingOf(bucket, 'tagging')
+  const tags = document ? parseTrustedXml(document, 'Tagging').must('TagSet').all('Tag') : []
+  return tags.map((tag) => ({ name: tag.must('Key').text, value: tag.one('Value')?.text ?? '' }))
+}
+
+const known = new WeakMap<Bucket, BucketAccess>()
+
+export function accessOf(bucket: Bucket): BucketAccess {
+  const found = known.get(bucket)
+  if (found) return found
+  const policy = policyOf(bucket)
+  const access: BucketAccess = {
+    owner: bucket.owner,
+    isOwnedByAccount: bucket.ownedByAccount,
+    tenant: splitBucketName(bucket.name).tenant,
+    policy,
+    isPolicyPublic: policy !== undefined && isPublicPolicy(policy),
+    bindsOwner: settingOf(bucket, BINDS_OWNER) !== undefined,
+    acl: grantsOf(bucket.acl),
+    ownership: ownershipOf(bucket),
+    ignorePublicAcls: isBlocked(bucket, 'IgnorePublicAcls'),
+    restrictPublicBuckets: isBlocked(bucket, 'RestrictPublicBuckets'),
+  }
+  known.set(bucket, access)
+  return access
+}

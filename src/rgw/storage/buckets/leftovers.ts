@@ -1,0 +1,138 @@
+// Cleans up after other gateways. It completes their interrupted bucket changes, and releases everything that a gateway which is gone
+// still holds (roster.ts): the stripes of its uploads, its pending index entries and its writer sessions.
+import { forEachLimit } from '../../../base/mod.ts'
+import { isCode } from '../../common/errors.ts'
+import { endChange, readChanges } from './bucket-changes.ts'
+import type { Buckets } from './buckets.ts'
+import { findGone, hasLapsed, isGone, type StoreContext, waitAtMost } from './context.ts'
+import type { GarbageCollector } from './gc.ts'
+import { type BucketIndex, pendingEntries } from './index.ts'
+import type { Bucket } from './layout.ts'
+import { ListAudit } from './list-audit.ts'
+import type { Multipart } from './multipart.ts'
+import { readSessions } from './sessions.ts'
+
+interface LeftoverParts {
+  readonly context: StoreContext
+  readonly buckets: Buckets
+  readonly index: BucketIndex
+  readonly gc: GarbageCollector
+  readonly multipart: Multipart
+}
+
+const ROUND_MS = 10_000
+/** The longest time for which bucket listings wait for the repairs at the start, and for which a stop waits for the cluster. */
+const START_WAIT_MS = 5000
+const STOP_WAIT_MS = 1000
+/** After this many failed attempts, what a gateway still holds is left to its leases. */
+const ATTEMPTS = 3
+const AT_A_TIME = 8
+
+export class Leftovers {
+  readonly #parts: LeftoverParts
+  readonly #stopping = new AbortController()
+  #timer: { cancel(): void } | undefined
+  #running: Promise<unknown> | undefined
+  #failures = 0
+  #lastWarning = ''
+
+  constructor(parts: LeftoverParts) {
+    this.#parts = parts
+  }
+
+  start(): void {
+    if (this.#running || this.#stopping.signal.aborted) return
+    const { context, buckets } = this.#parts
+    const listsExact = Promise.withResolvers<void>()
+    const changes = this.#attempt(() => this.#completeChanges())
+    const audit = this.#attempt(() => new ListAudit(context, buckets, this.#stopping.signal).run(listsExact.resolve))
+    buckets.repaired = waitAtMost(context.env.timers, START_WAIT_MS, Promise.all([changes, Promise.race([listsExact.promise, audit])]))
+    this.#continueAfter(Promise.all([changes, audit, this.#attempt(() => this.#release())]))
+  }
+
+  /** @param holdsNothing is asked when the work has ended. If it returns true, the gateway leaves the roster. */
+  stop(holdsNothing: () => Promise<boolean>): Promise<unknown> {
+    this.#stopping.abort()
+    this.#timer?.cancel()
+    const leave = async (): Promise<void> => {
+      await this.#running
+      if (await holdsNothing()) await this.#parts.context.roster?.leave()
+    }
+    return waitAtMost(this.#parts.context.env.timers, STOP_WAIT_MS, this.#attempt(leave))
+  }
+
+  #continueAfter(work: Promise<unknown>): void {
+    const round = async (): Promise<void> => {
+      await this.#attempt(() => this.#completeChanges())
+      await this.#attempt(() => this.#release())
+    }
+    this.#running = work.then(() => {
+      if (!this.#stopping.signal.aborted) this.#timer = this.#parts.context.env.timers.after(ROUND_MS, () => this.#continueAfter(round()))
+    })
+  }
+
+  /** @returns whether the work succeeded. */
+  async #attempt(work: () => Promise<unknown>): Promise<boolean> {
+    try {
+      await work()
+      return true
+    } catch (error) {
+      const err = String(error)
+      if (err !== this.#lastWarning && !this.#stopping.signal.aborted)
+        this.#parts.context.log.warn({ err }, 'cannot clean up after gateways that have exited')
+      this.#lastWarning = err
+      return false
+    }
+  }
+
+  async #completeChanges(): Promise<void> {
+    const { context, buckets, multipart } = this.#parts
+    const changes = await readChanges(context.pools.users)
+    if (changes.length > 0) await findGone(context)
+    const interrupted = changes.filter(({ record }) => hasLapsed(context, record.gateway, record.startedMs))
+    await this.#forEach(interrupted, async (change) => {
+      await buckets.complete(change, (bucket) => (key, uploadId) => multipart.abortIfOpen(bucket, key, uploadId))
+      await endChange(context, [change.key])
+    })
+  }
+
+  async #release(): Promise<void> {
+    const { context, buckets, gc } = this.#parts
+    await context.roster?.refresh()
+    const gone = [...(context.roster?.gone ?? [])]
+    if (gone.length === 0) return
+    context.log.info({ gateways: gone }, 'releasing the leases of gateways that have exited')
+    const isFreed = await this.#forEach(gc.entries(), async (logged) => isGone(context, logged.entry.gateway) && gc.take(logged))
+    await this.#completeChanges()
+    const isIndexed = await this.#forEach(await buckets.names(), async (name) => {
+      const bucket = await buckets.find(name)
+      if (bucket) await this.#releaseIndex(bucket)
+    })
+    if (this.#stopping.signal.aborted || (!(isFreed && isIndexed) && ++this.#failures < ATTEMPTS)) return
+    this.#failures = 0
+    await context.roster?.forget(gone)
+  }
+
+  async #releaseIndex(bucket: Bucket): Promise<void> {
+    const { context, index } = this.#parts
+    try {
+      for await (const { key, tag, gateway } of pendingEntries(context, bucket.id))
+        if (isGone(context, gateway)) await index.reconcile(bucket, key, tag)
+    } catch (error) {
+      // The bucket is being deleted.
+      if (!isCode(error, 'ENOENT')) throw error
+    }
+    if ((await readSessions(context, bucket.id)).some(({ record }) => isGone(context, record.gateway))) await index.recover(bucket)
+    await index.catchUp(bucket)
+  }
+
+  /** A failure, such as a damaged object, does not hold up the other items. @returns whether all items succeeded. */
+  async #forEach<T>(items: Iterable<T> | AsyncIterable<T>, act: (item: T) => Promise<unknown>): Promise<boolean> {
+    let isComplete = true
+    await forEachLimit(items, AT_A_TIME, async (item) => {
+      this.#stopping.signal.throwIfAborted()
+      if (!(await this.#attempt(() => act(item)))) isComplete = false
+    })
+    return isComplete
+  }
+}

@@ -1,0 +1,32 @@
+// Object Lock checks. A lock is stored in the version's record in the key's history, so a removal and a concurrent lock cannot both
+// succeed.
+import type { pb } from '../../../../proto/mod.ts'
+import { S3Error } from '../../common/errors.ts'
+import type { Bucket } from './layout.ts'
+import { settingOf } from './settings.ts'
+
+export type Lock = pb.RgwLock.$Properties
+
+/** The name of the bucket setting and of its sub-resource. */
+export const LOCK_SETTING = 'object-lock'
+export const hasObjectLock = (bucket: Bucket): boolean => settingOf(bucket, LOCK_SETTING) !== undefined
+
+const isRetained = ({ retainUntilMs }: Lock, nowMs: number): boolean => (retainUntilMs ?? 0) > nowMs
+
+/**
+ * Checks that a version may be deleted. @param bypass the client requests to bypass governance mode, and is allowed to. @throws S3Error
+ * AccessDenied.
+ */
+export function checkRemoval(lock: Lock | null | undefined, nowMs: number, bypass: boolean): void {
+  if (!lock) return
+  const isHeld = isRetained(lock, nowMs) && !(bypass && lock.mode === 'GOVERNANCE')
+  if (lock.legalHold || isHeld) throw new S3Error('AccessDenied', 'Access Denied because object protected by object lock.')
+}
+
+/** Checks that a version's retention may change from `now` to `next`. @throws S3Error AccessDenied. */
+export function checkRetention(now: Lock, next: Lock, nowMs: number, bypass: boolean): void {
+  if (!isRetained(now, nowMs)) return
+  const isLess = next.mode !== now.mode || (next.retainUntilMs ?? 0) < (now.retainUntilMs ?? 0)
+  if (isLess && !(bypass && now.mode === 'GOVERNANCE'))
+    throw new S3Error('AccessDenied', 'Access Denied because object protected by object lock.')
+}

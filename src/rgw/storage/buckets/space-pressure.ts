@@ -1,0 +1,68 @@
+// Collects garbage early while the cluster is short of space. Deleted data normally waits half an hour for readers that have not finished, but
+// a user who deletes objects from a full cluster needs the space now. A download of a deleted or replaced object may then fail.
+import { isCode } from '../../common/errors.ts'
+import type { StoreContext } from './context.ts'
+
+/** For this long after a refused write, new garbage is collected early too. */
+const PRESSURE_MS = 10 * 60_000
+/** A deletion needs a moment to end its pending entry, which protects its data. Each further round waits twice as long. */
+const FIRST_DELAY_MS = 250
+const ROUNDS = 4
+
+/** Whether the cluster has refused a write because it is full or a quota is used up. */
+export const isRefusedForSpace = (error: unknown): boolean => isCode(error, 'ENOSPC', 'EDQUOT')
+
+export class SpacePressure {
+  readonly #context: StoreContext
+  readonly #collect: () => Promise<{ readonly left: number }>
+  #refusedMs = Number.NEGATIVE_INFINITY
+  #roundsLeft = 0
+  #timer: { cancel(): void } | undefined
+  #running: Promise<void> | undefined
+  #isStopped = false
+
+  constructor(context: StoreContext, collect: () => Promise<{ readonly left: number }>) {
+    this.#context = context
+    this.#collect = collect
+  }
+
+  /** Records a failed write. Errors other than a lack of space are ignored. */
+  noteError(error: unknown): void {
+    if (!isRefusedForSpace(error)) return
+    this.#refusedMs = this.#context.env.clock.monotonic()
+    this.noteGarbage()
+  }
+
+  noteGarbage(): void {
+    if (this.#context.env.clock.monotonic() - this.#refusedMs > PRESSURE_MS) return
+    this.#roundsLeft = ROUNDS
+    this.#schedule()
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopped = true
+    this.#timer?.cancel()
+    await this.#running
+  }
+
+  #schedule(): void {
+    if (this.#isStopped || this.#timer || this.#running || this.#roundsLeft === 0) return
+    this.#timer = this.#context.env.timers.after(FIRST_DELAY_MS * 2 ** (ROUNDS - this.#roundsLeft), () => {
+      this.#timer = undefined
+      this.#running = this.#round().finally(() => {
+        this.#running = undefined
+        this.#schedule()
+      })
+    })
+  }
+
+  async #round(): Promise<void> {
+    this.#roundsLeft--
+    try {
+      const { left } = await this.#collect()
+      if (left === 0 && this.#roundsLeft < ROUNDS) this.#roundsLeft = 0
+    } catch (error) {
+      this.#context.log.warn({ err: String(error) }, 'early garbage collection failed')
+    }
+  }
+}

@@ -1,0 +1,87 @@
+// IAM groups. A group's policies apply to its members. Each user's record lists the IDs of its groups, so a group can be renamed.
+import { pb } from '../../../../proto/mod.ts'
+import type { Env } from '../../../env/mod.ts'
+import { type Membership, scopeOf } from '../../access/accounts.ts'
+import type { Pools } from '../../common/rados.ts'
+import { decodeRecord, encodeRecord } from '../buckets/layout.ts'
+import type { Accounts } from './accounts.ts'
+import { checkName, checkPath, membershipOf, type NameValue, namedOf, newEntityId } from './records.ts'
+import { Table, type TableFormat } from './table.ts'
+
+export interface Group extends Membership {
+  readonly name: string
+  readonly id: string
+  readonly path: string
+  readonly createdMs: number
+  readonly policies: readonly NameValue[]
+  readonly attached: readonly string[]
+  /** As in MinIO, the policies of a disabled group do not apply. */
+  readonly disabled: boolean
+}
+
+type NewGroup = Pick<Group, 'name'> & Partial<Pick<Group, 'attached' | 'disabled'>> & { readonly path?: string | undefined }
+
+const format: TableFormat<Group> = {
+  table: 'groups',
+  noun: 'group',
+  nameOf: ({ name }) => name,
+  encode: (group) => encodeRecord(pb.RgwGroup, { ...group, policies: [...group.policies], attached: [...group.attached] }),
+  decode(bytes) {
+    const record = decodeRecord(pb.RgwGroup, bytes, 'a group')
+    const { name, id, path, createdMs, attached, disabled } = record
+    return { name, id, path, createdMs, attached, disabled, policies: namedOf(record.policies), ...membershipOf(record) }
+  },
+}
+
+function checked(group: Group): Group {
+  checkName('group', group.name, 128)
+  checkPath('group', group.path)
+  return group
+}
+
+export class Groups {
+  readonly #env: Pick<Env, 'clock' | 'random'>
+  readonly #accounts: Accounts
+  readonly #gate: Pools['format']
+  readonly #table: Table<Group>
+
+  constructor(env: Pick<Env, 'clock' | 'random'>, pools: Pick<Pools, 'iam' | 'format'>, accounts: Accounts, onChange: () => void) {
+    this.#gate = pools.format
+    this.#env = env
+    this.#accounts = accounts
+    this.#table = new Table(pools.iam, format, onChange)
+  }
+
+  /** @throws SepiolaError EEXIST, EINVAL, EDQUOT. */
+  async create(given: Membership & NewGroup): Promise<Group> {
+    const { name, path = '/', attached = [], disabled = false } = given
+    const identity = { name, path, id: newEntityId(this.#env.random, 'AGPA'), createdMs: this.#env.clock.now(), ...membershipOf(given) }
+    const group = checked({ ...identity, policies: [], attached, disabled })
+    await this.#gate.require('a group')
+    return this.#table.create(scopeOf(group), group, await this.#accounts.limit(scopeOf(group), 'maxGroups'))
+  }
+  find(scope: string, name: string): Promise<Group | undefined> {
+    return this.#table.find(scope, name)
+  }
+  /** @throws SepiolaError ENOENT. */
+  info(scope: string, name: string): Promise<Group> {
+    return this.#table.info(scope, name)
+  }
+  /** Returns the groups of a user. IDs of groups that no longer exist are skipped. */
+  ofUser(user: Membership & { readonly groups?: readonly string[] | undefined }): Promise<Group[]> {
+    return this.#table.byIds(scopeOf(user), user.groups ?? [])
+  }
+  list(scope: string): Promise<Group[]> {
+    return this.#table.list(scope)
+  }
+  /** `change` can also rename the group. @throws SepiolaError ENOENT, EEXIST, EINVAL, and any error from `change`. */
+  update(scope: string, name: string, change: (group: Group) => Group): Promise<Group> {
+    return this.#table.update(scope, name, (group) => checked(change(group)))
+  }
+  /** @throws SepiolaError ENOENT, and any error from `check`. */
+  remove(scope: string, name: string, check?: (group: Group) => void | Promise<void>): Promise<void> {
+    return this.#table.remove(scope, name, check)
+  }
+}
+
+export const GROUPS_PER_USER_MAX = 100

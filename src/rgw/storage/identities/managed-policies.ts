@@ -1,0 +1,125 @@
+// Customer-managed policies, which have versions and are attached to users, groups and roles by ARN.
+import { pb } from '../../../../proto/mod.ts'
+import type { Env } from '../../../env/mod.ts'
+import { arnAccount, type Membership, scopeOf } from '../../access/accounts.ts'
+import { managedPolicy } from '../../access/policies/built-in.ts'
+import type { Pools } from '../../common/rados.ts'
+import { decodeRecord, encodeRecord } from '../buckets/layout.ts'
+import type { Accounts } from './accounts.ts'
+import { checkName, checkPath, checkPolicy, invalid, membershipOf, type NameValue, namedOf, newEntityId } from './records.ts'
+import { Table, type TableFormat } from './table.ts'
+
+export interface PolicyVersion {
+  /** v1, v2 and so on. */
+  readonly id: string
+  readonly document: string
+  readonly createdMs: number
+}
+export interface ManagedPolicy extends Membership {
+  readonly name: string
+  readonly id: string
+  readonly path: string
+  readonly description: string
+  readonly createdMs: number
+  readonly tags: readonly NameValue[]
+  /** Oldest first. */
+  readonly versions: readonly PolicyVersion[]
+  /** The ID of the version that applies. */
+  readonly defaultVersion: string
+  /** The number in the newest version ID that was ever assigned. */
+  readonly lastVersion: number
+}
+type NewPolicy = Membership &
+  Pick<ManagedPolicy, 'name'> & { readonly document: string } & Partial<Pick<ManagedPolicy, 'path' | 'description' | 'tags'>>
+
+export const policyArn = (policy: Membership & Pick<ManagedPolicy, 'name' | 'path'>): string =>
+  `arn:aws:iam::${arnAccount(policy)}:policy${policy.path}${policy.name}`
+/** Returns the document of the version that applies. */
+export const defaultDocument = ({ versions, defaultVersion }: ManagedPolicy): string =>
+  versions.find(({ id }) => id === defaultVersion)?.document ?? ''
+
+const format: TableFormat<ManagedPolicy> = {
+  table: 'policies',
+  noun: 'policy',
+  nameOf: ({ name }) => name,
+  encode: (policy) => encodeRecord(pb.RgwManagedPolicy, { ...policy, tags: [...policy.tags], versions: [...policy.versions] }),
+  decode(bytes) {
+    const record = decodeRecord(pb.RgwManagedPolicy, bytes, 'a managed policy')
+    const { name, id, path, description, createdMs, defaultVersion, lastVersion } = record
+    const versions = record.versions.map((one) => ({ id: one.id ?? '', document: one.document ?? '', createdMs: one.createdMs ?? 0 }))
+    const identity = { name, id, path, description, createdMs, ...membershipOf(record) }
+    return { ...identity, defaultVersion, lastVersion, versions, tags: namedOf(record.tags) }
+  },
+}
+
+export class ManagedPolicies {
+  readonly #env: Pick<Env, 'clock' | 'random'>
+  readonly #accounts: Accounts
+  readonly #gate: Pools['format']
+  readonly #table: Table<ManagedPolicy>
+
+  constructor(env: Pick<Env, 'clock' | 'random'>, pools: Pick<Pools, 'iam' | 'format'>, accounts: Accounts, onChange: () => void) {
+    this.#gate = pools.format
+    this.#env = env
+    this.#accounts = accounts
+    this.#table = new Table(pools.iam, format, onChange)
+  }
+
+  /** @throws SepiolaError EEXIST, EINVAL, EDQUOT. */
+  async create(given: NewPolicy): Promise<ManagedPolicy> {
+    const { description = '', tags = [] } = given
+    const createdMs = this.#env.clock.now()
+    const policy: ManagedPolicy = {
+      name: checkName('policy', given.name, 128),
+      id: newEntityId(this.#env.random, 'ANPA'),
+      path: checkPath('policy', given.path ?? '/'),
+      description,
+      createdMs,
+      tags,
+      versions: [{ id: 'v1', document: checkPolicy(given.document, 'identity'), createdMs }],
+      defaultVersion: 'v1',
+      lastVersion: 1,
+      ...membershipOf(given),
+    }
+    await this.#gate.require('a customer managed policy')
+    return this.#table.create(scopeOf(policy), policy, await this.#accounts.limit(scopeOf(policy), 'maxPolicies'))
+  }
+  find(scope: string, name: string): Promise<ManagedPolicy | undefined> {
+    return this.#table.find(scope, name)
+  }
+  /** @throws SepiolaError ENOENT. */
+  info(scope: string, name: string): Promise<ManagedPolicy> {
+    return this.#table.info(scope, name)
+  }
+  /** Finds a customer-managed policy of the namespace by its exact ARN. */
+  async byArn(scope: string, arn: string): Promise<ManagedPolicy | undefined> {
+    const policy = await this.find(scope, arn.slice(arn.lastIndexOf('/') + 1))
+    return policy && policyArn(policy) === arn ? policy : undefined
+  }
+  /** Returns the document of a built-in policy, or of a customer-managed policy of the namespace. */
+  async documentOf(scope: string, arn: string): Promise<string | undefined> {
+    const builtIn = managedPolicy(arn)
+    if (builtIn !== undefined) return builtIn
+    const policy = await this.byArn(scope, arn)
+    return policy && defaultDocument(policy)
+  }
+  list(scope: string): Promise<ManagedPolicy[]> {
+    return this.#table.list(scope)
+  }
+  /** The ARN cannot change, and new versions are validated. @throws SepiolaError ENOENT, EINVAL, and any error from `change`. */
+  update(scope: string, name: string, change: (policy: ManagedPolicy) => ManagedPolicy): Promise<ManagedPolicy> {
+    return this.#table.update(scope, name, (before) => {
+      const policy = change(before)
+      if (policyArn(policy) !== policyArn(before)) throw invalid("a policy's name and path cannot be changed")
+      if (defaultDocument(policy) === '') throw invalid(`policy '${name}' has no version '${policy.defaultVersion}'`)
+      for (const version of policy.versions) if (!before.versions.includes(version)) checkPolicy(version.document, 'identity')
+      return policy
+    })
+  }
+  /** @throws SepiolaError ENOENT, and any error from `check`. */
+  remove(scope: string, name: string, check?: (policy: ManagedPolicy) => void | Promise<void>): Promise<void> {
+    return this.#table.remove(scope, name, check)
+  }
+}
+
+export const VERSIONS_MAX = 5

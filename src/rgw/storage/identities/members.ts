@@ -1,0 +1,102 @@
+// The member table of each account: the IAM names and uids of its users. It keeps names unique and enforces the account's limit.
+//
+// A user's entry is written before its record and removed after it, so every user is listed after a crash. An entry whose user does not
+// exist is ignored, and gives way to a new user that needs its name or its place.
+import { pb } from '../../../../proto/mod.ts'
+import { SepiolaError } from '../../../base/mod.ts'
+import { scopeOf, tenantOf, userName } from '../../access/accounts.ts'
+import type { Pools } from '../../common/rados.ts'
+import { decodeRecord, encodeRecord } from '../buckets/layout.ts'
+import type { Accounts } from './accounts.ts'
+import { checkName, invalid } from './records.ts'
+import { Table, type TableFormat } from './table.ts'
+import type { User } from './users.ts'
+
+interface MemberEntry {
+  readonly name: string
+  /** The uid. */
+  readonly id: string
+}
+
+const format: TableFormat<MemberEntry> = {
+  table: 'members',
+  noun: 'user',
+  nameOf: ({ name }) => name,
+  encode: (entry) => encodeRecord(pb.RgwMember, entry),
+  decode: (bytes) => decodeRecord(pb.RgwMember, bytes, 'a member of an account'),
+}
+
+const accountOf = ({ accountId, rootUid }: User): string | undefined => accountId ?? rootUid
+
+export class Members {
+  readonly #table: Table<MemberEntry>
+  readonly #accounts: Accounts
+  readonly #find: (uid: string) => Promise<User | undefined>
+
+  constructor(pools: Pick<Pools, 'users'>, accounts: Accounts, find: (uid: string) => Promise<User | undefined>) {
+    this.#table = new Table(pools.users.withNamespace('iam'), format)
+    this.#accounts = accounts
+    this.#find = find
+  }
+
+  async uidOf(owner: string, name: string): Promise<string | undefined> {
+    return (await this.#table.find(owner, name))?.id
+  }
+  async uids(owner: string): Promise<string[]> {
+    return (await this.#table.list(owner)).map(({ id }) => id)
+  }
+
+  /** Checks that a user can belong to its account. @throws SepiolaError EINVAL, ENOENT. */
+  async check(user: User): Promise<void> {
+    const { uid, accountId, rootUid } = user
+    if (user.accountRoot && accountId === undefined) throw invalid(`user '${uid}' cannot be a root user: it belongs to no account`)
+    if (accountId !== undefined) {
+      const { tenant } = await this.#accounts.info(accountId)
+      if (tenant !== tenantOf(uid)) throw invalid(`user '${uid}' must be in the same tenant as account '${accountId}' ('${tenant}')`)
+      if (!user.accountRoot) checkName('user', user.displayName, 64)
+    } else if (rootUid !== undefined) {
+      const root = await this.#find(rootUid)
+      if (!root || accountOf(root) !== undefined)
+        throw invalid(`user '${uid}' cannot belong to '${rootUid}', which is not a standalone user`)
+    }
+  }
+
+  /** Follows a change of a user's record, before the record is written. @throws SepiolaError EEXIST, EDQUOT, EINVAL, ENOENT. */
+  async move(before: User, after: User): Promise<void> {
+    if (accountOf(before) === accountOf(after) && userName(before) === userName(after) && !before.accountRoot === !after.accountRoot) return
+    if (before.accountId !== undefined && after.accountId !== before.accountId)
+      throw invalid(`user '${before.uid}' cannot leave account '${before.accountId}'`)
+    await this.check(after)
+    await this.enter(before, after)
+    if (accountOf(before) !== accountOf(after)) await this.leave(before)
+  }
+
+  /** Writes the entry of `user`, in place of the entry of `before`. @throws SepiolaError EEXIST, EDQUOT, ENOENT. */
+  async enter(before: User | undefined, user: User): Promise<void> {
+    const owner = accountOf(user)
+    if (owner === undefined) return
+    const after = { name: userName(user), id: user.uid }
+    const isOwn = (entry: MemberEntry | undefined): boolean => entry !== undefined && (entry.id === user.uid || entry.id === before?.uid)
+    await this.#table.change(owner, async () => {
+      const other = await this.#table.find(owner, after.name)
+      return other && !isOwn(other) && !(await this.#find(other.id)) ? { before: other } : {}
+    })
+    const max = await this.#accounts.limit(scopeOf(user), 'maxUsers')
+    await this.#table.change(owner, async (count) => (count < max ? {} : { before: await this.#staleEntry(owner, isOwn) }))
+    await this.#table.change(owner, async (count) => {
+      const [old] = await this.#table.byIds(owner, [...new Set([user.uid, before?.uid ?? user.uid])])
+      if (!old && count >= max) throw new SepiolaError('EDQUOT', `cannot create another user in account '${owner}': the limit is ${max}`)
+      return { before: old, after }
+    })
+  }
+  /** Returns an entry whose user does not exist, unless the user that needs a place has one already. */
+  async #staleEntry(owner: string, isOwn: (entry: MemberEntry) => boolean): Promise<MemberEntry | undefined> {
+    const entries = await this.#table.list(owner)
+    for (const entry of entries.some(isOwn) ? [] : entries) if (!(await this.#find(entry.id))) return entry
+    return undefined
+  }
+  async leave(user: User): Promise<void> {
+    const owner = accountOf(user)
+    if (owner !== undefined) await this.#table.change(owner, async () => ({ before: (await this.#table.byIds(owner, [user.uid]))[0] }))
+  }
+}

@@ -1,0 +1,100 @@
+// Turns a user or a role into the requester of access decisions: its account, and its own, attached and group policies. The result is kept
+// as long as the cached record, so a change reaches other gateways within 5 seconds.
+import { type Membership, type Owner, ownerOf, scopeOf, tenantOf, userName } from '../../access/accounts.ts'
+import { emptyPolicy } from '../../access/policies/built-in.ts'
+import { parseStoredPolicy } from '../../access/policies/parse-policy.ts'
+import type { Policy, Requester } from '../../access/policies/policy.ts'
+import type { Groups } from './groups.ts'
+import type { ManagedPolicies } from './managed-policies.ts'
+import { opMaskPolicies } from './op-mask.ts'
+import { membershipOf, type NameValue } from './records.ts'
+import type { Role } from './roles.ts'
+import type { UserStore } from './user-store.ts'
+import { anonymous, type User } from './users.ts'
+
+export const anonymousRequester: Requester = { uid: undefined, admin: false, policies: [] }
+
+interface PolicyHolder extends Membership {
+  readonly policies: readonly NameValue[]
+  readonly attached: readonly string[]
+  readonly boundary?: string | undefined
+}
+type Permissions = Pick<Requester, 'policies' | 'boundary'>
+
+const ownerFields = ({ uid, displayName, maxBuckets }: User): Omit<Owner, 'id'> => ({ displayName, maxBuckets, tenant: tenantOf(uid) })
+
+/** Returns the owner of what a requester creates. An anonymous requester and the gateway itself act as `user`. */
+export const ownerFor = (user: User, { owner }: Requester): Owner => owner ?? { id: user.uid, ...ownerFields(user) }
+
+/** Keeps a result while its record is in use. A failure is not kept. */
+function remembered<K extends object, T>(results: WeakMap<K, Promise<T>>, key: K, load: () => Promise<T>): Promise<T> {
+  const known = results.get(key)
+  if (known) return known
+  const result = load()
+  results.set(key, result)
+  result.catch(() => results.delete(key))
+  return result
+}
+
+export class Requesters {
+  readonly #users: UserStore
+  readonly #groups: Groups
+  readonly #policies: ManagedPolicies
+  readonly #ofUsers = new WeakMap<User, Promise<Requester>>([[anonymous, Promise.resolve(anonymousRequester)]])
+  readonly #ofRoles = new WeakMap<Role, Promise<Permissions>>()
+
+  constructor(users: UserStore, groups: Groups, policies: ManagedPolicies) {
+    this.#users = users
+    this.#groups = groups
+    this.#policies = policies
+  }
+
+  ofUser(user: User): Promise<Requester> {
+    return remembered(this.#ofUsers, user, async () => {
+      const { uid, path, admin, tags, accountRoot } = user
+      const name = userName(user)
+      const { policies, boundary } = await this.#permissions(user, `user ${name}`)
+      const groups = (await this.#groups.ofUser(user)).filter(({ disabled }) => !disabled)
+      const inherited = await Promise.all(groups.map((group) => this.#permissions(group, `group ${group.name}`)))
+      const owner = await this.#owner(user, user)
+      const identity = { uid, name, path, admin, tags, accountRoot, owner, ...membershipOf(user) }
+      return {
+        ...identity,
+        boundary,
+        policies: [...policies, ...opMaskPolicies(user.deniedOps), ...inherited.flatMap((group) => group.policies)],
+      }
+    })
+  }
+
+  /** Returns the requester for a session of a role. `user` created the session, and owns what it creates if the role has no account. */
+  async ofRole(role: Role, user: User, session: string): Promise<Requester> {
+    const { name, path, id, tags } = role
+    const permissions = await remembered(this.#ofRoles, role, () => this.#permissions(role, `role ${name}`))
+    const owner = await this.#owner(role.accountId || role.rootUid ? role : user, user)
+    return { uid: user.uid, admin: false, role: { name, path, id, session }, tags, owner, ...membershipOf(role), ...permissions }
+  }
+
+  /** Returns a managed policy. A policy that no longer exists allows nothing. */
+  async managed(scope: string, arn: string, name: string): Promise<Policy> {
+    const document = await this.#policies.documentOf(scope, arn)
+    return document === undefined ? emptyPolicy(`${name}, which no longer exists,`) : parseStoredPolicy(document, 'identity', name)
+  }
+
+  async #permissions(holder: PolicyHolder, whose: string): Promise<Permissions> {
+    const scope = scopeOf(holder)
+    const inline = holder.policies.map(({ name, value }) => parseStoredPolicy(value, 'identity', `policy ${name} of ${whose}`))
+    const attached = holder.attached.map((arn) => this.managed(scope, arn, `policy ${arn.slice(arn.lastIndexOf('/') + 1)} of ${whose}`))
+    const policies = [...inline, ...(await Promise.all(attached))]
+    return {
+      policies,
+      boundary: holder.boundary ? await this.managed(scope, holder.boundary, `the permissions boundary of ${whose}`) : undefined,
+    }
+  }
+
+  async #owner({ accountId, rootUid }: Membership, user: User): Promise<Owner> {
+    const id = ownerOf({ accountId, rootUid, uid: user.uid })
+    if (accountId === undefined) return { id, ...ownerFields((rootUid !== undefined && (await this.#users.byUid(rootUid))) || user) }
+    const account = await this.#users.accounts.brief(accountId)
+    return { id, displayName: account?.name ?? '', maxBuckets: account?.maxBuckets ?? 0, tenant: account?.tenant ?? '' }
+  }
+}

@@ -1,0 +1,107 @@
+// Temporary credentials. The session token contains the identity, its session policies and the expiry time, and is signed with a key that
+// all gateways share. Sessions are not stored, so nothing needs to be removed when they expire.
+import { createHmac } from 'node:crypto'
+import { pb } from '../../../../proto/mod.ts'
+import type { Env } from '../../../env/mod.ts'
+import type { Tag } from '../../access/principals.ts'
+import { equalSignatures } from '../../access/signatures/version-4.ts'
+import { isCode, S3Error } from '../../common/errors.ts'
+import { EVEN_IF_FULL, type Pools } from '../../common/rados.ts'
+import { decodeRecord, encodeRecord } from '../buckets/layout.ts'
+import { sessionFeatures } from './format-3.ts'
+
+const KEY_OBJECT = 'session_key'
+
+export interface Session {
+  /** The user that created the session. */
+  readonly uid: string
+  /** The user's unique ID (`uniqueIdOf`), so that a later user with the same name does not match. Undefined for a web identity. */
+  readonly userId?: string | undefined
+  /** Set if a subuser created the session for itself. */
+  readonly subuser?: string | undefined
+  /** The key that the subuser created the session with. A subuser has no ID, but a later subuser with the same name has other keys. */
+  readonly subuserKey?: string | undefined
+  /** The service account that created a session without a role. A later key with the same name has another creation time. */
+  readonly serviceKey?: { readonly accessKey: string; readonly createdMs: number | undefined } | undefined
+  /** The account of the assumed role, unless the role is in the shared namespace. */
+  readonly accountId?: string | undefined
+  /** The assumed role and the session name. */
+  readonly role?: string | undefined
+  readonly name?: string | undefined
+  /** The role's unique ID, so that a later role with the same name does not match. */
+  readonly roleId?: string | undefined
+  /** For a web identity, the name of its provider and the claims that policies can test. */
+  readonly provider?: string | undefined
+  readonly claims?: Readonly<Record<string, readonly string[]>> | undefined
+  /** The inline session policy and the managed session policies. If there are any, one of them must also allow an action. */
+  readonly policies?: readonly string[] | undefined
+  readonly policyArns?: readonly string[] | undefined
+  /** The session tags. A key occurs once for each of its values. */
+  readonly tags?: readonly Tag[] | undefined
+  /** The keys of the tags that a chained session inherits, in lower case. */
+  readonly transitiveKeys?: readonly string[] | undefined
+  readonly expiresMs: number
+}
+export interface IssuedSession extends Session {
+  readonly issuedMs: number
+}
+export interface Credentials {
+  readonly accessKey: string
+  readonly secretKey: string
+  readonly token: string
+}
+
+export class Sessions {
+  readonly #env: Pick<Env, 'random' | 'clock'>
+  readonly #root: Pools['root']
+  readonly #gate: Pools['format']
+  #key: Promise<Uint8Array> | undefined
+
+  constructor(env: Pick<Env, 'random' | 'clock'>, pools: Pick<Pools, 'root' | 'format'>) {
+    this.#gate = pools.format
+    this.#env = env
+    this.#root = pools.root
+  }
+
+  async #readKey(): Promise<Uint8Array> {
+    try {
+      const record = encodeRecord(pb.RgwSecret, { key: this.#env.random.bytes(32) })
+      await this.#root.operate(KEY_OBJECT, (op) => op.create({ exclusive: true }).writeFull(record), EVEN_IF_FULL)
+    } catch (error) {
+      if (!isCode(error, 'EEXIST')) throw error
+    }
+    return decodeRecord(pb.RgwSecret, await this.#root.read(KEY_OBJECT), 'the session signing key').key
+  }
+  async #sign(what: 'token' | 'secret' | 'swift', text: string): Promise<string> {
+    this.#key ??= this.#readKey()
+    this.#key.catch(() => (this.#key = undefined))
+    const signature = createHmac('sha256', await this.#key).update(`${what} ${text}`)
+    // A leading dash is replaced, because programs would parse the value as a flag.
+    return signature.digest('base64url').replace(/^-/, 'x')
+  }
+
+  /** Signs a Swift token with the same key. A Swift token is never valid as a session token, or vice versa. */
+  signForSwift(text: string): Promise<string> {
+    return this.#sign('swift', text)
+  }
+
+  async issue(session: Session): Promise<Credentials> {
+    await this.#gate.admit(sessionFeatures, session)
+    const accessKey = `ASIA${Buffer.from(this.#env.random.bytes(8)).toString('hex').toUpperCase()}`
+    const said = Buffer.from(JSON.stringify({ ...session, issuedMs: this.#env.clock.now(), accessKey })).toString('base64url')
+    return { accessKey, secretKey: await this.#sign('secret', said), token: `${said}.${await this.#sign('token', said)}` }
+  }
+
+  /** @throws S3Error InvalidToken, ExpiredToken. */
+  async open(token: string, accessKey: string): Promise<{ readonly session: IssuedSession; readonly secretKey: string }> {
+    const [said = '', signature = ''] = token.split('.')
+    if (!equalSignatures(await this.#sign('token', said), signature)) throw new S3Error('InvalidToken')
+    const session = JSON.parse(Buffer.from(said, 'base64url').toString()) as IssuedSession & { readonly accessKey: string }
+    if (session.accessKey !== accessKey) throw new S3Error('InvalidToken')
+    // Tokens of earlier releases have no time of issue, and name their user and role only by name. They are valid only while
+    // such a release can still issue them.
+    if ((session.issuedMs === undefined && this.#gate.isOpen) || this.#env.clock.now() > session.expiresMs)
+      throw new S3Error('ExpiredToken')
+    return { session: { ...session, issuedMs: session.issuedMs ?? 0 }, secretKey: await this.#sign('secret', said) }
+  }
+}

@@ -1,0 +1,463 @@
+// The gateway's users. The meta pool stores a record for each user ID, and a mapping from each access key to its user ID.
+import { checkOptions, forEachLimit, fromUtf8, SepiolaError } from '../../../base/mod.ts'
+import type { Env } from '../../../env/mod.ts'
+import { scopeOf, tenantOf, userName } from '../../access/accounts.ts'
+import { isCode } from '../../common/errors.ts'
+import { FormatGate } from '../../common/format-gate.ts'
+import { ensurePools, optionsToReplace, type Pools, type RgwRados } from '../../common/rados.ts'
+import { TtlCache } from '../buckets/cache.ts'
+import { userBuckets } from '../buckets/layout.ts'
+import { listOwned } from '../buckets/user-buckets.ts'
+import { Accounts } from './accounts.ts'
+import { userFeatures } from './format-3.ts'
+import { Members } from './members.ts'
+import { checkPolicy, invalid, membershipOf, type NameValue, UPDATE_ATTEMPTS } from './records.ts'
+import {
+  type AccessKey,
+  anonymous,
+  checkKey,
+  checkProfile,
+  checkUid,
+  decodeUser,
+  encodeUser,
+  isUid,
+  type User,
+  type UserChange,
+  uniqueIdOf,
+} from './users.ts'
+
+const DEFAULT_MAX_BUCKETS = 1000
+export const KEYS_MAX = 100
+const SERVICE_ACCOUNTS_MAX = 1000
+/** The size above which a user's record accepts no further service account. */
+const RECORD_MAX_BYTES = 1 << 20
+
+const optionalFields =
+  'uniqueId path tags accountId accountRoot rootUid groups boundary quota bucketQuota deniedOps placement placementTags'.split(' ')
+/** A whole user may be passed as a change. `true` marks the fields that every user has. */
+const USER_FIELDS = Object.fromEntries([...Object.keys(anonymous).map((key) => [key, true]), ...optionalFields.map((key) => [key, false])])
+
+/** Manages the gateway's users in RADOS. Running gateways see a change within 5 seconds. */
+export class UserStore {
+  /** @internal */
+  readonly accounts: Accounts
+  readonly #members: Members
+  readonly #env: Pick<Env, 'clock' | 'random'>
+  readonly #pools: Pick<Pools, 'users' | 'keys'>
+  readonly #gate: FormatGate
+  readonly #byKey: TtlCache<User | undefined>
+
+  constructor(env: Pick<Env, 'clock' | 'random'>, pools: Pick<Pools, 'users' | 'keys'> & Partial<Pick<Pools, 'format'>>) {
+    this.#gate = pools.format ?? new FormatGate()
+    this.#env = env
+    this.#pools = pools
+    this.#byKey = new TtlCache(env.clock)
+    this.accounts = new Accounts(env, { users: pools.users, format: this.#gate }, () => this.forget())
+    this.#members = new Members(pools, this.accounts, (uid) => this.find(uid))
+  }
+
+  /** Drops the cached records, so that the next request reads its user and the user's policies again. @internal */
+  forget(): void {
+    this.#byKey.clear()
+  }
+
+  /** Opens the user store on a RADOS connection. Creates the gateway's pools if they do not exist. */
+  static async open(env: Pick<Env, 'clock' | 'random'>, rados: RgwRados): Promise<UserStore> {
+    return new UserStore(env, await ensurePools(rados))
+  }
+
+  #newKey(): AccessKey {
+    const letters = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789'
+    const accessKey = Array.from({ length: 20 }, () => letters[this.#env.random.below(letters.length)]).join('')
+    return { accessKey, secretKey: Buffer.from(this.#env.random.bytes(30)).toString('base64').replaceAll('/', 'x').replaceAll('+', 'y') }
+  }
+
+  /** Creates a user. Keys that are not given are generated. @throws SepiolaError EEXIST (user ID, IAM name or access key), EINVAL, ENOENT (account), EDQUOT. */
+  async create(options: {
+    uid: string
+    displayName: string
+    email?: string | undefined
+    accessKey?: string | undefined
+    secretKey?: string | undefined
+    admin?: boolean | undefined
+    maxBuckets?: number | undefined
+    /** Creates the user without an access key. */
+    keyless?: boolean | undefined
+    path?: string | undefined
+    tags?: readonly NameValue[] | undefined
+    /** The account that the user belongs to. The display name is then its IAM name. */
+    accountId?: string | undefined
+    /** Makes the user a root user of that account. */
+    accountRoot?: boolean | undefined
+    /** Instead of `accountId`: the standalone user to whose own account the user belongs. */
+    rootUid?: string | undefined
+    /** The ARN of a permissions boundary. */
+    boundary?: string | undefined
+    suspended?: boolean | undefined
+    caps?: readonly NameValue[] | undefined
+    deniedOps?: readonly string[] | undefined
+    placement?: string | undefined
+    placementTags?: readonly string[] | undefined
+  }): Promise<User> {
+    checkOptions(options, {
+      uid: 'string',
+      displayName: 'string',
+      email: 'string',
+      accessKey: 'string',
+      secretKey: 'string',
+      admin: 'boolean',
+      maxBuckets: 'number',
+      keyless: 'boolean',
+      path: 'string',
+      tags: 'array',
+      accountId: 'string',
+      accountRoot: 'boolean',
+      rootUid: 'string',
+      boundary: 'string',
+      suspended: 'boolean',
+      caps: 'array',
+      deniedOps: 'string[]',
+      placement: 'string',
+      placementTags: 'string[]',
+    })
+    const uid = checkUid(options.uid)
+    checkProfile(options)
+    const made = this.#newKey()
+    const given = checkKey({ accessKey: options.accessKey ?? made.accessKey, secretKey: options.secretKey ?? made.secretKey })
+    const key = options.keyless ? undefined : given
+    const user: User = {
+      uid,
+      displayName: options.displayName,
+      email: options.email ?? '',
+      suspended: options.suspended ?? false,
+      maxBuckets: options.maxBuckets ?? DEFAULT_MAX_BUCKETS,
+      admin: options.admin ?? false,
+      keys: key ? [key] : [],
+      createdMs: this.#env.clock.now(),
+      policies: [],
+      attached: [],
+      caps: options.caps ?? [],
+      subusers: [],
+      swiftKeys: [],
+      swiftMetadata: [],
+      // A gateway of format 2 would drop this ID when it rewrites the record, and the user would lose its topics and sessions.
+      uniqueId: this.#gate.isOpen ? `${uid}/${Buffer.from(this.#env.random.bytes(8)).toString('hex')}` : undefined,
+      path: options.path,
+      tags: options.tags ?? [],
+      ...membershipOf(options),
+      ...(options.accountRoot ? { accountRoot: true } : {}),
+      ...(options.deniedOps?.length ? { deniedOps: options.deniedOps } : {}),
+      ...(options.placement ? { placement: options.placement } : {}),
+      ...(options.placementTags ? { placementTags: options.placementTags } : {}),
+      ...(options.boundary ? { boundary: options.boundary } : {}),
+    }
+    await this.#gate.admit(userFeatures, user)
+    await this.#members.check(user)
+    await this.#checkNotAccount(uid)
+    if (await this.find(uid)) throw new SepiolaError('EEXIST', `user '${uid}' already exists`)
+    await this.#members.enter(undefined, user)
+    if (key) await this.#claimKey(key.accessKey, uid)
+    try {
+      await this.#pools.users.operate(uid, (op) => op.create({ exclusive: true }).writeFull(encodeUser(user)))
+    } catch (error) {
+      if (!isCode(error, 'EEXIST')) throw error
+      const other = await this.find(uid)
+      if (other) await this.#members.enter(undefined, other)
+      if (key && !other?.keys.some((k) => k.accessKey === key.accessKey)) await this.#pools.keys.remove(key.accessKey).catch(() => {})
+      throw new SepiolaError('EEXIST', `user '${uid}' already exists`)
+    }
+    this.#byKey.clear()
+    try {
+      // While the record was missing, another creation may have replaced the entry.
+      await this.#members.enter(undefined, user)
+    } catch (error) {
+      if (isCode(error, 'EEXIST', 'EDQUOT', 'ENOENT')) await this.#remove(user)
+      throw error
+    }
+    return user
+  }
+
+  async #checkNotAccount(uid: string): Promise<void> {
+    if (await this.accounts.find(uid)) throw new SepiolaError('EEXIST', `user ID '${uid}' is already the ID of an account`)
+  }
+
+  /**
+   * Reserves an access key for a user. A reservation whose user does not have the key is taken over. An existing reservation for the same
+   * user is accepted, because gateways that start together create the same user concurrently.
+   */
+  async #claimKey(accessKey: string, uid: string): Promise<void> {
+    const { keys } = this.#pools
+    try {
+      await keys.operate(accessKey, (op) => op.create({ exclusive: true }).writeFull(Buffer.from(uid)))
+    } catch (error) {
+      if (!isCode(error, 'EEXIST')) throw error
+      const holder = fromUtf8(await keys.read(accessKey))
+      if (holder === uid) return
+      const user = await this.find(holder)
+      if (user?.keys.some((k) => k.accessKey === accessKey))
+        throw new SepiolaError('EEXIST', `access key '${accessKey}' already belongs to user '${holder}'`)
+      await keys.writeFull(accessKey, Buffer.from(uid))
+    }
+  }
+
+  async find(uid: string): Promise<User | undefined> {
+    try {
+      return decodeUser(await this.#pools.users.read(uid))
+    } catch (error) {
+      if (isCode(error, 'ENOENT')) return undefined
+      throw error
+    }
+  }
+
+  /** Returns a user. @throws SepiolaError ENOENT. */
+  async info(uid: string): Promise<User> {
+    const user = await this.find(checkUid(uid))
+    if (!user) throw new SepiolaError('ENOENT', `user '${uid}' does not exist`)
+    return user
+  }
+
+  /** Finds the users with an email address. It reads every user, because grants by email address are too rare to need an index. */
+  byEmail(email: string): Promise<User[]> {
+    return this.byEmails([email])
+  }
+  /** The users that have any of these addresses, found in one scan. */
+  async byEmails(emails: readonly string[]): Promise<User[]> {
+    const wanted = new Set(emails.filter((email) => email !== '').map((email) => email.toLowerCase()))
+    const found: User[] = []
+    await forEachLimit(wanted.size === 0 ? [] : await this.ls(), 16, async (uid) => {
+      const user = await this.find(uid)
+      if (user && wanted.has(user.email.toLowerCase())) found.push(user)
+    })
+    return found
+  }
+
+  /** Lists all user IDs, sorted. */
+  async ls(): Promise<string[]> {
+    const uids: string[] = []
+    for await (const { oid } of this.#pools.users.list()) if (!oid.endsWith('/buckets')) uids.push(oid)
+    return uids.sort()
+  }
+
+  /** Finds a user by its IAM name in a namespace: an account ID, or '' for standalone users and the users that they have created. */
+  async byName(scope: string, name: string): Promise<User | undefined> {
+    const uid = scope === '' ? name : await this.#members.uidOf(scope, name)
+    const user = uid !== undefined && isUid(uid) ? await this.find(uid) : undefined
+    return user && scopeOf(user) === scope ? user : undefined
+  }
+  /** Lists the users of a namespace, including root users. */
+  async inScope(scope: string): Promise<User[]> {
+    return (await this.#all(scope === '' ? await this.ls() : await this.#members.uids(scope))).filter((user) => scopeOf(user) === scope)
+  }
+  /** Lists the users of an account, or the users that a standalone user has created. */
+  async membersOf(owner: string): Promise<User[]> {
+    return (await this.#all(await this.#members.uids(owner))).filter(({ accountId, rootUid }) => (accountId ?? rootUid) === owner)
+  }
+  async #all(uids: readonly string[]): Promise<User[]> {
+    const found = new Map<string, User | undefined>()
+    await forEachLimit(uids, 16, async (uid) => void found.set(uid, await this.find(uid)))
+    return uids.flatMap((uid) => found.get(uid) ?? [])
+  }
+
+  /** Changes the IAM name of a user that belongs to an account. @throws SepiolaError ENOENT, EEXIST, EINVAL. */
+  async setName(uid: string, name: string): Promise<User> {
+    const { accountId, rootUid } = await this.info(uid)
+    if (accountId === undefined && rootUid === undefined)
+      throw invalid(`user '${uid}' is a standalone user and can own buckets; rename it with 'sepiola user rename'`)
+    const renamed = accountId === undefined ? await this.rename(uid, name, async () => {}) : undefined
+    return this.update(renamed?.uid ?? uid, (user) => ({ ...user, displayName: name }))
+  }
+
+  /** Updates a user's record, retrying after concurrent changes. @throws SepiolaError ENOENT, and any error from `change`. */
+  async update(uid: string, change: (user: User) => User | Promise<User>): Promise<User> {
+    for (let attempt = 0; attempt < UPDATE_ATTEMPTS; attempt++) {
+      checkUid(uid)
+      let stat: { version: number }
+      let bytes: Uint8Array
+      try {
+        ;[stat, bytes] = await this.#pools.users.operateRead(uid, (op) => op.stat().read())
+      } catch (error) {
+        if (isCode(error, 'ENOENT')) throw new SepiolaError('ENOENT', `user '${uid}' does not exist`)
+        throw error
+      }
+      const before = decodeUser(bytes)
+      const user = await change(before)
+      await this.#gate.admit(userFeatures, user, before)
+      const record = encodeUser(user)
+      await this.#members.move(before, user)
+      try {
+        await this.#pools.users.operate(uid, (op) => op.assertVersion(stat.version).writeFull(record), optionsToReplace(record, bytes))
+        this.#byKey.clear()
+        return user
+      } catch (error) {
+        if (!isCode(error, 'ERANGE', 'EOVERFLOW')) throw error
+      }
+    }
+    throw new SepiolaError('EAGAIN', `cannot update user '${uid}': too many concurrent changes; try again`)
+  }
+
+  /** Changes the given attributes of a user. @throws SepiolaError ENOENT, EINVAL. */
+  async modify(uid: string, change: UserChange): Promise<User> {
+    checkOptions(
+      change,
+      { displayName: 'string', email: 'string', suspended: 'boolean', maxBuckets: 'number', admin: 'boolean' },
+      'option',
+      USER_FIELDS,
+    )
+    const given = Object.fromEntries(Object.entries(change).filter(([, value]) => value !== undefined))
+    if (change.displayName === '') throw invalid('invalid display name: it must not be empty')
+    return this.update(uid, (user) => ({ ...user, ...given }))
+  }
+
+  /**
+   * Adds an access key, or replaces the secret of an existing key, which keeps its subuser, its limits and its status.
+   * @throws SepiolaError ENOENT, EEXIST (another user has the key), EINVAL.
+   */
+  async addKey(uid: string, given: Partial<AccessKey> = {}): Promise<User> {
+    checkOptions(given, {
+      accessKey: 'string',
+      secretKey: 'string',
+      subuser: 'string',
+      inactive: 'boolean',
+      createdMs: 'number',
+      service: 'object',
+    })
+    const made = this.#newKey()
+    const named = checkKey({ accessKey: given.accessKey ?? made.accessKey, secretKey: given.secretKey ?? made.secretKey })
+    const { subuser, service, inactive, createdMs = this.#env.clock.now() } = given
+    if (service?.policy !== undefined) checkPolicy(service.policy, 'identity')
+    const before = await this.info(uid)
+    const max = service ? SERVICE_ACCOUNTS_MAX : Math.min(KEYS_MAX, await this.accounts.limit(scopeOf(before), 'maxAccessKeys'))
+    const limits = { ...(subuser ? { subuser } : {}), ...(service ? { service } : {}), ...(inactive === undefined ? {} : { inactive }) }
+    const key = { ...named, createdMs, ...limits }
+    if (!before.keys.some((k) => k.accessKey === key.accessKey)) await this.#claimKey(key.accessKey, uid)
+    return this.update(uid, (user) => {
+      const others = user.keys.filter((k) => k.accessKey !== key.accessKey)
+      const replaced = user.keys.find((k) => k.accessKey === key.accessKey)
+      // A service account never takes the place of another key.
+      if (replaced && service) throw new SepiolaError('EEXIST', `access key '${key.accessKey}' already exists`)
+      const refusal = (limit: string): SepiolaError =>
+        new SepiolaError(
+          max === KEYS_MAX ? 'EINVAL' : 'EDQUOT',
+          `cannot add an access key to user '${userName(user)}': the limit is ${limit}; remove a key first`,
+        )
+      if (!replaced && others.filter((k) => !k.service === !service).length >= max) throw refusal(`${max} keys`)
+      if (service && encodeUser(user).length > RECORD_MAX_BYTES) throw refusal('1 MiB of keys and policies')
+      return { ...user, keys: [...others, { ...replaced, ...key }] }
+    })
+  }
+
+  /** Sets a subuser's Swift key, replacing any previous one. By default the key is generated. @throws SepiolaError ENOENT, EINVAL. */
+  setSwiftKey(uid: string, subuser: string, secretKey = this.#newKey().secretKey): Promise<User> {
+    checkKey({ accessKey: subuser, secretKey })
+    return this.update(uid, (user) => {
+      const others = user.swiftKeys.filter(({ name }) => name !== subuser)
+      if (others.length >= KEYS_MAX)
+        throw invalid(`cannot add a Swift key to user '${uid}': the limit is ${KEYS_MAX} Swift keys; remove a key first`)
+      return { ...user, swiftKeys: [...others, { name: subuser, value: secretKey }] }
+    })
+  }
+
+  /** Removes an access key. @throws SepiolaError ENOENT. */
+  async removeKey(uid: string, accessKey: string): Promise<User> {
+    const user = await this.update(uid, (one) => {
+      if (!one.keys.some((k) => k.accessKey === accessKey))
+        throw new SepiolaError('ENOENT', `user '${uid}' has no access key '${accessKey}'`)
+      return { ...one, keys: one.keys.filter((k) => k.accessKey !== accessKey) }
+    })
+    await this.#pools.keys.remove(accessKey).catch((error) => {
+      if (!isCode(error, 'ENOENT')) throw error
+    })
+    this.#byKey.clear()
+    return user
+  }
+
+  /** Removes a user and its keys. @throws SepiolaError ENOENT, or ENOTEMPTY if the user has buckets or IAM users. */
+  async rm(uid: string): Promise<void> {
+    const user = await this.info(uid)
+    if ((await this.bucketNames(uid)).length > 0)
+      throw new SepiolaError('ENOTEMPTY', `cannot remove user '${uid}': it still has buckets; remove them first`)
+    const [member] = await this.membersOf(uid)
+    if (member)
+      throw new SepiolaError('ENOTEMPTY', `cannot remove user '${uid}': it still has IAM users, such as '${member.uid}'; remove them first`)
+    await this.#remove(user)
+    await this.#members.leave(user)
+  }
+  async #remove(user: User): Promise<void> {
+    const { uid } = user
+    await this.#pools.users.remove(uid)
+    const gone = [...user.keys.map(({ accessKey }) => this.#pools.keys.remove(accessKey)), this.#pools.users.remove(userBuckets(uid))]
+    for (const result of await Promise.allSettled(gone)) {
+      if (result.status === 'rejected' && !isCode(result.reason, 'ENOENT')) throw result.reason
+    }
+    this.#byKey.clear()
+  }
+
+  /**
+   * Changes a user's ID. `moveBuckets` is called while both users exist, and must transfer the buckets to the new ID. After a crash,
+   * repeating the call completes the rename.
+   * @throws SepiolaError ENOENT, EEXIST, EINVAL.
+   */
+  async rename(uid: string, newUid: string, moveBuckets: () => Promise<void>): Promise<User> {
+    const user = await this.info(uid)
+    const renamed = { ...user, uid: checkUid(newUid), uniqueId: uniqueIdOf(user) }
+    if (newUid === uid) return user
+    if (tenantOf(newUid) !== tenantOf(uid))
+      throw invalid(`cannot rename user '${uid}' to '${newUid}': a user cannot move to another tenant`)
+    await this.#checkNotAccount(newUid)
+    try {
+      await this.#pools.users.operate(newUid, (op) => op.create({ exclusive: true }).writeFull(encodeUser(renamed)))
+    } catch (error) {
+      if (!isCode(error, 'EEXIST')) throw error
+      const other = await this.find(newUid)
+      // Keys are unique, so a user with the same keys is the result of an interrupted rename.
+      if (!other || other.createdMs !== user.createdMs || JSON.stringify(other.keys) !== JSON.stringify(user.keys))
+        throw new SepiolaError('EEXIST', `user '${newUid}' already exists`)
+    }
+    await this.#members.enter(user, renamed).catch(async (error: unknown) => {
+      if (isCode(error, 'EEXIST')) await this.#pools.users.remove(newUid)
+      throw error
+    })
+    for (const member of await this.membersOf(uid)) await this.update(member.uid, (one) => ({ ...one, rootUid: newUid }))
+    await Promise.all(user.keys.map(({ accessKey }) => this.#pools.keys.writeFull(accessKey, Buffer.from(newUid))))
+    this.#byKey.clear()
+    await moveBuckets()
+    for (const oid of [userBuckets(uid), uid]) {
+      await this.#pools.users.remove(oid).catch((error) => {
+        if (!isCode(error, 'ENOENT')) throw error
+      })
+    }
+    return renamed
+  }
+
+  async bucketNames(uid: string): Promise<string[]> {
+    return (await listOwned(this.#pools.users, uid)).map(({ name }) => name)
+  }
+
+  /** Returns the ID of the user that has an access key. @throws SepiolaError ENOENT. */
+  async holder(accessKey: string): Promise<string> {
+    const user = await this.byAccessKey(accessKey)
+    if (!user) throw new SepiolaError('ENOENT', `access key '${accessKey}' does not exist`)
+    return user.uid
+  }
+
+  /** Like `find`, but the result is cached for 5 seconds. */
+  byUid(uid: string): Promise<User | undefined> {
+    // No access key has a slash.
+    return this.#byKey.get(`uid/${uid}`, () => this.find(uid))
+  }
+
+  /** Returns the user that has an access key, or undefined. The result is cached for 5 seconds. */
+  byAccessKey(accessKey: string): Promise<User | undefined> {
+    return this.#byKey.get(accessKey, async () => {
+      let uid: string
+      try {
+        uid = fromUtf8(await this.#pools.keys.read(accessKey))
+      } catch (error) {
+        if (isCode(error, 'ENOENT', 'EINVAL')) return undefined
+        throw error
+      }
+      const user = await this.find(uid)
+      return user?.keys.some((k) => k.accessKey === accessKey) ? user : undefined
+    })
+  }
+}

@@ -1,0 +1,197 @@
+// The record of a user: its fields, their validation and their encoding. user-store.ts stores the records.
+
+import { pb } from '../../../../proto/mod.ts'
+import { isTenant, type Membership } from '../../access/accounts.ts'
+import { ACCOUNTS_VERSION, decodeRecord, encodeRecord } from '../buckets/layout.ts'
+import { type Quota, quotaOf, quotaRecord } from './quota.ts'
+import { invalid, membershipOf, type NameValue, namedOf } from './records.ts'
+
+/** The limits of an access key that a user has created for an application. */
+export interface ServiceAccount {
+  readonly name: string
+  readonly description: string
+  /** A policy that must also allow each action. Without it, the key has all permissions of its user. */
+  readonly policy?: string | undefined
+  readonly expiresMs?: number | undefined
+}
+export interface AccessKey {
+  readonly accessKey: string
+  readonly secretKey: string
+  /** The subuser that the key belongs to, if any. */
+  readonly subuser?: string | undefined
+  readonly inactive?: boolean | undefined
+  /** Undefined for a key that was created with its user, or by an earlier release. */
+  readonly createdMs?: number | undefined
+  /** Set if the key is a service account. */
+  readonly service?: ServiceAccount | undefined
+}
+export interface User extends Membership {
+  readonly uid: string
+  readonly displayName: string
+  readonly email: string
+  readonly suspended: boolean
+  /** 0 imposes no limit, and a negative value allows no new bucket. */
+  readonly maxBuckets: number
+  /** Whether the user can access every bucket. */
+  readonly admin: boolean
+  readonly keys: readonly AccessKey[]
+  readonly createdMs: number
+  /** The inline policies, as JSON documents by name. */
+  readonly policies: readonly NameValue[]
+  /** The ARNs of the attached managed policies. */
+  readonly attached: readonly string[]
+  /** The admin capabilities, as in radosgw-admin: `read`, `write` or `*` for each type, such as `users` or `roles`. */
+  readonly caps: readonly NameValue[]
+  /** The subusers and their access levels: `read`, `write`, `readwrite` or `full`. */
+  readonly subusers: readonly NameValue[]
+  /** The Swift keys by subuser. */
+  readonly swiftKeys: readonly NameValue[]
+  /** The metadata of the user's Swift account. */
+  readonly swiftMetadata: readonly pb.RgwSwiftItem.$Properties[]
+  /** An ID that distinguishes the user from other users with the same name. Undefined in records of earlier releases (see `uniqueIdOf`). */
+  readonly uniqueId?: string | undefined
+  /** The IAM path. Default: '/'. */
+  readonly path?: string | undefined
+  readonly tags?: readonly NameValue[] | undefined
+  /** Whether the user is a root user of its account, which needs no policy. */
+  readonly accountRoot?: boolean | undefined
+  /** The IDs of the user's groups. */
+  readonly groups?: readonly string[] | undefined
+  /** The ARN of a managed policy that must also allow each action. */
+  readonly boundary?: string | undefined
+  /** The quota of all buckets of the user together. */
+  readonly quota?: Quota | undefined
+  /** The quota of each bucket of the user that has none of its own. */
+  readonly bucketQuota?: Quota | undefined
+  /** The kinds of operations that the user's operation mask excludes: `read`, `write` or `delete`. */
+  readonly deniedOps?: readonly string[] | undefined
+  /** The default placement target, optionally followed by a slash and a storage class. */
+  readonly placement?: string | undefined
+  /** In Ceph they grant access to restricted placement targets. The only target here is unrestricted. */
+  readonly placementTags?: readonly string[] | undefined
+}
+export interface UserChange {
+  readonly displayName?: string | undefined
+  readonly email?: string | undefined
+  readonly suspended?: boolean | undefined
+  readonly maxBuckets?: number | undefined
+  readonly admin?: boolean | undefined
+}
+
+/** The user of unsigned requests. It is recognised by object identity, so a real user can have the same name. */
+export const anonymous: User = {
+  uid: 'anonymous',
+  displayName: '',
+  email: '',
+  suspended: false,
+  maxBuckets: 0,
+  admin: false,
+  keys: [],
+  createdMs: 0,
+  policies: [],
+  attached: [],
+  caps: [],
+  subusers: [],
+  swiftKeys: [],
+  swiftMetadata: [],
+}
+
+/** Distinguishes a user from earlier and later users of the same name, and survives a rename. It contains a slash, which no uid does. */
+export const uniqueIdOf = ({ uniqueId, uid, createdMs }: Pick<User, 'uniqueId' | 'uid' | 'createdMs'>): string =>
+  uniqueId ?? `${uid}/${createdMs}`
+
+function decodeKey({ accessKey, secretKey, subuser, inactive, createdMs, service }: pb.RgwAccessKey.$Properties): AccessKey {
+  const key = {
+    accessKey: accessKey ?? '',
+    secretKey: secretKey ?? '',
+    ...(subuser ? { subuser } : {}),
+    ...(inactive ? { inactive } : {}),
+    ...(createdMs ? { createdMs } : {}),
+  }
+  if (!service) return key
+  const limits = { policy: service.policy || undefined, expiresMs: service.expiresMs || undefined }
+  return { ...key, service: { name: service.name ?? '', description: service.description ?? '', ...limits } }
+}
+export function decodeUser(bytes: Uint8Array): User {
+  const record = decodeRecord(pb.RgwUser, bytes, 'a user')
+  const keys = record.keys.map(decodeKey)
+  const [policies, caps, subusers] = [record.policies, record.caps, record.subusers].map(namedOf) as [NameValue[], NameValue[], NameValue[]]
+  const { uid, displayName, email, suspended, admin, createdMs, attached, accountRoot, groups, boundary } = record
+  const maxBuckets = record.noNewBuckets ? -1 : record.maxBuckets
+  const basics = { uid, displayName, email, suspended, maxBuckets, admin, keys, createdMs, policies, attached, caps, subusers }
+  return {
+    ...basics,
+    swiftKeys: namedOf(record.swiftKeys),
+    swiftMetadata: record.swiftMetadata,
+    uniqueId: record.uniqueId || undefined,
+    path: record.path || undefined,
+    tags: namedOf(record.tags),
+    ...membershipOf(record),
+    ...(accountRoot ? { accountRoot } : {}),
+    ...(groups.length > 0 ? { groups } : {}),
+    ...(boundary ? { boundary } : {}),
+    ...(record.deniedOps.length > 0 ? { deniedOps: record.deniedOps } : {}),
+    ...(record.placement ? { placement: record.placement } : {}),
+    ...(record.placementTags.length > 0 ? { placementTags: record.placementTags } : {}),
+    ...(record.quota ? { quota: quotaOf(record.quota) } : {}),
+    ...(record.bucketQuota ? { bucketQuota: quotaOf(record.bucketQuota) } : {}),
+  }
+}
+export function encodeUser(user: User): Uint8Array {
+  const { keys, policies, attached, caps, subusers, groups = [], deniedOps = [] } = user
+  const isLimited =
+    user.accountId ||
+    user.rootUid ||
+    user.boundary ||
+    groups.length + deniedOps.length > 0 ||
+    user.maxBuckets < 0 ||
+    keys.some(({ service }) => service)
+  const record = {
+    ...user,
+    keys: [...keys],
+    policies: [...policies],
+    attached: [...attached],
+    caps: [...caps],
+    subusers: [...subusers],
+    swiftKeys: [...user.swiftKeys],
+    swiftMetadata: [...user.swiftMetadata],
+    tags: [...(user.tags ?? [])],
+    groups: [...groups],
+    deniedOps: [...deniedOps],
+    placementTags: [...(user.placementTags ?? [])],
+    maxBuckets: Math.max(0, user.maxBuckets),
+    noNewBuckets: user.maxBuckets < 0,
+    quota: quotaRecord(user.quota),
+    bucketQuota: quotaRecord(user.bucketQuota),
+  }
+  return encodeRecord(pb.RgwUser, record, isLimited ? ACCOUNTS_VERSION : undefined)
+}
+
+/** Whether a text is a user ID: NAME, or TENANT$NAME. */
+export function isUid(uid: string): boolean {
+  const at = uid.indexOf('$')
+  return (at < 0 || isTenant(uid.slice(0, at))) && /^[^\p{Cc}/$]{1,128}$/u.test(uid.slice(at + 1))
+}
+/** Validates a user ID and returns it. @throws SepiolaError EINVAL. */
+export function checkUid(uid: string): string {
+  if (isUid(uid)) return uid
+  throw invalid(
+    `invalid user ID '${uid}': expected 1 to 128 characters without '/', '$' or control characters, optionally after a tenant and '$'`,
+  )
+}
+/** Validates an access key and its secret key, and returns them. @throws SepiolaError EINVAL if clients could not sign with them. */
+export function checkKey({ accessKey, secretKey }: AccessKey): AccessKey {
+  if (!/^[\w.+=@:-]{1,128}$/.test(accessKey))
+    throw invalid('invalid access key: expected 1 to 128 letters, digits or characters from . _ + = @ : -')
+  if (!/^[^\p{Cc}\p{Cs}]{1,256}$/u.test(secretKey) || secretKey.trim() !== secretKey)
+    throw invalid('invalid secret key: expected 1 to 256 characters, without control characters and without a space at either end')
+  return { accessKey, secretKey }
+}
+
+const EMAIL_MAX = 320
+/** Validates the fields that are given. @throws SepiolaError EINVAL. */
+export function checkProfile({ displayName, email = '', maxBuckets = 0 }: UserChange): void {
+  if (displayName === '' || (displayName ?? '').length > 256) throw invalid('invalid display name: expected 1 to 256 characters')
+  if (email.length > EMAIL_MAX) throw invalid(`invalid email address: expected at most ${EMAIL_MAX} characters`)
+  if (maxBuckets !== (maxBuckets | 0)) throw invalid(`invalid bucket limit ${maxBuckets}: expected an integer below 2^31`)
+}

@@ -1,0 +1,124 @@
+// Master keys, which encrypt (seal) the keys of objects. The monitors store them (config-key), so the OSDs' disks alone are not enough to
+// decrypt the data. A master key is created on first use and is never changed or deleted, because each object refers to the key that sealed
+// its own. If Vault is configured, it holds the keys that clients name.
+
+import { createCipheriv, createDecipheriv } from 'node:crypto'
+import { negativeErrno, SepiolaError } from '../../../base/mod.ts'
+import type { Env } from '../../../env/mod.ts'
+import type { CommandResult } from '../../../librados/mod.ts'
+import { MissingData, S3Error } from '../../common/errors.ts'
+import type { KeyService, SealedKey } from '../../common/key-service.ts'
+import type { RgwRados } from '../../common/rados.ts'
+
+const PREFIX = 'rgw/keys/'
+const NONCE = 12
+const TAG = 16
+const ENOENT = -2
+
+/** The key for aws:kms requests that name no key. The monitors store it, like an AWS managed key. */
+export const DEFAULT_KEY_ID = 'alias/aws/s3'
+
+/** Decrypts an object's key. @throws if the sealed key fails authentication. */
+export function unsealKey(masterKey: Uint8Array, sealed: Uint8Array, context: string): Uint8Array {
+  const decipher = createDecipheriv('aes-256-gcm', masterKey, sealed.subarray(0, NONCE))
+  decipher.setAAD(Buffer.from(context, 'utf8')).setAuthTag(sealed.subarray(-TAG))
+  return Buffer.concat([decipher.update(sealed.subarray(NONCE, -TAG)), decipher.final()])
+}
+
+export class MasterKeys {
+  readonly #random: Env['random']
+  readonly #rados: Pick<RgwRados, 'monCommand'>
+  readonly #vault: KeyService
+  readonly #keys = new Map<string, Promise<Uint8Array>>()
+  /** Key id -> name of the key that seals new objects. */
+  readonly #current = new Map<string, Promise<string>>()
+
+  constructor(random: Env['random'], rados: Pick<RgwRados, 'monCommand'>, vault: KeyService) {
+    this.#vault = vault
+    this.#random = random
+    this.#rados = rados
+  }
+
+  /** Creates a key for one object. @param id the client's name for the master key, or '' for the gateway's own master key. */
+  async create(id: string, context: string): Promise<SealedKey> {
+    if (this.#vault.isNamed && id !== '' && id !== DEFAULT_KEY_ID) return this.#vault.create(id, context)
+    const master = await remembered(this.#current, id, () => this.#currentOf(id))
+    const key = this.#random.bytes(32)
+    const nonce = this.#random.bytes(NONCE)
+    const cipher = createCipheriv('aes-256-gcm', await this.#master(master), nonce).setAAD(Buffer.from(context, 'utf8'))
+    const sealed = Buffer.concat([nonce, cipher.update(key), cipher.final(), cipher.getAuthTag()])
+    return { key, sealed, master, vault: false }
+  }
+
+  /** Decrypts an object's key. @throws S3Error InternalError if the sealed key fails authentication. */
+  async open({ sealed, master, vault }: Omit<SealedKey, 'key'>, context: string): Promise<Uint8Array> {
+    if (vault) return this.#vault.open({ sealed, master, vault }, context)
+    const masterKey = await this.#master(master)
+    try {
+      return unsealKey(masterKey, sealed, context)
+    } catch (cause) {
+      throw new S3Error('InternalError', undefined, {}, { cause })
+    }
+  }
+
+  #master(name: string): Promise<Uint8Array> {
+    return remembered(this.#keys, name, async () => {
+      const text = await readConfigKey(this.#rados, name)
+      if (text !== undefined) return Buffer.from(text, 'base64')
+      const message = `The master encryption key '${name}' does not exist on the monitors. Restore it from a backup.`
+      throw new S3Error('InternalError', message, {}, { cause: new MissingData(`the master key '${name}' does not exist`) })
+    })
+  }
+
+  /** Concurrent gateways may each create a key. It does not matter which of them becomes current. */
+  async #currentOf(id: string): Promise<string> {
+    const pointer = `${PREFIX}${Buffer.from(id, 'utf8').toString('base64url')}`
+    const there = await readConfigKey(this.#rados, pointer)
+    if (there !== undefined) return there
+    const name = `${pointer}/${Buffer.from(this.#random.bytes(8)).toString('hex')}`
+    await this.#set(name, Buffer.from(this.#random.bytes(32)).toString('base64'))
+    await this.#set(pointer, name)
+    return name
+  }
+
+  async #set(key: string, val: string): Promise<void> {
+    const { rc, outs } = await command(this.#rados, { prefix: 'config-key set', key, val })
+    if (rc !== 0) throw refused(outs)
+  }
+}
+
+/** Reads an entry of the monitors' config-key store, such as a master key. Returns undefined if it does not exist. */
+export async function readConfigKey(rados: Pick<RgwRados, 'monCommand'>, key: string): Promise<string | undefined> {
+  const { rc, outs, out } = await command(rados, { prefix: 'config-key get', key })
+  if (rc === ENOENT) return undefined
+  if (rc !== 0) throw refused(outs)
+  return new TextDecoder().decode(out)
+}
+async function command(rados: Pick<RgwRados, 'monCommand'>, args: Readonly<Record<string, unknown>>): Promise<CommandResult> {
+  if (!rados.monCommand)
+    throw new SepiolaError(
+      'EOPNOTSUPP',
+      "server-side encryption requires access to the monitors, but the gateway's connection has no monCommand method",
+    )
+  const result = await rados.monCommand(args)
+  if (result.rc === negativeErrno('EACCES'))
+    throw new SepiolaError(
+      'EACCES',
+      `server-side encryption requires a mon capability for '${args['prefix']}' with the key prefix ${PREFIX}`,
+    )
+  return result
+}
+
+const refused = (outs: string): S3Error =>
+  new S3Error('ServiceUnavailable', 'The encryption keys could not be retrieved from the monitors.', {}, { cause: new Error(outs) })
+
+/** Loads a value once and caches it. Failures are not cached. */
+function remembered<T>(map: Map<string, Promise<T>>, key: string, load: () => Promise<T>): Promise<T> {
+  let value = map.get(key)
+  if (!value) {
+    value = load()
+    map.set(key, value)
+    value.catch(() => map.delete(key))
+  }
+  return value
+}

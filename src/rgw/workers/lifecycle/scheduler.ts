@@ -1,0 +1,105 @@
+// The lifecycle scheduler, which runs each bucket's rules once a day. A gateway claims a run by recording its start time under the bucket
+// ID in the omap of the `lc` object in the log pool. Only the first gateway to do so performs the run.
+
+import { forEachLimit } from '../../../base/mod.ts'
+import { isCode } from '../../common/errors.ts'
+import { EVEN_IF_FULL } from '../../common/rados.ts'
+import type { Buckets } from '../../storage/buckets/buckets.ts'
+import type { StoreContext } from '../../storage/buckets/context.ts'
+import type { Bucket } from '../../storage/buckets/layout.ts'
+import { activeRules, DAY_MS, invalidRules } from './rules.ts'
+
+import { type LifecycleCounts, LifecycleRun, type LifecycleServices } from './run.ts'
+
+const RUNS_OBJECT = 'lc'
+/** The interval between checks of the clock and of rgw_lc_debug_interval. */
+const TICK_MS = 500
+/** The number of runs per shortened debug day. Such a day has no midnight, so with one run an object could stay a day too long. */
+const RUNS_A_SHORT_DAY = 4
+/** The delay of the first run, which would otherwise compete with startup. */
+const FIRST_RUN_MS = 60_000
+const CONCURRENCY = 16
+
+export class Lifecycle {
+  readonly #context: StoreContext
+  readonly #buckets: Buckets
+  readonly #parts: LifecycleServices
+  readonly #stopping = new AbortController()
+  #timer: { cancel(): void } | undefined
+  #running: Promise<void> | undefined
+
+  constructor(context: StoreContext, buckets: Buckets, parts: LifecycleServices) {
+    this.#context = context
+    this.#buckets = buckets
+    this.#parts = parts
+  }
+
+  start(): void {
+    const { env, options, log } = this.#context
+    const startedMs = env.clock.monotonic()
+    let doneMs = 0
+    this.#timer = env.timers.every(TICK_MS, () => {
+      const shortMs = options.get('rgw_lc_debug_interval') * 1000
+      const everyMs = shortMs > 0 ? shortMs / RUNS_A_SHORT_DAY : DAY_MS
+      const beginMs = Math.floor(env.clock.now() / everyMs) * everyMs
+      if (this.#running || beginMs === doneMs || (shortMs <= 0 && env.clock.monotonic() - startedMs < FIRST_RUN_MS)) return
+      doneMs = beginMs
+      this.#running = this.#runAll(beginMs)
+        .catch((error: unknown) => log.warn({ err: String(error) }, 'cannot list the buckets that have lifecycle rules'))
+        .finally(() => {
+          this.#running = undefined
+        })
+    })
+  }
+  /** The run in progress, if any. */
+  get running(): Promise<void> | undefined {
+    return this.#running
+  }
+  async stop(): Promise<void> {
+    this.#stopping.abort()
+    this.#timer?.cancel()
+    await this.#running
+  }
+
+  /** Applies a bucket's lifecycle rules as of `nowMs`. @throws any error from the cluster. */
+  process(bucket: Bucket, nowMs: number): Promise<LifecycleCounts> {
+    return new LifecycleRun(this.#context, this.#parts, bucket, nowMs).run(this.#stopping.signal)
+  }
+
+  /** Buckets with enabled or invalid rules, sorted by name. */
+  async bucketsWithRules(): Promise<Bucket[]> {
+    const found: Bucket[] = []
+    await forEachLimit(await this.#buckets.names(), CONCURRENCY, async (name) => {
+      const bucket = await this.#buckets.find(name)
+      if (bucket && activeRules(bucket).length + invalidRules(bucket).length > 0) found.push(bucket)
+    })
+    return found.sort((a, b) => (a.name < b.name ? -1 : 1))
+  }
+
+  async #runAll(beginMs: number): Promise<void> {
+    for (const { id, name } of await this.bucketsWithRules()) {
+      if (this.#stopping.signal.aborted) return
+      try {
+        // The bucket is read again, because its rules may have changed while earlier buckets were processed.
+        if (await this.#claim(id, beginMs)) await this.process(await this.#buckets.get(name), this.#context.env.clock.now())
+      } catch (error) {
+        this.#context.log.warn({ bucket: name, err: String(error) }, 'lifecycle processing failed')
+      }
+    }
+  }
+
+  /** @returns whether this gateway has claimed the run. */
+  async #claim(bucketId: string, beginMs: number): Promise<boolean> {
+    const runs = this.#context.pools.gc.withNamespace('lc')
+    await runs.operate(RUNS_OBJECT, (op) => op.create(), EVEN_IF_FULL)
+    const before = Buffer.from((await runs.omapGetByKeys(RUNS_OBJECT, [bucketId])).get(bucketId) ?? '').toString('latin1')
+    if (before !== '' && Number(before) >= beginMs) return false
+    try {
+      await runs.operate(RUNS_OBJECT, (op) => op.omapCmp(bucketId, 'eq', before).omapSet([[bucketId, String(beginMs)]]), EVEN_IF_FULL)
+      return true
+    } catch (error) {
+      if (isCode(error, 'ECANCELED')) return false
+      throw error
+    }
+  }
+}
