@@ -191,6 +191,28 @@ describe('the gateway', () => {
     expect(lines(inside.filter((i) => layerOf(i.from) < layerOf(target(i))).map((i) => `${i.from} may not import ${target(i)}`))).toBe('')
   })
 
+  test('the APIs, the command line and the dashboard change identities only through the service', () => {
+    const fronts = files.filter((file) => /^(?:src\/rgw\/api|src\/cli|dashboard\/server)\//.test(file))
+    const writes =
+      /\b(?:users|roles|groups|policies|providers|accounts)\s*\.(?:create|update|modify|rm|remove\w*|add\w+|set\w+|rename)\(|\bsessions\.issue\(/
+    const unguarded =
+      /^(?:(?:create|modify|rename|remove)(?:User|Account)|changeCaps|changeOwnerQuota|(?:set|remove)Subuser|removeSwiftKey)$/
+    const problems = [
+      ...fronts
+        .filter((file) => writes.test(file.endsWith('.tsx') ? read(file) : blank(read(file), true)))
+        .map((file) => `${file} writes to the store`),
+      ...fronts
+        .flatMap(importsOf)
+        .filter((i) => moduleOf(target(i)) === 'src/rgw')
+        .flatMap((i) =>
+          i.names
+            .filter((name) => unguarded.test(name) || (name === 'asOperator' && i.from.startsWith('src/rgw/')))
+            .map((name) => `${i.from} imports ${name}`),
+        ),
+    ]
+    expect(lines(problems)).toBe('')
+  })
+
   test('no API imports another', () => {
     const apiOf = (file: string): string | undefined => (partsOf(file)[0] === 'api' ? partsOf(file)[1] : undefined)
     const problems = inside.filter((i) => apiOf(i.from) && apiOf(target(i)) && apiOf(i.from) !== apiOf(target(i)))

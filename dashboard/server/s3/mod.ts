@@ -1,8 +1,11 @@
 // The routes for access keys. An administrator manages the keys for a bucket, which belong to the bucket's owner. An S3 user manages their
 // own service accounts, unless they signed in with a service account or a subuser's key, which must not widen its own access.
+
 import { splitBucketName } from '../../../src/rgw/access/accounts.ts'
-import { mayManageOwnKeys, type OwnKeyAction } from '../../../src/rgw/access/own-keys.ts'
 import { type AccessKey, isBucketName, type Store, type User } from '../../../src/rgw/mod.ts'
+import { type Administration, asCaller, asOperator } from '../../../src/rgw/service/identities/administration.ts'
+import type { Caller } from '../../../src/rgw/service/identities/caller.ts'
+import { isPermitted, ownKeysNeed, permit } from '../../../src/rgw/service/identities/permissions/minio.ts'
 import { type KeyEntry, type KeyList, keyAccesses, type NewKey } from '../../contract/access-keys.ts'
 import type { ClusterHost } from '../host.ts'
 import { addressOf, type Call, HttpError, type Routes } from '../http/route.ts'
@@ -12,11 +15,15 @@ import { Gateways } from './gateways.ts'
 import { userOf } from './sign-in.ts'
 import { withStore } from './store.ts'
 
+type KeyChange = 'CreateServiceAccount' | 'RemoveServiceAccount'
+
 /** The user whose keys a call addresses, and the keys that the caller may see. */
 interface Keyring {
   readonly user: User
   readonly keys: readonly AccessKey[]
-  may(action: OwnKeyAction): boolean
+  readonly mayCreate: boolean
+  /** @throws HttpError 403. */
+  administer(action: KeyChange): Administration
 }
 
 function entryOf({ accessKey, subuser, service, inactive }: AccessKey): KeyEntry {
@@ -46,28 +53,32 @@ async function keyringOf(store: Store, call: Call): Promise<Keyring> {
   if (!userKey) {
     const user = await ownerOfBucket(store, bucketOf(call))
     const keys = user.keys.filter((key) => key.service?.name === shortName(bucketOf(call)) && entryOf(key).access)
-    return { user, keys, may: () => true }
+    return { user, keys, mayCreate: true, administer: () => asOperator(store) }
   }
   const { user, requester, isOwnKey } = await userOf(store, userKey)
   const keys = user.keys.filter(({ accessKey }) => isOwnKey || accessKey === userKey.accessKeyId)
-  const context = { who: requester, nowMs: Date.now(), peer: { address: addressOf(call), secure: false } }
-  return { user, keys, may: (action) => isOwnKey && mayManageOwnKeys(context, action) }
+  const peer = { address: addressOf(call), secure: false }
+  const caller: Caller = { id: '', user, requester, peer, headers: new Map(), region: '', store, grant: undefined }
+  const may = (action: KeyChange): boolean => isOwnKey && isPermitted(caller, ownKeysNeed(caller, action))
+  function administer(action: KeyChange): Administration {
+    if (!may(action))
+      throw new HttpError(
+        403,
+        "this session cannot manage service accounts: it must use one of the user's own keys, and no policy may deny the action",
+      )
+    permit(caller, ownKeysNeed(caller, action))
+    return asCaller(caller)
+  }
+  return { user, keys, mayCreate: may('CreateServiceAccount'), administer }
 }
-
-const refusal = (): HttpError =>
-  new HttpError(
-    403,
-    "this session cannot manage service accounts: it must use one of the user's own keys, and no policy may deny the action",
-  )
 
 export function routes(host: ClusterHost): Routes {
   const gateways = new Gateways(host)
-  const withKeyring = <T>(call: Call, work: (keyring: Keyring, store: Store) => T | Promise<T>): Promise<T> =>
-    withStore(host, async (store) => work(await keyringOf(store, call), store))
+  const withKeyring = <T>(call: Call, work: (keyring: Keyring) => T | Promise<T>): Promise<T> =>
+    withStore(host, async (store) => work(await keyringOf(store, call)))
 
   return {
-    'GET keys': (call) =>
-      withKeyring(call, ({ keys, may }): KeyList => ({ keys: keys.map(entryOf), mayManage: may('CreateServiceAccount') })),
+    'GET keys': (call) => withKeyring(call, ({ keys, mayCreate }): KeyList => ({ keys: keys.map(entryOf), mayManage: mayCreate })),
 
     'POST keys': async (call): Promise<NewKey> => {
       const [bucket, asked] = [call.userKey ? bucketOf(call) : shortName(bucketOf(call)), nonEmpty(call, 'access')]
@@ -76,24 +87,24 @@ export function routes(host: ClusterHost): Routes {
       if (!isBucketName(bucket)) throw new HttpError(400, `cannot create a key for '${bucket}': it is not a valid S3 bucket name`)
       if (call.userKey) await gateways.until(call.signal, call)({ method: 'HEAD', bucket })
       const { endpoint, region } = gateways.seenBy(call)
-      return withKeyring(call, async ({ user: { uid, suspended }, may }, { users }) => {
-        if (!may('CreateServiceAccount')) throw refusal()
+      return withKeyring(call, async ({ user: { uid, suspended }, administer }) => {
+        const admin = administer('CreateServiceAccount')
         if (suspended)
           throw new HttpError(409, `the bucket's owner '${uid}' is suspended, so its keys would not work; enable the user first`)
         const service = { name: bucket, description: `${access} access to the bucket`, policy: policyFor(bucket, access) }
         // The store appends the new key.
-        const { accessKey, secretKey } = (await users.addKey(uid, { service })).keys.at(-1) as AccessKey
+        const { accessKey, secretKey } = (await admin.addKey(uid, { service })).keys.at(-1) as AccessKey
         return { accessKey, secretKey, uid, endpoint, region, bucket }
       })
     },
 
     'DELETE keys': (call) =>
-      withKeyring(call, async ({ user, keys, may }, { users }) => {
+      withKeyring(call, async ({ user, keys, administer }) => {
         const wanted = nonEmpty(call, 'accessKey')
-        if (!may('RemoveServiceAccount')) throw refusal()
+        const admin = administer('RemoveServiceAccount')
         if (!keys.some(({ accessKey, service }) => accessKey === wanted && service))
           throw new HttpError(404, `user '${user.uid}' has no such service account: '${wanted}'`)
-        await users.removeKey(user.uid, wanted)
+        await admin.removeKey(user.uid, wanted)
       }),
   }
 }

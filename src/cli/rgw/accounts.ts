@@ -1,21 +1,20 @@
 // The handlers of `radosgw-admin account|quota|ratelimit|usage ...`.
+
 import { UsageError } from '../../base/mod.ts'
 import type { Store } from '../../rgw/mod.ts'
 import {
   accountJson,
   accountStats,
   changeBucketQuota,
-  changeOwnerQuota,
   changeRateLimit,
   findAccount,
-  modifyAccount,
   type NewAccount,
   rateLimitJson,
-  removeAccount,
   showUsage,
   trimUsage,
   type UsageSelection,
 } from '../../rgw/service/admin/mod.ts'
+import { asOperator } from '../../rgw/service/identities/administration.ts'
 import { parseSize } from '../common/sizes.ts'
 import type { ParsedFlags } from './flags.ts'
 import type { Command } from './usage.ts'
@@ -47,7 +46,7 @@ async function changeQuota(store: Store, given: ParsedFlags, enabled?: boolean):
   if (!scopes.includes(scope)) throw new UsageError(`invalid value '${scope}' for --quota-scope: expected ${scopes.join(' or ')}`)
   if (bucket) return void (await changeBucketQuota(store, bucket, change))
   const owner = id ? (await store.accounts.info(id)).id : given.must('uid')
-  await changeOwnerQuota(store, owner, scope === 'bucket' ? { bucketQuota: change } : { quota: change })
+  await asOperator(store).changeOwnerQuota(owner, scope === 'bucket' ? { bucketQuota: change } : { quota: change })
   return id ? accountJson(await store.accounts.info(id)) : undefined
 }
 
@@ -59,12 +58,12 @@ function selectionOf(given: ParsedFlags): UsageSelection {
 const CONFIRMATION = 'yes-i-really-mean-it'
 
 export const accounts = {
-  'account create': async (store, given) => accountJson(await store.accounts.create(accountOf(given))),
+  'account create': async (store, given) => accountJson(await asOperator(store).createAccount(accountOf(given))),
   'account get': async (store, given) => accountJson(await findAccount(store, accountOf(given))),
   'account list': async (store) => (await store.accounts.list()).map(({ id }) => id),
-  'account modify': async (store, given) => accountJson(await modifyAccount(store, accountOf(given))),
+  'account modify': async (store, given) => accountJson(await asOperator(store).modifyAccount(accountOf(given))),
   'account stats': async (store, given) => accountStats(store, (await findAccount(store, accountOf(given))).id),
-  'account rm': (store, given) => removeAccount(store, accountOf(given)),
+  'account rm': (store, given) => asOperator(store).removeAccount(accountOf(given)),
   'quota set': (store, given) => changeQuota(store, given),
   'quota enable': (store, given) => changeQuota(store, given, true),
   'quota disable': (store, given) => changeQuota(store, given, false),

@@ -28,7 +28,6 @@ import {
   reindexObject,
   removeBucket,
   removeObject,
-  renameUser,
   type Store,
   testAccess,
   topicGet,
@@ -44,15 +43,12 @@ import {
 } from '../../rgw/mod.ts'
 import {
   bucketNames,
-  createUser,
   findAccount,
   type MoveProgress,
-  modifyUser,
   moveBucket,
   ownerBehind,
   qualifiedBucket,
   qualifiedUid,
-  removeUser,
   repairBuckets,
   splitBucketName,
   statsOfBuckets,
@@ -60,6 +56,7 @@ import {
   tenantOf,
   type UserSettings,
 } from '../../rgw/service/admin/mod.ts'
+import { asOperator } from '../../rgw/service/identities/administration.ts'
 import type { CliIo } from '../common/io.ts'
 import { bytesText } from '../common/text.ts'
 import { accounts } from './accounts.ts'
@@ -165,21 +162,25 @@ const users = {
     const [accessKey, secretKey] = [given.get('access-key'), given.get('secret-key')]
     const keyless = given.bool('generate-key') === false && accessKey === undefined && secretKey === undefined
     const names = { uid: given.must('uid'), displayName: given.must('display-name') }
-    return shown(createUser(store, { ...settingsOf(given), ...names, accessKey, secretKey, keyless, caps: given.get('caps') }))
+    return shown(asOperator(store).createUser({ ...settingsOf(given), ...names, accessKey, secretKey, keyless, caps: given.get('caps') }))
   },
   'user info': async (store, given) =>
     userJson(await store.users.info(given.get('uid') ?? (await store.users.holder(given.must('access-key'))))),
   'user ls': selectedUsers,
   'user modify': async (store, given, io) => {
     const uid = given.must('uid')
-    const user = await withObjectProgress(given, io, 'moving', (work) => modifyUser(store, uid, settingsOf(given), work))
+    const user = await withObjectProgress(given, io, 'moving', (work) => asOperator(store).modifyUser(uid, settingsOf(given), work))
     const [accessKey, secretKey] = [given.get('access-key'), given.get('secret-key')]
-    return userJson(accessKey === undefined && secretKey === undefined ? user : await store.users.addKey(uid, { accessKey, secretKey }))
+    return userJson(
+      accessKey === undefined && secretKey === undefined ? user : await asOperator(store).addKey(uid, { accessKey, secretKey }),
+    )
   },
   'user rename': (store, given, io) =>
-    withObjectProgress(given, io, 'renaming', (work) => shown(renameUser(store, given.must('uid'), given.must('new-uid'), work))),
-  'user suspend': (store, given) => shown(store.users.modify(given.must('uid'), { suspended: true })),
-  'user enable': (store, given) => shown(store.users.modify(given.must('uid'), { suspended: false })),
+    withObjectProgress(given, io, 'renaming', (work) =>
+      shown(asOperator(store).renameUser(given.must('uid'), given.must('new-uid'), work)),
+    ),
+  'user suspend': (store, given) => shown(asOperator(store).modifyUser(given.must('uid'), { suspended: true })),
+  'user enable': (store, given) => shown(asOperator(store).modifyUser(given.must('uid'), { suspended: false })),
   'user check': async (store, given, io) => {
     const wrong = await checkUser(store, given.must('uid'), given.has('fix'))
     for (const { bucket, what } of wrong)
@@ -188,7 +189,7 @@ const users = {
   'user stats': (store, given) => userStats(store, given.must('uid')),
   'user rm': (store, given, io) =>
     withObjectProgress(given, io, 'removing', (work) =>
-      removeUser(store, given.must('uid'), given.has('purge-data'), '--purge-data', work),
+      asOperator(store).removeUser(given.must('uid'), { isWanted: given.has('purge-data'), name: '--purge-data' }, work),
     ),
 } satisfies Partial<Record<Command, Handler>>
 

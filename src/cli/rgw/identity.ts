@@ -1,23 +1,21 @@
 // The handlers of `radosgw-admin key|role|subuser|caps ...`, which manage identities.
+
 import { parseJsonFile, SepiolaError } from '../../base/mod.ts'
 import {
   attach,
   attachedJson,
-  changeCaps,
   checkPolicy,
   checkSessionLength,
   providerJson,
   type Role,
-  removeSubuser,
-  removeSwiftKey,
   roleJson,
   type Store,
   type SubuserChange,
-  setSubuser,
   subuserNames,
   userJson,
 } from '../../rgw/mod.ts'
 import { attaching, scopeOf } from '../../rgw/service/admin/mod.ts'
+import { asOperator } from '../../rgw/service/identities/administration.ts'
 import type { ParsedFlags } from './flags.ts'
 import type { Command } from './usage.ts'
 
@@ -32,7 +30,7 @@ async function scope(store: Store, given: ParsedFlags): Promise<string> {
 }
 const readRole = async (store: Store, given: ParsedFlags): Promise<Role> => store.roles.info(role(given), await scope(store, given))
 async function updateRole(store: Store, given: ParsedFlags, change: (role: Role) => Role): Promise<void> {
-  await store.roles.update(role(given), change, await scope(store, given))
+  await asOperator(store).updateRole(await readRole(store, given), change)
 }
 /** A policy usually comes from "$(cat FILE)": it may have a byte order mark, and a syntax error should name its line. */
 function documentOf(given: ParsedFlags, flag: 'assume-role-policy-doc' | 'policy-doc'): string {
@@ -54,56 +52,60 @@ export const identity = {
   'key create': async (store, given) => {
     if (given.get('subuser') === undefined) {
       const key = { accessKey: given.get('access-key'), secretKey: given.get('secret-key') }
-      return userJson(await store.users.addKey(given.must('uid'), key))
+      return userJson(await asOperator(store).addKey(given.must('uid'), key))
     }
     const { uid, name } = subuser(given)
-    return userJson(await setSubuser(store, uid, name, keyOf(given), true))
+    return userJson(await asOperator(store).setSubuser(uid, name, keyOf(given), true))
   },
   'key rm': async (store, given) => {
     const key = given.get('access-key')
-    if (key !== undefined) return userJson(await store.users.removeKey(given.get('uid') ?? (await store.users.holder(key)), key))
+    if (key !== undefined) return userJson(await asOperator(store).removeKey(given.get('uid') ?? (await store.users.holder(key)), key))
     if (given.get('key-type') === 's3') throw new SepiolaError('EINVAL', 'missing --access-key: specify the S3 key to remove')
     const { uid, name } = subuser(given)
-    return userJson(await removeSwiftKey(store, uid, name))
+    return userJson(await asOperator(store).removeSwiftKey(uid, name))
   },
-  'caps add': async (store, given) => userJson(await changeCaps(store, given.must('uid'), given.must('caps'), true)),
-  'caps rm': async (store, given) => userJson(await changeCaps(store, given.must('uid'), given.must('caps'), false)),
+  'caps add': async (store, given) => userJson(await asOperator(store).changeCaps(given.must('uid'), given.must('caps'), true)),
+  'caps rm': async (store, given) => userJson(await asOperator(store).changeCaps(given.must('uid'), given.must('caps'), false)),
   'subuser create': async (store, given) => {
     const { uid, name } = subuser(given)
     const isNew = !(await store.users.info(uid)).subusers.some((one) => one.name === name)
     const key = isNew || asksForKey(given) ? keyOf(given) : {}
-    return userJson(await setSubuser(store, uid, name, { access: given.get('access'), ...key }))
+    return userJson(await asOperator(store).setSubuser(uid, name, { access: given.get('access'), ...key }))
   },
   'subuser modify': async (store, given) => {
     const { uid, name } = subuser(given)
-    return userJson(await setSubuser(store, uid, name, { access: given.get('access'), ...(asksForKey(given) && keyOf(given)) }, true))
+    return userJson(
+      await asOperator(store).setSubuser(uid, name, { access: given.get('access'), ...(asksForKey(given) && keyOf(given)) }, true),
+    )
   },
   'subuser rm': async (store, given) => {
     const { uid, name } = subuser(given)
-    return userJson(await removeSubuser(store, uid, name))
+    return userJson(await asOperator(store).removeSubuser(uid, name))
   },
   'user policy attach': async (store, given) => {
     const uid = given.must('uid')
-    await store.users.update(uid, await attaching(store, scopeOf(await store.users.info(uid)), given.must('policy-arn')))
+    await asOperator(store).updateUser(uid, await attaching(store, scopeOf(await store.users.info(uid)), given.must('policy-arn')))
   },
   'user policy detach': async (store, given) =>
-    void (await store.users.update(given.must('uid'), (user) => attach(user, given.must('policy-arn'), false))),
+    void (await asOperator(store).updateUser(given.must('uid'), (user) => attach(user, given.must('policy-arn'), false))),
   'user policy list attached': async (store, given) => attachedJson(await store.users.info(given.must('uid'))),
 
   'oidc-provider create': async (store, given) => {
     const clientId = given.get('client-id')
     const provider = { url: given.must('provider-url'), clientIds: clientId ? clientId.split(',') : [] }
-    return providerJson(await store.providers.create(provider, await scope(store, given)))
+    return providerJson(await asOperator(store).createProvider(await scope(store, given), provider))
   },
   'oidc-provider get': async (store, given) =>
     providerJson(await store.providers.info(given.must('provider-url'), await scope(store, given))),
   'oidc-provider list': async (store, given) => (await store.providers.list(await scope(store, given))).map((one) => providerJson(one)),
-  'oidc-provider rm': async (store, given) => store.providers.remove(given.must('provider-url'), await scope(store, given)),
+  'oidc-provider rm': async (store, given) => asOperator(store).removeProvider(await scope(store, given), given.must('provider-url')),
 
   'role create': async (store, given) => {
     const made = { name: role(given), trust: documentOf(given, 'assume-role-policy-doc'), path: given.get('path') }
     const [seconds, accountId] = [given.get('max-session-duration'), given.get('account-id')]
-    return roleJson(await store.roles.create({ ...made, accountId, maxSessionS: seconds === undefined ? undefined : Number(seconds) }))
+    return roleJson(
+      await asOperator(store).createRole({ ...made, accountId, maxSessionS: seconds === undefined ? undefined : Number(seconds) }),
+    )
   },
   'role get': async (store, given) => roleJson(await readRole(store, given)),
   'role list': async (store, given) => (await store.roles.list(given.get('path-prefix'), await scope(store, given))).map(roleJson),
@@ -111,7 +113,7 @@ export const identity = {
     const maxSessionS = checkSessionLength(Number(given.must('max-session-duration')))
     return updateRole(store, given, (one) => ({ ...one, maxSessionS }))
   },
-  'role rm': async (store, given) => store.roles.remove(role(given), await scope(store, given)),
+  'role rm': async (store, given) => asOperator(store).removeRole(await readRole(store, given)),
   'role policy attach': async (store, given) =>
     updateRole(store, given, await attaching(store, await scope(store, given), given.must('policy-arn'))),
   'role policy detach': (store, given) => updateRole(store, given, (one) => attach(one, given.must('policy-arn'), false)),

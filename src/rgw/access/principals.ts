@@ -18,6 +18,8 @@ export interface TokenInfo {
   readonly issuedMs: number
   /** The session tags that a chained session inherits. */
   readonly transitiveTags?: readonly Tag[] | undefined
+  /** Set if a service account with an expiry or a policy began the chain of sessions. */
+  readonly limitedOrigin?: { readonly expiresMs?: number | undefined } | undefined
   /** The ARN of the identity provider, for the session of a web identity. */
   readonly provider?: string | undefined
   /** That identity's claims, by PROVIDER:CLAIM in lower case. */

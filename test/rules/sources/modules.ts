@@ -96,7 +96,6 @@ export const modules: Readonly<Record<string, Module>> = {
     imports: [...COMMON, 'src/maps', 'src/librados'],
     publicFiles: [
       'access/accounts.ts',
-      'access/own-keys.ts',
       'access/policies/duplicate-keys.ts',
       'access/signatures/canonical.ts',
       'api/minio/encrypted-body.ts',
@@ -110,6 +109,9 @@ export const modules: Readonly<Record<string, Module>> = {
       'service/admin/open-store.ts',
       'service/admin/replication-status.ts',
       'service/callers/key-holder.ts',
+      'service/identities/administration.ts',
+      'service/identities/caller.ts',
+      'service/identities/permissions/minio.ts',
       'service/store.ts',
       'stored-format.ts',
       'workers/events/webhooks.ts',

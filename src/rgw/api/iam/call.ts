@@ -1,32 +1,23 @@
 // AWS's query protocol, which IAM, STS and SNS use: reads a call's form parameters, and builds its response or error document.
 
 import { SepiolaError } from '../../../base/mod.ts'
-import type { Requester } from '../../access/policies/policy.ts'
 import { S3Error, s3ErrorOf } from '../../common/errors.ts'
 import { ServiceError } from '../../common/service-error.ts'
-import type { ParsedRequest, Peer } from '../../http/request.ts'
+import type { ParsedRequest } from '../../http/request.ts'
 import type { S3Response } from '../../http/response.ts'
 import { type XmlNode, xmlDocument } from '../../http/xml/mod.ts'
-import type { Store } from '../../service/store.ts'
+import type { Caller } from '../../service/identities/caller.ts'
 import type { FetchJson } from '../../storage/identities/provider-keys.ts'
 import type { NameValue } from '../../storage/identities/records.ts'
-import type { User } from '../../storage/identities/users.ts'
 import type { Input } from './input.ts'
 
 /** An incoming call with its authenticated sender. */
-export interface ServiceRequest {
-  readonly id: string
+export interface ServiceRequest extends Omit<Caller, 'grant'> {
   /** From the form and from the query string. */
   readonly params: readonly (readonly [name: string, value: string])[]
-  readonly user: User
-  readonly requester: Requester
-  readonly peer: Peer
-  readonly headers: ReadonlyMap<string, string>
-  readonly region: string
-  readonly store: Store
   readonly fetchJson: FetchJson
 }
-export interface ServiceCall extends Omit<ServiceRequest, 'params'> {
+export interface ServiceCall extends Caller, Pick<ServiceRequest, 'fetchJson'> {
   readonly input: Input
 }
 

@@ -1,6 +1,9 @@
 // The entities of IAM: how a call finds a user, role or group in the caller's namespace, and which resource policies see it as.
+
 import { arnAccount, isAccountId, type Membership, membershipFor, scopeOf, userName, WEB_IDENTITY } from '../../access/accounts.ts'
 import { ServiceError } from '../../common/service-error.ts'
+import { asCaller } from '../../service/identities/administration.ts'
+import { refusalToReach } from '../../service/identities/guard.ts'
 import type { Group } from '../../storage/identities/groups.ts'
 import type { NameValue } from '../../storage/identities/records.ts'
 import type { Role } from '../../storage/identities/roles.ts'
@@ -58,18 +61,23 @@ export function membershipIn({ requester, store }: ServiceCall): Membership {
   return rootUid.startsWith(WEB_IDENTITY) || (requester.role && isAccountId(rootUid) && requester.rootUid === undefined) ? {} : membership
 }
 
+const ownerOfEntity = ({ accountId, rootUid, uid }: Entity): string | undefined => accountId ?? rootUid ?? uid
+/** The shared namespace holds several accounts. A listing has only the entities that the call's grant reaches. */
+export const inReach = <E extends Entity>(call: ServiceCall, entities: readonly E[]): E[] =>
+  entities.filter((entity) => refusalToReach(call, ownerOfEntity(entity)) === undefined)
+
 type Typed = { readonly type: string }
 export const entityArn = ({ type }: Typed, entity: Entity): string =>
   `arn:aws:iam::${arnAccount(entity)}:${type.toLowerCase()}${entity.path ?? '/'}${entity.name}`
 
 /** Names are unique across all paths, so a Deny on the ARN without the path also applies. */
 export function identityTarget(of: Typed, entity: Entity): Target {
-  const { name, uid, path, accountId, rootUid, tags, boundary } = entity
+  const { name, path, accountId, rootUid, tags, boundary } = entity
   return {
     arn: entityArn(of, entity),
     synonym: rootUid === undefined ? undefined : entityArn(of, { name, path }),
     alias: entityArn(of, { name, accountId }),
-    owner: accountId ?? rootUid ?? uid,
+    owner: ownerOfEntity(entity),
     tags,
     boundary,
   }
@@ -121,7 +129,7 @@ export const USER = identityType<IamUser>({
     return user && !isHidden ? withName(user) : undefined
   },
   list: async (call) => (await call.store.users.inScope(scopeIn(call))).map(withName),
-  save: ({ store }, { uid }, change) => store.users.update(uid, (user) => ({ ...user, ...change(withName(user)) })),
+  save: (call, { uid }, change) => asCaller(call).updateUser(uid, (user) => change(withName(user))),
 })
 
 export const ROLE = identityType<Role>({
@@ -134,14 +142,14 @@ export const ROLE = identityType<Role>({
   },
   find: (call, name) => call.store.roles.find(name, scopeIn(call)),
   list: (call) => call.store.roles.list('/', scopeIn(call)),
-  save: (call, { name }, change) => call.store.roles.update(name, (role) => ({ ...role, ...change(role) }) as Role, scopeIn(call)),
+  save: (call, found, change) => asCaller(call).updateRole(found, (role) => ({ ...role, ...change(role) }) as Role),
 })
 
 export const GROUP = identityType<Group>({
   type: 'Group',
   find: (call, name) => call.store.groups.find(scopeIn(call), name),
   list: (call) => call.store.groups.list(scopeIn(call)),
-  save: (call, { name }, change) => call.store.groups.update(scopeIn(call), name, (group) => ({ ...group, ...change(group) })),
+  save: (call, found, change) => asCaller(call).updateGroup(found, (group) => ({ ...group, ...change(group) })),
 })
 
 type Needs = ServiceOperation['needs']

@@ -1,10 +1,11 @@
 // IAM's operations on groups and their members.
 
 import type { XmlNode } from '../../http/xml/mod.ts'
+import { asCaller } from '../../service/identities/administration.ts'
 import type { Group } from '../../storage/identities/groups.ts'
 import { GROUPS_PER_USER_MAX } from '../../storage/identities/groups.ts'
 import type { ServiceCall, ServiceOperation, ServiceOperations } from './call.ts'
-import { entityArn, GROUP, type IamUser, identityTarget, onExisting, onList, onMoved, onNew, scopeIn, USER } from './entities.ts'
+import { entityArn, GROUP, type IamUser, identityTarget, inReach, onExisting, onList, onMoved, onNew, scopeIn, USER } from './entities.ts'
 import { deleteConflict, limitExceeded, PAGING, pageByName, time } from './responses.ts'
 import { userNode } from './users.ts'
 
@@ -33,7 +34,7 @@ export const groupOperations: ServiceOperations = {
     needs: onNew(GROUP),
     async run(call) {
       const given = { name: GROUP.nameIn(call), path: call.input.text('Path'), ...GROUP.membership(call) }
-      return { Group: groupNode(await call.store.groups.create(given)) }
+      return { Group: groupNode(await asCaller(call).createGroup(given)) }
     },
   },
   GetGroup: {
@@ -41,20 +42,20 @@ export const groupOperations: ServiceOperations = {
     needs,
     async run(call) {
       const group = await GROUP.read(call)
-      return { Group: groupNode(group), ...pageByName(call, 'Users', await membersOf(call, group), userNode) }
+      return { Group: groupNode(group), ...pageByName(call, 'Users', inReach(call, await membersOf(call, group)), userNode) }
     },
   },
   ListGroups: {
     takes: ['PathPrefix', ...PAGING],
     needs: onList('group'),
-    run: async (call) => pageByName(call, 'Groups', await GROUP.list(call), groupNode),
+    run: async (call) => pageByName(call, 'Groups', inReach(call, await GROUP.list(call)), groupNode),
   },
   UpdateGroup: {
     takes: ['GroupName', 'NewPath', 'NewGroupName'],
     needs: onMoved(GROUP),
     async run(call) {
-      const { input, store } = call
-      await store.groups.update(scopeIn(call), (await GROUP.read(call)).name, (group) => ({
+      const { input } = call
+      await asCaller(call).updateGroup(await GROUP.read(call), (group) => ({
         ...group,
         name: input.text('NewGroupName') ?? group.name,
         path: input.text('NewPath') ?? group.path,
@@ -66,7 +67,7 @@ export const groupOperations: ServiceOperations = {
     takes: ['GroupName'],
     needs,
     async run(call) {
-      await call.store.groups.remove(scopeIn(call), (await GROUP.read(call)).name, async (group) => {
+      await asCaller(call).removeGroup(await GROUP.read(call), async (group) => {
         if ((await membersOf(call, group)).length > 0) throw deleteConflict('Cannot delete entity, must remove users from group first.')
         if (group.policies.length > 0) throw deleteConflict('Cannot delete entity, must delete policies first.')
         if (group.attached.length > 0) throw deleteConflict('Cannot delete entity, must detach all policies first.')
@@ -79,10 +80,10 @@ export const groupOperations: ServiceOperations = {
     needs: onMembership,
     async run(call) {
       const { id } = await GROUP.read(call)
-      await call.store.users.update((await USER.read(call)).uid, async (user) => {
+      await asCaller(call).updateUser((await USER.read(call)).uid, async (user) => {
         const others = (await call.store.groups.ofUser(user)).map((group) => group.id).filter((one) => one !== id)
         if (others.length >= GROUPS_PER_USER_MAX) throw limitExceeded(`Cannot exceed quota for GroupsPerUser: ${GROUPS_PER_USER_MAX}`)
-        return { ...user, groups: [...others, id] }
+        return { groups: [...others, id] }
       })
       return undefined
     },
@@ -92,7 +93,7 @@ export const groupOperations: ServiceOperations = {
     needs: onMembership,
     async run(call) {
       const { id } = await GROUP.read(call)
-      await call.store.users.update((await USER.read(call)).uid, (user) => ({ ...user, groups: user.groups?.filter((one) => one !== id) }))
+      await asCaller(call).updateUser((await USER.read(call)).uid, (user) => ({ groups: user.groups?.filter((one) => one !== id) }))
       return undefined
     },
   },

@@ -1,11 +1,13 @@
 // IAM's operations on managed policies and their versions.
+
 import { ServiceError } from '../../common/service-error.ts'
 import type { XmlNode } from '../../http/xml/mod.ts'
+import { asCaller } from '../../service/identities/administration.ts'
 import type { ManagedPolicy, PolicyVersion } from '../../storage/identities/managed-policies.ts'
 import { VERSIONS_MAX } from '../../storage/identities/managed-policies.ts'
 import { POLICIES_MAX, policySize } from '../../storage/identities/records.ts'
 import { listOf, type ServiceCall, type ServiceOperations } from './call.ts'
-import { creating, GROUP, type Identity, identityTarget, membershipIn, onExisting, onList, ROLE, scopeIn, USER } from './entities.ts'
+import { creating, GROUP, type Identity, identityTarget, inReach, membershipIn, onExisting, onList, ROLE, USER } from './entities.ts'
 import { type CataloguePolicy, customerManaged, listPolicies, ownPolicy, POLICY } from './policy-catalogue.ts'
 import { deleteConflict, isBelow, limitExceeded, PAGING, page, pageByName, selectPage, time } from './responses.ts'
 import { tagOperations, tagsNode, withNewTags } from './tags.ts'
@@ -77,7 +79,7 @@ export const managedPolicyOperations: ServiceOperations = {
     needs: async (call, action) => creating(call, action, identityTarget(POLICY, newPolicy(call))),
     async run(call) {
       const content = { document: documentIn(call), description: call.input.text('Description') ?? '', tags: withNewTags(call) }
-      const policy = await call.store.policies.create({ ...newPolicy(call), ...content })
+      const policy = await asCaller(call).createPolicy({ ...newPolicy(call), ...content })
       return { Policy: { ...policyNode(customerManaged(policy), []), Tags: tagsNode(policy.tags) } }
     },
   },
@@ -97,7 +99,7 @@ export const managedPolicyOperations: ServiceOperations = {
       const { input } = call
       const [policies, holders] = await Promise.all([listPolicies(call), holdersIn(call)])
       const usage = input.text('PolicyUsageFilter')
-      const wanted = policies
+      const wanted = inReach(call, policies)
         .filter(({ isBuiltIn }) => input.text('Scope') !== (isBuiltIn ? 'Local' : 'AWS'))
         .filter(({ arn }) => (usage === undefined && !input.flag('OnlyAttached')) || usersOf(holders, arn, usage).length > 0)
       return pageByName(call, 'Policies', wanted, (policy) => policyNode(policy, holders))
@@ -109,7 +111,7 @@ export const managedPolicyOperations: ServiceOperations = {
     async run(call) {
       const { input } = call
       const found = usersOf(await holdersIn(call), (await POLICY.read(call)).arn, input.text('PolicyUsageFilter'))
-      const wanted = found.filter((one) => isBelow(call, one) && one.type === (input.text('EntityFilter') ?? one.type))
+      const wanted = inReach(call, found).filter((one) => isBelow(call, one) && one.type === (input.text('EntityFilter') ?? one.type))
       const { shown, end } = selectPage(call, wanted, ({ type, name }) => `${type} ${name}`)
       const nodes = (type: Holder['type']): XmlNode =>
         listOf(shown.filter((one) => one.type === type).map(({ name, id }) => ({ [`${type}Name`]: name, [`${type}Id`]: id })))
@@ -120,9 +122,9 @@ export const managedPolicyOperations: ServiceOperations = {
     takes: ['PolicyArn'],
     needs,
     async run(call) {
-      const { name, arn } = await ownPolicy(call)
-      await call.store.policies.remove(scopeIn(call), name, async ({ versions }) => {
-        if (usersOf(await holdersIn(call), arn).length > 0) throw deleteConflict('Cannot delete a policy attached to entities.')
+      const policy = await ownPolicy(call)
+      await asCaller(call).removePolicy(policy, async ({ versions }) => {
+        if (usersOf(await holdersIn(call), policy.arn).length > 0) throw deleteConflict('Cannot delete a policy attached to entities.')
         if (versions.length > 1)
           throw deleteConflict('This policy has more than one version. Delete all versions except the default version first.')
       })

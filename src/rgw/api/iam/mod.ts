@@ -1,13 +1,13 @@
 // The IAM, STS and SNS APIs, served on the S3 endpoint. Every call follows the same steps: find the operation, decode its parameters, check
 // its permissions, and run it.
+
 import { quote } from '../../access/policies/policy-error.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import type { S3Response } from '../../http/response.ts'
-import { refusalToManage } from '../../service/identities/guard.ts'
+import { permitIam } from '../../service/identities/permissions/iam.ts'
 import { accountOperations } from './account.ts'
-import { accessDenied, authorize, hasCapability } from './authorize.ts'
+import { questionOf } from './authorize.ts'
 import { answerOf, errorOf, type ServiceCall, type ServiceOperation, type ServiceRequest } from './call.ts'
-import { USER } from './entities.ts'
 import { groupOperations } from './groups.ts'
 import { decodeInput } from './input.ts'
 import { managedPolicyOperations } from './managed-policies.ts'
@@ -44,13 +44,6 @@ export const servedOperations: ReadonlyMap<string, ServedOperation> = new Map([
   ...served('sns', snsOperations),
 ])
 
-/** Refuses a change to a user that has more rights than the caller. @throws ServiceError AccessDenied. */
-async function guardUser(call: ServiceCall, name: string): Promise<void> {
-  const target = /^(?:Get|List|CreateUser)/.test(name) ? undefined : await USER.find(call, USER.nameIn(call))
-  const reason = target && refusalToManage(call, target, !call.requester.role && hasCapability(call, `iam:${name}`))
-  if (reason) throw accessDenied(call, `iam:${name}`, '*', { reason, cause: `because ${reason}` })
-}
-
 /** Serves a call. @throws internal errors of the gateway. */
 export async function serveCall({ params, ...request }: ServiceRequest): Promise<S3Response> {
   const [named, versioned] = ['Action', 'Version'].map((wanted) => params.find(([key]) => key === wanted))
@@ -63,9 +56,8 @@ export async function serveCall({ params, ...request }: ServiceRequest): Promise
     if (request.requester.uid === undefined && name !== 'AssumeRoleWithWebIdentity')
       throw new ServiceError('MissingAuthenticationToken', 'The request is not signed. Sign it with an access key.', 403)
     const rest = params.filter((param) => param !== named && param !== versioned)
-    const call = { ...request, input: decodeInput(name, operation.shape, operation.takes, rest) }
-    for (const permission of await operation.needs(call, `${operation.service}:${name}`)) authorize(call, permission)
-    if (operation.takes.includes('UserName')) await guardUser(call, name)
+    const call: ServiceCall = { ...request, grant: undefined, input: decodeInput(name, operation.shape, operation.takes, rest) }
+    for (const permission of await operation.needs(call, `${operation.service}:${name}`)) permitIam(call, questionOf(call, permission))
     return answerOf(name, namespace, request.id, await operation.run(call))
   } catch (error) {
     return errorOf(error, namespace, request.id)

@@ -1,7 +1,9 @@
 // The managed policies that a caller can see: the built-in policies, and the customer-managed policies of the caller's namespace.
+
 import { builtInPolicies } from '../../access/policies/built-in.ts'
 import { sha256Hex } from '../../access/signatures/canonical.ts'
 import { ServiceError } from '../../common/service-error.ts'
+import { asCaller } from '../../service/identities/administration.ts'
 import { type ManagedPolicy, policyArn } from '../../storage/identities/managed-policies.ts'
 import type { ServiceCall } from './call.ts'
 import { type EntityType, identityTarget, membershipIn, scopeIn } from './entities.ts'
@@ -71,7 +73,6 @@ export const POLICY: EntityType<PolicyChange, CataloguePolicy> = {
   },
   read: (call) => readPolicy(call, call.input.required('PolicyArn')),
   async update(call, change) {
-    const { name } = await ownPolicy(call)
-    await call.store.policies.update(scopeIn(call), name, (policy) => ({ ...policy, ...change(customerManaged(policy)) }))
+    await asCaller(call).updatePolicy(await ownPolicy(call), (policy) => ({ ...policy, ...change(customerManaged(policy)) }))
   },
 }

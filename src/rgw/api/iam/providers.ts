@@ -1,5 +1,7 @@
 // IAM's operations on OpenID Connect providers. A provider in the shared namespace has no account.
+
 import { ServiceError } from '../../common/service-error.ts'
+import { asCaller } from '../../service/identities/administration.ts'
 import { listedClientIds, NO_CLIENT_ID, type Provider, providerName, providerNameIn } from '../../storage/identities/providers.ts'
 import { listOf, type ServiceCall, type ServiceOperations, type Target } from './call.ts'
 import { creating, type EntityType, onExisting, onList, scopeIn } from './entities.ts'
@@ -34,7 +36,7 @@ const PROVIDER: EntityType<Pick<Provider, 'clientIds' | 'thumbprints' | 'tags'>,
   },
   async update(call, change) {
     const { url } = await PROVIDER.read(call)
-    await call.store.providers.update(url, (provider) => ({ ...provider, ...change(provider) }), scopeIn(call))
+    await asCaller(call).updateProvider(scopeIn(call), url, (provider) => ({ ...provider, ...change(provider) }))
   },
 }
 const needs = onExisting(PROVIDER)
@@ -45,9 +47,9 @@ export const providerOperations: ServiceOperations = {
     takes: ['Url', 'ClientIDList', 'ThumbprintList', 'Tags'],
     needs: async (call, action) => creating(call, action, targetOf(call, call.input.required('Url'))),
     async run(call) {
-      const { input, store } = call
+      const { input } = call
       const lists = { clientIds: input.list('ClientIDList'), thumbprints: input.list('ThumbprintList'), tags: withNewTags(call) }
-      const provider = await store.providers.create({ url: input.required('Url'), ...lists }, scopeIn(call))
+      const provider = await asCaller(call).createProvider(scopeIn(call), { url: input.required('Url'), ...lists })
       return { [ARN]: arnOf(call, provider.url), Tags: tagsNode(provider.tags) }
     },
   },
@@ -72,7 +74,7 @@ export const providerOperations: ServiceOperations = {
   DeleteOpenIDConnectProvider: {
     takes: [ARN],
     needs,
-    run: async (call) => void (await call.store.providers.remove((await PROVIDER.read(call)).url, scopeIn(call))),
+    run: async (call) => void (await asCaller(call).removeProvider(scopeIn(call), (await PROVIDER.read(call)).url)),
   },
   AddClientIDToOpenIDConnectProvider: {
     takes: [ARN, 'ClientID'],

@@ -1,11 +1,13 @@
 // IAM's operations on roles.
+
 import { arnAccount, type Membership } from '../../access/accounts.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import type { XmlNode } from '../../http/xml/mod.ts'
+import { asCaller } from '../../service/identities/administration.ts'
 import { checkPolicy } from '../../storage/identities/records.ts'
 import type { Role } from '../../storage/identities/roles.ts'
 import type { ServiceCall, ServiceOperations } from './call.ts'
-import { entityArn, onExisting, onList, onNew, ROLE, scopeIn } from './entities.ts'
+import { entityArn, inReach, onExisting, onList, onNew, ROLE, scopeIn } from './entities.ts'
 import { boundaryNode } from './policies.ts'
 import { boundaryIn } from './policy-catalogue.ts'
 import { PAGING, pageByName, time } from './responses.ts'
@@ -25,7 +27,7 @@ const roleNode = (role: Role): XmlNode => ({
 })
 
 async function update(call: ServiceCall, change: (role: Role) => Partial<Role>): Promise<Role> {
-  return call.store.roles.update((await ROLE.read(call)).name, (role) => ({ ...role, ...change(role) }), scopeIn(call))
+  return asCaller(call).updateRole(await ROLE.read(call), (role) => ({ ...role, ...change(role) }))
 }
 const updateSettings = (call: ServiceCall): Promise<Role> =>
   update(call, (role) => ({
@@ -53,7 +55,7 @@ export const roleOperations: ServiceOperations = {
     async run(call) {
       const { input } = call
       await checkUnique(call)
-      const role = await call.store.roles.create({
+      const role = await asCaller(call).createRole({
         name: ROLE.nameIn(call),
         trust: input.required('AssumeRolePolicyDocument'),
         path: input.text('Path'),
@@ -70,7 +72,7 @@ export const roleOperations: ServiceOperations = {
   ListRoles: {
     takes: ['PathPrefix', ...PAGING],
     needs: onList('role'),
-    run: async (call) => pageByName(call, 'Roles', await ROLE.list(call), roleNode),
+    run: async (call) => pageByName(call, 'Roles', inReach(call, await ROLE.list(call)), roleNode),
   },
   UpdateRole: { takes: ['RoleName', 'Description', 'MaxSessionDuration'], needs, run: (call) => updateSettings(call).then(() => ({})) },
   UpdateRoleDescription: {
@@ -86,6 +88,6 @@ export const roleOperations: ServiceOperations = {
   DeleteRole: {
     takes: ['RoleName'],
     needs,
-    run: async (call) => void (await call.store.roles.remove((await ROLE.read(call)).name, scopeIn(call))),
+    run: async (call) => void (await asCaller(call).removeRole(await ROLE.read(call))),
   },
 }

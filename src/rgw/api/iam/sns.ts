@@ -1,16 +1,18 @@
 // The SNS operations that manage the topics of bucket notifications: those of radosgw, and tags.
+
 import { SepiolaError } from '../../../base/mod.ts'
 import { accountIdOf, scopeOf } from '../../access/accounts.ts'
 import { refusalMessage } from '../../access/refusals.ts'
 import { isCode } from '../../common/errors.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import type { XmlNode } from '../../http/xml/mod.ts'
+import { accessDenied } from '../../service/identities/permissions/iam.ts'
 import type { NameValue } from '../../storage/identities/records.ts'
 import { uniqueIdOf } from '../../storage/identities/users.ts'
 import { checkAttributes } from '../../workers/events/mod.ts'
 import { isOwnTopic, type TopicUse, topicOwnerOf, topicRefusal, topicResource } from '../../workers/events/topic-access.ts'
 import { isOwnedBy, resolveTopicArn, splitTopicName, storedTopicName, type Topic, topicArn } from '../../workers/events/topics.ts'
-import { accessDenied, questionOf } from './authorize.ts'
+import { questionOf } from './authorize.ts'
 import { listOf, type ServiceCall, type ServiceOperation, type ServiceOperations } from './call.ts'
 import { TAGS_MAX, tagNode } from './tags.ts'
 

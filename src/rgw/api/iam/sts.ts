@@ -1,4 +1,5 @@
 // STS operations, which issue temporary credentials for the caller or for a role that the caller can assume.
+
 import { accountIdOf, arnAccount, scopeOf, WEB_IDENTITY } from '../../access/accounts.ts'
 import { claimKeys, sessionClaims } from '../../access/policies/condition-keys.ts'
 import { userIdOf } from '../../access/policies/global-keys.ts'
@@ -6,6 +7,7 @@ import type { Requester } from '../../access/policies/policy.ts'
 import { arnOf, ownerIdOf, sessionArn } from '../../access/principals.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import type { XmlNode } from '../../http/xml/mod.ts'
+import { asCaller } from '../../service/identities/administration.ts'
 import { providerArn, providerName } from '../../storage/identities/providers.ts'
 import { checkPolicy } from '../../storage/identities/records.ts'
 import type { Role } from '../../storage/identities/roles.ts'
@@ -24,9 +26,8 @@ const ROLE_S = 3600
 /** The maximum duration of a session that is created by role chaining. */
 const CHAINED_MAX_S = 3600
 
-async function credentialsNode({ store }: ServiceCall, identity: Omit<Session, 'expiresMs'>, seconds: number): Promise<XmlNode> {
-  const expiresMs = store.context.env.clock.now() + seconds * 1000
-  const { accessKey, secretKey, token } = await store.sessions.issue({ ...identity, expiresMs })
+async function credentialsNode(call: ServiceCall, identity: Omit<Session, 'expiresMs'>, seconds: number): Promise<XmlNode> {
+  const { accessKey, secretKey, token, expiresMs } = await asCaller(call).openSession(identity, seconds)
   return { AccessKeyId: accessKey, SecretAccessKey: secretKey, SessionToken: token, Expiration: new Date(expiresMs).toISOString() }
 }
 

@@ -1,12 +1,13 @@
 // IAM's operations on users and their access keys.
+
 import { arnOf } from '../../access/principals.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import type { XmlNode } from '../../http/xml/mod.ts'
+import { asCaller } from '../../service/identities/administration.ts'
 import { newEntityId } from '../../storage/identities/records.ts'
 import type { AccessKey, User } from '../../storage/identities/users.ts'
-import { accessDenied } from './authorize.ts'
-import type { ServiceCall, ServiceOperation, ServiceOperations } from './call.ts'
-import { type IamUser, onExisting, onList, onMoved, onNew, scopeIn, USER, withName } from './entities.ts'
+import type { ServiceCall, ServiceOperations } from './call.ts'
+import { type IamUser, inReach, onExisting, onList, onMoved, onNew, scopeIn, USER, withName } from './entities.ts'
 import { boundaryNode } from './policies.ts'
 import { boundaryIn } from './policy-catalogue.ts'
 import { deleteConflict, noSuchEntity, PAGING, page, pageByName, time } from './responses.ts'
@@ -46,13 +47,6 @@ async function ordinaryUser(call: ServiceCall): Promise<IamUser> {
 }
 
 const needs = onExisting(USER)
-/** A service account with an expiry or a policy could otherwise obtain a key without these limits. */
-const needsUnlimitedKey: ServiceOperation['needs'] = async (call, action) => {
-  const service = call.user.keys.find(({ accessKey }) => accessKey === call.requester.serviceAccount)?.service
-  if (service?.expiresMs === undefined && service?.policy === undefined) return needs(call, action)
-  const reason = 'a service account with an expiry or a policy cannot create or activate access keys'
-  throw accessDenied(call, action, '*', { reason, cause: `because ${reason}` })
-}
 
 export const userOperations: ServiceOperations = {
   ...tagOperations(USER),
@@ -63,7 +57,7 @@ export const userOperations: ServiceOperations = {
       const name = USER.nameIn(call)
       const settings = { path: call.input.text('Path'), tags: withNewTags(call), boundary: await boundaryIn(call) }
       const identity = { uid: await newUid(call, name), displayName: name, ...USER.membership(call) }
-      return { User: userNode(withName(await call.store.users.create({ ...identity, ...settings, keyless: true }))) }
+      return { User: userNode(withName(await asCaller(call).createUser({ ...identity, ...settings, keyless: true }))) }
     },
   },
   GetUser: { takes: ['UserName'], needs, run: async (call) => ({ User: userNode(await USER.read(call)) }) },
@@ -71,7 +65,7 @@ export const userOperations: ServiceOperations = {
     takes: ['PathPrefix', ...PAGING],
     needs: onList('user'),
     async run(call) {
-      const users = (await USER.list(call)).filter(({ accountRoot }) => !accountRoot)
+      const users = inReach(call, await USER.list(call)).filter(({ accountRoot }) => !accountRoot)
       return pageByName(call, 'Users', users, userNode)
     },
   },
@@ -79,11 +73,11 @@ export const userOperations: ServiceOperations = {
     takes: ['UserName', 'NewPath', 'NewUserName'],
     needs: onMoved(USER),
     async run(call) {
-      const { users } = call.store
+      const admin = asCaller(call)
       const user = await ordinaryUser(call)
       const [name = user.name, path] = [call.input.text('NewUserName'), call.input.text('NewPath')]
-      const { uid } = name === user.name ? user : await users.setName(user.uid, name)
-      if (path !== undefined) await users.update(uid, (current) => ({ ...current, path }))
+      const { uid } = name === user.name ? user : await admin.setUserName(user.uid, name)
+      if (path !== undefined) await admin.updateUser(uid, () => ({ path }))
       return undefined
     },
   },
@@ -97,16 +91,16 @@ export const userOperations: ServiceOperations = {
       if (user.attached.length > 0) throw deleteConflict('Cannot delete entity, must detach all policies first.')
       if ((await call.store.groups.ofUser(user)).length > 0)
         throw deleteConflict('Cannot delete entity, must remove users from group first.')
-      await call.store.users.rm(user.uid)
+      await asCaller(call).removeEmptyUser(user.uid)
       return undefined
     },
   },
   CreateAccessKey: {
     takes: ['UserName'],
-    needs: needsUnlimitedKey,
+    needs,
     async run(call) {
       const user = await USER.read(call)
-      const key = (await call.store.users.addKey(user.uid)).keys.at(-1) as AccessKey
+      const key = (await asCaller(call).addKey(user.uid)).keys.at(-1) as AccessKey
       return { AccessKey: { ...keyNode(user, key), SecretAccessKey: key.secretKey } }
     },
   },
@@ -126,20 +120,18 @@ export const userOperations: ServiceOperations = {
   },
   UpdateAccessKey: {
     takes: ['UserName', 'AccessKeyId', 'Status'],
-    needs: needsUnlimitedKey,
+    needs,
     async run(call) {
       const [accessKey, status] = [call.input.required('AccessKeyId'), call.input.required('Status')]
       if (status !== 'Active' && status !== 'Inactive') throw new ServiceError('ValidationError', 'Status must be Active or Inactive.')
-      await call.store.users.update((await USER.read(call)).uid, (user) => {
-        if (!user.keys.some((key) => key.accessKey === accessKey)) throw noSuchEntity('access key', accessKey)
-        return { ...user, keys: user.keys.map((key) => (key.accessKey === accessKey ? { ...key, inactive: status === 'Inactive' } : key)) }
-      })
+      const missing = (): Error => noSuchEntity('access key', accessKey)
+      await asCaller(call).updateKey((await USER.read(call)).uid, accessKey, missing, () => ({ inactive: status === 'Inactive' }))
       return undefined
     },
   },
   DeleteAccessKey: {
     takes: ['UserName', 'AccessKeyId'],
     needs,
-    run: async (call) => void (await call.store.users.removeKey((await USER.read(call)).uid, call.input.required('AccessKeyId'))),
+    run: async (call) => void (await asCaller(call).removeKey((await USER.read(call)).uid, call.input.required('AccessKeyId'))),
   },
 }

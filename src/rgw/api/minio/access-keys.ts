@@ -1,16 +1,18 @@
 // `mc admin accesskey` and `mc admin user svcacct`: service accounts. As in MinIO, a user can create, list and remove its own without a
 // policy, but needs a permission to change them.
+
 import { scopeOf } from '../../access/accounts.ts'
 import { quote } from '../../access/policies/policy-error.ts'
 import { isCode } from '../../common/errors.ts'
 import { isObject } from '../../common/json.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import type { S3Response } from '../../http/response.ts'
+import { asCaller } from '../../service/identities/administration.ts'
 import { mergedPolicy, policyFromMinio } from '../../service/identities/minio-dialect.ts'
+import { iamKeyActions, isPermitted, type KeyAction, type Need, permit } from '../../service/identities/permissions/minio.ts'
 import { checkPolicy } from '../../storage/identities/records.ts'
 import type { AccessKey, ServiceAccount, User } from '../../storage/identities/users.ts'
 import { Account, noSuch } from './account.ts'
-import { isPermitted, type Need, permit, refuseIfLimited } from './authorize.ts'
 import {
   type AdminCall,
   type AdminOperations,
@@ -28,17 +30,9 @@ import { checkAccessKey, checkSecretKey } from './users.ts'
 type ServiceKey = AccessKey & { readonly service: ServiceAccount }
 const serviceKeys = ({ keys }: User): ServiceKey[] => keys.filter((key): key is ServiceKey => key.service !== undefined)
 
-const iamActions = {
-  CreateServiceAccount: 'CreateAccessKey',
-  ListServiceAccounts: 'ListAccessKeys',
-  RemoveServiceAccount: 'DeleteAccessKey',
-  UpdateServiceAccount: 'UpdateAccessKey',
-}
-type Action = keyof typeof iamActions
-
-function needFor(call: AdminCall, action: Action, user: User | undefined): Need {
+function needFor(call: AdminCall, action: KeyAction, user: User | undefined): Need {
   const isOwn = user?.uid === call.requester.uid && !call.requester.role && action !== 'UpdateServiceAccount'
-  return { action, isOwn, iam: [new Account(call).onUser(iamActions[action], '', user)] }
+  return { action, isOwn, iam: [new Account(call).onUser(iamKeyActions[action], '', user)] }
 }
 
 /** Returns the named user, or the caller for an empty name. */
@@ -52,7 +46,7 @@ const noSuchKey = (accessKey: string): ServiceError =>
   new ServiceError('XMinioInvalidIAMCredentials', `The service account ${quote(accessKey)} does not exist.`, 404)
 
 /** Authorizes a call for the key in the parameter accessKey. A caller without the permission cannot tell whether another user's key exists. */
-async function namedKey(call: AdminCall, action: Action): Promise<{ readonly user: User; readonly key: ServiceKey }> {
+async function namedKey(call: AdminCall, action: KeyAction): Promise<{ readonly user: User; readonly key: ServiceKey }> {
   const accessKey = required(call, 'accessKey')
   const user = await new Account(call).holderOf(accessKey)
   const key = user && serviceKeys(user).find((one) => one.accessKey === accessKey)
@@ -98,8 +92,7 @@ const settingsOf = ({ store }: AdminCall, { name, description, policy, expiratio
 })
 
 async function create(call: AdminCall): Promise<S3Response> {
-  const { users, context } = call.store
-  refuseIfLimited(call)
+  const { context } = call.store
   const text = 'string'
   const shape = {
     targetUser: text,
@@ -114,13 +107,12 @@ async function create(call: AdminCall): Promise<S3Response> {
   const user = await parentNamed(call, given.targetUser ?? '')
   permit(call, needFor(call, 'CreateServiceAccount', user))
   if (!user) throw noSuch('User', given.targetUser ?? '')
-  new Account(call).checkManageable(user)
   const random = (bytes: number, encoding: BufferEncoding): string => Buffer.from(context.env.random.bytes(bytes)).toString(encoding)
   const accessKey = checkAccessKey(given.accessKey || random(10, 'hex').toUpperCase())
   const secretKey = checkSecretKey(given.secretKey || random(30, 'base64url'))
   const service = { name: '', description: '', ...settingsOf(call, { ...given, description: given.description || given.comment }) }
   try {
-    await users.addKey(user.uid, { accessKey, secretKey, service })
+    await asCaller(call).addKey(user.uid, { accessKey, secretKey, service })
   } catch (error) {
     // The store's message names the other user.
     if (!isCode(error, 'EEXIST')) throw error
@@ -131,8 +123,6 @@ async function create(call: AdminCall): Promise<S3Response> {
 
 async function update(call: AdminCall): Promise<S3Response> {
   const { user, key } = await namedKey(call, 'UpdateServiceAccount')
-  refuseIfLimited(call)
-  new Account(call).checkManageable(user)
   const text = 'string'
   const shape = { newSecretKey: text, newStatus: text, newName: text, newDescription: text, newExpiration: text, newPolicy: 'any' } as const
   const given = await decryptFields(call, shape)
@@ -143,11 +133,10 @@ async function update(call: AdminCall): Promise<S3Response> {
     ...(given.newSecretKey ? { secretKey: checkSecretKey(given.newSecretKey) } : {}),
     ...(status ? { inactive: status === 'off' || status === 'disabled' } : {}),
   }
-  await call.store.users.update(user.uid, (current) => {
-    const before = serviceKeys(current).find(({ accessKey }) => accessKey === key.accessKey)
-    if (!before) throw noSuchKey(key.accessKey)
-    const after = { ...before, ...changes, service: { ...before.service, ...settings } }
-    return { ...current, keys: current.keys.map((one) => (one === before ? after : one)) }
+  const missing = (): Error => noSuchKey(key.accessKey)
+  await asCaller(call).updateKey(user.uid, key.accessKey, missing, ({ service }) => {
+    if (!service) throw missing()
+    return { ...changes, service: { ...service, ...settings } }
   })
   return { status: 204 }
 }
@@ -226,8 +215,7 @@ export const accessKeyOperations: AdminOperations = {
     takes: ['accessKey'],
     async run(call) {
       const { user, key } = await namedKey(call, 'RemoveServiceAccount')
-      new Account(call).checkManageable(user)
-      await call.store.users.removeKey(user.uid, key.accessKey)
+      await asCaller(call).removeKey(user.uid, key.accessKey)
       return { status: 204 }
     },
   },

@@ -4,11 +4,11 @@ import { arnAccount, type Membership, membershipFor, scopeOf, userName } from '.
 import { builtInPolicies, MINIO_POLICY } from '../../access/policies/built-in.ts'
 import { quote } from '../../access/policies/policy-error.ts'
 import { ServiceError } from '../../common/service-error.ts'
+import type { IamEquivalent } from '../../service/identities/permissions/minio.ts'
 import type { Store } from '../../service/store.ts'
 import type { Group } from '../../storage/identities/groups.ts'
 import { defaultDocument, type ManagedPolicy, policyArn } from '../../storage/identities/managed-policies.ts'
 import type { User } from '../../storage/identities/users.ts'
-import { type IamEquivalent, isAdministrator } from './authorize.ts'
 import type { AdminCall } from './call.ts'
 
 /** A built-in or customer-managed policy. */
@@ -97,15 +97,6 @@ export class Account {
     const isNamed = (one: User): boolean =>
       this.isRoot(one) ? one.keys.some((key) => key.accessKey === name && !key.service) : userName(one) === name
     return user && isNamed(user) ? user : undefined
-  }
-
-  /** A policy must not lead to the credentials of a user whose permissions come from outside policies. @throws ServiceError. */
-  checkManageable(user: User): void {
-    const { requester } = this.#call
-    const isCaller = user.uid === requester.uid && !requester.role
-    const hasGatewayRights = user.admin || user.caps.length > 0
-    if (isCaller || (hasGatewayRights ? requester.admin : !this.isRoot(user) || isAdministrator(requester))) return
-    throw notAllowed(`The user ${quote(this.nameOf(user))} is an administrator. Only an administrator can change it or its access keys.`)
   }
 
   async findGroup(name: string): Promise<Group | undefined> {

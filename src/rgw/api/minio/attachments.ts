@@ -1,10 +1,12 @@
 // `mc admin policy attach`, `detach` and `entities`, and `set` of older versions of mc: the managed policies of users and groups.
+
 import { userName } from '../../access/accounts.ts'
 import { ServiceError } from '../../common/service-error.ts'
+import { asCaller } from '../../service/identities/administration.ts'
+import { permit } from '../../service/identities/permissions/minio.ts'
 import type { Group } from '../../storage/identities/groups.ts'
 import type { User } from '../../storage/identities/users.ts'
 import { Account, noSuch, policyName } from './account.ts'
-import { permit } from './authorize.ts'
 import {
   type AdminCall,
   type AdminOperation,
@@ -33,11 +35,9 @@ interface Subject {
 
 /** Changes the policies of a user or group. @returns the names of the policies that were attached or detached. */
 async function changePolicies(call: AdminCall, { kind, name }: Subject, verb: Verb, names: readonly string[]): Promise<string[]> {
-  const { users, groups } = call.store
   const account = new Account(call)
   const holder = await (kind === 'User' ? account.findUser(name) : account.findGroup(name))
   if (!holder) throw noSuch(kind, name)
-  if ('uid' in holder) account.checkManageable(holder)
   const wanted: string[] = []
   for (const one of new Set(names)) {
     const arn = holder.attached.find((attached) => policyName(attached) === one) ?? (await account.findPolicy(one))?.arn
@@ -60,7 +60,7 @@ async function changePolicies(call: AdminCall, { kind, name }: Subject, verb: Ve
     changed = [...added, ...removed].map(policyName)
     return { ...current, attached }
   }
-  await ('uid' in holder ? users.update(holder.uid, change) : groups.update(account.scope, name, change))
+  await ('uid' in holder ? asCaller(call).updateUser(holder.uid, change) : asCaller(call).updateGroup(holder, change))
   return changed
 }
 

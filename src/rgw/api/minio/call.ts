@@ -1,34 +1,25 @@
 // A call of MinIO's admin API: its parameters, its JSON body and its responses.
+
 import { utf8 } from '../../../base/mod.ts'
-import type { Requester } from '../../access/policies/policy.ts'
 import { quote } from '../../access/policies/policy-error.ts'
 import { DEPTH_MAX, isObject, isShallow } from '../../common/json.ts'
 import type { RgwRados } from '../../common/rados.ts'
 import { ServiceError } from '../../common/service-error.ts'
-import { type ParsedRequest, type Peer, strictText } from '../../http/request.ts'
+import { type ParsedRequest, strictText } from '../../http/request.ts'
 import type { S3Response } from '../../http/response.ts'
-import type { Store } from '../../service/store.ts'
-import type { User } from '../../storage/identities/users.ts'
+import type { Caller } from '../../service/identities/caller.ts'
 import type { KeyOwner } from './derived-keys.ts'
 import { ARGON2_AES, decryptBody, encryptBody, PBKDF2_AES } from './encrypted-body.ts'
 import { isFromMadmin } from './paths.ts'
 
-export interface AdminCall extends Pick<ParsedRequest, 'query' | 'headers'> {
-  readonly id: string
+export interface AdminCall extends Caller, Pick<ParsedRequest, 'query'> {
   readonly body: Uint8Array
-  readonly user: User
-  readonly requester: Requester
   /** The access key that signed the request. */
   readonly accessKey: string
   readonly keyOwner: KeyOwner
-  readonly peer: Peer
-  readonly region: string
-  readonly store: Store
   readonly monitors: Pick<RgwRados, 'monCommand'>
   /** The start of the gateway, on the monotonic clock. */
   readonly startedMs: number
-  /** Whether an access decision has been made. A call that ends without one fails. */
-  decided: boolean
 }
 
 export interface AdminOperation {

@@ -1,15 +1,17 @@
 // `mc admin info`, `mc quota`, and the usage that `mc stat` shows for a bucket. Figures cover the buckets of the caller's account, and each
 // OSD is shown as a drive.
+
 import { fromUtf8, version } from '../../../base/mod.ts'
 import { splitBucketName, storedBucketName, tenantOf } from '../../access/accounts.ts'
 import { isContainerName } from '../../common/bucket-names.ts'
 import { S3Error } from '../../common/errors.ts'
 import type { S3Response } from '../../http/response.ts'
+import { changeBucketQuota } from '../../service/admin/quotas.ts'
+import { permit, permitOperator } from '../../service/identities/permissions/minio.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import { NO_QUOTA, quotaOf } from '../../storage/identities/quota.ts'
 import { webhookArn } from '../../workers/events/webhooks.ts'
 import { Account } from './account.ts'
-import { accessDenied, permit } from './authorize.ts'
 import {
   type AdminCall,
   type AdminOperations,
@@ -22,14 +24,6 @@ import {
   required,
   timeText,
 } from './call.ts'
-
-/** The cluster and its quotas are the operator's concern. A root user must not be able to lift a quota that an admin has set. */
-async function permitOperator(call: AdminCall, action: string): Promise<void> {
-  permit(call, { action })
-  if (call.requester.admin || (await new Account(call).roots()).some(({ admin }) => admin)) return
-  const reason = 'the root user of the account is not an admin of the gateway'
-  throw accessDenied(call, action, { reason, cause: `because ${reason}` })
-}
 
 async function namedBucket(call: AdminCall): Promise<Bucket> {
   const name = required(call, 'bucket')
@@ -181,7 +175,7 @@ export const clusterOperations: AdminOperations = {
       // MinIO has no limit on objects, so a limit from another API is kept.
       const { enabled, maxObjects } = quotaOf(bucket.quota) ?? NO_QUOTA
       const limits = { maxSize: given.size || given.quota || -1, maxObjects: enabled ? maxObjects : -1 }
-      await call.store.usage.setBucketQuota(bucket.name, { ...limits, enabled: limits.maxSize >= 0 || limits.maxObjects >= 0 })
+      await changeBucketQuota(call.store, bucket.name, { ...limits, enabled: limits.maxSize >= 0 || limits.maxObjects >= 0 })
       return done()
     },
   },

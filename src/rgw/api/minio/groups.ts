@@ -1,13 +1,15 @@
 // `mc admin group`: IAM groups. Adding members creates a group, and removing no members deletes it.
+
 import { userName } from '../../access/accounts.ts'
 import { quote } from '../../access/policies/policy-error.ts'
 import { isCode } from '../../common/errors.ts'
 import { ServiceError } from '../../common/service-error.ts'
+import { asCaller } from '../../service/identities/administration.ts'
+import { permit } from '../../service/identities/permissions/minio.ts'
 import type { Group } from '../../storage/identities/groups.ts'
 import { GROUPS_PER_USER_MAX } from '../../storage/identities/groups.ts'
 import type { User } from '../../storage/identities/users.ts'
 import { Account, noSuch } from './account.ts'
-import { permit } from './authorize.ts'
 import {
   type AdminCall,
   type AdminOperations,
@@ -43,34 +45,34 @@ async function existingGroup(call: AdminCall, name: string, action: string, iamA
   return group
 }
 
-async function usersNamed(account: Account, names: readonly string[]): Promise<User[]> {
+async function usersNamed(call: AdminCall, names: readonly string[]): Promise<User[]> {
   const users: User[] = []
   for (const name of new Set(names)) {
-    const user = await account.findUser(name)
+    const user = await new Account(call).findUser(name)
     if (!user) throw noSuch('User', name)
-    account.checkManageable(user)
+    asCaller(call).checkUser(user)
     users.push(user)
   }
   return users
 }
 
 async function addMembers(call: AdminCall, name: string, members: readonly string[]): Promise<void> {
-  const { groups, users } = call.store
+  const admin = asCaller(call)
   const account = new Account(call)
   const found = await permitFor(call, name, 'AddUserToGroup', (exists) => (exists ? ['AddUserToGroup'] : ['CreateGroup', 'AddUserToGroup']))
-  const added = await usersNamed(account, members)
+  const added = await usersNamed(call, members)
   const create = (): Promise<Group> =>
-    groups.create({ name, ...account.membership }).catch(async (error: unknown) => {
+    admin.createGroup({ name, ...account.membership }).catch(async (error: unknown) => {
       // Another request may have created the group since it was looked up.
       return (isCode(error, 'EEXIST') && (await account.findGroup(name))) || Promise.reject(error)
     })
   const { id } = found ?? (await create())
   for (const { uid } of added) {
-    await users.update(uid, (user) => {
+    await admin.updateUser(uid, (user) => {
       const others = (user.groups ?? []).filter((one) => one !== id)
       if (others.length >= GROUPS_PER_USER_MAX)
         throw invalidArgument(`The user ${quote(userName(user))} already belongs to ${GROUPS_PER_USER_MAX} groups, which is the limit.`)
-      return { ...user, groups: [...others, id] }
+      return { groups: [...others, id] }
     })
   }
 }
@@ -78,10 +80,10 @@ async function addMembers(call: AdminCall, name: string, members: readonly strin
 async function removeMembers(call: AdminCall, name: string, members: readonly string[]): Promise<void> {
   const account = new Account(call)
   const group = await existingGroup(call, name, 'RemoveUserFromGroup', members.length > 0 ? 'RemoveUserFromGroup' : 'DeleteGroup')
-  for (const { uid } of await usersNamed(account, members))
-    await call.store.users.update(uid, (user) => ({ ...user, groups: user.groups?.filter((id) => id !== group.id) }))
+  for (const { uid } of await usersNamed(call, members))
+    await asCaller(call).updateUser(uid, (user) => ({ groups: user.groups?.filter((id) => id !== group.id) }))
   if (members.length > 0) return
-  await call.store.groups.remove(account.scope, name, async () => {
+  await asCaller(call).removeGroup(group, async () => {
     if ((await membersOf(account, group)).length > 0)
       throw new ServiceError('XMinioAdminGroupNotEmpty', `The group ${quote(name)} is not empty. Remove its members first.`)
   })
@@ -122,8 +124,8 @@ export const groupOperations: AdminOperations = {
     takes: ['group', 'status'],
     async run(call) {
       const isEnabled = isEnabling(call)
-      const { name } = await existingGroup(call, required(call, 'group'), isEnabled ? 'EnableGroup' : 'DisableGroup', 'UpdateGroup')
-      await call.store.groups.update(new Account(call).scope, name, (group) => ({ ...group, disabled: !isEnabled }))
+      const found = await existingGroup(call, required(call, 'group'), isEnabled ? 'EnableGroup' : 'DisableGroup', 'UpdateGroup')
+      await asCaller(call).updateGroup(found, (group) => ({ ...group, disabled: !isEnabled }))
       return done()
     },
   },

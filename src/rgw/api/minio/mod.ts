@@ -1,4 +1,5 @@
 // MinIO's admin API, served below /minio/admin/v3/ on the S3 endpoint. It manages the IAM entities of the caller's account.
+
 import { SepiolaError } from '../../../base/mod.ts'
 import { quote } from '../../access/policies/policy-error.ts'
 import { S3Error, s3ErrorOf } from '../../common/errors.ts'
@@ -9,9 +10,11 @@ import type { S3Response } from '../../http/response.ts'
 import { readDocument } from '../../http/verified-body.ts'
 import type { Authenticator } from '../../service/callers/authenticator.ts'
 import { holderOf, tokenOf } from '../../service/callers/key-holder.ts'
+import { GuardRefusal } from '../../service/identities/administration.ts'
+import { AdminRefusal } from '../../service/identities/permissions/minio.ts'
 import { accessKeyOperations } from './access-keys.ts'
+import { notAllowed } from './account.ts'
 import { attachmentOperations } from './attachments.ts'
-import { AdminRefusal } from './authorize.ts'
 import { type AdminCall, type AdminOperation, invalidArgument, json } from './call.ts'
 import { clusterOperations } from './cluster.ts'
 import { groupOperations } from './groups.ts'
@@ -59,9 +62,9 @@ async function serve(context: AdminContext, authenticator: Authenticator, reques
   const { body } = await readDocument(wire.body, headers, verified, BODY_MAX_BYTES)
   const { id, peer, signal } = wire
   const sender = { user, requester, accessKey, keyOwner: { secret, uid: user.uid, signal }, peer }
-  const call: AdminCall = { id, query: request.query, headers, body, ...sender, region, store, monitors, startedMs, decided: false }
+  const call: AdminCall = { id, query: request.query, headers, body, ...sender, region, store, monitors, startedMs, grant: undefined }
   const response = await operation.run(call)
-  if (!call.decided) throw new Error(`internal error: ${request.key} returned without an access decision`)
+  if (!call.grant) throw new Error(`internal error: ${request.key} returned without an access decision`)
   return response
 }
 
@@ -73,6 +76,7 @@ const storeErrors: Partial<Record<SepiolaError['code'], readonly [code: string, 
   EDQUOT: ['XMinioAdminLimitExceeded', 409],
 }
 function describe(error: unknown): Pick<ServiceError, 'code' | 'status' | 'message'> {
+  if (error instanceof GuardRefusal) return notAllowed(error.message)
   if (error instanceof ServiceError) return error
   const known = error instanceof SepiolaError && storeErrors[error.code]
   if (known) return { code: known[0], status: known[1], message: error.message }

@@ -1,12 +1,15 @@
 // `mc admin policy create`, `info`, `list` and `remove`: customer-managed policies. Replacing a policy adds a default version.
+
 import { userName } from '../../access/accounts.ts'
 import { quote } from '../../access/policies/policy-error.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import { strictText } from '../../http/request.ts'
+import { asCaller } from '../../service/identities/administration.ts'
 import { policyForMinio, policyFromMinio } from '../../service/identities/minio-dialect.ts'
+import { permit } from '../../service/identities/permissions/minio.ts'
 import { defaultDocument, type ManagedPolicy, policyArn, VERSIONS_MAX } from '../../storage/identities/managed-policies.ts'
+import type { User } from '../../storage/identities/users.ts'
 import { Account, type NamedPolicy, noSuch, notAllowed } from './account.ts'
-import { permit } from './authorize.ts'
 import { type AdminCall, type AdminOperations, done, json, oneOf, optional, required, timeText } from './call.ts'
 
 /** Authorizes a call for the policy in the parameter name, and returns the policy if it exists. */
@@ -27,16 +30,20 @@ function withDocument(policy: ManagedPolicy, document: string, createdMs: number
 }
 
 /** As in MinIO, a policy with the name of a built-in policy replaces it for the users and groups that have it. */
-async function replaceAttachments(call: AdminCall, from: string, to: string): Promise<void> {
-  const { users, groups } = call.store
-  const account = new Account(call)
-  const replace = <T extends { readonly attached: readonly string[] }>(holder: T): T => ({
+async function create(call: AdminCall, name: string, document: string, builtIn: string | undefined): Promise<void> {
+  const [account, admin] = [new Account(call), asCaller(call)]
+  const having = <T extends Attaching>(holders: readonly T[]): T[] => holders.filter(({ attached }) => attached.includes(builtIn ?? ''))
+  const [users, groups] = builtIn ? [having(await account.users()), having(await account.groups())] : [[], []]
+  for (const user of users) admin.checkUser(user)
+  const created = policyArn(await admin.createPolicy({ name, document, ...account.membership }))
+  const replace = <T extends Attaching>(holder: T): T => ({
     ...holder,
-    attached: [...new Set(holder.attached.map((arn) => (arn === from ? to : arn)))],
+    attached: [...new Set(holder.attached.map((arn) => (arn === builtIn ? created : arn)))],
   })
-  for (const { uid, attached } of await account.users()) if (attached.includes(from)) await users.update(uid, replace)
-  for (const { name, attached } of await account.groups()) if (attached.includes(from)) await groups.update(account.scope, name, replace)
+  for (const { uid } of users) await admin.updateUser(uid, replace)
+  for (const group of groups) await admin.updateGroup(group, replace)
 }
+type Attaching = Pick<User, 'attached'>
 
 /** Returns a user, group or role that refers to a policy. In the shared namespace it can belong to another account. */
 async function holderOf({ store }: AdminCall, scope: string, arn: string): Promise<string | undefined> {
@@ -54,16 +61,12 @@ export const policyOperations: AdminOperations = {
   'PUT add-canned-policy': {
     takes: ['name'],
     async run(call) {
-      const { policies, context } = call.store
-      const account = new Account(call)
       const name = required(call, 'name')
       const before = await permitFor(call, 'CreatePolicy', (isStored) => (isStored ? 'CreatePolicyVersion' : 'CreatePolicy'))
       const document = policyFromMinio(strictText(call.body) ?? '')
-      if (before?.stored) await policies.update(account.scope, name, (policy) => withDocument(policy, document, context.env.clock.now()))
-      else {
-        const created = await policies.create({ name, document, ...account.membership })
-        if (before) await replaceAttachments(call, before.arn, policyArn(created))
-      }
+      const nowMs = call.store.context.env.clock.now()
+      if (before?.stored) await asCaller(call).updatePolicy(before.stored, (policy) => withDocument(policy, document, nowMs))
+      else await create(call, name, document, before?.arn)
       return done()
     },
   },
@@ -95,7 +98,7 @@ export const policyOperations: AdminOperations = {
       const { name, arn, stored } = policy
       if (!stored) throw notAllowed(`The policy ${quote(name)} is built in, and cannot be removed.`)
       const { scope } = new Account(call)
-      await call.store.policies.remove(scope, name, async () => {
+      await asCaller(call).removePolicy(stored, async () => {
         const holder = await holderOf(call, scope, arn)
         if (holder) throw new ServiceError('XMinioIAMPolicyInUse', `The policy ${quote(name)} is in use. Detach it from ${holder} first.`)
       })

@@ -1,12 +1,14 @@
 // `mc admin user`: a MinIO user is an IAM user with an access key that equals its name.
+
 import { tenantOf, userName } from '../../access/accounts.ts'
 import { quote } from '../../access/policies/policy-error.ts'
 import { ServiceError } from '../../common/service-error.ts'
+import { asCaller } from '../../service/identities/administration.ts'
+import { permit } from '../../service/identities/permissions/minio.ts'
 import type { Group } from '../../storage/identities/groups.ts'
 import { newEntityId } from '../../storage/identities/records.ts'
 import type { User } from '../../storage/identities/users.ts'
 import { Account, noSuch, notAllowed, policyName } from './account.ts'
-import { permit, refuseIfLimited } from './authorize.ts'
 import {
   type AdminCall,
   type AdminOperations,
@@ -58,7 +60,6 @@ async function namedUser(call: AdminCall, action: string, iamAction: string): Pr
 async function userToChange(call: AdminCall, action: string, iamAction: string): Promise<User> {
   const user = await namedUser(call, action, iamAction)
   if (user.uid === call.user.uid) throw notAllowed('A user cannot remove itself or change its own status. Use another user.')
-  new Account(call).checkManageable(user)
   return user
 }
 
@@ -72,8 +73,6 @@ async function addUser(call: AdminCall): Promise<void> {
   const iamActions = user ? ['CreateAccessKey'] : ['CreateUser', 'CreateAccessKey']
   permit(call, { action: 'CreateUser', isOwn, iam: iamActions.map((action) => account.onUser(action, accessKey, user)) })
   checkAccessKey(accessKey)
-  refuseIfLimited(call)
-  if (user) account.checkManageable(user)
   const holder = await store.users.byAccessKey(accessKey)
   if (holder && (holder.uid !== user?.uid || holder.keys.some((key) => key.accessKey === accessKey && (key.service || key.subuser))))
     throw new ServiceError('XMinioInvalidIAMCredentials', `The access key ${quote(accessKey)} is already in use. Choose another name.`, 403)
@@ -82,10 +81,11 @@ async function addUser(call: AdminCall): Promise<void> {
   const suspended = oneOf('status', fields.status ?? 'enabled', ['enabled', 'disabled']) === 'disabled'
   const tenant = tenantOf(call.user.uid)
   const newUid = account.scope === '' ? accessKey : (tenant && `${tenant}$`) + newEntityId(store.context.env.random, 'AIDA')
+  const admin = asCaller(call)
   const saved = user
-    ? await store.users.addKey(user.uid, { accessKey, secretKey, inactive: false })
-    : await store.users.create({ uid: newUid, displayName: accessKey, accessKey, secretKey, ...account.membership })
-  if (saved.suspended !== suspended && !isOwn) await store.users.modify(saved.uid, { suspended })
+    ? await admin.addKey(user.uid, { accessKey, secretKey, inactive: false })
+    : await admin.createUser({ uid: newUid, displayName: accessKey, accessKey, secretKey, ...account.membership })
+  if (saved.suspended !== suspended && !isOwn) await admin.modifyUser(saved.uid, { suspended })
 }
 
 export const userOperations: AdminOperations = {
@@ -111,14 +111,14 @@ export const userOperations: AdminOperations = {
     async run(call) {
       const isEnabled = isEnabling(call)
       const { uid } = await userToChange(call, isEnabled ? 'EnableUser' : 'DisableUser', 'UpdateAccessKey')
-      await call.store.users.modify(uid, { suspended: !isEnabled })
+      await asCaller(call).modifyUser(uid, { suspended: !isEnabled })
       return done()
     },
   },
   'DELETE remove-user': {
     takes: ['accessKey'],
     async run(call) {
-      await call.store.users.rm((await userToChange(call, 'DeleteUser', 'DeleteUser')).uid)
+      await asCaller(call).removeEmptyUser((await userToChange(call, 'DeleteUser', 'DeleteUser')).uid)
       return done()
     },
   },

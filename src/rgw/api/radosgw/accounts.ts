@@ -1,8 +1,9 @@
 // /admin/account: accounts and their quotas.
-import { findAccount, modifyAccount, removeAccount } from '../../service/admin/accounts.ts'
+
+import { findAccount } from '../../service/admin/accounts.ts'
 import { named } from '../../service/admin/errors.ts'
 import { accountJson } from '../../service/admin/json.ts'
-import { changeOwnerQuota } from '../../service/admin/quotas.ts'
+import { asCaller } from '../../service/identities/administration.ts'
 import type { NewAccount } from '../../storage/identities/accounts.ts'
 import { type AdminOperations, invalidArgument, type Parameters } from './call.ts'
 import { QUOTA_PARAMETERS, quotaChangeOf } from './quotas.ts'
@@ -32,7 +33,7 @@ export const accountOperations: AdminOperations = {
       const type = params.must('quota-type')
       if (type !== 'account' && type !== 'bucket') throw invalidArgument(`invalid quota type '${type}': expected account or bucket`)
       const { id } = await store.accounts.info(params.must('id'))
-      await changeOwnerQuota(store, id, { [type === 'account' ? 'quota' : 'bucketQuota']: quotaChangeOf(call) })
+      await asCaller(call).changeOwnerQuota(id, { [type === 'account' ? 'quota' : 'bucketQuota']: quotaChangeOf(call) })
       return accountJson(await store.accounts.info(id))
     },
   },
@@ -44,12 +45,12 @@ export const accountOperations: AdminOperations = {
   POST: {
     needs: ['accounts=write'],
     takes: SETTINGS,
-    run: async ({ store, params }) => accountJson(await named('AccountAlreadyExists', store.accounts.create(accountOf(params)))),
+    run: async (call) => accountJson(await named('AccountAlreadyExists', asCaller(call).createAccount(accountOf(call.params)))),
   },
   PUT: {
     needs: ['accounts=write'],
     takes: SETTINGS,
-    run: async ({ store, params }) => accountJson(await named('AccountAlreadyExists', modifyAccount(store, accountOf(params)))),
+    run: async (call) => accountJson(await named('AccountAlreadyExists', asCaller(call).modifyAccount(accountOf(call.params)))),
   },
-  DELETE: { needs: ['accounts=write'], takes: NAMES, run: ({ store, params }) => removeAccount(store, accountOf(params)) },
+  DELETE: { needs: ['accounts=write'], takes: NAMES, run: (call) => asCaller(call).removeAccount(accountOf(call.params)) },
 }

@@ -3,7 +3,7 @@
 import type { RgwRados } from '../../common/rados.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import type { ParsedRequest } from '../../http/request.ts'
-import type { Store } from '../../service/store.ts'
+import type { Caller } from '../../service/identities/caller.ts'
 
 export const invalidArgument = (message: string): ServiceError => new ServiceError('InvalidArgument', message)
 
@@ -54,16 +54,13 @@ export class Parameters {
   }
 }
 
-export interface AdminCall {
-  readonly store: Store
+export interface AdminCall extends Caller {
   readonly monitors: Pick<RgwRados, 'fsid'>
   readonly params: Parameters
   /** The part of the path after the resource, such as `user` in /admin/metadata/user. */
   readonly section: string
   readonly body: string
   readonly signal: AbortSignal
-  /** Whether the caller has a capability, such as `users=read`. */
-  may(capability: string): boolean
 }
 
 export interface AdminOperation {

@@ -9,9 +9,8 @@ import { bucketOfHost, type ParsedRequest, type WireRequest } from '../../http/r
 import type { S3Response } from '../../http/response.ts'
 import { AdminError } from '../../service/admin/errors.ts'
 import type { Authenticator, Sender } from '../../service/callers/authenticator.ts'
-import { limitOfKey } from '../../service/identities/guard.ts'
+import { permitCapability } from '../../service/identities/permissions/capabilities.ts'
 import { accountOperations } from './accounts.ts'
-import { refusalOf } from './authorize.ts'
 import { bucketOperations, rateLimitOperations } from './buckets.ts'
 import { type AdminCall, type AdminOperation, type AdminOperations, invalidArgument, Parameters } from './call.ts'
 import { isAdminResource, isUnlikeS3, lacksPayloadHash } from './paths.ts'
@@ -91,23 +90,17 @@ async function serve(
   const { id, peer, signal } = wire
   const { method, key, headers } = request
   const { text: body, hash } = await readParams(wire.body)
-  const { user, requester: who, verified } = await senderOf(authenticator, request, hash)
+  const { user, requester, verified } = await senderOf(authenticator, request, hash)
   const params = new Parameters(request.query)
   const [operation, selector] = operationOf(request, params)
-  const { env, log } = store.context
-  const context = { who, peer, headers, region: verified.claim.scope.region, nowMs: env.clock.now() }
-  const limit = (capability: string): string | undefined =>
-    ['users=read', 'users=write', 'metadata=read'].includes(capability) ? limitOfKey({ user, requester: who }) : undefined
-  const may = (capability: string): boolean => (refusalOf(user, context, capability) ?? limit(capability)) === undefined
+  const caller = { id, user, requester, peer, headers, region: verified.claim.scope.region, store, grant: undefined }
+  const call: AdminCall = { ...caller, monitors, params, section: key.split('/')[1] ?? '', body, signal }
   // The query is omitted, because it can contain a secret key.
   const action = `${method} /admin/${key}${selector && `?${selector}`}`
-  if (!operation.needs.some(may)) {
-    const reason = refusalOf(user, context, operation.needs[0] as string) ?? limit(operation.needs[0] as string)
-    log.info({ id, user: user.uid, action, reason }, 'access denied')
-    throw new S3Error('AccessDenied', `User '${user.uid}' cannot call ${action}: ${reason}.`)
-  }
+  permitCapability(call, operation.needs, action)
   checkParameters(operation, selector, params, body)
-  const result = await operation.run({ store, monitors, params, section: key.split('/')[1] ?? '', body, signal, may })
+  const result = await operation.run(call)
+  const { log } = store.context
   if (method !== 'GET') log.info({ id, user: user.uid, action, uid: params.text('uid'), bucket: params.text('bucket') }, 'admin operation')
   return result
 }

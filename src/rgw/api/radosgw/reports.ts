@@ -1,8 +1,11 @@
 // /admin/usage, /admin/metadata and /admin/info: the usage log, the stored records, and the identity of the cluster.
+
 import { showUsage, trimUsage, type UsageSelection } from '../../service/admin/usage-log.ts'
 import { metadataGet, metadataList } from '../../service/admin/zone.ts'
+import { asCaller } from '../../service/identities/administration.ts'
 import { bucketOf, ownerIdOf } from './buckets.ts'
 import { type AdminCall, type AdminOperations, after, invalidArgument, pageOf } from './call.ts'
+import { WITHOUT_KEYS } from './users.ts'
 
 const SELECTION = 'uid account-id tenant bucket start end'
 
@@ -30,11 +33,19 @@ export const usageOperations: AdminOperations = {
   },
 }
 
+async function getMetadata(call: AdminCall): Promise<object> {
+  const { store, params, section } = call
+  const key = (section && `${section}:`) + params.must('key')
+  const record = (await metadataGet(store, key)) as { readonly data: object }
+  const isHidden = key.startsWith('user:') && !asCaller(call).showsKeysOf(await store.users.info(key.slice('user:'.length)))
+  return isHidden ? { ...record, data: { ...record.data, ...WITHOUT_KEYS } } : record
+}
+
 export const metadataOperations: AdminOperations = {
   'GET key': {
     needs: ['metadata=read'],
     takes: '',
-    run: ({ store, params, section }) => metadataGet(store, (section && `${section}:`) + params.must('key')),
+    run: getMetadata,
   },
   GET: {
     needs: ['metadata=read'],

@@ -1,22 +1,16 @@
 // /admin/user: users, and their keys, subusers, capabilities and quotas.
+
 import { compareUtf8 } from '../../../base/mod.ts'
 import { tenantOf } from '../../access/accounts.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import { AdminError, named } from '../../service/admin/errors.ts'
 import { capsJson, keysJson, quotaJson, subusersJson, swiftKeysJson, userJson } from '../../service/admin/json.ts'
 import { qualifiedUid } from '../../service/admin/owners.ts'
-import { changeOwnerQuota } from '../../service/admin/quotas.ts'
 import { ownerTally, tallyJson } from '../../service/admin/usage.ts'
-import { createUser, modifyUser, removeUser, type UserSettings } from '../../service/admin/user-changes.ts'
-import {
-  changeCaps,
-  removeSubuser,
-  removeSwiftKey,
-  type SubuserChange,
-  setKeyActive,
-  setSubuser,
-  subuserNames,
-} from '../../service/admin/users.ts'
+import type { UserSettings } from '../../service/admin/user-changes.ts'
+import { type SubuserChange, subuserNames } from '../../service/admin/users.ts'
+import { asCaller } from '../../service/identities/administration.ts'
+import { canUse } from '../../service/identities/permissions/capabilities.ts'
 import { checkKey, type User } from '../../storage/identities/users.ts'
 import { type AdminCall, type AdminOperation, type AdminOperations, invalidArgument, type Parameters, pageOf } from './call.ts'
 import { bothQuotasOf, QUOTA_PARAMETERS, quotaChangeOf } from './quotas.ts'
@@ -42,11 +36,14 @@ const byName = ({ keys, subusers, swiftKeys, ...user }: User): User => ({
 const withState = (keys: readonly object[]): object[] => keys.map((key) => ({ ...key, active: !('active' in key) }))
 const s3Keys = (user: User): object[] => withState(keysJson(byName(user)))
 const swiftKeys = (user: User): object[] => withState(swiftKeysJson(byName(user)))
-/** The API's format differs from radosgw-admin's in a few fields. */
-function shown(user: User): object {
+/** The fields of a user that hold secret keys. As in Ceph, a response omits them if the caller cannot see the keys. */
+export const WITHOUT_KEYS = { keys: undefined, swift_keys: undefined, temp_url_keys: undefined }
+/** The API's format differs from radosgw-admin's in a few fields. @param isAllowed whether the call's capability covers keys. */
+function shown(call: AdminCall, user: User, isAllowed = true): object {
   const { uid, admin } = user
   const names = { full_user_id: uid, tenant: tenantOf(uid), user_id: uid.slice(uid.indexOf('$') + 1) }
-  return { ...userJson(byName(user)), ...names, keys: s3Keys(user), swift_keys: swiftKeys(user), system: false, admin }
+  const hidden = isAllowed && asCaller(call).showsKeysOf(user) ? {} : WITHOUT_KEYS
+  return { ...userJson(byName(user)), ...names, keys: s3Keys(user), swift_keys: swiftKeys(user), system: false, admin, ...hidden }
 }
 
 function keyTypeOf(params: Parameters, fallback: 's3' | 'swift'): string {
@@ -123,8 +120,7 @@ async function getUser(call: AdminCall): Promise<object> {
   if (!holder) throw invalidArgument(`access key '${accessKey}' does not exist`)
   const user = await named('NoSuchUser', store.users.info(holder.uid))
   const stats = params.flag('stats') ? { stats: tallyJson(await ownerTally(store, user.uid)) } : {}
-  const hidden = call.may('users=read') ? {} : { keys: undefined, swift_keys: undefined, temp_url_keys: undefined }
-  return { ...shown(user), ...hidden, ...stats }
+  return { ...shown(call, user, canUse(call, 'users=read')), ...stats }
 }
 
 async function putUser(call: AdminCall): Promise<object> {
@@ -133,19 +129,22 @@ async function putUser(call: AdminCall): Promise<object> {
   if (await store.users.find(uid)) throw new ServiceError('UserAlreadyExists', `user '${uid}' already exists`, 409)
   const settings = await settingsOf(call)
   const key = await ownKeyOf(call, uid, params.flag('generate-key') ?? true)
-  return shown(await createUser(store, { ...settings, ...key, uid, displayName, keyless: !key, caps: params.text('user-caps') }))
+  const given = { ...settings, ...key, uid, displayName, keyless: !key, caps: params.text('user-caps') }
+  return shown(call, await asCaller(call).createUser(given))
 }
 
 async function postUser(call: AdminCall): Promise<object> {
-  const { store, params, signal } = call
+  const { params, signal } = call
   const before = await userOf(call)
   const key = await ownKeyOf(call, before.uid, params.flag('generate-key') ?? false)
-  const user = await modifyUser(store, before.uid, await settingsOf(call, before), { signal })
-  return shown(key ? await named('KeyExists', store.users.addKey(user.uid, key)) : user)
+  const [admin, settings] = [asCaller(call), await settingsOf(call, before)]
+  if (key) admin.checkKeysOf(before)
+  const user = await admin.modifyUser(before.uid, settings, { signal })
+  return shown(call, key ? await named('KeyExists', admin.addKey(user.uid, key)) : user)
 }
 
 async function createKey(call: AdminCall): Promise<object[]> {
-  const { store, params } = call
+  const [admin, { params }] = [asCaller(call), call]
   const { user, name: subuser } = params.text('subuser') ? await subuserOf(call) : { user: await userOf(call), name: undefined }
   const key = await keyOf(call, user.uid)
   const [generate, active] = [params.flag('generate-key'), params.flag('active')]
@@ -154,14 +153,15 @@ async function createKey(call: AdminCall): Promise<object[]> {
     if (active === false) throw invalidArgument('a Swift key cannot be deactivated; remove it instead')
     // As in Ceph, the access key of a Swift key is always the name of the subuser.
     checkComplete({ ...key, accessKey: subuser }, generate ?? true)
-    return swiftKeys(await store.users.setSwiftKey(user.uid, subuser, key.secretKey))
+    return swiftKeys(await admin.setSwiftKey(user.uid, subuser, key.secretKey))
   }
   const isKnown = user.keys.some(({ accessKey }) => accessKey === key.accessKey)
   const keepsSecret = isKnown && active !== undefined && key.secretKey === undefined && !generate
   if (!keepsSecret) checkComplete(key, generate ?? true)
-  const changed = keepsSecret ? user : await named('KeyExists', store.users.addKey(user.uid, { ...key, subuser }))
+  const changed = keepsSecret ? user : await named('KeyExists', admin.addKey(user.uid, { ...key, subuser }))
   const accessKey = key.accessKey ?? (changed.keys.at(-1)?.accessKey as string)
-  return s3Keys(active === undefined ? changed : await setKeyActive(store, user.uid, accessKey, active))
+  const missing = (): Error => new AdminError('InvalidAccessKeyId', `user '${user.uid}' has no access key '${accessKey}'`)
+  return s3Keys(active === undefined ? changed : await admin.updateKey(user.uid, accessKey, missing, () => ({ inactive: !active })))
 }
 
 async function removeKey(call: AdminCall): Promise<void> {
@@ -169,14 +169,14 @@ async function removeKey(call: AdminCall): Promise<void> {
   const subuser = params.text('subuser') ? await subuserOf(call) : undefined
   if (keyTypeOf(params, subuser && !params.text('access-key') ? 'swift' : 's3') === 'swift') {
     if (!subuser) throw new AdminError('InvalidKeyType', 'a Swift key requires a subuser')
-    return void (await removeSwiftKey(store, subuser.user.uid, subuser.name))
+    return void (await asCaller(call).removeSwiftKey(subuser.user.uid, subuser.name))
   }
   const accessKey = params.must('access-key')
   const user = subuser?.user ?? (params.text('uid') ? await userOf(call) : undefined)
   if (subuser && !user?.keys.some((key) => key.accessKey === accessKey && key.subuser === subuser.name))
     throw new AdminError('InvalidAccessKeyId', `subuser '${subuser.name}' has no access key '${accessKey}'`)
   const uid = user?.uid ?? (await named('InvalidAccessKeyId', store.users.holder(accessKey)))
-  await named('InvalidAccessKeyId', store.users.removeKey(uid, accessKey))
+  await named('InvalidAccessKeyId', asCaller(call).removeKey(uid, accessKey))
 }
 
 const SUBUSER = 'uid tenant subuser access key-type access-key secret-key secret generate-secret gen-access-key'
@@ -186,7 +186,7 @@ const asksForKey = (params: Parameters): boolean =>
 
 /** A new subuser always gets a key. As in Ceph, a call without `access` leaves the subuser without access. */
 async function changeSubuser(call: AdminCall, isCreation: boolean): Promise<object[]> {
-  const { store, params } = call
+  const { params } = call
   const { user, name } = await subuserOf(call)
   const access = params.text('access')?.replace('read-write', 'readwrite').replace('full-control', 'full') ?? ''
   const before = user.subusers.find((one) => one.name === name)
@@ -197,7 +197,8 @@ async function changeSubuser(call: AdminCall, isCreation: boolean): Promise<obje
   if (type === 'swift' && key.accessKey !== undefined) throw new AdminError('InvalidKeyType', 'a Swift key has no access key')
   const change: SubuserChange = type === 's3' ? { key } : { swiftKey: { secretKey: key.secretKey } }
   const withKey = asksForKey(params) || (isCreation && !before) ? change : {}
-  return subusersJson(byName(await named('KeyExists', setSubuser(store, user.uid, name, { access, ...withKey }, !isCreation))))
+  const changed = await named('KeyExists', asCaller(call).setSubuser(user.uid, name, { access, ...withKey }, !isCreation))
+  return subusersJson(byName(changed))
 }
 
 const capsOperation = (add: boolean): AdminOperation => ({
@@ -207,7 +208,7 @@ const capsOperation = (add: boolean): AdminOperation => ({
     const { uid } = await userOf(call)
     const caps = call.params.text('user-caps')
     if (caps === undefined) throw new AdminError('InvalidCapability', "the parameter 'user-caps' is required")
-    return capsJson(await changeCaps(call.store, uid, caps, add))
+    return capsJson(await asCaller(call).changeCaps(uid, caps, add))
   },
 })
 
@@ -229,7 +230,7 @@ export const userOperations: AdminOperations = {
     takes: 'uid tenant purge-keys',
     async run(call) {
       const { user, name } = await subuserOf(call)
-      await removeSubuser(call.store, user.uid, name)
+      await asCaller(call).removeSubuser(user.uid, name)
     },
   },
   'PUT caps': capsOperation(true),
@@ -248,7 +249,7 @@ export const userOperations: AdminOperations = {
     takesBody: true,
     async run(call) {
       const [field, { uid }] = [quotaFieldOf(call.params), await userOf(call)]
-      await changeOwnerQuota(call.store, uid, field ? { [field]: quotaChangeOf(call) } : bothQuotasOf(call))
+      await asCaller(call).changeOwnerQuota(uid, field ? { [field]: quotaChangeOf(call) } : bothQuotasOf(call))
     },
   },
   'GET list': {
@@ -268,8 +269,8 @@ export const userOperations: AdminOperations = {
     needs: ['users=write'],
     takes: 'uid tenant purge-data',
     async run(call) {
-      const { store, params, signal } = call
-      await removeUser(store, (await userOf(call)).uid, params.flag('purge-data') ?? false, 'purge-data=true', { signal })
+      const purge = { isWanted: call.params.flag('purge-data') ?? false, name: 'purge-data=true' }
+      await asCaller(call).removeUser((await userOf(call)).uid, purge, { signal: call.signal })
     },
   },
 }

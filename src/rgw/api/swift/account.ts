@@ -4,13 +4,14 @@ import { compareUtf8, forEachLimit } from '../../../base/mod.ts'
 import { ownerOf, plainBucketName } from '../../access/accounts.ts'
 import { S3Error } from '../../common/errors.ts'
 import { permit } from '../../service/calls/authorize.ts'
+import { asCaller } from '../../service/identities/administration.ts'
+import { permitAccount } from '../../service/identities/permissions/swift.ts'
 import { folderOf } from '../../storage/buckets/list.ts'
 import type { UserBucket } from '../../storage/buckets/user-buckets.ts'
 import { asS3, type SwiftCall, type SwiftOperation } from './call.ts'
 import { listedTime, timestamp } from './formats.ts'
 import { type ListingQuery, listingQuery, listingResponse, pageOf, type Row } from './listing.ts'
 import { changedItems, itemChanges, itemHeaders } from './metadata-items.ts'
-import { ownsAccount } from './tokens.ts'
 import { type Usage, usageOf } from './usage.ts'
 
 const CONTAINERS_AT_A_TIME = 8
@@ -65,8 +66,9 @@ export const getAccount: SwiftOperation = async (call) => {
 }
 
 export const postAccount: SwiftOperation = async (call) => {
-  if (!ownsAccount(call, call.account || call.user.uid)) throw new S3Error('AccessDenied')
+  const caller = { ...call, grant: undefined }
+  permitAccount(caller, call.account || call.user.uid)
   const changes = itemChanges(call, 'account')
-  await call.store.users.update(call.user.uid, (user) => ({ ...user, swiftMetadata: changedItems(user.swiftMetadata, changes) }))
+  await asCaller(caller).updateUser(call.user.uid, (user) => ({ swiftMetadata: changedItems(user.swiftMetadata, changes) }))
   return { status: 204 }
 }

@@ -3,6 +3,7 @@
 import { pb } from '../../../../proto/mod.ts'
 import { S3Error } from '../../common/errors.ts'
 import { permit } from '../../service/calls/authorize.ts'
+import { ownsAccount } from '../../service/identities/permissions/swift.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import { ownerFor } from '../../storage/identities/requesters.ts'
 import { isSwiftLimit, SWIFT_QUOTA_ITEMS } from '../../workers/usage/limits.ts'
@@ -11,7 +12,6 @@ import { changedAcl, permitNewAcl } from './acl.ts'
 import { asS3, bucketNameOf, containerOf, enter, type SwiftCall, type SwiftOperation } from './call.ts'
 import { hasCode, SwiftError } from './errors.ts'
 import { changedItems, itemChanges } from './metadata-items.ts'
-import { ownsAccount } from './tokens.ts'
 import { changedVersioning, versioningHeader } from './versioning.ts'
 
 /** Changing a container's metadata requires the same permission as changing a bucket's tags. */

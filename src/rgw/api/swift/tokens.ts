@@ -17,10 +17,6 @@ const TOKEN_SECONDS = 86_400
 /** UID:SUBUSER */
 export const nameOf = ({ user, requester }: Caller): string => `${user.uid}:${requester.subuser ?? ''}`
 
-/** Whether the caller owns an account in Swift's sense: it is a subuser of that user with full access. */
-export const ownsAccount = ({ user, requester }: Caller, uid: string): boolean =>
-  requester.uid === uid && user.subusers.some(({ name, value }) => name === requester.subuser && value === 'full')
-
 /** Whether the caller is a subuser whose access includes writing. */
 export const mayWrite = ({ user, requester }: Caller): boolean =>
   user.subusers.some(({ name, value }) => name === requester.subuser && (value === 'full' || value?.includes('write')))

@@ -20,7 +20,7 @@ export interface UserSettings extends UserChange {
   readonly accountId?: string | undefined
   readonly accountRoot?: boolean | undefined
 }
-export interface NewUser extends UserSettings {
+export interface NewUser extends UserSettings, Pick<User, 'rootUid' | 'tags' | 'boundary'> {
   readonly uid: string
   readonly displayName: string
   readonly accessKey?: string | undefined

@@ -43,14 +43,6 @@ export function withCaps(caps: readonly NameValue[], text: string, add: boolean)
 export const changeCaps = (store: Store, uid: string, text: string, add: boolean): Promise<User> =>
   store.users.update(uid, (user) => ({ ...user, caps: withCaps(user.caps, text, add) }))
 
-/** Activates or deactivates an access key. @throws SepiolaError ENOENT. */
-export const setKeyActive = (store: Store, uid: string, accessKey: string, active: boolean): Promise<User> =>
-  store.users.update(uid, (user) => {
-    if (!user.keys.some((key) => key.accessKey === accessKey))
-      throw new AdminError('InvalidAccessKeyId', `user '${uid}' has no access key '${accessKey}'`)
-    return { ...user, keys: user.keys.map((key) => (key.accessKey === accessKey ? { ...key, inactive: !active } : key)) }
-  })
-
 /** Parses a subuser name: `alice:reader`, or `reader` if `uid` is given. @throws SepiolaError EINVAL. */
 export function subuserNames(uid: string | undefined, text: string): { uid: string; name: string } {
   const at = text.indexOf(':')

@@ -68,8 +68,12 @@ export async function subuserRequester(store: Store, user: User, subuser: string
   return { ...limitedBy(await store.requesters.ofUser(user), subuserBound(permission)), subuser }
 }
 
-function factsOf({ issuedMs, provider, accountId, claims = {}, tags = [], transitiveKeys }: IssuedSession): TokenInfo {
-  const facts = { issuedMs, transitiveTags: transitiveKeys && tags.filter(({ name }) => transitiveKeys.includes(name.toLowerCase())) }
+function factsOf({ issuedMs, provider, accountId, claims = {}, tags = [], transitiveKeys, limitedOrigin }: IssuedSession): TokenInfo {
+  const facts = {
+    issuedMs,
+    limitedOrigin,
+    transitiveTags: transitiveKeys && tags.filter(({ name }) => transitiveKeys.includes(name.toLowerCase())),
+  }
   return provider === undefined ? facts : { ...facts, provider: providerArnOf(provider, accountId), claims: claimKeys(provider, claims) }
 }
 

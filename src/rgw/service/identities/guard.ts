@@ -1,38 +1,56 @@
 // The guard behind every administration API: a caller cannot obtain, change or see credentials that have more rights, a wider scope or a
-// longer life than its own.
-
+// longer life than its own. A permission says which calls a caller can make, and the guard says on whom. docs/s3/administration.md lists the
+// grants that hand out rights on purpose. Each function returns the reason for a refusal, or undefined.
 import { ownerOf } from '../../access/accounts.ts'
-import type { Requester } from '../../access/policies/policy.ts'
 import { isRoot, ownerIdOf } from '../../access/principals.ts'
 import type { User } from '../../storage/identities/users.ts'
+import type { Caller } from './caller.ts'
 
-/** The authenticated sender of an administrative call. For a role session, `user` is the user that opened the session. */
-export interface Caller {
-  readonly user: User
-  readonly requester: Requester
-}
+type Standing = Pick<Caller, 'user' | 'requester' | 'grant'>
 
 /** Whether the caller has a capability with a permission: `read`, `write` or `*`. A role session has none. */
-export function hasCapability({ user, requester }: Caller, type: string, permission: string): boolean {
+export function hasCapability({ user, requester }: Standing, type: string, permission: string): boolean {
   const granted = requester.role ? [] : (user.caps.find(({ name }) => name === type)?.value.split(/[,\s]+/) ?? [])
   return granted.includes('*') || granted.includes(permission)
 }
 
-/** Returns the reason why the caller cannot change a user. @param isByCapability whether a capability grants the call, and not a policy. */
-export function refusalToManage(caller: Caller, target: User, isByCapability: boolean): string | undefined {
-  const { requester } = caller
-  if (requester.admin || hasCapability(caller, 'users', 'write')) return undefined
-  if (target.admin || target.caps.some(({ name, value }) => !hasCapability(caller, name, value)))
-    return 'the user has the admin flag or capabilities, which apply to the whole gateway'
-  if (isByCapability) return undefined
-  if (ownerOf(target) !== ownerIdOf(requester)) return 'the user belongs to another account'
-  const isTargetRoot = target.accountRoot || ownerOf(target) === target.uid
-  return isTargetRoot && !isRoot(requester) ? "the user is the account's root user" : undefined
+/** The admin flag and the capabilities apply to the whole gateway. Every other grant ends at the caller's account. */
+const reachesAllAccounts = ({ requester, grant }: Standing): boolean => requester.admin || grant?.by === 'capability'
+
+/** @param owner the account or standalone user that an entity belongs to. Undefined for an entity that the shared namespace has in common. */
+export function refusalToReach(caller: Standing, owner: string | undefined): string | undefined {
+  const isReached = owner === undefined || owner === ownerIdOf(caller.requester) || reachesAllAccounts(caller)
+  return isReached ? undefined : 'it belongs to another account'
 }
 
-/** Returns the reason why the caller's key is weaker than its user. Such a key can neither create keys nor see secret keys. */
-export function limitOfKey({ user, requester }: Caller): string | undefined {
-  const service = user.keys.find(({ accessKey }) => accessKey === requester.serviceAccount)?.service
-  const isLimited = service?.expiresMs !== undefined || service?.policy !== undefined
-  return isLimited ? 'a service account with an expiry or a policy cannot create, change or read access keys' : undefined
+/** The capability users=write is as powerful as the admin flag, because it can give any capability. */
+function isOutranked(caller: Standing, { admin, caps }: User): boolean {
+  if (caller.requester.admin || hasCapability(caller, 'users', 'write')) return false
+  return admin || caps.some(({ name, value }) => !hasCapability(caller, name, value))
+}
+
+/** Decides whether the caller can change a user, or see its secret keys. */
+export function refusalToManage(caller: Standing, target: User): string | undefined {
+  if (isOutranked(caller, target)) return 'the user has the admin flag or capabilities that the caller lacks'
+  if (reachesAllAccounts(caller)) return undefined
+  const owner = ownerOf(target)
+  const isTargetRoot = target.accountRoot || owner === target.uid
+  return refusalToReach(caller, owner) ?? (isTargetRoot && !isRoot(caller.requester) ? "the user is the account's root user" : undefined)
+}
+
+/** Returns the limits of the service account that signed the call or began its chain of sessions, if it has an expiry or a policy. */
+export function limitedOrigin({ user, requester }: Standing): { readonly expiresMs?: number | undefined } | undefined {
+  const { expiresMs, policy } = user.keys.find(({ accessKey }) => accessKey === requester.serviceAccount)?.service ?? {}
+  return expiresMs !== undefined || policy !== undefined ? { expiresMs } : requester.token?.limitedOrigin
+}
+
+/** Decides whether the caller can create, change or see long-term keys, and give rights that no policy can give. */
+export function refusalToIssue(caller: Standing): string | undefined {
+  const { token, role, subuser } = caller.requester
+  const advice = "use the user's own access key"
+  if (limitedOrigin(caller)) return `a service account with an expiry or a policy cannot create, change or read access keys; ${advice}`
+  // On AWS a role can have iam:CreateAccessKey, and in Ceph a subuser with full access has its user's capabilities.
+  const isMinio = caller.grant?.by === 'minio'
+  if (token && (!role || isMinio)) return `temporary credentials cannot create or change access keys; ${advice}`
+  return subuser !== undefined && isMinio ? `a subuser cannot create or change access keys; ${advice}` : undefined
 }

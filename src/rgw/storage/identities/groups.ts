@@ -19,7 +19,7 @@ export interface Group extends Membership {
   readonly disabled: boolean
 }
 
-type NewGroup = Pick<Group, 'name'> & Partial<Pick<Group, 'attached' | 'disabled'>> & { readonly path?: string | undefined }
+export type NewGroup = Pick<Group, 'name'> & Partial<Pick<Group, 'attached' | 'disabled'>> & { readonly path?: string | undefined }
 
 const format: TableFormat<Group> = {
   table: 'groups',

@@ -29,7 +29,7 @@ export interface ManagedPolicy extends Membership {
   /** The number in the newest version ID that was ever assigned. */
   readonly lastVersion: number
 }
-type NewPolicy = Membership &
+export type NewPolicy = Membership &
   Pick<ManagedPolicy, 'name'> & { readonly document: string } & Partial<Pick<ManagedPolicy, 'path' | 'description' | 'tags'>>
 
 export const policyArn = (policy: Membership & Pick<ManagedPolicy, 'name' | 'path'>): string =>

@@ -38,7 +38,9 @@ export interface Role extends Membership {
   /** The ARN of a managed policy that must also allow each action. */
   readonly boundary?: string | undefined
 }
-type NewRole = Membership & Pick<Role, 'name' | 'trust'> & Partial<Pick<Role, 'path' | 'description' | 'maxSessionS' | 'tags' | 'boundary'>>
+export type NewRole = Membership &
+  Pick<Role, 'name' | 'trust'> &
+  Partial<Pick<Role, 'path' | 'description' | 'maxSessionS' | 'tags' | 'boundary'>>
 
 export const SESSION_MIN_S = 900
 export const SESSION_MAX_S = 43_200

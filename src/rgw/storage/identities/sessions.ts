@@ -40,6 +40,8 @@ export interface Session {
   readonly tags?: readonly Tag[] | undefined
   /** The keys of the tags that a chained session inherits, in lower case. */
   readonly transitiveKeys?: readonly string[] | undefined
+  /** Set if a service account with an expiry or a policy began the chain of sessions. */
+  readonly limitedOrigin?: { readonly expiresMs?: number | undefined } | undefined
   readonly expiresMs: number
 }
 export interface IssuedSession extends Session {

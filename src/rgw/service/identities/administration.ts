@@ -1,0 +1,235 @@
+// The only way in which an API, a command or a page changes users, keys, roles, groups, policies, identity providers, accounts and their
+// quotas, opens a session, or shows a secret key. Each method applies the guard, and then makes the change.
+import { type Membership, scopeOf } from '../../access/accounts.ts'
+import { ServiceError } from '../../common/service-error.ts'
+import type { Account, NewAccount } from '../../storage/identities/accounts.ts'
+import type { Group, NewGroup } from '../../storage/identities/groups.ts'
+import type { ManagedPolicy, NewPolicy } from '../../storage/identities/managed-policies.ts'
+import type { Provider } from '../../storage/identities/providers.ts'
+import type { NewRole, Role } from '../../storage/identities/roles.ts'
+import type { Credentials, Session } from '../../storage/identities/sessions.ts'
+import type { AccessKey, User } from '../../storage/identities/users.ts'
+import { modifyAccount, removeAccount } from '../admin/accounts.ts'
+import type { BulkOptions } from '../admin/buckets.ts'
+import { changeOwnerQuota, type OwnerQuotaChange } from '../admin/quotas.ts'
+import { createUser, modifyUser, type NewUser, removeUser, renameUser, type UserSettings } from '../admin/user-changes.ts'
+import { changeCaps, removeSubuser, removeSwiftKey, type SubuserChange, setSubuser } from '../admin/users.ts'
+import type { Store } from '../store.ts'
+import { because, type Caller, reportRefusal } from './caller.ts'
+import { limitedOrigin, refusalToIssue, refusalToManage, refusalToReach } from './guard.ts'
+
+/** A call that its permission allows, and the guard refuses. */
+export class GuardRefusal extends ServiceError {
+  constructor(message: string) {
+    super('AccessDenied', message, 403)
+  }
+}
+
+/** The fields that `updateUser` can change. The other fields give rights beyond the account or hold keys, and have their own methods. */
+export type UserUpdate = Partial<Pick<User, 'policies' | 'attached' | 'boundary' | 'groups' | 'tags' | 'path' | 'swiftMetadata'>>
+type Named = Membership & { readonly name: string }
+type Check<T> = (entity: T) => void | Promise<void>
+
+export class Administration {
+  readonly #store: Store
+  /** Undefined for the operator, who holds the cluster's own key. */
+  readonly #caller: Caller | undefined
+
+  constructor(store: Store, caller: Caller | undefined) {
+    this.#store = store
+    this.#caller = caller
+  }
+
+  /** @throws GuardRefusal if `refusalOf` returns a reason. */
+  #guard(refusalOf: (caller: Caller) => string | undefined): void {
+    const caller = this.#caller
+    if (!caller) return
+    if (!caller.grant) throw new Error('internal error: a change was requested without an access decision')
+    const reason = refusalOf(caller)
+    if (reason) throw new GuardRefusal(reportRefusal(caller, caller.grant.action, '*', because(reason)))
+  }
+  #guardEntity({ accountId, rootUid }: Membership): void {
+    this.#guard((caller) => refusalToReach(caller, accountId ?? rootUid))
+  }
+  /** Refuses a user that the caller cannot change, before a call makes the first of several changes. */
+  checkUser(user: User): void {
+    this.#guard((caller) => refusalToManage(caller, user))
+  }
+  async #guardUser(uid: string): Promise<void> {
+    if (this.#caller) this.checkUser(await this.#store.users.info(uid))
+  }
+  /** As `checkUser`, for a change that creates or alters a long-term key, or gives it rights that no policy can give. */
+  checkKeysOf(user: User): void {
+    this.#guard((caller) => refusalToIssue(caller) ?? refusalToManage(caller, user))
+  }
+  async #guardKeys(uid: string): Promise<void> {
+    if (this.#caller) this.checkKeysOf(await this.#store.users.info(uid))
+  }
+
+  /** Whether a response can contain the secret keys of a user. */
+  showsKeysOf(user: User): boolean {
+    return !this.#caller || (refusalToIssue(this.#caller) ?? refusalToManage(this.#caller, user)) === undefined
+  }
+
+  async createUser(given: NewUser): Promise<User> {
+    this.#guardEntity(given)
+    if (!given.keyless || given.caps || given.admin || given.accountRoot) this.#guard(refusalToIssue)
+    return createUser(this.#store, given)
+  }
+  async modifyUser(uid: string, settings: UserSettings, work?: BulkOptions): Promise<User> {
+    const isPromotion = settings.admin || settings.accountRoot || settings.accountId !== undefined
+    await (isPromotion ? this.#guardKeys(uid) : this.#guardUser(uid))
+    return modifyUser(this.#store, uid, settings, work)
+  }
+  async updateUser(uid: string, change: (user: User) => UserUpdate | Promise<UserUpdate>): Promise<User> {
+    return this.#store.users.update(uid, async (user) => {
+      this.checkUser(user)
+      return { ...user, ...(await change(user)) }
+    })
+  }
+  /** Changes the IAM name of a user that belongs to an account. */
+  async setUserName(uid: string, name: string): Promise<User> {
+    await this.#guardUser(uid)
+    return this.#store.users.setName(uid, name)
+  }
+  async renameUser(uid: string, newUid: string, work: BulkOptions): Promise<User> {
+    await this.#guardKeys(uid)
+    return renameUser(this.#store, uid, newUid, work)
+  }
+  /** @param purge also deletes the user's own buckets, and names the flag or parameter that requests it. */
+  async removeUser(uid: string, purge: { readonly isWanted: boolean; readonly name: string }, work?: BulkOptions): Promise<void> {
+    await this.#guardUser(uid)
+    await removeUser(this.#store, uid, purge.isWanted, purge.name, work)
+  }
+  /** Removes a user, unless it owns buckets or IAM users. */
+  async removeEmptyUser(uid: string): Promise<void> {
+    await this.#guardUser(uid)
+    await this.#store.users.rm(uid)
+  }
+  async changeCaps(uid: string, text: string, add: boolean): Promise<User> {
+    await (add ? this.#guardKeys(uid) : this.#guardUser(uid))
+    return changeCaps(this.#store, uid, text, add)
+  }
+
+  async addKey(uid: string, given?: Partial<AccessKey>): Promise<User> {
+    await this.#guardKeys(uid)
+    return this.#store.users.addKey(uid, given)
+  }
+  /** @param missing the error if the user has no such key. */
+  async updateKey(uid: string, accessKey: string, missing: () => Error, change: (key: AccessKey) => Partial<AccessKey>): Promise<User> {
+    await this.#guardKeys(uid)
+    return this.#store.users.update(uid, (user) => {
+      const before = user.keys.find((key) => key.accessKey === accessKey)
+      if (!before) throw missing()
+      return { ...user, keys: user.keys.map((key) => (key === before ? { ...key, ...change(key), accessKey } : key)) }
+    })
+  }
+  async removeKey(uid: string, accessKey: string): Promise<User> {
+    await this.#guardUser(uid)
+    return this.#store.users.removeKey(uid, accessKey)
+  }
+  async setSubuser(uid: string, name: string, change: SubuserChange, mustExist?: boolean): Promise<User> {
+    await this.#guardKeys(uid)
+    return setSubuser(this.#store, uid, name, change, mustExist)
+  }
+  async removeSubuser(uid: string, name: string): Promise<User> {
+    await this.#guardUser(uid)
+    return removeSubuser(this.#store, uid, name)
+  }
+  async setSwiftKey(uid: string, subuser: string, secretKey: string | undefined): Promise<User> {
+    await this.#guardKeys(uid)
+    return this.#store.users.setSwiftKey(uid, subuser, secretKey)
+  }
+  async removeSwiftKey(uid: string, subuser: string): Promise<User> {
+    await this.#guardUser(uid)
+    return removeSwiftKey(this.#store, uid, subuser)
+  }
+
+  /** A session that descends from a limited service account ends with that key at the latest, and inherits its refusal to create keys. */
+  async openSession(identity: Omit<Session, 'expiresMs'>, seconds: number): Promise<Credentials & { readonly expiresMs: number }> {
+    this.#guard(() => undefined)
+    const origin = this.#caller && limitedOrigin(this.#caller)
+    const expiresMs = Math.min(this.#store.context.env.clock.now() + seconds * 1000, origin?.expiresMs ?? Number.POSITIVE_INFINITY)
+    return { ...(await this.#store.sessions.issue({ ...identity, limitedOrigin: origin, expiresMs })), expiresMs }
+  }
+
+  async createRole(given: NewRole): Promise<Role> {
+    this.#guardEntity(given)
+    return this.#store.roles.create(given)
+  }
+  async updateRole(role: Named, change: (role: Role) => Role): Promise<Role> {
+    this.#guardEntity(role)
+    return this.#store.roles.update(role.name, change, scopeOf(role))
+  }
+  async removeRole(role: Named): Promise<void> {
+    this.#guardEntity(role)
+    await this.#store.roles.remove(role.name, scopeOf(role))
+  }
+
+  async createGroup(given: Membership & NewGroup): Promise<Group> {
+    this.#guardEntity(given)
+    return this.#store.groups.create(given)
+  }
+  async updateGroup(group: Named, change: (group: Group) => Group): Promise<Group> {
+    this.#guardEntity(group)
+    return this.#store.groups.update(scopeOf(group), group.name, change)
+  }
+  async removeGroup(group: Named, check: Check<Group>): Promise<void> {
+    this.#guardEntity(group)
+    await this.#store.groups.remove(scopeOf(group), group.name, check)
+  }
+
+  async createPolicy(given: NewPolicy): Promise<ManagedPolicy> {
+    this.#guardEntity(given)
+    return this.#store.policies.create(given)
+  }
+  async updatePolicy(policy: Named, change: (policy: ManagedPolicy) => ManagedPolicy): Promise<ManagedPolicy> {
+    this.#guardEntity(policy)
+    return this.#store.policies.update(scopeOf(policy), policy.name, change)
+  }
+  async removePolicy(policy: Named, check: Check<ManagedPolicy>): Promise<void> {
+    this.#guardEntity(policy)
+    await this.#store.policies.remove(scopeOf(policy), policy.name, check)
+  }
+
+  /** @param scope an account's ID, or '' for the shared namespace. */
+  async createProvider(scope: string, given: Pick<Provider, 'url'> & Partial<Provider>): Promise<Provider> {
+    this.#guardEntity({ accountId: scope || undefined })
+    return this.#store.providers.create(given, scope)
+  }
+  async updateProvider(scope: string, url: string, change: (provider: Provider) => Provider): Promise<Provider> {
+    this.#guardEntity({ accountId: scope || undefined })
+    return this.#store.providers.update(url, change, scope)
+  }
+  async removeProvider(scope: string, url: string): Promise<void> {
+    this.#guardEntity({ accountId: scope || undefined })
+    await this.#store.providers.remove(url, scope)
+  }
+
+  /** An account cannot change its own limits and quotas. */
+  #guardAccounts(): void {
+    this.#guard(({ grant }) => (grant?.by === 'capability' ? undefined : 'accounts and quotas require a capability'))
+  }
+  async createAccount(given: NewAccount): Promise<Account> {
+    this.#guardAccounts()
+    return this.#store.accounts.create(given)
+  }
+  async modifyAccount(given: NewAccount): Promise<Account> {
+    this.#guardAccounts()
+    return modifyAccount(this.#store, given)
+  }
+  async removeAccount(given: NewAccount): Promise<void> {
+    this.#guardAccounts()
+    await removeAccount(this.#store, given)
+  }
+  /** Changes the quotas of an account or of a standalone user. */
+  async changeOwnerQuota(id: string, change: OwnerQuotaChange): Promise<void> {
+    this.#guardAccounts()
+    await changeOwnerQuota(this.#store, id, change)
+  }
+}
+
+/** Administers as the sender of a call, after a check of its permission. */
+export const asCaller = (caller: Caller): Administration => new Administration(caller.store, caller)
+/** Administers as a program that holds the cluster's own key, which no guard limits. */
+export const asOperator = (store: Store): Administration => new Administration(store, undefined)
