@@ -1,14 +1,8 @@
-// The access decision for an S3 request. The checks run in the same order as in AWS:
-//
-// 1. If the bucket policy or a policy of the requester denies the action, the request is denied.
-// 2. If a session policy or a permissions boundary does not allow the action, the request is denied.
-// 3. If the bucket policy or a policy of the requester allows the action, the request is allowed. Across accounts, a user or role needs a
-//    policy of its own, and the bucket policy or an ACL must allow the action too.
-// 4. If the requester is the root of the account that owns the bucket or the object, or an ACL grants the action, the request is allowed.
-// 5. Otherwise the request is denied.
-//
-// The decision is pure and synchronous. The caller supplies the bucket record and the object's head.
-import { type AclRule, aclRuleOf, type Grant, grants } from './acl.ts'
+// The access decision for an S3 request. `decide` lists the steps in AWS's order of evaluation (IAM user guide, "Policy evaluation logic"),
+// and each step is one function. The decision is pure and synchronous: the caller supplies the bucket record and the object's head.
+import { aclRuleOf } from './acl.ts'
+import type { BucketAccess, Decision, ObjectAccess, Ownership, Relation } from './decision.ts'
+import { byOwnerOrAcl, isOwner, noOwnPolicy, owns, type Target } from './ownership.ts'
 import {
   type AccessQuery,
   explain,
@@ -21,56 +15,49 @@ import {
 import { isRoot, ownerIdOf } from './principals.ts'
 import { limitOf, ownDenial, type Refusal } from './refusals.ts'
 
-export type Ownership = 'ObjectWriter' | 'BucketOwnerPreferred' | 'BucketOwnerEnforced'
+export type { BucketAccess, Decision, ObjectAccess, Ownership, Relation }
 
-/** The access settings of a bucket. */
-export interface BucketAccess {
-  readonly owner: string
-  /** Whether the owner is an account with a namespace of its own, as opposed to a standalone user. */
-  readonly isOwnedByAccount?: boolean
-  /** Default: ''. */
-  readonly tenant?: string
-  readonly policy: Policy | undefined
-  /** Whether the policy grants access to principals that it does not name. */
-  readonly isPolicyPublic: boolean
-  /** Whether the owner has confirmed that the policy may prevent the owner from changing it. */
-  readonly bindsOwner?: boolean
-  /** Undefined if only the owner has access. */
-  readonly acl: readonly Grant[] | undefined
-  readonly ownership: Ownership
-  readonly ignorePublicAcls: boolean
-  readonly restrictPublicBuckets: boolean
+/**
+ * Decides a request.
+ * @param bucket undefined for a request to the service itself.
+ * @param object undefined if the object does not exist yet, or if the request is for the bucket.
+ */
+export function decide(question: AccessQuery, bucket: BucketAccess | undefined, object?: ObjectAccess, relation?: Relation): Decision {
+  const { who, action } = question
+  if (isUnrestrictedOwner(who, bucket, object)) return isOwner
+
+  // 1. An explicit Deny in any policy refuses the request.
+  const denial = ownDenial(question) ?? bucketDenial(question, bucket)
+  if (denial) return refused(denial)
+
+  // 2. A permissions boundary and each session policy must allow the action.
+  const isAcross = bucket !== undefined && crossesAccounts(who, bucket)
+  const limit = limitOf(question)
+  if (limit) return despiteLimit(question, bucket, isAcross) ?? refused(limit)
+
+  // 3. Within an account, an Allow in an identity-based policy is enough. Across accounts it is necessary, except for a root user.
+  const own = findStatement(who.policies, 'Allow', question)
+  if (own && !isAcross) return allowedBy(own)
+  if (!own && isAcross && !isRoot(who)) return noOwnPolicy(who)
+
+  // 4. The bucket policy allows the action.
+  const byPolicy = byBucketPolicy(own ? { ...question, hasOwnAllow: true } : question, bucket)
+  if (byPolicy?.allowed) return byPolicy
+
+  // 5. The requester owns the resource, or an ACL grants the action. Otherwise the request is refused.
+  const byAcl = (isAcross ? byAclAcrossAccounts : byOwnerOrAcl)(who, { action, bucket, object, relation })
+  return byAcl.allowed ? byAcl : (byPolicy ?? byAcl)
 }
-export interface ObjectAccess {
-  readonly owner: string
-  /** Undefined if the object owner and the bucket owner have access. */
-  readonly acl: readonly Grant[] | undefined
-}
-
-/** The requester's relation to the resource: it is creating the object, it initiated the upload, or it writes to another user's upload. */
-export type Relation = 'creator' | 'initiator' | 'stranger'
-
-export interface Decision {
-  readonly allowed: boolean
-  /** A human-readable explanation. */
-  readonly reason: string
-  readonly by?: StatementMatch | undefined
-  /** For a refusal, its cause in the words of AWS's error message. Undefined if the cause is that no identity-based policy allows the action. */
-  readonly cause?: string | undefined
-  /** Whether only an ACL grant allowed the request. */
-  readonly byAcl?: boolean | undefined
-}
-
-const isOwner: Decision = { allowed: true, reason: 'the requester owns the bucket' }
-const isObjectOwner: Decision = { allowed: true, reason: 'the requester owns the object' }
-const isAdmin: Decision = { allowed: true, reason: 'the requester is an admin' }
-
-const owns = (who: Requester, owner: string): boolean => isRoot(who) && ownerIdOf(who) === owner
-/** An owner that a policy locks out can still use these actions, unless it confirmed the lockout. In that case another admin user can. */
-const policyActions = new Set(['s3:GetBucketPolicy', 's3:PutBucketPolicy', 's3:DeleteBucketPolicy'])
 
 const allowedBy = (found: StatementMatch): Decision => ({ allowed: true, reason: explain(found), by: found })
 const refused = (refusal: Refusal): Decision => ({ allowed: false, ...refusal })
+const policiesOf = (bucket: BucketAccess | undefined): Policy[] => (bucket?.policy ? [bucket.policy] : [])
+
+/** The common case, which needs no evaluation: the requester owns the bucket, and no policy or ACL exists that could refuse it. */
+function isUnrestrictedOwner(who: Requester, bucket: BucketAccess | undefined, object: ObjectAccess | undefined): boolean {
+  if (!bucket || bucket.policy || bucket.acl || object?.acl) return false
+  return owns(who, bucket.owner) && who.policies.length === 0 && !who.sessionPolicies && !who.boundary
+}
 
 /** Within a tenant, standalone users and their users and roles share a namespace, in which either side can allow an action alone. */
 const crossesAccounts = (who: Requester, { owner, isOwnedByAccount = false, tenant = '' }: BucketAccess): boolean =>
@@ -78,108 +65,52 @@ const crossesAccounts = (who: Requester, { owner, isOwnedByAccount = false, tena
   ownerIdOf(who) !== owner &&
   (who.accountId !== undefined || isOwnedByAccount || (who.owner?.tenant ?? '') !== tenant)
 
-/** The requester as the other account's ACLs see it. They name accounts, and as in Ceph they can name a user by its ID. */
-const asAccount = (who: Requester): Requester => ({ uid: ownerIdOf(who), admin: who.admin, policies: [] })
-const asUser = ({ uid }: Requester): Requester => ({ uid, admin: false, policies: [] })
+/** Step 1: returns the refusal if the bucket policy denies the action. */
+function bucketDenial(question: AccessQuery, bucket: BucketAccess | undefined): Refusal | undefined {
+  const by = bucket && findStatement(bindingPolicies(question, bucket), 'Deny', question)
+  return by && { reason: explain(by), by, cause: 'with an explicit deny in a resource-based policy' }
+}
 
-/** Decides a request. @param object undefined if the object does not exist yet, or if the request is for the bucket. */
-export function decide(question: AccessQuery, bucket: BucketAccess | undefined, object?: ObjectAccess, relation?: Relation): Decision {
-  const { who, action } = question
-  const ownsBucket = bucket !== undefined && owns(who, bucket.owner)
-  const isUnlimited = who.policies.length === 0 && !who.sessionPolicies && !who.boundary
-  if (ownsBucket && isUnlimited && !bucket.policy && !bucket.acl && !object?.acl) return isOwner
-  const ofBucket = bucket?.policy ? [bucket.policy] : []
-  const mayReplacePolicy = bucket?.bindsOwner ? who.admin && !ownsBucket : ownsBucket
+/** An owner that a policy locks out can still use these actions, unless it confirmed the lockout. In that case another admin user can. */
+const policyActions = new Set(['s3:GetBucketPolicy', 's3:PutBucketPolicy', 's3:DeleteBucketPolicy'])
+
+/** Returns the part of the bucket policy whose denials apply to the request. */
+function bindingPolicies({ who, action }: AccessQuery, bucket: BucketAccess): Policy[] {
+  const policies = policiesOf(bucket)
+  if (!policyActions.has(action)) return policies
+  if (!owns(who, bucket.owner)) return bucket.bindsOwner && who.admin ? [] : policies
   // An unsupported statement has a wider effect than when it was stored, and the owner has not confirmed that effect.
-  const binding = !policyActions.has(action) ? ofBucket : mayReplacePolicy ? [] : ownsBucket ? ofBucket.map(supportedPart) : ofBucket
-  const denial = ownDenial(question)
-  if (denial) return refused(denial)
-  const denied = findStatement(binding, 'Deny', question)
-  if (denied) return refused({ reason: explain(denied), by: denied, cause: 'with an explicit deny in a resource-based policy' })
-
-  const isAcross = bucket !== undefined && crossesAccounts(who, bucket)
-  const limit = limitOf(question)
-  if (limit) {
-    // A bucket policy that names the user or the role session itself is not limited by its boundary or its session's policies.
-    const isExempt = !isAcross && (who.role !== undefined || !limitOf({ ...question, who: { ...who, boundary: undefined } }))
-    const named = isExempt && findStatement(ofBucket, 'Allow', { ...question, isExact: true })
-    return named ? allowedBy(named) : refused(limit)
-  }
-  const own = findStatement(who.policies, 'Allow', question)
-  if (own && !isAcross) return allowedBy(own)
-  if (isAcross && !own && !isRoot(who)) return noOwnPolicy(who)
-
-  const open = findStatement(ofBucket, 'Allow', own ? { ...question, hasOwnAllow: true } : question)
-  const restricted = open && bucket?.restrictPublicBuckets === true && bucket.isPolicyPublic && ownerIdOf(who) !== bucket.owner
-  if (open && !restricted) return allowedBy(open)
-  const rest = byOwnerOrAcl(isAcross ? asAccount(who) : who, action, bucket, object, relation)
-  if (rest.allowed) return rest
-  if (isAcross && !who.role && who.uid !== ownerIdOf(who)) {
-    const personal = byOwnerOrAcl(asUser(who), action, bucket, object, relation)
-    if (personal.allowed) return personal
-  }
-  if (!restricted) return rest
-  return { allowed: false, reason: 'the bucket policy is public, and RestrictPublicBuckets limits access to the bucket owner' }
+  return bucket.bindsOwner ? policies.map(supportedPart) : []
 }
 
-/** The action whose ACL grant also allows `action` in this situation. */
-function grantedWith(action: string, ownsBucket: boolean, relation: Relation | undefined): string {
-  if (ownsBucket) return action === 's3:DeleteObjectVersion' ? 's3:DeleteObject' : action
-  // A grantee of WRITE chooses the ACL and the tags of the objects that it creates, but not their locks.
-  return relation === 'creator' && (action === 's3:PutObjectAcl' || action === 's3:PutObjectTagging') ? 's3:PutObject' : action
+/**
+ * The exception to step 2. Within an account, a bucket policy that names the user or the role session itself is not limited by the
+ * boundary, or by the policies of a role session.
+ */
+function despiteLimit(question: AccessQuery, bucket: BucketAccess | undefined, isAcross: boolean): Decision | undefined {
+  const { who } = question
+  if (isAcross) return undefined
+  if (!who.role && limitOf({ ...question, who: { ...who, boundary: undefined } })) return undefined
+  const named = findStatement(policiesOf(bucket), 'Allow', { ...question, isExact: true })
+  return named && allowedBy(named)
 }
 
-function byOwnerOrAcl(
-  who: Requester,
-  action: string,
-  bucket: BucketAccess | undefined,
-  object: ObjectAccess | undefined,
-  relation: Relation | undefined,
-): Decision {
-  if (!bucket) {
-    // A request to the service itself: CreateBucket or ListBuckets.
-    if (who.uid === undefined) return { allowed: false, reason: 'the request is not signed' }
-    return isRoot(who) ? { allowed: true, reason: 'every standalone user and root user is allowed to do this' } : noOwnPolicy(who)
-  }
-  const ownsBucket = owns(who, bucket.owner)
-  // In its own buckets an admin is treated as an ordinary user, so that it can test ACLs and policies there.
-  if (who.admin && !who.role && !ownsBucket) return isAdmin
-  if (relation === 'initiator') return { allowed: true, reason: 'the requester initiated the upload' }
-  if (relation === 'stranger' && !ownsBucket) return implicitDeny(who, "ACL grants do not apply to another user's upload")
-  // Within an account, ACLs do not apply to its users and roles.
-  if (who.accountId !== undefined && !isRoot(who)) return noOwnPolicy(who)
-  const rule = aclRuleOf(grantedWith(action, ownsBucket, relation))
-  if (!rule) return ownsBucket ? isOwner : implicitDeny(who, 'only the bucket owner can perform this action')
-  const [of, permission] = rule
-  if (of === 'object' && !object) return ownsBucket ? isOwner : implicitDeny(who, 'the object does not exist')
-  const owner = of === 'object' ? (object as ObjectAccess).owner : bucket.owner
-  const list = of === 'object' ? (object as ObjectAccess).acl : bucket.acl
-  if (bucket.ownership === 'BucketOwnerEnforced') return ownsBucket ? isOwner : implicitDeny(who, 'ACLs are disabled for the bucket')
-  // The owner can always read and change an ACL, even if the ACL grants the owner nothing.
-  if (owns(who, owner) && (!list || permission.endsWith('_ACP'))) return of === 'object' && !ownsBucket ? isObjectOwner : isOwner
-  if (of === 'object' && !list && ownsBucket) return isOwner
-  if (action === 's3:GetObject' && readsContainer(who, bucket, list))
-    return { allowed: true, reason: 'X-Container-Read grants it', byAcl: true }
-  return grants(list ?? [], permission, who, bucket.ignorePublicAcls)
-    ? { allowed: true, reason: `the ACL of the ${of} grants ${permission}`, byAcl: !owns(who, owner) }
-    : implicitDeny(who, `the ACL of the ${of} does not grant ${permission}`)
+/** Step 4: returns undefined if no statement allows the action, and a refusal if a statement does but has no effect. */
+function byBucketPolicy(question: AccessQuery, bucket: BucketAccess | undefined): Decision | undefined {
+  const found = findStatement(policiesOf(bucket), 'Allow', question)
+  if (!bucket || !found) return undefined
+  if (bucket.restrictPublicBuckets && bucket.isPolicyPublic && ownerIdOf(question.who) !== bucket.owner)
+    return { allowed: false, reason: 'the bucket policy is public, and RestrictPublicBuckets limits access to the bucket owner' }
+  return allowedBy(found)
 }
 
-/** A container's readers can read only the objects that the container's owner can read. */
-const readsContainer = (
-  who: Requester,
-  { acl, owner, ignorePublicAcls, restrictPublicBuckets }: BucketAccess,
-  ofObject: ObjectAccess['acl'],
-): boolean =>
-  acl !== undefined &&
-  grants(acl, 'READ_OBJECTS', who, ignorePublicAcls || restrictPublicBuckets) &&
-  (!ofObject || grants(ofObject, 'READ', { uid: owner, admin: false, policies: [] }, ignorePublicAcls))
-
-const implicitDeny = (who: Requester, reason: string): Decision => ({
-  allowed: false,
-  reason: `no policy allows it, and ${who.uid === undefined || isRoot(who) ? reason : `${who.role ? 'a role' : 'an IAM user'} has only the permissions in its policies`}`,
-})
-const noOwnPolicy = ({ role }: Requester): Decision => ({ allowed: false, reason: `no policy of the ${role ? 'role' : 'user'} allows it` })
+/** Step 5 for a requester in another account. ACLs name its account, and as in Ceph they can name a user by its ID. */
+function byAclAcrossAccounts(who: Requester, target: Target): Decision {
+  const asAccount = byOwnerOrAcl({ uid: ownerIdOf(who), admin: who.admin, policies: [] }, target)
+  if (asAccount.allowed || who.role || who.uid === ownerIdOf(who)) return asAccount
+  const asUser = byOwnerOrAcl({ uid: who.uid, admin: false, policies: [] }, target)
+  return asUser.allowed ? asUser : asAccount
+}
 
 /** Actions on an existing object that no ACL grants. Conditions on the object's tags still apply to them. */
 const ungrantedObjectActions = new Set(
@@ -192,4 +123,3 @@ const ungrantedObjectActions = new Set(
 )
 /** Whether the object's ACL or tags can affect the decision, so that its head must be read first. */
 export const needsObject = (action: string): boolean => aclRuleOf(action)?.[0] === 'object' || ungrantedObjectActions.has(action)
-export type { AclRule }

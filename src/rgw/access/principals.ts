@@ -1,10 +1,6 @@
-// Principals: the ARNs of users, roles and role sessions, and the Principal element of a policy.
-//
-// An ARN without an account ID refers to the shared namespace of standalone users (accounts.ts). If a principal is ambiguous (it has another
-// path, or another account ID than an entity of the shared namespace), a Deny interprets it broadly and an Allow narrowly.
+// Principals: the ARNs of users, roles and role sessions, and the parser of a policy's Principal element. principal-match.ts matches them.
 import { trimTrailing } from '../../base/mod.ts'
-import { accountIdOf, arnAccount, type Membership, type Owner, ownerOf, tenantOf } from './accounts.ts'
-import type { Budget } from './policies/budget.ts'
+import { arnAccount, type Membership, type Owner, ownerOf, tenantOf } from './accounts.ts'
 import { arnParts, Pattern } from './policies/pattern.ts'
 import { PolicyError, quote } from './policies/policy-error.ts'
 
@@ -99,25 +95,34 @@ export interface Principals {
   readonly named: readonly Principal[]
 }
 
-const hasWildcard = (text: string): boolean => /[*?]|\$\{/.test(text)
+export const hasWildcard = (text: string): boolean => /[*?]|\$\{/.test(text)
 
 function principalOfArn(arn: string): Principal | undefined {
   const [, partition = '', service, region, account = '', resource = ''] = arnParts(arn)
   if (!partition.startsWith('aws') || (service !== 'iam' && service !== 'sts') || region !== '' || hasWildcard(account)) return undefined
   if (resource === 'root' || resource === '*') return { type: 'account', account }
-  const [first, last] = [resource.indexOf('/'), resource.lastIndexOf('/')]
-  const [type, rest] = [resource.slice(0, Math.max(first, 0)), resource.slice(first + 1)]
   if (resource.endsWith('/') || resource.includes('${')) return undefined
   // AWS names a session under sts, Ceph under iam.
-  if (type === 'assumed-role') {
-    const isWhole = last > first ? rest.indexOf('/') === rest.lastIndexOf('/') : rest.includes('*')
-    return isWhole ? { type: 'session', account, pattern: new Pattern(rest) } : undefined
-  }
-  if (service !== 'iam' || (hasWildcard(rest) && resource !== 'user/*')) return undefined
+  if (resource.startsWith(SESSION)) return sessionOf(account, resource.slice(SESSION.length))
+  return service === 'iam' ? entityOf(account, resource) : undefined
+}
+
+const SESSION = 'assumed-role/'
+
+/** @param name ROLE/SESSION, or a pattern for it. */
+function sessionOf(account: string, name: string): Principal | undefined {
+  const isWhole = name.includes('/') ? name.indexOf('/') === name.lastIndexOf('/') : name.includes('*')
+  return isWhole ? { type: 'session', account, pattern: new Pattern(name) } : undefined
+}
+
+/** @param resource TYPE/PATH/NAME. */
+function entityOf(account: string, resource: string): Principal | undefined {
+  const [first, last] = [resource.indexOf('/'), resource.lastIndexOf('/')]
+  const [type, rest] = [resource.slice(0, Math.max(first, 0)), resource.slice(first + 1)]
+  if (hasWildcard(rest) && resource !== 'user/*') return undefined
   if (type === 'oidc-provider') return { type: 'provider', name: rest }
-  return type === 'user' || type === 'role'
-    ? { type, account, path: resource.slice(first, last + 1), name: resource.slice(last + 1) }
-    : undefined
+  if (type !== 'user' && type !== 'role') return undefined
+  return { type, account, path: resource.slice(first, last + 1), name: resource.slice(last + 1) }
 }
 
 /** Undefined for a form that the gateway cannot evaluate. */
@@ -128,7 +133,10 @@ function principalOf(kind: string, given: string): Principal | undefined {
     const principal = principalOfArn(value)
     return kind === (principal?.type === 'provider' ? 'Federated' : 'AWS') ? principal : undefined
   }
-  if (hasWildcard(value)) return undefined
+  return hasWildcard(value) ? undefined : principalOfName(kind, value)
+}
+
+function principalOfName(kind: string, value: string): Principal | undefined {
   if (kind === 'CanonicalUser') return { type: 'canonical', name: value }
   if (kind === 'Service') return /^[a-z0-9.-]+$/.test(value) ? { type: 'service', name: value } : undefined
   if (kind === 'Federated') return /\s|:\/\//.test(value) ? undefined : { type: 'provider', name: value }
@@ -142,99 +150,24 @@ const invalid = (why: string): PolicyError => new PolicyError(`Invalid principal
 export function parsePrincipals(value: unknown, not: boolean, federated: boolean): Principals {
   if (value === '*') return { not, anybody: true, named: [] }
   if (typeof value !== 'object' || value === null || Array.isArray(value)) throw invalid('the principal must be "*" or an object')
-  const named: Principal[] = []
-  let anybody = false
-  for (const [kind, given] of Object.entries(value)) {
+  const all = Object.entries(value).flatMap(([kind, given]) => {
     const list: unknown[] = Array.isArray(given) ? given : [given]
     if (list.length === 0) throw invalid(`the list for ${quote(kind)} is empty`)
-    for (const one of list) {
-      if (typeof one !== 'string' || one === '') throw invalid(`a value for ${quote(kind)} is empty or is not a string`)
-      if (kind === 'AWS' && one === '*') {
-        anybody = true
-        continue
-      }
-      const principal = principalOf(kind, one)
-      if (!principal) throw invalid(`the value ${quote(one)} is not supported for ${quote(kind)}`)
-      if (principal.type === 'provider' && !federated)
-        throw invalid("Federated can be used only in a role's trust policy; specify the role instead")
-      named.push(principal)
-    }
-  }
-  if (named.length === 0 && !anybody) throw invalid('the principal is empty')
-  return { not, anybody, named }
+    return list.map((one) => parsePrincipal(kind, one, federated))
+  })
+  if (all.length === 0) throw invalid('the principal is empty')
+  return { not, anybody: all.includes('*'), named: all.filter((one) => one !== '*') }
 }
 
-/**
- * How an ambiguous principal is matched. `broad` includes every requester that it may refer to. `narrow` includes only requesters that it
- * certainly refers to. `direct` is like `narrow`, but an account includes only its root, because naming an account only delegates to the
- * policies of its users and roles. `exact` includes only a user or a session that is named without a wildcard.
- */
-export type MatchMode = 'broad' | 'narrow' | 'direct' | 'exact'
-
-/** As in Ceph, a user of an account also keeps the names that it has, or had before it joined the account, as a standalone user. */
-function isNamedByUid(principal: Principal, { uid = '', subuser, path }: RequesterIdentity, reading: MatchMode, budget: Budget): boolean {
-  if (principal.type !== 'account' && (principal.type !== 'user' || principal.name === '*')) return false
-  const { account } = principal
-  // Other account fields stand for a namespace or for another account, which may have a namesake.
-  const isOwn = account === uid || account === accountIdOf(uid)
-  if (!isOwn && (principal.type === 'account' || (account !== '' && account !== tenantOf(uid)))) return false
-  return isNamed(principal, { uid, subuser, path, admin: false }, reading, budget)
+function parsePrincipal(kind: string, value: unknown, federated: boolean): Principal | '*' {
+  if (typeof value !== 'string' || value === '') throw invalid(`a value for ${quote(kind)} is empty or is not a string`)
+  if (kind === 'AWS' && value === '*') return '*'
+  const principal = principalOf(kind, value)
+  if (!principal) throw invalid(`the value ${quote(value)} is not supported for ${quote(kind)}`)
+  if (principal.type === 'provider' && !federated)
+    throw invalid("Federated can be used only in a role's trust policy; specify the role instead")
+  return principal
 }
-
-function isNamed(principal: Principal, who: RequesterIdentity, reading: MatchMode, budget: Budget): boolean {
-  const { uid, role, subuser, accountId } = who
-  if (uid === undefined) return principal.type === 'service' && principal.name === who.service
-  // A role trusts only the providers of its own namespace, so the account in the provider's ARN does not matter.
-  if (who.provider !== undefined) return principal.type === 'provider' && who.provider.endsWith(`:oidc-provider/${principal.name}`)
-  if (accountId !== undefined && !role && isNamedByUid(principal, who, reading, budget)) return true
-  const isBroad = reading === 'broad'
-  const [owner, tenant] = [ownerIdOf(who) as string, tenantOf(uid)]
-  const isOwner = (account: string): boolean => account === owner || account === accountIdOf(owner)
-  /** Whether an ARN's account field is the namespace of the requester. Only a Deny applies the shared namespace to accounts and tenants. */
-  const isNamespace = (account: string): boolean => (accountId === undefined && account === tenant) || (account === '' && isBroad)
-  const isUser = (name: string, of = who.name ?? uid): boolean =>
-    !role && (name === of || (subuser !== undefined && name === `${of}:${subuser}`))
-  /** An account ID in the ARN of a user or a role distinguishes namesakes only if the requester is in an account with its own namespace. */
-  const isInAccount = (account: string): boolean =>
-    isOwner(account) || isNamespace(account) || (accountId === undefined && (isBroad || (role !== undefined && account === '')))
-  switch (principal.type) {
-    case 'account': {
-      const { account } = principal
-      if (reading === 'exact') return false
-      // IAM's callers choose the names of their users, so such a name must not stand for an account or a tenant in an Allow.
-      if (accountId === undefined && (who.rootUid === undefined || isBroad) && isUser(account)) return true
-      if (role && isBroad && (account === role.id || account === `${role.id}:${role.session}`)) return true
-      return (isOwner(account) || isNamespace(account)) && (reading !== 'direct' || isRoot(who))
-    }
-    case 'canonical': {
-      if (reading === 'exact') return false
-      const isDelegated = isBroad || (reading === 'narrow' && arnAccount(who) !== '')
-      return (!role && principal.name === uid) || (principal.name === owner && (isRoot(who) || isDelegated))
-    }
-    case 'session': {
-      const { account, pattern } = principal
-      if (!role || !isInAccount(account) || (reading === 'exact' && hasWildcard(pattern.source))) return false
-      return pattern.matches(`${role.name}/${role.session}`, undefined, budget)
-    }
-    case 'user':
-    case 'role': {
-      const { type, account, path, name } = principal
-      if (name === '*') return !role && reading !== 'exact' && (isOwner(account) || isNamespace(account))
-      // Names are unique across all paths, so the path may be omitted.
-      if (!isBroad && path !== '/' && path !== (role ?? who).path) return false
-      if (type === 'role') return reading !== 'exact' && name === role?.name && isInAccount(account)
-      if (tenant !== '' && accountId === undefined)
-        return isUser(name) ? account === '' || isInAccount(account) : isUser(`${tenant}$${name}`) && account === tenant
-      return isUser(name) && isInAccount(account)
-    }
-    default:
-      return false
-  }
-}
-
-/** Whether the element includes the requester. An exemption by NotPrincipal is always matched narrowly. @throws EvaluationError. */
-export const includes = ({ not, anybody, named }: Principals, who: RequesterIdentity, reading: MatchMode, budget: Budget): boolean =>
-  ((anybody && reading !== 'exact') || named.some((one) => isNamed(one, who, not ? 'narrow' : reading, budget))) !== not
 
 /** Whether the element names a fixed set of users and roles, as opposed to every authenticated user. */
 export const isFixed = ({ not, anybody, named }: Principals): boolean =>

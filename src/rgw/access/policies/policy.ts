@@ -1,6 +1,7 @@
 // Policy evaluation: finds the statement that allows or denies a request. parse-policy.ts parses the policies.
 
-import { includes, type Principals, type RequesterIdentity } from '../principals.ts'
+import { includes } from '../principal-match.ts'
+import type { Principals, RequesterIdentity } from '../principals.ts'
 import { Budget } from './budget.ts'
 import type { Condition } from './conditions.ts'
 import type { Keys, Pattern } from './pattern.ts'
