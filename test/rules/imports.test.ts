@@ -213,6 +213,24 @@ describe('the gateway', () => {
     expect(lines(problems)).toBe('')
   })
 
+  test("the APIs change a bucket's record only through the service", () => {
+    const reads = ['find', 'get', 'resolve', 'forget', 'list', 'names']
+    const store = blank(read('src/rgw/storage/buckets/buckets.ts'), true)
+    const methods = [...store.matchAll(/^ {2}(?:async )?(\w+)\(/gm)].map((match) => match[1] as string)
+    const writes = methods.filter((name) => name !== 'constructor' && !reads.includes(name))
+    expect(writes).toEqual(expect.arrayContaining(['create', 'update', 'remove', 'setVersioning']))
+    const write = new RegExp(`\\bbuckets\\s*\\.(?:${writes.join('|')})\\b|\\bpools\\.buckets\\b|\\bencodeBucket\\b`)
+    expect(lines(filesIn('src/rgw/api').filter((file) => write.test(blank(read(file), true))))).toBe('')
+  })
+
+  test('the operations on objects and buckets return data, and leave the response to the API', () => {
+    const operations = inside.filter((i) => /^src\/rgw\/service\/(?:objects|buckets)\//.test(i.from))
+    const problems = operations.flatMap((i) =>
+      i.names.filter((name) => /^(?:S3Response|Operation)$/.test(name)).map((name) => `${i.from} imports ${name}`),
+    )
+    expect(lines(problems)).toBe('')
+  })
+
   test('no API imports another', () => {
     const apiOf = (file: string): string | undefined => (partsOf(file)[0] === 'api' ? partsOf(file)[1] : undefined)
     const problems = inside.filter((i) => apiOf(i.from) && apiOf(target(i)) && apiOf(i.from) !== apiOf(target(i)))

@@ -2,16 +2,12 @@
 
 import { S3Error } from '../../common/errors.ts'
 import type { Query } from '../../http/request.ts'
-import { deleteBucket } from '../../service/buckets/delete.ts'
 import { actionFor, bucketActions, objectActions } from '../../service/calls/actions.ts'
 import type { Operation, Route } from '../../service/calls/call.ts'
 import { corsSetting } from '../../service/calls/cors.ts'
 import { requestPayment } from '../../service/calls/request-payment.ts'
 import { subResourceOf } from '../../service/calls/sub-resource.ts'
-import { copyObject } from '../../service/objects/copy.ts'
-import { deleteObject } from '../../service/objects/delete.ts'
 import { encryptionSetting } from '../../service/objects/encryption.ts'
-import { putObject } from '../../service/objects/put.ts'
 import { abortMultipartUpload } from './abort-multipart-upload.ts'
 import { acceleration } from './acceleration.ts'
 import {
@@ -28,6 +24,7 @@ import { getBucketLocation } from './bucket-config.ts'
 import { completeMultipartUpload } from './complete-multipart-upload.ts'
 import { createBucket } from './create-bucket.ts'
 import { createMultipartUpload } from './create-multipart-upload.ts'
+import { deleteBucket } from './delete-bucket.ts'
 import { deleteObjects } from './delete-objects.ts'
 import { getObject, getObjectTorrent, headObject } from './get-object.ts'
 import { getObjectAttributes } from './get-object-attributes.ts'
@@ -52,6 +49,7 @@ import { bucketTagging, deleteObjectTagging, getObjectTagging, putObjectTagging 
 import { uploadPart, uploadPartCopy } from './upload-part.ts'
 import { getBucketVersioning, putBucketVersioning } from './versioning.ts'
 import { website } from './website.ts'
+import { copyObject, deleteObject, putObject } from './write-object.ts'
 
 export const bucketOperations = {
   'GET ': listObjectsV1,

@@ -3,7 +3,8 @@
 import { type S3Code, S3Error } from '../../common/errors.ts'
 import { readDocument } from '../../http/verified-body.ts'
 import { parseXml } from '../../http/xml/mod.ts'
-import { ownBucket, updateBucket } from '../../service/calls/authorize.ts'
+import { updateBucket } from '../../service/buckets/update.ts'
+import { ownBucket } from '../../service/calls/authorize.ts'
 import type { Operation, Setting } from '../../service/calls/call.ts'
 import { settingOf, withSetting } from '../../storage/buckets/settings.ts'
 

@@ -47,7 +47,9 @@ export const uploadPart: Operation = async (call) => {
   }
 }
 
-export const uploadPartCopy: Operation = withEitherPlus(async (call) => {
+export const uploadPartCopy: Operation = (call) => withEitherPlus(call, copyPart)
+
+const copyPart: Operation = async (call) => {
   const { store, key, headers, signal } = call
   refuseHeaders(headers)
   const number = partNumberOf(call)
@@ -85,4 +87,4 @@ export const uploadPartCopy: Operation = withEitherPlus(async (call) => {
       ...(checksum && checksumAlgorithm ? { [checksumElement(checksum.algorithm)]: checksum.value } : {}),
     }),
   }
-})
+}

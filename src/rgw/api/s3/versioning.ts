@@ -3,10 +3,10 @@
 import { S3Error } from '../../common/errors.ts'
 import { readDocument } from '../../http/verified-body.ts'
 import { parseXml, xmlDocument } from '../../http/xml/mod.ts'
-import { ownBucket, permitAgain } from '../../service/calls/authorize.ts'
+import { updateBucket } from '../../service/buckets/update.ts'
+import { withVersioning } from '../../service/buckets/versioning.ts'
+import { ownBucket } from '../../service/calls/authorize.ts'
 import type { Operation } from '../../service/calls/call.ts'
-import { hasObjectLock } from '../../storage/buckets/locks.ts'
-import { configurationOf } from '../../workers/replication/rules.ts'
 
 const DOCUMENT_MAX_BYTES = 64 << 10
 
@@ -33,16 +33,6 @@ export const putBucketVersioning: Operation = async (call) => {
     if (status === undefined) throw new S3Error('IllegalVersioningConfigurationException')
     throw new S3Error('MalformedXML')
   }
-  await call.store.buckets.setVersioning(call.bucket, status, (current) => {
-    permitAgain(call, current)
-    if (status === 'Suspended' && hasObjectLock(current)) {
-      const message = 'An Object Lock configuration is present on this bucket, so the versioning state cannot be changed.'
-      throw new S3Error('InvalidBucketState', message)
-    }
-    if (status === 'Suspended' && configurationOf(current)) {
-      const message = 'A replication configuration is present on this bucket, so you cannot change the versioning state. Delete it first.'
-      throw new S3Error('InvalidBucketState', message)
-    }
-  })
+  await updateBucket(call, (current) => withVersioning(current, status, call.store.context.env.clock.now()))
   return { status: 200, body: new Uint8Array(0) }
 }

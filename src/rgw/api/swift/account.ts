@@ -18,10 +18,9 @@ const CONTAINERS_AT_A_TIME = 8
 
 type Container = UserBucket & Usage
 
-/** Authorizes an action that needs no container. Such actions are limited to the caller's own account. @throws S3Error AccessDenied. */
-export function permitInAccount(call: SwiftCall, action: string): void {
+/** An action that needs no existing container is limited to the caller's own account. @throws S3Error AccessDenied. */
+export function checkOwnAccount(call: SwiftCall): void {
   if (call.account !== '' && call.account !== call.requester.uid) throw new S3Error('AccessDenied')
-  permit(asS3(call, action), undefined)
 }
 
 async function containersOf({ store, user, signal }: SwiftCall): Promise<Container[]> {
@@ -48,7 +47,8 @@ function* rowsOf(containers: readonly Container[], query: ListingQuery): Generat
 }
 
 export const getAccount: SwiftOperation = async (call) => {
-  permitInAccount(call, 's3:ListAllMyBuckets')
+  checkOwnAccount(call)
+  permit(asS3(call, 's3:ListAllMyBuckets'), undefined)
   const query = listingQuery(call)
   const containers = await containersOf(call)
   const { quota } = await call.store.usage.quotasOfOwner(ownerOf(call.user))

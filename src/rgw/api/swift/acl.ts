@@ -3,6 +3,7 @@
 
 import { type Grant, isPublicAcl, ofOwner, type Permission } from '../../access/acl.ts'
 import { S3Error } from '../../common/errors.ts'
+import type { BucketEdit } from '../../service/buckets/update.ts'
 import { permit } from '../../service/calls/authorize.ts'
 import { checkPayer } from '../../service/calls/request-payment.ts'
 import { checkAcl } from '../../service/objects/grantees.ts'
@@ -73,24 +74,26 @@ export function permitNewAcl(call: SwiftCall): void {
   }
 }
 
-/** The bucket's ACL after this request. Each header replaces the grants of its own kind. @throws SwiftError, S3Error. */
-export async function changedAcl(call: SwiftCall, bucket: Bucket): Promise<Bucket['acl']> {
-  let { acl } = bucket
+/** Returns the bucket with the grants of one kind replaced. @throws SwiftError, S3Error. */
+async function withGrants(call: SwiftCall, bucket: Bucket, side: Side, text: string): Promise<Bucket> {
+  const given = await grantsOfHeader(call, side, text)
+  if (given.length > 0) checkAcl(bucket, given)
+  if (side === 'read' && isPublicAcl(given) && isBlocked(bucket, 'BlockPublicPolicy')) throw new S3Error('AccessDenied')
+  const kept = (grantsOf(bucket.acl) ?? [ofOwner(bucket.owner)]).filter(({ permission }) => !granted[side].includes(permission))
+  return { ...bucket, acl: aclRecord([...kept, ...given]) } as Bucket
+}
+
+/** The request's changes of the ACL. Each header replaces the grants of its own kind. @throws S3Error. */
+export function* aclEdits(call: SwiftCall, current: Bucket): Iterable<BucketEdit> {
   for (const side of ['read', 'write'] as const) {
     const text = call.headers.get(`x-container-${side}`) ?? (call.headers.has(`x-remove-container-${side}`) ? '' : undefined)
     if (text === undefined) continue
     const change = asS3(call, 's3:PutBucketAcl', { headers: asS3Headers(side, text) })
-    checkPayer(change, bucket)
-    permit(change, bucket)
+    checkPayer(change, current)
     // In S3 only a policy can open all objects of a bucket, so the permission to set the bucket ACL is not enough.
-    if (side === 'read' && text !== '') permit(asS3(call, 's3:PutBucketPolicy'), bucket)
-    const given = await grantsOfHeader(call, side, text)
-    if (given.length > 0) checkAcl(bucket, given)
-    if (side === 'read' && isPublicAcl(given) && isBlocked(bucket, 'BlockPublicPolicy')) throw new S3Error('AccessDenied')
-    const kept = (grantsOf(acl) ?? [ofOwner(bucket.owner)]).filter(({ permission }) => !granted[side].includes(permission))
-    acl = aclRecord([...kept, ...given])
+    const opening = side === 'read' && text !== '' ? [asS3(call, 's3:PutBucketPolicy')] : []
+    yield { needs: [change, ...opening], apply: (bucket) => withGrants(call, bucket, side, text) }
   }
-  return acl
 }
 
 export function aclHeaders(bucket: Bucket): Fields {

@@ -1,5 +1,4 @@
-// Swift deletions, implemented with S3's DeleteObject and DeleteBucket: single, bulk (?bulk-delete), and static large objects with their
-// segments.
+// Swift deletions: single, bulk (?bulk-delete), and static large objects with their segments.
 
 import { forEachLimit } from '../../../base/mod.ts'
 import { S3Error } from '../../common/errors.ts'
@@ -17,7 +16,7 @@ import { type Format, formatOf, textResponse } from './formats.ts'
 import { isStatic, staticSegments } from './large-objects.ts'
 import { mayWrite } from './tokens.ts'
 import { logged } from './touches.ts'
-import { versionHeader, versionIdOf } from './write.ts'
+import { versionHeader } from './write.ts'
 
 export const BULK_MAX = 1000
 /** Large enough for the longest paths with every byte percent-encoded. */
@@ -37,7 +36,7 @@ async function remove(call: SwiftCall, etag?: string): Promise<string | undefine
   const bucket = await enter(call, 's3:DeleteObject', { headers: { 'if-match': etag } })
   // A named version may be a delete marker, which no ETag matches.
   const s3 = asS3(call, 's3:DeleteObject', { headers: { 'if-match': etag ?? (call.versionId === undefined ? '*' : undefined) } })
-  if (bucket.swiftArchive === '' || call.versionId !== undefined) return versionIdOf(await deleteObject(s3))
+  if (bucket.swiftArchive === '' || call.versionId !== undefined) return (await deleteObject(s3)).versionId
   removalCondition(s3, bucket, { key: call.object }, { etag })?.(await call.store.objects.peek(bucket, call.object, call.signal))
   return void (await deleteArchived(call, bucket, () => deleteObject(s3)))
 }

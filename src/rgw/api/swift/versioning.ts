@@ -1,17 +1,15 @@
 // A container's versioning headers. X-Versions-Enabled is S3's bucket versioning, and X-Versions-Location and X-History-Location name an
 // archive container (archive.ts). As in Swift, a container uses only one of them at a time.
 
-import { permit } from '../../service/calls/authorize.ts'
+import type { BucketEdit } from '../../service/buckets/update.ts'
+import { withVersioning } from '../../service/buckets/versioning.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
-import { hasObjectLock } from '../../storage/buckets/locks.ts'
 import { asS3, at, decodePath, encodePath, type Fields, isTrue, type SwiftCall } from './call.ts'
 import { SwiftError } from './errors.ts'
 
 export const versioningHeader = /^x-(remove-)?(versions|history)-/
 
-type Versioning = Pick<Bucket, 'swiftArchive' | 'swiftHistory' | 'versioning' | 'versionedMs'>
-
-function archiveOf(call: SwiftCall, { swiftArchive, swiftHistory }: Bucket): Pick<Versioning, 'swiftArchive' | 'swiftHistory'> {
+function archiveOf(call: SwiftCall, { swiftArchive, swiftHistory }: Bucket): Pick<Bucket, 'swiftArchive' | 'swiftHistory'> {
   const [versions, history] = ['versions', 'history'].map((mode) => call.headers.get(`x-${mode}-location`))
   if (versions && history) throw new SwiftError(400, 'x-versions-location cannot be used with x-history-location.')
   const named = versions || history
@@ -24,21 +22,21 @@ function archiveOf(call: SwiftCall, { swiftArchive, swiftHistory }: Bucket): Pic
   return { swiftArchive: container, swiftHistory: Boolean(history) }
 }
 
-/** Returns the container's versioning after the request. @throws SwiftError 400, 409; S3Error AccessDenied. */
-export function changedVersioning(call: SwiftCall, bucket: Bucket): Versioning {
+/** The request's change of the container's versioning, if it makes one. @throws SwiftError 400. */
+export function* versioningEdits(call: SwiftCall, current: Bucket): Iterable<BucketEdit> {
   const { headers } = call
-  const archive = archiveOf(call, bucket)
+  const archive = archiveOf(call, current)
   const enabled = headers.has('x-remove-versions-enabled') ? 'false' : headers.get('x-versions-enabled')
-  const versioning = enabled === undefined ? bucket.versioning : isTrue(enabled) ? 'Enabled' : bucket.versioning && 'Suspended'
-  const versionedMs = bucket.versionedMs || (versioning === '' ? 0 : call.store.context.env.clock.now())
-  if (versioning !== bucket.versioning || archive.swiftArchive !== bucket.swiftArchive || archive.swiftHistory !== bucket.swiftHistory) {
-    permit(asS3(call, 's3:PutBucketVersioning'), bucket)
+  const versioning = enabled === undefined ? current.versioning : isTrue(enabled) ? 'Enabled' : current.versioning && 'Suspended'
+  if (versioning === current.versioning && archive.swiftArchive === current.swiftArchive && archive.swiftHistory === current.swiftHistory)
+    return
+  const apply = (bucket: Bucket): Bucket => {
     if (versioning === 'Enabled' && archive.swiftArchive !== '')
       throw new SwiftError(400, 'A container cannot have both x-versions-enabled and an archive container. Disable one of them.')
-    if (versioning === 'Suspended' && hasObjectLock(bucket))
-      throw new SwiftError(409, 'Versioning cannot be disabled, because the container uses Object Lock.')
+    const nowMs = call.store.context.env.clock.now()
+    return { ...(versioning === 'Enabled' || versioning === 'Suspended' ? withVersioning(bucket, versioning, nowMs) : bucket), ...archive }
   }
-  return { ...archive, versioning, versionedMs }
+  yield { needs: [asS3(call, 's3:PutBucketVersioning')], apply }
 }
 
 export const versioningHeaders = ({ swiftArchive, swiftHistory, versioning }: Bucket): Fields => ({

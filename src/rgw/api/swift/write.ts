@@ -1,13 +1,11 @@
-// Writes of Swift objects through S3's PutObject and CopyObject.
+// Writes and copies of Swift objects.
 import { splitBucketName } from '../../access/accounts.ts'
 import { ownerIdOf } from '../../access/principals.ts'
-import { type S3Response, unquoted } from '../../http/response.ts'
-import { parseTrustedXml } from '../../http/xml/mod.ts'
 import { permit } from '../../service/calls/authorize.ts'
 import type { S3Call } from '../../service/calls/call.ts'
 import { copyObject } from '../../service/objects/copy.ts'
 import { cryptHeaders } from '../../service/objects/encryption.ts'
-import { putObject } from '../../service/objects/put.ts'
+import { putObject, type WrittenObject } from '../../service/objects/put.ts'
 import { accessOf } from '../../storage/buckets/access.ts'
 import type { Head, Metadata } from '../../storage/buckets/layout.ts'
 import { classOf } from '../../storage/buckets/storage-classes.ts'
@@ -20,7 +18,11 @@ export interface Written {
 }
 
 export const pathOf = ({ container, object }: SwiftCall): string => encodePath(`${container}/${object}`)
-export const versionIdOf = ({ headers }: S3Response): string | undefined => headers?.['x-amz-version-id'] as string | undefined
+/** A write does not report the null version. */
+const writtenOf = ({ head: { etag, versionId } }: WrittenObject): Written => ({
+  etag,
+  versionId: versionId === 'null' ? undefined : versionId,
+})
 export const versionHeader = ({ versionId }: Pick<Written, 'versionId'>): Record<string, string> =>
   versionId === undefined ? {} : { 'x-object-version-id': versionId }
 
@@ -43,9 +45,9 @@ export async function writingCall(call: SwiftCall, metadata: Metadata, more: Fie
 
 /** Writes the call's body. */
 export async function putBody(call: SwiftCall, metadata: Metadata, headers: Fields): Promise<Written> {
-  const answer = await putObject(await writingCall(call, metadata, headers))
+  const written = await putObject(await writingCall(call, metadata, headers))
   await scheduleExpiry(call, metadata)
-  return { etag: unquoted(String(answer.headers?.['etag'])), versionId: versionIdOf(answer) }
+  return writtenOf(written)
 }
 
 /** Copies an object's stored bytes if its ETag still matches `head`. */
@@ -64,10 +66,9 @@ export async function copyStored(
     'x-amz-copy-source-if-match': head.etag,
     'x-amz-metadata-directive': 'REPLACE',
   }
-  const answer = await copyObject(await writingCall(target, metadata, { ...headers, ...more }))
+  const written = await copyObject(await writingCall(target, metadata, { ...headers, ...more }))
   await scheduleExpiry(target, metadata)
-  const etag = unquoted(parseTrustedXml(Buffer.from(String(answer.body)), 'CopyObjectResult').must('ETag').text)
-  return { etag, versionId: versionIdOf(answer) }
+  return writtenOf(written)
 }
 
 /** The headers that give a copy the encryption and the storage class of its source. */

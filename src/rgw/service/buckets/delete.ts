@@ -1,12 +1,12 @@
-// DeleteBucket: DELETE /bucket. Incomplete multipart uploads are aborted. The request fails if the bucket contains objects.
+// Deletes a bucket that contains no objects. Its incomplete multipart uploads are aborted.
 import { ownBucket } from '../calls/authorize.ts'
-import type { Operation } from '../calls/call.ts'
+import type { S3Call } from '../calls/call.ts'
 
-export const deleteBucket: Operation = async (call) => {
+/** @throws S3Error NoSuchBucket, AccessDenied, BucketNotEmpty. */
+export async function deleteBucket(call: S3Call): Promise<void> {
   const { store } = call
   store.buckets.forget(call.bucket)
   const bucket = await ownBucket(call)
   await store.buckets.remove(bucket, (key, uploadId) => store.multipart.abortIfOpen(bucket, key, uploadId))
   store.events.announceBucket(call, bucket, 'BucketRemoved:*')
-  return { status: 204 }
 }

@@ -130,22 +130,6 @@ export async function ownBucket(call: S3Call): Promise<Bucket> {
 }
 
 /**
- * Repeats the decision of `ownBucket` on the record that is about to be replaced. The first decision may rest on a cached record, and the document may
- * have arrived much later: the caller may have lost its rights since, or another user may have created a bucket of that name.
- * @throws S3Error AccessDenied, OperationAborted.
- */
-export function permitAgain(call: S3Call, current: Bucket): void {
-  permit(call, current)
-  if (current.owner !== call.access.bucket?.owner) throw new S3Error('OperationAborted')
-}
-/** Changes the record of the call's bucket, after `ownBucket`. @throws S3Error as `permitAgain`, NoSuchBucket, and what `change` throws. */
-export const updateBucket = (call: S3Call, change: (current: Bucket) => Bucket): Promise<Bucket> =>
-  call.store.buckets.update(call.bucket, (current) => {
-    permitAgain(call, current)
-    return change(current)
-  })
-
-/**
  * Returns the call's bucket without authorizing the call. The operation must do that for each key. @throws S3Error NoSuchBucket,
  * AccessDenied.
  */

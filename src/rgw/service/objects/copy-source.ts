@@ -9,7 +9,7 @@ import { strictText } from '../../http/request.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import type { OpenedObject } from '../../storage/buckets/objects.ts'
 import { readAction, sourceBucket } from '../calls/authorize.ts'
-import type { Operation, S3Call } from '../calls/call.ts'
+import type { S3Call } from '../calls/call.ts'
 import { failureOf, logTouch } from '../calls/log-touch.ts'
 import { checkedVersion } from '../calls/version-ids.ts'
 import { checkReadable } from './archived.ts'
@@ -33,17 +33,15 @@ export interface CopySource {
  * AWS reads a plus sign in the source as a space, whereas Ceph and MinIO read it as itself. If AWS's reading names no object, the copy is
  * repeated with the other reading, and is authorized again.
  */
-export const withEitherPlus =
-  (copy: Operation): Operation =>
-  async (call) => {
-    try {
-      return await copy(call)
-    } catch (error) {
-      const given = call.headers.get('x-amz-copy-source') ?? ''
-      if (!(error instanceof S3Error && ['NoSuchKey', 'NoSuchVersion'].includes(error.code) && given.includes('+'))) throw error
-      return copy({ ...call, headers: new Map(call.headers).set('x-amz-copy-source', given.replaceAll('+', '%2B')) })
-    }
+export async function withEitherPlus<T>(call: S3Call, copy: (call: S3Call) => Promise<T>): Promise<T> {
+  try {
+    return await copy(call)
+  } catch (error) {
+    const given = call.headers.get('x-amz-copy-source') ?? ''
+    if (!(error instanceof S3Error && ['NoSuchKey', 'NoSuchVersion'].includes(error.code) && given.includes('+'))) throw error
+    return copy({ ...call, headers: new Map(call.headers).set('x-amz-copy-source', given.replaceAll('+', '%2B')) })
   }
+}
 
 /** @throws S3Error InvalidArgument, NoSuchBucket, NoSuchKey, AccessDenied, PreconditionFailed. */
 export async function openSource(call: S3Call): Promise<CopySource> {

@@ -1,23 +1,34 @@
-// CopyObject: PUT /bucket/key with x-amz-copy-source
+// Copies the object that a call's x-amz-copy-source names.
 
-import { type ChecksumAlgorithm, checksumElement, wantedAlgorithm } from '../../common/checksum/mod.ts'
+import { type ChecksumAlgorithm, wantedAlgorithm } from '../../common/checksum/mod.ts'
 import { S3Error } from '../../common/errors.ts'
-import { isoTime, quoted } from '../../http/response.ts'
-import { xmlDocument } from '../../http/xml/mod.ts'
-import type { Head } from '../../storage/buckets/layout.ts'
+import type { Bucket, Head, Metadata } from '../../storage/buckets/layout.ts'
+import type { PutOptions } from '../../storage/buckets/objects.ts'
 import type { StoredHead } from '../../storage/buckets/versions.ts'
 import { actionFor } from '../calls/actions.ts'
 import { announce } from '../calls/announce.ts'
 import { checkNotDenied, expectedBucket, permit, precheck } from '../calls/authorize.ts'
-import { type Operation, refuseHeaders, type S3Call } from '../calls/call.ts'
+import { refuseHeaders, type S3Call } from '../calls/call.ts'
 import { journalOf } from '../calls/journal.ts'
-import { newVersionHeaders } from '../calls/version-ids.ts'
-import { openSource, uploadOf, withEitherPlus } from './copy-source.ts'
-import { asksForCrypt, newCrypt, writtenCryptHeaders } from './encryption.ts'
-import { expirationHeader } from './expiration.ts'
+import { type CopySource, openSource, uploadOf, withEitherPlus } from './copy-source.ts'
+import { asksForCrypt, newCrypt } from './encryption.ts'
 import { metadataOf } from './metadata.ts'
 import { newObject, tagsOfMetadata } from './new-object.ts'
 import { writeCondition } from './preconditions.ts'
+import type { WrittenObject } from './put.ts'
+
+export interface CopiedObject extends WrittenObject {
+  /** The version that was read, if the source's bucket has versions. */
+  readonly sourceVersionId: string | undefined
+}
+
+/** What a call asks to be different in the copy. */
+interface CopyRequest {
+  readonly keepsMetadata: boolean
+  readonly keepsTags: boolean
+  readonly given: Metadata
+  readonly algorithm: ChecksumAlgorithm | undefined
+}
 
 const METADATA_DIRECTIVE = 'x-amz-metadata-directive'
 
@@ -39,86 +50,106 @@ function withCanonicalDirective(call: S3Call): S3Call {
   return value === undefined ? call : { ...call, headers: new Map(call.headers).set(METADATA_DIRECTIVE, value.toUpperCase()) }
 }
 
-export const copyObject: Operation = withEitherPlus(async (request) => {
-  const call = withCanonicalDirective(request)
-  const { store, headers, signal } = call
-  refuseHeaders(headers, { locks: true })
-  const metadataDirective = directive(call, METADATA_DIRECTIVE)
-  const taggingDirective = directive(call, 'x-amz-tagging-directive')
-  const given = call.metadata ?? metadataOf(headers)
-  const wanted = wantedAlgorithm(headers)
-  const target = await expectedBucket(call)
+function requestOf(call: S3Call): CopyRequest {
+  refuseHeaders(call.headers, { locks: true })
+  return {
+    keepsMetadata: directive(call, METADATA_DIRECTIVE) === 'COPY',
+    keepsTags: directive(call, 'x-amz-tagging-directive') === 'COPY',
+    given: call.metadata ?? metadataOf(call.headers),
+    algorithm: wantedAlgorithm(call.headers),
+  }
+}
+
+const metadataOfCopy = ({ keepsMetadata, keepsTags, given }: CopyRequest, from: Head): Metadata => ({
+  ...(keepsMetadata ? from.metadata : given),
+  // As in AWS, the redirect location is never copied. Nor is Swift's expiry time.
+  redirect: given.redirect,
+  deleteAtMs: given.deleteAtMs,
+  tags: (keepsTags ? from.metadata?.tags : given.tags) ?? [],
+})
+
+const algorithmOf = ({ checksum }: Head): ChecksumAlgorithm | undefined =>
+  (checksum?.algorithm || undefined) as ChecksumAlgorithm | undefined
+
+/** @throws S3Error. */
+export const copyObject = (call: S3Call): Promise<CopiedObject> => withEitherPlus(withCanonicalDirective(call), copy)
+
+async function copy(call: S3Call): Promise<CopiedObject> {
+  const request = requestOf(call)
+  const bucket = await expectedBucket(call)
   // The tags of the new object may come from the source.
-  precheck(call, target)
-  const condition = writeCondition(call, target)
+  precheck(call, bucket)
+  const condition = writeCondition(call, bucket)
   const source = await openSource(call)
-  const { head: from, key: fromKey } = source.opened
+  const { head: from, key, versionId: sourceVersionId } = source.opened
   const max = call.options.get('rgw_max_put_size_bytes')
   if (from.size > max) {
     throw new S3Error('InvalidRequest', `The specified copy source is larger than the maximum allowable size for a copy source: ${max}`)
   }
-  const metadata = {
-    ...(metadataDirective === 'COPY' ? from.metadata : given),
-    // As in AWS, the redirect location is never copied. Nor is Swift's expiry time.
-    redirect: given.redirect,
-    deleteAtMs: given.deleteAtMs,
-    tags: (taggingDirective === 'COPY' ? from.metadata?.tags : given.tags) ?? [],
+  const metadata = metadataOfCopy(request, from)
+  permitCopy(call, bucket, source, request, metadata)
+  const options: PutOptions = {
+    metadata,
+    ...(await newObject(call, bucket, metadata)),
+    crypt: await newCrypt(call, bucket),
+    condition,
+    beforeCommit: journalOf(call, bucket, 'REST.PUT.OBJECT'),
+    signal: call.signal,
   }
+  // In a versioned bucket, copying a named version creates a new version and replaces nothing.
+  const inPlace = source.bucket.id === bucket.id && key === call.key && (source.versionId === undefined || bucket.versioning === '')
+  if (inPlace) checkChanges(call, request, from)
+  const write = inPlace && bucket.versioning === '' ? replaceSource : writeCopy
+  const head = await write(call, bucket, source, request.algorithm ?? algorithmOf(from), options)
+  await announce(call, bucket, 'ObjectCreated:Copy', head)
+  return { bucket, head, sourceVersionId }
+}
+
+/** @throws S3Error AccessDenied. */
+function permitCopy(call: S3Call, target: Bucket, source: CopySource, { keepsTags }: CopyRequest, metadata: Metadata): void {
   const requestTags = tagsOfMetadata(metadata)
   permit(call, target, { requestTags })
-  if (taggingDirective === 'COPY' && requestTags.length > 0) {
-    const { versionId } = source
-    checkNotDenied(call, source.bucket, { key: fromKey, versionId, action: actionFor('s3:GetObjectTagging', versionId) }, from)
+  if (!keepsTags || requestTags.length === 0) return
+  const { bucket, opened, versionId } = source
+  checkNotDenied(call, bucket, { key: opened.key, versionId, action: actionFor('s3:GetObjectTagging', versionId) }, opened.head)
+}
+
+/** Refuses a copy of an object onto itself that changes nothing. @throws S3Error InvalidRequest. */
+function checkChanges({ headers }: S3Call, request: CopyRequest, from: Head): void {
+  const changesMetadata = !request.keepsMetadata || !request.keepsTags || request.given.redirect || request.algorithm
+  const changesClass = from.storageClass || headers.has('x-amz-storage-class')
+  if (changesMetadata || changesClass || asksForCrypt(headers)) return
+  throw new S3Error(
+    'InvalidRequest',
+    "This copy request is illegal because it is trying to copy an object to itself without changing the object's metadata, storage class, website redirect location or encryption attributes.",
+  )
+}
+
+type Write = (
+  call: S3Call,
+  bucket: Bucket,
+  source: CopySource,
+  algorithm: ChecksumAlgorithm | undefined,
+  options: PutOptions,
+) => Promise<StoredHead>
+
+const writeCopy: Write = (call, bucket, source, algorithm, options) =>
+  call.store.objects.put(bucket, call.key, uploadOf(source, 0, source.opened.head.size, algorithm), options)
+
+/** Replaces the source, unless it has changed since it was read. If its data stays the same, only the head is written. */
+const replaceSource: Write = async (call, bucket, source, algorithm, options) => {
+  const { head: from } = source.opened
+  const { owner, acl, metadata, crypt, placement } = options
+  const condition = (current: Head | undefined): void => {
+    options.condition?.(current)
+    if (current?.tag !== from.tag) throw new S3Error('ConditionalRequestConflict')
   }
-  const own = await newObject(call, target, metadata)
-  const crypt = await newCrypt(call, target)
-  const algorithm = wanted ?? ((from.checksum?.algorithm || undefined) as ChecksumAlgorithm | undefined)
-  // In a versioned bucket, copying a named version creates a new version and replaces nothing.
-  const inPlace = source.bucket.id === target.id && fromKey === call.key && !(source.versionId !== undefined && target.versioning !== '')
-  let head: StoredHead
-  if (inPlace) {
-    const changes = wanted || given.redirect || from.storageClass || headers.has('x-amz-storage-class') || asksForCrypt(headers)
-    if (metadataDirective === 'COPY' && taggingDirective === 'COPY' && !changes) {
-      throw new S3Error(
-        'InvalidRequest',
-        "This copy request is illegal because it is trying to copy an object to itself without changing the object's metadata, storage class, website redirect location or encryption attributes.",
-      )
-    }
-  }
-  const check = (current: Head | undefined): void => {
-    condition?.(current)
-    if (inPlace && target.versioning === '' && current?.tag !== from.tag) throw new S3Error('ConditionalRequestConflict')
-  }
-  const beforeCommit = journalOf(call, target, 'REST.PUT.OBJECT')
-  const isPlain = from.parts === 0 && !crypt && !from.crypt && algorithm === (from.checksum?.algorithm || undefined)
-  if (inPlace && isPlain && from.storageClass === (own.placement?.storageClass ?? '') && target.versioning === '') {
-    await beforeCommit?.(from)
-    head = await store.objects.updateHead(target, call.key, (current) => {
-      check(current)
-      return { ...current, owner: own.owner, acl: own.acl, metadata, mtimeMs: store.context.env.clock.now() }
-    })
-  } else {
-    const upload = uploadOf(source, 0, from.size, algorithm)
-    const options = { metadata, ...own, crypt, condition: inPlace ? check : condition, beforeCommit, signal }
-    head = await store.objects.put(target, call.key, upload, options)
-  }
-  await announce(call, target, 'ObjectCreated:Copy', head)
-  const { checksum } = head
-  return {
-    status: 200,
-    objectBytes: head.size,
-    headers: {
-      ...newVersionHeaders(head.versionId),
-      ...writtenCryptHeaders(head.crypt, call),
-      ...expirationHeader(target, call.key, head),
-      ...(source.opened.versionId === undefined ? {} : { 'x-amz-copy-source-version-id': source.opened.versionId }),
-    },
-    body: xmlDocument('CopyObjectResult', {
-      LastModified: isoTime(head.mtimeMs),
-      ETag: quoted(head.etag),
-      ...(checksum?.algorithm
-        ? { [checksumElement(checksum.algorithm as ChecksumAlgorithm)]: checksum.value ?? '', ChecksumType: checksum.type ?? '' }
-        : {}),
-    }),
-  }
-})
+  const isPlain = from.parts === 0 && !crypt && !from.crypt && algorithm === algorithmOf(from)
+  if (!isPlain || from.storageClass !== (placement?.storageClass ?? ''))
+    return writeCopy(call, bucket, source, algorithm, { ...options, condition })
+  await options.beforeCommit?.(from)
+  return call.store.objects.updateHead(bucket, call.key, (current) => {
+    condition(current)
+    return { ...current, owner, acl, metadata, mtimeMs: call.store.context.env.clock.now() }
+  })
+}

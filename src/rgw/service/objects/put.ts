@@ -1,21 +1,24 @@
-// PutObject: PUT /bucket/key
+// Writes an object from a call's body.
 
-import { EMPTY_BYTES } from '../../../base/mod.ts'
-import { checksumHeader } from '../../common/checksum/mod.ts'
-import { quoted } from '../../http/response.ts'
 import { openUpload } from '../../http/verified-body.ts'
+import type { Bucket } from '../../storage/buckets/layout.ts'
+import type { StoredHead } from '../../storage/buckets/versions.ts'
 import { announce } from '../calls/announce.ts'
 import { ownBucket } from '../calls/authorize.ts'
-import { type Operation, refuseHeaders } from '../calls/call.ts'
+import { refuseHeaders, type S3Call } from '../calls/call.ts'
 import { journalOf } from '../calls/journal.ts'
-import { newVersionHeaders } from '../calls/version-ids.ts'
-import { newCrypt, writtenCryptHeaders } from './encryption.ts'
-import { expirationHeader } from './expiration.ts'
+import { newCrypt } from './encryption.ts'
 import { metadataOf } from './metadata.ts'
 import { newObject } from './new-object.ts'
 import { writeCondition } from './preconditions.ts'
 
-export const putObject: Operation = async (call) => {
+export interface WrittenObject {
+  readonly bucket: Bucket
+  readonly head: StoredHead
+}
+
+/** @throws S3Error. */
+export async function putObject(call: S3Call): Promise<WrittenObject> {
   const { store, headers, signal } = call
   refuseHeaders(headers, { locks: true })
   const metadata = call.metadata ?? metadataOf(headers)
@@ -43,17 +46,5 @@ export const putObject: Operation = async (call) => {
     signal,
   })
   await announce(call, bucket, call.method === 'POST' ? 'ObjectCreated:Post' : 'ObjectCreated:Put', head)
-  const checksum = upload.digest().checksum
-  return {
-    status: 200,
-    objectBytes: head.size,
-    headers: {
-      etag: quoted(head.etag),
-      ...newVersionHeaders(head.versionId),
-      ...writtenCryptHeaders(head.crypt, call),
-      ...expirationHeader(bucket, call.key, head),
-      ...(checksum ? { [checksumHeader(checksum.algorithm)]: checksum.value, 'x-amz-checksum-type': checksum.type } : {}),
-    },
-    body: EMPTY_BYTES,
-  }
+  return { bucket, head }
 }

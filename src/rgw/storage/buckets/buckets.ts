@@ -125,16 +125,10 @@ export class Buckets {
       })
   }
 
-  /**
-   * Enables or suspends versioning. A bucket never returns to the unversioned state. @throws S3Error NoSuchBucket, and any error from
-   * `check`.
-   */
-  async setVersioning(name: string, versioning: 'Enabled' | 'Suspended', check?: (current: Bucket) => void): Promise<Bucket> {
+  /** Enables or suspends versioning. A bucket never returns to the unversioned state. @throws S3Error NoSuchBucket. */
+  async setVersioning(name: string, versioning: 'Enabled' | 'Suspended'): Promise<Bucket> {
     const nowMs = this.#context.env.clock.now()
-    await this.update(name, (bucket) => {
-      check?.(bucket)
-      return { ...bucket, versioning, versionedMs: bucket.versionedMs || nowMs }
-    })
+    await this.update(name, (bucket) => ({ ...bucket, versioning, versionedMs: bucket.versionedMs || nowMs }))
     return this.get(name)
   }
 
