@@ -1,5 +1,7 @@
 // The access decision for an S3 request. `decide` lists the steps in AWS's order of evaluation (IAM user guide, "Policy evaluation logic"),
-// and each step is one function. The decision is pure and synchronous: the caller supplies the bucket record and the object's head.
+// and each step is one function. Every Allow of a policy also passes `withObjectOwner`, which is the "object context" of the S3 user guide.
+// The decision is pure and synchronous: the caller supplies the bucket record and the object's head.
+import { isAccountId, tenantOf } from './accounts.ts'
 import { aclRuleOf } from './acl.ts'
 import type { BucketAccess, Decision, ObjectAccess, Ownership, Relation } from './decision.ts'
 import { byOwnerOrAcl, isOwner, noOwnPolicy, owns, type Target } from './ownership.ts'
@@ -13,7 +15,7 @@ import {
   supportedPart,
 } from './policies/policy.ts'
 import { isRoot, ownerIdOf } from './principals.ts'
-import { limitOf, ownDenial, type Refusal } from './refusals.ts'
+import { limitOf, noResourcePolicy, ownDenial, type Refusal } from './refusals.ts'
 
 export type { BucketAccess, Decision, ObjectAccess, Ownership, Relation }
 
@@ -25,6 +27,7 @@ export type { BucketAccess, Decision, ObjectAccess, Ownership, Relation }
 export function decide(question: AccessQuery, bucket: BucketAccess | undefined, object?: ObjectAccess, relation?: Relation): Decision {
   const { who, action } = question
   if (isUnrestrictedOwner(who, bucket, object)) return isOwner
+  const target = { action, bucket, object, relation }
 
   // 1. An explicit Deny in any policy refuses the request.
   const denial = ownDenial(question) ?? bucketDenial(question, bucket)
@@ -33,19 +36,19 @@ export function decide(question: AccessQuery, bucket: BucketAccess | undefined, 
   // 2. A permissions boundary and each session policy must allow the action.
   const isAcross = bucket !== undefined && crossesAccounts(who, bucket)
   const limit = limitOf(question)
-  if (limit) return despiteLimit(question, bucket, isAcross) ?? refused(limit)
+  if (limit) return withObjectOwner(who, target, despiteLimit(question, bucket, isAcross) ?? refused(limit))
 
   // 3. Within an account, an Allow in an identity-based policy is enough. Across accounts it is necessary, except for a root user.
   const own = findStatement(who.policies, 'Allow', question)
-  if (own && !isAcross) return allowedBy(own)
+  if (own && !isAcross) return withObjectOwner(who, target, allowedBy(own))
   if (!own && isAcross && !isRoot(who)) return noOwnPolicy(who)
 
   // 4. The bucket policy allows the action.
   const byPolicy = byBucketPolicy(own ? { ...question, hasOwnAllow: true } : question, bucket)
-  if (byPolicy?.allowed) return byPolicy
+  if (byPolicy?.allowed) return withObjectOwner(who, target, byPolicy)
 
   // 5. The requester owns the resource, or an ACL grants the action. Otherwise the request is refused.
-  const byAcl = (isAcross ? byAclAcrossAccounts : byOwnerOrAcl)(who, { action, bucket, object, relation })
+  const byAcl = (isAcross ? byAclAcrossAccounts : byOwnerOrAcl)(who, target)
   return byAcl.allowed ? byAcl : (byPolicy ?? byAcl)
 }
 
@@ -110,6 +113,24 @@ function byAclAcrossAccounts(who: Requester, target: Target): Decision {
   if (asAccount.allowed || who.role || who.uid === ownerIdOf(who)) return asAccount
   const asUser = byOwnerOrAcl({ uid: who.uid, admin: false, policies: [] }, target)
   return asUser.allowed ? asUser : asAccount
+}
+
+/**
+ * The policies of the bucket's account and of the requester cannot open an object that another account owns: its ACL must allow the action
+ * too. This concerns only the actions that an object's ACL governs. Deletion, tags and locks remain with the bucket's owner.
+ */
+function withObjectOwner(who: Requester, target: Target, byPolicy: Decision): Decision {
+  if (!byPolicy.allowed || !isForeignObject(target) || (who.admin && byOwnerOrAcl(who, target).allowed)) return byPolicy
+  if (byAclAcrossAccounts(who, target).allowed) return { ...byPolicy, byAcl: ownerIdOf(who) !== target.object?.owner }
+  const fact = 'another account owns the object, and its ACL does not grant the permission'
+  return { allowed: false, reason: `${byPolicy.reason}, but ${fact}`, cause: noResourcePolicy(target.action, fact) }
+}
+
+/** An object without an ACL is open to the bucket's owner. The standalone users of one tenant count as one account, as in Ceph. */
+function isForeignObject({ action, bucket, object }: Target): boolean {
+  if (!bucket || !object?.acl || object.owner === bucket.owner || bucket.ownership === 'BucketOwnerEnforced') return false
+  if (aclRuleOf(action)?.[0] !== 'object') return false
+  return bucket.isOwnedByAccount === true || isAccountId(object.owner) || tenantOf(object.owner) !== tenantOf(bucket.owner)
 }
 
 /** Actions on an existing object that no ACL grants. Conditions on the object's tags still apply to them. */

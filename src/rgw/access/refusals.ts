@@ -35,6 +35,10 @@ export function limitOf(question: AccessQuery): Refusal | undefined {
   return { reason: `${limit.name} does not allow it`, cause: `because no ${kind} allows the ${question.action} action` }
 }
 
+/** The cause for a requester that only the bucket policy or an ACL could have allowed. */
+export const noResourcePolicy = (action: string, detail: string): string =>
+  `because no resource-based policy allows the ${action} action: ${detail}`
+
 /** Returns AWS's message for a refused request. @param resource as it is shown. */
 export const refusalMessage = ({ who, action }: Pick<AccessQuery, 'who' | 'action'>, resource: string, cause: string | undefined): string =>
   `User: ${arnOf(who) ?? 'anonymous'} is not authorized to perform: ${action} on resource: ${resource} ${cause ?? `because no identity-based policy allows the ${action} action`}`
