@@ -1,4 +1,4 @@
-// GET, HEAD and POST of a Swift account, which is a user and its buckets.
+// GET, HEAD and POST of a Swift account, which is a user and the buckets of its owner.
 
 import { compareUtf8, forEachLimit } from '../../../base/mod.ts'
 import { ownerOf, plainBucketName } from '../../access/accounts.ts'
@@ -8,7 +8,7 @@ import { asCaller } from '../../service/identities/administration.ts'
 import { permitAccount } from '../../service/identities/permissions/swift.ts'
 import { folderOf } from '../../storage/buckets/list.ts'
 import type { UserBucket } from '../../storage/buckets/user-buckets.ts'
-import { asS3, type SwiftCall, type SwiftOperation } from './call.ts'
+import { asS3, isOwnAccount, type SwiftCall, type SwiftOperation } from './call.ts'
 import { listedTime, timestamp } from './formats.ts'
 import { type ListingQuery, listingQuery, listingResponse, pageOf, type Row } from './listing.ts'
 import { changedItems, itemChanges, itemHeaders } from './metadata-items.ts'
@@ -20,7 +20,7 @@ type Container = UserBucket & Usage
 
 /** An action that needs no existing container is limited to the caller's own account. @throws S3Error AccessDenied. */
 export function checkOwnAccount(call: SwiftCall): void {
-  if (call.account !== '' && call.account !== call.requester.uid) throw new S3Error('AccessDenied')
+  if (!isOwnAccount(call, call.account)) throw new S3Error('AccessDenied')
 }
 
 async function containersOf({ store, user, signal }: SwiftCall): Promise<Container[]> {

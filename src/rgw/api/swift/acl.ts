@@ -1,6 +1,7 @@
 // Container ACLs. X-Container-Read and X-Container-Write are stored as grants in the bucket ACL, so Block Public Access and Object
 // Ownership apply to them.
 
+import { isAccountId } from '../../access/accounts.ts'
 import { type Grant, isPublicAcl, ofOwner, type Permission } from '../../access/acl.ts'
 import { S3Error } from '../../common/errors.ts'
 import type { BucketEdit } from '../../service/buckets/update.ts'
@@ -30,8 +31,8 @@ async function grantsOfElement({ store }: SwiftCall, side: Side, element: string
     if (referrer !== undefined) throw notImplemented(`Access by referrer in x-container-read (${element})`)
   }
   const id = element.replace(/:\*$/, '')
-  if (!isUid(id) || !(await store.users.byUid(id)))
-    throw new SwiftError(400, `The user '${element}' in x-container-${side} does not exist.`)
+  const grantee = (isAccountId(id) && (await store.accounts.brief(id))) || (isUid(id) && (await store.users.byUid(id)))
+  if (!grantee) throw new SwiftError(400, `The user '${element}' in x-container-${side} does not exist.`)
   return to({ id })
 }
 

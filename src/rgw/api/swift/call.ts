@@ -1,5 +1,5 @@
 // Swift calls, and their conversion to S3 calls. Access is decided on the S3 calls, so S3's rules apply to Swift too.
-import { storedBucketName, tenantOf } from '../../access/accounts.ts'
+import { storedBucketName } from '../../access/accounts.ts'
 import type { Requester } from '../../access/policies/policy.ts'
 import { percentDecode } from '../../access/signatures/canonical.ts'
 import { unsigned } from '../../access/signatures/version-4.ts'
@@ -14,7 +14,7 @@ import type { Bucket } from '../../storage/buckets/layout.ts'
 import { ownerFor } from '../../storage/identities/requesters.ts'
 import type { User } from '../../storage/identities/users.ts'
 import { SwiftError } from './errors.ts'
-import type { Place } from './paths.ts'
+import { type AccountOwner, ownerOfAccount, type Place } from './paths.ts'
 
 export interface Caller {
   readonly user: User
@@ -31,6 +31,8 @@ export interface SwiftCall
       'id' | 'method' | 'rawPath' | 'query' | 'headers' | 'body' | 'signal' | 'memory' | 'store' | 'keys' | 'logs' | 'region' | 'options'
     > {
   readonly peer: Peer
+  /** The owner of the containers in `account`. Undefined if that is the caller's own account; see `inAccount`. */
+  readonly accountOwner?: AccountOwner | undefined
   /** The version of the object. Undefined for the current one. */
   readonly versionId?: string | undefined
   /** Shared by the S3 calls of the request, for its access log records. */
@@ -48,11 +50,16 @@ interface S3Parameters {
   readonly query?: Fields
 }
 
-/** Returns the stored name of a container. It is in the tenant of the account in the path, or else in the caller's tenant. */
-export const bucketNameOf = (call: Place & Partial<Caller>, container = call.container): string => {
-  const isOwn = call.account === '' || call.account === call.user?.uid
-  return container && storedBucketName(isOwn ? (call.requester?.owner?.tenant ?? '') : tenantOf(call.account), container)
+export const isOwnAccount = ({ requester }: Caller, account: string): boolean => account === '' || account === requester.uid
+
+/** Returns the call for the containers of a Swift account. */
+export async function inAccount(call: SwiftCall, account = call.account): Promise<SwiftCall> {
+  return { ...call, account, accountOwner: isOwnAccount(call, account) ? undefined : await ownerOfAccount(call.store, account) }
 }
+
+/** Returns the stored name of a container. It is in the tenant of the account in the path, or else in the caller's tenant. */
+export const bucketNameOf = ({ accountOwner, requester, container }: SwiftCall): string =>
+  container && storedBucketName((accountOwner ?? requester.owner)?.tenant ?? '', container)
 
 /** Converts a call to an S3 call. Of the client's headers it keeps only Referer and User-Agent, which policies can test. */
 export function asS3(call: SwiftCall, action: string, said: S3Parameters = {}): S3Call {
@@ -81,9 +88,9 @@ export function asS3(call: SwiftCall, action: string, said: S3Parameters = {}): 
  * Returns the call's container. The caller's own account reaches every container, and another account only those it owns. @throws S3Error.
  */
 export async function containerOf(call: SwiftCall): Promise<Bucket> {
-  const { store, account, requester, tempUrlCovers } = call
+  const { store, accountOwner, tempUrlCovers } = call
   const bucket = await store.buckets.get(bucketNameOf(call))
-  if (account !== '' && account !== requester.uid && account !== bucket.owner) throw new S3Error('NoSuchBucket')
+  if (accountOwner && accountOwner.id !== bucket.owner) throw new S3Error('NoSuchBucket')
   if (tempUrlCovers && !tempUrlCovers(bucket)) throw new S3Error('AccessDenied')
   return bucket
 }

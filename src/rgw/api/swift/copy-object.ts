@@ -2,7 +2,7 @@
 // client requests the manifest.
 import { httpTime, type S3Response } from '../../http/response.ts'
 import { archiveCurrent } from './archive.ts'
-import { at, decodePath, isTrue, type SwiftCall, type SwiftOperation } from './call.ts'
+import { at, decodePath, inAccount, isTrue, type SwiftCall, type SwiftOperation } from './call.ts'
 import { open } from './content.ts'
 import { notImplemented, SwiftError } from './errors.ts'
 import { largeContent } from './large-objects.ts'
@@ -29,19 +29,19 @@ async function copy(source: SwiftCall, target: SwiftCall): Promise<S3Response> {
 }
 
 /** The object that a header names, in the account that HEADER-Account names. @throws SwiftError. */
-function namedBy(call: SwiftCall, header: string): SwiftCall {
+async function namedBy(call: SwiftCall, header: string): Promise<SwiftCall> {
   const path = decodePath(call.headers.get(header) ?? '')
   if (!/^\/?[^/]+\/./s.test(path)) throw new SwiftError(412, `The ${header} header must have the form CONTAINER/OBJECT.`)
   const account = call.headers.get(`${header}-account`)
-  return { ...at(call, path), account: account === undefined ? call.account : decodePath(account).replace(/^AUTH_/, '') }
+  return account === undefined ? at(call, path) : inAccount(at(call, path), decodePath(account).replace(/^AUTH_/, ''))
 }
 
-export const copyTo: SwiftOperation = (call) => {
-  const target = namedBy(call, 'destination')
+export const copyTo: SwiftOperation = async (call) => {
+  const target = await namedBy(call, 'destination')
   return logged(target, 'SWIFT.COPY.OBJECT_PUT', 201, () => copy(call, target))
 }
-export const copyFrom: SwiftOperation = (call) =>
-  copy({ ...namedBy(call, 'x-copy-from'), versionId: call.versionId }, { ...call, versionId: undefined })
+export const copyFrom: SwiftOperation = async (call) =>
+  copy({ ...(await namedBy(call, 'x-copy-from')), versionId: call.versionId }, { ...call, versionId: undefined })
 
 /** PUT ?version-id makes a version the current one again, by copying it to a new version. */
 export const restoreVersion: SwiftOperation = async (call) => {

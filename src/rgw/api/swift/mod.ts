@@ -6,9 +6,10 @@ import { corsHeaders, preflight } from '../../service/calls/cors.ts'
 import { logCall } from '../../service/calls/log-record.ts'
 import { usageNoteOf } from '../../service/calls/usage-note.ts'
 import { checkedVersion } from '../../service/calls/version-ids.ts'
+import type { Bucket } from '../../storage/buckets/layout.ts'
 import { anonymousRequester } from '../../storage/identities/requesters.ts'
 import { anonymous } from '../../storage/identities/users.ts'
-import { asS3, bucketNameOf, type Caller, checkNames, type SwiftCall } from './call.ts'
+import { asS3, bucketNameOf, type Caller, checkNames, inAccount, isOwnAccount, type SwiftCall } from './call.ts'
 import { hasCode, refusalOf, SwiftError, unauthorized } from './errors.ts'
 import { textResponse } from './formats.ts'
 import { info } from './info.ts'
@@ -79,14 +80,15 @@ async function perform(notes: RequestNotes, call: SwiftCall): Promise<S3Response
   const [operation, ...obeyed] = route
   refuseUnsupported(call, obeyed)
   const caller = await callerOf(call)
-  const log = await loggerOf({ ...call, ...caller }, notes)
+  const known = isOwnAccount(caller, call.account) ? { ...call, ...caller } : await inAccount({ ...call, ...caller })
+  const log = await loggerOf(known, notes)
   try {
-    const response = await operation({ ...call, ...caller })
+    const response = await operation(known)
     log(response)
     return response
   } catch (error) {
     log(error instanceof SwiftError ? { status: error.status } : s3ErrorOf(error))
-    if (hasCode(error, 'NoSuchBucket')) call.store.buckets.forget(bucketNameOf(call))
+    if (hasCode(error, 'NoSuchBucket')) call.store.buckets.forget(bucketNameOf(known))
     throw caller === anonymousCaller && hasCode(error, 'AccessDenied')
       ? unauthorized('This request requires an X-Auth-Token header.')
       : error
@@ -103,6 +105,13 @@ function bringsCredentials({ method, headers, query }: ParsedRequest): boolean {
   return TOKEN_HEADERS.some((name) => headers.has(name) || names.includes(name)) || query.some(([name]) => name === 'temp_url_sig')
 }
 
+/** Returns the container whose CORS rules apply. In a path without an account, its name refers to the caller's tenant. */
+async function containerForCors(call: SwiftCall): Promise<Bucket | undefined> {
+  if (call.container === '') return undefined
+  const caller = call.account === '' ? await callerOf(call).catch(() => anonymousCaller) : anonymousCaller
+  return call.store.buckets.find(bucketNameOf(await inAccount({ ...call, ...caller })))
+}
+
 async function answer({ store, keys, logs, region, options }: Services, request: ParsedRequest, wire: WireRequest): Promise<S3Response> {
   const { method, headers, rawPath } = request
   const { id, body, signal, memory, peer } = wire
@@ -112,21 +121,14 @@ async function answer({ store, keys, logs, region, options }: Services, request:
     return target === 'auth' ? signIn(store, headers, peer) : info(options)
   }
   if (target.container !== '') checkNames(target)
-  if (headers.has('origin')) {
-    const bucket = target.container === '' ? undefined : await store.buckets.find(bucketNameOf(target))
-    const ofPage = { method, headers, bucket, openToAll: options.get('rgw_cors_any_origin') && bringsCredentials(request) }
-    if (method === 'OPTIONS') return preflight(ofPage)
-    wire.addHeaders(corsHeaders(ofPage))
-  }
   const query = new Query(request.query)
-  return perform(wire.notes, {
+  const call: SwiftCall = {
     ...anonymousCaller,
     ...target,
     id,
     method,
     rawPath,
     query,
-    versionId: checkedVersion(query.get('version-id')),
     aclBuckets: new Set(),
     headers,
     body,
@@ -138,7 +140,14 @@ async function answer({ store, keys, logs, region, options }: Services, request:
     logs,
     region,
     options,
-  })
+  }
+  if (headers.has('origin')) {
+    const openToAll = options.get('rgw_cors_any_origin') && bringsCredentials(request)
+    const ofPage = { method, headers, bucket: await containerForCors(call), openToAll }
+    if (method === 'OPTIONS') return preflight(ofPage)
+    wire.addHeaders(corsHeaders(ofPage))
+  }
+  return perform(wire.notes, query.has('version-id') ? { ...call, versionId: checkedVersion(query.get('version-id')) } : call)
 }
 
 export async function serveSwift(services: Services, request: ParsedRequest, wire: WireRequest): Promise<S3Response> {

@@ -1,16 +1,28 @@
 // Swift paths: distinguishes Swift requests from requests for S3 buckets named swift, auth and info. This is the only file of the folder
 // that a gateway loads at startup.
-import { storedBucketName, tenantOf } from '../../access/accounts.ts'
+import { isAccountId, type Owner, storedBucketName, tenantOf } from '../../access/accounts.ts'
 import { isContainerName } from '../../common/bucket-names.ts'
 import { bucketOfHost, type ParsedRequest } from '../../http/request.ts'
 import type { Store } from '../../service/store.ts'
+import { ownerFor } from '../../storage/identities/requesters.ts'
+import { isUid } from '../../storage/identities/users.ts'
 
 /** An account, a container or an object; '' for each part that is left out. */
 export interface Place {
-  /** A user's id. */
+  /** The ID of a user or of an account. */
   readonly account: string
   readonly container: string
   readonly object: string
+}
+
+export type AccountOwner = Pick<Owner, 'id' | 'tenant'>
+
+/** Returns the owner of the containers in a Swift account. The users of one S3 account have the same containers. */
+export async function ownerOfAccount({ users, requesters, accounts }: Store, account: string): Promise<AccountOwner> {
+  const user = isUid(account) ? await users.byUid(account) : undefined
+  if (user) return ownerFor(user, await requesters.ofUser(user))
+  const named = isAccountId(account) ? await accounts.brief(account) : undefined
+  return { id: account, tenant: named?.tenant ?? tenantOf(account) }
 }
 
 export function targetOf({ bucket, key }: ParsedRequest): Place | 'auth' | 'info' | undefined {
@@ -26,7 +38,8 @@ export const mayBeForSwift = ({ bucket }: ParsedRequest): boolean => bucket === 
 const credentials = ['x-auth-token', 'x-storage-token', 'x-auth-user', 'x-storage-user']
 
 /** Whether a request is for Swift, judged by its credentials. A request without credentials is for the S3 bucket, if that exists. */
-export async function isForSwift(request: ParsedRequest, domains: readonly string[], { buckets }: Store): Promise<boolean> {
+export async function isForSwift(request: ParsedRequest, domains: readonly string[], store: Store): Promise<boolean> {
+  const { buckets } = store
   const { method, headers, query } = request
   if (headers.get('authorization')?.startsWith('AWS') || query.some(([name]) => /^(x-amz-)?signature$/i.test(name))) return false
   const target = targetOf(request)
@@ -34,10 +47,8 @@ export async function isForSwift(request: ParsedRequest, domains: readonly strin
   if (credentials.some((name) => headers.has(name)) || query.some(([name]) => name === 'temp_url_sig')) return true
   const isFree = !(await buckets.find(request.bucket))
   if (typeof target === 'string') return isFree && method === 'GET' && query.length === 0
+  if (isFree || !isContainerName(target.container)) return isFree
   // The owner of a bucket named swift must not be able to intercept requests for other users' public containers.
-  return (
-    isFree ||
-    (isContainerName(target.container) &&
-      (await buckets.find(storedBucketName(tenantOf(target.account), target.container)))?.owner === target.account)
-  )
+  const { id, tenant } = await ownerOfAccount(store, target.account)
+  return (await buckets.find(storedBucketName(tenant, target.container)))?.owner === id
 }

@@ -3,7 +3,7 @@
 import { S3Error } from '../../common/errors.ts'
 import { createBucket } from '../../service/buckets/create.ts'
 import { type BucketEdit, editBucket } from '../../service/buckets/update.ts'
-import { ownsAccount } from '../../service/identities/permissions/swift.ts'
+import { maySetTempUrlKey } from '../../service/identities/permissions/swift.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import { isSwiftLimit, SWIFT_QUOTA_ITEMS } from '../../workers/usage/limits.ts'
 import { checkOwnAccount } from './account.ts'
@@ -24,7 +24,8 @@ function withMetadata(call: SwiftCall, bucket: Bucket, changes: ReturnType<typeo
     if (value && SWIFT_QUOTA_ITEMS.includes(name ?? '') && !isSwiftLimit(value))
       throw new SwiftError(400, `x-container-meta-${name} must be a whole number of at most 15 digits.`)
   }
-  if (changes.some(({ setter }) => setter) && !ownsAccount(call, bucket.owner)) throw new S3Error('AccessDenied')
+  if (changes.some(({ setter }) => setter) && !maySetTempUrlKey(call, bucket.owner))
+    throw new S3Error('AccessDenied', "Only a subuser with full access in the container's account can set its TempURL keys.")
   return { ...bucket, swiftMetadata: changedItems(bucket.swiftMetadata, changes) } as Bucket
 }
 

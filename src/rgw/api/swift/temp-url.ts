@@ -5,7 +5,8 @@ import { createHmac } from 'node:crypto'
 import { ownerOf } from '../../access/accounts.ts'
 import { equalSignatures } from '../../access/signatures/version-4.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
-import { bucketNameOf, type Caller, type SwiftCall } from './call.ts'
+import { isUid } from '../../storage/identities/users.ts'
+import { bucketNameOf, type Caller, inAccount, type SwiftCall } from './call.ts'
 import { SwiftError, unauthorized } from './errors.ts'
 import { findSubuser, unlessSuspended } from './tokens.ts'
 
@@ -58,13 +59,16 @@ export async function callerOfTempUrl(call: SwiftCall): Promise<Caller> {
   const signature = signatureOf(query.get('temp_url_sig') ?? '')
   const expires = expiryOf(query.get('temp_url_expires') ?? '')
   const isInTime = expires * 1000 > store.context.env.clock.now()
-  const bucket = call.object === '' ? undefined : await store.buckets.find(bucketNameOf(call))
+  const bucket = call.object === '' ? undefined : await store.buckets.find(bucketNameOf(await inAccount(call)))
   if (!signature || !isInTime || !bucket) throw unauthorized(invalid)
   const texts = signedTexts(call, expires)
   const signs = (key: string): boolean =>
     texts.some((text) => equalSignatures(createHmac(signature.digest, key).update(text).digest('hex'), signature.hex))
+  // Each user of an account has account keys of its own, so the path must name the user.
+  const uid = call.account || bucket.owner
+  const user = isUid(uid) ? await store.users.byUid(uid) : undefined
   const scopes = [
-    { items: (await store.users.byUid(bucket.owner))?.swiftMetadata ?? [], tempUrlCovers: ({ owner }: Bucket) => owner === bucket.owner },
+    { items: user?.swiftMetadata ?? [], tempUrlCovers: ({ owner }: Bucket) => owner === bucket.owner },
     { items: bucket.swiftMetadata, tempUrlCovers: ({ id }: Bucket) => id === bucket.id },
   ]
   for (const { items, tempUrlCovers } of scopes) {

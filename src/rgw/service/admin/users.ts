@@ -5,6 +5,7 @@ import { invalid, type NameValue } from '../../storage/identities/records.ts'
 import type { AccessKey, User } from '../../storage/identities/users.ts'
 import type { Store } from '../store.ts'
 import { AdminError } from './errors.ts'
+import { removeTempUrlKeys } from './temp-url-keys.ts'
 
 const capTypes =
   'users buckets metadata usage zone info bilog mdlog datalog roles user-policy oidc-provider amz-cache user-info-without-keys accounts ratelimit'.split(
@@ -66,6 +67,8 @@ export async function setSubuser(store: Store, uid: string, name: string, option
   const { access, key, swiftKey } = options
   if (access && !subuserPermissions.includes(access))
     throw invalid(`invalid access level '${access}': expected one of ${subuserPermissions.join(', ')}`)
+  const parent = await store.users.info(uid)
+  if (!parent.subusers.some((one) => one.name === name)) await removeTempUrlKeys(store, parent, name)
   const user = await store.users.update(uid, (current) => {
     const before = current.subusers.find((one) => one.name === name)
     if (mustBeThere && !before) throw new AdminError('NoSuchSubUser', `user '${uid}' has no subuser '${name}'`)
