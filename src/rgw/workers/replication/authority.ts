@@ -5,7 +5,7 @@ import { arnAccount, bucketArn, resourceNames, scopeOf, splitBucketName } from '
 import { decide } from '../../access/decide.ts'
 import { accountNames, globalKey, tagValues } from '../../access/policies/global-keys.ts'
 import { type Keys, type KeyValues, spellings } from '../../access/policies/pattern.ts'
-import { type AccessQuery, findStatement, type Requester } from '../../access/policies/policy.ts'
+import { type AccessQuery, findStatement, type PendingValues, type Requester } from '../../access/policies/policy.ts'
 import { EVENT_SERVICE, isRoot, ownerIdOf, roleArn } from '../../access/principals.ts'
 import { limitOf, ownDenial } from '../../access/refusals.ts'
 import { S3Error } from '../../common/errors.ts'
@@ -95,6 +95,7 @@ export function mayReplicate(
   who: Requester,
   action: string,
   { bucket, key, head, nowMs }: { bucket: Bucket; key: string; head: pb.RgwHead.$Properties | undefined; nowMs: number },
+  pending?: PendingValues,
 ): boolean {
   const own = keysOf(who, nowMs, bucket.owner, {
     'aws:securetransport': ['true'],
@@ -103,5 +104,11 @@ export function mayReplicate(
   })
   const keys: Keys = (name) => (name.startsWith('s3:existingobjecttag/') ? tagValues(head?.metadata?.tags, name) : own(name))
   const object = head?.owner ? { owner: head.owner, acl: grantsOf(head.acl) } : undefined
-  return decide({ who, action, ...resourceNames(bucket.name, key), keys }, accessOf(bucket), object).allowed
+  return decide({ who, action, ...resourceNames(bucket.name, key), keys, pending }, accessOf(bucket), object).allowed
 }
+
+const pendingReplica: PendingValues = { isKey: (name) => name === 's3:x-amz-server-side-encryption', isObject: false }
+
+/** Whether a requester can write replicas below a prefix. The empty prefix is no key, and would name the bucket itself. */
+export const mayReceiveReplicas = (who: Requester, bucket: Bucket, prefix: string, nowMs: number): boolean =>
+  [prefix, `${prefix}\0`].some((key) => mayReplicate(who, 's3:ReplicateObject', { bucket, key, head: undefined, nowMs }, pendingReplica))

@@ -10,7 +10,7 @@ import type { Bucket } from '../../storage/buckets/layout.ts'
 import { hasObjectLock } from '../../storage/buckets/locks.ts'
 import type { StorageClasses } from '../../storage/buckets/storage-classes.ts'
 import type { UserStore } from '../../storage/identities/user-store.ts'
-import { mayReplicate } from './authority.ts'
+import { mayReceiveReplicas } from './authority.ts'
 import { remoteSettings } from './remote.ts'
 import type { Destination, ReplicationConfiguration } from './rules.ts'
 import { type Target, Targets } from './targets.ts'
@@ -67,8 +67,7 @@ export async function checkDestinations(
     const unknown = own.find(({ storageClass }) => storageClass !== '' && !classes.has(storageClass))
     if (unknown) throw new S3Error('InvalidStorageClass', undefined, { StorageClassRequested: unknown.storageClass })
     // A role's policies are often attached later. The settings of another owner's bucket must not be revealed, though.
-    const isAllowed = ({ prefix: key }: { prefix: string }) =>
-      mayReplicate(actor, 's3:ReplicateObject', { bucket, key, head: undefined, nowMs })
+    const isAllowed = ({ prefix }: { prefix: string }) => mayReceiveReplicas(actor, bucket, prefix, nowMs)
     if (bucket.owner !== source.owner && !own.some(isAllowed))
       throw new S3Error('AccessDenied', `The policy of the destination ${destination.arn} does not allow s3:ReplicateObject.`)
     return { isVersioned: bucket.versioning === 'Enabled', hasLock: hasObjectLock(bucket) }
