@@ -5,7 +5,7 @@ import type { Options } from '../../base/mod.ts'
 import { plainBucketName } from '../access/accounts.ts'
 import { errorOf, isServiceCall, paramsOf } from '../api/iam/call.ts'
 import { isForMinioAdmin, isWatch, mayBeForMinioAdmin } from '../api/minio/paths.ts'
-import { readForm } from '../api/post/form.ts'
+import { type Form, readForm } from '../api/post/form.ts'
 import { formUpload, isForm } from '../api/post/upload.ts'
 import { mayBeForAdminApi } from '../api/radosgw/paths.ts'
 import { route } from '../api/s3/mod.ts'
@@ -29,10 +29,11 @@ import {
 } from '../http/request.ts'
 import { protocolOf, type S3Response } from '../http/response.ts'
 import type { Handler, PendingResponse } from '../http/server/handler.ts'
-import { Authenticator, type AuthenticatorOptions, bucketOf, type Sender } from '../service/callers/authenticator.ts'
+import { Authenticator, type AuthenticatorOptions, type Sender } from '../service/callers/authenticator.ts'
+import { claimedBucket } from '../service/callers/claimed-bucket.ts'
 import type { KeyHolder } from '../service/callers/key-holder.ts'
 import type { CallAccess, Operation, Route, S3Call } from '../service/calls/call.ts'
-import { corsHeaders, preflight } from '../service/calls/cors.ts'
+import { type CorsCall, corsHeaders, preflight } from '../service/calls/cors.ts'
 import { logCall, logFailure } from '../service/calls/log-record.ts'
 import { isCharged } from '../service/calls/request-payment.ts'
 import { usageNoteOf } from '../service/calls/usage-note.ts'
@@ -62,6 +63,9 @@ type RoutedRequest = Route & Sender & Pick<S3Call, 'key' | 'query' | 'body'>
 /** The memory that is reserved while a listing page is built: 1,000 of the longest keys, as records and as text. */
 const LISTING_BYTES = 4 << 20
 const isListing = (operation: string): boolean => operation.startsWith('List')
+
+type FormFields = Form['fields']
+const NO_FIELDS: FormFields = new Map()
 
 export class Gateway implements Handler {
   readonly #options: GatewayOptions
@@ -96,16 +100,15 @@ export class Gateway implements Handler {
       }
     }
     note(wire, request, site)
-    if (request.headers.has('origin') || wire.method === 'OPTIONS') {
-      const call = { ...request, bucket: await bucketOf(store, request), openToAll: this.#allowsAnyOrigin(request) }
-      if (wire.method === 'OPTIONS') return { response: Promise.resolve(preflight(call)), slow: false }
-      wire.addHeaders(corsHeaders(call))
-    }
+    if (wire.method === 'OPTIONS') return { response: Promise.resolve(preflight(await this.#corsCall(request))), slow: false }
+    // A form names its sender in its body, so its CORS rules are known later.
+    const form = site === undefined && isForm(request) ? { fields: NO_FIELDS } : undefined
+    if (request.headers.has('origin') && !form) wire.addHeaders(corsHeaders(await this.#corsCall(request)))
     if (isServiceCall(request)) return { response: this.#serveCall(request, wire), slow: false }
     let asked: RoutedRequest
     try {
       if (site !== undefined) asked = await this.#readWebsiteRequest(request, wire)
-      else asked = await (isForm(request) ? this.#readForm(request, wire) : this.#readRequest(request, wire))
+      else asked = await (form ? this.#readForm(request, wire, form) : this.#readRequest(request, wire))
     } catch (error) {
       const refused = {
         ...request,
@@ -115,7 +118,9 @@ export class Gateway implements Handler {
         store,
         logs,
       }
-      await logFailure(refused, site === undefined ? 'REST' : 'WEBSITE', store.context.env.clock.now(), error)
+      await logFailure(refused, site === undefined ? 'REST' : 'WEBSITE', store.context.env.clock.now(), error, () =>
+        claimedBucket(store, request, form?.fields),
+      )
       throw error
     }
     const owner = ownerFor(asked.user, asked.requester)
@@ -186,7 +191,7 @@ export class Gateway implements Handler {
       // The bucket's index no longer exists, so its cached record is stale.
       if (error instanceof S3Error && error.code === 'NoSuchBucket') store.buckets.forget(call.bucket)
       wire.notes.usage = usageNoteOf(call, wire.notes.operation, false)
-      await logFailure(call, protocol, startedMs, error)
+      await logFailure(call, protocol, startedMs, error, () => store.buckets.find(call.bucket))
       throw error
     }
   }
@@ -215,9 +220,18 @@ export class Gateway implements Handler {
     }
   }
 
-  /** Reads a browser-based POST upload. The form carries its own signature, and is then handled as a PUT. */
-  async #readForm(request: ParsedRequest, wire: WireRequest): Promise<RoutedRequest> {
-    const form = await readForm(wire.body, request.headers.get('content-type') ?? '')
+  /**
+   * Reads a browser-based POST upload. The form carries its own signature, and is then handled as a PUT.
+   * @param seen receives the fields, which a refusal needs too.
+   */
+  async #readForm(request: ParsedRequest, wire: WireRequest, seen: { fields: FormFields }): Promise<RoutedRequest> {
+    let form: Form
+    try {
+      form = await readForm(wire.body, request.headers.get('content-type') ?? '')
+      seen.fields = form.fields
+    } finally {
+      if (request.headers.has('origin')) wire.addHeaders(corsHeaders(await this.#corsCall(request, seen.fields)))
+    }
     const { store } = this.#options
     const sender = await this.#authenticator.ofForm(request, form.fields)
     const { key, headers, body, withTags, answer } = formUpload(
@@ -229,6 +243,10 @@ export class Gateway implements Handler {
     const query = new Query([])
     const { operation, ...how } = route('PUT', request.bucket, key, query, headers)
     return { ...how, ...sender, headers, key, query, body, operation: async (call) => answer(await operation(await withTags(call))) }
+  }
+
+  async #corsCall(request: ParsedRequest, fields?: FormFields): Promise<CorsCall> {
+    return { ...request, bucket: await claimedBucket(this.#options.store, request, fields), openToAll: this.#allowsAnyOrigin(request) }
   }
 
   /**

@@ -2,7 +2,7 @@
 // OSD is shown as a drive.
 
 import { fromUtf8, version } from '../../../base/mod.ts'
-import { splitBucketName, storedBucketName, tenantOf } from '../../access/accounts.ts'
+import { splitBucketName } from '../../access/accounts.ts'
 import { isContainerName } from '../../common/bucket-names.ts'
 import { S3Error } from '../../common/errors.ts'
 import type { S3Response } from '../../http/response.ts'
@@ -27,7 +27,8 @@ import {
 
 async function namedBucket(call: AdminCall): Promise<Bucket> {
   const name = required(call, 'bucket')
-  const bucket = isContainerName(name) ? await call.store.buckets.find(storedBucketName(tenantOf(call.user.uid), name)) : undefined
+  const { buckets } = call.store
+  const bucket = isContainerName(name) ? await buckets.find(await buckets.resolve(name, call.requester.owner?.tenant ?? '')) : undefined
   if (!bucket) throw new S3Error('NoSuchBucket')
   if (!call.requester.admin && bucket.owner !== new Account(call).owner)
     throw new S3Error('AccessDenied', 'The bucket belongs to another account.')

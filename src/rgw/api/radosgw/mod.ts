@@ -1,6 +1,6 @@
 // radosgw's Admin Operations API: authenticates a call, finds its operation, checks the capability, and sends the result or error as JSON.
 import { SepiolaError } from '../../../base/mod.ts'
-import { storedBucketName, tenantOf } from '../../access/accounts.ts'
+import { storedBucketName } from '../../access/accounts.ts'
 import { S3Error, s3ErrorOf } from '../../common/errors.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import type { StallGuard } from '../../common/stall-guard.ts'
@@ -42,7 +42,7 @@ export async function isForAdminApi(
   if (isAdminResource(request) && isUnlikeS3(request)) return true
   if (await store.buckets.find('admin')) return false
   const sender = await authenticator.ofRequest(request).catch(() => undefined)
-  const tenant = tenantOf(sender?.user.uid ?? '')
+  const tenant = sender?.requester.owner?.tenant ?? ''
   return tenant === '' || !(await store.buckets.find(storedBucketName(tenant, 'admin')))
 }
 

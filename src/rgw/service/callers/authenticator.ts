@@ -3,16 +3,15 @@ import type { Policy, Requester } from '../../access/policies/policy.ts'
 import { checkSingleValues, headersOfSignedUrl, refuseHeadersInUrl } from '../../access/signatures/signed-query.ts'
 import { parseClaimV2, verifySignatureV2 } from '../../access/signatures/version-2.ts'
 import { parseClaim, SigningKeys, unsigned, verifySignature, withoutPayload } from '../../access/signatures/version-4.ts'
-import { isContainerName } from '../../common/bucket-names.ts'
 import { S3Error } from '../../common/errors.ts'
 import { bucketOfHost, type ParsedRequest } from '../../http/request.ts'
-import type { Bucket } from '../../storage/buckets/layout.ts'
 import { anonymousRequester } from '../../storage/identities/requesters.ts'
 import { anonymous } from '../../storage/identities/users.ts'
 import type { S3Call } from '../calls/call.ts'
 import { corsHeaders } from '../calls/cors.ts'
 import type { Store } from '../store.ts'
 import { isPrivateName, type Signer, signerOf } from './any-credentials.ts'
+import { bucketIn } from './claimed-bucket.ts'
 import { formClaim } from './form-signature.ts'
 import { holderOf, type KeyHolder, tokenOf } from './key-holder.ts'
 import { boundTo, isCrossSiteRequest } from './unsigned-requests.ts'
@@ -32,10 +31,6 @@ export interface AuthenticatorOptions {
 export type Sender = Pick<S3Call, 'user' | 'verified' | 'headers'> & { readonly requester: Requester }
 
 const anonymousHolder: KeyHolder = { user: anonymous, requester: anonymousRequester, secret: '' }
-
-/** Returns the request's bucket, or undefined if it does not exist or its name is invalid. */
-export const bucketOf = async ({ buckets }: Store, { bucket }: ParsedRequest): Promise<Bucket | undefined> =>
-  isContainerName(bucket) ? buckets.find(await buckets.resolve(bucket, '')) : undefined
 
 /** Each method throws S3Error for an invalid signature. */
 export class Authenticator {
@@ -116,7 +111,7 @@ export class Authenticator {
     // CORS rules are evaluated only for the request's own method, not for one in Access-Control-Request-Method.
     const rules =
       headers.has('origin') && !headers.has('access-control-request-method')
-        ? corsHeaders({ ...request, bucket: await bucketOf(store, request), openToAll: false })
+        ? corsHeaders({ ...request, bucket: await bucketIn(store, request, ''), openToAll: false })
         : {}
     return isCrossSiteRequest(headers, domains, (rules['access-control-allow-origin'] ?? '*') !== '*', isTrustedHost)
   }

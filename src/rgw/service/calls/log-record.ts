@@ -2,9 +2,10 @@
 
 import { isBytes } from '../../../base/mod.ts'
 import { plainBucketName } from '../../access/accounts.ts'
-import { isBucketName } from '../../common/bucket-names.ts'
+import { isContainerName } from '../../common/bucket-names.ts'
 import { S3Error, s3ErrorOf } from '../../common/errors.ts'
 import { encodeKey, type S3Response } from '../../http/response.ts'
+import type { Bucket } from '../../storage/buckets/layout.ts'
 import { targetOf } from '../../workers/logs/target.ts'
 import type { S3Call } from './call.ts'
 import { type LoggedCall, senderFields } from './log-touch.ts'
@@ -90,10 +91,11 @@ export async function logFailure(
   protocol: string,
   startedMs: number,
   error: unknown,
+  findBucket: () => Promise<Bucket | undefined>,
 ): Promise<void> {
   const known = s3ErrorOf(error)
   // A cluster that has just failed to respond must not delay the response further.
-  if (!call.access.bucket && known.status < 500 && known.code !== 'NoSuchBucket' && isBucketName(plainBucketName(call.bucket)))
-    call.access.bucket = await call.store.buckets.find(call.bucket).catch(() => undefined)
+  if (!call.access.bucket && known.status < 500 && known.code !== 'NoSuchBucket' && isContainerName(plainBucketName(call.bucket)))
+    call.access.bucket = await findBucket().catch(() => undefined)
   logCall(call, protocol, startedMs, known)
 }
