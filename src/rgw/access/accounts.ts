@@ -28,6 +28,9 @@ export function accountIdOf(owner: string): string {
   return id
 }
 
+/** Whether a text names an owner, by the owner's own ID or by its account ID. */
+export const isIdOf = (text: string, owner: string): boolean => text === owner || text === accountIdOf(owner)
+
 /** Returns the namespace of an entity's name: its account ID, or '' for the shared namespace. */
 export const scopeOf = ({ accountId }: Membership): string => accountId ?? ''
 /** Returns the account field of an entity's ARN. */

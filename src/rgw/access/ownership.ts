@@ -77,6 +77,8 @@ function byObjectAcl(who: Requester, action: string, permission: Permission, buc
 function byGrant(who: Requester, permission: Permission, of: string, { owner, acl = [] }: ObjectAccess, bucket: BucketAccess): Decision {
   if (grants(acl, permission, who, bucket.ignorePublicAcls))
     return { allowed: true, reason: `the ACL of the ${of} grants ${permission}`, byAcl: !owns(who, owner) }
+  if (bucket.ignorePublicAcls && grants(acl, permission, who, false))
+    return implicitDeny(who, `IgnorePublicAcls disables the public grant of ${permission} in the ACL of the ${of}`)
   return implicitDeny(who, `the ACL of the ${of} does not grant ${permission}`)
 }
 

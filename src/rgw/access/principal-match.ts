@@ -2,7 +2,7 @@
 //
 // An ARN without an account ID refers to the shared namespace of standalone users (accounts.ts). If a principal is ambiguous (it has another
 // path, or another account ID than an entity of the shared namespace), a Deny interprets it broadly and an Allow narrowly.
-import { accountIdOf, arnAccount, tenantOf } from './accounts.ts'
+import { arnAccount, isIdOf, tenantOf } from './accounts.ts'
 import type { Budget } from './policies/budget.ts'
 import { hasWildcard, isRoot, ownerIdOf, type Principal, type Principals, type RequesterIdentity } from './principals.ts'
 
@@ -103,8 +103,6 @@ function hasUserName({ uid, name = uid, role, subuser }: Signer, given: string):
 /** Names are unique across all paths, so the path may be omitted. */
 const fitsPath = (given: string, actual: string | undefined, mode: MatchMode): boolean =>
   mode === 'broad' || given === '/' || given === actual
-
-const isIdOf = (account: string, owner: string): boolean => account === owner || account === accountIdOf(owner)
 
 /** Whether an ARN's account field is the requester's account or namespace. Only a Deny applies the shared namespace to accounts and tenants. */
 function isOwnAccount(account: string, who: Signer, mode: MatchMode): boolean {

@@ -11,11 +11,17 @@ export interface Refusal {
   readonly by?: StatementMatch | undefined
 }
 
+/** A refusal whose reason the caller may know. */
+export const because = (reason: string): Refusal => ({ reason, cause: `because ${reason}` })
+
+const bySetting = ({ name }: Policy, { action }: AccessQuery): Refusal => because(`${name} does not allow the ${action} action`)
+
 /** Returns the refusal if a policy of the requester denies the action. */
 export function ownDenial(question: AccessQuery): Refusal | undefined {
   const { policies, sessionPolicies, boundary } = question.who
   const among = (list: readonly Policy[] | undefined, kind: string): Refusal | undefined => {
     const by = list && findStatement(list, 'Deny', question)
+    if (by?.policy.isSetting) return { ...bySetting(by.policy, question), by }
     return by && { reason: explain(by), by, cause: `with an explicit deny in ${kind}` }
   }
   return (
@@ -31,6 +37,7 @@ export function limitOf(question: AccessQuery): Refusal | undefined {
   const lacksAllow = (policy: Policy): boolean => !findStatement([policy], 'Allow', question)
   const limit = boundary && lacksAllow(boundary) ? boundary : sessionPolicies?.find(lacksAllow)
   if (!limit) return undefined
+  if (limit.isSetting) return bySetting(limit, question)
   const kind = limit === boundary ? 'permissions boundary' : 'session policy'
   return { reason: `${limit.name} does not allow it`, cause: `because no ${kind} allows the ${question.action} action` }
 }

@@ -104,6 +104,12 @@ export type S3Code = keyof typeof table
 /** Returns AWS's message for an error code, or undefined if the code is unknown. */
 export const messageOf = (code: string): string | undefined => (Object.hasOwn(table, code) ? table[code as S3Code][1] : undefined)
 
+interface S3ErrorOptions {
+  readonly cause?: unknown
+  readonly headers?: Readonly<Record<string, string>>
+  readonly reason?: string
+}
+
 export class S3Error extends Error {
   override readonly name = 'S3Error'
   readonly code: S3Code
@@ -112,14 +118,15 @@ export class S3Error extends Error {
   readonly fields: Readonly<Record<string, string>>
   /** The headers of the response. */
   readonly headers: Readonly<Record<string, string>>
-  constructor(
-    code: S3Code,
-    message?: string,
-    fields: Readonly<Record<string, string>> = {},
-    options: { readonly cause?: unknown; readonly headers?: Readonly<Record<string, string>> } = {},
-  ) {
+  /** For a refusal, the explanation for the log if that differs from the message. */
+  readonly reason: string | undefined
+  /** AccessDenied has many causes, so it needs a message. service/calls/refuse.ts writes the message for a call on a bucket. */
+  constructor(code: S3Code, message: string, fields?: S3Error['fields'], options?: S3ErrorOptions)
+  constructor(code: Exclude<S3Code, 'AccessDenied'>, message?: string, fields?: S3Error['fields'], options?: S3ErrorOptions)
+  constructor(code: S3Code, message?: string, fields: S3Error['fields'] = {}, options: S3ErrorOptions = {}) {
     super(message ?? table[code][1], options)
     this.headers = options.headers ?? {}
+    this.reason = options.reason
     this.code = code
     this.status = table[code][0]
     this.fields = fields

@@ -15,6 +15,7 @@ import { isForSwift, mayBeForSwift } from '../api/swift/paths.ts'
 import { isBucketName, isContainerName } from '../common/bucket-names.ts'
 import { S3Error } from '../common/errors.ts'
 import type { RgwRados } from '../common/rados.ts'
+import { logRefusal } from '../common/refusal-log.ts'
 import type { StallGuard } from '../common/stall-guard.ts'
 import { readParams } from '../http/form-body.ts'
 import {
@@ -100,7 +101,7 @@ export class Gateway implements Handler {
       }
     }
     note(wire, request, site)
-    if (wire.method === 'OPTIONS') return { response: Promise.resolve(preflight(await this.#corsCall(request))), slow: false }
+    if (wire.method === 'OPTIONS') return { response: Promise.resolve(await this.#preflight(request, wire)), slow: false }
     // A form names its sender in its body, so its CORS rules are known later.
     const form = site === undefined && isForm(request) ? { fields: NO_FIELDS } : undefined
     if (request.headers.has('origin') && !form) wire.addHeaders(corsHeaders(await this.#corsCall(request)))
@@ -196,6 +197,14 @@ export class Gateway implements Handler {
     }
   }
 
+  async #preflight(request: ParsedRequest, { id }: WireRequest): Promise<S3Response> {
+    try {
+      return preflight(await this.#corsCall(request))
+    } catch (error) {
+      throw logRefusal(this.#options.store.context.log, error, { id, action: request.method, resource: request.rawPath })
+    }
+  }
+
   async #readRequest(request: ParsedRequest, wire: WireRequest): Promise<RoutedRequest> {
     const { method, body } = wire
     const { bucket, key } = request
@@ -275,7 +284,7 @@ export class Gateway implements Handler {
       form = text
       sender = await this.#authenticator.ofServiceCall(request, hash)
     } catch (error) {
-      return errorOf(error, STS, id)
+      return errorOf(logRefusal(store.context.log, error, { id, action: request.method, resource: request.rawPath }), STS, id)
     }
     const context = { peer: peerOf(wire, request, options), headers: request.headers, region: sender.region || region }
     return serveCall({ id, params: paramsOf(request, form), store, fetchJson, user: sender.user, requester: sender.requester, ...context })

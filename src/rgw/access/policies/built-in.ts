@@ -38,6 +38,12 @@ export const managedPolicy = (arn: string): string | undefined => builtInPolicie
 
 export const emptyPolicy = (name: string): Policy => ({ name, statements: [] })
 
+/** Returns the policy that implements a setting of a user or of the gateway. */
+export const settingPolicy = (document: string, name: string): Policy => ({
+  ...parsePolicy(document, { kind: 'identity' }, name),
+  isSetting: true,
+})
+
 const reads = ['s3:Get*', 's3:List*']
 const writes = knownActions.filter((action) => /^s3:(?:Put|Delete|Create|Abort|Restore|TagResource|Bypass)/.test(action))
 /** With these actions a subuser that may only write could open existing objects to everyone, and then read them. */
@@ -50,13 +56,9 @@ const bounds: Readonly<Record<string, Policy>> = Object.fromEntries(
     write: [allow(writes.filter((action) => !isSharing(action))), uploadWithAcl],
     readwrite: allow([...reads, ...writes]),
     full: allow('*'),
-  }).map(([permission, statements]) => [
-    permission,
-    parsePolicy(documentOf(statements), { kind: 'identity' }, `the subuser's '${permission}' access level`),
-  ]),
+  }).map(([permission, statements]) => [permission, settingPolicy(documentOf(statements), `the subuser's '${permission}' access level`)]),
 )
 export const subuserPermissions = Object.keys(bounds)
 /** Returns the policy that limits a subuser. A subuser without an access level is denied everything. */
 export const subuserBound = (permission: string): Policy =>
-  bounds[permission] ??
-  parsePolicy(managed('*').replace('Allow', 'Deny'), { kind: 'identity' }, 'the default policy for a subuser without an access level')
+  bounds[permission] ?? settingPolicy(managed('*').replace('Allow', 'Deny'), "the subuser's empty access level")

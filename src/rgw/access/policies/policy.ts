@@ -29,6 +29,8 @@ export interface Policy {
   /** The name that explanations of decisions use. */
   readonly name: string
   readonly statements: readonly Statement[]
+  /** Set if the policy only implements a setting, such as an operation mask. A refusal then names that setting. */
+  readonly isSetting?: boolean
 }
 
 /** The sender of a request, with the policies that apply to it. */

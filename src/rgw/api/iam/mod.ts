@@ -2,6 +2,7 @@
 // its permissions, and run it.
 
 import { quote } from '../../access/policies/policy-error.ts'
+import { logRefusal } from '../../common/refusal-log.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import type { S3Response } from '../../http/response.ts'
 import { permitIam } from '../../service/identities/permissions/iam.ts'
@@ -60,6 +61,7 @@ export async function serveCall({ params, ...request }: ServiceRequest): Promise
     for (const permission of await operation.needs(call, `${operation.service}:${name}`)) permitIam(call, questionOf(call, permission))
     return answerOf(name, namespace, request.id, await operation.run(call))
   } catch (error) {
+    logRefusal(request.store.context.log, error, { id: request.id, user: request.requester.uid ?? 'anonymous', action: name })
     return errorOf(error, namespace, request.id)
   }
 }

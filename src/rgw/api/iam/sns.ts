@@ -26,9 +26,7 @@ async function useOf({ store, user, requester }: ServiceCall, name: string): Pro
 function authorize(call: ServiceCall, use: TopicUse, action: string): void {
   const target = { ...topicResource(use, call.region), tags: use.topic?.tags, owner: use.topic?.owner }
   const refusal = topicRefusal(questionOf(call, [action, target]), use)
-  if (!refusal) return
-  const error = accessDenied(call, action, target.arn, refusal)
-  throw isOwnTopic(call.requester, use) ? error : new ServiceError('AuthorizationError', error.message, 403)
+  if (refusal) throw accessDenied(call, action, target.arn, refusal, !isOwnTopic(call.requester, use))
 }
 
 /** The permissions of these operations depend on the topic's policy, so they are checked when the topic is read. */

@@ -3,6 +3,7 @@
 import { SepiolaError } from '../../../base/mod.ts'
 import { quote } from '../../access/policies/policy-error.ts'
 import { S3Error, s3ErrorOf } from '../../common/errors.ts'
+import { logRefusal } from '../../common/refusal-log.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import type { StallGuard } from '../../common/stall-guard.ts'
 import type { ParsedRequest, WireRequest } from '../../http/request.ts'
@@ -95,6 +96,7 @@ export async function serveMinioAdmin(
   try {
     return await context.guard.run(() => serve(context, authenticator, request, wire))
   } catch (error) {
+    logRefusal(context.store.context.log, error, { id: wire.id, action: request.method, resource: request.rawPath })
     const { code, status, message } = describe(error)
     if (status === 503) wire.notes.error = s3ErrorOf(error)
     const detail = error instanceof AdminRefusal ? error.detail : undefined

@@ -10,7 +10,9 @@ const ownEscapes: Readonly<Record<string, string>> = { '\\$': '$', '\\v': '\\u00
 const isRecord = (value: unknown): value is Record<string, unknown> => typeof value === 'object' && value !== null && !Array.isArray(value)
 
 const invalid = (reason: string): S3Error => new S3Error('InvalidPolicyDocument', `Invalid Policy: ${reason}`)
-const refused = (reason: string): S3Error => new S3Error('AccessDenied', `Invalid according to Policy: ${reason}`)
+/** @param logged replaces `cause` in the log. */
+const refused = (cause: string, logged = cause): S3Error =>
+  new S3Error('AccessDenied', `Invalid according to Policy: ${cause}`, {}, { reason: `the form violates its POST policy: ${logged}` })
 
 type Condition =
   | { readonly kind: 'eq' | 'starts-with'; readonly field: string; readonly value: string; readonly shown: string }
@@ -83,8 +85,9 @@ export function checkPolicy(encoded: string, fields: ReadonlyMap<string, string>
     const given = fields.get(field) ?? ''
     // A list of types is allowed when each of them is.
     const parts = field === 'content-type' && kind === 'starts-with' ? given.split(',') : [given]
+    // The value is not logged, because it can be a session token or an encryption key.
     if (!parts.every((part) => (kind === 'eq' ? part === value : part.startsWith(value))))
-      throw refused(`Policy Condition failed: ${shown}`)
+      throw refused(`Policy Condition failed: ${shown}`, `the field ${field} does not meet its condition`)
   }
   // The bucket is treated as a field, because a policy without it would open all of the signer's buckets. Checksums can only reject an
   // upload.

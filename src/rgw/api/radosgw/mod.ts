@@ -1,7 +1,9 @@
 // radosgw's Admin Operations API: authenticates a call, finds its operation, checks the capability, and sends the result or error as JSON.
+
 import { SepiolaError } from '../../../base/mod.ts'
 import { storedBucketName } from '../../access/accounts.ts'
 import { S3Error, s3ErrorOf } from '../../common/errors.ts'
+import { logRefusal } from '../../common/refusal-log.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import type { StallGuard } from '../../common/stall-guard.ts'
 import { readParams } from '../../http/form-body.ts'
@@ -142,6 +144,7 @@ export async function serveAdminApi(
   try {
     return json(200, await context.guard.run(() => serve(context, authenticator, request, wire)))
   } catch (error) {
+    logRefusal(context.store.context.log, error, { id: wire.id, action: request.method, resource: request.rawPath })
     const { code, status, message } = describe(error, request)
     return json(status, { Code: code, Message: message, RequestId: wire.id, HostId: wire.id })
   }

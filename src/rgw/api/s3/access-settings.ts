@@ -1,4 +1,5 @@
 // Bucket settings that control access: ?policy, ?policyStatus, ?ownershipControls and ?publicAccessBlock.
+
 import { plainBucketName } from '../../access/accounts.ts'
 import { isPublicAcl } from '../../access/acl.ts'
 import type { Ownership } from '../../access/decide.ts'
@@ -11,6 +12,7 @@ import { type XmlElement, xmlDocument } from '../../http/xml/mod.ts'
 import { updateBucket } from '../../service/buckets/update.ts'
 import { ownBucket } from '../../service/calls/authorize.ts'
 import type { Operation, Setting } from '../../service/calls/call.ts'
+import { checkNotBlocked } from '../../service/calls/refuse.ts'
 import { accessOf, BINDS_OWNER, blocks, isBlocked } from '../../storage/buckets/access.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import { settingOf, withSetting } from '../../storage/buckets/settings.ts'
@@ -44,7 +46,7 @@ export const putBucketPolicy: Operation = async (call) => {
   }
   const binds = call.headers.get('x-amz-confirm-remove-self-bucket-access')?.toLowerCase() === 'true' ? Buffer.from('true') : undefined
   await updateBucket(call, (current) => {
-    if (isPublic && isBlocked(current, 'BlockPublicPolicy')) throw new S3Error('AccessDenied')
+    if (isPublic) checkNotBlocked(call, current, 'BlockPublicPolicy')
     return withSetting(withSetting(current, 'policy', body), BINDS_OWNER, binds)
   })
   return { status: 204 }

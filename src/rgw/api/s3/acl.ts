@@ -4,6 +4,7 @@ import type { pb } from '../../../../proto/mod.ts'
 import { type Grant, groupUri, ofOwner } from '../../access/acl.ts'
 import { S3Error } from '../../common/errors.ts'
 import { readDocument } from '../../http/verified-body.ts'
+import { excerpt } from '../../http/xml/element.ts'
 import { escapeXml, parseXml, xmlDocument } from '../../http/xml/mod.ts'
 import { updateBucket } from '../../service/buckets/update.ts'
 import { announce } from '../../service/calls/announce.ts'
@@ -60,11 +61,11 @@ async function givenAcl(call: S3Call, bucket: Bucket, owner: string, body: Uint8
     if (body.byteLength === 0) throw new S3Error('MissingSecurityHeader', undefined, { MissingHeaderName: 'x-amz-acl' })
     const document = parseXml(body, 'AccessControlPolicy')
     const named = document.one('Owner')?.one('ID')?.text.trim()
-    // An ACL cannot transfer ownership.
-    if (named && named !== owner) throw new S3Error('AccessDenied')
+    if (named && named !== owner)
+      throw new S3Error('AccessDenied', `An ACL cannot transfer ownership. Its Owner must be the current owner, not '${excerpt(named)}'.`)
     grants = await grantsOfDocument(call, document)
   }
-  checkAcl(bucket, grants)
+  checkAcl(call, bucket, grants)
   return grants
 }
 
@@ -75,7 +76,7 @@ export const putBucketAcl: Operation = async (call) => {
   const bucket = await ownBucket(call)
   const grants = await givenAcl(call, bucket, bucket.owner, await readBody(call))
   await updateBucket(call, (current) => {
-    checkAcl(current, grants)
+    checkAcl(call, current, grants)
     return { ...current, acl: aclRecord(grants) }
   })
   return { status: 200, body: new Uint8Array(0) }

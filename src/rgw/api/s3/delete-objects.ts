@@ -1,7 +1,9 @@
 // DeleteObjects: POST /bucket?delete, with up to 1,000 keys.
 
 import { forEachLimit } from '../../../base/mod.ts'
+import { bucketArn } from '../../access/accounts.ts'
 import { isStalled, S3Error, s3ErrorOf } from '../../common/errors.ts'
+import { logRefusal } from '../../common/refusal-log.ts'
 import { KEY_MAX_BYTES } from '../../http/request.ts'
 import { readDocument } from '../../http/verified-body.ts'
 import { parseXml, type XmlNode, xmlDocument } from '../../http/xml/mod.ts'
@@ -77,7 +79,8 @@ export const deleteObjects: Operation = async (call) => {
     } catch (error) {
       // Each further key would wait too. A deletion can be repeated, so the whole request fails.
       if (isStalled(error)) throw error
-      const { code, message } = s3ErrorOf(error)
+      const request = { id: call.id, user: call.access.requester.uid, action: call.access.action, resource: bucketArn(bucket.name, key) }
+      const { code, message } = logRefusal(store.context.log, s3ErrorOf(error), request)
       logTouch(call, bucket, { ...touch, ...failureOf(error) })
       results[n] = { Error: { Key: key, VersionId: versionId, Code: code, Message: message } }
     }

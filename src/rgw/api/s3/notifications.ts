@@ -46,7 +46,7 @@ function checkPublish(call: S3Call, bucket: Bucket, arn: string, use: TopicUse):
   const refusal = publishRefusal(context, use, { arn: bucketArn(bucket.name), owner: bucket.owner })
   if (!refusal) return
   if (who.accountId === undefined && splitTopicName(use.name).scope === '') throw unreachable(arn)
-  throw new S3Error('AccessDenied', refusalMessage({ who, action: 'sns:Publish' }, arn, refusal.cause))
+  throw new S3Error('AccessDenied', refusalMessage({ who, action: 'sns:Publish' }, arn, refusal.cause), {}, { reason: refusal.reason })
 }
 
 export const putBucketNotification: Operation = async (call) => {

@@ -15,7 +15,7 @@ export const getSetting =
   async (call) => {
     const document = settingOf(await ownBucket(call), name)
     if (!document && typeof absent === 'object') return { status: 200, body: absent.document }
-    if (!document) throw new S3Error(absent as S3Code, undefined, { BucketName: call.bucket })
+    if (!document) throw new S3Error(absent as Exclude<S3Code, 'AccessDenied'>, undefined, { BucketName: call.bucket })
     return { status: 200, body: new TextDecoder().decode(document) }
   }
 

@@ -20,7 +20,8 @@ type Container = UserBucket & Usage
 
 /** An action that needs no existing container is limited to the caller's own account. @throws S3Error AccessDenied. */
 export function checkOwnAccount(call: SwiftCall): void {
-  if (!isOwnAccount(call, call.account)) throw new S3Error('AccessDenied')
+  if (!isOwnAccount(call, call.account))
+    throw new S3Error('AccessDenied', "The account in the path is not the caller's own. Use the X-Storage-Url that came with the token.")
 }
 
 async function containersOf({ store, user, signal }: SwiftCall): Promise<Container[]> {

@@ -3,13 +3,12 @@
 
 import { isAccountId } from '../../access/accounts.ts'
 import { type Grant, isPublicAcl, ofOwner, type Permission } from '../../access/acl.ts'
-import { S3Error } from '../../common/errors.ts'
 import type { BucketEdit } from '../../service/buckets/update.ts'
-import { permit } from '../../service/calls/authorize.ts'
-import { checkPayer } from '../../service/calls/request-payment.ts'
+import { checkPayer, permit } from '../../service/calls/authorize.ts'
+import { checkNotBlocked } from '../../service/calls/refuse.ts'
 import { checkAcl } from '../../service/objects/grantees.ts'
 import { headerText } from '../../service/objects/metadata.ts'
-import { aclRecord, grantsOf, isBlocked } from '../../storage/buckets/access.ts'
+import { aclRecord, grantsOf } from '../../storage/buckets/access.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import { isUid } from '../../storage/identities/users.ts'
 import { asS3, type Fields, type SwiftCall } from './call.ts'
@@ -78,8 +77,9 @@ export function permitNewAcl(call: SwiftCall): void {
 /** Returns the bucket with the grants of one kind replaced. @throws SwiftError, S3Error. */
 async function withGrants(call: SwiftCall, bucket: Bucket, side: Side, text: string): Promise<Bucket> {
   const given = await grantsOfHeader(call, side, text)
-  if (given.length > 0) checkAcl(bucket, given)
-  if (side === 'read' && isPublicAcl(given) && isBlocked(bucket, 'BlockPublicPolicy')) throw new S3Error('AccessDenied')
+  const change = asS3(call, 's3:PutBucketAcl')
+  if (given.length > 0) checkAcl(change, bucket, given)
+  if (side === 'read' && isPublicAcl(given)) checkNotBlocked(change, bucket, 'BlockPublicPolicy')
   const kept = (grantsOf(bucket.acl) ?? [ofOwner(bucket.owner)]).filter(({ permission }) => !granted[side].includes(permission))
   return { ...bucket, acl: aclRecord([...kept, ...given]) } as Bucket
 }

@@ -91,7 +91,8 @@ export async function containerOf(call: SwiftCall): Promise<Bucket> {
   const { store, accountOwner, tempUrlCovers } = call
   const bucket = await store.buckets.get(bucketNameOf(call))
   if (accountOwner && accountOwner.id !== bucket.owner) throw new S3Error('NoSuchBucket')
-  if (tempUrlCovers && !tempUrlCovers(bucket)) throw new S3Error('AccessDenied')
+  if (tempUrlCovers && !tempUrlCovers(bucket))
+    throw new S3Error('AccessDenied', 'The key that signed this TempURL is not valid for a container that the request needs.')
   return bucket
 }
 

@@ -2,6 +2,7 @@
 
 import { forEachLimit } from '../../../base/mod.ts'
 import { S3Error } from '../../common/errors.ts'
+import { logRefusal } from '../../common/refusal-log.ts'
 import type { S3Response } from '../../http/response.ts'
 import { xmlDocument } from '../../http/xml/mod.ts'
 import { deleteBucket } from '../../service/buckets/delete.ts'
@@ -62,7 +63,8 @@ class Deletions {
         await logged(place, `BATCH.DELETE.${place.object === '' ? 'BUCKET' : 'OBJECT'}`, 204, () => remove(place, etag))
         this.#deleted++
       } catch (error) {
-        const { status } = refusalOf(error)
+        const { id, store, requester } = this.#call
+        const { status } = refusalOf(logRefusal(store.context.log, error, { id, user: requester.uid, action: 'DELETE', resource: path }))
         if (status === 404) this.#missing++
         else this.errors.push([path, `${status} ${phrases[status] ?? 'Bad Request'}`])
       }
@@ -92,7 +94,7 @@ export const deleteOne: SwiftOperation = async (call) => {
 
 export const deleteMany: SwiftOperation = async (call) => {
   // Each path is authorized separately. A caller that cannot delete anything is rejected before the body is read.
-  if (!mayWrite(call)) throw new S3Error('AccessDenied')
+  if (!mayWrite(call)) throw new S3Error('AccessDenied', 'A bulk delete needs a subuser with write access.')
   const format = formatOf(call)
   const paths: string[] = []
   for (const [line] of (await readText(call.body, BULK_MAX_BYTES)).matchAll(/\S[^\n]*/g)) {

@@ -1,5 +1,7 @@
 // The OpenStack Swift API on S3 buckets: authenticates, routes and serves a request. This module is loaded on the first Swift request.
+
 import { type S3Error, s3ErrorOf } from '../../common/errors.ts'
+import { logRefusal } from '../../common/refusal-log.ts'
 import { type ParsedRequest, Query, type RequestNotes, type WireRequest } from '../../http/request.ts'
 import type { S3Response } from '../../http/response.ts'
 import { corsHeaders, preflight } from '../../service/calls/cors.ts'
@@ -45,6 +47,8 @@ const anonymousCaller: Caller = { user: anonymous, requester: anonymousRequester
 const notAllowed = (allow: string): SwiftError =>
   new SwiftError(405, `The method is not allowed for this resource. Allowed methods: ${allow}.`, { allow })
 
+const responseOf = ({ status, message, headers }: SwiftError): S3Response => textResponse(status, 'text/plain', `${message}\n`, headers)
+
 async function callerOf(call: SwiftCall): Promise<Caller> {
   if (call.query.has('temp_url_sig')) return callerOfTempUrl(call)
   const token = call.headers.get('x-auth-token') ?? call.headers.get('x-storage-token')
@@ -89,9 +93,14 @@ async function perform(notes: RequestNotes, call: SwiftCall): Promise<S3Response
   } catch (error) {
     log(error instanceof SwiftError ? { status: error.status } : s3ErrorOf(error))
     if (hasCode(error, 'NoSuchBucket')) call.store.buckets.forget(bucketNameOf(known))
-    throw caller === anonymousCaller && hasCode(error, 'AccessDenied')
-      ? unauthorized('This request requires an X-Auth-Token header.')
-      : error
+    logRefusal(call.store.context.log, error, {
+      id: call.id,
+      user: caller.requester.uid ?? 'anonymous',
+      action: call.method,
+      resource: call.rawPath,
+    })
+    if (caller !== anonymousCaller || !hasCode(error, 'AccessDenied')) throw error
+    return responseOf(unauthorized('This request requires an X-Auth-Token header.'))
   }
 }
 
@@ -155,7 +164,7 @@ export async function serveSwift(services: Services, request: ParsedRequest, wir
   try {
     return await answer(services, request, wire)
   } catch (error) {
-    const { status, message, headers } = refusalOf(error)
-    return textResponse(status, 'text/plain', `${message}\n`, headers)
+    logRefusal(services.store.context.log, error, { id: wire.id, action: request.method, resource: request.rawPath })
+    return responseOf(refusalOf(error))
   }
 }

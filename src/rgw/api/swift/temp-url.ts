@@ -55,12 +55,13 @@ function refuseDetours({ headers, query }: SwiftCall): void {
 export async function callerOfTempUrl(call: SwiftCall): Promise<Caller> {
   const { store, query } = call
   refuseDetours(call)
-  const invalid = 'The TempURL is not valid, or has expired.'
+  const invalid = 'The TempURL is not valid for this method and path, or its key has been changed.'
   const signature = signatureOf(query.get('temp_url_sig') ?? '')
   const expires = expiryOf(query.get('temp_url_expires') ?? '')
-  const isInTime = expires * 1000 > store.context.env.clock.now()
+  if (!signature || Number.isNaN(expires)) throw unauthorized('The TempURL has a malformed temp_url_sig or temp_url_expires.')
+  if (expires * 1000 <= store.context.env.clock.now()) throw unauthorized('The TempURL has expired.')
   const bucket = call.object === '' ? undefined : await store.buckets.find(bucketNameOf(await inAccount(call)))
-  if (!signature || !isInTime || !bucket) throw unauthorized(invalid)
+  if (!bucket) throw unauthorized(invalid)
   const texts = signedTexts(call, expires)
   const signs = (key: string): boolean =>
     texts.some((text) => equalSignatures(createHmac(signature.digest, key).update(text).digest('hex'), signature.hex))

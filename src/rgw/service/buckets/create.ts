@@ -91,7 +91,7 @@ export async function createAgain(call: S3Call, { settings = {}, asked = {} }: N
     const mayReset = !existing.acl || isAllowed(call, existing, { action: 's3:PutBucketAcl' })
     if (!settings.acl && !(mayReset && isAllowed(call, existing, asked))) throw alreadyOwned
     permitSettings(call, existing, settings, asked)
-    if (settings.acl) checkAcl(existing, grantsOf(settings.acl) ?? [])
+    if (settings.acl) checkAcl(call, existing, grantsOf(settings.acl) ?? [])
   }
   const existing = await buckets.get(call.bucket)
   check(existing)

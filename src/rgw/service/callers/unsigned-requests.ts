@@ -3,7 +3,7 @@
 // gateway (DNS rebinding).
 
 import { isAddress } from '../../access/policies/address.ts'
-import { parsePolicy } from '../../access/policies/parse-policy.ts'
+import { settingPolicy } from '../../access/policies/built-in.ts'
 import type { Policy } from '../../access/policies/policy.ts'
 
 const hostName = (host: string): string =>
@@ -53,5 +53,5 @@ export function boundTo(buckets: readonly string[]): Policy {
     { Effect: 'Allow', Action: ['s3:List*', 's3:Get*'], Resource: arns },
     { Effect: 'Allow', Action: 's3:*', Resource: arns.map((arn) => `${arn}/*`) },
   ]
-  return parsePolicy(JSON.stringify({ Statement }), { kind: 'identity' }, 'the list of buckets that need no signature')
+  return settingPolicy(JSON.stringify({ Statement }), 'the list of buckets that need no signature')
 }

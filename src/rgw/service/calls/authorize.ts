@@ -1,20 +1,23 @@
 // Authorizes S3 calls. `ownBucket` loads the bucket's record and checks the call's action. An action that the object's ACL or tags can affect is checked
 // once the head has been read (`openObject`, `permitHead`). A call that ends without a decision fails (gateway.ts).
-import { accountIdOf, bucketArn, resourceNames } from '../../access/accounts.ts'
+
+import { isIdOf, resourceNames } from '../../access/accounts.ts'
 import { aclRuleOf } from '../../access/acl.ts'
 import { type Decision, decide, needsObject, type ObjectAccess, type Relation } from '../../access/decide.ts'
 import { Budget, REQUEST_STEPS } from '../../access/policies/budget.ts'
 import type { PendingValues } from '../../access/policies/policy.ts'
-import { type Refusal, refusalMessage } from '../../access/refusals.ts'
+import { because } from '../../access/refusals.ts'
 import { S3Error } from '../../common/errors.ts'
 import { Query } from '../../http/request.ts'
+import { excerpt } from '../../http/xml/element.ts'
 import { accessOf, grantsOf } from '../../storage/buckets/access.ts'
 import type { Bucket, Head } from '../../storage/buckets/layout.ts'
 import type { OpenedObject } from '../../storage/buckets/objects.ts'
 import { actionFor } from './actions.ts'
 import type { S3Call } from './call.ts'
 import { requestKeys } from './condition-key-values.ts'
-import { checkPayer } from './request-payment.ts'
+import { refuse } from './refuse.ts'
+import { agreesToPay, isCharged } from './request-payment.ts'
 import type { Tag } from './tagging-header.ts'
 import { versionOf } from './version-ids.ts'
 
@@ -49,16 +52,6 @@ function decisionOf(call: S3Call, bucket: Bucket | undefined, asked: AccessScope
     pending,
   }
   return decide(question, bucket && accessOf(bucket), head && objectOf(head), asked.relation)
-}
-
-/** Logs the reason. As in AWS, only a requester in the bucket's own account learns the cause. */
-function refuse(call: S3Call, bucket: Bucket | undefined, asked: AccessScope, { reason, cause }: Refusal): S3Error {
-  const { access, id, store, owner } = call
-  const { requester: who } = access
-  const [action, resource] = [asked.action ?? access.action, bucketArn(bucket?.name ?? call.bucket, asked.key ?? call.key)]
-  store.context.log.info({ id, user: who.uid ?? 'anonymous', action, resource, reason }, 'access denied')
-  const isInformed = who.uid !== undefined && (!bucket || bucket.owner === owner.id)
-  return new S3Error('AccessDenied', isInformed ? refusalMessage({ who, action }, `"${resource}"`, cause) : undefined)
 }
 
 export const isAllowed = (call: S3Call, bucket: Bucket | undefined, asked: AccessScope, head?: Head): boolean =>
@@ -135,10 +128,10 @@ export async function ownBucket(call: S3Call): Promise<Bucket> {
  */
 export const expectedBucket = (call: S3Call): Promise<Bucket> => bucketOf(call, call.bucket, 'x-amz-expected-bucket-owner')
 /** The bucket that a copy reads. */
-export const sourceBucket = async (call: S3Call, name: string): Promise<Bucket> =>
-  bucketOf(call, await call.store.buckets.resolve(name, call.owner.tenant), 'x-amz-source-expected-bucket-owner')
+export const sourceBucket = async (call: S3Call, name: string, asked: AccessScope): Promise<Bucket> =>
+  bucketOf(call, await call.store.buckets.resolve(name, call.owner.tenant), 'x-amz-source-expected-bucket-owner', asked)
 
-async function bucketOf(call: S3Call, name: string, expectation: string): Promise<Bucket> {
+async function bucketOf(call: S3Call, name: string, expectation: string, asked?: AccessScope): Promise<Bucket> {
   const bucket = await call.store.buckets.get(name)
   if (name === call.bucket) {
     const isFirstUse = call.access.bucket === undefined
@@ -146,9 +139,20 @@ async function bucketOf(call: S3Call, name: string, expectation: string): Promis
     if (isFirstUse && bucket.settings.length > 0) call.store.usage.rates.admit(bucket, call.method, call.access.action)
   }
   const expected = call.headers.get(expectation)
-  if (expected !== undefined && expected !== bucket.owner && expected !== accountIdOf(bucket.owner)) throw new S3Error('AccessDenied')
-  checkPayer(call, bucket)
+  if (expected !== undefined && !isIdOf(expected, bucket.owner)) {
+    const reason = `the bucket's owner is not '${excerpt(expected)}', as ${expectation} demands`
+    // A stranger must not test guesses at the owner, but it knows that the bucket is not its own.
+    throw refuse(call, bucket, asked ?? {}, { ...because(reason), isEvident: isIdOf(expected, call.owner.id) })
+  }
+  checkPayer(call, bucket, asked)
   return bucket
+}
+
+/** @throws S3Error AccessDenied if the requester must pay, and has not agreed to. */
+export function checkPayer(call: S3Call, bucket: Bucket, asked?: AccessScope): void {
+  if (!isCharged(call, bucket) || agreesToPay(call)) return
+  const reason = 'the bucket has Requester Pays enabled, and needs a signed request with x-amz-request-payer: requester'
+  throw refuse(call, bucket, asked ?? {}, { ...because(reason), isEvident: isAllowed(call, bucket, asked ?? {}) })
 }
 
 /** Returns an existing head if the call is authorized for it. @throws S3Error AccessDenied. */

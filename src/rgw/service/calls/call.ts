@@ -28,6 +28,8 @@ export interface CallAccess {
   decided: boolean
   /** The budget for policy evaluation. It is created at the first decision. */
   budget?: Budget
+  /** The message of every refusal by another account's bucket (refuse.ts). It is composed at the first refusal. */
+  messageForStranger?: string
   /** The IDs of the buckets in which only an ACL allowed an action. */
   aclBuckets?: Set<string> | undefined
   /** The call's bucket, once it has been looked up. The call is recorded in that bucket's access log. */

@@ -4,6 +4,7 @@ import { isBytes } from '../../../base/mod.ts'
 import { plainBucketName } from '../../access/accounts.ts'
 import { isContainerName } from '../../common/bucket-names.ts'
 import { S3Error, s3ErrorOf } from '../../common/errors.ts'
+import { logRefusal } from '../../common/refusal-log.ts'
 import { encodeKey, type S3Response } from '../../http/response.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import { targetOf } from '../../workers/logs/target.ts'
@@ -93,7 +94,8 @@ export async function logFailure(
   error: unknown,
   findBucket: () => Promise<Bucket | undefined>,
 ): Promise<void> {
-  const known = s3ErrorOf(error)
+  const { id, method, rawPath, access, store } = call
+  const known = logRefusal(store.context.log, s3ErrorOf(error), { id, user: access.requester?.uid, action: method, resource: rawPath })
   // A cluster that has just failed to respond must not delay the response further.
   if (!call.access.bucket && known.status < 500 && known.code !== 'NoSuchBucket' && isContainerName(plainBucketName(call.bucket)))
     call.access.bucket = await findBucket().catch(() => undefined)

@@ -18,13 +18,7 @@ const payerOf = parsedSetting(requestPayment.name, (document) => parseTrustedXml
 
 export const isCharged = ({ owner }: S3Call, bucket: Bucket): boolean => owner.id !== bucket.owner && payerOf(bucket) === 'Requester'
 
-/** @throws S3Error AccessDenied if the requester must pay, and is anonymous or has not sent x-amz-request-payer. */
-export function checkPayer(call: S3Call, bucket: Bucket): void {
-  if (!isCharged(call, bucket)) return
-  const { headers, query, access } = call
-  if (
-    access.requester.uid === undefined ||
-    (headers.get('x-amz-request-payer') ?? query.get('x-amz-request-payer'))?.toLowerCase() !== 'requester'
-  )
-    throw new S3Error('AccessDenied')
-}
+/** An anonymous requester cannot be charged. */
+export const agreesToPay = ({ headers, query, access }: S3Call): boolean =>
+  access.requester.uid !== undefined &&
+  (headers.get('x-amz-request-payer') ?? query.get('x-amz-request-payer'))?.toLowerCase() === 'requester'

@@ -1,6 +1,8 @@
 // The only way in which an API, a command or a page changes users, keys, roles, groups, policies, identity providers, accounts and their
 // quotas, opens a session, or shows a secret key. Each method applies the guard, and then makes the change.
+
 import { type Membership, scopeOf } from '../../access/accounts.ts'
+import { because } from '../../access/refusals.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import type { Account, NewAccount } from '../../storage/identities/accounts.ts'
 import type { Group, NewGroup } from '../../storage/identities/groups.ts'
@@ -15,7 +17,7 @@ import { changeOwnerQuota, type OwnerQuotaChange } from '../admin/quotas.ts'
 import { createUser, modifyUser, type NewUser, removeUser, renameUser, type UserSettings } from '../admin/user-changes.ts'
 import { changeCaps, removeSubuser, removeSwiftKey, type SubuserChange, setSubuser } from '../admin/users.ts'
 import type { Store } from '../store.ts'
-import { because, type Caller, reportRefusal } from './caller.ts'
+import { type Caller, reportRefusal } from './caller.ts'
 import { limitedOrigin, refusalToIssue, refusalToManage, refusalToReach } from './guard.ts'
 
 /** A call that its permission allows, and the guard refuses. */
@@ -46,7 +48,7 @@ export class Administration {
     if (!caller) return
     if (!caller.grant) throw new Error('internal error: a change was requested without an access decision')
     const reason = refusalOf(caller)
-    if (reason) throw new GuardRefusal(reportRefusal(caller, caller.grant.action, '*', because(reason)))
+    if (reason) throw reportRefusal(caller, caller.grant.action, '*', because(reason), (message) => new GuardRefusal(message))
   }
   #guardEntity({ accountId, rootUid }: Membership): void {
     this.#guard((caller) => refusalToReach(caller, accountId ?? rootUid))

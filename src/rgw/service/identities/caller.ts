@@ -1,7 +1,9 @@
 // The sender of an administrative call, whichever API or page has received the call.
+
 import type { RequestContext } from '../../access/policies/global-keys.ts'
 import type { Requester } from '../../access/policies/policy.ts'
 import { type Refusal, refusalMessage } from '../../access/refusals.ts'
+import { logRefusal } from '../../common/refusal-log.ts'
 import type { Peer } from '../../http/request.ts'
 import type { User } from '../../storage/identities/users.ts'
 import type { Store } from '../store.ts'
@@ -33,14 +35,17 @@ export function contextOf({ requester, peer, headers, region, store }: Caller): 
   return { who: requester, peer, headers, region: region || undefined, nowMs: store.context.env.clock.now() }
 }
 
-/** A refusal whose reason the caller may know. */
-export const because = (reason: string): Refusal => ({ reason, cause: `because ${reason}` })
-
 /**
- * Logs the reason of a refusal, and returns the message for the caller, which has only the cause.
+ * Logs the reason of a refusal, and returns its error. The error's message has only the cause.
  * @param resource as the caller named it, if the caller must not learn more.
  */
-export function reportRefusal({ id, requester: who, store }: Caller, action: string, resource: string, refusal: Refusal): string {
-  store.context.log.info({ id, user: who.uid, action, resource, reason: refusal.reason }, 'access denied')
-  return refusalMessage({ who, action }, resource, refusal.cause)
+export function reportRefusal<E extends Error>(
+  { id, requester: who, store }: Caller,
+  action: string,
+  resource: string,
+  { reason, cause }: Refusal,
+  errorOf: (message: string) => E,
+): E {
+  const error = errorOf(refusalMessage({ who, action }, resource, cause))
+  return logRefusal(store.context.log, error, { id, user: who.uid, action, resource, reason })
 }

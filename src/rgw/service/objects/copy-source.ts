@@ -60,8 +60,8 @@ export async function openSource(call: S3Call): Promise<CopySource> {
       ArgumentValue: given,
     })
   }
-  const bucket = await sourceBucket(call, decoded.slice(0, slash))
   const key = decoded.slice(slash + 1)
+  const bucket = await sourceBucket(call, decoded.slice(0, slash), { key, action: readAction(versionId), versionId })
   const touch = { key, versionId, operation: call.query.has('uploadId') ? 'REST.COPY.PART_GET' : 'REST.COPY.OBJECT_GET' }
   try {
     const source = await readSource(call, bucket, key, versionId)

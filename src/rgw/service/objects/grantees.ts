@@ -1,10 +1,12 @@
 // Parses the grants in x-amz-acl, x-amz-grant-* and the document of PUT ?acl. Accounts and users are looked up by ID or by email address.
+
 import { cannedAcl, type Grant, groupOf, isPublicAcl, type Permission, permissions } from '../../access/acl.ts'
 import { S3Error } from '../../common/errors.ts'
 import type { XmlElement } from '../../http/xml/mod.ts'
-import { accessOf, isBlocked } from '../../storage/buckets/access.ts'
+import { accessOf } from '../../storage/buckets/access.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import type { S3Call } from '../calls/call.ts'
+import { checkNotBlocked } from '../calls/refuse.ts'
 
 const GRANTS_MAX = 100
 
@@ -112,10 +114,10 @@ export async function grantsOfDocument(call: S3Call, document: XmlElement): Prom
 }
 
 /** @throws S3Error AccessDenied, AccessControlListNotSupported where the bucket's settings forbid such an ACL. */
-export function checkAcl(bucket: Bucket, grants: readonly Grant[]): void {
+export function checkAcl(call: S3Call, bucket: Bucket, grants: readonly Grant[]): void {
   if (accessOf(bucket).ownership === 'BucketOwnerEnforced') {
     const ownerAlone = grants.length > 0 && grants.every(({ id, permission }) => id === bucket.owner && permission === 'FULL_CONTROL')
     if (!ownerAlone) throw new S3Error('AccessControlListNotSupported')
   }
-  if (isPublicAcl(grants) && isBlocked(bucket, 'BlockPublicAcls')) throw new S3Error('AccessDenied')
+  if (isPublicAcl(grants)) checkNotBlocked(call, bucket, 'BlockPublicAcls')
 }

@@ -64,7 +64,7 @@ async function ownerAndAcl(call: S3Call, bucket: Bucket, asked: AccessScope): Pr
   if (given) {
     const check = sharesObject(given, writer, bucket) ? permit : checkNotDenied
     check(call, bucket, { ...asked, action: 's3:PutObjectAcl' })
-    checkAcl(bucket, given)
+    checkAcl(call, bucket, given)
   }
   if (ownership === 'BucketOwnerEnforced') return { owner: bucket.owner, acl: undefined }
   if (ownership === 'BucketOwnerPreferred' && call.headers.get('x-amz-acl') === 'bucket-owner-full-control')

@@ -13,20 +13,27 @@ export const hasObjectLock = (bucket: Bucket): boolean => settingOf(bucket, LOCK
 
 const isRetained = ({ retainUntilMs }: Lock, nowMs: number): boolean => (retainUntilMs ?? 0) > nowMs
 
+/** Clients recognize AWS's exact message. It also conceals the lock, which the caller may not be allowed to read. */
+const locked = (reason: string): S3Error =>
+  new S3Error('AccessDenied', 'Access Denied because object protected by object lock.', {}, { reason })
+function retained({ mode, retainUntilMs }: Lock): S3Error {
+  const bypass = mode === 'GOVERNANCE' ? '; overriding it needs x-amz-bypass-governance-retention and s3:BypassGovernanceRetention' : ''
+  return locked(`the version is retained in ${mode} mode until ${new Date(retainUntilMs ?? 0).toISOString()}${bypass}`)
+}
+
 /**
  * Checks that a version may be deleted. @param bypass the client requests to bypass governance mode, and is allowed to. @throws S3Error
  * AccessDenied.
  */
 export function checkRemoval(lock: Lock | null | undefined, nowMs: number, bypass: boolean): void {
   if (!lock) return
-  const isHeld = isRetained(lock, nowMs) && !(bypass && lock.mode === 'GOVERNANCE')
-  if (lock.legalHold || isHeld) throw new S3Error('AccessDenied', 'Access Denied because object protected by object lock.')
+  if (lock.legalHold) throw locked('the version has a legal hold')
+  if (isRetained(lock, nowMs) && !(bypass && lock.mode === 'GOVERNANCE')) throw retained(lock)
 }
 
 /** Checks that a version's retention may change from `now` to `next`. @throws S3Error AccessDenied. */
 export function checkRetention(now: Lock, next: Lock, nowMs: number, bypass: boolean): void {
   if (!isRetained(now, nowMs)) return
   const isLess = next.mode !== now.mode || (next.retainUntilMs ?? 0) < (now.retainUntilMs ?? 0)
-  if (isLess && !(bypass && now.mode === 'GOVERNANCE'))
-    throw new S3Error('AccessDenied', 'Access Denied because object protected by object lock.')
+  if (isLess && !(bypass && now.mode === 'GOVERNANCE')) throw retained(now)
 }

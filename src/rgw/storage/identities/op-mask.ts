@@ -1,6 +1,7 @@
 // Ceph's operation mask, which limits a user to reading, writing or deleting. A user's record stores the kinds that the mask excludes.
+
+import { settingPolicy } from '../../access/policies/built-in.ts'
 import { knownActions } from '../../access/policies/known-actions.ts'
-import { parsePolicy } from '../../access/policies/parse-policy.ts'
 import type { Policy } from '../../access/policies/policy.ts'
 import { invalid } from './records.ts'
 
@@ -29,5 +30,5 @@ export function opMaskPolicies(denied: readonly string[] | undefined): Policy[] 
   if (!denied?.length) return []
   const Action = knownActions.filter((action) => action.startsWith('s3:') && denied.includes(kindOf(action)))
   const document = JSON.stringify({ Version: '2012-10-17', Statement: { Effect: 'Deny', Action, Resource: '*' } })
-  return [parsePolicy(document, { kind: 'identity' }, `the operation mask '${opMaskText(denied)}'`)]
+  return [settingPolicy(document, `the operation mask '${opMaskText(denied)}'`)]
 }

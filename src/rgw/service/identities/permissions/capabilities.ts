@@ -2,8 +2,10 @@
 //
 // The limits of a subuser, a service account and a permissions boundary still apply, and so does a Deny. Policies see a call as an action
 // such as rgw:WriteUsers on every resource. Temporary credentials are always rejected.
+
 import { globalKey } from '../../../access/policies/global-keys.ts'
 import { limitOf, ownDenial } from '../../../access/refusals.ts'
+import { logRefusal } from '../../../common/refusal-log.ts'
 import { ServiceError } from '../../../common/service-error.ts'
 import { type Caller, contextOf } from '../caller.ts'
 import { hasCapability } from '../guard.ts'
@@ -30,8 +32,8 @@ export function permitCapability(caller: Caller, capabilities: readonly string[]
   const usable = capabilities.find((capability) => canUse(caller, capability))
   if (usable === undefined) {
     const reason = refusalOf(caller, capabilities[0] as string)
-    store.context.log.info({ id, user: user.uid, action: operation, reason }, 'access denied')
-    throw new ServiceError('AccessDenied', `User '${user.uid}' cannot call ${operation}: ${reason}.`, 403)
+    const error = new ServiceError('AccessDenied', `User '${user.uid}' cannot call ${operation}: ${reason}.`, 403)
+    throw logRefusal(store.context.log, error, { id, user: user.uid, action: operation, reason })
   }
   caller.grant = { by: 'capability', action: actionOf(usable) }
 }

@@ -4,11 +4,12 @@
 //   IAM   requires an Allow, an account's root user, the admin flag or a capability. A session without a role is always rejected.
 //   STS   requires no permission of the caller's own. The role's trust policy decides (trust.ts).
 //   SNS   requires an Allow, except from standalone users and root users, and a topic's policy also applies (topic-access.ts).
+
 import { type AccessQuery, findStatement, supportedPart } from '../../../access/policies/policy.ts'
 import { isRoot } from '../../../access/principals.ts'
-import { limitOf, ownDenial, type Refusal } from '../../../access/refusals.ts'
+import { because, limitOf, ownDenial, type Refusal } from '../../../access/refusals.ts'
 import { ServiceError } from '../../../common/service-error.ts'
-import { because, type Caller, type Grant, reportRefusal } from '../caller.ts'
+import { type Caller, type Grant, reportRefusal } from '../caller.ts'
 import { hasCapability, refusalToReach } from '../guard.ts'
 
 export interface IamQuestion extends AccessQuery {
@@ -56,9 +57,10 @@ function lackOfAllow(question: IamQuestion, { by }: Grant): Refusal | undefined 
 }
 
 /** @param resource as the caller named it, if the caller must not learn more. */
-export function accessDenied(caller: Caller, action: string, resource: string, refusal: Refusal): ServiceError {
-  const code = action.startsWith('sns:') && caller.requester.accountId !== undefined ? 'AuthorizationError' : 'AccessDenied'
-  return new ServiceError(code, reportRefusal(caller, action, resource, refusal), 403)
+export function accessDenied(caller: Caller, action: string, resource: string, refusal: Refusal, isForeignTopic = false): ServiceError {
+  const code =
+    action.startsWith('sns:') && (isForeignTopic || caller.requester.accountId !== undefined) ? 'AuthorizationError' : 'AccessDenied'
+  return reportRefusal(caller, action, resource, refusal, (message) => new ServiceError(code, message, 403))
 }
 
 /** @throws ServiceError AccessDenied. */

@@ -9,9 +9,9 @@ import { globalKey } from '../../../access/policies/global-keys.ts'
 import { EVERY_BUCKET } from '../../../access/policies/minio-actions.ts'
 import { type AccessQuery, findStatement, type Policy, type Requester } from '../../../access/policies/policy.ts'
 import { arnOf, ownerIdOf, userArn } from '../../../access/principals.ts'
-import { limitOf, ownDenial, type Refusal } from '../../../access/refusals.ts'
+import { because, limitOf, ownDenial, type Refusal, refusalMessage } from '../../../access/refusals.ts'
 import { ServiceError } from '../../../common/service-error.ts'
-import { because, type Caller, contextOf, reportRefusal } from '../caller.ts'
+import { type Caller, contextOf, reportRefusal } from '../caller.ts'
 
 /** The IAM request that would have the same effect. */
 export interface IamEquivalent extends Pick<AccessQuery, 'resource' | 'alias' | 'synonym'> {
@@ -28,9 +28,9 @@ export interface Need {
   readonly isOwn?: boolean
 }
 
-const withoutNotAction = ({ name, statements }: Policy): Policy => ({
-  name,
-  statements: statements.filter(({ effect, source }) => effect === 'Deny' || !('NotAction' in source)),
+const withoutNotAction = (policy: Policy): Policy => ({
+  ...policy,
+  statements: policy.statements.filter(({ effect, source }) => effect === 'Deny' || !('NotAction' in source)),
 })
 const forAdminActions = ({ policies, sessionPolicies, boundary, ...who }: Requester): Requester => ({
   ...who,
@@ -68,7 +68,8 @@ export class AdminRefusal extends ServiceError {
   readonly detail: string
   constructor(caller: Caller, action: string, refusal: Refusal) {
     super('AccessDenied', 'Access Denied.', 403)
-    this.detail = reportRefusal(caller, `admin:${action}`, '*', refusal)
+    this.detail = refusalMessage({ who: caller.requester, action: `admin:${action}` }, '*', refusal.cause)
+    reportRefusal(caller, `admin:${action}`, '*', refusal, () => this)
   }
 }
 
