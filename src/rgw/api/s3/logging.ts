@@ -5,6 +5,7 @@ import { LOG_SERVICE } from '../../access/principals.ts'
 import { httpTime } from '../../http/response.ts'
 import { readDocument, uploadOfBytes } from '../../http/verified-body.ts'
 import { contentOf, parseTrustedXml, parseXml, type XmlNode, xmlDocument } from '../../http/xml/mod.ts'
+import { permitLogTarget } from '../../service/buckets/log-target.ts'
 import { updateBucket } from '../../service/buckets/update.ts'
 import { ownBucket } from '../../service/calls/authorize.ts'
 import type { Operation, S3Call } from '../../service/calls/call.ts'
@@ -40,9 +41,7 @@ export const putBucketLogging: Operation = async (call) => {
   const { body } = await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)
   const target = parseTarget(parseXml(body, LOGGING.root))
   const nowMs = store.context.env.clock.now()
-  if (target) {
-    checkTarget(source, await findTarget(store.buckets, source, target), target, { region: regionOf(source, call.region), nowMs })
-  }
+  if (target) await permitLogTarget(call, source, target)
   // This request is logged under the new configuration.
   call.access.bucket = await updateBucket(call, (bucket) => {
     if (Buffer.from(settingOf(bucket, LOGGING.name) ?? '').equals(body)) return bucket

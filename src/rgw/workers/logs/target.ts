@@ -92,19 +92,13 @@ export function logKey(
   return `${prefix}${folders}${at.slice(0, 19).replace(/[T:]/g, '-')}-`
 }
 
-/**
- * A bucket accepts logs from buckets of the same owner unless its policy denies that. Other buckets need an explicit Allow, for the key or,
- * as in Ceph, for the prefix itself. @throws S3Error.
- */
-export function checkTarget(
-  source: Bucket,
-  target: Bucket | undefined,
-  to: LogTarget,
-  { region, nowMs, key = logKey(source, to, region, { eventMs: nowMs, nowMs }) }: { region: string; nowMs: number; key?: string },
-): asserts target is Bucket {
-  if (!target) throw new S3Error('InvalidTargetBucketForLogging')
+/** Returns what the target's policy says about the log service, for the key or, as in Ceph, for the prefix itself. */
+export function verdictOf(source: Bucket, target: Bucket, prefix: string, key: string, nowMs: number): 'Allow' | 'Deny' | undefined {
+  // Any tenant can create a namesake of a bucket, so the ARN without a tenant stands only for a bucket in the target's tenant.
+  const isNeighbour = splitBucketName(source.name).tenant === splitBucketName(target.name).tenant
+  const arn = bucketArn(source.name)
   const known = new Map<string, KeyValues | undefined>([
-    ['aws:sourcearn', spellings(resourceNames(source.name).resource, bucketArn(source.name))],
+    ['aws:sourcearn', isNeighbour ? spellings(resourceNames(source.name).resource, arn) : [arn]],
     ['aws:sourceaccount', accountNames(source.owner)],
     ['aws:securetransport', ['true']],
     ['s3:resourceaccount', accountNames(target.owner)],
@@ -112,11 +106,23 @@ export function checkTarget(
   ])
   const who = { uid: undefined, admin: false, service: LOG_SERVICE, policies: [] }
   const keys: Keys = (name) => known.get(name) ?? globalKey({ who, nowMs, resourceOwner: target.owner }, name)
-  const decisions = [to.prefix, key].map((name) =>
-    decide({ who, action: 's3:PutObject', ...resourceNames(target.name, name), keys }, accessOf(target)),
-  )
-  const isDenied = decisions.some(({ allowed, by }) => !allowed && by)
-  if (isDenied || (source.owner !== target.owner && !decisions.some(({ allowed }) => allowed)))
+  const decisionOn = (name: string) => decide({ who, action: 's3:PutObject', ...resourceNames(target.name, name), keys }, accessOf(target))
+  const [ofKey, ofPrefix] = [decisionOn(key), decisionOn(prefix)]
+  // The empty prefix names the bucket itself, and a Deny on the bucket does not cover its objects.
+  if ((prefix === '' ? [ofKey] : [ofKey, ofPrefix]).some(({ allowed, by }) => !allowed && by)) return 'Deny'
+  return ofKey.allowed || ofPrefix.allowed ? 'Allow' : undefined
+}
+
+/** A bucket accepts logs from buckets of the same owner unless its policy denies that. Other buckets need an explicit Allow. @throws S3Error. */
+export function checkTarget(
+  source: Bucket,
+  target: Bucket | undefined,
+  to: LogTarget,
+  { region, nowMs, key = logKey(source, to, region, { eventMs: nowMs, nowMs }) }: { region: string; nowMs: number; key?: string },
+): asserts target is Bucket {
+  if (!target) throw new S3Error('InvalidTargetBucketForLogging')
+  const verdict = verdictOf(source, target, to.prefix, key, nowMs)
+  if (verdict === 'Deny' || (source.owner !== target.owner && verdict !== 'Allow'))
     throw new S3Error('AccessDenied', `The policy of the target bucket does not allow ${LOG_SERVICE} to write to it.`)
   if (hasObjectLock(target))
     throw new S3Error('InvalidTargetBucketForLogging', 'A bucket with Object Lock enabled cannot be the target of access logs.')

@@ -70,11 +70,12 @@ export async function checkDelegation(
   const role = await trustingRole(store, bucket, arn, nowMs)
   const keys: Keys = (name) => (name === 'iam:passedtoservice' ? [EVENT_SERVICE] : own(name))
   const question = { who, action: 'iam:PassRole', ...roleNames(role), keys }
+  const isReached = scopeOf(who) === scopeOf(role) && (role.rootUid === undefined || role.rootUid === ownerIdOf(who))
   // A role that an administrator created belongs to no owner, so passing it needs a policy.
   const isAllowed =
     who.admin ||
     (isOwner && (role.accountId ?? role.rootUid) === bucket.owner) ||
-    (scopeOf(who) === scopeOf(role) && findStatement(who.policies, 'Allow', question))
+    (isReached && findStatement(who.policies, 'Allow', question))
   if (!isAllowed || ownDenial(question) || limitOf(question))
     throw new S3Error('AccessDenied', `The caller is not authorized to perform iam:PassRole on ${arn}.`)
 }
