@@ -69,6 +69,8 @@ export function splitBucketName(stored: string): { readonly tenant: string; read
 }
 /** Returns the name of a bucket within its tenant. */
 export const plainBucketName = (stored: string): string => stored.slice(stored.indexOf('/') + 1)
+/** Returns the name that reaches a bucket from outside all tenants: BUCKET, or TENANT:BUCKET. */
+export const qualifiedBucketName = (stored: string): string => stored.replace('/', ':')
 /** Returns the ARN of a bucket or, with a key, of an object. As in Ceph, the account field holds the bucket's tenant. */
 export function bucketArn(stored: string, key = ''): string {
   const { tenant, name } = splitBucketName(stored)

@@ -1,7 +1,9 @@
 // The users and buckets that a gateway creates at startup, and the earlier keys of the initial user that it revokes.
 import { SepiolaError } from '../../base/mod.ts'
+import { storedBucketName } from '../access/accounts.ts'
 import { isCode, S3Error } from '../common/errors.ts'
 import type { Store } from '../service/store.ts'
+import { ownerFor } from '../storage/identities/requesters.ts'
 import type { UserStore } from '../storage/identities/user-store.ts'
 
 export interface InitialUser {
@@ -86,15 +88,18 @@ function publicPolicy(bucket: string, access: PublicAccess): Uint8Array {
 }
 
 /** Creates the initial buckets. An existing bucket is left unchanged. */
-async function ensureBuckets({ buckets, users, context }: Store, given: InitialRecords): Promise<void> {
+async function ensureBuckets({ buckets, users, requesters, context }: Store, given: InitialRecords): Promise<void> {
   const { buckets: names = [], initialUser } = given
   const accessTo = new Map(Object.entries(given.publicBuckets ?? {}))
-  const owner = names.length > 0 && initialUser ? await users.byAccessKey(initialUser.accessKey) : undefined
-  for (const name of owner ? names : []) {
+  const user = names.length > 0 && initialUser ? await users.byAccessKey(initialUser.accessKey) : undefined
+  if (!user) return
+  const owner = ownerFor(user, await requesters.ofUser(user))
+  for (const name of names) {
+    const stored = storedBucketName(owner.tenant, name)
     const access = accessTo.get(name)
     const settings = access ? { settings: [{ name: 'policy', document: publicPolicy(name, access) }] } : {}
     try {
-      if (!(await buckets.find(name))) await buckets.create(name, owner?.uid ?? '', 0, '', settings)
+      if (!(await buckets.find(stored))) await buckets.create(stored, owner.id, 0, '', settings)
     } catch (error) {
       if (!(error instanceof S3Error)) throw error
       if (error.code !== 'BucketAlreadyOwnedByYou')

@@ -1,5 +1,6 @@
 // Ceph's usage statistics: GET /?usage returns the usage log, the quotas and the stored totals of the requester's account.
 import { compareUtf8 } from '../../../base/mod.ts'
+import { plainBucketName } from '../../access/accounts.ts'
 import { S3Error } from '../../common/errors.ts'
 import { isoTime } from '../../http/response.ts'
 import { xmlDocument } from '../../http/xml/mod.ts'
@@ -59,7 +60,13 @@ export const getUsage: Operation = async (call) => {
   const summed = [...sums.values()].sort((a, b) => compareUtf8(a.category, b.category))
   const Bucket = hours.map((entries) => {
     const [{ bucket, hourMs }] = entries
-    return { Bucket: bucket, Time: isoTime(hourMs), Epoch: hourMs / 1000, Owner: owner.id, categories: categoriesNode(entries) }
+    return {
+      Bucket: plainBucketName(bucket),
+      Time: isoTime(hourMs),
+      Epoch: hourMs / 1000,
+      Owner: owner.id,
+      categories: categoriesNode(entries),
+    }
   })
   const buckets = await store.usage.byBucket(owner.id)
   const stored = buckets.reduce<Totals>(plus, NOTHING)
@@ -82,7 +89,13 @@ export const getUsage: Operation = async (call) => {
       },
       CapacityUsed: {
         User: {
-          Buckets: { Entry: buckets.map(({ name, size, roundedSize }) => ({ Bucket: name, Bytes: size, Bytes_Rounded: roundedSize })) },
+          Buckets: {
+            Entry: buckets.map(({ name, size, roundedSize }) => ({
+              Bucket: plainBucketName(name),
+              Bytes: size,
+              Bytes_Rounded: roundedSize,
+            })),
+          },
         },
       },
     }),

@@ -3,6 +3,7 @@
 
 import { createHash } from 'node:crypto'
 import type { pb } from '../../../../proto/mod.ts'
+import { bucketArn } from '../../access/accounts.ts'
 import { isMissingData, S3Error } from '../../common/errors.ts'
 import { isHeaderText } from '../../common/header-text.ts'
 import { parseTrustedXml, type XmlElement } from '../../http/xml/mod.ts'
@@ -177,7 +178,7 @@ const keyIdHeader = (id: string): string => (isHeaderText(id) ? id : id.toWellFo
 export function writtenCryptHeaders(crypt: Crypt, { bucket, key }: Pick<S3Call, 'bucket' | 'key'>): Record<string, string> {
   if (!crypt?.context) return cryptHeaders(crypt)
   const given = JSON.parse(Buffer.from(crypt.context, 'base64').toString('utf8')) as object
-  const context = { 'aws:s3:arn': `arn:aws:s3:::${bucket}${crypt.bucketKey ? '' : `/${key}`}`, ...given }
+  const context = { 'aws:s3:arn': bucketArn(bucket, crypt.bucketKey ? '' : key), ...given }
   return { ...cryptHeaders(crypt), [CONTEXT]: Buffer.from(JSON.stringify(context)).toString('base64') }
 }
 

@@ -1,4 +1,5 @@
 // Event records in MinIO's format, which differs from S3's in its names and key encoding, and adds the object's metadata and the client.
+import { qualifiedBucketName } from '../../access/accounts.ts'
 import { type Cause, eventRecord, type KeyChange } from './record.ts'
 
 /** MinIO reports a change of tags as a creation. */
@@ -54,5 +55,5 @@ const principalOf = ({ verified, user }: Cause): string => verified?.claim.acces
 export function webhookMessage(...given: Parameters<typeof eventRecord>): string {
   const [, bucket, , { key }] = given
   const record = minioRecord(...given)
-  return JSON.stringify({ EventName: record.eventName, Key: `${bucket.name}/${key}`, Records: [record] })
+  return JSON.stringify({ EventName: record.eventName, Key: `${qualifiedBucketName(bucket.name)}/${key}`, Records: [record] })
 }

@@ -1,4 +1,5 @@
 // Access log records: the 26 fields in S3's user guide ("Amazon S3 server access log format"), and the 8 fields of Ceph's journal.
+import { qualifiedBucketName } from '../../access/accounts.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 
 /** A field that is undefined, empty or 0 is written as a dash. */
@@ -42,7 +43,7 @@ function timeOf(ms: number): string {
   return `[${day}/${month}/${year}:${time} +0000]`
 }
 
-const startOf = (bucket: Bucket, atMs: number): string[] => [word(bucket.owner), word(bucket.name.replace('/', ':')), timeOf(atMs)]
+const startOf = (bucket: Bucket, atMs: number): string[] => [word(bucket.owner), word(qualifiedBucketName(bucket.name)), timeOf(atMs)]
 
 export interface JournalRecord extends Pick<LogRecord, 'operation' | 'key' | 'versionId'> {
   readonly size?: number | null | undefined

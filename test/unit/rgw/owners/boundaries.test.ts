@@ -124,6 +124,28 @@ describe('a bucket with a namesake outside its tenant', () => {
     expect([reply.code, reply.headers['access-control-allow-origin']]).toEqual(['AccessDenied', undefined])
   })
 
+  test('is named with its tenant in an encryption context', async () => {
+    const CONTEXT = 'x-amz-server-side-encryption-context'
+    const headers = { 'x-amz-server-side-encryption': 'aws:kms', [CONTEXT]: btoa('{"a":"b"}') }
+    const reply = await must(send(fixture, green, 'PUT', '/shop/secret', { headers }))
+    expect(JSON.parse(atob(String(reply.headers[CONTEXT])))).toEqual({ 'aws:s3:arn': 'arn:aws:s3::green:shop/secret', a: 'b' })
+  })
+
+  test("is the bucket that MinIO's admin API finds for an IAM user of the tenant's user", async () => {
+    const member = await addUser(fixture, 'of-green', { rootUid: 'green$ann' })
+    await setPolicy(fixture, 'of-green', allow('admin:GetBucketQuota'))
+    await fixture.rgw.store.usage.setBucketQuota('green/shop', { enabled: true, maxSize: 12_345, maxObjects: -1 })
+    expect((await must(send(fixture, member, 'GET', '/minio/admin/v3/get-bucket-quota?bucket=shop'))).body).toContain('12345')
+  })
+
+  test.each(['minio/admin/v3/info', 'admin/user'])('can have the object %s, whose path an admin API uses too', async (path) => {
+    const member = await addUser(fixture, `for-${path.split('/')[0]}`, { rootUid: 'green$ann' })
+    await setPolicy(fixture, `for-${path.split('/')[0]}`, allow('s3:*'))
+    await must(put(member, `/${path.split('/')[0]}`))
+    await must(put(member, `/${path}`, 'stored'))
+    expect((await send(fixture, member, 'GET', `/${path}`)).body).toBe('stored')
+  })
+
   test('has the records of its refused requests in its own log', async () => {
     for (const by of [green, plain]) await must(put(by, '/shop?logging', loggingTo('logs')))
     await put({ ...green, secret: 'wrong' }, '/shop/a')
@@ -138,6 +160,47 @@ describe('a bucket with a namesake outside its tenant', () => {
 
 const loggingTo = (target: string): string =>
   `<BucketLoggingStatus><LoggingEnabled><TargetBucket>${target}</TargetBucket><TargetPrefix/></LoggingEnabled></BucketLoggingStatus>`
+
+describe('a log target', () => {
+  const ofService = (more: object) => policy({ ...allow('s3:PutObject'), Principal: { Service: 'logging.s3.amazonaws.com' }, ...more })
+  const logTo = async (by: Signer, source: string, target: string) => outcome(await put(by, `/${source}?logging`, loggingTo(target)))
+  let clerk: Signer
+  beforeAll(async () => {
+    clerk = await addUser(fixture, 'clerk', { accountId: RED })
+    for (const path of ['/watched', '/closed', '/by-policy', '/by-acl']) await must(put(red, path))
+    await must(put(red, '/watched?policy', policy({ ...allow('s3:*'), Principal: { AWS: BLUE } })))
+    await must(put(red, '/by-policy?policy', ofService({})))
+    await must(send(fixture, red, 'PUT', '/by-acl?acl', { headers: { 'x-amz-acl': 'log-delivery-write' } }))
+  })
+
+  test('must invite the logs, or be writable for the caller', async () => {
+    await setPolicy(fixture, `${RED}-clerk`, allow('s3:PutBucketLogging'))
+    for (const by of [clerk, blue]) {
+      const outcomes = await Promise.all(['closed', 'by-policy', 'by-acl'].map((target) => logTo(by, 'watched', target)))
+      expect(outcomes).toEqual(['AccessDenied', 'ok', 'ok'])
+    }
+    await setPolicy(fixture, `${RED}-clerk`, allow('s3:PutBucketLogging'), allow('s3:PutObject', 'arn:aws:s3:::closed/*'))
+    expect(await logTo(clerk, 'watched', 'closed')).toBe('ok')
+  })
+
+  test("does not take a tenant's bucket for the source that its policy names", async () => {
+    const namesake = await addUser(fixture, 'grey$ann')
+    await must(put(namesake, '/watched'))
+    await must(put(blue, '/named'))
+    const outcomes = async (arn: string) => {
+      await must(put(blue, '/named?policy', ofService({ Condition: { ArnLike: { 'aws:SourceArn': arn } } })))
+      return [await logTo(red, 'watched', 'named'), await logTo(namesake, 'watched', ':named')]
+    }
+    expect(await outcomes('arn:aws:s3:::watched')).toEqual(['ok', 'AccessDenied'])
+    expect(await outcomes('arn:aws:s3::grey:watched')).toEqual(['AccessDenied', 'ok'])
+  })
+
+  test('accepts logs without a prefix despite a Deny that covers none of its objects', async () => {
+    await must(put(red, '/fenced'))
+    await must(put(red, '/fenced?policy', ofService({ Effect: 'Deny', Resource: 'arn:aws:s3:::fenced', Action: 's3:*' })))
+    expect(await logTo(red, 'watched', 'fenced')).toBe('ok')
+  })
+})
 
 describe('replication to another account', () => {
   const trust = policy({ Effect: 'Allow', Principal: { Service: 's3.amazonaws.com' }, Action: 'sts:AssumeRole' })
@@ -174,6 +237,32 @@ describe('replication to another account', () => {
   ])("a policy for the keys %s and a rule for the prefix '%s': %s", async (keys, prefix, expected) => {
     await grant(keys)
     expect(outcome(await replicate(red, 'source', 'copy', ROLE, prefix))).toBe(expected)
+  })
+
+  test('only a caller that can pass a role of its own account chooses what replication acts as', async () => {
+    await grant('*')
+    const member = await addUser(fixture, 'replicator', { accountId: RED })
+    const outcomes = async (by: Signer) => [
+      outcome(await replicate(by, 'source', 'copy', ROLE)),
+      outcome(await replicate(by, 'source', 'copy', '')),
+    ]
+    await must(put(red, '/source?policy', policy({ ...allow('s3:*'), Principal: { AWS: BLUE } })))
+    await setPolicy(fixture, `${RED}-replicator`, allow('s3:*'))
+    expect([await outcomes(member), await outcomes(blue)].flat()).toEqual(Array(4).fill('AccessDenied'))
+    await setPolicy(fixture, `${RED}-replicator`, allow('s3:*'), allow('iam:PassRole', ROLE))
+    expect(await outcomes(member)).toEqual(['ok', 'AccessDenied'])
+  })
+
+  test("a policy does not pass another standalone user's role", async () => {
+    const [eve, members] = [await addUser(fixture, 'eve'), [] as Signer[]]
+    await fixture.rgw.store.roles.create({ name: 'of-eve', trust, rootUid: 'eve' })
+    for (const name of ['eve-source', 'eve-copy']) await versioned(eve, name)
+    for (const rootUid of ['eve', 'tester']) {
+      members.push(await addUser(fixture, `of-${rootUid}`, { rootUid }))
+      await setPolicy(fixture, `of-${rootUid}`, allow(['s3:*', 'iam:PassRole']))
+    }
+    const replies = await Promise.all(members.map((by) => replicate(by, 'eve-source', 'eve-copy', 'arn:aws:iam:::role/of-eve')))
+    expect(replies.map(outcome)).toEqual(['ok', 'AccessDenied'])
   })
 
   test('a whole bucket arrives, also where the policy demands encryption', async () => {
