@@ -13,8 +13,8 @@ const TIMEOUT_MS = 1_800_000
 const SELECTION = ['s3/s3', 'bucket/versions', 'events/events', 'iam/entities', 'lifecycle/lifecycle', 'usage/log'].map(
   (name) => `${name}.test.ts`,
 )
-/** These files test parsers, or measure the gateway's memory. */
-const WITHOUT_STORAGE = /^(xml|signatures|select\/(formats|sql)|common\/memory)/
+/** These files test parsers, measure the gateway's memory, or repeat other files for other owners. */
+const WITHOUT_STORAGE = /^(xml|signatures|select\/(formats|sql)|common\/memory|owners\/every-owner)/
 
 const files = isRelease
   ? readdirSync(join(root, FOLDER), { recursive: true, encoding: 'utf8' }).filter(

@@ -1,4 +1,4 @@
-// A gateway on a free loopback port over pools in memory, and clients for it.
+// A gateway on a free loopback port over pools in memory, and clients for it. They sign as the tester (owners/tester.ts).
 import { S3, type S3ClientConfig } from '@aws-sdk/client-s3'
 import { Options, silentLogger } from '../../../src/base/mod.ts'
 import { createNodeEnv } from '../../../src/env/node/mod.ts'
@@ -11,8 +11,10 @@ import type { StoreLimits } from '../../../src/rgw/storage/buckets/context.ts'
 import { defaultLimits } from '../../../src/rgw/storage/buckets/context.ts'
 import type { MemoryRados } from '../../support/memory-ioctx.ts'
 import { testRados } from './cluster-rados.ts'
+import { tester } from './owners/tester.ts'
 
 export const credentials = { accessKeyId: 'TESTKEY', secretAccessKey: 'test/secret+key' }
+const key = { accessKey: credentials.accessKeyId, secretKey: credentials.secretAccessKey }
 export const region = 'us-east-1'
 
 export interface Fixture {
@@ -32,6 +34,10 @@ export async function startFixture(
   } = {},
 ): Promise<Fixture> {
   const rados = given.rados ?? testRados()
+  if (!tester.isAdmin) {
+    const store = await openTestStore(rados)
+    await tester.create(store, key).finally(() => store.stop())
+  }
   const rgw = await startRgw({
     env: createNodeEnv(),
     rados,
@@ -41,9 +47,10 @@ export async function startFixture(
     log: silentLogger,
     options: new Options(given.options ?? {}),
     limits: { completeLingerMs: 5, ...given.limits },
-    initialUser: { uid: 'tester', displayName: 'Tester', accessKey: credentials.accessKeyId, secretKey: credentials.secretAccessKey },
+    initialUser: { uid: 'tester', displayName: 'Tester', ...key },
     ...given.rgw,
   })
+  if (tester.isGuest) await tester.host(rgw.store)
   const clients: S3[] = []
   const client = (config: Partial<S3ClientConfig> = {}): S3 => {
     const made = new S3({ endpoint: rgw.endpoint, region, forcePathStyle: true, credentials, maxAttempts: 1, ...config })

@@ -4,9 +4,10 @@ import type { AddressInfo } from 'node:net'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { S3Event } from '../../../../src/rgw/mod.ts'
 import { type Fixture, startFixture } from '../harness.ts'
+import { tester } from '../owners/tester.ts'
 import { askSigned } from '../wire.ts'
 
-const ARN = 'arn:aws:sns:default::topic'
+const ARN = tester.topicArn('topic')
 const received: string[] = []
 const receiver = createServer(async (request, response) => {
   const { Records = [] } = JSON.parse((await request.toArray()).join('')) as { Records?: S3Event[] }
@@ -72,7 +73,7 @@ test('filters by pattern, metadata and tags select the events of writes, deletio
   await s3.putObject({ Bucket, Key: 'large', Body: 'x', ...objects.large })
   const Rules = [{ Status: 'Enabled' as const, Filter: {}, Expiration: { Date: new Date(0) } }]
   await s3.putBucketLifecycleConfiguration({ Bucket, LifecycleConfiguration: { Rules } })
-  await rgw.store.lifecycle.process(await rgw.store.buckets.get(Bucket), Date.now())
+  await rgw.store.lifecycle.process(await rgw.store.buckets.get(tester.stored(Bucket)), Date.now())
   await expect
     .poll(() => received.toSorted(), { timeout: 30_000, interval: 5 })
     .toEqual([

@@ -18,6 +18,7 @@ import { isForbiddenAddress, push } from '../../../../src/rgw/http/client/push.t
 import type { S3Event } from '../../../../src/rgw/mod.ts'
 import { testRados } from '../cluster-rados.ts'
 import { type Fixture, refusal, startFixture } from '../harness.ts'
+import { tester } from '../owners/tester.ts'
 import { type Reply, sendSigned } from '../wire.ts'
 
 const limits = { eventLeaseMs: 300 }
@@ -82,7 +83,7 @@ const createTopic = (fixture: Fixture, Name: string, endpoint: string, more: Rec
   ])
   return sns(fixture, 'CreateTopic', { Name, ...Object.fromEntries(entries) })
 }
-const arn = (name: string): string => `arn:aws:sns:default::${name}`
+const arn = (name: string): string => tester.topicArn(name)
 const notify = (fixture: Fixture, Bucket: string, ...TopicConfigurations: NonNullable<NotificationConfiguration['TopicConfigurations']>) =>
   fixture.s3.send(new PutBucketNotificationConfigurationCommand({ Bucket, NotificationConfiguration: { TopicConfigurations } }))
 
@@ -145,12 +146,12 @@ describe('notifications', () => {
       eventVersion: '2.1',
       eventSource: 'aws:s3',
       awsRegion: 'us-east-1',
-      userIdentity: { principalId: 'tester' },
+      userIdentity: { principalId: tester.uid },
       requestParameters: { sourceIPAddress: '127.0.0.1' },
       opaqueData: 'mine',
       s3: {
         configurationId: 'made',
-        bucket: { name: 'photos', arn: 'arn:aws:s3:::photos' },
+        bucket: { name: 'photos', arn: tester.bucketArn('photos') },
         object: { size: 1, eTag: ETag?.replaceAll('"', '') },
       },
     })
@@ -206,18 +207,20 @@ test('topics are their makers', async () => {
   const user = { uid: 'zoe', displayName: 'Zoe', accessKey: 'ZOE', secretKey: 'secret' }
   const fixture = await startFixture({ rgw: { users: [user] } })
   const zoe = { accessKey: 'ZOE', secret: 'secret' }
+  const hers = 'arn:aws:sns:default::hers'
   try {
     expect((await sns(fixture, 'CreateTopic', { Name: 'hers' }, zoe)).status).toBe(200)
-    expect((await sns(fixture, 'CreateTopic', { Name: 'hers' })).code).toBe('AuthorizationError')
+    // An account has its own names.
+    expect((await sns(fixture, 'CreateTopic', { Name: 'hers' })).code).toBe(tester.accountId ? undefined : 'AuthorizationError')
     expect((await createTopic(fixture, 'mine', 'http://127.0.0.1:1/')).status).toBe(200)
-    expect((await sns(fixture, 'ListTopics', {}, zoe)).body.match(/<TopicArn>[^<]*/g)).toEqual([`<TopicArn>${arn('hers')}`])
-    const set = { TopicArn: arn('hers'), AttributeName: 'push-endpoint', AttributeValue: 'https://127.0.0.1:1/' }
+    expect((await sns(fixture, 'ListTopics', {}, zoe)).body.match(/<TopicArn>[^<]*/g)).toEqual([`<TopicArn>${hers}`])
+    const set = { TopicArn: hers, AttributeName: 'push-endpoint', AttributeValue: 'https://127.0.0.1:1/' }
     expect((await sns(fixture, 'SetTopicAttributes', set, zoe)).status).toBe(200)
-    expect((await sns(fixture, 'GetTopic', { TopicArn: arn('hers') }, zoe)).body).toContain('<EndpointAddress>https://127.0.0.1:1/<')
+    expect((await sns(fixture, 'GetTopic', { TopicArn: hers }, zoe)).body).toContain('<EndpointAddress>https://127.0.0.1:1/<')
     expect((await sns(fixture, 'GetTopicAttributes', { TopicArn: arn('mine') }, zoe)).code).toBe('AuthorizationError')
     expect((await createTopic(fixture, 'kafka', 'kafka://127.0.0.1:1')).code).toBe('InvalidParameter')
-    expect((await sns(fixture, 'DeleteTopic', { TopicArn: arn('hers') }, zoe)).status).toBe(200)
-    expect((await sns(fixture, 'GetTopicAttributes', { TopicArn: arn('hers') }, zoe)).code).toBe('NotFound')
+    expect((await sns(fixture, 'DeleteTopic', { TopicArn: hers }, zoe)).status).toBe(200)
+    expect((await sns(fixture, 'GetTopicAttributes', { TopicArn: hers }, zoe)).code).toBe('NotFound')
   } finally {
     await fixture.stop()
   }

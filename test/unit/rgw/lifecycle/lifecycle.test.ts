@@ -21,6 +21,7 @@ import { withSetting } from '../../../../src/rgw/storage/buckets/settings.ts'
 import { rulesOf } from '../../../../src/rgw/workers/lifecycle/rules.ts'
 import { put, type Scene, scene, uploadOf } from '../crashes.ts'
 import { type Fixture, refusal, startFixture } from '../harness.ts'
+import { tester } from '../owners/tester.ts'
 
 const DAY_MS = 86_400_000
 const START = Date.UTC(2030, 0, 1, 12)
@@ -200,10 +201,10 @@ test('a configuration is kept, responses report the expiration, and unfinished u
   expect((await fixture.s3.send(new CreateMultipartUploadCommand({ Bucket, Key: 'a' }))).AbortRuleId).toBe(kept[1]?.ID)
   const at = new Date(Date.now() + 10 * DAY_MS).toISOString().slice(0, 10)
   expect(await lifecycleProcess(fixture.rgw.store, undefined, at)).toEqual([
-    { bucket: Bucket, objects: 1, versions: 0, markers: 0, uploads: 1, moved: 0 },
+    { bucket: tester.stored(Bucket), objects: 1, versions: 0, markers: 0, uploads: 1, moved: 0 },
   ])
   expect((await fixture.s3.send(new ListMultipartUploadsCommand({ Bucket }))).Uploads).toBeUndefined()
-  await expect(lifecycleProcess(fixture.rgw.store, Bucket, 'soon')).rejects.toMatchObject({ code: 'EINVAL' })
+  await expect(lifecycleProcess(fixture.rgw.store, tester.stored(Bucket), 'soon')).rejects.toMatchObject({ code: 'EINVAL' })
 
   const wrong: [LifecycleRule[], string][] = [
     [[{ Status: 'Enabled', Filter: { Prefix: '' }, Expiration: { Days: 0 } }], 'InvalidArgument'],

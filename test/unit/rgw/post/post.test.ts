@@ -4,6 +4,7 @@ import { CreateBucketCommand, GetObjectCommand } from '@aws-sdk/client-s3'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { type Condition, type Fields, signedForm } from '../../../support/signed-form.ts'
 import { credentials, type Fixture, region, startFixture } from '../harness.ts'
+import { tester } from '../owners/tester.ts'
 
 const Bucket = 'uploads'
 let fixture: Fixture
@@ -21,7 +22,8 @@ async function send(fields: Fields, file: Uint8Array<ArrayBuffer> | string | nul
   for (const [field, value] of Object.entries(fields)) form.append(field, value)
   if (file !== null) form.append('file', new Blob([file]), name)
   for (const [field, value] of Object.entries(after)) form.append(field, value)
-  const response = await fetch(`${fixture.rgw.endpoint}/${Bucket}`, { method: 'POST', body: form, redirect: 'manual' })
+  const bucket = 'policy' in fields || 'Policy' in fields ? Bucket : tester.addressed(Bucket)
+  const response = await fetch(`${fixture.rgw.endpoint}/${bucket}`, { method: 'POST', body: form, redirect: 'manual' })
   const text = await response.text()
   return {
     status: response.status,

@@ -5,6 +5,7 @@ import { NEWEST_FORMAT } from '../../../../src/base/mod.ts'
 import { FormatGate } from '../../../../src/rgw/common/format-gate.ts'
 import { type CommandLine, commandLine } from '../command-line.ts'
 import { credentials, type Fixture, startFixture } from '../harness.ts'
+import { tester } from '../owners/tester.ts'
 
 export interface Site extends Fixture {
   readonly admin: CommandLine
@@ -12,11 +13,26 @@ export interface Site extends Fixture {
 export const ON = { Status: 'Enabled' } as const
 export const OFF = { Status: 'Disabled' } as const
 
+export const TRUST = JSON.stringify({
+  Statement: { Effect: 'Allow', Principal: { Service: 's3.amazonaws.com' }, Action: 'sts:AssumeRole' },
+})
+
+/** Creates a role for replication in the tester's account. @returns its ARN. */
+export async function addRole({ rgw }: Fixture, name: string, Statement: object): Promise<string> {
+  const policies = [{ name: 'p', value: JSON.stringify({ Statement }) }]
+  await rgw.store.roles.create({ name, trust: TRUST, ...tester.membership })
+  await rgw.store.roles.update(name, (role) => ({ ...role, policies }), tester.accountId)
+  return tester.iamArn(`role/${name}`)
+}
+/** Only a root can let replication act as the bucket's owner. */
+export const defaultRole = (): string => (tester.isRoot ? '' : tester.iamArn('role/replication'))
+
 /** Each site has the targets `other` and `plain`, which both lead to the other site. */
 export async function startSites(osdMap = { format: NEWEST_FORMAT }): Promise<[Site, Site]> {
   const start = async (): Promise<Site> => {
     const fixture = await startFixture({ limits: { eventLeaseMs: 30_000, replicationSweepMs: 50, replicationRetryMs: 5 } })
     Object.assign(fixture.rgw.store.context.pools, { format: new FormatGate({ osdMap }) })
+    if (!tester.isRoot) await addRole(fixture, 'replication', { Effect: 'Allow', Action: 's3:*', Resource: '*' })
     return { ...fixture, admin: commandLine(fixture.rados.another()) }
   }
   const sites: [Site, Site] = [await start(), await start()]
@@ -28,9 +44,11 @@ export async function startSites(osdMap = { format: NEWEST_FORMAT }): Promise<[S
   return sites
 }
 
+export const ownerFlag = (): string => `${tester.accountId ? '--account-id' : '--uid'} ${tester.ownId}`
+
 export async function addTarget({ admin }: Site, name: string, type: string, endpoint: string): Promise<void> {
   const keys = `--access-key ${credentials.accessKeyId} --secret-key ${credentials.secretAccessKey}`
-  await admin.run(`replication target add --uid tester --endpoint ${endpoint} ${keys} --target ${name} --type ${type}`)
+  await admin.run(`replication target add ${ownerFlag()} --endpoint ${endpoint} ${keys} --target ${name} --type ${type}`)
 }
 
 let buckets = 0
@@ -55,13 +73,13 @@ export const ruleTo = (destination: string, more: Partial<ReplicationRule> = {})
   ...more,
   Destination: { Bucket: `arn:aws:s3:::${destination}`, ...more.Destination },
 })
-export const setRules = (s3: S3, Bucket: string, Rules: ReplicationRule[], Role = ''): Promise<unknown> =>
+export const setRules = (s3: S3, Bucket: string, Rules: ReplicationRule[], Role = defaultRole()): Promise<unknown> =>
   s3.putBucketReplication({ Bucket, ReplicationConfiguration: { Role, Rules } })
 
 /** Waits until the status of every destination of a bucket matches. */
 export async function untilStatus({ admin }: Site, bucket: string, wanted: object = { pending: 0, scanning: false }): Promise<void> {
   const check = async (): Promise<void> => {
-    for (const row of await admin.run(`replication status --bucket ${bucket}`)) expect(row).toMatchObject(wanted)
+    for (const row of await admin.run(`replication status --bucket ${tester.stored(bucket)}`)) expect(row).toMatchObject(wanted)
   }
   await expect.poll(check, { interval: 5, timeout: 20_000 }).toBeUndefined()
 }

@@ -4,15 +4,20 @@ import type { ReplicationRule, S3 } from '@aws-sdk/client-s3'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { lossOf, lossRecords } from '../../../../src/rgw/storage/buckets/losses.ts'
 import { credentials, refusal } from '../harness.ts'
+import { tester } from '../owners/tester.ts'
 import {
+  addRole,
   bucketPair,
+  defaultRole,
   OFF,
   ON,
+  ownerFlag,
   ruleTo,
   type Site,
   setRules,
   startSites,
   statusOf,
+  TRUST,
   untilStatus,
   versionedBucket,
   versionsIn,
@@ -30,7 +35,8 @@ const codeOf = async (call: Promise<unknown>): Promise<string> => (await refusal
 const keysIn = async (s3: S3, bucket: string): Promise<unknown[]> => (await versionsIn(s3, bucket, ['Key'])).flat()
 
 const pairOf = (target: string, options?: { locked?: boolean }) => bucketPair([here, there], target, options)
-async function userAt({ rgw, client }: Site, uid: string, ...statements: object[]): Promise<S3> {
+async function userAt({ rgw, client }: Site, name: string, ...statements: object[]): Promise<S3> {
+  const uid = tester.neighbour(name)
   const { keys } = await rgw.users.create({ uid, displayName: uid })
   const policies = statements.map((Statement, n) => ({ name: `p${n}`, value: JSON.stringify({ Version: '2012-10-17', Statement }) }))
   await rgw.users.update(uid, (user) => ({ ...user, policies }))
@@ -83,7 +89,7 @@ describe.each(['other', 'plain', ''])("to the target '%s'", (target) => {
     await here.s3.deleteObject({ Bucket, Key: 'lost' })
     await untilStatus(here, Bucket)
     for (const [Key, VersionId] of await versionsIn(far, copy)) if (Key === 'lost') await far.deleteObject({ Bucket: copy, Key, VersionId })
-    await here.admin.run(`replication resync --bucket ${Bucket}`)
+    await here.admin.run(`replication resync --bucket ${tester.stored(Bucket)}`)
     await untilStatus(here, Bucket)
     expect(await versionsIn(far, copy, fields)).toEqual(await versionsIn(here.s3, Bucket, fields))
   })
@@ -103,9 +109,11 @@ describe.each(['other', 'plain', ''])("to the target '%s'", (target) => {
     const { ETag } = await s3.putObject({ Bucket, Key, Body: 'new' })
     await untilStatus(here, Bucket, { pending: 0, failed: 1 })
     expect([await statusOf(s3, Bucket, Key, VersionId), await statusOf(s3, Bucket, Key)]).toEqual(['FAILED', 'COMPLETED'])
-    expect(await here.admin.run(`replication failures --bucket ${Bucket}`)).toMatchObject([{ key: Key, version_id: VersionId }])
+    expect(await here.admin.run(`replication failures --bucket ${tester.stored(Bucket)}`)).toMatchObject([
+      { key: Key, version_id: VersionId },
+    ])
     await far.deleteBucketPolicy({ Bucket: copy })
-    expect(await here.admin.run(`replication retry --bucket ${Bucket}`)).toEqual({ queued: 1 })
+    expect(await here.admin.run(`replication retry --bucket ${tester.stored(Bucket)}`)).toEqual({ queued: 1 })
     await untilStatus(here, Bucket, { pending: 0, failed: 0 })
     expect([await statusOf(s3, Bucket, Key, VersionId), (await far.headObject({ Bucket: copy, Key })).ETag]).toEqual(['COMPLETED', ETag])
   })
@@ -115,12 +123,14 @@ test('a version whose head is lost fails and is recorded as a loss, and later ve
   const { s3, rgw } = here
   const { Bucket, copy, far, destination } = await pairOf('other')
   const { VersionId } = await s3.putObject({ Bucket, Key, Body: 'lost' })
-  const { oid } = await rgw.store.objects.open(await rgw.store.buckets.get(Bucket), Key, undefined)
+  const { oid } = await rgw.store.objects.open(await rgw.store.buckets.get(tester.stored(Bucket)), Key, undefined)
   const { ETag } = await s3.putObject({ Bucket, Key, Body: 'intact' })
   await rgw.store.context.pools.data.remove(oid)
   await setRules(s3, Bucket, [ruleTo(destination, { ExistingObjectReplication: ON })])
   await untilStatus(here, Bucket, { pending: 0, failed: 1, scanning: false })
-  expect(await here.admin.run(`replication failures --bucket ${Bucket}`)).toMatchObject([{ key: Key, version_id: VersionId }])
+  expect(await here.admin.run(`replication failures --bucket ${tester.stored(Bucket)}`)).toMatchObject([
+    { key: Key, version_id: VersionId },
+  ])
   expect(await versionsIn(far, copy, ['ETag'])).toEqual([[ETag]])
   await expect.poll(() => Array.fromAsync(lossRecords(rgw.store.context).list(), lossOf)).toMatchObject([{ key: Key, kind: 'data' }])
 })
@@ -147,7 +157,9 @@ test('filters, priorities and encryption select the destinations, and deletes ar
   await untilStatus(here, Bucket)
   expect([await keysIn(s3, all), await keysIn(there.s3, tagged)]).toEqual([['a1', 'a2', 'b'], ['a1']])
   expect([await statusOf(s3, Bucket, 'existing'), await statusOf(s3, Bucket, 'kms')]).toEqual([undefined, undefined])
-  expect(await here.admin.run(`replication failures --bucket ${Bucket}`)).toMatchObject([{ error: expect.stringContaining('SSE-C') }])
+  expect(await here.admin.run(`replication failures --bucket ${tester.stored(Bucket)}`)).toMatchObject([
+    { error: expect.stringContaining('SSE-C') },
+  ])
 })
 
 test('in a two-way set-up, both buckets have the same versions, and no replica returns', async () => {
@@ -171,12 +183,12 @@ test('while a destination is unavailable, its versions stay pending and do not e
   await far.putBucketVersioning({ Bucket: copy, VersioningConfiguration: { Status: 'Suspended' } })
   for (const Body of ['one', 'two']) await s3.putObject({ Bucket, Key, Body })
   await untilStatus(here, Bucket, { pending: 2, pending_bytes: 6, failed: 0, error: expect.stringContaining('InvalidBucketState') })
-  const expire = `lc process --bucket ${Bucket} --at 2099-01-01`
+  const expire = `lc process --bucket ${tester.stored(Bucket)} --at 2099-01-01`
   expect([await statusOf(s3, Bucket, Key), await admin.run(expire)]).toMatchObject(['PENDING', [{ objects: 0, versions: 0 }]])
   await far.putBucketVersioning({ Bucket: copy, VersioningConfiguration: ON })
   await untilStatus(here, Bucket, { pending: 0, lag_seconds: 0 })
   expect(await admin.run(expire)).toMatchObject([{ objects: 1, versions: 1 }])
-  await admin.run(`replication resync --bucket ${Bucket}`)
+  await admin.run(`replication resync --bucket ${tester.stored(Bucket)}`)
   await untilStatus(here, Bucket)
   expect(await keysIn(far, copy)).toEqual([Key, Key])
 })
@@ -184,7 +196,7 @@ test('while a destination is unavailable, its versions stay pending and do not e
 test('a gateway with a cached record of the bucket applies new rules to its next write', async () => {
   const { Bucket, copy, far, destination } = await pairOf('')
   const { objects, buckets } = here.rgw.store
-  const stale = await buckets.get(Bucket)
+  const stale = await buckets.get(tester.stored(Bucket))
   await setRules(here.s3, Bucket, [ruleTo(destination)])
   await objects.remove(stale, Key)
   await untilStatus(here, Bucket)
@@ -194,10 +206,10 @@ test('a gateway with a cached record of the bucket applies new rules to its next
 test('a configuration comes back as it was set, keeps versioning enabled, and can be deleted', async () => {
   const { s3 } = here
   const { Bucket, destination } = await pairOf('other')
-  const Destination = { AccessControlTranslation: { Owner: 'Destination' }, Account: 'tester', Metrics: ON } as never
+  const Destination = { AccessControlTranslation: { Owner: 'Destination' }, Account: tester.ownId, Metrics: ON } as never
   const Rules = [ruleTo(destination, { ID: 'one', Priority: 7, Filter: { Prefix: 'a' }, Destination })]
   await setRules(s3, Bucket, Rules)
-  expect((await s3.getBucketReplication({ Bucket })).ReplicationConfiguration).toEqual({ Role: '', Rules })
+  expect((await s3.getBucketReplication({ Bucket })).ReplicationConfiguration).toEqual({ Role: defaultRole(), Rules })
   const suspend = () => codeOf(s3.putBucketVersioning({ Bucket, VersioningConfiguration: { Status: 'Suspended' } }))
   expect(await suspend()).toBe('InvalidBucketState')
   await expect(here.admin.run('replication target rm --target other')).rejects.toMatchObject({ code: 'EBUSY' })
@@ -241,11 +253,10 @@ test("an owner can use neither another owner's target, bucket or private objects
   const { Bucket, copy, destination } = await pairOf('other')
   const stranger = await userAt(here, 'stranger')
   const [own, second] = [await versionedBucket(stranger), await versionedBucket(stranger)]
-  const trust = JSON.stringify({ Statement: { Effect: 'Allow', Principal: { Service: 's3.amazonaws.com' }, Action: 'sts:AssumeRole' } })
-  await here.rgw.store.roles.create({ name: 'shared', trust })
+  await here.rgw.store.roles.create({ name: 'shared', trust: TRUST })
   expect([
-    await codeOf(setRules(stranger, own, [ruleTo(destination)])),
-    await codeOf(setRules(stranger, own, [ruleTo(Bucket)])),
+    await codeOf(setRules(stranger, own, [ruleTo(destination)], '')),
+    await codeOf(setRules(stranger, own, [ruleTo(Bucket)], '')),
     await codeOf(setRules(stranger, own, [ruleTo(second)], 'arn:aws:iam:::role/shared')),
     await codeOf(setRules(stranger, own, [ruleTo(second)], 'arn:aws:iam:::role/missing')),
   ]).toEqual(['InvalidRequest', 'AccessDenied', 'AccessDenied', 'InvalidArgument'])
@@ -255,28 +266,25 @@ test("an owner can use neither another owner's target, bucket or private objects
     Action: ['s3:PutObject', 's3:PutReplicationConfiguration'],
     Resource: '*',
   })
-  expect(await codeOf(setRules(writer, own, [ruleTo(second)]))).toBe('AccessDenied')
-  const { keys } = await here.admin.run('subuser create --subuser stranger:drop --access write --key-type s3')
-  const { access_key: accessKeyId, secret_key: secretAccessKey } = keys.find(({ user }: { user: string }) => user === 'stranger:drop')
+  expect(await codeOf(setRules(writer, own, [ruleTo(second)], ''))).toBe('AccessDenied')
+  const { keys } = await here.admin.run(`subuser create --subuser ${tester.neighbour('stranger')}:drop --access write --key-type s3`)
+  const { access_key: accessKeyId, secret_key: secretAccessKey } = keys.find(({ user }: { user: string }) => user.endsWith(':drop'))
   const subuser = here.client({ credentials: { accessKeyId, secretAccessKey } })
-  await expect(setRules(subuser, own, [ruleTo(second)])).rejects.toThrow(/unrestricted credentials/)
-  await setRules(stranger, own, [ruleTo(second)])
+  await expect(setRules(subuser, own, [ruleTo(second)], '')).rejects.toThrow(/unrestricted credentials/)
+  await setRules(stranger, own, [ruleTo(second)], '')
   await writer.putObject({ Bucket: own, Key, Body: 'private' })
   await untilStatus(here, own, { pending: 0, failed: 1 })
   expect([await keysIn(stranger, second), await keysIn(there.s3, copy)]).toEqual([[], []])
 })
 
 test('replication has only the permissions of its role', async () => {
-  const { s3, rgw } = here
+  const { s3 } = here
   const { Bucket, copy } = await pairOf('')
-  const trust = JSON.stringify({ Statement: { Effect: 'Allow', Principal: { Service: 's3.amazonaws.com' }, Action: 'sts:AssumeRole' } })
   const Statement = [
     { Effect: 'Allow', Action: 's3:GetObjectVersionForReplication', Resource: [`arn:aws:s3:::${Bucket}/read*`] },
     { Effect: 'Allow', Action: 's3:ReplicateObject', Resource: [`arn:aws:s3:::${copy}/*write`] },
   ]
-  await rgw.store.roles.create({ name: 'copier', trust, rootUid: 'tester' })
-  await rgw.store.roles.update('copier', (role) => ({ ...role, policies: [{ name: 'p', value: JSON.stringify({ Statement }) }] }))
-  await setRules(s3, Bucket, [ruleTo(copy)], 'arn:aws:iam:::role/copier')
+  await setRules(s3, Bucket, [ruleTo(copy)], await addRole(here, 'copier', Statement))
   for (const Key of ['read', 'write', 'read-write']) await s3.putObject({ Bucket, Key, Body: 'x' })
   await s3.deleteObject({ Bucket, Key: 'read-write' })
   await untilStatus(here, Bucket, { pending: 0, failed: 3 })
@@ -285,7 +293,7 @@ test('replication has only the permissions of its role', async () => {
 
 test('a target is checked when it is added, and no output has its secret key', async () => {
   const { admin } = here
-  const add = `replication target add --uid tester --endpoint ${there.rgw.endpoint} --access-key ${credentials.accessKeyId} --target`
+  const add = `replication target add ${ownerFlag()} --endpoint ${there.rgw.endpoint} --access-key ${credentials.accessKeyId} --target`
   await expect(admin.run(`${add} third --secret-key wrong`)).rejects.toThrow(/SignatureDoesNotMatch/)
   admin.files.set('secret', Buffer.from(`${credentials.secretAccessKey}\n`))
   await expect(admin.run(`${add} other --secret-key-file secret`)).rejects.toMatchObject({ code: 'EEXIST' })
@@ -304,7 +312,7 @@ test('a target is checked when it is added, and no output has its secret key', a
 test('the queues of a bucket are removed after the bucket', async () => {
   const { Bucket, destination } = await pairOf('')
   await setRules(here.s3, Bucket, [ruleTo(destination)])
-  const { id } = await here.rgw.store.buckets.get(Bucket)
+  const { id } = await here.rgw.store.buckets.get(tester.stored(Bucket))
   const queues = (): string[] => here.rados.names('default.rgw.log').filter((name) => name.includes(id))
   expect(queues()).not.toEqual([])
   await here.s3.deleteBucket({ Bucket })

@@ -3,6 +3,7 @@ import { request } from 'node:http'
 import { type CORSRule, CreateBucketCommand, DeleteBucketCorsCommand, GetBucketCorsCommand, PutBucketCorsCommand } from '@aws-sdk/client-s3'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { type Fixture, refusal, startFixture } from '../harness.ts'
+import { tester } from '../owners/tester.ts'
 
 const Bucket = 'shared'
 let fixture: Fixture
@@ -28,7 +29,7 @@ const send = (method: string, path: string, headers: Record<string, string>, to 
     sent.on('error', reject)
     sent.end()
   })
-const ask = (origin: string, method: string, wanted = '', path = `/${Bucket}/k`): Promise<Answer> =>
+const ask = (origin: string, method: string, wanted = '', path = `/${tester.addressed(Bucket)}/k`): Promise<Answer> =>
   send('OPTIONS', path, {
     origin,
     'access-control-request-method': method,
@@ -38,7 +39,12 @@ const setRules = (CORSRules: CORSRule[]) => fixture.s3.send(new PutBucketCorsCom
 
 describe('without rules', () => {
   test('a page of any origin may upload with a signature, and read the ETag', async () => {
-    const { status, headers } = await ask('http://localhost:5173', 'PUT', 'Content-Type, x-amz-meta-a', `/${Bucket}/k?X-Amz-Signature=1`)
+    const { status, headers } = await ask(
+      'http://localhost:5173',
+      'PUT',
+      'Content-Type, x-amz-meta-a',
+      `/${tester.addressed(Bucket)}/k?X-Amz-Signature=1`,
+    )
     expect(status).toBe(200)
     expect(headers).toMatchObject({
       'access-control-allow-origin': '*',
@@ -54,7 +60,9 @@ describe('without rules', () => {
   })
   test('it reads and writes nothing without one', async () => {
     expect((await ask('http://a.example', 'PUT')).status).toBe(403)
-    expect((await send('GET', `/${Bucket}/k`, { origin: 'http://a.example' })).headers).not.toHaveProperty('access-control-allow-origin')
+    expect((await send('GET', `/${tester.addressed(Bucket)}/k`, { origin: 'http://a.example' })).headers).not.toHaveProperty(
+      'access-control-allow-origin',
+    )
   })
   test('an option closes them', async () => {
     const closed = await startFixture({ options: { rgw_cors_any_origin: false } })
@@ -109,19 +117,21 @@ describe('rules', () => {
       expect([refused.status, refused.body]).toEqual([403, expect.stringContaining('This CORS request is not allowed')])
     }
     expect((await ask('https://x.a.example', 'PATCH')).status).toBe(400)
-    expect((await send('OPTIONS', `/${Bucket}/k`, {})).status).toBe(400)
+    expect((await send('OPTIONS', `/${tester.addressed(Bucket)}/k`, {})).status).toBe(400)
   })
 
   test('are sent with errors too, and only to requests from a web page', async () => {
     await setRules([{ AllowedMethods: ['GET'], AllowedOrigins: ['https://a.example'], ExposeHeaders: ['x-amz-request-id'] }])
-    const refused = await send('GET', `/${Bucket}/k`, { origin: 'https://a.example' })
+    const refused = await send('GET', `/${tester.addressed(Bucket)}/k`, { origin: 'https://a.example' })
     expect(refused.status).toBe(403)
     expect(refused.headers).toMatchObject({
       'access-control-allow-origin': 'https://a.example',
       'access-control-expose-headers': 'x-amz-request-id',
     })
-    expect((await send('GET', `/${Bucket}/k`, { origin: 'https://b.example' })).headers['access-control-allow-origin']).toBeUndefined()
-    expect((await send('GET', `/${Bucket}/k`, {})).headers['vary']).toBeUndefined()
+    expect(
+      (await send('GET', `/${tester.addressed(Bucket)}/k`, { origin: 'https://b.example' })).headers['access-control-allow-origin'],
+    ).toBeUndefined()
+    expect((await send('GET', `/${tester.addressed(Bucket)}/k`, {})).headers['vary']).toBeUndefined()
   })
 
   test('that cannot be followed are refused', async () => {

@@ -1,8 +1,9 @@
 // Access logs: each request to a bucket becomes a line in an object of another.
-import { GetObjectCommand, type LoggingEnabled } from '@aws-sdk/client-s3'
+import { GetObjectCommand, type LoggingEnabled, type S3 } from '@aws-sdk/client-s3'
 import { getSignedUrl } from '@aws-sdk/s3-request-presigner'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { type Fixture, refusal, startFixture } from '../harness.ts'
+import { tester } from '../owners/tester.ts'
 import { sendSigned } from '../wire.ts'
 
 const Bucket = 'shop'
@@ -19,7 +20,14 @@ afterEach(() => fixture.stop())
 const enable = (more: Partial<LoggingEnabled> = {}) =>
   fixture.s3.putBucketLogging({ Bucket, BucketLoggingStatus: { LoggingEnabled: { TargetBucket: 'logs', TargetPrefix: 'in/', ...more } } })
 const flush = () => sendSigned(fixture, 'POST', `/${Bucket}?logging`)
-const logs = async () => ((await fixture.s3.listObjectsV2({ Bucket: 'logs' })).Contents ?? []).map(({ Key }) => Key)
+const logs = async (s3 = fixture.s3) => ((await s3.listObjectsV2({ Bucket: 'logs' })).Contents ?? []).map(({ Key }) => Key)
+/** Gives the bucket `logs` to another user. @returns that user's client. */
+async function giveLogsAway(): Promise<S3> {
+  const { users, store } = fixture.rgw
+  const { uid } = await users.create({ uid: tester.neighbour('zoe'), displayName: 'Zoe', accessKey: 'ZOE', secretKey: 'secret' })
+  await store.buckets.give(tester.stored('logs'), uid)
+  return fixture.client({ credentials: { accessKeyId: 'ZOE', secretAccessKey: 'secret' } })
+}
 
 test('a record has 26 fields whatever the client sends, and no signature', async () => {
   const { s3 } = fixture
@@ -31,7 +39,7 @@ test('a record has 26 fields whatever the client sends, and no signature', async
   await s3.putObject({ Bucket, Key: 'a "b"\n', Body: 'hello' })
   const url = await getSignedUrl(s3, new GetObjectCommand({ Bucket, Key: 'a "b"\n' }))
   await (await fetch(url, { headers: { range: 'bytes=0-1', 'user-agent': 'x" "y' } })).text()
-  await sendSigned(fixture, 'GET', `/${Bucket}`, { anonymous: true })
+  await sendSigned(fixture, 'GET', `/${tester.addressed(Bucket)}`, { anonymous: true })
   const { body } = await flush()
   const [Key = ''] = await logs()
   expect([Key, body]).toEqual([expect.stringMatching(/^in\/\d{4}(-\d\d){5}-[0-9A-F]{16}$/), expect.stringContaining(Key)])
@@ -43,9 +51,9 @@ test('a record has 26 fields whatever the client sends, and no signature', async
     .split('\n')
     .map((line) => line.match(/\[.*?\]|".*?"|\S+/g) ?? [])
   expect(records.map((fields) => [fields.length, ...[4, 6, 7, 9, 10, 11, 12, 21].map((n) => fields[n])].join(' '))).toEqual([
-    '26 tester REST.PUT.LOGGING_STATUS - 200 - - - AuthHeader',
-    '26 tester REST.PUT.OBJECT a%20%22b%22%0A 200 - - 5 AuthHeader',
-    '26 tester REST.GET.OBJECT a%20%22b%22%0A 206 - 2 5 QueryString',
+    `26 ${tester.uid} REST.PUT.LOGGING_STATUS - 200 - - - AuthHeader`,
+    `26 ${tester.uid} REST.PUT.OBJECT a%20%22b%22%0A 200 - - 5 AuthHeader`,
+    `26 ${tester.uid} REST.GET.OBJECT a%20%22b%22%0A 206 - 2 5 QueryString`,
     '26 - REST.GET.BUCKET - 403 AccessDenied - - -',
   ])
   expect(text).not.toContain(new URL(url).searchParams.get('X-Amz-Signature'))
@@ -55,7 +63,8 @@ test('a log is written when its gateway stops, when its time has come, and no mo
   await enable({ TargetObjectKeyFormat: { PartitionedPrefix: { PartitionDateSource: 'EventTime' } } })
   await fixture.stop()
   await start(1, { rados: fixture.rados })
-  expect(await logs()).toEqual([expect.stringMatching(/^in\/tester\/us-east-1\/shop\/\d{4}\/\d\d\/\d\d\/[\d-]{10}-00-00-00-/)])
+  expect(await logs()).toEqual([expect.stringMatching(/^in\/[^/]+\/us-east-1\/shop\/\d{4}\/\d\d\/\d\d\/[\d-]{10}-00-00-00-/)])
+  expect((await logs())[0]?.split('/')[1]).toBe(tester.bucketOwner)
   expect((await fixture.s3.getBucketLogging({ Bucket })).LoggingEnabled?.TargetBucket).toBe('logs')
   await expect.poll(logs, { timeout: 20_000 }).toHaveLength(2)
   await fixture.s3.putBucketLogging({ Bucket, BucketLoggingStatus: {} })
@@ -65,9 +74,8 @@ test('a log is written when its gateway stops, when its time has come, and no mo
 })
 
 test("another user's bucket accepts logs for as long as its policy allows them", async () => {
-  const { s3, rgw } = fixture
   expect((await refusal(enable({ TargetBucket: 'none' }))).name).toBe('InvalidTargetBucketForLogging')
-  await rgw.store.buckets.give('logs', 'zoe')
+  const s3 = await giveLogsAway()
   expect((await refusal(enable())).name).toBe('AccessDenied')
   const Statement = {
     Effect: 'Allow',
@@ -77,11 +85,11 @@ test("another user's bucket accepts logs for as long as its policy allows them",
     Condition: { ArnLike: { 'aws:SourceArn': `arn:aws:s3:::${Bucket}` } },
   }
   await s3.putBucketPolicy({ Bucket: 'logs', Policy: JSON.stringify({ Statement }) })
-  expect((await sendSigned(fixture, 'PUT', '/logs/in/x', { anonymous: true })).status).toBe(403)
+  expect((await sendSigned(fixture, 'PUT', `/${tester.addressed('logs')}/in/x`, { anonymous: true })).status).toBe(403)
   await enable()
   expect((await flush()).status).toBe(200)
   await s3.deleteBucketPolicy({ Bucket: 'logs' })
-  expect([(await flush()).status, (await logs()).length]).toEqual([403, 1])
+  expect([(await flush()).status, (await logs(s3)).length]).toEqual([403, 1])
 })
 
 /** Flushes the log, and returns the requester, operation, key, status, error code and aclRequired of each record. */
@@ -120,23 +128,24 @@ test('every key that a request or a lifecycle rule touches has a record, and so 
   await s3.copyObject(copy)
   await refusal(s3.copyObject({ ...copy, CopySource: `${Bucket}/none` }))
   await s3.uploadPartCopy({ ...copy, PartNumber: 1, UploadId: (await s3.createMultipartUpload(copy)).UploadId })
-  for (const given of [{}, { anonymous: true }, { secret: 'wrong' }]) await sendSigned(fixture, 'GET', `/${Bucket}/a`, given)
+  for (const given of [{}, { anonymous: true }, { secret: 'wrong' }])
+    await sendSigned(fixture, 'GET', `/${tester.addressed(Bucket)}/a`, given)
   await sendSigned(fixture, 'PUT', `/${Bucket}/a`, { headers: { 'content-md5': 'wrong' } })
   await s3.putObjectAcl({ Bucket, Key: 'a', ACL: 'private' })
   await s3.deleteObjects({ Bucket, Delete: { Quiet: true, Objects: [{ Key: 'b', VersionId: 'wrong' }, { Key: 'a' }] } })
-  await rgw.store.lifecycle.process(await rgw.store.buckets.get(Bucket), Date.now() + 3 * 86_400_000)
+  await rgw.store.lifecycle.process(await rgw.store.buckets.get(tester.stored(Bucket)), Date.now() + 3 * 86_400_000)
   expect(await summary()).toEqual([
-    'tester REST.COPY.OBJECT_GET a 200 - -',
-    'tester REST.COPY.OBJECT_GET none 404 NoSuchKey -',
-    'tester REST.COPY.PART_GET a 200 - -',
-    'tester REST.GET.OBJECT a 200 - -',
+    `${tester.uid} REST.COPY.OBJECT_GET a 200 - -`,
+    `${tester.uid} REST.COPY.OBJECT_GET none 404 NoSuchKey -`,
+    `${tester.uid} REST.COPY.PART_GET a 200 - -`,
+    `${tester.uid} REST.GET.OBJECT a 200 - -`,
     '- REST.GET.OBJECT a 200 - Yes',
     '- REST.GET.OBJECT a 403 SignatureDoesNotMatch -',
-    'tester REST.PUT.OBJECT a 400 InvalidDigest -',
-    'tester REST.PUT.ACL a 200 - Yes',
-    'tester BATCH.DELETE.OBJECT b 404 NoSuchVersion -',
-    'tester BATCH.DELETE.OBJECT a 204 - -',
-    'tester REST.POST.MULTI_OBJECT_DELETE - 200 - -',
+    `${tester.uid} REST.PUT.OBJECT a 400 InvalidDigest -`,
+    `${tester.uid} REST.PUT.ACL a 200 - Yes`,
+    `${tester.uid} BATCH.DELETE.OBJECT b 404 NoSuchVersion -`,
+    `${tester.uid} BATCH.DELETE.OBJECT a 204 - -`,
+    `${tester.uid} REST.POST.MULTI_OBJECT_DELETE - 200 - -`,
     'AmazonS3 S3.TRANSITION_SIA.OBJECT cold - - -',
     'AmazonS3 S3.EXPIRE.OBJECT old - - -',
     'AmazonS3 S3.DELETE.UPLOAD old - - -',
@@ -149,15 +158,15 @@ test.each([
   ['in/2*', 'accepted'],
   ['out/*', 'AccessDenied'],
 ])("a target's policy for %s is refused at the start, or its logs arrive", async (path, outcome) => {
-  await fixture.rgw.store.buckets.give('logs', 'zoe')
+  const s3 = await giveLogsAway()
   const Statement = {
     Effect: 'Allow',
     Principal: { Service: 'logging.s3.amazonaws.com' },
     Action: 's3:PutObject',
     Resource: `arn:aws:s3:::logs/${path}`,
   }
-  await fixture.s3.putBucketPolicy({ Bucket: 'logs', Policy: JSON.stringify({ Statement }) })
-  expect([(await refusal(enable())).name, (await flush()).status, (await logs()).length]).toEqual([
+  await s3.putBucketPolicy({ Bucket: 'logs', Policy: JSON.stringify({ Statement }) })
+  expect([(await refusal(enable())).name, (await flush()).status, (await logs(s3)).length]).toEqual([
     outcome,
     200,
     outcome === 'accepted' ? 1 : 0,
@@ -180,7 +189,7 @@ test('a journal has the changes of the selected keys, and another gateway can de
   await configure(JOURNAL + filter('prefix'))
   const object = { Bucket, Key: 'in/a b' }
   await s3.putObject({ Bucket, Key: 'out', Body: 'abc' })
-  await sendSigned(fixture, 'PUT', `/${Bucket}/in/refused`, { anonymous: true })
+  await sendSigned(fixture, 'PUT', `/${tester.addressed(Bucket)}/in/refused`, { anonymous: true })
   await s3.copyObject({ ...object, CopySource: `${Bucket}/out` })
   await s3.headObject(object)
   await s3.putObjectAcl({ ...object, ACL: 'private' })
@@ -193,7 +202,12 @@ test('a journal has the changes of the selected keys, and another gateway can de
   const other = await startFixture({ rados: fixture.rados })
   const text = await flushedText(other).finally(() => other.stop())
   const abc = `in/a%20b 3 - ${ETag?.slice(1, -1)}`
-  expect(text.replace(/^tester shop \[.*?\] /gm, '').split('\n')).toEqual([
+  expect(
+    text
+      .replaceAll(`${tester.bucketOwner} ${tester.addressed(Bucket)} [`, '[')
+      .replace(/^\[.*?\] /gm, '')
+      .split('\n'),
+  ).toEqual([
     `REST.PUT.OBJECT ${abc}`,
     `REST.PUT.ACL ${abc}`,
     `REST.PUT.OBJECT_TAGGING ${abc}`,

@@ -25,6 +25,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { removeBucket } from '../../../../src/rgw/mod.ts'
 import { put, scene, uploadOf } from '../crashes.ts'
 import { type Fixture, refusal, startFixture } from '../harness.ts'
+import { tester } from '../owners/tester.ts'
 
 const DAY_MS = 86_400_000
 let fixture: Fixture
@@ -102,7 +103,7 @@ test('governance mode can be bypassed on request with permission, and compliance
   // A delete marker takes nothing away.
   expect(await remove(Bucket)).toEqual(accepted)
   expect(await refusal(fixture.s3.send(new DeleteBucketCommand({ Bucket })))).toEqual({ name: 'BucketNotEmpty', status: 409 })
-  await expect(removeBucket(fixture.rgw.store, Bucket, { purge: true })).rejects.toMatchObject({ code: 'EACCES' })
+  await expect(removeBucket(fixture.rgw.store, tester.stored(Bucket), { purge: true })).rejects.toMatchObject({ code: 'EACCES' })
   expect((await fixture.s3.send(new HeadObjectCommand({ Bucket, Key: 'k', VersionId: kept }))).ObjectLockMode).toBe('COMPLIANCE')
 })
 

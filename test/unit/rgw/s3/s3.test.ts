@@ -43,6 +43,7 @@ import { getSignedUrl } from '@aws-sdk/s3-request-presigner'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { combineChecksums, startChecksum } from '../../../../src/rgw/common/checksum/mod.ts'
 import { type Fixture, refusal, startFixture } from '../harness.ts'
+import { tester, testIf } from '../owners/tester.ts'
 
 let fixture: Fixture
 let Bucket: string
@@ -68,7 +69,7 @@ async function get(Key: string, more: Partial<GetObjectCommandInput> = {}) {
 const bytes = async (Key: string, more: Partial<GetObjectCommandInput> = {}): Promise<Buffer> => (await get(Key, more)).data
 
 describe('buckets', () => {
-  test('are created, found, listed and deleted', async () => {
+  testIf(!tester.isGuest)('are created, found, listed and deleted', async () => {
     const { s3 } = fixture
     expect((await s3.send(new ListBucketsCommand({}))).Buckets?.map(({ Name }) => Name)).toContain(Bucket)
     const pages: (string | undefined)[][] = []
@@ -92,6 +93,11 @@ describe('buckets', () => {
     await put('k', 'again')
     expect((await bytes('k')).toString()).toBe('again')
   })
+  testIf(tester.isGuest)('of another account are not listed or created again, but can be deleted', async () => {
+    const { s3 } = fixture
+    expect([(await s3.listBuckets()).Buckets ?? [], (await refusal(s3.createBucket({ Bucket }))).name]).toEqual([[], 'BucketAlreadyExists'])
+    await s3.deleteBucket({ Bucket })
+  })
   test('are in the region where their client asked for them', async () => {
     const create = (client: S3Client, name: string, LocationConstraint?: string) =>
       client.send(
@@ -108,7 +114,10 @@ describe('buckets', () => {
     await create(away, name, 'eu-west-1')
     expect((await s3.send(new GetBucketLocationCommand({ Bucket: name }))).LocationConstraint).toBe('eu-west-1')
     expect((await s3.send(new HeadBucketCommand({ Bucket: name }))).BucketRegion).toBe('eu-west-1')
-    expect(await refusal(create(away, name, 'eu-west-1'))).toEqual({ name: 'BucketAlreadyOwnedByYou', status: 409 })
+    expect(await refusal(create(away, name, 'eu-west-1'))).toEqual({
+      name: tester.isGuest ? 'BucketAlreadyExists' : 'BucketAlreadyOwnedByYou',
+      status: 409,
+    })
     await create(s3, `${Bucket}-south`, 'ap-south-1')
     expect((await refusal(create(away, `${Bucket}-other`, 'ap-south-1'))).name).toBe('IllegalLocationConstraintException')
   })
@@ -124,14 +133,14 @@ describe('buckets', () => {
     const { s3 } = fixture
     expect((await s3.send(new GetBucketVersioningCommand({ Bucket }))).Status).toBeUndefined()
     const acl = await s3.send(new GetBucketAclCommand({ Bucket }))
-    expect(acl.Owner?.ID).toBe('tester')
-    expect(acl.Grants).toMatchObject([{ Permission: 'FULL_CONTROL', Grantee: { ID: 'tester', Type: 'CanonicalUser' } }])
+    expect(acl.Owner?.ID).toBe(tester.bucketOwner)
+    expect(acl.Grants).toMatchObject([{ Permission: 'FULL_CONTROL', Grantee: { ID: tester.bucketOwner, Type: 'CanonicalUser' } }])
     await put('k', 'v')
     expect((await s3.send(new GetObjectAclCommand({ Bucket, Key: 'k' }))).Grants).toHaveLength(1)
     await s3.send(new PutBucketAclCommand({ Bucket, AccessControlPolicy: { Owner: acl.Owner, Grants: acl.Grants } }))
     const [listed] = (await s3.send(new ListObjectsV2Command({ Bucket }))).Contents ?? []
     expect(listed?.LastModified).toEqual((await s3.send(new HeadObjectCommand({ Bucket, Key: 'k' }))).LastModified)
-    expect((await refusal(s3.send(new GetBucketPolicyCommand({ Bucket })))).name).toBe('NoSuchBucketPolicy')
+    expect((await refusal(s3.send(new GetBucketPolicyCommand({ Bucket })))).name).toBe(tester.isGuest ? 'accepted' : 'NoSuchBucketPolicy')
     expect((await refusal(s3.send(new GetBucketCorsCommand({ Bucket })))).name).toBe('NoSuchCORSConfiguration')
     expect((await refusal(s3.send(new GetBucketLifecycleConfigurationCommand({ Bucket })))).name).toBe('NoSuchLifecycleConfiguration')
     expect((await refusal(s3.send(new GetBucketEncryptionCommand({ Bucket })))).name).toBe('ServerSideEncryptionConfigurationNotFoundError')
@@ -139,7 +148,8 @@ describe('buckets', () => {
   })
   test('belong to their owner, and admins may use them all', async () => {
     const { users } = fixture.rgw
-    const mallory = (await users.create({ uid: `mallory-${buckets}`, displayName: 'M' })).keys[0] as {
+    const uid = tester.neighbour(`mallory-${buckets}`)
+    const mallory = (await users.create({ uid, displayName: 'M' })).keys[0] as {
       accessKey: string
       secretKey: string
     }
@@ -151,21 +161,21 @@ describe('buckets', () => {
     expect(await refusal(other.send(new DeleteBucketCommand({ Bucket })))).toEqual(denied)
     expect(await refusal(other.send(new CreateBucketCommand({ Bucket })))).toEqual({ name: 'BucketAlreadyExists', status: 409 })
     expect((await other.send(new ListBucketsCommand({}))).Buckets ?? []).toEqual([])
-    await users.modify(`mallory-${buckets}`, { admin: true })
+    await users.modify(uid, { admin: true })
     expect(await (await other.send(new GetObjectCommand({ Bucket, Key: 'k' }))).Body?.transformToString()).toBe('v')
-    await users.modify(`mallory-${buckets}`, { suspended: true })
+    await users.modify(uid, { suspended: true })
     expect(await refusal(other.send(new GetObjectCommand({ Bucket, Key: 'k' })))).toEqual(denied)
     const CopySource = `${Bucket}/k`
     for (const [ExpectedBucketOwner, ExpectedSourceBucketOwner, expected] of [
-      ['tester', 'tester', 'accepted'],
-      ['000000000042', 'tester', 'AccessDenied'],
-      ['tester', '000000000042', 'AccessDenied'],
+      [tester.bucketOwner, tester.bucketOwner, 'accepted'],
+      ['000000000042', tester.bucketOwner, 'AccessDenied'],
+      [tester.bucketOwner, '000000000042', 'AccessDenied'],
     ]) {
       const owners = { ExpectedBucketOwner, ExpectedSourceBucketOwner }
       expect((await refusal(fixture.s3.send(new CopyObjectCommand({ Bucket, Key: 'c', CopySource, ...owners })))).name).toBe(expected)
     }
     expect((await refusal(put('k', 'x', { ExpectedBucketOwner: 'mallory' }))).name).toBe('AccessDenied')
-    expect((await bytes('k', { ExpectedBucketOwner: 'tester' })).toString()).toBe('v')
+    expect((await bytes('k', { ExpectedBucketOwner: tester.bucketOwner })).toString()).toBe('v')
   })
 })
 

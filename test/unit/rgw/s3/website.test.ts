@@ -2,11 +2,13 @@
 import type { WebsiteConfiguration } from '@aws-sdk/client-s3'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { type Fixture, refusal, startFixture } from '../harness.ts'
+import { tester, testIf } from '../owners/tester.ts'
 import { sendSigned } from '../wire.ts'
 
 const Bucket = 'my.site'
 const host = `${Bucket}.s3-website.localhost`
 const IndexDocument = { Suffix: 'index.html' }
+const isServed = tester.tenant === ''
 let fixture: Fixture
 beforeAll(async () => {
   fixture = await startFixture()
@@ -23,7 +25,7 @@ async function visit(path: string, more = {}, method = 'GET'): Promise<string> {
   return `${status} ${headers['location'] ?? body}`
 }
 
-test('folders have index pages, whatever the query and the region in the host', async () => {
+testIf(isServed)('folders have index pages, whatever the query and the region in the host', async () => {
   await set({ IndexDocument })
   expect(await fixture.s3.getBucketWebsite({ Bucket })).toMatchObject({ IndexDocument })
   expect(await visit('/?acl&versionId=7')).toBe('200 index.html')
@@ -32,7 +34,7 @@ test('folders have index pages, whatever the query and the region in the host', 
   expect(await visit('/', { headers: { range: 'bytes=0-4' } })).toBe('206 index')
 })
 
-test('what is private stays so, and errors are pages in which a key stays text', async () => {
+testIf(isServed)('what is private stays so, and errors are pages in which a key stays text', async () => {
   await set({ IndexDocument, ErrorDocument: { Key: 'private/index.html' } })
   expect(await visit('/private/')).toMatch(/^403 <html>.*Code: AccessDenied/s)
   expect(await visit('/private')).toMatch(/^404 <html>/)
@@ -44,7 +46,7 @@ test('what is private stays so, and errors are pages in which a key stays text',
   expect(await visit('/')).toMatch(/^404 .*NoSuchWebsiteConfiguration/s)
 })
 
-test('objects, rules and whole sites send visitors elsewhere', async () => {
+testIf(isServed)('objects, rules and whole sites send visitors elsewhere', async () => {
   const { s3 } = fixture
   await set({
     IndexDocument,
@@ -63,6 +65,13 @@ test('objects, rules and whole sites send visitors elsewhere', async () => {
   expect(await visit('/none')).toBe('307 http://app.test/#!/lost')
   await set({ RedirectAllRequestsTo: { HostName: 'other.test', Protocol: 'https' } })
   expect(await visit('/x/y')).toBe('301 https://other.test/x/y')
+})
+
+testIf(!isServed)("a tenant's bucket keeps its configuration, but no website address names it", async () => {
+  await set({ IndexDocument })
+  expect(await fixture.s3.getBucketWebsite({ Bucket })).toMatchObject({ IndexDocument })
+  expect(await visit('/')).toMatch(/^404 .*NoSuchBucket/s)
+  expect(await visit(`/${tester.addressed(Bucket)}/index.html`, { host: 'localhost' })).toBe('200 index.html')
 })
 
 test.each<[WebsiteConfiguration, string]>([

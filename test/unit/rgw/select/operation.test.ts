@@ -6,6 +6,7 @@ import { describe, expect, test } from 'vitest'
 import { silentLogger } from '../../../../src/base/mod.ts'
 import { createNodeEnv } from '../../../../src/env/node/mod.ts'
 import { select } from '../../../../src/rgw/api/s3/select/mod.ts'
+import { tester } from '../owners/tester.ts'
 import { sendSigned } from '../wire.ts'
 import { ALL, rowsOf, Tables } from './harness.ts'
 
@@ -18,14 +19,14 @@ const documentOf = (sql: string, { input = '', output = '', more = '' } = {}): s
   </SelectRequest>`
 
 test('only those may ask who may read the object', async () => {
-  const { keys } = await tables.fixture.rgw.users.create({ uid: 'guest', displayName: 'Guest' })
+  const { keys } = await tables.fixture.rgw.users.create({ uid: tester.neighbour('guest'), displayName: 'Guest' })
   const guest = tables.fixture.client({ credentials: { accessKeyId: keys[0]?.accessKey ?? '', secretAccessKey: keys[0]?.secretKey ?? '' } })
   await tables.put('private')
   expect(await tables.ask(ALL, {}, guest)).toBe('403 AccessDenied')
   expect(await tables.ask(ALL, { Key: 'absent' }, guest)).toBe('403 AccessDenied')
   expect(await tables.ask(ALL, { Key: 'absent' })).toBe('404 NoSuchKey')
   expect(await tables.ask(ALL, { ExpectedBucketOwner: 'guest' })).toBe('403 AccessDenied')
-  await tables.put('shared', { GrantRead: 'id=guest' })
+  await tables.put('shared', { GrantRead: `id=${tester.neighbour('guest')}` })
   expect(await tables.ask(ALL, {}, guest)).toBe('shared\n')
 })
 

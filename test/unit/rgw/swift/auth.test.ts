@@ -5,7 +5,8 @@ import { callerOfToken } from '../../../../src/rgw/api/swift/tokens.ts'
 import { removeSubuser } from '../../../../src/rgw/mod.ts'
 import { commandLine } from '../command-line.ts'
 import { openTestStore } from '../harness.ts'
-import { ACCOUNT, status, swiftGateway, text } from './harness.ts'
+import { tester, testIf } from '../owners/tester.ts'
+import { account, status, swiftGateway, text } from './harness.ts'
 
 const { fixture, nobody, owner, reader, writer, s3, signUp, fill, setPolicy } = swiftGateway()
 
@@ -28,12 +29,13 @@ test('commands make, replace and remove Swift keys', async () => {
 
 test.each(['/auth', '/auth/1.0', '/auth/v1.0'])('%s answers the right key alone', async (path) => {
   const signIn = (user: string, key: string) => nobody(`GET ${path}`, { 'x-storage-user': user, 'x-storage-pass': key })
-  expect(await signIn('tester:owner', 'secret')).toMatchObject({
+  expect(await signIn(`${tester.uid}:owner`, 'secret')).toMatchObject({
     status: 204,
-    headers: { 'x-storage-url': fixture().rgw.endpoint + ACCOUNT },
+    headers: { 'x-storage-url': fixture().rgw.endpoint + account().replace('$', '%24') },
   })
-  expect(await status(signIn('tester:owner', 'other'))).toBe(401)
-  for (const user of ['tester', 'tester:none', 'tester/buckets:owner', ':']) expect(await status(signIn(user, 'secret'))).toBe(401)
+  expect(await status(signIn(`${tester.uid}:owner`, 'other'))).toBe(401)
+  for (const user of [tester.uid, `${tester.uid}:none`, `${tester.uid}/buckets:owner`, ':'])
+    expect(await status(signIn(user, 'secret'))).toBe(401)
 })
 
 test('a token holds on every gateway, for a day, while its user is enabled and its key the same', async () => {
@@ -51,7 +53,8 @@ test('a token holds on every gateway, for a day, while its user is enabled and i
   expect(await status(nobody('HEAD /swift/v1', header))).toBe(401)
 })
 
-test('buckets named swift, auth and info work for S3 clients, signed or not', async () => {
+// Unsigned requests reach no tenant's bucket by these names, so they stay Swift requests.
+testIf(tester.tenant === '')('buckets named swift, auth and info work for S3 clients, signed or not', async () => {
   expect(JSON.parse(await text(nobody('GET /info')))).toMatchObject({ slo: { max_manifest_segments: 1000 } })
   expect(await status(nobody('HEAD /info'))).toBe(404)
   await fill('open', { a: 'of Swift' }, { 'x-container-read': '.r:*' })
@@ -65,19 +68,27 @@ test('buckets named swift, auth and info work for S3 clients, signed or not', as
   expect([await text(owner('GET /swift/v1/open/a')), await text(nobody('GET open/a'))]).toEqual(['of Swift', 'of Swift'])
 })
 
-function signed(method: string, path: string, key: string, { digest = 'sha256', expires = 4e9, root = ACCOUNT } = {}): string {
+testIf(tester.tenant !== '')("a tenant's buckets named swift, auth and info leave Swift's paths alone", async () => {
+  await fill('open', { a: 'of Swift' }, { 'x-container-read': '.r:*' })
+  for (const bucket of ['swift', 'auth', 'info']) await s3(`PUT ${bucket}`, { 'x-amz-acl': 'public-read' })
+  await s3('PUT swift/info', {}, 'of S3')
+  expect([await text(s3('GET swift/info')), await text(nobody('GET open/a'))]).toEqual(['of S3', 'of Swift'])
+  expect(await text(nobody('GET /info'))).toContain('max_manifest_segments')
+})
+
+function signed(method: string, path: string, key: string, { digest = 'sha256', expires = 4e9, root = account() } = {}): string {
   const mac = createHmac(digest, key).update(`${method}\n${expires}\n${root}/${path}`)
   return `temp_url_sig=${digest === 'sha512' ? `sha512:${mac.digest('base64url')}` : mac.digest('hex')}&temp_url_expires=${expires}`
 }
 
-test('a TempURL allows its method on its object or prefix, until its time', async () => {
+testIf(!tester.isGuest)('a TempURL allows its method on its object or prefix, until its time', async () => {
   await fill('temp', { 'p/a': 'A', b: 'B' }, { 'x-container-meta-temp-url-key-2': 'two' })
   await owner('POST', { 'x-account-meta-temp-url-key': 'one' })
   for (const key of ['one', 'two'])
     for (const digest of ['sha1', 'sha256', 'sha512'])
       expect(await text(nobody(`GET temp/b?${signed('GET', 'temp/b', key, { digest })}`))).toBe('B')
   const get = signed('GET', 'temp/b', 'one')
-  const below = `${signed('GET', 'temp/p/', 'one', { root: 'prefix:/v1/AUTH_tester' })}&temp_url_prefix=p/`
+  const below = `${signed('GET', 'temp/p/', 'one', { root: `prefix:/v1/AUTH_${tester.uid}` })}&temp_url_prefix=p/`
   for (const line of [`HEAD temp/b?${get}`, `GET temp/p/a?${below}`, `GET temp/b?${get.replace(/\d+$/, '2096-10-02T07:06:40Z')}`])
     expect(await status(nobody(line)), line).toBe(200)
   const wrong = [below, `${get}0`, signed('GET', 'temp/b', 'other'), signed('GET', 'temp/b', 'one', { expires: 1000 })]
@@ -91,21 +102,29 @@ test('a TempURL allows its method on its object or prefix, until its time', asyn
   expect(headers['content-disposition']).toBe(`attachment; filename="a%22%0D%0Ab"; filename*=UTF-8''a%22%0D%0Ab`)
 })
 
-test('a TempURL gives no right that the setter of its key lacks, and none beyond its container', async () => {
+testIf(!tester.isGuest)('a TempURL gives no right that the setter of its key lacks, and none beyond its container', async () => {
   await fill('keyed', { a: 'A', b: 'B' })
   await fill('apart', { a: 'A' })
   await owner('PUT keyed/large', { 'x-object-manifest': 'apart/a' })
   const key = { 'x-container-meta-temp-url-key': 'k' }
   expect(await status(writer('POST keyed', key))).toBe(403)
   expect(await status(writer('POST', { 'x-account-meta-temp-url-key': 'k' }))).toBe(403)
-  const setter = await signUp('tester', 'setter')
+  const setter = await signUp(tester.uid, 'setter')
   await nobody('POST keyed', { ...setter, ...key })
   expect((await nobody('HEAD keyed', setter)).headers).toMatchObject(key)
   expect((await reader('HEAD keyed')).headers).not.toMatchObject(key)
-  const Principal = { AWS: 'arn:aws:iam:::user/tester:setter' }
+  const Principal = { AWS: `arn:aws:iam:::user/${tester.uid}:setter` }
   await setPolicy('keyed', { Effect: 'Deny', Principal, Action: 's3:GetObject', Resource: 'arn:aws:s3:::keyed/b' })
   const get = (path: string): Promise<number> => status(nobody(`GET ${path}?${signed('GET', path, 'k')}`))
   expect(await Promise.all(['keyed/a', 'keyed/b', 'keyed/large', 'apart/a'].map(get))).toEqual([200, 403, 403, 401])
-  await removeSubuser(fixture().rgw.store, 'tester', 'setter')
+  await removeSubuser(fixture().rgw.store, tester.uid, 'setter')
   expect(await get('keyed/a')).toBe(401)
+})
+
+testIf(tester.isGuest)("a guest has no TempURL key for its host's containers", async () => {
+  await fill('hosted', { a: 'A' })
+  expect(await status(owner('POST hosted', { 'x-container-meta-temp-url-key': 'k' }))).toBe(403)
+  expect(await status(owner('POST', { 'x-account-meta-temp-url-key': 'k' }))).toBe(204)
+  for (const root of [account(), `/swift/v1/AUTH_${tester.bucketOwner}`])
+    expect(await status(nobody(`GET ${root}/hosted/a?${signed('GET', 'hosted/a', 'k', { root })}`))).toBe(401)
 })

@@ -1,5 +1,6 @@
 // Swift's accounts and containers: listings, metadata, deletion, and what is refused.
 import { beforeAll, expect, test } from 'vitest'
+import { tester, testIf } from '../owners/tester.ts'
 import { md5, status, swiftGateway, text } from './harness.ts'
 
 const { owner, bob, nobody, s3, fill } = swiftGateway()
@@ -22,8 +23,9 @@ test.each([
   ['list?reverse=on&marker=d/3&end_marker=b/', 'b/c/2 b/1'],
   ['list?versions=true&limit=1', 'a.txt'],
   ['list?limit=0', ''],
-  ['?prefix=list&delimiter=-', 'list list-'],
-  ['?prefix=list&marker=list&reverse=no&limit=1', 'list-a'],
+  // An account lists only the containers that it owns.
+  ['?prefix=list&delimiter=-', tester.isGuest ? '' : 'list list-'],
+  ['?prefix=list&marker=list&reverse=no&limit=1', tester.isGuest ? '' : 'list-a'],
 ])('GET %s lists %s', async (path, names) => {
   expect((await text(owner(`GET ${path}`))).trim().replaceAll('\n', ' ')).toBe(names)
 })
@@ -37,10 +39,13 @@ test('listings come as JSON and XML, with counts', async () => {
   ])
   expect(headers).toMatchObject({ 'x-container-object-count': '6', 'x-container-bytes-used': '5' })
   expect(await text(owner('GET list-a?format=xml&delimiter=/'))).toContain('<subdir name="&lt;&quot;&amp;/"><name>&lt;&quot;&amp;/</name>')
-  expect(await text(owner('GET ?format=xml'))).toContain('<container><name>list</name><count>6</count><bytes>5</bytes>')
-  expect((await owner('HEAD')).headers).toMatchObject({ 'x-account-container-count': '3', 'x-account-object-count': '7' })
   expect([await status(owner('GET list-b')), await text(owner('GET list-b?format=json'))]).toEqual([204, '[]'])
   expect([await status(owner('GET list?limit=10001')), await status(owner('GET list', { accept: 'image/png' }))]).toEqual([412, 406])
+})
+
+testIf(!tester.isGuest)("an account's listing has counts", async () => {
+  expect(await text(owner('GET ?format=xml'))).toContain('<container><name>list</name><count>6</count><bytes>5</bytes>')
+  expect((await owner('HEAD')).headers).toMatchObject({ 'x-account-container-count': '3', 'x-account-object-count': '7' })
 })
 
 test.each([
@@ -61,13 +66,14 @@ test('a container is a bucket, even with a name that S3 would not give', async (
   const answers = []
   for (const line of ['PUT My_Box', 'DELETE My_Box', 'DELETE My_Box/a', 'DELETE My_Box/a', 'DELETE My_Box', 'POST My_Box', 'PATCH list'])
     answers.push(await status(owner(line)))
-  expect(answers).toEqual([202, 409, 204, 404, 204, 404, 405])
+  expect(answers).toEqual([tester.isGuest ? 409 : 202, 409, 204, 404, 204, 404, 405])
   for (const name of ['a%00', 'x'.repeat(256), '..', `list/${'x'.repeat(1025)}`]) expect(await status(owner(`PUT ${name}`))).toBe(400)
 })
 
 test('a bulk deletion tells what has become of its paths', async () => {
   await fill('bulk', { 'a b': '', c: '' })
-  const remove = (paths: string, client = owner) => client('POST ?bulk-delete', { accept: 'application/json' }, paths)
+  const remove = (paths: string, client = owner) =>
+    client(`POST /swift/v1/AUTH_${tester.bucketOwner}?bulk-delete`, { accept: 'application/json' }, paths)
   expect(JSON.parse(await text(remove('bulk/c', bob))).Errors).toEqual([['bulk/c', '403 Forbidden']])
   expect(await status(remove('bulk/c\n'.repeat(1001)))).toBe(413)
   expect(JSON.parse(await text(remove('bulk\n/bulk/a%20b\r\n\nbulk/c\nbulk/none\nbulk/%ff\nlist')))).toMatchObject({

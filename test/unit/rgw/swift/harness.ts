@@ -3,9 +3,11 @@ import { hash } from 'node:crypto'
 import { afterAll, beforeAll, expect } from 'vitest'
 import { type RgwOptions, setSubuser } from '../../../../src/rgw/mod.ts'
 import { type Fixture, startFixture } from '../harness.ts'
+import { tester } from '../owners/tester.ts'
 import { type Reply, sendSigned } from '../wire.ts'
 
-export const ACCOUNT = '/swift/v1/AUTH_tester'
+export const account = (): string => `/swift/v1/AUTH_${tester.uid}`
+export const bobId = (): string => tester.neighbour('bob')
 export const PUT_MAX = 1 << 20
 export const md5 = (text: string): string => hash('md5', text)
 
@@ -16,11 +18,18 @@ export type Client = (line: string, headers?: Headers, body?: string) => Promise
 export const status = async (reply: Promise<Reply>): Promise<number> => (await reply).status
 export const text = async (reply: Promise<Reply>): Promise<string> => (await reply).body
 
+/** A guest uses its own account to list and create containers, and its host's account for everything else. */
+function absolute(method: string, path: string): string {
+  if (path.startsWith('/')) return path
+  const isOwn = !tester.isGuest || /^(\?|$)/.test(path) || (method === 'PUT' && !path.includes('/'))
+  return `${isOwn ? account() : `/swift/v1/AUTH_${tester.bucketOwner}`}/${path}`
+}
+
 export function swiftGateway(rgw: Partial<RgwOptions> = {}) {
   let fixture: Fixture
   const nobody: Client = (line, headers, body) => {
     const [method = '', path = ''] = line.split(' ')
-    return sendSigned(fixture, method, path.startsWith('/') ? path : `${ACCOUNT}/${path}`, { anonymous: true, headers, body })
+    return sendSigned(fixture, method, absolute(method, path), { anonymous: true, headers, body })
   }
   const tokens = new Map<string, Headers>()
   /** Makes a subuser whose key is 'secret'. @returns the header with its token. */
@@ -37,11 +46,11 @@ export function swiftGateway(rgw: Partial<RgwOptions> = {}) {
       nobody(line, { ...tokens.get(name), ...headers }, body)
   beforeAll(async () => {
     fixture = await startFixture({ rgw, options: { rgw_obj_stripe_size_bytes: 64 << 10, rgw_max_put_size_bytes: PUT_MAX } })
-    await fixture.rgw.users.create({ uid: 'bob', displayName: 'Bob' })
-    await signUp('tester', 'owner')
-    await signUp('tester', 'reader', 'read')
-    await signUp('tester', 'writer', 'write')
-    await signUp('bob', 'guest')
+    await fixture.rgw.users.create({ uid: bobId(), displayName: 'Bob' })
+    await signUp(tester.uid, 'owner')
+    await signUp(tester.uid, 'reader', 'read')
+    await signUp(tester.uid, 'writer', 'write')
+    await signUp(bobId(), 'guest')
   })
   afterAll(() => fixture.stop())
   const owner = as('owner')

@@ -1,6 +1,7 @@
 // S3's rules hold for Swift: ACLs, policies, the public access block, versions, locks, encryption and events.
 import { expect, test } from 'vitest'
-import { status, swiftGateway, text } from './harness.ts'
+import { tester } from '../owners/tester.ts'
+import { bobId, status, swiftGateway, text } from './harness.ts'
 
 const events: string[] = []
 const { nobody, owner, reader, bob, s3, fill, setPolicy } = swiftGateway({
@@ -29,7 +30,7 @@ test('neither a copy nor a manifest reads what its maker may not', async () => {
 })
 
 test('container ACLs let in whom they name, until an ACL of S3 replaces them', async () => {
-  const acl = { 'x-container-read': '.r:*,bob', 'x-container-write': 'bob' }
+  const acl = { 'x-container-read': `.r:*,${bobId()}`, 'x-container-write': bobId() }
   await fill('shared', {}, acl)
   expect((await owner('HEAD shared')).headers).toMatchObject(acl)
   await bob('PUT shared/b', {}, 'B')
@@ -40,16 +41,20 @@ test('container ACLs let in whom they name, until an ACL of S3 replaces them', a
   await owner('POST shared', { 'x-container-read': '.r:*, .rlistings', 'x-remove-container-write': 'x' })
   expect([await status(nobody('GET shared')), await status(bob('PUT shared/c'))]).toEqual([200, 403])
   await s3('PUT shared?acl', { 'x-amz-acl': 'private' })
-  expect([await status(nobody('GET shared/b')), await text(owner('GET shared/b'))]).toEqual([401, 'B'])
+  // The host's policy does not open Bob's object to a guest.
+  expect([await status(nobody('GET shared/b')), await text(owner('GET shared/b'))]).toEqual([
+    401,
+    tester.isGuest ? expect.stringContaining('Denied') : 'B',
+  ])
   const set = (value: string): Promise<number> => status(owner('POST shared', { 'x-container-read': value }))
-  expect(await Promise.all(['.r:*,.r:-a.test', 'unknown', 'bob:guest', '.rlistings'].map(set))).toEqual([501, 400, 400, 400])
+  expect(await Promise.all(['.r:*,.r:-a.test', 'unknown', `${bobId()}:guest`, '.rlistings'].map(set))).toEqual([501, 400, 400, 400])
 })
 
 test('full control of a bucket opens none of its objects, and X-Container-Read none that its owner cannot read', async () => {
   await fill('held', { a: 'A' })
-  await s3('PUT held?acl', { 'x-amz-grant-full-control': 'id=bob,id=tester' })
-  expect([await status(bob('POST held', { 'x-container-read': 'bob' })), await status(bob('GET held/a'))]).toEqual([403, 403])
-  await s3('PUT held/b', { 'x-amz-grant-read': 'id=bob' })
+  await s3('PUT held?acl', { 'x-amz-grant-full-control': `id=${bobId()},id=${tester.ownId}` })
+  expect([await status(bob('POST held', { 'x-container-read': bobId() })), await status(bob('GET held/a'))]).toEqual([403, 403])
+  await s3('PUT held/b', { 'x-amz-grant-read': `id=${bobId()}` })
   await owner('POST held', { 'x-container-read': '.r:*' })
   expect([await status(nobody('GET held/a')), await status(nobody('GET held/b'))]).toEqual([200, 401])
 })
@@ -58,9 +63,9 @@ test('the public access block and Object Ownership hold for container ACLs', asy
   await fill('blocked', { a: 'A' }, { 'x-container-read': '.r:*' })
   const blocks = '<BlockPublicAcls>true</BlockPublicAcls><IgnorePublicAcls>true</IgnorePublicAcls>'
   await s3('PUT blocked?publicAccessBlock', {}, `<PublicAccessBlockConfiguration>${blocks}</PublicAccessBlockConfiguration>`)
-  expect([await status(nobody('GET blocked/a')), await status(owner('PUT blocked', { 'x-container-write': '*' }))]).toEqual([401, 403])
+  expect([await status(nobody('GET blocked/a')), await status(owner('POST blocked', { 'x-container-write': '*' }))]).toEqual([401, 403])
   await s3('PUT enforced', { 'x-amz-object-ownership': 'BucketOwnerEnforced' })
-  expect(await status(owner('POST enforced', { 'x-container-read': 'bob' }))).toBe(400)
+  expect(await status(owner('POST enforced', { 'x-container-read': bobId() }))).toBe(400)
 })
 
 test('policies deny the owner, and see the prefix that is really listed', async () => {

@@ -1,11 +1,12 @@
 // A differential test: under each guard of a bucket, a Swift request is allowed exactly when the same user's S3 request is.
 import { beforeAll, expect, test } from 'vitest'
+import { tester } from '../owners/tester.ts'
 import { type Reply, sendSigned } from '../wire.ts'
-import { ACCOUNT, status, swiftGateway } from './harness.ts'
+import { account, bobId, status, swiftGateway } from './harness.ts'
 
 const { fixture, nobody, owner, reader, writer, bob, s3, fill, setPolicy } = swiftGateway()
 const BOB = { accessKey: 'BOBKEY', secretKey: 'secret' }
-beforeAll(async () => void (await fixture().rgw.users.addKey('bob', BOB)))
+beforeAll(async () => void (await fixture().rgw.users.addKey(bobId(), BOB)))
 
 type Headers = Record<string, string>
 type Request = readonly [line: string, headers?: Headers]
@@ -67,12 +68,13 @@ test.each(Object.entries(guards))('with %s', async (_name, guard) => {
       const bucket = `guarded-${buckets++}`
       await fill(bucket, { a: 'A', c: 'C' })
       await guard(bucket)
-      for (const [name, requests] of Object.entries(operations)) {
-        const [line, headers] = JSON.parse(JSON.stringify(requests[api]).replaceAll('B', bucket)) as Request
+      for (const [operation, requests] of Object.entries(operations)) {
+        const name = api === 's3' && who === 'anonymous' ? tester.addressed(bucket) : bucket
+        const [line, headers] = JSON.parse(JSON.stringify(requests[api]).replaceAll('B', name)) as Request
         const [method = '', path] = line.split(' ')
         const reply =
           api === 'swift' ? principal.swift(line, headers) : sendSigned(fixture(), method, `/${path}`, { ...principal.s3, headers })
-        allowed[api]![name] = (await status(reply)) < 300
+        allowed[api]![operation] = (await status(reply)) < 300
       }
     }
     expect(allowed['swift'], who).toEqual(allowed['s3'])
@@ -83,12 +85,12 @@ test('a public read ACL opens all objects as a policy does, and BlockPublicPolic
   await fill('no-public-policy')
   await block('no-public-policy', 'BlockPublicPolicy')
   const set = (value: string): Promise<number> => status(owner('POST no-public-policy', { 'x-container-read': value }))
-  expect([await set('.r:*'), await set('*:*'), await set('bob')]).toEqual([403, 403, 204])
+  expect([await set('.r:*'), await set('*:*'), await set(bobId())]).toEqual([403, 403, 204])
 })
 
 test('a subuser that may only write cannot open existing objects to readers', async () => {
   await fill('drop-box', { a: 'A' })
-  await fixture().rgw.users.addKey('tester', { accessKey: 'WRITERKEY', secretKey: 'secret', subuser: 'writer' })
+  await fixture().rgw.users.addKey(tester.uid, { accessKey: 'WRITERKEY', secretKey: 'secret', subuser: 'writer' })
   const send = (method: string, path: string, headers: Headers = {}, body?: string): Promise<number> =>
     status(sendSigned(fixture(), method, `/drop-box${path}`, { accessKey: 'WRITERKEY', secret: 'secret', headers, body }))
   const open = { 'x-amz-acl': 'public-read' }
@@ -105,7 +107,7 @@ test('a subuser that may only write cannot open existing objects to readers', as
 
 test('a caller who may not write is refused before a manifest or a bulk deletion is read', async () => {
   await fill('unread')
-  for (const line of ['PUT unread/a?multipart-manifest=put', `POST ${ACCOUNT}?bulk-delete`]) {
+  for (const line of ['PUT unread/a?multipart-manifest=put', `POST ${account()}?bulk-delete`]) {
     // The body never comes.
     const headers = { 'content-length': '1000', expect: '100-continue' }
     expect([await status(nobody(line, headers)), await status(reader(line, headers))], line).toEqual([401, 403])
@@ -116,7 +118,7 @@ test('without CORS rules, a page of another origin reads only what it has creden
   await fill('pages', { a: 'A' }, { 'x-container-read': '.r:*,.rlistings' })
   const origin = { origin: 'https://example.org' }
   const isShared = async (reply: Promise<Reply>): Promise<boolean> => 'access-control-allow-origin' in (await reply).headers
-  for (const line of ['GET pages/a', 'HEAD pages/a', 'GET pages', 'GET pages/absent', 'GET absent', `GET ${ACCOUNT}`]) {
+  for (const line of ['GET pages/a', 'HEAD pages/a', 'GET pages', 'GET pages/absent', 'GET absent', `GET ${account()}`]) {
     const [method = '', path] = line.split(' ')
     const ask = (names: string) =>
       nobody(`OPTIONS ${path}`, { ...origin, 'access-control-request-method': method, 'access-control-request-headers': names })
@@ -130,7 +132,7 @@ test('without CORS rules, a page of another origin reads only what it has creden
 test('a Deny on the ACL of a new bucket applies to a new container', async () => {
   const Condition = { StringEquals: { 's3:x-amz-acl': 'public-read' } }
   const value = JSON.stringify({ Statement: { Effect: 'Deny', Action: 's3:CreateBucket', Resource: 'arn:aws:s3:::new-*', Condition } })
-  await fixture().rgw.users.update('tester', (user) => ({ ...user, policies: [{ name: 'private', value }] }))
+  await fixture().rgw.users.update(tester.uid, (user) => ({ ...user, policies: [...user.policies, { name: 'private', value }] }))
   expect(await status(owner('PUT new-public', { 'x-container-read': '.r:*' }))).toBe(403)
-  expect(await status(owner('PUT new-shared', { 'x-container-read': 'bob' }))).toBe(201)
+  expect(await status(owner('PUT new-shared', { 'x-container-read': bobId() }))).toBe(201)
 })

@@ -1,7 +1,8 @@
 // Swift's object expiry, its three kinds of versioning, and headers that clients repeat.
 import { expect, test } from 'vitest'
 import { createNodeEnv } from '../../../../src/env/node/mod.ts'
-import { status, swiftGateway, text } from './harness.ts'
+import { tester } from '../owners/tester.ts'
+import { bobId, status, swiftGateway, text } from './harness.ts'
 
 const env = createNodeEnv()
 /** The clock stands still unless a test moves it, so all versions have the same time. */
@@ -110,7 +111,7 @@ test('with X-History-Location, a deletion is archived too', async () => {
 
 test('an archive gives no access that the caller lacks, and conflicting settings are refused', async () => {
   await fill('shared-old')
-  await fill('shared', { a: 'one' }, { 'x-versions-location': 'shared-old', 'x-container-write': 'bob', 'x-container-read': 'bob' })
+  await fill('shared', { a: 'one' }, { 'x-versions-location': 'shared-old', 'x-container-write': bobId(), 'x-container-read': bobId() })
   expect([await status(bob('PUT shared/a', {}, 'two')), await status(bob('DELETE shared/a')), await read('shared/a')]).toEqual([
     403,
     403,
@@ -165,7 +166,7 @@ test('with X-Versions-Enabled, versions can be listed, read, copied, restored an
 
 test('segments, copies and bulk deletions have records in the access log', async () => {
   await fill('audit')
-  await fill('watched', { 'part/1': 'x' }, { 'x-container-read': 'bob' })
+  await fill('watched', { 'part/1': 'x' }, { 'x-container-read': bobId() })
   await owner('PUT audit/large', { 'x-object-manifest': 'watched/part' })
   const enabled = '<LoggingEnabled><TargetBucket>audit</TargetBucket><TargetPrefix>log/</TargetPrefix></LoggingEnabled>'
   await s3('PUT watched?logging', {}, `<BucketLoggingStatus>${enabled}</BucketLoggingStatus>`)
@@ -178,9 +179,9 @@ test('segments, copies and bulk deletions have records in the access log', async
     .split('\n')
     .map((line) => line.split(' '))
   expect(records.slice(1).map((fields) => [fields[5], fields[7], fields[8], fields.at(-1)].join(' '))).toEqual([
-    'bob SWIFT.GET.OBJECT part/1 Yes',
-    'tester SWIFT.GET.SEGMENT part/1 -',
-    'tester SWIFT.COPY.OBJECT_PUT copy -',
-    'tester BATCH.DELETE.OBJECT copy -',
+    `${bobId()} SWIFT.GET.OBJECT part/1 Yes`,
+    `${tester.uid} SWIFT.GET.SEGMENT part/1 -`,
+    `${tester.uid} SWIFT.COPY.OBJECT_PUT copy -`,
+    `${tester.uid} BATCH.DELETE.OBJECT copy -`,
   ])
 })

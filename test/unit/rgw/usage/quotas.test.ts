@@ -4,7 +4,8 @@ import { expect, test } from 'vitest'
 import type { Quota } from '../../../../src/rgw/storage/identities/quota.ts'
 import { signedForm } from '../../../support/signed-form.ts'
 import { credentials, openTestStore, refusal } from '../harness.ts'
-import { ACCOUNT, status, swiftGateway } from '../swift/harness.ts'
+import { tester } from '../owners/tester.ts'
+import { account, status, swiftGateway } from '../swift/harness.ts'
 import { headersOf, sendSigned } from '../wire.ts'
 
 const { fixture, owner, s3: signed, signUp, setPolicy } = swiftGateway()
@@ -17,12 +18,12 @@ let buckets = 0
 async function bucketWith(quota?: Quota, s3 = fixture().s3): Promise<string> {
   const Bucket = `quota-${++buckets}`
   await s3.createBucket({ Bucket })
-  if (quota) await fixture().rgw.store.usage.setBucketQuota(Bucket, quota)
+  if (quota) await fixture().rgw.store.usage.setBucketQuota(tester.stored(Bucket), quota)
   return Bucket
 }
 const put = (Bucket: string, Key: string, size: number, s3 = fixture().s3) =>
   refusal(s3.putObject({ Bucket, Key, Body: Buffer.from(bytes(size)) }))
-const stored = async (name: string) => fixture().rgw.store.usage.ofBucket(await fixture().rgw.store.buckets.get(name))
+const stored = async (name: string) => fixture().rgw.store.usage.ofBucket(await fixture().rgw.store.buckets.get(tester.stored(name)))
 
 /** Sends a PUT without a length. */
 const streamed = (path: string, headers: Record<string, string>, size: number): Promise<number | undefined> =>
@@ -69,7 +70,7 @@ const paths: Record<string, (Bucket: string, size: number) => Promise<number | u
   'copy of a part': async (Bucket, size) =>
     statusOf(fixture().s3.uploadPartCopy({ ...(await part(Bucket)), CopySource: await source(size) })),
   'Swift PUT': (Bucket, size) => status(owner(`PUT ${Bucket}/k`, {}, bytes(size))),
-  'Swift PUT without a length': async (Bucket, size) => streamed(`${ACCOUNT}/${Bucket}/k`, await signUp('tester', 'streamer'), size),
+  'Swift PUT without a length': async (Bucket, size) => streamed(`${account()}/${Bucket}/k`, await signUp(tester.uid, 'streamer'), size),
   'Swift copy': async (Bucket, size) => status(owner(`PUT ${Bucket}/k`, { 'x-copy-from': await source(size) })),
 }
 
@@ -85,7 +86,7 @@ test.each(Object.entries(paths))('%s may fill a quota, but not exceed it', async
 test('the stripes of an upload that outgrows its quota are removed', async () => {
   const { rados, rgw } = fixture()
   const Bucket = await bucketWith(limit(200 << 10))
-  const { id } = await rgw.store.buckets.get(Bucket)
+  const { id } = await rgw.store.buckets.get(tester.stored(Bucket))
   expect(await streamedToS3(`/${Bucket}/k`, 201 << 10)).toBe(403)
   expect(rados.names('default.rgw.buckets.data').filter((name) => name.includes(id))).toEqual([])
 })
@@ -110,15 +111,15 @@ test('a bucket that is above a new quota accepts only changes that do not add to
   const { s3, rgw } = fixture()
   const Bucket = await bucketWith()
   await Promise.all([put(Bucket, 'a', 50), put(Bucket, 'b', 50)])
-  await rgw.store.usage.setBucketQuota(Bucket, limit(10, 1))
+  await rgw.store.usage.setBucketQuota(tester.stored(Bucket), limit(10, 1))
   expect([await put(Bucket, 'a', 51), await put(Bucket, 'c', 0), await put(Bucket, 'a', 40)]).toMatchObject([EXCEEDED, EXCEEDED, ACCEPTED])
   await s3.deleteObjects({ Bucket, Delete: { Objects: [{ Key: 'a' }, { Key: 'b' }] } })
   expect(await put(Bucket, 'c', 10)).toMatchObject(ACCEPTED)
-  await rgw.store.usage.setBucketQuota(Bucket, { ...limit(0, 0), enabled: false })
+  await rgw.store.usage.setBucketQuota(tester.stored(Bucket), { ...limit(0, 0), enabled: false })
   expect(await put(Bucket, 'd', 1000)).toMatchObject(ACCEPTED)
   await s3.createMultipartUpload({ Bucket, Key: 'open' })
   await s3.deleteObjects({ Bucket, Delete: { Objects: [{ Key: 'c' }, { Key: 'd' }] } })
-  await rgw.store.usage.setBucketQuota(Bucket, limit(0, 0))
+  await rgw.store.usage.setBucketQuota(tester.stored(Bucket), limit(0, 0))
   await s3.deleteBucket({ Bucket })
 })
 
@@ -126,15 +127,17 @@ test.each(['user', 'account'])("the quotas of a bucket's %s cover all its bucket
   const { rgw, client } = fixture()
   const { users, accounts } = rgw.store
   const quotas = { quota: limit(150), bucketQuota: limit(100, 7) }
-  const accountId = kind === 'account' ? (await accounts.create()).id : undefined
+  const accountId = kind === 'account' ? (await accounts.create({ tenant: tester.tenant })).id : undefined
   await users.create({
-    uid: kind,
+    uid: tester.neighbour(kind),
     displayName: kind,
     accessKey: kind,
     secretKey: 'a-secret',
     ...(accountId && { accountId, accountRoot: true }),
   })
-  await (accountId ? accounts.update(accountId, (one) => ({ ...one, ...quotas })) : users.update(kind, (one) => ({ ...one, ...quotas })))
+  await (accountId
+    ? accounts.update(accountId, (one) => ({ ...one, ...quotas }))
+    : users.update(tester.neighbour(kind), (one) => ({ ...one, ...quotas })))
   const s3 = client({ credentials: { accessKeyId: kind, secretAccessKey: 'a-secret' } })
   const [byDefault, ownQuota] = [await bucketWith(undefined, s3), await bucketWith(limit(1000), s3)]
   expect([await put(byDefault, 'k', 101, s3), await put(ownQuota, 'k', 120, s3)]).toMatchObject([EXCEEDED, ACCEPTED])
@@ -162,6 +165,7 @@ test.each(['user', 'account'])("the quotas of a bucket's %s cover all its bucket
   const names = ['QuotaMaxBytes', 'QuotaMaxObjCountPerBucket', 'TotalBytes', 'TotalBytesRounded', 'TotalEntries']
   expect(names.map(element)).toEqual(['150', '7', '150', '8192', '2'])
   expect(body).toContain(`<Bucket>${ownQuota}</Bucket><Bytes>120</Bytes>`)
+  expect(body).toContain(`<Bucket>${ownQuota}</Bucket><Time>`)
   expect(body).toMatch(
     /<Summary>.*<Category>put_obj<\/Category><BytesSent>0<\/BytesSent><BytesReceived>\d+<\/BytesReceived><Ops>4<\/Ops><SuccessfulOps>2</,
   )
@@ -183,16 +187,19 @@ test("the usage log counts S3 and Swift requests under the bucket's owner, in Ce
   const { rgw } = fixture()
   const bucket = await bucketWith()
   await setPolicy(bucket, { Effect: 'Allow', Principal: '*', Action: 's3:GetObject', Resource: `arn:aws:s3:::${bucket}/*` })
-  await signed(`PUT ${bucket}/a`, {}, 'hello')
+  await signed(`PUT ${bucket}/a`, { 'x-amz-acl': 'public-read' }, 'hello')
   await owner(`PUT ${bucket}/b`, {}, 'abc')
-  for (const key of ['a', 'missing']) await sendSigned(fixture(), 'GET', `/${bucket}/${key}`, { anonymous: true })
+  for (const key of ['a', 'missing']) await sendSigned(fixture(), 'GET', `/${tester.addressed(bucket)}/${key}`, { anonymous: true })
   await signed(`GET ${bucket}/a?tagging`)
   await sendSigned(fixture(), 'GET', '/invented-name')
-  const rows = await Array.fromAsync(rgw.store.usage.log.read({ bucket }))
+  const rows = await Array.fromAsync(rgw.store.usage.log.read({ bucket: tester.stored(bucket) }))
   const sum = (category: string, field: 'ops' | 'successfulOps' | 'bytesSent' | 'bytesReceived'): number =>
     rows.filter((row) => row.category === category).reduce((total, row) => total + row[field], 0)
   expect(new Set(rows.map((row) => `${row.owner} ${row.category}`))).toEqual(
-    new Set(['create_bucket', 'get_obj', 'get_obj_tags', 'put_bucket_policy', 'put_obj'].map((name) => `tester ${name}`)),
+    new Set([
+      `${tester.ownId} create_bucket`,
+      ...['get_obj', 'get_obj_tags', 'put_bucket_policy', 'put_obj'].map((name) => `${tester.bucketOwner} ${name}`),
+    ]),
   )
   expect([sum('put_obj', 'ops'), sum('put_obj', 'bytesReceived')]).toEqual([2, 8])
   expect([sum('get_obj', 'ops'), sum('get_obj', 'successfulOps'), sum('get_obj', 'bytesSent')]).toEqual([2, 1, 5])
@@ -203,7 +210,7 @@ test("the usage log counts S3 and Swift requests under the bucket's owner, in Ce
 test('GET /?usage hides the entries from before its sender was created', async () => {
   const { rados, rgw } = fixture()
   const earlier = await openTestStore(rados.another(), { now: () => Date.now() - 86_400_000 })
-  earlier.usage.log.add({ log: earlier.usage.log, owner: 'tester', bucket: 'of-a-removed-user', operation: 'PutObject' }, true, 0, 0)
+  earlier.usage.log.add({ log: earlier.usage.log, owner: tester.ownId, bucket: 'of-a-removed-user', operation: 'PutObject' }, true, 0, 0)
   await earlier.stop()
   expect(await Array.fromAsync(rgw.store.usage.log.read({ bucket: 'of-a-removed-user' }))).toHaveLength(1)
   expect((await sendSigned(fixture(), 'GET', '/?usage&start-date=2020-01-01')).body).not.toContain('of-a-removed-user')

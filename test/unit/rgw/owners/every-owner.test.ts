@@ -1,0 +1,45 @@
+// Runs the gateway's behavioural suites again for each kind of owner. On their own they run as an admin.
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { isLong } from '../../../support/length.ts'
+import { actAs, KINDS, type KindName, tester } from './tester.ts'
+
+/** The features in which the owner or the tenant matters most. */
+const SHORT = ['s3/cors', 's3/website', 's3/logging', 'post/post', 'swift/auth', 'events/events']
+const LONG = [
+  's3/s3',
+  's3/object-lock',
+  's3/encryption',
+  'lifecycle/lifecycle',
+  'select/operation',
+  'swift/containers',
+  'swift/objects',
+  'swift/rules',
+  'swift/versions',
+  'swift/same-guards',
+  'events/ceph-extensions',
+  'replication/replication',
+  'usage/quotas',
+]
+
+const kinds = (Object.keys(KINDS) as KindName[]).filter((kind) => kind !== 'an admin')
+
+/** A guest cannot configure replication, as boundaries.test.ts shows. */
+const suitesFor = (kind: KindName): string[] =>
+  (isLong ? [...SHORT, ...LONG] : SHORT).filter((suite) => !('isGuest' in KINDS[kind] && suite.startsWith('replication/')))
+
+describe.each(kinds)('as %s', (kind) => {
+  beforeAll(() => actAs(kind))
+  afterAll(() => actAs('an admin'))
+
+  describe.each(suitesFor(kind))('%s', async (suite) => {
+    actAs(kind)
+    // The query makes Node evaluate the file again.
+    await import(`../${suite}.test.ts?${encodeURIComponent(kind)}`)
+  })
+})
+
+// Vitest collects nested suites after their file is loaded, so the last kind stays in force until here.
+describe('afterwards', () => {
+  actAs('an admin')
+  test('the files that share this process run as an admin', () => expect(tester.isAdmin).toBe(true))
+})
