@@ -154,7 +154,7 @@ export class Imports {
     const { objects, versions } = this.#services
     const { key, versionId, olderThan, mtimeMs, origin, owner = given.owner } = version
     const tag = tagFor(this.#context, version)
-    const { bucket, pending } = await objects.prepare(given, key, tag, 'delete')
+    const { bucket, pending } = await objects.heads.prepare(given, key, tag, 'delete')
     const decide = (now: History): HistoryChange => changeFor(version, tag, { mtimeMs, owner, origin }, now)
     await versions.change(bucket, key, pending, { id: versionId, olderThan }, decide)
   }
@@ -206,9 +206,9 @@ export class Imports {
         manifestSize: manifest?.byteLength,
       }
       await gauge.put(key, size, async () => {
-        const { bucket: now, pending } = await objects.prepare(bucket, key, tag, 'put')
+        const { bucket: now, pending } = await objects.heads.prepare(bucket, key, tag, 'put')
         mayBeStored = true
-        const { refused } = await objects.replaceHead(now, key, pending, head, manifest ? [manifest] : writer.head, {
+        const { refused } = await objects.heads.replace(now, key, pending, head, manifest ? [manifest] : writer.head, {
           blind: false,
           condition: (current: Head | undefined) => current && checkReplacement(version, entryOf(current)),
           imported: { id: version.versionId, olderThan: version.olderThan, decide: (now) => changeFor(version, tag, entryOf(head), now) },

@@ -309,7 +309,7 @@ export class Multipart {
     { head, manifest, parts }: { head: pb.RgwHead.$Properties; manifest: Uint8Array; parts: readonly pb.RgwPart[] },
     condition: PutOptions['condition'],
   ): Promise<StoredHead> {
-    const { bucket: now, pending } = await this.#objects.prepare(bucket, key, head.tag as string, 'put')
+    const { bucket: now, pending } = await this.#objects.heads.prepare(bucket, key, head.tag as string, 'put')
     // If another completion or an abort has ended the upload, its parts may have been deleted. From here on, the pending entry protects
     // them (gc-early.ts).
     const open = await this.find(bucket, key, uploadId).catch((error) => {
@@ -320,7 +320,7 @@ export class Multipart {
       this.#index.complete(bucket, pending, { kind: 'unchanged' })
       return this.#completedHead(bucket, key, uploadId)
     }
-    const { head: written, refused } = await this.#objects.replaceHead(now, key, pending, head, [manifest], {
+    const { head: written, refused } = await this.#objects.heads.replace(now, key, pending, head, [manifest], {
       blind: false,
       uploadId,
       lock: lock ?? undefined,
