@@ -149,33 +149,46 @@ type Actions<Operations> = Readonly<Record<keyof Operations, string>> & Readonly
 const bucketActionOf: Actions<typeof bucketOperations> = bucketActions
 const objectActionOf: Actions<typeof objectOperations> = objectActions
 
-const find = <T>(table: Readonly<Record<string, T>>, name: string): T | undefined => (Object.hasOwn(table, name) ? table[name] : undefined)
+const serviceOperations = { 'GET ': listBuckets, 'GET replication': getReplicaProtocol }
+
+/** What a path can address. An operation's name is its method and its sub-resource. */
+interface Level {
+  readonly operations: ReadonlyMap<string, Operation>
+  readonly actionOf: (name: string, query: Query) => string
+}
+const level = (operations: Readonly<Record<string, Operation>>, actionOf: Level['actionOf']): Level => ({
+  operations: new Map(Object.entries(operations)),
+  actionOf,
+})
+const serviceLevel = level(serviceOperations, () => 's3:ListAllMyBuckets')
+const bucketLevel = level(bucketOperations, (name) => bucketActionOf[name] ?? '')
+const objectLevel = level(objectOperations, (name, query) => actionFor(objectActionOf[name] ?? '', query.get('versionId')))
+
+type Selector = (query: Query, headers: ReadonlyMap<string, string>) => boolean
+const hasCopySource: Selector = (_query, headers) => headers.has('x-amz-copy-source')
+
+/** The operations that share their name with another, and that a parameter or a header selects instead. */
+const variants = new Map<Operation, { readonly when: Selector; readonly operation: Operation }>([
+  [listBuckets, { when: (query) => query.has('usage'), operation: getUsage }],
+  [listObjectsV1, { when: (query) => query.get('list-type') === '2', operation: listObjectsV2 }],
+  [putObject, { when: hasCopySource, operation: copyObject }],
+  [uploadPart, { when: hasCopySource, operation: uploadPartCopy }],
+])
+
+const slowOperations: ReadonlySet<Operation> = new Set([copyObject, uploadPartCopy, completeMultipartUpload])
 
 const methods = new Set(['GET', 'HEAD', 'PUT', 'POST', 'DELETE'])
 
 /** @throws S3Error NotImplemented, MethodNotAllowed, InvalidArgument. */
 export function route(method: string, bucket: string, key: string, query: Query, headers: ReadonlyMap<string, string>): Route {
-  if (!methods.has(method)) throw new S3Error('MethodNotAllowed', undefined, { Method: method })
+  if (bucket === '' ? method !== 'GET' : !methods.has(method)) throw new S3Error('MethodNotAllowed', undefined, { Method: method })
+  const { operations, actionOf } = bucket === '' ? serviceLevel : key === '' ? bucketLevel : objectLevel
   const sub = subResourceOf(method, query)
-  const copies = method === 'PUT' && headers.has('x-amz-copy-source')
   const name = `${method} ${sub}`
-  let operation: Operation | undefined
-  let action = 's3:ListAllMyBuckets'
-  if (bucket === '' && name === 'GET replication') operation = getReplicaProtocol
-  else if (bucket === '') operation = method === 'GET' && sub === '' ? (query.has('usage') ? getUsage : listBuckets) : undefined
-  else if (key === '') {
-    operation = find(bucketOperations, name)
-    action = bucketActionOf[name] ?? ''
-    if (operation === listObjectsV1 && query.get('list-type') === '2') operation = listObjectsV2
-  } else {
-    operation = find(objectOperations, name)
-    action = actionFor(objectActionOf[name] ?? '', query.get('versionId'))
-    if (copies) operation = operation === uploadPart ? uploadPartCopy : operation === putObject ? copyObject : operation
-  }
-  if (!operation) {
-    if (bucket === '' && method !== 'GET') throw new S3Error('MethodNotAllowed', undefined, { Method: method })
-    throw new S3Error('NotImplemented', sub === '' ? undefined : `${method} ?${sub} is not implemented.`)
-  }
+  const named = operations.get(name)
+  if (!named) throw new S3Error('NotImplemented', sub === '' ? undefined : `${method} ?${sub} is not implemented.`)
   checkParameters(method, key === '' ? undefined : sub, query, headers)
-  return { operation, action, slow: operation === copyObject || operation === uploadPartCopy || operation === completeMultipartUpload }
+  const variant = variants.get(named)
+  const operation = variant?.when(query, headers) ? variant.operation : named
+  return { operation, action: actionOf(name, query), slow: slowOperations.has(operation) }
 }
