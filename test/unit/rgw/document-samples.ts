@@ -61,7 +61,7 @@ export const kept: Record<string, readonly Fields[]> = {
   BucketOwnershipControls: [{ Rules: [{ ObjectOwnership: 'ObjectWriter' }] }],
   BucketRequestPayment: [{ Payer: 'Requester' }],
   BucketTagging: [{ TagSet: [Tag] }],
-  BucketVersioning: [{ Status }],
+  BucketVersioning: [{ Status }, { Status, MFADelete: 'Disabled' }],
   BucketWebsite: [
     { RedirectAllRequestsTo: { HostName: 'a', Protocol: 'https' } },
     {

@@ -71,33 +71,28 @@ export const getUsage: Operation = async (call) => {
   const buckets = await store.usage.byBucket(owner.id)
   const stored = buckets.reduce<Totals>(plus, NOTHING)
   const { quota, bucketQuota } = await store.usage.quotasOfOwner(owner.id)
-  return {
-    status: 200,
-    body: xmlDocument('Usage', {
-      Entries: { User: count > 0 ? { Owner: owner.id, Buckets: { Bucket } } : undefined },
-      IsTruncated: count > ENTRIES_MAX ? true : undefined,
-      Summary: {
-        User: count > 0 ? { User: owner.id, categories: categoriesNode(summed), Total: figuresNode(total(summed)) } : undefined,
-        QuotaMaxBytes: quota.maxSize,
-        QuotaMaxBuckets: owner.maxBuckets,
-        QuotaMaxObjCount: quota.maxObjects,
-        QuotaMaxBytesPerBucket: bucketQuota.maxSize,
-        QuotaMaxObjCountPerBucket: bucketQuota.maxObjects,
-        TotalBytes: stored.size,
-        TotalBytesRounded: stored.roundedSize,
-        TotalEntries: stored.objects,
-      },
-      CapacityUsed: {
-        User: {
-          Buckets: {
-            Entry: buckets.map(({ name, size, roundedSize }) => ({
-              Bucket: plainBucketName(name),
-              Bytes: size,
-              Bytes_Rounded: roundedSize,
-            })),
-          },
+  const usage = {
+    Entries: { User: count > 0 ? { Owner: owner.id, Buckets: { Bucket } } : undefined },
+    IsTruncated: count > ENTRIES_MAX ? true : undefined,
+    Summary: {
+      User: count > 0 ? { User: owner.id, categories: categoriesNode(summed), Total: figuresNode(total(summed)) } : undefined,
+      QuotaMaxBytes: quota.maxSize,
+      QuotaMaxBuckets: owner.maxBuckets,
+      QuotaMaxObjCount: quota.maxObjects,
+      QuotaMaxBytesPerBucket: bucketQuota.maxSize,
+      QuotaMaxObjCountPerBucket: bucketQuota.maxObjects,
+      TotalBytes: stored.size,
+      TotalBytesRounded: stored.roundedSize,
+      TotalEntries: stored.objects,
+    },
+    CapacityUsed: {
+      User: {
+        Buckets: {
+          Entry: buckets.map(({ name, size, roundedSize }) => ({ Bucket: plainBucketName(name), Bytes: size, Bytes_Rounded: roundedSize })),
         },
       },
-    }),
+    },
   }
+  // Ceph's document has no namespace.
+  return { status: 200, body: xmlDocument('Usage', usage, '') }
 }

@@ -7,17 +7,22 @@ import { updateBucket } from '../../service/buckets/update.ts'
 import { withVersioning } from '../../service/buckets/versioning.ts'
 import { ownBucket } from '../../service/calls/authorize.ts'
 import type { Operation } from '../../service/calls/call.ts'
+import { settingOf, withSetting } from '../../storage/buckets/settings.ts'
 
 const DOCUMENT_MAX_BYTES = 64 << 10
+/** The setting that holds the last MfaDelete that a client gave. As in AWS, the element is returned only once it has been given. */
+const MFA_DELETE = 'mfa-delete'
 
 export const getBucketVersioning: Operation = async (call) => {
-  const { versioning } = await ownBucket(call)
+  const bucket = await ownBucket(call)
   // MinIO checks a new replication target with this request. It would then upload each version with its own ID, which S3 does not allow.
   if (call.headers.get('user-agent')?.includes(' minio-replication-target/')) {
     const message = "MinIO replicates only to another MinIO. Copy the bucket to Sepiola with 'sepiola migrate' or 'mc mirror --watch'."
     throw new S3Error('NotImplemented', message)
   }
-  return { status: 200, body: xmlDocument('VersioningConfiguration', versioning === '' ? '' : { Status: versioning }) }
+  const mfa = settingOf(bucket, MFA_DELETE)
+  const configuration = { Status: bucket.versioning || undefined, MfaDelete: mfa && Buffer.from(mfa).toString() }
+  return { status: 200, body: xmlDocument('VersioningConfiguration', configuration) }
 }
 
 export const putBucketVersioning: Operation = async (call) => {
@@ -33,6 +38,9 @@ export const putBucketVersioning: Operation = async (call) => {
     if (status === undefined) throw new S3Error('IllegalVersioningConfigurationException')
     throw new S3Error('MalformedXML')
   }
-  await updateBucket(call, (current) => withVersioning(current, status, call.store.context.env.clock.now()))
+  await updateBucket(call, (current) => {
+    const changed = withVersioning(current, status, call.store.context.env.clock.now())
+    return mfa === undefined ? changed : withSetting(changed, MFA_DELETE, Buffer.from(mfa))
+  })
   return { status: 200, body: new Uint8Array(0) }
 }

@@ -11,7 +11,7 @@ import { checkNotDenied, expectedBucket, permit, precheck } from '../calls/autho
 import { refuseHeaders, type S3Call } from '../calls/call.ts'
 import { journalOf } from '../calls/journal.ts'
 import { type CopySource, openSource, uploadOf, withEitherPlus } from './copy-source.ts'
-import { asksForCrypt, newCrypt } from './encryption.ts'
+import { newCrypt } from './encryption.ts'
 import { metadataOf } from './metadata.ts'
 import { newObject, tagsOfMetadata } from './new-object.ts'
 import { writeCondition } from './preconditions.ts'
@@ -98,7 +98,7 @@ async function copy(call: S3Call): Promise<CopiedObject> {
   }
   // In a versioned bucket, copying a named version creates a new version and replaces nothing.
   const inPlace = source.bucket.id === bucket.id && key === call.key && (source.versionId === undefined || bucket.versioning === '')
-  if (inPlace) checkChanges(call, request, from)
+  if (inPlace) checkChanges(call, request, from, options)
   const write = inPlace && bucket.versioning === '' ? replaceSource : writeCopy
   const head = await write(call, bucket, source, request.algorithm ?? algorithmOf(from), options)
   await announce(call, bucket, 'ObjectCreated:Copy', head)
@@ -115,10 +115,12 @@ function permitCopy(call: S3Call, target: Bucket, source: CopySource, { keepsTag
 }
 
 /** Refuses a copy of an object onto itself that changes nothing. @throws S3Error InvalidRequest. */
-function checkChanges({ headers }: S3Call, request: CopyRequest, from: Head): void {
+function checkChanges({ headers }: S3Call, request: CopyRequest, from: Head, to: PutOptions): void {
   const changesMetadata = !request.keepsMetadata || !request.keepsTags || request.given.redirect || request.algorithm
-  const changesClass = from.storageClass || headers.has('x-amz-storage-class')
-  if (changesMetadata || changesClass || asksForCrypt(headers)) return
+  const changesClass = from.storageClass || to.placement?.storageClass || headers.has('x-amz-storage-class')
+  // A copy never inherits its source's key. The request or the bucket's default gives it a new one, or it has none.
+  const changesKey = from.crypt || to.crypt
+  if (changesMetadata || changesClass || changesKey) return
   throw new S3Error(
     'InvalidRequest',
     "This copy request is illegal because it is trying to copy an object to itself without changing the object's metadata, storage class, website redirect location or encryption attributes.",

@@ -97,9 +97,6 @@ export async function checkGivenKey(call: Pick<S3Call, 'headers' | 'keys'>, cryp
   if (customerKey(call.headers, CUSTOMER)) await objectKey(call, crypt)
 }
 
-/** Whether a request specifies server-side encryption. */
-export const asksForCrypt = (headers: ReadonlyMap<string, string>): boolean => headers.has(HEADER) || headers.has(`${CUSTOMER}algorithm`)
-
 /** Returns the encryption of a new object, or undefined if it is not encrypted. @throws S3Error. */
 export async function newCrypt(call: Pick<S3Call, 'headers' | 'keys'>, bucket: Bucket): Promise<ObjectCrypt | undefined> {
   const { headers } = call

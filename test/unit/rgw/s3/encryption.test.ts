@@ -167,3 +167,31 @@ test('another gateway, and the next one, read what this one has encrypted', asyn
     await other.stop()
   }
 })
+
+describe.each([false, true])('a copy onto itself, with versions: %s', (isVersioned) => {
+  const states = {
+    none: {},
+    AES256: { ServerSideEncryption: 'AES256' },
+    'aws:kms': { ServerSideEncryption: 'aws:kms' },
+    'SSE-C': customer('k'),
+  } as const
+  const names = Object.keys(states) as (keyof typeof states)[]
+
+  test.each([undefined, 'AES256'] as const)('is refused only if neither side is encrypted, with the default %s', async (standard) => {
+    const { s3 } = fixture
+    const pairs = names.flatMap((from) => names.map((to) => ({ from, to, Key: `${from} to ${to}` })))
+    if (isVersioned) await s3.putBucketVersioning({ Bucket, VersioningConfiguration: { Status: 'Enabled' } })
+    for (const { from, Key } of pairs) await put(Key, Buffer.from(Key), states[from])
+    const Rules = [{ ApplyServerSideEncryptionByDefault: { SSEAlgorithm: standard } }]
+    if (standard) await s3.putBucketEncryption({ Bucket, ServerSideEncryptionConfiguration: { Rules } })
+    for (const { from, to, Key } of pairs) {
+      const CopySource = encodeURI(`${Bucket}/${Key}`)
+      const copying = s3.copyObject({ Bucket, Key, CopySource, ...(from === 'SSE-C' ? source('k') : {}), ...states[to] })
+      const expected = to === 'none' ? (standard ?? to) : to
+      if (from === 'none' && expected === 'none') expect(await refusal(copying)).toEqual({ name: 'InvalidRequest', status: 400 })
+      else await copying
+      const read = await get(Key, to === 'SSE-C' ? customer('k') : {})
+      expect([String(read.bytes), read.SSECustomerAlgorithm ? 'SSE-C' : (read.ServerSideEncryption ?? 'none')]).toEqual([Key, expected])
+    }
+  })
+})

@@ -84,3 +84,23 @@ test('acceleration is kept', async () => {
   await fixture.s3.send(new PutBucketAccelerateConfigurationCommand({ Bucket, AccelerateConfiguration: { Status: 'Enabled' } }))
   expect(await status()).toBe('Enabled')
 })
+
+test('MfaDelete is returned once it has been given, and outlasts a change that omits it', async () => {
+  const where = { Bucket: 'mfa-delete' }
+  await fixture.s3.createBucket(where)
+  const seen = []
+  for (const VersioningConfiguration of [
+    { Status: 'Enabled' },
+    { Status: 'Enabled', MFADelete: 'Disabled' },
+    { Status: 'Suspended' },
+  ] as const) {
+    await fixture.s3.putBucketVersioning({ ...where, VersioningConfiguration })
+    const { Status, MFADelete } = await fixture.s3.getBucketVersioning(where)
+    seen.push([Status, MFADelete])
+  }
+  expect(seen).toEqual([
+    ['Enabled', undefined],
+    ['Enabled', 'Disabled'],
+    ['Suspended', 'Disabled'],
+  ])
+})

@@ -3,7 +3,7 @@ import { beforeAll, expect, test } from 'vitest'
 import { tester, testIf } from '../owners/tester.ts'
 import { md5, status, swiftGateway, text } from './harness.ts'
 
-const { owner, bob, nobody, s3, fill } = swiftGateway()
+const { fixture, owner, bob, nobody, s3, fill } = swiftGateway()
 
 beforeAll(async () => {
   await fill('list', { 'a.txt': 'A', 'b/': '', 'b/1': 'B', 'b/c/2': 'C', 'd/3': 'D', é: 'E' })
@@ -108,4 +108,25 @@ test("pages are let in by the bucket's CORS rules", async () => {
   await s3('PUT list?cors', {}, `<CORSConfiguration>${rule}</CORSConfiguration>`)
   const ask = (origin: string): Promise<number> => status(nobody('OPTIONS list/a', { origin, 'access-control-request-method': 'PUT' }))
   expect([await ask('http://a.test'), await ask('http://b.test')]).toEqual([200, 403])
+})
+
+test('a container that replicates keeps its versioning, and the refused request changes nothing else', async () => {
+  await fill('replicating', {}, { 'x-versions-enabled': 'true' })
+  const rule = '<Rule><Status>Enabled</Status><Prefix/><Destination><Bucket>arn:aws:s3:::replica</Bucket></Destination></Rule>'
+  await fill('replica', {}, { 'x-versions-enabled': 'true' })
+  await s3('PUT replicating?replication', {}, `<ReplicationConfiguration><Role/>${rule}</ReplicationConfiguration>`)
+  expect(await status(owner('POST replicating', { 'x-versions-enabled': 'false', 'x-container-meta-a': '1' }))).toBe(409)
+  const { headers } = await owner('HEAD replicating')
+  expect([headers['x-versions-enabled'], headers['x-container-meta-a']]).toEqual(['True', undefined])
+})
+
+test("a new container has its user's default storage class, which a copy onto itself applies", async () => {
+  const { store } = fixture().rgw
+  await store.users.update('bob', (user) => ({ ...user, placement: 'default-placement/GLACIER_IR' }))
+  expect(await status(bob('PUT /swift/v1/cool'))).toBe(201)
+  const { settings } = await store.buckets.get('cool')
+  await fill('warm', { a: 'A' })
+  await store.buckets.update('warm', (bucket) => ({ ...bucket, settings }))
+  await s3('PUT warm/a', { 'x-amz-copy-source': 'warm/a' })
+  expect((await s3('HEAD warm/a')).headers['x-amz-storage-class']).toBe('GLACIER_IR')
 })

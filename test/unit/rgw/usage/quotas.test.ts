@@ -161,6 +161,7 @@ test.each(['user', 'account'])("the quotas of a bucket's %s cover all its bucket
     'x-rgw-quota-bucket-objects': '7',
   })
   const { body } = await sendSigned(fixture(), 'GET', '/?usage', as)
+  expect(body, 'as in Ceph, the root has no namespace').toContain('<Usage><Entries>')
   const element = (name: string): string | undefined => new RegExp(`<${name}>([^<]*)`).exec(body)?.[1]
   const names = ['QuotaMaxBytes', 'QuotaMaxObjCountPerBucket', 'TotalBytes', 'TotalBytesRounded', 'TotalEntries']
   expect(names.map(element)).toEqual(['150', '7', '150', '8192', '2'])
