@@ -2,7 +2,7 @@
 // document.
 
 import type { Options } from '../../base/mod.ts'
-import { plainBucketName } from '../access/accounts.ts'
+import { type Owner, plainBucketName } from '../access/accounts.ts'
 import { errorOf, isServiceCall, paramsOf } from '../api/iam/call.ts'
 import { isForMinioAdmin, isWatch, mayBeForMinioAdmin } from '../api/minio/paths.ts'
 import { type Form, readForm } from '../api/post/form.ts'
@@ -79,73 +79,88 @@ export class Gateway implements Handler {
 
   /** @throws S3Error before an operation was chosen; afterwards `response` rejects. */
   async handle(wire: WireRequest): Promise<PendingResponse> {
-    const { store, keys, logs, region, domains, options, guard } = this.#options
+    const { domains } = this.#options
     const parsed = parseRequest(wire, domains)
     const site = siteOf(parsed, domains)
     const request = site === undefined ? parsed : { ...parsed, bucket: site }
-    if (mayBeForSwift(request) && (await isForSwift(request, domains, store))) {
-      wire.notes.operation = 'Swift'
-      const { serveSwift } = await import('../api/swift/mod.ts')
-      return { response: serveSwift(this.#options, request, withPeer(wire, request, options)), slow: false }
-    }
-    if (mayBeForMinioAdmin(request) && (await guard.run(() => isForMinioAdmin(request, domains, store)))) {
-      wire.notes.operation = 'MinioAdmin'
-      const { serveMinioAdmin } = await import('../api/minio/mod.ts')
-      return { response: serveMinioAdmin(this.#options, this.#authenticator, request, withPeer(wire, request, options)), slow: false }
-    }
-    if (mayBeForAdminApi(request)) {
-      const { isForAdminApi, serveAdminApi } = await import('../api/radosgw/mod.ts')
-      if (await guard.run(() => isForAdminApi(this.#options, this.#authenticator, request))) {
-        wire.notes.operation = 'AdminOps'
-        return { response: serveAdminApi(this.#options, this.#authenticator, request, withPeer(wire, request, options)), slow: false }
-      }
-    }
+    const elsewhere = mayBeForAnotherApi(request) && (await this.#serveAnotherApi(request, wire))
+    if (elsewhere) return elsewhere
     note(wire, request, site)
-    if (wire.method === 'OPTIONS') return { response: Promise.resolve(await this.#preflight(request, wire)), slow: false }
+    if (wire.method === 'OPTIONS') return quick(Promise.resolve(await this.#preflight(request, wire)))
     // A form names its sender in its body, so its CORS rules are known later.
     const form = site === undefined && isForm(request) ? { fields: NO_FIELDS } : undefined
     if (request.headers.has('origin') && !form) wire.addHeaders(corsHeaders(await this.#corsCall(request)))
-    if (isServiceCall(request)) return { response: this.#serveCall(request, wire), slow: false }
+    if (isServiceCall(request)) return quick(this.#serveCall(request, wire))
+
+    const protocol = site === undefined ? 'REST' : 'WEBSITE'
     let asked: RoutedRequest
     try {
       if (site !== undefined) asked = await this.#readWebsiteRequest(request, wire)
       else asked = await (form ? this.#readForm(request, wire, form) : this.#readRequest(request, wire))
     } catch (error) {
-      const refused = {
-        ...request,
-        id: wire.id,
-        query: new Query(request.query),
-        access: { peer: peerOf(wire, request, options) },
-        store,
-        logs,
-      }
-      await logFailure(refused, site === undefined ? 'REST' : 'WEBSITE', store.context.env.clock.now(), error, () =>
-        claimedBucket(store, request, form?.fields),
-      )
+      await this.#logUnread(request, wire, protocol, error, form?.fields)
       throw error
     }
     const owner = ownerFor(asked.user, asked.requester)
-    const bucket =
-      owner.tenant === '' && !request.bucket.includes(':') ? request.bucket : await store.buckets.resolve(request.bucket, owner.tenant)
-    // Swift can create buckets whose names are invalid in S3. A slash can come only from the Host header.
-    const isValid = !request.bucket.includes('/') && isBucketName(plainBucketName(bucket))
-    if (bucket !== '' && !isValid && !(isContainerName(request.bucket) && (await store.buckets.find(bucket))))
-      throw new S3Error('InvalidBucketName', undefined, { BucketName: bucket })
-    const keyBytes = Buffer.byteLength(asked.key)
-    if (keyBytes > KEY_MAX_BYTES) {
-      throw new S3Error('KeyTooLongError', undefined, { Size: String(keyBytes), MaxSizeAllowed: String(KEY_MAX_BYTES) })
+    const bucket = owner.tenant === '' && isBucketName(request.bucket) ? request.bucket : await this.#storedName(request.bucket, owner)
+    checkKeyLength(asked.key)
+    const response = this.#perform(asked.operation, this.#callOf(request, wire, asked, owner, bucket), wire, protocol)
+    response.catch(() => {})
+    return { response, slow: asked.slow }
+  }
+
+  /** Serves Swift and the admin APIs, whose paths could also name a bucket. @returns undefined if the request is for that bucket. */
+  async #serveAnotherApi(request: ParsedRequest, wire: WireRequest): Promise<PendingResponse | undefined> {
+    const { store, domains, options, guard } = this.#options
+    if (mayBeForSwift(request) && (await isForSwift(request, domains, store))) {
+      wire.notes.operation = 'Swift'
+      const { serveSwift } = await import('../api/swift/mod.ts')
+      return quick(serveSwift(this.#options, request, withPeer(wire, request, options)))
     }
+    if (mayBeForMinioAdmin(request) && (await guard.run(() => isForMinioAdmin(request, domains, store)))) {
+      wire.notes.operation = 'MinioAdmin'
+      const { serveMinioAdmin } = await import('../api/minio/mod.ts')
+      return quick(serveMinioAdmin(this.#options, this.#authenticator, request, withPeer(wire, request, options)))
+    }
+    if (!mayBeForAdminApi(request)) return undefined
+    const { isForAdminApi, serveAdminApi } = await import('../api/radosgw/mod.ts')
+    if (!(await guard.run(() => isForAdminApi(this.#options, this.#authenticator, request)))) return undefined
+    wire.notes.operation = 'AdminOps'
+    return quick(serveAdminApi(this.#options, this.#authenticator, request, withPeer(wire, request, options)))
+  }
+
+  /** Logs a request that failed before it had a sender and an operation. */
+  #logUnread(request: ParsedRequest, wire: WireRequest, protocol: string, error: unknown, fields: FormFields | undefined): Promise<void> {
+    const { store, logs, options } = this.#options
+    const refused = {
+      ...request,
+      id: wire.id,
+      query: new Query(request.query),
+      access: { peer: peerOf(wire, request, options) },
+      store,
+      logs,
+    }
+    return logFailure(refused, protocol, store.context.env.clock.now(), error, () => claimedBucket(store, request, fields))
+  }
+
+  /** Returns the stored name of the bucket that a request names, or '' if it names none. @throws S3Error InvalidBucketName. */
+  async #storedName(given: string, { tenant }: Owner): Promise<string> {
+    const { buckets } = this.#options.store
+    const name = tenant === '' && !given.includes(':') ? given : await buckets.resolve(given, tenant)
+    // A slash can come only from the Host header.
+    if (name === '' || (!given.includes('/') && isBucketName(plainBucketName(name)))) return name
+    // Swift can create buckets whose names are invalid in S3.
+    if (isContainerName(given) && (await buckets.find(name))) return name
+    throw new S3Error('InvalidBucketName', undefined, { BucketName: name })
+  }
+
+  #callOf(request: ParsedRequest, wire: WireRequest, asked: RoutedRequest, owner: Owner, bucket: string): S3Call {
+    const { store, keys, logs, region, options } = this.#options
     const { id, method, signal, memory } = wire
     const { rawPath } = request
-    const access: CallAccess = {
-      requester: asked.requester,
-      action: asked.action,
-      peer: peerOf(wire, request, options),
-      decided: false,
-      bucket: undefined,
-    }
-    const { user, verified, headers, key, query, body } = asked
-    const call = {
+    const { user, requester, action, verified, headers, key, query, body } = asked
+    const access: CallAccess = { requester, action, peer: peerOf(wire, request, options), decided: false, bucket: undefined }
+    return {
       id,
       method,
       rawPath,
@@ -166,23 +181,17 @@ export class Gateway implements Handler {
       region,
       options,
     }
-    const response = this.#perform(asked.operation, call, wire, site === undefined ? 'REST' : 'WEBSITE')
-    response.catch(() => {})
-    return { response, slow: asked.slow }
   }
 
   async #perform(operation: Operation, call: S3Call, wire: WireRequest, protocol: string): Promise<S3Response> {
     const { store, faults } = this.#options
     const { access } = call
     const startedMs = store.context.env.clock.now()
-    const work = (): Promise<S3Response> =>
-      operation(call).then((answer) => {
-        if (!access.decided) throw new Error(`internal error: the operation returned without an access decision for ${access.action}`)
-        return answer
-      })
     try {
       if (isListing(wire.notes.operation)) await call.memory.reserve(LISTING_BYTES)
-      const answer = await (faults.isIdle ? work() : faults.answer({ ...call, operation: operationName(call) }, work))
+      const answer = faults.isIdle
+        ? decided(call, await operation(call))
+        : await faults.answer({ ...call, operation: operationName(call) }, async () => decided(call, await operation(call)))
       if (isListing(wire.notes.operation)) call.memory.release(LISTING_BYTES)
       if (access.bucket && isCharged(call, access.bucket)) wire.addHeaders({ 'x-amz-request-charged': 'requester' })
       logCall(call, protocol, startedMs, answer)
@@ -289,6 +298,23 @@ export class Gateway implements Handler {
     const context = { peer: peerOf(wire, request, options), headers: request.headers, region: sender.region || region }
     return serveCall({ id, params: paramsOf(request, form), store, fetchJson, user: sender.user, requester: sender.requester, ...context })
   }
+}
+
+const quick = (response: Promise<S3Response>): PendingResponse => ({ response, slow: false })
+
+const mayBeForAnotherApi = (request: ParsedRequest): boolean =>
+  mayBeForSwift(request) || mayBeForMinioAdmin(request) || mayBeForAdminApi(request)
+
+/** @throws S3Error KeyTooLongError. */
+function checkKeyLength(key: string): void {
+  const bytes = Buffer.byteLength(key)
+  if (bytes > KEY_MAX_BYTES) throw new S3Error('KeyTooLongError', undefined, { Size: String(bytes), MaxSizeAllowed: String(KEY_MAX_BYTES) })
+}
+
+/** Withholds the answer of an operation that checked no rights. */
+function decided({ access }: S3Call, answer: S3Response): S3Response {
+  if (!access.decided) throw new Error(`internal error: the operation returned without an access decision for ${access.action}`)
+  return answer
 }
 
 /** Records the operation before authentication, so that rejected requests are counted under their operation too. */
