@@ -3,18 +3,19 @@
 import { EMPTY_BYTES } from '../../../base/mod.ts'
 import { type ChecksumAlgorithm, checksumElement, checksumHeader } from '../../common/checksum/mod.ts'
 import { S3Error } from '../../common/errors.ts'
-import { isoTime, quoted } from '../../http/response.ts'
+import { isoTime, quoted, type S3Response } from '../../http/response.ts'
 import { xmlDocument } from '../../http/xml/mod.ts'
-import type { Operation } from '../../service/calls/call.ts'
+import type { Operation, S3Call } from '../../service/calls/call.ts'
 import { newVersionHeaders, versionHeaders } from '../../service/calls/version-ids.ts'
 import { copyObject as copy } from '../../service/objects/copy.ts'
 import { deleteObject as remove } from '../../service/objects/delete.ts'
 import { writtenCryptHeaders } from '../../service/objects/encryption.ts'
 import { expirationHeader } from '../../service/objects/expiration.ts'
-import { putObject as put } from '../../service/objects/put.ts'
+import { putObject as put, type WrittenObject } from '../../service/objects/put.ts'
 
-export const putObject: Operation = async (call) => {
-  const { bucket, head } = await put(call)
+export const putObject: Operation = (call) => put(call).then((written) => putResponse(call, written))
+
+function putResponse(call: S3Call, { bucket, head }: WrittenObject): S3Response {
   const { checksum } = head
   return {
     status: 200,

@@ -5,15 +5,13 @@ import type { OpenedObject } from '../../storage/buckets/objects.ts'
 import type { KeyChange } from '../../workers/events/record.ts'
 import type { S3Call } from './call.ts'
 
+/** Shared, so that a request without subscribers allocates no promise. */
+const UNHEARD = Promise.resolve()
+
 /** Publishes an event to its subscribers. Durable once resolved. @param event an event name such as ObjectCreated:Put. */
-export async function announce(
-  call: S3Call,
-  bucket: Bucket,
-  event: string,
-  change: Omit<KeyChange, 'key'> & { key?: string },
-): Promise<void> {
+export function announce(call: S3Call, bucket: Bucket, event: string, change: Omit<KeyChange, 'key'> & { key?: string }): Promise<void> {
   const { events } = call.store
-  if (events.isHeard(bucket)) await events.announce(call, bucket, event, { ...change, key: change.key ?? call.key })
+  return events.isHeard(bucket) ? events.announce(call, bucket, event, { ...change, key: change.key ?? call.key }) : UNHEARD
 }
 
 /** Publishes MinIO's event for a GET or HEAD. The read succeeds even if the event cannot be stored, as on a full cluster. */

@@ -1,4 +1,4 @@
-// What an unfinished PUT has recorded in RADOS, so that a crash leaks nothing: the pending entry of its key, and the intent to write stripes.
+// The records in RADOS that keep an unfinished PUT from leaking after a crash: the pending entry of its key, and the intent to write stripes.
 // Each is handed on to the commit, or withdrawn.
 import type { GarbageCollector, Intent } from './gc.ts'
 import type { BucketIndex, PendingEntry } from './index.ts'
@@ -32,7 +32,7 @@ export class PutClaims {
     return this.#intent !== undefined
   }
 
-  /** Starts to write the pending entry. A failure is reported to whoever takes the entry. */
+  /** Starts to write the pending entry. A failure is reported to the caller of `takeEntry`. */
   beginEntry(kind: 'small' | 'put'): void {
     this.#entry = this.#index.prepare(this.#bucket, this.#key, this.#tag, kind)
     this.#entry.catch(ignore)

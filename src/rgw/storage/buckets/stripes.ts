@@ -245,7 +245,8 @@ export class StripeWriter implements Disposable {
   async finish(): Promise<void> {
     this.#isWriting = true
     if (this.#stripe.bytes > 0) await this.#send(true)
-    await this.settle()
+    if (this.#begun) await this.settle()
+    else this.#stopHolding()
     if (this.#error !== undefined) throw this.#error
     this.#buffers.next(undefined)
   }
