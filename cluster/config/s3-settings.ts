@@ -1,8 +1,10 @@
 // The settings of a cluster's S3 endpoint. This module validates them, merges them with the saved settings, and generates or installs the
 // certificate.
+
 import { randomBytes, X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
 import { hostname, networkInterfaces } from 'node:os'
+import { randomAccessKey, randomSecret } from '../../src/base/mod.ts'
 import { removeWithCopy } from '../../src/datadir/copies/copy-file.ts'
 import { readSmallFile } from '../../src/datadir/copies/small-files.ts'
 import { makeFolderDurably, writeFileDurably } from '../../src/datadir/files.ts'
@@ -20,10 +22,8 @@ import { ownAuthority, s3Tls } from '../../src/datadir/tls.ts'
 import { isAnyAddress, isLoopback } from './addresses.ts'
 import { type ClusterOptions, invalid, type S3TlsChoice, type S3User } from './options.ts'
 
-const randomText = (alphabet: string, length: number): string =>
-  Array.from(randomBytes(length), (byte) => alphabet[byte % alphabet.length] as string).join('')
-export const newAccessKey = (): string => randomText('ABCDEFGHIJKLMNOPQRSTUVWXYZ234567', 20)
-export const newSecretKey = (): string => randomText('ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+-', 40)
+export const newAccessKey = (): string => randomAccessKey({ bytes: randomBytes })
+export const newSecretKey = (): string => randomSecret({ bytes: randomBytes })
 
 /** Validates the S3 options. @throws SepiolaError EINVAL for a value that the gateways would reject. */
 export async function checkS3(asked: ClusterOptions): Promise<void> {

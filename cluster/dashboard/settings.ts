@@ -1,8 +1,9 @@
 // The dashboard's address and password. They are chosen at its first start, can be changed by options, and are stored in dashboard.json.
+
 import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { isIP } from 'node:net'
-import { checkOptions, hostPort, parseJsonFile, SepiolaError } from '../../src/base/mod.ts'
+import { checkOptions, hostPort, parseJsonFile, randomSecret, SepiolaError } from '../../src/base/mod.ts'
 import { readSmallFile } from '../../src/datadir/copies/small-files.ts'
 import { type ClusterLayout, paths } from '../../src/datadir/layout.ts'
 import { fileError } from '../../src/env/node/mod.ts'
@@ -88,7 +89,7 @@ export async function chooseSettings(
   return {
     host,
     port: mayHave ? wanted : ((await freePorts(host, 1, taken))[0] as number),
-    password: asked.password ?? before?.password ?? randomBytes(10).toString('hex'),
+    password: asked.password ?? before?.password ?? randomSecret({ bytes: randomBytes }, 20),
     origins: (asked.origins ?? before?.origins ?? []).map((origin) => (origin === ANY_ORIGIN ? origin : new URL(origin).origin)),
     rootUser: (asked.rootUser ?? before?.rootUser) || undefined,
     s3Url: (asked.s3Url ?? before?.s3Url) || undefined,

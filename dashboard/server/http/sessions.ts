@@ -1,10 +1,12 @@
 // Sessions: created by signing in, and kept in memory. A call needs both of a session's secrets:
 // - a cookie, which scripts cannot read, but which browsers send to every port of the host;
 // - a token, which the web application stores where other ports cannot read it.
+
 import { randomBytes } from 'node:crypto'
 import type { ServerResponse } from 'node:http'
 import { clearInterval, setInterval } from 'node:timers'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { randomSecret } from '../../../src/base/mod.ts'
 import { TOKEN_HEADER, TOKEN_PARAMETER } from '../../contract/session.ts'
 import type { Call, UserKey } from './route.ts'
 import { isSameSecret } from './secrets.ts'
@@ -37,7 +39,7 @@ interface Session {
   checking?: Promise<unknown> | undefined
 }
 
-const secret = (): string => randomBytes(24).toString('base64url')
+const secret = (): string => randomSecret({ bytes: randomBytes }, 32)
 
 export class Sessions {
   /** Includes the cluster's fsid, because browsers share cookies between all clusters on a host. */

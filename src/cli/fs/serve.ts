@@ -1,9 +1,10 @@
 // `sepiola fs serve --sftp`: serves a file system to SFTP clients such as sftp, sshfs and rclone.
+
 import { randomBytes } from 'node:crypto'
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
 import { hasCluster } from '../../../cluster/mod.ts'
-import { type Logger, SepiolaError, textOf } from '../../base/mod.ts'
+import { type Logger, randomSecret, SepiolaError, textOf } from '../../base/mod.ts'
 import type { FileSystem } from '../../cephfs/mod.ts'
 import { fingerprintOf, generateHostKey, serveSftp } from '../../cephfs/sftp/mod.ts'
 import { hasCopy, writeCopy } from '../../datadir/copies/copy-file.ts'
@@ -98,8 +99,7 @@ export async function runServe(argv: readonly string[], globals: Globals, io: Cl
     password = (await readText(values['password-file'])).split(/\r?\n/, 1)[0]
     if (!password) throw new SepiolaError('EINVAL', `${values['password-file']} contains no password; put the password on the first line`)
   } else if (keysFile === undefined) {
-    // Use hex, because client programs would mistake a password that begins with a hyphen for an option.
-    const fresh = (): string => randomBytes(15).toString('hex')
+    const fresh = (): string => randomSecret({ bytes: randomBytes }, 30)
     password = home === undefined ? fresh() : (await loadOrCreateSecret(join(home, 'password'), () => `${fresh()}\n`)).trimEnd()
   }
   const printed = password !== undefined && values['password-file'] === undefined ? password : undefined
