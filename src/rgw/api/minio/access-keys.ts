@@ -1,6 +1,7 @@
 // `mc admin accesskey` and `mc admin user svcacct`: service accounts. As in MinIO, a user can create, list and remove its own without a
 // policy, but needs a permission to change them.
 
+import { randomAccessKey, randomSecret } from '../../../base/mod.ts'
 import { scopeOf } from '../../access/accounts.ts'
 import { quote } from '../../access/policies/policy-error.ts'
 import { isCode } from '../../common/errors.ts'
@@ -25,7 +26,7 @@ import {
   required,
   timeText,
 } from './call.ts'
-import { checkAccessKey, checkSecretKey } from './users.ts'
+import { checkAccessKey, checkSecretKey, notAvailable } from './users.ts'
 
 type ServiceKey = AccessKey & { readonly service: ServiceAccount }
 const serviceKeys = ({ keys }: User): ServiceKey[] => keys.filter((key): key is ServiceKey => key.service !== undefined)
@@ -77,6 +78,11 @@ function expiryOf(text: string, nowMs: number): number | undefined {
   return ms
 }
 
+function statusOf(field: string, given = ''): Pick<AccessKey, 'inactive'> {
+  const status = oneOf(field, given, ['', 'on', 'off', 'enabled', 'disabled'])
+  return status === '' ? {} : { inactive: status === 'off' || status === 'disabled' }
+}
+
 interface Settings {
   readonly name?: string | undefined
   readonly description?: string | undefined
@@ -102,21 +108,22 @@ async function create(call: AdminCall): Promise<S3Response> {
     description: text,
     comment: text,
     expiration: text,
+    status: text,
   } as const
   const given = await decryptFields(call, { ...shape, policy: 'any' })
   const user = await parentNamed(call, given.targetUser ?? '')
   permit(call, needFor(call, 'CreateServiceAccount', user))
   if (!user) throw noSuch('User', given.targetUser ?? '')
-  const random = (bytes: number, encoding: BufferEncoding): string => Buffer.from(context.env.random.bytes(bytes)).toString(encoding)
-  const accessKey = checkAccessKey(given.accessKey || random(10, 'hex').toUpperCase())
-  const secretKey = checkSecretKey(given.secretKey || random(30, 'base64url'))
+  const accessKey = checkAccessKey(given.accessKey || randomAccessKey(context.env.random))
+  const secretKey = checkSecretKey(given.secretKey || randomSecret(context.env.random))
   const service = { name: '', description: '', ...settingsOf(call, { ...given, description: given.description || given.comment }) }
+  const status = statusOf('status', given.status)
   try {
-    await asCaller(call).addKey(user.uid, { accessKey, secretKey, service })
+    await asCaller(call).addKey(user.uid, { accessKey, secretKey, service, ...status })
   } catch (error) {
     // The store's message names the other user.
     if (!isCode(error, 'EEXIST')) throw error
-    throw new ServiceError('XMinioIAMServiceAccountNotAllowed', `The access key ${quote(accessKey)} is already taken. Choose another one.`)
+    throw new ServiceError('XMinioIAMServiceAccountNotAllowed', notAvailable(accessKey))
   }
   return encrypted(call, { credentials: { accessKey, secretKey, expiration: timeText(service.expiresMs ?? 0) } })
 }
@@ -126,12 +133,11 @@ async function update(call: AdminCall): Promise<S3Response> {
   const text = 'string'
   const shape = { newSecretKey: text, newStatus: text, newName: text, newDescription: text, newExpiration: text, newPolicy: 'any' } as const
   const given = await decryptFields(call, shape)
-  const status = oneOf('newStatus', given.newStatus ?? '', ['', 'on', 'off', 'enabled', 'disabled'])
   const { newName: name, newDescription: description, newPolicy: policy, newExpiration: expiration } = given
   const settings = settingsOf(call, { name, description, policy, expiration })
   const changes = {
     ...(given.newSecretKey ? { secretKey: checkSecretKey(given.newSecretKey) } : {}),
-    ...(status ? { inactive: status === 'off' || status === 'disabled' } : {}),
+    ...statusOf('newStatus', given.newStatus),
   }
   const missing = (): Error => noSuchKey(key.accessKey)
   await asCaller(call).updateKey(user.uid, key.accessKey, missing, ({ service }) => {

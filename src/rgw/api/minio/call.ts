@@ -7,6 +7,7 @@ import type { RgwRados } from '../../common/rados.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import { type ParsedRequest, strictText } from '../../http/request.ts'
 import type { S3Response } from '../../http/response.ts'
+import type { S3Call } from '../../service/calls/call.ts'
 import type { Caller } from '../../service/identities/caller.ts'
 import type { KeyOwner } from './derived-keys.ts'
 import { ARGON2_AES, decryptBody, encryptBody, PBKDF2_AES } from './encrypted-body.ts'
@@ -20,6 +21,8 @@ export interface AdminCall extends Caller, Pick<ParsedRequest, 'query'> {
   readonly monitors: Pick<RgwRados, 'monCommand'>
   /** The start of the gateway, on the monotonic clock. */
   readonly startedMs: number
+  /** Returns an S3 call of the same sender, with which to ask what it may do in a bucket. */
+  asS3(bucket: string): S3Call
 }
 
 export interface AdminOperation {

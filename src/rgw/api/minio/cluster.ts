@@ -35,6 +35,11 @@ async function namedBucket(call: AdminCall): Promise<Bucket> {
   return bucket
 }
 
+export async function quotaDocument({ store }: AdminCall, bucket: Bucket): Promise<object> {
+  const { enabled, maxSize } = await store.usage.quotaOfBucket(bucket)
+  return enabled && maxSize >= 0 ? { quota: maxSize, size: maxSize, quotatype: 'hard' } : { quota: 0, size: 0 }
+}
+
 async function usageOf(call: AdminCall) {
   const buckets = await call.store.usage.byBucket(new Account(call).owner)
   const sum = (field: 'size' | 'objects'): number => buckets.reduce((total, bucket) => total + bucket[field], 0)
@@ -161,8 +166,7 @@ export const clusterOperations: AdminOperations = {
     takes: ['bucket'],
     async run(call) {
       permit(call, { action: 'GetBucketQuota' })
-      const { enabled, maxSize } = await call.store.usage.quotaOfBucket(await namedBucket(call))
-      return json(enabled && maxSize >= 0 ? { quota: maxSize, size: maxSize, quotatype: 'hard' } : { quota: 0, size: 0 })
+      return json(await quotaDocument(call, await namedBucket(call)))
     },
   },
   'PUT set-bucket-quota': {

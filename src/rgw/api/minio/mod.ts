@@ -6,15 +6,18 @@ import { S3Error, s3ErrorOf } from '../../common/errors.ts'
 import { logRefusal } from '../../common/refusal-log.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import type { StallGuard } from '../../common/stall-guard.ts'
-import type { ParsedRequest, WireRequest } from '../../http/request.ts'
+import { type ParsedRequest, Query, type WireRequest } from '../../http/request.ts'
 import type { S3Response } from '../../http/response.ts'
 import { readDocument } from '../../http/verified-body.ts'
 import type { Authenticator } from '../../service/callers/authenticator.ts'
 import { holderOf, tokenOf } from '../../service/callers/key-holder.ts'
+import type { S3Call } from '../../service/calls/call.ts'
 import { GuardRefusal } from '../../service/identities/administration.ts'
 import { AdminRefusal } from '../../service/identities/permissions/minio.ts'
+import { ownerFor } from '../../storage/identities/requesters.ts'
 import { accessKeyOperations } from './access-keys.ts'
 import { notAllowed } from './account.ts'
+import { accountInfoOperations } from './account-info.ts'
 import { attachmentOperations } from './attachments.ts'
 import { type AdminCall, type AdminOperation, invalidArgument, json } from './call.ts'
 import { clusterOperations } from './cluster.ts'
@@ -23,13 +26,22 @@ import { policyOperations } from './policies.ts'
 import { userOperations } from './users.ts'
 
 export const adminOperations: ReadonlyMap<string, AdminOperation> = new Map(
-  [userOperations, groupOperations, policyOperations, attachmentOperations, accessKeyOperations, clusterOperations].flatMap(Object.entries),
+  [
+    userOperations,
+    groupOperations,
+    policyOperations,
+    attachmentOperations,
+    accessKeyOperations,
+    accountInfoOperations,
+    clusterOperations,
+  ].flatMap(Object.entries),
 )
 
 const PREFIX = 'admin/v3/'
 const BODY_MAX_BYTES = 256 << 10
 
-type AdminContext = Pick<AdminCall, 'store' | 'region' | 'monitors' | 'startedMs'> & { readonly guard: StallGuard }
+type AdminContext = Pick<AdminCall, 'store' | 'region' | 'monitors' | 'startedMs'> &
+  Pick<S3Call, 'keys' | 'logs' | 'options'> & { readonly guard: StallGuard }
 
 function notImplemented(name: string): ServiceError {
   const advice = "It supports users, groups, policies, access keys, quotas and info. For other tasks, see 'sepiola --help'."
@@ -63,7 +75,12 @@ async function serve(context: AdminContext, authenticator: Authenticator, reques
   const { body } = await readDocument(wire.body, headers, verified, BODY_MAX_BYTES)
   const { id, peer, signal } = wire
   const sender = { user, requester, accessKey, keyOwner: { secret, uid: user.uid, signal }, peer }
-  const call: AdminCall = { id, query: request.query, headers, body, ...sender, region, store, monitors, startedMs, grant: undefined }
+  const asS3 = (bucket: string): S3Call => ({
+    ...{ id, method: 'GET', rawPath: request.rawPath, bucket, key: '', query: new Query([]), headers, body: wire.body, signal },
+    ...{ user, owner: ownerFor(user, requester), verified, access: { requester, action: '', peer, decided: false } },
+    ...{ memory: wire.memory, store, keys: context.keys, logs: context.logs, region, options: context.options },
+  })
+  const call: AdminCall = { id, query: request.query, headers, body, ...sender, region, store, monitors, startedMs, asS3, grant: undefined }
   const response = await operation.run(call)
   if (!call.grant) throw new Error(`internal error: ${request.key} returned without an access decision`)
   return response

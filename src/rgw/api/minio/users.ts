@@ -2,6 +2,7 @@
 
 import { tenantOf, userName } from '../../access/accounts.ts'
 import { quote } from '../../access/policies/policy-error.ts'
+import { isCode } from '../../common/errors.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import { asCaller } from '../../service/identities/administration.ts'
 import { permit } from '../../service/identities/permissions/minio.ts'
@@ -36,6 +37,11 @@ export function checkSecretKey(secretKey: string): string {
   )
 }
 
+/** The holder of the name may be in another account, so the message is the same whoever holds it. */
+export const notAvailable = (name: string): string =>
+  `The name ${quote(name)} is not available. It is also an access key, and must be unique among all accounts of this server. ` +
+  `Choose another one, such as ${quote(`myteam-${name}`)}.`
+
 export const policyNames = ({ attached }: { readonly attached: readonly string[] }): string[] => attached.map(policyName).sort()
 
 function infoOf(user: User, groups: readonly Group[]): object {
@@ -53,7 +59,9 @@ async function namedUser(call: AdminCall, action: string, iamAction: string): Pr
   const account = new Account(call)
   const name = required(call, 'accessKey')
   const user = await account.findUser(name)
-  permit(call, { action, iam: [account.onUser(iamAction, name, user)] })
+  // As in MinIO, a user can read its own entry.
+  const isOwn = action === 'GetUser' && user?.uid === call.requester.uid && !call.requester.role
+  permit(call, { action, isOwn, iam: [account.onUser(iamAction, name, user)] })
   if (!user) throw noSuch('User', name)
   return user
 }
@@ -75,16 +83,20 @@ async function addUser(call: AdminCall): Promise<void> {
   checkAccessKey(accessKey)
   const holder = await store.users.byAccessKey(accessKey)
   if (holder && (holder.uid !== user?.uid || holder.keys.some((key) => key.accessKey === accessKey && (key.service || key.subuser))))
-    throw new ServiceError('XMinioInvalidIAMCredentials', `The access key ${quote(accessKey)} is already in use. Choose another name.`, 403)
+    throw new ServiceError('XMinioInvalidIAMCredentials', notAvailable(accessKey), 403)
   const fields = await decryptFields(call, { secretKey: 'string', status: 'string' })
   const secretKey = checkSecretKey(fields.secretKey ?? '')
   const suspended = oneOf('status', fields.status ?? 'enabled', ['enabled', 'disabled']) === 'disabled'
   const tenant = tenantOf(call.user.uid)
   const newUid = account.scope === '' ? accessKey : (tenant && `${tenant}$`) + newEntityId(store.context.env.random, 'AIDA')
   const admin = asCaller(call)
-  const saved = user
-    ? await admin.addKey(user.uid, { accessKey, secretKey, inactive: false })
-    : await admin.createUser({ uid: newUid, displayName: accessKey, accessKey, secretKey, ...account.membership })
+  const saving = user
+    ? admin.addKey(user.uid, { accessKey, secretKey, inactive: false })
+    : admin.createUser({ uid: newUid, displayName: accessKey, accessKey, secretKey, suspended, ...account.membership })
+  const saved = await saving.catch((error: unknown) => {
+    // The store's message names the other user.
+    throw isCode(error, 'EEXIST') ? new ServiceError('XMinioAdminNameInUse', notAvailable(accessKey), 409) : error
+  })
   if (saved.suspended !== suspended && !isOwn) await admin.modifyUser(saved.uid, { suspended })
 }
 

@@ -65,7 +65,8 @@ const calls: [line: string, action: string, iam: string, document?: unknown][] =
 
 describe('permissions', () => {
   test('each operation needs exactly its action, and respects a Deny for the equivalent IAM action', async () => {
-    expect(new Set(calls.map(([line]) => line.split('?')[0]))).toEqual(new Set(adminOperations.keys()))
+    // The account info needs no action.
+    expect(new Set([...calls.map(([line]) => line.split('?')[0]), 'GET accountinfo'])).toEqual(new Set(adminOperations.keys()))
     expect(new Set(calls.map(([, action]) => `admin:${action}`))).toEqual(new Set(minioAdminActions))
     const user = await root.addUser('deputy', allow('admin:*'))
     for (const [line, action, iam, document] of calls) {
