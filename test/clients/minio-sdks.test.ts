@@ -28,7 +28,7 @@ async function startServer(): Promise<(typeof servers)[number]> {
   const s3 = { endpoint: `http://${address}`, region, accessKeyId: 'ownroot', secretAccessKey: 'own-secret' }
   const env = { PATH: process.env['PATH'], MINIO_ROOT_USER: s3.accessKeyId, MINIO_ROOT_PASSWORD: s3.secretAccessKey, MINIO_BROWSER: 'off' }
   const child = spawn(process.execPath, [program, 'server', dir, '--address', address], { env, stdio: ['ignore', 'ignore', 'inherit'] })
-  await vi.waitFor(async () => expect((await fetch(`${s3.endpoint}/minio/health/cluster`)).status).toBe(200), 60_000)
+  await vi.waitFor(async () => expect((await fetch(`${s3.endpoint}/minio/health/cluster`)).status).toBe(200), { timeout: 60_000 })
   async function stop(): Promise<void> {
     child.kill()
     await exited(child)
@@ -110,10 +110,13 @@ test('the JavaScript SDK assumes a role, lists metadata and listens for events',
     const listener = client.listenBucketNotification('data', 'new/', '.txt', ['s3:ObjectCreated:*'])
     listener.on('notification', (record) => events.push(record)).on('error', () => {})
     // The SDK does not tell when it has started to listen.
-    await vi.waitFor(async () => {
-      for (const key of ['new/a.bin', 'new/a.txt']) await client.putObject('data', key, 'text')
-      expect(events[0]).toMatchObject({ eventName: 's3:ObjectCreated:Put', s3: { object: { key: 'new/a.txt', size: 4 } } })
-    }, 10_000)
+    await vi.waitFor(
+      async () => {
+        for (const key of ['new/a.bin', 'new/a.txt']) await client.putObject('data', key, 'text')
+        expect(events[0]).toMatchObject({ eventName: 's3:ObjectCreated:Put', s3: { object: { key: 'new/a.txt', size: 4 } } })
+      },
+      { timeout: 10_000 },
+    )
     listener.stop()
   }
 })

@@ -33,7 +33,7 @@ const commands = {
     'Changes the given settings of a user.',
   ],
   'user rename': [`${ofUser} --new-uid UID`, "Changes a user's ID. The user keeps its keys, buckets and objects."],
-  'user suspend': [ofUser, 'Suspends a user. Its requests are rejected until it is enabled again.'],
+  'user suspend': [ofUser, 'Suspends a user. Its requests are rejected, and its buckets are closed, until it is enabled again.'],
   'user enable': [ofUser, 'Enables a suspended user.'],
   'user check': [`${ofUser} [--fix]`, "Checks a user's list of buckets against the buckets themselves."],
   'user stats': [`${ofUser} [--sync-stats]`, "Shows a user's storage usage."],

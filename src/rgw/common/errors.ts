@@ -95,6 +95,7 @@ const table = {
   TooManyBuckets: [400, 'You have attempted to create more buckets than are allowed.'],
   UnexpectedContent: [400, 'This request contains unsupported content.'],
   UnresolvableGrantByEmailAddress: [400, 'The email address that you provided does not match any account on record.'],
+  UserSuspended: [403, 'The user is suspended.'],
   TooManyConfigurations: [400, 'You are attempting to create a new configuration but have already reached the 1,000-configuration limit.'],
   XAmzContentSHA256Mismatch: [400, 'The provided "x-amz-content-sha256" header does not match what was computed.'],
 } as const satisfies Record<string, readonly [number, string]>

@@ -30,7 +30,7 @@ export const files: Readonly<Record<string, string>> = {
 export const differences: Readonly<Record<string, string>> = {
   '! mb m/data': '"status":"success"',
   '! cp big.txt m/site/': 'QuotaExceeded',
-  '! ls alice/team/': 'AccessDenied',
+  '! ls alice/team/': 'UserSuspended',
   'admin accesskey ls carol --self': '"accountStatus":"off","impliedPolicy":true,"accessKey":"own-key"',
 }
 

@@ -19,7 +19,7 @@ import { quotaDocument } from './cluster.ts'
 
 const AT_A_TIME = 16
 
-/** Returns the narrowest policy of the credentials: the last one that limits them, or else the policies of their user or role. */
+/** Returns the narrowest policy of the credentials: the last policy that limits them, or else the policies of their user or role. */
 function policyOf(who: Requester): object {
   const limit = who.sessionPolicies?.at(-1)
   if (!limit && (who.admin || isRoot(who))) return mergedPolicy([builtInPolicies.get(`${MINIO_POLICY}consoleAdmin`) ?? '{}'])

@@ -37,7 +37,7 @@ export function checkSecretKey(secretKey: string): string {
   )
 }
 
-/** The holder of the name may be in another account, so the message is the same whoever holds it. */
+/** The holder of the name may be in another account, so the message is the same for every holder. */
 export const notAvailable = (name: string): string =>
   `The name ${quote(name)} is not available. It is also an access key, and must be unique among all accounts of this server. ` +
   `Choose another one, such as ${quote(`myteam-${name}`)}.`

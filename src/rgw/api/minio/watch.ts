@@ -1,5 +1,6 @@
 // MinIO's ListenBucketNotification and ListenNotification: GET /bucket?events and GET /?events. The response is one JSON document per line,
 // and a space at every ping. It contains the events of requests to this gateway, from the moment the response starts.
+
 import { utf8 } from '../../../base/mod.ts'
 import { LISTEN_TO_ALL, LISTEN_TO_BUCKET } from '../../access/policies/minio-actions.ts'
 import { S3Error } from '../../common/errors.ts'
@@ -8,6 +9,7 @@ import type { S3Response } from '../../http/response.ts'
 import { holderOf, tokenOf } from '../../service/callers/key-holder.ts'
 import { type AccessScope, isAllowed, ownBucket, permit } from '../../service/calls/authorize.ts'
 import type { Route, S3Call } from '../../service/calls/call.ts'
+import { checkBucketOpen } from '../../service/calls/suspension.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import { checkEventName, isFor } from '../../workers/events/configuration.ts'
 import { minioEventName, minioRecord } from '../../workers/events/minio-record.ts'
@@ -74,7 +76,7 @@ class Watch implements Watcher {
     this.#wake()
   }
 
-  /** Repeats the authentication and the access decision, so that a revoked key or permission ends the response. */
+  /** Repeats the authentication and the access decision, so that a revoked key or permission, or a suspension, ends the response. */
   async #isStillAllowed(): Promise<boolean> {
     const { store, verified, access, bucket: name } = this.#call
     const { accessKey } = verified.claim
@@ -84,6 +86,11 @@ class Watch implements Watcher {
       this.#call = { ...this.#call, access: { ...access, requester: holder.requester } }
     }
     const bucket = name === '' ? undefined : await store.buckets.find(name)
+    try {
+      if (bucket) await checkBucketOpen(store.users, bucket, this.#call.access.requester)
+    } catch {
+      return false
+    }
     return bucket?.id === access.bucket?.id && this.#isAllowed(bucket)
   }
 

@@ -9,6 +9,7 @@ import { permitLogTarget } from '../../service/buckets/log-target.ts'
 import { updateBucket } from '../../service/buckets/update.ts'
 import { ownBucket } from '../../service/calls/authorize.ts'
 import type { Operation, S3Call } from '../../service/calls/call.ts'
+import { checkBucketOpen } from '../../service/calls/suspension.ts'
 import { newCrypt } from '../../service/objects/encryption.ts'
 import { newTag } from '../../storage/buckets/context.ts'
 import { regionOf } from '../../storage/buckets/layout.ts'
@@ -73,6 +74,8 @@ export async function deliverLog(
   const key = logKey(source, target, regionOf(source, region), { eventMs: firstMs, nowMs: store.context.env.clock.now() }) + id
   const bucket = await findTarget(store.buckets, source, target)
   checkTarget(source, bucket, target, { region, key, nowMs: store.context.env.clock.now() })
+  // The journal of a closed bucket holds only changes that were accepted. Its backlog would block an admin's writes.
+  if (!target.journal || source.owner !== bucket.owner) await checkBucketOpen(store.users, bucket)
   const crypt = await newCrypt({ headers: new Map(), keys }, bucket)
   const head = await store.objects.put(bucket, key, uploadOfBytes(Buffer.from(lines.join(''))), {
     metadata: { contentType: 'text/plain' },

@@ -10,6 +10,7 @@ import type { S3Response } from '../../http/response.ts'
 import { actionFor } from '../../service/calls/actions.ts'
 import { ownBucket } from '../../service/calls/authorize.ts'
 import type { S3Call } from '../../service/calls/call.ts'
+import { checkBucketOpen } from '../../service/calls/suspension.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import { ownerFor } from '../../storage/identities/requesters.ts'
 import type { User } from '../../storage/identities/users.ts'
@@ -91,6 +92,7 @@ export async function containerOf(call: SwiftCall): Promise<Bucket> {
   const { store, accountOwner, tempUrlCovers } = call
   const bucket = await store.buckets.get(bucketNameOf(call))
   if (accountOwner && accountOwner.id !== bucket.owner) throw new S3Error('NoSuchBucket')
+  await checkBucketOpen(store.users, bucket, call.requester)
   if (tempUrlCovers && !tempUrlCovers(bucket))
     throw new S3Error('AccessDenied', 'The key that signed this TempURL is not valid for a container that the request needs.')
   return bucket

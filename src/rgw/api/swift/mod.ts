@@ -6,6 +6,7 @@ import { type ParsedRequest, Query, type RequestNotes, type WireRequest } from '
 import type { S3Response } from '../../http/response.ts'
 import { corsHeaders, preflight } from '../../service/calls/cors.ts'
 import { logCall } from '../../service/calls/log-record.ts'
+import { checkCallerActive } from '../../service/calls/suspension.ts'
 import { usageNoteOf } from '../../service/calls/usage-note.ts'
 import { checkedVersion } from '../../service/calls/version-ids.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
@@ -84,6 +85,7 @@ async function perform(notes: RequestNotes, call: SwiftCall): Promise<S3Response
   const [operation, ...obeyed] = route
   refuseUnsupported(call, obeyed)
   const caller = await callerOf(call)
+  await checkCallerActive(call.store.users, caller.user, caller.requester)
   const known = isOwnAccount(caller, call.account) ? { ...call, ...caller } : await inAccount({ ...call, ...caller })
   const log = await loggerOf(known, notes)
   try {

@@ -8,7 +8,7 @@ import type { Bucket } from '../../storage/buckets/layout.ts'
 import { isUid } from '../../storage/identities/users.ts'
 import { bucketNameOf, type Caller, inAccount, type SwiftCall } from './call.ts'
 import { SwiftError, unauthorized } from './errors.ts'
-import { findSubuser, unlessSuspended } from './tokens.ts'
+import { findSubuser } from './tokens.ts'
 
 export const tempUrlMethods = ['GET', 'HEAD', 'PUT', 'POST', 'DELETE']
 /** The digest algorithms by their length in hexadecimal digits. */
@@ -75,7 +75,7 @@ export async function callerOfTempUrl(call: SwiftCall): Promise<Caller> {
   for (const { items, tempUrlCovers } of scopes) {
     for (const { value, setter } of items) {
       const found = setter && value && signs(value) ? await findSubuser(store, setter) : undefined
-      if (found && ownerOf(found.caller.user) === bucket.owner) return { ...unlessSuspended(found.caller), tempUrlCovers }
+      if (found && ownerOf(found.caller.user) === bucket.owner) return { ...found.caller, tempUrlCovers }
     }
   }
   throw unauthorized(invalid)

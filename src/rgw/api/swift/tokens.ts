@@ -1,12 +1,14 @@
 // Swift authentication version 1, which exchanges a subuser's key for a token. Tokens are not stored. A token contains the subuser and the
 // expiry time, and is signed with the key that all gateways share. The signature also covers the subuser's key, so changing that key
 // revokes its tokens.
+
 import { hash } from 'node:crypto'
 import { equalSignatures } from '../../access/signatures/version-4.ts'
 import type { Peer } from '../../http/request.ts'
 import { protocolOf, type S3Response } from '../../http/response.ts'
 import { subuserRequester } from '../../service/callers/key-holder.ts'
 import type { S3Call } from '../../service/calls/call.ts'
+import { checkCallerActive } from '../../service/calls/suspension.ts'
 import type { Store } from '../../service/store.ts'
 import { isUid } from '../../storage/identities/users.ts'
 import type { Caller } from './call.ts'
@@ -29,12 +31,6 @@ export async function findSubuser(store: Store, name: string): Promise<{ caller:
   return user && key && { caller: { user, requester: await subuserRequester(store, user, subuser) }, secret: key.value }
 }
 
-/** @throws SwiftError 403. */
-export function unlessSuspended(caller: Caller): Caller {
-  if (caller.user.suspended) throw new SwiftError(403, 'This user is suspended.')
-  return caller
-}
-
 async function tokenFor({ sessions }: Store, name: string, secret: string, expiresMs: number): Promise<string> {
   const said = `AUTH_tk${Buffer.from(name).toString('base64url')}.${expiresMs}`
   return `${said}.${await sessions.signForSwift(`${said} ${secret}`)}`
@@ -47,7 +43,8 @@ export async function signIn(store: Store, headers: S3Call['headers'], peer: Pee
   const found = await findSubuser(store, name)
   if (!found || !equalSignatures(hash('sha256', key), hash('sha256', found.secret)))
     throw unauthorized('Authentication failed. X-Auth-User must be UID:SUBUSER, and X-Auth-Key must be the Swift key of that subuser.')
-  const { user } = unlessSuspended(found.caller)
+  const { user, requester } = found.caller
+  await checkCallerActive(store.users, user, requester)
   const host = headers.get('host') ?? ''
   if (!/^[\w.:[\]-]{1,261}$/.test(host)) throw new SwiftError(400, 'The Host header is missing or is not a valid host name.')
   const token = await tokenFor(store, name, found.secret, Math.floor(store.context.env.clock.now()) + TOKEN_SECONDS * 1000)
@@ -63,7 +60,7 @@ export async function signIn(store: Store, headers: S3Call['headers'], peer: Pee
   }
 }
 
-/** @throws SwiftError 401, 403. */
+/** @throws SwiftError 401. */
 export async function callerOfToken(store: Store, token: string): Promise<Caller> {
   const [, encoded = '', expires] = /^AUTH_tk([\w-]+)\.(\d{1,15})\.[\w-]+$/.exec(token) ?? []
   const name = Buffer.from(encoded, 'base64url').toString()
@@ -72,5 +69,5 @@ export async function callerOfToken(store: Store, token: string): Promise<Caller
     throw unauthorized('The X-Auth-Token is not valid. Authenticate again to get a new token.')
   if (store.context.env.clock.now() > Number(expires))
     throw unauthorized('The X-Auth-Token has expired. Authenticate again to get a new token.')
-  return unlessSuspended(found.caller)
+  return found.caller
 }

@@ -3,7 +3,7 @@
 import { checkOptions, parseJsonFile, SepiolaError, textOf } from '../../../base/mod.ts'
 import { plainBucketName, resourceNames, scopeOf } from '../../access/accounts.ts'
 import { type Grant, ofOwner, type Permission } from '../../access/acl.ts'
-import { decide, type ObjectAccess } from '../../access/decide.ts'
+import { type Decision, decide, type ObjectAccess } from '../../access/decide.ts'
 import { globalKey, type RequestContext, tagValues } from '../../access/policies/global-keys.ts'
 import { isKnownAction, knownActions } from '../../access/policies/known-actions.ts'
 import { parsePolicy } from '../../access/policies/parse-policy.ts'
@@ -11,9 +11,11 @@ import { type Keys, Pattern } from '../../access/policies/pattern.ts'
 import { type AccessQuery, mismatch, type Policy, type Requester } from '../../access/policies/policy.ts'
 import { PolicyError } from '../../access/policies/policy-error.ts'
 import { arnOf } from '../../access/principals.ts'
+import { S3Error } from '../../common/errors.ts'
 import { accessOf, grantsOf } from '../../storage/buckets/access.ts'
-import type { Head } from '../../storage/buckets/layout.ts'
+import type { Bucket, Head } from '../../storage/buckets/layout.ts'
 import { anonymous } from '../../storage/identities/users.ts'
+import { checkBucketOpen, checkCallerActive } from '../calls/suspension.ts'
 import type { Store } from '../store.ts'
 import { displayName } from './buckets.ts'
 import { inBucket } from './open-store.ts'
@@ -114,6 +116,18 @@ async function requesterFor(store: Store, { uid, role: name }: AccessTest): Prom
   return store.requesters.ofRole(await store.roles.info(name, scopeOf(user)), { ...user, uid: uid ?? '' }, 'test')
 }
 
+/** A suspension refuses a request before any policy is evaluated. */
+async function suspensionOf({ users }: Store, bucket: Bucket, who: Requester): Promise<Decision | undefined> {
+  try {
+    await checkCallerActive(users, (who.uid !== undefined && (await users.byUid(who.uid))) || anonymous, who)
+    await checkBucketOpen(users, bucket, who)
+    return undefined
+  } catch (error) {
+    if (!(error instanceof S3Error)) throw error
+    return { allowed: false, reason: error.message }
+  }
+}
+
 /**
  * Returns the gateway's decision for a hypothetical request, with the reason. @throws SepiolaError ENOENT (bucket, user or role), EINVAL.
  */
@@ -143,7 +157,8 @@ export async function testAccess(store: Store, test: AccessTest): Promise<object
     }
     const access = accessOf(bucket)
     const document = test.document && readPolicy(test.document, plainBucketName(bucket.name))
-    const decision = decide(question, document ? { ...access, policy: document } : access, object)
+    const decision =
+      (await suspensionOf(store, bucket, who)) ?? decide(question, document ? { ...access, policy: document } : access, object)
     const statements = (document ?? access.policy)?.statements ?? []
     return {
       allowed: decision.allowed,

@@ -1,4 +1,5 @@
 // Resolves an access key to its holder: a user, a subuser, a service account or a session.
+
 import { scopeOf, WEB_IDENTITY } from '../../access/accounts.ts'
 import { subuserBound } from '../../access/policies/built-in.ts'
 import { claimKeys } from '../../access/policies/condition-keys.ts'
@@ -9,6 +10,7 @@ import type { SignedHead } from '../../access/signatures/canonical.ts'
 import { S3Error } from '../../common/errors.ts'
 import type { IssuedSession } from '../../storage/identities/sessions.ts'
 import { type AccessKey, anonymous, type User, uniqueIdOf } from '../../storage/identities/users.ts'
+import { checkCallerActive } from '../calls/suspension.ts'
 import type { Store } from '../store.ts'
 
 export interface KeyHolder {
@@ -24,7 +26,7 @@ export const tokenOf = ({ headers, query }: Pick<SignedHead, 'headers' | 'query'
 
 const unknown = (accessKey: string): S3Error => new S3Error('InvalidAccessKeyId', undefined, { AWSAccessKeyId: accessKey })
 
-/** @throws S3Error InvalidAccessKeyId, InvalidToken, ExpiredToken, or AccessDenied for a suspended user. */
+/** @throws S3Error InvalidAccessKeyId, InvalidToken, ExpiredToken, UserSuspended, or AccessDenied for a session whose origin is gone. */
 export async function holderOf(store: Store, accessKey: string, token: string | undefined): Promise<KeyHolder> {
   const user = await store.users.byAccessKey(accessKey)
   let holder: KeyHolder
@@ -34,7 +36,8 @@ export async function holderOf(store: Store, accessKey: string, token: string | 
     if (!user || !key || !isUsable(key, store)) throw unknown(accessKey)
     holder = { user, secret: key.secretKey, requester: requesters.get(key) ?? (await requesterOfKey(store, user, key)) }
   } else holder = await ofSession(store, accessKey, token)
-  if (holder.user.suspended) throw new S3Error('AccessDenied', 'This user is suspended.')
+  const pending = checkCallerActive(store.users, holder.user, holder.requester)
+  if (pending) await pending
   return holder
 }
 

@@ -18,6 +18,7 @@ import type { S3Call } from './call.ts'
 import { requestKeys } from './condition-key-values.ts'
 import { refuse } from './refuse.ts'
 import { agreesToPay, isCharged } from './request-payment.ts'
+import { checkBucketOpen } from './suspension.ts'
 import type { Tag } from './tagging-header.ts'
 import { versionOf } from './version-ids.ts'
 
@@ -138,6 +139,8 @@ async function bucketOf(call: S3Call, name: string, expectation: string, asked?:
     call.access.bucket = bucket
     if (isFirstUse && bucket.settings.length > 0) call.store.usage.rates.admit(bucket, call.method, call.access.action)
   }
+  const pending = checkBucketOpen(call.store.users, bucket, call.access.requester)
+  if (pending) await pending
   const expected = call.headers.get(expectation)
   if (expected !== undefined && !isIdOf(expected, bucket.owner)) {
     const reason = `the bucket's owner is not '${excerpt(expected)}', as ${expectation} demands`

@@ -12,6 +12,7 @@ import { localBucket, remoteTarget } from '../../workers/replication/destination
 import { type BucketQueues, destinationId, type QueueEntry, SHARDS } from '../../workers/replication/queue.ts'
 import { connect } from '../../workers/replication/remote.ts'
 import { configurationOf } from '../../workers/replication/rules.ts'
+import { checkBucketOpen } from '../calls/suspension.ts'
 import { discardKey, KeyDelivery, type Route } from './delivery.ts'
 import { KeyStates } from './key-states.ts'
 import { withLease } from './lease.ts'
@@ -159,9 +160,11 @@ export class Lane {
     const now = (): number => store.context.env.clock.now()
     const actor = await actorOf(store, bucket, configuration.role, now())
     let sender: Sender
-    if (destination.target === undefined)
-      sender = localSender(this.#services, await localBucket(store, bucket, destination), { origin: bucket.id, actor, signal })
-    else {
+    if (destination.target === undefined) {
+      const local = await localBucket(store, bucket, destination)
+      await checkBucketOpen(store.users, local)
+      sender = localSender(this.#services, local, { origin: bucket.id, actor, signal })
+    } else {
       const target = await remoteTarget(store, bucket, destination.target)
       const remote = new RemoteBucket(connect(store.context, target), destination, signal)
       sender = target.type === 'sepiola' ? sepiolaSender(remote, bucket.id) : new S3Sender(remote, target.type === 'minio', now)

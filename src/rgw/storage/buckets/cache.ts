@@ -2,11 +2,18 @@
 // becomes visible when the entry expires.
 import type { Clock } from '../../../env/mod.ts'
 
+interface Entry<T> {
+  readonly at: number
+  readonly value: Promise<T>
+  /** The value once it has loaded, and its promise until then. */
+  latest: T | Promise<T>
+}
+
 export class TtlCache<T> {
   readonly #clock: Clock
   readonly #ttlMs: number
   readonly #max: number
-  readonly #entries = new Map<string, { at: number; value: Promise<T> }>()
+  readonly #entries = new Map<string, Entry<T>>()
 
   constructor(clock: Clock, ttlMs = 5000, max = 10_000) {
     this.#clock = clock
@@ -15,17 +22,27 @@ export class TtlCache<T> {
   }
 
   /** Returns the cached value or loads it. Concurrent callers share one load, and failures are not cached. */
-  get(key: string, load: () => Promise<T>): Promise<T> {
+  get(key: string, load: (key: string) => Promise<T>): Promise<T> {
+    return this.#entry(key, load).value
+  }
+  /** As `get`, but a value that has loaded is returned without a promise. */
+  getNow(key: string, load: (key: string) => Promise<T>): T | Promise<T> {
+    return this.#entry(key, load).latest
+  }
+
+  #entry(key: string, load: (key: string) => Promise<T>): Entry<T> {
     const now = this.#clock.monotonic()
     const found = this.#entries.get(key)
-    if (found && now - found.at < this.#ttlMs) return found.value
+    if (found && now - found.at < this.#ttlMs) return found
     if (this.#entries.size >= this.#max) this.#entries.clear()
-    const entry = { at: now, value: load() }
+    const value = load(key)
+    const entry: Entry<T> = { at: now, value, latest: value }
     this.#entries.set(key, entry)
-    entry.value.catch(() => {
-      if (this.#entries.get(key) === entry) this.#entries.delete(key)
-    })
-    return entry.value
+    value.then(
+      (loaded) => (entry.latest = loaded),
+      () => this.#entries.get(key) === entry && this.#entries.delete(key),
+    )
+    return entry
   }
 
   delete(key: string): void {

@@ -1,5 +1,5 @@
 // The gateway's users. The meta pool stores a record for each user ID, and a mapping from each access key to its user ID.
-import { checkOptions, forEachLimit, fromUtf8, SepiolaError } from '../../../base/mod.ts'
+import { checkOptions, forEachLimit, fromUtf8, type MaybePromise, randomAccessKey, randomSecret, SepiolaError } from '../../../base/mod.ts'
 import type { Env } from '../../../env/mod.ts'
 import { scopeOf, tenantOf, userName } from '../../access/accounts.ts'
 import { isCode } from '../../common/errors.ts'
@@ -46,12 +46,15 @@ export class UserStore {
   readonly #pools: Pick<Pools, 'users' | 'keys'>
   readonly #gate: FormatGate
   readonly #byKey: TtlCache<User | undefined>
+  readonly #byUid: TtlCache<User | undefined>
+  readonly #load = (uid: string): Promise<User | undefined> => this.find(uid)
 
   constructor(env: Pick<Env, 'clock' | 'random'>, pools: Pick<Pools, 'users' | 'keys'> & Partial<Pick<Pools, 'format'>>) {
     this.#gate = pools.format ?? new FormatGate()
     this.#env = env
     this.#pools = pools
     this.#byKey = new TtlCache(env.clock)
+    this.#byUid = new TtlCache(env.clock)
     this.accounts = new Accounts(env, { users: pools.users, format: this.#gate }, () => this.forget())
     this.#members = new Members(pools, this.accounts, (uid) => this.find(uid))
   }
@@ -59,6 +62,7 @@ export class UserStore {
   /** Drops the cached records, so that the next request reads its user and the user's policies again. @internal */
   forget(): void {
     this.#byKey.clear()
+    this.#byUid.clear()
   }
 
   /** Opens the user store on a RADOS connection. Creates the gateway's pools if they do not exist. */
@@ -67,9 +71,7 @@ export class UserStore {
   }
 
   #newKey(): AccessKey {
-    const letters = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789'
-    const accessKey = Array.from({ length: 20 }, () => letters[this.#env.random.below(letters.length)]).join('')
-    return { accessKey, secretKey: Buffer.from(this.#env.random.bytes(30)).toString('base64').replaceAll('/', 'x').replaceAll('+', 'y') }
+    return { accessKey: randomAccessKey(this.#env.random), secretKey: randomSecret(this.#env.random) }
   }
 
   /** Creates a user. Keys that are not given are generated. @throws SepiolaError EEXIST (user ID, IAM name or access key), EINVAL, ENOENT (account), EDQUOT. */
@@ -166,7 +168,7 @@ export class UserStore {
       if (key && !other?.keys.some((k) => k.accessKey === key.accessKey)) await this.#pools.keys.remove(key.accessKey).catch(() => {})
       throw new SepiolaError('EEXIST', `user '${uid}' already exists`)
     }
-    this.#byKey.clear()
+    this.forget()
     try {
       // While the record was missing, another creation may have replaced the entry.
       await this.#members.enter(undefined, user)
@@ -286,7 +288,7 @@ export class UserStore {
       await this.#members.move(before, user)
       try {
         await this.#pools.users.operate(uid, (op) => op.assertVersion(stat.version).writeFull(record), optionsToReplace(record, bytes))
-        this.#byKey.clear()
+        this.forget()
         return user
       } catch (error) {
         if (!isCode(error, 'ERANGE', 'EOVERFLOW')) throw error
@@ -367,7 +369,7 @@ export class UserStore {
     await this.#pools.keys.remove(accessKey).catch((error) => {
       if (!isCode(error, 'ENOENT')) throw error
     })
-    this.#byKey.clear()
+    this.forget()
     return user
   }
 
@@ -389,7 +391,7 @@ export class UserStore {
     for (const result of await Promise.allSettled(gone)) {
       if (result.status === 'rejected' && !isCode(result.reason, 'ENOENT')) throw result.reason
     }
-    this.#byKey.clear()
+    this.forget()
   }
 
   /**
@@ -419,7 +421,7 @@ export class UserStore {
     })
     for (const member of await this.membersOf(uid)) await this.update(member.uid, (one) => ({ ...one, rootUid: newUid }))
     await Promise.all(user.keys.map(({ accessKey }) => this.#pools.keys.writeFull(accessKey, Buffer.from(newUid))))
-    this.#byKey.clear()
+    this.forget()
     await moveBuckets()
     for (const oid of [userBuckets(uid), uid]) {
       await this.#pools.users.remove(oid).catch((error) => {
@@ -442,8 +444,11 @@ export class UserStore {
 
   /** Like `find`, but the result is cached for 5 seconds. */
   byUid(uid: string): Promise<User | undefined> {
-    // No access key has a slash.
-    return this.#byKey.get(`uid/${uid}`, () => this.find(uid))
+    return this.#byUid.get(uid, this.#load)
+  }
+  /** As `byUid`, but a cached result is returned without a promise. @internal */
+  byUidNow(uid: string): MaybePromise<User | undefined> {
+    return this.#byUid.getNow(uid, this.#load)
   }
 
   /** Returns the user that has an access key, or undefined. The result is cached for 5 seconds. */

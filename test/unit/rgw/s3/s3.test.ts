@@ -164,7 +164,7 @@ describe('buckets', () => {
     await users.modify(uid, { admin: true })
     expect(await (await other.send(new GetObjectCommand({ Bucket, Key: 'k' }))).Body?.transformToString()).toBe('v')
     await users.modify(uid, { suspended: true })
-    expect(await refusal(other.send(new GetObjectCommand({ Bucket, Key: 'k' })))).toEqual(denied)
+    expect(await refusal(other.send(new GetObjectCommand({ Bucket, Key: 'k' })))).toEqual({ name: 'UserSuspended', status: 403 })
     const CopySource = `${Bucket}/k`
     for (const [ExpectedBucketOwner, ExpectedSourceBucketOwner, expected] of [
       [tester.bucketOwner, tester.bucketOwner, 'accepted'],
