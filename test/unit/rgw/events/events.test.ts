@@ -18,7 +18,7 @@ import { isForbiddenAddress, push } from '../../../../src/rgw/http/client/push.t
 import type { S3Event } from '../../../../src/rgw/mod.ts'
 import { testRados } from '../cluster-rados.ts'
 import { type Fixture, refusal, startFixture } from '../harness.ts'
-import { tester } from '../owners/tester.ts'
+import { tester, testIf } from '../owners/tester.ts'
 import { type Reply, sendSigned } from '../wire.ts'
 
 const limits = { eventLeaseMs: 300 }
@@ -257,7 +257,8 @@ test('a program hears of every change, and again when it has thrown', async () =
   }
 })
 
-test('a gateway that dies at any write costs no event of what was acknowledged', async () => {
+// This costly test does not depend on the owner.
+testIf(tester.isAdmin)('a gateway that dies at any write costs no event of what was acknowledged', async () => {
   const receiver = new Receiver()
   await receiver.start()
   let crashes = 0
@@ -294,4 +295,4 @@ test('a gateway that dies at any write costs no event of what was acknowledged',
     await receiver.stop()
   }
   expect(crashes).toBeGreaterThan(4)
-}, 60_000)
+})

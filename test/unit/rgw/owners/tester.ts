@@ -110,5 +110,5 @@ export function actAs(kind: KindName): void {
   tester = new Tester(KINDS[kind])
 }
 
-/** Declares a test only for the testers that it applies to. The others have a test of their refusal beside it. */
+/** Declares a test only for some testers. If a feature does not apply to the others, add a test of their refusal. */
 export const testIf = (applies: boolean): ((name: string, body: () => Promise<void>) => void) => (applies ? test : () => {})

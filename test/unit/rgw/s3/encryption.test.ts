@@ -17,6 +17,7 @@ import {
 } from '@aws-sdk/client-s3'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import { type Fixture, refusal, startFixture } from '../harness.ts'
+import { tester, testIf } from '../owners/tester.ts'
 
 const Bucket = 'secrets'
 const STRIPE = 64 << 10
@@ -91,7 +92,8 @@ describe.each(modes)('%s', (name, write, read, shown) => {
     expect(await isInPool(secret)).toBe(false)
   })
 
-  test('holds for parts, copied ones too, and for copies', async () => {
+  // This costly test is repeated only for the testers that need a policy.
+  testIf(tester.isAdmin || !tester.isRoot)('holds for parts, copied ones too, and for copies', async () => {
     const parts = [Buffer.alloc(5 << 20, `${secret} a`), Buffer.alloc(5 << 20, `${secret} b`), Buffer.from(secret)]
     const { UploadId } = await fixture.s3.send(new CreateMultipartUploadCommand({ Bucket, Key: 'parts', ...(write as object) }))
     await put('copied', parts[1] as Buffer, customer('s'))
