@@ -1,6 +1,6 @@
 // The entities of IAM: how a call finds a user, role or group in the caller's namespace, and which resource policies see it as.
 
-import { arnAccount, isAccountId, type Membership, membershipFor, scopeOf, userName, WEB_IDENTITY } from '../../access/accounts.ts'
+import { arnAccount, type Membership, membershipFor, scopeOf, userName, WEB_IDENTITY } from '../../access/accounts.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import { asCaller } from '../../service/identities/administration.ts'
 import { refusalToReach } from '../../service/identities/guard.ts'
@@ -53,12 +53,12 @@ export interface IdentityType<E extends Identity = Identity> extends EntityType<
 export const scopeIn = ({ requester }: ServiceCall): string => scopeOf(requester)
 
 /** The membership of what the caller creates. A session of an accountless role may have no standalone user to act for. */
-export function membershipIn({ requester, store }: ServiceCall): Membership {
+export function membershipIn({ requester, user, store }: ServiceCall): Membership {
   // Before format 3 there are no accounts, so users and roles are standalone, as in the previous release.
   if (!store.context.pools.format.isOpen && scopeOf(requester) === '') return {}
   const membership = membershipFor(requester)
-  const { rootUid = '' } = membership
-  return rootUid.startsWith(WEB_IDENTITY) || (requester.role && isAccountId(rootUid) && requester.rootUid === undefined) ? {} : membership
+  const isStandalone = !user.uid.startsWith(WEB_IDENTITY) && user.accountId === undefined
+  return membership.rootUid === user.uid && !isStandalone ? {} : membership
 }
 
 const ownerOfEntity = ({ accountId, rootUid, uid }: Entity): string | undefined => accountId ?? rootUid ?? uid

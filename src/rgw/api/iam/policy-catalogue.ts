@@ -6,7 +6,7 @@ import { ServiceError } from '../../common/service-error.ts'
 import { asCaller } from '../../service/identities/administration.ts'
 import { type ManagedPolicy, policyArn } from '../../storage/identities/managed-policies.ts'
 import type { ServiceCall } from './call.ts'
-import { type EntityType, identityTarget, membershipIn, scopeIn } from './entities.ts'
+import { type EntityType, identityTarget, inReach, membershipIn, scopeIn } from './entities.ts'
 
 export interface CataloguePolicy extends ManagedPolicy {
   readonly arn: string
@@ -43,10 +43,11 @@ async function findPolicy(call: ServiceCall, arn: string): Promise<CataloguePoli
   const policy = await call.store.policies.byArn(scopeIn(call), arn)
   return policy && customerManaged(policy)
 }
-/** @throws ServiceError NoSuchEntity. */
+/** A policy of another account cannot be attached, because its owner could then no longer change it. @throws ServiceError NoSuchEntity. */
 export async function readPolicy(call: ServiceCall, arn: string): Promise<CataloguePolicy> {
   const policy = await findPolicy(call, arn)
-  if (!policy) throw new ServiceError('NoSuchEntity', `Policy ${arn} does not exist or is not attachable.`, 404)
+  if (!policy || inReach(call, [policy]).length === 0)
+    throw new ServiceError('NoSuchEntity', `Policy ${arn} does not exist or is not attachable.`, 404)
   return policy
 }
 /** Returns the customer-managed policy that the call names. @throws ServiceError NoSuchEntity, AccessDenied. */

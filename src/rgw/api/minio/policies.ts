@@ -35,6 +35,7 @@ async function create(call: AdminCall, name: string, document: string, builtIn: 
   const having = <T extends Attaching>(holders: readonly T[]): T[] => holders.filter(({ attached }) => attached.includes(builtIn ?? ''))
   const [users, groups] = builtIn ? [having(await account.users()), having(await account.groups())] : [[], []]
   for (const user of users) admin.checkUser(user)
+  for (const group of groups) await admin.checkGroup(group)
   const created = policyArn(await admin.createPolicy({ name, document, ...account.membership }))
   const replace = <T extends Attaching>(holder: T): T => ({
     ...holder,

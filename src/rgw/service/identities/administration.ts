@@ -18,7 +18,8 @@ import { createUser, modifyUser, type NewUser, removeUser, renameUser, type User
 import { changeCaps, removeSubuser, removeSwiftKey, type SubuserChange, setSubuser } from '../admin/users.ts'
 import type { Store } from '../store.ts'
 import { type Caller, reportRefusal } from './caller.ts'
-import { limitedOrigin, refusalToIssue, refusalToManage, refusalToReach } from './guard.ts'
+import { type Dependents, dependentsOfGroup, dependentsOfPolicy, dependentsOfProvider } from './dependents.ts'
+import { limitedOrigin, managesAll, refusalToAffect, refusalToIssue, refusalToManage, refusalToReach } from './guard.ts'
 
 /** A call that its permission allows, and the guard refuses. */
 export class GuardRefusal extends ServiceError {
@@ -53,9 +54,23 @@ export class Administration {
   #guardEntity({ accountId, rootUid }: Membership): void {
     this.#guard((caller) => refusalToReach(caller, accountId ?? rootUid))
   }
+  /** Finding the dependents reads the whole namespace, which is unnecessary for a caller that manages everybody. */
+  async #guardShared(entity: Membership, find: (store: Store) => Promise<Dependents>): Promise<void> {
+    this.#guardEntity(entity)
+    if (!this.#caller || managesAll(this.#caller)) return
+    const dependents = await find(this.#store)
+    this.#guard((caller) => refusalToAffect(caller, dependents))
+  }
+  #guardProvider(scope: string, url: string): Promise<void> {
+    return this.#guardShared({ accountId: scope || undefined }, (store) => dependentsOfProvider(store, scope, url))
+  }
   /** Refuses a user that the caller cannot change, before a call makes the first of several changes. */
   checkUser(user: User): void {
     this.#guard((caller) => refusalToManage(caller, user))
+  }
+  /** As `checkUser`, for a group and its members. */
+  checkGroup(group: Group): Promise<void> {
+    return this.#guardShared(group, (store) => dependentsOfGroup(store, group))
   }
   async #guardUser(uid: string): Promise<void> {
     if (this.#caller) this.checkUser(await this.#store.users.info(uid))
@@ -172,10 +187,11 @@ export class Administration {
     this.#guardEntity(given)
     return this.#store.groups.create(given)
   }
-  async updateGroup(group: Named, change: (group: Group) => Group): Promise<Group> {
-    this.#guardEntity(group)
+  async updateGroup(group: Group, change: (group: Group) => Group): Promise<Group> {
+    await this.checkGroup(group)
     return this.#store.groups.update(scopeOf(group), group.name, change)
   }
+  /** @param check must refuse a group that has members. */
   async removeGroup(group: Named, check: Check<Group>): Promise<void> {
     this.#guardEntity(group)
     await this.#store.groups.remove(scopeOf(group), group.name, check)
@@ -185,10 +201,11 @@ export class Administration {
     this.#guardEntity(given)
     return this.#store.policies.create(given)
   }
-  async updatePolicy(policy: Named, change: (policy: ManagedPolicy) => ManagedPolicy): Promise<ManagedPolicy> {
-    this.#guardEntity(policy)
+  async updatePolicy(policy: ManagedPolicy, change: (policy: ManagedPolicy) => ManagedPolicy): Promise<ManagedPolicy> {
+    await this.#guardShared(policy, (store) => dependentsOfPolicy(store, policy))
     return this.#store.policies.update(scopeOf(policy), policy.name, change)
   }
+  /** @param check must refuse a policy that is in use. */
   async removePolicy(policy: Named, check: Check<ManagedPolicy>): Promise<void> {
     this.#guardEntity(policy)
     await this.#store.policies.remove(scopeOf(policy), policy.name, check)
@@ -196,15 +213,15 @@ export class Administration {
 
   /** @param scope an account's ID, or '' for the shared namespace. */
   async createProvider(scope: string, given: Pick<Provider, 'url'> & Partial<Provider>): Promise<Provider> {
-    this.#guardEntity({ accountId: scope || undefined })
+    await this.#guardProvider(scope, given.url)
     return this.#store.providers.create(given, scope)
   }
   async updateProvider(scope: string, url: string, change: (provider: Provider) => Provider): Promise<Provider> {
-    this.#guardEntity({ accountId: scope || undefined })
+    await this.#guardProvider(scope, url)
     return this.#store.providers.update(url, change, scope)
   }
   async removeProvider(scope: string, url: string): Promise<void> {
-    this.#guardEntity({ accountId: scope || undefined })
+    await this.#guardProvider(scope, url)
     await this.#store.providers.remove(url, scope)
   }
 

@@ -66,11 +66,14 @@ export class Requesters {
     })
   }
 
-  /** Returns the requester for a session of a role. `user` created the session, and owns what it creates if the role has no account. */
+  /**
+   * Returns the requester for a session of a role. `user` created the session, and owns what it creates if the role has no account. Such a
+   * session never acts for an account, whose administrators have no say in the role's policies.
+   */
   async ofRole(role: Role, user: User, session: string): Promise<Requester> {
     const { name, path, id, tags } = role
     const permissions = await remembered(this.#ofRoles, role, () => this.#permissions(role, `role ${name}`))
-    const owner = await this.#owner(role.accountId || role.rootUid ? role : user, user)
+    const owner = await this.#owner(role.accountId || role.rootUid ? role : { rootUid: user.rootUid }, user)
     return { uid: user.uid, admin: false, role: { name, path, id, session }, tags, owner, ...membershipOf(role), ...permissions }
   }
 

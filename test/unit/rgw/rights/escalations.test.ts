@@ -1,4 +1,4 @@
-// The three ways in which a caller of release 9d14cb47 could gain rights.
+// Samples of the ways in which a caller of release 9d14cb47 could gain rights. chains.test.ts searches for all of them.
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { changeCaps } from '../../../../src/rgw/mod.ts'
 import { addAccount, addUser, setPolicy } from '../accounts/harness.ts'
@@ -66,3 +66,12 @@ test.each([true, false])(
     expect([await create('tester'), await create('stranger'), await create('colleague')]).toEqual(['AccessDenied', 'AccessDenied', 'ok'])
   },
 )
+
+test("a policy of another standalone user cannot be attached, which would keep its owner's members from changing it", async () => {
+  const stranger = await addUser(fixture, 'stranger')
+  await setPolicy(fixture, 'stranger', allow('iam:*'))
+  const created = await call(fixture, 'CreatePolicy', { PolicyName: 'own', PolicyDocument: policy(allow('s3:*')) })
+  const PolicyArn = /<Arn>(.*?)</.exec(created.body)?.[1] ?? ''
+  expect(outcome(await call(fixture, 'AttachUserPolicy', { UserName: 'stranger', PolicyArn }, stranger))).toBe('NoSuchEntity')
+  expect(outcome(await call(fixture, 'AttachUserPolicy', { UserName: 'stranger', PolicyArn }))).toBe('ok')
+})

@@ -1,27 +1,14 @@
 // The permissions of the Admin Operations API. As in Ceph, a call requires a capability or the admin flag, and no policy grants it.
-//
-// The limits of a subuser, a service account and a permissions boundary still apply, and so does a Deny. Policies see a call as an action
-// such as rgw:WriteUsers on every resource. Temporary credentials are always rejected.
-
-import { globalKey } from '../../../access/policies/global-keys.ts'
-import { limitOf, ownDenial } from '../../../access/refusals.ts'
+// Temporary credentials are always rejected.
 import { logRefusal } from '../../../common/refusal-log.ts'
 import { ServiceError } from '../../../common/service-error.ts'
-import { type Caller, contextOf } from '../caller.ts'
-import { hasCapability } from '../guard.ts'
-
-const capitalised = (text: string): string => text.replace(/(?:^|-)([a-z])/g, (_, letter: string) => letter.toUpperCase())
-const actionOf = (capability: string): string => `rgw:${capability.split('=').reverse().map(capitalised).join('')}`
+import type { Caller } from '../caller.ts'
+import { actionOf, lackOf } from '../capabilities.ts'
 
 /** Returns the reason why the caller cannot use a capability such as `users=read`, or undefined if it can. */
 function refusalOf(caller: Caller, capability: string): string | undefined {
-  const { requester: who } = caller
-  if (who.token || who.role) return 'temporary credentials cannot call the Admin Operations API'
-  const [type = '', permission = ''] = capability.split('=')
-  if (!who.admin && !hasCapability(caller, type, permission)) return `the user lacks the capability ${capability}`
-  const context = contextOf(caller)
-  const question = { who, action: actionOf(capability), resource: '*', keys: (key: string) => globalKey(context, key) }
-  return (ownDenial(question) ?? limitOf(question))?.reason
+  const { token, role } = caller.requester
+  return token || role ? 'temporary credentials cannot call the Admin Operations API' : lackOf(caller, capability)
 }
 
 export const canUse = (caller: Caller, capability: string): boolean => refusalOf(caller, capability) === undefined

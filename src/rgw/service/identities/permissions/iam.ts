@@ -10,7 +10,8 @@ import { isRoot } from '../../../access/principals.ts'
 import { because, limitOf, ownDenial, type Refusal } from '../../../access/refusals.ts'
 import { ServiceError } from '../../../common/service-error.ts'
 import { type Caller, type Grant, reportRefusal } from '../caller.ts'
-import { hasCapability, refusalToReach } from '../guard.ts'
+import { hasCapability } from '../capabilities.ts'
+import { refusalToReach } from '../guard.ts'
 
 export interface IamQuestion extends AccessQuery {
   /** The account or standalone user that owns the resource. Undefined for an accountless resource. */
