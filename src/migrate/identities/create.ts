@@ -9,6 +9,7 @@ import {
   defaultDocument,
   MINIO_POLICY,
   policyArn,
+  policyForMinio,
   policyFromMinio,
   type Store,
   type User,
@@ -30,14 +31,15 @@ function canonical(value: unknown): string {
   const fields = Object.entries(value).map(([name, field]) => [name, canonical(field)])
   return `{${fields.flatMap(([name, text]) => (text ? `${name}:${text}` : [])).sort()}}`
 }
+/** A stored policy in a form that does not depend on the release that converted it. */
+const asWritten = (stored: string): string => canonical(policyForMinio(stored))
 const keyFields = ({ createdMs: _, ...key }: AccessKey): object => key
 
 /** Whether a policy is MinIO's own, unchanged. Two of them grant actions that have no counterpart here. */
 function isBuiltIn(name: string, text: string): boolean {
   const builtIn = builtInPolicies.get(MINIO_POLICY + name)
   if (builtIn === undefined) return false
-  if (name !== 'consoleAdmin' && name !== 'diagnostics')
-    return canonical(JSON.parse(builtIn)) === canonical(JSON.parse(policyFromMinio(text)))
+  if (name !== 'consoleAdmin' && name !== 'diagnostics') return asWritten(builtIn) === asWritten(policyFromMinio(text))
   const needed = name === 'diagnostics' ? ['"admin:ServerInfo"'] : ['"admin:*"', '"s3:*"', '"arn:aws:s3:::*"']
   return needed.every((part) => text.includes(part)) && !/"(?:Deny|Condition|NotAction|NotResource)"/.test(text)
 }
@@ -117,8 +119,7 @@ export class IdentityImport {
     if (isBuiltIn(name, text)) return void this.#policyArns.set(name, MINIO_POLICY + name)
     const [document, rootUid] = [policyFromMinio(text), await this.#root.uid()]
     const found = await this.#store.policies.find('', name)
-    const isSame =
-      found?.name === name && found.rootUid === rootUid && canonical(JSON.parse(defaultDocument(found))) === canonical(JSON.parse(document))
+    const isSame = found?.name === name && found.rootUid === rootUid && asWritten(defaultDocument(found)) === asWritten(document)
     if (found && !isSame) throw new Refusal(DIFFERS)
     if (!found) await this.#create(() => this.#store.policies.create({ name, document, rootUid }))
     this.#policyArns.set(name, policyArn(found ?? { name, rootUid, path: '/' }))
@@ -196,7 +197,7 @@ export class IdentityImport {
     const service = { name, description, expiresMs, policy: policy && checkPolicy(policyFromMinio(policy), 'identity') }
     const fieldsOf = (key: AccessKey): object => ({
       ...keyFields(key),
-      service: { ...key.service, policy: JSON.parse(key.service?.policy ?? '0') },
+      service: { ...key.service, policy: key.service?.policy && asWritten(key.service.policy) },
     })
     const key = { ...given, service }
     await this.#checkFree(key.accessKey, uid)

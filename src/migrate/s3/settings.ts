@@ -2,7 +2,7 @@
 // bucket that held no other data: a lifecycle rule or a policy would otherwise delete or expose objects that the migration did not bring.
 import { hash } from 'node:crypto'
 import { SepiolaError } from '../../base/mod.ts'
-import { asWideAsInMinio } from '../../rgw/for-migration.ts'
+import { bucketPolicyFromMinio } from '../../rgw/for-migration.ts'
 import { isRefusal, isUnanswered, RemoteS3Error } from '../../rgw/remote/mod.ts'
 import { Refusal, reasonOf } from '../report.ts'
 import type { Ledger, MigrationRecord } from './ledger.ts'
@@ -18,14 +18,6 @@ type Entry = NonNullable<MigrationRecord['settings']>[number]
 
 const digestOf = (text: string | undefined): string => (text === undefined ? '' : hash('sha256', text).slice(0, 32))
 export const plainName = (bucket: string): string => bucket.slice(bucket.indexOf('/') + 1)
-
-/** Returns a bucket policy of MinIO in which each Deny covers as much as it does there. */
-function withWideDenials(text: string): string {
-  const policy = JSON.parse(text)
-  const statements = [policy.Statement ?? []].flat()
-  const Statement = statements.map((one) => (one?.Effect === 'Deny' ? asWideAsInMinio(one) : one))
-  return Statement.every((one, n) => one === statements[n]) ? text : JSON.stringify({ ...policy, Statement })
-}
 
 export class Settings {
   readonly #job: Job
@@ -105,7 +97,7 @@ export class Settings {
     const renamed = text.replace(/(arn:aws:s3::\w{0,64}:)([\w.-]+)(?=["/*])/g, (all, start: string, bucket) =>
       bucket === from ? start + to : all,
     )
-    return this.#source.server === 'MinIO' ? withWideDenials(renamed) : renamed
+    return this.#source.server === 'MinIO' ? bucketPolicyFromMinio(renamed, this.#target.isCluster) : renamed
   }
 
   async current(setting: Setting): Promise<string | undefined> {

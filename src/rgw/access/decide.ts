@@ -1,10 +1,11 @@
-// The access decision for an S3 request. `decide` lists the steps in AWS's order of evaluation (IAM user guide, "Policy evaluation logic"),
+// The access decision for an S3 request. `evaluate` lists the steps in AWS's order of evaluation (IAM user guide, "Policy evaluation logic"),
 // and each step is one function. Every Allow of a policy also passes `withObjectOwner`, which is the "object context" of the S3 user guide.
 // The decision is pure and synchronous: the caller supplies the bucket record and the object's head.
 import { isAccountId, tenantOf } from './accounts.ts'
 import { aclRuleOf } from './acl.ts'
 import type { BucketAccess, Decision, ObjectAccess, Ownership, Relation } from './decision.ts'
 import { byOwnerOrAcl, isOwner, noOwnPolicy, owns, type Target } from './ownership.ts'
+import { AS_LISTING } from './policies/minio-meaning.ts'
 import {
   type AccessQuery,
   explain,
@@ -25,6 +26,14 @@ export type { BucketAccess, Decision, ObjectAccess, Ownership, Relation }
  * @param object undefined if the object does not exist yet, or if the request is for the bucket.
  */
 export function decide(question: AccessQuery, bucket: BucketAccess | undefined, object?: ObjectAccess, relation?: Relation): Decision {
+  const decision = evaluate(question, bucket, object, relation)
+  if (decision.allowed || question.action !== 's3:ListBucketVersions') return decision
+  // Only statements in MinIO's dialect answer this second question differently.
+  const asListing = evaluate({ ...question, inMinio: AS_LISTING }, bucket, object, relation)
+  return asListing.allowed ? asListing : decision
+}
+
+function evaluate(question: AccessQuery, bucket: BucketAccess | undefined, object?: ObjectAccess, relation?: Relation): Decision {
   const { who, action } = question
   if (isUnrestrictedOwner(who, bucket, object)) return isOwner
   const target = { action, bucket, object, relation }

@@ -124,7 +124,7 @@ describe.each(['pull', 'push'] as const)('%s', (direction) => {
     await source.s3(`PUT ${name}?policy`, policyOf(name, { Condition: { IpAddress: { 'aws:SourceIp': '127.0.0.0/8' } } }))
     const { left, notes } = await migrate({ intercept: posingAs('MinIO') })
     expect((isPull ? notes : left).join()).toContain('aws:SourceIp')
-    expect(await target.openTo(name, PATHS)).toHaveLength(isPull ? 2 : 0)
+    expect(await target.openTo(name, PATHS)).toEqual(isPull ? ['anybody a'] : [])
   })
 
   if (!isPull) return
@@ -176,7 +176,8 @@ describe.each(['pull', 'push'] as const)('%s', (direction) => {
     const intercept = posingAs('MinIO')
     expect(await migrate({ intercept })).toMatchObject({ left: [], settings: 1 })
     await target.s3(`PUT ${name}/b`, 'x', PUBLIC)
-    expect(await target.openTo(name, PATHS)).toEqual(['anybody a', 'friend a'])
+    // As in MinIO, the policy applies only to anonymous requests.
+    expect(await target.openTo(name, PATHS)).toEqual(['anybody a'])
     await target.s3(`DELETE ${name}?publicAccessBlock`)
     for (const mode of ['copy', 'compare'] as const) expect(await migrate({ intercept, mode })).toMatchObject({ left: [], settings: 0 })
     expect(await target.openTo(name, PATHS)).toContain('anybody b')

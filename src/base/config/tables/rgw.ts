@@ -97,6 +97,14 @@ export const rgwOptions = {
     description: 'Whether web pages from any origin may send signed requests and form uploads to buckets that have no CORS rules.',
     takesEffect: 'immediately',
   },
+  rgw_ignore_public_acls: {
+    type: 'boolean',
+    default: false,
+    format: 4,
+    description:
+      'Whether public ACLs have no effect in any bucket, as in MinIO. They are still accepted and stored. Bucket policies are not affected.',
+    takesEffect: 'immediately',
+  },
   rgw_remote_addr_param: {
     type: 'string',
     default: 'REMOTE_ADDR',

@@ -1,5 +1,6 @@
 // Built-in identity-based policies: the managed policies of AWS and MinIO, and the permission limits of subusers.
 import { knownActions } from './known-actions.ts'
+import { type Json, storedStatements } from './minio-statements.ts'
 import { parsePolicy } from './parse-policy.ts'
 import type { Policy } from './policy.ts'
 
@@ -10,8 +11,9 @@ const managed = (actions: string | readonly string[]): string => documentOf(allo
 const AWS = 'arn:aws:iam::aws:policy/'
 /** The prefix of the ARNs of MinIO's built-in policies. */
 export const MINIO_POLICY = 'arn:minio:iam:::policy/'
-const onBuckets = (actions: readonly string[]): object => ({ Effect: 'Allow', Action: actions, Resource: ['arn:aws:s3:::*'] })
-const onServer = (actions: readonly string[]): object => ({ Effect: 'Allow', Action: actions, Resource: ['*'] })
+const onBuckets = (actions: readonly string[]): Json => ({ Effect: 'Allow', Action: actions, Resource: ['arn:aws:s3:::*'] })
+const onServer = (actions: readonly string[]): Json => ({ Effect: 'Allow', Action: actions, Resource: ['*'] })
+const ofMinio = (...statements: Json[]): string => documentOf(statements.flatMap(storedStatements))
 /** The documents of the AWS managed policies that apply to this gateway and of MinIO's built-in policies, by ARN. */
 export const builtInPolicies: ReadonlyMap<string, string> = new Map([
   [`${AWS}AdministratorAccess`, managed('*')],
@@ -21,18 +23,11 @@ export const builtInPolicies: ReadonlyMap<string, string> = new Map([
   [`${AWS}AmazonSNSReadOnlyAccess`, managed(['sns:GetTopicAttributes', 'sns:List*'])],
   [`${AWS}IAMFullAccess`, managed('iam:*')],
   [`${AWS}IAMReadOnlyAccess`, managed(['iam:Get*', 'iam:List*'])],
-  [`${MINIO_POLICY}consoleAdmin`, documentOf([onServer(['admin:*']), onBuckets(['s3:*'])])],
-  [`${MINIO_POLICY}diagnostics`, documentOf([onServer(['admin:ServerInfo'])])],
-  // The second statement is what service/identities/minio-dialect.ts would add.
-  [
-    `${MINIO_POLICY}readonly`,
-    documentOf([
-      onBuckets(['s3:GetBucketLocation', 's3:GetObject']),
-      { ...onBuckets(['s3:GetBucketLocation', 's3:GetObject', 's3:GetObjectVersion']), Sid: 'AsInMinio1' },
-    ]),
-  ],
-  [`${MINIO_POLICY}readwrite`, documentOf([onBuckets(['s3:*'])])],
-  [`${MINIO_POLICY}writeonly`, documentOf([onBuckets(['s3:PutObject'])])],
+  [`${MINIO_POLICY}consoleAdmin`, ofMinio(onServer(['admin:*']), onBuckets(['s3:*']))],
+  [`${MINIO_POLICY}diagnostics`, ofMinio(onServer(['admin:ServerInfo']))],
+  [`${MINIO_POLICY}readonly`, ofMinio(onBuckets(['s3:GetBucketLocation', 's3:GetObject']))],
+  [`${MINIO_POLICY}readwrite`, ofMinio(onBuckets(['s3:*']))],
+  [`${MINIO_POLICY}writeonly`, ofMinio(onBuckets(['s3:PutObject']))],
 ])
 export const managedPolicy = (arn: string): string | undefined => builtInPolicies.get(arn)
 

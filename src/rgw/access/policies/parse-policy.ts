@@ -11,6 +11,8 @@ import { type Condition, parseCondition, parseOperator } from './conditions.ts'
 import { duplicateKeys } from './duplicate-keys.ts'
 import { evaluatedActions, isKnownAction } from './known-actions.ts'
 import { EVERY_BUCKET, minioAdminActions } from './minio-actions.ts'
+import { MinioMeaning, resourcesInMinio } from './minio-meaning.ts'
+import { type Dialect, dialectsOf } from './minio-statements.ts'
 import { arnParts, Pattern } from './pattern.ts'
 import type { Policy, Statement } from './policy.ts'
 import { PolicyError, quote } from './policy-error.ts'
@@ -175,7 +177,7 @@ const duplicate = (name: string): PolicyError =>
   new PolicyError(`The policy contains the key ${quote(name)} twice in the same JSON object; merge the two entries`)
 
 /** @param repeated a key that occurs twice in the statement's Condition element. */
-function parseStatement(value: unknown, index: number, parsing: ParseContext, repeated: string | undefined): Statement {
+function parseStatement(value: unknown, index: number, parsing: ParseContext, repeated: string | undefined, dialect?: Dialect): Statement {
   const { of, variables, isStored } = parsing
   if (!isObject(value)) throw new PolicyError(`Policy has an invalid statement: statement ${index + 1} is not a JSON object`)
   onlyKnown(value, fields, 'a statement')
@@ -205,15 +207,19 @@ function parseStatement(value: unknown, index: number, parsing: ParseContext, re
       return undefined
     }
   }
-  const covers = parseActions(action.value, action.not, of)
+  const matches = parseActions(action.value, action.not, of)
+  const traits = { not: action.not, deny: effect === 'Deny', ofBucket: of.kind === 'bucket' }
+  const minio = dialect === 'minio' ? new MinioMeaning(memoized(matches), texts(action.value, 'action'), traits) : undefined
+  const covers: Statement['covers'] = minio ? (name) => minio.covers(name) : matches
   const principals = principal && part(() => parsePrincipals(principal.value, principal.not, of.kind === 'trust'))
   // This cache is dropped after parsing, so that a cached policy holds only the results that requests have needed.
-  const scope = { covers: memoized(covers), principals, kind: of.kind }
+  const scope = { covers: memoized((name) => covers(name) || matches(name)), principals, kind: of.kind }
   const resources =
     resource &&
     part(() => {
       if (isForServer && minioAdminActions.some(covers)) return checkNamesServer(resource)
-      const patterns = parseResources(resource.value, (effect === 'Deny') !== resource.not, parsing)
+      const given = minio ? resourcesInMinio(texts(resource.value, 'resource')) : resource.value
+      const patterns = parseResources(given, (effect === 'Deny') !== resource.not, parsing)
       const used = patterns.flatMap((one) => one.variables)
       checkKeys(scope, undefined, used)
       return patterns
@@ -239,6 +245,7 @@ function parseStatement(value: unknown, index: number, parsing: ParseContext, re
     effect,
     principals,
     covers: memoized(covers),
+    minio,
     resources,
     notResources,
     conditions,
@@ -269,7 +276,8 @@ function parse(text: string, of: PolicyKind, name: string, isStored: boolean): P
     repeated.set(index, key)
   }
   const parsing = { of, variables: version === '2012-10-17', isStored }
-  const statements = list.map((one, n) => parseStatement(one, n, parsing, repeated.get(n)))
+  const dialects = of.kind === 'identity' || of.kind === 'bucket' ? dialectsOf(list) : []
+  const statements = list.flatMap((one, n) => (dialects[n] === 'twin' ? [] : parseStatement(one, n, parsing, repeated.get(n), dialects[n])))
   const sids = statements.flatMap(({ sid }) => (sid ? [sid] : []))
   if (of.kind !== 'bucket' && new Set(sids).size < sids.length)
     throw new PolicyError('Statement IDs (SID) in a single policy must be unique.')

@@ -16,6 +16,8 @@ export interface Statement {
   readonly principals: Principals | undefined
   /** Whether its Action or NotAction includes an action. */
   readonly covers: (action: string) => boolean
+  /** Set if the statement is in MinIO's dialect. */
+  readonly minio?: Meaning | undefined
   /** Undefined in a trust policy, which applies to the role itself. */
   readonly resources: readonly Pattern[] | undefined
   readonly notResources: boolean
@@ -24,6 +26,18 @@ export interface Statement {
   readonly unsupported: string | undefined
   /** The statement as written. */
   readonly source: object
+}
+/** The meaning of a statement in MinIO's dialect (minio-meaning.ts). */
+export interface Meaning {
+  covers(action: string, instead?: MinioQuestion): boolean
+  appliesTo(who: Requester): boolean
+  translate(question: AccessQuery, hasConditions: boolean): AccessQuery
+}
+/** Where MinIO decides a step of a call by another action than the step's own. */
+export interface MinioQuestion {
+  readonly action: string
+  /** Default: the resource of the step. */
+  readonly resource?: string
 }
 export interface Policy {
   /** The name that explanations of decisions use. */
@@ -54,6 +68,8 @@ export interface AccessQuery {
   /** Another spelling of the resource's ARN, which every statement treats like `resource`. */
   readonly synonym?: string | undefined
   readonly keys: Keys
+  /** What statements in MinIO's dialect are asked, if that does not follow from `action`. */
+  readonly inMinio?: MinioQuestion | undefined
   /** Whether the requester's own policies allow the action. Only then does an Allow for an account include its users and roles. */
   readonly hasOwnAllow?: boolean | undefined
   /** If set, an Allow applies only if it names the user or the session itself. */
@@ -92,11 +108,13 @@ function coversResource({ effect, resources, notResources }: Statement, question
 export const mismatch = (statement: Statement, question: AccessQuery): string | undefined =>
   Budget.pass(question.budget, (budget) => mismatchWithin(statement, question, budget))
 
-function mismatchWithin(statement: Statement, question: AccessQuery, budget: Budget): string | undefined {
-  const { who, action, keys, pending, hasOwnAllow, isExact } = question
-  const { effect, principals, covers, resources, conditions, unsupported } = statement
+function mismatchWithin(statement: Statement, asked: AccessQuery, budget: Budget): string | undefined {
+  const { effect, principals, covers, minio, resources, conditions, unsupported } = statement
   const isDeny = effect === 'Deny'
-  if (!covers(action)) return 'the action does not match'
+  if (!(minio ? minio.covers(asked.action, asked.inMinio) : covers(asked.action))) return 'the action does not match'
+  if (minio && !minio.appliesTo(asked.who)) return 'a bucket policy from MinIO applies only to anonymous requests'
+  const question = minio ? minio.translate(asked, conditions.length > 0) : asked
+  const { who, keys, pending, hasOwnAllow, isExact } = question
   if (unsupported !== undefined && !isDeny) return 'the statement is not supported'
   // Throwing an error for each remaining statement would also be expensive.
   if (budget.isSpent) return isDeny ? undefined : 'the evaluation exceeds the step limit'

@@ -8,6 +8,7 @@ import { arnOf, ownerIdOf, sessionArn } from '../../access/principals.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import type { XmlNode } from '../../http/xml/mod.ts'
 import { asCaller } from '../../service/identities/administration.ts'
+import { policyFromMinio } from '../../service/identities/minio-dialect.ts'
 import { providerArn, providerName } from '../../storage/identities/providers.ts'
 import { checkPolicy } from '../../storage/identities/records.ts'
 import type { Role } from '../../storage/identities/roles.ts'
@@ -31,8 +32,11 @@ async function credentialsNode(call: ServiceCall, identity: Omit<Session, 'expir
   return { AccessKeyId: accessKey, SecretAccessKey: secretKey, SessionToken: token, Expiration: new Date(expiresMs).toISOString() }
 }
 
-/** Returns the session policies of a call. @throws ServiceError, SepiolaError. */
-async function policiesIn({ input, store }: ServiceCall, scope: string): Promise<Pick<Session, 'policies' | 'policyArns'>> {
+const ofIam = (text: string): string => checkPolicy(text, 'identity')
+const ofMinio = (text: string): string => policyFromMinio(text, 'MalformedPolicyDocument')
+
+/** Returns the session policies of a call. @param stored checks a policy, and returns its stored form. @throws ServiceError, SepiolaError. */
+async function policiesIn({ input, store }: ServiceCall, scope: string, stored = ofIam): Promise<Pick<Session, 'policies' | 'policyArns'>> {
   const [policy, arns] = [input.text('Policy'), input.policyArns]
   if (packedLength(input) > PACKED_MAX)
     throw new ServiceError('PackedPolicyTooLarge', `The session policy is longer than the limit of ${PACKED_MAX} characters.`)
@@ -41,7 +45,7 @@ async function policiesIn({ input, store }: ServiceCall, scope: string): Promise
     if ((await store.policies.documentOf(scope, arn)) === undefined)
       throw new ServiceError('MalformedPolicyDocument', `The policy ${arn} in PolicyArns does not exist in the account of the role.`)
   }
-  return { policies: policy === undefined ? undefined : [checkPolicy(policy, 'identity')], policyArns: arns.length > 0 ? arns : undefined }
+  return { policies: policy === undefined ? undefined : [stored(policy)], policyArns: arns.length > 0 ? arns : undefined }
 }
 const packedLength = (input: ServiceCall['input']): number => (input.text('Policy') ?? '').length + input.policyArns.join('').length
 const packedSize = ({ input }: ServiceCall): number | undefined => Math.ceil((packedLength(input) * 100) / PACKED_MAX) || undefined
@@ -87,7 +91,7 @@ async function assumeNoRole(call: ServiceCall): Promise<XmlNode> {
   const { input, user } = call
   if (input.tags.length + input.list('TransitiveTagKeys').length > 0 || input.text('ExternalId') !== undefined)
     throw new ServiceError('ValidationError', 'Tags, TransitiveTagKeys and ExternalId require a role. Set RoleArn, or remove them.')
-  const session = { ...ownSession(call), ...(await policiesIn(call, scopeOf(user))) }
+  const session = { ...ownSession(call), ...(await policiesIn(call, scopeOf(user), ofMinio)) }
   return {
     Credentials: await credentialsNode(call, session, input.integer('DurationSeconds') ?? ROLE_S),
     AssumedRoleUser: { AssumedRoleId: userIdOf(call.requester) ?? '', Arn: arnOf(call.requester) ?? '' },

@@ -13,7 +13,7 @@ import { updateBucket } from '../../service/buckets/update.ts'
 import { ownBucket } from '../../service/calls/authorize.ts'
 import type { Operation, Setting } from '../../service/calls/call.ts'
 import { checkNotBlocked } from '../../service/calls/refuse.ts'
-import { accessOf, BINDS_OWNER, blocks, isBlocked } from '../../storage/buckets/access.ts'
+import { accessOf, accessUnder, BINDS_OWNER, blocks, isBlocked } from '../../storage/buckets/access.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import { settingOf, withSetting } from '../../storage/buckets/settings.ts'
 
@@ -27,7 +27,7 @@ export const getBucketPolicy: Operation = async (call) => {
 
 /** As in Ceph's gateway, this also works for a bucket without a policy, because its ACL may make it public. */
 export const getBucketPolicyStatus: Operation = async (call) => {
-  const { isPolicyPublic, acl, ignorePublicAcls, ownership } = accessOf(await ownBucket(call))
+  const { isPolicyPublic, acl, ignorePublicAcls, ownership } = accessUnder(call.options, await ownBucket(call))
   const isAclPublic = acl !== undefined && !ignorePublicAcls && ownership !== 'BucketOwnerEnforced' && isPublicAcl(acl)
   return { status: 200, body: xmlDocument('PolicyStatus', { IsPublic: isPolicyPublic || isAclPublic }) }
 }

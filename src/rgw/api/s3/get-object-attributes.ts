@@ -43,7 +43,9 @@ export const getObjectAttributes: Operation = async (call) => {
   const bucket = await ownBucket(call)
   const opened = await openObject(call, bucket, undefined)
   const { head, versionId } = opened
-  permit(call, bucket, { action: readAction(versionOf(call.query)) }, head)
+  // Only here does MinIO ask for s3:GetObjectVersion itself.
+  const action = readAction(versionOf(call.query))
+  permit(call, bucket, { action, inMinio: { action } }, head)
   await storedKey(call, bucket, opened)
   const { checksum } = head
   return {

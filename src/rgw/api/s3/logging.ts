@@ -73,7 +73,7 @@ export async function deliverLog(
   const id = newTag(store.context).slice(0, 16).toUpperCase()
   const key = logKey(source, target, regionOf(source, region), { eventMs: firstMs, nowMs: store.context.env.clock.now() }) + id
   const bucket = await findTarget(store.buckets, source, target)
-  checkTarget(source, bucket, target, { region, key, nowMs: store.context.env.clock.now() })
+  checkTarget(source, bucket, target, { region, key, nowMs: store.context.env.clock.now(), options: store.context.options })
   // The journal of a closed bucket holds only changes that were accepted. Its backlog would block an admin's writes.
   if (!target.journal || source.owner !== bucket.owner) await checkBucketOpen(store.users, bucket)
   const crypt = await newCrypt({ headers: new Map(), keys }, bucket)

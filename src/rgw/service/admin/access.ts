@@ -12,7 +12,7 @@ import { type AccessQuery, mismatch, type Policy, type Requester } from '../../a
 import { PolicyError } from '../../access/policies/policy-error.ts'
 import { arnOf } from '../../access/principals.ts'
 import { S3Error } from '../../common/errors.ts'
-import { accessOf, grantsOf } from '../../storage/buckets/access.ts'
+import { accessUnder, grantsOf } from '../../storage/buckets/access.ts'
 import type { Bucket, Head } from '../../storage/buckets/layout.ts'
 import { anonymous } from '../../storage/identities/users.ts'
 import { checkBucketOpen, checkCallerActive } from '../calls/suspension.ts'
@@ -155,7 +155,7 @@ export async function testAccess(store: Store, test: AccessTest): Promise<object
       ...resourceNames(bucket.name, test.key),
       keys: keysOf(test.conditions, { who, nowMs: store.context.env.clock.now(), resourceOwner: bucket.owner }, head),
     }
-    const access = accessOf(bucket)
+    const access = accessUnder(store.context.options, bucket)
     const document = test.document && readPolicy(test.document, plainBucketName(bucket.name))
     const decision =
       (await suspensionOf(store, bucket, who)) ?? decide(question, document ? { ...access, policy: document } : access, object)

@@ -2,6 +2,7 @@
 
 import { pb } from '../../../../proto/mod.ts'
 import { splitBucketName } from '../../access/accounts.ts'
+import { AS_CREATION } from '../../access/policies/minio-meaning.ts'
 import { S3Error } from '../../common/errors.ts'
 import { grantsOf } from '../../storage/buckets/access.ts'
 import type { BucketSettings } from '../../storage/buckets/buckets.ts'
@@ -9,7 +10,8 @@ import { type Bucket, regionOf } from '../../storage/buckets/layout.ts'
 import { hasObjectLock, LOCK_SETTING } from '../../storage/buckets/locks.ts'
 import { settingOf } from '../../storage/buckets/settings.ts'
 import { DEFAULT_CLASS_SETTING, STANDARD } from '../../storage/buckets/storage-classes.ts'
-import { type AccessScope, checkNotDenied, isAllowed, permit, precheck } from '../calls/authorize.ts'
+import { notePublicAcl } from '../calls/access-warnings.ts'
+import { type AccessScope, checkNotDenied, isAllowed, permit, permitInitialAcl, precheck } from '../calls/authorize.ts'
 import type { S3Call } from '../calls/call.ts'
 import { checkAcl } from '../objects/grantees.ts'
 import { type BucketEdits, edited } from './update.ts'
@@ -32,18 +34,24 @@ export function precheckCreation(call: S3Call): void {
     throw new S3Error('AccessDenied', "A bucket can be created only in its owner's tenant.")
 }
 
-/** s3:CreateBucket, and the action of each setting that the request makes. @param existing the bucket, if it is created again. @throws S3Error AccessDenied. */
-function permitSettings(call: S3Call, existing: Bucket | undefined, { acl, settings }: BucketSettings, asked: AccessScope): void {
+/**
+ * s3:CreateBucket, and the action of each setting that the request makes.
+ * @param existing the bucket, if it is created again. @returns the settings that take effect. @throws S3Error AccessDenied.
+ */
+function permitSettings(call: S3Call, existing: Bucket | undefined, wanted: BucketSettings, asked: AccessScope): BucketSettings {
+  const { acl, settings } = wanted
   const sets = (name: string): boolean => settings?.some((setting) => setting.name === name) ?? false
   const actions = [
     's3:CreateBucket',
-    ...(acl ? ['s3:PutBucketAcl'] : []),
     ...(sets('ownershipControls') ? ['s3:PutBucketOwnershipControls'] : []),
     ...(sets(LOCK_SETTING) ? ['s3:PutBucketObjectLockConfiguration', 's3:PutBucketVersioning'] : []),
     ...(sets('tagging') ? ['s3:TagResource'] : []),
   ]
   for (const action of actions) permit(call, existing, { ...asked, action })
   if (sets('tagging')) checkNotDenied(call, existing, { ...asked, action: 's3:PutBucketTagging' })
+  return !acl || permitInitialAcl(call, existing, { ...asked, action: 's3:PutBucketAcl' }, AS_CREATION)
+    ? wanted
+    : { ...wanted, acl: undefined }
 }
 
 /** Returns the settings that the request makes, and the default storage class of its user. @throws S3Error. */
@@ -61,10 +69,11 @@ async function initialSettings(call: S3Call, { settings = {}, edits }: NewBucket
 export async function createBucket(call: S3Call, wanted: NewBucket): Promise<boolean> {
   const { store, owner, bucket } = call
   precheckCreation(call)
-  permitSettings(call, undefined, wanted.settings ?? {}, wanted.asked ?? {})
-  const settings = await initialSettings(call, wanted)
+  const permitted = permitSettings(call, undefined, wanted.settings ?? {}, wanted.asked ?? {})
+  const settings = await initialSettings(call, { ...wanted, settings: permitted })
   try {
     const created = await store.buckets.create(bucket, owner.id, owner.maxBuckets, wanted.region, settings)
+    notePublicAcl(call, created, grantsOf(created.acl) ?? [])
     store.events.announceBucket(call, created, 'BucketCreated:*')
     return true
   } catch (error) {
@@ -90,7 +99,7 @@ export async function createAgain(call: S3Call, { settings = {}, asked = {} }: N
     // Clients create a bucket only to be sure that it exists. They expect this error, not AccessDenied.
     const mayReset = !existing.acl || isAllowed(call, existing, { action: 's3:PutBucketAcl' })
     if (!settings.acl && !(mayReset && isAllowed(call, existing, asked))) throw alreadyOwned
-    permitSettings(call, existing, settings, asked)
+    if (permitSettings(call, existing, settings, asked).acl !== settings.acl) throw alreadyOwned
     if (settings.acl) checkAcl(call, existing, grantsOf(settings.acl) ?? [])
   }
   const existing = await buckets.get(call.bucket)

@@ -17,8 +17,8 @@ export async function permitLogTarget(call: S3Call, source: Bucket, to: LogTarge
   const [region, nowMs] = [regionOf(source, call.region), context.env.clock.now()]
   const key = logKey(source, to, region, { eventMs: nowMs, nowMs })
   const target = await findTarget(buckets, source, to)
-  checkTarget(source, target, to, { region, nowMs, key })
-  if (verdictOf(source, target, to.prefix, key, nowMs) === 'Allow' || grantsLogDelivery(target)) return
+  checkTarget(source, target, to, { region, nowMs, key, options: call.options })
+  if (verdictOf(source, target, to.prefix, key, nowMs, call.options) === 'Allow' || grantsLogDelivery(target)) return
   if (isAllowed(call, target, { action: 's3:PutObject', key }) || isAllowed(call, target, { action: 's3:PutBucketPolicy', key: '' })) return
   throw new S3Error('AccessDenied', `The target bucket must allow s3:PutObject on the log objects, for the caller or for ${LOG_SERVICE}.`)
 }

@@ -5,12 +5,13 @@ import { isIdOf, resourceNames } from '../../access/accounts.ts'
 import { aclRuleOf } from '../../access/acl.ts'
 import { type Decision, decide, needsObject, type ObjectAccess, type Relation } from '../../access/decide.ts'
 import { Budget, REQUEST_STEPS } from '../../access/policies/budget.ts'
-import type { PendingValues } from '../../access/policies/policy.ts'
+import { actionInMinio } from '../../access/policies/minio-meaning.ts'
+import type { MinioQuestion, PendingValues } from '../../access/policies/policy.ts'
 import { because } from '../../access/refusals.ts'
 import { S3Error } from '../../common/errors.ts'
 import { Query } from '../../http/request.ts'
 import { excerpt } from '../../http/xml/element.ts'
-import { accessOf, grantsOf } from '../../storage/buckets/access.ts'
+import { accessUnder, grantsOf } from '../../storage/buckets/access.ts'
 import type { Bucket, Head } from '../../storage/buckets/layout.ts'
 import type { OpenedObject } from '../../storage/buckets/objects.ts'
 import { actionFor } from './actions.ts'
@@ -32,6 +33,7 @@ export interface AccessScope {
   readonly versionId?: string | undefined
   readonly locationConstraint?: string | undefined
   readonly relation?: Relation | undefined
+  readonly inMinio?: MinioQuestion | undefined
 }
 
 const objectOf = (head: Head): ObjectAccess => ({ owner: head.owner, acl: grantsOf(head.acl) })
@@ -48,11 +50,12 @@ function decisionOf(call: S3Call, bucket: Bucket | undefined, asked: AccessScope
     action,
     resource: pending?.isObject ? `${resource}/` : resource,
     synonym,
+    inMinio: asked.inMinio,
     keys: requestKeys(call, { action, bucket, head, requestTags, versionId, locationConstraint }),
     budget: (access.budget ??= new Budget(REQUEST_STEPS)),
     pending,
   }
-  return decide(question, bucket && accessOf(bucket), head && objectOf(head), asked.relation)
+  return decide(question, bucket && accessUnder(call.options, bucket), head && objectOf(head), asked.relation)
 }
 
 export const isAllowed = (call: S3Call, bucket: Bucket | undefined, asked: AccessScope, head?: Head): boolean =>
@@ -64,6 +67,16 @@ export function permit(call: S3Call, bucket: Bucket | undefined, asked: AccessSc
   const decision = decisionOf(call, bucket, asked, head)
   if (!decision.allowed) throw refuse(call, bucket, asked, decision)
   if (decision.byAcl && bucket) call.access.aclBuckets = (call.access.aclBuckets ?? new Set<string>()).add(bucket.id)
+}
+
+/**
+ * Authorizes the ACL of a new object or bucket. MinIO ignores such an ACL, so a policy in its dialect that allows only the creation does not fail the call.
+ * @returns whether the ACL takes effect. @throws S3Error AccessDenied.
+ */
+export function permitInitialAcl(call: S3Call, bucket: Bucket | undefined, asked: AccessScope, creation: MinioQuestion): boolean {
+  const takesEffect = isAllowed(call, bucket, asked)
+  permit(call, bucket, takesEffect ? asked : { ...asked, inMinio: creation })
+  return takesEffect
 }
 
 /** For an action that needs no Allow of its own in this call. @throws S3Error AccessDenied if a policy denies it explicitly. */
@@ -164,6 +177,15 @@ export function permitHead(call: S3Call, bucket: Bucket, head: Head, asked: Acce
   return head
 }
 
+/** AWS reports a missing key to a caller that can list it. MinIO reports it to a caller that could access it, and to an anonymous caller that can list it. */
+function mayLearnAbsence(call: S3Call, bucket: Bucket, asked: AccessScope): Decision {
+  const { key = call.key, action = call.access.action } = asked
+  const listing = (inMinio?: MinioQuestion): Decision =>
+    decisionOf({ ...call, query: new Query([['prefix', key]]) }, bucket, { action: 's3:ListBucket', key: '', inMinio })
+  const decision = listing({ action: actionInMinio(action), resource: resourceNames(bucket.name, key).resource })
+  return decision.allowed || call.access.requester.uid !== undefined ? decision : listing()
+}
+
 /** Reports a missing object or a delete marker only to a requester that can list the key. Other requesters receive AccessDenied. */
 export async function concealing<T>(call: S3Call, bucket: Bucket, asked: AccessScope, work: Promise<T>): Promise<T> {
   try {
@@ -171,10 +193,7 @@ export async function concealing<T>(call: S3Call, bucket: Bucket, asked: AccessS
   } catch (error) {
     if (!(error instanceof S3Error && ['NoSuchKey', 'NoSuchVersion', 'MethodNotAllowed'].includes(error.code))) throw error
     checkNotDenied(call, bucket, asked)
-    const listing = decisionOf({ ...call, query: new Query([['prefix', asked.key ?? call.key]]) }, bucket, {
-      action: 's3:ListBucket',
-      key: '',
-    })
+    const listing = mayLearnAbsence(call, bucket, asked)
     if (listing.allowed) throw error
     // The message is that for an existing object, unless the requester could have read that object.
     const decision = decisionOf(call, bucket, asked)

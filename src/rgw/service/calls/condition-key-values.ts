@@ -9,6 +9,7 @@ import { parseAmzDate } from '../../access/signatures/canonical.ts'
 import { parseIsoTime } from '../../http/xml/schema.ts'
 import { bucketTagsOf } from '../../storage/buckets/access.ts'
 import type { Bucket, Head } from '../../storage/buckets/layout.ts'
+import { noteAddressCondition } from './access-warnings.ts'
 import type { S3Call } from './call.ts'
 import { parseTagging, type Tag } from './tagging-header.ts'
 
@@ -110,6 +111,7 @@ export function requestKeys(call: S3Call, known: KeyContext): Keys {
     if (name.startsWith('s3:resourcetag/')) return tagValues(resourceTags(known), name)
     if (name === 's3:requestobjecttagkeys' || name === 'aws:tagkeys') return requestTags().map((tag) => tag.name)
     if (name.startsWith('s3:requestobjecttag/') || name.startsWith('aws:requesttag/')) return tagValues(requestTags(), name)
+    if (name === 'aws:sourceip') noteAddressCondition(call)
     const region = call.verified.claim.scope.region || call.region
     return globalKey(
       { who: access.requester, nowMs: nowOf(call), peer: access.peer, headers, region, resourceOwner: known.bucket?.owner },

@@ -23,7 +23,11 @@ export function journalOf(
   const { store, logs } = call
   return async ({ size, versionId, etag }) => {
     const nowMs = store.context.env.clock.now()
-    checkTarget(bucket, await findTarget(store.buckets, bucket, target), target, { region: regionOf(bucket, call.region), nowMs })
+    checkTarget(bucket, await findTarget(store.buckets, bucket, target), target, {
+      region: regionOf(bucket, call.region),
+      nowMs,
+      options: call.options,
+    })
     await logs.journal.append(bucket, journalLineOf(bucket, nowMs, { operation, key: encodeKey(key, 'url'), size, versionId, etag }))
   }
 }

@@ -1,71 +1,47 @@
-// Converts a policy that was written for MinIO into an IAM policy with the same effect. Where a statement covers more in MinIO, a second
-// statement is added. The result is stored, so policies are evaluated in one way, whichever API created them.
+// Converts between the policies that MinIO's clients send and expect, and their stored form (access/policies/minio-statements.ts).
 import { duplicateKeys } from '../../access/policies/duplicate-keys.ts'
-import { evaluatedActions, knownActions } from '../../access/policies/known-actions.ts'
-import { LISTEN_TO_BUCKET, unusedMinioActions } from '../../access/policies/minio-actions.ts'
+import { evaluatedActions } from '../../access/policies/known-actions.ts'
+import { unusedMinioActions } from '../../access/policies/minio-actions.ts'
+import {
+  dialectsOf,
+  hasTwinSid,
+  type Json,
+  listOf,
+  marked,
+  matchesAny,
+  storedStatements,
+  TWIN,
+  textsOf,
+  unmarked,
+  withVersions,
+} from '../../access/policies/minio-statements.ts'
 import { parsePolicy } from '../../access/policies/parse-policy.ts'
-import { Pattern } from '../../access/policies/pattern.ts'
 import { PolicyError, quote } from '../../access/policies/policy-error.ts'
 import { isObject, isShallow } from '../../common/json.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import { POLICIES_MAX, policySize } from '../../storage/identities/records.ts'
 
-type Json = Readonly<Record<string, unknown>>
-
-const listOf = (value: unknown): unknown[] => (Array.isArray(value) ? value : value === undefined ? [] : [value])
-const textsOf = (value: unknown): string[] => listOf(value).filter((one) => typeof one === 'string')
-function matchesAny(patterns: readonly string[], actions: readonly string[]): boolean {
-  const lower = actions.map((action) => action.toLowerCase())
-  return patterns.map((one) => new Pattern(one.toLowerCase())).some((pattern) => lower.some((action) => pattern.matches(action)))
-}
-
 const s3Actions = [...evaluatedActions.identity.filter((action) => action.startsWith('s3:')), ...unusedMinioActions]
-const bucketActions = [...knownActions.filter((action) => /Bucket|Configuration/.test(action) && !/AllMy/.test(action)), LISTEN_TO_BUCKET]
 
-/** In MinIO, the resource BUCKET/* also matches the bucket itself. */
-function withBuckets(statement: Json, name: 'Resource' | 'NotResource'): Json {
-  const resources = textsOf(statement[name])
-  const buckets = resources.filter((one) => /^arn:aws:s3:::[^/]+\/\*$/.test(one)).map((one) => one.slice(0, -2))
-  const missing = buckets.filter((one) => !resources.includes(one))
-  const isAboutBuckets = 'NotAction' in statement || matchesAny(textsOf(statement['Action']), bucketActions)
-  return missing.length > 0 && isAboutBuckets ? { ...statement, [name]: [...listOf(statement[name]), ...missing] } : statement
+/** MinIO accepts a principal in a user's policy. It has no effect. */
+function withoutPrincipal(statement: Json): Json {
+  const { Principal: principal, ...rest } = statement
+  return ['"*"', '{"AWS":"*"}', '{"AWS":["*"]}'].includes(JSON.stringify(principal)) ? rest : statement
 }
 
-/** In MinIO, an action also covers the versions of an object. AWS has separate actions for them. */
-const versionActions = knownActions
-  .filter((action) => /Object(?:Version(?:Tagging|Attributes)?)$|ListBucketVersions/.test(action))
-  .map((action) => [action.replace(/Versions?/, ''), action] as const)
-function withVersions(statement: Json, name: 'Action' | 'NotAction'): Json {
-  const actions = textsOf(statement[name])
-  const missing = versionActions.filter(([plain, ofVersion]) => matchesAny(actions, [plain]) && !matchesAny(actions, [ofVersion]))
-  return missing.length > 0 ? { ...statement, [name]: [...listOf(statement[name]), ...missing.map(([, action]) => action)] } : statement
+/** MinIO writes an empty Resource beside NotResource, and an empty Action beside NotAction. */
+function withoutEmptyLists(statement: Json): Json {
+  const isFiller = ([name, value]: [string, unknown]): boolean => `Not${name}` in statement && listOf(value ?? []).length === 0
+  const fields = Object.entries(statement)
+  return fields.some(isFiller) ? Object.fromEntries(fields.filter((field) => !isFiller(field))) : statement
 }
 
-/** Adds the buckets and the actions on versions that a statement also covers in MinIO. */
-export const asWideAsInMinio = (statement: Json): Json => withVersions(withBuckets(statement, 'Resource'), 'Action')
-
-/** MinIO accepts a principal in a user's policy, and repeated statement IDs. Neither has an effect. */
-function withoutExtras(statement: Json, earlier: readonly unknown[]): Json {
-  const { Principal: principal, Sid: sid } = statement
-  const isAnybody = ['"*"', '{"AWS":"*"}', '{"AWS":["*"]}'].includes(JSON.stringify(principal))
-  const isRepeated = sid && earlier.some((one) => isObject(one) && one['Sid'] === sid)
-  return Object.fromEntries(
-    Object.entries(statement).filter(([name]) => !(name === 'Principal' ? isAnybody : name === 'Sid' && isRepeated)),
-  )
-}
-
-/** The prefix of the Sid of an added statement. */
-const ADDED = 'AsInMinio'
-const isAdded = (statement: unknown): boolean => isObject(statement) && String(statement['Sid']).startsWith(ADDED)
-
-/** Returns the statement, and a second one if it covers more in MinIO than in IAM. */
-function convertStatement(given: unknown, index: number, all: readonly unknown[]): unknown[] {
+function convertStatement(given: unknown, index: number): unknown[] {
   if (!isObject(given)) return [given]
-  for (const action of textsOf(given['Action'] ?? given['NotAction']))
+  const statement = withoutEmptyLists(withoutPrincipal(given))
+  for (const action of textsOf(statement['Action'] ?? statement['NotAction']))
     if (/^s3:/i.test(action) && !matchesAny([action], s3Actions)) throw new PolicyError(`The action ${quote(action)} does not exist`)
-  const statement = withVersions(withBuckets(withoutExtras(given, all.slice(0, index)), 'NotResource'), 'NotAction')
-  const wider = asWideAsInMinio(statement)
-  return wider === statement ? [statement] : [statement, { ...wider, Sid: `${ADDED}${index + 1}` }]
+  return storedStatements(statement, index)
 }
 
 function convert(text: string): string {
@@ -79,34 +55,55 @@ function convert(text: string): string {
   if (!isShallow(document)) throw new PolicyError('The policy is nested too deeply')
   if (!isObject(document) || [...duplicateKeys(text)].length > 0) return text
   const statements = listOf(document['Statement'])
-  if (statements.some(isAdded)) throw new PolicyError(`A Sid cannot start with ${ADDED}`)
+  if (statements.some(hasTwinSid)) throw new PolicyError(`A Sid cannot start with ${TWIN}`)
   const renamed = Object.entries(document).map(([name, value]) => [name === 'ID' ? 'Id' : name, value])
   return JSON.stringify({ ...Object.fromEntries(renamed), Statement: statements.flatMap(convertStatement) })
 }
 
-/** Returns a valid identity-based policy. @throws ServiceError. */
-export function policyFromMinio(text: string): string {
+/** Returns a valid identity-based policy. @param code of the error for an invalid policy. @throws ServiceError. */
+export function policyFromMinio(
+  text: string,
+  code: 'XMinioMalformedIAMPolicy' | 'MalformedPolicyDocument' = 'XMinioMalformedIAMPolicy',
+): string {
   try {
     const converted = convert(text)
     parsePolicy(converted, { kind: 'identity' }, '')
     return converted
   } catch (error) {
-    if (error instanceof PolicyError) throw new ServiceError('XMinioMalformedIAMPolicy', error.message)
+    if (error instanceof PolicyError) throw new ServiceError(code, error.message)
     throw error
   }
 }
 
-/** Returns a stored policy as MinIO's clients expect it. Added statements are omitted only if the conversion would add them again. */
+/** A bucket policy cannot name the actions of MinIO that no request needs. @returns nothing if the statement has no others. */
+function withoutUnusedActions(statement: Json): Json[] {
+  const actions = listOf(statement['Action'])
+  const used = actions.filter((action) => !unusedMinioActions.includes(action as string))
+  return used.length === actions.length ? [statement] : used.length > 0 ? [{ ...statement, Action: used }] : []
+}
+
+/**
+ * Returns a bucket policy of MinIO for another server. Each Deny also names the actions on versions, which it covers in MinIO.
+ * @param isForGateway whether that server is this gateway, which can keep the policy's whole meaning.
+ */
+export function bucketPolicyFromMinio(text: string, isForGateway: boolean): string {
+  const policy = JSON.parse(text) as Json
+  const statements = listOf(policy['Statement'])
+  const Statement = statements.flatMap((one, index) => {
+    if (!isObject(one)) return [one]
+    const plain = withoutEmptyLists(one)
+    const wide = plain['Effect'] === 'Deny' ? withVersions(plain, 'Action') : plain
+    return isForGateway ? withoutUnusedActions(marked(wide, index)) : [wide]
+  })
+  return JSON.stringify(Statement) === JSON.stringify(statements) ? text : JSON.stringify({ ...policy, Statement })
+}
+
+/** Returns a stored policy as MinIO's clients expect it. */
 export function policyForMinio(stored: string): Json {
   const document = JSON.parse(stored) as Json
   const statements = listOf(document['Statement'])
-  const own = statements.filter((statement) => !isAdded(statement))
-  try {
-    if (JSON.stringify(own.flatMap(convertStatement)) === JSON.stringify(statements)) return { ...document, Statement: own }
-  } catch (error) {
-    if (!(error instanceof PolicyError)) throw error
-  }
-  return { ...document, Statement: statements }
+  const dialects = dialectsOf(statements)
+  return { ...document, Statement: statements.filter((_, n) => dialects[n] !== 'twin').map(unmarked) }
 }
 
 /** Returns one document with the statements of all the given stored policies. */

@@ -1,5 +1,6 @@
 // Copies the object that a call's x-amz-copy-source names.
 
+import { AS_DOWNLOAD } from '../../access/policies/minio-meaning.ts'
 import { type ChecksumAlgorithm, wantedAlgorithm } from '../../common/checksum/mod.ts'
 import { S3Error } from '../../common/errors.ts'
 import type { Bucket, Head, Metadata } from '../../storage/buckets/layout.ts'
@@ -111,7 +112,8 @@ function permitCopy(call: S3Call, target: Bucket, source: CopySource, { keepsTag
   permit(call, target, { requestTags })
   if (!keepsTags || requestTags.length === 0) return
   const { bucket, opened, versionId } = source
-  checkNotDenied(call, bucket, { key: opened.key, versionId, action: actionFor('s3:GetObjectTagging', versionId) }, opened.head)
+  const action = actionFor('s3:GetObjectTagging', versionId)
+  checkNotDenied(call, bucket, { key: opened.key, versionId, action, inMinio: AS_DOWNLOAD }, opened.head)
 }
 
 /** Refuses a copy of an object onto itself that changes nothing. @throws S3Error InvalidRequest. */

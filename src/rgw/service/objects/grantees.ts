@@ -5,6 +5,7 @@ import { S3Error } from '../../common/errors.ts'
 import type { XmlElement } from '../../http/xml/mod.ts'
 import { accessOf } from '../../storage/buckets/access.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
+import { notePublicAcl } from '../calls/access-warnings.ts'
 import type { S3Call } from '../calls/call.ts'
 import { checkNotBlocked } from '../calls/refuse.ts'
 
@@ -120,4 +121,5 @@ export function checkAcl(call: S3Call, bucket: Bucket, grants: readonly Grant[])
     if (!ownerAlone) throw new S3Error('AccessControlListNotSupported')
   }
   if (isPublicAcl(grants)) checkNotBlocked(call, bucket, 'BlockPublicAcls')
+  notePublicAcl(call, bucket, grants)
 }

@@ -1,9 +1,10 @@
 // Authorizes the calls that continue a multipart upload (S3 user guide, "Multipart upload API and permissions").
 //
-// - The initiator may list the parts of its upload and abort it, unless a policy denies that.
+// - The initiator may list the parts of its upload and abort it, unless a policy denies that. MinIO gives an initiator no such right.
 // - A WRITE grant covers only the grantee's own uploads: completing another user's upload would end it, and use its ACL and lock.
 // - UploadPart and CompleteMultipartUpload cannot carry the headers that describe the object. Policy conditions see those of CreateMultipartUpload instead.
 import type { pb } from '../../../../proto/mod.ts'
+import { hasMinioPolicy } from '../../access/policies/minio-meaning.ts'
 import type { Requester } from '../../access/policies/policy.ts'
 import { arnOf, ownerIdOf } from '../../access/principals.ts'
 import { S3Error } from '../../common/errors.ts'
@@ -51,7 +52,8 @@ export async function uploadToManage(call: S3Call): Promise<{ bucket: Bucket; up
     checkNotDenied(call, bucket, {})
     throw noSuchUpload(call)
   }
-  const isInitiator = upload !== undefined && initiatorOf(upload) === initiatorId(call.access.requester)
+  const { requester } = call.access
+  const isInitiator = upload !== undefined && initiatorOf(upload) === initiatorId(requester) && !hasMinioPolicy(requester)
   permit(call, bucket, { relation: isInitiator ? 'initiator' : undefined })
   return { bucket, upload }
 }

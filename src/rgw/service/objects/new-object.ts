@@ -2,12 +2,13 @@
 
 import type { pb } from '../../../../proto/mod.ts'
 import { type Grant, ofOwner } from '../../access/acl.ts'
+import { AS_RETAINED_UPLOAD, AS_UPLOAD } from '../../access/policies/minio-meaning.ts'
 import { ownerIdOf } from '../../access/principals.ts'
 import { accessOf, aclRecord } from '../../storage/buckets/access.ts'
 import type { Bucket, Metadata } from '../../storage/buckets/layout.ts'
 import type { Lock } from '../../storage/buckets/locks.ts'
 import { defaultClassOf, type Placement, STANDARD } from '../../storage/buckets/storage-classes.ts'
-import { type AccessScope, checkNotDenied, permit } from '../calls/authorize.ts'
+import { type AccessScope, checkNotDenied, permit, permitInitialAcl } from '../calls/authorize.ts'
 import type { S3Call } from '../calls/call.ts'
 import type { Tag } from '../calls/tagging-header.ts'
 import { checkAcl, grantsOfHeaders } from './grantees.ts'
@@ -38,9 +39,9 @@ export const tagsOfMetadata = ({ tags }: Metadata): Tag[] =>
 export async function newObject(call: S3Call, bucket: Bucket, metadata: Metadata): Promise<NewObject> {
   const { headers } = call
   const asked = { requestTags: tagsOfMetadata(metadata), relation: 'creator' } as const
-  if (asked.requestTags.length > 0) permit(call, bucket, { ...asked, action: 's3:PutObjectTagging' })
+  if (asked.requestTags.length > 0) permit(call, bucket, { ...asked, action: 's3:PutObjectTagging', inMinio: AS_UPLOAD })
   if (headers.has('x-amz-object-lock-mode') || headers.has('x-amz-object-lock-retain-until-date'))
-    permit(call, bucket, { ...asked, action: 's3:PutObjectRetention' })
+    permit(call, bucket, { ...asked, action: 's3:PutObjectRetention', inMinio: AS_RETAINED_UPLOAD })
   if (headers.has('x-amz-object-lock-legal-hold')) permit(call, bucket, { ...asked, action: 's3:PutObjectLegalHold' })
   const { owner, acl } = await ownerAndAcl(call, bucket, asked)
   const lock = newLock(call, bucket)
@@ -55,17 +56,23 @@ export async function newObject(call: S3Call, bucket: Bucket, metadata: Metadata
 const sharesObject = (grants: readonly Grant[], writer: string, bucket: Bucket): boolean =>
   grants.some(({ id }) => id !== writer && id !== bucket.owner)
 
+/** Returns the grants in the headers, unless they are ignored. @throws S3Error. */
+async function permittedGrants(call: S3Call, bucket: Bucket, writer: string, asked: AccessScope): Promise<Grant[] | undefined> {
+  const grants = await grantsOfHeaders(call, writer, bucket.owner)
+  if (!grants) return undefined
+  const sharing = { ...asked, action: 's3:PutObjectAcl' }
+  if (!sharesObject(grants, writer, bucket)) checkNotDenied(call, bucket, { ...sharing, inMinio: AS_UPLOAD })
+  else if (!permitInitialAcl(call, bucket, sharing, AS_UPLOAD)) return undefined
+  checkAcl(call, bucket, grants)
+  return grants
+}
+
 async function ownerAndAcl(call: S3Call, bucket: Bucket, asked: AccessScope): Promise<Pick<NewObject, 'owner' | 'acl'>> {
   const { requester } = call.access
   const { ownership } = accessOf(bucket)
   // An anonymous upload belongs to the bucket owner, so that at least one user can read it.
   const writer = ownership === 'BucketOwnerEnforced' ? bucket.owner : (ownerIdOf(requester) ?? bucket.owner)
-  const given = hasAclHeaders(call.headers) ? await grantsOfHeaders(call, writer, bucket.owner) : undefined
-  if (given) {
-    const check = sharesObject(given, writer, bucket) ? permit : checkNotDenied
-    check(call, bucket, { ...asked, action: 's3:PutObjectAcl' })
-    checkAcl(call, bucket, given)
-  }
+  const given = hasAclHeaders(call.headers) ? await permittedGrants(call, bucket, writer, asked) : undefined
   if (ownership === 'BucketOwnerEnforced') return { owner: bucket.owner, acl: undefined }
   if (ownership === 'BucketOwnerPreferred' && call.headers.get('x-amz-acl') === 'bucket-owner-full-control')
     return { owner: bucket.owner, acl: undefined }

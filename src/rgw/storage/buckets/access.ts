@@ -1,6 +1,7 @@
 // Converts bucket and object records to the input of an access decision. A bucket policy is parsed once per record, not per request.
 
 import type { pb } from '../../../../proto/mod.ts'
+import type { Options } from '../../../base/mod.ts'
 import { splitBucketName } from '../../access/accounts.ts'
 import type { Grant, Group, Permission } from '../../access/acl.ts'
 import type { BucketAccess, Ownership } from '../../access/decide.ts'
@@ -70,5 +71,15 @@ export function accessOf(bucket: Bucket): BucketAccess {
     restrictPublicBuckets: isBlocked(bucket, 'RestrictPublicBuckets'),
   }
   known.set(bucket, access)
+  return access
+}
+
+const withoutPublicAcls = new WeakMap<Bucket, BucketAccess>()
+
+/** Like `accessOf`, but with the gateway's options applied. */
+export function accessUnder(options: Options, bucket: Bucket): BucketAccess {
+  if (!options.get('rgw_ignore_public_acls')) return accessOf(bucket)
+  const access = withoutPublicAcls.get(bucket) ?? { ...accessOf(bucket), ignorePublicAcls: true }
+  withoutPublicAcls.set(bucket, access)
   return access
 }

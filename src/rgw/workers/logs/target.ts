@@ -1,5 +1,6 @@
 // The target of a bucket's access log: the target bucket, the names of the log objects, and the permission to write them.
 
+import type { Options } from '../../../base/mod.ts'
 import { addressedBucket, bucketArn, plainBucketName, resourceNames, splitBucketName } from '../../access/accounts.ts'
 import { decide } from '../../access/decide.ts'
 import { accountNames, globalKey } from '../../access/policies/global-keys.ts'
@@ -8,7 +9,7 @@ import { LOG_SERVICE } from '../../access/principals.ts'
 import { isBucketName } from '../../common/bucket-names.ts'
 import { S3Error } from '../../common/errors.ts'
 import { parseTrustedXml, type XmlElement } from '../../http/xml/mod.ts'
-import { accessOf } from '../../storage/buckets/access.ts'
+import { accessUnder } from '../../storage/buckets/access.ts'
 import type { Buckets } from '../../storage/buckets/buckets.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import { hasObjectLock } from '../../storage/buckets/locks.ts'
@@ -93,7 +94,14 @@ export function logKey(
 }
 
 /** Returns what the target's policy says about the log service, for the key or, as in Ceph, for the prefix itself. */
-export function verdictOf(source: Bucket, target: Bucket, prefix: string, key: string, nowMs: number): 'Allow' | 'Deny' | undefined {
+export function verdictOf(
+  source: Bucket,
+  target: Bucket,
+  prefix: string,
+  key: string,
+  nowMs: number,
+  options: Options,
+): 'Allow' | 'Deny' | undefined {
   // Any tenant can create a namesake of a bucket, so the ARN without a tenant stands only for a bucket in the target's tenant.
   const isNeighbour = splitBucketName(source.name).tenant === splitBucketName(target.name).tenant
   const arn = bucketArn(source.name)
@@ -106,7 +114,8 @@ export function verdictOf(source: Bucket, target: Bucket, prefix: string, key: s
   ])
   const who = { uid: undefined, admin: false, service: LOG_SERVICE, policies: [] }
   const keys: Keys = (name) => known.get(name) ?? globalKey({ who, nowMs, resourceOwner: target.owner }, name)
-  const decisionOn = (name: string) => decide({ who, action: 's3:PutObject', ...resourceNames(target.name, name), keys }, accessOf(target))
+  const decisionOn = (name: string) =>
+    decide({ who, action: 's3:PutObject', ...resourceNames(target.name, name), keys }, accessUnder(options, target))
   const [ofKey, ofPrefix] = [decisionOn(key), decisionOn(prefix)]
   // The empty prefix names the bucket itself, and a Deny on the bucket does not cover its objects.
   if ((prefix === '' ? [ofKey] : [ofKey, ofPrefix]).some(({ allowed, by }) => !allowed && by)) return 'Deny'
@@ -118,10 +127,15 @@ export function checkTarget(
   source: Bucket,
   target: Bucket | undefined,
   to: LogTarget,
-  { region, nowMs, key = logKey(source, to, region, { eventMs: nowMs, nowMs }) }: { region: string; nowMs: number; key?: string },
+  {
+    region,
+    nowMs,
+    options,
+    key = logKey(source, to, region, { eventMs: nowMs, nowMs }),
+  }: { region: string; nowMs: number; options: Options; key?: string },
 ): asserts target is Bucket {
   if (!target) throw new S3Error('InvalidTargetBucketForLogging')
-  const verdict = verdictOf(source, target, to.prefix, key, nowMs)
+  const verdict = verdictOf(source, target, to.prefix, key, nowMs, options)
   if (verdict === 'Deny' || (source.owner !== target.owner && verdict !== 'Allow'))
     throw new S3Error('AccessDenied', `The policy of the target bucket does not allow ${LOG_SERVICE} to write to it.`)
   if (hasObjectLock(target))

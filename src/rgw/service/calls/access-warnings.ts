@@ -1,0 +1,39 @@
+// Warns the operator about access that is wider than a user of MinIO expects. Each warning is limited, so that requests cannot flood the log.
+import { type Grant, isPublicAcl } from '../../access/acl.ts'
+import { accessUnder } from '../../storage/buckets/access.ts'
+import type { Bucket } from '../../storage/buckets/layout.ts'
+import type { Store } from '../store.ts'
+import type { S3Call } from './call.ts'
+
+const PROXY_INTERVAL_MS = 3_600_000
+const BUCKETS_MAX = 10_000
+const FORWARDING_HEADERS = ['x-forwarded-for', 'x-real-ip', 'forwarded']
+
+const publicBuckets = new WeakMap<Store, Set<string>>()
+const proxyWarnedMs = new WeakMap<Store, number>()
+
+/** Warns about the first public ACL that this gateway accepts in a bucket, if it has an effect. */
+export function notePublicAcl({ id, store, options }: S3Call, bucket: Bucket, grants: readonly Grant[]): void {
+  if (!isPublicAcl(grants) || accessUnder(options, bucket).ignorePublicAcls) return
+  const warned = publicBuckets.get(store) ?? new Set()
+  if (warned.has(bucket.id)) return
+  if (warned.size >= BUCKETS_MAX) warned.clear()
+  publicBuckets.set(store, warned.add(bucket.id))
+  store.context.log.warn(
+    { id, bucket: bucket.name },
+    "a request sets a public ACL, which opens data to everybody; to ignore such ACLs as MinIO does, run 'sepiola config set client.rgw rgw_ignore_public_acls true'",
+  )
+}
+
+/** Call it when a policy reads aws:SourceIp. It warns once an hour if that is the address of a proxy. */
+export function noteAddressCondition({ id, headers, store, options, access }: S3Call): void {
+  if (options.get('rgw_remote_addr_param') === 'HTTP_X_FORWARDED_FOR' || !FORWARDING_HEADERS.some((name) => headers.has(name))) return
+  const { env, log } = store.context
+  const nowMs = env.clock.monotonic()
+  if (nowMs - (proxyWarnedMs.get(store) ?? Number.NEGATIVE_INFINITY) < PROXY_INTERVAL_MS) return
+  proxyWarnedMs.set(store, nowMs)
+  log.warn(
+    { id, address: access.peer.address },
+    "a policy compares aws:SourceIp with a proxy's address, which is the same for every client; if the proxy overwrites X-Forwarded-For, run 'sepiola config set client.rgw rgw_remote_addr_param HTTP_X_FORWARDED_FOR'",
+  )
+}
