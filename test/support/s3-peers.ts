@@ -1,10 +1,10 @@
-// Real MinIO and real radosgw on loopback, each in a temporary folder.
+// Real MinIO, real radosgw and `sepiola server` on loopback, each in a temporary folder.
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { CephPeer, cephOnPath } from './ceph-peer/mod.ts'
 import { Daemons } from './peer-daemons.ts'
 import { unusedPort } from './ports.ts'
-import { root, type S3Keys } from './program.ts'
+import { program, root, type S3Keys } from './program.ts'
 
 const MC = join(root, '.tmp/clients/minio-client/bin/mc')
 const MINIO = join(root, '.tmp/clients/minio-server/bin/minio')
@@ -19,7 +19,11 @@ export interface Peer {
   stop(): Promise<void>
 }
 
-export async function startMinio(): Promise<Peer> {
+export const startMinio = (): Promise<Peer> => startLikeMinio(MINIO)
+/** `sepiola server` with MinIO's command line and variables. Its folder is `store`. */
+export const startSepiolaServer = (): Promise<Peer> => startLikeMinio(process.execPath, program)
+
+async function startLikeMinio(command: string, ...args: string[]): Promise<Peer> {
   const daemons = new Daemons()
   const address = `127.0.0.1:${await unusedPort()}`
   const s3 = { endpoint: `http://${address}`, region: 'us-east-1', accessKeyId: 'peerroot', secretAccessKey: 'peer-secret' }
@@ -30,7 +34,7 @@ export async function startMinio(): Promise<Peer> {
     MC_HOST_m: `http://${s3.accessKeyId}:${s3.secretAccessKey}@${address}`,
   })
   try {
-    daemons.start(MINIO, 'server', 'store', '--address', address)
+    daemons.start(command, ...args, 'server', 'store', '--address', address)
     await daemons.answers(`${s3.endpoint}/minio/health/cluster`)
   } catch (error) {
     await daemons.stop()
