@@ -56,7 +56,7 @@ const DIFFERENCES: Readonly<Record<string, (one: Mismatch) => boolean>> = {
   '`s3:versionid` in DeleteObjects': (one) =>
     one.operation === 'DeleteObjects of a version' && JSON.stringify(one).includes('s3:versionid'),
   '`s3:x-amz-copy-source`': (one) => one.operation.includes('leading slash') && JSON.stringify(one).includes('s3:x-amz-copy-source'),
-  '`s3:ExistingObjectTag`': (one) => /Copy|Attributes/.test(one.operation) && JSON.stringify(one).includes('s3:ExistingObjectTag'),
+  'Conditions on tags': (one) => /Copy|Attributes/.test(one.operation) && JSON.stringify(one).includes('ObjectTag/'),
   'A Deny for a pattern such as `*-logs`': (one) =>
     !one.isWider && !isOnObject(one) && statementsOf(one, 'Deny').some(({ Resource }) => Resource?.includes(arn(`*${one.name.slice(1)}`))),
   'A Deny for `s3:ListAllMyBuckets`': (one) => !one.isWider && one.operation === 'ListBuckets' && statementsOf(one, 'Deny').length > 0,

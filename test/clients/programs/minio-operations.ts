@@ -1,5 +1,7 @@
 // The requests with which the rights of a caller are probed, and the objects that they need. No probe changes the outcome of a later one.
 import { hash } from 'node:crypto'
+import { type IncomingMessage, request } from 'node:http'
+import { text as readText } from 'node:stream/consumers'
 import type { Fixture } from '../../unit/rgw/harness.ts'
 import { headersOf } from '../../unit/rgw/wire.ts'
 import type { Case } from './minio-policies.ts'
@@ -26,8 +28,13 @@ export const senderOf =
     const own = { ...given, 'x-amz-security-token': keys?.token ?? '', 'content-md5': body.length > 0 ? hash('md5', body, 'base64') : '' }
     const signing = { ...(keys ?? { anonymous: true }), ...(service && { service }), body, headers: own }
     const headers = headersOf({ rgw: { endpoint } } as Fixture, method, path, signing)
-    const response = await fetch(endpoint + path, { method, headers, ...(body.length > 0 && { body: Buffer.from(body) }) })
-    return { status: response.status, text: await response.text(), version: response.headers.get('x-amz-version-id') ?? '' }
+    // A server may close the connection after a refusal, so each request has its own, and is sent in one write.
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      request(endpoint + path, { method, headers, agent: false }, resolve)
+        .on('error', (error) => reject(new Error(`${method} ${endpoint}${path} failed: ${error.message}`)))
+        .end(Buffer.from(body))
+    })
+    return { status: response.statusCode ?? 0, text: await readText(response), version: String(response.headers['x-amz-version-id'] ?? '') }
   }
 
 export async function must(sent: Promise<Answer>): Promise<Answer> {
