@@ -157,11 +157,10 @@ export class KeyDelivery {
 
   #checkReadable({ head }: OpenedObject): void {
     const { services, bucket, key } = this.#states
-    const asked = { bucket, key, head, nowMs: services.store.context.env.clock.now() }
     // The bucket's owner must not obtain another user's private object by replicating it.
     const isPrivate = head.acl && head.owner !== bucket.owner
     const actions = isPrivate ? ['s3:GetObjectVersion'] : ['s3:GetObjectVersionForReplication', 's3:GetObjectVersion']
-    if (!actions.some((action) => mayReplicate(this.#route.actor, action, asked)))
+    if (!actions.some((action) => mayReplicate(services.store.context, this.#route.actor, action, { bucket, key, head })))
       throw new Refusal(`replication is not allowed to perform ${actions[0]} on the source object`)
   }
 

@@ -94,7 +94,7 @@ export function localSender(
   const deliver: Deliver = (key, fields, outgoing) => {
     const permit = (action: string): void => {
       const head = outgoing?.opened && { crypt: outgoing.opened.head.crypt }
-      if (!mayReplicate(actor, action, { bucket, key, head, nowMs: store.context.env.clock.now() }))
+      if (!mayReplicate(store.context, actor, action, { bucket, key, head }))
         throw new S3Error('AccessDenied', `Replication is not allowed to perform ${action} in the bucket ${bucket.name}.`)
     }
     const replica = pb.RgwReplica.decode(pb.RgwReplica.encode(fields))

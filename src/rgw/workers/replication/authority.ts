@@ -10,7 +10,8 @@ import { EVENT_SERVICE, isRoot, ownerIdOf, roleArn } from '../../access/principa
 import { limitOf, ownDenial } from '../../access/refusals.ts'
 import { S3Error } from '../../common/errors.ts'
 import { excerpt } from '../../http/xml/element.ts'
-import { accessOf, grantsOf } from '../../storage/buckets/access.ts'
+import { accessUnder, grantsOf } from '../../storage/buckets/access.ts'
+import type { StoreContext } from '../../storage/buckets/context.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import type { Requesters } from '../../storage/identities/requesters.ts'
 import type { Role, Roles } from '../../storage/identities/roles.ts'
@@ -93,23 +94,24 @@ export async function actorOf(store: Identities, bucket: Bucket, arn: string, no
 
 /** Whether a requester can perform an action on a key. @param head the version that is read or written. */
 export function mayReplicate(
+  { env, options }: StoreContext,
   who: Requester,
   action: string,
-  { bucket, key, head, nowMs }: { bucket: Bucket; key: string; head: pb.RgwHead.$Properties | undefined; nowMs: number },
+  { bucket, key, head }: { bucket: Bucket; key: string; head: pb.RgwHead.$Properties | undefined },
   pending?: PendingValues,
 ): boolean {
-  const own = keysOf(who, nowMs, bucket.owner, {
+  const own = keysOf(who, env.clock.now(), bucket.owner, {
     'aws:securetransport': ['true'],
     's3:resourceaccount': accountNames(bucket.owner),
     's3:x-amz-server-side-encryption': head?.crypt?.mode ? [head.crypt.mode] : [],
   })
   const keys: Keys = (name) => (name.startsWith('s3:existingobjecttag/') ? tagValues(head?.metadata?.tags, name) : own(name))
   const object = head?.owner ? { owner: head.owner, acl: grantsOf(head.acl) } : undefined
-  return decide({ who, action, ...resourceNames(bucket.name, key), keys, pending }, accessOf(bucket), object).allowed
+  return decide({ who, action, ...resourceNames(bucket.name, key), keys, pending }, accessUnder(options, bucket), object).allowed
 }
 
 const pendingReplica: PendingValues = { isKey: (name) => name === 's3:x-amz-server-side-encryption', isObject: false }
 
 /** Whether a requester can write replicas below a prefix. The empty prefix is no key, and would name the bucket itself. */
-export const mayReceiveReplicas = (who: Requester, bucket: Bucket, prefix: string, nowMs: number): boolean =>
-  [prefix, `${prefix}\0`].some((key) => mayReplicate(who, 's3:ReplicateObject', { bucket, key, head: undefined, nowMs }, pendingReplica))
+export const mayReceiveReplicas = (context: StoreContext, who: Requester, bucket: Bucket, prefix: string): boolean =>
+  [prefix, `${prefix}\0`].some((key) => mayReplicate(context, who, 's3:ReplicateObject', { bucket, key, head: undefined }, pendingReplica))

@@ -62,12 +62,12 @@ export async function checkDestinations(
       })
     }
     const bucket = await localBucket(store, source, destination)
-    const [classes, nowMs] = [await store.classes.all(), store.context.env.clock.now()]
+    const classes = await store.classes.all()
     const own = rules.filter((rule) => rule.destination.arn === destination.arn)
     const unknown = own.find(({ storageClass }) => storageClass !== '' && !classes.has(storageClass))
     if (unknown) throw new S3Error('InvalidStorageClass', undefined, { StorageClassRequested: unknown.storageClass })
     // A role's policies are often attached later. The settings of another owner's bucket must not be revealed, though.
-    const isAllowed = ({ prefix }: { prefix: string }) => mayReceiveReplicas(actor, bucket, prefix, nowMs)
+    const isAllowed = ({ prefix }: { prefix: string }) => mayReceiveReplicas(store.context, actor, bucket, prefix)
     if (bucket.owner !== source.owner && !own.some(isAllowed))
       throw new S3Error('AccessDenied', `The policy of the destination ${destination.arn} does not allow s3:ReplicateObject.`)
     return { isVersioned: bucket.versioning === 'Enabled', hasLock: hasObjectLock(bucket) }
