@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { forEachLimit } from '../../src/base/mod.ts'
 import { SimRandom } from '../../src/env/sim/mod.ts'
+import { matchesAny } from '../../src/rgw/access/policies/minio-statements.ts'
 import { encryptBody, PBKDF2_AES } from '../../src/rgw/api/minio/encrypted-body.ts'
 import { root, sepiola } from '../support/program.ts'
 import { hasMinio, type Peer, startMinio, startSepiolaServer } from '../support/s3-peers.ts'
@@ -27,6 +28,23 @@ const statementsOf = ({ policy, ofUser }: Case, effect: Statement['Effect']): St
   [...policy, ...ofUser].filter(({ Effect }) => Effect === effect)
 const isOnObject = ({ operation }: Mismatch): boolean => /^\w+Object(?!s\b|Acl|Lock|Versions)|Part|Upload\b/.test(operation)
 const isAboutVersions = ({ operation }: Mismatch): boolean => /version/i.test(operation) && !/versioning/i.test(operation)
+const isRefusedBy = ({ isWider, policy, ofUser }: Mismatch, key: string): boolean =>
+  !isWider && [...policy, ...ofUser].some(({ Condition = {} }) => JSON.stringify(Condition).includes(key))
+const namesAny = (patterns: readonly string[] = [], actions: readonly string[]): boolean => matchesAny(patterns, actions)
+const withPlain = (actions: readonly string[]): string[] => actions.flatMap((action) => [action, action.replace(/Versions?/, '')])
+
+/** Returns AWS's actions on versions that an operation needs. */
+function versionActionsOf(one: Mismatch): string[] {
+  if (!isAboutVersions(one)) return []
+  if (one.operation === 'ListObjectVersions') return ['s3:ListBucketVersions']
+  const own = `s3:${one.operation.split(' ')[0]?.replace(/Objects?/, 'ObjectVersion')}`
+  return /Copy|Attributes/.test(own) ? [own, 's3:GetObjectVersion'] : [own]
+}
+
+/** The operations that each permission of `mc anonymous set` opens. A copy can take its other half from the user's policy. */
+const READS = /^(?:GetObject(?: with| of a missing|$)|Head|ListObjects|GET \?location)|Copy/
+const WRITES = /^(?:PutObject(?: with|$)|DeleteObjects?$|GET \?location)|Copy|Part|Upload/
+const OPENED: Readonly<Record<string, RegExp>> = { download: READS, upload: WRITES, public: new RegExp(`${READS.source}|${WRITES.source}`) }
 
 /** The deliberate differences, by their rows in docs/s3/minio.md. */
 const DIFFERENCES: Readonly<Record<string, (one: Mismatch) => boolean>> = {
@@ -35,8 +53,8 @@ const DIFFERENCES: Readonly<Record<string, (one: Mismatch) => boolean>> = {
     (operation === 'an anonymous GetObject after a public ACL'
       ? !isMigrated && inMinio['PutBucketPolicy'] === true
       : operation === 'an anonymous ListObjects after a public ACL' && inMinio['PutBucketPolicy of a new bucket'] === true),
-  'A signed request to a bucket that `mc anonymous` has opened': ({ anonymous, holder, isWider }) =>
-    anonymous !== undefined && holder === 'bucket, signed' && isWider,
+  'A signed request to a bucket that `mc anonymous` has opened': ({ anonymous, holder, isWider, operation }) =>
+    holder === 'bucket, signed' && isWider && OPENED[anonymous?.[0] ?? '']?.test(operation) === true,
   'Anonymous requests to a bucket that `mc anonymous` has opened': (one) =>
     one.anonymous !== undefined &&
     one.holder === 'bucket, anonymous' &&
@@ -44,22 +62,24 @@ const DIFFERENCES: Readonly<Record<string, (one: Mismatch) => boolean>> = {
     (isAboutVersions(one) || /tags|public ACL|^CopyObject|missing/.test(one.operation)),
   'A Deny for an action on versions, or for `s3:ListBucket`': (one) =>
     !one.isWider &&
-    isAboutVersions(one) &&
-    statementsOf(one, 'Deny').some(
+    statementsOf(one, 'Deny').some(({ Action, Principal }) =>
       // A migration adds the actions on versions to a bucket policy's Deny.
-      ({ Action, Principal }) =>
-        Action?.some((action) => /Version(?!ing)|ListBucket$|\*/.test(action) || (Principal && /GetObject/.test(action))),
+      namesAny(Action, Principal || one.operation === 'ListObjectVersions' ? withPlain(versionActionsOf(one)) : versionActionsOf(one)),
     ),
-  '`NotAction` in an Allow': (one) => !one.isWider && isAboutVersions(one) && statementsOf(one, 'Allow').some(({ NotAction }) => NotAction),
+  '`NotAction` in an Allow': (one) =>
+    !one.isWider && statementsOf(one, 'Allow').some(({ NotAction }) => namesAny(NotAction, withPlain(versionActionsOf(one)))),
   'An upload with a legal hold': ({ operation, isWider, inMinio }) =>
-    !isWider && operation === 'PutObject with a legal hold' && inMinio['PutObject'] === true,
+    !isWider && operation === 'PutObject with a legal hold' && inMinio['PutObject'] === true && inMinio['PutObjectLegalHold'] === false,
   '`s3:versionid` in DeleteObjects': (one) =>
-    one.operation === 'DeleteObjects of a version' && JSON.stringify(one).includes('s3:versionid'),
-  '`s3:x-amz-copy-source`': (one) => one.operation.includes('leading slash') && JSON.stringify(one).includes('s3:x-amz-copy-source'),
-  'Conditions on tags': (one) => /Copy|Attributes/.test(one.operation) && JSON.stringify(one).includes('ObjectTag/'),
+    one.operation === 'DeleteObjects of a version' && !one.inMinio['DeleteObject of a version'] && isRefusedBy(one, 's3:versionid'),
+  '`s3:x-amz-copy-source`': (one) => one.operation.includes('Copy') && isRefusedBy(one, 's3:x-amz-copy-source'),
+  'Conditions on tags': (one) => /Copy|Attributes/.test(one.operation) && isRefusedBy(one, 'ObjectTag/'),
   'A Deny for a pattern such as `*-logs`': (one) =>
     !one.isWider && !isOnObject(one) && statementsOf(one, 'Deny').some(({ Resource }) => Resource?.includes(arn(`*${one.name.slice(1)}`))),
-  'A Deny for `s3:ListAllMyBuckets`': (one) => !one.isWider && one.operation === 'ListBuckets' && statementsOf(one, 'Deny').length > 0,
+  'A Deny for `s3:ListAllMyBuckets`': (one) =>
+    !one.isWider &&
+    one.operation === 'ListBuckets' &&
+    statementsOf(one, 'Deny').some(({ Action, NotAction }) => namesAny(Action ?? NotAction, ['s3:ListAllMyBuckets']) === !NotAction),
 }
 
 /** Cases that every run has: the two extremes, and policies that have had another meaning than in MinIO. */
@@ -68,6 +88,7 @@ function fixedCases(): Case[] {
     ...{ Effect, Action: actions.split(' ').map((action) => `s3:${action}`), Resource: [arn(resource)] },
     ...more,
   })
+  const like = (key: string, value: string): object => ({ Condition: { StringLike: { [key]: [value] } } })
   const all = on('Allow', '*', '*')
   const policies: Record<string, (name: string) => [Case['holder'], ...Statement[]]> = {
     all: () => ['user', all],
@@ -80,6 +101,16 @@ function fixedCases(): Case[] {
     except: () => ['user', { Effect: 'Allow', NotAction: ['s3:ListBucket'], Resource: [arn('*')] }],
     copier: (name) => ['user', all, on('Deny', 'PutObject', '*', { Condition: { StringLike: { 's3:x-amz-copy-source': [`${name}/*`] } } })],
     tagged: () => ['user', all, on('Deny', 'GetObject', '*', { Condition: { StringEquals: { 's3:ExistingObjectTag/kind': ['log'] } } })],
+    slashed: (name) => ['user', all, on('Deny', 'PutObject', '*', like('s3:x-amz-copy-source', `/${name}/*`))],
+    spelled: (name) => ['user', on('Allow', 'GetObject', '*'), on('Allow', 'PutObject', '*', like('s3:x-amz-copy-source', `${name}/*`))],
+    rooted: (name) => ['user', on('Allow', 'GetObject', '*'), on('Allow', 'PutObject', '*', like('s3:x-amz-copy-source', `/${name}/*`))],
+    reader: () => [
+      'user',
+      on('Allow', 'PutObject GetObjectAttributes', '*'),
+      on('Allow', 'GetObject', '*', like('s3:ExistingObjectTag/kind', 'log')),
+    ],
+    tagger: () => ['user', on('Allow', 'GetObject', '*'), on('Allow', 'PutObject', '*', like('s3:RequestObjectTag/kind', 'log'))],
+    pruner: () => ['user', on('Allow', 'DeleteObject', '*', like('s3:versionid', '?*'))],
     suffix: (name) => ['user', all, on('Deny', '*', `*${name.slice(1)}`)],
     current: (name) => ['user', on('Allow', 'DeleteObject', `${name}/*`, { Condition: { StringEquals: { 's3:versionid': [''] } } })],
   }

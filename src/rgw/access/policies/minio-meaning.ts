@@ -29,12 +29,18 @@ export const AS_LISTING: MinioQuestion = { action: 's3:ListBucket' }
 /** MinIO gives these keys an empty value if the request has none. */
 const NEVER_ABSENT = new Set(['s3:versionid', 'aws:referer', 'aws:useragent'])
 const EMPTY = ['']
-const keysInMinio =
+const withMinioValues =
   (keys: Keys): Keys =>
   (name) => {
     const values = keys(name)
     return !values?.length && NEVER_ABSENT.has(name) ? EMPTY : values
   }
+
+/** MinIO compares the source of a copy as the client spells it, so a policy can name it with a leading slash. */
+const spellingBothWays =
+  (keys: Keys): Keys =>
+  (name) =>
+    name === 's3:x-amz-copy-source' ? keys(name)?.flatMap((source) => [source, `/${source}`]) : keys(name)
 
 /** MinIO also compares a resource without wildcards with a name that has lost its last slash. */
 export const resourcesInMinio = (resources: readonly string[]): string[] =>
@@ -77,7 +83,7 @@ export class MinioMeaning implements Meaning {
   translate(question: AccessQuery, hasConditions: boolean): AccessQuery {
     const { action, inMinio, resource, synonym } = question
     if (!action.startsWith('s3:')) return question
-    const query = hasConditions ? { ...question, keys: keysInMinio(question.keys) } : question
+    const query = hasConditions ? { ...question, keys: withMinioValues(question.keysInMinio ?? spellingBothWays(question.keys)) } : question
     if (inMinio?.resource !== undefined) return { ...query, resource: inMinio.resource, synonym: undefined }
     const isOnBucket = !resource.includes('/') || (!inMinio && ofPolicy.has(action) && !this.#keepsIamAction(action, inMinio))
     if (!isOnBucket) return query

@@ -68,6 +68,8 @@ export interface AccessQuery {
   /** Another spelling of the resource's ARN, which every statement treats like `resource`. */
   readonly synonym?: string | undefined
   readonly keys: Keys
+  /** Replaces `keys` for statements in MinIO's dialect. */
+  readonly keysInMinio?: Keys | undefined
   /** What statements in MinIO's dialect are asked, if that does not follow from `action`. */
   readonly inMinio?: MinioQuestion | undefined
   /** Whether the requester's own policies allow the action. Only then does an Allow for an account include its users and roles. */

@@ -5,7 +5,7 @@ import { isIdOf, resourceNames } from '../../access/accounts.ts'
 import { aclRuleOf } from '../../access/acl.ts'
 import { type Decision, decide, needsObject, type ObjectAccess, type Relation } from '../../access/decide.ts'
 import { Budget, REQUEST_STEPS } from '../../access/policies/budget.ts'
-import { actionInMinio } from '../../access/policies/minio-meaning.ts'
+import { actionInMinio, hasMinioPolicy } from '../../access/policies/minio-meaning.ts'
 import type { MinioQuestion, PendingValues } from '../../access/policies/policy.ts'
 import { because } from '../../access/refusals.ts'
 import { S3Error } from '../../common/errors.ts'
@@ -16,7 +16,7 @@ import type { Bucket, Head } from '../../storage/buckets/layout.ts'
 import type { OpenedObject } from '../../storage/buckets/objects.ts'
 import { actionFor } from './actions.ts'
 import type { S3Call } from './call.ts'
-import { requestKeys } from './condition-key-values.ts'
+import { keysSeenByMinio, requestKeys } from './condition-key-values.ts'
 import { refuse } from './refuse.ts'
 import { agreesToPay, isCharged } from './request-payment.ts'
 import { checkBucketOpen } from './suspension.ts'
@@ -45,17 +45,24 @@ function decisionOf(call: S3Call, bucket: Bucket | undefined, asked: AccessScope
   const versionId = asked.key === undefined ? call.query.get('versionId') : asked.versionId
   const action = asked.action ?? access.action
   const { resource, synonym } = resourceNames(bucket?.name ?? call.bucket, asked.key ?? call.key)
+  const known = { action, bucket, head, requestTags, versionId, locationConstraint }
   const question = {
     who: access.requester,
     action,
     resource: pending?.isObject ? `${resource}/` : resource,
     synonym,
     inMinio: asked.inMinio,
-    keys: requestKeys(call, { action, bucket, head, requestTags, versionId, locationConstraint }),
+    keys: requestKeys(call, known),
     budget: (access.budget ??= new Budget(REQUEST_STEPS)),
     pending,
   }
-  return decide(question, bucket && accessUnder(call.options, bucket), head && objectOf(head), asked.relation)
+  const ofBucket = bucket && accessUnder(call.options, bucket)
+  const ofObject = head && objectOf(head)
+  const decision = decide(question, ofBucket, ofObject, asked.relation)
+  // MinIO's conditions see less of some calls. A policy in its dialect must also allow the call as MinIO sees it.
+  const keysInMinio = decision.allowed && decision.by && keysSeenByMinio(call, known)
+  if (!keysInMinio || !(decision.by?.statement.minio || hasMinioPolicy(access.requester))) return decision
+  return decide({ ...question, keysInMinio }, ofBucket, ofObject, asked.relation)
 }
 
 export const isAllowed = (call: S3Call, bucket: Bucket | undefined, asked: AccessScope, head?: Head): boolean =>

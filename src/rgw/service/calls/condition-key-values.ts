@@ -119,3 +119,15 @@ export function requestKeys(call: S3Call, known: KeyContext): Keys {
     )
   }
 }
+
+/** Returns the values that MinIO's conditions see, or undefined for a call in which they see the same as the gateway's. */
+export function keysSeenByMinio(call: S3Call, known: KeyContext): Keys | undefined {
+  const source = call.headers.get('x-amz-copy-source')
+  const isBatch = call.query.has('delete')
+  if (source === undefined && !isBatch && !call.query.has('attributes')) return undefined
+  const keys = requestKeys(call, { ...known, requestTags: undefined, versionId: isBatch ? undefined : known.versionId })
+  return (name) => {
+    const values = name.startsWith('s3:existingobjecttag/') ? undefined : keys(name)
+    return name === 's3:x-amz-copy-source' && values && source !== undefined ? [source] : values
+  }
+}
