@@ -1,5 +1,5 @@
-// The gateway's users. The meta pool stores a record for each user ID, and a mapping from each access key to its user ID.
-import { checkOptions, forEachLimit, fromUtf8, type MaybePromise, randomAccessKey, randomSecret, SepiolaError } from '../../../base/mod.ts'
+// The gateway's users. The meta pool stores a record for each user ID. key-claims.ts maps access keys to user IDs.
+import { checkOptions, forEachLimit, type MaybePromise, randomAccessKey, randomSecret, SepiolaError } from '../../../base/mod.ts'
 import type { Env } from '../../../env/mod.ts'
 import { scopeOf, tenantOf, userName } from '../../access/accounts.ts'
 import { isCode } from '../../common/errors.ts'
@@ -10,6 +10,7 @@ import { userBuckets } from '../buckets/layout.ts'
 import { listOwned } from '../buckets/user-buckets.ts'
 import { Accounts } from './accounts.ts'
 import { userFeatures } from './format-3.ts'
+import { KeyClaims } from './key-claims.ts'
 import { Members } from './members.ts'
 import { checkPolicy, invalid, membershipOf, type NameValue, UPDATE_ATTEMPTS } from './records.ts'
 import {
@@ -42,8 +43,9 @@ export class UserStore {
   /** @internal */
   readonly accounts: Accounts
   readonly #members: Members
+  readonly #claims: KeyClaims
   readonly #env: Pick<Env, 'clock' | 'random'>
-  readonly #pools: Pick<Pools, 'users' | 'keys'>
+  readonly #pools: Pick<Pools, 'users'>
   readonly #gate: FormatGate
   readonly #byKey: TtlCache<User | undefined>
   readonly #byUid: TtlCache<User | undefined>
@@ -57,6 +59,7 @@ export class UserStore {
     this.#byUid = new TtlCache(env.clock)
     this.accounts = new Accounts(env, { users: pools.users, format: this.#gate }, () => this.forget())
     this.#members = new Members(pools, this.accounts, (uid) => this.find(uid))
+    this.#claims = new KeyClaims(pools.keys, this.#load)
   }
 
   /** Drops the cached records, so that the next request reads its user and the user's policies again. @internal */
@@ -158,20 +161,21 @@ export class UserStore {
     await this.#checkNotAccount(uid)
     if (await this.find(uid)) throw new SepiolaError('EEXIST', `user '${uid}' already exists`)
     await this.#members.enter(undefined, user)
-    if (key) await this.#claimKey(key.accessKey, uid)
+    if (key) await this.#claims.claim(key.accessKey, uid)
     try {
       await this.#pools.users.operate(uid, (op) => op.create({ exclusive: true }).writeFull(encodeUser(user)))
     } catch (error) {
       if (!isCode(error, 'EEXIST')) throw error
       const other = await this.find(uid)
       if (other) await this.#members.enter(undefined, other)
-      if (key && !other?.keys.some((k) => k.accessKey === key.accessKey)) await this.#pools.keys.remove(key.accessKey).catch(() => {})
+      if (key && !other?.keys.some((k) => k.accessKey === key.accessKey)) await this.#claims.release(key.accessKey, uid)
       throw new SepiolaError('EEXIST', `user '${uid}' already exists`)
     }
     this.forget()
     try {
-      // While the record was missing, another creation may have replaced the entry.
+      // While the record was missing, another creation may have replaced the entry or taken the key.
       await this.#members.enter(undefined, user)
+      if (key) await this.#claims.claim(key.accessKey, uid)
     } catch (error) {
       if (isCode(error, 'EEXIST', 'EDQUOT', 'ENOENT')) await this.#remove(user)
       throw error
@@ -181,25 +185,6 @@ export class UserStore {
 
   async #checkNotAccount(uid: string): Promise<void> {
     if (await this.accounts.find(uid)) throw new SepiolaError('EEXIST', `user ID '${uid}' is already the ID of an account`)
-  }
-
-  /**
-   * Reserves an access key for a user. A reservation whose user does not have the key is taken over. An existing reservation for the same
-   * user is accepted, because gateways that start together create the same user concurrently.
-   */
-  async #claimKey(accessKey: string, uid: string): Promise<void> {
-    const { keys } = this.#pools
-    try {
-      await keys.operate(accessKey, (op) => op.create({ exclusive: true }).writeFull(Buffer.from(uid)))
-    } catch (error) {
-      if (!isCode(error, 'EEXIST')) throw error
-      const holder = fromUtf8(await keys.read(accessKey))
-      if (holder === uid) return
-      const user = await this.find(holder)
-      if (user?.keys.some((k) => k.accessKey === accessKey))
-        throw new SepiolaError('EEXIST', `access key '${accessKey}' already belongs to user '${holder}'`)
-      await keys.writeFull(accessKey, Buffer.from(uid))
-    }
   }
 
   async find(uid: string): Promise<User | undefined> {
@@ -331,8 +316,9 @@ export class UserStore {
     const max = service ? SERVICE_ACCOUNTS_MAX : Math.min(KEYS_MAX, await this.accounts.limit(scopeOf(before), 'maxAccessKeys'))
     const limits = { ...(subuser ? { subuser } : {}), ...(service ? { service } : {}), ...(inactive === undefined ? {} : { inactive }) }
     const key = { ...named, createdMs, ...limits }
-    if (!before.keys.some((k) => k.accessKey === key.accessKey)) await this.#claimKey(key.accessKey, uid)
-    return this.update(uid, (user) => {
+    const isNew = !before.keys.some((k) => k.accessKey === key.accessKey)
+    if (isNew) await this.#claims.claim(key.accessKey, uid)
+    const changed = await this.update(uid, (user) => {
       const others = user.keys.filter((k) => k.accessKey !== key.accessKey)
       const replaced = user.keys.find((k) => k.accessKey === key.accessKey)
       // A service account never takes the place of another key.
@@ -346,6 +332,17 @@ export class UserStore {
       if (service && encodeUser(user).length > RECORD_MAX_BYTES) throw refusal('1 MiB of keys and policies')
       return { ...user, keys: [...others, { ...replaced, ...key }] }
     })
+    if (isNew) await this.#confirmKey(uid, key.accessKey)
+    return changed
+  }
+  /** Removes a new key again if another user has taken it while the record was written. @throws SepiolaError EEXIST. */
+  async #confirmKey(uid: string, accessKey: string): Promise<void> {
+    try {
+      await this.#claims.claim(accessKey, uid)
+    } catch (error) {
+      if (isCode(error, 'EEXIST')) await this.removeKey(uid, accessKey)
+      throw error
+    }
   }
 
   /** Sets a subuser's Swift key, replacing any previous one. By default the key is generated. @throws SepiolaError ENOENT, EINVAL. */
@@ -366,9 +363,7 @@ export class UserStore {
         throw new SepiolaError('ENOENT', `user '${uid}' has no access key '${accessKey}'`)
       return { ...one, keys: one.keys.filter((k) => k.accessKey !== accessKey) }
     })
-    await this.#pools.keys.remove(accessKey).catch((error) => {
-      if (!isCode(error, 'ENOENT')) throw error
-    })
+    await this.#claims.release(accessKey, uid)
     this.forget()
     return user
   }
@@ -387,7 +382,7 @@ export class UserStore {
   async #remove(user: User): Promise<void> {
     const { uid } = user
     await this.#pools.users.remove(uid)
-    const gone = [...user.keys.map(({ accessKey }) => this.#pools.keys.remove(accessKey)), this.#pools.users.remove(userBuckets(uid))]
+    const gone = [...user.keys.map(({ accessKey }) => this.#claims.release(accessKey, uid)), this.#pools.users.remove(userBuckets(uid))]
     for (const result of await Promise.allSettled(gone)) {
       if (result.status === 'rejected' && !isCode(result.reason, 'ENOENT')) throw result.reason
     }
@@ -420,7 +415,7 @@ export class UserStore {
       throw error
     })
     for (const member of await this.membersOf(uid)) await this.update(member.uid, (one) => ({ ...one, rootUid: newUid }))
-    await Promise.all(user.keys.map(({ accessKey }) => this.#pools.keys.writeFull(accessKey, Buffer.from(newUid))))
+    await Promise.all(user.keys.map(({ accessKey }) => this.#claims.move(accessKey, uid, newUid)))
     this.forget()
     await moveBuckets()
     for (const oid of [userBuckets(uid), uid]) {
@@ -453,16 +448,6 @@ export class UserStore {
 
   /** Returns the user that has an access key, or undefined. The result is cached for 5 seconds. */
   byAccessKey(accessKey: string): Promise<User | undefined> {
-    return this.#byKey.get(accessKey, async () => {
-      let uid: string
-      try {
-        uid = fromUtf8(await this.#pools.keys.read(accessKey))
-      } catch (error) {
-        if (isCode(error, 'ENOENT', 'EINVAL')) return undefined
-        throw error
-      }
-      const user = await this.find(uid)
-      return user?.keys.some((k) => k.accessKey === accessKey) ? user : undefined
-    })
+    return this.#byKey.get(accessKey, () => this.#claims.holder(accessKey))
   }
 }

@@ -1,0 +1,41 @@
+// Rights that depend on names which several accounts share: access keys, user IDs, roles and tenants.
+import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { addUser } from '../accounts/harness.ts'
+import { type Fixture, startFixture } from '../harness.ts'
+
+let fixture: Fixture
+beforeEach(async () => {
+  fixture = await startFixture()
+})
+afterEach(() => fixture.stop())
+
+test.each(['create', 'addKey'] as const)('%s fails if another user takes the access key before the record is written', async (method) => {
+  const { users, store } = fixture.rgw
+  const key = { accessKey: 'shared', secretKey: 'secret' }
+  const give = (uid: string) => (method === 'create' ? users.create({ uid, displayName: uid, ...key }) : users.addKey(uid, key))
+  if (method === 'addKey') for (const uid of ['slow', 'fast']) await addUser(fixture, uid)
+  const pool = store.context.pools.users
+  const operate = pool.operate.bind(pool)
+  const spy = vi.spyOn(pool, 'operate').mockImplementation(async (oid, ...rest) => {
+    if (oid !== 'slow') return operate(oid, ...rest)
+    spy.mockRestore()
+    await give('fast')
+    return operate(oid, ...rest)
+  })
+  await expect(give('slow')).rejects.toMatchObject({ code: 'EEXIST' })
+  expect(await users.holder('shared')).toBe('fast')
+  expect((await users.find('slow'))?.keys ?? []).not.toContainEqual(expect.objectContaining(key))
+})
+
+test.each(['removeKey', 'rm', 'rename'] as const)(
+  "%s of a record with a copy of another user's key leaves that key alone",
+  async (method) => {
+    const { users } = fixture.rgw
+    const { keys } = await users.create({ uid: 'holder', displayName: 'holder', accessKey: 'shared' })
+    await addUser(fixture, 'loser')
+    await users.update('loser', (user) => ({ ...user, keys }))
+    if (method === 'rename') await users.rename('loser', 'other', async () => {})
+    else await (method === 'rm' ? users.rm('loser') : users.removeKey('loser', 'shared'))
+    expect(await users.holder('shared')).toBe('holder')
+  },
+)
