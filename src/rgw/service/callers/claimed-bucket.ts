@@ -3,6 +3,7 @@
 import { isContainerName } from '../../common/bucket-names.ts'
 import type { ParsedRequest } from '../../http/request.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
+import { isTokenOf } from '../../storage/identities/sessions.ts'
 import type { Store } from '../store.ts'
 import { holderOf, tokenOf } from './key-holder.ts'
 
@@ -24,11 +25,11 @@ function keyOfRequest({ headers, query }: ParsedRequest): string | undefined {
 export async function claimedTenant(store: Store, request: ParsedRequest, form?: FormFields): Promise<string> {
   const accessKey = form ? (keyOfCredential(form.get('x-amz-credential')) ?? form.get('awsaccesskeyid')) : keyOfRequest(request)
   if (!accessKey) return ''
-  const user = await store.users.byAccessKey(accessKey)
-  if (user) return (await store.requesters.ofUser(user)).owner?.tenant ?? ''
   const token = form ? form.get('x-amz-security-token') : tokenOf(request)
-  const session = token === undefined ? undefined : await holderOf(store, accessKey, token).catch(() => undefined)
-  return session?.requester.owner?.tenant ?? ''
+  if (token !== undefined && isTokenOf(token, accessKey))
+    return (await holderOf(store, accessKey, token).catch(() => undefined))?.requester.owner?.tenant ?? ''
+  const user = await store.users.byAccessKey(accessKey)
+  return (user && (await store.requesters.ofUser(user)).owner?.tenant) ?? ''
 }
 
 /** Returns the request's bucket as a sender in `tenant` sees it, or undefined if it does not exist or its name is invalid. */

@@ -8,7 +8,7 @@ import type { Policy, Requester } from '../../access/policies/policy.ts'
 import { providerArnOf, type Tag, type TokenInfo } from '../../access/principals.ts'
 import type { SignedHead } from '../../access/signatures/canonical.ts'
 import { S3Error } from '../../common/errors.ts'
-import type { IssuedSession } from '../../storage/identities/sessions.ts'
+import { type IssuedSession, isTokenOf } from '../../storage/identities/sessions.ts'
 import { type AccessKey, anonymous, type User, uniqueIdOf } from '../../storage/identities/users.ts'
 import { checkCallerActive } from '../calls/suspension.ts'
 import type { Store } from '../store.ts'
@@ -30,8 +30,9 @@ const unknown = (accessKey: string): S3Error => new S3Error('InvalidAccessKeyId'
 export async function holderOf(store: Store, accessKey: string, token: string | undefined): Promise<KeyHolder> {
   const user = await store.users.byAccessKey(accessKey)
   let holder: KeyHolder
-  // Test setups often send a dummy session token with a user's long-term key.
-  if (user || token === undefined) {
+  // Test setups often send a dummy session token with a user's long-term key. A session's own token takes precedence, because any
+  // account can give a long-term key the name of another account's session.
+  if (token === undefined || (user && !isTokenOf(token, accessKey))) {
     const key = user?.keys.find((one) => one.accessKey === accessKey)
     if (!user || !key || !isUsable(key, store)) throw unknown(accessKey)
     holder = { user, secret: key.secretKey, requester: requesters.get(key) ?? (await requesterOfKey(store, user, key)) }

@@ -53,6 +53,10 @@ export interface Credentials {
   readonly token: string
 }
 
+/** Whether a token claims to belong to an access key. Only `Sessions.open` verifies that. */
+export const isTokenOf = (token: string, accessKey: string): boolean =>
+  Buffer.from(token.split('.', 1)[0] ?? '', 'base64url').includes(`"accessKey":${JSON.stringify(accessKey)}}`)
+
 export class Sessions {
   readonly #env: Pick<Env, 'random' | 'clock'>
   readonly #root: Pools['root']

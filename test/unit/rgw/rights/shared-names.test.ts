@@ -1,7 +1,8 @@
 // Rights that depend on names which several accounts share: access keys, user IDs, roles and tenants.
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { addUser } from '../accounts/harness.ts'
+import { addAccount, addUser } from '../accounts/harness.ts'
 import { type Fixture, startFixture } from '../harness.ts'
+import { call, credentialsOf } from '../iam/harness.ts'
 
 let fixture: Fixture
 beforeEach(async () => {
@@ -39,3 +40,11 @@ test.each(['removeKey', 'rm', 'rename'] as const)(
     expect(await users.holder('shared')).toBe('holder')
   },
 )
+
+test("a long-term key with the name of another account's session does not displace that session", async () => {
+  const session = await credentialsOf(call(fixture, 'GetSessionToken', {}, await addAccount(fixture, '111111111111')))
+  const { accessKey } = session
+  await fixture.rgw.users.create({ uid: 'other', displayName: 'other', accessKey, secretKey: 'other-secret' })
+  expect((await call(fixture, 'GetCallerIdentity', {}, session)).body).toContain('111111111111:root')
+  expect((await call(fixture, 'GetCallerIdentity', {}, { accessKey, secret: 'other-secret', token: 'dummy' })).body).toContain('user/other')
+})
