@@ -49,12 +49,12 @@ function namesAccount(account: string, who: Signer, mode: MatchMode): boolean {
   // IAM's callers choose the names of their users, so such a name must not stand for an account or a tenant in an Allow.
   if (accountId === undefined && (rootUid === undefined || mode === 'broad') && hasUserName(who, account)) return true
   if (role && mode === 'broad' && (account === role.id || account === `${role.id}:${role.session}`)) return true
-  return isOwnAccount(account, who, mode) && (mode !== 'direct' || isRoot(who))
+  return isAmongUsersOf(account, who, mode) && (mode !== 'direct' || isRoot(who))
 }
 
 function namesUser({ account, path, name }: Entity, who: Signer, mode: MatchMode): boolean {
   if (who.role) return false
-  if (name === '*') return mode !== 'exact' && isOwnAccount(account, who, mode)
+  if (name === '*') return mode !== 'exact' && isAmongUsersOf(account, who, mode)
   if (!fitsPath(path, who.path, mode)) return false
   const tenant = who.accountId === undefined ? tenantOf(who.uid) : ''
   if (hasUserName(who, name)) return mayHold(account, who, mode) || (tenant !== '' && account === '')
@@ -108,6 +108,16 @@ const fitsPath = (given: string, actual: string | undefined, mode: MatchMode): b
 function isOwnAccount(account: string, who: Signer, mode: MatchMode): boolean {
   if (isIdOf(account, ownerIdOf(who) as string)) return true
   return (who.accountId === undefined && account === tenantOf(who.uid)) || (account === '' && mode === 'broad')
+}
+
+/**
+ * Whether a principal for a whole account or tenant includes the requester. The IAM users and roles of a standalone user are in that user's
+ * tenant, although their IDs name none.
+ */
+function isAmongUsersOf(account: string, who: Signer, mode: MatchMode): boolean {
+  const tenant = who.rootUid === undefined ? '' : tenantOf(who.rootUid)
+  if (tenant === '') return isOwnAccount(account, who, mode)
+  return account === tenant || ((account !== '' || mode === 'broad') && isOwnAccount(account, who, mode))
 }
 
 /**

@@ -1,8 +1,8 @@
 // Rights that depend on names which several accounts share: access keys, user IDs, roles and tenants.
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { addAccount, addUser } from '../accounts/harness.ts'
+import { addAccount, addUser, setPolicy } from '../accounts/harness.ts'
 import { type Fixture, startFixture } from '../harness.ts'
-import { call, credentialsOf } from '../iam/harness.ts'
+import { allow, call, credentialsOf, outcome, policy, send } from '../iam/harness.ts'
 
 let fixture: Fixture
 beforeEach(async () => {
@@ -47,4 +47,23 @@ test("a long-term key with the name of another account's session does not displa
   await fixture.rgw.users.create({ uid: 'other', displayName: 'other', accessKey, secretKey: 'other-secret' })
   expect((await call(fixture, 'GetCallerIdentity', {}, session)).body).toContain('111111111111:root')
   expect((await call(fixture, 'GetCallerIdentity', {}, { accessKey, secret: 'other-secret', token: 'dummy' })).body).toContain('user/other')
+})
+
+test.each([
+  ['Allow', 'acme:root', 'ok'],
+  ['Allow', 'acme:user/*', 'ok'],
+  ['Allow', ':root', 'AccessDenied'],
+  ['Allow', ':user/*', 'AccessDenied'],
+  ['Deny', 'acme:root', 'AccessDenied'],
+  ['Deny', 'acme:user/*', 'AccessDenied'],
+  ['Deny', 'other:root', 'ok'],
+])("an IAM user of a tenant's user is in that tenant: %s for %s", async (Effect, principal, expected) => {
+  const callers = [await addUser(fixture, 'acme$bob'), await addUser(fixture, 'eve', { rootUid: 'acme$bob' })]
+  await setPolicy(fixture, 'eve', allow('s3:*'))
+  const listing = allow('s3:ListBucket', 'arn:aws:s3:::shared')
+  const named = { ...listing, Effect, Principal: { AWS: `arn:aws:iam::${principal}` } }
+  await send(fixture, {}, 'PUT', '/shared')
+  const document = Effect === 'Deny' ? policy({ ...listing, Principal: '*' }, named) : policy(named)
+  expect(outcome(await send(fixture, {}, 'PUT', '/shared?policy', { body: document }))).toBe('ok')
+  for (const by of callers) expect(outcome(await send(fixture, by, 'GET', '/%3Ashared'))).toBe(expected)
 })
