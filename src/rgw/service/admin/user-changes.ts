@@ -118,13 +118,21 @@ export async function renameUser(store: Store, uid: string, newUid: string, work
   })
 }
 
+/** Removes a user, unless it owns buckets, IAM users or roles. @throws SepiolaError ENOENT, ENOTEMPTY. */
+export async function removeEmptyUser(store: Store, uid: string): Promise<void> {
+  await checkCanRemove(store, uid)
+  await store.users.rm(uid)
+}
+async function checkCanRemove(store: Store, uid: string): Promise<void> {
+  if (ownerOf(await store.users.info(uid)) === uid) await checkHasNoIdentities(store, uid, `remove user '${uid}'`)
+}
+
 /**
  * Removes a user. With `purge`, also deletes the buckets that the user itself owns, which are never those of its account.
  * @param purgeName the flag or parameter that sets `purge`. @throws SepiolaError ENOENT, ENOTEMPTY.
  */
 export async function removeUser(store: Store, uid: string, purge: boolean, purgeName: string, work: BulkOptions = {}): Promise<void> {
-  const user = await store.users.info(uid)
-  if (ownerOf(user) === uid) await checkHasNoIdentities(store, uid, `remove user '${uid}'`)
+  await checkCanRemove(store, uid)
   for (const name of await store.users.bucketNames(uid)) {
     store.buckets.forget(name)
     // An earlier release can have left the name of another owner's bucket in the list.

@@ -14,7 +14,7 @@ import type { AccessKey, User } from '../../storage/identities/users.ts'
 import { modifyAccount, removeAccount } from '../admin/accounts.ts'
 import type { BulkOptions } from '../admin/buckets.ts'
 import { changeOwnerQuota, type OwnerQuotaChange } from '../admin/quotas.ts'
-import { createUser, modifyUser, type NewUser, removeUser, renameUser, type UserSettings } from '../admin/user-changes.ts'
+import { createUser, modifyUser, type NewUser, removeEmptyUser, removeUser, renameUser, type UserSettings } from '../admin/user-changes.ts'
 import { changeCaps, removeSubuser, removeSwiftKey, type SubuserChange, setSubuser } from '../admin/users.ts'
 import type { Store } from '../store.ts'
 import { type Caller, reportRefusal } from './caller.ts'
@@ -118,10 +118,10 @@ export class Administration {
     await this.#guardUser(uid)
     await removeUser(this.#store, uid, purge.isWanted, purge.name, work)
   }
-  /** Removes a user, unless it owns buckets or IAM users. */
+  /** Removes a user, unless it owns buckets, IAM users or roles. */
   async removeEmptyUser(uid: string): Promise<void> {
     await this.#guardUser(uid)
-    await this.#store.users.rm(uid)
+    await removeEmptyUser(this.#store, uid)
   }
   async changeCaps(uid: string, text: string, add: boolean): Promise<User> {
     await (add ? this.#guardKeys(uid) : this.#guardUser(uid))

@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { addAccount, addUser, setPolicy } from '../accounts/harness.ts'
 import { type Fixture, startFixture } from '../harness.ts'
-import { allow, call, credentialsOf, outcome, policy, send } from '../iam/harness.ts'
+import { allow, call, credentialsOf, outcome, policy, send, trusting } from '../iam/harness.ts'
 
 let fixture: Fixture
 beforeEach(async () => {
@@ -66,4 +66,13 @@ test.each([
   const document = Effect === 'Deny' ? policy({ ...listing, Principal: '*' }, named) : policy(named)
   expect(outcome(await send(fixture, {}, 'PUT', '/shared?policy', { body: document }))).toBe('ok')
   for (const by of callers) expect(outcome(await send(fixture, by, 'GET', '/%3Ashared'))).toBe(expected)
+})
+
+test('IAM does not delete a standalone user whose roles would pass to a later user of that name', async () => {
+  const { users, store } = fixture.rgw
+  await users.create({ uid: 'alice', displayName: 'alice', keyless: true })
+  await store.roles.create({ name: 'left', trust: policy(trusting('*')), rootUid: 'alice' })
+  expect(outcome(await call(fixture, 'DeleteUser', { UserName: 'alice' }))).toBe('DeleteConflict')
+  await store.roles.remove('left')
+  expect(outcome(await call(fixture, 'DeleteUser', { UserName: 'alice' }))).toBe('ok')
 })
