@@ -1,5 +1,6 @@
 // Rights that depend on names which several accounts share: access keys, user IDs, roles and tenants.
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { changeCaps } from '../../../../src/rgw/mod.ts'
 import { addAccount, addUser, setPolicy } from '../accounts/harness.ts'
 import { type Fixture, startFixture } from '../harness.ts'
 import { allow, call, credentialsOf, outcome, policy, send, trusting } from '../iam/harness.ts'
@@ -75,4 +76,14 @@ test('IAM does not delete a standalone user whose roles would pass to a later us
   expect(outcome(await call(fixture, 'DeleteUser', { UserName: 'alice' }))).toBe('DeleteConflict')
   await store.roles.remove('left')
   expect(outcome(await call(fixture, 'DeleteUser', { UserName: 'alice' }))).toBe('ok')
+})
+
+test("a Deny for a capability's action takes the capability away in IAM too", async () => {
+  const operator = await addUser(fixture, 'operator')
+  await addUser(fixture, 'stranger')
+  await changeCaps(fixture.rgw.store, 'operator', 'users=*', true)
+  const ask = async (action: string): Promise<string> => outcome(await call(fixture, action, { UserName: 'stranger' }, operator))
+  expect(await ask('CreateAccessKey')).toBe('ok')
+  await setPolicy(fixture, 'operator', { ...allow('rgw:WriteUsers'), Effect: 'Deny' })
+  expect([await ask('CreateAccessKey'), await ask('GetUser')]).toEqual(['AccessDenied', 'ok'])
 })

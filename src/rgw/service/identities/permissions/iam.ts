@@ -10,7 +10,7 @@ import { isRoot } from '../../../access/principals.ts'
 import { because, limitOf, ownDenial, type Refusal } from '../../../access/refusals.ts'
 import { ServiceError } from '../../../common/service-error.ts'
 import { type Caller, type Grant, reportRefusal } from '../caller.ts'
-import { hasCapability } from '../capabilities.ts'
+import { hasCapability, isDenied } from '../capabilities.ts'
 import { refusalToReach } from '../guard.ts'
 
 export interface IamQuestion extends AccessQuery {
@@ -40,7 +40,8 @@ const capabilityTypes = [
 ] as const
 function isByCapability(caller: Caller, action: string): boolean {
   const type = capabilityTypes.find(([pattern]) => pattern.test(action))?.[1] ?? 'users'
-  return action.startsWith('iam:') && hasCapability(caller, type, /^iam:(?:Get|List)/.test(action) ? 'read' : 'write')
+  const permission = /^iam:(?:Get|List)/.test(action) ? 'read' : 'write'
+  return action.startsWith('iam:') && hasCapability(caller, type, permission) && !isDenied(caller, `${type}=${permission}`)
 }
 
 function refusalOfSession({ who, action }: IamQuestion): Refusal | undefined {
