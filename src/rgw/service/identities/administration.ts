@@ -54,6 +54,13 @@ export class Administration {
   #guardEntity({ accountId, rootUid }: Membership): void {
     this.#guard((caller) => refusalToReach(caller, accountId ?? rootUid))
   }
+  /** Guards the record that a change replaces, because another account may have taken the entity's name since the call has read it. */
+  #guarded<T extends Membership, R>(change: (entity: T) => R): (entity: T) => R {
+    return (entity) => {
+      this.#guardEntity(entity)
+      return change(entity)
+    }
+  }
   /** Finding the dependents reads the whole namespace, which is unnecessary for a caller that manages everybody. */
   async #guardShared(entity: Membership, find: (store: Store) => Promise<Dependents>): Promise<void> {
     this.#guardEntity(entity)
@@ -128,14 +135,13 @@ export class Administration {
     return changeCaps(this.#store, uid, text, add)
   }
 
-  async addKey(uid: string, given?: Partial<AccessKey>): Promise<User> {
-    await this.#guardKeys(uid)
-    return this.#store.users.addKey(uid, given)
+  async addKey(uid: string, given: Partial<AccessKey> = {}): Promise<User> {
+    return this.#store.users.addKeyIf(uid, given, (user) => this.checkKeysOf(user))
   }
   /** @param missing the error if the user has no such key. */
   async updateKey(uid: string, accessKey: string, missing: () => Error, change: (key: AccessKey) => Partial<AccessKey>): Promise<User> {
-    await this.#guardKeys(uid)
     return this.#store.users.update(uid, (user) => {
+      this.checkKeysOf(user)
       const before = user.keys.find((key) => key.accessKey === accessKey)
       if (!before) throw missing()
       return { ...user, keys: user.keys.map((key) => (key === before ? { ...key, ...change(key), accessKey } : key)) }
@@ -175,8 +181,7 @@ export class Administration {
     return this.#store.roles.create(given)
   }
   async updateRole(role: Named, change: (role: Role) => Role): Promise<Role> {
-    this.#guardEntity(role)
-    return this.#store.roles.update(role.name, change, scopeOf(role))
+    return this.#store.roles.update(role.name, this.#guarded(change), scopeOf(role))
   }
   async removeRole(role: Named): Promise<void> {
     this.#guardEntity(role)
@@ -189,12 +194,11 @@ export class Administration {
   }
   async updateGroup(group: Group, change: (group: Group) => Group): Promise<Group> {
     await this.checkGroup(group)
-    return this.#store.groups.update(scopeOf(group), group.name, change)
+    return this.#store.groups.update(scopeOf(group), group.name, this.#guarded(change))
   }
   /** @param check must refuse a group that has members. */
   async removeGroup(group: Named, check: Check<Group>): Promise<void> {
-    this.#guardEntity(group)
-    await this.#store.groups.remove(scopeOf(group), group.name, check)
+    await this.#store.groups.remove(scopeOf(group), group.name, this.#guarded(check))
   }
 
   async createPolicy(given: NewPolicy): Promise<ManagedPolicy> {
@@ -203,12 +207,11 @@ export class Administration {
   }
   async updatePolicy(policy: ManagedPolicy, change: (policy: ManagedPolicy) => ManagedPolicy): Promise<ManagedPolicy> {
     await this.#guardShared(policy, (store) => dependentsOfPolicy(store, policy))
-    return this.#store.policies.update(scopeOf(policy), policy.name, change)
+    return this.#store.policies.update(scopeOf(policy), policy.name, this.#guarded(change))
   }
   /** @param check must refuse a policy that is in use. */
   async removePolicy(policy: Named, check: Check<ManagedPolicy>): Promise<void> {
-    this.#guardEntity(policy)
-    await this.#store.policies.remove(scopeOf(policy), policy.name, check)
+    await this.#store.policies.remove(scopeOf(policy), policy.name, this.#guarded(check))
   }
 
   /** @param scope an account's ID, or '' for the shared namespace. */

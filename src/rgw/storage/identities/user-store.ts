@@ -299,7 +299,11 @@ export class UserStore {
    * Adds an access key, or replaces the secret of an existing key, which keeps its subuser, its limits and its status.
    * @throws SepiolaError ENOENT, EEXIST (another user has the key), EINVAL.
    */
-  async addKey(uid: string, given: Partial<AccessKey> = {}): Promise<User> {
+  addKey(uid: string, given: Partial<AccessKey> = {}): Promise<User> {
+    return this.addKeyIf(uid, given, () => {})
+  }
+  /** As `addKey`. `check` can refuse the record that would be replaced. @internal */
+  async addKeyIf(uid: string, given: Partial<AccessKey>, check: (user: User) => void): Promise<User> {
     checkOptions(given, {
       accessKey: 'string',
       secretKey: 'string',
@@ -313,12 +317,14 @@ export class UserStore {
     const { subuser, service, inactive, createdMs = this.#env.clock.now() } = given
     if (service?.policy !== undefined) checkPolicy(service.policy, 'identity')
     const before = await this.info(uid)
+    check(before)
     const max = service ? SERVICE_ACCOUNTS_MAX : Math.min(KEYS_MAX, await this.accounts.limit(scopeOf(before), 'maxAccessKeys'))
     const limits = { ...(subuser ? { subuser } : {}), ...(service ? { service } : {}), ...(inactive === undefined ? {} : { inactive }) }
     const key = { ...named, createdMs, ...limits }
     const isNew = !before.keys.some((k) => k.accessKey === key.accessKey)
     if (isNew) await this.#claims.claim(key.accessKey, uid)
     const changed = await this.update(uid, (user) => {
+      check(user)
       const others = user.keys.filter((k) => k.accessKey !== key.accessKey)
       const replaced = user.keys.find((k) => k.accessKey === key.accessKey)
       // A service account never takes the place of another key.

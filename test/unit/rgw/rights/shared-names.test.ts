@@ -87,3 +87,26 @@ test("a Deny for a capability's action takes the capability away in IAM too", as
   await setPolicy(fixture, 'operator', { ...allow('rgw:WriteUsers'), Effect: 'Deny' })
   expect([await ask('CreateAccessKey'), await ask('GetUser')]).toEqual(['AccessDenied', 'ok'])
 })
+
+test('a call does not change the user or role of another account that has taken the name meanwhile', async () => {
+  const { users, store } = fixture.rgw
+  const caller = await addUser(fixture, 'caller')
+  await setPolicy(fixture, 'caller', allow('iam:*'))
+  await addUser(fixture, 'app', { rootUid: 'caller' })
+  const role = { name: 'job', trust: policy(trusting({ AWS: 'tester' })) }
+  await store.roles.create({ ...role, rootUid: 'caller' })
+  const [updateUser, updateRole] = [users.update.bind(users), store.roles.update.bind(store.roles)]
+  vi.spyOn(users, 'update').mockImplementationOnce(async (...given) => {
+    await users.rm('app')
+    await addUser(fixture, 'app', { rootUid: 'tester' })
+    return updateUser(...given)
+  })
+  vi.spyOn(store.roles, 'update').mockImplementationOnce(async (...given) => {
+    await store.roles.remove('job')
+    await store.roles.create({ ...role, rootUid: 'tester' })
+    return updateRole(...given)
+  })
+  expect(outcome(await call(fixture, 'CreateAccessKey', { UserName: 'app' }, caller))).toBe('AccessDenied')
+  const trust = { RoleName: 'job', PolicyDocument: policy(trusting('*')) }
+  expect(outcome(await call(fixture, 'UpdateAssumeRolePolicy', trust, caller))).toBe('AccessDenied')
+})
