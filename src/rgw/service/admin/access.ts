@@ -119,7 +119,7 @@ async function requesterFor(store: Store, { uid, role: name }: AccessTest): Prom
 /** A suspension refuses a request before any policy is evaluated. */
 async function suspensionOf({ users }: Store, bucket: Bucket, who: Requester): Promise<Decision | undefined> {
   try {
-    await checkCallerActive(users, (who.uid !== undefined && (await users.byUid(who.uid))) || anonymous, who)
+    await checkCallerActive(users, (who.uid && (await users.byUid(who.uid))) || anonymous, who)
     await checkBucketOpen(users, bucket, who)
     return undefined
   } catch (error) {
