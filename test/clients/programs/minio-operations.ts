@@ -28,7 +28,7 @@ export const senderOf =
     const own = { ...given, 'x-amz-security-token': keys?.token ?? '', 'content-md5': body.length > 0 ? hash('md5', body, 'base64') : '' }
     const signing = { ...(keys ?? { anonymous: true }), ...(service && { service }), body, headers: own }
     const headers = headersOf({ rgw: { endpoint } } as Fixture, method, path, signing)
-    // A server may close the connection after a refusal, so each request has its own, and is sent in one write.
+    // MinIO occasionally resets a reused connection, so each request has its own.
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
       request(endpoint + path, { method, headers, agent: false }, resolve)
         .on('error', (error) => reject(new Error(`${method} ${endpoint}${path} failed: ${error.message}`)))
