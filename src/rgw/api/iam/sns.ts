@@ -13,7 +13,7 @@ import { checkAttributes } from '../../workers/events/mod.ts'
 import { isOwnTopic, type TopicUse, topicOwnerOf, topicRefusal, topicResource } from '../../workers/events/topic-access.ts'
 import { isOwnedBy, resolveTopicArn, splitTopicName, storedTopicName, type Topic, topicArn } from '../../workers/events/topics.ts'
 import { questionOf } from './authorize.ts'
-import { listOf, type ServiceCall, type ServiceOperation, type ServiceOperations } from './call.ts'
+import { listOf, type ServiceCall, type ServiceOperation, type ServiceOperations, type Target } from './call.ts'
 import { TAGS_MAX, tagNode } from './tags.ts'
 
 const invalidParameter = (what: string): ServiceError => new ServiceError('InvalidParameter', `Invalid parameter: ${what}`)
@@ -22,11 +22,28 @@ async function useOf({ store, user, requester }: ServiceCall, name: string): Pro
   return { name, topic: await store.events.topics.read(name), caller: await topicOwnerOf(store.users, user, requester) }
 }
 
+const targetOf = (call: ServiceCall, use: TopicUse): Target => ({
+  ...topicResource(use, call.region),
+  tags: use.topic?.tags,
+  owner: use.topic?.owner,
+})
+
 /** @throws ServiceError AuthorizationError, AccessDenied. */
 function authorize(call: ServiceCall, use: TopicUse, action: string): void {
-  const target = { ...topicResource(use, call.region), tags: use.topic?.tags, owner: use.topic?.owner }
+  const target = targetOf(call, use)
   const refusal = topicRefusal(questionOf(call, [action, target]), use)
   if (refusal) throw accessDenied(call, action, target.arn, refusal, !isOwnTopic(call.requester, use))
+}
+
+/** Masks the password in a topic's endpoint, unless the caller could also replace the endpoint. */
+async function asVisible(call: ServiceCall, topic: Topic): Promise<Topic> {
+  const endpoint = URL.parse(topic.attributes.get('push-endpoint') ?? '')
+  if (!endpoint || (endpoint.password === '' && endpoint.username === '')) return topic
+  const use = await useOf(call, topic.name)
+  if (!topicRefusal(questionOf(call, ['sns:SetTopicAttributes', targetOf(call, use)]), use)) return topic
+  // Without a password, the name is the secret.
+  endpoint[endpoint.password === '' ? 'username' : 'password'] = '****'
+  return { ...topic, attributes: new Map([...topic.attributes, ['push-endpoint', endpoint.href]]) }
 }
 
 /** The permissions of these operations depend on the topic's policy, so they are checked when the topic is read. */
@@ -137,19 +154,24 @@ export const snsOperations: ServiceOperations = {
   ListTopics: {
     takes: ['NextToken'],
     needs: async ({ requester }, action) => [[action, { arn: '*', alias: topicArn(storedTopicName(scopeOf(requester), '*')) }]],
-    async run({ input, store, user, requester }) {
+    async run(call) {
+      const { input, store, user, requester } = call
       if (input.text('NextToken')) throw invalidParameter('NextToken: omit it, because ListTopics returns all topics in one response')
       const caller = await topicOwnerOf(store.users, user, requester)
       const inScope = (await store.events.topics.all()).filter(({ name }) => splitTopicName(name).scope === scopeOf(requester))
-      return { Topics: listOf(inScope.filter((topic) => requester.admin || isOwnedBy(topic, caller)).map(shownTopic)) }
+      const shown: XmlNode[] = []
+      for (const topic of inScope) if (requester.admin || isOwnedBy(topic, caller)) shown.push(shownTopic(await asVisible(call, topic)))
+      return { Topics: listOf(shown) }
     },
   },
   // Ceph's older form of GetTopicAttributes, which returns the same information.
-  GetTopic: onTopic(['GetTopic', 'GetTopicAttributes'], ['TopicArn'], async (_call, topic) => ({ Topic: shownTopic(topic) })),
-  GetTopicAttributes: onTopic(['GetTopicAttributes'], ['TopicArn'], async (_call, topic) => {
+  GetTopic: onTopic(['GetTopic', 'GetTopicAttributes'], ['TopicArn'], async (call, topic) => ({
+    Topic: shownTopic(await asVisible(call, topic)),
+  })),
+  GetTopicAttributes: onTopic(['GetTopicAttributes'], ['TopicArn'], async (call, topic) => {
     const attributes = {
       ...fieldsOf(topic),
-      EndPoint: JSON.stringify(endpointOf(topic)),
+      EndPoint: JSON.stringify(endpointOf(await asVisible(call, topic))),
       DisplayName: topic.attributes.get('DisplayName') ?? '',
       Owner: accountIdOf(topic.owner),
       Policy: topic.attributes.get('Policy') || defaultPolicy(topic),
