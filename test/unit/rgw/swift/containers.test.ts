@@ -1,7 +1,7 @@
 // Swift's accounts and containers: listings, metadata, deletion, and what is refused.
 import { beforeAll, expect, test } from 'vitest'
 import { tester, testIf } from '../owners/tester.ts'
-import { md5, status, swiftGateway, text } from './harness.ts'
+import { bobId, md5, status, swiftGateway, text } from './harness.ts'
 
 const { fixture, owner, bob, nobody, s3, fill } = swiftGateway()
 
@@ -110,7 +110,8 @@ test("pages are let in by the bucket's CORS rules", async () => {
   expect([await ask('http://a.test'), await ask('http://b.test')]).toEqual([200, 403])
 })
 
-test('a container that replicates keeps its versioning, and the refused request changes nothing else', async () => {
+// Only a root user can configure replication without a role.
+testIf(tester.isRoot)('a container that replicates keeps its versioning, and the refused request changes nothing else', async () => {
   await fill('replicating', {}, { 'x-versions-enabled': 'true' })
   const rule = '<Rule><Status>Enabled</Status><Prefix/><Destination><Bucket>arn:aws:s3:::replica</Bucket></Destination></Rule>'
   await fill('replica', {}, { 'x-versions-enabled': 'true' })
@@ -122,11 +123,11 @@ test('a container that replicates keeps its versioning, and the refused request 
 
 test("a new container has its user's default storage class, which a copy onto itself applies", async () => {
   const { store } = fixture().rgw
-  await store.users.update('bob', (user) => ({ ...user, placement: 'default-placement/GLACIER_IR' }))
+  await store.users.update(bobId(), (user) => ({ ...user, placement: 'default-placement/GLACIER_IR' }))
   expect(await status(bob('PUT /swift/v1/cool'))).toBe(201)
-  const { settings } = await store.buckets.get('cool')
+  const { settings } = await store.buckets.get(tester.stored('cool'))
   await fill('warm', { a: 'A' })
-  await store.buckets.update('warm', (bucket) => ({ ...bucket, settings }))
+  await store.buckets.update(tester.stored('warm'), (bucket) => ({ ...bucket, settings }))
   await s3('PUT warm/a', { 'x-amz-copy-source': 'warm/a' })
   expect((await s3('HEAD warm/a')).headers['x-amz-storage-class']).toBe('GLACIER_IR')
 })

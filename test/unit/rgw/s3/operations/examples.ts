@@ -70,8 +70,9 @@ async function uploadWithPart(setup: Setup): Promise<{ input: Fields; part: Fiel
   return { input, part: { PartNumber: 1, ETag, ...checksum } }
 }
 
+/** As on AWS, the target invites the logs. */
 async function logging({ bucket, owner }: Setup): Promise<Fields> {
-  await owner('CreateBucket', { Bucket: `${bucket}-logs` })
+  await owner('CreateBucket', { Bucket: `${bucket}-logs`, ACL: 'log-delivery-write' })
   return { BucketLoggingStatus: { LoggingEnabled: { TargetBucket: `${bucket}-logs`, TargetPrefix: 'in/' } } }
 }
 
