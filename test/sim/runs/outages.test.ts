@@ -89,10 +89,14 @@ const outages = {
     end: (c) => c.world.heal(),
   },
 } satisfies Record<string, Outage>
-/** An OSD still answers reads from its caches. */
+/** Every access takes over a minute, because a disk that answers within the gateway's limit makes progress. An OSD still reads its caches. */
 const hangingDisk: Outage = {
   cause: /osd\.0 (is down|does not answer)/,
-  begin: (c) => void (c.world.machine('osd.0').slowness = 400_000),
+  begin(c) {
+    const machine = c.world.machine('osd.0')
+    Object.assign(machine.config, { readMs: [0.2, 0.3], writeMs: [0.2, 0.3] })
+    machine.slowness = 400_000
+  },
   end: (c) => void (c.world.machine('osd.0').slowness = 1),
 }
 
