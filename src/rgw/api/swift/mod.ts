@@ -119,7 +119,11 @@ function bringsCredentials({ method, headers, query }: ParsedRequest): boolean {
 /** Returns the container whose CORS rules apply. In a path without an account, its name refers to the caller's tenant. */
 async function containerForCors(call: SwiftCall): Promise<Bucket | undefined> {
   if (call.container === '') return undefined
-  const caller = call.account === '' ? await callerOf(call).catch(() => anonymousCaller) : anonymousCaller
+  const ifRefused = (error: unknown): Caller => {
+    if ((error instanceof SwiftError ? error : s3ErrorOf(error)).status >= 500) throw error
+    return anonymousCaller
+  }
+  const caller = call.account === '' ? await callerOf(call).catch(ifRefused) : anonymousCaller
   return call.store.buckets.find(bucketNameOf(await inAccount({ ...call, ...caller })))
 }
 

@@ -1,6 +1,7 @@
 // The bucket that a request names, before its sender is authenticated. CORS rules and the access log also apply to preflights and to
 // refused requests. The name is resolved in the tenant of the access key that the request claims, which grants nothing.
 import { isContainerName } from '../../common/bucket-names.ts'
+import { s3ErrorOf } from '../../common/errors.ts'
 import type { ParsedRequest } from '../../http/request.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import { isTokenOf } from '../../storage/identities/sessions.ts'
@@ -21,13 +22,18 @@ function keyOfRequest({ headers, query }: ParsedRequest): string | undefined {
   return ofVersion2 ?? keyOfCredential(query.find(([name]) => name.toLowerCase() === 'x-amz-credential')?.[1])
 }
 
+/** A refused session has no tenant. An outage must not pass for that, or the rules of a namesake outside the tenant would apply. */
+function unlessOutage(error: unknown): undefined {
+  if (s3ErrorOf(error).status >= 500) throw error
+}
+
 /** Returns '' for a request without a known key. @param form the fields of a form upload, which alone carry its signature. */
 export async function claimedTenant(store: Store, request: ParsedRequest, form?: FormFields): Promise<string> {
   const accessKey = form ? (keyOfCredential(form.get('x-amz-credential')) ?? form.get('awsaccesskeyid')) : keyOfRequest(request)
   if (!accessKey) return ''
   const token = form ? form.get('x-amz-security-token') : tokenOf(request)
   if (token !== undefined && isTokenOf(token, accessKey))
-    return (await holderOf(store, accessKey, token).catch(() => undefined))?.requester.owner?.tenant ?? ''
+    return (await holderOf(store, accessKey, token).catch(unlessOutage))?.requester.owner?.tenant ?? ''
   const user = await store.users.byAccessKey(accessKey)
   return (user && (await store.requesters.ofUser(user)).owner?.tenant) ?? ''
 }
