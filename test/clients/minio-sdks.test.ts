@@ -63,7 +63,7 @@ function comparable(value: unknown, name = ''): unknown {
   if (typeof value !== 'object' || value === null) return value
   const { AccountName, Statement, quota, size, quotatype } = value as Record<string, unknown>
   if (Array.isArray(Statement) && Statement.length === 0) return {}
-  // A quota has two fields for its size. MinIO fills only the one that was set.
+  // A quota has two fields for its size. MinIO fills only the field that was set.
   if (quotatype) return size || quota ? { quotatype, size: size || quota } : {}
   const fields = Object.entries(AccountName === 'ROOT' ? { ...value, Policy: undefined } : value).map(
     ([key, field]) => [key, comparable(field, key)] as const,

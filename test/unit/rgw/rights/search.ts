@@ -26,7 +26,7 @@ export interface Outcome {
   readonly gains: Map<string, string>
   /** The operations that succeeded. */
   readonly succeeded: Set<string>
-  /** For each position in a chain, the calls that were made, and those that the plan had no room for. */
+  /** For each position in a chain, the calls that were made, and the calls that exceeded the plan. */
   readonly counts: { made: number; omitted: number }[]
 }
 
