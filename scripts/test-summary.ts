@@ -7,6 +7,8 @@ export interface VitestReport {
   readonly testResults: readonly {
     readonly name: string
     readonly status: string
+    /** The error of a file that failed outside its tests. */
+    readonly message?: string
     readonly assertionResults: readonly {
       readonly fullName: string
       readonly status: string
@@ -43,12 +45,12 @@ export function stepResult(script: string, exitedCleanly: boolean, seconds: numb
   const files = report?.testResults ?? []
   const tests = files.flatMap(({ assertionResults }) => assertionResults)
   const count = (status: string): number => tests.filter((test) => test.status === status).length
-  const failures = files.flatMap(({ name, status, assertionResults }) => {
+  const failures = files.flatMap(({ name, status, message, assertionResults }) => {
     const file = relative(process.cwd(), name)
     const failed = assertionResults
       .filter((test) => test.status === 'failed')
       .map(({ fullName, failureMessages }) => `${file}: ${fullName}${reasonOf(failureMessages?.[0])}`)
-    return failed.length === 0 && status === 'failed' ? [file] : failed
+    return failed.length === 0 && status === 'failed' ? [`${file}${reasonOf(message)}`] : failed
   })
   if (!exitedCleanly && failures.length === 0) failures.push(`npm run ${script}`)
   const passed = count('passed')

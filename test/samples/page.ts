@@ -9,7 +9,8 @@ import { root, run, sepiola } from '../support/program.ts'
 
 /** Ports that a new cluster and the servers listen on unless they are told otherwise: on a page they stand as they are. */
 const PORTS = { s3: '9000', nbd: '10809', sftp: '2022', receiver: '8080' } as const
-const TIMEOUT_MS = 300_000
+/** A page that runs longer is ended, and its current sample fails. */
+export const PAGE_TIMEOUT_MS = 300_000
 /**
  * A sample that only reads the status is repeated until it prints what the page shows. When a busy machine stalls, leases expire, and the
  * status shows laggy PGs or an election for a moment.
@@ -153,7 +154,7 @@ function runScript(dir: string, cwd: string): Promise<boolean> {
         // Nothing of it is left.
       }
     }
-    const timer = setTimeout(endGroup, TIMEOUT_MS)
+    const timer = setTimeout(endGroup, PAGE_TIMEOUT_MS)
     child.once('exit', (code) => {
       clearTimeout(timer)
       endGroup()

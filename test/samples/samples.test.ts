@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { isAsShown, pages, promisedLines, readPage, type Sample, samplesOf } from '../support/pages.ts'
 import { divideReservedPorts } from '../support/ports.ts'
-import { compile, type PageRun, runPage } from './page.ts'
+import { compile, PAGE_TIMEOUT_MS, type PageRun, runPage } from './page.ts'
 
 /** Other test files run beside them. */
 const PAGES_AT_ONCE = 2
@@ -38,6 +38,7 @@ const all = pages
   .filter(({ samples }) => samples.length > 0)
 
 const runs = new Map<string, PageRun>()
+// Each page has its own time limit. A fixed limit for all of them would expire on a slow machine as the manual grows.
 beforeAll(async () => {
   const waiting = all.filter(({ run }) => run.length > 0).values()
   await Promise.all(
@@ -45,7 +46,7 @@ beforeAll(async () => {
       for (const { page, run } of waiting) runs.set(page, await runPage(run, upFlags(page), portRange))
     }),
   )
-}, 900_000)
+}, all.length * PAGE_TIMEOUT_MS)
 
 for (const { page, samples, run } of all) {
   describe(page, () => {

@@ -41,6 +41,11 @@ test('the summary gives the place and the message of a failure', () => {
   expect(summaryOf([result])).toContain('failed: a.test.ts: refills\n  a.test.ts:7: Error: expected 29 to be 36\n')
 })
 
+test('the summary gives the message of a file that fails outside its tests', () => {
+  const testResults = [{ name: resolve('a.test.ts'), status: 'failed', message: 'Hook timed out in 900000ms.', assertionResults: [] }]
+  expect(stepResult('test:cluster', false, 1, { testResults }).failures).toEqual(['a.test.ts\n  Hook timed out in 900000ms.'])
+})
+
 test('the summary keeps the end of a long message', () => {
   const failureMessages = [`It printed: ${'progress '.repeat(500)}Error EBUSY`]
   const assertionResults = [{ fullName: 'runs', status: 'failed', failureMessages }]
