@@ -1,6 +1,7 @@
 // What differs between owners: TempURL keys among the members of an account, namesakes in tenants, and destinations in other accounts.
 import { createHmac } from 'node:crypto'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
+import { SepiolaError } from '../../../../src/base/mod.ts'
 import { removeSubuser, setSubuser } from '../../../../src/rgw/mod.ts'
 import { signedForm } from '../../../support/signed-form.ts'
 import { addAccount, addUser, inline, setPolicy } from '../accounts/harness.ts'
@@ -79,7 +80,7 @@ describe('a bucket with a namesake outside its tenant', () => {
   beforeAll(async () => {
     ;[green, plain] = [await addUser(fixture, 'green$ann'), await addUser(fixture, 'ann')]
     for (const [n, by] of [green, plain].entries()) {
-      const methods = ['PUT', 'POST'].map((method) => `<AllowedMethod>${method}</AllowedMethod>`).join('')
+      const methods = ['GET', 'PUT', 'POST'].map((method) => `<AllowedMethod>${method}</AllowedMethod>`).join('')
       for (const path of ['/shop', '/logs']) await must(put(by, path))
       const rule = `<CORSRule><AllowedOrigin>${ORIGINS[n]}</AllowedOrigin>${methods}</CORSRule>`
       await must(put(by, '/shop?cors', `<CORSConfiguration>${rule}</CORSConfiguration>`))
@@ -114,6 +115,26 @@ describe('a bucket with a namesake outside its tenant', () => {
   ])('has its own CORS rules for %s', async (_, ask) => {
     const allowed = await Promise.all(ORIGINS.map(async (origin) => (await ask(origin))['access-control-allow-origin']))
     expect(allowed).toEqual([ORIGINS[0], undefined])
+  })
+
+  test("does not follow the namesake's CORS rules while a Swift token cannot be read", async ({ onTestFinished }) => {
+    const { store } = fixture.rgw
+    await setSubuser(store, 'green$ann', 'swift', { access: 'full', swiftKey: { secretKey: 'secret' } })
+    const { headers } = await unsigned('GET', '/auth', { 'x-auth-user': 'green$ann:swift', 'x-auth-key': 'secret' })
+    async function ask(origin: string, token = headers['x-auth-token']) {
+      const reply = await unsigned('GET', '/swift/v1/shop', { origin, 'x-auth-token': token })
+      return [reply.status < 300 ? 'ok' : reply.status, reply.headers['access-control-allow-origin']]
+    }
+    const [own = '', other = ''] = ORIGINS
+    expect([await ask(own), await ask(other), await ask(other, 'wrong')]).toEqual([
+      ['ok', own],
+      ['ok', undefined],
+      [401, other],
+    ])
+    // Only the first lookup fails, so the request itself would succeed.
+    const lookup = vi.spyOn(store.users, 'byUid').mockRejectedValueOnce(new SepiolaError('EIO', 'the record is unreadable'))
+    onTestFinished(() => lookup.mockRestore())
+    expect(await ask(other)).toEqual([500, undefined])
   })
 
   test("does not lend its CORS rules to an unsigned form that carries the tenant's key in a header", async () => {
