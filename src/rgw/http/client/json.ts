@@ -12,8 +12,16 @@ async function readText(url: string, body: AsyncIterable<Uint8Array> | null): Pr
   }
   return Buffer.concat(chunks).toString()
 }
+/** The parser's message quotes the body, which an anonymous caller must not see. */
+function parse(url: string, text: string): unknown {
+  try {
+    return JSON.parse(text)
+  } catch {
+    throw new Error(`the response from ${url} is not JSON`)
+  }
+}
 /** @throws Error if the body is too large or is not JSON. */
-export const readJson = async (url: string, body: AsyncIterable<Uint8Array>): Promise<unknown> => JSON.parse(await readText(url, body))
+export const readJson = async (url: string, body: AsyncIterable<Uint8Array>): Promise<unknown> => parse(url, await readText(url, body))
 
 /** `json` is undefined for an error response that is not JSON. @throws Error on a timeout, an oversized response or invalid JSON. */
 export async function requestJson(
@@ -28,7 +36,7 @@ export async function requestJson(
   })
   const text = await readText(url, response.body)
   const isJson = response.ok || response.headers.get('content-type')?.includes('json')
-  return { status: response.status, json: isJson ? JSON.parse(text) : undefined }
+  return { status: response.status, json: isJson ? parse(url, text) : undefined }
 }
 
 /** @throws Error as `requestJson` does, and for any status other than 200. */

@@ -3,6 +3,7 @@
 // - Keys are fetched again after 10 minutes, and when a token names a key that is not known.
 // - Unknown keys and failures cause at most one fetch in 5 seconds, so unsigned requests cannot flood a provider.
 // - While a provider is unreachable, its keys stay valid for 24 hours.
+import { isError } from '../../../base/mod.ts'
 import type { Clock } from '../../../env/mod.ts'
 import { ServiceError } from '../../common/service-error.ts'
 
@@ -46,6 +47,13 @@ async function fetchKeys({ url, thumbprints }: Issuer, fetchJson: FetchJson): Pr
   return keys.filter((key) => typeof key === 'object' && key !== null)
 }
 
+/** `fetch` gives its reason in the cause. The message of a system error is omitted, because it has an address of the gateway's network. */
+function reasonOf(error: Error): string {
+  if (!(error instanceof TypeError && isError(error.cause))) return error.message
+  const { syscall, code, message } = error.cause as Error & { readonly syscall?: string; readonly code?: string }
+  return (syscall || !message ? code : message) ?? error.message
+}
+
 export class ProviderKeys {
   readonly #clock: Clock
   readonly #entries = new Map<string, Entry>()
@@ -79,7 +87,7 @@ export class ProviderKeys {
       entry.fetchedAt = this.#clock.monotonic()
       entry.failure = undefined
     } catch (error) {
-      entry.failure = (error as Error).message
+      entry.failure = reasonOf(error as Error)
     }
     if (isEarly || entry.failure !== undefined) entry.pausedUntil = this.#clock.monotonic() + PAUSE_MS
     entry.fetching = undefined

@@ -107,6 +107,8 @@ export class IdentityProvider {
   /** How many documents were fetched. */
   requests = 0
   isDown = false
+  /** Answers the requests for the paths that it has, instead of the provider. */
+  wrongAnswers: Readonly<Record<string, RequestListener>> = {}
   #generation = 0
   #pair = generateKeyPairSync('ec', { namedCurve: 'P-256' })
   readonly #server
@@ -114,6 +116,8 @@ export class IdentityProvider {
   constructor(tls?: { cert: string; key: string }) {
     const answer: RequestListener = (request, response) => {
       this.requests++
+      const wrong = this.wrongAnswers[request.url ?? '']
+      if (wrong) return wrong(request, response)
       const keys = [null, { ...this.#pair.publicKey.export({ format: 'jwk' }), kid: `key-${this.#generation}` }]
       response.writeHead(this.isDown ? 503 : 200).end(JSON.stringify(request.url === '/keys' ? { keys } : { jwks_uri: `${this.url}/keys` }))
     }

@@ -1,5 +1,6 @@
 // Identity providers: their keys are cached, their certificates are checked, and their tokens' claims mean what they say.
 import { X509Certificate } from 'node:crypto'
+import type { ServerResponse } from 'node:http'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { createNodeEnv } from '../../../../src/env/node/mod.ts'
 import { makeCertificates } from '../../../support/certificates.ts'
@@ -16,6 +17,7 @@ import {
   policy,
   send,
   signIn,
+  textOf,
   trusting,
   variable,
 } from './harness.ts'
@@ -85,6 +87,34 @@ test('a withdrawn key expires, and sign-in outlasts an outage of the provider by
   expect([await attempt(), await attempt(), provider.requests - before]).toEqual(['ok', 'ok', 1])
   elapsedMs += 400_000
   expect(await attempt()).toBe('IDPCommunicationError')
+})
+
+test.each<[string, (response: ServerResponse) => unknown, RegExp]>([
+  ['a web page', (response) => response.end('<html>private</html>'), /the response from http\S+ is not JSON$/],
+  ['an empty body', (response) => response.end(), /the response from http\S+ is not JSON$/],
+  ['another document', (response) => response.end('null'), /jwks_uri/],
+  ['an error', (response) => response.writeHead(404).end('{"keys":[]}'), /returned status 404$/],
+  ['a redirect', (response) => response.writeHead(302, { location: '/keys' }).end(), /unexpected redirect/],
+  ['too much', (response) => response.end(' '.repeat(300_000)), /is larger than/],
+  ['a closed connection', (response) => response.destroy(), /other side closed/],
+  ['a reset', (response) => response.socket?.resetAndDestroy(), /: ECONNRESET$/],
+  ['half a body', (response) => response.write('{"keys":[', () => response.destroy()), /other side closed/],
+])('%s from a provider admits nobody, discards no key, and is explained', async (_, answer, explanation) => {
+  for (const path of ['/.well-known/openid-configuration', '/keys']) {
+    const { provider, arn, attempt } = await register()
+    const wrongAnswers = { [path]: (_request: unknown, response: ServerResponse) => void answer(response) }
+    provider.wrongAnswers = wrongAnswers
+    const reply = await signIn(fixture, provider.token(), arn)
+    expect([reply.code, textOf(reply, 'Message')]).toEqual(['IDPCommunicationError', expect.stringMatching(explanation)])
+    provider.wrongAnswers = {}
+    elapsedMs += 5000
+    const token = provider.token()
+    expect(await attempt(token)).toBe('ok')
+    provider.wrongAnswers = wrongAnswers
+    provider.rotateKey()
+    elapsedMs += 600_000
+    expect([await attempt(token), await attempt()]).toEqual(['ok', 'IDPCommunicationError'])
+  }
 })
 
 test('a claim in another case does not replace the subject, and what is not understood is refused', async () => {
