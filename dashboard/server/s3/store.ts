@@ -1,5 +1,6 @@
 // Opens the gateway's store for one piece of work. Each store starts with empty caches, so it sees every earlier change.
 import type { Rados } from '../../../src/librados/mod.ts'
+import { isRefusedByCluster } from '../../../src/rgw/common/errors.ts'
 import { openStore } from '../../../src/rgw/mod.ts'
 import { Store } from '../../../src/rgw/service/store.ts'
 import type { ClusterHost } from '../host.ts'
@@ -35,6 +36,7 @@ export async function withStore<T>(host: ClusterHost, work: (store: Store) => Pr
     connection.pending++
     return run().finally(() => connection.pending--)
   }).catch((error: unknown) => {
+    if (isRefusedByCluster(error)) throw new HttpError(503, `cannot use the gateway's records: ${(error as Error).message}`)
     const cause = error instanceof HttpError && error.message === SILENT ? rados.oldestWait()?.cause : undefined
     throw cause === undefined ? error : new HttpError(504, `cannot read the gateway's records: ${cause}`)
   })

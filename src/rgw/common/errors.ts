@@ -159,6 +159,10 @@ export const unreachable = (why: string, cause?: unknown): S3Error =>
 export const isStalled = (error: unknown): error is SepiolaError & { readonly why: string } =>
   error instanceof SepiolaError && error.name === 'StalledError'
 
+/** Whether the cluster has refused the gateway. The gateway's own checks use the same codes for a caller's rights and limits. */
+export const isRefusedByCluster = (error: unknown): boolean =>
+  isCode(error, 'EACCES', 'EPERM', 'EDQUOT', 'EROFS') && (error as Error).name === 'RadosError'
+
 /** Converts any error to an S3 error. A slow or unavailable cluster yields a retryable error, and an unknown error yields InternalError. */
 export function s3ErrorOf(error: unknown): S3Error {
   if (error instanceof S3Error) return error
@@ -176,6 +180,11 @@ export function s3ErrorOf(error: unknown): S3Error {
     if (error.retriable) return new S3Error('SlowDown', 'The request to the storage cluster timed out. Try again.', {}, { cause: error })
   }
   return new S3Error('InternalError', undefined, {}, { cause: error })
+}
+
+/** For `catch`: ignores the refusal of a credential. An outage must not pass for that. */
+export function unlessOutage(error: unknown): undefined {
+  if (s3ErrorOf(error).status >= 500) throw error
 }
 
 export const isCode = (error: unknown, ...codes: readonly SepiolaError['code'][]): boolean =>

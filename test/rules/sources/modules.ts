@@ -99,6 +99,7 @@ export const modules: Readonly<Record<string, Module>> = {
       'access/policies/duplicate-keys.ts',
       'access/signatures/canonical.ts',
       'api/minio/encrypted-body.ts',
+      'common/errors.ts',
       'for-migration.ts',
       'http/xml/mod.ts',
       'remote/endpoint.ts',

@@ -1,7 +1,7 @@
 // AWS's query protocol, which IAM, STS and SNS use: reads a call's form parameters, and builds its response or error document.
 
 import { SepiolaError } from '../../../base/mod.ts'
-import { S3Error, s3ErrorOf } from '../../common/errors.ts'
+import { isRefusedByCluster, S3Error, s3ErrorOf } from '../../common/errors.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import type { ParsedRequest } from '../../http/request.ts'
 import type { S3Response } from '../../http/response.ts'
@@ -81,7 +81,7 @@ const codes: Partial<Record<SepiolaError['code'], readonly [string, number]>> = 
 }
 function known(error: unknown): { readonly code: string; readonly status: number; readonly message: string } {
   if (error instanceof ServiceError) return error
-  const own = error instanceof SepiolaError ? codes[error.code] : undefined
+  const own = error instanceof SepiolaError && !isRefusedByCluster(error) ? codes[error.code] : undefined
   if (own) {
     const { message } = error as Error
     return { code: message.startsWith('the policy is not valid') ? 'MalformedPolicyDocument' : own[0], status: own[1], message }

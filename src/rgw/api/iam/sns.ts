@@ -3,7 +3,7 @@
 import { SepiolaError } from '../../../base/mod.ts'
 import { accountIdOf, scopeOf } from '../../access/accounts.ts'
 import { refusalMessage } from '../../access/refusals.ts'
-import { isCode } from '../../common/errors.ts'
+import { isCode, isRefusedByCluster } from '../../common/errors.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import type { XmlNode } from '../../http/xml/mod.ts'
 import { accessDenied } from '../../service/identities/permissions/iam.ts'
@@ -146,7 +146,7 @@ export const snsOperations: ServiceOperations = {
       try {
         await call.store.events.topics.put(name, caller.uid, checked(attributes), uniqueIdOf(caller), settings)
       } catch (error) {
-        throw isCode(error, 'EPERM') ? taken : error
+        throw isCode(error, 'EPERM') && !isRefusedByCluster(error) ? taken : error
       }
       return { TopicArn: topicArn(name, settings.region) }
     },

@@ -2,7 +2,7 @@
 
 import { SepiolaError } from '../../../base/mod.ts'
 import { quote } from '../../access/policies/policy-error.ts'
-import { S3Error, s3ErrorOf } from '../../common/errors.ts'
+import { isRefusedByCluster, S3Error, s3ErrorOf } from '../../common/errors.ts'
 import { logRefusal } from '../../common/refusal-log.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import type { StallGuard } from '../../common/stall-guard.ts'
@@ -96,7 +96,7 @@ const storeErrors: Partial<Record<SepiolaError['code'], readonly [code: string, 
 function describe(error: unknown): Pick<ServiceError, 'code' | 'status' | 'message'> {
   if (error instanceof GuardRefusal) return notAllowed(error.message)
   if (error instanceof ServiceError) return error
-  const known = error instanceof SepiolaError && storeErrors[error.code]
+  const known = error instanceof SepiolaError && !isRefusedByCluster(error) && storeErrors[error.code]
   if (known) return { code: known[0], status: known[1], message: error.message }
   const found = s3ErrorOf(error)
   if (found.status === 500) throw found

@@ -2,7 +2,7 @@
 
 import { SepiolaError } from '../../../base/mod.ts'
 import { storedBucketName } from '../../access/accounts.ts'
-import { S3Error, s3ErrorOf } from '../../common/errors.ts'
+import { isRefusedByCluster, S3Error, s3ErrorOf, unlessOutage } from '../../common/errors.ts'
 import { logRefusal } from '../../common/refusal-log.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import type { StallGuard } from '../../common/stall-guard.ts'
@@ -43,7 +43,7 @@ export async function isForAdminApi(
   if (bucketOfHost(request.headers.get('host') ?? '', domains) !== undefined) return false
   if (isAdminResource(request) && isUnlikeS3(request)) return true
   if (await store.buckets.find('admin')) return false
-  const sender = await authenticator.ofRequest(request).catch(() => undefined)
+  const sender = await authenticator.ofRequest(request).catch(unlessOutage)
   const tenant = sender?.requester.owner?.tenant ?? ''
   return tenant === '' || !(await store.buckets.find(storedBucketName(tenant, 'admin')))
 }
@@ -118,7 +118,7 @@ const storeErrors: Partial<Record<SepiolaError['code'], readonly [code: string, 
 function describe(error: unknown, { key }: ParsedRequest): Pick<ServiceError, 'code' | 'status' | 'message'> {
   if (error instanceof ServiceError) return error
   if (error instanceof AdminError) return { code: error.reason, status: error.status, message: error.message }
-  if (error instanceof SepiolaError) {
+  if (error instanceof SepiolaError && !isRefusedByCluster(error)) {
     const exists = [key.startsWith('user') ? 'UserAlreadyExists' : 'BucketAlreadyExists', 409] as const
     const known = error.code === 'EEXIST' ? exists : storeErrors[error.code]
     if (known) return { code: known[0], status: known[1], message: error.message }

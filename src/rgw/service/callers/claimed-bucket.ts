@@ -1,7 +1,7 @@
 // The bucket that a request names, before its sender is authenticated. CORS rules and the access log also apply to preflights and to
 // refused requests. The name is resolved in the tenant of the access key that the request claims, which grants nothing.
 import { isContainerName } from '../../common/bucket-names.ts'
-import { s3ErrorOf } from '../../common/errors.ts'
+import { unlessOutage } from '../../common/errors.ts'
 import type { ParsedRequest } from '../../http/request.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import { isTokenOf } from '../../storage/identities/sessions.ts'
@@ -20,11 +20,6 @@ function keyOfRequest({ headers, query }: ParsedRequest): string | undefined {
   if (authorization !== undefined) return keyOfCredential(/[\s,]Credential=([^,]*)/.exec(authorization)?.[1])
   const ofVersion2 = query.find(([name]) => name === 'AWSAccessKeyId')?.[1]
   return ofVersion2 ?? keyOfCredential(query.find(([name]) => name.toLowerCase() === 'x-amz-credential')?.[1])
-}
-
-/** A refused session has no tenant. An outage must not pass for that, or the rules of a namesake outside the tenant would apply. */
-function unlessOutage(error: unknown): undefined {
-  if (s3ErrorOf(error).status >= 500) throw error
 }
 
 /** Returns '' for a request without a known key. @param form the fields of a form upload, which alone carry its signature. */

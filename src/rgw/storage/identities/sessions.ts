@@ -6,7 +6,7 @@ import type { Env } from '../../../env/mod.ts'
 import type { Tag } from '../../access/principals.ts'
 import { equalSignatures } from '../../access/signatures/version-4.ts'
 import { isCode, S3Error } from '../../common/errors.ts'
-import { EVEN_IF_FULL, type Pools } from '../../common/rados.ts'
+import { EVEN_IF_FULL, objectExists, type Pools } from '../../common/rados.ts'
 import { decodeRecord, encodeRecord } from '../buckets/layout.ts'
 import { sessionFeatures } from './format-3.ts'
 
@@ -69,13 +69,17 @@ export class Sessions {
     this.#root = pools.root
   }
 
-  async #readKey(): Promise<Uint8Array> {
+  async #createKey(): Promise<void> {
     try {
       const record = encodeRecord(pb.RgwSecret, { key: this.#env.random.bytes(32) })
       await this.#root.operate(KEY_OBJECT, (op) => op.create({ exclusive: true }).writeFull(record), EVEN_IF_FULL)
     } catch (error) {
       if (!isCode(error, 'EEXIST')) throw error
     }
+  }
+  /** Only the first use writes, so tokens stay valid while the cluster refuses writes. */
+  async #readKey(): Promise<Uint8Array> {
+    if (!(await objectExists(this.#root, KEY_OBJECT))) await this.#createKey()
     return decodeRecord(pb.RgwSecret, await this.#root.read(KEY_OBJECT), 'the session signing key').key
   }
   async #sign(what: 'token' | 'secret' | 'swift', text: string): Promise<string> {
