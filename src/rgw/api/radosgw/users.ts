@@ -158,10 +158,11 @@ async function createKey(call: AdminCall): Promise<object[]> {
   const isKnown = user.keys.some(({ accessKey }) => accessKey === key.accessKey)
   const keepsSecret = isKnown && active !== undefined && key.secretKey === undefined && !generate
   if (!keepsSecret) checkComplete(key, generate ?? true)
-  const changed = keepsSecret ? user : await named('KeyExists', admin.addKey(user.uid, { ...key, subuser }))
-  const accessKey = key.accessKey ?? (changed.keys.at(-1)?.accessKey as string)
+  const status = active === undefined ? {} : { inactive: !active }
+  if (!keepsSecret) return s3Keys(await named('KeyExists', admin.addKey(user.uid, { ...key, subuser, ...status })))
+  const accessKey = key.accessKey as string
   const missing = (): Error => new AdminError('InvalidAccessKeyId', `user '${user.uid}' has no access key '${accessKey}'`)
-  return s3Keys(active === undefined ? changed : await admin.updateKey(user.uid, accessKey, missing, () => ({ inactive: !active })))
+  return s3Keys(await admin.updateKey(user.uid, accessKey, missing, () => status))
 }
 
 async function removeKey(call: AdminCall): Promise<void> {

@@ -61,7 +61,7 @@ export interface SubuserChange {
   readonly key?: Pick<Partial<AccessKey>, 'accessKey' | 'secretKey'> | undefined
   readonly swiftKey?: Pick<Partial<AccessKey>, 'secretKey'> | undefined
 }
-/** Creates or modifies a subuser. @throws SepiolaError ENOENT, EINVAL. */
+/** Creates or modifies a subuser, in one write with its key. @throws SepiolaError ENOENT, EINVAL. */
 export async function setSubuser(store: Store, uid: string, name: string, options: SubuserChange, mustBeThere = false): Promise<User> {
   checkOptions(options, { access: 'string', key: 'object', swiftKey: 'object' })
   const { access, key, swiftKey } = options
@@ -69,15 +69,15 @@ export async function setSubuser(store: Store, uid: string, name: string, option
     throw invalid(`invalid access level '${access}': expected one of ${subuserPermissions.join(', ')}`)
   const parent = await store.users.info(uid)
   if (!parent.subusers.some((one) => one.name === name)) await removeTempUrlKeys(store, parent, name)
-  const user = await store.users.update(uid, (current) => {
+  const withSubuser = (current: User): User => {
     const before = current.subusers.find((one) => one.name === name)
     if (mustBeThere && !before) throw new AdminError('NoSuchSubUser', `user '${uid}' has no subuser '${name}'`)
     const others = current.subusers.filter((one) => one.name !== name)
     if (!before && others.length >= SUBUSERS_MAX) throw invalid(`cannot add a subuser to user '${uid}': the limit is ${SUBUSERS_MAX}`)
     return { ...current, subusers: [...others, { name, value: access ?? before?.value ?? '' }] }
-  })
-  if (swiftKey) return store.users.setSwiftKey(uid, name, swiftKey.secretKey)
-  return key ? store.users.addKey(uid, { ...key, subuser: name }) : user
+  }
+  if (swiftKey) return store.users.setSwiftKeyAfter(uid, name, swiftKey.secretKey, withSubuser)
+  return key ? store.users.addKeyAfter(uid, { ...key, subuser: name }, withSubuser) : store.users.update(uid, withSubuser)
 }
 /** Removes a subuser and its keys. @throws SepiolaError ENOENT. */
 export async function removeSubuser(store: Store, uid: string, name: string): Promise<User> {

@@ -136,7 +136,10 @@ export class Administration {
   }
 
   async addKey(uid: string, given: Partial<AccessKey> = {}): Promise<User> {
-    return this.#store.users.addKeyIf(uid, given, (user) => this.checkKeysOf(user))
+    return this.#store.users.addKeyAfter(uid, given, (user) => {
+      this.checkKeysOf(user)
+      return user
+    })
   }
   /** @param missing the error if the user has no such key. */
   async updateKey(uid: string, accessKey: string, missing: () => Error, change: (key: AccessKey) => Partial<AccessKey>): Promise<User> {

@@ -71,6 +71,12 @@ export class Members {
     if (accountOf(before) !== accountOf(after)) await this.leave(before)
   }
 
+  /** Makes the entry agree with the record after a failed rename. Otherwise the user's name would lead nowhere, and be free for another. */
+  async revertName(before: User, after: User): Promise<void> {
+    const stored = userName(before) === userName(after) ? undefined : await this.#find(before.uid)
+    if (stored) await this.enter(after, stored)
+  }
+
   /** Writes the entry of `user`, in place of the entry of `before`. @throws SepiolaError EEXIST, EDQUOT, ENOENT. */
   async enter(before: User | undefined, user: User): Promise<void> {
     const owner = accountOf(user)

@@ -270,13 +270,16 @@ export class UserStore {
       const user = await change(before)
       await this.#gate.admit(userFeatures, user, before)
       const record = encodeUser(user)
-      await this.#members.move(before, user)
       try {
+        await this.#members.move(before, user)
         await this.#pools.users.operate(uid, (op) => op.assertVersion(stat.version).writeFull(record), optionsToReplace(record, bytes))
         this.forget()
         return user
       } catch (error) {
-        if (!isCode(error, 'ERANGE', 'EOVERFLOW')) throw error
+        if (isCode(error, 'ERANGE', 'EOVERFLOW')) continue
+        // The first error is the one to report.
+        await this.#members.revertName(before, user).catch(() => {})
+        throw error
       }
     }
     throw new SepiolaError('EAGAIN', `cannot update user '${uid}': too many concurrent changes; try again`)
@@ -300,10 +303,10 @@ export class UserStore {
    * @throws SepiolaError ENOENT, EEXIST (another user has the key), EINVAL.
    */
   addKey(uid: string, given: Partial<AccessKey> = {}): Promise<User> {
-    return this.addKeyIf(uid, given, () => {})
+    return this.addKeyAfter(uid, given, (user) => user)
   }
-  /** As `addKey`. `check` can refuse the record that would be replaced. @internal */
-  async addKeyIf(uid: string, given: Partial<AccessKey>, check: (user: User) => void): Promise<User> {
+  /** As `addKey`. `prepare` can refuse the record that would be replaced, or change it in the same write. @internal */
+  async addKeyAfter(uid: string, given: Partial<AccessKey>, prepare: (user: User) => User): Promise<User> {
     checkOptions(given, {
       accessKey: 'string',
       secretKey: 'string',
@@ -316,15 +319,14 @@ export class UserStore {
     const named = checkKey({ accessKey: given.accessKey ?? made.accessKey, secretKey: given.secretKey ?? made.secretKey })
     const { subuser, service, inactive, createdMs = this.#env.clock.now() } = given
     if (service?.policy !== undefined) checkPolicy(service.policy, 'identity')
-    const before = await this.info(uid)
-    check(before)
+    const before = prepare(await this.info(uid))
     const max = service ? SERVICE_ACCOUNTS_MAX : Math.min(KEYS_MAX, await this.accounts.limit(scopeOf(before), 'maxAccessKeys'))
     const limits = { ...(subuser ? { subuser } : {}), ...(service ? { service } : {}), ...(inactive === undefined ? {} : { inactive }) }
     const key = { ...named, createdMs, ...limits }
     const isNew = !before.keys.some((k) => k.accessKey === key.accessKey)
     if (isNew) await this.#claims.claim(key.accessKey, uid)
-    const changed = await this.update(uid, (user) => {
-      check(user)
+    const changed = await this.update(uid, (stored) => {
+      const user = prepare(stored)
       const others = user.keys.filter((k) => k.accessKey !== key.accessKey)
       const replaced = user.keys.find((k) => k.accessKey === key.accessKey)
       // A service account never takes the place of another key.
@@ -352,9 +354,14 @@ export class UserStore {
   }
 
   /** Sets a subuser's Swift key, replacing any previous one. By default the key is generated. @throws SepiolaError ENOENT, EINVAL. */
-  setSwiftKey(uid: string, subuser: string, secretKey = this.#newKey().secretKey): Promise<User> {
-    checkKey({ accessKey: subuser, secretKey })
-    return this.update(uid, (user) => {
+  setSwiftKey(uid: string, subuser: string, secretKey?: string): Promise<User> {
+    return this.setSwiftKeyAfter(uid, subuser, secretKey, (user) => user)
+  }
+  /** As `setSwiftKey`, with the `prepare` of `addKeyAfter`. @internal */
+  setSwiftKeyAfter(uid: string, subuser: string, given: string | undefined, prepare: (user: User) => User): Promise<User> {
+    const { secretKey } = checkKey({ accessKey: subuser, secretKey: given ?? this.#newKey().secretKey })
+    return this.update(uid, (stored) => {
+      const user = prepare(stored)
       const others = user.swiftKeys.filter(({ name }) => name !== subuser)
       if (others.length >= KEYS_MAX)
         throw invalid(`cannot add a Swift key to user '${uid}': the limit is ${KEYS_MAX} Swift keys; remove a key first`)
@@ -415,6 +422,12 @@ export class UserStore {
       // Keys are unique, so a user with the same keys is the result of an interrupted rename.
       if (!other || other.createdMs !== user.createdMs || JSON.stringify(other.keys) !== JSON.stringify(user.keys))
         throw new SepiolaError('EEXIST', `user '${newUid}' already exists`)
+      // Either record may have gained a suspension or a Deny since then.
+      if (Buffer.compare(encodeUser(other), encodeUser(renamed)) !== 0)
+        throw new SepiolaError(
+          'EEXIST',
+          `cannot complete the interrupted rename of user '${uid}' to '${newUid}': one of them has changed since; make the same changes to both users, and try again`,
+        )
     }
     await this.#members.enter(user, renamed).catch(async (error: unknown) => {
       if (isCode(error, 'EEXIST')) await this.#pools.users.remove(newUid)
