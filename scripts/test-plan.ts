@@ -92,6 +92,7 @@ const LONG_IN_PROCESS_TESTS: readonly string[] = [
   'test/unit/rgw/iam/parameters.test.ts',
   'test/unit/rgw/minio/admin.test.ts',
   'test/unit/rgw/replication/',
+  'test/unit/rgw/rights/outages.test.ts',
   'test/unit/rgw/s3/operations/parameters.test.ts',
   'test/unit/rgw/s3/operations/permissions.test.ts',
   'test/unit/rgw/s3/operations/signatures.test.ts',

@@ -21,7 +21,7 @@ function runStep({ script, description, files }: Step, reportFile: string): Step
 }
 
 if (!isLong) print('The tests have a budget of 8 minutes on two idle cores. `npm run test:long` runs the slower tests.')
-else if (!isRelease) print('The long run takes about 30 minutes on two idle cores.')
+else if (!isRelease) print('The long run takes 30 to 45 minutes on two idle cores.')
 const steps = isRelease ? releaseRun() : isLong ? longRun() : shortRun()
 const reports = mkdtempSync(join(tmpdir(), 'sepiola-reports-'))
 try {

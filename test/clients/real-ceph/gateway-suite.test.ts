@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { Rados } from '../../../src/librados/mod.ts'
-import { describeEachCeph, useCeph } from '../../support/ceph-peer/describe.ts'
+import { describeNewestCeph, useCeph } from '../../support/ceph-peer/describe.ts'
 import { isRelease } from '../../support/length.ts'
 import { root, run, UpCluster } from '../../support/program.ts'
 
@@ -32,7 +32,7 @@ async function runSuite(conf: string): Promise<void> {
   expect(rados.listPools()).toContainEqual(expect.objectContaining({ name: expect.stringMatching(/^s3-tests-/) }))
 }
 
-describeEachCeph('the gateway', (release) => {
+describeNewestCeph('the gateway', (release) => {
   // The OSD refuses every call of an object class.
   const ceph = useCeph(release, { settings: { osd_class_load_list: 'none' } })
 

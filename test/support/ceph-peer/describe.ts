@@ -1,10 +1,19 @@
 // Defines a suite once for each release of Ceph. It is separate from mod.ts, because benchmarks run without Vitest.
 import { afterAll, afterEach, beforeAll, describe } from 'vitest'
+import { isRelease } from '../length.ts'
 import { CEPH_RELEASES, type CephOptions, CephPeer, type CephRelease } from './mod.ts'
 
+type Define = (release: CephRelease) => void
+
 /** Defines the suite "`name` on Ceph 16" and its like. The suite of a missing release is reported as skipped. */
-export function describeEachCeph(name: string, define: (release: CephRelease) => void): void {
-  for (const release of CEPH_RELEASES) describe.skipIf(release.isMissing)(`${name} on Ceph ${release.major}`, () => define(release))
+export function describeEachCeph(name: string, define: Define, releases = CEPH_RELEASES): void {
+  for (const release of releases) describe.skipIf(release.isMissing)(`${name} on Ceph ${release.major}`, () => define(release))
+}
+
+/** For a costly suite. The release run uses each release, and the long run only the newest installed release. */
+export function describeNewestCeph(name: string, define: Define): void {
+  const newest = CEPH_RELEASES.findLast(({ isMissing }) => !isMissing)
+  describeEachCeph(name, define, isRelease || !newest ? CEPH_RELEASES : [newest])
 }
 
 /** Runs a cluster for the tests of the current suite, and fails a test after which a daemon has crashed. */
@@ -12,7 +21,7 @@ export function useCeph(release: CephRelease, options?: CephOptions): () => Ceph
   let ceph: CephPeer | undefined
   beforeAll(async () => {
     ceph = await CephPeer.start(release, options)
-  }, 240_000)
+  })
   afterEach(() => ceph?.assertNoCrash())
   afterAll(() => ceph?.stop())
   return () => {

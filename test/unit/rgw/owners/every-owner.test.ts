@@ -1,6 +1,6 @@
 // Runs the gateway's behavioural suites again for each kind of owner. On their own they run as an admin.
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { isLong } from '../../../support/length.ts'
+import { isLong, isRelease } from '../../../support/length.ts'
 import { actAs, KINDS, type KindName, tester } from './tester.ts'
 
 /** The features in which the owner or the tenant matters most. */
@@ -23,9 +23,14 @@ const LONG = [
 
 const kinds = (Object.keys(KINDS) as KindName[]).filter((kind) => kind !== 'an admin')
 
-/** A guest cannot configure replication, as boundaries.test.ts shows. */
-const suitesFor = (kind: KindName): string[] =>
-  (isLong ? [...SHORT, ...LONG] : SHORT).filter((suite) => !('isGuest' in KINDS[kind] && suite.startsWith('replication/')))
+/** The long run has all suites for these kinds, which cover an account, a tenant and a foreign caller. The release run has all kinds. */
+const KINDS_OF_LONG_RUN: readonly KindName[] = ["an account's IAM user", 'a user in a tenant', 'a caller from another account']
+
+function suitesFor(kind: KindName): string[] {
+  const suites = isRelease || (isLong && KINDS_OF_LONG_RUN.includes(kind)) ? [...SHORT, ...LONG] : SHORT
+  // A guest cannot configure replication, as boundaries.test.ts shows.
+  return suites.filter((suite) => !('isGuest' in KINDS[kind] && suite.startsWith('replication/')))
+}
 
 describe.each(kinds)('as %s', (kind) => {
   beforeAll(() => actAs(kind))

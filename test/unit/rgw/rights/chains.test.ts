@@ -1,35 +1,25 @@
 // The rule of docs/s3/administration.md: no chain of up to three calls gives a caller more than its documented grants.
-import crypto from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { RadosError } from '../../../../src/librados/mod.ts'
 import { type Store, startRgw } from '../../../../src/rgw/mod.ts'
-import { isLong } from '../../../support/length.ts'
+import { isLong, isRelease } from '../../../support/length.ts'
 import { Bench, type Snapshot } from './bench.ts'
 import { almighty, callerUsers, type Kind, kinds } from './callers.ts'
 import { callsOf, harmless, operationsOf } from './calls.ts'
+import { makeCallsCheap } from './cheap-calls.ts'
 import { grants } from './grants.ts'
 import { type Outcome, type Plan, Search } from './search.ts'
 import { buildWorld } from './world.ts'
 
 const ALL = Number.POSITIVE_INFINITY
-const plan: Plan = isLong ? { calls: [ALL, 700, 300], isThorough: true } : { calls: [ALL, 20, 10] }
+/** The release run makes every chain of one or two calls. The third call is always a sample, because all of them would take hours. */
+const plan: Plan = isRelease ? { calls: [ALL, ALL, 1000], isThorough: true } : { calls: isLong ? [ALL, 100, 50] : [ALL, 20, 10] }
+const SEARCH_TIMEOUT_MS = 600_000
 
-/** Most of the time would go into the keys of MinIO's encrypted bodies. The client and the gateway both derive them with this function. */
-beforeAll(() => {
-  const spy = vi
-    .spyOn(crypto, 'pbkdf2')
-    .mockImplementation((secret, salt, _rounds, bytes, digest, done) => done(null, crypto.pbkdf2Sync(secret, salt, 1, bytes, digest)))
-  // Most calls are refused, and nobody reads the stacks of their errors.
-  const { stackTraceLimit } = Error
-  Error.stackTraceLimit = 1
-  return () => {
-    spy.mockRestore()
-    Error.stackTraceLimit = stackTraceLimit
-  }
-})
+beforeAll(makeCallsCheap)
 
 interface World extends AsyncDisposable {
   readonly bench: Bench
@@ -87,7 +77,7 @@ describe('this version', () => {
     expect(gains.get('reads solo')).toBe('iam CreateRole on fresh, then iam PutRolePolicy on fresh, then iam AssumeRole on fresh')
   })
 
-  test.for(Object.entries(kinds))('%s gains nothing beyond its grants', async ([, kind]) => {
+  test.for(Object.entries(kinds))('%s gains nothing beyond its grants', { timeout: SEARCH_TIMEOUT_MS }, async ([, kind]) => {
     const { gains, counts } = await world.search(kind, plan)
     expect(Object.fromEntries(gains), JSON.stringify(counts)).toEqual({})
   })

@@ -1,13 +1,13 @@
 // Fails each read and each write of a request in turn, with cold caches. An error must never count as an absent record, a refusal or a
 // success, and must leave every identity either as it was or as the request wanted it.
-import crypto from 'node:crypto'
-import { afterAll, beforeAll, expect, test, vi } from 'vitest'
+import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { RadosError } from '../../../../src/librados/mod.ts'
 import { openStore, type Store, startRgw } from '../../../../src/rgw/mod.ts'
 import { fail } from '../../../support/memory-state.ts'
 import { type Answer, Bench, type Credential, type Request, type Snapshot } from './bench.ts'
 import { credentialOf } from './callers.ts'
 import { callsOf } from './calls.ts'
+import { makeCallsCheap } from './cheap-calls.ts'
 import { entitiesOf } from './records.ts'
 import { arnOf, buildWorld, builtIn, homeOf, keyOf, owners, type UserPlan } from './world.ts'
 
@@ -52,7 +52,6 @@ let bench: Bench
 let store: Store
 let initial: Snapshot
 let before: Result['state']
-const { stackTraceLimit } = Error
 const sessions: Record<string, Credential> = {}
 
 async function must(by: string, line: string, body = ''): Promise<void> {
@@ -74,12 +73,8 @@ async function addLimits(): Promise<void> {
   for (const uid of ['closed', 'blue-suspended']) await store.users.modify(uid, { suspended: true })
 }
 
+beforeAll(makeCallsCheap)
 beforeAll(async () => {
-  // Most of the time would go into the keys of MinIO's encrypted bodies, and into the stacks of errors.
-  vi.spyOn(crypto, 'pbkdf2').mockImplementation((secret, salt, _rounds, bytes, digest, done) =>
-    done(null, crypto.pbkdf2Sync(secret, salt, 1, bytes, digest)),
-  )
-  Error.stackTraceLimit = 1
   bench = await Bench.start(startRgw)
   store = await buildWorld(bench, users)
   sessions['a role session'] = await credentialOf(bench, store, { user: 'red-trusted', assumes: 'red-reader' })
@@ -89,8 +84,6 @@ beforeAll(async () => {
   before = stateOf(initial)
 })
 afterAll(async () => {
-  vi.restoreAllMocks()
-  Error.stackTraceLimit = stackTraceLimit
   await store.stop()
   await bench.stop()
 })
