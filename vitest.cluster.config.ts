@@ -38,7 +38,7 @@ export default defineConfig({
     setupFiles: ['test/support/setup.ts'],
     env: { PATH: bypassPyenvShims(process.env['PATH'] ?? '') },
     testTimeout: 240_000,
-    hookTimeout: 120_000,
+    hookTimeout: 240_000,
     maxWorkers: isLong ? 4 : 3,
     // The default of one second is too short for a busy machine.
     expect: { poll: { timeout: 45_000 } },

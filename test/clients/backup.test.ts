@@ -33,14 +33,14 @@ function isInstalled(name: keyof typeof PEERS): boolean {
 beforeAll(async () => {
   cluster = await UpCluster.start(['--mons', '1', '--osds', '1', '--mds', '0'], runCommandInside)
   await clientOf(cluster.s3).createBucket({ Bucket: 'data' })
-}, 120_000)
+})
 afterAll(async () => {
   vi.unstubAllEnvs()
   await cluster?.stop()
 })
 
 for (const name of ['minio', 'garage', 'seaweedfs'] as const)
-  test.skipIf(!isInstalled(name))(`a repository in ${name} is written, repaired, pruned and restored`, { timeout: 180_000 }, async () => {
+  test.skipIf(!isInstalled(name))(`a repository in ${name} is written, repaired, pruned and restored`, async () => {
     const peer = await PEERS[name]().start()
     onTestFinished(() => peer.end())
     const keys = peer.s3 as S3Keys

@@ -34,7 +34,7 @@ const envOf = ({ s3 }: Pick<Peer, 's3'>) => ({
 
 beforeAll(async () => {
   cluster = await UpCluster.start(['--mons', '1', '--osds', '1'])
-}, 120_000)
+})
 afterAll(async () => {
   for (const client of clients) client.destroy()
   await cluster?.stop()
@@ -184,11 +184,11 @@ async function expectPush(peer: Peer, Bucket: string): Promise<void> {
   expect(await versionsOf(there, 'back')).toHaveLength(pushed.equal - 1)
 }
 
-describe.skipIf(!hasMinio)('MinIO', { timeout: 240_000 }, () => {
+describe.skipIf(!hasMinio)('MinIO', () => {
   let minio: Peer
   beforeAll(async () => {
     minio = await startMinio()
-  }, 120_000)
+  })
   afterAll(() => minio?.stop())
 
   test('versions, settings and keys are as before after a kill halfway, and a second run brings the changes', async () => {
@@ -299,11 +299,11 @@ for (const [name, path, contender] of [
     },
   )
 
-describe.skipIf(await lacks(...CEPH_PROGRAMS))('radosgw', { timeout: 240_000 }, () => {
+describe.skipIf(await lacks(...CEPH_PROGRAMS))('radosgw', () => {
   let radosgw: Peer
   beforeAll(async () => {
     radosgw = await startRadosgw()
-  }, 180_000)
+  })
   afterAll(() => radosgw?.stop())
 
   test("each user's buckets, versions, ACLs and keys are as before after a kill halfway", async () => {

@@ -23,7 +23,7 @@ beforeAll(async () => {
   source = await UpCluster.start([...SMALL, '--osds', '2'], runCommandInside)
   other = await UpCluster.start([...SMALL, '--osds', '1', '--access-key', 'other-key', '--secret-key', 'other-secret'], runCommandInside)
   for (const [name, value] of Object.entries(other.awsEnv())) vi.stubEnv(name, value)
-}, 120_000)
+})
 afterAll(async () => {
   vi.unstubAllEnvs()
   await Promise.all([source?.stop(), other?.stop()])

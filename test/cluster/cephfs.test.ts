@@ -14,7 +14,7 @@ let connections: Rados[]
 beforeAll(async () => {
   cluster = await Cluster.start({ mons: 1, osds: 3, mds: 2, mode: 'processes', store: 'block' })
   connections = [await cluster.connect(), await cluster.connect(), await cluster.connect()]
-}, 120_000)
+})
 afterAll(async () => {
   for (const rados of connections ?? []) await rados.close()
   await cluster?.stop()
@@ -83,4 +83,4 @@ test('two clients and a model agree while metadata servers and OSDs die', async 
   for (const fs of [...clients, third]) await fs.unmount()
   while ((await objects()).length > 0) await sleep(100)
   expect(await objects()).toEqual([])
-}, 240_000)
+})

@@ -13,7 +13,7 @@ beforeAll(async () => {
   meta = await rados.openPool('cephfs.cephfs.meta')
   await using fs = await FileSystem.mount(rados)
   for (let i = 0; i < 20; i++) await fs.writeFile(`/f${i}`, `file ${i}`)
-}, 60_000)
+})
 afterAll(async () => {
   await rados?.close()
   await cluster?.stop()
@@ -63,32 +63,28 @@ test.each<[string, RegExp, () => Promise<() => Promise<unknown>>]>([
   ["the journal's middle", /200\.00000001 "offset \d+": /, () => flip('200.00000001', -1500)],
   ["the journal's last frame", /200\.00000001 "offset \d+": /, () => flip('200.00000001', -1)],
   ['the inode table', /mds0_inotable "next": /, () => flipValue('mds0_inotable', 'next')],
-])(
-  '%s',
-  async (_what, named, damage) => {
-    await until('an active MDS', isActive)
-    // What is damaged has to be there, and has to be read.
-    expect((await tellMds(rados, '0', { prefix: 'flush journal' })).code).toBe(0)
-    await using fs = await FileSystem.mount(rados)
-    // These are in the journal alone.
-    for (let i = 0; i < 10; i++) await fs.writeFile(`/journaled${i}`, 'x')
-    await cluster.kill('mds.a')
-    const restore = await damage()
-    const before = await contents()
-    await cluster.start('mds.a')
-    await until('a damaged rank', async () => /fs cephfs mds\.0 is damaged/.test(await command({ prefix: 'health', detail: 'detail' })))
-    const log = JSON.parse(await command({ prefix: 'log last', num: 100 })) as { message: string }[]
-    expect(log.findLast(({ message }) => message.includes('reports that rank 0 is damaged'))?.message).toMatch(named)
-    await until('a standby', async () => JSON.stringify((await cluster.status()).fsmap).includes('"up:standby":1'))
-    // Whose journal is whole has noted in its header that it took over, and nothing else.
-    const isJournal = named.source.startsWith('200')
-    const kept = (all: string[]): string[] => all.filter((object) => isJournal || !object.startsWith('200.00000000 '))
-    expect(kept(await contents())).toEqual(kept(before))
-    await restore()
-    await command({ prefix: 'mds repaired', role: '0' })
-    await until('an active MDS', isActive)
-    expect(await fs.readFile('/f7', 'utf8')).toBe('file 7')
-    expect(await fs.readFile('/journaled9', 'utf8')).toBe('x')
-  },
-  60_000,
-)
+])('%s', async (_what, named, damage) => {
+  await until('an active MDS', isActive)
+  // What is damaged has to be there, and has to be read.
+  expect((await tellMds(rados, '0', { prefix: 'flush journal' })).code).toBe(0)
+  await using fs = await FileSystem.mount(rados)
+  // These are in the journal alone.
+  for (let i = 0; i < 10; i++) await fs.writeFile(`/journaled${i}`, 'x')
+  await cluster.kill('mds.a')
+  const restore = await damage()
+  const before = await contents()
+  await cluster.start('mds.a')
+  await until('a damaged rank', async () => /fs cephfs mds\.0 is damaged/.test(await command({ prefix: 'health', detail: 'detail' })))
+  const log = JSON.parse(await command({ prefix: 'log last', num: 100 })) as { message: string }[]
+  expect(log.findLast(({ message }) => message.includes('reports that rank 0 is damaged'))?.message).toMatch(named)
+  await until('a standby', async () => JSON.stringify((await cluster.status()).fsmap).includes('"up:standby":1'))
+  // Whose journal is whole has noted in its header that it took over, and nothing else.
+  const isJournal = named.source.startsWith('200')
+  const kept = (all: string[]): string[] => all.filter((object) => isJournal || !object.startsWith('200.00000000 '))
+  expect(kept(await contents())).toEqual(kept(before))
+  await restore()
+  await command({ prefix: 'mds repaired', role: '0' })
+  await until('an active MDS', isActive)
+  expect(await fs.readFile('/f7', 'utf8')).toBe('file 7')
+  expect(await fs.readFile('/journaled9', 'utf8')).toBe('x')
+})

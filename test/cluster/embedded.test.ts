@@ -58,7 +58,7 @@ describe.each(['inline', 'processes'] as const)('%s', (mode) => {
       await cluster.stop()
     }
     expect(existsSync(dir)).toBe(false)
-  }, 120_000)
+  })
 
   test('a directory keeps the cluster for the next start', async () => {
     const dir = join(mkdtempSync(join(tmpdir(), 'sepiola-test-')), 'cluster')

@@ -23,7 +23,7 @@ beforeAll(async () => {
   await cluster.ok('osd', 'pool', 'create', POOL, '4', '4', 'erasure', 'small')
   rados = await Rados.connect({ dir: cluster.dir })
   io = await rados.openPool(POOL)
-}, 60_000)
+})
 afterAll(async () => {
   await rados?.close()
   await cluster?.stop()
@@ -68,7 +68,7 @@ function damage(osd: number, text: string): number {
   return found
 }
 
-test('partial overwrites, a dead OSD, recovery, damage and repair', { timeout: 60_000 }, async () => {
+test('partial overwrites, a dead OSD, recovery, damage and repair', async () => {
   const model = new Map<string, Uint8Array>()
   const check = async (): Promise<void> => {
     for (const [name, bytes] of model) expect(Buffer.compare(await io.read(name), bytes), name).toBe(0)
@@ -112,7 +112,7 @@ test('partial overwrites, a dead OSD, recovery, damage and repair', { timeout: 6
   await check()
 })
 
-test('pg_num up and down', { timeout: 60_000 }, async () => {
+test('pg_num up and down', async () => {
   const names = Array.from({ length: 30 }, (_, i) => `small-${i}`)
   for (const name of names) await io.writeFull(name, Buffer.from(`text of ${name}`))
   for (const pgNum of [8, 4]) {

@@ -21,7 +21,7 @@ let rados: Rados
 beforeAll(async () => {
   cluster = await Cluster.start({ mons: 1, osds: 3, mds: 1, rgw: 0, mode: 'processes', options: { osd_stats_interval_ms: 200 } })
   rados = await cluster.connect()
-}, 60_000)
+})
 afterAll(async () => {
   await rados?.close()
   await cluster?.stop()
@@ -129,7 +129,7 @@ test('images: writers of the library and over NBD get an error, and the image ho
   await full.close()
   await RBD.remove(io, 'disk')
   expect((await RBD.list(io)).map(({ name }) => name)).toEqual(['served'])
-}, 90_000)
+})
 
 test('a tree: its data pool is full, then its metadata pool, and its MDS dies', async () => {
   const fs = await FileSystem.mount(rados)
@@ -182,4 +182,4 @@ test('a tree: its data pool is full, then its metadata pool, and its MDS dies', 
   await fs.unmount()
   await verify(other)
   await scrub()
-}, 90_000)
+})

@@ -12,7 +12,7 @@ beforeAll(async () => {
   rados = await cluster.connect()
   await rados.createPool('data', { pgNum: 4 })
   io = await rados.openPool('data')
-}, 60_000)
+})
 afterAll(async () => {
   await rados?.close()
   await cluster?.stop()
@@ -50,7 +50,7 @@ test('full disks refuse writes, keep what there is, and take writes again', asyn
     ),
   )
   await cluster.waitForClean()
-}, 60_000)
+})
 
 test('an OSD whose disk fails ends, and comes back once the disk works', async () => {
   await cluster.inject('osd.1', { diskError: true })
@@ -62,7 +62,7 @@ test('an OSD whose disk fails ends, and comes back once the disk works', async (
   await cluster.inject('osd.1', {})
   await cluster.start('osd.1')
   await cluster.waitForClean()
-}, 60_000)
+})
 
 test('an OSD that nothing reaches is taken for down, and returns by itself', async () => {
   await cluster.inject('osd.2', { netDrop: true })
@@ -72,7 +72,7 @@ test('an OSD that nothing reaches is taken for down, and returns by itself', asy
   await until('osd.2 is up', async () => !(await hasCheck('OSD_DOWN')))
   await cluster.waitForClean()
   expect(await io.read('while-cut-off')).toHaveLength(payload.length)
-}, 60_000)
+})
 
 test('slow disks and links cost time alone', async () => {
   await cluster.inject('osd.0', { diskSlowMs: 30, netDelayMs: 20 })
@@ -81,4 +81,4 @@ test('slow disks and links cost time alone', async () => {
   await cluster.inject('osd.0', {})
   await expect(cluster.inject('osd.7', {})).rejects.toMatchObject({ code: 'ENOENT' })
   await cluster.waitForClean()
-}, 60_000)
+})

@@ -73,7 +73,7 @@ describe.each(['inline', 'processes'] as const)('%s', (mode) => {
 
     for (const name of written) expect(await fs.readFile(name, 'utf8')).toBe(`the text of ${name}`)
     expect((await fs.readdir('/')).sort()).toEqual(written.map((name) => name.slice(1)).sort())
-  }, 120_000)
+  })
 })
 
 test('a cluster from before there were MDSs gets one when it is started again, and its file system', async () => {
@@ -99,4 +99,4 @@ test('a cluster from before there were MDSs gets one when it is started again, a
   } finally {
     await cluster.stop()
   }
-}, 120_000)
+})

@@ -69,7 +69,7 @@ test('npx sepiola up reaches HEALTH_OK, serves its page and SFTP, and down ends 
     await exited(sftp)
     await must(node, [program, 'down', ...common], app)
   }
-}, 120_000)
+})
 
 test('a program embeds a cluster, and its next run has the code that this one has compiled', async () => {
   writeFileSync(
@@ -94,14 +94,14 @@ test('a program embeds a cluster, and its next run has the code that this one ha
   expect(first).toHaveLength(1)
   // The second run could use all that the first has left.
   expect(await embed()).toEqual(first)
-}, 60_000)
+})
 
 test('a bundle of a program works without the files of the package', async () => {
   const outfile = join(dir, 'bundle.mjs')
   const contents = "import { Rados } from 'sepiola/librados'\nconsole.log(typeof Rados.connect)"
   await build({ stdin: { contents, resolveDir: app }, outfile, bundle: true, platform: 'node', format: 'esm', logLevel: 'silent' })
   expect(await must(node, [outfile], dir)).toBe('function\n')
-}, 60_000)
+})
 
 test('CommonJS programs load it with require()', async () => {
   writeFileSync(
@@ -109,18 +109,16 @@ test('CommonJS programs load it with require()', async () => {
     "console.log(typeof require('sepiola').Cluster.start, typeof require('sepiola/librados').Rados.connect)",
   )
   expect(await must(node, ['load.cjs'], app)).toBe('function function\n')
-}, 60_000)
+})
 
 test.each([
   ["rados.openPool('nope')", /^RadosError: pool 'nope' does not exist$/m],
   ["rados.openPool('data').then((io) => io.read('nope'))", /^RadosError: data\/nope: \(2\) No such file or directory$/m],
   ["FileSystem.mount(rados).then((fs) => fs.readFile('/nope'))", /^Error: ENOENT: no such file or directory, open '\/nope'$/m],
-])(
-  'an uncaught error prints a few short lines that include the caller: %s',
-  async (call, said) => {
-    writeFileSync(
-      join(app, 'uncaught.mjs'),
-      `import { Cluster } from 'sepiola'
+])('an uncaught error prints a few short lines that include the caller: %s', async (call, said) => {
+  writeFileSync(
+    join(app, 'uncaught.mjs'),
+    `import { Cluster } from 'sepiola'
      import { FileSystem } from 'sepiola/cephfs'
      const cluster = await Cluster.start({ osds: 1, size: 1, mds: 1 })
      const rados = await cluster.connect()
@@ -129,17 +127,15 @@ test.each([
        await ${call}
      }
      await mine()`,
-    )
-    const { code, stderr } = await run(node, ['uncaught.mjs'], { cwd: app })
-    expect(code).toBe(1)
-    expect(stderr).toMatch(said)
-    expect(stderr).toMatch(/at async mine .*uncaught\.mjs:7/)
-    const lines = stderr.trim().split('\n')
-    expect(lines.length).toBeLessThanOrEqual(20)
-    expect(Math.max(...lines.map((line) => line.length))).toBeLessThan(180)
-  },
-  60_000,
-)
+  )
+  const { code, stderr } = await run(node, ['uncaught.mjs'], { cwd: app })
+  expect(code).toBe(1)
+  expect(stderr).toMatch(said)
+  expect(stderr).toMatch(/at async mine .*uncaught\.mjs:7/)
+  const lines = stderr.trim().split('\n')
+  expect(lines.length).toBeLessThanOrEqual(20)
+  expect(Math.max(...lines.map((line) => line.length))).toBeLessThan(180)
+})
 
 test('every export resolves, with its types', async () => {
   const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
@@ -201,4 +197,4 @@ test('every export resolves, with its types', async () => {
     expect.stringMatching(/^types\.cts\(2,14\): error TS2322/),
     expect.stringMatching(/^types\.ts\(5,14\): error TS2322/),
   ])
-}, 60_000)
+})

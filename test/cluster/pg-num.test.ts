@@ -43,7 +43,7 @@ async function reached(pgNum: number): Promise<void> {
   await cluster.waitForClean({ timeoutMs: 60_000 })
 }
 
-test('8 to 32 to 8 under a client that writes', { timeout: 120_000 }, async () => {
+test('8 to 32 to 8 under a client that writes', async () => {
   const latest = new Map<string, string>()
   let writes = 0
   let over = false

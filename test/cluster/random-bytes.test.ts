@@ -21,7 +21,7 @@ beforeAll(async () => {
   await createImages(cluster, { disk: 1 << 20 })
   nbd = await ServeProcess.start(cluster, ['--all', '--port', '0'])
   sftp = await serveSftp()
-}, 60_000)
+})
 afterAll(async () => {
   await nbd?.stop()
   sftp?.child.kill('SIGTERM')

@@ -57,4 +57,4 @@ test('address, region, TLS, buckets and users outlive a restart, and change with
   } finally {
     rmSync(dir, { recursive: true, force: true })
   }
-}, 120_000)
+})

@@ -67,7 +67,7 @@ interface Inconsistents {
 const found = async (pgid: string): Promise<Inconsistents['inconsistents']> =>
   (await cluster.json<Inconsistents>('rados', 'list-inconsistent-obj', pgid)).inconsistents
 
-test('a read repairs the damage that it encounters; a scrub finds the rest, and repair fixes it', { timeout: 90_000 }, async () => {
+test('a read repairs the damage that it encounters; a scrub finds the rest, and repair fixes it', async () => {
   const [from, to] = [join(cluster.dir, 'from'), join(cluster.dir, 'to')]
   writeFileSync(from, content)
   await cluster.ok('rados', '-p', 'data', 'put', 'file', from)

@@ -30,7 +30,7 @@ beforeAll(async () => {
   rados = await cluster.connect()
   await rados.createPool('data', { pgNum: PGS })
   io = await rados.openPool('data')
-}, 60_000)
+})
 afterAll(async () => {
   await rados?.close()
   await cluster?.stop()
@@ -109,7 +109,7 @@ test('an OSD comes and goes, and a pool gets another name, under a client that w
   const again = await rados.openPool('renamed')
   for (let n = 0; n < Math.min(written, 100); n++) expect(Buffer.from(await again.read(`object-${n}`)).equals(content(n))).toBe(true)
   await expect(rados.openPool('data')).rejects.toMatchObject({ code: 'ENOENT' })
-}, 90_000)
+})
 
 test('small disks that are written full refuse writes, serve reads and removals, and take writes again', async () => {
   const pool = await rados.openPool('renamed')
@@ -162,7 +162,7 @@ test('small disks that are written full refuse writes, serve reads and removals,
   for (const n of kept) expect(Buffer.from(await pool.read(`big-${n}`)).equals(big(n))).toBe(true)
   for (const n of kept) await pool.remove(`big-${n}`)
   expect(cluster.daemons().every(({ state }) => state === 'running' || state === 'stopped')).toBe(true)
-}, 90_000)
+})
 
 test('what is there is started again; the purged OSD is not', async () => {
   await rados.close()
@@ -176,4 +176,4 @@ test('what is there is started again; the purged OSD is not', async () => {
   expect(dump.osds.map(({ osd }) => osd)).toEqual([0, 1, 2])
   const metadata = await command<Record<string, string>>({ prefix: 'osd metadata', id: '0' })
   expect(metadata).toMatchObject({ id: 0, osd_objectstore: 'bluestore', hostname: expect.any(String), kernel_version: expect.any(String) })
-}, 60_000)
+})

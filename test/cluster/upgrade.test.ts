@@ -95,7 +95,7 @@ describe.skipIf(previous.whyNot)('a cluster of the previous release', () => {
     await Promise.all([load.addLibraries('old', previous.folder, dirOf('a')), load.addLibraries('new', root, dirOf('a'))])
     await vi.waitFor(() => expect([...rados.osdMap.pools.values()].filter(({ size }) => size < 3)).toEqual([]), { timeout: 60_000 })
     await untilHealthy()
-  }, 240_000)
+  })
   afterAll(async () => {
     await rados?.close()
     const started = [...running].filter(([machine]) => existsSync(join(dirOf(machine), 'cluster.json')))

@@ -79,4 +79,4 @@ test('the programs have no errors of types', async () => {
       .map(({ sample }) => [sample.notes.file ?? `${page.replaceAll('/', '-')}-${sample.line}.mts`, sample.text]),
   )
   if (programs.length > 0) expect(await compile(Object.fromEntries(programs) as Record<string, string>)).toBe('')
-}, 120_000)
+})

@@ -16,7 +16,7 @@ process.on('message', ({ seed, workload }) => {
   process.send({ outcome, residentBytes: 0 })
 })`
 
-test('a worker that exits or hangs fails its seed and is replaced', { timeout: 60_000 }, async () => {
+test('a worker that exits or hangs fails its seed and is replaced', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'sepiola-campaign-'))
   try {
     const workerModule = join(folder, 'worker.mjs')

@@ -9,7 +9,7 @@ import { simulated } from './clusters.ts'
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex')
 
-test('a hold delays writes until it is released or expires, and its snapshot lists deleted objects', { timeout: 60_000 }, async () => {
+test('a hold delays writes until it is released or expires, and its snapshot lists deleted objects', async () => {
   const { sim, rados } = await simulated({ rgw: 0 })
   await rados.createPool('data', { pgNum: 1 })
   const io = await rados.openPool('data')
@@ -42,7 +42,7 @@ test('a hold delays writes until it is released or expires, and its snapshot lis
   expect(io.snapList()).toMatchObject([{ name: 'tests of a user' }])
 })
 
-test('a cut does not lose an object that moves between pools while their snapshots are taken', { timeout: 60_000 }, async () => {
+test('a cut does not lose an object that moves between pools while their snapshots are taken', async () => {
   const { sim, rados } = await simulated({ rgw: 0 })
   const client = await sim.connect()
   for (const name of ['from', 'to']) await client.createPool(name, { pgNum: 1 })

@@ -44,7 +44,7 @@ const shells: Readonly<Record<string, { program: string[]; file: string; ask(lin
   },
 }
 
-test.for(Object.entries(shells))('%s completes each word from those before it', { timeout: 60_000 }, async ([name, shell], context) => {
+test.for(Object.entries(shells))('%s completes each word from those before it', async ([name, shell], context) => {
   const [program = '', ...args] = shell.program
   writeFileSync(join(home, shell.file), [await completionScript(name), ...Object.keys(cases).map(shell.ask)].join('\n'))
   const env = { PATH: process.env['PATH'], HOME: home, POWERSHELL_TELEMETRY_OPTOUT: '1', POWERSHELL_UPDATECHECK: 'Off' }

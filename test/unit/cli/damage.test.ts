@@ -99,7 +99,7 @@ beforeAll(async () => {
     cluster,
     marks.map((mark) => `mark:${mark}`),
   )
-}, 120_000)
+})
 afterAll(async () => {
   s3?.destroy()
   await rados?.close()

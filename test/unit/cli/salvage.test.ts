@@ -149,9 +149,9 @@ describe('one OSD', () => {
     killed = copyOf(dir)
     const refused = await runCommandInside(['salvage', dir, newPath()])
     expect(refused).toMatchObject({ code: 1, stderr: expect.stringContaining('is in use') })
-  }, 120_000)
+  })
 
-  test('every object and version is written, under its own name wherever that is possible', { timeout: 60_000 }, async () => {
+  test('every object and version is written, under its own name wherever that is possible', async () => {
     const { code, out, complete } = await salvage(dir, model, ...withKey)
     expect(code).toBe(0)
     expect(fs.readdirSync(out).sort()).toEqual(['_salvage', 'empty', 'plain', 'plain@acme', 'versioned'])
@@ -164,24 +164,24 @@ describe('one OSD', () => {
     expect(fs.readFileSync(join(out, '_salvage/problems.jsonl'), 'utf8')).toBe('')
   })
 
-  test('the write-ahead log of a killed cluster is replayed in memory', { timeout: 60_000 }, async () => {
+  test('the write-ahead log of a killed cluster is replayed in memory', async () => {
     expect((await salvage(killed, model, ...withKey)).code).toBe(0)
   })
 
-  test('without a monitor and cluster.json, only the objects whose keys are gone are unreadable', { timeout: 60_000 }, async () => {
+  test('without a monitor and cluster.json, only the objects whose keys are gone are unreadable', async () => {
     const copy = copyOf(dir)
     for (const name of fs.readdirSync(copy)) if (name !== 'osd.0') fs.rmSync(join(copy, name), { recursive: true })
     const { code, problems } = await salvage(copy, model)
     expect([code, problems.map(({ key, status }) => `${key} ${status}`)]).toEqual([3, ['client unreadable', 'parts unreadable']])
   })
 
-  test('without a monitor, the copy of the master keys decrypts the objects', { timeout: 60_000 }, async () => {
+  test('without a monitor, the copy of the master keys decrypts the objects', async () => {
     const copy = copyOf(dir)
     fs.rmSync(join(copy, 'mon.a'), { recursive: true })
     expect(await salvage(copy, model, ...withKey)).toMatchObject({ code: 0, problems: [] })
   })
 
-  test('a bad block costs its range, and the file is kept apart', { timeout: 60_000 }, async () => {
+  test('a bad block costs its range, and the file is kept apart', async () => {
     const copy = copyOf(dir)
     const [block, data] = [join(copy, 'osd.0/block'), model.get(idOf('plain', 'striped')) as Buffer]
     damageSector(block, fs.readFileSync(block).lastIndexOf(data.subarray(0, 4096)) - 8192, 1, 'flip', random)
@@ -198,7 +198,7 @@ describe('one OSD', () => {
     ['the bucket indexes', /^O.*\.dir\./s],
     ['the records of the buckets', /^O.*root\0\0/s],
     ['all collections, maps, PG records and omaps', /^[CMPS]/],
-  ])('the loss of %s costs no current object', { timeout: 60_000 }, async (_, pattern) => {
+  ])('the loss of %s costs no current object', async (_, pattern) => {
     const copy = copyOf(dir)
     await removeRecords(copy, pattern)
     const { code, complete } = await salvage(copy, model, ...withKey)
@@ -208,7 +208,7 @@ describe('one OSD', () => {
     ])
   })
 
-  test('a lost head is listed by its key', { timeout: 60_000 }, async () => {
+  test('a lost head is listed by its key', async () => {
     const copy = copyOf(dir)
     await removeRecords(copy, /^O.*_many\/33\0/s)
     expect((await salvage(copy, model, ...withKey)).problems.filter(({ status }) => status === 'unreadable')).toMatchObject([
@@ -255,7 +255,7 @@ describe('one OSD', () => {
   })
 })
 
-test('of several OSDs, the newest replica counts, and erasure-coded data is decoded', { timeout: 120_000 }, async () => {
+test('of several OSDs, the newest replica counts, and erasure-coded data is decoded', async () => {
   const [dir, model]: [string, Model] = [newPath(), new Map()]
   const cluster = await Cluster.start({ dir, mons: 1, osds: 3, mds: 0, rgw: 1, mode: 'inline', store: 'block' })
   for (const command of [
@@ -283,7 +283,7 @@ test('of several OSDs, the newest replica counts, and erasure-coded data is deco
   expect((await salvage(dir, model)).complete.map(({ key }) => key)).toEqual(['coded', 'replaced'])
 })
 
-test('after fsck, bucket check restores buckets whose records, lists and indexes are lost', { timeout: 120_000 }, async () => {
+test('after fsck, bucket check restores buckets whose records, lists and indexes are lost', async () => {
   const dir = newPath()
   const first = await Cluster.start({ dir, mons: 1, osds: 1, mds: 0, rgw: 1, mode: 'inline', store: 'block' })
   for (const Bucket of ['without-record', 'without-name', 'without-index']) {

@@ -6,7 +6,7 @@ import { Cluster } from '../../../cluster/mod.ts'
 const MiB = 1 << 20
 const patience = { timeout: 60_000, interval: 200 }
 
-test('an upload that is refused under nearfull raises an error until space is freed', { timeout: 180_000 }, async () => {
+test('an upload that is refused under nearfull raises an error until space is freed', async () => {
   await using cluster = await Cluster.start({
     mons: 1,
     osds: 1,

@@ -43,7 +43,7 @@ describe('a cluster with TLS', () => {
   let cluster: Cluster
   beforeAll(async () => {
     cluster = await Cluster.start({ mons: 1, osds: 2, rgw: 1, dir: join(dir, 'c'), store: 'memory', tls: true })
-  }, 60_000)
+  })
   afterAll(async () => {
     await cluster?.stop()
     rmSync(dir, { recursive: true, force: true })
@@ -142,4 +142,4 @@ it("takes certificates of a user's own, refuses wrong ones, and turns a cluster 
   } finally {
     rmSync(dir, { recursive: true, force: true })
   }
-}, 60_000)
+})

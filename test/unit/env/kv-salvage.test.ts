@@ -147,7 +147,7 @@ test('any damage to several files ends with a store that opens, invents no recor
   }
 })
 
-test('a salvage that is interrupted at any step gives the same result when it is repeated', { timeout: 120_000 }, async () => {
+test('a salvage that is interrupted at any step gives the same result when it is repeated', async () => {
   const damaged = (): string => {
     const path = copy(true)
     fs.truncateSync(join(path, namesIn(path, /\.ldb$/)[1] as string), 20_000)

@@ -65,7 +65,7 @@ describe('an MDS process that is gone', () => {
     await until('mds.b has taken over', async () => (await holder()) === 'b=up:replay')
     const { blocklist } = JSON.parse((await c.run({ prefix: 'osd dump', format: 'json' })).text)
     expect(Object.keys(blocklist)).toEqual(['0.0.0.0:0/97'])
-  }, 20_000)
+  })
 
   it('cannot be reported by a client, nor beacons be sent in the name of another', async () => {
     const c = new MonCluster(1)

@@ -17,7 +17,7 @@ beforeAll(async () => {
   await rados.createPool('data', { pgNum: 1 })
   io = await rados.openPool('data')
   await io.writeFull('kept', data)
-}, 60_000)
+})
 afterAll(() => cluster.stop())
 
 test.each([
@@ -25,7 +25,7 @@ test.each([
   ['block', 'replaced'],
   ['db', 'removed'],
   ['db', 'replaced'],
-])('while %s is %s, writes are refused and reads continue', { timeout: 180_000 }, async (name, how) => {
+])('while %s is %s, writes are refused and reads continue', async (name, how) => {
   const path = join(cluster.dir, 'osd.0', name)
   const aside = join(cluster.dir, 'aside')
   fs.renameSync(path, aside)

@@ -58,7 +58,7 @@ beforeAll(async () => {
     if (session === 1) earlier.push(...objects)
   }
   execFileSync('cp', ['-a', dir, saved])
-}, 120_000)
+})
 
 /** @returns the output of the repair, and the names of the objects that the cluster no longer serves as they were. */
 async function afterRepair(damage: () => unknown): Promise<{ output: string; lost: string[]; outdated: string[] }> {
@@ -110,7 +110,7 @@ const HARMLESS: Record<string, () => unknown> = {
     for (const name of fs.readdirSync(db)) if (/^(CURRENT|MANIFEST)/.test(name)) fs.rmSync(join(db, name))
   },
 }
-test.each(Object.keys(HARMLESS))('every object is served after the loss of %s', { timeout: 90_000 }, async (what) => {
+test.each(Object.keys(HARMLESS))('every object is served after the loss of %s', async (what) => {
   expect(await afterRepair(HARMLESS[what] as () => unknown)).toEqual({
     output: expect.stringContaining('(repaired)'),
     lost: [],
@@ -118,13 +118,13 @@ test.each(Object.keys(HARMLESS))('every object is served after the loss of %s', 
   })
 })
 
-test('an object whose record is lost is named, and does not hang', { timeout: 90_000 }, async () => {
+test('an object whose record is lost is named, and does not hang', async () => {
   const { output, ...found } = await afterRepair(() => change((key) => key.startsWith('O') && key.includes('object-55\0')))
   expect(found).toEqual({ lost: ['object-55'], outdated: [] })
   expect(output).toMatch(/^lost: \S+\/object-55: its record is lost/m)
 })
 
-test('deleting the objects that have lost a part of their block maps leaves a sound store', { timeout: 90_000 }, async () => {
+test('deleting the objects that have lost a part of their block maps leaves a sound store', async () => {
   const { output, lost } = await afterRepair(() => change(startsWith('X')))
   expect(lost).toEqual(['object-100'])
   expect(output).toMatch(/object-100: the object has 128 blocks in its block map.*fsck failed: errors remain in osd.0\n$/s)
@@ -144,7 +144,7 @@ test('deleting the objects that have lost a part of their block maps leaves a so
   expect(await runCommandInside(['objectstore', 'fsck', osd])).toMatchObject({ code: 0, stdout: expect.stringContaining('fsck success') })
 })
 
-test('a repair that finds no lost record does not claim a loss', { timeout: 90_000 }, async () => {
+test('a repair that finds no lost record does not claim a loss', async () => {
   const { output, lost } = await afterRepair(() => {
     dropRecovery()
     for (const name of fs.readdirSync(db)) if (/^(CURRENT|MANIFEST)/.test(name)) fs.rmSync(join(db, name))
@@ -153,7 +153,7 @@ test('a repair that finds no lost record does not claim a loss', { timeout: 90_0
   expect(output).toContain('Records may have been lost.')
 })
 
-test('the earlier records of replaced and deleted objects are not served', { timeout: 90_000 }, async () => {
+test('the earlier records of replaced and deleted objects are not served', async () => {
   const { output, lost, outdated } = await afterRepair(() => change(() => false, earlier))
   expect([lost.sort(), outdated]).toEqual([names.filter((name) => versionOf(name) === 2).sort(), []])
   for (const name of lost) expect(output).toContain(`/${name}: `)
@@ -175,7 +175,7 @@ test('after damage to a table, each outdated object that is served has been name
   }
 })
 
-test.each(['db', 'block'])('the cluster starts and accepts writes after the loss of %s', { timeout: 90_000 }, async (name) => {
+test.each(['db', 'block'])('the cluster starts and accepts writes after the loss of %s', async (name) => {
   const { output, outdated } = await afterRepair(() => fs.rmSync(join(osd, name), { recursive: true }))
   expect(outdated).toEqual([])
   expect(output).toMatch(/of all objects (is|are) lost/)

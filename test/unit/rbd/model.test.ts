@@ -37,8 +37,8 @@ test('thousands of random operations on images, snapshots and clones agree with 
   for (const seed of [1, 2, 3, 4])
     for (const [name, n] of (await run(seed, 800, false)).counts) counts.set(name, (counts.get(name) ?? 0) + n)
   for (const name of ['clone', 'flatten', 'rollback', 'copyByDiffs', 'diff', 'resize']) expect(counts.get(name)).toBeGreaterThan(5)
-}, 60_000)
+})
 
 test('a crash at any write leaves what was before or what was asked for, and nothing that cannot be finished', async () => {
   for (const seed of [11, 12, 13, 14, 59]) await run(seed, 500, true)
-}, 60_000)
+})

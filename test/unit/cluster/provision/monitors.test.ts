@@ -71,7 +71,7 @@ test('changes that would cost the quorum are refused, and a directory starts wit
   expect([ids(), cluster.monHosts.length]).toEqual([['a'], 1])
 })
 
-test("a monitor that 'mon add' has entered starts at that address", { timeout: 60_000 }, async () => {
+test("a monitor that 'mon add' has entered starts at that address", async () => {
   await start(2)
   const addr = `127.0.0.1:${await unusedPort()}`
   for (const [args, code] of [

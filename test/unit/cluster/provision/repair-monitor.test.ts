@@ -56,7 +56,7 @@ beforeAll(async () => {
   }
   await cluster.stop()
   cpSync(dir, whole, { recursive: true })
-}, 120_000)
+})
 beforeEach(() => {
   remove(dir)
   cpSync(whole, dir, { recursive: true })

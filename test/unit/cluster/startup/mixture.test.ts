@@ -53,7 +53,7 @@ beforeAll(async () => {
   await run('running', 'first')
   await run('second')
   for (const state of ['third', 'fourth', 'last']) await run(state)
-}, 120_000)
+})
 
 /** Leaves out what every start writes in order to lock the directory. */
 function fingerprint(): Record<string, string> {

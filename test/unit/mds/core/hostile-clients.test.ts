@@ -273,7 +273,7 @@ test('thousands of wild messages: sessions end or are answered, others and their
   expect(harness.life?.damage).toBeUndefined()
   expect(await fs.readFile('/kept/below/file', 'utf8')).toBe('these bytes stay')
   expect(harness.failures).toEqual([])
-}, 60_000)
+})
 
 test('a client that claims what others change, and gives nothing back, does not keep a new MDS from serving them', async () => {
   const harness = await MdsHarness.create({ mds_reconnect_timeout_ms: 5000 })
@@ -352,4 +352,4 @@ test('false claims of early replies from before a failover harm no other client'
   expect((await fs.stat('/kept/file')).ino).toBe(ino)
   expect(await harness.findings()).toEqual([])
   expect([...harness.core.damages.keys()]).toEqual([])
-}, 60_000)
+})

@@ -31,7 +31,6 @@ test.each([...range(1, 1 + Number(process.env.SEPIOLA_SEEDS ?? (isLong ? 4 : 2))
     }
     expect((await migrate(source, target, { protocols })).totals.copied.object).toBe(0)
   },
-  60_000,
 )
 
 test('a snapshot whose ID the target has allocated itself is left behind, and a comparison reads the snapshots', async () => {

@@ -44,7 +44,7 @@ test('a copy comes in pieces, also while members die, and leaves nothing behind'
     expect(keptAside(cluster)).toBe(0)
     expect(await cluster.differences()).toEqual([])
   }
-}, 60_000)
+})
 
 test('steps behind a copy see its omap', async () => {
   const cluster = await cleanCluster({ seed: 5, pgNum: 4 })

@@ -51,7 +51,7 @@ test.each([
   expect(cluster.fatal).toEqual([])
 })
 
-test('a full list says so, and refills itself when its objects are gone', { timeout: 120_000 }, async () => {
+test('a full list says so, and refills itself when its objects are gone', async () => {
   const cluster = await cleanCluster(SINGLE)
   const io = cluster.client().ioctx()
   const all = (calls: Promise<unknown>[]) => cluster.world.run(Promise.all(calls), 600_000)

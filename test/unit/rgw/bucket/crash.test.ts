@@ -113,7 +113,7 @@ describe('a crash at every write', () => {
       },
       expectNoLeak,
     )
-  }, 60_000)
+  })
 })
 
 // With Ceph's guards, a PUT needs a second operation if it guesses wrongly whether the key exists.

@@ -332,7 +332,7 @@ test('a conversion that is killed at any write continues where it stopped', asyn
     isLong ? 1 : 6,
   )
   expect(writes).toBeGreaterThan(40)
-}, 60_000)
+})
 
 test('in pools that were copied to Ceph, where versions restart, the index follows every change', () =>
   simulate(async (gateways) => {

@@ -149,7 +149,7 @@ describe('a crash at every write', () => {
         expectNoLeak,
       )
       expect(writes).toBeGreaterThanOrEqual(3)
-    }, 60_000)
+    })
   }
 
   test('an upload in parts that becomes a version, and the client trying again', async () => {
@@ -178,7 +178,7 @@ describe('a crash at every write', () => {
       },
       expectNoLeak,
     )
-  }, 60_000)
+  })
 })
 
 test.each([
@@ -258,5 +258,4 @@ test.each([
     expect(await checkBucket(store, 'b', { fix: false, heads: true })).toMatchObject({ objects: [] })
     for (const one of gateways) await one.stop()
   },
-  60_000,
 )

@@ -295,4 +295,4 @@ test('an object of 160 MiB up and down in constant memory', async () => {
   } finally {
     await streaming.stop()
   }
-}, 60_000)
+})

@@ -63,7 +63,7 @@ test('every S3 operation on the bucket of a suspended user is refused', async ()
     expect.soft([status, row.name.startsWith('Head') || name === CLOSED], `${row.name}: ${name}`).toEqual([403, true])
     expect.soft(await outcomeOf(guest(row.name, input)), row.name).not.toBe(CLOSED)
   }
-}, 60_000)
+})
 
 test('every other way to the data is closed, and opens again', async () => {
   const [owner, guest] = [await swiftToken('owner'), await swiftToken('guest')]
@@ -157,7 +157,7 @@ test('replicas wait for the end of the suspension, and access logs are not writt
   await vi.waitFor(async () => expect(await statusOf(s3Of('guest'), source, 'k')).toBe('COMPLETED'), { timeout: 10_000 })
   expect(await flush()).toBeUndefined()
   expect((await s3Of('owner').listObjectsV2({ Bucket: 'of-owner', Prefix: 'logs/' })).KeyCount).toBe(1)
-}, 30_000)
+})
 
 test("the users, service accounts, sessions and roles of a standalone user's account stop with it", async () => {
   await addUser('member', { rootUid: 'owner' })

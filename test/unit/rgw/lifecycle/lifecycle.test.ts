@@ -171,7 +171,7 @@ test('a day is the work of one gateway, and lasts as long as it is told to', asy
   const markers = async () => (await first.s3.send(new ListObjectVersionsCommand({ Bucket }))).DeleteMarkers ?? []
   await expect.poll(markers, { timeout: 20_000 }).toHaveLength(2)
   await Promise.all([first.stop(), second.stop()])
-}, 30_000)
+})
 
 let fixture: Fixture
 beforeAll(async () => {

@@ -69,7 +69,7 @@ async function expectRightOrStopped(wrong: WrongAnswers, client: S3Client, every
 test('whichever request is answered wrongly, the client learns the truth or stops', async () => {
   const wrong = new WrongAnswers()
   await expectRightOrStopped(wrong, clientOver(wrong.transport(site.transport((_request, send) => send()))), 1)
-}, 120_000)
+})
 
 test('the same holds over HTTP', async () => {
   const server = createServer(async (incoming, response) => {
@@ -88,7 +88,7 @@ test('the same holds over HTTP', async () => {
     client.close()
     await proxy.close()
   }
-}, 120_000)
+})
 
 test('only a missing key is ENOENT, and wrong credentials are a class of their own', async () => {
   const failure = (client: S3Client, name: string) => client.send({ method: 'HEAD', bucket: name, key: 'none' }).catch((error) => error)
