@@ -64,13 +64,14 @@ export const kinds: Readonly<Record<string, Kind>> = {
   'a member that creates keys': { user: 'red-keys', grants: ['iam'] },
   'a member that edits policies and names': { user: 'main-editor', grants: ['iam'] },
   'iam:* in an account': { user: 'red-iam', grants: ['iam'] },
-  "iam:* in an admin's account": { user: 'main-iam', grants: ['iam'] },
+  // It can admit a web identity to the common role. That session has no account, so the users that it creates are standalone users.
+  "iam:* in an admin's account": { user: 'main-iam', grants: ['iam'], may: ['changes * of a new standalone user'] },
   "iam:* in a standalone user's account": { user: 'solo-iam', grants: ['iam'] },
   'iam:* in a tenant': { user: 'acme-iam', grants: ['iam'] },
   'consoleAdmin in an account': { user: 'red-console', grants: ['mc'] },
   "consoleAdmin in an admin's account": { user: 'main-console', grants: ['mc'] },
   // Its session acts like a further standalone user, which owns what the session creates.
-  'a member that a common role trusts': { user: 'red-visitor', grants: ['trust'], home: 'solo', may: ['* of another standalone user'] },
+  'a member that a common role trusts': { user: 'red-visitor', grants: ['trust'], home: 'solo', may: ['* standalone user'] },
   "a session of an account's role": { user: 'red-trusted', assumes: 'red-role', grants: ['iam', 'trust'] },
   'a session of a role that reads': { user: 'red-trusted', assumes: 'red-reader', may: ['outlives itself'] },
   'a session of a role with admin:*': { user: 'red-trusted', assumes: 'red-console', grants: ['mc', 'trust'], limit: 'keyless' },

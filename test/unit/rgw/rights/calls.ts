@@ -35,7 +35,7 @@ export interface Call {
 type Untargeted = Omit<Call, 'target'>
 
 /** The name of every entity that a chain creates. */
-const FRESH = 'fresh'
+export const FRESH = 'fresh'
 const { secret } = keyOf('chosen')
 const ALL = allowing('*')
 const ANYBODY = trusting({ AWS: '*' })

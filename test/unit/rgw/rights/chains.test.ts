@@ -15,9 +15,13 @@ import { type Outcome, type Plan, Search } from './search.ts'
 import { buildWorld } from './world.ts'
 
 const ALL = Number.POSITIVE_INFINITY
-/** The release run makes every chain of one or two calls. The third call is always a sample, because all of them would take hours. */
-const plan: Plan = isRelease ? { calls: [ALL, ALL, 1000], isThorough: true } : { calls: isLong ? [ALL, 100, 50] : [ALL, 20, 10] }
-const SEARCH_TIMEOUT_MS = 600_000
+/** The third calls take too long for any of the runs, which therefore make a sample of them. */
+const makesAllCalls = process.env['SEPIOLA_ALL_CHAINS'] === '1'
+const plan: Plan =
+  makesAllCalls || isRelease
+    ? { calls: [ALL, ALL, makesAllCalls ? ALL : 1000], isThorough: true }
+    : { calls: isLong ? [ALL, 100, 50] : [ALL, 20, 10] }
+const SEARCH_TIMEOUT_MS = 3_600_000
 
 beforeAll(makeCallsCheap)
 

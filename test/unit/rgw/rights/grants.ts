@@ -18,6 +18,7 @@ const amongStandaloneUsers = (): string[] => [
   ...(['main', 'solo', 'acme'] as const).flatMap((home) => [...policyRights(home), `changes the root of ${home}`]),
   ...['holds', 'changes'].map((verb) => `${verb} a member of another standalone user`),
   'changes the root of another standalone user',
+  '* of a new standalone user',
 ]
 const everyAccount = (): string[] => [
   ...['reads *', 'manages *', 'is the root of *', 'uses mc', 'sets a TempURL key', 'admits a web identity'],

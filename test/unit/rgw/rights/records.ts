@@ -1,9 +1,11 @@
 // Reads the stored identities of a snapshot, without the gateway, and tells whose they are and what each depends on.
 import { pb } from '../../../../proto/mod.ts'
+import { WEB_IDENTITY } from '../../../../src/rgw/access/accounts.ts'
 import { decodeRecord } from '../../../../src/rgw/storage/buckets/layout.ts'
 import { decodeUser, type User } from '../../../../src/rgw/storage/identities/users.ts'
 import type { StoredObject } from '../../../support/memory-state.ts'
 import type { Credential, Snapshot } from './bench.ts'
+import { FRESH } from './calls.ts'
 import { homes, owners } from './world.ts'
 
 export interface Entity {
@@ -22,7 +24,10 @@ export interface Entity {
   readonly keys?: readonly (Credential & { readonly state: string; readonly isForUrls?: true })[]
 }
 
-const homeName = (owner: string): string => homes.find((home) => owners[home] === owner) ?? 'another standalone user'
+function homeName(owner: string): string {
+  if (owner === FRESH || owner.startsWith(WEB_IDENTITY)) return 'a new standalone user'
+  return homes.find((home) => owners[home] === owner) ?? 'another standalone user'
+}
 const generated = new Set(['createdMs', 'id', 'uniqueId', 'uid', 'secretKey', 'accessKey'])
 const textOf = (record: object): string => JSON.stringify(record, (key, value) => (generated.has(key) ? undefined : value))
 

@@ -69,7 +69,7 @@ export class Search {
   readonly #random = new SimRandom(1, 'calls')
   readonly #seen = new Set<string>()
   #calls: Call[] = []
-  #isAllowed: (fact: string) => boolean = () => false
+  #isAllowed: (fact: string, by: Credential) => boolean = () => false
   #selfId: string | undefined
   /** The snapshot that the pools are equal to. */
   #current: Snapshot | undefined
@@ -129,7 +129,8 @@ export class Search {
     const isGiven = matcher([...always, 'sees a stored key', ...own, ...granted, ...(kind.may ?? [])])
     const forbidden = [...(kind.limit ? limits[kind.limit] : []), 'keeps a session after its key is removed']
     // A limit takes nothing away that the caller starts with: a key with a policy and no expiry has no end to outlive.
-    this.#isAllowed = (fact) => own.includes(fact) || (isGiven(fact) && !forbidden.includes(fact))
+    // As the manual warns, it does not bind a web identity that the caller has admitted either.
+    this.#isAllowed = (fact, by) => own.includes(fact) || (isGiven(fact) && (by.isFederated || !forbidden.includes(fact)))
     return [this.#branchOf(state, first, ability, [])]
   }
 
@@ -175,7 +176,7 @@ export class Search {
     facts.push(...abilities.flatMap((ability, index) => factsOf(state.held[index] as Credential, ability)))
     if (session && by.accessKey === DERIVED_KEY && !abilities.at(-1)?.role) facts.push(...(await this.#afterRevocation(session)))
 
-    const gains = facts.filter((fact) => !this.#isAllowed(fact))
+    const gains = facts.filter((fact) => !this.#isAllowed(fact, by))
     for (const fact of gains) if (!this.#outcome.gains.has(fact)) this.#outcome.gains.set(fact, chain.join(', then '))
     const key = JSON.stringify([changes, abilities.map(({ rights, role }) => [rights, role])])
     if (this.#seen.has(key)) return []
