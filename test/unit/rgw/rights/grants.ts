@@ -16,9 +16,9 @@ function policyRights(home: Home | undefined): string[] {
 }
 const amongStandaloneUsers = (): string[] => [
   ...(['main', 'solo', 'acme'] as const).flatMap((home) => [...policyRights(home), `changes the root of ${home}`]),
-  ...['holds', 'changes'].map((verb) => `${verb} a member of another standalone user`),
-  'changes the root of another standalone user',
-  '* of a new standalone user',
+  ...['another', 'a new'].flatMap((which) =>
+    ['holds a member', 'changes a member', 'changes the root'].map((fact) => `${fact} of ${which} standalone user`),
+  ),
 ]
 const everyAccount = (): string[] => [
   ...['reads *', 'manages *', 'is the root of *', 'uses mc', 'sets a TempURL key', 'admits a web identity'],
