@@ -1,7 +1,7 @@
 // A model of a tree that several clients change in turn while they keep files open. Every answer is compared with the model.
 import assert from 'node:assert/strict'
 import { SimRandom } from '../../src/env/sim/mod.ts'
-import { digestOf, type FileActor, type FileCalls } from './file-actors.ts'
+import { digestOf, type FileActor, type FileCalls } from './file-calls.ts'
 
 const FOLDERS = ['', '/a', '/a/b']
 const NAMES = ['x', 'y', 'z']

@@ -1,10 +1,14 @@
 """A libcephfs client that another program controls. Each line of input is a call as JSON, and each line of output its result.
-CEPH_CONF names the cluster. An error is reported by the name of its errno."""
+Calls run concurrently, so both begin with an id. CEPH_CONF names the cluster. An error is reported by the name of its errno."""
 import errno
 import hashlib
 import json
 import os
+import stat
 import sys
+import threading
+import traceback
+from concurrent.futures import ThreadPoolExecutor
 
 import cephfs
 
@@ -25,6 +29,37 @@ def attributes(path):
     return {"size": seen.st_size, "mode": seen.st_mode & 0o777, "links": seen.st_nlink}
 
 
+def digest(path, length):
+    fd = fs.open(path, os.O_RDONLY)
+    try:
+        return hashlib.sha1(fs.read(fd, 0, length)).hexdigest()
+    finally:
+        fs.close(fd)
+
+
+def entry_at(path):
+    seen = fs.stat(path, follow_symlink=False)
+    times = {name: int(getattr(seen, f"st_{name}").timestamp()) for name in ("atime", "mtime", "ctime")}
+    common = {"mode": seen.st_mode & 0o777, "uid": seen.st_uid, "gid": seen.st_gid, "xattrs": {}, **times}
+    sized = {**common, "links": seen.st_nlink, "size": seen.st_size}
+    if stat.S_ISLNK(seen.st_mode):
+        return {**sized, "type": "symlink", "content": fs.readlink(path, 4096)[: seen.st_size].decode()}
+    for name in fs.listxattr(path)[1].decode().split("\0"):
+        if name.startswith("user."):
+            common["xattrs"][name] = fs.getxattr(path, name).decode()
+    if stat.S_ISDIR(seen.st_mode):
+        return {**common, "type": "directory"}
+    return {**sized, "type": "file", "content": digest(path, seen.st_size + 4096)}
+
+
+def describe(top, path=""):
+    tree = {path: entry_at(top + path)}
+    if tree[path]["type"] == "directory":
+        for name in names(top + path):
+            tree.update(describe(top, f"{path}/{name}"))
+    return tree
+
+
 CALLS = {
     "configure": fs.conf_set,
     "open": lambda path, writes: fs.open(path, os.O_RDWR | os.O_CREAT if writes else os.O_RDONLY, 0o644),
@@ -43,13 +78,28 @@ CALLS = {
     "chmod": fs.chmod,
     "setxattr": lambda path, name, value: fs.setxattr(path, name, value.encode(), 0),
     "getxattr": lambda path, name: fs.getxattr(path, name).decode(),
+    "removexattr": fs.removexattr,
+    "symlink": fs.symlink,
+    "chown": fs.chown,
+    "utimes": lambda path, atime, mtime: fs.utime(path, (atime, mtime)),
+    "describe": describe,
 }
+output = threading.Lock()
 
-for line in sys.stdin:
-    name, *args = json.loads(line)
+
+def perform(number, name, *args):
     try:
         answer = {"value": CALLS[name](*args)}
     except cephfs.OSError as error:
         answer = {"code": errno.errorcode[error.errno]}
-    print(json.dumps(answer), flush=True)
+    except Exception:
+        traceback.print_exc()
+        os._exit(1)
+    with output:
+        print(json.dumps({"id": number, **answer}), flush=True)
+
+
+with ThreadPoolExecutor(64) as threads:
+    for line in sys.stdin:
+        threads.submit(perform, *json.loads(line))
 fs.shutdown()

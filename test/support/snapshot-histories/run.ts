@@ -1,0 +1,109 @@
+// Runs histories in concurrent batches on one file system, and shrinks those that fail.
+// SEPIOLA_TEST_SEED replays one history, SEPIOLA_TEST_HISTORIES sets their number, and SEPIOLA_TEST_SHRINK the number of failures to shrink.
+import type { FileActor } from '../file-calls.ts'
+import { generateHistory } from './generate.ts'
+import { type Step, TreeModel } from './model.ts'
+import { Playback } from './playback.ts'
+
+/** A file system with its clients. */
+export interface Site {
+  readonly actors: readonly FileActor[]
+  /** Mounts a client that has cached nothing. */
+  mount(): Promise<FileActor>
+  /** Kills the active MDS, and lets another take over. */
+  failOver(): Promise<void>
+}
+/** When the MDS fails: before the last third of the steps, or between the steps and the checks. */
+type Failover = 'never' | 'during' | 'after'
+interface Failure {
+  readonly steps: readonly Step[]
+  readonly error: string
+}
+
+const BATCH = 20
+const FAILOVERS: readonly Failover[] = ['after', 'during', 'never', 'never', 'never']
+/** A client that waits for a lost message waits forever, so each stage of a batch has a limit. */
+const STAGE_MS_MAX = 120_000
+const { SEPIOLA_TEST_SEED, SEPIOLA_TEST_HISTORIES, SEPIOLA_TEST_SHRINK = '1' } = process.env
+let directories = 0
+
+/** Returns the seeds that the environment selects, or else the first `count`. */
+export function seedsToRun(count: number): number[] {
+  const length = Number(SEPIOLA_TEST_HISTORIES ?? (SEPIOLA_TEST_SEED ? 1 : count))
+  return Array.from({ length }, (_, index) => Number(SEPIOLA_TEST_SEED ?? 0) + index)
+}
+
+function limited(work: Promise<void>): Promise<void> {
+  const { promise, reject } = Promise.withResolvers<void>()
+  const timer = setTimeout(() => reject(new Error('a call received no answer')), STAGE_MS_MAX)
+  return Promise.race([work, promise]).finally(() => clearTimeout(timer))
+}
+
+/** Returns the first error of each history. */
+async function runBatch(site: Site, histories: readonly (readonly Step[])[], failover: Failover): Promise<(string | undefined)[]> {
+  const playbacks = histories.map(() => new Playback(`/history-${directories++}`, site.actors))
+  const errors: (string | undefined)[] = histories.map(() => undefined)
+  const stage = (act: (playback: Playback, steps: readonly Step[]) => Promise<void>, { evenIfFailed = false } = {}) =>
+    Promise.all(
+      playbacks.map(async (playback, index) => {
+        if (errors[index] !== undefined && !evenIfFailed) return
+        await limited(act(playback, histories[index]!)).catch((error: Error) => {
+          errors[index] ??= error.message
+        })
+      }),
+    )
+  const cut = (steps: readonly Step[]): number => Math.ceil((steps.length * 2) / 3)
+  await stage((playback, steps) => playback.begin().then(() => playback.play(steps.slice(0, cut(steps)))))
+  if (failover === 'during') await site.failOver()
+  await stage((playback, steps) => playback.play(steps.slice(cut(steps))))
+  if (failover === 'after') await site.failOver()
+  await stage((playback) => playback.checkByActors())
+  await stage((playback) => playback.closeFiles(), { evenIfFailed: true })
+  await using fresh = await site.mount()
+  await stage((playback) => playback.checkBy(fresh))
+  await stage((playback) => playback.removeSnapshots(), { evenIfFailed: true })
+  return errors
+}
+
+function applicable(steps: readonly Step[]): Step[] {
+  const model = new TreeModel()
+  return steps.filter((step) => model.apply(step))
+}
+
+/** Removes ever shorter runs of steps while the history still fails. */
+async function shrink(site: Site, failure: Failure, failover: Failover): Promise<Failure> {
+  let smallest = failure
+  for (let width = 16; width >= 1; ) {
+    const { steps } = smallest
+    const starts = Array.from({ length: Math.ceil(steps.length / width) }, (_, index) => index * width)
+    const candidates = starts.map((start) => applicable(steps.toSpliced(start, width))).sort((a, b) => a.length - b.length)
+    const errors = await runBatch(site, candidates, failover)
+    const index = errors.findIndex((error) => error !== undefined)
+    if (index >= 0) smallest = { steps: candidates[index]!, error: errors[index]! }
+    else width >>= 1
+  }
+  return smallest
+}
+
+async function explain(site: Site, failure: Failure, failover: Failover): Promise<string> {
+  const needed = (await runBatch(site, [failure.steps], 'never'))[0] === undefined ? failover : 'never'
+  const { steps, error } = await shrink(site, failure, needed)
+  const lines = steps.map(
+    ({ actor, action }) => `  ${site.actors[actor]!.name}: ${action.map((word) => (word === '' ? '/' : word)).join(' ')}`,
+  )
+  return [`shrunk to these steps (failover: ${needed}):`, ...lines, `  ${error}`].join('\n')
+}
+
+/** Returns a report for each history that fails. The seed also decides whether the MDS fails. */
+export async function runHistories(site: Site, seeds: readonly number[]): Promise<string[]> {
+  const reports: string[] = []
+  for (const [number, batch] of Map.groupBy(seeds, (seed) => Math.floor(seed / BATCH))) {
+    const [histories, failover] = [batch.map(generateHistory), FAILOVERS[number % FAILOVERS.length]!]
+    for (const [index, error] of (await runBatch(site, histories, failover)).entries()) {
+      if (error === undefined) continue
+      const shrunk = reports.length < Number(SEPIOLA_TEST_SHRINK) && (await explain(site, { steps: histories[index]!, error }, failover))
+      reports.push(`SEPIOLA_TEST_SEED=${batch[index]}: ${error}${shrunk ? `\n${shrunk}` : ''}`)
+    }
+  }
+  return reports
+}
