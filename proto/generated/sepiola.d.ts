@@ -3726,6 +3726,7 @@ export namespace sepiola {
     inode?: MdsInode.$Properties | null
     removing: boolean
     metadata: { [k: string]: string }
+    coversLinksSince: number
     constructor(properties?: MdsSnapRecord.$Properties)
     static encode(message: MdsSnapRecord.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -3740,6 +3741,7 @@ export namespace sepiola {
       inode?: MdsInode.$Properties | null
       removing?: boolean | null
       metadata?: { [k: string]: string } | null
+      coversLinksSince?: number | null
     }
   }
   class StoreEntry {

@@ -8080,6 +8080,7 @@ class MdsSnapRecord {
     this.inode = null
     this.removing = false
     this.metadata = w.NO_ENTRIES
+    this.coversLinksSince = 0
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeMdsSnapRecord, m) }
@@ -8101,6 +8102,8 @@ function writeMdsSnapRecord(m, b, p) {
   if (v != null && v !== false) { b[p++] = 48; p = w.writeU32(b, p, v ? 1 : 0) }
   v = m.metadata
   if (v != null) for (const k of Object.keys(v)) { b[p++] = 58; s = p++; b[p++] = 10; p = w.writeText(b, p, k); b[p++] = 18; p = w.writeText(b, p, v[k]); p = w.writeLength(b, s, p) }
+  v = m.coversLinksSince
+  if (v != null && v !== 0) { b[p++] = 64; p = w.writeU64(b, p, v) }
   return p
 }
 function readMdsSnapRecord(b, p, to) {
@@ -8121,6 +8124,7 @@ function readMdsSnapRecord(b, p, to) {
       w.countItem(); if (m.metadata === w.NO_ENTRIES) m.metadata = {}
       if (k !== '__proto__') m.metadata[k] = v
       continue }
+      case 64: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.coversLinksSince = v; continue
     }
     p = w.skip(b, p, to, t)
   }

@@ -6,6 +6,7 @@ import { assert, UNNAMED_FORMAT } from '../../base/mod.ts'
 import { Fragments } from './background/fragments.ts'
 import { Purge } from './background/purge.ts'
 import { Scrub } from './background/scrub.ts'
+import { SnapTrim } from './background/snap-trim.ts'
 import { Snaps } from './background/snaps.ts'
 import { CapMessages } from './clients/cap-messages.ts'
 import { Caps } from './clients/caps.ts'
@@ -69,6 +70,7 @@ export class MdsCore {
   readonly purge: Purge
   readonly fragments: Fragments
   readonly snaps: Snaps
+  readonly snapTrim = new SnapTrim(this)
   readonly startup: Startup
   readonly replay: ClientReplay
   readonly vouchers = new Vouchers(this)
@@ -105,6 +107,7 @@ export class MdsCore {
     this.cache = new Cache({
       damaged,
       isAwaited: (inode) => this.tasks.isAwaited(inode),
+      loaded: (inode) => this.snaps.loaded(inode),
       get durable() {
         return core.durable
       },
@@ -237,7 +240,7 @@ export class MdsCore {
     this.quotas.tick()
     this.purge.tick()
     this.fragments.tick()
-    this.snaps.tick()
+    this.snapTrim.tick()
     this.writeBack.tick()
   }
 

@@ -1,8 +1,9 @@
 // Snapshot realms for Ceph's clients, which take the snapshot context of a write and the nearest quota from an inode's realm. Realms are
-// computed and never stored: they are the root, and the inodes at which snapshots or a quota begin.
+// computed and never stored: they are the root, the inodes at which snapshots or a quota begin, and written files with several names.
 import { ROOT_INO } from '../../../../proto/mod.ts'
 import type { Cap as HeldCap, Inode } from '../metadata/inode.ts'
 import type { CephSplit, Realm } from '../runtime/ceph-messages.ts'
+import { hasWriter, WRITE } from './cap-rules.ts'
 import type { OutgoingMessages } from './outgoing.ts'
 import type { Session } from './session.ts'
 
@@ -13,11 +14,11 @@ export interface RealmsHost {
   readonly root: Inode
   readonly outgoing: Pick<OutgoingMessages, 'send'>
   readonly sessions: { readonly all: Iterable<Session> }
-  readonly snaps: { readonly last: number; readonly changedAt: number; covering(inode: Inode): Set<number> }
+  readonly snaps: { readonly count: number; readonly last: number; readonly changedAt: number; covering(inode: Inode): Set<number> }
 }
 
 /** A directory whose last snapshot was removed stays a realm, because the realm has the times of its `.snap`. */
-const isRealm = ({ data }: Inode): boolean =>
+const beginsRealm = ({ data }: Inode): boolean =>
   data.ino === ROOT_INO || data.snaps.length + data.pastSnaps.length + data.snapsVersion + data.quotaMaxBytes + data.quotaMaxFiles > 0
 
 export class Realms {
@@ -28,8 +29,12 @@ export class Realms {
   }
   /** Returns the inode at which an inode's realm begins. Unlinked inodes belong to the root's realm. */
   of(inode: Inode | undefined): Inode {
-    for (let at = inode; at; at = at.parent) if (isRealm(at)) return at
+    for (let at = inode; at; at = at.parent) if (beginsRealm(at) || this.#needsOwnRealm(at)) return at
     return this.#core.root
+  }
+  /** Other snapshots cover a file with several names than its directory. Only writers need them, and a listing has caps for one realm. */
+  #needsOwnRealm(inode: Inode): boolean {
+    return inode.hasSeveralNames && this.#core.snaps.count > 0 && ((inode.wanted & WRITE) !== 0 || hasWriter(inode))
   }
   /** Returns a realm followed by its ancestors. */
   chain(first: Inode): Realm[] {

@@ -6,6 +6,7 @@ import { type InodeData, type Layout, S_IFDIR, S_IFLNK, S_IFMT } from '../format
 import type { Cap, Inode } from '../metadata/inode.ts'
 import type { InodeView } from '../runtime/ceph-messages.ts'
 import type { SnapSet } from '../runtime/effects.ts'
+import { WRITE } from './cap-rules.ts'
 
 export function inodeStat(
   core: { readonly snaps: { contextOf(inode: Inode): SnapSet } },
@@ -15,8 +16,9 @@ export function inodeStat(
   const { data } = inode
   const stat = dataStat(data, 0)
   stat.quotaIno = quotaIno(inode)
-  if (inode.isFile) {
-    stat.maxSize = data.maxSize
+  if (inode.isFile) stat.maxSize = data.maxSize
+  // Only a writer needs the context, which for a file with several names can list every snapshot of the file system.
+  if (inode.isFile && cap && cap.issued & WRITE) {
     const { seq, snaps } = core.snaps.contextOf(inode)
     stat.snapContext = { seq, snaps: [...snaps] }
   }

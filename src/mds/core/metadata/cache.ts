@@ -31,6 +31,8 @@ const DEPTH_MAX = 4000
 export interface CacheHost {
   damaged(corrupt: CorruptRecord): void
   isAwaited(inode: Inode): boolean
+  /** Called for each inode that has been read. */
+  loaded(inode: Inode): void
   /** The newest durable journal event. */
   readonly durable: number
 }
@@ -272,7 +274,9 @@ export class Cache {
           `inode ${there.ino.toString(16)} is already in use as ${at ? `${at.frag.oid} ${JSON.stringify(at.name)}` : 'a system directory'}`,
         )
       }
-      this.attach(dentry, new Inode(record.inode))
+      const inode = new Inode(record.inode)
+      this.attach(dentry, inode)
+      this.#host.loaded(inode)
     }
     frag.dentries.set(name, dentry)
   }

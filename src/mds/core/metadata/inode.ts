@@ -183,6 +183,9 @@ export class Inode implements ChangeStamp {
   get isSymlink(): boolean {
     return (this.data.mode & S_IFMT) === S_IFLNK
   }
+  get hasSeveralNames(): boolean {
+    return !this.isDir && this.data.nlink > 1
+  }
   /** The directory that contains the primary dentry. */
   get parent(): Inode | undefined {
     return this.dentry?.frag.dir

@@ -16,7 +16,7 @@ export interface TxnHost {
   /** The directories whose statistics are not yet propagated to their parents. */
   readonly rstats: { readonly unpropagated: Set<Inode> }
   /** Preserves the version of an inode or dentry that snapshots need, before it changes. */
-  readonly snaps: { preserve(txn: Txn, inode: Inode): void; preserveRemote(txn: Txn, dentry: Dentry): void; newestOver(dir: Inode): number }
+  readonly snaps: { preserve(txn: Txn, inode: Inode): void; preserveRemote(txn: Txn, dentry: Dentry): void; readonly last: number }
 }
 
 export class Txn {
@@ -86,7 +86,7 @@ export class Txn {
     assert(isNull(dentry), 'the name is free')
     const { frag } = dentry
     // No earlier snapshot contains the inode under this name.
-    inode.data.first = Math.max(inode.data.first, this.#host.snaps.newestOver(frag.dir) + 1)
+    inode.data.first = this.#host.snaps.last + 1
     dentry.first = inode.data.first
     this.#host.cache.attach(dentry, inode)
     this.#added(dentry, inode.data.mode)
@@ -99,7 +99,7 @@ export class Txn {
     assert(isNull(dentry), 'the name is free')
     dentry.remoteIno = ino
     dentry.remoteType = mode & S_IFMT
-    dentry.first = this.#host.snaps.newestOver(dentry.frag.dir) + 1
+    dentry.first = this.#host.snaps.last + 1
     this.#added(dentry, mode)
     const { frag, name } = dentry
     this.put(frag.oid, headKey(name), sealDentry({ kind: 'remote', first: dentry.first, ino, type: dentry.remoteType }))
@@ -149,7 +149,7 @@ export class Txn {
   promote(dentry: Dentry, inode: Inode): void {
     assert(dentry.remoteIno === inode.ino, 'the dentry refers to this inode')
     this.#host.snaps.preserveRemote(this, dentry)
-    inode.data.first = Math.max(inode.data.first, this.#host.snaps.newestOver(dentry.frag.dir) + 1)
+    inode.data.first = this.#host.snaps.last + 1
     dentry.first = inode.data.first
     dentry.remoteIno = 0
     dentry.remoteType = 0

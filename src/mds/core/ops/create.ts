@@ -85,8 +85,8 @@ function newInode(request: Request, txn: Txn, dir: Inode, mode: number, layout: 
     hasCephHash: isDir && core.format >= 3,
     rstat,
     accounted: rstat,
-    first: core.snaps.firstFor(dir),
-    born: core.snaps.firstFor(dir),
+    first: core.snaps.last + 1,
+    born: core.snaps.last + 1,
   }
   if (msg.uid !== 0 && (bits & S_ISGID) !== 0 && !isDir && !request.inGroup(data.gid)) data.mode &= ~S_ISGID
   const inode = new Inode(data)

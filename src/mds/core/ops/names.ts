@@ -29,7 +29,6 @@ const putLinks = (txn: Txn, inode: Inode): void => {
   txn.put(TABLES.links, key, links && links.length > 1 ? seal(pb.MdsLinks, { links: [...links] }) : undefined)
 }
 
-const hasSeveralNames = (inode: Inode): boolean => !inode.isDir && inode.data.nlink > 1
 const isOpen = (inode: Inode): boolean => inode.data.maxSize > 0 || inode.wanted !== 0
 
 /** Records a moved inode in the open file table, because clients that hold it would reclaim it by its old name. */
@@ -58,7 +57,7 @@ function dropName(request: Request, step: Step): (txn: Txn) => void {
     const heir = isPrimary && first ? core.cache.lookup(core.cache.byIno(first.dir), first.name) : undefined
     return (txn) => {
       txn.touch(inode)
-      if (isPrimary) core.snaps.leavesRealm(txn, inode)
+      core.snaps.leavesRealm(txn, inode)
       inode.data.nlink--
       txn.unlink(dentry)
       if (heir) {
@@ -73,6 +72,7 @@ function dropName(request: Request, step: Step): (txn: Txn) => void {
   if (inode.isDir && !hasCephHolder(inode)) {
     return (txn) => {
       const keep = core.snaps.newestOf(inode)
+      core.snaps.leavesRealm(txn, inode)
       txn.unlink(dentry)
       inode.data.nlink = 0
       core.purge.directory(txn, inode, keep)
@@ -262,7 +262,7 @@ export function rename(request: Request): void {
  * as absent, so it must stop trusting its entries of these directories. @throws LoadNeeded.
  */
 function directoriesOfLinks({ core }: Request, inode: Inode): Inode[] {
-  return hasSeveralNames(inode) ? core.cache.links(inode).flatMap(({ dir }) => core.cache.peek(dir) ?? []) : []
+  return inode.hasSeveralNames ? core.cache.links(inode).flatMap(({ dir }) => core.cache.peek(dir) ?? []) : []
 }
 function prepareCephReply(request: Request, from: Inode, to: { parent: Inode; inode: Inode | undefined }): void {
   const { core, session } = request
@@ -291,7 +291,7 @@ function prepareMove(request: Request, step: Step): (txn: Txn) => (to: Dentry) =
   const inode = step.inode as Inode
   const dir = dentry.frag.dir
   const isPrimary = dentry.inode === inode
-  const links = hasSeveralNames(inode) ? core.cache.links(inode) : undefined
+  const links = inode.hasSeveralNames ? core.cache.links(inode) : undefined
   if (inode.isDir) loadHeader(request, inode)
   if (inode.isDir) core.fragments.waitUnlessStable(inode)
   return (txn) => {

@@ -36,18 +36,7 @@ export interface RequestHost extends PartHost {
   readonly rstats: Pick<RecursiveStats, 'propagate'>
   readonly snaps: Pick<
     Snaps,
-    | 'add'
-    | 'contextOf'
-    | 'covering'
-    | 'directoryAt'
-    | 'firstFor'
-    | 'last'
-    | 'leavesRealm'
-    | 'newestOf'
-    | 'record'
-    | 'remove'
-    | 'rename'
-    | 'versionsFrom'
+    'add' | 'contextOf' | 'covering' | 'directoryAt' | 'last' | 'leavesRealm' | 'newestOf' | 'record' | 'remove' | 'rename'
   >
 
   // new inodes

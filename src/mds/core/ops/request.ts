@@ -62,6 +62,8 @@ export class Request implements Task, PendingRequest {
   settled = false
   /** Pages that this request has read. */
   readonly stash = new Map<string, OmapRead>()
+  /** The inodes that this request has found by number for a snapshot, as they were then. Undefined for an inode that is gone. */
+  readonly found = new Map<number, InodeData | undefined>()
   /** The progress of a multi-stage operation, kept across runs. */
   stage = 0
   /** The id allocated for a new snapshot. */

@@ -2,6 +2,7 @@
 import { MdsOp } from '../../../../proto/mod.ts'
 import { isNameLonger, MdsMay } from '../../../base/mod.ts'
 import type { SnapRecord } from '../background/snaps.ts'
+import { isAllowed } from '../clients/access.ts'
 import { type InodeData, S_IFDIR, S_IFLNK, S_IFMT } from '../format/records.ts'
 import { MdsError } from '../metadata/errors.ts'
 import type { Inode } from '../metadata/inode.ts'
@@ -9,7 +10,7 @@ import type { Reply } from './ceph-reply.ts'
 import { fittingCount } from './listing-pages.ts'
 import { NAME_BYTES_MAX, R_OK, type Request, splitPath, X_OK } from './request.ts'
 import { listSnapshot } from './snap-listing.ts'
-import { lookupAt, versionAt } from './snap-view.ts'
+import { directoryVersion, lookupAt, versionAt } from './snap-view.ts'
 
 const SNAP_DIR = '.snap'
 
@@ -54,14 +55,26 @@ export function snapRequest(request: Request): boolean {
   }
   const record = core.snaps.record(msg.snapid)
   if (!record) throw new MdsError('ESTALE')
-  if (!request.session.access.isFree(MdsMay.read)) request.may(core.cache.byIno(msg.ino), MdsMay.read)
   const current = core.snaps.directoryAt(msg.ino)
   const inode = core.cache.peek(msg.ino)
   if (inode) core.checkNotInternal(inode)
-  const version = inode && request.isCeph ? versionAt(request, inode, record) : current
+  mayRead(request, inode, current, record)
+  const version = inode && (request.isCeph || !inode.isDir) ? versionAt(request, inode, record) : directoryVersion(request, current, record)
   if (!version) throw new MdsError('ESTALE')
   answer(request, msg.snapid, version, true, names)
   return true
+}
+
+/**
+ * Checks the client's key for an inode that a request names by number. A directory that has been moved or removed remains readable for the
+ * keys that may read the snapshot's directory. @throws LoadNeeded, WaitNeeded; MdsError EACCES, ESTALE.
+ */
+function mayRead(request: Request, inode: Inode | undefined, data: InodeData, { ino, snapid }: SnapRecord): void {
+  const { core, session, msg } = request
+  if (session.access.isFree(MdsMay.read) || (inode && isAllowed(session, inode, MdsMay.read, msg))) return
+  const isCovered = inode ? inode.isDir && core.snaps.covering(inode).has(snapid) : data.pastSnaps.includes(snapid)
+  if (!isCovered) throw new MdsError(inode ? 'EACCES' : 'ESTALE')
+  request.may(core.cache.byIno(ino), MdsMay.read)
 }
 
 function walkAt(request: Request, data: InodeData, names: readonly string[], snapid: number): SnapshotWalk {

@@ -29,13 +29,19 @@ function checkSnapshotName(request: Request, name: string): void {
   if (request.isCeph && isNameLonger(name, CEPH_NAME_BYTES_MAX)) throw new MdsError('EINVAL')
 }
 
+/** Returns whether an inode may have a name in a subtree. A name that is not cached could be anywhere. */
+function mayBeBelow({ core }: Request, inode: Inode, dir: Inode): boolean {
+  if (!inode.hasSeveralNames) return dir.contains(inode)
+  const parents = inode.links?.map((link) => core.cache.peek(link.dir))
+  return parents?.some((parent) => !parent || dir.contains(parent)) ?? true
+}
 /** Returns the inodes in a subtree on which a client holds caps for changes, or held them until it disappeared. */
 function writtenBelow(request: Request, dir: Inode): Inode[] {
-  const found = new Set([...request.core.sizes.recovering].filter((inode) => dir.contains(inode)))
+  const written = new Set(request.core.sizes.recovering)
   for (const session of request.core.sessions.all) {
-    for (const { issued, inode } of session.caps.values()) if (issued & CHANGING && dir.contains(inode)) found.add(inode)
+    for (const { issued, inode } of session.caps.values()) if (issued & CHANGING) written.add(inode)
   }
-  return [...found]
+  return [...written].filter((inode) => mayBeBelow(request, inode, dir))
 }
 
 export function mkSnap(request: Request): void {
