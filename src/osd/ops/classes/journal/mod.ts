@@ -15,8 +15,9 @@ async function checkSoftMax(object: ClassObject, softMax: number): Promise<void>
 }
 
 async function advance(object: ClassObject, field: Field<number>, set: number): Promise<void> {
-  if (set < (await field.get(object))) fail('ESTALE')
-  await field.set(object, set)
+  const current = await field.get(object)
+  if (set < current) fail('ESTALE')
+  if (set > current) await field.set(object, set)
 }
 
 export const journalClass: ObjectClass = {

@@ -1,5 +1,6 @@
 // The readers of a journal and their commit positions.
-import { bytes, list, str, struct, u8 } from '../../../../ceph/encoding/mod.ts'
+import { compareBytes } from '../../../../base/mod.ts'
+import { bytes, encode, list, str, struct, u8 } from '../../../../ceph/encoding/mod.ts'
 import { fail } from '../../result.ts'
 import { reads, writes } from '../encodings.ts'
 import { listRange } from '../fields.ts'
@@ -35,12 +36,15 @@ export const readerMethods: ObjectClass = {
   client_unregister: writes(str, async (object, id) => {
     if (!(await journal.readers.at(id).has(object))) fail('ENOENT')
     await journal.readers.at(id).remove(object)
-    await dropPassedTags(object)
+    await dropPassedTags(object, id)
   }),
 
   client_update_data: writes(idAndData, update),
   client_update_state: writes(struct({ id: str, state: u8 }), update),
-  client_commit: writes(struct({ id: str, committed: commitPosition }), async (object, change) =>
-    change.committed.objects.length > (await journal.splayWidth.get(object)) ? fail('EINVAL') : update(object, change),
-  ),
+  client_commit: writes(struct({ id: str, committed: commitPosition }), async (object, { id, committed }) => {
+    if (committed.objects.length > (await journal.splayWidth.get(object))) fail('EINVAL')
+    const reader = await journal.readers.at(id).get(object)
+    if (compareBytes(encode(commitPosition, reader.committed), encode(commitPosition, committed)) === 0) return
+    await journal.readers.at(id).set(object, { ...reader, committed })
+  }),
 }

@@ -14,13 +14,15 @@ function passedBy(readers: readonly JournalReader[], tags: readonly JournalTag[]
   const oldest = readers
     .flatMap(({ committed }) => committed.objects)
     .reduce((min, { tag }) => Math.min(min, tag), Number.POSITIVE_INFINITY)
-  const reached = tags.filter(({ id }) => id <= oldest)
+  // If that tag has been dropped, the next one takes its place.
+  const reached = tags.slice(0, tags.findIndex(({ id }) => id >= oldest) + 1 || tags.length)
   const holding = new Map(reached.map((tag) => [tag.tagClass, tag]))
   return new Set(reached.filter((tag) => holding.get(tag.tagClass) !== tag))
 }
 
-export async function dropPassedTags(object: ClassObject): Promise<void> {
-  const passed = passedBy(await connectedReaders(object), await journal.tags.values(object))
+export async function dropPassedTags(object: ClassObject, leavingReader?: string): Promise<void> {
+  const readers = (await connectedReaders(object)).filter(({ id }) => id !== leavingReader)
+  const passed = passedBy(readers, await journal.tags.values(object))
   for (const { id } of passed) await journal.tags.at(hex16(id)).remove(object)
 }
 

@@ -18,7 +18,7 @@ import { reads, writes } from '../encodings.ts'
 import { hex16, Table } from '../fields.ts'
 import type { ClassObject, ObjectClass } from '../types.ts'
 import { switchOpFeature } from './features.ts'
-import { snapAt, storeSnap } from './keys.ts'
+import { snapAt, snapsExcept, storeSnap } from './keys.ts'
 
 type Parent = Value<typeof childrenParent>
 type Child = Value<typeof childSpec>
@@ -42,11 +42,10 @@ const attached = new Table('snap_children_', list(childSpec))
 const compareChildren = (a: Child, b: Child): number =>
   a.poolId - b.poolId || compareUtf8(a.namespace, b.namespace) || compareUtf8(a.imageId, b.imageId)
 
-async function storeAttached(object: ClassObject, snap: ImageSnap, children: readonly Child[]): Promise<void> {
+async function storeAttached(object: ClassObject, snap: ImageSnap, children: readonly Child[], childCount: number): Promise<void> {
   const field = attached.at(hex16(snap.id))
   await (children.length > 0 ? field.set(object, children.toSorted(compareChildren)) : field.remove(object))
-  await storeSnap(object, { ...snap, childCount: children.length })
-  await switchOpFeature(object, 'clone-parent', (await attached.names(object, { after: '', max: 1 })).length > 0)
+  await storeSnap(object, { ...snap, childCount })
 }
 
 export const childrenMethods: ObjectClass = {
@@ -67,20 +66,28 @@ export const childrenMethods: ObjectClass = {
     await storeIds(object, parent, ids)
   }),
 
-  children_list: reads(s64, list(childSpec), (object, snapId) => attached.at(hex16(snapId)).get(object)),
+  children_list: reads(s64, list(childSpec), async (object, snapId) => {
+    await snapAt(snapId).get(object)
+    return attached.at(hex16(snapId)).get(object)
+  }),
 
   child_attach: writes(snapAndChild, async (object, { snapId, child }) => {
     const snap = await snapAt(snapId).get(object)
     if (snap.namespace.kind === SnapKind.trash) fail('ENOENT')
     const others = await attached.at(hex16(snapId)).orDefault(object)
     if (others.some((other) => compareChildren(other, child) === 0)) fail('EEXIST')
-    await storeAttached(object, snap, [...others, child])
+    await storeAttached(object, snap, [...others, child], snap.childCount + 1)
+    await switchOpFeature(object, 'clone-parent', true)
   }),
 
   child_detach: writes(snapAndChild, async (object, { snapId, child }) => {
-    const all = await attached.at(hex16(snapId)).get(object)
+    const snap = await snapAt(snapId).get(object)
+    const all = await attached.at(hex16(snapId)).orDefault(object)
+    if (snap.childCount !== all.length) fail('EINVAL')
     const others = all.filter((other) => compareChildren(other, child) !== 0)
     if (others.length === all.length) fail('ENOENT')
-    await storeAttached(object, await snapAt(snapId).get(object), others)
+    await storeAttached(object, snap, others, others.length)
+    if (others.length > 0 || (await snapsExcept(object, snapId)).some(({ childCount }) => childCount > 0)) return
+    await switchOpFeature(object, 'clone-parent', false)
   }),
 }

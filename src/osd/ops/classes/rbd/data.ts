@@ -47,7 +47,7 @@ export const dataMethods: ObjectClass = {
     const data = await object.read(0, object.size)
     const runs = filledRuns(data, blockBytes)
     if (runs.length === 0 && removeEmpty) return object.remove()
-    if (runs[0]?.from === 0 && runs[0].to === data.length) return
+    if (data.length === 0 || (runs[0]?.from === 0 && runs[0].to === data.length)) return
     await object.truncate(0)
     for (const { from, to } of runs) await object.write(data.subarray(from, to), from)
   }),

@@ -14,18 +14,27 @@ const entry = struct({ name: str, id: str })
 /** The number of entries listed when a native client requests 0. */
 const LISTED = 1000
 
-/** Fails with EEXIST if the name is in use, and with EBADF if the id is. */
-async function add(object: ClassObject, { name, id }: Value<typeof entry>): Promise<void> {
+type Entry = Value<typeof entry>
+
+async function checkNew(object: ClassObject, { name, id }: Entry): Promise<void> {
   if (name === '') fail('EINVAL')
   checkId(object, id)
   if (await idsByName.at(name).has(object)) fail('EEXIST')
-  if (await namesById.at(id).has(object)) fail('EBADF')
+}
+async function store(object: ClassObject, { name, id }: Entry): Promise<void> {
   await idsByName.at(name).set(object, id)
   await namesById.at(id).set(object, name)
 }
 
+/** Fails with EEXIST if the name is in use, and with EBADF if the id is. */
+async function add(object: ClassObject, added: Entry): Promise<void> {
+  await checkNew(object, added)
+  if (await namesById.at(added.id).has(object)) fail('EBADF')
+  await store(object, added)
+}
+
 /** Fails with ESTALE if the name and the id do not match. */
-async function remove(object: ClassObject, { name, id }: Value<typeof entry>): Promise<void> {
+async function remove(object: ClassObject, { name, id }: Entry): Promise<void> {
   const knownId = await idsByName.at(name).get(object)
   const knownName = await namesById.at(id).find(object)
   if (knownName === undefined && object.caller.speaksCeph) fail('ENOENT')
@@ -37,7 +46,8 @@ async function remove(object: ClassObject, { name, id }: Value<typeof entry>): P
 const rename = writes(struct({ from: str, to: str, id: str }), async (object, { from, to, id }) => {
   await remove(object, { name: from, id })
   if (to === from) fail('EEXIST')
-  await add(object, { name: to, id })
+  await checkNew(object, { name: to, id })
+  await store(object, { name: to, id })
 })
 
 const listEntries = reads(listRange, map(str, str), (object, { after, max }) =>

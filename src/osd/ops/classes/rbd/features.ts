@@ -3,8 +3,10 @@ import {
   bits64,
   bool,
   converted,
+  encode,
   ImageFeature,
   OpFeature,
+  pair,
   SNAP_HEAD,
   s64,
   struct,
@@ -13,7 +15,7 @@ import {
   withDefault,
 } from '../../../../ceph/encoding/mod.ts'
 import { fail } from '../../result.ts'
-import { nothing, reads, writes } from '../encodings.ts'
+import { cephInput, nothing, reads, writes } from '../encodings.ts'
 import { Field } from '../fields.ts'
 import type { ClassObject, ObjectClass } from '../types.ts'
 import { header, snapAt, storeSnap } from './keys.ts'
@@ -27,10 +29,11 @@ const MAY_ENABLE = bitsOf('exclusive-lock', 'object-map', 'fast-diff', 'journali
 const MAY_DISABLE = MAY_ENABLE | ImageFeature['deep-flatten']
 
 const opFeatures = new Field('op_features', u64)
+const featureQuery = struct({ snapId: s64, readOnly: trailing(bool) })
 
-/** All features are in the low 32 bits, but a client's mask may have all 64 bits set. */
-const lowBits = converted(bits64, (bits) => Number(bits & 0x7fff_ffffn), BigInt)
-const masked = (old: number, bits: number, mask: number): number => (old & ~mask) | (bits & mask)
+/** A client's mask may have all 64 bits set. Features and flags are stored as numbers, which have 53. */
+const safeBits = converted(bits64, (bits) => Number(BigInt.asUintN(53, bits)), BigInt)
+const masked = (old: number, bits: number, mask: number): number => Number((BigInt(old) & ~BigInt(mask)) | (BigInt(bits) & BigInt(mask)))
 
 export const hasFeature = async (object: ClassObject, name: keyof typeof ImageFeature): Promise<boolean> =>
   ((await header.features.orDefault(object)) & ImageFeature[name]) !== 0
@@ -42,16 +45,18 @@ export async function requireFeature(object: ClassObject, name: keyof typeof Ima
 }
 
 export async function switchFeature(object: ClassObject, name: keyof typeof ImageFeature, on: boolean): Promise<void> {
-  await header.features.set(object, masked(await header.features.get(object), on ? -1 : 0, ImageFeature[name]))
+  const before = await header.features.get(object)
+  const after = masked(before, on ? -1 : 0, ImageFeature[name])
+  if (after !== before) await header.features.set(object, after)
 }
 
-async function changeOpFeatures(object: ClassObject, bits: number, mask: number): Promise<void> {
+export async function changeOpFeatures(object: ClassObject, bits: number, mask: number): Promise<void> {
   await header.features.get(object)
   const before = await opFeatures.orDefault(object)
   const after = masked(before, bits, mask)
   if (after === before) return
-  await (after === 0 ? opFeatures.remove(object) : opFeatures.set(object, after))
   await switchFeature(object, 'operations', after !== 0)
+  await (after === 0 ? opFeatures.remove(object) : opFeatures.set(object, after))
 }
 export const switchOpFeature = (object: ClassObject, name: keyof typeof OpFeature, on: boolean): Promise<void> =>
   changeOpFeatures(object, on ? -1 : 0, OpFeature[name])
@@ -59,16 +64,17 @@ export const switchOpFeature = (object: ClassObject, name: keyof typeof OpFeatur
 export const featureMethods: ObjectClass = {
   get_all_features: reads(nothing, u64, async () => ALL_FEATURES),
 
-  get_features: reads(
-    struct({ snapId: trailing(s64), readOnly: trailing(bool) }),
-    struct({ features: u64, needed: u64 }),
-    async (object, { readOnly }) => {
+  get_features: {
+    write: false,
+    async run(object, input) {
+      // Native clients may omit the snapshot id, which has no effect.
+      const { readOnly } = input.length === 0 && !object.caller.speaksCeph ? featureQuery.absent : cephInput(featureQuery, input)
       const features = await header.features.get(object)
-      return { features, needed: readOnly ? features & NEEDED_TO_READ : features }
+      return encode(pair(u64, u64), [features, readOnly ? features & NEEDED_TO_READ : features])
     },
-  ),
+  },
 
-  set_features: writes(struct({ bits: lowBits, mask: lowBits }), async (object, { bits, mask }) => {
+  set_features: writes(struct({ bits: safeBits, mask: safeBits }), async (object, { bits, mask }) => {
     const known = mask & ALL_FEATURES
     if (known & bits & ~MAY_ENABLE || known & ~bits & ~MAY_DISABLE) fail('EINVAL')
     await header.features.set(object, masked(await header.features.orDefault(object), bits, known))
@@ -76,7 +82,7 @@ export const featureMethods: ObjectClass = {
 
   op_features_get: reads(nothing, u64, (object) => opFeatures.orDefault(object)),
 
-  op_features_set: writes(struct({ bits: lowBits, mask: u64 }), async (object, { bits, mask }) => {
+  op_features_set: writes(struct({ bits: safeBits, mask: u64 }), async (object, { bits, mask }) => {
     if (mask > allOf(OpFeature)) fail('EINVAL')
     await changeOpFeatures(object, bits, mask)
   }),
@@ -86,7 +92,7 @@ export const featureMethods: ObjectClass = {
   ),
 
   set_flags: writes(
-    struct({ bits: lowBits, mask: lowBits, snapId: trailing(withDefault(s64, SNAP_HEAD)) }),
+    struct({ bits: safeBits, mask: safeBits, snapId: trailing(withDefault(s64, SNAP_HEAD)) }),
     async (object, { bits, mask, snapId }) => {
       if (snapId === SNAP_HEAD) return header.flags.set(object, masked(await header.flags.orDefault(object), bits, mask))
       const snap = await snapAt(snapId).get(object)

@@ -12,6 +12,8 @@ type Member = Value<typeof member>
 /** The state of each member, keyed by POOLHEX16_IMAGEID. */
 const members = new Table('image_', u8)
 const keyOf = ({ poolId, imageId }: Member): string => `${hex16(poolId)}_${imageId}`
+/** Ceph gives a member without a pool the empty key, which no listing includes. */
+const stateOf = (given: Member): Field<number> => (given.poolId === -1 ? new Field('', u8) : members.at(keyOf(given)))
 const memberOf = (key: string): Member => ({ poolId: Number.parseInt(key, 16), imageId: key.slice(key.indexOf('_') + 1) })
 
 const groupOfImage = new Field('rbd_group_ref', groupSpec)
@@ -26,13 +28,14 @@ export const groupMethods: ObjectClass = {
     const found = await members.list(object, { after: after.poolId < 0 ? '' : keyOf(after), max })
     return found.map(([key, state]) => ({ member: memberOf(key), state }))
   }),
-  group_image_set: writes(membership, (object, given) => members.at(keyOf(given.member)).set(object, given.state)),
-  group_image_remove: writes(member, (object, given) => members.at(keyOf(given)).remove(object)),
+  group_image_set: writes(membership, (object, given) => stateOf(given.member).set(object, given.state)),
+  group_image_remove: writes(member, (object, given) => stateOf(given).remove(object)),
 
   image_group_get: reads(nothing, groupSpec, (object) => groupOfImage.orDefault(object)),
 
   image_group_add: writes(groupSpec, async (object, group) => {
-    if (!isSame((await groupOfImage.find(object)) ?? group, group)) fail('EEXIST')
+    const known = await groupOfImage.find(object)
+    if (known) return isSame(known, group) ? undefined : fail('EEXIST')
     await switchOpFeature(object, 'group', true)
     await groupOfImage.set(object, group)
   }),

@@ -63,8 +63,9 @@ export const headerMethods: ObjectClass = {
 
   // Shrinking a clone reduces its parent overlap, and growing it again does not restore the overlap.
   set_size: writes(bits64, async (object, size) => {
-    await header.size.get(object)
+    const before = await header.size.get(object)
     await header.size.set(object, size)
+    if (size >= before) return
     const parent = await header.parent.orDefault(object)
     if ((parent.headOverlap ?? 0) > size) await header.parent.set(object, { ...parent, headOverlap: Number(size) })
   }),

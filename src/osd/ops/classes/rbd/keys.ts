@@ -19,3 +19,5 @@ export const header = {
 
 export const snapAt = (id: number): Field<ImageSnap> => header.snaps.at(hex16(id))
 export const storeSnap = (object: ClassObject, snap: ImageSnap): Promise<void> => snapAt(snap.id).set(object, snap)
+export const snapsExcept = async (object: ClassObject, id: number): Promise<ImageSnap[]> =>
+  (await header.snaps.values(object)).filter((snap) => snap.id !== id)

@@ -63,7 +63,7 @@ export const migrationMethods: ObjectClass = {
   ),
 
   migration_remove: writes(nothing, async (object) => {
-    const { isOld, isMarked } = await markOf(object)
+    const { isOld, isMarked } = object.exists ? await markOf(object) : fail('ENXIO')
     if (isOld && !isMarked) fail('EINVAL')
     await setMark(object, isOld, false)
     await migration.remove(object)

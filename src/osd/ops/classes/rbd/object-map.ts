@@ -1,7 +1,6 @@
 // Object map methods. A corrupt map fails with EINVAL, after which librbd marks it invalid and continues without it.
 import { compareBytes } from '../../../../base/mod.ts'
 import {
-  converted,
   encode,
   OBJECT_MAP_BLOCK_BYTES,
   OBJECT_MAP_HEADER_BYTES,
@@ -25,8 +24,9 @@ import { decodeOr, nothing, reads, writes } from '../encodings.ts'
 import type { ClassObject, ObjectClass } from '../types.ts'
 
 const OBJECTS_PER_BLOCK = 4 * OBJECT_MAP_BLOCK_BYTES
-const objectState = converted(u8, (n) => (n & 3) as ObjectState, Number)
-const update = struct({ from: u64, to: u64, state: objectState, only: optional(u8) })
+/** Only two bits of a given state are stored. */
+const stateOf = (given: number): ObjectState => (given & 3) as ObjectState
+const update = struct({ from: u64, to: u64, state: u8, only: optional(u8) })
 
 async function load(object: ClassObject): Promise<ObjectStates> {
   return object.size === 0 ? fail('ENOENT') : decodeOr('EINVAL', storedObjectMap, await object.read(0, object.size))
@@ -53,7 +53,7 @@ async function updateRange(object: ClassObject, { from, to, state, only }: Value
 
   const isMeant = (old: ObjectState): boolean =>
     only === undefined || old === only || (only === ObjectState.exists && old === ObjectState.existsClean)
-  if (!part.change(from - first, to - first, (old) => (isMeant(old) ? state : old))) return
+  if (!part.change(from - first, to - first, (old) => (isMeant(old) ? stateOf(state) : old))) return
   await object.write(part.bytes, statesAt)
   await object.write(checksumsOf(part), checksumsAt)
 }
@@ -64,12 +64,14 @@ export const objectMapMethods: ObjectClass = {
   object_map_update: writes(update, updateRange),
 
   // Added objects get `state`, and removed objects must already have it.
-  object_map_resize: writes(struct({ count: u64, state: objectState }), async (object, { count, state }) => {
+  object_map_resize: writes(struct({ count: u64, state: u8 }), async (object, { count, state }) => {
     if (count > OBJECT_MAP_OBJECTS_MAX) fail('EINVAL')
     const old = object.size === 0 ? new ObjectStates(0) : await load(object)
-    if (old.change(count, old.count, () => state)) fail('ESTALE')
-    const states = old.resized(count)
-    if (state !== ObjectState.nonexistent) states.change(old.count, count, () => state)
+    if (count < old.count && (state !== stateOf(state) || old.change(count, old.count, () => stateOf(state)))) fail('ESTALE')
+    // As in Ceph, the unused bits of the last byte keep their values.
+    const states = new ObjectStates(count)
+    states.bytes.set(old.bytes.subarray(0, states.bytes.length))
+    states.change(old.count, state === ObjectState.nonexistent ? Math.min(count, old.count + 3) : count, () => stateOf(state))
     await store(object, states)
   }),
 

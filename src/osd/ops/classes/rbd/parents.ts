@@ -23,25 +23,24 @@ import type { ClassObject, ObjectClass } from '../types.ts'
 import { hasFeature, requireFeature, switchOpFeature } from './features.ts'
 import { header, snapAt, storeSnap } from './keys.ts'
 
+type Parent = Value<typeof imageParent>
 type ParentSpec = Value<typeof parentSpec>
 const flatParent = struct({ poolId: s64, imageId: str, snapId: s64, overlap: u64 })
 
 const showsParent = ({ parentOverlap }: ImageSnap): boolean => parentOverlap !== undefined
 const isSame = (a: ParentSpec, b: ParentSpec): boolean => compareBytes(encode(parentSpec, a), encode(parentSpec, b)) === 0
 
-async function parentOf(object: ClassObject): Promise<Value<typeof imageParent>> {
+async function parentOf(object: ClassObject): Promise<Parent> {
   return object.exists ? header.parent.orDefault(object) : fail('ENOENT')
 }
-async function flatParentOf(object: ClassObject): Promise<Value<typeof imageParent>> {
-  const parent = await parentOf(object)
-  return parent.namespace === '' ? parent : fail('EXDEV')
-}
+const flat = (parent: Parent): Parent => (parent.namespace === '' ? parent : fail('EXDEV'))
 
-/** Removes the parent once neither the head nor any snapshot refers to it. */
-export async function dropUnusedParent(object: ClassObject, snaps: readonly ImageSnap[]): Promise<void> {
-  if ((await parentOf(object)).headOverlap !== undefined || snaps.some(showsParent)) return
-  await header.parent.remove(object)
-  await switchOpFeature(object, 'clone-child', false)
+/** Removes the parent if neither the head nor one of `snaps` refers to it. @returns whether the image is still a clone. */
+export async function dropUnusedParent(object: ClassObject, snaps: readonly ImageSnap[]): Promise<boolean> {
+  const parent = await header.parent.find(object)
+  if (parent?.headOverlap !== undefined || snaps.some(showsParent)) return true
+  if (parent) await header.parent.remove(object)
+  return false
 }
 
 /** A detached head may be reattached to the same parent. Any other change of parent requires `replace`. */
@@ -53,23 +52,23 @@ async function attach(object: ClassObject, spec: ParentSpec, overlap: number, re
   await header.parent.set(object, { ...spec, headOverlap: Math.min(overlap, Number(await header.size.get(object))) })
 }
 
-async function detach(object: ClassObject, parent: Value<typeof imageParent>): Promise<void> {
+async function detach(object: ClassObject, parent: Parent): Promise<void> {
   await requireFeature(object, 'layering')
   if (parent.headOverlap === undefined) fail('ENOENT')
-  await header.parent.set(object, { ...parent, headOverlap: undefined })
   const showing = (await header.snaps.values(object)).filter(showsParent)
-  const isDeep = await hasFeature(object, 'deep-flatten')
-  if (isDeep) for (const snap of showing) await storeSnap(object, { ...snap, parentOverlap: undefined })
-  await dropUnusedParent(object, isDeep ? [] : showing)
+  if (showing.length > 0 && !(await hasFeature(object, 'deep-flatten')))
+    return header.parent.set(object, { ...parent, headOverlap: undefined })
+  for (const snap of showing) await storeSnap(object, { ...snap, parentOverlap: undefined })
+  await header.parent.remove(object)
+  await switchOpFeature(object, 'clone-child', false)
 }
 
 export const parentMethods: ObjectClass = {
   parent_get: reads(nothing, parentSpec, parentOf),
 
   parent_overlap_get: reads(s64, optional(u64), async (object, snapId) => {
-    if (snapId === SNAP_HEAD) return (await parentOf(object)).headOverlap
-    const snap = await snapAt(snapId).find(object)
-    return !snap && (await hasFeature(object, 'layering')) ? fail('ENOENT') : snap?.parentOverlap
+    if (!(await hasFeature(object, 'layering'))) return undefined
+    return snapId === SNAP_HEAD ? (await parentOf(object)).headOverlap : (await snapAt(snapId).get(object)).parentOverlap
   }),
 
   parent_attach: writes(struct({ spec: parentSpec, overlap: u64, replace: trailing(bool) }), (object, { spec, overlap, replace }) =>
@@ -78,11 +77,12 @@ export const parentMethods: ObjectClass = {
   parent_detach: writes(nothing, async (object) => detach(object, await parentOf(object))),
 
   get_parent: reads(s64, flatParent, async (object, snapId) => {
-    const parent = await flatParentOf(object)
+    const parent = flat(await parentOf(object))
     if (snapId === SNAP_HEAD) return { ...parent, overlap: parent.headOverlap }
     const overlap = (await snapAt(snapId).find(object))?.parentOverlap
-    return overlap === undefined ? parentSpec.absent : { ...parent, overlap }
+    if (overlap === undefined) return parentSpec.absent
+    return parent.poolId < 0 ? fail('EINVAL') : { ...parent, overlap }
   }),
   set_parent: writes(flatParent, (object, { overlap, ...spec }) => attach(object, { ...spec, namespace: '' }, overlap, false)),
-  remove_parent: writes(nothing, async (object) => detach(object, await flatParentOf(object))),
+  remove_parent: writes(nothing, async (object) => detach(object, flat(await parentOf(object)))),
 }

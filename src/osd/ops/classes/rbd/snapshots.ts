@@ -8,6 +8,7 @@ import {
   groupSnapDetails,
   type ImageSnap,
   list,
+  OpFeature,
   SNAP_HEAD,
   SnapKind,
   type SnapNamespace,
@@ -30,9 +31,9 @@ import { fail } from '../../result.ts'
 import { cephInput, nothing, reads, writes } from '../encodings.ts'
 import { Table } from '../fields.ts'
 import type { ClassObject, ObjectClass } from '../types.ts'
-import { requireFeature, switchOpFeature } from './features.ts'
+import { changeOpFeatures, requireFeature, switchOpFeature } from './features.ts'
 import { drawUuid } from './ids.ts'
-import { header, NO_SNAP_LIMIT, SNAP_PREFIX, snapAt, storeSnap } from './keys.ts'
+import { header, NO_SNAP_LIMIT, SNAP_PREFIX, snapAt, snapsExcept, storeSnap } from './keys.ts'
 import { mirrorSnapDetails } from './mirroring/snapshots.ts'
 import { isOldHeader, readOldHeader } from './old-format.ts'
 import { dropUnusedParent } from './parents.ts'
@@ -52,10 +53,7 @@ const isNamed = (snap: ImageSnap, name: string, { kind, details }: SnapNamespace
   snap.name === name && snap.namespace.kind === kind && (isTrash(snap) || compareBytes(snap.namespace.details, details) === 0)
 
 /** Fails with EINVAL for the head. */
-async function snapshot(object: ClassObject, id: number): Promise<ImageSnap> {
-  if (!object.exists) fail('ENOENT')
-  return id === SNAP_HEAD ? fail('EINVAL') : snapAt(id).get(object)
-}
+const snapshot = async (object: ClassObject, id: number): Promise<ImageSnap> => (id === SNAP_HEAD ? fail('EINVAL') : snapAt(id).get(object))
 async function unprotected(object: ClassObject, id: number): Promise<ImageSnap> {
   const snap = await snapAt(id).get(object)
   return snap.protection === SnapProtection.unprotected ? snap : fail('EBUSY')
@@ -70,7 +68,9 @@ export const snapshotMethods: ObjectClass = {
   snapshot_get: reads(s64, snapInfo, snapshot),
   get_snapshot_name: reads(s64, struct({ name: str }), snapshot),
   get_snapshot_timestamp: reads(s64, struct({ time }), snapshot),
-  get_protection_status: reads(s64, struct({ protection: u8 }), snapshot),
+  get_protection_status: reads(s64, struct({ protection: u8 }), async (object, id) =>
+    object.exists ? snapshot(object, id) : fail('ENOENT'),
+  ),
 
   set_protection_status: writes(struct({ id: s64, protection: u8 }), async (object, { id, protection }) => {
     await requireFeature(object, 'layering')
@@ -86,10 +86,12 @@ export const snapshotMethods: ObjectClass = {
     // Monitors never allocate ids that are too large for a number. This also rejects the id of the head.
     if (BigInt(id) !== added.id) fail('EINVAL')
     if (id < (await header.snapSeq.get(object))) fail('ESTALE')
-    const others = await header.snaps.values(object)
-    // In Ceph, a limit of 0 still allows one snapshot.
-    if (others.length >= Math.max(1, await header.snapLimit.orDefault(object))) fail('EDQUOT')
-    if (others.some((other) => other.id === id || isNamed(other, name, namespace))) fail('EEXIST')
+    const limit = await header.snapLimit.orDefault(object)
+    // Ceph checks the limit as it meets each snapshot, so a limit of 0 still allows one.
+    for (const [index, other] of (await header.snaps.values(object)).entries()) {
+      if (index + 1 >= limit) fail('EDQUOT')
+      if (other.id === id || isNamed(other, name, namespace)) fail('EEXIST')
+    }
     await storeSnap(object, {
       id,
       name,
@@ -123,9 +125,10 @@ export const snapshotMethods: ObjectClass = {
   snapshot_remove: writes(s64, async (object, id) => {
     if ((await unprotected(object, id)).childCount > 0) fail('EBUSY')
     await snapAt(id).remove(object)
-    const left = await header.snaps.values(object)
-    await dropUnusedParent(object, left)
-    if (!left.some(isTrash)) await switchOpFeature(object, 'snap-trash', false)
+    const left = await snapsExcept(object, id)
+    const isClone = await dropUnusedParent(object, left)
+    const unused = (isClone ? 0 : OpFeature['clone-child']) | (left.some(isTrash) ? 0 : OpFeature['snap-trash'])
+    if (unused !== 0) await changeOpFeatures(object, 0, unused)
   }),
 
   snapshot_get_limit: reads(nothing, u64, (object) => header.snapLimit.orDefault(object)),

@@ -26,7 +26,7 @@ export const trashMethods: ObjectClass = {
   // A compare-and-set that arbitrates between restoring and removing an image.
   trash_state_set: writes(struct({ id: str, state: u8, expected: u8 }), async (object, { id, state, expected }) => {
     const spec = await trash.at(id).get(object)
-    if (spec.state !== expected && spec.state !== state) fail('ESTALE')
-    await trash.at(id).set(object, { ...spec, state })
+    if (spec.state === expected) await trash.at(id).set(object, { ...spec, state })
+    else if (spec.state !== state) fail('ESTALE')
   }),
 }

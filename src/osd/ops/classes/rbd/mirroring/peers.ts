@@ -16,6 +16,10 @@ const peers = new Table('mirror_peer_', mirrorPeer)
 const isEnabled = async (object: ClassObject): Promise<boolean> => (await mode.orDefault(object)) !== Mode.disabled
 const allPeers = async (object: ClassObject): Promise<MirrorPeer[]> => (object.exists ? peers.values(object) : [])
 
+/** A peer from which this site receives needs the name of a client. */
+const isComplete = ({ id, site, client, direction }: MirrorPeer): boolean =>
+  id !== '' && site !== '' && direction <= PeerDirection.both && (direction === PeerDirection.sends || client !== '')
+
 async function changePeer(object: ClassObject, change: Partial<MirrorPeer> & { id: string }): Promise<void> {
   const field = peers.at(change.id)
   await field.set(object, { ...(await field.get(object)), ...change })
@@ -37,14 +41,13 @@ export const mirrorPeerMethods: ObjectClass = {
   mirror_peer_list: reads(nothing, list(mirrorPeer), allPeers),
 
   mirror_peer_add: writes(mirrorPeer, async (object, peer) => {
-    const receives = peer.direction === PeerDirection.receives || peer.direction === PeerDirection.both
-    if (!receives || [peer.id, peer.site, peer.client].includes('')) fail('EINVAL')
+    if (!isComplete(peer) || peer.direction === PeerDirection.sends) fail('EINVAL')
     if (!(await isEnabled(object)) || peer.id === (await ownUuid.get(object))) fail('EINVAL')
     for (const { id, site, mirrorUuid } of await allPeers(object)) {
       if (id === peer.id) fail('ESTALE')
       if (site === peer.site || (mirrorUuid !== '' && mirrorUuid === peer.mirrorUuid)) fail('EEXIST')
     }
-    await peers.at(peer.id).set(object, peer)
+    await peers.at(peer.id).set(object, { ...peer, unusedPool: undefined })
   }),
 
   // A site that pulls from this one announces itself. It is matched by UUID, then by name, and is otherwise added. It never takes the name
@@ -53,15 +56,17 @@ export const mirrorPeerMethods: ObjectClass = {
     if (direction !== PeerDirection.sends || site === '' || mirrorUuid === '' || !(await isEnabled(object))) fail('EINVAL')
     const all = await allPeers(object)
     const named = all.find((peer) => peer.site === site)
-    const known = named?.mirrorUuid === '' ? named : (all.find((peer) => peer.mirrorUuid === mirrorUuid) ?? named)
+    const known =
+      named?.mirrorUuid === '' || named?.mirrorUuid === mirrorUuid ? named : (all.find((peer) => peer.mirrorUuid === mirrorUuid) ?? named)
     const peer = known ?? { ...mirrorPeer.absent, id: drawUuid(object), direction }
-    await peers.at(peer.id).set(object, {
+    const seen = {
       ...peer,
       site: named ? peer.site : site,
       mirrorUuid,
       direction: peer.direction === PeerDirection.receives ? PeerDirection.both : peer.direction,
       lastSeen: timeOf(object.nowMs),
-    })
+    }
+    await (isComplete(seen) ? peers.at(peer.id).set(object, seen) : fail('EINVAL'))
   }),
 
   mirror_peer_remove: writes(str, async (object, id) => {

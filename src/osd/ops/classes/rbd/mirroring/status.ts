@@ -65,7 +65,8 @@ export async function removeReports(object: ClassObject, globalId: string): Prom
 function healthOf({ local, remotes }: ImageStatus, peers: readonly MirrorPeer[]): number {
   const targets = peers.filter(({ direction }) => direction !== PeerDirection.receives)
   if (targets.some((peer) => !remotes.some(({ mirrorUuid }) => mirrorUuid === peer.mirrorUuid))) return Health.unknown
-  const onlySends = peers.length > 0 && peers.every(({ direction }) => direction === PeerDirection.sends)
+  // Ceph overlooks a peer that only receives, unless it is the first.
+  const onlySends = peers[0]?.direction === PeerDirection.sends && targets.every(({ direction }) => direction === PeerDirection.sends)
   const counted = [...(local.up && !onlySends ? [local] : []), ...(targets.length > 0 ? remotes : [])]
   if (counted.some(({ state }) => state === Health.error)) return Health.error
   return counted.length > 0 && counted.every(({ up }) => up) ? Math.min(...counted.map(({ state }) => state)) : Health.unknown
