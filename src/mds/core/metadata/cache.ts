@@ -28,6 +28,8 @@ const ABSENT_MAX = 2000
 const HASH_ORDERS_MAX = 32
 const DEPTH_MAX = 4000
 
+type Whereabouts = Link | 'not linked twice' | 'not a directory'
+
 export interface CacheHost {
   damaged(corrupt: CorruptRecord): void
   isAwaited(inode: Inode): boolean
@@ -43,8 +45,11 @@ export class Cache {
   readonly #inodes = new Map<number, Inode>()
   #moves = 0
   readonly system = new Inode({ ...BLANK_INODE, ino: SYSTEM_INO, mode: S_IFDIR | 0o700, nlink: 1 })
-  /** The locations of uncached inodes, from lookups in progress. */
-  readonly #where = new Map<number, { dir: number; name: string } | 'not linked twice' | 'not a directory'>()
+  /**
+   * What the searches for uncached inodes have found. A failed search stays, because a task that repeats it would otherwise never finish.
+   * An inode can move only while it is cached, so its entry is dropped when it enters or leaves the cache.
+   */
+  readonly #where = new Map<number, Whereabouts>()
   /** The dirfrags that have a `hashOrder`, oldest first. */
   readonly #ordered = new Set<Frag>()
 
@@ -220,28 +225,30 @@ export class Cache {
     if (depth > DEPTH_MAX) throw new CorruptRecord(oid, '', 'the chain of parent directories does not end')
     const where = this.#where.get(ino)
     const hex = ino.toString(16)
+    const learn = (next: Whereabouts): void => {
+      if (this.#where.get(ino) === where) this.#where.set(ino, next)
+    }
     // Search the hard link table first, then the directory's own backtrace, then the inode index, then the stray directory.
     if (where === undefined) {
       throw new LoadNeeded(TABLES.links, { keys: [hex] }, (read) => {
         const found = read.entries[0]
         const first = found && unseal(pb.MdsLinks, found[1], TABLES.links, hex).links[0]
-        this.#where.set(ino, first ? { dir: first.dir ?? 0, name: first.name ?? '' } : 'not linked twice')
+        learn(first ? { dir: first.dir ?? 0, name: first.name ?? '' } : 'not linked twice')
       })
     }
     if (where === 'not linked twice') {
       throw new LoadNeeded(oid, { keys: [] }, (read) => {
         const fnode = read.header && read.header.byteLength > 0 ? unseal(pb.MdsFnode, read.header, oid, '') : undefined
-        this.#where.set(ino, fnode && fnode.parent !== 0 ? { dir: fnode.parent, name: fnode.name } : 'not a directory')
+        learn(fnode && fnode.parent !== 0 ? { dir: fnode.parent, name: fnode.name } : 'not a directory')
       })
     }
     if (where === 'not a directory') {
       const index = indexPlace(ino)
       throw new LoadNeeded(index.oid, { keys: [index.key] }, ({ entries: [entry] }) => {
-        this.#where.set(ino, entry ? unseal(pb.MdsLink, entry[1], index.oid, index.key) : { dir: STRAY_INO, name: hex })
+        learn(entry ? unseal(pb.MdsLink, entry[1], index.oid, index.key) : { dir: STRAY_INO, name: hex })
       })
     }
     const found = ino === STRAY_INO || ino === ROOT_INO ? undefined : this.lookup(this.byIno(where.dir, depth + 1), where.name)
-    this.#where.delete(ino)
     if (found?.inode?.ino !== ino) throw new MdsError('ESTALE', `inode ${hex} was not found`)
     return found.inode
   }
@@ -294,6 +301,7 @@ export class Cache {
     inode.dentry = dentry
     dentry.frag.dir.children++
     this.#moveLast(inode)
+    this.#where.delete(inode.ino)
   }
   detach(inode: Inode): void {
     const { dentry } = inode
@@ -304,6 +312,7 @@ export class Cache {
   }
   forget(inode: Inode): void {
     this.#inodes.delete(inode.ino)
+    this.#where.delete(inode.ino)
   }
 
   // --- eviction ---
@@ -327,12 +336,12 @@ export class Cache {
   trim(max: number, looksMax: number): void {
     let looks = Math.min(looksMax, this.#inodes.size)
     while (this.#inodes.size > max && looks-- > 0) {
-      const [ino, inode] = this.#inodes.entries().next().value as [number, Inode]
+      const inode = this.#inodes.values().next().value as Inode
       if (!this.#isIdle(inode)) {
         this.#moveLast(inode)
         continue
       }
-      this.#inodes.delete(ino)
+      this.forget(inode)
       const { dentry } = inode
       if (!dentry) continue
       this.detach(inode)
