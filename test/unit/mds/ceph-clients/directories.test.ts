@@ -69,6 +69,8 @@ test('a directory has the snapshots of the directories above it, unless it came 
   expect(await snapshotsOf('/moved-out')).toEqual([name])
   expect([await snapshotsOf('/top/late'), await snapshotsOf('/top/moved-in')]).toEqual([[], []])
   expect(await run(fs.readFile(`/moved-out/.snap/${name}/file`, 'utf8'))).toBe('old')
+  await run(fs.chmod('/moved-out', 0o700))
+  expect((await run(fs.stat(`/moved-out/.snap/${name}`))).mode & 0o777).toBe(0o755)
 })
 
 test('a subvolume has snapshots only at its top, and no link or rename crosses its edge', async () => {
