@@ -2,6 +2,7 @@
 import { beforeAll, describe, expect, test } from 'vitest'
 import { Cluster } from '../../../cluster/mod.ts'
 import { Rados } from '../../../src/librados/mod.ts'
+import { compareClassesWith } from '../../ceph-differential/classes/suite.ts'
 import { differences } from '../../ceph-differential/compare.ts'
 import { drawHistory, type History, OPERATIONS_PER_HISTORY } from '../../ceph-differential/generate.ts'
 import { runHistories, type Transcript } from '../../ceph-differential/run.ts'
@@ -36,30 +37,33 @@ function compareIn(pool: string, osds: number, commands: readonly CephCommand[],
   }
   let onSepiola: Promise<Transcript[]> | undefined
 
-  describeEachCeph(`${histories.length * OPERATIONS_PER_HISTORY} generated operations in ${pool}`, (release) => {
+  describeEachCeph(`generated operations in ${pool}`, (release) => {
     const ceph = useCeph(release, { osds, store: 'bluestore' })
-    let onCeph: Transcript[]
-    beforeAll(async () => {
-      // Without this setting, Ceph 20 uses the same implementation of erasure coding as Ceph 16.
-      const optimised = commands === ERASURE_CODED && release.major >= 20 ? [set('allow_ec_optimizations')] : []
-      await using rados = await Rados.connect({ conf: ceph().conf })
-      onCeph = await ceph().unlessCrashed(run(rados, [...commands, ...optimised], histories))
-    }, TIMEOUT_MS)
+    describe(`${histories.length * OPERATIONS_PER_HISTORY} plain operations`, () => {
+      let onCeph: Transcript[]
+      beforeAll(async () => {
+        // Without this setting, Ceph 20 uses the same implementation of erasure coding as Ceph 16.
+        const optimised = commands === ERASURE_CODED && release.major >= 20 ? [set('allow_ec_optimizations')] : []
+        await using rados = await Rados.connect({ conf: ceph().conf })
+        onCeph = await ceph().unlessCrashed(run(rados, [...commands, ...optimised], histories))
+      }, TIMEOUT_MS)
 
-    test('have the results and effects that they have on Sepiola', { timeout: TIMEOUT_MS }, async () => {
-      onSepiola ??= runOnSepiola()
-      const found = differences(histories, onCeph, await onSepiola)
-      expect(found.length, found.slice(0, 12).join('\n')).toBe(0)
-      // Most operations must reach the OSD, and every common outcome must occur.
-      const results = onCeph.flat().map(([result]) => result)
-      expect(results.filter((result) => result === 'refused').length).toBeLessThan(results.length / 3)
-      expect(results).toEqual(expect.arrayContaining(['ENOENT', 'ECANCELED', 'EEXIST', 'ENODATA', 'ERANGE', 'EFBIG', 'EINVAL']))
-    })
+      test('have the results and effects that they have on Sepiola', { timeout: TIMEOUT_MS }, async () => {
+        onSepiola ??= runOnSepiola()
+        const found = differences(histories, onCeph, await onSepiola)
+        expect(found.length, found.slice(0, 12).join('\n')).toBe(0)
+        // Most operations must reach the OSD, and every common outcome must occur.
+        const results = onCeph.flat().map(([result]) => result)
+        expect(results.filter((result) => result === 'refused').length).toBeLessThan(results.length / 3)
+        expect(results).toEqual(expect.arrayContaining(['ENOENT', 'ECANCELED', 'EEXIST', 'ENODATA', 'ERANGE', 'EFBIG', 'EINVAL']))
+      })
 
-    test('leave every object readable, and a deep scrub finds no error', async () => {
-      expect(onCeph.flat().filter((lines) => /EIO|ETIMEDOUT/.test(lines.join()))).toEqual([])
-      expect(await ceph().deepScrub('1.0')).toEqual([])
+      test('leave every object readable, and a deep scrub finds no error', async () => {
+        expect(onCeph.flat().filter((lines) => /EIO|ETIMEDOUT/.test(lines.join()))).toEqual([])
+        expect(await ceph().deepScrub('1.0')).toEqual([])
+      })
     })
+    if (commands === REPLICATED) compareClassesWith(release, ceph)
   })
 }
 
