@@ -6,6 +6,7 @@ import { type Change, checkTransaction, toStoreOps } from '../../store/mod.ts'
 import type { ObjectContext, ObjectKey } from '../core/mod.ts'
 import { attrSteps } from './attrs.ts'
 import { callMethod, isWriteStep, withoutOutput } from './classes/call.ts'
+import { isCephClass } from './classes/registry.ts'
 import { copySteps } from './copy.ts'
 import { dataSteps } from './data.ts'
 import { guardSteps } from './guards.ts'
@@ -139,8 +140,10 @@ class Operation {
     if (!(error instanceof StepFailed)) throw error
     this.#results.push({ result: { rval: error.rval }, data: error.data })
     if (error instanceof OperationFailed) return this.#failed(error.rval)
-    // FAILOK does not apply to a class method that made changes before it failed, because those changes must be discarded.
-    const goesOn = (step.failOk || ((step.opFlags ?? 0) & FAIL_OK) !== 0) && this.#run.changes.length === changesBefore
+    // FAILOK does not apply to a class method that made changes before it failed, because those changes must be discarded. Ceph keeps
+    // them, and so do its own classes for its clients.
+    const mayGoOn = this.#run.changes.length === changesBefore || (this.#run.origin.runner && isCall(step) && isCephClass(step.name ?? ''))
+    const goesOn = (step.failOk || ((step.opFlags ?? 0) & FAIL_OK) !== 0) && mayGoOn
     return goesOn ? undefined : this.#failed(error.rval)
   }
 

@@ -1,7 +1,7 @@
 // Compares the outcomes of class calls on Ceph and Sepiola, and separates the deliberate differences from the others.
 import { OpCode } from '../../../proto/mod.ts'
 import type { ClassHistory } from './draw.ts'
-import { newWorld, text } from './run.ts'
+import { newWorld, overflows, text } from './run.ts'
 import { type ClassDifference, isCall, type Mismatch, type Operation, type Outcome, type Step, titleOf } from './types.ts'
 
 export interface Comparison {
@@ -40,10 +40,12 @@ function compareHistory(found: Comparison, history: ClassHistory, release: numbe
   let before = 'absent'
   for (const [index, operation] of history.operations.entries()) {
     const [ceph, sepiola] = [onCeph[index], onSepiola[index]] as [Outcome, Outcome]
+    if (overflows(operation, sepiola)) continue
     if (replyText(ceph) === replyText(sepiola) && ceph.state === sepiola.state) found.agreed++
     else {
-      const step = operation.steps.find((_, i) => ceph.rvals[i] !== sepiola.rvals[i] || ceph.outputs[i] !== sepiola.outputs[i])
-      const mismatch = { operation, earlier: history.operations.slice(0, index), step, ceph, sepiola }
+      const at = operation.steps.findIndex((_, i) => ceph.rvals[i] !== sepiola.rvals[i] || ceph.outputs[i] !== sepiola.outputs[i])
+      const differing = { step: operation.steps[at], cephRval: ceph.rvals[at], sepiolaRval: sepiola.rvals[at] }
+      const mismatch = { operation, earlier: history.operations.slice(0, index), ceph, sepiola, ...differing }
       const row = rows.find(({ explains }) => explains?.(mismatch))
       if (row) found.usedRows.add(row)
       else found.differences.push(report(history, mismatch, before))

@@ -24,6 +24,7 @@ export interface ClassHistory {
   readonly seed: number
   readonly operations: readonly Operation[]
   readonly probes: readonly Call[]
+  readonly settleMs: number
 }
 
 const value = utf8('plain')
@@ -69,12 +70,18 @@ function readsDataAfterWrite({ usesData = [] }: ClassGenerator, steps: readonly 
   return first >= 0 && steps.slice(first + 1).some(reads)
 }
 
+/** If an operation removes, creates and again removes an object, Ceph's store keeps the object that its OSD considers removed. */
+function removesTwice({ removes = [] }: Drawer, steps: readonly Step[]): boolean {
+  const mayRemove = steps.filter(isWriteStep).map((step) => (isCall(step) ? removes.includes(step.method) : step.op.code === OpCode.remove))
+  return mayRemove.lastIndexOf(true) - mayRemove.indexOf(true) > 1
+}
+
 function drawOperation(random: SimRandom, generator: ClassGenerator, drawer: Drawer, release: number): Operation {
   for (;;) {
     const steps = Array.from({ length: random.pick(STEP_COUNTS) }, () => drawStep(random, generator.cls, drawer))
     const operation = { client: random.chance(0.7) ? 0 : 1, returnVec: random.chance(0.4), steps }
     const isExcluded = generator.differences.some((row) => (row.release ?? release) === release && row.excludes?.(operation))
-    if (steps.some(isCall) && !isExcluded && !readsDataAfterWrite(generator, steps)) return operation
+    if (steps.some(isCall) && !isExcluded && !readsDataAfterWrite(generator, steps) && !removesTwice(drawer, steps)) return operation
   }
 }
 
@@ -83,5 +90,5 @@ export function drawClassHistory(generator: ClassGenerator, seed: number, releas
   const drawer = generator.begin(random, release)
   const setup = (drawer.setup ?? []).map((step) => ({ client: 0, returnVec: false, steps: [step] }))
   const drawn = Array.from({ length: OPERATIONS_PER_HISTORY }, () => drawOperation(random, generator, drawer, release))
-  return { generator, seed, operations: [...setup, ...drawn], probes: drawer.probes ?? [] }
+  return { generator, seed, operations: [...setup, ...drawn], probes: drawer.probes ?? [], settleMs: drawer.settleMs ?? 0 }
 }

@@ -1,6 +1,7 @@
 // Runs histories of class calls on a cluster, and records each reply and the object's state after it in a form that clusters can agree on.
+import { setTimeout as pause } from 'node:timers/promises'
 import { OpCode } from '../../../proto/mod.ts'
-import { EMPTY_BYTES } from '../../../src/base/mod.ts'
+import { EMPTY_BYTES, errno } from '../../../src/base/mod.ts'
 import { bytes, decode, map, str } from '../../../src/ceph/encoding/mod.ts'
 import { OsdOpFlag } from '../../../src/ceph/mod.ts'
 import { type CephStep, cephStepsOf } from '../../../src/librados/ceph/steps.ts'
@@ -51,6 +52,12 @@ function cephStep(step: Step, world: World): CephStep {
   return cephStepsOf(request, false, { cookie: 0, exactId: BigInt })[0] as CephStep
 }
 
+/**
+ * Whether a write has failed because its output is too long. Ceph has by then changed its cached record of the object, but not its store,
+ * and the next write may abort the OSD.
+ */
+export const overflows = ({ returnVec }: Operation, { result }: Pick<Reply, 'result'>): boolean => returnVec && result === -errno.EOVERFLOW
+
 class HistoryRun {
   readonly #clients: readonly RawClient[]
   readonly #history: ClassHistory
@@ -64,9 +71,14 @@ class HistoryRun {
     this.#world = newWorld(clients.map(({ globalId }) => globalId))
   }
 
-  async run(): Promise<Outcome[]> {
+  async run(onSepiola: readonly Outcome[] | undefined): Promise<Outcome[]> {
     const outcomes: Outcome[] = []
     for (const [index, operation] of this.#history.operations.entries()) {
+      const known = onSepiola?.[index]
+      if (known && overflows(operation, known)) {
+        outcomes.push(known)
+        continue
+      }
       try {
         const reply = await this.#perform(operation, 1000 * (index + 1))
         outcomes.push({ ...reply, state: operation.steps.some(isWriteStep) ? await this.#state() : '' })
@@ -86,7 +98,7 @@ class HistoryRun {
     const { result, userVersion, rvals, outputs } = await this.#send(operation, mtimeMs)
     const shown = operation.steps.map((step, i) => {
       const output = outputs[i] ?? EMPTY_BYTES
-      const isValue = isCall(step) && output.length > 0 && (rvals[i] ?? 0) >= 0
+      const isValue = isCall(step) && output.length > 0 && (rvals[i] ?? 0) >= 0 && !overflows(operation, { result })
       return text((isValue && this.#history.generator.output?.(step.method, output, this.#world)) || output)
     })
     // The version of an object that does not exist depends on the other objects of the PG.
@@ -97,7 +109,8 @@ class HistoryRun {
   }
 
   async #state(): Promise<string> {
-    const { probes, generator } = this.#history
+    const { probes, generator, settleMs } = this.#history
+    if (settleMs > 0) await pause(settleMs)
     const { result, outputs, userVersion } = await this.#send({ client: 0, returnVec: false, steps: STATE_READS })
     if (result < 0) return String(result)
     const [stat, data, xattrs, header, omap] = outputs as [Uint8Array, Uint8Array, Uint8Array, Uint8Array, Uint8Array]
@@ -122,11 +135,16 @@ class HistoryRun {
   }
 }
 
-export async function runClassHistories(clients: readonly RawClient[], histories: readonly ClassHistory[]): Promise<Outcome[][]> {
+/** @param onSepiola the outcomes of the same histories, when the cluster is Ceph's. Operations that overflowed are then not sent. */
+export async function runClassHistories(
+  clients: readonly RawClient[],
+  histories: readonly ClassHistory[],
+  onSepiola?: Outcome[][],
+): Promise<Outcome[][]> {
   const outcomes: Outcome[][] = []
   const queue = histories.entries()
   const worker = async (): Promise<void> => {
-    for (const [index, history] of queue) outcomes[index] = await new HistoryRun(clients, history).run()
+    for (const [index, history] of queue) outcomes[index] = await new HistoryRun(clients, history).run(onSepiola?.[index])
   }
   await Promise.all(Array.from({ length: CONCURRENT_HISTORIES }, worker))
   return outcomes

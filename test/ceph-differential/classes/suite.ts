@@ -64,8 +64,9 @@ export function compareClassesWith(release: CephRelease, ceph: () => CephPeer): 
 
     async function compare(generator: ClassGenerator): Promise<Comparison> {
       const histories = seedsOf(generator).map((seed) => drawClassHistory(generator, seed, release.major))
-      const expected = await ceph().unlessCrashed(runClassHistories(onCeph, histories))
-      return compareClass(histories, release.major, expected, await runClassHistories(onSepiola, histories))
+      const actual = await runClassHistories(onSepiola, histories)
+      const expected = await ceph().unlessCrashed(runClassHistories(onCeph, histories, actual))
+      return compareClass(histories, release.major, expected, actual)
     }
 
     const classes = chosenClasses?.split(',') ?? [...new Set(GENERATORS.map(({ cls }) => cls))]

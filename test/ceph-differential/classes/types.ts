@@ -1,4 +1,5 @@
 // The description of one object class for the comparison with Ceph: how to draw its calls, and which differences are deliberate.
+import { nameBytes } from '../../../src/base/mod.ts'
 import type { SimRandom } from '../../../src/env/sim/random.ts'
 import type { WireOp } from '../../../src/librados/ports/requests.ts'
 
@@ -43,6 +44,10 @@ export interface Drawer {
   plain?(): PlainStep
   /** Reading calls that show the state after each write, in addition to the stored bytes. */
   readonly probes?: readonly Call[]
+  /** The methods that may remove the object. */
+  readonly removes?: readonly string[]
+  /** The time after each write in which whatever it made to expire at once has expired. */
+  readonly settleMs?: number
 }
 
 export interface Reply {
@@ -62,6 +67,9 @@ export interface Mismatch {
   readonly earlier: readonly Operation[]
   /** The first step whose result or output differs, if any. */
   readonly step: Step | undefined
+  /** The results of that step. */
+  readonly cephRval: number | undefined
+  readonly sepiolaRval: number | undefined
   readonly ceph: Outcome
   readonly sepiola: Outcome
 }
@@ -103,3 +111,6 @@ export const isCall = (step: Step | undefined): step is Call & Step => step !== 
 /** Whether the step calls one of these methods. */
 export const calls = (step: Step | undefined, ...methods: string[]): boolean => isCall(step) && methods.includes(step.method)
 export const titleOf = ({ cls, subject }: ClassGenerator): string => (subject ? `${cls} (${subject})` : cls)
+/** Whether the step is a call whose fixed input contains one of these texts. */
+export const hasText = (step: Step | undefined, ...texts: string[]): boolean =>
+  isCall(step) && texts.some((text) => typeof step.input !== 'function' && Buffer.from(step.input).includes(Buffer.from(nameBytes(text))))

@@ -10,7 +10,7 @@ import { omapPage, omapValues } from '../../ops/omap.ts'
 import type { OpContext } from '../../ops/op-context.ts'
 import { fail, type StepResult } from '../../ops/result.ts'
 import { perform } from '../../ops/run.ts'
-import { lastOmapWrite, onStored, onStoredAttributes, storedView } from './stored.ts'
+import { hasUnstoredOmap, onStored, onStoredAttributes, storedView } from './stored.ts'
 import { type Op, output, performAndTouch, type StepKinds, type StepReturn, withOutput } from './types.ts'
 
 /** Ceph's osd_max_attr_name_len and osd_max_omap_entries_per_request, on which Ceph clients rely. */
@@ -90,8 +90,7 @@ function compareSigned(a: Uint8Array, b: Uint8Array): number {
 async function compareOmap(run: OpContext, assertions: readonly Op[]): Promise<StepResult> {
   run.mustExist()
   run.nameOmapKeys(assertions.length)
-  // Ceph's store does not have a new object yet.
-  if (!run.context.info && (lastOmapWrite(run) ?? 'omapClear') !== 'omapClear') fail('ENOENT')
+  if (hasUnstoredOmap(run)) fail('ENOENT')
   const keys = assertions.flatMap((op) => op.keys ?? [])
   const values = await omapValues(storedView(run), keys)
   for (const { keys, cmp, value } of assertions) {

@@ -1,16 +1,18 @@
 // Ceph steps on a whole object: version checks, snapshots, copies from other objects and class method calls.
-import { isWriteOp, OpCode } from '../../../../proto/mod.ts'
-import { decodeName, differenceOf, EMPTY_BYTES, type Intervals, intersectionOf, whenReady } from '../../../base/mod.ts'
+import { OpCode } from '../../../../proto/mod.ts'
+import { decodeName, differenceOf, EMPTY_BYTES, type Intervals, intersectionOf } from '../../../base/mod.ts'
 import { encode, Reader, SNAP_HEAD } from '../../../ceph/encoding/mod.ts'
 import { locator, type OsdStep, StepCode, snapList } from '../../../ceph/mod.ts'
 import { type Pool, PoolType } from '../../../maps/mod.ts'
 import { atSnapshot, NO_SNAPSHOTS } from '../../core/mod.ts'
 import { callMethod } from '../../ops/classes/call.ts'
+import { isCephClass } from '../../ops/classes/registry.ts'
+import type { Perform } from '../../ops/classes/types.ts'
 import { checkVersion } from '../../ops/guards.ts'
 import type { OpContext } from '../../ops/op-context.ts'
 import { fail, type StepResult } from '../../ops/result.ts'
 import { perform } from '../../ops/run.ts'
-import { storedView } from './stored.ts'
+import { readForMethod } from './stored.ts'
 import { type Op, output, performAndTouch, type StepKinds, type StepReturn } from './types.ts'
 
 export const rangesOf = (flat: Intervals): [offset: number, length: number][] =>
@@ -48,14 +50,14 @@ function rollback(run: OpContext, op: Op): StepReturn {
   return undefined
 }
 
-/** A method reads the stored object and its own changes, but not the changes of earlier steps. It cannot read erasure-coded data. */
-function callOnStored(run: OpContext, op: Op, _input: Uint8Array, pool: Pool): StepReturn {
-  const view = storedView(run)
-  const performBoth = (step: Op, data: Uint8Array): StepReturn => {
-    if (step.code === OpCode.read && pool.type === PoolType.erasure) fail('EOPNOTSUPP')
-    return whenReady(perform(view, step, data), (done) => (view !== run && isWriteOp(step.code ?? 0) ? perform(run, step, data) : done))
-  }
-  return callMethod(run, performBoth, op.name ?? '', op.method ?? '', op.value ?? EMPTY_BYTES)
+/** Ceph's classes read the stored object, whereas a program's classes see every change. No method can read erasure-coded data. */
+function runMethod(run: OpContext, { name, method, value }: Op, _input: Uint8Array, pool: Pool): StepReturn {
+  const checked =
+    (performer: typeof perform): Perform =>
+    (step, data) =>
+      step.code === OpCode.read && pool.type === PoolType.erasure ? fail('EOPNOTSUPP') : performer(run, step, data)
+  const [cls, input] = [name ?? '', value ?? EMPTY_BYTES]
+  return callMethod(run, checked(perform), cls, method ?? '', input, isCephClass(cls) ? checked(readForMethod) : undefined)
 }
 
 function copy(args: Reader, { input }: OsdStep): Op {
@@ -90,5 +92,5 @@ export const objectKinds: StepKinds = {
   [StepCode.copyFrom]: { parse: copy },
   // The extra fields of this step concern CephFS truncation and are ignored.
   [StepCode.copyFrom2]: { parse: copy },
-  [StepCode.call]: { parse: call, run: callOnStored },
+  [StepCode.call]: { parse: call, run: runMethod },
 }

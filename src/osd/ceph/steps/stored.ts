@@ -1,18 +1,25 @@
 // The view of a reading step in Ceph: the object as it is stored. Earlier steps of the operation affect only its existence, its size, and
 // whether it has an omap.
+import { OpCode } from '../../../../proto/mod.ts'
 import { OpContext } from '../../ops/op-context.ts'
+import { fail } from '../../ops/result.ts'
 import { perform } from '../../ops/run.ts'
-import type { StepRun } from './types.ts'
+import type { Op, StepReturn, StepRun } from './types.ts'
 
 /** Ceph reads an omap only while the object is marked as having one. Clearing removes that mark, and setting restores it. */
-export const lastOmapWrite = ({ changes }: OpContext): string | undefined =>
+const lastOmapWrite = ({ changes }: OpContext): string | undefined =>
   changes.findLast(({ op }) => op === 'omapClear' || op === 'omapSet' || op === 'omapSetHeader')?.op
+
+/** Whether the object has an omap that Ceph's store does not know, because the operation has only just created the object. */
+export const hasUnstoredOmap = (run: OpContext): boolean => !run.context.info && (lastOmapWrite(run) ?? 'omapClear') !== 'omapClear'
 
 /** Returns a context without the changes of earlier steps. Changes to it are never applied. */
 export function storedView(run: OpContext): OpContext {
-  if (run.changes.length === 0) return run
+  return run.changes.length === 0 ? run : newView(run, run.exists)
+}
+function newView(run: OpContext, exists: boolean): OpContext {
   const view = new OpContext(run.store, run.cid, run.target, run.context, run.limits, run.origin)
-  view.exists = run.exists
+  view.exists = exists
   view.size = Math.min(view.size, run.size)
   if (lastOmapWrite(run) === 'omapClear') view.clearOmap()
   return view
@@ -29,7 +36,11 @@ export const onStoredAttributes =
   (step: StepRun): StepRun =>
   (run, op, input, pool, index) => {
     if (run.exists && run.changes.length === 0) return step(run, op, input, pool, index)
-    const view = new OpContext(run.store, run.cid, run.target, run.context, run.limits, run.origin)
-    view.exists = run.context.info !== undefined
-    return step(view, op, input, pool, index)
+    return step(newView(run, run.context.info !== undefined), op, input, pool, index)
   }
+
+/** Performs a read of a class method. Not even the method's own changes are visible, and an absent object reads as an empty one. */
+export function readForMethod(run: OpContext, op: Op, data: Uint8Array): StepReturn {
+  if (op.code === OpCode.omapGet && hasUnstoredOmap(run)) fail('ENOENT')
+  return perform(run.exists ? storedView(run) : newView(run, true), op, data)
+}

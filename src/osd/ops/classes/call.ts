@@ -20,10 +20,11 @@ export async function callMethod(
   cls: string,
   name: string,
   input: Uint8Array,
+  readStored?: Perform,
 ): Promise<OpResultData> {
   const method = findMethod(cls, name)
   if (!method) throw new StepFailed(-errno.EOPNOTSUPP)
-  const object = new ClassObject(run, perform, method.write, method.read)
+  const object = new ClassObject(run, perform, method.write, method.read, readStored)
   try {
     const given = (await method.run(object, input)) ?? EMPTY_BYTES
     const { rval, output } = given instanceof MethodResult ? given : { rval: 0, output: given }

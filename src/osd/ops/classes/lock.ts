@@ -26,6 +26,11 @@ async function load(object: ClassObject, name: string): Promise<State> {
 }
 const store = (object: ClassObject, name: string, state: State): Promise<void> => object.setXattr(PREFIX + name, pb.LockState.encode(state))
 
+/** An ephemeral lock takes its object with it. */
+async function removeIfExpired(object: ClassObject, { type, lockers }: State): Promise<void> {
+  if (type === EPHEMERAL && lockers.length === 0 && object.exists) await object.remove()
+}
+
 const nonceOf = (addr: string | null | undefined): number => parseInstance(addr ?? '')?.nonce ?? 0
 const isHeldBy = (locker: pb.LockLocker.$Properties, { client, instance }: Caller, cookie: string): boolean =>
   locker.client === client && locker.cookie === cookie && nonceOf(locker.addr) === instance.nonce
@@ -41,7 +46,7 @@ async function lock(object: ClassObject, input: Uint8Array): Promise<void> {
   if ((flags & ObjectLockFlag.mayRenew) !== 0 && (flags & ObjectLockFlag.mustRenew) !== 0) fail('EINVAL')
   if ([cookie, tag, description].some((text) => text.length > TEXT_MAX)) fail('E2BIG')
   const state = await load(object, name)
-  if (state.type === EPHEMERAL && state.lockers.length === 0) await object.remove()
+  await removeIfExpired(object, state)
   if (state.lockers.length > 0 && state.tag !== tag) fail('EBUSY')
   const mine = state.lockers.findIndex((locker) => isHeldBy(locker, object.caller, cookie))
   if (mine >= 0 && (flags & (ObjectLockFlag.mayRenew | ObjectLockFlag.mustRenew)) === 0) fail('EEXIST')
@@ -56,6 +61,7 @@ async function lock(object: ClassObject, input: Uint8Array): Promise<void> {
 
 async function release(object: ClassObject, name: string, which: (locker: pb.LockLocker.$Properties) => boolean): Promise<void> {
   const state = await load(object, name)
+  if (object.caller.speaksCeph) await removeIfExpired(object, state)
   const at = state.lockers.findIndex(which)
   if (at < 0) fail('ENOENT')
   state.lockers.splice(at, 1)
@@ -81,7 +87,7 @@ async function breakLock(object: ClassObject, input: Uint8Array): Promise<void> 
 
 async function getInfo(object: ClassObject, input: Uint8Array): Promise<Uint8Array> {
   const { name } = eitherInput(object, pb.LockGetInfoOp, lockMethods.getInfo, input)
-  if (!object.exists) fail('ENOENT')
+  if (!object.isReadable) fail('ENOENT')
   const state = await load(object, name)
   if (!object.caller.speaksCeph) return pb.LockState.encode(state.type === EPHEMERAL ? { ...state, type: ObjectLock.exclusive } : state)
   const lockers = state.lockers.map((locker) => {
@@ -97,11 +103,16 @@ async function listLocks(object: ClassObject): Promise<Uint8Array> {
 }
 
 /** Checks that the caller holds the lock with this type and tag. Returns the lock's state and the caller's index among the lockers. */
-async function held(object: ClassObject, wanted: { name: string; type: number; tag: string; cookie: string }): Promise<[State, number]> {
+async function held(
+  object: ClassObject,
+  wanted: { name: string; type: number; tag: string; cookie: string },
+  writes = false,
+): Promise<[State, number]> {
   // Native clients get EBUSY for every failure.
   if (object.caller.speaksCeph && !isLockType(wanted.type, object.caller)) fail('EINVAL')
-  if (object.caller.speaksCeph && !object.exists) fail('ENOENT')
+  if (object.caller.speaksCeph && !object.isReadable) fail('ENOENT')
   const state = await load(object, wanted.name)
+  if (writes && object.caller.speaksCeph) await removeIfExpired(object, state)
   const mine = state.lockers.findIndex((locker) => isHeldBy(locker, object.caller, wanted.cookie))
   if (mine < 0 || state.type !== wanted.type || state.tag !== wanted.tag) fail('EBUSY')
   return [state, mine]
@@ -113,7 +124,7 @@ async function assertLocked(object: ClassObject, input: Uint8Array): Promise<Uin
 async function setCookie(object: ClassObject, input: Uint8Array): Promise<void> {
   const op = eitherInput(object, pb.LockSetCookieOp, lockMethods.setCookie, input)
   if (op.newCookie.length > TEXT_MAX) fail('E2BIG')
-  const [state, mine] = await held(object, op)
+  const [state, mine] = await held(object, op, true)
   if (state.lockers.some((locker) => isHeldBy(locker, object.caller, op.newCookie))) fail('EBUSY')
   state.lockers[mine] = { ...state.lockers[mine], cookie: op.newCookie }
   await store(object, op.name, state)

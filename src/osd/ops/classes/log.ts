@@ -1,7 +1,7 @@
 // The object class `log`: time-ordered entries in an object's omap (after Ceph's cls_log). The omap header holds the newest marker and
 // time.
 import { pb } from '../../../../proto/mod.ts'
-import { EMPTY_BYTES } from '../../../base/mod.ts'
+import { compareUtf8, EMPTY_BYTES } from '../../../base/mod.ts'
 import {
   bool,
   bytes,
@@ -20,7 +20,7 @@ import {
 } from '../../../ceph/encoding/mod.ts'
 import { fail } from '../result.ts'
 import { cephInput, eitherInput, eitherOutput } from './encodings.ts'
-import { type ClassObject, decodeState, type ObjectClass } from './types.ts'
+import { type ClassObject, decodeInput, decodeState, type ObjectClass } from './types.ts'
 
 const PREFIX = '1_'
 const ENTRIES_MAX = 1000
@@ -46,14 +46,15 @@ const digits = (n: number, width: number): string => String(n).padStart(width, '
 const timePrefix = ({ seconds, nanoseconds }: Time): string =>
   `${PREFIX}${digits(seconds, 10)}.${digits(Math.floor(nanoseconds / 1000), 6)}`
 
-async function load(object: ClassObject): Promise<pb.LogHeader> {
-  return decodeState(pb.LogHeader, 'the header of a log', object.exists ? await object.omapHeader() : EMPTY_BYTES)
-}
+const headerIn = (bytes: Uint8Array): pb.LogHeader => decodeState(pb.LogHeader, 'the header of a log', bytes)
+const load = async (object: ClassObject): Promise<pb.LogHeader> => headerIn(object.isReadable ? await object.omapHeader() : EMPTY_BYTES)
 
 async function add(object: ClassObject, input: Uint8Array): Promise<void> {
   const { entries, monotonicInc } = eitherInput(object, pb.LogAddOp, cephForm.add, input)
-  if (entries.length > ADD_MAX) fail('E2BIG')
+  if (entries.length > ADD_MAX && !object.caller.speaksCeph) fail('E2BIG')
   const header = await load(object)
+  // The count makes the keys unique, so it must include the entries of the operation's earlier calls.
+  if (object.caller.speaksCeph) header.count = headerIn(await object.latestOmapHeader()).count
   let newest = joined(header.maxTimeMs, header.maxTimeNs)
   const pairs: [string, Uint8Array][] = []
   for (const entry of entries) {
@@ -98,22 +99,30 @@ async function listEntries(object: ClassObject, input: Uint8Array): Promise<Uint
   return eitherOutput(object, pb.LogListReply, cephForm.listed, { entries, marker, truncated })
 }
 
-/**
- * Removes up to 1000 entries, and fails with ENODATA if there are none. The time `to` is inclusive for Ceph clients and exclusive for
- * native clients.
- */
+/** Removes all entries up to and including the time `to`. Ceph applies the range to any key, even to one without the prefix. */
+async function trimForCeph(object: ClassObject, input: Uint8Array): Promise<void> {
+  const { from, to, fromMarker, toMarker } = cephInput(cephForm.trim, input)
+  if (!object.isReadable && !object.exists) fail('ENODATA')
+  const end = toMarker === '' ? `${timePrefix(to)}~` : `${toMarker}\0`
+  const page = await object.omapPage({ after: fromMarker || `${timePrefix(from)}_`, max: ENTRIES_MAX })
+  const keys = page.pairs.map(([key]) => key).filter((key) => compareUtf8(key, end) < 0)
+  const last = keys.at(-1) ?? fail('ENODATA')
+  await object.omapRm(keys)
+  if (page.more && keys.length === page.pairs.length) await object.omapRmRange(last, end)
+}
+/** Removes up to 1000 entries before the time `to`, and fails with ENODATA if there are none. */
 async function trim(object: ClassObject, input: Uint8Array): Promise<void> {
-  const op = eitherInput(object, pb.LogTrimOp, cephForm.trim, input)
-  if (object.caller.speaksCeph && !object.exists) fail('ENODATA')
-  const [from, end] = 'fromMs' in op ? [timeOf(op.fromMs), timePrefix(timeOf(op.toMs))] : [op.from, `${timePrefix(op.to)}~`]
-  const page = await object.omapPage({ after: op.fromMarker || timePrefix(from), prefix: PREFIX, max: ENTRIES_MAX })
+  if (object.caller.speaksCeph) return trimForCeph(object, input)
+  const op = decodeInput(pb.LogTrimOp, input)
+  const end = timePrefix(timeOf(op.toMs))
+  const page = await object.omapPage({ after: op.fromMarker || timePrefix(timeOf(op.fromMs)), prefix: PREFIX, max: ENTRIES_MAX })
   const keys = page.pairs.map(([key]) => key).filter((key) => (op.toMarker === '' ? key < end : key <= op.toMarker))
   if (keys.length === 0) fail('ENODATA')
   await object.omapRm(keys)
 }
 
 async function info(object: ClassObject, input: Uint8Array): Promise<Uint8Array> {
-  if (!object.exists) fail('ENOENT')
+  if (!object.exists && !object.caller.speaksCeph) fail('ENOENT')
   const header = await load(object)
   if (!object.caller.speaksCeph) return pb.LogHeader.encode(header)
   cephInput(cephForm.askInfo, input)

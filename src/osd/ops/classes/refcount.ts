@@ -23,7 +23,7 @@ interface Counts {
 
 async function load(object: ClassObject, implicit: boolean): Promise<Counts> {
   const bytes = await object.xattr(ATTR)
-  if (!bytes) return { refs: new Set(implicit && object.exists ? [WILDCARD] : []), retired: new Set() }
+  if (!bytes) return { refs: new Set(implicit && object.isReadable ? [WILDCARD] : []), retired: new Set() }
   const { refs, retired } = decodeState(pb.RefcountState, 'a reference count', bytes)
   return { refs: new Set(refs), retired: new Set(retired) }
 }
@@ -33,7 +33,7 @@ const store = (object: ClassObject, { refs, retired }: Counts): Promise<void> =>
 async function get(object: ClassObject, input: Uint8Array): Promise<void> {
   const { tag, implicitRef } = eitherInput(object, pb.RefcountOp, cephOp, input)
   // Only native clients create an object by taking a reference to it.
-  if (object.caller.speaksCeph && !object.exists) fail('ENOENT')
+  if (object.caller.speaksCeph && !object.isReadable) fail('ENOENT')
   if (tag.length > TAG_BYTES_MAX) fail('E2BIG')
   const counts = await load(object, implicitRef)
   counts.refs.add(tag)
@@ -43,7 +43,7 @@ async function get(object: ClassObject, input: Uint8Array): Promise<void> {
 
 async function put(object: ClassObject, input: Uint8Array): Promise<void> {
   const { tag, implicitRef } = eitherInput(object, pb.RefcountOp, cephOp, input)
-  if (!object.exists) fail('ENOENT')
+  if (!object.isReadable) fail('ENOENT')
   const counts = await load(object, implicitRef)
   if (counts.refs.size === 0) fail('EINVAL')
   if (counts.retired.has(tag)) return
@@ -64,7 +64,7 @@ async function set(object: ClassObject, input: Uint8Array): Promise<void> {
 
 async function read(object: ClassObject, input: Uint8Array): Promise<Uint8Array> {
   const { implicitRef } = eitherInput(object, pb.RefcountOp, cephReadOp, input)
-  if (!object.exists) fail('ENOENT')
+  if (!object.isReadable) fail('ENOENT')
   const { refs } = await load(object, implicitRef)
   return object.caller.speaksCeph ? encode(cephRefs, { refs: [...refs].sort(compareUtf8) }) : pb.RefcountRefs.encode({ refs: [...refs] })
 }

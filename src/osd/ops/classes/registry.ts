@@ -25,6 +25,7 @@ const classes = new Map<string, ObjectClass>([
 const builtIn: ReadonlySet<string> = new Set(classes.keys())
 // A program may replace these two classes, because existing programs used the names before the classes were built in.
 classes.set('hello', helloClass).set('journal', journalClass)
+const shipped: ReadonlySet<ObjectClass | undefined> = new Set(classes.values())
 const NAME = /^[A-Za-z_][A-Za-z0-9_.-]{0,63}$/
 
 /**
@@ -59,8 +60,13 @@ export function registerModule(path: string, exported: unknown): void {
 }
 
 export const hasClass = (cls: string): boolean => classes.has(cls)
+/** Whether the class is one of Ceph's, rather than a program's. */
+export const isCephClass = (cls: string): boolean => shipped.has(classes.get(cls))
 
 export function findMethod(cls: string, method: string): ClassMethod | undefined {
   const found = classes.get(cls)
   return found && Object.hasOwn(found, method) ? found[method] : undefined
 }
+
+/** Every method, as CLASS.METHOD. */
+export const allMethods = (): string[] => [...classes].flatMap(([cls, methods]) => Object.keys(methods).map((name) => `${cls}.${name}`))

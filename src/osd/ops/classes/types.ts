@@ -1,5 +1,6 @@
 // Object classes (Ceph's cls). A method runs on the primary as one step of an operation and sees the changes of earlier steps. Its changes
-// commit atomically with the operation. A method fails by throwing a step error (`fail`), which also discards its changes.
+// commit atomically with the operation. A method fails by throwing a step error (`fail`), which also discards its changes. Ceph's own
+// classes follow Ceph's rules instead when a Ceph client calls them (src/osd/ceph/steps/stored.ts).
 import { OpCode, type pb } from '../../../../proto/mod.ts'
 import { EMPTY_BYTES, SepiolaError } from '../../../base/mod.ts'
 import type { ObjectContext, WatchRecord } from '../../core/mod.ts'
@@ -59,10 +60,13 @@ export class ClassObject {
   readonly #perform: Perform
   readonly #mayWrite: boolean
   readonly #mayRead: boolean
+  /** Performs the reads, if they must not see the operation's changes. */
+  readonly #readStored: Perform | undefined
 
   #ended = false
 
-  constructor(run: ClassOpContext, perform: Perform, mayWrite: boolean, mayRead = true) {
+  constructor(run: ClassOpContext, perform: Perform, mayWrite: boolean, mayRead = true, readStored?: Perform) {
+    this.#readStored = readStored
     this.#run = run
     this.#perform = perform
     this.#mayWrite = mayWrite
@@ -94,6 +98,10 @@ export class ClassObject {
   get exists(): boolean {
     return this.#run.exists
   }
+  /** @internal Whether there is an object from which attributes and omap values can be read. */
+  get isReadable(): boolean {
+    return this.#readStored ? this.#run.context?.info !== undefined : this.exists
+  }
   get size(): number {
     return this.#run.size
   }
@@ -105,10 +113,13 @@ export class ClassObject {
     const snapshots = this.#run.context?.info?.snapshots
     return this.exists || snapshots?.clones.length ? (snapshots?.seq ?? 0) : undefined
   }
-  async #read(op: pb.Op.$Properties): Promise<{ result: pb.OpResult.$Properties; bytes: Uint8Array }> {
+  async #read(
+    op: pb.Op.$Properties,
+    perform = this.#readStored ?? this.#perform,
+  ): Promise<{ result: pb.OpResult.$Properties; bytes: Uint8Array }> {
     if (!this.#mayRead) this.#refuse()
     this.#mustRun()
-    const done = await this.#perform(op, EMPTY_BYTES)
+    const done = await perform(op, EMPTY_BYTES)
     return { result: done?.result ?? {}, bytes: done?.data[0] ?? EMPTY_BYTES }
   }
   async #write(op: pb.Op.$Properties, data: Uint8Array = EMPTY_BYTES): Promise<void> {
@@ -140,13 +151,13 @@ export class ClassObject {
   }
 
   async xattrs(): Promise<Map<string, Uint8Array>> {
-    if (!this.exists) return fail('ENOENT')
+    if (!this.isReadable) return fail('ENOENT')
     const { result } = await this.#read({ code: OpCode.getXattrs })
     return new Map((result.pairs ?? []).map(({ key, value }) => [key ?? '', value ?? EMPTY_BYTES]))
   }
   /** Returns an extended attribute, or undefined if the attribute or the object does not exist. */
   async xattr(name: string): Promise<Uint8Array | undefined> {
-    return this.exists ? (await this.xattrs()).get(name) : undefined
+    return this.isReadable ? (await this.xattrs()).get(name) : undefined
   }
   setXattr(name: string, value: Uint8Array): Promise<void> {
     return this.#write({ code: OpCode.setXattr, name, value })
@@ -157,7 +168,7 @@ export class ClassObject {
 
   /** Returns an omap value, or undefined if the key or the object does not exist. */
   async omapValue(key: string): Promise<Uint8Array | undefined> {
-    if (!this.exists) return undefined
+    if (!this.isReadable) return undefined
     const { result } = await this.#read({ code: OpCode.omapGetByKeys, keys: [key] })
     return result.pairs?.[0]?.value ?? (result.pairs?.length ? EMPTY_BYTES : undefined)
   }
@@ -184,6 +195,10 @@ export class ClassObject {
     const { result } = await this.#read({ code: OpCode.omapGetHeader })
     return result.value ?? EMPTY_BYTES
   }
+  /** @internal The header as the operation has changed it so far, even if other reads see the stored object. */
+  async latestOmapHeader(): Promise<Uint8Array> {
+    return this.exists ? ((await this.#read({ code: OpCode.omapGetHeader }, this.#perform)).result.value ?? EMPTY_BYTES) : EMPTY_BYTES
+  }
   omapSetHeader(value: Uint8Array): Promise<void> {
     return this.#write({ code: OpCode.omapSetHeader, value })
   }
@@ -192,6 +207,10 @@ export class ClassObject {
   }
   omapRm(keys: readonly string[]): Promise<void> {
     return this.#write({ code: OpCode.omapRm, keys: [...keys] })
+  }
+  /** @internal Removes the keys with `from` <= key < `until`. */
+  omapRmRange(from: string, until: string): Promise<void> {
+    return this.#write({ code: OpCode.omapRmRange, after: from, until })
   }
 }
 

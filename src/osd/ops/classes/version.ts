@@ -57,12 +57,11 @@ function holds(stored: { ver: number; tag: string }, { ver, tag, cond }: pb.Vers
       return fail('EINVAL')
   }
 }
-async function checked(object: ClassObject, input: Uint8Array): Promise<{ ver: number; tag: string }> {
-  const { conds } = eitherInput(object, pb.VersionConds, cephConds, input)
-  const stored = await load(object)
+function check(stored: { ver: number; tag: string }, conds: readonly pb.VersionCond.$Properties[]): void {
   if (!conds.every((cond) => holds(stored, cond))) fail('ECANCELED')
-  return stored
 }
+const conditionsOf = (object: ClassObject, input: Uint8Array): readonly pb.VersionCond.$Properties[] =>
+  eitherInput(object, pb.VersionConds, cephConds, input).conds
 
 async function set(object: ClassObject, input: Uint8Array): Promise<void> {
   const { ver, tag } = eitherInput(object, pb.VersionState, cephState, input)
@@ -71,19 +70,28 @@ async function set(object: ClassObject, input: Uint8Array): Promise<void> {
   await store(object, { ver, tag })
 }
 const drawTag = (object: ClassObject): string => Buffer.from(object.randomBytes(TAG_BYTES)).toString('base64url')
+/** Ceph initialises the version to 1 before it compares and increments. */
+async function initialise(object: ClassObject): Promise<{ ver: number; tag: string }> {
+  const first = { ver: 1, tag: drawTag(object) }
+  await store(object, first)
+  return first
+}
 async function inc(object: ClassObject, input: Uint8Array): Promise<void> {
-  // Ceph initialises the version to 1 before it compares and increments.
-  if (object.caller.speaksCeph && !(await object.xattr(ATTR))) await store(object, { ver: 1, tag: drawTag(object) })
-  const { ver, tag } = await checked(object, input)
+  const conds = conditionsOf(object, input)
+  const { speaksCeph } = object.caller
+  const { ver, tag } = await (speaksCeph && !(await object.xattr(ATTR)) ? initialise(object) : load(object))
+  check({ ver, tag }, conds)
   if (ver >= Number.MAX_SAFE_INTEGER) fail('EOVERFLOW')
-  await store(object, { ver: ver + 1, tag: tag || drawTag(object) })
+  await store(object, { ver: ver + 1, tag: speaksCeph ? tag : tag || drawTag(object) })
 }
 async function read(object: ClassObject): Promise<Uint8Array> {
-  if (!object.exists) fail('ENOENT')
+  if (!object.exists && !object.caller.speaksCeph) fail('ENOENT')
   return eitherOutput(object, pb.VersionState, cephState, await load(object))
 }
-async function check(object: ClassObject, input: Uint8Array): Promise<Uint8Array> {
-  const stored = await checked(object, input)
+async function checkConditions(object: ClassObject, input: Uint8Array): Promise<Uint8Array> {
+  const conds = conditionsOf(object, input)
+  const stored = await load(object)
+  check(stored, conds)
   return object.caller.speaksCeph ? EMPTY_BYTES : pb.VersionState.encode(stored)
 }
 
@@ -92,5 +100,5 @@ export const versionClass: ObjectClass = {
   inc: { write: true, run: inc },
   inc_conds: { write: true, run: inc },
   read: { write: false, run: read },
-  check_conds: { write: false, run: check },
+  check_conds: { write: false, run: checkConditions },
 }
