@@ -1,7 +1,7 @@
 // Compares the outcomes of class calls on Ceph and Sepiola, and separates the deliberate differences from the others.
 import { OpCode } from '../../../proto/mod.ts'
 import type { ClassHistory } from './draw.ts'
-import { newWorld, overflows, text } from './run.ts'
+import { newWorld, text } from './run.ts'
 import { type ClassDifference, isCall, type Mismatch, type Operation, type Outcome, type Step, titleOf } from './types.ts'
 
 export interface Comparison {
@@ -40,7 +40,7 @@ function compareHistory(found: Comparison, history: ClassHistory, release: numbe
   let before = 'absent'
   for (const [index, operation] of history.operations.entries()) {
     const [ceph, sepiola] = [onCeph[index], onSepiola[index]] as [Outcome, Outcome]
-    if (overflows(operation, sepiola)) continue
+    if (sepiola.isWithheld) continue
     if (replyText(ceph) === replyText(sepiola) && ceph.state === sepiola.state) found.agreed++
     else {
       const at = operation.steps.findIndex((_, i) => ceph.rvals[i] !== sepiola.rvals[i] || ceph.outputs[i] !== sepiola.outputs[i])

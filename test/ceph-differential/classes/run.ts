@@ -8,11 +8,12 @@ import { type CephStep, cephStepsOf } from '../../../src/librados/ceph/steps.ts'
 import type { OpRequest } from '../../../src/librados/ports/requests.ts'
 import type { RawClient } from './client.ts'
 import { type ClassHistory, isWriteStep } from './draw.ts'
-import { type ClassGenerator, isCall, type Operation, type Outcome, type Reply, type Step, titleOf, type World } from './types.ts'
+import { type ClassGenerator, calls, isCall, type Operation, type Outcome, type Reply, type Step, titleOf, type World } from './types.ts'
 
 const CONCURRENT_HISTORIES = 16
 const FAIL_OK = 2
 const STATE_READS = [OpCode.stat, OpCode.read, OpCode.getXattrs, OpCode.omapGetHeader, OpCode.omapGet].map((code) => ({ op: { code } }))
+const WITHHELD: Outcome = { result: 0, version: -1, rvals: [], outputs: [], state: '', isWithheld: true }
 const pairs = map(str, bytes)
 
 /** Shows bytes in full, as text in which only unprintable bytes are escaped. */
@@ -56,7 +57,13 @@ function cephStep(step: Step, world: World): CephStep {
  * Whether a write has failed because its output is too long. Ceph has by then changed its cached record of the object, but not its store,
  * and the next write may abort the OSD.
  */
-export const overflows = ({ returnVec }: Operation, { result }: Pick<Reply, 'result'>): boolean => returnVec && result === -errno.EOVERFLOW
+const overflows = ({ returnVec }: Operation, { result }: Pick<Reply, 'result'>): boolean => returnVec && result === -errno.EOVERFLOW
+
+/** Ceph's OSD aborts if it lists the omap keys of an object that the operation has only just created. */
+function listsKeysAfterWrite({ listsKeys = [] }: ClassGenerator, { steps }: Operation): boolean {
+  const first = steps.findIndex(isWriteStep)
+  return first >= 0 && steps.slice(first + 1).some((step) => calls(step, ...listsKeys))
+}
 
 class HistoryRun {
   readonly #clients: readonly RawClient[]
@@ -73,15 +80,17 @@ class HistoryRun {
 
   async run(onSepiola: readonly Outcome[] | undefined): Promise<Outcome[]> {
     const outcomes: Outcome[] = []
+    let isAbsent = true
     for (const [index, operation] of this.#history.operations.entries()) {
-      const known = onSepiola?.[index]
-      if (known && overflows(operation, known)) {
-        outcomes.push(known)
+      if (onSepiola?.[index]?.isWithheld || (isAbsent && listsKeysAfterWrite(this.#history.generator, operation))) {
+        outcomes.push(WITHHELD)
         continue
       }
       try {
         const reply = await this.#perform(operation, 1000 * (index + 1))
-        outcomes.push({ ...reply, state: operation.steps.some(isWriteStep) ? await this.#state() : '' })
+        const state = operation.steps.some(isWriteStep) ? await this.#state() : ''
+        if (state !== '') isAbsent = state === String(-errno.ENOENT)
+        outcomes.push(!onSepiola && overflows(operation, reply) ? WITHHELD : { ...reply, state })
       } catch (cause) {
         throw new Error(`operation ${index} on ${this.#name} was not completed: ${text(operation)}`, { cause })
       }
@@ -135,7 +144,7 @@ class HistoryRun {
   }
 }
 
-/** @param onSepiola the outcomes of the same histories, when the cluster is Ceph's. Operations that overflowed are then not sent. */
+/** @param onSepiola the outcomes of the same histories, when the cluster is Ceph's. They show which operations to withhold. */
 export async function runClassHistories(
   clients: readonly RawClient[],
   histories: readonly ClassHistory[],

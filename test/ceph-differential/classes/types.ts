@@ -60,6 +60,8 @@ export interface Reply {
 /** The reply to an operation, and the state after it. The state is empty after a read. */
 export interface Outcome extends Reply {
   readonly state: string
+  /** Whether the operation is not sent to Ceph, because it may abort the OSD. */
+  readonly isWithheld?: boolean
 }
 export interface Mismatch {
   readonly operation: Operation
@@ -102,6 +104,8 @@ export interface ClassGenerator {
   stored?(place: 'data' | 'xattr' | 'header' | 'omap', key: string, bytes: Uint8Array, world: World): unknown
   /** The methods that read or write the object's data. */
   readonly usesData?: readonly string[]
+  /** The methods that list omap keys without their values on Ceph. */
+  readonly listsKeys?: readonly string[]
   /** The methods that cannot succeed. */
   readonly alwaysFail?: readonly string[]
   readonly differences: readonly ClassDifference[]

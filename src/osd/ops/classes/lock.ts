@@ -2,7 +2,7 @@
 // lock with a duration expires by the OSD's clock and is invisible afterwards. Ceph clients identify every locker by its global id. They
 // can also take an ephemeral lock, which is exclusive and deletes its object when it is released.
 import { ObjectLock, ObjectLockFlag, pb } from '../../../../proto/mod.ts'
-import { EMPTY_BYTES } from '../../../base/mod.ts'
+import { compareUtf8, EMPTY_BYTES } from '../../../base/mod.ts'
 import { AddrKind, encode, lockMethods } from '../../../ceph/encoding/mod.ts'
 import { parseInstance } from '../../../maps/mod.ts'
 import { addrOf, type Caller } from '../caller.ts'
@@ -18,7 +18,7 @@ const EPHEMERAL = 3
 type State = { type: number; tag: string; lockers: pb.LockLocker.$Properties[] }
 
 async function load(object: ClassObject, name: string): Promise<State> {
-  if (name === '') fail('EINVAL')
+  if (name === '' && !object.caller.speaksCeph) fail('EINVAL')
   const bytes = await object.xattr(PREFIX + name)
   if (!bytes) return { type: ObjectLock.none, tag: '', lockers: [] }
   const { type, tag, lockers } = decodeState(pb.LockState, `lock ${name}`, bytes)
@@ -42,7 +42,7 @@ const instanceOf = (locker: pb.LockLocker.$Properties) => cephInstanceOf(locker.
 
 async function lock(object: ClassObject, input: Uint8Array): Promise<void> {
   const { name, type, cookie, tag, description, durationMs, flags } = eitherInput(object, pb.LockLockOp, lockMethods.lock, input)
-  if (!isLockType(type, object.caller)) fail('EINVAL')
+  if (name === '' || !isLockType(type, object.caller)) fail('EINVAL')
   if ((flags & ObjectLockFlag.mayRenew) !== 0 && (flags & ObjectLockFlag.mustRenew) !== 0) fail('EINVAL')
   if ([cookie, tag, description].some((text) => text.length > TEXT_MAX)) fail('E2BIG')
   const state = await load(object, name)
@@ -95,6 +95,7 @@ async function getInfo(object: ClassObject, input: Uint8Array): Promise<Uint8Arr
     const both = { ...instanceOf(locker), cookie: cookie ?? '', expiresMs: expiresMs ?? 0, description: description ?? '' }
     return [both, both] as const
   })
+  lockers.sort(([a], [b]) => a.entity.number - b.entity.number || compareUtf8(a.cookie, b.cookie))
   return encode(lockMethods.info, { ...state, lockers })
 }
 async function listLocks(object: ClassObject): Promise<Uint8Array> {
@@ -109,7 +110,7 @@ async function held(
   writes = false,
 ): Promise<[State, number]> {
   // Native clients get EBUSY for every failure.
-  if (object.caller.speaksCeph && !isLockType(wanted.type, object.caller)) fail('EINVAL')
+  if (object.caller.speaksCeph && (wanted.name === '' || !isLockType(wanted.type, object.caller))) fail('EINVAL')
   if (object.caller.speaksCeph && !object.isReadable) fail('ENOENT')
   const state = await load(object, wanted.name)
   if (writes && object.caller.speaksCeph) await removeIfExpired(object, state)

@@ -17,11 +17,13 @@ export const hello: ClassGenerator = {
     const plainSteps = [{ op: { code: OpCode.remove } }, { op: { code: OpCode.writeFull }, data: nameBytes('long '.repeat(300)) }]
     return { inputs: Object.fromEntries(METHODS.map((method) => [method, input])), plain: () => random.pick(plainSteps) }
   },
+  output: (method, bytes) => (method === 'write_too_much_return_data' ? bytes.length > 64 : bytes),
   // These attributes hold the caller's address.
   stored: (place, key, bytes) => (place === 'xattr' && key.endsWith('_by') ? 'present' : bytes),
   usesData: ['record_hello', 'replay', 'turn_it_to_11', 'bad_reader', 'bad_writer'],
   alwaysFail: ['bad_reader', 'bad_writer'],
   differences: [
+{ methods: ['write_too_much_return_data'], difference: 'The output is another text', reason: 'Only its length matters, which is more than a write may return' },
     {
       methods: ['bad_writer'],
       difference: 'With FAILOK, the method fails and changes nothing. Ceph keeps its change',

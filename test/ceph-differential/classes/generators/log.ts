@@ -78,6 +78,7 @@ export const log: ClassGenerator = {
     if (place !== 'omap' || key === 'plain') return value
     return MADE_ID.test(key) ? undefined : 'present'
   },
+  listsKeys: ['trim'],
   differences: [
     ownFormat('the omap and its header'),
     {
