@@ -27,3 +27,6 @@ export function checkOmapKey(key: string): string {
   if (isNameLonger(key, maxOmapKeyBytes)) fail('ENAMETOOLONG')
   return key
 }
+
+/** Ceph's osd_max_attr_name_len. */
+export const CEPH_ATTR_NAME_BYTES_MAX = 100

@@ -32,7 +32,7 @@ async function connectToNewPool(options: ConnectOptions): Promise<RawClient[]> {
   // The raw clients do not resend, so the PG must be active first.
   await io.operate('first', (op) => op.create())
   // Ceph sorts lockers by their global ids, which must therefore be in the same order on both clusters.
-  return [await connectRaw(options, io.poolId), await connectRaw(options, io.poolId)]
+  return [await connectRaw(options, io.poolId), await connectRaw(options, io.poolId)].sort((a, b) => a.globalId - b.globalId)
 }
 
 /** Every method that is drawn for the release must have succeeded, and every accepted difference must have occurred. */

@@ -6,15 +6,15 @@ import { StepCode } from '../../../ceph/mod.ts'
 import { maxAttrValueBytes } from '../../../store/mod.ts'
 import { attrOf } from '../../ops/attrs.ts'
 import { checkXattrComparison } from '../../ops/guards.ts'
+import { CEPH_ATTR_NAME_BYTES_MAX } from '../../ops/names.ts'
 import { omapPage, omapValues } from '../../ops/omap.ts'
 import type { OpContext } from '../../ops/op-context.ts'
 import { fail, type StepResult } from '../../ops/result.ts'
 import { perform } from '../../ops/run.ts'
-import { hasUnstoredOmap, onStored, onStoredAttributes, storedView } from './stored.ts'
+import { hasUnstoredOmap, onStoredAttributes, onStoredOrEmpty, storedView } from './stored.ts'
 import { type Op, output, performAndTouch, type StepKinds, type StepReturn, withOutput } from './types.ts'
 
-/** Ceph's osd_max_attr_name_len and osd_max_omap_entries_per_request, on which Ceph clients rely. */
-const ATTR_NAME_BYTES_MAX = 100
+/** Ceph's osd_max_omap_entries_per_request, on which Ceph clients rely. */
 const PAGE_MAX = 1024
 
 /** Ceph compares the operand with the attribute, whereas Sepiola compares the attribute with the operand. */
@@ -64,7 +64,7 @@ async function compareXattr(run: OpContext, op: Op): Promise<StepResult> {
 }
 function setXattr(run: OpContext, op: Op): StepReturn {
   if ((op.value?.length ?? 0) > maxAttrValueBytes) fail('EFBIG')
-  if (isNameLonger(op.name ?? '', ATTR_NAME_BYTES_MAX)) fail('ENAMETOOLONG')
+  if (isNameLonger(op.name ?? '', CEPH_ATTR_NAME_BYTES_MAX)) fail('ENAMETOOLONG')
   return perform(run, op, EMPTY_BYTES)
 }
 
@@ -118,10 +118,13 @@ export const keyKinds: StepKinds = {
   [StepCode.cmpXattr]: { parse: (args, { input }) => comparison(args, input), run: onStoredAttributes(compareXattr) },
   [StepCode.setXattr]: { parse: (args, { input }) => attribute(OpCode.setXattr, args, input), run: setXattr },
   [StepCode.removeXattr]: { parse: (args, { input }) => attribute(OpCode.rmXattr, args, input) },
-  [StepCode.omapGetKeys]: { parse: (_, { input }) => range(OpCode.omapGetKeys, input), run: onStored(page) },
-  [StepCode.omapGetValues]: { parse: (_, { input }) => range(OpCode.omapGet, input), run: onStored(page) },
-  [StepCode.omapGetHeader]: { parse: () => ({ code: OpCode.omapGetHeader }), run: onStored(outputValue) },
-  [StepCode.omapGetByKeys]: { parse: (_, { input }) => ({ code: OpCode.omapGetByKeys, keys: keysOf(input) }), run: onStored(outputPairs) },
+  [StepCode.omapGetKeys]: { parse: (_, { input }) => range(OpCode.omapGetKeys, input), run: onStoredOrEmpty(page) },
+  [StepCode.omapGetValues]: { parse: (_, { input }) => range(OpCode.omapGet, input), run: onStoredOrEmpty(page) },
+  [StepCode.omapGetHeader]: { parse: () => ({ code: OpCode.omapGetHeader }), run: onStoredOrEmpty(outputValue) },
+  [StepCode.omapGetByKeys]: {
+    parse: (_, { input }) => ({ code: OpCode.omapGetByKeys, keys: keysOf(input) }),
+    run: onStoredOrEmpty(outputPairs),
+  },
   [StepCode.omapCmp]: { parse: () => ({ code: OpCode.omapCmp }), run: (run, _, input) => compareOmap(run, assertionsOf(input)) },
   [StepCode.omapSet]: {
     parse: (_, { input }) => ({ code: OpCode.omapSet, pairs: keyed(input, (r) => ({ key: r.str(), value: r.bytes() })) }),

@@ -39,8 +39,16 @@ export const onStoredAttributes =
     return step(newView(run, run.context.info !== undefined), op, input, pool, index)
   }
 
-/** Performs a read of a class method. Not even the method's own changes are visible, and an absent object reads as an empty one. */
-export function readForMethod(run: OpContext, op: Op, data: Uint8Array): StepReturn {
-  if (op.code === OpCode.omapGet && hasUnstoredOmap(run)) fail('ENOENT')
-  return perform(run.exists ? storedView(run) : newView(run, true), op, data)
+/** Runs a step for which an absent object is an empty one. Only a write gets that far, because a read of it fails as a whole. */
+export const onStoredOrEmpty =
+  (step: StepRun): StepRun =>
+  (run, op, input, pool, index) =>
+    step(viewForLookup(run, op), op, input, pool, index)
+
+/** Performs a read of a class method. Not even the method's own changes are visible. */
+export const readForMethod = (run: OpContext, op: Op, data: Uint8Array): StepReturn => perform(viewForLookup(run, op), op, data)
+
+function viewForLookup(run: OpContext, { code }: Op): OpContext {
+  if (code === OpCode.omapGet && hasUnstoredOmap(run)) fail('ENOENT')
+  return run.exists ? storedView(run) : newView(run, true)
 }

@@ -2,10 +2,11 @@
 // lock with a duration expires by the OSD's clock and is invisible afterwards. Ceph clients identify every locker by its global id. They
 // can also take an ephemeral lock, which is exclusive and deletes its object when it is released.
 import { ObjectLock, ObjectLockFlag, pb } from '../../../../proto/mod.ts'
-import { compareUtf8, EMPTY_BYTES } from '../../../base/mod.ts'
+import { compareUtf8, EMPTY_BYTES, isNameLonger } from '../../../base/mod.ts'
 import { AddrKind, encode, lockMethods } from '../../../ceph/encoding/mod.ts'
 import { parseInstance } from '../../../maps/mod.ts'
 import { addrOf, type Caller } from '../caller.ts'
+import { CEPH_ATTR_NAME_BYTES_MAX } from '../names.ts'
 import { fail } from '../result.ts'
 import { cephInput, cephInstanceOf, eitherInput, eitherOutput } from './encodings.ts'
 import { type ClassObject, decodeInput, decodeState, type ObjectClass } from './types.ts'
@@ -54,6 +55,7 @@ async function lock(object: ClassObject, input: Uint8Array): Promise<void> {
   if (mine >= 0) state.lockers.splice(mine, 1)
   if (state.lockers.length > 0 && (type !== ObjectLock.shared || state.type !== type)) fail('EBUSY')
   if (state.lockers.length >= LOCKERS_MAX) fail('E2BIG')
+  if (object.caller.speaksCeph && isNameLonger(PREFIX + name, CEPH_ATTR_NAME_BYTES_MAX)) fail('ENAMETOOLONG')
   const expiresMs = durationMs === 0 ? 0 : object.nowMs + durationMs
   state.lockers.push({ client: object.caller.client, addr: addrOf(object.caller), cookie, description, expiresMs })
   await store(object, name, { type, tag, lockers: state.lockers })

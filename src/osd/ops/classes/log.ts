@@ -54,7 +54,7 @@ async function add(object: ClassObject, input: Uint8Array): Promise<void> {
   if (entries.length > ADD_MAX && !object.caller.speaksCeph) fail('E2BIG')
   const header = await load(object)
   // The count makes the keys unique, so it must include the entries of the operation's earlier calls.
-  if (object.caller.speaksCeph) header.count = headerIn(await object.latestOmapHeader()).count
+  if (object.caller.speaksCeph) header.count = Math.max(header.count, headerIn(await object.latestOmapHeader()).count)
   let newest = joined(header.maxTimeMs, header.maxTimeNs)
   const pairs: [string, Uint8Array][] = []
   for (const entry of entries) {

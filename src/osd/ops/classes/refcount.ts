@@ -37,7 +37,8 @@ async function get(object: ClassObject, input: Uint8Array): Promise<void> {
   if (tag.length > TAG_BYTES_MAX) fail('E2BIG')
   const counts = await load(object, implicitRef)
   counts.refs.add(tag)
-  counts.retired.delete(tag)
+  // Ceph never releases a tag twice, even if it has been taken again.
+  if (!object.caller.speaksCeph) counts.retired.delete(tag)
   await store(object, counts)
 }
 

@@ -10,6 +10,7 @@ import { type ClassObject, decodeState, type ObjectClass } from './types.ts'
 const ATTR = 'ceph.objclass.version'
 const TAG_BYTES = 18 // 24 characters
 const TAG_CHARACTERS_MAX = 256
+const LAST_CONDITION = 7
 type Version = pb.VersionState.$Properties
 
 const cephVersion = section(1, 1, { ver: u64, tag: str })
@@ -60,8 +61,11 @@ function holds(stored: { ver: number; tag: string }, { ver, tag, cond }: pb.Vers
 function check(stored: { ver: number; tag: string }, conds: readonly pb.VersionCond.$Properties[]): void {
   if (!conds.every((cond) => holds(stored, cond))) fail('ECANCELED')
 }
-const conditionsOf = (object: ClassObject, input: Uint8Array): readonly pb.VersionCond.$Properties[] =>
-  eitherInput(object, pb.VersionConds, cephConds, input).conds
+/** Ceph ignores a condition that it does not know. */
+function conditionsOf(object: ClassObject, input: Uint8Array): readonly pb.VersionCond.$Properties[] {
+  const conds: readonly pb.VersionCond.$Properties[] = eitherInput(object, pb.VersionConds, cephConds, input).conds
+  return object.caller.speaksCeph ? conds.filter(({ cond }) => (cond ?? 0) <= LAST_CONDITION) : conds
+}
 
 async function set(object: ClassObject, input: Uint8Array): Promise<void> {
   const { ver, tag } = eitherInput(object, pb.VersionState, cephState, input)

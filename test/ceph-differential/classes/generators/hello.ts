@@ -23,7 +23,11 @@ export const hello: ClassGenerator = {
   usesData: ['record_hello', 'replay', 'turn_it_to_11', 'bad_reader', 'bad_writer'],
   alwaysFail: ['bad_reader', 'bad_writer'],
   differences: [
-{ methods: ['write_too_much_return_data'], difference: 'The output is another text', reason: 'Only its length matters, which is more than a write may return' },
+    {
+      methods: ['write_too_much_return_data'],
+      difference: 'The output is another text',
+      reason: 'Only its length matters, which is more than a write may return',
+    },
     {
       methods: ['bad_writer'],
       difference: 'With FAILOK, the method fails and changes nothing. Ceph keeps its change',

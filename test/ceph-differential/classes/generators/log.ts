@@ -1,8 +1,8 @@
 // Calls of the class `log`. Few times are drawn, so that many entries share one.
 import { OpCode } from '../../../../proto/mod.ts'
-import { utf8 } from '../../../../src/base/mod.ts'
+import { errno, utf8 } from '../../../../src/base/mod.ts'
 import { bool, bytes, decode, encode, list, section, str, type Time, time, u32 } from '../../../../src/ceph/encoding/mod.ts'
-import type { CallInput, ClassGenerator, World } from '../types.ts'
+import { type CallInput, type ClassGenerator, calls, isCall, type World } from '../types.ts'
 import { ownFormat } from './common.ts'
 
 const entry = section(2, 1, { section: str, name: str, time, data: bytes, id: str })
@@ -23,19 +23,27 @@ function areMisordered(a: string, b: string): boolean {
   const [x, y] = [MADE_ID.exec(a) ?? [], MADE_ID.exec(b) ?? []]
   return x[1] === y[1] && a < b !== (Number(x[2]) - Number(y[2]) || Number(x[3] ?? 0) - Number(y[3] ?? 0)) < 0
 }
+/** The ids that a cluster has listed, with the names of their entries, and the ids of the latest listing. */
+const listed = new WeakMap<World, { names: Map<string, string>; latest: string[] }>()
+function idsOf(world: World) {
+  const ids = listed.get(world) ?? { names: new Map<string, string>(), latest: [] }
+  listed.set(world, ids)
+  return ids
+}
 function neutralId(id: string, world: World): string {
   const prefix = MADE_ID.exec(id)?.[1]
   if (prefix === undefined) return id
-  const ordinal = world.ordinal('id', id)
-  const earlier = Array.from({ length: ordinal }, (_, i) => String(world.recall('id', i)))
-  return `${prefix}#${ordinal}${earlier.some((other) => areMisordered(id, other)) ? ` ${MISORDERED}` : ''}`
+  const { names } = idsOf(world)
+  const isMisordered = [...names.keys()].some((other) => areMisordered(id, other))
+  return `${prefix}${names.get(id)?.split(' ')[1]}${isMisordered ? ` ${MISORDERED}` : ''}`
 }
+const contentsIn = (state: string): string => state.slice(state.indexOf('data: '))
 const entriesIn = (state: string): string => (state.match(/entry \d+/g) ?? []).sort().join()
 
 export const log: ClassGenerator = {
   cls: 'log',
   histories: 60,
-  begin(random) {
+  begin(random, release) {
     let added = 0
     const moment = (): Time => ({ seconds: random.below(5), nanoseconds: random.pick([0, 0, 0, 999, 1000, 5_000_000, 999_999_999]) })
     const newEntry = () => {
@@ -43,15 +51,16 @@ export const log: ClassGenerator = {
       return { section: 's', name: `entry ${added++}`, time: moment(), data: utf8(random.pick(['', 'é'])), id }
     }
     function marker(): (world: World) => string {
-      const [ordinal, otherwise] = [random.chance(0.4) ? random.below(added) : -1, random.chance(0.1) ? random.pick(OWN_IDS) : '']
-      return (world) => String(world.recall('id', ordinal) ?? otherwise)
+      const [ordinal, otherwise] = [random.chance(0.4) ? random.below(4) : -1, random.chance(0.1) ? random.pick(OWN_IDS) : '']
+      return (world) => idsOf(world).latest[ordinal] ?? otherwise
     }
     function listing(): CallInput {
       const [fields, after] = [{ from: moment(), to: moment(), max: random.pick([0, 1, 2, 5, 2000]) }, marker()]
       return (world) => encode(query, { ...fields, marker: after(world) })
     }
     function trim(): CallInput {
-      const [times, from, to] = [{ from: random.chance(0.5) ? time.absent : moment(), to: moment() }, marker(), marker()]
+      const end = release >= 20 ? { ...moment(), nanoseconds: 5_000_000 } : moment()
+      const [times, from, to] = [{ from: random.chance(0.5) ? time.absent : moment(), to: end }, marker(), marker()]
       return (world) => encode(range, { ...times, fromMarker: from(world), toMarker: to(world) })
     }
     const add = (): Uint8Array =>
@@ -71,16 +80,42 @@ export const log: ClassGenerator = {
       return { ...header, marker: neutralId(header.marker, world) }
     }
     const { entries, marker, truncated } = decode(page, output)
+    const ids = idsOf(world)
+    ids.latest = entries.map(({ id }) => id)
+    for (const { id, name } of entries) ids.names.set(id, name)
     return { entries: entries.map((one) => ({ ...one, id: neutralId(one.id, world) })), marker: neutralId(marker, world), truncated }
   },
   stored(place, key, value) {
-    if (place === 'header') return value.length > 0
+    if (place === 'header') return undefined
     if (place !== 'omap' || key === 'plain') return value
     return MADE_ID.test(key) ? undefined : 'present'
   },
   listsKeys: ['trim'],
   differences: [
     ownFormat('the omap and its header'),
+    {
+      methods: ['trim'],
+      release: 20,
+      difference: 'The range ends at the given microsecond, as on Ceph 16. Ceph 20 also removes the entries of the next millisecond',
+      reason: 'The caller has not asked to remove those entries',
+    },
+    {
+      methods: ['list'],
+      release: 20,
+      difference: 'A listing of a log that the same operation has created fails with ENOENT, as on Ceph 16. Ceph 20 fails with EIO',
+      reason: 'The releases disagree, and nothing is damaged',
+      explains: ({ step, cephRval, sepiolaRval }) => calls(step, 'list') && cephRval === -errno.EIO && sepiolaRval === -errno.ENOENT,
+    },
+    {
+      methods: [],
+      difference: 'Clearing an omap that has no entries always counts as a change, which gives the object a new version and time',
+      reason: 'Sepiola does not record whether an object has ever had an omap',
+      explains: ({ operation, ceph, sepiola }) =>
+        operation.steps.some((step) => !isCall(step) && step.op.code === OpCode.omapClear) &&
+        ceph.version < sepiola.version &&
+        ceph.rvals.join() === sepiola.rvals.join() &&
+        contentsIn(ceph.state) === contentsIn(sepiola.state),
+    },
     {
       methods: ['add', 'list'],
       difference:
