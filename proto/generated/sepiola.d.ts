@@ -1392,6 +1392,20 @@ export namespace sepiola {
       stampMs?: number | null
     }
   }
+  class ReservedSnaps {
+    metadataPool: number
+    ids: number[]
+    constructor(properties?: ReservedSnaps.$Properties)
+    static encode(message: ReservedSnaps.$Properties): Uint8Array
+    /** @throws RangeError if the bytes are invalid. */
+    static decode(bytes: Uint8Array): ReservedSnaps
+  }
+  namespace ReservedSnaps {
+    interface $Properties {
+      metadataPool?: number | null
+      ids?: number[] | null
+    }
+  }
   class PoolInfo {
     id: number
     name: string
@@ -1421,6 +1435,7 @@ export namespace sepiola {
     pgNumEpoch: number
     dataChunks?: number | null
     codingChunks?: number | null
+    reservedSnaps?: ReservedSnaps.$Properties | null
     constructor(properties?: PoolInfo.$Properties)
     static encode(message: PoolInfo.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -1456,6 +1471,7 @@ export namespace sepiola {
       pgNumEpoch?: number | null
       dataChunks?: number | null
       codingChunks?: number | null
+      reservedSnaps?: ReservedSnaps.$Properties | null
     }
   }
   class PgMerge {

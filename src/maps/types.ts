@@ -58,6 +58,8 @@ export interface Pool {
   readonly snapSeq: number
   /** Snapshots that are being trimmed: [first, count, ...]. */
   readonly removedSnaps: Intervals
+  /** @internal The snapshot ids that an added data pool has set aside for the file system with this metadata pool. */
+  readonly reservedSnaps?: { readonly metadataPool: number; readonly ids: Intervals } | undefined
   /** The pool snapshots, sorted by id. Empty if the pool uses self-managed snapshots. */
   readonly poolSnaps: readonly PoolSnap[]
   /** The target values of pg_num and pgp_num. */
@@ -187,6 +189,8 @@ export function poolFromPb(from: PbPool): Pool {
   if (pgNum < 1 || pgNum > MAX_PG_NUM || pgpNum < 1 || pgpNum > pgNum)
     throw badMap(`pg_num ${pgNum} or pgp_num ${pgpNum} of pool ${id} is out of range`)
   if (!isIntervals(p.removedSnaps)) throw badMap(`the removed snapshots of pool ${id} are out of order`)
+  const reserved = p.reservedSnaps && { metadataPool: p.reservedSnaps.metadataPool ?? 0, ids: p.reservedSnaps.ids ?? [] }
+  if (reserved && !isIntervals(reserved.ids)) throw badMap(`the reserved snapshots of pool ${id} are out of order`)
   if (size < 1 || size > 255) throw badMap(`pool ${id} has size ${size}, which is not between 1 and 255`)
   return {
     id,
@@ -210,6 +214,7 @@ export function poolFromPb(from: PbPool): Pool {
     options: { ...p.options },
     snapSeq: p.snapSeq,
     removedSnaps: p.removedSnaps,
+    ...(reserved && { reservedSnaps: reserved }),
     poolSnaps: p.poolSnaps.map(({ id: snap, name, stampMs }) => ({ id: snap ?? 0, name: name ?? '', stampMs: stampMs ?? 0 })),
     pgNumTarget: p.pgNumTarget || pgNum,
     pgpNumTarget: p.pgpNumTarget || pgpNum,
@@ -229,8 +234,9 @@ const mergeFromPb = (m: pb.PgMerge.$Properties): PgMerge => ({
   targetVersion: versionFromPb(m.targetVersion),
 })
 /** Converts a pool to its protobuf record. */
-export const poolToPb = (pool: Omit<Pool, 'pgNumMask' | 'pgpNumMask'>): PbPool => ({
+export const poolToPb = ({ reservedSnaps, ...pool }: Omit<Pool, 'pgNumMask' | 'pgpNumMask'>): PbPool => ({
   ...pool,
+  ...(reservedSnaps && { reservedSnaps: { ...reservedSnaps, ids: [...reservedSnaps.ids] } }),
   removedSnaps: [...pool.removedSnaps],
   poolSnaps: [...pool.poolSnaps],
   merges: pool.merges.map((merge) => ({ ...merge })),

@@ -90,7 +90,7 @@ export class Rank {
     const osdEpoch = await rados.waitForLatestOsdMap()
     // As in Ceph, the MDS writes even to a full pool. It rejects growth itself, and it must journal the operations that free space.
     const meta = (await rados.openPool(poolName(fs.metadataPool))).withFullTry()
-    const storage = new Storage({ env, rados, meta, defaultPool: fs.dataPools[0] ?? 0, log })
+    const storage = new Storage({ env, rados, meta, fs: () => this.#fs, log })
     this.#storage = storage
     const journalOptions = {
       env,

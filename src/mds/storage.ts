@@ -3,9 +3,11 @@ import { VOUCHER_XATTR } from '../../proto/mod.ts'
 import { forEachLimit, type Logger, range } from '../base/mod.ts'
 import type { Env } from '../env/mod.ts'
 import { absent, firstPartialObject, type IoCtx, isCode, objectBytes, objectToFile, type Rados, RadosError } from '../librados/mod.ts'
+import type { MdsMap } from '../maps/mod.ts'
 import type { Layout } from './core/format/records.ts'
 import type { ObjectUpdate, OmapRead, Writeback } from './core/metadata/overlay.ts'
 import type { Effect, Event, Job, NewObject, SnapSet } from './core/runtime/effects.ts'
+import { SnapIds } from './snap-ids.ts'
 
 /** The maximum number of keys per operation. */
 const KEYS_PER_OP = 500
@@ -37,15 +39,15 @@ export class Storage {
   readonly #rados: Rados
   readonly #meta: IoCtx
   readonly #log: Logger
-  readonly #defaultPool: number
+  readonly #snapIds: SnapIds
   #stopped = false
   readonly #running = new Set<Promise<unknown>>()
 
-  constructor(options: { env: Env; rados: Rados; meta: IoCtx; defaultPool: number; log: Logger }) {
+  constructor(options: { env: Env; rados: Rados; meta: IoCtx; fs: () => MdsMap; log: Logger }) {
     this.#env = options.env
     this.#rados = options.rados
     this.#meta = options.meta
-    this.#defaultPool = options.defaultPool
+    this.#snapIds = new SnapIds(options.rados, options.fs)
     this.#log = options.log
   }
   stop(): void {
@@ -130,6 +132,7 @@ export class Storage {
   async job(job: Job): Promise<number | JobResult> {
     switch (job.kind) {
       case 'removeData':
+        if (await this.#isDeleted(job.layout.pool)) return 0
         await this.#removeData(await this.#data(job.layout, job.snaps), job.ino, 0, objectsOfSets(job.layout, job.bytes))
         return 0
       case 'removeObjects':
@@ -152,9 +155,12 @@ export class Storage {
         await new Promise<void>((resolve) => this.#env.timers.after(PROCESS_ENDS_MS, resolve))
         return this.#env.processes?.isGone(job.name) ? 1 : 0
       case 'createSnap':
-        return (await this.#pool(this.#defaultPool, '')).createSelfManagedSnap()
+        return this.#snapIds.allocate()
       case 'removeSnap':
-        await (await this.#pool(this.#defaultPool, '')).removeSelfManagedSnap(job.snapid)
+        await this.#snapIds.remove(job.snapid)
+        return 0
+      case 'sweepSnaps':
+        await this.#snapIds.sweep(job.last, job.kept)
         return 0
       case 'writeObjects':
         await forEachLimit(job.objects, PARALLEL_WRITES, (object) => this.#writeObject(object))
@@ -172,13 +178,15 @@ export class Storage {
       )
     }
   }
-  async #pool(id: number, namespace: string): Promise<IoCtx> {
+  /** Returns whether a pool has been deleted, and its data with it. */
+  async #isDeleted(pool: number): Promise<boolean> {
+    if (!this.#rados.osdMap.pools.has(pool)) await this.#rados.waitForLatestOsdMap()
+    return !this.#rados.osdMap.pools.has(pool)
+  }
+  async #data({ pool: id, poolNamespace }: Layout, snaps: SnapSet): Promise<IoCtx> {
     const pool = this.#rados.osdMap.pools.get(id)
     if (!pool) throw new RadosError('ENOENT', `pool ${id} does not exist`)
-    return this.#rados.openPool(pool.name, { namespace })
-  }
-  async #data({ pool, poolNamespace }: Layout, snaps: SnapSet): Promise<IoCtx> {
-    const io = await this.#pool(pool, poolNamespace)
+    const io = await this.#rados.openPool(pool.name, { namespace: poolNamespace })
     return snaps.seq === 0 ? io : io.withSnapContext(snaps)
   }
   async #removeData(io: IoCtx, ino: number, from: number, to: number): Promise<void> {

@@ -26,7 +26,7 @@ export async function withDataPools(context: RestoreContext, fs: string, restore
   for (const saved of pools) {
     await restorePool(context, saved, saved.name)
     await command(context, { prefix: 'fs add_data_pool', fs_name: fs, pool: saved.name }).catch((error: unknown) => {
-      if (!hasCode(error, 'EINVAL')) throw error
+      if (!hasCode(error, 'EINVAL', 'EOPNOTSUPP')) throw error
       context.note(error.message)
     })
   }

@@ -119,9 +119,9 @@ const POOLS = {
   poolState: {
     what: 'the IDs, dates and placement groups of pools, and the versions and allocation hints of objects',
     ...rebuilt('the target assigns them'),
-    fields: `AllocHint.* ${fieldsOf(
+    fields: `AllocHint.* ReservedSnaps.* ${fieldsOf(
       'PoolInfo',
-      'id pg_num pgp_num pgp_num_target pg_num_pending pg_num_epoch merges last_change created_epoch created_ms stripe_width snap_seq removed_snaps',
+      'id pg_num pgp_num pgp_num_target pg_num_pending pg_num_epoch merges last_change created_epoch created_ms stripe_width snap_seq removed_snaps reserved_snaps',
     )} ${fieldsOf('ObjectInfo', 'version user_version prior_version data_digest last_reqid alloc_hint')} PoolSnap.id PoolSnap.stamp_ms`,
     poolVariables: 'pgp_num hashpspool',
   },

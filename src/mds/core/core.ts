@@ -6,6 +6,7 @@ import { assert, UNNAMED_FORMAT } from '../../base/mod.ts'
 import { Fragments } from './background/fragments.ts'
 import { Purge } from './background/purge.ts'
 import { Scrub } from './background/scrub.ts'
+import { SnapSweep } from './background/snap-sweep.ts'
 import { SnapTrim } from './background/snap-trim.ts'
 import { Snaps } from './background/snaps.ts'
 import { CapMessages } from './clients/cap-messages.ts'
@@ -71,6 +72,7 @@ export class MdsCore {
   readonly fragments: Fragments
   readonly snaps: Snaps
   readonly snapTrim = new SnapTrim(this)
+  readonly #snapSweep = new SnapSweep(this)
   readonly startup: Startup
   readonly replay: ClientReplay
   readonly vouchers = new Vouchers(this)
@@ -241,6 +243,7 @@ export class MdsCore {
     this.purge.tick()
     this.fragments.tick()
     this.snapTrim.tick()
+    this.#snapSweep.tick()
     this.writeBack.tick()
   }
 

@@ -59,7 +59,7 @@ export function createMapServices(manager?: ManagerDescription): MapServices {
     ...crushCommands(osdmap),
     ...erasureCommands(osdmap),
     ...poolCommands(osdmap, pgmap),
-    ...snapCommands(osdmap),
+    ...snapCommands(osdmap, fsmap),
     ...reweightCommands(osdmap, pgmap),
     autoscaleCommand(osdmap, pgmap),
     repeerCommand(osdmap),

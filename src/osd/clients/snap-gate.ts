@@ -7,8 +7,8 @@ import type { SnapContext } from '../core/mod.ts'
 import { hasPoolSnaps } from '../snaps/context.ts'
 
 /**
- * Whether a write names a snapshot id that the pool has not allocated according to the map. CephFS pools are exempt, because the MDSs
- * allocate all their ids from the first data pool.
+ * Whether a write names a snapshot id that the pool has not allocated according to the map. CephFS pools are exempt, because a data pool
+ * reserves the ids of its file system only with the next snapshot after it was added, and only from format 4 on.
  */
 export function namesUnknownSnaps(pool: Pool | undefined, steps: readonly pb.Op.$Properties[], client: SnapContext): boolean {
   const rollsBack = steps.some(({ code }) => code === OpCode.rollback)

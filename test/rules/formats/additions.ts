@@ -4,6 +4,7 @@
 /** Written or sent only after `sepiola upgrade finalize`. The key is the file that checks the format. */
 export const gated: Readonly<Record<string, string>> = {
   'src/mon/core/cluster/store-scrub.ts': 'monitorServices.scrub',
+  'src/mon/core/commands/pool/snapshots.ts': 'ReservedSnaps PoolInfo.reserved_snaps',
   'src/rgw/workers/replication/notes.ts': 'RgwVersionInTransit',
 }
 

@@ -218,6 +218,9 @@ export class Purge {
       if (error !== undefined) {
         core.log('warn', `cannot purge inode ${record.ino.toString(16)}, will retry: ${error}`)
         this.#pauseTicks = RETRY_TICKS
+        // Items that keep failing must not occupy every slot.
+        this.#queue.delete(key)
+        this.#queue.set(key, item)
         return
       }
       this.#queue.delete(key)

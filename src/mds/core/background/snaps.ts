@@ -201,6 +201,10 @@ export class Snaps {
   get nextRemoved(): number | undefined {
     return this.#records.values().find(({ removing }) => removing)?.snapid
   }
+  /** The ids of the snapshots that have not been removed. */
+  get ids(): number[] {
+    return [...this.#records.keys()].filter((snapid) => this.#exists(snapid))
+  }
   get isTrimming(): boolean {
     return this.nextRemoved !== undefined
   }

@@ -93,7 +93,10 @@ export type Job =
   /** Returns 1 if the process has definitely exited. */
   | { readonly kind: 'process'; readonly name: string }
   | { readonly kind: 'createSnap' }
+  /** Removes a snapshot from the first data pool. */
   | { readonly kind: 'removeSnap'; readonly snapid: number }
+  /** Removes every snapshot up to `last` that is not in `kept` from the other data pools. */
+  | { readonly kind: 'sweepSnaps'; readonly last: number; readonly kept: readonly number[] }
   /** Writes objects that are not referenced yet, replacing anything that a crash left there. */
   | { readonly kind: 'writeObjects'; readonly objects: readonly NewObject[] }
 export interface NewObject {

@@ -27,6 +27,11 @@ export function advancePgs(host: PgsHost, prev: OSDMap, next: OSDMap): void {
     const children = childrenOf(seed, before.pgNum, after.pgNum)
     if (children.length > 0) pg.ops.giveUp((oid) => !isOfPg(oid.hash, seed, pgBits(seed, after.pgNum)))
     pg.step({ type: 'advance', prev: viewFor(prev, pg.core.pg), next: viewFor(next, pg.core.pg) })
+    if (before.reservedSnaps?.metadataPool !== after.reservedSnaps?.metadataPool) {
+      // Until now the pool may have had clones without having allocated an id, and its splits and merges did not index them.
+      pg.core.snapIndexStale = true
+      pg.persist()
+    }
     if (children.length > 0) splitPg(host, pg, children, next)
     // Earlier statistics are obsolete after this change.
     if (before.pgNum !== after.pgNum || before.pgNumPending !== after.pgNumPending) pg.publish()

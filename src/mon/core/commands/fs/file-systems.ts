@@ -122,6 +122,7 @@ class FsCommands {
         )
       this.#checkPool(pool, force)
     }
+    checkSnapMode(data)
     const objects = this.#pgmap.poolSum(metadata.id).objects
     if (objects > 0 && !force) {
       throw invalid(`pool '${metadata.name}' already contains some objects. Use an empty pool instead, or pass --force.`)
@@ -163,6 +164,7 @@ class FsCommands {
     const metadata = pool('meta', META_PG_NUM)
     const data = pool('data', DATA_PG_NUM)
     for (const made of [metadata, data]) this.#checkPool(made, false)
+    checkSnapMode(data)
     this.#make(name, metadata, data, context)
     return committed(`new fs with metadata pool ${metadata.id} and data pool ${data.id}`)
   }
@@ -335,6 +337,7 @@ class FsCommands {
     const pool = this.#pool(text(request, 'pool'))
     if (fs.dataPools.includes(pool.id)) return committed(`data pool ${pool.id} is already on fs ${fs.name}`)
     this.#checkPool(pool, false)
+    checkSnapMode(pool)
     if (fs.dataPools.length >= DATA_POOLS_MAX)
       throw invalid(`cannot add a data pool: file system '${fs.name}' has reached the limit of ${DATA_POOLS_MAX}`)
     this.#osdmap.pending.editPool(pool.id, { application: withMetadata(pool.application, 'cephfs', 'data', fs.name) })
@@ -349,6 +352,15 @@ class FsCommands {
     this.#fsmap.pending.editFs(fs.fscid, { dataPools: fs.dataPools.filter((id) => id !== pool.id) })
     return committed(`removed data pool ${pool.id} from fsmap`)
   }
+}
+
+/** A pool that has had a pool snapshot ignores the snapshots of a file system. The error starts with Ceph's words. */
+function checkSnapMode({ id, flags }: PoolFields): void {
+  if ((flags & PoolFlag.poolSnaps) !== 0)
+    throw new SepiolaError(
+      'EOPNOTSUPP',
+      `pool(${id}) already has mon-managed snaps; can't attach pool to fs. Use a pool that has never had a pool snapshot`,
+    )
 }
 
 function fsName(name: string): string {

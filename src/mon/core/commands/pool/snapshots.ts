@@ -2,10 +2,12 @@
 // until every PG of the pool has reported that it is trimmed.
 // A pool has either named pool snapshots, which cover every write, or self-managed snapshots, which clients pass with each write. The first
 // snapshot sets the mode permanently.
-import { sizeOfIntervals, unionOf } from '../../../../base/mod.ts'
-import { type Pool, PoolFlag } from '../../../../maps/mod.ts'
+import { differenceOf, SepiolaError, sizeOfIntervals, unionOf } from '../../../../base/mod.ts'
+import { type MdsMap, type Pool, PoolFlag } from '../../../../maps/mod.ts'
 import { answer, textArg } from '../../common/command-output.ts'
 import type { Command, CommandRequest } from '../../common/service.ts'
+import type { FsMapService } from '../../fsmap/service.ts'
+import type { PendingMap } from '../../osdmap/pending.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'
 import { checkPoolId, integerArg, invalid, missing, pendingPoolNamed, text } from '../args.ts'
 
@@ -17,12 +19,26 @@ function mustBeSelfManaged({ name, flags }: Mode): void {
   if ((flags & PoolFlag.poolSnaps) !== 0) throw invalid(`pool ${name} is in pool snaps mode`)
 }
 function mustBePoolManaged({ name, flags, snapSeq }: Mode): void {
-  // Pools of earlier versions have no flag, and their snapshots are self-managed.
+  // Pools of earlier versions, and pools that have only reserved ids, have no flag. Their snapshots are self-managed.
   const isSelfManaged = (flags & PoolFlag.selfmanagedSnaps) !== 0 || (snapSeq > 0 && (flags & PoolFlag.poolSnaps) === 0)
   if (isSelfManaged) throw invalid(`pool ${name} is in unmanaged snaps mode`)
 }
 
-export function snapCommands(osdmap: OsdMapService): Command[] {
+/**
+ * Allocates an id of a file system's first data pool. Writes to its other data pools carry the same id, so it must be new in all of them.
+ * Each of these pools records the ids that it skips, because the MDS may remove only those.
+ */
+function allocateInDataPools(pending: PendingMap, { dataPools, metadataPool }: MdsMap): number {
+  const pools = dataPools.flatMap((id) => pending.pool(id) ?? []).filter(({ flags }) => (flags & PoolFlag.poolSnaps) === 0)
+  const snapid = Math.max(...pools.map(({ snapSeq }) => snapSeq)) + 1
+  for (const { id, snapSeq, reservedSnaps } of pools.slice(1)) {
+    const ids = unionOf(reservedSnaps?.metadataPool === metadataPool ? reservedSnaps.ids : [], [snapSeq + 1, snapid - snapSeq])
+    pending.editPool(id, { snapSeq: snapid, reservedSnaps: { metadataPool, ids } })
+  }
+  return snapid
+}
+
+export function snapCommands(osdmap: OsdMapService, fsmap: Pick<FsMapService, 'userOf'>): Command[] {
   const poolOf = (request: CommandRequest) => {
     const pool = pendingPoolNamed(osdmap, text(request, 'pool'))
     checkPoolId(request, osdmap)
@@ -43,25 +59,32 @@ export function snapCommands(osdmap: OsdMapService): Command[] {
       run(request) {
         const pool = poolOf(request)
         mustBeSelfManaged(pool)
-        const snapid = pool.snapSeq + 1
+        const fs = fsmap.userOf(pool.id)
+        const isShared = fs?.dataPools[0] === pool.id && osdmap.pending.base.format >= 4
+        const snapid = isShared ? allocateInDataPools(osdmap.pending, fs) : pool.snapSeq + 1
         osdmap.pending.editPool(pool.id, { snapSeq: snapid, flags: pool.flags | PoolFlag.selfmanagedSnaps })
         return { ...answer(request, { snapid }, String(snapid)), afterCommit: true }
       },
     },
     {
       prefix: 'osd pool selfmanaged-snap rm',
-      description: 'remove self-managed snapshot <snapid> of pool <pool>; its clones are trimmed afterwards',
-      args: ['pool', 'snapid'],
+      description:
+        'remove self-managed snapshot <snapid> of pool <pool>, or <count> snapshots from that id on; the clones are trimmed afterwards',
+      args: ['pool', 'snapid', 'count?'],
       permission: 'rw',
       isOpenTo,
       run(request) {
         const pool = poolOf(request)
         mustBeSelfManaged(pool)
         const snapid = integerArg(request, 'snapid', { min: 1 })
-        if (snapid > pool.snapSeq)
-          throw missing(`snapshot ${snapid} does not exist in pool '${pool.name}': the latest snapshot id is ${pool.snapSeq}`)
-        const removedSnaps = unionOf(pool.removedSnaps, [snapid, 1])
-        if (sizeOfIntervals(removedSnaps) > sizeOfIntervals(pool.removedSnaps)) osdmap.pending.editPool(pool.id, { removedSnaps })
+        const count = request.args['count'] === undefined ? 1 : integerArg(request, 'count', { min: 1 })
+        const last = snapid + count - 1
+        if (last > pool.snapSeq)
+          throw missing(`snapshot ${last} does not exist in pool '${pool.name}': the latest snapshot id is ${pool.snapSeq}`)
+        const removedSnaps = unionOf(pool.removedSnaps, [snapid, count])
+        const reservedSnaps = pool.reservedSnaps && { ...pool.reservedSnaps, ids: differenceOf(pool.reservedSnaps.ids, [snapid, count]) }
+        if (sizeOfIntervals(removedSnaps) > sizeOfIntervals(pool.removedSnaps))
+          osdmap.pending.editPool(pool.id, { removedSnaps, ...(reservedSnaps && { reservedSnaps }) })
         return { ...answer(request, { snapid }, ''), outs: `removed snapshot ${snapid} of pool '${pool.name}'`, afterCommit: true }
       },
     },
@@ -75,6 +98,13 @@ export function snapCommands(osdmap: OsdMapService): Command[] {
         // Ceph accepts the empty name.
         const name = request.speaksCeph ? (textArg(request, 'snap') ?? '') : text(request, 'snap')
         mustBePoolManaged(pool)
+        // The OSDs would then ignore the snapshots of the file system.
+        const fs = fsmap.userOf(pool.id)
+        if (fs?.dataPools.includes(pool.id) && (pool.flags & PoolFlag.poolSnaps) === 0)
+          throw new SepiolaError(
+            'EOPNOTSUPP',
+            `pool ${pool.name} holds the data of file system '${fs.name}'; take a snapshot of a directory instead`,
+          )
         if (name.length > NAME_CHARS_MAX || /\p{Cc}/u.test(name))
           throw invalid(`invalid snapshot name '${name.slice(0, 40)}': use at most ${NAME_CHARS_MAX} characters, and no control characters`)
         const known = pool.poolSnaps.find((snap) => snap.name === name)
