@@ -43,7 +43,8 @@ function compareHistory(found: Comparison, history: ClassHistory, release: numbe
     if (sepiola.isWithheld) continue
     if (replyText(ceph) === replyText(sepiola) && ceph.state === sepiola.state) found.agreed++
     else {
-      const at = operation.steps.findIndex((_, i) => ceph.rvals[i] !== sepiola.rvals[i] || ceph.outputs[i] !== sepiola.outputs[i])
+      const byResult = ceph.rvals.findIndex((rval, i) => rval !== sepiola.rvals[i])
+      const at = byResult >= 0 ? byResult : ceph.outputs.findIndex((output, i) => output !== sepiola.outputs[i])
       const differing = { step: operation.steps[at], cephRval: ceph.rvals[at], sepiolaRval: sepiola.rvals[at] }
       const mismatch = { operation, earlier: history.operations.slice(0, index), ceph, sepiola, ...differing }
       const row = rows.find(({ explains }) => explains?.(mismatch))

@@ -88,9 +88,10 @@ class HistoryRun {
       }
       try {
         const reply = await this.#perform(operation, 1000 * (index + 1))
-        const state = operation.steps.some(isWriteStep) ? await this.#state() : ''
+        const isWithheld = !onSepiola && overflows(operation, reply)
+        const state = operation.steps.some(isWriteStep) && !isWithheld ? await this.#state() : ''
         if (state !== '') isAbsent = state === String(-errno.ENOENT)
-        outcomes.push(!onSepiola && overflows(operation, reply) ? WITHHELD : { ...reply, state })
+        outcomes.push(isWithheld ? WITHHELD : { ...reply, state })
       } catch (cause) {
         throw new Error(`operation ${index} on ${this.#name} was not completed: ${text(operation)}`, { cause })
       }

@@ -67,7 +67,7 @@ export interface Mismatch {
   readonly operation: Operation
   /** The operations of the history before this one. */
   readonly earlier: readonly Operation[]
-  /** The first step whose result or output differs, if any. */
+  /** The first step whose result differs, or else the first whose output differs. */
   readonly step: Step | undefined
   /** The results of that step. */
   readonly cephRval: number | undefined

@@ -42,6 +42,7 @@ export const helloClass: ObjectClass = {
 
   turn_it_to_11: writes(rest, async (object, input) => {
     if (input.length > 0) fail('EINVAL')
+    await object.create(false)
     await object.writeFull(nameBytes(decodeName(await recorded(object)).replace(/[a-z]+/g, (word) => word.toUpperCase())))
     await sign(object, 'amplified_by')
   }),

@@ -1,7 +1,7 @@
 // Calls of the class `hello`.
 import { OpCode } from '../../../../proto/mod.ts'
 import { nameBytes } from '../../../../src/base/mod.ts'
-import { type ClassGenerator, calls } from '../types.ts'
+import { type ClassGenerator, calls, isCall } from '../types.ts'
 
 const TEXTS = ['', '', '', 'you', 'é\udcff', 'n'.repeat(100), 'n'.repeat(101)]
 const METHODS = [
@@ -23,6 +23,13 @@ export const hello: ClassGenerator = {
   usesData: ['record_hello', 'replay', 'turn_it_to_11', 'bad_reader', 'bad_writer'],
   alwaysFail: ['bad_reader', 'bad_writer'],
   differences: [
+    {
+      methods: ['write_return_data', 'writes_dont_return_data', 'write_too_much_return_data'],
+      difference: "A plain step after the method returns 0. On Ceph, some steps repeat the method's positive result",
+      reason: "The repetition is an accident of Ceph's implementation, and both values mean success",
+      explains: ({ step, cephRval, sepiolaRval, ceph, sepiola }) =>
+        !isCall(step) && cephRval === 42 && sepiolaRval === 0 && ceph.state === sepiola.state,
+    },
     {
       methods: ['write_too_much_return_data'],
       difference: 'The output is another text',

@@ -28,14 +28,20 @@ export class ClassBench {
 
   /** @returns the step's output, or its negative errno. */
   async step(caller: Caller, op: pb.Op.$Properties, data: Uint8Array = EMPTY_BYTES): Promise<Uint8Array | number> {
+    const outputs = await this.steps(caller, [[op, data]])
+    return typeof outputs === 'number' ? outputs : (outputs[0] as Uint8Array)
+  }
+  /** Runs one operation. @returns the output of each step, or the negative errno. */
+  async steps(caller: Caller, steps: readonly (readonly [pb.Op.$Properties, Uint8Array])[]): Promise<Uint8Array[] | number> {
+    const ops = steps.map(([op, data]) => ({ ...op, dataLen: data.length }))
     const context = { exists: this.exists, info: this.exists ? ({ size: this.#size } as ObjectInfo) : undefined }
     const origin = { caller, nowMs: this.nowMs, random: { bytes: (n: number) => new Uint8Array(n) } }
-    const outcome = await runSteps(this.#store, CID, OID, context, [{ ...op, dataLen: data.length }], data, LIMITS, origin)
+    const outcome = await runSteps(this.#store, CID, OID, context, ops, Buffer.concat(steps.map(([, data]) => data)), LIMITS, origin)
     if (outcome.rval < 0) return outcome.rval
     if (outcome.changes.length > 0) await this.#store.queueTransaction(toStoreOps(CID, OID, outcome.changes))
     this.exists = outcome.exists
     this.#size = outcome.size
-    return Buffer.concat(outcome.results[0]?.data ?? [])
+    return outcome.results.map(({ data }) => Buffer.concat(data))
   }
   /** @throws an error with the name of the errno. */
   async call(caller: Caller, name: string, method: string, input?: Uint8Array): Promise<Uint8Array> {
@@ -45,6 +51,11 @@ export class ClassBench {
   }
   async omapSet(pairs: Record<string, Uint8Array>): Promise<void> {
     await this.step(OWN, { code: OpCode.omapSet, pairs: Object.entries(pairs).map(([key, value]) => ({ key, value })) })
+  }
+  /** Everything that is stored, or undefined if the object does not exist. */
+  async contents(): Promise<unknown> {
+    if (!this.exists) return undefined
+    return [await this.stored(), await this.#store.getAttrs(CID, OID), await this.#store.omapHeader(CID, OID)]
   }
   /** In hex, and without the empty key, which librados cannot list. */
   async stored(): Promise<{ data: string; omap: Record<string, string> }> {
