@@ -1,9 +1,11 @@
 // Stores a RADOS object of an image or a file although the cluster cannot read all of it. A bad sector fails only the reads of its own
 // block, so the other blocks are stored as usual. The bad blocks come from an earlier backup, and the record lists them as gaps.
+
 import { range } from '../base/mod.ts'
+import { unlessAbsent } from '../librados/pool/holes.ts'
 import type { IoCtx, ObjectStat } from '../librados/types.ts'
 import type { ByteRange } from '../locate/mod.ts'
-import { absent, ifReadable } from './errors.ts'
+import { ifReadable } from './errors.ts'
 import {
   BLOCK_BYTES,
   captureObject,
@@ -118,7 +120,7 @@ export async function captureAroundDamage(
 ): Promise<StoredObject | undefined> {
   const find = async () => {
     context.refuseUnfound(io, oid)
-    return { stat: await absent(io.stat(oid, { signal: context.signal })) }
+    return { stat: await unlessAbsent(io.stat(oid, { signal: context.signal })) }
   }
   const found = await ifReadable(find())
   if (found && !found.stat) return undefined

@@ -3,9 +3,10 @@
 import nodeFs from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect } from 'vitest'
+import { afterAll, beforeAll, expect, type TestContext } from 'vitest'
 import { FileSystem } from '../../src/cephfs/mod.ts'
 import { MdsHarness } from './mds-harness.ts'
+import { PendingCalls } from './pending-calls.ts'
 
 export type Fs = typeof nodeFs
 /** `at` returns the full path of a name in the scratch directory. */
@@ -62,7 +63,7 @@ async function outcome(run: () => Promise<unknown>, scratch: string): Promise<Ou
  * Returns a function that compares a step in a fresh scratch directory with some files. Call it once per test file: it mounts before all
  * tests and unmounts after them.
  */
-export function compareWithNode(): (run: Step) => Promise<void> {
+export function compareWithNode(): (context: TestContext, run: Step) => Promise<void> {
   let ours: FileSystem
   let base: string
   let n = 0
@@ -78,15 +79,16 @@ export function compareWithNode(): (run: Step) => Promise<void> {
     await ours?.unmount()
     await nodeFs.rm(base, { recursive: true, force: true })
   })
-  return async (run) => {
+  return async (context, run) => {
+    const pending = new PendingCalls(context)
     const scratch = join(base, String(n++))
     const at = (name: string): string => `${scratch}/${name}`
-    const results: Outcome[] = []
-    for (const fs of [nodeFs, ours as unknown as Fs]) {
+    const side = async (fs: Fs): Promise<Outcome> => {
       await fs.mkdir(scratch)
       await prepare(fs, at)
-      results.push(await outcome(() => run(fs, at), scratch))
+      return outcome(() => run(fs, at), scratch)
     }
-    expect(results[1]).toEqual(results[0])
+    const expected = await pending.run("Node's fs", nodeFs, side)
+    expect(await pending.run('Sepiola', ours as unknown as Fs, side)).toEqual(expected)
   }
 }

@@ -298,7 +298,7 @@ export class MdsHarness {
       log: this.log,
       name: name as EntityName,
       radosAddr: memory.addr,
-      pools: { open: async (_id, namespace) => memory.openPool(DATA, { namespace }), has: () => true },
+      pools: { open: async (_id, namespace) => memory.openPool(DATA, { namespace }) },
       subscribeFsMap: (listener) => {
         this.#listeners.add(listener)
         listener(this.mapOf(this.#gid, this.#state))

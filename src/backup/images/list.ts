@@ -80,11 +80,14 @@ export class ImageList {
       () => RBD.list(io, signal),
       (earlier) => ofNamespace(earlier).flatMap(({ image }) => image ?? []),
     )
+    const trash = await this.#read(io, TRASH, RBD.trash.list)
     for (const { name, id } of images) {
+      // An interrupted removal leaves the name, and only a part of the data.
+      if (trash.some((entry) => entry.id === id && entry.state === 'removing')) continue
       const image = await this.#image(io, name, id)
       if (image) this.#list.push({ pool, namespace, image })
     }
-    if ((await this.#read(io, TRASH, RBD.trash.list)).length > 0) note(notInBackup('trash', `pool ${pool}`))
+    if (trash.length > 0) note(notInBackup('trash', `pool ${pool}`))
   }
 
   async #image(io: IoCtx, name: string, id: string): Promise<ImageRecord | undefined> {

@@ -1,7 +1,9 @@
 // Backs up a plain pool: its settings, and each object with the clones that its snapshots read. An unreadable object keeps its record from
 // the previous backup. That record names its own version, so no later backup takes it for the current state.
+
 import { pb } from '../../../proto/mod.ts'
-import { absent, type IoCtx, type ListedObject, type ObjectStat, type RadosIoCtx, type SnapSet } from '../../librados/mod.ts'
+import type { IoCtx, ListedObject, ObjectStat, RadosIoCtx, SnapSet } from '../../librados/mod.ts'
+import { unlessAbsent } from '../../librados/pool/holes.ts'
 import type { Pool } from '../../maps/mod.ts'
 import { isUnreadable } from '../errors.ts'
 import type { BackupRecord, CaptureContext, SectionWriter } from '../section.ts'
@@ -96,7 +98,7 @@ export class PoolCapture {
     const call = { signal: this.#context.signal }
     const key = keyOf(listed)
     this.#context.refuseUnfound(io, oid)
-    const [stat, first] = (await absent(io.operateRead(oid, (op) => op.stat().listSnaps(), call))) ?? []
+    const [stat, first] = (await unlessAbsent(io.operateRead(oid, (op) => op.stat().listSnaps(), call))) ?? []
     let head: CapturedObject | undefined
     try {
       head = stat && (await this.#state(io, listed, key, this.#writer, stat))
@@ -106,7 +108,7 @@ export class PoolCapture {
       this.#report(listed, error, record !== undefined)
       head = record && { record, object: pb.BackupRadosObject.decode(record.value) }
     }
-    const set = stat && head?.object.version === stat.version ? first : await absent(io.listSnaps(oid, call))
+    const set = stat && head?.object.version === stat.version ? first : await unlessAbsent(io.listSnaps(oid, call))
     if (!set) return []
     this.#needsIds ||= needsSnapshotIds(this.#pool, set.seq)
     // An object that was created after its removal had been seen is left to the next backup.

@@ -1,7 +1,9 @@
 // A whole RADOS object in a backup: its data, xattrs, omap and modification time, all from one state of the object.
+
 import { pb } from '../../../proto/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
-import { absent, type IoCtx, type ObjectStat } from '../../librados/mod.ts'
+import type { IoCtx, ObjectStat } from '../../librados/mod.ts'
+import { unlessAbsent } from '../../librados/pool/holes.ts'
 import { ByteBudget } from '../../rgw/stored-format.ts'
 import { captureObject, readObject } from '../object-data.ts'
 import type { BackupRecord, CaptureContext, ChunkId, ChunkReader, SectionWriter } from '../section.ts'
@@ -63,7 +65,7 @@ export class ObjectCopier {
     const record = await writer.previous(wanted.key)
     const previous = record && { record, object: decodeValue(pb.BackupRadosObject, record.value) }
     for (let attempt = 0; ; attempt++) {
-      const stat = (attempt === 0 && wanted.stat) || (await absent(wanted.io.stat(wanted.oid, { signal: context.signal })))
+      const stat = (attempt === 0 && wanted.stat) || (await unlessAbsent(wanted.io.stat(wanted.oid, { signal: context.signal })))
       context.countRead(STAT_BYTES)
       if (!stat) return undefined
       const identity = Object.entries(identityOf(wanted, stat))

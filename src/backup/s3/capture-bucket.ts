@@ -2,9 +2,10 @@
 // keys. The bucket's index is not stored, because a restore derives it from the heads and the histories.
 //
 // An unreadable RADOS object costs only its version. The version is then taken from the earlier backup if that has it whole.
+
 import { pb } from '../../../proto/mod.ts'
 import { compareUtf8, EMPTY_BYTES, equalBytes, SepiolaError } from '../../base/mod.ts'
-import { absent } from '../../librados/mod.ts'
+import { unlessAbsent } from '../../librados/pool/holes.ts'
 import type { Store } from '../../rgw/service/store.ts'
 import {
   type Bucket,
@@ -287,7 +288,7 @@ export class BucketCapture {
     const { data } = this.#store.context.pools
     try {
       this.#context.refuseUnfound(data, oid)
-      return (await absent(data.operateRead(oid, (op) => op.getXattrs())))?.[0]
+      return (await unlessAbsent(data.operateRead(oid, (op) => op.getXattrs())))?.[0]
     } catch (error) {
       return void reasonOf(error)
     }

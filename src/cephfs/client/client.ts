@@ -11,6 +11,7 @@ import { Filer } from './data/filer.ts'
 import { ReadAhead } from './data/read-ahead.ts'
 import { WriteBehind } from './data/write-behind.ts'
 import { Errno, isErrno } from './errors.ts'
+import { fileOwners } from './existence.ts'
 import { type Inode, STAT_CAPS } from './inode.ts'
 import { Names } from './names.ts'
 import { OpenFiles } from './open-files.ts'
@@ -52,7 +53,7 @@ export class FsClient {
   constructor(port: ClusterPort, options: { fs?: string | undefined; credentials: Credentials; inodesMax?: number | undefined }) {
     const { credentials, inodesMax } = options
     this.port = port
-    this.filer = new Filer(port.pools)
+    this.filer = new Filer(port.pools, fileOwners(this))
     this.ahead = new ReadAhead(this.filer)
     const session = (): MdsSession => this.session
     const releases = new CapReleases(port, session)

@@ -22,7 +22,6 @@ export function portOf(rados: Rados): ClusterPort {
         if (!found) throw new Errno('EIO', `cannot access the file's data: its data pool (ID ${pool}) does not exist`)
         return (await rados.openPool(found.name, { namespace })).inBackground()
       },
-      has: (pool) => rados.osdMap.pools.has(pool as never),
       reach: (epoch) => rados.waitForOsdMap(epoch),
     },
     subscribeFsMap: (listener) => rados.subscribeFsMap(listener),

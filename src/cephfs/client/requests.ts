@@ -50,6 +50,11 @@ export class Requests {
       signal,
     )
   }
+  /** Like `send`, but nothing in the reply is cached. The request must not grant caps. */
+  ask(request: Request, signal: AbortSignal | undefined): Promise<Reply> {
+    const { uid, gid, gids } = this.#credentials
+    return this.#session.request({ ...request, uid, gid, gids: [...gids] }, () => {}, signal)
+  }
   #applyReply(request: Request, reply: Reply): void {
     const base = reply.base ? this.#caps.take(reply.base) : this.#inodes.get(request.ino ?? 0, request.snapid ?? 0)
     const children = reply.trace.map(({ inode }) => (inode ? this.#caps.take(inode) : null))

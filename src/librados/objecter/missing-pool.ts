@@ -1,5 +1,5 @@
-// The error of an operation in a pool that no longer exists. Its code is that of an absent object, so a reader to which an absent object
-// means zeros has to tell the two apart.
+// The error of an operation in a pool that no longer exists. Its code is that of an absent object, so readers use
+// pool/holes.ts to tell the two apart.
 import { RadosError } from '../types.ts'
 
 export class MissingPoolError extends RadosError {

@@ -14,6 +14,7 @@ import {
   type WriteOp,
 } from '../types.ts'
 import { absent, isCode } from './errors.ts'
+import { isAbsentObject } from './holes.ts'
 import { type ByteStream, PIECE_BYTES, StreamReader } from './stream-reader.ts'
 
 const BANNER = 'sepiola rados export v1\n'
@@ -84,7 +85,7 @@ export async function* exportObjects(io: RadosIoCtx, options: CallOptions = {}):
             { cause: error },
           )
         // ENOENT means that the object was removed after the listing, or does not exist in the snapshot.
-        if (!isCode(error, 'ENOENT')) throw error
+        if (!isAbsentObject(error)) throw error
       }
       break
     }

@@ -9,6 +9,7 @@ import { checkOptions, EMPTY_BYTES, forEachLimit, fromUtf8, joinChunks, releaseB
 import { asChunks, byteCount } from '../objecter/ops.ts'
 import { CALL_OPTIONS, type CallOptions, type IoCtx, type Payload, RadosError, type ReadRange } from '../types.ts'
 import { absent, isCode } from './errors.ts'
+import { type Holes, Owner, withHoles } from './holes.ts'
 import { lockEncodingOf, lockInput } from './locks.ts'
 import { mapExtent, objectBytes, objectCount, type Striping } from './striper.ts'
 
@@ -113,8 +114,17 @@ export class StripedObjects {
       if (!isCode(error, 'EEXIST')) throw error
     }
   }
-  /** Runs `act` while holding the striper lock. @throws RadosError ENOENT, or EBUSY if the lock stays unavailable. */
-  async #locked<T>(name: string, type: 'shared' | 'exclusive', options: CallOptions, act: () => Promise<T>, removes = false): Promise<T> {
+  /**
+   * Runs `act` while holding the striper lock. The owner that `act` receives can be confirmed once this call has returned.
+   * @throws RadosError ENOENT, or EBUSY if the lock stays unavailable.
+   */
+  async #locked<T>(
+    name: string,
+    type: 'shared' | 'exclusive',
+    options: CallOptions,
+    act: (owner: Owner) => Promise<T>,
+    removes = false,
+  ): Promise<T> {
     const first = objectName(name, 0)
     const cookie = `${this.#cookiePrefix}.${++this.#lastCookie}`
     const input = lockInput(this.io.client, type, LOCK, { cookie, durationMs: LOCK_MS })
@@ -131,8 +141,14 @@ export class StripedObjects {
       }
     }
     let done = false
+    // A removal needs the lock. If the lock is still there to be released, the object has existed all the time.
+    let wasHeld = false
+    const owner = new Owner(async () => {
+      if (!wasHeld)
+        throw new RadosError('ENOENT', `cannot read striped object ${this.io.poolName}/${name}: it was removed, or its lock was lost`)
+    })
     try {
-      const result = await act()
+      const result = await act(owner)
       done = true
       return result
     } finally {
@@ -140,7 +156,7 @@ export class StripedObjects {
       const unlocking = this.io.operate(first, (op) =>
         op.assertExists().exec('lock', 'unlock', lockEncodingOf(this.io.client).unlock(LOCK, cookie)),
       )
-      if (!(done && removes)) await absent(unlocking, 'ESHUTDOWN')
+      if (!(done && removes)) wasHeld = (await absent(unlocking, 'ESHUTDOWN')) !== undefined
       else await absent(unlocking)
     }
   }
@@ -157,7 +173,7 @@ export class StripedObjects {
     const { offset = 0, length, ...options } = given
     byteCount('offset', offset)
     if (length !== undefined) byteCount('length', length)
-    return this.#locked(name, 'shared', options, async () => {
+    const readRange = async (holes: Holes, owner: Owner): Promise<Uint8Array> => {
       const { size, striping } = await this.#open(name, options)
       const want = Math.max(0, Math.min(length ?? size, size - offset))
       if (want === 0) return EMPTY_BYTES
@@ -166,13 +182,14 @@ export class StripedObjects {
         const from = (pieces[0] as { offset: number }).offset
         const last = pieces.at(-1) as { offset: number; length: number }
         const read = this.io.read(objectName(name, objectNo), { offset: from, length: last.offset + last.length - from, ...options })
-        const bytes = await absent(read)
+        const bytes = await holes.read(owner, read)
         for (const piece of bytes ? pieces : [])
           out.set(bytes?.subarray(piece.offset - from, piece.offset - from + piece.length) ?? [], piece.at)
         if (bytes) releaseBuffer(bytes)
       })
       return out
-    })
+    }
+    return withHoles(options.signal, (holes) => this.#locked(name, 'shared', options, (owner) => readRange(holes, owner)))
   }
   /** Writes at an offset, creating the object if necessary. Writing past the end fills the gap with zeros. */
   async write(name: string, data: Payload, offset = 0, options: CallOptions = {}): Promise<void> {

@@ -4,13 +4,14 @@
 import { mapAhead, range } from '../../base/mod.ts'
 import { ObjectState, type ObjectStates } from '../../ceph/encoding/mod.ts'
 import { isCode, objectBytes, objectCount, objectToFile } from '../../librados/mod.ts'
+import type { Holes } from '../../librados/pool/holes.ts'
 import { type CallOptions, RadosError, type SnapSet } from '../../librados/types.ts'
 import { FLAG_FAST_DIFF_INVALID, FLAG_OBJECT_MAP_INVALID } from '../records/features.ts'
 import type { SnapRecord } from '../records/header.ts'
 import { objectMapObject } from '../records/names.ts'
 import { loadStates } from '../records/object-map.ts'
 import { type ImageSession, viewOf } from './session.ts'
-import { unlessHole, type View } from './view.ts'
+import type { View } from './view.ts'
 
 /** A changed range of an image, in bytes. */
 export interface DiffExtent {
@@ -68,7 +69,7 @@ export async function* diffImage(session: ImageSession, options: DiffOptions = {
       `cannot compute the diff of image ${session.spec}: start snapshot '${olderSnap.name}' is not older than end snapshot '${newerSnap.name}'`,
     )
   }
-  const known = await diffStatesFromMaps(session, olderSnap, newerSnap)
+  const known = await diffStatesFromMaps(session, olderSnap, newerSnap, options.signal)
   const comparison: Comparison = {
     session,
     older: olderSnap && (await viewOf(session, olderSnap)),
@@ -91,7 +92,12 @@ export async function* diffImage(session: ImageSession, options: DiffOptions = {
   // An object set is a contiguous range of the image, so extents need sorting only within a set.
   const ahead = Math.max(2, Math.floor(OBJECTS_AHEAD / layout.stripeCount))
   let pending: DiffExtent | undefined
-  for await (const extents of mapAhead(setsToCompare(sets, comparison), ahead, (set) => diffSet(comparison, set))) {
+  // A flatten, which replaces the view, has created objects since the object maps were read.
+  const compare = (set: number): Promise<DiffExtent[]> =>
+    newer.withHoles(options.signal, (view, holes) =>
+      diffSet(view === newer ? comparison : { ...comparison, newer: view, known: () => 'differs' }, holes, set),
+    )
+  for await (const extents of mapAhead(setsToCompare(sets, comparison), ahead, compare)) {
     for (const extent of extents) {
       const from = Math.max(start, extent.offset)
       const to = Math.min(end, extent.offset + extent.length)
@@ -124,13 +130,13 @@ function* setsToCompare(sets: Iterable<number>, { newer, older, known }: Compari
   }
 }
 
-async function diffSet(comparison: Comparison, set: number): Promise<DiffExtent[]> {
+async function diffSet(comparison: Comparison, holes: Holes, set: number): Promise<DiffExtent[]> {
   const { layout, size } = comparison.newer
   const objects = [...range(set * layout.stripeCount, (set + 1) * layout.stripeCount)].filter((n) => objectBytes(layout, n, size) > 0)
   const found = await Promise.all(
     objects.map(async (objectNo) => {
       const used = objectBytes(layout, objectNo, size)
-      const extents = await diffObject(comparison, objectNo, used)
+      const extents = await diffObject(comparison, holes, objectNo, used)
       // A range of zeros always starts after the end of the object's data, so such a range at offset 0 means that the object has no data.
       const exists = !extents.some((extent) => extent.from === 0 && !extent.exists)
       const whole = comparison.wholeObject && extents.length > 0 ? [{ from: 0, to: used, exists }] : extents
@@ -145,25 +151,28 @@ async function diffSet(comparison: Comparison, set: number): Promise<DiffExtent[
 type ChangedRange = Range & { readonly exists: boolean }
 const changed = (from: number, to: number, exists: boolean): ChangedRange[] => (to > from ? [{ from, to, exists }] : [])
 
-async function diffObject(comparison: Comparison, objectNo: number, used: number): Promise<ChangedRange[]> {
+async function diffObject(comparison: Comparison, holes: Holes, objectNo: number, used: number): Promise<ChangedRange[]> {
   const { newer, older, session, signal } = comparison
   const newParent = newer.parentBytes(objectNo)
   const oldParent = older?.parentBytes(objectNo) ?? 0
   const fromParent = async (): Promise<ChangedRange[]> =>
-    older ? changed(newParent, oldParent, false) : comparison.includeParent ? inheritedData(newer, objectNo, signal) : []
+    older ? changed(newParent, oldParent, false) : comparison.includeParent ? inheritedData(newer, holes, objectNo, signal) : []
   const known = comparison.known(objectNo)
   // An existing object hides the parent, whether or not the image has been flattened since.
   if (known === 'same') return []
   if (known === 'absent') return fromParent()
   const oid = newer.oid(objectNo)
-  const set = await unlessHole(session.bareDataIo.listSnaps(oid, { signal }))
+  const set = await holes.read(newer.owner, session.bareDataIo.listSnaps(oid, { signal }))
+  const to = set && versionAt(set, newer.snapId)
+  const from = set && older && versionAt(set, older.snapId)
+  // The clones of a removed snapshot disappear from the list.
+  if (to === undefined) holes.add(newer.owner)
+  if (older && from === undefined) holes.add(older.owner)
   if (!set) return fromParent()
-  const to = versionAt(set, newer.snapId)
-  const from = older && versionAt(set, older.snapId)
   const sizeOf = async (version: number | undefined, view: View): Promise<number> => {
     if (version === undefined) return 0
     const clone = set.clones[version]
-    return Math.min(used, clone ? clone.size : ((await unlessHole(view.io.stat(oid, { signal })))?.size ?? 0))
+    return Math.min(used, clone ? clone.size : ((await holes.read(view.owner, view.io.stat(oid, { signal })))?.size ?? 0))
   }
   const toSize = await sizeOf(to, newer)
   if (!older) return to === undefined ? fromParent() : changed(0, toSize, true)
@@ -184,10 +193,10 @@ async function diffObject(comparison: Comparison, objectNo: number, used: number
 }
 
 /** Returns the ranges of an absent object in which the parent has data. */
-async function inheritedData(view: View, objectNo: number, signal: AbortSignal | undefined): Promise<ChangedRange[]> {
+async function inheritedData(view: View, holes: Holes, objectNo: number, signal: AbortSignal | undefined): Promise<ChangedRange[]> {
   const found: ChangedRange[] = []
   for (const { parent, offset, length, at } of view.inParent(objectNo, [{ offset: 0, length: view.parentBytes(objectNo), at: 0 }])) {
-    for (const extent of await parent.blockStatus(offset, length, { signal })) {
+    for (const extent of await parent.extents(holes, offset, length, { signal })) {
       const from = at + extent.offset - offset
       if (extent.allocated) found.push({ from, to: from + extent.length, exists: true })
     }
@@ -233,6 +242,7 @@ export async function diffStatesFromMaps(
   session: ImageSession,
   older: SnapRecord | undefined,
   newer: SnapRecord | undefined,
+  signal: AbortSignal | undefined,
 ): Promise<(objectNo: number) => ObjectDiffState> {
   const all = (): ObjectDiffState => 'differs'
   if (!session.has('fast-diff')) return all
@@ -250,6 +260,8 @@ export async function diffStatesFromMaps(
   }
   const last = await statesOf(newer)
   if (!last || last.count < objectCount(session.layout, newer?.size ?? session.header.size)) return all
+  // While librbd removes an image, it marks the objects as absent in the head's map.
+  if (!newer) await session.view.withHoles(signal, async ({ owner }, holes) => holes.add(owner))
   const there = (states: ObjectStates, n: number): boolean => states.get(n) !== ObjectState.nonexistent
   if (!older) return (n) => (there(last, n) ? 'differs' : 'absent')
   const first = await statesOf(older)

@@ -31,7 +31,7 @@ function* windows(from: number, to: number): Generator<{ offset: number; length:
 /** Yields the whole image as data and holes. Holes are never transferred, and objects that the object map marks as absent are not read. */
 export async function* exportSparse(session: ImageSession, { onProgress, signal }: StreamOptions = {}): AsyncGenerator<SparsePiece> {
   const view = await session.current()
-  const known = await diffStatesFromMaps(session, undefined, session.snapId === 0 ? undefined : session.snap(session.snapId))
+  const known = await diffStatesFromMaps(session, undefined, session.snapId === 0 ? undefined : session.snap(session.snapId), signal)
   const { layout, size } = view
   const period = layout.objectSize * layout.stripeCount
   /** Consecutive empty object sets become a single hole. */

@@ -3,6 +3,7 @@
 import { range } from '../../base/mod.ts'
 import { ImageFeature, OBJECT_MAP_OBJECTS_MAX, ObjectState, ObjectStates } from '../../ceph/encoding/mod.ts'
 import { absent, objectCount } from '../../librados/mod.ts'
+import { unlessAbsent } from '../../librados/pool/holes.ts'
 import { RadosError } from '../../librados/types.ts'
 import { encodeU64 } from '../records/encoding.ts'
 import {
@@ -20,7 +21,6 @@ import { ObjectMap, saveStates } from '../records/object-map.ts'
 import { versionAt } from './diff.ts'
 import { type LongCallOptions, overObjects } from './resize.ts'
 import type { ImageSession } from './session.ts'
-import { unlessHole } from './view.ts'
 
 const INVALID = FLAG_OBJECT_MAP_INVALID | FLAG_FAST_DIFF_INVALID
 
@@ -38,7 +38,7 @@ async function buildMaps(session: ImageSession, options: LongCallOptions): Promi
       `image ${session.spec} has too many objects for an object map (${objects}; the limit is ${OBJECT_MAP_OBJECTS_MAX}); copy it to an image with larger objects`,
     )
   await overObjects(range(0, objects), objects, options, async (objectNo) => {
-    const set = await unlessHole(session.bareDataIo.listSnaps(view.oid(objectNo), { signal: options.signal }))
+    const set = await unlessAbsent(session.bareDataIo.listSnaps(view.oid(objectNo), { signal: options.signal }))
     if (!set) return
     let before: number | undefined
     maps.forEach((map, i) => {
@@ -81,7 +81,7 @@ export async function checkObjectMap(session: ImageSession, options: LongCallOpt
         `cannot check the object map of image ${session.spec}: it is disabled or invalid; enable the object-map feature or run 'sepiola rbd object-map rebuild'`,
       )
     await overObjects(range(0, map.states.count), map.states.count, options, async (objectNo) => {
-      if (!map.mayExist(objectNo) && (await unlessHole(session.bareDataIo.stat(session.view.oid(objectNo))))) wrong++
+      if (!map.mayExist(objectNo) && (await unlessAbsent(session.bareDataIo.stat(session.view.oid(objectNo))))) wrong++
     })
     if (wrong > 0) await session.invalidateObjectMap()
   })

@@ -14,7 +14,7 @@ import type { NotifyMessage, Request } from '../records/notify.ts'
 import { breakMapLock, loadStates, ObjectMap } from '../records/object-map.ts'
 import { ExclusiveLock } from './lock.ts'
 import { Peers } from './peers.ts'
-import { makeView, openDataPool, type View } from './view.ts'
+import { type HeadKnowledge, makeView, openDataPool, type View } from './view.ts'
 import { WriteGate } from './write-gate.ts'
 
 /**
@@ -265,7 +265,7 @@ export class ImageSession {
       const snap = this.snapId === 0 ? undefined : findSnap(this.spec, header, this.snapId)
       const dataIo = await openDataPool(this.#poolIo, header)
       const seen = this.#withoutParent ? { ...header, parent: undefined } : header
-      const view = await makeView(this.#poolIo, this.name, seen, dataIo, snap, this.#mayExist)
+      const view = await makeView(this.#poolIo, this.name, seen, dataIo, snap, this.#knowledge)
       const before = this.#view.size
       this.#header = header
       this.#dataIo = dataIo
@@ -279,11 +279,12 @@ export class ImageSession {
       throw error
     }
   }
-  /**
-   * The cached object map is trusted only while the watch is confirmed, because another client can take the lock only after the watch has
-   * expired.
-   */
-  readonly #mayExist = (objectNo: number): boolean => !this.#map || this.#map.mayExist(objectNo) || !this.peers.seenAlive
+  /** The object map and the lock are trusted only while the watch is confirmed. Another client can take the lock once it has expired. */
+  readonly #knowledge: HeadKnowledge = {
+    mayExist: (objectNo) => !this.#map || this.#map.mayExist(objectNo) || !this.peers.seenAlive,
+    isWatched: (view) => view === this.#view && !this.#stale && this.peers.seenAlive,
+    isLocked: () => this.lockHeld,
+  }
 
   onResize(listener: (size: number) => void): () => void {
     this.#resized.add(listener)

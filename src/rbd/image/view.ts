@@ -3,12 +3,13 @@
 import { forEachLimit, releaseBuffer } from '../../base/mod.ts'
 import { ImageFeature } from '../../ceph/encoding/mod.ts'
 import { isCode, mapExtent, objectBytes, objectToFile, type Piece, type Striping } from '../../librados/mod.ts'
-import { MissingPoolError } from '../../librados/objecter/missing-pool.ts'
+import { type Holes, type Owner, withHoles } from '../../librados/pool/holes.ts'
 import { type CallOptions, type IoCtx, RadosError, type SparseData } from '../../librados/types.ts'
-import { type Header, layoutOf, type ParentRecord, readHeader, type SnapRecord } from '../records/header.ts'
+import { type Header, layoutOf, readHeader, type SnapRecord } from '../records/header.ts'
 import { dataObject } from '../records/names.ts'
 import { openPoolById } from '../records/pools.ts'
 import type { BlockExtent } from '../types.ts'
+import { imageOwner, snapshotOwner } from './existence.ts'
 
 /** The maximum number of concurrent object operations per request. */
 export const OBJECTS_AT_A_TIME = 32
@@ -26,24 +27,25 @@ export interface ViewOptions {
   /** The number of leading bytes that can be inherited from the parent. */
   readonly overlap: number
   readonly parent: View | undefined
+  readonly owner: Owner
+  /** Opens the parent that the image's header names now. */
+  readonly currentParent: (signal: AbortSignal | undefined) => Promise<View | undefined>
   /** Returns false for an object that is known to be absent. If undefined, every object may exist. */
   readonly mayExist?: ((objectNo: number) => boolean) | undefined
+}
+/** What an open image knows about its head without asking the cluster. */
+export interface HeadKnowledge {
+  readonly mayExist: (objectNo: number) => boolean
+  /** Whether this view is up to date, and the watch on the header is confirmed. */
+  readonly isWatched: (view: View) => boolean
+  /** Whether this client holds the exclusive lock, without which nobody can detach the image from its parent. */
+  readonly isLocked: () => boolean
 }
 /** A range of an image. If `data` is undefined, the range is a hole and reads as zeros. */
 export interface SparsePiece {
   readonly offset: number
   readonly length: number
   readonly data: Uint8Array | undefined
-}
-
-/** Returns the result of a read, or undefined if its data object is absent. The objects of a deleted pool are lost, and not holes. */
-export async function unlessHole<T>(read: Promise<T>): Promise<T | undefined> {
-  try {
-    return await read
-  } catch (error) {
-    if (isCode(error, 'ENOENT') && !(error instanceof MissingPoolError)) return undefined
-    throw error
-  }
 }
 
 export class View {
@@ -55,7 +57,10 @@ export class View {
   readonly snapId: number
   /** The data pool, set to read from this view's snapshot. */
   readonly io: IoCtx
+  readonly owner: Owner
   readonly #options: ViewOptions
+  /** The view that reads use, once a flatten has shortened the chain of parents. */
+  #successor: View | undefined
 
   constructor(options: ViewOptions) {
     this.#options = options
@@ -64,6 +69,7 @@ export class View {
     this.size = options.size
     this.snapId = options.snapId
     this.parent = options.parent
+    this.owner = options.owner
     this.overlap = options.parent ? Math.min(options.overlap, options.size) : 0
     this.io = options.snapId === 0 ? options.dataIo : options.dataIo.withSnap(options.snapId)
   }
@@ -79,26 +85,52 @@ export class View {
     return this.overlap === 0 ? 0 : objectBytes(this.layout, objectNo, this.overlap)
   }
 
-  /** Reads a range into `into`. Without `into`, may return the receive buffer itself to save a copy. */
-  async read(offset: number, length: number, options: CallOptions = {}, into?: Uint8Array): Promise<Uint8Array> {
+  /**
+   * Runs a read that may meet holes. A parent can be removed once its clone has been flattened. The read then starts again without it.
+   * @throws RadosError ENOENT if the image, the snapshot, a parent that is still needed, or one of their pools is gone.
+   */
+  withHoles<T>(signal: AbortSignal | undefined, read: (view: View, holes: Holes) => Promise<T>): Promise<T> {
+    if (this.#successor) return this.#successor.withHoles(signal, read)
+    const result = withHoles(signal, (holes) => read(this, holes))
+    if (!this.parent) return result
+    return result.catch(async (error: unknown) => {
+      if (!isCode(error, 'ENOENT')) throw error
+      const parent = await this.#options.currentParent(signal)
+      if (chainLength(parent) >= chainLength(this.parent)) throw error
+      this.#successor = new View({ ...this.#options, parent })
+      return this.#successor.withHoles(signal, read)
+    })
+  }
+
+  /** Reads a range. The result may be the receive buffer itself, which saves a copy. */
+  read(offset: number, length: number, options: CallOptions = {}): Promise<Uint8Array> {
+    return this.withHoles(options.signal, (view, holes) => view.#read(holes, offset, length, options))
+  }
+  async #read(holes: Holes, offset: number, length: number, options: CallOptions, into?: Uint8Array): Promise<Uint8Array> {
     const objects = mapExtent(this.layout, offset, length)
     const only = objects.length === 1 && objects[0]?.pieces.length === 1 ? objects[0] : undefined
     if (only && !into && this.mayExist(only.objectNo)) {
       const piece = only.pieces[0] as Piece
-      const data = await unlessHole(this.io.read(this.oid(only.objectNo), { offset: piece.offset, length, ...options, unordered: true }))
+      const data = await holes.read(
+        this.owner,
+        this.io.read(this.oid(only.objectNo), { offset: piece.offset, length, ...options, unordered: true }),
+      )
       if (data?.byteLength === length) return data
       const whole = new Uint8Array(length)
       if (data) whole.set(data)
-      else await this.#fromParent(only.objectNo, only.pieces, whole, options)
+      else await this.#fromParent(holes, only.objectNo, only.pieces, whole, options)
       return whole
     }
     const whole = into ?? new Uint8Array(length)
     await forEachLimit(objects, OBJECTS_AT_A_TIME, async ({ objectNo, pieces }) => {
       if (this.mayExist(objectNo)) {
-        const found = await unlessHole(this.#readPieces(objectNo, pieces, whole, options).then(() => true))
+        const found = await holes.read(
+          this.owner,
+          this.#readPieces(objectNo, pieces, whole, options).then(() => true),
+        )
         if (found) return
       }
-      await this.#fromParent(objectNo, pieces, whole, options)
+      await this.#fromParent(holes, objectNo, pieces, whole, options)
     })
     return whole
   }
@@ -109,9 +141,9 @@ export class View {
       releaseBuffer(data)
     })
   }
-  async #fromParent(objectNo: number, pieces: readonly Piece[], into: Uint8Array, options: CallOptions): Promise<void> {
+  async #fromParent(holes: Holes, objectNo: number, pieces: readonly Piece[], into: Uint8Array, options: CallOptions): Promise<void> {
     for (const { parent, offset, length, at } of this.inParent(objectNo, pieces)) {
-      await parent.read(offset, length, options, into.subarray(at, at + length))
+      await parent.#read(holes, offset, length, options, into.subarray(at, at + length))
     }
   }
   /** Maps pieces of an absent object to ranges of the parent. */
@@ -126,11 +158,11 @@ export class View {
     )
   }
   /** Reads the parent's data for a whole object, up to the last byte of data. Holes are not transferred. */
-  async parentData(objectNo: number, options: CallOptions = {}): Promise<Uint8Array> {
+  async parentData(holes: Holes, objectNo: number, options: CallOptions = {}): Promise<Uint8Array> {
     const whole = { offset: 0, length: this.parentBytes(objectNo), at: 0 }
     const found = await Promise.all(
       this.inParent(objectNo, [whole]).map(async ({ parent, offset, length, at }) => {
-        const pieces = await parent.readSparse(offset, length, options)
+        const pieces = await parent.#readSparse(holes, offset, length, options)
         return pieces.flatMap((piece) => (piece.data ? [{ at: at + piece.offset - offset, data: piece.data }] : []))
       }),
     )
@@ -141,12 +173,16 @@ export class View {
   }
 
   /** Returns a range as data and holes, in order. */
-  async readSparse(offset: number, length: number, options: CallOptions = {}): Promise<SparsePiece[]> {
+  readSparse(offset: number, length: number, options: CallOptions = {}): Promise<SparsePiece[]> {
+    return this.withHoles(options.signal, (view, holes) => view.#readSparse(holes, offset, length, options))
+  }
+  async #readSparse(holes: Holes, offset: number, length: number, options: CallOptions): Promise<SparsePiece[]> {
     const found: SparsePiece[] = []
     await forEachLimit(mapExtent(this.layout, offset, length), OBJECTS_AT_A_TIME, async ({ objectNo, pieces }) => {
       for (const piece of pieces) {
         const read = this.mayExist(objectNo)
-          ? await unlessHole(
+          ? await holes.read(
+              this.owner,
               this.io.sparseRead(this.oid(objectNo), { offset: piece.offset, length: piece.length, ...options, unordered: true }),
             )
           : undefined
@@ -154,13 +190,13 @@ export class View {
         else {
           for (const part of this.inParent(objectNo, [piece])) {
             const shift = offset + part.at - part.offset
-            const pieces = await part.parent.readSparse(part.offset, part.length, options)
+            const pieces = await part.parent.#readSparse(holes, part.offset, part.length, options)
             found.push(...pieces.flatMap((p) => (p.data ? [{ ...p, offset: p.offset + shift }] : [])))
           }
         }
       }
     })
-    return withHoles(
+    return fillGaps(
       found.sort((a, b) => a.offset - b.offset),
       offset,
       length,
@@ -168,10 +204,14 @@ export class View {
   }
 
   /** Returns the allocated and unallocated extents of a range, based on object sizes. No data is read. */
-  async blockStatus(offset: number, length: number, options: CallOptions = {}): Promise<BlockExtent[]> {
+  blockStatus(offset: number, length: number, options: CallOptions = {}): Promise<BlockExtent[]> {
+    return this.withHoles(options.signal, (view, holes) => view.extents(holes, offset, length, options))
+  }
+  /** Like `blockStatus`, as a part of a larger read. */
+  async extents(holes: Holes, offset: number, length: number, options: CallOptions): Promise<BlockExtent[]> {
     const found: BlockExtent[] = []
     await forEachLimit(mapExtent(this.layout, offset, length), OBJECTS_AT_A_TIME, async ({ objectNo, pieces }) => {
-      const stat = this.mayExist(objectNo) ? await unlessHole(this.io.stat(this.oid(objectNo), options)) : undefined
+      const stat = this.mayExist(objectNo) ? await holes.read(this.owner, this.io.stat(this.oid(objectNo), options)) : undefined
       for (const piece of pieces) {
         const at = offset + piece.at
         if (stat) {
@@ -183,7 +223,7 @@ export class View {
         let covered = 0
         for (const part of this.inParent(objectNo, [piece])) {
           const shift = offset + part.at - part.offset
-          const extents = await part.parent.blockStatus(part.offset, part.length, options)
+          const extents = await part.parent.extents(holes, part.offset, part.length, options)
           found.push(...extents.map((e) => ({ ...e, offset: e.offset + shift })))
           covered = part.at + part.length - piece.at
         }
@@ -200,6 +240,8 @@ export class View {
   }
 }
 
+const chainLength = (view: View | undefined): number => (view ? 1 + chainLength(view.parent) : 0)
+
 function place({ extents, data }: SparseData, piece: Piece, base: number): SparsePiece[] {
   let from = 0
   return extents.map(({ offset, length }) => {
@@ -210,7 +252,7 @@ function place({ extents, data }: SparseData, piece: Piece, base: number): Spars
 }
 
 /** Fills the gaps between data, in order, with holes. */
-function withHoles(found: readonly SparsePiece[], offset: number, length: number): SparsePiece[] {
+function fillGaps(found: readonly SparsePiece[], offset: number, length: number): SparsePiece[] {
   const all: SparsePiece[] = []
   let at = offset
   for (const piece of found) {
@@ -228,53 +270,70 @@ export const openDataPool = (io: IoCtx, header: Header): Promise<IoCtx> =>
     ? Promise.resolve(io)
     : openPoolById(io, header.dataPoolId, io.namespace, `the data of image ${header.id}`)
 
-/** Opens a parent snapshot. @throws RadosError ENOENT if the image or snapshot no longer exists. */
-export async function openParent(io: IoCtx, spec: ParentRecord, depth = 1): Promise<View> {
-  if (depth > PARENTS_MAX)
+interface ViewSource {
+  /** The pool of the header. */
+  readonly io: IoCtx
+  readonly header: Header
+  readonly snap: SnapRecord | undefined
+  /** The number of clones between this image and the image that is being read. */
+  readonly depth: number
+}
+const overlapOf = ({ header, snap }: ViewSource): number => (snap ? snap.parentOverlap : header.parent?.headOverlap) ?? 0
+
+/** Opens the parent snapshot, if there is one. @throws RadosError ENOENT if that image or snapshot no longer exists. */
+async function openParent(child: ViewSource, isProven?: () => boolean): Promise<View | undefined> {
+  const spec = child.header.parent
+  if (!spec || overlapOf(child) === 0) return undefined
+  if (child.depth >= PARENTS_MAX)
     throw new RadosError(
       'EIO',
       `cannot open parent image ${spec.imageId}: the chain of clones is more than ${PARENTS_MAX} levels deep; flatten a clone in the chain`,
     )
-  const pool = await openPoolById(io, spec.poolId, spec.namespace, `parent image ${spec.imageId}`)
-  const header = await readHeader(pool, spec.imageId)
+  const io = await openPoolById(child.io, spec.poolId, spec.namespace, `parent image ${spec.imageId}`)
+  const header = await readHeader(io, spec.imageId)
   const snap = header.snaps.find(({ id }) => id === spec.snapId)
   if (!snap)
     throw new RadosError(
       'ENOENT',
-      `cannot open the clone's parent: snapshot ${spec.snapId} of image ${pool.poolName}/${spec.imageId} no longer exists`,
+      `cannot open the clone's parent: snapshot ${spec.snapId} of image ${io.poolName}/${spec.imageId} no longer exists`,
     )
-  const parent = header.parent && (snap.parentOverlap ?? 0) > 0 ? await openParent(pool, header.parent, depth + 1) : undefined
+  const source = { io, header, snap, depth: child.depth + 1 }
+  const name = `${io.poolName}/${spec.imageId}@${snap.name}`
+  const owner = snapshotOwner(io, header.id, snap.id, name, isProven)
+  return viewOfSource(source, { name, owner, parent: await openParent(source), dataIo: await openDataPool(io, header) })
+}
+
+function viewOfSource(source: ViewSource, parts: Pick<ViewOptions, 'name' | 'owner' | 'parent' | 'dataIo' | 'mayExist'>): View {
+  const { io, header, snap } = source
   return new View({
-    name: `${pool.poolName}/${spec.imageId}@${snap.name}`,
-    dataIo: await openDataPool(pool, header),
+    ...parts,
     layout: layoutOf(header),
     objectPrefix: header.objectPrefix,
-    snapId: snap.id,
-    size: snap.size,
-    overlap: snap.parentOverlap ?? 0,
-    parent,
+    snapId: snap?.id ?? 0,
+    size: snap?.size ?? header.size,
+    overlap: overlapOf(source),
+    async currentParent(signal) {
+      const now = await readHeader(io, header.id, signal)
+      return openParent({ ...source, header: now, snap: snap && (now.snaps.find(({ id }) => id === snap.id) ?? snap) })
+    },
   })
 }
 
 /** Opens a view of a snapshot, or of the head if `snap` is undefined. */
 export async function makeView(
   io: IoCtx,
-  name: string,
+  image: string,
   header: Header,
   dataIo: IoCtx,
   snap: SnapRecord | undefined,
-  mayExist?: (objectNo: number) => boolean,
+  head?: HeadKnowledge,
 ): Promise<View> {
-  const overlap = (snap ? snap.parentOverlap : header.parent?.headOverlap) ?? 0
-  return new View({
-    name: `${io.poolName}/${name}${snap ? `@${snap.name}` : ''}`,
-    dataIo,
-    layout: layoutOf(header),
-    objectPrefix: header.objectPrefix,
-    snapId: snap?.id ?? 0,
-    size: snap?.size ?? header.size,
-    overlap,
-    parent: header.parent && overlap > 0 ? await openParent(io, header.parent) : undefined,
-    mayExist: snap ? undefined : mayExist,
-  })
+  const source = { io, header, snap, depth: 0 }
+  const name = `${io.poolName}/${image}${snap ? `@${snap.name}` : ''}`
+  if (snap)
+    return viewOfSource(source, { name, dataIo, owner: snapshotOwner(io, header.id, snap.id, name), parent: await openParent(source) })
+  const isWatched = (): boolean => head?.isWatched(view) === true
+  const parent = await openParent(source, () => isWatched() && head?.isLocked() === true)
+  const view = viewOfSource(source, { name, dataIo, owner: imageOwner(io, header.id, name, isWatched), parent, mayExist: head?.mayExist })
+  return view
 }

@@ -48,7 +48,7 @@ export async function withObjectMapEntry(
  * object if the parent has only zeros there. Concurrent copy-ups of one object are safe, because only one of them creates it.
  */
 async function copyUp(session: ImageSession, view: View, objectNo: number, options: CallOptions = {}): Promise<boolean> {
-  const data = trimmed(await view.parentData(objectNo, options))
+  const data = trimmed(await view.withHoles(options.signal, (current, holes) => current.parentData(holes, objectNo, options)))
   if (data.byteLength === 0) return false
   // The object also appears in the snapshots, but it is dirty only in the oldest.
   let state: ObjectState = ObjectState.exists

@@ -2,10 +2,11 @@
 // followed into the parents.
 import { checkOptions } from '../../base/mod.ts'
 import { ImageFeature } from '../../ceph/encoding/mod.ts'
-import { absent, mapExtent, objectCount } from '../../librados/mod.ts'
+import { mapExtent, objectCount } from '../../librados/mod.ts'
+import { unlessAbsent } from '../../librados/pool/holes.ts'
 import { type IoCtx, RadosError } from '../../librados/types.ts'
 import { findSnap } from '../image/session.ts'
-import { openDataPool, openParent, View } from '../image/view.ts'
+import { makeView, openDataPool, type View } from '../image/view.ts'
 import { lookUpId } from '../records/directory.ts'
 import { type Header, layoutOf, readHeader } from '../records/header.ts'
 import { headerObject, idObject, objectMapObject } from '../records/names.ts'
@@ -65,17 +66,7 @@ export async function whereInImage(
   const dataIo = await openDataPool(io, header)
   const size = snap?.size ?? header.size
   if (offset > size) throw new RadosError('EINVAL', `offset ${offset} is beyond the end of image ${io.poolName}/${name} (${size} bytes)`)
-  const overlap = (snap ? snap.parentOverlap : header.parent?.headOverlap) ?? 0
-  const view = new View({
-    name: `${io.poolName}/${name}${snap ? `@${snap.name}` : ''}`,
-    dataIo,
-    layout: layoutOf(header),
-    objectPrefix: header.objectPrefix,
-    snapId: snap?.id ?? 0,
-    size,
-    overlap,
-    parent: header.parent && overlap > 0 ? await openParent(io, header.parent) : undefined,
-  })
+  const view = await makeView(io, name, header, dataIo, snap)
   const extents: ImageExtentLocation[] = []
   const layout = layoutOf(header)
   const bytesMax = Math.ceil(Math.min(objectsMax, objectCount(layout, size)) / layout.stripeCount) * layout.stripeCount * layout.objectSize
@@ -99,7 +90,7 @@ const hasObjectMap = ({ features }: Header): boolean => (features & ImageFeature
 async function follow(view: View, offset: number, length: number, at: number, found: ImageExtentLocation[]): Promise<void> {
   for (const { objectNo, pieces } of mapExtent(view.layout, offset, length)) {
     const oid = view.oid(objectNo)
-    const exists = (await absent(view.io.stat(oid).then(() => true))) ?? false
+    const exists = (await unlessAbsent(view.io.stat(oid))) !== undefined
     for (const piece of pieces) {
       found.push({
         pool: view.io.poolName,

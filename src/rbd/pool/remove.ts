@@ -1,4 +1,5 @@
 // Image removal. It removes the data, the object map, the header and then the name. Repeating an interrupted removal completes it.
+// As in librbd, a trash entry marks the image meanwhile, so that readers do not take the removed objects for holes.
 
 import { checkOptions } from '../../base/mod.ts'
 import { absent, objectCount } from '../../librados/mod.ts'
@@ -40,7 +41,11 @@ export async function removeImage(io: IoCtx, name: string, options: LongCallOpti
 
 /** Removes the image with this id. If another image has taken the name after an interrupted removal, that image keeps it. */
 export async function removeImageWithId(io: IoCtx, name: string, id: string, options: LongCallOptions): Promise<void> {
-  await removeById(io, name, id, options)
+  const now = new Date(io.client.env.clock.now())
+  const entry: TrashEntry = { id, name, source: 'removing', state: 'removing', deleted: now, deferredUntil: now }
+  // A key that is restricted to certain objects may have no access to the trash.
+  await removeById(io, name, id, options, () => absent(setTrashed(io.withFullTry(), entry), 'EPERM', 'EACCES'))
+  await absent(forgetTrashed(io.withFullTry(), id), 'EPERM', 'EACCES')
   if ((await lookUpId(io, name)) === id) await releaseName(io, name)
   await removeFromDirectory(io, name, id)
 }
@@ -71,7 +76,7 @@ function checkNoSnapshots(image: string, snaps: Header['snaps']): void {
 }
 
 /** Removes everything of an image except its name. `onBegin` is called after all checks have passed and before any data is removed. */
-async function removeById(io: IoCtx, name: string, id: string, options: LongCallOptions, onBegin?: () => Promise<unknown>): Promise<void> {
+async function removeById(io: IoCtx, name: string, id: string, options: LongCallOptions, onBegin: () => Promise<unknown>): Promise<void> {
   const header = await absent(readHeader(io, id))
   if (!header) {
     await leaveAllParents(io, id)
@@ -91,7 +96,9 @@ async function removeById(io: IoCtx, name: string, id: string, options: LongCall
     await session.exclusive(async () => {
       await finishRemovals(session)
       checkNoSnapshots(session.spec, session.header.snaps)
-      await onBegin?.()
+      await onBegin()
+      // A client may have opened the image since the watchers were listed.
+      await session.announceChange()
       const objects = objectCount(session.layout, session.header.size)
       const { dataIo, view } = session
       await overObjects(objectsToVisit(session, 0, objects), objects, options, (objectNo) => absent(dataIo.remove(view.oid(objectNo))))

@@ -2,6 +2,7 @@
 import { range } from '../../base/mod.ts'
 import { absent, objectCount, type Striping } from '../../librados/mod.ts'
 import type { IoCtx } from '../../librados/types.ts'
+import { isIntact } from '../image/existence.ts'
 import { ImageSession } from '../image/session.ts'
 import { openDataPool } from '../image/view.ts'
 import { type Header, type ParentSpec, readHeader, type SnapRecord } from '../records/header.ts'
@@ -23,9 +24,8 @@ export interface SnapshotObjects {
   stillExists(): Promise<boolean>
 }
 
-/** A removed snapshot keeps its data while clones depend on it. */
 const findIntact = (header: Header | undefined, snapId: number): SnapRecord | undefined =>
-  header?.snaps.find(({ id, namespace, childCount }) => id === snapId && (namespace !== 'trash' || childCount > 0))
+  header?.snaps.find((snap) => snap.id === snapId && isIntact(snap))
 
 /** @returns undefined if the image or the snapshot does not exist. */
 export async function snapshotObjects(io: IoCtx, imageId: string, snapId: number): Promise<SnapshotObjects | undefined> {

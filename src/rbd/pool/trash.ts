@@ -10,7 +10,7 @@ import { addToDirectory, checkImageName, idOf, lookUpId, releaseName, removeFrom
 import { checkChangeable } from '../records/features.ts'
 import { readHeader } from '../records/header.ts'
 import { headerObject } from '../records/names.ts'
-import { forgetTrashed, listTrash, lookUpTrashed, setTrashed } from '../records/trash.ts'
+import { forgetTrashed, isBeingRemoved, listTrash, lookUpTrashed, setTrashed } from '../records/trash.ts'
 import { checkNoGroup, removeTrashed } from './remove.ts'
 
 /**
@@ -36,7 +36,7 @@ export async function moveToTrash(io: IoCtx, name: string, keepMs = 0): Promise<
     id,
     name,
     source: 'user',
-    state: 'normal',
+    state: (await isBeingRemoved(io, id)) ? 'removing' : 'normal',
     deleted: new Date(nowMs),
     deferredUntil: new Date(nowMs + keepMs),
   })

@@ -1,7 +1,9 @@
 // The image directory of a pool. `rbd_directory` maps names to ids and ids to names. `rbd_id.NAME` holds the id that is used to open an
 // image.
+
 import { DirectoryState, str } from '../../ceph/encoding/mod.ts'
 import { absent, checkText, isCode } from '../../librados/mod.ts'
+import { isAbsentObject } from '../../librados/pool/holes.ts'
 import type { IoCtx } from '../../librados/types.ts'
 import { RadosError } from '../../librados/types.ts'
 import { decodeStored, encodeString } from './encoding.ts'
@@ -35,7 +37,7 @@ export async function listImages(io: IoCtx, signal?: AbortSignal): Promise<Direc
       images.push({ name: key.slice('name_'.length), id: decodeText(value, `${io.poolName}/${DIRECTORY}: key ${key}`) })
     }
   } catch (error) {
-    if (!isCode(error, 'ENOENT')) throw error
+    if (!isAbsentObject(error)) throw error
   }
   return images
 }

@@ -148,6 +148,13 @@ export async function readHeader(io: IoCtx, id: string, signal?: AbortSignal): P
   }
 }
 
+/** Reads one snapshot's record, or returns undefined if the image has no such snapshot. @throws RadosError ENOENT, EIO. */
+export async function readSnap(io: IoCtx, id: string, snapId: number, signal?: AbortSignal): Promise<SnapRecord | undefined> {
+  const [oid, key] = [headerObject(id), snapshotKey(snapId)]
+  const value = (await io.omapGetByKeys(oid, [key], { signal })).get(key)
+  return value && decodeSnap(value, `${io.poolName}/${oid}: key ${key}`)
+}
+
 function parseHeader(oid: string, id: string, version: number, omap: ReadonlyMap<string, Uint8Array>): Header {
   const bad = (key: string, why: string): never => corrupt(`${oid}: key ${key}`, why)
   const maybe = <T>(key: string, codec: Codec<T, never>): T | undefined => {

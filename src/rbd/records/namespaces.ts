@@ -1,5 +1,7 @@
 // Image namespaces. `rbd_namespace` lists them. librbd considers a namespace to exist while its directory has the state `ready`.
-import { absent, isCode } from '../../librados/mod.ts'
+
+import { absent } from '../../librados/mod.ts'
+import { isAbsentObject } from '../../librados/pool/holes.ts'
 import { type IoCtx, RadosError } from '../../librados/types.ts'
 import { listImages, setDirectoryState } from './directory.ts'
 import { DIRECTORY, NAMESPACES } from './names.ts'
@@ -14,7 +16,7 @@ export async function listNamespaces(io: IoCtx, signal?: AbortSignal): Promise<s
   try {
     for await (const [key] of io.withNamespace('').omapEntries(NAMESPACES, { prefix: PREFIX, signal })) names.push(key.slice(PREFIX.length))
   } catch (error) {
-    if (!isCode(error, 'ENOENT')) throw error
+    if (!isAbsentObject(error)) throw error
   }
   return names
 }

@@ -1,7 +1,8 @@
 // The `rbd_trash` object. For each image in the trash, it records the former name, the source and time of the deletion, and the end of the
 // deferment.
 import { encode, msOf, timeOf, trashSpec } from '../../ceph/encoding/mod.ts'
-import { absent, isCode } from '../../librados/mod.ts'
+import { absent } from '../../librados/mod.ts'
+import { isAbsentObject, unlessAbsent } from '../../librados/pool/holes.ts'
 import { type IoCtx, RadosError } from '../../librados/types.ts'
 import { corrupt, decodeStored } from './encoding.ts'
 import { TRASH } from './names.ts'
@@ -14,7 +15,7 @@ const STATES = ['normal', 'moving', 'removing', 'restoring'] as const
 export interface TrashEntry {
   readonly id: string
   readonly name: string
-  /** The reason why the image is in the trash. Only librbd sets values other than `user`. */
+  /** The reason why the image is in the trash. An image whose removal has begun has `removing`. Only librbd sets the other values except `user`. */
   readonly source: (typeof SOURCES)[number]
   readonly state: (typeof STATES)[number]
   readonly deleted: Date
@@ -41,7 +42,7 @@ export async function listTrash(io: IoCtx): Promise<TrashEntry[]> {
   try {
     for await (const [key, value] of io.omapEntries(TRASH, { prefix: PREFIX })) entries.push(decodeEntry(io, key, value))
   } catch (error) {
-    if (!isCode(error, 'ENOENT')) throw error
+    if (!isAbsentObject(error)) throw error
   }
   return entries
 }
@@ -52,6 +53,13 @@ export async function lookUpTrashed(io: IoCtx, id: string): Promise<TrashEntry> 
   const value = (await absent(io.omapGetByKeys(TRASH, [key])))?.get(key)
   if (!value) throw new RadosError('ENOENT', `the trash of pool ${io.poolName} has no image with id ${id}`)
   return decodeEntry(io, key, value)
+}
+
+/** Whether the removal of an image's data has begun. */
+export async function isBeingRemoved(io: IoCtx, id: string, signal?: AbortSignal): Promise<boolean> {
+  const key = PREFIX + id
+  const value = (await unlessAbsent(io.omapGetByKeys(TRASH, [key], { signal })))?.get(key)
+  return value !== undefined && decodeEntry(io, key, value).state === 'removing'
 }
 
 export function setTrashed(io: IoCtx, { id, name, source, state, deleted, deferredUntil }: TrashEntry): Promise<unknown> {

@@ -85,7 +85,7 @@ export const modules: Readonly<Record<string, Module>> = {
   },
   'src/librados': {
     imports: [...COMMON, ...MAPS, 'src/msg', 'src/ceph', 'src/datadir'],
-    publicFiles: ['types.ts', 'objecter/cookies.ts', 'objecter/missing-pool.ts', 'pool/locks.ts', 'pool/stream-reader.ts', 'unreadable.ts'],
+    publicFiles: ['types.ts', 'objecter/cookies.ts', 'pool/holes.ts', 'pool/locks.ts', 'pool/stream-reader.ts', 'unreadable.ts'],
   },
   'src/mds': { imports: [...COMMON, 'src/ceph', 'src/librados', 'src/maps', 'src/msg'] },
   'src/rbd': {

@@ -1,8 +1,9 @@
 // The Filer (as in Ceph) reads and writes a file's data objects, several in parallel. It does not deal with caps, sizes or names.
 import { VOUCHER_XATTR } from '../../../../proto/mod.ts'
 import { forEachLimit, releaseBuffer } from '../../../base/mod.ts'
+import { type Owner, withHoles } from '../../../librados/pool/holes.ts'
 import type { CallOptions, IoCtx, SnapContext } from '../../../librados/types.ts'
-import { Errno, isErrno, operatingCode } from '../errors.ts'
+import { Errno, operatingCode } from '../errors.ts'
 import type { Inode, Layout } from '../inode.ts'
 import { isLayout, mapExtent, type ObjectExtent } from './striper.ts'
 
@@ -16,7 +17,6 @@ const UNLIMITED: CallOptions = { timeoutMs: 0 }
 export interface Pools {
   /** Opens a pool by id. @throws Errno EIO if the pool does not exist. */
   open(pool: number, namespace: string): Promise<IoCtx>
-  has(pool: number): boolean
   /** Resolves once I/O uses the OSDMap of this epoch or a newer one. */
   reach?(epoch: number): Promise<unknown>
 }
@@ -39,7 +39,9 @@ export function place(pieces: readonly Piece[], into: Uint8Array): void {
 export class Filer {
   readonly #pools: Pools
   readonly #open = new Map<string, Promise<IoCtx>>()
-  constructor(pools: Pools) {
+  readonly #ownerOf: (inode: Inode) => Owner
+  constructor(pools: Pools, ownerOf: (inode: Inode) => Owner) {
+    this.#ownerOf = ownerOf
     this.#pools = pools
   }
 
@@ -92,20 +94,18 @@ export class Filer {
     const head = await this.#io(layout)
     const io = inode.snapid === 0 ? head : head.withSnap(inode.snapid)
     const fetched: Piece[] = []
-    await forEachLimit(extentsOf(inode.ino, layout, offset, length), PARALLEL_MAX, async (extent) => {
-      let data: Uint8Array
-      try {
-        data = await io.read(extent.oid, { offset: extent.offset, length: extent.length, signal, unordered: true })
-      } catch (error) {
-        if (!isErrno(error, 'ENOENT') || !this.#pools.has(layout.pool)) throw error
-        data = new Uint8Array(0)
-      }
-      let from = 0
-      for (const { at, length } of extent.pieces) {
-        fetched.push({ at, length, data: data.subarray(Math.min(from, data.byteLength), Math.min(from + length, data.byteLength)) })
-        from += length
-      }
-    })
+    const owner = this.#ownerOf(inode)
+    await withHoles(signal, (holes) =>
+      forEachLimit(extentsOf(inode.ino, layout, offset, length), PARALLEL_MAX, async (extent) => {
+        const read = io.read(extent.oid, { offset: extent.offset, length: extent.length, signal, unordered: true })
+        const data = (await holes.read(owner, read)) ?? new Uint8Array(0)
+        let from = 0
+        for (const { at, length } of extent.pieces) {
+          fetched.push({ at, length, data: data.subarray(Math.min(from, data.byteLength), Math.min(from + length, data.byteLength)) })
+          from += length
+        }
+      }),
+    )
     return fetched
   }
 

@@ -123,7 +123,9 @@ export class ImageCopy {
   async #place(): Promise<{ name: string | undefined; trash: TrashEntry | undefined }> {
     const { id, rename } = this.#entry
     if (rename) await finishRename(this.io, ...rename)
-    return { name: await lookUpName(this.io, id), trash: await absent(lookUpTrashed(this.io, id)) }
+    const trash = await absent(lookUpTrashed(this.io, id))
+    // An interrupted removal leaves an entry, but the image keeps its name.
+    return { name: await lookUpName(this.io, id), trash: trash?.source === 'removing' ? undefined : trash }
   }
 
   /** Gives the image a name, by default its temporary name. */

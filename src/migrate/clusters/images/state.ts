@@ -36,6 +36,8 @@ export class ImageState {
     const hasMap = featureNames(header.features).includes('object-map') && ((snap ?? header).flags & FLAG_OBJECT_MAP_INVALID) === 0
     const states = hasMap ? await absent(loadStates(io, objectMapObject(header.id, snap?.id)), 'EIO') : undefined
     const view = await makeView(io, header.id, header, await openDataPool(io, header), snap)
+    // While librbd removes an image, it marks the objects as absent in the head's map.
+    if (states && !snap) await view.owner.confirm(undefined)
     return new ImageState(view, (n) => !states || n >= states.count || states.get(n) !== ObjectState.nonexistent)
   }
 
@@ -53,8 +55,9 @@ export class ImageState {
 
   /** Returns a text that changes whenever the object's content does. */
   async stamp(objectNo: number): Promise<string> {
-    const { io } = this.view
-    const stat = this.mayExist(objectNo) ? await absent(io.stat(this.view.oid(objectNo))) : undefined
+    const stat = this.mayExist(objectNo)
+      ? await this.view.withHoles(undefined, (view, holes) => holes.read(view.owner, view.io.stat(view.oid(objectNo))))
+      : undefined
     return stat ? `${stampOf(stat)}/${this.#usedBytes(objectNo)}` : ABSENT + this.view.parentBytes(objectNo)
   }
 
@@ -62,10 +65,14 @@ export class ImageState {
   async read(objectNo: number): Promise<{ stamp: string; data: Buffer | undefined; bytes: number }> {
     const { view } = this
     const used = this.#usedBytes(objectNo)
-    const isOwn = used > 0 && this.mayExist(objectNo)
-    const own = isOwn ? await absent(view.io.operateRead(view.oid(objectNo), (op) => op.stat().read(0, used))) : undefined
-    const bytes = own ? own[1] : await view.parentData(objectNo)
-    const stamp = own ? `${stampOf(own[0])}/${used}` : ABSENT + view.parentBytes(objectNo)
+    const { stamp, bytes } = await view.withHoles(undefined, async (current, holes) => {
+      // A flatten, which replaces the view, has created objects since the object map was read.
+      const isOwn = used > 0 && (current !== view || this.mayExist(objectNo))
+      const read = () => view.io.operateRead(view.oid(objectNo), (op) => op.stat().read(0, used))
+      const own = isOwn && (await holes.read(view.owner, read()))
+      if (own) return { stamp: `${stampOf(own[0])}/${used}`, bytes: own[1] }
+      return { stamp: ABSENT + view.parentBytes(objectNo), bytes: await current.parentData(holes, objectNo) }
+    })
     return { stamp, data: bytes.length === 0 ? undefined : Buffer.concat([bytes], view.layout.objectSize), bytes: bytes.length }
   }
 }

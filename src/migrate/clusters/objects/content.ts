@@ -1,7 +1,9 @@
 // Reads, compares and writes a whole RADOS object: its data, xattrs, omap, omap header and modification time.
+
 import { type Attributes, BLOCK_BYTES, batchesOf, type Entry, isZero, runsOf } from '../../../backup/shared.ts'
 import { compareUtf8, EMPTY_BYTES, equalBytes, range } from '../../../base/mod.ts'
 import { absent, type IoCtx, type ObjectStat, type OmapPage } from '../../../librados/mod.ts'
+import { unlessAbsent } from '../../../librados/pool/holes.ts'
 import { type Job, withMemory } from '../job.ts'
 import { EXTRA, MISSING } from '../report.ts'
 
@@ -52,7 +54,9 @@ export class OpenedObject {
 
   /** @returns undefined if the object does not exist. */
   static async open(place: Place, chunkBytes = CHUNK_BYTES): Promise<OpenedObject | undefined> {
-    const read = await absent(place.io.operateRead(place.oid, (op) => op.stat().getXattrs().omapGetHeader().omapGet().read(0, chunkBytes)))
+    const read = await unlessAbsent(
+      place.io.operateRead(place.oid, (op) => op.stat().getXattrs().omapGetHeader().omapGet().read(0, chunkBytes)),
+    )
     return read && new OpenedObject(place, chunkBytes, read)
   }
 

@@ -1,6 +1,8 @@
 // Keeps copies of RADOS objects up to date. A copy belongs to the migration while it has the version that the ledger records. Before a
 // write, the ledger records the modification time that the write will set, by which an interrupted write is recognised.
+
 import { absent, type ObjectStat } from '../../../librados/mod.ts'
+import { unlessAbsent } from '../../../librados/pool/holes.ts'
 import { checkSourcePool, type Job } from '../job.ts'
 import type { Table } from '../ledger.ts'
 import {
@@ -38,7 +40,11 @@ export async function mirrorObject(
   to: Place | undefined,
   rules: CopyRules = {},
 ): Promise<Outcome> {
-  const [stat, entry, existing] = await Promise.all([absent(from.io.stat(from.oid)), table.get(key), to && absent(to.io.stat(to.oid))])
+  const [stat, entry, existing] = await Promise.all([
+    unlessAbsent(from.io.stat(from.oid)),
+    table.get(key),
+    to && absent(to.io.stat(to.oid)),
+  ])
   if (!stat) return 'unchanged'
   // Earlier releases copied only the milliseconds of the modification time.
   if (existing && entry?.version === existing.version && entry.source === stampOf(stat) && existing.mtimeNs === stat.mtimeNs)

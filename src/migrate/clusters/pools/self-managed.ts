@@ -1,7 +1,9 @@
 // Migrates the self-managed snapshots of a plain pool. Their IDs are in the application's own data, so they must stay the same. The target
 // pool allocates the source's IDs, which is possible for as long as nothing else has allocated an ID there.
+
 import { allocateSnapshots, contextAfter, needsSnapshotIds, seqBefore } from '../../../backup/shared.ts'
-import { absent, type SnapSet } from '../../../librados/mod.ts'
+import type { SnapSet } from '../../../librados/mod.ts'
+import { unlessAbsent } from '../../../librados/pool/holes.ts'
 import type { Pool } from '../../../maps/mod.ts'
 import type { Job } from '../job.ts'
 import type { Table } from '../ledger.ts'
@@ -15,7 +17,7 @@ const IDS_TAKEN = 'the target pool has given their IDs to other snapshots, so do
 const labelOf = (name: string): string => `self-managed snapshots of ${name}`
 const atSnapshot = ({ io, oid }: Place, snap: number): Place => ({ io: io.withSnap(snap), oid })
 async function snapSetOf({ io, oid }: Place): Promise<SnapSet> {
-  const set = (await absent(io.listSnaps(oid))) ?? NONE
+  const set = (await unlessAbsent(io.listSnaps(oid))) ?? NONE
   // Ceph lists a clone until it is trimmed, without its removed snapshots.
   return { ...set, clones: set.clones.filter(({ snaps }) => snaps.length > 0) }
 }

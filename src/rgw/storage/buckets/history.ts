@@ -10,7 +10,9 @@
 // A key without a history has at most the pre-versioning object. Enabling versioning therefore needs no migration, and unversioned buckets
 // have no histories. Version IDs sort newest first, so a listing can start at any version without reading the earlier ones.
 // An imported version (imports.ts) has such an ID too, but clients see its foreign ID, under which the history holds a copy of its record.
+
 import { pb } from '../../../../proto/mod.ts'
+import { isAbsentObject } from '../../../librados/pool/holes.ts'
 import { isCode } from '../../common/errors.ts'
 import { EVEN_IF_FULL, type WriteOp } from '../../common/rados.ts'
 import type { StoreContext } from './context.ts'
@@ -134,7 +136,7 @@ export async function olderVersions(
     })
     return { versions: entries.map(([, bytes]) => decodeVersion(bytes)), more }
   } catch (error) {
-    if (isCode(error, 'ENOENT')) return { versions: [], more: false }
+    if (isAbsentObject(error)) return { versions: [], more: false }
     throw error
   }
 }

@@ -5,6 +5,7 @@
 
 import { pb } from '../../../../proto/mod.ts'
 import { compareUtf8, equalBytes, forEachLimit, SepiolaError } from '../../../base/mod.ts'
+import { isAbsentObject } from '../../../librados/pool/holes.ts'
 import { isCode, S3Error } from '../../common/errors.ts'
 import { EVEN_IF_FULL, type IoCtx } from '../../common/rados.ts'
 import { endChange, logChange, type OwnedName, readChanges } from './bucket-changes.ts'
@@ -37,7 +38,7 @@ export async function readRecord(users: IoCtx, name: string): Promise<Bucket | u
   try {
     return decodeRecord(pb.RgwBucket, await users.withNamespace('root').read(name), 'a bucket record')
   } catch (error) {
-    if (isCode(error, 'ENOENT')) return undefined
+    if (isAbsentObject(error)) return undefined
     throw error
   }
 }
@@ -115,7 +116,7 @@ export class OwnedBuckets {
       for await (const _ of entriesOf(users, owner)) count++
       return { count, entry, version }
     } catch (error) {
-      if (isCode(error, 'ENOENT')) return { count: 0, entry: undefined, version: undefined }
+      if (isAbsentObject(error)) return { count: 0, entry: undefined, version: undefined }
       throw error
     }
   }

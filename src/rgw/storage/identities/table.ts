@@ -1,7 +1,9 @@
 // A table of named IAM records in the omap of one RADOS object (proto/rgw.proto). Names are unique regardless of case. Every change asserts
 // the object's version, so a rename, the check of a limit and the check of a name are atomic across gateways.
+
 import { pb } from '../../../../proto/mod.ts'
 import { fromUtf8, SepiolaError } from '../../../base/mod.ts'
+import { isAbsentObject } from '../../../librados/pool/holes.ts'
 import { isCode } from '../../common/errors.ts'
 import { EVEN_IF_FULL, type IoCtx, optionsToReplace } from '../../common/rados.ts'
 import { decodeRecord, encodeRecord } from '../buckets/layout.ts'
@@ -49,7 +51,7 @@ export class Table<T extends { readonly id: string }> {
       const [found] = await this.#pool.operateRead(this.#oid(scope), (op) => op.omapGetByKeys([...keys]))
       return keys.flatMap((key) => found.get(key) ?? [])
     } catch (error) {
-      if (isCode(error, 'ENOENT')) return []
+      if (isAbsentObject(error)) return []
       throw error
     }
   }

@@ -313,4 +313,4 @@ const cases: Record<string, Step> = {
 }
 
 const compare = compareWithNode()
-test.concurrent.each(Object.entries(cases))('%s', (_name, run) => compare(run))
+test.concurrent.for(Object.entries(cases))('%s', ([, run], context) => compare(context, run))

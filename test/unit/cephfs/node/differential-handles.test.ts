@@ -303,8 +303,8 @@ const handles: Record<string, [flags: string, run: (handle: FileHandle) => Promi
 }
 
 const compare = compareWithNode()
-test.concurrent.each(Object.entries(handles))('%s', (_name, [flags, run]) =>
-  compare(async (fs, at) => {
+test.concurrent.for(Object.entries(handles))('%s', ([, [flags, run]], context) =>
+  compare(context, async (fs, at) => {
     const handle = await fs.open(at('file'), flags)
     try {
       return await run(handle)

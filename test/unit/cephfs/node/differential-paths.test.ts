@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { isLong } from '../../../support/length.ts'
 import { MountHarness } from '../../../support/mount-harness.ts'
+import { PendingCalls } from '../../../support/pending-calls.ts'
 
 type Fs = typeof nodeFs
 /** `cwd` is the directory that the path starts in. */
@@ -102,10 +103,14 @@ afterAll(async () => {
   await mounted.end()
 })
 
-test.skipIf(process.platform !== 'linux').each(Object.entries(calls))(
+test.skipIf(process.platform !== 'linux').for(Object.entries(calls))(
   '%s treats dots, links and slashes as node:fs does',
-  async (_, call) => {
-    const [actual, expected] = await Promise.all([outcomes(ours, '/home', call), outcomes(nodeFs, home, call)])
+  async ([, call], context) => {
+    const pending = new PendingCalls(context)
+    const [actual, expected] = await Promise.all([
+      pending.run('Sepiola', ours, (fs) => outcomes(fs, '/home', call)),
+      pending.run("Node's fs", nodeFs, (fs) => outcomes(fs, home, call)),
+    ])
     const different = paths.filter((path) => actual[path] !== expected[path])
     expect(different.map((path) => `${path}: ${actual[path]}; node:fs: ${expected[path]}`)).toEqual([])
   },

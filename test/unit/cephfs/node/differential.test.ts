@@ -254,4 +254,4 @@ const steps: Record<string, Step> = {
 }
 
 const compare = compareWithNode()
-test.concurrent.each(Object.entries(steps))('%s', (_name, run) => compare(run))
+test.concurrent.for(Object.entries(steps))('%s', ([, run], context) => compare(context, run))

@@ -87,8 +87,8 @@ const glob =
 
 describe('beside node:fs/promises', () => {
   const compare = compareWithNode()
-  test.concurrent.each(patterns)('%s', (pattern) => compare(glob(pattern)))
-  test.concurrent.each(Object.entries(options))('%s', (_name, more) => compare(glob('**/*.[jt]s', more)))
+  test.concurrent.for(patterns)('%s', (pattern, context) => compare(context, glob(pattern)))
+  test.concurrent.for(Object.entries(options))('%s', ([, more], context) => compare(context, glob('**/*.[jt]s', more)))
   // Node 24 descends into links here, and later versions do not.
   test('**/* gives links, and nothing below them', async () => {
     const fs = await FileSystem.mountOn((await MdsHarness.create()).port())
@@ -101,14 +101,14 @@ describe('beside node:fs/promises', () => {
     expect(await all(fs.glob('*', { cwd: '/t', exclude: (name) => name === 'link' }), '-')).toEqual(['a'])
     await fs.unmount()
   })
-  test('several patterns, a URL, an absolute pattern', async () => {
-    await compare(glob(['*.ts', '**/*.ts', 'a/**']))
-    await compare(async (fs, at) => all(fs.glob('../f*', { cwd: at('dir') }), ''))
-    await compare(async (fs, at) => all(fs.glob('*', any({ cwd: pathToFileURL(at('dir')) })), at('')))
-    await compare(async (fs, at) => all(fs.glob(`${at('dir')}/**`), at('')))
-    await compare(async (fs, at) => all(fs.glob('*', { cwd: at('missing') }), at('')))
+  test('several patterns, a URL, an absolute pattern', async (context) => {
+    await compare(context, glob(['*.ts', '**/*.ts', 'a/**']))
+    await compare(context, async (fs, at) => all(fs.glob('../f*', { cwd: at('dir') }), ''))
+    await compare(context, async (fs, at) => all(fs.glob('*', any({ cwd: pathToFileURL(at('dir')) })), at('')))
+    await compare(context, async (fs, at) => all(fs.glob(`${at('dir')}/**`), at('')))
+    await compare(context, async (fs, at) => all(fs.glob('*', { cwd: at('missing') }), at('')))
   })
-  test('wrong arguments', async () => {
+  test('wrong arguments', async (context) => {
     const wrong: [unknown, object?][] = [
       [5],
       [['a', 5]],
@@ -117,7 +117,7 @@ describe('beside node:fs/promises', () => {
       ['a', { exclude: [5] }],
       ['a', { followSymlinks: 1 }],
     ]
-    for (const [pattern, more] of wrong) await compare(async (fs) => all(fs.glob(any(pattern), any(more)), ''))
+    for (const [pattern, more] of wrong) await compare(context, async (fs) => all(fs.glob(any(pattern), any(more)), ''))
   })
 })
 

@@ -1,6 +1,7 @@
 // Reads the entries of one kind from a bucket's shards, in key order. A read reflects every write to the index that finished before it began.
+
 import { compareUtf8, decodeNameAt, forEachPair } from '../../../../base/mod.ts'
-import { isCode } from '../../../common/errors.ts'
+import { isAbsentObject } from '../../../../librados/pool/holes.ts'
 import { type Directory, includes, isFrozen, objectsOf, positionAfter, positionOf, type Shard } from './directory.ts'
 import { IndexItem } from './item.ts'
 import { type Kind, recordOf } from './values.ts'
@@ -30,7 +31,7 @@ async function readObject({ context }: Directory, shard: Shard, oid: string, { k
     forEachPair(bytes, (keyFrom, keyTo, from, to) => items.push(new IndexItem(decodeNameAt(bytes, keyFrom + 1, keyTo), bytes, from, to)))
     return { items, more, mayBeReplaced: isFrozen(shard, xattrs), isMissing: false }
   } catch (error) {
-    if (isCode(error, 'ENOENT')) return { items: [], more: false, mayBeReplaced: true, isMissing: true }
+    if (isAbsentObject(error)) return { items: [], more: false, mayBeReplaced: true, isMissing: true }
     throw error
   }
 }
