@@ -240,7 +240,7 @@ const FILES = {
   directorySnapshots: {
     what: 'snapshots of directories',
     ...copied,
-    fields: 'MdsInode.snaps MdsInode.past_snaps MdsSnapRecord SnapInfo SnapInfo.metadata',
+    fields: 'MdsInode.snaps MdsInode.past_snaps MdsSnapRecord MdsSnapRecord.covers_links_since SnapInfo SnapInfo.metadata',
   },
   specialFiles: { what: 'device files, sockets and pipes', ...copied, fields: 'MdsInode.rdev' },
 } satisfies Record<string, StoredKind>

@@ -140,7 +140,7 @@ interface VersionRow {
   readonly record: DentryRecord
 }
 /**
- * The names whose head key would lie in a range of a dirfrag's keys. A name thus belongs to one page, even if it gains a version between
+ * The names whose head key would be in a range of a dirfrag's keys. A name thus belongs to one page, even if it gains a version between
  * the reads of two pages.
  */
 export interface VersionPage {
