@@ -43,9 +43,9 @@ export async function removeImage(io: IoCtx, name: string, options: LongCallOpti
 export async function removeImageWithId(io: IoCtx, name: string, id: string, options: LongCallOptions): Promise<void> {
   const now = new Date(io.client.env.clock.now())
   const entry: TrashEntry = { id, name, source: 'removing', state: 'removing', deleted: now, deferredUntil: now }
-  // A key that is restricted to certain objects may have no access to the trash.
-  await removeById(io, name, id, options, () => absent(setTrashed(io.withFullTry(), entry), 'EPERM', 'EACCES'))
-  await absent(forgetTrashed(io.withFullTry(), id), 'EPERM', 'EACCES')
+  // A trash that is forbidden or damaged must not block the removal.
+  await removeById(io, name, id, options, () => absent(setTrashed(io.withFullTry(), entry), 'EPERM', 'EACCES', 'EIO'))
+  await absent(forgetTrashed(io.withFullTry(), id), 'EPERM', 'EACCES', 'EIO')
   if ((await lookUpId(io, name)) === id) await releaseName(io, name)
   await removeFromDirectory(io, name, id)
 }
