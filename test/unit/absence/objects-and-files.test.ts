@@ -55,19 +55,19 @@ describe('striped objects', () => {
   test.each(sampled(rows, 3))('$reader ($protocol): $what disappears $moment', async ({ read, scenario, moment, protocol }) => {
     const [admin, io] = await filled(protocol)
     expect(await read(io)).toEqual(CONTENT)
-    expect(
-      (await site.outcome(
-        moment,
-        LATER_OBJECTS,
-        () => read(io),
-        () => scenario(admin),
-      )) ?? CONTENT,
-    ).toEqual(CONTENT)
+    const outcome = await site.outcome(
+      moment,
+      LATER_OBJECTS,
+      () => read(io),
+      () => scenario(admin),
+    )
+    if (outcome !== undefined) expect(outcome.equals(CONTENT)).toBe(true)
   })
   test.each(PROTOCOLS)('the export of a pool (%s) fails if the pool disappears', async (protocol) => {
     const [admin, io] = await filled(protocol)
     const deletePool = () => site.admin.deletePool(admin.poolName)
-    expect(await site.outcome('between its pieces', LATER_OBJECTS, () => drained(exportObjects(io)), deletePool)).toBeUndefined()
+    const outcome = await site.outcome('between its pieces', LATER_OBJECTS, () => drained(exportObjects(io)), deletePool)
+    expect(outcome?.length).toBeUndefined()
   })
 })
 
