@@ -118,6 +118,7 @@ const RELEASE_TESTS: readonly string[] = [
   'test/clients/nbd-guest.test.ts',
   'test/clients/real-ceph/commands.test.ts',
   'test/clients/real-ceph/migrate.test.ts',
+  'test/clients/real-ceph/snapshots.test.ts',
   'test/clients/s3-access.test.ts',
   'test/cluster/environments.test.ts',
   'test/cluster/grow.test.ts',

@@ -1,5 +1,5 @@
-// Ceph's libcephfs on Sepiola's file system: fixed scenarios, and random steps beside Sepiola's own client against a model.
-// SEPIOLA_TEST_STEPS and SEPIOLA_TEST_SEED choose the random run. The release run has 10,000 steps.
+// Ceph's libcephfs on Sepiola's file system: fixed scenarios, and random steps and histories of snapshots beside Sepiola's own client.
+// SEPIOLA_TEST_STEPS, SEPIOLA_TEST_HISTORIES and SEPIOLA_TEST_SEED choose the random runs.
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { FILES_CLUSTER_ARGS, lacksPythonCephfs, takeOver } from '../support/ceph-files.ts'
@@ -9,9 +9,11 @@ import { libcephfsActor, sepiolaActor } from '../support/file-actors.ts'
 import { isRelease } from '../support/length.ts'
 import { run, UpCluster } from '../support/program.ts'
 import { SharedTree } from '../support/shared-tree.ts'
+import { runHistories, seedsToRun } from '../support/snapshot-histories/run.ts'
 
 const STEPS = Number(process.env['SEPIOLA_TEST_STEPS'] ?? (isRelease ? 10_000 : 600))
 const SEED = Number(process.env['SEPIOLA_TEST_SEED'] ?? 1)
+const HISTORIES = seedsToRun(isRelease ? 2000 : 6)
 const TAKEOVER_EVERY = Math.min(500, Math.ceil(STEPS / 3))
 /** libcephfs breaks a connection on one of this many socket operations. */
 const FAILURE_EVERY = 400
@@ -62,5 +64,14 @@ describe.skipIf(isMissing)('libcephfs', () => {
     for (const { configure } of [first, second]) await configure('ms_inject_socket_failures', 0)
     for (const actor of [first, second, own]) await actor[Symbol.asyncDispose]()
     expect(Math.min(tree.counts['read'] ?? 0, tree.counts['write'] ?? 0)).toBeGreaterThan(STEPS / 20)
+  })
+
+  test(`no snapshot changes in ${HISTORIES.length} histories`, { timeout: 600_000 + 2000 * HISTORIES.length }, async () => {
+    const actors = [libcephfsActor(cluster, 'libcephfs 1'), libcephfsActor(cluster, 'libcephfs 2'), await sepiolaActor(cluster.dir)]
+    let mounts = 0
+    const mount = async () => (mounts++ % 2 === 0 ? libcephfsActor(cluster, 'a new libcephfs') : sepiolaActor(cluster.dir, 'a new sepiola'))
+    const reports = await runHistories({ actors, mount, failOver: () => takeOver(cluster) }, HISTORIES)
+    expect(reports.length, reports.join('\n')).toBe(0)
+    for (const actor of actors) await actor[Symbol.asyncDispose]()
   })
 })

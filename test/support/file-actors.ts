@@ -12,7 +12,7 @@ interface Answer {
   readonly code?: string
 }
 
-/** `configure` sets an option of the mounted client. Calls may overlap. `python` selects the release of libcephfs. */
+/** `configure` sets an option of the mounted client, and `flush` is its syncfs. Calls may overlap. `python` selects the release of libcephfs. */
 export function libcephfsActor(cluster: Pick<UpCluster, 'dir' | 'endWith'>, name: string, python = PYTHON) {
   const env = { ...process.env, ...new CephPrograms(cluster.dir).env }
   const child = spawn(python, [join(root, 'test/clients/programs/cephfs-agent.py')], { env })
@@ -45,6 +45,7 @@ export function libcephfsActor(cluster: Pick<UpCluster, 'dir' | 'endWith'>, name
   return {
     name,
     calls: new Proxy({} as FileCalls, { get: (_, method) => call.bind(undefined, method) }),
+    flush: () => call('flush'),
     configure: (option: string, value: string | number) => call('configure', option, String(value)),
     async [Symbol.asyncDispose]() {
       child.stdin.end()

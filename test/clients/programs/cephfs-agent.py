@@ -13,6 +13,9 @@ from concurrent.futures import ThreadPoolExecutor
 import cephfs
 
 fs = cephfs.LibCephFS(conffile=os.environ["CEPH_CONF"])
+# libcephfs formats these messages for its in-memory log, even if they are never written.
+for subsystem in ("client", "ms", "objecter", "objectcacher", "monc", "auth"):
+    fs.conf_set(f"debug_{subsystem}", "0/0")
 fs.mount()
 
 
@@ -62,6 +65,7 @@ def describe(top, path=""):
 
 CALLS = {
     "configure": fs.conf_set,
+    "flush": fs.sync_fs,
     "open": lambda path, writes: fs.open(path, os.O_RDWR | os.O_CREAT if writes else os.O_RDONLY, 0o644),
     "close": fs.close,
     "write": lambda fd, offset, length, byte: fs.write(fd, bytes([byte]) * length, offset),

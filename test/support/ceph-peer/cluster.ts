@@ -143,6 +143,24 @@ export class CephPeer implements AsyncDisposable {
     await this.addDaemon('mgr.a', 'ceph-mgr')
   }
 
+  /** Creates the file system 'cephfs' with the daemon mds.a, and waits until it is active. */
+  async addFileSystem(): Promise<void> {
+    for (const pool of ['cephfs_meta', 'cephfs_data']) await this.createPool(pool, { application: 'cephfs' })
+    await this.command({ prefix: 'fs new', fs_name: 'cephfs', metadata: 'cephfs_meta', data: 'cephfs_data' })
+    await this.addDaemon('mds.a', 'ceph-mds')
+    await this.#waitForMds()
+  }
+  /** Kills mds.a, and waits until a new process has recovered its rank. */
+  async failOverMds(): Promise<void> {
+    await this.kill('mds.a')
+    await this.command({ prefix: 'mds fail', role_or_gid: 'a' })
+    await this.restart('mds.a')
+    await this.#waitForMds()
+  }
+  #waitForMds(): Promise<void> {
+    return this.waitFor('the MDS', async () => JSON.stringify(await this.command('fs dump')).includes('up:active'))
+  }
+
   /** Starts another daemon, such as ('mds.a', 'ceph-mds'), with all capabilities. */
   async addDaemon(name: string, program: string, ...args: string[]): Promise<void> {
     const { keyring } = await this.createUser(name, { mon: 'allow *', osd: 'allow *', mds: 'allow *', mgr: 'allow *' })

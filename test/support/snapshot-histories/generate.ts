@@ -5,7 +5,7 @@ import { type Action, type Step, TreeModel } from './model.ts'
 export const ACTORS = 3
 /** The size of the objects of a history's files. It is the minimum, so that small files have several objects. */
 export const OBJECT_SIZE = 65_536
-const STEPS = 50
+const STEPS = 32
 const NAMES = ['a', 'b', 'f', 'g']
 const XATTRS = ['user.x', 'user.y']
 
@@ -18,7 +18,8 @@ class Generator {
   constructor(seed: number) {
     this.#random = new SimRandom(seed, 'snapshot history')
     for (const path of ['/a', '/b', '/a/a']) this.#emit('mkdir', path)
-    for (let files = 0; files < 2; files++) this.#create()
+    this.#create()
+    this.#emit('link', this.#file(), this.#anyName())
     const kinds = this.#kinds.flatMap(([weight, act]) => Array.from({ length: weight }, () => act))
     while (this.steps.length < STEPS) {
       // A client that acts several times in a row keeps its caps, and buffers its changes.
@@ -48,12 +49,13 @@ class Generator {
     [3, () => this.#emit('truncate', this.#file(), this.#offset())],
     [2, () => this.#emit('chmod', this.#changeable(), 0o700 | (this.#random.below(0o100) & 0o66))],
     [2, () => this.#emit('chown', this.#changeable(), this.#random.below(1000), this.#random.below(1000))],
-    [2, () => this.#emit('utimes', this.#changeable(), 1e9 + this.#random.below(1e8), 1e9 + this.#random.below(1e8))],
+    // Access times only decrease. libcephfs 20 buffers an increase under the cap Fw, and Ceph's MDS accepts it only under Fx.
+    [2, () => this.#emit('utimes', this.#changeable(), 1e9 - this.steps.length, 1e9 + this.#random.below(1e8))],
     [3, () => this.#emit('setxattr', this.#changeable(), this.#random.pick(XATTRS), `v${this.steps.length}`)],
     [3, () => this.#emit('removexattr', this.#changeable(), this.#random.pick(XATTRS))],
     [7, () => this.#emit('snapshot', this.#path('directory'), `s${this.steps.length}`)],
     [2, () => this.#emit('remove snapshot', this.#random.pick(this.#model.snapshots))],
-    [2, () => this.#emit('read snapshot', this.#random.pick(this.#model.snapshots))],
+    [1, () => this.#emit('read snapshot', this.#random.pick(this.#model.snapshots))],
   ]
 
   #emit(...action: Action): boolean {

@@ -55,9 +55,18 @@ export class Playback {
   closeFiles(): Promise<void> {
     return this.play(this.#model.handles.map(([handle, actor]) => ({ actor, action: ['close', handle] })))
   }
-  /** Removes the snapshots, so that the cost of a history does not grow with the number of histories before it. */
-  removeSnapshots(): Promise<void> {
-    return this.play(this.#model.snapshots.map((name) => ({ actor: 0, action: ['remove snapshot', name] })))
+  /** Removes the snapshots and the tree, so that the cost of a history does not grow with the number of histories before it. */
+  async removeAll(): Promise<void> {
+    const actions = [
+      ...this.#model.snapshots.map((name) => ['remove snapshot', name] as const),
+      ...this.#model.paths('file', 'symlink').map((path) => ['unlink', path] as const),
+      ...this.#model
+        .paths('directory')
+        .map((path) => ['rmdir', path] as const)
+        .reverse(),
+    ]
+    await this.play(actions.map((action) => ({ actor: 0, action })))
+    await this.#actors[0]!.calls.rmdir(this.#top)
   }
 
   async #perform(actor: FileActor, { action }: Step): Promise<unknown> {

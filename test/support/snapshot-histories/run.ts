@@ -11,19 +11,19 @@ export interface Site {
   /** Mounts a client that has cached nothing. */
   mount(): Promise<FileActor>
   /** Kills the active MDS, and lets another take over. */
-  failOver(): Promise<void>
+  failOver(when: Failover): Promise<void>
 }
-/** When the MDS fails: before the last third of the steps, or between the steps and the checks. */
-type Failover = 'never' | 'during' | 'after'
+/** When the MDS fails: before the last third of the steps, after the steps, or when the files are closed and only a new client reads. */
+type Failover = 'never' | 'during' | 'after' | 'closed'
 interface Failure {
   readonly steps: readonly Step[]
   readonly error: string
 }
 
-const BATCH = 20
-const FAILOVERS: readonly Failover[] = ['after', 'during', 'never', 'never', 'never']
+const BATCH = 50
+const FAILOVERS: readonly Failover[] = ['after', 'during', 'closed', ...Array<Failover>(5).fill('never')]
 /** A client that waits for a lost message waits forever, so each stage of a batch has a limit. */
-const STAGE_MS_MAX = 120_000
+const STAGE_MS_MAX = 200_000
 const { SEPIOLA_TEST_SEED, SEPIOLA_TEST_HISTORIES, SEPIOLA_TEST_SHRINK = '1' } = process.env
 let directories = 0
 
@@ -54,14 +54,15 @@ async function runBatch(site: Site, histories: readonly (readonly Step[])[], fai
     )
   const cut = (steps: readonly Step[]): number => Math.ceil((steps.length * 2) / 3)
   await stage((playback, steps) => playback.begin().then(() => playback.play(steps.slice(0, cut(steps)))))
-  if (failover === 'during') await site.failOver()
+  if (failover === 'during') await site.failOver(failover)
   await stage((playback, steps) => playback.play(steps.slice(cut(steps))))
-  if (failover === 'after') await site.failOver()
+  if (failover === 'after') await site.failOver(failover)
   await stage((playback) => playback.checkByActors())
   await stage((playback) => playback.closeFiles(), { evenIfFailed: true })
+  if (failover === 'closed') await site.failOver(failover)
   await using fresh = await site.mount()
   await stage((playback) => playback.checkBy(fresh))
-  await stage((playback) => playback.removeSnapshots(), { evenIfFailed: true })
+  await stage((playback) => playback.removeAll(), { evenIfFailed: true })
   return errors
 }
 
@@ -70,17 +71,21 @@ function applicable(steps: readonly Step[]): Step[] {
   return steps.filter((step) => model.apply(step))
 }
 
-/** Removes ever shorter runs of steps while the history still fails. */
+/** Removes ever shorter runs of steps while the history still fails. Each round tries all runs in one batch. */
 async function shrink(site: Site, failure: Failure, failover: Failover): Promise<Failure> {
   let smallest = failure
-  for (let width = 16; width >= 1; ) {
+  for (let width = 8; width >= 1; ) {
     const { steps } = smallest
-    const starts = Array.from({ length: Math.ceil(steps.length / width) }, (_, index) => index * width)
-    const candidates = starts.map((start) => applicable(steps.toSpliced(start, width))).sort((a, b) => a.length - b.length)
-    const errors = await runBatch(site, candidates, failover)
-    const index = errors.findIndex((error) => error !== undefined)
-    if (index >= 0) smallest = { steps: candidates[index]!, error: errors[index]! }
-    else width >>= 1
+    const without = (runs: number[]): Step[] => applicable(steps.filter((_, index) => !runs.includes(Math.floor(index / width))))
+    const failing = async (choices: number[][]) => {
+      const errors = await runBatch(site, choices.map(without), failover)
+      return choices.flatMap((runs, index) => (errors[index] ? [{ runs, steps: without(runs), error: errors[index] }] : []))
+    }
+    const single = await failing(Array.from({ length: Math.ceil(steps.length / width) }, (_, run) => [run]))
+    const needless = single.flatMap(({ runs }) => runs)
+    const several = needless.length > 1 ? await failing(needless.slice(1).map((_, index) => needless.slice(0, index + 2))) : []
+    smallest = several.at(-1) ?? single[0] ?? smallest
+    if (width > 1 || single.length === 0) width >>= 1
   }
   return smallest
 }
@@ -99,7 +104,9 @@ export async function runHistories(site: Site, seeds: readonly number[]): Promis
   const reports: string[] = []
   for (const [number, batch] of Map.groupBy(seeds, (seed) => Math.floor(seed / BATCH))) {
     const [histories, failover] = [batch.map(generateHistory), FAILOVERS[number % FAILOVERS.length]!]
-    for (const [index, error] of (await runBatch(site, histories, failover)).entries()) {
+    const errors = await runBatch(site, histories, failover)
+    if (batch.length === BATCH && !errors.includes(undefined)) return [...reports, `all histories from seed ${batch[0]} fail: ${errors[0]}`]
+    for (const [index, error] of errors.entries()) {
       if (error === undefined) continue
       const shrunk = reports.length < Number(SEPIOLA_TEST_SHRINK) && (await explain(site, { steps: histories[index]!, error }, failover))
       reports.push(`SEPIOLA_TEST_SEED=${batch[index]}: ${error}${shrunk ? `\n${shrunk}` : ''}`)

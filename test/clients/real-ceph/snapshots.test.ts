@@ -1,0 +1,27 @@
+// The generated histories of CephFS snapshots on Ceph 20, which shows that their model is right.
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { useCeph } from '../../support/ceph-peer/describe.ts'
+import { cephRelease } from '../../support/ceph-peer/mod.ts'
+import { cephSite } from '../../support/snapshot-histories/ceph-site.ts'
+import { runHistories, seedsToRun } from '../../support/snapshot-histories/run.ts'
+
+const release = cephRelease(20)
+const seeds = seedsToRun(2000)
+const SILENCED = ['mds', 'mds_log', 'mds_locker', 'mds_balancer', 'journaler', 'filer', 'objecter']
+const settings = {
+  ...Object.fromEntries(SILENCED.map((name) => [`debug_${name}`, '0/0'])),
+  // Some requests wait until the MDS flushes its journal on a tick.
+  ...{ mds_tick_interval: 0.25, mds_beacon_interval: 1 },
+}
+
+describe.skipIf(release.isMissing)('Ceph 20', () => {
+  const useCluster = useCeph(release, { auth: 'none', settings })
+
+  test(`no snapshot changes in ${seeds.length} histories`, { timeout: 600_000 + 2000 * seeds.length }, async () => {
+    const ceph = useCluster()
+    const site = await cephSite(ceph, (child) => onTestFinished(() => void child.kill('SIGKILL')))
+    const reports = await ceph.unlessCrashed(runHistories(site, seeds))
+    expect(reports.length, reports.join('\n')).toBe(0)
+    for (const actor of site.actors) await actor[Symbol.asyncDispose]()
+  })
+})
