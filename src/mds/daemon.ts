@@ -255,6 +255,9 @@ export class MdsDaemon implements ClientGate, Dispatcher, RankHost {
       })
     if (!this.core && message.type === 'ClientReconnect') this.close(connection.id)
   }
+  raiseBarrier(epoch: number): void {
+    this.#whenInContact(() => this.#rank?.event({ type: 'barrier', epoch }))
+  }
   interrupted({ id }: Connection): void {
     this.#whenInContact(() => this.#rank?.event({ type: 'interrupted', connection: id }))
   }

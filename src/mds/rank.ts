@@ -281,7 +281,8 @@ export class Rank {
         return
       case 'wantState':
         this.#isReady = true
-        this.#host.wantState(this.#creating && effect.state === 'up:reconnect' ? 'up:active' : effect.state)
+        if (effect.state === 'up:rejoin') void this.#rejoin()
+        else this.#host.wantState(this.#creating && effect.state === 'up:reconnect' ? 'up:active' : effect.state)
         return
       case 'damage':
         // A damaged directory does not affect other directories. Only a failed startup marks the rank as damaged.
@@ -290,6 +291,15 @@ export class Rank {
       case 'log':
         this.#host.log[effect.level]({}, effect.text)
         return
+    }
+  }
+  /** A client may have cancelled writes and dropped their caps while it had no MDS. Its reconnect has no barrier, so the newest map is one. */
+  async #rejoin(): Promise<void> {
+    try {
+      this.#step({ type: 'barrier', epoch: await this.#host.rados.waitForLatestOsdMap() })
+      if (!this.#stopped && this.#core?.state === 'reconnect') this.#host.wantState('up:rejoin')
+    } catch (error) {
+      this.#lost(error as Error)
     }
   }
   #lost(error: Error): void {

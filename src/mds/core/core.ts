@@ -207,6 +207,9 @@ export class MdsCore {
         this.format = event.format
         this.sessions.blocklistChanged(event)
         return
+      case 'barrier':
+        this.sessions.raiseBarrier(event.epoch)
+        return
       case 'full':
         this.full = event.full
         this.log('warn', event.full ? 'the metadata pool is full; refusing changes that need space' : 'the metadata pool is no longer full')

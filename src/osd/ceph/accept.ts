@@ -10,7 +10,7 @@ import { type PgCore, servedPg } from '../core/mod.ts'
 import { findMethod, hasClass } from '../ops/classes/registry.ts'
 import { STEPS_MAX } from '../ops/mod.ts'
 import { traitsOf } from '../ops/traits.ts'
-import { awaitsFullFlag, isFull, isHeldWhileFull, mayHaveOvertaken } from './full-pools.ts'
+import { awaitsFullFlag, isFull, isHeldWhileFull, mayHaveBeenFull } from './full-pools.ts'
 import { reply } from './reply.ts'
 import { CephRequest } from './request.ts'
 import type { CephClient } from './session.ts'
@@ -61,11 +61,11 @@ function stepsOf({ host }: CephClient, op: OsdOp): Op[] | number {
 }
 
 /** Drops a write that the client holds while the pool is full, the writes sent after it, and reads that are ordered as writes. */
-function dropIfPoolFull({ host, fullIn, backoffs }: CephClient, op: OsdOp, pool: Pool): boolean {
+function dropIfPoolFull({ host, backoffs }: CephClient, op: OsdOp, pool: Pool): boolean {
   if (!isHeldWhileFull(op)) return false
-  if (isFull(host.map, pool)) fullIn.set(pool.id, host.map.epoch)
-  else if (op.epoch <= (fullIn.get(pool.id) ?? -1) || awaitsFullFlag(host, pool) || mayHaveOvertaken(host, op)) backoffs.block(op)
-  else return false
+  if (isFull(host.map, pool)) return true
+  if (!awaitsFullFlag(host, pool) && !mayHaveBeenFull(host, op)) return false
+  backoffs.block(op)
   return true
 }
 

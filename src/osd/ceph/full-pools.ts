@@ -12,14 +12,16 @@ export function isHeldWhileFull({ flags }: OsdOp): boolean {
 }
 
 /**
- * Whether a read may have overtaken earlier writes. A client that sees a full pool holds its writes, but still sends a read that is ordered
- * as a write.
+ * Whether the pool may have been full since the operation was sent. The client then resends a write, unless it has cancelled it and given
+ * the file to another client. A read that is ordered as a write may have overtaken the writes that the client held.
  */
-export function mayHaveOvertaken(host: Pick<CephHost, 'map' | 'recentMap'>, { flags, epoch, pg }: OsdOp): boolean {
-  if ((flags & OsdOpFlag.orderedAsWrite) === 0 || epoch === host.map.epoch) return false
-  const map = host.recentMap(epoch)
-  const pool = map?.pools.get(pg.pool)
-  return !map || !pool || isFull(map, pool)
+export function mayHaveBeenFull(host: Pick<CephHost, 'map' | 'recentMap'>, op: OsdOp): boolean {
+  for (let epoch = host.map.epoch - 1; epoch >= op.epoch; epoch--) {
+    const map = host.recentMap(epoch)
+    const pool = map?.pools.get(op.pg.pool)
+    if (!map || !pool || isFull(map, pool)) return true
+  }
+  return false
 }
 
 /** Whether this OSD is full but the map does not mark the pool as full yet. */

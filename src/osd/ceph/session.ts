@@ -24,8 +24,6 @@ export class CephClient implements Session {
   readonly host: CephHost
   readonly wire: CephSession
   readonly backoffs: Backoffs
-  /** For each pool, the last epoch in which a write was dropped because the pool was full. */
-  readonly fullIn = new Map<number, number>()
   readonly shortage = new SpaceShortage()
   /** Whether the client has used watch or notify. It must restart these in each interval, so it is sent every map. */
   lingers = false

@@ -27,11 +27,12 @@ export const firstObject = (ino: number): string => `${ino.toString(16)}.0000000
 export class CapTable implements SessionOwner {
   readonly session: MdsSession
   readonly inodes = new Map<number, CachedInode>()
+  /** The OSDMap epoch that I/O waits for. Every cap message and release repeats it. */
+  osdBarrier = 0
   readonly #rados: CephRados
   readonly #realms = new Map<number, SnapContext>()
   #waiting: (() => void)[] = []
   #lastFlushTid = 0
-  #osdBarrier = 0
   /** Counts the MDSs that the client has reconnected to. Releases are not carried over to the next. */
   #generation = 0
 
@@ -58,7 +59,7 @@ export class CapTable implements SessionOwner {
     return context as SnapContext
   }
   async dataOf({ pool }: CachedInode): Promise<CephIoCtx> {
-    await this.#rados.objecter.waitForMap(this.#osdBarrier)
+    await this.#rados.objecter.waitForMap(this.osdBarrier)
     return new CephIoCtx(this.#rados, { pool })
   }
 
@@ -97,7 +98,7 @@ export class CapTable implements SessionOwner {
     const { op, ino, capId, seq, caps } = message
     const inode = this.inodes.get(ino)
     this.#trace('received', ino, { op, seq, caps, size: message.size, nlink: message.nlink, tid })
-    this.#osdBarrier = Math.max(this.#osdBarrier, message.osdBarrier)
+    this.osdBarrier = Math.max(this.osdBarrier, message.osdBarrier)
     if (!inode) {
       if (op === CapCode.grant || op === CapCode.revoke) this.session.send(CLIENT_CAP_RELEASE, 0, { caps: [{ ino, capId, issueSeq: seq }] })
     } else if (op === CapCode.flushAck) {
@@ -134,7 +135,7 @@ export class CapTable implements SessionOwner {
     inode.dirty = 0
     inode.releaseUnneeded()
     this.#trace('reports', inode.ino, { seq: inode.seq, caps: inode.implemented, wanted: inode.wanted, dirty, size: inode.size })
-    this.session.send(CLIENT_CAPS, dirty === 0 ? 0 : this.#lastFlushTid, inode.report(dirty))
+    this.session.send(CLIENT_CAPS, dirty === 0 ? 0 : this.#lastFlushTid, { ...inode.report(dirty), osdBarrier: this.osdBarrier })
   }
   #kick(inode: CachedInode): void {
     inode.mustKick = false
@@ -158,7 +159,7 @@ export class CapTable implements SessionOwner {
     const { env } = this.#rados.context
     const generation = this.#generation
     env.timers.after(env.random.below(RELEASE_MS_MAX), () => {
-      if (generation === this.#generation) this.session.send(CLIENT_CAP_RELEASE, 0, { caps: [inode] })
+      if (generation === this.#generation) this.session.send(CLIENT_CAP_RELEASE, 0, { caps: [inode], osdBarrier: this.osdBarrier })
     })
   }
 

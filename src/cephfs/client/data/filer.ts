@@ -46,8 +46,8 @@ export class Filer {
   }
 
   /**
-   * Sets the OSD epoch barrier after a client was blocklisted in that epoch. All further I/O uses that map or a newer one, so an OSD learns
-   * of the blocklisting before it changes any data.
+   * Sets the OSD epoch barrier after a client was blocklisted, or cancelled writes, in that epoch. All further I/O uses that map or a newer
+   * one, so an OSD that serves it already refuses that client's writes.
    */
   fence(epoch: number): void {
     if (epoch <= this.#epoch || !this.#pools.reach) return

@@ -94,6 +94,9 @@ export function encodeCaps({ op, ino, capId, dirty, view }: CephCaps, osdBarrier
   return encode(CLIENT_CAPS.front, { ...cap, op: CapCode.export, truncateSize: NO_RECEIVER })
 }
 
+/** A cap message about no inode. A client takes the barrier from it, and ignores the rest. */
+export const encodeBarrier = (osdBarrier: number): Uint8Array => encodeCaps({ op: CapOp.flushAck }, osdBarrier)
+
 /** Acknowledges the flush of a snapshot's state. It has nothing new, because all writers flush before a snapshot is created. */
 export const encodeSnapFlushAck = ({ ino, capId, follows, dirty }: WireCaps): Uint8Array =>
   encode(CLIENT_CAPS.front, { op: CapCode.flushSnapAck, ino, capId, follows, dirty })

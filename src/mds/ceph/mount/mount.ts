@@ -22,12 +22,12 @@ import {
   SessionFeature,
   SNAP_SPLIT,
 } from '../../../ceph/mod.ts'
-import type { Env } from '../../../env/mod.ts'
 import { instanceString, parseInstance } from '../../../maps/mod.ts'
 import type { ClientGate, ClientLink } from '../../client-link.ts'
 import type { CephCaps, CephQuota, CephReply, CephSessionMessage, CephSplit } from '../../core/runtime/ceph-messages.ts'
 import type { ClientMessage, Connection, OutMessage } from '../../core/runtime/effects.ts'
-import { coreRelease, coreUpdate, encodeCaps, encodeSnapFlushAck } from './cap-messages.ts'
+import { type BarrierHost, BarrierQueue } from './barrier-queue.ts'
+import { coreRelease, coreUpdate, encodeBarrier, encodeCaps, encodeSnapFlushAck } from './cap-messages.ts'
 import { sessionForm, wireRealms, wireTime } from './conversions.ts'
 import { Reconnect } from './reconnect.ts'
 import { RequestTable } from './request-table.ts'
@@ -46,15 +46,15 @@ const EARLY_BYTES_MAX = 64 << 20
 /** A process that uses libcephfs has loaded this library. */
 const CLIENT_LIBRARY = 'libceph-common'
 
-export interface MountHost extends ClientGate {
-  readonly env: Env
-  readonly rados: { readonly osdMap: { readonly format: number } }
+export interface MountHost extends ClientGate, BarrierHost {
+  readonly rados: BarrierHost['rados'] & { readonly osdMap: { readonly format: number } }
 }
 
 export class Mount implements LosslessCephHandler, ClientLink {
   readonly #wire: LosslessCephSession
   readonly #host: MountHost
   readonly #requests: RequestTable
+  readonly #barriers: BarrierQueue
   #connection: Connection | undefined
   /** The state until the session is open: the request to open it, the reconnect, and the messages that must wait for the answer. */
   #opening: pb.ClientSession | undefined
@@ -71,6 +71,7 @@ export class Mount implements LosslessCephHandler, ClientLink {
     this.#wire = wire
     this.#host = host
     this.#requests = new RequestTable(wire)
+    this.#barriers = new BarrierQueue(host)
   }
 
   // --- the connection ---
@@ -81,7 +82,8 @@ export class Mount implements LosslessCephHandler, ClientLink {
     return this.#connection
   }
   #toCore(message: ClientMessage): void {
-    this.#host.receive(this.#connect(), message)
+    this.#connect()
+    this.#barriers.pass(() => this.#host.receive(this.#connect(), message))
   }
   /** Passes a message on, or keeps it until the session is open. */
   #whenOpen(message: ClientMessage): void {
@@ -99,6 +101,7 @@ export class Mount implements LosslessCephHandler, ClientLink {
   }
   onEnd(): void {
     this.#opening = undefined
+    this.#barriers.close()
     if (this.#connection) this.#host.gone(this.#connection)
   }
   close(): void {
@@ -110,13 +113,13 @@ export class Mount implements LosslessCephHandler, ClientLink {
   /** @throws BadEncoding, which ends the session. */
   onMessage(message: CephMessage): void {
     const { type, tid, front, middle, data } = message
-    if (this.#reconnect) this.#countEarly(front.length + middle.length + data.length)
+    const bytes = front.length + middle.length + data.length
+    if (this.#reconnect) this.#countEarly(bytes)
+    this.#barriers.count(bytes)
     if (type === CLIENT_REQUEST.type) this.#onRequest(tid, decode(CLIENT_REQUEST.front, front), data)
     else if (type === CLIENT_CAPS.type) this.#onCaps(tid, decode(CLIENT_CAPS.front, front), middle)
-    else if (type === CLIENT_CAP_RELEASE.type) {
-      const caps = decode(CLIENT_CAP_RELEASE.front, front).caps.map(({ ino, capId, issueSeq }) => ({ ino, capId, seq: issueSeq }))
-      this.#whenOpen({ type: 'ClientCapRelease', body: new pb.ClientCapRelease({ caps }) })
-    } else if (type === CLIENT_SESSION.type) this.#onSession(decode(CLIENT_SESSION.front, front))
+    else if (type === CLIENT_CAP_RELEASE.type) this.#onRelease(decode(CLIENT_CAP_RELEASE.front, front))
+    else if (type === CLIENT_SESSION.type) this.#onSession(decode(CLIENT_SESSION.front, front))
     else if (type === CLIENT_RECONNECT.type) {
       // Linux also reconnects to the MDS that it already knows, after a reset.
       this.#toCore({ type: 'ClientReconnect', body: (this.#reconnect ?? new Reconnect()).part(message) })
@@ -137,7 +140,13 @@ export class Mount implements LosslessCephHandler, ClientLink {
     if (this.#reconnect && request.head.flags & RequestFlag.replay) this.#reconnect.addUnsafe(body)
     else this.#whenOpen({ type: 'ClientRequest', body })
   }
+  #onRelease(release: Value<typeof CLIENT_CAP_RELEASE.front>): void {
+    this.#barriers.report(release.osdBarrier)
+    const caps = release.caps.map(({ ino, capId, issueSeq }) => ({ ino, capId, seq: issueSeq }))
+    this.#whenOpen({ type: 'ClientCapRelease', body: new pb.ClientCapRelease({ caps }) })
+  }
   #onCaps(tid: number, caps: Value<typeof CLIENT_CAPS.front>, xattrs: Uint8Array): void {
+    this.#barriers.report(caps.osdBarrier)
     if (caps.op === CapCode.flushSnap) {
       this.#wire.send(CLIENT_CAPS, tid, encodeSnapFlushAck(caps))
       return
@@ -208,6 +217,7 @@ export class Mount implements LosslessCephHandler, ClientLink {
     if (op === SessionOp.safe) this.#requests.confirm(seq)
     else if (op === SessionOp.renewed) this.#sendSession({ op: SessionCode.renewed, seq })
     else if (op === SessionOp.open) this.#opened(message.features ?? 0)
+    else if (op === SessionOp.barrier) this.#sendBarrier()
     else if (op === SessionOp.recallState) this.#sendSession({ op: SessionCode.recall, maxCaps })
     else if (op === SessionOp.stale) this.#sendSession({ op: SessionCode.stale })
     else if (op === SessionOp.flushMsg) this.#sendSession({ op: SessionCode.flushMessages })
@@ -229,11 +239,16 @@ export class Mount implements LosslessCephHandler, ClientLink {
     this.#opening = undefined
     this.#form = sessionForm(features)
     this.#sendSession({ op: SessionCode.open, features: FEATURES })
+    this.#sendBarrier()
     // The core is in the middle of a step.
     this.#host.env.timers.soon(() => {
       this.#reconnect = undefined
       for (const message of this.#early.splice(0)) this.#toCore(message)
     })
+  }
+  /** The client's next caps may come in a reply, which has no field for the barrier. */
+  #sendBarrier(): void {
+    this.#wire.send(CLIENT_CAPS, 0, encodeBarrier(this.#osdBarrier))
   }
   #reject(reason: string): void {
     this.#opening = undefined

@@ -12,8 +12,8 @@ export interface EvictionsHost extends PartHost {
 }
 export interface EvictedSessions {
   send(session: Session, body: pb.ClientSession.$Properties): void
-  /** The session is blocklisted in the OSDMap with this epoch. */
-  fenced(session: Session, epoch: number): void
+  /** A session is blocklisted in the OSDMap with this epoch. */
+  fenced(epoch: number): void
   end(session: Session, why: string): void
 }
 
@@ -55,7 +55,7 @@ export class Evictions {
   #blocklisted(session: Session, why: string, epoch: number): void {
     // The eviction now counts as complete, so a request that still waits for other clients must never take effect.
     session.dropRequests()
-    this.#sessions.fenced(session, epoch)
+    this.#sessions.fenced(epoch)
     this.#fenced.set(session, why)
     this.#finish(session)
   }

@@ -66,7 +66,7 @@ export class Sessions {
   #nextId = 1
   #isBlocklisted: (addr: string) => boolean = () => false
 
-  /** The OSD epoch barrier: an OSDMap epoch in which every client evicted so far is blocklisted. */
+  /** The OSD epoch barrier: an OSDMap epoch in which the OSDs refuse every write of an evicted client, and every cancelled write. */
   #barrier: number
 
   constructor(core: SessionsHost) {
@@ -74,7 +74,7 @@ export class Sessions {
     this.#barrier = core.options.osdEpoch
     this.evictions = new Evictions(core, {
       send: (session, body) => this.send(session, body),
-      fenced: (session, epoch) => this.#raiseBarrier(session, epoch),
+      fenced: (epoch) => this.raiseBarrier(epoch),
       end: (session, why) => {
         this.#end(session, why)
         core.startup.considerReconnected()
@@ -401,10 +401,11 @@ export class Sessions {
     this.evictions.cachesDropped(session)
     this.evict(session, why)
   }
-  /** Other clients use this map for their I/O, so an OSD must have it before it serves them the evicted client's files. */
-  #raiseBarrier(evicted: Session, epoch: number): void {
-    this.#barrier = Math.max(this.#barrier, epoch)
-    for (const other of this.#byId.values()) if (other !== evicted && other.state === 'open') this.send(other, { op: SessionOp.barrier })
+  /** Clients use this map for their I/O, so an OSD must have it before it serves the next holder of a cap. */
+  raiseBarrier(epoch: number): void {
+    if (epoch <= this.#barrier) return
+    this.#barrier = epoch
+    for (const session of this.#byId.values()) if (session.state === 'open') this.send(session, { op: SessionOp.barrier })
   }
   /** Evicts the clients that an administrator has blocklisted. */
   blocklistChanged({ epoch, isBlocklisted }: Extract<Event, { type: 'osdMap' }>): void {

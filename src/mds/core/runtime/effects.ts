@@ -63,6 +63,8 @@ export type Event =
     }
   /** There is a new OSDMap, with the cluster's format and its blocklist. */
   | { readonly type: 'osdMap'; readonly epoch: number; readonly format: number; readonly isBlocklisted: (addr: string) => boolean }
+  /** A client may have cancelled writes in this OSDMap epoch. The daemon already has that map, so its jobs use it. */
+  | { readonly type: 'barrier'; readonly epoch: number }
   /** The metadata pool has become full, or is no longer full. */
   | { readonly type: 'full'; readonly full: boolean }
   | { readonly type: 'tick' }
