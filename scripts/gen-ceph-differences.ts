@@ -52,7 +52,7 @@ writePage(
     row(
       "Ceph's other commands",
       undefined,
-      'Fail with EOPNOTSUPP or EINVAL',
+      'Fail with EOPNOTSUPP or EINVAL. The manager answers EINVAL and `No handler found`, by which drivers detect a missing feature',
       'Sepiola lacks the feature. For most, the message names an alternative',
     ),
     ...DIFFERENCES.map(({ commands, release, findings, reason }) => row(quoted(commands), release, describe(findings), reason)),

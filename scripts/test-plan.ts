@@ -116,6 +116,7 @@ const RELEASE_TESTS: readonly string[] = [
   'test/clients/mc.test.ts',
   'test/clients/migrate.test.ts',
   'test/clients/nbd-guest.test.ts',
+  'test/clients/real-ceph/boundaries.test.ts',
   'test/clients/real-ceph/commands.test.ts',
   'test/clients/real-ceph/migrate.test.ts',
   'test/clients/real-ceph/snapshots.test.ts',

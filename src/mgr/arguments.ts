@@ -1,5 +1,5 @@
-// The arguments of a command. They are checked against the command's signature, so that none is ignored or misread.
-import { SepiolaError } from '../base/mod.ts'
+// The arguments of a command. They are checked against the command's signature, so that none is misread.
+import { nearestKey, SepiolaError } from '../base/mod.ts'
 import type { ManagerCommand } from '../mon/types.ts'
 
 /** An argument in a command's signature. */
@@ -27,9 +27,11 @@ export const argumentsOf = ({ args }: Pick<ManagerCommand, 'args'>): Argument[] 
     return { name: head.replace('?', ''), isOptional: head.endsWith('?'), type }
   })
 
-/** Returns undefined unless the text is an integer that a number holds exactly. */
-export const integerIn = (text: string): number | undefined =>
-  /^-?\d{1,16}$/.test(text) && Number.isSafeInteger(Number(text)) ? Number(text) : undefined
+/** Returns undefined unless the text is an integer that a number holds exactly. Ceph's modules accept all of Python's spellings. */
+export function integerIn(text: string): number | undefined {
+  const value = /^[+-]?\d(?:_?\d){0,15}$/.test(text.trim()) ? Number(text.replaceAll('_', '')) : Number.NaN
+  return Number.isSafeInteger(value) ? value : undefined
+}
 
 /** Returns undefined if the value does not have the type. Drivers send numbers as text, and text as numbers. */
 function converted(type: string, value: unknown): Value | undefined {
@@ -42,22 +44,32 @@ function converted(type: string, value: unknown): Value | undefined {
 
 const EXPECTED: Readonly<Record<string, string>> = { Bool: 'true or false', Int: 'an integer below 2^53', String: 'a string' }
 
+/**
+ * As in Ceph, an unknown argument is ignored, because drivers send those of other releases.
+ * @throws SepiolaError EINVAL if it resembles an omitted argument, whose default the command would otherwise use.
+ */
+function checkUnknown(command: ManagerCommand, given: Readonly<Record<string, unknown>>): void {
+  const names = argumentsOf(command).map(({ name }) => name)
+  const omitted = names.filter((name) => given[name] === undefined)
+  for (const [name, value] of Object.entries(given)) {
+    const meant =
+      value === null || names.includes(name) || OF_EVERY_COMMAND.includes(name) ? undefined : nearestKey(name.slice(0, 100), omitted)
+    if (meant) throw new SepiolaError('EINVAL', `'${command.prefix}' has no argument '${name}'; did you mean '${meant}'?`)
+  }
+}
+
 export class Arguments {
   readonly format: 'plain' | 'json' | 'json-pretty'
   readonly #values = new Map<string, Value>()
 
-  /** @throws SepiolaError EINVAL for an unknown, missing or invalid argument; EOPNOTSUPP for an unknown format. */
+  /** @throws SepiolaError EINVAL for a misspelled, missing or invalid argument; EOPNOTSUPP for an unknown format. */
   constructor(command: ManagerCommand, given: Readonly<Record<string, unknown>>) {
-    const signature = argumentsOf(command)
     const format = given['format'] || undefined
     if (!FORMATS.includes(format))
       throw new SepiolaError('EOPNOTSUPP', `the format ${JSON.stringify(format)} is not supported: use plain, json or json-pretty`)
     this.format = (format ?? 'plain') as Arguments['format']
-    const names = signature.map(({ name }) => name)
-    const unknown = Object.keys(given).find((name) => !names.includes(name) && !OF_EVERY_COMMAND.includes(name) && given[name] !== null)
-    if (unknown !== undefined)
-      throw new SepiolaError('EINVAL', `'${command.prefix}' has no argument '${unknown}'; its arguments are: ${names.join(', ') || 'none'}`)
-    for (const { name, isOptional, type } of signature) {
+    checkUnknown(command, given)
+    for (const { name, isOptional, type } of argumentsOf(command)) {
       const value = given[name] ?? undefined
       if (value === undefined) {
         if (!isOptional) throw new SepiolaError('EINVAL', `missing required parameter ${name} of '${command.prefix}'`)

@@ -56,7 +56,7 @@ interface Outcome {
 /** @throws SepiolaError EINVAL for an argument that the command does not have. */
 function checkArguments(args: CommandArguments): void {
   const signature = SIGNATURES.find(({ prefix }) => prefix === args.prefix)
-  if (!signature) throw new SepiolaError('EINVAL', `unknown command '${args.prefix}'`)
+  if (!signature) throw new SepiolaError('EINVAL', `unknown command prefix ${args.prefix}`)
   const names = ['prefix', 'format', 'target', ...signature.args.map((arg) => arg.split(/[?*:]/)[0])]
   const unknown = Object.keys(args).find((name) => !names.includes(name))
   if (unknown !== undefined) throw new SepiolaError('EINVAL', `'${args.prefix}' has no argument '${unknown}'`)

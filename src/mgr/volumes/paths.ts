@@ -36,8 +36,12 @@ const isName = (name: string): boolean =>
 
 /** @throws SepiolaError EINVAL, ENAMETOOLONG. */
 export function checkedName(what: string, name: string, bytesMax = NAME_BYTES_MAX): string {
-  if (Buffer.byteLength(name) > bytesMax)
-    throw new SepiolaError('ENAMETOOLONG', `the ${what} name is too long: the limit is ${bytesMax} bytes`)
+  const bytes = Buffer.byteLength(name)
+  if (bytes > bytesMax)
+    throw new SepiolaError(
+      bytes > NAME_BYTES_MAX ? 'ENAMETOOLONG' : 'EINVAL',
+      `the ${what} name is too long: the limit is ${bytesMax} bytes`,
+    )
   if (isName(name)) return name
   const rule = "it must not be empty, '.', '..' or '.snap', contain a slash or a control character, or begin or end with a space"
   throw new SepiolaError('EINVAL', `invalid ${what} name ${JSON.stringify(name)}: ${rule}`)

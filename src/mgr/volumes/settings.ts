@@ -1,5 +1,5 @@
 // The settings of a group's or subvolume's directory: its owner, mode, layout, quota, earmark and pins.
-import { isoStamp, SepiolaError } from '../../base/mod.ts'
+import { isoStamp, pinRefusal, SepiolaError } from '../../base/mod.ts'
 import { type Arguments, integerIn } from '../arguments.ts'
 import { hasCode, json } from '../results.ts'
 import type { Volume } from './volume.ts'
@@ -34,16 +34,17 @@ export function checkedEarmark(earmark: string): string {
 /** Returns the settings in the arguments of a `create` command. @throws SepiolaError EINVAL, EOPNOTSUPP. */
 export function settingsIn(args: Arguments): Settings {
   const mode = args.optional('mode') ?? '755'
+  const [, octal] = /^\+?(?:0o)?(0{0,4}[0-7]{1,4})$/i.exec(mode.trim()) ?? []
   const [uid, gid, quota] = ['uid', 'gid', 'size'].map((name) => args.integer(name))
   const earmark = args.optional('earmark')
-  if (!/^0{0,4}[0-7]{1,4}$/.test(mode)) throw invalid(`Invalid mode '${mode}'`)
+  if (octal === undefined) throw invalid(`Invalid mode '${mode}'`)
   if (uid !== undefined && (uid < 0 || uid > ID_MAX)) throw invalid(`invalid UID ${uid}`)
   if (gid !== undefined && (gid < 0 || gid > ID_MAX)) throw invalid(`invalid GID ${gid}`)
   if (quota !== undefined && quota < 0) throw invalid(`invalid size specified: '${quota}'`)
   if (args.optional('normalization') || args.flag('casesensitive') === false)
     throw new SepiolaError('EOPNOTSUPP', 'names are always case-sensitive and are never normalised; omit normalization and casesensitive')
   return {
-    mode: Number.parseInt(mode, 8),
+    mode: Number.parseInt(octal, 8),
     uid,
     gid,
     quota,
@@ -117,20 +118,23 @@ export async function resize(volume: Volume, path: string, what: 'subvolume' | '
   return json([{ bytes_used: used }, { bytes_quota: quota }, { bytes_pcent: percentOf(used, quota) }])
 }
 
+const flagIn = (text: string): number | undefined =>
+  /^(1|y|yes|t|true|on)$/i.test(text) ? 1 : /^(0|n|no|f|false|off)$/i.test(text) ? 0 : undefined
+const shareIn = (text: string): number | undefined => (/^[\d\s.e+-]{1,50}$/i.test(text) && /\d/.test(text) ? Number(text) : undefined)
+
 /** By the type of a pin: its attribute, and the conversion of a setting to the attribute's value. */
-const PINS: Readonly<Record<string, readonly [xattr: string, valueOf: (setting: string) => string | undefined]>> = {
-  export: ['ceph.dir.pin', (setting) => (/^-?\d{1,9}$/.test(setting) ? setting : undefined)],
-  distributed: [
-    'ceph.dir.pin.distributed',
-    (setting) => (/^(1|y|yes|t|true|on)$/i.test(setting) ? '1' : /^(0|n|no|f|false|off)$/i.test(setting) ? '0' : undefined),
-  ],
-  random: ['ceph.dir.pin.random', (setting) => (setting.trim() !== '' && Number.isFinite(Number(setting)) ? setting : undefined)],
+const PINS: Readonly<Record<string, readonly [xattr: string, valueOf: (setting: string) => number | undefined]>> = {
+  export: ['ceph.dir.pin', integerIn],
+  distributed: ['ceph.dir.pin.distributed', flagIn],
+  random: ['ceph.dir.pin.random', shareIn],
 }
 
 export async function pin({ fs }: Volume, path: string, args: Arguments): Promise<string> {
   const [xattr, convert] = PINS[args.text('pin_type')] as (typeof PINS)[string]
   const value = convert(args.text('pin_setting'))
-  if (value === undefined) throw invalid(`pin value wrong type: ${args.text('pin_setting')}`)
-  await fs.setxattr(path, xattr, value)
+  if (value === undefined || Number.isNaN(value) || value >= 2 ** 31) throw invalid(`pin value wrong type: ${args.text('pin_setting')}`)
+  const refusal = pinRefusal(xattr, value)
+  if (refusal) throw refusal
+  await fs.setxattr(path, xattr, String(value))
   return '{}'
 }

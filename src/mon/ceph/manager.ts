@@ -39,7 +39,10 @@ export class ManagerSession {
   }
 
   #command({ tid, front, data }: CephMessage): void {
-    this.#commands.run(this.#link, decode(COMMAND.front, front).parts, { id: `${MANAGER_REQUEST}${tid}`, data }, ({ rc, outs, out }) =>
+    const { fsid, parts } = decode(COMMAND.front, front)
+    // A client names the cluster only in a `tell` command.
+    const route = /[1-9a-f]/.test(fsid) ? 'tell manager' : 'manager'
+    this.#commands.run(this.#link, parts, { id: `${MANAGER_REQUEST}${tid}`, data, route }, ({ rc, outs, out }) =>
       this.#link.toClient(COMMAND_REPLY, tid, { result: rc, text: outs }, out),
     )
   }

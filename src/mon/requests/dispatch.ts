@@ -353,7 +353,7 @@ export class Dispatch {
     const ofManager = command || tell ? undefined : this.#host.managerCommands.find(({ prefix }) => prefix === args.prefix)
     if (ofManager) return void this.#managerCommand(request, body, ofManager, args)
     if (!command) {
-      refuse('EINVAL', `command not known: '${args.prefix}'`)
+      refuse('EINVAL', tell ? `unknown command prefix ${args.prefix}` : `command not known: '${args.prefix}'`)
       return
     }
     const caps = parseMonCaps(requester.caps['mon'])

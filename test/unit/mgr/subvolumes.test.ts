@@ -154,7 +154,7 @@ test('a quota can be a pebibyte, and the name of a snapshot leaves space for the
     expect((await c.json('fs subvolume resize', { sub_name: 'a', new_size: String(2 ** 52) }))[1]).toEqual({ bytes_quota: 2 ** 52 })
     await expect(c.ok('fs subvolume resize', { sub_name: 'a', new_size: String(2 ** 53) })).rejects.toMatchObject({ code: 'EINVAL' })
     const create = (length: number) => c.ok('fs subvolume snapshot create', { sub_name: 'a', snap_name: 'x'.repeat(length) })
-    await expect(create(241)).rejects.toMatchObject({ code: 'ENAMETOOLONG' })
+    await expect(create(241)).rejects.toMatchObject({ code: 'EINVAL', message: expect.stringContaining('too long') })
     await create(240)
     const name = `_${'x'.repeat(240)}_${(await c.fs.stat('/volumes/_nogroup/a')).ino}`
     expect((await c.fs.stat(`${top}/.snap/${name}`)).isDirectory()).toBe(true)
@@ -241,7 +241,28 @@ test('the manager continues after its own session has been evicted or its addres
     expect(await c.json('fs subvolume ls')).toEqual([{ name: 'a' }, { name: 'b' }])
   }))
 
-test('every argument of every command refuses a wrong type, and no name leads out of its directory', () =>
+test("a pin has Ceph's limits and spellings, and an argument of another release is ignored", () =>
+  ManagedCluster.run(async (c) => {
+    await c.ok('fs subvolumegroup create', { group_name: 'g', of_a_later_release: true })
+    expect(await c.send('fs subvolume ls', { group: 'g' })).toMatchObject({ rc: -errno.EINVAL, outs: expect.stringMatching(/group_name/) })
+    const pins = {
+      export: { '255': '255', '256': 'EDOM', ' +1_0': '10', '-2': '-1', '2147483648': 'EINVAL' },
+      random: { '0.01': '0.01', '1e-3': '0.001', '0.0101': 'EINVAL', '1': 'EINVAL', '1.1': 'EDOM', '-0.01': 'EDOM', '0x0': 'EINVAL' },
+    }
+    for (const [type, outcomes] of Object.entries(pins)) {
+      for (const [setting, outcome] of Object.entries(outcomes)) {
+        const stored = c
+          .ok('fs subvolumegroup pin', { group_name: 'g', pin_type: type, pin_setting: setting })
+          .then(() => c.fs.getxattr('/volumes/g', type === 'export' ? 'ceph.dir.pin' : 'ceph.dir.pin.random'))
+        expect.soft(await stored.then(String, ({ code }) => code), setting).toBe(outcome)
+      }
+    }
+    // A restore or a migration sets what an earlier release has stored.
+    await c.fs.setxattr('/volumes/g', 'ceph.dir.pin', '999')
+    await c.fs.setxattr('/volumes/g', 'ceph.dir.pin.random', '0.5')
+  }))
+
+test('every argument of every command refuses a wrong type and a misspelling, and no name leads out of its directory', () =>
   ManagedCluster.run(async (c) => {
     await c.ok('fs subvolumegroup create', { group_name: 'x' })
     await c.subvolume('x', { group_name: 'x' })
@@ -253,7 +274,7 @@ test('every argument of every command refuses a wrong type, and no name leads ou
       const valid = Object.fromEntries(
         required.map(({ name, type }) => [name, name === 'vol_name' ? 'cephfs' : (type.split('|')[1] ?? 'x')]),
       )
-      const wrong: object[] = [{ unknown: 'x' }, ...signature.map(({ name }) => ({ [name]: ['x'] }))]
+      const wrong: object[] = signature.flatMap(({ name }) => [{ [name]: ['x'] }, { [name]: undefined, [`${name}s`]: 'x' }])
       for (const { name, type } of signature) {
         if (type !== 'String') wrong.push({ [name]: 'x' })
         if (/^(target_)?(sub|group|snap|clone)_name$|^auth_id$/.test(name) && !/protect|group snapshot create/.test(command.prefix))

@@ -58,22 +58,21 @@ export function layoutText(request: Request, inode: Inode, field: string | undef
 
 /** @throws MdsError EINVAL. */
 export function wholeNumber(text: string): number {
-  if (!/^\d{1,16}$/.test(text.trim()) || !Number.isSafeInteger(Number(text)))
+  if (!/^(?:\+?\d{1,16}|-0)$/.test(text.trim()) || !Number.isSafeInteger(Number(text)))
     throw new MdsError('EINVAL', `invalid value '${text}': expected a non-negative integer`)
-  return Number(text)
+  return Math.abs(Number(text))
 }
+
+/** Splits a value such as `a=1 b=2` into its keys and their texts. */
+export const pairsIn = (value: string): string[][] =>
+  value.split(/\s+/).map((pair) => {
+    const [key = '', ...text] = pair.split('=')
+    return [key, text.join('=')]
+  })
 
 /** Returns `now` with the changes that a virtual xattr's value describes. @throws MdsError EINVAL. */
 export function parseLayout(request: Request, now: Layout, field: string | undefined, value: string): Layout {
-  const pairs =
-    field === 'json'
-      ? jsonFields(value)
-      : field
-        ? [[field, value]]
-        : value
-            .trim()
-            .split(/\s+/)
-            .map((pair) => pair.split('=', 2))
+  const pairs = field === 'json' ? jsonFields(value) : field ? [[field, value]] : pairsIn(value.trim())
   let next = now
   for (const [key, text = ''] of pairs) {
     if (key === 'stripe_unit') next = { ...next, stripeUnit: wholeNumber(text) }
@@ -83,7 +82,7 @@ export function parseLayout(request: Request, now: Layout, field: string | undef
     else if (key === 'pool_namespace') next = { ...next, poolNamespace: text }
     else
       throw new MdsError(
-        request.isCeph && key === field ? 'ENODATA' : 'EINVAL',
+        request.isCeph && (key === field || (!field && text !== '')) ? 'ENODATA' : 'EINVAL',
         `unknown layout field '${key}': expected stripe_unit, stripe_count, object_size, pool or pool_namespace`,
       )
   }

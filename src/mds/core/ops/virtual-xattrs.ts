@@ -6,7 +6,7 @@ import { FSCRYPT_KEYS, isFscryptTooLarge, withValue } from '../clients/fscrypt.t
 import { BLANK_INODE, type InodeData } from '../format/records.ts'
 import { MdsError } from '../metadata/errors.ts'
 import type { Inode } from '../metadata/inode.ts'
-import { inheritedLayout, layoutText, parseLayout, wholeNumber } from './layouts.ts'
+import { inheritedLayout, layoutText, pairsIn, parseLayout, wholeNumber } from './layouts.ts'
 import { type Request, W_OK } from './request.ts'
 import { isSetting, settingText, withSetting } from './settings.ts'
 
@@ -64,7 +64,7 @@ export function setVirtual(request: Request, bytes: Uint8Array): void {
   else if (isSetting(msg.name)) {
     if (request.core.format < 3) throw new MdsError('EOPNOTSUPP', 'the previous release would drop the setting')
     if (!request.isOwner(inode)) throw new MdsError('EPERM')
-    store(request, inode, { settings: withSetting(inode, msg.name, value) })
+    store(request, inode, { settings: withSetting(inode, msg.name, value, request.isCeph) })
   } else if (isFscrypt(msg.name) && inode.isFile && !request.isCeph && request.isPrivileged) setFscrypt(request, inode, bytes)
   else throw new MdsError(kind || request.isCeph ? 'EINVAL' : 'EOPNOTSUPP')
 }
@@ -93,7 +93,7 @@ function setFscrypt(request: Request, inode: Inode, value: Uint8Array): void {
 function setLayout(request: Request, inode: Inode, field: string | undefined, value: string): void {
   request.access(inode, W_OK)
   const isRemoval = value === '' && field !== 'pool_namespace'
-  if (isRemoval && (inode.isFile || field !== undefined)) throw new MdsError(request.isCeph ? 'ENODATA' : 'EINVAL')
+  if (isRemoval && (inode.isFile || field !== undefined)) throw new MdsError('EINVAL')
   const layout = isRemoval ? BLANK_INODE.layout : parseLayout(request, inheritedLayout(request, inode), field, value)
   if (inode.isFile) {
     // Ceph's clients set the layout of a file that they have just created and still have open.
@@ -120,7 +120,7 @@ function setQuota(request: Request, dir: Inode, field: string | undefined, value
 function parseQuota({ data }: Inode, field: string | undefined, value: string): Pick<InodeData, 'quotaMaxBytes' | 'quotaMaxFiles'> {
   if (value === '' && field === undefined) return { quotaMaxBytes: 0, quotaMaxFiles: 0 }
   const next = { quotaMaxBytes: data.quotaMaxBytes, quotaMaxFiles: data.quotaMaxFiles }
-  const pairs = field === undefined ? value.split(/\s+/).map((pair) => pair.split('=', 2)) : [[field, value === '' ? '0' : value]]
+  const pairs = field === undefined ? pairsIn(value) : [[field, value === '' ? '0' : value]]
   for (const [key, text = ''] of pairs) {
     if (key === 'max_bytes') next.quotaMaxBytes = byteCount(text)
     else if (key === 'max_files') next.quotaMaxFiles = wholeNumber(text)
@@ -130,7 +130,7 @@ function parseQuota({ data }: Inode, field: string | undefined, value: string): 
 }
 /** Parses a number with an optional binary unit, such as 10G, 10Gi or 10GiB. */
 function byteCount(text: string): number {
-  const [, digits = text, unit = ''] = /^(\d{1,15})(?:([KMGTP])i?)?B?$/.exec(text) ?? []
+  const [, digits = text, unit = ''] = /^\+?(\d{1,15})(?:([KMGTP])i?)?B?$/.exec(text) ?? []
   const bytes = wholeNumber(digits) * 1024 ** (unit === '' ? 0 : 1 + 'KMGTP'.indexOf(unit))
   if (!Number.isSafeInteger(bytes)) throw new MdsError('EINVAL', `the quota ${text} is too large`)
   return bytes

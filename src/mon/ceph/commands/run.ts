@@ -30,16 +30,27 @@ const CLI_ONLY_COMMANDS = [
 /** Hints for unsupported commands, longest prefix first. */
 const ADVICE = [
   ...Object.entries(unsupportedCommandHints),
-  // The Kubernetes CSI driver matches "No handler found".
   ...Object.entries({
     'rbd mirror': 'images cannot be mirrored, so there are no schedules of mirror snapshots',
     'rbd perf': "there are no statistics for each image; use 'osd pool stats' for those of each pool",
     'rbd task add migration': "migrations cannot run as tasks; run 'rbd migration' directly",
-  }).map(([words, why]) => [words, `No handler found: ${why}`] as const),
+  }),
   ...CLI_ONLY_COMMANDS.map(
     (words) => [words, `the manager does not query daemons; run 'sepiola ${words}' instead, which queries the daemons directly`] as const,
   ),
 ].sort(([a], [b]) => b.length - a.length)
+
+/** The commands of the manager's modules that drivers use. Ceph's monitors pass them on to the manager. */
+const OF_DRIVERS = /^(?:rbd|fs subvolume|fs quiesce)/
+
+/** Where the client has sent a command. */
+type Route = 'monitor' | 'manager' | 'tell manager'
+
+/** Returns Ceph's error for a command that the manager lacks. go-ceph and ceph-csi detect a missing feature by its code and first words. */
+function missingInManager(prefix: string, route: Route, advice: string | undefined): SepiolaError {
+  const words = route === 'tell manager' ? `unknown command prefix ${prefix}` : `No handler found for '${prefix}'`
+  return new SepiolaError('EINVAL', advice ? `${words}: ${advice}` : words)
+}
 
 const NEWLINE = utf8('\n')
 
@@ -53,13 +64,18 @@ export class CephCommands {
     this.#ofManager = (services.manager?.commands ?? []).map((command) => ({ ...command, isOfManager: true }))
   }
 
-  run(link: Link, parts: readonly string[], request: Omit<LinkCommand, 'args'>, then: (reply: Reply) => void): void {
+  run(
+    link: Link,
+    parts: readonly string[],
+    { route = 'monitor', ...request }: Omit<LinkCommand, 'args'> & { route?: Route },
+    then: (reply: Reply) => void,
+  ): void {
     const { tell = false } = request
     let args: CommandArguments
     try {
       args = parseCommand(parts)
       // The manager takes Ceph's arguments as they are, and checks them itself.
-      if (!tell && !this.#ofManager.some(({ prefix }) => prefix === args.prefix)) args = this.#checked(ownArguments(args))
+      if (!tell && !this.#ofManager.some(({ prefix }) => prefix === args.prefix)) args = this.#checked(ownArguments(args), route)
     } catch (error) {
       if (!(error instanceof SepiolaError)) throw error
       then({ rc: negativeErrno(error.code), outs: error.message, out: EMPTY_BYTES })
@@ -73,12 +89,14 @@ export class CephCommands {
       })
   }
 
-  /** @throws SepiolaError EOPNOTSUPP for a command or argument that only Ceph supports. */
-  #checked(args: CommandArguments): CommandArguments {
+  /** @throws SepiolaError EOPNOTSUPP for a command or argument that only Ceph supports; EINVAL if the manager lacks it. */
+  #checked(args: CommandArguments, route: Route): CommandArguments {
     const { prefix, format, epoch } = args
     const refusal = (why: string): SepiolaError => new SepiolaError('EOPNOTSUPP', `'${prefix}': ${why}`)
     const command = this.#services.commands.find((known) => known.prefix === prefix)
     const advice = command ? undefined : ADVICE.find(([words]) => `${prefix} `.startsWith(`${words} `))
+    const isForManager = route !== 'monitor' || (advice !== undefined && OF_DRIVERS.test(prefix))
+    if (isForManager && !command && prefix !== DESCRIBE) throw missingInManager(prefix, route, advice?.[1])
     if (advice) throw refusal(advice[1])
     if (format === 'xml' || format === 'xml-pretty') throw refusal('XML output is not supported; use --format plain, json or json-pretty')
     if (epoch && command && !command.args.includes('epoch?')) throw refusal('it shows only the newest epoch')

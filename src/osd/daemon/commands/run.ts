@@ -104,7 +104,8 @@ async function execute(host: CommandHost, session: Session, body: CommandRequest
   const found = Object.hasOwn(table, command.prefix) ? table[command.prefix] : undefined
   const denied = checkCommandAccess(host, session, found?.permission ?? 'r')
   if (denied !== undefined) throw new SepiolaError(denied, `access denied: the client's caps do not allow the command '${command.prefix}'`)
-  if (!found) throw new SepiolaError('EINVAL', `unknown command '${command.prefix}'; available commands: ${Object.keys(table).join(', ')}`)
+  if (!found)
+    throw new SepiolaError('EINVAL', `unknown command prefix ${command.prefix}; available commands: ${Object.keys(table).join(', ')}`)
   if (found.permission === 'rw' && !body.pg) host.isAlteredByCommand = true
   if (!body.pg) return (found as OsdCommand).run(host, command)
   const pgid = pgFromPb(body.pg)

@@ -143,8 +143,8 @@ describe('commands', () => {
     [{ prefix: 'osd pool create', pool: 'shards', pg_num: 0, pool_type: 'erasure', rule: 'none' }, -errno.ENOENT, 'rule none'],
     [{ prefix: 'pg ls-by-osd', osd: 7, states: ['active'] }, -errno.ENOENT, 'osd 7'],
     [{ prefix: 'health mute', code: 'OSD_DOWN', sticky: false }, -errno.ENOENT, 'not currently raised'],
-    [{ prefix: 'rbd task add migration execute' }, -errno.EOPNOTSUPP, 'No handler found'],
-    ['{"prefix": "rbd perf image stats"}"', -errno.EOPNOTSUPP, 'No handler found'],
+    [{ prefix: 'rbd task add migration execute' }, -errno.EINVAL, 'No handler found'],
+    ['{"prefix": "rbd perf image stats"}"', -errno.EINVAL, 'No handler found'],
     [{ prefix: 'orch ps' }, -errno.EOPNOTSUPP, 'the manager does not support this'],
     [{ prefix: 'osd tree', epoch: 1 }, -errno.EOPNOTSUPP, 'newest epoch'],
     ['{"prefix": "config-key get", "key": "a\\",}", }', -errno.ENOENT, 'a",}'],
@@ -153,6 +153,21 @@ describe('commands', () => {
   ])('as programs send them to Ceph: %j', async (args, result, text) => {
     using client = clientOf(1)
     expect(await client.command(args)).toMatchObject({ result, text: expect.stringContaining(text) })
+  })
+
+  test.each([
+    ['fs subvolume of-a-later-release', '', /^No handler found for 'fs subvolume of-a-later-release'$/],
+    ['rbd task add migration execute', '', /^No handler found for 'rbd task add migration execute': .*'rbd migration'/],
+    ['orch ps', '', /^No handler found for 'orch ps': .*'sepiola cluster'/],
+    ['respawn', '5e91a000-0000-4000-8000-000000000001', /^unknown command prefix respawn$/],
+  ])('that the manager lacks fail as drivers expect: %s', async (prefix, fsid, text) => {
+    const globalId = 2 ** 48 + 100 + prefix.length
+    using ofMonitor = clientOf(1, { globalId })
+    subscribe(ofMonitor, 'mgrmap')
+    await ofMonitor.next(wire.MGR_MAP)
+    using client = clientOf(1, { globalId, nonce: MANAGER_NONCE })
+    client.send(wire.COMMAND, { fsid, parts: [JSON.stringify({ prefix })] })
+    expect(await client.next(wire.COMMAND_REPLY)).toEqual({ result: -errno.EINVAL, text: expect.stringMatching(text) })
   })
 
   test('set what librbd and librados look for in the map', async () => {

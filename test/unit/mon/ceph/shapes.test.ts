@@ -24,8 +24,10 @@ async function replay(release: Release): Promise<Finding[]> {
   const prefixes = described.map(({ prefix }) => prefix)
   const results = await runSteps(sender, { commandOf: ({ id }) => recorded.get(id)?.args })
   const covered = new Set(commandSteps.map(({ line }) => commandOf(line, prefixes)))
-  for (const { prefix, isHidden } of described.filter((command) => !covered.has(command.prefix)))
-    if (!isHidden || (await sender.send({ prefix }, EMPTY_BYTES))?.code !== -errno.EOPNOTSUPP) uncovered.add(prefix)
+  for (const { prefix, isHidden } of described.filter((command) => !covered.has(command.prefix))) {
+    const refusal = /^(rbd|fs subvolume|fs quiesce)/.test(prefix) ? errno.EINVAL : errno.EOPNOTSUPP
+    if (!isHidden || (await sender.send({ prefix }, EMPTY_BYTES))?.code !== -refusal) uncovered.add(prefix)
+  }
   return findingsOf(release, recorded, results, prefixes)
 }
 async function askAsSepiola(): Promise<Results> {
