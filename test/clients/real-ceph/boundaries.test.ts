@@ -25,6 +25,7 @@ const DIFFERENCES: Readonly<Record<string, readonly Difference[]>> = {
     ["Ceph's MDS has arguments that Sepiola's lacks and must not ignore", /^tell mds .*"version"/, EINVAL],
   ],
   xattrs: [
+    ['a layout or field that cannot be removed gives ENODATA', /(layout\.\w+|file\.layout) (""|null)$/, { rc: -61 }],
     ['an empty value removes the setting', /^dir ceph\.(dir\.(pin.*|subvolume|layout)|quota\.max_\w+) ""$|"pool_namespace="$/, ACCEPTED],
     ['spaces around a number or between fields are ignored', /(quota|layout)\S* "( \w.*|.*\w( |\\n)|.* {2}.*)"$/, ACCEPTED],
     ['the last of two values counts', /"stripe_count=2 stripe_count=3"/, ACCEPTED],

@@ -93,7 +93,7 @@ function setFscrypt(request: Request, inode: Inode, value: Uint8Array): void {
 function setLayout(request: Request, inode: Inode, field: string | undefined, value: string): void {
   request.access(inode, W_OK)
   const isRemoval = value === '' && field !== 'pool_namespace'
-  if (isRemoval && (inode.isFile || field !== undefined)) throw new MdsError('EINVAL')
+  if (isRemoval && (inode.isFile || field !== undefined)) throw new MdsError(request.isCeph ? 'ENODATA' : 'EINVAL')
   const layout = isRemoval ? BLANK_INODE.layout : parseLayout(request, inheritedLayout(request, inode), field, value)
   if (inode.isFile) {
     // Ceph's clients set the layout of a file that they have just created and still have open.
