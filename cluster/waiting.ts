@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../src/base/mod.ts'
 import { type DaemonState, isStarting } from '../src/datadir/daemon-state.ts'
 import { hasOtherMachines } from '../src/datadir/other-machines.ts'
+import { byDeadline } from './provision/deadline.ts'
 import { allClean, type ClusterStatus, describe } from './startup/status.ts'
 
 interface WatchedCluster {
@@ -17,7 +18,9 @@ export async function waitForClean(cluster: WatchedCluster, timeoutMs: number): 
   let last: ClusterStatus | undefined
   let running = 0
   while (performance.now() < deadline) {
-    last = await cluster.status()
+    const status = await byDeadline(deadline, cluster.status(), undefined)
+    if (!status) break
+    last = status
     running = cluster.daemons().filter((d) => d.name.startsWith('osd.') && d.pid !== undefined && d.state !== 'paused').length
     const up = last.osdmap.num_up_osds
     if ((up === running || (up > running && hasOtherMachines(cluster.dir))) && allClean(last)) return

@@ -3,6 +3,7 @@ import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type StartedTestContainer, Wait, type WaitStrategy } from 'testcontainers'
 import { checkOptions, SepiolaError } from '../../src/base/mod.ts'
+import { byDeadline } from '../provision/deadline.ts'
 
 const POLL_MS = 250
 const WRONG_USAGE = 2
@@ -25,7 +26,7 @@ export async function waitUntil(goal: string, options: { timeoutMs?: number }, o
   checkOptions(options, { timeoutMs: 'number' })
   const { timeoutMs = 60_000 } = options
   for (const deadline = performance.now() + timeoutMs; ; await sleep(POLL_MS)) {
-    const last = await obstacle().catch((error: Error) => error.message)
+    const last = await byDeadline(deadline, obstacle(), 'no reply from the container').catch((error: Error) => error.message)
     if (last === undefined) return
     if (performance.now() >= deadline) throw new SepiolaError('ETIMEDOUT', `${goal} after ${timeoutMs} ms: ${last}`)
   }

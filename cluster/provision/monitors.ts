@@ -16,6 +16,7 @@ import type { MonMapSeed } from '../../src/mon/mod.ts'
 import { formatKeyring, MON_KEY, parseKeyring } from '../../src/msg/mod.ts'
 import { isFree, portsAfter, portsOf } from '../config/ports.ts'
 import { requestMkfs } from '../daemons/mkfs.ts'
+import { byDeadline } from './deadline.ts'
 
 type Place = ClusterLayout['mons'][number]
 
@@ -100,7 +101,8 @@ export async function awaitMonitor(command: AdminCommand, id: string, options: {
   checkOptions(options, { timeoutMs: 'number' })
   const { timeoutMs = 60_000 } = options
   const deadline = performance.now() + timeoutMs
-  for (; performance.now() < deadline; await sleep(POLL_MS)) if ((await quorumOf(command)).includes(id)) return
+  for (; performance.now() < deadline; await sleep(POLL_MS))
+    if ((await byDeadline(deadline, quorumOf(command), undefined))?.includes(id)) return
   throw new SepiolaError('ETIMEDOUT', `mon.${id} did not join the quorum within ${timeoutMs / 1000} s: see its log for the reason`)
 }
 

@@ -1,5 +1,5 @@
 // One run of a user's simulation: it boots a cluster from a seed, provides the test's `Simulation` handle, and ends the run.
-import { checkOptions, literalOptions, SepiolaError } from '../../src/base/mod.ts'
+import { checkOptions, isAbortSignal, literalOptions, SepiolaError, untilAborted } from '../../src/base/mod.ts'
 import { FileSystem } from '../../src/cephfs/mod.ts'
 import { SimRandom } from '../../src/env/sim/mod.ts'
 import { type Anchor, type ConnectOptions, type Rados, RadosError } from '../../src/librados/mod.ts'
@@ -186,6 +186,13 @@ export class Run {
     })
   }
 
+  /** @throws AbortError, as `FileSystem.mount` does. */
+  #connectUnlessAborted(signal: AbortSignal | undefined): Promise<Rados> {
+    const aborted = (): Error =>
+      Object.assign(new Error('The operation was aborted', { cause: signal?.reason }), { name: 'AbortError', code: 'ABORT_ERR' })
+    return untilAborted(isAbortSignal(signal) ? signal : undefined, this.#connect(), aborted)
+  }
+
   #handle(replay: string): Simulation {
     const [settings, driver, randomFaults, { world }] = [this.#settings, this.#driver, this.#randomFaults, this.#cluster]
     const link = new S3Link(world, driver, this.#gateway, randomFaults)
@@ -215,7 +222,7 @@ export class Run {
       connect: (options) => this.#connect(literalOptions(options)),
       mount: async (options) => {
         needs('mds', 'file system')
-        const fs = await FileSystem.mount(await this.#connect(), options)
+        const fs = await FileSystem.mount(await this.#connectUnlessAborted(options?.signal), options)
         this.#mounts.push(fs)
         return fs
       },

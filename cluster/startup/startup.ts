@@ -12,6 +12,7 @@ import { noticeOf } from '../daemons/server-notice.ts'
 import { addOsdAtStart } from '../machines/add-daemon.ts'
 import { announce } from '../machines/announce.ts'
 import { restoreAdminKey } from '../provision/admin-key.ts'
+import { LAST_QUERY_MS } from '../provision/deadline.ts'
 import { awaitMonitor, makeMonitor, settleMonitors } from '../provision/monitors.ts'
 import type { PreparedCluster } from '../provision/prepare.ts'
 import { recreateFileSystems } from '../provision/recreate-file-systems.ts'
@@ -68,6 +69,7 @@ class Startup {
   readonly #missing = new Map<string, MissingDaemon>()
   /** The deadline after which startup fails if most monitors are missing. */
   #quorumBy: number | undefined
+  #hasSettled = false
   #isOver = false
 
   constructor(cluster: StartingCluster, prepared: PreparedCluster, options: StartupOptions) {
@@ -104,6 +106,7 @@ class Startup {
     await this.#startAll()
     if (this.#missing.size === 0) ran()
     let status = await this.#settle(allClean)
+    this.#hasSettled = true
     ran()
     await this.#addMonitors()
     for (const place of newOsds) {
@@ -128,7 +131,11 @@ class Startup {
   }
 
   async #watch(): Promise<never> {
+    const { timeoutMs } = this.#options
+    const lateAt = timeoutMs === undefined || this.#isServer ? Number.POSITIVE_INFINITY : performance.now() + timeoutMs + LAST_QUERY_MS
     for (; !this.#isOver; await sleep(POLL_MS)) {
+      if (!this.#hasSettled && performance.now() > lateAt)
+        throw new SepiolaError('ETIMEDOUT', `timed out waiting for HEALTH_OK: the daemons did not start or reply within ${timeoutMs} ms`)
       if (this.#options.signal?.aborted) throw new SepiolaError('ECANCELED', 'interrupted before the cluster was healthy')
       this.#patience.tick()
       const absent = this.#absent()

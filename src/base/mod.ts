@@ -1,5 +1,6 @@
 // Code shared by all modules: assertions, identifiers, error codes, options, the logger interface, and helpers for bytes, text and memory.
 
+export * from './abort.ts'
 export * from './assert.ts'
 export * from './bytes.ts'
 export * from './caps/daemon-identities.ts'

@@ -5,6 +5,7 @@ import type { Env } from '../env/mod.ts'
 import { type FSMap, instanceString, type OSDMap, parseInstance } from '../maps/mod.ts'
 import type { MonClientApi } from '../msg/mod.ts'
 import { Tracer } from '../trace/mod.ts'
+import { limitedCall } from './call-limits.ts'
 import { type ConnectContext, type ConnectOptions, connectWith } from './connect.ts'
 import { type DescribeOptions, describeObject } from './describe-object.ts'
 import { ClusterLog } from './monitors/cluster-log.ts'
@@ -190,7 +191,7 @@ export class Rados implements RadosClient, AsyncDisposable {
     checkOptions(options, { namespace: 'string' })
     const { namespace = '' } = options
     const find = (map: OSDMap) => (typeof which === 'number' ? map.pools.get(which) : map.poolByName(which))
-    const pool = find(this.osdMap) ?? find(await this.#newestMap())
+    const pool = find(this.osdMap) ?? find(await this.newestMap())
     if (!pool) throw new RadosError('ENOENT', `pool '${which}' does not exist`)
     return new RadosPoolIoCtx(this, this.#objecter, this.#options, this.#openedPools.open(pool), namespace)
   }
@@ -209,26 +210,27 @@ export class Rados implements RadosClient, AsyncDisposable {
       const advice = `${this.name} needs a mon capability such as 'profile rbd'`
       throw new RadosError('EACCES', `cannot blocklist the client at ${addr}: ${cause.message}; ${advice}`, { cause })
     })
-    return this.waitForLatestOsdMap()
+    return (await this.newestMap(call)).epoch
   }
   /** Removes a client instance from the blocklist. Succeeds even if the instance is not listed. */
   async blocklistRm(addr: string, call: CallOptions = {}): Promise<void> {
     await this.#mustCommand({ prefix: 'osd blocklist rm', addr }, call)
-    await this.#newestMap()
+    await this.newestMap(call)
   }
 
   /** Waits until this connection has the monitors' latest OSD map (rados_wait_for_latest_osdmap). @returns its epoch. */
   async waitForLatestOsdMap(): Promise<number> {
-    return (await this.#newestMap()).epoch
+    return (await this.newestMap()).epoch
   }
   /** Waits until this connection has an OSD map of at least the given epoch. @returns the epoch of that map. */
   async waitForOsdMap(epoch: number): Promise<number> {
     return (await this.#objecter.mapAtLeast(epoch)).epoch
   }
 
-  /** Fetches the monitors' latest map. */
-  async #newestMap(): Promise<OSDMap> {
-    return this.#objecter.mapAtLeast(await this.awaited.during(this.#monitors.newestEpoch().catch(rethrow)))
+  /** @internal Fetches the monitors' latest map. */
+  async newestMap(call: CallOptions = {}): Promise<OSDMap> {
+    const epoch = await this.awaited.during(this.#monitors.newestEpoch(call).catch(rethrow))
+    return limitedCall({ client: this, what: `OSD map ${epoch}` }, call, ({ signal }) => this.#objecter.mapAtLeast(epoch, signal))
   }
 
   /** Resolves when the watch handlers have finished processing all notifications received so far (rados_watch_flush). */
@@ -253,12 +255,12 @@ export class Rados implements RadosClient, AsyncDisposable {
     await this.#mustCommand(args, call)
     if (minSize !== undefined) await this.setPool(name, 'min_size', minSize, call)
     if (application !== undefined) await this.#mustCommand({ prefix: 'osd pool application enable', pool: name, app: application }, call)
-    await this.#newestMap()
+    await this.newestMap(call)
   }
   /** Deletes a pool and all its objects permanently. */
   async deletePool(name: string, call: CallOptions = {}): Promise<void> {
     await this.#mustCommand({ prefix: 'osd pool rm', pool: name, pool2: name, yes_i_really_really_mean_it: true }, call)
-    await this.#newestMap()
+    await this.newestMap(call)
   }
   /** Returns a pool setting (`ceph osd pool get`). */
   async getPool(name: string, variable: PoolVariable, call: CallOptions = {}): Promise<number> {
@@ -268,7 +270,7 @@ export class Rados implements RadosClient, AsyncDisposable {
   /** Changes a pool setting (`ceph osd pool set`). */
   async setPool(name: string, variable: PoolVariable, value: number | string, call: CallOptions = {}): Promise<void> {
     await this.#mustCommand({ prefix: 'osd pool set', pool: name, var: variable, val: String(value) }, call)
-    await this.#newestMap()
+    await this.newestMap(call)
   }
 
   /**

@@ -11,6 +11,7 @@ export interface BlockExtent {
 
 /** The options of block device calls. */
 export interface BlockIoOptions {
+  /** Ends the call wherever it waits. Any part of an aborted write may take effect, but never over a later write of the same device. */
   signal?: AbortSignal | undefined
 }
 

@@ -10,8 +10,16 @@ export interface OptionParameter {
   readonly declaration: ts.ParameterDeclaration
 }
 
-/** @param isSkipped whether the methods of a type are left out. */
-export function optionParameters(program: ts.Program, root: string, isSkipped: (type: string) => boolean): OptionParameter[] {
+/**
+ * @param isSkipped whether the methods of a type are left out.
+ * @param standsAlone whether a parameter that is not an object counts as an option. Its name is then the only key.
+ */
+export function optionParameters(
+  program: ts.Program,
+  root: string,
+  isSkipped: (type: string) => boolean,
+  standsAlone: (parameter: ts.ParameterDeclaration) => boolean = () => false,
+): OptionParameter[] {
   const checker = program.getTypeChecker()
   const found = new Map<string, OptionParameter>()
   const visited = new Set<ts.Symbol>()
@@ -19,6 +27,7 @@ export function optionParameters(program: ts.Program, root: string, isSkipped: (
 
   /** An options object is a plain object that has an optional key, and is named as such or can be left out. */
   function keysOf(parameter: ts.Symbol, declaration: ts.ParameterDeclaration): string[] {
+    if (standsAlone(declaration)) return [parameter.name]
     const type = checker.getNonNullableType(checker.getTypeOfSymbol(parameter))
     const isNamedSo =
       /(Options|Faults?|Work|Change|SimpleRule|BucketSpec|AccessTest|AllocHint)\b/.test(declaration.type?.getText() ?? '') ||

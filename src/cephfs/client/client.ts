@@ -88,7 +88,7 @@ export class FsClient {
     await this.session.opened(signal)
     const { top, isReadable } = await this.#findTop(signal)
     this.inodes.root = top
-    const { inode } = await this.paths.walk(root)
+    const { inode } = await this.paths.walk(root, { signal })
     if (!inode.isDirectory) throw new Errno('ENOTDIR')
     if (inode === top && !isReadable) throw new Errno('EACCES')
     this.inodes.root = inode

@@ -48,6 +48,7 @@ export async function readData(
     const length = Math.min(into.byteLength, Math.max(0, inode.size - position))
     if (length === 0) return 0
     await client.behind.waitForOverlapping(inode, position, position + length)
+    throwIfAborted(signal)
     const target = into.subarray(0, length)
     const sequential = position === cursor.next
     cursor.next = position + length
@@ -126,26 +127,33 @@ async function readPages(
 
 /**
  * Writes at `position`, or at the end of the file. Resolves with the number of bytes written. After a short write, retrying the rest
- * reports the error.
+ * reports the error. A write that is aborted while it waits is never sent.
  */
-export function writeData(client: DataHost, inode: Inode, position: number | 'end', data: Uint8Array): Promise<number> {
+export function writeData(
+  client: DataHost,
+  inode: Inode,
+  position: number | 'end',
+  data: Uint8Array,
+  signal?: AbortSignal,
+): Promise<number> {
   if (inode.snapid !== 0) throw new Errno('EROFS')
   if (data.byteLength === 0) return Promise.resolve(0)
-  if (position !== 'end') return writeAt(client, inode, () => position, data)
+  if (position !== 'end') return writeAt(client, inode, () => position, data, signal)
   // A client's appends are serialised, so that each starts where the previous append ended.
-  const turn = inode.appendTail.then(() => writeAt(client, inode, () => inode.size, data))
+  const turn = inode.appendTail.then(() => writeAt(client, inode, () => inode.size, data, signal))
   inode.appendTail = turn.catch(() => undefined)
   return turn
 }
 
-async function writeAt(client: DataHost, inode: Inode, where: () => number, data: Uint8Array): Promise<number> {
+async function writeAt(client: DataHost, inode: Inode, where: () => number, data: Uint8Array, signal?: AbortSignal): Promise<number> {
+  throwIfAborted(signal)
   client.behind.throwPendingError(inode)
   await client.behind.waitForCapacity(data.byteLength)
   let maxSize = where() + data.byteLength
   for (;;) {
     // The MDS never grants more than max_file_size, so a write beyond it would wait forever.
     if (maxSize > FILE_BYTES_MAX || (maxSize > client.session.maxFileSize && maxSize > inode.size)) throw new Errno('EFBIG')
-    await client.caps.acquire(inode, WRITER_ALONE, { maxSize })
+    await client.caps.acquire(inode, WRITER_ALONE, { maxSize, signal })
     // The end may have moved while we waited.
     const end = where() + data.byteLength
     if (end <= maxSize) break
@@ -158,6 +166,7 @@ async function writeAt(client: DataHost, inode: Inode, where: () => number, data
     const end = position + data.byteLength
     if (end > inode.size) await checkQuota(client, inode, end - inode.size)
     await client.behind.waitForOverlapping(inode, position, end)
+    throwIfAborted(signal)
     inode.dataVersion++
     if (client.behind.accepts(data.byteLength)) {
       isBehind = true
@@ -166,7 +175,9 @@ async function writeAt(client: DataHost, inode: Inode, where: () => number, data
     }
     let result: { written: number; error: unknown }
     try {
-      result = await client.filer.write(inode, position, data, inode.size, inode.snapContext)
+      const writing = client.filer.write(inode, position, data, inode.size, inode.snapContext)
+      if (signal) client.behind.keepOrder(inode, position, end, writing)
+      result = await writing
     } finally {
       inode.dataVersion++
       inode.pages?.drop(position, data.byteLength)

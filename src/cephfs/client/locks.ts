@@ -11,7 +11,7 @@ import type { MdsSession } from './session/session.ts'
 export interface LockOptions {
   /** If true, the call fails with EAGAIN instead of waiting for a conflicting lock. Default false. */
   nonBlocking?: boolean
-  /** Aborts the wait. An aborted wait acquires no lock. If the lock is granted first, the call succeeds. */
+  /** Aborts the wait. An aborted call keeps no new lock, but an unlock or a downgrade may still take effect. */
   signal?: AbortSignal
 }
 /** The byte range of a lock. */
@@ -37,6 +37,8 @@ export class HandleLocks {
   readonly #owner: number
   /** For each lock rule, the held ranges and their entries in the client's set. */
   readonly #held = new Map<number, { readonly ranges: readonly LockedRange[]; readonly claims: readonly pb.FileLock.$Properties[] }>()
+  /** The requests that await their reply. */
+  readonly #requested = new Set<LockedRange & { readonly rule: number; readonly signal: AbortSignal | undefined }>()
   #lastWaitId = 0
 
   constructor(client: LocksHost, inode: Inode, owner: number) {
@@ -47,13 +49,13 @@ export class HandleLocks {
 
   /** As with flock(2), an upgrade that meets a conflict first releases the shared lock. Two handles that upgrade do not deadlock. */
   async flock(type: keyof typeof LockType, options: LockOptions): Promise<void> {
-    if (type === 'exclusive' && this.#rangesOf(LockRule.flock)[0]?.type === LockType.shared && !options.signal?.aborted) {
+    if (type === 'exclusive' && this.#rangesOf(LockRule.flock)[0]?.type === LockType.shared) {
       try {
-        return await this.#set(LockRule.flock, type, {}, { nonBlocking: true })
+        return await this.#set(LockRule.flock, type, {}, { ...options, nonBlocking: true })
       } catch (error) {
         if (operatingCode(error) !== 'EAGAIN') throw error
       }
-      await this.#set(LockRule.flock, 'unlock', {}, {})
+      await this.#set(LockRule.flock, 'unlock', {}, options)
     }
     await this.#set(LockRule.flock, type, {}, options)
   }
@@ -64,10 +66,10 @@ export class HandleLocks {
 
   async test(
     type: 'shared' | 'exclusive',
-    range: LockRange,
+    { signal, ...range }: LockRange & LockOptions,
   ): Promise<{ type: 'shared' | 'exclusive'; start: number; length: number } | undefined> {
     const lock = this.#lock(LockRule.fcntl, type, range)
-    const { lock: found } = await this.#client.requests.send({ op: MdsOp.getFileLock, ino: this.#inode.ino, lock })
+    const { lock: found } = await this.#client.requests.send({ op: MdsOp.getFileLock, ino: this.#inode.ino, lock }, { signal })
     if (!found?.type || found.type === LockType.unlock) return undefined
     return { type: found.type === LockType.shared ? 'shared' : 'exclusive', start: found.start ?? 0, length: found.length ?? 0 }
   }
@@ -78,21 +80,35 @@ export class HandleLocks {
     throwIfAborted(signal)
     const wait = type !== 'unlock' && !nonBlocking
     const lock = { ...this.#lock(rule, type, range), wait, waitId: wait ? ++this.#lastWaitId : 0 }
-    let isDone = false
+    const { start = 0, length = 0 } = range
+    const wanted = { rule, signal, type: LockType[type], start, end: length === 0 ? END : start + length }
     // Runs synchronously with the reply, so that a reconnect reclaims exactly what the MDS has granted.
     const after = (): void => {
-      isDone = true
-      const { start = 0, length = 0 } = range
-      const changed = { type: LockType[type], start, end: length === 0 ? END : start + length }
-      this.#keep(rule, (type === 'unlock' ? withoutRange : withRange)(this.#rangesOf(rule), changed))
+      const before = this.#rangesOf(rule)
+      this.#keep(rule, (type === 'unlock' ? withoutRange : withRange)(before, { type: wanted.type, start, end: wanted.end }))
+      if (signal?.aborted && type !== 'unlock') this.#giveBack(rule, wanted, before)
     }
+    this.#requested.add(wanted)
     try {
-      await requests.send({ ...request, lock }, { signal, after })
+      await requests.send({ ...request, lock }, { signal, after, onAnswer: () => this.#requested.delete(wanted) })
     } catch (error) {
-      if (!isAbort(error) || !wait) throw error
-      // By the time the MDS replies to the cancellation, it has either granted or failed the request.
-      await requests.send({ ...request, lock: { ...lock, type: LockType.unlock, wait: false } })
-      if (!isDone) throw error
+      // This cancels the wait in the MDS. It fails only with the session, which then has no waits.
+      if (isAbort(error) && wait) requests.send({ ...request, lock: { ...lock, type: LockType.unlock, wait: false } }).catch(() => {})
+      throw error
+    } finally {
+      this.#requested.delete(wanted)
+    }
+  }
+  /** Undoes what a request has gained after its call was aborted, except in the ranges that the handle is requesting again. */
+  #giveBack(rule: number, granted: LockedRange, before: readonly LockedRange[]): void {
+    const unlocked: LockedRange = { type: LockType.unlock, start: granted.start, end: granted.end }
+    const clipped = before.map(({ type, start, end }) => ({ type, start: Math.max(start, granted.start), end: Math.min(end, granted.end) }))
+    const earlier = clipped.filter(({ start, end }) => start < end).reduce<LockedRange[]>(withRange, [unlocked])
+    const gained = earlier.filter(({ type }) => type !== granted.type && type !== LockType.exclusive)
+    const requested = [...this.#requested].filter((other) => other.rule === rule && !other.signal?.aborted)
+    for (const { type, start, end } of requested.reduce<LockedRange[]>(withoutRange, gained)) {
+      const range = { start, length: end === END ? 0 : end - start }
+      this.#set(rule, type === LockType.shared ? 'shared' : 'unlock', range, { nonBlocking: true }).catch(() => {})
     }
   }
   #rangesOf(rule: number): readonly LockedRange[] {

@@ -62,24 +62,30 @@ export class OpenFiles {
     }
   }
 
-  /** Opens a path. The handle is counted on its inode as soon as the reply arrives. */
-  async open(path: string, flags: number, mode: number): Promise<Inode> {
+  /** Counts the handle of a reply. If the call has been aborted, nobody would close it. */
+  #countOpened(inode: Inode, flags: number, signal: AbortSignal | undefined): void {
+    this.countOpen(inode, flags, 1)
+    if (signal?.aborted) this.countOpen(inode, flags, -1)
+  }
+
+  /** Opens a path. The handle is counted on its inode as soon as the reply arrives. After an abort, no request creates or truncates. */
+  async open(path: string, flags: number, mode: number, signal?: AbortSignal): Promise<Inode> {
     const { O_CREAT, O_EXCL, O_DIRECTORY, O_NOFOLLOW } = constants
     const parsed = parsePath(path)
     const follow = (flags & O_NOFOLLOW) === 0 && (flags & (O_CREAT | O_EXCL)) !== (O_CREAT | O_EXCL)
     if ((flags & O_CREAT) === 0 || parsed.names.length === 0 || parsed.dot || parsed.names.at(-1) === '..') {
-      const { inode } = await this.#paths.walk(path, { follow })
+      const { inode } = await this.#paths.walk(path, { follow, signal })
       if (inode.isSymlink) throw new Errno('ELOOP')
       if ((flags & O_CREAT) !== 0) throw new Errno((flags & O_EXCL) !== 0 ? 'EEXIST' : 'EISDIR')
       if ((flags & O_DIRECTORY) !== 0 && !inode.isDirectory) throw new Errno('ENOTDIR')
-      return this.#openInode(inode, flags)
+      return this.#openInode(inode, flags, signal)
     }
     // Opening a dangling symlink creates its target, so the last component is followed here.
     let place = await this.#paths.place(path, 'EISDIR')
     for (let links = 0; ; ) {
       if (place.mustBeDirectory) throw new Errno('EISDIR')
       const known = this.#caps.name(place.directory, place.name)
-      const inode = known?.isSymlink ? known : await this.#openCreate(place, flags, mode)
+      const inode = known?.isSymlink ? known : await this.#openCreate(place, flags, mode, signal)
       if (!inode.isSymlink) return inode
       if ((flags & O_EXCL) !== 0) throw new Errno('EEXIST')
       if (!follow || !this.#paths.followsSymlinks || ++links > SYMLINKS_MAX) throw new Errno('ELOOP')
@@ -93,7 +99,7 @@ export class OpenFiles {
     return this.#paths.placeIn([...(target.absolute ? [] : names), ...target.names], name, target.directory)
   }
 
-  async #openCreate({ directory, name }: NameLocation, flags: number, mode: number): Promise<Inode> {
+  async #openCreate({ directory, name }: NameLocation, flags: number, mode: number, signal: AbortSignal | undefined): Promise<Inode> {
     checkNotSnapshot(directory)
     let opened: Inode | undefined
     let symlink: Inode | undefined
@@ -118,11 +124,11 @@ export class OpenFiles {
         else if (reply.result >= 0 && inode) {
           opened = inode
           if (reply.created) inode.voucher = this.#session.voucherOf(reply.tid)
-          this.countOpen(inode, flags, 1)
+          this.#countOpened(inode, flags, signal)
           this.#inodes.setName(directory, name, inode)
         }
       }
-      await this.#requests.send(request, { onAnswer })
+      await this.#requests.send(request, { onAnswer, signal })
     } catch (error) {
       if (!symlink || !isErrno(error, 'ELOOP')) throw error
     }
@@ -131,7 +137,7 @@ export class OpenFiles {
     return inode
   }
 
-  async #openInode(inode: Inode, flags: number): Promise<Inode> {
+  async #openInode(inode: Inode, flags: number, signal: AbortSignal | undefined): Promise<Inode> {
     const access = flags & 3
     if (inode.isDirectory && (access !== constants.O_RDONLY || (flags & constants.O_TRUNC) !== 0)) throw new Errno('EISDIR')
     if (inode.snapid !== 0) {
@@ -151,9 +157,10 @@ export class OpenFiles {
     await this.#requests.send(
       { op: MdsOp.open, ino: inode.ino, path: '', flags, wanted: inode.isDirectory ? Cap.pin : this.#wantedBy(flags) },
       {
+        signal,
         after: (reply) => {
           opened = this.#requests.inodesOf(reply).target ?? inode
-          this.countOpen(opened, flags, 1)
+          this.#countOpened(opened, flags, signal)
         },
       },
     )

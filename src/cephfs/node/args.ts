@@ -241,3 +241,9 @@ export function rmOptions(options: unknown): Required<RmOptions> {
   validateBoolean(given.force, 'options.force')
   return given
 }
+
+export function owner(uid: number, gid: number): { uid: number; gid: number } {
+  validateInteger(uid, 'uid', -1, 2 ** 32 - 1)
+  validateInteger(gid, 'gid', -1, 2 ** 32 - 1)
+  return { uid, gid }
+}

@@ -13,6 +13,7 @@ import type { Mount } from '../client/mount.ts'
 import { parsePath } from '../client/paths.ts'
 import { SNAP_DIR } from '../client/snap-directory.ts'
 import { changeXattr, getxattr, listxattr } from '../client/xattrs.ts'
+import { abortable } from './abortable.ts'
 import {
   bytesOf,
   type CpOptions,
@@ -24,6 +25,7 @@ import {
   getOptions,
   maskOf,
   openFlags,
+  owner,
   type RmOptions,
   rmOptions,
   type TimeArgument,
@@ -64,6 +66,7 @@ import { WATCH_OPTIONS, type WatchEvent, type WatchOptions, watch } from './watc
 
 /** The timeout of each step of an unmount: closing the handles, flushing, and closing the session. */
 const UNMOUNT_MS = 5000
+type Flags = string | number | undefined
 
 export class FsCalls {
   readonly #mount: Mount
@@ -95,11 +98,11 @@ export class FsCalls {
     return this.#unmounting
   }
 
-  async #call<T>(name: CallName, run: () => Promise<T>): Promise<T> {
+  async #call<T>(name: CallName, run: () => Promise<T>, signal?: AbortSignal): Promise<T> {
     const { awaited } = this.#client.port
     awaited?.begin()
     try {
-      if (this.#mount.starting) await this.#mount.starting
+      if (this.#mount.starting) await abortable(this.#client.port, signal, this.#mount.starting)
       return await this.#client.paths.retryStale(run)
     } catch (error) {
       throw publicError(error, name)
@@ -111,11 +114,14 @@ export class FsCalls {
 
   // --- files ---
 
-  async open(path: PathLike, flags?: string | number, mode?: number | string): Promise<FileHandle> {
+  open(path: PathLike, flags?: string | number, mode?: number | string): Promise<FileHandle> {
+    return this.#open(path, flags, mode, undefined)
+  }
+  async #open(path: PathLike, flags: Flags, mode: Flags, signal: AbortSignal | undefined): Promise<FileHandle> {
     const text = pathText(path)
     const wanted = openFlags(flags)
     const permissions = fileMode(mode, 'mode', 0o666) & ~this.#umask
-    const inode = await this.#call({ syscall: 'open', path: text }, () => this.#client.files.open(text, wanted, permissions))
+    const inode = await this.#call({ syscall: 'open', path: text }, () => this.#client.files.open(text, wanted, permissions, signal))
     const fd = ++this.#lastFd
     const handle: FileHandle = new FileHandle(this.#client, inode, wanted, fd, () => this.#handles.delete(fd))
     this.#handles.set(fd, handle)
@@ -129,13 +135,7 @@ export class FsCalls {
     const given = getOptions<ReadFileOptions>(options, READ_FILE_OPTIONS)
     if (path instanceof FileHandle) return path.readFile(given as EncodingOptions)
     validateReadBuffer(given.buffer)
-    throwIfAborted(given.signal)
-    const handle = await this.open(path, given.flag || 'r')
-    try {
-      return await handle.readFile(given as EncodingOptions)
-    } finally {
-      await handle.close()
-    }
+    return this.#withFile(path, given.flag || 'r', undefined, given.signal, (handle) => handle.readFile(given as EncodingOptions))
   }
   async writeFile(path: PathLike | FileHandle, data: unknown, options?: WriteFileOptions | BufferEncoding | null): Promise<void> {
     await this.#writeFile(path, data, options, 'w')
@@ -148,13 +148,12 @@ export class FsCalls {
     validateBoolean(given.flush ?? false, 'options.flush')
     const content = contentOf(data, (given.encoding ?? 'utf8') as BufferEncoding)
     if (path instanceof FileHandle) return path.writeFile(content, given as EncodingOptions)
-    throwIfAborted(given.signal)
-    const handle = await this.open(path, flag || defaultFlag, mode)
-    try {
-      await handle.writeFile(content, given as EncodingOptions)
-    } finally {
-      await handle.close()
-    }
+    await this.#withFile(path, flag || defaultFlag, mode, given.signal, (handle) => handle.writeFile(content, given as EncodingOptions))
+  }
+  #withFile<T>(path: PathLike, flags: Flags, mode: Flags, signal: AbortSignal | undefined, use: (handle: FileHandle) => Promise<T>) {
+    throwIfAborted(signal)
+    const using = this.#open(path, flags, mode, signal).then((handle) => use(handle).finally(handle.close))
+    return abortable(this.#client.port, signal, using)
   }
   async truncate(path: PathLike, length = 0): Promise<void> {
     await using handle = await this.open(path, 'r+')
@@ -195,11 +194,12 @@ export class FsCalls {
     const text = pathText(path)
     validateSignal(signal)
     throwIfAborted(signal)
-    return this.#call({ syscall, path: text }, async () => {
+    const stat = async (): Promise<Stats | BigIntStats> => {
       const { inode } = await this.#client.paths.walk(text, { follow, signal })
       const fields = (await this.#client.getattr(inode, undefined, signal)).statFields()
       return bigint ? new BigIntStats(fields) : new Stats(fields)
-    })
+    }
+    return this.#call({ syscall, path: text }, stat, signal)
   }
   async access(path: PathLike, mode: number = constants.F_OK): Promise<void> {
     const text = pathText(path)
@@ -422,11 +422,11 @@ export class FsCalls {
 
   createReadStream(path: PathLike, options?: ReadStreamOptions | BufferEncoding | null): ReadStream {
     const { flags = 'r', mode } = getOptions<ReadStreamOptions>(options, READ_STREAM_OPTIONS)
-    return new ReadStream(pathText(path), () => this.open(path, flags, mode), options)
+    return new ReadStream(pathText(path), (signal) => this.#open(path, flags, mode, signal), options)
   }
   createWriteStream(path: PathLike, options?: WriteStreamOptions | BufferEncoding | null): WriteStream {
     const { flags = 'w', mode } = getOptions<WriteStreamOptions>(options, WRITE_STREAM_OPTIONS)
-    return new WriteStream(pathText(path), () => this.open(path, flags, mode), options)
+    return new WriteStream(pathText(path), (signal) => this.#open(path, flags, mode, signal), options)
   }
   /**
    * Watches a file or directory for changes by any client, until the signal aborts. The watcher polls every `intervalMs` (default 500).
@@ -439,12 +439,9 @@ export class FsCalls {
   watch(path: PathLike, options: (WatchOptions & { encoding: 'buffer' }) | 'buffer'): AsyncGenerator<WatchEvent<Buffer>, undefined>
   watch(path: PathLike, options?: (WatchOptions & EncodingOptions) | BufferEncoding): AsyncGenerator<WatchEvent<string | Buffer>, undefined>
   async *watch(path: PathLike, options?: unknown): AsyncGenerator<never, undefined> {
-    if (this.#mount.starting) await this.#mount.starting
-    yield* watch(
-      this.#client,
-      pathText(path, 'filename'),
-      getOptions<WatchOptions & EncodingOptions>(options, WATCH_OPTIONS),
-    ) as AsyncGenerator<never>
+    const [text, given] = [pathText(path, 'filename'), getOptions<WatchOptions & EncodingOptions>(options, WATCH_OPTIONS)]
+    if (this.#mount.starting) await abortable(this.#client.port, given.signal, this.#mount.starting)
+    yield* watch(this.#client, text, given) as AsyncGenerator<never>
   }
 
   /**
@@ -491,10 +488,4 @@ export class FsCalls {
     const text = pathText(path)
     return this.#call({ syscall: 'listxattr', path: text }, () => listxattr(this.#client, text))
   }
-}
-
-function owner(uid: number, gid: number): SetattrChange {
-  validateInteger(uid, 'uid', -1, 2 ** 32 - 1)
-  validateInteger(gid, 'gid', -1, 2 ** 32 - 1)
-  return { uid, gid }
 }

@@ -3,7 +3,7 @@
 import { Buffer } from 'node:buffer'
 import { EventEmitter } from 'node:events'
 import type { ReadableStream } from 'node:stream/web'
-import { checkOptions, isBytes } from '../../base/mod.ts'
+import { checkOptions } from '../../base/mod.ts'
 import type { FsClient, SetattrChange } from '../client/client.ts'
 import { constants } from '../client/constants.ts'
 import type { ReadCursor } from '../client/data/read-ahead.ts'
@@ -11,13 +11,13 @@ import { abortError, Errno, throwIfAborted } from '../client/errors.ts'
 import { readData, writeData } from '../client/file-data.ts'
 import type { Inode } from '../client/inode.ts'
 import { HandleLocks, type LockOptions, type LockRange } from '../client/locks.ts'
+import { abortable } from './abortable.ts'
 import {
   bytesOf,
   contentOf,
   type EncodingOptions,
   fileMode,
   getOptions,
-  pieceOf,
   type TimeArgument,
   timeOf,
   validateBoolean,
@@ -26,7 +26,6 @@ import {
   validateLock,
   validateObject,
   validatePosition,
-  validateReadBuffer,
 } from './args.ts'
 import {
   READ_FILE_OPTIONS,
@@ -42,9 +41,8 @@ import { type LineReader, lineReader } from './lines.ts'
 import { refuseMisspelled } from './option-names.ts'
 import { BigIntStats, Stats } from './stats.ts'
 import { ReadStream, type ReadStreamOptions, WriteStream, type WriteStreamOptions, webStream } from './streams.ts'
+import { type FileReader, readRest, readRestInto, writeContent } from './whole-file.ts'
 
-/** The maximum size of one write in writeFile and of one read in readFile. It bounds memory and still lets OSDs work in parallel. */
-const CHUNK_BYTES = 16 << 20
 const READ_BYTES_DEFAULT = 16_384
 
 const RANGE_LOCK_OPTIONS = { start: 'number', length: 'number', nonBlocking: 'boolean', signal: 'signal' } as const
@@ -158,44 +156,15 @@ export class FileHandle extends EventEmitter implements AsyncDisposable {
   async readFile(options?: unknown): Promise<Buffer | string> {
     return this.#use('readFile', async () => {
       const { encoding, signal, buffer } = getOptions<ReadFileOptions>(options, READ_FILE_OPTIONS)
-      if (buffer !== undefined) {
-        const content = await this.#readFileInto(buffer, signal)
-        return encoding && encoding !== 'buffer' ? content.toString(encoding) : content
+      const file: FileReader = {
+        size: async () => (await this.#attributes(signal)).size,
+        position: () => this.#position,
+        read: (into) => this.#readInto(into, -1, 'read', signal),
       }
-      const parts: Uint8Array[] = []
-      // As in Node, reading starts at the current file position.
-      for (;;) {
-        throwIfAborted(signal)
-        const expected = Math.max(0, (await this.#attributes()).size - this.#position)
-        const chunk = Buffer.allocUnsafe(Math.min(Math.max(expected, 1), CHUNK_BYTES))
-        const bytes = await this.#readInto(chunk, -1, 'read', signal)
-        throwIfAborted(signal)
-        if (bytes > 0) parts.push(chunk.subarray(0, bytes))
-        if (bytes < chunk.byteLength || bytes === expected) break
-      }
-      const content = parts.length === 1 ? (parts[0] as Buffer) : Buffer.concat(parts)
+      const read = () => (buffer === undefined ? readRest(file, signal) : readRestInto(file, buffer, signal))
+      const content = await this.#abortable('readFile', signal, read)
       return encoding && encoding !== 'buffer' ? content.toString(encoding) : content
     })
-  }
-
-  /** Reads the whole file into the caller's buffer. */
-  async #readFileInto(given: NonNullable<ReadFileOptions['buffer']>, signal: AbortSignal | undefined): Promise<Buffer> {
-    validateReadBuffer(given)
-    throwIfAborted(signal)
-    const { size } = await this.#attributes()
-    const view = typeof given === 'function' ? given(size) : given
-    const name = typeof given === 'function' ? 'options.buffer()' : 'options.buffer'
-    if (!ArrayBuffer.isView(view)) throw invalidArgType(name, 'an instance of Buffer, TypedArray, or DataView', view)
-    const into = Buffer.from(view.buffer, view.byteOffset, view.byteLength)
-    if (size > into.length) throw invalidArgValue(`${name}.byteLength`, into.length, `is smaller than the file size of ${size} bytes`)
-    let bytes = 0
-    while (bytes < into.length) {
-      const read = await this.#readInto(into.subarray(bytes, bytes + CHUNK_BYTES), -1, 'read', signal)
-      throwIfAborted(signal)
-      if (read === 0) break
-      bytes += read
-    }
-    return into.subarray(0, bytes)
   }
 
   // --- writing ---
@@ -254,12 +223,16 @@ export class FileHandle extends EventEmitter implements AsyncDisposable {
       return { bytesWritten: await this.#writeFrom(all, typeof position === 'number' ? position : -1), buffers }
     })
   }
-  #writeFrom(data: Uint8Array, position: number): Promise<number> {
+  /** @internal A write of a stream. It is not sent after the stream's signal has aborted. */
+  writeUnlessAborted(data: Uint8Array, position: number | undefined, signal: AbortSignal): Promise<number> {
+    return this.#use('write', async () => this.#writeFrom(data, position ?? -1, signal))
+  }
+  #writeFrom(data: Uint8Array, position: number, signal?: AbortSignal): Promise<number> {
     if ((this.#flags & 3) === constants.O_RDONLY) throw publicError(new Errno('EBADF'), { syscall: 'write' })
     const append = (this.#flags & constants.O_APPEND) !== 0
     const write = (at: number | 'end'): Promise<number> =>
       this.#io('write', async () => {
-        const bytes = await writeData(this.#client, this.#inode, at, data)
+        const bytes = await writeData(this.#client, this.#inode, at, data, signal)
         if (this.#flags & (constants.O_SYNC | constants.O_DSYNC)) await this.#client.files.sync(this.#inode)
         return bytes
       })
@@ -286,15 +259,14 @@ export class FileHandle extends EventEmitter implements AsyncDisposable {
       const encoding = (given.encoding ?? 'utf8') as BufferEncoding
       const content = contentOf(data, encoding)
       throwIfAborted(signal)
-      if (isBytes(content)) await this.#writeAll(content, signal)
-      else {
-        for await (const piece of content) {
-          throwIfAborted(signal)
-          await this.#writeAll(pieceOf(piece, encoding), signal)
-        }
-      }
-      await this.#io('write', () => this.#client.behind.settled(this.#inode))
-      if (flush) await this.#io('fsync', () => this.#client.files.sync(this.#inode))
+      await this.#abortable('writeFile', signal, async () => {
+        await writeContent((chunk) => this.#writeFrom(chunk, -1, signal), content, encoding, signal)
+        // After an abort, the error of a buffered write is left for the next call.
+        await this.#client.behind.waitForOverlapping(this.#inode, 0, Number.POSITIVE_INFINITY)
+        throwIfAborted(signal)
+        await this.#io('write', () => this.#client.behind.settled(this.#inode))
+        if (flush) await this.#io('fsync', () => this.#client.files.sync(this.#inode))
+      })
     })
   }
   appendFile(
@@ -302,13 +274,6 @@ export class FileHandle extends EventEmitter implements AsyncDisposable {
     options?: (EncodingOptions & { signal?: AbortSignal | undefined; flush?: boolean }) | BufferEncoding | null,
   ): Promise<void> {
     return this.writeFile(data, options)
-  }
-  async #writeAll(content: Uint8Array, signal: AbortSignal | undefined): Promise<void> {
-    for (let at = 0; at < content.byteLength; ) {
-      throwIfAborted(signal)
-      at += await this.#writeFrom(content.subarray(at, at + CHUNK_BYTES), -1)
-    }
-    throwIfAborted(signal)
   }
 
   /**
@@ -482,6 +447,10 @@ export class FileHandle extends EventEmitter implements AsyncDisposable {
       awaited?.end()
       if (--this.#busy === 0) this.#idle?.()
     }
+  }
+  /** The handle stays busy until the work itself has ended. */
+  #abortable<T>(call: string, signal: AbortSignal | undefined, run: () => Promise<T>): Promise<T> {
+    return signal ? abortable(this.#client.port, signal, this.#use(call, run)) : run()
   }
   async #io<T>(syscall: string, run: () => Promise<T>, signal?: AbortSignal): Promise<T> {
     try {

@@ -2,6 +2,8 @@
 
 import { addAbortSignal, Readable, Writable } from 'node:stream'
 import { ReadableStream } from 'node:stream/web'
+import { untilAborted } from '../../base/mod.ts'
+import { abortError } from '../client/errors.ts'
 import { getOptions, validateBoolean, validateInteger } from './args.ts'
 import { outOfRange } from './errors.ts'
 import type { OptionNames } from './option-names.ts'
@@ -49,12 +51,14 @@ interface StreamFile {
   readonly fd: number
   read(buffer: Uint8Array, offset: number, length: number, position?: number): Promise<{ bytesRead: number }>
   write(buffer: Uint8Array, offset: number, length: number, position?: number): Promise<{ bytesWritten: number }>
+  /** @internal */
+  writeUnlessAborted(data: Uint8Array, position: number | undefined, signal: AbortSignal): Promise<number>
   sync(): Promise<void>
   close(): Promise<void>
   once(event: 'close', listener: () => void): unknown
 }
 /** An open file, or a function that opens it. */
-type Source = StreamFile | (() => Promise<StreamFile>)
+type Source = StreamFile | ((signal: AbortSignal | undefined) => Promise<StreamFile>)
 
 const READ_HIGH_WATER = 64 << 10
 /** Chunks that accumulate during a write are sent together, because a round trip to the OSDs is expensive. */
@@ -71,6 +75,7 @@ export class ReadStream extends Readable {
   readonly flags: string | undefined
   readonly mode: number | undefined
   readonly #source: Source
+  readonly #signal: AbortSignal | undefined
   #handle: StreamFile | undefined
 
   constructor(path: string | undefined, source: Source, options?: ReadStreamOptions | BufferEncoding | null) {
@@ -93,6 +98,7 @@ export class ReadStream extends Readable {
     this.end = end
     this.pos = start
     this.#source = source
+    this.#signal = signal ?? undefined
     if (typeof source !== 'function') this.#take(source)
     // The signal is not passed to `super`. An already aborted signal destroys the stream, which needs the fields set above.
     if (signal) addAbortSignal(signal, this)
@@ -111,7 +117,7 @@ export class ReadStream extends Readable {
   }
 
   override _construct(callback: (error?: Error | null) => void): void {
-    construct(this, this.#source, callback, (handle) => this.#take(handle))
+    construct(this, this.#source, this.#signal, callback, (handle) => this.#take(handle))
   }
   #take(handle: StreamFile): void {
     this.#handle = handle
@@ -137,7 +143,7 @@ export class ReadStream extends Readable {
   override _destroy(error: Error | null, callback: (error?: Error | null) => void): void {
     const handle = this.#handle
     this.#handle = undefined
-    finish(handle, false, error, callback)
+    finish(handle, { signal: this.#signal }, error, callback)
   }
   close(callback?: (error?: Error | null) => void): void {
     if (callback) whenClosed(this, callback)
@@ -151,6 +157,7 @@ export class WriteStream extends Writable {
   readonly start: number | undefined
   bytesWritten = 0
   readonly #source: Source
+  readonly #signal: AbortSignal | undefined
   readonly flush: boolean
   /** The offset of the next write, or undefined to use the file position. */
   pos: number | undefined
@@ -175,6 +182,7 @@ export class WriteStream extends Writable {
     this.start = start
     this.pos = start
     this.#source = source
+    this.#signal = signal ?? undefined
     if (typeof source !== 'function') this.#take(source)
     this.flush = flush ?? false
     if (signal) addAbortSignal(signal, this)
@@ -193,7 +201,7 @@ export class WriteStream extends Writable {
   }
 
   override _construct(callback: (error?: Error | null) => void): void {
-    construct(this, this.#source, callback, (handle) => this.#take(handle))
+    construct(this, this.#source, this.#signal, callback, (handle) => this.#take(handle))
   }
   #take(handle: StreamFile): void {
     this.#handle = handle
@@ -208,7 +216,9 @@ export class WriteStream extends Writable {
   async #writeAll(data: Buffer): Promise<void> {
     const handle = this.#handle as StreamFile
     for (let at = 0; at < data.byteLength; ) {
-      const { bytesWritten } = await handle.write(data, at, data.byteLength - at, this.pos)
+      const bytesWritten = this.#signal
+        ? await handle.writeUnlessAborted(data.subarray(at), this.pos, this.#signal)
+        : (await handle.write(data, at, data.byteLength - at, this.pos)).bytesWritten
       at += bytesWritten
       this.bytesWritten += bytesWritten
       if (this.pos !== undefined) this.pos += bytesWritten
@@ -217,7 +227,7 @@ export class WriteStream extends Writable {
   override _destroy(error: Error | null, callback: (error?: Error | null) => void): void {
     const handle = this.#handle
     this.#handle = undefined
-    finish(handle, this.flush, error, callback)
+    finish(handle, { flush: this.flush, signal: this.#signal }, error, callback)
   }
   close(callback?: (error?: Error | null) => void): void {
     if (callback) whenClosed(this, callback)
@@ -239,6 +249,7 @@ const stateOf = (stream: Readable | Writable): { autoDestroy: boolean } =>
 function construct(
   stream: Readable | Writable,
   source: Source,
+  signal: AbortSignal | undefined,
   callback: (error?: Error | null) => void,
   opened: (handle: StreamFile) => void,
 ): void {
@@ -246,31 +257,46 @@ function construct(
     callback()
     return
   }
-  source().then((handle) => {
-    opened(handle)
-    callback()
-    stream.emit('open', handle.fd)
-    stream.emit('ready')
-  }, callback)
+  const opening = source(signal)
+  untilAborted(signal, opening).then(
+    (handle) => {
+      opened(handle)
+      callback()
+      stream.emit('open', handle.fd)
+      stream.emit('ready')
+    },
+    (error: Error) => {
+      if (!signal?.aborted) return callback(error)
+      // The signal has destroyed the stream with its error.
+      opening.then((handle) => handle.close()).catch(() => {})
+      callback()
+    },
+  )
 }
-function finish(handle: StreamFile | undefined, flush: boolean, error: Error | null, callback: (error?: Error | null) => void): void {
+/** Closes the file. After an abort, the stream does not wait for that. */
+function finish(
+  handle: StreamFile | undefined,
+  { flush = false, signal }: { flush?: boolean; signal: AbortSignal | undefined },
+  error: Error | null,
+  callback: (error?: Error | null) => void,
+): void {
   if (!handle) {
     callback(error)
     return
   }
-  const close = (failure: Error | null): void => {
+  const close = (failure: Error | null): Promise<Error | null> =>
     handle.close().then(
-      () => callback(failure),
-      (closeError: Error) => callback(closeError ?? failure),
+      () => failure,
+      (closeError: Error) => closeError ?? failure,
     )
-  }
-  if (!flush || handle.fd === -1) close(error)
-  else {
-    handle.sync().then(
-      () => close(error),
-      (syncError: Error) => close(error ?? syncError),
-    )
-  }
+  const closing =
+    !flush || handle.fd === -1
+      ? close(error)
+      : handle.sync().then(
+          () => close(error),
+          (syncError: Error) => close(error ?? syncError),
+        )
+  untilAborted(signal, closing, () => error ?? abortError(signal?.reason)).then(callback, callback)
 }
 function whenClosed(stream: Readable | Writable, callback: (error?: Error | null) => void): void {
   if (stream.closed) callback()

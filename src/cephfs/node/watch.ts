@@ -4,6 +4,7 @@
 import type { FsClient } from '../client/client.ts'
 import { abortError, throwIfAborted } from '../client/errors.ts'
 import type { Inode } from '../client/inode.ts'
+import { abortable } from './abortable.ts'
 import { type EncodingOptions, encodeName, validateBoolean, validateInteger } from './args.ts'
 import { codedError, invalidArgType, invalidArgValue, publicError } from './errors.ts'
 import { matchesPath, parseGlob } from './glob-pattern.ts'
@@ -107,7 +108,11 @@ export async function* watch(
   throwIfAborted(signal)
   const take = async (): Promise<Map<string, EntryState>> => {
     try {
-      return await client.paths.retryStale(() => scan(client, path, recursive ?? false))
+      return await abortable(
+        client.port,
+        signal,
+        client.paths.retryStale(() => scan(client, path, recursive ?? false)),
+      )
     } catch (error) {
       const failure = publicError(error, { syscall: 'watch', path })
       throw failure === error ? error : Object.assign(failure as Error, { filename: path })

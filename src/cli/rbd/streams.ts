@@ -3,6 +3,7 @@ import { stat } from 'node:fs/promises'
 import { basename } from 'node:path'
 import { RadosError } from '../../librados/mod.ts'
 import { Image, RBD, type Usage } from '../../rbd/mod.ts'
+import * as imports from '../../rbd/pool/import.ts'
 import { type CliIo, type Connect, UsageError } from '../common/io.ts'
 import { fileError, intoFile, readAll, writeFully } from '../common/streams.ts'
 import { bytesText, json, table, withProgress } from '../common/text.ts'
@@ -62,7 +63,10 @@ export async function importVerb(argv: readonly string[], io: CliIo, connect: Co
   await withProgress(io, 'Importing image', values['no-progress'] === true, (onProgress) => {
     const source = readAll(path, io)
     const call = { ...options, onProgress, signal: io.signal }
-    return format === 2 ? RBD.importImage(pool, spec.image, source, call) : RBD.importRaw(pool, spec.image, source, { ...call, size })
+    // Unlike those of `RBD`, these functions wait until an interrupted import is removed. The watchdog limits that.
+    return format === 2
+      ? imports.importImage(pool, spec.image, source, call)
+      : imports.importRaw(pool, spec.image, source, { ...call, size })
   })
   return 0
 }

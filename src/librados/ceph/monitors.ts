@@ -5,13 +5,14 @@ import { AddrKind, decode, encode, type Input, msOf } from '../../ceph/encoding/
 import * as ceph from '../../ceph/mod.ts'
 import type { Endpoint } from '../../env/mod.ts'
 import { ANY_HOST, type OSDMap } from '../../maps/mod.ts'
+import { limitedCall } from '../call-limits.ts'
+import { withDeadline } from '../ports/deadline.ts'
 import type { MonitorEvents, MonitorPort } from '../ports/monitors.ts'
 import type { ClientInstance } from '../ports/ports.ts'
 import { noMonitor, tellResultOf } from '../ports/tell-result.ts'
 import type { CallOptions, CommandResult, TellResult } from '../types.ts'
 import type { CephAccess } from './access.ts'
 import { type CommandHost, commandText, runCommand } from './commands.ts'
-import { withDeadline } from './deadline.ts'
 import { MonSession } from './mon-session.ts'
 import { entityName } from './names.ts'
 import { OsdMaps } from './osd-maps.ts'
@@ -103,7 +104,9 @@ export class CephMonitors implements MonitorPort, CommandHost {
     return decode(ceph.MON_GET_VERSION_REPLY.front, front).newest
   }
   async newestMap(call: CallOptions): Promise<OSDMap> {
-    return this.#mapAtLeast(await this.newestEpoch(call))
+    const epoch = await this.newestEpoch(call)
+    const wait = { client: this.#instance, what: `OSD map ${epoch}` }
+    return limitedCall(wait, call, () => this.#mapAtLeast(epoch))
   }
   #mapAtLeast(epoch: number): Promise<OSDMap> {
     return new Promise((resolve, reject) => {

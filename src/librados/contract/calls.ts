@@ -16,11 +16,12 @@ export class RadosError extends SepiolaError {
 export type { ErrorCode }
 
 export interface CallOptions {
-  /** Aborts the call, which then rejects with the signal's reason. A write that has already been sent may still take effect. */
+  /** Aborts the call, which then rejects with the signal's reason. It undoes nothing, and a write that was already sent may still take effect. */
   signal?: AbortSignal | undefined
   /**
    * The timeout in milliseconds, after which the call rejects with ETIMEDOUT. 0 means no timeout. Default: the option
-   * rados_osd_op_timeout_ms, or rados_mon_op_timeout_ms for monitor commands.
+   * rados_osd_op_timeout_ms, or rados_mon_op_timeout_ms for monitor commands. In a librados call that makes several requests, it limits
+   * each wait. In a call on images, it limits the whole call.
    */
   timeoutMs?: number | undefined
   /**

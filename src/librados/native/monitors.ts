@@ -3,6 +3,7 @@ import type { MessageBody } from '../../../proto/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { ANY_HOST, FSMap, instanceString, OSDMap } from '../../maps/mod.ts'
 import { MonClient, type MonClientApi, type MonClientOptions } from '../../msg/mod.ts'
+import { withDeadline } from '../ports/deadline.ts'
 import type { MonitorEvents, MonitorPort } from '../ports/monitors.ts'
 import type { ClientInstance } from '../ports/ports.ts'
 import type { CallOptions, CommandResult, TellResult } from '../types.ts'
@@ -32,6 +33,7 @@ export class NativeMonitors implements MonitorPort {
     this.#env = env
     this.#options = options
     this.#events = events
+    this.#firstMap.promise.catch(() => {}) // `start` reports it, unless it has been aborted
     this.client = new MonClient({
       ...settings,
       services: ['osd', 'mds'],
@@ -54,6 +56,7 @@ export class NativeMonitors implements MonitorPort {
     return this.client.globalId
   }
   async start({ signal, timeoutMs }: Parameters<MonitorPort['start']>[0]): Promise<void> {
+    const sinceMs = this.#env.clock.monotonic()
     this.client.subscribe('osdmap', 0)
     await this.client.start({ signal, timeoutMs })
     // Monitors silently ignore a subscription that lacks permission, so a query after a delay retrieves the error.
@@ -61,14 +64,20 @@ export class NativeMonitors implements MonitorPort {
       if (!this.#map && !this.#isStopped) this.client.getVersion('osdmap').catch(this.#firstMap.reject)
     })
     if (!this.#map) this.wantMap(0)
-    await this.#firstMap.promise
+    const leftMs = timeoutMs > 0 ? Math.max(1, sinceMs + timeoutMs - this.#env.clock.monotonic()) : 0
+    const describe = (): string => 'timed out waiting for the first OSD map from the monitors'
+    const deadline = { signal, timeoutMs: leftMs, describe }
+    await withDeadline<void>(this.#env.timers, deadline, (resolve, reject) => {
+      this.#firstMap.promise.then(resolve, reject)
+      return () => {}
+    })
   }
   wantMap(epoch: number): void {
     this.client.subscribe('osdmap', epoch === 0 ? 0 : epoch + 1)
     this.client.doubt()
   }
-  async newestEpoch(): Promise<number> {
-    return (await this.client.getVersion('osdmap')).version
+  async newestEpoch(call: CallOptions): Promise<number> {
+    return (await this.client.getVersion('osdmap', call)).version
   }
   command(args: Readonly<Record<string, unknown>>, data: Uint8Array | undefined, call: CallOptions): Promise<CommandResult> {
     return this.client.command(args, data, call)

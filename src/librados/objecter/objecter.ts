@@ -5,7 +5,7 @@
 // A write also waits for the replies to earlier reads (read-order.ts).
 
 import { OpFlag } from '../../../proto/mod.ts'
-import { ChurnMap, chunksLength, errno, type Options, type PgId } from '../../base/mod.ts'
+import { ChurnMap, chunksLength, errno, type Options, type PgId, untilAborted } from '../../base/mod.ts'
 import type { Env, TimerHandle } from '../../env/mod.ts'
 import { ANY_HOST, type OSDMap, objectHash, pgAtPlace } from '../../maps/mod.ts'
 import type {
@@ -147,15 +147,15 @@ export class Objecter implements OsdEvents {
     if (signal?.aborted) return Promise.reject(signal.reason)
     const { awaited } = this.#context
     awaited?.begin()
-    const arrival = new Promise<OSDMap>((resolve, reject) => {
-      const waiter = { epoch, resolve, reject }
-      this.#mapWaiters.add(waiter)
-      signal?.addEventListener('abort', () => {
-        if (this.#mapWaiters.delete(waiter)) reject(signal.reason)
-      })
-      this.#context.wantMap(this.#map?.epoch ?? 0)
-    })
-    const over = (): void => awaited?.end()
+    const { promise, resolve, reject } = Promise.withResolvers<OSDMap>()
+    const waiter = { epoch, resolve, reject }
+    this.#mapWaiters.add(waiter)
+    this.#context.wantMap(this.#map?.epoch ?? 0)
+    const arrival = untilAborted(signal, promise)
+    const over = (): void => {
+      this.#mapWaiters.delete(waiter)
+      awaited?.end()
+    }
     arrival.then(over, over)
     return arrival
   }

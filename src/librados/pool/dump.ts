@@ -2,7 +2,7 @@
 // omap, locator keys and modification times; proto/FORMATS.md has the format. Each object is consistent. The pool as a whole is consistent
 // only when exported from a snapshot.
 import { pb } from '../../../proto/mod.ts'
-import { type Chunks, checkOptions, chunksLength, utf8, xxh64 } from '../../base/mod.ts'
+import { type Chunks, checkOptions, chunksLength, itemsUntilAborted, utf8, xxh64 } from '../../base/mod.ts'
 import {
   CALL_OPTIONS,
   type CallOptions,
@@ -66,14 +66,16 @@ const dataOf = ({ extents, data }: SparseData): { extents: number[]; data: Chunk
  */
 export async function* exportObjects(io: RadosIoCtx, options: CallOptions = {}): AsyncGenerator<Uint8Array, void> {
   checkOptions(options, CALL_OPTIONS)
-  const { signal } = options
+  const { signal, timeoutMs } = options
+  const call = { signal, timeoutMs }
+  signal?.throwIfAborted()
   const writer = new FrameWriter()
   yield utf8(BANNER)
   let objects = 0
-  for await (const listed of io.list({ allNamespaces: true, signal })) {
+  for await (const listed of io.list({ allNamespaces: true, ...call })) {
     for (let tries = 1; ; tries++) {
       try {
-        yield* exportObject(placeOf(io, listed), listed, writer, signal)
+        yield* exportObject(placeOf(io, listed), listed, writer, call)
         objects++
       } catch (error) {
         const changed = isCode(error, 'ERANGE', 'EOVERFLOW')
@@ -97,26 +99,24 @@ async function* exportObject(
   io: RadosIoCtx,
   listed: ListedObject,
   writer: FrameWriter,
-  signal?: AbortSignal,
+  call: CallOptions,
 ): AsyncGenerator<Uint8Array, void> {
   const { oid, namespace, locatorKey = '' } = listed
   const [stat, attrs, omapHeader, first, sparse] = await io.operateRead(
     oid,
     (op) => op.stat().getXattrs().omapGetHeader().omapGet().sparseRead(0, PIECE_BYTES),
-    { signal },
+    call,
   )
   const { extents, data } = dataOf(sparse)
   const name = { name: oid, namespace, key: locatorKey }
   yield writer.frame(Kind.begin, { ...name, attrs: pairsOf(attrs), omapHeader, omap: pairsOf(first.entries), extents }, data)
   for (let page: OmapPage = first; page.more; ) {
     const after = page.entries.at(-1)?.[0]
-    ;[page] = await io.operateRead(oid, (op) => op.assertExists().assertVersion(stat.version).omapGet({ after }), { signal })
+    ;[page] = await io.operateRead(oid, (op) => op.assertExists().assertVersion(stat.version).omapGet({ after }), call)
     yield writer.frame(Kind.more, { omap: pairsOf(page.entries) })
   }
   for (let offset = PIECE_BYTES; offset < stat.size; offset += PIECE_BYTES) {
-    const [piece] = await io.operateRead(oid, (op) => op.assertExists().assertVersion(stat.version).sparseRead(offset, PIECE_BYTES), {
-      signal,
-    })
+    const [piece] = await io.operateRead(oid, (op) => op.assertExists().assertVersion(stat.version).sparseRead(offset, PIECE_BYTES), call)
     const more = dataOf(piece)
     if (more.extents.length > 0) yield writer.frame(Kind.more, { extents: more.extents }, more.data)
   }
@@ -140,7 +140,7 @@ export interface ImportOptions extends CallOptions {
  */
 export async function importObjects(io: RadosIoCtx, source: ByteStream, options: ImportOptions = {}): Promise<number> {
   checkOptions(options, { ...CALL_OPTIONS, noOverwrite: 'boolean', dryRun: 'boolean', onObject: 'function' })
-  const reader = new StreamReader(source, 'the export')
+  const reader = new StreamReader(itemsUntilAborted(options.signal, source), 'the export')
   try {
     await reader.banner(BANNER)
     let object: ObjectWriter | undefined
@@ -220,19 +220,20 @@ class ObjectWriter {
 
   /** Removes a partly written object that changed or was deleted during the export. */
   async abandon(): Promise<void> {
-    if (this.#begun && !this.#skipped && !this.#options.dryRun) await absent(this.#io.remove(this.#listed.oid))
+    const { dryRun, signal, timeoutMs } = this.#options
+    if (this.#begun && !this.#skipped && !dryRun) await absent(this.#io.remove(this.#listed.oid, { signal, timeoutMs }))
   }
 
   async #flush(mtime?: Date): Promise<void> {
     const steps = this.#steps
-    const { noOverwrite = false, dryRun = false, signal } = this.#options
+    const { noOverwrite = false, dryRun = false, signal, timeoutMs } = this.#options
     this.#steps = []
     this.#bytes = 0
     this.#omapKeys = 0
     const { oid } = this.#listed
     const isFirst = !this.#begun
     this.#begun = true
-    if (dryRun && isFirst && noOverwrite) this.#skipped = (await absent(this.#io.stat(oid, { signal }))) !== undefined
+    if (dryRun && isFirst && noOverwrite) this.#skipped = (await absent(this.#io.stat(oid, { signal, timeoutMs }))) !== undefined
     if (dryRun || this.#skipped) return
     const build = (op: WriteOp): void => {
       if (isFirst && noOverwrite) op.create({ exclusive: true })
@@ -240,7 +241,7 @@ class ObjectWriter {
       for (const step of steps) step(op)
     }
     try {
-      await this.#io.operate(oid, build, { signal, mtime })
+      await this.#io.operate(oid, build, { signal, timeoutMs, mtime })
     } catch (error) {
       if (!(isFirst && noOverwrite && isCode(error, 'EEXIST'))) throw error
       this.#skipped = true

@@ -1,7 +1,7 @@
 // The implementation of IoCtx: the object operations of one pool and namespace. rados-ioctx.ts adds the rest of librados.
 import { OpFlag } from '../../../proto/mod.ts'
-import type { Options } from '../../base/mod.ts'
-import { checkOptions, EMPTY_BYTES, errorText, type OptionTypes, type ResultFields } from '../../base/mod.ts'
+import { checkOptions, EMPTY_BYTES, errorText, type Options, type OptionTypes, type ResultFields } from '../../base/mod.ts'
+import { limitedCall } from '../call-limits.ts'
 import { MissingPoolError } from '../objecter/missing-pool.ts'
 import type { Objecter } from '../objecter/objecter.ts'
 import { asChunks, ReadSteps, readStep, WriteSteps } from '../objecter/ops.ts'
@@ -89,6 +89,7 @@ export type IoCtxParts = [client: PoolClient, objecter: Objecter, options: Optio
 /** The part of a connection that an IoCtx uses: RadosClient plus monitor commands. */
 export interface PoolClient extends RadosClient {
   stats(call?: CallOptions): Promise<ClusterStats>
+  newestMap(call: CallOptions): Promise<unknown>
   monCommand(args: Readonly<Record<string, unknown>>, data?: Uint8Array, call?: CallOptions): Promise<CommandResult>
 }
 
@@ -401,7 +402,7 @@ export class PoolIoCtx implements IoCtx {
     if (rc < 0)
       throw RadosError.of(rc, outs || `the monitor command '${args.prefix}' failed for pool ${this.poolName} with error code ${rc}`)
     // With the latest map, this client's later writes are processed only by OSDs that know of the change.
-    await this.client.waitForLatestOsdMap()
+    await this.client.newestMap(options)
     return out
   }
   async createSelfManagedSnap(options: CallOptions = {}): Promise<number> {
@@ -418,7 +419,7 @@ export class PoolIoCtx implements IoCtx {
     const { epoch } = this.#checked(oid, await this.#submit(oid, steps, OpFlag.write, options))
     // A client that broke an earlier holder's lock blocklisted that holder first, and the OSD has that map. Once this client has it too,
     // everything it does under the lock is ordered after the earlier holder's last operation.
-    await this.objecter.mapAtLeast(epoch, options.signal)
+    await limitedCall({ client: this.client, what: `OSD map ${epoch}` }, options, ({ signal }) => this.objecter.mapAtLeast(epoch, signal))
   }
   async lockExclusive(oid: string, name: string, options: LockOptions & CallOptions = {}): Promise<void> {
     checkOptions(options, LOCK_OPTIONS)

@@ -6,8 +6,9 @@
 // truncation removes data first and sets the size last, so that truncated data never reappears.
 import { ReadableStream as NodeReadableStream, WritableStream as NodeWritableStream } from 'node:stream/web'
 import { checkOptions, EMPTY_BYTES, forEachLimit, fromUtf8, joinChunks, releaseBuffer } from '../../base/mod.ts'
+import { type LimitedWait, limitedCall } from '../call-limits.ts'
 import { asChunks, byteCount } from '../objecter/ops.ts'
-import { CALL_OPTIONS, type CallOptions, type IoCtx, type Payload, RadosError, type ReadRange } from '../types.ts'
+import { CALL_OPTIONS, type CallOptions, type ErrorCode, type IoCtx, type Payload, RadosError, type ReadRange } from '../types.ts'
 import { absent, isCode } from './errors.ts'
 import { type Holes, Owner, withHoles } from './holes.ts'
 import { lockEncodingOf, lockInput } from './locks.ts'
@@ -125,40 +126,55 @@ export class StripedObjects {
     act: (owner: Owner) => Promise<T>,
     removes = false,
   ): Promise<T> {
+    checkOptions(options, CALL_OPTIONS)
+    options.signal?.throwIfAborted()
+    const { client, poolName } = this.io
     const first = objectName(name, 0)
     const cookie = `${this.#cookiePrefix}.${++this.#lastCookie}`
-    const input = lockInput(this.io.client, type, LOCK, { cookie, durationMs: LOCK_MS })
+    const wait = { client, what: `the lock of striped object ${poolName}/${name}` }
+    // The caller's limits end only the wait for this. The lock must be released however the call ends.
+    const unlock = (...harmless: ErrorCode[]): Promise<unknown> =>
+      absent(
+        this.io.operate(first, (op) => op.assertExists().exec('lock', 'unlock', lockEncodingOf(client).unlock(LOCK, cookie))),
+        ...harmless,
+      )
+    // A removal needs the lock. If the lock is still there to be released, the object has existed all the time.
+    let wasHeld = false
+    const owner = new Owner(async () => {
+      if (!wasHeld) throw new RadosError('ENOENT', `cannot read striped object ${poolName}/${name}: it was removed, or its lock was lost`)
+    })
+    let isHeld = false
+    let result: T
+    try {
+      const input = lockInput(client, type, LOCK, { cookie, durationMs: LOCK_MS })
+      await limitedCall(wait, options, ({ signal }) => this.#lock(first, input, { ...options, signal }))
+      isHeld = true
+      result = await act(owner)
+    } catch (error) {
+      // A request for the lock that was given up may still be granted.
+      if (options.signal?.aborted || isCode(error, 'ETIMEDOUT')) unlock().catch(() => {})
+      else if (isHeld) await this.#awaitUnlock(wait, options, unlock('ESHUTDOWN'))
+      throw error
+    }
+    wasHeld = (await this.#awaitUnlock(wait, options, removes ? unlock() : unlock('ESHUTDOWN'))) !== undefined
+    return result
+  }
+  async #lock(first: string, input: Uint8Array, options: CallOptions): Promise<void> {
     for (let tries = 1; ; tries++) {
       try {
         await this.io.operate(first, (op) => op.assertExists().exec('lock', 'lock', input), options)
-        break
+        return
       } catch (error) {
         if (!isCode(error, 'EBUSY') || tries === LOCK_TRIES_MAX) throw error
         const { awaited, env } = this.io.client
         const pause = new Promise<void>((resolve) => env.timers.after(LOCK_RETRY_MS, resolve))
         await (awaited?.during(pause) ?? pause)
-        options.signal?.throwIfAborted()
       }
     }
-    let done = false
-    // A removal needs the lock. If the lock is still there to be released, the object has existed all the time.
-    let wasHeld = false
-    const owner = new Owner(async () => {
-      if (!wasHeld)
-        throw new RadosError('ENOENT', `cannot read striped object ${this.io.poolName}/${name}: it was removed, or its lock was lost`)
-    })
-    try {
-      const result = await act(owner)
-      done = true
-      return result
-    } finally {
-      // Ignore the caller's signal here. The lock must be released however the call ends.
-      const unlocking = this.io.operate(first, (op) =>
-        op.assertExists().exec('lock', 'unlock', lockEncodingOf(this.io.client).unlock(LOCK, cookie)),
-      )
-      if (!(done && removes)) wasHeld = (await absent(unlocking, 'ESHUTDOWN')) !== undefined
-      else await absent(unlocking)
-    }
+  }
+  #awaitUnlock(wait: LimitedWait, options: CallOptions, unlocking: Promise<unknown>): Promise<unknown> {
+    unlocking.catch(() => {}) // it is not awaited if the signal has already aborted
+    return limitedCall(wait, options, () => unlocking)
   }
 
   // --- operations ---

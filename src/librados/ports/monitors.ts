@@ -27,7 +27,7 @@ export interface MonitorPort {
   start(call: { signal?: AbortSignal | undefined; timeoutMs: number }): Promise<void>
   /** Reports that the client is waiting for the maps after this epoch. */
   wantMap(epoch: number): void
-  newestEpoch(): Promise<number>
+  newestEpoch(call: CallOptions): Promise<number>
   /** Runs a command. A command that fails resolves with a negative `rc`. */
   command(args: Readonly<Record<string, unknown>>, data: Uint8Array | undefined, call: CallOptions): Promise<CommandResult>
   /** Runs a command on the named monitor. */

@@ -155,7 +155,7 @@ export async function* exportImage(session: ImageSession, { onProgress, signal }
     const report = (done: number, total: number): void => onProgress?.(share + (total === 0 ? 1 : done / total), names.length + 1)
     if (name === undefined) yield* exportDiff(session, { version: 2, fromSnapshot, onProgress: report, signal })
     else {
-      const at = await ImageSession.open(session.io, session.name, session.id, { snapshot: name })
+      const at = await ImageSession.open(session.io, session.name, session.id, { snapshot: name, signal })
       try {
         yield* exportDiff(at, { version: 2, fromSnapshot, onProgress: report, signal })
       } finally {

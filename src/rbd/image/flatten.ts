@@ -18,7 +18,7 @@ export async function flattenImage(session: ImageSession, options: LongCallOptio
   const objects = objectCount(head.layout, head.overlap)
   // This runs concurrently with writes, because a copy-up never replaces an existing object.
   await overObjects(range(0, objects), objects, options, (objectNo) =>
-    session.write((view) => copyUpAbsent(session, view, objectNo, { signal: options.signal })),
+    session.write((view) => copyUpAbsent(session, view, objectNo, { signal: options.signal }), options.signal),
   )
   await withLineage(session, options, () =>
     changeLineage(session, ({ parent, snaps }) => ({

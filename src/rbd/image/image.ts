@@ -1,6 +1,7 @@
 // `Image`, the public API of an open RBD image or snapshot. Every acknowledged write is durable.
 
-import { checkOptions, forEachLimit, isBytes, joinChunks } from '../../base/mod.ts'
+import { checkOptions, forEachLimit, isBytes, joinChunks, untilAborted } from '../../base/mod.ts'
+import { limitedCall, limitedStream } from '../../librados/call-limits.ts'
 import { CALL_OPTIONS, checkText, mapExtent, objectBytes, type Striping } from '../../librados/mod.ts'
 import { type CallOptions, type IoCtx, type Payload, RadosError } from '../../librados/types.ts'
 import { type ChildImage, childrenOf } from '../records/children.ts'
@@ -10,6 +11,7 @@ import type { BlockDevice, BlockExtent, BlockIoOptions } from '../types.ts'
 import { type DiffExtent, type DiffOptions, diffImage } from './diff.ts'
 import { type ExportDiffOptions, exportDiff, exportImage, exportRaw, exportSparse, type StreamOptions, toReadable } from './export.ts'
 import { flattenImage } from './flatten.ts'
+import { onImage, openingImages } from './limits.ts'
 import { asParent } from './lineage.ts'
 import { checkObjectMap, disableFeatures, enableFeatures, rebuildObjectMap } from './maintenance.ts'
 import { OwnerRequests } from './requests.ts'
@@ -26,7 +28,6 @@ import {
   snapshotInfo,
   unprotectSnapshot,
 } from './snapshots.ts'
-import { timeLimited, timeLimitedItems } from './time-limit.ts'
 import { OBJECTS_AT_A_TIME, type SparsePiece, type View } from './view.ts'
 import { compareAndWriteObject, discardObject, payloadLength, writeObject } from './writer.ts'
 
@@ -77,7 +78,7 @@ export class Image implements BlockDevice, AsyncDisposable {
       'option',
       SPEC_FIELDS,
     )
-    return timeLimited(io, options, async (limited) => {
+    return limitedCall(openingImages(io), options, async (limited) => {
       const id = limited.id ?? (await idOf(io, name, limited.signal))
       const session = await ImageSession.open(io, name, id, limited)
       session.requests = new OwnerRequests(session)
@@ -133,7 +134,7 @@ export class Image implements BlockDevice, AsyncDisposable {
   async read(offset: number, length: number, options: BlockIoOptions = {}): Promise<Uint8Array> {
     checkOptions(options, { signal: 'signal' })
     const { signal } = options
-    const view = await this.session.current()
+    const view = await this.session.current(signal)
     this.#check(view, offset, length)
     return view.read(offset, length, { signal })
   }
@@ -151,7 +152,7 @@ export class Image implements BlockDevice, AsyncDisposable {
       await forEachLimit(objects, OBJECTS_AT_A_TIME, ({ objectNo, pieces }) =>
         writeObject(session, view, objectNo, pieces, data, { signal }),
       )
-    })
+    }, signal)
   }
 
   /** Zeroes a range, and frees its space where possible. */
@@ -167,7 +168,7 @@ export class Image implements BlockDevice, AsyncDisposable {
         await forEachLimit(mapExtent(view.layout, part.offset, part.length), OBJECTS_AT_A_TIME, ({ objectNo, pieces }) =>
           discardObject(session, view, objectNo, mergePieces(pieces), objectBytes(view.layout, objectNo, view.size), { signal }),
         )
-      })
+      }, signal)
     }
   }
 
@@ -185,10 +186,11 @@ export class Image implements BlockDevice, AsyncDisposable {
   }
 
   /** Waits for the writes in flight. Acknowledged writes are already durable on all OSDs of the acting set. */
-  async flush(_options: BlockIoOptions = {}): Promise<void> {
-    checkOptions(_options, { signal: 'signal' })
+  async flush(options: BlockIoOptions = {}): Promise<void> {
+    checkOptions(options, { signal: 'signal' })
     this.session.checkAlive()
-    if (!this.readOnly) await this.session.gate.drained()
+    options.signal?.throwIfAborted()
+    if (!this.readOnly) await untilAborted(options.signal, this.session.gate.drained())
   }
 
   /**
@@ -215,14 +217,14 @@ export class Image implements BlockDevice, AsyncDisposable {
         )
       }
       await compareAndWriteObject(session, view, object.objectNo, piece.offset, old, fresh, { signal })
-    })
+    }, signal)
   }
 
   /** Returns consecutive extents that cover the range and show which parts are allocated. */
   async blockStatus(offset: number, length: number, options: BlockIoOptions = {}): Promise<BlockExtent[]> {
     checkOptions(options, { signal: 'signal' })
     const { signal } = options
-    const view = await this.session.current()
+    const view = await this.session.current(signal)
     this.#check(view, offset, length)
     const extents: BlockExtent[] = []
     for (const part of parts(view.layout, offset, length)) {
@@ -253,7 +255,7 @@ export class Image implements BlockDevice, AsyncDisposable {
    */
   async createSnapshot(name: string, options?: SnapshotOptions): Promise<number> {
     checkOptions(options, { ...CALL_OPTIONS, skipQuiesce: 'boolean', ignoreQuiesceError: 'boolean' })
-    return timeLimited(this.session.io, options, (limited) => createSnapshot(this.session, name, limited))
+    return limitedCall(onImage(this.session.io), options, (limited) => createSnapshot(this.session, name, limited))
   }
   /**
    * Removes a snapshot. If it has format 2 clones, its data is kept until the last clone is removed or flattened.
@@ -277,7 +279,7 @@ export class Image implements BlockDevice, AsyncDisposable {
   /** Rolls the image back to a snapshot's contents and size. If a rollback is interrupted, run it again. */
   async rollback(name: string, options?: LongCallOptions): Promise<void> {
     checkOptions(options, LONG_CALL_OPTIONS)
-    return timeLimited(this.session.io, options, (limited) => rollbackTo(this.session, name, limited))
+    return limitedCall(onImage(this.session.io), options, (limited) => rollbackTo(this.session, name, limited))
   }
   /** Lists the clones of one snapshot, or of all snapshots. */
   async children(snapshot?: string): Promise<ChildImage[]> {
@@ -293,17 +295,17 @@ export class Image implements BlockDevice, AsyncDisposable {
   /** Sets the size in bytes. Shrinking deletes the data beyond the new size, or fails with EINVAL if `allowShrink` is false. */
   async resize(size: number, options?: LongCallOptions & { allowShrink?: boolean }): Promise<void> {
     checkOptions(options, { ...LONG_CALL_OPTIONS, allowShrink: 'boolean' })
-    return timeLimited(this.session.io, options, (limited) => resizeImage(this.session, size, limited))
+    return limitedCall(onImage(this.session.io), options, (limited) => resizeImage(this.session, size, limited))
   }
   /** Copies all inherited data into this clone and detaches it from its parent. @throws RadosError EINVAL if the image has no parent. */
   async flatten(options?: LongCallOptions): Promise<void> {
     checkOptions(options, LONG_CALL_OPTIONS)
-    return timeLimited(this.session.io, options, (limited) => flattenImage(this.session, limited))
+    return limitedCall(onImage(this.session.io), options, (limited) => flattenImage(this.session, limited))
   }
   /** Enables exclusive-lock, object-map or fast-diff. @throws RadosError EINVAL if a feature is already enabled or requires another. */
   async enableFeatures(features: readonly FeatureName[], options?: LongCallOptions): Promise<void> {
     checkOptions(options, LONG_CALL_OPTIONS)
-    return timeLimited(this.session.io, options, (limited) => enableFeatures(this.session, features, limited))
+    return limitedCall(onImage(this.session.io), options, (limited) => enableFeatures(this.session, features, limited))
   }
   /** Disables exclusive-lock, object-map, fast-diff or deep-flatten. @throws RadosError EINVAL if a feature is not enabled or is required. */
   disableFeatures(features: readonly FeatureName[]): Promise<void> {
@@ -312,12 +314,12 @@ export class Image implements BlockDevice, AsyncDisposable {
   /** Rebuilds the object maps from the image's objects. @throws RadosError EINVAL if object-map is not enabled. */
   async rebuildObjectMap(options?: LongCallOptions): Promise<void> {
     checkOptions(options, LONG_CALL_OPTIONS)
-    return timeLimited(this.session.io, options, (limited) => rebuildObjectMap(this.session, limited))
+    return limitedCall(onImage(this.session.io), options, (limited) => rebuildObjectMap(this.session, limited))
   }
   /** Checks the object map, and marks it invalid if it is wrong. @returns the number of existing objects that the map lists as absent. */
   async checkObjectMap(options?: LongCallOptions): Promise<number> {
     checkOptions(options, LONG_CALL_OPTIONS)
-    return timeLimited(this.session.io, options, (limited) => checkObjectMap(this.session, limited))
+    return limitedCall(onImage(this.session.io), options, (limited) => checkObjectMap(this.session, limited))
   }
   /** The image's key-value metadata. */
   get metadata(): ReadonlyMap<string, string> {
@@ -345,27 +347,27 @@ export class Image implements BlockDevice, AsyncDisposable {
       wholeObject: 'boolean',
       includeParent: 'boolean',
     })
-    return timeLimitedItems(this.session.io, options, (limited) => diffImage(this.session, limited))
+    return limitedStream(onImage(this.session.io), options, (limited) => diffImage(this.session, limited))
   }
   /** Yields the whole image as data and holes, in offset order. */
   async *sparse(options?: StreamOptions): AsyncGenerator<SparsePiece> {
     checkOptions(options, LONG_CALL_OPTIONS)
-    yield* timeLimitedItems(this.session.io, options, (limited) => exportSparse(this.session, limited))
+    yield* limitedStream(onImage(this.session.io), options, (limited) => exportSparse(this.session, limited))
   }
   /** Returns a stream of the image's raw bytes (export format 1). */
   readable(options?: StreamOptions): ReadableStream<Uint8Array> {
     checkOptions(options, LONG_CALL_OPTIONS)
-    return toReadable(timeLimitedItems(this.session.io, options, (limited) => exportRaw(this.session, limited)))
+    return toReadable(limitedStream(onImage(this.session.io), options, (limited) => exportRaw(this.session, limited)))
   }
   /** Returns a stream in export format 2, which includes snapshots and metadata. */
   exportReadable(options?: StreamOptions): ReadableStream<Uint8Array> {
     checkOptions(options, LONG_CALL_OPTIONS)
-    return toReadable(timeLimitedItems(this.session.io, options, (limited) => exportImage(this.session, limited)))
+    return toReadable(limitedStream(onImage(this.session.io), options, (limited) => exportImage(this.session, limited)))
   }
   /** Returns a diff stream in the format of `rbd export-diff`. */
   diffReadable(options?: ExportDiffOptions): ReadableStream<Uint8Array> {
     checkOptions(options, { ...LONG_CALL_OPTIONS, fromSnapshot: 'string', wholeObject: 'boolean', version: 'number' })
-    return toReadable(timeLimitedItems(this.session.io, options, (limited) => exportDiff(this.session, limited)))
+    return toReadable(limitedStream(onImage(this.session.io), options, (limited) => exportDiff(this.session, limited)))
   }
   /** Returns a stream that writes to the image sequentially, starting at `offset` (default 0). */
   writable(options: { offset?: number } = {}): WritableStream<Uint8Array> {

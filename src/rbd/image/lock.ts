@@ -35,6 +35,7 @@ export class ExclusiveLock {
   #heldCookie: number | undefined
   #tenure: AbortController | undefined
   #users = 0
+  readonly #waiters = new Set<{ readonly signal: AbortSignal | undefined }>()
   /** Whether another client has requested the lock. */
   #wanted = false
   #wantedByLibrbd = false
@@ -58,22 +59,13 @@ export class ExclusiveLock {
     return this.#wanted
   }
 
-  /** Runs an action while holding the lock. */
-  async use<T>(action: () => Promise<T>): Promise<T> {
-    for (;;) {
-      if (this.#transition) await this.#transition
-      else if (this.#heldCookie === undefined) {
-        // The acquirer uses the lock at least once, even if another client is waiting. Two competing clients therefore take turns.
-        await this.#change(async () => {
-          await this.#acquire()
-          this.#users++
-        })
-        break
-      } else if (this.#wanted) await this.#change(() => this.#release())
-      else {
-        this.#users++
-        break
-      }
+  /** Runs an action while holding the lock. When the signals of all waiting actions have aborted, the lock is no longer requested. */
+  async use<T>(action: () => Promise<T>, signal?: AbortSignal): Promise<T> {
+    if (!this.#transition && this.#heldCookie !== undefined && !this.#wanted) this.#users++
+    else {
+      const waiter = { signal }
+      this.#waiters.add(waiter)
+      await this.#enter(signal).finally(() => this.#waiters.delete(waiter))
     }
     try {
       return await action()
@@ -83,6 +75,26 @@ export class ExclusiveLock {
         if (this.#wanted && !this.#transition) this.#change(() => this.#release()).catch(() => {})
       }
     }
+  }
+  async #enter(signal: AbortSignal | undefined): Promise<void> {
+    for (let isUser = false; !isUser; ) {
+      signal?.throwIfAborted()
+      if (this.#transition) await this.#transition
+      else if (this.#heldCookie === undefined) {
+        // The acquirer uses the lock at least once, even if another client is waiting. Two competing clients therefore take turns.
+        await this.#change(async () => {
+          isUser = await this.#acquire()
+          if (isUser) this.#users++
+        })
+      } else if (this.#wanted) await this.#change(() => this.#release())
+      else {
+        this.#users++
+        isUser = true
+      }
+    }
+  }
+  get #isNeeded(): boolean {
+    return [...this.#waiters].some(({ signal }) => !signal?.aborted)
   }
 
   /** Handles another client's request for the lock. */
@@ -154,7 +166,8 @@ export class ExclusiveLock {
     })
   }
 
-  async #acquire(): Promise<void> {
+  /** @returns false if nothing needs the lock any longer. */
+  async #acquire(): Promise<boolean> {
     const { io, headerOid, peers } = this.#host
     const { clock } = io.client.env
     const yieldMs = this.#yieldUntil - clock.monotonic()
@@ -166,6 +179,7 @@ export class ExclusiveLock {
     const deadline = since + ACQUIRE_MS_MAX
     let reportedOwner = ''
     while (!(await this.#tryLock(cookie))) {
+      if (!this.#isNeeded) return false
       const owner = await this.#owner()
       if (!owner) continue
       if (clock.monotonic() - since >= REQUEST_RETRY_MS && reportedOwner !== owner) {
@@ -191,6 +205,7 @@ export class ExclusiveLock {
     }
     this.#tenure = new AbortController()
     peers.notify('acquiredLock', { from: peers.self }).catch(() => {})
+    return true
   }
 
   async #tryLock(cookie: number): Promise<boolean> {

@@ -84,7 +84,7 @@ export async function checkObjectMap(session: ImageSession, options: LongCallOpt
       if (!map.mayExist(objectNo) && (await unlessAbsent(session.bareDataIo.stat(session.view.oid(objectNo))))) wrong++
     })
     if (wrong > 0) await session.invalidateObjectMap()
-  })
+  }, options)
   return wrong
 }
 
@@ -98,11 +98,13 @@ export async function enableFeatures(
   const fixed = features.find((feature) => !MUTABLE_FEATURES.includes(feature))
   if (fixed) throw new RadosError('EINVAL', `feature ${fixed} cannot be enabled on an existing image`)
   const set = (add: number) =>
-    session.exclusive(() =>
-      session.change((header) => {
-        checkFeatureSet(`image ${session.spec}`, header.features | add)
-        return (op) => op.omapSet([['features', encodeU64(header.features | add)]])
-      }),
+    session.exclusive(
+      () =>
+        session.change((header) => {
+          checkFeatureSet(`image ${session.spec}`, header.features | add)
+          return (op) => op.omapSet([['features', encodeU64(header.features | add)]])
+        }),
+      options,
     )
   await session.current()
   const had = featureNames(session.header.features & bits)
@@ -126,7 +128,7 @@ export async function enableFeatures(
         for (const snap of header.snaps) setSnap(op, { ...snap, flags: snap.flags & ~INVALID })
       })
       session.useObjectMap(map)
-    })
+    }, options)
   } else if (bits & ImageFeature['fast-diff']) {
     await set(ImageFeature['fast-diff'])
     await rebuildObjectMap(session, options)

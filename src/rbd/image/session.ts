@@ -1,7 +1,7 @@
 // The state of an open image: the cached header, the watch, the exclusive lock, the object map and the write gate. The operations on an
 // image are in separate files.
 
-import { nameBytes, negativeErrno } from '../../base/mod.ts'
+import { nameBytes, negativeErrno, untilAborted } from '../../base/mod.ts'
 import { ImageFeature, type ObjectStates } from '../../ceph/encoding/mod.ts'
 import { absent, isCode, objectCount, type Striping } from '../../librados/mod.ts'
 import { type CallOptions, type ClientCache, type IoCtx, RadosError, type SnapContext } from '../../librados/types.ts'
@@ -106,6 +106,7 @@ export class ImageSession {
     const snap = snapshot === undefined ? undefined : findSnap(`${io.poolName}/${name}`, header, snapshot)
     const dataIo = await openDataPool(io, header)
     const view = await makeView(io, name, withoutParent ? { ...header, parent: undefined } : header, dataIo, snap)
+    signal?.throwIfAborted()
     const session = new ImageSession(io, name, header, dataIo, view, options)
     if (!session.readOnly) {
       session.checkWritable()
@@ -304,9 +305,10 @@ export class ImageSession {
     if (this.#dead) throw this.#dead
   }
   /** Returns the view for a read, after refreshing a stale header. */
-  async current(): Promise<View> {
+  async current(signal?: AbortSignal): Promise<View> {
+    signal?.throwIfAborted()
     this.checkAlive()
-    if (this.#stale) await this.refresh()
+    if (this.#stale) await untilAborted(signal, this.refresh())
     return this.#view
   }
 
@@ -326,28 +328,29 @@ export class ImageSession {
       throw error
     }
   }
-  #locked<T>(action: () => Promise<T>): Promise<T> {
-    return this.has('exclusive-lock') ? this.#lock.use(action) : action()
+  #locked<T>(action: () => Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+    return this.has('exclusive-lock') ? this.#lock.use(action, signal) : action()
   }
   /**
    * Runs a data write with the newest header, under the exclusive lock if the image has that feature. Writes run concurrently. @throws
-   * RadosError EROFS, ESHUTDOWN.
+   * RadosError EROFS, ESHUTDOWN. After an abort, the action is not begun.
    */
-  async write(action: (view: View) => Promise<void>): Promise<void> {
+  async write(action: (view: View) => Promise<void>, signal?: AbortSignal): Promise<void> {
+    signal?.throwIfAborted()
     this.checkWritable()
     const locked = this.has('exclusive-lock')
-    const done = await this.#guarded(() =>
-      this.#locked(async () => {
-        if (this.#stale) await this.refresh()
-        return this.gate.pass(async () => {
-          // The exclusive-lock feature may have been enabled while this write waited.
-          if (!locked && this.has('exclusive-lock')) return false
-          await action(this.#view)
-          return true
-        })
-      }),
-    )
-    if (!done) await this.write(action)
+    const attempt = async (): Promise<boolean> => {
+      if (this.#stale) await this.refresh()
+      return this.gate.pass(async () => {
+        signal?.throwIfAborted()
+        // The exclusive-lock feature may have been enabled while this write waited.
+        if (!locked && this.has('exclusive-lock')) return false
+        await action(this.#view)
+        return true
+      })
+    }
+    const writing = this.#guarded(() => this.#locked(attempt, signal))
+    if (!(await untilAborted(signal, writing))) await this.write(action, signal)
   }
   /** Runs a change to the image itself while no local write is in flight, then notifies the other clients. */
   async exclusive<T>(action: () => Promise<T>, { signal }: CallOptions = {}): Promise<T> {
@@ -356,8 +359,8 @@ export class ImageSession {
     return this.#guarded(() =>
       this.#locked(async () => {
         const result = await this.gate.closed(async () => {
-          signal?.throwIfAborted()
           await this.refreshInside()
+          signal?.throwIfAborted()
           try {
             return await action()
           } finally {
@@ -367,7 +370,7 @@ export class ImageSession {
         await this.refresh()
         await this.announceChange()
         return result
-      }),
+      }, signal),
     )
   }
 

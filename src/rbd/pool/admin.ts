@@ -1,23 +1,25 @@
 // `RBD`: the operations that address a pool's images by name.
 
 import { checkOptions, forEachLimit } from '../../base/mod.ts'
+import { limitedCall } from '../../librados/call-limits.ts'
 import { CALL_OPTIONS } from '../../librados/mod.ts'
 import type { IoCtx } from '../../librados/types.ts'
 import { exportImage, exportSparse, type StreamOptions } from '../image/export.ts'
 import { Image } from '../image/image.ts'
-import { LONG_CALL_OPTIONS } from '../image/resize.ts'
-import { timeLimited } from '../image/time-limit.ts'
+import { onImage, openingImages } from '../image/limits.ts'
+import { LONG_CALL_OPTIONS, type LongCallOptions } from '../image/resize.ts'
 import type { SparsePiece } from '../image/view.ts'
 import { childrenOf } from '../records/children.ts'
 import { type DirectoryEntry, idOf, listImages } from '../records/directory.ts'
 import { featureNames } from '../records/features.ts'
 import { createNamespace, listNamespaces, removeNamespace } from '../records/namespaces.ts'
 import { listTrash } from '../records/trash.ts'
+import type { ByteStream } from '../streams/format.ts'
 import { mergeDiffs } from '../streams/merge.ts'
 import { cloneImage } from './clone.ts'
 import { CREATE_OPTIONS, type CreateOptions, createImage } from './create.ts'
 import { imageUsage, type Usage, type UsageOptions } from './disk-usage.ts'
-import { importDiff, importImage, importRaw } from './import.ts'
+import { type ImportOptions, importDiff, importImage, importRaw } from './import.ts'
 import { removeImage } from './remove.ts'
 import { renameImage } from './rename.ts'
 import { moveToTrash, purgeTrash, removeFromTrash, restoreFromTrash } from './trash.ts'
@@ -27,6 +29,8 @@ export interface CopyOptions extends CreateOptions, StreamOptions {
   /** The snapshot to copy. If omitted, the current image is copied. */
   snapshot?: string | undefined
 }
+const COPY_OPTIONS = { ...LONG_CALL_OPTIONS, ...CREATE_OPTIONS, snapshot: 'string' } as const
+const IMPORT_OPTIONS = { ...LONG_CALL_OPTIONS, ...CREATE_OPTIONS, size: 'number' } as const
 const WRITES_AT_A_TIME = 8
 
 function createLike(source: Image, options: CreateOptions): CreateOptions {
@@ -44,13 +48,11 @@ function createLike(source: Image, options: CreateOptions): CreateOptions {
 
 /** Copies the data of an image or snapshot to a new image that has no snapshots and no parent. */
 async function copy(io: IoCtx, name: string, toIo: IoCtx, toName: string, options: CopyOptions = {}): Promise<void> {
-  checkOptions(options, { ...LONG_CALL_OPTIONS, ...CREATE_OPTIONS, snapshot: 'string' })
-  if (options.timeoutMs) return timeLimited(io, options, (limited) => copy(io, name, toIo, toName, limited))
   const { snapshot, onProgress, signal, ...create } = options
   const source = await Image.open(io, name, { snapshot, readOnly: true, signal })
   try {
     await createImage(toIo, toName, source.size, createLike(source, create), { metadata: source.metadata })
-    const target = await Image.open(toIo, toName)
+    const target = await Image.open(toIo, toName, { signal })
     try {
       let batch: SparsePiece[] = []
       const flush = async (): Promise<void> => {
@@ -72,8 +74,6 @@ async function copy(io: IoCtx, name: string, toIo: IoCtx, toName: string, option
 
 /** Copies an image with all its snapshots. The copy of a clone includes the inherited data and has no parent. */
 async function deepCopy(io: IoCtx, name: string, toIo: IoCtx, toName: string, options: CopyOptions = {}): Promise<void> {
-  checkOptions(options, { ...LONG_CALL_OPTIONS, ...CREATE_OPTIONS, snapshot: 'string' })
-  if (options.timeoutMs) return timeLimited(io, options, (limited) => deepCopy(io, name, toIo, toName, limited))
   const { snapshot, onProgress, signal, ...create } = options
   const source = await Image.open(io, name, { snapshot, readOnly: true, signal })
   try {
@@ -90,32 +90,62 @@ export const RBD = {
   /** Clones a snapshot into a new copy-on-write image. Returns its id. */
   clone: cloneImage,
   /** Removes an image. It must have no snapshots and must not be open. */
-  remove: removeImage,
+  remove: async (io: IoCtx, name: string, options: LongCallOptions = {}): Promise<void> => {
+    checkOptions(options, LONG_CALL_OPTIONS)
+    return limitedCall(openingImages(io), options, (limited) => removeImage(io, name, limited))
+  },
   /** Renames an image within its pool. */
   rename: renameImage,
   /** Copies an image or snapshot to a new image, without snapshots. */
-  copy,
+  copy: async (io: IoCtx, name: string, toIo: IoCtx, toName: string, options: CopyOptions = {}): Promise<void> => {
+    checkOptions(options, COPY_OPTIONS)
+    return limitedCall(openingImages(io), options, (limited) => copy(io, name, toIo, toName, limited))
+  },
   /** Copies an image with its snapshots. */
-  deepCopy,
+  deepCopy: async (io: IoCtx, name: string, toIo: IoCtx, toName: string, options: CopyOptions = {}): Promise<void> => {
+    checkOptions(options, COPY_OPTIONS)
+    return limitedCall(openingImages(io), options, (limited) => deepCopy(io, name, toIo, toName, limited))
+  },
   /** Lists the images' names and ids, sorted by name. */
   list: (io: IoCtx, signal?: AbortSignal): Promise<DirectoryEntry[]> => listImages(io, signal),
   /** Returns the disk usage of an image's snapshots and head, like `rbd du`. */
   usage: async (io: IoCtx, name: string, options?: UsageOptions): Promise<Usage[]> => {
     checkOptions(options, { ...CALL_OPTIONS, snapshot: 'string', fromSnapshot: 'string', exact: 'boolean' })
-    return timeLimited(io, options, async (limited) => imageUsage(io, name, await idOf(io, name, limited.signal), limited))
+    return limitedCall(openingImages(io), options, async (limited) => imageUsage(io, name, await idOf(io, name, limited.signal), limited))
   },
   /** Lists the clones of a snapshot. */
   childrenOf,
   /** Creates an image from a stream of raw bytes. */
-  importRaw,
+  importRaw: async (io: IoCtx, name: string, source: ByteStream, options: ImportOptions = {}): Promise<void> => {
+    checkOptions(options, IMPORT_OPTIONS)
+    return limitedCall(openingImages(io), options, (limited) => importRaw(io, name, source, limited))
+  },
   /** Creates an image with its snapshots from a stream in export format 2. */
-  importImage,
+  importImage: async (io: IoCtx, name: string, source: ByteStream, options: ImportOptions = {}): Promise<void> => {
+    checkOptions(options, IMPORT_OPTIONS)
+    return limitedCall(openingImages(io), options, (limited) => importImage(io, name, source, limited))
+  },
   /** Applies a diff stream to an open image. */
-  importDiff,
+  importDiff: async (image: Image, source: ByteStream, options: StreamOptions = {}): Promise<void> => {
+    checkOptions(options, LONG_CALL_OPTIONS)
+    return limitedCall(onImage(image.session.io), options, (limited) => importDiff(image, source, limited))
+  },
   /** Merges two consecutive diff streams. */
   mergeDiffs,
   /** Manages the pool's image namespaces. */
   namespace: { create: createNamespace, list: listNamespaces, remove: removeNamespace },
   /** Manages the trash, which keeps deleted images until they are restored or purged. */
-  trash: { move: moveToTrash, list: listTrash, restore: restoreFromTrash, remove: removeFromTrash, purge: purgeTrash },
+  trash: {
+    move: moveToTrash,
+    list: listTrash,
+    restore: restoreFromTrash,
+    remove: async (io: IoCtx, id: string, options: LongCallOptions & { force?: boolean } = {}): Promise<void> => {
+      checkOptions(options, { ...LONG_CALL_OPTIONS, force: 'boolean' })
+      return limitedCall(openingImages(io), options, (limited) => removeFromTrash(io, id, limited))
+    },
+    purge: async (io: IoCtx, options: LongCallOptions & { expiredBefore?: Date } = {}): Promise<string[]> => {
+      checkOptions(options, { ...LONG_CALL_OPTIONS, expiredBefore: 'object' })
+      return limitedCall(openingImages(io), options, (limited) => purgeTrash(io, limited))
+    },
+  },
 } as const

@@ -1,16 +1,15 @@
 // Image import from streams: raw bytes, export format 2, and diffs against a snapshot of an existing image.
 
-import { checkOptions } from '../../base/mod.ts'
+import { itemsUntilAborted } from '../../base/mod.ts'
 import { isCode } from '../../librados/mod.ts'
 import { type IoCtx, RadosError } from '../../librados/types.ts'
 import { type StreamOptions, splitZeros } from '../image/export.ts'
 import { Image } from '../image/image.ts'
-import { LONG_CALL_OPTIONS, resizeImage } from '../image/resize.ts'
+import { resizeImage } from '../image/resize.ts'
 import { createSnapshot, protectSnapshot } from '../image/snapshots.ts'
-import { timeLimited } from '../image/time-limit.ts'
 import { type FeatureName, featureNames } from '../records/features.ts'
 import { type ByteStream, PIECE_BYTES, readDiff, readImageHeader, StreamReader } from '../streams/format.ts'
-import { CREATE_OPTIONS, type CreateOptions, createImage } from './create.ts'
+import { type CreateOptions, createImage } from './create.ts'
 import { removeImage } from './remove.ts'
 
 const WRITES_IN_FLIGHT = 4
@@ -77,10 +76,9 @@ async function discardImage(io: IoCtx, name: string): Promise<void> {
 
 /** Creates an image from raw bytes (export format 1). Runs of zeros use no space. */
 export async function importRaw(io: IoCtx, name: string, source: ByteStream, options: ImportOptions = {}): Promise<void> {
-  checkOptions(options, { ...LONG_CALL_OPTIONS, ...CREATE_OPTIONS, size: 'number' })
   const { size, onProgress, signal, ...create } = options
   await intoNewImage(io, name, size ?? 0, create, async (image) => {
-    const reader = new StreamReader(source, 'the import')
+    const reader = new StreamReader(itemsUntilAborted(signal, source), 'the import')
     const writes = new Writes()
     let at = 0
     for (;;) {
@@ -122,9 +120,8 @@ async function fill(reader: StreamReader, length: number): Promise<Uint8Array> {
 
 /** Creates an image, with its snapshots and metadata, from a stream in export format 2. The options override the settings in the stream. */
 export async function importImage(io: IoCtx, name: string, source: ByteStream, given: ImportOptions = {}): Promise<void> {
-  checkOptions(given, { ...LONG_CALL_OPTIONS, ...CREATE_OPTIONS, size: 'number' })
   const { onProgress, signal, ...create } = given
-  const reader = new StreamReader(source, 'the import')
+  const reader = new StreamReader(itemsUntilAborted(signal, source), 'the import')
   try {
     const { image: found, diffs } = await readImageHeader(reader)
     const known = featureNames(found.features ?? 0).filter(
@@ -160,9 +157,7 @@ export async function importImage(io: IoCtx, name: string, source: ByteStream, g
  * EINVAL if the diff is malformed.
  */
 export async function importDiff(image: Image, source: ByteStream, options: StreamOptions = {}): Promise<void> {
-  checkOptions(options, LONG_CALL_OPTIONS)
-  if (options.timeoutMs) return timeLimited(image.session.io, options, (limited) => importDiff(image, source, limited))
-  const reader = new StreamReader(source, 'the diff')
+  const reader = new StreamReader(itemsUntilAborted(options.signal, source), 'the diff')
   try {
     await applyDiff(image, reader, options)
     if (await reader.some(1)) reader.malformed('unexpected data after the end of the stream')
@@ -198,7 +193,7 @@ async function applyDiff(image: Image, reader: StreamReader, { onProgress, signa
   }
   await writes.settled()
   if (header.toSnapshot === undefined) return
-  await createSnapshot(image.session, header.toSnapshot)
+  await createSnapshot(image.session, header.toSnapshot, { signal })
   if (header.protectedSnapshot) {
     try {
       await protectSnapshot(image.session, header.toSnapshot)

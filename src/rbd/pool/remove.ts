@@ -1,13 +1,11 @@
 // Image removal. It removes the data, the object map, the header and then the name. Repeating an interrupted removal completes it.
 // As in librbd, a trash entry marks the image meanwhile, so that readers do not take the removed objects for holes.
 
-import { checkOptions } from '../../base/mod.ts'
 import { absent, objectCount } from '../../librados/mod.ts'
 import { type IoCtx, RadosError } from '../../librados/types.ts'
 import { finishRemovals, tidyParent } from '../image/lineage.ts'
-import { LONG_CALL_OPTIONS, type LongCallOptions, objectsToVisit, overObjects } from '../image/resize.ts'
+import { type LongCallOptions, objectsToVisit, overObjects } from '../image/resize.ts'
 import { ImageSession } from '../image/session.ts'
-import { timeLimited } from '../image/time-limit.ts'
 import { cloneFormatOf, leaveAllParents, leaveParent } from '../records/children.ts'
 import { listImages, lookUpId, lookUpName, releaseName, removeFromDirectory } from '../records/directory.ts'
 import { type Header, type ParentSpec, readHeader } from '../records/header.ts'
@@ -20,8 +18,6 @@ import { forgetTrashed, listTrash, lookUpTrashed, setTrashed, type TrashEntry } 
  * to a group.
  */
 export async function removeImage(io: IoCtx, name: string, options: LongCallOptions = {}): Promise<void> {
-  checkOptions(options, LONG_CALL_OPTIONS)
-  if (options.timeoutMs) return timeLimited(io, options, (limited) => removeImage(io, name, limited))
   const listed = async (): Promise<string | undefined> => (await listImages(io)).find((image) => image.name === name)?.id
   const id = (await lookUpId(io, name)) ?? (await listed())
   if (id === undefined) {
@@ -30,7 +26,7 @@ export async function removeImage(io: IoCtx, name: string, options: LongCallOpti
     if (!entry) throw new RadosError('ENOENT', `image ${io.poolName}/${name} does not exist`)
     return removeTrashed(io, entry, options)
   }
-  const owner = await lookUpName(io, id)
+  const owner = await lookUpName(io, id, options.signal)
   if (owner !== undefined && owner !== name) {
     // An interrupted rename left the old name behind. The image now has another name, so remove only this name.
     await releaseName(io, name)
@@ -52,7 +48,7 @@ export async function removeImageWithId(io: IoCtx, name: string, id: string, opt
 
 export async function removeTrashed(io: IoCtx, entry: TrashEntry, options: LongCallOptions = {}): Promise<void> {
   // After an interrupted move or restore, the image still has a name.
-  const name = await lookUpName(io, entry.id)
+  const name = await lookUpName(io, entry.id, options.signal)
   if (name !== undefined) {
     await releaseName(io, name)
     await removeFromDirectory(io, name, entry.id)
@@ -83,7 +79,7 @@ async function removeById(io: IoCtx, name: string, id: string, options: LongCall
     await absent(io.remove(objectMapObject(id)))
     return
   }
-  const session = await ImageSession.open(io, name, id, { withoutParent: true })
+  const session = await ImageSession.open(io, name, id, { withoutParent: true, signal: options.signal })
   try {
     checkNoSnapshots(session.spec, session.snaps)
     checkNoGroup(session.spec, session.header)
@@ -103,7 +99,7 @@ async function removeById(io: IoCtx, name: string, id: string, options: LongCall
       const { dataIo, view } = session
       await overObjects(objectsToVisit(session, 0, objects), objects, options, (objectNo) => absent(dataIo.remove(view.oid(objectNo))))
       if (header.parent) await leaveParent(io, header.parent, id, cloneFormatOf(header))
-    })
+    }, options)
     await tidyParent(io, header)
     await absent(io.remove(objectMapObject(id)))
     await session.releaseLock()

@@ -1,11 +1,8 @@
 // The image trash: move, restore, remove and purge. An image in the trash is addressed by its id.
 
-import { checkOptions } from '../../base/mod.ts'
 import { absent, isCode } from '../../librados/mod.ts'
 import { type IoCtx, RadosError } from '../../librados/types.ts'
 import type { LongCallOptions } from '../image/resize.ts'
-import { LONG_CALL_OPTIONS } from '../image/resize.ts'
-import { timeLimited } from '../image/time-limit.ts'
 import { addToDirectory, checkImageName, idOf, lookUpId, releaseName, removeFromDirectory, takeName } from '../records/directory.ts'
 import { checkChangeable } from '../records/features.ts'
 import { readHeader } from '../records/header.ts'
@@ -75,8 +72,6 @@ export async function restoreFromTrash(io: IoCtx, id: string, asName?: string): 
  * not set.
  */
 export async function removeFromTrash(io: IoCtx, id: string, given: LongCallOptions & { force?: boolean } = {}): Promise<void> {
-  checkOptions(given, { ...LONG_CALL_OPTIONS, force: 'boolean' })
-  if (given.timeoutMs) return timeLimited(io, given, (limited) => removeFromTrash(io, id, limited))
   const { force = false, ...options } = given
   const entry = await lookUpTrashed(io, id)
   if (!force && entry.deferredUntil.getTime() > io.client.env.clock.now()) {
@@ -96,8 +91,6 @@ export async function removeFromTrash(io: IoCtx, id: string, given: LongCallOpti
  * @throws the error of an image that cannot be deleted, after all other images have been deleted.
  */
 export async function purgeTrash(io: IoCtx, options: LongCallOptions & { expiredBefore?: Date } = {}): Promise<string[]> {
-  checkOptions(options, { ...LONG_CALL_OPTIONS, expiredBefore: 'object' })
-  if (options.timeoutMs) return timeLimited(io, options, (limited) => purgeTrash(io, limited))
   const until = options.expiredBefore?.getTime() ?? io.client.env.clock.now()
   const due = (await listTrash(io)).filter(
     ({ source, deferredUntil }) => (source === 'user' || source === 'user_parent') && deferredUntil.getTime() <= until,

@@ -85,12 +85,28 @@ export const modules: Readonly<Record<string, Module>> = {
   },
   'src/librados': {
     imports: [...COMMON, ...MAPS, 'src/msg', 'src/ceph', 'src/datadir'],
-    publicFiles: ['types.ts', 'objecter/cookies.ts', 'pool/holes.ts', 'pool/locks.ts', 'pool/stream-reader.ts', 'unreadable.ts'],
+    publicFiles: [
+      'types.ts',
+      'call-limits.ts',
+      'objecter/cookies.ts',
+      'pool/holes.ts',
+      'pool/locks.ts',
+      'pool/stream-reader.ts',
+      'unreadable.ts',
+    ],
   },
   'src/mds': { imports: [...COMMON, 'src/ceph', 'src/librados', 'src/maps', 'src/msg'] },
   'src/rbd': {
     imports: [...COMMON, 'src/ceph', 'src/librados'],
-    publicFiles: ['pool/owners.ts', 'pool/remove.ts', 'pool/snapshot-objects.ts', 'records/directory.ts', 'records/trash.ts', 'stored.ts'],
+    publicFiles: [
+      'pool/import.ts',
+      'pool/owners.ts',
+      'pool/remove.ts',
+      'pool/snapshot-objects.ts',
+      'records/directory.ts',
+      'records/trash.ts',
+      'stored.ts',
+    ],
   },
   'src/rgw': {
     imports: [...COMMON, 'src/maps', 'src/librados'],

@@ -111,6 +111,7 @@ export class CapTable {
       return
     }
     if (inode.capId === 0 && session.isOpen) await this.regain(inode)
+    throwIfAborted(signal)
     await new Promise<void>((resolve, reject) => {
       const settle = (): void => {
         const at = inode.waiters.indexOf(waiter)

@@ -1,5 +1,6 @@
 // Read-ahead for large sequential reads. Prefetched data is valid only while the file is unchanged and the client holds fileCache.
 import { Cap } from '../../../../proto/mod.ts'
+import { throwIfAborted } from '../errors.ts'
 import type { Inode } from '../inode.ts'
 import { type Filer, type Piece, place } from './filer.ts'
 
@@ -49,6 +50,7 @@ export class ReadAhead {
     }
     this.#keep(cursor, ahead)
     const pieces = await read.pieces
+    throwIfAborted(signal)
     if (pieces && isPrefetchValid(inode, read)) place(pieces, into)
     else await this.#filer.read(inode, position, into, signal)
   }

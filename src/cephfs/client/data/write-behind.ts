@@ -56,15 +56,27 @@ export class WriteBehind {
       .then(() => {
         this.#bytes -= bytes
         this.#spare = this.#bytes === 0 ? [] : [...this.#spare.slice(1 - SPARE_MAX), memory]
-        const writes = this.#writes.get(inode)
-        writes?.delete(entry)
-        if (writes?.size === 0) this.#writes.delete(inode)
+        this.#remove(inode, entry)
         for (const resolve of this.#capacityWaiters.splice(0)) resolve()
       })
     const entry = { from, to, ended }
+    this.#insert(inode, entry)
+  }
+  /** Makes later calls wait for a synchronous write as for a buffered one, because its caller may stop waiting for it. */
+  keepOrder(inode: Inode, from: number, to: number, write: Promise<unknown>): void {
+    const end = (): void => this.#remove(inode, entry)
+    const entry: Write = { from, to, ended: write.then(end, end) }
+    this.#insert(inode, entry)
+  }
+  #insert(inode: Inode, entry: Write): void {
     const writes = this.#writes.get(inode)
     if (writes) writes.add(entry)
     else this.#writes.set(inode, new Set([entry]))
+  }
+  #remove(inode: Inode, entry: Write): void {
+    const writes = this.#writes.get(inode)
+    writes?.delete(entry)
+    if (writes?.size === 0) this.#writes.delete(inode)
   }
 
   /** Resolves when no write to this range is in flight. */

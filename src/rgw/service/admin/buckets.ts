@@ -8,13 +8,14 @@ import { type Bucket, ownedBy } from '../../storage/buckets/layout.ts'
 import type { ListedVersion } from '../../storage/buckets/list-versions.ts'
 import { extentsOf } from '../../storage/buckets/stripes.ts'
 import type { Store } from '../store.ts'
-import { inBucket } from './open-store.ts'
+import { inBucket, inWholeBucket } from './open-store.ts'
 import { checkOwner, ownerBehind } from './owners.ts'
 import { objectsOf } from './usage.ts'
 
 export interface BulkOptions {
   /** The number of objects to process concurrently. Default: 32. */
   readonly atOnce?: number | undefined
+  /** Stops the call, which undoes nothing. It first waits up to a second for the objects in progress. */
   readonly signal?: AbortSignal | undefined
   readonly onProgress?: ((done: number) => void) | undefined
 }
@@ -47,7 +48,7 @@ async function forEachObject(
 export async function removeBucket(store: Store, name: string, options: BulkOptions & { readonly purge: boolean }): Promise<string> {
   checkOptions(options, { atOnce: 'number', signal: 'signal', onProgress: 'function', purge: 'boolean' })
   const { purge, ...work } = options
-  return inBucket(name, async () => {
+  return inWholeBucket(store, name, work, async () => {
     const bucket = await store.buckets.get(name)
     const abort = (key: string, uploadId: string): Promise<void> => store.multipart.abortIfOpen(bucket, key, uploadId)
     for (let round = 1; ; round++) {
@@ -118,7 +119,7 @@ export function unlinkBucket(store: Store, name: string, id: string): Promise<vo
  */
 export async function chownBucket(store: Store, name: string, owner: string, marker: string, work: BulkOptions): Promise<number> {
   checkOptions(work, { atOnce: 'number', signal: 'signal', onProgress: 'function' })
-  return inBucket(name, async () => {
+  return inWholeBucket(store, name, work, async () => {
     const bucket = await linkBucket(store, name, owner)
     return forEachObject(store, bucket, marker, work, (version) => chownObject(store, bucket, version, owner))
   })

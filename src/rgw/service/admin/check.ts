@@ -13,7 +13,7 @@ import type { BulkOptions } from './buckets.ts'
 import { damageInBucket } from './damage.ts'
 import { DataCheck } from './data-check.ts'
 import { Findings, settledEntry } from './findings.ts'
-import { inBucket } from './open-store.ts'
+import { inWholeBucket } from './open-store.ts'
 import { count, newTally, objectsOf, type Tally, uploadsOf, uploadUsage, usageJson } from './usage.ts'
 import { repairVersions } from './version-repair.ts'
 
@@ -38,7 +38,7 @@ export async function checkBucket(store: Store, name: string, options: CheckOpti
     onProgress: 'function',
     onLoss: 'function',
   })
-  return inBucket(name, async () => {
+  return inWholeBucket(store, name, options, async () => {
     const bucket = await store.buckets.get(name)
     if (options.fix && options.heads) await restoreIndex(store.context, bucket)
     const findings = new Findings(options.signal, (version) => options.onLoss?.({ bucket: name, ...version }))

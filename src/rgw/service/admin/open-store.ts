@@ -1,6 +1,7 @@
 // Opens the gateway's store for admin commands, without a running gateway, and converts S3 errors to command errors.
 import { type ErrorCode, Options, SepiolaError, silentLogger } from '../../../base/mod.ts'
 import type { Env } from '../../../env/mod.ts'
+import { limitedCall } from '../../../librados/call-limits.ts'
 import { type S3Code, S3Error } from '../../common/errors.ts'
 import { ensurePools, type RgwRados } from '../../common/rados.ts'
 import { defaultLimits } from '../../storage/buckets/context.ts'
@@ -31,6 +32,15 @@ const codes: Partial<Record<S3Code, ErrorCode>> = {
   SlowDown: 'EAGAIN',
 }
 
+/** Runs a command that visits many objects. After an abort, it finishes the objects in progress, unless the cluster has stalled. */
+export function untilInterrupted<T>(
+  store: Store,
+  { signal }: { readonly signal?: AbortSignal | undefined },
+  run: () => Promise<T>,
+): Promise<T> {
+  return limitedCall({ client: store.context.pools.data.client, what: 'the cluster', cleansUp: true }, { signal }, run)
+}
+
 /** Runs an action on a bucket. @throws SepiolaError instead of S3Error. */
 export async function inBucket<T>(bucket: string, act: () => Promise<T>, key = ''): Promise<T> {
   try {
@@ -46,3 +56,10 @@ export async function inBucket<T>(bucket: string, act: () => Promise<T>, key = '
     throw new SepiolaError(codes[code] ?? 'EINVAL', texts[code] ?? message, { cause: error })
   }
 }
+/** Combines `untilInterrupted` and `inBucket`. */
+export const inWholeBucket = <T>(
+  store: Store,
+  bucket: string,
+  work: { readonly signal?: AbortSignal | undefined },
+  act: () => Promise<T>,
+) => untilInterrupted(store, work, () => inBucket(bucket, act))

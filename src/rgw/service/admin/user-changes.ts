@@ -8,6 +8,7 @@ import { checkProfile, type User, type UserChange } from '../../storage/identiti
 import type { Store } from '../store.ts'
 import { type BulkOptions, removeBucket, transferBucket } from './buckets.ts'
 import { AdminError } from './errors.ts'
+import { untilInterrupted } from './open-store.ts'
 import { withCaps } from './users.ts'
 
 export interface UserSettings extends UserChange {
@@ -105,6 +106,9 @@ async function transferBuckets(store: Store, listedBy: readonly string[], from: 
  */
 export async function renameUser(store: Store, uid: string, newUid: string, work: BulkOptions): Promise<User> {
   checkOptions(work, { atOnce: 'number', signal: 'signal', onProgress: 'function' })
+  return untilInterrupted(store, work, () => moveUser(store, uid, newUid, work))
+}
+async function moveUser(store: Store, uid: string, newUid: string, work: BulkOptions): Promise<User> {
   if (uid === newUid) return store.users.info(uid)
   const isOwn = ({ rootUid }: { readonly rootUid?: string | undefined }): boolean => rootUid === uid
   const policy = (await store.policies.list('')).find(isOwn)

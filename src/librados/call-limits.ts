@@ -1,0 +1,83 @@
+// The options `signal` and `timeoutMs` of a call that waits for more than one request. The caller's wait ends wherever the call has got to.
+// The call receives both limits as one signal, and stops at its next check.
+import { limitedItems, untilAborted } from '../base/mod.ts'
+import { type CallOptions, type RadosClient, RadosError } from './types.ts'
+
+/** How long an aborted call may take to clean up before its caller stops waiting. */
+export const CLEANUP_MS = 1000
+
+export interface LimitedWait {
+  readonly client: Pick<RadosClient, 'env' | 'awaited'>
+  /** What the call waits for, for the message of a timeout. */
+  readonly what: string
+  /** Whether the call releases or removes something after an abort, which a retry or the end of the connection should not overtake. */
+  readonly cleansUp?: boolean
+}
+
+class CallLimit<O extends CallOptions> {
+  /** The options for the work, in which the signal stands for both limits. */
+  readonly options: O
+  readonly #wait: LimitedWait
+  readonly #timeoutMs: number
+  readonly #late = new AbortController()
+
+  constructor(wait: LimitedWait, { timeoutMs = 0, ...options }: O) {
+    if (!(timeoutMs >= 0)) throw new RangeError(`invalid timeout ${timeoutMs}: expected a non-negative number of milliseconds`)
+    const signals = [...(options.signal ? [options.signal] : []), ...(timeoutMs > 0 ? [this.#late.signal] : [])]
+    this.options = { ...options, signal: signals.length > 1 ? AbortSignal.any(signals) : signals[0] } as O
+    this.#wait = wait
+    this.#timeoutMs = timeoutMs
+  }
+
+  readonly run = async <T>(step: () => Promise<T>): Promise<T> => {
+    const { signal } = this.options
+    const { client, what, cleansUp } = this.#wait
+    signal?.throwIfAborted()
+    const expire = (): void => this.#late.abort(new RadosError('ETIMEDOUT', `timed out after ${this.#timeoutMs} ms waiting for ${what}`))
+    const timer = this.#timeoutMs > 0 ? client.env.timers.after(this.#timeoutMs, expire) : undefined
+    try {
+      const work = step()
+      if (!cleansUp) return await untilAborted(signal, work)
+      return await untilAborted(signal, work, () => (this.#late.signal.aborted ? signal?.reason : this.#cleanedUp(work)))
+    } finally {
+      timer?.cancel()
+    }
+  }
+
+  /** Resolves with the signal's reason when the work has ended or has had its time to clean up. */
+  async #cleanedUp(work: Promise<unknown>): Promise<unknown> {
+    const { env, awaited } = this.#wait.client
+    const { promise, resolve } = Promise.withResolvers<void>()
+    const timer = env.timers.after(CLEANUP_MS, resolve)
+    void work.catch(() => {}).then(() => resolve())
+    await (awaited?.during(promise) ?? promise)
+    timer.cancel()
+    return this.options.signal?.reason
+  }
+}
+
+const hasLimit = ({ signal, timeoutMs = 0 }: CallOptions): boolean => signal !== undefined || timeoutMs !== 0
+
+/** Limits a whole call. @throws RadosError ETIMEDOUT, or the signal's reason. */
+export async function limitedCall<O extends CallOptions, T>(
+  wait: LimitedWait,
+  options: O | undefined,
+  run: (options: O) => Promise<T>,
+): Promise<T> {
+  const given = options ?? ({} as O)
+  if (!hasLimit(given)) return run(given)
+  const limit = new CallLimit(wait, given)
+  return limit.run(() => run(limit.options))
+}
+
+/** Applies the timeout to the wait for each item, because the reader sets the pace of a stream. */
+export function limitedStream<O extends CallOptions, T>(
+  wait: LimitedWait,
+  options: O | undefined,
+  run: (options: O) => AsyncGenerator<T>,
+): AsyncGenerator<T> {
+  const given = options ?? ({} as O)
+  if (!hasLimit(given)) return run(given)
+  const limit = new CallLimit(wait, given)
+  return limitedItems(run(limit.options), limit.run)
+}

@@ -1,0 +1,168 @@
+// The calls of the file system that take a signal.
+import type { Writable } from 'node:stream'
+import { finished } from 'node:stream/promises'
+import { expect } from 'vitest'
+import { type FileHandle, FileSystem } from '../../../src/cephfs/mod.ts'
+import { drain, filled, type Limit, OTHER, type Row, type Rows, type Stage, stalledAfter, textOf } from './stage.ts'
+
+const OLD = filled('a')
+const ABORTED = filled('b')
+const NEW = filled('c')
+const AS_NODE = { limits: ['signal'], abortsWith: 'AbortError', isNative: true } as const
+
+const mounts = new WeakMap<Stage, Promise<[FileSystem, FileSystem]>>()
+function mountsOf(stage: Stage): Promise<[own: FileSystem, other: FileSystem]> {
+  const both = mounts.get(stage) ?? Promise.all([FileSystem.mount(stage.rados), FileSystem.mount(stage.other)])
+  mounts.set(stage, both)
+  return both
+}
+
+/** If `isBlocked`, the other client holds the file's caps and has stalled. */
+async function fileOfOther(stage: Stage, path: string, isBlocked: boolean): Promise<() => void> {
+  const [, other] = await mountsOf(stage)
+  await other.writeFile(path, OLD)
+  if (isBlocked) stage.world.pause(OTHER)
+  return () => stage.world.resume(OTHER)
+}
+
+type PathCall = (fs: FileSystem, path: string, limit: Limit) => Promise<unknown>
+const onPath = (call: PathCall, isBlocked = false): Row => ({
+  ...AS_NODE,
+  async prepare(stage, name) {
+    const [fs, other] = await mountsOf(stage)
+    const path = `/${name}`
+    const unblock = await fileOfOther(stage, path, isBlocked)
+    return {
+      call: (limit) => call(fs, path, limit),
+      async next() {
+        const written = fs.writeFile(path, NEW)
+        unblock()
+        await written
+      },
+      check: async () => expect(await other.readFile(path, 'utf8')).toBe(textOf(NEW)),
+    }
+  },
+})
+
+type HandleCall = (handle: FileHandle, limit: Limit) => Promise<unknown>
+const onHandle = (call: HandleCall, isBlocked = false): Row => ({
+  ...AS_NODE,
+  async prepare(stage, name) {
+    const [fs, other] = await mountsOf(stage)
+    const path = `/${name}`
+    const handle = await fs.open(path, 'w+')
+    const unblock = await fileOfOther(stage, path, isBlocked)
+    return {
+      call: (limit) => call(handle, limit),
+      async next() {
+        const written = handle.write(NEW, 0, NEW.length, 0)
+        unblock()
+        await written
+      },
+      async check() {
+        await handle.close()
+        expect((await other.readFile(path, 'utf8')).slice(0, NEW.length)).toBe(textOf(NEW))
+      },
+    }
+  },
+})
+/** A stream closes its handle, so the newer write uses the path. */
+const onStreamOfHandle = (call: HandleCall, isBlocked = false): Row => ({
+  ...AS_NODE,
+  async prepare(stage, name) {
+    const [fs] = await mountsOf(stage)
+    const handle = await fs.open(`/${name}`, 'w+')
+    return onPath((_, __, limit) => call(handle, limit), isBlocked).prepare(stage, name)
+  },
+})
+const writeTo = (stream: Writable): Promise<void> => finished(stream.end(ABORTED))
+
+type Lock = (handle: FileHandle, type: 'shared' | 'exclusive', options: Limit & { nonBlocking?: boolean }) => Promise<unknown>
+/** After the aborted call, the handle must hold what it held before. */
+const onLock = (lock: Lock, before: 'nothing' | 'shared' | 'blocked', options = {}): Row => ({
+  ...AS_NODE,
+  async prepare(stage, name) {
+    const [fs, other] = await mountsOf(stage)
+    const handle = await fs.open(`/${name}`, 'w+')
+    const rival = await other.open(`/${name}`, 'r+')
+    if (before !== 'nothing') await lock(before === 'shared' ? handle : rival, 'shared', {})
+    const isFree = (type: 'shared' | 'exclusive') =>
+      lock(rival, type, { nonBlocking: true }).then(
+        () => true,
+        () => false,
+      )
+    let isGranted = false
+    return {
+      call: async (limit) => {
+        await lock(handle, 'exclusive', { ...options, ...limit })
+        isGranted = true
+      },
+      async check() {
+        expect([await isFree('shared'), await isFree('exclusive')]).toEqual([!isGranted, !isGranted && before !== 'shared'])
+        await Promise.all([handle.close(), rival.close()])
+      },
+    }
+  },
+})
+const flock: Lock = (handle, type, options) => handle.flock(type, options)
+const lockRange: Lock = (handle, type, options) => handle.lock(type, { start: 1, length: 4, ...options })
+
+const pathCalls: Record<string, PathCall> = {
+  readFile: (fs, path, limit) => fs.readFile(path, limit),
+  writeFile: (fs, path, limit) => fs.writeFile(path, ABORTED, { flush: true, ...limit }),
+  appendFile: (fs, path, limit) => fs.appendFile(path, ABORTED, limit),
+  stat: (fs, path, limit) => fs.stat(path, limit),
+  lstat: (fs, path, limit) => fs.lstat(path, limit),
+  watch: (fs, path, limit) => drain(fs.watch(path, limit)),
+  createReadStream: (fs, path, limit) => drain(fs.createReadStream(path, limit)),
+  createWriteStream: (fs, path, limit) => writeTo(fs.createWriteStream(path, { flush: true, ...limit })),
+}
+const handleCalls: Record<string, HandleCall> = {
+  readFile: (handle, limit) => handle.readFile(limit),
+  writeFile: (handle, limit) => handle.writeFile(ABORTED, { flush: true, ...limit }),
+  appendFile: (handle, limit) => handle.appendFile(ABORTED, limit),
+  stat: (handle, limit) => handle.stat(limit),
+}
+const streamCalls: Record<string, HandleCall> = {
+  createReadStream: (handle, limit) => drain(handle.createReadStream(limit)),
+  createWriteStream: (handle, limit) => writeTo(handle.createWriteStream(limit)),
+  readLines: (handle, limit) => drain(handle.readLines(limit)),
+}
+const each = <T>(type: string, calls: Record<string, T>, rowOf: (call: T, isBlocked?: boolean) => Row): Rows =>
+  Object.fromEntries(
+    Object.entries(calls).flatMap(([name, call]) => [
+      [`${type}#${name}`, rowOf(call)],
+      [`${type}#${name}, while a stalled client has the caps`, rowOf(call, true)],
+    ]),
+  )
+/** Large enough for write-behind. */
+const LARGE = filled('b', 64 << 10)
+
+export const fileRows: Rows = {
+  ...each('FileSystem', pathCalls, onPath),
+  ...each('FileHandle', handleCalls, onHandle),
+  ...each('FileHandle', streamCalls, onStreamOfHandle),
+  'FileSystem#writeFile, from a stalled source': onPath((fs, path, limit) => fs.writeFile(path, stalledAfter([ABORTED]), limit)),
+  'FileHandle#writeFile, with write-behind': onHandle((handle, limit) => handle.writeFile(LARGE, limit)),
+  'FileHandle#readFile, behind a write of the same handle': onHandle((handle, limit) => {
+    void handle.write(OLD.subarray(0, 1), 0, 1, 20)
+    void handle.read(Buffer.alloc(1), 0, 1, null)
+    return handle.readFile(limit)
+  }),
+  'FileHandle#testLock': onHandle((handle, limit) => handle.testLock('shared', limit)),
+  'FileHandle#flock': onLock(flock, 'nothing'),
+  'FileHandle#flock, as an upgrade': onLock(flock, 'shared'),
+  'FileHandle#flock, behind a lock': onLock(flock, 'blocked'),
+  'FileHandle#lock': onLock(lockRange, 'nothing'),
+  'FileHandle#lock, without blocking': onLock(lockRange, 'nothing', { nonBlocking: true }),
+  'FileHandle#lock, as an upgrade': onLock(lockRange, 'shared'),
+  'FileHandle#lock, behind a lock': onLock(lockRange, 'blocked'),
+  'FileSystem.mount': {
+    ...AS_NODE,
+    async prepare(stage, name) {
+      const [, other] = await mountsOf(stage)
+      await other.mkdir(`/${name}`)
+      return { call: async (limit) => void (await FileSystem.mount(stage.rados, { root: `/${name}`, ...limit })).unmount() }
+    },
+  },
+}
