@@ -7,6 +7,7 @@ import { awaitMonitor } from '../../cluster/provision/monitors.ts'
 import { waitForClean, watchDaemons } from '../../cluster/waiting.ts'
 import { createProgram, entriesOf } from '../api/compiler.ts'
 import { optionParameters } from '../api/option-parameters.ts'
+import { isRelease } from '../support/length.ts'
 import { ROWS } from '../support/limits/rows.ts'
 import { root } from '../support/program.ts'
 
@@ -15,11 +16,14 @@ const unanswered = { dir: '', status: never, daemons: () => [] }
 const TIMED_OUT = { code: 'ETIMEDOUT' }
 
 /** The calls that cannot run in a simulated cluster. */
-const OUTSIDE_SIMULATION: Readonly<Record<string, () => Promise<unknown>>> = {
+const OUTSIDE_SIMULATION: Readonly<Record<string, () => Promise<void>>> = {
   'Cluster#waitForClean': () => expect(waitForClean(unanswered, 1)).rejects.toMatchObject(TIMED_OUT),
   'StartedSepiolaContainer#waitForClean': () => expect(waitUntil('not clean', { timeoutMs: 1 }, never)).rejects.toMatchObject(TIMED_OUT),
   awaitMonitor: () => expect(awaitMonitor(never, 'b', { timeoutMs: 50 })).rejects.toMatchObject(TIMED_OUT),
   'Cluster#watch': async () => expect(await watchDaemons(unanswered, AbortSignal.timeout(1), never)).toBe(false),
+}
+/** These start a cluster each, so only the release run plays them. */
+const WITH_OWN_CLUSTER: typeof OUTSIDE_SIMULATION = {
   'Cluster.start': async () => {
     const controller = new AbortController()
     const starting = Cluster.start({ osds: 1, rgw: 0, signal: controller.signal, onProgress: () => controller.abort() })
@@ -54,6 +58,11 @@ const SAME_AS: Readonly<Record<string, string>> = {
 const NOT_STALLED: Readonly<Record<string, string>> = {
   checkWords: 'it checks the options of Cluster.start, and does not wait',
   thrash: 'its signal ends the faults early, and the run then verifies the data',
+  'RgwOptions#availability': 'a callback, which receives the signal',
+  'StartMonitorOptions#postJson': 'a callback, which receives the signal',
+  'Runner#start': 'it needs a daemon that hangs while it starts',
+  saveDirectory: 'it needs daemons in their own processes',
+  restoreDirectory: 'it needs daemons in their own processes',
   joinCluster: 'it needs several machines',
   leave: 'it needs several machines',
 }
@@ -70,10 +79,13 @@ test('every call that takes a signal or a timeout is tested, and every entry is 
   )
   const calls = new Set(parameters.filter(({ keys }) => keys.some((key) => IS_LIMIT.test(key))).map(({ callee }) => callee))
   const rows = Object.values(ROWS).flatMap((group) => Object.keys(group).map((name) => name.replace(/,.*/, '')))
-  const known = new Set([...rows, ...Object.keys({ ...OUTSIDE_SIMULATION, ...NOT_STALLED })])
+  const known = new Set([...rows, ...Object.keys({ ...OUTSIDE_SIMULATION, ...WITH_OWN_CLUSTER, ...NOT_STALLED })])
   const testedAs = (callee: string): string => callee.replace(/^[^#]+/, (type) => SAME_AS[type] ?? type)
   expect([...calls].filter((callee) => !known.has(testedAs(callee)))).toEqual([])
   expect([...known].filter((name) => !calls.has(name))).toEqual([])
 })
 
-test.concurrent.each(Object.entries(OUTSIDE_SIMULATION))('%s ends while it is stalled', (_, run) => run())
+test.concurrent.each(Object.entries({ ...OUTSIDE_SIMULATION, ...(isRelease && WITH_OWN_CLUSTER) }))(
+  '%s ends while it is stalled',
+  (_, run) => run(),
+)

@@ -1,5 +1,5 @@
 // Admin commands for a metadata server, as `ceph tell mds.NAME` sends them: sessions, journal, cache and scrub.
-import { SepiolaError } from '../../base/mod.ts'
+import { SepiolaError, untilAborted } from '../../base/mod.ts'
 import type { Rados } from '../../librados/mod.ts'
 import type { FSMap, MdsInfo } from '../../maps/mod.ts'
 import { requestOnce } from '../../msg/mod.ts'
@@ -59,7 +59,7 @@ export function currentFsMap(rados: Rados): Promise<FSMap> {
  */
 export async function tellMds(rados: Rados, who: string, command: object, signal?: AbortSignal): Promise<TellReply> {
   const port = portOf(rados)
-  const map = await currentFsMap(rados)
+  const map = await untilAborted(signal, currentFsMap(rados))
   const found = findMds(map, who)
   if (!found)
     throw new SepiolaError(

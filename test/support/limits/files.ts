@@ -2,8 +2,8 @@
 import type { Writable } from 'node:stream'
 import { finished } from 'node:stream/promises'
 import { expect } from 'vitest'
-import { type FileHandle, FileSystem } from '../../../src/cephfs/mod.ts'
-import { drain, filled, type Limit, OTHER, type Row, type Rows, type Stage, stalledAfter, textOf } from './stage.ts'
+import { type FileHandle, FileSystem, tellMds } from '../../../src/cephfs/mod.ts'
+import { CLIENT, drain, filled, type Limit, OTHER, type Row, type Rows, type Stage, stalledAfter, textOf } from './stage.ts'
 
 const OLD = filled('a')
 const ABORTED = filled('b')
@@ -157,6 +157,15 @@ export const fileRows: Rows = {
   'FileHandle#lock, without blocking': onLock(lockRange, 'nothing', { nonBlocking: true }),
   'FileHandle#lock, as an upgrade': onLock(lockRange, 'shared'),
   'FileHandle#lock, behind a lock': onLock(lockRange, 'blocked'),
+  tellMds: {
+    limits: ['signal'],
+    isNative: true,
+    async prepare({ cluster, rados: { env } }) {
+      // A new connection has to fetch the file system map first.
+      const rados = await cluster.connect(CLIENT, env)
+      return { call: ({ signal }) => tellMds(rados, 'a', { prefix: 'session ls' }, signal), check: () => rados.close() }
+    },
+  },
   'FileSystem.mount': {
     ...AS_NODE,
     async prepare(stage, name) {
