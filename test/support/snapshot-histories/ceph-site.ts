@@ -1,4 +1,4 @@
-// Real Ceph as a site for the histories. Each of its known departures from the model is avoided here, and nowhere else.
+// Real Ceph as a site for the histories. It avoids the known departures of Ceph from the model where other calls have the same effect.
 import type { ChildProcess } from 'node:child_process'
 import type { CephPeer } from '../ceph-peer/mod.ts'
 import { libcephfsActor } from '../file-actors.ts'

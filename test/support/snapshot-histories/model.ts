@@ -46,6 +46,12 @@ const newInode = (type: Inode['type'], data = ''): Inode => ({
   ...{ owner: [0, 0], links: 0, data: Buffer.from(data) },
 })
 
+/** libcephfs drops an access time that it has buffered for a directory when it takes the new mtime from Sepiola's MDS. */
+function entriesChanged(directory: Inode): void {
+  delete directory.mtime
+  delete directory.atime
+}
+
 function* walk(inode: Inode, path = ''): Generator<[string, Inode]> {
   yield [path, inode]
   for (const [name, child] of inode.children) yield* walk(child, `${path}/${name}`)
@@ -164,7 +170,7 @@ export class TreeModel {
     const parent = this.#at(parentOf(path))
     if (parent?.type !== 'directory' || this.#at(path)) return false
     parent.children.set(nameOf(path), inode)
-    delete parent.mtime
+    entriesChanged(parent)
     inode.links++
     return true
   }
@@ -176,7 +182,7 @@ export class TreeModel {
   #remove(path: string): boolean {
     const parent = this.#at(parentOf(path))!
     this.#at(path)!.links--
-    delete parent.mtime
+    entriesChanged(parent)
     return parent.children.delete(nameOf(path))
   }
   #rename(from: string, to: string): boolean {

@@ -105,7 +105,7 @@ export async function runHistories(site: Site, seeds: readonly number[]): Promis
   for (const [number, batch] of Map.groupBy(seeds, (seed) => Math.floor(seed / BATCH))) {
     const [histories, failover] = [batch.map(generateHistory), FAILOVERS[number % FAILOVERS.length]!]
     const errors = await runBatch(site, histories, failover)
-    if (batch.length === BATCH && !errors.includes(undefined)) return [...reports, `all histories from seed ${batch[0]} fail: ${errors[0]}`]
+    if (batch.length === BATCH && !errors.includes(undefined)) throw new Error(`all histories from seed ${batch[0]} fail: ${errors[0]}`)
     for (const [index, error] of errors.entries()) {
       if (error === undefined) continue
       const shrunk = reports.length < Number(SEPIOLA_TEST_SHRINK) && (await explain(site, { steps: histories[index]!, error }, failover))
