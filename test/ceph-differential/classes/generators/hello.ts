@@ -11,7 +11,7 @@ const METHODS = [
 
 export const hello: ClassGenerator = {
   cls: 'hello',
-  histories: 30,
+  histories: 60,
   begin(random) {
     const input = (): Uint8Array => nameBytes(random.pick(TEXTS))
     const plainSteps = [{ op: { code: OpCode.remove } }, { op: { code: OpCode.writeFull }, data: nameBytes('long '.repeat(300)) }]

@@ -11,7 +11,7 @@ const NOT_FINITE = ['inf', 'nan', '1e999', '1e308']
 
 export const numops: ClassGenerator = {
   cls: 'numops',
-  histories: 30,
+  histories: 45,
   begin(random) {
     const key = (): string => random.pick(['a', 'a', 'b', 'é', 'plain'])
     const text = (): string => random.pick(random.chance(0.003) ? NOT_FINITE : random.chance(0.15) ? ODD_TEXTS : NUMBERS)

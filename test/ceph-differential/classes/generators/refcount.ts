@@ -9,7 +9,7 @@ const query = section(1, 1, { implicit: bool })
 
 export const refcount: ClassGenerator = {
   cls: 'refcount',
-  histories: 30,
+  histories: 45,
   begin(random) {
     const tag = (): string => (random.chance(0.003) ? LONG_TEXT : random.pick(['a', 'a', 'b', 'é', '', 'a\0', '\udcff']))
     const one = (): Uint8Array => encode(reference, { tag: tag(), implicit: random.chance(0.5) })

@@ -11,7 +11,7 @@ const RANDOM_TAG_LENGTH = 24
 
 export const version: ClassGenerator = {
   cls: 'version',
-  histories: 30,
+  histories: 45,
   begin(random) {
     const ver = (): bigint => BigInt(random.below(5))
     const tag = (): string => random.pick(['t', 't', 'é', ''])
