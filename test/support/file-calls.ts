@@ -1,6 +1,5 @@
 // The calls that model tests make on a mounted file system, and their form for Sepiola's client. A failed call throws an error with a `code`.
 import { createHash } from 'node:crypto'
-import { constants } from 'node:fs'
 import type { FileHandle, FileSystem } from '../../src/cephfs/mod.ts'
 
 /** Times are in seconds. A directory has no links, size or content. */
@@ -75,7 +74,7 @@ async function describeTree(fs: FileSystem, top: string, path = ''): Promise<Rec
 export function actorOf(fs: FileSystem, name: string): FileActor {
   const handles: FileHandle[] = []
   const calls: FileCalls = {
-    open: async (path, writes) => handles.push(await fs.open(path, writes ? constants.O_RDWR | constants.O_CREAT : 'r', 0o644)) - 1,
+    open: async (path, writes) => handles.push(await fs.open(path, writes ? fs.constants.O_RDWR | fs.constants.O_CREAT : 'r', 0o644)) - 1,
     close: (fd) => handles[fd]!.close(),
     write: (fd, offset, length, byte) => handles[fd]!.write(Buffer.alloc(length, byte), 0, length, offset),
     async digest(fd, length) {

@@ -1,5 +1,6 @@
 // The `cephfs` workload. Clients run random operations on one tree while metadata servers, OSDs and monitors crash and restart. Every call
-// must return what a model predicts, every client must see all completed changes, and removed files must leave no data behind.
+// must return what a model predicts, every client must see all completed changes, no snapshot may change, and removed files and
+// snapshots must leave no data behind.
 import { Buffer } from 'node:buffer'
 import { FileSystem } from '../../../src/cephfs/mod.ts'
 import { type LogSink, SimRandom } from '../../../src/env/sim/mod.ts'
@@ -7,6 +8,7 @@ import type { Rados } from '../../../src/librados/mod.ts'
 import { FsModelChecker } from '../../support/fs-model.ts'
 import { Fencing } from '../checks/fencing.ts'
 import { Lockers } from '../clients/lockers.ts'
+import { SnapshotHistory } from '../clients/snapshot-history.ts'
 import type { Counts } from '../job.ts'
 import { boot, CONVERGE_MS_MAX, clusterOf, FaultLanes, heal, planOf, reportFailure, runScenario, step, type Verdict } from '../scenario.ts'
 
@@ -29,6 +31,7 @@ const FIRST_LIFE_MS = 12_000
 const PAUSED_MS_MAX = 12_000
 const OPERATIONS = 15
 const DATA_POOL = 'cephfs.cephfs.data'
+const ADDED_POOL = 'added'
 /** Excluded faults. They refuse writes or kill clients, so calls would not return what the model predicts. */
 const OTHERS: readonly string[] = ['fullDisk', 'diskErrors', 'clientCrash', 'admin', 'unreadable']
 
@@ -57,6 +60,9 @@ export async function runFileSystemSeed(
 
   const mounts: FileSystem[] = []
   const connections = new Map<string, Rados>()
+  /** In half of the runs, the files of the snapshot history are in a second data pool. */
+  const pools = !plain && new SimRandom(seed, 'pools').chance(0.5) ? [DATA_POOL, ADDED_POOL] : [DATA_POOL]
+  let history: SnapshotHistory | undefined
   let hammered = false
   let verified = false
   let purged = false
@@ -77,14 +83,17 @@ export async function runFileSystemSeed(
       operations: OPERATIONS,
       between,
     })
-    await hammering.run()
+    if (!plain) history = new SnapshotHistory(cluster, seed, mounts)
+    await Promise.all([hammering.run(), history?.run(mounts[0] as FileSystem, pools.at(-1) as string)])
     hammered = true
     return hammering
   }
   const verify = async (hammering: FsModelChecker): Promise<void> => {
     const [first] = mounts as [FileSystem]
     for (const fs of mounts) await hammering.verify(fs)
-    await hammering.verify(await mount(`client.fs${CLIENTS}`))
+    const fresh = await mount(`client.fs${CLIENTS}`)
+    await hammering.verify(fresh)
+    await history?.verify(fresh)
     await lockers.verify(first)
     for (const [path, data] of synced)
       if (!(await first.readFile(path)).equals(data)) throw new Error(`${path} differs from the data that was synced`)
@@ -92,10 +101,10 @@ export async function runFileSystemSeed(
       if ((await first.stat(path)).size < size) throw new Error(`${path} is shorter than its synced size`)
     for (const name of await first.readdir('/')) await first.rm(`/${name}`, { recursive: true })
     verified = true
-    const io = await (connections.get('client.fs0') as Rados).openPool(DATA_POOL)
+    const ios = await Promise.all(pools.map((pool) => (connections.get('client.fs0') as Rados).openPool(pool)))
     for (;;) {
       const left: string[] = []
-      for await (const { oid } of io.list()) left.push(oid)
+      for (const io of ios) for await (const { oid } of io.list({ withRemoved: true })) left.push(oid)
       // A documented limit: the MDS cannot find the data of a lost file whose first object was never written.
       if (left.length <= unsyncedFar.size && left.every((oid) => oid.endsWith(FIRST_FAR_OBJECT))) break
       await world.sleep(500)
@@ -196,7 +205,12 @@ export async function runFileSystemSeed(
       world.scheduler.after(FENCING_LOOK_MS, undefined, 'world', looking)
     }
     looking()
-    await boot(cluster, 'file system', (rados) => rados.monCommand({ prefix: 'fs volume create', name: 'cephfs' }))
+    await boot(cluster, 'file system', async (rados) => {
+      await rados.monCommand({ prefix: 'fs volume create', name: 'cephfs' })
+      if (!pools.includes(ADDED_POOL)) return
+      await rados.createPool(ADDED_POOL, { pgNum: 2 })
+      await rados.monCommand({ prefix: 'fs add_data_pool', fs_name: 'cephfs', pool: ADDED_POOL })
+    })
     const hammering = hammer()
     hammering.catch(reportFailure(cluster, 'the random workload'))
     lanes.start(killMds)

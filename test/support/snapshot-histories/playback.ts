@@ -1,15 +1,17 @@
 // Performs one history with real clients in its own directory, and compares what they read with the model.
-import { isDeepStrictEqual } from 'node:util'
 import type { FileActor, FileCalls, TreeEntry } from '../file-calls.ts'
 import { OBJECT_SIZE } from './generate.ts'
 import { type Expected, type Step, TreeModel } from './model.ts'
+
+/** The laboratory runs this file in a browser, which lacks Node's deep comparison. */
+const textOf = (value: unknown): string => JSON.stringify(typeof value === 'object' ? Object.entries(value ?? {}).sort() : value)
 
 function differences(expected: Expected, found: Record<string, TreeEntry>): string[] {
   return [...new Set([...Object.keys(expected), ...Object.keys(found)])].flatMap((path) => {
     const [wanted, entry] = [expected[path], found[path]]
     if (!wanted || !entry) return [`${path} ${entry ? 'should not exist' : 'is missing'}`]
     return (Object.keys(wanted) as (keyof TreeEntry)[])
-      .filter((field) => !isDeepStrictEqual(entry[field], wanted[field]))
+      .filter((field) => textOf(entry[field]) !== textOf(wanted[field]))
       .map((field) => `${path || '/'} has ${field} ${JSON.stringify(entry[field])} instead of ${JSON.stringify(wanted[field])}`)
   })
 }

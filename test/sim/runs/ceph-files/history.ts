@@ -8,11 +8,12 @@ import { type CephFiles, written } from '../../cephfs-client/client.ts'
 import type { CachedInode } from '../../cephfs-client/inode.ts'
 import type { Actor, OpenFile } from './actors.ts'
 
-const NAMES = ['a', 'b', 'c']
+export const NAMES = ['a', 'b', 'c']
 const SUBDIRECTORY = 'd'
-const [HANDLES_MAX, SNAPSHOTS_MAX, BYTES_MAX] = [7, 3, 300]
+const [HANDLES_MAX, SNAPSHOTS_MAX] = [7, 3]
+export const BYTES_MAX = 300
 
-interface ModelFile {
+export interface ModelFile {
   readonly ino: number
   content: Buffer
   mode: number
@@ -20,6 +21,7 @@ interface ModelFile {
   /** Whether one of Ceph's clients has seen the file, and so may remember its number. */
   isKnown: boolean
 }
+type Contents = ReadonlyMap<string, Buffer>
 interface Handle {
   readonly actor: Actor
   readonly file: ModelFile
@@ -34,15 +36,28 @@ export class History {
   readonly #actors: readonly Actor[]
   readonly #random: SimRandom
   readonly #dir: number
+  readonly #path: string
   readonly #names = new Map<string, ModelFile>()
   readonly #files = new Map<number, ModelFile>()
-  readonly #snapshots = new Map<string, Map<string, Buffer>>()
+  /** By the path of each snapshot: the path at which it shows the directory, and the files that it must show. */
+  readonly #snapshots = new Map<string, { readonly shownAt: string; readonly contents: Contents }>()
+  #snapshotCount = 0
   #handles: Handle[] = []
 
-  constructor(actors: readonly Actor[], dir: number, random: SimRandom) {
+  constructor(actors: readonly Actor[], dir: number, path: string, random: SimRandom) {
     this.#actors = actors
     this.#dir = dir
+    this.#path = path
     this.#random = random
+  }
+  get names(): ReadonlyMap<string, ModelFile> {
+    return this.#names
+  }
+  get snapshots(): string[] {
+    return [...this.#snapshots.keys()]
+  }
+  get #contents(): Contents {
+    return new Map([...this.#names].map(([name, { content }]) => [name, content]))
   }
 
   async step(): Promise<void> {
@@ -56,30 +71,47 @@ export class History {
     else await this.#removeHeldDirectory(actor)
     this.#checkCaches()
   }
-  #say(actor: Actor, what: string): void {
-    this.steps.push(`${actor.name}: ${what}`)
+  say(who: string, what: string): void {
+    this.steps.push(`${who}: ${what}`)
     if (this.steps.length > 25) this.steps.shift()
+  }
+  /** Adds an empty file to the model. */
+  add(name: string, ino: number): ModelFile {
+    const file = { ino, content: Buffer.alloc(0), mode: 0o644, nlink: 1, isKnown: false }
+    this.#names.set(name, file)
+    this.#files.set(ino, file)
+    return file
+  }
+  recordSnapshot(path: string, shownAt = path): void {
+    this.#snapshots.set(path, { shownAt, contents: this.#contents })
+  }
+  /** Compares a snapshot with the model, and removes it. */
+  async removeSnapshot(fs: FileSystem, path: string): Promise<void> {
+    const snapshot = this.#snapshots.get(path)
+    assert(snapshot)
+    this.say('the native client', `check and remove ${path}`)
+    await compare(fs, snapshot.shownAt, snapshot.contents)
+    await fs.rmdir(path)
+    this.#snapshots.delete(path)
   }
 
   async #create(actor: Actor, name: string): Promise<void> {
-    this.#say(actor, `create ${name}`)
+    this.say(actor.name, `create ${name}`)
     assert.equal(await actor.find(name), 0)
     const open = await actor.create(name)
-    const file = { ino: open.ino, content: Buffer.alloc(0), mode: 0o644, nlink: 1, isKnown: false }
-    this.#names.set(name, file)
-    this.#files.set(file.ino, file)
+    const file = this.add(name, open.ino)
     const handle = { actor, file, open }
     this.#handles.push(handle)
     if (this.#random.chance(0.7)) return
     // The creator is still alone on the file, so it may change the mode without telling the MDS.
     await this.#chmod(handle)
     const other = this.#random.pick(this.#actors)
-    this.#say(other, `get the mode of ${name}`)
+    this.say(other.name, `get the mode of ${name}`)
     assert.equal(await other.modeOf(name), file.mode, `a client sees a stale mode of ${name}`)
   }
   async #chmod({ actor, file, open }: Handle): Promise<void> {
     const mode = 0o600 | this.#random.below(0o100)
-    this.#say(actor, `set the mode ${mode.toString(8)} of ${file.ino.toString(16)}`)
+    this.say(actor.name, `set the mode ${mode.toString(8)} of ${file.ino.toString(16)}`)
     await open.chmod(mode)
     file.mode = mode
   }
@@ -88,30 +120,30 @@ export class History {
     const choice = random.below(20)
     if (choice < 11 && this.#handles.length < HANDLES_MAX) {
       const writes = random.chance(0.6)
-      this.#say(actor, `open ${name} (${file.ino.toString(16)}) to ${writes ? 'write' : 'read'}`)
+      this.say(actor.name, `open ${name} (${file.ino.toString(16)}) to ${writes ? 'write' : 'read'}`)
       this.#handles.push({ actor, file, open: await actor.open(name, writes) })
     } else if (choice < 13) {
-      this.#say(actor, `find ${name}`)
+      this.say(actor.name, `find ${name}`)
       assert.equal(await actor.find(name), file.ino)
     } else if (choice < 15) await this.#removeHeldFile(actor, name, file)
     else if (choice < 17) {
       const to = random.pick(NAMES.filter((other) => other !== name))
-      this.#say(actor, `rename ${name} to ${to}`)
+      this.say(actor.name, `rename ${name} to ${to}`)
       await actor.rename(name, to)
       this.#unlink(to)
       this.#names.delete(name)
       this.#names.set(to, file)
     } else if (choice < 19) await this.#findByNumber(actor, file)
     else if (this.#snapshots.size < SNAPSHOTS_MAX) {
-      const snapshot = `s${this.#snapshots.size}`
-      this.#say(actor, `snapshot ${snapshot}`)
+      const snapshot = `s${this.#snapshotCount++}`
+      this.say(actor.name, `snapshot ${snapshot}`)
       await actor.snapshot(snapshot)
-      this.#snapshots.set(snapshot, new Map([...this.#names].map(([entry, { content }]) => [entry, content])))
+      this.recordSnapshot(`${this.#path}/.snap/${snapshot}`)
     }
   }
   #unlink(name: string): void {
     const file = this.#names.get(name)
-    if (file) file.nlink = 0
+    if (file) file.nlink--
     this.#names.delete(name)
   }
   /** Looks a name up with one of Ceph's clients, which then keeps the inode without opening it, as for a working directory. */
@@ -122,7 +154,7 @@ export class History {
     return [ceph, inode]
   }
   async #removeHeldFile(actor: Actor, name: string, file: ModelFile): Promise<void> {
-    this.#say(actor, `unlink ${name}`)
+    this.say(actor.name, `unlink ${name}`)
     const [ceph, inode] = await this.#hold(name)
     await actor.remove(name, false)
     this.#unlink(name)
@@ -130,7 +162,7 @@ export class History {
     ceph.put(inode)
   }
   async #removeHeldDirectory(actor: Actor): Promise<void> {
-    this.#say(actor, 'make and remove a directory')
+    this.say(actor.name, 'make and remove a directory')
     await actor.mkdir(SUBDIRECTORY)
     const [ceph, inode] = await this.#hold(SUBDIRECTORY)
     await this.#random.pick(this.#actors).remove(SUBDIRECTORY, true)
@@ -141,7 +173,7 @@ export class History {
   async #findByNumber(actor: Actor, file: ModelFile): Promise<void> {
     const { ceph } = actor
     if (!ceph) return
-    this.#say(actor, `find ${file.ino.toString(16)} by number`)
+    this.say(actor.name, `find ${file.ino.toString(16)} by number`)
     const name = [...this.#names].find(([, other]) => other === file)?.[0] ?? ''
     const inode = file.isKnown ? await ceph.byNumber(file.ino) : await ceph.lookup(this.#dir, name)
     assert(inode)
@@ -153,7 +185,7 @@ export class History {
   async #useHandle(handle: Handle): Promise<void> {
     const random = this.#random
     const { actor, file, open } = handle
-    const say = (what: string): void => this.#say(actor, `${what} ${file.ino.toString(16)}`)
+    const say = (what: string): void => this.say(actor.name, `${what} ${file.ino.toString(16)}`)
     const choice = random.below(open.writes ? 20 : 10)
     if (choice < 5) {
       say('read')
@@ -205,19 +237,16 @@ export class History {
     for (const [name, { content }] of this.#names) assert.deepEqual(await (await reader.open(name, false)).read(), content)
   }
   /** Closes all files, compares the directory and its snapshots with the model, and removes everything. */
-  async finish(fs: FileSystem, path: string): Promise<void> {
+  async finish(fs: FileSystem): Promise<void> {
     for (const { open } of this.#handles.splice(0)) await open.close()
-    const contents = new Map([...this.#names].map(([name, { content }]) => [name, content]))
-    for (const [dir, expected] of [
-      [path, contents] as const,
-      ...[...this.#snapshots].map(([name, then]) => [`${path}/.snap/${name}`, then] as const),
-    ]) {
-      assert.deepEqual((await fs.readdir(dir)).sort(), [...expected.keys()].sort(), `the names in ${dir} differ`)
-      for (const [name, content] of expected) assert((await fs.readFile(`${dir}/${name}`)).equals(content), `${dir}/${name} differs`)
-    }
-    for (const name of this.#snapshots.keys()) await fs.rmdir(`${path}/.snap/${name}`)
-    await fs.rm(path, { recursive: true })
+    await compare(fs, this.#path, this.#contents)
+    for (const path of this.snapshots) await this.removeSnapshot(fs, path)
+    await fs.rm(this.#path, { recursive: true })
   }
 }
 
+async function compare(fs: FileSystem, dir: string, expected: Contents): Promise<void> {
+  assert.deepEqual((await fs.readdir(dir)).sort(), [...expected.keys()].sort(), `the names in ${dir} differ`)
+  for (const [name, content] of expected) assert((await fs.readFile(`${dir}/${name}`)).equals(content), `${dir}/${name} differs`)
+}
 const stateOf = ({ content, mode, nlink }: ModelFile) => ({ size: content.length, mode, nlink })

@@ -19,6 +19,7 @@ import {
 } from '../../scenario.ts'
 import { cephActor, nativeActor } from './actors.ts'
 import { History } from './history.ts'
+import { Outside } from './outside.ts'
 
 const DIRECTORIES = 2
 const STEPS = 200
@@ -79,21 +80,25 @@ export async function runCephFilesSeed(
       const { ino } = await fs.stat(path)
       const steps = new SimRandom(seed, path)
       const actors = [...mounts.map((ceph, i) => cephActor(`Ceph's client ${i}`, ceph, ino)), ...(n === 0 ? [nativeActor(fs, path)] : [])]
-      const history = new History(actors, ino, steps)
+      const history = new History(actors, ino, path, steps)
+      const links = new SimRandom(seed, `links of ${path}`)
+      const outside = !plain && links.chance(0.5) ? new Outside(fs, history, path, links) : undefined
       histories[n] = history
       for (let i = 0; i < STEPS; i++) {
         if (n === 0 && i === lostAt) await loseClient(history, ino)
+        if (outside && links.chance(0.15)) await outside.step()
         await history.step()
         // The journal does not have the last step yet.
         if (steps.chance(0.02) && !lanes.over) lanes.start(killMds)
         if (steps.chance(0.5)) await world.sleep(steps.float() * PAUSE_MS_MAX)
       }
+      await outside?.finish()
     }
     await Promise.all(Array.from({ length: DIRECTORIES }, (_, n) => live(n)))
     phase = 'worked'
-    for (const [n, history] of histories.entries()) await history.finish(fs, `/dir${n}`)
+    for (const history of histories) await history.finish(fs)
     const io = await rados.openPool(DATA_POOL)
-    while ((await Array.fromAsync(io.list())).length > 0) {
+    while ((await Array.fromAsync(io.list({ withRemoved: true }))).length > 0) {
       for (const ceph of mounts) await ceph.sync()
       await world.sleep(1000)
     }
