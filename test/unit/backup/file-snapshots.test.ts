@@ -1,11 +1,13 @@
 // Snapshots, settings and exact attributes of files in a backup, checked with random histories.
 import { expect, test } from 'vitest'
 import { filesKind } from '../../../src/backup/files/mod.ts'
+import type { CaptureContext } from '../../../src/backup/section.ts'
 import { range } from '../../../src/base/mod.ts'
 import { currentFsMap, FileSystem } from '../../../src/cephfs/mod.ts'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
 import { changeRandomly, describeExactly } from '../../support/file-history.ts'
 import { isLong } from '../../support/length.ts'
+import { linkFilesInto } from '../../support/linked-files.ts'
 import { type Files, simulated } from './clusters.ts'
 
 const kinds = [filesKind]
@@ -27,6 +29,34 @@ test.each([...range(1, 1 + Number(process.env.SEPIOLA_SEEDS ?? (isLong ? 4 : 1))
     expect(await describeExactly(target.fs)).toEqual(await describeExactly(source.fs))
   },
 )
+
+test('files that are linked in from outside are restored as each snapshot showed them, even if they change during the backup', async () => {
+  const [source, target, files] = [await mounted(), await mounted(), new Map() as Files]
+  const { fs } = source
+  for (const dir of ['/in', '/out']) await fs.mkdir(dir)
+  const change = await linkFilesInto(fs, '/in', '/out')
+  const first = await describeExactly(fs, '/in')
+  await fs.mkdir('/in/.snap/s')
+  await change()
+  const all = await describeExactly(fs)
+  let sections = 0
+  // The first sections hold settings. The later ones read the backup's own snapshot, and then the directory's.
+  const changing = (context: CaptureContext): CaptureContext => ({
+    ...context,
+    async section(name, write) {
+      if (sections++ >= 2) await change()
+      return context.section(name, write)
+    },
+  })
+  await source.backUp(files, [{ ...filesKind, capture: (context) => filesKind.capture(changing(context)) }])
+  expect(sections).toBe(4)
+
+  expect(await target.restore(files, { kinds })).toEqual([])
+  expect(await describeExactly(target.fs, '/in/.snap/s')).toEqual(first)
+  expect(await describeExactly(target.fs)).toEqual(all)
+  await change(target.fs)
+  expect(await describeExactly(target.fs, '/in/.snap/s')).toEqual(first)
+})
 
 test('snapshots share their data in the backup and after a restore, even if a file is renamed', async () => {
   const [source, target, files, random] = [await mounted(), await mounted(), new Map() as Files, new SimRandom(1, 'data')]

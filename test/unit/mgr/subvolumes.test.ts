@@ -4,6 +4,7 @@ import { expect, test } from 'vitest'
 import { errno } from '../../../src/base/mod.ts'
 import { FileSystem } from '../../../src/cephfs/mod.ts'
 import { argumentsOf, managerCommands } from '../../../src/mgr/mod.ts'
+import { linkFilesInto } from '../../support/linked-files.ts'
 import { ManagedCluster } from './harness.ts'
 
 async function describeTree(fs: FileSystem, top: string): Promise<object[]> {
@@ -58,6 +59,37 @@ test("a clone has the snapshot's files, attributes, links, holes, namespace and 
     expect(await fs.readFile('/volumes/_nogroup/a/.meta', 'utf8')).toBe(
       `[GLOBAL]\nversion = 2\ntype = subvolume\npath = ${top}\nstate = complete\n\n`,
     )
+  }))
+
+test('a clone has the files that were linked in from outside as the snapshot showed them, even if they change during the copy', () =>
+  ManagedCluster.run(async (c) => {
+    const { fs } = c
+    const top = await c.subvolume('a')
+    // A link cannot cross the mark of a subvolume, but it can be older than the mark.
+    const mark = (value: string) => fs.setxattr('/volumes/_nogroup/a', 'ceph.dir.subvolume', value)
+    await mark('0')
+    await fs.mkdir('/out')
+    const change = await linkFilesInto(fs, top, '/out')
+    await mark('1')
+    const withoutLinks = async (path: string) => (await describeTree(fs, path)).map((row) => ({ ...row, nlink: undefined }))
+    const before = await withoutLinks(top)
+    await c.ok('fs subvolume snapshot create', snapshot('a'))
+    await mark('0')
+    await change()
+    await mark('1')
+    await c.ok('fs subvolume snapshot clone', { ...snapshot('a'), target_sub_name: 'b' })
+    const state = async () => (await c.json('fs clone status', { clone_name: 'b' })).status.state
+    const states = new Set<string>()
+    while (!states.has('complete') && !states.has('failed')) {
+      await change()
+      states.add(await state())
+    }
+    expect([...states].slice(-2)).toEqual(['in-progress', 'complete'])
+    const path = await c.ok('fs subvolume getpath', { sub_name: 'b' })
+    expect(await withoutLinks(path)).toEqual(before)
+    expect(String(await fs.getxattr(`${path}/attributes`, 'user.note'))).toBe('first')
+    const linksOf = async (name: string) => (await fs.stat(`${path}/${name}`)).nlink
+    expect([await linksOf('overwritten'), await linksOf('appended')]).toEqual([2, 1])
   }))
 
 test('an unfinished clone protects its snapshot, and can be cancelled and then removed', () =>
