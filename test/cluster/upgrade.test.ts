@@ -12,6 +12,7 @@ import { divideReservedPorts } from '../support/ports.ts'
 import { previousRelease } from '../support/previous-release.ts'
 import { program, type RunResult, root, run, type S3Keys } from '../support/program.ts'
 import { UpgradeLoad } from '../support/upgrade-load.ts'
+import { UpgradeSnapshots } from '../support/upgrade-snapshots.ts'
 import type { Fixture } from '../unit/rgw/harness.ts'
 import { credentialsOf, must, type Params, policy, type Signer, trusting } from '../unit/rgw/iam/harness.ts'
 import { type Reply, sendSigned } from '../unit/rgw/wire.ts'
@@ -27,6 +28,7 @@ const OUTDATED = /supports only format 3, but the cluster has been finalized at 
 describe.skipIf(previous.whyNot)('a cluster of the previous release', () => {
   let folder: string
   let load: UpgradeLoad
+  let snapshots: UpgradeSnapshots
   let rados: Rados
   let gateways: S3Keys[]
   const running = new Map<string, Release>()
@@ -93,6 +95,8 @@ describe.skipIf(previous.whyNot)('a cluster of the previous release', () => {
     load = new UpgradeLoad(gateways, isRelease ? 150 : 500)
     await load.addS3()
     await Promise.all([load.addLibraries('old', previous.folder, dirOf('a')), load.addLibraries('new', root, dirOf('a'))])
+    snapshots = new UpgradeSnapshots(rados)
+    await snapshots.write(previous.folder, dirOf('a'))
     await vi.waitFor(() => expect([...rados.osdMap.pools.values()].filter(({ size }) => size < 3)).toEqual([]), { timeout: 60_000 })
     await untilHealthy()
   })
@@ -157,13 +161,22 @@ describe.skipIf(previous.whyNot)('a cluster of the previous release', () => {
     expect(await survey()).toMatchObject({ format: 3, releases: [{ format: 3 }] })
   })
 
-  test('is upgraded again and finalized, and then has the new features', async () => {
+  test('is upgraded again, and then protects hard-linked files in old and new snapshots', async () => {
     for (const machine of MACHINES) await restart(machine, 'new')
+    await snapshots.check()
+    await snapshots.snapshotAndChange('upgraded')
+    await snapshots.check()
+    expect(await snapshots.leakedClones()).toBe(1)
+  })
+
+  test('is finalized, and then has the new features', async () => {
     await expect.poll(survey).toMatchObject({ blocked_by: [] })
     expect(await admin('upgrade', 'finalize')).toMatchObject({ code: 0, stderr: 'the cluster now uses format 4\n' })
     expect(outputOf(await admin('status'))).not.toContain('upgrade:')
     outputOf(await admin('mon', 'scrub'))
     await expect.poll(async () => outputOf(await admin('log', 'last', '100'))).toMatch(/the stores of mon\.a, .* are equal/)
+    await expect.poll(() => snapshots.leakedClones(), { interval: 500 }).toBe(0)
+    await snapshots.snapshotAndChange('finalized')
     await load.progress()
   })
 
@@ -180,6 +193,7 @@ describe.skipIf(previous.whyNot)('a cluster of the previous release', () => {
     expect(monitor).toContain('has the unknown format 4')
     expect(osd).toContain('written by a newer version of Sepiola (format 4)')
     await up('c', 'new')
+    await snapshots.check()
     await load.stop()
     expect(load.failures).toEqual([])
   })
