@@ -4,6 +4,7 @@ import { range } from '../../../src/base/mod.ts'
 import { FileSystem } from '../../../src/cephfs/mod.ts'
 import { PoolFlag } from '../../../src/maps/mod.ts'
 import { Image, RBD } from '../../../src/rbd/mod.ts'
+import { isRelease } from '../../support/length.ts'
 import { simulated } from '../backup/clusters.ts'
 
 const FIRST = 'cephfs.cephfs.data'
@@ -87,7 +88,7 @@ test('the clones of changed, truncated and deleted files are freed in every kind
   expect([...rados.osdMap.pools.values()].flatMap((pool) => pool.reservedSnaps?.ids ?? [])).toEqual([])
 })
 
-test.each([0, 600, 1100])('a failover %i ms after the removal does not keep the clones', async (ms) => {
+test.each(isRelease ? [0, 600, 1100] : [600])('a failover %i ms after the removal does not keep the clones', async (ms) => {
   const { sim, fs, settlesAt, overwriteAfterSnapshot } = await start()
   await overwriteAfterSnapshot('/added')
   await fs.rmdir('/.snap/s')

@@ -5,7 +5,7 @@ import { currentFsMap, FileSystem } from '../../../../src/cephfs/mod.ts'
 import { snapshotTree } from '../../../../src/cephfs/node/snapshot-tree.ts'
 import { SimRandom } from '../../../../src/env/sim/mod.ts'
 import { changeRandomly, describeExactly } from '../../../support/file-history.ts'
-import { isLong } from '../../../support/length.ts'
+import { isLong, isRelease } from '../../../support/length.ts'
 import { linkFilesInto } from '../../../support/linked-files.ts'
 import { command } from '../../../support/migration-world.ts'
 import { CLEAN, migrate, type Site, startSite } from './harness.ts'
@@ -31,26 +31,30 @@ test.each([...range(1, 1 + Number(process.env.SEPIOLA_SEEDS ?? (isLong ? 2 : 1))
   },
 )
 
-test('files that are linked in from outside arrive as the snapshot showed them, even if they change during the copy', SLOW, async () => {
-  const [source, target] = [await startSite({ mds: 1 }), await startSite({ mds: 1 })]
-  const fs = await source.fs()
-  for (const dir of ['/in', '/out']) await fs.mkdir(dir)
-  const change = await linkFilesInto(fs, '/in', '/out')
-  const first = await describeExactly(fs, '/in')
-  await fs.mkdir('/in/.snap/s')
-  const { open } = FileSystem.prototype
-  let changed: Promise<void> | undefined
-  vi.spyOn(FileSystem.prototype, 'open').mockImplementation(async function (this: FileSystem, ...args) {
-    if (String(args[0]).includes('/.snap/')) await (changed ??= change())
-    return open.apply(this, args)
-  })
-  expect(await migrate(source, target, { only: 'files' })).toMatchObject(CLEAN)
-  expect(changed).toBeDefined()
-  await change()
-  expect(await migrate(source, target, { only: 'files' })).toMatchObject(CLEAN)
-  expect(await describeExactly(await target.fs(), '/in/.snap/s')).toEqual(first)
-  expect(await describe(target)).toEqual(await describe(source))
-})
+test.runIf(isRelease)(
+  'files linked in from outside arrive as the snapshot showed them, even if they change meanwhile (npm run test:release)',
+  SLOW,
+  async () => {
+    const [source, target] = [await startSite({ mds: 1 }), await startSite({ mds: 1 })]
+    const fs = await source.fs()
+    for (const dir of ['/in', '/out']) await fs.mkdir(dir)
+    const change = await linkFilesInto(fs, '/in', '/out')
+    const first = await describeExactly(fs, '/in')
+    await fs.mkdir('/in/.snap/s')
+    const { open } = FileSystem.prototype
+    let changed: Promise<void> | undefined
+    vi.spyOn(FileSystem.prototype, 'open').mockImplementation(async function (this: FileSystem, ...args) {
+      if (String(args[0]).includes('/.snap/')) await (changed ??= change())
+      return open.apply(this, args)
+    })
+    expect(await migrate(source, target, { only: 'files' })).toMatchObject(CLEAN)
+    expect(changed).toBeDefined()
+    await change()
+    expect(await migrate(source, target, { only: 'files' })).toMatchObject(CLEAN)
+    expect(await describeExactly(await target.fs(), '/in/.snap/s')).toEqual(first)
+    expect(await describe(target)).toEqual(await describe(source))
+  },
+)
 
 test("the comparison notices exact times, settings, layouts, devices, snapshots and the values of 'fs set'", SLOW, async () => {
   const [source, target] = [await startSite({ mds: 1 }), await startSite({ mds: 1 })]
