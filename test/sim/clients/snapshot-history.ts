@@ -33,10 +33,10 @@ export class SnapshotHistory {
     }
     await this.#playback.checkByActors()
   }
-  /** Checks the tree and every snapshot with a client that has cached nothing, and then removes the snapshots. */
+  /** Checks the tree and every snapshot with a client that has cached nothing, and then removes them. */
   async verify(fresh: FileSystem): Promise<void> {
     await this.#playback.closeFiles()
     await this.#playback.checkBy(actorOf(fresh, 'a new client'))
-    await this.#playback.removeSnapshots()
+    await this.#playback.removeAll()
   }
 }
