@@ -100,7 +100,7 @@ async function compareOmap(run: OpContext, assertions: readonly Op[]): Promise<S
   return undefined
 }
 /** Even without keys, the step marks the object as having an omap, which `compareOmap` depends on. */
-function setOmap(run: OpContext, op: Op): StepReturn {
+export function setOmap(run: OpContext, op: Op): StepReturn {
   const done = perform(run, op, EMPTY_BYTES)
   if (op.pairs?.length === 0) run.changes.push({ op: 'omapSet', pairs: [] })
   return done

@@ -12,6 +12,7 @@ import { checkVersion } from '../../ops/guards.ts'
 import type { OpContext } from '../../ops/op-context.ts'
 import { fail, type StepResult } from '../../ops/result.ts'
 import { perform } from '../../ops/run.ts'
+import { setOmap } from './keys.ts'
 import { readForMethod } from './stored.ts'
 import { type Op, output, performAndTouch, type StepKinds, type StepReturn } from './types.ts'
 
@@ -50,6 +51,13 @@ function rollback(run: OpContext, op: Op): StepReturn {
   return undefined
 }
 
+/** These writes count as changes even if they change nothing, as they do outside a method. */
+const TOUCHING: readonly unknown[] = [OpCode.create, OpCode.write, OpCode.writeFull, OpCode.omapRm]
+function performForMethod(run: OpContext, op: Op, data: Uint8Array): StepReturn {
+  if (op.code === OpCode.omapSet) return setOmap(run, op)
+  return (TOUCHING.includes(op.code) ? performAndTouch : perform)(run, op, data)
+}
+
 /** Ceph's classes read the stored object, whereas a program's classes see every change. No method can read erasure-coded data. */
 function runMethod(run: OpContext, { name, method, value }: Op, _input: Uint8Array, pool: Pool): StepReturn {
   const checked =
@@ -57,7 +65,7 @@ function runMethod(run: OpContext, { name, method, value }: Op, _input: Uint8Arr
     (step, data) =>
       step.code === OpCode.read && pool.type === PoolType.erasure ? fail('EOPNOTSUPP') : performer(run, step, data)
   const [cls, input] = [name ?? '', value ?? EMPTY_BYTES]
-  return callMethod(run, checked(perform), cls, method ?? '', input, isCephClass(cls) ? checked(readForMethod) : undefined)
+  return callMethod(run, checked(performForMethod), cls, method ?? '', input, isCephClass(cls) ? checked(readForMethod) : undefined)
 }
 
 function copy(args: Reader, { input }: OsdStep): Op {

@@ -43,6 +43,10 @@ export class Field<T, In = T> {
   remove(object: ClassObject): Promise<void> {
     return object.omapRm([this.#key])
   }
+  /** Does nothing if the object does not exist. */
+  async discard(object: ClassObject): Promise<void> {
+    if (object.exists) await this.remove(object)
+  }
 }
 
 /** The input of most listing methods. */

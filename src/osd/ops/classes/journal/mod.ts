@@ -10,8 +10,8 @@ import { journal } from './records.ts'
 import { tagMethods } from './tags.ts'
 
 /** EOVERFLOW makes the client advance to the next object set. */
-async function checkSoftMax(object: ClassObject, softMax: number): Promise<void> {
-  if (object.exists && object.size >= softMax) fail('EOVERFLOW')
+function checkSoftMax({ size }: ClassObject, softMax: number): void {
+  if (size >= softMax) fail('EOVERFLOW')
 }
 
 async function advance(object: ClassObject, field: Field<number>, set: number): Promise<void> {
@@ -39,9 +39,9 @@ export const journalClass: ObjectClass = {
     set < (await journal.minimumSet.get(object)) ? fail('EINVAL') : advance(object, journal.activeSet, set),
   ),
 
-  guard_append: writes(u64, checkSoftMax),
+  guard_append: writes(u64, async (object, softMax) => (object.exists ? checkSoftMax(object, softMax) : undefined)),
   append: writes(struct({ softMax: u64, data: bytes }), async (object, { softMax, data }) => {
-    await checkSoftMax(object, softMax)
+    checkSoftMax(object, softMax)
     await object.write(data, object.size)
   }),
 

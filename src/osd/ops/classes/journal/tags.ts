@@ -23,7 +23,7 @@ function passedBy(readers: readonly JournalReader[], tags: readonly JournalTag[]
 export async function dropPassedTags(object: ClassObject, leavingReader?: string): Promise<void> {
   const readers = (await connectedReaders(object)).filter(({ id }) => id !== leavingReader)
   const passed = passedBy(readers, await journal.tags.values(object))
-  for (const { id } of passed) await journal.tags.at(hex16(id)).remove(object)
+  for (const { id } of passed) await journal.tags.at(hex16(id)).discard(object)
 }
 
 export const tagMethods: ObjectClass = {
@@ -49,9 +49,10 @@ export const tagMethods: ObjectClass = {
     async (object, { after, max, reader, tagClass }) => {
       const tags = await journal.tags.values(object)
       const passed = passedBy([await journal.readers.at(reader).get(object)], tags)
-      const isWanted = (tag: JournalTag): boolean =>
-        (after === 0 || tag.id > after) && (tagClass === undefined || tag.tagClass === tagClass)
-      return tags.filter((tag) => !passed.has(tag) && isWanted(tag)).slice(0, max)
+      const later = tags.filter(({ id }) => after === 0 || id > after)
+      const isWanted = (tag: JournalTag): boolean => !passed.has(tag) && (tagClass === undefined || tag.tagClass === tagClass)
+      // Ceph checks the maximum only after it has considered a tag.
+      return max === 0 ? later.slice(0, 1).filter(isWanted) : later.filter(isWanted).slice(0, max)
     },
   ),
 }

@@ -34,7 +34,7 @@ async function idsOf(object: ClassObject, parent: Parent): Promise<Set<string>> 
 const sorted = (ids: Set<string>): string[] => [...ids].sort(compareUtf8)
 async function storeIds(object: ClassObject, parent: Parent, ids: Set<string>): Promise<void> {
   const keys = childrenKeys(parent)
-  if (object.exists) await object.omapRm(keys)
+  if (object.exists || ids.size === 0) await object.omapRm(keys)
   if (ids.size > 0) await listed.at(keys[0]).set(object, sorted(ids))
 }
 
@@ -44,7 +44,7 @@ const compareChildren = (a: Child, b: Child): number =>
 
 async function storeAttached(object: ClassObject, snap: ImageSnap, children: readonly Child[], childCount: number): Promise<void> {
   const field = attached.at(hex16(snap.id))
-  await (children.length > 0 ? field.set(object, children.toSorted(compareChildren)) : field.remove(object))
+  await (children.length > 0 ? field.set(object, children.toSorted(compareChildren)) : field.discard(object))
   await storeSnap(object, { ...snap, childCount })
 }
 

@@ -31,7 +31,7 @@ export const dataMethods: ObjectClass = {
   sparse_copyup: writes(struct({ extents: map(u64, u64), data: bytes }), async (object, { extents, data }) => {
     if (object.exists) return
     if (extents.length > EXTENTS_MAX) fail('E2BIG')
-    await object.create(true)
+    if (extents.length === 0) await object.create(true)
     let at = 0
     for (const [offset, length] of extents) {
       if (at + length > data.length) fail('EINVAL')

@@ -5,6 +5,7 @@ import { nothing, reads, writes } from '../encodings.ts'
 import { Field, listRange, Table } from '../fields.ts'
 import type { ClassObject, ObjectClass } from '../types.ts'
 import { checkId } from './ids.ts'
+import { creating } from './prepared.ts'
 
 const idsByName = new Table('name_', str)
 const namesById = new Table('id_', str)
@@ -58,22 +59,23 @@ export const directoryMethods: ObjectClass = {
   dir_get_id: reads(str, str, (object, name) => idsByName.at(name).get(object)),
   dir_get_name: reads(str, str, (object, id) => namesById.at(id).get(object)),
   dir_list: listEntries,
-  dir_add_image: writes(entry, add),
+  dir_add_image: creating(writes(entry, add)),
   dir_remove_image: writes(entry, remove),
   dir_rename_image: rename,
 
   group_dir_list: listEntries,
-  group_dir_add: writes(entry, add),
+  group_dir_add: creating(writes(entry, add)),
   group_dir_remove: writes(entry, remove),
   group_dir_rename: rename,
 
   dir_state_assert: reads(u8, nothing, async (object, wanted) => {
-    if (!object.exists || (await state.orDefault(object)) !== wanted) fail('ENOENT')
+    if ((await (object.exists ? state.orDefault(object) : state.get(object))) !== wanted) fail('ENOENT')
   }),
 
   // A namespace is closed before it is removed, so that no image can be created in it meanwhile.
   dir_state_set: writes(u8, async (object, next) => {
     if (next > DirectoryState.closed) fail('EINVAL')
+    if (next === DirectoryState.closed && !object.exists) fail('ENOENT')
     if (next === DirectoryState.closed && (await idsByName.names(object, { after: '', max: 1 })).length > 0) fail('EBUSY')
     await state.set(object, next)
   }),

@@ -56,7 +56,7 @@ export async function changeOpFeatures(object: ClassObject, bits: number, mask: 
   const after = masked(before, bits, mask)
   if (after === before) return
   await switchFeature(object, 'operations', after !== 0)
-  await (after === 0 ? opFeatures.remove(object) : opFeatures.set(object, after))
+  await (after === 0 ? opFeatures.discard(object) : opFeatures.set(object, after))
 }
 export const switchOpFeature = (object: ClassObject, name: keyof typeof OpFeature, on: boolean): Promise<void> =>
   changeOpFeatures(object, on ? -1 : 0, OpFeature[name])

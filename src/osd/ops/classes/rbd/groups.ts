@@ -25,8 +25,9 @@ const groupSnaps = new Table('snapshot_', groupSnap)
 
 export const groupMethods: ObjectClass = {
   group_image_list: reads(struct({ after: member, max: u64 }), list(membership), async (object, { after, max }) => {
-    const found = await members.list(object, { after: after.poolId < 0 ? '' : keyOf(after), max })
-    return found.map(([key, state]) => ({ member: memberOf(key), state }))
+    // Unlike other listings, this one reads the object even if no entry is requested.
+    const found = await members.list(object, { after: after.poolId === -1 ? '' : keyOf(after), max: max || 1 })
+    return found.slice(0, max).map(([key, state]) => ({ member: memberOf(key), state }))
   }),
   group_image_set: writes(membership, (object, given) => stateOf(given.member).set(object, given.state)),
   group_image_remove: writes(member, (object, given) => stateOf(given).remove(object)),
@@ -42,19 +43,19 @@ export const groupMethods: ObjectClass = {
 
   image_group_remove: writes(groupSpec, async (object, group) => {
     if (!isSame(await groupOfImage.get(object), group)) fail('EBADF')
-    await switchOpFeature(object, 'group', false)
     await groupOfImage.remove(object)
+    await switchOpFeature(object, 'group', false)
   }),
 
   group_snap_get_by_id: reads(str, groupSnap, (object, id) => groupSnaps.at(id).get(object)),
-  group_snap_list: reads(struct({ after: groupSnap, max: u64 }), list(groupSnap), (object, { after, max }) =>
-    groupSnaps.values(object, { after: after.id, max }),
+  group_snap_list: reads(struct({ after: groupSnap, max: u64 }), list(groupSnap), async (object, { after, max }) =>
+    object.exists && !object.isReadable ? [] : groupSnaps.values(object, { after: after.id, max }),
   ),
 
   // A snapshot is recorded once as incomplete, and updated when all member images have their snapshots.
   group_snap_set: writes(groupSnap, async (object, snap) => {
     if (snap.id === '' || snap.name === '') fail('EINVAL')
-    const known = object.exists ? await groupSnaps.values(object) : []
+    const known = object.exists || object.isReadable ? await groupSnaps.values(object) : []
     if (known.some(({ id, name }) => (id === snap.id ? snap.state === INCOMPLETE : name === snap.name))) fail('EEXIST')
     await groupSnaps.at(snap.id).set(object, snap)
   }),

@@ -75,7 +75,10 @@ export const headerMethods: ObjectClass = {
 
   get_stripe_unit_count: reads(nothing, striping, async (object) => {
     await requireFeature(object, 'striping')
-    return { unit: (await stripeUnit.find(object)) ?? 2 ** (await order.get(object)), count: await stripeCount.orDefault(object) }
+    return {
+      unit: (await stripeUnit.find(object)) ?? 2 ** ((await order.find(object)) ?? fail('EIO')),
+      count: await stripeCount.orDefault(object),
+    }
   }),
 
   set_stripe_unit_count: writes(striping, async (object, { unit, count }) => {

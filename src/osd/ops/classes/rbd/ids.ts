@@ -3,6 +3,7 @@ import { decode, encode, str, uuid } from '../../../../ceph/encoding/mod.ts'
 import { fail } from '../../result.ts'
 import { decodeOr, nothing, reads, writes } from '../encodings.ts'
 import type { ClassObject, ObjectClass } from '../types.ts'
+import { preparedBy } from './prepared.ts'
 
 /** Ceph clients may use only letters and digits. Native clients may use any text. */
 export function checkId({ caller }: ClassObject, id: string): void {
@@ -16,10 +17,12 @@ export const idMethods: ObjectClass = {
     object.size === 0 ? fail('ENOENT') : decodeOr('EIO', str, await object.read(0, object.size)),
   ),
 
-  set_id: writes(str, async (object, id) => {
-    if (!object.exists) fail('ENOENT')
-    checkId(object, id)
-    if (object.size > 0) fail('EEXIST')
-    await object.writeFull(encode(str, id))
-  }),
+  set_id: preparedBy(
+    ({ exists }) => exists || fail('ENOENT'),
+    writes(str, async (object, id) => {
+      checkId(object, id)
+      if (object.size > 0) fail('EEXIST')
+      await object.writeFull(encode(str, id))
+    }),
+  ),
 }

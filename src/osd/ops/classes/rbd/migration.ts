@@ -63,9 +63,9 @@ export const migrationMethods: ObjectClass = {
   ),
 
   migration_remove: writes(nothing, async (object) => {
-    const { isOld, isMarked } = object.exists ? await markOf(object) : fail('ENXIO')
+    await migration.discard(object)
+    const { isOld, isMarked } = await markOf(object)
     if (isOld && !isMarked) fail('EINVAL')
     await setMark(object, isOld, false)
-    await migration.remove(object)
   }),
 }

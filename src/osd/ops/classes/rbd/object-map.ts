@@ -41,6 +41,7 @@ function checksumsOf(states: ObjectStates): Uint8Array {
 
 /** This runs before the first write to each data object, so it reads and writes only the blocks in its range and their checksums. */
 async function updateRange(object: ClassObject, { from, to, state, only }: Value<typeof update>): Promise<void> {
+  if (!object.exists) fail('ENOENT')
   const count = decodeOr('EINVAL', objectCount, await object.read(0, OBJECT_MAP_HEADER_BYTES))
   if (from >= to || to > count) fail('ERANGE')
   const firstBlock = Math.floor(from / OBJECTS_PER_BLOCK)
@@ -53,7 +54,13 @@ async function updateRange(object: ClassObject, { from, to, state, only }: Value
 
   const isMeant = (old: ObjectState): boolean =>
     only === undefined || old === only || (only === ObjectState.exists && old === ObjectState.existsClean)
-  if (!part.change(from - first, to - first, (old) => (isMeant(old) ? stateOf(state) : old))) return
+  let differs = false
+  part.change(from - first, to - first, (old) => {
+    if (!isMeant(old)) return old
+    differs ||= old !== state
+    return stateOf(state)
+  })
+  if (!differs) return
   await object.write(part.bytes, statesAt)
   await object.write(checksumsOf(part), checksumsAt)
 }

@@ -51,8 +51,8 @@ const oldHeader: Codec<OldHeader> = {
 export const isOldHeader = (object: ClassObject): boolean => object.size >= FIXED_BYTES
 
 export async function readOldHeader(object: ClassObject): Promise<OldHeader> {
-  if (!isOldHeader(object)) fail(object.exists ? 'EINVAL' : 'ENOENT')
-  return decodeOr('EIO', oldHeader, await object.read(0, object.size))
+  const data = await object.read(0, Math.max(object.size, FIXED_BYTES))
+  return data.length < FIXED_BYTES ? fail('EINVAL') : decodeOr('EIO', oldHeader, data)
 }
 const store = (object: ClassObject, image: OldHeader): Promise<void> => object.writeFull(encode(oldHeader, image))
 

@@ -39,7 +39,7 @@ const flat = (parent: Parent): Parent => (parent.namespace === '' ? parent : fai
 export async function dropUnusedParent(object: ClassObject, snaps: readonly ImageSnap[]): Promise<boolean> {
   const parent = await header.parent.find(object)
   if (parent?.headOverlap !== undefined || snaps.some(showsParent)) return true
-  if (parent) await header.parent.remove(object)
+  if (parent) await header.parent.discard(object)
   return false
 }
 
@@ -68,7 +68,7 @@ export const parentMethods: ObjectClass = {
 
   parent_overlap_get: reads(s64, optional(u64), async (object, snapId) => {
     if (!(await hasFeature(object, 'layering'))) return undefined
-    return snapId === SNAP_HEAD ? (await parentOf(object)).headOverlap : (await snapAt(snapId).get(object)).parentOverlap
+    return snapId === SNAP_HEAD ? (await header.parent.find(object))?.headOverlap : (await snapAt(snapId).get(object)).parentOverlap
   }),
 
   parent_attach: writes(struct({ spec: parentSpec, overlap: u64, replace: trailing(bool) }), (object, { spec, overlap, replace }) =>

@@ -124,7 +124,7 @@ export const snapshotMethods: ObjectClass = {
 
   snapshot_remove: writes(s64, async (object, id) => {
     if ((await unprotected(object, id)).childCount > 0) fail('EBUSY')
-    await snapAt(id).remove(object)
+    await snapAt(id).discard(object)
     const left = await snapsExcept(object, id)
     const isClone = await dropUnusedParent(object, left)
     const unused = (isClone ? 0 : OpFeature['clone-child']) | (left.some(isTrash) ? 0 : OpFeature['snap-trash'])

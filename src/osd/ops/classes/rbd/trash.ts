@@ -5,6 +5,7 @@ import { reads, writes } from '../encodings.ts'
 import { listRange, Table } from '../fields.ts'
 import type { ObjectClass } from '../types.ts'
 import { checkId } from './ids.ts'
+import { creating } from './prepared.ts'
 
 const trash = new Table('id_', trashSpec)
 
@@ -12,11 +13,13 @@ export const trashMethods: ObjectClass = {
   trash_get: reads(str, trashSpec, (object, id) => trash.at(id).get(object)),
   trash_list: reads(listRange, map(str, trashSpec), (object, range) => trash.list(object, range)),
 
-  trash_add: writes(struct({ id: str, spec: trashSpec }), async (object, { id, spec }) => {
-    checkId(object, id)
-    if (await trash.at(id).has(object)) fail('EEXIST')
-    await trash.at(id).set(object, spec)
-  }),
+  trash_add: creating(
+    writes(struct({ id: str, spec: trashSpec }), async (object, { id, spec }) => {
+      checkId(object, id)
+      if (await trash.at(id).has(object)) fail('EEXIST')
+      await trash.at(id).set(object, spec)
+    }),
+  ),
 
   trash_remove: writes(str, async (object, id) => {
     if (!(await trash.at(id).has(object))) fail('ENOENT')

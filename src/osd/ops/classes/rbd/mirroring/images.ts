@@ -40,7 +40,5 @@ export const mirrorImageMethods: ObjectClass = {
 
   mirror_image_map_list: reads(listRange, map(str, assignment), (object, range) => assignments.list(object, range)),
   mirror_image_map_update: writes(pair(str, assignment), (object, [globalId, given]) => assignments.at(globalId).set(object, given)),
-  mirror_image_map_remove: writes(str, async (object, globalId) => {
-    if (object.exists) await assignments.at(globalId).remove(object)
-  }),
+  mirror_image_map_remove: writes(str, (object, globalId) => assignments.at(globalId).discard(object)),
 }

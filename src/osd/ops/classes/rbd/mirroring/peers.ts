@@ -14,7 +14,7 @@ const ownUuid = new Field('mirror_uuid', converted(rest, decodeName, nameBytes))
 const peers = new Table('mirror_peer_', mirrorPeer)
 
 const isEnabled = async (object: ClassObject): Promise<boolean> => (await mode.orDefault(object)) !== Mode.disabled
-const allPeers = async (object: ClassObject): Promise<MirrorPeer[]> => (object.exists ? peers.values(object) : [])
+const allPeers = async (object: ClassObject): Promise<MirrorPeer[]> => (object.isReadable ? peers.values(object) : [])
 
 /** A peer from which this site receives needs the name of a client. */
 const isComplete = ({ id, site, client, direction }: MirrorPeer): boolean =>
@@ -35,14 +35,14 @@ export const mirrorPeerMethods: ObjectClass = {
   mirror_mode_set: writes(u32, async (object, next) => {
     if (next !== Mode.disabled) return next <= Mode.pool && (await ownUuid.has(object)) ? mode.set(object, next) : fail('EINVAL')
     if ((await allPeers(object)).length > 0) fail('EBUSY')
-    if (object.exists) for (const field of [mode, ownUuid]) await field.remove(object)
+    for (const field of [mode, ownUuid]) await field.discard(object)
   }),
 
   mirror_peer_list: reads(nothing, list(mirrorPeer), allPeers),
 
   mirror_peer_add: writes(mirrorPeer, async (object, peer) => {
-    if (!isComplete(peer) || peer.direction === PeerDirection.sends) fail('EINVAL')
-    if (!(await isEnabled(object)) || peer.id === (await ownUuid.get(object))) fail('EINVAL')
+    if (!isComplete(peer) || !(await isEnabled(object))) fail('EINVAL')
+    if (peer.id === (await ownUuid.get(object)) || peer.direction === PeerDirection.sends) fail('EINVAL')
     for (const { id, site, mirrorUuid } of await allPeers(object)) {
       if (id === peer.id) fail('ESTALE')
       if (site === peer.site || (mirrorUuid !== '' && mirrorUuid === peer.mirrorUuid)) fail('EEXIST')
@@ -69,9 +69,7 @@ export const mirrorPeerMethods: ObjectClass = {
     await (isComplete(seen) ? peers.at(peer.id).set(object, seen) : fail('EINVAL'))
   }),
 
-  mirror_peer_remove: writes(str, async (object, id) => {
-    if (object.exists) await peers.at(id).remove(object)
-  }),
+  mirror_peer_remove: writes(str, (object, id) => peers.at(id).discard(object)),
 
   mirror_peer_set_client: writes(struct({ id: str, client: str }), changePeer),
   mirror_peer_set_direction: writes(struct({ id: str, direction: u8 }), changePeer),

@@ -58,7 +58,7 @@ export async function removeReports(object: ClassObject, globalId: string): Prom
   if (!object.exists) return
   await localReports.at(globalId).remove(object)
   const remotes = remoteReportsOf(globalId)
-  for (const site of await remotes.names(object)) await remotes.at(site).remove(object)
+  if (object.isReadable) for (const site of await remotes.names(object)) await remotes.at(site).remove(object)
 }
 
 /** Returns the worst state among the sites that have a copy, or unknown if any of them has not reported. */
@@ -85,7 +85,7 @@ export const mirrorStatusMethods: ObjectClass = {
   mirror_image_status_remove: writes(str, removeReports),
 
   mirror_image_status_remove_down: writes(nothing, async (object) => {
-    if (!object.exists) return
+    if (!object.exists && !object.isReadable) return
     for (const table of [localReports, new Table(REMOTE, report)]) {
       for (const [name, found] of await table.list(object)) if (!isUp(object, found)) await table.at(name).remove(object)
     }
