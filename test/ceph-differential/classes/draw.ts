@@ -64,9 +64,11 @@ function drawStep(random: SimRandom, cls: string, drawer: Drawer): Step {
 }
 
 /** Ceph checks the stored data against the digest of the new data, takes the object for damaged, and never answers. */
-function readsDataAfterWrite({ usesData = [] }: ClassGenerator, steps: readonly Step[]): boolean {
+function readsDataAfterWrite({ usesData = [], writesData = [] }: ClassGenerator, steps: readonly Step[]): boolean {
   const reads = (step: Step): boolean => (isCall(step) ? usesData.includes(step.method) : step.op.code === OpCode.read)
-  const first = steps.findIndex((step) => (isCall(step) ? reads(step) && isWriteStep(step) : DATA_WRITES.includes(step.op.code)))
+  const first = steps.findIndex((step) =>
+    isCall(step) ? (reads(step) && isWriteStep(step)) || writesData.includes(step.method) : DATA_WRITES.includes(step.op.code),
+  )
   return first >= 0 && steps.slice(first + 1).some(reads)
 }
 

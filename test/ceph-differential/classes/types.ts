@@ -104,6 +104,8 @@ export interface ClassGenerator {
   stored?(place: 'data' | 'xattr' | 'header' | 'omap', key: string, bytes: Uint8Array, world: World): unknown
   /** The methods that read or write the object's data. */
   readonly usesData?: readonly string[]
+  /** The methods that write the object's data without reading it. */
+  readonly writesData?: readonly string[]
   /** The methods that list omap keys without their values on Ceph. */
   readonly listsKeys?: readonly string[]
   /** The methods that cannot succeed. */

@@ -8,4 +8,5 @@ export const classTables: readonly Table[] = [
   // Its other tests sleep until locks expire.
   { name: 'cls_lock', inSuite: ['ClsLock.Test{MultiLocking,Meta,Cookie,MultipleLocks,AssertLocked,SetCookie}'] },
   { name: 'cls_rbd', failing: { [WHOLE_BLOCKS]: ['TestClsRbd.sparsify'] }, inSuite: ['*.!(mirror_image_status)'], inReleaseRun: ['*'] },
+  { name: 'cls_journal', inSuite: ['*'] },
 ]

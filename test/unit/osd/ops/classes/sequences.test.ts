@@ -5,6 +5,7 @@ import { EMPTY_BYTES, errno, utf8 } from '../../../../../src/base/mod.ts'
 import { SimRandom } from '../../../../../src/env/sim/random.ts'
 import { addrOf } from '../../../../../src/osd/ops/caller.ts'
 import { allMethods, findMethod } from '../../../../../src/osd/ops/classes/registry.ts'
+import { GENERATORS } from '../../../../ceph-differential/classes/generators/mod.ts'
 import { CEPH, ClassBench, OWN } from './bench.ts'
 
 type Inputs = Record<string, () => Uint8Array>
@@ -58,6 +59,12 @@ function nativeInputs(random: SimRandom): Record<string, Inputs> {
 const NATIVE = nativeInputs(new SimRandom(0))
 const NATIVE_ONLY = ['cas', 'rgw']
 const namesOf = (cls: string, inputs: object): string[] => Object.keys(inputs).map((method) => `${cls}.${method}`)
+
+test('every method has a generator, for the comparison with Ceph unless only native clients can call it', () => {
+  const compared = GENERATORS.flatMap((one) => [16, 20].flatMap((release) => namesOf(one.cls, one.begin(new SimRandom(1), release).inputs)))
+  const drawn = new Set([...compared, ...NATIVE_ONLY.flatMap((cls) => namesOf(cls, NATIVE[cls] ?? {}))])
+  expect(allMethods().filter((method) => !drawn.has(method))).toEqual([])
+})
 
 test.each(NATIVE_ONLY.flatMap((cls) => namesOf(cls, NATIVE[cls] ?? {})))("%s is refused for Ceph's clients", async (both) => {
   const [name, method] = both.split('.') as [string, string]
