@@ -23,7 +23,10 @@ async function update(object: ClassObject, change: Partial<JournalReader> & { id
 
 export const readerMethods: ObjectClass = {
   get_client: reads(str, journalReader, (object, id) => journal.readers.at(id).get(object)),
-  client_list: reads(listRange, list(journalReader), (object, range) => journal.readers.values(object, range)),
+  // It reads the object even if no entry is requested.
+  client_list: reads(listRange, list(journalReader), async (object, { after, max }) =>
+    (await journal.readers.values(object, { after, max: max || 1 })).slice(0, max),
+  ),
 
   // A new reader starts at the position of the slowest reader, because older entries may have been trimmed.
   client_register: writes(idAndData, async (object, { id, data }) => {
