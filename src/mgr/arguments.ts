@@ -46,20 +46,26 @@ const EXPECTED: Readonly<Record<string, string>> = { Bool: 'true or false', Int:
 
 /**
  * As in Ceph, an unknown argument is ignored, because drivers send those of other releases.
- * @throws SepiolaError EINVAL if it resembles an omitted argument, whose default the command would otherwise use.
+ * @returns the names of the ignored arguments.
+ * @throws SepiolaError EINVAL if one resembles an omitted argument, whose default the command would otherwise use.
  */
-function checkUnknown(command: ManagerCommand, given: Readonly<Record<string, unknown>>): void {
+function ignoredArguments(command: ManagerCommand, given: Readonly<Record<string, unknown>>): string[] {
   const names = argumentsOf(command).map(({ name }) => name)
   const omitted = names.filter((name) => given[name] === undefined)
-  for (const [name, value] of Object.entries(given)) {
-    const meant =
-      value === null || names.includes(name) || OF_EVERY_COMMAND.includes(name) ? undefined : nearestKey(name.slice(0, 100), omitted)
+  const unknown = Object.keys(given)
+    .filter((name) => given[name] !== null && !names.includes(name) && !OF_EVERY_COMMAND.includes(name))
+    .map((name) => name.slice(0, 100))
+  for (const name of unknown) {
+    const meant = nearestKey(name, omitted)
     if (meant) throw new SepiolaError('EINVAL', `'${command.prefix}' has no argument '${name}'; did you mean '${meant}'?`)
   }
+  return unknown
 }
 
 export class Arguments {
   readonly format: 'plain' | 'json' | 'json-pretty'
+  /** The names of the given arguments that the command does not have. */
+  readonly ignored: readonly string[]
   readonly #values = new Map<string, Value>()
 
   /** @throws SepiolaError EINVAL for a misspelled, missing or invalid argument; EOPNOTSUPP for an unknown format. */
@@ -68,7 +74,7 @@ export class Arguments {
     if (!FORMATS.includes(format))
       throw new SepiolaError('EOPNOTSUPP', `the format ${JSON.stringify(format)} is not supported: use plain, json or json-pretty`)
     this.format = (format ?? 'plain') as Arguments['format']
-    checkUnknown(command, given)
+    this.ignored = ignoredArguments(command, given)
     for (const { name, isOptional, type } of argumentsOf(command)) {
       const value = given[name] ?? undefined
       if (value === undefined) {

@@ -12,6 +12,8 @@ import { Worker } from './scheduling.ts'
 
 /** The connection is closed after one to two of these intervals without a command. */
 const IDLE_MS = 15_000
+/** The number of unknown arguments that are logged in one term. */
+const IGNORED_ARGUMENTS_MAX = 100
 
 /** By name. The names of a module's records begin with its name and a slash. */
 const MODULES = {
@@ -29,6 +31,7 @@ export class Manager implements ActiveManager {
   readonly #starting = new Map<ModuleName, Promise<Module>>()
   readonly #modules: Module[] = []
   readonly #housekeeping: Worker
+  readonly #loggedArguments = new Set<string>()
   #hasResumed = false
   #wasUsed = false
 
@@ -51,6 +54,7 @@ export class Manager implements ActiveManager {
       const command = managerCommands.find((known) => known.prefix === prefix)
       if (!command) throw new SepiolaError('EINVAL', `No handler found for '${prefix}'`)
       const call = { ...caller, prefix, args: new Arguments(command, args) }
+      for (const argument of call.args.ignored) this.#warnIgnored(prefix, argument)
       const name = isModuleName(command.module) ? command.module : 'reports'
       this.#wasUsed ||= name !== 'reports'
       return success(await (await this.#module(name)).run(call))
@@ -66,6 +70,14 @@ export class Manager implements ActiveManager {
     this.#housekeeping.stop()
     for (const module of this.#modules) module.stop?.()
     await this.#context.connection.abandon()
+  }
+
+  /** Warns once for each argument of a command. The reply cannot carry the warning, because drivers take a status text for an error. */
+  #warnIgnored(command: string, argument: string): void {
+    const key = `${command}/${argument}`
+    if (this.#loggedArguments.has(key) || this.#loggedArguments.size === IGNORED_ARGUMENTS_MAX) return
+    this.#loggedArguments.add(key)
+    this.#context.log.warn({ command, argument }, 'the manager ignores an unknown argument of a command')
   }
 
   #module(name: ModuleName): Promise<Module> {

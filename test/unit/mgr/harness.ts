@@ -2,19 +2,23 @@
 import { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { errorCodeOf, fromUtf8, SepiolaError } from '../../../src/base/mod.ts'
 import { FileSystem } from '../../../src/cephfs/mod.ts'
+import type { LogSink } from '../../../src/env/sim/mod.ts'
 import { type IoCtx, Rados } from '../../../src/librados/mod.ts'
 
 const WAIT_MS_MAX = 600_000
 
 export class ManagedCluster {
   readonly cluster: SimCluster
+  /** The fields of each warning that a daemon has logged. */
+  readonly warnings: object[] = []
   rados!: Rados
   io!: IoCtx
   fs!: FileSystem
 
   constructor(mons: number) {
     const options = { osd_pool_default_size: 1, osd_pool_default_pg_num: 2 }
-    this.cluster = new SimCluster({ seed: 1, mons, osds: 1, mdss: 1, store: 'memory', commitMs: 1, options })
+    const log: LogSink = (_at, _process, level, _message, fields) => void (level === 'warn' && this.warnings.push(fields))
+    this.cluster = new SimCluster({ seed: 1, mons, osds: 1, mdss: 1, store: 'memory', commitMs: 1, options, log })
   }
 
   /** Runs the body as a client of a new cluster. */

@@ -294,6 +294,17 @@ test("a pin has Ceph's limits and spellings, and an argument of another release 
     await c.fs.setxattr('/volumes/g', 'ceph.dir.pin.random', '0.5')
   }))
 
+test('an ignored argument is logged once, and the number of such warnings is bounded', () =>
+  ManagedCluster.run(async (c) => {
+    const logged = () => c.warnings.filter((fields) => 'argument' in fields)
+    for (const args of [{ later: 1, unset: null }, { later: 2 }])
+      expect(await c.send('fs subvolume ls', args)).toMatchObject({ rc: 0, outs: '' })
+    expect(logged()).toMatchObject([{ command: 'fs subvolume ls', argument: 'later' }])
+    await c.ok('fs subvolume ls', Object.fromEntries(Array.from({ length: 300 }, (_, n) => [`${n}${'x'.repeat(200)}`, 1])))
+    expect(logged()).toHaveLength(100)
+    expect(logged().at(-1)).toMatchObject({ argument: expect.stringMatching(/^.{100}$/) })
+  }))
+
 test('every argument of every command refuses a wrong type and a misspelling, and no name leads out of its directory', () =>
   ManagedCluster.run(async (c) => {
     await c.ok('fs subvolumegroup create', { group_name: 'x' })
