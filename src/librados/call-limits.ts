@@ -1,6 +1,7 @@
 // The options `signal` and `timeoutMs` of a call that waits for more than one request. The caller's wait ends wherever the call has got to.
 // The call receives both limits as one signal, and stops at its next check.
 import { limitedItems, untilAborted } from '../base/mod.ts'
+import type { TimerHandle } from '../env/mod.ts'
 import { type CallOptions, type RadosClient, RadosError } from './types.ts'
 
 /** How long an aborted call may take to clean up before its caller stops waiting. */
@@ -20,6 +21,7 @@ class CallLimit<O extends CallOptions> {
   readonly #wait: LimitedWait
   readonly #timeoutMs: number
   readonly #late = new AbortController()
+  #timer: TimerHandle | undefined
 
   constructor(wait: LimitedWait, { timeoutMs = 0, ...options }: O) {
     if (!(timeoutMs >= 0)) throw new RangeError(`invalid timeout ${timeoutMs}: expected a non-negative number of milliseconds`)
@@ -31,17 +33,26 @@ class CallLimit<O extends CallOptions> {
 
   readonly run = async <T>(step: () => Promise<T>): Promise<T> => {
     const { signal } = this.options
-    const { client, what, cleansUp } = this.#wait
     signal?.throwIfAborted()
-    const expire = (): void => this.#late.abort(new RadosError('ETIMEDOUT', `timed out after ${this.#timeoutMs} ms waiting for ${what}`))
-    const timer = this.#timeoutMs > 0 ? client.env.timers.after(this.#timeoutMs, expire) : undefined
+    if (this.#timeoutMs > 0) this.#startTimer()
     try {
       const work = step()
-      if (!cleansUp) return await untilAborted(signal, work)
+      if (!this.#wait.cleansUp) return await untilAborted(signal, work)
       return await untilAborted(signal, work, () => (this.#late.signal.aborted ? signal?.reason : this.#cleanedUp(work)))
     } finally {
-      timer?.cancel()
+      this.#timer?.cancel()
+      this.#timer = undefined
     }
+  }
+
+  readonly renew = (): void => {
+    if (this.#timer) this.#startTimer()
+  }
+  #startTimer(): void {
+    const { client, what } = this.#wait
+    const expire = (): void => this.#late.abort(new RadosError('ETIMEDOUT', `timed out after ${this.#timeoutMs} ms waiting for ${what}`))
+    this.#timer?.cancel()
+    this.#timer = client.env.timers.after(this.#timeoutMs, expire)
   }
 
   /** Resolves with the signal's reason when the work has ended or has had its time to clean up. */
@@ -58,16 +69,16 @@ class CallLimit<O extends CallOptions> {
 
 const hasLimit = ({ signal, timeoutMs = 0 }: CallOptions): boolean => signal !== undefined || timeoutMs !== 0
 
-/** Limits a whole call. @throws RadosError ETIMEDOUT, or the signal's reason. */
+/** Limits a whole call, unless it calls `renew` to restart its timeout. @throws RadosError ETIMEDOUT, or the signal's reason. */
 export async function limitedCall<O extends CallOptions, T>(
   wait: LimitedWait,
   options: O | undefined,
-  run: (options: O) => Promise<T>,
+  run: (options: O, renew?: () => void) => Promise<T>,
 ): Promise<T> {
   const given = options ?? ({} as O)
   if (!hasLimit(given)) return run(given)
   const limit = new CallLimit(wait, given)
-  return limit.run(() => run(limit.options))
+  return limit.run(() => run(limit.options, limit.renew))
 }
 
 /** Applies the timeout to the wait for each item, because the reader sets the pace of a stream. */

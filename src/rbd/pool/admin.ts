@@ -1,6 +1,6 @@
 // `RBD`: the operations that address a pool's images by name.
 
-import { checkOptions, forEachLimit } from '../../base/mod.ts'
+import { checkOptions, forEachLimit, limitedItems } from '../../base/mod.ts'
 import { limitedCall } from '../../librados/call-limits.ts'
 import { CALL_OPTIONS } from '../../librados/mod.ts'
 import type { IoCtx } from '../../librados/types.ts'
@@ -83,6 +83,20 @@ async function deepCopy(io: IoCtx, name: string, toIo: IoCtx, toName: string, op
   }
 }
 
+/** The timeout of an import limits the time without progress, because its source sets the pace and a failure removes the image. */
+async function limitedImport(run: typeof importRaw, io: IoCtx, name: string, source: ByteStream, options: ImportOptions): Promise<void> {
+  checkOptions(options, IMPORT_OPTIONS)
+  return limitedCall(openingImages(io), options, (limited, renew) => {
+    if (!renew) return run(io, name, source, limited)
+    const onProgress = (done: number, total: number): void => {
+      renew()
+      limited.onProgress?.(done, total)
+    }
+    const chunks = limitedItems(source, (next) => next().finally(renew))
+    return run(io, name, chunks, { ...limited, onProgress })
+  })
+}
+
 /** Operations on the images of a pool. Each corresponds to an `rbd` command. */
 export const RBD = {
   /** Creates an image. @returns the image's id. */
@@ -116,15 +130,11 @@ export const RBD = {
   /** Lists the clones of a snapshot. */
   childrenOf,
   /** Creates an image from a stream of raw bytes. */
-  importRaw: async (io: IoCtx, name: string, source: ByteStream, options: ImportOptions = {}): Promise<void> => {
-    checkOptions(options, IMPORT_OPTIONS)
-    return limitedCall(openingImages(io), options, (limited) => importRaw(io, name, source, limited))
-  },
+  importRaw: (io: IoCtx, name: string, source: ByteStream, options: ImportOptions = {}): Promise<void> =>
+    limitedImport(importRaw, io, name, source, options),
   /** Creates an image with its snapshots from a stream in export format 2. */
-  importImage: async (io: IoCtx, name: string, source: ByteStream, options: ImportOptions = {}): Promise<void> => {
-    checkOptions(options, IMPORT_OPTIONS)
-    return limitedCall(openingImages(io), options, (limited) => importImage(io, name, source, limited))
-  },
+  importImage: (io: IoCtx, name: string, source: ByteStream, options: ImportOptions = {}): Promise<void> =>
+    limitedImport(importImage, io, name, source, options),
   /** Applies a diff stream to an open image. */
   importDiff: async (image: Image, source: ByteStream, options: StreamOptions = {}): Promise<void> => {
     checkOptions(options, LONG_CALL_OPTIONS)
