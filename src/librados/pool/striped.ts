@@ -3,7 +3,8 @@
 // truncation and removal take it exclusively.
 //
 // A write that extends the object sets the size first, so that no concurrent extension is lost. Unwritten ranges read as zeros. A
-// truncation removes data first and sets the size last, so that truncated data never reappears.
+// truncation removes data first and sets the size last, so that truncated data never reappears. Truncation and removal first record
+// the offset at which they cut. If they are interrupted, data that is missing beyond this offset is an error instead of a hole.
 import { ReadableStream as NodeReadableStream, WritableStream as NodeWritableStream } from 'node:stream/web'
 import { checkOptions, EMPTY_BYTES, forEachLimit, fromUtf8, joinChunks, releaseBuffer } from '../../base/mod.ts'
 import { type LimitedWait, limitedCall } from '../call-limits.ts'
@@ -16,6 +17,8 @@ import { mapExtent, objectBytes, objectCount, type Striping } from './striper.ts
 
 const LAYOUT = 'striper.layout.'
 const SIZE = 'striper.size'
+/** libradosstriper and the released versions ignore this xattr, and may have written since it was set. It must never cause a deletion. */
+const CUT = 'striper.cut'
 const LOCK = 'striper.lock'
 /** The lock expires after this time in case its holder dies. No single call takes that long. */
 const LOCK_MS = 600_000
@@ -34,6 +37,8 @@ export interface StripedStat {
 interface StripedHeader {
   readonly size: number
   readonly striping: Striping
+  /** The offset from which an interrupted truncation or removal may have deleted data, or infinity. */
+  readonly cutAt: number
 }
 
 /** The default layout, which matches that of libradosstriper. */
@@ -48,6 +53,11 @@ function numberIn(xattrs: ReadonlyMap<string, Uint8Array>, name: string, what: s
   if (!Number.isSafeInteger(value)) throw new RadosError('EIO', `${what} is not a striped object: xattr ${name} is missing or invalid`)
   return value
 }
+const cutShort = (what: string, cutAt: number): RadosError =>
+  new RadosError(
+    'EIO',
+    `cannot read striped object ${what} beyond offset ${cutAt}: its removal or truncation was interrupted; repeat that, or replace the content`,
+  )
 /** The striper stores its layout, size and lock among the user's xattrs. */
 const isStripers = (key: string): boolean => key.startsWith('striper.') || key.startsWith('lock.striper.')
 function mustBeOwn(key: string): void {
@@ -95,7 +105,7 @@ export class StripedObjects {
     }
     if (!isStriping(striping))
       throw new RadosError('EIO', `striped object ${this.io.poolName}/${name} is damaged: its xattrs contain an invalid striping layout`)
-    return { size: number(SIZE), striping }
+    return { size: number(SIZE), striping, cutAt: xattrs.has(CUT) ? number(CUT) : Number.POSITIVE_INFINITY }
   }
   async #create(name: string, options: CallOptions): Promise<void> {
     const { objectSize, stripeUnit, stripeCount } = this.striping
@@ -180,17 +190,20 @@ export class StripedObjects {
   // --- operations ---
   /** Returns the size, modification time and layout. @throws RadosError ENOENT, or EIO if the object is not a striped object. */
   async stat(name: string, options: CallOptions = {}): Promise<StripedStat> {
-    const [opened, { mtime }] = await Promise.all([this.#open(name, options), this.io.stat(objectName(name, 0), options)])
-    return { ...opened, mtime }
+    const [{ size, striping }, { mtime }] = await Promise.all([this.#open(name, options), this.io.stat(objectName(name, 0), options)])
+    return { size, striping, mtime }
   }
-  /** Reads a striped object or a range of it. A read past the end returns fewer bytes. @throws RadosError ENOENT. */
+  /**
+   * Reads a striped object or a range of it. A read past the end returns fewer bytes.
+   * @throws RadosError ENOENT, or EIO for data that an interrupted removal or truncation has deleted.
+   */
   async read(name: string, given: ReadRange & CallOptions = {}): Promise<Uint8Array> {
     checkOptions(given, { ...CALL_OPTIONS, offset: 'number', length: 'number' })
     const { offset = 0, length, ...options } = given
     byteCount('offset', offset)
     if (length !== undefined) byteCount('length', length)
     const readRange = async (holes: Holes, owner: Owner): Promise<Uint8Array> => {
-      const { size, striping } = await this.#open(name, options)
+      const { size, striping, cutAt } = await this.#open(name, options)
       const want = Math.max(0, Math.min(length ?? size, size - offset))
       if (want === 0) return EMPTY_BYTES
       const out = new Uint8Array(want)
@@ -199,8 +212,11 @@ export class StripedObjects {
         const last = pieces.at(-1) as { offset: number; length: number }
         const read = this.io.read(objectName(name, objectNo), { offset: from, length: last.offset + last.length - from, ...options })
         const bytes = await holes.read(owner, read)
-        for (const piece of bytes ? pieces : [])
-          out.set(bytes?.subarray(piece.offset - from, piece.offset - from + piece.length) ?? [], piece.at)
+        for (const piece of pieces) {
+          const found = bytes?.subarray(piece.offset - from, piece.offset - from + piece.length) ?? EMPTY_BYTES
+          if (found.length < piece.length && offset + piece.at + piece.length > cutAt) throw cutShort(`${this.io.poolName}/${name}`, cutAt)
+          out.set(found, piece.at)
+        }
         if (bytes) releaseBuffer(bytes)
       })
       return out
@@ -222,7 +238,7 @@ export class StripedObjects {
   async writeFull(name: string, data: Payload, options: CallOptions = {}): Promise<void> {
     const bytes = joinChunks(asChunks(data))
     await this.write(name, bytes, 0, options)
-    await this.truncate(name, bytes.length, options)
+    await this.#resize(name, bytes.length, 0, options)
   }
   /** Appends data. Concurrent appends do not overlap. @returns the offset at which the data was written. */
   async append(name: string, data: Payload, options: CallOptions = {}): Promise<number> {
@@ -262,12 +278,22 @@ export class StripedObjects {
   /** Truncates the object, or extends it with zeros. @throws RadosError ENOENT. */
   async truncate(name: string, size: number, options: CallOptions = {}): Promise<void> {
     if (!Number.isSafeInteger(size) || size < 0) throw new RangeError(`invalid size ${size}: expected a non-negative integer`)
-    await this.#locked(name, 'exclusive', options, async () => {
-      const { size: before, striping } = await this.#open(name, options)
-      if (size === before) return
-      if (size < before) await this.#cut(name, striping, before, size, options)
-      await this.io.setXattr(objectName(name, 0), SIZE, String(size), options)
+    await this.#resize(name, size, size, options)
+  }
+  /** @param writtenFrom the offset from which the caller has just written everything up to `size`. */
+  #resize(name: string, size: number, writtenFrom: number, options: CallOptions): Promise<void> {
+    return this.#locked(name, 'exclusive', options, async () => {
+      const { size: before, striping, cutAt } = await this.#open(name, options)
+      const shrinks = size < before
+      if (shrinks && size < cutAt) await this.#markCut(name, size, options)
+      if (shrinks) await this.#cut(name, striping, before, size, options)
+      const endsCut = (shrinks || Number.isFinite(cutAt)) && writtenFrom <= cutAt
+      if (size === before && !endsCut) return
+      await this.io.operate(objectName(name, 0), (op) => (endsCut ? op.rmXattr(CUT) : op).setXattr(SIZE, String(size)), options)
     })
+  }
+  #markCut(name: string, offset: number, options: CallOptions): Promise<unknown> {
+    return this.io.withFullTry().operate(objectName(name, 0), (op) => op.assertExists().setXattr(CUT, String(offset)), options)
   }
   async #cut(name: string, striping: Striping, before: number, after: number, options: CallOptions): Promise<void> {
     const objects = Array.from({ length: objectCount(striping, before) }, (_, n) => n).filter(
@@ -288,6 +314,7 @@ export class StripedObjects {
       async () => {
         const { size, striping } = await this.#open(name, options)
         const others = Array.from({ length: Math.max(0, objectCount(striping, size) - 1) }, (_, i) => objectName(name, i + 1)).reverse()
+        if (others.length > 0) await this.#markCut(name, 0, options)
         await forEachLimit(others, CONCURRENCY, async (object) => {
           await absent(this.io.remove(object, options))
         })
@@ -365,7 +392,7 @@ export class StripedObjects {
       close: async () => {
         await flush()
         await this.#create(name, options)
-        await this.truncate(name, at, options)
+        await this.#resize(name, at, offset, options)
       },
     })
   }

@@ -1,5 +1,5 @@
 // Striped objects: against a model of plain bytes, in libradosstriper's layout, with streams, locks and concurrent writers.
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { fromUtf8, utf8 } from '../../../../src/base/mod.ts'
 import { SimRandom } from '../../../../src/env/sim/mod.ts'
 import { striped } from '../../../../src/librados/pool/striped.ts'
@@ -105,6 +105,48 @@ test('names, xattrs and locks are libradosstriper’s; the layout of what is the
   }
   await cluster.world.run(story(), 120_000)
   expect(await cluster.differences()).toEqual([])
+})
+
+test('what an interrupted removal or truncation has deleted is an error, until the call is repeated or the content is replaced', async () => {
+  const cluster = await withPool()
+  const io = cluster.client().ioctx()
+  const objects = striped(io, LAYOUT)
+  const data = Buffer.alloc(500, 'x')
+  /** Interrupts a call once it has deleted the last object. */
+  async function interrupt(name: string, call: (signal: AbortSignal) => Promise<void>): Promise<void> {
+    await objects.writeFull(name, data)
+    const abort = new AbortController()
+    const remove = io.remove.bind(io)
+    const spy = vi
+      .spyOn(io, 'remove')
+      .mockImplementation((oid, call) => remove(oid, call).finally(() => abort.abort(new Error('interrupted'))))
+    await expect(call(abort.signal)).rejects.toThrow('interrupted')
+    spy.mockRestore()
+  }
+  const repairs: Record<string, (name: string, cutAt: number) => Promise<unknown>> = {
+    truncate: (name, cutAt) => objects.truncate(name, cutAt),
+    writeFull: (name) => objects.writeFull(name, data),
+    stream: (name, cutAt) => {
+      const writer = objects.writable(name, { offset: cutAt }).getWriter()
+      return writer.write(data.subarray(cutAt)).then(() => writer.close())
+    },
+    remove: (name) => objects.remove(name).then(() => objects.write(name, utf8('x'))),
+  }
+  const story = async (how: string, cutAt: number): Promise<void> => {
+    const name = `${how}-${cutAt}`
+    await interrupt(name, (signal) => (cutAt === 0 ? objects.remove(name, { signal }) : objects.truncate(name, cutAt, { signal })))
+    expect(await codeOf(objects.read(name)), name).toBe('EIO')
+    expect(Buffer.from(await objects.read(name, { length: cutAt }))).toEqual(data.subarray(0, cutAt))
+    // Neither call restores the deleted range.
+    await objects.append(name, utf8('y'))
+    await objects.truncate(name, 400)
+    expect(await codeOf(objects.read(name, { offset: 300 })), name).toBe('EIO')
+    await repairs[how]?.(name, cutAt)
+    await objects.truncate(name, 600)
+    expect(Buffer.from(await objects.read(name, { offset: 500 })), name).toEqual(Buffer.alloc(100))
+  }
+  for (const how of ['truncate', 'writeFull', 'stream', 'remove'])
+    for (const cutAt of [0, 70]) await cluster.world.run(story(how, cutAt), 120_000)
 })
 
 test('streams carry what is larger than one piece, and end where they ended', async () => {
