@@ -22,4 +22,4 @@ export {
 } from './records/header.ts'
 export { DIRECTORY, GROUPS, headerObject, INFO, NAMESPACES, objectMapObject, TRASH } from './records/names.ts'
 export { loadStates } from './records/object-map.ts'
-export { lookUpTrashed, setTrashed } from './records/trash.ts'
+export { isBeingRemoved, lookUpTrashed, marksRemoval, setTrashed } from './records/trash.ts'

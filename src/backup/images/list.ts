@@ -4,7 +4,7 @@ import { EMPTY_BYTES, SepiolaError } from '../../base/mod.ts'
 import type { IoCtx } from '../../librados/mod.ts'
 import { PoolType } from '../../maps/mod.ts'
 import { imageSpecName, RBD } from '../../rbd/mod.ts'
-import { DIRECTORY, INFO, NAMESPACES, TRASH } from '../../rbd/stored.ts'
+import { DIRECTORY, INFO, marksRemoval, NAMESPACES, TRASH } from '../../rbd/stored.ts'
 import { hasCode, isUnreadable } from '../errors.ts'
 import { notInBackup } from '../inventory/survey.ts'
 import { jsonIn, jsonRecord, numberKey } from '../records.ts'
@@ -83,7 +83,7 @@ export class ImageList {
     const trash = await this.#read(io, TRASH, RBD.trash.list)
     for (const { name, id } of images) {
       // An interrupted removal leaves the name, and only a part of the data.
-      if (trash.some((entry) => entry.id === id && entry.state === 'removing')) continue
+      if (trash.some((entry) => entry.id === id && marksRemoval(entry))) continue
       const image = await this.#image(io, name, id)
       if (image) this.#list.push({ pool, namespace, image })
     }

@@ -1,9 +1,10 @@
 // The `rbd` commands that stream or summarise image data: export, import, export-diff, import-diff, merge-diff, diff and du.
 import { stat } from 'node:fs/promises'
 import { basename } from 'node:path'
-import { RadosError } from '../../librados/mod.ts'
+import { isCode, RadosError } from '../../librados/mod.ts'
 import { Image, RBD, type Usage } from '../../rbd/mod.ts'
 import * as imports from '../../rbd/pool/import.ts'
+import { isBeingRemoved } from '../../rbd/stored.ts'
 import { type CliIo, type Connect, UsageError } from '../common/io.ts'
 import { fileError, intoFile, readAll, writeFully } from '../common/streams.ts'
 import { bytesText, json, table, withProgress } from '../common/text.ts'
@@ -170,7 +171,11 @@ export async function diskUsage(argv: readonly string[], io: CliIo, connect: Con
   const rows: { name: string; id: string; usage: Usage }[] = []
   for (const { name, id } of images) {
     const options = { snapshot: spec?.snap, fromSnapshot: values['from-snap'], exact: values.exact, signal: io.signal }
-    const found = await RBD.usage(pool, name, options)
+    const found = await RBD.usage(pool, name, options).catch(async (error: unknown) => {
+      if (spec || !isCode(error, 'ENOENT') || !(await isBeingRemoved(pool, id))) throw error
+      io.err(`warning: skipping image ${name}, whose removal has begun`)
+      return []
+    })
     const head = found.at(-1)
     const merged = values['merge-snapshots'] && head ? [{ ...head, used: found.reduce((sum, { used }) => sum + used, 0) }] : found
     rows.push(...merged.map((usage) => ({ name, id, usage })))

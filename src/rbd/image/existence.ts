@@ -12,16 +12,20 @@ export const isIntact = ({ namespace, childCount }: SnapRecord): boolean => name
 
 const removed = (what: string): RadosError => new RadosError('ENOENT', `cannot read ${what}: it has been removed`)
 
+/** A trash that is forbidden or damaged does not block the action. @throws RadosError ENOENT. */
+export async function checkNoRemoval(io: IoCtx, id: string, action: string, signal: AbortSignal | undefined): Promise<void> {
+  if (await absent(isBeingRemoved(io, id, signal), 'EPERM', 'EACCES', 'EIO'))
+    throw new RadosError('ENOENT', `cannot ${action}: its removal has begun; if that was interrupted, remove it again`)
+}
+
 /** @param isWatched whether this client watches the header and has seen no change to it. Nobody begins to remove a watched image. */
 export function imageOwner(io: IoCtx, id: string, name: string, isWatched: () => boolean = () => false): Owner {
   // A removal may have begun before the watch, so the watch is a proof only after one check.
   let isChecked = false
   const check = async (signal: AbortSignal | undefined): Promise<void> => {
     const wasWatched = isWatched()
-    // The trash entry outlasts the header, so it is read first. A trash that is forbidden or damaged must not block reads.
-    const isRemoving = await absent(isBeingRemoved(io, id, signal), 'EPERM', 'EACCES', 'EIO')
-    if (isRemoving)
-      throw new RadosError('ENOENT', `cannot read image ${name}: its removal has begun; if that was interrupted, remove it again`)
+    // The trash entry outlasts the header, so it is read first.
+    await checkNoRemoval(io, id, `read image ${name}`, signal)
     if (!(await unlessAbsent(io.stat(headerObject(id), { signal })))) throw removed(`image ${name}`)
     isChecked ||= wasWatched
   }

@@ -10,6 +10,7 @@ import { FLAG_FAST_DIFF_INVALID, FLAG_OBJECT_MAP_INVALID } from '../records/feat
 import { type Header, type SnapRecord, setSnap, trashed } from '../records/header.ts'
 import { objectMapObject } from '../records/names.ts'
 import { saveStates } from '../records/object-map.ts'
+import { checkNoRemoval } from './existence.ts'
 import { asParent, changeLineage, finishRemovals, withLineage } from './lineage.ts'
 import { type LongCallOptions, objectsToVisit, overObjects, shrink } from './resize.ts'
 import { findSnap, type ImageSession } from './session.ts'
@@ -69,6 +70,8 @@ export async function createSnapshot(session: ImageSession, name: string, option
   session.checkWritable()
   const create = (): Promise<number> =>
     withLineage(session, options, async () => {
+      // The snapshot would keep the removed objects as holes, and would block the rest of the removal.
+      await checkNoRemoval(session.io, session.id, `create a snapshot of image ${session.spec}`, options.signal)
       await finishRemovals(session)
       for (let attempt = 1; ; attempt++) {
         try {

@@ -38,7 +38,8 @@ export async function removeImage(io: IoCtx, name: string, options: LongCallOpti
 /** Removes the image with this id. If another image has taken the name after an interrupted removal, that image keeps it. */
 export async function removeImageWithId(io: IoCtx, name: string, id: string, options: LongCallOptions): Promise<void> {
   const now = new Date(io.client.env.clock.now())
-  const entry: TrashEntry = { id, name, source: 'removing', state: 'removing', deleted: now, deferredUntil: now }
+  // The image keeps its name meanwhile. librbd repeats the removal of a named image only if its entry is in the state `moving`.
+  const entry: TrashEntry = { id, name, source: 'removing', state: 'moving', deleted: now, deferredUntil: now }
   // A trash that is forbidden or damaged must not block the removal.
   await removeById(io, name, id, options, () => absent(setTrashed(io.withFullTry(), entry), 'EPERM', 'EACCES', 'EIO'))
   await absent(forgetTrashed(io.withFullTry(), id), 'EPERM', 'EACCES', 'EIO')

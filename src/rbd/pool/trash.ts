@@ -7,7 +7,7 @@ import { addToDirectory, checkImageName, idOf, lookUpId, releaseName, removeFrom
 import { checkChangeable } from '../records/features.ts'
 import { readHeader } from '../records/header.ts'
 import { headerObject } from '../records/names.ts'
-import { forgetTrashed, isBeingRemoved, listTrash, lookUpTrashed, setTrashed } from '../records/trash.ts'
+import { forgetTrashed, isBeingRemoved, listTrash, lookUpTrashed, marksRemoval, setTrashed } from '../records/trash.ts'
 import { checkNoGroup, removeTrashed } from './remove.ts'
 
 /**
@@ -49,7 +49,7 @@ export async function moveToTrash(io: IoCtx, name: string, keepMs = 0): Promise<
  */
 export async function restoreFromTrash(io: IoCtx, id: string, asName?: string): Promise<string> {
   const entry = await lookUpTrashed(io, id)
-  if (entry.source === 'migration' || entry.source === 'removing' || entry.state === 'removing') {
+  if (entry.source === 'migration' || marksRemoval(entry)) {
     throw new RadosError(
       'EBUSY',
       `cannot restore image ${id} ('${entry.name}') from the trash: it is being ${entry.source === 'migration' ? 'migrated' : 'removed'}`,

@@ -55,11 +55,13 @@ export async function lookUpTrashed(io: IoCtx, id: string): Promise<TrashEntry> 
   return decodeEntry(io, key, value)
 }
 
-/** Whether the removal of an image's data has begun. */
+/** Whether an entry shows that the removal of its image has begun. */
+export const marksRemoval = ({ source, state }: TrashEntry): boolean => source === 'removing' || state === 'removing'
+
 export async function isBeingRemoved(io: IoCtx, id: string, signal?: AbortSignal): Promise<boolean> {
   const key = PREFIX + id
   const value = (await unlessAbsent(io.omapGetByKeys(TRASH, [key], { signal })))?.get(key)
-  return value !== undefined && decodeEntry(io, key, value).state === 'removing'
+  return value !== undefined && marksRemoval(decodeEntry(io, key, value))
 }
 
 export function setTrashed(io: IoCtx, { id, name, source, state, deleted, deferredUntil }: TrashEntry): Promise<unknown> {

@@ -1,7 +1,9 @@
 // Every reader of an image, against everything that can disappear beneath it. A reader returns what was written, or fails.
 import { isDeepStrictEqual } from 'node:util'
-import { beforeAll, expect, test } from 'vitest'
+import { beforeAll, expect, test, vi } from 'vitest'
 import { range, silentLogger } from '../../../src/base/mod.ts'
+import type { CliIo } from '../../../src/cli/common/io.ts'
+import { diskUsage } from '../../../src/cli/rbd/streams.ts'
 import type { IoCtx, Protocol, Rados } from '../../../src/librados/mod.ts'
 import { ImageState } from '../../../src/migrate/clusters/images/state.ts'
 import { type CreateOptions, Image, RBD, startNbd } from '../../../src/rbd/mod.ts'
@@ -47,11 +49,11 @@ async function flattenAndRemove(clone: string, parent: string): Promise<void> {
   await RBD.remove(io, parent)
 }
 /** Removes the data, and stops before the header. */
-async function removePartly(name: string): Promise<void> {
+async function removePartly(name: string, pool = io): Promise<void> {
   const onProgress = (done: number): void => {
     if (done >= written.length) throw new Error('interrupted')
   }
-  await expect(RBD.remove(io, name, { onProgress })).rejects.toThrow('interrupted')
+  await expect(RBD.remove(pool, name, { onProgress })).rejects.toThrow('interrupted')
 }
 
 interface Subject {
@@ -245,8 +247,22 @@ test('an image whose removal was interrupted reads no zeros when it is opened ag
   const name = await filled(io, { features: ['layering'] })
   await removePartly(name)
   await withImage(io, name, (image) => expect(image.read(0, SIZE)).rejects.toThrow('its removal has begun'))
+  await withImage(io, name, (image) => expect(image.createSnapshot('s')).rejects.toThrow('its removal has begun'))
+  // With any other state, Ceph's `rbd rm` fails with ESTALE.
+  expect((await RBD.trash.list(io)).filter((entry) => entry.name === name)).toMatchObject([{ source: 'removing', state: 'moving' }])
   await RBD.remove(io, name)
   expect((await RBD.trash.list(io)).filter((entry) => entry.name === name)).toEqual([])
+})
+
+test("the usage of a pool's images skips a partly removed one, with a warning", async () => {
+  const pool = await site.admin.openPool(await site.newPool())
+  const [removed, intact] = [await filled(pool), await filled(pool)]
+  await removePartly(removed, pool)
+  const [out, err] = [vi.fn(), vi.fn()]
+  const cli = { format: 'json', signal: new AbortController().signal, out, err } as unknown as CliIo
+  expect(await diskUsage(['--pool', pool.poolName], cli, async () => site.admin)).toBe(0)
+  expect(JSON.parse(out.mock.calls.join(''))).toMatchObject({ images: [{ name: intact }] })
+  expect(err).toHaveBeenCalledExactlyOnceWith(expect.stringContaining(`skipping image ${removed}`))
 })
 
 test('the lists of a deleted pool are not empty', async () => {
