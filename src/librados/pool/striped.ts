@@ -193,10 +193,7 @@ export class StripedObjects {
     const [{ size, striping }, { mtime }] = await Promise.all([this.#open(name, options), this.io.stat(objectName(name, 0), options)])
     return { size, striping, mtime }
   }
-  /**
-   * Reads a striped object or a range of it. A read past the end returns fewer bytes.
-   * @throws RadosError ENOENT, or EIO for data that an interrupted removal or truncation has deleted.
-   */
+  /** Reads a striped object or a range of it. A read past the end returns fewer bytes. @throws RadosError ENOENT, or EIO for lost data. */
   async read(name: string, given: ReadRange & CallOptions = {}): Promise<Uint8Array> {
     checkOptions(given, { ...CALL_OPTIONS, offset: 'number', length: 'number' })
     const { offset = 0, length, ...options } = given
