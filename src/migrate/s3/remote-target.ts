@@ -32,6 +32,7 @@ interface Given {
 }
 
 const NO_ACL = 'its ACL is not copied, so only its owner has access'
+const NO_LOCK = 'the target did not keep its lock'
 
 const copyOf = (key: string, { id, mtimeMs, size, etag, isMarker, targetId }: Pushed, isLatest: boolean): Copy => ({
   ...{ key, id, mtimeMs, size, etag, isMarker, isLatest, targetId },
@@ -223,7 +224,7 @@ export class RemoteTarget implements Target {
     // Some servers accept these headers and ignore them.
     const kept = await this.reader.attributes({ ...version, id: assigned.targetId, etag: assigned.targetEtag })
     if (kept && !areSameTags(tags, kept.tags)) leave('the target did not keep its tags')
-    if (kept && stricterLock(activeLock(lock, job.env.clock.now()), kept.lock)) leave('the target did not keep its lock')
+    if (kept && stricterLock(activeLock(lock, job.env.clock.now()), kept.lock)) leave(NO_LOCK)
   }
 
   #versionQuery({ targetId }: Copy): { versionId: string | undefined } {
@@ -239,7 +240,8 @@ export class RemoteTarget implements Target {
     const { job, source, ledger } = this.#given
     if ((await source.grants(copy)).length > 0)
       job.report.leave({ kind: 'attribute', name: `${source.bucket}/${copy.key}`, versionId: copy.id, reason: NO_ACL })
-    const now = await this.reader.attributes({ ...copy, id: copy.targetId, etag: (await ledger.ofSource(copy))?.targetEtag ?? '' })
+    const atTarget = { ...copy, id: copy.targetId, etag: (await ledger.ofSource(copy))?.targetEtag ?? '' }
+    const now = await this.reader.attributes(atTarget)
     if (!now) return false
     const { mode: Mode, retainUntilMs, legalHold } = stricterLock(activeLock(lock, job.env.clock.now()), now.lock) ?? {}
     const Tag = tags.map(({ name, value }) => ({ Key: name, Value: value }))
@@ -250,6 +252,10 @@ export class RemoteTarget implements Target {
     }).filter((change): change is [string, string] => Boolean(change[1]))
     for (const [name, document] of job.mode === 'copy' ? changes : [])
       await this.#send({ method: 'PUT', key: copy.key, query: { [name]: '', ...this.#versionQuery(copy) }, ...withDocument(document) })
+    // Ceph's gateway accepts a distant date, and stores an earlier one.
+    const kept = Mode && job.mode === 'copy' ? await this.reader.attributes(atTarget) : undefined
+    if (kept && stricterLock(activeLock(lock, job.env.clock.now()), kept.lock))
+      job.report.leave({ kind: 'attribute', name: `${source.bucket}/${copy.key}`, versionId: copy.id, reason: NO_LOCK })
     return changes.length > 0
   }
 }

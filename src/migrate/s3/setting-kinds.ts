@@ -1,6 +1,6 @@
 // The settings that a bucket can have, and how each is read and written. access-rules.ts has the settings that control access.
 
-import { contentOf, escapeXml, type XmlElement, xmlDocument } from '../../rgw/http/xml/mod.ts'
+import { contentOf, escapeXml, type XmlElement, type XmlNode, xmlDocument } from '../../rgw/http/xml/mod.ts'
 import type { S3Request } from '../../rgw/remote/mod.ts'
 import { type BucketReader, documentIn, grantsIn, ownerIn } from './reader.ts'
 import type { Grant, Job } from './types.ts'
@@ -14,6 +14,8 @@ export interface Setting {
   readonly isSet?: (document: XmlElement) => boolean
   /** The document that restores the default, for a setting without DELETE. */
   readonly reset?: Parameters<typeof xmlDocument>[1]
+  /** Rewrites an element of the document in the form that every server accepts. Default: as it is. */
+  readonly portable?: (element: XmlElement, document: XmlElement) => XmlNode | string
   /** Why the setting is never copied. */
   readonly notCopied?: string
 }
@@ -24,6 +26,19 @@ const named = (name: string, root: string): Setting => ({
   isSet: ({ children }) => children.some((child) => child.name.endsWith('Configuration')),
   notCopied: 'it refers to services of the source',
 })
+
+/** AWS needs a filter in every lifecycle rule, and And around several conditions. Sepiola and Ceph need neither. */
+function portableRule(element: XmlElement, document: XmlElement): XmlNode | string {
+  const { name, children } = element
+  if (name !== 'Rule') return contentOf(element)
+  const members = children.map((child) => {
+    const lacksAnd = child.name === 'Filter' && child.children.length > 1 && !has('And')(child)
+    return { [child.name]: lacksAnd ? { And: contentOf(child) } : contentOf(child) }
+  })
+  if (has('Filter')(element) || has('Prefix')(element)) return { '': members }
+  // AWS refuses a document in which some rules have a Prefix and others a Filter.
+  return { '': [...members, document.children.some(has('Prefix')) ? { Prefix: '' } : { Filter: '' }] }
+}
 
 /** These apply to the objects from their first moment. */
 export const FIRST_SETTINGS: readonly Setting[] = [
@@ -38,7 +53,7 @@ export const LAST_SETTINGS: readonly Setting[] = [
   { name: 'versioning', root: 'VersioningConfiguration', isSet: has('Status', 'Suspended'), reset: { Status: 'Enabled' } },
   { name: 'requestPayment', root: 'RequestPaymentConfiguration', isSet: has('Payer', 'Requester'), reset: { Payer: 'BucketOwner' } },
   { name: 'logging', root: 'BucketLoggingStatus', reset: {} },
-  { name: 'lifecycle', root: 'LifecycleConfiguration' },
+  { name: 'lifecycle', root: 'LifecycleConfiguration', portable: portableRule },
   { name: 'notification', root: 'NotificationConfiguration', reset: {} },
   { name: 'object-lock', root: 'ObjectLockConfiguration', isSet: has('Rule'), reset: { ObjectLockEnabled: 'Enabled' } },
   {
@@ -62,7 +77,7 @@ const FOREIGN_ELEMENTS = /^(?:ExpiryUpdatedAt|MfaDelete|ExcludedPrefixes|Exclude
  * @param isSupported whether the server is known to have this kind of setting. A claim that it has not is then an error.
  */
 export async function readSettingOf(reader: BucketReader, setting: Setting, isSupported = false): Promise<string | undefined> {
-  const { name, root, notCopied, isSet = ({ children }) => children.length > 0 } = setting
+  const { name, root, notCopied, portable = contentOf, isSet = ({ children }) => children.length > 0 } = setting
   if (root === '') return (await reader.setting(name, isSupported ? [] : reader.unsupported))?.toString()
   // Servers disagree about the roots of the settings that only AWS has, and about how to refuse them.
   const document = notCopied
@@ -71,7 +86,7 @@ export async function readSettingOf(reader: BucketReader, setting: Setting, isSu
   if (!document || !isSet(document)) return undefined
   if (name !== 'acl') {
     const children = document.children.filter((child) => !FOREIGN_ELEMENTS.test(child.name))
-    return xmlDocument(root, { '': children.map((child) => ({ [child.name]: contentOf(child) })) })
+    return xmlDocument(root, { '': children.map((child) => ({ [child.name]: portable(child, document) })) })
   }
   const grants = grantsIn(document, ownerIn(document))
   return grants.length > 0 ? JSON.stringify(grants) : undefined

@@ -38,7 +38,11 @@ export async function fill(s3: S3, largeBytes = 5 << 19): Promise<void> {
   await s3.putBucketTagging({ Bucket, Tagging: { TagSet: [{ Key: 'team', Value: 'a' }] } })
   await s3.putBucketPolicy({ Bucket, Policy: policyOf(Bucket) })
   await s3.createBucket({ Bucket: 'locked', ObjectLockEnabledForBucket: true })
-  const lock = { ObjectLockMode: 'COMPLIANCE', ObjectLockRetainUntilDate: new Date('2040-01-01'), ObjectLockLegalHoldStatus: 'ON' } as const
+  const lock = {
+    ObjectLockMode: 'COMPLIANCE',
+    ObjectLockRetainUntilDate: new Date('9999-12-31T23:59:59.999Z'),
+    ObjectLockLegalHoldStatus: 'ON',
+  } as const
   await s3.putObject({ Bucket: 'locked', Key, Body: 'held', ...lock })
 }
 

@@ -119,6 +119,36 @@ describe.each(['pull', 'push'] as const)('%s', (direction) => {
     for (const mode of ['plan', 'copy'] as const) expect(await migrate({ mode })).toMatchObject({ copied: 1, left })
   })
 
+  test('a retention until the year 9999 arrives exactly, also if it is extended later', async () => {
+    const { name, source, target, migrate } = bucketOf('far')
+    await source.s3(`PUT ${name}`, '', { 'x-amz-bucket-object-lock-enabled': 'true' })
+    const [first, last] = ['2600-01-01T00:00:00.001Z', '9999-12-31T23:59:59.999Z']
+    await source.s3(`PUT ${name}/k`, 'x', { 'x-amz-object-lock-mode': 'COMPLIANCE', 'x-amz-object-lock-retain-until-date': first })
+    expect(await migrate()).toMatchObject({ copied: 1, left: [] })
+    expect(await target.s3(`GET ${name}/k?retention`)).toContain(first)
+    await source.s3(`PUT ${name}/k?retention`, `<Retention><Mode>COMPLIANCE</Mode><RetainUntilDate>${last}</RetainUntilDate></Retention>`)
+    const dropsRetention: Intercept = (request, send) =>
+      request.method === 'PUT' && request.target.includes('retention') ? Promise.resolve(answer(200, '')) : send()
+    if (!isPull)
+      expect((await migrate({ recheck: true, intercept: dropsRetention })).left).toEqual([expect.stringContaining('keep its lock')])
+    expect(await migrate({ recheck: true })).toMatchObject({ left: [] })
+    expect(await target.s3(`GET ${name}/k?retention`)).toContain(last)
+  })
+
+  const conditions = '<Prefix>tmp/</Prefix><ObjectSizeLessThan>9</ObjectSizeLessThan>'
+  test.each([
+    ['filters', [`<Filter>${conditions}</Filter>`, ''], [`<Filter><And>${conditions}</And></Filter>`, '<Filter></Filter>']],
+    ['prefixes', ['<Prefix>tmp/</Prefix>', ''], ['<Prefix>tmp/</Prefix>', '<Prefix></Prefix>']],
+  ])('lifecycle rules with %s arrive in the form that AWS requires', async (kind, given, written) => {
+    const { name, source, target, migrate } = bucketOf(kind)
+    const rules = (filters: string[]) =>
+      filters.map((one, n) => `<Rule><ID>${n}</ID><Status>Enabled</Status><Expiration><Days>9</Days></Expiration>${one}</Rule>`).join('')
+    await source.s3(`PUT ${name}`)
+    await source.s3(`PUT ${name}?lifecycle`, `<LifecycleConfiguration>${rules(given)}</LifecycleConfiguration>`)
+    for (const settings of [1, 0]) expect(await migrate()).toMatchObject({ settings, left: [] })
+    expect(await target.s3(`GET ${name}?lifecycle`)).toContain(rules(written))
+  })
+
   test('settings, tags and locks follow the source, unless they were changed at the target', async () => {
     const { name, source, target, migrate } = bucketOf('settings')
     await source.s3(`PUT ${name}`, '', { 'x-amz-bucket-object-lock-enabled': 'true' })

@@ -4,7 +4,7 @@ import { duplicateKeys } from '../../../../src/rgw/access/policies/duplicate-key
 import type { XmlElement, XmlNode } from '../../../../src/rgw/http/xml/mod.ts'
 import { HttpError } from '../../http/route.ts'
 
-/** The repeated elements, and the names of their lists in JSON. A Tag repeats only inside And. */
+/** The repeated elements, and the names of their lists in JSON. A single Tag outside And is not a list. */
 const LISTS: ReadonlyMap<string, string> = new Map([
   ['Rule', 'Rules'],
   ['Transition', 'Transitions'],
@@ -23,7 +23,7 @@ export function jsonOfLifecycle({ name, children, text }: XmlElement): unknown {
     return NUMBERS.includes(name) ? Number(text) : text
   }
   const groups = [...Map.groupBy(children, (child) => child.name)].map(([child, all]) => {
-    const list = child === 'Tag' && name !== 'And' ? undefined : LISTS.get(child)
+    const list = child === 'Tag' && name !== 'And' && all.length === 1 ? undefined : LISTS.get(child)
     const values = all.map(jsonOfLifecycle)
     // An earlier release may have stored a repeated element. The list shows it, and the gateway refuses it when it is saved again.
     return list ? [list, values] : [child, values.length > 1 ? values : values[0]]

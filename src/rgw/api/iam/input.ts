@@ -132,6 +132,9 @@ function decode(unread: UnreadParams, name: string, shape: Shape): Value | undef
   return text === undefined ? undefined : decodeScalar(text, name, shape)
 }
 
+/** Any text that XML can carry, up to AWS's length. */
+const freeText = (shape: Shape): Shape => ({ ...shape, min: Math.min(shape.min ?? 0, 1), pattern: /^[\P{Cc}\t\n\r]*$/u })
+
 /** The shape of a parameter where the gateway accepts more than AWS does. */
 function relaxed(operation: string, name: string, shape: Shape): Shape {
   // The command line and earlier releases create names that IAM would refuse. They must stay reachable.
@@ -143,6 +146,15 @@ function relaxed(operation: string, name: string, shape: Shape): Shape {
   if (isExisting) return { type: 'string', min: 1, max: 2048 }
   // Policies name object keys, which are not limited to Latin-1.
   if (name === 'Policy' || name.endsWith('PolicyDocument')) return { ...shape, pattern: undefined }
+  // No ARN contains these texts.
+  const isInlinePolicy = name === 'PolicyName' && operation.startsWith('Put')
+  if (isInlinePolicy || name === 'Description' || name === 'ExternalId') return freeText(shape)
+  if (name === 'ThumbprintList') return { ...shape, member: freeText(shape.member as Shape) }
+  if (name === 'Tags') {
+    const tag = shape.member as Shape
+    return { ...shape, member: { ...tag, members: { ...tag.members, Value: freeText(tag.members?.['Value'] as Shape) } } }
+  }
+  if (name === 'MaxItems') return { ...shape, max: undefined }
   // A role may limit its sessions to less than an hour.
   return name === 'MaxSessionDuration' ? { ...shape, min: 900 } : shape
 }
@@ -156,7 +168,8 @@ export function decodeInput(
 ): Input {
   const unread: UnreadParams = new Map()
   for (const [name, value] of params) {
-    if (unread.has(name)) throw invalid(`The parameter ${quote(name)} is specified more than once.`)
+    if ((unread.get(name) ?? value) !== value)
+      throw invalid(`The parameter ${quote(name)} is specified more than once with different values.`)
     unread.set(name, value)
   }
   const members = new Map(Object.entries(shape.members ?? {}))

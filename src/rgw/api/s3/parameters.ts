@@ -65,10 +65,9 @@ function checkAnnouncedChecksum(sub: string | undefined, headers: ReadonlyMap<st
     )
 }
 
-/** @param sub the sub-resource of a request for an object ('' for none); undefined for a bucket. @throws S3Error InvalidArgument, InvalidRequest, NotImplemented. */
+/** @param sub the sub-resource of a request for an object ('' for none); undefined for a bucket. @throws S3Error InvalidArgument, InvalidRequest. */
 export function checkParameters(method: string, sub: string | undefined, query: Query, headers: ReadonlyMap<string, string>): void {
   checkQuery(method, sub, query)
   for (const [name, value] of headers) checkChoice(name, value)
   checkAnnouncedChecksum(sub, headers)
-  if (headers.get('x-amz-mfa')) throw new S3Error('NotImplemented', 'MFA Delete is not implemented.', { Header: 'x-amz-mfa' })
 }

@@ -3,12 +3,12 @@
 import { S3Error } from '../../common/errors.ts'
 import { localName, malformed } from './element.ts'
 import {
+  anyTime,
   boolean,
   choice,
   headerText,
   httpTime,
   integer,
-  isoTime,
   many,
   oneOf,
   required,
@@ -48,11 +48,19 @@ const acl: Schema = (element, path) => {
 
 const sizes = { ObjectSizeGreaterThan: integer, ObjectSizeLessThan: integer }
 const noncurrent = { NoncurrentDays: integer, NewerNoncurrentVersions: integer }
+const conditions = { Prefix: text, Tag: many(tag), ...sizes }
+const filterMembers = structure({ ...conditions, And: structure(conditions) })
+/** Several conditions mean all of them, with or without And. Conditions beside And are refused, because Ceph's gateway ignores them. */
+const lifecycleFilter: Schema = (element, path) => {
+  filterMembers(element, path)
+  const beside = element.one('And') && element.children.find(({ name }) => name !== 'And')
+  if (beside) throw malformed(`${path} contains ${beside.name} beside And. Move it into And.`)
+}
 export const lifecycleRule = structure({
   ...texts('ID', 'Status', 'Prefix'),
-  Filter: choice({ Prefix: text, Tag: tag, ...sizes, And: structure({ Prefix: text, Tag: many(tag), ...sizes }) }),
-  Expiration: structure({ Date: isoTime, Days: integer, ExpiredObjectDeleteMarker: boolean }),
-  Transition: many(structure({ Date: isoTime, Days: integer, StorageClass: text })),
+  Filter: lifecycleFilter,
+  Expiration: structure({ Date: anyTime, Days: integer, ExpiredObjectDeleteMarker: boolean }),
+  Transition: many(structure({ Date: anyTime, Days: integer, StorageClass: text })),
   NoncurrentVersionExpiration: structure(noncurrent),
   NoncurrentVersionTransition: many(structure({ ...noncurrent, StorageClass: text })),
   AbortIncompleteMultipartUpload: structure({ DaysAfterInitiation: integer }),
@@ -164,7 +172,10 @@ export const documentSchemas = {
     }),
   }),
   CompleteMultipartUpload: structure({
-    Part: many(structure({ PartNumber: integer, ...texts('ETag', ...checksums.map((name) => `Checksum${name}`)) })),
+    // Programs send back the entries of ListParts, whose ETag already identifies the data that Size and LastModified describe.
+    Part: many(
+      structure({ PartNumber: integer, Size: integer, ...texts('ETag', 'LastModified', ...checksums.map((name) => `Checksum${name}`)) }),
+    ),
   }),
   CORSConfiguration: structure({
     CORSRule: many(

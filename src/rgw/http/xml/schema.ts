@@ -82,7 +82,18 @@ export function parseIsoTime(value: string): number | undefined {
   // Date.parse reads 30 February as a day in March.
   return day && !Number.isNaN(ms) && new Date(Date.parse(day)).toISOString().startsWith(day) ? ms : undefined
 }
-export const isoTime = typed('a date in ISO 8601 format', (value) => (parseIsoTime(value) === undefined ? undefined : value))
+
+const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec']
+/** Converts the dates that languages print by default: '2030-01-01 00:00:00+00:00' and 'Tue, 01 Jan 2030 00:00:00 GMT'. */
+function asIsoTime(value: string): string {
+  const [, day, month = '', year, time = '00:00:00'] = /^(?:\w{3}, )?(\d\d?) (\w{3}) (\d{4}) (?:([\d:]{8}) )?(?:GMT|UTC)$/.exec(value) ?? []
+  if (day === undefined) return value.replace(' ', 'T')
+  return `${year}-${String(MONTHS.indexOf(month) + 1).padStart(2, '0')}-${day.padStart(2, '0')}T${time}Z`
+}
+/** A date that has only one reading. Its canonical form is ISO 8601. */
+export const anyTime = typed('a date in ISO 8601 format', (value) =>
+  parseIsoTime(asIsoTime(value)) === undefined ? undefined : asIsoTime(value),
+)
 /** S3's model requires an HTTP date, but some clients send ISO 8601. */
 export const httpTime = typed('an HTTP date', (value) =>
   parseIsoTime(value) !== undefined || (/^\w{3}, \d\d? \w{3} \d{4} /.test(value) && !Number.isNaN(Date.parse(value))) ? value : undefined,

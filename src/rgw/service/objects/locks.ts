@@ -4,7 +4,7 @@ import { S3Error } from '../../common/errors.ts'
 import { parseTrustedXml, type XmlElement, xmlDocument } from '../../http/xml/mod.ts'
 import { parseIsoTime } from '../../http/xml/schema.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
-import { LOCK_SETTING, type Lock } from '../../storage/buckets/locks.ts'
+import { LOCK_SETTING, type Lock, RETAIN_UNTIL_MS_MAX } from '../../storage/buckets/locks.ts'
 import type { OpenedObject } from '../../storage/buckets/objects.ts'
 import { settingOf } from '../../storage/buckets/settings.ts'
 import { type AccessScope, isAllowed } from '../calls/authorize.ts'
@@ -12,8 +12,8 @@ import type { S3Call } from '../calls/call.ts'
 
 const DAY_MS = 86_400_000
 const LOCK_HEADERS = ['x-amz-object-lock-mode', 'x-amz-object-lock-retain-until-date', 'x-amz-object-lock-legal-hold']
-const YEARS_MAX = 100
-const DAYS_MAX = YEARS_MAX * 365
+/** The limit of a bucket's default retention. */
+const DAYS_MAX = 100 * 365
 
 export const modeOf = (text: string | undefined): 'GOVERNANCE' | 'COMPLIANCE' | undefined =>
   text === 'GOVERNANCE' || text === 'COMPLIANCE' ? text : undefined
@@ -40,15 +40,13 @@ export const newLockSetting = (): { name: string; document: Uint8Array } => ({
 
 export const noLocks = (): S3Error => new S3Error('InvalidRequest', 'Bucket is missing Object Lock Configuration')
 
-/** @throws S3Error InvalidArgument unless the time is in the next 100 years. */
+/** @throws S3Error InvalidArgument unless the time lies between now and the end of the year 9999. */
 export function untilOf(text: string, nowMs: number): number {
   const at = text.includes('T') ? parseIsoTime(text) : undefined
   if (at === undefined) throw new S3Error('InvalidArgument', 'The retain until date must be provided in ISO 8601 format')
   if (at <= nowMs) throw new S3Error('InvalidArgument', 'The retain until date must be in the future!')
-  const latest = new Date(nowMs)
-  latest.setUTCFullYear(latest.getUTCFullYear() + YEARS_MAX)
-  if (at > latest.getTime())
-    throw new S3Error('InvalidArgument', `The retain until date must be at most ${YEARS_MAX} years from now, not ${text}.`)
+  if (at > RETAIN_UNTIL_MS_MAX)
+    throw new S3Error('InvalidArgument', `The retain until date must be in the year 9999 or earlier, not ${text}.`)
   return at
 }
 

@@ -15,8 +15,6 @@ import { newLock } from '../objects/locks.ts'
 import { metadataOf } from '../objects/metadata.ts'
 import { tagsOfMetadata } from '../objects/new-object.ts'
 
-const RETENTION_MS_MAX = 100 * 366 * 86_400_000
-
 /** The actions that a replica can need. Each throws S3Error AccessDenied if the sender lacks it. */
 export type ReplicaPermit = (action: 's3:ReplicateObject' | 's3:ReplicateDelete' | 's3:ReplicateTags') => void
 
@@ -98,8 +96,6 @@ export async function storeReplica(incoming: IncomingReplica, given: Bucket): Pr
   const { versionId, mtimeMs, marker, hasData } = replica
   permit(actionOf(replica))
   const metadata = metadataOf(incoming.headers)
-  if ((replica.lock?.retainUntilMs ?? 0) > store.context.env.clock.now() + RETENTION_MS_MAX)
-    throw new S3Error('InvalidArgument', 'The retain until date must be at most 100 years from now.')
   if (hasData && metadata.tags?.length) permit('s3:ReplicateTags')
   if (given.versioning !== 'Enabled') throw new S3Error('InvalidBucketState', 'The destination bucket must have versioning enabled.')
   await store.context.pools.format.require('bucket replication')

@@ -11,6 +11,9 @@ export type Lock = pb.RgwLock.$Properties
 export const LOCK_SETTING = 'object-lock'
 export const hasObjectLock = (bucket: Bucket): boolean => settingOf(bucket, LOCK_SETTING) !== undefined
 
+/** The last time that ISO 8601 can express with a year of four digits, which is all that S3's clients parse. */
+export const RETAIN_UNTIL_MS_MAX = Date.UTC(10_000, 0) - 1
+
 const isRetained = ({ retainUntilMs }: Lock, nowMs: number): boolean => (retainUntilMs ?? 0) > nowMs
 
 /** Clients recognize AWS's exact message. It also conceals the lock, which the caller may not be allowed to read. */

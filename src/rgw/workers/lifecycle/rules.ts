@@ -82,12 +82,11 @@ function transitionsOf(rule: XmlElement, name: string, daysName: string): Transi
   return found
 }
 
-/** @param rule has passed its schema. */
+/** A rule with neither Filter nor Prefix selects every object. @param rule has passed its schema. */
 function ruleOf(rule: XmlElement, n: number): LifecycleRule {
   const filter = rule.one('Filter')
   const legacy = rule.one('Prefix')
   if (filter && legacy) throw malformedBecause('A rule cannot have both Filter and Prefix.')
-  if (!filter && !legacy) throw malformedBecause('A rule must have a Filter or a Prefix. An empty Filter selects every object.')
   const all = filter?.one('And')
   if (all?.children.length === 0)
     throw malformedBecause('The And element must contain a condition. Use an empty Filter to select every object.')

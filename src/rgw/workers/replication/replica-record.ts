@@ -4,6 +4,7 @@ import { pb } from '../../../../proto/mod.ts'
 import { isChecksumValue, parseAlgorithm } from '../../common/checksum/mod.ts'
 import { S3Error } from '../../common/errors.ts'
 import { decodeRecord, encodeRecord } from '../../storage/buckets/layout.ts'
+import { RETAIN_UNTIL_MS_MAX } from '../../storage/buckets/locks.ts'
 import { MAX_PARTS } from '../../storage/buckets/multipart.ts'
 
 export const RECORD_BYTES_MAX = 2 << 20
@@ -38,7 +39,7 @@ export function decodeReplica(bytes: Uint8Array): pb.RgwReplica {
   const isWhole = !checksum || (isTyped && isSum((checksum.value ?? '').replace(/-\d{1,5}$/, '')))
   if (!isWhole || parts.some((part) => part.checksum && !isSum(part.checksum))) throw invalid('a checksum is malformed')
   const untilMs = lock?.retainUntilMs ?? 0
-  if (!['', 'GOVERNANCE', 'COMPLIANCE'].includes(lock?.mode ?? '') || !lock?.mode !== (untilMs === 0) || untilMs > Date.UTC(9999, 0))
+  if (!['', 'GOVERNANCE', 'COMPLIANCE'].includes(lock?.mode ?? '') || !lock?.mode !== (untilMs === 0) || untilMs > RETAIN_UNTIL_MS_MAX)
     throw invalid('the retention is malformed')
   return replica
 }

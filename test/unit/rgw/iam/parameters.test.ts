@@ -117,11 +117,11 @@ describe.each(operations)('$service $name', (operation) => {
     const replies = new Map([
       ['unknown', await sendForm(fixture, {}, `${form}&Unknown=1`)],
       ['in the query', await sendForm(fixture, {}, form, '/?Unknown=1')],
-      ['twice', await sendForm(fixture, {}, `${form}&${form}`)],
+      ['twice', await sendForm(fixture, {}, `${form}&${form.replaceAll('=', '=x')}`)],
     ])
     for (const [member, { type, max }] of members) {
       if (type === 'list') replies.set(`${member} with a gap`, await call(fixture, name, { ...sample, [`${member}.member.3`]: 'x' }))
-      if (max === undefined || type === 'list') continue
+      if (max === undefined || type === 'list' || member === 'MaxItems') continue
       // Names that exist already may be longer than AWS allows.
       const isExisting = /^(?:Marker|AccessKeyId|UserName|PolicyName)$/.test(member) && !/^(?:CreateUser$|CreatePolicy$|Put)/.test(name)
       const tooLong = 'a'.repeat((isExisting || (member === 'UserName' && name !== 'CreateUser') ? 2048 : max) + 1)
@@ -159,5 +159,5 @@ test('the inline policies of a user are limited in total', async () => {
   const large = policy(allow('s3:GetObject', `arn:aws:s3:::${'a'.repeat(15_000)}`))
   const put = async (PolicyName: string) =>
     outcome(await call(fixture, 'PutUserPolicy', { UserName: 'empty', PolicyName, PolicyDocument: large }))
-  expect([await put('a'), await put('a'), await put('b'), await put('a b')]).toEqual(['ok', 'ok', 'LimitExceeded', 'ValidationError'])
+  expect([await put('a'), await put('a'), await put('b'), await put('a\u0001')]).toEqual(['ok', 'ok', 'LimitExceeded', 'ValidationError'])
 })

@@ -30,7 +30,6 @@ beforeAll(async () => {
 afterAll(() => Promise.all([here.stop(), there.stop()]))
 
 const Key = 'dir/é + ?.txt'
-const inDays = (days: number): Date => new Date((Math.floor(Date.now() / 1000) + days * 86_400) * 1000)
 const codeOf = async (call: Promise<unknown>): Promise<string> => (await refusal(call)).name
 const keysIn = async (s3: S3, bucket: string): Promise<unknown[]> => (await versionsIn(s3, bucket, ['Key'])).flat()
 
@@ -56,7 +55,7 @@ describe.each(['other', 'plain', ''])("to the target '%s'", (target) => {
     await untilStatus(here, Bucket)
     await s3.deleteObject({ Bucket, Key })
     const described = { ContentType: 'text/x', CacheControl: 'no-store', Metadata: { a: 'b  c' }, WebsiteRedirectLocation: '/x' }
-    const lock = { ObjectLockMode: 'GOVERNANCE', ObjectLockRetainUntilDate: inDays(1) } as const
+    const lock = { ObjectLockMode: 'GOVERNANCE', ObjectLockRetainUntilDate: new Date('2600-01-01') } as const
     await s3.putObject({ Bucket, Key, Body: 'secret', ServerSideEncryption: 'aws:kms', Tagging: 'a=b%2Bc', ...described, ...lock })
     const { UploadId } = await s3.createMultipartUpload({ Bucket, Key: 'parts', ServerSideEncryption: 'AES256' })
     const large = Buffer.alloc(1_100_000, 'large')
@@ -73,7 +72,7 @@ describe.each(['other', 'plain', ''])("to the target '%s'", (target) => {
     const TagSet = [{ Key: 'new', Value: '' }]
     await s3.putObjectTagging({ Bucket, Key, Tagging: { TagSet } })
     await s3.putObjectLegalHold({ Bucket, Key, LegalHold: { Status: 'ON' } })
-    const RetainUntilDate = inDays(2)
+    const RetainUntilDate = new Date('9999-12-31T23:59:59.999Z')
     await s3.putObjectRetention({ Bucket, Key, Retention: { Mode: 'GOVERNANCE', RetainUntilDate } })
     await untilStatus(here, Bucket, { pending: 0, failed: 0 })
     expect((await far.getObjectTagging({ Bucket: copy, Key })).TagSet).toEqual(TagSet)

@@ -8,7 +8,7 @@ import { withSetting } from '../../../../src/rgw/storage/buckets/settings.ts'
 import type { Fields } from '../../../support/s3-tour.ts'
 import { documentOf, mutantsOf } from '../document-mutants.ts'
 import { kept, keptById, StorageClass, Tag } from '../document-samples.ts'
-import { credentials, type Fixture, refusal, startFixture } from '../harness.ts'
+import { credentials, type Fixture, startFixture } from '../harness.ts'
 import { callsBy, operations } from '../service-model.ts'
 import { sendSigned } from '../wire.ts'
 
@@ -98,6 +98,8 @@ test.each(Object.entries(samples))('%s refuses every mutant of its document', as
   const { member } = documentOf(operation)
   // Select reads an empty option as its default.
   const tried = new Set(["SelectObjectContentRequest/RequestProgress/Enabled with the value ''"])
+  // A lifecycle filter may have several tags.
+  tried.add('LifecycleConfiguration/Rule/Filter with Tag twice')
   for (const document of documents) {
     const target = { Bucket: operation === 'CreateBucket' ? 'another' : Bucket, Key: 'k', Id: 'a', UploadId }
     const { method, path, body } = await requestOf(operation, { ...target, ...(member ? { [member]: document } : document) })
@@ -134,7 +136,10 @@ describe('a lifecycle rule that is not exactly understood', () => {
   const invalid = [
     `<Filter><Prefix>tmp/</Prefix><And><ObjectSizeGreaterThan>1</ObjectSizeGreaterThan></And></Filter>${expire}`,
     `<Filter>${tag}<And><Prefix>keep/</Prefix></And></Filter>${expire}`,
-    `<Filter><Prefix>keep/</Prefix><ObjectSizeGreaterThan>1</ObjectSizeGreaterThan></Filter>${expire}`,
+    `<Filter><Prefix>keep/</Prefix><Prefix>tmp/</Prefix></Filter>${expire}`,
+    `<Filter><Prefix>keep/</Prefix><Suffix>.tmp</Suffix></Filter>${expire}`,
+    `<filter><Prefix>tmp/</Prefix></filter>${expire}`,
+    `${tag}${expire}`,
     `<Filter><prefix>tmp/</prefix></Filter>${expire}`,
     `<Filter>tmp/</Filter>${expire}`,
     `<Filter prefix="tmp/"/>${expire}`,
@@ -143,8 +148,8 @@ describe('a lifecycle rule that is not exactly understood', () => {
     `<Filter><Prefix><Value>tmp/</Value></Prefix></Filter>${expire}`,
     `<Filter/>${tag}${expire}`,
     '<Filter/><Expiration><Days>1</Days><Prefix>tmp/</Prefix></Expiration>',
-    '<Filter/><Expiration><Date>1 Jan 2001 GMT</Date></Expiration>',
-    expire,
+    '<Filter/><Expiration><Date>01/02/2001</Date></Expiration>',
+    '<Filter/><Expiration><Date>30 Feb 2001 GMT</Date></Expiration>',
   ]
 
   test.each([...invalid.entries()])('is refused, and does not run if it is stored: %i %s', async (n, content) => {
@@ -206,17 +211,6 @@ describe('text that no header can hold', () => {
       headers: { 'x-amz-server-side-encryption-aws-kms-key-id': 'alias/%E5%AF%86', 'access-control-expose-headers': 'ETag' },
     })
   })
-})
-
-test('a retention lasts at most 100 years', async () => {
-  const inYears = (years: number) => new Date(Date.now() + years * 365.25 * 86_400_000)
-  const object = { Bucket, Key: 'retained' }
-  const put = (until: Date) =>
-    fixture.s3.putObject({ ...object, Body: 'x', ObjectLockMode: 'GOVERNANCE', ObjectLockRetainUntilDate: until })
-  expect((await refusal(put(inYears(100.1)))).name).toBe('InvalidArgument')
-  await put(inYears(99.9))
-  const longer = fixture.s3.putObjectRetention({ ...object, Retention: { Mode: 'GOVERNANCE', RetainUntilDate: inYears(100.1) } })
-  expect((await refusal(longer)).name).toBe('InvalidArgument')
 })
 
 test("the documents of MinIO's client, which builds its own XML, are accepted", async () => {

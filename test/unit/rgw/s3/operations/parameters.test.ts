@@ -389,7 +389,9 @@ const probes: Record<string, Probe> = {
   // Not implemented
   AnnotationDirective: refused('REPLACE', 'NotImplemented'),
   BucketNamespace: refused('account-regional', 'NotImplemented'),
-  MFA: refused('serial 123456', 'NotImplemented'),
+  'PutBucketVersioning MFA': refused('serial 123456', 'NotImplemented'),
+  // No bucket has MFA Delete, so a deletion needs no code.
+  MFA: async ({ outcome }) => expect(await outcome({ MFA: 'serial 123456' })).toBe('ok'),
   ObjectLockEventHold: refused('ON', 'NotImplemented'),
   ObjectLockEventHoldDurationDays: refused(1, 'NotImplemented'),
   ObjectLockEventHoldDurationYears: refused(1, 'NotImplemented'),
