@@ -4,7 +4,7 @@ import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { performance } from 'node:perf_hooks'
-import { checkOptions, literalOptions, refuseOptions, SepiolaError, silentLogger } from '../src/base/mod.ts'
+import { checkOptions, literalOptions, refuseKeys, SepiolaError, silentLogger } from '../src/base/mod.ts'
 import { type CephAccess, cephAccess, writeCephFiles } from '../src/datadir/ceph-files.ts'
 import { abandonCreation, removeTemporaryCluster } from '../src/datadir/creation.ts'
 import { type DaemonState, isAlive } from '../src/datadir/daemon-state.ts'
@@ -131,8 +131,7 @@ export class Cluster implements AsyncDisposable {
    * start), ETIMEDOUT.
    */
   static async start(given: ClusterOptions = {}): Promise<Cluster> {
-    checkClusterOptions(given)
-    const options = withoutNulls(given)
+    const options = withoutNulls(checkClusterOptions(given))
     try {
       return await Cluster.#attempt(options)
     } catch (error) {
@@ -308,6 +307,7 @@ export class Cluster implements AsyncDisposable {
    */
   async connect(options?: Pick<ConnectOptions, 'protocol'>): Promise<Rados> {
     const given = literalOptions(options)
+    refuseKeys(given, ['name', 'key'], 'connect() acts as client.admin, so use Rados.connect for another user')
     checkOptions(given, { protocol: 'string' })
     return this.#connections.connect(given.protocol)
   }
@@ -341,7 +341,9 @@ export class Cluster implements AsyncDisposable {
    */
   reset(): Promise<void>
   async reset(...given: unknown[]): Promise<void> {
-    refuseOptions('reset()', given[0])
+    const options = literalOptions(given[0] as object)
+    refuseKeys(options, ['keep'], 'reset() deletes everything that the cluster did not start with')
+    checkOptions(options, {})
     return this.#keepAlive.during(() => this.#snapshots.reset())
   }
 

@@ -116,7 +116,7 @@ async function addMonitors(cluster: Cluster, options: JoinOptions, admitted: Joi
  * name is in use), and the errors of `Cluster.start`.
  */
 export async function joinCluster(options: JoinOptions): Promise<Cluster> {
-  checkOptions<JoinOptions & ClusterOptions>(options, { ...CLUSTER_OPTIONS, invitation: 'function', token: 'string' })
+  options = checkOptions<JoinOptions & ClusterOptions>(options, { ...CLUSTER_OPTIONS, invitation: 'function', token: 'string' })
   const startedAt = performance.now()
   const dir = resolve(options.dir)
   const { mons, machine, invitation: _, token, ...rest } = options

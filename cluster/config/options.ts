@@ -229,9 +229,9 @@ export const DASHBOARD_OPTIONS: OptionTypes<DashboardOptions> = {
   s3Url: 'string',
 }
 
-/** Checks the names and types of the options, and of the objects inside them. @throws SepiolaError EINVAL. */
-export function checkClusterOptions(options: ClusterOptions): void {
-  checkOptions(options, CLUSTER_OPTIONS)
+/** Checks the names and types of the options, and of the objects inside them. @returns the known options. @throws SepiolaError EINVAL. */
+export function checkClusterOptions(given: ClusterOptions): ClusterOptions {
+  const options = checkOptions(given, CLUSTER_OPTIONS)
   const { tls, s3Tls, dashboard, users } = options
   if (typeof tls === 'object') checkOptions(tls, { cert: 'string', key: 'string', ca: 'string' }, 'tls option')
   if (typeof s3Tls === 'object') checkOptions(s3Tls, { cert: 'string', key: 'string', ca: 'string' }, 's3Tls option')
@@ -245,6 +245,7 @@ export function checkClusterOptions(options: ClusterOptions): void {
     checkOptions(user, { uid: 'string', accessKey: 'string', secretKey: 'string' }, 'user option')
     if (typeof user.uid !== 'string') throw invalid("an entry of option 'users' has no uid: expected an object such as { uid: 'alice' }")
   }
+  return options
 }
 
 /** Removes null values. Validation treats `null` as absent, but later code tests for `undefined`. */

@@ -1,7 +1,7 @@
 // Fault injection for one daemon's disk and network, in addition to kill, pause and partition. It wraps an Env whose behaviour follows the
 // current faults, which may change at any time. Without faults, calls pass straight through.
 import { readFileSync } from 'node:fs'
-import { checkOptions, INJECTED, SepiolaError, unknownName } from '../../src/base/mod.ts'
+import { checkFaultNames, INJECTED, SepiolaError, unknownName } from '../../src/base/mod.ts'
 import type { Connection, Disk, DiskFaults, DiskFile, Env, Kv, Network } from '../../src/env/mod.ts'
 import type { S3Fault } from '../../src/rgw/mod.ts'
 import { isStoredFault, s3FaultText } from './s3-faults.ts'
@@ -17,6 +17,7 @@ export interface Faults extends DiskFaults {
 }
 
 /** One day, which is long enough to simulate a hung disk or network. */
+/** The longest delay in a fault's text, which the command line and daemons in other processes use. It stands for a hang. */
 const MS_MAX = 86_400_000
 const faultKeys = {
   'disk-error': 'diskError',
@@ -31,14 +32,14 @@ export const faultNames = Object.keys(faultKeys) as (keyof typeof faultKeys)[]
 export function checkFaults(faults: Faults): void {
   if (faults === undefined || faults === null)
     throw new SepiolaError('EINVAL', `invalid faults: expected an object, not ${faults}; use {} to clear all faults`)
-  checkOptions(
+  checkFaultNames(
     faults,
     { diskError: 'boolean', diskFull: 'boolean', diskSlowMs: 'number', netDelayMs: 'number', netDrop: 'boolean', s3: 'array' },
     'fault',
   )
   for (const name of ['diskSlowMs', 'netDelayMs'] as const) {
     const ms = faults[name] ?? 0
-    if (!(ms >= 0 && ms <= MS_MAX)) throw new SepiolaError('EINVAL', `fault '${name}' must be from 0 to ${MS_MAX} milliseconds, not ${ms}`)
+    if (!(ms >= 0)) throw new SepiolaError('EINVAL', `fault '${name}' must be 0 or more milliseconds, not ${ms}`)
   }
 }
 
@@ -70,7 +71,9 @@ export const faultTexts = (faults: Faults): string[] => [...machineFaults(faults
 export const machineFaults = (faults: Faults): string[] =>
   faultNames.flatMap((name) => {
     const value = faults[faultKeys[name]]
-    return value === undefined || value === false ? [] : [value === true ? name : `${name} ${value}`]
+    return value === undefined || value === false
+      ? []
+      : [value === true ? name : `${name} ${typeof value === 'number' ? Math.min(value, MS_MAX) : value}`]
   })
 /**
  * Reads run/faults.json, and ignores invalid entries. The format is

@@ -1,5 +1,5 @@
 // One run of a user's simulation: it boots a cluster from a seed, provides the test's `Simulation` handle, and ends the run.
-import { checkOptions, isAbortSignal, literalOptions, SepiolaError, untilAborted } from '../../src/base/mod.ts'
+import { checkOptions, isAbortSignal, literalOptions, refuseKeys, SepiolaError, untilAborted } from '../../src/base/mod.ts'
 import { FileSystem } from '../../src/cephfs/mod.ts'
 import { SimRandom } from '../../src/env/sim/mod.ts'
 import { type Anchor, type ConnectOptions, type Rados, RadosError } from '../../src/librados/mod.ts'
@@ -160,7 +160,8 @@ export class Run {
   }
 
   async #connect(options: Pick<ConnectOptions, 'protocol'> = {}): Promise<Rados> {
-    checkOptions(options, { protocol: 'string' })
+    refuseKeys(options, ['name', 'key'], 'a simulated client acts as client.admin')
+    options = checkOptions(options, { protocol: 'string' })
     const [cluster, driver, randomFaults] = [this.#cluster, this.#driver, this.#randomFaults]
     const name = `client.${++this.#clients}`
     const anchor: Anchor = {

@@ -1,8 +1,8 @@
-// Checks the options object of a public function: an unknown key is an error that suggests the nearest known key, and a value of the wrong type is
-// an error that names both types. The compiler derives each table from the declared type of the options, so the two cannot drift apart.
+// Checks the options object of a public function. A value of the wrong type is an error that names both types, and unknown-names.ts decides about
+// an unknown key. The compiler derives each table from the declared type of the options, so the two cannot drift apart.
 import { SepiolaError } from './errors.ts'
 import { isAbortSignal } from './realms.ts'
-import { nearestKey } from './text/suggestions.ts'
+import { ignoreUnknown, unknownName } from './unknown-names.ts'
 
 const isArrayOf = (type: string) => (value: unknown) => Array.isArray(value) && value.every((item) => typeof item === type)
 const KINDS = {
@@ -51,6 +51,7 @@ export type OptionTypes<T> = { readonly [K in keyof Required<T>]: unknown extend
 /** The fields of a value that the library returns. `true` marks the fields that are always present. */
 export type ResultFields<T> = { readonly [K in keyof Required<T>]: Partial<Pick<T, K>> extends Pick<T, K> ? false : true }
 type Fields = Readonly<Record<string, boolean>>
+type Table = Readonly<Record<string, unknown>>
 
 /** A value and its type, for a message: "the string '3'". */
 export function describeValue(value: unknown): string {
@@ -63,34 +64,43 @@ export function describeValue(value: unknown): string {
   return types.size === 0 ? 'an empty array' : `an array with items of type ${[...types].join(', ')}`
 }
 
-/** "unknown fault 'diskEror'; did you mean 'diskError'?". It lists the known names if none is similar. */
-export function unknownName(noun: string, name: string, known: readonly string[]): string {
-  const nearest = nearestKey(name, known)
-  return `unknown ${noun} '${name}'; ${nearest === undefined ? `expected one of: ${known.join(', ')}` : `did you mean '${nearest}'?`}`
-}
-
 /**
  * A value of `undefined` or `null` counts as absent. Valid options cost one table lookup per key and no allocation.
- * @param noun what the messages call a key: 'option', 'fault', 'dashboard option'.
+ * @param noun what the messages call a key: 'option', 'dashboard option'.
  * @param result the fields of a returned value that programs pass on as these options, as in `io.listPage(page)`. They are accepted if all are there.
+ * @returns the options without the ignored keys. A function that spreads, stores or passes on its options must use this result.
  * @throws SepiolaError EINVAL.
  */
+export function checkOptions<T extends object>(options: T, types: NoInfer<OptionTypes<T>>, noun?: string, result?: Fields): T
 export function checkOptions<T extends object>(
-  options: T | null | undefined,
+  options: T | undefined,
   types: NoInfer<OptionTypes<T>>,
-  noun = 'option',
+  noun?: string,
   result?: Fields,
-): void {
-  if (options === undefined || options === null) return
+): T | undefined
+export function checkOptions(options: object | undefined, types: Table, noun = 'option', result?: Fields): object | undefined {
+  if (options === undefined || options === null) return options
   if (typeof options !== 'object' || Array.isArray(options))
     throw new SepiolaError('EINVAL', `the ${noun}s must be an object, not ${describeValue(options)}`)
+  let used = options
   for (const key in options) {
-    const value: unknown = options[key]
-    const expected: unknown = types[key as keyof typeof types]
+    const value: unknown = (options as Table)[key]
+    const expected = types[key]
     if (expected === typeof value && expected !== 'object') continue
-    if (typeof expected !== 'string') refuseKey(options, key, Object.keys(types), noun, result)
-    else if (value !== undefined && value !== null) checkValue(key, value, expected, noun)
+    if (typeof expected === 'string') {
+      if (value !== undefined && value !== null) checkValue(key, value, expected, noun)
+    } else if (isIgnored(options, key, types, noun, result)) used = without(used, key, types)
   }
+  return used
+}
+
+/** As `checkOptions`, but every unknown key is an error: a test would pass without the fault that it asks for. @throws SepiolaError EINVAL. */
+export function checkFaultNames<T extends object>(faults: T, types: NoInfer<OptionTypes<T>>, noun: string): void {
+  const unknown = Object.keys(typeof faults === 'object' && !Array.isArray(faults) ? (faults ?? {}) : {}).find(
+    (key) => !Object.hasOwn(types, key),
+  )
+  if (unknown !== undefined) throw new SepiolaError('EINVAL', unknownName(noun, unknown, Object.keys(types)))
+  checkOptions(faults, types, noun)
 }
 
 /** Checks options that override some entries of a table of defaults, which supplies the names and types. @throws SepiolaError EINVAL. */
@@ -104,17 +114,30 @@ export function checkOverrides<T extends object>(overrides: NoInfer<Partial<T>> 
 export const literalOptions = <T extends object>(given: T | undefined): Partial<T> =>
   typeof given === 'object' && given?.constructor?.name === 'Object' ? given : {}
 
-/** For a function without options where ignoring them would do harm. @throws SepiolaError EINVAL for an object literal with a key. */
-export function refuseOptions(callee: string, given: unknown): void {
-  const [key] = Object.keys(literalOptions(given as object))
-  if (key !== undefined) throw new SepiolaError('EINVAL', `unknown option '${key}'; ${callee} does not accept options`)
+/**
+ * For keys that a function does not have, and whose omission would cost data or widen access.
+ * @param reason completes the message. @throws SepiolaError EINVAL if one of the keys has a value.
+ */
+export function refuseKeys(options: object | undefined, keys: readonly string[], reason: string): void {
+  const key = keys.find((one) => ((options as Table | undefined)?.[one] ?? undefined) !== undefined)
+  if (key !== undefined) throw new SepiolaError('EINVAL', `unknown option '${key}'; ${reason}`)
 }
 
-function refuseKey(options: object, key: string, known: readonly string[], noun: string, result: Fields = {}): void {
-  if (Object.hasOwn(result, key) && Object.entries(result).every(([name, isAlways]) => !isAlways || name in options)) return
+/** @param key is not in the table. @throws SepiolaError EINVAL. */
+function isIgnored(options: object, key: string, types: Table, noun: string, result: Fields = {}): boolean {
+  if (Object.hasOwn(result, key) && Object.entries(result).every(([name, isAlways]) => !isAlways || name in options)) return false
   if (isAbortSignal(options)) throw new SepiolaError('EINVAL', `the ${noun}s must be an object such as { signal }, not an AbortSignal`)
   // Some libraries add enumerable properties to Object.prototype.
-  if (Object.hasOwn(options, key)) throw new SepiolaError('EINVAL', unknownName(noun, key, known))
+  if (!Object.hasOwn(options, key)) return false
+  ignoreUnknown(noun, key, Object.keys(types), (name) => name in options)
+  return true
+}
+
+function without(options: object, key: string, types: Table): object {
+  const { [key]: _, ...rest } = options as Record<string, unknown>
+  // An option can be inherited, or be a getter of a class.
+  for (const name in types) if (name in options) rest[name] = (options as Table)[name]
+  return rest
 }
 
 function checkValue(key: string, value: unknown, expected: string, noun: string): void {

@@ -246,8 +246,14 @@ export class Rados implements RadosClient, AsyncDisposable {
    * Creates a pool and resolves when it is in this connection's map. Like `ceph osd pool create`, it succeeds if the pool already exists.
    */
   async createPool(name: string, options: CreatePoolOptions = {}): Promise<void> {
-    checkOptions(options, { ...CALL_OPTIONS, pgNum: 'number', size: 'number', minSize: 'number', rule: 'string', application: 'string' })
-    const { pgNum, size, minSize, rule, application, ...call } = options
+    const { pgNum, size, minSize, rule, application, ...call } = checkOptions(options, {
+      ...CALL_OPTIONS,
+      pgNum: 'number',
+      size: 'number',
+      minSize: 'number',
+      rule: 'string',
+      application: 'string',
+    })
     const args: Record<string, unknown> = { prefix: 'osd pool create', pool: name }
     if (pgNum !== undefined) args['pg_num'] = pgNum
     if (rule !== undefined) args['rule'] = rule

@@ -1,7 +1,8 @@
-// Every public function that takes options refuses a misspelled key and suggests the right one, and names a value of the wrong type. The functions
-// come from the built declarations, so a new function is tested as soon as it is exported.
+// Every public function that takes options warns about an unknown key, refuses a misspelled key and suggests the right one, and names a value of
+// the wrong type. The functions come from the built declarations, so a new function is tested as soon as it is exported.
 import { pathToFileURL } from 'node:url'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
+import { nearMiss } from '../../src/base/mod.ts'
 import { createProgram, entriesOf } from '../api/compiler.ts'
 import { type OptionParameter, optionParameters } from '../api/option-parameters.ts'
 import { root } from '../support/program.ts'
@@ -38,6 +39,8 @@ const SKIPPED_FUNCTIONS: Readonly<Record<string, string>> = {
 }
 /** These keep Node's messages for values. */
 const IMITATES_NODE = /^(File(System|Handle)#|new (Read|Write)Stream)/
+
+const TAKES_FAULTS = /#inject$|^checkFault$/
 
 const parameters = optionParameters(
   createProgram(entriesOf(root).map(({ declarations }) => declarations)),
@@ -132,6 +135,13 @@ async function failureOf({ callee, index }: OptionParameter, options: object): P
   }
 }
 
+/** Collects the process warnings about unknown keys until the test ends. @returns a function that counts the warnings about one key. */
+function countWarnings(): (key: string) => number {
+  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
+  onTestFinished(() => warn.mockRestore())
+  return (key) => warn.mock.calls.filter(([text]) => String(text).startsWith('ignoring') && String(text).includes(`'${key}';`)).length
+}
+
 test('the declarations yield the functions, and every exception is still needed', () => {
   expect(tested.length).toBeGreaterThan(200)
   expect(Object.keys(SKIPPED_FUNCTIONS).filter((name) => !parameters.some(({ callee }) => callee === name))).toEqual([])
@@ -147,6 +157,95 @@ test('every function suggests the key that was misspelled', async () => {
     }
   }
   expect(wrong).toEqual([])
+})
+
+test('every function passes over an unknown key with one warning, and refuses an unknown or misplaced fault', async () => {
+  const warnings = countWarnings()
+  const wrong: string[] = []
+  for (const [n, parameter] of tested.entries()) {
+    const { callee, keys } = parameter
+    // The misspelled key comes second, and ends the call before it acts.
+    const [unknown, typed] = [`unrelated${n}`, `${keys[0]?.[0]}${keys[0]}`]
+    const isFault = TAKES_FAULTS.test(callee)
+    for (let round = 0; round < 2; round++) {
+      const message = await failureOf(parameter, { [unknown]: true, [typed]: true })
+      if (!message.includes(`'${isFault ? unknown : typed}';`)) wrong.push(`${callee}: ${message}`)
+    }
+    const isSilent = IMITATES_NODE.test(callee) && warnings(unknown) === 0
+    if (!isSilent && warnings(unknown) !== (isFault ? 0 : 1)) wrong.push(`${callee}: ${warnings(unknown)} warnings`)
+    if (isFault || isSilent) continue
+    const message = await failureOf(parameter, { diskError: true, [typed]: true })
+    if (!message.includes('pass it to inject()')) wrong.push(`${callee} with a fault: ${message}`)
+  }
+  expect(wrong).toEqual([])
+})
+
+test("one function's option is a near miss in another function only if it names the same thing", () => {
+  const all = new Set(tested.flatMap(({ keys }) => keys))
+  const tables = new Map(tested.map(({ keys }) => [keys.join(), keys]))
+  const refused = [...tables.values()].flatMap((keys) =>
+    [...all].filter((key) => !keys.includes(key)).map((key) => [key, nearMiss(key, keys)]),
+  )
+  const pairs = new Set(refused.filter(([, meant]) => meant).map((pair) => pair.sort().join(' ')))
+  expect([...pairs].sort()).toEqual([])
+})
+
+test('a call that passes its options on warns once, and an unknown key has no effect there', async () => {
+  const warnings = countWarnings()
+  const { RadosIoCtx: io, StripedObjects: striped, Rados: rados, UserStore: users, Cluster: cluster } = receivers
+  const data = Buffer.from('0123456789')
+  await io.writeFull('shared', data)
+  await api.RBD.create(io, 'shared', data.length)
+  await using image = await api.Image.open(io, 'shared')
+  await image.write(0, data)
+  await image.createSnapshot('base')
+  await users.create({ uid: 'bob', displayName: 'Bob' })
+  const all = (items: AsyncIterable<Uint8Array>) => Array.fromAsync(items)
+  const calls: ((options: object) => Promise<unknown>)[] = [
+    (options) => rados.createPool('shared', { ...options, pgNum: 1 }),
+    (options) => all(io.list(options)),
+    (options) => all(io.omapEntries('shared', options)),
+    (options) => io.omapGet('shared', options),
+    (options) => io.sparseRead('shared', options),
+    (options) => io.checksum('shared', 'crc32c', options),
+    (options) => io.copyFrom('shared copy', io, 'shared', options),
+    (options) => io.writeFull('shared', data, options),
+    (options) => io.lockExclusive('shared', 'lock', options),
+    (options) => all(api.exportPool(io, options)),
+    (options) => striped.writeFull('striped', data, options),
+    (options) => striped.append('striped', data, options),
+    (options) => striped.read('striped', options),
+    (options) => striped.remove('striped', options),
+    (options) => api.RBD.create(io, 'made', 1, options),
+    (options) => api.RBD.clone(io, 'shared', 'base', io, 'cloned', options),
+    (options) => api.RBD.copy(io, 'shared', io, 'copied', options),
+    (options) => api.RBD.remove(io, 'copied', options),
+    (options) => image.createSnapshot('second', options),
+    (options) => image.removeSnapshot('second', options),
+    (options) => image.resize(data.length, options),
+    (options) => all(image.diffReadable(options)),
+    (options) => users.modify('bob', options),
+    (options) => cluster.connect(options).then((client: Untyped) => client.close()),
+  ]
+  for (const [n, call] of calls.entries()) {
+    await call({ [`passed${n}`]: true })
+    expect.soft(warnings(`passed${n}`), String(call)).toBe(1)
+  }
+  expect(Buffer.concat(await all(image.readable({ offset: 5, length: 2 })))).toEqual(data)
+  expect(await users.modify('bob', { uid: 'mallory', email: 'bob@example.test' })).toMatchObject({ uid: 'bob', email: 'bob@example.test' })
+})
+
+test('a cluster starts with unknown keys at every level, a fractional size, and resets with an unknown key', async () => {
+  const warnings = countWarnings()
+  const users = [{ uid: 'alice', team: 'red' }]
+  await using cluster = await api.Cluster.start({ osds: 1, mds: 0, suite: 'a', users, options: { rgw_max_put_size_bytes: 0.1 * 2 ** 30 } })
+  await cluster.reset({ reason: 'next test' })
+  const env = api.createNodeEnv({ tls: { rejectUnauthorized: true } })
+  expect(env).toBeDefined()
+  expect(new api.SimWorld({ seed: 1, network: { colour: 1 }, disk: { vendor: 'a' } })).toBeDefined()
+  expect(['suite', 'team', 'reason', 'rejectUnauthorized', 'colour', 'vendor'].map(warnings)).toEqual([1, 1, 1, 1, 1, 1])
+  const answer = await cluster.command({ prefix: 'config set', who: 'osd', name: 'osd_max_backfills', value: '2.5' })
+  expect(answer.status).toContain('round 2.5 down to 2')
 })
 
 test('every function names an option whose value has the wrong type', async () => {
@@ -191,8 +290,9 @@ test('misspellings inside an option, and misspelled values, are refused', async 
     "did you mean 'secretKey'?": () => api.startRgw({ users: [{ uid: 'alice', secretkey: 'secret' }] }),
     "did you mean 'size'?": () => receivers.Rados.setPool(io.poolName, 'siez', 1),
     "did you mean 'scrub_min_interval'?": () => receivers.Rados.setPool(io.poolName, 'scrub_min_intervall', 1),
-    "unknown option 'name'; expected one of: protocol": () => cluster.connect({ name: 'client.guest' }),
-    'reset() does not accept options': () => cluster.reset({ keep: ['photos'] }),
+    "unknown option 'name'; connect() acts as client.admin": () => cluster.connect({ name: 'client.guest' }),
+    "unknown option 'keep'; reset() deletes": () => cluster.reset({ keep: ['photos'] }),
+    "unknown option 'keys'; modify()": () => receivers.UserStore.modify('bob', { keys: [] }),
     'has no uid': () => api.Cluster.start({ users: [{}] }),
   }
   for (const [message, call] of Object.entries(calls)) await expect.soft((async () => call())(), message).rejects.toThrow(message)
@@ -215,13 +315,16 @@ test('a cluster option that is null counts as absent', async () => {
 })
 
 test('a result can be passed on whole as options, but a part of it is still unknown', async () => {
+  const warnings = countWarnings()
   const { RadosIoCtx: io, FileSystem: fs, FileHandle: handle, UserStore: users, CrushMap: map } = receivers
   await io.writeFull('source', Buffer.from('x'), { mtime: new Date(1000) })
   const stat = await io.stat('source')
   await io.copyFrom('copy', io, 'source', stat)
   await io.operate('second copy', (op: Untyped) => op.copyFrom(io, 'source', stat), stat)
   expect([(await io.stat('copy')).mtime, (await io.stat('second copy')).mtime]).toEqual([stat.mtime, stat.mtime])
-  await expect(io.operate('copy', (op: Untyped) => op.create(), { size: 1 })).rejects.toThrow("unknown option 'size'")
+  expect(warnings('size')).toBe(0)
+  await io.operate('copy', (op: Untyped) => op.create(), { size: 1 })
+  expect(warnings('size')).toBe(1)
   await expect(io.copyFrom('copy', io, 'source', { ...stat, tmeoutMs: 1 })).rejects.toThrow("did you mean 'timeoutMs'?")
 
   const page = await io.listPage({ pageSize: 1 })
@@ -254,7 +357,9 @@ test('related calls take the same options object', async () => {
 
 test('a delay may be long enough to stand for a hang', async () => {
   const cluster = receivers.Cluster
-  await cluster.inject('mds.a', { diskSlowMs: 3_600_000 })
-  expect(cluster.faults('mds.a')).toEqual({ diskSlowMs: 3_600_000 })
+  for (const diskSlowMs of [3_600_000, 1e9, Number.POSITIVE_INFINITY]) {
+    await cluster.inject('mds.a', { diskSlowMs })
+    expect(cluster.faults('mds.a')).toEqual({ diskSlowMs })
+  }
   await cluster.inject('mds.a', {})
 })

@@ -7,14 +7,16 @@ export class OptionError extends TypeError {}
 /** Splits the value of a list option into words. */
 export const optionWords = (value: string): string[] => value.trim().split(/[\s,]+/)
 
-/** Checks a value against an option's declaration and returns it in the option's type. @throws OptionError. */
+/** Checks a value against an option's declaration and returns it in the option's type. A count or size is rounded down. @throws OptionError. */
 export function parseOption(name: string, value: unknown): number | string | boolean {
   const parsed = parseWithinBounds(name, value)
-  if (parsed !== roundedIfWhole(name, parsed)) throw new OptionError(`option '${name}' must be a whole number, not ${parsed}`)
-  return parsed
+  const rounded = roundedIfWhole(name, parsed)
+  // Zero often turns a limit or a feature off.
+  if (rounded === 0 && parsed !== 0) throw new OptionError(`option '${name}' must be a whole number, not ${parsed}`)
+  return rounded
 }
 
-/** As `parseOption`, but rounds down a fractional count or size, which earlier releases accepted and stored. */
+/** As `parseOption`, but also rounds down to 0, because earlier releases stored any fraction. */
 export const parseStoredOption = (name: string, value: unknown): number | string | boolean =>
   roundedIfWhole(name, parseWithinBounds(name, value))
 

@@ -73,7 +73,8 @@ export function nearestNames(typed: readonly string[], names: readonly string[],
     .map(({ name }) => name)
 }
 
-const keyWords = (key: string): string[] =>
+/** The words of a key in camel case, snake case or kebab case. */
+export const keyWords = (key: string): string[] =>
   key
     .slice(0, WORD_CHARS_MAX)
     .replace(/(?<=[a-z\d])(?=[A-Z])/g, ' ')

@@ -301,8 +301,7 @@ export class PoolIoCtx implements IoCtx {
   }
 
   async omapGet(oid: string, given: OmapRange & CallOptions = {}): Promise<OmapPage> {
-    checkOptions(given, { ...CALL_OPTIONS, after: 'string', max: 'number', prefix: 'string' })
-    const { after, max, prefix, ...options } = given
+    const { after, max, prefix, ...options } = checkOptions(given, { ...CALL_OPTIONS, after: 'string', max: 'number', prefix: 'string' })
     const [page] = await this.operateRead(oid, (op) => op.omapGet({ after, max, prefix }), options)
     return page
   }
@@ -315,8 +314,7 @@ export class PoolIoCtx implements IoCtx {
     return found
   }
   async omapGetKeys(oid: string, given: OmapRange & CallOptions = {}): Promise<OmapKeys> {
-    checkOptions(given, { ...CALL_OPTIONS, after: 'string', max: 'number', prefix: 'string' })
-    const { after, max, prefix, ...options } = given
+    const { after, max, prefix, ...options } = checkOptions(given, { ...CALL_OPTIONS, after: 'string', max: 'number', prefix: 'string' })
     const [page] = await this.operateRead(oid, (op) => op.omapGetKeys({ after, max, prefix }), options)
     return page
   }
@@ -349,8 +347,12 @@ export class PoolIoCtx implements IoCtx {
     oid: string,
     given: { after?: string; prefix?: string; pageSize?: number } & CallOptions = {},
   ): AsyncIterable<[string, Uint8Array]> {
-    checkOptions(given, { ...CALL_OPTIONS, after: 'string', prefix: 'string', pageSize: 'number' })
-    const { after, prefix, pageSize = 0, ...options } = given
+    const {
+      after,
+      prefix,
+      pageSize = 0,
+      ...options
+    } = checkOptions(given, { ...CALL_OPTIONS, after: 'string', prefix: 'string', pageSize: 'number' })
     for (let from = after; ; ) {
       const page = await this.omapGet(oid, { after: from, prefix, max: pageSize, ...options })
       yield* page.entries
@@ -361,8 +363,7 @@ export class PoolIoCtx implements IoCtx {
   }
 
   async sparseRead(oid: string, given: ReadRange & CallOptions = {}): Promise<SparseData> {
-    checkOptions(given, { ...CALL_OPTIONS, offset: 'number', length: 'number' })
-    const { offset = 0, length, ...options } = given
+    const { offset = 0, length, ...options } = checkOptions(given, { ...CALL_OPTIONS, offset: 'number', length: 'number' })
     const [sparse] = await this.operateRead(oid, (op) => op.sparseRead(offset, length), options)
     return sparse
   }
@@ -454,7 +455,7 @@ export class PoolIoCtx implements IoCtx {
   }
 
   async *list(options: ListOptions = {}): AsyncIterable<ListedObject> {
-    checkOptions(options, LIST_OPTIONS, 'option', PAGE_FIELDS)
+    options = checkOptions(options, LIST_OPTIONS, 'option', PAGE_FIELDS)
     for (let cursor = options.cursor; ; ) {
       const page = await this.listPage({ ...options, cursor })
       yield* page.objects
@@ -465,8 +466,13 @@ export class PoolIoCtx implements IoCtx {
 
   /** listing.ts describes the cursors. */
   async listPage(list: ListOptions = {}): Promise<ListPage> {
-    checkOptions(list, LIST_OPTIONS, 'option', PAGE_FIELDS)
-    const { allNamespaces = false, cursor = LIST_BEGIN, end = LIST_END, pageSize = 1000, ...options } = list
+    const {
+      allNamespaces = false,
+      cursor = LIST_BEGIN,
+      end = LIST_END,
+      pageSize = 1000,
+      ...options
+    } = checkOptions(list, LIST_OPTIONS, 'option', PAGE_FIELDS)
     this.#assertPoolKept()
     const pool = this.objecter.map?.pools.get(this.poolId)
     if (!pool) throw new RadosError('ENOENT', `pool ${this.poolName} does not exist`)

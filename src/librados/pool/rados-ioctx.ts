@@ -44,14 +44,18 @@ export class RadosPoolIoCtx extends PoolIoCtx implements RadosIoCtx {
     await this.operateRead(oid, (op) => op.cmpExt(data, offset), options)
   }
   async checksum(oid: string, type: ChecksumType, options: ChecksumOptions & CallOptions = {}): Promise<bigint[]> {
-    checkOptions(options, { ...CALL_OPTIONS, chunkSize: 'number', init: 'number|bigint', offset: 'number', length: 'number' })
-    const { offset, length, chunkSize, init, ...call } = options
+    const { offset, length, chunkSize, init, ...call } = checkOptions(options, {
+      ...CALL_OPTIONS,
+      chunkSize: 'number',
+      init: 'number|bigint',
+      offset: 'number',
+      length: 'number',
+    })
     const [sums] = await this.operateRead(oid, (op) => op.checksum(type, { offset, length, chunkSize, init }), call)
     return sums
   }
   async copyFrom(oid: string, source: IoCtx, sourceOid: string, options: CopyOptions & CallOptions = {}): Promise<WriteResult> {
-    checkOptions(options, { ...CALL_OPTIONS, version: 'number' }, 'option', STAT_FIELDS)
-    const { version, ...call } = options
+    const { version, ...call } = checkOptions(options, { ...CALL_OPTIONS, version: 'number' }, 'option', STAT_FIELDS)
     // If the options are the result of a stat, the copy also gets that mtime.
     return this.operate(oid, (op) => op.copyFrom(source, sourceOid, { version }), 'mtime' in options ? options : call)
   }

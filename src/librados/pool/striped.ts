@@ -136,7 +136,7 @@ export class StripedObjects {
     act: (owner: Owner) => Promise<T>,
     removes = false,
   ): Promise<T> {
-    checkOptions(options, CALL_OPTIONS)
+    options = checkOptions(options, CALL_OPTIONS)
     options.signal?.throwIfAborted()
     const { client, poolName } = this.io
     const first = objectName(name, 0)
@@ -195,8 +195,7 @@ export class StripedObjects {
   }
   /** Reads a striped object or a range of it. A read past the end returns fewer bytes. @throws RadosError ENOENT, or EIO for lost data. */
   async read(name: string, given: ReadRange & CallOptions = {}): Promise<Uint8Array> {
-    checkOptions(given, { ...CALL_OPTIONS, offset: 'number', length: 'number' })
-    const { offset = 0, length, ...options } = given
+    const { offset = 0, length, ...options } = checkOptions(given, { ...CALL_OPTIONS, offset: 'number', length: 'number' })
     byteCount('offset', offset)
     if (length !== undefined) byteCount('length', length)
     const readRange = async (holes: Holes, owner: Owner): Promise<Uint8Array> => {
@@ -322,7 +321,7 @@ export class StripedObjects {
   }
   /** Lists the names of the striped objects in the pool and namespace. */
   async *list(options: CallOptions = {}): AsyncGenerator<string> {
-    checkOptions(options, CALL_OPTIONS)
+    options = checkOptions(options, CALL_OPTIONS)
     for await (const { oid } of this.io.list(options)) if (oid.endsWith('.0000000000000000')) yield oid.slice(0, -17)
   }
 
@@ -346,8 +345,7 @@ export class StripedObjects {
   // --- web streams ---
   /** Returns a stream of `length` bytes from `offset`, or of all bytes to the end of the object. Chunks are read on demand. */
   readable(name: string, given: ReadRange & CallOptions = {}): ReadableStream<Uint8Array> {
-    checkOptions(given, { ...CALL_OPTIONS, offset: 'number', length: 'number' })
-    const { offset = 0, length, ...options } = given
+    const { offset = 0, length, ...options } = checkOptions(given, { ...CALL_OPTIONS, offset: 'number', length: 'number' })
     let at = offset
     const end = length === undefined ? Number.POSITIVE_INFINITY : offset + length
     return new NodeReadableStream<Uint8Array>({
@@ -365,8 +363,7 @@ export class StripedObjects {
    * the data already written.
    */
   writable(name: string, given: { offset?: number } & CallOptions = {}): WritableStream<Uint8Array> {
-    checkOptions(given, { ...CALL_OPTIONS, offset: 'number' })
-    const { offset = 0, ...options } = given
+    const { offset = 0, ...options } = checkOptions(given, { ...CALL_OPTIONS, offset: 'number' })
     let at = offset
     let waiting: Uint8Array[] = []
     let bytes = 0

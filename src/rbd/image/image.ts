@@ -72,7 +72,7 @@ export class Image implements BlockDevice, AsyncDisposable {
    * unsupported feature.
    */
   static async open(io: IoCtx, name: string, options: OpenOptions = {}): Promise<Image> {
-    checkOptions(
+    options = checkOptions(
       options,
       { ...CALL_OPTIONS, watchTimeoutMs: 'number', snapshot: 'number|string', readOnly: 'boolean', id: 'string' },
       'option',
@@ -254,7 +254,7 @@ export class Image implements BlockDevice, AsyncDisposable {
    * @throws RadosError EEXIST, or EDQUOT if the image has reached its snapshot limit.
    */
   async createSnapshot(name: string, options?: SnapshotOptions): Promise<number> {
-    checkOptions(options, { ...CALL_OPTIONS, skipQuiesce: 'boolean', ignoreQuiesceError: 'boolean' })
+    options = checkOptions(options, { ...CALL_OPTIONS, skipQuiesce: 'boolean', ignoreQuiesceError: 'boolean' })
     return limitedCall(onImage(this.session.io), options, (limited) => createSnapshot(this.session, name, limited))
   }
   /**
@@ -278,7 +278,7 @@ export class Image implements BlockDevice, AsyncDisposable {
   }
   /** Rolls the image back to a snapshot's contents and size. If a rollback is interrupted, run it again. */
   async rollback(name: string, options?: LongCallOptions): Promise<void> {
-    checkOptions(options, LONG_CALL_OPTIONS)
+    options = checkOptions(options, LONG_CALL_OPTIONS)
     return limitedCall(onImage(this.session.io), options, (limited) => rollbackTo(this.session, name, limited))
   }
   /** Lists the clones of one snapshot, or of all snapshots. */
@@ -294,17 +294,17 @@ export class Image implements BlockDevice, AsyncDisposable {
 
   /** Sets the size in bytes. Shrinking deletes the data beyond the new size, or fails with EINVAL if `allowShrink` is false. */
   async resize(size: number, options?: LongCallOptions & { allowShrink?: boolean }): Promise<void> {
-    checkOptions(options, { ...LONG_CALL_OPTIONS, allowShrink: 'boolean' })
+    options = checkOptions(options, { ...LONG_CALL_OPTIONS, allowShrink: 'boolean' })
     return limitedCall(onImage(this.session.io), options, (limited) => resizeImage(this.session, size, limited))
   }
   /** Copies all inherited data into this clone and detaches it from its parent. @throws RadosError EINVAL if the image has no parent. */
   async flatten(options?: LongCallOptions): Promise<void> {
-    checkOptions(options, LONG_CALL_OPTIONS)
+    options = checkOptions(options, LONG_CALL_OPTIONS)
     return limitedCall(onImage(this.session.io), options, (limited) => flattenImage(this.session, limited))
   }
   /** Enables exclusive-lock, object-map or fast-diff. @throws RadosError EINVAL if a feature is already enabled or requires another. */
   async enableFeatures(features: readonly FeatureName[], options?: LongCallOptions): Promise<void> {
-    checkOptions(options, LONG_CALL_OPTIONS)
+    options = checkOptions(options, LONG_CALL_OPTIONS)
     return limitedCall(onImage(this.session.io), options, (limited) => enableFeatures(this.session, features, limited))
   }
   /** Disables exclusive-lock, object-map, fast-diff or deep-flatten. @throws RadosError EINVAL if a feature is not enabled or is required. */
@@ -313,12 +313,12 @@ export class Image implements BlockDevice, AsyncDisposable {
   }
   /** Rebuilds the object maps from the image's objects. @throws RadosError EINVAL if object-map is not enabled. */
   async rebuildObjectMap(options?: LongCallOptions): Promise<void> {
-    checkOptions(options, LONG_CALL_OPTIONS)
+    options = checkOptions(options, LONG_CALL_OPTIONS)
     return limitedCall(onImage(this.session.io), options, (limited) => rebuildObjectMap(this.session, limited))
   }
   /** Checks the object map, and marks it invalid if it is wrong. @returns the number of existing objects that the map lists as absent. */
   async checkObjectMap(options?: LongCallOptions): Promise<number> {
-    checkOptions(options, LONG_CALL_OPTIONS)
+    options = checkOptions(options, LONG_CALL_OPTIONS)
     return limitedCall(onImage(this.session.io), options, (limited) => checkObjectMap(this.session, limited))
   }
   /** The image's key-value metadata. */
@@ -339,7 +339,7 @@ export class Image implements BlockDevice, AsyncDisposable {
 
   /** Yields the extents that changed since `fromSnapshot`, or since the image was created, in offset order. */
   diffIterate(options?: DiffOptions): AsyncGenerator<DiffExtent> {
-    checkOptions(options, {
+    options = checkOptions(options, {
       ...LONG_CALL_OPTIONS,
       fromSnapshot: 'string',
       offset: 'number',
@@ -351,22 +351,22 @@ export class Image implements BlockDevice, AsyncDisposable {
   }
   /** Yields the whole image as data and holes, in offset order. */
   async *sparse(options?: StreamOptions): AsyncGenerator<SparsePiece> {
-    checkOptions(options, LONG_CALL_OPTIONS)
+    options = checkOptions(options, LONG_CALL_OPTIONS)
     yield* limitedStream(onImage(this.session.io), options, (limited) => exportSparse(this.session, limited))
   }
   /** Returns a stream of the image's raw bytes (export format 1). */
   readable(options?: StreamOptions): ReadableStream<Uint8Array> {
-    checkOptions(options, LONG_CALL_OPTIONS)
+    options = checkOptions(options, LONG_CALL_OPTIONS)
     return toReadable(limitedStream(onImage(this.session.io), options, (limited) => exportRaw(this.session, limited)))
   }
   /** Returns a stream in export format 2, which includes snapshots and metadata. */
   exportReadable(options?: StreamOptions): ReadableStream<Uint8Array> {
-    checkOptions(options, LONG_CALL_OPTIONS)
+    options = checkOptions(options, LONG_CALL_OPTIONS)
     return toReadable(limitedStream(onImage(this.session.io), options, (limited) => exportImage(this.session, limited)))
   }
   /** Returns a diff stream in the format of `rbd export-diff`. */
   diffReadable(options?: ExportDiffOptions): ReadableStream<Uint8Array> {
-    checkOptions(options, { ...LONG_CALL_OPTIONS, fromSnapshot: 'string', wholeObject: 'boolean', version: 'number' })
+    options = checkOptions(options, { ...LONG_CALL_OPTIONS, fromSnapshot: 'string', wholeObject: 'boolean', version: 'number' })
     return toReadable(limitedStream(onImage(this.session.io), options, (limited) => exportDiff(this.session, limited)))
   }
   /** Returns a stream that writes to the image sequentially, starting at `offset` (default 0). */

@@ -85,7 +85,7 @@ async function deepCopy(io: IoCtx, name: string, toIo: IoCtx, toName: string, op
 
 /** The timeout of an import limits the time without progress, because its source sets the pace and a failure removes the image. */
 async function limitedImport(run: typeof importRaw, io: IoCtx, name: string, source: ByteStream, options: ImportOptions): Promise<void> {
-  checkOptions(options, IMPORT_OPTIONS)
+  options = checkOptions(options, IMPORT_OPTIONS)
   return limitedCall(openingImages(io), options, (limited, renew) => {
     if (!renew) return run(io, name, source, limited)
     const onProgress = (done: number, total: number): void => {
@@ -105,26 +105,26 @@ export const RBD = {
   clone: cloneImage,
   /** Removes an image. It must have no snapshots and must not be open. */
   remove: async (io: IoCtx, name: string, options: LongCallOptions = {}): Promise<void> => {
-    checkOptions(options, LONG_CALL_OPTIONS)
+    options = checkOptions(options, LONG_CALL_OPTIONS)
     return limitedCall(openingImages(io), options, (limited) => removeImage(io, name, limited))
   },
   /** Renames an image within its pool. */
   rename: renameImage,
   /** Copies an image or snapshot to a new image, without snapshots. */
   copy: async (io: IoCtx, name: string, toIo: IoCtx, toName: string, options: CopyOptions = {}): Promise<void> => {
-    checkOptions(options, COPY_OPTIONS)
+    options = checkOptions(options, COPY_OPTIONS)
     return limitedCall(openingImages(io), options, (limited) => copy(io, name, toIo, toName, limited))
   },
   /** Copies an image with its snapshots. */
   deepCopy: async (io: IoCtx, name: string, toIo: IoCtx, toName: string, options: CopyOptions = {}): Promise<void> => {
-    checkOptions(options, COPY_OPTIONS)
+    options = checkOptions(options, COPY_OPTIONS)
     return limitedCall(openingImages(io), options, (limited) => deepCopy(io, name, toIo, toName, limited))
   },
   /** Lists the images' names and ids, sorted by name. */
   list: (io: IoCtx, signal?: AbortSignal): Promise<DirectoryEntry[]> => listImages(io, signal),
   /** Returns the disk usage of an image's snapshots and head, like `rbd du`. */
   usage: async (io: IoCtx, name: string, options?: UsageOptions): Promise<Usage[]> => {
-    checkOptions(options, { ...CALL_OPTIONS, snapshot: 'string', fromSnapshot: 'string', exact: 'boolean' })
+    options = checkOptions(options, { ...CALL_OPTIONS, snapshot: 'string', fromSnapshot: 'string', exact: 'boolean' })
     return limitedCall(openingImages(io), options, async (limited) => imageUsage(io, name, await idOf(io, name, limited.signal), limited))
   },
   /** Lists the clones of a snapshot. */
@@ -137,7 +137,7 @@ export const RBD = {
     limitedImport(importImage, io, name, source, options),
   /** Applies a diff stream to an open image. */
   importDiff: async (image: Image, source: ByteStream, options: StreamOptions = {}): Promise<void> => {
-    checkOptions(options, LONG_CALL_OPTIONS)
+    options = checkOptions(options, LONG_CALL_OPTIONS)
     return limitedCall(onImage(image.session.io), options, (limited) => importDiff(image, source, limited))
   },
   /** Merges two consecutive diff streams. */
@@ -150,11 +150,11 @@ export const RBD = {
     list: listTrash,
     restore: restoreFromTrash,
     remove: async (io: IoCtx, id: string, options: LongCallOptions & { force?: boolean } = {}): Promise<void> => {
-      checkOptions(options, { ...LONG_CALL_OPTIONS, force: 'boolean' })
+      options = checkOptions(options, { ...LONG_CALL_OPTIONS, force: 'boolean' })
       return limitedCall(openingImages(io), options, (limited) => removeFromTrash(io, id, limited))
     },
     purge: async (io: IoCtx, options: LongCallOptions & { expiredBefore?: Date } = {}): Promise<string[]> => {
-      checkOptions(options, { ...LONG_CALL_OPTIONS, expiredBefore: 'object' })
+      options = checkOptions(options, { ...LONG_CALL_OPTIONS, expiredBefore: 'object' })
       return limitedCall(openingImages(io), options, (limited) => purgeTrash(io, limited))
     },
   },

@@ -43,8 +43,7 @@ export async function cloneWithId(
   given: CloneOptions,
   cloneId: string | undefined,
 ): Promise<string> {
-  checkOptions(given, { ...CREATE_OPTIONS, cloneFormat: 'number' })
-  const { cloneFormat, ...options } = given
+  const { cloneFormat, ...options } = checkOptions(given, { ...CREATE_OPTIONS, cloneFormat: 'number' })
   const spec = `${parentIo.poolName}/${parentName}`
   const imageId = await idOf(parentIo, parentName)
   const crosses = parentIo.namespace !== io.namespace

@@ -55,7 +55,7 @@ export async function createImage(
   options: CreateOptions = {},
   hooks: CreateHooks = {},
 ): Promise<string> {
-  checkOptions(options, CREATE_OPTIONS)
+  options = checkOptions(options, CREATE_OPTIONS)
   checkOptions(hooks, {
     id: 'string',
     parent: 'object',

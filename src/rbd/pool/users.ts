@@ -7,7 +7,7 @@ import { headerObject, LOCK_NAME } from '../records/names.ts'
 
 /** Returns the watchers and the lock of the image with this id. @throws RadosError ENOENT. */
 export async function usersOfImage(io: IoCtx, id: string, call?: CallOptions): Promise<{ watchers: Watcher[]; lock: LockInfo }> {
-  checkOptions(call, CALL_OPTIONS)
+  call = checkOptions(call, CALL_OPTIONS)
   const [watchers, lock] = await Promise.all([io.listWatchers(headerObject(id), call), io.lockInfo(headerObject(id), LOCK_NAME, call)])
   return { watchers, lock }
 }

@@ -1,5 +1,5 @@
 // S3 fault injection: makes matching requests fail, stall or lose their connection, as requests to AWS sometimes do.
-import { checkOptions, isBytes, misspelledKey, SepiolaError } from '../../base/mod.ts'
+import { checkFaultNames, isBytes, misspelledKey, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { operationNames } from '../api/s3/operation-names.ts'
 import { messageOf } from '../common/errors.ts'
@@ -89,7 +89,7 @@ function unknownOperation(name: string): SepiolaError {
 /** Validates a fault and returns it. @throws SepiolaError EINVAL if it matches no operation, or has invalid or conflicting options. */
 export function checkFault(fault: S3Fault): S3Fault {
   // A fault that `Cluster.faults` returns has an id.
-  checkOptions<S3Fault & { id?: string }>(
+  checkFaultNames<S3Fault & { id?: string }>(
     fault,
     {
       on: 'string',

@@ -93,10 +93,12 @@ describe('options', () => {
     expect(() => configCommands['config set']?.run(options, { var: 'osd_max_backfills', val: 'x' })).toThrow(SepiolaError)
     expect(() => configCommands['config get']?.run(options, { var: 'toString' })).toThrow(SepiolaError)
   })
-  test('a fractional count or size is refused, and rounded down where it was stored', () => {
+  test('a fractional count or size is rounded down, but to 0 only where it was stored', () => {
     const name = 'rgw_obj_stripe_size_bytes'
-    expect(() => parseOption(name, '65536.5')).toThrow('must be a whole number, not 65536.5')
-    expect(() => new Options().set(name, 65_536.5, 'override')).toThrow(OptionError)
+    expect(parseOption(name, '65536.5')).toBe(65_536)
+    expect(() => parseOption('log_max_files', '0.5')).toThrow('must be a whole number, not 0.5')
+    expect(() => new Options().set('log_max_files', 0.5, 'override')).toThrow(OptionError)
+    expect(new Options({ log_max_files: 0.5 }).get('log_max_files')).toBe(0)
     const options = new Options({ osd_max_backfills: 2.5 })
     options.configure({ [name]: '65536.5' }, expect.unreachable)
     expect([options.get('osd_max_backfills'), options.get(name)]).toEqual([2, 65_536])

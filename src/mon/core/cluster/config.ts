@@ -56,11 +56,12 @@ const isSection = (text: string): boolean =>
 
 /** @returns a warning, or '' if the value takes effect. @throws OptionError. */
 function checkOwnOption(section: string, name: OptionName, value: string): string {
-  parseOption(name, value)
+  const parsed = parseOption(name, value)
   const { isReadAtStart }: OptionSpec = optionSpecs[name]
   if (section.startsWith('mgr'))
     return `warning: ${name} is stored, but the monitors act as the manager and read only the sections mon and global`
-  if (!isReadAtStart) return ''
+  const isRounded = typeof parsed === 'number' && Math.floor(Number(value)) === parsed && Number(value) !== parsed
+  if (!isReadAtStart) return isRounded ? `warning: ${name} is a whole number, so daemons round ${value} down to ${parsed}` : ''
   return `warning: this value does not take effect, because daemons read ${name} before they reach the monitors; restart each machine with 'sepiola up --option ${name}=VALUE'`
 }
 

@@ -46,8 +46,7 @@ async function forEachObject(
  * SepiolaError ENOENT, ENOTEMPTY.
  */
 export async function removeBucket(store: Store, name: string, options: BulkOptions & { readonly purge: boolean }): Promise<string> {
-  checkOptions(options, { atOnce: 'number', signal: 'signal', onProgress: 'function', purge: 'boolean' })
-  const { purge, ...work } = options
+  const { purge, ...work } = checkOptions(options, { atOnce: 'number', signal: 'signal', onProgress: 'function', purge: 'boolean' })
   return inWholeBucket(store, name, work, async () => {
     const bucket = await store.buckets.get(name)
     const abort = (key: string, uploadId: string): Promise<void> => store.multipart.abortIfOpen(bucket, key, uploadId)

@@ -89,7 +89,7 @@ export class Accounts {
   /** @throws SepiolaError EEXIST (ID, name or email address), EINVAL, EDQUOT. */
   async create(given: NewAccount = {}): Promise<Account> {
     const numbers = Object.fromEntries(limitNames.map((name) => [name, 'number' as const]))
-    checkOptions(given as object, { id: 'string', name: 'string', email: 'string', tenant: 'string', ...numbers })
+    given = checkOptions(given as object, { id: 'string', name: 'string', email: 'string', tenant: 'string', ...numbers })
     const id = given.id ?? accountIdOf(Buffer.from(this.#env.random.bytes(16)).toString('base64'))
     const chosen = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined))
     const account = { name: '', email: '', tenant: '', ...defaultLimits, ...chosen, id, createdMs: this.#env.clock.now() }

@@ -1,5 +1,13 @@
 // The gateway's users. The meta pool stores a record for each user ID. key-claims.ts maps access keys to user IDs.
-import { checkOptions, forEachLimit, type MaybePromise, randomAccessKey, randomSecret, SepiolaError } from '../../../base/mod.ts'
+import {
+  checkOptions,
+  forEachLimit,
+  type MaybePromise,
+  randomAccessKey,
+  randomSecret,
+  refuseKeys,
+  SepiolaError,
+} from '../../../base/mod.ts'
 import type { Env } from '../../../env/mod.ts'
 import { scopeOf, tenantOf, userName } from '../../access/accounts.ts'
 import { isCode } from '../../common/errors.ts'
@@ -37,6 +45,8 @@ const optionalFields =
   'uniqueId path tags accountId accountRoot rootUid groups boundary quota bucketQuota deniedOps placement placementTags'.split(' ')
 /** A whole user may be passed as a change. `true` marks the fields that every user has. */
 const USER_FIELDS = Object.fromEntries([...Object.keys(anonymous).map((key) => [key, true]), ...optionalFields.map((key) => [key, false])])
+/** A program that passes one of these to `modify` may rely on it to withdraw access. */
+const ACCESS_FIELDS = ['keys', 'swiftKeys', 'subusers', 'policies', 'attached', 'caps', 'deniedOps', 'boundary']
 
 /** Manages the gateway's users in RADOS. Running gateways see a change within 5 seconds. */
 export class UserStore {
@@ -287,13 +297,18 @@ export class UserStore {
 
   /** Changes the given attributes of a user. @throws SepiolaError ENOENT, EINVAL. */
   async modify(uid: string, change: UserChange): Promise<User> {
-    checkOptions(
+    const known = checkOptions(
       change,
       { displayName: 'string', email: 'string', suspended: 'boolean', maxBuckets: 'number', admin: 'boolean' },
       'option',
       USER_FIELDS,
     )
-    const given = Object.fromEntries(Object.entries(change).filter(([, value]) => value !== undefined))
+    refuseKeys(
+      change,
+      ACCESS_FIELDS.filter((name) => !(name in known)),
+      'modify() takes it only as part of a whole user',
+    )
+    const given = Object.fromEntries(Object.entries(known).filter(([, value]) => value !== undefined))
     if (change.displayName === '') throw invalid('invalid display name: it must not be empty')
     return this.update(uid, (user) => ({ ...user, ...given }))
   }
