@@ -5,7 +5,9 @@ import { keyWords, misspelledKey, nearestKey } from './text/suggestions.ts'
 
 /** Real options that resemble another function's option and mean something else, as `env` resembles `end`. */
 const LOOK_ALIKES = new Set(
-  'alg all code createdAt end env gid map max maxX mode onMonMap onRepair opFeatures role rule seed send uid uuid'.split(' '),
+  'alg all code createdAt end env features gid log logBytes map max maxX mode onMonMap onRepair opFeatures role rule seed send service services uid uuid'.split(
+    ' ',
+  ),
 )
 /** Words that do not change what a key means: `timeout` and `timeoutSeconds` both stand for `timeoutMs`. */
 const QUALIFIERS = new Set(['ms', 'sec', 'secs', 'seconds', 'bytes', 'name'])

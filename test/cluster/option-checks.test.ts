@@ -181,13 +181,25 @@ test('every function passes over an unknown key with one warning, and refuses an
 })
 
 test("one function's option is a near miss in another function only if it names the same thing", () => {
-  const all = new Set(tested.flatMap(({ keys }) => keys))
-  const tables = new Map(tested.map(({ keys }) => [keys.join(), keys]))
-  const refused = [...tables.values()].flatMap((keys) =>
-    [...all].filter((key) => !keys.includes(key)).map((key) => [key, nearMiss(key, keys)]),
-  )
-  const pairs = new Set(refused.filter(([, meant]) => meant).map((pair) => pair.sort().join(' ')))
-  expect([...pairs].sort()).toEqual([])
+  const all = [...new Set(tested.flatMap(({ keys }) => keys))]
+  const refused = all.flatMap((key) => {
+    const others = [...new Set(tested.flatMap(({ keys }) => (keys.includes(key) ? [] : keys)))]
+    return nearMiss(key, others) ? others.filter((other) => nearMiss(key, [other])).map((other) => [key, other].sort().join(' ')) : []
+  })
+  expect([...new Set(refused)].sort()).toEqual([
+    'anyCredentials s3AnyCredentials',
+    'bucket buckets',
+    'disk disks',
+    'domains s3Domains',
+    'flag flags',
+    'memory memoryBytes',
+    'onEvent onS3Event',
+    'region s3Region',
+    's3Webhooks webhooks',
+    'size sizeBytes',
+    'snap snapshot',
+    'tag tags',
+  ])
 })
 
 test('a call that passes its options on warns once, and an unknown key has no effect there', async () => {

@@ -254,6 +254,7 @@ describe('bucket documents', () => {
         Filter: { Tag: { Key: 'a', Value: '' } },
         NoncurrentVersionExpiration: { NoncurrentDays: 2, NewerNoncurrentVersions: 3 },
       },
+      { ID: 'd', Status: 'Disabled', Filter: { ...And, Tags: [...And.Tags, { Key: 'b', Value: '2' }] }, Expiration: { Days: 1 } },
     ]
     expect(await ok(alice, 'GET lifecycle?bucket=diary')).toBe('')
     await ok(alice, 'PUT lifecycle?bucket=diary', { document: JSON.stringify({ Rules }) })
