@@ -40,7 +40,7 @@ export const newLockSetting = (): { name: string; document: Uint8Array } => ({
 
 export const noLocks = (): S3Error => new S3Error('InvalidRequest', 'Bucket is missing Object Lock Configuration')
 
-/** @throws S3Error InvalidArgument unless the time lies between now and the end of the year 9999. */
+/** @throws S3Error InvalidArgument unless the time is between now and the end of the year 9999. */
 export function untilOf(text: string, nowMs: number): number {
   const at = text.includes('T') ? parseIsoTime(text) : undefined
   if (at === undefined) throw new S3Error('InvalidArgument', 'The retain until date must be provided in ISO 8601 format')
