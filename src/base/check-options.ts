@@ -129,7 +129,7 @@ function isIgnored(options: object, key: string, types: Table, noun: string, res
   if (isAbortSignal(options)) throw new SepiolaError('EINVAL', `the ${noun}s must be an object such as { signal }, not an AbortSignal`)
   // Some libraries add enumerable properties to Object.prototype.
   if (!Object.hasOwn(options, key)) return false
-  ignoreUnknown(noun, key, Object.keys(types), (name) => name in options)
+  ignoreUnknown(noun, key, Object.keys(types), (name) => (options as Table)[name] !== undefined)
   return true
 }
 

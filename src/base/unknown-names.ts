@@ -5,7 +5,7 @@ import { keyWords, misspelledKey, nearestKey } from './text/suggestions.ts'
 
 /** Real options that resemble another function's option and mean something else, as `env` resembles `end`. */
 const LOOK_ALIKES = new Set(
-  'alg all code createdAt end env features gid log logBytes map max maxX mode onMonMap onRepair opFeatures role rule seed send service services uid uuid'.split(
+  'alg all code createdAt end env features gid log logBytes map max maxX mode onMonMap onRepair opFeatures role rule seed send service services uid'.split(
     ' ',
   ),
 )

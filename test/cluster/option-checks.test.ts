@@ -199,12 +199,15 @@ test("one function's option is a near miss in another function only if it names 
     'size sizeBytes',
     'snap snapshot',
     'tag tags',
+    'uid uuid',
   ])
 })
 
 test('a call that passes its options on warns once, and an unknown key has no effect there', async () => {
   const warnings = countWarnings()
-  const { RadosIoCtx: io, StripedObjects: striped, Rados: rados, UserStore: users, Cluster: cluster } = receivers
+  const { StripedObjects: striped, Rados: rados, UserStore: users, Cluster: cluster } = receivers
+  await rados.createPool('images', { pgNum: 1 })
+  const io = await rados.openPool('images')
   const data = Buffer.from('0123456789')
   await io.writeFull('shared', data)
   await api.RBD.create(io, 'shared', data.length)
@@ -223,7 +226,7 @@ test('a call that passes its options on warns once, and an unknown key has no ef
     (options) => io.copyFrom('shared copy', io, 'shared', options),
     (options) => io.writeFull('shared', data, options),
     (options) => io.lockExclusive('shared', 'lock', options),
-    (options) => all(api.exportPool(io, options)),
+    (options) => all(api.exportObjects(io, options)),
     (options) => striped.writeFull('striped', data, options),
     (options) => striped.append('striped', data, options),
     (options) => striped.read('striped', options),
@@ -252,12 +255,11 @@ test('a cluster starts with unknown keys at every level, a fractional size, and 
   const users = [{ uid: 'alice', team: 'red' }]
   await using cluster = await api.Cluster.start({ osds: 1, mds: 0, suite: 'a', users, options: { rgw_max_put_size_bytes: 0.1 * 2 ** 30 } })
   await cluster.reset({ reason: 'next test' })
-  const env = api.createNodeEnv({ tls: { rejectUnauthorized: true } })
-  expect(env).toBeDefined()
   expect(new api.SimWorld({ seed: 1, network: { colour: 1 }, disk: { vendor: 'a' } })).toBeDefined()
-  expect(['suite', 'team', 'reason', 'rejectUnauthorized', 'colour', 'vendor'].map(warnings)).toEqual([1, 1, 1, 1, 1, 1])
-  const answer = await cluster.command({ prefix: 'config set', who: 'osd', name: 'osd_max_backfills', value: '2.5' })
-  expect(answer.status).toContain('round 2.5 down to 2')
+  expect(['suite', 'team', 'reason', 'colour', 'vendor'].map(warnings)).toEqual([1, 1, 1, 1, 1])
+  await using rados = await cluster.connect()
+  const answer = await rados.monCommand({ prefix: 'config set', who: 'osd', name: 'osd_max_backfills', value: '2.5' })
+  expect(answer.outs).toContain('round 2.5 down to 2')
 })
 
 test('every function names an option whose value has the wrong type', async () => {
