@@ -214,6 +214,7 @@ test('a call that passes its options on warns once, and an unknown key has no ef
   await using image = await api.Image.open(io, 'shared')
   await image.write(0, data)
   await image.createSnapshot('base')
+  await image.protectSnapshot('base')
   await users.create({ uid: 'bob', displayName: 'Bob' })
   const all = (items: AsyncIterable<Uint8Array>) => Array.fromAsync(items)
   const calls: ((options: object) => Promise<unknown>)[] = [

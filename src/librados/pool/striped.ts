@@ -136,7 +136,6 @@ export class StripedObjects {
     act: (owner: Owner) => Promise<T>,
     removes = false,
   ): Promise<T> {
-    options = checkOptions(options, CALL_OPTIONS)
     options.signal?.throwIfAborted()
     const { client, poolName } = this.io
     const first = objectName(name, 0)
@@ -221,6 +220,7 @@ export class StripedObjects {
   }
   /** Writes at an offset, creating the object if necessary. Writing past the end fills the gap with zeros. */
   async write(name: string, data: Payload, offset = 0, options: CallOptions = {}): Promise<void> {
+    options = checkOptions(options, CALL_OPTIONS)
     const bytes = joinChunks(asChunks(data))
     byteCount('offset', offset)
     await this.#create(name, options)
@@ -232,12 +232,14 @@ export class StripedObjects {
   }
   /** Replaces the object's content. */
   async writeFull(name: string, data: Payload, options: CallOptions = {}): Promise<void> {
+    options = checkOptions(options, CALL_OPTIONS)
     const bytes = joinChunks(asChunks(data))
     await this.write(name, bytes, 0, options)
     await this.#resize(name, bytes.length, 0, options)
   }
   /** Appends data. Concurrent appends do not overlap. @returns the offset at which the data was written. */
   async append(name: string, data: Payload, options: CallOptions = {}): Promise<number> {
+    options = checkOptions(options, CALL_OPTIONS)
     const bytes = joinChunks(asChunks(data))
     await this.#create(name, options)
     return this.#locked(name, 'shared', options, async () => {
@@ -273,6 +275,7 @@ export class StripedObjects {
   }
   /** Truncates the object, or extends it with zeros. @throws RadosError ENOENT. */
   async truncate(name: string, size: number, options: CallOptions = {}): Promise<void> {
+    options = checkOptions(options, CALL_OPTIONS)
     if (!Number.isSafeInteger(size) || size < 0) throw new RangeError(`invalid size ${size}: expected a non-negative integer`)
     await this.#resize(name, size, size, options)
   }
@@ -303,6 +306,7 @@ export class StripedObjects {
   }
   /** Removes a striped object and all its RADOS objects. @throws RadosError ENOENT. */
   async remove(name: string, options: CallOptions = {}): Promise<void> {
+    options = checkOptions(options, CALL_OPTIONS)
     await this.#locked(
       name,
       'exclusive',
