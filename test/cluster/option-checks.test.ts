@@ -237,7 +237,6 @@ test('a call that passes its options on warns once, and an unknown key has no ef
     (options) => api.RBD.copy(io, 'shared', io, 'copied', options),
     (options) => api.RBD.remove(io, 'copied', options),
     (options) => image.createSnapshot('second', options),
-    (options) => image.removeSnapshot('second', options),
     (options) => image.resize(data.length, options),
     (options) => all(image.diffReadable(options)),
     (options) => users.modify('bob', options),

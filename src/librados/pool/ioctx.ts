@@ -347,12 +347,8 @@ export class PoolIoCtx implements IoCtx {
     oid: string,
     given: { after?: string; prefix?: string; pageSize?: number } & CallOptions = {},
   ): AsyncIterable<[string, Uint8Array]> {
-    const {
-      after,
-      prefix,
-      pageSize = 0,
-      ...options
-    } = checkOptions(given, { ...CALL_OPTIONS, after: 'string', prefix: 'string', pageSize: 'number' })
+    given = checkOptions(given, { ...CALL_OPTIONS, after: 'string', prefix: 'string', pageSize: 'number' })
+    const { after, prefix, pageSize = 0, ...options } = given
     for (let from = after; ; ) {
       const page = await this.omapGet(oid, { after: from, prefix, max: pageSize, ...options })
       yield* page.entries
@@ -466,13 +462,8 @@ export class PoolIoCtx implements IoCtx {
 
   /** listing.ts describes the cursors. */
   async listPage(list: ListOptions = {}): Promise<ListPage> {
-    const {
-      allNamespaces = false,
-      cursor = LIST_BEGIN,
-      end = LIST_END,
-      pageSize = 1000,
-      ...options
-    } = checkOptions(list, LIST_OPTIONS, 'option', PAGE_FIELDS)
+    list = checkOptions(list, LIST_OPTIONS, 'option', PAGE_FIELDS)
+    const { allNamespaces = false, cursor = LIST_BEGIN, end = LIST_END, pageSize = 1000, ...options } = list
     this.#assertPoolKept()
     const pool = this.objecter.map?.pools.get(this.poolId)
     if (!pool) throw new RadosError('ENOENT', `pool ${this.poolName} does not exist`)
