@@ -167,8 +167,10 @@ def missing():
     for target in ['mgr', 'mon', 'tell mon', 'tell mgr', 'tell osd', 'tell pg', 'tell mds']:
         for prefix in ['absent', 'fs subvolume absent', 'osd absent', 'rbd task add absent']:
             missing_row(target, prefix=prefix)
-        if target.startswith('tell'):
-            missing_row(target, prefix='query' if target == 'tell pg' else 'version', pgid='1.0', absent=1)
+        if target == 'tell pg':
+            missing_row(target, prefix='query', pgid='1.0', absent=1)
+        elif target.startswith('tell'):
+            missing_row(target, prefix='version', absent=1)
     for target in ['mgr', 'mon']:
         missing_row(target, prefix='fs subvolume ls', vol_name='cephfs', absent=1)
         missing_row(target, prefix='fs subvolume ls')
