@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest'
 import { SimCluster } from '../../../../cluster/simulation/sim-cluster.ts'
 import { fromUtf8 } from '../../../../src/base/mod.ts'
-import { CLIENT_CAP_RELEASE } from '../../../../src/ceph/mod.ts'
+import { CapBit, CLIENT_CAP_RELEASE } from '../../../../src/ceph/mod.ts'
 import { FileSystem } from '../../../../src/cephfs/mod.ts'
 import { absent, type Rados } from '../../../../src/librados/mod.ts'
 import { PoolFlag } from '../../../../src/maps/mod.ts'
@@ -53,6 +53,7 @@ class Scenario {
     await this.#native.writeFile(`/${name}`, 'old')
     const inode = (await writer.lookup(ROOT, name)) as CachedInode
     await writer.open(inode, true)
+    while (!writer.caps.holds(inode, CapBit.fileWr)) await writer.caps.until(() => writer.caps.holds(inode, CapBit.fileWr))
     const io = await writer.caps.dataOf(inode)
     const oid = firstObject(inode.ino)
     await io.read(oid)
