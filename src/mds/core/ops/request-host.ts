@@ -64,7 +64,7 @@ export interface RequestHost extends PartHost {
 
   // multi-stage operations
   readonly jobs: Pick<Jobs, 'start'>
-  readonly tasks: Pick<Tasks, 'start'>
+  readonly tasks: Pick<Tasks, 'once' | 'start'>
 }
 
 export interface ReplyHost extends PartHost {

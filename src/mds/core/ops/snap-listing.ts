@@ -1,11 +1,14 @@
 // The listing of a directory in a snapshot, and of its differences between two snapshots.
 import { headKey } from '../format/frag.ts'
 import { type InodeData, S_IFDIR, S_IFMT, sameTime } from '../format/records.ts'
-import { MdsError } from '../metadata/errors.ts'
+import { LoadNeeded, MdsError, WaitNeeded } from '../metadata/errors.ts'
 import type { Reply } from './ceph-reply.ts'
 import { firstFrag, fittingCount } from './listing-pages.ts'
 import type { Request } from './request.ts'
 import { directoryVersion, entryAt, readVersions, type VersionPage } from './snap-view.ts'
+
+/** The number of a page's names whose inodes are loaded concurrently. */
+const PARALLEL_LOADS = 8
 
 interface Entry {
   readonly name: string
@@ -15,8 +18,40 @@ interface Entry {
 
 const isDir = ({ mode }: InodeData): boolean => (mode & S_IFMT) === S_IFDIR
 
+/** Returns the entries of a page's names. @throws WaitNeeded, CorruptRecord. */
+function entriesOf(request: Request, page: VersionPage, resolve: (name: string) => Entry[]): Entry[] {
+  const names = [...page.names.keys()]
+  try {
+    return names.flatMap(resolve)
+  } catch (thrown) {
+    if (!(thrown instanceof LoadNeeded)) throw thrown
+    loadAndResume(request, names.values(), resolve)
+    throw new WaitNeeded([])
+  }
+}
+/**
+ * Resolves each name in a task of its own, and then runs the request again, which keeps what they have read. A hard link can take five
+ * reads, and the request itself would go through the whole page again after each.
+ */
+function loadAndResume(request: Request, names: Iterator<string, undefined>, resolve: (name: string) => unknown): void {
+  const { tasks } = request.core
+  let running = PARALLEL_LOADS
+  const next = (): void => {
+    if (request.settled) return
+    const { value: name } = names.next()
+    if (name !== undefined) {
+      const run = (): (() => void) => {
+        resolve(name)
+        return next
+      }
+      tasks.once(run, (error) => request.fail(error))
+    } else if (--running === 0) tasks.start(request)
+  }
+  for (let n = 0; n < PARALLEL_LOADS; n++) next()
+}
+
 function entriesAt(request: Request, dir: InodeData, page: VersionPage, snapid: number): Entry[] {
-  return [...page.names.keys()].flatMap((name) => {
+  return entriesOf(request, page, (name) => {
     const data = entryAt(request, dir, page, name, snapid)
     return data ? [{ name, data, snapid }] : []
   })
@@ -28,7 +63,7 @@ function entriesAt(request: Request, dir: InodeData, page: VersionPage, snapid: 
  */
 function differences(request: Request, dir: InodeData, page: VersionPage, ids: readonly number[]): Entry[] {
   const [older, newer] = [Math.min(...ids), Math.max(...ids)]
-  return [...page.names.keys()].flatMap((name) => {
+  return entriesOf(request, page, (name) => {
     const [before, now] = [entryAt(request, dir, page, name, older), entryAt(request, dir, page, name, newer)]
     const isRemoved = before && (!now || (now.ino !== before.ino && (isDir(now) || isDir(before))))
     const isChanged =

@@ -177,7 +177,7 @@ export function readVersions(request: Request, dir: InodeData, code: number, aft
     .sort(([a], [b]) => compareUtf8(headKey(a), headKey(b)))
   return { frag: start, names: new Map(names), nextAfter: end ?? '', nextFrag: end === undefined ? nextFrag(leaves, start) : start }
 }
-/** The decoded pages. A request runs again for each inode that it loads, and decodes its page only once. */
+/** The decoded pages. A request runs again after it has loaded inodes, and decodes its page only once. */
 const decoded = new WeakMap<OmapRead, readonly (VersionRow & { readonly name: string })[]>()
 function rowsOf(oid: string, read: OmapRead): readonly (VersionRow & { readonly name: string })[] {
   const rows =
