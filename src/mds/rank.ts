@@ -140,6 +140,7 @@ export class Rank {
       seq,
     )
     for (const event of events) core.overlay.apply(event)
+    core.format = this.#host.rados.osdMap.format
     this.#core = core
     if (this.#fs !== fs) void this.#applySettings()
     log.info({ events: events.length, ms: Math.round(env.clock.monotonic() - startedAt) }, 'journal replayed')
@@ -150,7 +151,6 @@ export class Rank {
   }
   #create(): void {
     this.#guard((core) => {
-      core.format = this.#host.rados.osdMap.format
       createFileSystem(core)
       return []
     })

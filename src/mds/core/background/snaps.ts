@@ -70,8 +70,11 @@ export class Snaps {
         this.#records.set(snapid, { snapid, name, ino, removing, coversLinksSince, ...parts })
       }
     }
+    // Until the cluster is finalized, the previous MDS may have been of the previous release, which leaves the records as they are.
+    const mayFollowRollback = this.#core.format < 4
     for (const record of this.#records.values())
-      if (record.coversLinksSince === 0) this.#core.change('upgrade', (txn) => this.#put(txn, { ...record, coversLinksSince: txn.seq }))
+      if (record.coversLinksSince === 0 || mayFollowRollback)
+        this.#core.change('upgrade', (txn) => this.#put(txn, { ...record, coversLinksSince: txn.seq }))
     this.#upgraded = [...this.#records.values()].filter(({ inode, coversLinksSince }) => coversLinksSince > inode.version)
   }
   get count(): number {
