@@ -1,6 +1,6 @@
 // The file system's snapshot ids in its data pools. An id comes from the first data pool, and the monitors reserve it in the others.
 // Those pools may also have ids of their own, such as the snapshots of images, so only reserved ids are ever removed from them.
-import { differenceOf, type Intervals, intersectionOf, unionOf } from '../base/mod.ts'
+import { differenceOf, type Intervals, intersectionOf, type Logger, unionOf } from '../base/mod.ts'
 import { type IoCtx, type Rados, RadosError } from '../librados/mod.ts'
 import { type MdsMap, type Pool, PoolFlag } from '../maps/mod.ts'
 
@@ -9,10 +9,12 @@ const hasPoolSnaps = ({ flags }: Pool): boolean => (flags & PoolFlag.poolSnaps) 
 export class SnapIds {
   readonly #rados: Rados
   readonly #fs: () => MdsMap
+  readonly #log: Logger
 
-  constructor(rados: Rados, fs: () => MdsMap) {
+  constructor(rados: Rados, fs: () => MdsMap, log: Logger) {
     this.#rados = rados
     this.#fs = fs
+    this.#log = log
   }
   get #dataPools(): Pool[] {
     return this.#fs().dataPools.flatMap((id) => this.#rados.osdMap.pools.get(id) ?? [])
@@ -24,14 +26,13 @@ export class SnapIds {
     return this.#rados.openPool(pool.name)
   }
 
-  /** @throws RadosError EOPNOTSUPP if the snapshot would not protect the files of some data pool. */
+  /** Returns a new id, or 0 if a snapshot would not protect the files of some data pool. */
   async allocate(): Promise<number> {
     const pool = this.#dataPools.find(hasPoolSnaps)
-    if (pool) {
-      const advice = "move its files to another pool, and run 'fs rm_data_pool'"
-      throw new RadosError('EOPNOTSUPP', `data pool ${pool.name} uses pool snapshots, so a snapshot cannot protect its files; ${advice}`)
-    }
-    return (await this.#firstPool()).createSelfManagedSnap()
+    if (!pool) return (await this.#firstPool()).createSelfManagedSnap()
+    const advice = "copy its files to another pool, and run 'fs rm_data_pool'"
+    this.#log.warn({ pool: pool.name }, `cannot take a snapshot, because a data pool has had a pool snapshot; ${advice}`)
+    return 0
   }
   /** Removes an id from the first data pool. */
   async remove(snapid: number): Promise<void> {

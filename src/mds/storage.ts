@@ -47,7 +47,7 @@ export class Storage {
     this.#env = options.env
     this.#rados = options.rados
     this.#meta = options.meta
-    this.#snapIds = new SnapIds(options.rados, options.fs)
+    this.#snapIds = new SnapIds(options.rados, options.fs, options.log)
     this.#log = options.log
   }
   stop(): void {

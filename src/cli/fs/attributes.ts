@@ -88,6 +88,14 @@ export async function snap({ files, io, paths: [verb, ...words] }: CommandContex
     throw new UsageError("invalid arguments for snap: expected 'snap ls PATH', 'snap create PATH NAME' or 'snap rm PATH NAME'")
   if (/[/\0]/.test(name) || name === '.' || name === '..' || name === '')
     throw new SepiolaError('EINVAL', `invalid snapshot name '${name}': it must not be empty, '.' or '..', or contain '/'`)
-  if (verb === 'create') await files.mkdir(join(folder, name), {})
+  if (verb === 'create') await files.mkdir(join(folder, name), {}).catch(explainRefusal)
   else await files.rmdir(join(folder, name))
+}
+function explainRefusal(error: NodeJS.ErrnoException): never {
+  if (error.code !== 'ENOTSUP') throw error
+  throw new SepiolaError(
+    'EOPNOTSUPP',
+    "cannot take a snapshot, because a data pool has had a pool snapshot. It has the flag pool_snaps in 'osd pool ls detail'. " +
+      "Copy its files to another pool, and run 'fs rm_data_pool'",
+  )
 }

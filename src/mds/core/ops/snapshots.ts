@@ -70,12 +70,14 @@ export function mkSnap(request: Request): void {
     request.stage = 1
     core.jobs.start({ kind: 'createSnap' }, 0, (snapid, error) => {
       if (request.settled) return
-      if (error !== undefined) {
-        request.fail(new MdsError('EIO', error))
-        return
-      }
       request.snapid = snapid
-      core.tasks.start(request)
+      if (snapid !== 0) core.tasks.start(request)
+      else if (error === undefined) request.fail(new MdsError('EOPNOTSUPP'))
+      else {
+        // A reply has no text.
+        core.log('warn', `cannot take a snapshot: ${error}`)
+        request.fail(new MdsError('EIO'))
+      }
     })
     return
   }

@@ -94,6 +94,7 @@ export type Job =
   | { readonly kind: 'blocklist'; readonly addr: string }
   /** Returns 1 if the process has definitely exited. */
   | { readonly kind: 'process'; readonly name: string }
+  /** The result is the new id, or 0 if a data pool cannot have snapshots of directories. */
   | { readonly kind: 'createSnap' }
   /** Removes a snapshot from the first data pool. */
   | { readonly kind: 'removeSnap'; readonly snapid: number }
