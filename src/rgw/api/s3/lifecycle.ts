@@ -2,7 +2,7 @@
 
 import { S3Error } from '../../common/errors.ts'
 import { readDocument } from '../../http/verified-body.ts'
-import { contentOf, parseXml, xmlDocument } from '../../http/xml/mod.ts'
+import { contentOf, parseTrustedXml, parseXml, type XmlElement, type XmlNode, xmlDocument } from '../../http/xml/mod.ts'
 import { updateBucket } from '../../service/buckets/update.ts'
 import { ownBucket } from '../../service/calls/authorize.ts'
 import type { Operation, Setting } from '../../service/calls/call.ts'
@@ -20,9 +20,24 @@ export const lifecycle: Setting = {
   absent: 'NoSuchLifecycleConfiguration',
 }
 
+/** An SDK keeps only one Tag outside And. A program that reads such a rule and sets it again would make it select more objects. */
+const needsAnd = (element: XmlElement): boolean =>
+  element.name === 'Filter' && element.all('Tag').length > 1 && element.all('And').length === 0
+
+function withAnd(element: XmlElement): XmlNode | string {
+  if (needsAnd(element)) return { And: contentOf(element) }
+  return element.children.length === 0 ? element.text : { '': element.children.map((child) => ({ [child.name]: withAnd(child) })) }
+}
+
+function shownDocument(stored: string): string {
+  const document = stored.includes('</Tag>') ? parseTrustedXml(Buffer.from(stored), lifecycle.root) : undefined
+  return document?.children.some((rule) => rule.children.some(needsAnd)) ? xmlDocument(lifecycle.root, withAnd(document)) : stored
+}
+
 export const getLifecycle: Operation = async (call) => {
   const minimum = settingOf(await ownBucket(call), MINIMUM_SETTING)
-  return { ...(await getSetting(lifecycle)(call)), headers: { [MINIMUM]: minimum && new TextDecoder().decode(minimum) } }
+  const { status, body } = await getSetting(lifecycle)(call)
+  return { status, body: shownDocument(String(body)), headers: { [MINIMUM]: minimum && new TextDecoder().decode(minimum) } }
 }
 
 /** As in AWS, a rule without an ID receives a generated one. */

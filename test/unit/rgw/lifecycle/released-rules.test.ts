@@ -20,6 +20,10 @@ beforeAll(async () => {
 })
 afterAll(() => fixture.stop())
 
+/** Several tags are returned inside And. */
+const shown = (document: string): string =>
+  document.includes('<And>') ? document : document.replace(/<Filter>(.*<Tag>.*<Tag>.*)<\/Filter>/, '<Filter><And>$1</And></Filter>')
+
 describe.each(Object.entries(rules))('a rule with %s', (_name, { stored, kept }) => {
   async function expectToRun(set: (bucket: string) => Promise<unknown>): Promise<string> {
     const { s3, rgw } = fixture
@@ -39,13 +43,21 @@ describe.each(Object.entries(rules))('a rule with %s', (_name, { stored, kept })
   test('runs as it was stored', async () => {
     const store = (name: string) =>
       fixture.rgw.store.buckets.update(name, (bucket) => withSetting(bucket, 'lifecycle', Buffer.from(stored)))
-    expect(await expectToRun(store)).toBe(stored)
+    expect(await expectToRun(store)).toContain(shown(stored))
   })
 
   test('can be set, and is returned as it was sent, with its date in ISO 8601', async () => {
     const request = { body: stored, headers: { 'content-md5': hash('md5', stored, 'base64') } }
     const returned = await expectToRun((bucket) => sendSigned(fixture, 'PUT', `/${bucket}?lifecycle`, request))
     const [date = ''] = /<Date>2020-01-01T00:00:00(Z|\+00:00)</.exec(returned) ?? []
-    expect(returned).toContain(stored.replace(/<Date>.*?</, date))
+    expect(returned).toContain(shown(stored).replace(/<Date>.*?</, date))
   })
+
+  if (!stored.includes('<Tag>')) return
+  test('selects the same objects after an SDK has read it and set it again', () =>
+    expectToRun(async (Bucket) => {
+      await fixture.rgw.store.buckets.update(Bucket, (bucket) => withSetting(bucket, 'lifecycle', Buffer.from(stored)))
+      const { Rules } = await fixture.s3.getBucketLifecycleConfiguration({ Bucket })
+      await fixture.s3.putBucketLifecycleConfiguration({ Bucket, LifecycleConfiguration: { Rules } })
+    }))
 })
