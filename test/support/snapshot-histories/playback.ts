@@ -54,8 +54,10 @@ export class Playback {
     for (const name of this.#model.snapshots) await this.#checkSnapshot(reader, name)
     await this.#compare(reader, '', this.#model.tree)
   }
+  /** After a failed step, the model can have a handle that was never opened. */
   closeFiles(): Promise<void> {
-    return this.play(this.#model.handles.map(([handle, actor]) => ({ actor, action: ['close', handle] })))
+    const opened = this.#model.handles.filter(([handle]) => this.#fds.has(handle))
+    return this.play(opened.map(([handle, actor]) => ({ actor, action: ['close', handle] })))
   }
   /** Removes the snapshots and the tree, so that the cost of a history does not grow with the number of histories before it. */
   async removeAll(): Promise<void> {
