@@ -89,6 +89,7 @@ const words: Readonly<Record<string, string>> = {
   SIZE: 'the number of replicas',
   SNAP: 'the snapshot name',
   SNAPID: 'the snapshot ID',
+  'osd pool selfmanaged-snap rm COUNT': 'the number of consecutive IDs (default: 1)',
   SRCNAME: 'the current name',
   DSTNAME: 'the new name',
   SRCPOOL: 'the current pool name',

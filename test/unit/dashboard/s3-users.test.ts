@@ -258,7 +258,9 @@ describe('bucket documents', () => {
     ]
     expect(await ok(alice, 'GET lifecycle?bucket=diary')).toBe('')
     await ok(alice, 'PUT lifecycle?bucket=diary', { document: JSON.stringify({ Rules }) })
-    expect(JSON.parse(await ok(alice, 'GET lifecycle?bucket=diary'))).toEqual({ Rules })
+    // Several tags come back inside And, where SDKs expect them.
+    const returned = Rules.map((rule) => (rule.ID === 'd' ? { ...rule, Filter: { And: rule.Filter } } : rule))
+    expect(JSON.parse(await ok(alice, 'GET lifecycle?bucket=diary'))).toEqual({ Rules: returned })
   })
 
   const rule = (more: string): string => `{"Rules":[{"Status":"Enabled","Expiration":{"Days":1},${more}}]}`

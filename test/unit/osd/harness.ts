@@ -317,7 +317,7 @@ export class TestClient {
   /** The pool through librados' own calls; snapshots are the fake monitor's. */
   ioctx(): RadosPoolIoCtx {
     const { mon, world } = this.cluster
-    const waitForLatestOsdMap = () => new Promise<void>((resolve) => world.scheduler.after(50, undefined, 'world', () => resolve()))
+    const newestMap = () => new Promise<void>((resolve) => world.scheduler.after(50, undefined, 'world', () => resolve()))
     const monCommand = async (args: Readonly<Record<string, unknown>>): Promise<CommandResult> => {
       const json = (value: object): CommandResult => ({ rc: 0, outs: '', out: utf8(JSON.stringify(value)) })
       const name = String(args['snap'])
@@ -328,7 +328,7 @@ export class TestClient {
       else mon.editSnaps(({ snapSeq }) => ({ snapSeq: (snapid = snapSeq + 1) }))
       return { rc: 0, outs: '', out: utf8(JSON.stringify({ snapid })) }
     }
-    const client = { monCommand, waitForLatestOsdMap, env: this.env } as unknown as PoolClient
+    const client = { monCommand, newestMap, env: this.env } as unknown as PoolClient
     return new RadosPoolIoCtx(client, this.objecter, new Options(), { id: POOL, name: 'data' }, '')
   }
   /** One operation on an object of the pool. */

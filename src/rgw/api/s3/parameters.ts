@@ -70,4 +70,7 @@ export function checkParameters(method: string, sub: string | undefined, query: 
   checkQuery(method, sub, query)
   for (const [name, value] of headers) checkChoice(name, value)
   checkAnnouncedChecksum(sub, headers)
+  // No bucket has MFA Delete, so a code is never needed.
+  const mfa = headers.get('x-amz-mfa')
+  if (mfa && !mfa.trim().includes(' ')) throw invalid('x-amz-mfa must be a serial number, a space and a code.', 'x-amz-mfa', mfa)
 }

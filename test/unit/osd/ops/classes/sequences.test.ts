@@ -4,7 +4,7 @@ import { OpCode, pb } from '../../../../../proto/mod.ts'
 import { EMPTY_BYTES, errno, utf8 } from '../../../../../src/base/mod.ts'
 import { SimRandom } from '../../../../../src/env/sim/random.ts'
 import { addrOf } from '../../../../../src/osd/ops/caller.ts'
-import { allMethods, findMethod } from '../../../../../src/osd/ops/classes/registry.ts'
+import { allMethods, findMethod, isCephClass } from '../../../../../src/osd/ops/classes/registry.ts'
 import { GENERATORS } from '../../../../ceph-differential/classes/generators/mod.ts'
 import { CEPH, ClassBench, OWN } from './bench.ts'
 
@@ -63,7 +63,10 @@ const namesOf = (cls: string, inputs: object): string[] => Object.keys(inputs).m
 test('every method has a generator, for the comparison with Ceph unless only native clients can call it', () => {
   const compared = GENERATORS.flatMap((one) => [16, 20].flatMap((release) => namesOf(one.cls, one.begin(new SimRandom(1), release).inputs)))
   const drawn = new Set([...compared, ...NATIVE_ONLY.flatMap((cls) => namesOf(cls, NATIVE[cls] ?? {}))])
-  expect(allMethods().filter((method) => !drawn.has(method))).toEqual([])
+  // Other tests in this process register classes of their own.
+  const builtIn = allMethods().filter((method) => isCephClass(method.split('.')[0] as string))
+  expect(builtIn.length).toBeGreaterThan(100)
+  expect(builtIn.filter((method) => !drawn.has(method))).toEqual([])
 })
 
 test.each(NATIVE_ONLY.flatMap((cls) => namesOf(cls, NATIVE[cls] ?? {})))("%s is refused for Ceph's clients", async (both) => {
