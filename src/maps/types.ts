@@ -234,9 +234,9 @@ const mergeFromPb = (m: pb.PgMerge.$Properties): PgMerge => ({
   targetVersion: versionFromPb(m.targetVersion),
 })
 /** Converts a pool to its protobuf record. */
-export const poolToPb = ({ reservedSnaps, ...pool }: Omit<Pool, 'pgNumMask' | 'pgpNumMask'>): PbPool => ({
+export const poolToPb = (pool: Omit<Pool, 'pgNumMask' | 'pgpNumMask'>): PbPool => ({
   ...pool,
-  ...(reservedSnaps && { reservedSnaps: { ...reservedSnaps, ids: [...reservedSnaps.ids] } }),
+  reservedSnaps: pool.reservedSnaps ? { ...pool.reservedSnaps, ids: [...pool.reservedSnaps.ids] } : null,
   removedSnaps: [...pool.removedSnaps],
   poolSnaps: [...pool.poolSnaps],
   merges: pool.merges.map((merge) => ({ ...merge })),
