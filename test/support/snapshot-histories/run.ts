@@ -1,4 +1,4 @@
-// Runs histories in concurrent batches on one file system, and shrinks those that fail.
+// Runs histories in concurrent batches on one file system, and shrinks the failing histories.
 // SEPIOLA_TEST_SEED replays one history, SEPIOLA_TEST_HISTORIES sets their number, and SEPIOLA_TEST_SHRINK the number of failures to shrink.
 import type { FileActor } from '../file-calls.ts'
 import { generateHistory } from './generate.ts'

@@ -26,7 +26,7 @@ test('data, and the holes of a proven owner, need no check; a missing pool is ne
   expect([...plain.checks, ...proven.checks]).toEqual([])
 })
 
-test('concurrent reads share a check, but never one that began before their replies', async () => {
+test('concurrent reads share a check, unless it began before their replies', async () => {
   const { checks, readHoles } = setUp()
   const first = readHoles()
   await turn()

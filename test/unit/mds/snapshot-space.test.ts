@@ -23,7 +23,7 @@ async function start({ osds = 1, format = 4 } = {}) {
     await fs.mkdir(`/${pool}`)
     await fs.setxattr(`/${pool}`, 'ceph.dir.layout.pool', pool)
   }
-  /** Counts the names in a pool, including those that only snapshots keep, and their clones. */
+  /** Counts the names in a pool, including the names that only snapshots keep, and their clones. */
   const count = async (pool: string): Promise<[objects: number, clones: number]> => {
     const io = await rados.openPool(pool)
     const objects = await Array.fromAsync(io.list({ allNamespaces: true, withRemoved: true }))
@@ -113,7 +113,7 @@ test('a full pool is freed', async () => {
   await settlesAt('added', 0, 0)
 })
 
-test('a pool that has left the file system is freed, and one that returns catches up', async () => {
+test('a pool that has left the file system is freed, and a pool that returns catches up', async () => {
   const { sim, fs, attach, settlesAt, overwriteAfterSnapshot } = await start()
   await overwriteAfterSnapshot('/added')
   await attach('added', 'rm')

@@ -111,7 +111,7 @@ export class Objecter {
   abort(op: Op, code: number): void {
     if (this.#ops.delete(op.tid)) op.done({ result: -code, version: 0, outputs: [] })
   }
-  /** Fails the pending writes, as a file system client does on a full pool. Those that have been sent may still arrive. */
+  /** Fails the pending writes, as a file system client does on a full pool. Writes already sent may still arrive. */
   cancelWrites(): void {
     for (const op of [...this.#ops.values()]) if (respectsFull(op.request)) this.abort(op, errno.ENOSPC)
   }
