@@ -2,6 +2,7 @@
 // SEPIOLA_TEST_STEPS, SEPIOLA_TEST_HISTORIES and SEPIOLA_TEST_SEED choose the random runs.
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { answeredWithin } from '../support/answered.ts'
 import { FILES_CLUSTER_ARGS, lacksPythonCephfs, takeOver } from '../support/ceph-files.ts'
 import { CephPrograms, PYTHON } from '../support/ceph-programs.ts'
 import { commandsInside } from '../support/commands-inside.ts'
@@ -23,12 +24,7 @@ const TOUR = join(import.meta.dirname, 'programs/cephfs-tour.py')
 const isMissing = await lacksPythonCephfs()
 const scenarios = isMissing ? ['a scenario'] : (await run(PYTHON, [TOUR])).stdout.trim().split('\n')
 
-/** A client that waits for a lost message waits forever, so a step has a limit. */
-async function limited(work: Promise<void>): Promise<void> {
-  const { promise, reject } = Promise.withResolvers<void>()
-  const timer = setTimeout(() => reject(new Error('the step received no answer')), STEP_MS_MAX)
-  await Promise.race([work, promise]).finally(() => clearTimeout(timer))
-}
+const limited = (work: Promise<void>): Promise<void> => answeredWithin(STEP_MS_MAX, 'the step received no answer', work)
 
 describe.skipIf(isMissing)('libcephfs', () => {
   let cluster: UpCluster

@@ -1,5 +1,6 @@
 // Runs histories in concurrent batches on one file system, and shrinks the failing histories.
 // SEPIOLA_TEST_SEED replays one history, SEPIOLA_TEST_HISTORIES sets their number, and SEPIOLA_TEST_SHRINK the number of failures to shrink.
+import { answeredWithin } from '../answered.ts'
 import type { FileActor } from '../file-calls.ts'
 import { generateHistory } from './generate.ts'
 import { type Step, TreeModel } from './model.ts'
@@ -33,12 +34,6 @@ export function seedsToRun(count: number): number[] {
   return Array.from({ length }, (_, index) => Number(SEPIOLA_TEST_SEED ?? 0) + index)
 }
 
-function limited(work: Promise<void>): Promise<void> {
-  const { promise, reject } = Promise.withResolvers<void>()
-  const timer = setTimeout(() => reject(new Error('a call received no answer')), STAGE_MS_MAX)
-  return Promise.race([work, promise]).finally(() => clearTimeout(timer))
-}
-
 /** Returns the first error of each history. */
 async function runBatch(site: Site, histories: readonly (readonly Step[])[], failover: Failover): Promise<(string | undefined)[]> {
   const playbacks = histories.map(() => new Playback(`/history-${directories++}`, site.actors))
@@ -47,7 +42,7 @@ async function runBatch(site: Site, histories: readonly (readonly Step[])[], fai
     Promise.all(
       playbacks.map(async (playback, index) => {
         if (errors[index] !== undefined && !evenIfFailed) return
-        await limited(act(playback, histories[index]!)).catch((error: Error) => {
+        await answeredWithin(STAGE_MS_MAX, 'a call received no answer', act(playback, histories[index]!)).catch((error: Error) => {
           errors[index] ??= error.message
         })
       }),
