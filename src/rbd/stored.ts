@@ -12,6 +12,7 @@ export { allFeatureNames, FLAG_OBJECT_MAP_INVALID, featureNames, MUTABLE_FEATURE
 export {
   dateEntries,
   type Header,
+  hasRemovalMark,
   type ImageDates,
   type ParentRecord,
   readHeader,
@@ -22,4 +23,4 @@ export {
 } from './records/header.ts'
 export { DIRECTORY, GROUPS, headerObject, INFO, NAMESPACES, objectMapObject, TRASH } from './records/names.ts'
 export { loadStates } from './records/object-map.ts'
-export { isBeingRemoved, lookUpTrashed, marksRemoval, setTrashed } from './records/trash.ts'
+export { lookUpTrashed, setTrashed } from './records/trash.ts'

@@ -78,11 +78,11 @@ export const imageBlock: Lesson = {
     t.chapter([BOB, hole.osd, hole.pg], {
       en: [
         'Unwritten blocks take no space',
-        `Bob reads at 500 MiB, which is in "${hole.object}". ${hole.osd} replies ENOENT, and the library returns zeros. Only one of the image's 256 data objects exists. Most images also have an object map that lists the existing objects, which can save this request.`,
+        `Bob reads at 500 MiB, which is in "${hole.object}". ${hole.osd} replies ENOENT. The library checks once that the image has not been removed, and returns zeros. Only one of the image's 256 data objects exists. Most images also have an object map that lists the existing objects, which can save this request.`,
       ],
       zh: [
         '未写入的块不占空间',
-        `Bob 读取 500 MiB 处，它位于“${hole.object}”中。${hole.osd} 回复 ENOENT，客户端库便返回全零。映像的 256 个数据对象中只有一个真正存在。多数映像还有一张对象图，记录哪些对象存在，可以省去这个请求。`,
+        `Bob 读取 500 MiB 处，它位于“${hole.object}”中。${hole.osd} 回复 ENOENT。客户端库检查一次映像是否已被删除，然后返回全零。映像的 256 个数据对象中只有一个真正存在。多数映像还有一张对象图，记录哪些对象存在，可以省去这个请求。`,
       ],
     })
   },

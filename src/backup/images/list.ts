@@ -1,10 +1,10 @@
 // Finds the images of all pools for a backup, and lists them with the settings of their pools. What the cluster cannot read is taken over
 // from the previous backup.
 import { EMPTY_BYTES, SepiolaError } from '../../base/mod.ts'
-import type { IoCtx } from '../../librados/mod.ts'
+import { absent, type IoCtx } from '../../librados/mod.ts'
 import { PoolType } from '../../maps/mod.ts'
 import { imageSpecName, RBD } from '../../rbd/mod.ts'
-import { DIRECTORY, INFO, marksRemoval, NAMESPACES, TRASH } from '../../rbd/stored.ts'
+import { DIRECTORY, hasRemovalMark, INFO, NAMESPACES, TRASH } from '../../rbd/stored.ts'
 import { hasCode, isUnreadable } from '../errors.ts'
 import { notInBackup } from '../inventory/survey.ts'
 import { jsonIn, jsonRecord, numberKey } from '../records.ts'
@@ -80,13 +80,11 @@ export class ImageList {
       () => RBD.list(io, signal),
       (earlier) => ofNamespace(earlier).flatMap(({ image }) => image ?? []),
     )
-    const trash = await this.#read(io, TRASH, RBD.trash.list)
     for (const { name, id } of images) {
-      // An interrupted removal leaves the name, and only a part of the data.
-      if (trash.some((entry) => entry.id === id && marksRemoval(entry))) continue
       const image = await this.#image(io, name, id)
       if (image) this.#list.push({ pool, namespace, image })
     }
+    const trash = await this.#read(io, TRASH, RBD.trash.list)
     if (trash.length > 0) note(notInBackup('trash', `pool ${pool}`))
   }
 
@@ -97,6 +95,11 @@ export class ImageList {
       return undefined
     }
     try {
+      // An interrupted removal leaves the name, and only a part of the data.
+      if (await absent(hasRemovalMark(io, id, this.#context.signal))) {
+        this.#context.note(`image ${imageSpecName(spec)} is partly removed, and is not in the backup`)
+        return undefined
+      }
       return await this.#capture.image(io, name, id)
     } catch (cause) {
       if (!(cause instanceof SepiolaError)) throw cause

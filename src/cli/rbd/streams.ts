@@ -4,7 +4,7 @@ import { basename } from 'node:path'
 import { isCode, RadosError } from '../../librados/mod.ts'
 import { Image, RBD, type Usage } from '../../rbd/mod.ts'
 import * as imports from '../../rbd/pool/import.ts'
-import { isBeingRemoved } from '../../rbd/stored.ts'
+import { hasRemovalMark } from '../../rbd/stored.ts'
 import { type CliIo, type Connect, UsageError } from '../common/io.ts'
 import { fileError, intoFile, readAll, writeFully } from '../common/streams.ts'
 import { bytesText, json, table, withProgress } from '../common/text.ts'
@@ -172,7 +172,7 @@ export async function diskUsage(argv: readonly string[], io: CliIo, connect: Con
   for (const { name, id } of images) {
     const options = { snapshot: spec?.snap, fromSnapshot: values['from-snap'], exact: values.exact, signal: io.signal }
     const found = await RBD.usage(pool, name, options).catch(async (error: unknown) => {
-      if (spec || !isCode(error, 'ENOENT') || !(await isBeingRemoved(pool, id))) throw error
+      if (spec || !isCode(error, 'ENOENT') || !(await hasRemovalMark(pool, id))) throw error
       io.err(`warning: skipping image ${name}, whose removal has begun`)
       return []
     })

@@ -334,6 +334,7 @@ export async function makeView(
     return viewOfSource(source, { name, dataIo, owner: snapshotOwner(io, header.id, snap.id, name), parent: await openParent(source) })
   const isWatched = (): boolean => head?.isWatched(view) === true
   const parent = await openParent(source, () => isWatched() && head?.isLocked() === true)
-  const view = viewOfSource(source, { name, dataIo, owner: imageOwner(io, header.id, name, isWatched), parent, mayExist: head?.mayExist })
+  const owner = imageOwner(io, { id: header.id, name: image }, isWatched)
+  const view = viewOfSource(source, { name, dataIo, owner, parent, mayExist: head?.mayExist })
   return view
 }

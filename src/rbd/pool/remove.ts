@@ -1,5 +1,5 @@
 // Image removal. It removes the data, the object map, the header and then the name. Repeating an interrupted removal completes it.
-// As in librbd, a trash entry marks the image meanwhile, so that readers do not take the removed objects for holes.
+// A mark in the header is set first, so that readers do not take the removed objects for holes.
 
 import { absent, objectCount } from '../../librados/mod.ts'
 import { type IoCtx, RadosError } from '../../librados/types.ts'
@@ -8,7 +8,7 @@ import { type LongCallOptions, objectsToVisit, overObjects } from '../image/resi
 import { ImageSession } from '../image/session.ts'
 import { cloneFormatOf, leaveAllParents, leaveParent } from '../records/children.ts'
 import { listImages, lookUpId, lookUpName, releaseName, removeFromDirectory } from '../records/directory.ts'
-import { type Header, type ParentSpec, readHeader } from '../records/header.ts'
+import { type Header, markRemoval, type ParentSpec, readHeader } from '../records/header.ts'
 import { headerObject, objectMapObject } from '../records/names.ts'
 import { openPoolById } from '../records/pools.ts'
 import { forgetTrashed, listTrash, lookUpTrashed, setTrashed, type TrashEntry } from '../records/trash.ts'
@@ -37,12 +37,7 @@ export async function removeImage(io: IoCtx, name: string, options: LongCallOpti
 
 /** Removes the image with this id. If another image has taken the name after an interrupted removal, that image keeps it. */
 export async function removeImageWithId(io: IoCtx, name: string, id: string, options: LongCallOptions): Promise<void> {
-  const now = new Date(io.client.env.clock.now())
-  // The image keeps its name meanwhile. librbd repeats the removal of a named image only if its entry is in the state `moving`.
-  const entry: TrashEntry = { id, name, source: 'removing', state: 'moving', deleted: now, deferredUntil: now }
-  // A trash that is forbidden or damaged must not block the removal.
-  await removeById(io, name, id, options, () => absent(setTrashed(io.withFullTry(), entry), 'EPERM', 'EACCES', 'EIO'))
-  await absent(forgetTrashed(io.withFullTry(), id), 'EPERM', 'EACCES', 'EIO')
+  await removeById(io, name, id, options)
   if ((await lookUpId(io, name)) === id) await releaseName(io, name)
   await removeFromDirectory(io, name, id)
 }
@@ -73,7 +68,7 @@ function checkNoSnapshots(image: string, snaps: Header['snaps']): void {
 }
 
 /** Removes everything of an image except its name. `onBegin` is called after all checks have passed and before any data is removed. */
-async function removeById(io: IoCtx, name: string, id: string, options: LongCallOptions, onBegin: () => Promise<unknown>): Promise<void> {
+async function removeById(io: IoCtx, name: string, id: string, options: LongCallOptions, onBegin?: () => Promise<unknown>): Promise<void> {
   const header = await absent(readHeader(io, id))
   if (!header) {
     await leaveAllParents(io, id)
@@ -93,7 +88,8 @@ async function removeById(io: IoCtx, name: string, id: string, options: LongCall
     await session.exclusive(async () => {
       await finishRemovals(session)
       checkNoSnapshots(session.spec, session.header.snaps)
-      await onBegin()
+      await onBegin?.()
+      await markRemoval(io.withFullTry(), id)
       // A client may have opened the image since the watchers were listed.
       await session.announceChange()
       const objects = objectCount(session.layout, session.header.size)

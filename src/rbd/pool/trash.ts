@@ -5,9 +5,9 @@ import { type IoCtx, RadosError } from '../../librados/types.ts'
 import type { LongCallOptions } from '../image/resize.ts'
 import { addToDirectory, checkImageName, idOf, lookUpId, releaseName, removeFromDirectory, takeName } from '../records/directory.ts'
 import { checkChangeable } from '../records/features.ts'
-import { readHeader } from '../records/header.ts'
+import { hasRemovalMark, readHeader } from '../records/header.ts'
 import { headerObject } from '../records/names.ts'
-import { forgetTrashed, isBeingRemoved, listTrash, lookUpTrashed, marksRemoval, setTrashed } from '../records/trash.ts'
+import { forgetTrashed, listTrash, lookUpTrashed, marksRemoval, setTrashed } from '../records/trash.ts'
 import { checkNoGroup, removeTrashed } from './remove.ts'
 
 /**
@@ -33,7 +33,7 @@ export async function moveToTrash(io: IoCtx, name: string, keepMs = 0): Promise<
     id,
     name,
     source: 'user',
-    state: (await isBeingRemoved(io, id)) ? 'removing' : 'normal',
+    state: (await hasRemovalMark(io, id)) ? 'removing' : 'normal',
     deleted: new Date(nowMs),
     deferredUntil: new Date(nowMs + keepMs),
   })

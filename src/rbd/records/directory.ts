@@ -45,6 +45,13 @@ export async function listImages(io: IoCtx, signal?: AbortSignal): Promise<Direc
 /** Returns the id that is stored in `rbd_id.NAME`. */
 export async function lookUpId(io: IoCtx, name: string, signal?: AbortSignal): Promise<string | undefined> {
   checkImageName(name)
+  return readId(io, name, signal)
+}
+/** Whether the name leads to this image. An image that is opened by its id can have any text as its name. */
+export const isNamed = async (io: IoCtx, id: string, name: string, signal?: AbortSignal): Promise<boolean> =>
+  (await readId(io, name, signal)) === id
+
+async function readId(io: IoCtx, name: string, signal?: AbortSignal): Promise<string | undefined> {
   const bytes = await absent(io.read(idObject(name), { signal }))
   return bytes && decodeText(bytes, `${io.poolName}/${idObject(name)}`)
 }

@@ -34,6 +34,7 @@ import { headerObject, METADATA_PREFIX, snapChildrenKey, snapshotKey } from './n
 /** Objects of 4 KiB to 32 MiB. */
 export const ORDER_MIN = 12
 export const ORDER_MAX = 25
+const REMOVAL_KEY = 'removing'
 const CHANGE_ATTEMPTS_MAX = 100
 
 export interface SnapRecord {
@@ -154,6 +155,14 @@ export async function readSnap(io: IoCtx, id: string, snapId: number, signal?: A
   const value = (await io.omapGetByKeys(oid, [key], { signal })).get(key)
   return value && decodeSnap(value, `${io.poolName}/${oid}: key ${key}`)
 }
+
+/** Records that the image's data is about to be removed. The mark stays until the header is removed. */
+export const markRemoval = (io: IoCtx, id: string): Promise<unknown> =>
+  io.operate(headerObject(id), (op) => op.assertExists().omapSet([[REMOVAL_KEY, EMPTY_BYTES]]))
+
+/** @throws RadosError ENOENT if the header is gone. */
+export const hasRemovalMark = async (io: IoCtx, id: string, signal?: AbortSignal): Promise<boolean> =>
+  (await io.omapGetByKeys(headerObject(id), [REMOVAL_KEY], { signal })).has(REMOVAL_KEY)
 
 function parseHeader(oid: string, id: string, version: number, omap: ReadonlyMap<string, Uint8Array>): Header {
   const bad = (key: string, why: string): never => corrupt(`${oid}: key ${key}`, why)

@@ -15,7 +15,7 @@ const STATES = ['normal', 'moving', 'removing', 'restoring'] as const
 export interface TrashEntry {
   readonly id: string
   readonly name: string
-  /** The reason why the image is in the trash. An image whose removal has begun has `removing`. Only librbd sets the other values except `user`. */
+  /** The reason why the image is in the trash. Only librbd sets values other than `user`. */
   readonly source: (typeof SOURCES)[number]
   readonly state: (typeof STATES)[number]
   readonly deleted: Date
@@ -58,7 +58,7 @@ export async function lookUpTrashed(io: IoCtx, id: string): Promise<TrashEntry> 
 /** Whether an entry shows that the removal of its image has begun. */
 export const marksRemoval = ({ source, state }: TrashEntry): boolean => source === 'removing' || state === 'removing'
 
-export async function isBeingRemoved(io: IoCtx, id: string, signal?: AbortSignal): Promise<boolean> {
+export async function isRemovedThroughTrash(io: IoCtx, id: string, signal?: AbortSignal): Promise<boolean> {
   const key = PREFIX + id
   const value = (await unlessAbsent(io.omapGetByKeys(TRASH, [key], { signal })))?.get(key)
   return value !== undefined && marksRemoval(decodeEntry(io, key, value))

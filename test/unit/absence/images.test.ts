@@ -7,7 +7,7 @@ import { diskUsage } from '../../../src/cli/rbd/streams.ts'
 import type { IoCtx, Protocol, Rados } from '../../../src/librados/mod.ts'
 import { ImageState } from '../../../src/migrate/clusters/images/state.ts'
 import { type CreateOptions, Image, RBD, startNbd } from '../../../src/rbd/mod.ts'
-import { readHeader } from '../../../src/rbd/stored.ts'
+import { lookUpTrashed, readHeader, setTrashed, TRASH } from '../../../src/rbd/stored.ts'
 import { withImage } from '../../support/migration-world.ts'
 import { NbdClient } from '../../support/nbd-client.ts'
 import { drained, inPieces, MOMENTS, PROTOCOLS, sampled, sparseContent, useSite } from './site.ts'
@@ -248,10 +248,47 @@ test('an image whose removal was interrupted reads no zeros when it is opened ag
   await removePartly(name)
   await withImage(io, name, (image) => expect(image.read(0, SIZE)).rejects.toThrow('its removal has begun'))
   await withImage(io, name, (image) => expect(image.createSnapshot('s')).rejects.toThrow('its removal has begun'))
-  // With any other state, Ceph's `rbd rm` fails with ESTALE.
-  expect((await RBD.trash.list(io)).filter((entry) => entry.name === name)).toMatchObject([{ source: 'removing', state: 'moving' }])
   await RBD.remove(io, name)
-  expect((await RBD.trash.list(io)).filter((entry) => entry.name === name)).toEqual([])
+  expect((await RBD.list(io)).filter((image) => image.name === name)).toEqual([])
+})
+
+test("a removal through the trash, as librbd's, is no hole either", async () => {
+  const name = await filled(io, { features: ['layering'] })
+  await using image = await Image.open(await clients.sepiola.readOnly.openPool('rbd'), name, { readOnly: true })
+  const entry = await lookUpTrashed(io, await RBD.trash.move(io, name))
+  expect(Buffer.from(await image.read(0, SIZE))).toEqual(CONTENT)
+  await setTrashed(io, { ...entry, source: 'removing' })
+  await expect(image.read(0, SIZE)).rejects.toThrow('its removal has begun')
+})
+
+test('a damaged trash neither blocks an intact image nor hides a removal', async () => {
+  const pool = await site.admin.openPool(await site.newPool())
+  const [removed, renamed, intact] = [await filled(pool), await filled(pool), await filled(pool)]
+  await pool.omapSet(
+    TRASH,
+    (await RBD.list(pool)).map(({ id }) => [`id_${id}`, Buffer.from('damaged')] as const),
+  )
+  await removePartly(removed, pool)
+  await clients.sepiola.readOnly.waitForLatestOsdMap()
+  const reader = await clients.sepiola.readOnly.openPool(pool.poolName)
+  const read = async (name: string, meanwhile?: () => Promise<unknown>): Promise<Buffer> => {
+    await using image = await Image.open(reader, name, { readOnly: true })
+    await meanwhile?.()
+    return Buffer.from(await image.read(0, SIZE))
+  }
+  expect(await read(intact)).toEqual(CONTENT)
+  await expect(read(removed)).rejects.toThrow('its removal has begun')
+  await expect(read(renamed, () => RBD.rename(pool, renamed, 'other'))).rejects.toMatchObject({ code: 'EIO' })
+})
+
+test('a key for a single image reads its holes, and sees its removal', async () => {
+  const name = await filled(io, { features: ['layering'] })
+  const { id } = (await RBD.list(io)).find((image) => image.name === name)!
+  const caps = [`rbd_id.${name}`, `rbd_header.${id}`, `rbd_data.${id}`].map((prefix) => `allow rx pool=rbd object_prefix ${prefix}`)
+  await using image = await Image.open(await (await site.connect('sepiola', caps.join(', '))).openPool('rbd'), name, { readOnly: true })
+  expect(Buffer.from(await image.read(0, SIZE))).toEqual(CONTENT)
+  await removePartly(name)
+  await expect(image.read(0, SIZE)).rejects.toThrow('its removal has begun')
 })
 
 test("the usage of a pool's images skips a partly removed one, with a warning", async () => {

@@ -67,6 +67,19 @@ test('a clone in a namespace is restored as a clone, also after an abandoned res
   expect(await describeImage(restored.withNamespace('team'), 'child')).toEqual(await describeImage(io.withNamespace('team'), 'child'))
 })
 
+test('a partly removed image is omitted with a note, and is not restored with zeros', async () => {
+  const [source, target, files] = [await simulated({ rgw: 0 }), await simulated({ rgw: 0 }), new Map() as Files]
+  const [io, restored] = [await poolIn(source), await poolIn(target)]
+  for (const name of ['intact', 'removed']) await RBD.create(io, name, 1 << 20, { features: ['layering'] })
+  const onProgress = (): never => {
+    throw new Error('interrupted')
+  }
+  await expect(RBD.remove(io, 'removed', { onProgress })).rejects.toThrow('interrupted')
+  expect(JSON.stringify(await source.backUp(files, kinds))).toContain('image rbd/removed is partly removed')
+  await target.restore(files, { kinds })
+  expect(await RBD.list(restored)).toMatchObject([{ name: 'intact' }])
+})
+
 test('a restore that is killed at either point of its rename loses no image', async () => {
   const [cluster, files] = [await simulated({ rgw: 0 }), new Map() as Files]
   const io = await poolIn(cluster)

@@ -123,9 +123,7 @@ export class ImageCopy {
   async #place(): Promise<{ name: string | undefined; trash: TrashEntry | undefined }> {
     const { id, rename } = this.#entry
     if (rename) await finishRename(this.io, ...rename)
-    const trash = await absent(lookUpTrashed(this.io, id))
-    // An interrupted removal leaves an entry, but the image keeps its name.
-    return { name: await lookUpName(this.io, id), trash: trash?.source === 'removing' ? undefined : trash }
+    return { name: await lookUpName(this.io, id), trash: await absent(lookUpTrashed(this.io, id)) }
   }
 
   /** Gives the image a name, by default its temporary name. */
