@@ -8,7 +8,7 @@ import { runHistories, seedsToRun } from '../../support/snapshot-histories/run.t
 const release = cephRelease(20)
 const seeds = seedsToRun(2000)
 /**
- * Ceph's own snapshots change in about 1% of the histories. In seeds 102 and 120, this needs the removal of a file's first name while
+ * Ceph's own snapshots change in fewer than 1% of the histories. In seeds 102 and 120, this needs the removal of a file's first name while
  * others remain. No other calls have the same effect, so the run cannot avoid that step.
  */
 const DEPARTURES_MAX = 0.02

@@ -9,7 +9,12 @@ const NAMES = ['client 1', 'client 2', 'client 3']
 
 export async function cephSite(ceph: CephPeer, endWith: (child: ChildProcess) => void): Promise<Site> {
   await ceph.addFileSystem()
-  const mount = (name: string) => libcephfsActor({ dir: ceph.dir, endWith }, name, ceph.release.program('python3'))
+  const children: ChildProcess[] = []
+  const keep = (child: ChildProcess): void => {
+    children.push(child)
+    endWith(child)
+  }
+  const mount = (name: string) => libcephfsActor({ dir: ceph.dir, endWith: keep }, name, ceph.release.program('python3'))
   let clients = NAMES.map(mount)
   const flush = () => Promise.all(clients.map((client) => client.flush()))
 
@@ -33,6 +38,10 @@ export async function cephSite(ceph: CephPeer, endWith: (child: ChildProcess) =>
   }
 
   const actors = clients.map(narrowed)
+  function mountAgain(): void {
+    clients = NAMES.map(mount)
+    actors.splice(0, NAMES.length, ...clients.map(narrowed))
+  }
   return {
     actors,
     mount: async () => mount('a new client'),
@@ -43,8 +52,14 @@ export async function cephSite(ceph: CephPeer, endWith: (child: ChildProcess) =>
       // The replay of the journal loses a snapshot's entry for a removed file that once had a second name.
       await ceph.ok('ceph', 'tell', 'mds.a', 'flush', 'journal')
       await ceph.failOverMds()
-      clients = NAMES.map(mount)
-      actors.splice(0, NAMES.length, ...clients.map(narrowed))
+      mountAgain()
+    },
+    // The thread that handles a client's messages can loop forever, depending on the timing of the calls.
+    async replaceClients() {
+      for (const child of children.splice(0)) child.kill('SIGKILL')
+      const sessions: { id: number }[] = JSON.parse(await ceph.ok('ceph', 'tell', 'mds.a', 'session', 'ls'))
+      for (const { id } of sessions) await ceph.ok('ceph', 'tell', 'mds.a', 'session', 'evict', `id=${id}`)
+      mountAgain()
     },
   }
 }

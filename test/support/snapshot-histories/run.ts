@@ -13,6 +13,8 @@ export interface Site {
   mount(): Promise<FileActor>
   /** Kills the active MDS, and lets another take over. */
   failOver(when: Failover): Promise<void>
+  /** Replaces all clients after one has hung, so that its batch can be repeated. Without this method, the hang is a failure. */
+  replaceClients?(): Promise<void>
 }
 /** When the MDS fails: before the last third of the steps, after the steps, or when the files are closed and only a new client reads. */
 type Failover = 'never' | 'during' | 'after' | 'closed'
@@ -25,6 +27,7 @@ const BATCH = 50
 const FAILOVERS: readonly Failover[] = ['after', 'during', 'closed', ...Array<Failover>(5).fill('never')]
 /** A client that waits for a lost message waits forever, so each stage of a batch has a limit. */
 const STAGE_MS_MAX = 200_000
+const HUNG = 'a call received no answer'
 const { SEPIOLA_TEST_SEED, SEPIOLA_TEST_HISTORIES, SEPIOLA_TEST_SHRINK = '1' } = process.env
 let directories = 0
 
@@ -41,8 +44,8 @@ async function runBatch(site: Site, histories: readonly (readonly Step[])[], fai
   const stage = (act: (playback: Playback, steps: readonly Step[]) => Promise<void>, { evenIfFailed = false } = {}) =>
     Promise.all(
       playbacks.map(async (playback, index) => {
-        if (errors[index] !== undefined && !evenIfFailed) return
-        await answeredWithin(STAGE_MS_MAX, 'a call received no answer', act(playback, histories[index]!)).catch((error: Error) => {
+        if (errors.includes(HUNG) || (errors[index] !== undefined && !evenIfFailed)) return
+        await answeredWithin(STAGE_MS_MAX, HUNG, act(playback, histories[index]!)).catch((error: Error) => {
           errors[index] ??= error.message
         })
       }),
@@ -54,6 +57,7 @@ async function runBatch(site: Site, histories: readonly (readonly Step[])[], fai
   if (failover === 'after') await site.failOver(failover)
   await stage((playback) => playback.checkByActors())
   await stage((playback) => playback.closeFiles(), { evenIfFailed: true })
+  if (errors.includes(HUNG)) return errors
   if (failover === 'closed') await site.failOver(failover)
   await using fresh = await site.mount()
   await stage((playback) => playback.checkBy(fresh))
@@ -99,7 +103,13 @@ export async function runHistories(site: Site, seeds: readonly number[]): Promis
   const reports: string[] = []
   for (const [number, batch] of Map.groupBy(seeds, (seed) => Math.floor(seed / BATCH))) {
     const [histories, failover] = [batch.map(generateHistory), FAILOVERS[number % FAILOVERS.length]!]
-    const errors = await runBatch(site, histories, failover)
+    let errors = await runBatch(site, histories, failover)
+    if (errors.includes(HUNG) && site.replaceClients) {
+      process.stderr.write(`a client hangs, so the batch from seed ${batch[0]} is repeated with new clients\n`)
+      await site.replaceClients()
+      errors = await runBatch(site, histories, failover)
+    }
+    if (errors.includes(HUNG)) throw new Error(`SEPIOLA_TEST_SEED=${batch[errors.indexOf(HUNG)]}: ${HUNG}`)
     if (batch.length === BATCH && !errors.includes(undefined)) throw new Error(`all histories from seed ${batch[0]} fail: ${errors[0]}`)
     for (const [index, error] of errors.entries()) {
       if (error === undefined) continue
