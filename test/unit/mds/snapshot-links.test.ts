@@ -1,9 +1,11 @@
-// Snapshots of a directory of hard links: the work of a listing, and what the previous release can leave behind.
+// Snapshots of a directory of hard links: the work of a listing, lost metadata, and what the previous release can leave behind.
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { range } from '../../../src/base/mod.ts'
 import { FileSystem } from '../../../src/cephfs/mod.ts'
 import { PoolFlag } from '../../../src/maps/mod.ts'
 import { Snaps } from '../../../src/mds/core/background/snaps.ts'
+import { fragOid, ROOT_FRAG } from '../../../src/mds/core/format/frag.ts'
+import { TABLES } from '../../../src/mds/core/format/records.ts'
 import { Request } from '../../../src/mds/core/ops/request.ts'
 import { MdsHarness } from '../../support/mds-harness.ts'
 
@@ -21,6 +23,16 @@ async function start(names: readonly string[]) {
   }
   await fs.mkdir('/in/.snap/s')
   return { mds, fs }
+}
+
+/** Removes an object of the metadata pool, as the repair of a damaged disk can, and mounts a client on a new MDS. */
+async function lose({ mds, fs }: Awaited<ReturnType<typeof start>>, oid: string): Promise<FileSystem> {
+  await fs.unmount()
+  await mds.findings()
+  mds.kill()
+  await (await mds.memory.openPool('meta')).remove(oid)
+  await mds.start()
+  return FileSystem.mountOn(mds.port())
 }
 
 test('a listing does not start again for each deleted file', async () => {
@@ -63,4 +75,24 @@ test('a snapshot is refused as unsupported if a data pool has had a pool snapsho
   for (const pool of mds.life?.memory.pools.values() ?? []) Object.assign(pool, { flags: PoolFlag.poolSnaps })
   await expect(fs.mkdir('/in/.snap/t')).rejects.toMatchObject({ code: 'ENOTSUP' })
   expect(await fs.readdir('/in/.snap')).toEqual(['s'])
+})
+
+test('a hard link whose old version is lost is an error, and does not get the current size', async () => {
+  const started = await start(['file'])
+  await started.fs.appendFile('/out/file', ' grows')
+  await using reader = await lose(started, TABLES.snapIndex)
+  await expect(reader.readFile('/in/.snap/s/file')).rejects.toMatchObject({ code: 'EIO' })
+  expect(started.mds.core.damages.size).toBe(1)
+})
+
+test('a hard link whose inode cannot be found is not left out of a listing', async () => {
+  await using reader = await lose(await start(['file']), TABLES.links)
+  await expect(reader.readdir('/in/.snap/s')).rejects.toMatchObject({ code: 'EIO' })
+})
+
+test('a directory whose object is lost is not empty in a snapshot', async () => {
+  const started = await start(['file'])
+  await using reader = await lose(started, fragOid((await started.fs.stat('/in')).ino, ROOT_FRAG))
+  await expect(reader.readdir('/in/.snap/s')).rejects.toMatchObject({ code: 'EIO' })
+  await expect(reader.stat('/in/.snap/s/file')).rejects.toMatchObject({ code: 'EIO' })
 })

@@ -84,6 +84,11 @@ export class Snaps {
     const record = this.#records.get(snapid)
     return record?.removing ? undefined : record
   }
+  /** Returns whether a snapshot exists, and the old versions of its hard-linked files have been stored since its creation. */
+  hasAllVersions(snapid: number): boolean {
+    const record = this.record(snapid)
+    return record !== undefined && record.coversLinksSince === record.inode.version
+  }
   #exists(snapid: number): boolean {
     return this.record(snapid) !== undefined
   }

@@ -36,7 +36,17 @@ export interface RequestHost extends PartHost {
   readonly rstats: Pick<RecursiveStats, 'propagate'>
   readonly snaps: Pick<
     Snaps,
-    'add' | 'contextOf' | 'covering' | 'directoryAt' | 'last' | 'leavesRealm' | 'newestOf' | 'record' | 'remove' | 'rename'
+    | 'add'
+    | 'contextOf'
+    | 'covering'
+    | 'directoryAt'
+    | 'hasAllVersions'
+    | 'last'
+    | 'leavesRealm'
+    | 'newestOf'
+    | 'record'
+    | 'remove'
+    | 'rename'
   >
 
   // new inodes

@@ -1,6 +1,6 @@
 // The listing of a directory in a snapshot, and of its differences between two snapshots.
 import { headKey } from '../format/frag.ts'
-import { type InodeData, S_IFDIR, S_IFMT, sameTime } from '../format/records.ts'
+import { CorruptRecord, type InodeData, S_IFDIR, S_IFMT, sameTime } from '../format/records.ts'
 import { LoadNeeded, MdsError, WaitNeeded } from '../metadata/errors.ts'
 import type { Reply } from './ceph-reply.ts'
 import { firstFrag, fittingCount } from './listing-pages.ts'
@@ -41,7 +41,12 @@ function loadAndResume(request: Request, names: Iterator<string, undefined>, res
     const { value: name } = names.next()
     if (name !== undefined) {
       const run = (): (() => void) => {
-        resolve(name)
+        try {
+          resolve(name)
+        } catch (thrown) {
+          // The directory may have been split since the request last ran. Its next run reports real damage.
+          if (!(thrown instanceof CorruptRecord)) throw thrown
+        }
         return next
       }
       tasks.once(run, (error) => request.fail(error))

@@ -13,7 +13,7 @@ import {
   ROOT_FRAG,
   snapKey,
 } from '../format/frag.ts'
-import { type DentryRecord, type InodeData, TABLES, unsealDentry } from '../format/records.ts'
+import { CorruptRecord, type DentryRecord, type InodeData, TABLES, unsealDentry } from '../format/records.ts'
 import { inodeVersionKey, inodeVersionsPrefix } from '../format/snap-index.ts'
 import { PAGE_MAX } from '../metadata/cache.ts'
 import { LoadNeeded, MdsError, WaitNeeded } from '../metadata/errors.ts'
@@ -21,7 +21,7 @@ import type { Inode } from '../metadata/inode.ts'
 import type { OmapRead } from '../metadata/overlay.ts'
 import type { Request } from './request.ts'
 
-/** Reads a raw page of a dirfrag, including old versions. @throws LoadNeeded. */
+/** Reads a raw page of an object. @throws LoadNeeded. */
 function rawPage(request: Request, oid: string, after: string, max: number): OmapRead {
   const key = `raw ${oid} ${after}`
   const read = request.stash.get(key)
@@ -35,6 +35,12 @@ function rawPage(request: Request, oid: string, after: string, max: number): Oma
     },
     `snapshot ${request.ticket}`,
   )
+}
+/** Reads a page of a dirfrag, including old versions. @throws LoadNeeded, CorruptRecord. */
+function fragPage(request: Request, oid: string, after: string, max: number): OmapRead {
+  const read = rawPage(request, oid, after, max)
+  if (!read.header?.byteLength) throw new CorruptRecord(oid, '', 'the directory fragment is missing')
+  return read
 }
 /**
  * Waits while the directory is being split or merged. A removed directory is not cached, and its dirfrags never change. @throws WaitNeeded.
@@ -56,7 +62,7 @@ function findVersion(request: Request, dir: InodeData, name: string, snapid: num
   const end = headKey(name)
   let after = snapKey(name, snapid - 1)
   for (;;) {
-    const read = rawPage(request, oid, after, 50)
+    const read = fragPage(request, oid, after, 50)
     for (const [key, value] of read.entries) {
       if (compareUtf8(key, end) > 0) return undefined
       // Versions sort oldest first, so the first version that reaches the snapshot decides. Keys of other names may be interleaved.
@@ -75,7 +81,9 @@ function inodeAt(request: Request, record: DentryRecord, snapid: number): InodeD
   if (record.kind === 'primary') return record.inode
   // The current inode is read first. If it is newer than the snapshot, its old version has been stored by then.
   const current = currentInode(request, record.ino)
-  return current && current.first <= snapid ? current : (storedVersion(request, record.ino, snapid) ?? current)
+  const version = current && current.first <= snapid ? current : storedVersion(request, record.ino, snapid)
+  if (version || !request.core.snaps.hasAllVersions(snapid)) return version ?? current
+  throw new CorruptRecord(TABLES.snapIndex, inodeVersionsPrefix(record.ino), `a hard link in snapshot ${snapid} has no inode`)
 }
 /** Returns a copy of an inode, which the request keeps across its runs. @throws LoadNeeded, WaitNeeded. */
 function currentInode({ core, found }: Request, ino: number): InodeData | undefined {
@@ -159,7 +167,7 @@ export function readVersions(request: Request, dir: InodeData, code: number, aft
   const start = code === 0 && after === '' ? (leaves[0] ?? ROOT_FRAG) : code
   const pages = leavesWithin(leaves, start).map((leaf) => {
     const oid = fragOid(dir.ino, leaf)
-    return { oid, read: rawPage(request, oid, after, PAGE_MAX) }
+    return { oid, read: fragPage(request, oid, after, PAGE_MAX) }
   })
   const ends = pages.filter(({ read }) => read.more).map(({ read }) => read.entries.at(-1)?.[0] ?? after)
   const end = ends.sort(compareUtf8)[0]
