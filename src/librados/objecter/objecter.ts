@@ -95,6 +95,7 @@ export class Objecter implements OsdEvents {
       awaited: context.env.isBackground ? undefined : context.awaited,
       placementOf: ({ pool, name, namespace, key }) =>
         this.#placements?.ofHash(pool, this.#placements.map.objectHash(name, namespace, key))?.key,
+      hasPool: (pool) => this.#map?.pools.has(pool) === true,
     })
   }
 

@@ -10,6 +10,7 @@ import type { ObjectTarget, OpRequest } from '../ports/requests.ts'
 import { type CallOptions, type NotifyAnswer, type NotifyResult, RadosError, type Watch, type WatchHandlers } from '../types.ts'
 import { cookieFields } from './cookies.ts'
 import type { KeepAlive } from './keep-alive.ts'
+import { MissingPoolError } from './missing-pool.ts'
 import type { OpReply } from './pending.ts'
 
 const WATCH_TIMEOUT_MS = 30_000
@@ -28,6 +29,7 @@ export interface LingerHost {
   readonly awaited?: Pick<KeepAlive, 'begin' | 'end'> | undefined
   /** Returns the key of an object's current target, or undefined if it has none. */
   placementOf(target: ObjectTarget): string | undefined
+  hasPool(pool: number): boolean
 }
 
 function milliseconds(value: number, min: number): number {
@@ -177,7 +179,9 @@ export class Watches {
   onMap(fenced: RadosError | undefined): void {
     for (const watch of [...this.#byCookie.values()]) {
       if (fenced) this.#lose(watch, fenced)
-      else if (watch.state === 'live' && this.#moved(watch)) this.#confirm(watch)
+      if (watch.state !== 'live') continue
+      if (!this.#host.hasPool(watch.target.pool)) this.#lose(watch, new MissingPoolError(watch.target.pool))
+      else if (this.#moved(watch)) this.#confirm(watch)
     }
   }
   onReset(session: OsdSession): void {

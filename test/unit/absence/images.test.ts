@@ -302,6 +302,19 @@ test("the usage of a pool's images skips a partly removed one, with a warning", 
   expect(err).toHaveBeenCalledExactlyOnceWith(expect.stringContaining(`skipping image ${removed}`))
 })
 
+test.each(PROTOCOLS)('a watch proves nothing once its pool is gone (%s)', async (protocol) => {
+  const { full } = clients[protocol]
+  const pool = await site.newPool()
+  const name = await filled(await site.admin.openPool(pool))
+  await full.waitForLatestOsdMap()
+  await using image = await Image.open(await full.openPool(pool), name)
+  await image.write(0, Buffer.alloc(1))
+  await image.read(7 * OBJECT, 1)
+  await site.admin.deletePool(pool)
+  await full.waitForLatestOsdMap()
+  await expect(image.read(7 * OBJECT, 1)).rejects.toMatchObject({ code: 'ENOENT' })
+})
+
 test('the lists of a deleted pool are not empty', async () => {
   const pool = await site.admin.openPool(await site.newPool())
   await site.admin.deletePool(pool.poolName)
