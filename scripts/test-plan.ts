@@ -125,6 +125,7 @@ const RELEASE_TESTS: readonly string[] = [
   'test/cluster/grow.test.ts',
   'test/cluster/image.test.ts',
   'test/cluster/large-omap.test.ts',
+  'test/cluster/stalled-directory.test.ts',
   'test/cluster/streams.test.ts',
   'test/cluster/sync-under-kills.test.ts',
   'test/sim/regressions.test.ts',

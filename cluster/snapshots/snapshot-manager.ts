@@ -200,8 +200,8 @@ export class SnapshotManager {
   }
 
   async #withDirectoryLock<T>(work: () => Promise<T>): Promise<T> {
-    const { env, dir } = this.#host
-    const lock = await lockDirectory(env.disk, dir, LOCK_TIMEOUT_MS)
+    const { env, dir, signal } = this.#host
+    const lock = await lockDirectory(env.disk, dir, LOCK_TIMEOUT_MS, signal)
     try {
       return await work()
     } finally {

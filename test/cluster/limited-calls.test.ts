@@ -60,12 +60,9 @@ const NOT_STALLED: Readonly<Record<string, string>> = {
   thrash: 'its signal ends the faults early, and the run then verifies the data',
   'RgwOptions#availability': 'a callback, which receives the signal',
   'StartMonitorOptions#postJson': 'a callback, which receives the signal',
-  'Runner#start': 'it needs a daemon that hangs while it starts',
-  saveDirectory: 'it needs daemons in their own processes',
-  restoreDirectory: 'it needs daemons in their own processes',
-  joinCluster: 'it needs several machines',
-  leave: 'it needs several machines',
 }
+/** These need daemons in their own processes, and stalled-directory.test.ts stalls them. */
+const ON_A_DIRECTORY = ['saveDirectory', 'restoreDirectory', 'joinCluster', 'leave', 'Runner#start']
 
 const IS_LIMIT = /^signal$|timeout/i
 
@@ -79,7 +76,7 @@ test('every call that takes a signal or a timeout is tested, and every entry is 
   )
   const calls = new Set(parameters.filter(({ keys }) => keys.some((key) => IS_LIMIT.test(key))).map(({ callee }) => callee))
   const rows = Object.values(ROWS).flatMap((group) => Object.keys(group).map((name) => name.replace(/,.*/, '')))
-  const known = new Set([...rows, ...Object.keys({ ...OUTSIDE_SIMULATION, ...WITH_OWN_CLUSTER, ...NOT_STALLED })])
+  const known = new Set([...rows, ...ON_A_DIRECTORY, ...Object.keys({ ...OUTSIDE_SIMULATION, ...WITH_OWN_CLUSTER, ...NOT_STALLED })])
   const testedAs = (callee: string): string => callee.replace(/^[^#]+/, (type) => SAME_AS[type] ?? type)
   expect([...calls].filter((callee) => !known.has(testedAs(callee)))).toEqual([])
   expect([...known].filter((name) => !calls.has(name))).toEqual([])
