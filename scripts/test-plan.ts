@@ -135,7 +135,7 @@ const RELEASE_TESTS: readonly string[] = [
 const lengthImports = (file: string): string =>
   /\{([^{}]*)\} from '[./]*support\/length\.ts'/.exec(readFileSync(join(root, file), 'utf8'))?.[1] ?? ''
 const hasLongForm = (file: string): boolean => lengthImports(file).includes('isLong')
-const hasReleaseForm = (file: string): boolean => /isRelease|SOUND_OSDS/.test(lengthImports(file))
+const hasReleaseForm = (file: string): boolean => /isRelease|SOUND_OSDS|sampled/.test(lengthImports(file))
 
 export const testFiles = (): string[] =>
   readdirSync(join(root, 'test'), { recursive: true, encoding: 'utf8' })

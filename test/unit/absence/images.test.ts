@@ -1,4 +1,5 @@
 // Every reader of an image, against everything that can disappear beneath it. A reader returns what was written, or fails.
+
 import { isDeepStrictEqual } from 'node:util'
 import { beforeAll, expect, test, vi } from 'vitest'
 import { range, silentLogger } from '../../../src/base/mod.ts'
@@ -8,9 +9,10 @@ import type { IoCtx, Protocol, Rados } from '../../../src/librados/mod.ts'
 import { ImageState } from '../../../src/migrate/clusters/images/state.ts'
 import { type CreateOptions, Image, RBD, startNbd } from '../../../src/rbd/mod.ts'
 import { lookUpTrashed, readHeader, setTrashed, TRASH } from '../../../src/rbd/stored.ts'
+import { sampled } from '../../support/length.ts'
 import { withImage } from '../../support/migration-world.ts'
 import { NbdClient } from '../../support/nbd-client.ts'
-import { drained, inPieces, MOMENTS, PROTOCOLS, sampled, sparseContent, useSite } from './site.ts'
+import { drained, inPieces, MOMENTS, PROTOCOLS, sparseContent, useSite } from './site.ts'
 
 const OBJECT = 4096
 const { bytes: CONTENT, written } = sparseContent(OBJECT)

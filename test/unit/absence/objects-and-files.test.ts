@@ -1,5 +1,6 @@
 // The readers of striped objects, pools and files, and backups, against everything that can disappear beneath them. A reader
 // returns what was written, or fails.
+
 import { beforeAll, describe, expect, test } from 'vitest'
 import { imagesKind } from '../../../src/backup/images/mod.ts'
 import { createBackup, Repository } from '../../../src/backup/mod.ts'
@@ -7,9 +8,10 @@ import { poolsKind } from '../../../src/backup/pools/mod.ts'
 import { type FileHandle, FileSystem } from '../../../src/cephfs/mod.ts'
 import { exportObjects, type Protocol, type Rados, type RadosIoCtx, striped } from '../../../src/librados/mod.ts'
 import { RBD } from '../../../src/rbd/mod.ts'
+import { sampled } from '../../support/length.ts'
 import { memoryTarget } from '../../support/memory-target.ts'
 import { command, withImage } from '../../support/migration-world.ts'
-import { drained, inPieces, MOMENTS, PROTOCOLS, sampled, sparseContent, useSite } from './site.ts'
+import { drained, inPieces, MOMENTS, PROTOCOLS, sparseContent, useSite } from './site.ts'
 
 const OBJECT = 65_536
 const { bytes: CONTENT, written } = sparseContent(OBJECT)

@@ -4,7 +4,6 @@ import { Cluster, type ClusterOptions } from '../../../cluster/mod.ts'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
 import { type Protocol, Rados } from '../../../src/librados/mod.ts'
 import { Objecter } from '../../../src/librados/objecter/objecter.ts'
-import { isRelease } from '../../support/length.ts'
 import { command } from '../../support/migration-world.ts'
 
 export const PROTOCOLS = ['sepiola', 'ceph'] as const
@@ -18,9 +17,6 @@ export function sparseContent(objectSize: number): { bytes: Buffer; written: num
   for (const at of written) bytes.set(new SimRandom(at, 'data').bytes(objectSize), at)
   return { bytes, written }
 }
-
-/** Returns the rows of a table that this run has time for. `stride` must share no factor with the sizes of the table's dimensions. */
-export const sampled = <T>(rows: readonly T[], stride: number): T[] => rows.filter((_, n) => isRelease || n % stride === 0)
 
 export function useSite(options: ClusterOptions) {
   const connections: Rados[] = []
