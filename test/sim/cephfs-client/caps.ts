@@ -107,8 +107,10 @@ export class CapTable implements SessionOwner {
       insist(inode.isIdle || capId !== inode.capId, `the MDS has dropped inode ${ino.toString(16)}, which is in use`)
       if (capId === inode.capId) this.inodes.delete(ino)
     } else {
+      // libcephfs 16 does not answer the revoke of bits that it has already released with a request.
+      const losesBits = (inode.issued & ~caps) !== 0
       inode.update(message, caps, seq, false)
-      if (op === CapCode.revoke) this.#revoked(inode)
+      if (op === CapCode.revoke && losesBits) this.#revoked(inode)
       else if (inode.nlink === 0) this.trim(inode)
     }
   }

@@ -21,7 +21,7 @@ import {
 } from './cap-rules.ts'
 import type { Session } from './session.ts'
 
-/** A cap message that was sent while a revoke was unacknowledged. */
+/** A cap message that was sent while a revoke was unacknowledged, or the last message before that revoke. */
 interface SentCaps {
   readonly seq: number
   readonly caps: number
@@ -277,7 +277,8 @@ export class Caps {
     const file = !cap.isCeph && bits & WRITE ? WRITE : 0
     if (!this.revoking.has(cap)) {
       this.revoking.add(cap)
-      this.#sent.set(cap, [])
+      // One of Ceph's clients may have released the bits before it sees the revoke, and then sends no other answer.
+      this.#sent.set(cap, cap.isCeph ? [{ seq: cap.seq, caps: cap.pending }] : [])
       cap.revokedAt = this.#host.monoMs
     }
     cap.pending &= ~(bits | file)

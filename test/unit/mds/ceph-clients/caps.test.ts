@@ -21,6 +21,18 @@ test('a client that has cached a file loses its cache before it writes beside a 
   expect(String(await run(writer.read(own)))).toBe('new')
 })
 
+test('a release that crosses a revoke answers it', async () => {
+  await run(fs.writeFile('/crossed', ''))
+  const clients = [(await mount()).files, (await mount()).files]
+  const inodes: CachedInode[] = []
+  for (const files of clients) inodes.push((await run(files.lookup(ROOT, 'crossed'))) as CachedInode)
+  // Each request releases `As`, and the first to arrive revokes it from the other client.
+  let finished = 0
+  for (const [n, files] of clients.entries()) void files.chmod(inodes[n]!, 0o600).then(() => finished++)
+  await pass(2000)
+  expect(finished).toBe(2)
+})
+
 test('a client keeps a directory to itself until another client looks a name up twice', async () => {
   const [{ files }, { ask }] = [await mount(), await mount()]
   await run(fs.mkdir('/busy'))
