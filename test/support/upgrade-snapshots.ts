@@ -64,7 +64,10 @@ export class UpgradeSnapshots {
     await fs.mkdir(`${INSIDE}/.snap/${name}`)
     await this.#change(fs)
     for (const file of LEFT) await fs.writeFile(`${OUTSIDE}/${file}`, `after ${name}`, { flush: true })
-    for (const path of [INSIDE, OUTSIDE]) this.#expected.set(path, await describe(fs, path))
+    // The MDS sets a written file's ctime when the writer reports its changes, at the latest when it unmounts.
+    await fs.unmount()
+    await using reader = await cephfs.FileSystem.mount(this.#rados)
+    for (const path of [INSIDE, OUTSIDE]) this.#expected.set(path, await describe(reader, path))
   }
 
   /** Returns the number of clones that the snapshot which the previous release removed has left. */
