@@ -32,6 +32,7 @@ const banned: readonly { readonly what: RegExp; readonly name: string; readonly 
 const bannedExceptions: Readonly<Record<string, string>> = {
   'src/env/sim/scheduler.ts: setImmediate': 'drives virtual time: Node runs all microtasks between two immediates',
   'src/base/unknown-names.ts: process': 'a warning is for the program, and the functions that check options have no Env',
+  'src/base/log.ts: process': '`processLog` is the log of code that has no Env',
   'src/store/memory/store.ts: queueMicrotask': 'without an Env, a group is what one turn queued',
 }
 
