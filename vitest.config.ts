@@ -1,27 +1,38 @@
 import { defineConfig } from 'vitest/config'
-import { longestFirst } from './test/support/longest-first.ts'
+import { LongestFirst } from './test/runner/order.ts'
+import { runsOf, testFiles, usesBuild } from './test/runner/places.ts'
+import { bypassPyenvShims } from './test/support/bypass-pyenv.ts'
+import { SIZES, size, sized } from './test/support/size.ts'
 
-// The tests that run inside the test process: units, contracts and simulation. vitest.cluster.config.ts configures the others.
-// Test files share a process and its loaded modules, because reloading the sources for each file would take a third of the total time.
+/** Each file is in exactly one project, so `npx vitest run FILE` runs any file once. */
+function projectOf(file: string): string {
+  const runs = runsOf(file)
+  return `${runs.includes(size) ? size : runs[0]}-${usesBuild(file) ? 'build' : 'source'}`
+}
+
+const filesByProject = Map.groupBy(testFiles(), projectOf)
+const common = {
+  setupFiles: ['test/support/setup.ts'],
+  env: { PATH: bypassPyenvShims(process.env['PATH'] ?? '') },
+  testTimeout: 240_000,
+  hookTimeout: 240_000,
+  // The default of one second is too short for a busy machine.
+  expect: { poll: { timeout: 45_000 } },
+  // The summary prints only a failure's message, in which Chai would cut every value after 40 characters.
+  chaiConfig: { truncateThreshold: 400 },
+  pool: 'forks',
+  // Node loads the sources directly. Under Vite's module runner, every use of an import would call a getter.
+  experimental: { viteModuleRunner: false, nodeLoader: false },
+}
+const project = (name: string, isolate: boolean) => ({ test: { ...common, name, isolate, include: filesByProject.get(name) ?? [] } })
+
 export default defineConfig({
   test: {
-    include: ['test/**/*.test.ts'],
-    exclude: ['test/cluster/**', 'test/clients/**', 'test/samples/**', 'test/browser/**'],
-    setupFiles: ['test/support/setup.ts'],
-    testTimeout: 180_000,
-    hookTimeout: 180_000,
-    // One worker more than the two cores, because some files wait for timers and disks.
-    maxWorkers: 3,
-    // The default of one second is too short for a busy machine.
-    expect: { poll: { timeout: 45_000 } },
-    // The summary prints only a failure's message, in which Chai would cut every value after 40 characters.
-    chaiConfig: { truncateThreshold: 400 },
-    pool: 'forks',
-    isolate: false,
-    // Node loads the sources directly. Under Vite's module runner, every use of an import would call a getter.
-    experimental: { viteModuleRunner: false, nodeLoader: false },
-    sequence: {
-      sequencer: longestFirst(['regressions', 'sim/sim', 'runs/cephfs', 'runs/rbd', 'runs/s3', 'runs/space', 'runs/lost-pgs', 'main-ways']),
-    },
+    // The tests of the sources share a process and its loaded modules, because reloading them would take a third of the time.
+    projects: SIZES.flatMap((run) => [project(`${run}-source`, false), project(`${run}-build`, true)]),
+    // There are more workers than two cores, because many files wait for daemons, timers and disks.
+    maxWorkers: sized({ short: 3, long: 4, release: 3 }),
+    sequence: { sequencer: LongestFirst },
+    slowTestThreshold: 10_000,
   },
 })

@@ -74,8 +74,8 @@ writePage(
     '',
     '| Command | Effect |',
     '|---|---|',
-    '| `npm run ceph-shapes` | Sends each step of `test/ceph-shapes/steps.ts` to both systems through the same librados, and prints the differences that are not listed |',
-    "| `npm run ceph-shapes -- --record` | Also stores Ceph's results in `test/corpus/mon/shapes`, and updates the table of Ceph's options |",
-    "| `npm run ceph-shapes -- --record-sepiola` | Stores the shapes that Sepiola's own clients get, which later versions must keep. Run it when you make a release |",
+    '| `npm run tool -- ceph-shapes` | Sends each step of `test/ceph-shapes/steps.ts` to both systems through the same librados, and prints the differences that are not listed |',
+    "| `npm run tool -- ceph-shapes --record` | Also stores Ceph's results in `test/corpus/mon/shapes`, and updates the table of Ceph's options |",
+    "| `npm run tool -- ceph-shapes --record-sepiola` | Stores the shapes that Sepiola's own clients get, which later versions must keep. Run it when you make a release |",
   ],
 )

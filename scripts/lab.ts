@@ -1,4 +1,4 @@
-// `npm run lab`: runs `sepiola lab` on the current sources. It builds them first, and rebuilds them after every change.
+// `npm run tool -- lab`: runs `sepiola lab` on the current sources. It builds them first, and rebuilds them after every change.
 import { execFile } from 'node:child_process'
 import { watch } from 'node:fs'
 import { join } from 'node:path'

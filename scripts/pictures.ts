@@ -1,4 +1,4 @@
-// `npm run pictures`: takes the README's screenshots of the dashboard, on a real cluster that loses an OSD.
+// `npm run tool -- pictures`: takes the README's screenshots of the dashboard, on a real cluster that loses an OSD.
 //   --all DIR   captures every view instead, in both themes and at three widths
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -23,6 +23,7 @@ jobs:
       - name: Check that the image has a destination
         run: test -n "$REGISTRY" && test -n "$IMAGE"
       - run: npm ci
+      - run: npm run check
       - run: npm test
 
   build:

@@ -1,5 +1,5 @@
-// `npm run sweep:backup`: runs the backup commands of a built program through an HTTP proxy that answers wrongly, against a real cluster.
-// It exits with 1 if a command deleted something intact, or reported a wrong result. test/unit/backup/wrong-answers.test.ts runs the same
+// `npm run tool -- backup-sweep`: runs the backup commands of a built program through an HTTP proxy that answers wrongly, against a real cluster.
+// It exits with 1 if a command deleted something intact, or reported a wrong result. test/unit/backup/wrong-answers.scaled.test.ts runs the same
 // scenarios in one process, which is much faster.
 import { randomBytes } from 'node:crypto'
 import type { AddressInfo } from 'node:net'
@@ -12,7 +12,7 @@ import { WrongAnswers } from '../support/wrong-answers.ts'
 import { BUCKET, MemoryBucket } from './bucket.ts'
 import { PASSPHRASE, prepareSweep, SCENARIOS, type Subject } from './scenarios.ts'
 
-const USAGE = `usage: npm run sweep:backup -- [--previous] [--every N] [--outages]
+const USAGE = `usage: npm run tool -- backup-sweep [--previous] [--every N] [--outages]
   --previous  test the previous release instead of this checkout
   --every N   try every Nth wrong answer (default 37)
   --outages   also try the lasting answers that a command retries for 30 seconds`

@@ -1,4 +1,4 @@
-// `npm run bench:backup [-- --objects N --large SIZE --rounds N --factor N]` times backups, restores and migrations beside the previous
+// `npm run bench -- backup [--objects N --large SIZE --rounds N --factor N]` times backups, restores and migrations beside the previous
 // release in the same run. Each release works on clusters of its own, and they take turns. It then measures peak memory at N and at N times
 // the factor objects.
 import { randomBytes } from 'node:crypto'

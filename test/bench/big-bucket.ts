@@ -1,4 +1,4 @@
-// `npm run bench:bucket [-- [--objects] KEYS...]` measures small PUTs and listings in buckets of several sizes, by default 100,000 and
+// `npm run bench -- bucket [[--objects] KEYS...]` measures small PUTs and listings in buckets of several sizes, by default 100,000 and
 // 2,000,000 keys. Each size has its own cluster. The sizes take turns, so that a change in the machine's speed affects all of them alike.
 // A bucket's shards are written directly, unless `--objects` fills it with PUTs of one byte. The measured requests are always real.
 import { Agent, request } from 'node:http'

@@ -1,4 +1,4 @@
-// `npm run bench:directory [-- ENTRIES]` measures one directory of a million files (by default): the rates of creating, looking up, listing
+// `npm run bench -- directory [ENTRIES]` measures one directory of a million files (by default): the rates of creating, looking up, listing
 // and deleting, and the peak memory of the MDS. It exits with status 1 if a name is missing or duplicated.
 import { readFileSync } from 'node:fs'
 import { FileSystem } from '../../src/cephfs/mod.ts'

@@ -1,4 +1,4 @@
-// `npm run bench:ceph-client [-- --release 16|20 --seconds N --rounds N --mode crc|secure --store memstore|bluestore]` compares the
+// `npm run bench -- ceph-client [--release 16|20 --seconds N --rounds N --mode crc|secure --store memstore|bluestore]` compares the
 // TypeScript client with Ceph's C librados on one real Ceph. Both run `rados bench` with the same ceph.conf and concurrency, in alternating
 // order. It exits with status 1 if a ratio is below the target.
 import { parseArgs } from 'node:util'

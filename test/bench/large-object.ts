@@ -1,4 +1,4 @@
-// `npm run bench:large [-- GiB]` uploads a 5 GiB object in one PUT, downloads it and compares the hashes. It prints the throughput and the
+// `npm run bench -- large [GiB]` uploads a 5 GiB object in one PUT, downloads it and compares the hashes. It prints the throughput and the
 // peak memory of the gateway and the OSDs, and exits with status 1 if the data differs.
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'

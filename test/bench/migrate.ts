@@ -1,4 +1,4 @@
-// `npm run bench:migrate [-- --objects N --large SIZE --factor N --osds N]` moves small and then large objects from MinIO into a new
+// `npm run bench -- migrate [--objects N --large SIZE --factor N --osds N]` moves small and then large objects from MinIO into a new
 // cluster, with `sepiola migrate` and with `rclone sync`. It then measures peak memory at N and at N times the factor objects, from a source
 // that generates them. It exits with status 1 if a target is missed.
 import { spawn } from 'node:child_process'

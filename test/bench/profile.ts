@@ -1,5 +1,5 @@
 // Profiles the main threads of one OSD and of the client under `rados bench`, and attributes the time to the stages of an operation. `npm
-// run bench:profile` runs the sources, whose file names identify the stage. Time in a system call, such as a sync, is attributed to its
+// run bench -- profile` runs the sources, whose file names identify the stage. Time in a system call, such as a sync, is attributed to its
 // caller.
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

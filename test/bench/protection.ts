@@ -1,4 +1,4 @@
-// `npm run bench:protection [-- ROUNDS]` measures what the protection against bad sectors costs a server, beside the previous release in
+// `npm run bench -- protection [ROUNDS]` measures what the protection against bad sectors costs a server, beside the previous release in
 // the same run. Small objects are the worst case, because they have the most metadata for their size.
 // A shared machine changes its speed by tens of percent within a minute, so the two servers take short turns.
 import { execFileSync } from 'node:child_process'

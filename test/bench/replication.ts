@@ -1,4 +1,4 @@
-// Replication with real processes: `npm run bench:replication -- [OBJECTS]`. One bucket replicates to a second cluster over HTTPS, and to
+// Replication with real processes: `npm run bench -- replication [OBJECTS]`. One bucket replicates to a second cluster over HTTPS, and to
 // MinIO if it is installed. Gateways on both sides are killed while a client writes, and MinIO has an outage. The run then compares the
 // buckets, and prints how fast the backlog drained.
 import assert from 'node:assert/strict'

@@ -1,4 +1,4 @@
-// `npm run bench:s3-on-ceph [-- --release 16|20 --osds N --rounds N --seconds N]` starts a real Ceph with BlueStore, and measures Sepiola's
+// `npm run bench -- s3-on-ceph [--release 16|20 --osds N --rounds N --seconds N]` starts a real Ceph with BlueStore, and measures Sepiola's
 // gateway and radosgw on it in turn, with the same client. It exits with status 1 if a target is missed.
 import { parseArgs } from 'node:util'
 import { CephPeer, cephRelease } from '../support/ceph-peer/mod.ts'

@@ -1,4 +1,4 @@
-// `npm run bench:server`: measures the time from starting `sepiola server` in a new folder until /minio/health/ready returns 200.
+// `npm run bench -- start`: measures the time from starting `sepiola server` in a new folder until /minio/health/ready returns 200.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'

@@ -1,4 +1,4 @@
-// `npm run bench:slow-clients [-- KIND... [CLIENTS]]`: the peak resident size of a gateway that serves 1,000 slow clients, and how long a fast client
+// `npm run bench -- slow-clients [KIND... [CLIENTS]]`: the peak resident size of a gateway that serves 1,000 slow clients, and how long a fast client
 // takes meanwhile. Exits 1 if the peak reaches 512 MiB or the fast client fails. Needs /proc.
 import { readFileSync } from 'node:fs'
 import { connect } from 'node:net'

@@ -1,4 +1,4 @@
-// `npm run lab:traces -- [--seed N] [WORKLOAD...]`: runs a seed of every workload in Node, then by its link in chromium. Exit 1 where the traces differ.
+// `npm run tool -- lab-traces [--seed N] [WORKLOAD...]`: runs a seed of every workload in Node, then by its link in chromium. Exit 1 where the traces differ.
 import { parseArgs } from 'node:util'
 import { startDashboard } from '../../dashboard/mod.ts'
 import * as commands from '../../src/cli/embedded.ts'

@@ -1,4 +1,4 @@
-// `npm run ceph-shapes`: sends every step to the Ceph that is first on PATH and to Sepiola, through the same librados, and compares them.
+// `npm run tool -- ceph-shapes`: sends every step to the Ceph that is first on PATH and to Sepiola, through the same librados, and compares them.
 // With --record it also stores Ceph's results and options. With --record-sepiola it only stores the shapes of Sepiola's own clients.
 import { parseArgs } from 'node:util'
 import { useReservedPorts } from '../support/ports.ts'

@@ -1,4 +1,4 @@
-// `npm run ceph-test`: Ceph's own test programs on a cluster of Sepiola (docs/reference/ceph-compatibility.md).
+// `npm run tool -- ceph-test`: Ceph's own test programs on a cluster of Sepiola (docs/reference/ceph-compatibility.md).
 import { resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { unpacked } from '../support/ceph-programs.ts'
@@ -8,8 +8,8 @@ import { CLUSTER_ARGS, judge, type Verdict } from './judge.ts'
 import { MODEL_CLUSTER_ARGS, modelBesideThrash } from './model.ts'
 import { tables } from './tables/mod.ts'
 
-const USAGE = `npm run ceph-test -- [PROGRAM...] [--only PATTERN]... [--dir CLUSTER] [--patience SECONDS] [--verbose]
-npm run ceph-test -- --thrash SECONDS [--dir CLUSTER]
+const USAGE = `npm run tool -- ceph-test [PROGRAM...] [--only PATTERN]... [--dir CLUSTER] [--patience SECONDS] [--verbose]
+npm run tool -- ceph-test --thrash SECONDS [--dir CLUSTER]
 programs: ${tables.map(({ name }) => name).join(' ')}`
 
 function refuse(why: string): never {

@@ -5,7 +5,6 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { pgIdString } from '../../src/base/mod.ts'
 import { cephOsdMap } from '../../src/ceph/mod.ts'
 import { CephPrograms, lacks, PYTHON } from '../support/ceph-programs.ts'
-import { isLong } from '../support/length.ts'
 import { spawn, UpCluster } from '../support/program.ts'
 import { randomOsdMap } from '../support/random-osdmap.ts'
 import { underFaults } from '../support/under-faults.ts'
@@ -105,7 +104,7 @@ describe.skipIf(await lacks('ceph', 'rados', 'osdmaptool', 'monmaptool', 'crusht
     await expect.poll(() => watched, PATIENCE).toMatch(/is new leader.*osd\.1 .*boot.*client\.admin \[INF\] all are back/s)
   })
 
-  test.runIf(isLong)('remove monitors, and follow to a monitor that they were not started with (npm run test:long)', async () => {
+  test('remove monitors, and follow to a monitor that they were not started with', async () => {
     const watcher = spawn('ceph', ['-w'], { env: { ...process.env, ...programs.env, PYTHONUNBUFFERED: '1' } })
     onTestFinished(() => void watcher.kill('SIGKILL'))
     let watched = ''

@@ -10,7 +10,6 @@ import type { Rados } from '../../src/librados/mod.ts'
 import type { MachineRow } from '../../src/mon/types.ts'
 import { makeCertificates } from '../support/certificates.ts'
 import { disks, obstacles, type Site, treeOf, writeDeep } from '../support/directory-fixtures.ts'
-import { isLong } from '../support/length.ts'
 import { exited, program, sepiola, sepiolaOk, spawn } from '../support/program.ts'
 import { Cluster } from '../support/shipped.ts'
 import { run as typed } from '../unit/cli/run-offline.ts'
@@ -134,7 +133,7 @@ test('a machine that joins in the foreground stops at Ctrl-C, restarts without i
   for (const name of names) expect(Buffer.from(await io.read(name)).toString()).toBe(name)
 })
 
-test.skipIf(!isLong)("with a user's certificates a machine brings its own, at each start (npm run test:long)", async () => {
+test("with a user's certificates a machine brings its own, at each start", async () => {
   const authority = makeAuthority('mine')
   const filesOf = (name: string, files: TlsFiles): TlsFiles => {
     for (const [file, text] of Object.entries(files)) writeFileSync(at(`${name}-${file}.pem`), text)
@@ -156,7 +155,7 @@ test.skipIf(!isLong)("with a user's certificates a machine brings its own, at ea
   expect((await typed(`up --dir ${at('own')} --detach`)).said).toMatch(/has been removed from the cluster/)
 })
 
-test.runIf(isLong)('join, add-osd and leave refuse foreign files by name, and keep a linked disk and other files', async () => {
+test('join, add-osd and leave refuse foreign files by name, and keep a linked disk and other files', async () => {
   await using cluster = await Cluster.start({ machine: 'one', osds: 1, size: 1, rgw: 0 })
   const dir = at('planted')
   const siteOf = (daemon: string): Site => ({

@@ -1,9 +1,8 @@
 // A history of concurrent reads and writes on a few objects, made on real processes while they are killed, paused and separated,
-// must be linearizable. Only in the long run: thrash.test.ts holds its histories to the same checker.
+// must be linearizable. Only in the long run: thrash.scaled.test.ts holds its histories to the same checker.
 import { expect, test } from 'vitest'
 import { type IoCtx, Rados, RadosError } from '../../src/librados/mod.ts'
 import { checkObjectHistory, describeHistory, type ObjectInput, type ObjectOutput, type Operation } from '../sim/checks/linearizability.ts'
-import { isLong } from '../support/length.ts'
 import { UpCluster } from '../support/program.ts'
 
 const soon = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms))
@@ -34,7 +33,7 @@ async function once(io: IoCtx, oid: string, input: ObjectInput): Promise<ObjectO
   }
 }
 
-test.runIf(isLong)('reads and writes under kills, pauses and partitions (npm run test:long)', async ({ onTestFinished }) => {
+test('reads and writes under kills, pauses and partitions', async ({ onTestFinished }) => {
   const cluster = await UpCluster.start(['--rgw', '0', '--mds', '0'])
   onTestFinished(() => cluster.stop())
   const setup = await Rados.connect({ dir: cluster.dir })

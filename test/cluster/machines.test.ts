@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import { type Host, Network, whyNoHosts } from '../support/hosts.ts'
-import { isLong } from '../support/length.ts'
 import { startClients, untilAnyMayFail } from '../support/three-hosts.ts'
 
 interface Ready {
@@ -90,7 +89,7 @@ describe.skipIf(whyNot)('three machines', () => {
     expect(after.acknowledged).toBeGreaterThan(before.acknowledged)
   })
 
-  test.skipIf(!isLong)('a dead machine is removed with its monitor, and learns that when it comes back (npm run test:long)', async () => {
+  test('a dead machine is removed with its monitor, and learns that when it comes back', async () => {
     await c.powerOff()
     await vi.waitFor(async () => expect(await asClient('osd', 'stat')).toMatchObject({ num_up_osds: 2 }), {
       timeout: 60_000,

@@ -9,7 +9,6 @@ import { SimRandom } from '../../src/env/sim/mod.ts'
 import { Rados } from '../../src/librados/mod.ts'
 import { commandsInside } from '../support/commands-inside.ts'
 import { ImageModel } from '../support/image-model.ts'
-import { isLong } from '../support/length.ts'
 import { hasProgram, run, UpCluster } from '../support/program.ts'
 
 let cluster: UpCluster
@@ -118,7 +117,7 @@ test('random operations on images agree with the model while OSDs are killed', a
   const rados = await Rados.connect({ dir: cluster.dir })
   const seed = randomBytes(4).readUInt32LE()
   const model = new ImageModel(await rados.openPool('rbd'), new SimRandom(seed, 'images'))
-  const until = performance.now() + (isLong ? 10_000 : 4000)
+  const until = performance.now() + 10_000
   let killing = true
   const kills = (async () => {
     for (let n = 0; killing; n = (n + 1) % 3) {

@@ -1,4 +1,4 @@
-// The shipped program on Bun and Deno, briefly. `npm run platforms -- bun deno` takes the whole tour.
+// The shipped program on Bun and Deno, briefly. `npm run tool -- platforms bun deno` takes the whole tour.
 import { hash, randomBytes } from 'node:crypto'
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

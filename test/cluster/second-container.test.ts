@@ -3,7 +3,6 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync }
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { isLong } from '../support/length.ts'
 import { exited, program, type RunResult, run, sepiola, sepiolaOk, spawn } from '../support/program.ts'
 import { Cluster } from '../support/shipped.ts'
 
@@ -28,7 +27,7 @@ describe.runIf(canUnshare)('a cluster that runs outside the container', () => {
   let before: unknown
   beforeAll(async () => {
     await sepiolaOk(['up', '--dir', dir, '--detach', ...SMALL])
-    if (isLong) await sepiolaOk(['cluster', 'snapshot', state, '--dir', dir])
+    await sepiolaOk(['cluster', 'snapshot', state, '--dir', dir])
     before = await here()
   })
   afterAll(() => sepiola(['down', '--dir', dir]))
@@ -42,7 +41,7 @@ describe.runIf(canUnshare)('a cluster that runs outside the container', () => {
     `cluster restore ${state}`,
   ]
 
-  test.runIf(isLong)('is listed as running, and serves a container that shares its network', async () => {
+  test('is listed as running, and serves a container that shares its network', async () => {
     expect(await listOf(inContainer(dir, LS))).toEqual(ELSEWHERE)
     expect((await inContainer(dir, 'status', [])).stdout).toContain('HEALTH_OK')
     expect((await inContainer(dir, 'status')).stderr).toMatch(/cannot reach the monitors .* is running in another container/)
@@ -52,27 +51,27 @@ describe.runIf(canUnshare)('a cluster that runs outside the container', () => {
   })
 
   test('is not started, stopped, signalled or opened from there', async () => {
-    for (const line of isLong ? [...CHANGES, 'cluster partition mon.a osd.0'] : ['down', `cluster snapshot ${state}`]) {
+    for (const line of [...CHANGES, 'cluster partition mon.a osd.0']) {
       expect(await inContainer(dir, line), line).toMatchObject({
         code: 1,
         stderr: expect.stringContaining('is running in another container'),
       })
     }
-    for (const daemon of isLong ? ['mon.a', 'osd.0'] : ['mon.a']) {
+    for (const daemon of ['mon.a', 'osd.0']) {
       const { stderr } = await run('unshare', [...PIDS, process.execPath, program, 'objectstore', 'fsck', '--repair', join(dir, daemon)])
       expect(stderr).toMatch(/in use by a process in another container|already open in this or another process/)
     }
     expect(await here()).toEqual(before)
   })
 
-  test.runIf(isLong)('a copy of its directory is not in use, and stopping the copy leaves the original running', async () => {
+  test('a copy of its directory is not in use, and stopping the copy leaves the original running', async () => {
     const copy = join(parent, 'copy')
     cpSync(dir, copy, { recursive: true })
     expect((await sepiola(['down', '--dir', copy])).stderr).toContain('no daemons were running')
     expect(await here()).toEqual(before)
   })
 
-  test.runIf(isLong)('is recognised by the locks of its stores if an older release started it', async () => {
+  test('is recognised by the locks of its stores if an older release started it', async () => {
     for (const name of readdirSync(join(dir, 'run')).filter((one) => one.endsWith('.json'))) {
       const { pid, startTime, ready } = JSON.parse(readFileSync(join(dir, 'run', name), 'utf8'))
       writeFileSync(join(dir, 'run', name), JSON.stringify({ pid, startTime, ready }))
@@ -85,12 +84,12 @@ describe.runIf(canUnshare)('a cluster that runs outside the container', () => {
   })
 })
 
-test.runIf(canUnshare && isLong)('daemons inside a program are seen from a container', async () => {
+test.runIf(canUnshare)('daemons inside a program are seen from a container', async () => {
   await using cluster = await Cluster.start({ dir: join(parent, 'inline'), osds: 1, rgw: 0 })
   expect(await listOf(inContainer(cluster.dir, LS))).toEqual(ELSEWHERE)
 })
 
-test.runIf(canUnshare && isLong)('when a container is killed, its directory is free for the next', async () => {
+test.runIf(canUnshare)('when a container is killed, its directory is free for the next', async () => {
   const dir = join(parent, 'killed')
   const first = spawn('unshare', [...PIDS, process.execPath, program, 'up', '--dir', dir, ...SMALL], {
     stdio: ['ignore', 'ignore', 'pipe'],

@@ -3,7 +3,6 @@ import { chmodSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, wr
 import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import { isLong } from '../support/length.ts'
 import { program, run, sepiola } from '../support/program.ts'
 import { Cluster } from '../support/shipped.ts'
 
@@ -16,7 +15,7 @@ const pathsIn = (folder: string): string[] => readdirSync(folder, { recursive: t
 const modeOf = (path: string): number => statSync(path, { throwIfNoEntry: false })?.mode ?? 0
 const openToOthers = (folder: string): string[] => pathsIn(folder).flatMap((path) => (modeOf(path) & 0o077 ? [relative(folder, path)] : []))
 
-test.runIf(isLong)('commands leave only private files, and a start restricts those of an older release', async () => {
+test('commands leave only private files, and a start restricts those of an older release', async () => {
   const base = mkdtempSync(join(parent, 'processes-'))
   const dir = join(base, 'cluster')
   const step = async (line: string): Promise<void> => {
@@ -60,7 +59,7 @@ test("in a program, whose umask stays its own, other users cannot reach a store'
   const umask = process.umask(0)
   try {
     await using cluster = await Cluster.start({ dir, osds: 1, store: 'block', accessKey: 'demo', secretKey: SECRET })
-    if (isLong) await cluster.restore(await cluster.snapshot())
+    await cluster.restore(await cluster.snapshot())
     expect(process.umask(0)).toBe(0)
   } finally {
     process.umask(umask)

@@ -1,4 +1,4 @@
-// The units, as systemd and Python read them, and `sepiola service run` with real daemons. `npm run reboot` runs it under a real systemd.
+// The units, as systemd and Python read them, and `sepiola service run` with real daemons. `npm run tool -- reboot` runs it under a real systemd.
 import { once } from 'node:events'
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'

@@ -4,7 +4,6 @@ import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, test } from 'vitest'
-import { isLong } from '../support/length.ts'
 import { Cluster } from '../support/shipped.ts'
 
 const run = promisify(execFile)
@@ -12,7 +11,7 @@ const OBJECTS = 12
 const bytesOf = (seed: number, length: number): Uint8Array => Uint8Array.from({ length }, (_, i) => (seed * 131 + i * 7 + (i >> 8)) & 255)
 const content = (object: number, generation: number): Uint8Array => bytesOf(object * 10 + generation, 200_000 + object * 4096)
 
-test.runIf(isLong)('snapshots survive kills and are trimmed once removed (npm run test:long)', async () => {
+test('snapshots survive kills and are trimmed once removed', async () => {
   const options = { osd_heartbeat_interval_ms: 300, osd_heartbeat_grace_ms: 1500, osd_read_lease_ms: 1000 }
   const cluster = await Cluster.start({ mons: 1, osds: 3, mode: 'processes', options })
   try {

@@ -1,11 +1,11 @@
-// `npm run damage`: see HELP.
+// `npm run tool -- damage`: see HELP.
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { previousRelease } from '../support/previous-release.ts'
 import { program } from '../support/program.ts'
 import { describeTrial, type SweepOptions, sweep } from './sweep.ts'
 
-const HELP = `npm run damage -- [options]
+const HELP = `npm run tool -- damage [options]
 
 Fills two servers with users, versions and multipart objects, stops the first and kills the second. Each trial damages a copy of one folder.
 Every file and every sampled sector gets garbage, zeros, a flipped bit and EIO. The server must then start unaided, serve no wrong byte, lose only

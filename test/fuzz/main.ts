@@ -1,11 +1,11 @@
-// `npm run fuzz`: gives the targets rounds of inputs until the time is over, and ends with a summary (docs/internals/fuzzing.md).
+// `npm run tool -- fuzz`: gives the targets rounds of inputs until the time is over, and ends with a summary (test/fuzz/README.md).
 import { randomInt } from 'node:crypto'
 import { parseArgs } from 'node:util'
 import { causeOf, describeFinding } from './engine/findings.ts'
 import { type Round, Supervisor } from './engine/supervisor.ts'
 import { targets } from './targets.ts'
 
-const USAGE = `usage: npm run fuzz -- [OPTIONS]
+const USAGE = `usage: npm run tool -- fuzz [OPTIONS]
   --seconds N    continue for this long; default: one round of each target
   --seed N       the seed of the first round; default: a random seed
   --only NAMES   targets or groups, separated by commas

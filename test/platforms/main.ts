@@ -1,4 +1,4 @@
-// `npm run platforms -- [node] [bun] [deno] [wine] [as-macos] [PART...]` runs the tour, or parts of it, on each given platform. The default
+// `npm run tool -- platforms [node] [bun] [deno] [wine] [as-macos] [PART...]` runs the tour, or parts of it, on each given platform. The default
 // is the current Node. A missing runtime is installed from its official npm package, except for Wine itself.
 import { execFileSync, spawnSync } from 'node:child_process'
 import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'

@@ -1,4 +1,4 @@
-// The other runtimes, where .ci/install-clients and `npm run platforms` put them.
+// The other runtimes, where .ci/install-clients and `npm run tool -- platforms` put them.
 import { join } from 'node:path'
 
 export const folderOf = (name: string): string => join(import.meta.dirname, '..', '..', '.tmp', 'clients', name)

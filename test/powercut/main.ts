@@ -1,4 +1,4 @@
-// `npm run powercut`: see options.ts.
+// `npm run tool -- powercut`: see options.ts.
 import { mkdirSync, readdirSync, rmSync } from 'node:fs'
 import { createServer, type Server } from 'node:net'
 import { join } from 'node:path'

@@ -1,9 +1,9 @@
-// The options of `npm run powercut`.
+// The options of `npm run tool -- powercut`.
 import { parseArgs } from 'node:util'
 import { type ApiName, apiNames, largeApis, serverApis } from './content.ts'
 import { type NameRule, nameRules } from './disk.ts'
 
-export const HELP = `npm run powercut -- [options]
+export const HELP = `npm run tool -- powercut [options]
 
 Simulates power cuts on real clusters and real files. Three OSDs, a metadata server and an S3 gateway run under load, each in its own process,
 while a preloaded library records every file change and every sync. For each cut, the data directory is rebuilt as a power cut could have left it:

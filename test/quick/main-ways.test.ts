@@ -1,4 +1,4 @@
-// The main paths through Sepiola, once each, on one cluster. `npm run test:quick` runs only this file.
+// The main paths through Sepiola, once each, on one cluster. `npx vitest run test/quick` runs only this file.
 import { CreateBucketCommand, GetObjectCommand, ListObjectsV2Command, PutObjectCommand, S3Client } from '@aws-sdk/client-s3'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { Cluster } from '../../cluster/mod.ts'

@@ -1,4 +1,4 @@
-// `npm run reboot`: installs the service in a Debian guest under qemu's software emulation, and reboots the guest (guest.sh). It needs root,
+// `npm run tool -- reboot`: installs the service in a Debian guest under qemu's software emulation, and reboots the guest (guest.sh). It needs root,
 // and the guest's files from `.ci/install-service-guest`. The guest has no network device.
 import { execFileSync } from 'node:child_process'
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'

@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { expect, test } from 'vitest'
+import { GROUPS } from '../../scripts/tasks.ts'
 import { anchorsOf, brokenLinks, isAsShown, pages, promisedLines, readPage, root, samplesOf } from '../support/pages.ts'
 
 test('every link and every file name on a page refers to something that exists', () => {
@@ -25,6 +26,11 @@ test('every npm script that a page names exists', () => {
     [...readPage(page).matchAll(/npm run (?:--silent )?([\w:-]+)/g)].map(([, script]) => `${page}: ${script}`),
   )
   expect(named.filter((one) => !((one.split(': ')[1] as string) in scripts))).toEqual([])
+})
+
+test('every task that a page names exists', () => {
+  const named = pages.flatMap((page) => [...readPage(page).matchAll(/npm run (check|gen|bench|tool) -- ([a-z][\w-]*)/g)])
+  expect(named.filter(([, group, name]) => !GROUPS[group!]?.tasks[name!]).map(([command]) => command)).toEqual([])
 })
 
 test('the table of health codes lists exactly the codes that monitors raise', () => {

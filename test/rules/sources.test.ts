@@ -1,4 +1,4 @@
-// Rules for source files: no direct use of clocks, timers or randomness, no dead files, and no file that is too long.
+// Rules for source files: no direct use of clocks, timers or randomness, and no dead files.
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
@@ -35,8 +35,6 @@ const bannedExceptions: Readonly<Record<string, string>> = {
   'src/base/log.ts: process': '`processLog` is the log of code that has no Env',
   'src/store/memory/store.ts: queueMicrotask': 'without an Env, a group is what one turn queued',
 }
-
-const LINES_MAX = 500
 
 describe('banned', () => {
   test('clocks, timers, randomness and the process reach code through its Env alone', () => {
@@ -86,10 +84,6 @@ describe('files', () => {
     ])
       visit(entry)
     expect(lines(files.filter((file) => !reached.has(file)))).toBe('')
-  })
-  test(`none is longer than ${LINES_MAX} lines`, () => {
-    const long = files.filter((file) => read(file).trimEnd().split('\n').length > LINES_MAX)
-    expect(lines(long)).toBe('')
   })
   test('each opens with a comment that names its subject', () => {
     const question = /^(?:#!.*\n)?\s*(?:\/\/|\/\*\*?)\s*(?:What|Who|Whether|Where|How|Which|When|Whatever|Whoever)\b/

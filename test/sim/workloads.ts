@@ -52,7 +52,7 @@ export function replayOf({ workload, seed, snapshots, plain, pgNum }: Job): stri
 
 /** Returns a line with the link that opens a run in the laboratory. */
 export const laboratoryLine = (job: Job, { traceHash }: Pick<Outcome, 'traceHash'>): string =>
-  `to step through this run, start 'npm run lab' and open ${labLink({ kind: 'sim', ...job }, { trace: traceHash })}`
+  `to step through this run, start 'npm run tool -- lab' and open ${labLink({ kind: 'sim', ...job }, { trace: traceHash })}`
 
 export function merged(a: Counts, b: Counts): Counts {
   const sum: Record<string, number> = { ...a }

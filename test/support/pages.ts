@@ -45,6 +45,8 @@ export const pages: readonly string[] = [
   'CONTRIBUTING.md',
   'CHANGELOG.md',
   'proto/FORMATS.md',
+  'test/fuzz/README.md',
+  'test/clients/real-ceph/README.md',
   ...pathsUnder('docs')
     .filter((file) => file.endsWith('.md'))
     .sort(),

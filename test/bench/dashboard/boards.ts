@@ -1,4 +1,4 @@
-// `npm run boards -- DIR` runs every query of Ceph's Grafana dashboards in DIR on a Prometheus that scrapes a busy cluster, and lists the
+// `npm run tool -- boards DIR` runs every query of Ceph's Grafana dashboards in DIR on a Prometheus that scrapes a busy cluster, and lists the
 // queries without data. It requires `prometheus` on the PATH. Debian has both: prometheus, and ceph-grafana-dashboards in
 // /etc/grafana/dashboards/ceph-dashboard.
 import { spawn } from 'node:child_process'
@@ -25,7 +25,7 @@ const chosen: Readonly<Record<string, string>> = {
 const OF_OTHER_EXPORTERS = /\b(node|haproxy)_/
 
 const [folder] = process.argv.slice(2)
-if (!folder) throw new Error("usage: npm run boards -- DIR, the folder of the boards' JSON files")
+if (!folder) throw new Error("usage: npm run tool -- boards DIR, the folder of the boards' JSON files")
 
 function queriesIn(value: unknown): string[] {
   if (typeof value !== 'object' || value === null) return []

@@ -1,7 +1,7 @@
 // Measures how fast the dashboard draws 1,000 OSDs while a rack fails and recovers. The built dashboard runs in chromium without a GPU and
 // receives one update per second in the format of the real stream. The benchmark fails below 30 frames per second.
 //
-//   npm run bench:draw -- [--pictures FOLDER] [VIEW...]       screenshots cost frames
+//   npm run bench -- draw [--pictures FOLDER] [VIEW...]       screenshots cost frames
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'

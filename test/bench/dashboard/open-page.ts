@@ -1,4 +1,4 @@
-// `npm run bench:page` measures the cost of an open dashboard, on the last build with daemon processes and chromium on the same machine.
+// `npm run bench -- page` measures the cost of an open dashboard, on the last build with daemon processes and chromium on the same machine.
 //   --minutes 60 [--every 3] [--view overview]   tracks the memory of browser and server under a light load and faults
 //   --cost [--rounds 6] [--seconds 10]           measures the load time, and small writes with the dashboard open and closed
 import { parseArgs } from 'node:util'

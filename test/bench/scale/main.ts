@@ -1,4 +1,4 @@
-// `npm run bench:scale` measures how a cluster scales from 10 to 10,000 OSDs, with the production code in simulation.
+// `npm run bench -- scale` measures how a cluster scales from 10 to 10,000 OSDs, with the production code in simulation.
 import { once } from 'node:events'
 import { pathToFileURL } from 'node:url'
 import { parseArgs } from 'node:util'
@@ -11,7 +11,7 @@ import { type MonitorFigures, measureMonitor } from './monitor.ts'
 import { scaleTable, tooFast, tooLong } from './report.ts'
 import { runScenario, type ScenarioFigures } from './scenario.ts'
 
-const HELP = `npm run bench:scale -- [options]
+const HELP = `npm run bench -- scale [options]
 
 Simulates clusters of increasing size, including three monitors, a monitor session for every OSD and client, and all PGs of an OSD that is killed.
 Prints the costs at each size, and how much they grow when the cluster doubles. Exits with code 1 if a cost on a client's path grows faster than

@@ -1,4 +1,4 @@
-// The report of `npm run bench:scale`: the growth of each figure with the cluster, and whether clients notice.
+// The report of `npm run bench -- scale`: the growth of each figure with the cluster, and whether clients notice.
 
 import type { FailureFigures } from './failure.ts'
 import type { ScaleFigures } from './main.ts'

@@ -5,7 +5,7 @@ import { Cluster } from '../../../cluster/mod.ts'
 import { SimRandom } from '../../../src/env/sim/random.ts'
 import { type ConnectOptions, Rados } from '../../../src/librados/mod.ts'
 import type { CephPeer, CephRelease } from '../../support/ceph-peer/mod.ts'
-import { isRelease } from '../../support/length.ts'
+import { atLeast } from '../../support/size.ts'
 import { connectRaw, type RawClient } from './client.ts'
 import { type Comparison, compareClass } from './compare.ts'
 import { drawClassHistory } from './draw.ts'
@@ -17,10 +17,10 @@ const TIMEOUT_MS = 900_000
 /** The long run takes this fraction of the release run's histories. */
 const LONG_RUN_SHARE = 0.04
 const { SEPIOLA_TEST_CLASSES: chosenClasses, SEPIOLA_TEST_SEEDS: chosenSeeds } = process.env
-const isFullSize = isRelease && chosenSeeds === undefined
+const isFullSize = atLeast('release') && chosenSeeds === undefined
 
 function seedsOf({ histories }: ClassGenerator): number[] {
-  const usual = [1, isRelease ? histories : Math.ceil(histories * LONG_RUN_SHARE)]
+  const usual = [1, atLeast('release') ? histories : Math.ceil(histories * LONG_RUN_SHARE)]
   const [first = 1, last = first] = chosenSeeds?.split('-').map(Number) ?? usual
   return Array.from({ length: last + 1 - first }, (_, i) => first + i)
 }

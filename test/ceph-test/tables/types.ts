@@ -13,7 +13,7 @@ export interface Table {
   readonly inapplicable?: Readonly<Record<string, readonly string[]>>
   /** By reason: tests that apply and do not pass. */
   readonly failing?: Readonly<Record<string, readonly string[]>>
-  /** The tests that the suite runs: the long run for a program that uses the file system, and otherwise the release run. */
+  /** The tests that the release run includes. */
   readonly inSuite?: readonly string[]
   /** The additional tests that `npm run test:release` runs. */
   readonly inReleaseRun?: readonly string[]

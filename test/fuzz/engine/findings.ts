@@ -24,7 +24,7 @@ export function describeFinding({ target, seed, files }: Round, { index, problem
   return [
     `${target}: ${problem.split('\n').slice(0, 12).join('\n')}`,
     `  input:            ${input.slice(0, 400)}`,
-    `  replay the input: npm run fuzz -- --only ${target} --input ${file}`,
-    ...(files ? [] : [`  replay its round: npm run fuzz -- --only ${target} --seed ${seed} --inputs ${index + 1}`]),
+    `  replay the input: npm run tool -- fuzz --only ${target} --input ${file}`,
+    ...(files ? [] : [`  replay its round: npm run tool -- fuzz --only ${target} --seed ${seed} --inputs ${index + 1}`]),
   ].join('\n')
 }

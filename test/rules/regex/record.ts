@@ -1,4 +1,4 @@
-// `npm run gen:regex`: records which of the product's regular expressions are linear, so that the rule need not analyse them again.
+// `npm run gen -- regex`: records which of the product's regular expressions are linear, so that the rule need not analyse them again.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { literalOf, patternsOfProduct, problemOf, repeats, VERDICTS_FILE } from './analyse.ts'
 

@@ -1,5 +1,5 @@
 // Mutation testing of the simulator:
-// `npm run mutants [-- --only PATTERN] [--skip COUNT] [--seeds 500] [--from 1] [--workers 1] [--list] [--out FILE]`.
+// `npm run tool -- mutants [--only PATTERN] [--skip COUNT] [--seeds 500] [--from 1] [--workers 1] [--list] [--out FILE]`.
 // It plants each bug of mutants.ts in a copy of the sources, runs a campaign until a seed fails, and prints how many seeds that took. It
 // exits with status 1 if a bug was not found within `--seeds` seeds.
 import { execFileSync, spawnSync } from 'node:child_process'

@@ -1,4 +1,4 @@
-// Checks that every mutant still matches the sources. `npm run mutants` checks whether the simulator detects them.
+// Checks that every mutant still matches the sources. `npm run tool -- mutants` checks whether the simulator detects them.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'

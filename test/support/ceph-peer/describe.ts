@@ -1,6 +1,6 @@
 // Defines a suite once for each release of Ceph. It is separate from mod.ts, because benchmarks run without Vitest.
 import { afterAll, afterEach, beforeAll, describe } from 'vitest'
-import { isRelease } from '../length.ts'
+import { atLeast } from '../size.ts'
 import { CEPH_RELEASES, type CephOptions, CephPeer, type CephRelease } from './mod.ts'
 
 type Define = (release: CephRelease) => void
@@ -13,7 +13,7 @@ export function describeEachCeph(name: string, define: Define, releases = CEPH_R
 /** For a costly suite. The release run uses each release, and the long run only the newest installed release. */
 export function describeNewestCeph(name: string, define: Define): void {
   const newest = CEPH_RELEASES.findLast(({ isMissing }) => !isMissing)
-  describeEachCeph(name, define, isRelease || !newest ? CEPH_RELEASES : [newest])
+  describeEachCeph(name, define, atLeast('release') || !newest ? CEPH_RELEASES : [newest])
 }
 
 /** Runs a cluster for the tests of the current suite, and fails a test after which a daemon has crashed. */

@@ -1,4 +1,4 @@
-// Private clusters of real Ceph for tests. docs/internals/real-ceph.md shows how to use them.
+// Private clusters of real Ceph for tests. test/clients/real-ceph/README.md shows how to use them.
 export type { CephCommand } from './admin.ts'
 export { CephPeer } from './cluster.ts'
 export type { CephOptions, CephSettings } from './configuration.ts'

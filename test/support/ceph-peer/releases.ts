@@ -37,7 +37,7 @@ export function cephRelease(major: number): CephRelease {
     major,
     isMissing: true,
     program(name) {
-      throw new Error(`${name} of Ceph ${major} is missing: run .ci/run, or see docs/internals/real-ceph.md`)
+      throw new Error(`${name} of Ceph ${major} is missing: run .ci/run, or see test/clients/real-ceph/README.md`)
     },
   }
 }

@@ -1,4 +1,4 @@
-// The image's `mc` against a gateway: its aliases, its refusals and its wait. test/clients/image-mc.test.ts compares it with MinIO's client.
+// The image's `mc` against a gateway: its aliases, its refusals and its wait. test/clients/image-mc.release.test.ts compares it with MinIO's client.
 import { once } from 'node:events'
 import { mkdtempSync, rmSync, statSync } from 'node:fs'
 import { createServer } from 'node:https'

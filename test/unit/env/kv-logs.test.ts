@@ -1,5 +1,5 @@
 // Logs of a real LevelDB after a power loss or damage, and the store that is opened from them. The copies of the logs are removed, as if an
-// earlier release had written the store. kv-repair.test.ts tests the copies.
+// earlier release had written the store. kv-repair.scaled.test.ts tests the copies.
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

@@ -1,4 +1,4 @@
-// The code paths for macOS and Windows, as far as they can run on any system by overriding the platform. `npm run platforms` runs those for
+// The code paths for macOS and Windows, as far as they can run on any system by overriding the platform. `npm run tool -- platforms` runs those for
 // Windows under Wine.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'

@@ -7,7 +7,6 @@ import { connect as connectTls } from 'node:tls'
 import { gzipSync } from 'node:zlib'
 import { expect } from 'vitest'
 import { setSubuser } from '../../../src/rgw/mod.ts'
-import { isLong } from '../../support/length.ts'
 import { signedForm } from '../../support/signed-form.ts'
 import { credentials, type Fixture } from './harness.ts'
 import { headersOf, type SignedRequestArgs, sendSigned } from './wire.ts'
@@ -207,23 +206,6 @@ export async function until(condition: () => boolean, what: string): Promise<voi
     await sleep(2)
   }
 }
-
-/** `npm test` runs these paths, which differ most from each other. `npm run test:long` runs all. */
-const SHORT = [
-  'PUT',
-  'PUT in aws-chunked',
-  'part',
-  'copy',
-  'form',
-  'document',
-  'Swift PUT in chunks',
-  'GET',
-  'GET with SSE-S3',
-  'Select in GZIP',
-  'Swift static large object',
-]
-export const pathsToRun = (paths: Record<string, Path>): [string, Path][] =>
-  Object.entries(paths).filter(([name]) => isLong || SHORT.includes(name))
 
 /** Waits until no request is active, and the memory budget has no reservation, waiter or watched client left. */
 export const untilIdle = ({ rgw }: Fixture, what: string): Promise<void> =>

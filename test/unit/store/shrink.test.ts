@@ -1,4 +1,4 @@
-// A block store returns the space of deleted data to the file system. crash-cycles.test.ts mixes this with random transactions.
+// A block store returns the space of deleted data to the file system. crash-cycles.long.test.ts mixes this with random transactions.
 import { expect, test } from 'vitest'
 import type { Env } from '../../../src/env/mod.ts'
 import { atEveryWritePoint, SimRandom, SimWorld } from '../../../src/env/sim/mod.ts'

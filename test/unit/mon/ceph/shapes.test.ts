@@ -8,7 +8,7 @@ import { describedCommands, ownSender, startSepiola, wireSender } from '../../..
 import { commandSteps, type Results, runSteps } from '../../../ceph-shapes/session.ts'
 import { differencesOf } from '../../../ceph-shapes/shape.ts'
 
-const RECORD = "run 'npm run ceph-shapes -- --record' twice, with the programs of Ceph 16 and then of Ceph 20 first on PATH"
+const RECORD = "run 'npm run tool -- ceph-shapes --record' twice, with the programs of Ceph 16 and then of Ceph 20 first on PATH"
 
 let findings: Finding[]
 let ownResults: Results

@@ -59,7 +59,7 @@ async function isAuthorized(name: string, params: Params, ...statements: object[
   return code !== 'AccessDenied'
 }
 
-// GetCallerIdentity needs no permission. The other two are not for sessions: sessions.test.ts and condition-keys.test.ts cover them.
+// GetCallerIdentity needs no permission. The other two are not for sessions: sessions.test.ts and condition-keys.long.test.ts cover them.
 const guarded = operations.filter(({ name }) => !['GetCallerIdentity', 'GetSessionToken', 'AssumeRoleWithWebIdentity'].includes(name))
 
 test.each(guarded)('$service $name needs its actions on its resource, and nothing else', async (operation) => {

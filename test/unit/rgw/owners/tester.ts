@@ -103,7 +103,7 @@ function withGrant(bucket: Bucket): Bucket {
   return withSetting(bucket, 'policy', Buffer.from(JSON.stringify({ ...policy, Statement: [...others, grant] })))
 }
 
-/** An admin, except while every-owner.test.ts loads or runs a suite for another kind. */
+/** An admin, except while every-owner.scaled.test.ts loads or runs a suite for another kind. */
 export let tester = new Tester(KINDS['an admin'])
 
 export function actAs(kind: KindName): void {

@@ -1,5 +1,5 @@
 // S3's service model, as the newest SDK brings it, against the gateway: every operation is implemented or refused by name, and meaningless values are
-// refused. operations/parameters.test.ts shows the effect of meaningful values.
+// refused. operations/parameters.long.test.ts shows the effect of meaningful values.
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { route } from '../../../../src/rgw/api/s3/mod.ts'
 import { S3Error } from '../../../../src/rgw/common/errors.ts'

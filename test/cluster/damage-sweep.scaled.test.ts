@@ -1,0 +1,24 @@
+// A sample of the damage sweep on a real server. `npm run tool -- damage` runs all of it.
+import { expect, test } from 'vitest'
+import { describeTrial, sweep } from '../damage/sweep.ts'
+import { hasProgram, program } from '../support/program.ts'
+import { sized } from '../support/size.ts'
+
+const canSweep = process.platform === 'linux' && (await hasProgram('cc'))
+const TRIALS = sized({ long: 12, release: 100 })
+
+test.skipIf(!canSweep).each(['stopped', 'killed'] as const)(
+  'damage to a server that was %s costs only the objects that it touched',
+  { timeout: 60_000 + TRIALS * 30_000 },
+  async (ending) => {
+    const results = await sweep({
+      program,
+      ending,
+      seed: 1,
+      sectors: 50,
+      select: (trials, random) => random.shuffle(trials).slice(0, TRIALS),
+    })
+    expect(results).toHaveLength(TRIALS)
+    expect(results.flatMap((result) => result.problems.map((problem) => `${describeTrial(result)}: ${problem}`))).toEqual([])
+  },
+)

@@ -1,6 +1,0 @@
-// The fuzzer's seeded round and saved inputs for the targets in ./local (docs/internals/fuzzing.md).
-
-import { isRelease } from '../support/length.ts'
-import { testGroup } from './engine/suite.ts'
-
-testGroup('local', isRelease)

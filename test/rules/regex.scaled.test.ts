@@ -1,0 +1,37 @@
+// The rule that no text can stall a daemon in a regular expression: each takes linear time. There are no exceptions.
+import { readFileSync } from 'node:fs'
+import { expect, test } from 'vitest'
+import { atLeast } from '../support/size.ts'
+import { literalOf, patternsOfProduct, problemOf, repeats, VERDICTS_FILE } from './regex/analyse.ts'
+import { findPatterns } from './regex/find.ts'
+
+test('every regular expression is constant and takes linear time', { timeout: 900_000 }, async () => {
+  const linear = new Set(atLeast('release') ? [] : readFileSync(VERDICTS_FILE, 'utf8').split('\n'))
+  const occurrences = patternsOfProduct()
+  const problems: string[] = []
+  for (const { file, line, pattern } of occurrences) {
+    if (!pattern) problems.push(`${file}:${line} builds a regular expression at run time: use string methods or a constant expression`)
+    if (!pattern || !repeats(pattern) || linear.has(literalOf(pattern))) continue
+    const problem = await problemOf(pattern)
+    if (problem) problems.push(`${file}:${line} ${literalOf(pattern)} ${problem}`)
+    else linear.add(literalOf(pattern))
+  }
+  expect(occurrences.length).toBeGreaterThan(300)
+  expect(problems).toEqual([])
+})
+
+test.each([/(a+)+$/, /\/+$/, /^\d+\.?\d*$/, /<a>(.*?)<\/a>/gs, /\s*,(?=x)/])('the analyser refuses %s', async (pattern) => {
+  expect(repeats(pattern)).toBe(true)
+  expect(await problemOf(pattern)).toMatch(/^takes/)
+})
+
+test('expressions are found in literals, RegExp calls and the string methods that compile their argument', () => {
+  const text = ["const A = 'a+'", "new RegExp(A + '$', 'i')", 'RegExp(given)', "text.match('b*')", 'text.search(given)', 'text.match(/c/g)']
+  expect(findPatterns('sample.ts', text.join('\n')).map(({ line, pattern }) => [line, pattern && literalOf(pattern)])).toEqual([
+    [2, '/a+$/i'],
+    [3, undefined],
+    [4, '/b*/'],
+    [5, undefined],
+    [6, '/c/g'],
+  ])
+})

@@ -1,0 +1,20 @@
+// Whole clusters in simulation, on a few seeds. Under crashes, partitions and failing disks the history stays linearizable, no acknowledged
+// write is lost, and the cluster converges once the faults stop. A failure prints the command that replays it.
+import { describe, expect, test } from 'vitest'
+import { sized } from '../support/size.ts'
+import { pass } from './pass.ts'
+
+// A few seeds: test/quick has the first, and `npm run sim -- --seeds 1000` searches for failures.
+describe('whole clusters', () => {
+  let otherTrace: string | undefined
+  test('replicated pools', { timeout: 240_000 }, async () => {
+    for (const seed of sized({ long: [3], release: [2, 3] })) otherTrace = await pass({ workload: 'objects', seed })
+  })
+  test('erasure-coded pools', { timeout: 240_000 }, async () => {
+    for (const seed of sized({ long: [3], release: [1, 3] })) await pass({ workload: 'erasure', seed })
+  })
+  test('the same seed produces the same run, event for event', { timeout: 240_000 }, async () => {
+    const one = await pass({ workload: 'objects', seed: 11, twice: true })
+    expect(one).not.toBe(otherTrace ?? (await pass({ workload: 'objects', seed: 12 })))
+  })
+})
