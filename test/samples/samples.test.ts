@@ -10,7 +10,7 @@ import { compile, PAGE_TIMEOUT_MS, type PageRun, runPage } from './page.ts'
 const PAGES_AT_ONCE = 2
 /** Pages that talk to the gateway alone get three daemons in place of eight, whose start would take longer than the page. */
 const OF_THE_GATEWAY =
-  /^docs\/s3\/(access-control|clients|encryption|endpoint|notifications|iam|websites|swift|bucket-user|access-denied|accounts|admin-api|quotas|sessions)\.md$/
+  /^docs\/s3\/(access-control|clients|encryption|endpoint|notifications|iam|websites|swift|accounts|administration|quotas|minio)\.md$/
 /** Those of the other interfaces get one monitor, and no gateway. */
 const OF_ANOTHER_INTERFACE = /^docs\/(start\/librados|block\/.*|files\/(?!node-vfs).*)\.md$/
 const upFlags = (page: string): string =>
