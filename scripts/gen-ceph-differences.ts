@@ -62,7 +62,7 @@ writePage(
     '',
     '## Object classes',
     '',
-    "A client of Ceph gets the same results, outputs and effects from the methods of Sepiola's object classes as from Ceph's, except as listed below. [A test](../internals/classes.md#the-comparison-with-ceph) sends generated operations with several calls to both.",
+    "A client of Ceph gets the same results, outputs and effects from the methods of Sepiola's object classes as from Ceph's, except as listed below. A test in `test/ceph-differential/classes` sends generated operations with several calls to both.",
     '',
     '| Class or methods | Ceph | Difference | Reason |',
     '|---|---|---|---|',

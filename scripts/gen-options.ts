@@ -67,6 +67,6 @@ writePage('docs/reference/options.md', 'scripts/gen-options.ts from the table of
   '',
   "`config set` also accepts the other options of Ceph 16 and 20, so that scripts written for Ceph run. It checks their values, stores them, and passes them to Ceph's clients. Sepiola's daemons do not act on them, and `config set` prints a warning. Any other name is refused unless you pass `--force`.",
   '',
-  'The [glossary](../internals/glossary.md) explains terms such as PG (placement group), scrub, backfill, omap and MDS.',
+  'The [glossary](glossary.md) explains terms such as PG (placement group), scrub, backfill, omap and MDS.',
   ...tables,
 ])

@@ -1,5 +1,7 @@
 // `npm run tool -- pictures`: takes the README's screenshots of the dashboard, on a real cluster that loses an OSD.
 //   --all DIR   captures every view instead, in both themes and at three widths
+//
+// The language selector needs a Chinese font.
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'

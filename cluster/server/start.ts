@@ -1,5 +1,5 @@
 // A server: a durable cluster whose daemons share this process, which exists only to run them. One process starts several times faster
-// than a process for each daemon, and uses less memory. docs/internals/local-transport.md describes its threads.
+// than a process for each daemon, and uses less memory. docs/internals/messenger.md describes its threads.
 import { availableParallelism } from 'node:os'
 import { setTimeout } from 'node:timers'
 import { type Logger, SepiolaError } from '../../src/base/mod.ts'

@@ -1,4 +1,5 @@
 // Cluster startup: starts the daemons of a prepared cluster and waits until it is healthy, or until waiting no longer helps.
+// An OSD that fails to start is reported to the monitors immediately, so that its PGs need not wait for its peers to notice.
 
 import { join } from 'node:path'
 import { performance } from 'node:perf_hooks'

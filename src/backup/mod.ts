@@ -1,4 +1,4 @@
-// Backup and restore of a running cluster. docs/internals/backup.md describes the design and the format.
+// Backup and restore of a running cluster. docs/internals/backup.md describes the design.
 export { visitContents } from './contents.ts'
 export { createBackup } from './create.ts'
 export { hasCode } from './errors.ts'

@@ -3,6 +3,8 @@
 // - A directory has a random id in `directory.id`. Each folder that Sepiola fills gets a file of that name first, with the id and the folder's name.
 // - Files are removed only from a folder with this mark, and only if contents.ts lists their names.
 // - A folder is used in place. A user's link or a mount point is never replaced.
+//
+// The fsid cannot be the mark: a restore changes it, a joining machine does not know it yet, and clusters from one snapshot share it.
 import { randomUUID } from 'node:crypto'
 import { existsSync, lstatSync, readlinkSync, statSync } from 'node:fs'
 import { basename, dirname, join, relative, sep } from 'node:path'

@@ -1,5 +1,5 @@
 // Write holds: pool snapshots whose name asks the OSDs to delay the pool's writes briefly, so that the snapshots of several pools show one
-// instant (docs/internals/backup-consistency.md). To an OSD of an earlier release they are ordinary snapshots.
+// instant (docs/internals/backup.md). To an OSD of an earlier release they are ordinary snapshots.
 import type { Pool } from './types.ts'
 
 export const WRITE_HOLD_MS_MAX = 10_000

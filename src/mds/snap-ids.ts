@@ -1,5 +1,6 @@
 // The file system's snapshot ids in its data pools. An id comes from the first data pool, and the monitors reserve it in the others.
 // Those pools may also have ids of their own, such as the snapshots of images, so only reserved ids are ever removed from them.
+// A pool that has left the file system reserves no further ids, so its clones of later snapshots are freed only if it is added again.
 import { differenceOf, type Intervals, intersectionOf, type Logger, unionOf } from '../base/mod.ts'
 import { type IoCtx, type Rados, RadosError } from '../librados/mod.ts'
 import { type MdsMap, type Pool, PoolFlag } from '../maps/mod.ts'

@@ -1,5 +1,6 @@
 // `npm run bench -- slow-clients [KIND... [CLIENTS]]`: the peak resident size of a gateway that serves 1,000 slow clients, and how long a fast client
 // takes meanwhile. Exits 1 if the peak reaches 512 MiB or the fast client fails. Needs /proc.
+// With `get` or `put` and a budget of 40 MiB, the peak is about 310 MiB (Node 24, two cores, one run).
 import { readFileSync } from 'node:fs'
 import { connect } from 'node:net'
 import { UpCluster } from '../support/program.ts'

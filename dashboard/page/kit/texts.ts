@@ -1,4 +1,6 @@
 // Localisation. Each view keeps its texts in a texts.ts, and the type checker ensures that every text has a translation.
+// Use these Chinese terms: monitor 监视器, quorum 仲裁, pool 存储池, placement group 归置组, replica 副本, shard 分片, peering 互联, backfill 回填, scrub 洗刷,
+// bucket 存储桶, image 映像.
 import { stored } from './stored.ts'
 
 const preferred = navigator.languages.find((tag) => /^(en|zh)\b/.test(tag))

@@ -1,5 +1,7 @@
 // Catalog: a file that names the manifests and index files. It is read by name, so it reveals a listing that is incomplete, and a manifest
 // that has been lost. A path enters it after its file is written, and a manifest leaves it before its files are removed.
+// A repository of an earlier release gets its catalog with its next change. Until then, a listing that always omits a backup can go
+// unnoticed.
 import { fromUtf8, utf8 } from '../../base/mod.ts'
 import { absent, damaged, isFull, unlessDamaged } from '../errors.ts'
 import type { Target } from '../targets/types.ts'

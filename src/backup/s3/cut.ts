@@ -1,6 +1,8 @@
-// A consistent cut: snapshots of several pools that together show one instant. docs/internals/backup-consistency.md has the proof.
+// A consistent cut: snapshots of several pools that together show one instant. docs/internals/backup.md has the proof.
 //
 //   create the snapshots, which hold writes -> read from every PG under a map that has them all -> release the writes
+//
+// An OSD of format 2 holds no writes. With such an OSD, a cut counts only if no PG took a write until the records were listed.
 import { forEachLimit, range, SepiolaError } from '../../base/mod.ts'
 import { isCode, type Rados, type RadosIoCtx } from '../../librados/mod.ts'
 import { holdSnapshotName, type OSDMap, type Pool, releaseSnapshotName, WRITE_HOLD_MS_MAX } from '../../maps/mod.ts'

@@ -1,5 +1,6 @@
 // Adds versions from a backup to a bucket that clients use. Each is imported like a replica, with its ID, date and metadata, and commits
 // like a PUT. A version that the bucket has is never replaced.
+// Each version gets a new tag, so that the garbage collector cannot take it for the deleted data.
 import { forEachLimit, SepiolaError } from '../../base/mod.ts'
 import type { Store } from '../../rgw/service/store.ts'
 import { type Bucket, hasObjectLock, type ImportedContent, readEntry, S3Error } from '../../rgw/stored-format.ts'

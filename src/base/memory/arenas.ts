@@ -3,6 +3,7 @@
 //
 // A new arena costs more than an ordinary buffer, and only the garbage collector frees it. Arenas pay off only if they are released and
 // reused (buffer-pool.ts). They are therefore created only while a disk enables them, and at a limited rate.
+// Data that a client reads is never in an arena, because the application may want to transfer its buffer to another thread.
 
 import { pieceSumsWasm } from '../generated/wasm.ts'
 import { compile } from '../wasm.ts'

@@ -1,4 +1,5 @@
 // The conversion of Ceph's OSDMap, and of its incrementals, to Sepiola's OSDMap. osdmap.ts converts in the other direction.
+// Monitors omit the shard order of optimised erasure-coded pools for a client with Ceph 16's features, and the OSDs correct for that.
 import type { PgId } from '../../base/mod.ts'
 import {
   instanceString,

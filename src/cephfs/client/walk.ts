@@ -1,5 +1,6 @@
 // Path resolution. The walker uses cached dentries while their caps are held. Otherwise it looks up as many components as possible in one
 // MDS request.
+// The client resolves symlinks and `..` itself, because only it knows the root of its mount.
 import { MdsOp } from '../../../proto/mod.ts'
 import type { InodeCache } from './caps/inode-cache.ts'
 import type { CapTable } from './caps/table.ts'

@@ -1,4 +1,5 @@
 // The network that the daemons of one process share. Connections between them are local, and all others use the underlying network.
+// A daemon that listens on all addresses (`ms_bind_all_addresses`) is reached over TCP.
 import type { Connection, Endpoint, Listener, Network } from '../types.ts'
 import { LocalConnection, type LocalPeer, type Soon } from './connection.ts'
 

@@ -1,4 +1,5 @@
 // Local connections from a worker thread to the daemons on the main thread, over one message port. Large buffers are transferred, not copied.
+// The port has no flow control. The gateway's memory budget and the objecter's limits bound what is in flight.
 import { clearTimeout, setImmediate, setTimeout } from 'node:timers'
 import type { MessagePort } from 'node:worker_threads'
 import {

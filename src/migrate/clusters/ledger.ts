@@ -1,5 +1,7 @@
 // The ledger records what a migration has created in the target cluster, and from which state of the source. It is the only basis for
 // replacing or deleting anything there. It is stored in a pool of the target, in a namespace for each source cluster.
+// A source's stamp is recorded only for content that was read in one state. Otherwise a snapshot that was taken during the read could later
+// be mistaken for the copy.
 import { hash } from 'node:crypto'
 import { fromUtf8, range, SepiolaError } from '../../base/mod.ts'
 import { absent, type IoCtx } from '../../librados/mod.ts'

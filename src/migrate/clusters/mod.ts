@@ -1,4 +1,4 @@
-// Migration between two clusters, each of which is Sepiola or Ceph (`sepiola migrate`). docs/internals/cluster-migration.md has the design.
+// Migration between two clusters, each of which is Sepiola or Ceph (`sepiola migrate`). docs/internals/backup.md has the design.
 export type { Mount } from './files/mod.ts'
 export { SETTINGS, SNAP_DIRECTORY, SUBVOLUME, type Tree, type Xattrs } from './files/tree.ts'
 export { type ClusterMigration, migrateCluster } from './migration.ts'

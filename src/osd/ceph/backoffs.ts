@@ -6,6 +6,8 @@
 // 2. The client replies `blocked`, after everything that it has already sent.
 // 3. The OSD sends `unblock` when the PG can serve requests or has another primary.
 // 4. The client resends its pending operations for the PG that still map to this OSD, oldest first.
+//
+// A PG that is down, incomplete or below min_size is blocked too, so that its operations do not use the throttle capacity of other PGs.
 import { SepiolaError } from '../../base/mod.ts'
 import { encode } from '../../ceph/encoding/mod.ts'
 import { BackoffKind, type CephSession, END_POSITION, FIRST_POSITION, OSD_BACKOFF, type OsdOp, osdBackoff } from '../../ceph/mod.ts'

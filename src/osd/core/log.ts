@@ -1,6 +1,7 @@
 // The PG log: the most recent changes of a PG in order, an index by object, and the rules for merging the logs of two replicas (after
 // Ceph's PGLog). In a replicated pool, a divergent change is never undone in place. The object is removed and recovered at the version that
 // both logs share.
+// An erasure-coded shard cannot roll back an entry that it received through a merge of logs. That object is removed and rebuilt.
 import { assert, compareEversion, type Eversion, ZERO_VERSION } from '../../base/mod.ts'
 import { type LogDup, LogDups } from './log-dups.ts'
 import { hasRollbackObject, rollbackObjectOf } from './members.ts'

@@ -2,6 +2,7 @@
 // transient state: each watcher's session, the time of its last contact, and the notifies that are waiting for acknowledgements. A new
 // interval discards this state. Watchers then reconnect to the new primary, and clients resend their notifies. The OSD removes a watcher
 // from the object info, with a write of its own, if the watcher times out, is blocklisted or has exited.
+// The timeouts of an object's watchers start only when the object is first accessed in the interval.
 import { pb } from '../../../proto/mod.ts'
 import { errno, type Logger } from '../../base/mod.ts'
 import type { Env, TimerHandle } from '../../env/mod.ts'

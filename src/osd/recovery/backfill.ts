@@ -2,6 +2,7 @@
 // cursor. The target applies writes to objects up to the cursor, and only logs writes to later objects. Objects written within the current
 // window are added to the window. A backfill can stop between two objects and resume there, because the target is complete up to the last
 // object sent.
+// The cursor never falls between an object and its clones, so no write is partly applied on a target.
 import type { MessageBody } from '../../../proto/mod.ts'
 import { compareEversion, ZERO_VERSION } from '../../base/mod.ts'
 import { cloneKey, compareObjects, isBackfilled, keyOf, type ObjectKey, objectFromPb, versionFromPb } from '../core/mod.ts'

@@ -1,6 +1,7 @@
 // Log-based recovery. Each missing object is recovered on the primary first, and then on the other members that lack it. An object that an
 // operation is waiting for starts immediately. The rest follow in the order of the missing sets, as concurrently as the OSD's recovery pace
 // allows.
+// A write cannot bypass the recovery of its object: the push would then need the object's lock, which the writer holds.
 import { ZERO_VERSION } from '../../base/mod.ts'
 import { keyOf, type ObjectKey } from '../core/mod.ts'
 import { isDamage } from '../scrub/read-repair.ts'

@@ -4,6 +4,7 @@
 //
 // A PG trims only while it is clean, because its index is then complete. An OSD that is down meanwhile receives the trims through log
 // recovery or backfill.
+// A purge stays valid even if its log entry is later lost, because the trims before it were durable on all members.
 import { differenceOf, type Intervals, intersectionOf, intervalsHave, sizeOfIntervals, unionOf } from '../../base/mod.ts'
 import { planPurged, planTrim } from '../common/write-plan.ts'
 import { cloneKey, keyOf, NO_SNAPSHOTS, type ObjectInfo, type ObjectKey } from '../core/mod.ts'

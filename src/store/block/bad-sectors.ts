@@ -1,5 +1,6 @@
 // Reads around bad sectors. An I/O error alone does not show that data is lost, because the whole disk may be failing for a while. A block
 // counts as unreadable only if it fails repeatedly while other blocks of the file can be read.
+// The store keeps no list of bad sectors. It relies on the disk to replace a sector that is overwritten.
 import { SepiolaError } from '../../base/mod.ts'
 import type { DiskFile } from '../../env/mod.ts'
 import { blockBytes } from './layout.ts'

@@ -1,5 +1,7 @@
 // The tests that compare object classes with those of a running Ceph. SEPIOLA_TEST_CLASSES=NAME,NAME selects classes, and
 // SEPIOLA_TEST_SEEDS=FIRST-LAST selects histories.
+// Sepiola runs each history first, because its replies show which outputs would overflow and abort Ceph's OSD. A wrong length of an output
+// can therefore appear as a crash of Ceph. The pool is replicated and has no snapshots.
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { Cluster } from '../../../cluster/mod.ts'
 import { SimRandom } from '../../../src/env/sim/random.ts'

@@ -1,4 +1,5 @@
 // Every way to upload or download through the gateway, as the bytes of a request, and a client that sends them as a test decides.
+// Add each new transfer path here, so that the tests interrupt it at every stage.
 import { hash } from 'node:crypto'
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'

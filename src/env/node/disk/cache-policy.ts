@@ -1,5 +1,6 @@
 // The policy for which reads and writes bypass the page cache. For a fast stream, allocating new pages costs more CPU than all other
 // processing of its data. Slower traffic stays in the cache, where it is cheap and saves reads from a slow disk.
+// With SEPIOLA_DIRECT_IO=always in an OSD's environment, all large data bypasses the cache, whatever its rate.
 import { DIRECT_UNIT } from './direct-file.ts'
 
 /** Smaller I/O always uses the cache. The file is tracked in regions of this size. */

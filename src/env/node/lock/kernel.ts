@@ -2,6 +2,7 @@
 //
 // Node has no flock call. macOS and the BSDs take the lock in open(2). On Linux the flock program (util-linux, BusyBox) locks a descriptor that it
 // inherits; the lock belongs to the open file, so it stays with this process after the program has exited.
+// Unlike a Unix socket, such a lock can be checked synchronously, allows a long path, and leaves a file that every backup tool can copy.
 import { spawnSync } from 'node:child_process'
 import { closeSync, constants, existsSync, openSync } from 'node:fs'
 import { delimiter, isAbsolute, join } from 'node:path'

@@ -1,4 +1,5 @@
 // The balancer's view of a cluster: how full each OSD is, how large each PG is, and where a pool's CRUSH rule lets a PG move.
+// A PG's size is an estimate, because objects can be sparse or share blocks with their clones.
 import type { PgId } from '../../../base/mod.ts'
 import { domainTypesOf, type OSDMap, type Pool, pgKey } from '../../../maps/mod.ts'
 import { SlicedWork, type Slices } from '../common/sliced.ts'

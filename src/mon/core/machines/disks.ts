@@ -4,6 +4,8 @@
 // - A machine can take over an OSD that is down if it shows that OSD's key, which is stored on the disk.
 // - Either change is one commit and gives the OSD a new key, so that the old disk, or a copy of it, can no longer join.
 // - Repeating a change has no further effect.
+//
+// A replacement does not use `safe-to-destroy`, which requires the full redundancy that three OSDs with three replicas cannot regain.
 import { DAEMON_CAPS, equalBytes, SepiolaError } from '../../../base/mod.ts'
 import type { Entity } from '../auth/entities.ts'
 import { invalid, mapOf, missing, text } from '../commands/args.ts'

@@ -250,6 +250,7 @@ export class PendingMap {
   }
   /**
    * Starts a new interval without changing a PG's OSDs. `primary` is the primary for one epoch, and `followUp` reverts that immediately.
+   * Both epochs are committed in one value, so that a leader failure cannot leave the first without the second.
    */
   repeer(pg: PgId, primary: number): void {
     const key = pgKey(pg.pool, pg.seed)

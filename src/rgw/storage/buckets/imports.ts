@@ -2,6 +2,7 @@
 //
 // An import commits like a PUT, so a crash leaks nothing, and it is safe to repeat. It never replaces a version that has an ID. It replaces
 // the null version only with the caller's consent. It sends no event and applies no default of the bucket.
+// A foreign ID does not sort by age, so a page that starts at a deleted imported version lists the key's versions from the newest.
 import { createHash } from 'node:crypto'
 import { pb } from '../../../../proto/mod.ts'
 import { type FormatSource, requireLatestFormat } from '../../../base/mod.ts'

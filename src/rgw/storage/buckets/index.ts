@@ -1,4 +1,4 @@
-// The bucket index (docs/internals/s3-index.md). As in RGW, a two-phase update keeps it consistent with the heads:
+// The bucket index (docs/internals/s3.md). As in RGW, a two-phase update keeps it consistent with the heads:
 //
 // 1. Prepare: a pending entry (p KEY TAG) is made durable in the bucket's pending-entries object before the change is acknowledged.
 // 2. The head is written or removed. This step commits the change. It follows step 1, except under a writer session (sessions.ts).

@@ -1,5 +1,6 @@
 // Bucket listings. A listing merges the index with the keys that have pending entries, which it resolves by reading their heads. It
 // applies prefix, delimiter and marker as S3 defines them. Keys are sorted by their UTF-8 bytes.
+// Pending entries are read as a packed page, which the OSD caches. A plain read would skip every removed entry until LevelDB compacts it.
 
 import { pb } from '../../../../proto/mod.ts'
 import { compareUtf8, unpackPairs } from '../../../base/mod.ts'

@@ -1,6 +1,7 @@
 // Deletes objects whose Swift expiry time (X-Delete-At) has passed. The omap of the object `expiries` in the log pool's namespace `lc` has
 // a key for each such write, ordered by time. An entry is only a hint: the head decides, so a changed or replaced object is left alone, and
 // several gateways can work concurrently.
+// A crash between a write and its hint leaves an unacknowledged object that Swift hides but never deletes.
 import { forEachLimit } from '../../../base/mod.ts'
 import { isCode, S3Error } from '../../common/errors.ts'
 import { EVEN_IF_FULL } from '../../common/rados.ts'

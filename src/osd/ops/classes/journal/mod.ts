@@ -1,5 +1,6 @@
 // The object class `journal`, for images with the feature `journaling` (after Ceph's cls_journal). It uses Ceph's encoding. The header is
 // `journal.ID`. Entries are appended to `journal_data.*` objects, of which one set of "splay width" objects is active at a time.
+// `append` never pads to whole blocks. Ceph pads once clients older than release 15 are excluded.
 import { bytes, s64, struct, u8, u64 } from '../../../../ceph/encoding/mod.ts'
 import { fail } from '../../result.ts'
 import { nothing, reads, writes } from '../encodings.ts'

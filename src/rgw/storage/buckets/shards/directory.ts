@@ -5,6 +5,7 @@
 //
 // The last range of a bucket from before format 3 is hashed: its keys are spread over 11 objects. Such a bucket has no directory until its
 // conversion begins.
+// A gateway reads the whole directory again after each split.
 import { compareUtf8, fromUtf8, range, SepiolaError } from '../../../../base/mod.ts'
 import { isCode } from '../../../common/errors.ts'
 import type { StoreContext } from '../context.ts'
