@@ -63,7 +63,7 @@ writePage('docs/reference/options.md', 'scripts/gen-options.ts from the table of
   '| A running cluster | `sepiola config set osd osd_max_backfills 2` (the target is `global`, a daemon type, or a daemon such as `osd.0`) |',
   '| One daemon, until it exits | `sepiola tell osd.0 config set osd_max_backfills 2` |',
   '',
-  'Later rows override earlier rows: `config set` overrides `--option`, for example. If you remove the override, the earlier value applies again. `sepiola config show osd.0` prints the values that a daemon uses. The log level is not an option: set the environment variable [SEPIOLA_LOG_LEVEL](../operations/logs.md#enable-debug-messages).',
+  'Later rows override earlier rows: `config set` overrides `--option`, for example. If you remove the override, the earlier value applies again. `sepiola config show osd.0` prints the values that a daemon uses. The log level is not an option: set the environment variable [SEPIOLA_LOG_LEVEL](../operations/troubleshooting.md#enable-debug-messages).',
   '',
   "`config set` also accepts the other options of Ceph 16 and 20, so that scripts written for Ceph run. It checks their values, stores them, and passes them to Ceph's clients. Sepiola's daemons do not act on them, and `config set` prints a warning. Any other name is refused unless you pass `--force`.",
   '',

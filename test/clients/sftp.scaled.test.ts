@@ -209,7 +209,7 @@ describe.skipIf(!haveSshfs)('sshfs (needs /dev/fuse)', () => {
 })
 
 const haveRclone = await hasProgram('rclone')
-// A sample of docs/files/file-system.md has it sync, too.
+// A sample of docs/files/mount.md has it sync, too.
 describe.skipIf(!haveRclone)('rclone', () => {
   test('sync, check, sync again, delete', async () => {
     const password = (await tool('rclone', ['obscure', at.password])).trim()

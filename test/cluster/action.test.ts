@@ -18,7 +18,7 @@ const step = (env: NodeJS.ProcessEnv): Promise<RunResult> =>
   })
 const valuesIn = (file: string): Record<string, string> =>
   Object.fromEntries([...readFileSync(file, 'utf8').matchAll(/^(\w+)<<(.+)\n([\s\S]*?)\n\2$/gm)].map(([, name, , value]) => [name, value]))
-const workflowOf = (page: string): string => /```yaml\n([\s\S]*?)```/.exec(readPage(`docs/testing/${page}.md`))?.[1] as string
+const workflow = /```yaml\n([\s\S]*?)```/.exec(readPage('docs/testing/other-languages.md'))?.[1] as string
 
 test('later steps have the cluster and the command, and the log has no secret', async () => {
   const { code, stdout, stderr } = await step({ INPUT_BUCKETS: 'one,\ntwo', INPUT_ARGS: '--osds 1\n--mds 0', AWS_SESSION_TOKEN: 'of AWS' })
@@ -36,10 +36,9 @@ test('later steps have the cluster and the command, and the log has no secret', 
   }
 })
 
-test("the steps of the page 'Ceph for CI' pass", async (context) => {
+test("the steps of the manual's workflow pass", async (context) => {
   if (!(await hasProgram('rbd')) || (await run('/usr/bin/python3', ['-c', 'import cephfs'])).code !== 0)
     context.skip('it needs ceph-common and python3-cephfs')
-  const workflow = workflowOf('ceph-for-ci')
   expect((await step({ INPUT_ARGS: /args: (.*)/.exec(workflow)?.[1] })).code).toBe(0)
   const env = valuesIn(files.GITHUB_ENV)
   try {
@@ -58,7 +57,7 @@ test('a wrong option fails the step, with its sentence', async () => {
   })
 })
 
-test("actionlint takes the manual's workflows and the action", async (context) => {
+test("actionlint takes the manual's workflow and the action", async (context) => {
   const fetched = join(root, '.tmp', 'clients', 'actionlint', 'bin', 'actionlint')
   if (!existsSync(fetched) && !(await hasProgram('actionlint'))) {
     process.stderr.write("the Action's lint is skipped: it needs actionlint\n")
@@ -66,7 +65,6 @@ test("actionlint takes the manual's workflows and the action", async (context) =
   }
   for (const folder of ['.git', '.github/workflows']) mkdirSync(join(dir, folder), { recursive: true })
   copyFileSync(join(root, 'action.yml'), join(dir, 'action.yml'))
-  for (const page of ['other-languages', 'ceph-for-ci'])
-    writeFileSync(join(dir, `.github/workflows/${page}.yml`), workflowOf(page).replace(/uses: OWNER\S+/, 'uses: ./'))
+  writeFileSync(join(dir, '.github/workflows/test.yml'), workflow.replace(/uses: OWNER\S+/, 'uses: ./'))
   expect(await run(existsSync(fetched) ? fetched : 'actionlint', [], { cwd: dir })).toEqual({ code: 0, stdout: '', stderr: '' })
 })

@@ -1,4 +1,4 @@
-// The steps of docs/operations/grow.md with real processes: three hosts in namespaces, unequal tmpfs disks, and a client that never retries.
+// Growth from one disk to three machines with real processes: three hosts in namespaces, unequal tmpfs disks, and a client that never retries.
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

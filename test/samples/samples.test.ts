@@ -12,7 +12,7 @@ const PAGES_AT_ONCE = 2
 const OF_THE_GATEWAY =
   /^docs\/s3\/(access-control|clients|encryption|endpoint|notifications|iam|websites|swift|accounts|administration|quotas|minio)\.md$/
 /** Those of the other interfaces get one monitor, and no gateway. */
-const OF_ANOTHER_INTERFACE = /^docs\/(start\/librados|block\/.*|files\/(?!node-vfs).*)\.md$/
+const OF_ANOTHER_INTERFACE = /^docs\/(start\/librados|block\/.*|files\/.*)\.md$/
 const upFlags = (page: string): string =>
   OF_THE_GATEWAY.test(page) ? '--mons 1 --osds 1 --mds 0' : OF_ANOTHER_INTERFACE.test(page) ? '--mons 1 --rgw 0' : ''
 

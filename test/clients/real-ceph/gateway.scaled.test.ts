@@ -49,7 +49,7 @@ const listed = async (s3: S3, Bucket: string): Promise<Record<string, string | u
 
 /** The capabilities that the manual recommends. */
 function documentedCaps(): { mon: string; osd: string } {
-  const page = readFileSync(join(root, 'docs/s3/on-ceph.md'), 'utf8')
+  const page = readFileSync(join(root, 'docs/operations/moving-to-ceph.md'), 'utf8')
   const of = (service: string): string => page.split(` ${service} '`)[1]?.split("'")[0] ?? ''
   return { mon: of('mon'), osd: of('osd') }
 }
