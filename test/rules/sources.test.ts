@@ -41,11 +41,11 @@ describe('banned', () => {
     const problems = files
       .filter((file) => !isShell(file))
       .flatMap((file) => {
-        const code = blank(read(file), true).split('\n')
+        const code = blank(read(file), true)
         return banned.flatMap(({ name, what, use }) =>
-          bannedExceptions[`${file}: ${name}`]
+          bannedExceptions[`${file}: ${name}`] || !what.test(code)
             ? []
-            : code.flatMap((line, n) => (what.test(line) ? [`${file}:${n + 1}: ${name} is banned, use ${use}`] : [])),
+            : code.split('\n').flatMap((line, n) => (what.test(line) ? [`${file}:${n + 1}: ${name} is banned, use ${use}`] : [])),
         )
       })
     expect(lines(problems)).toBe('')

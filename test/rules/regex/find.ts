@@ -23,7 +23,12 @@ function walk(node: unknown, visit: (node: Node) => void): void {
 /** String methods that compile their argument if it is not a RegExp. */
 const COMPILING_METHODS = new Set(['match', 'matchAll', 'search'])
 
+/** Parsing is slow, and most files have no slash outside the lines of their imports and comments. */
+const MAY_HAVE_PATTERN = /\/|RegExp|\.(?:match|matchAll|search)\b/
+const PLAIN_LINE = /^ *(?:\/\/.*|\/\*\*[^/\n]*\/?|\*\/|[\w {},*]* from '[^'\n]*')$/gm
+
 export function findPatterns(file: string, text: string): Occurrence[] {
+  if (!MAY_HAVE_PATTERN.test(text.replace(PLAIN_LINE, ''))) return []
   const program = parseAst(text, { lang: file.endsWith('.tsx') ? 'tsx' : 'ts' }) as Node
   const constants = new Map<string, Node>()
   for (const statement of program.body) {

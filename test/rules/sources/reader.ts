@@ -18,11 +18,13 @@ export const files = filesIn('src', 'cluster', 'dashboard', 'proto')
 /** Joins problems into the text that a failing rule prints. */
 export const lines = (problems: readonly string[]): string => [...new Set(problems)].sort().join('\n')
 
+const WORD = /[\w$]+/y
+
 /** Replaces comments, and optionally the text of strings, with spaces. Positions and lines are preserved, and template expressions stay code. */
 export function blank(source: string, strings: boolean): string {
-  const out = source.split('')
+  let out = ''
   const wipe = (from: number, to: number): void => {
-    for (let i = from; i < to; i++) if (out[i] !== '\n') out[i] = ' '
+    out += source.slice(out.length, from) + source.slice(from, to).replace(/[^\n]+/g, (text) => ' '.repeat(text.length))
   }
   /** Scans code from `i` to its end, or to the brace that closes a template expression. */
   const code = (start: number, nested: boolean): number => {
@@ -31,12 +33,13 @@ export function blank(source: string, strings: boolean): string {
     let i = start
     while (i < source.length) {
       const c = source[i] as string
-      const two = source.slice(i, i + 2)
-      if (two === '//') {
+      if (c <= ' ') {
+        i++
+      } else if (source.startsWith('//', i)) {
         const end = source.indexOf('\n', i)
         wipe(i, end < 0 ? source.length : end)
         i = end < 0 ? source.length : end
-      } else if (two === '/*') {
+      } else if (source.startsWith('/*', i)) {
         const end = source.indexOf('*/', i) + 2
         wipe(i, end)
         i = end
@@ -64,14 +67,9 @@ export function blank(source: string, strings: boolean): string {
       } else {
         if (c === '{') depth++
         if (c === '}' && nested && depth-- === 0) return i + 1
-        const word = /^[\w$]+/.exec(source.slice(i, i + 64))?.[0]
-        if (word) {
-          last = word
-          i += word.length
-        } else {
-          if (!/\s/.test(c)) last = c
-          i++
-        }
+        WORD.lastIndex = i
+        last = WORD.exec(source)?.[0] ?? c
+        i += last.length
       }
     }
     return i
@@ -91,7 +89,7 @@ export function blank(source: string, strings: boolean): string {
     }
   }
   code(0, false)
-  return out.join('')
+  return out + source.slice(out.length)
 }
 
 export interface Import {
@@ -103,12 +101,19 @@ export interface Import {
   readonly dynamic: boolean
 }
 
-export function importsOf(file: string): Import[] {
+const importsByFile = new Map<string, readonly Import[]>()
+
+export function importsOf(file: string): readonly Import[] {
+  if (!importsByFile.has(file)) importsByFile.set(file, findImports(file))
+  return importsByFile.get(file)!
+}
+
+function findImports(file: string): Import[] {
   const text = read(file)
   // `blank` would mistake a closing JSX tag for a regular expression.
   const source = file.endsWith('.tsx') ? text : blank(text, false)
   const found: Import[] = []
-  const statement = /(?:^|\n)\s*(?:import|export)\s+(type\s+)?([^'";]*?)\s*from\s*['"]([^'"]+)['"]/g
+  const statement = /^ *(?:import|export)\s+(type\s+)?([^'";]*?)\s*from\s*['"]([^'"]+)['"]/gm
   for (const [, typeOnly, clause = '', specifier = ''] of source.matchAll(statement)) {
     const names = /\{([^}]*)\}/.exec(clause)?.[1]
     found.push({
@@ -128,7 +133,7 @@ export function importsOf(file: string): Import[] {
       dynamic: false,
     })
   }
-  for (const [, specifier = ''] of source.matchAll(/(?:^|\n)\s*import\s*'([^']+)'/g)) {
+  for (const [, specifier = ''] of source.matchAll(/^import\s*'([^']+)'/gm)) {
     found.push({ from: file, specifier, names: [], typeOnly: false, dynamic: false })
   }
   for (const [, specifier = ''] of source.matchAll(/\bimport\(\s*'([^']+)'\s*\)/g)) {
