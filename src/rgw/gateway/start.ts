@@ -103,12 +103,7 @@ export interface Rgw {
 const STARTUP_WAIT_MS = 5000
 const STOP_GRACE_MS = 5000
 
-/**
- * Starts an S3 gateway, and resolves once it is listening and its pools exist. The gateway checks its records and creates the initial users
- * as soon as the OSDs respond. Requests wait until then. @throws SepiolaError EBUSY if the port is in use, EIO if a newer version wrote the
- * pools, EINVAL if one of its pools on Ceph belongs to radosgw or another application.
- */
-export async function startRgw(given: RgwOptions): Promise<Rgw> {
+function checkRgwOptions(given: RgwOptions): void {
   checkOptions(given, {
     env: 'object',
     rados: 'object',
@@ -140,6 +135,15 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
   for (const user of [given.initialUser, ...(given.users ?? [])])
     checkOptions(user, { uid: 'string', displayName: 'string', accessKey: 'string', secretKey: 'string' }, 'user option')
   checkWebhooks(given.webhooks ?? [])
+}
+
+/**
+ * Starts an S3 gateway, and resolves once it is listening and its pools exist. The gateway checks its records and creates the initial users
+ * as soon as the OSDs respond. Requests wait until then. @throws SepiolaError EBUSY if the port is in use, EIO if a newer version wrote the
+ * pools, EINVAL if one of its pools on Ceph belongs to radosgw or another application.
+ */
+export async function startRgw(given: RgwOptions): Promise<Rgw> {
+  checkRgwOptions(given)
   const { env, rados, host, region = 'us-east-1', log = silentLogger, tls, tracer } = given
   const options = given.options ?? new Options()
   const front = given.front ?? (await Front.open(given))
@@ -212,6 +216,16 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
   }
 }
 
+/** Returns the settings that decide which bucket a request addresses, and which requests count as the initial user's. */
+function requestSettings({ domains, initialUser, unsignedIsInitialUser, anyCredentials }: RgwOptions) {
+  return {
+    domains: [...new Set([...(domains ?? []), 'localhost'])],
+    unsigned: unsignedIsInitialUser ? initialUser?.accessKey : undefined,
+    unsignedIn: typeof unsignedIsInitialUser === 'object' ? unsignedIsInitialUser : undefined,
+    anyCredentialsAs: anyCredentials ? initialUser?.accessKey : undefined,
+  }
+}
+
 interface InstanceParts extends Pick<Front, 'memory' | 'gate' | 'guard'> {
   readonly context: StoreContext
   readonly faults: FaultPoint
@@ -247,53 +261,46 @@ class GatewayInstance {
     const failedReads = new FailedReads(store)
     const keys = new MasterKeys(env.random, given.rados, new Vault(options))
     const logs = new LogBatcher(context, (batch) => deliverLog({ store, keys, region }, batch))
-    const leftovers = new Leftovers(store)
-    const prepare = async (): Promise<Gateway> => {
-      for (let lastError = ''; ; ) {
-        try {
-          if (isFirst) await ensureRecords(store, given)
-          this.isReady = true
-          leftovers.start()
-          store.gc.start()
-          store.lifecycle.start()
-          store.expirer.start()
-          if (!this.#stopping) this.#replicator ??= startReplicator({ store, keys, region })
-          if (!this.#stopping) this.#damagedGarbage ??= DamagedGarbage.start(context, store.gc, given.rados)
-          await store.events.start(given.onEvent)
-          const domains = [...new Set([...(given.domains ?? []), 'localhost'])]
-          const unsigned = given.unsignedIsInitialUser ? given.initialUser?.accessKey : undefined
-          const unsignedIn = typeof given.unsignedIsInitialUser === 'object' ? given.unsignedIsInitialUser : undefined
-          const anyCredentialsAs = given.anyCredentials ? given.initialUser?.accessKey : undefined
-          return new Gateway({
-            monitors: given.rados,
-            startedMs: env.clock.monotonic(),
-            anyCredentialsAs,
-            fetchJson,
-            store,
-            keys,
-            logs,
-            region,
-            domains,
-            options,
-            unsigned,
-            unsignedIn,
-            faults,
-            guard,
-          })
-        } catch (error) {
-          if (this.#isGivenUp || !(error instanceof SepiolaError && error.retriable)) throw error
-          if (isStalled(error)) gate.refuse(error.why)
-          if (error.message !== lastError) log.warn({ err: error.message }, 'waiting for the cluster')
-          lastError = error.message
-          await sleep(env.timers, 500)
-        }
-      }
-    }
     this.store = store
     this.#logs = logs
-    this.#leftovers = leftovers
-    this.ready = prepare()
+    this.#leftovers = new Leftovers(store)
+    this.ready = this.#untilClusterResponds(gate, async () => {
+      if (isFirst) await ensureRecords(store, given)
+      this.isReady = true
+      await this.#startWorkers(given, keys, region)
+      const startedMs = env.clock.monotonic()
+      const services = { monitors: given.rados, fetchJson, store, keys, logs, faults, guard }
+      return new Gateway({ ...services, ...requestSettings(given), region, options, startedMs })
+    })
     this.ready.catch((error: unknown) => this.#isGivenUp || given.front || log.error({ err: String(error) }, 'the gateway failed to start'))
+  }
+
+  async #untilClusterResponds(gate: Front['gate'], start: () => Promise<Gateway>): Promise<Gateway> {
+    const { env, log } = this.store.context
+    for (let lastError = ''; ; ) {
+      try {
+        return await start()
+      } catch (error) {
+        if (this.#isGivenUp || !(error instanceof SepiolaError && error.retriable)) throw error
+        if (isStalled(error)) gate.refuse(error.why)
+        if (error.message !== lastError) log.warn({ err: error.message }, 'waiting for the cluster')
+        lastError = error.message
+        await sleep(env.timers, 500)
+      }
+    }
+  }
+
+  #startWorkers({ rados, onEvent }: RgwOptions, keys: MasterKeys, region: string): Promise<void> {
+    const { store } = this
+    this.#leftovers.start()
+    store.gc.start()
+    store.lifecycle.start()
+    store.expirer.start()
+    if (!this.#stopping) {
+      this.#replicator ??= startReplicator({ store, keys, region })
+      this.#damagedGarbage ??= DamagedGarbage.start(store.context, store.gc, rados)
+    }
+    return store.events.start(onEvent)
   }
 
   /** Stops waiting for the cluster, and ends the responses that would never end. */

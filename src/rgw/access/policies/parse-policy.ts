@@ -176,9 +176,8 @@ const fields = ['Sid', 'Effect', 'Principal', 'NotPrincipal', 'Action', 'NotActi
 const duplicate = (name: string): PolicyError =>
   new PolicyError(`The policy contains the key ${quote(name)} twice in the same JSON object; merge the two entries`)
 
-/** @param repeated a key that occurs twice in the statement's Condition element. */
-function parseStatement(value: unknown, index: number, parsing: ParseContext, repeated: string | undefined, dialect?: Dialect): Statement {
-  const { of, variables, isStored } = parsing
+/** Checks that a statement has the elements that its kind of policy requires, and no others. @throws PolicyError. */
+function elementsOf(value: unknown, index: number, of: PolicyKind) {
   if (!isObject(value)) throw new PolicyError(`Policy has an invalid statement: statement ${index + 1} is not a JSON object`)
   onlyKnown(value, fields, 'a statement')
   const { Sid: sid, Effect: effect } = value
@@ -195,6 +194,13 @@ function parseStatement(value: unknown, index: number, parsing: ParseContext, re
   const isForServer = of.kind === 'identity' && !action.not && texts(action.value, 'action').every((one) => /^(?:admin|kms):/i.test(one))
   if (!resource === (of.kind !== 'trust') && !isForServer)
     throw new PolicyError(resource ? 'Has prohibited field Resource' : 'Missing required field Resource')
+  return { source: value, sid, effect, principal, action, resource, isForServer } as const
+}
+
+/** @param repeated a key that occurs twice in the statement's Condition element. */
+function parseStatement(value: unknown, index: number, parsing: ParseContext, repeated: string | undefined, dialect?: Dialect): Statement {
+  const { of, variables, isStored } = parsing
+  const { source, sid, effect, principal, action, resource, isForServer } = elementsOf(value, index, of)
 
   let unsupported: string | undefined
   /** Returns undefined for an unsupported part of a stored policy. The omitted part then matches every request. */
@@ -226,7 +232,7 @@ function parseStatement(value: unknown, index: number, parsing: ParseContext, re
     })
   const entries = part(() => {
     if (repeated !== undefined) throw duplicate(repeated)
-    return conditionEntries(value['Condition'])
+    return conditionEntries(source['Condition'])
   })
   const conditions = (entries ?? []).flatMap(
     ({ operator, key, values }): Condition[] =>
@@ -250,7 +256,7 @@ function parseStatement(value: unknown, index: number, parsing: ParseContext, re
     notResources,
     conditions,
     unsupported,
-    source: value,
+    source,
   }
 }
 

@@ -91,6 +91,13 @@ export interface PendingValues {
 /** The cost of looking up a condition key, in budget steps. */
 const CONDITION_STEPS = 50
 
+function coversPrincipal({ effect, principals }: Statement, { who, isExact, hasOwnAllow }: AccessQuery, budget: Budget): boolean {
+  if (!principals) return true
+  if (effect === 'Deny') return includes(principals, who, 'broad', budget)
+  if (isExact) return includes(principals, who, 'exact', budget)
+  return includes(principals, who, hasOwnAllow ? 'narrow' : 'direct', budget)
+}
+
 function coversResource({ effect, resources, notResources }: Statement, question: AccessQuery, budget: Budget): boolean {
   if (!resources) return true
   const { resource, alias, synonym, keys, pending } = question
@@ -106,33 +113,41 @@ function coversResource({ effect, resources, notResources }: Statement, question
   return notResources || (effect === 'Deny' && alias !== undefined && resources.some((one) => one.matches(alias, keys, budget)))
 }
 
+function unmetCondition({ effect, conditions }: Statement, { keys, pending }: AccessQuery, budget: Budget): Condition | undefined {
+  return conditions.find(({ key, variables, holds }) =>
+    pending && (pending.isKey(key) || variables.some(pending.isKey)) ? effect === 'Deny' : !holds(keys, budget),
+  )
+}
+
 /** Returns the reason why a statement does not apply, or undefined if it applies. A statement that cannot be evaluated fails closed. */
 export const mismatch = (statement: Statement, question: AccessQuery): string | undefined =>
   Budget.pass(question.budget, (budget) => mismatchWithin(statement, question, budget))
 
 function mismatchWithin(statement: Statement, asked: AccessQuery, budget: Budget): string | undefined {
-  const { effect, principals, covers, minio, resources, conditions, unsupported } = statement
+  const { effect, covers, minio, conditions, unsupported } = statement
   const isDeny = effect === 'Deny'
   if (!(minio ? minio.covers(asked.action, asked.inMinio) : covers(asked.action))) return 'the action does not match'
   if (minio && !minio.appliesTo(asked.who)) return 'a bucket policy from MinIO applies only to anonymous requests'
   const question = minio ? minio.translate(asked, conditions.length > 0) : asked
-  const { who, keys, pending, hasOwnAllow, isExact } = question
   if (unsupported !== undefined && !isDeny) return 'the statement is not supported'
   // Throwing an error for each remaining statement would also be expensive.
   if (budget.isSpent) return isDeny ? undefined : 'the evaluation exceeds the step limit'
   try {
-    budget.spend(1 + (principals?.named.length ?? 0) + (resources?.length ?? 0) + conditions.length * CONDITION_STEPS)
-    if (principals && !includes(principals, who, isDeny ? 'broad' : isExact ? 'exact' : hasOwnAllow ? 'narrow' : 'direct', budget))
-      return 'the principal does not match'
-    if (!coversResource(statement, question, budget)) return 'the resource does not match'
-    const unmet = conditions.find(({ key, variables, holds }) =>
-      pending && (pending.isKey(key) || variables.some(pending.isKey)) ? isDeny : !holds(keys, budget),
-    )
-    return unmet && `the condition ${unmet.operator} on ${unmet.key} is not met`
+    return mismatchedElement(statement, question, budget)
   } catch (error) {
     if (!(error instanceof EvaluationError)) throw error
     return isDeny ? undefined : error.message
   }
+}
+
+/** Compares the Principal, the Resource and the Condition, in that order. @throws EvaluationError. */
+function mismatchedElement(statement: Statement, question: AccessQuery, budget: Budget): string | undefined {
+  const { principals, resources, conditions } = statement
+  budget.spend(1 + (principals?.named.length ?? 0) + (resources?.length ?? 0) + conditions.length * CONDITION_STEPS)
+  if (!coversPrincipal(statement, question, budget)) return 'the principal does not match'
+  if (!coversResource(statement, question, budget)) return 'the resource does not match'
+  const unmet = unmetCondition(statement, question, budget)
+  return unmet && `the condition ${unmet.operator} on ${unmet.key} is not met`
 }
 
 export interface StatementMatch {

@@ -98,34 +98,51 @@ export async function checkGivenKey(call: Pick<S3Call, 'headers' | 'keys'>, cryp
 }
 
 /** Returns the encryption of a new object, or undefined if it is not encrypted. @throws S3Error. */
-export async function newCrypt(call: Pick<S3Call, 'headers' | 'keys'>, bucket: Bucket): Promise<ObjectCrypt | undefined> {
-  const { headers } = call
-  const asked = headers.get(HEADER)
+export async function newCrypt({ headers, keys }: Pick<S3Call, 'headers' | 'keys'>, bucket: Bucket): Promise<ObjectCrypt | undefined> {
   const own = customerKey(headers, CUSTOMER)
   const standard = defaultFor(bucket)
   if (own) {
-    if (asked !== undefined)
-      throw invalid('Server Side Encryption with Customer provided key is incompatible with the encryption method specified', HEADER)
-    if (standard?.blocked.includes('SSE-C'))
-      throw new S3Error('AccessDenied', 'This bucket blocks uploads that use server-side encryption with customer-provided keys (SSE-C).')
+    checkCustomerKeyAllowed(headers, standard)
     return { key: own.key, record: { mode: 'SSE-C', keyMd5: own.md5 } }
   }
+  const mode = requestedMode(headers) ?? standard?.mode
+  if (!mode) return undefined
+  const { keyId, context, bucketKey } = mode === 'aws:kms' ? kmsSettings(headers, standard) : { keyId: '', context: '', bucketKey: false }
+  const { key, ...sealed } = await keys.create(keyId, context)
+  return { key, record: { mode, keyId, ...sealed, context, bucketKey } }
+}
+
+function checkCustomerKeyAllowed(headers: ReadonlyMap<string, string>, standard: DefaultEncryption | undefined): void {
+  if (headers.has(HEADER))
+    throw invalid('Server Side Encryption with Customer provided key is incompatible with the encryption method specified', HEADER)
+  if (standard?.blocked.includes('SSE-C'))
+    throw new S3Error('AccessDenied', 'This bucket blocks uploads that use server-side encryption with customer-provided keys (SSE-C).')
+}
+
+const needsKms = (header: string): S3Error => invalid(`The ${header} header requires ${HEADER}: aws:kms.`, HEADER)
+
+/** Returns the mode that the request names, if any. @throws S3Error if its other headers do not fit that mode. */
+function requestedMode(headers: ReadonlyMap<string, string>): Mode | undefined {
+  const asked = headers.get(HEADER)
   const keyId = headers.get(KEY_ID)
   if (keyId !== undefined && !isHeaderText(keyId)) throw invalid('A KMS key ID must consist of printable ASCII characters.', KEY_ID)
-  if (asked === undefined) {
-    if (keyId !== undefined) throw invalid(`The ${HEADER}-aws-kms-key-id header requires ${HEADER}: aws:kms.`, HEADER)
-    if (!standard && !headers.has(CONTEXT)) return undefined
+  if (asked === 'aws:kms') return asked
+  if (asked === undefined && keyId !== undefined) throw needsKms(KEY_ID)
+  if (headers.has(CONTEXT)) throw needsKms(CONTEXT)
+  if (asked === undefined) return undefined
+  if (asked !== 'AES256') throw invalid('The encryption method specified is not supported', HEADER)
+  if (keyId !== undefined) throw needsKms(KEY_ID)
+  return asked
+}
+
+/** The bucket's defaults also apply if the request names the mode but no key. */
+function kmsSettings(headers: ReadonlyMap<string, string>, standard: DefaultEncryption | undefined) {
+  const bucketKey = headers.get(`${HEADER}-bucket-key-enabled`)
+  return {
+    keyId: headers.get(KEY_ID) || standard?.keyId || DEFAULT_KEY_ID,
+    context: contextOf(headers),
+    bucketKey: bucketKey === undefined ? standard?.bucketKey === true : bucketKey.toLowerCase() === 'true',
   }
-  if (headers.has(CONTEXT) && asked !== 'aws:kms') throw invalid(`The ${HEADER}-context header requires ${HEADER}: aws:kms.`, HEADER)
-  const mode = asked === undefined ? standard?.mode : MODES.find((one) => one === asked)
-  if (!mode) throw invalid('The encryption method specified is not supported', HEADER)
-  if (mode === 'AES256' && keyId !== undefined) throw invalid(`The ${HEADER}-aws-kms-key-id header requires ${HEADER}: aws:kms.`, HEADER)
-  // The bucket's default key also applies if the request names the mode but no key.
-  const id = mode === 'AES256' ? '' : keyId || (standard?.mode === mode && standard.keyId) || DEFAULT_KEY_ID
-  const context = mode === 'AES256' ? '' : contextOf(headers)
-  const { key, ...sealed } = await call.keys.create(id, context)
-  const bucketKey = (headers.get(`${HEADER}-bucket-key-enabled`)?.toLowerCase() ?? String(standard?.bucketKey ?? false)) === 'true'
-  return { key, record: { mode, keyId: id, ...sealed, context, bucketKey: mode === 'aws:kms' && bucketKey } }
 }
 
 /**

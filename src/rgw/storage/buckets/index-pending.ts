@@ -297,9 +297,7 @@ export class PendingWriter {
     this.#flying = true
     this.#timer?.cancel()
     this.#timer = undefined
-    const [first] = this.#prepares
-    const others = this.#prepares.findIndex(({ guard, operation }) => guard !== first?.guard || operation.epoch !== first.operation.epoch)
-    let prepares = this.#prepares.splice(0, others < 0 ? BATCH_MAX : Math.min(others, BATCH_MAX))
+    let prepares = this.#takeBatch()
     const ended = this.#ended.splice(0, BATCH_MAX)
     const sentMs = this.#context.env.clock.monotonic()
     const session = this.#sessionFor(prepares, sentMs)
@@ -313,28 +311,43 @@ export class PendingWriter {
       } catch (error) {
         this.endSession()
         if (!isRefusedForSpace(error)) throw error
-        // A full cluster rejects new objects but still accepts deletions.
-        this.#onRefused(error)
-        const isAccepted = (one: QueuedPrepare): boolean => one.operation.isDeletion || one.session !== undefined
-        for (const one of prepares) if (!isAccepted(one)) this.#refuse(one, error)
-        prepares = prepares.filter(isAccepted)
+        prepares = this.#refuseForSpace(prepares, error)
         if (prepares.length + ended.length > 0) await this.#write(prepares, ended, undefined, EVEN_IF_FULL)
       }
       for (const one of prepares) this.#accept(one)
       for (const name of ended) if (name.startsWith(SESSION_PREFIX)) this.#known.note(name.slice(SESSION_PREFIX.length))
     } catch (error) {
-      if (isCode(error, 'ECANCELED')) {
-        for (const one of prepares) if (!one.session) this.#refuse(one, new VersioningStartedError())
-        this.#insist(prepares.filter((one) => one.session))
-        this.#ended.unshift(...ended.splice(0))
-      } else if (isCode(error, 'ENOENT'))
-        for (const one of prepares) this.#refuse(one, new S3Error('NoSuchBucket', undefined, {}, { cause: error }))
+      if (isCode(error, 'ECANCELED')) this.#guardFailed(prepares, ended.splice(0))
+      else if (isCode(error, 'ENOENT')) this.#bucketRemoved(prepares, error)
       else this.#recover(prepares, ended, error)
     } finally {
       this.#flying = false
       this.#ends.finish(ended.length)
       this.#pump()
     }
+  }
+
+  /** One write has one guard, so a batch ends at the first entry that needs another. */
+  #takeBatch(): QueuedPrepare[] {
+    const [first] = this.#prepares
+    const others = this.#prepares.findIndex(({ guard, operation }) => guard !== first?.guard || operation.epoch !== first.operation.epoch)
+    return this.#prepares.splice(0, others < 0 ? BATCH_MAX : Math.min(others, BATCH_MAX))
+  }
+
+  /** A full cluster rejects new objects. @returns the entries that it still accepts: deletions, and heads that have run ahead. */
+  #refuseForSpace(prepares: readonly QueuedPrepare[], error: unknown): QueuedPrepare[] {
+    this.#onRefused(error)
+    const isAccepted = (one: QueuedPrepare): boolean => one.operation.isDeletion || one.session !== undefined
+    for (const one of prepares) if (!isAccepted(one)) this.#refuse(one, error)
+    return prepares.filter(isAccepted)
+  }
+  #guardFailed(prepares: readonly QueuedPrepare[], ended: readonly string[]): void {
+    for (const one of prepares) if (!one.session) this.#refuse(one, new VersioningStartedError())
+    this.#insist(prepares.filter((one) => one.session))
+    this.#ended.unshift(...ended)
+  }
+  #bucketRemoved(prepares: readonly QueuedPrepare[], cause: unknown): void {
+    for (const one of prepares) this.#refuse(one, new S3Error('NoSuchBucket', undefined, {}, { cause }))
   }
 
   #accept({ pending, session, resolve }: QueuedPrepare): void {

@@ -351,8 +351,8 @@ export class Versions {
         const opened = byId ? undefined : await openHead(this.#context, headName(bucket.id, key), key, want, signal)
         return opened && { ...opened, versionId: 'null' }
       }
-      const version = versionId === undefined ? history.newest[0] : byId ? history.named : history.nullVersion
-      if (!version || (byId && version.isNull)) return undefined
+      const version = requestedVersion(history, versionId)
+      if (!version) return undefined
       if (version.marker) throw markerError(version, key, versionId)
       const opened = await openHead(this.#context, headOf(bucket.id, key, version), key, want, signal)
       if (opened)
@@ -366,6 +366,13 @@ export class Versions {
     }
     throw new S3Error('SlowDown')
   }
+}
+
+/** The null version has an ID in the history too, but a request can name it only as 'null'. */
+function requestedVersion({ newest, named, nullVersion }: History, versionId: string | undefined): Version | undefined {
+  if (versionId === undefined) return newest[0]
+  if (versionId === 'null') return nullVersion
+  return named?.isNull ? undefined : named
 }
 
 class ChangeRefusal extends Error {

@@ -114,6 +114,14 @@ function ruleOf(rule: XmlElement, n: number): LifecycleRule {
     transitions: transitionsOf(rule, 'Transition', 'Days'),
     oldTransitions: transitionsOf(rule, 'NoncurrentVersionTransition', 'NoncurrentDays'),
   }
+  checkActions(found, { expiration, old, upload })
+  checkFilter(found)
+  return found
+}
+
+type ActionElements = Readonly<Record<'expiration' | 'old' | 'upload', XmlElement | undefined>>
+
+function checkActions(found: LifecycleRule, { expiration, old, upload }: ActionElements): void {
   const actions = [found.days, found.dateMs, found.loneMarkers || undefined].filter((one) => one !== undefined).length
   const isEmpty = actions === 0 && expiration && !expiration.one('ExpiredObjectDeleteMarker')
   if (actions > 1 || isEmpty || (old && found.oldDays === undefined) || (upload && found.uploadDays === undefined)) throw malformed()
@@ -122,16 +130,19 @@ function ruleOf(rule: XmlElement, n: number): LifecycleRule {
     throw new S3Error('InvalidRequest', "Found mixed 'Date' and 'Days' based Expiration and Transition actions in lifecycle rule")
   if (!expiration && !old && !upload && found.transitions.length + found.oldTransitions.length === 0)
     throw new S3Error('InvalidRequest', 'At least one action needs to be specified in a rule')
+}
+
+function checkFilter(found: LifecycleRule): void {
   if (new Set(found.tags.map(({ name }) => name)).size < found.tags.length)
     throw new S3Error('InvalidRequest', 'Duplicate Tag Keys are not allowed.')
   if ((found.largerThan ?? -1) >= (found.smallerThan ?? Number.POSITIVE_INFINITY))
     throw new S3Error('InvalidRequest', "'ObjectSizeLessThan' must be greater than 'ObjectSizeGreaterThan'")
   const isNarrow = found.tags.length > 0 || found.largerThan !== undefined || found.smallerThan !== undefined
-  if (isNarrow && (upload || found.loneMarkers)) {
-    const what = upload ? 'AbortIncompleteMultipartUpload' : 'ExpiredObjectDeleteMarker'
+  const abortsUploads = found.uploadDays !== undefined
+  if (isNarrow && (abortsUploads || found.loneMarkers)) {
+    const what = abortsUploads ? 'AbortIncompleteMultipartUpload' : 'ExpiredObjectDeleteMarker'
     throw new S3Error('InvalidRequest', `${what} cannot be specified with tags or sizes in the rule's Filter; move it to a separate rule`)
   }
-  return found
 }
 
 /** @param document has passed its schema. @throws S3Error if a rule is invalid. */

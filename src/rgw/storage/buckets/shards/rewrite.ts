@@ -54,30 +54,38 @@ async function freeze({ context, bucketId }: Directory, shard: Shard, isUrgent: 
   }
 }
 
+/** Reads a shard's rows of one kind, at least up to `end`. In the hashed range, half a shard of rows sets an earlier end. */
+async function readRows(directory: Directory, shard: Shard, kind: Kind, end: Content['end']): Promise<Omit<Content, 'floor'> | undefined> {
+  const { context } = directory
+  const isHashed = shard.step > 0
+  const wanted = isHashed ? context.limits.shardEntriesMax / 2 : Number.POSITIVE_INFINITY
+  const max = Math.min(wanted, isHashed ? 8000 : 1000)
+  const rows: Row[] = []
+  for (let after = ''; ; ) {
+    const page = await readShard(directory, shard, { kind, prefix: '', after, max })
+    if (page.isMissing) return undefined
+    for (const { key, value } of page.items) rows.push({ kind, key, value: isHashed ? fromHashed(context, shard, kind, value) : value })
+    if (!page.more) return { rows, end }
+    after = (page.items.at(-1) as IndexItem).key
+    if (end !== undefined && compareUtf8(after, end) >= 0) return { rows, end }
+    if (rows.length >= wanted) return { rows, end: after }
+  }
+}
+
 /** Reads frozen shards: all of a range, or the beginning of the hashed range. Returns undefined if one has been removed. */
 async function readContent(directory: Directory, sources: readonly Shard[]): Promise<Content | undefined> {
   const { context, bucketId } = directory
-  const rows: Row[] = []
+  let rows: Row[] = []
   let floor = ''
   let end: string | undefined
   for (const shard of sources) {
-    const isHashed = shard.step > 0
-    const wanted = isHashed ? context.limits.shardEntriesMax / 2 : Number.POSITIVE_INFINITY
     for (const kind of KINDS) {
-      for (let [after, count] = ['', 0]; ; ) {
-        const page = await readShard(directory, shard, { kind, prefix: '', after, max: Math.min(wanted, isHashed ? 8000 : 1000) })
-        if (page.isMissing) return undefined
-        for (const { key, value } of page.items) rows.push({ kind, key, value: isHashed ? fromHashed(context, shard, kind, value) : value })
-        if (!page.more) break
-        after = (page.items.at(-1) as IndexItem).key
-        count += page.items.length
-        if (end !== undefined && compareUtf8(after, end) >= 0) break
-        if (count < wanted) continue
-        end = after
-        break
-      }
+      const read = await readRows(directory, shard, kind, end)
+      if (!read) return undefined
+      rows = rows.concat(read.rows)
+      end = read.end
     }
-    const own = isHashed ? '' : textXattr(await context.pools.index.getXattrs(indexObjectName(bucketId, shard.id)), FLOOR_XATTR)
+    const own = shard.step > 0 ? '' : textXattr(await context.pools.index.getXattrs(indexObjectName(bucketId, shard.id)), FLOOR_XATTR)
     if (own > floor) floor = own
   }
   const kept = end === undefined ? rows : rows.filter(({ key }) => compareUtf8(key, end) <= 0)
