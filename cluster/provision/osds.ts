@@ -58,8 +58,13 @@ export function nextOsdNames(taken: readonly number[], count: number): string[] 
 const LOCK_TIMEOUT_MS = 20_000
 
 /** Runs `change` under the directory lock, and waits for the lock if another program holds it. @throws SepiolaError EBUSY. */
-export async function withDirectoryLock<T>(dir: string, change: () => Promise<T>, signal?: AbortSignal): Promise<T> {
-  const lock = await lockDirectory(createNodeEnv().disk, dir, LOCK_TIMEOUT_MS, signal)
+export async function withDirectoryLock<T>(
+  dir: string,
+  change: () => Promise<T>,
+  signal?: AbortSignal,
+  waitMs = LOCK_TIMEOUT_MS,
+): Promise<T> {
+  const lock = await lockDirectory(createNodeEnv().disk, dir, waitMs, signal)
   try {
     return await change()
   } finally {

@@ -4,7 +4,6 @@
 import { SepiolaError } from '../../src/base/mod.ts'
 import { writeCephFiles } from '../../src/datadir/ceph-files.ts'
 import { isAlive } from '../../src/datadir/daemon-state.ts'
-import { lockDirectory } from '../../src/datadir/directory-lock.ts'
 import { replaceFile } from '../../src/datadir/files.ts'
 import { assertStoresClosed } from '../../src/datadir/in-use.ts'
 import { type ClusterLayout, daemonsOf, isAmongOthers, paths } from '../../src/datadir/layout.ts'
@@ -16,6 +15,7 @@ import type { MovableClock } from '../clock/clock.ts'
 import type { Connections } from '../connections.ts'
 import { type InlineRunner, isInlineRunner } from '../daemons/inline-runner.ts'
 import { type Runner, stopDaemons } from '../daemons/runner.ts'
+import { withDirectoryLock } from '../provision/osds.ts'
 import { startCluster } from '../startup/startup.ts'
 import { upgradeClusterImages } from '../startup/upgrade-images.ts'
 import { CapturedState, ClusterState, contentsOf } from '../state-file/cluster-state.ts'
@@ -133,7 +133,7 @@ export class SnapshotManager {
       return false
     }
     if (source instanceof CapturedState && (await this.#inPlace?.restore(source).catch(byRestart))) return
-    await this.#withDirectoryLock(async () => {
+    await this.#locked(async () => {
       const { env, dir, runner, connections, isTemporary, signal } = this.#host
       const own = this.#host.layout()
       const layout = await restoredLayout(source?.head.layout ?? this.#firstLayout ?? own, own)
@@ -199,19 +199,13 @@ export class SnapshotManager {
     await connections.followMaps()
   }
 
-  async #withDirectoryLock<T>(work: () => Promise<T>): Promise<T> {
-    const { env, dir, signal } = this.#host
-    const lock = await lockDirectory(env.disk, dir, LOCK_TIMEOUT_MS, signal)
-    try {
-      return await work()
-    } finally {
-      await lock.release()
-    }
+  #locked<T>(work: () => Promise<T>): Promise<T> {
+    return withDirectoryLock(this.#host.dir, work, this.#host.signal, LOCK_TIMEOUT_MS)
   }
 
   /** Stops the daemons gracefully, reads their stores, and restarts the daemons that were running, even after an error. */
   #withDaemonsStopped<T>(read: (source: StateSource) => Promise<T>): Promise<T> {
-    return this.#withDirectoryLock(async () => {
+    return this.#locked(async () => {
       const { env, dir, runner, connections, clock } = this.#host
       const layout = this.#host.layout()
       const running = runner.states().filter(isAlive)

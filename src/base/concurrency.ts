@@ -1,4 +1,6 @@
 // Helpers that run operations concurrently, up to a limit.
+
+import { allEnded, reportedElsewhere } from './expected-errors.ts'
 import { isPromise } from './realms.ts'
 
 /**
@@ -34,20 +36,32 @@ export async function forEachLimit<T>(
   throw failure.error
 }
 
-/** Yields the results in item order, computing at most `limit` of them ahead of the consumer. */
-export async function* mapAhead<T, R>(items: Iterable<T>, limit: number, make: (item: T) => Promise<R>): AsyncGenerator<R> {
+type Items<T> = Iterable<T> | AsyncIterable<T>
+
+async function* runAhead<T, R>(items: Items<T>, limit: number, make: (item: T) => Promise<R>, drains: boolean): AsyncGenerator<R> {
   const ahead: Promise<R>[] = []
-  const start = (item: T): void => {
-    const made = make(item)
-    // A failure is thrown when its result is due, or never if an earlier failure ends the iteration.
-    made.catch(() => {})
-    ahead.push(made)
+  try {
+    for await (const item of items) {
+      const made = make(item)
+      // A failure is thrown when its result is due, or never if an earlier failure ends the iteration.
+      made.catch(reportedElsewhere)
+      ahead.push(made)
+      if (ahead.length >= limit) yield await (ahead.shift() as Promise<R>)
+    }
+    while (ahead.length > 0) yield await (ahead.shift() as Promise<R>)
+  } finally {
+    if (drains) await allEnded(ahead)
   }
-  for (const item of items) {
-    start(item)
-    if (ahead.length >= limit) yield await (ahead.shift() as Promise<R>)
-  }
-  while (ahead.length > 0) yield await (ahead.shift() as Promise<R>)
+}
+
+/** Yields the results in item order, computing at most `limit` of them ahead of the consumer. An early end does not wait for them. */
+export function mapAhead<T, R>(items: Items<T>, limit: number, make: (item: T) => Promise<R>): AsyncGenerator<R> {
+  return runAhead(items, limit, make, false)
+}
+
+/** Like `mapAhead`, but no work is left running when the iteration ends, even after an error. */
+export function mapAheadAndDrain<T, R>(items: Items<T>, limit: number, make: (item: T) => Promise<R>): AsyncGenerator<R> {
+  return runAhead(items, limit, make, true)
 }
 
 export function* range(from: number, to: number): Generator<number> {

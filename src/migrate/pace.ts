@@ -1,5 +1,6 @@
 // The rate limit of a migration, which all its transfers share.
 import type { Env } from '../env/mod.ts'
+import { sleep } from '../rgw/for-migration.ts'
 
 /** How much unused time may be made up for later. */
 const BURST_MS = 100
@@ -10,19 +11,7 @@ export function pacer(
   bytesPerSecond: number,
   signal: AbortSignal,
 ): (bytes: number) => Promise<void> | undefined {
-  const wait = (ms: number): Promise<void> =>
-    new Promise((resolve, reject) => {
-      signal.throwIfAborted()
-      const abort = (): void => {
-        timer.cancel()
-        reject(signal.reason)
-      }
-      const timer = timers.after(ms, () => {
-        signal.removeEventListener('abort', abort)
-        resolve()
-      })
-      signal.addEventListener('abort', abort, { once: true })
-    })
+  const wait = (ms: number): Promise<void> => sleep(timers, ms, signal).then(() => signal.throwIfAborted())
   let dueMs = clock.monotonic()
   return (bytes) => {
     const nowMs = clock.monotonic()

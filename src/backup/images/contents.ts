@@ -1,10 +1,9 @@
 // The images of a backup that a selection includes, and their data as it is extracted without a cluster.
-import { range, SepiolaError } from '../../base/mod.ts'
+import { mapAheadAndDrain, range, SepiolaError } from '../../base/mod.ts'
 import { objectBytes, objectToFile } from '../../librados/mod.ts'
 import { parseImageSpec } from '../../rbd/mod.ts'
 import { isDamage } from '../errors.ts'
 import { BLOCK_BYTES, isZero, type Piece, runsOf } from '../object-data.ts'
-import { inOrder } from '../pools/ahead.ts'
 import { jsonIn } from '../records.ts'
 import type { Gap, Item, ReadContext } from '../section.ts'
 import { describeFlaws, type Flaw } from './flaws.ts'
@@ -44,7 +43,7 @@ export function stateOpener(context: ReadContext): (image: ImageRecord, section:
 async function* dataOf(context: ReadContext, name: string, state: ImageState): AsyncGenerator<Piece> {
   const { layout, size } = state.record
   const flaws: Flaw[] = []
-  const contents = inOrder(state.differences(undefined), OBJECTS_AHEAD, async (n) => [n, await state.content(n)] as const)
+  const contents = mapAheadAndDrain(state.differences(undefined), OBJECTS_AHEAD, async (n) => [n, await state.content(n)] as const)
   for await (const [objectNo, content] of contents) {
     const { data } = content
     flaws.push(...content.flaws)

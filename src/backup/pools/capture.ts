@@ -2,12 +2,12 @@
 // the previous backup. That record names its own version, so no later backup takes it for the current state.
 
 import { pb } from '../../../proto/mod.ts'
+import { mapAheadAndDrain } from '../../base/mod.ts'
 import type { IoCtx, ListedObject, ObjectStat, RadosIoCtx, SnapSet } from '../../librados/mod.ts'
 import { unlessAbsent } from '../../librados/pool/holes.ts'
 import type { Pool } from '../../maps/mod.ts'
 import { isUnreadable } from '../errors.ts'
 import type { BackupRecord, CaptureContext, SectionWriter } from '../section.ts'
-import { inOrder } from './ahead.ts'
 import { type CapturedObject, ObjectCopier } from './objects.ts'
 import { isPlainObject, strayFinder } from './owners.ts'
 import { CLONE_VERSION, RECORD_VERSION } from './records.ts'
@@ -48,7 +48,7 @@ export class PoolCapture {
     const isStray = strayFinder(whole, this.#context.refuseUnfound)
     let stray: string | undefined
     const listing = whole.list({ allNamespaces: true, withRemoved: this.#hasSnapshots, signal })
-    const captured = inOrder(listing, OBJECTS_AT_A_TIME, async (listed) => {
+    const captured = mapAheadAndDrain(listing, OBJECTS_AT_A_TIME, async (listed) => {
       if (isPlainObject(pool, listed.oid)) return this.#recordsOf(placeIn(whole, listed), listed)
       if (stray === undefined && (await isStray(listed))) stray = listed.oid
       return []

@@ -1,11 +1,10 @@
 // Restores a plain pool. A pool with snapshots is filled under a temporary name, because its objects pass through their earlier states.
 // A pool that exists receives only the current objects.
 import { pb } from '../../../proto/mod.ts'
-import { forEachLimit } from '../../base/mod.ts'
+import { forEachLimit, mapAheadAndDrain } from '../../base/mod.ts'
 import { type IoCtx, NO_SNAPS, type RadosIoCtx, type WriteOp } from '../../librados/mod.ts'
 import { absent, isDamage } from '../errors.ts'
 import type { RestoreContext, RestoreStep, SectionReader } from '../section.ts'
-import { inOrder } from './ahead.ts'
 import { batchesOf } from './batches.ts'
 import { createObject } from './create-object.ts'
 import { contentOf, ObjectCopier } from './objects.ts'
@@ -47,7 +46,7 @@ export class PoolRestore implements RestoreStep {
     const { rados, signal } = this.#context
     const pool = await absent(rados.openPool(this.#pool))
     if (!pool || (await pool.list({ allNamespaces: true, pageSize: 1, signal })[Symbol.asyncIterator]().next()).done) return false
-    const stats = inOrder(historiesOf(this.#context, this.#section), OBJECTS_AT_A_TIME, async (history) =>
+    const stats = mapAheadAndDrain(historiesOf(this.#context, this.#section), OBJECTS_AT_A_TIME, async (history) =>
       history.head ? absent(placeIn(pool, history).stat(history.oid, { signal })) : undefined,
     )
     for await (const stat of stats) if (stat) return true

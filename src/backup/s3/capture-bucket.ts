@@ -4,7 +4,7 @@
 // An unreadable RADOS object costs only its version. The version is then taken from the earlier backup if that has it whole.
 
 import { pb } from '../../../proto/mod.ts'
-import { compareUtf8, EMPTY_BYTES, equalBytes, SepiolaError } from '../../base/mod.ts'
+import { compareUtf8, EMPTY_BYTES, equalBytes, mapAheadAndDrain, SepiolaError } from '../../base/mod.ts'
 import { unlessAbsent } from '../../librados/pool/holes.ts'
 import type { Store } from '../../rgw/service/store.ts'
 import {
@@ -25,7 +25,6 @@ import {
 } from '../../rgw/stored-format.ts'
 import { isUnreadable, unlessDamaged } from '../errors.ts'
 import { notInBackup } from '../inventory/survey.ts'
-import { inOrder } from '../pools/ahead.ts'
 import { captureAttributes } from '../pools/attributes.ts'
 import { ObjectCopier } from '../pools/objects.ts'
 import { decodeValue, joinKey, RECORD_VERSION, splitKey } from '../pools/records.ts'
@@ -118,10 +117,12 @@ export class BucketCapture {
   async run(record: Uint8Array): Promise<void> {
     const value = pb.BackupBucket.encode({ v: RECORD_VERSION, format: this.#context.rados.osdMap.format })
     await this.#writer.add({ key: BUCKET_KEY, value, chunks: [await this.#context.put(record, { isVital: true })] })
-    const heads = flat(inOrder(this.#keys(), KEYS_AT_A_TIME, (key) => this.#history(key)))
-    const stripes = flat(inOrder(heads, KEYS_AT_A_TIME, async (work) => ('done' in work ? [work] : this.#head(work))))
+    const heads = flat(mapAheadAndDrain(this.#keys(), KEYS_AT_A_TIME, (key) => this.#history(key)))
+    const stripes = flat(mapAheadAndDrain(heads, KEYS_AT_A_TIME, async (work) => ('done' in work ? [work] : this.#head(work))))
     let open: Striped | undefined
-    for await (const { done, of } of inOrder(stripes, STRIPES_AT_A_TIME, async (work) => ('done' in work ? work : this.#stripe(work)))) {
+    for await (const { done, of } of mapAheadAndDrain(stripes, STRIPES_AT_A_TIME, async (work) =>
+      'done' in work ? work : this.#stripe(work),
+    )) {
       if (open && of !== open) await this.#close(open)
       open = of
       if (of?.held) of.held.push(done)

@@ -1,11 +1,10 @@
 // The gateway's records other than buckets: users, keys, accounts, groups, roles, policies, providers, topics, storage classes and the
 // usage log. The root and meta pools are copied whole, so a new kind of record needs no change here. A restore only adds what is missing.
 import { pb } from '../../../proto/mod.ts'
-import { compareBytes, equalBytes, fromUtf8, joinChunks, SepiolaError } from '../../base/mod.ts'
+import { compareBytes, equalBytes, fromUtf8, joinChunks, mapAheadAndDrain, SepiolaError } from '../../base/mod.ts'
 import { absent, type IoCtx, isCode } from '../../librados/mod.ts'
 import { decodeRecord, encodeRecord, type Pools, queueName, userBuckets } from '../../rgw/stored-format.ts'
 import { isUnreadable, lostIfDamaged } from '../errors.ts'
-import { inOrder } from '../pools/ahead.ts'
 import type { Entry } from '../pools/attributes.ts'
 import type { ObjectContent } from '../pools/batches.ts'
 import { createObject } from '../pools/create-object.ts'
@@ -62,7 +61,7 @@ export async function captureRecords(context: CaptureContext, pools: Pools, keys
         return earlier
       }
     }
-    for await (const record of inOrder(keys, AT_A_TIME, capture)) if (record) await writer.add(record)
+    for await (const record of mapAheadAndDrain(keys, AT_A_TIME, capture)) if (record) await writer.add(record)
   })
 }
 
@@ -128,7 +127,7 @@ async function restoreRecord(context: RestoreContext, pools: Pools, record: Save
 
 export async function restoreRecords(context: RestoreContext, pools: Pools): Promise<void> {
   const restore = (record: SavedRecord) => restoreRecord(context, pools, record).catch(lostIfDamaged(context, record.name))
-  for await (const _ of inOrder(savedRecords(context, pools), AT_A_TIME, restore)) context.signal.throwIfAborted()
+  for await (const _ of mapAheadAndDrain(savedRecords(context, pools), AT_A_TIME, restore)) context.signal.throwIfAborted()
 }
 
 /**

@@ -1,6 +1,6 @@
 // Repairs a damaged version of an S3 object from a backup. The tag of a PUT is unique, and its bytes never change, so a saved version with
 // the same tag has the current data. Only the damaged RADOS objects are written, and the version keeps its ID, date, metadata and lock.
-import { joinChunks, SepiolaError } from '../../base/mod.ts'
+import { joinChunks, mapAheadAndDrain, SepiolaError } from '../../base/mod.ts'
 import { absent, type IoCtx, isCode } from '../../librados/mod.ts'
 import type { DamageEntry } from '../../locate/mod.ts'
 import { openUnchecked } from '../../rgw/service/admin/open-store.ts'
@@ -8,7 +8,6 @@ import type { Store } from '../../rgw/service/store.ts'
 import { type Bucket, garbageAmong, headName, headOf, lossOf, openHead, readHistory, removeLoss, tagOf } from '../../rgw/stored-format.ts'
 import { ifReadable, isDamage, isUnreadable } from '../errors.ts'
 import { listedEntry, storeOn } from '../gateway-store.ts'
-import { inOrder } from '../pools/ahead.ts'
 import type { Repair, RestoreContext, SectionReader } from '../section.ts'
 import { BUCKET_SECTION, bucketOf, ONLY_VERSION, savedBucket, storedName } from './bucket-section.ts'
 import { restoreMasterKeys, savedMasterKeys } from './master-keys.ts'
@@ -117,7 +116,7 @@ async function repairInPlace(context: RestoreContext, damaged: Damaged, saved: S
   await repairHead(context, damaged, saved)
   const opened = await openHead(store.context, oid, key)
   if (opened?.head.tag !== saved.head.tag) throw changed()
-  const stripes = inOrder(stripesIn(opened.head, opened.pieces), STRIPES_AT_A_TIME, async ({ name, pool, offset, length }) => {
+  const stripes = mapAheadAndDrain(stripesIn(opened.head, opened.pieces), STRIPES_AT_A_TIME, async ({ name, pool, offset, length }) => {
     const io = await store.context.pools.ofStripes(pool)
     const state = await stateOf(damaged, io, bucket.id + name, length)
     if (state === 'intact') return

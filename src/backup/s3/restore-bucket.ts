@@ -1,7 +1,7 @@
 // Restores one bucket. Its objects are written under a new bucket ID, which no client can reach, and its record is created last. A marker
 // (BucketRestore) holds the ID and the progress meanwhile, so a killed restore continues, and the next restore removes an abandoned one.
 import { pb } from '../../../proto/mod.ts'
-import { compareBytes, forEachLimit, fromUtf8, requireLatestFormat, SepiolaError, utf8 } from '../../base/mod.ts'
+import { compareBytes, forEachLimit, fromUtf8, mapAheadAndDrain, requireLatestFormat, SepiolaError, utf8 } from '../../base/mod.ts'
 import { absent, type IoCtx, isCode } from '../../librados/mod.ts'
 import type { Store } from '../../rgw/service/store.ts'
 import {
@@ -23,7 +23,6 @@ import {
   plainBucketName,
 } from '../../rgw/stored-format.ts'
 import { isDamage } from '../errors.ts'
-import { inOrder } from '../pools/ahead.ts'
 import { type Attributes, type Entry, readAttributes } from '../pools/attributes.ts'
 import { createObject } from '../pools/create-object.ts'
 import { contentOf, ObjectCopier } from '../pools/objects.ts'
@@ -244,7 +243,7 @@ export class BucketRestore {
     const from = begun.after.length > 0 ? joinKey(splitKey(begun.after)[0] ?? '') : BUCKET_KEY
     const write = async (item: BackupRecord | Gap): Promise<Written | Gap> =>
       'error' in item ? item : compareBytes(item.key, begun.after) <= 0 ? { key: item.key } : this.#write(bucket, item)
-    for await (const result of inOrder(this.#records(from), OBJECTS_AT_A_TIME, write)) {
+    for await (const result of mapAheadAndDrain(this.#records(from), OBJECTS_AT_A_TIME, write)) {
       const [key = '', version = '', piece] = splitKey('error' in result ? result.from : result.key)
       if ('error' in result) {
         this.#context.lost(lostInGap(bucketOf(this.#section), result))

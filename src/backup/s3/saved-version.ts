@@ -1,6 +1,6 @@
 // Reads one version of an S3 object from the records of a backup, without a cluster.
 import { pb } from '../../../proto/mod.ts'
-import { EMPTY_BYTES, joinChunks, SepiolaError } from '../../base/mod.ts'
+import { EMPTY_BYTES, joinChunks, mapAheadAndDrain, SepiolaError } from '../../base/mod.ts'
 import {
   decodeRecord,
   decrypted,
@@ -14,7 +14,6 @@ import {
   unsealKey,
 } from '../../rgw/stored-format.ts'
 import { damaged } from '../errors.ts'
-import { inOrder } from '../pools/ahead.ts'
 import { type Entry, readAttributes } from '../pools/attributes.ts'
 import { decodeValue, joinKey } from '../pools/records.ts'
 import type { BackupRecord, ChunkReader } from '../section.ts'
@@ -104,7 +103,7 @@ export class SavedVersion {
     const { headSize } = this.head
     if (from < Math.min(to, headSize)) yield (await this.headData()).subarray(from, Math.min(to, headSize))
     const needed = (await this.#stripes()).filter(({ offset, length }) => offset < to && offset + length > from)
-    yield* inOrder(needed, STRIPES_AHEAD, async (stripe) => {
+    yield* mapAheadAndDrain(needed, STRIPES_AHEAD, async (stripe) => {
       const data = await this.#dataOf(await this.#recordOf(stripe))
       if (data.length < stripe.length) throw damaged('the object', 'one of its stripes was too short when the backup was created')
       return data.subarray(Math.max(0, from - stripe.offset), Math.min(stripe.length, to - stripe.offset))

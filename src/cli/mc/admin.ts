@@ -2,11 +2,16 @@
 import { randomBytes } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { encryptBody, PBKDF2_AES } from '../../rgw/api/minio/encrypted-body.ts'
-import { type Client, ignoring } from './client.ts'
+import { type Client, ignoring, type Method } from './client.ts'
 import { ANY, type McCommand, type McCommands } from './command.ts'
 
-const send = (client: Client, method: string, name: string, query: Record<string, string>, body?: Uint8Array): Promise<Buffer> =>
-  client.send(method, { bucket: 'minio', key: `admin/v3/${name}`, query, body })
+const send = (
+  client: Client,
+  method: Method,
+  name: string,
+  query: Record<string, string>,
+  body: Uint8Array | string = '',
+): Promise<Buffer> => client.send(method, { bucket: 'minio', key: `admin/v3/${name}`, query, body })
 
 function encrypted({ alias }: Client, value: object): Promise<Uint8Array> {
   const owner = { secret: alias.secretKey, uid: alias.accessKey, signal: new AbortController().signal }

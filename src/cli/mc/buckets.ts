@@ -1,6 +1,7 @@
 // The `mc` commands that create, configure and remove buckets: mb, rb, version and event add.
 import { contentOf, type XmlElement, xmlDocument } from '../../rgw/http/xml/mod.ts'
-import { ignoring, keyIn, type Target, textIn } from './client.ts'
+import { textIn } from '../../rgw/remote/errors.ts'
+import { ignoring, keyIn, type Target } from './client.ts'
 import { ANY, forEach, type McCommand, type McCommands, type McContext } from './command.ts'
 
 const EVENTS = new Map([

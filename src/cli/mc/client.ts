@@ -3,18 +3,11 @@ import { request as httpRequest, type IncomingMessage } from 'node:http'
 import { request as httpsRequest } from 'node:https'
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
-import {
-  canonicalQuery,
-  canonicalRequest,
-  formatAmzDate,
-  scopeText,
-  sha256Hex,
-  sign,
-  signingKey,
-  stringToSign,
-  uriEncode,
-} from '../../rgw/access/signatures/canonical.ts'
+import { isBytes } from '../../base/mod.ts'
 import { parseTrustedXml, type XmlElement } from '../../rgw/http/xml/mod.ts'
+import { errorFields, textIn } from '../../rgw/remote/errors.ts'
+import { Signer } from '../../rgw/remote/signer.ts'
+import type { S3Request } from '../../rgw/remote/types.ts'
 import type { Alias } from './aliases.ts'
 
 const IDLE_TIMEOUT_MS = 60_000
@@ -27,14 +20,8 @@ export interface Target {
   readonly key: string
 }
 
-interface Request {
-  readonly bucket?: string
-  readonly key?: string
-  readonly query?: Readonly<Record<string, string>>
-  readonly headers?: Readonly<Record<string, string>>
-  /** A stream needs the header content-length. */
-  readonly body?: string | Uint8Array | Readable
-}
+export type Method = S3Request['method']
+type Request = Pick<S3Request, 'bucket' | 'key' | 'query' | 'headers' | 'body'>
 
 export interface ListEntry {
   readonly key: string
@@ -59,27 +46,19 @@ export const ignoring =
     if (!(error instanceof ServerError && codes.includes(error.code))) throw error
   }
 
-export const textIn = (element: XmlElement, name: string): string => element.one(name)?.text ?? ''
 /** Decodes a key in a listing with encoding-type=url. */
 export const keyIn = (element: XmlElement, name = 'Key'): string => decodeURIComponent(textIn(element, name).replaceAll('+', ' '))
 
 function errorOf(status: number, body: Buffer, request: string): ServerError {
-  let [code, message] = [String(status), 'The server sent no details.']
-  try {
-    if (body[0] === '{'.charCodeAt(0)) ({ Code: code, Message: message } = JSON.parse(body.toString()))
-    else {
-      const error = parseTrustedXml(body, 'Error')
-      ;[code, message] = [textIn(error, 'Code'), textIn(error, 'Message')]
-    }
-  } catch {
-    // The response to HEAD has no body, and a proxy sends HTML.
-  }
+  const fields = errorFields({ status, headers: {}, body })
+  const { code, message } = fields.code ? fields : { code: String(status), message: 'The server sent no details.' }
   return new ServerError(code, `${request} failed with ${code}: ${message}`)
 }
 
 export class Client {
   readonly alias: Alias
   readonly #isInsecure: boolean
+  readonly #signer = new Signer()
 
   constructor(alias: Alias, isInsecure: boolean) {
     this.alias = alias
@@ -87,16 +66,16 @@ export class Client {
   }
 
   /** Sends a request, and resolves when the response begins. @throws ServerError, Error. */
-  async open(method: string, { bucket = '', key = '', query = {}, headers: given, body = '' }: Request): Promise<IncomingMessage> {
+  async open(method: Method, given: Request): Promise<IncomingMessage> {
     const url = new URL(this.alias.url)
-    const rawPath = `/${uriEncode(bucket)}${key && `/${uriEncode(key, true)}`}`
-    const pairs = Object.entries(query)
-    const isStream = body instanceof Readable
-    const headers = { ...given, host: url.host, 'x-amz-content-sha256': isStream ? 'UNSIGNED-PAYLOAD' : sha256Hex(body) }
+    // Sepiola accepts any region in a signature.
+    const address = { origin: url.origin, host: url.host, region: 'us-east-1', isVirtual: false }
+    const { target, headers, body } = this.#signer.sign({ ...given, method }, address, this.alias, Date.now())
+    const { authorization: _, ...anonymous } = headers
     const options = {
       method,
-      path: pairs.length > 0 ? `${rawPath}?${canonicalQuery(pairs)}` : rawPath,
-      headers: this.alias.accessKey ? this.#signed(method, rawPath, pairs, headers) : headers,
+      path: target,
+      headers: this.alias.accessKey ? headers : anonymous,
       rejectUnauthorized: !this.#isInsecure,
       timeout: IDLE_TIMEOUT_MS,
     }
@@ -104,31 +83,18 @@ export class Client {
       const request = (url.protocol === 'https:' ? httpsRequest : httpRequest)(url, options, resolve)
       request.on('timeout', () => request.destroy(new Error(`no response for ${IDLE_TIMEOUT_MS / 1000} seconds`)))
       request.on('error', (cause: NodeJS.ErrnoException) => reject(new Error(`cannot reach ${url.origin}: ${cause.message || cause.code}`)))
-      if (!isStream) return void request.end(body)
-      body.on('error', reject).on('error', () => request.destroy())
-      body.pipe(request)
+      if (isBytes(body)) return void request.end(body)
+      const stream = Readable.from(body)
+      stream.on('error', reject).on('error', () => request.destroy())
+      stream.pipe(request)
     })
     const { statusCode = 0 } = response
-    if (statusCode >= 300) throw errorOf(statusCode, await buffer(response), `${method} ${url.origin}${rawPath}`)
+    if (statusCode >= 300) throw errorOf(statusCode, await buffer(response), `${method} ${url.origin}${target.split('?')[0]}`)
     return response
   }
 
-  #signed(method: string, rawPath: string, query: [string, string][], given: Record<string, string>): Record<string, string> {
-    const { accessKey, secretKey, sessionToken } = this.alias
-    const stamp = formatAmzDate(Date.now())
-    // Sepiola accepts any region in a signature.
-    const scope = { date: stamp.slice(0, 8), region: 'us-east-1', service: 's3' }
-    const headers = { ...given, 'x-amz-date': stamp, ...(sessionToken && { 'x-amz-security-token': sessionToken }) }
-    const names = Object.keys(headers).sort()
-    const head = { method, rawPath, query, headers: new Map(Object.entries(headers)) }
-    const canonical = canonicalRequest(head, names, given['x-amz-content-sha256'] as string)
-    const signature = sign(signingKey(secretKey, scope), stringToSign(stamp, scope, canonical))
-    const credential = `Credential=${accessKey}/${scopeText(scope)}`
-    return { ...headers, authorization: `AWS4-HMAC-SHA256 ${credential}, SignedHeaders=${names.join(';')}, Signature=${signature}` }
-  }
-
   /** Sends a request. @returns the body of the response. @throws ServerError, Error. */
-  async send(method: string, request: Request): Promise<Buffer> {
+  async send(method: Method, request: Request): Promise<Buffer> {
     return buffer(await this.open(method, request))
   }
 

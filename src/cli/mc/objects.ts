@@ -1,5 +1,7 @@
 // The `mc` commands that read and remove objects: ls, stat, cat and rm.
-import { ignoring, type ListEntry, textIn } from './client.ts'
+
+import { textIn } from '../../rgw/remote/errors.ts'
+import { ignoring, type ListEntry } from './client.ts'
 import { ANY, forEach, type McCommands } from './command.ts'
 
 const dateText = (date: Date): string => `${date.toISOString().slice(0, 19).replace('T', ' ')} UTC`

@@ -33,8 +33,8 @@ async function upload(file: string, { client, alias, bucket }: Target, key: stri
   const stats = statSync(file)
   if (!stats.isFile()) throw new Error(`cannot copy '${file}': it is not a regular file`)
   const type = CONTENT_TYPES.get(extname(file).toLowerCase()) ?? 'application/octet-stream'
-  const headers = { 'content-length': String(stats.size), 'content-type': type }
-  await client.send('PUT', { bucket, key, headers, body: createReadStream(file) })
+  const headers = { 'content-type': type }
+  await client.send('PUT', { bucket, key, headers, body: { length: stats.size, open: () => createReadStream(file) } })
   print(`\`${resolve(file)}\` -> \`${alias}/${bucket}/${key}\``)
 }
 

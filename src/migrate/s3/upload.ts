@@ -1,15 +1,11 @@
 // Writes one version to a remote S3 server, with the original's part sizes, so that it gets the same ETag.
 import { createHash, hash } from 'node:crypto'
 import { type Lock, REDIRECT, standardHeaders } from '../../rgw/for-migration.ts'
-import { parseTrustedXml, xmlDocument } from '../../rgw/http/xml/mod.ts'
-import { type S3Request, textIn } from '../../rgw/remote/mod.ts'
+import { parseTrustedXml } from '../../rgw/http/xml/mod.ts'
+import { evenPartSizes, type S3Request, sendParts, textIn } from '../../rgw/remote/mod.ts'
 import { unquoted } from './listing.ts'
 import { type BucketReader, SSE } from './reader.ts'
 import type { Description, Job, S3Bucket, Version } from './types.ts'
-
-const PUT_BYTES_MAX = 5 * 2 ** 30
-/** For a larger object whose parts are unknown. S3's largest object then has fewer than 10,000 parts. */
-const PART_BYTES = 2 ** 30
 
 /** Returns the parts of a request that send a document. Several operations require its MD5. */
 export const withDocument = (body: string): Pick<S3Request, 'body' | 'headers'> => ({
@@ -69,28 +65,22 @@ export async function uploadVersion(upload: Upload): Promise<Assigned> {
   const { client, bucket } = target
   const { key, size } = version
   const headers = headersOf(description, job.env.clock.now())
-  if (!description.parts && size <= PUT_BYTES_MAX) {
+  const sizes = description.parts?.map((part) => part.size) ?? evenPartSizes(size)
+  if (!sizes) {
     const request = await putOfRange(upload, 0, size, { headers })
     return upload.create(async () => {
       const { headers: answer } = await client.sendOnce(request)
       return { targetId: answer['x-amz-version-id'] || 'null', targetEtag: unquoted(answer['etag']) }
     })
   }
-  const evenParts = Array.from({ length: Math.ceil(size / PART_BYTES) }, (_, n) => ({ size: Math.min(PART_BYTES, size - n * PART_BYTES) }))
   const common = { bucket, key, signal: job.signal }
   const begun = await client.document('InitiateMultipartUploadResult', { ...common, method: 'POST', query: { uploads: '' }, headers })
   const uploadId = textIn(begun, 'UploadId')
   try {
     await upload.onUploadId(uploadId)
-    const Part: { PartNumber: number; ETag: string }[] = []
-    let at = 0
-    for (const part of description.parts ?? evenParts) {
-      const PartNumber = Part.length + 1
-      const request = await putOfRange(upload, at, at + part.size, { query: { uploadId, partNumber: String(PartNumber) } })
-      Part.push({ PartNumber, ETag: (await client.send(request)).headers['etag'] ?? '' })
-      at += part.size
-    }
-    const body = xmlDocument('CompleteMultipartUpload', { Part })
+    const body = await sendParts(sizes, async (partNumber, from, to) =>
+      client.send(await putOfRange(upload, from, to, { query: { uploadId, partNumber } })),
+    )
     return await upload.create(async () => {
       const done = await client.sendOnce({ ...common, method: 'POST', query: { uploadId }, body })
       const result = parseTrustedXml(Buffer.from(done.body.toString().trimStart()), 'CompleteMultipartUploadResult')

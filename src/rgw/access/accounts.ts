@@ -35,9 +35,11 @@ export const isIdOf = (text: string, owner: string): boolean => text === owner |
 export const scopeOf = ({ accountId }: Membership): string => accountId ?? ''
 /** Returns the account field of an entity's ARN. */
 export const arnAccount = ({ accountId, rootUid }: Membership): string => accountId ?? (rootUid === undefined ? '' : accountIdOf(rootUid))
+/** Returns the account ID, or the uid of the standalone user that is the root. Undefined for an entity without an account. */
+export const accountOf = ({ accountId, rootUid }: Membership): string | undefined => accountId ?? rootUid
 /** Returns the ID that is stored as the owner of the buckets and objects that a user creates. */
-export const ownerOf = <Uid extends string | undefined>({ accountId, rootUid, uid }: Membership & { readonly uid: Uid }): string | Uid =>
-  accountId ?? rootUid ?? uid
+export const ownerOf = <Uid extends string | undefined>(user: Membership & { readonly uid: Uid }): string | Uid =>
+  accountOf(user) ?? user.uid
 /** Returns a user's IAM name. As in Ceph, it is the display name for a user of an account. */
 export const userName = (user: Membership & { readonly uid: string; readonly displayName: string }): string =>
   user.accountId === undefined ? user.uid : user.displayName

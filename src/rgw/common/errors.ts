@@ -163,6 +163,16 @@ export const isStalled = (error: unknown): error is SepiolaError & { readonly wh
 export const isRefusedByCluster = (error: unknown): boolean =>
   isCode(error, 'EACCES', 'EPERM', 'EDQUOT', 'EROFS') && (error as Error).name === 'RadosError'
 
+/** The code and the status with which an API reports each error of the gateway's own checks. */
+export type ErrorTable = Partial<Record<SepiolaError['code'], readonly [code: string, status: number]>>
+
+/** Returns undefined for an error that is not in the table, and for a refusal by the cluster, which is never the caller's fault. */
+export function translateError(error: unknown, codes: ErrorTable): { code: string; status: number; message: string } | undefined {
+  if (!(error instanceof SepiolaError) || isRefusedByCluster(error)) return undefined
+  const known = codes[error.code]
+  return known && { code: known[0], status: known[1], message: error.message }
+}
+
 /** Converts any error to an S3 error. A slow or unavailable cluster yields a retryable error, and an unknown error yields InternalError. */
 export function s3ErrorOf(error: unknown): S3Error {
   if (error instanceof S3Error) return error
@@ -182,10 +192,8 @@ export function s3ErrorOf(error: unknown): S3Error {
   return new S3Error('InternalError', undefined, {}, { cause: error })
 }
 
-/** For `catch`: ignores the refusal of a credential. An outage must not pass for that. */
-export function unlessOutage(error: unknown): undefined {
-  if (s3ErrorOf(error).status >= 500) throw error
-}
+/** Whether the request is at fault, as with a wrong credential or a malformed document. An outage must not pass for that. */
+export const isClientError = (error: unknown): boolean => error instanceof S3Error && error.status < 500
 
 export const isCode = (error: unknown, ...codes: readonly SepiolaError['code'][]): boolean =>
   error instanceof SepiolaError && codes.includes(error.code)

@@ -3,9 +3,9 @@ import { checkFaultNames, isBytes, misspelledKey, SepiolaError } from '../../bas
 import type { Env } from '../../env/mod.ts'
 import { operationNames } from '../api/s3/operation-names.ts'
 import { messageOf } from '../common/errors.ts'
+import { sleep } from '../common/sleep.ts'
 import type { S3Response } from '../http/response.ts'
 import { xmlDocument } from '../http/xml/mod.ts'
-import { sleep } from '../storage/buckets/context.ts'
 
 /** A fault to inject into matching S3 requests. Without `status`, `cut` or `half`, the requests are only delayed. */
 export interface S3Fault {

@@ -1,6 +1,7 @@
 // S3Client: sends signed requests to a remote S3 server, and repeats a request after a temporary failure.
 import { SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
+import { sleep } from '../common/sleep.ts'
 import type { XmlElement } from '../http/xml/mod.ts'
 import { Addresses } from './addresses.ts'
 import { collect, faultOfBody, faultOfHead, isAboutData, isTranscoded, parseDocument, rootOf } from './answers.ts'
@@ -107,7 +108,7 @@ export class S3Client {
         if ((error.cause as { code?: unknown } | undefined)?.code === 'ETIMEDOUT' && ++timeouts === TIMEOUTS_MAX) throw error
       }
       const delayMs = Math.min(RETRY_DELAY_MS.first * 2 ** (attempt - 1), RETRY_DELAY_MS.max)
-      await this.#wait(delayMs * (0.75 + this.#env.random.float() / 2), signal)
+      await sleep(this.#env.timers, delayMs * (0.75 + this.#env.random.float() / 2), signal)
       const result = await findResult?.()
       if (result !== undefined) return result
     }
@@ -115,18 +116,6 @@ export class S3Client {
 
   close(): void {
     this.#transport.close()
-  }
-
-  #wait(delayMs: number, signal: AbortSignal | undefined): Promise<void> {
-    return new Promise((resolve) => {
-      const wake = (): void => {
-        timer.cancel()
-        signal?.removeEventListener('abort', wake)
-        resolve()
-      }
-      const timer = this.#env.timers.after(delayMs, wake)
-      signal?.addEventListener('abort', wake)
-    })
   }
 
   /** Names a request in a message. */

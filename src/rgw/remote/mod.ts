@@ -14,5 +14,6 @@ export {
   wrongAnswer,
 } from './errors.ts'
 export { type ListedEntry, listObjects, listPages } from './listing.ts'
+export { evenPartSizes, sendParts } from './parts.ts'
 export { readSetting, UNSUPPORTED } from './settings.ts'
 export type * from './types.ts'

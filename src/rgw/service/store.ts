@@ -1,7 +1,7 @@
 // The gateway's store: connects buckets, objects, uploads, identities, events and garbage collection on one set of pools.
 
 import { pb } from '../../../proto/mod.ts'
-import { SepiolaError } from '../../base/mod.ts'
+import { SepiolaError, unless } from '../../base/mod.ts'
 import { isAccountId } from '../access/accounts.ts'
 import { isCode } from '../common/errors.ts'
 import { MemoryBudget } from '../common/memory-budget.ts'
@@ -148,11 +148,8 @@ export class Store {
 
   async #readOrCreateZone(): Promise<Uint8Array> {
     const { env, pools } = this.context
-    try {
-      return await pools.root.read(ZONE_OBJECT)
-    } catch (error) {
-      if (!isCode(error, 'ENOENT')) throw error
-    }
+    const stored = await unless(pools.root.read(ZONE_OBJECT), 'ENOENT')
+    if (stored) return stored
     const zone = encodeRecord(pb.RgwZone, { name: 'default', createdMs: env.clock.now() })
     try {
       await pools.root.operate(ZONE_OBJECT, (op) => op.create({ exclusive: true }).writeFull(zone))

@@ -1,8 +1,12 @@
 // A simulated S3 gateway: the store of a real gateway, without HTTP. It works on keys that it shares with other gateways.
+
+import { Options, silentLogger } from '../../../src/base/mod.ts'
+import type { Env } from '../../../src/env/mod.ts'
 import type { SimRandom } from '../../../src/env/sim/mod.ts'
 import { S3Error } from '../../../src/rgw/common/errors.ts'
 import { uploadOfBytes } from '../../../src/rgw/http/verified-body.ts'
 import type { Store } from '../../../src/rgw/service/store.ts'
+import { defaultLimits, type StoreContext } from '../../../src/rgw/storage/buckets/context.ts'
 import { collectEarly } from '../../../src/rgw/storage/buckets/gc-early.ts'
 import type { Bucket } from '../../../src/rgw/storage/buckets/layout.ts'
 import type { Lock } from '../../../src/rgw/storage/buckets/locks.ts'
@@ -18,6 +22,18 @@ export const COLD = 'STANDARD_IA'
 const SIZES = [EXPIRING_BYTES / 2, 500, 500, 3000, STRIPE_BYTES + 500]
 const CRYPT = { key: Buffer.alloc(32, 7), record: { mode: 'SSE-C' } }
 const WEEK_MS = 7 * 86_400_000
+
+/** Gateways require clocks that agree within a minute, so their clocks do not jump with the others. */
+export const withSteadyClock = (env: Env, world: { readonly nowMs: number }, offsetMs = 1e12): Env => ({
+  ...env,
+  clock: { now: () => Math.floor(world.nowMs) + offsetMs, monotonic: () => env.clock.monotonic() },
+})
+
+/** Returns the context of a store that has small stripes and no log. */
+export const storeContext = (env: Env, pools: StoreContext['pools']): StoreContext => {
+  const options = new Options({ rgw_obj_stripe_size_bytes: STRIPE_BYTES })
+  return { env, pools, options, log: silentLogger, limits: defaultLimits }
+}
 
 /** Resolves with undefined if the object or version does not exist. */
 export async function readData(store: Store, bucket: Bucket, key: string, versionId?: string): Promise<Buffer | undefined> {

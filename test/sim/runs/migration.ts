@@ -11,15 +11,16 @@ import type { Rados } from '../../../src/librados/mod.ts'
 import { migrate, parseLocations, Report } from '../../../src/migrate/mod.ts'
 import { S3Error } from '../../../src/rgw/common/errors.ts'
 import { ensurePools } from '../../../src/rgw/common/rados.ts'
+import { sleep } from '../../../src/rgw/common/sleep.ts'
 import { uploadOfBytes } from '../../../src/rgw/http/verified-body.ts'
 import { type Rgw, startRgw } from '../../../src/rgw/mod.ts'
 import type { Transport } from '../../../src/rgw/remote/mod.ts'
 import { Store } from '../../../src/rgw/service/store.ts'
-import { defaultLimits, sleep } from '../../../src/rgw/storage/buckets/context.ts'
+import { defaultLimits } from '../../../src/rgw/storage/buckets/context.ts'
 import { allVersions } from '../../../src/rgw/storage/buckets/list-versions.ts'
 import { MemoryRados } from '../../support/memory-ioctx.ts'
 import { md5Of } from '../clients/plain-s3.ts'
-import { readData, STRIPE_BYTES } from '../clients/s3-gateway.ts'
+import { readData, STRIPE_BYTES, withSteadyClock } from '../clients/s3-gateway.ts'
 import { boot, CONVERGE_MS_MAX, clusterOf, FaultLanes, heal, makePool, planOf, reportFailure, runScenario, step } from '../scenario.ts'
 import type { S3SeedResult } from './s3.ts'
 
@@ -67,11 +68,7 @@ export async function runMigrationSeed(
   let [stopped, isAway, isWriting, migration] = [false, false, false, '']
   let server: Rgw
 
-  /** Signatures require clocks that agree, so these do not jump with the others. */
-  const steady = (env: Env): Env => ({
-    ...env,
-    clock: { now: () => Math.floor(world.nowMs) + 1e12, monotonic: () => env.clock.monotonic() },
-  })
+  const steady = (env: Env): Env => withSteadyClock(env, world)
   const storeOn = async (rados: Rados): Promise<Store> => {
     const createPool = (name: string) => rados.createPool(name, { pgNum: 1, size: plan.size })
     const pools = await ensurePools({ createPool, openPool: (name) => rados.openPool(name) })

@@ -6,12 +6,13 @@
 // - The second Sepiola has every acknowledged version, and the source's versions with their IDs, dates, order, data and tags.
 // - Neither destination has a marker that a client has removed, or a duplicate of a marker.
 // - The plain server received the versions of each key in order, unless it refused one, and has the source's current version.
-import { Options, SepiolaError, silentLogger } from '../../../src/base/mod.ts'
+import { SepiolaError } from '../../../src/base/mod.ts'
 import type { Env } from '../../../src/env/mod.ts'
 import { type LogSink, SimRandom } from '../../../src/env/sim/mod.ts'
 import { isCode } from '../../../src/librados/mod.ts'
 import { S3Error, s3ErrorOf } from '../../../src/rgw/common/errors.ts'
 import { ensurePools } from '../../../src/rgw/common/rados.ts'
+import { sleep } from '../../../src/rgw/common/sleep.ts'
 import { uploadOfBytes } from '../../../src/rgw/http/verified-body.ts'
 import type { SignedRequest, Transport } from '../../../src/rgw/remote/mod.ts'
 import { replicationStatus, retryReplication } from '../../../src/rgw/service/admin/replication.ts'
@@ -19,7 +20,7 @@ import { startReplicator } from '../../../src/rgw/service/replicas/mod.ts'
 import { storeReplica } from '../../../src/rgw/service/replicas/receive.ts'
 import { Replicator } from '../../../src/rgw/service/replicas/replicator.ts'
 import { Store } from '../../../src/rgw/service/store.ts'
-import { defaultLimits, type StoreContext, sleep } from '../../../src/rgw/storage/buckets/context.ts'
+import { defaultLimits, type StoreContext } from '../../../src/rgw/storage/buckets/context.ts'
 import { clientVersionId, olderVersions } from '../../../src/rgw/storage/buckets/history.ts'
 import { pendingEntries } from '../../../src/rgw/storage/buckets/index.ts'
 import type { Bucket } from '../../../src/rgw/storage/buckets/layout.ts'
@@ -30,7 +31,7 @@ import { readReplica } from '../../../src/rgw/workers/replication/replica-record
 import { afterChange, stateFor } from '../../../src/rgw/workers/replication/states.ts'
 import { Targets } from '../../../src/rgw/workers/replication/targets.ts'
 import { documentAnswer, md5Of, type PlainAnswer, PlainS3, s3Failure } from '../clients/plain-s3.ts'
-import { readData, STRIPE_BYTES } from '../clients/s3-gateway.ts'
+import { readData, STRIPE_BYTES, storeContext, withSteadyClock } from '../clients/s3-gateway.ts'
 import { boot, CONVERGE_MS_MAX, clusterOf, FaultLanes, heal, makePool, planOf, reportFailure, runScenario, step } from '../scenario.ts'
 import type { S3SeedResult } from './s3.ts'
 
@@ -240,8 +241,7 @@ export async function runReplicationSeed(
   const sitesOf = async (process: string): Promise<Sites> => {
     const env = world.process(process)
     const rados = await cluster.connect(process, env)
-    const offsetMs = START_MS + env.random.below(2000)
-    const clock = { now: () => Math.floor(world.nowMs) + offsetMs, monotonic: () => env.clock.monotonic() }
+    const steady = withSteadyClock(env, world, START_MS + env.random.below(2000))
     const openTransport: StoreContext['openTransport'] = ({ url }) => transportTo(url, env, sites)
     const open = async (prefix: string): Promise<Store> => {
       const named = (name: string): string => (prefix ? `${prefix}${name.endsWith('.data') ? 'data' : 'records'}` : name)
@@ -249,8 +249,7 @@ export async function runReplicationSeed(
         createPool: (name) => rados.createPool(named(name), { pgNum: 1, size: plan.size }),
         openPool: (name) => rados.openPool(named(name)),
       })
-      const options = new Options({ rgw_obj_stripe_size_bytes: STRIPE_BYTES })
-      return new Store({ env: { ...env, clock }, pools, options, log: silentLogger, limits, openTransport })
+      return new Store({ ...storeContext(steady, pools), limits, openTransport })
     }
     const sites: Sites = { far: await open('far.'), near: await open('') }
     return sites

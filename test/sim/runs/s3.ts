@@ -7,7 +7,7 @@
 // - With every third seed the owner has a quota, and each remaining gateway knows exactly how much of it is free.
 // With every fourth seed, the buckets also move between the default pool and an erasure-coded one, and a last move leaves nothing behind.
 // With one seed in six, the buckets start with hashed indexes, and the cluster is finalized during the run.
-import { Options, silentLogger } from '../../../src/base/mod.ts'
+
 import type { Env } from '../../../src/env/mod.ts'
 import { type LogSink, SimRandom } from '../../../src/env/sim/mod.ts'
 import type { Rados } from '../../../src/librados/mod.ts'
@@ -27,7 +27,7 @@ import { topicArn } from '../../../src/rgw/workers/events/topics.ts'
 import { TRUSTED_MS } from '../../../src/rgw/workers/usage/meter.ts'
 import { createErasurePool } from '../checks/shards.ts'
 import { admitCephClients, connectLibrados } from '../clients/ceph-clients.ts'
-import { COLD, KEPT, KEYS, PLAIN, readData, SimGateway, STRIPE_BYTES } from '../clients/s3-gateway.ts'
+import { COLD, KEPT, KEYS, PLAIN, readData, SimGateway, storeContext, withSteadyClock } from '../clients/s3-gateway.ts'
 import { EXPIRING_BYTES, S3Ledger } from '../clients/s3-ledger.ts'
 import { checkListing, LISTED, LISTED_KEYS, listedRequest } from '../clients/s3-listings.ts'
 import type { Counts, RunOptions } from '../job.ts'
@@ -47,7 +47,6 @@ import {
 
 const GATEWAYS = 2
 const DAY_MS = 86_400_000
-/** Gateways require clocks that agree within a minute, so their clocks do not jump with the others. */
 const SKEW_MS_MAX = 5000
 
 const limits = { ...defaultLimits, shardEntriesMax: 8 }
@@ -158,8 +157,7 @@ export async function runS3Seed(seed: number, { log, plain = false, ceph }: RunO
     ledger.arrived(JSON.parse(body).Records[0].s3.object.eTag)
   }
   const openStore = async (env: Env, rados: Rados): Promise<Store> => {
-    const offsetMs = 1e12 + env.random.below(SKEW_MS_MAX)
-    const clock = { now: () => Math.floor(world.nowMs) + offsetMs, monotonic: () => env.clock.monotonic() }
+    const steady = withSteadyClock(env, world, 1e12 + env.random.below(SKEW_MS_MAX))
     // Each gateway learns of the new format at its own time.
     const lagMs = env.random.below(3000)
     const pools = await ensurePools({
@@ -172,8 +170,7 @@ export async function runS3Seed(seed: number, { log, plain = false, ceph }: RunO
       openPool: (name) => rados.openPool(name),
       monCommand: (args) => rados.monCommand(args),
     })
-    const options = new Options({ rgw_obj_stripe_size_bytes: STRIPE_BYTES })
-    return new Store({ env: { ...env, clock }, pools, options, log: silentLogger, limits }, { send })
+    return new Store({ ...storeContext(steady, pools), limits }, { send })
   }
   const storeOf = async (process: string): Promise<Store> => {
     const rados = await connectLibrados(cluster, process)

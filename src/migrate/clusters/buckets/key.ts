@@ -1,7 +1,7 @@
 // Copies and compares the RADOS objects of one S3 key: its history, the head of each version, and their stripes. They are copied as they
 // are, so IDs, dates, locks and ciphertext need no conversion. The target's own index entry is derived from them.
-import { type Attributes, expiryOf, inOrder, listedEntry, withoutReplication } from '../../../backup/shared.ts'
-import { forEachLimit, range } from '../../../base/mod.ts'
+import { type Attributes, expiryOf, listedEntry, withoutReplication } from '../../../backup/shared.ts'
+import { forEachLimit, mapAheadAndDrain, range } from '../../../base/mod.ts'
 import { absent } from '../../../librados/mod.ts'
 import type { Store } from '../../../rgw/service/store.ts'
 import {
@@ -95,7 +95,7 @@ async function stateOf({ report }: Job, place: StoredBucket, key: string): Promi
   }
   const [heads, stripes, stamps] = [[] as string[], [] as Stripes[], history ? [stampOf(history)] : []]
   let bytes = 0
-  for await (const opened of inOrder(names, OBJECTS_AT_A_TIME, (name) => openHead(context, id + name, key))) {
+  for await (const opened of mapAheadAndDrain(names, OBJECTS_AT_A_TIME, (name) => openHead(context, id + name, key))) {
     if (!opened) continue
     const { head, version, pieces } = opened
     heads.push(opened.oid.slice(id.length))
@@ -240,7 +240,7 @@ export async function keyDifference(job: Job, from: StoredBucket, to: StoredBuck
     for (const name of source.heads) yield ['its head', headIn(from, name), headIn(to, name)]
     for await (const [a, b] of pairs(stripesIn(from, source.stripes), stripesIn(to, source.stripes))) yield ['a stripe', a, b]
   }
-  const differences = inOrder(objects(), OBJECTS_AT_A_TIME, async ([what, a, b, rules]) => {
+  const differences = mapAheadAndDrain(objects(), OBJECTS_AT_A_TIME, async ([what, a, b, rules]) => {
     const difference = await compareObject(job, a, b, rules, sizeIfSingle(source))
     return difference && `${what} differs (RADOS object '${b.oid}': ${difference})`
   })

@@ -1,7 +1,7 @@
 // ImageCopy: an image that the migration has created at the target, with its ledger entry and its name. Between runs, the entry holds a
 // fingerprint of the image. If the fingerprint no longer matches, a client has changed the image, and the migration leaves it alone.
-import { inOrder } from '../../../backup/shared.ts'
-import { forEachLimit } from '../../../base/mod.ts'
+
+import { forEachLimit, mapAheadAndDrain } from '../../../base/mod.ts'
 import { absent, type IoCtx } from '../../../librados/mod.ts'
 import { Image, RBD, type TrashEntry } from '../../../rbd/mod.ts'
 import {
@@ -86,7 +86,7 @@ export class ImageCopy {
     const header = await this.header()
     const state = await ImageState.open(this.io, header)
     let digest = digestOf([await lookUpName(this.io, header.id), header.size, [...header.metadata]])
-    const stamps = inOrder(state.candidates(state, true), this.#job.concurrency, async (n) => [n, await state.stamp(n)] as const)
+    const stamps = mapAheadAndDrain(state.candidates(state, true), this.#job.concurrency, async (n) => [n, await state.stamp(n)] as const)
     for await (const [n, stamp] of stamps) if (!isAbsent(stamp)) digest = digestOf([digest, n, stamp])
     return digest
   }

@@ -1,7 +1,6 @@
 // AWS's query protocol, which IAM, STS and SNS use: reads a call's form parameters, and builds its response or error document.
 
-import { SepiolaError } from '../../../base/mod.ts'
-import { isRefusedByCluster, S3Error, s3ErrorOf } from '../../common/errors.ts'
+import { type ErrorTable, S3Error, s3ErrorOf, translateError } from '../../common/errors.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import type { ParsedRequest } from '../../http/request.ts'
 import type { S3Response } from '../../http/response.ts'
@@ -72,7 +71,7 @@ export const answerOf = (action: string, namespace: string, id: string, result: 
   ),
 })
 
-const codes: Partial<Record<SepiolaError['code'], readonly [string, number]>> = {
+const codes: ErrorTable = {
   ENOENT: ['NoSuchEntity', 404],
   EEXIST: ['EntityAlreadyExists', 409],
   ENOTEMPTY: ['DeleteConflict', 409],
@@ -81,11 +80,8 @@ const codes: Partial<Record<SepiolaError['code'], readonly [string, number]>> = 
 }
 function known(error: unknown): { readonly code: string; readonly status: number; readonly message: string } {
   if (error instanceof ServiceError) return error
-  const own = error instanceof SepiolaError && !isRefusedByCluster(error) ? codes[error.code] : undefined
-  if (own) {
-    const { message } = error as Error
-    return { code: message.startsWith('the policy is not valid') ? 'MalformedPolicyDocument' : own[0], status: own[1], message }
-  }
+  const own = translateError(error, codes)
+  if (own) return own.message.startsWith('the policy is not valid') ? { ...own, code: 'MalformedPolicyDocument' } : own
   const { code, status, message } = s3ErrorOf(error)
   return { code: code === 'InvalidAccessKeyId' ? 'InvalidClientTokenId' : code, status, message }
 }

@@ -1,6 +1,6 @@
 // The entities of IAM: how a call finds a user, role or group in the caller's namespace, and which resource policies see it as.
 
-import { arnAccount, type Membership, membershipFor, scopeOf, userName, WEB_IDENTITY } from '../../access/accounts.ts'
+import { accountOf, arnAccount, type Membership, membershipFor, scopeOf, userName, WEB_IDENTITY } from '../../access/accounts.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import { asCaller } from '../../service/identities/administration.ts'
 import { refusalToReach } from '../../service/identities/guard.ts'
@@ -61,7 +61,7 @@ export function membershipIn({ requester, user, store }: ServiceCall): Membershi
   return membership.rootUid === user.uid && !isStandalone ? {} : membership
 }
 
-const ownerOfEntity = ({ accountId, rootUid, uid }: Entity): string | undefined => accountId ?? rootUid ?? uid
+const ownerOfEntity = (entity: Entity): string | undefined => accountOf(entity) ?? entity.uid
 /** The shared namespace holds several accounts. A listing has only the entities that the call's grant reaches. */
 export const inReach = <E extends Entity>(call: ServiceCall, entities: readonly E[]): E[] =>
   entities.filter((entity) => refusalToReach(call, ownerOfEntity(entity)) === undefined)

@@ -1,6 +1,6 @@
 // Finds the role that an STS call names, and asks the service whether the caller can assume it.
 
-import { arnAccount, scopeOf } from '../../access/accounts.ts'
+import { accountOf, arnAccount, scopeOf } from '../../access/accounts.ts'
 import { tagValues } from '../../access/policies/global-keys.ts'
 import type { Keys } from '../../access/policies/pattern.ts'
 import { roleArn, type Tag } from '../../access/principals.ts'
@@ -32,7 +32,7 @@ export async function trustingRole(
   const [account, scope] = [arnAccount(role), scopeOf(role)]
   const synonym = scope === '' ? roleArn(role.name, role.path) : undefined
   const target = { arn: roleArn(role.name, role.path, account), alias: roleArn(role.name, '/', scope), synonym, tags: role.tags }
-  const asked = questionOf(call, [action, { ...target, owner: role.accountId ?? role.rootUid }])
+  const asked = questionOf(call, [action, { ...target, owner: accountOf(role) }])
   const keys: Keys = (key) => {
     if (key === 'aws:tagkeys') return tags.map((tag) => tag.name)
     return key.startsWith('aws:requesttag/') ? tagValues(tags, key) : (asked.keys(key) ?? claims?.get(key))

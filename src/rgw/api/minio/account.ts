@@ -1,10 +1,10 @@
 // The caller's account as MinIO's clients see it: users, groups and policies by name. Entities of other accounts are reported as missing,
 // even if they share the namespace.
-import { arnAccount, type Membership, membershipFor, scopeOf, userName } from '../../access/accounts.ts'
+import { accountOf, arnAccount, type Membership, membershipFor, scopeOf, userName } from '../../access/accounts.ts'
 import { builtInPolicies, MINIO_POLICY } from '../../access/policies/built-in.ts'
 import { quote } from '../../access/policies/policy-error.ts'
 import { ServiceError } from '../../common/service-error.ts'
-import type { IamEquivalent } from '../../service/identities/permissions/minio.ts'
+import { type IamEquivalent, rootUsersOf } from '../../service/identities/permissions/minio.ts'
 import type { Store } from '../../service/store.ts'
 import type { Group } from '../../storage/identities/groups.ts'
 import { defaultDocument, type ManagedPolicy, policyArn } from '../../storage/identities/managed-policies.ts'
@@ -44,13 +44,13 @@ export class Account {
   constructor(call: AdminCall) {
     this.membership = membershipFor(call.requester)
     this.scope = scopeOf(this.membership)
-    this.owner = this.membership.accountId ?? this.membership.rootUid ?? ''
+    this.owner = accountOf(this.membership) ?? ''
     this.#call = call
     this.#store = call.store
   }
 
-  has({ accountId, rootUid }: Membership): boolean {
-    return (accountId ?? rootUid) === this.owner
+  has(entity: Membership): boolean {
+    return accountOf(entity) === this.owner
   }
   isRoot(user: User): boolean {
     return this.has(user) ? user.accountRoot === true : user.uid === this.membership.rootUid
@@ -74,10 +74,8 @@ export class Account {
   async users(): Promise<User[]> {
     return (await this.#store.users.membersOf(this.owner)).filter(({ accountRoot }) => !accountRoot)
   }
-  async roots(): Promise<User[]> {
-    const { users } = this.#store
-    if (this.scope === '') return [(await users.find(this.owner)) ?? []].flat()
-    return (await users.membersOf(this.owner)).filter(({ accountRoot }) => accountRoot)
+  roots(): Promise<User[]> {
+    return rootUsersOf(this.#call)
   }
 
   /** Returns a user's name. The name of a root user is its access key. */

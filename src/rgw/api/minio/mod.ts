@@ -1,8 +1,7 @@
 // MinIO's admin API, served below /minio/admin/v3/ on the S3 endpoint. It manages the IAM entities of the caller's account.
 
-import { SepiolaError } from '../../../base/mod.ts'
 import { quote } from '../../access/policies/policy-error.ts'
-import { isRefusedByCluster, S3Error, s3ErrorOf } from '../../common/errors.ts'
+import { type ErrorTable, S3Error, s3ErrorOf, translateError } from '../../common/errors.ts'
 import { logRefusal } from '../../common/refusal-log.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import type { StallGuard } from '../../common/stall-guard.ts'
@@ -86,7 +85,7 @@ async function serve(context: AdminContext, authenticator: Authenticator, reques
   return response
 }
 
-const storeErrors: Partial<Record<SepiolaError['code'], readonly [code: string, status: number]>> = {
+const storeErrors: ErrorTable = {
   EINVAL: ['XMinioAdminInvalidArgument', 400],
   ENOENT: ['XMinioAdminResourceNotFound', 404],
   EEXIST: ['XMinioAdminNameInUse', 409],
@@ -96,8 +95,8 @@ const storeErrors: Partial<Record<SepiolaError['code'], readonly [code: string, 
 function describe(error: unknown): Pick<ServiceError, 'code' | 'status' | 'message'> {
   if (error instanceof GuardRefusal) return notAllowed(error.message)
   if (error instanceof ServiceError) return error
-  const known = error instanceof SepiolaError && !isRefusedByCluster(error) && storeErrors[error.code]
-  if (known) return { code: known[0], status: known[1], message: error.message }
+  const known = translateError(error, storeErrors)
+  if (known) return known
   const found = s3ErrorOf(error)
   if (found.status === 500) throw found
   return found

@@ -1,8 +1,8 @@
 // radosgw's Admin Operations API: authenticates a call, finds its operation, checks the capability, and sends the result or error as JSON.
 
-import { SepiolaError } from '../../../base/mod.ts'
+import { unless } from '../../../base/mod.ts'
 import { storedBucketName } from '../../access/accounts.ts'
-import { isRefusedByCluster, S3Error, s3ErrorOf, unlessOutage } from '../../common/errors.ts'
+import { type ErrorTable, isClientError, S3Error, s3ErrorOf, translateError } from '../../common/errors.ts'
 import { logRefusal } from '../../common/refusal-log.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import type { StallGuard } from '../../common/stall-guard.ts'
@@ -43,7 +43,7 @@ export async function isForAdminApi(
   if (bucketOfHost(request.headers.get('host') ?? '', domains) !== undefined) return false
   if (isAdminResource(request) && isUnlikeS3(request)) return true
   if (await store.buckets.find('admin')) return false
-  const sender = await authenticator.ofRequest(request).catch(unlessOutage)
+  const sender = await unless(authenticator.ofRequest(request), isClientError)
   const tenant = sender?.requester.owner?.tenant ?? ''
   return tenant === '' || !(await store.buckets.find(storedBucketName(tenant, 'admin')))
 }
@@ -108,7 +108,7 @@ async function serve(
 }
 
 /** Ceph's names for the errors of its stores. */
-const storeErrors: Partial<Record<SepiolaError['code'], readonly [code: string, status: number]>> = {
+const storeErrors: ErrorTable = {
   EINVAL: ['InvalidArgument', 400],
   ENOENT: ['NoSuchKey', 404],
   ENOTEMPTY: ['BucketNotEmpty', 409],
@@ -118,11 +118,9 @@ const storeErrors: Partial<Record<SepiolaError['code'], readonly [code: string, 
 function describe(error: unknown, { key }: ParsedRequest): Pick<ServiceError, 'code' | 'status' | 'message'> {
   if (error instanceof ServiceError) return error
   if (error instanceof AdminError) return { code: error.reason, status: error.status, message: error.message }
-  if (error instanceof SepiolaError && !isRefusedByCluster(error)) {
-    const exists = [key.startsWith('user') ? 'UserAlreadyExists' : 'BucketAlreadyExists', 409] as const
-    const known = error.code === 'EEXIST' ? exists : storeErrors[error.code]
-    if (known) return { code: known[0], status: known[1], message: error.message }
-  }
+  const exists = key.startsWith('user') ? 'UserAlreadyExists' : 'BucketAlreadyExists'
+  const known = translateError(error, { ...storeErrors, EEXIST: [exists, 409] })
+  if (known) return known
   const found = s3ErrorOf(error)
   if (found.code === 'InternalError') throw found
   return found

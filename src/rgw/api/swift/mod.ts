@@ -1,6 +1,7 @@
 // The OpenStack Swift API on S3 buckets: authenticates, routes and serves a request. This module is loaded on the first Swift request.
 
-import { type S3Error, s3ErrorOf } from '../../common/errors.ts'
+import { unless } from '../../../base/mod.ts'
+import { isClientError, type S3Error, s3ErrorOf } from '../../common/errors.ts'
 import { logRefusal } from '../../common/refusal-log.ts'
 import { type ParsedRequest, Query, type RequestNotes, type WireRequest } from '../../http/request.ts'
 import type { S3Response } from '../../http/response.ts'
@@ -119,11 +120,8 @@ function bringsCredentials({ method, headers, query }: ParsedRequest): boolean {
 /** Returns the container whose CORS rules apply. In a path without an account, its name refers to the caller's tenant. */
 async function containerForCors(call: SwiftCall): Promise<Bucket | undefined> {
   if (call.container === '') return undefined
-  const ifRefused = (error: unknown): Caller => {
-    if ((error instanceof SwiftError ? error : s3ErrorOf(error)).status >= 500) throw error
-    return anonymousCaller
-  }
-  const caller = call.account === '' ? await callerOf(call).catch(ifRefused) : anonymousCaller
+  const isSwiftRefusal = (error: unknown): boolean => error instanceof SwiftError && error.status < 500
+  const caller = (call.account === '' && (await unless(callerOf(call), isSwiftRefusal, isClientError))) || anonymousCaller
   return call.store.buckets.find(bucketNameOf(await inAccount({ ...call, ...caller })))
 }
 

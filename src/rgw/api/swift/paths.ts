@@ -41,6 +41,7 @@ const credentials = ['x-auth-token', 'x-storage-token', 'x-auth-user', 'x-storag
 export async function isForSwift(request: ParsedRequest, domains: readonly string[], store: Store): Promise<boolean> {
   const { buckets } = store
   const { method, headers, query } = request
+  // This is narrower than `claimsSignature`, because a Swift request may carry an Authorization header for a proxy.
   if (headers.get('authorization')?.startsWith('AWS') || query.some(([name]) => /^(x-amz-)?signature$/i.test(name))) return false
   const target = targetOf(request)
   if (target === undefined || bucketOfHost(headers.get('host') ?? '', domains) !== undefined) return false

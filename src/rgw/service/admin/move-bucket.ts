@@ -4,8 +4,8 @@
 // by a transition (buckets/transitions.ts). The move has no state of its own: running it again skips the objects that have been moved.
 import { forEachLimit, SepiolaError } from '../../../base/mod.ts'
 import { isCode, S3Error } from '../../common/errors.ts'
+import { sleep } from '../../common/sleep.ts'
 import { BUCKET_TTL_MS } from '../../storage/buckets/buckets.ts'
-import { sleep } from '../../storage/buckets/context.ts'
 import type { Bucket, Piece } from '../../storage/buckets/layout.ts'
 import { allVersions, type ListedVersion } from '../../storage/buckets/list-versions.ts'
 import { MAX_PARTS } from '../../storage/buckets/multipart.ts'

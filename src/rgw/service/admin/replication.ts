@@ -1,5 +1,6 @@
 // `sepiola replication`: manages remote targets, and shows and repairs the state of replication. No result contains a secret key.
 import { forEachLimit, SepiolaError } from '../../../base/mod.ts'
+import { accountOf } from '../../access/accounts.ts'
 import { parseEndpointUrl } from '../../remote/mod.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import { KeyNotes } from '../../workers/replication/notes.ts'
@@ -64,11 +65,8 @@ export async function addTarget(store: Store, name: string, owner: string, given
   const targets = new Targets(store)
   const ownerId = await targets.ownerId(owner)
   if (ownerId === undefined) throw new SepiolaError('ENOENT', `user or account '${owner}' does not exist`)
-  const { accountId, rootUid } = (await store.accounts.find(owner))
-    ? { accountId: undefined, rootUid: undefined }
-    : await store.users.info(owner)
-  if (accountId ?? rootUid)
-    throw new SepiolaError('EINVAL', `the buckets of user '${owner}' belong to '${accountId ?? rootUid}'; add the target for that owner`)
+  const account = (await store.accounts.find(owner)) ? undefined : accountOf(await store.users.info(owner))
+  if (account) throw new SepiolaError('EINVAL', `the buckets of user '${owner}' belong to '${account}'; add the target for that owner`)
   const blank = { name, owner, ownerId, endpoint: '', accessKey: '', secretKey: '', region: '', ca: '', type: '' }
   const target = await withSettings(store, blank, given)
   await targets.add(target)

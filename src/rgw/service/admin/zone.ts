@@ -5,6 +5,7 @@ import { splitBucketName } from '../../access/accounts.ts'
 import type { IoCtx } from '../../common/rados.ts'
 import { settingOf } from '../../storage/buckets/settings.ts'
 import { quotaOf } from '../../storage/identities/quota.ts'
+import { isRequesterPays } from '../calls/request-payment.ts'
 import type { Store } from '../store.ts'
 import { accountJson, quotaJson, userJson } from './json.ts'
 import { inBucket } from './open-store.ts'
@@ -130,7 +131,7 @@ export async function metadataGet(store: Store, key: string): Promise<object> {
       has_instance_obj: 'false',
       quota: quotaJson(quotaOf(bucket.quota)),
       num_shards: (await store.index.shardObjects(bucket)).length,
-      requester_pays: String(Buffer.from(settingOf(bucket, 'requestPayment') ?? '').includes('>Requester<')),
+      requester_pays: String(isRequesterPays(bucket)),
       has_website: String(settingOf(bucket, 'website') !== undefined),
       index_type: 0,
     }

@@ -1,7 +1,9 @@
 // The bucket that a request names, before its sender is authenticated. CORS rules and the access log also apply to preflights and to
 // refused requests. The name is resolved in the tenant of the access key that the request claims, which grants nothing.
+
+import { unless } from '../../../base/mod.ts'
 import { isContainerName } from '../../common/bucket-names.ts'
-import { unlessOutage } from '../../common/errors.ts'
+import { isClientError } from '../../common/errors.ts'
 import type { ParsedRequest } from '../../http/request.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import { isTokenOf } from '../../storage/identities/sessions.ts'
@@ -28,7 +30,7 @@ export async function claimedTenant(store: Store, request: ParsedRequest, form?:
   if (!accessKey) return ''
   const token = form ? form.get('x-amz-security-token') : tokenOf(request)
   if (token !== undefined && isTokenOf(token, accessKey))
-    return (await holderOf(store, accessKey, token).catch(unlessOutage))?.requester.owner?.tenant ?? ''
+    return (await unless(holderOf(store, accessKey, token), isClientError))?.requester.owner?.tenant ?? ''
   const user = await store.users.byAccessKey(accessKey)
   return (user && (await store.requesters.ofUser(user)).owner?.tenant) ?? ''
 }

@@ -15,8 +15,9 @@ export const requestPayment: Setting = {
 }
 
 const payerOf = parsedSetting(requestPayment.name, (document) => parseTrustedXml(document, requestPayment.root).must('Payer').text)
+export const isRequesterPays = (bucket: Bucket): boolean => payerOf(bucket) === 'Requester'
 
-export const isCharged = ({ owner }: S3Call, bucket: Bucket): boolean => owner.id !== bucket.owner && payerOf(bucket) === 'Requester'
+export const isCharged = ({ owner }: S3Call, bucket: Bucket): boolean => owner.id !== bucket.owner && isRequesterPays(bucket)
 
 /** An anonymous requester cannot be charged. */
 export const agreesToPay = ({ headers, query, access }: S3Call): boolean =>

@@ -1,7 +1,7 @@
 // The only way in which an API, a command or a page changes users, keys, roles, groups, policies, identity providers, accounts and their
 // quotas, opens a session, or shows a secret key. Each method applies the guard, and then makes the change.
 
-import { type Membership, scopeOf } from '../../access/accounts.ts'
+import { accountOf, type Membership, scopeOf } from '../../access/accounts.ts'
 import { because } from '../../access/refusals.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import type { Account, NewAccount } from '../../storage/identities/accounts.ts'
@@ -51,8 +51,8 @@ export class Administration {
     const reason = refusalOf(caller)
     if (reason) throw reportRefusal(caller, caller.grant.action, '*', because(reason), (message) => new GuardRefusal(message))
   }
-  #guardEntity({ accountId, rootUid }: Membership): void {
-    this.#guard((caller) => refusalToReach(caller, accountId ?? rootUid))
+  #guardEntity(entity: Membership): void {
+    this.#guard((caller) => refusalToReach(caller, accountOf(entity)))
   }
   /** Guards the record that a change replaces, because another account may have taken the entity's name since the call has read it. */
   #guarded<T extends Membership, R>(change: (entity: T) => R): (entity: T) => R {

@@ -1,7 +1,7 @@
 // The guard behind every administration API: a caller cannot obtain, change or see credentials that have more rights, a wider scope or a
 // longer life than its own. A permission says which calls a caller can make, and the guard says on whom. docs/s3/administration.md lists the
 // grants that hand out rights on purpose. Each function returns the reason for a refusal, or undefined.
-import { ownerOf } from '../../access/accounts.ts'
+import { accountOf, ownerOf } from '../../access/accounts.ts'
 import { isRoot, ownerIdOf } from '../../access/principals.ts'
 import type { User } from '../../storage/identities/users.ts'
 import type { Caller } from './caller.ts'
@@ -44,7 +44,7 @@ export function refusalToManage(caller: Caller, target: User): string | undefine
 export function refusalToAffect(caller: Caller, { users, roles }: Dependents): string | undefined {
   const ofUser = users.map((user) => refusalToManage(caller, user)).find(Boolean)
   if (ofUser) return `the change would affect a user that the caller cannot change (${ofUser})`
-  const isForeign = roles.some(({ accountId, rootUid }) => refusalToReach(caller, accountId ?? rootUid))
+  const isForeign = roles.some((role) => refusalToReach(caller, accountOf(role)))
   return isForeign ? 'the change would affect a role of another account' : undefined
 }
 

@@ -1,27 +1,16 @@
 // Sends versions to any S3 server with ordinary requests. The server assigns new version IDs. A multipart object is sent in its original
 // parts, so that it keeps its ETag.
 
-import { forEachLimit } from '../../../base/mod.ts'
-import { parseTrustedXml, xmlDocument } from '../../http/xml/mod.ts'
-import { type HeaderValues, ignoring, textIn } from '../../remote/mod.ts'
-import type { OpenedObject } from '../../storage/buckets/heads.ts'
+import { parseTrustedXml } from '../../http/xml/mod.ts'
+import { evenPartSizes, type HeaderValues, ignoring, sendParts, textIn } from '../../remote/mod.ts'
 import type { Lock } from '../../storage/buckets/locks.ts'
 import { headersOf, type Outgoing, payloadOf, type Sender, SSE } from './outgoing.ts'
 import { Refusal } from './refusals.ts'
 import type { RemoteBucket } from './remote-bucket.ts'
 
-const PUT_BYTES_MAX = 5 * 2 ** 30
-const SPLIT_BYTES = 2 ** 30
 /** The names, or their beginnings, of the headers that never change after an upload. */
 const METADATA =
   'x-amz-meta- x-amz-website- content-type content-disposition content-encoding content-language cache-control expires'.split(' ')
-
-/** Returns the sizes of the parts to upload, or none for a single PUT. */
-function partSizes({ head: { size }, parts }: OpenedObject): number[] {
-  if (parts.length > 0) return parts.map((part) => part.size ?? 0)
-  const count = size > PUT_BYTES_MAX ? Math.ceil(size / SPLIT_BYTES) : 0
-  return Array.from({ length: count }, (_, n) => Math.min(SPLIT_BYTES, size - n * SPLIT_BYTES))
-}
 
 export class S3Sender implements Sender {
   readonly keepsOrder = false
@@ -59,8 +48,8 @@ export class S3Sender implements Sender {
       ...(mode && { 'x-amz-object-lock-mode': mode, 'x-amz-object-lock-retain-until-date': until }),
       ...(hold && { 'x-amz-object-lock-legal-hold': hold }),
     }
-    const sizes = partSizes(opened)
-    if (sizes.length > 0) return this.#upload(outgoing, headers, sizes)
+    const sizes = opened.parts.length > 0 ? opened.parts.map((part) => part.size ?? 0) : evenPartSizes(opened.head.size)
+    if (sizes) return this.#upload(outgoing, headers, sizes)
     const payload = await payloadOf(opened.head.size, () => outgoing.read(0, opened.head.size))
     const response = await this.reader.send('PUT', key, {}, { ...headers, ...payload.headers }, payload.body)
     const versionId = idIn(outgoing, response.headers)
@@ -104,17 +93,13 @@ export class S3Sender implements Sender {
     const created = await this.reader.send('POST', key, { uploads: '' }, headers)
     const uploadId = textIn(parseTrustedXml(created.body, 'InitiateMultipartUploadResult'), 'UploadId')
     try {
-      let offset = 0
-      const parts = sizes.map((size, n) => ({ PartNumber: n + 1, ETag: '', to: (offset += size), size }))
-      await forEachLimit(parts, 1, async (part) => {
-        const payload = await payloadOf(part.size, () => outgoing.read(part.to - part.size, part.to))
-        const query = { uploadId, partNumber: String(part.PartNumber) }
-        const stored = await this.reader.send('PUT', key, query, payload.headers, payload.body)
+      const body = await sendParts(sizes, async (partNumber, from, to) => {
+        const payload = await payloadOf(to - from, () => outgoing.read(from, to))
+        const stored = await this.reader.send('PUT', key, { uploadId, partNumber }, payload.headers, payload.body)
         // MinIO confirms the encryption only for the parts.
         if (isDowngraded(headers, created.headers) && isDowngraded(headers, stored.headers)) throw downgrade()
-        part.ETag = stored.headers['etag'] ?? ''
+        return stored
       })
-      const body = xmlDocument('CompleteMultipartUpload', { Part: parts.map(({ PartNumber, ETag }) => ({ PartNumber, ETag })) })
       return idIn(outgoing, (await this.reader.send('POST', key, { uploadId }, this.#replicaHeaders(), body)).headers)
     } catch (error) {
       await this.reader.send('DELETE', key, { uploadId }).catch(() => {}) // the destination's lifecycle rules remove it

@@ -90,5 +90,3 @@ export function waitAtMost(timers: Env['timers'], ms: number, work: Promise<unkn
 export async function findGone({ env, roster }: StoreContext): Promise<void> {
   if (roster) await waitAtMost(env.timers, FIND_GONE_MS, roster.refresh()).catch(() => {})
 }
-
-export const sleep = (timers: Env['timers'], ms: number): Promise<void> => new Promise((resolve) => timers.after(ms, resolve))

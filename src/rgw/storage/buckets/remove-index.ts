@@ -2,7 +2,8 @@
 // shards.
 import { isCode, S3Error } from '../../common/errors.ts'
 import { EVEN_IF_FULL } from '../../common/rados.ts'
-import { findGone, hasLapsed, isGone, type StoreContext, sleep } from './context.ts'
+import { sleep } from '../../common/sleep.ts'
+import { findGone, hasLapsed, isGone, type StoreContext } from './context.ts'
 import { type BucketIndex, pendingEntries, readEntry } from './index.ts'
 import { type Bucket, pendingName } from './layout.ts'
 import { isAbandoned, readSessions } from './sessions.ts'

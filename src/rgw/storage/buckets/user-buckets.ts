@@ -8,8 +8,9 @@ import { compareUtf8, equalBytes, forEachLimit, SepiolaError } from '../../../ba
 import { isAbsentObject } from '../../../librados/pool/holes.ts'
 import { isCode, S3Error } from '../../common/errors.ts'
 import { EVEN_IF_FULL, type IoCtx } from '../../common/rados.ts'
+import { sleep } from '../../common/sleep.ts'
 import { endChange, logChange, type OwnedName, readChanges } from './bucket-changes.ts'
-import { type StoreContext, sleep } from './context.ts'
+import type { StoreContext } from './context.ts'
 import { type Bucket, decodeRecord, encodeRecord, userBuckets } from './layout.ts'
 
 export interface UserBucket {

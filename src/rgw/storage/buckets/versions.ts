@@ -7,7 +7,8 @@
 // refers to it (gc.ts). A gateway serialises its changes to each key, so conflicts arise only between gateways.
 import { pb } from '../../../../proto/mod.ts'
 import { lostData, S3Error } from '../../common/errors.ts'
-import { newTag, type StoreContext, sleep } from './context.ts'
+import { sleep } from '../../common/sleep.ts'
+import { newTag, type StoreContext } from './context.ts'
 import type { GarbageCollector } from './gc.ts'
 import { type OpenedObject, openHead, removablePieces, tagValue } from './heads.ts'
 import {

@@ -4,7 +4,7 @@
 // exist is ignored, and gives way to a new user that needs its name or its place.
 import { pb } from '../../../../proto/mod.ts'
 import { SepiolaError } from '../../../base/mod.ts'
-import { scopeOf, tenantOf, userName } from '../../access/accounts.ts'
+import { accountOf, scopeOf, tenantOf, userName } from '../../access/accounts.ts'
 import type { Pools } from '../../common/rados.ts'
 import { decodeRecord, encodeRecord } from '../buckets/layout.ts'
 import type { Accounts } from './accounts.ts'
@@ -25,8 +25,6 @@ const format: TableFormat<MemberEntry> = {
   encode: (entry) => encodeRecord(pb.RgwMember, entry),
   decode: (bytes) => decodeRecord(pb.RgwMember, bytes, 'a member of an account'),
 }
-
-const accountOf = ({ accountId, rootUid }: User): string | undefined => accountId ?? rootUid
 
 export class Members {
   readonly #table: Table<MemberEntry>

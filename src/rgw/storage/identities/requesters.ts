@@ -4,6 +4,7 @@ import { type Membership, type Owner, ownerOf, scopeOf, tenantOf, userName } fro
 import { emptyPolicy } from '../../access/policies/built-in.ts'
 import { parseStoredPolicy } from '../../access/policies/parse-policy.ts'
 import type { Policy, Requester } from '../../access/policies/policy.ts'
+import { remembered } from '../../common/remembered.ts'
 import type { Groups } from './groups.ts'
 import type { ManagedPolicies } from './managed-policies.ts'
 import { opMaskPolicies } from './op-mask.ts'
@@ -25,16 +26,6 @@ const ownerFields = ({ uid, displayName, maxBuckets }: User): Omit<Owner, 'id'> 
 
 /** Returns the owner of what a requester creates. An anonymous requester and the gateway itself act as `user`. */
 export const ownerFor = (user: User, { owner }: Requester): Owner => owner ?? { id: user.uid, ...ownerFields(user) }
-
-/** Keeps a result while its record is in use. A failure is not kept. */
-function remembered<K extends object, T>(results: WeakMap<K, Promise<T>>, key: K, load: () => Promise<T>): Promise<T> {
-  const known = results.get(key)
-  if (known) return known
-  const result = load()
-  results.set(key, result)
-  result.catch(() => results.delete(key))
-  return result
-}
 
 export class Requesters {
   readonly #users: UserStore

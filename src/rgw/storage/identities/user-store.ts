@@ -9,7 +9,7 @@ import {
   SepiolaError,
 } from '../../../base/mod.ts'
 import type { Env } from '../../../env/mod.ts'
-import { scopeOf, tenantOf, userName } from '../../access/accounts.ts'
+import { accountOf, scopeOf, tenantOf, userName } from '../../access/accounts.ts'
 import { isCode } from '../../common/errors.ts'
 import { FormatGate } from '../../common/format-gate.ts'
 import { ensurePools, optionsToReplace, type Pools, type RgwRados } from '../../common/rados.ts'
@@ -247,7 +247,7 @@ export class UserStore {
   }
   /** Lists the users of an account, or the users that a standalone user has created. */
   async membersOf(owner: string): Promise<User[]> {
-    return (await this.#all(await this.#members.uids(owner))).filter(({ accountId, rootUid }) => (accountId ?? rootUid) === owner)
+    return (await this.#all(await this.#members.uids(owner))).filter((user) => accountOf(user) === owner)
   }
   async #all(uids: readonly string[]): Promise<User[]> {
     const found = new Map<string, User | undefined>()

@@ -9,6 +9,7 @@ import type { CommandResult } from '../../../librados/mod.ts'
 import { MissingData, S3Error } from '../../common/errors.ts'
 import type { KeyService, SealedKey } from '../../common/key-service.ts'
 import type { RgwRados } from '../../common/rados.ts'
+import { remembered } from '../../common/remembered.ts'
 
 const PREFIX = 'rgw/keys/'
 const NONCE = 12
@@ -111,14 +112,3 @@ async function command(rados: Pick<RgwRados, 'monCommand'>, args: Readonly<Recor
 
 const refused = (outs: string): S3Error =>
   new S3Error('ServiceUnavailable', 'The encryption keys could not be retrieved from the monitors.', {}, { cause: new Error(outs) })
-
-/** Loads a value once and caches it. Failures are not cached. */
-function remembered<T>(map: Map<string, Promise<T>>, key: string, load: () => Promise<T>): Promise<T> {
-  let value = map.get(key)
-  if (!value) {
-    value = load()
-    map.set(key, value)
-    value.catch(() => map.delete(key))
-  }
-  return value
-}

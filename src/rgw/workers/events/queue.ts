@@ -8,6 +8,7 @@ import { pb } from '../../../../proto/mod.ts'
 import { forEachLimit } from '../../../base/mod.ts'
 import { isCode } from '../../common/errors.ts'
 import { EVEN_IF_FULL } from '../../common/rados.ts'
+import { sleep } from '../../common/sleep.ts'
 import { newTag, type StoreContext } from '../../storage/buckets/context.ts'
 import { decodeRecord, encodeRecord } from '../../storage/buckets/layout.ts'
 import { queueName } from './topics.ts'
@@ -118,17 +119,7 @@ export class EventQueue {
     await this.#release().catch(() => {}) // the lease expires anyway
   }
   #pause(ms: number): Promise<void> {
-    const { signal } = this.#stopping
-    return new Promise((resolve) => {
-      const done = (): void => {
-        timer.cancel()
-        signal.removeEventListener('abort', done)
-        resolve()
-      }
-      const timer = this.#context.env.timers.after(ms, done)
-      signal.addEventListener('abort', done, { once: true })
-      if (signal.aborted) done()
-    })
+    return sleep(this.#context.env.timers, ms, this.#stopping.signal)
   }
 
   /**

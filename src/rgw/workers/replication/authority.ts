@@ -1,7 +1,7 @@
 // The permissions of replication. It acts as the role that the configuration names, or else as the owner of the source bucket.
 
 import type { pb } from '../../../../proto/mod.ts'
-import { arnAccount, bucketArn, resourceNames, scopeOf, splitBucketName } from '../../access/accounts.ts'
+import { accountOf, arnAccount, bucketArn, resourceNames, scopeOf, splitBucketName } from '../../access/accounts.ts'
 import { decide } from '../../access/decide.ts'
 import { accountNames, globalKey, tagValues } from '../../access/policies/global-keys.ts'
 import { type Keys, type KeyValues, spellings } from '../../access/policies/pattern.ts'
@@ -74,9 +74,7 @@ export async function checkDelegation(
   const isReached = scopeOf(who) === scopeOf(role) && (role.rootUid === undefined || role.rootUid === ownerIdOf(who))
   // A role that an administrator created belongs to no owner, so passing it needs a policy.
   const isAllowed =
-    who.admin ||
-    (isOwner && (role.accountId ?? role.rootUid) === bucket.owner) ||
-    (isReached && findStatement(who.policies, 'Allow', question))
+    who.admin || (isOwner && accountOf(role) === bucket.owner) || (isReached && findStatement(who.policies, 'Allow', question))
   if (!isAllowed || ownDenial(question) || limitOf(question))
     throw new S3Error('AccessDenied', `The caller is not authorized to perform iam:PassRole on ${arn}.`)
 }

@@ -10,16 +10,14 @@ import { allKinds as kinds } from '../../../../src/backup/kinds.ts'
 import { createBackup, Repository, restoreBackup } from '../../../../src/backup/mod.ts'
 import { s3Kind } from '../../../../src/backup/s3/mod.ts'
 import type { DataKind } from '../../../../src/backup/section.ts'
-import { Options, silentLogger } from '../../../../src/base/mod.ts'
 import { type LogSink, SimRandom } from '../../../../src/env/sim/mod.ts'
 import type { Rados } from '../../../../src/librados/mod.ts'
 import { S3Error } from '../../../../src/rgw/common/errors.ts'
 import { ensurePools } from '../../../../src/rgw/common/rados.ts'
 import { Store } from '../../../../src/rgw/service/store.ts'
-import { defaultLimits } from '../../../../src/rgw/storage/buckets/context.ts'
 import { collectEarly } from '../../../../src/rgw/storage/buckets/gc-early.ts'
 import { memoryTarget } from '../../../support/memory-target.ts'
-import { COLD, KEPT, PLAIN, STRIPE_BYTES } from '../../clients/s3-gateway.ts'
+import { COLD, KEPT, PLAIN, storeContext, withSteadyClock } from '../../clients/s3-gateway.ts'
 import type { Counts } from '../../job.ts'
 import {
   boot,
@@ -45,15 +43,11 @@ const hasVolumes = (seed: number): boolean => seed % 3 === 0
 const { signal } = new AbortController()
 
 async function storeOn({ world }: SimCluster, rados: Rados, size?: number): Promise<Store> {
-  const { env } = rados
-  // Gateways require clocks that agree, so theirs do not jump with the others.
-  const clock = { now: () => Math.floor(world.nowMs) + 1e12, monotonic: () => env.clock.monotonic() }
   const pools = await ensurePools({
     createPool: (name) => rados.createPool(name, { pgNum: 2, application: 'rgw', ...(size && { size }) }),
     openPool: (name) => rados.openPool(name),
   })
-  const options = new Options({ rgw_obj_stripe_size_bytes: STRIPE_BYTES })
-  return new Store({ env: { ...env, clock }, pools, options, log: silentLogger, limits: defaultLimits })
+  return new Store(storeContext(withSteadyClock(rados.env, world), pools))
 }
 
 /** Runs `work` in a new process, and again in another whenever that process is killed. */

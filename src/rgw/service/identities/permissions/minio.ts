@@ -11,6 +11,7 @@ import { type AccessQuery, findStatement, type Policy, type Requester } from '..
 import { arnOf, ownerIdOf, userArn } from '../../../access/principals.ts'
 import { because, limitOf, ownDenial, type Refusal, refusalMessage } from '../../../access/refusals.ts'
 import { ServiceError } from '../../../common/service-error.ts'
+import type { User } from '../../../storage/identities/users.ts'
 import { type Caller, contextOf, reportRefusal } from '../caller.ts'
 
 /** The IAM request that would have the same effect. */
@@ -80,14 +81,17 @@ export function permit(caller: Caller, need: Need): void {
   caller.grant = { by: 'minio', action: `admin:${need.action}` }
 }
 
+/** Returns the root users of the caller's account. The root of an implicit account is its standalone user. */
+export async function rootUsersOf({ requester, store: { users } }: Caller): Promise<User[]> {
+  if (requester.accountId !== undefined) return (await users.membersOf(requester.accountId)).filter(({ accountRoot }) => accountRoot)
+  const root = await users.find(ownerIdOf(requester) ?? '')
+  return root ? [root] : []
+}
+
 /** The cluster and its quotas are the operator's concern. A root user must not be able to lift a quota that an admin has set. */
 export async function permitOperator(caller: Caller, action: string): Promise<void> {
-  const { requester, store } = caller
   permit(caller, { action })
-  if (requester.admin) return
-  const owner = ownerIdOf(requester) ?? ''
-  const roots = requester.accountId === undefined ? [await store.users.find(owner)] : await store.users.membersOf(owner)
-  if (roots.some((user) => user?.admin && (user.accountRoot || user.uid === owner))) return
+  if (caller.requester.admin || (await rootUsersOf(caller)).some(({ admin }) => admin)) return
   throw new AdminRefusal(caller, action, because('the root user of the account is not an admin of the gateway'))
 }
 
