@@ -1,5 +1,5 @@
 // `backup create`: runs each kind of data against the repository, and records checkpoints from which a killed backup resumes.
-import { isoStamp, version } from '../base/mod.ts'
+import { isInterruption, isoStamp, logFailure, processLog, version } from '../base/mod.ts'
 import type { Rados } from '../librados/mod.ts'
 import { isDamage } from './errors.ts'
 import type { ChunkStore } from './repository/chunk-store.ts'
@@ -69,7 +69,9 @@ export const createBackup = (repository: Repository, rados: Rados, options: Crea
       await updateStatus(rados, { ...attempt, state: 'ok', latest })
       return manifest
     } catch (error) {
-      await updateStatus(rados, { ...attempt, ...failureOf(error) }).catch(() => {})
+      await updateStatus(rados, { ...attempt, ...failureOf(error) }).catch(
+        logFailure(processLog, 'cannot record the failure of the backup', isInterruption),
+      )
       throw error
     }
   })

@@ -1,7 +1,7 @@
 // `backup restore`: checks that nothing would be overwritten, and then runs the steps of each kind of data. Damage in the repository costs
 // only the items that need it. The monitors record the progress, so the same command continues after a crash.
 import { hash } from 'node:crypto'
-import { SepiolaError } from '../base/mod.ts'
+import { isInterruption, logFailure, processLog, SepiolaError } from '../base/mod.ts'
 import type { Rados } from '../librados/mod.ts'
 import { absent, lostIfDamaged } from './errors.ts'
 import { chooseBackup, describeSelection, type ReadOptions, readContext, reportLacking, someOf } from './reading.ts'
@@ -73,7 +73,8 @@ async function restore(repository: Repository, rados: Rados, options: RestoreOpt
   const onLost = (item: Lost): void => {
     options.onLost?.(item)
     // If this fails, the next step saves them.
-    if (saveLosses && lost.size <= LOST_KEPT + 1) saving = saving.then(saveLosses).catch(() => {})
+    if (saveLosses && lost.size <= LOST_KEPT + 1)
+      saving = saving.then(saveLosses).catch(logFailure(processLog, 'cannot save the list of lost items', isInterruption))
   }
   const { context: reading, lost } = readContext(await repository.openChunks(), manifest, { ...options, onLost }, (bytes) => {
     progress.bytes += bytes

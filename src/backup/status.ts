@@ -1,6 +1,6 @@
 // The result of the latest backup to each repository, and the schedules. The monitors store both, so the dashboard can show them without
 // the passphrase.
-import { errorCodeOf, fromUtf8, isoStamp, SepiolaError } from '../base/mod.ts'
+import { errorCodeOf, fromUtf8, isoStamp, jsonOrUndefined, SepiolaError } from '../base/mod.ts'
 import type { Rados } from '../librados/mod.ts'
 import { s3PlaceOf } from '../mon/core/backups/settings.ts'
 import type { ScheduleChange, ScheduleRow } from '../mon/types.ts'
@@ -17,13 +17,9 @@ export async function configKey(rados: Pick<Rados, 'monCommand'>, verb: string, 
 }
 
 function parseStatus(text: string | undefined): BackupStatus | undefined {
-  try {
-    const status = JSON.parse(text ?? '')
-    return typeof status.target === 'string' ? status : undefined
-  } catch {
-    // An administrator can set the key to anything.
-    return undefined
-  }
+  // An administrator can set the key to anything.
+  const status = jsonOrUndefined(text ?? '') as BackupStatus | null | undefined
+  return typeof status?.target === 'string' ? status : undefined
 }
 
 export async function updateStatus(rados: Rados, change: BackupStatus): Promise<void> {

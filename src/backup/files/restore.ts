@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto'
 import { errorCodeOf, forEachLimit, SepiolaError } from '../../base/mod.ts'
 import { currentFsMap, type FileSystem } from '../../cephfs/mod.ts'
-import { absent, isDamage } from '../errors.ts'
+import { absent, isDamage, unlessDamaged } from '../errors.ts'
 import { RESTORE_PREFIX, type RestoreContext, type RestoreStep } from '../section.ts'
 import { withDataPools } from './data-pools.ts'
 import { withFileSystem } from './mount.ts'
@@ -167,10 +167,9 @@ export async function planFiles(context: RestoreContext): Promise<RestoreStep[]>
     const to = selection?.as === undefined ? from : parsePlace(selection.as, from.fs)
     if (`${to.path}/`.includes('/.snap/'))
       throw new SepiolaError('EINVAL', `cannot restore to ${to.path}, because a snapshot is read-only; choose another path with --as`)
-    const isFileAlone = await recordAt(state.section, state.top).then(
-      (record) => record !== undefined && !isDirectory(record),
-      () => false,
-    )
+    // Damage is reported when the entries are read.
+    const record = await unlessDamaged(recordAt(state.section, state.top))
+    const isFileAlone = record !== undefined && !isDirectory(record)
     const all = state.snapshot || isFileAlone ? [] : await snapshotsIn(context, from.fs)
     const part = { state, snapshots: all.filter(({ top }) => isWithin(top, state.top)), to, isFileAlone }
     if (await hasContent(context, part)) parts.push(part)

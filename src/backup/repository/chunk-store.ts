@@ -1,6 +1,6 @@
 // ChunkStore: stores each distinct chunk in a pack, and a vital chunk also in a second pack. A pack that no index file lists is still
 // used, which is how a killed backup resumes. The next backup stores the chunks of a missing pack again.
-import { assert, forEachLimit, mapAhead } from '../../base/mod.ts'
+import { allEnded, assert, forEachLimit, mapAhead, reportedElsewhere } from '../../base/mod.ts'
 import type { Random } from '../../env/mod.ts'
 import { damaged, hasCode } from '../errors.ts'
 import { CHUNK_BYTES_MAX, type ChunkId } from '../section.ts'
@@ -116,7 +116,7 @@ export class ChunkStore {
 
   /** Waits for the writes in flight, whatever their result. */
   async settle(): Promise<void> {
-    await Promise.allSettled(this.#writes)
+    await allEnded(this.#writes)
   }
 
   /** @throws SepiolaError EBADMSG if no copy is intact. */
@@ -236,7 +236,7 @@ export class ChunkStore {
       for (const id of chunks.keys()) this.#unwrittenOf(kind).delete(id)
       this.#writes.delete(write)
     })
-    write.catch(() => {})
+    write.catch(reportedElsewhere)
     this.#writes.add(write)
   }
 

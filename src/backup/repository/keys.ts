@@ -2,7 +2,7 @@
 // encrypted and authenticated together with its name, so a file or chunk cannot be changed or swapped unnoticed.
 import { createCipheriv, createDecipheriv, createHmac, createSecretKey, hash, type KeyObject, scryptSync } from 'node:crypto'
 import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib'
-import { fromUtf8, SepiolaError, utf8 } from '../../base/mod.ts'
+import { fromUtf8, jsonOrUndefined, SepiolaError, unlessMalformed, utf8 } from '../../base/mod.ts'
 import type { Random } from '../../env/mod.ts'
 import { damaged } from '../errors.ts'
 import type { ChunkId } from '../section.ts'
@@ -36,12 +36,7 @@ function decrypt(key: KeyObject | Uint8Array, name: string, sealed: Uint8Array):
   const decipher = createDecipheriv('aes-256-gcm', key, sealed.subarray(0, NONCE_BYTES), { authTagLength: TAG_BYTES })
   decipher.setAAD(utf8(name)).setAuthTag(sealed.subarray(-TAG_BYTES))
   const plain = decipher.update(sealed.subarray(NONCE_BYTES, -TAG_BYTES))
-  try {
-    decipher.final()
-    return plain
-  } catch {
-    return undefined
-  }
+  return unlessMalformed(() => decipher.final()) && plain
 }
 
 /** Returns the compressed bytes if they are at least 5 % shorter. A sample avoids the work for long data that does not compress. */
@@ -69,12 +64,9 @@ export function newKeyFile(random: Random, passphrase: string, cost = COST.defau
 
 /** @throws SepiolaError EBADMSG, or EOPNOTSUPP for a later format. */
 export function parseKeyFile(name: string, bytes: Uint8Array): KeyFile {
-  let file: KeyFile & { checksum: string }
-  try {
-    file = { ...JSON.parse(fromUtf8(bytes)) }
-  } catch {
-    throw damaged(name, 'it is not valid JSON')
-  }
+  const parsed = jsonOrUndefined(fromUtf8(bytes))
+  if (parsed === undefined) throw damaged(name, 'it is not valid JSON')
+  const file = { ...parsed } as KeyFile & { checksum: string }
   if (Number.isInteger(file.format) && file.format > REPOSITORY_FORMAT)
     throw new SepiolaError('EOPNOTSUPP', `${name} has backup format ${file.format}, which needs a newer version of Sepiola`)
   const isTyped = [file.id, file.salt, file.key].every((field) => typeof field === 'string') && Number.isInteger(file.cost)

@@ -1,6 +1,6 @@
 // The lock that lets one command at a time change a repository. A command writes a lock file, and then gives way if it sees another.
 // That needs no atomic operation from the target. The lock of a process that has exited, or that has not renewed it, is removed.
-import { fromUtf8, isoStamp, SepiolaError, utf8 } from '../../base/mod.ts'
+import { fromUtf8, isoStamp, jsonOrUndefined, logFailure, processLog, SepiolaError, utf8 } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { absent, isFull } from '../errors.ts'
 import type { Target } from '../targets/types.ts'
@@ -34,12 +34,8 @@ export interface RepositoryLock {
 }
 
 function parseLock(bytes: Uint8Array): LockFile | undefined {
-  try {
-    const lock = JSON.parse(fromUtf8(bytes))
-    return Number.isFinite(lock?.renewedMs) && typeof lock.process === 'string' ? lock : undefined
-  } catch {
-    return undefined
-  }
+  const lock = jsonOrUndefined(fromUtf8(bytes)) as LockFile | null | undefined
+  return lock && Number.isFinite(lock.renewedMs) && typeof lock.process === 'string' ? lock : undefined
 }
 
 /** Removes the abandoned and the damaged lock files. @throws SepiolaError EBUSY if another lock is held, EAGAIN. */
@@ -88,14 +84,16 @@ export async function lockRepository(env: Env, target: LockPlace, command: strin
     // Two listings must agree that no other lock is held.
     for (let round = 0; round < 2; round++) await settled(() => clearOthers(env, target, own))
   } catch (error) {
-    await target.remove(path).catch(() => {})
+    await target.remove(path).catch(logFailure(processLog, 'cannot remove the lock of the repository', 'ENOENT'))
     throw error
   }
 
   // A lock that has been removed or has lapsed is not renewed. After a failed renewal, `check` fails in time.
   let renewal = Promise.resolve()
   const timer = env.timers.every(RENEW_MS, () => {
-    renewal = renewal.then(async () => (isFresh() && (await isPresent()) ? write() : undefined)).catch(() => {})
+    renewal = renewal
+      .then(async () => (isFresh() && (await isPresent()) ? write() : undefined))
+      .catch(logFailure(processLog, 'cannot renew the lock of the repository'))
   })
   return {
     async check() {
@@ -105,7 +103,7 @@ export async function lockRepository(env: Env, target: LockPlace, command: strin
     async release() {
       timer.cancel()
       await renewal
-      await target.remove(path).catch(() => {})
+      await target.remove(path).catch(logFailure(processLog, 'cannot remove the lock of the repository', 'ENOENT'))
     },
   }
 }

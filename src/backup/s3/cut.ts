@@ -3,7 +3,7 @@
 //   create the snapshots, which hold writes -> read from every PG under a map that has them all -> release the writes
 //
 // An OSD of format 2 holds no writes. With such an OSD, a cut counts only if no PG took a write until the records were listed.
-import { forEachLimit, range, SepiolaError } from '../../base/mod.ts'
+import { allEnded, forEachLimit, range, SepiolaError } from '../../base/mod.ts'
 import { isCode, type Rados, type RadosIoCtx } from '../../librados/mod.ts'
 import { holdSnapshotName, type OSDMap, type Pool, releaseSnapshotName, WRITE_HOLD_MS_MAX } from '../../maps/mod.ts'
 
@@ -120,7 +120,7 @@ async function tryCut<T>(request: CutRequest<T>, holdMs: number): Promise<{ cut:
 
 /** Like Promise.all, but no call is still running when it rejects. */
 async function all<T>(calls: readonly Promise<T>[]): Promise<T[]> {
-  await Promise.allSettled(calls)
+  await allEnded(calls)
   return Promise.all(calls)
 }
 

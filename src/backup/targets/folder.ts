@@ -1,6 +1,6 @@
 // A repository in a folder. A file counts as missing or damaged only while the rest of the repository is still readable.
 import { posix } from 'node:path'
-import { mapAhead, SepiolaError } from '../../base/mod.ts'
+import { logFailure, mapAhead, processLog, SepiolaError } from '../../base/mod.ts'
 import { isBadSector } from '../../datadir/bad-sector.ts'
 import type { Disk } from '../../env/mod.ts'
 import { absent, damaged, hasCode } from '../errors.ts'
@@ -72,7 +72,7 @@ export function folderTarget(disk: Disk, root: string, parent = posix.dirname(ro
         await file.write(0, [data], true)
         await file.sync()
       } catch (error) {
-        await disk.unlink(temporary).catch(() => {})
+        await disk.unlink(temporary).catch(logFailure(processLog, 'cannot remove a temporary file', 'ENOENT'))
         throw error
       } finally {
         await file.close()

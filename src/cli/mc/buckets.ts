@@ -1,6 +1,6 @@
 // The `mc` commands that create, configure and remove buckets: mb, rb, version and event add.
 import { contentOf, type XmlElement, xmlDocument } from '../../rgw/http/xml/mod.ts'
-import { textIn } from '../../rgw/remote/errors.ts'
+import { textIn } from '../../rgw/remote/mod.ts'
 import { ignoring, keyIn, type Target } from './client.ts'
 import { ANY, forEach, type McCommand, type McCommands, type McContext } from './command.ts'
 

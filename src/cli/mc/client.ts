@@ -5,9 +5,8 @@ import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { isBytes } from '../../base/mod.ts'
 import { parseTrustedXml, type XmlElement } from '../../rgw/http/xml/mod.ts'
-import { errorFields, textIn } from '../../rgw/remote/errors.ts'
-import { Signer } from '../../rgw/remote/signer.ts'
-import type { S3Request } from '../../rgw/remote/types.ts'
+import type { S3Request } from '../../rgw/remote/mod.ts'
+import { errorFields, Signer, textIn } from '../../rgw/remote/mod.ts'
 import type { Alias } from './aliases.ts'
 
 const IDLE_TIMEOUT_MS = 60_000

@@ -1,6 +1,6 @@
 // The `mc` commands that read and remove objects: ls, stat, cat and rm.
 
-import { textIn } from '../../rgw/remote/errors.ts'
+import { textIn } from '../../rgw/remote/mod.ts'
 import { ignoring, type ListEntry } from './client.ts'
 import { ANY, forEach, type McCommands } from './command.ts'
 

@@ -3,7 +3,7 @@
 // A source's stamp is recorded only for content that was read in one state. Otherwise a snapshot that was taken during the read could later
 // be mistaken for the copy.
 import { hash } from 'node:crypto'
-import { fromUtf8, range, SepiolaError } from '../../base/mod.ts'
+import { fromUtf8, range, reportedElsewhere, SepiolaError } from '../../base/mod.ts'
 import { absent, type IoCtx } from '../../librados/mod.ts'
 
 export const LEDGER_POOL = 'sepiola.migrate'
@@ -22,7 +22,7 @@ function batched<T, R>(run: (items: T[]) => Promise<R>): (item: T) => Promise<R>
         next = undefined
         return run(items)
       })
-      previous = result.catch(() => {})
+      previous = result.catch(reportedElsewhere)
       next = { items, result }
     }
     next.items.push(item)

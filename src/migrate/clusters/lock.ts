@@ -1,6 +1,6 @@
 // The lock that lets one migration at a time write to a cluster. Each run watches one object. A run that answers a notification is alive.
 // A run that does not answer is blocklisted, so none of its delayed writes can follow the writes of the new run.
-import { SepiolaError } from '../../base/mod.ts'
+import { isInterruption, logFailure, processLog, SepiolaError } from '../../base/mod.ts'
 import type { IoCtx, Rados, Watch, Watcher } from '../../librados/mod.ts'
 
 const LOCK_OBJECT = 'lock'
@@ -25,7 +25,7 @@ export async function lockTarget(rados: Rados, io: IoCtx, onLost: (error: Error)
     for (const { addr } of await others()) await rados.blocklistAdd(addr)
     return watch
   } catch (error) {
-    await watch.close().catch(() => {})
+    await watch.close().catch(logFailure(processLog, 'cannot release the lock of the migration', isInterruption))
     throw error
   }
 }

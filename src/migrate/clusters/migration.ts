@@ -1,6 +1,6 @@
 // A migration between two clusters, each of which is Sepiola or Ceph. It names what cannot move, copies each part, and compares both sides.
 import { setMaxListeners } from 'node:events'
-import { SepiolaError } from '../../base/mod.ts'
+import { isInterruption, logFailure, processLog, SepiolaError } from '../../base/mod.ts'
 import { absent, isCode, type Rados } from '../../librados/mod.ts'
 import { knownUnreadable } from '../../librados/unreadable.ts'
 import { ByteBudget, clusterKindOf } from '../../rgw/stored-format.ts'
@@ -107,7 +107,7 @@ export async function migrateCluster(given: ClusterMigration): Promise<void> {
       for (const part of current) await part.compare()
       await checkTotals(job)
     } finally {
-      await lock?.close().catch(() => {})
+      await lock?.close().catch(logFailure(processLog, 'cannot release the lock of the migration', isInterruption))
     }
   } catch (cause) {
     signal.throwIfAborted()

@@ -1,5 +1,5 @@
 // Reads the archive that `mc admin cluster iam export` writes: one JSON object for each kind of entity, by name.
-import { textOf as fileText } from '../../base/mod.ts'
+import { textOf as fileText, rethrowUnless } from '../../base/mod.ts'
 import { badExport, type Identities, type Json, listOf, objectOf, parseJson, stringOf } from './types.ts'
 import { unzip } from './zip.ts'
 
@@ -13,7 +13,9 @@ const isEnabled = (entity: Json): boolean => entity['status'] === 'enabled' || e
 function textOf(document: unknown, what: string): string {
   try {
     return JSON.stringify(objectOf(document, what))
-  } catch {
+  } catch (error) {
+    // A document that is nested too deeply exhausts the stack.
+    rethrowUnless(error, 'EINVAL', 'RangeError')
     throw badExport(`${what} is not a policy`)
   }
 }

@@ -1,5 +1,7 @@
 // Reads what `radosgw-admin metadata get user:UID` and `radosgw-admin user info` print, for any number of users. Only the first includes a
 // user's policies, in an attribute in Ceph's encoding. The output of `role list`, `topic list` and `bucket stats` can follow.
+
+import { rethrowUnless } from '../../base/mod.ts'
 import { parseOpMask, type Quota, withCaps } from '../../rgw/for-migration.ts'
 import { badExport, type ExportedUser, type Identities, type Json, listOf, objectOf, parseJson, stringOf } from './types.ts'
 
@@ -76,7 +78,8 @@ function userOf(uid: string, info: Json, leave: (reason: string) => void): Expor
   const withCap = (known: NonNullable<ExportedUser['caps']>, cap: string): typeof known => {
     try {
       return withCaps(known, cap, true)
-    } catch {
+    } catch (error) {
+      rethrowUnless(error, 'EINVAL')
       leave(`its capability ${cap} does not exist here`)
       return known
     }

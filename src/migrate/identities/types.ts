@@ -1,5 +1,5 @@
 // Users, groups and policies as an export describes them, before they are created in this cluster.
-import { SepiolaError } from '../../base/mod.ts'
+import { jsonOrUndefined, SepiolaError } from '../../base/mod.ts'
 import type { AccessKey, User } from '../../rgw/for-migration.ts'
 import type { LeftBehind } from '../report.ts'
 import type { BucketQuotas } from '../s3/types.ts'
@@ -40,11 +40,9 @@ export const badExport = (what: string): SepiolaError =>
 
 export type Json = Readonly<Record<string, unknown>>
 export function parseJson(text: string, what: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    throw badExport(`${what} is not valid JSON`)
-  }
+  const value = jsonOrUndefined(text)
+  if (value === undefined) throw badExport(`${what} is not valid JSON`)
+  return value
 }
 /** An absent or null value counts as empty. @throws SepiolaError EINVAL for a value of another type. */
 export function objectOf(value: unknown, what: string): Json {

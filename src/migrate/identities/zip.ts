@@ -1,5 +1,6 @@
 // Reads the files of a small ZIP archive, through its central directory (PKWARE's APPNOTE, section 4.3). ZIP64 and encryption are refused.
 import { crc32, inflateRawSync } from 'node:zlib'
+import { unlessMalformed } from '../../base/mod.ts'
 import { badExport, EXPORT_BYTES_MAX } from './types.ts'
 
 const END = Buffer.from('PK\x05\x06', 'latin1')
@@ -28,9 +29,7 @@ function filesOf(zip: Buffer): Map<string, Buffer> {
 
 /** @throws SepiolaError EINVAL. */
 export function unzip(zip: Buffer): Map<string, Buffer> {
-  try {
-    return filesOf(zip)
-  } catch {
-    throw badExport(`the ZIP file is damaged, encrypted, or holds more than ${EXPORT_BYTES_MAX >> 20} MiB`)
-  }
+  const files = unlessMalformed(() => filesOf(zip))
+  if (!files) throw badExport(`the ZIP file is damaged, encrypted, or holds more than ${EXPORT_BYTES_MAX >> 20} MiB`)
+  return files
 }

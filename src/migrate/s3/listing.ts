@@ -1,4 +1,6 @@
 // Lists the versions of a bucket on any S3 server, page by page.
+
+import { reportedElsewhere } from '../../base/mod.ts'
 import { type ListedEntry, listPages, textIn, wrongAnswer } from '../../rgw/remote/mod.ts'
 import type { Job, S3Bucket, Version } from './types.ts'
 
@@ -52,7 +54,7 @@ export class Cursor<T> {
   }
   #fetch(): Promise<IteratorResult<readonly T[]>> {
     const page = this.#pages.next()
-    page.catch(() => {})
+    page.catch(reportedElsewhere)
     return page
   }
   async next(): Promise<T | undefined> {

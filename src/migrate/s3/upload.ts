@@ -1,5 +1,6 @@
 // Writes one version to a remote S3 server, with the original's part sizes, so that it gets the same ETag.
 import { createHash, hash } from 'node:crypto'
+import { isInterruption, logFailure, processLog } from '../../base/mod.ts'
 import { type Lock, REDIRECT, standardHeaders } from '../../rgw/for-migration.ts'
 import { parseTrustedXml } from '../../rgw/http/xml/mod.ts'
 import { evenPartSizes, type S3Request, sendParts, textIn } from '../../rgw/remote/mod.ts'
@@ -88,7 +89,10 @@ export async function uploadVersion(upload: Upload): Promise<Assigned> {
     })
   } catch (error) {
     // If this fails too, the next run finds the upload in the ledger.
-    if (!job.signal.aborted) await client.send({ ...common, method: 'DELETE', query: { uploadId } }).catch(() => {})
+    if (!job.signal.aborted)
+      await client
+        .send({ ...common, method: 'DELETE', query: { uploadId } })
+        .catch(logFailure(processLog, 'cannot abort a multipart upload', isInterruption))
     throw error
   }
 }

@@ -65,6 +65,7 @@ export class Front {
     const monitors = () => this.backend?.rados
     const info = new OfflineInfo(this.gate, { clock: env.clock, guard: this.guard, domains, region, root, monitors })
     this.handler = new HealthRoutes(info, {
+      log,
       timers: env.timers,
       domains,
       readyStore: () => this.backend?.readyStore(),

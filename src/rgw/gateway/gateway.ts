@@ -1,7 +1,7 @@
 // The request pipeline, without sockets: authenticates a request, routes it to an operation, and returns the response or the error
 // document.
 
-import type { Options } from '../../base/mod.ts'
+import { type Options, reportedElsewhere } from '../../base/mod.ts'
 import { type Owner, plainBucketName } from '../access/accounts.ts'
 import { errorOf, isServiceCall, paramsOf } from '../api/iam/call.ts'
 import { isForMinioAdmin, isWatch, mayBeForMinioAdmin } from '../api/minio/paths.ts'
@@ -105,7 +105,7 @@ export class Gateway implements Handler {
     const bucket = owner.tenant === '' && isBucketName(request.bucket) ? request.bucket : await this.#storedName(request.bucket, owner)
     checkKeyLength(asked.key)
     const response = this.#perform(asked.operation, this.#callOf(request, wire, asked, owner, bucket), wire, protocol)
-    response.catch(() => {})
+    response.catch(reportedElsewhere)
     return { response, slow: asked.slow }
   }
 

@@ -1,8 +1,10 @@
 // MinIO's health routes (/minio/health/live, ready, cluster and cluster/read), and Sepiola's /minio/health/machine. They need no
 // signature, and respond even while the cluster does not.
 // A bucket named minio keeps its objects: signed and virtual-hosted requests, and public objects at these paths, go to S3.
+
+import { isInterruption, type Logger, logFailure, logUnless } from '../../base/mod.ts'
 import type { Timers } from '../../env/mod.ts'
-import { isCode } from '../common/errors.ts'
+import { isClientError, isCode } from '../common/errors.ts'
 import type { Pools } from '../common/rados.ts'
 import { claimsSignature, parseRequest, type WireRequest } from '../http/request.ts'
 import type { S3Response } from '../http/response.ts'
@@ -28,6 +30,7 @@ export type AvailabilityCheck = (
 
 export interface HealthOptions {
   readonly timers: Timers
+  readonly log: Logger
   readonly domains: readonly string[]
   /** Returns undefined until the initial users and buckets exist. */
   readyStore(): Store | undefined
@@ -105,7 +108,7 @@ export class HealthRoutes implements Handler {
     const timer = timers.after(CHECK_TIMEOUT_MS, () => timeout.abort())
     const wanted = { hasRejoined: question === 'hasRejoined', health: question === 'health' }
     const checking = (check ? check(timeout.signal, wanted) : readEachPool(store.context.pools, timeout.signal))
-      .catch(() => UNAVAILABLE)
+      .catch((error: unknown) => logUnless(error, this.#options.log, 'cannot check the availability', isInterruption) ?? UNAVAILABLE)
       .finally(() => {
         timer.cancel()
         timeout.abort()
@@ -122,7 +125,7 @@ export class HealthRoutes implements Handler {
       const timer = this.#options.timers.after(LOOKUP_TIMEOUT_MS, () => resolve(false))
       void store.buckets
         .find('minio')
-        .catch(() => undefined)
+        .catch(logFailure(this.#options.log, 'cannot look for a bucket named minio', isInterruption))
         .then((bucket) => {
           timer.cancel()
           this.#lookingUp = undefined
@@ -136,8 +139,8 @@ export class HealthRoutes implements Handler {
   async #publicObject(wire: WireRequest): Promise<S3Response | undefined> {
     try {
       return await (await this.#next.handle(wire)).response
-    } catch {
-      return undefined
+    } catch (error) {
+      return logUnless(error, this.#options.log, 'cannot read the object at the path of a health route', isClientError, isInterruption)
     }
   }
 }

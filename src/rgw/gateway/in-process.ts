@@ -1,6 +1,6 @@
 // In-process requests: calls the gateway without HTTP, with buffered request and response bodies. Simulations use it, because they have no
 // sockets.
-import { isBytes } from '../../base/mod.ts'
+import { isBytes, isInterruption, logUnless, processLog } from '../../base/mod.ts'
 import type { Random } from '../../env/mod.ts'
 import { headerValue, isHeaderName } from '../common/header-text.ts'
 import type { MemoryBudget } from '../common/memory-budget.ts'
@@ -76,7 +76,8 @@ async function gather({ body = '' }: S3Response): Promise<{ body: Uint8Array; is
   let isWhole = true
   try {
     for await (const chunk of body) chunks.push(chunk)
-  } catch {
+  } catch (error) {
+    logUnless(error, processLog, 'cannot complete the body of a response', isInterruption)
     isWhole = false // over HTTP the status would already have been sent, and the connection would close
   }
   return { body: Buffer.concat(chunks), isWhole }

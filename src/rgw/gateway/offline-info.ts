@@ -1,5 +1,7 @@
 // `mc admin info` while the gateway cannot read its users. The root user's key is known from the configuration, and the monitors know the
 // drives, so the root user still gets an answer. Other keys cannot be checked, and receive the error.
+
+import { logUnless, processLog } from '../../base/mod.ts'
 import type { Clock } from '../../env/mod.ts'
 import { parseClaim, SigningKeys, verifySignature } from '../access/signatures/version-4.ts'
 import type { RgwRados } from '../common/cluster.ts'
@@ -57,7 +59,8 @@ export class OfflineInfo implements Handler {
       if (!root || claim?.accessKey !== root.accessKey) return false
       verifySignature(request, claim, new SigningKeys().get(root.accessKey, root.secretKey, claim.scope))
       return true
-    } catch {
+    } catch (error) {
+      logUnless(error, processLog, 'cannot check a signature', 'S3Error')
       return false // the usual path reports the error
     }
   }

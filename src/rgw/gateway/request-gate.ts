@@ -1,5 +1,7 @@
 // The request gate between the HTTP server and the gateway. Requests wait here until the cluster responds, and while a snapshot of the
 // cluster is being restored. They are refused while the gateway is known to be unable to start.
+
+import { reportedElsewhere } from '../../base/mod.ts'
 import { S3Error, unreachable } from '../common/errors.ts'
 import type { StallGuard } from '../common/stall-guard.ts'
 import type { WireRequest } from '../http/request.ts'
@@ -28,7 +30,7 @@ export class RequestGate implements Handler {
   }
   open(gateway: Promise<Handler>): void {
     const starting = Promise.withResolvers<Handler>()
-    starting.promise.catch(() => {}) // no request may be waiting
+    starting.promise.catch(reportedElsewhere) // no request may be waiting
     this.#starting = starting
     this.#gateway = undefined
     gateway.then((ready) => {

@@ -1,6 +1,15 @@
 // S3 gateway startup: the HTTP server, the pools, the zone record and the initial users.
 
-import { checkOptions, checkOverrides, type Logger, Options, SepiolaError, silentLogger } from '../../base/mod.ts'
+import {
+  checkOptions,
+  checkOverrides,
+  isInterruption,
+  type Logger,
+  logFailure,
+  Options,
+  SepiolaError,
+  silentLogger,
+} from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import type { Tracer } from '../../trace/mod.ts'
 import { deliverLog } from '../api/s3/logging.ts'
@@ -319,7 +328,8 @@ class GatewayInstance {
       await Promise.all([stopped, this.#leftovers.stop(() => stopped.then(() => !this.store.gc.hasLeases))])
       this.hasStopped = true
     })
-    this.#stopping.catch(() => {}) // the caller may not await it
+    // The caller may not await the result.
+    this.#stopping.catch(logFailure(this.store.context.log, 'cannot stop the background work of the gateway', isInterruption))
     return this.#stopping
   }
 }

@@ -1,5 +1,6 @@
 // S3 request parsing: decodes the headers and the query, and extracts the bucket and key from the path or the host name. It does no I/O.
 
+import { unlessMalformed } from '../../base/mod.ts'
 import type { Random } from '../../env/mod.ts'
 import { isPlainPath, percentDecode, type SignedHead } from '../access/signatures/canonical.ts'
 import { S3Error } from '../common/errors.ts'
@@ -99,11 +100,7 @@ export class Query {
 const strictUtf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 /** Decodes UTF-8, or returns undefined for invalid bytes. Replacement characters would refer to a different object. */
 export function strictText(bytes: Uint8Array): string | undefined {
-  try {
-    return strictUtf8.decode(bytes)
-  } catch {
-    return undefined
-  }
+  return unlessMalformed(() => strictUtf8.decode(bytes))
 }
 // Headers are decoded as UTF-8, with Latin-1 as the fallback. Some clients send Latin-1 but sign the UTF-8 form.
 function headerText(name: string, raw: string): string {

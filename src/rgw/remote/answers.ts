@@ -1,5 +1,5 @@
 // Checks that a response with status 2xx comes from an S3 server and fits its request. A proxy's page can have status 200 too.
-import { SepiolaError } from '../../base/mod.ts'
+import { SepiolaError, unlessMalformed } from '../../base/mod.ts'
 import { parseTrustedXml, type XmlElement } from '../http/xml/mod.ts'
 import type { OpenResponse, S3Request, S3Response } from './types.ts'
 
@@ -24,11 +24,7 @@ export const rootOf = (body: Buffer): string => /<([A-Za-z]\w{0,99})/.exec(body.
 
 /** @returns undefined unless the body is a complete XML document. */
 export function parseDocument(body: Buffer): XmlElement | undefined {
-  try {
-    return parseTrustedXml(body, rootOf(body))
-  } catch {
-    return undefined
-  }
+  return unlessMalformed(() => parseTrustedXml(body, rootOf(body)))
 }
 
 export function isAboutData({ method, key, isAdminCall, query = {} }: S3Request): boolean {

@@ -1,5 +1,5 @@
 // The three ways in which a request to a remote S3 server fails. Only a RemoteS3Error says something about a bucket or an object.
-import { type ErrorCode, SepiolaError } from '../../base/mod.ts'
+import { type ErrorCode, SepiolaError, unlessMalformed } from '../../base/mod.ts'
 import { parseTrustedXml, type XmlElement } from '../http/xml/mod.ts'
 import type { HeaderValues, S3Response } from './types.ts'
 
@@ -28,15 +28,15 @@ export interface ErrorFields {
   readonly endpoint: string
 }
 
+function fieldsIn(body: Buffer): Record<string, unknown> {
+  if (body.toString('latin1', 0, 1) === '{') return JSON.parse(body.toString())
+  return Object.fromEntries(parseTrustedXml(body, 'Error').children.map(({ name, text }) => [name, text]))
+}
+
 /** Reads S3's error document. MinIO's admin API sends it as JSON, and MinIO names the error of a HEAD in headers. */
 export function errorFields({ headers, body }: S3Response<Buffer>): ErrorFields {
-  let fields: Record<string, unknown> = { Code: headers['x-minio-error-code'], Message: headers['x-minio-error-desc'] }
-  try {
-    if (body.toString('latin1', 0, 1) === '{') fields = JSON.parse(body.toString())
-    else fields = Object.fromEntries(parseTrustedXml(body, 'Error').children.map(({ name, text }) => [name, text]))
-  } catch {
-    // The response to HEAD has no body, and a proxy sends HTML.
-  }
+  // The response to HEAD has no body, and a proxy sends HTML.
+  const fields = unlessMalformed(() => fieldsIn(body)) ?? { Code: headers['x-minio-error-code'], Message: headers['x-minio-error-desc'] }
   const field = (name: string): string => (typeof fields[name] === 'string' ? fields[name].slice(0, 500) : '')
   const [code, region] = [field('Code'), headers['x-amz-bucket-region'] ?? field('Region')]
   return {

@@ -2,7 +2,7 @@
 import { isUtf8 } from 'node:buffer'
 import { once } from 'node:events'
 import * as http from 'node:http'
-import { isBytes, SepiolaError } from '../../base/mod.ts'
+import { isBytes, reportedElsewhere, SepiolaError } from '../../base/mod.ts'
 import { S3Outage } from './errors.ts'
 import { hostOf, httpsAgent, libraryOf, proxyFor, proxyHeaders, proxyRefusal, serverNameOf, type Variables } from './proxies.ts'
 import type { HeaderValues, OpenResponse, S3Endpoint, SignedRequest, Transport } from './types.ts'
@@ -32,7 +32,7 @@ async function writeBody(request: http.ClientRequest, body: AsyncIterable<Uint8A
   request.once('close', () => closed.abort())
   try {
     for await (const chunk of body) {
-      if (!request.write(chunk)) await once(request, 'drain', { signal: closed.signal }).catch(() => {})
+      if (!request.write(chunk)) await once(request, 'drain', { signal: closed.signal }).catch(reportedElsewhere)
       if (closed.signal.aborted || request.destroyed) return
     }
     request.end()

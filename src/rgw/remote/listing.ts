@@ -1,6 +1,6 @@
 // Lists a bucket on any S3 server, page by page. A page is used only if it says whether more follows, and if it leads further.
 // Entries come in the server's order, which is not always that of their keys: SeaweedFS sorts each folder by itself.
-import { SepiolaError } from '../../base/mod.ts'
+import { rethrowUnless, SepiolaError } from '../../base/mod.ts'
 import type { XmlElement } from '../http/xml/mod.ts'
 import type { S3Client } from './client.ts'
 import { textIn, wrongAnswer } from './errors.ts'
@@ -39,7 +39,8 @@ type Decode = (element: XmlElement, name: string) => string
 const keyIn: Decode = (element, name) => {
   try {
     return decodeURIComponent(textIn(element, name).replaceAll('+', ' '))
-  } catch {
+  } catch (error) {
+    rethrowUnless(error, 'URIError')
     return textIn(element, name)
   }
 }

@@ -3,6 +3,7 @@ export { bucketInHost, parseEndpointUrl } from './addresses.ts'
 export { S3Client, type S3ClientOptions } from './client.ts'
 export { createBucket } from './create-bucket.ts'
 export {
+  errorFields,
   ignoring,
   isRefusal,
   isUnanswered,
@@ -16,4 +17,5 @@ export {
 export { type ListedEntry, listObjects, listPages } from './listing.ts'
 export { evenPartSizes, sendParts } from './parts.ts'
 export { readSetting, UNSUPPORTED } from './settings.ts'
+export { Signer } from './signer.ts'
 export type * from './types.ts'

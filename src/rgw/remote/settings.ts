@@ -1,4 +1,6 @@
 // Reads a setting of a bucket, and tells "the bucket has none" from a failed request on each kind of server.
+
+import { jsonOrUndefined } from '../../base/mod.ts'
 import { parseDocument, rootOf } from './answers.ts'
 import type { S3Client } from './client.ts'
 import { isRefusal, S3Outage, wrongAnswer } from './errors.ts'
@@ -51,11 +53,7 @@ async function readOnce(client: S3Client, setting: SettingRequest, atGarage = fa
 }
 
 function isJson(body: Buffer): boolean {
-  try {
-    return typeof JSON.parse(body.toString()) === 'object'
-  } catch {
-    return false
-  }
+  return typeof jsonOrUndefined(body.toString()) === 'object'
 }
 
 /**

@@ -3,9 +3,10 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { damaged } from '../../../src/backup/errors.ts'
 import { filesKind } from '../../../src/backup/files/mod.ts'
+import * as states from '../../../src/backup/files/states.ts'
 import { createBackup, Repository, repairFromBackups, restoreBackup, type Unreadable, visitContents } from '../../../src/backup/mod.ts'
 import { ChunkStore } from '../../../src/backup/repository/chunk-store.ts'
-import { range } from '../../../src/base/mod.ts'
+import { range, SepiolaError } from '../../../src/base/mod.ts'
 import { FileSystem, tellMds } from '../../../src/cephfs/mod.ts'
 import { objectName } from '../../../src/cephfs/node/snapshot-tree.ts'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
@@ -204,4 +205,14 @@ test.each(['a bad sector', 'an injected error'])('after %s, an older copy needs 
   await expect(read('/file')).rejects.toThrow('EIO')
   expect(await repair()).toEqual({ repaired: [['cephfs:/file', true]], left: [] })
   expect((await read('/same')).equals(old)).toBe(true)
+})
+
+test('a restore fails if the repository does not answer whether the selected path is a file', async () => {
+  const { fs, backUp, restore } = await site()
+  await fs.writeFile('/file', 'text')
+  await backUp()
+  const spy = vi.spyOn(states, 'recordAt').mockRejectedValueOnce(new SepiolaError('ETIMEDOUT', 'the repository does not respond'))
+  onTestFinished(() => spy.mockRestore())
+  await expect(restore('/file')).rejects.toMatchObject({ code: 'ETIMEDOUT' })
+  expect(await fs.readFile((await restore('/file')).as, 'utf8')).toBe('text')
 })

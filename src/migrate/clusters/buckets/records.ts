@@ -13,7 +13,7 @@ import {
   placeOf,
   toMerge,
 } from '../../../backup/shared.ts'
-import { decodeName, equalBytes, forEachLimit, nameBytes } from '../../../base/mod.ts'
+import { decodeName, equalBytes, forEachLimit, logUnless, nameBytes, processLog } from '../../../base/mod.ts'
 import { absent, isCode } from '../../../librados/mod.ts'
 import { decodeRecord, type Pools, queueName } from '../../../rgw/stored-format.ts'
 import { Refusal } from '../../report.ts'
@@ -30,7 +30,10 @@ const ZONE_PREFIX = 'zone_info.'
 const isAbsent = ({ io, oid }: Place): Promise<boolean> =>
   io.stat(oid).then(
     () => false,
-    (error) => isCode(error, 'ENOENT'),
+    (error) => {
+      logUnless(error, processLog, 'cannot examine an S3 record', 'ENOENT', 'EIO')
+      return isCode(error, 'ENOENT')
+    },
   )
 
 async function* omapPagesOf(place: Place): AsyncGenerator<readonly Entry[]> {

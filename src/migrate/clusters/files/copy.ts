@@ -1,7 +1,7 @@
 // Brings a tree up to date. Snapshots are replayed oldest first: the directory at the target receives the snapshot's content, and gets a
 // snapshot of the same name. The whole tree then receives the current content.
 import type { BigIntStats } from 'node:fs'
-import { forEachLimit } from '../../../base/mod.ts'
+import { forEachLimit, reportedElsewhere } from '../../../base/mod.ts'
 import { Refusal } from '../../report.ts'
 import { attempt, type Job } from '../job.ts'
 import type { Table } from '../ledger.ts'
@@ -236,11 +236,7 @@ export class TreeCopy {
     const first = links.get(stats.ino)
     if (!first) {
       const copied = replace().then((found) => writer.update(item, found, xattrs))
-      if (stats.nlink > 1n)
-        links.set(
-          stats.ino,
-          copied.then(() => path).catch(() => undefined),
-        )
+      if (stats.nlink > 1n) links.set(stats.ino, copied.then(() => path).catch(reportedElsewhere))
       if (await copied) job.report.totals.copied.file++
       return
     }

@@ -5,6 +5,7 @@
 //   a Deny with an unsupported part     applies as if that part matched every request
 //   a document that cannot be parsed    denies everything
 
+import { jsonOrUndefined } from '../../../base/mod.ts'
 import { EVENT_SERVICE, LOG_SERVICE, type Principal, type Principals, parsePrincipals } from '../principals.ts'
 import { actionsOfKey, claimPrefixes, isClaimKey, multivaluedKeys, serviceKeys } from './condition-keys.ts'
 import { type Condition, parseCondition, parseOperator } from './conditions.ts'
@@ -261,12 +262,7 @@ function parseStatement(value: unknown, index: number, parsing: ParseContext, re
 }
 
 function parse(text: string, of: PolicyKind, name: string, isStored: boolean): Policy {
-  let value: unknown
-  try {
-    value = JSON.parse(text)
-  } catch {
-    throw new PolicyError("Policies must be valid JSON and the first byte must be '{'")
-  }
+  const value = jsonOrUndefined(text)
   if (!isObject(value)) throw new PolicyError("Policies must be valid JSON and the first byte must be '{'")
   onlyKnown(value, ['Version', 'Id', 'Statement'], 'the policy')
   const version = value['Version'] ?? '2008-10-17'

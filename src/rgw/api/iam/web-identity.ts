@@ -1,5 +1,6 @@
 // Web identities: verifies an ID token (OpenID Connect Core, "ID Token") with the keys that its provider publishes.
 import { createPublicKey, type JsonWebKey, verify } from 'node:crypto'
+import { jsonOrUndefined, unlessMalformed } from '../../../base/mod.ts'
 import { sessionClaims } from '../../access/policies/condition-keys.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import type { SigningKey } from '../../storage/identities/provider-keys.ts'
@@ -26,10 +27,8 @@ const AWS_CLAIMS = 'https://aws.amazon.com/'
 const invalid = (why: string): ServiceError => new ServiceError('InvalidIdentityToken', `The web identity token is not valid: ${why}.`)
 
 function parse(part: string | undefined): Json {
-  try {
-    const value: unknown = JSON.parse(Buffer.from(part ?? '', 'base64url').toString())
-    if (typeof value === 'object' && value !== null) return value as Json
-  } catch {}
+  const value = jsonOrUndefined(Buffer.from(part ?? '', 'base64url').toString())
+  if (typeof value === 'object' && value !== null) return value as Json
   throw invalid('the value of WebIdentityToken is not a JSON Web Token')
 }
 
@@ -38,13 +37,12 @@ const algorithms = /^(RS|PS|ES)(256|384|512)$/
 
 function isSigned(algorithm: string, key: JsonWebKey, signed: string, signature: Buffer): boolean {
   const [, family, bits] = algorithms.exec(algorithm) ?? []
-  try {
+  const isValid = unlessMalformed(() => {
     const options = { key: createPublicKey({ key, format: 'jwk' }), ...(family === 'PS' ? { padding: 6, saltLength: -1 } : {}) }
     if (options.key.asymmetricKeyType !== (family === 'ES' ? 'ec' : 'rsa')) return false
     return verify(`sha${bits}`, Buffer.from(signed), { ...options, dsaEncoding: 'ieee-p1363' }, signature)
-  } catch {
-    return false
-  }
+  })
+  return isValid === true
 }
 
 const texts = (value: unknown): string[] =>

@@ -1,6 +1,6 @@
 // A call of MinIO's admin API: its parameters, its JSON body and its responses.
 
-import { utf8 } from '../../../base/mod.ts'
+import { jsonOrUndefined, utf8 } from '../../../base/mod.ts'
 import { quote } from '../../access/policies/policy-error.ts'
 import { DEPTH_MAX, isObject, isShallow } from '../../common/json.ts'
 import type { RgwRados } from '../../common/rados.ts'
@@ -77,12 +77,7 @@ const fieldTypes: Readonly<Record<keyof FieldTypes, readonly [description: strin
 
 /** Parses a JSON object with only the given fields. Go writes null for an absent list. Messages omit the values, which can be secret. */
 export function parseFields<const S extends Shape>(bytes: Uint8Array, shape: S): Fields<S> {
-  let document: unknown
-  try {
-    document = JSON.parse(strictText(bytes) ?? '')
-  } catch {
-    // The parser's message quotes the document.
-  }
+  const document = jsonOrUndefined(strictText(bytes) ?? '')
   if (!isObject(document)) throw new ServiceError('XMinioAdminConfigBadJSON', 'The request body must be a JSON object.')
   const given = Object.entries(document).filter(([, value]) => value !== null)
   for (const [name, value] of given) {

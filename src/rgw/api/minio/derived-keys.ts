@@ -1,6 +1,7 @@
 // Key derivation for the encrypted bodies of MinIO's admin API. An Argon2id derivation needs 64 MiB, so a process runs one at a time and
 // limits the number that wait.
 
+import { reportedElsewhere } from '../../../base/mod.ts'
 import { S3Error } from '../../common/errors.ts'
 import { argon2idKey, pbkdf2Key } from './thread-pool-keys.ts'
 
@@ -39,6 +40,6 @@ export async function deriveKey(derivation: Derivation, { secret, uid, signal }:
     signal.throwIfAborted()
     return (await argon2idKey(secret, salt, ARGON2)) ?? portableArgon2id(secret, salt)
   })
-  last = key.catch(() => {})
+  last = key.catch(reportedElsewhere)
   return key.finally(() => waiting.splice(waiting.indexOf(uid), 1))
 }

@@ -5,6 +5,7 @@
 // A fragment is up to 16 KiB of ciphertext and a 16-byte tag. Its nonce is the prefix and its number, starting at 1, as a little-endian
 // 32-bit integer. Its associated data is a flag (0x80 for the last fragment, otherwise 0) and the tag of an empty message with number 0.
 import { createCipheriv, createDecipheriv } from 'node:crypto'
+import { unlessMalformed } from '../../../base/mod.ts'
 import type { Random } from '../../../env/mod.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import { type Derivation, deriveKey, type KeyOwner } from './derived-keys.ts'
@@ -84,10 +85,8 @@ export async function decryptBody(body: Uint8Array, owner: KeyOwner): Promise<Ui
   if (body.byteLength < HEADER_BYTES + TAG_BYTES) throw undecryptable(`it has only ${body.byteLength} bytes`)
   if ((body[SALT_BYTES] ?? 0) > PBKDF2_AES) throw undecryptable(`the cipher suite ${body[SALT_BYTES]} is unknown`)
   const fragments = await Fragments.of(body, owner)
-  try {
-    const sealed = body.subarray(HEADER_BYTES)
-    return Buffer.concat(mapPieces(sealed, FRAGMENT_BYTES + TAG_BYTES, (piece, isLast) => fragments.open(piece, isLast)))
-  } catch {
-    throw undecryptable('it is damaged, or it was not encrypted with the secret key that signed the request')
-  }
+  const sealed = body.subarray(HEADER_BYTES)
+  const pieces = unlessMalformed(() => mapPieces(sealed, FRAGMENT_BYTES + TAG_BYTES, (piece, isLast) => fragments.open(piece, isLast)))
+  if (!pieces) throw undecryptable('it is damaged, or it was not encrypted with the secret key that signed the request')
+  return Buffer.concat(pieces)
 }

@@ -1,4 +1,5 @@
 // Password-based key derivation on the runtime's thread pool, so that the event loop stays responsive.
+import { logFailure, processLog } from '../../../base/mod.ts'
 
 export interface Argon2Cost {
   readonly passes: number
@@ -26,5 +27,7 @@ export async function argon2idKey(password: string, salt: Uint8Array, cost: Argo
   if (!argon2) return undefined
   const { passes, memoryKiB: memory, lanes: parallelism } = cost
   const parameters = { message: password, nonce: salt, tagLength: KEY_BYTES, passes, memory, parallelism }
-  return derived((callback) => argon2('argon2id', parameters, callback)).catch(() => undefined)
+  return derived((callback) => argon2('argon2id', parameters, callback)).catch(
+    logFailure(processLog, 'cannot use the native Argon2; using the portable implementation', 'ERR_CRYPTO_ARGON2_NOT_SUPPORTED'),
+  )
 }

@@ -1,9 +1,9 @@
 // MinIO's ListenBucketNotification and ListenNotification: GET /bucket?events and GET /?events. The response is one JSON document per line,
 // and a space at every ping. It contains the events of requests to this gateway, from the moment the response starts.
 
-import { utf8 } from '../../../base/mod.ts'
+import { isInterruption, logFailure, utf8 } from '../../../base/mod.ts'
 import { LISTEN_TO_ALL, LISTEN_TO_BUCKET } from '../../access/policies/minio-actions.ts'
-import { S3Error } from '../../common/errors.ts'
+import { isClientError, S3Error } from '../../common/errors.ts'
 import { type ParsedRequest, type WireRequest, wholeNumber } from '../../http/request.ts'
 import type { S3Response } from '../../http/response.ts'
 import { holderOf, tokenOf } from '../../service/callers/key-holder.ts'
@@ -80,15 +80,22 @@ class Watch implements Watcher {
   async #isStillAllowed(): Promise<boolean> {
     const { store, verified, access, bucket: name } = this.#call
     const { accessKey } = verified.claim
+    const failed = logFailure(
+      store.context.log,
+      'cannot check the rights of an event listener; ending its response',
+      isClientError,
+      isInterruption,
+    )
     if (accessKey !== '' && !verified.isUnchecked) {
-      const holder = await holderOf(store, accessKey, tokenOf(this.#request)).catch(() => undefined)
+      const holder = await holderOf(store, accessKey, tokenOf(this.#request)).catch(failed)
       if (!holder || holder.user.uid !== this.#call.user.uid) return false
       this.#call = { ...this.#call, access: { ...access, requester: holder.requester } }
     }
     const bucket = name === '' ? undefined : await store.buckets.find(name)
     try {
       if (bucket) await checkBucketOpen(store.users, bucket, this.#call.access.requester)
-    } catch {
+    } catch (error) {
+      failed(error)
       return false
     }
     return bucket?.id === access.bucket?.id && this.#isAllowed(bucket)

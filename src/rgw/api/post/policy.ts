@@ -1,4 +1,6 @@
 // The POST policy of a form, which limits what a browser can upload and until when. A condition must allow every field.
+
+import { jsonOrUndefined } from '../../../base/mod.ts'
 import { S3Error } from '../../common/errors.ts'
 
 /** The fields that need no condition: the signature fields and the file. */
@@ -54,16 +56,8 @@ function conditionOf(given: unknown): Condition[] {
  * @throws S3Error InvalidPolicyDocument, AccessDenied.
  */
 export function checkPolicy(encoded: string, fields: ReadonlyMap<string, string>, nowMs: number): SizeRange {
-  let document: unknown
-  try {
-    document = JSON.parse(
-      Buffer.from(encoded, 'base64')
-        .toString('utf8')
-        .replace(/\\./g, (pair) => ownEscapes[pair] ?? pair),
-    )
-  } catch {
-    throw invalid('Invalid JSON.')
-  }
+  const text = Buffer.from(encoded, 'base64').toString('utf8')
+  const document = jsonOrUndefined(text.replace(/\\./g, (pair) => ownEscapes[pair] ?? pair))
   if (!isRecord(document)) throw invalid('Invalid JSON.')
   const { expiration, conditions } = document
   if (typeof expiration !== 'string') throw invalid('Policy missing expiration.')

@@ -1,4 +1,6 @@
 // Reads a quota from a call's parameters or from its JSON body.
+
+import { jsonOrUndefined } from '../../../base/mod.ts'
 import type { QuotaChange } from '../../service/admin/quotas.ts'
 import { type AdminCall, invalidArgument } from './call.ts'
 
@@ -18,11 +20,9 @@ function objectOf(value: unknown, types: Readonly<Record<string, string>>): Reco
 function documentOf({ body, params }: Pick<AdminCall, 'body' | 'params'>): unknown {
   if (QUOTA_PARAMETERS.split(' ').some((name) => params.has(name)))
     throw invalidArgument('the quota is given both in the parameters and in the body; send only one of them')
-  try {
-    return JSON.parse(body)
-  } catch {
-    throw invalidArgument('invalid quota: the body is not JSON')
-  }
+  const document = jsonOrUndefined(body)
+  if (document === undefined) throw invalidArgument('invalid quota: the body is not JSON')
+  return document
 }
 
 /** A document replaces the whole quota. */

@@ -1,5 +1,6 @@
 // ListObjects and ListObjectsV2: GET /bucket
 
+import { logFailure } from '../../../base/mod.ts'
 import { plainBucketName } from '../../access/accounts.ts'
 import { S3Error } from '../../common/errors.ts'
 import { wholeNumber } from '../../http/request.ts'
@@ -20,8 +21,9 @@ const MAX_KEYS = 1000
 /** Returns the display names of owners, with one lookup per distinct owner. */
 export async function ownerNames(call: S3Call, owners: Iterable<string>): Promise<Map<string, string>> {
   const names = new Map([[call.owner.id, call.owner.displayName]])
+  const failed = logFailure(call.store.context.log, 'cannot read the name of an owner; listing its ID instead')
   for (const owner of owners) {
-    if (!names.has(owner)) names.set(owner, (await call.store.ownerName(owner).catch(() => undefined)) ?? owner)
+    if (!names.has(owner)) names.set(owner, (await call.store.ownerName(owner).catch(failed)) ?? owner)
   }
   return names
 }

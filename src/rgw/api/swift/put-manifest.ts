@@ -1,5 +1,5 @@
 // PUT ?multipart-manifest=put: checks the segments of a static large object, and stores their list.
-import { forEachLimit } from '../../../base/mod.ts'
+import { forEachLimit, jsonOrUndefined } from '../../../base/mod.ts'
 import { quoted, unquoted } from '../../http/response.ts'
 import { ownBucket } from '../../service/calls/authorize.ts'
 import { parseRange, spanOf } from '../../service/objects/ranges.ts'
@@ -40,12 +40,8 @@ function parseList(text: string): unknown[] {
       413,
       `The manifest is too large. It can have at most ${STATIC_SEGMENTS_MAX} segments and ${VALUES_MAX} JSON values.`,
     )
-  let list: unknown
-  try {
-    list = JSON.parse(text)
-  } catch {
-    throw bad('The manifest is not valid JSON.')
-  }
+  const list = jsonOrUndefined(text)
+  if (list === undefined) throw bad('The manifest is not valid JSON.')
   if (!Array.isArray(list) || list.length === 0) throw bad('The manifest must be a list of one or more segments.')
   if (list.length > STATIC_SEGMENTS_MAX)
     throw new SwiftError(413, `The manifest has more than the limit of ${STATIC_SEGMENTS_MAX} segments.`)

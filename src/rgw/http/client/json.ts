@@ -1,4 +1,5 @@
 // An HTTP client for JSON documents, used for identity providers and Vault.
+import { jsonOrUndefined } from '../../../base/mod.ts'
 export const TIMEOUT_MS = 5000
 const BYTES_MAX = 256 << 10
 
@@ -14,11 +15,9 @@ async function readText(url: string, body: AsyncIterable<Uint8Array> | null): Pr
 }
 /** The parser's message quotes the body, which an anonymous caller must not see. */
 function parse(url: string, text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    throw new Error(`the response from ${url} is not JSON`)
-  }
+  const value = jsonOrUndefined(text)
+  if (value === undefined) throw new Error(`the response from ${url} is not JSON`)
+  return value
 }
 /** @throws Error if the body is too large or is not JSON. */
 export const readJson = async (url: string, body: AsyncIterable<Uint8Array>): Promise<unknown> => parse(url, await readText(url, body))

@@ -2,7 +2,7 @@
 //
 // The socket never holds a chunk of the body. It receives only what the kernel accepts immediately, or a small copy. The chunk can
 // therefore be dropped while the client is stalled, and be read again when the client continues.
-import { EMPTY_BYTES, releaseBuffer } from '../../../base/mod.ts'
+import { EMPTY_BYTES, isInterruption, logFailure, processLog, releaseBuffer } from '../../../base/mod.ts'
 import type { MemoryAccount, Reclaimable } from '../../common/memory-budget.ts'
 import type { S3Response } from '../response.ts'
 import type { Reply } from './reply.ts'
@@ -105,7 +105,7 @@ export class Download {
   close(): void {
     this.#dropChunk()
     // The response does not depend on how the abandoned source ends.
-    this.#chunks?.return?.().catch(() => {})
+    this.#chunks?.return?.().catch(logFailure(processLog, 'cannot close the source of a download', isInterruption))
     this.#chunks = undefined
   }
 }

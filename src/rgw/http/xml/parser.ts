@@ -1,6 +1,8 @@
 // Parses S3's dialect of XML in one pass. Each limit is checked when it is reached, so the cost is linear and the tree is bounded.
 // Unlike XML 1.0, the dialect allows references to control characters, which object keys may contain. A DOCTYPE is refused, so the
 // only entities are the five predefined ones.
+
+import { unlessMalformed } from '../../../base/mod.ts'
 import { S3Error } from '../../common/errors.ts'
 import { excerpt, localName, malformed, type XmlAttribute, XmlElement } from './element.ts'
 
@@ -164,12 +166,8 @@ class Parser {
  * @throws S3Error MalformedXML.
  */
 export function parseTree(body: Uint8Array, root: string, isTrusted: boolean): XmlElement {
-  let text: string
-  try {
-    text = new TextDecoder('utf-8', { fatal: true }).decode(withLineFeeds(body))
-  } catch {
-    throw malformed('The XML document is not valid UTF-8.')
-  }
+  const text = unlessMalformed(() => new TextDecoder('utf-8', { fatal: true }).decode(withLineFeeds(body)))
+  if (text === undefined) throw malformed('The XML document is not valid UTF-8.')
   // A response that repeated such a character would be unreadable for this client, after the request had taken effect.
   if (!isTrusted && /[^\t\n -\ufffd]/.test(text))
     throw malformed('The XML document contains a control character. Write it as a character reference, such as &#x10;.')

@@ -1,6 +1,6 @@
 // Bucket, user and account statistics in radosgw-admin's format. Every call computes them from the bucket index.
 
-import { forEachLimit } from '../../../base/mod.ts'
+import { forEachLimit, logUnless, rethrowUnless } from '../../../base/mod.ts'
 import { absent } from '../../../librados/mod.ts'
 import { splitBucketName } from '../../access/accounts.ts'
 import { isCode } from '../../common/errors.ts'
@@ -65,11 +65,12 @@ export async function uploadUsage(store: Store, bucket: Bucket): Promise<Tally> 
   const open: { key: string; uploadId: string }[] = []
   for await (const upload of uploadsOf(store, bucket)) open.push(upload)
   await forEachLimit(open, AT_A_TIME, async ({ key, uploadId }) => {
-    const parts = await store.multipart.listParts(bucket, key, uploadId, 0, MAX_PARTS).catch(() => ({ parts: [] }))
-    count(
-      uploads,
-      parts.parts.reduce((sum, { size }) => sum + size, 0),
-    )
+    const listed = await store.multipart.listParts(bucket, key, uploadId, 0, MAX_PARTS).catch((error: unknown) => {
+      // An upload may have just ended. A damaged upload must not prevent the check and the repair of its bucket.
+      rethrowUnless(error, 'NoSuchUpload', 'EIO')
+      return logUnless(error, store.context.log, 'cannot count the parts of a damaged upload', 'NoSuchUpload')
+    })
+    count(uploads, listed?.parts.reduce((sum, { size }) => sum + size, 0) ?? 0)
   })
   return uploads
 }

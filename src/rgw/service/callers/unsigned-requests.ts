@@ -18,11 +18,9 @@ function isOwnHost(host: string, domains: readonly string[]): boolean {
 }
 
 function isSameOrigin(origin: string, host: string): boolean {
-  try {
-    return new URL(origin).host === new URL(`${new URL(origin).protocol}//${host}`).host
-  } catch {
-    return false // the origin 'null' of a local file or a sandboxed page
-  }
+  // The origin of a local file or a sandboxed page is 'null', which is no URL.
+  const url = URL.parse(origin)
+  return url !== null && url.host === URL.parse(`${url.protocol}//${host}`)?.host
 }
 
 /** @param isLetIn the bucket's own CORS rules allow the page's origin by name, not only by '*'. */

@@ -1,6 +1,7 @@
 // The values of condition keys for an S3 request (S3 user guide, "Bucket policy examples using condition keys").
 // access/condition-keys.ts lists the actions that carry each key. A value is computed only when a condition needs it.
 
+import { rethrowUnless } from '../../../base/mod.ts'
 import { needsObject } from '../../access/decide.ts'
 import { carriesKey } from '../../access/policies/condition-keys.ts'
 import { globalKey, tagValues } from '../../access/policies/global-keys.ts'
@@ -50,7 +51,9 @@ function copySource({ headers, owner }: S3Call): string[] | undefined {
   let source = path
   try {
     source = decodeURIComponent(path.replaceAll('+', ' '))
-  } catch {} // the copy refuses it
+  } catch (error) {
+    rethrowUnless(error, 'URIError') // the copy refuses it
+  }
   if (source.startsWith('/')) source = source.slice(1)
   // The requester's own tenant must not hide the bucket's name from a Deny.
   if (source.startsWith(`${owner.tenant}:`)) source = source.slice(owner.tenant.length + 1)

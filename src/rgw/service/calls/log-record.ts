@@ -1,9 +1,9 @@
 // The access log record of a request: the name of its operation, its masked URL, and its outcome.
 
-import { isBytes } from '../../../base/mod.ts'
+import { isBytes, isInterruption, logUnless } from '../../../base/mod.ts'
 import { plainBucketName } from '../../access/accounts.ts'
 import { isContainerName } from '../../common/bucket-names.ts'
-import { S3Error, s3ErrorOf } from '../../common/errors.ts'
+import { isClientError, S3Error, s3ErrorOf } from '../../common/errors.ts'
 import { logRefusal } from '../../common/refusal-log.ts'
 import { encodeKey, type S3Response } from '../../http/response.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
@@ -98,6 +98,8 @@ export async function logFailure(
   const known = logRefusal(store.context.log, s3ErrorOf(error), { id, user: access.requester?.uid, action: method, resource: rawPath })
   // A cluster that has just failed to respond must not delay the response further.
   if (!call.access.bucket && known.status < 500 && known.code !== 'NoSuchBucket' && isContainerName(plainBucketName(call.bucket)))
-    call.access.bucket = await findBucket().catch(() => undefined)
+    call.access.bucket = await findBucket().catch((cause: unknown) =>
+      logUnless(cause, store.context.log, 'cannot find the bucket for an access log record', isClientError, isInterruption),
+    )
   logCall(call, protocol, startedMs, known)
 }

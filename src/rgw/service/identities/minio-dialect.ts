@@ -1,4 +1,6 @@
 // Converts between the policies that MinIO's clients send and expect, and their stored form (access/policies/minio-statements.ts).
+
+import { jsonOrUndefined } from '../../../base/mod.ts'
 import { duplicateKeys } from '../../access/policies/duplicate-keys.ts'
 import { evaluatedActions } from '../../access/policies/known-actions.ts'
 import { unusedMinioActions } from '../../access/policies/minio-actions.ts'
@@ -46,12 +48,8 @@ function convertStatement(given: unknown, index: number): unknown[] {
 
 function convert(text: string): string {
   if (policySize(text) > POLICIES_MAX) throw new PolicyError(`The policy has more than ${POLICIES_MAX} characters`)
-  let document: unknown
-  try {
-    document = JSON.parse(text)
-  } catch {
-    // parsePolicy reports the error.
-  }
+  // parsePolicy reports a text that is not JSON.
+  const document = jsonOrUndefined(text)
   if (!isShallow(document)) throw new PolicyError('The policy is nested too deeply')
   if (!isObject(document) || [...duplicateKeys(text)].length > 0) return text
   const statements = listOf(document['Statement'])

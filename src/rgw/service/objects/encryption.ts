@@ -3,6 +3,7 @@
 
 import { createHash } from 'node:crypto'
 import type { pb } from '../../../../proto/mod.ts'
+import { jsonOrUndefined } from '../../../base/mod.ts'
 import { bucketArn } from '../../access/accounts.ts'
 import { isMissingData, S3Error } from '../../common/errors.ts'
 import { isHeaderText } from '../../common/header-text.ts'
@@ -83,12 +84,8 @@ const defaultFor = parsedSetting(encryptionSetting.name, (document) => defaultOf
 function contextOf(headers: ReadonlyMap<string, string>): string {
   const text = headers.get(CONTEXT)
   if (text === undefined) return ''
-  try {
-    const context: unknown = JSON.parse(Buffer.from(text, 'base64').toString('utf8'))
-    if (typeof context === 'object' && context !== null && !Array.isArray(context)) return text
-  } catch {
-    // Refused below.
-  }
+  const context = jsonOrUndefined(Buffer.from(text, 'base64').toString('utf8'))
+  if (typeof context === 'object' && context !== null && !Array.isArray(context)) return text
   throw invalid('The encryption context must be a Base64-encoded JSON object.', `${HEADER}-context`)
 }
 

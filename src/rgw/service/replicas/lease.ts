@@ -1,6 +1,7 @@
 // A lease on one part of a bucket's queues, so that one gateway works on it at a time. The holder renews it while it works, and its signal
 // aborts if a renewal is late. Like event delivery, it relies on gateway clocks that agree within a few seconds.
 
+import { isInterruption, logFailure } from '../../../base/mod.ts'
 import { isCode } from '../../common/errors.ts'
 import { EVEN_IF_FULL } from '../../common/rados.ts'
 import { newTag, type StoreContext } from '../../storage/buckets/context.ts'
@@ -65,6 +66,8 @@ export async function withLease<T>(
     await renewing
     expiry?.cancel()
     // The lease expires anyway.
-    await queues.pool.operate(oid, (op) => op.omapCmp(key, 'eq', held).omapRmKeys([key]), EVEN_IF_FULL).catch(() => {})
+    await queues.pool
+      .operate(oid, (op) => op.omapCmp(key, 'eq', held).omapRmKeys([key]), EVEN_IF_FULL)
+      .catch(logFailure(context.log, 'cannot release a replication lease', 'ENOENT', isInterruption))
   }
 }

@@ -1,6 +1,7 @@
 // Sends versions to any S3 server with ordinary requests. The server assigns new version IDs. A multipart object is sent in its original
 // parts, so that it keeps its ETag.
 
+import { isInterruption, logFailure, processLog } from '../../../base/mod.ts'
 import { parseTrustedXml } from '../../http/xml/mod.ts'
 import { evenPartSizes, type HeaderValues, ignoring, sendParts, textIn } from '../../remote/mod.ts'
 import type { Lock } from '../../storage/buckets/locks.ts'
@@ -102,7 +103,10 @@ export class S3Sender implements Sender {
       })
       return idIn(outgoing, (await this.reader.send('POST', key, { uploadId }, this.#replicaHeaders(), body)).headers)
     } catch (error) {
-      await this.reader.send('DELETE', key, { uploadId }).catch(() => {}) // the destination's lifecycle rules remove it
+      // If this fails too, the destination's lifecycle rules remove the upload.
+      await this.reader
+        .send('DELETE', key, { uploadId })
+        .catch(logFailure(processLog, 'cannot abort the upload of a replica', isInterruption))
       throw error
     }
   }

@@ -4,6 +4,7 @@
 // of a record's name, owner or existence runs inside `OwnedBuckets.follow`.
 
 import { pb } from '../../../../proto/mod.ts'
+import { isInterruption, logFailure } from '../../../base/mod.ts'
 import { addressedBucket, storedBucketName } from '../../access/accounts.ts'
 import { isContainerName } from '../../common/bucket-names.ts'
 import { isCode, S3Error } from '../../common/errors.ts'
@@ -96,7 +97,10 @@ export class Buckets {
     try {
       await buckets.operate(bucket.name, (op) => op.assertVersion(version).writeFull(record), EVEN_IF_FULL)
     } catch (error) {
-      if (isCode(error, 'ENOENT')) await index.remove(pendingName(bucket.id)).catch(() => {})
+      if (isCode(error, 'ENOENT'))
+        await index
+          .remove(pendingName(bucket.id))
+          .catch(logFailure(this.#context.log, 'cannot remove an index object of a deleted bucket', 'ENOENT', isInterruption))
       if (!isCode(error, 'ERANGE', 'EOVERFLOW')) throw error
     }
   }

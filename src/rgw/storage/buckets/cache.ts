@@ -1,5 +1,7 @@
 // A cache with a short time to live, so that requests need not read their user and bucket records every time. A change by another gateway
 // becomes visible when the entry expires.
+
+import { reportedElsewhere } from '../../../base/mod.ts'
 import type { Clock } from '../../../env/mod.ts'
 
 interface Entry<T> {
@@ -38,10 +40,15 @@ export class TtlCache<T> {
     const value = load(key)
     const entry: Entry<T> = { at: now, value, latest: value }
     this.#entries.set(key, entry)
-    value.then(
-      (loaded) => (entry.latest = loaded),
-      () => this.#entries.get(key) === entry && this.#entries.delete(key),
-    )
+    value
+      .then(
+        (loaded) => (entry.latest = loaded),
+        (error: unknown) => {
+          if (this.#entries.get(key) === entry) this.#entries.delete(key)
+          throw error
+        },
+      )
+      .catch(reportedElsewhere)
     return entry
   }
 

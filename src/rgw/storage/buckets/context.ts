@@ -1,5 +1,5 @@
 // The context that all parts of the bucket layer share: pools, clock, randomness and limits.
-import type { Logger, Options } from '../../../base/mod.ts'
+import { isInterruption, type Logger, logFailure, type Options } from '../../../base/mod.ts'
 import type { Env } from '../../../env/mod.ts'
 import { toHex } from '../../common/hex.ts'
 import type { Pools } from '../../common/rados.ts'
@@ -86,7 +86,14 @@ export function waitAtMost(timers: Env['timers'], ms: number, work: Promise<unkn
   return Promise.race([work, late.promise]).finally(() => timer.cancel())
 }
 
+/** Returns the rejection handler for a repair of the index that no request waits for. A later listing repeats the repair. */
+export const logFailedRepair = ({ log }: StoreContext): ((error: unknown) => void) =>
+  logFailure(log, 'cannot repair a bucket index', 'ENOENT', 'NoSuchBucket', isInterruption)
+
 /** Looks for gateways that are gone, on behalf of a request. If that fails or is slow, their leases still count. */
-export async function findGone({ env, roster }: StoreContext): Promise<void> {
-  if (roster) await waitAtMost(env.timers, FIND_GONE_MS, roster.refresh()).catch(() => {})
+export async function findGone({ env, log, roster }: StoreContext): Promise<void> {
+  if (roster)
+    await waitAtMost(env.timers, FIND_GONE_MS, roster.refresh()).catch(
+      logFailure(log, 'cannot look for gateways that are gone', isInterruption),
+    )
 }

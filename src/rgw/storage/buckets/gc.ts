@@ -4,6 +4,7 @@
 // When an entry is due, the collector claims it, checks whether the stripes are in use, and removes them if they are not. An unnecessary
 // entry is therefore harmless. Entries are omap keys of the form TIME_TAG in a few log objects.
 import { pb } from '../../../../proto/mod.ts'
+import { isInterruption, logFailure, logUnless, reportedElsewhere } from '../../../base/mod.ts'
 import { isCode, S3Error } from '../../common/errors.ts'
 import { EVEN_IF_FULL, type WriteOp } from '../../common/rados.ts'
 import { newTag, type StoreContext } from './context.ts'
@@ -100,13 +101,14 @@ export class GarbageCollector {
 
   start(): void {
     const period = this.#context.limits.gcPeriodMs
-    this.#timer = this.#context.env.timers.every(period, () => void this.process().catch(() => {}))
+    const failed = logFailure(this.#context.log, 'cannot collect garbage', isInterruption)
+    this.#timer = this.#context.env.timers.every(period, () => void this.process().catch(failed))
   }
   async stop(): Promise<void> {
     this.#stopped = true
     this.#timer?.cancel()
     await this.pressure.stop()
-    await this.#running?.catch(() => {})
+    await this.#running?.catch(reportedElsewhere)
   }
 
   #writer(shard: string): SharedWriter {
@@ -161,12 +163,12 @@ export class GarbageCollector {
   }
 
   /**
-   * Removes the log entry once the stripes are referenced or deleted. Failures are ignored, because the collector checks leftover entries.
+   * Removes the log entry once the stripes are referenced or deleted. A failure is harmless, because the collector checks leftover entries.
    */
   release(intent: Intent): void {
     this.#writer(intent.shard)
       .write((op) => op.omapRmKeys([intent.name]))
-      .catch(() => {})
+      .catch(logFailure(this.#context.log, 'cannot remove an entry of the garbage collection log', 'ENOENT', isInterruption))
     this.#leases--
   }
 
@@ -201,10 +203,14 @@ export class GarbageCollector {
     this.pressure.noteGarbage()
   }
 
-  /** Removes the stripes of a failed upload, and then its log entry. Best effort. */
+  /** Removes the stripes of a failed upload, and then its log entry. Never rejects: the collector removes what is left. */
   async discard(bucketId: string, piece: Piece, intent: Intent): Promise<void> {
-    await this.#remove(bucketId, piece)
-    this.release(intent)
+    try {
+      await this.#remove(bucketId, piece)
+      this.release(intent)
+    } catch (error) {
+      logUnless(error, this.#context.log, 'cannot remove the data of a failed upload', isInterruption)
+    }
   }
 
   /** Processes all entries that are due at `nowMs`. @returns the number of stripes removed. */

@@ -1,10 +1,11 @@
 // Changes the head of a key and keeps the index in step. Each change writes a pending entry, changes the head under a guard, and completes the entry.
 
 import { pb } from '../../../../proto/mod.ts'
+import { reportedElsewhere } from '../../../base/mod.ts'
 import { isCode, S3Error } from '../../common/errors.ts'
 import { EVEN_IF_FULL, type WriteOp } from '../../common/rados.ts'
 import { sleep } from '../../common/sleep.ts'
-import { newTag, type StoreContext } from './context.ts'
+import { logFailedRepair, newTag, type StoreContext } from './context.ts'
 import type { GarbageCollector } from './gc.ts'
 import { type ExpectedHead, HeadWriter } from './head-writer.ts'
 import { type OpenedObject, removablePieces, tagValue } from './heads.ts'
@@ -74,7 +75,7 @@ export class HeadChanges {
   ): Promise<StoredHead | undefined> {
     const head = Object.assign(record, { mtimeMs: this.#context.env.clock.now() }) as Head
     const writing = this.#writer.write(headName(bucket.id, key), head, data, { kind: 'no tails' })
-    writing.catch(() => {})
+    writing.catch(reportedElsewhere)
     // If the entry fails, the session writes it later, and a listing repairs it.
     const pending = await entry
     try {
@@ -155,7 +156,7 @@ export class HeadChanges {
 
   /** After a lost reply, rebuilds the index entry from the head. */
   #settle(bucket: Bucket, pending: PendingEntry): void {
-    this.#index.reconcile(bucket, pending.key, pending.tag).catch(() => {})
+    this.#index.reconcile(bucket, pending.key, pending.tag).catch(logFailedRepair(this.#context))
   }
 
   async #deferTails(bucket: Bucket, key: string, current: OpenedObject): Promise<void> {

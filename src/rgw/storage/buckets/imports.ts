@@ -222,7 +222,7 @@ export class Imports {
     } catch (error) {
       gc.pressure.noteError(error)
       await writer.settle()
-      if (intent && !mayBeStored) await gc.discard(bucket.id, tail(), intent).catch(() => {})
+      if (intent && !mayBeStored) await gc.discard(bucket.id, tail(), intent)
       throw error
     }
   }

@@ -8,7 +8,7 @@
 // Completions can arrive out of order, from one gateway or from several (shards/write.ts).
 
 import type { pb } from '../../../../proto/mod.ts'
-import { SepiolaError } from '../../../base/mod.ts'
+import { allEnded, SepiolaError } from '../../../base/mod.ts'
 import { isCode, S3Error } from '../../common/errors.ts'
 import { EVEN_IF_FULL } from '../../common/rados.ts'
 import type { StoreContext } from './context.ts'
@@ -140,7 +140,7 @@ export class BucketIndex {
         isStopped: () => this.#isStopped,
       })
     }
-    const begun = Promise.allSettled([...this.#recoveries.values()].slice(-1))
+    const begun = allEnded([...this.#recoveries.values()].slice(-1))
       .then(run)
       .finally(() => this.#recoveries.delete(bucket.id))
     this.#recoveries.set(bucket.id, begun)
@@ -268,7 +268,7 @@ export class BucketIndex {
 
   async stop(): Promise<void> {
     this.#isStopped = true
-    await Promise.allSettled(this.#recoveries.values())
+    await allEnded(this.#recoveries.values())
     await this.flush()
     for (const { pendings, entries } of this.#open.values()) {
       pendings.stop()

@@ -1,7 +1,7 @@
 // Version listings: keys in the usual order, and the versions of each key newest first. The index entry fully describes a key with one
 // version. For other keys, the history is read as far as the page requires.
 import { pb } from '../../../../proto/mod.ts'
-import { compareUtf8 } from '../../../base/mod.ts'
+import { compareUtf8, reportedElsewhere } from '../../../base/mod.ts'
 import type { StoreContext } from './context.ts'
 import { clientVersionId, isVersionId, olderVersions, readHistory, type Version } from './history.ts'
 import type { BucketIndex } from './index.ts'
@@ -88,7 +88,7 @@ function readAhead<T>({ entries }: Listing, read: (key: string) => Promise<T>): 
   return () => {
     while (reads.length < HISTORIES_AT_A_TIME && keys.length > 0) {
       const begun = read(keys.shift() as string)
-      begun.catch(() => {})
+      begun.catch(reportedElsewhere)
       reads.push(begun)
     }
     return reads.shift() as Promise<T>

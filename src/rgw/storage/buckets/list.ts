@@ -5,7 +5,7 @@
 import { pb } from '../../../../proto/mod.ts'
 import { compareUtf8, unpackPairs } from '../../../base/mod.ts'
 import { isCode } from '../../common/errors.ts'
-import type { StoreContext } from './context.ts'
+import { logFailedRepair, type StoreContext } from './context.ts'
 import { type BucketIndex, pendingEntries, readEntry } from './index.ts'
 import { decodePending } from './index-pending.ts'
 import { type Bucket, type DirEntry, decodeRecord, encodeRecord, pendingName, SESSION_PREFIX, splitTagged } from './layout.ts'
@@ -194,14 +194,14 @@ async function openKeys(context: StoreContext, index: BucketIndex, bucket: Bucke
     const abandoned = unpackPairs(sessions.bytes)
       .map(decodeSession)
       .filter((session) => needsRecovery(context, session))
-    if (abandoned.length > 0) index.recover(bucket, abandoned).catch(() => {})
+    if (abandoned.length > 0) index.recover(bucket, abandoned).catch(logFailedRepair(context))
     const first = unpackPairs(pending.bytes)
     const last = pending.more ? first.at(-1)?.[0].slice(1) : undefined
     const rest = last === undefined ? [] : await Array.fromAsync(pendingEntries(context, bucket.id, { prefix, after: last }))
     for (const { key, tag, startedMs } of [...first.map(decodePending), ...rest]) {
       if (compareUtf8(key, after) > 0 && key.startsWith(prefix)) open.add(key)
       if (context.env.clock.now() - startedMs >= context.limits.pendingStaleMs) {
-        index.reconcile(bucket, key, tag, { abandoned: true }).catch(() => {})
+        index.reconcile(bucket, key, tag, { abandoned: true }).catch(logFailedRepair(context))
       }
     }
   } catch (error) {

@@ -192,14 +192,14 @@ export class Multipart {
     } catch (error) {
       this.#gc.pressure.noteError(error)
       await writer.settle()
-      if (intent) await this.#gc.discard(bucket.id, { ...piece, size: writer.size }, intent).catch(() => {})
+      if (intent) await this.#gc.discard(bucket.id, { ...piece, size: writer.size }, intent)
       throw error
     }
     try {
       const commit = (): Promise<void> => this.#setPart(bucket, key, uploadId, part)
       await (await this.#objects.gaugeOf(bucket)).putPart(key, writer.size, { uploadId, number }, commit)
     } catch (error) {
-      if (intent && (error instanceof S3Error || isRefusedForSpace(error))) await this.#gc.discard(bucket.id, piece, intent).catch(() => {})
+      if (intent && (error instanceof S3Error || isRefusedForSpace(error))) await this.#gc.discard(bucket.id, piece, intent)
       throw error
     }
     if (intent) this.#gc.release(intent)

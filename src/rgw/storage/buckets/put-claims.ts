@@ -1,25 +1,39 @@
 // The records in RADOS that keep an unfinished PUT from leaking after a crash: the pending entry of its key, and the intent to write stripes.
 // Each is handed on to the commit, or withdrawn.
+
+import { isInterruption, type Logger, logFailure, reportedElsewhere } from '../../../base/mod.ts'
+import { isClientError } from '../../common/errors.ts'
+import type { StoreContext } from './context.ts'
 import type { GarbageCollector, Intent } from './gc.ts'
 import type { BucketIndex, PendingEntry } from './index.ts'
+import { VersioningStartedError } from './index-pending.ts'
 import type { Bucket, Piece } from './layout.ts'
+import { isRefusedForSpace } from './space-pressure.ts'
 
-const ignore = (): void => {}
+const isStaleBucket = (error: unknown): boolean => error instanceof VersioningStartedError
+
+interface ClaimParts {
+  readonly context: Pick<StoreContext, 'log'>
+  readonly index: BucketIndex
+  readonly gc: GarbageCollector
+}
 
 export class PutClaims {
   /** While this is set, a head may refer to the stripes, and only the garbage collector can decide whether to remove them. */
   mayBeStored = false
   readonly #index: BucketIndex
   readonly #gc: GarbageCollector
+  readonly #log: Logger
   readonly #bucket: Bucket
   readonly #key: string
   readonly #tag: string
   #entry: Promise<PendingEntry> | undefined
   #intent: Intent | undefined
 
-  constructor({ index, gc }: { readonly index: BucketIndex; readonly gc: GarbageCollector }, bucket: Bucket, key: string, tag: string) {
+  constructor({ context, index, gc }: ClaimParts, bucket: Bucket, key: string, tag: string) {
     this.#index = index
     this.#gc = gc
+    this.#log = context.log
     this.#bucket = bucket
     this.#key = key
     this.#tag = tag
@@ -35,7 +49,7 @@ export class PutClaims {
   /** Starts to write the pending entry. A failure is reported to the caller of `takeEntry`. */
   beginEntry(kind: 'small' | 'put'): void {
     this.#entry = this.#index.prepare(this.#bucket, this.#key, this.#tag, kind)
-    this.#entry.catch(ignore)
+    this.#entry.catch(reportedElsewhere)
   }
   /** Hands the pending entry, if there is one, to the caller, which must complete it. */
   takeEntry(): Promise<PendingEntry> | undefined {
@@ -47,7 +61,16 @@ export class PutClaims {
   async withdrawEntry(): Promise<void> {
     await this.takeEntry()
       ?.then((pending) => this.#index.complete(this.#bucket, pending, { kind: 'unchanged' }))
-      .catch(ignore)
+      .catch(
+        logFailure(
+          this.#log,
+          'cannot withdraw the pending entry of a PUT',
+          isClientError,
+          isRefusedForSpace,
+          isStaleBucket,
+          isInterruption,
+        ),
+      )
   }
 
   /** Logs the stripes for garbage collection. This must resolve before the first of them is written. */
@@ -65,7 +88,7 @@ export class PutClaims {
 
   /** Removes the stripes and the pending entry of a PUT that failed. Never rejects: what is left behind expires. */
   async withdraw(stripes: Piece): Promise<void> {
-    if (this.#intent && !this.mayBeStored) await this.#gc.discard(this.#bucket.id, stripes, this.#intent).catch(ignore)
+    if (this.#intent && !this.mayBeStored) await this.#gc.discard(this.#bucket.id, stripes, this.#intent)
     await this.withdrawEntry()
   }
 }

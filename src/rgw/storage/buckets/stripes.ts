@@ -1,6 +1,6 @@
 // Striped object data, with one RADOS object per stripe. Several writes are in flight while the client is still sending, and a few stripes
 // are read ahead of the client. Memory use stays within the window and the memory budget, regardless of the object size.
-import { releaseBuffer } from '../../../base/mod.ts'
+import { releaseBuffer, reportedElsewhere } from '../../../base/mod.ts'
 import { ChunkList } from '../../common/chunk-list.ts'
 import { isCode, lostData, MissingData } from '../../common/errors.ts'
 import { type MemoryAccount, MINIMUM_BYTES } from '../../common/memory-budget.ts'
@@ -342,7 +342,7 @@ export async function* readExtents(
         return read
       })
       // The error is thrown when this read is consumed.
-      bytes.catch(() => {})
+      bytes.catch(reportedElsewhere)
       reads.push({ length, bytes })
     }
   }
@@ -356,6 +356,6 @@ export async function* readExtents(
     }
   } finally {
     pacing?.memory.release(current)
-    for (const { length, bytes } of reads) void bytes.then(releaseBuffer, () => {}).then(() => pacing?.memory.release(length))
+    for (const { length, bytes } of reads) void bytes.then(releaseBuffer, reportedElsewhere).then(() => pacing?.memory.release(length))
   }
 }

@@ -4,7 +4,7 @@
 // The list follows the buckets' records. It is exact even after a crash, because every change is logged first (bucket-changes.ts).
 
 import { pb } from '../../../../proto/mod.ts'
-import { compareUtf8, equalBytes, forEachLimit, SepiolaError } from '../../../base/mod.ts'
+import { compareUtf8, equalBytes, forEachLimit, reportedElsewhere, SepiolaError } from '../../../base/mod.ts'
 import { isAbsentObject } from '../../../librados/pool/holes.ts'
 import { isCode, S3Error } from '../../common/errors.ts'
 import { EVEN_IF_FULL, type IoCtx } from '../../common/rados.ts'
@@ -158,7 +158,7 @@ export class OwnedBuckets {
     const { owner } = bucket
     const before = this.#changes.get(owner) ?? Promise.resolve()
     const change = before
-      .catch(() => {})
+      .catch(reportedElsewhere)
       .then(() => this.#write(bucket, value))
       .finally(() => {
         if (this.#changes.get(owner) === change) this.#changes.delete(owner)

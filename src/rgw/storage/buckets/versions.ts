@@ -6,9 +6,10 @@
 // A crash leaves a pending entry. The gateway that finds it logs the corresponding head, and the collector removes that head if no history
 // refers to it (gc.ts). A gateway serialises its changes to each key, so conflicts arise only between gateways.
 import { pb } from '../../../../proto/mod.ts'
+import { isInterruption, logFailure, reportedElsewhere } from '../../../base/mod.ts'
 import { lostData, S3Error } from '../../common/errors.ts'
 import { sleep } from '../../common/sleep.ts'
-import { newTag, type StoreContext } from './context.ts'
+import { logFailedRepair, newTag, type StoreContext } from './context.ts'
 import type { GarbageCollector } from './gc.ts'
 import { type OpenedObject, openHead, removablePieces, tagValue } from './heads.ts'
 import {
@@ -107,7 +108,7 @@ export class Versions {
     const isNull = bucket.versioning !== 'Enabled'
     // The history is read concurrently with the write to save time. A later change of it is detected.
     const seen = this.#look(bucket, key, query)
-    seen.catch(() => {})
+    seen.catch(reportedElsewhere)
     let isWritten = false
     try {
       await this.#context.pools.data.operate(oid, (op) =>
@@ -134,7 +135,9 @@ export class Versions {
         return { refused: error }
       }
       if (!(error instanceof ChangeRefusal)) throw error
-      await this.#context.pools.data.remove(oid).catch(() => {})
+      await this.#context.pools.data
+        .remove(oid)
+        .catch(logFailure(this.#context.log, 'cannot remove the head of a refused version', 'ENOENT', isInterruption))
       return { refused: error.refused }
     }
   }
@@ -237,7 +240,7 @@ export class Versions {
       return made
     } catch (error) {
       if (error instanceof ChangeRefusal) this.#index.complete(bucket, pending, { kind: 'unchanged' })
-      else this.#index.reconcile(bucket, key, pending.tag).catch(() => {})
+      else this.#index.reconcile(bucket, key, pending.tag).catch(logFailedRepair(this.#context))
       throw error
     }
   }
@@ -324,11 +327,11 @@ export class Versions {
 
   #serialized<T>(name: string, act: () => Promise<T>): Promise<T> {
     const before = this.#lastChanges.get(name) ?? Promise.resolve()
-    const turn = before.catch(() => {}).then(act)
+    const turn = before.catch(reportedElsewhere).then(act)
     const end = turn.finally(() => {
       if (this.#lastChanges.get(name) === end) this.#lastChanges.delete(name)
     })
-    end.catch(() => {})
+    end.catch(reportedElsewhere)
     this.#lastChanges.set(name, end)
     return turn
   }

@@ -83,8 +83,10 @@ export class Sessions {
     return decodeRecord(pb.RgwSecret, await this.#root.read(KEY_OBJECT), 'the session signing key').key
   }
   async #sign(what: 'token' | 'secret' | 'swift', text: string): Promise<string> {
-    this.#key ??= this.#readKey()
-    this.#key.catch(() => (this.#key = undefined))
+    this.#key ??= this.#readKey().catch((error: unknown) => {
+      this.#key = undefined
+      throw error
+    })
     const signature = createHmac('sha256', await this.#key).update(`${what} ${text}`)
     // A leading dash is replaced, because programs would parse the value as a flag.
     return signature.digest('base64url').replace(/^-/, 'x')

@@ -2,7 +2,7 @@
 // the object's version, so a rename, the check of a limit and the check of a name are atomic across gateways.
 
 import { pb } from '../../../../proto/mod.ts'
-import { fromUtf8, SepiolaError } from '../../../base/mod.ts'
+import { fromUtf8, reportedElsewhere, SepiolaError } from '../../../base/mod.ts'
 import { isAbsentObject } from '../../../librados/pool/holes.ts'
 import { isCode } from '../../common/errors.ts'
 import { EVEN_IF_FULL, type IoCtx, optionsToReplace } from '../../common/rados.ts'
@@ -129,7 +129,7 @@ export class Table<T extends { readonly id: string }> {
   /** Applies the change that `plan` returns. `plan` runs again if the table has changed since it started, and must not change the table. */
   change(scope: string, plan: (count: number) => Promise<TableChange<T>>): Promise<TableChange<T>> {
     const result = this.#last.then(() => this.#apply(scope, plan)).finally(this.#onChange)
-    this.#last = result.catch(() => {})
+    this.#last = result.catch(reportedElsewhere)
     return result
   }
   async #apply(scope: string, plan: (count: number) => Promise<TableChange<T>>): Promise<TableChange<T>> {

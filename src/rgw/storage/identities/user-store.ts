@@ -2,7 +2,10 @@
 import {
   checkOptions,
   forEachLimit,
+  isInterruption,
+  logFailure,
   type MaybePromise,
+  processLog,
   randomAccessKey,
   randomSecret,
   refuseKeys,
@@ -288,7 +291,9 @@ export class UserStore {
       } catch (error) {
         if (isCode(error, 'ERANGE', 'EOVERFLOW')) continue
         // The first error is the one to report.
-        await this.#members.revertName(before, user).catch(() => {})
+        await this.#members
+          .revertName(before, user)
+          .catch(logFailure(processLog, 'cannot restore the name of a user after a failed change', isInterruption))
         throw error
       }
     }

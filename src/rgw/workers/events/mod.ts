@@ -3,7 +3,7 @@
 // An event is durable in its topic's queue before the client receives its response. A change whose request failed partway may have no
 // event. The client's retry produces one, even if the change has already been made.
 
-import { SepiolaError } from '../../../base/mod.ts'
+import { isInterruption, logFailure, SepiolaError } from '../../../base/mod.ts'
 import { plainBucketName } from '../../access/accounts.ts'
 import { parsePolicy } from '../../access/policies/parse-policy.ts'
 import { PolicyError } from '../../access/policies/policy-error.ts'
@@ -70,8 +70,9 @@ export class Events {
       for (const { id } of this.webhooks) this.#queueOf(webhookQueue(id)).deliver()
       for (const { name } of await this.topics.all()) this.#queueOf(name).deliver()
     }
-    this.#timer = this.#context.env.timers.every(LOOK_EVERY_MS, () => void look().catch(() => {}))
-    look().catch(() => {}) // the next scan retries
+    const failed = logFailure(this.#context.log, 'cannot scan the event queues', isInterruption)
+    this.#timer = this.#context.env.timers.every(LOOK_EVERY_MS, () => void look().catch(failed))
+    look().catch(failed) // the next scan retries
   }
   async stop(): Promise<void> {
     this.#timer?.cancel()

@@ -5,7 +5,7 @@
 // events of each key sequentially, so they arrive in order. A rejected event does not delay the events of other keys.
 
 import { pb } from '../../../../proto/mod.ts'
-import { forEachLimit } from '../../../base/mod.ts'
+import { forEachLimit, isInterruption, logFailure } from '../../../base/mod.ts'
 import { isCode } from '../../common/errors.ts'
 import { EVEN_IF_FULL } from '../../common/rados.ts'
 import { sleep } from '../../common/sleep.ts'
@@ -116,7 +116,8 @@ export class EventQueue {
         retryMs = Math.min(retryMs * 2, RETRY_MAX_MS)
       }
     }
-    await this.#release().catch(() => {}) // the lease expires anyway
+    // The lease expires anyway.
+    await this.#release().catch(logFailure(this.#context.log, 'cannot release the lease of an event queue', 'ENOENT', isInterruption))
   }
   #pause(ms: number): Promise<void> {
     return sleep(this.#context.env.timers, ms, this.#stopping.signal)

@@ -1,5 +1,7 @@
 // Batches the access log records of each bucket, and writes a batch as one object when it is old or large enough. As in AWS, requests do
 // not wait for their records, so a gateway that is killed loses its most recent records.
+
+import { allEnded } from '../../../base/mod.ts'
 import type { StoreContext } from '../../storage/buckets/context.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import { BATCH_BYTES, type Batch, type Deliver, rollMsOf } from './batch.ts'
@@ -83,6 +85,6 @@ export class LogBatcher {
   }
 
   async stop(): Promise<void> {
-    await Promise.allSettled([...[...this.#open.keys()].map((id) => this.roll(id)), ...this.#writing, this.journal.stop()])
+    await allEnded([...[...this.#open.keys()].map((id) => this.roll(id)), ...this.#writing, this.journal.stop()])
   }
 }

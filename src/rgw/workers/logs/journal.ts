@@ -64,12 +64,11 @@ export class Journal {
     this.#waiting.get(source.id)?.timer.cancel()
     this.#waiting.delete(source.id)
     const flushed = Promise.resolve(this.#flushes.get(source.id)).then(() => this.#drain(source, last))
-    const settled = flushed
-      .then(
-        () => this.#failing.delete(source.id),
-        () => this.#failing.add(source.id),
-      )
-      .then(() => this.#flushes.get(source.id) === settled && this.#flushes.delete(source.id)) as Promise<unknown>
+    const settled: Promise<unknown> = Promise.allSettled([flushed]).then(([{ status }]) => {
+      if (status === 'rejected') this.#failing.add(source.id)
+      else this.#failing.delete(source.id)
+      if (this.#flushes.get(source.id) === settled) this.#flushes.delete(source.id)
+    })
     this.#flushes.set(source.id, settled)
     return flushed
   }

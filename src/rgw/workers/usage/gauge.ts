@@ -1,7 +1,8 @@
 // Applies a bucket's quotas to one operation. Under the lock of its key or upload, an operation measures what it replaces, checks and
 // reserves its growth in one synchronous step, and commits. Concurrent operations of one gateway therefore cannot exceed a quota together.
 
-import { S3Error } from '../../common/errors.ts'
+import { isInterruption, logUnless } from '../../../base/mod.ts'
+import { isClientError, S3Error } from '../../common/errors.ts'
 import { newTag } from '../../storage/buckets/context.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import type { Commit, Gauge, PartName } from '../../storage/buckets/metering.ts'
@@ -152,7 +153,8 @@ export class BucketGauge implements Gauge {
 
   /** A deletion must work even if its object is damaged. */
   #orUnknown(measured: Promise<Totals>): Promise<Totals> {
-    return measured.catch(() => {
+    return measured.catch((error: unknown) => {
+      logUnless(error, this.#given.context.log, 'cannot measure a deleted object; counting its bucket again', isClientError, isInterruption)
       this.#meter.invalidate()
       return NOTHING
     })

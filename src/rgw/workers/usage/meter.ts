@@ -3,6 +3,7 @@
 // The first check counts the bucket. The gateway then adds its own changes as they commit. Every change by any gateway writes the bucket's
 // pending-entries object, so one read of that object shows whether another gateway has changed the bucket. Only then is it counted again.
 
+import { reportedElsewhere } from '../../../base/mod.ts'
 import { S3Error } from '../../common/errors.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import { Counter, type Source } from './counter.ts'
@@ -118,6 +119,6 @@ export class Meter {
 
   /** Resolves once no count is in progress. */
   async idle(): Promise<void> {
-    await this.#verifying?.catch(() => {})
+    await this.#verifying?.catch(reportedElsewhere)
   }
 }

@@ -2,7 +2,10 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { CreateMultipartUploadCommand, PutObjectCommand, UploadPartCommand } from '@aws-sdk/client-s3'
-import { afterEach, describe, expect, test } from 'vitest'
+import { afterEach, describe, expect, test, vi } from 'vitest'
+import { type ErrorCode, SepiolaError } from '../../../../src/base/mod.ts'
+import { S3Error } from '../../../../src/rgw/common/errors.ts'
+import { uploadUsage } from '../../../../src/rgw/service/admin/usage.ts'
 import { entryKey, HEAD_XATTR, headName, uploadName } from '../../../../src/rgw/storage/buckets/layout.ts'
 import { type CommandLine, commandLine } from '../command-line.ts'
 import { type Fixture, openTestStore, startFixture } from '../harness.ts'
@@ -75,6 +78,20 @@ describe("the fields of Ceph's answers are here", () => {
     expect(ceph[command], command).toBeDefined()
     expect(pathsOf(ceph[command]).filter((path) => !ours.has(path) && !without.test(path))).toEqual([])
   })
+})
+
+test('an upload whose parts cannot be reached does not count as empty, unlike an upload that has ended or is damaged', async () => {
+  await photos()
+  const { store } = (fixture as Fixture).rgw
+  const bucket = await store.buckets.get('photos')
+  const usageAfter = (code: ErrorCode) => {
+    vi.spyOn(store.multipart, 'listParts').mockRejectedValueOnce(
+      code === 'ENOENT' ? new S3Error('NoSuchUpload') : new SepiolaError(code, 'injected'),
+    )
+    return uploadUsage(store, bucket)
+  }
+  for (const code of ['ETIMEDOUT', 'EPERM'] as const) await expect(usageAfter(code)).rejects.toMatchObject({ code })
+  for (const code of ['ENOENT', 'EIO'] as const) expect(await usageAfter(code)).toMatchObject({ bytes: 0 })
 })
 
 test('stats count what is there, rounded up to blocks, and what unfinished uploads hold', async () => {

@@ -1,6 +1,6 @@
 // The shards of one bucket, as a gateway writes to them. A write is routed by the cached directory. If its shard is frozen, the write waits
 // for the replacement, and makes the replacement itself if none appears.
-import { forEachLimit } from '../../../../base/mod.ts'
+import { forEachLimit, reportedElsewhere } from '../../../../base/mod.ts'
 import { isCode, S3Error } from '../../../common/errors.ts'
 import { EVEN_IF_FULL, objectExists } from '../../../common/rados.ts'
 import { sleep } from '../../../common/sleep.ts'
@@ -87,7 +87,7 @@ export class Shards {
   async #awaitReplacement(used: ShardList, shard: Shard, oid: string): Promise<boolean> {
     const { env, limits, pools } = this.directory.context
     for (let waits = 0; ; waits++) {
-      await this.upkeep.rewriteOf(shard)?.catch(() => {})
+      await this.upkeep.rewriteOf(shard)?.catch(reportedElsewhere)
       const exists = await objectExists(pools.index, oid)
       const list = await this.directory.reload()
       if (!includes(list, shard) || (used.version === undefined && list.version !== undefined)) return true

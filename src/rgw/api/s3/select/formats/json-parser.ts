@@ -1,5 +1,7 @@
 // A streaming parser for a sequence of JSON values, which reports each token to a listener. `JSON.parse` would need the whole document in
 // memory, round long numbers, and reorder members whose names are digits.
+
+import { jsonOrUndefined } from '../../../../../base/mod.ts'
 import { S3Error } from '../../../../common/errors.ts'
 import { DEPTH_MAX, excerpt, RECORD_MAX_BYTES, recordTooLarge } from '../limits.ts'
 import { parseNumber } from '../values/numbers.ts'
@@ -108,11 +110,8 @@ export class JsonParser {
   }
 
   #unescaped(quoted: string): string {
-    try {
-      return JSON.parse(quoted) as string
-    } catch {
-      return this.#fail('a string contains a control character or an invalid escape sequence')
-    }
+    const text = jsonOrUndefined(quoted) as string | undefined
+    return text ?? this.#fail('a string contains a control character or an invalid escape sequence')
   }
 
   #word(word: string): Value {
