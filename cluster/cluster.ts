@@ -4,7 +4,17 @@ import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { performance } from 'node:perf_hooks'
-import { checkOptions, literalOptions, refuseKeys, SepiolaError, silentLogger } from '../src/base/mod.ts'
+import {
+  allEnded,
+  checkOptions,
+  isInterruption,
+  literalOptions,
+  logFailure,
+  processLog,
+  refuseKeys,
+  SepiolaError,
+  silentLogger,
+} from '../src/base/mod.ts'
 import { type CephAccess, cephAccess, writeCephFiles } from '../src/datadir/ceph-files.ts'
 import { abandonCreation, removeTemporaryCluster } from '../src/datadir/creation.ts'
 import { type DaemonState, isAlive } from '../src/datadir/daemon-state.ts'
@@ -196,8 +206,8 @@ export class Cluster implements AsyncDisposable {
       keepCompiledCode()
       return cluster
     } catch (error) {
-      await dashboard?.catch(() => {})
-      await cluster?.stop().catch(() => {})
+      await dashboard?.catch(logFailure(processLog, 'cannot start the dashboard', isInterruption, (other) => other === error))
+      await cluster?.stop().catch(logFailure(processLog, 'cannot stop the cluster after a failed start'))
       if (options.dir === undefined) removeTemporaryCluster(dir)
       else if (origin) abandonCreation(dir)
       else if (prepared && !ran) rollBackStart(dir, prepared)
@@ -479,7 +489,7 @@ export class Cluster implements AsyncDisposable {
     await this.#dashboard?.stop()
     await this.#connections.closeAdmin()
     await this.#snapshots.idle
-    await Promise.allSettled(this.#starting)
+    await allEnded(this.#starting)
     await stopAll(this.layout, this.#runner)
     KeepAlive.letGoOf(this.layout.fsid)
     if (this.mode === 'processes') disown(this.dir)

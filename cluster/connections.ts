@@ -1,7 +1,7 @@
 // A program's client.admin connections to its cluster: an internal connection for monitor commands, and the connections returned by
 // `Cluster.connect`.
 import { setTimeout as sleep } from 'node:timers/promises'
-import { SepiolaError } from '../src/base/mod.ts'
+import { isInterruption, logFailure, processLog, reportedElsewhere, SepiolaError } from '../src/base/mod.ts'
 import { cephAccess } from '../src/datadir/ceph-files.ts'
 import { clientCredentials } from '../src/datadir/identity.ts'
 import { type AdminCommand, askMonitors } from '../src/datadir/keys.ts'
@@ -78,12 +78,16 @@ export class Connections {
   async closeAdmin(): Promise<void> {
     const admin = this.#admin
     this.#admin = undefined
-    await admin?.then((rados) => rados.close()).catch(() => {})
+    await admin?.then((rados) => rados.close(), reportedElsewhere).catch(logFailure(processLog, 'cannot close the connection'))
   }
 
   async followMaps(): Promise<void> {
     // A connection may be closed meanwhile.
-    await Promise.allSettled(this.#open().map((rados) => rados.waitForLatestOsdMap()))
+    await Promise.all(
+      this.#open().map((rados) =>
+        rados.waitForLatestOsdMap().catch(logFailure(processLog, 'cannot fetch the newest OSD map', isInterruption)),
+      ),
+    )
   }
   /** Flushes the caches of all mounts and open images, and then calls `take`. @throws SepiolaError ETIMEDOUT. */
   async withCachesFlushed<T>(take: () => Promise<T>): Promise<T> {

@@ -5,7 +5,7 @@ import { randomBytes, timingSafeEqual } from 'node:crypto'
 import { once } from 'node:events'
 import type { IncomingMessage } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { SepiolaError } from '../src/base/mod.ts'
+import { jsonOrUndefined, logFailure, processLog, SepiolaError } from '../src/base/mod.ts'
 import { admitClient } from '../src/env/node/descriptors.ts'
 import type { Cluster } from './cluster.ts'
 
@@ -25,12 +25,8 @@ async function argumentsOf(request: IncomingMessage): Promise<unknown[]> {
     bytes += chunk.length
     if (bytes <= BODY_BYTES_MAX) chunks.push(chunk)
   }
-  try {
-    const parsed: unknown = bytes === 0 ? [] : JSON.parse(Buffer.concat(chunks).toString())
-    if (Array.isArray(parsed) && bytes <= BODY_BYTES_MAX) return parsed
-  } catch {
-    // Rejected below.
-  }
+  const parsed = bytes === 0 ? [] : jsonOrUndefined(Buffer.concat(chunks).toString())
+  if (Array.isArray(parsed) && bytes <= BODY_BYTES_MAX) return parsed
   throw new SepiolaError('EINVAL', 'invalid request body: expected a JSON array of arguments, such as ["osd.1"], of at most 1 MiB')
 }
 
@@ -63,7 +59,7 @@ export async function serveControl(cluster: Cluster): Promise<Control> {
   server.on('connection', (socket) => admitClient(socket) && socket.unref())
   await once(server.listen(0, '127.0.0.1'), 'listening')
   // A failed accept loses that connection only.
-  server.on('error', () => {}).unref()
+  server.on('error', logFailure(processLog, 'cannot accept a connection')).unref()
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}${secret}`,
     close(): void {

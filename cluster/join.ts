@@ -1,7 +1,7 @@
 // `joinCluster`: adds this machine to a cluster that runs elsewhere, or restarts a machine that has joined. A failed join leaves nothing
 // behind, either here or at the monitors. The exception is a machine whose OSDs may already hold data: it remains a member and is stopped.
 import { resolve } from 'node:path'
-import { checkOptions, hostPort, SepiolaError } from '../src/base/mod.ts'
+import { checkOptions, hostPort, SepiolaError, unless } from '../src/base/mod.ts'
 import { abandonCreation, clearDirectory } from '../src/datadir/creation.ts'
 import { lockDirectory } from '../src/datadir/directory-lock.ts'
 import { inspectDisk } from '../src/datadir/disks.ts'
@@ -38,7 +38,7 @@ async function joinedIn(dir: string, token: string | undefined): Promise<JoinedL
   const layout = readLayout(dir)
   const other = 'choose another directory with --dir'
   if (!hasJoined(layout)) throw new SepiolaError('EEXIST', `${dir} holds its own cluster: start it with 'sepiola up', or ${other}`)
-  const cluster = token === undefined ? '' : (await readToken(token).catch(() => undefined))?.cluster
+  const cluster = token === undefined ? '' : (await unless(readToken(token), 'EINVAL'))?.cluster
   if (!layout.fsid.startsWith(cluster ?? ''))
     throw new SepiolaError('EEXIST', `${dir} has already joined a cluster, and the token is for a different one: ${other}`)
   return layout

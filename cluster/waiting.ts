@@ -1,7 +1,7 @@
 // Waits for a running cluster to become clean, and watches its daemons for state changes.
 import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { SepiolaError } from '../src/base/mod.ts'
+import { SepiolaError, unless } from '../src/base/mod.ts'
 import { type DaemonState, isStarting } from '../src/datadir/daemon-state.ts'
 import { hasOtherMachines } from '../src/datadir/other-machines.ts'
 import { byDeadline } from './provision/deadline.ts'
@@ -41,7 +41,7 @@ export async function watchDaemons(
 ): Promise<boolean> {
   const seen = new Map(cluster.daemons().map((d) => [d.name, d.state]))
   while (!signal.aborted) {
-    await sleep(1000, undefined, { signal }).catch(() => {})
+    await unless(sleep(1000, undefined, { signal }), 'AbortError')
     if (signal.aborted) break
     const states = cluster.daemons()
     // A snapshot or restore is in progress, so the daemons will restart.

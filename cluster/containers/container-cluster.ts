@@ -1,7 +1,7 @@
 // SepiolaContainerCluster: a cluster of three containers on a network of their own, which survives the loss of any one container.
 import { get } from 'node:http'
 import { GenericContainer, getContainerRuntimeClient, Network, type StartedNetwork, type StartedTestContainer } from 'testcontainers'
-import { SepiolaError, unknownName } from '../../src/base/mod.ts'
+import { allEnded, SepiolaError, unknownName } from '../../src/base/mod.ts'
 import type { MachineRow } from '../../src/mon/types.ts'
 import { freePorts } from '../config/ports.ts'
 import type { S3Access } from '../s3.ts'
@@ -57,7 +57,7 @@ export class SepiolaContainerCluster {
       const SEPIOLA_TOKEN = (await runIn(first, ['sepiola', 'machine', 'token', 'create'])).trim()
       const joins = NAMES.slice(1).map((name) => startContainer(name, ['join', ...this.#joinFlags], { SEPIOLA_TOKEN }))
       // A failure is reported only when both have finished, so that no container is left behind.
-      await Promise.allSettled(joins).then(() => Promise.all(joins))
+      await allEnded(joins).then(() => Promise.all(joins))
       settings = await HostSettings.copyFrom(first)
       const cluster = new StartedSepiolaContainerCluster(containers as Containers, network, settings)
       await cluster.waitForClean({ timeoutMs: STARTUP_TIMEOUT_MS })

@@ -1,7 +1,7 @@
 // The availability of a gateway's pools, for its health routes. The OSD map shows whether each PG has enough OSDs. A read from each
 // primary shows whether the map is current, because a failed OSD stays in it until the monitors notice. The monitors' health
 // checks show whether objects are damaged or writes are refused.
-import { fromUtf8, SepiolaError } from '../../src/base/mod.ts'
+import { fromUtf8, isInterruption, logFailure, processLog, SepiolaError } from '../../src/base/mod.ts'
 import type { ClusterLayout } from '../../src/datadir/layout.ts'
 import type { Rados } from '../../src/librados/mod.ts'
 import { OsdState, type Pool, PoolFlag } from '../../src/maps/mod.ts'
@@ -53,7 +53,9 @@ const HEALTH_TIMEOUT_MS = 1000
 /** Returns the codes of the health checks that are raised and not muted, or undefined if the monitors do not answer. */
 async function raisedChecks(rados: Rados, signal: AbortSignal): Promise<string[] | undefined> {
   const command = { prefix: 'health', format: 'json' }
-  const reply = await rados.monCommand(command, undefined, { signal, timeoutMs: HEALTH_TIMEOUT_MS }).catch(() => undefined)
+  const reply = await rados
+    .monCommand(command, undefined, { signal, timeoutMs: HEALTH_TIMEOUT_MS })
+    .catch(logFailure(processLog, 'cannot read the health checks', isInterruption, () => signal.aborted))
   if (!reply || reply.rc < 0) return undefined
   const { checks } = JSON.parse(fromUtf8(reply.out)) as { checks: Record<string, { muted: boolean }> }
   return Object.keys(checks).filter((code) => !checks[code]?.muted)

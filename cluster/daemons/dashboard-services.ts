@@ -1,5 +1,5 @@
 // The URLs that `mgr services` reports: those of the dashboard's server on this machine, while it runs.
-import { hostPort } from '../../src/base/mod.ts'
+import { hostPort, isMissingPath, logUnless, processLog } from '../../src/base/mod.ts'
 import { readSmallFile } from '../../src/datadir/copies/small-files.ts'
 import { daemonState, isAlive } from '../../src/datadir/daemon-state.ts'
 import { DASHBOARD, paths } from '../../src/datadir/layout.ts'
@@ -14,8 +14,9 @@ export function dashboardServices(dir: string, ownHost = '127.0.0.1'): Record<st
     const { host, port } = JSON.parse(readSmallFile(paths.dashboard(dir)).toString()) as { host: string; port: number }
     const url = `http://${hostPort({ host: host === '0.0.0.0' || host === '::' ? ownHost : host, port })}/`
     return { dashboard: url, prometheus: url }
-  } catch {
+  } catch (error) {
     // `status` must work even if the dashboard's files are damaged. `sepiola dashboard` reports that.
+    logUnless(error, processLog, `cannot read ${paths.dashboard(dir)}`, isMissingPath)
     return {}
   }
 }

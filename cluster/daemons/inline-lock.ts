@@ -1,5 +1,6 @@
 // The lock that shows other processes that the daemons inside this process are running. They share one lock, held from the first start to the last stop.
 
+import { logFailure, processLog, reportedElsewhere } from '../../src/base/mod.ts'
 import { paths } from '../../src/datadir/layout.ts'
 import { type HeldLock, takeLock } from '../../src/env/node/mod.ts'
 
@@ -26,7 +27,9 @@ export class InlineLock {
     const release = async (): Promise<void> => {
       if (!this.#shares.delete(share) || this.#shares.size > 0) return
       this.#lock = undefined
-      this.#released = held.then((lock) => lock.release()).catch(() => {})
+      this.#released = held
+        .then((lock) => lock.release(), reportedElsewhere)
+        .catch(logFailure(processLog, 'cannot release the lock of the daemons'))
       await this.#released
     }
     const share = { held, release }

@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs'
 import { clearInterval, setInterval, setTimeout } from 'node:timers'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { hostPort, isError, Options } from '../../src/base/mod.ts'
+import { hostPort, isError, logUnless, Options, setProcessLog } from '../../src/base/mod.ts'
 import { removeTemporaryCluster } from '../../src/datadir/creation.ts'
 import { daemonState, isAlive, logBytes, removePidFile, writePidFile } from '../../src/datadir/daemon-state.ts'
 import { replaceFile } from '../../src/datadir/files.ts'
@@ -75,6 +75,7 @@ async function waitForDependents(dir: string, layout: ClusterLayout, { kind }: D
 export async function daemonMain(dir: string, name: string): Promise<void> {
   const bounded = new BoundedLog(dir, name)
   const log = bounded.createLogger()
+  setProcessLog(log.child({ daemon: name }))
   createPrivateFiles()
   let isRunning = false
   const fail = async (what: string, cause: unknown): Promise<never> => {
@@ -119,8 +120,9 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
       logFrom = 0
       try {
         if (!isRecorded && !stopping) writePidFile(dir, name, { ready: started !== undefined, logFrom })
-      } catch {
+      } catch (error) {
         // The disk is full. The offset serves only to find the cause of an exit.
+        logUnless(error, log, 'cannot update the pid file', 'ENOSPC', 'EDQUOT')
       }
     }
     let reserving: Promise<void> | undefined

@@ -4,7 +4,7 @@ import { closeSync, openSync, writeSync } from 'node:fs'
 import { performance } from 'node:perf_hooks'
 import { setTimeout } from 'node:timers'
 import { fileURLToPath } from 'node:url'
-import { Options, SepiolaError } from '../../src/base/mod.ts'
+import { logUnless, Options, processLog, SepiolaError } from '../../src/base/mod.ts'
 import { daemonState, isAlive, logBytes, processOf, removePidFile, writePidFile } from '../../src/datadir/daemon-state.ts'
 import { describeSignalExit, lastError } from '../../src/datadir/exit-cause.ts'
 import { replaceFile, unwritable } from '../../src/datadir/files.ts'
@@ -137,8 +137,9 @@ export function signalDaemon(dir: string, daemon: string, signal: NodeJS.Signals
   try {
     if (signal === 'SIGSTOP') replaceFile(paths.paused(dir, daemon), '')
     if (signal === 'SIGCONT') removeFile(paths.paused(dir, daemon))
-  } catch {
+  } catch (error) {
     // The disk is full. Only other containers read this file.
+    logUnless(error, processLog, `cannot update ${paths.paused(dir, daemon)}`, 'ENOSPC', 'EDQUOT')
   }
   return { ...to, wrapper }
 }
@@ -148,8 +149,9 @@ export function wakePaused(dir: string, layout: ClusterLayout): void {
   for (const { name } of daemonsOf(layout)) {
     try {
       if (daemonState(dir, name).state === 'paused') signalDaemon(dir, name, 'SIGCONT')
-    } catch {
+    } catch (error) {
       // Another daemon has already resumed it, and it has exited.
+      logUnless(error, processLog, `cannot resume ${name}`, 'ESHUTDOWN')
     }
   }
 }

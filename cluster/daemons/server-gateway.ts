@@ -1,6 +1,6 @@
 // The gateway of a server. It keeps its port whatever the state of the cluster: it repeats a start that has failed, answers 503 with the
 // cause meanwhile, and reports when it is not ready and when it is ready again.
-import { type Logger, SepiolaError } from '../../src/base/mod.ts'
+import { isInterruption, type Logger, logFailure, processLog, SepiolaError } from '../../src/base/mod.ts'
 import type { TimerHandle, Timers } from '../../src/env/mod.ts'
 import { commandWord } from '../../src/env/node/mod.ts'
 import { obstacleOfPools, type Rados } from '../../src/librados/mod.ts'
@@ -142,7 +142,7 @@ export class ServerGateway implements RunningDaemon {
     this.#daemon = this.#rados = this.#giveUp = this.#host.front.backend = undefined
     // The operations in flight fail first, so that nothing waits for them.
     await rados?.close()
-    await daemon?.stop().catch(() => {})
+    await daemon?.stop().catch(logFailure(processLog, 'cannot stop the gateway', isInterruption))
   }
 
   #cause(): string | undefined {

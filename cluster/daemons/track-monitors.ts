@@ -1,6 +1,6 @@
 // Keeps the monitor addresses in others.json current while daemons run. A monitor reads them from its own monmap. On a machine without a
 // monitor, each daemon opens a session for this.
-import { entity, hostPort, type Logger, Options, parseMonHosts } from '../../src/base/mod.ts'
+import { entity, hostPort, isInterruption, type Logger, logFailure, Options, parseMonHosts } from '../../src/base/mod.ts'
 import { ownCredentials } from '../../src/datadir/identity.ts'
 import { type ClusterLayout, hasJoined } from '../../src/datadir/layout.ts'
 import { recordOtherMachines } from '../../src/datadir/other-machines.ts'
@@ -59,6 +59,6 @@ export function trackMonitorsAsClient(env: Env, dir: string, layout: ClusterLayo
     onMonMap: ({ mons }) => note(dir, mons ?? [], env.log),
   })
   client.subscribe('monmap', 0)
-  client.start().catch(() => {}) // the daemon's own session fails too, and reports the reason
+  client.start().catch(logFailure(env.log, 'cannot follow the monitor map', isInterruption, 'EACCES')) // the daemon's own session fails too, and reports the reason
   return client
 }

@@ -1,7 +1,7 @@
 // The entry point of the dashboard's process. The dashboard is not a cluster daemon: faults do not affect it, so it can always show and
 // clear them.
 import { setInterval } from 'node:timers'
-import { Options } from '../../src/base/mod.ts'
+import { Options, setProcessLog } from '../../src/base/mod.ts'
 import { daemonState, isAlive, isStarting, removePidFile, writePidFile } from '../../src/datadir/daemon-state.ts'
 import { DASHBOARD, daemonsOf, followLayout, paths, readLayout } from '../../src/datadir/layout.ts'
 import { whenAbandoned } from '../../src/datadir/owner-process.ts'
@@ -23,6 +23,7 @@ const OUTLIVES_MS = 60_000
 export async function dashboardMain(dir: string): Promise<void> {
   const bounded = new BoundedLog(dir, DASHBOARD)
   const log = bounded.createLogger().child({ daemon: DASHBOARD })
+  setProcessLog(log)
   try {
     const layout = followLayout(dir, readLayout(dir))
     const runner = processRunner(dir, layout)

@@ -1,7 +1,7 @@
 // Fault injection for one daemon's disk and network, in addition to kill, pause and partition. It wraps an Env whose behaviour follows the
 // current faults, which may change at any time. Without faults, calls pass straight through.
 import { readFileSync } from 'node:fs'
-import { checkFaultNames, INJECTED, SepiolaError, unknownName } from '../../src/base/mod.ts'
+import { checkFaultNames, INJECTED, isMissingPath, logUnless, processLog, SepiolaError, unknownName } from '../../src/base/mod.ts'
 import type { Connection, Disk, DiskFaults, DiskFile, Env, Kv, Network } from '../../src/env/mod.ts'
 import type { S3Fault } from '../../src/rgw/mod.ts'
 import { isStoredFault, s3FaultText } from './s3-faults.ts'
@@ -83,7 +83,8 @@ export function readFaults(path: string): Record<string, Faults> {
   let stored: unknown
   try {
     stored = JSON.parse(readFileSync(path, 'utf8'))
-  } catch {
+  } catch (error) {
+    logUnless(error, processLog, `cannot read ${path}`, isMissingPath)
     return {}
   }
   if (typeof stored !== 'object' || stored === null) return {}

@@ -1,4 +1,5 @@
 // A killable Env, for daemons that share one process.
+import { allEnded, isInterruption, logFailure, processLog } from '../../src/base/mod.ts'
 import type { Connection, Disk, DiskFile, Env, Kv, Listener, TimerHandle } from '../../src/env/mod.ts'
 
 /**
@@ -202,7 +203,12 @@ export function killable(env: Env): { env: Env; kill(): Promise<void>; setPaused
       const cleanUp = (): Promise<unknown> => {
         const all = [...cleanups]
         cleanups.clear()
-        return Promise.allSettled([...inFlight, ...all.map(async (cleanup) => cleanup())])
+        return allEnded([
+          ...inFlight,
+          ...all
+            .map(async (cleanup) => cleanup())
+            .map((done) => done.catch(logFailure(processLog, 'cannot release a resource of a killed daemon', isInterruption))),
+        ])
       }
       await cleanUp()
       // Close the resources that were still being opened during the first pass.

@@ -3,7 +3,7 @@
 // The initiator of a connection knows from the address which daemon it calls, so only initiators enforce a partition. New connections
 // across it hang until they time out. Established connections carry no data in either direction until it heals.
 import { readFileSync } from 'node:fs'
-import { SepiolaError } from '../../src/base/mod.ts'
+import { isMissingPath, logUnless, processLog, SepiolaError } from '../../src/base/mod.ts'
 import type { Connection, Endpoint, Env, Network } from '../../src/env/mod.ts'
 
 /** Groups of daemon names. Daemons in different groups cannot reach each other. A daemon that is in no group reaches all others. */
@@ -14,7 +14,8 @@ export function readPartition(path: string): Partition {
   try {
     const value: unknown = JSON.parse(readFileSync(path, 'utf8'))
     return Array.isArray(value) ? (value as Partition) : []
-  } catch {
+  } catch (error) {
+    logUnless(error, processLog, `cannot read ${path}`, isMissingPath)
     return []
   }
 }

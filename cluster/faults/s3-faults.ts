@@ -2,7 +2,7 @@
 // its file of use counts, so neither overwrites the other's changes.
 import { randomUUID } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
-import { SepiolaError } from '../../src/base/mod.ts'
+import { isMissingPath, logUnless, processLog, SepiolaError } from '../../src/base/mod.ts'
 import type { S3Fault } from '../../src/rgw/mod.ts'
 
 /** A stored fault. Its uses are counted by id. */
@@ -33,7 +33,8 @@ export function readUses(path: string): FaultUses {
   if (!existsSync(path)) return {}
   try {
     return JSON.parse(readFileSync(path, 'utf8')) as FaultUses
-  } catch {
+  } catch (error) {
+    logUnless(error, processLog, `cannot read ${path}`, isMissingPath)
     return {}
   }
 }

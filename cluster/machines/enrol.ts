@@ -7,7 +7,8 @@
 
 import { randomBytes, randomUUID } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
-import { machineEntity, SepiolaError } from '../../src/base/mod.ts'
+import { logUnless, machineEntity, processLog, SepiolaError, unlessMalformed } from '../../src/base/mod.ts'
+import { unlessLost } from '../../src/datadir/bad-sector.ts'
 import { newPrivateKey } from '../../src/datadir/certificates.ts'
 import { beginCreation, clearDirectory } from '../../src/datadir/creation.ts'
 import { writeFileDurably } from '../../src/datadir/files.ts'
@@ -31,12 +32,12 @@ interface Identity {
 const CONFIRM_MS = 15_000
 
 function identityIn(dir: string): Identity {
-  try {
-    const { uuid, key } = JSON.parse(readFileSync(paths.joining(dir), 'utf8')) as Identity
+  const text = unlessLost(() => readFileSync(paths.joining(dir), 'utf8')) ?? ''
+  const stored = unlessMalformed(() => {
+    const { uuid, key } = JSON.parse(text) as Identity
     return { uuid, key: formatKey(parseKey(key)) }
-  } catch {
-    return { uuid: randomUUID(), key: formatKey(randomBytes(32)) }
-  }
+  })
+  return stored ?? { uuid: randomUUID(), key: formatKey(randomBytes(32)) }
 }
 
 /** @throws SepiolaError EINVAL, ENOENT. */
@@ -113,7 +114,8 @@ export async function withdraw(monHosts: readonly string[], caller: Caller, name
     await using session = await openSession(monHosts, caller, WITHDRAW_MS, AbortSignal.timeout(2 * WITHDRAW_MS))
     await session.command({ prefix: 'machine rm', name })
     return true
-  } catch {
+  } catch (error) {
+    logUnless(error, processLog, `cannot remove the machine ${name}`, 'EBUSY')
     return false
   }
 }

@@ -1,7 +1,7 @@
 // Recovery of a cluster whose monitors have lost their majority permanently, from one surviving monitor in this data directory. The
 // operation can be repeated: after an interruption, it continues where it was.
 import { setTimeout as sleep } from 'node:timers/promises'
-import { hostPort, SepiolaError } from '../../src/base/mod.ts'
+import { hostPort, isInterruption, logFailure, processLog, SepiolaError, unless } from '../../src/base/mod.ts'
 import { writeCephFiles } from '../../src/datadir/ceph-files.ts'
 import { isAlive } from '../../src/datadir/daemon-state.ts'
 import { type ClusterLayout, daemonsOf, isAmongOthers, paths, readLayout, writeLayout } from '../../src/datadir/layout.ts'
@@ -54,8 +54,10 @@ async function membersAt(dir: string, host: string): ReturnType<typeof readMonit
 /** Asks every monitor that may exist. @throws SepiolaError EBUSY if they have a quorum, or would have one with the survivor. */
 async function assertNoMajority(dir: string, monHosts: readonly string[], survivor: string): Promise<void> {
   const { fsid } = readLayout(dir)
-  const asked = [...new Set(monHosts)].map((host) => statusAt(dir, host))
-  const running = (await Promise.allSettled(asked)).flatMap((one) => (one.status === 'fulfilled' ? one.value : []))
+  const asked = [...new Set(monHosts)].map((host) =>
+    statusAt(dir, host).catch(logFailure(processLog, `cannot ask the monitor at ${host}`, isInterruption)),
+  )
+  const running = (await Promise.all(asked)).filter((status) => status !== undefined)
   const names = new Set([survivor, ...running.map(({ name }) => name)])
   for (const { name, quorum, monmap } of running.filter((one) => one.monmap.fsid === fsid)) {
     const present = monmap.mons.filter((mon) => names.has(mon.name)).map((mon) => `mon.${mon.name}`)
@@ -152,7 +154,7 @@ export async function recoverMonitor(dir: string, runner: Runner, request: Recov
   const giveUp = new AbortController()
   await Promise.race([
     startStopped(dir, runner, ['rgw'], request),
-    sleep(request.waitMs, undefined, { signal: giveUp.signal }).catch(() => {}),
+    unless(sleep(request.waitMs, undefined, { signal: giveUp.signal }), 'AbortError'),
   ])
   giveUp.abort()
 }

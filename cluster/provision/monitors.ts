@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { pb } from '../../proto/mod.ts'
-import { checkOptions, hostPort, SepiolaError, textOf } from '../../src/base/mod.ts'
+import { checkOptions, hostPort, isMissingPath, logUnless, processLog, SepiolaError, textOf } from '../../src/base/mod.ts'
 import { writeCephFiles } from '../../src/datadir/ceph-files.ts'
 import { readSmallFile } from '../../src/datadir/copies/small-files.ts'
 import { daemonState, isAlive, REMOVED } from '../../src/datadir/daemon-state.ts'
@@ -43,8 +43,9 @@ export function monitorsKey(dir: string): Uint8Array {
     try {
       const entry = parseKeyring(textOf(readSmallFile(paths.daemonKeyring(dir, name)))).get(MON_KEY)
       if (entry) return entry.key
-    } catch {
+    } catch (error) {
       // The keyring is damaged. Every other monitor's keyring has the same key.
+      logUnless(error, processLog, `cannot read the keyring of ${name}`, isMissingPath)
     }
   }
   throw new SepiolaError(

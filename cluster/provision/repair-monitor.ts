@@ -2,7 +2,7 @@
 // maps from the OSDs' stores, the keys from the keyring files and from master-keys.json, and the rest from cluster.json.
 import { existsSync } from 'node:fs'
 import { basename, dirname, resolve } from 'node:path'
-import { DAEMON_CAPS, type EntityName, SepiolaError, textOf } from '../../src/base/mod.ts'
+import { DAEMON_CAPS, type EntityName, isMissingPath, logUnless, processLog, SepiolaError, textOf } from '../../src/base/mod.ts'
 import { daemonContents, directoryContents } from '../../src/datadir/contents.ts'
 import { readSmallFile } from '../../src/datadir/copies/small-files.ts'
 import { daemonState, isAlive } from '../../src/datadir/daemon-state.ts'
@@ -96,8 +96,9 @@ function keysIn(dir: string, layout: ClusterLayout): Map<string, KeyringEntry> {
     try {
       const entry = parseKeyring(textOf(readSmallFile(path))).get(entity as EntityName)
       if (entry) keys.set(entity, { key: entry.key, caps })
-    } catch {
+    } catch (error) {
       // A daemon whose keyring is lost gets a new key at the next start.
+      logUnless(error, processLog, `cannot read ${path}`, isMissingPath)
     }
   }
   return keys

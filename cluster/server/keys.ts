@@ -1,5 +1,5 @@
 // Compares the keys of a server's daemons with the monitors' records, which `auth` commands can remove or change.
-import { DAEMON_CAPS, OsdCaps } from '../../src/base/mod.ts'
+import { DAEMON_CAPS, isMissingPath, logUnless, OsdCaps, processLog } from '../../src/base/mod.ts'
 import { writeDaemonKeyring } from '../../src/datadir/folder-ownership.ts'
 import { readKey } from '../../src/datadir/identity.ts'
 import { type AdminCommand, askMonitors, entityOf } from '../../src/datadir/keys.ts'
@@ -29,7 +29,8 @@ function hasRights({ kind }: DaemonId, { caps }: AuthRecord): boolean {
 function hasKey(dir: string, { name }: DaemonId, { entity, key }: AuthRecord): boolean {
   try {
     return Buffer.compare(readKey(paths.daemonKeyring(dir, name), entity), parseKey(key)) === 0
-  } catch {
+  } catch (error) {
+    logUnless(error, processLog, `cannot read the keyring of ${name}`, isMissingPath)
     return false
   }
 }

@@ -1,6 +1,6 @@
 // The supervisor of a running server. It restarts daemons that fail, and tells the gateway why a daemon is not working.
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type Logger, SepiolaError } from '../../src/base/mod.ts'
+import { isInterruption, type Logger, logFailure, logUnless, SepiolaError, unless } from '../../src/base/mod.ts'
 import type { AdminCommand } from '../../src/datadir/keys.ts'
 import { isMoved, movedText } from '../../src/datadir/owner-process.ts'
 import { RadosError } from '../../src/librados/mod.ts'
@@ -43,7 +43,7 @@ export class Supervisor {
       this.#checkDaemons()
       if (this.#check++ % KEYS_EVERY_CHECKS === 0 || this.#failures.size + this.#keyProblems.size > 0) void this.#checkKeys()
       this.#publish()
-    } while (await sleep(CHECK_EVERY_MS, true, { signal }).catch(() => false))
+    } while (await unless(sleep(CHECK_EVERY_MS, true, { signal }), 'AbortError'))
   }
 
   #checkDaemons(): void {
@@ -74,7 +74,9 @@ export class Supervisor {
       this.#reported.set(daemon, err)
       // No other OSD may be there to report it, and the monitors would show it as up until its beacon is overdue.
       if (daemon.startsWith('osd.'))
-        await this.#asAdmin((command) => command({ prefix: 'osd down', ids: [daemon.slice(4)] })).catch(() => {})
+        await this.#asAdmin((command) => command({ prefix: 'osd down', ids: [daemon.slice(4)] })).catch(
+          logFailure(this.#log, `cannot mark ${daemon} down`, isInterruption, () => this.#signal.aborted),
+        )
     }
     this.#restarting.delete(daemon)
   }
@@ -84,7 +86,11 @@ export class Supervisor {
     this.#isCheckingKeys = true
     // Without a monitor nothing is known, and a later check tries again.
     const { dir, layout } = this.#cluster
-    const problems = await this.#asAdmin((command) => checkKeys(dir, layout, command)).catch(() => this.#keyProblems)
+    const problems = await this.#asAdmin((command) => checkKeys(dir, layout, command)).catch(
+      (error) =>
+        logUnless(error, this.#log, 'cannot check the keys of the daemons', isInterruption, () => this.#signal.aborted) ??
+        this.#keyProblems,
+    )
     this.#isCheckingKeys = false
     if (this.#signal.aborted) return
     const before = this.#keyProblems

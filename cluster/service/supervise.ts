@@ -1,6 +1,6 @@
 // Supervision of the daemons and the dashboard of a cluster that runs as a service.
 import { setTimeout as sleep } from 'node:timers/promises'
-import { SepiolaError } from '../../src/base/mod.ts'
+import { SepiolaError, unless } from '../../src/base/mod.ts'
 import { daemonState, isStarting } from '../../src/datadir/daemon-state.ts'
 import { DASHBOARD } from '../../src/datadir/layout.ts'
 import { isMoved, movedText } from '../../src/datadir/owner-process.ts'
@@ -24,7 +24,7 @@ export async function supervise(
   const states = () => [...cluster.daemons(), ...(hasDashboard ? [daemonState(dir, DASHBOARD)] : [])]
   const start = (name: string) => (name === DASHBOARD ? findDashboard(dir) : cluster.start(name))
   const restarts = new Restarts({ start, report }, states())
-  while (await sleep(CHECK_EVERY_MS, true, { signal }).catch(() => false)) {
+  while (await unless(sleep(CHECK_EVERY_MS, true, { signal }), 'AbortError')) {
     if (isMoved(dir)) throw new SepiolaError('ENOENT', movedText(dir))
     // Another command is changing the cluster, and may have stopped daemons for that.
     if (isStarting(dir)) continue

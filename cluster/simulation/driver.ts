@@ -1,7 +1,7 @@
 // Driver: runs a simulated world only while the program is waiting for it. Ordinary awaits therefore drive the world, the program's own
 // work takes no virtual time, and a forgotten simulation keeps nothing alive. It uses no timer or clock that a test runner can fake.
 import { MessageChannel } from 'node:worker_threads'
-import { SepiolaError } from '../../src/base/mod.ts'
+import { logFailure, processLog, SepiolaError } from '../../src/base/mod.ts'
 import type { SimWorld } from '../../src/env/sim/mod.ts'
 
 /**
@@ -108,7 +108,7 @@ export class Driver {
     this.ended = why
     for (const { reject } of this.#waits) reject(why)
     await this.#running
-    await this.#world.run(lastMs).catch(() => {}) // `why` already reports the failure
+    await this.#world.run(lastMs).catch(logFailure(processLog, 'the simulation failed again while it was ending')) // `why` already reports the failure
   }
 
   async #run(): Promise<void> {

@@ -1,5 +1,5 @@
 // The S3 gateway as a process of a simulated cluster. It is the production gateway, called with complete requests instead of through HTTP.
-import { Options } from '../../src/base/mod.ts'
+import { isInterruption, logUnless, Options } from '../../src/base/mod.ts'
 import type { Env } from '../../src/env/mod.ts'
 import { type InProcessRequest, type InProcessResponse, type Rgw, type S3Fault, startRgw } from '../../src/rgw/mod.ts'
 import type { Settings } from './settings.ts'
@@ -47,7 +47,11 @@ export class GatewayProcess {
     const { world } = this.#cluster
     const env = world.process(GATEWAY)
     const started = new Promise<Rgw>((resolve) => {
-      const attempt = (): void => void this.#open(env).then(resolve, () => env.timers.after(RESTART_MS, attempt))
+      const attempt = (): void =>
+        void this.#open(env).then(resolve, (error) => {
+          logUnless(error, env.log, 'cannot start the gateway; retrying', isInterruption)
+          env.timers.after(RESTART_MS, attempt)
+        })
       attempt()
     })
     this.#life = { env, started, onDeath: new Set() }

@@ -1,5 +1,15 @@
 // One run of a user's simulation: it boots a cluster from a seed, provides the test's `Simulation` handle, and ends the run.
-import { checkOptions, isAbortSignal, literalOptions, refuseKeys, SepiolaError, untilAborted } from '../../src/base/mod.ts'
+import {
+  checkOptions,
+  isAbortSignal,
+  isInterruption,
+  literalOptions,
+  logFailure,
+  processLog,
+  refuseKeys,
+  SepiolaError,
+  untilAborted,
+} from '../../src/base/mod.ts'
 import { FileSystem } from '../../src/cephfs/mod.ts'
 import { SimRandom } from '../../src/env/sim/mod.ts'
 import { type Anchor, type ConnectOptions, type Rados, RadosError } from '../../src/librados/mod.ts'
@@ -100,7 +110,7 @@ export class Run {
     this.#isOver = true
     for (const rados of this.#connections.values()) {
       // The anchor rejects the call, so pending operations are not notified. A later `close` does nothing.
-      rados.close().catch(() => {})
+      rados.close().catch(logFailure(processLog, 'cannot close a simulated connection', isInterruption))
       rados.awaited.forget()
     }
   }
@@ -135,8 +145,9 @@ export class Run {
   async #failCalls(failure: SimulationFailure): Promise<void> {
     if (this.#waiting.size > 0) process.stderr.write(`${failure.stack}\n`)
     this.#randomFaults.calm()
-    for (const fs of this.#mounts) fs.unmount().catch(() => {})
-    for (const rados of this.#connections.values()) rados.close().catch(() => {})
+    for (const fs of this.#mounts) fs.unmount().catch(logFailure(processLog, 'cannot unmount a simulated file system', isInterruption))
+    for (const rados of this.#connections.values())
+      rados.close().catch(logFailure(processLog, 'cannot close a simulated connection', isInterruption))
     await this.#driver.fail(failure, this.#connections.size > 0 ? CLOSING_MS : 0)
     this.end()
   }

@@ -1,5 +1,5 @@
 // SimCluster: a complete cluster in a simulated world. The production monitors, OSDs and clients each run in their own simulated process.
-import { type EntityName, errno, Options, utf8 } from '../../src/base/mod.ts'
+import { type EntityName, errno, isInterruption, logFailure, logUnless, Options, processLog, utf8 } from '../../src/base/mod.ts'
 import type { Endpoint, Env } from '../../src/env/mod.ts'
 import { type KillOptions, type LogSink, type ProcessOptions, SimRandom, SimStorage, SimWorld } from '../../src/env/sim/mod.ts'
 import { type Anchor, type ConnectOptions, Rados } from '../../src/librados/mod.ts'
@@ -315,7 +315,7 @@ export class SimCluster {
   command(args: object): void {
     const monitors = [...this.monitors.values()]
     const monitor = monitors.find((m) => m.isLeader) ?? monitors[0]
-    monitor?.command(args).catch(() => {})
+    monitor?.command(args).catch(logFailure(processLog, 'a command to a simulated monitor failed', isInterruption))
   }
 
   /** Imports the key of a destroyed daemon again, so that it can authenticate. */
@@ -337,7 +337,7 @@ export class SimCluster {
             this.violation(`${JSON.stringify(args)} was refused: ${outs}`)
           return true
         },
-        () => false,
+        (error) => logUnless(error, processLog, 'a command to a simulated monitor failed', isInterruption) ?? false,
       )
       if (await Promise.race([answer ?? false, this.world.sleep(3000).then(() => false)])) return
       await this.world.sleep(200)

@@ -1,4 +1,5 @@
 // Cluster.simulate: returns one simulation to the caller, or runs a body with one seed after another until a seed fails.
+import { isInterruption, logFailure, processLog } from '../../src/base/mod.ts'
 import { invalid } from '../config/options.ts'
 import { failureOf, recordOf, replayOf, reportIfTestFails, runnersSignal, textOf } from './failure.ts'
 import { type Caller, Run } from './run.ts'
@@ -34,7 +35,10 @@ async function throughSeeds(given: Settings, caller: Caller, body: Body): Promis
       const first = await once(seed)
       if ('cause' in first) {
         // Do not run a replayed seed twice, because the user may be debugging it or reading its output.
-        const second = replayedSeed() === undefined ? await once(seed).catch(() => undefined) : first
+        const second =
+          replayedSeed() === undefined
+            ? await once(seed).catch(logFailure(processLog, `cannot repeat seed ${seed}`, isInterruption))
+            : first
         const isSame = second?.record.traceHash === first.record.traceHash && 'cause' in second
         const note = isSame || settings.signal?.aborted ? undefined : DIFFERS
         throw failureOf(first.record, caller.stack, textOf(first.cause), { cause: first.cause, note })

@@ -8,6 +8,7 @@
 // If anything else differs, or the cluster does not quiesce, the caller falls back to restarting all daemons.
 import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep, setImmediate as turn } from 'node:timers/promises'
+import { isInterruption, logFailure, processLog } from '../../src/base/mod.ts'
 import { replaceFile } from '../../src/datadir/files.ts'
 import { type AdminCommand, askMonitors } from '../../src/datadir/keys.ts'
 import { type ClusterLayout, daemonsOf, paths } from '../../src/datadir/layout.ts'
@@ -124,7 +125,11 @@ export class InPlaceSnapshots {
     if (this.#isHealthy) {
       await until(() => this.#all('rgw').every(({ daemon }) => daemon.isReady), ACTIVE_WITHIN_MS)
       for (const { daemon } of this.#all('mds')) daemon.journalNow()
-      const flushed = Promise.allSettled(this.#all('rgw').map(({ daemon }) => daemon.store.index.flush()))
+      const flushed = Promise.all(
+        this.#all('rgw').map(({ daemon }) =>
+          daemon.store.index.flush().catch(logFailure(processLog, 'cannot flush the bucket indexes', isInterruption)),
+        ),
+      )
       await Promise.race([flushed, sleep(QUIESCE_WITHIN_MS, undefined, { ref: false })])
       // All three conditions must hold in the turn in which the snapshot is taken.
       const isStill = (): boolean => this.#isQuiescent() && this.#areServersDone && this.#known?.version === this.#version

@@ -1,7 +1,7 @@
 // Offline snapshots: reads a snapshot from the stores of stopped daemons, and stages a snapshot's files for a data directory.
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { SepiolaError } from '../../src/base/mod.ts'
+import { isMissingPath, logUnless, processLog, SepiolaError } from '../../src/base/mod.ts'
 import { whyDiskMissing } from '../../src/datadir/disks.ts'
 import { replaceFile, syncAll } from '../../src/datadir/files.ts'
 import { readKey } from '../../src/datadir/identity.ts'
@@ -136,8 +136,8 @@ async function fillerOf({ env, layout, durably }: StagingContext, folder: string
 function keptKey(dir: string, path: string, entity: string): Uint8Array | undefined {
   try {
     return entity === MON_KEY ? monitorsKey(dir) : readKey(path, entity)
-  } catch {
-    return undefined
+  } catch (error) {
+    return logUnless(error, processLog, `cannot read ${path}`, isMissingPath)
   }
 }
 

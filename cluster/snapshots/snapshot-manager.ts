@@ -1,7 +1,7 @@
 // SnapshotManager: takes and restores snapshots of a cluster, in place if possible (in-place.ts), and otherwise with its daemons stopped
 // (offline.ts).
 
-import { SepiolaError } from '../../src/base/mod.ts'
+import { reportedElsewhere, SepiolaError } from '../../src/base/mod.ts'
 import { writeCephFiles } from '../../src/datadir/ceph-files.ts'
 import { isAlive } from '../../src/datadir/daemon-state.ts'
 import { replaceFile } from '../../src/datadir/files.ts'
@@ -94,7 +94,7 @@ export class SnapshotManager {
       await this.#host.clock?.moving
       return work()
     })
-    this.#last = done.catch(() => {})
+    this.#last = done.catch(reportedElsewhere)
     return done
   }
 

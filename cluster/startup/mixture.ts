@@ -2,7 +2,7 @@
 // Damage is not its subject: a store that cannot be read gives no verdict, and its daemon repairs or reports it.
 import { existsSync } from 'node:fs'
 import { basename } from 'node:path'
-import { SepiolaError } from '../../src/base/mod.ts'
+import { isMissingPath, logUnless, processLog, SepiolaError } from '../../src/base/mod.ts'
 import { daemonState, isAlive } from '../../src/datadir/daemon-state.ts'
 import { whyDiskMissing } from '../../src/datadir/disks.ts'
 import { osdIdentity } from '../../src/datadir/folder-ownership.ts'
@@ -37,7 +37,9 @@ async function examine(dir: string, layout: ClusterLayout, name: string): Promis
     const other = [fsid, osdIdentity(folder)?.ceph_fsid].find((one) => one !== undefined && one !== layout.fsid)
     return other === undefined ? { folder, epoch, upThru } : foreign(other)
   } catch (error) {
-    return error instanceof MixedFiles ? { folder, evidence: error.evidence } : { folder }
+    if (error instanceof MixedFiles) return { folder, evidence: error.evidence }
+    logUnless(error, processLog, `cannot examine the store of ${name}`, isMissingPath, 'EBUSY')
+    return { folder }
   }
 }
 

@@ -4,7 +4,7 @@
 import { join } from 'node:path'
 import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { SepiolaError } from '../../src/base/mod.ts'
+import { isInterruption, logFailure, processLog, SepiolaError } from '../../src/base/mod.ts'
 import { isOsdPresent } from '../../src/datadir/disks.ts'
 import { type AdminCommand, askMonitors, ensureKey, offerKey } from '../../src/datadir/keys.ts'
 import { daemonsOf, isAmongOthers, parseDaemonId } from '../../src/datadir/layout.ts'
@@ -212,7 +212,10 @@ class Startup {
       if (!this.#prepared.before || this.#isOver) throw withDaemonName(name, error)
       this.#missing.set(name, missingFor(dir, name, error as Error))
       // Otherwise the other OSDs would wait for it until the heartbeat grace period expires.
-      if (name.startsWith('osd.')) await command({ prefix: 'osd down', ids: [name.slice(4)] }).catch(() => {})
+      if (name.startsWith('osd.'))
+        await command({ prefix: 'osd down', ids: [name.slice(4)] }).catch(
+          logFailure(processLog, `cannot mark ${name} down`, isInterruption),
+        )
     }
   }
 

@@ -1,4 +1,5 @@
 // The warnings about a cluster that has started with missing daemons, without a quorum, or without HEALTH_OK.
+import { isInterruption, logFailure, processLog } from '../../src/base/mod.ts'
 import { type AdviceContext, describeMissing, namesOf } from './missing-daemons.ts'
 import { allActive, describe } from './status.ts'
 import type { StartupResult } from './types.ts'
@@ -18,7 +19,8 @@ export function warnAboutStartup(
   for (const daemon of missing) {
     const text = describeMissing(cluster, daemon, status && allActive(status) ? 'all' : 'some')
     warn(text)
-    if (status) cluster.log(text.split('\n', 1)[0] as string).catch(() => {}) // the warning has already been reported
+    if (status)
+      cluster.log(text.split('\n', 1)[0] as string).catch(logFailure(processLog, 'cannot write to the cluster log', isInterruption)) // the warning has already been reported
   }
   const without = missing.length > 0 ? ` without ${namesOf(missing)}` : ''
   if (!status) warn(`${waiting}; this machine's daemons are running and will serve requests as soon as there is a quorum`)

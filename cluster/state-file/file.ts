@@ -6,7 +6,15 @@ import { dirname, resolve } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { createGunzip, createGzip } from 'node:zlib'
 import { pb } from '../../proto/mod.ts'
-import { type ErrorCode, SepiolaError } from '../../src/base/mod.ts'
+import {
+  type ErrorCode,
+  isMissingPath,
+  logFailure,
+  processLog,
+  reportedElsewhere,
+  SepiolaError,
+  unlessMalformed,
+} from '../../src/base/mod.ts'
 import { makeFolderDurably, syncAll, syncFolder } from '../../src/datadir/files.ts'
 import { renameOverSync, replaceablePath, unlinkFile } from '../../src/env/node/mod.ts'
 import { type Records, record } from './records.ts'
@@ -86,7 +94,7 @@ export async function writeRecords(file: string, records: Records, signal?: Abor
     renameOverSync(temporary, path)
     syncFolder(dirname(path))
   } catch (cause) {
-    await unlinkFile(temporary).catch(() => {})
+    await unlinkFile(temporary).catch(logFailure(processLog, `cannot remove ${temporary}`, isMissingPath))
     throw failure(`cannot save the snapshot to ${file}`, cause)
   }
 }
@@ -127,7 +135,7 @@ export async function* readRecords(file: string): Records {
   try {
     const start = await checkFirstLine(file)
     const bytes = createGunzip({ chunkSize: CHUNK_BYTES })
-    pipeline(createReadStream(file, { start }), bytes).catch(() => {}) // the reader of `bytes` gets the error
+    pipeline(createReadStream(file, { start }), bytes).catch(reportedElsewhere) // the reader of `bytes` gets the error
     let parts: Buffer[] = []
     let [held, needed, hasEnded] = [0, 4, false]
     for await (const chunk of bytes as AsyncIterable<Buffer>) {
@@ -154,11 +162,7 @@ export async function* readRecords(file: string): Records {
 }
 
 function decoded(bytes: Uint8Array): pb.StateRecord | undefined {
-  try {
-    return pb.StateRecord.decode(bytes)
-  } catch {
-    return undefined
-  }
+  return unlessMalformed(() => pb.StateRecord.decode(bytes))
 }
 
 /** Reads a file to its end, where the checksum is. Before that point, damage can cause any kind of error. @throws as `readRecords` does. */

@@ -1,5 +1,5 @@
 // The head of a snapshot: everything except the daemons' stores.
-import { SepiolaError } from '../../src/base/mod.ts'
+import { isMissingPath, logUnless, processLog, SepiolaError, unlessMalformed } from '../../src/base/mod.ts'
 import { readSmallFile } from '../../src/datadir/copies/small-files.ts'
 import { crushLocation } from '../../src/datadir/identity.ts'
 import { type ClusterLayout, daemonsOf, paths } from '../../src/datadir/layout.ts'
@@ -29,8 +29,9 @@ export function headOf(dir: string, layout: ClusterLayout, clockOffsetMs = 0): S
   for (const { name } of daemonsOf(layout)) {
     try {
       keyrings[name] = readSmallFile(paths.daemonKeyring(dir, name)).toString()
-    } catch {
+    } catch (error) {
       // The monitors provide the key again at the next start.
+      logUnless(error, processLog, `cannot read the keyring of ${name}`, isMissingPath)
     }
   }
   // Record the locations, so that no data moves when the snapshot is restored on a machine with another name.
@@ -46,14 +47,12 @@ export async function* allRecords(source: StateSource): Records {
 }
 
 function headIn({ head }: StateRecord): StateHead | undefined {
-  try {
+  return unlessMalformed(() => {
     const layout = JSON.parse(head?.layout ?? '') as ClusterLayout
     // Validate the daemon names, because they become paths.
     daemonsOf(layout)
     return { takenMs: head?.takenMs ?? 0, clockOffsetMs: head?.clockOffsetMs ?? 0, layout, keyrings: { ...head?.keyrings } }
-  } catch {
-    return undefined
-  }
+  })
 }
 
 /** @throws SepiolaError as `readRecords` does. */

@@ -1,7 +1,7 @@
 // Converts the stores of monitors and OSDs to snapshot records and back. Records do not depend on the kind of store, so a block store can
 // be restored into memory.
 import { pb } from '../../proto/mod.ts'
-import { fromUtf8, SepiolaError, utf8 } from '../../src/base/mod.ts'
+import { fromUtf8, logFailure, processLog, SepiolaError, utf8 } from '../../src/base/mod.ts'
 import type { Kv } from '../../src/env/mod.ts'
 import type { ObjectKey, ObjectStore, StoreOp } from '../../src/store/types.ts'
 
@@ -160,7 +160,7 @@ export async function fill(records: Records, fillerOf: (daemon: string) => Promi
       await filler?.add(one)
     }
   } catch (error) {
-    await close().catch(() => {}) // the first error is the cause
+    await close().catch(logFailure(processLog, 'cannot close a store after a failed restore')) // the first error is the cause
     throw error
   }
   await close()

@@ -5,6 +5,7 @@
 import { closeSync, existsSync, openSync, readSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
 import { setImmediate } from 'node:timers'
+import { logFailure, processLog } from '../../src/base/mod.ts'
 import { daemonState, isAlive } from '../../src/datadir/daemon-state.ts'
 import { type ClusterLayout, daemonsOf, paths } from '../../src/datadir/layout.ts'
 import type { Runner } from '../daemons/runner.ts'
@@ -106,16 +107,17 @@ export class Thrasher {
   async #kill(daemon: string, random: SeededRandom): Promise<void> {
     const downMs = random.float() < 0.3 ? 0 : random.between(300, 8000)
     const end = this.#stats.fault(`kill ${daemon}`)
-    if (isAlive(daemonState(this.#dir, daemon))) await this.#runner.kill(daemon).catch(() => {})
+    if (isAlive(daemonState(this.#dir, daemon)))
+      await this.#runner.kill(daemon).catch(logFailure(processLog, `cannot kill ${daemon}`, 'ESHUTDOWN'))
     await this.#lasting(downMs)
     await this.#start(daemon)
     end()
   }
   async #pause(daemon: string, ms: number): Promise<void> {
     const end = this.#stats.fault(`pause ${daemon}`)
-    await this.#runner.pause(daemon).catch(() => {})
+    await this.#runner.pause(daemon).catch(logFailure(processLog, `cannot pause ${daemon}`, 'ESHUTDOWN'))
     await this.#lasting(ms)
-    await this.#runner.resume(daemon).catch(() => {})
+    await this.#runner.resume(daemon).catch(logFailure(processLog, `cannot resume ${daemon}`, 'ESHUTDOWN'))
     end()
   }
   async #partition(osd: string, ms: number): Promise<void> {
@@ -174,7 +176,8 @@ export class Thrasher {
     await this.#runner.partition([])
     for (const { name } of daemonsOf(this.#layout)) {
       await this.#runner.inject(name, {})
-      if (daemonState(this.#dir, name).state === 'paused') await this.#runner.resume(name).catch(() => {})
+      if (daemonState(this.#dir, name).state === 'paused')
+        await this.#runner.resume(name).catch(logFailure(processLog, `cannot resume ${name}`, 'ESHUTDOWN'))
     }
     await Promise.all(daemonsOf(this.#layout).map(({ name }) => this.#start(name)))
   }

@@ -1,7 +1,7 @@
 // `sepiola thrash`, the counterpart of teuthology's thrashosds. It kills, pauses, partitions and slows real daemons, and fills and corrupts
 // their disks, while clients verify every response. It then heals the cluster, waits until it is clean, deep-scrubs it, reads everything
 // back and returns a verdict.
-import { checkOptions, SepiolaError } from '../../src/base/mod.ts'
+import { checkOptions, logFailure, processLog, SepiolaError } from '../../src/base/mod.ts'
 import { type ClusterLayout, isAmongOthers } from '../../src/datadir/layout.ts'
 import { Rados } from '../../src/librados/mod.ts'
 import { processRunner } from '../daemons/process-runner.ts'
@@ -123,7 +123,7 @@ export async function thrash(options: ThrashOptions): Promise<ThrashVerdict> {
     await admin.deletePool(run)
   } finally {
     thrasher.stopped = stopped = shared.stopped = true
-    await thrasher.heal().catch(() => {})
+    await thrasher.heal().catch(logFailure(processLog, 'cannot end the injected faults'))
     await Promise.all(connections.map((rados) => rados.close()))
   }
   return {

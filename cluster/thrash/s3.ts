@@ -2,6 +2,7 @@
 // end everything is listed and read back.
 import { createHash, createHmac, randomBytes } from 'node:crypto'
 import type { Agent, request } from 'node:http'
+import { isInterruption, logFailure, processLog } from '../../src/base/mod.ts'
 import type { S3Access } from '../s3.ts'
 import { SeededRandom } from './random.ts'
 import { type RunStats, sleep } from './run-stats.ts'
@@ -76,7 +77,9 @@ class S3Client {
   /** Sends a request with retries, as SDKs do. Returns undefined if all attempts fail. */
   async ask(method: string, path: string, query = '', body: Uint8Array = new Uint8Array(0)): Promise<Answer | undefined> {
     for (const until = performance.now() + RETRY_MS; performance.now() < until; await sleep(150)) {
-      const answer = await this.#once(method, path, query, body).catch(() => undefined)
+      const answer = await this.#once(method, path, query, body).catch(
+        logFailure(processLog, 'an S3 request failed; retrying', isInterruption, 'EPIPE'),
+      )
       if (answer && answer.status < 500) return answer
     }
     return undefined

@@ -1,4 +1,5 @@
 // LabMachine: serves the requests of src/lab-contract/types.ts by running the production daemons on the simulator. It needs no DOM.
+import { reportedElsewhere } from '../../src/base/mod.ts'
 import {
   type LabFrame,
   type Laboratory,
@@ -59,7 +60,7 @@ export class LabMachine implements Laboratory {
 
   #inTurn<T>(work: () => Promise<T>): Promise<T> {
     const result = this.#queue.then(work)
-    this.#queue = result.catch(() => {})
+    this.#queue = result.catch(reportedElsewhere)
     return result
   }
 

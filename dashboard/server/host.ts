@@ -2,7 +2,7 @@
 
 import type { DashboardServerOptions, ServedCluster } from '../../cluster/dashboard/starter.ts'
 import { type ClusterLayout, paths, type Runner, readKey } from '../../cluster/mod.ts'
-import type { Logger } from '../../src/base/mod.ts'
+import { isInterruption, type Logger, logFailure, reportedElsewhere } from '../../src/base/mod.ts'
 import type { Rados } from '../../src/librados/mod.ts'
 import type { CommandOutcome, CommandRequest } from '../contract/commands.ts'
 import { GRACE_MS, withTimeout } from './timeouts.ts'
@@ -105,10 +105,15 @@ export class ClusterHost implements ServedCluster {
   }
   async stop(): Promise<void> {
     this.#stopping.abort()
-    const released = Promise.allSettled(this.#atStop.splice(0).map(async (release) => release()))
+    const released = Promise.all(
+      this.#atStop
+        .splice(0)
+        .map(async (release) => release())
+        .map((done) => done.catch(logFailure(this.log, 'a cleanup of the dashboard failed', isInterruption))),
+    )
     await withTimeout(GRACE_MS, 'stopping the dashboard while calls are still waiting for the cluster', undefined, () => released).catch(
       (error: Error) => this.log.info({}, error.message),
     )
-    await this.#shared?.then(({ rados }) => rados.close()).catch(() => {})
+    await this.#shared?.then(({ rados }) => rados.close(), reportedElsewhere).catch(logFailure(this.log, 'cannot close the connection'))
   }
 }

@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo, Socket } from 'node:net'
 import type { DashboardServer, DashboardServerOptions } from '../../cluster/dashboard/starter.ts'
-import { otherLoopback, SepiolaError } from '../../src/base/mod.ts'
+import { logFailure, otherLoopback, processLog, SepiolaError } from '../../src/base/mod.ts'
 import { admitClient } from '../../src/env/node/descriptors.ts'
 import type { SessionState } from '../contract/session.ts'
 import { Api, isApiPath } from './api.ts'
@@ -88,14 +88,19 @@ export async function startDashboard(options: DashboardServerOptions, commands: 
     server.on('connection', (socket) => admitClient(socket))
     await listen(server, at)
     // A failed accept loses that connection only.
-    return server.on('error', () => {})
+    return server.on('error', logFailure(processLog, 'cannot accept a connection'))
   }
 
   const server = await start(options)
   const { address, port } = server.address() as AddressInfo
   const other = otherLoopback(address)
   // A machine may lack one IP version.
-  const second = other === undefined ? undefined : await start({ host: other, port }).catch(() => undefined)
+  const second =
+    other === undefined
+      ? undefined
+      : await start({ host: other, port }).catch(
+          logFailure(processLog, `the dashboard cannot also listen on ${other}`, 'EADDRNOTAVAIL', 'EAFNOSUPPORT'),
+        )
   return {
     port,
     get idleMs() {

@@ -1,6 +1,9 @@
 // Ends a caller's wait when its signal aborts. The work itself continues, because others may share it or it may have to clean up. It
 // checks the signal before each change that it must no longer make.
 
+import { isInterruption, logFailure } from './expected-errors.ts'
+import { processLog } from './log.ts'
+
 /** One listener serves all waits on a signal. Node warns about many listeners, and removes each in linear time. */
 class Waits extends Set<() => void> {
   readonly onAbort = (): void => {
@@ -52,8 +55,8 @@ export async function* limitedItems<T>(source: AsyncIterable<T>, limit: <R>(step
     }
   } finally {
     // After an abort, this is queued behind the step that is still running.
-    const closing = (async () => items.return?.())().catch(() => {})
-    if (!isWaiting) await limit(() => closing).catch(() => {})
+    const closing = (async () => items.return?.())().catch(logFailure(processLog, 'cannot close a stream', isInterruption))
+    if (!isWaiting) await limit(() => closing).catch(logFailure(processLog, 'cannot wait for a stream to close', isInterruption))
   }
 }
 

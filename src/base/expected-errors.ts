@@ -1,6 +1,7 @@
 // The ways to continue after an error. Each names the errors that it expects, and rethrows or logs the others, so that an outage, a
 // denied access or a bug never passes for absent data or for success. test/rules/catches.test.ts bans handlers that ignore their error.
 import { type Logger, processLog, silentLogger } from './log.ts'
+import { isError } from './realms.ts'
 
 /** An error's code (`ENOENT`), its name (`AbortError`), or a test. Codes and names hold across realms, unlike `instanceof`. */
 export type ExpectedError = string | ((error: unknown) => boolean)
@@ -46,6 +47,12 @@ export function unlessMalformed<T>(decode: () => T): T | undefined {
   }
 }
 
+function describe(error: unknown): string {
+  // The message of JSON.parse quotes its input, which may hold a secret.
+  if (isExpected(error, 'SyntaxError')) return 'SyntaxError'
+  return isError(error) || typeof error !== 'object' ? String(error) : 'a value that is not an Error'
+}
+
 const COUNTED_MAX = 1000
 const countsByLog = new WeakMap<Logger, Map<string, number>>()
 
@@ -62,7 +69,7 @@ export function logUnless(error: unknown, log: Logger, message: string, ...expec
   const key = `${message} ${(error as Thrown)?.code}`
   const count = (counts.get(key) ?? 0) + 1
   counts.set(key, count)
-  if (Number.isInteger(Math.log10(count))) target.warn({ err: String(error), ...(count > 1 && { count }) }, message)
+  if (Number.isInteger(Math.log10(count))) target.warn({ err: describe(error), ...(count > 1 && { count }) }, message)
 }
 
 /** Returns `logUnless` as a rejection handler. */
@@ -72,7 +79,7 @@ export const logFailure =
     logUnless(error, log, message, ...expected)
 
 /** The handler for an error that other code also receives and reports, as with the tail of a queue, or a promise that is awaited later. */
-export const reportedElsewhere = (): undefined => undefined
+export const reportedElsewhere = (_error: unknown): undefined => undefined
 
 /** Waits for the end of work whose errors other code receives and reports. */
 export const allEnded = (work: Iterable<unknown>): Promise<unknown> => Promise.allSettled(work)

@@ -2,7 +2,7 @@
 import { existsSync, statfsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { SepiolaError } from '../base/mod.ts'
+import { isMissingPath, logUnless, processLog, SepiolaError } from '../base/mod.ts'
 import { commandWord, spaceOf } from '../env/node/mod.ts'
 import { isStarting } from './daemon-state.ts'
 import { clientCredentials, readKey } from './identity.ts'
@@ -56,8 +56,8 @@ export function fullDiskNote(folder: string): string | undefined {
         return (space.blocks > 0 && spaceOf(path, space).freeBytes < FULL_BYTES) || (space.files > 0 && space.ffree === 0)
       })
     return full && `the file system of ${full} is full, and the monitor cannot work until there is free space: remove other files from it`
-  } catch {
-    return undefined
+  } catch (error) {
+    return logUnless(error, processLog, `cannot measure the free space of ${dir}`, isMissingPath)
   }
 }
 

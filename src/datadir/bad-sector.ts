@@ -1,7 +1,17 @@
 // Tells a read error that means damage from an error that means an obstacle, such as a missing permission or too many open files.
+import { isMissingPath, rethrowUnless } from '../base/expected-errors.ts'
 
 /** File systems with checksums report a bad sector with codes of their own, of which Node knows only some. */
 export function isBadSector(error: unknown): boolean {
   const { code = '' } = error as NodeJS.ErrnoException
   return ['EIO', 'ENODATA', 'EBADMSG', 'EILSEQ'].includes(code) || code.toUpperCase().startsWith('UNKNOWN')
+}
+
+/** Returns undefined if the file is missing or has a bad sector. After any other error it may be intact, and must not be replaced. */
+export function unlessLost<T>(read: () => T): T | undefined {
+  try {
+    return read()
+  } catch (error) {
+    return rethrowUnless(error, isMissingPath, isBadSector)
+  }
 }

@@ -11,7 +11,7 @@ import {
   X509Certificate,
 } from 'node:crypto'
 import { isIP } from 'node:net'
-import { SepiolaError } from '../base/mod.ts'
+import { SepiolaError, unlessMalformed } from '../base/mod.ts'
 
 export interface TlsFiles {
   /** All three are PEM. */
@@ -139,12 +139,7 @@ export const isMadeFor = (name: string, ca: string): boolean => issuerOf(ca) ===
 
 /** Issues a certificate for daemons on these hosts. @param key a public or private P-256 key. @throws SepiolaError EINVAL. */
 export function certify(authority: Authority, key: string, hosts: readonly string[]): string {
-  let publicKey: KeyObject | undefined
-  try {
-    publicKey = createPublicKey(key)
-  } catch {
-    // Rejected below.
-  }
+  const publicKey = unlessMalformed(() => createPublicKey(key))
   if (publicKey?.asymmetricKeyDetails?.namedCurve !== 'prime256v1')
     throw new SepiolaError('EINVAL', 'cannot issue a certificate: the given key is not a P-256 key')
   const issuer = { issuer: issuerOf(authority.ca), issuerKey: pairOf(authority.key) }

@@ -1,7 +1,7 @@
 // Creation and removal of a data directory. It checks whether a directory may hold a new cluster, and cleans up after a failed creation,
 // when a machine leaves, and when a temporary cluster stops. Only Sepiola's own files are removed (contents.ts, folder-ownership.ts).
 import { basename, join } from 'node:path'
-import { SepiolaError } from '../base/mod.ts'
+import { isMissingPath, logUnless, processLog, SepiolaError } from '../base/mod.ts'
 import { entriesOf, mayBeLockFile, removeContents, removeEmptyFolder, removeFile, surveyFolder } from '../env/node/mod.ts'
 import { hasUserSettings } from './ceph-files.ts'
 import { DAEMON_FOLDER, directoryContents, MARK } from './contents.ts'
@@ -85,7 +85,8 @@ export function removeTemporaryCluster(dir: string): void {
     clearDirectory(dir)
     removeFile(paths.lock(dir))
     removeEmptyFolder(dir)
-  } catch {
+  } catch (error) {
     // Another daemon is removing it too, or Windows keeps the files that this process has open.
+    logUnless(error, processLog, `cannot remove ${dir}`, isMissingPath, 'EBUSY', 'EPERM')
   }
 }

@@ -1,7 +1,7 @@
 // The process state of a directory's daemons: running, starting, paused, stopped or dead. Each daemon writes run/NAME.json, and counts as
 // running for as long as it holds the lock named in that file.
 import { existsSync, readFileSync, statSync } from 'node:fs'
-import { SepiolaError } from '../base/mod.ts'
+import { isMissingPath, logUnless, processLog, SepiolaError } from '../base/mod.ts'
 import { isRunning, lockHolder, type ProcessName, pidNamespace, type Receiver, removeFile, stateOf, thisProcess } from '../env/node/mod.ts'
 import { exitCauseOf } from './exit-cause.ts'
 import { replaceFile } from './files.ts'
@@ -46,8 +46,8 @@ function readPidFile(dir: string, daemon: string): (PidFile & Receiver) | undefi
   const path = paths.pid(dir, daemon)
   try {
     return { ...(JSON.parse(readFileSync(path, 'utf8')) as PidFile), inbox: path }
-  } catch {
-    return undefined
+  } catch (error) {
+    return logUnless(error, processLog, `cannot read ${path}`, isMissingPath)
   }
 }
 function whereItRuns(dir: string, daemon: string, file: PidFile): 'here' | 'elsewhere' | undefined {

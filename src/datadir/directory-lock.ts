@@ -4,7 +4,7 @@ import { lstatSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { SepiolaError } from '../base/mod.ts'
+import { logUnless, processLog, SepiolaError } from '../base/mod.ts'
 import type { Disk } from '../env/mod.ts'
 import { removeEmptyFolder } from '../env/node/mod.ts'
 import { directoryContents } from './contents.ts'
@@ -58,8 +58,9 @@ async function takeOver(dir: string): Promise<void> {
   finishRestore(dir)
   try {
     markExistingFolders(dir, readLayout(dir))
-  } catch {
+  } catch (error) {
     // A disk is full or failing. The cluster can start without the marks, and the next holder of the lock writes them.
+    logUnless(error, processLog, `cannot mark the folders of ${dir}`)
   }
   makeContentsPrivate(dir)
 }

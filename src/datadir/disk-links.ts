@@ -4,6 +4,7 @@
 // point. Links that users have made are never changed here.
 import { lstatSync, readlinkSync, statSync } from 'node:fs'
 import { basename, dirname, resolve } from 'node:path'
+import { isMissingPath, logUnless, processLog } from '../base/mod.ts'
 import { linkFolder, removeFile } from '../env/node/mod.ts'
 import { syncFolder } from './files.ts'
 
@@ -36,7 +37,8 @@ export function isSameFile(a: string, b: string): boolean {
   try {
     const [first, second] = [statSync(a, { bigint: true }), statSync(b, { bigint: true })]
     return first.dev === second.dev && first.ino === second.ino
-  } catch {
+  } catch (error) {
+    logUnless(error, processLog, `cannot compare ${a} with ${b}`, isMissingPath)
     return false
   }
 }

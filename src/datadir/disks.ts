@@ -3,7 +3,7 @@
 // A disk is identified by the osd.json and the ownership mark in its OSD folder, never by its path.
 import { existsSync, lstatSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { SepiolaError } from '../base/mod.ts'
+import { isMissingPath, logUnless, processLog, SepiolaError } from '../base/mod.ts'
 import { commandWord, entriesOf, removeContents } from '../env/node/mod.ts'
 import { daemonContents, MARK } from './contents.ts'
 import { daemonState, isAlive } from './daemon-state.ts'
@@ -83,7 +83,8 @@ export function whyDiskMissing(dir: string, name: string, layout = readLayout(di
 function isEmptyOrUnreadable(folder: string): boolean {
   try {
     return entriesOf(folder).length === 0
-  } catch {
+  } catch (error) {
+    logUnless(error, processLog, `cannot list ${folder}`, isMissingPath)
     return true
   }
 }
@@ -106,8 +107,9 @@ export function followMovedDisks(dir: string, layout: ClusterLayout): void {
         const found = known.find((one) => one.identity && holds(dir, one.folder, osd))
         if (found) link(folder, found.folder)
       }
-    } catch {
+    } catch (error) {
       // A disk is full or failing. The OSD reports that when it starts, and the other daemons can start without it.
+      logUnless(error, processLog, `cannot locate the disk of ${name}`)
     }
   }
 }

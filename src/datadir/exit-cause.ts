@@ -1,6 +1,7 @@
 // Determines why a daemon exited abnormally: from the signal that killed it, which its log does not show, or from the last error in its
 // log.
 import { closeSync, fstatSync, openSync, readFileSync, readSync } from 'node:fs'
+import { isMissingPath, logUnless, processLog, unlessMalformed } from '../base/mod.ts'
 import { signalIn } from '../env/node/mod.ts'
 import { paths } from './layout.ts'
 
@@ -11,8 +12,8 @@ export function lastError(path: string, from = 0): string | undefined {
   let fd: number
   try {
     fd = openSync(path, 'r')
-  } catch {
-    return undefined
+  } catch (error) {
+    return logUnless(error, processLog, `cannot read ${path}`, isMissingPath)
   }
   try {
     const { size } = fstatSync(fd)
@@ -27,21 +28,19 @@ export function lastError(path: string, from = 0): string | undefined {
       if (found !== undefined) return found
     }
     return undefined
-  } catch {
-    return undefined // The log has an unreadable sector.
+  } catch (error) {
+    return logUnless(error, processLog, `cannot read ${path}`, isMissingPath) // The log has an unreadable sector.
   } finally {
     closeSync(fd)
   }
 }
 function errorIn(line: string): string | undefined {
   if (!line.startsWith('{')) return /\b(error|fatal|cannot|bad option)\b/i.test(line) ? line.trim() : undefined
-  try {
+  return unlessMalformed(() => {
     const { level, err, error, msg } = JSON.parse(line) as { level: number; err?: string; error?: string; msg?: string }
     if (level < 50) return undefined
     return (err ?? error ?? msg ?? '').split('\n', 1)[0]?.replace(/^(?:\w*Error): /, '')
-  } catch {
-    return undefined
-  }
+  })
 }
 
 /** Describes an exit caused by a signal, with the likely cause. */
@@ -62,8 +61,9 @@ export function exitCauseOf(dir: string, daemon: string, isStarted: boolean, log
   let status = 0
   try {
     status = Number(readFileSync(paths.ended(dir, daemon), 'utf8'))
-  } catch {
+  } catch (error) {
     // There was no signal, or no shell recorded it.
+    logUnless(error, processLog, `cannot read the exit status of ${daemon}`, isMissingPath)
   }
   const signal = signalIn(status)
   if (signal !== undefined) return describeSignalExit(dir, daemon, signal)

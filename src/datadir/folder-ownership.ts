@@ -8,8 +8,9 @@
 import { randomUUID } from 'node:crypto'
 import { existsSync, lstatSync, readlinkSync, statSync } from 'node:fs'
 import { basename, dirname, join, relative, sep } from 'node:path'
-import { SepiolaError } from '../base/mod.ts'
+import { isMissingPath, logUnless, processLog, SepiolaError } from '../base/mod.ts'
 import { entriesOf, type FolderSurvey, makePrivate, removeContents, removeEmptyFolder, removeFile, surveyFolder } from '../env/node/mod.ts'
+import { unlessLost } from './bad-sector.ts'
 import { DAEMON_FOLDER, daemonContents, directoryContents, HOME, MARK } from './contents.ts'
 import { withCopies } from './copies/names.ts'
 import { readSmallFile } from './copies/small-files.ts'
@@ -22,11 +23,17 @@ const NAMES_SHOWN = 5
 const WELL_FORMED_MARK = /^[0-9a-f-]{36}( [\w.-]{1,68})?$/
 
 /** Returns the folder's mark, or '' if it has none or the mark was damaged by a power failure or a failing disk. */
+function storedMark(folder: string): string {
+  const mark = unlessLost(() => readSmallFile(join(folder, MARK)).toString().trim()) ?? ''
+  return WELL_FORMED_MARK.test(mark) ? mark : ''
+}
+
+/** Also returns '' if the mark cannot be read for another reason, so that one closed folder does not stop the other daemons. */
 export function readMark(folder: string): string {
   try {
-    const mark = readSmallFile(join(folder, MARK)).toString().trim()
-    return WELL_FORMED_MARK.test(mark) ? mark : ''
-  } catch {
+    return storedMark(folder)
+  } catch (error) {
+    logUnless(error, processLog, `cannot read ${join(folder, MARK)}`)
     return ''
   }
 }
@@ -40,7 +47,7 @@ export function writeMark(dir: string, folder: string, name: string, write: Writ
 type Writer = (path: string, text: string) => void
 
 export function ensureDirectoryId(dir: string, write: Writer, id: string = randomUUID()): void {
-  if (readMark(dir) === '') write(join(dir, MARK), `${id}\n`)
+  if (storedMark(dir) === '') write(join(dir, MARK), `${id}\n`)
 }
 
 /** Whether a folder is a link or the mount point of another file system. */
@@ -64,8 +71,8 @@ export interface OsdIdentity {
 export function osdIdentity(folder: string): OsdIdentity | undefined {
   try {
     return JSON.parse(readSmallFile(join(folder, 'osd.json')).toString()) as OsdIdentity
-  } catch {
-    return undefined
+  } catch (error) {
+    return logUnless(error, processLog, `cannot read osd.json in ${folder}`, isMissingPath)
   }
 }
 
@@ -205,7 +212,7 @@ export function markExistingFolders(dir: string, layout: ClusterLayout): void {
   // Purged OSDs too: their data is this cluster's, although cluster.json no longer lists them.
   for (const name of daemonFoldersIn(dir).filter((one) => existsSync(paths.daemonKeyring(dir, one)))) {
     const folder = paths.data(dir, name)
-    if (readMark(folder) === '' && isOwned(dir, name)) writeMark(dir, folder, name, replaceFile)
+    if (storedMark(folder) === '' && isOwned(dir, name)) writeMark(dir, folder, name, replaceFile)
   }
 }
 
@@ -224,8 +231,9 @@ export function makeContentsPrivate(dir: string): void {
       if (found.files.length === 0 || !(isOwned(dir, name) || (readMark(folder) === '' && holdsMonitorStore(folder, found)))) continue
       makePrivate(folder)
       restrict(found)
-    } catch {
+    } catch (error) {
       // The disk fails, which the daemon reports when it starts. The other daemons can start without it.
+      logUnless(error, processLog, `cannot make ${folder} private`, isMissingPath)
     }
   }
 }

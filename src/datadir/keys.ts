@@ -1,6 +1,6 @@
 // The keys of a cluster's daemons, with their capabilities and keyring files.
 import { readFileSync } from 'node:fs'
-import { DAEMON_CAPS } from '../base/mod.ts'
+import { DAEMON_CAPS, isMissingPath, logUnless, processLog } from '../base/mod.ts'
 import type { Env } from '../env/mod.ts'
 import { cephKeyOf, generateKey, type KeyringEntry } from '../msg/mod.ts'
 import { daemonContents } from './contents.ts'
@@ -44,7 +44,8 @@ export async function ensureKey(dir: string, daemon: string, command: AdminComma
   const path = paths.daemonKeyring(dir, daemon)
   try {
     readKey(path, entityOf(daemon))
-  } catch {
+  } catch (error) {
+    logUnless(error, processLog, `replacing the unusable keyring ${path}`, 'ENOENT')
     assertPermitted(paths.data(dir, daemon), daemonContents[parseDaemonId(daemon).kind], dir)
     ensureDaemonFolder(dir, daemon)
     writeFileDurably(path, await requestKey(daemon, command))
@@ -56,7 +57,8 @@ export async function offerKey(dir: string, daemon: string, command: AdminComman
   const caps = Object.entries(DAEMON_CAPS[parseDaemonId(daemon).kind]).flat()
   try {
     await command({ prefix: 'auth add', entity: entityOf(daemon), caps }, readFileSync(paths.daemonKeyring(dir, daemon)))
-  } catch {
+  } catch (error) {
     // The monitors have another key, or the daemon's disk is missing.
+    logUnless(error, processLog, `cannot give the monitors the key of ${daemon}`, isMissingPath, 'EINVAL', 'EEXIST')
   }
 }

@@ -19,7 +19,7 @@
 // A new name must also be listed in contents.ts, or it is never removed.
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
-import { hostPort, parseJsonFile, SepiolaError, textOf } from '../base/mod.ts'
+import { hostPort, isMissingPath, logUnless, parseJsonFile, processLog, SepiolaError, textOf } from '../base/mod.ts'
 import { commandWord, fileError, removeFile } from '../env/node/mod.ts'
 import { readSmallFile } from './copies/small-files.ts'
 import { replaceFile, syncFolder, writeFileDurably } from './files.ts'
@@ -253,8 +253,9 @@ export function followLayout(dir: string, first: ClusterLayout): () => ClusterLa
       const stamp = `${ino} ${mtimeMs} ${size}`
       if (stamp !== seen) layout = readLayout(dir)
       seen = stamp
-    } catch {
+    } catch (error) {
       // The directory was moved or removed, but its daemons must still be stopped.
+      logUnless(error, processLog, `cannot read ${paths.layout(dir)}`, isMissingPath)
     }
     return layout
   }

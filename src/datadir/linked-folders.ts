@@ -3,7 +3,7 @@
 // last started. Another directory may use the data only when that directory no longer links to it.
 import { lstatSync, realpathSync } from 'node:fs'
 import { join, relative } from 'node:path'
-import { SepiolaError } from '../base/mod.ts'
+import { isMissingPath, logUnless, processLog, SepiolaError } from '../base/mod.ts'
 import { HOME } from './contents.ts'
 import { readSmallFile } from './copies/small-files.ts'
 import { isSameFile } from './disk-links.ts'
@@ -25,7 +25,8 @@ function linksOf(dir: string, name: string): string[] {
 function readHome(folder: string): string {
   try {
     return readSmallFile(join(folder, HOME)).toString().replace(/\n$/, '')
-  } catch {
+  } catch (error) {
+    logUnless(error, processLog, `cannot read ${join(folder, HOME)}`, isMissingPath)
     return ''
   }
 }
@@ -44,8 +45,9 @@ export function recordHome(dir: string, name: string): void {
   try {
     if (linksOf(dir, name).length === 0 || !hasMark(dir, folder) || readHome(folder) === realpathSync(dir)) return
     replaceFile(join(folder, HOME), `${realpathSync(dir)}\n`)
-  } catch {
+  } catch (error) {
     // The disk is full or fails. The daemon can start without the record, and its next start writes it.
+    logUnless(error, processLog, `cannot write ${join(folder, HOME)}`)
   }
 }
 

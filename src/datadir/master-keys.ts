@@ -2,7 +2,7 @@
 // is needed to read the OSDs' data. A monitor on a disk of its own gets no copy, because that would put the keys beside the data.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { fromUtf8, utf8, xxh32 } from '../base/mod.ts'
+import { fromUtf8, unlessMalformed, utf8, xxh32 } from '../base/mod.ts'
 import { fileError, removeFile, renameOverSync } from '../env/node/mod.ts'
 import { isBadSector } from './bad-sector.ts'
 import { keptPathOf } from './copies/names.ts'
@@ -23,12 +23,10 @@ function textOf(fsid: string, keys: Keys): string {
 }
 
 function keysIn(text: string, fsid: string): Keys | undefined {
-  try {
+  return unlessMalformed(() => {
     const keys = new Map(Object.entries<string>(JSON.parse(text).keys).map(([name, value]) => [name, utf8(value)]))
     return textOf(fsid, keys) === text ? keys : undefined
-  } catch {
-    return undefined
-  }
+  })
 }
 
 /**

@@ -3,6 +3,7 @@
 // monitors are.
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { isMissingPath, logUnless, processLog } from '../base/mod.ts'
 import { removeWithCopy } from './copies/copy-file.ts'
 import { readSmallFile } from './copies/small-files.ts'
 import { writeFileDurably } from './files.ts'
@@ -16,7 +17,8 @@ export function recordedMonHosts(dir: string): string[] {
   if (!hasOtherMachines(dir)) return []
   try {
     return (JSON.parse(readSmallFile(pathIn(dir)).toString()) as { monHosts: string[] }).monHosts.filter((one) => typeof one === 'string')
-  } catch {
+  } catch (error) {
+    logUnless(error, processLog, `cannot read ${pathIn(dir)}`, isMissingPath)
     return []
   }
 }

@@ -2,6 +2,7 @@
 // exits, for any reason. run/owner.json identifies it by pid and start time. Without that file the daemons keep running independently.
 import { readFileSync, realpathSync, statSync } from 'node:fs'
 import { clearInterval, setInterval } from 'node:timers'
+import { isMissingPath, logUnless, processLog } from '../base/mod.ts'
 import { isRunning, type ProcessName, pidNamespace, removeFile, thisProcess } from '../env/node/mod.ts'
 import { replaceFile } from './files.ts'
 import { hasCluster, paths } from './layout.ts'
@@ -25,8 +26,8 @@ function readOwner(dir: string): Owner | undefined {
     const owner = JSON.parse(readFileSync(paths.owner(dir), 'utf8')) as Owner
     const isForThisPlace = (owner.namespace ?? pidNamespace) === pidNamespace && (owner.dir ?? realpathSync(dir)) === realpathSync(dir)
     return isForThisPlace ? owner : undefined
-  } catch {
-    return undefined
+  } catch (error) {
+    return logUnless(error, processLog, `cannot read ${paths.owner(dir)}`, isMissingPath)
   }
 }
 export const isTemporary = (dir: string): boolean => readOwner(dir)?.temporary === true
@@ -43,7 +44,8 @@ const POLL_MS = 500
 export function isMoved(dir: string): boolean {
   try {
     return statSync(paths.layout(dir), { throwIfNoEntry: false }) === undefined && !hasCluster(dir)
-  } catch {
+  } catch (error) {
+    logUnless(error, processLog, `cannot examine ${dir}`)
     return false // unknown
   }
 }

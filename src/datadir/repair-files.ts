@@ -2,6 +2,7 @@
 // written is discarded: it is kept beside the file, and the report names it.
 import { lstatSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { isMissingPath, logUnless, processLog } from '../base/mod.ts'
 import type { FolderContents } from '../env/node/mod.ts'
 import { commandWord, entriesOf } from '../env/node/mod.ts'
 import { daemonContents, directoryContents, MARK } from './contents.ts'
@@ -75,8 +76,9 @@ function repairFolder(folder: string, contents: FolderContents, report: Report):
     if (!contents.files.test(name) || !(names.has(name) || names.has(copyPathOf(name)))) continue
     try {
       repairFile(join(folder, name), (content) => isWellFormed(content, form), report)
-    } catch {
+    } catch (error) {
       // The file is closed to this user, or is unreadable and has no copy. The code that needs it reports that.
+      logUnless(error, processLog, `cannot check ${join(folder, name)}`, isMissingPath)
     }
   }
   for (const [pattern, inner] of contents.folders ?? []) {
@@ -90,8 +92,9 @@ export function repairDaemonFiles(dir: string, { name, kind }: DaemonId, report:
   const folder = paths.data(dir, name)
   try {
     if (hasCopy(join(dir, MARK)) && hasMark(dir, folder)) repairFolder(folder, daemonContents[kind], report)
-  } catch {
+  } catch (error) {
     // The disk fails, which the daemon reports when it starts.
+    logUnless(error, processLog, `cannot check the files of ${name}`)
   }
 }
 

@@ -3,6 +3,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { rethrowUnless } from '../base/expected-errors.ts'
 import { copyPathOf } from './copies/names.ts'
 
 export const SERVER_FOLDER = '.sepiola'
@@ -11,7 +12,8 @@ export const SERVER_FOLDER = '.sepiola'
 function isVisible(path: string): boolean {
   try {
     return existsSync(path)
-  } catch {
+  } catch (error) {
+    rethrowUnless(error, 'NotCapable', 'PermissionDenied', 'ERR_ACCESS_DENIED')
     return false
   }
 }

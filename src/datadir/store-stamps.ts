@@ -2,6 +2,7 @@
 // of them since. A wrong answer costs only time: the daemons check their own stores too.
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
+import { isMissingPath, logUnless, processLog } from '../base/mod.ts'
 import { entriesOf } from '../env/node/mod.ts'
 import { replaceFile } from './files.ts'
 import { type ClusterLayout, daemonsOf, paths } from './layout.ts'
@@ -31,15 +32,17 @@ function isBlockFileTouched(dir: string, osd: string): boolean {
 export function recordStores(dir: string, layout: ClusterLayout): void {
   try {
     if (layout.store === 'block') replaceFile(fileOf(dir), stampsOf(dir, layout))
-  } catch {
+  } catch (error) {
     // A disk is full or failing. The next start examines the stores.
+    logUnless(error, processLog, `cannot write ${fileOf(dir)}`, isMissingPath)
   }
 }
 
 export function mayBeReplaced(dir: string, layout: ClusterLayout): boolean {
   try {
     return readFileSync(fileOf(dir), 'utf8') !== stampsOf(dir, layout) || layout.osds.some(({ id }) => isBlockFileTouched(dir, `osd.${id}`))
-  } catch {
+  } catch (error) {
+    logUnless(error, processLog, `cannot compare the stores with ${fileOf(dir)}`, isMissingPath)
     return true
   }
 }

@@ -3,6 +3,7 @@ import { writeSync } from 'node:fs'
 import { open, readFile, writeFile } from 'node:fs/promises'
 import { addAbortSignal } from 'node:stream'
 import { setTimeout } from 'node:timers'
+import { unless } from '../base/expected-errors.ts'
 import { textOrBytes } from '../base/text/byte-names.ts'
 import { type CliIo, FAILED, main } from '../cli/mod.ts'
 import { restartWithMemorySettings } from '../env/node/process/memory-settings.ts'
@@ -40,7 +41,7 @@ const writeOut = (data: string | Uint8Array): Promise<void> =>
 async function writeSecret(path: string | Buffer, data: Uint8Array): Promise<void> {
   await using file = await open(path, 'w', 0o600)
   // Some file systems have no modes.
-  if ((await file.stat()).isFile()) await file.chmod(0o600).catch(() => {})
+  if ((await file.stat()).isFile()) await unless(file.chmod(0o600), 'EPERM', 'EACCES', 'ENOTSUP', 'ENOSYS', 'EINVAL')
   await file.writeFile(data)
 }
 

@@ -82,7 +82,8 @@ function actionsOf(text: string): TakenAction[] {
   let rows: unknown
   try {
     rows = JSON.parse(text)
-  } catch {
+  } catch (error) {
+    if ((error as Error).name !== 'SyntaxError') throw error
     throw damaged('do')
   }
   if (!Array.isArray(rows) || !rows.every(Array.isArray)) throw damaged('do')

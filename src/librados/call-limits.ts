@@ -1,6 +1,6 @@
 // The options `signal` and `timeoutMs` of a call that waits for more than one request. The caller's wait ends wherever the call has got to.
 // The call receives both limits as one signal, and stops at its next check.
-import { limitedItems, untilAborted } from '../base/mod.ts'
+import { isInterruption, limitedItems, logFailure, untilAborted } from '../base/mod.ts'
 import type { TimerHandle } from '../env/mod.ts'
 import { type CallOptions, type RadosClient, RadosError } from './types.ts'
 
@@ -60,7 +60,9 @@ class CallLimit<O extends CallOptions> {
     const { env, awaited } = this.#wait.client
     const { promise, resolve } = Promise.withResolvers<void>()
     const timer = env.timers.after(CLEANUP_MS, resolve)
-    void work.catch(() => {}).then(() => resolve())
+    void work
+      .catch(logFailure(env.log, 'an aborted call failed to clean up', isInterruption, (error) => error === this.options.signal?.reason))
+      .then(() => resolve())
     await (awaited?.during(promise) ?? promise)
     timer.cancel()
     return this.options.signal?.reason

@@ -1,6 +1,6 @@
 // Finds out whether the monitors of a ceph.conf are Ceph's. A Ceph daemon sends its banner as soon as it accepts a connection, whereas a
 // Sepiola daemon waits for the client. The probes therefore send nothing, and run beside an attempt to connect in Sepiola's protocol.
-import { equalBytes, joinChunks, utf8 } from '../base/mod.ts'
+import { equalBytes, isInterruption, joinChunks, logUnless, processLog, utf8 } from '../base/mod.ts'
 import type { Connection, Endpoint, Env, TimerHandle } from '../env/mod.ts'
 
 /** The start of the banners of messenger v1 and v2. */
@@ -43,7 +43,10 @@ export function detectCeph({ network, timers }: Env, probes: readonly Probe[], o
   const probe = (at: Endpoint): void =>
     void network.connect(at).then(
       (connection) => listen(at, connection),
-      () => retry(at),
+      (error) => {
+        logUnless(error, processLog, `cannot probe ${at.host}:${at.port}`, isInterruption)
+        retry(at)
+      },
     )
   for (const { at, isDelayed } of probes) (isDelayed ? retry : probe)(at)
   return () => {

@@ -1,6 +1,7 @@
 // Name resolution for `locate`. It maps an S3 object, image, file or RADOS object to its RADOS objects, in steps that can be shown and
 // rerun for timing.
 
+import { isInterruption, logFailure, processLog } from '../base/mod.ts'
 import { unmountOnAbort } from '../cephfs/unmount-on-abort.ts'
 import { absent, obstacleOfPools, type Rados, RadosError } from '../librados/mod.ts'
 import { parseTarget, splitOffset, type Target } from './target.ts'
@@ -267,7 +268,7 @@ async function resolveCephfs(
           'dentry',
           `${where}${journaled}: ${kind} with inode 0x${ino.toString(16)}`,
           { name, parent, ino, kind, pool: metadata.poolName, oid, key, journaled: !stored.has(key) },
-          () => metadata.omapGetByKeys(oid, [key]).catch(() => undefined),
+          () => metadata.omapGetByKeys(oid, [key]).catch(logFailure(processLog, `cannot read ${oid}`, 'ENOENT')),
         ),
       )
     }
@@ -302,7 +303,7 @@ async function resolveCephfs(
       close: () => mounted.unmount(),
     }
   } catch (error) {
-    await mounted.unmount().catch(() => {})
+    await mounted.unmount().catch(logFailure(processLog, 'cannot unmount the file system', isInterruption))
     throw error
   }
 }

@@ -8,6 +8,7 @@ import {
   parseCommandJson,
   perfSelection,
   SepiolaError,
+  unlessMalformed,
   utf8,
   version,
 } from '../base/mod.ts'
@@ -47,11 +48,7 @@ const commands: Readonly<Record<string, (me: DaemonState, words: CommandArgs) =>
 }
 
 function argsOf(cmd: string): CommandArgs {
-  try {
-    return parseCommandJson(cmd)
-  } catch {
-    return { prefix: '' }
-  }
+  return unlessMalformed(() => parseCommandJson(cmd)) ?? { prefix: '' }
 }
 
 /** Returns the reply to a command, or undefined if the rank must handle it. */

@@ -1,6 +1,6 @@
 // The MDS's RADOS I/O: omap reads and writes in the metadata pool, and jobs on file data.
 import { VOUCHER_XATTR } from '../../proto/mod.ts'
-import { forEachLimit, type Logger, range } from '../base/mod.ts'
+import { allEnded, forEachLimit, type Logger, range } from '../base/mod.ts'
 import type { Env } from '../env/mod.ts'
 import { absent, firstPartialObject, type IoCtx, isCode, objectBytes, objectToFile, type Rados, RadosError } from '../librados/mod.ts'
 import type { MdsMap } from '../maps/mod.ts'
@@ -55,7 +55,7 @@ export class Storage {
   }
   /** Resolves when no tracked operation is in flight. */
   async idle(): Promise<void> {
-    while (this.#running.size > 0) await Promise.allSettled([...this.#running])
+    while (this.#running.size > 0) await allEnded([...this.#running])
   }
   track<T>(work: Promise<T>): Promise<T> {
     this.#running.add(work)

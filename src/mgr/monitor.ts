@@ -1,7 +1,7 @@
 // The manager's calls to its own monitor, including the records of its unfinished work.
 //
 // A record is a config key. It is committed with Paxos before the call resolves, and a manager whose term has ended cannot write one.
-import { errorCodeOf, fromUtf8, SepiolaError } from '../base/mod.ts'
+import { errorCodeOf, fromUtf8, jsonOrUndefined, SepiolaError } from '../base/mod.ts'
 import { MANAGER_KEYS, type ManagerHost } from '../mon/types.ts'
 
 export class Monitor {
@@ -26,11 +26,9 @@ export class Monitor {
     const prefix = MANAGER_KEYS + start
     const records = new Map<string, unknown>()
     for (const [key, text] of Object.entries(await this.ask<Record<string, string>>({ prefix: 'config-key dump', key: prefix }))) {
-      try {
-        records.set(key.slice(prefix.length), JSON.parse(text))
-      } catch {
-        this.#host.log.warn({ key }, 'ignoring a config key of the manager that is not JSON')
-      }
+      const record = jsonOrUndefined(text)
+      if (record === undefined) this.#host.log.warn({ key }, 'ignoring a config key of the manager that is not JSON')
+      else records.set(key.slice(prefix.length), record)
     }
     return records
   }

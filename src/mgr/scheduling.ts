@@ -1,4 +1,5 @@
 // The two ways in which the manager orders its work: a lock, and a background loop.
+import { reportedElsewhere } from '../base/mod.ts'
 import type { TimerHandle } from '../env/mod.ts'
 import type { ManagerHost } from '../mon/types.ts'
 
@@ -11,7 +12,7 @@ export class Lock {
 
   run<T>(action: () => Promise<T>): Promise<T> {
     const result = this.#last.then(action)
-    this.#last = result.catch(() => {})
+    this.#last = result.catch(reportedElsewhere)
     return result
   }
 }

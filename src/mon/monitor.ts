@@ -3,7 +3,18 @@
 // round.
 
 import type { MessageName } from '../../proto/mod.ts'
-import { EMPTY_BYTES, type EntityName, entity, type Logger, MANAGER_ENTITY, type Options, parseEntity, SepiolaError } from '../base/mod.ts'
+import {
+  EMPTY_BYTES,
+  type EntityName,
+  entity,
+  isInterruption,
+  type Logger,
+  logFailure,
+  MANAGER_ENTITY,
+  type Options,
+  parseEntity,
+  SepiolaError,
+} from '../base/mod.ts'
 import type { Endpoint, Env, TimerHandle } from '../env/mod.ts'
 import { createMessenger, type Dispatcher, type Message, type Messenger, type Session } from '../msg/mod.ts'
 import { NO_RANK, type PaxosNode } from '../paxos/mod.ts'
@@ -229,7 +240,9 @@ export class MonitorDaemon {
   /** Promotes an entity's pending key after the entity has authenticated with it. */
   keyUsed(name: EntityName): void {
     const self = entity(`mon.${this.name}`)
-    this.handleCommand(self, { mon: 'allow *' }, { prefix: 'auth commit-pending', entity: name }, EMPTY_BYTES).catch(() => {})
+    this.handleCommand(self, { mon: 'allow *' }, { prefix: 'auth commit-pending', entity: name }, EMPTY_BYTES).catch(
+      logFailure(this.#log, 'cannot commit a pending key', isInterruption, 'EAGAIN'),
+    )
   }
 
   /** Runs a command as if it had arrived on a session of `who`. Waits while there is no quorum. */
@@ -278,7 +291,7 @@ export class MonitorDaemon {
   #fatal(error: Error, told = error.stack ?? String(error)): void {
     if (this.#stopped) return
     this.#log.error({ error: told }, `mon.${this.name} cannot continue`)
-    void this.stop().catch(() => {})
+    void this.stop().catch(logFailure(this.#log, 'cannot stop the monitor after a fatal error'))
     this.#onFatal(error)
   }
 

@@ -1,6 +1,5 @@
 // Monitor startup. Opens the store, joins the other monitors, and optionally serves the gRPC API.
-import type { EntityName, Logger, Options } from '../base/mod.ts'
-import { checkOptions, EMPTY_BYTES } from '../base/mod.ts'
+import { checkOptions, EMPTY_BYTES, type EntityName, type Logger, logFailure, type Options } from '../base/mod.ts'
 import type { Endpoint, Env } from '../env/mod.ts'
 import { type BackupProgram, BackupRunner } from './backup-runner.ts'
 import type { MonPlace } from './core/cluster/mon-addresses.ts'
@@ -151,8 +150,8 @@ async function startRun(options: StartMonitorOptions, onOutvoted: () => void): P
     log.error({ error: error.message }, `mon.${name} is exiting`)
     stopWebhook?.()
     backups?.abandon()
-    void daemon?.stop().catch(() => {})
-    void grpc?.close().catch(() => {})
+    void daemon?.stop().catch(logFailure(log, 'cannot stop the monitor after a fatal error'))
+    void grpc?.close().catch(logFailure(log, 'cannot close the gRPC server'))
     ended ??= error
     if (isStarted) options.onFatal?.(error)
   }
@@ -177,7 +176,7 @@ async function startRun(options: StartMonitorOptions, onOutvoted: () => void): P
     if (ended) throw ended
   } catch (error) {
     await grpc?.close()
-    await (daemon ? daemon.stop() : opened.store.close()).catch(() => {})
+    await (daemon ? daemon.stop() : opened.store.close()).catch(logFailure(log, 'cannot close the store after a failed start'))
     throw error
   }
   isStarted = true

@@ -6,7 +6,7 @@
 // - A running daemon releases at most three quarters of it, and only as needed, since the other program may take what is released. The
 //   rest is for opening LevelDB, which first writes its log into a table.
 // - It grows back as soon as there is space, before the block file may grow again.
-import { isError, SepiolaError } from '../base/mod.ts'
+import { isError, reportedElsewhere, SepiolaError } from '../base/mod.ts'
 import type { Disk, Env } from '../env/mod.ts'
 
 const RESERVE_FILE = 'reserve'
@@ -83,14 +83,14 @@ export class SpaceReserve {
    */
   adjust(targetBytes: number, comingBytes = 0): ReturnType<Disk['space']> {
     const adjusted = this.#adjusting.then(() => this.#adjust(targetBytes, comingBytes))
-    this.#adjusting = adjusted.catch(() => {})
+    this.#adjusting = adjusted.catch(reportedElsewhere)
     return adjusted
   }
 
   /** Releases the part of the reserve beyond `targetBytes`. */
   async trim(targetBytes: number): Promise<void> {
     const trimmed = this.#adjusting.then(() => releaseReserve(this.#env.disk, this.#directory, Number.POSITIVE_INFINITY, targetBytes))
-    this.#adjusting = trimmed.catch(() => {})
+    this.#adjusting = trimmed.catch(reportedElsewhere)
     await trimmed
   }
 

@@ -1,6 +1,6 @@
 // The code of a gateway's thread. host.ts starts it.
 import type { MessagePort } from 'node:worker_threads'
-import { SepiolaError, warningsLogger } from '../../../src/base/mod.ts'
+import { SepiolaError, setProcessLog, warningsLogger } from '../../../src/base/mod.ts'
 import { followLayout, readLayout } from '../../../src/datadir/layout.ts'
 import { daemonTls } from '../../../src/datadir/tls.ts'
 import { connectingToMainThread, createNodeEnv, keepCompiledCode, shrinkAtRest, trustCertificates } from '../../../src/env/node/mod.ts'
@@ -15,6 +15,7 @@ type Post = (...event: ThreadEvent) => void
 async function start({ name, dir, faults, partition, notice, authorities, bridge }: ThreadStart, post: Post): Promise<HostedDaemon> {
   // A server reports only warnings and errors.
   const log = warningsLogger((level, fields, message) => post('log', level, JSON.stringify(fields), message))
+  setProcessLog(log.child({ daemon: name }))
   logUnhandledRejections(log.child({ daemon: name }))
   trustCertificates(authorities)
   const layout = followLayout(dir, readLayout(dir))

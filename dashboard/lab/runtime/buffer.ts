@@ -38,7 +38,8 @@ export function isUtf8(bytes: Uint8Array): boolean {
   try {
     strict.decode(bytes)
     return true
-  } catch {
+  } catch (error) {
+    if ((error as Error).name !== 'TypeError') throw error
     return false
   }
 }

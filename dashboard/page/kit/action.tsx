@@ -25,7 +25,8 @@ export function CopyButton({ text }: { text: string }) {
   const copy = async (button: HTMLElement): Promise<void> => {
     try {
       await navigator.clipboard.writeText(text)
-    } catch {
+    } catch (error) {
+      console.debug('cannot use the clipboard API', error)
       copyBySelection(text, button)
     }
     notify(kitText.copied)

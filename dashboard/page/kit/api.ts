@@ -43,7 +43,13 @@ export async function request(path: string, query: Query = {}, init: RequestInit
   if (response.ok) return response
   if (response.status === 401) session.value = signedOut()
   // A proxy's error responses are not JSON.
-  throw new ApiError(response.status, await response.json().catch(() => ({ error: `HTTP ${response.status} ${response.statusText}` })))
+  throw new ApiError(
+    response.status,
+    await response.json().catch((error) => {
+      console.debug('cannot read an error response', error)
+      return { error: `HTTP ${response.status} ${response.statusText}` }
+    }),
+  )
 }
 
 export const get = async <T>(path: string, query?: Query, signal?: AbortSignal): Promise<T> =>
@@ -86,7 +92,7 @@ export async function checkSession(): Promise<void> {
 }
 
 // Another tab has signed in or out.
-addEventListener('storage', () => checkSession().catch(() => {}))
+addEventListener('storage', () => checkSession().catch((error) => console.debug('cannot check the session', error)))
 
 export async function signIn(credentials: SignInRequest): Promise<void> {
   const { token: opened, ...state } = await post<SessionState & { token: string }>('session', credentials)
@@ -96,7 +102,7 @@ export async function signIn(credentials: SignInRequest): Promise<void> {
 
 export async function signOut(): Promise<void> {
   // Discarding the token makes the session unusable even if this request fails.
-  await request('session', {}, { method: 'DELETE' }).catch(() => {})
+  await request('session', {}, { method: 'DELETE' }).catch((error) => console.debug('cannot end the session', error))
   token.value = ''
   session.value = signedOut()
 }

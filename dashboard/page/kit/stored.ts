@@ -8,8 +8,9 @@ export function stored<T extends string>(name: string, fallback: T): Signal<T> {
   try {
     value.value = (localStorage.getItem(key) as T | null) ?? fallback
     value.subscribe((now) => (now === fallback ? localStorage.removeItem(key) : localStorage.setItem(key, now)))
-  } catch {
+  } catch (error) {
     // If storage is blocked, the value lasts as long as the tab.
+    console.debug('cannot use local storage', error)
   }
   addEventListener('storage', (event) => {
     if (event.key === key) value.value = (event.newValue as T | null) ?? fallback

@@ -28,7 +28,7 @@ export function listen<T>(path: string, listener: Listener<T>): () => void {
   }
   function lost(): void {
     // The server rejected the stream, so the session may have expired.
-    if (source?.readyState === EventSource.CLOSED) checkSession().catch(() => {})
+    if (source?.readyState === EventSource.CLOSED) checkSession().catch((error) => console.debug('cannot check the session', error))
     close()
     listener.onLost?.()
     next(open, retryMs)

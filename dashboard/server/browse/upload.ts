@@ -1,4 +1,5 @@
 // Reads an upload's body in pieces, within a memory limit that all uploads share.
+import { isInterruption, logFailure, processLog } from '../../../src/base/mod.ts'
 import { type Call, HttpError } from '../http/route.ts'
 import { WRITE_MS, withTimeout } from '../timeouts.ts'
 
@@ -46,10 +47,7 @@ export function uploadOf({ request, query, signal }: Call): Upload {
     } finally {
       heldBytes -= held
       // A browser reads an error response only after sending the whole body, so discard the rest.
-      void chunks.return?.().then(
-        () => request.resume(),
-        () => {},
-      )
+      void chunks.return?.().then(() => request.resume(), logFailure(processLog, 'cannot discard the rest of an upload', isInterruption))
     }
   }
   return { size, mayReplace: query.get('replace') === 'true', signal, pieces }

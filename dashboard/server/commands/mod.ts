@@ -1,4 +1,5 @@
 // Runs the commands of the dashboard's buttons with the code of the `sepiola` program, so a button does exactly what its command does.
+import { allEnded } from '../../../src/base/mod.ts'
 import { type CommandRequest, shellLine } from '../../contract/commands.ts'
 import type { ClusterHost } from '../host.ts'
 import { type Call, HttpError, jsonBody, type Routes } from '../http/route.ts'
@@ -28,7 +29,7 @@ async function requestOf(host: ClusterHost, call: Call): Promise<CommandRequest>
 
 export function routes(host: ClusterHost): Routes {
   const running = new Set<Promise<unknown>>()
-  host.onStop(() => Promise.allSettled(running))
+  host.onStop(() => allEnded(running))
   return {
     'POST run': async (call) => {
       const request = await requestOf(host, call)

@@ -4,7 +4,7 @@
 // - The probe is deleted after the write, without a timeout, so a delayed write leaves nothing behind either.
 // - A PG's probe always has the same name, so the next timing deletes a probe left by a killed server.
 import { setTimeout as delay } from 'node:timers/promises'
-import { pgIdString, SepiolaError } from '../../../src/base/mod.ts'
+import { isInterruption, logFailure, logUnless, pgIdString, processLog, reportedElsewhere, SepiolaError } from '../../../src/base/mod.ts'
 import { absent, isCode, type Rados } from '../../../src/librados/mod.ts'
 import { parseInstance } from '../../../src/maps/mod.ts'
 import type { OpEvent } from '../../../src/osd/mod.ts'
@@ -27,7 +27,7 @@ export class Timings {
     if (this.#waiting >= WAITING_MAX) throw new SepiolaError('EBUSY', 'too many timing measurements are in progress; try again later')
     this.#waiting++
     const timing = this.#last.then(() => (kind === 'read' ? read(rados, spot, timeoutMs) : this.#write(rados, spot, timeoutMs)))
-    this.#last = timing.catch(() => {}).then(() => this.#waiting--)
+    this.#last = timing.catch(reportedElsewhere).then(() => this.#waiting--)
     return timing
   }
 
@@ -44,7 +44,7 @@ export class Timings {
       .then(remove, remove)
       .then(
         () => true,
-        () => false,
+        (error) => logUnless(error, processLog, 'cannot remove the object of a timing measurement', isInterruption) ?? false,
       )
       .finally(() => this.#removals--)
     const { totalMs, stages } = await written
@@ -74,7 +74,13 @@ async function timed<T>(rados: Rados, { pool, namespace, oid }: ObjectPosition, 
   const { pg, acting, up } = rados.locate(pool, oid, namespace)
   const osds = [...new Set([...acting, ...up])].filter((osd) => rados.osdMap.isUp(osd))
   const tellAll = (prefix: string, args = {}) =>
-    Promise.all(osds.map((osd) => rados.tellOsd(osd, { prefix, ...args }, { timeoutMs: TELL_TIMEOUT_MS }).catch(() => undefined)))
+    Promise.all(
+      osds.map((osd) =>
+        rados
+          .tellOsd(osd, { prefix, ...args }, { timeoutMs: TELL_TIMEOUT_MS })
+          .catch(logFailure(processLog, `osd.${osd} did not run '${prefix}'`, isInterruption, 'ENXIO')),
+      ),
+    )
   // This also opens the connections, which would otherwise add to the measured time.
   await tellAll('stopwatch start', { objname: oid, nonce: parseInstance(rados.addr)?.nonce })
   const began = rados.env.clock.monotonic()

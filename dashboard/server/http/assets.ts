@@ -2,6 +2,7 @@
 import { readFile, stat } from 'node:fs/promises'
 import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
+import { isMissingPath, reportedElsewhere, unless } from '../../../src/base/mod.ts'
 import { PROGRAM_FOLDER } from '../../contract/lab-worker.ts'
 import { type Call, HttpError } from './route.ts'
 
@@ -29,7 +30,10 @@ function contentOf(file: URL, etag: string, isPacked: boolean): Promise<Buffer> 
   if (known?.etag === etag) return known.bytes
   const bytes = readFile(file).then((plain) => (isPacked ? promisify(gzip)(plain, { level: 3 }) : plain))
   contents.set(key, { etag, bytes })
-  bytes.catch(() => contents.delete(key))
+  bytes.catch((error) => {
+    reportedElsewhere(error)
+    contents.delete(key)
+  })
   return bytes
 }
 
@@ -39,7 +43,7 @@ export async function sendAsset({ request, response }: Call, path: string): Prom
   const folder = isOfProgram ? dist : new URL('page/', dist)
   const name = isOfProgram ? path.slice(PROGRAM_FOLDER.length) : path || 'index.html'
   const type = types[ASSET.exec(name)?.[1] ?? '']
-  const found = type && (await stat(new URL(name, folder)).catch(() => undefined))
+  const found = type && (await unless(stat(new URL(name, folder)), isMissingPath, 'ENAMETOOLONG'))
   if (!found) throw new HttpError(404, path ? `/${path} does not exist` : "the dashboard has not been built; run 'npm run build'")
   // Uses ctime, because npm gives all files of all versions the same mtime.
   const etag = `W/"${found.size}-${found.ctimeMs}"`

@@ -6,7 +6,7 @@ import { randomBytes } from 'node:crypto'
 import type { ServerResponse } from 'node:http'
 import { clearInterval, setInterval } from 'node:timers'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { randomSecret } from '../../../src/base/mod.ts'
+import { isInterruption, logUnless, processLog, randomSecret } from '../../../src/base/mod.ts'
 import { TOKEN_HEADER, TOKEN_PARAMETER } from '../../contract/session.ts'
 import type { Call, UserKey } from './route.ts'
 import { isSameSecret } from './secrets.ts'
@@ -92,7 +92,7 @@ export class Sessions {
     const { isStillValid } = session.identity
     if (!isStillValid || session.checking) return session.checking
     const checked = isStillValid()
-      .catch(() => true)
+      .catch((error) => logUnless(error, processLog, 'cannot check the access key of a session', isInterruption) ?? true)
       .then((isValid) => {
         session.checking = undefined
         if (!isValid) this.#end(session)

@@ -1,7 +1,7 @@
 // Polls the counters of all OSDs that are up. Each OSD has at most one pending request and a round has a short deadline, so a paused OSD
 // blocks no other.
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { OsdPerfDump } from '../../../src/base/mod.ts'
+import { isInterruption, logFailure, type OsdPerfDump, processLog } from '../../../src/base/mod.ts'
 import type { Rados } from '../../../src/librados/mod.ts'
 import type { Reading, Span } from './rates.ts'
 
@@ -47,7 +47,9 @@ export class Counters {
 async function read(rados: Rados, id: number, nonce: number, asked: PollState): Promise<void> {
   asked.isOpen = true
   asked.unansweredSinceMs ??= performance.now()
-  const answer = await rados.tellOsd(id, { prefix: 'perf dump' }, { timeoutMs: TIMEOUT_MS }).catch(() => undefined)
+  const answer = await rados
+    .tellOsd(id, { prefix: 'perf dump' }, { timeoutMs: TIMEOUT_MS })
+    .catch(logFailure(processLog, `cannot read the counters of osd.${id}`, isInterruption, 'ENXIO'))
   asked.isOpen = false
   if (!answer) return
   const { osd, pools, recovery_from } = answer.json as OsdPerfDump

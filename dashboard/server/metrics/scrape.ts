@@ -1,5 +1,6 @@
 // Scrape: queries monitors and daemons with a timeout, and records which sources did not respond.
 import { clearTimeout, setTimeout } from 'node:timers'
+import { isInterruption, logUnless, processLog } from '../../../src/base/mod.ts'
 import type { Rados } from '../../../src/librados/mod.ts'
 import type { ClusterHost } from '../host.ts'
 import { Exposition } from './exposition.ts'
@@ -39,7 +40,11 @@ export class Scrape {
         .rados()
         .then((rados) => ask(rados, late.signal))
         .then(resolve, reject)
-    }).catch(() => void this.#silent.add(source))
+    }).catch((error) => {
+      logUnless(error, processLog, `cannot read the metrics of ${source}`, isInterruption, 'ENXIO', () => late.signal.aborted)
+      this.#silent.add(source)
+      return undefined
+    })
     clearTimeout(timer)
     this.out.gauge(
       'sepiola_scrape_answered',

@@ -1,6 +1,7 @@
 // Conditions on a command's arguments, which monitor and manager capabilities share: KEY=VALUE, KEY prefix VALUE and KEY regex VALUE.
 // A regular expression must match the whole argument. This file loads a regular expression engine, so base/mod.ts does not export it.
 import { RE2JS } from 're2js'
+import { unlessMalformed } from '../expected-errors.ts'
 import type { CapReader } from './words.ts'
 
 export interface ArgumentRule {
@@ -29,11 +30,7 @@ export const startsArgumentRule = (reader: CapReader): boolean =>
 
 /** RE2 matches in linear time, and rejects the features that would prevent that: backreferences and lookaheads. */
 function isRegex(text: string): boolean {
-  try {
-    return RE2JS.compile(text) !== undefined
-  } catch {
-    return false
-  }
+  return unlessMalformed(() => RE2JS.compile(text) !== undefined) ?? false
 }
 
 /** Whether every rule holds. A rule for an absent argument does not hold, and neither does a rule for a list of several values. */

@@ -5,6 +5,7 @@
 // Any other profile is accepted with a warning, and grants nothing.
 // SPEC: "*" or "all"; any of r, w, x, class-read, class-write; or class NAME [METHOD]. A namespace may end in "*". KEY and VALUE may be
 // "*" or "all".
+import { jsonOrUndefined } from '../expected-errors.ts'
 import { isInNetwork, type NetworkRange, parseNetwork } from './network.ts'
 import { type CapParse, type CapReader, type CapReview, parseGrants, reviewCaps } from './words.ts'
 
@@ -174,13 +175,9 @@ function hasTag(applications: OsdAccess['applications'], { application, key, val
 /** Parses one application's metadata from a pool's map entry. */
 export function applicationMetadata(text: string): Record<string, string> {
   if (text === '') return {}
-  try {
-    const parsed: unknown = JSON.parse(text)
-    if (typeof parsed !== 'object' || parsed === null) return {}
-    return Object.fromEntries(Object.entries(parsed).filter((pair): pair is [string, string] => typeof pair[1] === 'string'))
-  } catch {
-    return {}
-  }
+  const parsed = jsonOrUndefined(text)
+  if (typeof parsed !== 'object' || parsed === null) return {}
+  return Object.fromEntries(Object.entries(parsed).filter((pair): pair is [string, string] => typeof pair[1] === 'string'))
 }
 
 const parse = (text: string): CapParse<readonly OsdGrant[]> => parseGrants(text, parseGrant)

@@ -5,7 +5,9 @@
 // reused (buffer-pool.ts). They are therefore created only while a disk enables them, and at a limited rate.
 // Data that a client reads is never in an arena, because the application may want to transfer its buffer to another thread.
 
+import { logUnless } from '../expected-errors.ts'
 import { pieceSumsWasm } from '../generated/wasm.ts'
+import { processLog } from '../log.ts'
 import { compile } from '../wasm.ts'
 import type { Arena } from './arena-type.ts'
 import { ensureMetadata, metadataOf } from './buffer-metadata.ts'
@@ -79,7 +81,8 @@ function makeNew(length: number): Arena | undefined {
   try {
     const arena = newArena()
     return enlarge(arena, length) ? arena : undefined
-  } catch {
+  } catch (error) {
+    logUnless(error, processLog, 'cannot create a memory arena', 'RangeError')
     forbidArenas()
     return undefined
   }
@@ -95,7 +98,8 @@ function enlarge(arena: Arena, length: number): boolean {
     arena.memory.grow(Math.ceil(missing / PAGE_BYTES))
     onGrown?.(arena.memory, missing)
     return true
-  } catch {
+  } catch (error) {
+    logUnless(error, processLog, 'cannot enlarge a memory arena', 'RangeError')
     forbidArenas()
     return false
   }

@@ -1,4 +1,5 @@
 // Decodes text files as editors save them: UTF-8 or UTF-16 with or without a byte-order mark, or Windows-1252, with any line endings.
+import { rethrowUnless } from '../expected-errors.ts'
 
 /** Detects UTF-16. Without a byte-order mark it relies on every other byte of ASCII text being zero. */
 function utf16Of(bytes: Uint8Array): 'utf-16le' | 'utf-16be' | undefined {
@@ -19,7 +20,8 @@ export function textOf(bytes: Uint8Array): string {
     if (wide) return new TextDecoder(wide).decode(bytes)
     try {
       return new TextDecoder('utf-8', { fatal: true }).decode(bytes)
-    } catch {
+    } catch (error) {
+      rethrowUnless(error, 'TypeError')
       return new TextDecoder('windows-1252').decode(bytes)
     }
   }

@@ -1,7 +1,7 @@
 // The structures, encryption and key proofs of cephx. A "box" is an encrypted value. The length of a secret selects the cipher:
 // 16 bytes for AES-128-CBC (the key type aes), and 32 bytes for aes256k. A session key has the type of the entity's key.
 import { createCipheriv, createDecipheriv, createHmac } from 'node:crypto'
-import { CEPH_KEY_TYPES, EMPTY_BYTES } from '../../base/mod.ts'
+import { CEPH_KEY_TYPES, EMPTY_BYTES, unlessMalformed } from '../../base/mod.ts'
 import type { Random } from '../../env/mod.ts'
 import {
   bits64,
@@ -104,13 +104,11 @@ export function box<In>(
 
 /** Decrypts a box. Returns undefined if the key is wrong or the data is corrupt, without revealing which. */
 export function unbox<T>(secret: Uint8Array, { usage, codec }: BoxKind<T, never>, boxed: Uint8Array): T | undefined {
-  try {
+  return unlessMalformed(() => {
     const plain = isAes256k(secret) ? decryptAes256k(secret, usage, boxed) : transform(createDecipheriv('aes-128-cbc', secret, IV), boxed)
     const reader = plain && new Reader(plain)
     return reader && boxStart.read(reader).magic === MAGIC ? codec.read(reader) : undefined
-  } catch {
-    return undefined
-  }
+  })
 }
 
 /** Computes the proof that a secret is known: both challenges, encrypted (aes) or hashed (aes256k), and XOR-folded into 64 bits. */

@@ -1,7 +1,7 @@
 // Framing in secure mode. A frame is up to three AES-128-GCM records: the preamble with the first bytes of the head, the rest of the head,
 // and the other segments with a late status. Segments are padded to whole blocks.
 import { createCipheriv, createDecipheriv, createSecretKey, type KeyObject } from 'node:crypto'
-import { type Chunks, chunksLength, EMPTY_BYTES, joinChunks } from '../../base/mod.ts'
+import { type Chunks, chunksLength, EMPTY_BYTES, joinChunks, unlessMalformed } from '../../base/mod.ts'
 import type { ByteQueue } from '../../msg/mod.ts'
 import { BadEncoding, Reader, Writer } from '../encoding/mod.ts'
 import { COMPLETE, type Frame, type Framing, isComplete, PREAMBLE_BYTES, type Preamble, readPreamble, writePreamble } from './frames.ts'
@@ -88,11 +88,8 @@ export class SecureMode implements Framing {
     advance(this.#inNonce)
     decipher.setAuthTag(record.subarray(-TAG_BYTES))
     const plain = decipher.update(record.subarray(0, -TAG_BYTES))
-    try {
-      decipher.final()
-    } catch {
+    if (!unlessMalformed(() => decipher.final()))
       throw new BadEncoding('cannot decrypt a frame: it was altered in transit or encrypted with another key')
-    }
     return new Uint8Array(plain.buffer, plain.byteOffset, plain.length)
   }
 }

@@ -1,7 +1,7 @@
 // A handle's advisory locks: flock(2) on the whole file, and byte-range locks. The MDS keeps them, and the client reclaims them after a
 // failover.
 import { LockRule, LockType, MdsOp, type pb } from '../../../proto/mod.ts'
-import { type LockedRange, withoutRange, withRange } from '../../base/mod.ts'
+import { isInterruption, type LockedRange, logFailure, processLog, withoutRange, withRange } from '../../base/mod.ts'
 import { isAbort, operatingCode, throwIfAborted } from './errors.ts'
 import type { Inode } from './inode.ts'
 import type { Requests } from './requests.ts'
@@ -93,7 +93,10 @@ export class HandleLocks {
       await requests.send({ ...request, lock }, { signal, after, onAnswer: () => this.#requested.delete(wanted) })
     } catch (error) {
       // This cancels the wait in the MDS. It fails only with the session, which then has no waits.
-      if (isAbort(error) && wait) requests.send({ ...request, lock: { ...lock, type: LockType.unlock, wait: false } }).catch(() => {})
+      if (isAbort(error) && wait)
+        requests
+          .send({ ...request, lock: { ...lock, type: LockType.unlock, wait: false } })
+          .catch(logFailure(processLog, 'cannot cancel the wait for a file lock', isInterruption))
       throw error
     } finally {
       this.#requested.delete(wanted)
@@ -108,7 +111,9 @@ export class HandleLocks {
     const requested = [...this.#requested].filter((other) => other.rule === rule && !other.signal?.aborted)
     for (const { type, start, end } of requested.reduce<LockedRange[]>(withoutRange, gained)) {
       const range = { start, length: end === END ? 0 : end - start }
-      this.#set(rule, type === LockType.shared ? 'shared' : 'unlock', range, { nonBlocking: true }).catch(() => {})
+      this.#set(rule, type === LockType.shared ? 'shared' : 'unlock', range, { nonBlocking: true }).catch(
+        logFailure(processLog, 'cannot undo an aborted request for a file lock', isInterruption),
+      )
     }
   }
   #rangesOf(rule: number): readonly LockedRange[] {

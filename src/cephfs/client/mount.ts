@@ -1,5 +1,6 @@
 // The mount behind a FileSystem. When the cluster is reset or restored to a saved state, the session and all open files become invalid, and
 // the next call starts a new session.
+import { reportedElsewhere } from '../../base/mod.ts'
 import type { ClientCache } from '../../librados/mod.ts'
 import { FsClient } from './client.ts'
 import type { ClusterPort } from './cluster-port.ts'
@@ -52,7 +53,7 @@ export class Mount implements ClientCache {
         throw error
       },
     )
-    this.#starting.catch(() => {}) // calls report it
+    this.#starting.catch(reportedElsewhere) // calls report it
   }
 
   async flush(): Promise<void> {

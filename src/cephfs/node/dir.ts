@@ -1,5 +1,6 @@
 // Dir, the equivalent of fs.Dir: reads a directory entry by entry.
 
+import { reportedElsewhere } from '../../base/mod.ts'
 import type { Entry } from '../client/names.ts'
 import { type BufferEncodingOption, encodeName, validateFunction } from './args.ts'
 import { codedError } from './errors.ts'
@@ -41,7 +42,7 @@ export class Dir implements AsyncIterable<Dirent> {
   #read(): Promise<Dirent | null> {
     if (this.#closed) return Promise.reject(dirClosed())
     const turn = this.#tail.then(() => this.#next())
-    this.#tail = turn.catch(() => undefined)
+    this.#tail = turn.catch(reportedElsewhere)
     return turn
   }
   async #next(): Promise<Dirent | null> {

@@ -3,7 +3,7 @@
 import { Buffer } from 'node:buffer'
 import { EventEmitter } from 'node:events'
 import type { ReadableStream } from 'node:stream/web'
-import { checkOptions } from '../../base/mod.ts'
+import { checkOptions, reportedElsewhere } from '../../base/mod.ts'
 import type { FsClient, SetattrChange } from '../client/client.ts'
 import { constants } from '../client/constants.ts'
 import type { ReadCursor } from '../client/data/read-ahead.ts'
@@ -463,7 +463,7 @@ export class FileHandle extends EventEmitter implements AsyncDisposable {
   }
   #inTurn<T>(run: () => Promise<T>): Promise<T> {
     const turn = this.#tail.then(run)
-    this.#tail = turn.catch(() => undefined)
+    this.#tail = turn.catch(reportedElsewhere)
     return turn
   }
 }

@@ -2,7 +2,7 @@
 
 import { addAbortSignal, Readable, Writable } from 'node:stream'
 import { ReadableStream } from 'node:stream/web'
-import { untilAborted } from '../../base/mod.ts'
+import { isInterruption, logFailure, processLog, untilAborted } from '../../base/mod.ts'
 import { abortError } from '../client/errors.ts'
 import { getOptions, validateBoolean, validateInteger } from './args.ts'
 import { outOfRange } from './errors.ts'
@@ -268,7 +268,7 @@ function construct(
     (error: Error) => {
       if (!signal?.aborted) return callback(error)
       // The signal has destroyed the stream with its error.
-      opening.then((handle) => handle.close()).catch(() => {})
+      opening.then((handle) => handle.close()).catch(logFailure(processLog, 'cannot close the file of an aborted stream', isInterruption))
       callback()
     },
   )

@@ -1,4 +1,5 @@
 // FileSystem calls for paths below a mount point. The mount point is stripped from arguments and added back to results and errors.
+import { rethrowUnless } from '../../base/mod.ts'
 import type { Call, VfsCalls, VfsPoint } from '../../env/node/mod.ts'
 import { constants } from '../client/constants.ts'
 import { cpOptions, type EncodingOptions, encodeName, getOptions } from './args.ts'
@@ -35,8 +36,8 @@ export function vfsCalls(fs: FileSystem, point: VfsPoint): VfsCalls {
   const inside = (path: unknown): string | undefined => {
     try {
       return point.inside(pathText(path))
-    } catch {
-      return undefined
+    } catch (error) {
+      return rethrowUnless(error, 'TypeError', 'URIError')
     }
   }
   const inner = (path: unknown): unknown => (path instanceof FileHandle ? path : point.inside(pathText(path)))

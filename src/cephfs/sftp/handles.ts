@@ -1,4 +1,5 @@
 // The open files and directories of an SFTP session. Handle numbers are not reused within a session.
+import { isInterruption, logFailure, processLog } from '../../base/mod.ts'
 import type { OpenDirectory, OpenFile } from './files.ts'
 
 export interface FileHandle {
@@ -76,7 +77,7 @@ export async function closeHandle(handle: Handle): Promise<void> {
   try {
     if (written) await file.sync()
   } catch (error) {
-    await file.close().catch(() => {})
+    await file.close().catch(logFailure(processLog, 'cannot close a file after a failed sync', isInterruption))
     throw error
   }
   await file.close()

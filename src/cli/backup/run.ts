@@ -13,7 +13,7 @@ import {
   verifyBackups,
 } from '../../backup/mod.ts'
 import { backupStatuses, forgetStatus, recordFailure } from '../../backup/status.ts'
-import { isoStamp } from '../../base/mod.ts'
+import { isoStamp, logFailure, processLog } from '../../base/mod.ts'
 import { FAILED, PARTIAL } from '../common/exit-code.ts'
 import type { Globals } from '../common/globals.ts'
 import { type CliIo, type Connect, UsageError } from '../common/io.ts'
@@ -68,7 +68,10 @@ async function create(call: Call): Promise<number> {
       for (const status of earlier) await forgetStatus(rados, status)
     },
     // The command that holds the lock reports its own result.
-    onError: async (location, error) => (hasCode(error, 'EBUSY') ? undefined : recordFailure(rados, location, error).catch(() => {})),
+    onError: async (location, error) =>
+      hasCode(error, 'EBUSY')
+        ? undefined
+        : recordFailure(rados, location, error).catch(logFailure(processLog, 'cannot record the failure of the backup')),
   })
   const lacking = manifest.unreadable?.lacking ?? 0
   print(

@@ -1,5 +1,5 @@
 // `sepiola -w`: prints the status, then follows the cluster log and recovery progress until Ctrl-C.
-import { fromUtf8, stamp } from '../../base/mod.ts'
+import { fromUtf8, isInterruption, logFailure, processLog, stamp } from '../../base/mod.ts'
 import type { Rados } from '../../librados/mod.ts'
 import type { Globals } from '../common/globals.ts'
 import type { CliIo, Connect } from '../common/io.ts'
@@ -46,7 +46,7 @@ function watchProgress(rados: Rados, io: CliIo): NodeJS.Timeout {
     if (asking) return
     asking = true
     look()
-      .catch(() => {}) // the next tick retries
+      .catch(logFailure(processLog, 'cannot read the progress; retrying', isInterruption)) // the next tick retries
       .finally(() => {
         asking = false
       })

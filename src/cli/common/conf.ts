@@ -1,5 +1,5 @@
 // `--conf FILE`: reads the cluster's address and credentials from a ceph.conf. The command line takes precedence over the file.
-import { parseMonHosts, SepiolaError } from '../../base/mod.ts'
+import { logFailure, parseMonHosts, processLog, SepiolaError } from '../../base/mod.ts'
 import { type CephClientConf, readCephConf } from '../../datadir/ceph-conf/mod.ts'
 import { type ClusterLayout, hasCluster, paths, readLayout } from '../../datadir/layout.ts'
 import type { Endpoint } from '../../env/mod.ts'
@@ -43,6 +43,8 @@ export function credentialsOf(conf: string, { dir, name, keyring }: Globals): Pr
 
 /** Returns the path of a readable keyring that the file itself names. */
 export async function keyringNamedIn(conf: string, name: string): Promise<string | undefined> {
-  const found = await readCephConf(conf, name, { defaultKeyrings: () => [], hasMonitors: true }).catch(() => undefined)
+  const found = await readCephConf(conf, name, { defaultKeyrings: () => [], hasMonitors: true }).catch(
+    logFailure(processLog, `cannot find a keyring through ${conf}`, 'ENOENT'),
+  )
   return found?.keyring
 }

@@ -1,5 +1,7 @@
 // The CLI's librados connection. The global flags select either the data directory of a local cluster or monitor addresses and a keyring.
 import { readFileSync } from 'node:fs'
+import { logFailure, reportedElsewhere } from '../../base/expected-errors.ts'
+import { processLog } from '../../base/log.ts'
 import type { Rados } from '../../librados/mod.ts'
 import type { Globals } from './globals.ts'
 import { type Connect, UsageError } from './io.ts'
@@ -36,8 +38,8 @@ export function connector(
     const common = { name, protocol, signal, onWait, ...(connectTimeoutMs === undefined ? {} : { timeoutMs: connectTimeoutMs }) }
     try {
       entity(name)
-    } catch {
-      throw new UsageError(`invalid value '${name}' for --name: expected a name such as client.admin`)
+    } catch (cause) {
+      throw new UsageError(`invalid value '${name}' for --name: expected a name such as client.admin`, { cause })
     }
     if (mon === undefined) {
       const key = keyring === undefined ? undefined : readKey(keyring, name)
@@ -62,7 +64,7 @@ export function connector(
     isAsMachine: () => isAsMachine,
     connect: () => (connection ??= open()),
     async close(): Promise<void> {
-      await connection?.then((rados) => rados.close()).catch(() => {})
+      await connection?.then((rados) => rados.close(), reportedElsewhere).catch(logFailure(processLog, 'cannot close the connection'))
     },
   }
 }

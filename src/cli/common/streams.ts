@@ -1,7 +1,7 @@
 // Streaming access to files and pipes, for commands that hold only one chunk in memory at a time.
 import { createReadStream } from 'node:fs'
 import { type FileHandle, open } from 'node:fs/promises'
-import { textOrBytes } from '../../base/mod.ts'
+import { logFailure, processLog, textOrBytes } from '../../base/mod.ts'
 import { unlinkFile } from '../../env/node/mod.ts'
 import { RadosError } from '../../librados/mod.ts'
 import type { CliIo } from './io.ts'
@@ -35,8 +35,8 @@ export async function intoFile(
     await fill((data) => writeFully(file, data), file)
     await file.close()
   } catch (error) {
-    await file.close().catch(() => {})
-    await unlinkFile(textOrBytes(path)).catch(() => {})
+    await file.close().catch(logFailure(processLog, `cannot close ${path}`))
+    await unlinkFile(textOrBytes(path)).catch(logFailure(processLog, `cannot remove the incomplete file ${path}`, 'ENOENT'))
     throw error
   }
 }

@@ -1,5 +1,5 @@
 // The `fs` commands that list, rename and change files inside the file system. The commands that transfer data are in transfer.ts.
-import { forEachLimit, SepiolaError } from '../../base/mod.ts'
+import { forEachLimit, isMissingPath, SepiolaError, unless } from '../../base/mod.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
 import { basename, hasCode, join, type ShellFiles, type Stats } from './files.ts'
 import { humanSize, kindOf, longRows, type Row, statJson, statText } from './print.ts'
@@ -188,7 +188,7 @@ export async function rm({ files, paths, flags }: CommandContext): Promise<void>
   if (paths.includes('/')) throw new UsageError('rm: cannot remove the root directory; remove its contents instead')
   const [recursive, force] = [flags['recursive'] === true, flags['force'] === true]
   for (const path of paths) {
-    if (!recursive && (await files.lstat(path).catch(() => undefined))?.isDirectory())
+    if (!recursive && (await unless(files.lstat(path), isMissingPath))?.isDirectory())
       throw new SepiolaError('EISDIR', `${path} is a directory; use -r to remove it and its contents`)
     await files.rm(path, { recursive, force })
   }
@@ -196,7 +196,7 @@ export async function rm({ files, paths, flags }: CommandContext): Promise<void>
 
 /** Returns the target path of SOURCE: a path inside DESTINATION if that is a directory, otherwise DESTINATION itself. */
 export async function destinationOf(files: ShellFiles, source: string, destination: string, many: boolean): Promise<string> {
-  const there = await files.stat(destination).catch(() => undefined)
+  const there = await unless(files.stat(destination), isMissingPath, 'ELOOP')
   if (there?.isDirectory()) return join(destination, basename(source))
   if (many)
     throw new SepiolaError('ENOTDIR', `${destination} is not a directory; with several sources, the destination must be a directory`)

@@ -1,7 +1,18 @@
 // `fs put`, `fs get`, `fs cat` and `fs cp`: copy data between local files and the file system, several chunks at a time.
 import * as local from 'node:fs/promises'
 import { basename as localBasename, join as localJoin, resolve as localResolve } from 'node:path'
-import { forEachLimit, nameOfBytes, SepiolaError, utimeOf } from '../../base/mod.ts'
+import {
+  allEnded,
+  forEachLimit,
+  isInterruption,
+  isMissingPath,
+  logFailure,
+  nameOfBytes,
+  processLog,
+  SepiolaError,
+  unless,
+  utimeOf,
+} from '../../base/mod.ts'
 import type { OpenFile } from '../../cephfs/sftp/files.ts'
 import { localName, unlinkFile } from '../../env/node/mod.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
@@ -69,7 +80,7 @@ async function using<T>(file: OpenFile, action: () => Promise<T>): Promise<T> {
   try {
     result = await action()
   } catch (error) {
-    await file.close().catch(() => {})
+    await file.close().catch(logFailure(processLog, 'cannot close a file after a failed transfer', isInterruption))
     throw error
   }
   await file.close()
@@ -117,7 +128,7 @@ async function copyFile(job: Job, source: string, target: string): Promise<void>
 
 async function copyLink(job: Job, source: string, target: string): Promise<void> {
   const text = await job.from.readlink(source)
-  await job.to.unlink(target).catch(() => {})
+  await unless(job.to.unlink(target), 'ENOENT')
   await job.to.symlink(text, target)
 }
 
@@ -160,7 +171,7 @@ async function transfer(
 }
 
 async function isDirectory(side: Pick<Side, 'stat'>, path: string): Promise<boolean> {
-  return (await side.stat(path).catch(() => undefined))?.isDirectory() === true
+  return (await unless(side.stat(path), isMissingPath, 'ELOOP'))?.isDirectory() === true
 }
 
 async function putStandardInput(files: ShellFiles, io: CliIo, target: string): Promise<void> {
@@ -271,7 +282,8 @@ async function catPaths(files: ShellFiles, io: CliIo, paths: readonly string[]):
           if (piece.byteLength < length) break
         }
       } finally {
-        await Promise.allSettled(coming.map(({ data }) => data))
+        // These reads are beyond the end of the file, or follow a read whose error is being thrown.
+        await allEnded(coming.map(({ data }) => data))
       }
     })
   }

@@ -24,7 +24,7 @@ import {
   speaksCeph,
   stopAll,
 } from '../../../cluster/mod.ts'
-import { hostPort } from '../../base/mod.ts'
+import { hostPort, isInterruption, logFailure, processLog } from '../../base/mod.ts'
 import { isInImage } from '../../datadir/server-folder.ts'
 import { commandWord, setVariables } from '../../env/node/mod.ts'
 import { type Globals, parseFlags, wholeNumber } from '../common/globals.ts'
@@ -406,7 +406,7 @@ async function runUntilSignal(cluster: Cluster, io: CliIo, restart: boolean): Pr
     if (state !== 'dead') return io.err(`${name} is ${state}`)
     const what = `${name} ${ended ?? 'has died'}`
     io.err(restart ? `${what}; restarting it` : `${what}; restart it with 'sepiola cluster start ${name}'`)
-    cluster.log(what).catch(() => {}) // the cluster log is unavailable without a quorum
+    cluster.log(what).catch(logFailure(processLog, 'cannot write to the cluster log', isInterruption)) // the cluster log is unavailable without a quorum
     if (restart) await cluster.start(name).catch((error: Error) => io.err(error.message))
   })
   if (allStopped) {

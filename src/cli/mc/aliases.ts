@@ -52,8 +52,8 @@ export class Aliases {
     const text = readFileSync(this.#file, 'utf8')
     try {
       return new Map(Object.entries((JSON.parse(text) as { aliases: Record<string, Alias> }).aliases))
-    } catch {
-      throw new Error(`${this.#file} is not a configuration of mc: correct or remove it`)
+    } catch (cause) {
+      throw new Error(`${this.#file} is not a configuration of mc: correct or remove it`, { cause })
     }
   }
 

@@ -2,7 +2,7 @@
 // snapshots are read with getfattr and written with setfattr.
 import * as fs from 'node:fs/promises'
 import { dirname } from 'node:path'
-import { decodeName, nameBytes, SepiolaError } from '../../base/mod.ts'
+import { decodeName, isMissingPath, logUnless, nameBytes, processLog, SepiolaError, unless } from '../../base/mod.ts'
 import { programOutput } from '../../env/node/program-output.ts'
 import { type Mount, SETTINGS, SNAP_DIRECTORY, SUBVOLUME, type Tree } from '../../migrate/clusters/mod.ts'
 import { UsageError } from '../common/io.ts'
@@ -67,15 +67,15 @@ async function dataPoolOf(directory: string): Promise<string | undefined> {
 
 /** @param note receives what the mount cannot offer. @throws UsageError unless the directory is in a mount of CephFS. */
 export async function openMount(directory: string, note: (text: string) => void): Promise<Mount> {
-  const real = await fs.realpath(directory).catch(() => undefined)
+  const real = await unless(fs.realpath(directory), isMissingPath)
   if (real === undefined || !(await fs.stat(real)).isDirectory()) throw new UsageError(`--mount: '${directory}' is not a directory`)
   const root = real === '/' ? '' : real
-  const snapshots = await fs.stat(`${root}/${SNAP_DIRECTORY}`, { bigint: true }).catch(() => undefined)
+  const snapshots = await unless(fs.stat(`${root}/${SNAP_DIRECTORY}`, { bigint: true }), isMissingPath)
   if (!snapshots || !CEPH_TYPES.includes((await fs.statfs(real)).type))
     throw new UsageError(`--mount: '${directory}' is not a mount of CephFS; mount the file system there with the kernel or with ceph-fuse`)
   const hasTools = await Promise.all(['getfattr', 'setfattr'].map((program) => programOutput(program, ['--version']))).then(
     Boolean,
-    () => false,
+    (error) => logUnless(error, processLog, 'cannot run getfattr and setfattr', 'ENOENT') ?? false,
   )
   const tree: Tree = {
     label: real,

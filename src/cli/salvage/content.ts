@@ -1,7 +1,7 @@
 // Reads the bytes of an S3 object from its head and its stripes, and decrypts them. A range that cannot be read is skipped and reported.
 import { createHash } from 'node:crypto'
 import { pb } from '../../../proto/mod.ts'
-import { SepiolaError } from '../../base/mod.ts'
+import { SepiolaError, unlessMalformed } from '../../base/mod.ts'
 import type { Catalog, StoredObject } from '../../osd/mod.ts'
 import { decodeRecord, extentsOf, keyStream, type Piece, piecesOf, unsealKey } from '../../rgw/stored-format.ts'
 import type { ReadableVersion } from './buckets.ts'
@@ -35,11 +35,9 @@ async function objectKey(crypt: pb.RgwCrypt.$Properties, keys: Keys): Promise<Ui
   const master = await keys.master(crypt.master ?? '')
   if (master === undefined)
     throw unavailable(`with the master key ${crypt.master}, which is neither in a monitor's store nor in master-keys.json`)
-  try {
-    return unsealKey(Buffer.from(master, 'base64'), crypt.sealed ?? new Uint8Array(0), crypt.context ?? '')
-  } catch {
-    throw unavailable(`with another key than the master key ${crypt.master}`)
-  }
+  const unsealed = unlessMalformed(() => unsealKey(Buffer.from(master, 'base64'), crypt.sealed ?? new Uint8Array(0), crypt.context ?? ''))
+  if (!unsealed) throw unavailable(`with another key than the master key ${crypt.master}`)
+  return unsealed
 }
 
 const readOrExplain = (object: StoredObject, offset: number, length: number): Promise<Uint8Array | string> =>

@@ -3,7 +3,7 @@
 import { existsSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, dirname, join } from 'node:path'
-import { fromUtf8, SepiolaError } from '../../base/mod.ts'
+import { fromUtf8, logFailure, processLog, SepiolaError } from '../../base/mod.ts'
 import { daemonContents } from '../../datadir/contents.ts'
 import { assertReadable } from '../../datadir/permissions.ts'
 import type { DiskFile, Env, Kv } from '../../env/mod.ts'
@@ -34,7 +34,8 @@ export class Sources implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    for (let step = this.#undo.pop(); step; step = this.#undo.pop()) await Promise.resolve(step()).catch(() => {})
+    for (let step = this.#undo.pop(); step; step = this.#undo.pop())
+      await Promise.resolve(step()).catch(logFailure(processLog, 'cannot close a store'))
   }
 
   #newFolder(name: string, kind: 'osd' | 'mon'): string {

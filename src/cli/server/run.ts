@@ -2,7 +2,7 @@
 import { performance } from 'node:perf_hooks'
 import { declareServerBackups, startServer } from '../../../cluster/internal.ts'
 import { type Cluster, checkDashboard, replaceFile } from '../../../cluster/mod.ts'
-import { hostPort, type Logger, SepiolaError, warningsLogger } from '../../base/mod.ts'
+import { hostPort, type Logger, SepiolaError, setProcessLog, warningsLogger } from '../../base/mod.ts'
 import { isInImage, serverRecordPath } from '../../datadir/server-folder.ts'
 import { commandWord } from '../../env/node/mod.ts'
 import { webhookArn } from '../../rgw/workers/events/webhooks.ts'
@@ -36,8 +36,9 @@ function loggerOf(report: Report): Logger {
 function recordForOtherCommands({ options }: ServerSettings, report: Report): void {
   try {
     replaceFile(serverRecordPath(), options.dir)
-  } catch {
-    report('warning', `cannot write ${serverRecordPath()}, so other commands in this container need --dir ${commandWord(options.dir)}`)
+  } catch (error) {
+    const failure = `cannot write ${serverRecordPath()} (${(error as NodeJS.ErrnoException).code})`
+    report('warning', `${failure}, so other commands in this container need --dir ${commandWord(options.dir)}`)
   }
 }
 
@@ -85,6 +86,7 @@ export async function serveFolder(
   const authorities = trustAuthorities(settings.authorities, warn)
   if (isInImage(process.env)) recordForOtherCommands(settings, report)
   const options = { ...settings.options, log: loggerOf(report), onWarning: warn, signal: io.signal }
+  setProcessLog(options.log)
   declareServerBackups(settings.backups)
   await using server = await startServer(options, { authorities }).catch(withOwnFlags)
   const { cluster } = server

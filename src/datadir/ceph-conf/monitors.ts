@@ -1,6 +1,6 @@
 // Finds the monitors of a ceph.conf. As in Ceph, the first of these sources applies: `mon host override`, `mon host`, `mon addr` in the
 // [mon.ID] sections, and DNS SRV records.
-import { hostPort, isAddress, SepiolaError, textOf } from '../../base/mod.ts'
+import { hostPort, isAddress, isMissingPath, logUnless, processLog, SepiolaError, textOf } from '../../base/mod.ts'
 import type { Endpoint } from '../../env/mod.ts'
 import { type MonAddress, parseMonList } from './addresses.ts'
 import type { ConfSettings } from './settings.ts'
@@ -25,7 +25,8 @@ function searchDomains(system: ConfSystem): string[] {
     const lines = textOf(system.readFile('/etc/resolv.conf')).split('\n')
     const [, ...domains] = lines.findLast((line) => /^(search|domain)\s/.test(line))?.split(/\s+/) ?? []
     return domains.filter((domain) => domain !== '' && domain !== '.')
-  } catch {
+  } catch (error) {
+    logUnless(error, processLog, 'cannot read /etc/resolv.conf', isMissingPath)
     return []
   }
 }
@@ -36,7 +37,9 @@ async function monitorsInDns(srvName: string, system: ConfSystem): Promise<MonAd
   const short = `_${service}._tcp`
   const names = domain.length > 0 ? [`${short}.${domain.join('_')}`] : [...searchDomains(system).map((one) => `${short}.${one}`), short]
   for (const name of names) {
-    const records = await system.resolveSrv(name).catch(() => [])
+    const records = await system
+      .resolveSrv(name)
+      .catch((error) => logUnless(error, processLog, `cannot look up ${name}`, 'ENOTFOUND', 'ENODATA') ?? [])
     if (records.length > 0)
       return records.toSorted((a, b) => a.priority - b.priority).map(({ name: host, port }) => [{ type: undefined, host, port }])
   }

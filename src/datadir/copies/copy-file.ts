@@ -2,6 +2,7 @@
 // a copy that a crash leaves torn or outdated is recognised, and the next start writes it again.
 import { createHash } from 'node:crypto'
 import { type BigIntStats, closeSync, fstatSync, lstatSync, openSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { isMissingPath, logUnless, processLog } from '../../base/mod.ts'
 import { removeFile } from '../../env/node/mod.ts'
 import { copyPathOf } from './names.ts'
 
@@ -41,8 +42,8 @@ export function readCopy(path: string): Copy | undefined {
     if (formatVersion !== 1) return undefined
     const isInPlace = identity === identityOf(statSync(copyPathOf(path), { bigint: true }))
     return { content: body.subarray(end + 1), original: isInPlace ? original : undefined }
-  } catch {
-    return undefined
+  } catch (error) {
+    return logUnless(error, processLog, `cannot read the copy of ${path}`, isMissingPath)
   }
 }
 

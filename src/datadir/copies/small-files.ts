@@ -2,6 +2,7 @@
 // and changes nothing. The start repairs the file (repair-files.ts).
 import { closeSync, existsSync, fstatSync, lstatSync, openSync, readFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
+import { jsonOrUndefined } from '../../base/mod.ts'
 import { isBadSector } from '../bad-sector.ts'
 import { type Copy, readCopy, type Stamp, stampOf } from './copy-file.ts'
 import { type Form, judge, type Verdict } from './judge.ts'
@@ -13,12 +14,8 @@ interface Kind {
 }
 
 function json(text: string): boolean {
-  try {
-    const value: unknown = JSON.parse(text)
-    return typeof value === 'object' && value !== null && Object.keys(value).length > 0
-  } catch {
-    return false
-  }
+  const value = jsonOrUndefined(text)
+  return typeof value === 'object' && value !== null && Object.keys(value).length > 0
 }
 const keyring: Form = (text) => text.includes('[') && text.includes('key') && text.includes('=')
 const pem: Form = (text) => text.includes('-----BEGIN ') && text.split('-----BEGIN ').length === text.split('-----END ').length

@@ -3,6 +3,7 @@
 // LevelDB writes a sequence of logs. A synced batch makes only its own log durable, because a full log is closed without a sync
 // (google/leveldb issue 193). If a new log has begun since the last sync, the older logs and the directory are therefore synced too before
 // the batch counts as durable. A power loss between these steps is repaired when the store is opened (recovery.ts).
+import { reportedElsewhere } from '../../base/expected-errors.ts'
 import type { KvOp } from '../types.ts'
 
 /** An ordered store that behaves like LevelDB. */
@@ -97,7 +98,7 @@ export class OrderedWrites {
         throw error
       }
     })
-    this.#last = done.catch(() => {})
+    this.#last = done.catch(reportedElsewhere)
     return done
   }
 }

@@ -6,6 +6,8 @@
 //   0 ... any connection ... | other daemons only | stores, and connections that this process opens | the limit (ulimit -n)
 import { readFileSync, writeSync, writevSync } from 'node:fs'
 import type { Socket } from 'node:net'
+import { logUnless } from '../../base/expected-errors.ts'
+import { processLog } from '../../base/log.ts'
 import type { Chunks, Logger } from '../../base/mod.ts'
 import { thisRuntime } from './runtime.ts'
 
@@ -32,8 +34,8 @@ function reportedLimit(): unknown {
   report.excludeNetwork = true
   try {
     return (report.getReport() as { userLimits?: { open_files?: { soft?: unknown } } }).userLimits?.open_files?.soft
-  } catch {
-    return undefined
+  } catch (error) {
+    return logUnless(error, processLog, 'cannot read the limit on open files')
   } finally {
     report.excludeNetwork = excludeNetwork
   }

@@ -5,7 +5,7 @@ import { open } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { ClassicLevel } from 'classic-level'
-import { SepiolaError } from '../../base/mod.ts'
+import { logFailure, processLog, reportedElsewhere, SepiolaError } from '../../base/mod.ts'
 import { KV_FILE } from '../kv/files.ts'
 import { type LogEngine, OrderedWrites } from '../kv/writes.ts'
 import type { Kv, KvOp, KvOpenOptions, KvProvider, KvRange } from '../types.ts'
@@ -121,7 +121,7 @@ async function wrap(db: Db, path: string, found: Inspection, options: KvOpenOpti
   }
   let closed: Promise<void> | undefined
   const close = async (): Promise<void> => {
-    await protector.close(() => writes.close(true).catch(() => {})) // any failure has already been reported
+    await protector.close(() => writes.close(true).catch(reportedElsewhere)) // any failure has already been reported
     await guard(`cannot close ${path}`, db.close()).finally(release)
     // A compaction may have added files since the store was opened.
     if (existsSync(path)) makeStorePrivate(path)
@@ -218,7 +218,7 @@ async function openDb(path: string, what: string, options: KvOpenOptions): Promi
     await nodeDisk.syncDirectory(dirname(path))
     return [db, found]
   } catch (cause) {
-    await db.close().catch(() => {})
+    await db.close().catch(logFailure(processLog, `cannot close ${path}`))
     throw kvError(what, cause)
   }
 }
@@ -232,7 +232,7 @@ export const nodeKv: KvProvider = {
     try {
       const [db, found] = await openOrSalvage(path, what, options, (given) => openDb(path, what, given))
       return await wrap(db, path, found, options, release).catch(async (cause) => {
-        await db.close().catch(() => {})
+        await db.close().catch(logFailure(processLog, `cannot close ${path}`))
         throw kvError(what, cause)
       })
     } catch (error) {

@@ -2,6 +2,8 @@
 // so the log is copied and then emptied in place. The process that writes the log does both synchronously, so no line is lost.
 import { closeSync, constants, fstatSync, ftruncateSync, lstatSync, openSync, readdirSync, readSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
+import { isMissingPath, logUnless } from '../../base/expected-errors.ts'
+import { processLog } from '../../base/log.ts'
 import { removeFile, renameOverSync } from './removal.ts'
 
 export interface LogLimits {
@@ -42,19 +44,23 @@ export function rotateLog(path: string, { maxBytes, keptFiles }: LogLimits, comi
     const size = regularFile(path)?.size ?? 0
     if (size === 0 || size + comingBytes <= maxBytes) return false
     const fd = openSync(path, constants.O_RDWR | constants.O_NOFOLLOW)
+    let copyError: unknown
     try {
       shiftOldFiles(path, keptFiles)
       if (keptFiles > 0) writeFileSync(`${path}.old1`, tailOf(fd, maxBytes), { flag: 'wx', mode: 0o600 })
-    } catch {
-      // The bound matters more than the old lines.
+    } catch (error) {
+      // The bound matters more than the old lines. A warning at this point would begin another rotation.
+      copyError = error
     }
     try {
       ftruncateSync(fd)
     } finally {
       closeSync(fd)
     }
+    if (copyError) logUnless(copyError, processLog, `cannot keep the old lines of ${path}`)
     return true
-  } catch {
+  } catch (error) {
+    logUnless(error, processLog, `cannot rotate ${path}`, isMissingPath)
     return false
   }
 }
@@ -64,8 +70,9 @@ export function emptyIfDeleted(fd: number): void {
   try {
     const found = fstatSync(fd)
     if (found.isFile() && found.nlink === 0 && found.size > 0) ftruncateSync(fd)
-  } catch {
+  } catch (error) {
     // The descriptor is closed or not writable.
+    logUnless(error, processLog, 'cannot empty a deleted log', 'EBADF', 'EINVAL')
   }
 }
 
@@ -79,7 +86,8 @@ export function trimStoreLog(store: string): void {
   try {
     const path = join(store, 'LOG')
     if ((regularFile(path)?.blocks ?? 0) * 512 > STORE_LOG_BYTES_MAX) closeSync(openSync(path, constants.O_WRONLY | constants.O_TRUNC))
-  } catch {
+  } catch (error) {
     // The store's own writes report a failing disk.
+    logUnless(error, processLog, `cannot empty the text log of ${store}`, isMissingPath)
   }
 }

@@ -1,7 +1,7 @@
 // The Network interface on TCP. Each write is sent immediately in one system call, and small messages are not delayed (TCP_NODELAY).
 import { createServer, connect as netConnect, type OnReadOpts, type Server, Socket } from 'node:net'
 import { clearTimeout, setTimeout } from 'node:timers'
-import { type Chunks, chunksLength, SepiolaError, sliceChunks } from '../../base/mod.ts'
+import { type Chunks, chunksLength, logFailure, processLog, SepiolaError, sliceChunks } from '../../base/mod.ts'
 import { connectTimeoutError } from '../connect-timeout.ts'
 import type { Connection, Endpoint, Listener, Network } from '../types.ts'
 import { admissionFor, descriptorOf, writeToDescriptor } from './descriptors.ts'
@@ -166,7 +166,7 @@ export function listenOn(server: Server, at: Endpoint, accept: (socket: Socket) 
     server.listen({ host: at.host, port: at.port }, () => {
       server.off('error', onFailure)
       // A failed accept, for example without free descriptors, loses only that connection.
-      server.on('error', () => {})
+      server.on('error', logFailure(processLog, 'cannot accept a connection'))
       const { port } = server.address() as { port: number }
       const listener: Listener = {
         endpoint: { host: at.host, port },

@@ -2,6 +2,7 @@
 // unsuitable file system or a limit of the process. Each explanation ends with the remedy.
 import { accessSync, constants, realpathSync, statSync } from 'node:fs'
 import { dirname, resolve, sep } from 'node:path'
+import { isMissingPath, logUnless, processLog } from '../../base/mod.ts'
 import { commandWord } from './shell.ts'
 import { codeOf, thisSystem } from './system.ts'
 
@@ -82,7 +83,8 @@ export function explainObstacle(code: string, path: string | undefined, own?: st
   if (code !== 'EACCES' || path === undefined || thisSystem === 'windows') return EXPLANATIONS[code]
   try {
     return explainDenial(resolve(path), own && resolve(own)) ?? DENIED
-  } catch {
+  } catch (error) {
+    logUnless(error, processLog, `cannot examine ${path}`, isMissingPath, 'EACCES')
     return DENIED // A link on the path leads into a closed folder.
   }
 }

@@ -1,15 +1,17 @@
 // The Processes interface: unique names for processes, and a check whether a named process has exited.
 import { readFileSync, readlinkSync } from 'node:fs'
+import { logUnless } from '../../base/expected-errors.ts'
+import { processLog } from '../../base/log.ts'
 import type { Processes } from '../types.ts'
 import { hasExited } from './process/identity.ts'
-import { processStat } from './process/procfs.ts'
+import { isNotInProc, processStat } from './process/procfs.ts'
 import { thisSystem } from './system.ts'
 
 function bootId(): string | undefined {
   try {
     return /^[\w-]+$/.exec(readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim())?.[0]
-  } catch {
-    return undefined
+  } catch (error) {
+    return logUnless(error, processLog, 'cannot read the boot id', isNotInProc)
   }
 }
 /** Identifies this boot of the kernel. Containers on one kernel share it, and machines with the same hostname do not. */
@@ -20,8 +22,8 @@ function placeOfPids(): string | undefined {
   try {
     const [, space] = /^pid:\[(\d+)\]$/.exec(readlinkSync('/proc/self/ns/pid')) ?? []
     return thisBoot !== undefined && space !== undefined ? `${thisBoot}:${space}` : undefined
-  } catch {
-    return undefined
+  } catch (error) {
+    return logUnless(error, processLog, 'cannot read the pid namespace', isNotInProc)
   }
 }
 const place = placeOfPids()
@@ -31,7 +33,8 @@ export const pidNamespace = place ?? thisSystem
 function nameOf(pid: number): string {
   try {
     return place === undefined ? '' : `${place}:${pid}:${processStat(pid).startTime}`
-  } catch {
+  } catch (error) {
+    logUnless(error, processLog, 'cannot read the state of a process', isNotInProc)
     return ''
   }
 }
@@ -42,8 +45,9 @@ function atExit(): void {
   for (const callback of [...callbacks].reverse()) {
     try {
       callback()
-    } catch {
+    } catch (error) {
       // The process is exiting anyway, and the remaining callbacks must still run.
+      logUnless(error, processLog, 'a cleanup failed at exit')
     }
   }
 }
@@ -59,7 +63,8 @@ export const nodeProcesses: Processes = {
   find(pid, library) {
     try {
       return Number.isSafeInteger(pid) && readFileSync(`/proc/${pid}/maps`, 'latin1').includes(`/${library}.`) ? nameOf(pid) : ''
-    } catch {
+    } catch (error) {
+      logUnless(error, processLog, 'cannot list the libraries of a process', isNotInProc)
       return ''
     }
   },

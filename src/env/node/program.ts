@@ -1,6 +1,9 @@
 // A program's arguments and interrupt signals. This file is loaded first, so it imports almost nothing.
 import { readFileSync } from 'node:fs'
+import { logUnless } from '../../base/expected-errors.ts'
+import { processLog } from '../../base/log.ts'
 import { decodeName } from '../../base/text/byte-names.ts'
+import { isNotInProc } from './process/procfs.ts'
 
 /**
  * Returns the arguments with non-UTF-8 bytes escaped. Node replaces such bytes with U+FFFD, which would make different names equal. Only
@@ -12,7 +15,8 @@ export function typedArguments(args: readonly string[]): readonly string[] {
     // Each argument ends with a NUL, and Node's own arguments come first.
     const all = decodeName(readFileSync('/proc/self/cmdline')).split('\0').slice(0, -1)
     return all.length > args.length ? all.slice(-args.length) : args
-  } catch {
+  } catch (error) {
+    logUnless(error, processLog, 'cannot read the bytes of the command line', isNotInProc)
     return args
   }
 }

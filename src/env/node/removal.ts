@@ -16,6 +16,8 @@ import { rename, rm, unlink } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../../base/errors.ts'
+import { isMissingPath, logUnless } from '../../base/expected-errors.ts'
+import { processLog } from '../../base/log.ts'
 import { block, codeOf, type System, thisSystem } from './system.ts'
 
 type NamePattern = Pick<RegExp, 'test'>
@@ -105,8 +107,9 @@ export const unlinkFile = (path: string | Buffer): Promise<void> => unlink(path)
 export function removeEmptyFolder(path: string): void {
   try {
     if (lstatSync(path).isDirectory()) rmdirSync(path)
-  } catch {
+  } catch (error) {
     // The system refuses mount points and folders with entries.
+    logUnless(error, processLog, `cannot remove ${path}`, isMissingPath, 'ENOTEMPTY', 'EEXIST', 'EBUSY')
   }
 }
 

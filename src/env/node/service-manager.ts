@@ -2,6 +2,8 @@
 import { execFile, spawnSync } from 'node:child_process'
 import { mkdtempSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { logUnless } from '../../base/expected-errors.ts'
+import { processLog } from '../../base/log.ts'
 import { removeEmptyFolder } from './removal.ts'
 import { runtimeWords } from './runtime.ts'
 import { thisSystem } from './system.ts'
@@ -47,8 +49,8 @@ function ownerOfNewFiles(folder: string): number | undefined {
     const { uid } = statSync(probe)
     removeEmptyFolder(probe)
     return uid
-  } catch {
-    return undefined
+  } catch (error) {
+    return logUnless(error, processLog, `cannot create a folder in ${folder}`, 'EROFS', 'EACCES')
   }
 }
 

@@ -7,7 +7,7 @@
 import { createRequire, syncBuiltinESMExports } from 'node:module'
 import { join, resolve, sep } from 'node:path'
 import { callbackify } from 'node:util'
-import { SepiolaError } from '../../base/mod.ts'
+import { logUnless, processLog, SepiolaError } from '../../base/mod.ts'
 
 export type Call = (...args: unknown[]) => unknown
 export interface VfsCalls {
@@ -53,7 +53,9 @@ function vectorCalls(fs: typeof import('node:fs')): Record<string, Call> {
   try {
     fs.writev(NO_FD, [new Uint8Array(1)], () => {})
     return {}
-  } catch {}
+  } catch (error) {
+    logUnless(error, processLog, 'fs.writev failed in an unknown way', 'TypeError')
+  }
   const by =
     (name: 'read' | 'write'): Call =>
     (fd, buffers, ...rest) => {

@@ -1,5 +1,5 @@
 // The simulated Kv of one process: a LevelDB-like engine (kv-medium.ts) below the production write ordering (kv/writes.ts).
-import { SepiolaError } from '../../base/mod.ts'
+import { reportedElsewhere, SepiolaError } from '../../base/mod.ts'
 import { type LogEngine, OrderedWrites, uncoveredIn } from '../kv/writes.ts'
 import type { Kv, KvOp, KvProvider, KvRange } from '../types.ts'
 import type { StorageDriver, StorageOp } from './disk.ts'
@@ -167,7 +167,7 @@ class SimKv implements Kv {
   }
 
   async close(): Promise<void> {
-    await this.#writes.close().catch(() => {})
+    await this.#writes.close().catch(reportedElsewhere)
     await this.#driver.perform('look', 0, () => {
       this.#closed = true
       return () => {

@@ -483,7 +483,7 @@ function describe(fields: object): string {
     return JSON.stringify(fields, (_, value: unknown) =>
       isError(value) ? (value.stack ?? value.message) : typeof value === 'bigint' ? `${value}` : value,
     )
-  } catch {
-    return '{...}'
+  } catch (error) {
+    return `{${String(error)}}`
   }
 }

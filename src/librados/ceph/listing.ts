@@ -1,6 +1,6 @@
 // One page of a PG's objects (pgnls). The cursor has the form of Sepiola's OSDs, a JSON array, but it names the next object rather than
 // the previous object.
-import { EMPTY_BYTES, fromUtf8, utf8 } from '../../base/mod.ts'
+import { EMPTY_BYTES, fromUtf8, unlessMalformed, utf8 } from '../../base/mod.ts'
 import { decode, encode, SNAP_HEAD, Writer } from '../../ceph/encoding/mod.ts'
 import { type ObjectPosition, objectList, objectPosition, StepCode } from '../../ceph/mod.ts'
 import { objectHash, pgAtPlace, reversed } from '../../maps/mod.ts'
@@ -14,13 +14,12 @@ const ALL_NAMESPACES = '\x01'
 const PAGE_MAX = 1024
 
 function positionOf({ pool, place, cursor }: PgListRequest): ObjectPosition {
-  try {
+  const position = unlessMalformed(() => {
     const [hash, namespace, name, , key = ''] = cursor.length === 0 ? [0, '', ''] : JSON.parse(fromUtf8(cursor))
-    if (reversed(hash) === place && [namespace, name, key].every((text) => typeof text === 'string'))
-      return { pool, hash, namespace, name, key, snap: name === '' ? 0 : SNAP_HEAD, isEnd: false }
-  } catch {
-    // The cursor is refused below.
-  }
+    const isValid = reversed(hash) === place && [namespace, name, key].every((text) => typeof text === 'string')
+    return isValid && { pool, hash, namespace, name, key, snap: name === '' ? 0 : SNAP_HEAD, isEnd: false }
+  })
+  if (position) return position
   throw new RadosError('EINVAL', 'invalid listing cursor: expected a cursor returned by an earlier listing')
 }
 

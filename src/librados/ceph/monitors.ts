@@ -1,5 +1,5 @@
 // The monitor port on Ceph's protocol: subscriptions, and requests that are sent again on each new session until a reply arrives.
-import { type Chunks, errno, SepiolaError } from '../../base/mod.ts'
+import { type Chunks, errno, isInterruption, logFailure, SepiolaError } from '../../base/mod.ts'
 import { type DialledSession, monMapTable } from '../../ceph/client.ts'
 import { AddrKind, decode, encode, type Input, msOf } from '../../ceph/encoding/mod.ts'
 import * as ceph from '../../ceph/mod.ts'
@@ -234,7 +234,8 @@ export class CephMonitors implements MonitorPort, CommandHost {
     const verdict = this.maps.takeFromMonitor(front)
     for (const check of this.#mapWaiters) check()
     if (verdict === 'gap') this.#subscribe([['osdmap', 0]])
-    else if (verdict === 'behind') this.#checkForRestore().catch(() => {})
+    else if (verdict === 'behind')
+      this.#checkForRestore().catch(logFailure(this.#instance.env.log, 'cannot check whether the cluster was restored', isInterruption))
   }
   /** A monitor may send an older map because it lags. It answers this query only when it is up to date. */
   async #checkForRestore(): Promise<void> {

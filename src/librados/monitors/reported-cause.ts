@@ -1,5 +1,5 @@
 // The monitors' explanation for operations that an OSD does not answer.
-import { fromUtf8 } from '../../base/mod.ts'
+import { fromUtf8, isInterruption, logUnless, processLog } from '../../base/mod.ts'
 import type { CommandResult } from '../types.ts'
 
 /** The health checks that explain a wait, with the most exact first. */
@@ -15,7 +15,8 @@ export async function reportedCause(rados: { monCommand(args: Record<string, unk
     const { rc, out } = await rados.monCommand({ prefix: 'health', format: 'json' })
     const { checks = {} }: Health = rc < 0 ? {} : JSON.parse(fromUtf8(out))
     return CHECKS.flatMap((code) => checks[code]?.summary.message ?? []).join(', ')
-  } catch {
+  } catch (error) {
+    logUnless(error, processLog, 'cannot read the health checks', isInterruption)
     return 'no monitor responds'
   }
 }

@@ -1,5 +1,6 @@
 // The monitor port on Sepiola's own protocol. It also offers what only that protocol has: the FSMap and the service registration.
 import type { MessageBody } from '../../../proto/mod.ts'
+import { reportedElsewhere } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { ANY_HOST, FSMap, instanceString, OSDMap } from '../../maps/mod.ts'
 import { MonClient, type MonClientApi, type MonClientOptions } from '../../msg/mod.ts'
@@ -33,7 +34,7 @@ export class NativeMonitors implements MonitorPort {
     this.#env = env
     this.#options = options
     this.#events = events
-    this.#firstMap.promise.catch(() => {}) // `start` reports it, unless it has been aborted
+    this.#firstMap.promise.catch(reportedElsewhere) // `start` reports it, unless it has been aborted
     this.client = new MonClient({
       ...settings,
       services: ['osd', 'mds'],

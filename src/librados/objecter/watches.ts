@@ -3,7 +3,20 @@
 // lost permanently, and its owner is informed that notifications may have been missed.
 
 import { OpCode, OpFlag, pb, WatchOp } from '../../../proto/mod.ts'
-import { assert, type Chunks, EMPTY_BYTES, errno, errorText, isBytes, misspelledKey, unknownName, utf8 } from '../../base/mod.ts'
+import {
+  assert,
+  type Chunks,
+  EMPTY_BYTES,
+  errno,
+  errorText,
+  isBytes,
+  isInterruption,
+  logFailure,
+  logUnless,
+  misspelledKey,
+  unknownName,
+  utf8,
+} from '../../base/mod.ts'
 import type { Env, TimerHandle } from '../../env/mod.ts'
 import type { OsdSession, WatchEvent } from '../ports/osds.ts'
 import type { ObjectTarget, OpRequest } from '../ports/requests.ts'
@@ -124,7 +137,10 @@ export class Watches {
       if (watch.state === 'registering' || watch.state === 'live') this.#forget(watch, 'closed')
       // The watch may have been registered despite the error, so try to remove it.
       const op = { code: OpCode.watch, watchOp: WatchOp.unwatch, cookie: String(watch.cookie) }
-      if (!(error instanceof RadosError) || error.code === 'ETIMEDOUT') this.#submit(target, op, { flags: OpFlag.write }).catch(() => {})
+      if (!(error instanceof RadosError) || error.code === 'ETIMEDOUT')
+        this.#submit(target, op, { flags: OpFlag.write }).catch(
+          logFailure(this.#host.env.log, 'cannot remove a watch whose registration failed', isInterruption, 'ENOENT'),
+        )
       throw error
     }
   }
@@ -198,7 +214,10 @@ export class Watches {
     const late = new Promise<void>((resolve) => {
       timer = this.#host.env.timers.after(withinMs, resolve)
     })
-    await Promise.race([Promise.allSettled(left), late])
+    await Promise.race([
+      Promise.all(left.map((one) => one.catch(logFailure(this.#host.env.log, 'cannot remove a watch', isInterruption, 'ENOENT')))),
+      late,
+    ])
     timer?.cancel()
   }
   close(error: RadosError): void {
@@ -213,7 +232,9 @@ export class Watches {
     let answer = watch.answers.get(id)
     if (!answer) {
       const notifier = { addr: body.notifierAddr, client: body.notifier }
-      answer = (async () => asPayload(await watch.handlers.onNotify(payload, notifier)))().catch(() => EMPTY_BYTES)
+      answer = (async () => asPayload(await watch.handlers.onNotify(payload, notifier)))().catch(
+        (error) => logUnless(error, this.#host.env.log, 'the onNotify handler of a watch failed', isInterruption) ?? EMPTY_BYTES,
+      )
       watch.answers.set(id, answer)
       const heard: Promise<unknown> = answer.then(() => this.#deliveries.delete(heard))
       this.#deliveries.add(heard)
@@ -225,7 +246,7 @@ export class Watches {
         const op = { code: OpCode.notifyAck, cookie: String(watch.cookie), notifyId: id }
         return this.#submit(watch.target, op, { data: [bytes], signal: watch.abort.signal, urgent: true })
       })
-      .catch(() => {}) // the notify then times out
+      .catch(logFailure(this.#host.env.log, 'cannot acknowledge a notification', isInterruption, 'ENOENT')) // the notify then times out
   }
 
   #moved(watch: LingeringWatch): boolean {
@@ -267,6 +288,7 @@ export class Watches {
     run()
       .catch((error) => {
         if (error instanceof RadosError) this.#lose(watch, error)
+        else logUnless(error, this.#host.env.log, 'cannot confirm a watch', isInterruption)
       })
       .finally(() => {
         watch.confirming = false
@@ -288,8 +310,9 @@ export class Watches {
     if (!wasLive) return // the call that registers it rejects
     try {
       watch.handlers.onError?.(error)
-    } catch {
+    } catch (error) {
       // Errors in the caller's handler are ignored.
+      logUnless(error, this.#host.env.log, 'the onError handler of a watch failed')
     }
   }
   #forget(watch: LingeringWatch, state: 'lost' | 'closed'): void {

@@ -1,5 +1,5 @@
 // Client-side validation of names, keys, flags, snapshot contexts and times, before anything is sent to an OSD.
-import { isName, isNameLonger, OMAP_KEYS_PER_OPERATION_MAX, unknownName } from '../../base/mod.ts'
+import { isName, isNameLonger, logFailure, OMAP_KEYS_PER_OPERATION_MAX, processLog, unknownName } from '../../base/mod.ts'
 import { asList } from '../objecter/ops.ts'
 import type { WireOp } from '../ports/requests.ts'
 import { type OperationFlag, RadosError, type SnapContext } from '../types.ts'
@@ -84,7 +84,7 @@ export function checkFlags(flags: readonly OperationFlag[] | undefined): void {
 export function assertSynchronous(built: unknown): void {
   // `instanceof` would fail under Jest, whose tests have their own Promise class.
   if (Object.prototype.toString.call(built) === '[object Promise]') {
-    Promise.resolve(built).catch(() => {})
+    Promise.resolve(built).catch(logFailure(processLog, 'the async function that builds an operation failed'))
     throw new TypeError('the function that builds an operation must not be async')
   }
 }

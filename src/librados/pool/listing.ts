@@ -3,7 +3,7 @@
 //
 // A cursor is the reversed hash at which to continue, as eight hex digits (100000000 marks the end). If a page ended inside a PG, a colon
 // and the OSD's own cursor in base64url follow.
-import { fromUtf8, utf8 } from '../../base/mod.ts'
+import { fromUtf8, jsonOrUndefined, utf8 } from '../../base/mod.ts'
 import { modMask, type Pool, stableMod } from '../../maps/mod.ts'
 import { type ListRange, RadosError } from '../types.ts'
 
@@ -53,12 +53,9 @@ export function endOf(position: number, pgNum: number): number {
 }
 /** Converts the OSD's cursor at the end of a page to a listing cursor. @throws RadosError EIO if it is malformed. */
 export function cursorAfter(within: Uint8Array): string {
-  try {
-    const [hash] = JSON.parse(fromUtf8(within)) as unknown[]
-    if (typeof hash === 'number') return `${textOf(reverseBits(hash))}:${Buffer.from(within).toString('base64url')}`
-  } catch {
-    // falls through
-  }
+  const fields = jsonOrUndefined(fromUtf8(within))
+  const hash: unknown = Array.isArray(fields) && fields[0]
+  if (typeof hash === 'number') return `${textOf(reverseBits(hash))}:${Buffer.from(within).toString('base64url')}`
   throw new RadosError('EIO', 'internal error: an OSD returned a malformed listing cursor')
 }
 export const cursorAt = textOf

@@ -1,7 +1,7 @@
 // The implementation of RadosIoCtx: the librados operations that only applications use, such as pool snapshots, sliced listings and
 // statistics.
 
-import { applicationMetadata, checkOptions, fromUtf8 } from '../../base/mod.ts'
+import { applicationMetadata, checkOptions, fromUtf8, logUnless, processLog } from '../../base/mod.ts'
 import {
   type AllocHint,
   CALL_OPTIONS,
@@ -163,7 +163,8 @@ function hasEnded(watch: Watch): boolean {
   try {
     watch.check()
     return false
-  } catch {
+  } catch (error) {
+    logUnless(error, processLog, 'cannot check a watch', 'RadosError')
     return true
   }
 }

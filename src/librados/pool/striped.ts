@@ -6,7 +6,7 @@
 // truncation removes data first and sets the size last, so that truncated data never reappears. Truncation and removal first record
 // the offset at which they cut. If they are interrupted, data that is missing beyond this offset is an error instead of a hole.
 import { ReadableStream as NodeReadableStream, WritableStream as NodeWritableStream } from 'node:stream/web'
-import { checkOptions, EMPTY_BYTES, forEachLimit, fromUtf8, joinChunks, releaseBuffer } from '../../base/mod.ts'
+import { checkOptions, EMPTY_BYTES, forEachLimit, fromUtf8, joinChunks, logFailure, releaseBuffer } from '../../base/mod.ts'
 import { type LimitedWait, limitedCall } from '../call-limits.ts'
 import { asChunks, byteCount } from '../objecter/ops.ts'
 import { CALL_OPTIONS, type CallOptions, type ErrorCode, type IoCtx, type Payload, RadosError, type ReadRange } from '../types.ts'
@@ -161,7 +161,8 @@ export class StripedObjects {
       result = await act(owner)
     } catch (error) {
       // A request for the lock that was given up may still be granted.
-      if (options.signal?.aborted || isCode(error, 'ETIMEDOUT')) unlock().catch(() => {})
+      if (options.signal?.aborted || isCode(error, 'ETIMEDOUT'))
+        unlock().catch(logFailure(wait.client.env.log, 'cannot unlock a striped object', 'ESHUTDOWN'))
       else if (isHeld) await this.#awaitUnlock(wait, options, unlock('ESHUTDOWN'))
       throw error
     }
@@ -182,7 +183,7 @@ export class StripedObjects {
     }
   }
   #awaitUnlock(wait: LimitedWait, options: CallOptions, unlocking: Promise<unknown>): Promise<unknown> {
-    unlocking.catch(() => {}) // it is not awaited if the signal has already aborted
+    unlocking.catch(logFailure(wait.client.env.log, 'cannot unlock a striped object', 'ESHUTDOWN')) // it is not awaited if the signal has already aborted
     return limitedCall(wait, options, () => unlocking)
   }
 

@@ -1,7 +1,7 @@
 // Names damaged RADOS objects by their file and range. An object's name holds only the inode number. The metadata server knows the paths of
 // the inodes in its cache, and the tree is searched for the others.
 import { ROOT_INO } from '../../../proto/mod.ts'
-import { fromUtf8, isError } from '../../base/mod.ts'
+import { fromUtf8, isError, isInterruption, logFailure, processLog } from '../../base/mod.ts'
 import type { FileSystem } from '../../cephfs/mod.ts'
 import { unmountOnAbort } from '../../cephfs/unmount-on-abort.ts'
 import { objectBytes, objectToFile, type Rados } from '../../librados/mod.ts'
@@ -38,7 +38,7 @@ export async function searchCephfs(rados: Rados, objects: readonly DamagedObject
       }
       await tree.walk()
     } finally {
-      await mounted.unmount().catch(() => {})
+      await mounted.unmount().catch(logFailure(processLog, 'cannot unmount the file system', isInterruption))
     }
   }
 }

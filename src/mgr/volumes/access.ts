@@ -2,7 +2,7 @@
 //
 // The client's record is written before its key is created and removed after its key, so a key that the manager made is always recognised as
 // its own. Every step can be repeated, so a command that was interrupted is completed by running it again.
-import { parseEntity, SepiolaError } from '../../base/mod.ts'
+import { jsonOrUndefined, parseEntity, SepiolaError, unlessMalformed } from '../../base/mod.ts'
 import type { Call } from '../context.ts'
 import type { Monitor } from '../monitor.ts'
 import { unless } from '../results.ts'
@@ -31,12 +31,9 @@ const without = (entries: Entries, key: string): Entries => Object.fromEntries(O
 async function readRecord<T>(volume: Volume, path: string, list: keyof T): Promise<T | undefined> {
   const text = await volume.readSmallFile(path)
   if (!text) return undefined
-  try {
-    const record = JSON.parse(text) as T
-    if (Object.values(record[list] as Entries).every(({ access_level }) => typeof access_level === 'string')) return record
-  } catch {
-    // Reported below.
-  }
+  const record = jsonOrUndefined(text) as T
+  if (unlessMalformed(() => Object.values(record[list] as Entries).every(({ access_level }) => typeof access_level === 'string')))
+    return record
   throw new SepiolaError('EINVAL', `${path} is damaged; remove it, and authorize its clients again`)
 }
 

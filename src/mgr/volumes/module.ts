@@ -1,6 +1,6 @@
 // The module volumes. It mounts a file system for its first command, and unmounts it when the manager is idle.
 // A file system has a record for as long as it may have clones to copy or trash to purge, so that the next manager looks for them.
-import { SepiolaError } from '../../base/mod.ts'
+import { isInterruption, logFailure, processLog, reportedElsewhere, SepiolaError } from '../../base/mod.ts'
 import type { MdsMap } from '../../maps/mod.ts'
 import type { volumeRows } from '../commands.ts'
 import type { Call, Context, Module } from '../context.ts'
@@ -50,7 +50,10 @@ export class VolumesModule implements Module {
   async release(): Promise<void> {
     const mounts = [...this.#mounts.values()]
     this.#mounts.clear()
-    for (const { volume } of mounts) await volume.then(({ fs }) => fs.unmount()).catch(() => {})
+    for (const { volume } of mounts)
+      await volume
+        .then(({ fs }) => fs.unmount(), reportedElsewhere)
+        .catch(logFailure(processLog, 'cannot unmount a volume', isInterruption))
     for (const fscid of [...this.#jobs.keys()]) {
       await this.#context.monitor.removeRecord(RECORDS + fscid)
       this.#jobs.delete(fscid)
@@ -84,7 +87,10 @@ export class VolumesModule implements Module {
         const volume = this.#context.monitor.setRecord(RECORDS + fscid, map.name).then(() => mountVolume(this.#context, map, rados, closed))
         mount = { closed, volume }
         this.#mounts.set(fscid, mount)
-        volume.catch(() => this.#mounts.get(fscid)?.volume === volume && this.#mounts.delete(fscid))
+        volume.catch((error) => {
+          if (this.#mounts.get(fscid)?.volume === volume) this.#mounts.delete(fscid)
+          reportedElsewhere(error)
+        })
       }
       return action(await mount.volume)
     })

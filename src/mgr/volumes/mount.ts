@@ -1,5 +1,5 @@
 // Mounts a file system for the manager.
-import { SepiolaError } from '../../base/mod.ts'
+import { isInterruption, logUnless, SepiolaError } from '../../base/mod.ts'
 import { FileSystem } from '../../cephfs/mod.ts'
 import { unmountOnAbort } from '../../cephfs/unmount-on-abort.ts'
 import type { Rados } from '../../librados/mod.ts'
@@ -38,7 +38,9 @@ export async function mountVolume(context: Context, map: MdsMap, rados: Rados, c
   await untilActive(context, map, closed, () =>
     evictSessions(rados, map.name, isEarlier, closed).then(
       () => true,
-      () => false,
+      (error) =>
+        logUnless(error, rados.env.log, 'cannot evict the sessions of an earlier manager; retrying', isInterruption, 'EAGAIN', 'ENOENT') ??
+        false,
     ),
   )
   await rados.waitForLatestOsdMap()

@@ -2,7 +2,7 @@
 // client, and the library costs as much startup time and memory as the messenger.
 
 import { createServer, type Socket } from 'node:net'
-import { SepiolaError } from '../../base/mod.ts'
+import { logFailure, processLog, SepiolaError } from '../../base/mod.ts'
 import type { Endpoint } from '../../env/mod.ts'
 import { admitClient } from '../../env/node/descriptors.ts'
 import type { GrpcServerOptions, MonApiServer } from './server.ts'
@@ -50,7 +50,7 @@ export async function createGrpcServer(options: GrpcServerOptions & { readonly a
     async close() {
       listener.close()
       for (const socket of waiting) socket.destroy()
-      await api?.then((served) => served.close()).catch(() => {})
+      await api?.then((served) => served.close()).catch(logFailure(processLog, 'cannot close the gRPC server'))
     },
   }
 }

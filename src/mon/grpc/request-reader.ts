@@ -4,6 +4,7 @@
 import type { ServerHttp2Stream } from 'node:http2'
 import { unzipSync } from 'node:zlib'
 import type { ServerInterceptingCall, ServerInterceptingCallInterface, ServerInterceptor } from '@grpc/grpc-js'
+import { unlessMalformed } from '../../base/mod.ts'
 import { MESSAGE_BYTES_MAX } from './service.ts'
 
 /** A compression flag and the message length. */
@@ -91,12 +92,10 @@ export class RequestReader {
 
 function decompressed(framed: Buffer): Buffer | undefined {
   if (framed.length > 2 * DECOMPRESSED_BYTES_MAX) return undefined
-  try {
+  return unlessMalformed(() => {
     const message = unzipSync(framed.subarray(PREFIX_BYTES), { maxOutputLength: DECOMPRESSED_BYTES_MAX })
     const prefix = Buffer.alloc(PREFIX_BYTES)
     prefix.writeUInt32BE(message.length, 1)
     return Buffer.concat([prefix, message])
-  } catch {
-    return undefined
-  }
+  })
 }

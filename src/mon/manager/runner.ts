@@ -1,6 +1,17 @@
 // Runs the manager while this monitor leads. The manager is loaded by its first command, or immediately if it has unfinished work.
 import { createHmac } from 'node:crypto'
-import { EMPTY_BYTES, entity, hostPort, type Logger, MANAGER_ENTITY, negativeErrno, SepiolaError } from '../../base/mod.ts'
+import {
+  EMPTY_BYTES,
+  entity,
+  hostPort,
+  isInterruption,
+  type Logger,
+  logFailure,
+  MANAGER_ENTITY,
+  negativeErrno,
+  reportedElsewhere,
+  SepiolaError,
+} from '../../base/mod.ts'
 import type { Endpoint, Env } from '../../env/mod.ts'
 import type { Entity } from '../core/auth/entities.ts'
 import type { ManagerReply, ManagerRequest } from '../core/manager/types.ts'
@@ -80,7 +91,10 @@ export class ManagerRunner {
     if (!term) return this.#stopped
     this.#term = undefined
     term.end()
-    this.#stopped = Promise.allSettled([this.#stopped, term.manager.then((active) => active.stop())]).then(() => {})
+    const stopped = term.manager.then((active) => active.stop(), reportedElsewhere)
+    this.#stopped = Promise.all([this.#stopped, stopped.catch(logFailure(this.#host.log, 'cannot stop the manager', isInterruption))]).then(
+      () => {},
+    )
     return this.#stopped
   }
 

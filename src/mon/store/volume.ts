@@ -1,6 +1,6 @@
 // The volume that holds a monitor's store. Keeps a reserve file on it, and reopens LevelDB after a write has failed on a full file system,
 // or for the repair of its files.
-import type { Logger } from '../../base/mod.ts'
+import { type Logger, logFailure } from '../../base/mod.ts'
 import type { Env, Kv, KvOpenOptions, TimerHandle } from '../../env/mod.ts'
 import { isOutOfSpace, MON_RESERVE_BYTES, openWithReserve, releaseReserve, SpaceReserve } from '../../store/mod.ts'
 
@@ -29,10 +29,9 @@ export class MonVolume {
     this.#reserve = new SpaceReserve(env, directory)
     // A disk failure is reported by the store's next write.
     const adjust = (): void =>
-      void this.#reserve.adjust(MON_RESERVE_BYTES).then(
-        ({ freeBytes }) => (this.#freeBytes = freeBytes),
-        () => {},
-      )
+      void this.#reserve
+        .adjust(MON_RESERVE_BYTES)
+        .then(({ freeBytes }) => (this.#freeBytes = freeBytes), logFailure(log, 'cannot adjust the reserve file', 'ENOSPC', 'ESHUTDOWN'))
     this.#timer = env.timers.every(ADJUST_INTERVAL_MS, adjust)
     adjust()
   }

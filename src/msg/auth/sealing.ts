@@ -2,7 +2,7 @@
 // A sealed box is AES-256-GCM under a key derived from a secret. A ticket is a box that only the daemons of one service can open.
 import { createCipheriv, createDecipheriv, createHmac } from 'node:crypto'
 import { pb } from '../../../proto/mod.ts'
-import { type EntityName, parseEntity } from '../../base/mod.ts'
+import { type EntityName, parseEntity, unlessMalformed } from '../../base/mod.ts'
 
 /** The length of a generated secret. */
 export const SECRET_BYTES = 32
@@ -40,11 +40,7 @@ export function openSealed(secret: Uint8Array, sealed: Uint8Array, context = '')
   const decipher = createDecipheriv('aes-256-gcm', sealingKey(secret), iv, { authTagLength: TAG_BYTES })
   decipher.setAAD(Buffer.from(context, 'utf8'))
   decipher.setAuthTag(sealed.subarray(sealed.length - TAG_BYTES))
-  try {
-    return plain(Buffer.concat([decipher.update(text), decipher.final()]))
-  } catch {
-    return undefined
-  }
+  return unlessMalformed(() => plain(Buffer.concat([decipher.update(text), decipher.final()])))
 }
 
 /** The identity and capabilities of a ticket's holder. */
@@ -80,7 +76,7 @@ export function openTicket(
   blob: Uint8Array,
   nowMs: number,
 ): TicketContents | undefined {
-  try {
+  return unlessMalformed(() => {
     const { version, secretId, sealed } = pb.SealedTicket.decode(blob)
     const secret = version === 1 ? secretOf(secretId) : undefined
     const text = secret && openSealed(secret, sealed, `ticket ${secretId}`)
@@ -89,16 +85,10 @@ export function openTicket(
     const name = parseEntity(t.name)?.name
     if (!name || t.sessionKey.length < 16 || t.expiresMs <= nowMs) return undefined
     return { name, globalId: t.globalId, caps: t.caps, sessionKey: t.sessionKey, expiresMs: t.expiresMs }
-  } catch {
-    return undefined // not protobuf
-  }
+  })
 }
 
 /** Returns the id of the service secret that opens a ticket, or undefined if the bytes are not a ticket. */
 export function ticketSecretId(blob: Uint8Array): number | undefined {
-  try {
-    return pb.SealedTicket.decode(blob).secretId
-  } catch {
-    return undefined
-  }
+  return unlessMalformed(() => pb.SealedTicket.decode(blob).secretId)
 }

@@ -1,6 +1,6 @@
 // Paged listing of a PG's objects for clients.
 import type { MessageBody } from '../../../proto/mod.ts'
-import { ALL_NAMESPACES, errno, fromUtf8, type PgId, SepiolaError, utf8 } from '../../base/mod.ts'
+import { ALL_NAMESPACES, errno, fromUtf8, jsonOrUndefined, type PgId, SepiolaError, utf8 } from '../../base/mod.ts'
 import type { TimerHandle } from '../../env/mod.ts'
 import type { Session } from '../../msg/types.ts'
 import {
@@ -173,13 +173,9 @@ async function withLocator(pg: Pg, oid: ObjectKey): Promise<ObjectKey & { key?: 
 
 const encodeCursor = (oid: ObjectKey): Uint8Array => utf8(JSON.stringify([oid.hash, oid.namespace, oid.name, oid.snap]))
 function decodeCursor(bytes: Uint8Array): ObjectKey {
-  try {
-    const [hash, namespace, name, snap] = JSON.parse(fromUtf8(bytes)) as unknown[]
-    if (typeof hash === 'number' && typeof namespace === 'string' && typeof name === 'string' && typeof snap === 'number') {
-      return { hash: hash >>> 0, namespace, name, snap }
-    }
-  } catch {
-    // Not a cursor that this OSD issued; the error follows.
-  }
+  const fields = jsonOrUndefined(fromUtf8(bytes))
+  const [hash, namespace, name, snap]: unknown[] = Array.isArray(fields) ? fields : []
+  if (typeof hash === 'number' && typeof namespace === 'string' && typeof name === 'string' && typeof snap === 'number')
+    return { hash: hash >>> 0, namespace, name, snap }
   throw new SepiolaError('EINVAL', 'invalid listing cursor')
 }

@@ -2,7 +2,7 @@
 // version, and a version change restarts the fetch. If the PG moves, the request is resent according to the newest map until it succeeds or
 // is cancelled.
 import { type MessageBody, type MessageName, pb } from '../../../proto/mod.ts'
-import { type Chunks, EMPTY_BYTES, errno, type Options, type PgId } from '../../base/mod.ts'
+import { type Chunks, EMPTY_BYTES, errno, logFailure, type Options, type PgId, reportedElsewhere } from '../../base/mod.ts'
 import type { Env, TimerHandle } from '../../env/mod.ts'
 import type { OSDMap } from '../../maps/mod.ts'
 import { pairsFromPb } from '../../store/mod.ts'
@@ -94,7 +94,7 @@ export class CopyFetcher {
     const keepAside = async (): Promise<void> => {
       await spooling
       spooling = this.#whileWanted(spool.add(omap), isStale)
-      spooling.catch(() => {})
+      spooling.catch(reportedElsewhere)
       omap = []
       omapBytes = 0
     }
@@ -121,8 +121,11 @@ export class CopyFetcher {
       const about = { userVersion: first.userVersion, size, attrs: new Map(pairsFromPb(attrs)), omapHeader: omapHeader ?? EMPTY_BYTES }
       return { ...about, mtimeMs, mtimeNs: mtimeNs || undefined, data, omap, spool: spooling && spool }
     } catch (error) {
-      await spooling?.catch(() => {})
-      if (!isStale()) await this.#whileWanted(spool.drop(), isStale).catch(() => {})
+      await spooling?.catch(logFailure(this.#host.env.log, 'cannot spool the omap of a copy', isStale, (other) => other === error))
+      if (!isStale())
+        await this.#whileWanted(spool.drop(), isStale).catch(
+          logFailure(this.#host.env.log, 'cannot remove the spool of a failed copy', isStale),
+        )
       throw error
     }
   }

@@ -4,7 +4,7 @@
 //      ^------------------the map shows the OSD as down------------------------------|
 //   active --stop()--> stopping --the map shows the OSD as down, or timeout--> stopped
 import type { MessageBody } from '../../../proto/mod.ts'
-import { type Logger, type Options, utf8, versionMetadata } from '../../base/mod.ts'
+import { isInterruption, type Logger, logUnless, type Options, utf8, versionMetadata } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import type { OSDMap } from '../../maps/mod.ts'
 import type { Addr } from '../../msg/types.ts'
@@ -89,7 +89,8 @@ export class Boot {
           this.state = 'preboot' // the next map triggers another attempt
         else this.#send()
       },
-      () => {
+      (error) => {
+        logUnless(error, this.#host.env.log, 'cannot ask the monitors for the newest epoch', isInterruption)
         if (this.state === 'booting') this.state = 'preboot'
       },
     )

@@ -2,7 +2,18 @@
 // epoch waits until that map has arrived.
 
 import type { MessageBody, MessageName } from '../../../proto/mod.ts'
-import { assert, type Chunks, isError, type Logger, type Options, type PgId, parseEntity, SepiolaError } from '../../base/mod.ts'
+import {
+  assert,
+  type Chunks,
+  isError,
+  isInterruption,
+  type Logger,
+  logFailure,
+  type Options,
+  type PgId,
+  parseEntity,
+  SepiolaError,
+} from '../../base/mod.ts'
 import type { Env, TimerHandle } from '../../env/mod.ts'
 import type { OSDMap } from '../../maps/mod.ts'
 import type { Addr, Dispatcher, Message, Messenger, Session } from '../../msg/types.ts'
@@ -423,7 +434,9 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
   /** Runs `run` once the local map is at least as new as the monitors' current map. */
   #whenNewest(run: () => void): void {
     const asked = this.#mon?.getVersion('osdmap')
-    asked?.then(({ version }) => this.#mapWaiters.at(version, () => this.guard(run))).catch(() => {}) // the OSD is stopping
+    asked
+      ?.then(({ version }) => this.#mapWaiters.at(version, () => this.guard(run)))
+      .catch(logFailure(this.log, 'cannot ask the monitors for the newest epoch', isInterruption)) // the OSD is stopping
   }
   admit(session: Session, bytes: number, epoch: number, serve: (done: () => void) => void): void {
     this.gate.enter(session, bytes, (done) => this.#mapWaiters.at(epoch, () => this.guard(() => serve(done)), { session, done }))

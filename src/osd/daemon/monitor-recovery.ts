@@ -4,7 +4,7 @@
 // - Once the OSD has seen a recovery, it never uses the earlier monitors again, even after a restart (from format 3).
 // - An OSD that has maps of the earlier monitors with epochs that the recovered monitor has reused stops. Its PGs' history cannot be trusted.
 import type { pb } from '../../../proto/mod.ts'
-import { SepiolaError } from '../../base/mod.ts'
+import { isInterruption, logFailure, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import type { MapStore } from '../disk/map-store.ts'
 import type { MonLink } from './mon-link.ts'
@@ -54,7 +54,9 @@ export class MonitorRecovery {
 
   async #compare({ osdEpoch, osdModifiedMs }: Recovery, check: { hasPassed: boolean }): Promise<void> {
     // A damaged map says nothing about the others.
-    const own = await this.#maps.get(osdEpoch ?? 0).catch(() => undefined)
+    const own = await this.#maps
+      .get(osdEpoch ?? 0)
+      .catch(logFailure(this.#host.env.log, `cannot read the OSD map of epoch ${osdEpoch}`, 'ENOENT'))
     check.hasPassed = !own || own.modifiedMs === osdModifiedMs
     if (check.hasPassed) return
     throw new SepiolaError(
@@ -67,7 +69,7 @@ export class MonitorRecovery {
     this.#isOffering = true
     while (this.#isCollecting && this.#host.isRunning) {
       // If the monitor is unreachable or a map is damaged, the recovery keeps waiting for this OSD.
-      await this.#send(mon).catch(() => {})
+      await this.#send(mon).catch(logFailure(this.#host.env.log, 'cannot offer the OSD maps to the monitor; retrying', isInterruption))
       await new Promise<void>((resolve) => this.#host.env.timers.after(OFFER_EVERY_MS, resolve))
     }
     this.#isOffering = false

@@ -1,6 +1,6 @@
 // OSD startup: opens the store in the data directory, loads the PGs, listens for connections and connects to the monitors.
 
-import { checkOptions, type EntityName, SepiolaError } from '../../base/mod.ts'
+import { checkOptions, type EntityName, logFailure, SepiolaError } from '../../base/mod.ts'
 import { createMessenger, MonClient, randomNonce } from '../../msg/mod.ts'
 import {
   type BlockStoreOptions,
@@ -120,7 +120,7 @@ async function startOnce(options: StartOsdOptions): Promise<Osd> {
         await messenger.close()
         await mon.stop()
         if (!fatal) await store.close()
-        else if (isResolvedByReopening(fatal)) await store.close().catch(() => {})
+        else if (isResolvedByReopening(fatal)) await store.close().catch(logFailure(log, 'cannot close the store after a fatal error'))
         await daemon.tracer.close()
       },
     }
@@ -128,7 +128,7 @@ async function startOnce(options: StartOsdOptions): Promise<Osd> {
     daemon.halt()
     await messenger.close()
     await mon.stop()
-    await store.close().catch(() => {})
+    await store.close().catch(logFailure(log, 'cannot close the store after a failed start'))
     throw error
   }
 }

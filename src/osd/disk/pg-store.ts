@@ -8,7 +8,7 @@
 // segments in one transaction.
 import { createHash } from 'node:crypto'
 import { pb } from '../../../proto/mod.ts'
-import { compareEversion, eversionString, type PgId, parsePgId, pgIdString, SepiolaError } from '../../base/mod.ts'
+import { compareEversion, eversionString, type PgId, parsePgId, pgIdString, SepiolaError, unlessMalformed } from '../../base/mod.ts'
 import { Damage } from '../../store/mod.ts'
 import type { ObjectStore, StoreOp } from '../../store/types.ts'
 import {
@@ -135,29 +135,20 @@ export async function loadPg(store: ObjectStore, cid: string, pg = parsePgId(cid
   const records = await readRecords(store, cid)
   const record = records.values.get('record')
   if (!record) return records.flaws[0] ?? 'its record is gone'
-  const decoded = readable(() => pb.PgRecord.decode(record))
+  const decoded = unlessMalformed(() => pb.PgRecord.decode(record))
   if (!decoded?.info) return 'its record cannot be read'
   if (decoded.compat > RECORD_VERSION)
     throw new SepiolaError(
       'EIO',
       `PG ${cid} was written by a newer version of Sepiola (format ${decoded.compat}); upgrade Sepiola to use it`,
     )
-  return readable(() => decodePg(pg, decoded, records)) ?? 'its records make no sense'
+  return unlessMalformed(() => decodePg(pg, decoded, records)) ?? 'its records make no sense'
 }
 
 /** Returns the PG whose record is in a collection, if the record can be read. */
 export async function recordedPg(store: ObjectStore, cid: string): Promise<PgId | undefined> {
   const record = (await readRecords(store, cid)).values.get('record')
-  return record && readable(() => infoFromPb(pb.PgRecord.decode(record).info).pg)
-}
-
-/** Returns undefined if decoding fails. */
-function readable<T>(decode: () => T): T | undefined {
-  try {
-    return decode()
-  } catch {
-    return undefined
-  }
+  return record && unlessMalformed(() => infoFromPb(pb.PgRecord.decode(record).info).pg)
 }
 
 interface Records {
@@ -211,7 +202,7 @@ async function readRecords(store: ObjectStore, cid: string): Promise<Records> {
 function decodePg(pg: PgId, decoded: pb.PgRecord, { values, damaged, flaws }: Records): StoredPg {
   const info = infoFromPb(decoded.info)
   const fastBytes = values.get('fast')
-  const fast = fastBytes && readable(() => pb.PgFastInfo.decode(fastBytes))
+  const fast = fastBytes && unlessMalformed(() => pb.PgFastInfo.decode(fastBytes))
   if (fast) {
     info.lastUpdate = versionFromPb(fast.lastUpdate)
     info.lastComplete = versionFromPb(fast.lastComplete)
@@ -230,7 +221,7 @@ function decodePg(pg: PgId, decoded: pb.PgRecord, { values, damaged, flaws }: Re
   const stale: string[] = []
   let unread = 0
   for (const [key, value] of values) {
-    const understood = readable(() => {
+    const understood = unlessMalformed(() => {
       if (key.startsWith(SEGMENTS)) {
         const read = readSegment(key, value)
         segments.push(read.segment)

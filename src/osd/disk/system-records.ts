@@ -1,7 +1,7 @@
 // Selects the system records: the objects whose data describes other objects, so that losing a block of them would cost a bucket, a user, an
 // image or a file system. The block store keeps a second copy of their data. The OSD's own records are all in omaps.
 import { pb } from '../../../proto/mod.ts'
-import { applicationMetadata } from '../../base/mod.ts'
+import { applicationMetadata, unlessMalformed } from '../../base/mod.ts'
 import type { OSDMap, Pool } from '../../maps/mod.ts'
 import type { CopyRule } from '../../store/types.ts'
 
@@ -16,12 +16,8 @@ const HAS_TAIL = 't'.charCodeAt(0)
 function isManifest(attrs: ReadonlyMap<string, Uint8Array>): boolean {
   const head = attrs.get(GATEWAY_TAG)?.[0] === HAS_TAIL && attrs.get(GATEWAY_HEAD)
   if (!head) return false
-  try {
-    return pb.RgwHead.decode(head).parts > 0
-  } catch {
-    // Any client can set these attributes.
-    return false
-  }
+  // Any client can set these attributes.
+  return unlessMalformed(() => pb.RgwHead.decode(head).parts > 0) ?? false
 }
 
 function ruleOf({ id, name, application }: Pool): CopyRule[] {

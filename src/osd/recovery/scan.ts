@@ -1,6 +1,6 @@
 // Listings of objects with their clones, which backfill uses to compare a target with the primary.
 import type { MessageBody } from '../../../proto/mod.ts'
-import { type Eversion, ZERO_VERSION } from '../../base/mod.ts'
+import { type Eversion, logFailure, ZERO_VERSION } from '../../base/mod.ts'
 import { compareObjects, type ObjectKey, objectFromPb } from '../core/mod.ts'
 import { isMember } from '../disk/pg-store.ts'
 import type { RecoveryHost } from './host.ts'
@@ -37,7 +37,9 @@ export async function listOwn(
 }
 
 const scanned = async (pg: RecoveryHost, oid: ObjectKey): Promise<ScanEntry> => {
-  const info = await pg.readObjectInfo(oid).catch(() => undefined)
+  const info = await pg
+    .readObjectInfo(oid)
+    .catch(logFailure(pg.host.log, 'cannot read the version of an object; backfill copies it again', 'ENOENT', 'ESHUTDOWN'))
   return { oid, version: info?.version ?? ZERO_VERSION }
 }
 

@@ -1,6 +1,7 @@
 // The rebuild of the snapshot index after a split or merge, when the index may lack clones. The clones' object infos are read page by page,
 // concurrently with other work. The trimmer removes any extra entries. Trimming is suspended until the rebuild has finished.
 
+import { logFailure } from '../../base/mod.ts'
 import { toStoreOps } from '../../store/mod.ts'
 import { decodeObjectInfo, OBJECT_INFO_ATTR, type ObjectKey } from '../core/mod.ts'
 import { isMember } from '../disk/pg-store.ts'
@@ -33,7 +34,9 @@ async function reindex(pg: ReindexHost): Promise<void> {
     if (pg.removed) return
     for (const oid of page.objects) {
       if (!isMember(oid) || oid.snap === 0) continue
-      const record = await host.store.getAttr(cid, oid, OBJECT_INFO_ATTR).catch(() => undefined)
+      const record = await host.store
+        .getAttr(cid, oid, OBJECT_INFO_ATTR)
+        .catch(logFailure(host.log, 'cannot index the snapshots of a clone', 'ENOENT', 'ESHUTDOWN'))
       if (pg.removed) return
       // An unreadable object info is repaired by the next read of the object, and the clone is indexed then.
       if (record) pg.queue(toStoreOps(cid, oid, [indexed(oid, decodeObjectInfo(record).snaps ?? [])]))

@@ -5,7 +5,7 @@
 // A PG trims only while it is clean, because its index is then complete. An OSD that is down meanwhile receives the trims through log
 // recovery or backfill.
 // A purge stays valid even if its log entry is later lost, because the trims before it were durable on all members.
-import { differenceOf, type Intervals, intersectionOf, intervalsHave, sizeOfIntervals, unionOf } from '../../base/mod.ts'
+import { differenceOf, type Intervals, intersectionOf, intervalsHave, logFailure, sizeOfIntervals, unionOf } from '../../base/mod.ts'
 import { planPurged, planTrim } from '../common/write-plan.ts'
 import { cloneKey, keyOf, NO_SNAPSHOTS, type ObjectInfo, type ObjectKey } from '../core/mod.ts'
 import { clonesOf, unindexedKeys } from '../disk/snap-index.ts'
@@ -158,7 +158,9 @@ export class SnapTrimmer {
       if (interval !== pg.interval || !isDamage(error)) throw error
       const state = pg.objects.get(head)
       await new Promise<void>((resolve) => state.acquire(true, resolve))
-      const repaired = await repairHeadAndClones(pg, head).catch(() => false)
+      const repaired = await repairHeadAndClones(pg, head).catch(
+        logFailure(pg.host.log, 'cannot repair an object', isDamage, () => interval !== pg.interval),
+      )
       if (interval !== pg.interval) return
       state.release(true)
       if (repaired) return

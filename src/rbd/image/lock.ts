@@ -2,7 +2,7 @@
 // another client requests it.
 // An owner that no longer watches the header is considered dead. It is blocklisted, and then its lock is broken.
 
-import { negativeErrno } from '../../base/mod.ts'
+import { logFailure, negativeErrno, reportedElsewhere } from '../../base/mod.ts'
 import { absent, isCode } from '../../librados/mod.ts'
 import { cookieText } from '../../librados/objecter/cookies.ts'
 import { type IoCtx, type Locker, RadosError } from '../../librados/types.ts'
@@ -72,7 +72,7 @@ export class ExclusiveLock {
     } finally {
       if (--this.#users === 0) {
         this.#unused?.()
-        if (this.#wanted && !this.#transition) this.#change(() => this.#release()).catch(() => {})
+        if (this.#wanted && !this.#transition) this.#change(() => this.#release()).catch(this.#logFailure('release'))
       }
     }
   }
@@ -102,7 +102,7 @@ export class ExclusiveLock {
     if (this.#heldCookie === undefined && !this.#transition) return
     this.#wanted = true
     this.#wantedByLibrbd ||= byLibrbd
-    if (this.#users === 0 && !this.#transition) this.#change(() => this.#release()).catch(() => {})
+    if (this.#users === 0 && !this.#transition) this.#change(() => this.#release()).catch(this.#logFailure('release'))
   }
   /**
    * Handles the notification that another client has acquired the lock. A waiter contacts the new owner immediately. If this client
@@ -124,9 +124,15 @@ export class ExclusiveLock {
   }
   /** Releases the lock after all actions that use it have completed. */
   async release(): Promise<void> {
-    while (this.#transition) await this.#transition.catch(() => {})
+    while (this.#transition) await this.#transition.catch(reportedElsewhere)
     if (this.#heldCookie !== undefined) await this.#change(() => this.#release())
   }
+  /** Blocklisting and the removal of the image both end the lock, so their errors are expected. */
+  #logFailure(verb: string, ...expected: string[]): (error: unknown) => undefined {
+    const { io, imageName } = this.#host
+    return logFailure(io.client.env.log, `cannot ${verb} the exclusive lock of image ${imageName}`, 'ESHUTDOWN', 'ENOENT', ...expected)
+  }
+
   #change(action: () => Promise<void>): Promise<void> {
     const done = action().finally(() => {
       this.#transition = undefined
@@ -152,7 +158,7 @@ export class ExclusiveLock {
     if (this.#wantedByLibrbd) this.#yieldUntil = io.client.env.clock.monotonic() + YIELD_MS
     // The lock may have been broken, or the image removed.
     await absent(io.unlock(headerOid, LOCK_NAME, `auto ${cookie}`))
-    await peers.notify('releasedLock', { from: peers.self }).catch(() => {})
+    await peers.notify('releasedLock', { from: peers.self }).catch(this.#logFailure('announce the release of', 'ETIMEDOUT'))
   }
 
   #pause(ms: number): Promise<void> {
@@ -200,11 +206,11 @@ export class ExclusiveLock {
       await this.#host.onAcquired()
     } catch (error) {
       this.#heldCookie = undefined
-      await io.unlock(headerOid, LOCK_NAME, `auto ${cookie}`).catch(() => {})
+      await io.unlock(headerOid, LOCK_NAME, `auto ${cookie}`).catch(this.#logFailure('release'))
       throw error
     }
     this.#tenure = new AbortController()
-    peers.notify('acquiredLock', { from: peers.self }).catch(() => {})
+    peers.notify('acquiredLock', { from: peers.self }).catch(this.#logFailure('announce the acquisition of', 'ETIMEDOUT'))
     return true
   }
 
@@ -260,7 +266,7 @@ export class ExclusiveLock {
     let locked = Promise.resolve(false)
     this.#tryNow = async () => {
       // The next attempt reports any error.
-      locked = locked.then((done) => done || this.#tryLock(cookie)).catch(() => false)
+      locked = locked.then((done) => done || this.#tryLock(cookie)).catch((error) => this.#logFailure('acquire')(error) ?? false)
       if (await locked) this.#wake?.()
     }
     const asked = peers.notify('requestLock', { from: peers.self }).then(({ acks }) => {

@@ -1,6 +1,6 @@
 // The other clients that have an image open, including librbd. The watch on the header receives their notifications and shows them that
 // this client is alive.
-import { errorText, negativeErrno } from '../../base/mod.ts'
+import { errorText, isInterruption, logFailure, logUnless, negativeErrno } from '../../base/mod.ts'
 import { type IoCtx, type NotifyResult, RadosError, type Watch, type Watcher, type WatchHandlers } from '../../librados/types.ts'
 import {
   decodeAnswers,
@@ -55,7 +55,8 @@ export class Peers {
   get seenAlive(): boolean {
     try {
       return (this.#watch?.check() ?? Number.POSITIVE_INFINITY) < WATCH_TRUSTED * this.#timeoutMs
-    } catch {
+    } catch (error) {
+      logUnless(error, this.#io.client.env.log, 'cannot check the watch of an image', 'RadosError')
       return false
     }
   }
@@ -116,7 +117,9 @@ export class Peers {
       return await action()
     } finally {
       // A client that misses this message resumes automatically after a timeout.
-      await this.notify('unquiesce', { id }).catch(() => {})
+      await this.notify('unquiesce', { id }).catch(
+        logFailure(this.#io.client.env.log, `cannot resume the clients of image ${image}`, isInterruption, 'ENOENT'),
+      )
     }
   }
 
@@ -126,6 +129,6 @@ export class Peers {
     this.#watch = undefined
   }
   async close(): Promise<void> {
-    await this.#watch?.close().catch(() => {})
+    await this.#watch?.close().catch(logFailure(this.#io.client.env.log, 'cannot remove the watch of an image', isInterruption, 'ENOENT'))
   }
 }

@@ -7,7 +7,7 @@
 // - librbd restarts a request when the owner changes, so a request may change the image only during the tenure that accepted it.
 // - Other requests get EOPNOTSUPP. librbd then acquires the lock and does the work itself.
 
-import { negativeErrno, SepiolaError } from '../../base/mod.ts'
+import { isInterruption, logFailure, negativeErrno, SepiolaError } from '../../base/mod.ts'
 import { SnapKind } from '../../ceph/encoding/mod.ts'
 import { type Request, type RequestId, SnapshotFlag } from '../records/notify.ts'
 import { flattenImage } from './flatten.ts'
@@ -84,7 +84,9 @@ export class OwnerRequests {
 
   /** Sends the result. A requester that misses it sends the request again. */
   #complete(id: RequestId, result: number): void {
-    this.#session.peers.notify('complete', { id, result }).catch(() => {})
+    this.#session.peers
+      .notify('complete', { id, result })
+      .catch(logFailure(this.#session.io.client.env.log, 'cannot send the result of a request', isInterruption, 'ENOENT'))
   }
 
   async #run(id: RequestId, work: Work, signal: AbortSignal): Promise<number> {
@@ -94,7 +96,9 @@ export class OwnerRequests {
     const onProgress = (done: number, total: number): void => {
       if (clock.monotonic() - reportedAt < PROGRESS_EVERY_MS) return
       reportedAt = clock.monotonic()
-      peers.notify('progress', { id, done, total }).catch(() => {})
+      peers
+        .notify('progress', { id, done, total })
+        .catch(logFailure(this.#session.io.client.env.log, 'cannot send the progress of a request', isInterruption, 'ENOENT'))
     }
     try {
       await work({ signal, onProgress })

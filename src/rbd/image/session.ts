@@ -1,7 +1,7 @@
 // The state of an open image: the cached header, the watch, the exclusive lock, the object map and the write gate. The operations on an
 // image are in separate files.
 
-import { nameBytes, negativeErrno, untilAborted } from '../../base/mod.ts'
+import { logFailure, logUnless, nameBytes, negativeErrno, untilAborted } from '../../base/mod.ts'
 import { ImageFeature, type ObjectStates } from '../../ceph/encoding/mod.ts'
 import { absent, isCode, objectCount, type Striping } from '../../librados/mod.ts'
 import { type CallOptions, type ClientCache, type IoCtx, RadosError, type SnapContext } from '../../librados/types.ts'
@@ -202,6 +202,7 @@ export class ImageSession {
       await this.peers.watch()
     } catch (cause) {
       if (isCode(cause, 'ESHUTDOWN')) this.#die(cause)
+      else logUnless(cause, this.io.client.env.log, 'cannot watch an image again', 'ENOENT')
     }
   }
   #die(cause: RadosError): void {
@@ -469,7 +470,10 @@ export class ImageSession {
     await this.gate.drained()
     this.#closed = true
     this.io.client.caches?.delete(this.#asCache)
-    if (!this.#dead) await this.#lock.release().catch(() => {})
+    if (!this.#dead)
+      await this.#lock
+        .release()
+        .catch(logFailure(this.io.client.env.log, 'cannot release the exclusive lock of a closed image', 'ESHUTDOWN', 'ENOENT'))
     await this.peers.close()
     this.#resized.clear()
   }

@@ -1,7 +1,7 @@
 // The server side of the fixed newstyle handshake, as a synchronous state machine that turns input into effects.
 // It processes one option at a time, and pipelined input waits in the inbox. After `startTls`, a new instance starts without any of the
 // earlier negotiation, as the protocol requires.
-import { utf8 } from '../../base/mod.ts'
+import { unlessMalformed, utf8 } from '../../base/mod.ts'
 import type { Inbox } from './inbox.ts'
 import {
   ALLOCATION_CONTEXT,
@@ -360,11 +360,7 @@ const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 /** Decodes a protocol string. Returns undefined if it is too long, contains NUL or is not UTF-8. */
 function text(bytes: Uint8Array): string | undefined {
   if (bytes.byteLength > STRING_BYTES_MAX || bytes.includes(0)) return undefined
-  try {
-    return decoder.decode(bytes)
-  } catch {
-    return undefined
-  }
+  return unlessMalformed(() => decoder.decode(bytes))
 }
 
 /** Decodes the string with a 32-bit length prefix at offset `at`. */

@@ -1,9 +1,9 @@
 // Image creation. The steps are: reserve the name, add it to the directory, register a clone with its parent, and finally write the header.
 // A crash leaves a name without a header, which `rbd rm NAME` removes.
 
-import { checkOptions, nameBytes, type OptionTypes } from '../../base/mod.ts'
+import { checkOptions, logFailure, nameBytes, type OptionTypes } from '../../base/mod.ts'
 import { ImageFeature, OBJECT_MAP_OBJECTS_MAX, ObjectStates } from '../../ceph/encoding/mod.ts'
-import { absent, objectCount } from '../../librados/mod.ts'
+import { objectCount } from '../../librados/mod.ts'
 import { type IoCtx, RadosError } from '../../librados/types.ts'
 import { addToDirectory, checkImageName, releaseName, removeFromDirectory, takeName } from '../records/directory.ts'
 import { checkFeatureSet, DEFAULT_FEATURES, type FeatureName, featureBits } from '../records/features.ts'
@@ -129,14 +129,15 @@ export async function createImage(
     await io.operate(headerObject(id), (op) => op.create({ exclusive: true }).omapSet([...entries, ...metadata]))
     return id
   } catch (error) {
+    const leftBehind = logFailure(io.client.env.log, `cannot remove a part of the incomplete image ${name}`, 'ENOENT')
     // Roll back as far as possible, in the same order as a removal.
     if (isOwnId) {
-      await absent(io.remove(headerObject(id))).catch(() => {})
-      await absent(io.remove(objectMapObject(id))).catch(() => {})
-      await hooks.unregister?.(id).catch(() => {})
-      await removeFromDirectory(io, name, id).catch(() => {})
+      await io.remove(headerObject(id)).catch(leftBehind)
+      await io.remove(objectMapObject(id)).catch(leftBehind)
+      await hooks.unregister?.(id).catch(leftBehind)
+      await removeFromDirectory(io, name, id).catch(leftBehind)
     }
-    await releaseName(io, name).catch(() => {})
+    await releaseName(io, name).catch(leftBehind)
     throw error
   }
 }

@@ -1,6 +1,6 @@
 // Image import from streams: raw bytes, export format 2, and diffs against a snapshot of an existing image.
 
-import { itemsUntilAborted } from '../../base/mod.ts'
+import { itemsUntilAborted, logFailure } from '../../base/mod.ts'
 import { isCode } from '../../librados/mod.ts'
 import { type IoCtx, RadosError } from '../../librados/types.ts'
 import { type StreamOptions, splitZeros } from '../image/export.ts'
@@ -58,9 +58,9 @@ async function intoNewImage(
     await fill(image)
     await image.close()
   } catch (error) {
-    await image?.close().catch(() => {})
+    await image?.close().catch(logFailure(io.client.env.log, `cannot close the incomplete image ${name}`))
     // If the cleanup fails too, the image remains for `rbd rm`.
-    await discardImage(io, name).catch(() => {})
+    await discardImage(io, name).catch(logFailure(io.client.env.log, `cannot remove the incomplete image ${name}`, 'ENOENT'))
     throw error
   }
 }

@@ -1,4 +1,5 @@
 // The messages between the clients of an image (librbd's WatchNotify), and their replies. They are sent as notifications on the header.
+import { unlessMalformed } from '../../base/mod.ts'
 import {
   bits64,
   bool,
@@ -82,9 +83,5 @@ export const encodeAnswer = (result: number): Uint8Array => encode(answer, { res
 /** Decodes the replies. Other watchers, such as `rados watch`, may reply with anything, and are ignored. */
 export const decodeAnswers = (acks: readonly { readonly payload: Uint8Array }[]): number[] =>
   acks.flatMap(({ payload }) => {
-    try {
-      return [decode(answer, payload).result]
-    } catch {
-      return []
-    }
+    return unlessMalformed(() => [decode(answer, payload).result]) ?? []
   })

@@ -1,6 +1,7 @@
 // The object map, `rbd_object_map.ID[.SNAPHEX]` (Ceph's BitVector<2>). Two bits per data object record whether it may exist and whether it
 // was written since the newest snapshot.
 // The map is persisted before the data write, so it may list an absent object but never misses an existing object.
+import { reportedElsewhere } from '../../base/mod.ts'
 import {
   OBJECT_MAP_BLOCK_BYTES as BLOCK_BYTES,
   encode,
@@ -105,7 +106,7 @@ export class ObjectMap {
     const pending = (blocks: ReadonlySet<number>): boolean => [...wait].some((block) => blocks.has(block))
     for (;;) {
       if (this.#flushing && pending(this.#flushing.blocks)) await this.#flushing.done
-      else if (pending(this.#dirty)) await (this.#flushing ? this.#flushing.done.catch(() => {}) : this.#flush())
+      else if (pending(this.#dirty)) await (this.#flushing ? this.#flushing.done.catch(reportedElsewhere) : this.#flush())
       else return
     }
   }

@@ -1,7 +1,7 @@
 // BlockChanges: the data blocks that one execution allocates, frees and shares. A write becomes a span (span.ts), which is then mapped. A
 // replayed record already has its spans. It works on the execution's own onode copies. The only shared state that it changes before
 // `accept` is the allocator, and `abort` reverts that.
-import { assert, type Chunks, type MaybePromise, SepiolaError, whenReady } from '../../base/mod.ts'
+import { assert, type Chunks, type MaybePromise, reportedElsewhere, SepiolaError, whenReady } from '../../base/mod.ts'
 import { numbersOf, type Run } from './allocator.ts'
 import { objectName } from './cache.ts'
 import { blocksOf, splitBlocks } from './checksum.ts'
@@ -89,7 +89,7 @@ export class BlockChanges {
     state.totals.blocks += this.#taken - this.#freed.length
     if (this.#placed.length === 0) return undefined
     const written = Promise.all(this.#placed.map(({ runs, whole }) => state.writeRuns(runs, whole)))
-    written.catch(() => {}) // the commit handles the error
+    written.catch(reportedElsewhere) // the commit handles the error
     return written
   }
 

@@ -1,6 +1,6 @@
 // The block file holds both the data and the log, so one sync covers both. It is extended ahead of need by writing zeros, never by holes.
 // Syncing blocks that the file system has not allocated yet also commits its journal, which doubles the latency.
-import { type Chunks, ChurnSet, SepiolaError } from '../../base/mod.ts'
+import { allEnded, type Chunks, ChurnSet, reportedElsewhere, SepiolaError } from '../../base/mod.ts'
 import type { Disk, DiskFile } from '../../env/mod.ts'
 import { isOutOfSpace, LOW_SPACE_BYTES } from '../space-reserve.ts'
 import { type Allocator, largeBlocks, type Run } from './allocator.ts'
@@ -106,7 +106,10 @@ export class BlockFile {
       this.#writes.delete(write)
       this.#allocator.written = Math.max(this.#allocator.written, start + count)
     }
-    done.then(written, () => this.#writes.delete(write))
+    done.then(written, (error) => {
+      reportedElsewhere(error)
+      this.#writes.delete(write)
+    })
     return done
   }
   /** Resolves when the writes in flight to these blocks have settled. The callers of those writes handle their errors. */
@@ -114,7 +117,7 @@ export class BlockFile {
     let under: Promise<void>[] | undefined
     for (const write of this.#writes)
       if (write.start < start + count && start < write.start + write.count) under = [...(under ?? []), write.done]
-    return under && Promise.allSettled(under)
+    return under && allEnded(under)
   }
 
   /**
@@ -206,7 +209,7 @@ export class BlockFile {
     this.#wanted = -1
     await this.#filling
     this.#isStopped = true
-    await Promise.allSettled([...[...this.#writes].map(({ done }) => done), this.#nextSync, this.#syncing])
+    await allEnded([...[...this.#writes].map(({ done }) => done), this.#nextSync, this.#syncing])
   }
 }
 

@@ -1,7 +1,16 @@
 // StoreState: the shared state of a mounted block store, including space, collections, totals and the changes since the last checkpoint.
 
 import { pb } from '../../../proto/mod.ts'
-import { allocateForDisk, type Chunks, hashPieces, type Logger, type MaybePromise, markExclusive, noteSums } from '../../base/mod.ts'
+import {
+  allocateForDisk,
+  type Chunks,
+  hashPieces,
+  type Logger,
+  type MaybePromise,
+  markExclusive,
+  noteSums,
+  reportedElsewhere,
+} from '../../base/mod.ts'
 import { Damage } from '../damage.ts'
 import { type Allocator, largeBlocks, type Run } from './allocator.ts'
 import type { BlockFile } from './block-file.ts'
@@ -129,7 +138,7 @@ export class StoreState {
       return this.file.write(start, count, runs.length === 1 ? whole : blocksOf(whole, at - count, count), true)
     })
     const written = writes.length === 1 ? (writes[0] as Promise<void>) : Promise.all(writes)
-    written.catch(() => {})
+    written.catch(reportedElsewhere)
     return written
   }
 

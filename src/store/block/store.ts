@@ -1,12 +1,14 @@
 // BlockStore: the on-disk ObjectStore. One block file holds the data and the write-ahead log, and LevelDB holds the metadata. Reads see a
 // transaction as soon as it has been added to the log (transactions.ts).
 import {
+  allEnded,
   type Chunks,
   checkOptions,
   checkOverrides,
   chunksLength,
   isPromise,
   type Logger,
+  logFailure,
   type MaybePromise,
   type Options,
   SepiolaError,
@@ -178,10 +180,10 @@ export class BlockStore implements ObjectStore {
   }
   async #close(): Promise<void> {
     try {
-      await Promise.allSettled([...this.#staging, ...this.#tasks.map((task) => task.stop())])
+      await allEnded([...this.#staging, ...this.#tasks.map((task) => task.stop())])
       await this.#transactions.close()
       // Without the record, the next mount only repeats a sweep.
-      await this.#copier.recordProgress().catch(() => {})
+      await this.#copier.recordProgress().catch(logFailure(this.#log, 'cannot record the progress of the sweep', 'ENOSPC'))
     } finally {
       await this.#freeSpace.close()
       await this.#opened.close()

@@ -327,3 +327,12 @@ test('get refuses a name or symlink target that is not UTF-8, instead of changin
     await harness.stop()
   }
 })
+
+test.each(['mv', 'put'])('%s reports a destination that cannot be examined, and does not take it for absent', async (verb) => {
+  mkdirSync(join(root, 'folder'))
+  symlinkSync('folder', join(root, 'link'))
+  for (const folder of [root, here]) writeFileSync(join(folder, 'file'), 'data')
+  const files = { ...rootedShellFiles(root), stat: () => Promise.reject(Object.assign(new Error('damaged'), { code: 'EIO' })) }
+  await expect(fs([verb, verb === 'mv' ? '/file' : join(here, 'file'), '/link'], { files })).rejects.toMatchObject({ code: 'EIO' })
+  expect(readlinkSync(join(root, 'link'))).toBe('folder')
+})

@@ -1,5 +1,6 @@
 // Several clients on one image, on in-memory pools: lock handover, snapshots across clients, and owners that die.
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
+import { warningsLogger } from '../../../src/base/mod.ts'
 import { RadosError } from '../../../src/librados/types.ts'
 import { Image, RBD } from '../../../src/rbd/mod.ts'
 import { deadOwner, resizeAcross, snapshotsAcross, takeTurns } from '../../support/image-clients.ts'
@@ -127,4 +128,15 @@ test('snapshots of an image with a data pool are snapshots of that pool, and are
   await image.removeSnapshot('s')
   expect(data?.snapSet(oid).clones).toEqual([])
   await image.close()
+})
+test('an image closes although its lock cannot be released, and the failure is logged', async () => {
+  const { first, a } = await two()
+  const warnings: object[] = []
+  Object.assign(first.env, { log: warningsLogger((_, fields, message) => warnings.push({ ...fields, message })) })
+  await RBD.create(a, 'image', 1 << 20)
+  const image = await Image.open(a, 'image')
+  await image.write(0, new Uint8Array([1]))
+  using _unlock = vi.spyOn(Object.getPrototypeOf(a), 'unlock').mockRejectedValue(new RadosError('EIO', 'damaged'))
+  await image.close()
+  expect(warnings).toEqual([{ err: 'RadosError: damaged', message: 'cannot release the exclusive lock of a closed image' }])
 })

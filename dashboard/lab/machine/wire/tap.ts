@@ -1,4 +1,5 @@
 // MessageTap: decodes one direction of a simulated connection into messages. A message is sent and delivered with its last byte.
+import { logUnless, processLog } from '../../../../src/base/mod.ts'
 import type { StreamTap } from '../../../../src/env/sim/mod.ts'
 import { BANNER } from '../../../../src/msg/frame.ts'
 import { CephReader } from './ceph.ts'
@@ -44,7 +45,8 @@ export class MessageTap implements StreamTap {
   #next(): DecodedMessage | undefined {
     try {
       return this.#reader?.next()
-    } catch {
+    } catch (error) {
+      logUnless(error, processLog, 'cannot decode a message of the simulated network')
       this.#reader = undefined
       return undefined
     }

@@ -38,7 +38,8 @@ function parsed(document: string): Record<string, unknown> | undefined {
   try {
     const value = JSON.parse(document)
     return value?.constructor === Object ? value : undefined
-  } catch {
+  } catch (error) {
+    if ((error as Error).name !== 'SyntaxError') throw error
     return undefined
   }
 }

@@ -67,8 +67,9 @@ export function encodingOf(bytes: Uint8Array, isCut: boolean): string | undefine
       // Allow colour escapes in logs, and the end-of-file mark of DOS files.
       const odd = text.match(/[^\P{Cc}\s]/gu)?.filter((control) => !'\x1b\x1a'.includes(control)) ?? []
       return odd.length * 100 > text.length ? undefined : encoding
-    } catch {
-      // The bytes are invalid in this encoding.
+    } catch (error) {
+      // The bytes are invalid in this encoding, or the browser does not know the encoding.
+      if (!['TypeError', 'RangeError'].includes((error as Error).name)) throw error
     }
   }
   return undefined

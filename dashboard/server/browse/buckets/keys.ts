@@ -1,4 +1,5 @@
 // Operations on S3 objects: details, downloads, uploads and the deletion of a whole folder.
+import { isInterruption, logFailure, processLog } from '../../../../src/base/mod.ts'
 import { parseTrustedXml, xmlDocument } from '../../../../src/rgw/http/xml/mod.ts'
 import type { KeyDetails, Pair } from '../../../contract/browse.ts'
 import { HttpError } from '../../http/route.ts'
@@ -80,7 +81,9 @@ export async function putKey(ask: SendS3, askAfterwards: SendS3, target: S3Targe
     await ask({ method: 'POST', ...target, query, headers: condition, body: xmlDocument('CompleteMultipartUpload', { Part: parts }) })
   } catch (error) {
     // Report the original error, not a failure of the cleanup.
-    askAfterwards({ method: 'DELETE', ...target, query }).catch(() => {})
+    askAfterwards({ method: 'DELETE', ...target, query }).catch(
+      logFailure(processLog, 'cannot abort a failed multipart upload', isInterruption),
+    )
     throw error
   }
 }

@@ -5,6 +5,7 @@
 // - It is unmounted only while a metadata server responds. Otherwise, the next server would make all clients wait for the abandoned
 //   session.
 import { clearTimeout, setTimeout } from 'node:timers'
+import { isInterruption, logFailure, processLog, reportedElsewhere } from '../../../../src/base/mod.ts'
 import { currentFsMap, FileSystem } from '../../../../src/cephfs/mod.ts'
 import type { Rados } from '../../../../src/librados/mod.ts'
 import type { ClusterHost } from '../../host.ts'
@@ -74,7 +75,7 @@ export class Mounts {
   async #endWhenMdsResponds(mount: Mount): Promise<void> {
     this.#retire(mount)
     // This call always reaches the metadata server. It fails if there is no session to close.
-    await mount.ready.then(({ fs }) => fs.statfs('/')).catch(() => {})
+    await mount.ready.then(({ fs }) => fs.statfs('/')).catch(logFailure(processLog, 'cannot reach the metadata server', isInterruption))
     await this.#end(mount)
   }
 
@@ -82,8 +83,8 @@ export class Mounts {
   async #end(mount: Mount): Promise<void> {
     this.#retire(mount)
     clearTimeout(mount.idle)
-    const mounted = await mount.ready.catch(() => undefined)
-    await mounted?.fs.unmount().catch(() => {})
+    const mounted = await mount.ready.catch(reportedElsewhere)
+    await mounted?.fs.unmount().catch(logFailure(processLog, 'cannot unmount the file system', isInterruption))
     await mounted?.rados.close()
     this.#all.delete(mount)
   }

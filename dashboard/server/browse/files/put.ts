@@ -1,6 +1,7 @@
 // Uploads a file atomically: writes it under a hidden name in the same directory, syncs it, and renames it into place.
 import { randomUUID } from 'node:crypto'
 import { posix } from 'node:path'
+import { logFailure, processLog } from '../../../../src/base/mod.ts'
 import type { FileSystem, Stats } from '../../../../src/cephfs/mod.ts'
 import { HttpError } from '../../http/route.ts'
 import { READ_MS, WRITE_MS, withTimeout } from '../../timeouts.ts'
@@ -48,8 +49,10 @@ export async function putFile(fs: FileSystem, given: string, upload: Upload): Pr
       await directory.sync()
     })
   } catch (error) {
-    // Report the original error, not a failure of the cleanup.
-    await withTimeout(READ_MS, TIMEOUT_MESSAGE, undefined, () => Promise.allSettled([file.close(), fs.unlink(hidden)])).catch(() => {})
+    const leftBehind = logFailure(processLog, 'cannot remove the file of a failed upload', 'ENOENT')
+    await withTimeout(READ_MS, TIMEOUT_MESSAGE, undefined, () =>
+      Promise.all([file.close().catch(leftBehind), fs.unlink(hidden).catch(leftBehind)]),
+    ).catch(leftBehind)
     throw error
   }
 }

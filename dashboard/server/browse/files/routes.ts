@@ -1,4 +1,5 @@
 // The routes of the file browser. Changes other than uploads run as commands.
+import { isInterruption, logFailure, processLog } from '../../../../src/base/mod.ts'
 import type { FileSystem } from '../../../../src/cephfs/mod.ts'
 import type { ClusterHost } from '../../host.ts'
 import { type Call, HttpError, type Routes } from '../../http/route.ts'
@@ -31,7 +32,7 @@ async function sendFile(call: Call, fs: FileSystem, path: string): Promise<void>
     await download(call, { name: path, size: stats.size, etag: `"${stats.ino}-${stats.size}-${stats.mtimeMs}"`, read })
   } finally {
     // Not awaited, because closing waits for any read that has timed out.
-    file.close().catch(() => {})
+    file.close().catch(logFailure(processLog, 'cannot close a downloaded file', isInterruption))
   }
 }
 

@@ -1,5 +1,6 @@
 // The routes of the RADOS object browser. Changes other than uploads run as commands.
 
+import { isInterruption, logFailure, logUnless, processLog } from '../../../../src/base/mod.ts'
 import { absent, isCode, type RadosIoCtx } from '../../../../src/librados/mod.ts'
 import { RBD } from '../../../../src/rbd/mod.ts'
 import { nameFromUrl, OBJECT_UPLOAD_BYTES_MAX, type PoolEntry } from '../../../contract/browse.ts'
@@ -21,7 +22,12 @@ const oidOf = (call: Call): string => nameFromUrl(nonEmpty(call, 'object'))
 /** Also detects images in a pool without an application tag, because a pool snapshot would permanently disable their snapshots. */
 async function poolEntry(io: RadosIoCtx): Promise<PoolEntry> {
   const marked = io.applicationList()
-  const images = marked.length > 0 ? [] : await RBD.list(io, AbortSignal.timeout(SHORT_TIMEOUT_MS)).catch(() => [])
+  const images =
+    marked.length > 0
+      ? []
+      : await RBD.list(io, AbortSignal.timeout(SHORT_TIMEOUT_MS)).catch(
+          (error) => logUnless(error, processLog, `cannot look for images in pool ${io.poolName}`, isInterruption, 'EOPNOTSUPP') ?? [],
+        )
   return { name: io.poolName, applications: images.length > 0 ? ['rbd'] : marked, snapshots: io.snapList().map(({ name }) => name) }
 }
 
@@ -43,7 +49,7 @@ export function objectRoutes(host: ClusterHost): Routes {
         TIMEOUT_MESSAGE,
         call.signal,
         () => (newestMap ??= rados.waitForLatestOsdMap().finally(() => (newestMap = undefined))),
-      ).catch(() => {})
+      ).catch(logFailure(host.log, 'cannot fetch the newest OSD map', isInterruption, () => call.signal.aborted))
       const pools = await Promise.all(rados.listPools().map(({ id }) => rados.openPool(id)))
       return Promise.all(pools.map(poolEntry))
     },

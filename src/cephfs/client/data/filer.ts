@@ -1,6 +1,6 @@
 // The Filer (as in Ceph) reads and writes a file's data objects, several in parallel. It does not deal with caps, sizes or names.
 import { VOUCHER_XATTR } from '../../../../proto/mod.ts'
-import { forEachLimit, releaseBuffer } from '../../../base/mod.ts'
+import { forEachLimit, isInterruption, logFailure, processLog, releaseBuffer, reportedElsewhere } from '../../../base/mod.ts'
 import { type Owner, withHoles } from '../../../librados/pool/holes.ts'
 import type { CallOptions, IoCtx, SnapContext } from '../../../librados/types.ts'
 import { Errno, operatingCode } from '../errors.ts'
@@ -52,10 +52,9 @@ export class Filer {
   fence(epoch: number): void {
     if (epoch <= this.#epoch || !this.#pools.reach) return
     this.#epoch = epoch
-    const reached = this.#pools.reach(epoch).then(
-      () => {},
-      () => {},
-    )
+    const reached = this.#pools
+      .reach(epoch)
+      .then(() => {}, logFailure(processLog, 'cannot fetch the OSD map that the MDS requires', isInterruption))
     this.#fence = reached
     void reached.then(() => {
       if (this.#fence === reached) this.#fence = undefined
@@ -74,7 +73,10 @@ export class Filer {
     if (!io) {
       io = this.#pools.open(pool, namespace)
       this.#open.set(key, io)
-      io.catch(() => this.#open.delete(key))
+      io.catch((error) => {
+        reportedElsewhere(error)
+        this.#open.delete(key)
+      })
     }
     return io
   }

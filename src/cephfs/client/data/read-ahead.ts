@@ -1,5 +1,6 @@
 // Read-ahead for large sequential reads. Prefetched data is valid only while the file is unchanged and the client holds fileCache.
 import { Cap } from '../../../../proto/mod.ts'
+import { isInterruption, logFailure, processLog } from '../../../base/mod.ts'
 import { throwIfAborted } from '../errors.ts'
 import type { Inode } from '../inode.ts'
 import { type Filer, type Piece, place } from './filer.ts'
@@ -55,7 +56,7 @@ export class ReadAhead {
     else await this.#filer.read(inode, position, into, signal)
   }
   #begin(inode: Inode, from: number, length: number): Prefetch {
-    const pieces = this.#filer.readPieces(inode, from, length).catch(() => undefined)
+    const pieces = this.#filer.readPieces(inode, from, length).catch(logFailure(processLog, 'cannot read ahead', isInterruption))
     return { from, length, version: inode.dataVersion, pieces }
   }
   #keep(cursor: ReadCursor, ahead: readonly Prefetch[]): void {

@@ -2,6 +2,7 @@
 import { availableParallelism } from 'node:os'
 import { performance } from 'node:perf_hooks'
 import { clearTimeout, setTimeout } from 'node:timers'
+import { logUnless, processLog } from '../../../base/mod.ts'
 import type { Digests, RunningDigests } from '../../types.ts'
 import { Hasher } from './hasher.ts'
 
@@ -72,8 +73,9 @@ export class DigestThreads implements Digests {
         if (!isReady) this.#isRefused = true
       })
       return hasher
-    } catch {
+    } catch (error) {
       // Threads are unavailable, for example under Node's permission model.
+      logUnless(error, processLog, 'cannot start a thread for digests', 'ERR_ACCESS_DENIED')
       this.#isRefused = true
       return undefined
     }

@@ -1,7 +1,8 @@
 // Enables arenas (src/base/memory/arenas.ts) while large data is being read or written, so that an idle daemon keeps none.
 import { readFileSync } from 'node:fs'
 import nodeTimers from 'node:timers'
-import { allowArenas, forbidArenas } from '../../../base/mod.ts'
+import { allowArenas, forbidArenas, logUnless, processLog } from '../../../base/mod.ts'
+import { isNotInProc } from '../process/procfs.ts'
 
 /** The budget per second for replacing arenas that are never released. */
 const EACH_SECOND_BYTES = 8 << 20
@@ -18,7 +19,8 @@ export const hasAmpleAddresses = (limits: string, maps: string): boolean =>
 function lookAtAddresses(): boolean {
   try {
     return hasAmpleAddresses(readFileSync('/proc/self/limits', 'utf8'), readFileSync('/proc/self/maps', 'utf8'))
-  } catch {
+  } catch (error) {
+    logUnless(error, processLog, 'cannot read the limit on the address space', isNotInProc)
     return false
   }
 }

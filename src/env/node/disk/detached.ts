@@ -1,6 +1,8 @@
 // Detects that an open file has been removed or replaced. Writes to such a file succeed, but are lost when it is closed.
 import { type BigIntStats, fstat, stat } from 'node:fs'
 import { promisify } from 'node:util'
+import { logFailure } from '../../../base/expected-errors.ts'
+import { processLog } from '../../../base/log.ts'
 import { codeOf } from '../system.ts'
 
 const fs = { fstat: promisify(fstat), stat: promisify(stat) }
@@ -26,7 +28,7 @@ export class PathCheck {
     } catch (error) {
       return codeOf(error) === 'ENOENT' || codeOf(error) === 'ENOTDIR' ? 'nowhere' : 'unknown'
     }
-    const open = await fs.fstat(this.#fd, { bigint: true }).catch(() => undefined)
+    const open = await fs.fstat(this.#fd, { bigint: true }).catch(logFailure(processLog, `cannot examine ${this.#path}`, 'EBADF'))
     if (!open) return 'unknown'
     const isSame = open.ino === named.ino && open.dev === named.dev
     this.#hasMatched ||= isSame

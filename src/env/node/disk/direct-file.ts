@@ -2,6 +2,7 @@
 // an arena is copied through a few aligned buffers that all files share.
 import { close, constants, open, read, statfs, write } from 'node:fs'
 import { promisify } from 'node:util'
+import { logFailure, processLog } from '../../../base/mod.ts'
 import { fileError, guard } from '../errors.ts'
 import { thisRuntime } from '../runtime.ts'
 
@@ -47,9 +48,11 @@ export async function withAlignedBuffer<T>(use: (buffer: Uint8Array) => Promise<
 /** Returns undefined if the system, the runtime or the file system does not support direct I/O. */
 export async function openDirect(path: string): Promise<DirectFile | undefined> {
   if (thisRuntime.name !== 'Node' || !constants.O_DIRECT) return undefined
-  const found = await fs.statfs(path).catch(() => undefined)
+  const found = await fs.statfs(path).catch(logFailure(processLog, `cannot identify the file system of ${path}`, 'ENOSYS'))
   if (!found || !FILE_SYSTEMS.has(found.type)) return undefined
-  const fd = await fs.open(path, constants.O_RDWR | constants.O_DIRECT).catch(() => undefined)
+  const fd = await fs
+    .open(path, constants.O_RDWR | constants.O_DIRECT)
+    .catch(logFailure(processLog, `cannot open ${path} for direct I/O`, 'EINVAL'))
   if (fd === undefined) return undefined
   const moving = (move: typeof read | typeof write, what: string) => (offset: number, bytes: Uint8Array) =>
     new Promise<number>((resolve, reject) => {

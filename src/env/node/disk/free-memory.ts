@@ -1,6 +1,9 @@
 // Detects unused memory, into which the page cache can grow without displacing anything.
 import { readFileSync } from 'node:fs'
 import { performance } from 'node:perf_hooks'
+import { logUnless } from '../../../base/expected-errors.ts'
+import { processLog } from '../../../base/log.ts'
+import { isNotInProc } from '../process/procfs.ts'
 
 /** A stream of a second or two must fit, because a reading is reused that long. */
 const FREE_BYTES_MIN = 1 << 30
@@ -11,7 +14,8 @@ function unusedBytes(): number {
   try {
     const [, kib] = /^MemFree: +(\d+) kB/m.exec(readFileSync('/proc/meminfo', 'latin1')) ?? []
     return Math.min(Number(kib ?? 0) * 1024, process.availableMemory())
-  } catch {
+  } catch (error) {
+    logUnless(error, processLog, 'cannot measure the free memory', isNotInProc)
     return 0
   }
 }

@@ -3,6 +3,8 @@
 // statfs(2) counts blocks in f_frsize. f_bsize is only the preferred size of a transfer: virtiofs reports 1 MiB and counts in 4 KiB.
 import { spawnSync } from 'node:child_process'
 import { type StatsFs, statSync } from 'node:fs'
+import { logUnless } from '../../../base/expected-errors.ts'
+import { processLog } from '../../../base/log.ts'
 import { type System, thisSystem } from '../system.ts'
 
 const PAGE_BYTES = 4096
@@ -29,7 +31,8 @@ function unitOf(path: string, { frsize, bsize, type }: StatsFs & { frsize?: numb
   const likely = type === FUSE ? PAGE_BYTES : bsize
   try {
     return ask(path) ?? likely
-  } catch {
+  } catch (error) {
+    logUnless(error, processLog, `cannot find the block size of ${path}`, 'NotCapable', 'ERR_ACCESS_DENIED')
     return likely // The runtime does not allow child processes.
   }
 }

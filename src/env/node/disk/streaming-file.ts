@@ -6,13 +6,16 @@
 import { performance } from 'node:perf_hooks'
 import {
   ARENA_BYTES_MIN,
+  allEnded,
   allocateForDisk,
   arenaOf,
   type Chunks,
   chunksLength,
   EMPTY_BYTES,
   forEachLimit,
+  logFailure,
   markExclusive,
+  processLog,
   releaseBuffer,
   sliceChunks,
 } from '../../../base/mod.ts'
@@ -54,7 +57,7 @@ export class StreamingFile implements DiskFile {
   #fetch(region: number | undefined): void {
     if (region === undefined) return
     const fetched = this.#stream(this.#cached.read(region, LARGE_BYTES))
-    fetched.then((bytes) => releaseBuffer(markExclusive(bytes))).catch(() => {})
+    fetched.then((bytes) => releaseBuffer(markExclusive(bytes))).catch(logFailure(processLog, 'cannot read ahead'))
   }
   async #readDirect(offset: number, bytes: Uint8Array): Promise<Uint8Array> {
     const isWhole = await inPieces([bytes], async ({ at, own }, buffer) => {
@@ -106,7 +109,7 @@ export class StreamingFile implements DiskFile {
     return this.#cached.isDetached()
   }
   async close(): Promise<void> {
-    await Promise.allSettled(this.#streaming)
+    await allEnded(this.#streaming)
     await this.#lock.take('closing', () => this.#direct.close().finally(() => this.#cached.close()))
   }
 }

@@ -6,6 +6,8 @@
 import { spawnSync } from 'node:child_process'
 import { closeSync, constants, existsSync, openSync } from 'node:fs'
 import { delimiter, isAbsolute, join } from 'node:path'
+import { logUnless } from '../../../base/expected-errors.ts'
+import { processLog } from '../../../base/log.ts'
 import { codeOf, thisSystem } from '../system.ts'
 
 /** A descriptor that holds the lock until it is closed, or the reason why there is none. */
@@ -38,7 +40,8 @@ function runFlock(flock: string, fd: number, kind: LockKind): 'locked' | 'busy' 
     // A program that could not run for the moment, or was interrupted, proves nothing: the file counts as locked.
     if (status === null) return !error || ['EAGAIN', 'ENOMEM', 'EMFILE', 'ENFILE'].includes(codeOf(error)) ? 'busy' : 'unsupported'
     return status === 1 && stderr.length === 0 ? 'busy' : 'unsupported'
-  } catch {
+  } catch (error) {
+    logUnless(error, processLog, `cannot run ${flock}`, 'NotCapable', 'ERR_ACCESS_DENIED')
     return 'unsupported' // The runtime does not allow child processes.
   }
 }

@@ -3,6 +3,8 @@ import { existsSync, mkdtempSync, realpathSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { logUnless, reportedElsewhere } from '../../../base/expected-errors.ts'
+import { processLog } from '../../../base/log.ts'
 import { removeEmptyFolder, removeFile } from '../removal.ts'
 import { thisSystem } from '../system.ts'
 
@@ -22,6 +24,7 @@ async function probeLock(store: string): Promise<boolean> {
     return false
   } catch (error) {
     const { cause } = error as { cause?: { code?: string } }
+    logUnless(error, processLog, `cannot probe ${lock}`, 'LEVEL_DATABASE_NOT_OPEN')
     return cause?.code === 'LEVEL_LOCKED'
   } finally {
     if (probe !== undefined) {
@@ -39,7 +42,7 @@ const PROBE_EVERY_MS = 40
 let lastTurn: Promise<unknown> = Promise.resolve()
 function inTurn<T>(work: () => Promise<T>): Promise<T> {
   const done = lastTurn.then(work)
-  lastTurn = done.catch(() => {})
+  lastTurn = done.catch(reportedElsewhere)
   return done
 }
 

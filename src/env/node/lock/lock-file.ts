@@ -19,7 +19,7 @@ import {
 } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { SepiolaError } from '../../../base/mod.ts'
+import { isMissingPath, logUnless, processLog, SepiolaError } from '../../../base/mod.ts'
 import { fileError } from '../errors.ts'
 import { isRunning, type ProcessName, thisProcess } from '../process/identity.ts'
 import { pidNamespace } from '../processes.ts'
@@ -68,8 +68,8 @@ function holderOf(path: string, askKernel: boolean): LockHolder | undefined {
     if (isLocked(path)) return { ...name, isElsewhere: !runsHere }
     if (record !== '') lastReleased.set(path, record)
     return undefined
-  } catch {
-    return undefined // There is no such file, or it belongs to another user.
+  } catch (error) {
+    return logUnless(error, processLog, `cannot read ${path}`, isMissingPath) // There is no such file, or it belongs to another user.
   }
 }
 /** Returns the process that holds a lock, or undefined if the lock is free. */
@@ -81,7 +81,8 @@ export function mayBeLockFile(path: string): boolean {
   try {
     const found = lstatSync(path)
     return found.isFile() && found.size < RECORD_BYTES_MAX && /^$|\0|^\d+ | \d+:\d+ /.test(readFileSync(path, 'latin1'))
-  } catch {
+  } catch (error) {
+    logUnless(error, processLog, `cannot read ${path}`, isMissingPath)
     return true
   }
 }
@@ -103,7 +104,8 @@ function isUserText(path: string): boolean {
     const bytes = readFileSync(path)
     // A number alone is a truncated record.
     return isUtf8(bytes) && !bytes.includes(0) && bytes.some((byte) => byte < 0x30 || byte > 0x39)
-  } catch {
+  } catch (error) {
+    logUnless(error, processLog, `cannot read ${path}`, isMissingPath)
     return false
   }
 }
@@ -118,8 +120,9 @@ function tryLock(path: string): (() => void) | undefined {
   if (!isAt(path, identity) || holderOf(path, false)) return void closeSync(fd)
   try {
     ftruncateSync(fd, writeSync(fd, recordFor(fd), 0))
-  } catch {
+  } catch (error) {
     // The disk is full. The kernel's lock holds without the name.
+    logUnless(error, processLog, `cannot write ${path}`, 'ENOSPC', 'EDQUOT')
   }
   return () => {
     try {
@@ -182,8 +185,9 @@ function heldLock(release: () => void): HeldLock {
       isHeld = false
       try {
         release()
-      } catch {
+      } catch (error) {
         // A lock file that stays behind is taken over by the next holder.
+        logUnless(error, processLog, 'cannot remove a lock file', isMissingPath)
       }
     },
   }

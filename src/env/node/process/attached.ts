@@ -1,7 +1,10 @@
 // A helper process on the current runtime, which stays connected to its parent.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
+import { logUnless } from '../../../base/expected-errors.ts'
+import { processLog } from '../../../base/log.ts'
 import { runtimeWords } from '../runtime.ts'
+import { isNotInProc } from './procfs.ts'
 
 /** Starts a script with an IPC channel and a pipe for its standard error. The script receives 'disconnect' if this process exits. */
 export const startAttached = (args: readonly string[], env: NodeJS.ProcessEnv): ChildProcess =>
@@ -11,7 +14,8 @@ export const startAttached = (args: readonly string[], env: NodeJS.ProcessEnv): 
 export function yieldMemory(): void {
   try {
     writeFileSync('/proc/self/oom_score_adj', '1000')
-  } catch {
+  } catch (error) {
     // Other systems have no such file.
+    logUnless(error, processLog, 'cannot adjust the OOM score', isNotInProc, 'EROFS')
   }
 }

@@ -2,10 +2,12 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { constants } from 'node:os'
+import { logUnless } from '../../../base/expected-errors.ts'
+import { processLog } from '../../../base/log.ts'
 import { runtimeWords } from '../runtime.ts'
 import { thisSystem } from '../system.ts'
 import { lookAt, type ProcessName } from './identity.ts'
-import { processStat } from './procfs.ts'
+import { isNotInProc, processStat } from './procfs.ts'
 
 export interface BackgroundOptions {
   /** The script and its arguments. */
@@ -35,8 +37,9 @@ export function startInBackground({ args, nodeOptions, env, log, name, note }: B
       // The shell leads its own process group, which includes the script.
       if (hasShell && child.pid !== undefined) process.kill(-child.pid, 'SIGTERM')
       else child.kill()
-    } catch {
+    } catch (error) {
       // It has already exited.
+      logUnless(error, processLog, `cannot stop ${name}`, 'ESRCH')
     }
   }
   return { child, giveUp }
@@ -48,8 +51,8 @@ export function wrapperOf({ pid }: ProcessName): ProcessName | undefined {
     const { parent } = processStat(pid)
     const { startTime } = processStat(parent)
     return readFileSync(`/proc/${parent}/cmdline`, 'utf8').split('\0')[2] === NOTE_SIGNAL ? { pid: parent, startTime } : undefined
-  } catch {
-    return undefined
+  } catch (error) {
+    return logUnless(error, processLog, 'cannot find the parent of a process', isNotInProc)
   }
 }
 
@@ -57,8 +60,9 @@ export function wrapperOf({ pid }: ProcessName): ProcessName | undefined {
 export function resumeWrapper(wrapper: ProcessName): void {
   try {
     if (lookAt(wrapper)?.stopped) process.kill(wrapper.pid, 'SIGCONT')
-  } catch {
+  } catch (error) {
     // It has exited meanwhile.
+    logUnless(error, processLog, `cannot resume process ${wrapper.pid}`, 'ESRCH')
   }
 }
 

@@ -3,7 +3,7 @@
 import { spawn } from 'node:child_process'
 import { statSync } from 'node:fs'
 import { win32 } from 'node:path'
-import { checkOptions, SepiolaError, trimTrailing } from '../../../base/mod.ts'
+import { checkOptions, isMissingPath, logUnless, processLog, SepiolaError, trimTrailing } from '../../../base/mod.ts'
 import { INTERRUPTS } from '../program.ts'
 import { codeOf, thisSystem } from '../system.ts'
 import { statusOf } from './background.ts'
@@ -22,7 +22,8 @@ interface Launch {
 const isFileHere = (path: string): boolean => {
   try {
     return statSync(path).isFile()
-  } catch {
+  } catch (error) {
+    logUnless(error, processLog, `cannot examine ${path}`, isMissingPath)
     return false
   }
 }

@@ -1,7 +1,9 @@
 // Process identity: identifies a process even if its pid is reused, and checks whether it is still running.
+import { logUnless } from '../../../base/expected-errors.ts'
+import { processLog } from '../../../base/log.ts'
 import { codeOf, type System, thisSystem } from '../system.ts'
 import { openPipe, visit } from './pipes.ts'
-import { processStat } from './procfs.ts'
+import { isNotInProc, processStat } from './procfs.ts'
 import { psTable } from './ps.ts'
 
 export interface ProcessName {
@@ -35,8 +37,10 @@ function identify(pid: number, system: System, ageMsMax: number): ProcessIdentit
   if (system === 'linux') {
     try {
       found = processStat(pid)
-    } catch {
-      return undefined
+    } catch (error) {
+      if (isNotInProc(error) || !exists(pid)) return undefined
+      // A lack of descriptors or memory here does not mean that the other process has exited.
+      logUnless(error, processLog, 'cannot read the state of a process')
     }
   } else if (!exists(pid)) return undefined
   else if (system !== 'windows') found = psTable.row(pid, ageMsMax)
@@ -54,7 +58,7 @@ export const thisProcess = (): ProcessName =>
 function find({ pid, startTime }: ProcessName, system: System, ageMsMax: number): ProcessIdentity | undefined {
   let found = identify(pid, system, ageMsMax)
   if (!found || found.startTime === startTime) return found
-  if (system === 'linux') return undefined
+  if (system === 'linux') return found.startTime === '' ? found : undefined
   if (system === 'windows') return (pid === own?.pid && startTime === own.startTime) || visit(pid, startTime) ? found : undefined
   // The cached row may belong to an earlier process.
   found = identify(pid, system, 0)
@@ -71,7 +75,8 @@ export function hasExited(name: ProcessName, system = thisSystem): boolean {
   try {
     const { startTime, state, threads } = processStat(name.pid)
     return startTime !== '' && (startTime !== name.startTime || state === 'X' || (state === 'Z' && threads <= 1))
-  } catch {
+  } catch (error) {
+    logUnless(error, processLog, 'cannot read the state of a process', isNotInProc)
     return !exists(name.pid)
   }
 }

@@ -1,6 +1,9 @@
 // The memory settings that a process can receive only at its start: glibc's, from the environment, and the size of V8's young generation.
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
+import { logUnless, rethrowUnless } from '../../../base/expected-errors.ts'
+import { processLog } from '../../../base/log.ts'
 import { thisRuntime } from '../runtime.ts'
+import { isNotInProc } from './procfs.ts'
 
 /**
  * By default glibc gives each thread an arena that keeps its peak, and stops mapping large buffers individually once the first has been freed.
@@ -35,7 +38,8 @@ const openDescriptors = (): Descriptor[] =>
       const target = readlinkSync(`/proc/self/fd/${fd}`)
       const [, flags = ''] = readFileSync(`/proc/self/fdinfo/${fd}`, 'utf8').split('flags:')
       return { isStandard: Number(fd) <= 2, target, flags: Number.parseInt(flags, 8) }
-    } catch {
+    } catch (error) {
+      rethrowUnless(error, 'ENOENT')
       return [] // The descriptor of the listing itself.
     }
   })
@@ -52,7 +56,8 @@ function wouldCloseInherited(): boolean {
       target === '/dev/null' ||
       open.some((other) => other.target === target && (other.isStandard || ((other.flags ^ flags) & O_ACCMODE) !== 0))
     return open.some((one) => (one.flags & O_CLOEXEC) !== 0 && !isOwn(one))
-  } catch {
+  } catch (error) {
+    logUnless(error, processLog, 'cannot list the open descriptors', isNotInProc)
     return true
   }
 }

@@ -1,5 +1,6 @@
 // Process information from /proc on Linux.
 import { readFileSync } from 'node:fs'
+import { isExpected } from '../../../base/expected-errors.ts'
 
 /** Fields of /proc/PID/stat. */
 export interface ProcessStat {
@@ -11,6 +12,10 @@ export interface ProcessStat {
   /** Field 22 of /proc/PID/stat. */
   readonly startTime: string
 }
+/** Whether a read of /proc failed because the process has exited, the system has no /proc, or the system or the runtime hides the entry. */
+export const isNotInProc = (error: unknown): boolean =>
+  isExpected(error, 'ENOENT', 'ESRCH', 'EACCES', 'EPERM', 'NotCapable', 'ERR_ACCESS_DENIED')
+
 /** @throws ENOENT or ESRCH if the process does not exist or is hidden, or if there is no /proc. */
 export function processStat(pid: number): ProcessStat {
   // The name in parentheses may contain any character.

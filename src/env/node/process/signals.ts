@@ -8,6 +8,8 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { setInterval } from 'node:timers'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { isMissingPath, logUnless } from '../../../base/expected-errors.ts'
+import { processLog } from '../../../base/log.ts'
 import { removeFile, renameOverSync } from '../removal.ts'
 import { block, type System, thisSystem } from '../system.ts'
 import { isRunning, lookAt, type ProcessName, thisProcess } from './identity.ts'
@@ -33,7 +35,8 @@ const TAKEN_MS_MAX = 2000
 function has({ inbox, startTime }: Receiver, what: string): boolean {
   try {
     return existsSync(`${inbox}.${what}`) && readFileSync(`${inbox}.${what}`, 'utf8') === startTime
-  } catch {
+  } catch (error) {
+    logUnless(error, processLog, `cannot read ${inbox}.${what}`, isMissingPath)
     return false
   }
 }
@@ -96,7 +99,8 @@ export function receiveSignals(inbox: string, system: System = thisSystem): { on
 function standStill(self: Receiver): void {
   try {
     renameOverSync(`${self.inbox}.SIGSTOP`, `${self.inbox}.stopped`)
-  } catch {
+  } catch (error) {
+    logUnless(error, processLog, 'cannot pause this process', 'ENOENT')
     return // SIGCONT came first
   }
   while (existsSync(`${self.inbox}.stopped`)) block(STOPPED_POLL_MS)

@@ -1,6 +1,8 @@
 // Runs a clean-up after this process has exited, even by `kill -9`: a shell waits for the end of a pipe that this process holds.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { logFailure } from '../../../base/expected-errors.ts'
+import { processLog } from '../../../base/log.ts'
 import { runtimeWords } from '../runtime.ts'
 import { thisSystem } from '../system.ts'
 
@@ -12,7 +14,7 @@ function afterExit(command: readonly string[]): () => Promise<void> {
     stdio: ['pipe', 'ignore', 'ignore'],
   })
   shell.stdin.on('error', () => {})
-  const ended = once(shell, 'exit').catch(() => {})
+  const ended = once(shell, 'exit').catch(logFailure(processLog, 'cannot start the shell that removes temporary files'))
   return async () => {
     shell.stdin.end('stay\n')
     await ended

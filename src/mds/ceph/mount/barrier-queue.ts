@@ -1,6 +1,6 @@
 // The OSD epoch barrier that one of Ceph's clients reports. The client has cancelled its writes to a full pool in that epoch, but they may
 // still be on their way. Its messages release caps, so they wait here until the MDS has that map and has made it the barrier of all clients.
-import { SepiolaError } from '../../../base/mod.ts'
+import { isInterruption, logUnless, SepiolaError } from '../../../base/mod.ts'
 import type { Env } from '../../../env/mod.ts'
 
 const RETRY_MS = 1000
@@ -65,7 +65,10 @@ export class BarrierQueue {
         }
         if (this.#held.length > 0) this.#fetchMap()
       },
-      () => env.timers.after(RETRY_MS, () => this.#fetchMap()),
+      (error) => {
+        logUnless(error, env.log, 'cannot fetch the newest OSD map; retrying', isInterruption)
+        env.timers.after(RETRY_MS, () => this.#fetchMap())
+      },
     )
   }
   #release({ epoch, deliver }: HeldMessage): void {

@@ -3,6 +3,7 @@
 // (`client-replay.ts`).
 import { createHmac, createSecretKey, type KeyObject, timingSafeEqual } from 'node:crypto'
 import { pb } from '../../../../proto/mod.ts'
+import { unlessMalformed } from '../../../base/mod.ts'
 import { sameLayout, seal, TABLES, unseal } from '../format/records.ts'
 import type { Inode } from '../metadata/inode.ts'
 import type { CoreOptions } from '../runtime/core-options.ts'
@@ -44,15 +45,13 @@ export class Vouchers {
   }
   /** Returns the request that created this inode, or undefined if the voucher is invalid. */
   read(voucher: Uint8Array, ino: number): pb.ClientRequest | undefined {
-    try {
+    return unlessMalformed(() => {
       const { request, signature } = pb.MdsVoucher.decode(voucher)
       const expected = this.#sign(request)
       if (signature.byteLength !== expected.byteLength || !timingSafeEqual(signature, expected)) return undefined
       const msg = pb.ClientRequest.decode(request)
       return msg.made === ino ? msg : undefined
-    } catch {
-      return undefined
-    }
+    })
   }
   #sign(request: Uint8Array): Uint8Array {
     return createHmac('sha256', this.#key as KeyObject)

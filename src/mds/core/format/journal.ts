@@ -6,7 +6,7 @@
 //
 // Each append writes one frame. Appends are sequential, so only the last frame can be torn, and no data follows a torn frame.
 import { pb } from '../../../../proto/mod.ts'
-import { xxh64 } from '../../../base/mod.ts'
+import { unlessMalformed, xxh64 } from '../../../base/mod.ts'
 import { CorruptRecord, seal, unseal } from './records.ts'
 
 export const FRAME_BYTES = 24
@@ -57,11 +57,9 @@ export function decodeFrame(position: number, data: Uint8Array): Frame {
   while (at < bytes) {
     const length = at + 4 <= bytes ? view.getUint32(FRAME_BYTES + at, true) : bytes
     if (at + 4 + length > bytes) return { kind: 'bad', why: 'an event extends beyond the end of its frame' }
-    try {
-      events.push(pb.MdsEvent.decode(payload.subarray(at + 4, at + 4 + length)))
-    } catch {
-      return { kind: 'bad', why: 'an event cannot be decoded' }
-    }
+    const event = unlessMalformed(() => pb.MdsEvent.decode(payload.subarray(at + 4, at + 4 + length)))
+    if (!event) return { kind: 'bad', why: 'an event cannot be decoded' }
+    events.push(event)
     at += 4 + length
   }
   return { kind: 'frame', bytes: FRAME_BYTES + bytes, events }

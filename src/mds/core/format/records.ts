@@ -2,7 +2,7 @@
 // record := v u8, compat u8, sum u32 (XXH32 of the protobuf message), message
 import { Buffer } from 'node:buffer'
 import { pb } from '../../../../proto/mod.ts'
-import { xxh32 } from '../../../base/mod.ts'
+import { unlessMalformed, xxh32 } from '../../../base/mod.ts'
 
 const VERSION = 1
 const FRAME_BYTES = 6
@@ -48,11 +48,9 @@ export function unseal<T>(codec: { decode(bytes: Uint8Array): T }, record: Uint8
   const body = record.subarray(FRAME_BYTES)
   const sum = new DataView(record.buffer, record.byteOffset).getUint32(2, true)
   if (sum !== xxh32(body)) throw new CorruptRecord(oid, key, 'checksum mismatch')
-  try {
-    return codec.decode(body)
-  } catch {
-    throw new CorruptRecord(oid, key, 'the record cannot be decoded')
-  }
+  const decoded = unlessMalformed(() => codec.decode(body))
+  if (decoded === undefined) throw new CorruptRecord(oid, key, 'the record cannot be decoded')
+  return decoded
 }
 
 export interface Time {

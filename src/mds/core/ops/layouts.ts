@@ -1,5 +1,5 @@
 // File layouts: their inheritance, and their text in the virtual xattrs ceph.file.layout and ceph.dir.layout.
-import { MdsMay } from '../../../base/mod.ts'
+import { MdsMay, unlessMalformed } from '../../../base/mod.ts'
 import { type Layout, layoutFrom, sameLayout } from '../format/records.ts'
 import { MdsError } from '../metadata/errors.ts'
 import type { Inode } from '../metadata/inode.ts'
@@ -91,12 +91,8 @@ export function parseLayout(request: Request, now: Layout, field: string | undef
 
 /** As in Ceph, the three sizes and a pool are required, and the pool's name takes precedence over its id. */
 function jsonFields(text: string): string[][] {
-  let json: Record<string, unknown>
-  try {
-    json = { ...JSON.parse(text) }
-  } catch {
-    throw new MdsError('EINVAL', 'the layout is not valid JSON')
-  }
+  const json = unlessMalformed<Record<string, unknown>>(() => ({ ...JSON.parse(text) }))
+  if (!json) throw new MdsError('EINVAL', 'the layout is not valid JSON')
   const { stripe_unit, stripe_count, object_size, pool_name, pool_id, pool_namespace = '', inheritance: _, ...unknown } = json
   const fields = { stripe_unit, stripe_count, object_size, pool: pool_name || pool_id, pool_namespace, ...unknown }
   return Object.entries(fields).map(([key, value]) => {

@@ -2,7 +2,7 @@
 // (src/mon/backup-runner.ts). A job ends itself when its monitor has been outside the quorum for JOB_LEASE_MS, and the leader waits longer
 // than that before it gives the job to another monitor. Two jobs therefore never overlap.
 //   backups/state  JSON: the schedules, and the current run
-import { fromUtf8, isoStamp, SepiolaError, UsageError, utf8 } from '../../../base/mod.ts'
+import { fromUtf8, isoStamp, jsonOrUndefined, SepiolaError, UsageError, unlessMalformed, utf8 } from '../../../base/mod.ts'
 import { committed, textArg } from '../common/command-output.ts'
 import type { Command, CommandResult, MonContext, MonService, StoreReader, StoreWrite } from '../common/service.ts'
 import { plural } from '../health/result.ts'
@@ -40,12 +40,8 @@ const oneLine = (text: unknown): string =>
 const isSuspended = ({ setMs }: Schedule, { options }: MonContext): boolean => options.get('mon_restored_ms') > setMs
 
 function parseChange(text: string | undefined): ScheduleChange {
-  try {
-    const change = JSON.parse(text ?? '')
-    if (['set', 'declare', 'rm', 'run', 'begin', 'end'].includes(change.op)) return change
-  } catch {
-    // The error below covers this case.
-  }
+  const change = jsonOrUndefined(text ?? '') as ScheduleChange | null | undefined
+  if (change && ['set', 'declare', 'rm', 'run', 'begin', 'end'].includes(change.op)) return change
   throw invalid("invalid change: this command is internal; use 'sepiola backup schedule'")
 }
 
@@ -145,13 +141,13 @@ export class BackupService implements MonService {
 
   /** `backup create` may have added a later backup to the repository. It records that in a config key (src/backup/status.ts). */
   #newest(own: ScheduledBackup): ScheduledBackup {
-    try {
-      const { latest } = JSON.parse(fromUtf8(this.#others.configKey(`backup/status/${own.repository}`) as Uint8Array))
-      return typeof latest.id === 'string' ? parseBackup({ ...latest, repository: own.repository }) : own
-    } catch {
-      // An administrator can remove the key, or set it to anything.
-      return own
-    }
+    // An administrator can remove the key, or set it to anything.
+    return (
+      unlessMalformed(() => {
+        const { latest } = JSON.parse(fromUtf8(this.#others.configKey(`backup/status/${own.repository}`) as Uint8Array))
+        return typeof latest.id === 'string' ? parseBackup({ ...latest, repository: own.repository }) : own
+      }) ?? own
+    )
   }
 
   // ---- the leader's decisions

@@ -1,5 +1,7 @@
 // The settings of a backup schedule. The command line, the server's variables and the monitors all check them here.
+
 import { UsageError } from '../../../base/errors.ts'
+import { unlessMalformed } from '../../../base/expected-errors.ts'
 import type { ScheduleSettings, SettingName } from './types.ts'
 
 /** The name of the schedule that a server's variables define. */
@@ -31,12 +33,10 @@ export const TARGET_FORMS = 'a folder, or http[s]://HOST[:PORT]/BUCKET[/FOLDER] 
 export function s3PlaceOf(text: string): { origin: string; bucket: string; folder: string } | undefined {
   const url = URL.parse(text)
   if (!url || !/^https?:$/.test(url.protocol) || url.search || url.hash || url.username || url.password) return undefined
-  try {
+  return unlessMalformed(() => {
     const [bucket, ...folders] = url.pathname.split('/').filter(Boolean).map(decodeURIComponent)
     return bucket === undefined ? undefined : { origin: url.origin, bucket, folder: folders.join('/') }
-  } catch {
-    return undefined
-  }
+  })
 }
 /** Returns the same text for all spellings of a target. */
 export const targetKey = ({ target }: ScheduleSettings): string => (isUrl(target) ? JSON.stringify(s3PlaceOf(target)) : target)

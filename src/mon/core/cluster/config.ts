@@ -2,6 +2,7 @@
 // the option table, and pushes them to daemons. The most specific section takes precedence.
 import {
   fromUtf8,
+  logUnless,
   NEWEST_FORMAT,
   OptionError,
   type OptionName,
@@ -10,6 +11,7 @@ import {
   parseConf,
   parseEntity,
   parseOption,
+  processLog,
   requireFormat,
   requireOptionFormat,
   stamp,
@@ -153,7 +155,8 @@ export function createConfigService(
           if (!isSection(section) || value.length > VALUE_BYTES_MAX) return true
           parseOption(name, value)
           requireOptionFormat({ format: format() }, name)
-        } catch {
+        } catch (error) {
+          logUnless(error, processLog, 'cannot check an option', 'SepiolaError')
           return true
         }
         if (values.get(key(section, name)) !== value) pending.push({ section, name, value, previous: values.get(key(section, name)) })

@@ -2,7 +2,7 @@
 // current quorum must still be a majority afterwards. The exception is a cluster's second monitor, which must send its own request
 // (src/mon/quorum/members.ts).
 import type { pb } from '../../../../proto/mod.ts'
-import { hostPort, parseMonHosts, SepiolaError } from '../../../base/mod.ts'
+import { hostPort, parseMonHosts, SepiolaError, unlessMalformed } from '../../../base/mod.ts'
 import { majorityOf } from '../../../paxos/mod.ts'
 import { committed, textArg } from '../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, DaemonReply, MonContext } from '../common/service.ts'
@@ -92,12 +92,8 @@ function add(changes: MonMapChanges, entry: Entry, context: MonContext, asksItse
 /** Parses HOST:PORT, or Ceph's forms `v2:HOST:PORT/0` and `[v2:HOST:PORT,v1:HOST:PORT]`. @throws SepiolaError EINVAL. */
 function addressOf(given: string): pb.Addr.$Properties {
   const bare = (/^\[v2:([^,]*)(?:,v1:.*)?\]$/.exec(given)?.[1] ?? given.replace(/^v2:/, '')).replace(/\/\d+$/, '')
-  try {
-    const [addr] = parseMonHosts([bare])
-    if (addr && /^[\w.:-]{1,253}$/.test(addr.host)) return { ...addr, nonce: 0 }
-  } catch {
-    // Reported below.
-  }
+  const addr = unlessMalformed(() => parseMonHosts([bare])[0])
+  if (addr && /^[\w.:-]{1,253}$/.test(addr.host)) return { ...addr, nonce: 0 }
   throw invalid(`invalid monitor address '${given}': expected HOST:PORT`)
 }
 

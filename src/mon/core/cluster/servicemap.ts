@@ -1,7 +1,7 @@
 // The ServiceMap: the services that run on top of the cluster, such as gateways and programs that register through librados. Every monitor
 // in quorum receives each beacon and keeps it in memory. A service that stops sending beacons is removed.
 import { pb } from '../../../../proto/mod.ts'
-import { fromUtf8, isDrawnGlobalId, stamp, utf8 } from '../../../base/mod.ts'
+import { fromUtf8, isDrawnGlobalId, jsonOrUndefined, stamp, utf8 } from '../../../base/mod.ts'
 import { answer } from '../common/command-output.ts'
 import type { Command, DaemonMessage, MonContext, MonService } from '../common/service.ts'
 
@@ -120,12 +120,8 @@ export class ServiceMapService implements MonService {
   #counters(): object {
     const all = [...this.#services.values()].flatMap((daemons) => [...daemons.values()])
     const rows = all.flatMap(({ beacon: { service, daemon, counters } }) => {
-      try {
-        const parsed: unknown = JSON.parse(counters)
-        return isWithinDepth(parsed, COUNTERS_DEPTH_MAX) ? [[`${service}.${daemon}`, parsed]] : []
-      } catch {
-        return []
-      }
+      const parsed = jsonOrUndefined(counters)
+      return parsed !== undefined && isWithinDepth(parsed, COUNTERS_DEPTH_MAX) ? [[`${service}.${daemon}`, parsed]] : []
     })
     return Object.fromEntries(rows)
   }

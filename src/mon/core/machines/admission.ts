@@ -3,7 +3,7 @@
 // - A request is fully validated before anything changes, and repeating it has no further effect.
 // - A machine receives only the keys of its own daemons. The monitors' key is sent only by `join`, to a machine that runs a monitor.
 // - A machine that is admitted but never confirms that it has saved the reply (`update`) is removed again.
-import { DAEMON_CAPS, equalBytes, fromUtf8, machineEntity, requireFormat, SepiolaError, utf8 } from '../../../base/mod.ts'
+import { DAEMON_CAPS, equalBytes, fromUtf8, machineEntity, requireFormat, SepiolaError, unlessMalformed, utf8 } from '../../../base/mod.ts'
 import type { Entity } from '../auth/entities.ts'
 import { invalid, mapOf, missing, text } from '../commands/args.ts'
 import { committed } from '../common/command-output.ts'
@@ -38,12 +38,8 @@ const isListOf = (is: (one: unknown) => boolean, value: unknown): boolean => Arr
 
 /** Parses the JSON input of a command. @throws SepiolaError EINVAL naming the first invalid field. */
 export function dataOf<T>({ args, data }: CommandRequest, checks: { readonly [Field in keyof T]?: (value: unknown) => boolean }): T {
-  let value: Record<string, unknown>
-  try {
-    value = { ...JSON.parse(fromUtf8(data.subarray(0, REQUEST_BYTES_MAX))) }
-  } catch {
-    throw invalid(`'${args.prefix}' is an internal command; run 'sepiola up' or 'sepiola join' instead`)
-  }
+  const value = unlessMalformed<Record<string, unknown>>(() => ({ ...JSON.parse(fromUtf8(data.subarray(0, REQUEST_BYTES_MAX))) }))
+  if (!value) throw invalid(`'${args.prefix}' is an internal command; run 'sepiola up' or 'sepiola join' instead`)
   for (const [field, is] of Object.entries<((value: unknown) => boolean) | undefined>(checks)) {
     if (!is?.(value[field]))
       throw invalid(

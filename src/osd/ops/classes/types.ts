@@ -2,7 +2,7 @@
 // commit atomically with the operation. A method fails by throwing a step error (`fail`), which also discards its changes. Ceph's own
 // classes follow Ceph's rules instead when a Ceph client calls them (src/osd/ceph/steps/stored.ts).
 import { OpCode, type pb } from '../../../../proto/mod.ts'
-import { EMPTY_BYTES, SepiolaError } from '../../../base/mod.ts'
+import { EMPTY_BYTES, SepiolaError, unlessMalformed } from '../../../base/mod.ts'
 import type { ObjectContext, WatchRecord } from '../../core/mod.ts'
 import type { OpOrigin } from '../op-context.ts'
 import { fail, type StepResult } from '../result.ts'
@@ -216,11 +216,7 @@ export class ClassObject {
 
 /** Decodes a method's input. Fails with EINVAL if it is invalid. */
 export function decodeInput<T>(codec: { decode(bytes: Uint8Array): T }, input: Uint8Array): T {
-  try {
-    return codec.decode(input)
-  } catch {
-    return fail('EINVAL')
-  }
+  return unlessMalformed(() => codec.decode(input)) ?? fail('EINVAL')
 }
 /** Decodes a class's stored state. Throws EIO if it is invalid. */
 export function decodeState<T>(codec: { decode(bytes: Uint8Array): T }, what: string, bytes: Uint8Array): T {

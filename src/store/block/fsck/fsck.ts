@@ -2,7 +2,7 @@
 // that are only in the log are overlaid in memory, as a mount would apply them.
 
 import { pb } from '../../../../proto/mod.ts'
-import { checkOptions, type Logger, SepiolaError, silentLogger, xxh32 } from '../../../base/mod.ts'
+import { checkOptions, type Logger, logFailure, SepiolaError, silentLogger, xxh32 } from '../../../base/mod.ts'
 import type { Disk, Env, KvOp } from '../../../env/mod.ts'
 import { describeObject, reverseBits } from '../../order.ts'
 import type { ObjectKey } from '../../types.ts'
@@ -378,7 +378,9 @@ class Fsck {
 
   /** A block was freed and reused. Its content shows which object has it now. */
   async #keepWriterOf(block: number, users: readonly { key: BinaryKey; checksum: number }[]): Promise<void> {
-    const bytes = await this.#files.blockFile.read(block * blockBytes, blockBytes).catch(() => undefined)
+    const bytes = await this.#files.blockFile
+      .read(block * blockBytes, blockBytes)
+      .catch(logFailure(this.#log, 'cannot read a block that several objects use', 'EIO'))
     const stale = users.filter(({ checksum }) => bytes && checksum !== xxh32(bytes))
     if (stale.length === 1) for (const { key } of stale) this.#superseded.add(key)
   }

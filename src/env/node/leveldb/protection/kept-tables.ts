@@ -2,6 +2,7 @@
 // removed it. A compaction does not verify its input, and would give damaged bytes a valid checksum.
 
 import { writeFileSync } from 'node:fs'
+import { isExpected } from '../../../../base/mod.ts'
 import { isPresent } from '../../files.ts'
 import { removeFile, unlinkFile } from '../../removal.ts'
 import { EMPTY_MANIFEST, type Manifest, readManifest, resumeOffset, type TableInfo, type Version } from '../manifest.ts'
@@ -111,7 +112,7 @@ export class KeptTables {
       if (this.version.tables.has(number) || this.#replaced.has(number) || isNeeded(number)) continue
       const table = this.#folder.kept(tableName(number))
       // `removeFile` accepts a missing file, and waits for a file that Windows holds.
-      await unlinkFile(table).catch(() => removeFile(table))
+      await unlinkFile(table).catch((error) => (isExpected(error, 'ENOENT') ? undefined : removeFile(table)))
       removeFile(this.#folder.kept(parityName(number)))
       this.#tables.delete(number)
     }

@@ -4,6 +4,7 @@ import { closeSync, mkdirSync, openSync } from 'node:fs'
 import { performance } from 'node:perf_hooks'
 import { clearInterval, setInterval } from 'node:timers'
 import { setImmediate as nextTurn } from 'node:timers/promises'
+import { logUnless, processLog, reportedElsewhere } from '../../../../base/mod.ts'
 import { NeedsRepair } from '../../../kv/needs-repair.ts'
 import type { KvOpenOptions } from '../../../types.ts'
 import { PathCheck } from '../../disk/detached.ts'
@@ -116,8 +117,9 @@ export class Protector {
     const name = manifestName(this.#manifest)
     try {
       return !isPresent(this.#folder.live(name)) && !isPresent(this.#folder.kept(name))
-    } catch {
+    } catch (error) {
       // A folder that cannot be examined has not been removed. The store's own reads and writes report its error.
+      logUnless(error, processLog, `cannot examine ${this.#folder.live(name)}`)
       return false
     }
   }
@@ -182,11 +184,14 @@ export class Protector {
     if (!this.#hasWarned) this.#options.onUnprotected?.(cause.message)
     this.#hasWarned = true
     this.#suspension = Promise.all([this.#copying, this.#moving]).then(() => this.#dropPoint())
-    this.#moving = this.#suspension.catch(() => {})
+    this.#moving = this.#suspension.catch(reportedElsewhere)
   }
   /** Waits until a suspended store has no point. A removal that has failed is tried again. */
   async #suspended(): Promise<void> {
-    this.#suspension = this.#suspension?.catch(() => this.#dropPoint())
+    this.#suspension = this.#suspension?.catch((error) => {
+      logUnless(error, processLog, 'cannot remove the recovery point of a store; retrying')
+      return this.#dropPoint()
+    })
     await this.#suspension
   }
   async #dropPoint(): Promise<void> {

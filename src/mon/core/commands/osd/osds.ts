@@ -1,5 +1,5 @@
 // `ceph osd ls|dump|map|out|in|down|new|purge|...`: commands that show and modify the OSDs in the OSDMap.
-import { pgIdString, SepiolaError } from '../../../../base/mod.ts'
+import { jsonOrUndefined, pgIdString, SepiolaError } from '../../../../base/mod.ts'
 import { LUMINOUS, OSD_IN, type OSDMap, OsdState, removeItem } from '../../../../maps/mod.ts'
 import { answer, committed, textArg } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, MonContext } from '../../common/service.ts'
@@ -288,12 +288,7 @@ class OsdCommands {
     return committed(`reweighted osd.${id} to ${textArg(request, 'weight')} (${weight.toString(16)})`)
   }
   reweightMany(request: CommandRequest): CommandResult {
-    let weights: unknown
-    try {
-      weights = JSON.parse(text(request, 'weights'))
-    } catch {
-      weights = undefined
-    }
+    const weights = jsonOrUndefined(text(request, 'weights'))
     if (typeof weights !== 'object' || weights === null) throw invalid('invalid weights: expected JSON of the form {"<id>": <weight>,...}')
     // Validate all weights before changing any.
     const edits = Object.entries(weights).map(([word, weight]) => {
