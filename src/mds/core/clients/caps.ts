@@ -249,28 +249,35 @@ export class Caps {
     const { isActive } = this.#host
     for (const demand of [...inode.demands]) {
       if (!inode.demands.includes(demand) || (demand.grant !== 0 && !isActive)) continue
-      for (const cap of inode.caps.values()) {
-        if (demand.client !== 0 && cap.client === demand.client) continue
-        // Grant this client's older request first, so that it can use the caps that it waited for.
-        if (isActive && inode.demands.some((d) => d.client === cap.client && d.grant !== 0 && d.ticket < demand.ticket)) continue
-        const denied = cap.pending & deniedTo(demand, cap.isCeph)
-        if (denied) this.#revoke(cap, denied)
-      }
-      if (demand.grant === 0) continue
-      const asker = inode.caps.get(demand.client)
-      if (!asker) {
-        inode.demands.splice(inode.demands.indexOf(demand), 1)
-        continue
-      }
-      const replaced = replacedBy(demand.grant, asker)
-      if (asker.pending & replaced) this.#revoke(asker, asker.pending & replaced)
-      const grantable = this.#grantable(asker, demand.ticket)
-      if ((demand.grant & ~grantable) !== 0 || asker.issued & ~asker.pending & (demand.grant | replaced)) continue
-      inode.demands.splice(inode.demands.indexOf(demand), 1)
-      this.#give(asker, demand.grant | (asker.wanted & READ && !asker.isCeph ? READ : 0))
-      this.#review(inode)
-      this.#host.sendCap(asker, 'grant')
+      this.#revokeDenied(inode, demand)
+      if (demand.grant !== 0) this.#tryGrant(inode, demand)
     }
+  }
+  #revokeDenied(inode: Inode, demand: Demand): void {
+    const { isActive } = this.#host
+    for (const cap of inode.caps.values()) {
+      if (demand.client !== 0 && cap.client === demand.client) continue
+      // Grant this client's older request first, so that it can use the caps that it waited for.
+      if (isActive && inode.demands.some((d) => d.client === cap.client && d.grant !== 0 && d.ticket < demand.ticket)) continue
+      const denied = cap.pending & deniedTo(demand, cap.isCeph)
+      if (denied) this.#revoke(cap, denied)
+    }
+  }
+  /** Grants a request for caps and removes it, unless it must still wait for a revoke or an older demand. */
+  #tryGrant(inode: Inode, demand: Demand): void {
+    const asker = inode.caps.get(demand.client)
+    if (!asker) {
+      inode.demands.splice(inode.demands.indexOf(demand), 1)
+      return
+    }
+    const replaced = replacedBy(demand.grant, asker)
+    if (asker.pending & replaced) this.#revoke(asker, asker.pending & replaced)
+    const grantable = this.#grantable(asker, demand.ticket)
+    if ((demand.grant & ~grantable) !== 0 || asker.issued & ~asker.pending & (demand.grant | replaced)) return
+    inode.demands.splice(inode.demands.indexOf(demand), 1)
+    this.#give(asker, demand.grant | (asker.wanted & READ && !asker.isCeph ? READ : 0))
+    this.#review(inode)
+    this.#host.sendCap(asker, 'grant')
   }
   #revoke(cap: HeldCap, bits: number): void {
     // A native writer that loses one write cap loses all of them, so that other clients can read.

@@ -416,10 +416,15 @@ export class Sessions {
 
   tick(): void {
     const core = this.#core
-    const { sessionTimeoutMs, sessionAutocloseMs, capsPerClientMax } = core.options
     this.evictions.tick()
     // Timeouts also apply during client replay, because a replayed request may wait for a client's caps.
     if (core.state !== 'active' && core.state !== 'clientreplay') return
+    this.#evictUnresponsive()
+    this.#recallExcessCaps()
+  }
+  #evictUnresponsive(): void {
+    const core = this.#core
+    const { sessionTimeoutMs, sessionAutocloseMs } = core.options
     for (const session of [...this.#byId.values()]) {
       if (session.state !== 'open') continue
       const silentMs = core.monoMs - session.renewedAt
@@ -432,6 +437,10 @@ export class Sessions {
       if (session?.state === 'open' && core.monoMs - cap.revokedAt > sessionAutocloseMs)
         this.evict(session, 'the client has not responded to a cap revoke')
     }
+  }
+  #recallExcessCaps(): void {
+    const core = this.#core
+    const { capsPerClientMax } = core.options
     const crowded = core.cache.size > core.options.cacheMax
     for (const session of this.#byId.values()) {
       const max = crowded ? Math.min(capsPerClientMax, Math.floor(session.caps.size * 0.7)) : capsPerClientMax

@@ -1,4 +1,6 @@
 // The operations that add, remove or move links: unlink, rmdir, link and rename.
+// Each checks the request, demands the caps that conflict with the change, and then makes the change in one transaction. A request that must
+// wait runs again from its start, so everything that can fail or wait comes before `core.begin`.
 import { Cap, pb } from '../../../../proto/mod.ts'
 import { MANAGER_ENTITY, MdsMay } from '../../../base/mod.ts'
 import { pathOf } from '../clients/access.ts'
@@ -10,7 +12,7 @@ import type { Dentry, Inode } from '../metadata/inode.ts'
 import { noteOpenFile } from '../metadata/open-files.ts'
 import type { Txn } from '../metadata/txn.ts'
 import { checkQuota, dirChanged, mayAdd } from './create.ts'
-import type { Request, Step } from './request.ts'
+import type { CapDemand, Request, Step } from './request.ts'
 import { checkSameSubvolume } from './settings.ts'
 
 /** The maximum number of hard links to one inode. */
@@ -46,38 +48,45 @@ function loadHeader({ core }: Request, dir: Inode): void {
 
 /** Prepares the removal of a link. The returned function performs it and cannot fail. @throws LoadNeeded, WaitNeeded. */
 function dropName(request: Request, step: Step): (txn: Txn) => void {
-  const { core } = request
-  const { dentry, name } = step
   const inode = step.inode as Inode
+  if (inode.data.nlink > 1) return dropHardLink(request, step, inode)
+  if (inode.isDir && !hasCephHolder(inode)) return dropDirectory(request, step, inode)
+  return dropLastName(request, step, inode)
+}
+/** If the removed link is the primary dentry, which stores the inode, another link inherits that role. */
+function dropHardLink(request: Request, { dentry, name }: Step, inode: Inode): (txn: Txn) => void {
+  const { core } = request
   const dir = dentry.frag.dir
   const isPrimary = dentry.inode === inode
-  if (inode.data.nlink > 1) {
-    const others = core.cache.links(inode).filter((link) => link.dir !== dir.ino || link.name !== name)
-    const [first] = others
-    const heir = isPrimary && first ? core.cache.lookup(core.cache.byIno(first.dir), first.name) : undefined
-    return (txn) => {
-      txn.touch(inode)
-      core.snaps.leavesRealm(txn, inode)
-      inode.data.nlink--
-      txn.unlink(dentry)
-      if (heir) {
-        txn.promote(heir, inode)
-        noteMove(request, txn, inode)
-      }
-      txn.changed(inode, core.now())
-      inode.links = others
-      putLinks(txn, inode)
+  const others = core.cache.links(inode).filter((link) => link.dir !== dir.ino || link.name !== name)
+  const [first] = others
+  const heir = isPrimary && first ? core.cache.lookup(core.cache.byIno(first.dir), first.name) : undefined
+  return (txn) => {
+    txn.touch(inode)
+    core.snaps.leavesRealm(txn, inode)
+    inode.data.nlink--
+    txn.unlink(dentry)
+    if (heir) {
+      txn.promote(heir, inode)
+      noteMove(request, txn, inode)
     }
+    txn.changed(inode, core.now())
+    inode.links = others
+    putLinks(txn, inode)
   }
-  if (inode.isDir && !hasCephHolder(inode)) {
-    return (txn) => {
-      const keep = core.snaps.newestOf(inode)
-      core.snaps.leavesRealm(txn, inode)
-      txn.unlink(dentry)
-      inode.data.nlink = 0
-      core.purge.directory(txn, inode, keep)
-    }
+}
+function dropDirectory({ core }: Request, { dentry }: Step, inode: Inode): (txn: Txn) => void {
+  return (txn) => {
+    const keep = core.snaps.newestOf(inode)
+    core.snaps.leavesRealm(txn, inode)
+    txn.unlink(dentry)
+    inode.data.nlink = 0
+    core.purge.directory(txn, inode, keep)
   }
+}
+/** An inode that is still in use moves to the stray directory. Any other inode is purged. */
+function dropLastName(request: Request, { dentry }: Step, inode: Inode): (txn: Txn) => void {
+  const { core } = request
   const isUnused = core.purge.isUnused(inode)
   if (inode.isDir) loadHeader(request, inode)
   const stray = isUnused ? undefined : core.cache.lookup(core.stray, inode.ino.toString(16))
@@ -177,9 +186,36 @@ export function link(request: Request): void {
   request.reply({ target, dir, name: last.name })
 }
 
+type Entry = ReturnType<Request['entry']>
+interface Rename {
+  readonly from: Entry
+  readonly to: Entry
+  readonly moved: Inode
+  /** The inode that loses the new name. */
+  readonly replaced: Inode | undefined
+  /** With RENAME_EXCHANGE, the inode that moves from the new name to the old name. */
+  readonly exchanged: Inode | undefined
+}
+
 /** `path` is the new name, and `path2` is the old name. */
 export function rename(request: Request): void {
-  const { core, msg } = request
+  const names = resolveRename(request)
+  const { from, to, moved } = names
+  checkSource(request, names)
+  if (to.inode === moved) {
+    // Both names are links to one inode. POSIX requires that both remain.
+    // Ceph's clients would apply a reply with a name to their caches.
+    request.reply(request.isCeph ? {} : { target: request.stat(moved), dir: request.stat(to.parent), dir2: request.stat(from.parent) })
+    return
+  }
+  checkDestination(request, names)
+  request.demand(renameDemands(request, names))
+  commitRename(request, names)
+}
+
+/** Looks up both names and applies the flags. @throws MdsError ENOENT, EINVAL, EEXIST. */
+function resolveRename(request: Request): Rename {
+  const { msg } = request
   const from = request.entry(msg.ino2, msg.path2)
   const to = request.entry(msg.ino, msg.path)
   const moved = from.inode
@@ -188,58 +224,69 @@ export function rename(request: Request): void {
   if (exchange && msg.flags & RENAME_NOREPLACE) throw new MdsError('EINVAL')
   if (exchange && !to.inode) throw notFound(request, to.parent)
   if (to.inode && msg.flags & RENAME_NOREPLACE) throw new MdsError('EEXIST')
+  return { from, to, moved, replaced: exchange ? undefined : to.inode, exchanged: exchange ? to.inode : undefined }
+}
+
+/** Checks that the caller may remove the old name, and that no directory would end up inside itself. */
+function checkSource(request: Request, { from, to, moved, replaced, exchanged }: Rename): void {
   if (moved.isDir) {
     // The loop check depends on the location of every ancestor, so the reply must wait until those are durable.
     for (let at: Inode | undefined = to.parent; at; at = at.parent) request.see(at)
     if (moved.contains(to.parent)) throw new MdsError('EINVAL')
   }
-  if (!exchange && to.inode?.isDir && to.inode.contains(from.parent)) throw new MdsError('ENOTEMPTY')
+  if (replaced?.isDir && replaced.contains(from.parent)) throw new MdsError('ENOTEMPTY')
   request.mayChange(from.parent)
   request.may(moved, MdsMay.write)
   checkSticky(request, from.parent, moved)
-  if (exchange && to.inode?.isDir && to.inode.contains(from.parent)) throw new MdsError('EINVAL')
-  if (to.inode === moved) {
-    // Both names are links to one inode. POSIX requires that both remain.
-    // Ceph's clients would apply a reply with a name to their caches.
-    request.reply(request.isCeph ? {} : { target: request.stat(moved), dir: request.stat(to.parent), dir2: request.stat(from.parent) })
-    return
-  }
-  if (to.parent.data.nlink === 0 || to.parent.parent === core.stray) throw new MdsError('ENOENT')
+  if (exchanged?.isDir && exchanged.contains(from.parent)) throw new MdsError('EINVAL')
+}
+
+/** Checks that the caller may create or replace the new name, and that the move exceeds no quota. */
+function checkDestination(request: Request, { from, to, moved, replaced, exchanged }: Rename): void {
+  if (to.parent.data.nlink === 0 || to.parent.parent === request.core.stray) throw new MdsError('ENOENT')
   request.mayChange(to.parent)
   // The manager must be able to record the state of a subvolume, and to remove it, when a quota is used up.
   const isManager = request.session.peer === MANAGER_ENTITY
   if (!isManager) checkSameSubvolume(from.parent, to.parent)
-  if (to.inode) {
-    checkSticky(request, to.parent, to.inode)
-    if (!exchange) {
-      if (moved.isDir && !to.inode.isDir) throw new MdsError('ENOTDIR')
-      if (!moved.isDir && to.inode.isDir) throw new MdsError('EISDIR')
-      if (to.inode.isDir) mustBeEmpty(request, to.inode)
-    }
-  }
-  if (from.parent !== to.parent && !exchange) {
-    const { rfiles, rsubdirs, rbytes } = moved.isDir ? moved.data.rstat : { rfiles: 1, rsubdirs: 0, rbytes: moved.data.size }
-    if (!shareQuota(from.parent, to.parent) && !isManager) checkQuota(request, to.parent, rfiles + rsubdirs, rbytes)
-  }
-  request.demand([
+  if (to.inode) checkSticky(request, to.parent, to.inode)
+  if (replaced) checkReplaceable(request, replaced, moved)
+  if (isManager || exchanged || from.parent === to.parent || shareQuota(from.parent, to.parent)) return
+  const { rfiles, rsubdirs, rbytes } = moved.isDir ? moved.data.rstat : { rfiles: 1, rsubdirs: 0, rbytes: moved.data.size }
+  checkQuota(request, to.parent, rfiles + rsubdirs, rbytes)
+}
+function checkReplaceable(request: Request, replaced: Inode, moved: Inode): void {
+  if (moved.isDir && !replaced.isDir) throw new MdsError('ENOTDIR')
+  if (!moved.isDir && replaced.isDir) throw new MdsError('EISDIR')
+  if (replaced.isDir) mustBeEmpty(request, replaced)
+}
+
+function renameDemands(request: Request, { from, to, moved, replaced }: Rename): CapDemand[] {
+  const { isCeph } = request
+  const demands: CapDemand[] = [
     [from.parent, Cap.fileShared],
     [to.parent, Cap.fileShared],
-    // Ceph's clients expect a rename to change the ctime, and to break their delegations.
-    ...(request.isCeph || hasCephHolder(moved) ? ([[moved, Cap.linkShared]] as const) : []),
-    // The reply describes only the moved inode. If the replaced inode is open, revoke linkShared from this client too, so that it refreshes
-    // the link count.
-    ...(to.inode && !exchange ? ([[to.inode, Cap.linkShared, isOpen(to.inode) || request.isCeph]] as const) : []),
-    ...(request.isCeph && to.inode ? directoriesOfLinks(request, to.inode).map((dir) => [dir, Cap.fileShared, true] as const) : []),
-  ])
-  const lift = prepareMove(request, from.last)
-  const other = exchange ? prepareMove(request, to.last) : undefined
-  const drop = to.inode && !exchange ? dropName(request, to.last) : undefined
+  ]
+  // Ceph's clients expect a rename to change the ctime, and to break their delegations.
+  if (isCeph || hasCephHolder(moved)) demands.push([moved, Cap.linkShared])
+  // The reply describes only the moved inode. If the replaced inode is open, revoke linkShared from this client too, so that it refreshes
+  // the link count.
+  if (replaced) demands.push([replaced, Cap.linkShared, isOpen(replaced) || isCeph])
+  if (isCeph && to.inode) for (const dir of directoriesOfLinks(request, to.inode)) demands.push([dir, Cap.fileShared, true])
+  return demands
+}
+
+function commitRename(request: Request, { from, to, moved, replaced, exchanged }: Rename): void {
+  const { core } = request
+  const unlinkMoved = prepareMove(request, from.last)
+  const unlinkExchanged = exchanged && prepareMove(request, to.last)
+  const dropReplaced = replaced && dropName(request, to.last)
+
   const txn = core.begin('rename', request.by)
-  drop?.(txn)
-  const put = lift(txn)
-  const back = other?.(txn)
-  put(to.last.dentry)
-  back?.(from.last.dentry)
+  dropReplaced?.(txn)
+  const linkMoved = unlinkMoved(txn)
+  const linkExchanged = unlinkExchanged?.(txn)
+  linkMoved(to.last.dentry)
+  linkExchanged?.(from.last.dentry)
   if (request.isCeph) txn.changed(moved, core.now())
   dirChanged(request, txn, from.parent)
   if (to.parent !== from.parent) dirChanged(request, txn, to.parent)
@@ -248,9 +295,12 @@ export function rename(request: Request): void {
   const dir = request.stat(to.parent)
   const dir2 = request.stat(from.parent)
   request.changed(txn.commit())
+
   if (request.isCeph) prepareCephReply(request, from.parent, to)
-  if (!shareQuota(from.parent, to.parent))
-    for (const inode of [moved, ...(exchange && to.inode ? [to.inode] : [])]) core.realms.refreshBelow(inode)
+  if (!shareQuota(from.parent, to.parent)) {
+    core.realms.refreshBelow(moved)
+    if (exchanged) core.realms.refreshBelow(exchanged)
+  }
   request.reply({ target, dir, dir2, name: to.last.name })
   if (to.inode) {
     core.purge.released(to.inode)
@@ -264,7 +314,7 @@ export function rename(request: Request): void {
 function directoriesOfLinks({ core }: Request, inode: Inode): Inode[] {
   return inode.hasSeveralNames ? core.cache.links(inode).flatMap(({ dir }) => core.cache.peek(dir) ?? []) : []
 }
-function prepareCephReply(request: Request, from: Inode, to: { parent: Inode; inode: Inode | undefined }): void {
+function prepareCephReply(request: Request, from: Inode, to: Entry): void {
   const { core, session } = request
   // The reply describes only the new directory, so a grant brings the times and counts of the old directory.
   const cap = from === to.parent ? undefined : from.caps.get(session.id)

@@ -50,6 +50,8 @@ export interface Walk {
   readonly inode: Inode | undefined
 }
 
+export type CapDemand = readonly [inode: Inode, deny: number, own?: boolean]
+
 export class Request implements Task, PendingRequest {
   /** The core as operations see it. */
   readonly core: RequestHost
@@ -336,7 +338,7 @@ export class Request implements Task, PendingRequest {
    * Requires that no other client holds the `deny` bits on these inodes. With `own`, this client must not hold them either. @throws
    * WaitNeeded.
    */
-  demand(wants: readonly (readonly [inode: Inode, deny: number, own?: boolean])[]): void {
+  demand(wants: readonly CapDemand[]): void {
     const waiting: Inode[] = []
     for (const [inode, deny, own] of wants) {
       // In a replay, what this client holds already reflects the change.
