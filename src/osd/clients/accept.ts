@@ -1,10 +1,11 @@
 // Admission of client operations. Checks that an operation is for this OSD, permitted and well formed, then passes it to its PG.
 
 import { type MessageBody, OpFlag } from '../../../proto/mod.ts'
-import { errno, SepiolaError, ZERO_VERSION } from '../../base/mod.ts'
-import type { OSDMap } from '../../maps/mod.ts'
+import { errno, type PgId, SepiolaError, ZERO_VERSION } from '../../base/mod.ts'
+import type { OSDMap, Pool } from '../../maps/mod.ts'
 import type { Session } from '../../msg/types.ts'
 import { beginOp } from '../../trace/mod.ts'
+import type { ClientOp } from '../common/client-op.ts'
 import type { Dialect } from '../common/dialect.ts'
 import { sourceOf } from '../copy/sources.ts'
 import { type ObjectKey, objectFromPb, pgFromPb, reqIdFromPb, type SnapContext, servedPg } from '../core/mod.ts'
@@ -22,6 +23,11 @@ export interface ClientHost extends PgHost {
   readonly snapGate: SnapGate
 }
 
+type OpBody = MessageBody<'OsdOp'>
+/** A negative errno, or a reason for the client to check for a newer map and resend the operation. */
+type Refusal = number | 'wrong PG' | 'not served'
+
+const RETARGET_RESULTS = { 'wrong PG': -errno.EINVAL, 'not served': 0 }
 const READING = { read: true, write: false }
 const SNAPS_MAX = 65_536
 
@@ -36,7 +42,7 @@ const isPaused = (map: OSDMap, { isWrite, isRead }: StepTraits): boolean =>
   (isWrite && map.hasFlag('pausewr')) || (isRead && map.hasFlag('pauserd'))
 
 /** Accepts a native operation. If it names snapshots that this OSD's map lacks, the newest map is fetched first. */
-export function passClientOp(host: ClientHost, session: Session, body: MessageBody<'OsdOp'>, data: Uint8Array, done: () => void): void {
+export function passClientOp(host: ClientHost, session: Session, body: OpBody, data: Uint8Array, done: () => void): void {
   const traits = traitsOf(body.ops)
   const needsNewest =
     traits.isWrite && namesUnknownSnaps(host.map.pools.get(body.pg?.pool ?? 0), body.ops, { seq: body.snapSeq, snaps: body.snaps })
@@ -47,82 +53,41 @@ export function passClientOp(host: ClientHost, session: Session, body: MessageBo
 export function acceptClientOp(
   host: ClientHost,
   session: Session,
-  body: MessageBody<'OsdOp'>,
+  body: OpBody,
   traits: StepTraits,
   data: Uint8Array,
   done: () => void,
   dialect?: Dialect,
 ): void {
-  if (session.closed) {
-    done()
-    return
-  }
+  if (session.closed) return void done()
   const { map } = host
-  const reply = (result: number, retarget = false): void => {
-    if (!dialect) session.send('OsdOpReply', { reqid: body.reqid, attempt: body.attempt, result, epoch: map.epoch, retarget })
-    else if (retarget) dialect.retarget()
-    else dialect.answer(result, ZERO_VERSION, 0, [])
+  const refuse = (refusal: Refusal): void => {
+    sendRefusal(map, session, body, refusal, dialect)
     done()
   }
   const reqid = reqIdFromPb(body.reqid)
-  if (!reqid || !body.oid || !body.pg || (!dialect && (body.ops.length === 0 || body.ops.length > STEPS_MAX))) {
-    reply(-errno.EINVAL)
-    return
-  }
+  if (!reqid || !body.oid || !body.pg || !hasValidStepCount(body, dialect)) return void refuse(-errno.EINVAL)
   const pgid = pgFromPb(body.pg)
   const { hash, namespace, name, snap } = objectFromPb(body.oid)
   const locator = body.oid.key === name ? '' : (body.oid.key ?? '')
   const oid: ObjectKey = { hash, namespace, name, snap: 0 }
   const snapContext = { seq: body.snapSeq, snaps: body.snaps }
   const { isWrite } = traits
-  // A write cannot also notify: a notify completes when the watchers have acknowledged it, and a write when it is durable.
-  if (traits.isInternal || (isWrite && (traits.notifies || snap !== 0)) || !isSnapContext(snapContext)) {
-    reply(-errno.EINVAL)
-    return
-  }
+  if (!areValidSteps(traits, snap) || !isSnapContext(snapContext)) return void refuse(-errno.EINVAL)
   const pool = map.pools.get(pgid.pool)
+  if (!pool) return void refuse(-errno.ENOENT)
+
   const { read, write, classes } = traits.wanted
-  const denied =
-    checkAccess(host, session, pgid.pool, { namespace, object: name, read, write, classes }) ?? checkSourceAccess(host, session, traits)
-  if (!pool || denied !== undefined) {
-    reply(denied ?? -errno.ENOENT)
-    return
-  }
-  if (isWrite && !dialect && namesUnknownSnaps(pool, body.ops, snapContext)) {
-    reply(-errno.EINVAL)
-    return
-  }
-  try {
-    checkObjectName(name, namespace)
-    if (locator !== '') checkObjectName(locator, '')
-    for (const { src } of traits.copies) checkObjectName(src?.name ?? '', src?.namespace ?? '')
-  } catch (error) {
-    reply(error instanceof SepiolaError ? -errno[error.code] : -errno.EINVAL)
-    return
-  }
-  // Placement follows from the name. The hash that the client sent is not trusted.
-  const right = map.objectHash(name, namespace, locator)
-  const { seed } = map.hashToPg(pool, right)
-  if (right !== hash || seed !== pgid.seed) {
-    reply(-errno.EINVAL, seed !== pgid.seed && right === hash)
-    return
-  }
-  const pg = servedPg(host, map, pgid)
-  if (pg === undefined || pg === 'wait') {
-    // This OSD is not the primary, or not yet. The client checks for a newer map or retries.
-    reply(0, true)
-    return
-  }
-  if (body.epoch < pg.core.intervalSince) {
-    // The operation predates this interval, so the client has resent it or will. If this attempt ran after the resent one had failed, it
-    // would apply a change that the client was told had failed.
-    reply(0, true)
-    return
-  }
-  if (!dialect && isPaused(map, traits)) {
-    reply(0, true)
-    return
-  }
+  const refusal =
+    checkAccess(host, session, pgid.pool, { namespace, object: name, read, write, classes }) ??
+    checkSourceAccess(host, session, traits) ??
+    checkSnapshots(pool, body, traits, snapContext, dialect) ??
+    checkNames(oid, locator, traits) ??
+    checkPlacement(map, pool, pgid, oid, locator)
+  if (refusal !== undefined) return void refuse(refusal)
+  const pg = servingPg(host, pgid, body.epoch)
+  if (!pg || (!dialect && isPaused(map, traits))) return void refuse('not served')
+
   const span = host.tracer.isOn
     ? beginOp(host.tracer, 'server', body.traceparent, { pool: pool.name, object: oid, steps: body.ops, isWrite, bytes: data.length })
     : undefined
@@ -141,13 +106,23 @@ export function acceptClientOp(
     steps: body.ops,
     data,
     isWrite,
-    need: traits.frees ? 'frees' : (body.flags & OpFlag.fullTry) === 0 ? 'room' : dialect ? 'try' : 'cleanup',
+    need: spaceNeed(body, traits, dialect),
     arrivedMs: host.env.clock.monotonic(),
     dialect,
     span,
     done,
   })
 }
+
+const hasValidStepCount = ({ ops }: OpBody, dialect?: Dialect): boolean =>
+  dialect !== undefined || (ops.length > 0 && ops.length <= STEPS_MAX)
+
+/**
+ * A write cannot change a snapshot. Nor can it notify: a notify completes when the watchers have acknowledged it, and a write when it is
+ * durable.
+ */
+const areValidSteps = ({ isInternal, isWrite, notifies }: StepTraits, snap: number): boolean =>
+  !isInternal && !(isWrite && (notifies || snap !== 0))
 
 /** The client must have read permission on every source of a copy. */
 function checkSourceAccess(host: ClientHost, session: Session, { copies }: StepTraits): number | undefined {
@@ -157,4 +132,48 @@ function checkSourceAccess(host: ClientHost, session: Session, { copies }: StepT
     if (denied !== undefined) return denied
   }
   return undefined
+}
+
+function checkSnapshots(pool: Pool, body: OpBody, traits: StepTraits, context: SnapContext, dialect?: Dialect): number | undefined {
+  return traits.isWrite && !dialect && namesUnknownSnaps(pool, body.ops, context) ? -errno.EINVAL : undefined
+}
+
+function checkNames({ name, namespace }: ObjectKey, locator: string, { copies }: StepTraits): number | undefined {
+  try {
+    checkObjectName(name, namespace)
+    if (locator !== '') checkObjectName(locator, '')
+    for (const { src } of copies) checkObjectName(src?.name ?? '', src?.namespace ?? '')
+    return undefined
+  } catch (error) {
+    return error instanceof SepiolaError ? -errno[error.code] : -errno.EINVAL
+  }
+}
+
+/** Placement follows from the name. The hash that the client sent is not trusted. */
+function checkPlacement(map: OSDMap, pool: Pool, pgid: PgId, oid: ObjectKey, locator: string): Refusal | undefined {
+  if (map.objectHash(oid.name, oid.namespace, locator) !== oid.hash) return -errno.EINVAL
+  return map.hashToPg(pool, oid.hash).seed === pgid.seed ? undefined : 'wrong PG'
+}
+
+/** Returns the PG if this OSD is its primary, and if the client's epoch is in its current interval. */
+function servingPg(host: ClientHost, pgid: PgId, epoch: number): Pg | undefined {
+  const pg = servedPg(host, host.map, pgid)
+  if (pg === undefined || pg === 'wait') return undefined
+  // The client resends an operation that predates this interval. If this attempt ran after the resent one had failed, it would apply a
+  // change that the client was told had failed.
+  return epoch < pg.core.intervalSince ? undefined : pg
+}
+
+function spaceNeed({ flags }: OpBody, { frees }: StepTraits, dialect?: Dialect): ClientOp['need'] {
+  if (frees) return 'frees'
+  if ((flags & OpFlag.fullTry) === 0) return 'room'
+  return dialect ? 'try' : 'cleanup'
+}
+
+function sendRefusal({ epoch }: OSDMap, session: Session, { reqid, attempt }: OpBody, refusal: Refusal, dialect?: Dialect): void {
+  const retarget = typeof refusal === 'string'
+  const result = retarget ? RETARGET_RESULTS[refusal] : refusal
+  if (!dialect) session.send('OsdOpReply', { reqid, attempt, result, epoch, retarget })
+  else if (retarget) dialect.retarget()
+  else dialect.answer(result, ZERO_VERSION, 0, [])
 }

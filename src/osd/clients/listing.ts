@@ -107,20 +107,8 @@ export async function page(pg: Pg, namespace: string, from: ObjectKey | undefine
     const listed = await pg.host.store.listObjects(pg.cid, after ? { after, max } : { max })
     const last = listed.objects.at(-1)
     end = listed.end || !last
-    // Objects in the missing set exist for clients even though they have not been recovered yet.
-    const here = new Map<string, ObjectKey>()
-    const behindClones = new Set<string>()
-    let before = after
-    for (const oid of listed.objects) {
-      if (isMember(oid) && oid.snap === 0) here.set(keyOf(oid), oid)
-      if (before && before.snap !== 0 && compareObjects(before, oid) === 0) behindClones.add(keyOf(oid))
-      before = oid
-    }
-    for (const { oid } of pg.core.missing.values()) {
-      if (oid.snap !== 0 || (after && compareStored(oid, after) <= 0)) continue
-      if (end || !last || compareStored(oid, last) <= 0) here.set(keyOf(oid), oid)
-    }
-    for (const oid of [...here.values()].sort(compareObjects)) {
+    const behindClones = keysBehindClones(listed.objects, after)
+    for (const oid of headsIn(pg, listed.objects, after, end ? undefined : last)) {
       if (found.length >= max) {
         end = false
         break
@@ -134,6 +122,31 @@ export async function page(pg: Pg, namespace: string, from: ObjectKey | undefine
   }
   const objects = await Promise.all(found.map((oid) => withLocator(pg, oid)))
   return { objects, end, after }
+}
+
+/**
+ * Returns the heads of a range in order, given the objects that the store has in it. Objects in the missing set exist for clients even
+ * though they have not been recovered yet.
+ */
+function headsIn(pg: Pg, stored: readonly ObjectKey[], after: ObjectKey | undefined, last: ObjectKey | undefined): ObjectKey[] {
+  const heads = new Map<string, ObjectKey>()
+  for (const oid of stored) if (isMember(oid) && oid.snap === 0) heads.set(keyOf(oid), oid)
+  for (const { oid } of pg.core.missing.values()) {
+    if (oid.snap !== 0 || (after && compareStored(oid, after) <= 0)) continue
+    if (!last || compareStored(oid, last) <= 0) heads.set(keyOf(oid), oid)
+  }
+  return [...heads.values()].sort(compareObjects)
+}
+
+/** Returns the keys of the objects that directly follow a clone with the same name. */
+function keysBehindClones(stored: readonly ObjectKey[], after: ObjectKey | undefined): Set<string> {
+  const keys = new Set<string>()
+  let before = after
+  for (const oid of stored) {
+    if (before && before.snap !== 0 && compareObjects(before, oid) === 0) keys.add(keyOf(oid))
+    before = oid
+  }
+  return keys
 }
 
 /** Reads the object info. A damaged local copy is repaired first, as for any read. */

@@ -122,39 +122,12 @@ export function planWrite(
   const changes: Change[] = []
   let version = first
   if (clone && old) {
-    const to = cloneKey(oid, clone)
-    const { snapshots: _snapshots, watchers: _watchers, ...content } = old
-    before.push(logged(LogOp.clone, to, version, ZERO_VERSION, old))
-    changes.push(
-      { op: 'clone', to },
-      record(to, encodeObjectInfo({ ...content, version, priorVersion: prior, snaps: clone.snaps })),
-      indexed(to, clone.snaps),
-    )
+    addClone(before, changes, cloneKey(oid, clone), clone, old, version)
     version = next(version)
   }
   const snapshots = overlapAfter(set, outcome.dataChanges)
   const kept = outcome.exists || snapshots.clones.length > 0
-  const dataDigest = outcome.exists ? digestAfter(outcome.changes, outcome.size, context.exists ? old : undefined) : undefined
-  const fit = fitting(
-    {
-      version,
-      priorVersion: prior,
-      userVersion: about.userVersion,
-      mtimeMs: about.mtimeMs,
-      mtimeNs: about.mtimeNs,
-      size: outcome.size,
-      lastReqid: about.reqid,
-      dataDigest,
-      // `fitting` adds the snapset if there is one.
-      snapshots: undefined,
-      whiteout: outcome.exists ? undefined : true,
-      snaps: undefined,
-      watchers: outcome.watchers.length > 0 ? outcome.watchers : undefined,
-      allocHint: outcome.allocHint,
-      locator: locator || undefined,
-    },
-    snapshots,
-  )
+  const fit = fitting(infoAfter(context, outcome, version, locator, about), snapshots)
   if (!fit) return 'E2BIG'
   if (outcome.exists) for (const change of outcome.changes) changes.push(change)
   else {
@@ -163,12 +136,47 @@ export function planWrite(
   }
   if (kept) withRecord(changes, fit.bytes)
   const after: ObjectContext = { exists: outcome.exists, info: kept ? fit.info : undefined }
-  const op = outcome.exists ? LogOp.modify : kept ? LogOp.whiteout : LogOp.delete
   const { objects, bytes } = difference(after, context)
-  const entry = logged(op, oid, version, prior, fit.info, about.reqid)
+  const entry = logged(logOpOf(after), oid, version, prior, fit.info, about.reqid)
   const { outputs } = about
   return { oid, before, entry: outputs ? { ...entry, outputs } : entry, changes, context: after, objects, bytes }
 }
+/** Adds the log entry and the changes that preserve the head's old content as a clone. */
+function addClone(before: LogEntry[], changes: Change[], to: ObjectKey, clone: Clone, old: ObjectInfo, version: Eversion): void {
+  const { snapshots: _snapshots, watchers: _watchers, ...content } = old
+  before.push(logged(LogOp.clone, to, version, ZERO_VERSION, old))
+  changes.push(
+    { op: 'clone', to },
+    record(to, encodeObjectInfo({ ...content, version, priorVersion: old.version, snaps: clone.snaps })),
+    indexed(to, clone.snaps),
+  )
+}
+function infoAfter(context: ObjectContext, outcome: OpOutcome, version: Eversion, locator: string, about: WriteStamp): ObjectInfo {
+  const { exists, info: old } = context
+  return {
+    version,
+    priorVersion: old?.version ?? ZERO_VERSION,
+    userVersion: about.userVersion,
+    mtimeMs: about.mtimeMs,
+    mtimeNs: about.mtimeNs,
+    size: outcome.size,
+    lastReqid: about.reqid,
+    dataDigest: outcome.exists ? digestAfter(outcome.changes, outcome.size, exists ? old : undefined) : undefined,
+    // `fitting` adds the snapset if there is one.
+    snapshots: undefined,
+    whiteout: outcome.exists ? undefined : true,
+    snaps: undefined,
+    watchers: outcome.watchers.length > 0 ? outcome.watchers : undefined,
+    allocHint: outcome.allocHint,
+    locator: locator || undefined,
+  }
+}
+/** A removed head that keeps its object info for its clones is a whiteout. */
+function logOpOf(after: ObjectContext): number {
+  if (after.exists) return LogOp.modify
+  return after.info ? LogOp.whiteout : LogOp.delete
+}
+
 /**
  * Plans the log entry for a write that failed or changed nothing. The entry names no object, so it triggers no recovery. It has the
  * object's hash, so it follows the object in a split.
@@ -243,11 +251,10 @@ export function planTrim(
   if (kept) changes.push(record(oid, fit.bytes))
   else changes.push({ op: 'remove' })
   const after: ObjectContext = { exists: context.exists, info: kept ? fit.info : undefined }
-  const op = context.exists ? LogOp.modify : kept ? LogOp.whiteout : LogOp.delete
   return {
     oid,
     before,
-    entry: logged(op, oid, version, old.version, old),
+    entry: logged(logOpOf(after), oid, version, old.version, old),
     changes,
     context: after,
     ...difference(after, context),

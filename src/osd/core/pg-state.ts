@@ -241,41 +241,30 @@ export class PgState {
 
   /** Returns the PG state as a list of Ceph's state names. */
   states(recovering: boolean, backfilling: boolean): string[] {
-    const words: string[] = []
-    switch (this.phase) {
-      case 'down':
-        words.push('down')
-        break
-      case 'incomplete':
-        words.push('incomplete')
-        break
-      case 'activating':
-        words.push('activating')
-        break
-      case 'active':
-        words.push(this.isWriteable ? 'active' : 'peered')
-        if (this.isWriteable && this.actingBackfill.length > 1) {
-          const now = this.clock()
-          if (now < this.priorReadableUntil) words.push('wait')
-          else if (now >= this.readableUntil) words.push('laggy')
-        }
-        break
-      default:
-        words.push('peering')
+    const { phase, now } = this
+    const words = phase === 'active' ? this.#activeStates(recovering, backfilling) : [NAMED_PHASES.has(phase) ? phase : 'peering']
+    const isUndersized = now.acting.length < this.poolSize
+    if (isUndersized) words.push('undersized')
+    if ((phase === 'active' || phase === 'activating') && (isUndersized || this.needsRecovery)) words.push('degraded')
+    if (!sameList(now.up, now.acting)) words.push('remapped')
+    return words
+  }
+  #activeStates(recovering: boolean, backfilling: boolean): string[] {
+    const words = [this.isWriteable ? 'active' : 'peered']
+    if (this.isWriteable && this.actingBackfill.length > 1) {
+      const now = this.clock()
+      if (now < this.priorReadableUntil) words.push('wait')
+      else if (now >= this.readableUntil) words.push('laggy')
     }
-    if (this.phase === 'active') {
-      if (this.clean) words.push('clean')
-      if (this.premerge) words.push('premerge')
-      if (this.needsRecovery) words.push(recovering ? 'recovering' : 'recovery_wait')
-      else if (this.backfillTargets.size > 0) words.push(backfilling ? 'backfilling' : 'backfill_wait')
-    }
-    if (this.now.acting.length < this.poolSize) words.push('undersized')
-    if (this.phase === 'active' || this.phase === 'activating') {
-      if (this.now.acting.length < this.poolSize || this.needsRecovery) words.push('degraded')
-    }
-    if (!sameList(this.now.up, this.now.acting)) words.push('remapped')
+    if (this.clean) words.push('clean')
+    if (this.premerge) words.push('premerge')
+    if (this.needsRecovery) words.push(recovering ? 'recovering' : 'recovery_wait')
+    else if (this.backfillTargets.size > 0) words.push(backfilling ? 'backfilling' : 'backfill_wait')
     return words
   }
 }
+
+/** The inactive phases that are also state names. The others are reported as 'peering'. */
+const NAMED_PHASES: ReadonlySet<string> = new Set(['down', 'incomplete', 'activating'])
 
 const minOf = (a: Eversion, b: Eversion): Eversion => (compareEversion(a, b) <= 0 ? a : b)

@@ -225,16 +225,18 @@ export class PgCore extends PgState {
     if (!isMember && !isAbsentInfo(info)) this.strays.add(from)
     this.#infoRequested.delete(from)
     if (this.phase === 'getinfo') {
-      if (learnt || this.info.history.lastEpochStarted > before) {
-        this.#rebuildPrior()
-        const { probe } = this.#prior as PriorSet
-        for (const osd of [...this.#infoRequested]) if (!probe.has(osd)) this.#infoRequested.delete(osd)
-        this.#requestInfos()
-      }
+      if (learnt || this.info.history.lastEpochStarted > before) this.#probeAgain()
       if (this.#infoRequested.size === 0) this.#gotInfo()
     } else if (this.phase === 'incomplete' || this.phase === 'down') {
       if (!isAbsentInfo(info)) this.#startPeering()
     } else if (this.phase === 'active') this.#cleanState.maybePurge(from)
+  }
+  /** Recomputes which OSDs must answer, after a peer has reported more of the PG's history. */
+  #probeAgain(): void {
+    this.#rebuildPrior()
+    const { probe } = this.#prior as PriorSet
+    for (const osd of [...this.#infoRequested]) if (!probe.has(osd)) this.#infoRequested.delete(osd)
+    this.#requestInfos()
   }
   #isPast(phase: 'getinfo'): boolean {
     return this.phase !== phase && this.phase !== 'incomplete' && this.phase !== 'down'

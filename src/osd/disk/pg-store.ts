@@ -203,50 +203,9 @@ function decodePg(pg: PgId, decoded: pb.PgRecord, { values, damaged, flaws }: Re
   const info = infoFromPb(decoded.info)
   const fastBytes = values.get('fast')
   const fast = fastBytes && unlessMalformed(() => pb.PgFastInfo.decode(fastBytes))
-  if (fast) {
-    info.lastUpdate = versionFromPb(fast.lastUpdate)
-    info.lastComplete = versionFromPb(fast.lastComplete)
-    info.logTail = versionFromPb(fast.logTail)
-    info.logKeys = fast.logKeys
-    info.lastUserVersion = fast.lastUserVersion
-    info.objects = fast.objects
-    info.bytes = fast.bytes
-    if (pg.shard !== undefined) info.rolledTo = versionFromPb(fast.rolledTo)
-  } else if (flaws.length === 0) flaws.push('what it did last is gone')
-  const entries: LogEntry[] = []
-  const missing = new MissingSet()
-  const temps: ObjectKey[] = []
-  const dups: LogDup[] = []
-  const segments: Segment[] = []
-  const stale: string[] = []
-  let unread = 0
-  for (const [key, value] of values) {
-    const understood = unlessMalformed(() => {
-      if (key.startsWith(SEGMENTS)) {
-        const read = readSegment(key, value)
-        segments.push(read.segment)
-        entries.push(...read.entries)
-        dups.push(...read.dups)
-      } else if (key.startsWith('l/')) entries.push(entryFromPb(pb.PgLogEntry.decode(value)))
-      else if (key.startsWith('d/')) dups.push(dupFromPb(pb.PgLogDup.decode(value)))
-      else if (key.startsWith('m/')) {
-        const item = pb.PgMissingItem.decode(value)
-        const oid = objectFromPb(item.oid)
-        missing.set({ oid, need: versionFromPb(item.need), have: versionFromPb(item.have) })
-        if (key !== `m/${shortKey(keyOf(oid))}`) stale.push(key)
-      } else if (key.startsWith('t/')) {
-        const oid = objectFromPb(pb.ObjectId.decode(value))
-        temps.push(oid)
-        if (key !== tempKey(oid)) stale.push(key)
-      }
-      return true
-    })
-    if (understood) continue
-    unread++
-    // Keep the segment, so that its number is not reused before it is removed.
-    if (key.startsWith(SEGMENTS)) segments.push({ key, bytes: value.length, last: info.logTail })
-    else stale.push(key)
-  }
+  if (fast) applyFastInfo(info, fast, pg)
+  else if (flaws.length === 0) flaws.push('what it did last is gone')
+  const { entries, missing, temps, dups, segments, stale, unread } = decodeKeyedRecords(values, info)
   if (unread > 0) flaws.push(`${unread} of its records cannot be read`)
   // If there are stale keys, leave the missing set dirty so that it is rewritten.
   if (stale.length === 0) missing.takeDirty()
@@ -281,6 +240,56 @@ function decodePg(pg: PgId, decoded: pb.PgRecord, { values, damaged, flaws }: Re
     snapIndexStale: decoded.snapIndexStale,
     flaws,
   }
+}
+
+function applyFastInfo(info: PgInfo, fast: pb.PgFastInfo, pg: PgId): void {
+  info.lastUpdate = versionFromPb(fast.lastUpdate)
+  info.lastComplete = versionFromPb(fast.lastComplete)
+  info.logTail = versionFromPb(fast.logTail)
+  info.logKeys = fast.logKeys
+  info.lastUserVersion = fast.lastUserVersion
+  info.objects = fast.objects
+  info.bytes = fast.bytes
+  if (pg.shard !== undefined) info.rolledTo = versionFromPb(fast.rolledTo)
+}
+
+/** Decodes the log, the missing set and the list of temporary objects. `unread` counts the records that cannot be decoded. */
+function decodeKeyedRecords(values: Records['values'], info: PgInfo) {
+  const entries: LogEntry[] = []
+  const missing = new MissingSet()
+  const temps: ObjectKey[] = []
+  const dups: LogDup[] = []
+  const segments: Segment[] = []
+  const stale: string[] = []
+  let unread = 0
+  for (const [key, value] of values) {
+    const understood = unlessMalformed(() => {
+      if (key.startsWith(SEGMENTS)) {
+        const read = readSegment(key, value)
+        segments.push(read.segment)
+        entries.push(...read.entries)
+        dups.push(...read.dups)
+      } else if (key.startsWith('l/')) entries.push(entryFromPb(pb.PgLogEntry.decode(value)))
+      else if (key.startsWith('d/')) dups.push(dupFromPb(pb.PgLogDup.decode(value)))
+      else if (key.startsWith('m/')) {
+        const item = pb.PgMissingItem.decode(value)
+        const oid = objectFromPb(item.oid)
+        missing.set({ oid, need: versionFromPb(item.need), have: versionFromPb(item.have) })
+        if (key !== `m/${shortKey(keyOf(oid))}`) stale.push(key)
+      } else if (key.startsWith('t/')) {
+        const oid = objectFromPb(pb.ObjectId.decode(value))
+        temps.push(oid)
+        if (key !== tempKey(oid)) stale.push(key)
+      }
+      return true
+    })
+    if (understood) continue
+    unread++
+    // Keep the segment, so that its number is not reused before it is removed.
+    if (key.startsWith(SEGMENTS)) segments.push({ key, bytes: value.length, last: info.logTail })
+    else stale.push(key)
+  }
+  return { entries, missing, temps, dups, segments, stale, unread }
 }
 
 function logFlaws({ lastUpdate, logKeys }: PgInfo, entries: readonly LogEntry[]): string[] {

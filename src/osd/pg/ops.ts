@@ -19,7 +19,7 @@ import type { Change } from '../../store/mod.ts'
 import type { StoreOp } from '../../store/types.ts'
 import type { ClientOp } from '../common/client-op.ts'
 import type { ObjectState } from '../common/object-table.ts'
-import { planUnchanged, planWatchers, planWrite, type WriteStamp } from '../common/write-plan.ts'
+import { planUnchanged, planWatchers, planWrite, type WritePlan, type WriteStamp } from '../common/write-plan.ts'
 import { type CopiedSources, type CopyingPg, copiesFrom, fetchSources } from '../copy/sources.ts'
 import { keyOf, type LogDup, type ObjectContext, type ObjectInfo, type ObjectKey, osdOf, type SnapContext } from '../core/mod.ts'
 import { transactionBytes } from '../disk/disk-space.ts'
@@ -37,6 +37,9 @@ import type { PgHost } from './host.ts'
 import { type OpPg, runOp } from './run-op.ts'
 import type { PgWatches } from './watches.ts'
 import type { PgWrites } from './writes.ts'
+
+/** The changes to each shard of an erasure-coded object. */
+type ShardData = readonly (readonly Change[])[]
 
 /** Whether a write step reads from another object. */
 const needsOther = ({ code }: pb.Op.$Properties): boolean => code === OpCode.copyFrom || code === OpCode.rollback
@@ -312,15 +315,9 @@ export class PgOps {
     })
   }
   /** Plans and submits a write within one event-loop turn. */
-  #order(
-    op: ClientOp,
-    state: ObjectState,
-    context: ObjectContext,
-    ran: OpOutcome,
-    shardData?: readonly (readonly Change[])[] | undefined,
-  ): MaybePromise<void> {
+  #order(op: ClientOp, state: ObjectState, context: ObjectContext, ran: OpOutcome, shardData?: ShardData): MaybePromise<void> {
     const pg = this.#pg
-    const { core, interval } = pg
+    const { core } = pg
     if (this.#refuseFenced(op)) {
       state.release(true)
       return
@@ -337,27 +334,37 @@ export class PgOps {
     if (changes && pg.host.disk.detachedFile !== undefined) return this.#refuse(op, state, context, 'EROFS')
     const bytes = transactionBytes(outcome.changes as readonly Change[] as readonly StoreOp[])
     const delay = pg.host.holds.delay(core.pg.pool) ?? pg.host.disk.delay(op.need, bytes, core.actingBackfill.map(osdOf), pg.host.whoami)
-    if (delay) return delay.then(() => (interval === pg.interval ? this.#order(op, state, context, ran, shardData) : undefined))
+    if (delay) return this.#orderAfter(delay, op, state, context, ran, shardData)
     const spaceError = pg.refusal(op.need, bytes)
     if (spaceError) {
       if (dialect?.putOffForRoom()) this.#dropFrom(op, state)
       else this.#refuse(op, state, context, spaceError)
       return
     }
-    const head = { oid: op.oid, context, version: core.nextVersion(), locator: op.locator }
+    const plan = this.#plan(op, context, outcome, snapContext)
+    if (typeof plan === 'string') this.#refuse(op, state, context, plan)
+    else this.#submit(op, state, plan, outcome, bytes, shardData)
+  }
+  #orderAfter(delay: Promise<void>, op: ClientOp, state: ObjectState, context: ObjectContext, ran: OpOutcome, shardData?: ShardData) {
+    const { interval } = this.#pg
+    return delay.then(() => (interval === this.#pg.interval ? this.#order(op, state, context, ran, shardData) : undefined))
+  }
+  #plan(op: ClientOp, context: ObjectContext, outcome: OpOutcome, snapContext: SnapContext): WritePlan | ErrorCode {
+    const head = { oid: op.oid, context, version: this.#pg.core.nextVersion(), locator: op.locator }
     const { info } = context
     const plan =
-      changes || !info
+      outcome.changes.length > 0 || !info
         ? planWrite(head, outcome, this.#standing(snapContext), this.#stamp(op, context, outcome.results))
         : planWatchers({ ...head, context: { ...context, info } }, outcome.watchers, op.reqid)
-    const allowed = plan === 'E2BIG' ? plan : (dialect?.planRefusal(plan) ?? plan)
-    if (typeof allowed === 'string') {
-      this.#refuse(op, state, context, allowed)
-      return
-    }
+    return plan === 'E2BIG' ? plan : (op.dialect?.planRefusal(plan) ?? plan)
+  }
+  /** Submits a write and releases the object's lock. The reply is sent when the write is durable on every member. */
+  #submit(op: ClientOp, state: ObjectState, plan: WritePlan, outcome: OpOutcome, bytes: number, shardData?: ShardData): void {
+    const pg = this.#pg
+    const { interval } = pg
     pg.counters.writes++
     pg.counters.writeBytes += op.data.length
-    const { version, userVersion } = allowed.entry
+    const { version, userVersion } = plan.entry
     let isLetGo = false
     const letGo = !pg.shards && isLargeWrite(op) ? () => void (isLetGo = true) : undefined
     this.#orderedBytes += bytes
@@ -368,8 +375,8 @@ export class PgOps {
       // Every member has received the data, so no session will resend it.
       if (isLetGo) releaseReceived(op.data)
     }
-    pg.writes.submit(state, allowed, answer, shardData, op.span?.traceparent, letGo)
-    pg.watches.carryOut(op, allowed.context, outcome.watchEffects, outcome.results)
+    pg.writes.submit(state, plan, answer, shardData, op.span?.traceparent, letGo)
+    pg.watches.carryOut(op, plan.context, outcome.watchEffects, outcome.results)
     state.release(true)
   }
   #endOrdered(bytes: number): void {

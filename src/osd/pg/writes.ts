@@ -78,17 +78,13 @@ export class PgWrites {
     const ownOps = own && shards ? shards.storeOps(own, committedTo) : toStoreOps(pg.cid, oid, changes)
     core.trimLog(trimTo)
     state.context = plan.context
+
     const { version } = entry
     const first = (before[0] ?? entry).version
     const mark = pg.host.stopwatch.of(entry)
     mark?.('ordered')
     this.inFlight.add({ version, first, waitingFor: core.actingBackfill.slice(), state, answers: [then], mark, isCold: plan.objects !== 0 })
-    const aside = entry.op === LogOp.purged || entry.op === LogOp.counted
-    if (entry.op === LogOp.counted) core.info.statsInvalid = false
-    else pg.counter.note(oid, plan.objects, plan.bytes)
-    if (!aside && entry.op !== LogOp.unchanged) pg.recovery.noteWrite(oid)
-    pg.scrubber.noteWrite(oid, plan.objects, plan.bytes)
-    pg.unreadable.noteWrite(plan)
+    this.#noteWrite(plan)
 
     const head = new pb.RepOp()
     head.epoch = core.map.epoch
@@ -101,13 +97,25 @@ export class PgWrites {
     head.replyWithOthers = true
     if (shards) head.committedTo = committedTo
     const wireBytes = sendWrite(pg, plan, shardData, head)
+
     const { interval } = pg
     const span = pg.host.tracer.follow('internal', traceparent)?.describe('commit', { 'rados.pg': pg.cid, 'rados.osd': pg.host.whoami })
     const durable = (): void => {
       span?.end()
       if (interval === pg.interval) this.inFlight.committed(version, core.whoami)
     }
-    pg.queue(addPersistOps(ownOps, core, core.map.epoch, aside), durable, letGo, wireBytes)
+    pg.queue(addPersistOps(ownOps, core, core.map.epoch, isBookkeeping(entry)), durable, letGo, wireBytes)
+  }
+
+  /** Informs the tasks that walk the PG's objects while writes continue. */
+  #noteWrite(plan: WritePlan): void {
+    const pg = this.#pg
+    const { oid, entry } = plan
+    if (entry.op === LogOp.counted) pg.core.info.statsInvalid = false
+    else pg.counter.note(oid, plan.objects, plan.bytes)
+    if (!isBookkeeping(entry) && entry.op !== LogOp.unchanged) pg.recovery.noteWrite(oid)
+    pg.scrubber.noteWrite(oid, plan.objects, plan.bytes)
+    pg.unreadable.noteWrite(plan)
   }
 
   /** The version up to which every member has all writes. */
@@ -128,3 +136,6 @@ export class PgWrites {
     this.inFlight.committed(versionFromPb(body.version), from)
   }
 }
+
+/** Whether a log entry changes the PG's info instead of an object. */
+const isBookkeeping = ({ op }: WritePlan['entry']): boolean => op === LogOp.purged || op === LogOp.counted

@@ -34,53 +34,61 @@ export async function loadPgs(
   newest: OSDMap | undefined,
   common: CommonOptions,
 ): Promise<string[] | undefined> {
+  const found = await readPgs(host.store)
+  if (!newest) return found.size === 0 ? [] : undefined
+  if (found.size > 0) {
+    const epochs = [...found].map(([cid, stored]) => (typeof stored === 'string' ? blankEpoch(cid, newest) : stored.epoch))
+    const needed = Math.max(Math.min(...epochs), maps.oldest)
+    if (Math.max(...epochs) > newest.epoch || (await maps.unbrokenFrom(needed)) > needed) return undefined
+  }
+
   const afterGap = new Map<Pg, number>()
   const stale = new Map<Pg, string[]>()
   const flaws: string[] = []
-  const found = await readPgs(host.store)
-  // If the stored maps do not have the PG's pool yet, the lost record must have had a later epoch.
-  const blankEpoch = (cid: string): number => (newest ? newest.epoch + Number((parsePgId(cid)?.pool ?? 0) > newest.poolMax) : 1)
-  const epochs = [...found].map(([cid, one]) => (typeof one === 'string' ? blankEpoch(cid) : one.epoch))
-  if (epochs.length > 0) {
-    const needed = Math.max(Math.min(...epochs), maps.oldest)
-    if (!newest || Math.max(...epochs) > newest.epoch || (await maps.unbrokenFrom(needed)) > needed) return undefined
-  }
   for (const [cid, stored] of found) {
-    if (!newest) break
     if (typeof stored === 'string') {
       flaws.push(`PG ${cid}: ${stored}`)
       await loadBlank(host, cid, maps, newest, common)
       continue
     }
     for (const flaw of stored.flaws) flaws.push(`PG ${cid}: ${flaw}`)
-    let epoch = Math.max(stored.epoch, 1)
+    const epoch = Math.max(stored.epoch, 1)
     // The PG's epoch has been trimmed. Either the skipped maps did not affect this PG, or a peer will supply the intervals.
-    const gapAt = maps.has(epoch) ? undefined : maps.oldest
-    if (gapAt !== undefined) epoch = gapAt
-    const core = new PgCore({
-      pg: stored.pg,
-      whoami: memberOf(host.whoami, stored.pg.shard),
-      map: viewFor(await maps.get(epoch), stored.pg),
-      info: stored.info,
-      log: stored.log,
-      missing: stored.missing,
-      past: stored.past,
-      ...common,
-    })
-    core.snapIndexStale = stored.snapIndexStale
-    if (gapAt !== undefined) core.beginAfterGap(stored.epoch)
+    const hasGap = !maps.has(epoch)
+    const core = restoreCore(host, stored, await maps.get(hasGap ? maps.oldest : epoch), common)
+    if (hasGap) core.beginAfterGap(stored.epoch)
     const pg = new Pg(host, core)
     pg.persistedEpoch = stored.epoch
-    if (gapAt !== undefined && stored.pgNum > 0) afterGap.set(pg, stored.pgNum)
+    if (hasGap && stored.pgNum > 0) afterGap.set(pg, stored.pgNum)
     if (stored.stale.length > 0) stale.set(pg, stored.stale)
-    for (const oid of stored.temps) pg.temps.set(tempKey(oid), oid)
-    if (pg.temps.size > 0) pg.queue(dropTemps(pg))
-    for (const kind of stored.damaged) pg.queue([{ op: 'omapRmRange', cid, oid: PG_META, gte: kind, lt: afterKind(kind) }])
+    dropLeftovers(pg, stored)
     host.pgs.set(cid, pg)
   }
-  if (!newest) return flaws
   reconcilePgs(host, afterGap)
   for (const [pg, keys] of stale) if (!pg.removed) pg.persist([], [{ op: 'omapRm', cid: pg.cid, oid: PG_META, keys }])
+  await catchUp(host, maps, newest)
+  return flaws
+}
+
+/** The epoch of a PG whose record is lost. If the stored maps do not have its pool yet, that record must have had a later epoch. */
+const blankEpoch = (cid: string, newest: OSDMap): number => newest.epoch + Number((parsePgId(cid)?.pool ?? 0) > newest.poolMax)
+
+function restoreCore(host: PgsHost, stored: StoredPg, map: OSDMap, common: CommonOptions): PgCore {
+  const { pg, info, log, missing, past } = stored
+  const core = new PgCore({ pg, whoami: memberOf(host.whoami, pg.shard), map: viewFor(map, pg), info, log, missing, past, ...common })
+  core.snapIndexStale = stored.snapIndexStale
+  return core
+}
+
+/** Removes the PG's temporary objects and its damaged records. */
+function dropLeftovers(pg: Pg, stored: StoredPg): void {
+  for (const oid of stored.temps) pg.temps.set(tempKey(oid), oid)
+  if (pg.temps.size > 0) pg.queue(dropTemps(pg))
+  for (const kind of stored.damaged) pg.queue([{ op: 'omapRmRange', cid: pg.cid, oid: PG_META, gte: kind, lt: afterKind(kind) }])
+}
+
+/** Advances all PGs to the newest map, and removes those whose pool has been deleted. */
+async function catchUp(host: PgsHost, maps: MapStore, newest: OSDMap): Promise<void> {
   let at = Math.min(newest.epoch, ...[...host.pgs.values()].map((pg) => pg.core.map.epoch))
   for (let prev = await maps.get(at); at < newest.epoch; at++) {
     const next = await maps.get(at + 1)
@@ -92,5 +100,4 @@ export async function loadPgs(
     host.pgs.delete(pg.cid)
     pg.remove()
   }
-  return flaws
 }
