@@ -331,55 +331,12 @@ export class OSDMap {
         throw badMap(`the incremental for epoch ${inc.epoch} contains the full map of epoch ${inc.full.epoch}`)
       return OSDMap.fromPb(inc.full)
     }
-    const osdTable = nextOsds(old.osdTable, inc)
-    const crushChanged = inc.crush != null && inc.crush.length > 0
-    const pools = nextPools(old.pools, inc)
-    const parts: OsdMapFields = {
-      epoch: epochFromPb(inc.epoch),
-      fsid: old.fsid || (inc.fsid ?? ''),
-      createdMs: old.createdMs,
-      modifiedMs: inc.modifiedMs || old.modifiedMs,
-      flags: inc.newFlags ?? old.flags,
-      pools,
-      poolMax: Math.max(old.poolMax, ...(inc.newPools ?? []).map((pool) => pool.id ?? 0)),
-      osdTable,
-      crush: crushChanged ? decodeCrushMap(inc.crush as Uint8Array) : old.crush,
-      crushBytes: crushChanged ? new Uint8Array(inc.crush as Uint8Array) : old.crushBytes,
-      crushVersion: old.crushVersion + (crushChanged ? 1 : 0),
-      pgTemp: withEdits(old.pgTemp, inc.newPgTemp, (e) => [pgFromPb(e.pg), e.osds?.length ? [...e.osds] : undefined], pools, old.pools),
-      primaryTemp: withEdits(
-        old.primaryTemp,
-        inc.newPrimaryTemp,
-        (e) => [pgFromPb(e.pg), (e.osd ?? -1) < 0 ? undefined : (e.osd ?? 0)],
-        pools,
-        old.pools,
-      ),
-      pgUpmap: withEdits(
-        without(old.pgUpmap, inc.oldPgUpmap),
-        inc.newPgUpmap,
-        (e) => [pgFromPb(e.pg), [...(e.osds ?? [])]],
-        pools,
-        old.pools,
-      ),
-      pgUpmapItems: withEdits(
-        without(old.pgUpmapItems, inc.oldPgUpmapItems),
-        inc.newPgUpmapItems,
-        (e) => [pgFromPb(e.pg), pairs(e)],
-        pools,
-        old.pools,
-      ),
-      pgUpmapPrimaries: old.pgUpmapPrimaries,
-      blocklist: nextBlocklist(old.blocklist, inc),
-      fullRatio: ratio(inc.fullRatioPpm, old.fullRatio),
-      backfillfullRatio: ratio(inc.backfillfullRatioPpm, old.backfillfullRatio),
-      nearfullRatio: ratio(inc.nearfullRatioPpm, old.nearfullRatio),
-      minCompatClient: inc.minCompatClient ?? old.minCompatClient,
-      format: inc.format ?? old.format,
-      erasureProfiles: nextProfiles(old.erasureProfiles, inc),
-    }
+    const parts = nextFields(old, inc)
+    const { osdTable, pools } = parts
+    // The next epoch keeps the cached placements whose inputs are unchanged.
     const osds = osdTable.changedFrom(old.osdTable).map((id) => [old.osdTable.get(id), osdTable.get(id)] as const)
     const sameWeights = osdTable.length === old.osdTable.length && osds.every(([was, is]) => weightOf(was) === weightOf(is))
-    const sameRaw = !crushChanged && sameWeights && haveSamePlacement(old.pools, pools)
+    const sameRaw = parts.crushVersion === old.crushVersion && sameWeights && haveSamePlacement(old.pools, pools)
     const same = sameRaw && sameExceptions(old, parts) && osds.every(([was, is]) => hasSameServingState(was, is))
     return new OSDMap(parts, sameRaw ? this.#raw : undefined, same ? this.#placed : undefined)
   }
@@ -487,3 +444,52 @@ const sameExceptions = (a: OsdMapFields, b: OsdMapFields): boolean => EXCEPTIONS
 /** Returns true if the OSD's existence, up state and primary affinity are unchanged. */
 const hasSameServingState = (a: OsdInfo | undefined, b: OsdInfo | undefined): boolean =>
   a?.exists === b?.exists && a?.up === b?.up && a?.primaryAffinity === b?.primaryAffinity
+
+function nextFields(old: OsdMapFields, inc: PbIncremental): OsdMapFields {
+  const osdTable = nextOsds(old.osdTable, inc)
+  const crushChanged = inc.crush != null && inc.crush.length > 0
+  const pools = nextPools(old.pools, inc)
+  return {
+    epoch: epochFromPb(inc.epoch),
+    fsid: old.fsid || (inc.fsid ?? ''),
+    createdMs: old.createdMs,
+    modifiedMs: inc.modifiedMs || old.modifiedMs,
+    flags: inc.newFlags ?? old.flags,
+    pools,
+    poolMax: Math.max(old.poolMax, ...(inc.newPools ?? []).map((pool) => pool.id ?? 0)),
+    osdTable,
+    crush: crushChanged ? decodeCrushMap(inc.crush as Uint8Array) : old.crush,
+    crushBytes: crushChanged ? new Uint8Array(inc.crush as Uint8Array) : old.crushBytes,
+    crushVersion: old.crushVersion + (crushChanged ? 1 : 0),
+    pgTemp: withEdits(old.pgTemp, inc.newPgTemp, (e) => [pgFromPb(e.pg), e.osds?.length ? [...e.osds] : undefined], pools, old.pools),
+    primaryTemp: withEdits(
+      old.primaryTemp,
+      inc.newPrimaryTemp,
+      (e) => [pgFromPb(e.pg), (e.osd ?? -1) < 0 ? undefined : (e.osd ?? 0)],
+      pools,
+      old.pools,
+    ),
+    pgUpmap: withEdits(
+      without(old.pgUpmap, inc.oldPgUpmap),
+      inc.newPgUpmap,
+      (e) => [pgFromPb(e.pg), [...(e.osds ?? [])]],
+      pools,
+      old.pools,
+    ),
+    pgUpmapItems: withEdits(
+      without(old.pgUpmapItems, inc.oldPgUpmapItems),
+      inc.newPgUpmapItems,
+      (e) => [pgFromPb(e.pg), pairs(e)],
+      pools,
+      old.pools,
+    ),
+    pgUpmapPrimaries: old.pgUpmapPrimaries,
+    blocklist: nextBlocklist(old.blocklist, inc),
+    fullRatio: ratio(inc.fullRatioPpm, old.fullRatio),
+    backfillfullRatio: ratio(inc.backfillfullRatioPpm, old.backfillfullRatio),
+    nearfullRatio: ratio(inc.nearfullRatioPpm, old.nearfullRatio),
+    minCompatClient: inc.minCompatClient ?? old.minCompatClient,
+    format: inc.format ?? old.format,
+    erasureProfiles: nextProfiles(old.erasureProfiles, inc),
+  }
+}

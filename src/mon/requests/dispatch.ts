@@ -17,7 +17,17 @@ import {
   utf8,
 } from '../../base/mod.ts'
 import type { Message } from '../../msg/mod.ts'
-import { capsForFileSystem, mayAll, mayRead, mayReport, mayRun, maySeeFileSystem, parseMonCaps, topicService } from '../core/auth/caps.ts'
+import {
+  capsForFileSystem,
+  type MonCaps,
+  mayAll,
+  mayRead,
+  mayReport,
+  mayRun,
+  maySeeFileSystem,
+  parseMonCaps,
+  topicService,
+} from '../core/auth/caps.ts'
 import { auditedCommand } from '../core/cluster/audit.ts'
 import type { CommandId, CommandResultService } from '../core/cluster/command-results.ts'
 import { checkArguments } from '../core/common/command-line.ts'
@@ -337,18 +347,8 @@ export class Dispatch {
     const { tid, cmd, tell } = body
     const { requester, message } = request
     const refuse = (code: keyof typeof errno, outs: string): void => this.#reply(requester, tid, { rc: negativeErrno(code), outs, out: '' })
-    let args: CommandRequest['args']
-    try {
-      args = parseCommandJson(cmd)
-    } catch (error) {
-      refuse('EINVAL', (error as Error).message)
-      return
-    }
-    // In JSON, an unpaired surrogate can be hidden in an escape sequence.
-    if (!cmd.isWellFormed() || (cmd.includes('\\u') && !isText(args))) {
-      refuse('EINVAL', 'an argument is not well-formed Unicode: it contains an unpaired surrogate')
-      return
-    }
+    const args = parseArguments(cmd)
+    if (typeof args === 'string') return void refuse('EINVAL', args)
     const command = (tell ? this.#own : this.#commands).get(args.prefix)
     const ofManager = command || tell ? undefined : this.#host.managerCommands.find(({ prefix }) => prefix === args.prefix)
     if (ofManager) return void this.#managerCommand(request, body, ofManager, args)
@@ -374,11 +374,23 @@ export class Dispatch {
     }
     const blocked = command.permission === 'rw' && this.#blocks(command.prefix)
     if (blocked) return void refuse('EAGAIN', blocked)
-    const needsLeader = command.permission === 'rw' || command.leader === true
-    if (!this.#host.isInQuorum) return void this.#wait(request)
-    if (needsLeader && !this.#host.isLeader) return void this.#forward(request)
-    if (command.permission === 'rw' ? !this.#host.isWriteable : !this.#host.isReadable) return void this.#wait(request)
-    if (!this.#isReady(request, command)) return void this.#wait(request)
+    if (!this.#defers(request, command)) this.#execute(request, body, command, args, caps)
+  }
+
+  /** Queues or forwards a command that this monitor cannot run now, and returns whether it did. */
+  #defers(request: Request, command: Command): boolean {
+    const host = this.#host
+    const isWrite = command.permission === 'rw'
+    if (!host.isInQuorum) this.#wait(request)
+    else if ((isWrite || command.leader) && !host.isLeader) this.#forward(request)
+    else if (!(isWrite ? host.isWriteable : host.isReadable) || !this.#isReady(request, command)) this.#wait(request)
+    else return false
+    return true
+  }
+
+  /** Runs a permitted command. If it changed anything, the reply waits for the commit. */
+  #execute(request: Request, body: pb.MonCommand, command: Command, args: CommandRequest['args'], caps: MonCaps): void {
+    const { requester, message } = request
     const context = this.#host.context()
     const access = { args, host: requester.host, who: requester.name }
     const rights: Pick<CommandRequest, 'may' | 'maySeeFs' | 'mayRunOnFs'> = {
@@ -398,7 +410,7 @@ export class Dispatch {
     const id = command.permission === 'rw' ? commandId(requester.name, body, command.prefix) : undefined
     const result = id ? this.#host.answers.once(id, run) : run()
     if (!result) return void this.#wait(request)
-    const answer = (): void => this.#reply(requester, tid, result)
+    const answer = (): void => this.#reply(requester, body.tid, result)
     if (command.permission === 'rw' && result.afterCommit && this.#host.hasPending()) {
       this.#host.changed({ committed: answer, failed: () => this.#retry(request) })
     } else {
@@ -478,3 +490,16 @@ const isText = (value: unknown): boolean =>
   typeof value === 'string'
     ? value.isWellFormed()
     : typeof value !== 'object' || value === null || Object.entries(value).flat().every(isText)
+
+/** Returns a command's arguments, or the reason why they are invalid. */
+function parseArguments(json: string): CommandRequest['args'] | string {
+  let args: CommandRequest['args']
+  try {
+    args = parseCommandJson(json)
+  } catch (error) {
+    return (error as Error).message
+  }
+  // In JSON, an unpaired surrogate can be hidden in an escape sequence.
+  const isWellFormed = json.isWellFormed() && (!json.includes('\\u') || isText(args))
+  return isWellFormed ? args : 'an argument is not well-formed Unicode: it contains an unpaired surrogate'
+}

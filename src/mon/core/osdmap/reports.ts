@@ -122,17 +122,10 @@ export class OsdReports {
     const { pending, map } = this.#service
     const id = body.osd
     if (!map || !isAddr(body.addr)) return
-    if (body.fsid !== '' && body.fsid !== map.fsid) {
-      context.clog('error', `ignoring boot request from osd.${id}: it belongs to cluster ${body.fsid}, not ${map.fsid}`)
-      return
-    }
     const known = pending.osd(id)
-    if (known?.uuid && body.uuid && known.uuid !== body.uuid) {
-      context.clog('error', `ignoring boot request from osd.${id}: its uuid is ${body.uuid}, but the map has ${known.uuid}`)
-      return
-    }
-    if (known && (known.state & OsdState.destroyed) !== 0) {
-      context.clog('error', `ignoring boot request from osd.${id}: it has been destroyed`)
+    const mismatch = identityMismatch(message, map, known)
+    if (mismatch) {
+      context.clog('error', `ignoring boot request from osd.${id}: ${mismatch}`)
       return
     }
     // The request was already on its way when the cluster was finalized. Later requests are refused with their sessions.
@@ -153,8 +146,18 @@ export class OsdReports {
     }
     if (known?.up) return
     // The same instance is booting again, so it was wrongly marked down.
-    if (known && !known.up && sameAddr(known.addr, body.addr) && known.deadEpoch < known.downAt)
+    if (known && sameAddr(known.addr, body.addr) && known.deadEpoch < known.downAt)
       this.#laggards.returned(id, context.monotonicMs, context.options.get('osd_heartbeat_grace_ms'))
+    this.#markUp(message, known, context)
+    this.#recordBeacon(id, context, 0)
+    context.clog('info', `osd.${id} [${addrString(body.addr)}] boot`)
+  }
+
+  /** Records a boot in the pending map: the OSD's state, its CRUSH location, its metadata and its weight. */
+  #markUp(message: Boot, known: OsdInfo | undefined, context: MonContext): void {
+    const { body } = message
+    const { pending } = this.#service
+    const id = body.osd
     if (!known) pending.createOsd(id, {})
     const before = pending.metadata.has(id) ? pending.metadata.get(id) : this.#service.metadata(id)
     // An OSD that an administrator has added to the CRUSH map keeps that weight.
@@ -165,8 +168,6 @@ export class OsdReports {
     pending.metadata.set(id, { ...metadataOf(message), ...(noted !== undefined && { [AUTOMATIC_WEIGHT]: noted }) })
     if ((hasNewDisk || hasNewCapacity(before, body.metadata)) && body.crushWeight === 0 && body.metadata['file_system'])
       weighByCapacity(pending, id, hasNewDisk, (osd) => this.#service.metadata(osd))
-    this.#recordBeacon(id, context, 0)
-    context.clog('info', `osd.${id} [${addrString(body.addr)}] boot`)
   }
 
   #bootFields(osd: OsdInfo, { body }: Boot, isNew: boolean): Partial<OsdInfo> {
@@ -340,3 +341,11 @@ export const locationText = (map: OSDMap, id: number): string =>
     .reverse()
     .map(([type, name]) => `${type}=${name}`)
     .join(',')
+
+/** Returns why a booting daemon cannot be the OSD that it claims to be. */
+function identityMismatch({ body }: Boot, map: OSDMap, known: OsdInfo | undefined): string | undefined {
+  if (body.fsid !== '' && body.fsid !== map.fsid) return `it belongs to cluster ${body.fsid}, not ${map.fsid}`
+  if (known?.uuid && body.uuid && known.uuid !== body.uuid) return `its uuid is ${body.uuid}, but the map has ${known.uuid}`
+  if (known && (known.state & OsdState.destroyed) !== 0) return 'it has been destroyed'
+  return undefined
+}

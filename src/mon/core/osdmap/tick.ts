@@ -1,6 +1,6 @@
 // Periodic OSDMap updates: marks silent OSDs down and long-down OSDs out, sets fullness flags, and expires blocklist entries.
 import { differenceOf, intersectionOf } from '../../../base/mod.ts'
-import { devicesOf, type OSDMap, OsdState, PoolFlag } from '../../../maps/mod.ts'
+import { devicesOf, type OSDMap, OsdState, type Pool, PoolFlag } from '../../../maps/mod.ts'
 import type { MonContext } from '../common/service.ts'
 import type { PgMapService } from '../pgmap/service.ts'
 import { autoscale } from './autoscale.ts'
@@ -85,30 +85,13 @@ export class OsdTicker {
     }
     const byRule = new Map([...new Set(pending.pools.map(({ crushRule }) => crushRule))].map((rule) => [rule, fullnessOf(rule)]))
     for (const pool of pending.pools) {
-      const any = byRule.get(pool.crushRule) ?? 0
       const used = this.#pgmap.poolSum(pool.id)
       const overQuota =
         (pool.quotaMaxBytes > 0 && used.bytes >= pool.quotaMaxBytes) || (pool.quotaMaxObjects > 0 && used.objects >= pool.quotaMaxObjects)
-      const all = PoolFlag.full | PoolFlag.fullQuota | PoolFlag.nearfull | PoolFlag.backfillfull
-      const now =
-        (overQuota ? PoolFlag.full | PoolFlag.fullQuota : 0) |
-        (any & OsdState.full
-          ? PoolFlag.full
-          : any & OsdState.backfillfull
-            ? PoolFlag.backfillfull
-            : any & OsdState.nearfull
-              ? PoolFlag.nearfull
-              : 0)
-      if ((pool.flags & all) === now) continue
-      const why = overQuota ? 'running out of quota' : 'no space'
-      if ((now & PoolFlag.full) !== 0 && (pool.flags & PoolFlag.full) === 0) context.clog('warn', `pool '${pool.name}' is full (${why})`)
-      if ((now & PoolFlag.full) === 0 && (pool.flags & PoolFlag.full) !== 0) {
-        context.clog(
-          'info',
-          `pool '${pool.name}' no longer ${(pool.flags & PoolFlag.fullQuota) !== 0 ? 'out of quota' : 'full'}; removing NO_SPACE flag`,
-        )
-      }
-      pending.editPool(pool.id, { flags: (pool.flags & ~all) | now })
+      const flags = (overQuota ? PoolFlag.full | PoolFlag.fullQuota : 0) | poolFlagFor(byRule.get(pool.crushRule) ?? 0)
+      if ((pool.flags & POOL_FULLNESS) === flags) continue
+      logFullnessChange(context, pool, flags)
+      pending.editPool(pool.id, { flags: (pool.flags & ~POOL_FULLNESS) | flags })
     }
   }
 }
@@ -119,6 +102,21 @@ function fullness({ fullRatio, backfillfullRatio, nearfullRatio }: OSDMap, used:
   if (fullRatio > 0 && used >= fullRatio) return OsdState.full
   if (backfillfullRatio > 0 && used >= backfillfullRatio) return OsdState.backfillfull
   return nearfullRatio > 0 && used >= nearfullRatio ? OsdState.nearfull : 0
+}
+
+const POOL_FULLNESS = PoolFlag.full | PoolFlag.fullQuota | PoolFlag.nearfull | PoolFlag.backfillfull
+/** Returns the pool flag for the highest of these OSD states. */
+function poolFlagFor(osdStates: number): number {
+  if (osdStates & OsdState.full) return PoolFlag.full
+  if (osdStates & OsdState.backfillfull) return PoolFlag.backfillfull
+  return osdStates & OsdState.nearfull ? PoolFlag.nearfull : 0
+}
+
+function logFullnessChange(context: MonContext, { name, flags: before }: Pick<Pool, 'name' | 'flags'>, after: number): void {
+  if ((before & PoolFlag.full) === (after & PoolFlag.full)) return
+  if (after & PoolFlag.full)
+    context.clog('warn', `pool '${name}' is full (${after & PoolFlag.fullQuota ? 'running out of quota' : 'no space'})`)
+  else context.clog('info', `pool '${name}' no longer ${before & PoolFlag.fullQuota ? 'out of quota' : 'full'}; removing NO_SPACE flag`)
 }
 
 /** Drops removed snapshots that every PG has trimmed. Such a report stays valid at any age, as long as no PG splits or merges. */
