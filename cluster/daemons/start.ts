@@ -16,7 +16,7 @@ import { repairDaemonFiles } from '../../src/datadir/repair-files.ts'
 import { daemonTls, s3Tls } from '../../src/datadir/tls.ts'
 import type { Env } from '../../src/env/mod.ts'
 import type { Rados } from '../../src/librados/mod.ts'
-import type { Front, RgwOptions } from '../../src/rgw/mod.ts'
+import type { Front, Rgw, RgwOptions } from '../../src/rgw/mod.ts'
 import type { DiskImage, MemoryDisk } from '../../src/store/mod.ts'
 import { isLoopback } from '../config/addresses.ts'
 import { type MemoryPlan, memoryPlanOf } from '../memory/plan.ts'
@@ -98,14 +98,8 @@ async function startOne(
   onFatal: (error: Error) => void,
   parts: StartParts = {},
 ): Promise<RunningDaemon> {
-  const {
-    image,
-    memory = memoryPlanOf(layout, 'inline'),
-    options = new Options(layout.options, { ...memory.optionDefaults, ...(parts.notice && SERVER_DEFAULTS) }),
-    notice,
-    onConnected,
-    ...ofGateway
-  } = parts
+  const memory = parts.memory ?? memoryPlanOf(layout, 'inline')
+  const options = parts.options ?? new Options(layout.options, { ...memory.optionDefaults, ...(parts.notice && SERVER_DEFAULTS) })
   const log = env.log.child({ daemon: daemon.name })
   const dataDir = paths.data(dir, daemon.name)
   const monHosts = parseMonHosts(layout.monHosts)
@@ -115,163 +109,199 @@ async function startOne(
   await mkfsIfNew(env, dir, layout, daemon)
   recordHome(dir, daemon.name)
   repairDaemonFiles(dir, daemon, (text) => log.warn({}, text))
-  switch (daemon.kind) {
-    case 'mon': {
-      const [{ startMonitor }, { managerProgram }] = await Promise.all([import('../../src/mon/mod.ts'), import('../../src/mgr/mod.ts')])
-      const places = layout.mons.map(({ id, host, port, grpcPort }) => ({ name: id, host, port, grpcPort }))
-      const tls = daemonTls(dir, layout)
-      const certify = tls && (await import('../../src/datadir/certificates.ts')).certify
-      const monitor = await startMonitor({
-        env,
-        name: daemon.id,
-        dataDir,
-        places,
-        options,
-        log,
-        grpc: true,
-        tls,
-        certify,
-        manager: { ...managerProgram, services: () => dashboardServices(dir, places.find(({ name }) => name === daemon.id)?.host) },
-        backups: backupProgram(dir, log),
-        postJson,
-        onConfigKeys: masterKeyCopier(dir, layout, daemon.name, (text) => log.warn({}, text)),
-        onFatal,
-      })
-      return stoppingFirst(trackMonitorsAsMonitor(env, dir, layout, monitor), {
-        inside: {
-          get mon() {
-            return monitor.daemon
-          },
-          options,
-        },
-        stop: monitor.stop,
-        abandon: monitor.abandon,
-      })
-    }
-    case 'osd': {
-      const self = layout.osds.find((o) => String(o.id) === daemon.id)
-      if (!self) throw new SepiolaError('ENOENT', `${daemon.name} does not exist in this cluster`)
-      const secret = readKey(paths.daemonKeyring(dir, daemon.name), daemon.name)
-      const { Rewinder, startOsd } = await import('../../src/osd/mod.ts')
-      await loadClasses(options.get('osd_class_modules'))
-      const disk = layout.store === 'memory' ? await memoryDiskOf(dir, daemon.name, image) : undefined
-      const osd = await startOsd({
-        env,
-        id: self.id,
-        dataDir,
-        disk: diskOf(dir, daemon.name),
-        store: layout.store,
-        cacheBytes: memory.onodeCacheBytes,
-        ...(disk && { memory: { disk, commitDelayMs: 0 } }),
-        monHosts,
-        secret,
-        host: self.host,
-        port: self.port,
-        crushLocation: self.location ?? crushLocation(),
-        options,
-        log,
-        onFatal,
-      })
-      return {
-        inside: disk ? { osd: new Rewinder(osd.daemon, disk) } : {},
-        async stop(): Promise<void> {
-          await osd.stop()
-          if (disk && existsSync(paths.keepMemory(dir, daemon.name))) await (await memoryFiles()).leaveMemoryFile(dir, daemon.name, disk)
-        },
-        useKey: () => osd.useSecret(readKey(paths.daemonKeyring(dir, daemon.name), daemon.name)),
-      }
-    }
-    case 'mds': {
-      const self = layout.mdss.find((m) => m.id === daemon.id)
-      if (!self) throw new SepiolaError('ENOENT', `${daemon.name} does not exist in this cluster`)
-      const secret = readKey(paths.daemonKeyring(dir, daemon.name), daemon.name)
-      const { startMds } = await import('../../src/mds/mod.ts')
-      const mds = await startMds({ env, name: daemon.id, monHosts, secret, host: self.host, port: self.port, options, log, onFatal })
-      return {
-        inside: { mds },
-        stop: () => mds.stop(),
-        useKey: () => mds.useSecret(readKey(paths.daemonKeyring(dir, daemon.name), daemon.name)),
-      }
-    }
-    case 'rgw': {
-      const self = layout.rgws.find((r) => r.id === daemon.id)
-      if (!self) throw new SepiolaError('ENOENT', `${daemon.name} does not exist in this cluster`)
-      const { region, domains, anonymous, buckets, publicBuckets, users, revokedKeys, anyCredentials, webhooks } = layout.s3
-      const initialUser = {
-        uid: adminUidOf(layout.s3),
-        displayName: 'Admin',
-        accessKey: layout.s3.accessKeyId,
-        secretKey: layout.s3.secretAccessKey,
-      }
-      const limits = { memoryBytesMax: memory.gatewayBytes, uploadBytesMax: memory.uploadBytes }
-      const ofFront = { env, host: self.host, port: self.port, tls: s3Tls(dir, layout), region, domains, log, initialUser, limits }
-      const name = `client.rgw.${daemon.id}`
-      if (notice && !parts.front) {
-        const [{ Front }, { ServerGateway }] = await Promise.all([import('../../src/rgw/mod.ts'), import('./server-gateway.ts')])
-        const front = await Front.open({ ...ofFront, beforeRequest: parts.beforeRequest })
-        const start = (onConnected: (rados: Rados) => void) => startOne(env, dir, layout, daemon, onFatal, { ...parts, front, onConnected })
-        return ServerGateway.start({ dir, timers: env.timers, log, front, notice, entity: name, givenUp: parts.givenUp, start })
-      }
-      const key = readKey(paths.daemonKeyring(dir, daemon.name), name)
-      const [{ Rados }, { followConfig }, { startRgw }, { Tracer }, { availabilityCheck }] = await Promise.all([
-        import('../../src/librados/mod.ts'),
-        import('../../src/msg/monclient/follow-config.ts'),
-        import('../../src/rgw/mod.ts'),
-        import('../../src/trace/mod.ts'),
-        import('./availability.ts'),
-      ])
-      const tracer = new Tracer({ env, options, log }, daemon.name)
-      // The machines with the monitors may start at any time.
-      const patience = isAmongOthers(dir, layout) ? { timeoutMs: 0 } : {}
-      const rados = await Rados.connect(
-        { monHosts: [...layout.monHosts], name, key, options: layout.options, ...patience },
-        { env, tracer },
-      )
-      onConnected?.(rados)
-      followConfig(rados.monClient, options, log)
-      await waitForOsds(rados, layout)
-      const rgw = await startRgw({
-        ...ofFront,
-        rados,
-        name: daemon.name,
-        options,
-        tracer,
-        unsignedIsInitialUser: anonymous,
-        anyCredentials: anyCredentials === 'everywhere' || (anyCredentials && isLoopback(self.host)),
-        revokedKeys,
-        publicBuckets,
-        webhooks,
-        availability: availabilityCheck(rados, followLayout(dir, layout)),
-        ...ofGateway,
-        buckets: typeof anonymous === 'object' ? [...(buckets ?? []), ...anonymous] : buckets,
-        users: users?.map(({ uid, accessKeyId, secretAccessKey }) => ({
-          uid,
-          displayName: uid,
-          accessKey: accessKeyId,
-          secretKey: secretAccessKey,
-        })),
-      })
-      rados.serviceRegister('rgw', daemon.id, {
-        id: daemon.id,
-        ...env.machine,
-        ...versionMetadata(options),
-        'frontend_type#0': 'http',
-        'frontend_config#0': `${layout.s3.tls ? 'ssl_' : ''}endpoint=${self.host}:${self.port}`,
-        zone_name: 'default',
-        zonegroup_name: 'default',
-      })
-      rgw.counters.onChange = () => rados.serviceCounted(() => rgw.counters.dump())
-      rgw.counters.onChange()
-      return {
-        inside: { rgw },
-        async stop(): Promise<void> {
-          await rgw.stop()
-          await rados.close()
-        },
-        useKey: () => rados.monClient.useSecret(readKey(paths.daemonKeyring(dir, daemon.name), name)),
-        setS3Faults: (faults, onUse) => rgw.setFaults(faults, onUse),
-        abandon: () => rgw.abandon(),
-      }
-    }
+  return starters[daemon.kind]({ env, dir, layout, daemon, onFatal, parts, memory, options, log, dataDir, monHosts })
+}
+
+interface StartContext {
+  readonly env: Env
+  readonly dir: string
+  readonly layout: ClusterLayout
+  readonly daemon: DaemonId
+  readonly onFatal: (error: Error) => void
+  readonly parts: StartParts
+  readonly memory: MemoryPlan
+  readonly options: Options
+  readonly log: Env['log']
+  readonly dataDir: string
+  readonly monHosts: ReturnType<typeof parseMonHosts>
+}
+
+const starters = { mon: runMonitor, osd: runOsd, mds: runMds, rgw: runGateway }
+
+async function runMonitor({ env, dir, layout, daemon, onFatal, options, log, dataDir }: StartContext): Promise<RunningDaemon> {
+  const [{ startMonitor }, { managerProgram }] = await Promise.all([import('../../src/mon/mod.ts'), import('../../src/mgr/mod.ts')])
+  const places = layout.mons.map(({ id, host, port, grpcPort }) => ({ name: id, host, port, grpcPort }))
+  const tls = daemonTls(dir, layout)
+  const certify = tls && (await import('../../src/datadir/certificates.ts')).certify
+  const monitor = await startMonitor({
+    env,
+    name: daemon.id,
+    dataDir,
+    places,
+    options,
+    log,
+    grpc: true,
+    tls,
+    certify,
+    manager: { ...managerProgram, services: () => dashboardServices(dir, places.find(({ name }) => name === daemon.id)?.host) },
+    backups: backupProgram(dir, log),
+    postJson,
+    onConfigKeys: masterKeyCopier(dir, layout, daemon.name, (text) => log.warn({}, text)),
+    onFatal,
+  })
+  return stoppingFirst(trackMonitorsAsMonitor(env, dir, layout, monitor), {
+    inside: {
+      get mon() {
+        return monitor.daemon
+      },
+      options,
+    },
+    stop: monitor.stop,
+    abandon: monitor.abandon,
+  })
+}
+
+async function runOsd(context: StartContext): Promise<RunningDaemon> {
+  const { env, dir, layout, daemon, onFatal, parts, memory, options, log, dataDir, monHosts } = context
+  const self = layout.osds.find((o) => String(o.id) === daemon.id)
+  if (!self) throw new SepiolaError('ENOENT', `${daemon.name} does not exist in this cluster`)
+  const secret = readKey(paths.daemonKeyring(dir, daemon.name), daemon.name)
+  const { Rewinder, startOsd } = await import('../../src/osd/mod.ts')
+  await loadClasses(options.get('osd_class_modules'))
+  const disk = layout.store === 'memory' ? await memoryDiskOf(dir, daemon.name, parts.image) : undefined
+  const osd = await startOsd({
+    env,
+    id: self.id,
+    dataDir,
+    disk: diskOf(dir, daemon.name),
+    store: layout.store,
+    cacheBytes: memory.onodeCacheBytes,
+    ...(disk && { memory: { disk, commitDelayMs: 0 } }),
+    monHosts,
+    secret,
+    host: self.host,
+    port: self.port,
+    crushLocation: self.location ?? crushLocation(),
+    options,
+    log,
+    onFatal,
+  })
+  return {
+    inside: disk ? { osd: new Rewinder(osd.daemon, disk) } : {},
+    async stop(): Promise<void> {
+      await osd.stop()
+      if (disk && existsSync(paths.keepMemory(dir, daemon.name))) await (await memoryFiles()).leaveMemoryFile(dir, daemon.name, disk)
+    },
+    useKey: () => osd.useSecret(readKey(paths.daemonKeyring(dir, daemon.name), daemon.name)),
   }
+}
+
+async function runMds({ env, dir, layout, daemon, onFatal, options, log, monHosts }: StartContext): Promise<RunningDaemon> {
+  const self = layout.mdss.find((m) => m.id === daemon.id)
+  if (!self) throw new SepiolaError('ENOENT', `${daemon.name} does not exist in this cluster`)
+  const secret = readKey(paths.daemonKeyring(dir, daemon.name), daemon.name)
+  const { startMds } = await import('../../src/mds/mod.ts')
+  const mds = await startMds({ env, name: daemon.id, monHosts, secret, host: self.host, port: self.port, options, log, onFatal })
+  return {
+    inside: { mds },
+    stop: () => mds.stop(),
+    useKey: () => mds.useSecret(readKey(paths.daemonKeyring(dir, daemon.name), daemon.name)),
+  }
+}
+
+async function runGateway(context: StartContext): Promise<RunningDaemon> {
+  const { env, dir, layout, daemon, onFatal, parts, memory, options, log } = context
+  const { image: _image, memory: _memory, options: _options, notice, onConnected, ...ofGateway } = parts
+  const self = layout.rgws.find((r) => r.id === daemon.id)
+  if (!self) throw new SepiolaError('ENOENT', `${daemon.name} does not exist in this cluster`)
+  const { region, domains } = layout.s3
+  const initialUser = {
+    uid: adminUidOf(layout.s3),
+    displayName: 'Admin',
+    accessKey: layout.s3.accessKeyId,
+    secretKey: layout.s3.secretAccessKey,
+  }
+  const limits = { memoryBytesMax: memory.gatewayBytes, uploadBytesMax: memory.uploadBytes }
+  const ofFront = { env, host: self.host, port: self.port, tls: s3Tls(dir, layout), region, domains, log, initialUser, limits }
+  const name = `client.rgw.${daemon.id}`
+  if (notice && !parts.front) {
+    const [{ Front }, { ServerGateway }] = await Promise.all([import('../../src/rgw/mod.ts'), import('./server-gateway.ts')])
+    const front = await Front.open({ ...ofFront, beforeRequest: parts.beforeRequest })
+    const start = (onConnected: (rados: Rados) => void) => startOne(env, dir, layout, daemon, onFatal, { ...parts, front, onConnected })
+    return ServerGateway.start({ dir, timers: env.timers, log, front, notice, entity: name, givenUp: parts.givenUp, start })
+  }
+  const key = readKey(paths.daemonKeyring(dir, daemon.name), name)
+  const [{ Rados }, { followConfig }, { startRgw }, { Tracer }, { availabilityCheck }] = await Promise.all([
+    import('../../src/librados/mod.ts'),
+    import('../../src/msg/monclient/follow-config.ts'),
+    import('../../src/rgw/mod.ts'),
+    import('../../src/trace/mod.ts'),
+    import('./availability.ts'),
+  ])
+  const tracer = new Tracer({ env, options, log }, daemon.name)
+  // The machines with the monitors may start at any time.
+  const patience = isAmongOthers(dir, layout) ? { timeoutMs: 0 } : {}
+  const rados = await Rados.connect({ monHosts: [...layout.monHosts], name, key, options: layout.options, ...patience }, { env, tracer })
+  onConnected?.(rados)
+  followConfig(rados.monClient, options, log)
+  await waitForOsds(rados, layout)
+  const rgw = await startRgw({
+    ...ofFront,
+    rados,
+    name: daemon.name,
+    options,
+    tracer,
+    ...savedS3Settings(layout, self.host),
+    availability: availabilityCheck(rados, followLayout(dir, layout)),
+    ...ofGateway,
+  })
+  registerGateway(context, rados, rgw, self)
+  return {
+    inside: { rgw },
+    async stop(): Promise<void> {
+      await rgw.stop()
+      await rados.close()
+    },
+    useKey: () => rados.monClient.useSecret(readKey(paths.daemonKeyring(dir, daemon.name), name)),
+    setS3Faults: (faults, onUse) => rgw.setFaults(faults, onUse),
+    abandon: () => rgw.abandon(),
+  }
+}
+
+function savedS3Settings(layout: ClusterLayout, host: string) {
+  const { anonymous, buckets, publicBuckets, users, revokedKeys, anyCredentials, webhooks } = layout.s3
+  return {
+    unsignedIsInitialUser: anonymous,
+    anyCredentials: anyCredentials === 'everywhere' || (anyCredentials && isLoopback(host)),
+    revokedKeys,
+    publicBuckets,
+    webhooks,
+    buckets: typeof anonymous === 'object' ? [...(buckets ?? []), ...anonymous] : buckets,
+    users: users?.map(({ uid, accessKeyId, secretAccessKey }) => ({
+      uid,
+      displayName: uid,
+      accessKey: accessKeyId,
+      secretKey: secretAccessKey,
+    })),
+  } satisfies Partial<RgwOptions>
+}
+
+/** Enters the gateway in the service map, and reports its counters whenever they change. */
+function registerGateway(
+  { env, layout, daemon, options }: StartContext,
+  rados: Rados,
+  rgw: Rgw,
+  self: ClusterLayout['rgws'][number],
+): void {
+  rados.serviceRegister('rgw', daemon.id, {
+    id: daemon.id,
+    ...env.machine,
+    ...versionMetadata(options),
+    'frontend_type#0': 'http',
+    'frontend_config#0': `${layout.s3.tls ? 'ssl_' : ''}endpoint=${self.host}:${self.port}`,
+    zone_name: 'default',
+    zonegroup_name: 'default',
+  })
+  rgw.counters.onChange = () => rados.serviceCounted(() => rgw.counters.dump())
+  rgw.counters.onChange()
 }

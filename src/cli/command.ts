@@ -98,6 +98,14 @@ const tools: ReadonlySet<string> = new Set(['backup', 'rados', 'rbd', 'radosgw-a
 /** The answers of Ceph's daemons to a key that lacks a capability. */
 const BARE_DENIAL = /Operation not permitted|Permission denied|access denied/
 
+/** What the explanation of an error needs to know about the command's connection. */
+interface ConnectionState {
+  /** Whether the command has tried to connect and has not succeeded. */
+  isPending: boolean
+  /** The client's name, if it is connected in Ceph's protocol. */
+  nameOnCeph?: string
+}
+
 /** Runs a command line. @returns the exit code (common/exit-code.ts). */
 export async function main(
   argv: readonly string[],
@@ -106,25 +114,22 @@ export async function main(
 ): Promise<number> {
   let io = makeIo('plain')
   let words: readonly string[] = []
-  let connected = true
-  let nameOnCeph: string | undefined
+  const connection: ConnectionState = { isPending: false }
   try {
     const { globals: given, rest } = takeGlobals(argv, environment)
     words = rest
     io = makeIo(given.format)
-    const [verb, ...args] = rest
+    const [verb] = rest
     // Only RADOS names may contain arbitrary bytes.
     if (!(verb === 'rados' ? Object.values(given) : argv).join().isWellFormed()) {
       io.err("an argument is not valid UTF-8; only 'sepiola rados' accepts such names")
       return WRONG_USAGE
     }
-    if (verb === '--version' || verb === '-v' || (verb === 'version' && args.length === 0 && given.help)) return printVersion(io)
-    if (tools.has(verb ?? '') && args.length === 1 && (args[0] === '--version' || args[0] === '-v')) return printVersion(io)
-    // The form `rbd help create` is accepted too.
-    const ofTool = tools.has(verb ?? '') && args[0] === 'help'
-    if (verb === 'help' || given.help || ofTool) {
+    if (asksForVersion(rest, given)) return printVersion(io)
+    const topic = helpTopic(rest, given)
+    if (topic) {
       const { helpFor } = await import('./help.ts')
-      io.out(await helpFor(verb === 'help' ? args : ofTool ? [verb as string, ...args.slice(1)] : rest))
+      io.out(await helpFor(topic))
       return 0
     }
     if (verb === undefined && !given.watch) {
@@ -135,52 +140,72 @@ export async function main(
     if (given.protocol === 'ceph' && localCommands.has(verb ?? '')) throw new UsageError(`'${verb}' cannot be used with --protocol ceph`)
     if (startDaemons.has(verb ?? '')) (await import('../env/node/runtime.ts')).assertRunsDaemons()
     const globals = given.conf === undefined ? given : await (await import('./common/conf.ts')).withConf(given, verb)
-    // Report waits only on a terminal.
-    const onWait = io.interactive ? (what: string) => io.err(`waiting for ${what}`) : undefined
-    const { connect, close, isAsMachine } = connector(globals, io.signal, onWait)
-    let onFound: (rados: Rados) => void
-    const isFound = new Promise<Rados>((resolve) => {
-      onFound = resolve
-    })
-    const over = new AbortController()
-    let isDiskWatched = globals.mon !== undefined
-    const watchDisk = (): void => {
-      if (!isDiskWatched) void noteFullDisk(globals.dir, io, over.signal)
-      isDiskWatched = true
-    }
-    if (verb === 'up' || verb === 'cluster') watchDisk()
-    const found: Connect = async () => {
-      connected = false
-      watchDisk()
-      const rados = await connect()
-      connected = true
-      // No user can interrupt an embedded command.
-      if (io.cutOff) rados.limitWaits()
-      if (rados.protocol === 'ceph') nameOnCeph = rados.name
-      onFound(rados)
-      return rados
-    }
-    io.cutOff?.addEventListener('abort', close)
-    let code = FAILED
-    try {
-      const answer = run(rest, globals, io, found)
-      if (!io.cutOff) await Promise.race([answer, isFound.then((rados) => watch(rados, rest, globals, io, over.signal))])
-      code = await answer
-      return code
-    } finally {
-      over.abort()
-      if (isAsMachine() && [FAILED, errnoOf('EACCES')].includes(code))
-        io.err(
-          'note: this machine joined with a token, so its key has read-only access to the cluster; use --keyring FILE to authenticate with another key',
-        )
-      io.cutOff?.removeEventListener('abort', close)
-      await close()
-    }
+    return await runWithConnection(rest, globals, io, connection)
   } catch (error) {
-    const status = await explain(error, io, (code) => failedCode(words, code, connected))
+    const status = await explain(error, io, (code) => failedCode(words, code, !connection.isPending))
+    const { nameOnCeph } = connection
     if (nameOnCeph !== undefined && error instanceof SepiolaError && BARE_DENIAL.test(error.message))
       io.err(`note: the capabilities of ${nameOnCeph} may not allow this; 'ceph auth ls' shows them`)
     return status
+  }
+}
+
+function asksForVersion([verb = '', ...args]: readonly string[], { help }: Globals): boolean {
+  if (verb === 'version') return args.length === 0 && help
+  const flag = tools.has(verb) && args.length === 1 ? args[0] : verb
+  return flag === '--version' || flag === '-v'
+}
+
+/** Returns the command whose help is requested, as in `help rbd create`, `rbd help create` or `rbd create --help`. */
+function helpTopic(words: readonly string[], { help }: Globals): readonly string[] | undefined {
+  const [verb = '', ...args] = words
+  if (verb === 'help') return args
+  if (tools.has(verb) && args[0] === 'help') return [verb, ...args.slice(1)]
+  return help ? words : undefined
+}
+
+/** Runs a command with a connection that opens on first use, is watched while the command runs, and is closed afterwards. */
+async function runWithConnection(words: readonly string[], globals: Globals, io: CliIo, connection: ConnectionState): Promise<number> {
+  // Report waits only on a terminal.
+  const onWait = io.interactive ? (what: string) => io.err(`waiting for ${what}`) : undefined
+  const { connect, close, isAsMachine } = connector(globals, io.signal, onWait)
+  let onFound: (rados: Rados) => void
+  const isFound = new Promise<Rados>((resolve) => {
+    onFound = resolve
+  })
+  const over = new AbortController()
+  let isDiskWatched = globals.mon !== undefined
+  const watchDisk = (): void => {
+    if (!isDiskWatched) void noteFullDisk(globals.dir, io, over.signal)
+    isDiskWatched = true
+  }
+  if (words[0] === 'up' || words[0] === 'cluster') watchDisk()
+  const found: Connect = async () => {
+    connection.isPending = true
+    watchDisk()
+    const rados = await connect()
+    connection.isPending = false
+    // No user can interrupt an embedded command.
+    if (io.cutOff) rados.limitWaits()
+    if (rados.protocol === 'ceph') connection.nameOnCeph = rados.name
+    onFound(rados)
+    return rados
+  }
+  io.cutOff?.addEventListener('abort', close)
+  let code = FAILED
+  try {
+    const answer = run(words, globals, io, found)
+    if (!io.cutOff) await Promise.race([answer, isFound.then((rados) => watch(rados, words, globals, io, over.signal))])
+    code = await answer
+    return code
+  } finally {
+    over.abort()
+    if (isAsMachine() && [FAILED, errnoOf('EACCES')].includes(code))
+      io.err(
+        'note: this machine joined with a token, so its key has read-only access to the cluster; use --keyring FILE to authenticate with another key',
+      )
+    io.cutOff?.removeEventListener('abort', close)
+    await close()
   }
 }
 

@@ -98,11 +98,19 @@ const clientCommands: ReadonlySet<string> = new Set(['rados', 'rbd', 'rgw', 'loc
 const WITHOUT_CONF =
   /^(up|down|join|leave|cluster|thrash|server|migrate|mc|lab|dashboard|objectstore|salvage|crushtool|completion) |^service (?!dump|perf|status)/
 
+/** The early flags that are also global after the command, each with its condition. */
+const lateFlags = new Map<string, (command: readonly string[], next: string) => boolean>([
+  ['--conf', ([verb, noun]) => !WITHOUT_CONF.test(`${verb} ${noun}`)],
+  ['-c', ([verb = '']) => clientCommands.has(verb)],
+  ['--id', ([verb = '']) => clientCommands.has(verb)],
+  ['-f', (_command, next) => /^(plain|json|json-pretty)$/.test(next)],
+])
+
 /** All flags that are accepted before a command. Used for "did you mean" suggestions. */
 export const globalFlags: readonly string[] = [...valueFlags.keys(), ...earlyValueFlags.keys(), ...earlySwitches.keys()]
 
 /**
- * Extracts the global flags from a command line and keeps the order of the rest. `-f` means --format when a format name follows it.
+ * Extracts the global flags from a command line and keeps the order of the rest.
  * @throws UsageError.
  */
 export function takeGlobals(argv: readonly string[], environment: NodeJS.ProcessEnv): { globals: Globals; rest: string[] } {
@@ -116,34 +124,41 @@ export function takeGlobals(argv: readonly string[], environment: NodeJS.Process
       rest.push(...argv.slice(i))
       break
     }
-    const [flag, inline] =
-      word.startsWith('--') && word.includes('=')
-        ? [word.slice(0, word.indexOf('=')), word.slice(word.indexOf('=') + 1)]
-        : [word, undefined]
-    const isOfProgram = rest.length === 1 && programs.has(rest[0] as string)
-    const early = rest.length === 0 || (isOfProgram && flag !== '-s')
-    // `fs mkdir -m MODE`, as in mkdir(1). A monitor address is never a bare number.
-    const isMode = flag === '-m' && rest[0] === 'fs' && rest.includes('mkdir') && /^\d+$/.test(argv[i + 1] ?? '')
-    const isOfClient =
-      (flag === '--conf' && !WITHOUT_CONF.test(`${rest[0]} ${rest[1]}`)) ||
-      (clientCommands.has(rest[0] ?? '') && (flag === '-c' || flag === '--id'))
-    const known =
-      (isMode ? undefined : valueFlags.get(flag)) ??
-      // In these programs -i is the client ID. In `ceph` it is an input file.
-      (isOfProgram && flag === '-i' ? 'id' : undefined) ??
-      (early || isOfClient ? earlyValueFlags.get(flag) : undefined) ??
-      (flag === '-f' && /^(plain|json|json-pretty)$/.test(argv[i + 1] ?? '') ? 'format' : undefined)
-    const turn = early && inline === undefined ? earlySwitches.get(flag) : undefined
-    if (known !== undefined) {
-      const value = inline ?? argv[++i]
-      if (value === undefined || value === '') throw new UsageError(`${flag} requires a value`)
-      if (typeof known === 'string') found[known] = value
-      else known(value, found)
-    } else if (turn) turn(found)
+    const [flag, inline] = splitFlag(word)
+    const handler = valueFlagAt(flag, rest, argv[i + 1])
+    const setSwitch = isEarly(word, rest) ? earlySwitches.get(word) : undefined
+    if (handler) storeValue(handler, flag, inline ?? argv[++i], found)
+    else if (setSwitch) setSwitch(found)
     else if (word === '--help' || (word === '-h' && rest.length === 0)) help = true
     else rest.push(word)
   }
   return { globals: globalsOf(found, help, environment), rest: wordsOf(found, rest) }
+}
+
+/** Splits `--flag=value`. */
+function splitFlag(word: string): [flag: string, value?: string] {
+  const at = word.startsWith('--') ? word.indexOf('=') : -1
+  return at < 0 ? [word] : [word.slice(0, at), word.slice(at + 1)]
+}
+
+const isProgram = (command: readonly string[]): boolean => command.length === 1 && programs.has(command[0] as string)
+/** Whether a flag that follows these words counts as being before the command. */
+const isEarly = (flag: string, command: readonly string[]): boolean => command.length === 0 || (isProgram(command) && flag !== '-s')
+
+/** Returns the handler of a flag that is global and takes a value at this position: after the words of `command`, and before `next`. */
+function valueFlagAt(flag: string, command: readonly string[], next = ''): FlagHandler | undefined {
+  // `fs mkdir -m MODE`, as in mkdir(1). A monitor address is never a bare number.
+  if (flag === '-m' && command[0] === 'fs' && command.includes('mkdir') && /^\d+$/.test(next)) return undefined
+  // In these programs -i is the client ID. In `ceph` it is an input file.
+  if (flag === '-i' && isProgram(command)) return 'id'
+  if (isEarly(flag, command) || lateFlags.get(flag)?.(command, next)) return valueFlags.get(flag) ?? earlyValueFlags.get(flag)
+  return valueFlags.get(flag)
+}
+
+function storeValue(handler: FlagHandler, flag: string, value: string | undefined, found: GlobalFlagValues): void {
+  if (value === undefined || value === '') throw new UsageError(`${flag} requires a value`)
+  if (typeof handler === 'string') found[handler] = value
+  else handler(value, found)
 }
 
 /** Moves -i and -o after the command, and turns -s into the `status` command. */

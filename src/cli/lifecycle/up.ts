@@ -5,13 +5,10 @@ import { assertNotInUseElsewhere, assertRunFilesKept } from '../../../cluster/in
 import {
   Cluster,
   type ClusterOptions,
-  cephTakesPath,
   checkWords,
-  type DaemonKind,
   daemonState,
   daemonsOf,
   faultAdvice,
-  hasAdminKey,
   hasCluster,
   hasJoined,
   isAlive,
@@ -20,18 +17,16 @@ import {
   processRunner,
   readLayout,
   readTopology,
-  type S3Access,
-  speaksCeph,
   stopAll,
 } from '../../../cluster/mod.ts'
-import { hostPort, isInterruption, logFailure, processLog } from '../../base/mod.ts'
+import { isInterruption, logFailure, processLog } from '../../base/mod.ts'
 import { isInImage } from '../../datadir/server-folder.ts'
-import { commandWord, setVariables } from '../../env/node/mod.ts'
 import { type Globals, parseFlags, wholeNumber } from '../common/globals.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
 import { parseSize } from '../common/sizes.ts'
-import { dashboardFlags, dashboardLines, dashboardOptions } from './dashboard.ts'
-import { assertMayHoldToken, inspectMachines, type JoinToken } from './machines.ts'
+import { dashboardFlags, dashboardOptions } from './dashboard.ts'
+import { assertMayHoldToken, inspectMachines } from './machines.ts'
+import { printReady } from './ready.ts'
 import { upUsage } from './up-help.ts'
 
 /** The flags that `up` and `join` share. */
@@ -284,117 +279,6 @@ export function progressLine(io: CliIo): { show(text: string): void; clear(): vo
       if (io.interactive) io.progress('')
     },
   }
-}
-
-/**
- * With these daemons on three machines, any one machine may fail. The suggested command omits npx, which could fetch an unrelated package
- * of that name and pass the token to it.
- */
-const SUGGESTED_JOIN_FLAGS = '--mons 1 --osds 3 --mds 1 --rgw 1'
-
-export const invitationLines = (invitation: JoinToken | undefined): string[] =>
-  invitation
-    ? [
-        `To add a machine, install Sepiola on it and run this command there (the token expires at ${invitation.expires}):`,
-        `  sepiola join --token ${invitation.token} ${SUGGESTED_JOIN_FLAGS}`,
-        '',
-      ]
-    : []
-
-function printReady(cluster: Cluster, invitation: JoinToken | undefined, globals: Globals, io: CliIo): void {
-  const { layout, startedInMs, startedHealth } = cluster
-  const down = cluster.daemons().filter((daemon) => !isAlive(daemon))
-  const count = (kind: DaemonKind, what: string): string => {
-    const all = daemonsOf(layout).filter((daemon) => daemon.kind === kind)
-    const missing = all.filter(({ name }) => down.some((daemon) => daemon.name === name)).length
-    return `${missing > 0 ? `${all.length - missing} of ` : ''}${all.length} ${what}${all.length === 1 ? '' : 's'}`
-  }
-  const serves = (kind: DaemonKind): boolean =>
-    daemonsOf(layout).some((daemon) => daemon.kind === kind && !down.some(({ name }) => name === daemon.name))
-  const isAdmin = hasAdminKey(cluster.dir, layout)
-  const ceph = speaksCeph(layout) && isAdmin ? cluster.ceph : undefined
-  const dashboard = cluster.hasDashboard ? cluster.dashboard : undefined
-  if (globals.format !== 'plain') {
-    const { endpoint, region, accessKeyId, secretAccessKey, caFile } = layout.rgws.length > 0 ? cluster.s3 : ({} as Partial<S3Access>)
-    const s3 = endpoint === undefined ? undefined : { endpoint, region, accessKeyId, secretAccessKey, caFile }
-    const indent = globals.format === 'json-pretty' ? 2 : 0
-    const ready = {
-      fsid: layout.fsid,
-      dir: cluster.dir,
-      machine: layout.machine && { name: layout.machine.name, host: layout.machine.host },
-      join: invitation,
-      mon_hosts: layout.monHosts,
-      s3,
-      ceph: ceph && { conf: ceph.conf, keyring: ceph.keyring },
-      dashboard,
-      seconds: startedInMs / 1000,
-      health: startedHealth,
-      down: down.map(({ name, ended }) => ({ id: name, ended })),
-    }
-    io.out(`${JSON.stringify(ready, undefined, indent)}\n`)
-    return
-  }
-  const where = globals.dir === './sepiola-data' ? '' : ` --dir ${commandWord(cluster.dir)}`
-  const lines = [
-    `${startedHealth} in ${(startedInMs / 1000).toFixed(1)} s: ${count('mon', 'monitor')}, ${count('osd', 'OSD')}, ${count('mds', 'metadata server')}, ${count('rgw', 'S3 gateway')} in ${cluster.dir}`,
-    '',
-    ...(dashboard ? dashboardLines(dashboard).map((line) => `  ${line}`) : []),
-    ...(layout.machine ? [`  machine     ${layout.machine.name} at ${layout.machine.host}`] : []),
-    `  monitors    ${layout.monHosts.join(' ')}`,
-    ...(layout.mons.length > 0
-      ? [
-          `  gRPC API    ${layout.mons.map(({ host, grpcPort: port }) => hostPort({ host, port })).join(' ')} (optional; for programs that administer the cluster)`,
-        ]
-      : []),
-    ...(isAdmin ? [`  keyring     ${cluster.dir}/keyring`] : []),
-    ...(layout.tls ? [`  TLS CA      ${cluster.dir}/tls/ca.pem`] : []),
-  ]
-  if (serves('rgw')) {
-    const { endpoint, accessKeyId, secretAccessKey, region, caFile } = cluster.s3
-    const { users = [], buckets = [], anonymous } = layout.s3
-    const [bucket = 'hello'] = buckets
-    const variables = { AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey, AWS_DEFAULT_REGION: region }
-    lines.push(
-      `  S3          ${endpoint}${anonymous ? ` (unsigned requests have full access${anonymous === true ? '' : ` to the objects in ${anonymous}`})` : ''}`,
-      ...(caFile ? [`  S3 CA       ${caFile}`] : []),
-      `  access key  ${accessKeyId}`,
-      `  secret key  ${secretAccessKey}`,
-      ...users.map((user) => `  S3 user     ${user.uid}: ${user.accessKeyId} ${user.secretAccessKey}`),
-      ...(buckets.length > 0 ? [`  buckets     ${buckets.join(' ')}`] : []),
-      '',
-      'Try:',
-      ...setVariables({ ...variables, ...(caFile ? { AWS_CA_BUNDLE: caFile } : {}) }).map((line) => `  ${line}`),
-      ...(buckets.length > 0 ? [] : [`  aws --endpoint-url ${endpoint} s3 mb s3://${bucket}`]),
-      `  aws --endpoint-url ${endpoint} s3 cp package.json s3://${bucket}/`,
-      `  aws --endpoint-url ${endpoint} s3 ls s3://${bucket}`,
-    )
-  } else lines.push('', 'Try:')
-  if (hasJoined(layout)) {
-    io.out([...lines, ...['status', 'machine ls', 'down'].map((words) => `  npx sepiola${where} ${words}`), ''].join('\n'))
-    return
-  }
-  if (serves('mds')) {
-    lines.push(
-      `  echo hello | npx sepiola${where} fs put - /hello.txt`,
-      `  npx sepiola${where} fs cat /hello.txt`,
-      `  npx sepiola${where} fs serve --sftp`,
-    )
-  }
-  // Suggest a failure only if another OSD remains to serve the data.
-  const victim = daemonsOf(layout).filter(({ kind }) => kind === 'osd')[1]?.name
-  lines.push(
-    `  npx sepiola${where} osd pool create rbd 8 && npx sepiola${where} rbd create disk --size 1G && npx sepiola${where} rbd serve rbd/disk`,
-    `  npx sepiola${where} status`,
-    ...(ceph
-      ? [cephTakesPath(ceph.conf) ? `  ceph -c ${commandWord(ceph.conf)} -s` : `  (cd ${commandWord(cluster.dir)} && ceph -c ceph.conf -s)`]
-      : []),
-    `  npx sepiola${where} osd tree`,
-    ...(victim ? ['kill', 'start'].map((verb) => `  npx sepiola${where} cluster ${verb} ${victim}`) : []),
-    `  npx sepiola${where} down`,
-    '',
-    ...invitationLines(invitation),
-  )
-  io.out(lines.join('\n'))
 }
 
 /**

@@ -121,6 +121,30 @@ function consoleOptions(
   return { host, port: address?.port || undefined, rootUser, origins, s3Url }
 }
 
+const isDefaultKey = ({ accessKey, secretKey }: RootKey): boolean => accessKey === DEFAULT_KEY && secretKey === DEFAULT_KEY
+
+const defaultKeyWarning = (isConfined: boolean): string =>
+  `the root credentials are the default, ${DEFAULT_KEY}:${DEFAULT_KEY}${isConfined ? ', so the server listens only on loopback' : ''}: set MINIO_ROOT_USER and MINIO_ROOT_PASSWORD`
+
+/** A server must not expose default credentials that its operator has not chosen. @throws UsageError. */
+function assertOnlyLoopback(addresses: readonly (ListenAddress | undefined)[]): void {
+  const open = addresses.find((address) => address?.host !== undefined && !isLoopback(address.host))
+  if (open)
+    throw new UsageError(
+      `cannot listen on ${open.host} with the default credentials ${DEFAULT_KEY}:${DEFAULT_KEY}: set MINIO_ROOT_USER and MINIO_ROOT_PASSWORD`,
+    )
+}
+
+/** Refuses or warns about each variable that no setting has read. @throws UsageError. */
+function checkUnused(variables: Variables, warnings: string[]): void {
+  for (const { name, value } of variables.unused()) {
+    const [protects, advice] = PROTECTIONS.get(name) ?? []
+    if (protects?.test(value)) throw new UsageError(`${name}=${value} is not supported: remove it, and ${advice}`)
+    if (!ALREADY_TRUE.get(name)?.test(value))
+      warnings.push(`${name} is not supported and has no effect; 'sepiola help server' lists the variables`)
+  }
+}
+
 /** @throws UsageError, or SepiolaError if DIR cannot be used. */
 export function serverSettings({ values, positionals }: ServerArguments, environment: NodeJS.ProcessEnv): ServerSettings {
   const variables = new Variables(environment)
@@ -141,19 +165,11 @@ export function serverSettings({ values, positionals }: ServerArguments, environ
   const inImage = isInImage(environment)
   const given = givenKey(variables)
   const key = given ?? { accessKey: before?.s3.accessKeyId ?? DEFAULT_KEY, secretKey: before?.s3.secretAccessKey ?? DEFAULT_KEY }
-  const isDefault = key.accessKey === DEFAULT_KEY && key.secretKey === DEFAULT_KEY
   const anyCredentials = anyCredentialsChoice(setting('s3-any-credentials', 'ANY_CREDENTIALS'), environment) ?? false
-  const needsKey = isDefault && !given && !inImage && anyCredentials !== 'everywhere'
-  const open = [s3Address, consoleAddress].find((one) => one?.host !== undefined && !isLoopback(one.host))
-  if (needsKey && open)
-    throw new UsageError(
-      `cannot listen on ${open.host} with the default credentials ${DEFAULT_KEY}:${DEFAULT_KEY}: set MINIO_ROOT_USER and MINIO_ROOT_PASSWORD`,
-    )
+  const needsKey = isDefaultKey(key) && !given && !inImage && anyCredentials !== 'everywhere'
+  if (needsKey) assertOnlyLoopback([s3Address, consoleAddress])
   const anyHost = needsKey || anyCredentials === true ? LOOPBACK : ALL_ADDRESSES
-  if (isDefault)
-    warnings.push(
-      `the root credentials are the default, ${DEFAULT_KEY}:${DEFAULT_KEY}${needsKey ? ', so the server listens only on loopback' : ''}: set MINIO_ROOT_USER and MINIO_ROOT_PASSWORD`,
-    )
+  if (isDefaultKey(key)) warnings.push(defaultKeyWarning(needsKey))
   else if (!given) warnings.push('MINIO_ROOT_USER and MINIO_ROOT_PASSWORD are not set, so the previous root credentials stay valid')
 
   const certs = resolve(values['certs-dir'] ?? join(homedir(), '.minio', 'certs'))
@@ -187,11 +203,6 @@ export function serverSettings({ values, positionals }: ServerArguments, environ
     dashboard,
   } as const
   const backups = serverBackups(variables, survey.dataDir, warnings)
-  for (const { name, value } of variables.unused()) {
-    const [protects, advice] = PROTECTIONS.get(name) ?? []
-    if (protects?.test(value)) throw new UsageError(`${name}=${value} is not supported: remove it, and ${advice}`)
-    if (!ALREADY_TRUE.get(name)?.test(value))
-      warnings.push(`${name} is not supported and has no effect; 'sepiola help server' lists the variables`)
-  }
+  checkUnused(variables, warnings)
   return { folder, options, authorities: join(certs, 'CAs'), backups, warnings }
 }

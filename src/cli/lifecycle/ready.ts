@@ -1,0 +1,166 @@
+// The report that `up` and `join` print when the daemons have started: the cluster's health, its endpoints and commands to try.
+import {
+  type Cluster,
+  cephTakesPath,
+  type DaemonKind,
+  daemonsOf,
+  hasAdminKey,
+  hasJoined,
+  isAlive,
+  speaksCeph,
+} from '../../../cluster/mod.ts'
+import { hostPort } from '../../base/mod.ts'
+import { commandWord, setVariables } from '../../env/node/mod.ts'
+import type { Globals } from '../common/globals.ts'
+import type { CliIo } from '../common/io.ts'
+import { dashboardLines } from './dashboard.ts'
+import type { JoinToken } from './machines.ts'
+
+type Daemons = ReturnType<Cluster['daemons']>
+/** A line that does not apply to the cluster is false or undefined. */
+type Lines = (string | false | undefined)[]
+
+export function printReady(cluster: Cluster, invitation: JoinToken | undefined, globals: Globals, io: CliIo): void {
+  const down = cluster.daemons().filter((daemon) => !isAlive(daemon))
+  if (globals.format !== 'plain') {
+    io.out(`${JSON.stringify(jsonReport(cluster, down, invitation), undefined, globals.format === 'json-pretty' ? 2 : 0)}\n`)
+    return
+  }
+  const serves = (kind: DaemonKind): boolean => countOf(cluster, down, kind).running > 0
+  const isJoined = hasJoined(cluster.layout)
+  const sepiola = globals.dir === './sepiola-data' ? 'npx sepiola' : `npx sepiola --dir ${commandWord(cluster.dir)}`
+  const lines = [
+    headline(cluster, down),
+    '',
+    ...indented(clusterEndpoints(cluster)),
+    ...indented(serves('rgw') ? s3Endpoints(cluster) : []),
+    '',
+    'Try:',
+    ...indented(serves('rgw') ? s3Commands(cluster) : []),
+    ...indented(serves('mds') && !isJoined ? fileCommands(sepiola) : []),
+    ...indented(isJoined ? machineCommands(sepiola) : clusterCommands(cluster, sepiola)),
+    '',
+    ...(isJoined ? [] : invitationLines(invitation)),
+  ]
+  io.out(lines.join('\n'))
+}
+
+const indented = (lines: Lines): string[] => lines.filter(Boolean).map((line) => `  ${line}`)
+
+const cephFilesOf = (cluster: Cluster): Cluster['ceph'] | undefined =>
+  speaksCeph(cluster.layout) && hasAdminKey(cluster.dir, cluster.layout) ? cluster.ceph : undefined
+
+function jsonReport(cluster: Cluster, down: Daemons, invitation: JoinToken | undefined): object {
+  const { layout } = cluster
+  const ceph = cephFilesOf(cluster)
+  const s3 = layout.rgws.length > 0 ? cluster.s3 : undefined
+  return {
+    fsid: layout.fsid,
+    dir: cluster.dir,
+    machine: layout.machine && { name: layout.machine.name, host: layout.machine.host },
+    join: invitation,
+    mon_hosts: layout.monHosts,
+    s3: s3 && {
+      endpoint: s3.endpoint,
+      region: s3.region,
+      accessKeyId: s3.accessKeyId,
+      secretAccessKey: s3.secretAccessKey,
+      caFile: s3.caFile,
+    },
+    ceph: ceph && { conf: ceph.conf, keyring: ceph.keyring },
+    dashboard: cluster.hasDashboard ? cluster.dashboard : undefined,
+    seconds: cluster.startedInMs / 1000,
+    health: cluster.startedHealth,
+    down: down.map(({ name, ended }) => ({ id: name, ended })),
+  }
+}
+
+function countOf({ layout }: Cluster, down: Daemons, kind: DaemonKind): { all: number; running: number } {
+  const all = daemonsOf(layout).filter((daemon) => daemon.kind === kind)
+  return { all: all.length, running: all.filter(({ name }) => !down.some((daemon) => daemon.name === name)).length }
+}
+
+function headline(cluster: Cluster, down: Daemons): string {
+  const count = (kind: DaemonKind, noun: string): string => {
+    const { all, running } = countOf(cluster, down, kind)
+    return `${running < all ? `${running} of ` : ''}${all} ${noun}${all === 1 ? '' : 's'}`
+  }
+  const daemons = [count('mon', 'monitor'), count('osd', 'OSD'), count('mds', 'metadata server'), count('rgw', 'S3 gateway')]
+  return `${cluster.startedHealth} in ${(cluster.startedInMs / 1000).toFixed(1)} s: ${daemons.join(', ')} in ${cluster.dir}`
+}
+
+function clusterEndpoints(cluster: Cluster): Lines {
+  const { dir, layout } = cluster
+  const grpc = layout.mons.map(({ host, grpcPort: port }) => hostPort({ host, port }))
+  return [
+    ...(cluster.hasDashboard ? dashboardLines(cluster.dashboard) : []),
+    layout.machine && `machine     ${layout.machine.name} at ${layout.machine.host}`,
+    `monitors    ${layout.monHosts.join(' ')}`,
+    grpc.length > 0 && `gRPC API    ${grpc.join(' ')} (optional; for programs that administer the cluster)`,
+    hasAdminKey(dir, layout) && `keyring     ${dir}/keyring`,
+    layout.tls && `TLS CA      ${dir}/tls/ca.pem`,
+  ]
+}
+
+function s3Endpoints({ s3, layout }: Cluster): Lines {
+  const { users = [], buckets = [], anonymous } = layout.s3
+  const scope = anonymous === true ? '' : ` to the objects in ${anonymous}`
+  return [
+    `S3          ${s3.endpoint}${anonymous ? ` (unsigned requests have full access${scope})` : ''}`,
+    s3.caFile && `S3 CA       ${s3.caFile}`,
+    `access key  ${s3.accessKeyId}`,
+    `secret key  ${s3.secretAccessKey}`,
+    ...users.map((user) => `S3 user     ${user.uid}: ${user.accessKeyId} ${user.secretAccessKey}`),
+    buckets.length > 0 && `buckets     ${buckets.join(' ')}`,
+  ]
+}
+
+function s3Commands({ s3, layout }: Cluster): Lines {
+  const { buckets = [] } = layout.s3
+  const [bucket = 'hello'] = buckets
+  const variables = { AWS_ACCESS_KEY_ID: s3.accessKeyId, AWS_SECRET_ACCESS_KEY: s3.secretAccessKey, AWS_DEFAULT_REGION: s3.region }
+  return [
+    ...setVariables(s3.caFile ? { ...variables, AWS_CA_BUNDLE: s3.caFile } : variables),
+    buckets.length === 0 && `aws --endpoint-url ${s3.endpoint} s3 mb s3://${bucket}`,
+    `aws --endpoint-url ${s3.endpoint} s3 cp package.json s3://${bucket}/`,
+    `aws --endpoint-url ${s3.endpoint} s3 ls s3://${bucket}`,
+  ]
+}
+
+const fileCommands = (sepiola: string): Lines => [
+  `echo hello | ${sepiola} fs put - /hello.txt`,
+  `${sepiola} fs cat /hello.txt`,
+  `${sepiola} fs serve --sftp`,
+]
+
+const machineCommands = (sepiola: string): Lines => [`${sepiola} status`, `${sepiola} machine ls`, `${sepiola} down`]
+
+function clusterCommands(cluster: Cluster, sepiola: string): Lines {
+  const conf = cephFilesOf(cluster)?.conf
+  // Suggest a failure only if another OSD remains to serve the data.
+  const victim = daemonsOf(cluster.layout).filter(({ kind }) => kind === 'osd')[1]?.name
+  return [
+    `${sepiola} osd pool create rbd 8 && ${sepiola} rbd create disk --size 1G && ${sepiola} rbd serve rbd/disk`,
+    `${sepiola} status`,
+    conf && (cephTakesPath(conf) ? `ceph -c ${commandWord(conf)} -s` : `(cd ${commandWord(cluster.dir)} && ceph -c ceph.conf -s)`),
+    `${sepiola} osd tree`,
+    victim && `${sepiola} cluster kill ${victim}`,
+    victim && `${sepiola} cluster start ${victim}`,
+    `${sepiola} down`,
+  ]
+}
+
+/**
+ * With these daemons on three machines, any one machine may fail. The suggested command omits npx, which could fetch an unrelated package
+ * of that name and pass the token to it.
+ */
+const SUGGESTED_JOIN_FLAGS = '--mons 1 --osds 3 --mds 1 --rgw 1'
+
+export const invitationLines = (invitation: JoinToken | undefined): string[] =>
+  invitation
+    ? [
+        `To add a machine, install Sepiola on it and run this command there (the token expires at ${invitation.expires}):`,
+        `  sepiola join --token ${invitation.token} ${SUGGESTED_JOIN_FLAGS}`,
+        '',
+      ]
+    : []
