@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process'
 import { watch } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { sourceFolders } from './fresh.ts'
+import { sourceFolders } from './build/fresh.ts'
 
 /** The delay before a rebuild. An editor or git may change many files in quick succession. */
 const SETTLE_MS = 200

@@ -50,8 +50,9 @@ interface StartParts extends InlineParts {
 async function loadClasses(modules: string): Promise<void> {
   for (const path of modules.split(',').filter((one) => one !== '')) {
     const { registerModule } = await import('../../src/osd/mod.ts')
+    const { importModule } = await import('../../src/env/node/import-module.ts')
     try {
-      const loaded = (await import(pathToFileURL(resolve(path)).href)) as { default?: unknown }
+      const loaded = await importModule(pathToFileURL(resolve(path)).href)
       registerModule(path, loaded.default)
     } catch (cause) {
       throw new SepiolaError('EINVAL', `cannot load object classes from ${path}: ${(cause as Error).message}`, { cause })

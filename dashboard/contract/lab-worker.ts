@@ -2,8 +2,6 @@
 import type { LabFrame, LabProgress, LabRequest, LocalizedText } from '../../src/lab-contract/types.ts'
 
 export const WORKER_FILE = 'lab-worker.js'
-/** The URL folder of the program's bundles. The worker runs the same files as Node. */
-export const PROGRAM_FOLDER = 'program/'
 
 export type ToWorker = LabRequest | { readonly kind: 'interrupt' }
 export type FromWorker = { readonly progress: LabProgress } | { readonly frame: LabFrame } | { readonly refusal: LocalizedText }

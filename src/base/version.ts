@@ -1,10 +1,7 @@
 // The program's version; the build replaces it with package.json's.
 declare const SEPIOLA_VERSION: string | undefined
-/** Daemons send each other their version. In the dashboard's lab they must send the same bytes as in `npm run sim`. */
-declare const SEPIOLA_LABORATORY: true | undefined
 
-export const version: string =
-  typeof SEPIOLA_VERSION === 'string' && typeof SEPIOLA_LABORATORY === 'undefined' ? SEPIOLA_VERSION : '0.0.0-source'
+export const version: string = typeof SEPIOLA_VERSION === 'string' ? SEPIOLA_VERSION : '0.0.0-source'
 
 /** The version fields of a daemon's metadata. `ceph_version` includes the format, because two releases can have the same number. */
 export function versionMetadata(options: { get(name: 'debug_announced_format'): number }): Record<string, string> {

@@ -1,16 +1,14 @@
 // The built package where test suites run it: under jsdom, under Jest with ES modules, with several fixtures in one process, and on an old Node.
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, type TestContext, test } from 'vitest'
+import { installCopy } from '../support/installed-copy.ts'
 import { type RunResult, root, run } from '../support/program.ts'
 
 const home = mkdtempSync(join(tmpdir(), 'sepiola-environments-'))
 beforeAll(() => {
-  // A copy: runners treat a linked package as the user's own code.
-  for (const part of ['dist', 'package.json']) cpSync(join(root, part), join(home, 'node_modules', 'sepiola', part), { recursive: true })
-  for (const name of ['@aws-sdk', 'vitest', 'classic-level'])
-    symlinkSync(join(root, 'node_modules', name), join(home, 'node_modules', name))
+  installCopy(home)
   writeFileSync(join(home, 'package.json'), '{ "type": "module" }')
 })
 afterAll(() => rmSync(home, { recursive: true, force: true }))

@@ -1,17 +1,15 @@
 // The test fixtures as users run them: the example projects pass, and programs that do not stop their cluster still exit.
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { installCopy } from '../support/installed-copy.ts'
 import { type RunResult, root, run, sepiola } from '../support/program.ts'
 
 const home = mkdtempSync(join(tmpdir(), 'sepiola-fixtures-'))
 const temporary = join(home, 'tmp')
 beforeAll(() => {
-  // A copy: runners treat a linked package as the user's own code.
-  for (const part of ['dist', 'package.json']) cpSync(join(root, part), join(home, 'node_modules', 'sepiola', part), { recursive: true })
-  for (const name of ['@aws-sdk', 'vitest', 'classic-level'])
-    symlinkSync(join(root, 'node_modules', name), join(home, 'node_modules', name))
+  installCopy(home)
   for (const name of ['vitest', 'node-test', 'jest']) {
     cpSync(join(root, 'examples', name), join(home, name), { recursive: true, filter: (path) => !path.endsWith('node_modules') })
   }

@@ -1,12 +1,12 @@
 // The package that `npm pack` makes, installed into an empty folder: the command, the library and its types work.
 // PACK_NODE names the Node that runs it (scripts/test-nodes.ts).
 import { once } from 'node:events'
-import { globSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, globSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { build } from 'esbuild'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { entryPoints } from '../../scripts/build.ts'
+import { entryPoints } from '../../scripts/build/manifest.ts'
 import { exited, root, run, spawn } from '../support/program.ts'
 
 const node = process.env['PACK_NODE'] ?? process.execPath
@@ -15,6 +15,8 @@ const PATH = dirname(node) + delimiter + process.env['PATH']
 let dir: string
 let tarball: string
 let app: string
+const installed = (...path: string[]): string => join(app, 'node_modules', 'sepiola', ...path)
+const readJson = (path: string) => JSON.parse(readFileSync(path, 'utf8'))
 const must = async (command: string, args: string[], cwd: string): Promise<string> => {
   const { code, stdout, stderr } = await run(command, args, { cwd, timeoutMs: 240_000, env: { SEPIOLA_DIR: '', PATH } })
   if (code !== 0) throw new Error(`${command} ${args.join(' ')} failed with ${code}: ${stderr || stdout}`)
@@ -42,12 +44,63 @@ test('no install script compiles', () => {
   expect(Object.keys(packages).filter((name) => packages[name]?.hasInstallScript && !harmless.includes(name))).toEqual([])
 })
 
-test('every bundled library has its licence text in the notices', () => {
-  const notices = readFileSync(join(app, 'node_modules/sepiola/dist/NOTICES.txt'), 'utf8')
-    .split(/^==== /m)
-    .slice(1)
-  expect(notices.map((notice) => notice.split(' ')[0])).toContain('xxhash-wasm')
-  expect(notices.filter((notice) => notice.length < 500 || /^.*\(undefined\)/.test(notice))).toEqual([])
+test('every library in the source maps is declared, with its version and the text of its licence', () => {
+  const sources: string[] = globSync(installed('dist/**/*.map')).flatMap((map) => readJson(map).sources)
+  const folders = sources.flatMap((source) => /node_modules\/(?:.*\/node_modules\/)?(?:@[^/]+\/)?[^/]+/.exec(source) ?? [])
+  const nameOf = ({ name, version }: Record<string, string>): string => `${name} ${version}`
+  // The WebAssembly of xxhash-wasm is part of a generated source file.
+  const bundled = [...new Set(folders), 'node_modules/xxhash-wasm'].map((folder) => nameOf(readJson(join(root, folder, 'package.json'))))
+  const declared = readJson(installed('dist/bundled.cdx.json')).components.map(nameOf)
+  expect(declared.toSorted()).toEqual(bundled.sort())
+  const [, ...notices] = readFileSync(installed('dist/NOTICES.txt'), 'utf8').split(/^==== /m)
+  expect(notices.filter((notice) => notice.length > 500).map((notice) => notice.split(' (')[0])).toEqual(declared)
+})
+
+test('the chunks contain no library, and the package has all their sources', () => {
+  const maps = globSync(installed('dist/{chunks,scripts}/*.map'))
+  const sources = maps.flatMap((map) => readJson(map).sources.map((source: string) => join(dirname(map), source)))
+  expect(sources).toContain(installed('src/entry/program.ts'))
+  expect(sources.filter((source) => source.startsWith(installed('node_modules')) || !existsSync(source))).toEqual([])
+})
+
+test('every relative link in the README and the manual leads to a file of the package', () => {
+  const targets = globSync([installed('*.md'), installed('docs/**/*.md')]).flatMap((page) => {
+    const prose = readFileSync(page, 'utf8').replace(/```[\s\S]*?```|`[^`\n]*`/g, '')
+    return [...prose.matchAll(/(?:\]\(|\bsrc(?:set)?=")(?!https?:)([^#)"\s]+)/g)].map(([, path = '']) => join(dirname(page), path))
+  })
+  expect(targets).toContain(installed('docs/README.md'))
+  expect(targets.filter((target) => !existsSync(target))).toEqual([])
+})
+
+/** Returns the source lines that a stack trace names in the package's TypeScript files. */
+const typeScriptLinesOf = (stack: string): (string | undefined)[] =>
+  [...stack.matchAll(/node_modules\/sepiola\/([\w/-]+\.ts):(\d+)/g)].map(
+    ([, file = '', line]) => readFileSync(installed(file), 'utf8').split('\n')[Number(line) - 1],
+  )
+
+test('with --enable-source-maps, a stack trace leads to the TypeScript line, in a program and in its daemons', async () => {
+  writeFileSync(
+    join(app, 'classes.mjs'),
+    `import { writeFileSync } from 'node:fs'
+     await Promise.resolve()
+     export default { get traced() {
+       if (process.argv.includes('daemon')) writeFileSync(new URL('daemon-stack.txt', import.meta.url), new Error().stack)
+       return { read: { write: false, run: () => {} } }
+     } }`,
+  )
+  writeFileSync(
+    join(app, 'traced.mjs'),
+    `import { Cluster } from 'sepiola'
+     const cluster = await Cluster.start({ mode: 'processes', mons: 1, osds: 1, size: 1, classes: ['./classes.mjs'] })
+     const rados = await cluster.connect()
+     await rados.openPool('nope').catch((error) => console.log(error.stack))
+     await rados.close()
+     await cluster.stop()`,
+  )
+  const stack = await must(node, ['--enable-source-maps', 'traced.mjs'], app)
+  expect(typeScriptLinesOf(stack), stack).toContainEqual(expect.stringContaining('does not exist'))
+  const daemonStack = readFileSync(join(app, 'daemon-stack.txt'), 'utf8')
+  expect(typeScriptLinesOf(daemonStack), daemonStack).toContainEqual(expect.stringContaining('registerModule(path'))
 })
 
 test('npx sepiola up reaches HEALTH_OK, serves its page and SFTP, and down ends it', async () => {
@@ -63,7 +116,7 @@ test('npx sepiola up reaches HEALTH_OK, serves its page and SFTP, and down ends 
     expect(out).toMatch(/^HEALTH_OK/)
     expect(String(await Promise.race([once(sftp.stdout, 'data'), exited(sftp)]))).toMatch(/sftp/i)
     const page = /dashboard +(http:\/\/[^/\s]+)/.exec(out)?.[1]
-    for (const file of ['main.js', 'program/lab.js']) expect((await fetch(`${page}/${file}`, { method: 'HEAD' })).status).toBe(200)
+    for (const file of ['main.js', 'lab/main.js']) expect((await fetch(`${page}/${file}`, { method: 'HEAD' })).status).toBe(200)
   } finally {
     sftp.kill()
     await exited(sftp)
@@ -96,11 +149,30 @@ test('a program embeds a cluster, and its next run has the code that this one ha
   expect(await embed()).toEqual(first)
 })
 
-test('a bundle of a program works without the files of the package', async () => {
-  const outfile = join(dir, 'bundle.mjs')
-  const contents = "import { Rados } from 'sepiola/librados'\nconsole.log(typeof Rados.connect)"
+async function runBundled(contents: string, folder: string): Promise<string> {
+  const outfile = join(folder, 'bundle.mjs')
   await build({ stdin: { contents, resolveDir: app }, outfile, bundle: true, platform: 'node', format: 'esm', logLevel: 'silent' })
-  expect(await must(node, [outfile], dir)).toBe('function\n')
+  return must(node, [outfile], folder)
+}
+
+test('a bundle of a client works without the files of the package', async () => {
+  expect(await runBundled("import { Rados } from 'sepiola/librados'\nconsole.log(typeof Rados.connect)", dir)).toBe('function\n')
+})
+
+test("a bundle starts a cluster with the package's dependencies", async () => {
+  const program = `import { Cluster } from 'sepiola'
+    const cluster = await Cluster.start({ osds: 1, size: 1 })
+    console.log((await fetch(cluster.s3.endpoint + '/absent')).status)
+    await cluster.stop()`
+  expect(await runBundled(program, app)).toBe('404\n')
+})
+
+test.each(['scripts/*.cjs', 'chunks/*.js'])('every chunk finds its dependencies: %s', async (pattern) => {
+  // The program would run, and the others need their peer dependencies.
+  const chunks = globSync(installed('dist', pattern)).filter((chunk) => !/\/(program|vitest|testcontainers)\.c?js$/.test(chunk))
+  const load = 'for (const chunk of process.argv.slice(1)) require(chunk); console.log(Object.keys(require.cache).join())'
+  const loaded = await must(node, ['-e', load, ...chunks], app)
+  for (const scope of ['@aws-sdk', '@grpc', '@opentelemetry']) expect(loaded).toContain(join('app', 'node_modules', scope))
 })
 
 test('CommonJS programs load it with require()', async () => {

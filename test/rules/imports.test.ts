@@ -47,11 +47,11 @@ const packages: Readonly<Record<string, readonly string[]>> = {
   'classic-level': ['src/env/node/'],
   '@opentelemetry/exporter-trace-otlp-proto': ['src/env/node/otlp.ts'],
   '@opentelemetry/resources': ['src/env/node/otlp.ts'],
-  '@aws-sdk/credential-provider-http': ['src/rgw/remote/aws-packages.ts'],
-  '@aws-sdk/credential-provider-ini': ['src/rgw/remote/aws-packages.ts'],
-  '@aws-sdk/credential-provider-web-identity': ['src/rgw/remote/aws-packages.ts'],
-  '@smithy/core': ['src/rgw/remote/aws-packages.ts'],
-  '@smithy/credential-provider-imds': ['src/rgw/remote/aws-packages.ts'],
+  '@aws-sdk/credential-provider-http': ['src/rgw/remote/aws-profiles.ts'],
+  '@aws-sdk/credential-provider-ini': ['src/rgw/remote/aws-profiles.ts'],
+  '@aws-sdk/credential-provider-web-identity': ['src/rgw/remote/aws-profiles.ts'],
+  '@smithy/core': ['src/rgw/remote/aws-profiles.ts'],
+  '@smithy/credential-provider-imds': ['src/rgw/remote/aws-profiles.ts'],
   pino: ['src/env/node/'],
   vitest: ['src/entry/vitest.ts'],
   testcontainers: ['cluster/containers/'],
@@ -260,6 +260,8 @@ describe('Node and packages', () => {
   test('only shells use the I/O of node:* modules', () => {
     const problems = outside
       .filter((i) => i.specifier.startsWith('node:') && !i.typeOnly && !isShell(i.from))
+      // This file only loads its library.
+      .filter((i) => !(i.from === 'src/rgw/api/post/form.ts' && i.specifier === 'node:module'))
       .flatMap((i) =>
         i.names.filter((name) => !pureNode[i.specifier]?.includes(name)).map((name) => `${i.from} may not use ${name} of ${i.specifier}`),
       )
@@ -280,9 +282,7 @@ describe('Node and packages', () => {
           .split('/')
           .slice(0, i.specifier.startsWith('@') ? 2 : 1)
           .join('/')
-        const isBundled =
-          /^(dashboard\/(page|lab)\/|src\/(env\/node\/(otlp|pino)\.ts|rgw\/|cephfs\/sftp\/|base\/caps\/argument-rules\.ts))/.test(i.from) &&
-          name in manifest.devDependencies
+        const isBundled = (name === 'ssh2' || /^dashboard\/(page|lab)\//.test(i.from)) && name in manifest.devDependencies
         if (!declared.includes(name) && !isBundled) return [`${i.from}: ${name} is not a dependency of package.json`]
         return packages[name]?.some((prefix) => i.from.startsWith(prefix)) ? [] : [`${i.from} may not import the package ${name}`]
       })

@@ -2,11 +2,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { entryPoints } from '../../scripts/build.ts'
-import { LOADER_ENTRY, programEntry, threadEntry } from '../../scripts/build-entries.ts'
-import { labEntry, RUNTIME_ENTRY } from '../../scripts/build-lab.ts'
-import { MC_ENTRY } from '../../scripts/build-mc.ts'
-import { PAGE_ENTRY } from '../../scripts/build-page.ts'
+import { entryPoints, programEntries, separateEntries } from '../../scripts/build/manifest.ts'
 import { isShell } from './sources/modules.ts'
 import { blank, files, importsOf, isLocal, lines, read, root, target } from './sources/reader.ts'
 
@@ -72,17 +68,7 @@ describe('files', () => {
       reached.add(file)
       if (/\.tsx?$/.test(file)) for (const i of importsOf(file).filter(isLocal)) visit(target(i))
     }
-    for (const entry of [
-      ...Object.values(entryPoints),
-      LOADER_ENTRY,
-      programEntry.source,
-      threadEntry.source,
-      PAGE_ENTRY,
-      labEntry.source,
-      RUNTIME_ENTRY,
-      MC_ENTRY,
-    ])
-      visit(entry)
+    for (const entry of [entryPoints, programEntries, separateEntries].flatMap(Object.values)) visit(entry)
     expect(lines(files.filter((file) => !reached.has(file)))).toBe('')
   })
   test('each opens with a comment that names its subject', () => {

@@ -4,4 +4,4 @@ import { setImmediate } from './immediate.ts'
 import { getBuiltinModule } from './modules.ts'
 import { process } from './process.ts'
 
-Object.assign(globalThis, { Buffer, setImmediate, process: { ...process, getBuiltinModule }, SEPIOLA_LABORATORY: true })
+Object.assign(globalThis, { Buffer, setImmediate, process: { ...process, getBuiltinModule } })

@@ -1,14 +1,13 @@
-// Serves the web application built by scripts/build-page.ts, and the program's bundles for the laboratory.
+// Serves the web application and the laboratory from dist/page.
 import { readFile, stat } from 'node:fs/promises'
 import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
 import { isMissingPath, reportedElsewhere, unless } from '../../../src/base/mod.ts'
-import { PROGRAM_FOLDER } from '../../contract/lab-worker.ts'
 import { type Call, HttpError } from './route.ts'
 
 const here = import.meta.url
-/** The dist/ directory, whether this code runs from the sources or from a bundle. */
-const dist = new URL(here.endsWith('.ts') ? '../../../dist/' : '../', here)
+/** The dist/page directory, whether this code runs from the sources or from a bundle. */
+const folder = new URL(here.endsWith('.ts') ? '../../../dist/page/' : '../page/', here)
 
 const types: Readonly<Record<string, string>> = {
   html: 'text/html; charset=utf-8',
@@ -39,9 +38,7 @@ function contentOf(file: URL, etag: string, isPacked: boolean): Promise<Buffer> 
 
 /** @throws HttpError 404. */
 export async function sendAsset({ request, response }: Call, path: string): Promise<void> {
-  const isOfProgram = path.startsWith(PROGRAM_FOLDER) && path.endsWith('.js')
-  const folder = isOfProgram ? dist : new URL('page/', dist)
-  const name = isOfProgram ? path.slice(PROGRAM_FOLDER.length) : path || 'index.html'
+  const name = path || 'index.html'
   const type = types[ASSET.exec(name)?.[1] ?? '']
   const found = type && (await unless(stat(new URL(name, folder)), isMissingPath, 'ENAMETOOLONG'))
   if (!found) throw new HttpError(404, path ? `/${path} does not exist` : "the dashboard has not been built; run 'npm run build'")

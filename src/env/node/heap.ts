@@ -4,7 +4,7 @@
 import { setInterval } from 'node:timers'
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
-import { KEEP_CODE } from './chunks/script.ts'
+import { KEEP_CODE } from './chunks/keep-code.ts'
 import { thisRuntime } from './runtime.ts'
 
 let isPostponed = false

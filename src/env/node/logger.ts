@@ -1,8 +1,8 @@
 // The logger of real daemons: pino, with one JSON line per entry. A log that cannot be written, on a full disk for example, never stops a
 // daemon.
 import { openSync, writeSync } from 'node:fs'
+import { createRequire } from 'node:module'
 import { checkOptions, type Logger } from '../../base/mod.ts'
-import { loadPino } from './pino.ts'
 import { block, codeOf } from './system.ts'
 
 /** The time to wait for the reader of a full pipe. */
@@ -19,7 +19,8 @@ export function createPinoLogger(options: { level?: string; file?: string } = {}
 
 /** @param beforeWrite called with the number of bytes that are about to be written. */
 export function createLineLogger(fd: number, level = 'info', beforeWrite?: (bytes: number) => void): Logger {
-  const { pino } = loadPino()
+  // Only daemons log, so other programs do not load the library.
+  const { pino } = createRequire(import.meta.url)('pino') as typeof import('pino')
   const known = Object.hasOwn(pino.levels.values, level) || level === 'silent' ? level : 'info'
   const destination = lossyDestination((bytes) => {
     beforeWrite?.(bytes.length)

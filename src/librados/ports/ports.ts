@@ -9,7 +9,7 @@ export interface Ports {
   readonly protocol: Protocol
   readonly monitors: MonitorPort
   readonly osds: OsdPort
-  /** Absent if the class `lock` takes Sepiola's encoding. */
+  /** @internal Absent if the class `lock` takes Sepiola's encoding. */
   readonly lockEncoding?: LockEncoding
 }
 

@@ -1,6 +1,10 @@
 // Finds credentials as AWS's tools do: in a profile, a web identity token, a container's endpoint or an EC2 instance.
 import { getCACertificates } from 'node:tls'
-import { fromHttp, fromIni, fromInstanceMetadata, fromTokenFile, parseKnownFiles } from './aws-packages.ts'
+import { fromHttp } from '@aws-sdk/credential-provider-http'
+import { fromIni } from '@aws-sdk/credential-provider-ini'
+import { fromTokenFile } from '@aws-sdk/credential-provider-web-identity'
+import { parseKnownFiles } from '@smithy/core/config'
+import { fromInstanceMetadata } from '@smithy/credential-provider-imds'
 import { S3CredentialsError } from './errors.ts'
 import { httpsAgent } from './proxies.ts'
 import type { S3Credentials } from './types.ts'

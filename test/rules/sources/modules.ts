@@ -40,6 +40,7 @@ export const modules: Readonly<Record<string, Module>> = {
       'node/descriptors.ts',
       'node/disk/arena-allowance.ts',
       'node/heap.ts',
+      'node/import-module.ts',
       'node/log-rotation.ts',
       'node/logger.ts',
       'node/trial.ts',

@@ -12,13 +12,10 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { pathToFileURL } from 'node:url'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
-import { assertLinkable } from '../../../scripts/build-entries.ts'
 import { cacheFolder } from '../../../src/env/node/chunks/cache-folder.ts'
 import { CodeCache } from '../../../src/env/node/chunks/code-cache.ts'
 import { linker } from '../../../src/env/node/chunks/linker.ts'
-import { FIRST_LINE } from '../../../src/env/node/chunks/script.ts'
 
 let dir: string
 beforeEach(() => {
@@ -26,49 +23,36 @@ beforeEach(() => {
 })
 afterEach(() => rmSync(dir, { recursive: true }))
 
-const textOf = (...lines: string[]): string => [FIRST_LINE, ...lines, ''].join('\n')
 function chunk(name: string, ...lines: string[]): string {
-  writeFileSync(join(dir, name), textOf(...lines))
+  writeFileSync(join(dir, name), lines.join('\n'))
   return join(dir, name)
 }
 
-describe('the linker', () => {
-  test('runs each chunk once, after its imports, with the names that a module has', async () => {
-    chunk('log.js', 'var ran = ["log"];', 'export { ran, ran as default };')
-    chunk('effect.js', 'import { ran } from "./log.js";', 'ran.push("effect");')
-    chunk('late.js', 'import { default as log } from "./log.js";', 'log.push("late");', 'export { log };')
+describe.each([false, true])('the linker, with source maps: %s', (usesSourceMaps) => {
+  test('runs each chunk once, with the variables of a CommonJS module and the given packages', () => {
+    const log = chunk('log.cjs', 'module.exports = ["log"]')
+    chunk('effect.cjs', 'require("./log.cjs").push("effect")')
     const main = chunk(
-      'main.js',
-      'import { ran as order } from "./log.js";',
-      'import "./effect.js";',
-      'import { given } from "package";',
-      'var later = () => import("./late.js");',
-      'var facts = [given, import.meta.url, require("node:path").join, this];',
-      'export { order, later, facts };',
+      'main.cjs',
+      'require("./effect.cjs")',
+      'exports.facts = [require("package").given, __filename, require("node:path").join]',
     )
-    const link = linker(new CodeCache())
-    const { order, later, facts } = link(main, { package: { given: 7 } })
-    expect(facts).toEqual([7, pathToFileURL(main).href, join, undefined])
-    expect(order).toEqual(['log', 'effect'])
-    expect(await (later as () => Promise<unknown>)()).toEqual({ log: ['log', 'effect', 'late'] })
-    expect(link(main)['order']).toBe(order)
+    const link = linker(new CodeCache(), usesSourceMaps)
+    for (const given of [7, 8]) expect(link(main, { package: { given } })).toEqual({ facts: [given, main, join] })
+    expect(link(log)).toEqual(['log', 'effect'])
   })
 
-  test('leaves each line its number', () => {
-    chunk('other.js')
-    const main = chunk('main.js', 'import "./other.js";', 'throw new Error(new Error().stack);')
-    expect(() => linker(new CodeCache())(main)).toThrow(`${pathToFileURL(main).href}:3:`)
+  test('links chunks that require each other', () => {
+    chunk('other.cjs', 'exports.main = require("./main.cjs")')
+    const main = linker(new CodeCache(), usesSourceMaps)(chunk('main.cjs', 'exports.self = require("./other.cjs").main'))
+    expect(main['self']).toBe(main)
   })
 
-  test.each([
-    ['an exported variable that changes', ['var n = 0;', 'var next = () => n++;', 'export { n, next };']],
-    ['one that is set later', ['var n;', 'function init() { n = 1 }', 'export { n, init };']],
-    ['a string that looks like an import', ['var text = "import(1)";']],
-    ['more of import.meta', ['var folder = import.meta.dirname;']],
-    ['a wait while it is loaded', ['await Promise.resolve();']],
-    ['an import among its statements', ['var n = 0;', 'import "./other.js";']],
-  ])('is given no chunk with %s: the build refuses it', (_, lines) => {
-    expect(() => assertLinkable('chunk.js', textOf(...lines))).toThrow(/^chunk\.js/)
+  test('reports the line at which a chunk fails, each time it is loaded', () => {
+    const main = chunk('main.cjs', '', 'throw new Error(new Error().stack)')
+    const link = linker(new CodeCache(), usesSourceMaps)
+    expect(() => link(main)).toThrow(`${main}:2:`)
+    expect(() => link(main)).toThrow(`${main}:2:`)
   })
 })
 
@@ -84,7 +68,7 @@ describe('the code cache', () => {
     cache.close()
     return [answer, inode() !== before]
   }
-  const answering = (name: string, n: number): string => chunk(name, `var answer = () => ${n};`, 'export { answer };')
+  const answering = (name: string, n: number): string => chunk(name, `exports.answer = () => ${n}`)
 
   test('is written when it lacks a chunk, and keeps the chunks that this process did not load', () => {
     const [one, two] = [answering('one.js', 1), answering('two.js', 2)]

@@ -10,7 +10,6 @@ import { Script } from 'node:vm'
 import { crc32 } from 'node:zlib'
 import { removeFile, renameOverSync } from '../removal.ts'
 import { removeOld } from './cache-folder.ts'
-import { asScript } from './script.ts'
 
 interface Code {
   /** V8 itself compares only the length of the source, and does not check the code at all. */
@@ -68,13 +67,14 @@ export class CodeCache {
     this.#codes = readCodes(path)
   }
 
-  /** @param url the chunk's name in stack traces. */
-  compile(chunk: string, url: string): Script {
+  /** Returns a script whose value is the chunk in CommonJS's usual wrapper function. */
+  compile(chunk: string): Script {
     const source = readFileSync(chunk)
     const sourceSum = crc32(source)
     const code = this.#codes.get(chunk)
     const cachedData = code?.sourceSum === sourceSum ? code.bytes : undefined
-    const script = new Script(asScript(source.toString()), { filename: url, ...(cachedData && { cachedData }) })
+    const wrapped = `(function (exports, require, module, __filename, __dirname) {${source}\n})`
+    const script = new Script(wrapped, { filename: chunk, ...(cachedData && { cachedData }) })
     if (this.#path === undefined) return script
     if (!cachedData || script.cachedDataRejected) this.#hasMissed = true
     this.#compiled.set(chunk, { sourceSum, script })

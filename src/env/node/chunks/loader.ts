@@ -10,11 +10,11 @@ import { crc32 } from 'node:zlib'
 import { thisRuntime } from '../runtime.ts'
 import { cacheFolder } from './cache-folder.ts'
 import { CodeCache } from './code-cache.ts'
-import { linker } from './linker.ts'
-import { type Exports, KEEP_CODE } from './script.ts'
+import { KEEP_CODE } from './keep-code.ts'
+import { type Exports, linker } from './linker.ts'
 
 const cache = new CodeCache()
-const link = linker(cache)
+const link = linker(cache, process.sourceMapsEnabled)
 let isCached = false
 
 /** @param kind processes of the same kind run the same code and share a cache file. */
@@ -54,7 +54,7 @@ export const cachedLibrary: Library = (chunk, packages) => {
 
 export function runProgram(chunk: URL): void {
   const [, , verb, daemon = ''] = process.argv
-  // For packages outside the chunks, such as gRPC.
+  // For the dependencies, which Node loads.
   module.enableCompileCache()
   useCache((verb === 'daemon' && /^(mon|osd|mds|rgw|dashboard)\b/.exec(daemon)?.[0]) || 'command')
   process.once('exit', () => cache.close())

@@ -28,7 +28,8 @@ const NOTE_SIGNAL = 'umask 077; note=$1; shift; "$@"; status=$?; [ $status -le 1
 
 /** The child can send IPC messages until it is disconnected. `giveUp` stops it, gracefully if possible. */
 export function startInBackground({ args, nodeOptions, env, log, name, note }: BackgroundOptions): { child: ChildProcess; giveUp(): void } {
-  const command = [process.execPath, ...runtimeWords(nodeOptions), ...args]
+  const inherited = process.execArgv.filter((option) => option === '--enable-source-maps')
+  const command = [process.execPath, ...runtimeWords([...inherited, ...nodeOptions]), ...args]
   const hasShell = thisSystem !== 'windows' && existsSync(SHELL)
   const [program, ...words] = hasShell ? [SHELL, '-c', NOTE_SIGNAL, name, note, ...command] : command
   const child = spawn(program as string, words, { detached: true, windowsHide: true, stdio: ['ignore', log, log, 'ipc'], env })

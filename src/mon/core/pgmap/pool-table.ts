@@ -18,7 +18,7 @@ export class PgEntry implements PgView {
   placed = NOWHERE
   group: CountedGroup
   correction: Correction = undefined
-  /** Undefined until the PG has been placed. */
+  /** @internal Undefined until the PG has been placed. */
   draw: Draw | undefined = undefined
   /** The table's generation at which the PG was last placed. */
   generation = 0
@@ -113,6 +113,7 @@ export class PoolTable {
     columns.lastDeepScrubMs[seed] = report.scrub?.lastDeepScrubMs ?? 0
     if (entry.draw) this.#updateState(entry, map, before !== undefined && sameList(before.state, report.state))
   }
+  /** @internal */
   setPlacement(entry: PgEntry, draw: Draw, placed: UpActing, map: OSDMap): void {
     const wasPlaced = entry.draw !== undefined
     this.#count(entry.placed, -1)

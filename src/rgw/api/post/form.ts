@@ -1,7 +1,8 @@
 // The parser for browser-based POST uploads (multipart/form-data). It reads the fields, and then streams the file. Fields after the file,
 // such as a submit button, are ignored.
 
-import { Busboy } from '@fastify/busboy'
+import { createRequire } from 'node:module'
+import type { Busboy } from '@fastify/busboy'
 import { ChunkList } from '../../common/chunk-list.ts'
 import { S3Error } from '../../common/errors.ts'
 import type { RawBody } from '../../http/request.ts'
@@ -47,8 +48,10 @@ class FormReader implements RawBody {
 
   constructor(body: RawBody, contentType: string) {
     this.#body = body
+    // Few gateways receive forms. The library is loaded synchronously, because a simulation cannot wait for `import()`.
+    const Parser = createRequire(import.meta.url)('@fastify/busboy') as typeof Busboy
     try {
-      this.#parser = new Busboy({
+      this.#parser = new Parser({
         headers: { 'content-type': contentType },
         // Some clients send a file name with every field, so only the field name identifies the file.
         isPartAFile: (name) => name?.toLowerCase() === 'file',

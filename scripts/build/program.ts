@@ -1,0 +1,45 @@
+// Bundles the command and the package's exports. Shared code is split into chunks, which are loaded on demand.
+import { join } from 'node:path'
+import type { InputOptions, OutputChunk, Plugin } from 'rolldown'
+import { bundle } from './bundle.ts'
+import { writeEntries } from './entries.ts'
+import { builtins, dependencies } from './externals.ts'
+import { dist, entryPoints, programEntries, separateEntries } from './manifest.ts'
+
+/** The loader's scripts cannot call `import()`, so the file that imports a user's modules remains an ES module. */
+const importModule: Plugin = {
+  name: 'import-module',
+  resolveId: { filter: { id: /\/import-module\.ts$/ }, handler: () => ({ id: '../import-module.js', external: true }) },
+}
+
+const chunks: InputOptions = {
+  input: { ...entryPoints, ...programEntries },
+  plugins: [builtins, dependencies, importModule],
+  preserveEntrySignatures: 'strict',
+  makeAbsoluteExternalsRelative: false,
+}
+
+export async function buildProgram(): Promise<OutputChunk[]> {
+  const { loader, importer } = separateEntries
+  const [modules, ...others] = await Promise.all([
+    bundle(chunks, { dir: join(dist, 'chunks'), sourcemap: true, minifyInternalExports: false }),
+    bundle(chunks, {
+      dir: join(dist, 'scripts'),
+      sourcemap: true,
+      format: 'cjs',
+      entryFileNames: '[name].cjs',
+      chunkFileNames: '[name]-[hash].cjs',
+      strict: true,
+      exports: 'named',
+      dynamicImportInCjs: false,
+    }),
+    bundle({ input: [loader, importer], plugins: [builtins] }, { dir: dist, sourcemap: true }),
+    // As a dependency, ssh2 would compile its optional native parts at every installation. It works without them.
+    bundle(
+      { input: 'ssh2', external: ['cpu-features', /\.node$/], treeshake: true },
+      { file: join(dist, 'ssh2.cjs'), format: 'cjs', sourcemap: true },
+    ),
+  ])
+  writeEntries(modules)
+  return [modules, ...others].flat()
+}
