@@ -1,10 +1,11 @@
 // Runs before each test file.
-import { enableCompileCache } from 'node:module'
-import { expect } from 'vitest'
+import { enableCompileCache, flushCompileCache } from 'node:module'
+import { afterAll, expect } from 'vitest'
 import { useReservedPorts } from './ports.ts'
 
-// Types are stripped from each source once, not by every worker.
+// Types are stripped from each source once, not by every worker. Node would save the cache at a normal exit, but Vitest kills its workers.
 enableCompileCache()
+afterAll(() => flushCompileCache())
 
 await useReservedPorts()
 

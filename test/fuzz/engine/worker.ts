@@ -1,6 +1,6 @@
 // The process in which targets run. It takes jobs from the supervisor, and checks the properties for each input.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { enableCompileCache } from 'node:module'
+import { enableCompileCache, flushCompileCache } from 'node:module'
 import { join } from 'node:path'
 import { getHeapStatistics } from 'node:v8'
 import { loadTarget } from '../targets.ts'
@@ -72,6 +72,8 @@ async function run({ target, seed, from, to, files, currentFile, folder: parent 
   try {
     const running = await (await loadTarget(target))({ log: watchingLogger(fail), folder })
     subject = running
+    // Node saves the cache at a normal exit, but this process is killed.
+    flushCompileCache()
     for (let index = from; index < to; index++) {
       const input = files ? readInput(files[index] as string) : running.generate(await Draw.of(seed, index))
       writeFileSync(currentFile, formatInput(input))
