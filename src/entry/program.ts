@@ -49,6 +49,7 @@ const makeIo = (format: CliIo['format']): CliIo => ({
   format,
   printsOnTerminal: stdout.isTTY === true,
   interactive: stderr.isTTY === true,
+  ownsProcess: true,
   signal: interrupted.signal,
   out: (text) => void stdout.write(typeof text === 'string' ? textOrBytes(text) : text),
   err: (text) => void stderr.write(textOrBytes(`${text}\n`)),

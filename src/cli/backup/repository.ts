@@ -97,8 +97,10 @@ export async function withRepository<T>(
   action: (repository: Repository) => Promise<T>,
   creation?: Creation,
 ): Promise<T> {
-  countBuffers(HEAP_GROWING_PERCENT)
-  limitYoungGeneration(YOUNG_GENERATION_BYTES)
+  if (io.ownsProcess) {
+    countBuffers(HEAP_GROWING_PERCENT)
+    limitYoungGeneration(YOUNG_GENERATION_BYTES)
+  }
   const env = creation?.holder ? holding(createNodeEnv(), creation.holder) : createNodeEnv()
   const { target, client } = await targetOf(env, text, flags, io)
   try {

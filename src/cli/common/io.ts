@@ -18,6 +18,8 @@ export interface CliIo {
   readonly printsOnTerminal: boolean
   /** Whether standard error is a terminal, so that progress may be shown. */
   readonly interactive: boolean
+  /** Whether the command has the process to itself. Only then may it tune the garbage collector, which cannot be undone. */
+  readonly ownsProcess?: boolean
   /** Replaces the progress line on the terminal. An empty string clears it. */
   progress(text: string): void
   /** Aborted by Ctrl-C. */

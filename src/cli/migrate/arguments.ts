@@ -48,8 +48,9 @@ export function parseArguments(argv: readonly string[], io: CliIo) {
 export type Arguments = ReturnType<typeof parseArguments>
 
 /** Prepares the process for many transfers in flight, each of which listens to the signal. */
-export function limitMemory(signal: AbortSignal): void {
+export function limitMemory({ signal, ownsProcess }: CliIo): void {
   setMaxListeners(0, signal)
+  if (!ownsProcess) return
   countBuffers(HEAP_GROWING_PERCENT)
   limitYoungGeneration(YOUNG_GENERATION_BYTES)
   limitBufferGarbage(BUFFER_BYTES)

@@ -121,7 +121,7 @@ export async function migrateClusters(given: Arguments, globals: Globals, io: Cl
   await using to = await connect(given.to, values['to-name'], globals, io)
   io.signal.addEventListener('abort', () => setTimeout(() => void Promise.all([from.close(), to.close()]), INTERRUPTED_MS).unref())
   let isFinished = false
-  limitMemory(io.signal)
+  limitMemory(io)
   try {
     using _progress = showProgress(
       io,

@@ -56,7 +56,7 @@ async function migrateBuckets(given: Arguments, { dir, mon }: Globals, io: CliIo
   const output = printer(io)
   const report = new Report(output)
   let isFinished = false
-  limitMemory(io.signal)
+  limitMemory(io)
   try {
     using _progress = showProgress(
       io,
