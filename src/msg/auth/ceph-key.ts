@@ -1,10 +1,11 @@
 // The forms of an entity's secret. Ceph's clients accept only keys in Ceph's form, so every secret has an equivalent key in that form.
-import { createHmac } from 'node:crypto'
+
 import { cephKey, cephKeyType, equalBytes } from '../../base/mod.ts'
+import { hmacUnder } from './hmac.ts'
 
 /** Any secret other than an `aes` key is converted by a one-way derivation. */
 const aesFormOf = (secret: Uint8Array): Uint8Array =>
-  cephKeyType(secret) === 'aes' ? secret : cephKey('aes', createHmac('sha256', secret).update('sepiola cephx').digest())
+  cephKeyType(secret) === 'aes' ? secret : cephKey('aes', hmacUnder(secret).update('sepiola cephx').digest())
 
 /** Returns a secret in Ceph's form. A secret in another form is converted by a one-way derivation. */
 export const cephKeyOf = (secret: Uint8Array): Uint8Array => (cephKeyType(secret) ? secret : aesFormOf(secret))

@@ -1,8 +1,9 @@
 // Secrets, sealed boxes and tickets: a simplified cephx (see "Authentication" in FORMATS.md). Pure: randomness is passed as an argument.
 // A sealed box is AES-256-GCM under a key derived from a secret. A ticket is a box that only the daemons of one service can open.
-import { createCipheriv, createDecipheriv, createHmac } from 'node:crypto'
+import { createCipheriv, createDecipheriv, createSecretKey, type KeyObject } from 'node:crypto'
 import { pb } from '../../../proto/mod.ts'
 import { type EntityName, parseEntity, unlessMalformed } from '../../base/mod.ts'
+import { hmacUnder } from './hmac.ts'
 
 /** The length of a generated secret. */
 export const SECRET_BYTES = 32
@@ -19,7 +20,7 @@ export interface RandomBytes {
 /** Generates a secret for an entity or a service. */
 export const generateKey = (random: RandomBytes): Uint8Array => random.bytes(SECRET_BYTES)
 
-const sealingKey = (secret: Uint8Array): Buffer => createHmac('sha256', secret).update('sepiola seal').digest()
+const sealingKey = (secret: Uint8Array): KeyObject => createSecretKey(hmacUnder(secret).update('sepiola seal').digest())
 const plain = (b: Uint8Array): Uint8Array => new Uint8Array(b.buffer, b.byteOffset, b.byteLength)
 
 /**
