@@ -1,4 +1,5 @@
 // The fast arithmetic against the definition written down plainly with BigInt.
+import assert from 'node:assert/strict'
 import { expect, test } from 'vitest'
 import { negLn } from '../../../src/crush/ln.ts'
 import { BucketAlg, CrushMap, doRule, hash32_3, hash32_4, makeBucket, RuleOp } from '../../../src/crush/mod.ts'
@@ -86,7 +87,7 @@ test('the logarithm falls steadily but for its known irregularities', () => {
   expect(negLn(0)).toBe(2 ** 48)
   for (let u = 1; u < 65536; u++) {
     const exact = 2 ** 48 - 2 ** 44 * Math.log2(u + 1)
-    expect(Math.abs(negLn(u) - exact)).toBeLessThan(2 ** 44 * 2 ** -11)
+    assert.ok(Math.abs(negLn(u) - exact) < 2 ** 44 * 2 ** -11, `at ${u}`)
   }
 })
 

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { addSimpleRule, type CrushMap, createDefaultMap, createOrMove, encodeCrushMap, ITEM_NONE } from '../../../src/crush/mod.ts'
 import { MapFlag, MonMap, mapFlagNames, modMask, OSDMap, objectHash, stableMod } from '../../../src/maps/mod.ts'
@@ -55,8 +56,8 @@ describe('hashing', () => {
       for (let x = 0; x < 1000; x += 7) {
         const before = stableMod(x, n, modMask(n))
         const after = stableMod(x, n + 1, modMask(n + 1))
-        expect(before).toBeLessThan(n)
-        expect(after === before || after === n).toBe(true)
+        assert.ok(before < n, `${x} in ${n} PGs`)
+        assert.ok(after === before || after === n, `${x} in ${n + 1} PGs`)
       }
     }
   })

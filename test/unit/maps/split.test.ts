@@ -1,4 +1,5 @@
 // Parents and children of PGs, compared with stableMod itself.
+import assert from 'node:assert/strict'
 import { describe, expect, it } from 'vitest'
 import {
   ancestorOf,
@@ -21,7 +22,7 @@ describe('PGs of a pool', () => {
     for (let pgNum = 1; pgNum <= 40; pgNum++) {
       for (const hash of hashes) {
         const owners = [...Array(pgNum).keys()].filter((seed) => isOfPg(hash, seed, pgBits(seed, pgNum)))
-        expect(owners).toEqual([pgOf(hash, pgNum)])
+        assert.deepEqual(owners, [pgOf(hash, pgNum)])
       }
     }
   })
@@ -43,8 +44,8 @@ describe('PGs of a pool', () => {
       for (let to = from; to <= 40; to++) {
         for (const hash of hashes.slice(0, 50)) {
           const [before, after] = [pgOf(hash, from), pgOf(hash, to)]
-          if (before !== after) expect(childrenOf(before, from, to)).toContain(after)
-          expect(ancestorOf(after, from)).toBe(before)
+          if (before !== after) assert.ok(childrenOf(before, from, to).includes(after), `${hash} from ${from} to ${to} PGs`)
+          assert.equal(ancestorOf(after, from), before)
         }
         const all = Array.from({ length: from }, (_, seed) => childrenOf(seed, from, to)).flat()
         expect(all.sort((a, b) => a - b)).toEqual(Array.from({ length: to - from }, (_, i) => from + i))

@@ -1,4 +1,5 @@
 // The generated codecs against protobufjs, which reads the same .proto files: the same bytes for the same messages, and the same messages for the same bytes.
+import assert from 'node:assert/strict'
 import { readdirSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import protobuf from 'protobufjs'
@@ -90,7 +91,7 @@ describe('the generated codecs', () => {
         const plain = type.toObject(type.decode(expected), { longs: Number })
         for (const [name, value] of Object.entries(plain)) {
           const exact = isDecimal(type.fields[name]!) ? message[name] : value
-          if (typeof value !== 'object') expect(read[name], `${type.name} ${seed} ${name}`).toBe(exact)
+          if (typeof value !== 'object') assert.equal(read[name], exact, `${type.name} ${seed} ${name}`)
         }
       }
     }
@@ -121,8 +122,8 @@ describe('the generated codecs', () => {
         } catch {
           theirs = false
         }
-        if (theirs) expect(() => codec.decode(cut), `${type.name} cut at ${at}`).not.toThrow()
-        else expect(() => codec.decode(cut), `${type.name} cut at ${at}`).toThrow(RangeError)
+        if (theirs) assert.doesNotThrow(() => codec.decode(cut), `${type.name} cut at ${at}`)
+        else assert.throws(() => codec.decode(cut), RangeError, `${type.name} cut at ${at}`)
         const changed = Buffer.from(bytes)
         changed[at] = pick(256)
         try {

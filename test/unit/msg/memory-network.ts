@@ -1,5 +1,6 @@
 // An in-memory network for the messenger's own tests: byte streams cut into pieces of any size, connections reset on command.
 // Turns are real (setImmediate, setTimeout), randomness is seeded.
+import { vi } from 'vitest'
 import { type EntityName, SepiolaError, silentLogger } from '../../../src/base/mod.ts'
 import type { Connection, Endpoint, Env, Listener, Network, Random, Timers } from '../../../src/env/mod.ts'
 
@@ -188,6 +189,21 @@ export function wiredEnv(seed = 1): { env: Env; wires: Wires } {
     rare: () => false,
   }
   return { env, wires }
+}
+
+/** Until it is disposed of, each turn of the event loop takes a millisecond on the clocks and timers, so nothing waits for real time. */
+export function skippingWaits(): Disposable {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'performance', 'Date'] })
+  let next = setImmediate(function turn() {
+    next = setImmediate(turn)
+    vi.advanceTimersByTime(1)
+  })
+  return {
+    [Symbol.dispose]() {
+      clearImmediate(next)
+      vi.useRealTimers()
+    },
+  }
 }
 
 /** Waits until the condition holds; the test's own time-out is the only limit. */

@@ -10,7 +10,7 @@ import {
   type Messenger,
   type Session,
 } from '../../../src/msg/mod.ts'
-import { name, until, type Wires, wiredEnv } from './memory-network.ts'
+import { name, skippingWaits, until, type Wires, wiredEnv } from './memory-network.ts'
 
 const secret = new Uint8Array(32).fill(7)
 const clientAuth = (self: EntityName, key: Uint8Array = secret): AuthClient => ({
@@ -486,6 +486,7 @@ describe('time', () => {
 describe('lossless delivery', () => {
   const pump = async (seed: number, configure: (w: Wires) => void): Promise<{ resets: number }> => {
     const { env, wires } = wiredEnv(seed)
+    using _time = skippingWaits()
     configure(wires)
     const echo = peer(env, 'osd.0', { onMessage: (s, m) => s.send('MonGetVersionReply', { tid: tidOf(m) }, [m.data]) })
     const client = peer(env, 'osd.1')
@@ -522,6 +523,7 @@ describe('lossless delivery', () => {
 
   it('holds when two daemons connect to one another simultaneously', async () => {
     const { env, wires } = wiredEnv(5)
+    using _time = skippingWaits()
     wires.resetEvery = 8000
     wires.cut = 1000
     const a = peer(env, 'osd.0')

@@ -13,7 +13,7 @@ import {
   sealFor,
   sealTicket,
 } from '../../../src/msg/mod.ts'
-import { until, type Wires, wiredEnv } from './memory-network.ts'
+import { skippingWaits, until, type Wires, wiredEnv } from './memory-network.ts'
 
 const key = new Uint8Array(32).fill(3)
 const service: ServiceKey = { id: 5, secret: new Uint8Array(32).fill(9) }
@@ -231,6 +231,7 @@ describe('MonClient', () => {
 
   it('leaves a monitor that falls silent, with or without a request, and a monitor that has lost its quorum', async () => {
     const { env } = wiredEnv()
+    using _time = skippingWaits()
     const { mons, hosts } = await monitors(env, ['a', 'b', 'c'])
     const current = (c: MonClient): FakeMon => mons.find((m) => m.messenger.self === c.monitor) as FakeMon
     const asking = client(env, hosts)

@@ -1,5 +1,6 @@
 // The components of the stores, each against a simpler reference, and behaviour outside the contract: crashes of MemoryStore, back pressure
 // and purging.
+import assert from 'node:assert/strict'
 import { describe, expect, it } from 'vitest'
 import { compareUtf8, SepiolaError } from '../../../src/base/mod.ts'
 import type { Disk, DiskFile, Env, Timers } from '../../../src/env/mod.ts'
@@ -351,7 +352,7 @@ describe('BlockStore', () => {
       const reader = async (): Promise<void> => {
         while (!over) {
           const bytes = await store.read(cid, oid('a'), 0, 8192)
-          expect(new Set(bytes).size).toBe(1)
+          assert.equal(Buffer.compare(bytes, Buffer.alloc(8192, bytes[0])), 0)
           reads++
           await world.sleep(0.01 * (1 + d.below(20)))
         }

@@ -10,7 +10,7 @@ import { documentOf, mutantsOf } from '../document-mutants.ts'
 import { kept, keptById, StorageClass, Tag } from '../document-samples.ts'
 import { credentials, type Fixture, startFixture } from '../harness.ts'
 import { callsBy, operations } from '../service-model.ts'
-import { sendSigned } from '../wire.ts'
+import { askSigned, sendSigned } from '../wire.ts'
 
 let fixture: Fixture
 let UploadId: string | undefined
@@ -24,8 +24,8 @@ beforeAll(async () => {
 })
 afterAll(() => fixture.stop())
 
-const send = (method: string, path: string, body: string) =>
-  sendSigned(fixture, method, path, { body, headers: { 'content-md5': hash('md5', body, 'base64') } })
+const send = (method: string, path: string, body: string, by = sendSigned) =>
+  by(fixture, method, path, { body, headers: { 'content-md5': hash('md5', body, 'base64') } })
 
 /** The request that the SDK would send. */
 async function requestOf(operation: string, input: Fields): Promise<{ method: string; path: string; body: string }> {
@@ -116,7 +116,7 @@ test.each(Object.entries(samples))('%s refuses every mutant of its document', as
       if (tried.has(name)) continue
       tried.add(name)
       const expected = ownCodes.find(([pattern]) => pattern.test(name))?.[1] ?? 'MalformedXML'
-      expect.soft((await send(method, path, mutant)).code, name).toBe(expected)
+      expect.soft((await send(method, path, mutant, askSigned)).code, name).toBe(expected)
     }
     expect(await state()).toBe(before)
     expect((await send(method, path, body)).code, body).toBeOneOf([undefined, ...(laterErrors[operation] ?? [])])
