@@ -1,6 +1,6 @@
 // The fuzzer's seeded round and saved inputs for the targets in ./local (test/fuzz/README.md).
 
-import { atLeast } from '../support/size.ts'
+import { size } from '../support/size.ts'
 import { testGroup } from './engine/suite.ts'
 
-testGroup('local', atLeast('release'))
+testGroup('local', size)

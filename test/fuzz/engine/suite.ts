@@ -2,6 +2,7 @@
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
+import type { Size } from '../../support/size.ts'
 import { targets } from '../targets.ts'
 import { describeFinding } from './findings.ts'
 import { type Round, type RoundResult, Supervisor } from './supervisor.ts'
@@ -9,9 +10,10 @@ import { type Round, type RoundResult, Supervisor } from './supervisor.ts'
 const SEED = 1
 /** The supervisor's watchdog detects hangs. */
 const TIMEOUT = { timeout: 900_000 }
+/** A target gets its inputs divided by the first number. If they all have the same outcome, the next number applies. */
+const DIVISORS = { short: [12, 3, 1], long: [3, 1], release: [1] }
 
-/** @param isFull whether each target gets all of its inputs. Otherwise it gets the first third, unless they all have the same outcome. */
-export function testGroup(group: string, isFull: boolean): void {
+export function testGroup(group: string, size: Size): void {
   const supervisor = new Supervisor()
   afterAll(() => supervisor.stop())
   async function expectNoFindings(round: Round): Promise<RoundResult> {
@@ -21,11 +23,13 @@ export function testGroup(group: string, isFull: boolean): void {
   }
   for (const { name, inputs } of targets.filter((target) => target.group === group)) {
     test(`${name} survives generated inputs, and accepts some of them`, TIMEOUT, async () => {
-      const round = { target: name, seed: SEED, inputs }
-      const part = isFull ? undefined : await expectNoFindings({ ...round, inputs: Math.ceil(inputs / 3) })
-      const { accepted, refused } = part?.accepted && part.refused ? part : await expectNoFindings(round)
-      expect(accepted).toBeGreaterThan(0)
-      expect(refused).toBeGreaterThan(0)
+      let result: RoundResult | undefined
+      for (const divisor of DIVISORS[size]) {
+        result = await expectNoFindings({ target: name, seed: SEED, inputs: Math.ceil(inputs / divisor) })
+        if (result.accepted && result.refused) break
+      }
+      expect(result?.accepted).toBeGreaterThan(0)
+      expect(result?.refused).toBeGreaterThan(0)
     })
     const folder = join(import.meta.dirname, '..', 'regressions', name)
     if (!existsSync(folder)) continue

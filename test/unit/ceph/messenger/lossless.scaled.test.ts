@@ -10,7 +10,7 @@ import { Tag } from '../../../sim/ceph-client/wire/frames.ts'
 import { sized } from '../../../support/size.ts'
 import { KIND, losslessWorld } from './lossless-world.ts'
 
-const SEEDS = sized({ short: 10, long: 60 })
+const SEEDS = sized({ short: 3, long: 60 })
 const MESSAGES = 120
 const SIZES = [0, 0, 1, 50, 300, 40_000]
 

@@ -141,7 +141,7 @@ test.each(['lock', 'flock'] as const)('%s agrees with the model after every call
       await Promise.all(handles.map((handle) => handle.close()))
     }
   })
-  await fc.assert(property, { seed: 1, numRuns: sized({ short: 60, long: 150 }) })
+  await fc.assert(property, { seed: 1, numRuns: sized({ short: 15, long: 150 }) })
 })
 
 test('a downgrade wakes a reader, although a writer waits too', async () => {

@@ -5,7 +5,7 @@ import { MonStore, storePath } from '../../../../src/mon/store/store.ts'
 import { sized } from '../../../support/size.ts'
 import { hosts, names, type SimMonitors, started } from '../sim-monitors.ts'
 
-const seeds = Array.from({ length: sized({ short: 20, release: 300 }) }, (_, i) => i + 1)
+const seeds = Array.from({ length: sized({ short: 2, long: 20, release: 300 }) }, (_, i) => i + 1)
 const INCONSISTENT = 'MON_STORE_INCONSISTENT'
 
 async function ask({ world, monitors }: SimMonitors, args: object, name = 'a'): Promise<{ rc: number; outs: string; text: string }> {

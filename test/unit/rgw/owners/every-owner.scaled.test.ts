@@ -21,7 +21,9 @@ const LONG = [
   'usage/quotas',
 ]
 
-const kinds = (Object.keys(KINDS) as KindName[]).filter((kind) => kind !== 'an admin')
+const kinds: KindName[] = atLeast('long')
+  ? (Object.keys(KINDS) as KindName[]).filter((kind) => kind !== 'an admin')
+  : ["an account's IAM user"]
 
 /** The long run has all suites for these kinds, which cover an account, a tenant and a foreign caller. The release run has all kinds. */
 const KINDS_OF_LONG_RUN: readonly KindName[] = ["an account's IAM user", 'a user in a tenant', 'a caller from another account']

@@ -21,6 +21,7 @@ const plan: Plan =
   makesAllCalls || atLeast('release')
     ? { calls: [ALL, ALL, makesAllCalls ? ALL : 1000], isThorough: true }
     : { calls: atLeast('long') ? [ALL, 100, 50] : [ALL, 20, 10] }
+const callers = Object.entries(kinds).filter((_, n) => makesAllCalls || atLeast('long') || n % 11 === 0)
 const SEARCH_TIMEOUT_MS = 3_600_000
 
 beforeAll(makeCallsCheap)
@@ -83,7 +84,7 @@ describe('this version', () => {
       expect(gains.get('reads solo')).toBe('iam CreateRole on fresh, then iam PutRolePolicy on fresh, then iam AssumeRole on fresh')
     })
 
-  test.for(Object.entries(kinds))('%s gains nothing beyond its grants', { timeout: SEARCH_TIMEOUT_MS }, async ([, kind]) => {
+  test.for(callers)('%s gains nothing beyond its grants', { timeout: SEARCH_TIMEOUT_MS }, async ([, kind]) => {
     const { gains, counts } = await world.search(kind, plan)
     expect(Object.fromEntries(gains), JSON.stringify(counts)).toEqual({})
   })

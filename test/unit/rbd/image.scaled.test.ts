@@ -5,6 +5,7 @@ import { mapExtent, objectBytes, objectCount, objectToFile } from '../../../src/
 import { Image, RBD } from '../../../src/rbd/mod.ts'
 import { loadStates } from '../../../src/rbd/records/object-map.ts'
 import { MemoryRados } from '../../support/memory-ioctx.ts'
+import { sized } from '../../support/size.ts'
 
 const MiB = 1 << 20
 const bytes = (length: number, fill: number): Uint8Array => new Uint8Array(length).map((_, i) => (fill + i * 7) & 0xff)
@@ -99,23 +100,24 @@ test('compareAndWrite writes where the bytes are those, and only there', async (
   await expect(image.compareAndWrite(65_535, new Uint8Array(2), new Uint8Array(2))).rejects.toMatchObject({ code: 'EINVAL' })
 })
 
-test('a fresh image of 10 TiB uses almost no space and opens immediately', async () => {
+test('a fresh, huge image uses almost no space and opens immediately', async () => {
+  const tenth = sized({ short: 2 ** 34, long: 2 ** 40 })
   const { io, rados } = await pool()
-  await RBD.create(io, 'big', 10 * 2 ** 40)
+  await RBD.create(io, 'big', 10 * tenth)
   const before = rados.reads + rados.writes
   await using image = await Image.open(io, 'big')
-  await image.write(5 * 2 ** 40 + 17, bytes(10, 1))
-  expect(await image.read(5 * 2 ** 40 + 17, 10)).toEqual(bytes(10, 1))
-  expect(await image.read(9 * 2 ** 40, 4096)).toEqual(new Uint8Array(4096))
+  await image.write(5 * tenth + 17, bytes(10, 1))
+  expect(await image.read(5 * tenth + 17, 10)).toEqual(bytes(10, 1))
+  expect(await image.read(9 * tenth, 4096)).toEqual(new Uint8Array(4096))
   expect(rados.reads + rados.writes - before).toBeLessThan(25)
   // What takes the whole image in hand takes only what is there.
   let data = 0
   for await (const piece of image.sparse()) data += piece.data?.byteLength ?? 0
   expect(data).toBe(27)
   const status = await image.blockStatus(0, image.size)
-  expect(status.filter(({ allocated }) => allocated)).toEqual([{ offset: 5 * 2 ** 40, length: 27, allocated: true }])
+  expect(status.filter(({ allocated }) => allocated)).toEqual([{ offset: 5 * tenth, length: 27, allocated: true }])
   await image.discard(0, image.size)
-  expect(await image.read(5 * 2 ** 40, 100)).toEqual(new Uint8Array(100))
+  expect(await image.read(5 * tenth, 100)).toEqual(new Uint8Array(100))
   expect(rados.reads + rados.writes - before).toBeLessThan(60)
 })
 

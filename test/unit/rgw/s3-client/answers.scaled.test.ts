@@ -12,6 +12,7 @@ import {
   S3CredentialsError,
   S3Outage,
 } from '../../../../src/rgw/remote/mod.ts'
+import { sized } from '../../../support/size.ts'
 import { answer, errorDocument, sweep, WrongAnswers } from '../../../support/wrong-answers.ts'
 import { Site } from '../../migrate/harness.ts'
 import { clientOver, ENDPOINT, env, listen, OBJECT, scripted } from './harness.ts'
@@ -68,7 +69,7 @@ async function expectRightOrStopped(wrong: WrongAnswers, client: S3Client, every
 
 test('whichever request is answered wrongly, the client learns the truth or stops', async () => {
   const wrong = new WrongAnswers()
-  await expectRightOrStopped(wrong, clientOver(wrong.transport(site.transport((_request, send) => send()))), 1)
+  await expectRightOrStopped(wrong, clientOver(wrong.transport(site.transport((_request, send) => send()))), sized({ short: 17, long: 1 }))
 })
 
 test('the same holds over HTTP', async () => {
@@ -83,7 +84,7 @@ test('the same holds over HTTP', async () => {
   const proxy = await wrong.proxy(`http://${upstream.host}`)
   const client = new S3Client(env, { ...ENDPOINT, url: proxy.url }, { attempts: 3 })
   try {
-    await expectRightOrStopped(wrong, client, 17)
+    await expectRightOrStopped(wrong, client, sized({ short: 101, long: 17 }))
   } finally {
     client.close()
     await proxy.close()
