@@ -5,7 +5,6 @@ import { Cluster } from '../../cluster/mod.ts'
 import { FileSystem } from '../../src/cephfs/mod.ts'
 import type { Rados } from '../../src/librados/mod.ts'
 import { Image, RBD } from '../../src/rbd/mod.ts'
-import { pass } from '../sim/pass.ts'
 
 let cluster: Cluster
 let rados: Rados
@@ -64,8 +63,4 @@ test('a file written by one client is read by another', async () => {
   await writer.mkdir('/notes/today', { recursive: true })
   await writer.writeFile('/notes/today/a.txt', 'hello')
   expect(await reader.readFile('/notes/today/a.txt', 'utf8')).toBe('hello')
-})
-
-test.each(['objects', 'cephfs'] as const)('daemons that die at random moments lose nothing: %s', { timeout: 240_000 }, async (workload) => {
-  expect(await pass({ workload, seed: 1 })).not.toBe('')
 })

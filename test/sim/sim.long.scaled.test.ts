@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest'
 import { sized } from '../support/size.ts'
 import { pass } from './pass.ts'
 
-// A few seeds: test/quick has the first, and `npm run sim -- --seeds 1000` searches for failures.
+// `npm run sim -- --seeds 1000` searches more seeds for failures.
 describe('whole clusters', () => {
   let otherTrace: string | undefined
   test('replicated pools', { timeout: 240_000 }, async () => {
@@ -17,4 +17,8 @@ describe('whole clusters', () => {
     const one = await pass({ workload: 'objects', seed: 11, twice: true })
     expect(one).not.toBe(otherTrace ?? (await pass({ workload: 'objects', seed: 12 })))
   })
+})
+
+test.each(['objects', 'cephfs'] as const)('daemons that die at random moments lose nothing: %s', { timeout: 240_000 }, async (workload) => {
+  expect(await pass({ workload, seed: 1 })).not.toBe('')
 })

@@ -7,7 +7,7 @@ const inTakeOvers = where({ where: ({ theme }) => theme === 'takeOvers' })
 const inLives = where({ tests: 'test/unit/store/crash-cycles.long.test.ts' })
 const inShrinks = where({ tests: 'test/unit/store/shrink.test.ts' })
 const inReplays = where({ tests: 'test/unit/store/replay.test.ts' })
-const inUpgrades = where({ tests: 'test/unit/store/upgrade.test.ts' })
+const inUpgrades = where({ tests: 'test/unit/store/upgrade.long.test.ts' })
 const inSegments = where({ tests: 'test/unit/osd/disk/log-segments.test.ts' })
 const at = (file: string): string => `src/store/block/${file}.ts`
 

@@ -129,7 +129,7 @@ test('the batches after a gap in a log are kept', async () => {
 })
 
 test('any damage to several files ends with a store that opens, invents no record, and is reported', { timeout: 300_000 }, async () => {
-  for (let seed = 0; seed < sized({ short: 20, release: 400 }); seed++) {
+  for (let seed = 0; seed < sized({ long: 20, release: 400 }); seed++) {
     const random = new SimRandom(seed)
     const path = copy(true)
     const files = fs.readdirSync(path, { recursive: true, encoding: 'utf8' }).filter((name) => name !== 'recovery')

@@ -76,7 +76,7 @@ async function boot(seed: number, declared?: () => BackupProgram['declared']) {
   return { cluster, world, jobs, overlaps, script, change, warnings, until }
 }
 
-const seeds = Array.from({ length: Number(process.env['SEPIOLA_SEEDS'] ?? sized({ short: 2, long: 12, release: 100 })) }, (_, i) => i + 1)
+const seeds = Array.from({ length: Number(process.env['SEPIOLA_SEEDS'] ?? sized({ long: 12, release: 100 })) }, (_, i) => i + 1)
 test.each(seeds)('jobs never overlap under crashes, partitions, pauses and clock jumps, and go on afterwards (seed %i)', async (seed) => {
   const { cluster, world, jobs, overlaps, script, change, warnings, until } = await boot(seed)
   const { random } = world

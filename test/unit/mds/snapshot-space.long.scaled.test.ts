@@ -88,7 +88,7 @@ test('the clones of changed, truncated and deleted files are freed in every kind
   expect([...rados.osdMap.pools.values()].flatMap((pool) => pool.reservedSnaps?.ids ?? [])).toEqual([])
 })
 
-test.each(sized({ short: [600], release: [0, 600, 1100] }))('a failover %i ms after the removal does not keep the clones', async (ms) => {
+test.each(sized({ long: [600], release: [0, 600, 1100] }))('a failover %i ms after the removal does not keep the clones', async (ms) => {
   const { sim, fs, settlesAt, overwriteAfterSnapshot } = await start()
   await overwriteAfterSnapshot('/added')
   await fs.rmdir('/.snap/s')

@@ -217,7 +217,7 @@ describe('one OSD', () => {
   })
 
   test('whatever happens to the files, no wrong file is called complete', { timeout: 600_000 }, async () => {
-    for (let seed = 0; seed < sized({ short: 1, release: 40 }); seed++) {
+    for (let seed = 0; seed < sized({ long: 1, release: 40 }); seed++) {
       const [copy, dice] = [copyOf(dir), new SimRandom(seed)]
       await removeRecords(copy, /^Mwhoami/)
       fs.rmSync(join(copy, 'osd.0/db/recovery'), { recursive: true })

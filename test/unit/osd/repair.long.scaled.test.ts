@@ -160,7 +160,7 @@ test('the earlier records of replaced and deleted objects are not served', async
 })
 
 test('after damage to a table, each outdated object that is served has been named', { timeout: 600_000 }, async () => {
-  for (let seed = 0; seed < sized({ short: 2, release: 40 }); seed++) {
+  for (let seed = 0; seed < sized({ long: 2, release: 40 }); seed++) {
     const random = new SimRandom(seed)
     const { output, outdated } = await afterRepair(() => {
       dropRecovery()

@@ -235,7 +235,7 @@ describe('an open store', () => {
   }, async () => {
     const [path, random, model] = [newPath(), new SimRandom(5), new Map() as Model]
     const kv = await nodeKv.open(path)
-    for (let round = 0; round < sized({ short: 6, release: 24 }); round++) {
+    for (let round = 0; round < sized({ long: 6, release: 24 }); round++) {
       const large = Array.from(
         { length: 30 },
         (_, i) => ({ type: 'put', key: Buffer.from(`large${i}`), value: random.bytes(100_000) }) as const,
