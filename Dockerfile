@@ -9,6 +9,7 @@ RUN npm ci --ignore-scripts && node scripts/build.ts --no-types && npm pack --ig
   && npm install --global --prefix /opt/sepiola --no-audit --no-fund ./sepiola-*.tgz \
   && node scripts/build/mc.ts /opt/sepiola/bin/mc.mjs
 # A first start caches the compiled code, so that a server in a new container starts faster.
+# The cache serves only the user root, and the CPU type that built the image.
 RUN timeout 3 /opt/sepiola/bin/sepiola server /tmp/first --address 127.0.0.1:0 --quiet || true
 
 FROM $BASE

@@ -2,6 +2,7 @@
 // - A page takes space when it is first written, from the start of the call. Holes take none, and overwriting takes no more.
 // - A write that does not fit stores the pages that do, and then fails with ENOSPC.
 // - A sync never fails for lack of space. Truncating and removing a file release its space.
+// The simulated LevelDB needs space for its logs and for opening, but has no background compactions.
 
 export class SimVolume {
   readonly capacityBytes: number

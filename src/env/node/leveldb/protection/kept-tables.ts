@@ -1,5 +1,6 @@
 // Follows the tables of an open store. Each new table gets a second name, so that it can still be verified after a compaction has read and
 // removed it. A compaction does not verify its input, and would give damaged bytes a valid checksum.
+// Without hard links the second name is a copy, and only the records' own checksums find damage that a compaction has copied.
 
 import { writeFileSync } from 'node:fs'
 import { isExpected } from '../../../../base/mod.ts'
