@@ -45,7 +45,9 @@ async function runAll(): Promise<number> {
 }
 
 async function main(): Promise<number> {
-  const [name, ...extra] = args[0] === undefined || args[0].startsWith('-') ? [byDefault, ...args] : args
+  const isNamed = args[0]?.startsWith('-') === false
+  const name = isNamed ? args[0] : byDefault
+  const extra = args.slice(Number(isNamed))
   if (args[0] === '--help' || (name === undefined && extra.length === 0)) {
     console.log(usage)
     return 0

@@ -44,7 +44,7 @@ async function runWithin(seconds: number, vitest: Vitest, files: TestSpecificati
     summary.runOutOfTime()
     console.log('\nThe time is over. The running tests are interrupted, and their errors from here on do not count.')
     timer = setTimeout(() => scratch.killProcesses(), GRACE_MS)
-    void vitest.cancelCurrentRun('time-limit')
+    void vitest.cancelCurrentRun('keyboard-input')
   }, seconds * 1000)
   process.once('exit', () => scratch.remove())
   await vitest.runTestSpecifications(files).finally(() => clearTimeout(timer))

@@ -91,7 +91,7 @@ function checkedLoad(clients: readonly S3[], Bucket: string): { progress(): Prom
 }
 
 describeEachCeph('the S3 gateway', (release) => {
-  const store = sized({ long: 'memstore', release: 'bluestore' })
+  const store = sized({ long: 'memstore', release: 'bluestore' } as const)
   const ceph: () => CephPeer = useCeph(release, {
     osds: 2,
     store,
