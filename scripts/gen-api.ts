@@ -62,9 +62,9 @@ function declarationText(symbol: ts.Symbol): string {
     .map((node) => node.getSourceFile().text.slice(node.getStart(undefined, true), node.end))
     .join('\n')
     .replace(/^(?:export )?(?:declare )?/gm, '')
-    .replace(/^\t*(?:#private;|private constructor\(\);)\n/gm, '')
+    .replace(/^ *(?:#private;|private constructor\(\);)\n/gm, '')
     .replace(/import\("[^"]+"\)\./g, '')
-    .replace(/^\t+/gm, (indent) => '  '.repeat(indent.length))
+    .replace(/^(?: {4})+/gm, (indent) => indent.slice(indent.length / 2))
 }
 
 const exported = new Set(entries.flatMap(({ name }) => exportsOf(name).map(resolve)))
