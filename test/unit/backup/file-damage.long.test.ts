@@ -3,7 +3,6 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { damaged } from '../../../src/backup/errors.ts'
 import { filesKind } from '../../../src/backup/files/mod.ts'
-import * as states from '../../../src/backup/files/states.ts'
 import { createBackup, Repository, repairFromBackups, restoreBackup, type Unreadable, visitContents } from '../../../src/backup/mod.ts'
 import { ChunkStore } from '../../../src/backup/repository/chunk-store.ts'
 import { range, SepiolaError } from '../../../src/base/mod.ts'
@@ -207,12 +206,20 @@ test.each(['a bad sector', 'an injected error'])('after %s, an older copy needs 
   expect((await read('/same')).equals(old)).toBe(true)
 })
 
-test('a restore fails if the repository does not answer whether the selected path is a file', async () => {
+test('the restore of a file fails if any read from the repository times out', async () => {
   const { fs, backUp, restore } = await site()
   await fs.writeFile('/file', 'text')
   await backUp()
-  const spy = vi.spyOn(states, 'recordAt').mockRejectedValueOnce(new SepiolaError('ETIMEDOUT', 'the repository does not respond'))
+  const { get } = ChunkStore.prototype
+  let [reads, failing] = [0, -1]
+  const spy = vi.spyOn(ChunkStore.prototype, 'get').mockImplementation(function (this: ChunkStore, id) {
+    return reads++ === failing ? Promise.reject(new SepiolaError('ETIMEDOUT', 'the repository does not respond')) : get.call(this, id)
+  })
   onTestFinished(() => spy.mockRestore())
-  await expect(restore('/file')).rejects.toMatchObject({ code: 'ETIMEDOUT' })
-  expect(await fs.readFile((await restore('/file')).as, 'utf8')).toBe('text')
+  await restore('/file')
+  expect(reads).toBeGreaterThan(0)
+  for (failing of range(0, reads)) {
+    reads = 0
+    await expect(restore('/file'), `read ${failing}`).rejects.toMatchObject({ code: 'ETIMEDOUT' })
+  }
 })
