@@ -112,9 +112,8 @@ export const SetattrMask = {
 /** MdsPurgeItem.kind: the kind of data to remove or truncate. */
 export const PurgeKind = { file: 1, objects: 2, end: 3, snapshot: 4, names: 5 } as const
 
-/** Reserved inode numbers, as in Ceph: the root directory, and the first number that is allocated to files. */
+/** The inode number of the root directory, as in Ceph. */
 export const ROOT_INO = 1
-export const FIRST_FREE_INO = 0x100_0000_0000
 
 /** The xattr on a new file's first object that holds its MdsVoucher. */
 export const VOUCHER_XATTR = 'voucher'

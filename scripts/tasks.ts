@@ -33,6 +33,7 @@ const check: Group = {
       'tsc -p dashboard/page --incremental --tsBuildInfoFile node_modules/.cache/page-types.json',
     ),
     lint: task('style and formatting', 'biome check .'),
+    unused: task('no file, export or dependency is unused', 'knip --no-progress'),
   },
 }
 

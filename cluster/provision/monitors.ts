@@ -55,7 +55,7 @@ export function monitorsKey(dir: string): Uint8Array {
 }
 
 /** Returns the first unused name of a, b, ..., z, a2, b2, ... */
-export function freeMonitorName({ mons }: MonMapSeed, taken: readonly string[] = []): string {
+function freeMonitorName({ mons }: MonMapSeed, taken: readonly string[] = []): string {
   for (let i = 0; ; i++) {
     const name = `${String.fromCharCode(97 + (i % 26))}${i < 26 ? '' : Math.floor(i / 26) + 1}`
     if (!taken.includes(name) && !mons.some((mon) => mon.name === name)) return name

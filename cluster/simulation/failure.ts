@@ -65,7 +65,7 @@ function loaders(): string[] {
   return [...new Set(given.filter((word) => /^--(import|require|loader|experimental-(transform-types|test-module-mocks))\b/.test(word)))]
 }
 
-export function describeRun({ faults, replay }: SimulatedRun): string {
+function describeRun({ faults, replay }: SimulatedRun): string {
   const shown = faults.slice(-FAULTS_SHOWN).map(({ atMs, kind, what }) => `  ${(atMs / 1000).toFixed(3).padStart(7)} s  ${kind}: ${what}`)
   const head =
     faults.length === 0 ? 'No faults.' : faults.length > shown.length ? `The last ${shown.length} of ${faults.length} faults:` : 'Faults:'

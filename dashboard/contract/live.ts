@@ -164,7 +164,7 @@ export interface Flow {
   readonly bytesPerSecond: number
 }
 
-export interface Totals {
+interface Totals {
   readonly objects: number
   readonly storedBytes: number
   /** Summed over all disks. */

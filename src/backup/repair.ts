@@ -27,7 +27,7 @@ export interface RepairOptions extends Pick<ReadOptions, 'signal' | 'onNote'> {
   onRepaired?(item: Repaired): void
 }
 
-export interface Repaired {
+interface Repaired {
   readonly name: string
   /** The ID of the backup that had the copy. */
   readonly backup: string

@@ -6,7 +6,3 @@ export class AssertionFailed extends Error {
 export function assert(fact: unknown, message: string): asserts fact {
   if (!fact) throw new AssertionFailed(message)
 }
-
-export function unreachable(value: never, message = 'unreachable'): never {
-  throw new AssertionFailed(`${message}: ${String(value)}`)
-}

@@ -4,8 +4,6 @@ type Brand<T, B extends string> = T & { readonly [brand]: B }
 
 /** A version of the OSDMap, starting at 1. 0 means that there is no map yet. */
 export type Epoch = Brand<number, 'Epoch'>
-export type OsdId = Brand<number, 'OsdId'>
-export type PoolId = Brand<number, 'PoolId'>
 /** 'mon.a', 'osd.0', 'client.admin', 'mds.a' (Ceph's entity name: type, dot, id). */
 export type EntityName = Brand<string, 'EntityName'>
 

@@ -8,7 +8,7 @@ import { readSmallFile } from './copies/small-files.ts'
 import { writeFileDurably } from './files.ts'
 import type { ClusterLayout } from './layout.ts'
 
-export interface KnownDisk {
+interface KnownDisk {
   readonly path: string
   /** The mount point of its file system when the path was last used. */
   readonly mount: string

@@ -65,7 +65,7 @@ export const SERVER_ROOT_UID = 'sepiola-root'
 export const adminUidOf = ({ adminUid }: S3Settings): string => adminUid ?? 'admin'
 
 /** The identity of a data directory as one machine of a cluster that has several. */
-export interface Machine {
+interface Machine {
   /** The machine's host bucket in the CRUSH map. */
   readonly name: string
   /** The address on which its daemons listen, and at which other machines reach them. */

@@ -73,7 +73,7 @@ export function discardRestore(dir: string): void {
 }
 
 /** Checks that a restore of this layout would remove only Sepiola's own files. @throws SepiolaError EEXIST. */
-export function assertRestorable(dir: string, layout: ClusterLayout): void {
+function assertRestorable(dir: string, layout: ClusterLayout): void {
   const layouts = hasCluster(dir) ? [readLayout(dir), layout] : [layout]
   assertReplaceable(
     dir,

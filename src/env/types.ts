@@ -208,7 +208,7 @@ export interface Connection {
   destroy(error?: Error): void
 }
 
-export interface FileStat {
+interface FileStat {
   readonly size: number
   readonly isDirectory: boolean
   /** The path is a symbolic link, or one of several hard links to a file. The other fields describe its target. */

@@ -202,7 +202,7 @@ export interface LabPg {
   readonly copies: readonly LabCopy[]
 }
 /** A primary moves from `reset` to `active` in this order, or stops in one of the next three. Other OSDs move from `stray` to `replica`. */
-export type LabPhase =
+type LabPhase =
   | 'reset'
   | 'getinfo'
   | 'getlog'

@@ -5,7 +5,7 @@ import type { TimerHandle } from '../env/mod.ts'
 import { type CallOptions, type RadosClient, RadosError } from './types.ts'
 
 /** How long an aborted call may take to clean up before its caller stops waiting. */
-export const CLEANUP_MS = 1000
+const CLEANUP_MS = 1000
 
 export interface LimitedWait {
   readonly client: Pick<RadosClient, 'env' | 'awaited'>

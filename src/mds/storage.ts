@@ -23,7 +23,7 @@ type Load = Extract<Effect, { type: 'load' }>
 /** The result of a job. See the `done` event. */
 type JobResult = Pick<Extract<Event, { type: 'done' }>, 'value' | 'mtimeMs' | 'data'>
 
-export const dataOid = (ino: number, n: number): string => `${ino.toString(16)}.${n.toString(16).padStart(8, '0')}`
+const dataOid = (ino: number, n: number): string => `${ino.toString(16)}.${n.toString(16).padStart(8, '0')}`
 
 /** Returns the number of objects in the object sets that the first `bytes` bytes touch. */
 const objectsOfSets = ({ stripeCount, objectSize }: Layout, bytes: number): number =>

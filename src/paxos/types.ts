@@ -55,7 +55,7 @@ export interface PaxosStorage {
 /** The rank of a monitor that is not yet or no longer a member. It probes, and provides and fetches copies, but never votes. */
 export const NO_RANK = -1
 
-export interface Membership {
+interface Membership {
   readonly rank: number
   readonly count: number
 }
@@ -202,7 +202,6 @@ export type Effect =
 
 export type Role = 'probing' | 'synchronizing' | 'electing' | 'leader' | 'peon'
 
-/** Size limits for one batch of shared values, one value, and one full copy. */
+/** Size limits for one batch of shared values, and for one full copy. */
 export const SHARE_BYTES_MAX = 8 << 20
-export const VALUE_BYTES_MAX = 64 << 20
 export const SYNC_BYTES_MAX = 1 << 30

@@ -14,7 +14,6 @@ export {
   type Header,
   hasRemovalMark,
   type ImageDates,
-  type ParentRecord,
   readHeader,
   type SnapRecord,
   setSnap,

@@ -13,9 +13,9 @@ export {
   startChecksum,
   supportsType,
 } from './common/checksum/mod.ts'
-export { type ClusterKind, clusterKindOf } from './common/cluster.ts'
+
 export { isCode, S3Error } from './common/errors.ts'
-export { gatewayApplication, gatewayPoolName, gatewayPoolNames } from './common/pool-names.ts'
+
 export { ensurePools, type IoCtx, type RgwRados } from './common/rados.ts'
 export { ServiceError } from './common/service-error.ts'
 export { sleep } from './common/sleep.ts'

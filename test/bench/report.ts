@@ -7,7 +7,7 @@ import type { Figure } from './works/work.ts'
 const TITLES = { sepiola: 'Sepiola', ceph: 'Ceph', minio: 'MinIO', garage: 'Garage', seaweedfs: 'SeaweedFS' } as const
 
 /** Of one row on one side. `spread`: lowest and highest of all rounds. */
-export interface Outcome {
+interface Outcome {
   readonly median: number
   readonly spread: readonly [number, number]
   readonly rounds: number

@@ -2,7 +2,7 @@
 import type { DrawnOperation, History } from './generate.ts'
 import { show, type Transcript } from './run.ts'
 
-export const stepsText = ({ steps }: DrawnOperation): string =>
+const stepsText = ({ steps }: DrawnOperation): string =>
   steps.map(({ method, args, flags }) => `${method}(${args.map(show).join(', ')})${flags.map((flag) => `.${flag}`).join('')}`).join(' ')
 
 /** Returns the first difference of each history. Later ones may only be its consequences. */

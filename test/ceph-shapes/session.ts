@@ -4,7 +4,7 @@ import { type Outcome, outcomeOf } from './shape.ts'
 import { ALWAYS_KEYED_BY_NAME, AWAITED, INPUTS, KEYED_BY_NAME, SETTLE, STEPS } from './steps.ts'
 
 export type Args = Readonly<Record<string, unknown>> & { readonly prefix: string }
-export interface Reply {
+interface Reply {
   readonly args: Args
   readonly code: number
   readonly text: string
@@ -15,12 +15,12 @@ export interface Sender {
   send(command: string | Args, input: Uint8Array): Promise<Reply | undefined>
 }
 
-export interface Step {
+interface Step {
   /** The line, followed by a number if it occurs more than once. */
   readonly id: string
   readonly line: string
 }
-export const steps: readonly Step[] = STEPS.map((line, at) => {
+const steps: readonly Step[] = STEPS.map((line, at) => {
   const earlier = STEPS.slice(0, at).filter((other) => other === line).length
   return { id: earlier === 0 ? line : `${line} #${earlier + 1}`, line }
 })

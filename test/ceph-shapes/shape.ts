@@ -1,7 +1,7 @@
 // The shape of a command's output: its keys and the types of their values. Shapes are what the comparison records and compares.
 
 /** A JSON value whose numbers are 0, strings '' and booleans false. A list has each different shape of its elements once. */
-export type Shape = null | 0 | '' | false | Shape[] | { [key: string]: Shape }
+type Shape = null | 0 | '' | false | Shape[] | { [key: string]: Shape }
 /** An output that is empty has no `shape`. */
 export interface Outcome {
   readonly code: number

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto'
 import { chunksLength, compareBytes, joinChunks, nameBytes, packPairs } from '../../src/base/mod.ts'
 import type { ObjectKey, ObjectStore, StoreOp, Transaction } from '../../src/store/mod.ts'
 
-export interface ModelObject {
+interface ModelObject {
   oid: ObjectKey
   data: Uint8Array
   attrs: Map<string, Uint8Array>
@@ -21,7 +21,7 @@ const copyObject = (object: ModelObject, oid: ObjectKey): ModelObject => ({
   attrs: new Map(object.attrs),
   omap: new Map(object.omap),
 })
-export const copyModel = (model: Model): Model =>
+const copyModel = (model: Model): Model =>
   new Map([...model].map(([cid, objects]) => [cid, new Map([...objects].map(([id, object]) => [id, copyObject(object, object.oid)]))]))
 
 /** The model after the transaction; undefined when it must be refused. */

@@ -32,7 +32,7 @@ export function ownersOf(bytes: Buffer): Set<number> {
 }
 export const nameOf = ({ bucket, key, versionId }: Pick<StoredObject, 'bucket' | 'key' | 'versionId'>): string =>
   `${bucket}/${key}${versionId ? `?versionId=${versionId}` : ''}`
-export const tagsOf = (xml: Buffer, name: string): string[] =>
+const tagsOf = (xml: Buffer, name: string): string[] =>
   String(xml)
     .split(`<${name}>`)
     .slice(1)

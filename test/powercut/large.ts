@@ -13,7 +13,7 @@ export type Edit =
   | { readonly kind: 'truncate'; readonly size: number }
 
 /** Every sector names its key, its version and its offset, so a stale or misplaced sector never passes for the right one. */
-export function sectorsOf(key: string, version: number, bytes: number): Buffer {
+function sectorsOf(key: string, version: number, bytes: number): Buffer {
   const data = Buffer.alloc(bytes, `${key} ${version} `.padEnd(64, '.'))
   for (let at = SECTOR - 4; at + 4 <= bytes; at += SECTOR) data.writeUInt32LE(at, at)
   return data

@@ -37,7 +37,7 @@ exec '${process.execPath}' '${join(root, 'dist', 'sepiola.js')}' "$@"
 `,
 })
 
-export interface Outcome {
+interface Outcome {
   readonly ran: boolean
   readonly output: string
   /** What the page says, with the ports that were really used. */

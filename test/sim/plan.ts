@@ -7,7 +7,7 @@
  * - monitors: monitors lead, follow and are partitioned in turn while clients query all of them.
  * - disks: disks fail briefly while they may hold the only replica.
  */
-export type Theme = 'takeOvers' | 'backfills' | 'monitors' | 'disks'
+type Theme = 'takeOvers' | 'backfills' | 'monitors' | 'disks'
 
 export interface Plan {
   readonly store: 'block' | 'memory'

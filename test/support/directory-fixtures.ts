@@ -38,7 +38,7 @@ const mount = (path: string): boolean => succeeds('mount', '-t', 'tmpfs', '-o', 
 const unmount = (path: string): boolean => succeeds('umount', '-l', path)
 const isMounted = (path: string): boolean => succeeds('mountpoint', '-q', path)
 /** Only root can. */
-export const canMount = ((): boolean => {
+const canMount = ((): boolean => {
   const folder = mkdtempSync(join(tmpdir(), 'sepiola-mount-'))
   const can = mount(folder) && unmount(folder)
   rmSync(folder, { recursive: true })
@@ -53,7 +53,7 @@ export interface Site {
   /** The folder of a daemon of the same kind in another cluster. */
   readonly ofAnotherCluster: string
 }
-export interface Fixture {
+interface Fixture {
   /** Returns a snapshot of everything that must not change. */
   look(): unknown
   /** Restores the site to its previous state. */

@@ -2,7 +2,7 @@
 import type { UpCluster } from './program.ts'
 
 /** Waits for an active holder of rank 0 and returns its name, such as "mds.a". */
-export async function activeMds(cluster: UpCluster, timeoutMs = 60_000): Promise<string> {
+async function activeMds(cluster: UpCluster, timeoutMs = 60_000): Promise<string> {
   let last: unknown
   for (const deadline = Date.now() + timeoutMs; Date.now() < deadline; ) {
     const { fsmap } = await cluster.json<{ fsmap: { by_rank: { name: string; rank: number; status: string }[] } }>('status')

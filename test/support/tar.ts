@@ -18,7 +18,7 @@ export interface UnpackTarget {
   symlink(target: string, path: string): Promise<void>
 }
 
-export function packEntry({ path, type, mode, data, target }: TarEntry): Buffer {
+function packEntry({ path, type, mode, data, target }: TarEntry): Buffer {
   const head = Buffer.alloc(BLOCK)
   const octal = (n: number, at: number, width: number): void => void head.write(`${n.toString(8).padStart(width - 1, '0')}\0`, at, 'latin1')
   const cut = Buffer.byteLength(path) > 100 ? path.lastIndexOf('/', 150) : -1

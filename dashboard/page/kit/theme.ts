@@ -10,7 +10,6 @@ function matches(query: string): ReadonlySignal<boolean> {
 }
 
 const isSystemDark = matches('(prefers-color-scheme: dark)')
-export const reducedMotion = matches('(prefers-reduced-motion: reduce)')
 export const themeChoice = stored<'auto' | 'light' | 'dark'>('theme', 'auto')
 export const theme = computed(() => (themeChoice.value === 'auto' ? (isSystemDark.value ? 'dark' : 'light') : themeChoice.value))
 

@@ -26,7 +26,7 @@ export interface Scene {
 }
 
 type Space = Pick<Osd, 'usedBytes' | 'totalBytes'>
-export const percentOf = ({ usedBytes, totalBytes }: Space): number => (totalBytes > 0 ? Math.round((100 * usedBytes) / totalBytes) : 0)
+const percentOf = ({ usedBytes, totalBytes }: Space): number => (totalBytes > 0 ? Math.round((100 * usedBytes) / totalBytes) : 0)
 export const spaceText = (space: Space): string =>
   space.totalBytes > 0 ? text.used(formatBytes(space.usedBytes), formatBytes(space.totalBytes)) : text.noSpace
 export const spaceOf = ({ all }: Part, { osd, totalBytes }: Scene): Space => ({

@@ -77,7 +77,7 @@ export class LatestStates {
   }
 }
 
-export const fileSystemsIn = (context: ReadContext): Map<string, SectionReader> =>
+const fileSystemsIn = (context: ReadContext): Map<string, SectionReader> =>
   new Map(context.sections(FILES_PREFIX).map((section) => [section.name.slice(FILES_PREFIX.length), section]))
 
 /** Parses [FS:]/PATH. */

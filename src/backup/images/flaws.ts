@@ -3,7 +3,7 @@
 import type { ByteRange } from '../../locate/mod.ts'
 
 /** 'outdated' bytes have an earlier state. */
-export const FLAW_KINDS = ['lost', 'outdated'] as const
+const FLAW_KINDS = ['lost', 'outdated'] as const
 export interface Flaw extends ByteRange {
   readonly kind: (typeof FLAW_KINDS)[number]
   readonly reason: string

@@ -18,7 +18,7 @@ export interface Page {
 }
 
 const sizeOf = ({ key, value, chunks }: BackupRecord): number => 12 + key.byteLength + value.byteLength + chunks.length * ID_BYTES
-export const childOf = (entry: BackupRecord): ChunkId => entry.chunks[0] as ChunkId
+const childOf = (entry: BackupRecord): ChunkId => entry.chunks[0] as ChunkId
 
 function encodePage({ level, entries }: Page): Buffer {
   const bytes = Buffer.alloc(entries.reduce((size, entry) => size + sizeOf(entry), 1))

@@ -49,7 +49,7 @@ export const introduction = struct({ form: u8, kind: u32, id: str, globalId: u64
 export const challenge = struct({ version, value: bits64 })
 /** `services` is a bit mask of EntityKind values. */
 export const keyProof = struct({ request: u16, version, challenge: bits64, proof: bits64, oldTicket: ticket, services: u32 })
-export const grant = struct({ version, key, validity: time })
+const grant = struct({ version, key, validity: time })
 /** `grant` is encrypted. */
 export const tickets = struct({ version, all: list(struct({ service: u32, version, grant: bytes, isBoxed: bool, ticket: bytes })) })
 export const ticketsReply = struct({ request: u16, result: s32, tickets })
@@ -59,7 +59,7 @@ export const keyProofReply = struct({ first: ticketsReply, connectionSecret: byt
 export const authorizer = struct({ version, globalId: u64, service: u32, ticket, claim: bytes })
 export const claim = struct({ version, nonce: bits64, hasChallenge: bool, challengePlusOne: bits64 })
 /** In crc mode, Ceph's OSDs send version 1, which has no secret. */
-export const claimReply = struct({ version: withDefault(u8, 2), noncePlusOne: bits64, connectionSecret: trailing(bytes) })
+const claimReply = struct({ version: withDefault(u8, 2), noncePlusOne: bits64, connectionSecret: trailing(bytes) })
 export const ticketsRequest = struct({ request: u16, authorizer, version, services: u32 })
 
 const boxStart = struct({ version, magic: bits64 })

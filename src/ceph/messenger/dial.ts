@@ -14,7 +14,7 @@ const DIAL_TIMEOUT_MS = 10_000
 const FRAME_BYTES_MAX = 1 << 30
 const CLOSED = 'the peer closed the connection during the handshake, as a Sepiola daemon does if ms_ceph_protocol is false'
 
-export interface DialledPeer {
+interface DialledPeer {
   /** The daemon's address, as HOST:PORT. */
   readonly name: string
 }

@@ -1,4 +1,4 @@
 // An SFTP server for any file system with the interface of node:fs/promises.
-export type { Files } from './files.ts'
+
 export { fingerprintOf, generateHostKey } from './keys.ts'
 export { type SftpServer, type SftpServerOptions, serveSftp } from './server.ts'

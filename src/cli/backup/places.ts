@@ -21,7 +21,7 @@ function isInside(path: string, folder: string): boolean {
 }
 
 /** Returns the folder with the cluster's data that contains the path: the data directory, a server's folder, or a daemon's own disk. */
-export function dataFolderAround(path: string, dataDir: string): string | undefined {
+function dataFolderAround(path: string, dataDir: string): string | undefined {
   const dir = resolve(dataDir)
   const ofDaemons = hasCluster(dir) ? daemonsOf(readLayout(dir)).map(({ name }) => paths.data(dir, name)) : []
   return [basename(dir) === SERVER_FOLDER ? dirname(dir) : dir, ...ofDaemons].find((folder) => isInside(resolve(path), folder))

@@ -30,7 +30,7 @@ export interface ListEntry {
 }
 
 /** An error response. `code` is S3's error code, or the HTTP status if the response has no body. */
-export class ServerError extends Error {
+class ServerError extends Error {
   readonly code: string
   constructor(code: string, message: string) {
     super(message)

@@ -1,7 +1,7 @@
 // The addresses, credentials and settings with which a client connects through Ceph's protocol.
 import type { Endpoint } from '../../env/mod.ts'
 
-export type ConnectionMode = 'crc' | 'secure'
+type ConnectionMode = 'crc' | 'secure'
 
 /** The lists are in order of preference. */
 export interface CephAccess {

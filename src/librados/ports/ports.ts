@@ -5,7 +5,7 @@ import type { LockEncoding, Protocol } from '../types.ts'
 import type { MonitorEvents, MonitorPort } from './monitors.ts'
 import type { OsdPort } from './osds.ts'
 
-export interface Ports {
+interface Ports {
   readonly protocol: Protocol
   readonly monitors: MonitorPort
   readonly osds: OsdPort

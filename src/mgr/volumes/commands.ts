@@ -35,7 +35,7 @@ import { checkSnapshot, createSnapshot, describeSnapshot, metadataSection, remov
 import { openGroup, ownSnapshots, SOURCE, Subvolume, USER_METADATA } from './subvolume.ts'
 import type { Volume } from './volume.ts'
 
-export interface VolumeCall extends Call, Pick<Context, 'monitor' | 'fsMap'> {
+interface VolumeCall extends Call, Pick<Context, 'monitor' | 'fsMap'> {
   readonly volume: Volume
   readonly jobs: Jobs
 }

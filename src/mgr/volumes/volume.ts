@@ -10,7 +10,7 @@ import { randomUuid } from '../uuid.ts'
 import { TEMPORARY_FILE, TRASH } from './paths.ts'
 
 /** The limit for a `.meta` file, which is read and written whole. */
-export const SMALL_FILE_BYTES_MAX = 1 << 20
+const SMALL_FILE_BYTES_MAX = 1 << 20
 
 export class Volume {
   readonly name: string

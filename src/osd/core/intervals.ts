@@ -28,7 +28,7 @@ export interface PoolView {
   readonly codingChunks?: number | undefined
   readonly stripeWidth?: number | undefined
 }
-export interface OsdView {
+interface OsdView {
   readonly upFrom: number
   readonly upThru: number
   readonly deadEpoch: number

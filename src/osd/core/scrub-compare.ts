@@ -30,7 +30,7 @@ export interface ScrubCopy {
 }
 
 /** The ways in which replicas can differ. */
-export type ObjectError =
+type ObjectError =
   | 'object_info_inconsistency'
   | 'snapset_inconsistency'
   | 'data_digest_mismatch'
@@ -53,7 +53,7 @@ export type ShardError =
   | 'older_than_log'
   | ObjectError
 
-export interface ShardVerdict {
+interface ShardVerdict {
   readonly member: number
   readonly copy: ScrubCopy | undefined
   readonly errors: readonly ShardError[]

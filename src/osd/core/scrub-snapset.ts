@@ -3,7 +3,7 @@ import type { ObjectInfo } from './object-info.ts'
 import { clonedBytes } from './snapset.ts'
 import { keyOf, type ObjectKey } from './types.ts'
 
-export type SnapsetError = 'headless' | 'clone_missing' | 'extra_clones' | 'size_mismatch'
+type SnapsetError = 'headless' | 'clone_missing' | 'extra_clones' | 'size_mismatch'
 export interface SnapsetVerdict {
   /** The head, or a clone without a head. */
   readonly oid: ObjectKey

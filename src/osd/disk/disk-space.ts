@@ -66,7 +66,7 @@ const ORDINARY_WRITE_BYTES_MAX = 9 << 20
 const ORDINARY_WRITE_SHARE = 1 / 6
 
 /** Returns the space that a write allocates. The store writes whole blocks and does not overwrite in place. */
-export const blocksOf = (offset: number, length: number): number =>
+const blocksOf = (offset: number, length: number): number =>
   length === 0 ? 0 : (Math.ceil((offset + length) / BLOCK) - Math.floor(offset / BLOCK)) * BLOCK
 
 function opBytes(op: StoreOp): number {

@@ -61,7 +61,7 @@ export type DataEdit =
   | { readonly cut: number }
 
 /** The implementation of one step type. */
-export type Step = (run: OpContext, op: pb.Op.$Properties, data: Uint8Array) => StepResult | Promise<StepResult>
+type Step = (run: OpContext, op: pb.Op.$Properties, data: Uint8Array) => StepResult | Promise<StepResult>
 export type StepTable = Readonly<Record<number, Step>>
 
 /** Builds a successful result without data. */

@@ -16,7 +16,7 @@ import {
 import { buildScrubMap, copyFromPb, isInRange, type ScrubRange, scanObjects } from './map.ts'
 
 /** By object, then by member. */
-export type Copies = ReadonlyMap<string, ReadonlyMap<number, ScrubCopy>>
+type Copies = ReadonlyMap<string, ReadonlyMap<number, ScrubCopy>>
 /** The members' replicas of the requested objects, and the newest log entry of each object. */
 export interface ScrubMaps {
   readonly copies: Copies

@@ -10,7 +10,7 @@ import type { View } from './view.ts'
 const TAIL_BYTES = 4096
 const COPY_UPS_MAX = 10
 
-export const chunksOf = (data: Payload): Chunks => (isBytes(data) ? [data] : data)
+const chunksOf = (data: Payload): Chunks => (isBytes(data) ? [data] : data)
 export const payloadLength = (data: Payload): number => (isBytes(data) ? data.byteLength : chunksLength(data))
 
 const zeros = Buffer.alloc(TAIL_BYTES)

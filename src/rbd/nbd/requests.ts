@@ -8,7 +8,7 @@ const HEADER_BYTES = 28
 const NOTHING: Chunks = []
 
 /** The input is not valid NBD, so the connection must be closed. */
-export class ProtocolViolation extends Error {
+class ProtocolViolation extends Error {
   override readonly name = 'ProtocolViolation'
 }
 

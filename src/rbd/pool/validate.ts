@@ -9,7 +9,7 @@ const VALIDATED = utf8('overwrite validated')
 const HALF_VALIDATED = utf8('validate')
 
 /** @throws RadosError EINVAL if the pool has pool snapshots or cannot overwrite objects. */
-export async function validateDataPool(io: IoCtx): Promise<void> {
+async function validateDataPool(io: IoCtx): Promise<void> {
   const root = io.withNamespace('')
   const record = await absent(root.read(INFO))
   if (record && equalBytes(record, VALIDATED)) return

@@ -59,7 +59,6 @@ export const EVENT_SERVICE = 's3.amazonaws.com'
 /** The service principal that delivers access logs. */
 export const LOG_SERVICE = 'logging.s3.amazonaws.com'
 export const providerArnOf = (name: string, account = ''): string => `arn:aws:iam::${account}:oidc-provider/${name}`
-export const PROVIDER_ARN = providerArnOf('')
 export const userArn = (name: string, path = '/', account = ''): string => `arn:aws:iam::${account}:user${path}${name}`
 export const roleArn = (name: string, path = '/', account = ''): string => `arn:aws:iam::${account}:role${path}${name}`
 export const sessionArn = (role: string, session: string, account = ''): string => `arn:aws:sts::${account}:assumed-role/${role}/${session}`

@@ -71,7 +71,7 @@ export function headerChecksum(headers: ReadonlyMap<string, string>): { algorith
 }
 
 /** Returns the checksum that a request carries in a header or declares as a trailer. @throws S3Error InvalidRequest, InvalidDigest. */
-export function declaredChecksum(headers: ReadonlyMap<string, string>, trailers: boolean): Expectations['checksum'] {
+function declaredChecksum(headers: ReadonlyMap<string, string>, trailers: boolean): Expectations['checksum'] {
   const announced = headers.get('x-amz-trailer')
   const given = headerChecksum(headers)
   if (given && announced !== undefined) throw new S3Error('InvalidRequest', SINGLE)

@@ -1,6 +1,6 @@
 // The client for remote S3 servers, which replication, migration and backup use.
 export { bucketInHost, parseEndpointUrl } from './addresses.ts'
-export { S3Client, type S3ClientOptions } from './client.ts'
+export { S3Client } from './client.ts'
 export { createBucket } from './create-bucket.ts'
 export {
   errorFields,

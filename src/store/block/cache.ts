@@ -23,7 +23,7 @@ const slotWeight = 256
 /** The fraction of the capacity that remains in use after a sweep. Sweeping for every new slot would cost a search each time. */
 const SWEEP_TO = 0.9
 
-export function loadOnode(view: KvView, key: BinaryKey): Onode | null {
+function loadOnode(view: KvView, key: BinaryKey): Onode | null {
   const record = view.get(key)
   if (!record) return null
   return loadShards(

@@ -4,7 +4,7 @@ import { type Chunks, SepiolaError, xxh32, xxh64 } from '../../base/mod.ts'
 import { blockBytes } from './layout.ts'
 import { zeroBlock } from './span.ts'
 
-export const frameHeaderBytes = 48
+const frameHeaderBytes = 48
 /** The size of the length prefix of each record in a body. */
 export const lengthBytes = 4
 const magic = 0x31474c53 // "SLG1"

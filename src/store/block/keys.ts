@@ -23,7 +23,7 @@ export const compareKeys = (a: BinaryKey, b: BinaryKey): number => (a === b ? 0 
 
 const char = String.fromCharCode
 export const u32 = (n: number): BinaryKey => char((n >>> 24) & 255, (n >>> 16) & 255, (n >>> 8) & 255, n & 255)
-export const u64 = (n: number): BinaryKey => u32(Math.floor(n / 2 ** 32)) + u32(n >>> 0)
+const u64 = (n: number): BinaryKey => u32(Math.floor(n / 2 ** 32)) + u32(n >>> 0)
 /** Builds a one-character prefix and a u64 as one flat string. V8 would have to flatten a concatenated string at its first comparison. */
 function numbered(prefix: BinaryKey, n: number): BinaryKey {
   if (n >= 2 ** 32) return prefix + u64(n)
@@ -68,7 +68,7 @@ export function parseGarbageKey(key: BinaryKey): { id: number; from: number; to:
 export const onodePrefix: BinaryKey = 'O'
 export const onodesOf = (collection: number): BinaryKey => numbered(onodePrefix, collection)
 export const shardPrefix: BinaryKey = 'X'
-export const shardsOf = (onode: number): BinaryKey => shardPrefix + u64(onode)
+const shardsOf = (onode: number): BinaryKey => shardPrefix + u64(onode)
 export const shardKey = (onode: number, shard: number): BinaryKey => shardsOf(onode) + u32(shard)
 export const omapPrefix: BinaryKey = 'P'
 export const omapOf = (omap: number): BinaryKey => numbered(omapPrefix, omap)

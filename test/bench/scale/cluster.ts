@@ -35,7 +35,7 @@ export function locationOf(osd: number): Record<string, string> {
 }
 
 /** The text that an administrator gives to `osd setcrushmap`. */
-export function crushText(osds: number): string {
+function crushText(osds: number): string {
   const types = ['osd', 'host', 'chassis', 'rack', 'row', 'pdu', 'pod', 'room', 'datacenter', 'zone', 'region', 'root']
   const lines = [
     ...['choose_total_tries 50', 'chooseleaf_descend_once 1', 'chooseleaf_vary_r 1', 'chooseleaf_stable 1', 'straw_calc_version 1'].map(

@@ -5,7 +5,7 @@ import { type ScaleCluster, TIMEOUT_MS } from './cluster.ts'
 import { movedAgainstIdeal } from './moved.ts'
 import type { ScalePg } from './osd.ts'
 
-export interface Interruption {
+interface Interruption {
   /** Until the map says so, until every OSD and client has that map, and until the last PG is active again; virtual. */
   readonly mapMs: number
   readonly followedMs: number

@@ -40,7 +40,7 @@ async function makeClient(): Promise<readonly string[]> {
  * The standard input of a PUT load: BYTES + KEYS random bytes, and then the SHA-256 of each object in hex. Object N is the BYTES bytes at
  * offset N. So no two objects have a block in common, which Garage would store only once, and the load hashes no payload while it runs.
  */
-export function payloads({ keys, bytes }: KeySet): Buffer {
+function payloads({ keys, bytes }: KeySet): Buffer {
   const pool = randomBytes(bytes + keys)
   const hashes = Array.from({ length: keys }, (_, key) => sha256(pool.subarray(key, key + bytes)))
   return Buffer.concat([pool, Buffer.from(hashes.join(''))])

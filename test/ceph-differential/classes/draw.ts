@@ -15,7 +15,7 @@ import {
   titleOf,
 } from './types.ts'
 
-export const OPERATIONS_PER_HISTORY = 40
+const OPERATIONS_PER_HISTORY = 40
 const STEP_COUNTS = [1, 1, 1, 2, 2, 2, 3, 3, 4, 6]
 const DATA_WRITES: readonly number[] = [OpCode.write, OpCode.writeFull, OpCode.append, OpCode.truncate, OpCode.zero, OpCode.remove]
 

@@ -10,7 +10,7 @@ interface Element {
   readonly end: number
 }
 
-export const escapeXml = (text: string): string => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;')
+const escapeXml = (text: string): string => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;')
 
 function elementsOf(xml: string): Element[] {
   const open: RegExpExecArray[] = []

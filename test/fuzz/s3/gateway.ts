@@ -49,8 +49,6 @@ export const elementOf = ({ text }: Answer, name: string): string => text.split(
 export const serviceRequest = (params: Pairs): Request =>
   request('POST /', { 'content-type': 'application/x-www-form-urlencoded' }, encodePairs(params))
 
-export type Gateway = Awaited<ReturnType<typeof startGateway>>
-
 export async function startGateway({ log }: Harness) {
   /** What the mock answers, by path. */
   const documents = new Map<string, string>()

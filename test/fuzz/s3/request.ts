@@ -25,7 +25,7 @@ export function request(line: string, headers: Record<string, string> = {}, body
   return { method, path, query: [...new URLSearchParams(search)], headers: Object.entries(headers), body }
 }
 
-export const encode = (text: string): string =>
+const encode = (text: string): string =>
   encodeURIComponent(text.toWellFormed()).replace(/[!'()*]/g, (char) => `%${char.charCodeAt(0).toString(16).toUpperCase()}`)
 const encodePath = (path: string): string => path.split('/').map(encode).join('/')
 export const encodePairs = (pairs: Pairs): string => pairs.map(([name, value]) => `${encode(name)}=${encode(value)}`).join('&')

@@ -17,7 +17,7 @@ export interface PlainAnswer {
 export const md5Of = (data: Uint8Array): string => createHash('md5').update(data).digest('hex')
 export const s3Failure = (status: number, code: string): PlainAnswer => ({ status, body: `<Error><Code>${code}</Code></Error>` })
 export const documentAnswer = (root: string, content: string): PlainAnswer => ({ status: 200, body: `<${root}>${content}</${root}>` })
-export const VERSIONING = documentAnswer('VersioningConfiguration', '<Status>Enabled</Status>')
+const VERSIONING = documentAnswer('VersioningConfiguration', '<Status>Enabled</Status>')
 
 export class PlainS3 {
   /** The versions of each key, oldest first. */

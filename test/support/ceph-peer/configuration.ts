@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto'
 import { peerPorts } from '../ports.ts'
 
-export type CephSettings = Readonly<Record<string, string | number | boolean>>
+type CephSettings = Readonly<Record<string, string | number | boolean>>
 export type KeyType = 'aes' | 'aes256k'
 
 export interface CephOptions {

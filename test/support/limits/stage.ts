@@ -11,7 +11,7 @@ export interface Limit {
   readonly timeoutMs?: number
 }
 /** One call, with what it needs already prepared. */
-export interface Scene {
+interface Scene {
   call(limit: Limit): Promise<unknown>
   /** Begins after the call has failed, while the stall continues. */
   next?(): Promise<unknown>

@@ -19,7 +19,7 @@ export function seededRandom(seed: number): Random {
   }
 }
 
-export const realTimers: Timers = {
+const realTimers: Timers = {
   after(delayMs, callback) {
     const timer = setTimeout(callback, delayMs)
     timer.unref()

@@ -2,7 +2,7 @@
 import * as sdk from '@aws-sdk/client-s3'
 import type { Call, Fields } from '../../support/s3-tour.ts'
 
-export interface Ask {
+interface Ask {
   /** As the SDK names it. */
   readonly member: string
   readonly header?: string | undefined

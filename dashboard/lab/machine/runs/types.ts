@@ -3,7 +3,7 @@ import type { SimCluster } from '../../../../cluster/simulation/sim-cluster.ts'
 import type { LabAction, LabVerdict } from '../../../../src/lab-contract/types.ts'
 import type { Watcher } from '../watch/watcher.ts'
 
-export type Outcome = Omit<LabVerdict, 'failedStep'>
+type Outcome = Omit<LabVerdict, 'failedStep'>
 
 export interface Simulation {
   /** Calls `watch` before the first event. Settles when the run is over, or when the scheduler's gate rejects. */

@@ -9,7 +9,7 @@ export interface Meaning {
 }
 
 /** A client's operation on an object. */
-export interface Request {
+interface Request {
   readonly tid: number
   readonly isWrite: boolean
   readonly object: string

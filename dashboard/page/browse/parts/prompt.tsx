@@ -3,7 +3,7 @@ import { useState } from 'preact/hooks'
 import { Action, Dialog, Field } from '../../kit/mod.ts'
 import { type Command, changed } from '../item.ts'
 
-export interface PromptField {
+interface PromptField {
   readonly label: string
   readonly initial?: string
   readonly hint?: string

@@ -2,7 +2,7 @@
 
 export const PAGE_BYTES = 128 << 10
 /** The maximum total size of a mount's pages. */
-export const PAGES_BYTES_MAX = 64 << 20
+const PAGES_BYTES_MAX = 64 << 20
 
 /** The LRU list of all pages of a mount. */
 export class PageLru {

@@ -18,7 +18,7 @@ export type Step =
   | readonly [what: 'bytes', id: number, from: number, to: number]
   | readonly [what: 'end' | 'drop', id: number]
 /** The digests of a message, in hexadecimal. */
-export type DigestResult = readonly [id: number, md5: string, sha256: string | undefined]
+type DigestResult = readonly [id: number, md5: string, sha256: string | undefined]
 
 /**
  * The thread runs this function's source text, so that bundles need no separate file for it. It must not refer to anything else in this

@@ -22,7 +22,7 @@ const STATE_AGE_MS = 500
 const LIFE_AGE_MS = 10_000
 
 /** Whether any process has this pid, including another user's process that /proc hides. */
-export function exists(pid: number): boolean {
+function exists(pid: number): boolean {
   try {
     process.kill(pid, 0)
     return true

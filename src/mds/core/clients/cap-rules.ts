@@ -12,7 +12,7 @@ export const EXCLUSIVE = Cap.authExcl | Cap.xattrExcl
 /** All bits under which a client may have changes that the MDS or the OSDs have not seen. */
 export const CHANGING = WRITE | EXCLUSIVE | Cap.fileLazy
 const IO = Cap.fileRd | Cap.fileWr
-export const CACHING = FILE & ~IO
+const CACHING = FILE & ~IO
 const ANY_FILE = FILE | Cap.fileLazy
 /** The time warp seq has 32 bits. A directory whose number has reached this value is never held exclusively, so the number cannot wrap. */
 export const TIME_WARP_MAX = 2 ** 31

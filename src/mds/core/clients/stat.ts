@@ -66,7 +66,7 @@ export function dataStat(data: InodeData, snapid: number): pb.InodeStat.$Propert
 }
 
 /** Returns the inode number of the nearest directory with a quota, starting at the inode itself, or 0. */
-export function quotaIno(inode: Inode): number {
+function quotaIno(inode: Inode): number {
   for (let at: Inode | undefined = inode; at; at = at.parent) {
     if (at.isDir && (at.data.quotaMaxBytes > 0 || at.data.quotaMaxFiles > 0)) return at.ino
   }

@@ -28,7 +28,7 @@ interface BlockedWait {
 }
 
 /** "client.x (pid 7 on here, session 5)" */
-export function nameOf({ peer, id, metadata: { pid, hostname } }: Session): string {
+function nameOf({ peer, id, metadata: { pid, hostname } }: Session): string {
   const process = pid === undefined ? '' : `pid ${pid}${hostname === undefined ? '' : ` on ${hostname}`}, `
   return `${peer} (${process}session ${id})`
 }

@@ -7,7 +7,7 @@ import type { InodeData } from './records.ts'
 export const ROOT_FRAG = 0
 const HASH_BITS = 24
 /** The maximum depth. A dirfrag at this depth is never split. */
-export const FRAG_BITS_MAX = 16
+const FRAG_BITS_MAX = 16
 
 const bitsOf = (code: number): number => code >>> HASH_BITS
 const prefixOf = (code: number): number => code & 0xff_ffff

@@ -9,7 +9,7 @@ import { pb } from '../../../../proto/mod.ts'
 import { unlessMalformed, xxh64 } from '../../../base/mod.ts'
 import { CorruptRecord, seal, unseal } from './records.ts'
 
-export const FRAME_BYTES = 24
+const FRAME_BYTES = 24
 const MAGIC = 0x314a4d53 // "SMJ1"
 /** The maximum payload of one append. */
 export const PAYLOAD_MAX = 8 << 20

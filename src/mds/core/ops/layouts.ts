@@ -8,7 +8,7 @@ import type { Request } from './request.ts'
 const KIB64 = 64 << 10
 
 /** Returns the layout that is set on the inode itself. */
-export function ownLayout(inode: Inode): Layout | undefined {
+function ownLayout(inode: Inode): Layout | undefined {
   if (inode.isFile) return inode.data.layout
   return inode.isDir && inode.data.layoutSet ? inode.data.layout : undefined
 }

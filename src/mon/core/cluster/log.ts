@@ -16,7 +16,7 @@ import type {
 import { withoutStoredValue } from './audit.ts'
 
 export type LogLevel = 'debug' | 'info' | 'sec' | 'warn' | 'error'
-export interface LogLine {
+interface LogLine {
   readonly name: string
   readonly stampMs: number
   readonly seq: number

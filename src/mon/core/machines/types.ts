@@ -19,7 +19,7 @@ export interface SharedSettings {
   readonly tls?: SharedTlsSettings | undefined
 }
 /** The monitors interpret only the revision, which counts the changes by machines that have joined. */
-export type SharedS3Settings = object & { readonly revision?: number | undefined }
+type SharedS3Settings = object & { readonly revision?: number | undefined }
 export interface SharedTlsSettings {
   /** PEM. */
   readonly ca: string

@@ -5,7 +5,7 @@ import type { OSDMap } from '../../../maps/mod.ts'
 import { ageText } from '../common/text.ts'
 
 /** The PG fields that progress tracking needs. */
-export interface ProgressView {
+interface ProgressView {
   readonly states: ReadonlySet<string>
   readonly report:
     | { readonly reportedEpoch: number; readonly degraded: number; readonly misplaced: number; readonly objects: number }

@@ -68,7 +68,7 @@ function listed(daemons: readonly DaemonRelease[]): string {
 }
 
 /** Returns one sentence for each reason why the cluster cannot be finalized. */
-export function obstaclesOf({ daemons, finalized }: UpgradeSurvey): string[] {
+function obstaclesOf({ daemons, finalized }: UpgradeSurvey): string[] {
   const older = daemons.filter(({ format }) => format !== null && format < NEWEST_FORMAT)
   const unknown = daemons.filter(({ format }) => format === null)
   if (finalized) return []

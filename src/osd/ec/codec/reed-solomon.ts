@@ -3,7 +3,7 @@ import { assert, SepiolaError } from '../../../base/mod.ts'
 import { codingMatrix, identity, inverted, type Matrix, product } from './field.ts'
 import { type Kernel, vectorKernel } from './kernel.ts'
 
-export const CHUNKS_MAX = 32
+const CHUNKS_MAX = 32
 const DECODERS_MAX = 256
 
 export class ErasureCode {

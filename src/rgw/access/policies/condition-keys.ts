@@ -41,7 +41,7 @@ export const serviceKeys: readonly string[] = [
 ]
 
 /** The actions of each key, by key name in lower case. A name that ends with a slash is followed by a tag key. */
-export const conditionKeys: ReadonlyMap<string, KeyActions> = new Map([
+const conditionKeys: ReadonlyMap<string, KeyActions> = new Map([
   ...each('aws:currenttime aws:epochtime aws:sourceip aws:securetransport aws:referer aws:useragent aws:requestedregion', 'any'),
   ...each('aws:username aws:userid aws:principalarn aws:principalaccount aws:principaltype aws:principaltag/', 'any'),
   ...each('aws:principalisawsservice aws:viaawsservice aws:resourceaccount', 'any'),

@@ -151,7 +151,7 @@ const negated: Readonly<Record<string, string>> = {
   ArnNotEquals: 'ArnEquals',
   ArnNotLike: 'ArnLike',
 }
-export const operatorNames: readonly string[] = [...Object.keys(operators), ...Object.keys(negated), 'Null']
+const operatorNames: readonly string[] = [...Object.keys(operators), ...Object.keys(negated), 'Null']
 /** Operator names are case-insensitive, as in IAM. */
 const spelled = new Map(operatorNames.map((name) => [name.toLowerCase(), name]))
 

@@ -8,7 +8,7 @@ import type { Shape } from './shape.ts'
 type Value = string | number | readonly Value[] | ReadonlyMap<string, Value>
 
 const invalid = (message: string): ServiceError => new ServiceError('ValidationError', message)
-export const missingParameter = (name: string): ServiceError => invalid(`The request must contain the parameter ${name}.`)
+const missingParameter = (name: string): ServiceError => invalid(`The request must contain the parameter ${name}.`)
 
 /** The validated parameters of a call. */
 export class Input {

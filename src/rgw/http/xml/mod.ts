@@ -6,7 +6,7 @@ import { parseTree } from './parser.ts'
 export type { DocumentRoot } from './documents.ts'
 export type { XmlElement } from './element.ts'
 
-export const S3_NAMESPACE = 'http://s3.amazonaws.com/doc/2006-03-01/'
+const S3_NAMESPACE = 'http://s3.amazonaws.com/doc/2006-03-01/'
 
 const escapes: Record<string, string> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;' }
 // XML 1.0 does not allow most control characters, but S3 still sends them as character references.
@@ -16,7 +16,7 @@ export const escapeXml = (text: string): string =>
   text.search(special) < 0 ? text : text.replace(special, (c) => escapes[c] ?? `&#x${c.charCodeAt(0).toString(16).toUpperCase()};`)
 
 /** Elements that are serialised already. */
-export class Markup {
+class Markup {
   readonly text: string
   constructor(text: string) {
     this.text = text
@@ -27,7 +27,7 @@ export class Markup {
  * The value of an element. Undefined omits the element, and an array repeats it. The children of the name '' are inserted without a
  * wrapper.
  */
-export type XmlValue = string | number | boolean | undefined | Markup | XmlNode | readonly (string | number | XmlNode)[]
+type XmlValue = string | number | boolean | undefined | Markup | XmlNode | readonly (string | number | XmlNode)[]
 export interface XmlNode {
   readonly [name: string]: XmlValue
 }

@@ -23,7 +23,7 @@ export interface UsageReport extends UsageSelection {
 const ENTRIES_MAX = 100_000
 
 /** Parses a date in UTC, or a number of seconds since 1970. @throws SepiolaError EINVAL. */
-export function parseUsageDate(text: string): number {
+function parseUsageDate(text: string): number {
   if (/^\d{1,11}$/.test(text)) return Number(text) * 1000
   const [, day, time = '00:00:00'] = /^(\d{4}-\d\d-\d\d)(?:[ T](\d\d:\d\d:\d\d)(?:\.\d{1,9})?Z?)?$/.exec(text) ?? []
   const ms = Date.parse(`${day}T${time}Z`)

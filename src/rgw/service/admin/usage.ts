@@ -53,7 +53,7 @@ export async function* uploadsOf({ context }: Store, bucket: Bucket): AsyncGener
   }
 }
 
-export async function usageOf(store: Store, bucket: Bucket): Promise<Usage> {
+async function usageOf(store: Store, bucket: Bucket): Promise<Usage> {
   const main = newTally()
   for await (const { entry } of objectsOf(store, bucket)) count(main, entry.size)
   return { main, uploads: await uploadUsage(store, bucket) }

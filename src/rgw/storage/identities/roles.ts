@@ -42,8 +42,8 @@ export type NewRole = Membership &
   Pick<Role, 'name' | 'trust'> &
   Partial<Pick<Role, 'path' | 'description' | 'maxSessionS' | 'tags' | 'boundary'>>
 
-export const SESSION_MIN_S = 900
-export const SESSION_MAX_S = 43_200
+const SESSION_MIN_S = 900
+const SESSION_MAX_S = 43_200
 const SESSION_S = 3600
 
 function encodeRole(role: Role): Uint8Array {

@@ -60,8 +60,7 @@ export interface KeyChange {
   readonly removedMetadata?: pb.RgwMetadata.$Properties | null | undefined
 }
 
-export const encodedKey = (key: string): string =>
-  new URLSearchParams([['', key.toWellFormed()]]).toString().slice(1).replaceAll('%2F', '/')
+const encodedKey = (key: string): string => new URLSearchParams([['', key.toWellFormed()]]).toString().slice(1).replaceAll('%2F', '/')
 
 export function eventRecord(
   { id, region, user, access }: Cause,

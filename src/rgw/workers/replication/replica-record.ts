@@ -21,7 +21,7 @@ export function encodeReplica(replica: pb.RgwReplica.$Properties): Buffer {
 }
 
 /** Checks the values that responses will repeat. @throws S3Error InvalidRequest. */
-export function decodeReplica(bytes: Uint8Array): pb.RgwReplica {
+function decodeReplica(bytes: Uint8Array): pb.RgwReplica {
   let replica: pb.RgwReplica
   try {
     replica = decodeRecord(pb.RgwReplica, bytes, 'the record')

@@ -14,7 +14,7 @@ export const oldLogName = 'log'
 const version = 2
 const types = { put: 1, del: 2, range: 3, block: 4 } as const
 
-export interface OldChanges {
+interface OldChanges {
   readonly changes: Map<BinaryKey, Uint8Array | undefined>
   /** The key ranges to delete after the changes. No key in them is ever reused. */
   readonly ranges: KeyRange[]

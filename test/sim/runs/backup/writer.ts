@@ -9,7 +9,7 @@ import { COLD, KEPT, PLAIN, readData, STRIPE_BYTES } from '../../clients/s3-gate
 import { checked, dataOf, type Item, type Timeline } from './timeline.ts'
 
 export const POOL = 'loose'
-export const USERS = 'users'
+const USERS = 'users'
 const SIZES = [20, 500, 500, 3000, STRIPE_BYTES + 500]
 const LIVE_MAX = 6
 

@@ -3,7 +3,7 @@ import type { FileSystem } from '../../../../src/cephfs/mod.ts'
 import type { CephFiles } from '../../cephfs-client/client.ts'
 import type { CachedInode } from '../../cephfs-client/inode.ts'
 
-export interface FileState {
+interface FileState {
   readonly size: number
   readonly mode: number
   readonly nlink: number

@@ -12,7 +12,7 @@ const KEY = new Uint8Array(16).fill(3)
 export const KIND = { type: 0x310, version: 1, compat: 1 }
 
 /** What the daemon has seen of one session. */
-export interface Served {
+interface Served {
   readonly session: LosslessCephSession
   readonly events: string[]
   readonly messages: CephMessage[]

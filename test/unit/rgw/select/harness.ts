@@ -13,7 +13,7 @@ import { type Fixture, startFixture } from '../harness.ts'
 
 export type SelectOptions = Partial<SelectObjectContentCommandInput>
 
-export const Bucket = 'tables'
+const Bucket = 'tables'
 export const ALL = 'SELECT * FROM S3Object'
 export const withHeader: SelectOptions = { InputSerialization: { CSV: { FileHeaderInfo: 'USE' } } }
 export const toJson: SelectOptions = { OutputSerialization: { JSON: {} } }

@@ -14,7 +14,7 @@ function rowOf(name: string): CephOptionRow | undefined {
 export const isOwnOption = (name: string): name is OptionName => Object.hasOwn(optionSpecs, name)
 
 /** Matches the options of librados, librbd and libcephfs, including those of later releases. */
-export const isClientOption = (name: string): boolean =>
+const isClientOption = (name: string): boolean =>
   /^(?:(?:rbd|objecter|mon_client|debug)_\w{1,100}|rados_(?:osd|mon)_op_timeout)$/.test(name) ||
   (/^(?:client|fuse|ms_client|ms_mon_client)_/.test(name) && rowOf(name) !== undefined)
 

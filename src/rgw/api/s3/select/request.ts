@@ -5,7 +5,7 @@ import type { CsvDialect, Input, Output } from './formats/types.ts'
 import { DELIMITER_MAX_BYTES, EXPRESSION_MAX_BYTES, excerpt } from './limits.ts'
 
 /** An inclusive byte range. An `end` without a `start` is a number of bytes at the end of the object. */
-export interface ScanRange {
+interface ScanRange {
   readonly start: number | undefined
   readonly end: number | undefined
 }

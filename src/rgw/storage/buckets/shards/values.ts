@@ -26,7 +26,7 @@ export function stampOf(shard: Shard, version: number): Uint8Array {
   return bytes
 }
 /** Returns a unique stamp that is above every version. It stands for a deletion whose version is unknown. */
-export const highestStamp = (context: StoreContext, length = STAMP_BYTES): Uint8Array => utf8(`~${newTag(context).slice(0, length - 1)}`)
+const highestStamp = (context: StoreContext, length = STAMP_BYTES): Uint8Array => utf8(`~${newTag(context).slice(0, length - 1)}`)
 export const highestStampFor = (context: StoreContext, shard: Shard): Uint8Array => highestStamp(context, stampLength(shard))
 
 export const encodeEntry = (stamp: Uint8Array, entry: pb.RgwDirEntry.$Properties): Uint8Array =>

@@ -38,7 +38,7 @@ const HEADS_AT_A_TIME = 16
 
 const allNames = (key: string): string[] => [entryKey(key), tombstoneKey(key), hiddenKey(key)]
 /** The omap keys that may hold a newer version. A delete marker also has a tombstone, which is newer than any unversioned change. */
-export const newerNames = ({ key, version }: KnownChange): string[] => allNames(key).slice(0, version < HISTORY_BASE ? 2 : 3)
+const newerNames = ({ key, version }: KnownChange): string[] => allNames(key).slice(0, version < HISTORY_BASE ? 2 : 3)
 
 export const assertWritable = (op: WriteOp, shard: Shard): WriteOp => op.assertExists().cmpXattr(FROZEN_XATTR, 'lt', frozenMark(shard))
 

@@ -5,12 +5,12 @@ import { either, flag, none, optional, raw, row, type Shape, section, someOf, st
 const HEAD = -2
 const ALL_BITS = -1
 
-export const name = str('a', 'a', 'a', 'b', 'b', 'ü\udcff', '')
+const name = str('a', 'a', 'a', 'b', 'b', 'ü\udcff', '')
 const id = str('i1', 'i1', 'i1', 'i2', 'i2', 'i3', 'i-', '')
 const page = row(str('', '', '', 'a', 'i1'), u64(0, 1, 2, 100, ALL_BITS))
 const time = row(u32(0, 5), u32(0, 1500))
 const snap = u64(1, 1, 1, 2, 2, 3, 17, 0, HEAD, HEAD)
-export const size = u64(0, 1000, 4096, 4096, 2 ** 40)
+const size = u64(0, 1000, 4096, 4096, 2 ** 40)
 const bits = u64(0, 1, 2, 4, 8, 12, 32, 64, 256, 512, 1024, 2 ** 40, ALL_BITS)
 
 export const newImage = (features: Shape, dataPool = either(none, u64(-1))): Shape =>

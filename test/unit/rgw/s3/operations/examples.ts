@@ -178,7 +178,7 @@ export async function outcomeOf(call: Promise<Fields>): Promise<string> {
   }
 }
 
-export const modelOf = (name: string): Operation => implemented.find((one) => one.name === name) as Operation
+const modelOf = (name: string): Operation => implemented.find((one) => one.name === name) as Operation
 export const hasMember = (name: string, member: string): boolean => modelOf(name).asks.some((ask) => ask.member === member)
 
 /** A user that is no admin. */
