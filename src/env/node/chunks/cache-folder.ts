@@ -2,6 +2,8 @@
 // user, because write access to it allows running code as that user.
 import { lstatSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
+import { logUnless } from '../../../base/expected-errors.ts'
+import { processLog } from '../../../base/log.ts'
 import { removeFile, surveyFolder } from '../removal.ts'
 
 const OTHERS_MAY_WRITE = 0o022
@@ -22,8 +24,8 @@ export function cacheFolder(variables: NodeJS.ProcessEnv, packageRoot: string): 
     mkdirSync(folder, { recursive: true, mode: 0o700 })
     const found = lstatSync(folder)
     return found.isDirectory() && (user === undefined || (found.uid === user && (found.mode & OTHERS_MAY_WRITE) === 0)) ? folder : undefined
-  } catch {
-    return undefined
+  } catch (error) {
+    return logUnless(error, processLog, 'cannot create the folder of the code cache', 'EACCES', 'EPERM', 'EROFS', 'NotCapable')
   }
 }
 

@@ -8,6 +8,8 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { Script } from 'node:vm'
 import { crc32 } from 'node:zlib'
+import { logUnless } from '../../../base/expected-errors.ts'
+import { processLog } from '../../../base/log.ts'
 import { removeFile, renameOverSync } from '../removal.ts'
 import { removeOld } from './cache-folder.ts'
 
@@ -29,8 +31,8 @@ function readCodes(path: string): Map<string, Code> {
       codes.set(chunk, { sourceSum, bytes: file.subarray(at, at + length) })
       at += length
     }
-  } catch {
-    // There is no cache yet.
+  } catch (error) {
+    logUnless(error, processLog, `cannot read ${path}`, 'ENOENT')
   }
   return codes
 }
@@ -50,8 +52,9 @@ function writeCodes(path: string, codes: readonly (readonly [string, Code])[]): 
       removeFile(own)
     }
     removeOld(dirname(path))
-  } catch {
-    // The disk is full or read-only: the next process compiles again.
+  } catch (error) {
+    // The next process compiles again.
+    logUnless(error, processLog, `cannot write ${path}`, 'ENOSPC', 'EDQUOT', 'EROFS', 'EACCES', 'EPERM', 'ENOENT')
   }
 }
 

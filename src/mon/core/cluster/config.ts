@@ -156,7 +156,7 @@ export function createConfigService(
           parseOption(name, value)
           requireOptionFormat({ format: format() }, name)
         } catch (error) {
-          logUnless(error, processLog, 'cannot check an option', 'SepiolaError')
+          logUnless(error, processLog, 'cannot check an option', 'SepiolaError', 'TypeError')
           return true
         }
         if (values.get(key(section, name)) !== value) pending.push({ section, name, value, previous: values.get(key(section, name)) })

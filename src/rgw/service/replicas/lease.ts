@@ -1,7 +1,7 @@
 // A lease on one part of a bucket's queues, so that one gateway works on it at a time. The holder renews it while it works, and its signal
 // aborts if a renewal is late. Like event delivery, it relies on gateway clocks that agree within a few seconds.
 
-import { isInterruption, logFailure } from '../../../base/mod.ts'
+import { isInterruption, logFailure, logUnless } from '../../../base/mod.ts'
 import { isCode } from '../../common/errors.ts'
 import { EVEN_IF_FULL } from '../../common/rados.ts'
 import { newTag, type StoreContext } from '../../storage/buckets/context.ts'
@@ -53,7 +53,10 @@ export async function withLease<T>(
   const renewals = timers.every(leaseMs / 5, () => {
     if (!ended.signal.aborted)
       renewing ??= renew()
-        .catch(end)
+        .catch((error) => {
+          logUnless(error, context.log, 'cannot renew a replication lease', 'ENOENT', isInterruption)
+          end()
+        })
         .finally(() => (renewing = undefined))
   })
   stop.addEventListener('abort', end)
