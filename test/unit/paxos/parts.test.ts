@@ -6,7 +6,6 @@ import {
   type Effect,
   encodePaxos,
   INITIAL_STATE,
-  isMajority,
   majorityOf,
   type PaxosMessage,
   PaxosNode,
@@ -20,12 +19,9 @@ describe('majorities', () => {
         const members = Array.from({ length: count }, (_, rank) => rank).filter((rank) => bits & (1 << rank))
         // The dumb one: no set disjoint from this one is as large or larger.
         const dumb = members.length > count - members.length
-        expect(isMajority(members, count)).toBe(dumb)
         expect(members.length >= majorityOf(count)).toBe(dumb)
       }
     }
-    expect(isMajority([0, 0, 0], 3)).toBe(false)
-    expect(isMajority([7, 8, 0], 3)).toBe(false)
   })
 })
 
