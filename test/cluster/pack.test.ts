@@ -170,7 +170,7 @@ test("a bundle starts a cluster with the package's dependencies", async () => {
 test.each(['scripts/*.cjs', 'chunks/*.js'])('every chunk finds its dependencies: %s', async (pattern) => {
   // The program would run, and the others need their peer dependencies.
   const chunks = globSync(installed('dist', pattern)).filter((chunk) => !/\/(program|vitest|testcontainers)\.c?js$/.test(chunk))
-  const load = 'for (const chunk of process.argv.slice(1)) require(chunk); console.log(Object.keys(require.cache).join())'
+  const load = 'for (const chunk of process.argv.slice(1)) Object.values(require(chunk)); console.log(Object.keys(require.cache).join())'
   const loaded = await must(node, ['-e', load, ...chunks], app)
   for (const scope of ['@aws-sdk', '@grpc', '@opentelemetry']) expect(loaded).toContain(join('app', 'node_modules', scope))
 })
