@@ -20,10 +20,6 @@ export const NO_SPACE = ['ENOSPC', 'EDQUOT'] as const
 
 export const hasCode = (error: unknown, ...codes: ErrorCode[]): boolean => codes.some((code) => code === codeOf(error))
 
-/** Resolves to undefined if the call fails with one of the codes. */
-export const unless = <T>(call: Promise<T>, ...codes: ErrorCode[]): Promise<T | undefined> =>
-  call.catch((error) => (hasCode(error, ...codes) ? undefined : Promise.reject(error)))
-
 /** Replaces the message of an error with this code, so that it has the words that drivers look for. */
 export const reworded = <T>(call: Promise<T>, code: ErrorCode, message: string): Promise<T> =>
   call.catch((cause) => Promise.reject(hasCode(cause, code) ? new SepiolaError(code, message, { cause }) : cause))

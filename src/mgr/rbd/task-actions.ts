@@ -2,13 +2,13 @@
 //
 // A task addresses its pool and image by id. It therefore never touches another image that has taken the name in the meantime, which
 // matters when a finished task runs again after a change of leader.
-import { SepiolaError } from '../../base/mod.ts'
+import { SepiolaError, unless } from '../../base/mod.ts'
 import type { IoCtx } from '../../librados/mod.ts'
 import { Image, type LongCallOptions, RBD } from '../../rbd/mod.ts'
 import { removeImageWithId } from '../../rbd/pool/remove.ts'
 import { lookUpName } from '../../rbd/records/directory.ts'
 import { lookUpTrashed } from '../../rbd/records/trash.ts'
-import { reworded, unless } from '../results.ts'
+import { reworded } from '../results.ts'
 
 export interface TaskAction {
   /** The argument that names the image. */

@@ -2,10 +2,9 @@
 //
 // The client's record is written before its key is created and removed after its key, so a key that the manager made is always recognised as
 // its own. Every step can be repeated, so a command that was interrupted is completed by running it again.
-import { jsonOrUndefined, parseEntity, SepiolaError, unlessMalformed } from '../../base/mod.ts'
+import { jsonOrUndefined, parseEntity, SepiolaError, unless, unlessMalformed } from '../../base/mod.ts'
 import type { Call } from '../context.ts'
 import type { Monitor } from '../monitor.ts'
-import { unless } from '../results.ts'
 import { type AccessLevel, type Caps, isGrantable, type Place, withAccess, withoutAccess } from './grants.ts'
 import { accessListPath, NO_GROUP, VOLUMES } from './paths.ts'
 import { evictSessions } from './sessions.ts'

@@ -3,9 +3,9 @@
 // The link in the clone index is created before the clone and removed after its last change of state. The index therefore lists every
 // unfinished clone, and a link that leads to no such clone can be dropped. The link has the name of the clone's directory of files.
 // Removing it cancels the clone, which therefore needs no free space.
-import { SepiolaError } from '../../base/mod.ts'
+import { SepiolaError, unless } from '../../base/mod.ts'
 import { bytesText } from '../../mon/core/common/text.ts'
-import { hasCode, NO_SPACE, unless } from '../results.ts'
+import { hasCode, NO_SPACE } from '../results.ts'
 import { isUuid } from '../uuid.ts'
 import { copyTree } from './copy-tree.ts'
 import { createSubvolume } from './lifecycle.ts'

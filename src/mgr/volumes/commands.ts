@@ -1,9 +1,9 @@
 // The commands for subvolumes, their groups, snapshots and clones. Each runs under the volume's lock.
-import { SepiolaError } from '../../base/mod.ts'
+import { SepiolaError, unless } from '../../base/mod.ts'
 import { bytesText } from '../../mon/core/common/text.ts'
 import type { volumeRows } from '../commands.ts'
 import type { Call, Context } from '../context.ts'
-import { hasCode, json, type Output, reworded, unless } from '../results.ts'
+import { hasCode, json, type Output, reworded } from '../results.ts'
 import { authorize, authorizedList, deauthorize, evict } from './access.ts'
 import { beginClone, cancelClone, cloneStatus } from './clones.ts'
 import type { Jobs } from './jobs.ts'

@@ -1,10 +1,9 @@
 // Copies the tree of a snapshot into a directory, with owners, modes, times, extended attributes, hard links and holes.
 // A copy that was interrupted can run again. It skips the files that are complete, which it recognises by their last attribute, the time.
 import { Buffer } from 'node:buffer'
-import { forEachLimit, utimeOf } from '../../base/mod.ts'
+import { forEachLimit, unless, utimeOf } from '../../base/mod.ts'
 import { constants } from '../../cephfs/mod.ts'
 import type { Inode } from '../../cephfs/node/snapshot-tree.ts'
-import { unless } from '../results.ts'
 import type { Volume } from './volume.ts'
 
 const FILES_AT_A_TIME = 8

@@ -1,7 +1,6 @@
 // Creating and removing subvolumes. Each takes effect with one rename, so a manager that stops halfway leaves no partial subvolume.
 import { Buffer } from 'node:buffer'
-import { SepiolaError } from '../../base/mod.ts'
-import { unless } from '../results.ts'
+import { SepiolaError, unless } from '../../base/mod.ts'
 import { isUuid } from '../uuid.ts'
 import { MetaFile } from './meta-file.ts'
 import { accessListPath, basePath, groupPath, lastName, type SubvolumeName, TRASH } from './paths.ts'

@@ -1,6 +1,6 @@
 // Purges the trash of a file system. An entry is a removed subvolume, or a link to the former files of a retained subvolume.
-import { forEachLimit } from '../../base/mod.ts'
-import { hasCode, unless } from '../results.ts'
+import { forEachLimit, unless } from '../../base/mod.ts'
+import { hasCode } from '../results.ts'
 import { isUuid } from '../uuid.ts'
 import { removeIfEmpty, trashIncarnation } from './lifecycle.ts'
 import { subvolumeAt, TRASH } from './paths.ts'

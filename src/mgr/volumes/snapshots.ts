@@ -1,6 +1,6 @@
 // The snapshots of a subvolume. They are taken of its base directory, so they include `.meta` and outlive the files.
-import { SepiolaError } from '../../base/mod.ts'
-import { NO_SPACE, reworded, unless } from '../results.ts'
+import { SepiolaError, unless } from '../../base/mod.ts'
+import { NO_SPACE, reworded } from '../results.ts'
 import { isUuid } from '../uuid.ts'
 import { removeIfEmpty } from './lifecycle.ts'
 import { CLONE_INDEX, groupPath, NO_GROUP, subvolumeAt } from './paths.ts'

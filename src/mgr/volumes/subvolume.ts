@@ -1,7 +1,7 @@
 // A subvolume's state, as its `.meta` file records it, and the operations that each state allows. Use it only under the volume's lock.
-import { errno, SepiolaError } from '../../base/mod.ts'
+import { errno, SepiolaError, unless } from '../../base/mod.ts'
 import type { Stats } from '../../cephfs/mod.ts'
-import { codeOf, unless } from '../results.ts'
+import { codeOf } from '../results.ts'
 import { isUuid } from '../uuid.ts'
 import { MetaFile } from './meta-file.ts'
 import { basePath, CLONE_INDEX, groupPath, lastName, NO_GROUP, type SubvolumeName } from './paths.ts'

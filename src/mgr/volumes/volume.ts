@@ -1,10 +1,10 @@
 // A file system that the manager has mounted, and the few file operations on which subvolumes are built.
-import { SepiolaError } from '../../base/mod.ts'
+import { SepiolaError, unless } from '../../base/mod.ts'
 import { FileSystem } from '../../cephfs/mod.ts'
 import { type SnapshotTree, snapshotTree } from '../../cephfs/node/snapshot-tree.ts'
 import type { Rados } from '../../librados/mod.ts'
 import type { MdsMap } from '../../maps/mod.ts'
-import { hasCode, NO_SPACE, unless } from '../results.ts'
+import { hasCode, NO_SPACE } from '../results.ts'
 import { Lock } from '../scheduling.ts'
 import { randomUuid } from '../uuid.ts'
 import { TEMPORARY_FILE, TRASH } from './paths.ts'
