@@ -51,7 +51,7 @@ export async function createSubvolume(
   await createFilesIn(staging)
   await fs.writeFile(`${staging}/.meta`, meta.toString(), { mode: 0o640, flush: true })
   // A metadata server of the previous release does not know the mark, which forbids snapshots further down.
-  await unless(fs.setxattr(staging, 'ceph.dir.subvolume', '1'), 'EOPNOTSUPP')
+  await unless(fs.setxattr(staging, 'ceph.dir.subvolume', '1'), 'ENOTSUP', 'EOPNOTSUPP')
   await unless(fs.unlink(accessListPath(name)), 'ENOENT')
   await fs.rename(staging, basePath(name))
 }
