@@ -1,10 +1,7 @@
-// The main paths through Sepiola, once each, on one cluster. `npx vitest run test/quick` runs only this file.
+// The built libraries, once each, on one embedded cluster.
 import { CreateBucketCommand, GetObjectCommand, ListObjectsV2Command, PutObjectCommand, S3Client } from '@aws-sdk/client-s3'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { Cluster } from '../../cluster/mod.ts'
-import { FileSystem } from '../../src/cephfs/mod.ts'
-import type { Rados } from '../../src/librados/mod.ts'
-import { Image, RBD } from '../../src/rbd/mod.ts'
+import { Cluster, FileSystem, Image, type Rados, RBD } from '../support/shipped.ts'
 
 let cluster: Cluster
 let rados: Rados

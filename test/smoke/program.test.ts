@@ -1,4 +1,4 @@
-// AWS's and MinIO's SDKs, unchanged, against a running cluster: each passes a put/list/range/multipart/copy/presign/delete round.
+// The built program's daemons and commands, with AWS's and MinIO's SDKs and Ceph's `rados`, once each, on one cluster.
 import { createHash, randomBytes } from 'node:crypto'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -18,6 +18,7 @@ import { Upload } from '@aws-sdk/lib-storage'
 import { getSignedUrl } from '@aws-sdk/s3-request-presigner'
 import { Client as MinioClient } from 'minio'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { CephPrograms, lacks } from '../support/ceph-programs.ts'
 import { UpCluster } from '../support/program.ts'
 
 let cluster: UpCluster
@@ -26,9 +27,11 @@ const big = randomBytes(20 * 1024 * 1024)
 const md5 = (data: Uint8Array): string => createHash('md5').update(data).digest('hex')
 
 beforeAll(async () => {
-  cluster = await UpCluster.start(['--mons', '1', '--osds', '1', '--mds', '0'])
+  cluster = await UpCluster.start(['--mons', '1', '--osds', '1', '--mds', '1'])
   dir = mkdtempSync(join(tmpdir(), 'sepiola-clients-'))
   writeFileSync(join(dir, 'big.bin'), big)
+  writeFileSync(join(dir, 'small.txt'), 'hello')
+  await cluster.ok('osd', 'pool', 'create', 'rbd', '1')
 })
 afterAll(async () => {
   rmSync(dir, { recursive: true, force: true })
@@ -101,4 +104,20 @@ test('minio (npm)', async () => {
   expect(md5(new Uint8Array(await (await fetch(url)).arrayBuffer()))).toBe(md5(big))
   await client.removeObjects('minio-bucket', ['big', 'copy'])
   await client.removeBucket('minio-bucket')
+})
+
+test('the command line stores and returns an object, an image and a file', async () => {
+  const file = join(dir, 'small.txt')
+  await cluster.ok('rados', '-p', 'rbd', 'put', 'object', file)
+  expect(await cluster.ok('rados', '-p', 'rbd', 'get', 'object', '-')).toBe('hello')
+  await cluster.ok('rbd', 'import', file, 'image')
+  expect(await cluster.ok('rbd', 'export', 'image', '-')).toBe('hello')
+  await cluster.ok('fs', 'put', file, '/file')
+  expect(await cluster.ok('fs', 'cat', '/file')).toBe('hello')
+})
+
+test.skipIf(await lacks('rados'))("Ceph's rados stores and returns an object", async () => {
+  const ceph = new CephPrograms(cluster.dir)
+  await ceph.ok('rados', '-p', 'rbd', 'put', 'by-ceph', join(dir, 'small.txt'))
+  expect(await ceph.ok('rados', '-p', 'rbd', 'get', 'by-ceph', '-')).toBe('hello')
 })

@@ -1,0 +1,22 @@
+// `npm run bench`, with the shortest loads. Its figures are not judged here.
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import type { Line } from '../bench/report.ts'
+import { root, run } from '../support/program.ts'
+
+const SHORT = '--server --rounds 1 --seconds 1 --keys 1100 --warm-up 0 --no-wait --json -'.split(' ')
+const bench = (...args: string[]) => run(process.execPath, [join(root, 'test/bench/main.ts'), ...SHORT, ...args])
+
+test('the benchmark measures every small request, the start and the memory of a server', async () => {
+  const { code, stdout, stderr } = await bench('--only', 's3-4k', '--only', 'start', '--only', 'memory-peak')
+  expect(code, stderr).toBe(0)
+  const measured = (JSON.parse(stdout) as Line[]).filter(({ outcomes }) => Number(outcomes.sepiola?.median) > 0)
+  const requests = ['put', 'get', 'head', 'list', 'delete'].map((verb) => `s3-4k-${verb}`)
+  expect(measured.map(({ row }) => row.name)).toEqual([...requests, 'start', 'memory-peak'])
+})
+
+test('an argument that the server refuses ends the benchmark with its message', async () => {
+  const { code, stderr } = await bench('--only', 'start', '--sepiola-arg=--no-such-flag')
+  expect(code).toBe(1)
+  expect(stderr).toMatch(/sepiola has exited with 2[\s\S]*no-such-flag/)
+})
