@@ -45,8 +45,8 @@ export async function ensureKey(dir: string, daemon: string, command: AdminComma
   try {
     readKey(path, entityOf(daemon))
   } catch (error) {
-    logUnless(error, processLog, `replacing the unusable keyring ${path}`, 'ENOENT')
     assertPermitted(paths.data(dir, daemon), daemonContents[parseDaemonId(daemon).kind], dir)
+    logUnless(error, processLog, `replacing the unusable keyring ${path}`, 'ENOENT')
     ensureDaemonFolder(dir, daemon)
     writeFileDurably(path, await requestKey(daemon, command))
   }

@@ -1,7 +1,18 @@
 // The package that `npm pack` makes, installed into an empty folder: the command, the library and its types work.
 // PACK_NODE names the Node that runs it (scripts/test-nodes.ts).
 import { once } from 'node:events'
-import { existsSync, globSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import {
+  existsSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { build } from 'esbuild'
@@ -269,4 +280,15 @@ test('every export resolves, with its types', async () => {
     expect.stringMatching(/^types\.cts\(2,14\): error TS2322/),
     expect.stringMatching(/^types\.ts\(5,14\): error TS2322/),
   ])
+})
+
+test('a missing dependency is named, and does not pass for a damaged store', async ({ onTestFinished }) => {
+  const library = join(app, 'node_modules', 'classic-level')
+  const start = ['-e', "require('sepiola').Cluster.start({ dir: 'intact', store: 'block', osds: 1, size: 1 }).then((it) => it.stop())"]
+  await must(node, start, app)
+  renameSync(library, `${library}.away`)
+  onTestFinished(() => renameSync(`${library}.away`, library))
+  const { stderr } = await run(node, start, { cwd: app })
+  expect(stderr).toContain('install Sepiola again')
+  expect(stderr).not.toContain('fsck')
 })

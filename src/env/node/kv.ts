@@ -9,6 +9,7 @@ import { logFailure, processLog, reportedElsewhere, SepiolaError } from '../../b
 import { KV_FILE } from '../kv/files.ts'
 import { type LogEngine, OrderedWrites } from '../kv/writes.ts'
 import type { Kv, KvOp, KvOpenOptions, KvProvider, KvRange } from '../types.ts'
+import { loadClassicLevel } from './classic-level.ts'
 import { nodeDisk } from './disk/disk.ts'
 import { syncFile } from './files.ts'
 import { guard, kvError } from './leveldb/errors.ts'
@@ -207,8 +208,7 @@ async function openDb(path: string, what: string, options: KvOpenOptions): Promi
     if (!onDamage) throw new SepiolaError('EIO', `${what}: ${damage}`, { retriable: false })
     onDamage(damage)
   }
-  // Loaded late: clients open no store, and would pay for it at every start.
-  const { ClassicLevel } = await import('classic-level')
+  const { ClassicLevel } = await loadClassicLevel()
   const db: Db = new ClassicLevel(path, { keyEncoding: 'view', valueEncoding: 'view', writeBufferSize: 4 << 20, cacheSize: 8 << 20 })
   await new StoreFolder(path).yieldingSpace(() => guard(what, db.open()))
   try {

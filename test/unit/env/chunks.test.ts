@@ -113,6 +113,7 @@ describe('the code cache', () => {
 
   test('has no folder when it is switched off, or where others could write', () => {
     expect(cacheFolder({}, dir)).toContain(join(dir, 'node_modules', '.cache'))
+    expect(statSync(join(dir, 'node_modules')).mode & 0o777, 'other accounts resolve dependencies through it').toBe(0o755)
     const variables = { NODE_COMPILE_CACHE: dir }
     const folder = cacheFolder(variables, '') as string
     expect(statSync(folder).mode & 0o777).toBe(0o700)

@@ -1,6 +1,6 @@
 // The folder of the compiled-code cache. It is inside the installed package, so it is removed with the package. It must be private to the
 // user, because write access to it allows running code as that user.
-import { lstatSync, mkdirSync } from 'node:fs'
+import { chmodSync, lstatSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { logUnless } from '../../../base/expected-errors.ts'
 import { processLog } from '../../../base/log.ts'
@@ -11,16 +11,20 @@ const OTHERS_MAY_WRITE = 0o022
 const CACHE_FILES = { files: /^[\w.-]+-[0-9a-f]{1,8}(\.\d+\.\d+)?$/ }
 const KEPT_MS = 14 * 24 * 3600_000
 
+/** Node searches this `node_modules` for the dependencies, and fails for an account that cannot enter it. */
+function cacheIn(packageRoot: string): string {
+  const modules = join(packageRoot, 'node_modules')
+  if (mkdirSync(modules, { recursive: true })) chmodSync(modules, 0o755)
+  return join(modules, '.cache')
+}
+
 /** Returns the cache folder, honouring the variables of Node's own compile cache. Returns undefined if there is no trustworthy folder. */
 export function cacheFolder(variables: NodeJS.ProcessEnv, packageRoot: string): string | undefined {
   if (variables['NODE_DISABLE_COMPILE_CACHE']) return undefined
   // Windows has no uid.
   const user = process.geteuid?.()
   try {
-    const folder = join(
-      variables['NODE_COMPILE_CACHE'] || join(packageRoot, 'node_modules', '.cache'),
-      `compiled-sepiola-${user ?? 'code'}`,
-    )
+    const folder = join(variables['NODE_COMPILE_CACHE'] || cacheIn(packageRoot), `compiled-sepiola-${user ?? 'code'}`)
     mkdirSync(folder, { recursive: true, mode: 0o700 })
     const found = lstatSync(folder)
     return found.isDirectory() && (user === undefined || (found.uid === user && (found.mode & OTHERS_MAY_WRITE) === 0)) ? folder : undefined

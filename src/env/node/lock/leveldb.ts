@@ -5,6 +5,7 @@ import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { logUnless, reportedElsewhere } from '../../../base/expected-errors.ts'
 import { processLog } from '../../../base/log.ts'
+import { loadClassicLevel } from '../classic-level.ts'
 import { removeEmptyFolder, removeFile } from '../removal.ts'
 import { thisSystem } from '../system.ts'
 
@@ -15,7 +16,7 @@ const storesOpenHere = new Set<string>()
 async function probeLock(store: string): Promise<boolean> {
   const lock = resolve(store, 'LOCK')
   if (thisSystem === 'windows' || !existsSync(lock)) return false
-  const { ClassicLevel } = await import('classic-level')
+  const { ClassicLevel } = await loadClassicLevel()
   let probe: string | undefined
   try {
     probe = mkdtempSync(join(tmpdir(), 'sepiola-probe-'))

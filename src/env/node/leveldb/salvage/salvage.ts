@@ -9,6 +9,7 @@ import { SepiolaError } from '../../../../base/mod.ts'
 import { isRecoveryFile, KV_FILE, RECOVERY_FOLDER } from '../../../kv/files.ts'
 import { MixedFiles } from '../../../kv/mixed-files.ts'
 import type { KvOpenOptions } from '../../../types.ts'
+import { loadClassicLevel } from '../../classic-level.ts'
 import { isPresent, syncFile, syncFolder } from '../../files.ts'
 import { entriesOf, removeFile, renameOverSync } from '../../removal.ts'
 import { codeOf } from '../../system.ts'
@@ -71,7 +72,7 @@ async function rebuild(path: string, originals: string): Promise<void> {
   const earlier = readAround(`${originals}/${REPORT}`)?.bytes
   writeFileSync(marker, earlier ? `${earlier}\n` : '')
   const survey = surveyStore(new StoreFolder(originals))
-  const { ClassicLevel } = await import('classic-level')
+  const { ClassicLevel } = await loadClassicLevel()
   const db = new ClassicLevel<Uint8Array, Uint8Array>(path, { keyEncoding: 'view', valueEncoding: 'view' })
   await db.open()
   const counts = { kept: 0, outdated: 0 }
