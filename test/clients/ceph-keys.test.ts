@@ -1,11 +1,15 @@
-// Keys of the type aes256k with the programs of a Ceph that knows them: 19.2.6, 20.2.4 or later. Its programs must be first on PATH.
+// Keys of the type aes256k with the programs of a Ceph that knows them: 19.2.6, 20.2.4 or later.
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { delimiter, dirname, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { cephRelease } from '../support/ceph-peer/releases.ts'
 import { CephPrograms, lacks } from '../support/ceph-programs.ts'
 import { run, sepiolaOk } from '../support/program.ts'
 import { Cluster } from '../support/shipped.ts'
+
+const release = cephRelease(20)
+if (!release.isMissing) process.env['PATH'] = dirname(release.program('ceph')) + delimiter + process.env['PATH']
 
 async function lacksAes256k(): Promise<boolean> {
   if (await lacks('ceph', 'rados', 'ceph-authtool')) return true

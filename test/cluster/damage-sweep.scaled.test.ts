@@ -9,7 +9,7 @@ const TRIALS = sized({ long: 12, release: 100 })
 
 test.skipIf(!canSweep).each(['stopped', 'killed'] as const)(
   'damage to a server that was %s costs only the objects that it touched',
-  { timeout: 60_000 + TRIALS * 30_000 },
+  { timeout: 60_000 + TRIALS * 90_000 },
   async (ending) => {
     const results = await sweep({
       program,

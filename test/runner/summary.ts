@@ -56,6 +56,8 @@ export class Summary implements Reporter {
 
   #fail(name: string, error: SerializedError | undefined): void {
     this.#failed.push(`${name}\n  ${reasonOf(error)}`)
+    // Vitest prints reasons only at the end, which can be an hour away.
+    console.log(`\nfailed: ${this.#failed.at(-1)}`)
   }
 
   get isOk(): boolean {

@@ -49,8 +49,10 @@ beforeAll(async () => {
 }, all.length * PAGE_TIMEOUT_MS)
 
 for (const { page, samples, run } of all) {
+  const tested = samples.filter(({ sample }) => sample.notes.shown === undefined)
+  if (tested.length === 0) continue
   describe(page, () => {
-    for (const { sample, why } of samples) {
+    for (const { sample, why } of tested) {
       test(`${page}:${sample.line} ${(sample.text.split('\n')[0] as string).slice(0, 80)}`, (context) => {
         if (why !== undefined) return context.skip(why)
         const { outcomes, ok } = runs.get(page) as PageRun

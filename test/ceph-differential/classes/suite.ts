@@ -82,8 +82,9 @@ export function compareClassesWith(release: CephRelease, ceph: () => CephPeer): 
       if (isFullSize) expectCoverage(generators, release.major, found)
     })
 
-    test.runIf(isFullSize && chosenClasses === undefined)('agree in more than 10,000 operations', () => {
-      expect(agreed).toBeGreaterThan(10_000)
-    })
+    if (isFullSize && chosenClasses === undefined)
+      test('agree in more than 10,000 operations', () => {
+        expect(agreed).toBeGreaterThan(10_000)
+      })
   })
 }

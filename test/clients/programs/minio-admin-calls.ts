@@ -1,4 +1,4 @@
-// The calls that MinIO's admin libraries make in minio-sdks.test.ts: every method on users, groups, policies, service accounts, quotas and
+// The calls that MinIO's admin libraries make in the tests of its SDKs: every method on users, groups, policies, service accounts, quotas and
 // info. The bucket `data` exists and is empty.
 
 export interface SdkCall {

@@ -8,6 +8,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { unusedPort } from '../support/ports.ts'
 import { exited, program, root, run, type S3Keys, spawn } from '../support/program.ts'
 import { hasMinio, startMinio } from '../support/s3-peers.ts'
+import { atLeast } from '../support/size.ts'
 import { goCalls, pythonCalls, type SdkCall, SECRET } from './programs/minio-admin-calls.ts'
 
 const region = 'us-east-1'
@@ -87,7 +88,8 @@ test.skipIf(!existsSync(PYTHON))('MinioAdmin of the Python SDK', () =>
   check([PYTHON, join(import.meta.dirname, 'programs/minio_admin.py')], pythonCalls),
 )
 
-test.skipIf(!existsSync(GO_PROGRAM))('the Go admin library', () => check([GO_PROGRAM], goCalls))
+// Only the release run builds the Go program.
+if (atLeast('release')) test.skipIf(!existsSync(GO_PROGRAM))('the Go admin library', () => check([GO_PROGRAM], goCalls))
 
 test('the JavaScript SDK assumes a role, lists metadata and listens for events', async () => {
   for (const { s3 } of servers) {
