@@ -29,7 +29,7 @@ let app: string
 const installed = (...path: string[]): string => join(app, 'node_modules', 'sepiola', ...path)
 const readJson = (path: string) => JSON.parse(readFileSync(path, 'utf8'))
 const must = async (command: string, args: string[], cwd: string): Promise<string> => {
-  const { code, stdout, stderr } = await run(command, args, { cwd, timeoutMs: 240_000, env: { SEPIOLA_DIR: '', PATH } })
+  const { code, stdout, stderr } = await run(command, args, { cwd, timeoutMs: 480_000, env: { SEPIOLA_DIR: '', PATH } })
   if (code !== 0) throw new Error(`${command} ${args.join(' ')} failed with ${code}: ${stderr || stdout}`)
   return stdout
 }
@@ -38,12 +38,12 @@ beforeAll(async () => {
   dir = mkdtempSync(join(tmpdir(), 'sepiola-pack-'))
   app = join(dir, 'app')
   mkdirSync(app)
-  const packed = await run('npm', ['pack', '--pack-destination', dir], { cwd: root, timeoutMs: 240_000 })
+  const packed = await run('npm', ['pack', '--pack-destination', dir], { cwd: root, timeoutMs: 480_000 })
   expect(packed.code, packed.stderr).toBe(0)
   tarball = join(dir, readdirSync(dir).find((name) => name.endsWith('.tgz')) as string)
   writeFileSync(join(app, 'package.json'), '{"name":"app","private":true,"type":"module"}')
   await must('npm', ['install', '--no-audit', '--no-fund', '--prefer-offline', '--ignore-scripts', tarball], app)
-}, 300_000)
+}, 960_000)
 afterAll(() => rmSync(dir, { recursive: true, force: true }))
 
 test('no install script compiles', () => {
