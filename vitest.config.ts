@@ -11,11 +11,13 @@ function projectOf(file: string): string {
 }
 
 const filesByProject = Map.groupBy(testFiles(), projectOf)
+/** Linux gives each detached daemon as large a share of the CPU as all workers together, so a test can be many times slower in a run. */
+const timeoutMs = sized({ short: 240_000, long: 600_000 })
 const common = {
   setupFiles: ['test/support/setup.ts'],
   env: { PATH: bypassPyenvShims(process.env['PATH'] ?? '') },
-  testTimeout: 240_000,
-  hookTimeout: 240_000,
+  testTimeout: timeoutMs,
+  hookTimeout: timeoutMs,
   // The default of one second is too short for a busy machine.
   expect: { poll: { timeout: 45_000 } },
   // The summary prints only a failure's message, in which Chai would cut every value after 40 characters.

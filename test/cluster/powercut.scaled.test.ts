@@ -44,7 +44,7 @@ async function expectNoLoss(
 test.runIf(isRecordable)(
   'a power cut loses nothing that was acknowledged (needs Linux and a C compiler)',
   () => expectNoLoss(1, smallApis, 4, 3),
-  300_000,
+  1_200_000,
 )
 
 test.runIf(isRecordable)(
@@ -55,11 +55,11 @@ test.runIf(isRecordable)(
       await direct?.close()
       if (direct) expect(directBytesOf(recording)).toBeGreaterThan(16 << 20)
     }),
-  600_000,
+  1_200_000,
 )
 
 test.runIf(isRecordable)(
   'a power cut of a server loses nothing that was acknowledged',
   () => expectNoLoss('server', serverApis, 4, 4),
-  600_000,
+  1_200_000,
 )
