@@ -65,11 +65,13 @@ export class Summary implements Reporter {
   }
 
   toString(): string {
+    const totals = `${this.#passed} passed, ${this.#failed.length} failed, ${this.#skipped.length} skipped`
+    const isEmpty = this.#passed + this.#failed.length + this.#skipped.length === 0
     return [
       ...this.#skipped.map((test) => `skipped: ${test}`),
       ...[...this.#unfinished].map(([file, state]) => `${state}: ${file}`).sort(),
       ...this.#failed.map((test) => `failed: ${test}`),
-      `${this.#passed} passed, ${this.#failed.length} failed, ${this.#skipped.length} skipped`,
+      this.#isOutOfTime && isEmpty ? 'The time was over before a test of this run had finished.' : totals,
     ].join('\n')
   }
 }
