@@ -1,9 +1,9 @@
 // The errors of a damaged or incomplete repository, and of damaged data in the cluster.
-import { isError, SepiolaError } from '../base/mod.ts'
+import { isError, isExpected, SepiolaError } from '../base/mod.ts'
 import { RadosError } from '../librados/mod.ts'
 
 export const hasCode = (error: unknown, ...codes: string[]): error is Error & { code: string } =>
-  isError(error) && codes.includes((error as { code?: string }).code ?? '')
+  isError(error) && isExpected(error, ...codes)
 
 /** Damage is reported with EBADMSG, which distinguishes it from a target that is only unreachable. */
 export const damaged = (what: string, problem: string): SepiolaError => new SepiolaError('EBADMSG', `${what} is damaged: ${problem}`)

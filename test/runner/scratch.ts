@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process'
 import { chmodSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { rethrowUnless } from '../../src/base/expected-errors.ts'
 
 export class Scratch {
   /** The name is short, because the paths of Unix sockets are limited. */
@@ -23,7 +24,7 @@ export class Scratch {
         if (variables.includes(`SEPIOLA_TEST_SCRATCH=${this.#folder}`)) process.kill(Number(pid), 'SIGKILL')
       } catch (error) {
         // The process has exited, or belongs to another user.
-        if (!['ENOENT', 'ESRCH', 'EACCES', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error
+        rethrowUnless(error, 'ENOENT', 'ESRCH', 'EACCES', 'EPERM')
       }
     }
   }

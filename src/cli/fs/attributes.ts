@@ -1,9 +1,9 @@
 // The `fs` commands for extended attributes, quotas (which CephFS stores in extended attributes) and snapshots (which are directories in
 // `.snap`).
-import { SepiolaError } from '../../base/mod.ts'
+import { isExpected, SepiolaError } from '../../base/mod.ts'
 import { UsageError } from '../common/io.ts'
 import { type CommandContext, printJson } from './commands.ts'
-import { hasCode, join, type ShellFiles } from './files.ts'
+import { join, type ShellFiles } from './files.ts'
 
 const text = (bytes: Uint8Array): string => new TextDecoder().decode(bytes)
 
@@ -34,7 +34,7 @@ async function quotaOf(files: ShellFiles, path: string, which: Quota): Promise<n
   try {
     return Number(text(await files.getxattr(path, quotaName[which])))
   } catch (error) {
-    if (hasCode(error, 'ENODATA')) return 0
+    if (isExpected(error, 'ENODATA')) return 0
     throw error
   }
 }

@@ -1,7 +1,7 @@
 // The `fs` commands that list, rename and change files inside the file system. The commands that transfer data are in transfer.ts.
-import { forEachLimit, isMissingPath, SepiolaError, unless } from '../../base/mod.ts'
+import { forEachLimit, isExpected, isMissingPath, SepiolaError, unless } from '../../base/mod.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
-import { basename, hasCode, join, type ShellFiles, type Stats } from './files.ts'
+import { basename, join, type ShellFiles, type Stats } from './files.ts'
 import { humanSize, kindOf, longRows, type Row, statJson, statText } from './print.ts'
 
 export type Flags = Readonly<Record<string, string | boolean | undefined>>
@@ -25,7 +25,7 @@ async function rowsOf(files: ShellFiles, path: string): Promise<Row[]> {
     try {
       rows.push(await rowOf(files, join(path, name), name))
     } catch (error) {
-      if (!hasCode(error, 'ENOENT')) throw error
+      if (!isExpected(error, 'ENOENT')) throw error
     }
   })
   return rows.sort((a, b) => (a.name < b.name ? -1 : 1))
@@ -39,7 +39,7 @@ export async function ls({ files, io, paths, flags }: CommandContext): Promise<v
   const listed: { path: string; rows: Row[]; directory: boolean }[] = []
   const list = async (path: string): Promise<void> => {
     const stats = await files.stat(path).catch((error) => {
-      if (hasCode(error, 'ENOENT')) return files.lstat(path)
+      if (isExpected(error, 'ENOENT')) return files.lstat(path)
       throw error
     })
     if (!stats.isDirectory() || flags['directory']) {

@@ -43,7 +43,6 @@ export interface ShellFiles {
 /** Appends a name to a normalised absolute path. */
 export const join = (directory: string, name: string): string => (directory === '/' ? `/${name}` : `${directory}/${name}`)
 export const basename = (path: string): string => path.slice(path.lastIndexOf('/') + 1)
-export const hasCode = (error: unknown, code: string): boolean => (error as { code?: unknown } | undefined)?.code === code
 
 /**
  * Normalises an absolute path by resolving dots and removing repeated and trailing slashes. @throws UsageError if the path is not absolute.

@@ -1,6 +1,7 @@
 // The scrub map: a member's replicas of a range of objects, read directly from its store. Read errors are recorded rather than thrown,
 // because they are what a scrub looks for.
 import type { pb } from '../../../proto/mod.ts'
+import { isExpected } from '../../base/mod.ts'
 import type { ObjectStore } from '../../store/types.ts'
 import {
   compareObjects,
@@ -36,9 +37,7 @@ type ScrubEntry = pb.ScrubObject.$Properties
 const LIST_MAX = 128
 const OMAP_PAGE_MAX = 1000
 
-const hasCode = (error: unknown, code: string): boolean =>
-  typeof error === 'object' && error !== null && 'code' in error && error.code === code
-const isDamage = (error: unknown): boolean => hasCode(error, 'EIO')
+const isDamage = (error: unknown): boolean => isExpected(error, 'EIO')
 /** Returns undefined if the read fails because the data is damaged. */
 async function readable<T>(read: Promise<T>): Promise<{ value: T } | undefined> {
   try {
@@ -113,7 +112,7 @@ async function unlessDeleted<T>(look: Promise<T>): Promise<T | undefined> {
   try {
     return await look
   } catch (error) {
-    if (hasCode(error, 'ENOENT')) return undefined
+    if (isExpected(error, 'ENOENT')) return undefined
     throw error
   }
 }
