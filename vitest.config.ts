@@ -12,7 +12,7 @@ function projectOf(file: string): string {
 
 const filesByProject = Map.groupBy(testFiles(), projectOf)
 /** Linux gives each detached daemon as large a share of the CPU as all workers together, so a test can be many times slower in a run. */
-const timeoutMs = sized({ short: 240_000, long: 600_000 })
+const timeoutMs = sized({ short: 240_000, long: 600_000, release: 1_800_000 })
 const common = {
   setupFiles: ['test/support/setup.ts'],
   env: { PATH: bypassPyenvShims(process.env['PATH'] ?? '') },

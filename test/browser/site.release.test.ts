@@ -34,7 +34,7 @@ describe.skipIf(!hasChromium)('the site', () => {
     await listening(server, port)
     browser = await launchBrowser()
     visited = await visit(browser, { url: `http://127.0.0.1:${port}/` })
-  }, 600_000)
+  })
   // The problems include requests to other hosts.
   afterEach(() => expect(visited.problems).toEqual([]))
   afterAll(async () => {

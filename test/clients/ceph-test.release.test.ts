@@ -24,7 +24,7 @@ describe.skipIf(isMissing)("Ceph's tests end as their tables say", () => {
 })
 
 describe.skipIf(isMissing)('ceph_test_rados', () => {
-  test('finds no fault beside sepiola thrash', { timeout: 400_000 }, async ({ onTestFinished }) => {
+  test('finds no fault beside sepiola thrash', async ({ onTestFinished }) => {
     const cluster = await UpCluster.start(MODEL_CLUSTER_ARGS)
     onTestFinished(() => cluster.stop())
     const { faults, operations } = await modelBesideThrash(cluster.dir, 12)

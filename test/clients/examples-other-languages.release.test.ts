@@ -31,7 +31,7 @@ test('pytest with boto3', async (context) => {
   expect(await passes(context, 'pytest', 'Python with pytest and boto3', ['-c', 'import boto3, pytest'], command)).toContain('2 passed')
 })
 
-test('Go with the AWS SDK', { timeout: 300_000 }, async (context) => {
+test('Go with the AWS SDK', async (context) => {
   // As .ci/install-clients has compiled it: without optimizing, which is quicker.
   const command = [installed('go', 'go'), 'test', '-count=1', '-vet=off', '-gcflags=all=-N -l', '-v', './...']
   const printed = await passes(context, 'go', "Go, and 'go mod download' in that folder", ['list', '-deps', '-test', './...'], command)

@@ -289,15 +289,11 @@ for (const [name, path, contender] of [
   ['Garage', 'garage/bin/garage', garage],
   ['SeaweedFS', 'seaweedfs/bin/weed', seaweedfs],
 ] as const)
-  test.skipIf(!existsSync(join(root, '.tmp/clients', path)))(
-    `a plain bucket of ${name} migrates in both directions`,
-    { timeout: 240_000 },
-    async () => {
-      const server = await contender().start()
-      onTestFinished(() => server.end())
-      await expectPlainBucket({ s3: server.s3 as S3Keys }, `from-${name.toLowerCase()}`)
-    },
-  )
+  test.skipIf(!existsSync(join(root, '.tmp/clients', path)))(`a plain bucket of ${name} migrates in both directions`, async () => {
+    const server = await contender().start()
+    onTestFinished(() => server.end())
+    await expectPlainBucket({ s3: server.s3 as S3Keys }, `from-${name.toLowerCase()}`)
+  })
 
 describe.skipIf(await lacks(...CEPH_PROGRAMS))('radosgw', () => {
   let radosgw: Peer

@@ -206,7 +206,7 @@ async function compare(cases: readonly Case[]): Promise<Map<Case, Record<string,
 }
 
 describe('policies from MinIO', () => {
-  test.skipIf(!hasMinio).for(SEEDS)('allow what they allow in MinIO (seed %i)', { timeout: 600_000 }, async (seed) => {
+  test.skipIf(!hasMinio).for(SEEDS)('allow what they allow in MinIO (seed %i)', async (seed) => {
     const random = new SimRandom(seed)
     const holders = HOLDERS.flatMap((holder) => Array<Case['holder']>(CASES_PER_HOLDER).fill(holder))
     const rights = await compare([...fixedCases(), ...holders.map((holder, n) => caseOf(random, `case${n + 100}x`, holder))])

@@ -59,7 +59,7 @@ function commandsOf(dir: string) {
 const filesIn = (path: string): string[] =>
   readdirSync(path, { recursive: true, withFileTypes: true }).flatMap((one) => (one.isFile() ? join(one.parentPath, one.name) : []))
 
-test("a server's schedule survives kill -9, a missing disk and damage, and ends with its variables", { timeout: 400_000 }, async () => {
+test("a server's schedule survives kill -9, a missing disk and damage, and ends with its variables", async () => {
   const variables = {
     SEPIOLA_BACKUP_TARGET: at('disk'),
     SEPIOLA_BACKUP_PASSPHRASE_FILE: at('passphrase'),

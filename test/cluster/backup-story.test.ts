@@ -21,7 +21,7 @@ const randomWithMark = (size: number, markAt: number): Buffer => {
   return data
 }
 
-test('scheduled backups run, sectors fail, and a repair from the backups makes every byte right', { timeout: 400_000 }, async () => {
+test('scheduled backups run, sectors fail, and a repair from the backups makes every byte right', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'sepiola-story-'))
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
   const [data, backups, passphrase] = ['data', 'backups', 'passphrase'].map((name) => join(folder, name)) as [string, string, string]

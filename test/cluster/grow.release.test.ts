@@ -26,7 +26,7 @@ function startLoad(host: Host, settings: LoadSettings): (line: string | number) 
   }
 }
 
-test.skipIf(whyNot)('one disk grows to three machines with equally full disks, and no request fails', { timeout: 600_000 }, async () => {
+test.skipIf(whyNot)('one disk grows to three machines with equally full disks, and no request fails', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'sepiola-grow-'))
   const network = await Network.make(folder, [['one'], ['two'], ['three'], ['laptop']])
   onTestFinished(async () => {

@@ -21,7 +21,7 @@ describe.skipIf(whyNot)('the image', () => {
   beforeAll(async () => {
     engine = new Engine()
     await engine.start()
-  }, 900_000)
+  })
   afterAll(() => engine.stop())
 
   const curl = (...args: string[]): Promise<string> =>

@@ -8,7 +8,7 @@ const KEYS = 200_000
 
 const keyOf = (i: number): string => `key ${String(i).padStart(9, '0')}`
 
-test('other objects are written while a large omap is copied, restored and removed', { timeout: 240_000 }, async () => {
+test('other objects are written while a large omap is copied, restored and removed', async () => {
   await using cluster = await Cluster.start({ mons: 1, osds: 3, rgw: 0, mds: 0, mode: 'processes', store: 'block' })
   const rados = await cluster.connect()
   await rados.createPool('data', { pgNum: 4 })

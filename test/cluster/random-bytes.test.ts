@@ -114,4 +114,4 @@ test('random streams at every port', async () => {
   client.destroy()
   expect(await cluster.ok('fs', 'ls', '/')).toBe('')
   expect(await cluster.ok('health')).toMatch(/^HEALTH_OK/)
-}, 300_000)
+})

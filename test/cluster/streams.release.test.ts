@@ -19,7 +19,7 @@ const KILLS = [['osd.1'], ['osd.0', 'osd.1', 'osd.2'], ['osd.2']]
 const noise = randomBytes(16 * MIB)
 const digest = (bytes: Uint8Array): string => createHash('sha256').update(bytes).digest('hex')
 
-test('streams of large objects survive kills of one or all OSDs', { timeout: 300_000 }, async () => {
+test('streams of large objects survive kills of one or all OSDs', async () => {
   const cluster = await UpCluster.start(['--mons', '1', '--mds', '0', '--rgw', '0'])
   onTestFinished(() => cluster.stop())
   await cluster.ok('osd', 'pool', 'create', 'streams', '8')

@@ -113,5 +113,5 @@ describe.skipIf(!haveAws)('aws s3 sync under kills', () => {
       await cluster.waitForHealthOk()
     }
     s3.destroy()
-  }, 600_000)
+  })
 })

@@ -5,7 +5,7 @@ import { atLeast } from '../support/size.ts'
 import { literalOf, patternsOfProduct, problemOf, repeats, VERDICTS_FILE } from './regex/analyse.ts'
 import { findPatterns } from './regex/find.ts'
 
-test('every regular expression is constant and takes linear time', { timeout: 900_000 }, async () => {
+test('every regular expression is constant and takes linear time', async () => {
   const linear = new Set(atLeast('release') ? [] : readFileSync(VERDICTS_FILE, 'utf8').split('\n'))
   const occurrences = patternsOfProduct()
   const problems: string[] = []

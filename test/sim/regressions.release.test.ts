@@ -8,9 +8,9 @@ const latest = new Map(regressions.map((regression) => [regression.workload, reg
 
 describe('regression seeds', () => {
   for (const { found, heldBy: _, ...job } of latest) {
-    test(`${job.workload} seed ${job.seed}: ${found}`, { timeout: 240_000 }, () => pass(job))
+    test(`${job.workload} seed ${job.seed}: ${found}`, () => pass(job))
   }
-  test('regression seed 721 still has coordinating clients', { timeout: 240_000 }, async () => {
+  test('regression seed 721 still has coordinating clients', async () => {
     expect((await runSeed(721, { plain: true })).plan.coordination).toBe(true)
   })
 })

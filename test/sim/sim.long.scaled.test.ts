@@ -7,18 +7,18 @@ import { pass } from './pass.ts'
 // `npm run sim -- --seeds 1000` searches more seeds for failures.
 describe('whole clusters', () => {
   let otherTrace: string | undefined
-  test('replicated pools', { timeout: 240_000 }, async () => {
+  test('replicated pools', async () => {
     for (const seed of sized({ long: [3], release: [2, 3] })) otherTrace = await pass({ workload: 'objects', seed })
   })
-  test('erasure-coded pools', { timeout: 240_000 }, async () => {
+  test('erasure-coded pools', async () => {
     for (const seed of sized({ long: [3], release: [1, 3] })) await pass({ workload: 'erasure', seed })
   })
-  test('the same seed produces the same run, event for event', { timeout: 240_000 }, async () => {
+  test('the same seed produces the same run, event for event', async () => {
     const one = await pass({ workload: 'objects', seed: 11, twice: true })
     expect(one).not.toBe(otherTrace ?? (await pass({ workload: 'objects', seed: 12 })))
   })
 })
 
-test.each(['objects', 'cephfs'] as const)('daemons that die at random moments lose nothing: %s', { timeout: 240_000 }, async (workload) => {
+test.each(['objects', 'cephfs'] as const)('daemons that die at random moments lose nothing: %s', async (workload) => {
   expect(await pass({ workload, seed: 1 })).not.toBe('')
 })

@@ -5,10 +5,10 @@ import { expect, test } from 'vitest'
 import { Rados } from '../../../src/librados/mod.ts'
 import { describeNewestCeph, useCeph } from '../../support/ceph-peer/describe.ts'
 import { root, run, UpCluster } from '../../support/program.ts'
-import { atLeast } from '../../support/size.ts'
+import { atLeast, sized } from '../../support/size.ts'
 
 const FOLDER = 'test/unit/rgw'
-const TIMEOUT_MS = 1_800_000
+const TIMEOUT_MS = sized({ long: 1_800_000, release: 7_200_000 })
 /** Together, these files write every kind of record. */
 const SELECTION = ['s3/s3', 'bucket/versions', 'events/events', 'iam/entities', 'lifecycle/lifecycle', 'usage/log'].map(
   (name) => `${name}.test.ts`,

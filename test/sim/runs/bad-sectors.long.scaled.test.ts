@@ -168,7 +168,7 @@ beforeAll(async () => {
   crashed = disksOf(cluster)
 })
 
-test('a bad sector costs exactly the S3 object whose data it holds', { timeout: 900_000 }, async () => {
+test('a bad sector costs exactly the S3 object whose data it holds', async () => {
   const seen = new Map<string, number>()
   let repairs = 0
   for (const [block, bytes] of writtenBlocks(stopped.get(OSD) as SimStorage, BLOCKS)) {
@@ -193,7 +193,7 @@ test('a bad sector costs exactly the S3 object whose data it holds', { timeout: 
   expect(repairs).toBeGreaterThanOrEqual(13)
 })
 
-test('after a crash, a bad sector in the log costs at most the last writes, and health reports it', { timeout: 900_000 }, async () => {
+test('after a crash, a bad sector in the log costs at most the last writes, and health reports it', async () => {
   const blocks = [...writtenBlocks(crashed.get(OSD) as SimStorage, BLOCKS).keys()].filter(isInLog)
   let reported = 0
   for (const block of blocks.filter((_, i) => atLeast('release') || i % 3 === 0)) {

@@ -8,7 +8,7 @@ const OTHERS = ['lingersResent', 'blocklisted', 'refusedAsFenced', 'ticketsRenew
 /** Short, eventful runs. The behaviour of a seed changes with the code, so the later seeds are fallbacks. */
 const SEEDS = [70, 74, 154, 138, 146, 168, 156]
 
-test('resends, backoffs, fencing and renewals of tickets occur, and do no harm', { timeout: 240_000 }, async () => {
+test('resends, backoffs, fencing and renewals of tickets occur, and do no harm', async () => {
   let unseen = [...RESENDS, ...OTHERS]
   for (const seed of SEEDS) {
     const job = { workload: 'ceph-objects', seed } as const
@@ -20,13 +20,11 @@ test('resends, backoffs, fencing and renewals of tickets occur, and do no harm',
   expect(unseen).toEqual([])
 })
 
-test("a pool's snapshots are correct, and the same seed produces the same run", { timeout: 240_000 }, async () => {
+test("a pool's snapshots are correct, and the same seed produces the same run", async () => {
   await pass({ workload: 'ceph-poolsnaps', seed: 53, twice: true })
 })
 
-test("Sepiola's librados keeps its guarantees in Ceph's protocol, for objects, pool snapshots and images", {
-  timeout: 240_000,
-}, async () => {
+test("Sepiola's librados keeps its guarantees in Ceph's protocol, for objects, pool snapshots and images", async () => {
   // An erasure-coded pool, in which the client refuses more operations.
   await pass({ workload: 'ceph-librados', seed: 1 })
   await pass({ workload: 'ceph-librados', seed: 13, twice: true })

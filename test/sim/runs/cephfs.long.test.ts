@@ -6,7 +6,7 @@ import { runFileSystemSeed } from './cephfs.ts'
 /** In seed 222 an MDS died after creating a session and before replying. The other seeds run until there have been enough failovers. */
 const SEEDS = [222, 8, 10, 17, 1]
 
-test('a file system under faults', { timeout: 240_000 }, async () => {
+test('a file system under faults', async () => {
   let takeOvers = 0
   let successors = 0
   for (const seed of SEEDS) {

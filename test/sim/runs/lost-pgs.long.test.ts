@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { runLostPgsSeed } from './lost-pgs.ts'
 
-test('a PG with lost records becomes active only if an OSD has all acknowledged writes', { timeout: 240_000 }, async () => {
+test('a PG with lost records becomes active only if an OSD has all acknowledged writes', async () => {
   const kinds = new Set<string>()
   for (const seed of [5, 6, 7, 8]) {
     const { ok, report, faultCounts } = await runLostPgsSeed(seed)

@@ -4,7 +4,7 @@ import { runLostRecordsSeed } from './lost-records.ts'
 
 const SEEDS = [4, 7, 8]
 
-test('no read is wrong and no data is lost while OSDs lose records one after another', { timeout: 240_000 }, async () => {
+test('no read is wrong and no data is lost while OSDs lose records one after another', async () => {
   let noticed = 0
   for (const seed of SEEDS) {
     const result = await runLostRecordsSeed(seed)

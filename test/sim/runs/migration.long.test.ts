@@ -4,7 +4,7 @@ import { runMigrationSeed } from './migration.ts'
 
 const SEED = 2
 
-test('a migration that is killed and loses responses copies each version exactly once', { timeout: 240_000 }, async () => {
+test('a migration that is killed and loses responses copies each version exactly once', async () => {
   const { ok, report, operations } = await runMigrationSeed(SEED)
   if (!ok) throw new Error(`replay: npm run sim -- --workload migration --seed ${SEED}\n${report}`)
   for (const what of ['versions', 'copied', 'cutRequests']) expect(operations[what], what).toBeGreaterThan(0)

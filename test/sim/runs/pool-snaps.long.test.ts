@@ -4,7 +4,7 @@ import { runPoolSnapsSeed } from './pool-snaps.ts'
 
 const SEEDS = [2, 3, 8, 12]
 
-test('pool snapshots and copies under faults', { timeout: 240_000 }, async () => {
+test('pool snapshots and copies under faults', async () => {
   let reads = 0
   let copies = 0
   for (const seed of SEEDS) {

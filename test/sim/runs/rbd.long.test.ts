@@ -5,7 +5,7 @@ import { runImageSeed } from './rbd.ts'
 /** Seeds in which clients die, or are blocklisted while they hold the lock. */
 const SEEDS = [33, 41, 65, 83]
 
-test('images under faults', { timeout: 240_000 }, async () => {
+test('images under faults', async () => {
   let steps = 0
   let fenced = 0
   for (const seed of SEEDS) {

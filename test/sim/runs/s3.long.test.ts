@@ -5,7 +5,7 @@ import type { Counts } from '../job.ts'
 import { merged } from '../workloads.ts'
 import { runS3Seed } from './s3.ts'
 
-test('versions, locks, lifecycle and events under faults', { timeout: 240_000 }, async () => {
+test('versions, locks, lifecycle and events under faults', async () => {
   let counts: Counts = {}
   for (const seed of [2, 3, 5]) {
     const { ok, report, operations } = await runS3Seed(seed)

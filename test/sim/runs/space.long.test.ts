@@ -5,7 +5,7 @@ import { runSpaceSeed } from './space.ts'
 /** Both kinds of store; crashes, restarts, partitions and changes of the map. */
 const SEEDS = [2, 7, 10]
 
-test('full disks under faults', { timeout: 240_000 }, async () => {
+test('full disks under faults', async () => {
   let wentOn = 0
   for (const seed of SEEDS) {
     const result = await runSpaceSeed(seed)

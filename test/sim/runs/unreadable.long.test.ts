@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { runUnreadableSeed } from './unreadable.ts'
 
-test('the health is an error exactly while objects are known to be unreadable, despite crashes', { timeout: 240_000 }, async () => {
+test('the health is an error exactly while objects are known to be unreadable, despite crashes', async () => {
   const kinds = new Set<string>()
   for (let seed = 0; seed < 12; seed++) {
     const { ok, report, faultCounts, operations } = await runUnreadableSeed(seed)

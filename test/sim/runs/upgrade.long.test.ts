@@ -2,12 +2,8 @@
 import { expect, test } from 'vitest'
 import { runUpgradeSeed } from './upgrade.ts'
 
-test.each([1, 2])(
-  'the format rises only when every daemon supports it, and then keeps older ones out (seed %i)',
-  { timeout: 240_000 },
-  async (seed) => {
-    const { ok, report, faultCounts } = await runUpgradeSeed(seed)
-    if (!ok) throw new Error(`replay: npm run sim -- --workload upgrade --seed ${seed}\n${report}`)
-    expect(faultCounts['refused']).toBeGreaterThan(0)
-  },
-)
+test.each([1, 2])('the format rises only when every daemon supports it, and then keeps older ones out (seed %i)', async (seed) => {
+  const { ok, report, faultCounts } = await runUpgradeSeed(seed)
+  if (!ok) throw new Error(`replay: npm run sim -- --workload upgrade --seed ${seed}\n${report}`)
+  expect(faultCounts['refused']).toBeGreaterThan(0)
+})

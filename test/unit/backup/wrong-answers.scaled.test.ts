@@ -35,7 +35,7 @@ function setUp() {
   return { bucket, wrong, target, subject }
 }
 
-test.each(SCENARIOS)('%s is right or fails, and deletes nothing intact', { timeout: 600_000 }, async (scenario) => {
+test.each(SCENARIOS)('%s is right or fails, and deletes nothing intact', async (scenario) => {
   const { bucket, wrong, subject } = setUp()
   const sweep = await prepareSweep(subject, bucket, wrong)
   let seen = 0

@@ -216,7 +216,7 @@ describe('one OSD', () => {
     ])
   })
 
-  test('whatever happens to the files, no wrong file is called complete', { timeout: 600_000 }, async () => {
+  test('whatever happens to the files, no wrong file is called complete', async () => {
     for (let seed = 0; seed < sized({ long: 1, release: 40 }); seed++) {
       const [copy, dice] = [copyOf(dir), new SimRandom(seed)]
       await removeRecords(copy, /^Mwhoami/)

@@ -144,7 +144,7 @@ describe.each([
   { state: 'killed', hasNoLinks: false },
   { state: 'killed', hasNoLinks: true },
 ])('a store that was $state (without hard links: $hasNoLinks)', ({ state, hasNoLinks }) => {
-  test('loses nothing when any one file is damaged, unreadable, truncated or deleted', { timeout: 300_000 }, async () => {
+  test('loses nothing when any one file is damaged, unreadable, truncated or deleted', async () => {
     faults.hasNoLinks = hasNoLinks
     const random = new SimRandom(2, state)
     const { path: open, kv, model } = await busyStore(2)
@@ -230,9 +230,7 @@ describe('an open store', () => {
     expect(await reopened(path)).toEqual({ content: model, repairs: [`the table ${table}, which a compaction had read`] })
   })
 
-  test('can be rebuilt from its recovery folder alone at any moment of a load with range deletions and compactions', {
-    timeout: 120_000,
-  }, async () => {
+  test('can be rebuilt from its recovery folder alone at any moment of a load with range deletions and compactions', async () => {
     const [path, random, model] = [newPath(), new SimRandom(5), new Map() as Model]
     const kv = await nodeKv.open(path)
     for (let round = 0; round < sized({ long: 6, release: 24 }); round++) {

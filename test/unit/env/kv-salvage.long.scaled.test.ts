@@ -128,7 +128,7 @@ test('the batches after a gap in a log are kept', async () => {
   expect([...model].filter(([key, value]) => content.get(key) !== value).length).toBeLessThanOrEqual(25)
 })
 
-test('any damage to several files ends with a store that opens, invents no record, and is reported', { timeout: 300_000 }, async () => {
+test('any damage to several files ends with a store that opens, invents no record, and is reported', async () => {
   for (let seed = 0; seed < sized({ long: 20, release: 400 }); seed++) {
     const random = new SimRandom(seed)
     const path = copy(true)

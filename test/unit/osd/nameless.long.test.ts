@@ -47,7 +47,7 @@ async function fill(cluster: Cluster, pools: Record<string, number>, objects: nu
   await rados.close()
 }
 
-test('the objects of S3, RBD, CephFS and a plain pool return to their PGs', { timeout: 300_000 }, async () => {
+test('the objects of S3, RBD, CephFS and a plain pool return to their PGs', async () => {
   const dir = join(root, 'all')
   const keys = Array.from({ length: 30 }, (_, i) => `key-${i}`)
   {
@@ -82,7 +82,7 @@ test('the objects of S3, RBD, CephFS and a plain pool return to their PGs', { ti
   expect(before.filter((line) => !after.includes(line))).toEqual([])
 })
 
-test('hashes tell plain pools apart, and objects that fit two pools are never placed', { timeout: 300_000 }, async () => {
+test('hashes tell plain pools apart, and objects that fit two pools are never placed', async () => {
   const dir = join(root, 'twins')
   {
     await using cluster = await create(dir, 0)

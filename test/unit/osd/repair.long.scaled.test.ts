@@ -159,7 +159,7 @@ test('the earlier records of replaced and deleted objects are not served', async
   for (const name of lost) expect(output).toContain(`/${name}: `)
 })
 
-test('after damage to a table, each outdated object that is served has been named', { timeout: 600_000 }, async () => {
+test('after damage to a table, each outdated object that is served has been named', async () => {
   for (let seed = 0; seed < sized({ long: 2, release: 40 }); seed++) {
     const random = new SimRandom(seed)
     const { output, outdated } = await afterRepair(() => {

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { runBackupSeed } from './run.ts'
 
-test('a backup under faults holds the state of one instant', { timeout: 240_000 }, async () => {
+test('a backup under faults holds the state of one instant', async () => {
   const { ok, report, operations } = await runBackupSeed(3)
   if (!ok) throw new Error(`replay: npm run sim -- --workload backup --seed 3\n${report}`)
   expect(operations['restores']).toBeGreaterThan(1)

@@ -5,7 +5,7 @@ import { runCephFilesSeed } from './run.ts'
 const PATHS = ['reconnects', 'replayed', 'silentOpens', 'uncachedWrites', 'answeredWhileFlushing', 'localChmods']
 const SEEDS_MAX = 12
 
-test("Ceph's clients and a native client share files under faults", { timeout: 240_000 }, async () => {
+test("Ceph's clients and a native client share files under faults", async () => {
   let missing = PATHS
   for (let seed = 1; seed <= SEEDS_MAX && missing.length > 0; seed++) {
     const { ok, report, operations } = await runCephFilesSeed(seed)

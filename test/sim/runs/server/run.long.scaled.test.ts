@@ -5,6 +5,5 @@ import { pass } from '../../pass.ts'
 
 test.for(sized({ long: [1, 2, 45, 256], release: [1, 2, 3, 4, 5, 6, 7, 8, 45, 256] }))(
   'seed %i of a server survives crashes, a full disk and bad sectors',
-  { timeout: 240_000 },
   async (seed) => void (await pass({ workload: 'server', seed })),
 )

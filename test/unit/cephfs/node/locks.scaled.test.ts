@@ -88,7 +88,7 @@ const steps = fc.array(
   { maxLength: 16, size: 'max' },
 )
 
-test.each(['lock', 'flock'] as const)('%s agrees with the model after every call', { timeout: 600_000 }, async (method) => {
+test.each(['lock', 'flock'] as const)('%s agrees with the model after every call', async (method) => {
   const isFlock = method === 'flock'
   const property = fc.asyncProperty(steps, async (all) => {
     const handles = await openHandles()

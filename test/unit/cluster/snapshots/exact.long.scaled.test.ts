@@ -42,7 +42,7 @@ describe('one action, then a restore', () => {
       await world.cluster.restore(state)
       expect.soft(await world.look(), names.join(', ')).toEqual(expected)
     }
-  }, 900_000)
+  })
 
   test('restarts no daemon that it need not restart', async () => {
     await using world = await World.start({ osds: 1 })

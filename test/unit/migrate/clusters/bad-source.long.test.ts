@@ -13,7 +13,6 @@ import { memoryTarget } from '../../../support/memory-target.ts'
 import * as world from '../../../support/migration-world.ts'
 import { CLEAN, kinds, migrate, migrated, type Site, startSite, versionsIn } from './harness.ts'
 
-const SLOW = { timeout: 240_000 }
 const DENY = JSON.stringify({ Version: '2012-10-17', Statement: [{ Effect: 'Deny', Action: 's3:*', Resource: '*' }] })
 
 async function objectsIn({ rados }: Site, pool: string): Promise<{ io: IoCtx; oid: string }[]> {
@@ -57,7 +56,7 @@ async function migratedWithoutGateways(): Promise<[Site, Site]> {
 }
 const isOfS3 = (name: string): boolean => name.includes('rgw')
 
-test('each unreadable object of the gateway costs only its own item, and nothing at the target changes', SLOW, async () => {
+test('each unreadable object of the gateway costs only its own item, and nothing at the target changes', async () => {
   const [source, target] = await migratedWithoutGateways()
   const before = (await versionsIn(target)).filter(isOfS3)
   const [meta, data, index] = await Promise.all(
@@ -79,7 +78,7 @@ test('each unreadable object of the gateway costs only its own item, and nothing
   expect((await versionsIn(target)).filter(isOfS3)).toEqual(before)
 })
 
-test('an unreadable file leaves no truncated copy, and does not cost the copy of the file that it has replaced', SLOW, async () => {
+test('an unreadable file leaves no truncated copy, and does not cost the copy of the file that it has replaced', async () => {
   const [source, target] = [await startSite({ mds: 1 }), await startSite({ mds: 1 })]
   await using ours = await FileSystem.mount(source.rados)
   await ours.writeFile('/replaced', 'old')
@@ -98,7 +97,7 @@ test('an unreadable file leaves no truncated copy, and does not cost the copy of
   expect([await theirs.readdir('/'), await theirs.readFile('/replaced', 'utf8')]).toEqual([['replaced'], 'old'])
 })
 
-test('a head or a history that has vanished at the source is damage, and its copy stays', SLOW, async () => {
+test('a head or a history that has vanished at the source is damage, and its copy stays', async () => {
   const [source, target] = await migratedWithoutGateways()
   const before = (await versionsIn(target)).filter(isOfS3)
   const histories = (await objectsIn(source, 'default.rgw.buckets.index')).filter(({ oid }) => oid.startsWith('.ver.'))
@@ -120,7 +119,7 @@ test('a head or a history that has vanished at the source is damage, and its cop
   }
 })
 
-test('objects that an index or a missing bucket record hides are named, and their copies stay', SLOW, async () => {
+test('objects that an index or a missing bucket record hides are named, and their copies stay', async () => {
   const [source, target] = await migratedWithoutGateways()
   for (const { io, oid } of await objectsIn(source, 'default.rgw.buckets.index'))
     if (oid.startsWith('.dir.')) await io.omapRmKeys(oid, ['ka', 'kdoc'])
@@ -135,7 +134,7 @@ test('objects that an index or a missing bucket record hides are named, and thei
   expect([totals.deleted, (await target.s3().headObject({ Bucket: 'flat', Key: 'a' })).ContentLength]).toEqual([0, 1])
 })
 
-test("a listing that omits an object is noticed from the pool's statistics", SLOW, async () => {
+test("a listing that omits an object is noticed from the pool's statistics", async () => {
   const [source, target] = [await startSite(), await startSite()]
   await source.rados.createPool('p', { pgNum: 2, application: 'app' })
   const io = await source.rados.openPool('p')
@@ -150,7 +149,7 @@ test("a listing that omits an object is noticed from the pool's statistics", SLO
   expect((await migrate(source, target)).notes).toEqual([expect.stringContaining("counts 2 objects in pool 'p', but lists only 1")])
 })
 
-test('an unfound object is left behind instead of blocking the run', SLOW, async () => {
+test('an unfound object is left behind instead of blocking the run', async () => {
   const [source, target] = await migrated(kinds.pools)
   const { poolId } = await source.rados.openPool('plain')
   const { monCommand } = Rados.prototype
@@ -164,7 +163,7 @@ test('an unfound object is left behind instead of blocking the run', SLOW, async
   expect([leftBehind, totals.deleted]).toEqual([["object plain/table: no running OSD has the RADOS object 'table'"], 0])
 })
 
-test('a file system with unfound metadata is left behind instead of blocking the run, and a backup stops', SLOW, async () => {
+test('a file system with unfound metadata is left behind instead of blocking the run, and a backup stops', async () => {
   const [source, target] = [await startSite({ mds: 1 }), await startSite({ mds: 1 })]
   const { rados } = source
   const { poolId } = await rados.openPool('cephfs.cephfs.meta')
@@ -190,7 +189,7 @@ test('a file system with unfound metadata is left behind instead of blocking the
   expect(await leftBehind()).toEqual([])
 })
 
-test('users and roles are held back while the groups or policies that restrict them are left behind', SLOW, async () => {
+test('users and roles are held back while the groups or policies that restrict them are left behind', async () => {
   const [source, target] = [await startSite({ rgw: 1 }), await startSite({ rgw: 1 })]
   const { users, groups, policies, roles, context } = await source.store()
   const group = await groups.create({ name: 'banned' })
@@ -214,7 +213,7 @@ test('users and roles are held back while the groups or policies that restrict t
 test.each([
   ['is suspended at the source', { suspended: true, admin: true }],
   ['is an administrator only at the target', { admin: false }],
-])("the keys of a user that %s are not added to the target's user", SLOW, async (_, change) => {
+])("the keys of a user that %s are not added to the target's user", async (_, change) => {
   const [source, target] = [await startSite({ rgw: 1 }), await startSite({ rgw: 1 })]
   const [ours, theirs] = [await source.store(), await target.store()]
   const { keys } = await theirs.users.info('admin')
@@ -223,7 +222,7 @@ test.each([
   expect(pb.RgwUser.decode(await theirs.context.pools.users.read('admin')).keys).toHaveLength(keys.length)
 })
 
-test('a copied key is removed when its replacement cannot be stored as it is', SLOW, async () => {
+test('a copied key is removed when its replacement cannot be stored as it is', async () => {
   const [source, target] = await migrated(kinds.keys)
   await world.command(source.rados, { prefix: 'auth caps', entity: 'client.app', caps: ['mon', 'allow r', 'osd', 'allow r pool=plain'] })
   const { monCommand } = Rados.prototype
@@ -237,7 +236,7 @@ test('a copied key is removed when its replacement cannot be stored as it is', S
   expect(await kinds.keys.describe(target)).toEqual(['absent', expect.stringContaining('client.brief')])
 })
 
-test("a server's root user does not receive the source's root key", SLOW, async () => {
+test("a server's root user does not receive the source's root key", async () => {
   const [source, target] = [await startSite({ rgw: 1 }), await startSite({ rgw: 1 })]
   const stores = [await source.store(), await target.store()]
   for (const [n, { users }] of stores.entries())
@@ -249,7 +248,7 @@ test("a server's root user does not receive the source's root key", SLOW, async 
   ])
 })
 
-test('a source that answers as a Ceph cluster without any key is migrated', SLOW, async () => {
+test('a source that answers as a Ceph cluster without any key is migrated', async () => {
   const [source, target] = [await startSite(), await startSite()]
   const { monCommand } = Rados.prototype
   vi.spyOn(source.rados, 'monCommand').mockImplementation(async function (this: Rados, ...args) {

@@ -7,12 +7,11 @@ import { headName, historyName } from '../../../../src/rgw/stored-format.ts'
 import { bytes, command, S3_OPTIONS, withImage } from '../../../support/migration-world.ts'
 import { CLEAN, kinds, migrate, migrated, startSite } from './harness.ts'
 
-const SLOW = { timeout: 120_000 }
 const KEPT = 'its copy has been changed at the target, and is kept'
 const linesOf = (prefix: string, cases: Record<string, readonly [unknown, string]>): string[] =>
   Object.entries(cases).map(([name, [, reason]]) => `${prefix}${name}: ${reason}`)
 
-test('objects, pool snapshots and pool settings', SLOW, async () => {
+test('objects, pool snapshots and pool settings', async () => {
   const [source, target] = [await startSite(), await startSite()]
   const mtime = new Date(1e12)
   const cases: Record<string, readonly [(op: WriteOp) => unknown, string]> = {
@@ -80,7 +79,7 @@ test('objects, pool snapshots and pool settings', SLOW, async () => {
   expect((await migrate(source, target, { mode: 'compare' })).differences).toContain("object p/xattr in snapshot s: the xattr 'x' differs")
 })
 
-test('images', SLOW, async () => {
+test('images', async () => {
   const [source, target] = [await startSite(), await startSite()]
   const cases: Record<string, readonly [(image: Image) => Promise<unknown>, string]> = {
     data: [(image) => image.write(5, utf8('X')), 'its data differs, in object 0'],
@@ -128,7 +127,7 @@ test('images', SLOW, async () => {
   expect((await RBD.list(copy)).map(({ name }) => name)).toEqual(expect.arrayContaining(['hole', 'missing']))
 })
 
-test('buckets, users and keys', SLOW, async () => {
+test('buckets, users and keys', async () => {
   const options = { rgw: 1, options: S3_OPTIONS }
   const [source, target] = await migrated({
     ...kinds.buckets,
@@ -175,7 +174,7 @@ test('buckets, users and keys', SLOW, async () => {
   expect(await Promise.all(['a', 'b', 'extra'].map(read))).toEqual(['precious', 'b', 'extra'])
 })
 
-test('files', SLOW, async () => {
+test('files', async () => {
   const [source, target] = [await startSite({ mds: 1 }), await startSite({ mds: 1 })]
   const [fs, copy] = [await source.fs(), await target.fs()]
   const cases: Record<string, readonly [(path: string) => Promise<unknown>, string]> = {

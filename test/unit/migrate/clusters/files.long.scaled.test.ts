@@ -10,14 +10,13 @@ import { command } from '../../../support/migration-world.ts'
 import { atLeast } from '../../../support/size.ts'
 import { CLEAN, migrate, type Site, startSite } from './harness.ts'
 
-const SLOW = { timeout: 120_000 }
 /** A new mount has no cached settings. */
 async function describe({ rados }: Site): Promise<unknown> {
   await using fs = await FileSystem.mount(rados)
   return await describeExactly(fs)
 }
 
-test.each([...range(1, 1 + Number(process.env.SEPIOLA_SEEDS ?? 2))])('seed %i: a history arrives exactly', SLOW, async (seed) => {
+test.each([...range(1, 1 + Number(process.env.SEPIOLA_SEEDS ?? 2))])('seed %i: a history arrives exactly', async (seed) => {
   const [source, target] = [await startSite({ mds: 1 }), await startSite({ mds: 1 })]
   const random = new SimRandom(seed, 'history')
   for (const _ of range(0, 2)) {
@@ -28,7 +27,7 @@ test.each([...range(1, 1 + Number(process.env.SEPIOLA_SEEDS ?? 2))])('seed %i: a
 })
 
 if (atLeast('release'))
-  test('files linked in from outside arrive as the snapshot showed them, even if they change meanwhile', SLOW, async () => {
+  test('files linked in from outside arrive as the snapshot showed them, even if they change meanwhile', async () => {
     const [source, target] = [await startSite({ mds: 1 }), await startSite({ mds: 1 })]
     const fs = await source.fs()
     for (const dir of ['/in', '/out']) await fs.mkdir(dir)
@@ -49,7 +48,7 @@ if (atLeast('release'))
     expect(await describe(target)).toEqual(await describe(source))
   })
 
-test("the comparison notices exact times, settings, layouts, devices, snapshots and the values of 'fs set'", SLOW, async () => {
+test("the comparison notices exact times, settings, layouts, devices, snapshots and the values of 'fs set'", async () => {
   const [source, target] = [await startSite({ mds: 1 }), await startSite({ mds: 1 })]
   const [fs, copy] = [await source.fs(), await target.fs()]
   const [ours, theirs] = [snapshotTree(fs), snapshotTree(copy)]

@@ -14,7 +14,6 @@ import { startRgw } from '../../../../src/rgw/mod.ts'
 import * as world from '../../../support/migration-world.ts'
 import { CLEAN, kinds, migrate, migrated, type Site, startSite, versionsIn } from './harness.ts'
 
-const SLOW = { timeout: 120_000 }
 const poolsOf = async ({ rados }: Site): Promise<string[]> => {
   await rados.waitForLatestOsdMap()
   return rados.listPools().map(({ name }) => name)
@@ -60,7 +59,7 @@ test('the internal pools of radosgw, the gateway, CephFS and the daemons are not
   expect(await absent((await target.rados.openPool('p')).stat('o'))).toBeUndefined()
 })
 
-test('a selected clone brings its parent and nothing else, and stays sparse', SLOW, async () => {
+test('a selected clone brings its parent and nothing else, and stays sparse', async () => {
   const [source, target] = [await startSite(), await startSite()]
   await world.fillImages(source.rados)
   await poolOn(source)
@@ -79,7 +78,7 @@ test('a selected clone brings its parent and nothing else, and stays sparse', SL
   expect(await world.describeImages(target.rados)).toEqual(await world.describeImages(source.rados))
 })
 
-test('an erasure-coded pool keeps its profile, and an omap that it cannot store is named in a dry run', SLOW, async () => {
+test('an erasure-coded pool keeps its profile, and an omap that it cannot store is named in a dry run', async () => {
   const [source, target] = [await startSite({ osds: 3 }), await startSite({ osds: 3 })]
   for (const [{ rados }, pool] of [
     [source, 'coded'],
@@ -122,7 +121,7 @@ test('a pool that holds other objects keeps them and gets no snapshot, and advis
   expect(await poolsOf(target)).toContain('p')
 })
 
-test("Ceph's protocol carries a pool, and what Ceph cannot store is reported before anything is copied", SLOW, async () => {
+test("Ceph's protocol carries a pool, and what Ceph cannot store is reported before anything is copied", async () => {
   const [source, target] = [await startSite(), await startSite()]
   await world.fillPool(source.rados)
   const io = await poolOn(source)
@@ -184,7 +183,7 @@ test('the ledger keeps its format', async () => {
   ])
 })
 
-test('S3 data does not go to another person with the same ID, and an administrator keeps its keys', SLOW, async () => {
+test('S3 data does not go to another person with the same ID, and an administrator keeps its keys', async () => {
   const [source, target] = [
     await startSite({ rgw: 1, accessKey: 'OLD', secretKey: 'old-secret', buckets: ['mine'] }),
     await startSite({ rgw: 1, buckets: ['taken'] }),
@@ -211,7 +210,7 @@ test('S3 data does not go to another person with the same ID, and an administrat
     expect((await target.s3(credentials).listBuckets()).Buckets?.map(({ Name }) => Name)).toEqual(['renamed', 'taken'])
 })
 
-test('a bucket with the index of an earlier release stays as it is, and arrives with the current index', SLOW, async () => {
+test('a bucket with the index of an earlier release stays as it is, and arrives with the current index', async () => {
   const [source, target] = [await startSite(), await startSite({ rgw: 1 })]
   const { rados } = source
   const earlier = {
@@ -231,7 +230,7 @@ test('a bucket with the index of an earlier release stays as it is, and arrives 
   expect(records.map((record) => record?.ranged)).toEqual([false, true])
 })
 
-test('after runs during which the source is written, a last run makes both sides equal', SLOW, async () => {
+test('after runs during which the source is written, a last run makes both sides equal', async () => {
   const options = { rgw: 1, mds: 1, options: world.S3_OPTIONS }
   const [source, target] = [await startSite(options), await startSite(options)]
   const [random, s3, fs, io] = [

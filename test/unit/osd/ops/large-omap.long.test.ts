@@ -107,7 +107,7 @@ test('a plain call with more keys makes several operations', async () => {
     expect(await keysOf(io, 'o')).toBe(1)
   }
   await cluster.world.run(story(), 120_000)
-}, 240_000)
+})
 
 test('a deep scrub counts the objects whose omap is too large', async () => {
   const cluster = await cleanCluster({ seed: 5, options: { osd_deep_scrub_large_omap_object_key_threshold: 3 } })

@@ -100,7 +100,7 @@ test('the lists are exact after concurrent changes by gateways that are killed o
       expect(await readChanges(store.context.pools.users), `seed ${seed}`).toEqual([])
     }, new Gateways(seed))
   }
-}, 600_000)
+})
 
 test('a gateway repairs the lists that format 3 has left, at every start until the cluster is finalized', () =>
   simulate(async (gateways) => {

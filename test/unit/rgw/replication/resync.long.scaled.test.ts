@@ -94,34 +94,29 @@ async function check(source: Place, place: Place, { foreign, isRetainedLonger }:
   }
 }
 
-test.each(['other', 'plain', ''])(
-  "a resync to the target '%s' repairs or reports each difference",
-  { timeout: 240_000 },
-  async (target) => {
-    const [here] = sites
-    const { Bucket, copy, far, destination } = await bucketPair(sites, target, { locked: true })
-    await setRules(here.s3, Bucket, [ruleTo(destination)])
-    const keys = Array.from({ length: KEYS }, (_, seed) => {
-      const Key = `seed ${seed}.`
-      return {
-        random: new SimRandom(seed, target),
-        source: { s3: here.s3, at: { Bucket, Key } },
-        place: { s3: far, at: { Bucket: copy, Key } },
-      }
-    })
-    for (const { source, random } of keys) await write(source, random)
-    await untilStatus(here, Bucket, { pending: 0, failed: 0 })
-    const disturbed = await Promise.all(keys.map(async (key) => ({ ...key, expected: await disturb(key.source, key.place, key.random) })))
-    const resync = async (): Promise<Set<string>> => {
-      await here.admin.run(`replication resync --bucket ${Bucket}`)
-      await untilStatus(here, Bucket)
-      return new Set((await here.admin.run(`replication failures --bucket ${Bucket}`)).map(({ key }: { key: string }) => key))
+test.each(['other', 'plain', ''])("a resync to the target '%s' repairs or reports each difference", async (target) => {
+  const [here] = sites
+  const { Bucket, copy, far, destination } = await bucketPair(sites, target, { locked: true })
+  await setRules(here.s3, Bucket, [ruleTo(destination)])
+  const keys = Array.from({ length: KEYS }, (_, seed) => {
+    const Key = `seed ${seed}.`
+    return {
+      random: new SimRandom(seed, target),
+      source: { s3: here.s3, at: { Bucket, Key } },
+      place: { s3: far, at: { Bucket: copy, Key } },
     }
-    const reported = await resync()
-    for (const { source, place, expected } of disturbed)
-      await check(source, place, expected, target !== 'plain', reported.has(place.at.Key))
-    const everything = () => list({ s3: far, at: { Bucket: copy, Key: '' } })
-    const repaired = await everything()
-    expect([await resync(), await everything()]).toEqual([reported, repaired])
-  },
-)
+  })
+  for (const { source, random } of keys) await write(source, random)
+  await untilStatus(here, Bucket, { pending: 0, failed: 0 })
+  const disturbed = await Promise.all(keys.map(async (key) => ({ ...key, expected: await disturb(key.source, key.place, key.random) })))
+  const resync = async (): Promise<Set<string>> => {
+    await here.admin.run(`replication resync --bucket ${Bucket}`)
+    await untilStatus(here, Bucket)
+    return new Set((await here.admin.run(`replication failures --bucket ${Bucket}`)).map(({ key }: { key: string }) => key))
+  }
+  const reported = await resync()
+  for (const { source, place, expected } of disturbed) await check(source, place, expected, target !== 'plain', reported.has(place.at.Key))
+  const everything = () => list({ s3: far, at: { Bucket: copy, Key: '' } })
+  const repaired = await everything()
+  expect([await resync(), await everything()]).toEqual([reported, repaired])
+})

@@ -96,7 +96,6 @@ const SCENARIOS: Record<string, (source: Bucket, copy: Bucket) => Promise<() => 
 describe.each(['sepiola', 's3'])('to a target of the type %s', (target) => {
   test.for(Object.entries(SCENARIOS))(
     '%s is replicated exactly, whichever request is answered wrongly',
-    { timeout: 600_000 },
     async ([, scenario], { annotate }) => {
       const { runs, failures } = await sweep(wrong, {
         // Outside the release run, each request gets every wrong answer either once or lastingly.
