@@ -2,14 +2,14 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import { cephRelease } from '../support/ceph-peer/releases.ts'
 import { CephPrograms, lacks } from '../support/ceph-programs.ts'
 import { run, sepiolaOk } from '../support/program.ts'
 import { Cluster } from '../support/shipped.ts'
 
 const release = cephRelease(20)
-if (!release.isMissing) process.env['PATH'] = dirname(release.program('ceph')) + delimiter + process.env['PATH']
+if (!release.isMissing) vi.stubEnv('PATH', dirname(release.program('ceph')) + delimiter + process.env['PATH'])
 
 async function lacksAes256k(): Promise<boolean> {
   if (await lacks('ceph', 'rados', 'ceph-authtool')) return true

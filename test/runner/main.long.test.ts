@@ -8,7 +8,7 @@ import { run } from '../support/program.ts'
 async function runProject(files: Record<string, string>, ...args: string[]) {
   const cwd = mkdtempSync(join(tmpdir(), 'sepiola-runner-'))
   onTestFinished(() => rmSync(cwd, { recursive: true }))
-  const config = { test: { maxWorkers: 1, projects: [{ test: { name: 'long-source', globals: true, testTimeout: 0 } }] } }
+  const config = { test: { maxWorkers: 1, projects: [{ test: { name: 'long', globals: true, testTimeout: 0 } }] } }
   writeFileSync(join(cwd, 'vitest.config.mjs'), `export default ${JSON.stringify(config)}`)
   for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, `${name}.test.ts`), text)
   const { code, stdout, stderr } = await run(process.execPath, [join(import.meta.dirname, 'main.ts'), 'long', ...args], { cwd })

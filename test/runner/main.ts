@@ -57,7 +57,7 @@ process.env['SEPIOLA_TEST_SIZE'] = run
 const summary = new Summary()
 const vitest = await createVitest('test', {
   watch: false,
-  project: [`${run}-*`],
+  project: [run],
   reporters: [run === 'short' ? 'dot' : 'default', summary],
   ...(first !== undefined && { sequence: { sequencer: rotatedBy(first) } }),
 })

@@ -1,5 +1,7 @@
 // The order in which test files start.
+import { posix } from 'node:path'
 import { BaseSequencer, type TestSequencerConstructor, type TestSpecification } from 'vitest/node'
+import { usesBuild } from './places.ts'
 
 /**
  * Starts the tests of the built program first, because they take longest, and among them the manual's samples. The many small files
@@ -7,8 +9,8 @@ import { BaseSequencer, type TestSequencerConstructor, type TestSpecification } 
  */
 export class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const rank = ({ moduleId, project }: TestSpecification): number =>
-      (project.config.isolate ? 0 : 2) + (/\/test\/(samples|sim|fuzz)\/|\.scaled\./.test(moduleId) ? 0 : 1)
+    const rank = ({ moduleId }: TestSpecification): number =>
+      (usesBuild(posix.relative(this.ctx.config.root, moduleId)) ? 0 : 2) + (/\/test\/(samples|sim|fuzz)\/|\.scaled\./.test(moduleId) ? 0 : 1)
     return (await super.sort(files)).sort((a, b) => rank(a) - rank(b))
   }
 }

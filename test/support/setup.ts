@@ -1,12 +1,18 @@
 // Runs before each test file.
-import { enableCompileCache, flushCompileCache } from 'node:module'
-import { afterAll } from 'vitest'
+import { flushCompileCache } from 'node:module'
+import { afterAll, vi } from 'vitest'
 import './byte-equality.ts'
+import './tune-worker.ts'
 import { useReservedPorts } from './ports.ts'
 
-// Types are stripped from each source once, not by every worker. Node would save the cache at a normal exit, but Vitest kills its workers.
-enableCompileCache()
-afterAll(() => flushCompileCache())
+afterAll(() => {
+  // The next file runs in the same process.
+  vi.unstubAllEnvs()
+  vi.restoreAllMocks()
+  vi.useRealTimers()
+  // Node would save the cache at a normal exit, but Vitest kills its workers.
+  flushCompileCache()
+})
 
 await useReservedPorts()
 

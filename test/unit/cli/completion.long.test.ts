@@ -49,7 +49,6 @@ test.for(Object.entries(shells))('%s completes each word from those before it', 
   writeFileSync(join(home, shell.file), [await completionScript(name), ...Object.keys(cases).map(shell.ask)].join('\n'))
   const env = { PATH: process.env['PATH'], HOME: home, POWERSHELL_TELEMETRY_OPTOUT: '1', POWERSHELL_UPDATECHECK: 'Off' }
   const { error, stdout, stderr } = spawnSync(program, [...args, shell.file], { cwd: home, env, encoding: 'utf8' })
-  if (error) process.stderr.write(`completion in ${name} is skipped: it needs ${program}\n`)
   context.skip(error !== undefined, `it needs ${program}`)
   const offered = stdout.split('\n')
   expect(Object.fromEntries(Object.keys(cases).map((line, n) => [line, offered[n]])), stderr).toEqual(cases)
