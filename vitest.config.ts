@@ -31,6 +31,8 @@ export default defineConfig({
     // There are more workers than two cores, because many files wait for daemons, timers and disks.
     maxWorkers: 3,
     sequence: { sequencer: LongestFirst },
+    // AWS's SDK gives this advice for every empty object.
+    onConsoleLog: (text) => !text.startsWith('Are you using a Stream of unknown length'),
     slowTestThreshold: 10_000,
   },
 })

@@ -4,11 +4,12 @@ import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, test } from 'vitest'
+import { bytesFrom } from '../support/bytes.ts'
 import { Cluster } from '../support/shipped.ts'
 
 const run = promisify(execFile)
 const OBJECTS = 12
-const bytesOf = (seed: number, length: number): Uint8Array => Uint8Array.from({ length }, (_, i) => (seed * 131 + i * 7 + (i >> 8)) & 255)
+const bytesOf = (seed: number, length: number): Uint8Array => bytesFrom(length, (i) => (seed * 131 + i * 7 + (i >> 8)) & 255)
 const content = (object: number, generation: number): Uint8Array => bytesOf(object * 10 + generation, 200_000 + object * 4096)
 
 test('snapshots survive kills and are trimmed once removed', async () => {

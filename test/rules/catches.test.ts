@@ -1,7 +1,7 @@
 // The rule that no handler ignores its error. src/base/expected-errors.ts has the alternatives.
-import { parseAst } from 'rolldown/parseAst'
 import { expect, test } from 'vitest'
 import { files, lines, read } from './sources/reader.ts'
+import { nodesIn, parse } from './sources/syntax.ts'
 
 /** The fields of ESTree nodes that the rule reads. */
 interface Node
@@ -13,15 +13,8 @@ interface Node
   arguments?: Node[]
 }
 
-function nodesIn(tree: unknown, nodes: Node[] = []): Node[] {
-  if (typeof tree !== 'object' || tree === null) return nodes
-  if ('type' in tree) nodes.push(tree as Node)
-  for (const child of Object.values(tree)) nodesIn(child, nodes)
-  return nodes
-}
-
 const ignores = (error: Node | undefined, body: Node | undefined): boolean =>
-  !error || (error.type === 'Identifier' && !nodesIn(body).some(({ name }) => name === error.name))
+  !error || (error.type === 'Identifier' && !nodesIn<Node>(body).some(({ name }) => name === error.name))
 
 function rejectionHandlerOf({ callee, arguments: [first, second] = [] }: Node): Node | undefined {
   if (callee?.property?.name === 'catch') return first
@@ -48,7 +41,7 @@ function dropsError(node: Node, all: readonly Node[]): boolean {
 
 function droppedIn(file: string, source: string): string[] {
   if (!['catch', '.then(', 'allSettled'].some((word) => source.includes(word))) return []
-  const all = nodesIn(parseAst(source, { lang: file.endsWith('.tsx') ? 'tsx' : 'ts' }))
+  const all = nodesIn<Node>(parse(file, source))
   return all.filter((node) => dropsError(node, all)).map(({ start }) => `${file}:${source.slice(0, start).split('\n').length}`)
 }
 

@@ -38,6 +38,8 @@ import {
 import { Reader, Writer } from './memory-ops.ts'
 import { fail, MemoryPool, type RegisteredWatch } from './memory-state.ts'
 
+const nodeEnv = createNodeEnv()
+
 /**
  * The operation that a fault hook is called for. The hook throws to refuse it. Its `after` runs once the operation is applied, and throws
  * to lose the reply.
@@ -85,7 +87,7 @@ export class MemoryRados implements RadosClient {
     this.addr = `0.0.0.0:0/${nonce}`
     this.client = `client.admin.${nonce}`
     const random = new SimRandom(nonce, 'memory')
-    this.env = { ...createNodeEnv(), random }
+    this.env = { ...nodeEnv, random }
   }
 
   /** Another client of the same cluster. */

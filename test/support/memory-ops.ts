@@ -19,10 +19,10 @@ import { ClassObject, type ClassOpContext } from '../../src/osd/ops/classes/type
 import type { StepResult } from '../../src/osd/ops/result.ts'
 import { fail, type MemoryPool, type StoredObject } from './memory-state.ts'
 
-const bytesOf = (value: Uint8Array | string): Uint8Array => (typeof value === 'string' ? utf8(value) : Uint8Array.from(value))
+const bytesOf = (value: Uint8Array | string): Uint8Array => (typeof value === 'string' ? utf8(value) : new Uint8Array(value))
 const orderKey = (key: string): string => Buffer.from(textOrBytes(key)).toString('latin1')
 const keyOf = (order: string): string => decodeName(Buffer.from(order, 'latin1'))
-const payloadBytes = (payload: Payload): Uint8Array => Uint8Array.from(payload instanceof Uint8Array ? payload : joinChunks(payload))
+const payloadBytes = (payload: Payload): Uint8Array => new Uint8Array(payload instanceof Uint8Array ? payload : joinChunks(payload))
 const payloadSize = (payload: Payload): number =>
   payload instanceof Uint8Array ? payload.byteLength : payload.reduce((n, c) => n + c.byteLength, 0)
 

@@ -37,3 +37,17 @@ export async function problemOf({ source, flags }: Pattern): Promise<string | un
   if (verdict.status === 'unknown') return `cannot be analysed (${JSON.stringify(verdict.error)}): simplify it`
   return `takes ${verdict.complexity.summary} time on ${verdict.attack.pattern}`
 }
+
+/** @param known the literals of expressions that need no analysis. */
+export async function problemsOf(occurrences: ReturnType<typeof patternsOfProduct>, known: readonly string[]): Promise<string[]> {
+  const linear = new Set(known)
+  const problems: string[] = []
+  for (const { file, line, pattern } of occurrences) {
+    if (!pattern) problems.push(`${file}:${line} builds a regular expression at run time: use string methods or a constant expression`)
+    if (!pattern || !repeats(pattern) || linear.has(literalOf(pattern))) continue
+    const problem = await problemOf(pattern)
+    if (problem) problems.push(`${file}:${line} ${literalOf(pattern)} ${problem}`)
+    else linear.add(literalOf(pattern))
+  }
+  return problems
+}

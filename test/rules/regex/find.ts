@@ -1,5 +1,5 @@
 // Finds the regular expressions of a source file: literals, and RegExp calls whose arguments are constant.
-import { parseAst } from 'rolldown/parseAst'
+import { nodesIn, parse } from '../sources/syntax.ts'
 
 export interface Pattern {
   readonly source: string
@@ -14,12 +14,6 @@ export interface Occurrence {
 // biome-ignore lint/suspicious/noExplicitAny: the walk visits every kind of ESTree node.
 type Node = Record<string, any>
 
-function walk(node: unknown, visit: (node: Node) => void): void {
-  if (typeof node !== 'object' || node === null) return
-  if ('type' in node) visit(node)
-  for (const child of Object.values(node)) walk(child, visit)
-}
-
 /** String methods that compile their argument if it is not a RegExp. */
 const COMPILING_METHODS = new Set(['match', 'matchAll', 'search'])
 
@@ -29,7 +23,7 @@ const PLAIN_LINE = /^ *(?:\/\/.*|\/\*\*[^/\n]*\/?|\*\/|[\w {},*]* from '[^'\n]*'
 
 export function findPatterns(file: string, text: string): Occurrence[] {
   if (!MAY_HAVE_PATTERN.test(text.replace(PLAIN_LINE, ''))) return []
-  const program = parseAst(text, { lang: file.endsWith('.tsx') ? 'tsx' : 'ts' }) as Node
+  const program = parse(file, text) as Node
   const constants = new Map<string, Node>()
   for (const statement of program.body) {
     const declaration = statement.declaration ?? statement
@@ -56,13 +50,13 @@ export function findPatterns(file: string, text: string): Occurrence[] {
     const pattern = source === undefined || flags === undefined ? undefined : { source, flags }
     found.push({ line: text.slice(0, node.start).split('\n').length, pattern })
   }
-  walk(program, (node) => {
-    if (node.regex) return add(node, node.regex.pattern, node.regex.flags)
+  for (const node of nodesIn<Node>(program)) {
+    if (node.regex) add(node, node.regex.pattern, node.regex.flags)
     const [first, second] = node.arguments ?? []
-    if (!first) return
+    if (!first) continue
     if (isRegExp(node)) add(node, constantText(first), second ? constantText(second) : '')
     else if (!node.callee.computed && COMPILING_METHODS.has(node.callee.property?.name) && !second && !isRegExp(resolve(first)))
       add(node, constantText(first), '')
-  })
+  }
   return found
 }

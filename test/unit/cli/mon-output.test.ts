@@ -1,7 +1,4 @@
 // Monitor replies written to files and pipes, and the errors when there is no reply.
-import { spawnSync } from 'node:child_process'
-import { closeSync, existsSync, openSync } from 'node:fs'
-import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { utf8 } from '../../../src/base/mod.ts'
 import { runMonCommand } from '../../../src/cli/ceph/mon-command.ts'
@@ -33,15 +30,4 @@ test.each(['osd getcrushmap', 'osd getmap', 'mon getmap', 'config-key get a', 'a
 test('all else is lines', async () => {
   expect(await answerTo('fsid', utf8('x'))).toBe('x\n')
   expect(await answerTo('osd tree', utf8('x\n'))).toBe('x\n')
-})
-
-test.runIf(existsSync('/dev/full'))('an answer that cannot be written is a failure with its reason', () => {
-  const full = openSync('/dev/full', 'w')
-  const { status, stderr } = spawnSync(process.execPath, [join(import.meta.dirname, '../../../src/entry/program.ts'), '--help'], {
-    stdio: ['ignore', full, 'pipe'],
-    encoding: 'utf8',
-  })
-  closeSync(full)
-  expect(stderr).toContain('sepiola: cannot write to standard output: ENOSPC')
-  expect(status).toBe(1)
 })

@@ -3,6 +3,7 @@
 import { vi } from 'vitest'
 import { type EntityName, SepiolaError, silentLogger } from '../../../src/base/mod.ts'
 import type { Connection, Endpoint, Env, Listener, Network, Random, Timers } from '../../../src/env/mod.ts'
+import { bytesFrom } from '../../support/bytes.ts'
 
 export function seededRandom(seed: number): Random {
   let s = seed >>> 0
@@ -15,7 +16,7 @@ export function seededRandom(seed: number): Random {
   return {
     float,
     below: (bound) => Math.floor(float() * bound),
-    bytes: (length) => Uint8Array.from({ length }, () => Math.floor(float() * 256)),
+    bytes: (length) => bytesFrom(length, () => Math.floor(float() * 256)),
   }
 }
 

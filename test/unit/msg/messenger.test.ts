@@ -10,6 +10,7 @@ import {
   type Messenger,
   type Session,
 } from '../../../src/msg/mod.ts'
+import { bytesFrom } from '../../support/bytes.ts'
 import { name, skippingWaits, until, type Wires, wiredEnv } from './memory-network.ts'
 
 const secret = new Uint8Array(32).fill(7)
@@ -144,7 +145,7 @@ describe('sessions', () => {
     const addr = await server.messenger.listen(at)
     const session = client.messenger.connect({ addr, peerType: 'osd', policy: 'lossless' })
     const sizes = [0, 1, 2047, 2048, 2049, 4096, 65_535, 65_536, 262_144, 262_145, 3_000_000]
-    const payloads = sizes.map((n, k) => Uint8Array.from({ length: n }, (_, i) => (i * 31 + k) & 255))
+    const payloads = sizes.map((n, k) => bytesFrom(n, (i) => (i * 31 + k) & 255))
     for (const [tid, p] of payloads.entries())
       session.send('MonGetVersion', { tid }, tid % 2 ? [p] : [p.subarray(0, p.length >> 1), p.subarray(p.length >> 1)])
     await until(() => server.got.length === sizes.length)

@@ -39,18 +39,24 @@ describe('SortedMap', () => {
       const model = new Map<string, number>()
       for (let i = 0; i < 12_000; i++) {
         const key = `k${d.below(range)}`
-        if (d.below(3) === 0) expect(map.delete(key)).toBe(model.delete(key))
+        if (d.below(3) === 0) assert.equal(map.delete(key), model.delete(key))
         else {
           map.set(key, i)
           model.set(key, i)
         }
-        expect(map.size).toBe(model.size)
+        assert.equal(map.size, model.size)
         if (i % 1000 === 0) {
           const sorted = [...model].sort(([a], [b]) => compareUtf8(a, b))
-          expect([...map.from()]).toEqual(sorted)
+          assert.deepEqual([...map.from()], sorted)
           const at = `k${d.below(range)}`
-          expect([...map.from(at)]).toEqual(sorted.filter(([k]) => k >= at))
-          expect([...map.from(at, true)]).toEqual(sorted.filter(([k]) => k > at))
+          assert.deepEqual(
+            [...map.from(at)],
+            sorted.filter(([k]) => k >= at),
+          )
+          assert.deepEqual(
+            [...map.from(at, true)],
+            sorted.filter(([k]) => k > at),
+          )
           expect(map.get(at)).toBe(model.get(at))
           expect(map.has(at)).toBe(model.has(at))
         }

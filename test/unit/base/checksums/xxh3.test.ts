@@ -2,8 +2,9 @@
 import { createHash } from 'node:crypto'
 import { expect, test } from 'vitest'
 import { Xxh3 } from '../../../../src/base/mod.ts'
+import { bytesFrom } from '../../../support/bytes.ts'
 
-const data = Buffer.from(Uint8Array.from({ length: 1 << 20 }, (_, i) => Math.imul(i, 2654435761) >>> 24))
+const data = Buffer.from(bytesFrom(1 << 20, (i) => Math.imul(i, 2654435761) >>> 24))
 /** In pieces that grow. */
 function sum(bits: 64 | 128, length: number): string {
   const running = new Xxh3(bits)

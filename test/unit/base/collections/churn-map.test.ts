@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict'
 import { expect, test } from 'vitest'
 import { ChurnMap, ChurnSet } from '../../../../src/base/mod.ts'
 import { SimRandom } from '../../../../src/env/sim/mod.ts'
@@ -10,8 +11,8 @@ test.each([3, 40, 1000])('with up to %i entries they hold what a Map holds, in i
     if (random.below(2) === 0) {
       for (const each of [map, model]) each.set(key, step)
       set.add(key)
-    } else expect([map.delete(key), set.delete(key)]).toEqual(Array(2).fill(model.delete(key)))
-    expect([map.get(key), map.size, set.size]).toEqual([model.get(key), model.size, model.size])
+    } else assert.deepEqual([map.delete(key), set.delete(key)], Array(2).fill(model.delete(key)))
+    assert.deepEqual([map.get(key), map.size, set.size], [model.get(key), model.size, model.size])
   }
   expect([[...map], [...map.values()], [...set]]).toEqual([[...model], [...model.values()], [...model.keys()]])
 })

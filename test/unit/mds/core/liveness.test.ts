@@ -1,4 +1,5 @@
 // Clients whose processes have exited lose what they held. Clients that have only lost their connection keep it.
+import { setTimeout as sleep } from 'node:timers/promises'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { FileSystem } from '../../../../src/cephfs/mod.ts'
 import { MdsHarness } from '../../../support/mds-harness.ts'
@@ -124,6 +125,7 @@ test('a client whose computer has slept believes nothing that it held before it 
   expect(asked).toBeGreaterThan(0)
   // The next renewal makes it believe again.
   do {
+    await sleep(20)
     asked = 0
     await fs.stat('/f')
   } while (asked > 0)

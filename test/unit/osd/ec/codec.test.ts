@@ -3,11 +3,12 @@ import { describe, expect, test } from 'vitest'
 import { codingMatrix, identity, inverse, inverted, multiply, product } from '../../../../src/osd/ec/codec/field.ts'
 import { plainKernel, vectorKernel } from '../../../../src/osd/ec/codec/kernel.ts'
 import { ErasureCode } from '../../../../src/osd/ec/codec/reed-solomon.ts'
+import { bytesFrom } from '../../../support/bytes.ts'
 
 /** Bytes that repeat themselves nowhere near. */
 const bytes = (length: number, seed: number): Uint8Array => {
   let x = seed * 2_654_435_761 + 1
-  return Uint8Array.from({ length }, () => {
+  return bytesFrom(length, () => {
     x = (Math.imul(x, 1_664_525) + 1_013_904_223) >>> 0
     return x >>> 24
   })

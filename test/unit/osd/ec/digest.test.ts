@@ -4,10 +4,11 @@ import { multiply } from '../../../../src/osd/ec/codec/field.ts'
 import { ErasureCode } from '../../../../src/osd/ec/codec/reed-solomon.ts'
 import { inconsistentShards, wrongShards } from '../../../../src/osd/ec/compare.ts'
 import { digestChunk, ShardDigest } from '../../../../src/osd/ec/digest.ts'
+import { bytesFrom } from '../../../support/bytes.ts'
 
 const noise = (length: number, seed: number): Uint8Array => {
   let x = seed * 2_654_435_761 + 1
-  return Uint8Array.from({ length }, () => {
+  return bytesFrom(length, () => {
     x = (Math.imul(x, 1_664_525) + 1_013_904_223) >>> 0
     return x >>> 24
   })

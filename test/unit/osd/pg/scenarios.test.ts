@@ -4,6 +4,7 @@ import { OpCode } from '../../../../proto/mod.ts'
 import { errno, pgIdString, SepiolaError, utf8 } from '../../../../src/base/mod.ts'
 import { PoolFlag } from '../../../../src/maps/mod.ts'
 import type { MemoryStore } from '../../../../src/store/mod.ts'
+import { bytesFrom } from '../../../support/bytes.ts'
 import { cleanCluster, PG, POOL, type TestCluster } from '../harness.ts'
 
 const onePg = { pgNum: 1, pgpNum: 1 }
@@ -238,7 +239,7 @@ test('large objects with xattrs and omap are recovered in pieces', async () => {
   const client = cluster.client()
   const away = cluster.acting()[2] as number
   cluster.kill(away)
-  const data = Uint8Array.from({ length: 5 << 20 }, (_, i) => (i * 31) >> 7)
+  const data = bytesFrom(5 << 20, (i) => (i * 31) >> 7)
   const pairs = Array.from({ length: 1300 }, (_, i) => ({ key: `key ${i}`, value: utf8(`value ${i}`) }))
   const steps = [
     { code: OpCode.writeFull, dataLen: data.length },

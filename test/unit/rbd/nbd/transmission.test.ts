@@ -9,6 +9,7 @@ import { descriptors, HOLE_GRAIN_BYTES, runsOf } from '../../../../src/rbd/nbd/c
 import { Inbox } from '../../../../src/rbd/nbd/inbox.ts'
 import { RequestReader } from '../../../../src/rbd/nbd/requests.ts'
 import { Session, type SessionLimits } from '../../../../src/rbd/nbd/session.ts'
+import { bytesFrom } from '../../../support/bytes.ts'
 import { MemoryDevice } from '../../../support/memory-device.ts'
 import { requestBytes } from '../../../support/nbd-client.ts'
 
@@ -102,7 +103,7 @@ function errorOf(bytes: Buffer): number {
   if (bytes.readUInt32BE(0) === 0x67446698) return bytes.readUInt32BE(4)
   return bytes.readUInt16BE(6) === 0x8001 ? bytes.readUInt32BE(20) : 0
 }
-const pattern = (length: number, seed = 1): Buffer => Buffer.from(Uint8Array.from({ length }, (_, i) => ((i * 31 + seed) % 255) + 1))
+const pattern = (length: number, seed = 1): Buffer => Buffer.from(bytesFrom(length, (i) => ((i * 31 + seed) % 255) + 1))
 
 describe('requests', () => {
   test('are found however the bytes are cut, payloads whole', () => {

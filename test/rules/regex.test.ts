@@ -1,23 +1,13 @@
 // The rule that no text can stall a daemon in a regular expression: each takes linear time. There are no exceptions.
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { atLeast } from '../support/size.ts'
-import { literalOf, patternsOfProduct, problemOf, repeats, VERDICTS_FILE } from './regex/analyse.ts'
+import { literalOf, patternsOfProduct, problemOf, problemsOf, repeats, VERDICTS_FILE } from './regex/analyse.ts'
 import { findPatterns } from './regex/find.ts'
 
 test('every regular expression is constant and takes linear time', async () => {
-  const linear = new Set(atLeast('release') ? [] : readFileSync(VERDICTS_FILE, 'utf8').split('\n'))
   const occurrences = patternsOfProduct()
-  const problems: string[] = []
-  for (const { file, line, pattern } of occurrences) {
-    if (!pattern) problems.push(`${file}:${line} builds a regular expression at run time: use string methods or a constant expression`)
-    if (!pattern || !repeats(pattern) || linear.has(literalOf(pattern))) continue
-    const problem = await problemOf(pattern)
-    if (problem) problems.push(`${file}:${line} ${literalOf(pattern)} ${problem}`)
-    else linear.add(literalOf(pattern))
-  }
   expect(occurrences.length).toBeGreaterThan(300)
-  expect(problems).toEqual([])
+  expect(await problemsOf(occurrences, readFileSync(VERDICTS_FILE, 'utf8').split('\n'))).toEqual([])
 })
 
 test.each([/(a+)+$/, /\/+$/, /^\d+\.?\d*$/, /<a>(.*?)<\/a>/gs, /\s*,(?=x)/])('the analyser refuses %s', async (pattern) => {
