@@ -70,7 +70,7 @@ writePage(
     '',
     '## Run the comparison of commands',
     '',
-    "`npm test` compares Sepiola with recorded results. To compare it with a running Ceph, install Ceph's daemons and `python3-rados`, put the programs of Ceph 16 or 20 first on `PATH`, and run a command below in a clone of the repository. It starts a small Ceph on loopback in a temporary folder.",
+    "`npm run test:long` compares Sepiola with recorded results. To compare it with a running Ceph, install Ceph's daemons and `python3-rados`, put the programs of Ceph 16 or 20 first on `PATH`, and run a command below in a clone of the repository. It starts a small Ceph on loopback in a temporary folder.",
     '',
     '| Command | Effect |',
     '|---|---|',

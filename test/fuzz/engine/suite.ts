@@ -2,7 +2,7 @@
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import type { Size } from '../../support/size.ts'
+import { sized } from '../../support/size.ts'
 import { targets } from '../targets.ts'
 import { describeFinding } from './findings.ts'
 import { type Round, type RoundResult, Supervisor } from './supervisor.ts'
@@ -11,9 +11,9 @@ const SEED = 1
 /** The supervisor's watchdog detects hangs. */
 const TIMEOUT = { timeout: 900_000 }
 /** A target gets its inputs divided by the first number. If they all have the same outcome, the next number applies. */
-const DIVISORS = { short: [12, 3, 1], long: [3, 1], release: [1] }
+const DIVISORS = sized({ long: [3, 1], release: [1] })
 
-export function testGroup(group: string, size: Size): void {
+export function testGroup(group: string): void {
   const supervisor = new Supervisor()
   afterAll(() => supervisor.stop())
   async function expectNoFindings(round: Round): Promise<RoundResult> {
@@ -24,7 +24,7 @@ export function testGroup(group: string, size: Size): void {
   for (const { name, inputs } of targets.filter((target) => target.group === group)) {
     test(`${name} survives generated inputs, and accepts some of them`, TIMEOUT, async () => {
       let result: RoundResult | undefined
-      for (const divisor of DIVISORS[size]) {
+      for (const divisor of DIVISORS) {
         result = await expectNoFindings({ target: name, seed: SEED, inputs: Math.ceil(inputs / divisor) })
         if (result.accepted && result.refused) break
       }

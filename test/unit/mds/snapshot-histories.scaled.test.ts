@@ -6,7 +6,7 @@ import { MdsHarness } from '../../support/mds-harness.ts'
 import { sized } from '../../support/size.ts'
 import { runHistories, seedsToRun } from '../../support/snapshot-histories/run.ts'
 
-const seeds = seedsToRun(sized({ short: 15, release: 2000 }))
+const seeds = seedsToRun(sized({ short: 5, long: 15, release: 2000 }))
 /** The MDS trims the old versions of removed snapshots on its ticks. */
 const TICK_MS = 20
 

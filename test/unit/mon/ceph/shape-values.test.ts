@@ -1,4 +1,4 @@
-// The values behind Ceph's keys. shapes.test.ts checks only keys and types.
+// The values behind Ceph's keys. shapes.long.test.ts checks only keys and types.
 import { expect, test } from 'vitest'
 import { EMPTY_BYTES, fromUtf8, utf8 } from '../../../../src/base/mod.ts'
 import { FileSystem } from '../../../../src/cephfs/mod.ts'

@@ -77,7 +77,7 @@ test.for(Object.entries(changes))('the lists and the limit are exact after a kil
 })
 
 test('the lists are exact after concurrent changes by gateways that are killed or slow', async () => {
-  for (let seed = 1; seed <= sized({ short: 150, release: 2000 }); seed++) {
+  for (let seed = 1; seed <= sized({ short: 30, long: 150, release: 2000 }); seed++) {
     await simulate(async (gateways) => {
       const { world } = gateways
       const { random } = world

@@ -1,12 +1,12 @@
 // A migration from and to a server that gives each wrong answer to each request in turn, once and lastingly. Nothing intact is lost,
-// nothing is more open, and the run is right unless it says otherwise. The shorter runs try an evenly spread sample of the faults.
+// nothing is more open, and the run is right unless it says otherwise. The long run tries an evenly spread sample of the faults.
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { sized } from '../../support/size.ts'
 import { sweep, WrongAnswers } from '../../support/wrong-answers.ts'
 import { blockOf, policyOf, run, SERVER, Site, type Sites, startSites, stopSites } from './harness.ts'
 
 /** One fault in this many is tried. It shares no factor with the number of faults for a request. */
-const STRIDE = sized({ short: 331, long: 47, release: 1 })
+const STRIDE = sized({ long: 47, release: 1 })
 const BUCKET = 'swept'
 const PATHS = ['', 'acl', 'denied', 'gone', 'plain']
 const DENY = { Effect: 'Deny', Resource: `arn:aws:s3:::${BUCKET}/denied`, Condition: { StringNotEquals: { 'aws:userid': 'tester' } } }

@@ -6,14 +6,14 @@ import { SepiolaError } from '../../../src/base/mod.ts'
 import { BUCKET, MemoryBucket } from '../../backup-sweep/bucket.ts'
 import { prepareSweep, SCENARIOS, type Subject } from '../../backup-sweep/scenarios.ts'
 import { memoryTarget } from '../../support/memory-target.ts'
-import { atLeast, sized } from '../../support/size.ts'
+import { sized } from '../../support/size.ts'
 import { WrongAnswers } from '../../support/wrong-answers.ts'
 import { clientOver } from '../rgw/s3-client/harness.ts'
 import type { Files } from './clusters.ts'
 import { backUp, env, kindOf, open, rados, restoreIntact, signal, texts } from './texts.ts'
 
 /** Primes, so that each kind of answer is tried. */
-const EVERY = sized({ short: 61, long: 11, release: 1 })
+const EVERY = sized({ long: 11, release: 1 })
 
 function setUp() {
   const [bucket, wrong] = [new MemoryBucket(), new WrongAnswers()]
@@ -40,10 +40,7 @@ test.each(SCENARIOS)('%s is right or fails, and deletes nothing intact', async (
   const sweep = await prepareSweep(subject, bucket, wrong)
   let seen = 0
   // Lost entries are the answer that the client cannot recognize.
-  const { runs, failures } = await sweep(
-    scenario,
-    ({ kind, lasts }) => ++seen % EVERY === 0 || (kind === 'lost entries' && (atLeast('long') || !lasts)),
-  )
+  const { runs, failures } = await sweep(scenario, ({ kind }) => ++seen % EVERY === 0 || kind === 'lost entries')
   expect(failures).toEqual([])
   expect(runs).toBeGreaterThan(0)
 })

@@ -1,6 +1,4 @@
 // The fuzzer's seeded round and saved inputs for the targets in ./cluster (test/fuzz/README.md).
-
-import { size } from '../support/size.ts'
 import { testGroup } from './engine/suite.ts'
 
-testGroup('cluster', size)
+testGroup('cluster')
