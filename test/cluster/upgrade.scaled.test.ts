@@ -65,7 +65,7 @@ describe.skipIf(previous.whyNot)('a cluster of the previous release', () => {
         { num_up_osds: 3, num_remapped_pgs: 0 },
       ])
     }
-    await vi.waitFor(check, { timeout: 120_000, interval: 100 })
+    await vi.waitFor(check, { timeout: 120_000, interval: 500 })
   }
   async function down(machine: string): Promise<void> {
     load.restarting = MACHINES.indexOf(machine)

@@ -1,4 +1,4 @@
-// The environment variables with which tests run other programs.
+// The environment variables of the workers, and of the programs that tests start.
 import { spawnSync } from 'node:child_process'
 import { delimiter, dirname, join } from 'node:path'
 import { root } from './places.ts'
@@ -24,6 +24,8 @@ export const variables = {
   PATH: [...installed, bypassPyenvShims(process.env['PATH'] ?? '')].join(delimiter),
   // Types are stripped from each source once, not by every worker and every process that runs the sources.
   NODE_COMPILE_CACHE: join(root, 'node_modules/.cache'),
+  // Starting a process copies the worker's page tables. With 1 GB of buffers, huge pages reduce that from 80 ms to 10 ms.
+  GLIBC_TUNABLES: `glibc.malloc.hugetlb=1:glibc.malloc.mmap_threshold=${32 << 20}:glibc.malloc.trim_threshold=${256 << 20}`,
   // Many CI images forbid Python to keep bytecode, so that every start of a client would compile its modules again.
   PYTHONDONTWRITEBYTECODE: '',
   PYTHONPYCACHEPREFIX: join(root, 'node_modules/.cache/python'),

@@ -8,13 +8,14 @@ import { compile, PAGE_TIMEOUT_MS, type PageRun, runPage } from './page.ts'
 
 /** Other test files run beside them. */
 const PAGES_AT_ONCE = 2
-/** Pages that talk to the gateway alone get three daemons in place of eight, whose start would take longer than the page. */
-const OF_THE_GATEWAY =
-  /^docs\/s3\/(access-control|clients|encryption|endpoint|notifications|iam|websites|swift|accounts|administration|quotas|minio)\.md$/
-/** Those of the other interfaces get one monitor, and no gateway. */
-const OF_ANOTHER_INTERFACE = /^docs\/(start\/librados|block\/.*|files\/.*)\.md$/
-const upFlags = (page: string): string =>
-  OF_THE_GATEWAY.test(page) ? '--mons 1 --osds 1 --mds 0' : OF_ANOTHER_INTERFACE.test(page) ? '--mons 1 --rgw 0' : ''
+/** The flags that leave out the daemons that a page does not use. Starting all nine would take longer than most pages. */
+const UP_FLAGS: readonly (readonly [pages: RegExp, flags: string])[] = [
+  [/^docs\/s3\/lifecycle/, '--mons 1 --mds 0 --no-dashboard'],
+  [/^docs\/s3\//, '--mons 1 --osds 1 --mds 0 --no-dashboard'],
+  [/^docs\/(start\/librados|block\/)/, '--mons 1 --osds 1 --mds 0 --rgw 0 --no-dashboard'],
+  [/^docs\/files\//, '--mons 1 --osds 1 --rgw 0 --no-dashboard'],
+]
+const upFlags = (page: string): string => UP_FLAGS.find(([pages]) => pages.test(page))?.[1] ?? ''
 
 const isInstalled = (program: string): boolean => {
   try {

@@ -14,6 +14,9 @@ afterAll(() => {
   flushCompileCache()
 })
 
+// These settings are for the worker only (test/runner/variables.ts).
+delete process.env['GLIBC_TUNABLES']
+
 await useReservedPorts()
 
 // Backups, migrations and replication would otherwise send their loopback requests to the developer's proxy.
