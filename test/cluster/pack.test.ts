@@ -29,7 +29,11 @@ let app: string
 const installed = (...path: string[]): string => join(app, 'node_modules', 'sepiola', ...path)
 const readJson = (path: string) => JSON.parse(readFileSync(path, 'utf8'))
 const must = async (command: string, args: string[], cwd: string): Promise<string> => {
-  const { code, stdout, stderr } = await run(command, args, { cwd, timeoutMs: 480_000, env: { SEPIOLA_DIR: '', NODE_COMPILE_CACHE: undefined, PATH } })
+  const { code, stdout, stderr } = await run(command, args, {
+    cwd,
+    timeoutMs: 480_000,
+    env: { SEPIOLA_DIR: '', NODE_COMPILE_CACHE: undefined, PATH },
+  })
   if (code !== 0) throw new Error(`${command} ${args.join(' ')} failed with ${code}: ${stderr || stdout}`)
   return stdout
 }

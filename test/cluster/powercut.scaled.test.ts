@@ -9,6 +9,7 @@ import { canRecord, directBytesOf, makeWorkFolder, type Recording, record } from
 import { atLeast } from '../support/size.ts'
 
 const SECONDS_MAX = 64
+const TIMEOUT_MS = 1_800_000
 const isRecordable = await canRecord()
 
 async function expectNoLoss(
@@ -28,10 +29,7 @@ async function expectNoLoss(
     expect(cuts).toHaveLength(numbers?.size ?? aimed + 1)
     const lost = cuts.filter(({ result }) => result.problems.length > 0)
     expect(lost.map(({ seconds, why, result }) => ({ seconds, why, problems: result.problems }))).toEqual([])
-    // Every interface must have acknowledged a write before the last cut. On a busy machine, that needs a longer recording.
-    const covered = Object.keys(cuts.at(-1)?.result.promised ?? {}).sort()
-    if (covered.length < apis.length && seconds < SECONDS_MAX) await expectNoLoss(mons, apis, 4 * seconds, aimed, check)
-    else expect(covered).toEqual([...apis].sort())
+    expect(Object.keys(cuts.at(-1)?.result.promised ?? {}).sort()).toEqual([...apis].sort())
   } catch (error) {
     // A store begins a new file after a fixed amount of writes, which takes longer on a busy machine.
     if (!(error instanceof NothingToAimAt) || seconds >= SECONDS_MAX) throw error
@@ -44,7 +42,7 @@ async function expectNoLoss(
 test.runIf(isRecordable)(
   'a power cut loses nothing that was acknowledged (needs Linux and a C compiler)',
   () => expectNoLoss(1, smallApis, 4, 3),
-  1_200_000,
+  TIMEOUT_MS,
 )
 
 test.runIf(isRecordable)(
@@ -55,11 +53,11 @@ test.runIf(isRecordable)(
       await direct?.close()
       if (direct) expect(directBytesOf(recording)).toBeGreaterThan(16 << 20)
     }),
-  1_200_000,
+  TIMEOUT_MS,
 )
 
 test.runIf(isRecordable)(
   'a power cut of a server loses nothing that was acknowledged',
   () => expectNoLoss('server', serverApis, 4, 4),
-  1_200_000,
+  TIMEOUT_MS,
 )

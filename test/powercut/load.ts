@@ -56,9 +56,9 @@ const opened = await Promise.all(
     return [name, await openApi[name](reached)] as const
   }),
 )
-process.send?.('ready')
-for (const [name, api] of opened) {
-  for (let n = 0; n < WRITERS[name]; n++) {
-    void writer(name, api, n, (change) => writeSync(acknowledgements, `${JSON.stringify(change)}\n`))
-  }
+const unacknowledged = new Set(opened.map(([name]) => name))
+function acknowledge(change: AcknowledgedChange): void {
+  writeSync(acknowledgements, `${JSON.stringify(change)}\n`)
+  if (unacknowledged.delete(change.api) && unacknowledged.size === 0) process.send?.('ready')
 }
+for (const [name, api] of opened) for (let n = 0; n < WRITERS[name]; n++) void writer(name, api, n, acknowledge)

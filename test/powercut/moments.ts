@@ -130,7 +130,7 @@ export function largeMoments(
     }
   }
   if (acknowledgedAt.length === 0 || syncs.length === 0)
-    throw new Error('no large object was written while the cluster was recorded: record for longer (--seconds)')
+    throw new NothingToAimAt('no large object was written while the cluster was recorded: record for longer (--seconds)')
   const beforeSync = (preferred: typeof syncs): Moment => {
     const { at, isDirect, isReused } = random.pick(preferred.length > 0 ? preferred : syncs)
     return {

@@ -9,8 +9,10 @@ import { usesBuild } from './places.ts'
  */
 export class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const rank = ({ moduleId }: TestSpecification): number =>
-      (usesBuild(posix.relative(this.ctx.config.root, moduleId)) ? 0 : 2) + (/\/test\/(samples|sim|fuzz)\/|\.scaled\./.test(moduleId) ? 0 : 1)
+    const rank = ({ moduleId }: TestSpecification): number => {
+      const file = posix.relative(this.ctx.config.root, moduleId)
+      return (usesBuild(file) ? 0 : 2) + (/^test\/(samples|sim|fuzz)\/|\.scaled\./.test(file) ? 0 : 1)
+    }
     return (await super.sort(files)).sort((a, b) => rank(a) - rank(b))
   }
 }

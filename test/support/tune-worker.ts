@@ -1,4 +1,4 @@
-// Tunes V8 for a process that runs hundreds of tests. Its heap holds all modules, so each full collection is expensive, and most of its
+// Tunes V8 for a process that runs many tests. Its heap holds all modules, so each full collection is expensive, and most of its
 // code is hot only during one test. The daemons and commands that tests start keep the product's own settings.
 import { setFlagsFromString } from 'node:v8'
 import { countBuffers } from '../../src/env/node/heap.ts'
