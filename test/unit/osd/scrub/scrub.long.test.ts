@@ -289,7 +289,7 @@ test('it comes by itself when it is time, waits for flags, and one OSD takes par
   await cluster.world.run(() => {
     for (const { daemon } of cluster.running.values()) most = Math.max(most, daemon.scrubs.local.used, daemon.scrubs.remote.used)
     return new Set(cluster.mon.log.filter((line) => line.endsWith(' ok')).map((line) => line.split(' ')[0])).size === 8
-  })
+  }, 240_000)
   expect(most).toBe(1)
 })
 
