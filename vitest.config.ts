@@ -2,17 +2,15 @@ import { defineConfig } from 'vitest/config'
 import { LongestFirst } from './test/runner/order.ts'
 import { runsOf, testFiles } from './test/runner/places.ts'
 import { variables } from './test/runner/variables.ts'
-import { SIZES, size, sized } from './test/support/size.ts'
+import { SIZES, type Size, size } from './test/support/size.ts'
 
 /** Each file is in exactly one project, so `npx vitest run FILE` runs any file once. */
 const filesByRun = Map.groupBy(testFiles(), (file) => (runsOf(file).includes(size) ? size : runsOf(file)[0]))
 /** Linux gives each detached daemon as large a share of the CPU as all workers together, so a test can be many times slower in a run. */
-const timeoutMs = sized({ short: 240_000, long: 600_000, release: 1_800_000 })
+const TIMEOUT_MS = { short: 240_000, long: 600_000, release: 1_800_000 }
 const common = {
   setupFiles: ['test/support/setup.ts'],
   env: variables,
-  testTimeout: timeoutMs,
-  hookTimeout: timeoutMs,
   // The default of one second is too short for a busy machine.
   expect: { poll: { timeout: 45_000 } },
   // The summary prints only a failure's message, in which Chai would cut every value after 40 characters.
@@ -25,9 +23,14 @@ const common = {
   experimental: { viteModuleRunner: false, nodeLoader: false },
 }
 
+function project(name: Size) {
+  const timeoutMs = Math.max(TIMEOUT_MS[name], TIMEOUT_MS[size])
+  return { test: { ...common, name, include: filesByRun.get(name) ?? [], testTimeout: timeoutMs, hookTimeout: timeoutMs } }
+}
+
 export default defineConfig({
   test: {
-    projects: SIZES.map((name) => ({ test: { ...common, name, include: filesByRun.get(name) ?? [] } })),
+    projects: SIZES.map(project),
     // There are more workers than two cores, because many files wait for daemons, timers and disks.
     maxWorkers: 3,
     sequence: { sequencer: LongestFirst },

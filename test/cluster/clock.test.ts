@@ -70,7 +70,7 @@ test('who lives on the clock keeps watch and session through a month; who is sil
   await using file = await fs.open('/open', 'w')
   // It has the machine's clock, on which hardly any time passes.
   await using silent = await Rados.connect({ dir: cluster.dir })
-  const theirs = await FileSystem.mount(silent)
+  await using theirs = await FileSystem.mount(silent)
   await (await silent.openPool('data')).watch('a', { onNotify: () => {}, onError: () => {} })
 
   await cluster.clock.advance(30 * DAY)

@@ -34,7 +34,10 @@ describe('inside this process', () => {
     fs = await FileSystem.mount(rados)
   })
   beforeEach(() => cluster.reset())
-  afterAll(() => cluster?.stop())
+  afterAll(async () => {
+    await fs?.unmount()
+    await cluster?.stop()
+  })
 
   test('reset empties pools, buckets, files and users without a restart, and clients keep working', async () => {
     const [pools, lives] = [rados.listPools(), livesOf(rados)]

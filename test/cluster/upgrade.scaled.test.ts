@@ -3,6 +3,7 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import { Rados } from '../../src/librados/mod.ts'
 import type { UpgradeSurvey } from '../../src/mon/upgrade.ts'
@@ -101,6 +102,8 @@ describe.skipIf(previous.whyNot)('a cluster of the previous release', () => {
     await untilHealthy()
   })
   afterAll(async () => {
+    // After a failure, the clients may wait forever for the cluster.
+    await Promise.race([load?.close().catch(console.error), sleep(60_000, undefined, { ref: false })])
     await rados?.close()
     const started = [...running].filter(([machine]) => existsSync(join(dirOf(machine), 'cluster.json')))
     await Promise.all(started.map(([machine]) => on(machine, 'new', 'down')))

@@ -11,6 +11,7 @@ const WRITERS: Readonly<Record<ApiName, number>> = { rados: 12, ec: 4, s3: 8, fs
 /** Of each writer; beside them every eighth write is to a key of its own. */
 const CHANGING_KEYS = 5
 const RETRY_MS = 50
+const FIRST_WRITE_MS_MAX = 120_000
 /** Large writers have one changing key each, and all write at the same moments: bursts make a stream, and pauses bound the recording. */
 const BURST_EVERY_MS = 600
 
@@ -57,6 +58,9 @@ const opened = await Promise.all(
   }),
 )
 const unacknowledged = new Set(opened.map(([name]) => name))
+setTimeout(() => {
+  if (unacknowledged.size > 0) throw new Error(`no write was acknowledged through ${[...unacknowledged].join(', ')}`)
+}, FIRST_WRITE_MS_MAX)
 function acknowledge(change: AcknowledgedChange): void {
   writeSync(acknowledgements, `${JSON.stringify(change)}\n`)
   if (unacknowledged.delete(change.api) && unacknowledged.size === 0) process.send?.('ready')

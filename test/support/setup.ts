@@ -5,14 +5,13 @@ import './byte-equality.ts'
 import './tune-worker.ts'
 import { useReservedPorts } from './ports.ts'
 
-afterAll(() => {
-  // The next file runs in the same process.
-  vi.unstubAllEnvs()
-  vi.restoreAllMocks()
-  vi.useRealTimers()
-  // Node would save the cache at a normal exit, but Vitest kills its workers.
-  flushCompileCache()
-})
+// The previous file ran in the same process. Its hooks may have failed or been skipped.
+vi.unstubAllEnvs()
+vi.restoreAllMocks()
+vi.useRealTimers()
+
+// Node would save the cache at a normal exit, but Vitest kills its workers.
+afterAll(() => flushCompileCache())
 
 // These settings are for the worker only (test/runner/variables.ts).
 delete process.env['GLIBC_TUNABLES']

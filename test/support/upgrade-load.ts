@@ -57,7 +57,7 @@ export class UpgradeLoad {
         return await call(this.gateways[machine] as S3)
       } catch (error) {
         const status = (error as { $metadata?: { httpStatusCode?: number } }).$metadata?.httpStatusCode ?? 503
-        if (status !== 503 || !(wasRestarting || this.restarting === machine)) throw error
+        if (this.#isStopped || status !== 503 || !(wasRestarting || this.restarting === machine)) throw error
       }
     }
   }
@@ -150,6 +150,12 @@ export class UpgradeLoad {
   async stop(): Promise<void> {
     this.#isStopped = true
     await Promise.all(this.#running)
+    await this.close()
+  }
+
+  /** Ends the load and its clients, without waiting for the calls in progress. */
+  async close(): Promise<void> {
+    this.#isStopped = true
     for (const part of this.#closing.splice(0).reverse()) await part[Symbol.asyncDispose]()
     for (const s3 of this.gateways) s3.destroy()
   }
