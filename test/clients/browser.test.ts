@@ -92,7 +92,8 @@ test('a page uploads by a presigned URL and by a form', async (context) => {
     '--no-first-run',
     `--user-data-dir=${profile}`,
   ]
-  const browser = spawn('chromium', [...flags, `${origin}/`], { stdio: 'ignore' })
+  // A terminated Chromium leaves its temporary files behind.
+  const browser = spawn('chromium', [...flags, `${origin}/`], { stdio: 'ignore', env: { ...process.env, TMPDIR: profile } })
   try {
     expect(JSON.parse((await until('/read')).body)).toEqual([200, '"1219f418c4a7385836767feed2483369"', 'from a page'])
     const { url } = await until('/done')
