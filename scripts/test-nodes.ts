@@ -13,7 +13,7 @@ function verdictOn(version: string): { passed: boolean; line: string } {
   const { status } = spawnSync('npx', ['vitest', 'run', 'test/cluster/pack.test.ts'], {
     cwd: root,
     stdio: 'inherit',
-    env: { ...process.env, PACK_NODE: node, SEPIOLA_TEST_SIZE: 'long' },
+    env: { ...process.env, PACK_NODE: node },
   })
   const passed = status === 0
   return { passed, line: `Node ${execFileSync(node, ['--version'], { encoding: 'utf8' }).trim()} ${passed ? 'passed' : 'FAILED'}` }

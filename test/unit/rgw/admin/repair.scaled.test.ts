@@ -25,6 +25,7 @@ interface Written {
 }
 type Report = ReturnType<Findings['toJSON']>
 
+const SEEDS = Array.from({ length: sized({ short: 8, long: 40 }) }, (_, seed) => seed)
 const KEYS = ['a', 'a/b', '_c', '__ver_d', 'e_f']
 const versionsIn = ({ context, index }: Store, bucket: Bucket) => Array.fromAsync(allVersions(context, index, bucket))
 
@@ -96,55 +97,53 @@ async function bucketWithId(store: Store, id: string): Promise<Bucket | undefine
   return all.find((bucket) => bucket.id === id)
 }
 
-test.each(Array.from({ length: sized({ short: 8, long: 40 }) }, (_, seed) => seed))(
-  'all that survives is served, and the rest is named (seed %i)',
-  (seed) =>
-    simulate(async (gateways) => {
-      const buckets = await filled(gateways)
-      await lose(gateways, [0.05, 0.2, 0.5, 0.9][seed % 4] as number)
-      const left = new Set(gateways.rados.names(DATA))
-      const { store } = await gateways.start()
-      const result = await repairBuckets(store, {})
-      expect(Object.values(result.buckets).filter((checked) => 'error' in checked)).toEqual([])
-      const ids = await Promise.all((await store.buckets.names()).map(async (name) => (await store.buckets.get(name)).id))
-      expect(buckets.map(({ bucket }) => bucket.id)).toEqual(expect.arrayContaining(ids))
-      // The collector must not take anything that the repair has restored.
-      await store.gc.process(store.context.env.clock.now() + 24 * HOUR)
-      const losses = (await Array.fromAsync(lossRecords(store.context).list())).flatMap(
-        ({ oid }) => lossOf({ namespace: LOSS_NAMESPACE, oid }) ?? [],
-      )
+test.each(SEEDS)('all that survives is served, and the rest is named (seed %i)', (seed) =>
+  simulate(async (gateways) => {
+    const buckets = await filled(gateways)
+    await lose(gateways, [0.05, 0.2, 0.5, 0.9][seed % 4] as number)
+    const left = new Set(gateways.rados.names(DATA))
+    const { store } = await gateways.start()
+    const result = await repairBuckets(store, {})
+    expect(Object.values(result.buckets).filter((checked) => 'error' in checked)).toEqual([])
+    const ids = await Promise.all((await store.buckets.names()).map(async (name) => (await store.buckets.get(name)).id))
+    expect(buckets.map(({ bucket }) => bucket.id)).toEqual(expect.arrayContaining(ids))
+    // The collector must not take anything that the repair has restored.
+    await store.gc.process(store.context.env.clock.now() + 24 * HOUR)
+    const losses = (await Array.fromAsync(lossRecords(store.context).list())).flatMap(
+      ({ oid }) => lossOf({ namespace: LOSS_NAMESPACE, oid }) ?? [],
+    )
 
-      for (const { bucket: before, written } of buckets) {
-        const intact = written.filter(({ oids }) => oids.every((oid) => left.has(`/${oid}`)))
-        const bucket = await bucketWithId(store, before.id)
-        if (!bucket) {
-          expect(intact).toEqual([])
-          continue
-        }
-        const [readable, failing] = [[] as string[], [] as string[]]
-        for (const { key, id, entry } of (await versionsIn(store, bucket)).filter(({ marker }) => !marker)) {
-          const read = await readWhole(store, bucket, key, id).catch((error: Error) => error)
-          if (read instanceof Error) expect(read.message).toContain('no longer exists')
-          else expect(read?.equals(written.find(({ etag }) => etag === entry.etag)?.data as Buffer), `${key} ${id}`).toBe(true)
-          if (read instanceof Error) failing.push(`${key} ${id}`)
-          else readable.push(`${key} ${entry.etag}`)
-        }
-        expect(readable).toEqual(intact.map(({ key, etag }) => `${key} ${etag}`))
-        const { damaged_objects: damaged = [] } = result.buckets[bucket.name] as Report
-        expect(damaged.map(({ name, instance }) => `${name} ${instance || 'null'}`).sort()).toEqual(failing.sort())
-        const own = losses.filter(({ bucketId }) => bucketId === bucket.id)
-        const recorded = await Promise.all(own.map(async (loss) => `${loss.key} ${await versionOfLoss(store.context, loss)}`))
-        expect(recorded.sort()).toEqual(failing)
-
-        const again = await checkBucket(store, bucket.name, { fix: false, heads: true })
-        expect(again).toMatchObject({ objects: [] })
-        expect(Object.keys(again)).not.toContain('restored_versions')
-        for (const { key, id } of await versionsIn(store, bucket)) await store.objects.remove(bucket, key, undefined, { versionId: id })
-        for (const loss of own) expect(await versionOfLoss(store.context, loss)).toBeUndefined()
-        await store.buckets.remove(bucket, (key, uploadId) => store.multipart.abort(bucket, key, uploadId))
+    for (const { bucket: before, written } of buckets) {
+      const intact = written.filter(({ oids }) => oids.every((oid) => left.has(`/${oid}`)))
+      const bucket = await bucketWithId(store, before.id)
+      if (!bucket) {
+        expect(intact).toEqual([])
+        continue
       }
-      await store.stop()
-    }, new Gateways(seed)),
+      const [readable, failing] = [[] as string[], [] as string[]]
+      for (const { key, id, entry } of (await versionsIn(store, bucket)).filter(({ marker }) => !marker)) {
+        const read = await readWhole(store, bucket, key, id).catch((error: Error) => error)
+        if (read instanceof Error) expect(read.message).toContain('no longer exists')
+        else expect(read?.equals(written.find(({ etag }) => etag === entry.etag)?.data as Buffer), `${key} ${id}`).toBe(true)
+        if (read instanceof Error) failing.push(`${key} ${id}`)
+        else readable.push(`${key} ${entry.etag}`)
+      }
+      expect(readable).toEqual(intact.map(({ key, etag }) => `${key} ${etag}`))
+      const { damaged_objects: damaged = [] } = result.buckets[bucket.name] as Report
+      expect(damaged.map(({ name, instance }) => `${name} ${instance || 'null'}`).sort()).toEqual(failing.sort())
+      const own = losses.filter(({ bucketId }) => bucketId === bucket.id)
+      const recorded = await Promise.all(own.map(async (loss) => `${loss.key} ${await versionOfLoss(store.context, loss)}`))
+      expect(recorded.sort()).toEqual(failing)
+
+      const again = await checkBucket(store, bucket.name, { fix: false, heads: true })
+      expect(again).toMatchObject({ objects: [] })
+      expect(Object.keys(again)).not.toContain('restored_versions')
+      for (const { key, id } of await versionsIn(store, bucket)) await store.objects.remove(bucket, key, undefined, { versionId: id })
+      for (const loss of own) expect(await versionOfLoss(store.context, loss)).toBeUndefined()
+      await store.buckets.remove(bucket, (key, uploadId) => store.multipart.abort(bucket, key, uploadId))
+    }
+    await store.stop()
+  }, new Gateways(seed)),
 )
 
 test.each([1, 2, 3])('a lost history gets its newest version and delete marker back from the index (seed %i)', (seed) =>
