@@ -166,6 +166,8 @@ export interface DashboardOptions {
   readonly rootUser?: string
   /** The URL of the S3 gateway in presigned links and client settings. Default: the gateway's own address. */
   readonly s3Url?: string
+  /** Whether the dashboard offers fault injection. This setting is not saved. Default: true. */
+  readonly faults?: boolean
 }
 
 /**
@@ -227,6 +229,7 @@ export const DASHBOARD_OPTIONS: OptionTypes<DashboardOptions> = {
   origins: 'string[]',
   rootUser: 'string',
   s3Url: 'string',
+  faults: 'boolean',
 }
 
 /** Checks the names and types of the options, and of the objects inside them. @returns the known options. @throws SepiolaError EINVAL. */

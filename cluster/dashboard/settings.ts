@@ -54,8 +54,9 @@ export function readSettings(dir: string): DashboardSettings {
       origins = [],
       rootUser,
       s3Url,
+      faults,
     } = parseJsonFile(readSmallFile(path), 'it') as DashboardOptions
-    const settings = { host, port, password, origins, rootUser, s3Url }
+    const settings = { host, port, password, origins, rootUser, s3Url, faults }
     checkDashboard(settings)
     return settings
   } catch (cause) {
@@ -93,6 +94,7 @@ export async function chooseSettings(
     origins: (asked.origins ?? before?.origins ?? []).map((origin) => (origin === ANY_ORIGIN ? origin : new URL(origin).origin)),
     rootUser: (asked.rootUser ?? before?.rootUser) || undefined,
     s3Url: (asked.s3Url ?? before?.s3Url) || undefined,
+    faults: asked.faults,
   }
 }
 

@@ -28,6 +28,8 @@ export interface DashboardServerOptions {
   readonly rootUser?: string
   /** The URL at which clients reach the S3 gateway. */
   readonly s3Url?: string
+  /** Whether fault injection is offered. Default: true. */
+  readonly faults?: boolean
   /** Without a cluster, the server offers only the laboratory, which needs no password. */
   readonly cluster?: ServedCluster & { readonly password: string }
 }

@@ -10,6 +10,10 @@ export interface ClusterInfo {
   readonly dir: string
   /** The daemons run inside one program, and only that program can inject faults. */
   readonly isInline: boolean
+  /** The cluster was created by `sepiola server`, so its administrator mainly stores files. */
+  readonly isServer: boolean
+  /** Whether fault injection is offered. */
+  readonly hasFaults: boolean
   readonly version: string
   /** The ID of the S3 user with whose key the dashboard browses the buckets. */
   readonly s3Admin: string

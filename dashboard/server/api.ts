@@ -48,6 +48,8 @@ export class Api {
       fsid: host.layout().fsid,
       dir: host.dir,
       isInline: host.runner.isInline,
+      isServer: host.settings.rootUser !== undefined,
+      hasFaults: host.settings.faults ?? true,
       version,
       s3Admin: adminUidOf(host.layout().s3),
     }

@@ -14,7 +14,7 @@ export interface CommandRunner {
   runCommand(cluster: ServedCluster, request: CommandRequest, signal: AbortSignal): Promise<CommandOutcome>
 }
 
-type HostSettings = Pick<DashboardServerOptions, 'rootUser' | 's3Url'>
+type HostSettings = Pick<DashboardServerOptions, 'rootUser' | 's3Url' | 'faults'>
 
 interface SharedConnection {
   readonly rados: Rados

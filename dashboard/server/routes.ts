@@ -1,4 +1,5 @@
 // The parts of the server. Each is loaded on its first call, so an unused dashboard sends no requests to the cluster.
+import { userBrowseRoutes } from './browse/user-routes.ts'
 import type { ClusterHost } from './host.ts'
 import type { Routes } from './http/route.ts'
 import { withTickets } from './http/tickets.ts'
@@ -18,21 +19,7 @@ export const apiParts: Readonly<Record<string, Part>> = {
 /** The only routes that an S3 user may call. Each must act with `call.userKey`. */
 export const s3UserRoutes: ReadonlySet<string> = new Set(
   Object.entries({
-    'browse/buckets/endpoint': 'GET',
-    'browse/buckets/all': 'GET',
-    'browse/buckets/bucket': 'PUT DELETE',
-    'browse/buckets/versioning': 'GET PUT',
-    'browse/buckets/policy': 'GET PUT',
-    'browse/buckets/lifecycle': 'GET PUT',
-    'browse/buckets/list': 'GET',
-    'browse/buckets/folder': 'DELETE',
-    'browse/buckets/exists': 'GET',
-    'browse/buckets/details': 'GET',
-    'browse/buckets/content': 'GET PUT DELETE',
-    'browse/buckets/tags': 'PUT',
-    'browse/buckets/versions': 'GET',
-    'browse/buckets/restore': 'POST',
-    'browse/buckets/link': 'POST',
+    ...userBrowseRoutes,
     's3/keys': 'GET POST DELETE',
   }).flatMap(([path, methods]) => methods.split(' ').map((method) => `${method} api/${path}`)),
 )

@@ -114,11 +114,12 @@ function consoleOptions(
 ): ClusterOptions['dashboard'] {
   const origin = variables.find('BROWSER_REDIRECT_URL')?.value
   const s3Url = variables.find('SERVER_URL')?.value ?? ''
+  const faults = variables.isOn('CONSOLE_FAULTS') ?? false
   if (variables.isOn('BROWSER') === false) return false
   const host = address ? (address.host ?? anyHost) : LOOPBACK
   // A published container port is reached under names that the server cannot know.
   const origins = [...(isLoopback(host) ? [] : ['*']), ...(origin === undefined ? [] : [origin])]
-  return { host, port: address?.port || undefined, rootUser, origins, s3Url }
+  return { host, port: address?.port || undefined, rootUser, origins, s3Url, faults }
 }
 
 const isDefaultKey = ({ accessKey, secretKey }: RootKey): boolean => accessKey === DEFAULT_KEY && secretKey === DEFAULT_KEY

@@ -34,7 +34,10 @@ const [first, ...updates] = pictures.map((picture, step): Update => {
   return { picture: diff(pictures[step - 1], picture), lines: [], events: [], sample }
 })
 
-const session: SessionState = { hasCluster: true, cluster: { fsid: FSID, dir: '', isInline: false, s3Admin: 'admin', version } }
+const session: SessionState = {
+  hasCluster: true,
+  cluster: { fsid: FSID, dir: '', isInline: false, isServer: false, hasFaults: true, s3Admin: 'admin', version },
+}
 let stream: EventStream | undefined
 const server = createServer((request, response) => {
   const { pathname, searchParams } = new URL(request.url ?? '', 'http://localhost')
