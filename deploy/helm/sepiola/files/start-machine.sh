@@ -1,0 +1,50 @@
+# Starts one of a cluster's three pods. SERVER_POD runs `sepiola server` with this script's arguments, and the others run `sepiola join`.
+#
+# New pods meet in the Secret NAME-join. A pod with an empty volume adds its name there. When all three have done so, SERVER_POD creates the
+# cluster, and replaces the names with a join token. A pod that loses its volume therefore never creates a second cluster.
+# A pod that has data starts without the Secret, and without the API server.
+set -euo pipefail
+account=/var/run/secrets/kubernetes.io/serviceaccount
+machine=(--host "$POD.$PEER_DOMAIN" --machine "$POD" --port-base 6789)
+daemons=(--mons 1 --osds 1 --rgw 1 --s3-host 0.0.0.0)
+
+wait_for() {
+  echo "waiting for $1" >&2
+  until "$2"; do sleep 1; done
+}
+request() {
+  curl --silent --show-error --fail --max-time 5 --noproxy '*' --cacert $account/ca.crt \
+    --header @<(echo "Authorization: Bearer $(<$account/token)") "$@" \
+    "https://kubernetes.default.svc/api/v1/namespaces/$(<$account/namespace)/secrets/$NAME-join?pretty=false"
+}
+patch_secret() { request --request PATCH --header 'Content-Type: application/merge-patch+json' --data @- <<<"$1" >/dev/null; }
+read_token() { [[ $(request) =~ \"token\":\"([^\"]+) ]] && export SEPIOLA_TOKEN=$(base64 --decode <<<"${BASH_REMATCH[1]}"); }
+are_all_empty() { [[ $(request) == *\"$NAME-0\":*\"$NAME-1\":*\"$NAME-2\":* ]]; }
+has_data() { [ -e "$SEPIOLA_DIR/cluster.json" ]; }
+has_own_address() { [[ $(getent ahosts "$POD.$PEER_DOMAIN") == *"$POD_IP "* ]]; }
+
+may_join_or_create() {
+  read_token || { patch_secret "{\"stringData\":{\"$POD\":\"empty\"}}" && [ "$POD" = "$SERVER_POD" ] && are_all_empty; }
+}
+publish_token() {
+  curl --silent --fail --noproxy '*' http://127.0.0.1:9000/minio/health/ready >/dev/null && token=$(sepiola machine token create 1h) &&
+    patch_secret "{\"data\":null,\"stringData\":{\"token\":\"$token\"}}"
+}
+
+wait_for "$POD.$PEER_DOMAIN to resolve to $POD_IP" has_own_address
+has_data || wait_for "a token in the Secret $NAME-join, or for three pods with empty volumes" may_join_or_create
+
+# The standard output of `join` is discarded, because it contains the root password.
+if [ "$POD" != "$SERVER_POD" ]; then
+  # A first start that was interrupted needs the token again, to add its monitor.
+  read_token || true
+  exec sepiola join "${machine[@]}" "${daemons[@]}" --restart >/dev/null
+fi
+if [ -n "${SEPIOLA_TOKEN:-}" ]; then
+  sepiola join "${machine[@]}" "${daemons[@]}" --detach >/dev/null
+  sepiola cluster fetch-admin-key
+  sepiola down
+elif ! has_data || are_all_empty; then
+  (wait_for 'the new cluster' publish_token &)
+fi
+exec sepiola "$@" "${machine[@]}" --quiet
