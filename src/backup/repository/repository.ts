@@ -1,6 +1,6 @@
 // Repository: the backups in one target. A backup exists once its manifest has been written, which happens after all of its chunks.
 // The manifest is stored twice, and the catalog names both files.
-import { fromUtf8, isoStamp, mapAhead, SepiolaError, utf8 } from '../../base/mod.ts'
+import { fromUtf8, isoStamp, isSystemEntry, mapAhead, SepiolaError, utf8 } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { absent, damaged, hasCode, isDamage } from '../errors.ts'
 import type { ChunkId } from '../section.ts'
@@ -14,7 +14,7 @@ import { readChecked, settled } from './reads.ts'
 /** Nothing can be decrypted without the key file, so it is stored twice. */
 const KEY_FILES = ['sepiola-backup.json', 'sepiola-backup.copy.json'] as const
 /** The names that an otherwise empty target may contain. */
-const HARMLESS = /^(?:lost\+found|\.DS_Store|locks(?:\/.*)?|sepiola-backup\.json\.tmp)$/
+const HARMLESS = /^(?:locks(?:\/.*)?|sepiola-backup\.json\.tmp)$/
 
 export interface Manifest {
   /** The start time in UTC, and a random suffix: 20270131-235959-1a2b. */
@@ -85,7 +85,7 @@ export class Repository {
 
   /** @throws SepiolaError ENOTEMPTY. */
   static async checkEmpty(target: Target): Promise<void> {
-    const foreign = (await target.list('')).find(({ name }) => !HARMLESS.test(name))
+    const foreign = (await target.list('')).find(({ name }) => !HARMLESS.test(name) && !name.split('/').some(isSystemEntry))
     if (foreign)
       throw new SepiolaError(
         'ENOTEMPTY',

@@ -1,7 +1,7 @@
 // The rules for the DIR of `sepiola server`. It may contain a cluster and empty folders, which become buckets. This file only reads.
 import { type Dirent, readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { SepiolaError } from '../../base/mod.ts'
+import { isSystemEntry, SepiolaError } from '../../base/mod.ts'
 import { holdsCluster, SERVER_FOLDER } from '../../datadir/server-folder.ts'
 import { fileError } from '../../env/node/mod.ts'
 import { isBucketName } from '../../rgw/mod.ts'
@@ -15,15 +15,15 @@ export interface ServerFolder {
 
 /** The data directory that `sepiola up` uses in the image's volume. */
 const IMAGE_FOLDER = 'sepiola'
-/** Names that file systems, file managers and git put into a folder that is otherwise empty. */
-const HARMLESS = new Set(['lost+found', '.snapshot', '.zfs', '.DS_Store', 'Thumbs.db', 'desktop.ini', '.gitkeep', '.keep', '.gitignore'])
+/** Names that keep an otherwise empty folder in git. */
+const PLACEHOLDERS = ['.gitkeep', '.keep', '.gitignore']
 const NAMES_SHOWN = 5
 const HOW_TO_MOVE =
   "Start the server with an empty folder, and copy the data in with 'sepiola migrate', or through S3, for example with 'mc mirror'."
 
 function entriesIn(dir: string): Dirent[] {
   try {
-    return readdirSync(dir, { withFileTypes: true }).filter(({ name }) => !HARMLESS.has(name))
+    return readdirSync(dir, { withFileTypes: true }).filter(({ name }) => !isSystemEntry(name) && !PLACEHOLDERS.includes(name))
   } catch (cause) {
     const { code } = cause as NodeJS.ErrnoException
     if (code === 'ENOENT') return []

@@ -1,5 +1,6 @@
 // The only module that removes or renames paths on the local machine (test/rules/removals.test.ts). Nothing here deletes a tree blindly: a caller
 // describes the names that it creates, and everything else stays, as do symbolic links and mount points.
+
 import {
   copyFileSync,
   type Dirent,
@@ -18,6 +19,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../../base/errors.ts'
 import { isMissingPath, logUnless } from '../../base/expected-errors.ts'
 import { processLog } from '../../base/log.ts'
+import { isSystemEntry } from '../../base/system-entries.ts'
 import { block, codeOf, type System, thisSystem } from './system.ts'
 
 type NamePattern = Pick<RegExp, 'test'>
@@ -30,10 +32,6 @@ export interface FolderContents {
   /** The folder may be a symbolic link, which is then followed. */
   readonly mayBeLinked?: boolean
 }
-
-/** Entries that file systems and file managers create automatically. They are neither removed nor a reason to refuse a folder. */
-const SYSTEM_ENTRY =
-  /^(lost\+found|\.snapshots?|\.zfs|\.nfs[0-9a-f]{8,}|\.DS_Store|\.fseventsd|\.Trashes|\.Spotlight-V100|Thumbs\.db|desktop\.ini|System Volume Information|\$RECYCLE\.BIN)$/
 
 const RETRIES = 100
 const RETRY_MS = 20
@@ -116,7 +114,7 @@ export function removeEmptyFolder(path: string): void {
 /** The entries of a folder, without those of the system. A missing folder has none. */
 export function entriesOf(folder: string): Dirent[] {
   try {
-    return readdirSync(folder, { withFileTypes: true }).filter(({ name }) => !SYSTEM_ENTRY.test(name))
+    return readdirSync(folder, { withFileTypes: true }).filter(({ name }) => !isSystemEntry(name))
   } catch (error) {
     if (isAbsent(error)) return []
     throw error

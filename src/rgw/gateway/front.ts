@@ -61,7 +61,8 @@ export class Front {
     this.limits = { ...defaultLimits, ...defaultHttpLimits, ...given.limits }
     this.memory = new MemoryBudget(env, this.limits.memoryBytesMax)
     this.guard = new StallGuard(env.timers, { oldestWait: () => this.backend?.rados.oldestWait?.() })
-    this.gate = new RequestGate(given.beforeRequest, this.guard)
+    const cause = () => this.cause ?? this.backend?.rados.oldestWait?.()?.cause
+    this.gate = new RequestGate({ before: given.beforeRequest, guard: this.guard, timers: env.timers, cause })
     const monitors = () => this.backend?.rados
     const info = new OfflineInfo(this.gate, { clock: env.clock, guard: this.guard, domains, region, root, monitors })
     this.handler = new HealthRoutes(info, {
@@ -69,7 +70,7 @@ export class Front {
       timers: env.timers,
       domains,
       readyStore: () => this.backend?.readyStore(),
-      cause: () => this.cause ?? this.backend?.rados.oldestWait?.()?.cause,
+      cause,
       get check() {
         return front.backend?.check
       },
@@ -92,6 +93,8 @@ export class Front {
 
   /** Closes the port, and waits up to `graceMs` for the requests in progress. */
   async stop(graceMs: number): Promise<void> {
-    if (!this.isKept) await this.server.stop(graceMs)
+    if (this.isKept) return
+    this.gate.refuse('the gateway is stopping')
+    await this.server.stop(graceMs)
   }
 }

@@ -2,27 +2,39 @@
 // cluster is being restored. They are refused while the gateway is known to be unable to start.
 
 import { reportedElsewhere } from '../../base/mod.ts'
-import { S3Error, unreachable } from '../common/errors.ts'
+import type { Timers } from '../../env/mod.ts'
+import { unreachable } from '../common/errors.ts'
 import type { StallGuard } from '../common/stall-guard.ts'
 import type { WireRequest } from '../http/request.ts'
 import type { Handler, PendingResponse } from '../http/server/handler.ts'
 
 const isAdminPath = (url: string): boolean => url.startsWith('/admin/') || url.startsWith('/minio/admin/')
 
+/** The time for which a request waits until the gateway has connected to the monitors. */
+export const CONNECT_WAIT_MS = 25_000
+
+interface GateOptions {
+  readonly before: (() => Promise<void> | undefined) | undefined
+  readonly guard: StallGuard
+  readonly timers: Timers
+  /** Returns why the gateway is not ready, if that is known. */
+  cause(): string | undefined
+}
+
 export class RequestGate implements Handler {
   /** The number of requests that arrived while the gate was closed. */
   waiting = 0
-  readonly #before: (() => Promise<void> | undefined) | undefined
-  readonly #guard: StallGuard
+  readonly #options: GateOptions
+  /** Each function resumes a request that has arrived before the gateway has connected. */
+  readonly #early = new Set<() => void>()
   #gateway: Handler | undefined
   /** Settles when the gateway that is starting is ready or has failed, or when requests are refused. */
   #starting: PromiseWithResolvers<Handler> | undefined
   #refusal: string | undefined
   #closed: PromiseWithResolvers<void> | undefined
 
-  constructor(before: (() => Promise<void> | undefined) | undefined, guard: StallGuard) {
-    this.#before = before
-    this.#guard = guard
+  constructor(options: GateOptions) {
+    this.#options = options
   }
 
   close(): void {
@@ -42,12 +54,14 @@ export class RequestGate implements Handler {
     this.#closed?.resolve()
     this.#closed = undefined
     this.waiting = 0
+    for (const resume of this.#early) resume()
   }
   /** Answers waiting and new requests with 503 and this cause, until a gateway is ready. It has no effect on a gateway that is ready. */
   refuse(why: string): void {
     if (this.#gateway) return
     this.#refusal = why
     this.#starting?.reject(unreachable(why))
+    for (const resume of this.#early) resume()
   }
   /** Stops passing requests to the current gateway. */
   detach(why: string): void {
@@ -57,7 +71,7 @@ export class RequestGate implements Handler {
   }
 
   async handle(wire: WireRequest): Promise<PendingResponse> {
-    const before = this.#before?.()
+    const before = this.#options.before?.()
     if (before) await before
     if (this.#closed) {
       this.waiting++
@@ -66,10 +80,23 @@ export class RequestGate implements Handler {
     return (this.#gateway ?? (await this.#started(wire))).handle(wire)
   }
 
-  #started({ url }: WireRequest): Promise<Handler> {
+  #untilConnected(): Promise<void> {
+    return new Promise((resolve) => {
+      const resume = (): void => {
+        timer.cancel()
+        this.#early.delete(resume)
+        resolve()
+      }
+      const timer = this.#options.timers.after(CONNECT_WAIT_MS, resume)
+      this.#early.add(resume)
+    })
+  }
+
+  async #started({ url }: WireRequest): Promise<Handler> {
+    if (!this.#starting && this.#refusal === undefined) await this.#untilConnected()
     if (this.#refusal !== undefined) throw unreachable(this.#refusal)
     const starting = this.#starting?.promise
-    if (!starting) throw new S3Error('ServiceUnavailable', 'The gateway is still starting. Try again shortly.')
-    return isAdminPath(url) ? this.#guard.run(() => starting) : starting
+    if (!starting) throw unreachable(this.#options.cause() ?? 'the gateway is still starting')
+    return isAdminPath(url) ? this.#options.guard.run(() => starting) : starting
   }
 }

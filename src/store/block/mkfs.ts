@@ -1,7 +1,7 @@
 // mkfs: creates an empty block store. The superblock is written last, so a directory without one never counts as a store.
 
 import { pb } from '../../../proto/mod.ts'
-import { checkOptions, SepiolaError } from '../../base/mod.ts'
+import { checkOptions, isSystemEntry, SepiolaError } from '../../base/mod.ts'
 import { type DiskFile, type Env, isRecoveryFile, KV_FILE, type KvProvider, RECOVERY_FOLDER } from '../../env/mod.ts'
 import { type BinaryKey, checkpointKey, keyBytes, statsKey, uuidKey } from './keys.ts'
 import { blockBytes, defaultLogBytes, files, firstLogBlock, maxLogBytes, maxStoreBytes, minLogBytes, minStoreBytes } from './layout.ts'
@@ -63,7 +63,7 @@ async function clearUnfinishedKv({ disk, kv }: Pick<Env, 'disk' | 'kv'>, path: s
   const refused = (what: string): SepiolaError =>
     new SepiolaError('EEXIST', `${path} contains ${what}. Move it away, or create the store in another directory.`)
   const names = await disk.list(path)
-  const foreign = names.filter((name) => !KV_FILE.test(name) && name !== RECOVERY_FOLDER && name !== 'lost+found')
+  const foreign = names.filter((name) => !KV_FILE.test(name) && name !== RECOVERY_FOLDER && !isSystemEntry(name))
   if (foreign.length > 0) throw refused(`files that Sepiola did not create (${foreign.slice(0, 5).join(', ')})`)
   if (await holdsOtherRecords(kv, path)) throw refused('a database with data')
   const recovery = `${path}/${RECOVERY_FOLDER}`

@@ -147,3 +147,9 @@ test.each<[Environment, RegExp]>([
 ])('refuses a backup schedule with %j', (wrong, message) => {
   expect(() => settingsOf('', { ...KEYS, ...BACKUP, ...wrong })).toThrow(message)
 })
+
+test.each(['@eaDir', '#recycle', '@Recycle', '.Trash-1000', '$Recycle.Bin'])('ignores the folder %s of a NAS or a desktop', (name) => {
+  const dir = mkdtempSync(at('nas'))
+  for (const parent of ['.', 'photos']) writeDeep(join(dir, parent, name, 'index'))
+  expect(settingsOf('', KEYS, dir)).toMatchObject({ options: { buckets: ['photos'] }, warnings: [] })
+})
