@@ -5893,6 +5893,7 @@ export namespace sepiola {
     versionId: string
     marker: boolean
     more: boolean
+    history?: RgwTotals.$Properties | null
     constructor(properties?: RgwDirEntry.$Properties)
     static encode(message: RgwDirEntry.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -5914,6 +5915,39 @@ export namespace sepiola {
       versionId?: string | null
       marker?: boolean | null
       more?: boolean | null
+      history?: RgwTotals.$Properties | null
+    }
+  }
+  class RgwTotals {
+    v: number
+    compat: number
+    sealedMs: number
+    objects: number
+    size: number
+    roundedSize: number
+    markers: number
+    currentObjects: number
+    currentSize: number
+    uploads: number
+    unmeasured: number
+    constructor(properties?: RgwTotals.$Properties)
+    static encode(message: RgwTotals.$Properties): Uint8Array
+    /** @throws RangeError if the bytes are invalid. */
+    static decode(bytes: Uint8Array): RgwTotals
+  }
+  namespace RgwTotals {
+    interface $Properties {
+      v?: number | null
+      compat?: number | null
+      sealedMs?: number | null
+      objects?: number | null
+      size?: number | null
+      roundedSize?: number | null
+      markers?: number | null
+      currentObjects?: number | null
+      currentSize?: number | null
+      uploads?: number | null
+      unmeasured?: number | null
     }
   }
   class RgwVersion {

@@ -12759,6 +12759,7 @@ class RgwDirEntry {
     this.versionId = ''
     this.marker = false
     this.more = false
+    this.history = null
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeRgwDirEntry, m) }
@@ -12794,6 +12795,8 @@ function writeRgwDirEntry(m, b, p) {
   if (v != null && v !== false) { b[p++] = 168; b[p++] = 1; p = w.writeU32(b, p, v ? 1 : 0) }
   v = m.more
   if (v != null && v !== false) { b[p++] = 176; b[p++] = 1; p = w.writeU32(b, p, v ? 1 : 0) }
+  v = m.history
+  if (v != null) { b[p++] = 186; b[p++] = 1; s = p++; p = writeRgwTotals(v, b, p); p = w.writeLength(b, s, p) }
   return p
 }
 function readRgwDirEntry(b, p, to) {
@@ -12817,6 +12820,75 @@ function readRgwDirEntry(b, p, to) {
       case 162: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.versionId = v; continue
       case 168: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.marker = v; continue
       case 176: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.more = v; continue
+      case 186: e = w.readEnd(b, p, to); v = readRgwTotals(b, w.readTo, e); p = e; m.history = v; continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class RgwTotals {
+  constructor(m) {
+    this.v = 0
+    this.compat = 0
+    this.sealedMs = 0
+    this.objects = 0
+    this.size = 0
+    this.roundedSize = 0
+    this.markers = 0
+    this.currentObjects = 0
+    this.currentSize = 0
+    this.uploads = 0
+    this.unmeasured = 0
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeRgwTotals, m) }
+  static decode(b) { return w.decode(readRgwTotals, b) }
+}
+function writeRgwTotals(m, b, p) {
+  let v
+  v = m.v
+  if (v != null && v !== 0) { b[p++] = 8; p = w.writeU32(b, p, v) }
+  v = m.compat
+  if (v != null && v !== 0) { b[p++] = 16; p = w.writeU32(b, p, v) }
+  v = m.sealedMs
+  if (v != null && v !== 0) { b[p++] = 24; p = w.writeU64(b, p, v) }
+  v = m.objects
+  if (v != null && v !== 0) { b[p++] = 32; p = w.writeU64(b, p, v) }
+  v = m.size
+  if (v != null && v !== 0) { b[p++] = 40; p = w.writeU64(b, p, v) }
+  v = m.roundedSize
+  if (v != null && v !== 0) { b[p++] = 48; p = w.writeU64(b, p, v) }
+  v = m.markers
+  if (v != null && v !== 0) { b[p++] = 56; p = w.writeU64(b, p, v) }
+  v = m.currentObjects
+  if (v != null && v !== 0) { b[p++] = 64; p = w.writeU64(b, p, v) }
+  v = m.currentSize
+  if (v != null && v !== 0) { b[p++] = 72; p = w.writeU64(b, p, v) }
+  v = m.uploads
+  if (v != null && v !== 0) { b[p++] = 80; p = w.writeU64(b, p, v) }
+  v = m.unmeasured
+  if (v != null && v !== 0) { b[p++] = 88; p = w.writeU64(b, p, v) }
+  return p
+}
+function readRgwTotals(b, p, to) {
+  const m = new RgwTotals()
+  let v
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.v = v; continue
+      case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.compat = v; continue
+      case 24: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.sealedMs = v; continue
+      case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.objects = v; continue
+      case 40: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.size = v; continue
+      case 48: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.roundedSize = v; continue
+      case 56: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.markers = v; continue
+      case 64: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.currentObjects = v; continue
+      case 72: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.currentSize = v; continue
+      case 80: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.uploads = v; continue
+      case 88: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.unmeasured = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -14936,4 +15008,4 @@ function readStoreOmapLayer(b, p, to) {
   w.checkEnd(p, to)
   return m
 }
-export const sepiola = { CommandRequest, CommandReply, SubscribeRequest, MapUpdate, StatusRequest, StatusReply, Op, OsdOp, OpResult, AllocHint, OsdOpReply, OsdCommand, OsdCommandReply, SnapSet, SnapClone, WatchNotify, WatcherInfo, WatcherList, NotifyAck, NotifyResult, PgList, PgListReply, CopyQuery, CopyReply, Subscription, MonSubscribe, OsdMaps, MonMaps, ConfigUpdate, MonCommand, MonCommandReply, MonGetVersion, MonGetVersionReply, AuthGetTickets, Ticket, ServiceSecret, AuthTickets, ServiceSecrets, OsdBoot, OsdBeacon, OsdFailure, OsdMapOffer, OsdAlive, OsdPgReadyToMerge, OsdPgTemp, OsdMarkMeDown, PgStat, OsdStat, PgStats, PgStatsAck, LogEntry, ServiceBeacon, ClusterLog, ClusterLogAck, DumpFrame, Addr, PgId, Eversion, ReqId, ObjectId, KeyValue, MonInfo, MonMap, MonRecovery, PoolSnap, ReservedSnaps, PoolInfo, PgMerge, ErasureProfile, OsdInfo, PgOsds, PgPrimary, UpmapItems, BlocklistEntry, OsdMap, OsdMapIncremental, PgScrubInfo, UnreadableObject, OsdScrub, ScrubReserve, ScrubMapRequest, ScrubObject, ScrubAttr, ScrubLogged, ScrubMap, BackupPool, BackupSecret, BackupAttributes, BackupRadosObject, BackupSnapshots, BackupSnapshot, BackupBucket, BucketRestore, LockLocker, LockState, LockLockOp, LockUnlockOp, LockBreakOp, LockGetInfoOp, LockAssertOp, LockSetCookieOp, LockNames, RefcountOp, RefcountRefs, RefcountState, NumopsOp, VersionState, VersionCond, VersionConds, ClsLogEntry, LogHeader, LogAddOp, LogListOp, LogListReply, LogTrimOp, CasRef, CasRefs, CasOp, RgwPrepareOp, RgwCompleteOp, RgwListOp, RgwIndexEntry, RgwListReply, MdsInfo, MdsMap, FsMap, FsMaps, MdsBeacon, MdsFailure, MdsBeaconReply, FileLayout, TimeSpec, RStat, MdsSnapContext, InodeStat, CapGrant, DentryStat, ClientSession, ClientReconnect, ReconnectCap, ClientRequest, CapRelease, ClientReply, SnapInfo, FsStat, FileLock, ClientCaps, ClientCapRelease, ClientSnap, ClientSnapAck, ClientQuota, MdsCommand, MdsCommandReply, MdsLink, MdsLinks, MdsInode, MdsDentry, MdsFnode, MdsUpdate, MdsEvent, MdsJournalHeader, MdsSessionRecord, MdsCompleted, MdsCounter, MdsVoucher, MdsVoucherKey, MdsPurgeItem, MdsOpenFile, MdsSnapRecord, StoreEntry, MonPaxos, MonJoin, MonRefusal, MonForward, MonForwardReply, MonRoute, MonMemory, StoreWriteRecord, MonTransaction, MonIdentity, PaxosPending, AuthEntity, AuthServiceSecrets, AuthServiceSecret, StoredAnswer, StoredLogEntries, StoredLogEntry, HealthWebhookState, PgMapMemory, MsgrHello, MsgrChallenge, MsgrProof, MsgrReady, MsgrRefuse, MsgrBye, TicketContents, SealedTicket, ObjectInfo, ObjectSnaps, ObjectClone, PgHistory, PgInfo, PgFastInfo, PgLogEntry, PgLogDup, PgLogSegment, PgMissingItem, PastInterval, PastIntervals, PgRecord, OsdSuperblock, PgQuery, PgNotify, PgLogMsg, PgInfoMsg, PgRemove, LeaseItem, PgLease, PgLeaseAck, StoreChange, RepOp, EcRead, EcReadReply, EcRollForward, RepOpReply, PgPull, PgPush, PgPushReply, PgScan, ScanItem, PgScanReply, PgBackfillProgress, BackfillReserve, OsdPing, CopyGet, CopyGetReply, CopyPiece, RgwPair, RgwZone, RgwStorageClass, RgwAccessKey, RgwServiceAccount, RgwQuota, RgwUser, RgwSwiftItem, RgwTableHeader, RgwAccount, RgwMember, RgwGroup, RgwManagedPolicy, RgwPolicyVersion, RgwRole, RgwOidcProvider, RgwSecret, RgwBucket, RgwGrant, RgwAcl, RgwSetting, RgwUserBuckets, RgwUserBucket, RgwBucketChange, RgwGateway, RgwChecksum, RgwDirEntry, RgwVersion, RgwLock, RgwPending, RgwWriterSession, RgwPiece, RgwManifest, RgwMetadata, RgwLargeObject, RgwCrypt, RgwHead, RgwUpload, RgwPart, RgwGcEntry, RgwUsage, RgwUsageCategory, RgwTopic, RgwEvent, RgwReplication, RgwDestinationState, RgwVersionInTransit, RgwReplicationTarget, RgwReplicationEntry, RgwReplicationScan, RgwReplica, RgwMigration, RgwMigratedSetting, RgwPushedVersion, StateHead, StatePair, StateRecord, StoreSuperblock, StoreStats, StoreCheckpoint, StoreRecord, StoreTravelled, StoreSpan, StoreCollection, StorePart, StoreAttr, StoreExtents, StoreOnode, StoreOmapLayer }
+export const sepiola = { CommandRequest, CommandReply, SubscribeRequest, MapUpdate, StatusRequest, StatusReply, Op, OsdOp, OpResult, AllocHint, OsdOpReply, OsdCommand, OsdCommandReply, SnapSet, SnapClone, WatchNotify, WatcherInfo, WatcherList, NotifyAck, NotifyResult, PgList, PgListReply, CopyQuery, CopyReply, Subscription, MonSubscribe, OsdMaps, MonMaps, ConfigUpdate, MonCommand, MonCommandReply, MonGetVersion, MonGetVersionReply, AuthGetTickets, Ticket, ServiceSecret, AuthTickets, ServiceSecrets, OsdBoot, OsdBeacon, OsdFailure, OsdMapOffer, OsdAlive, OsdPgReadyToMerge, OsdPgTemp, OsdMarkMeDown, PgStat, OsdStat, PgStats, PgStatsAck, LogEntry, ServiceBeacon, ClusterLog, ClusterLogAck, DumpFrame, Addr, PgId, Eversion, ReqId, ObjectId, KeyValue, MonInfo, MonMap, MonRecovery, PoolSnap, ReservedSnaps, PoolInfo, PgMerge, ErasureProfile, OsdInfo, PgOsds, PgPrimary, UpmapItems, BlocklistEntry, OsdMap, OsdMapIncremental, PgScrubInfo, UnreadableObject, OsdScrub, ScrubReserve, ScrubMapRequest, ScrubObject, ScrubAttr, ScrubLogged, ScrubMap, BackupPool, BackupSecret, BackupAttributes, BackupRadosObject, BackupSnapshots, BackupSnapshot, BackupBucket, BucketRestore, LockLocker, LockState, LockLockOp, LockUnlockOp, LockBreakOp, LockGetInfoOp, LockAssertOp, LockSetCookieOp, LockNames, RefcountOp, RefcountRefs, RefcountState, NumopsOp, VersionState, VersionCond, VersionConds, ClsLogEntry, LogHeader, LogAddOp, LogListOp, LogListReply, LogTrimOp, CasRef, CasRefs, CasOp, RgwPrepareOp, RgwCompleteOp, RgwListOp, RgwIndexEntry, RgwListReply, MdsInfo, MdsMap, FsMap, FsMaps, MdsBeacon, MdsFailure, MdsBeaconReply, FileLayout, TimeSpec, RStat, MdsSnapContext, InodeStat, CapGrant, DentryStat, ClientSession, ClientReconnect, ReconnectCap, ClientRequest, CapRelease, ClientReply, SnapInfo, FsStat, FileLock, ClientCaps, ClientCapRelease, ClientSnap, ClientSnapAck, ClientQuota, MdsCommand, MdsCommandReply, MdsLink, MdsLinks, MdsInode, MdsDentry, MdsFnode, MdsUpdate, MdsEvent, MdsJournalHeader, MdsSessionRecord, MdsCompleted, MdsCounter, MdsVoucher, MdsVoucherKey, MdsPurgeItem, MdsOpenFile, MdsSnapRecord, StoreEntry, MonPaxos, MonJoin, MonRefusal, MonForward, MonForwardReply, MonRoute, MonMemory, StoreWriteRecord, MonTransaction, MonIdentity, PaxosPending, AuthEntity, AuthServiceSecrets, AuthServiceSecret, StoredAnswer, StoredLogEntries, StoredLogEntry, HealthWebhookState, PgMapMemory, MsgrHello, MsgrChallenge, MsgrProof, MsgrReady, MsgrRefuse, MsgrBye, TicketContents, SealedTicket, ObjectInfo, ObjectSnaps, ObjectClone, PgHistory, PgInfo, PgFastInfo, PgLogEntry, PgLogDup, PgLogSegment, PgMissingItem, PastInterval, PastIntervals, PgRecord, OsdSuperblock, PgQuery, PgNotify, PgLogMsg, PgInfoMsg, PgRemove, LeaseItem, PgLease, PgLeaseAck, StoreChange, RepOp, EcRead, EcReadReply, EcRollForward, RepOpReply, PgPull, PgPush, PgPushReply, PgScan, ScanItem, PgScanReply, PgBackfillProgress, BackfillReserve, OsdPing, CopyGet, CopyGetReply, CopyPiece, RgwPair, RgwZone, RgwStorageClass, RgwAccessKey, RgwServiceAccount, RgwQuota, RgwUser, RgwSwiftItem, RgwTableHeader, RgwAccount, RgwMember, RgwGroup, RgwManagedPolicy, RgwPolicyVersion, RgwRole, RgwOidcProvider, RgwSecret, RgwBucket, RgwGrant, RgwAcl, RgwSetting, RgwUserBuckets, RgwUserBucket, RgwBucketChange, RgwGateway, RgwChecksum, RgwDirEntry, RgwTotals, RgwVersion, RgwLock, RgwPending, RgwWriterSession, RgwPiece, RgwManifest, RgwMetadata, RgwLargeObject, RgwCrypt, RgwHead, RgwUpload, RgwPart, RgwGcEntry, RgwUsage, RgwUsageCategory, RgwTopic, RgwEvent, RgwReplication, RgwDestinationState, RgwVersionInTransit, RgwReplicationTarget, RgwReplicationEntry, RgwReplicationScan, RgwReplica, RgwMigration, RgwMigratedSetting, RgwPushedVersion, StateHead, StatePair, StateRecord, StoreSuperblock, StoreStats, StoreCheckpoint, StoreRecord, StoreTravelled, StoreSpan, StoreCollection, StorePart, StoreAttr, StoreExtents, StoreOnode, StoreOmapLayer }

@@ -17,6 +17,7 @@ export const ignorable: Readonly<Record<string, string>> = {
     'BackupRadosObject.mtime_ns BackupRadosObject.snap_seq BackupRadosObject.snaps BackupSnapshots BackupSnapshot',
   'These only carry attributes that the previous release already stores. A backup and a migration say when an MDS does not send them.':
     'InodeStat.settings InodeStat.lists_settings ClientRequest.btime ClientRequest.original SnapInfo.metadata',
+  'a write by the previous release invalidates the totals, which are then counted again': 'RgwTotals RgwDirEntry.history',
   'the previous release waits until every lease has expired': 'RgwGateway RgwPending.gateway RgwWriterSession.gateway RgwGcEntry.gateway',
   'the previous release trusts the bucket lists, which are audited at every start until the upgrade is finalized':
     'RgwBucketChange RgwBucket.unlinked',
