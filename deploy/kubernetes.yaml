@@ -1,4 +1,4 @@
-# A cluster of three pods that survives the loss of any one. Apply this file, then store a join token in a Secret (docs/operations/containers.md).
+# A cluster of three pods that survives the loss of any one. Apply this file, then store a join token in a Secret (docs/operations/kubernetes.md).
 # The daemons connect to each other by pod name, because a pod's IP address can change.
 apiVersion: v1
 kind: Service
@@ -70,6 +70,15 @@ spec:
         - name: sepiola
           image: localhost/sepiola:local
           imagePullPolicy: IfNotPresent
+          # The pod's name may still resolve to its previous address.
+          command:
+            - sh
+            - -c
+            - |
+              trap exit TERM
+              until getent ahosts $(POD).sepiola.$(NAMESPACE).svc.cluster.local | grep -qwF $(POD_IP); do sleep 1; done
+              exec tini -- sepiola "$@"
+            - sh
           args:
             - up
             - --host=$(POD).sepiola.$(NAMESPACE).svc.cluster.local
@@ -81,6 +90,7 @@ spec:
           env:
             - { name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
             - { name: NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
+            - { name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }
           ports:
             - { name: s3, containerPort: 9000 }
           # Ready means that this pod's monitor is in quorum and its OSDs are serving. Until then, the disruption budget protects the other pods.
@@ -106,7 +116,7 @@ spec:
         resources:
           requests: { storage: 10Gi }
 ---
-# The pods that join the cluster. They wait until the Secret exists, and need its token only for their first start.
+# The pods that join the cluster. They need the Secret only for their first start, and wait for it then.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -147,6 +157,16 @@ spec:
         - name: sepiola
           image: localhost/sepiola:local
           imagePullPolicy: IfNotPresent
+          # The pod's name may still resolve to its previous address.
+          command:
+            - sh
+            - -c
+            - |
+              trap exit TERM
+              until [ -s /join/token ] || [ -e /data/sepiola/machine.keyring ]; do sleep 1; done
+              until getent ahosts $(POD).sepiola.$(NAMESPACE).svc.cluster.local | grep -qwF $(POD_IP); do sleep 1; done
+              exec tini -- sepiola "$@"
+            - sh
           args:
             - join
             - --host=$(POD).sepiola.$(NAMESPACE).svc.cluster.local
@@ -160,6 +180,7 @@ spec:
           env:
             - { name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
             - { name: NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
+            - { name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }
           ports:
             - { name: s3, containerPort: 9000 }
           # Ready means that this pod's monitor is in quorum and its OSDs are serving. Until then, the disruption budget protects the other pods.
@@ -176,7 +197,7 @@ spec:
             - { name: data, mountPath: /data }
             - { name: join, mountPath: /join, readOnly: true }
       volumes:
-        - { name: join, secret: { secretName: sepiola-join } }
+        - { name: join, secret: { secretName: sepiola-join, optional: true } }
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -20,7 +20,9 @@ request() {
 patch_secret() { request --request PATCH --header 'Content-Type: application/merge-patch+json' --data @- <<<"$1" >/dev/null; }
 read_token() { [[ $(request) =~ \"token\":\"([^\"]+) ]] && export SEPIOLA_TOKEN=$(base64 --decode <<<"${BASH_REMATCH[1]}"); }
 are_all_empty() { [[ $(request) == *\"$NAME-0\":*\"$NAME-1\":*\"$NAME-2\":* ]]; }
-has_data() { [ -e "$SEPIOLA_DIR/cluster.json" ]; }
+# A lost cluster.json is restored from the copy beside it.
+has_data() { compgen -G "$SEPIOLA_DIR/cluster.json*" >/dev/null; }
+is_replacement() { [[ -v SEPIOLA_TOKEN || (-e $SEPIOLA_DIR/machine.keyring && ! -e $SEPIOLA_DIR/keyring) ]]; }
 has_own_address() { [[ $(getent ahosts "$POD.$PEER_DOMAIN") == *"$POD_IP "* ]]; }
 
 may_join_or_create() {
@@ -35,15 +37,12 @@ wait_for "$POD.$PEER_DOMAIN to resolve to $POD_IP" has_own_address
 has_data || wait_for "a token in the Secret $NAME-join, or for three pods with empty volumes" may_join_or_create
 
 # The standard output of `join` is discarded, because it contains the root password.
-if [ "$POD" != "$SERVER_POD" ]; then
-  # A first start that was interrupted needs the token again, to add its monitor.
-  read_token || true
-  exec sepiola join "${machine[@]}" "${daemons[@]}" --restart >/dev/null
-fi
-if [ -n "${SEPIOLA_TOKEN:-}" ]; then
+[ "$POD" = "$SERVER_POD" ] || exec sepiola join "${machine[@]}" "${daemons[@]}" --restart >/dev/null
+if is_replacement; then
   sepiola join "${machine[@]}" "${daemons[@]}" --detach >/dev/null
   sepiola cluster fetch-admin-key
   sepiola down
+  unset SEPIOLA_TOKEN
 elif ! has_data || are_all_empty; then
   (wait_for 'the new cluster' publish_token &)
 fi
