@@ -6,8 +6,8 @@ import { abandonCreation, clearDirectory } from '../src/datadir/creation.ts'
 import { lockDirectory } from '../src/datadir/directory-lock.ts'
 import { inspectDisk } from '../src/datadir/disks.ts'
 import { ownCredentials } from '../src/datadir/identity.ts'
-import { hasCluster, hasJoined, type JoinedLayout, readLayout, writeLayout } from '../src/datadir/layout.ts'
-import { assertRunsDaemons, commandWord, createNodeEnv } from '../src/env/node/mod.ts'
+import { hasCluster, hasJoined, type JoinedLayout, paths, readLayout, writeLayout } from '../src/datadir/layout.ts'
+import { assertRunsDaemons, commandWord, createNodeEnv, removeFile } from '../src/env/node/mod.ts'
 import type { JoinReply } from '../src/mon/types.ts'
 import { MON_KEY, parseKeyring } from '../src/msg/mod.ts'
 import { Cluster } from './cluster.ts'
@@ -19,14 +19,15 @@ import { enrol, withdraw } from './machines/enrol.ts'
 import { type Invitation, openJoinSession, readToken } from './machines/invitation.ts'
 import { applicationFor, portChooser } from './machines/membership.ts'
 import { openSession, ownCaller } from './machines/session.ts'
+import { readUnfinishedJoin, unfinishedJoinOf, withUnfinishedJoin } from './machines/unfinished-join.ts'
 import { checkDisk, checkDisks } from './provision/disks.ts'
 import { assertMonitorMayJoin, awaitMonitor, fetchMonMap, prepareMonitor } from './provision/monitors.ts'
 import { withDirectoryLock } from './provision/osds.ts'
 
 export interface JoinOptions extends Omit<ClusterOptions, 'mode' | 'dir'> {
   readonly dir: string
-  /** Returns the credentials for joining. It is called only for a new machine, or to add monitors. */
-  invitation(): Invitation
+  /** Returns the credentials for joining. It is called only for a new machine, or to add monitors. @param saved those of an unfinished join. */
+  invitation(saved?: Invitation): Invitation
   /** A token, if the caller has one. It must belong to the cluster that the directory has joined. */
   readonly token?: string | undefined
 }
@@ -53,7 +54,7 @@ async function enrolIn(dir: string, options: JoinOptions): Promise<JoinReply> {
     options.onProgress?.('contacting the monitors')
     const entry = await openJoinSession(invitation, options.signal)
     await using _session = entry.session
-    return await enrol(dir, entry, options)
+    return await enrol(dir, entry, options, unfinishedJoinOf(options, invitation))
   } finally {
     await lock.release()
   }
@@ -71,7 +72,7 @@ async function rollBackJoin(dir: string, error: unknown): Promise<unknown> {
   const at = `--dir ${commandWord(dir)}`
   const outcome = isForgotten
     ? 'this machine has not joined'
-    : `this machine has joined as ${name} but is stopped: start it with 'sepiola join ${at}', or remove it with 'sepiola leave ${at}'`
+    : `this machine has joined as ${name} but is stopped: finish with 'sepiola join ${at}', which remembers the flags, or remove it with 'sepiola leave ${at}'`
   return error instanceof SepiolaError ? new SepiolaError(error.code, `${error.message}\n${outcome}`, { cause: error }) : error
 }
 
@@ -85,7 +86,7 @@ async function addMonitors(cluster: Cluster, options: JoinOptions, admitted: Joi
   const current = (): JoinedLayout => readLayout(dir) as JoinedLayout
   if (current().mons.length >= mons) return
   const apply = async (): Promise<JoinReply> => {
-    await using session = (await openJoinSession(options.invitation(), signal)).session
+    await using session = (await openJoinSession(options.invitation(readUnfinishedJoin(dir)?.invitation), signal)).session
     return await session.send({ prefix: 'machine join' }, applicationFor(dir, current(), ownCredentials(dir, current()).key, mons))
   }
   const admission = admitted ?? (await apply())
@@ -119,6 +120,7 @@ export async function joinCluster(options: JoinOptions): Promise<Cluster> {
   options = checkOptions<JoinOptions & ClusterOptions>(options, { ...CLUSTER_OPTIONS, invitation: 'function', token: 'string' })
   const startedAt = performance.now()
   const dir = resolve(options.dir)
+  options = withUnfinishedJoin(options, readUnfinishedJoin(dir))
   const { mons, machine, invitation: _, token, ...rest } = options
   const disks = checkDisks(options)
   assertRunsDaemons()
@@ -145,6 +147,7 @@ export async function joinCluster(options: JoinOptions): Promise<Cluster> {
   await addMonitors(cluster, options, admission).catch((error: Error) =>
     options.onWarning?.(`this machine is running with fewer monitors than requested: ${error.message}`),
   )
+  if (cluster.layout.mons.length >= (mons ?? 0)) removeFile(paths.joining(dir))
   cluster.startedInMs = performance.now() - startedAt
   return cluster
 }

@@ -1,6 +1,6 @@
 // Creates the data directory of a joining machine. No daemon is running yet, so any failure is rolled back completely.
 //
-//   joining.json (uuid, key) -> machine join -> keys and certificates -> machine update -> cluster.json
+//   joining.json (uuid, key, request) -> machine join -> keys and certificates -> machine update -> cluster.json
 //
 // A join that was killed leaves joining.json, so the monitors recognise the next attempt as the same machine. They forget a machine that
 // never reaches `update`.
@@ -14,7 +14,6 @@ import { beginCreation, clearDirectory } from '../../src/datadir/creation.ts'
 import { writeFileDurably } from '../../src/datadir/files.ts'
 import { finishCreation, type JoinedLayout, paths } from '../../src/datadir/layout.ts'
 import { noteAuthority, writeTlsFiles } from '../../src/datadir/tls.ts'
-import { removeFile } from '../../src/env/node/mod.ts'
 import type { JoinReply } from '../../src/mon/types.ts'
 import { formatKey, formatKeyring, parseKey } from '../../src/msg/mod.ts'
 import { checkHost, isLoopback } from '../config/addresses.ts'
@@ -24,6 +23,7 @@ import { assertCertificateFor, readSignedBy } from '../config/tls-settings.ts'
 import type { JoinSession } from './invitation.ts'
 import { applicationFor, NO_S3, planFor, storeAdmission } from './membership.ts'
 import { type Caller, openSession } from './session.ts'
+import type { UnfinishedJoin } from './unfinished-join.ts'
 
 interface Identity {
   readonly uuid: string
@@ -52,7 +52,7 @@ async function check(dir: string, host: string, { from, caller }: JoinSession, {
 }
 
 /** The caller must hold the lock of a directory that has no cluster. @returns the monitors' reply to `machine join`. */
-export async function enrol(dir: string, entry: JoinSession, asked: ClusterOptions): Promise<JoinReply> {
+export async function enrol(dir: string, entry: JoinSession, asked: ClusterOptions, request: UnfinishedJoin): Promise<JoinReply> {
   const { host = entry.from, machine, tls } = asked
   await check(dir, host, entry, asked)
   const { ca } = entry.caller.tls ?? {}
@@ -76,7 +76,7 @@ export async function enrol(dir: string, entry: JoinSession, asked: ClusterOptio
   let name = ''
   try {
     beginCreation(dir, writeFileDurably, [paths.joining(dir)])
-    writeFileDurably(paths.joining(dir), JSON.stringify({ formatVersion: 1, uuid, key }))
+    writeFileDurably(paths.joining(dir), JSON.stringify({ formatVersion: 1, uuid, key, request }))
     if (files) writeTlsFiles(dir, files)
     const application = { ...applicationFor(dir, plan, parseKey(key), asked.mons), insists: typeof machine === 'string' }
     const admission = await entry.session.send<JoinReply>({ prefix: 'machine join' }, application)
@@ -90,7 +90,6 @@ export async function enrol(dir: string, entry: JoinSession, asked: ClusterOptio
     await session.send({ prefix: 'machine update', name }, application)
     // If the machine generates its own S3 certificate, it does so at startup.
     finishCreation(dir, layout.s3.tls === 'own' ? { ...layout, s3: { ...layout.s3, tls: undefined } } : layout, true)
-    removeFile(paths.joining(dir))
     return admission
   } catch (error) {
     const isKnown = own ? !(await withdraw(entry.monHosts, own, name)) : wasBegun

@@ -1,6 +1,6 @@
 // `sepiola join` and `leave` on loopback, with an in-process first machine: failures, repeated runs and shutdowns.
 import { once } from 'node:events'
-import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -131,6 +131,25 @@ test('a machine that joins in the foreground stops at Ctrl-C, restarts without i
   await sepiolaOk(['leave', ...dir])
   expect([readdirSync(at('second')), await machines(), await ask('osd ls')]).toEqual([[], ['one: mon.a,osd.0,osd.3'], [0, 3]])
   for (const name of names) expect(Buffer.from(await io.read(name)).toString()).toBe(name)
+})
+
+test('`join` without flags gives an interrupted join its disk and its monitor, and then forgets the token', async () => {
+  await using cluster = await Cluster.start({ machine: 'one', osds: 1, rgw: 0, store: 'block' })
+  const own = (await sepiolaOk(['machine', 'token', 'create', '--dir', cluster.dir])).trim()
+  const dir = ['--dir', at('resumed')]
+  mkdirSync(at('disk'))
+  const words = ['join', ...dir, '--token', own, '--machine', 'two', '--mons', '1', '--disk', 'disk', ...ANY_PORTS]
+  const child = spawn(process.execPath, [program, ...words], { cwd: folder })
+  await expect.poll(() => existsSync(at('resumed/cluster.json')), { interval: 1 }).toBe(true)
+  child.kill('SIGKILL')
+  await exited(child)
+  expect((await sepiola(['up', ...dir, '--detach'])).stderr).toContain("this machine's join is unfinished")
+  await sepiolaOk(['down', ...dir])
+
+  await sepiolaOk(['join', ...dir, '--detach'])
+  expect(await sepiolaOk(['cluster', 'ls', ...dir])).toMatch(/mon\.b +\d+ +running\nosd\.1 +\d+ +running/)
+  expect(readdirSync(at('disk'))).toEqual(['sepiola-osd'])
+  expect(readdirSync(at('resumed')).join()).not.toContain('joining')
 })
 
 test("with a user's certificates a machine brings its own, at each start", async () => {

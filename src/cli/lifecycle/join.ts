@@ -11,12 +11,13 @@ const joinUsage = 'sepiola join (--token TOKEN | --token-file FILE | --mon HOST:
 
 export const joinHelp = `usage: ${joinUsage}
 
-Adds this machine to a cluster that was started on another machine with 'sepiola up --host ADDRESS', and starts daemons for it.
+Adds this machine to a cluster on another machine, and starts daemons for it. Prepare that machine with 'sepiola cluster open' or --host.
 By default the machine runs three OSDs. If you pass any of --disk, --osds, --mons, --mds and --rgw, it runs only the daemons that you specify.
 To restart the daemons later, run the command again with the same data directory. That needs no token.
+The same command without flags finishes a join that was interrupted.
 
 Credentials:
-  --token TOKEN              a join token from 'sepiola up --host' or 'sepiola machine token create' (default: $SEPIOLA_TOKEN)
+  --token TOKEN              a join token from 'sepiola cluster open' or 'sepiola machine token create' (default: $SEPIOLA_TOKEN)
   --token-file FILE          read the token from a file; - means standard input
   --keyring FILE             a copy of the first machine's keyring, instead of a token; requires --mon; it is saved in the data directory
   --mon HOST:PORT,...        the monitor addresses; overrides the addresses in a token
@@ -93,7 +94,8 @@ export async function runJoin(argv: readonly string[], flagged: Globals, io: Cli
   const osds = isNew && counts.every((count) => count === undefined) ? 3 : given.osds
   if (isNew && !osds && !counts.some(Boolean))
     throw new UsageError('a machine must join with at least one daemon; pass --disk, or set --osds, --mons, --mds or --rgw to 1 or more')
-  const invitation = (): Invitation => invitationBy(token, globals)
+  const invitation = (saved?: Invitation): Invitation =>
+    saved && typeof token !== 'string' && globals.keyring === undefined ? saved : invitationBy(token, globals)
   const own = { osds, tls, invitation, token: typeof token === 'string' ? token : undefined }
   return serve((more) => joinCluster({ ...given, ...own, ...more }), values, globals, io)
 }

@@ -1,6 +1,7 @@
 // The report about machines that `up` and `join` print: a join token, and the machines whose failure would stop the cluster.
 
 import { readFileSync, statSync } from 'node:fs'
+import { unfinishedJoinNotes } from '../../../cluster/machines/unfinished-join.ts'
 import { type Cluster, hasAdminKey, isAmongOthers, replaceFile } from '../../../cluster/mod.ts'
 import { fromUtf8, SepiolaError } from '../../base/mod.ts'
 import { replaceablePath } from '../../env/node/mod.ts'
@@ -69,7 +70,7 @@ export async function inspectMachines(cluster: Cluster, wantsToken: boolean, tok
       if (rc < 0) throw RadosError.of(rc, outs)
       return JSON.parse(fromUtf8(out)) as T
     }
-    const notes = isAmong ? adviceOn(await ask<MachineRow[]>('machine ls')) : []
+    const notes = isAmong ? [...unfinishedJoinNotes(dir), ...adviceOn(await ask<MachineRow[]>('machine ls'))] : []
     if (!invites) return { notes }
     const { token, expires } = await ask<JoinToken>('machine token create')
     if (tokenFile === undefined) return { invitation: { token, expires }, notes }
