@@ -31,9 +31,11 @@ import { dueWork, LANES } from './clock/due-work.ts'
 import { type ClusterOptions, checkClusterOptions, registerClasses, withoutNulls } from './config/options.ts'
 import { isPortTaken } from './config/ports.ts'
 import { Connections } from './connections.ts'
+import { followingEnv } from './daemons/following-env.ts'
 import { type InlineListeners, inlineRunner, isInlineRunner } from './daemons/inline-runner.ts'
 import { processRunner } from './daemons/process-runner.ts'
 import { type Runner, stopAll } from './daemons/runner.ts'
+import { noticeOf } from './daemons/server-notice.ts'
 import { checkDashboard, chooseSettings, type DashboardAccess } from './dashboard/settings.ts'
 import { launchDashboard, type RunningDashboard } from './dashboard/start.ts'
 import { type Variables, variablesOf } from './environment.ts'
@@ -98,7 +100,8 @@ export class Cluster implements AsyncDisposable {
     this.#temporary = options.dir === undefined
     const log = options.log ?? silentLogger
     const keepAlive = new ClusterKeepAlive(options)
-    const env = createNodeEnv({ logger: log, tls: daemonTls(dir, layout), isBackground: !keepAlive.isPermanent })
+    const ofEnv = { logger: log, isBackground: !keepAlive.isPermanent }
+    const env = noticeOf(options) ? followingEnv(dir, this.#layout, ofEnv) : createNodeEnv({ ...ofEnv, tls: daemonTls(dir, layout) })
     const clock = this.mode === 'inline' ? new MovableClock(env, options.now ?? (() => Date.now()), () => dueWork(this.#runner)) : undefined
     this.#keepAlive = keepAlive
     this.#clock = clock

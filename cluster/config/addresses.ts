@@ -1,11 +1,11 @@
 // Validation of the address at which other machines will reach this machine.
 import { isIP } from 'node:net'
 import { networkInterfaces } from 'node:os'
-import { SepiolaError } from '../../src/base/mod.ts'
+import { isLoopback, SepiolaError } from '../../src/base/mod.ts'
 import { isHostName } from '../../src/datadir/s3-names.ts'
 import { invalid } from './options.ts'
 
-export const isLoopback = (host: string): boolean => host === 'localhost' || host === '::1' || /^(::ffff:)?127\.[\d.]+$/.test(host)
+export { isLoopback }
 export const isAnyAddress = (host: string): boolean => isIP(host) !== 0 && /^[0.:]+$/.test(host)
 
 /** Lists this machine's addresses for an error message: "this machine has 10.0.0.1, fd00::1". */

@@ -83,6 +83,8 @@ export async function portsAfter(host: string, port: number, count: number, take
 /** Whether a daemon failed because its port was in use. It matches the text, which is all that arrives from another process. */
 export const isPortTaken = (error: unknown): boolean => /EADDRINUSE|port \d+ on \S+ is in use/.test(String(error))
 
+export const DEFAULT_PORT_BASE = 6789
+
 /** Returns the first port of each kind of daemon, given the first monitor port. 0 means any free port. */
 export const portSeries = (base: number): Record<'mon' | 'grpc' | 'osd' | 'mds', number> =>
   base === 0 ? { mon: 0, grpc: 0, osd: 0, mds: 0 } : { mon: base, grpc: base + 100, osd: base + 200, mds: base + 300 }
@@ -104,8 +106,12 @@ const requiredPorts = (layout: ClusterLayout): PortRequirement[] => [
 ]
 export const portsOf = (layout: ClusterLayout): number[] => requiredPorts(layout).map(({ port }) => port)
 
-/** Checks that all daemons of a cluster can listen. @throws SepiolaError EINVAL or EBUSY, naming the port and the daemon that needs it. */
-export async function assertPorts(layout: ClusterLayout): Promise<void> {
+/**
+ * Checks that all daemons of a cluster can listen.
+ * @param held the ports that its running daemons have now.
+ * @throws SepiolaError EINVAL or EBUSY, naming the port and the daemon that needs it.
+ */
+export async function assertPorts(layout: ClusterLayout, held: readonly number[] = []): Promise<void> {
   const takers = new Map<string, PortRequirement>()
   for (const wanted of requiredPorts(layout)) {
     const { host, port, what, flag } = wanted
@@ -117,7 +123,7 @@ export async function assertPorts(layout: ClusterLayout): Promise<void> {
   }
   await Promise.all(
     [...takers.values()].map(async ({ host, port, what, flag }) => {
-      let server = await tryListen(host, port)
+      let server = await tryListen(host, held.includes(port) ? 0 : port)
       // Retry, because another process that probes for free ports holds each for a moment.
       for (let tries = 0; !server && tries < 5; tries++) {
         await sleep(100)

@@ -58,7 +58,7 @@ export async function openJoinSession(invitation: Invitation, signal?: AbortSign
   const { monHosts, from, failures } = await probeMonitors(invitation.monHosts ?? (given as Token).monHosts, signal)
   if (from === undefined) {
     const hint =
-      "check that the cluster is running, that it was started with 'up --host ADDRESS', and that no firewall blocks the connection"
+      "check that the cluster is running, that it was opened with 'cluster open ADDRESS' or started with --host, and that no firewall blocks the connection"
     throw new SepiolaError('ECONNREFUSED', `no monitor can be reached (${failures.join('; ')}): ${hint}`)
   }
   const caller = 'pin' in given ? await callerOf(given, monHosts) : given

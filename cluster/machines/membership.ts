@@ -22,7 +22,7 @@ import { daemonTls, writeTlsFiles } from '../../src/datadir/tls.ts'
 import type { JoinReply, JoinRequest } from '../../src/mon/types.ts'
 import { formatKey, formatKeyring, parseKeyring } from '../../src/msg/mod.ts'
 import type { ClusterOptions } from '../config/options.ts'
-import { assertPorts, freePorts, isFree, portSeries, portsOf } from '../config/ports.ts'
+import { assertPorts, DEFAULT_PORT_BASE, freePorts, isFree, portSeries, portsOf } from '../config/ports.ts'
 import { useS3Tls } from '../config/s3-settings.ts'
 import { requestMkfs } from '../daemons/mkfs.ts'
 import type { Session } from './session.ts'
@@ -38,7 +38,7 @@ const NO_ID = -1
 
 /** Placeholder settings. A machine without a gateway does not receive the S3 keys. */
 export const NO_S3: S3Settings = { region: 'us-east-1', accessKeyId: '', secretAccessKey: '' }
-const DEFAULT_PORTS = { portBase: 6789, s3Port: 9000 }
+const DEFAULT_PORTS = { portBase: DEFAULT_PORT_BASE, s3Port: 9000 }
 
 /** The uuid is deterministic, so that a repeated request names the same OSD. */
 export function uuidOfOsd(machine: string, n: number): string {

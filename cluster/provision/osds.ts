@@ -1,6 +1,7 @@
 // Adds and removes OSDs in a running cluster. A new OSD gets its id and key from the monitors. Purged OSDs are dropped from cluster.json.
 import { randomUUID } from 'node:crypto'
-import { checkOptions, machineEntity, SepiolaError } from '../../src/base/mod.ts'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { checkOptions, isInterruption, logFailure, machineEntity, processLog, SepiolaError } from '../../src/base/mod.ts'
 import { daemonState, isAlive } from '../../src/datadir/daemon-state.ts'
 import { lockDirectory } from '../../src/datadir/directory-lock.ts'
 import { assertLinkable, formatDisk, inspectDisk, unlinkUnusedDisks } from '../../src/datadir/disks.ts'
@@ -101,6 +102,18 @@ export async function makeOsd(dir: string, place: OsdPlace, command: AdminComman
   const next = { ...layout, osds: [...layout.osds, { id, uuid, host, port, location }].sort((a, b) => a.id - b.id) }
   writeLayout(dir, next)
   return { name, layout: next }
+}
+
+const FIRST_REPORT_MS = 10_000
+
+/** Waits briefly for a new OSD's first report of its space, which `osd pool set-replicas` needs. The OSD runs regardless, so this never fails. */
+export async function awaitFirstReport(command: AdminCommand, name: string): Promise<void> {
+  for (const until = performance.now() + FIRST_REPORT_MS; performance.now() < until; await sleep(100)) {
+    const disks = await askMonitors<{ osd: number; used_bytes: number | null }[]>(command, { prefix: 'disk ls' }).catch(
+      logFailure(processLog, 'cannot list the disks', isInterruption),
+    )
+    if (!disks?.some(({ osd, used_bytes }) => `osd.${osd}` === name && used_bytes === null)) return
+  }
 }
 
 /**

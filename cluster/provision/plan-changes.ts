@@ -95,14 +95,15 @@ export async function resize(layout: ClusterLayout, mds: number | undefined, rgw
   checkRange('the number of gateways', rgw, 0, 16)
   if (mds === 0 && layout.mdss.length > 0) throw invalid('--mds must be at least 1, because this cluster has a file system')
   const taken = portsOf(layout)
-  const resized = async (servers: ClusterLayout['rgws'], count = servers.length): Promise<ClusterLayout['rgws']> => {
+  const resized = async (servers: ClusterLayout['rgws'], count = servers.length, after = 65_535): Promise<ClusterLayout['rgws']> => {
     if (count <= servers.length) return servers.slice(0, count)
     const host = servers[0]?.host ?? hostOf(layout)
     const ids = [...letters].filter((id) => !servers.some((one) => one.id === id)).slice(0, count - servers.length)
-    const ports = await portsAfter(host, servers.at(-1)?.port ?? 65_535, ids.length, taken)
+    const ports = await portsAfter(host, servers.at(-1)?.port ?? after, ids.length, taken)
     return [...servers, ...ids.map((id, i) => ({ id, host, port: ports[i] as number }))]
   }
-  return { ...layout, mdss: await resized(layout.mdss, mds), rgws: await resized(layout.rgws, rgw) }
+  const beforeFirstMds = layout.machine && layout.mons[0] && portSeries(layout.mons[0].port).mds - 1
+  return { ...layout, mdss: await resized(layout.mdss, mds, beforeFirstMds), rgws: await resized(layout.rgws, rgw) }
 }
 
 /** Applies the port and host options to a layout. Port 0 keeps the current ports. */
@@ -117,7 +118,9 @@ export function withNewAddresses<L extends ClusterLayout>(
       `cannot change the host to ${host}, because the cluster's certificate is for ${before}: omit the host, or create a new cluster`,
     )
   }
-  const at = portSeries(portBase === layout.mons[0]?.port ? 0 : portBase)
+  // Daemons that were added before the machine was opened to others have ports outside the series.
+  const isOpening = machine && !layout.machine
+  const at = portSeries(portBase === layout.mons[0]?.port && !isOpening ? 0 : portBase)
   const placed = <T extends { readonly host: string; readonly port: number }>(servers: readonly T[], base: number): T[] =>
     servers.map((one, i) => ({
       ...one,

@@ -3,7 +3,7 @@ import { DAEMON_CAPS, isMissingPath, logUnless, OsdCaps, processLog } from '../.
 import { writeDaemonKeyring } from '../../src/datadir/folder-ownership.ts'
 import { readKey } from '../../src/datadir/identity.ts'
 import { type AdminCommand, askMonitors, entityOf } from '../../src/datadir/keys.ts'
-import { type ClusterLayout, type DaemonId, daemonsOf, paths } from '../../src/datadir/layout.ts'
+import { type DaemonId, parseDaemonId, paths } from '../../src/datadir/layout.ts'
 import { commandWord } from '../../src/env/node/mod.ts'
 import { parseKey } from '../../src/msg/mod.ts'
 
@@ -39,10 +39,12 @@ function hasKey(dir: string, { name }: DaemonId, { entity, key }: AuthRecord): b
  * Copies each changed key into its daemon's keyring. A removed key and changed capabilities are left to the operator.
  * @returns the problem and its repair command, by the name of the daemon.
  */
-export async function checkKeys(dir: string, layout: ClusterLayout, command: AdminCommand): Promise<Map<string, string>> {
+export async function checkKeys(dir: string, names: () => string[], command: AdminCommand): Promise<Map<string, string>> {
   const { auth_dump: records } = await askMonitors<{ auth_dump: AuthRecord[] }>(command, { prefix: 'auth ls' })
   const problems = new Map<string, string>()
-  for (const daemon of daemonsOf(layout).filter(({ kind }) => kind !== 'mon')) {
+  for (const daemon of names()
+    .map(parseDaemonId)
+    .filter(({ kind }) => kind !== 'mon')) {
     const entity = entityOf(daemon.name)
     const record = records.find((one) => one.entity === entity)
     if (!record) {

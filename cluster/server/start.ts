@@ -2,24 +2,26 @@
 // than a process for each daemon, and uses less memory. docs/internals/messenger.md describes its threads.
 import { availableParallelism } from 'node:os'
 import { setTimeout } from 'node:timers'
-import { type Logger, SepiolaError } from '../../src/base/mod.ts'
+import { isLoopback, type Logger, SepiolaError } from '../../src/base/mod.ts'
 import { daemonState, isAlive } from '../../src/datadir/daemon-state.ts'
-import { daemonsOf, hasCluster, readLayout } from '../../src/datadir/layout.ts'
+import { daemonsOf, hasCluster, hostOf, parseDaemonId, readLayout } from '../../src/datadir/layout.ts'
 import { disown, own } from '../../src/datadir/owner-process.ts'
 import { createReserve } from '../../src/datadir/reserves.ts'
+import { isInImage } from '../../src/datadir/server-folder.ts'
 import { arenaAllowance } from '../../src/env/node/disk/arena-allowance.ts'
 import { limitYoungGeneration, postponeKeepingCode } from '../../src/env/node/heap.ts'
 import { createNodeEnv, createPrivateFiles, hasSemiSpaceOption, shrinkAtRest } from '../../src/env/node/mod.ts'
 import { thisRuntime } from '../../src/env/node/runtime.ts'
 import { Cluster } from '../cluster.ts'
 import type { ClusterOptions } from '../config/options.ts'
-import { freePorts } from '../config/ports.ts'
+import { DEFAULT_PORT_BASE, freePorts } from '../config/ports.ts'
 import { stopDaemon } from '../daemons/processes.ts'
 import { logUnhandledRejections } from '../daemons/rejections.ts'
 import { asServer, newNotice } from '../daemons/server-notice.ts'
 import { type ThreadSettings, withGatewayThreads } from '../daemons/thread/protocol.ts'
 import { memoryPlanOf } from '../memory/plan.ts'
 import { limitBuffers, tuneHeap } from '../memory/tune.ts'
+import { serveCommands } from './commands.ts'
 import { Supervisor } from './supervisor.ts'
 
 export interface Server extends AsyncDisposable {
@@ -37,16 +39,29 @@ const PORT_ATTEMPTS = 3
 const canUseThreads = (): boolean =>
   thisRuntime.name === 'Node' && availableParallelism() > 1 && (process.permission?.has('worker') ?? true)
 
+/** A server on loopback takes free ports, so that several can run. When it leaves loopback, it takes the ports that a firewall allows. */
+function defaultPortBase({ dir, host = '127.0.0.1' }: ClusterOptions & { readonly dir: string }): number {
+  const isFixed = hasCluster(dir) ? !isLoopback(host) && isLoopback(hostOf(readLayout(dir))) : !isLoopback(host) || isInImage(process.env)
+  return isFixed ? DEFAULT_PORT_BASE : 0
+}
+
 /** The user did not choose the daemons' ports, so they move if another program has taken one. Other machines depend on them, though. */
 async function startOnFreePorts(options: ClusterOptions & { readonly dir: string }): Promise<Cluster> {
-  for (let attempt = 0, { portBase } = options; ; attempt++) {
+  for (let attempt = 0, portBase = options.portBase ?? defaultPortBase(options); ; attempt++) {
     try {
       return await Cluster.start({ ...options, portBase })
     } catch (error) {
       const isTaken = error instanceof SepiolaError && error.code === 'EBUSY' && error.message.endsWith('--port-base')
-      if (!isTaken || attempt === PORT_ATTEMPTS || options.portBase || !hasCluster(options.dir) || readLayout(options.dir).machine)
+      if (
+        !isTaken ||
+        attempt === PORT_ATTEMPTS ||
+        options.portBase ||
+        options.machine ||
+        !hasCluster(options.dir) ||
+        readLayout(options.dir).machine
+      )
         throw error
-      portBase = (await freePorts('127.0.0.1', 1))[0]
+      portBase = (await freePorts('127.0.0.1', 1))[0] as number
     }
   }
 }
@@ -74,11 +89,18 @@ export async function startServer(
     if (!gateway) throw new SepiolaError('EIO', "the S3 gateway does not exist: add it with 'sepiola up --rgw 1'")
     throw new SepiolaError('EIO', `the S3 gateway ${gateway.ended ?? 'could not start; the warning above names the cause'}`)
   }
-  // `sepiola cluster add-osd` starts a daemon in its own process, which must exit with this process.
-  own(dir, false)
   const env = createNodeEnv({ logger: log })
-  const reserves = Promise.all(daemonsOf(cluster.layout).map((daemon) => createReserve(env, dir, cluster.layout, daemon))).catch(
-    (error: Error) => log.warn({ err: error.message }, 'the reserve file could not be created'),
+  const reserve = (name: string): Promise<void> =>
+    createReserve(env, dir, cluster.layout, parseDaemonId(name)).catch((error: Error) =>
+      log.warn({ err: error.message }, 'the reserve file could not be created'),
+    )
+  const commands = await serveCommands(cluster, options, reserve)
+  own(dir, false, commands.url)
+  const reserves = Promise.all(
+    cluster
+      .daemons()
+      .filter(isAlive)
+      .map(({ name }) => reserve(name)),
   )
   const memory = memoryPlanOf(cluster.layout, 'inline')
   limitBuffers(memory, hasThreads ? 'osd' : 'rgw')
@@ -93,8 +115,9 @@ export async function startServer(
     cluster,
     supervise: (signal) => new Supervisor(cluster, log, notice, signal).run(),
     async [Symbol.asyncDispose](): Promise<void> {
-      await reserves
+      await Promise.all([reserves, commands.close()])
       await cluster.stop()
+      // A command that ran during the start may have given a daemon its own process.
       const added = daemonsOf(cluster.layout).filter(({ name }) => ![undefined, process.pid].includes(daemonState(dir, name).pid))
       await Promise.all(added.map(({ name }) => stopDaemon(dir, name)))
       disown(dir)

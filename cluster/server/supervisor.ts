@@ -1,6 +1,8 @@
 // The supervisor of a running server. It restarts daemons that fail, and tells the gateway why a daemon is not working.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isInterruption, type Logger, logFailure, logUnless, SepiolaError, unless } from '../../src/base/mod.ts'
+import { isStarting } from '../../src/datadir/daemon-state.ts'
+import { isOsdPresent } from '../../src/datadir/disks.ts'
 import type { AdminCommand } from '../../src/datadir/keys.ts'
 import { isMoved, movedText } from '../../src/datadir/owner-process.ts'
 import { RadosError } from '../../src/librados/mod.ts'
@@ -40,6 +42,8 @@ export class Supervisor {
     const { dir } = this.#cluster
     do {
       if (isMoved(dir)) throw new SepiolaError('ENOENT', movedText(dir))
+      // A command is changing the daemons, and starts them itself.
+      if (isStarting(dir)) continue
       this.#checkDaemons()
       if (this.#check++ % KEYS_EVERY_CHECKS === 0 || this.#failures.size + this.#keyProblems.size > 0) void this.#checkKeys()
       this.#publish()
@@ -47,7 +51,9 @@ export class Supervisor {
   }
 
   #checkDaemons(): void {
-    for (const { name, state, ended } of this.#cluster.daemons()) {
+    const states = this.#cluster.daemons()
+    for (const name of this.#failures.keys()) if (!states.some((one) => one.name === name)) this.#failures.delete(name)
+    for (const { name, state, ended } of states) {
       if (this.#restarting.has(name)) continue
       if (state === 'dead') {
         this.#failures.set(name, { text: `${name} ${ended}`, check: this.#check })
@@ -81,12 +87,19 @@ export class Supervisor {
     this.#restarting.delete(daemon)
   }
 
+  /** Returns the daemons that should run and can. A daemon that was stopped, or has lost its disk, may have been purged or replaced. */
+  readonly #wanted = (): string[] => {
+    const { dir, layout } = this.#cluster
+    const states = this.#cluster.daemons().filter(({ name, state }) => state !== 'stopped' || this.#restarting.has(name))
+    return states.map(({ name }) => name).filter((name) => !name.startsWith('osd.') || isOsdPresent(dir, name, layout))
+  }
+
   async #checkKeys(): Promise<void> {
     if (this.#isCheckingKeys) return
     this.#isCheckingKeys = true
     // Without a monitor nothing is known, and a later check tries again.
-    const { dir, layout } = this.#cluster
-    const problems = await this.#asAdmin((command) => checkKeys(dir, layout, command)).catch(
+    const { dir } = this.#cluster
+    const problems = await this.#asAdmin((command) => checkKeys(dir, this.#wanted, command)).catch(
       (error) =>
         logUnless(error, this.#log, 'cannot check the keys of the daemons', isInterruption, () => this.#signal.aborted) ??
         this.#keyProblems,
@@ -97,8 +110,9 @@ export class Supervisor {
     this.#keyProblems = problems
     for (const [daemon, text] of problems) if (before.get(daemon) !== text) this.#log.warn({ daemon }, text)
     // A daemon's sessions keep the capabilities with which they began. The gateway reconnects by itself.
-    for (const daemon of before.keys())
-      if (!problems.has(daemon) && !daemon.startsWith('rgw.') && !this.#restarting.has(daemon)) void this.#restart(daemon)
+    for (const daemon of this.#wanted())
+      if (before.has(daemon) && !problems.has(daemon) && !daemon.startsWith('rgw.') && !this.#restarting.has(daemon))
+        void this.#restart(daemon)
     this.#publish()
   }
 

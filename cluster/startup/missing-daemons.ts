@@ -69,7 +69,7 @@ export function describeMissing(
   const noDisk = hasCluster(dir) && !reason.startsWith(`cannot use ${data}:`) ? whyDiskMissing(dir, name) : undefined
   if (noDisk !== undefined) {
     const found = `mount its disk, then start it with ${start}; if the disk has moved, name its new path with ${serves === 'none' ? command('up --disk PATH') : command('cluster add-osd --disk PATH')}`
-    const failed = isInline || serves === 'none' ? [] : [`if the disk has failed, mount a new one and run ${replace}`]
+    const failed = (isInline && !isServer) || serves === 'none' ? [] : [`if the disk has failed, mount a new one and run ${replace}`]
     return [`${name} could not start: ${noDisk}`, found, ...failed].join('\n  ')
   }
   const where = dataNamed(dir, name, reason) ? '' : ` (its directory is ${data})`
@@ -83,10 +83,10 @@ export function describeMissing(
   else lines.push(`to repair it, run 'sepiola objectstore fsck --repair ${commandWord(data)}', then start it with ${start}`)
   if (isDamaged && kind === 'osd' && serves === 'all') {
     const purge = `${command(`osd purge ${id} --yes-i-really-mean-it`)}, then cluster.addOsd()`
-    lines.push(`if that does not help, replace it: run ${isInline ? purge : replace}`)
+    lines.push(`if that does not help, replace it: run ${isInline && !isServer ? purge : replace}`)
   }
   if (isDamaged && kind === 'mon' && serves !== 'none') {
-    const rebuild = isInline ? `cluster.rebuildMonitor('${name}')` : command(`cluster rebuild ${name}`)
+    const rebuild = isInline && !isServer ? `cluster.rebuildMonitor('${name}')` : command(`cluster rebuild ${name}`)
     lines.push(`if that does not help, rebuild it from the other monitors with ${rebuild}`)
   }
   return lines.join('\n  ')

@@ -13,10 +13,12 @@ interface Owner extends ProcessName {
   /** The file is ignored in another pid namespace and in a copy of the directory. Older releases wrote neither field. */
   readonly namespace?: string
   readonly dir?: string
+  /** The secret URL at which a server accepts commands. */
+  readonly control?: string | undefined
 }
 
-export function own(dir: string, temporary: boolean): void {
-  const owner: Owner = { ...thisProcess(), temporary, namespace: pidNamespace, dir: realpathSync(dir) }
+export function own(dir: string, temporary: boolean, control?: string): void {
+  const owner: Owner = { ...thisProcess(), temporary, namespace: pidNamespace, dir: realpathSync(dir), control }
   replaceFile(paths.owner(dir), JSON.stringify(owner))
 }
 export const disown = (dir: string): void => removeFile(paths.owner(dir))
@@ -31,6 +33,12 @@ function readOwner(dir: string): Owner | undefined {
   }
 }
 export const isTemporary = (dir: string): boolean => readOwner(dir)?.temporary === true
+
+/** Returns undefined unless the owner is a running server. */
+export function controlUrlOf(dir: string): string | undefined {
+  const owner = readOwner(dir)
+  return owner && isRunning(owner) ? owner.control : undefined
+}
 
 /** Returns the owner if it has exited without stopping its daemons. */
 export function lostOwner(dir: string): Owner | undefined {

@@ -1,4 +1,4 @@
-// A client program that keeps an S3 endpoint under load, and never retries. Each worker owns its keys, so every read has one correct result.
+// A client program that keeps an S3 endpoint under load, without retries. Each worker owns its keys, so every read has one correct result.
 // Its argument is LoadSettings as JSON. To a number on stdin it replies with a LoadReport once that many MiB have been written. To `stop`
 // it replies after it has read everything back.
 import { readFileSync } from 'node:fs'
@@ -8,7 +8,9 @@ import { S3 } from '@aws-sdk/client-s3'
 
 export interface LoadSettings {
   readonly endpoint: string
-  readonly caFile: string
+  readonly caFile?: string
+  /** Default: 1. */
+  readonly maxAttempts?: number
   readonly credentials: { readonly accessKeyId: string; readonly secretAccessKey: string }
 }
 export interface LoadReport {
@@ -20,9 +22,9 @@ export interface LoadReport {
 const WORKERS = 2
 const [LARGE, SMALL] = [256 << 10, 1000]
 
-const { endpoint, caFile, credentials } = JSON.parse(process.argv[2] as string) as LoadSettings
-const requestHandler = { httpsAgent: { ca: readFileSync(caFile, 'utf8') } }
-const s3 = new S3({ endpoint, region: 'us-east-1', credentials, forcePathStyle: true, maxAttempts: 1, requestHandler })
+const { endpoint, caFile, credentials, maxAttempts = 1 } = JSON.parse(process.argv[2] as string) as LoadSettings
+const requestHandler = { httpsAgent: { ca: caFile && readFileSync(caFile, 'utf8') } }
+const s3 = new S3({ endpoint, region: 'us-east-1', credentials, forcePathStyle: true, maxAttempts, requestHandler })
 const report = { requests: 0, slowestMs: 0, failures: [] as string[] }
 let [wantedBytes, writtenBytes, isStopped] = [0, 0, false]
 

@@ -2,10 +2,10 @@
 import type { MessagePort } from 'node:worker_threads'
 import { SepiolaError, setProcessLog, warningsLogger } from '../../../src/base/mod.ts'
 import { followLayout, readLayout } from '../../../src/datadir/layout.ts'
-import { daemonTls } from '../../../src/datadir/tls.ts'
-import { connectingToMainThread, createNodeEnv, keepCompiledCode, shrinkAtRest, trustCertificates } from '../../../src/env/node/mod.ts'
+import { connectingToMainThread, keepCompiledCode, shrinkAtRest, trustCertificates } from '../../../src/env/node/mod.ts'
 import { memoryPlanOf } from '../../memory/plan.ts'
 import { limitBuffers } from '../../memory/tune.ts'
+import { followingEnv } from '../following-env.ts'
 import { type HostedDaemon, hostDaemon } from '../hosted.ts'
 import { logUnhandledRejections } from '../rejections.ts'
 import type { ThreadCall, ThreadEvent, ThreadStart } from './protocol.ts'
@@ -21,7 +21,7 @@ async function start({ name, dir, faults, partition, notice, authorities, bridge
   const layout = followLayout(dir, readLayout(dir))
   limitBuffers(memoryPlanOf(layout(), 'inline'), 'rgw')
   shrinkAtRest()
-  const env = createNodeEnv({ logger: log, tls: daemonTls(dir, layout()) })
+  const env = followingEnv(dir, layout, { logger: log })
   return hostDaemon(
     { ...env, network: connectingToMainThread(bridge, env.network) },
     {

@@ -16,7 +16,6 @@ import {
   faultTexts,
   hasCluster,
   parseDaemonId,
-  processRunner,
   type Runner,
   readLayout,
   rebuildMonitor,
@@ -27,6 +26,8 @@ import {
   withFault,
   withoutFault,
 } from '../../../cluster/mod.ts'
+import { awaitFirstReport } from '../../../cluster/provision/osds.ts'
+import { directoryRunner } from '../../../cluster/server/remote.ts'
 import { SepiolaError } from '../../base/mod.ts'
 import { paths } from '../../datadir/layout.ts'
 import { Rados, RadosError } from '../../librados/mod.ts'
@@ -76,7 +77,7 @@ export async function runCluster(argv: readonly string[], globals: Globals, io: 
   }
   const oneDaemon = (): string =>
     known(parseFlags(rest, {}, { min: 1, max: 1, usage: `sepiola cluster ${verb} ID` }).positionals[0] as string)
-  const runner = () => io.runner ?? processRunner(dir, () => readLayout(dir))
+  const runner = () => io.runner ?? directoryRunner(dir)
   const add = async (make: (rados: Rados) => Promise<string>, ready?: (rados: Rados, name: string) => Promise<void>): Promise<number> => {
     const { connect, close } = ownConnector(globals, io)
     using _cutOff = io.cutOff && addAbortListener(io.cutOff, close)
@@ -161,7 +162,10 @@ export async function runCluster(argv: readonly string[], globals: Globals, io: 
         { min: 0, max: 0, usage: 'sepiola cluster add-osd [--disk PATH] [--host H] [--rack R]' },
       )
       const place = { ...values, disk: oneDisk(values.disk) }
-      return add(async (rados) => (await addOsd(dir, place, commandOf(rados), io.err)).name)
+      return add(
+        async (rados) => (await addOsd(dir, place, commandOf(rados), io.err)).name,
+        (rados, name) => awaitFirstReport(commandOf(rados), name),
+      )
     }
     case 'replace-osd': {
       const usage = 'sepiola cluster replace-osd OSD [--disk PATH] [--force]'
@@ -208,6 +212,8 @@ export async function runCluster(argv: readonly string[], globals: Globals, io: 
       io.err(`rebuilt and started ${name}`)
       return 0
     }
+    case 'open':
+      return (await import('./open.ts')).runOpen(rest, dir, io)
     case 'recover-monitor':
       return (await import('./recover.ts')).runRecoverMonitor(rest, dir, io, runner(), known)
     case 'fetch-admin-key':

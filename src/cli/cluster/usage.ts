@@ -21,6 +21,10 @@ const commands: Readonly<Record<string, readonly [args: string, does: string]>> 
   ],
   'add-mds': ['', 'Creates and starts a metadata server. Adding the first one also creates the file system.'],
   'add-rgw': ['', 'Creates and starts an S3 gateway.'],
+  open: [
+    'ADDRESS [--port-base P] [--no-tls]',
+    "Lets other machines join a running 'sepiola server', and prints the command for them. S3 requests wait meanwhile. The change is saved.",
+  ],
   rebuild: ['ID', 'Rebuilds a damaged monitor from the other monitors.'],
   'recover-monitor': [
     'ID [--lost-osds IDS] [--wait SECONDS] [--yes-i-really-mean-it]',
@@ -51,6 +55,9 @@ export const clusterTool: Tool = {
     'recover-monitor --wait': 'how long to wait for the other OSDs (default: 30)',
     '--yes-i-really-mean-it': 'confirm the operation',
     'rebuild ID': 'a monitor name, such as mon.b',
+    ADDRESS: 'the fixed IP address or host name at which other machines reach this machine',
+    '--port-base': 'the first of the 400 ports that the daemons use (default: 6789)',
+    '--no-tls': 'do not encrypt the traffic between machines',
     FILE: 'the path of a cluster snapshot file',
     NAME: 'the name of the new monitor (default: the next unused letter)',
     '--signal': 'the signal to send; TERM stops the daemon cleanly',

@@ -1,5 +1,5 @@
 // `machine token ...`: join tokens. A token is a key that can only run `machine join`, until it expires or is revoked.
-import { SepiolaError, stamp, utf8 } from '../../../base/mod.ts'
+import { isLoopback, SepiolaError, stamp, utf8 } from '../../../base/mod.ts'
 import { invalid, missing, text } from '../commands/args.ts'
 import { answer, committed, durationMs, table, textArg } from '../common/command-output.ts'
 import type { CommandRequest, CommandResult, MonContext } from '../common/service.ts'
@@ -37,7 +37,10 @@ export function createToken(parts: MachineDependencies, request: CommandRequest,
   const pin = records.get('charter')?.charter.tls?.pin
   const token = formatToken({ id, key, expiresMs, cluster: context.fsid.slice(0, 8), pin, monHosts: monHostsOf(parts) })
   const { out } = answer(request, { id, token, expires: stamp(expiresMs), kinds }, token)
-  return committed(`token ${id} is valid until ${stamp(expiresMs)}; on the new machine, run: sepiola join --token TOKEN`, out)
+  const advice = parts.monmap.map.mons.every(({ addr }) => isLoopback(addr?.host ?? ''))
+    ? "warning: other machines cannot use it, because the monitors listen on loopback. Run 'sepiola cluster open ADDRESS' for a server, or restart 'sepiola up' with --host ADDRESS"
+    : 'on the new machine, run: sepiola join --token TOKEN'
+  return committed(`token ${id} is valid until ${stamp(expiresMs)}; ${advice}`, out)
 }
 
 export function listTokens({ records }: MachineDependencies, request: CommandRequest): CommandResult {
