@@ -68,7 +68,7 @@ const CREATION_OPTIONS: Readonly<Partial<Record<keyof ClusterOptions, string>>> 
 /** The options that change the S3 settings of the whole cluster. */
 const S3_OPTIONS = [
   ...['accessKey', 's3Region', 's3Domains', 's3Tls', 's3Anonymous', 's3AnyCredentials', 's3Webhooks'],
-  ...['publicBuckets', 'buckets', 'users'],
+  ...['publicBuckets', 'buckets', 'users', 's3Url', 'trustedProxies', 's3CorsOrigins'],
 ] as readonly (keyof ClusterOptions)[]
 
 export const changesS3 = (asked: ClusterOptions): boolean => S3_OPTIONS.some((option) => asked[option] !== undefined)

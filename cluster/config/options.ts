@@ -71,6 +71,12 @@ export interface ClusterOptions {
    * Enables HTTPS for the S3 endpoint. `true` generates a certificate, an object gives the paths of PEM files, and `false` selects HTTP.
    */
   s3Tls?: S3TlsChoice
+  /** The URL at which clients reach S3 through a reverse proxy. It may have a path prefix. '' removes the setting. */
+  s3Url?: string
+  /** The addresses and ranges of the reverse proxies whose X-Forwarded headers the gateways and the dashboard trust. Default: none. */
+  trustedProxies?: readonly string[]
+  /** The origins whose pages may use buckets that have no CORS rules, such as `*`. Default: all origins, for signed requests only. */
+  s3CorsOrigins?: readonly string[]
   /**
    * Runs unsigned S3 requests as the admin user, with full access. This does not apply to web pages from other origins, unless a bucket's
    * CORS rules allow them. A list of bucket names limits anonymous access to the objects in those buckets, and creates the buckets at
@@ -164,8 +170,14 @@ export interface DashboardOptions {
   readonly origins?: readonly string[]
   /** The ID of the S3 user whose access keys open the whole dashboard. Other keys open only their own buckets. Default: none. */
   readonly rootUser?: string
-  /** The URL of the S3 gateway in presigned links and client settings. Default: the gateway's own address. */
+  /** The URL of the S3 gateway in presigned links and client settings. Default: the cluster's `s3Url`, or the gateway's own address. */
   readonly s3Url?: string
+  /** The URL at which browsers reach the dashboard through a reverse proxy. '' removes the setting. */
+  readonly url?: string
+  /** Serves HTTPS with the certificate of the S3 endpoint, which requires `s3Tls`. Default: false. */
+  readonly tls?: boolean
+  /** Whether a browser that opens the S3 endpoint is sent to the dashboard. This setting is not saved. Default: false. */
+  readonly redirect?: boolean
   /** Whether the dashboard offers fault injection. This setting is not saved. Default: true. */
   readonly faults?: boolean
 }
@@ -199,6 +211,9 @@ export const CLUSTER_OPTIONS: OptionTypes<ClusterOptions> = {
   s3Region: 'string',
   s3Domains: 'string[]',
   s3Tls: 'boolean|object',
+  s3Url: 'string',
+  trustedProxies: 'string[]',
+  s3CorsOrigins: 'string[]',
   s3Anonymous: 'boolean|string[]',
   s3AnyCredentials: 'boolean|string',
   s3Webhooks: 'array',
@@ -229,6 +244,9 @@ export const DASHBOARD_OPTIONS: OptionTypes<DashboardOptions> = {
   origins: 'string[]',
   rootUser: 'string',
   s3Url: 'string',
+  url: 'string',
+  tls: 'boolean',
+  redirect: 'boolean',
   faults: 'boolean',
 }
 

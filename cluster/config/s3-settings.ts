@@ -4,7 +4,8 @@
 import { randomBytes, X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
 import { hostname, networkInterfaces } from 'node:os'
-import { randomAccessKey, randomSecret } from '../../src/base/mod.ts'
+import { resolve } from 'node:path'
+import { randomAccessKey, randomSecret, unless } from '../../src/base/mod.ts'
 import { removeWithCopy } from '../../src/datadir/copies/copy-file.ts'
 import { readSmallFile } from '../../src/datadir/copies/small-files.ts'
 import { makeFolderDurably, writeFileDurably } from '../../src/datadir/files.ts'
@@ -19,11 +20,19 @@ import {
 } from '../../src/datadir/layout.ts'
 import { isHostName, whyS3NamesInvalid } from '../../src/datadir/s3-names.ts'
 import { ownAuthority, s3Tls } from '../../src/datadir/tls.ts'
+import { parsePublicUrl, TrustedProxies } from '../../src/rgw/http/proxies.ts'
 import { isAnyAddress, isLoopback } from './addresses.ts'
 import { type ClusterOptions, invalid, type S3TlsChoice, type S3User } from './options.ts'
 
 export const newAccessKey = (): string => randomAccessKey({ bytes: randomBytes })
 export const newSecretKey = (): string => randomSecret({ bytes: randomBytes })
+
+function checkProxying({ s3Url, trustedProxies, s3CorsOrigins }: ClusterOptions): void {
+  if (s3Url) parsePublicUrl(s3Url)
+  new TrustedProxies(trustedProxies)
+  const wrong = s3CorsOrigins?.find((origin) => origin.split('*').length > 2 || !/^(?:\*[^/\s]*|[\w+.*-]+:\/\/[^/\s]+)$/.test(origin))
+  if (wrong !== undefined) throw invalid(`invalid CORS origin '${wrong}': expected * or https://NAME[:PORT], with at most one *`)
+}
 
 /** Validates the S3 options. @throws SepiolaError EINVAL for a value that the gateways would reject. */
 export async function checkS3(asked: ClusterOptions): Promise<void> {
@@ -33,6 +42,7 @@ export async function checkS3(asked: ClusterOptions): Promise<void> {
     throw invalid('an S3 access key was given without a secret key, or a secret key without an access key: specify both or neither')
   const why = whyS3NamesInvalid(s3Region, s3Domains)
   if (why) throw invalid(why)
+  checkProxying(asked)
   if (s3Host !== undefined && isIP(s3Host) === 0 && !isHostName(s3Host.toLowerCase()))
     throw invalid(`invalid S3 host '${s3Host}': expected an IP address or a host name, without a port or brackets`)
   if (typeof asked.s3Tls === 'object') await readFiles(asked.s3Tls)
@@ -88,6 +98,16 @@ function revokedKeysOf({ accessKey, revokesOldKey }: ClusterOptions, before: S3S
   return { revokedKeys: [...keys].filter((key) => key !== current).slice(-REVOKED_KEYS_MAX) }
 }
 
+function proxySettingsOf({ s3Url, trustedProxies, s3CorsOrigins, dashboard }: ClusterOptions): Partial<S3Settings> {
+  const parsed = s3Url ? parsePublicUrl(s3Url) : undefined
+  return {
+    ...(s3Url !== undefined && { url: parsed && parsed.origin + parsed.prefix }),
+    ...(trustedProxies && { trustedProxies }),
+    ...(s3CorsOrigins && { corsOrigins: s3CorsOrigins }),
+    redirectsBrowsers: (typeof dashboard === 'object' && dashboard.redirect) || undefined,
+  }
+}
+
 /** @param before the settings of an existing cluster. They are kept unless the options change them. */
 export function s3SettingsOf(asked: ClusterOptions, before?: S3Settings): S3Settings {
   const { accessKey, secretKey, s3Region, s3Domains, s3Anonymous, buckets, users } = asked
@@ -107,6 +127,7 @@ export function s3SettingsOf(asked: ClusterOptions, before?: S3Settings): S3Sett
     ...(asked.publicBuckets ? { publicBuckets: asked.publicBuckets } : {}),
     ...(asked.s3AnyCredentials === undefined ? {} : { anyCredentials: asked.s3AnyCredentials }),
     ...(asked.s3Webhooks ? { webhooks: asked.s3Webhooks } : {}),
+    ...proxySettingsOf(asked),
     ...revokedKeysOf(asked, before),
     ...(users ? { users: users.map((user) => userRecord(user, before?.users ?? [])) } : {}),
   }
@@ -158,19 +179,29 @@ const isSelfSigned = (pem: string): boolean => {
   return certificate.checkIssued(certificate)
 }
 
+type CertificatePaths = Exclude<S3TlsChoice, boolean>
+const absolute = ({ cert, key, ca }: CertificatePaths): CertificatePaths => ({
+  cert: resolve(cert),
+  key: resolve(key),
+  ca: ca && resolve(ca),
+})
+/** Without usable files, the copy from the previous start stays in use, and the gateway warns. */
+const ifUsable = async (files: CertificatePaths | undefined): Promise<CertificatePaths | undefined> =>
+  files && (await unless(readFiles(files), 'ENOENT', 'EINVAL')) && files
+
 /**
  * Installs the S3 certificate of a stopped cluster. A generated certificate is reissued if the endpoint's names have changed.
  * @throws SepiolaError ENOENT or EINVAL (the files).
  */
 export async function useS3Tls(dir: string, layout: ClusterLayout, choice: S3TlsChoice | undefined): Promise<ClusterLayout> {
-  const { tls, ...s3 } = layout.s3
+  const { tls, tlsFiles, ...s3 } = layout.s3
   if (choice === false || (choice === undefined && tls === undefined)) {
     if (tls === undefined) return layout
     const plain = { ...layout, s3 }
     writeLayout(dir, plain)
     return plain
   }
-  const files = typeof choice === 'object' ? choice : undefined
+  const files = typeof choice === 'object' ? absolute(choice) : await ifUsable(tls === 'given' ? tlsFiles : undefined)
   if (!files && tls === 'given') return layout
   const names = namesOf(layout)
   // Use the cluster's CA, so that one file lets clients trust the gateways of all machines.
@@ -185,7 +216,7 @@ export async function useS3Tls(dir: string, layout: ClusterLayout, choice: S3Tls
   // Clients already trust public CAs, so no CA file is written for those.
   if (!files || files.ca !== undefined || isSelfSigned(made.cert)) writeFileDurably(paths.s3TlsFile(dir, 'ca'), made.ca)
   else removeWithCopy(paths.s3TlsFile(dir, 'ca'))
-  const next = { ...layout, s3: { ...s3, tls: files ? ('given' as const) : ('own' as const) } }
+  const next = { ...layout, s3: { ...s3, tls: files ? ('given' as const) : ('own' as const), tlsFiles: files } }
   writeLayout(dir, next)
   return next
 }

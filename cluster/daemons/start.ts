@@ -1,10 +1,12 @@
 // Starts one daemon of a data directory in this process, on the given Env. Only the modules for that kind of daemon are loaded.
+
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
 import { Options, parseMonHosts, SepiolaError, versionMetadata } from '../../src/base/mod.ts'
+import { consoleUrlFor } from '../../src/datadir/console-url.ts'
 import { daemonContents } from '../../src/datadir/contents.ts'
 import { diskOf, whyDiskMissing } from '../../src/datadir/disks.ts'
 import { crushLocation, readKey } from '../../src/datadir/identity.ts'
@@ -13,7 +15,7 @@ import { recordHome } from '../../src/datadir/linked-folders.ts'
 import { masterKeyCopier } from '../../src/datadir/master-keys.ts'
 import { assertPermitted } from '../../src/datadir/permissions.ts'
 import { repairDaemonFiles } from '../../src/datadir/repair-files.ts'
-import { daemonTls, s3Tls } from '../../src/datadir/tls.ts'
+import { daemonTls } from '../../src/datadir/tls.ts'
 import type { Env } from '../../src/env/mod.ts'
 import type { Rados } from '../../src/librados/mod.ts'
 import type { Front, Rgw, RgwOptions } from '../../src/rgw/mod.ts'
@@ -223,7 +225,7 @@ async function runGateway(context: StartContext): Promise<RunningDaemon> {
     secretKey: layout.s3.secretAccessKey,
   }
   const limits = { memoryBytesMax: memory.gatewayBytes, uploadBytesMax: memory.uploadBytes }
-  const ofFront = { env, host: self.host, port: self.port, tls: s3Tls(dir, layout), region, domains, log, initialUser, limits }
+  const ofFront = { env, host: self.host, port: self.port, ...(await endpointSettings(context)), region, domains, log, initialUser, limits }
   const name = `client.rgw.${daemon.id}`
   if (notice && !parts.front) {
     const [{ Front }, { ServerGateway }] = await Promise.all([import('../../src/rgw/mod.ts'), import('./server-gateway.ts')])
@@ -269,14 +271,22 @@ async function runGateway(context: StartContext): Promise<RunningDaemon> {
   }
 }
 
+async function endpointSettings({ dir, layout, log }: StartContext) {
+  const { url, trustedProxies, redirectsBrowsers } = layout.s3
+  const renewedTls = layout.s3.tls && (await import('../../src/datadir/s3-certificate.ts')).followS3Certificate(dir, layout, log)
+  const consoleUrl = redirectsBrowsers && !hasJoined(layout) ? (opened: URL) => consoleUrlFor(dir, opened) : undefined
+  return { tls: renewedTls?.(), renewedTls, publicUrl: url, trustedProxies, consoleUrl } satisfies Partial<RgwOptions>
+}
+
 function savedS3Settings(layout: ClusterLayout, host: string) {
-  const { anonymous, buckets, publicBuckets, users, revokedKeys, anyCredentials, webhooks } = layout.s3
+  const { anonymous, buckets, publicBuckets, users, revokedKeys, anyCredentials, webhooks, corsOrigins } = layout.s3
   return {
     unsignedIsInitialUser: anonymous,
     anyCredentials: anyCredentials === 'everywhere' || (anyCredentials && isLoopback(host)),
     revokedKeys,
     publicBuckets,
     webhooks,
+    corsOrigins,
     buckets: typeof anonymous === 'object' ? [...(buckets ?? []), ...anonymous] : buckets,
     users: users?.map(({ uid, accessKeyId, secretAccessKey }) => ({
       uid,

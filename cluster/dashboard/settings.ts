@@ -31,13 +31,13 @@ export function checkDashboard(options: boolean | DashboardOptions | undefined):
   if (typeof options !== 'object' || options === null)
     throw invalid(`option 'dashboard' must be true, false or an object, not ${JSON.stringify(options)}`)
   checkOptions(options, DASHBOARD_OPTIONS, 'dashboard option')
-  const { host, port, password, origins = [], s3Url } = options
+  const { host, port, password, origins = [], s3Url, url } = options
   checkRange("the dashboard's port", port, 0, 65_535)
   if (host !== undefined && (typeof host !== 'string' || !(isIP(host) || /^[\w.-]+$/.test(host))))
     throw invalid(`invalid dashboard host ${JSON.stringify(host)}: expected an address without a port, such as 127.0.0.1`)
   if (password !== undefined && (typeof password !== 'string' || password.trim().length < PASSWORD_MIN))
     throw invalid(`the dashboard's password is too short: it must have at least ${PASSWORD_MIN} characters`)
-  const wrong = origins.find((origin) => origin !== ANY_ORIGIN && !isWebUrl(origin))
+  const wrong = [...origins, ...(url ? [url] : [])].find((origin) => origin !== ANY_ORIGIN && !isWebUrl(origin))
   if (wrong !== undefined) throw invalid(`invalid dashboard origin '${wrong}': expected https://NAME[:PORT]`)
   if (s3Url && !(isWebUrl(s3Url) && new URL(s3Url).href === `${new URL(s3Url).origin}/`))
     throw invalid(`invalid S3 URL '${s3Url}' for the dashboard: expected http[s]://NAME[:PORT] without a path`)
@@ -54,9 +54,11 @@ export function readSettings(dir: string): DashboardSettings {
       origins = [],
       rootUser,
       s3Url,
+      url,
+      tls,
       faults,
     } = parseJsonFile(readSmallFile(path), 'it') as DashboardOptions
-    const settings = { host, port, password, origins, rootUser, s3Url, faults }
+    const settings = { host, port, password, origins, rootUser, s3Url, url, tls, faults }
     checkDashboard(settings)
     return settings
   } catch (cause) {
@@ -87,6 +89,9 @@ export async function chooseSettings(
   const mayHave = wanted > 0 && !taken.includes(wanted) && ((await isFree(host, wanted)) || wanted === ownPort)
   if (asked.port && !mayHave)
     throw new SepiolaError('EBUSY', `port ${wanted} on ${host}, needed for the dashboard, is in use: choose another with --dashboard-port`)
+  if (asked.tls && !layout.s3.tls)
+    throw invalid("the dashboard uses the S3 endpoint's certificate for HTTPS, so it needs --s3-tls or --s3-tls-cert")
+  const url = (asked.url ?? before?.url) || undefined
   return {
     host,
     port: mayHave ? wanted : ((await freePorts(host, 1, taken))[0] as number),
@@ -94,10 +99,15 @@ export async function chooseSettings(
     origins: (asked.origins ?? before?.origins ?? []).map((origin) => (origin === ANY_ORIGIN ? origin : new URL(origin).origin)),
     rootUser: (asked.rootUser ?? before?.rootUser) || undefined,
     s3Url: (asked.s3Url ?? before?.s3Url) || undefined,
+    url: url && new URL(url.endsWith('/') ? url : `${url}/`).href,
+    tls: (layout.s3.tls && (asked.tls ?? before?.tls)) || undefined,
     faults: asked.faults,
   }
 }
 
-export function accessBy({ host, port, password }: DashboardSettings): DashboardAccess {
-  return { url: `http://${hostPort({ host: host === '0.0.0.0' ? '127.0.0.1' : host === '::' ? '::1' : host, port })}/`, password }
+export function accessBy({ host, port, password, tls }: DashboardSettings): DashboardAccess {
+  return {
+    url: `${tls ? 'https' : 'http'}://${hostPort({ host: host === '0.0.0.0' ? '127.0.0.1' : host === '::' ? '::1' : host, port })}/`,
+    password,
+  }
 }

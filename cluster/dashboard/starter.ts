@@ -28,6 +28,10 @@ export interface DashboardServerOptions {
   readonly rootUser?: string
   /** The URL at which clients reach the S3 gateway. */
   readonly s3Url?: string
+  /** The URL at which browsers reach the dashboard through a proxy. */
+  readonly url?: string
+  /** Serves HTTPS with the certificate of the cluster's S3 endpoint. */
+  readonly tls?: boolean
   /** Whether fault injection is offered. Default: true. */
   readonly faults?: boolean
   /** Without a cluster, the server offers only the laboratory, which needs no password. */

@@ -3,6 +3,7 @@
 import type { DashboardServerOptions, ServedCluster } from '../../cluster/dashboard/starter.ts'
 import { type ClusterLayout, paths, type Runner, readKey } from '../../cluster/mod.ts'
 import { isInterruption, type Logger, logFailure, reportedElsewhere } from '../../src/base/mod.ts'
+import { followS3Certificate } from '../../src/datadir/s3-certificate.ts'
 import type { Rados } from '../../src/librados/mod.ts'
 import type { CommandOutcome, CommandRequest } from '../contract/commands.ts'
 import { GRACE_MS, withTimeout } from './timeouts.ts'
@@ -14,7 +15,7 @@ export interface CommandRunner {
   runCommand(cluster: ServedCluster, request: CommandRequest, signal: AbortSignal): Promise<CommandOutcome>
 }
 
-type HostSettings = Pick<DashboardServerOptions, 'rootUser' | 's3Url' | 'faults'>
+type HostSettings = Pick<DashboardServerOptions, 'rootUser' | 's3Url' | 'url' | 'faults'>
 
 interface SharedConnection {
   readonly rados: Rados
@@ -38,6 +39,7 @@ export class ClusterHost implements ServedCluster {
   readonly signal: AbortSignal = this.#stopping.signal
   readonly #atStop: (() => unknown)[] = []
   readonly #atChange: ((words?: readonly string[]) => void)[] = []
+  #certificate: ReturnType<typeof followS3Certificate>
   #shared: Promise<SharedConnection> | undefined
 
   constructor(cluster: ServedCluster, commands: CommandRunner, settings: HostSettings) {
@@ -48,6 +50,11 @@ export class ClusterHost implements ServedCluster {
     this.log = cluster.log
     this.layout = cluster.layout
     this.started = cluster.started
+  }
+
+  /** Returns a getter for the current certificate of the S3 endpoint, or undefined for HTTP. */
+  get certificate(): ReturnType<typeof followS3Certificate> {
+    return (this.#certificate ??= followS3Certificate(this.dir, this.layout(), this.log))
   }
 
   /** Opens a new connection as client.admin, which the caller must close. @throws SepiolaError ETIMEDOUT, ESHUTDOWN. */

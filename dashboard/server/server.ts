@@ -1,31 +1,40 @@
 // The dashboard's HTTP server. It serves the web application and, for a cluster, the API and metrics.
 
-import { once } from 'node:events'
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
-import type { AddressInfo, Socket } from 'node:net'
+import type { IncomingMessage, ServerResponse } from 'node:http'
+import type { Socket } from 'node:net'
 import type { DashboardServer, DashboardServerOptions } from '../../cluster/dashboard/starter.ts'
-import { logFailure, otherLoopback, processLog, SepiolaError } from '../../src/base/mod.ts'
-import { admitClient } from '../../src/env/node/descriptors.ts'
+import { isLoopback } from '../../cluster/internal.ts'
+import { logFailure, otherLoopback, processLog } from '../../src/base/mod.ts'
+import { TrustedProxies } from '../../src/rgw/http/proxies.ts'
 import type { SessionState } from '../contract/session.ts'
 import { Api, isApiPath } from './api.ts'
 import { ClusterHost, type CommandRunner } from './host.ts'
 import { sendAsset } from './http/assets.ts'
+import { listen } from './http/listener.ts'
 import { guardHeaders, OwnOrigin } from './http/origin.ts'
 import { type Call, HttpError, refusalOf, sendJson } from './http/route.ts'
 
-/** The idle timeout of a connection. An upload has no overall time limit. */
-const SILENT_MS = 600_000
-/** A query can hold two names of 4 KiB, and percent-encoding triples their size. */
-const HEADER_BYTES_MAX = 64 << 10
 /** The maximum number of pipelined requests per connection. Browsers and Prometheus do not pipeline. */
 const PIPELINED_MAX = 16
+
+function clientOf({ socket, headers }: IncomingMessage, proxies: TrustedProxies): Call['client'] {
+  // A dual-stack socket reports an IPv4 address with a prefix.
+  const connection = { address: socket.remoteAddress?.replace('::ffff:', ''), secure: 'encrypted' in socket }
+  return proxies.clientOf(connection, (name) => headers[name]?.toString())
+}
+
+/** Whether a browser on another machine has connected directly, without TLS. */
+const isExposed = ({ client: { secure, address = '' }, request: { headers } }: Call): boolean =>
+  !secure && !isLoopback(address) && !headers['x-forwarded-for'] && !headers['x-forwarded-proto'] && !headers['sec-fetch-site']
 
 /** @throws SepiolaError EBUSY or EINVAL if the server cannot listen on the address. */
 export async function startDashboard(options: DashboardServerOptions, commands: CommandRunner): Promise<DashboardServer> {
   const { cluster } = options
-  const origin = new OwnOrigin(options.host, options.origins ?? [])
+  const origin = new OwnOrigin(options.host, [...(options.origins ?? []), ...(options.url ? [new URL(options.url).origin] : [])])
   const host = cluster && new ClusterHost(cluster, commands, options)
   const api = host && new Api(host, cluster.password)
+  const proxies = new TrustedProxies(cluster?.layout().s3.trustedProxies)
+  const certificate = options.tls ? host?.certificate : undefined
   let calls = 0
   let usedAt = Number.NEGATIVE_INFINITY
 
@@ -34,6 +43,8 @@ export async function startDashboard(options: DashboardServerOptions, commands: 
     origin.checkHost(headers)
     if (!isApiPath(path)) {
       if (method !== 'GET' && method !== 'HEAD') throw new HttpError(404, `route ${method} /${path} does not exist`)
+      if (certificate && path === '' && isExposed(call))
+        return void call.response.writeHead(307, { location: `https://${headers.host}/` }).end()
       return sendAsset(call, path)
     }
     origin.checkCaller(headers)
@@ -55,7 +66,10 @@ export async function startDashboard(options: DashboardServerOptions, commands: 
       })
     }
     try {
-      const result = await answer({ request, response, query: new URLSearchParams(search), signal: over.signal }, path)
+      const result = await answer(
+        { request, response, client: clientOf(request, proxies), query: new URLSearchParams(search), signal: over.signal },
+        path,
+      )
       if (!response.headersSent) sendJson(response, 200, result)
     } catch (error) {
       if (over.signal.aborted) return
@@ -82,23 +96,14 @@ export async function startDashboard(options: DashboardServerOptions, commands: 
     })
   }
 
-  async function start(at: Address): Promise<Server> {
-    const server = createServer({ requestTimeout: 0, headersTimeout: 60_000, maxHeaderSize: HEADER_BYTES_MAX }, serveInTurn)
-    server.setTimeout(SILENT_MS)
-    server.on('connection', (socket) => admitClient(socket))
-    await listen(server, at)
-    // A failed accept loses that connection only.
-    return server.on('error', logFailure(processLog, 'cannot accept a connection'))
-  }
-
-  const server = await start(options)
-  const { address, port } = server.address() as AddressInfo
+  const server = await listen(options.host, options.port, serveInTurn, certificate)
+  const { address, port } = server.address
   const other = otherLoopback(address)
   // A machine may lack one IP version.
   const second =
     other === undefined
       ? undefined
-      : await start({ host: other, port }).catch(
+      : await listen(other, port, serveInTurn, certificate).catch(
           logFailure(processLog, `the dashboard cannot also listen on ${other}`, 'EADDRNOTAVAIL', 'EAFNOSUPPORT'),
         )
   return {
@@ -107,17 +112,8 @@ export async function startDashboard(options: DashboardServerOptions, commands: 
       return calls > 0 ? 0 : performance.now() - usedAt
     },
     async stop() {
-      for (const one of [server, second]) one?.close().closeAllConnections()
+      for (const one of [server, second]) one?.close()
       await host?.stop()
     },
   }
-}
-
-type Address = Pick<DashboardServerOptions, 'host' | 'port'>
-
-async function listen(server: Server, { host, port }: Address): Promise<void> {
-  await once(server.listen({ host, port, exclusive: true }), 'listening').catch((cause: NodeJS.ErrnoException) => {
-    if (cause.code === 'EADDRINUSE') throw new SepiolaError('EBUSY', `port ${port} on ${host} is in use by another program`, { cause })
-    throw new SepiolaError('EINVAL', `cannot listen on ${host}:${port}: ${cause.message}`, { cause })
-  })
 }

@@ -1,5 +1,7 @@
 // Route: a handler of the dashboard's API, with helpers to parse requests and report errors.
+
 import type { IncomingMessage, ServerResponse } from 'node:http'
+import type { Client } from '../../../src/rgw/http/proxies.ts'
 import type { ErrorResponse } from '../../contract/session.ts'
 
 /** The access key with which an S3 user has signed in. */
@@ -11,6 +13,8 @@ export interface UserKey {
 export interface Call {
   readonly request: IncomingMessage
   readonly response: ServerResponse
+  /** The browser's end of the connection, as a trusted proxy reports it if there is one. */
+  readonly client: Client
   readonly query: URLSearchParams
   /** Aborts when the response closes: the browser has disconnected, the session has ended, or the server is stopping. */
   readonly signal: AbortSignal
@@ -32,8 +36,8 @@ export class HttpError extends Error {
   }
 }
 
-/** Returns the client's IP address. A dual-stack socket reports an IPv4 address with a prefix. */
-export const addressOf = ({ request }: Pick<Call, 'request'>): string => (request.socket.remoteAddress ?? '').replace('::ffff:', '')
+/** Returns the client's IP address. */
+export const addressOf = ({ client }: Pick<Call, 'client'>): string => client.address ?? 'unknown'
 
 /** @throws HttpError 400. */
 export function required({ query }: Call, name: string): string {

@@ -1,11 +1,10 @@
 // An S3 client for the cluster's own gateways, acting as the signed-in S3 user, or as the first S3 user for an administrator. It prefers
 // the gateway that responded last, and fails over to the others.
 import { hash, X509Certificate } from 'node:crypto'
-import { readFileSync } from 'node:fs'
 import http, { type IncomingHttpHeaders, type IncomingMessage } from 'node:http'
 import https from 'node:https'
 import { buffer } from 'node:stream/consumers'
-import { paths, s3Access } from '../../../cluster/mod.ts'
+import { s3Access } from '../../../cluster/mod.ts'
 import { parseTrustedXml, type XmlElement } from '../../../src/rgw/http/xml/mod.ts'
 import type { ClusterHost } from '../host.ts'
 import { addressOf, type Call, HttpError } from '../http/route.ts'
@@ -13,8 +12,8 @@ import { READ_MS, WRITE_MS, withTimeout } from '../timeouts.ts'
 import { type S3Head, type Signer, signed } from './signature.ts'
 import { noGateway } from './store.ts'
 
-type Host = Pick<ClusterHost, 'dir' | 'layout' | 'onStop' | 'settings'>
-type Caller = Pick<Call, 'request' | 'userKey'>
+type Host = Pick<ClusterHost, 'dir' | 'layout' | 'onStop' | 'settings' | 'certificate'>
+type Caller = Pick<Call, 'request' | 'client' | 'userKey'>
 export interface S3Request extends S3Head {
   readonly body?: Uint8Array | string
   readonly waitMs?: number
@@ -30,16 +29,13 @@ export type SendS3 = (request: S3Request) => Promise<S3Response>
 export const field = (element: XmlElement, name: string): string => element.one(name)?.text ?? ''
 
 /** Pins the certificate, because a user-supplied certificate may not cover the address that the gateway listens on. */
-function pinnedAgent(dir: string): https.Agent {
-  const ca = readFileSync(paths.s3TlsFile(dir, 'cert'))
-  const { raw } = new X509Certificate(ca)
-  return new https.Agent({
-    keepAlive: true,
+function pinnedTo(ca: string): https.RequestOptions {
+  return {
     ca,
     allowPartialTrustChain: true,
     checkServerIdentity: (_name, peer) =>
-      peer.raw.equals(raw) ? undefined : new Error("its TLS certificate does not match the cluster's"),
-  })
+      peer.raw.equals(new X509Certificate(ca).raw) ? undefined : new Error("its TLS certificate does not match the cluster's"),
+  }
 }
 
 function refusalOf({ method, bucket, key = '' }: S3Request, { status, body }: S3Response): HttpError | undefined {
@@ -78,7 +74,8 @@ export class Gateways {
     const { host, access } = this.#all(caller)[0]!
     const { s3Url } = this.#host.settings
     if (s3Url) return { ...access, endpoint: new URL(s3Url).origin }
-    const { tls, domains: [domain] = [] } = this.#host.layout().s3
+    const { tls, url: endpoint, domains: [domain] = [] } = this.#host.layout().s3
+    if (endpoint) return { ...access, endpoint }
     const url = new URL(access.endpoint)
     if (tls === 'given' && domain) url.hostname = domain
     else if (host === '0.0.0.0' || host === '::') url.hostname = new URL(`http://${caller.request.headers.host}`).hostname
@@ -118,14 +115,16 @@ export class Gateways {
 
   async #askOne(caller: Caller, access: Signer, request: S3Request, signal: AbortSignal): Promise<S3Response> {
     const { method, body } = request
-    const isTls = access.endpoint.startsWith('https:')
-    const agent = (this.#agent ??= isTls ? pinnedAgent(this.#host.dir) : new http.Agent({ keepAlive: true }))
+    const cert = this.#host.certificate?.().cert
+    const protocol = cert ? https : http
+    const agent = (this.#agent ??= new protocol.Agent({ keepAlive: true }))
     const headers = { ...request.headers, 'x-amz-request-payer': 'requester', ...(body && { 'content-md5': hash('md5', body, 'base64') }) }
     const head = signed(access, { ...request, headers })
-    // With rgw_remote_addr_param, the gateway evaluates aws:SourceIp for the browser's address.
-    const options = { path: head.path, headers: { ...head.headers, 'x-forwarded-for': addressOf(caller) }, method, agent, signal }
+    // If the gateway trusts the dashboard's address as a proxy, policies see the browser's connection.
+    const forwarded = { 'x-forwarded-for': addressOf(caller), 'x-forwarded-proto': caller.client.secure ? 'https' : 'http' }
+    const options = { path: head.path, headers: { ...head.headers, ...forwarded }, method, agent, signal, ...(cert && pinnedTo(cert)) }
     const answer = await new Promise<IncomingMessage>((resolve, reject) =>
-      (isTls ? https : http).request(access.endpoint, options, resolve).on('error', reject).end(body),
+      protocol.request(access.endpoint, options, resolve).on('error', reject).end(body),
     )
     return { status: answer.statusCode ?? 502, headers: answer.headers, body: await buffer(answer) }
   }

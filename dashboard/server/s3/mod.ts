@@ -8,7 +8,7 @@ import type { Caller } from '../../../src/rgw/service/identities/caller.ts'
 import { isPermitted, ownKeysNeed, permit } from '../../../src/rgw/service/identities/permissions/minio.ts'
 import { type KeyEntry, type KeyList, keyAccesses, type NewKey } from '../../contract/access-keys.ts'
 import type { ClusterHost } from '../host.ts'
-import { addressOf, type Call, HttpError, type Routes } from '../http/route.ts'
+import { type Call, HttpError, type Routes } from '../http/route.ts'
 import { bucketOf, nonEmpty } from '../parameters.ts'
 import { policyFor } from './bucket-key.ts'
 import { Gateways } from './gateways.ts'
@@ -57,7 +57,7 @@ async function keyringOf(store: Store, call: Call): Promise<Keyring> {
   }
   const { user, requester, isOwnKey } = await userOf(store, userKey)
   const keys = user.keys.filter(({ accessKey }) => isOwnKey || accessKey === userKey.accessKeyId)
-  const peer = { address: addressOf(call), secure: false }
+  const peer = call.client
   const caller: Caller = { id: '', user, requester, peer, headers: new Map(), region: '', store, grant: undefined }
   const may = (action: KeyChange): boolean => isOwnKey && isPermitted(caller, ownKeysNeed(caller, action))
   function administer(action: KeyChange): Administration {

@@ -35,14 +35,20 @@ export const pathOf = ({ bucket, key }: S3Target): string => `/${uriEncode(bucke
 function signer({ endpoint, region, accessKeyId, secretAccessKey }: Signer) {
   const stamp = formatAmzDate(Date.now())
   const scope = { date: stamp.slice(0, 8), region, service: 's3' }
+  const { host, pathname } = new URL(endpoint)
+  const prefix = pathname.replace(/\/$/, '')
   const signHead = (head: S3Head) => {
     const query = Object.entries({ ...head.query, versionId: head.version }).filter(
       (pair): pair is [string, string] => pair[1] !== undefined,
     )
-    const headers = { ...head.headers, host: new URL(endpoint).host }
+    const headers = { ...head.headers, host }
     const names = Object.keys(headers).sort()
     const rawPath = pathOf(head)
-    const canonical = canonicalRequest({ method: head.method, rawPath, query, headers: new Map(Object.entries(headers)) }, names, UNSIGNED)
+    const canonical = canonicalRequest(
+      { method: head.method, rawPath: prefix + rawPath, query, headers: new Map(Object.entries(headers)) },
+      names,
+      UNSIGNED,
+    )
     const signature = sign(signingKey(secretAccessKey, scope), stringToSign(stamp, scope, canonical))
     return { path: query.length > 0 ? `${rawPath}?${canonicalQuery(query)}` : rawPath, headers, names, signature }
   }

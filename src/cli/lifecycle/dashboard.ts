@@ -8,7 +8,8 @@ const usage = 'sepiola dashboard [--dir D] [DASHBOARD OPTIONS]'
 
 export const dashboardFlagsHelp = `Dashboard options (saved across restarts):
   --dashboard-port P         the port (default: 9283, or a free port if 9283 is in use or the monitors do not use port 6789)
-  --dashboard-host ADDRESS   the listen address (default: 127.0.0.1); 0.0.0.0 allows access from the network, over plain HTTP
+  --dashboard-host ADDRESS   the listen address (default: 127.0.0.1); 0.0.0.0 allows access from the network
+  --dashboard-tls on|off     serve HTTPS with the certificate of the S3 endpoint (default: off)
   --dashboard-password TEXT  the password, at least 8 characters long (default: a random password)
   --dashboard-origin URL     an additional URL of the dashboard, such as that of a proxy; can be repeated; '' clears the list`
 
@@ -23,19 +24,23 @@ export const dashboardFlags = {
   'dashboard-port': { type: 'string' },
   'dashboard-host': { type: 'string' },
   'dashboard-password': { type: 'string' },
+  'dashboard-tls': { type: 'string' },
   'dashboard-origin': { type: 'string', multiple: true },
 } as const
 
-type Values = { [Flag in `dashboard-${'port' | 'host' | 'password'}`]?: string } & { 'dashboard-origin'?: string[] }
+type Values = { [Flag in `dashboard-${'port' | 'host' | 'password' | 'tls'}`]?: string } & { 'dashboard-origin'?: string[] }
 
 /** Returns undefined if no dashboard flag is given. @throws UsageError. */
 export function dashboardOptions(values: Values): DashboardOptions | undefined {
   if (!Object.keys(dashboardFlags).some((flag) => flag in values)) return undefined
-  const port = values['dashboard-port']
+  const { 'dashboard-port': port, 'dashboard-tls': tls } = values
+  if (tls !== undefined && tls !== 'on' && tls !== 'off')
+    throw new UsageError(`invalid value '${tls}' for --dashboard-tls: expected on or off`)
   const options = {
     port: port === undefined ? undefined : wholeNumber('--dashboard-port', port, 0, 0, 65_535),
     host: values['dashboard-host'],
     password: values['dashboard-password'],
+    tls: tls && tls === 'on',
     origins: values['dashboard-origin']?.filter((origin) => origin !== ''),
   }
   try {

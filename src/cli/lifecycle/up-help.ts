@@ -52,6 +52,8 @@ S3 options (saved across restarts):
   --bucket NAME,...          create these buckets for the first user at each start if they do not exist
   --s3-domain NAME,...       domains for virtual-hosted-style requests to BUCKET.NAME; BUCKET.localhost always works
   --s3-region REGION         the region that the gateways report (default: us-east-1); clients can use any region
+  --s3-url URL               the URL at which clients reach S3 through a proxy, which may have a path prefix; '' removes it
+  --trusted-proxies A,...    the addresses and ranges of the proxies whose X-Forwarded headers count; '' clears the list
   --s3-tls, --no-s3-tls      enable or disable HTTPS, with a certificate that the cluster generates; up prints the path of its CA
   --s3-tls-cert F --s3-tls-key F [--s3-tls-ca F]
                              enable HTTPS with your own certificate and key; the CA is for clients

@@ -13,7 +13,8 @@ MinIO's options:
   --address [HOST]:PORT      the S3 endpoint (default: :9000, which listens on all addresses)
   --console-address [HOST]:PORT
                              the dashboard, where the root user signs in (default: a free port on 127.0.0.1)
-  --certs-dir DIR, -S DIR    serve HTTPS if this folder contains public.crt and private.key (default: ~/.minio/certs)
+  --certs-dir DIR, -S DIR    serve HTTPS if this folder contains public.crt and private.key, which are reloaded when they change
+                             (default: ~/.minio/certs)
   --quiet                    print only warnings and errors
   --json                     print the endpoints and the warnings as JSON
   --anonymous                do not print the root user's name; its password is never printed
@@ -42,11 +43,16 @@ Variables (each also works with the prefix SEPIOLA_, which takes precedence):
                              the notification target arn:minio:sqs::ID:webhook; the default ID is _
   MINIO_BROWSER              off disables the dashboard
   MINIO_BROWSER_REDIRECT_URL, MINIO_SERVER_URL
-                             the public URLs of the dashboard and of the S3 endpoint, behind a proxy
+                             the public URLs of the dashboard and of the S3 endpoint, behind a proxy; each may have a path prefix
+  MINIO_BROWSER_REDIRECT     off stops sending browsers from the S3 endpoint to the dashboard
+  MINIO_API_CORS_ALLOW_ORIGIN
+                             the origins whose pages may use buckets that have no CORS rules, separated by commas (default: *)
   MINIO_VOLUMES, MINIO_ADDRESS, MINIO_CONSOLE_ADDRESS
                              the defaults of DIR, --address and --console-address
   MINIO_MEMLIMIT             the default of --memory
   MINIO_CONFIG_ENV_FILE      a file of NAME=VALUE lines, which override the environment
+  SEPIOLA_TRUSTED_PROXIES    the addresses and ranges of the proxies whose X-Forwarded headers count, separated by commas
+  SEPIOLA_CONSOLE_FAULTS     on offers fault injection in the dashboard
   SEPIOLA_ANY_CREDENTIALS    on or everywhere: the default of --s3-any-credentials
   SEPIOLA_BACKUP_TARGET, SEPIOLA_BACKUP_PASSPHRASE_FILE, SEPIOLA_BACKUP_EVERY
                              back up to this folder or S3 URL at this interval, such as 6h; both paths must be outside DIR

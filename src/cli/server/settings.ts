@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { isLoopback, type ServerBackups } from '../../../cluster/internal.ts'
-import { type ClusterOptions, hasCluster, hasJoined, readLayout } from '../../../cluster/mod.ts'
+import { type ClusterOptions, type DashboardOptions, hasCluster, hasJoined, readLayout } from '../../../cluster/mod.ts'
 import { adminUidOf, SERVER_ROOT_UID } from '../../datadir/layout.ts'
 import { isInImage } from '../../datadir/server-folder.ts'
 import { checkKey } from '../../rgw/mod.ts'
@@ -41,7 +41,8 @@ const PROTECTIONS: ReadonlyMap<string, readonly [value: RegExp, advice: string]>
   ['MINIO_KMS_AUTO_ENCRYPTION', [ON, "set each bucket's default encryption with 'mc encrypt set sse-s3'"]],
 ])
 
-const wordsOf = (variable: Variable | undefined): string[] => variable?.value.split(/[\s,;]+/).filter((word) => word !== '') ?? []
+const wordsOf = (variable: Pick<Variable, 'value'> | undefined): string[] =>
+  variable?.value.split(/[\s,;]+/).filter((word) => word !== '') ?? []
 
 interface RootKey {
   readonly accessKey: string
@@ -110,16 +111,16 @@ function consoleOptions(
   variables: Variables,
   address: ListenAddress | undefined,
   anyHost: string,
-  rootUser: string,
+  shared: Pick<DashboardOptions, 'rootUser' | 'tls'>,
 ): ClusterOptions['dashboard'] {
-  const origin = variables.find('BROWSER_REDIRECT_URL')?.value
-  const s3Url = variables.find('SERVER_URL')?.value ?? ''
+  const url = variables.find('BROWSER_REDIRECT_URL')?.value ?? ''
+  const redirect = variables.isOn('BROWSER_REDIRECT') ?? true
   const faults = variables.isOn('CONSOLE_FAULTS') ?? false
   if (variables.isOn('BROWSER') === false) return false
   const host = address ? (address.host ?? anyHost) : LOOPBACK
   // A published container port is reached under names that the server cannot know.
-  const origins = [...(isLoopback(host) ? [] : ['*']), ...(origin === undefined ? [] : [origin])]
-  return { host, port: address?.port || undefined, rootUser, origins, s3Url, faults }
+  const origins = isLoopback(host) ? [] : ['*']
+  return { ...shared, host, port: address?.port || undefined, origins, url, redirect, s3Url: '', faults }
 }
 
 const isDefaultKey = ({ accessKey, secretKey }: RootKey): boolean => accessKey === DEFAULT_KEY && secretKey === DEFAULT_KEY
@@ -176,9 +177,7 @@ export function serverSettings({ values, positionals }: ServerArguments, environ
   const certs = resolve(values['certs-dir'] ?? join(homedir(), '.minio', 'certs'))
   const s3Tls = certificateIn(certs, values['certs-dir'] !== undefined, warnings)
   const adminUid = before ? adminUidOf(before.s3) : SERVER_ROOT_UID
-  const dashboard = consoleOptions(variables, consoleAddress, anyHost, adminUid)
-  if (s3Tls && typeof dashboard === 'object' && !isLoopback(dashboard.host ?? LOOPBACK))
-    warnings.push('the console uses plain HTTP even though S3 uses HTTPS: put it behind a proxy that adds TLS, or set MINIO_BROWSER=off')
+  const dashboard = consoleOptions(variables, consoleAddress, anyHost, { rootUser: adminUid, tls: s3Tls !== false })
   const { buckets, publicBuckets } = defaultBuckets(variables)
   const machine = machineOptions(values, 1)
   const memory = setting('memory', 'MEMLIMIT')
@@ -197,6 +196,9 @@ export function serverSettings({ values, positionals }: ServerArguments, environ
     s3Tls,
     s3Region: variables.find('SITE_REGION', 'REGION_NAME', 'REGION')?.value ?? 'us-east-1',
     s3Domains: wordsOf(variables.find('DOMAIN')),
+    s3Url: variables.find('SERVER_URL')?.value ?? '',
+    trustedProxies: wordsOf(variables.find('TRUSTED_PROXIES')),
+    s3CorsOrigins: wordsOf(variables.find('API_CORS_ALLOW_ORIGIN') ?? { value: '*' }),
     s3AnyCredentials: anyCredentials,
     s3Webhooks: webhooks(variables, warnings),
     buckets: [...survey.buckets, ...buckets],

@@ -31,7 +31,7 @@ const OPEN_ANYWAY = 'run the command again with --allow-wider-access'
 
 export const ADDRESS_NOTE =
   "a copied policy has a condition on aws:SourceIp. Behind a proxy, Sepiola sees the proxy's address, which may meet the condition for " +
-  "every client. If the proxy overwrites X-Forwarded-For, run 'sepiola config set client.rgw rgw_remote_addr_param HTTP_X_FORWARDED_FOR'"
+  "every client. Add the proxy's address to SEPIOLA_TRUSTED_PROXIES"
 export const hasAddressCondition = (policy: string | undefined): boolean => /aws:SourceIp/i.test(policy ?? '')
 
 /** The target's own settings would expose the copies. */

@@ -1,5 +1,6 @@
 // The front of a gateway: its port, and the answers that need no cluster. It can outlive a connection to the cluster, so a gateway that
 // cannot start still answers with the cause.
+
 import { type Logger, silentLogger } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import type { Tracer } from '../../trace/mod.ts'
@@ -12,16 +13,20 @@ import { defaultHttpLimits, type HttpLimits } from '../http/server/limits.ts'
 import { HttpServer } from '../http/server/server.ts'
 import type { Store } from '../service/store.ts'
 import { defaultLimits, type StoreLimits } from '../storage/buckets/context.ts'
+import { type ConsoleLocator, withConsoleRedirect } from './console-redirect.ts'
+import { behindProxies, type ProxySettings } from './forwarding.ts'
 import { type AvailabilityCheck, HealthRoutes } from './health.ts'
 import type { InitialUser } from './initial-records.ts'
 import { OfflineInfo } from './offline-info.ts'
 import { RequestGate } from './request-gate.ts'
 
-export interface FrontOptions {
+export interface FrontOptions extends ProxySettings {
   readonly env: Pick<Env, 'clock' | 'timers' | 'random' | 'isBackground'>
   readonly host: string
   readonly port: number | 'none'
   readonly tls?: { readonly cert: string; readonly key: string } | undefined
+  readonly renewedTls?: (() => NonNullable<FrontOptions['tls']>) | undefined
+  readonly consoleUrl?: ConsoleLocator | undefined
   readonly region?: string | undefined
   readonly domains?: readonly string[] | undefined
   readonly log?: Logger | undefined
@@ -55,7 +60,7 @@ export class Front {
   isKept = false
 
   private constructor(given: FrontOptions) {
-    const { env, host, tls, region = 'us-east-1', log = silentLogger, initialUser: root } = given
+    const { env, host, tls, renewedTls, region = 'us-east-1', log = silentLogger, initialUser: root } = given
     const front = this
     const domains = [...(given.domains ?? []), 'localhost']
     this.limits = { ...defaultLimits, ...defaultHttpLimits, ...given.limits }
@@ -65,7 +70,7 @@ export class Front {
     this.gate = new RequestGate({ before: given.beforeRequest, guard: this.guard, timers: env.timers, cause })
     const monitors = () => this.backend?.rados
     const info = new OfflineInfo(this.gate, { clock: env.clock, guard: this.guard, domains, region, root, monitors })
-    this.handler = new HealthRoutes(info, {
+    const health = new HealthRoutes(info, {
       log,
       timers: env.timers,
       domains,
@@ -75,9 +80,10 @@ export class Front {
         return front.backend?.check
       },
     })
+    this.handler = behindProxies(withConsoleRedirect(health, domains, given.consoleUrl), given, domains)
     const { limits, counters, memory, handler: gateway } = this
     this.server = new HttpServer({
-      ...{ env, gateway, host, port: given.port === 'none' ? 0 : given.port, tls, log, limits, counters, memory },
+      ...{ env, gateway, host, port: given.port === 'none' ? 0 : given.port, tls, renewedTls, log, limits, counters, memory },
       get tracer() {
         return front.backend?.tracer
       },

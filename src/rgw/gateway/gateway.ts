@@ -18,17 +18,8 @@ import type { RgwRados } from '../common/rados.ts'
 import { logRefusal } from '../common/refusal-log.ts'
 import type { StallGuard } from '../common/stall-guard.ts'
 import { readParams } from '../http/form-body.ts'
-import {
-  bucketOfHost,
-  claimsSignature,
-  KEY_MAX_BYTES,
-  type ParsedRequest,
-  type Peer,
-  parseRequest,
-  Query,
-  type WireRequest,
-} from '../http/request.ts'
-import { protocolOf, type S3Response } from '../http/response.ts'
+import { bucketOfHost, claimsSignature, KEY_MAX_BYTES, type ParsedRequest, parseRequest, Query, type WireRequest } from '../http/request.ts'
+import { endpointOf, type S3Response } from '../http/response.ts'
 import type { Handler, PendingResponse } from '../http/server/handler.ts'
 import { Authenticator, type AuthenticatorOptions, type Sender } from '../service/callers/authenticator.ts'
 import { claimedBucket } from '../service/callers/claimed-bucket.ts'
@@ -43,6 +34,7 @@ import { ownerFor } from '../storage/identities/requesters.ts'
 import type { MasterKeys } from '../storage/keys/master-keys.ts'
 import type { LogBatcher } from '../workers/logs/batcher.ts'
 import type { FaultPoint } from './faults.ts'
+import { peerOf } from './forwarding.ts'
 
 export interface GatewayOptions extends AuthenticatorOptions {
   readonly keys: MasterKeys
@@ -51,6 +43,7 @@ export interface GatewayOptions extends AuthenticatorOptions {
   readonly options: Options
   /** Fetches the configuration and keys of an identity provider. */
   readonly fetchJson: FetchJson
+  readonly corsOrigins: readonly string[] | undefined
   readonly faults: FaultPoint
   readonly guard: StallGuard
   readonly monitors: Pick<RgwRados, 'monCommand' | 'fsid'>
@@ -90,6 +83,8 @@ export class Gateway implements Handler {
     // A form names its sender in its body, so its CORS rules are known later.
     const form = site === undefined && isForm(request) ? { fields: NO_FIELDS } : undefined
     if (request.headers.has('origin') && !form) wire.addHeaders(corsHeaders(await this.#corsCall(request)))
+    // Otherwise a cache would answer a later cross-origin request with this response.
+    else if (this.#options.corsOrigins && !form && !request.headers.has('authorization')) wire.addHeaders({ vary: 'Origin' })
     if (isServiceCall(request)) return quick(this.#serveCall(request, wire))
 
     const protocol = site === undefined ? 'REST' : 'WEBSITE'
@@ -256,7 +251,7 @@ export class Gateway implements Handler {
       request,
       form,
       store.context.env.clock.now(),
-      protocolOf(request.headers, wire.peer),
+      endpointOf(request.headers, wire.peer),
     )
     const query = new Query([])
     const { operation, ...how } = route('PUT', request.bucket, key, query, headers)
@@ -264,21 +259,22 @@ export class Gateway implements Handler {
   }
 
   async #corsCall(request: ParsedRequest, fields?: FormFields): Promise<CorsCall> {
-    return { ...request, bucket: await claimedBucket(this.#options.store, request, fields), openToAll: this.#allowsAnyOrigin(request) }
+    return { ...request, bucket: await claimedBucket(this.#options.store, request, fields), defaultOrigins: this.#defaultOrigins(request) }
   }
 
   /**
-   * Whether a bucket without CORS rules allows this request from any origin. It allows signed requests, and forms, which any page can send
-   * anyway. Allowing other requests would let every website read the public objects on its visitor's machine. A bucket that needs no
-   * signature allows none.
+   * Returns the origins from which a bucket without CORS rules allows this request. Unless they are configured, every origin may send signed
+   * requests, and forms, which any page can send anyway. Allowing other requests lets every website read the public objects on its visitor's
+   * machine. A bucket that needs no signature allows none.
    */
-  #allowsAnyOrigin(request: ParsedRequest): boolean {
+  #defaultOrigins(request: ParsedRequest): readonly string[] {
     const { bucket, headers, method } = request
+    const { options, unsigned, unsignedIn, corsOrigins } = this.#options
+    if (!options.get('rgw_cors_any_origin') || (unsigned !== undefined && unsignedIn?.includes(bucket) !== false)) return []
+    if (corsOrigins) return corsOrigins
     const isPost = (method === 'OPTIONS' ? headers.get('access-control-request-method') : method) === 'POST' && request.query.length === 0
     const willSign = method === 'OPTIONS' && /\bauthorization\b/i.test(headers.get('access-control-request-headers') ?? '')
-    if (!isPost && !willSign && !claimsSignature(request)) return false
-    const { options, unsigned, unsignedIn } = this.#options
-    return options.get('rgw_cors_any_origin') && (unsigned === undefined || unsignedIn?.includes(bucket) === false)
+    return isPost || willSign || claimsSignature(request) ? ['*'] : []
   }
 
   /** Serves an IAM, STS or SNS call. */
@@ -331,19 +327,6 @@ function note({ notes }: WireRequest, request: ParsedRequest, site: string | und
 function siteOf(request: ParsedRequest, domains: readonly string[]): string | undefined {
   if (claimsSignature(request) || bucketOfHost(request.headers.get('host') ?? '', domains) === undefined) return undefined
   return siteBucketOf(request.bucket)
-}
-
-/** Proxy headers are trusted only if the options enable them, because any client can send them. */
-function peerOf({ peer }: WireRequest, { headers }: ParsedRequest, options: Options): Peer {
-  if (!headers.has('x-forwarded-for') && !headers.has('x-forwarded-proto') && !headers.has('forwarded')) return peer
-  const forwarded = options.get('rgw_remote_addr_param') === 'HTTP_X_FORWARDED_FOR' ? headers.get('x-forwarded-for') : undefined
-  const https = headers.get('x-forwarded-proto') === 'https' || /(^|[;,]\s*)proto="?https\b/i.test(headers.get('forwarded') ?? '')
-  return {
-    address: forwarded?.split(',')[0]?.trim() || peer.address,
-    secure: peer.secure || (https && options.get('rgw_trust_forwarded_https')),
-    tlsVersion: peer.tlsVersion,
-    cipher: peer.cipher,
-  }
 }
 
 const withPeer = (wire: WireRequest, request: ParsedRequest, options: Options): WireRequest => ({

@@ -33,13 +33,14 @@ import { checkWebhooks, type Webhook } from '../workers/events/webhooks.ts'
 import { LogBatcher } from '../workers/logs/batcher.ts'
 import { FailedReads } from './failed-reads.ts'
 import { FaultPoint, type S3Fault } from './faults.ts'
-import { Front } from './front.ts'
+import type { ProxySettings } from './forwarding.ts'
+import { Front, type FrontOptions } from './front.ts'
 import { Gateway } from './gateway.ts'
 import type { AvailabilityCheck } from './health.ts'
 import { type InProcessRequest, type InProcessResponse, serveInProcess } from './in-process.ts'
 import { ensureRecords, type InitialRecords } from './initial-records.ts'
 
-export interface RgwOptions extends InitialRecords {
+export interface RgwOptions extends InitialRecords, ProxySettings {
   readonly env: Pick<Env, 'clock' | 'timers' | 'random' | 'isBackground' | 'digests' | 'processes'>
   readonly rados: RgwRados
   /**
@@ -52,6 +53,12 @@ export interface RgwOptions extends InitialRecords {
   readonly port: number | 'none'
   /** A certificate and key in PEM format. If set, the gateway uses HTTPS. */
   readonly tls?: { readonly cert: string; readonly key: string } | undefined
+  /** @internal Returns the current value of `tls` for each new connection. */
+  readonly renewedTls?: FrontOptions['renewedTls']
+  /** @internal */
+  readonly consoleUrl?: FrontOptions['consoleUrl']
+  /** The origins whose pages may use buckets that have no CORS rules. Default: all origins, for signed requests only. */
+  readonly corsOrigins?: readonly string[] | undefined
   /** The region that the gateway reports. Default: us-east-1. */
   readonly region?: string | undefined
   /** The domains for virtual-hosted-style requests (BUCKET.DOMAIN), in addition to localhost. */
@@ -121,6 +128,11 @@ function checkRgwOptions(given: RgwOptions): void {
     host: 'string',
     port: 'number|string',
     tls: 'object',
+    renewedTls: 'function',
+    consoleUrl: 'function',
+    corsOrigins: 'string[]',
+    trustedProxies: 'string[]',
+    publicUrl: 'string',
     region: 'string',
     domains: 'string[]',
     options: 'object',
@@ -280,7 +292,7 @@ class GatewayInstance {
       await this.#startWorkers(given, keys, region)
       const startedMs = env.clock.monotonic()
       const services = { monitors: given.rados, fetchJson, store, keys, logs, faults, guard }
-      return new Gateway({ ...services, ...requestSettings(given), region, options, startedMs })
+      return new Gateway({ ...services, ...requestSettings(given), corsOrigins: given.corsOrigins, region, options, startedMs })
     })
     this.ready.catch((error: unknown) => this.#isGivenUp || given.front || log.error({ err: String(error) }, 'the gateway failed to start'))
   }

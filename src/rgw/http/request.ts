@@ -13,7 +13,7 @@ const QUERY_PARAMETERS_MAX = 200
 export const newRequestId = (random: Random): string => toHex(random.bytes(8)).toUpperCase()
 
 /** A request as the HTTP server passes it to the gateway. */
-export interface WireRequest {
+export interface WireRequest extends Pick<SignedHead, 'signedAs'> {
   readonly id: string
   readonly method: string
   /** The request target as sent. */
@@ -53,6 +53,10 @@ export interface Peer {
   /** 1.2 or 1.3, if the gateway itself terminates TLS. */
   readonly tlsVersion?: string | undefined
   readonly cipher?: string | undefined
+  /** Whether the connection comes from a trusted proxy, whose client the other fields then describe. Undefined without a list of proxies. */
+  readonly isProxy?: boolean | undefined
+  /** The path prefix under which the client reaches the gateway. */
+  readonly prefix?: string | undefined
 }
 export interface RawBody {
   /** Returns the next wire bytes, or undefined at the end of the message. */
@@ -121,7 +125,7 @@ function decodeText(encoded: string): string {
   return text
 }
 
-function parseHeaders(raw: readonly string[]): Map<string, string> {
+export function parseHeaders(raw: readonly string[]): Map<string, string> {
   const headers = new Map<string, string>()
   for (let i = 0; i + 1 < raw.length; i += 2) {
     const name = (raw[i] as string).toLowerCase()
@@ -167,7 +171,7 @@ function readHost(host: string, domains: readonly string[]): string | undefined 
 
 /** @throws S3Error InvalidURI. */
 export function parseRequest(
-  wire: Pick<WireRequest, 'method' | 'url' | 'rawHeaders' | 'signersNowMs'>,
+  wire: Pick<WireRequest, 'method' | 'url' | 'rawHeaders' | 'signersNowMs' | 'signedAs'>,
   domains: readonly string[],
 ): ParsedRequest {
   const headers = parseHeaders(wire.rawHeaders)
@@ -183,7 +187,7 @@ export function parseRequest(
   const slash = path.indexOf('/')
   const bucket = hosted ?? (slash < 0 ? path : path.slice(0, slash))
   const key = hosted === undefined ? path.slice(bucket.length + 1) : path
-  return { method: wire.method, rawPath, query, headers, bucket, key, signersNowMs: wire.signersNowMs }
+  return { method: wire.method, rawPath, query, headers, bucket, key, signersNowMs: wire.signersNowMs, signedAs: wire.signedAs }
 }
 
 /** Whether a request has a signature in a header or in its URL. Such a request is rejected unless the signature is valid. */

@@ -19,8 +19,11 @@ export interface S3Response {
 }
 
 /** Returns the scheme that the client used, for URLs in responses. */
-export const protocolOf = (headers: ReadonlyMap<string, string>, { secure }: Peer): string =>
-  secure || headers.get('x-forwarded-proto') === 'https' ? 'https' : 'http'
+export const protocolOf = (headers: ReadonlyMap<string, string>, { secure, isProxy }: Peer): string =>
+  secure || (isProxy === undefined && headers.get('x-forwarded-proto') === 'https') ? 'https' : 'http'
+/** Returns the URL at which the client has reached the gateway, without a final slash. */
+export const endpointOf = (headers: ReadonlyMap<string, string>, peer: Peer): string =>
+  `${protocolOf(headers, peer)}://${headers.get('host') ?? ''}${peer.prefix ?? ''}`
 /** Formats a time in whole seconds, like an HTTP date, so that listings and HEAD agree. */
 export function isoTime(ms: number): string {
   const day = Math.floor(ms / DAY_MS)

@@ -43,7 +43,7 @@ const server = createServer((request, response) => {
   const { pathname, searchParams } = new URL(request.url ?? '', 'http://localhost')
   const over = new AbortController()
   response.once('close', () => over.abort())
-  const call = { request, response, query: searchParams, signal: over.signal }
+  const call = { request, response, client: { address: '127.0.0.1', secure: false }, query: searchParams, signal: over.signal }
   if (pathname === '/api/session') sendJson(response, 200, session)
   else if (pathname === '/api/live/series') sendJson(response, 200, [])
   else if (pathname === '/api/live/stream') {

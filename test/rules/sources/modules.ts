@@ -37,6 +37,7 @@ export const modules: Readonly<Record<string, Module>> = {
     imports: ['src/base'],
     publicFiles: [
       'node/mod.ts',
+      'node/certificate-renewal.ts',
       'node/descriptors.ts',
       'node/disk/arena-allowance.ts',
       'node/heap.ts',
@@ -118,6 +119,7 @@ export const modules: Readonly<Record<string, Module>> = {
       'api/minio/encrypted-body.ts',
       'common/errors.ts',
       'for-migration.ts',
+      'http/proxies.ts',
       'http/xml/mod.ts',
       'remote/endpoint.ts',
       'remote/mod.ts',

@@ -26,6 +26,8 @@ export type SignedRequestArgs = [
     /** Default s3; others do not say what the body hashes to. */
     service?: string
     host?: string
+    /** Also signs the headers that need no signature. */
+    signsAll?: boolean
     /** Signs `sha256` without sending it, as go-ceph does. */
     isHashImplied?: boolean
   },
@@ -52,7 +54,7 @@ export function headersOf(fixture: Fixture, ...[method, path, given = {}]: Signe
     const head = parseRequest({ method, url: path, rawHeaders: Object.entries(headers).flat() }, ['localhost'])
     const signed = Object.keys(headers)
       .map((name) => name.toLowerCase())
-      .filter((name) => name === 'host' || name.startsWith('x-amz-'))
+      .filter((name) => given.signsAll || name === 'host' || name.startsWith('x-amz-'))
       .sort()
     const canonical = canonicalRequest(
       head,

@@ -109,13 +109,14 @@ export const rgwOptions = {
     type: 'string',
     default: 'REMOTE_ADDR',
     description:
-      'The source of the client address that policies see. REMOTE_ADDR uses the connection. HTTP_X_FORWARDED_FOR uses the X-Forwarded-For header, and is safe only behind a proxy that overwrites it.',
+      'The source of the client address that policies see. REMOTE_ADDR uses the connection. HTTP_X_FORWARDED_FOR uses the last entry of X-Forwarded-For, and is safe only if all clients pass through a proxy. A list of trusted proxies replaces this option.',
     takesEffect: 'immediately',
   },
   rgw_trust_forwarded_https: {
     type: 'boolean',
     default: false,
-    description: "Whether policies trust a proxy's X-Forwarded-Proto or Forwarded header to show that the client used TLS.",
+    description:
+      "Whether policies trust a proxy's X-Forwarded-Proto or Forwarded header to show that the client used TLS. A list of trusted proxies replaces this option.",
     takesEffect: 'immediately',
   },
   rgw_obj_stripe_size_bytes: {

@@ -12,6 +12,8 @@ export interface SignedHead {
   readonly headers: ReadonlyMap<string, string>
   /** Takes the place of a missing x-amz-content-sha256 header, which only S3 requires. */
   readonly impliedPayloadHash?: string
+  /** Behind a proxy, the addresses that the client may have signed. Default: the Host header, without a prefix. */
+  readonly signedAs?: readonly { readonly host: string; readonly prefix: string }[] | undefined
 }
 
 const unreserved = /[A-Za-z0-9\-._~]/

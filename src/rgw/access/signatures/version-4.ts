@@ -1,4 +1,5 @@
 // Authenticates requests: Signature Version 4 in the Authorization header or in the query (presigned).
+
 import { S3Error } from '../../common/errors.ts'
 import {
   blankRuns,
@@ -11,6 +12,7 @@ import {
   signingKey,
   stringToSign,
 } from './canonical.ts'
+import { acceptedForms, proxyCause } from './proxied.ts'
 
 /** The maximum clock skew between a client and the gateway. */
 export const MAX_SKEW_MS = 15 * 60_000
@@ -251,25 +253,35 @@ export function equalSignatures(a: string, b: string): boolean {
   return difference === 0
 }
 
+const canonicalOf = (head: SignedHead, claim: Claim, blanks?: RegExp, sortsValues?: boolean): string =>
+  canonicalRequest(head, claim.signedHeaders, claim.payloadHash, claim.presigned ? presignedName(head) : undefined, blanks, sortsValues)
+
+function isSigned(head: SignedHead, claim: Claim, key: Uint8Array): boolean {
+  const matches = (canonical: string): boolean =>
+    equalSignatures(sign(key, stringToSign(claim.amzDate, claim.scope, canonical)), claim.signature)
+  // MinIO's SDKs sign the values of a repeated parameter in the order in which they send them.
+  return blankRuns.some((blanks) => matches(canonicalOf(head, claim, blanks))) || matches(canonicalOf(head, claim, undefined, false))
+}
+
 /** @throws S3Error SignatureDoesNotMatch. */
 export function verifySignature(head: SignedHead, claim: Claim, key: Uint8Array): VerifiedSignature {
-  const except = claim.presigned ? presignedName(head) : undefined
-  let canonical = ''
-  let text = ''
-  for (const blanks of blankRuns) {
-    canonical = canonicalRequest(head, claim.signedHeaders, claim.payloadHash, except, blanks)
-    text = stringToSign(claim.amzDate, claim.scope, canonical)
-    if (equalSignatures(sign(key, text), claim.signature)) return { claim, key }
-  }
-  // MinIO's SDKs sign the values of a repeated parameter in the order in which they send them.
-  const unsorted = canonicalRequest(head, claim.signedHeaders, claim.payloadHash, except, undefined, false)
-  if (equalSignatures(sign(key, stringToSign(claim.amzDate, claim.scope, unsorted)), claim.signature)) return { claim, key }
-  throw new S3Error('SignatureDoesNotMatch', undefined, {
+  if (!head.signedAs && isSigned(head, claim, key)) return { claim, key }
+  const matches = (form: SignedHead): boolean => isSigned(form, claim, key)
+  const forms = acceptedForms(head, claim.signedHeaders)
+  if (forms.some(matches)) return { claim, key }
+  const canonical = canonicalOf(forms[0] ?? head, claim)
+  const fields = {
     AWSAccessKeyId: claim.accessKey,
-    StringToSign: text,
+    StringToSign: stringToSign(claim.amzDate, claim.scope, canonical),
     SignatureProvided: claim.signature,
     CanonicalRequest: canonical,
-  })
+  }
+  const cause = proxyCause(head, claim.signedHeaders, matches)
+  if (cause === undefined) throw new S3Error('SignatureDoesNotMatch', undefined, fields)
+  const message = `The request's signature does not match. ${cause}`
+  // The response to a HEAD has no body. MinIO's clients show these headers instead.
+  const headers = { 'x-minio-error-code': 'SignatureDoesNotMatch', 'x-minio-error-desc': message.slice(0, 1000) }
+  throw new S3Error('SignatureDoesNotMatch', message, fields, { headers })
 }
 
 const presignedName = (head: SignedHead): string => head.query.find(([name]) => /^x-amz-signature$/i.test(name))?.[0] ?? ''

@@ -58,7 +58,7 @@ function withFileName({ fields, fileName }: Form): Map<string, string> {
 }
 
 /** @throws S3Error if the form has no key, or if its policy does not allow it. */
-export function formUpload(request: ParsedRequest, form: Form, nowMs: number, protocol: string): FormUpload {
+export function formUpload(request: ParsedRequest, form: Form, nowMs: number, endpoint: string): FormUpload {
   const fields = withFileName(form)
   const key = fields.get('key')
   if (!key) {
@@ -72,7 +72,7 @@ export function formUpload(request: ParsedRequest, form: Form, nowMs: number, pr
     headers: headersOf(request, fields),
     body: range ? sized(form.file, range) : form.file,
     withTags: (call) => withTags(call, fields.get('tagging')),
-    answer: answerOf(request, fields, key, protocol),
+    answer: answerOf(request, fields, key, endpoint),
   }
 }
 
@@ -119,17 +119,17 @@ function sized(file: RawBody, { min, max }: SizeRange): RawBody {
 }
 
 function answerOf(
-  { bucket, headers, rawPath }: ParsedRequest,
+  { bucket, rawPath }: ParsedRequest,
   fields: ReadonlyMap<string, string>,
   key: string,
-  protocol: string,
+  endpoint: string,
 ): FormUpload['answer'] {
   const page = fields.get('success_action_redirect') ?? fields.get('redirect')
   const status = fields.get('success_action_status')
   return ({ headers: about }) => {
     const etag = String(about?.['etag'] ?? '')
     const path = key.split('/').map(encodeURIComponent).join('/')
-    const location = `${protocol}://${headers.get('host') ?? ''}${trimTrailing(rawPath, '/')}/${path}`
+    const location = `${endpoint}${trimTrailing(rawPath, '/')}/${path}`
     if (page !== undefined && URL.canParse(page)) {
       const url = new URL(page)
       for (const [name, value] of Object.entries({ bucket, key, etag })) url.searchParams.set(name, value)

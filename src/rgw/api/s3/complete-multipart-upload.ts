@@ -3,7 +3,7 @@
 import { plainBucketName } from '../../access/accounts.ts'
 import { type ChecksumAlgorithm, checksumAlgorithms, checksumElement } from '../../common/checksum/mod.ts'
 import { S3Error } from '../../common/errors.ts'
-import { protocolOf, quoted, unquoted } from '../../http/response.ts'
+import { endpointOf, quoted, unquoted } from '../../http/response.ts'
 import { headerChecksum, readDocument } from '../../http/verified-body.ts'
 import { parseXml, type XmlElement, xmlDocument } from '../../http/xml/mod.ts'
 import { announce } from '../../service/calls/announce.ts'
@@ -58,7 +58,7 @@ export const completeMultipartUpload: Operation = async (call) => {
     headers: { ...newVersionHeaders(head.versionId), ...cryptHeaders(head.crypt), ...expirationHeader(bucket, key, head) },
     body: xmlDocument('CompleteMultipartUploadResult', {
       // The URL of this request, in virtual-hosted style or path style.
-      Location: `${protocolOf(headers, call.access.peer)}://${headers.get('host') ?? ''}${call.rawPath}`,
+      Location: `${endpointOf(headers, call.access.peer)}${call.rawPath}`,
       Bucket: plainBucketName(bucket.name),
       Key: key,
       ETag: quoted(head.etag),

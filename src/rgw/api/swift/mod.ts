@@ -156,7 +156,7 @@ async function answer({ store, keys, logs, region, options }: Services, request:
   }
   if (headers.has('origin')) {
     const openToAll = options.get('rgw_cors_any_origin') && bringsCredentials(request)
-    const ofPage = { method, headers, bucket: await containerForCors(call), openToAll }
+    const ofPage = { method, headers, bucket: await containerForCors(call), defaultOrigins: openToAll ? ['*'] : [] }
     if (method === 'OPTIONS') return preflight(ofPage)
     wire.addHeaders(corsHeaders(ofPage))
   }

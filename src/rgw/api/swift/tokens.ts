@@ -5,7 +5,7 @@
 import { hash } from 'node:crypto'
 import { equalSignatures } from '../../access/signatures/version-4.ts'
 import type { Peer } from '../../http/request.ts'
-import { protocolOf, type S3Response } from '../../http/response.ts'
+import { endpointOf, type S3Response } from '../../http/response.ts'
 import { subuserRequester } from '../../service/callers/key-holder.ts'
 import type { S3Call } from '../../service/calls/call.ts'
 import { checkCallerActive } from '../../service/calls/suspension.ts'
@@ -45,13 +45,13 @@ export async function signIn(store: Store, headers: S3Call['headers'], peer: Pee
     throw unauthorized('Authentication failed. X-Auth-User must be UID:SUBUSER, and X-Auth-Key must be the Swift key of that subuser.')
   const { user, requester } = found.caller
   await checkCallerActive(store.users, user, requester)
-  const host = headers.get('host') ?? ''
-  if (!/^[\w.:[\]-]{1,261}$/.test(host)) throw new SwiftError(400, 'The Host header is missing or is not a valid host name.')
+  if (!/^[\w.:[\]-]{1,261}$/.test(headers.get('host') ?? ''))
+    throw new SwiftError(400, 'The Host header is missing or is not a valid host name.')
   const token = await tokenFor(store, name, found.secret, Math.floor(store.context.env.clock.now()) + TOKEN_SECONDS * 1000)
   return {
     status: 204,
     headers: {
-      'x-storage-url': `${protocolOf(headers, peer)}://${host}/swift/v1/AUTH_${encodeURIComponent(user.uid)}`,
+      'x-storage-url': `${endpointOf(headers, peer)}/swift/v1/AUTH_${encodeURIComponent(user.uid)}`,
       'x-auth-token': token,
       'x-storage-token': token,
       'x-auth-token-expires': TOKEN_SECONDS,

@@ -8,6 +8,7 @@ import { type AddressInfo, createServer, type OnReadOpts, type Server, Socket } 
 import { createServer as createTlsServer } from 'node:tls'
 import { EMPTY_BYTES, isBytes, isError, type Logger, otherLoopback, releaseBuffer, SepiolaError, utf8 } from '../../../base/mod.ts'
 import type { Env } from '../../../env/mod.ts'
+import { type KeyPair, withRenewal } from '../../../env/node/certificate-renewal.ts'
 import { admitClient } from '../../../env/node/descriptors.ts'
 import { isCode, S3Error, s3ErrorOf } from '../../common/errors.ts'
 import { type MemoryAccount, type MemoryBudget, MINIMUM_BYTES } from '../../common/memory-budget.ts'
@@ -31,6 +32,7 @@ export interface HttpServerOptions extends Observers {
   readonly port: number
   /** A certificate and key in PEM format. If set, the server uses HTTPS. */
   readonly tls?: { readonly cert: string; readonly key: string } | undefined
+  readonly renewedTls?: (() => KeyPair) | undefined
   readonly log: Logger
   readonly limits: HttpLimits
   readonly memory: MemoryBudget
@@ -63,9 +65,10 @@ export class HttpServer implements ConnectionHost {
   }
 
   #newServer(): Server {
-    const { tls } = this.#options
+    const { tls, renewedTls } = this.#options
     const server = tls
-      ? createTlsServer({ ...tls, noDelay: true, ALPNProtocols: ['http/1.1'] }, (socket) => this.#connect(() => socket))
+      ? withRenewal(createTlsServer({ ...tls, noDelay: true, ALPNProtocols: ['http/1.1'] }), renewedTls)
+          .on('secureConnection', (socket) => this.#connect(() => socket))
           .on('connection', (socket) => this.#admits(socket) && this.#keep(socket))
           .on('tlsClientError', (_error, socket: Socket) => socket.destroy())
       : createServer({ noDelay: true, pauseOnConnect: true }, (socket) => {

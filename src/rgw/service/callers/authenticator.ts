@@ -111,7 +111,7 @@ export class Authenticator {
     // CORS rules are evaluated only for the request's own method, not for one in Access-Control-Request-Method.
     const rules =
       headers.has('origin') && !headers.has('access-control-request-method')
-        ? corsHeaders({ ...request, bucket: await bucketIn(store, request, ''), openToAll: false })
+        ? corsHeaders({ ...request, bucket: await bucketIn(store, request, ''), defaultOrigins: [] })
         : {}
     return isCrossSiteRequest(headers, domains, (rules['access-control-allow-origin'] ?? '*') !== '*', isTrustedHost)
   }

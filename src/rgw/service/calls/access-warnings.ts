@@ -27,13 +27,14 @@ export function notePublicAcl({ id, store, options }: S3Call, bucket: Bucket, gr
 
 /** Call it when a policy reads aws:SourceIp. It warns once an hour if that is the address of a proxy. */
 export function noteAddressCondition({ id, headers, store, options, access }: S3Call): void {
-  if (options.get('rgw_remote_addr_param') === 'HTTP_X_FORWARDED_FOR' || !FORWARDING_HEADERS.some((name) => headers.has(name))) return
+  const isTrusted = access.peer.isProxy ?? options.get('rgw_remote_addr_param') === 'HTTP_X_FORWARDED_FOR'
+  if (isTrusted || !FORWARDING_HEADERS.some((name) => headers.has(name))) return
   const { env, log } = store.context
   const nowMs = env.clock.monotonic()
   if (nowMs - (proxyWarnedMs.get(store) ?? Number.NEGATIVE_INFINITY) < PROXY_INTERVAL_MS) return
   proxyWarnedMs.set(store, nowMs)
   log.warn(
     { id, address: access.peer.address },
-    "a policy compares aws:SourceIp with a proxy's address, which is the same for every client; if the proxy overwrites X-Forwarded-For, run 'sepiola config set client.rgw rgw_remote_addr_param HTTP_X_FORWARDED_FOR'",
+    "a policy compares aws:SourceIp with a proxy's address, which is the same for every client; if this is your proxy, add its address to SEPIOLA_TRUSTED_PROXIES",
   )
 }

@@ -25,9 +25,7 @@ const RULES_MAX = 100
 const PREFLIGHT_HEADERS_MAX = 1000
 
 /** The default for buckets without CORS rules. It lets a page upload with a presigned URL and read the ETag. */
-const anyOrigin: readonly CorsRule[] = [
-  { origins: ['*'], methods: METHODS, headers: ['*'], exposed: ['ETag', '*'], maxAgeSeconds: undefined },
-]
+const DEFAULT_RULE = { methods: METHODS, headers: ['*'], exposed: ['ETag', '*'], maxAgeSeconds: undefined }
 
 const oneWildcard = (element: string, value: string): string => {
   if (value.split('*').length > 2) throw new S3Error('InvalidRequest', `${element} "${value}" can not have more than one wildcard.`)
@@ -76,8 +74,8 @@ export const corsSetting: Setting = {
   check: (document) => void rulesOf(document),
 }
 const ownRules = parsedSetting(corsSetting.name, (document) => rulesOf(parseTrustedXml(document, corsSetting.root)))
-const rulesFor = (bucket: Bucket | undefined, openToAll: boolean): readonly CorsRule[] | undefined =>
-  (bucket && ownRules(bucket)) ?? (openToAll ? anyOrigin : undefined)
+const rulesFor = (bucket: Bucket | undefined, origins: readonly string[]): readonly CorsRule[] | undefined =>
+  (bucket && ownRules(bucket)) ?? (origins.length > 0 ? [{ ...DEFAULT_RULE, origins }] : undefined)
 
 /** Whether a pattern with at most one '*' matches a text. */
 function covers(pattern: string, text: string): boolean {
@@ -103,24 +101,24 @@ export interface CorsCall {
   readonly method: string
   readonly headers: ReadonlyMap<string, string>
   readonly bucket: Bucket | undefined
-  /** Whether a bucket without CORS rules allows every origin. */
-  readonly openToAll: boolean
+  /** The origins that a bucket without CORS rules allows. */
+  readonly defaultOrigins: readonly string[]
 }
 
 /** Returns the CORS headers for any response to a cross-origin request. Errors need them too, or the script cannot read the error. */
-export function corsHeaders({ method: own, headers, bucket, openToAll }: CorsCall): Record<string, string> {
+export function corsHeaders({ method: own, headers, bucket, defaultOrigins }: CorsCall): Record<string, string> {
   // As in S3, Access-Control-Request-Method is also honoured outside preflights.
   const method = headers.get('access-control-request-method') ?? own
   const origin = headers.get('origin')
   if (origin === undefined) return {}
-  const rule = rulesFor(bucket, openToAll)?.find(
+  const rule = rulesFor(bucket, defaultOrigins)?.find(
     ({ origins, methods }) => methods.includes(method) && origins.some((pattern) => covers(pattern, origin)),
   )
   return rule ? answerHeaders(rule, origin, method) : {}
 }
 
 /** Responds to a preflight (OPTIONS), which browsers never sign. @throws S3Error BadRequest, AccessForbidden. */
-export function preflight({ headers, bucket, openToAll }: CorsCall): S3Response {
+export function preflight({ headers, bucket, defaultOrigins }: CorsCall): S3Response {
   const origin = headers.get('origin')
   const method = headers.get('access-control-request-method')
   if (origin === undefined) throw new S3Error('BadRequest', 'Insufficient information. Origin request header needed.')
@@ -133,7 +131,7 @@ export function preflight({ headers, bucket, openToAll }: CorsCall): S3Response 
   if (asked.length > PREFLIGHT_HEADERS_MAX)
     throw new S3Error('BadRequest', `Access-Control-Request-Headers lists more than the limit of ${PREFLIGHT_HEADERS_MAX} headers.`)
   const fields = { Method: method, ResourceType: 'OBJECT' }
-  const rules = rulesFor(bucket, openToAll)
+  const rules = rulesFor(bucket, defaultOrigins)
   if (!rules) throw new S3Error('AccessForbidden', 'CORSResponse: CORS is not enabled for this bucket.', fields)
   const rule = rules.find(
     (one) =>

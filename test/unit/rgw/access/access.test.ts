@@ -385,7 +385,7 @@ describe('settings of access', () => {
 test('a proxy tells of addresses and of TLS only where options say so', async () => {
   const allow = { Effect: 'Allow', Principal: '*', Action: 's3:ListBucket', Resource: 'arn:aws:s3:::proxied' }
   const rules = [{ ...allow, Condition: { IpAddress: { 'aws:SourceIp': '192.0.2.7' }, Bool: { 'aws:SecureTransport': 'true' } } }]
-  const headers = { 'x-forwarded-for': '192.0.2.7, 10.0.0.1', 'x-forwarded-proto': 'https' }
+  const headers = { 'x-forwarded-for': '10.0.0.1, 192.0.2.7', 'x-forwarded-proto': 'https' }
   for (const [options, expected] of [
     [{}, 403],
     [{ rgw_remote_addr_param: 'HTTP_X_FORWARDED_FOR', rgw_trust_forwarded_https: true }, 200],

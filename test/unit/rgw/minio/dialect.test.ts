@@ -137,5 +137,5 @@ test.for(['REMOTE_ADDR', 'HTTP_X_FORWARDED_FOR'])('an address condition warns on
   await s3(undefined, 'GET /data/doc')
   expect(warnings).toEqual([])
   for (let n = 0; n < 3; n++) await s3(undefined, 'GET /data/doc', forwarded)
-  expect(warnings).toEqual(source === 'REMOTE_ADDR' ? [expect.stringContaining('rgw_remote_addr_param')] : [])
+  expect(warnings).toEqual(source === 'REMOTE_ADDR' ? [expect.stringContaining('SEPIOLA_TRUSTED_PROXIES')] : [])
 })

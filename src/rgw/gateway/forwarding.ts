@@ -1,0 +1,64 @@
+// Restores what a reverse proxy has changed in a request: the client's address and protocol, the host name and the path prefix.
+//
+// A signature for another address is accepted only if that address names the same bucket and key. The prefix therefore comes from the
+// configuration and never from a header, with which the holder of a presigned URL could move the signature to another object.
+import type { Options } from '../../base/mod.ts'
+import { forwardedAddress, forwardedHost, parsePublicUrl, TrustedProxies } from '../http/proxies.ts'
+import { bucketOfHost, type ParsedRequest, type Peer, parseHeaders, type WireRequest } from '../http/request.ts'
+import type { Handler } from '../http/server/handler.ts'
+
+export interface ProxySettings {
+  /** The addresses and ranges of the proxies whose X-Forwarded-For, X-Forwarded-Proto and X-Forwarded-Host count. Default: none. */
+  readonly trustedProxies?: readonly string[] | undefined
+  /** The URL at which clients reach the gateway through a proxy. It may have a path prefix. */
+  readonly publicUrl?: string | undefined
+}
+
+const withHost = (raw: readonly string[], host: string): string[] =>
+  raw.map((text, i) => (i % 2 === 1 && raw[i - 1]?.toLowerCase() === 'host' ? host : text))
+
+function withoutPrefix(url: string, prefix: string): string {
+  if (prefix === '' || !url.startsWith(prefix)) return url
+  const rest = url.slice(prefix.length)
+  if (rest.startsWith('/')) return rest
+  return rest === '' || rest.startsWith('?') ? `/${rest}` : url
+}
+
+/** @throws SepiolaError EINVAL. */
+export function behindProxies(next: Handler, { trustedProxies = [], publicUrl }: ProxySettings, domains: readonly string[]): Handler {
+  if (trustedProxies.length === 0 && !publicUrl) return next
+  const proxies = new TrustedProxies(trustedProxies)
+  const known = publicUrl ? parsePublicUrl(publicUrl) : undefined
+  const isPathStyle = (host: string): boolean => bucketOfHost(host, domains) === undefined
+  const prefixAt = (host: string): string => (host === known?.host ? known.prefix : '')
+
+  function restored(wire: WireRequest): WireRequest {
+    const headers = parseHeaders(wire.rawHeaders)
+    const header = (name: string): string | undefined => headers.get(name)
+    const isProxy = proxies.has(wire.peer.address)
+    const received = header('host') ?? ''
+    // A proxy that names a bucket in Host does so on purpose.
+    const host = (isProxy && isPathStyle(received) && forwardedHost(header)) || received
+    const hosts = isPathStyle(host) ? [...new Set([host, received, known?.host ?? host])].filter(isPathStyle) : [host]
+    const prefix = prefixAt(host)
+    const url = withoutPrefix(wire.url, prefix)
+    const signedAs = hosts.map((one) => ({ host: one, prefix: prefixAt(one) }))
+    const client = trustedProxies.length > 0 && { ...proxies.clientOf(wire.peer, header), isProxy }
+    return { ...wire, url, rawHeaders: withHost(wire.rawHeaders, host), signedAs, peer: { ...wire.peer, ...client, prefix } }
+  }
+  return { handle: async (wire) => next.handle(restored(wire)) }
+}
+
+/** Without a list of trusted proxies, Ceph's two options can trust the headers of every connection. */
+export function peerOf({ peer }: WireRequest, { headers }: ParsedRequest, options: Options): Peer {
+  if (peer.isProxy !== undefined) return peer
+  if (!headers.has('x-forwarded-for') && !headers.has('x-forwarded-proto') && !headers.has('forwarded')) return peer
+  const header = (name: string): string | undefined => headers.get(name)
+  const readsAddress = options.get('rgw_remote_addr_param') === 'HTTP_X_FORWARDED_FOR'
+  const https = header('x-forwarded-proto') === 'https' || /(^|[;,]\s*)proto="?https\b/i.test(header('forwarded') ?? '')
+  return {
+    ...peer,
+    address: readsAddress ? forwardedAddress(header, peer.address, () => false) : peer.address,
+    secure: peer.secure || (https && options.get('rgw_trust_forwarded_https')),
+  }
+}
