@@ -2,6 +2,8 @@
 
 /** The maximum number of entries in one response. */
 export const PAGE_ENTRIES = 100
+/** The maximum number of names in a selection. A folder counts as one. */
+export const SELECTED_MAX = 1000
 /** The maximum size of an upload to RADOS. The upload is one atomic write, and OSDs reject larger writes. */
 export const OBJECT_UPLOAD_BYTES_MAX = 90 << 20
 /** The maximum lifetime of a presigned URL in Signature Version 4. */
@@ -41,6 +43,11 @@ export interface BucketEntry {
   readonly owner?: string
   readonly versioning?: Versioning
 }
+/** Includes previous versions. The size also includes incomplete uploads. */
+export interface BucketUsage {
+  readonly size: number
+  readonly objects: number
+}
 export interface KeyDetails {
   readonly size: number
   readonly modifiedMs: number
@@ -61,6 +68,29 @@ export interface PresignedLink {
   readonly url: string
   readonly expiresMs: number
 }
+
+/** Entries of one folder in a bucket. A request has `names` in its body, and the rest in its query. */
+export interface Selection {
+  readonly bucket: string
+  readonly prefix: string
+  readonly names: readonly string[] | 'all'
+}
+export interface PreparedArchive {
+  readonly id: string
+}
+export type BatchAction = 'copy' | 'move' | 'delete'
+export interface BatchProgress {
+  done: number
+  skipped: number
+  failed: number
+  bytes: number
+  /** The first objects that failed or were skipped. Only a failure has a reason. */
+  problems: { readonly key: string; readonly reason?: string | undefined }[]
+  isOver: boolean
+  /** Why the batch stopped early. */
+  error?: string
+}
+export const NO_PROGRESS: BatchProgress = { done: 0, skipped: 0, failed: 0, bytes: 0, problems: [], isOver: false }
 
 export interface FileDetails extends Entry {
   readonly ino: number

@@ -68,7 +68,10 @@ describe.skipIf(!hasChromium)('in a browser', () => {
   const previewed = (content: string) => eventually(() => page.locator('pre').textContent()).toBe(content)
   async function upload(name: string, content: string): Promise<void> {
     await button('Upload').waitFor()
-    await page.locator('[type=file]').setInputFiles({ name, mimeType: 'text/html', buffer: Buffer.from(content) })
+    await page
+      .locator('[type=file]')
+      .last()
+      .setInputFiles({ name, mimeType: 'text/html', buffer: Buffer.from(content) })
   }
   async function answer(label: string, ...values: string[]): Promise<void> {
     await press(label)

@@ -41,7 +41,9 @@ export async function visit(
   page.on('console', (message) => /Content Security Policy/i.test(message.text()) && problems.push(message.text()))
   page.on('request', (request) => {
     const to = new URL(request.url())
-    if (to.protocol !== 'data:' && (to.origin !== new URL(url).origin || to.pathname === '/x')) problems.push(`asked for ${to}`)
+    // Chromium's PDF viewer loads its own files.
+    const isInternal = ['data:', 'chrome:', 'chrome-extension:'].includes(to.protocol)
+    if (!isInternal && (to.origin !== new URL(url).origin || to.pathname === '/x')) problems.push(`asked for ${to}`)
   })
   await page.goto(url)
   if (password !== undefined) {

@@ -42,6 +42,7 @@ export function Browser(props: {
             </nav>
             <div class="row">
               {props.tools}
+              {destination && <UploadButton destination={destination} isFolder />}
               {destination && <UploadButton destination={destination} />}
             </div>
           </div>

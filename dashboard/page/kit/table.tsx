@@ -6,6 +6,9 @@ import { kitText } from './texts.ts'
 
 export interface Column<Row> {
   readonly title: string
+  /** Shown in place of the title. */
+  readonly heading?: ComponentChildren
+  readonly sorted?: 'ascending' | 'descending'
   cell(row: Row): ComponentChildren
   readonly isNumber?: boolean
   /** Hidden on a phone. */
@@ -33,8 +36,8 @@ export function Table<Row>(props: {
         <thead>
           <tr>
             {columns.map((column) => (
-              <th key={column.title} scope="col" class={classOf(column)}>
-                {column.title}
+              <th key={column.title} scope="col" class={classOf(column)} aria-sort={column.sorted}>
+                {column.heading ?? column.title}
               </th>
             ))}
           </tr>

@@ -3,7 +3,7 @@
 // Stored content never runs in the dashboard's origin: each response is a sandboxed attachment, and never has the stored content type.
 import { pipeline } from 'node:stream/promises'
 import { isMediaType } from '../../contract/browse.ts'
-import type { Call } from '../http/route.ts'
+import { type Call, HttpError } from '../http/route.ts'
 
 const PIECE_BYTES = 2 << 20
 
@@ -33,6 +33,17 @@ export function attachment(name: string): string {
   return `attachment; filename="${file.replace(/[^\w .-]/g, '_')}"; filename*=UTF-8''${encoded}`
 }
 
+export const attachmentHeaders = (name: string, type: string, length: number) => ({
+  'content-type': type,
+  'content-disposition': attachment(name),
+  'content-security-policy': "sandbox; default-src 'none'",
+  'x-content-type-options': 'nosniff',
+  'content-length': length,
+})
+
+/** A player recognizes an HLS playlist whatever its type, and requests the URLs in it. These can quote the token in the playlist's URL. */
+const isPlaylist = (bytes: Uint8Array): boolean => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).includes('#EXTM3U')
+
 export async function download({ request, response, query }: Call, { name, size, etag, read }: Content): Promise<void> {
   const range = (request.headers['if-range'] ?? etag) === etag ? rangeOf(request.headers.range, size) : undefined
   const { start, end } = range ?? { start: 0, end: size }
@@ -46,13 +57,11 @@ export async function download({ request, response, query }: Call, { name, size,
   // Read before sending the headers, while a failure can still be reported as an error response.
   const first = await piece(start)
   const type = query.get('as') ?? ''
+  if (/^(audio|video)/.test(type) && start === 0 && isPlaylist(first))
+    throw new HttpError(415, `${name} is a playlist, which is not played`)
   response.writeHead(range ? 206 : 200, {
-    'content-type': isMediaType(type) ? type : 'application/octet-stream',
-    'content-disposition': attachment(name),
-    'content-security-policy': "sandbox; default-src 'none'",
-    'x-content-type-options': 'nosniff',
+    ...attachmentHeaders(name, isMediaType(type) ? type : 'application/octet-stream', end - start),
     'accept-ranges': 'bytes',
-    'content-length': end - start,
     etag,
     ...(range && { 'content-range': `bytes ${start}-${end - 1}/${size}` }),
   })

@@ -82,13 +82,13 @@ describe('the session of an S3 user', () => {
 
   test("no route that it may call reaches another user's bucket or key", async () => {
     const adminKey = await ok<NewKey>(admin, 'POST /s3/keys?bucket=private&access=read-only')
-    const query = `bucket=private&key=a&prefix=a/&status=Enabled&method=GET&seconds=60&access=read-only&accessKey=${adminKey.accessKey}`
+    const query = `bucket=private&key=a&prefix=a/&id=a&action=delete&status=Enabled&method=GET&seconds=60&access=read-only&accessKey=${adminKey.accessKey}`
     const others: Record<string, number> = {}
     for (const line of s3UserRoutes) {
       const response = await send(
         alice,
         `${line.replace('api', '')}?${query}${line.endsWith('restore') ? '&version=null' : ''}`,
-        line.startsWith('P') ? { tags: [], document: '' } : undefined,
+        line.startsWith('P') ? { tags: [], document: '', names: 'all' } : undefined,
       )
       const text = await response.text()
       if (response.status !== 403) others[line] = response.status
@@ -98,6 +98,9 @@ describe('the session of an S3 user', () => {
       'GET api/browse/buckets/endpoint': 200,
       'GET api/browse/buckets/all': 200,
       'PUT api/browse/buckets/bucket': 409,
+      'GET api/browse/buckets/archive': 404,
+      // Its stream reports the refusal.
+      'POST api/browse/buckets/batch': 200,
       'POST api/browse/buckets/link': 200,
       'GET api/s3/keys': 200,
       'DELETE api/s3/keys': 404,

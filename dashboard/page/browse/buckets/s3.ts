@@ -9,6 +9,7 @@ export type Key = { readonly bucket: string; readonly key: string; readonly vers
 export const endpoint = signal('')
 export const aws = (...words: string[]): Command => ({ program: 'aws', words: [...words, '--endpoint-url', endpoint.value] })
 export const s3Url = ({ bucket, key }: Key): string => `s3://${bucket}/${key}`
+export const folderOf = (key: string): string => key.slice(0, key.lastIndexOf('/') + 1)
 
 const keyOptions = ({ bucket, key, version }: Key): string[] => [
   '--bucket',

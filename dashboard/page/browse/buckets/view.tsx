@@ -1,37 +1,29 @@
 // The bucket browser: the list of buckets, or one folder of a bucket. #/buckets?bucket=B&prefix=P&key=K&version=V
-import { signal } from '@preact/signals'
-import type { BucketEntry, Entry, Versioning } from '../../../contract/browse.ts'
-import { Action, Badge, Card, type Column, formatDate, get, go, href, Loaded, route, session, useFetched } from '../../kit/mod.ts'
+import type { BucketEntry, Versioning } from '../../../contract/browse.ts'
+import { Action, Card, get, go, href, Loaded, route, session, useFetched } from '../../kit/mod.ts'
 import { Quota } from '../../manage/quota.tsx'
 import { changed, changes, useBrowseQuery } from '../item.ts'
 import { Browser, type Crumb, Section } from '../layout.tsx'
-import { entryColumns, Listing } from '../parts/listing.tsx'
-import { EntryLink, Name } from '../parts/name.tsx'
+import { Searchable } from '../parts/listing.tsx'
+import { Name } from '../parts/name.tsx'
+import { Paged } from '../parts/paged.tsx'
 import { Prompt } from '../parts/prompt.tsx'
 import { text } from '../texts.ts'
 import type { Destination } from '../uploads/queue.ts'
 import { KeysSection } from './access-keys.tsx'
+import { BucketTable, VersioningBadge } from './bucket-table.tsx'
+import { Contents } from './contents.tsx'
 import { DocumentSection } from './documents.tsx'
 import { KeyPanel } from './key.tsx'
 import { LinkButton } from './link.tsx'
-import { aws, endpoint, makeBucket, makeFolder, removeBucket, removeFolder, s3Url, setVersioning } from './s3.ts'
+import { aws, endpoint, folderOf, makeBucket, makeFolder, removeBucket, removeFolder, s3Url, setVersioning } from './s3.ts'
+import { DownloadButton } from './selection/download.tsx'
+import { BatchCard } from './selection/progress.tsx'
 import { s3Text } from './texts.ts'
 
-const showsDeleted = signal(false)
 const isAdministrator = (): boolean => !session.value?.s3User
-const folderOf = (key: string): string => key.slice(0, key.lastIndexOf('/') + 1)
-const VersioningBadge = ({ of }: { of: Versioning }) => <Badge tone={of === 'Enabled' ? 'ok' : 'neutral'}>{s3Text.versionings[of]}</Badge>
 
 function AllBuckets() {
-  const details: Column<BucketEntry>[] = [
-    { title: text.owner, cell: ({ owner = '' }) => <Name of={owner} /> },
-    { title: s3Text.versioning, cell: ({ versioning = 'Off' }) => <VersioningBadge of={versioning} /> },
-  ]
-  const columns: Column<BucketEntry>[] = [
-    { title: text.name, cell: ({ name }) => <EntryLink kind="folder" name={name} to={href('buckets', { bucket: name })} /> },
-    ...(isAdministrator() ? details : []),
-    { title: s3Text.created, isNumber: true, isMinor: true, cell: ({ createdMs }) => <span class="muted">{formatDate(createdMs)}</span> },
-  ]
   const name = { label: text.name, hint: s3Text.nameRule, pattern: '[a-z0-9][a-z0-9.\\-]{1,61}[a-z0-9]' }
   const create = (bucket: string) => ({ ...makeBucket(bucket), after: () => go('buckets', { bucket }) })
   return (
@@ -42,7 +34,13 @@ function AllBuckets() {
       <p class="muted">
         {isAdministrator() ? s3Text.intro : s3Text.ownIntro} <code>{endpoint.value}</code>
       </p>
-      <Listing route="buckets/all" query={{}} columns={columns} empty={s3Text.noBuckets} />
+      <Searchable>
+        {(search) => (
+          <Paged<BucketEntry> route="buckets/all" query={{ search }}>
+            {(buckets) => <BucketTable buckets={buckets} empty={search ? text.noMatch : s3Text.noBuckets} />}
+          </Paged>
+        )}
+      </Searchable>
     </Browser>
   )
 }
@@ -132,7 +130,12 @@ function Folder({ bucket, prefix, chosen, version }: { bucket: string; prefix: s
     <Browser
       crumbs={crumbs}
       destination={destination}
-      tools={<Prompt label={text.newFolder} fields={[{ label: text.name }]} change={create} />}
+      tools={
+        <>
+          <DownloadButton label={s3Text.downloadAll} selection={{ bucket, prefix, names: 'all' }} />
+          <Prompt label={text.newFolder} fields={[{ label: text.name }]} change={create} />
+        </>
+      }
       panel={
         chosen ? (
           <KeyPanel key={chosen} target={{ bucket, key: chosen, version }} prefix={prefix} />
@@ -141,18 +144,7 @@ function Folder({ bucket, prefix, chosen, version }: { bucket: string; prefix: s
         )
       }
     >
-      <Listing<Entry>
-        route="buckets/list"
-        query={{ bucket, prefix, deleted: showsDeleted.value }}
-        columns={entryColumns(({ kind, name }) => href('buckets', { bucket, [kind === 'folder' ? 'prefix' : 'key']: prefix + name }))}
-        isCurrent={({ name }) => prefix + name === chosen}
-        empty={text.emptyFolder}
-      >
-        <label class="row">
-          <input type="checkbox" checked={showsDeleted.value} onChange={(event) => (showsDeleted.value = event.currentTarget.checked)} />
-          {s3Text.showDeleted}
-        </label>
-      </Listing>
+      <Contents bucket={bucket} prefix={prefix} chosen={chosen} />
     </Browser>
   )
 }
@@ -168,10 +160,13 @@ export function BucketsView() {
       </Card>
     )
   return (
-    <Loaded from={gateway}>
-      {() =>
-        bucket ? <Folder key={`${bucket}/${prefix}`} bucket={bucket} prefix={prefix} chosen={key} version={version} /> : <AllBuckets />
-      }
-    </Loaded>
+    <>
+      <BatchCard />
+      <Loaded from={gateway}>
+        {() =>
+          bucket ? <Folder key={`${bucket}/${prefix}`} bucket={bucket} prefix={prefix} chosen={key} version={version} /> : <AllBuckets />
+        }
+      </Loaded>
+    </>
   )
 }

@@ -1,4 +1,4 @@
-// Listing: the table of a folder, a pool or all buckets, with its search, and the columns that they share.
+// Listing: the table of a folder or a pool, and the search and the columns that all browsers share.
 import type { ComponentChildren } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import type { Entry } from '../../../contract/browse.ts'
@@ -38,15 +38,7 @@ export const entryColumns = <T extends Entry>(linkOf: (entry: T) => string): Col
   },
 ]
 
-export function Listing<T extends { name: string; namespace?: string; locator?: string }>(props: {
-  route: string
-  query: Query
-  columns: readonly Column<T>[]
-  empty: string
-  isCurrent?(entry: T): boolean
-  /** Additional filters. */
-  children?: ComponentChildren
-}) {
+export function Searchable(props: { filters?: ComponentChildren; children(search: string): ComponentChildren }) {
   const [typed, setTyped] = useState('')
   const [search, setSearch] = useState('')
   useEffect(() => {
@@ -64,23 +56,41 @@ export function Listing<T extends { name: string; namespace?: string; locator?: 
           value={typed}
           onInput={(event) => setTyped(event.currentTarget.value)}
         />
-        {props.children}
+        {props.filters}
         <button type="button" class="quiet" onClick={changed}>
           {text.refresh}
         </button>
       </div>
-      <Paged<T> route={props.route} query={{ ...props.query, search }}>
-        {(entries) => (
-          <Table
-            label={text.contents}
-            columns={props.columns}
-            rows={entries}
-            rowKey={({ name, namespace, locator }) => JSON.stringify([name, namespace, locator])}
-            isCurrent={props.isCurrent}
-            empty={search ? text.noMatch : props.empty}
-          />
-        )}
-      </Paged>
+      {props.children(search)}
     </>
+  )
+}
+
+export function Listing<T extends { name: string; namespace?: string; locator?: string }>(props: {
+  route: string
+  query: Query
+  columns: readonly Column<T>[]
+  empty: string
+  isCurrent?(entry: T): boolean
+  /** Additional filters. */
+  children?: ComponentChildren
+}) {
+  return (
+    <Searchable filters={props.children}>
+      {(search) => (
+        <Paged<T> route={props.route} query={{ ...props.query, search }}>
+          {(entries) => (
+            <Table
+              label={text.contents}
+              columns={props.columns}
+              rows={entries}
+              rowKey={({ name, namespace, locator }) => JSON.stringify([name, namespace, locator])}
+              isCurrent={props.isCurrent}
+              empty={search ? text.noMatch : props.empty}
+            />
+          )}
+        </Paged>
+      )}
+    </Searchable>
   )
 }

@@ -29,11 +29,15 @@ const icons: Readonly<Record<Entry['kind'], string>> = {
   deleted: 'M6 3h8l4 4v14H6zM10 11l4 5M14 11l-4 5',
 }
 
+export const EntryIcon = ({ kind }: Pick<Entry, 'kind'>) => (
+  <svg viewBox="0 0 24 24" class="icon" aria-hidden="true">
+    <path d={icons[kind]} />
+  </svg>
+)
+
 export const EntryLink = ({ kind, name, to }: Pick<Entry, 'kind' | 'name'> & { to: string }) => (
   <a class="browse-entry" data-kind={kind} href={to} title={text.kinds[kind]}>
-    <svg viewBox="0 0 24 24" class="icon" aria-hidden="true">
-      <path d={icons[kind]} />
-    </svg>
+    <EntryIcon kind={kind} />
     <Name of={name} />
   </a>
 )

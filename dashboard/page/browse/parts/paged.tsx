@@ -12,7 +12,23 @@ const GATHER_MS = 1500
 interface Props<T> {
   readonly route: string
   readonly query: Query
-  children(entries: readonly T[]): ComponentChildren
+  children(entries: readonly T[], hasOtherPages: boolean): ComponentChildren
+}
+
+export function Pager(props: { number: number; count?: number; hasNext: boolean; isBusy?: boolean; onTurn(by: 1 | -1): void }) {
+  const { number, count, hasNext, onTurn } = props
+  if (number === 1 && !hasNext) return null
+  return (
+    <div class="row browse-pager">
+      <output class="muted">{count ? text.pageOf(number, count) : text.page(number)}</output>
+      <button type="button" class="small" disabled={number === 1} onClick={() => onTurn(-1)}>
+        {text.previous}
+      </button>
+      <button type="button" class="small" disabled={!hasNext} aria-busy={props.isBusy} onClick={() => onTurn(1)}>
+        {text.next}
+      </button>
+    </div>
+  )
 }
 
 function Pages<T>({ route, query, children }: Props<T>) {
@@ -34,29 +50,17 @@ function Pages<T>({ route, query, children }: Props<T>) {
   // The previous page and its buttons remain until the next page has loaded.
   const page = useFetched(load, [], `${changes.value} ${cursors.length}`)
   const next = page.value?.next
+  function turn(by: number): void {
+    if (by < 0) setCursors(cursors.slice(0, -1))
+    else if (!page.isLoading) setCursors([...cursors, next ?? ''])
+  }
   return (
     <>
-      {(next !== undefined || cursors.length > 0) && (
-        <div class="row browse-pager">
-          <output class="muted">{text.page(cursors.length + 1)}</output>
-          <button type="button" class="small" disabled={cursors.length === 0} onClick={() => setCursors(cursors.slice(0, -1))}>
-            {text.previous}
-          </button>
-          <button
-            type="button"
-            class="small"
-            disabled={next === undefined}
-            aria-busy={page.isLoading}
-            onClick={() => page.isLoading || setCursors([...cursors, next ?? ''])}
-          >
-            {text.next}
-          </button>
-        </div>
-      )}
+      <Pager number={cursors.length + 1} hasNext={next !== undefined} isBusy={page.isLoading} onTurn={turn} />
       {page.isLoading && isSearching ? (
         <output class="empty">{text.searching}</output>
       ) : (
-        <Loaded from={page}>{({ entries }) => children(entries)}</Loaded>
+        <Loaded from={page}>{({ entries }) => children(entries, next !== undefined || cursors.length > 0)}</Loaded>
       )}
     </>
   )

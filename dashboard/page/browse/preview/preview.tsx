@@ -1,10 +1,11 @@
-// Preview: shows images, audio and video in native elements, which run no scripts, and anything else as text or hex.
+// Preview: shows images, audio and video in native elements, which run no scripts, a PDF in its viewer, and anything else as text or hex.
 import { useState } from 'preact/hooks'
 import { isMediaType, mediaTypes } from '../../../contract/browse.ts'
 import { apiUrl, formatBytes, Loaded, request, useFetched } from '../../kit/mod.ts'
 import type { Item } from '../item.ts'
 import { text } from '../texts.ts'
 import { decode, ENCODINGS, encodingOf, hexLines } from './decode.ts'
+import { PDF_TYPE, Pdf } from './pdf.tsx'
 
 const TEXT_BYTES = 64 << 10
 const HEX_BYTES = 4 << 10
@@ -60,9 +61,11 @@ function Bytes({ item, size }: Props) {
 function Content(props: Props) {
   const { item, name, size, stamp, type = '' } = props
   const [hasFailed, setFailed] = useState(false)
-  const as = isMediaType(type) ? type : mediaTypes.get(/\.(\w+)$/.exec(name.toLowerCase())?.[1] ?? '')
+  const extension = /\.(\w+)$/.exec(name.toLowerCase())?.[1] ?? ''
+  const as = isMediaType(type) ? type : mediaTypes.get(extension)
   const isImage = as?.startsWith('image')
   if (size === 0) return <p class="muted">{text.noBytes}</p>
+  if (type === PDF_TYPE || extension === 'pdf') return <Pdf item={item} size={size} />
   if (!as || hasFailed || (isImage && size > IMAGE_BYTES_MAX)) return <Bytes {...props} />
   const media = {
     class: 'browse-preview',

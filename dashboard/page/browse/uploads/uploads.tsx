@@ -1,4 +1,4 @@
-// The upload UI: the file picker, the drop target and the progress card.
+// The upload UI: the file and folder pickers, the drop target and the progress card.
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { Badge, Card, CommandLine, formatBytes, Meter, Notice, notify, type Tone } from '../../kit/mod.ts'
 import { Name } from '../parts/name.tsx'
@@ -18,20 +18,20 @@ const tones: Readonly<Record<Upload['state'], Tone>> = {
   done: 'ok',
 }
 
-export function UploadButton({ destination }: { destination: Destination }) {
+export function UploadButton({ destination, isFolder = false }: { destination: Destination; isFolder?: boolean }) {
   const picker = useRef<HTMLInputElement>(null)
   function take(input: HTMLInputElement): void {
-    const picked = [...(input.files ?? [])].map((file) => ({ name: file.name, file }))
+    const picked = [...(input.files ?? [])].map((file) => ({ name: file.webkitRelativePath || file.name, file }))
     enqueue(picked, destination)
     // Otherwise, selecting the same file again would fire no change event.
     input.value = ''
   }
   return (
     <>
-      <button type="button" class="primary" onClick={() => picker.current?.click()}>
-        {text.upload}
+      <button type="button" class={isFolder ? '' : 'primary'} onClick={() => picker.current?.click()}>
+        {isFolder ? text.uploadFolder : text.upload}
       </button>
-      <input ref={picker} type="file" multiple hidden onChange={(event) => take(event.currentTarget)} />
+      <input ref={picker} type="file" multiple hidden {...{ webkitdirectory: isFolder }} onChange={(event) => take(event.currentTarget)} />
     </>
   )
 }

@@ -2,7 +2,7 @@
 import { ownerOf, splitBucketName } from '../../../../src/rgw/access/accounts.ts'
 import { parseTrustedXml } from '../../../../src/rgw/http/xml/mod.ts'
 import type { Store } from '../../../../src/rgw/mod.ts'
-import { type BucketEntry, PAGE_ENTRIES, type Page, type Versioning } from '../../../contract/browse.ts'
+import { type BucketEntry, type BucketUsage, PAGE_ENTRIES, type Page, type Versioning } from '../../../contract/browse.ts'
 import { HttpError } from '../../http/route.ts'
 import { field, type SendS3 } from '../../s3/gateways.ts'
 
@@ -55,6 +55,14 @@ export async function ownBuckets(
     },
   )
   return { entries: found.slice(0, PAGE_ENTRIES), next: found.length > PAGE_ENTRIES ? found[PAGE_ENTRIES - 1]?.name : undefined }
+}
+
+/** @throws HttpError 403 unless the caller may list the whole bucket. */
+export async function usageOf(ask: SendS3, bucket: string): Promise<BucketUsage> {
+  const { headers } = await ask({ method: 'HEAD', bucket, query: { 'read-stats': 'true' } })
+  const [size, objects] = [headers['x-rgw-bytes-used'], headers['x-rgw-object-count']]
+  if (size === undefined) throw new HttpError(403, `the size of the bucket '${bucket}' requires the permission to list all of it`)
+  return { size: Number(size), objects: Number(objects) }
 }
 
 async function listed(ask: SendS3): Promise<BucketEntry[]> {

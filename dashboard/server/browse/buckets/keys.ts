@@ -1,5 +1,5 @@
 // Operations on S3 objects: details, downloads, uploads and the deletion of a whole folder.
-import { isInterruption, logFailure, processLog } from '../../../../src/base/mod.ts'
+import type { IncomingHttpHeaders } from 'node:http'
 import { parseTrustedXml, xmlDocument } from '../../../../src/rgw/http/xml/mod.ts'
 import type { KeyDetails, Pair } from '../../../contract/browse.ts'
 import { HttpError } from '../../http/route.ts'
@@ -9,9 +9,8 @@ import { WRITE_MS } from '../../timeouts.ts'
 import type { Content } from '../download.ts'
 import type { Upload } from '../upload.ts'
 import { keysBelow } from './listings.ts'
+import { conditionOf, partBytesFor, putInParts, type Senders } from './multipart.ts'
 
-const PART_BYTES_MIN = 8 << 20
-const PARTS_MAX = 10_000
 const METADATA =
   /^(cache-control|expires|content-(disposition|encoding|language)|x-amz-(meta-|storage-class|server-side-|object-lock-|expiration|restore|website-))/
 
@@ -21,71 +20,57 @@ function headerText(value: string): string {
   return (word ? Buffer.from(word, 'base64') : Buffer.from(value, 'latin1')).toString()
 }
 
-export async function keyDetails(ask: SendS3, target: S3Target): Promise<KeyDetails> {
+export async function headOf(ask: SendS3, target: S3Target): Promise<IncomingHttpHeaders> {
   const { headers } = await ask({ method: 'HEAD', ...target }).catch(async (error: HttpError) => {
     // A HEAD response has no error body, so a GET fetches the cause.
     if (error.status < 500) await ask({ method: 'GET', ...target, headers: { range: 'bytes=0-0' } })
     throw error
   })
-  const tagging = headers['x-amz-tagging-count'] && (await ask({ method: 'GET', ...target, query: { tagging: '' } }))
-  const tags = tagging ? parseTrustedXml(tagging.body, 'Tagging').must('TagSet').all('Tag') : []
+  return headers
+}
+
+export const statOf = (headers: IncomingHttpHeaders) => ({
+  size: Number(headers['content-length']),
+  modifiedMs: Date.parse(headers['last-modified'] ?? ''),
+  etag: headers.etag ?? '',
+})
+
+export async function tagsOf(ask: SendS3, target: S3Target): Promise<Pair[]> {
+  const { body } = await ask({ method: 'GET', ...target, query: { tagging: '' } })
+  const tags = parseTrustedXml(body, 'Tagging').must('TagSet').all('Tag')
+  return tags.map((tag) => [field(tag, 'Key'), field(tag, 'Value')])
+}
+
+export async function keyDetails(ask: SendS3, target: S3Target): Promise<KeyDetails> {
+  const headers = await headOf(ask, target)
   return {
-    size: Number(headers['content-length']),
-    modifiedMs: Date.parse(headers['last-modified'] ?? ''),
+    ...statOf(headers),
     type: headerText(headers['content-type'] ?? ''),
-    etag: headers.etag ?? '',
     metadata: Object.entries(headers).flatMap(([name, value]): Pair[] => (METADATA.test(name) ? [[name, headerText(String(value))]] : [])),
-    tags: tags.map((tag) => [field(tag, 'Key'), field(tag, 'Value')]),
+    tags: headers['x-amz-tagging-count'] ? await tagsOf(ask, target) : [],
   }
+}
+
+export async function readRange(ask: SendS3, target: S3Target, etag: string, offset: number, length: number): Promise<Buffer> {
+  const headers = { 'if-match': etag, range: `bytes=${offset}-${offset + length - 1}` }
+  return (await ask({ method: 'GET', ...target, waitMs: WRITE_MS, headers })).body
 }
 
 /** Reads each piece with a separate request, so that a download survives a gateway failure or a paused browser. */
 export async function keyContent(ask: SendS3, target: S3Target & { key: string }): Promise<Content> {
   const { headers } = await ask({ method: 'HEAD', ...target })
-  const etag = headers.etag ?? ''
-  return {
-    name: target.key,
-    size: Number(headers['content-length']),
-    etag,
-    read: async (offset, length) =>
-      (
-        await ask({
-          method: 'GET',
-          ...target,
-          waitMs: WRITE_MS,
-          headers: { 'if-match': etag, range: `bytes=${offset}-${offset + length - 1}` },
-        })
-      ).body,
-  }
+  const { size, etag } = statOf(headers)
+  return { name: target.key, size, etag, read: (offset, length) => readRange(ask, target, etag, offset, length) }
 }
 
-/** @param askAfterwards sends requests that are not cancelled with the upload's own request. */
-export async function putKey(ask: SendS3, askAfterwards: SendS3, target: S3Target, type: string, upload: Upload): Promise<void> {
-  const condition = upload.mayReplace ? undefined : { 'if-none-match': '*' }
-  const typed = { 'content-type': type }
-  const partBytes = Math.max(PART_BYTES_MIN, Math.ceil(upload.size / PARTS_MAX))
-  if (upload.size <= partBytes) {
-    for await (const body of upload.pieces(partBytes)) await ask({ method: 'PUT', ...target, headers: { ...typed, ...condition }, body })
-    return
+export async function putKey(senders: Senders, target: S3Target, type: string, { size, mayReplace, pieces }: Upload): Promise<void> {
+  const headers = { 'content-type': type }
+  async function* parts() {
+    for await (const body of pieces(partBytesFor(size))) yield { body }
   }
-  // Must not be cancelled: without the upload ID, the multipart upload could not be aborted.
-  const begun = await askAfterwards({ method: 'POST', ...target, query: { uploads: '' }, headers: typed })
-  const query = { uploadId: field(parseTrustedXml(begun.body, 'InitiateMultipartUploadResult'), 'UploadId') }
-  try {
-    const parts = []
-    for await (const body of upload.pieces(partBytes)) {
-      const partNumber: string = String(parts.length + 1)
-      const { headers } = await ask({ method: 'PUT', ...target, query: { ...query, partNumber }, body })
-      parts.push({ PartNumber: partNumber, ETag: headers.etag })
-    }
-    await ask({ method: 'POST', ...target, query, headers: condition, body: xmlDocument('CompleteMultipartUpload', { Part: parts }) })
-  } catch (error) {
-    // Report the original error, not a failure of the cleanup.
-    askAfterwards({ method: 'DELETE', ...target, query }).catch(
-      logFailure(processLog, 'cannot abort a failed multipart upload', isInterruption),
-    )
-    throw error
-  }
+  if (size > partBytesFor(size)) return putInParts(senders, { target, headers, mayReplace }, parts())
+  for await (const part of parts())
+    await senders.ask({ method: 'PUT', ...target, headers: { ...headers, ...conditionOf(mayReplace) }, ...part })
 }
 
 export async function removeFolder(ask: SendS3, bucket: string, prefix: string): Promise<void> {

@@ -3,21 +3,44 @@ import { parseTrustedXml, type XmlElement } from '../../../../src/rgw/http/xml/m
 import { type Entry, type KeyVersion, PAGE_ENTRIES, type Page } from '../../../contract/browse.ts'
 import { field, type SendS3 } from '../../s3/gateways.ts'
 
-const PAGED = { 'encoding-type': 'url', 'max-keys': String(PAGE_ENTRIES) }
+/** The largest page that S3 returns. */
+const LONG_PAGE_ENTRIES = 1000
+
+const paged = (isLong: boolean) => ({ 'encoding-type': 'url', 'max-keys': String(isLong ? LONG_PAGE_ENTRIES : PAGE_ENTRIES) })
 const keyIn = (element: XmlElement, name: string): string => decodeURIComponent(field(element, name).replaceAll('+', ' '))
 const isSo = (element: XmlElement, name: string): boolean => field(element, name) === 'true'
 const modified = (element: XmlElement): number => Date.parse(field(element, 'LastModified'))
 
-export async function keysBelow(ask: SendS3, bucket: string, prefix: string, cursor: string, delimiter?: '/') {
-  const query = { ...PAGED, 'list-type': '2', prefix, delimiter, 'continuation-token': cursor || undefined }
+export async function keysBelow(ask: SendS3, bucket: string, prefix: string, cursor: string, delimiter?: '/', isLong = false) {
+  const query = { ...paged(isLong), 'list-type': '2', prefix, delimiter, 'continuation-token': cursor || undefined }
   const result = parseTrustedXml((await ask({ method: 'GET', bucket, query })).body, 'ListBucketResult')
   return { result, keys: result.all('Contents').map((one) => keyIn(one, 'Key')), next: field(result, 'NextContinuationToken') || undefined }
 }
 
+export interface ListedObject {
+  readonly key: string
+  readonly size: number
+  readonly etag: string
+  readonly modifiedMs: number
+}
+
+/** Yields the objects of a folder and of all folders in it. */
+export async function* objectsBelow(ask: SendS3, bucket: string, prefix: string): AsyncGenerator<ListedObject> {
+  for (let cursor: string | undefined = ''; cursor !== undefined; ) {
+    const { result, next } = await keysBelow(ask, bucket, prefix, cursor, undefined, true)
+    cursor = next
+    const objects = result
+      .all('Contents')
+      .map((one) => ({ key: keyIn(one, 'Key'), size: Number(field(one, 'Size')), etag: field(one, 'ETag'), modifiedMs: modified(one) }))
+    // A substring would keep the whole response in memory.
+    yield* structuredClone(objects)
+  }
+}
+
 /** Its cursor is "VERSION/KEY". */
-async function versionsBelow(ask: SendS3, bucket: string, prefix: string, cursor: string) {
+async function versionsBelow(ask: SendS3, bucket: string, prefix: string, cursor: string, isLong = false) {
   const [, version, key] = /^([^/]*)\/(.*)$/s.exec(cursor) ?? []
-  const query = { ...PAGED, versions: '', prefix, delimiter: '/', 'key-marker': key, 'version-id-marker': version || undefined }
+  const query = { ...paged(isLong), versions: '', prefix, delimiter: '/', 'key-marker': key, 'version-id-marker': version || undefined }
   const { body } = await ask({ method: 'GET', bucket, query })
   const result = parseTrustedXml(body, 'ListVersionsResult')
   const next = isSo(result, 'IsTruncated') ? `${field(result, 'NextVersionIdMarker')}/${keyIn(result, 'NextKeyMarker')}` : undefined
@@ -30,12 +53,13 @@ interface FolderQuery {
   readonly search: string
   readonly cursor: string
   readonly withDeleted: boolean
+  readonly isLong: boolean
 }
 
-export async function listFolder(ask: SendS3, { bucket, prefix, search, cursor, withDeleted }: FolderQuery): Promise<Page<Entry>> {
+export async function listFolder(ask: SendS3, { bucket, prefix, search, cursor, withDeleted, isLong }: FolderQuery): Promise<Page<Entry>> {
   const { result, next } = await (withDeleted
-    ? versionsBelow(ask, bucket, prefix + search, cursor)
-    : keysBelow(ask, bucket, prefix + search, cursor, '/'))
+    ? versionsBelow(ask, bucket, prefix + search, cursor, isLong)
+    : keysBelow(ask, bucket, prefix + search, cursor, '/', isLong))
   const latest = (name: string): XmlElement[] => result.all(name).filter((one) => isSo(one, 'IsLatest'))
   const common = (one: XmlElement) => ({ name: keyIn(one, 'Key').slice(prefix.length), modifiedMs: modified(one) })
   const entries = [

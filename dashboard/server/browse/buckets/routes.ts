@@ -10,10 +10,13 @@ import { pathOf, presigned } from '../../s3/signature.ts'
 import { withStore } from '../../s3/store.ts'
 import { download } from '../download.ts'
 import { uploadOf } from '../upload.ts'
-import { allBuckets, bucketsOfAccount, ownBuckets } from './bucket-list.ts'
+import { Archives } from './archives.ts'
+import { Batches } from './batches.ts'
+import { allBuckets, bucketsOfAccount, ownBuckets, usageOf } from './bucket-list.ts'
 import { readDocument, writeDocument } from './documents.ts'
 import { keyContent, keyDetails, putKey, removeFolder } from './keys.ts'
 import { keysBelow, listFolder, listVersions } from './listings.ts'
+import { selectionOf } from './selection.ts'
 
 const COPY_MS = 500_000
 
@@ -23,6 +26,8 @@ const isPair = (pair: unknown): pair is Pair => Array.isArray(pair) && pair.leng
 export function bucketRoutes(host: ClusterHost): Routes {
   const gateways = new Gateways(host)
   const s3 = (call: Call) => gateways.until(call.signal, call)
+  const senders = (call: Call) => ({ ask: s3(call), askAfterwards: gateways.until(host.signal, call) })
+  const [archives, batches] = [new Archives(), new Batches()]
   const change = async (call: Call, request: S3Request): Promise<void> => void (await s3(call)(request))
   const getDocument = (name: DocumentName) => (call: Call) => readDocument(s3(call), bucketOf(call), name)
   const putDocument = (name: DocumentName) => async (call: Call) => {
@@ -41,6 +46,7 @@ export function bucketRoutes(host: ClusterHost): Routes {
       const ofAccount = () => withStore(host, async (store) => bucketsOfAccount(store, (await userOf(store, userKey)).user))
       return ownBuckets(s3(call), ofAccount, query)
     },
+    'GET buckets/usage': (call) => usageOf(s3(call), bucketOf(call)),
     'PUT buckets/bucket': (call) => change(call, { method: 'PUT', bucket: bucketOf(call) }),
     'DELETE buckets/bucket': (call) => change(call, { method: 'DELETE', bucket: bucketOf(call) }),
     'GET buckets/versioning': async (call) => {
@@ -63,8 +69,12 @@ export function bucketRoutes(host: ClusterHost): Routes {
         search: optional(call, 'search'),
         cursor: optional(call, 'cursor'),
         withDeleted: optional(call, 'deleted') === 'true',
+        isLong: optional(call, 'long') === 'true',
       }),
     'DELETE buckets/folder': (call) => removeFolder(s3(call), bucketOf(call), nonEmpty(call, 'prefix')),
+    'POST buckets/archive': async (call) => archives.prepare(s3(call), call, await selectionOf(call)),
+    'GET buckets/archive': (call) => archives.send(s3(call), call, nonEmpty(call, 'id')),
+    'POST buckets/batch': async (call) => batches.run(senders(call), call, await selectionOf(call)),
 
     'GET buckets/exists': async (call) => {
       const { bucket, key } = targetOf(call)
@@ -74,7 +84,7 @@ export function bucketRoutes(host: ClusterHost): Routes {
     'GET buckets/content': async (call) => download(call, await keyContent(s3(call), targetOf(call))),
     'PUT buckets/content': (call) => {
       const type = call.request.headers['content-type'] || 'application/octet-stream'
-      return putKey(s3(call), gateways.until(host.signal, call), targetOf(call), type, uploadOf(call))
+      return putKey(senders(call), targetOf(call), type, uploadOf(call))
     },
     'DELETE buckets/content': (call) => change(call, { method: 'DELETE', ...targetOf(call) }),
     'PUT buckets/tags': async (call) => {

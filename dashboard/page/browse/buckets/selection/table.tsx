@@ -1,0 +1,82 @@
+// SelectableTable: a page of a folder with checkboxes, and the bar of actions on the selection.
+//
+// Only entries of the shown page count as selected, unless the user has selected the whole folder.
+import { useRef, useState } from 'preact/hooks'
+import type { Entry, Selection } from '../../../../contract/browse.ts'
+import { type Column, Table } from '../../../kit/mod.ts'
+import { text } from '../../texts.ts'
+import { BatchButton } from './dialog.tsx'
+import { DownloadButton } from './download.tsx'
+import { selectionText } from './texts.ts'
+
+type Names = Selection['names']
+
+/** @param shown the names that can be selected. */
+function useCheckboxes(shown: readonly string[], names: readonly string[], select: (names: Names) => void): Column<Entry> {
+  const previous = useRef('')
+  function toggle(name: string, isRange: boolean): void {
+    const ends = [name, isRange && shown.includes(previous.current) ? previous.current : name].map((end) => shown.indexOf(end))
+    const range = shown.slice(Math.min(...ends), Math.max(...ends) + 1)
+    select(names.includes(name) ? names.filter((one) => !range.includes(one)) : [...names, ...range])
+    previous.current = name
+  }
+  const isFull = names.length > 0 && names.length === shown.length
+  const checkbox = (label: string, checked: boolean, onClick: (event: MouseEvent) => void, isMixed = false) => (
+    <label class="browse-check">
+      <input type="checkbox" aria-label={label} checked={checked} indeterminate={isMixed} onClick={onClick} />
+    </label>
+  )
+  return {
+    title: selectionText.selection,
+    heading: checkbox(selectionText.selectPage, isFull, () => select(isFull ? [] : shown), !isFull && names.length > 0),
+    cell: ({ name }) =>
+      shown.includes(name) && checkbox(selectionText.select(name), names.includes(name), (event) => toggle(name, event.shiftKey)),
+  }
+}
+
+function Actions({ selection, offersAll, select }: { selection: Selection; offersAll: boolean; select(names: Names): void }) {
+  const { names } = selection
+  return (
+    <fieldset class="row browse-selection" aria-label={selectionText.selection}>
+      <div class="row">
+        <output>{names === 'all' ? selectionText.everything : selectionText.selected(names.length)}</output>
+        {offersAll && names !== 'all' && (
+          <button type="button" class="small" onClick={() => select('all')}>
+            {selectionText.selectAll}
+          </button>
+        )}
+        <button type="button" class="quiet small" onClick={() => select([])}>
+          {selectionText.clear}
+        </button>
+      </div>
+      <div class="row">
+        <DownloadButton label={text.download} selection={selection} />
+        {(['copy', 'move', 'delete'] as const).map((action) => (
+          <BatchButton key={action} action={action} selection={selection} onStarted={() => select([])} />
+        ))}
+      </div>
+    </fieldset>
+  )
+}
+
+export function SelectableTable(props: {
+  folder: Omit<Selection, 'names'>
+  offersAll: boolean
+  columns: readonly Column<Entry>[]
+  rows: readonly Entry[]
+  isCurrent(entry: Entry): boolean
+  empty: string
+}) {
+  const { folder, offersAll, columns, ...table } = props
+  const [chosen, select] = useState<Names>([])
+  const shown = table.rows.filter(({ kind, name }) => kind !== 'deleted' && name !== '').map(({ name }) => name)
+  const names = shown.filter((name) => chosen === 'all' || chosen.includes(name))
+  const checkboxes = useCheckboxes(shown, names, select)
+  const selection = { ...folder, names: chosen === 'all' ? chosen : names }
+  return (
+    <div class="browse-selectable">
+      {names.length > 0 && <Actions selection={selection} offersAll={offersAll && names.length === shown.length} select={select} />}
+      <Table label={text.contents} columns={[checkboxes, ...columns]} rowKey={({ name }) => name} {...table} />
+    </div>
+  )
+}

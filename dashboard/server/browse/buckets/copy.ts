@@ -1,0 +1,78 @@
+// Copies or moves one object inside the gateway, with its metadata, tags, storage class and encryption.
+//
+// Each step is conditional: the copy on the source's ETag and on a free target, and the deletion on the source being what was copied.
+import type { IncomingHttpHeaders } from 'node:http'
+import { rethrowUnless, unless } from '../../../../src/base/mod.ts'
+import { canonicalQuery } from '../../../../src/rgw/access/signatures/canonical.ts'
+import { HttpError } from '../../http/route.ts'
+import { pathOf, type S3Target } from '../../s3/signature.ts'
+import { WRITE_MS } from '../../timeouts.ts'
+import { headOf, statOf, tagsOf } from './keys.ts'
+import { conditionOf, type Part, partBytesFor, putInParts, type Senders } from './multipart.ts'
+
+/** The headers that CopyObject takes from the source. */
+const INHERITED = /^(cache-control|expires|content-(type|disposition|encoding|language)|x-amz-meta-)/
+/** The headers that a copy has only if the request repeats them. */
+const REPEATED = /^x-amz-(storage-class|server-side-encryption|website-redirect-location)/
+const SLOWEST_BYTES_PER_MS = 1000
+
+export interface Transfer {
+  readonly source: S3Target
+  readonly target: S3Target
+  readonly mayReplace: boolean
+  readonly isMove: boolean
+  onCopied(bytes: number): void
+}
+
+const matching = (headers: IncomingHttpHeaders, names: RegExp): Record<string, string> =>
+  Object.fromEntries(Object.entries(headers).flatMap(([name, value]) => (names.test(name) ? [[name, String(value)]] : [])))
+const waitFor = (bytes: number): number => WRITE_MS + Math.ceil(bytes / SLOWEST_BYTES_PER_MS)
+const hasStatus = (status: number) => (error: unknown) => error instanceof HttpError && error.status === status
+/** The limit of CopyObject is an option of the gateway. */
+const isTooLarge = (error: unknown): boolean => error instanceof HttpError && error.message.includes('copy source is larger than')
+
+const onConflict = (message: string) => (error: unknown) => Promise.reject(hasStatus(412)(error) ? new HttpError(412, message) : error)
+
+async function copy(senders: Senders, { source, target, mayReplace, onCopied }: Transfer, head: IncomingHttpHeaders): Promise<void> {
+  const { size, etag } = statOf(head)
+  const from = { 'x-amz-copy-source': pathOf(source), 'x-amz-copy-source-if-match': etag }
+  const repeated = matching(head, REPEATED)
+  function* parts(): Generator<Part> {
+    for (let at = 0; at < size; at += partBytesFor(size)) {
+      const length = Math.min(partBytesFor(size), size - at)
+      yield { headers: { ...from, 'x-amz-copy-source-range': `bytes=${at}-${at + length - 1}` }, waitMs: waitFor(length) }
+      onCopied(length)
+    }
+  }
+  try {
+    const headers = { ...from, ...repeated, ...conditionOf(mayReplace) }
+    await senders.ask({ method: 'PUT', ...target, headers, waitMs: waitFor(Math.min(size, 2 ** 40)) })
+    onCopied(size)
+  } catch (error) {
+    rethrowUnless(error, isTooLarge)
+    const tagging = canonicalQuery(await tagsOf(senders.ask, source))
+    const headers = { ...matching(head, INHERITED), ...repeated, ...(tagging && { 'x-amz-tagging': tagging }) }
+    await putInParts(senders, { target, headers, mayReplace }, parts())
+  }
+}
+
+/** @returns 'skipped' if the target exists and may not be replaced. */
+export async function transferKey(senders: Senders, transfer: Transfer): Promise<'done' | 'skipped'> {
+  const { ask } = senders
+  const { source, target, mayReplace, isMove } = transfer
+  const head = await headOf(ask, source)
+  const { size, etag } = statOf(head)
+  // This lookup only saves a futile copy. If the user may not read the target, the copy's own condition protects it.
+  const isTaken = !mayReplace && (await unless(ask({ method: 'HEAD', ...target }), hasStatus(404), hasStatus(403)))
+  const isPlaceholder = size === 0 && source.key?.endsWith('/')
+  if (isTaken && !isPlaceholder) return 'skipped'
+  if (!isTaken) await copy(senders, transfer, head).catch(onConflict('not copied: the target exists, or the source has changed'))
+  if (!isMove) return 'done'
+  const headers = { 'if-match': etag, 'x-amz-if-match-last-modified-time': head['last-modified'] ?? '' }
+  await ask({ method: 'DELETE', ...source, headers })
+    .catch(onConflict('it has changed since'))
+    .catch((error) => {
+      throw error instanceof HttpError ? new HttpError(error.status, `copied, but cannot delete the source: ${error.message}`) : error
+    })
+  return 'done'
+}
