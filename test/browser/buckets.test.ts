@@ -5,7 +5,6 @@ import { join } from 'node:path'
 import { S3 } from '@aws-sdk/client-s3'
 import type { Page } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
-import { TOKEN_PARAMETER } from '../../dashboard/contract/session.ts'
 import { barriers, hasChromium, launchBrowser, MARKUP, type Visit, visit } from '../support/dashboard.ts'
 import { Cluster } from '../support/shipped.ts'
 import { hasZipReaders, unzipped } from '../support/zip.ts'
@@ -64,7 +63,7 @@ describe.skipIf(!hasChromium)('the bucket browser', () => {
   })
 
   test('on a phone, the keyboard moves a selection to another bucket, and the result names what was skipped', async () => {
-    await Promise.all([put(`move/${MARKUP}`, ''), put('move/sub/a', ''), s3.putObject({ Bucket: 'archive', Key: MARKUP, Body: '' })])
+    await Promise.all([put(`move/${MARKUP}`, 'a'), put('move/sub/a', 'a'), s3.putObject({ Bucket: 'archive', Key: MARKUP, Body: 'b' })])
     await page.setViewportSize({ width: 360, height: 740 })
     onTestFinished(() => page.setViewportSize({ width: 1440, height: 900 }))
     await show({ prefix: 'move/' })
@@ -74,7 +73,7 @@ describe.skipIf(!hasChromium)('the bucket browser', () => {
     await page.getByRole('alert').getByText('is itself part of the selection').waitFor()
     expect(await barriers(page)).toEqual([])
     for (const name of ['Up one level', 'Up one level', 'archive/', 'Move']) await press(name, 'dialog')
-    await eventually(() => page.locator(':focus').textContent()).toBe('Incomplete 1 moved · 1 skipped')
+    await eventually(() => page.locator(':focus').textContent()).toBe('Incomplete 1 moved · 1 B · 1 skipped')
     await page.getByRole('listitem').getByText(`move/${MARKUP}`).waitFor()
     await eventually(names).toEqual([MARKUP])
     expect(await keysIn('archive')).toEqual([MARKUP, 'sub/a'])
@@ -133,6 +132,13 @@ describe.skipIf(!hasChromium)('the bucket browser', () => {
     await eventually(() => page.evaluate(`document.querySelector('.browse-preview').${property}`)).toBe(value)
   })
 
+  test('the script of a PDF sees neither the token nor the storage that holds it', async () => {
+    await put('curious.pdf', pdfWith('app.alert([this.URL, typeof localStorage, typeof fetch].join(" "))'))
+    const [dialog] = await Promise.all([page.waitForEvent('dialog'), show({ key: 'curious.pdf' })])
+    await dialog.dismiss()
+    expect(dialog.message()).toMatch(/^blob:[^?]* undefined undefined$/)
+  })
+
   const script = "localStorage.setItem('ran', location.href); fetch('/x')"
   const html = `<!doctype html><script>${script}</script><img src="/x">`
   const svg = `<svg xmlns="http://www.w3.org/2000/svg" width="7" height="7"><script>${script}</script><image href="/x"/></svg>`
@@ -146,16 +152,14 @@ describe.skipIf(!hasChromium)('the bucket browser', () => {
     ['playlist.mp4', 'video/mp4', playlist, 'pre'],
     ['page.pdf', 'text/html', html, 'iframe'],
     ['report', 'application/pdf', pdfWith(script), 'iframe'],
-  ] as const)('%s, stored as %s, runs neither in its preview, nor as a script, nor at its own URL', async ([key, type, body, element]) => {
+  ] as const)('%s, stored as %s, gets no rights in its preview, as a script or at its own URL', async ([key, type, body, element]) => {
     await put(key, body, type)
     await show({ key })
     await page.getByRole('heading', { name: key }).waitFor()
     await page.locator(`${element}.browse-preview`).waitFor()
     const url = new URL(`${await page.locator('a[download]').getAttribute('href')}&as=${encodeURIComponent(type)}`, page.url())
-    if (element === 'iframe') {
+    if (element === 'iframe')
       await eventually(async () => page.frames().some((frame) => frame.url().startsWith('chrome-extension:'))).toBe(true)
-      for (const frame of page.frames()) expect(frame.url()).not.toContain(url.searchParams.get(TOKEN_PARAMETER))
-    }
     const asScript = `new Promise((end) => document.head.append(Object.assign(document.createElement('script'), { src: '${url}', onload: end, onerror: end })))`
     expect(await page.evaluate(`${asScript}.then(({ type }) => type)`)).toBe('error')
     if (body === playlist) url.searchParams.delete('as')

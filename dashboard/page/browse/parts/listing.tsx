@@ -56,10 +56,10 @@ export function Searchable(props: { filters?: ComponentChildren; children(search
           value={typed}
           onInput={(event) => setTyped(event.currentTarget.value)}
         />
-        {props.filters}
         <button type="button" class="quiet" onClick={changed}>
           {text.refresh}
         </button>
+        {props.filters}
       </div>
       {props.children(search)}
     </>
