@@ -18,6 +18,14 @@ const FILES = {
   'seed/a.txt': 'a',
   'seed/sub/b +%é.json': '{}',
   'seed/empty': '',
+  keys: 'typed\ntyped-secret\n',
+  'rules.json': JSON.stringify({
+    Rules: [
+      { ID: 'all', Status: 'Enabled', Expiration: { Days: 7, ExpiredObjectDeleteMarker: false } },
+      { Id: '007', Status: 'Disabled', Filter: { Prefix: '' }, NoncurrentVersionExpiration: { NoncurrentDays: 3 } },
+      { ID: 'some', Status: 'Enabled', Filter: { And: { Prefix: 'a/', Tags: [{ Key: 'k', Value: '1' }] } }, Expiration: { Days: 1 } },
+    ],
+  }),
   'user.json': JSON.stringify({ Version: '2012-10-17', Statement: [READ] }),
   'bucket.json': JSON.stringify({
     Version: '2012-10-17',
@@ -25,7 +33,7 @@ const FILES = {
   }),
 }
 
-/** URL stands for the server, and ~ for the folder with FILES. */
+/** URL stands for the server, and ~ for the folder with FILES. @ is a folder for downloads, and <FILE is standard input. */
 const SCRIPT = `
   alias set s URL ${ACCESS} wrong-secret; alias set s URL ${ACCESS} ${SECRET}; ready s; ready s --cluster-read; ls variable; alias ls s; alias ls none
   mb s/one; mb s/one; mb -p s/one; mb s/one s/two/folder; mb s/No_; mb --with-lock s/locked; mb --with-versioning s/kept
@@ -43,6 +51,31 @@ const SCRIPT = `
   admin policy attach s lister --user app; admin policy attach s none --user app; mb app/denied; ls key/kept
   admin user svcacct add s app --access-key key --secret-key key-secret; ls key/kept
   admin accesskey create s --access-key limited --secret-key limited-secret --policy ~/user.json; ls limited/kept; ls limited/two
+  ping s --count 1; ping s -x; version info s/two --json; event ls s/one --json; anonymous get s/two --json; anonymous get-json s/locked
+  ls s/one/y/ --json; stat s/one/y/a.txt --json; find s/one/y/ --json; find s/locked; find s/one/none; find s/none
+  mb s/copy; cp s/one/a.txt s/copy; cp s/one/none s/copy; cp s/one/y s/copy; cp -r s/one/y s/copy/r; cp -r s/one/y/ s/copy/t; cp -r s/kept s/copy/u
+  cp s/one/a.txt @/b.txt; cp s/one/a.txt @/new/; cp -r s/one/y @; mirror s/one/y @/m; mirror @ s/copy/back; mirror --remove s/one/y s/copy
+  cp --attr Cache-Control=max-age=9;colour=red --tags a=b ~/keys s/copy/meta; tag list s/copy/meta --json; tag remove s/copy/meta; cp s/copy/meta s/copy/again
+  pipe s/copy/piped.json <user.json; pipe s/copy/folder/.keep <seed/empty; pipe s/none/a <keys
+  ilm rule ls s/two; ilm export s/two; ilm rule rm --all --force s/two; ilm rule add s/two; ilm rule add s/two --expire-days 0; ilm rule add s/none --expire-days 1
+  ilm rule add s/two --expire-days 3; ilm add s/two/old/ --expiry-days 4 --noncurrentversion-expiration-days 5; ilm rule add s/two --tags a=b --expire-days 2
+  ilm rule add s/two --prefix p/ --tags a=b&c=d --size-gt 1MB --size-lt 1GiB --expire-days 6
+  ilm rule add s/two --noncurrent-expire-days 2 --noncurrent-expire-newer 3 --expire-delete-marker; ilm rule add s/two --noncurrent-expire-days x; ilm export s/two
+  ilm import s/two <rules.json; ilm rule import s/two <user.json; ilm import s/two <keys; ilm rule export s/two; ilm ls s/two --json
+  ilm rule rm s/two --id none; ilm rm s/two --id 007; ilm rule rm s/two --all; ilm export s/two; ilm rule rm s/two --all --force; ilm ls s/two
+  quota set s/two --size 1G; quota info s/two --json; quota set s/two --size 1.5gi; quota info s/two --json; quota set s/two --size much; quota set s/two
+  quota clear s/two; quota info s/two --json; tag list s/two; tag set s/two a=b&c=d; tag list s/two --json; tag remove s/two; tag list s/two
+  encrypt info s/two; encrypt set sse-s3 s/two; encrypt info s/two --json; encrypt set other s/two; encrypt clear s/two; encrypt info s/two
+  retention set --default governance 30d s/locked; retention info --default s/locked --json; retention set --default other 1d s/locked
+  retention set --default compliance 1y s/one; retention clear --default s/locked; retention info --default s/locked --json
+  admin user ls s --json; admin user info s app --json; admin user info s none; admin user disable s app; ls app/kept; admin user enable s app; ls app/kept
+  admin user add s <keys; alias set typed URL <keys; admin group add s team typed; admin group add s team none; ls typed/kept
+  admin policy attach s lister --group team; ls typed/kept; admin group info s team --json; admin group ls s --json; admin group disable s team; ls typed/kept
+  admin group enable s team; admin policy entities s --group team; admin policy detach s lister --group team; ls typed/kept
+  admin group rm s team; admin group rm s team typed; admin group rm s team; admin group info s team; admin user rm s typed; admin user info s typed
+  admin user svcacct ls s app --json; admin user svcacct edit s key --secret-key other-secret --name renamed; ls key/kept; admin user svcacct info s key --json
+  admin accesskey rm s key; admin accesskey info s key; admin accesskey create s app --name generated; admin policy ls s; admin policy info s lister
+  admin policy detach s lister --user app; admin policy rm s lister; admin policy info s lister
   rm s/one/none; rm s/one/a.txt; rm -r s/one/x; rm -r --force s/one/x; rm -r --force s/one/x; rm -r --force s/none; rm -r --force s/kept
   rb s/one; rb s/none; rb --force s/none; rb --force s/kept; rb s/locked; rb --force s/one`
 
@@ -57,8 +90,13 @@ async function stateOf(endpoint: string, line: string): Promise<unknown[]> {
     const { QueueConfigurations: rules = [] } = await s3.getBucketNotificationConfiguration({ Bucket })
     return {
       Bucket,
-      objects: Contents.map(({ Key, ETag }) => [Key, ETag]),
-      types: await Promise.all(files.map(async ({ Key }) => (await s3.headObject({ Bucket, Key })).ContentType)),
+      objects: Contents.map(({ Key, Size }) => [Key, Size]),
+      contents: await Promise.all(
+        files.map(async ({ Key }) => {
+          const { Body, ContentType, CacheControl, Metadata } = await s3.getObject({ Bucket, Key })
+          return [await Body?.transformToString(), ContentType, CacheControl, Metadata]
+        }),
+      ),
       versioning: (await s3.getBucketVersioning({ Bucket })).Status,
       events: rules.map(({ Events, Filter }) => [Events, Filter?.Key?.FilterRules?.map(({ Value }) => Value)]),
       reads: await Promise.all(['', '?prefix=y/', '/y/a.txt', '/z/seed/a.txt'].map((path) => isOpen(path))),
@@ -68,6 +106,10 @@ async function stateOf(endpoint: string, line: string): Promise<unknown[]> {
   const { Buckets = [] } = await s3.listBuckets()
   return Promise.all(Buckets.map(({ Name }) => (line.includes(`s/${Name}`) ? bucketState(Name) : Name))).finally(() => s3.destroy())
 }
+
+/** Leaves out dates and generated IDs. */
+const parseRecord = (line: string): object =>
+  JSON.parse(line, (name, value) => (name === 'lastModified' || (name === 'ID' && value.length === 20) ? undefined : value))
 
 test.skipIf(!existsSync(MINIO) || !existsSync(MC))("a script has the same outcome as with MinIO's client and server", async () => {
   const folder = mkdtempSync(join(tmpdir(), 'sepiola-mc-'))
@@ -79,7 +121,8 @@ test.skipIf(!existsSync(MINIO) || !existsSync(MC))("a script has the same outcom
   const receiver = createServer((_request, response) => response.end()).listen(hookPort, '127.0.0.1')
   const hook = `http://127.0.0.1:${hookPort}`
   const settings = { UPDATE: 'off', CALLHOME_ENABLE: 'off', BROWSER: 'off', ROOT_USER: ACCESS, ROOT_PASSWORD: SECRET }
-  const variables = Object.entries({ ...settings, NOTIFY_WEBHOOK_ENABLE_A: 'on', NOTIFY_WEBHOOK_ENDPOINT_A: hook })
+  const KMS_SECRET_KEY = `key:${Buffer.alloc(32).toString('base64')}`
+  const variables = Object.entries({ ...settings, KMS_SECRET_KEY, NOTIFY_WEBHOOK_ENABLE_A: 'on', NOTIFY_WEBHOOK_ENDPOINT_A: hook })
   const env = { HOME: folder, ...Object.fromEntries(variables.map(([name, value]) => [`MINIO_${name}`, value])) }
   const minio = spawn(MINIO, ['server', join(folder, 'data'), '--address', `127.0.0.1:${port}`], { env, stdio: 'ignore' })
   const availability = async () => ({ reads: true, writes: true, withoutThisMachine: true })
@@ -93,7 +136,7 @@ test.skipIf(!existsSync(MINIO) || !existsSync(MC))("a script has the same outcom
   const theirs = `http://127.0.0.1:${port}`
   await expect.poll(async () => (await fetch(`${theirs}/minio/health/cluster`)).status).toBe(200)
 
-  const outcomeOf = async (line: string, url: string, mc: typeof ownMc): Promise<object> => {
+  const outcomeOf = async (line: string, url: string, mc: typeof ownMc) => {
     const host = (keys: string): string => url.replace('//', `//${keys}@`)
     const aliases = ['app', 'key', 'limited'].map((name) => [`MC_HOST_${name}`, host(`${name}:${name}-secret`)])
     const env = {
@@ -101,15 +144,21 @@ test.skipIf(!existsSync(MINIO) || !existsSync(MC))("a script has the same outcom
       MC_HOST_variable: host(`${ACCESS}:${SECRET}`),
       MC_CONFIG_DIR: join(folder, new URL(url).port),
     }
-    const { code, stdout } = await mc(
-      line.split(' ').map((word) => word.replace('URL', url).replace('~', folder)),
-      env,
-    )
-    const isQuery = /^(alias|ready|ls|stat|cat|admin) /.test(line)
-    return { code, content: line.startsWith('cat ') ? stdout : undefined, state: isQuery ? undefined : await stateOf(url, line) }
+    const [command = '', file] = line.split(' <')
+    const args = command.split(' ').map((word) => word.replace('URL', url).replace('~', folder).replace('@', `${env.MC_CONFIG_DIR}-files`))
+    const { code, stdout, stderr } = await mc(args, env, FILES[file as keyof typeof FILES])
+    const isQuery = /^(alias|ready|ls|stat|cat|admin|ilm|quota) /.test(line)
+    const records = code === 0 && / (--json|export)/.test(line) ? stdout.trim().split('\n').map(parseRecord) : []
+    const content = line.startsWith('cat ') ? stdout : line.includes(' export') ? records : undefined
+    return { records, stderr, same: { code, content, state: isQuery ? undefined : await stateOf(url, line) } }
   }
-  for (const line of SCRIPT.trim().split(/[;\n] */)) {
-    const stock = outcomeOf(line, theirs, (args, env) => run(MC, args, { env }))
-    expect.soft(await outcomeOf(line, rgw.endpoint, ownMc), line).toEqual(await stock)
+  for (const line of SCRIPT.trim().split(/[;\n] +/)) {
+    const [own, stock] = await Promise.all([
+      outcomeOf(line, rgw.endpoint, ownMc),
+      outcomeOf(line, theirs, (args, env, input) => run(MC, args, { env, input })),
+    ])
+    expect.soft(own.same, `${line} ${own.stderr}${stock.stderr}`).toEqual(stock.same)
+    // MinIO's client prints more fields.
+    expect.soft(stock.records, line).toMatchObject(own.records)
   }
 })

@@ -1,8 +1,10 @@
 // The servers that `mc` knows by name. They come from MC_HOST_NAME variables and from config.json, which has the format of MinIO's client.
 import { existsSync, mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
 import { SepiolaError } from '../../base/errors.ts'
 import { replaceFile } from '../../datadir/files.ts'
+import { Variables } from '../server/variables.ts'
 
 export interface Alias {
   readonly url: string
@@ -36,6 +38,20 @@ export function parseHostVariable(name: string, text: string): Alias {
   }
 }
 
+/** Bitnami's images define `local` from the variables of their server, and `minio` from those of their client. */
+function bitnamiAlias(name: string, environment: NodeJS.ProcessEnv): Alias | undefined {
+  const host = name === 'local' ? 'localhost' : name === 'minio' && environment['MINIO_SERVER_HOST']
+  if (!host) return undefined
+  const variables = new Variables(environment)
+  const [start, port] = name === 'local' ? ['', 'API_PORT_NUMBER'] : ['SERVER_', 'SERVER_PORT_NUMBER']
+  const url = `${variables.find(`${start}SCHEME`)?.value ?? 'http'}://${host}:${variables.find(port)?.value ?? 9000}`
+  return {
+    url: originOf(url, `the MINIO_${start} variables`),
+    accessKey: variables.secret(`${start}ROOT_USER`, `${start}ACCESS_KEY`)?.value ?? '',
+    secretKey: variables.secret(`${start}ROOT_PASSWORD`, `${start}SECRET_KEY`)?.value ?? '',
+  }
+}
+
 export class Aliases {
   readonly #folder: string
   readonly #file: string
@@ -59,7 +75,9 @@ export class Aliases {
 
   find(name: string): Alias | undefined {
     const variable = this.#environment[`MC_HOST_${name}`]
-    return variable ? parseHostVariable(`MC_HOST_${name}`, variable) : this.stored().get(name)
+    if (variable) return parseHostVariable(`MC_HOST_${name}`, variable)
+    const stored = this.stored().get(name)
+    return stored && !isDeepStrictEqual(stored, PRECONFIGURED.local) ? stored : (bitnamiAlias(name, this.#environment) ?? stored)
   }
 
   /** Stores an alias, or removes it if `alias` is undefined. */

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
 import { ignoring, type Target } from './client.ts'
-import type { McCommand, McCommands } from './command.ts'
+import { bucketCommand, type McCommand, type McCommands, under } from './command.ts'
 
 type OneOrMany = string | readonly string[]
 interface Statement {
@@ -88,7 +88,8 @@ const get: McCommand = {
   usage: 'ALIAS/BUCKET[/PREFIX]',
   count: [1, 1],
   async run([text], _flags, { target, print }) {
-    print(`Access permission for \`${text}\` is \`${await permissionOf(target(text, 'bucket'))}\``)
+    const permission = await permissionOf(target(text, 'bucket'))
+    print(`Access permission for \`${text}\` is \`${permission}\``, { bucket: text, permission })
   },
 }
 
@@ -123,11 +124,17 @@ const setJson: McCommand = {
   },
 }
 
+const getJson = bucketCommand('', async ({ client, bucket }, { print }) => {
+  const text = (await client.send('GET', { bucket, query }).catch(ignoring('NoSuchBucketPolicy')))?.toString() ?? '{}'
+  print(text, { anonymous: JSON.parse(text) })
+})
+
+/** The oldest form has no verb, as in `mc policy download ALIAS/BUCKET`. */
+const setTo = (permission: string): McCommand => ({ ...get, run: ([text], flags, context) => set.run([permission, text], flags, context) })
+
+const commands = { set, 'set-json': setJson, get, 'get-json': getJson }
+
 export const anonymousCommands: McCommands = {
-  'anonymous set': set,
-  'anonymous set-json': setJson,
-  'anonymous get': get,
-  'policy get': get,
-  'policy set': set,
-  'policy set-json': setJson,
+  ...under('anonymous', commands),
+  ...under('policy', { ...commands, ...Object.fromEntries(PERMISSIONS.keys().map((name) => [name, setTo(name)])) }),
 }

@@ -1,20 +1,14 @@
-// The `mc` commands that create, configure and remove buckets: mb, rb, version and event add.
+// The `mc` commands that create, configure and remove buckets: mb, rb, version and event.
 import { contentOf, type XmlElement, xmlDocument } from '../../rgw/http/xml/mod.ts'
 import { textIn } from '../../rgw/remote/mod.ts'
 import { ignoring, keyIn, type Target } from './client.ts'
-import { ANY, forEach, type McCommand, type McCommands, type McContext } from './command.ts'
+import { ANY, bucketCommand, forEach, type McCommand, type McCommands, wholeBucket } from './command.ts'
 
 const EVENTS = new Map([
   ['put', 's3:ObjectCreated:*'],
   ['delete', 's3:ObjectRemoved:*'],
   ['get', 's3:ObjectAccessed:*'],
 ])
-
-function wholeBucket(text: string, { target }: McContext): Target {
-  const found = target(text, 'bucket')
-  if (found.key) throw new Error(`'${text}' is not a bucket: expected ALIAS/BUCKET`)
-  return found
-}
 
 const setVersioning = ({ client, bucket }: Target, Status: string): Promise<unknown> =>
   client.send('PUT', { bucket, query: { versioning: '' }, body: xmlDocument('VersioningConfiguration', { Status }) })
@@ -85,6 +79,23 @@ export const bucketCommands: McCommands = {
   },
   'version enable': versioning('Enabled'),
   'version suspend': versioning('Suspended'),
+  'version info': bucketCommand('', async ({ client, alias, bucket }, { print }) => {
+    const status = textIn(await client.document('VersioningConfiguration', { bucket, query: { versioning: '' } }), 'Status')
+    print(`${alias}/${bucket} ${status ? `versioning is ${status.toLowerCase()}` : 'is un-versioned'}`, { versioning: { status } })
+  }),
+  'event list': {
+    usage: 'ALIAS/BUCKET [ARN]',
+    count: [1, 2],
+    async run([text, wanted], _flags, context) {
+      const { client, bucket } = wholeBucket(text, context)
+      for (const rule of (await client.document('NotificationConfiguration', { bucket, query: { notification: '' } })).children) {
+        const [arn, event] = [textIn(rule, 'Queue') || textIn(rule, 'Topic'), rule.all('Event').map((one) => one.text)]
+        const [prefix, suffix] = [filterOf(rule, 'prefix'), filterOf(rule, 'suffix')]
+        const filter = `${prefix && `prefix="${prefix}"`}${suffix && `suffix="${suffix}"`}`
+        if (!wanted || arn === wanted) context.print(`${arn}   ${event}   Filter: ${filter}`, { arn, event, prefix, suffix })
+      }
+    },
+  },
   'event add': {
     usage: 'ALIAS/BUCKET ARN [--event put,delete,get] [--prefix P] [--suffix S] [--ignore-existing]',
     count: [2, 2],

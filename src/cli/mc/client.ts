@@ -1,15 +1,21 @@
 // The S3 client of `mc`: signed requests to the server of an alias, and listings.
+
+import { createHash } from 'node:crypto'
 import { request as httpRequest, type IncomingMessage } from 'node:http'
 import { request as httpsRequest } from 'node:https'
-import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
-import { isBytes } from '../../base/mod.ts'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { parseTrustedXml, type XmlElement } from '../../rgw/http/xml/mod.ts'
 import type { S3Request } from '../../rgw/remote/mod.ts'
 import { errorFields, Signer, textIn } from '../../rgw/remote/mod.ts'
 import type { Alias } from './aliases.ts'
 
 const IDLE_TIMEOUT_MS = 60_000
+/** Like MinIO's client, a request is tried ten times, because scripts often start before their server listens. */
+const RETRY_DELAYS_MS = [200, 400, 800, 1000, 1000, 1000, 1000, 1000, 1000]
+const TRANSIENT_STATUSES = [408, 429, 500, 502, 503, 504]
+/** A container's name does not resolve before it runs. */
+const TRANSIENT_CAUSES = ['ECONNREFUSED', 'ECONNRESET', 'EPIPE', 'ETIMEDOUT', 'EHOSTUNREACH', 'ENETUNREACH', 'ENOTFOUND', 'EAI_AGAIN']
 
 /** ALIAS/BUCKET/KEY. The bucket and the key may be empty. */
 export interface Target {
@@ -20,7 +26,7 @@ export interface Target {
 }
 
 export type Method = S3Request['method']
-type Request = Pick<S3Request, 'bucket' | 'key' | 'query' | 'headers' | 'body'>
+type Request = Pick<S3Request, 'bucket' | 'key' | 'query' | 'headers'> & { readonly body?: Uint8Array | string }
 
 export interface ListEntry {
   readonly key: string
@@ -32,11 +38,18 @@ export interface ListEntry {
 /** An error response. `code` is S3's error code, or the HTTP status if the response has no body. */
 class ServerError extends Error {
   readonly code: string
-  constructor(code: string, message: string) {
+  readonly status: number
+  constructor(status: number, code: string, message: string) {
     super(message)
+    this.status = status
     this.code = code
   }
 }
+
+const isTransient = (error: Error): boolean =>
+  error instanceof ServerError
+    ? TRANSIENT_STATUSES.includes(error.status)
+    : TRANSIENT_CAUSES.includes((error.cause as NodeJS.ErrnoException | undefined)?.code ?? '')
 
 /** Returns a rejection handler that ignores the errors with these codes. */
 export const ignoring =
@@ -51,7 +64,7 @@ export const keyIn = (element: XmlElement, name = 'Key'): string => decodeURICom
 function errorOf(status: number, body: Buffer, request: string): ServerError {
   const fields = errorFields({ status, headers: {}, body })
   const { code, message } = fields.code ? fields : { code: String(status), message: 'The server sent no details.' }
-  return new ServerError(code, `${request} failed with ${code}: ${message}`)
+  return new ServerError(status, code, `${request} failed with ${code}: ${message}`)
 }
 
 export class Client {
@@ -65,11 +78,26 @@ export class Client {
   }
 
   /** Sends a request, and resolves when the response begins. @throws ServerError, Error. */
-  async open(method: Method, given: Request): Promise<IncomingMessage> {
+  async open(method: Method, request: Request): Promise<IncomingMessage> {
+    for (const delayMs of RETRY_DELAYS_MS) {
+      try {
+        return await this.openOnce(method, request)
+      } catch (error) {
+        if (!isTransient(error as Error)) throw error
+      }
+      await sleep(delayMs)
+    }
+    return this.openOnce(method, request)
+  }
+
+  async openOnce(method: Method, given: Request): Promise<IncomingMessage> {
+    const { body = '' } = given
+    // S3 requires this header for several settings, and for uploads to a bucket with a default retention.
+    const withDigest = { ...given.headers, ...(method === 'PUT' && { 'content-md5': createHash('md5').update(body).digest('base64') }) }
     const url = new URL(this.alias.url)
     // Sepiola accepts any region in a signature.
     const address = { origin: url.origin, host: url.host, region: 'us-east-1', isVirtual: false }
-    const { target, headers, body } = this.#signer.sign({ ...given, method }, address, this.alias, Date.now())
+    const { target, headers } = this.#signer.sign({ ...given, method, headers: withDigest }, address, this.alias, Date.now())
     const { authorization: _, ...anonymous } = headers
     const options = {
       method,
@@ -81,11 +109,10 @@ export class Client {
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
       const request = (url.protocol === 'https:' ? httpsRequest : httpRequest)(url, options, resolve)
       request.on('timeout', () => request.destroy(new Error(`no response for ${IDLE_TIMEOUT_MS / 1000} seconds`)))
-      request.on('error', (cause: NodeJS.ErrnoException) => reject(new Error(`cannot reach ${url.origin}: ${cause.message || cause.code}`)))
-      if (isBytes(body)) return void request.end(body)
-      const stream = Readable.from(body)
-      stream.on('error', reject).on('error', () => request.destroy())
-      stream.pipe(request)
+      request.on('error', (cause: NodeJS.ErrnoException) =>
+        reject(new Error(`cannot reach ${url.origin}: ${cause.message || cause.code}`, { cause })),
+      )
+      request.end(body)
     })
     const { statusCode = 0 } = response
     if (statusCode >= 300) throw errorOf(statusCode, await buffer(response), `${method} ${url.origin}${target.split('?')[0]}`)

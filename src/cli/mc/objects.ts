@@ -1,18 +1,21 @@
-// The `mc` commands that read and remove objects: ls, stat, cat and rm.
+// The `mc` commands that read and remove objects: ls, find, stat, cat and rm.
 
 import { textIn } from '../../rgw/remote/mod.ts'
-import { ignoring, type ListEntry } from './client.ts'
-import { ANY, forEach, type McCommands } from './command.ts'
+import { ignoring, type ListEntry, type Target } from './client.ts'
+import { ANY, forEach, type McCommands, type McContext } from './command.ts'
+import { sizeText } from './values.ts'
 
 const dateText = (date: Date): string => `${date.toISOString().slice(0, 19).replace('T', ' ')} UTC`
 
-function sizeText(bytes: number): string {
-  const power = Math.min(4, Math.floor(Math.log2(bytes || 1) / 10))
-  const value = bytes / 1024 ** power
-  return `${value.toFixed(power > 0 && value < 10 ? 1 : 0)}${['B', 'KiB', 'MiB', 'GiB', 'TiB'][power]}`
+function row({ key, size, modified = new Date() }: ListEntry): [text: string, fields: object] {
+  const fields = { type: key.endsWith('/') ? 'folder' : 'file', lastModified: modified, size, key }
+  return [`[${dateText(modified)}] ${sizeText(size).padStart(6)} ${key}`, fields]
 }
 
-const row = ({ key, size, modified = new Date() }: ListEntry): string => `[${dateText(modified)}] ${sizeText(size).padStart(6)} ${key}`
+export async function removeObject({ client, alias, bucket, key }: Target, { print }: Pick<McContext, 'print'>): Promise<void> {
+  await client.send('DELETE', { bucket, key })
+  print(`Removed \`${alias}/${bucket}/${key}\`.`, { key: `${alias}/${bucket}/${key}` })
+}
 
 export const objectCommands: McCommands = {
   ls: {
@@ -24,13 +27,26 @@ export const objectCommands: McCommands = {
         const { client, bucket, key } = target(text, recursive ? 'bucket' : undefined)
         if (!bucket) {
           for (const one of (await client.document('ListAllMyBucketsResult', {})).one('Buckets')?.children ?? [])
-            print(row({ key: `${textIn(one, 'Name')}/`, size: 0, modified: new Date(textIn(one, 'CreationDate')) }))
+            print(...row({ key: `${textIn(one, 'Name')}/`, size: 0, modified: new Date(textIn(one, 'CreationDate')) }))
           return
         }
         const prefix = await client.prefixFor(bucket, key)
         for await (const entry of client.list(bucket, prefix, recursive === true))
-          print(row({ ...entry, key: entry.key.slice(prefix.lastIndexOf('/') + 1) || '/' }))
+          print(...row({ ...entry, key: entry.key.slice(prefix.lastIndexOf('/') + 1) || '/' }))
       }),
+  },
+  find: {
+    usage: 'ALIAS/BUCKET[/PREFIX]',
+    count: [1, 1],
+    async run([text], _flags, { target, print }) {
+      const { client, alias, bucket, key: prefix } = target(text, 'bucket')
+      let isFound = prefix === ''
+      for await (const { key, size } of client.list(bucket, prefix, true)) {
+        isFound = true
+        print(`${alias}/${bucket}/${key}`, { key: `${alias}/${bucket}/${key}`, size })
+      }
+      if (!isFound) throw new Error(`'${text}' does not exist`)
+    },
   },
   stat: {
     usage: 'ALIAS/BUCKET[/KEY]...',
@@ -44,12 +60,18 @@ export const objectCommands: McCommands = {
           const entries = key ? await Array.fromAsync(client.list(bucket, key, false)) : []
           if (entries.length === 0) throw new Error(`'${text}' does not exist`)
           for (const { key: name, size, modified } of entries)
-            print(`Name      : ${name}\n${modified ? `Size      : ${sizeText(size)}` : 'Type      : folder'}`)
+            print(`Name      : ${name}\n${modified ? `Size      : ${sizeText(size)}` : 'Type      : folder'}`, { name, size })
           return
         }
         const { etag, 'content-length': size, 'content-type': type } = response.resume().headers
-        print(`Name      : ${key || bucket}`)
-        print(key ? `Size      : ${sizeText(Number(size))}\nETag      : ${etag}\nType      : ${type}` : 'Type      : folder')
+        if (!key) return print(`Name      : ${bucket}\nType      : folder`, { name: `${bucket}/` })
+        const fields = {
+          name: key.split('/').at(-1),
+          size: Number(size),
+          etag: etag?.replaceAll('"', ''),
+          metadata: { 'Content-Type': type },
+        }
+        print(`Name      : ${key}\nSize      : ${sizeText(fields.size)}\nETag      : ${etag}\nType      : ${type}`, fields)
       }),
   },
   cat: {
@@ -69,10 +91,7 @@ export const objectCommands: McCommands = {
       forEach(targets, async (text) => {
         const { client, alias, bucket, key } = target(text, recursive ? 'bucket' : 'key')
         if (recursive && !force) throw new Error(`removing '${text}' with --recursive cannot be undone: add --force to confirm`)
-        const remove = async (name: string): Promise<void> => {
-          await client.send('DELETE', { bucket, key: name })
-          print(`Removed \`${alias}/${bucket}/${name}\`.`)
-        }
+        const remove = (name: string): Promise<void> => removeObject({ client, alias, bucket, key: name }, { print })
         if (recursive) for await (const entry of client.list(bucket, key, true)) await remove(entry.key)
         else if (await client.send('HEAD', { bucket, key }).catch(ignoring('404'))) await remove(key)
         else if (!force) throw new Error(`cannot remove '${text}': it does not exist`)

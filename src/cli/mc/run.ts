@@ -6,29 +6,44 @@ import type { Writable } from 'node:stream'
 import { version } from '../../base/version.ts'
 import { trustAuthorities } from '../common/authorities.ts'
 import { parseFlags } from '../common/globals.ts'
-import { adminCommands } from './admin.ts'
+import { keyCommands } from './admin/keys.ts'
+import { policyCommands } from './admin/policies.ts'
+import { userCommands } from './admin/users.ts'
 import { Aliases } from './aliases.ts'
 import { anonymousCommands } from './anonymous.ts'
 import { bucketCommands } from './buckets.ts'
 import { Client } from './client.ts'
 import type { McCommands, McContext, McFlags } from './command.ts'
+import { copyCommands } from './copy.ts'
+import { lifecycleCommands } from './lifecycle.ts'
 import { objectCommands } from './objects.ts'
 import { serverCommands } from './servers.ts'
-import { uploadCommands } from './uploads.ts'
+import { settingCommands } from './settings.ts'
+
+interface Streams {
+  readonly stdin: AsyncIterable<Uint8Array>
+  readonly stdout: Writable
+  readonly stderr: Writable
+}
 
 const commands: McCommands = {
   ...serverCommands,
   ...bucketCommands,
   ...anonymousCommands,
   ...objectCommands,
-  ...uploadCommands,
-  ...adminCommands,
+  ...copyCommands,
+  ...lifecycleCommands,
+  ...settingCommands,
+  ...userCommands,
+  ...keyCommands,
+  ...policyCommands,
 }
 
-/** This mc never prints colours or progress and uses no pager, so only --config-dir and --insecure change anything. */
+/** This mc never prints colours or progress and uses no pager, so the last three change nothing. */
 const globalFlags = {
   'config-dir': { type: 'string', short: 'C' },
   insecure: { type: 'boolean' },
+  json: { type: 'boolean' },
   quiet: { type: 'boolean', short: 'q' },
   'no-color': { type: 'boolean' },
   'disable-pager': { type: 'boolean' },
@@ -38,9 +53,9 @@ const ABBREVIATIONS = new Map(Object.entries({ s: 'set', ls: 'list', rm: 'remove
 
 const helpText = (): string =>
   [
-    "usage: mc [--config-dir DIR] [--insecure] [--quiet] COMMAND\n\nThis is Sepiola's replacement for MinIO's client. It has only these commands:",
+    "usage: mc [--config-dir DIR] [--insecure] [--json] [--quiet] COMMAND\n\nThis is Sepiola's replacement for MinIO's client. It has only these commands:",
     ...Object.entries(commands).map(([name, { usage }]) => `  mc ${name} ${usage}`.trimEnd()),
-    "\nThe variable MC_HOST_NAME=http://ACCESS:SECRET@HOST:PORT defines the alias NAME. The alias 'local' is http://localhost:9000, without keys.",
+    "\nThe variable MC_HOST_NAME=http://ACCESS:SECRET@HOST:PORT defines the alias NAME. The alias 'local' is the server in this container.",
   ].join('\n')
 
 /** Splits a command line into the command's name and the rest. Flags may stand between the words of the name. @throws Error. */
@@ -61,7 +76,8 @@ function findCommand(argv: readonly string[]): { name: string; rest: string[] } 
   )
 }
 
-function contextOf(flags: McFlags, environment: NodeJS.ProcessEnv, stdout: Writable, stderr: Writable): McContext {
+function contextOf(flags: McFlags, environment: NodeJS.ProcessEnv, streams: Streams): McContext {
+  const { stdout, stderr } = streams
   const folder = String(flags['config-dir'] || environment['MC_CONFIG_DIR'] || join(homedir(), '.mc'))
   const aliases = new Aliases(folder, environment)
   trustAuthorities(join(folder, 'certs', 'CAs'), (message) => stderr.write(`mc: <WARNING> ${message}\n`))
@@ -78,17 +94,15 @@ function contextOf(flags: McFlags, environment: NodeJS.ProcessEnv, stdout: Writa
         throw new Error(`'${text}' has no ${needs}: expected ALIAS/BUCKET${needs === 'key' ? '/KEY' : ''}`)
       return { alias, client: new Client(found, isInsecure), bucket, key }
     },
-    print: (line) => void stdout.write(`${line}\n`),
+    print: (text, fields) => void stdout.write(`${flags['json'] ? JSON.stringify({ status: 'success', ...fields }) : text}\n`),
+    input: () => streams.stdin,
     write: (bytes) => new Promise((resolve) => stdout.write(bytes, () => resolve())),
   }
 }
 
 /** Runs a command line. @returns the exit code, which is 1 for every failure, as in MinIO's client. */
-export async function runMc(
-  argv: readonly string[],
-  environment: NodeJS.ProcessEnv,
-  { stdout, stderr }: { readonly stdout: Writable; readonly stderr: Writable },
-): Promise<number> {
+export async function runMc(argv: readonly string[], environment: NodeJS.ProcessEnv, streams: Streams): Promise<number> {
+  const { stdout, stderr } = streams
   try {
     if (argv.length === 0 || argv.includes('--help') || argv.includes('-h')) stdout.write(`${helpText()}\n`)
     else if (argv[0] === '--version' || argv[0] === '-v') stdout.write(`mc version ${version} (Sepiola)\n`)
@@ -97,11 +111,14 @@ export async function runMc(
       const { usage, count, flags, run } = commands[name] as McCommands[string]
       const limits = { min: count[0], max: count[1], usage: `mc ${name} ${usage}` }
       const { values, positionals } = parseFlags(rest, { ...globalFlags, ...flags }, limits)
-      await run(positionals as [string], values, contextOf(values, environment, stdout, stderr))
+      await run(positionals as [string], values, contextOf(values, environment, streams))
     }
     return 0
   } catch (error) {
-    for (const { message } of error instanceof AggregateError ? error.errors : [error]) stderr.write(`mc: <ERROR> ${message}\n`)
+    for (const { message } of error instanceof AggregateError ? error.errors : [error]) {
+      if (argv.includes('--json')) stdout.write(`${JSON.stringify({ status: 'error', error: { message } })}\n`)
+      else stderr.write(`mc: <ERROR> ${message}\n`)
+    }
     return 1
   }
 }

@@ -1,14 +1,19 @@
 // The image's `mc` against a gateway: its aliases, its refusals and its wait. test/clients/image-mc.release.test.ts compares it with MinIO's client.
+
+import { randomBytes } from 'node:crypto'
+import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { once } from 'node:events'
-import { mkdtempSync, rmSync, statSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
+import { createServer as createPlainServer } from 'node:http'
 import { createServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, expect, test } from 'vitest'
+import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { makeCertificates } from '../../support/certificates.ts'
 import { writeDeep } from '../../support/directory-fixtures.ts'
 import { ownMc } from '../../support/mc.ts'
+import { unusedPort } from '../../support/ports.ts'
 import { credentials, startFixture } from '../rgw/harness.ts'
 
 const { accessKeyId, secretAccessKey } = credentials
@@ -40,15 +45,17 @@ test("an alias is stored privately beside 'local', and a variable takes preceden
 })
 
 test.each([
-  ['ilm rule add s/photos', "'mc ilm' is not supported"],
-  ['admin user disable s a', "'mc admin user disable' is not supported"],
+  ['ilm tier add s', "'mc ilm tier' is not supported"],
+  ['retention set governance 1d s/photos', '--default is missing'],
+  ['quota set s/photos --size 1X', 'invalid size'],
   ['anonymous', "'mc anonymous' is not supported"],
-  ['--json ls s', "'--json'"],
+  ['--debug ls s', "'--debug'"],
   ['rm --older-than 1d -r --force s/photos', "'--older-than'"],
   ['rm -r --force s', 'has no bucket'],
   ['rb --force s/photos/folder', 'is not a bucket'],
   ['mb typo/photos', 'does not begin with an alias'],
-  ['cp s/photos/a s/photos/b', 'copies only from local files'],
+  ['cp package.json typo/photos', 'begins with an alias'],
+  ['mirror --remove s/photos folder', 'removes only objects'],
   ['event add s/photos arn:minio:sqs::a:webhook --event ilm', "'ilm' is not supported"],
   ['alias set a ftp://host a b', 'invalid URL'],
 ])('mc %s is refused', async (line, reason) => {
@@ -105,4 +112,65 @@ test('anonymous set and get report the access that is in effect', async () => {
     ['get s/photos/other/', 'private'],
   ]
   for (const [line, access] of steps) expect((await mc(`anonymous ${line}`)).stdout, line).toContain(`\`${access}\`\n`)
+})
+
+test('a request is repeated after a refused connection and after status 503, but not after a denial', async () => {
+  const statuses = [503, 200, 403, 200]
+  await using server = createPlainServer((_request, response) => response.writeHead(statuses.shift() ?? 0, { connection: 'close' }).end())
+  const port = await unusedPort()
+  const listen = (): void => void (server.listening || server.listen(port, '127.0.0.1'))
+  subscribe('http.client.request.error', listen)
+  onTestFinished(() => void unsubscribe('http.client.request.error', listen))
+  const cat = async (): Promise<number> => (await mc('cat s/b/k', { MC_HOST_s: `http://127.0.0.1:${port}` })).code
+  expect([await cat(), await cat(), statuses]).toEqual([0, 1, [200]])
+})
+
+test('an object of several parts is uploaded, copied and downloaded intact', async () => {
+  const bytes = randomBytes(17 << 20)
+  await ownMc(['pipe', 's/photos/large'], env, bytes)
+  await mc('cp s/photos/large s/custom/large')
+  await mc(`cp s/custom/large ${folder}`)
+  expect(bytes.equals(readFileSync(join(folder, 'large')))).toBe(true)
+})
+
+test('a download stays in its folder, and keeps the old file if it breaks off', async () => {
+  const kept = join(folder, 'downloads/kept')
+  writeDeep(kept, 'old')
+  await mc('pipe s/photos/odd/../kept')
+  expect((await mc(`mirror s/photos/odd ${folder}/downloads/sub`)).stderr).toContain('leads out of')
+  await using server = createPlainServer((_request, response) =>
+    response.writeHead(200, { 'content-length': 9, connection: 'close' }).end('cut'),
+  )
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  expect((await mc(`cp s/b/k ${kept}`, { MC_HOST_s: `http://127.0.0.1:${(server.address() as AddressInfo).port}` })).code).toBe(1)
+  expect([readdirSync(join(kept, '..')), readFileSync(kept, 'utf8')]).toEqual([['kept'], 'old'])
+})
+
+test('a lifecycle rule replaces the rule with its ID, and an import with an unknown condition changes nothing', async () => {
+  await mc('ilm add --id a --expiry-days 1 s/photos')
+  await mc('ilm rule add --id a --noncurrent-expire-newer 2 s/photos')
+  const Rules = [{ Status: 'Enabled', Filter: { Prefx: 'tmp/' }, Expiration: { Days: 1 } }]
+  expect((await ownMc(['ilm', 'import', 's/photos'], env, JSON.stringify({ Rules }))).code).toBe(1)
+  const rule = { ID: 'a', Status: 'Enabled', NoncurrentVersionExpiration: { NoncurrentDays: 1, NewerNoncurrentVersions: 2 } }
+  expect(JSON.parse((await mc('ilm export s/photos')).stdout)).toEqual({ Rules: [rule] })
+})
+
+test("the forms that MinIO's current client or server lacks take effect", async () => {
+  const cors =
+    '<CORSConfiguration><CORSRule><AllowedOrigin>*</AllowedOrigin><AllowedMethod>GET</AllowedMethod></CORSRule></CORSConfiguration>'
+  for (const line of ['mb s/old', 'policy download s/old', 'admin bucket quota s/old --hard 1gi', 'cors set s/old -'])
+    expect((await ownMc(line.split(' '), env, cors)).stderr, line).toBe('')
+  expect((await fetch(`${rgw.endpoint}/old`, { headers: { origin: 'http://a.test' } })).headers.get('access-control-allow-origin')).toBe(
+    '*',
+  )
+  expect((await mc('policy get s/old')).stdout + (await mc('quota info s/old')).stdout).toMatch(/`download`.*1\.0 GiB/s)
+})
+
+test("'local' has the keys and the port of the server's variables", async () => {
+  const variables = {
+    MINIO_ROOT_USER: accessKeyId,
+    MINIO_ROOT_PASSWORD: secretAccessKey,
+    MINIO_API_PORT_NUMBER: new URL(rgw.endpoint).port,
+  }
+  expect((await mc('ls local', variables)).stdout).toContain('photos/')
 })

@@ -1,0 +1,90 @@
+// The `mc` commands that copy to, from and between buckets: cp, mirror and pipe.
+import { basename, resolve } from 'node:path'
+import { ANY, forEach, type McCommands, type McContext, type McFlags, textFlag, textFlags } from './command.ts'
+import { removeObject } from './objects.ts'
+import { asFolder, type Place, placeOf, typeHeader } from './places.ts'
+import { type Content, STORED_HEADER, upload } from './upload.ts'
+
+const METADATA = '[--attr NAME=VALUE;...] [--tags KEY=VALUE&...]'
+const metadataFlags = textFlags('attr', 'tags')
+
+function headersOf(flags: McFlags): Content['headers'] {
+  const attributes = (textFlag(flags, 'attr') ?? '').split(';').filter(Boolean)
+  const headers = attributes.map((pair) => {
+    const [, name, value] = /^([\w-]+)=([^'"]*)$/.exec(pair) ?? []
+    if (!name) throw new Error(`invalid attribute '${pair}' in --attr: expected NAME=VALUE, without quotes`)
+    const lower = name.toLowerCase()
+    return [STORED_HEADER.test(lower) || lower.startsWith('x-amz-') ? lower : `x-amz-meta-${lower}`, value]
+  })
+  const tags = textFlag(flags, 'tags')
+  return { ...Object.fromEntries(headers), ...(tags && { 'x-amz-tagging': String(new URLSearchParams(tags)) }) }
+}
+
+/** Returns a function that copies the file at a path of `from`: to `name` in the folder `to`, or without a name to `to` itself. */
+function copier(from: Place, to: Place, flags: McFlags, { print }: McContext): (path: string, name?: string) => Promise<void> {
+  // MinIO's client would copy locally after a typo in an alias.
+  if (!from.root && !to.root)
+    throw new Error(`neither '${from.path}' nor '${to.path}' begins with an alias: define one with 'mc alias set'`)
+  const added = headersOf(flags)
+  return async (path, name) => {
+    if (!to.root && name?.split('/').includes('..'))
+      throw new Error(`cannot copy '${from.root}${path}': its name leads out of '${to.path}'`)
+    const destination = name === undefined ? to.path : asFolder(to.path) + name
+    const { data, headers } = await from.read(path)
+    await to.write(destination, { data, headers: { ...headers, ...added } })
+    const [source, target] = [from.root ? from.root + path : resolve(path), to.root + destination]
+    print(`\`${source}\` -> \`${target}\``, { source, target })
+  }
+}
+
+export const copyCommands: McCommands = {
+  cp: {
+    usage: `SOURCE... TARGET [--recursive] ${METADATA}`,
+    count: [2, ANY],
+    flags: { recursive: { type: 'boolean', short: 'r' }, ...metadataFlags },
+    async run(args, flags, context) {
+      const to = placeOf(args.at(-1) as string, context)
+      const isIntoFolder = flags['recursive'] || args.length > 2 || to.path.endsWith('/') || (await to.isFolder())
+      await forEach(args.slice(0, -1), async (source) => {
+        const from = placeOf(source, context)
+        const copy = copier(from, to, flags, context)
+        const name = basename(resolve(source))
+        if (await from.isFile()) return copy(from.path, isIntoFolder ? name : undefined)
+        if (!(await from.isFolder())) throw new Error(`cannot copy '${source}': it does not exist`)
+        if (!flags['recursive']) throw new Error(`'${source}' is a folder: pass --recursive to copy it`)
+        // With a final slash, only the folder's contents are copied.
+        for (const { key } of await from.files()) await copy(asFolder(from.path) + key, source.endsWith('/') ? key : `${name}/${key}`)
+      })
+    },
+  },
+  mirror: {
+    usage: 'SOURCE TARGET [--overwrite] [--remove] [--attr NAME=VALUE;...]',
+    count: [2, 2],
+    flags: { overwrite: { type: 'boolean' }, remove: { type: 'boolean' }, ...textFlags('attr') },
+    async run([source, text = ''], flags, context) {
+      const [from, to] = [placeOf(source, context), placeOf(text, context)]
+      const copy = copier(from, to, flags, context)
+      if (flags['remove'] && !to.root)
+        throw new Error(`--remove cannot be used with the local folder '${text}': this mc removes only objects`)
+      if (!(await from.isFolder())) throw new Error(`'${source}' is not a folder: copy a file with 'mc cp'`)
+      const stored = new Map((await to.files()).map((entry) => [entry.key, entry]))
+      for (const { key, size, modified } of await from.files()) {
+        const old = stored.get(key)
+        stored.delete(key)
+        if (old?.size === size && Number(modified) <= Number(old.modified)) continue
+        if (!old || flags['overwrite']) await copy(asFolder(from.path) + key, key)
+        else context.print(`Skipped \`${key}\`, which differs from the target: pass --overwrite to replace it`, { skipped: key })
+      }
+      if (flags['remove']) for (const key of stored.keys()) await removeObject(context.target(asFolder(text) + key), context)
+    },
+  },
+  pipe: {
+    usage: `ALIAS/BUCKET/KEY ${METADATA}`,
+    count: [1, 1],
+    flags: metadataFlags,
+    async run([text], flags, { target, input, print }) {
+      await upload(target(text, 'key'), { data: input(), headers: { ...typeHeader(text), ...headersOf(flags) } })
+      print(`Standard input -> \`${text}\``, { target: text })
+    },
+  },
+}

@@ -1,0 +1,92 @@
+// The two ends of a copy: local files and a bucket. Both name their files with paths, in which a folder ends with a slash.
+import { randomUUID } from 'node:crypto'
+import { createReadStream, createWriteStream, mkdirSync, readdirSync, statSync } from 'node:fs'
+import { dirname, extname, join } from 'node:path'
+import { pipeline } from 'node:stream/promises'
+import { removeFile, renameOverSync, replaceablePath } from '../../env/node/mod.ts'
+import { ignoring, type ListEntry, type Target } from './client.ts'
+import type { McContext } from './command.ts'
+import { type Content, STORED_HEADER, upload } from './upload.ts'
+
+/** The types that matter when a browser loads an object from a public bucket. */
+const CONTENT_TYPES = new Map(
+  Object.entries({
+    text: { txt: 'plain', html: 'html', htm: 'html', css: 'css', csv: 'csv', md: 'markdown', js: 'javascript', yaml: 'yaml', yml: 'yaml' },
+    image: { png: 'png', jpg: 'jpeg', jpeg: 'jpeg', gif: 'gif', webp: 'webp', avif: 'avif', svg: 'svg+xml', ico: 'x-icon' },
+    application: { json: 'json', xml: 'xml', pdf: 'pdf', zip: 'zip', gz: 'gzip', wasm: 'wasm' },
+    audio: { mp3: 'mpeg', wav: 'wav' },
+    video: { mp4: 'mp4', webm: 'webm' },
+    font: { woff: 'woff', woff2: 'woff2' },
+  }).flatMap(([kind, types]) => Object.entries(types).map(([extension, type]) => [`.${extension}`, `${kind}/${type}`])),
+)
+export const typeHeader = (path: string): Content['headers'] => ({
+  'content-type': CONTENT_TYPES.get(extname(path).toLowerCase()) ?? 'application/octet-stream',
+})
+
+export const asFolder = (path: string): string => (path === '' || path.endsWith('/') ? path : `${path}/`)
+
+export interface Place {
+  /** ALIAS/BUCKET/, or nothing for local files. */
+  readonly root: string
+  /** The path that the argument names. */
+  readonly path: string
+  isFile(): Promise<boolean>
+  isFolder(): Promise<boolean>
+  /** Lists the files in the folder and its subfolders, with relative paths. The list is complete first, so a copy never meets its own files. */
+  files(): Promise<ListEntry[]>
+  read(path: string): Promise<Content>
+  write(path: string, content: Content): Promise<void>
+}
+
+const statsOf = (path: string) => statSync(path, { throwIfNoEntry: false })
+
+/** An interrupted download leaves an existing file unchanged. */
+async function download(path: string, { data }: Content): Promise<void> {
+  if (statsOf(path)?.isFile() === false) return pipeline(data, createWriteStream(path))
+  mkdirSync(dirname(path), { recursive: true })
+  const final = replaceablePath(path)
+  const partial = join(dirname(final), `.${randomUUID()}.part`)
+  try {
+    await pipeline(data, createWriteStream(partial, { flags: 'wx', mode: statsOf(final)?.mode }))
+    renameOverSync(partial, final)
+  } finally {
+    removeFile(partial)
+  }
+}
+
+const localPlace = (path: string): Place => ({
+  root: '',
+  path,
+  isFile: async () => statsOf(path)?.isDirectory() === false,
+  isFolder: async () => statsOf(path)?.isDirectory() === true,
+  files: async () =>
+    (statsOf(path) ? readdirSync(path, { recursive: true, encoding: 'utf8' }).sort() : []).flatMap((key) => {
+      const stats = statsOf(join(path, key))
+      return stats?.isFile() ? { key, size: stats.size, modified: stats.mtime } : []
+    }),
+  read: async (file) => ({ data: createReadStream(file), headers: typeHeader(file) }),
+  write: download,
+})
+
+const bucketPlace = ({ client, alias, bucket, key: path }: Target): Place => ({
+  root: `${alias}/${bucket}/`,
+  path,
+  isFile: async () => path !== asFolder(path) && (await client.send('HEAD', { bucket, key: path }).catch(ignoring('404'))) !== undefined,
+  // A user who may only upload cannot list.
+  isFolder: async () => (await client.prefixFor(bucket, path).catch(ignoring('AccessDenied'))) === asFolder(path),
+  files: async () =>
+    (await Array.fromAsync(client.list(bucket, asFolder(path), true)))
+      .filter(({ key }) => !key.endsWith('/'))
+      .map((entry) => ({ ...entry, key: entry.key.slice(asFolder(path).length) })),
+  async read(key) {
+    const data = await client.open('GET', { bucket, key })
+    const headers = Object.entries(data.headers).filter(([name]) => STORED_HEADER.test(name))
+    return { data, headers: Object.fromEntries(headers) as Content['headers'] }
+  },
+  write: (key, content) => upload({ client, alias, bucket, key }, content),
+})
+
+export function placeOf(text: string, { aliases, target }: McContext): Place {
+  if (text === '') throw new Error('an argument is empty: expected a local path or ALIAS/BUCKET')
+  return aliases.find(text.split('/')[0] as string) ? bucketPlace(target(text, 'bucket')) : localPlace(text)
+}
