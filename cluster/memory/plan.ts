@@ -1,6 +1,8 @@
 // Divides a machine's memory among its daemons. Each daemon has a fixed cost, and a flexible part for its caches, buffers and garbage. One
 // factor scales all flexible parts, and it is 1 if the machine has no limit.
 import { type ClusterLayout, type DaemonKind, daemonsOf } from '../../src/datadir/layout.ts'
+import { isInImage } from '../../src/datadir/server-folder.ts'
+import { containerLimit } from './container.ts'
 
 export const MIB = 1 << 20
 
@@ -17,6 +19,8 @@ const FLEXIBLE: Readonly<Record<DaemonKind, number>> = { mon: 0, osd: 50, mds: 3
 const FACTOR_MIN = 0.25
 /** Larger caches and buffers gain nothing. */
 const FACTOR_MAX = 16
+/** The rest of a container's limit is left for the kernel, backups and commands. */
+const CONTAINER_SHARE = 0.8
 
 /** The sizes for every daemon of a machine. */
 export interface MemoryPlan {
@@ -54,12 +58,18 @@ export function leastMemoryBytes(kinds: readonly DaemonKind[], mode: Mode): numb
   return fixedBytes + FACTOR_MIN * flexibleBytes
 }
 
+/** Outside the image, other programs may share the container, so its limit never raises the sizes. */
+function defaultLimit(usualBytes: number): number | undefined {
+  const bytes = CONTAINER_SHARE * (containerLimit() ?? 0)
+  return bytes > 0 && (bytes < usualBytes || isInImage(process.env)) ? bytes : undefined
+}
+
 export function memoryPlanOf(layout: ClusterLayout, mode: Mode): MemoryPlan {
-  const { memoryBytes } = layout
   const { fixedBytes, flexibleBytes } = costsOf(
     daemonsOf(layout).map(({ kind }) => kind),
     mode,
   )
+  const { memoryBytes = defaultLimit(fixedBytes + flexibleBytes) } = layout
   const wanted = memoryBytes === undefined || flexibleBytes === 0 ? 1 : (memoryBytes - fixedBytes) / flexibleBytes
   const factor = Math.min(FACTOR_MAX, Math.max(FACTOR_MIN, wanted))
   const scaled = (mib: number): number => Math.floor(mib * factor) * MIB

@@ -1,5 +1,6 @@
 // The command dispatcher. Each command is loaded on demand to keep start-up fast.
 import { SepiolaError } from '../base/errors.ts'
+import { holdsCluster } from '../datadir/server-folder.ts'
 import type { Rados } from '../librados/mod.ts'
 import { connector } from './common/connect.ts'
 import { errnoOf, FAILED, failedCode, WRONG_USAGE } from './common/exit-code.ts'
@@ -79,6 +80,8 @@ const handlers: Record<string, () => Promise<Handler>> = {
 }
 
 const startDaemons: ReadonlySet<string> = new Set(['up', 'join', 'test', 'thrash'])
+/** Commands whose daemons are the purpose of their container, unlike those of `test`. */
+const followContainer: ReadonlySet<string> = new Set(['up', 'join', 'server', 'service', 'cluster'])
 /** Commands that manage Sepiola's own daemons and files. */
 const localCommands: ReadonlySet<string> = new Set([
   ...startDaemons,
@@ -139,6 +142,7 @@ export async function main(
     if (verb?.startsWith('-')) throw await unknownOption(verb)
     if (given.protocol === 'ceph' && localCommands.has(verb ?? '')) throw new UsageError(`'${verb}' cannot be used with --protocol ceph`)
     if (startDaemons.has(verb ?? '')) (await import('../env/node/runtime.ts')).assertRunsDaemons()
+    if (io.ownsProcess && followContainer.has(verb ?? '')) (await import('../../cluster/internal.ts')).adoptContainerLimit()
     const globals = given.conf === undefined ? given : await (await import('./common/conf.ts')).withConf(given, verb)
     return await runWithConnection(rest, globals, io, connection)
   } catch (error) {
@@ -150,8 +154,9 @@ export async function main(
   }
 }
 
-function asksForVersion([verb = '', ...args]: readonly string[], { help }: Globals): boolean {
-  if (verb === 'version') return args.length === 0 && help
+function asksForVersion([verb = '', ...args]: readonly string[], { help, mon, conf, dir }: Globals): boolean {
+  // As in Ceph, `version` asks the monitors if there are any.
+  if (verb === 'version') return args.length === 0 && (help || (mon === undefined && conf === undefined && !holdsCluster(dir)))
   const flag = tools.has(verb) && args.length === 1 ? args[0] : verb
   return flag === '--version' || flag === '-v'
 }

@@ -1,10 +1,19 @@
 // The error for an unknown top-level command. It suggests the most similar monitor commands and Sepiola commands.
+import { UsageError } from '../common/io.ts'
 import { ownCommands, toolNames } from '../common/names.ts'
 import { unknownCommand } from '../common/tool.ts'
 import { cephTool } from './tool.ts'
 
+const ADVICE: ReadonlyMap<string, string> = new Map([
+  ['start', "use 'sepiola up' for a cluster, 'sepiola server DIR' for an S3 server, or 'sepiola cluster start NAME' for one daemon"],
+  ['stop', "use 'sepiola down' to stop the cluster"],
+  ['restart', "use 'sepiola down' and then 'sepiola up'"],
+])
+
 /** @param more additional command names to consider as suggestions. */
 export function unknownTopLevelCommand(words: readonly string[], more: readonly string[] = []): Error {
+  const advice = ADVICE.get(words[0] ?? '')
+  if (advice) return new UsageError(`unknown command '${words[0]}'; ${advice}`)
   const names = [
     ...more,
     ...[...toolNames, ...ownCommands, 'user', 'bucket', 'object', 'daemon', 'help'].filter((name) => name !== words[0]),

@@ -71,6 +71,8 @@ describe('typed as they are', () => {
     ['tell osd.0 injectargs --osd-max-backfills 3', 1, /no cluster in/],
     ['fs subvolume rm cephfs a --force --group-name g', 1, /no cluster in/],
     ['rbd task list', 2, /no cluster in/],
+    ['version', 0, /^sepiola \d/],
+    ['start', 2, /use 'sepiola up'/],
     ['-s', 1, /no cluster in/],
     ['--connect-timeout 5 -f json-pretty osd tree', 1, /no cluster in/],
   ])('%s', async (line, code, said) => {

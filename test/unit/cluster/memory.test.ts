@@ -1,5 +1,6 @@
 // A machine's memory limit: how it is checked and saved, and how it is divided.
-import { expect, test } from 'vitest'
+import { afterEach, expect, test, vi } from 'vitest'
+import { adoptContainerLimit, ignoreContainerLimit } from '../../../cluster/memory/container.ts'
 import { memoryNotes, withMemoryLimit } from '../../../cluster/memory/limit.ts'
 import { leastMemoryBytes, MIB, memoryPlanOf } from '../../../cluster/memory/plan.ts'
 import { Options } from '../../../src/base/mod.ts'
@@ -77,4 +78,40 @@ test('an option that is set overrides the default from the limit, which applies 
   expect(options.get('mds_cache_inodes_max')).toBe(777)
   options.unset('mds_cache_inodes_max', 'mon')
   expect(options.get('mds_cache_inodes_max')).toBe(10_000)
+})
+
+const planFor = (mib?: number) => memoryPlanOf(mib ? { ...server, memoryBytes: mib * MIB } : server, 'inline')
+function inContainer(mib: number): void {
+  vi.spyOn(process, 'constrainedMemory').mockReturnValue(mib * MIB)
+  adoptContainerLimit()
+}
+afterEach(ignoreContainerLimit)
+
+test("a container's limit is the default, is not saved, and yields to any value of --memory", () => {
+  const [usual, share, chosen] = [planFor(), planFor(240), planFor(280)]
+  vi.spyOn(process, 'constrainedMemory').mockReturnValue(300 * MIB)
+  expect(planFor(), 'an embedded cluster').toEqual(usual)
+  inContainer(300)
+  expect([planFor(), planFor(280), withMemoryLimit(server, {})]).toEqual([share, chosen, server])
+  withMemoryLimit(server, { memoryBytes: Number.POSITIVE_INFINITY })
+  expect(planFor()).toEqual(usual)
+})
+
+test("a container's limit raises the sizes only in the image, and only if it is below the machine's memory", () => {
+  const usual = planFor()
+  vi.stubEnv('SEPIOLA_IN_IMAGE', '1')
+  for (const mib of [0, 2 ** 44]) inContainer(mib)
+  expect(planFor()).toEqual(usual)
+  inContainer(1000)
+  expect(planFor()).toEqual(planFor(800))
+  vi.stubEnv('SEPIOLA_IN_IMAGE', undefined)
+  expect(planFor()).toEqual(usual)
+})
+
+test('a container that is too small for the daemons or for --memory gets a note', () => {
+  inContainer(128)
+  expect(memoryNotes(server, {}, 0)).toEqual([expect.stringContaining('128 MiB is too low for its 3 daemons')])
+  inContainer(256)
+  expect(memoryNotes(server, {}, 0)).toEqual([])
+  expect(memoryNotes({ ...server, memoryBytes: 300 * MIB }, {}, 0)).toEqual([expect.stringContaining('too low for --memory 300M')])
 })
