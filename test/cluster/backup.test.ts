@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { S3 } from '@aws-sdk/client-s3'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { previousRelease } from '../support/previous-release.ts'
-import { exited, program, run, spawn, UpCluster } from '../support/program.ts'
+import { exited, program, run, sepiola, spawn, UpCluster } from '../support/program.ts'
 import { runCommandInside } from '../support/run-command.ts'
 
 const previous = await previousRelease()
@@ -82,6 +82,14 @@ test.skipIf(previous.whyNot)('the previous release verifies and prunes a reposit
   await other.ok('backup', 'create', target)
   await other.ok('backup', 'prune', target, '--keep-last', '1')
   expect(await other.ok('backup', 'verify', target)).toContain('no damage found')
+})
+
+test('SEPIOLA_BACKUP_PASSPHRASE_FILE names the passphrase', async () => {
+  const [target, file] = [join(folder, 'by-variable'), join(folder, 'passphrase-by-variable')]
+  writeFileSync(file, 'another passphrase\n')
+  await other.ok('backup', 'create', target, '--passphrase-file', file)
+  const env = { SEPIOLA_BACKUP_PASSPHRASE: '', SEPIOLA_BACKUP_PASSPHRASE_FILE: file }
+  expect(await sepiola(['backup', 'list', target], { env })).toMatchObject({ code: 0 })
 })
 
 test('wrong usage is refused with its cause', async () => {

@@ -11,6 +11,7 @@ import type { ScheduleSettings } from '../../mon/types.ts'
 import { bucketInHost, S3Client } from '../../rgw/remote/mod.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
 import { type RemoteFlags, remoteFlags, remoteServer } from '../common/remote-server.ts'
+import { secretPath } from '../common/secret-path.ts'
 import { passphraseIn } from './places.ts'
 
 /** With V8's defaults, garbage takes several times the memory of the data in flight. */
@@ -36,8 +37,12 @@ export function scheduleFlags(settings: ScheduleSettings): RepositoryFlags {
 
 async function passphraseOf(file: string | undefined, io: CliIo): Promise<string> {
   if (file !== undefined) return passphraseIn(await io.readFile(file), file)
-  if (process.env.SEPIOLA_BACKUP_PASSPHRASE) return process.env.SEPIOLA_BACKUP_PASSPHRASE
-  throw new UsageError('missing passphrase: pass --passphrase-file FILE, or set SEPIOLA_BACKUP_PASSPHRASE')
+  const { SEPIOLA_BACKUP_PASSPHRASE: passphrase, SEPIOLA_BACKUP_PASSPHRASE_FILE: named } = process.env
+  if (passphrase) return passphrase
+  if (named) return passphraseOf(secretPath(named), io)
+  throw new UsageError(
+    'missing passphrase: pass --passphrase-file FILE, or set SEPIOLA_BACKUP_PASSPHRASE or SEPIOLA_BACKUP_PASSPHRASE_FILE',
+  )
 }
 
 /** After an interrupt, each request gets a little time, so that the command can release its lock but never waits for a silent server. */

@@ -48,7 +48,8 @@ export const backupTool: Tool = {
   words: {
     TARGET:
       'a folder, or http[s]://HOST[:PORT]/BUCKET[/FOLDER] with the key in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY or in a profile',
-    '--passphrase-file': 'a file whose first line is the passphrase (default: the variable SEPIOLA_BACKUP_PASSPHRASE)',
+    '--passphrase-file':
+      'a file whose first line is the passphrase (default: SEPIOLA_BACKUP_PASSPHRASE, or SEPIOLA_BACKUP_PASSPHRASE_FILE)',
     '--profile': "the profile in AWS's config and credentials files (default: the key in the variables, or else AWS_PROFILE)",
     '--region': 'the region of an S3 target (default: AWS_REGION, unless the server asks for another)',
     '--ca': 'the CA certificate of an S3 target, in PEM format (default: AWS_CA_BUNDLE)',

@@ -1,6 +1,7 @@
 // The handlers of the `radosgw-admin` commands.
 
 import { SepiolaError } from '../../base/mod.ts'
+import { SERVER_ROOT_UID } from '../../datadir/layout.ts'
 import {
   type BulkOptions,
   bucketStats,
@@ -9,6 +10,7 @@ import {
   chownBucket,
   collectEarly,
   garbageList,
+  isBucketName,
   lifecycleGet,
   lifecycleList,
   lifecycleProcess,
@@ -57,7 +59,7 @@ import {
   type UserSettings,
 } from '../../rgw/service/admin/mod.ts'
 import { asOperator } from '../../rgw/service/identities/administration.ts'
-import type { CliIo } from '../common/io.ts'
+import { type CliIo, UsageError } from '../common/io.ts'
 import { bytesText } from '../common/text.ts'
 import { accounts } from './accounts.ts'
 import type { ParsedFlags } from './flags.ts'
@@ -193,7 +195,24 @@ const users = {
     ),
 } satisfies Partial<Record<Command, Handler>>
 
+/** Returns the user whose keys `server` or `up` prints. */
+async function firstUser(store: Store): Promise<string> {
+  for (const uid of [SERVER_ROOT_UID, 'admin']) if (await store.users.find(uid)) return uid
+  throw new UsageError('--uid is required, because this cluster has no default user')
+}
+
 const buckets = {
+  'bucket create': async (store, given) => {
+    const bucket = given.must('bucket')
+    const { name, tenant } = splitBucketName(bucket)
+    if (!isBucketName(name))
+      throw new SepiolaError('EINVAL', `invalid bucket name '${name}': expected 3 to 63 characters from a-z, 0-9, '.' and '-'`)
+    const owner = await ownerBehind(store, (await ownerOf(store, given)) ?? (await firstUser(store)))
+    if (((await store.accounts.find(owner))?.tenant ?? tenantOf(owner)) !== tenant)
+      throw new SepiolaError('EINVAL', `'${owner}' cannot own '${bucket}': choose an owner in the bucket's tenant`)
+    if (await store.buckets.find(bucket)) throw new SepiolaError('EEXIST', `bucket '${bucket}' already exists: choose another name`)
+    await store.buckets.create(bucket, owner, 0)
+  },
   'bucket list': async (store, given, io) => {
     const bucket = given.get('bucket')
     if (bucket === undefined) {

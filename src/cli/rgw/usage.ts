@@ -111,6 +111,7 @@ const commands = {
   'role-policy get': [`${ofRole} --policy-name NAME`, 'Shows an inline policy of a role.'],
   'role-policy rm': [`${ofRole} --policy-name NAME`, 'Removes an inline policy from a role.'],
 
+  'bucket create': [`${ofBucket} [--uid UID | --account-id ID]`, 'Creates a bucket.'],
   'bucket list': [
     `[--uid UID | --account-id ID]\n${ofBucket} [--max-entries N] [--marker KEY]`,
     'Lists the buckets, or the objects in one bucket.',
@@ -295,6 +296,7 @@ export const rgwTool: Tool = {
     '--policy-doc': 'the permission policy in JSON',
     '--bucket': 'the bucket name',
     '--bucket-new-name': 'the new bucket name',
+    'bucket create --uid': "the owner (default: a server's root user, or the user admin)",
     'bucket list --uid': "list only this user's buckets",
     'bucket stats --uid': "show only this user's buckets",
     'bucket limit check --uid': "check only this user's buckets",

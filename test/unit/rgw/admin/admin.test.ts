@@ -272,3 +272,15 @@ test('a bucket that is given to another user and renamed is intact after a crash
     if (done) return expect(n).toBeGreaterThan(5)
   }
 })
+
+test('bucket create gives the bucket to the named user or to admin, and refuses a name that is invalid or taken', async () => {
+  const { run, s3 } = await photos()
+  await run('bucket create --bucket made --uid tester')
+  await s3.putObject({ Bucket: 'made', Key: 'a', Body: 'a' })
+  await expect(run('bucket create --bucket other')).rejects.toThrow('--uid is required')
+  await run('user create --uid admin --display-name Admin')
+  await run('bucket create --bucket other')
+  expect(await run('bucket list --uid admin')).toEqual(['other'])
+  for (const [name, code] of Object.entries({ made: 'EEXIST', No_: 'EINVAL', 'tenant/new': 'EINVAL', 'new --uid none': 'ENOENT' }))
+    await expect(run(`bucket create --bucket ${name}`)).rejects.toMatchObject({ code })
+})
