@@ -1,5 +1,6 @@
 // The text of a launchd property list, as launchd.plist(5) describes it.
-import { OPEN_FILES_MAX, RESTART_SECONDS, type ServiceDefinition, STOP_SECONDS } from './definition.ts'
+// It has no NumberOfFiles, which in a system daemon also sets the limit of the whole machine. Node raises its own limit.
+import { RESTART_SECONDS, type ServiceDefinition, STOP_SECONDS } from './definition.ts'
 
 const string = (text: string): string => `<string>${text.replace(/[&<>]/g, (char) => `&#${char.charCodeAt(0)};`)}</string>`
 
@@ -19,7 +20,6 @@ ${command.map((word) => `    ${string(word)}`).join('\n')}
   <key>ExitTimeOut</key><integer>${STOP_SECONDS}</integer>
   <key>ProcessType</key><string>Interactive</string>
   <key>Umask</key><integer>${0o077}</integer>
-  <key>SoftResourceLimits</key><dict><key>NumberOfFiles</key><integer>${OPEN_FILES_MAX}</integer></dict>
   <key>StandardOutPath</key>${string(log)}
   <key>StandardErrorPath</key>${string(log)}
 </dict>
