@@ -1,4 +1,4 @@
-# The Sepiola image. By default it runs a whole cluster, with S3 on port 9000. It also accepts the command line of MinIO's image.
+# The Sepiola image. It runs a whole cluster with S3 on port 9000, or a server if it gets the command line or the variables of MinIO's image.
 # See docs/operations/containers.md. BASE must be a Debian image with Node and npm.
 ARG BASE=node:24-slim
 
@@ -15,6 +15,12 @@ RUN timeout 3 /opt/sepiola/bin/sepiola server /tmp/first --address 127.0.0.1:0 -
 FROM $BASE
 RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates curl tini && rm -rf /var/lib/apt/lists/* \
   && install -d -o 1000 -g 1000 -m 1777 /data /join && ln -s /opt/sepiola/bin/mc.mjs /usr/bin/mc
+# As in MinIO's image, sh is bash, which replaces itself with the last command of `sh -c`, so that the server receives SIGTERM.
+# Bitnami's data folder is not a VOLUME, because the entry point must see whether the user has mounted one.
+RUN ln -sf bash /bin/sh && install -d -o 1001 -g 0 -m 1777 /bitnami/minio/data \
+  && mkdir -p /opt/bitnami && cd /opt/bitnami && mkdir -p minio/bin minio-client/bin scripts/minio \
+  && ln -s /usr/bin/minio minio/bin && ln -s /usr/bin/mc minio-client/bin \
+  && ln -s /usr/bin/docker-entrypoint.sh scripts/minio/entrypoint.sh && ln -s /usr/bin/docker-entrypoint.sh scripts/minio/run.sh
 COPY --from=build /opt/sepiola /opt/sepiola
 COPY deploy/image/ /usr/bin/
 # The data directory of `up` is a subdirectory, because the volume's root may contain lost+found.
@@ -24,4 +30,4 @@ EXPOSE 9000
 # There is no USER, because compose files for MinIO mount folders that only root can write. deploy/image/sepiola drops root for `up`.
 # tini reaps the daemons that `sepiola cluster start` leaves to the first process.
 ENTRYPOINT ["tini", "-s", "--", "/usr/bin/docker-entrypoint.sh"]
-CMD ["up", "--s3-host", "0.0.0.0", "--restart"]
+CMD []

@@ -3,8 +3,10 @@
 import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
+import { makeCertificates } from '../support/certificates.ts'
 import { Engine, IMAGE, whyNoEngine } from '../support/containers/engine.ts'
 import { hasValidator, pods } from '../support/containers/manifests.ts'
+import { writeDeep } from '../support/directory-fixtures.ts'
 import { readPage } from '../support/pages.ts'
 import { hasProgram, root } from '../support/program.ts'
 import { untilAnyMayFail } from '../support/three-hosts.ts'
@@ -12,6 +14,7 @@ import { untilAnyMayFail } from '../support/three-hosts.ts'
 const whyNot = await whyNoEngine()
 if (whyNot) console.warn(`the tests of the image are skipped: ${whyNot}`)
 const SUPPORT = join(root, 'test/support/containers')
+const ROOT = ['--env=MINIO_ROOT_USER=app-user', '--env=MINIO_ROOT_PASSWORD=app-password']
 /** expect.poll does not support concurrent tests. */
 const untilItContains = (wanted: string, read: () => Promise<string>): Promise<void> =>
   vi.waitFor(async () => expect(await read()).toContain(wanted), { timeout: 120_000, interval: 500 })
@@ -35,8 +38,9 @@ describe.skipIf(whyNot)('the image', () => {
     async <T>(...words: string[]): Promise<T> =>
       JSON.parse(await engine.podman('exec', container, 'sepiola', ...words, '--format', 'json'))
   const keysIn = (log: string): string => ['access', 'secret'].map((kind) => new RegExp(`${kind} key +(\\S+)`).exec(log)?.[1]).join(':')
+  const warningsOf = async (container: string): Promise<string> => (await engine.run('podman', 'logs', container)).stderr
   async function untilRunning(container: string): Promise<string> {
-    await untilItContains('running;', async () => (await engine.run('podman', 'logs', container)).stderr)
+    await untilItContains('running;', () => warningsOf(container))
     return engine.podman('logs', container)
   }
 
@@ -44,7 +48,7 @@ describe.skipIf(whyNot)('the image', () => {
   async function project(name: string, text = readFileSync(join(SUPPORT, `${name}.yaml`), 'utf8')) {
     const file = join(engine.folder, name, 'compose.yaml')
     cpSync(join(SUPPORT, 'seed'), join(file, '../seed'), { recursive: true })
-    writeFileSync(file, text.replace(/image: \S*minio\/(minio|mc)$/gm, `image: ${IMAGE}`))
+    writeFileSync(file, text.replace(/image: \S*(minio|bitnami)\/(minio|mc|minio-client)$/gm, `image: ${IMAGE}`))
     await engine.compose(file, 'up', '--detach')
     const logs = (service: string): Promise<string> => engine.podman('logs', `${name}-${service}-1`)
     return {
@@ -67,13 +71,45 @@ describe.skipIf(whyNot)('the image', () => {
     })
   })
 
-  test.concurrent('runs a cluster as user 1000 by default, and stops it on request', async () => {
+  test.concurrent('runs a cluster as user 1000 by default, stops it on request, and keeps it when variables are added', async () => {
     await engine.podman('run', '--detach', '--name=default', '--publish=9400:9000', IMAGE)
-    await put(keysIn(await untilRunning('default')), 'http://127.0.0.1:9400/photos')
+    const keys = keysIn(await untilRunning('default'))
+    await put(keys, 'http://127.0.0.1:9400/photos')
     await engine.podman('exec', 'default', 'sepiola', 'cluster', 'add-osd')
     expect(await engine.podman('exec', 'default', 'find', '/data', '!', '-uid', '1000')).toBe('')
     await engine.podman('stop', '--time=100', 'default')
     expect(await engine.podman('wait', 'default')).toBe('0\n')
+    await engine.podman('run', '--detach', '--name=again', '--volumes-from=default', '--publish=9401:9000', ...ROOT, IMAGE)
+    await untilRunning('again')
+    expect(await signed(keys, 'http://127.0.0.1:9401/photos')).toContain('<ListBucketResult')
+    await engine.podman('kill', 'again')
+  })
+
+  test.concurrent("runs a compose file for Bitnami's images as user 1001, with the data in its volume", async () => {
+    await using stack = await project('bitnami')
+    await stack.finished('setup')
+    expect(await warningsOf('bitnami-minio-1')).not.toMatch(/MINIO_|cannot/)
+    expect(await curl('http://127.0.0.1:9601/')).toContain('<title>Sepiola')
+    const script = 'sepiola bucket create --bucket more && mc ls local/more && find /bitnami/minio/data ! -uid 1001 && ls -A /data'
+    expect(await stack.compose('exec', '-T', 'minio', 'sh', '-c', script)).toBe('')
+    await stack.compose('up', '--detach', '--force-recreate', '--renew-anon-volumes', '--wait', 'minio')
+    expect(await signed('app-user:app-password', 'http://127.0.0.1:9600/uploads/cat')).toBe('meow\n')
+  })
+
+  test.concurrent("serves HTTPS from /certs through Bitnami's script, and warns about a missing volume and a low memory limit", async () => {
+    const { ca, cert, key } = makeCertificates('test', ['127.0.0.1'])
+    // The engine has no control groups, so files stand for those of both versions.
+    const limits = ['memory.max', 'memory.high', 'memory/memory.limit_in_bytes', 'memory/memory.soft_limit_in_bytes']
+    for (const name of limits) writeDeep(join(engine.folder, 'cgroup', name), `${128 << 20}\n`)
+    for (const [name, text] of Object.entries({ 'public.crt': cert, 'private.key': key, 'CAs/ca.crt': ca }))
+      writeDeep(join(engine.folder, 'certs', name), text)
+    const volumes = [`--volume=${engine.folder}/certs:/certs`, `--volume=${engine.folder}/cgroup:/sys/fs/cgroup`, '--cgroupns=private']
+    const flags = ['--detach', '--name=secure', '--user=1001', '--publish=9700:9000', '--env=MINIO_SCHEME=https', ...ROOT, ...volumes]
+    await engine.podman('run', ...flags, IMAGE, '/opt/bitnami/scripts/minio/run.sh')
+    await untilItContains('Status:', () => engine.podman('logs', 'secure'))
+    await put('app-user:app-password', 'https://127.0.0.1:9700/photos', '', '--cacert', join(engine.folder, 'certs/CAs/ca.crt'))
+    expect(await warningsOf('secure')).toMatch(/no named volume or host folder is mounted at \/data.*memory limit of 128 MiB is too low/s)
+    await engine.podman('kill', 'secure')
   })
 
   test.concurrent("passes the health checks of a compose file for MinIO, and keeps objects in the file's volumes", async () => {
@@ -83,6 +119,9 @@ describe.skipIf(whyNot)('the image', () => {
     expect(await curl('http://127.0.0.1:9101/')).toContain('<title>Sepiola')
     const script = 'mc alias set here http://localhost:9100 minioadmin minioadmin && mc ls here'
     expect(await stack.compose('exec', '-T', 'archive', 'sh', '-c', script)).toMatch(/ reports\/$/m)
+    // Its server was started by `sh -c`.
+    await stack.compose('stop', '--timeout=100', 'archive')
+    await stack.finished('archive')
     const keys = 'app-user:app-password'
     await put(keys, 'http://127.0.0.1:9100/photos')
     await put(keys, 'http://127.0.0.1:9100/photos/cat', 'meow')

@@ -62,7 +62,7 @@ export class Engine {
   }
   #holder: ChildProcess | undefined
 
-  /** Starts the engine and builds the image. */
+  /** Starts the engine and builds the image, unless SEPIOLA_TEST_IMAGE names an archive of it from `podman save`. */
   async start(): Promise<void> {
     writeFileSync(this.#env.CONTAINERS_CONF, engineConf(this.folder))
     writeFileSync(this.#env.CONTAINERS_STORAGE_CONF, storageConf(this.folder))
@@ -84,6 +84,8 @@ export class Engine {
       'npm_config_prefer_offline=true',
     ]
     await this.podman('import', ...settings.map((one) => `--change=ENV=${one}`), BASE_IMAGE, 'node:24-slim')
+    const archive = process.env['SEPIOLA_TEST_IMAGE']
+    if (archive) return void (await this.podman('load', `--input=${archive}`))
     const cache = (await run('npm', ['config', 'get', 'cache'])).stdout.trim()
     mkdirSync(cache, { recursive: true })
     const flags = ['--network=host', '--layers=false', '--pull-never', `--volume=${cache}:/root/.npm:O`]

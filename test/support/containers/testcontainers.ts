@@ -28,6 +28,19 @@ const programs: Record<string, () => Promise<void>> = {
     assert.match((await container.exec(['sepiola', 'osd', 'stat'])).output, /1 up/)
   },
 
+  async starts() {
+    for (let left = Number(features[0]); left > 0; left--) {
+      await using container = await new MinioContainer(image).start()
+      const keys = { accessKey: container.getUsername(), secretKey: container.getPassword() }
+      // Retries would hide a refused request.
+      const retryOptions = { disableRetry: true }
+      const client = new Client({ endPoint: container.getHost(), port: container.getPort(), useSSL: false, retryOptions, ...keys })
+      await client.makeBucket(Bucket)
+      await client.putObject(Bucket, 'cat', 'meow')
+      console.log(String((await client.statObject(Bucket, 'cat')).size))
+    }
+  },
+
   async single() {
     await assert.rejects(new SepiolaContainer(image, { buckets: ['No_'] }).start(), /did not start: sepiola: .*No_/)
     const container = await new SepiolaContainer(image, { buckets: [Bucket], users: [{ uid: 'guest' }] }).start()
