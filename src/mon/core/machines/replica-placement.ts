@@ -8,13 +8,14 @@
 // rule named after its size. Other rules are never changed, and neither is the first rule once an administrator has edited it.
 import { addSimpleRule, type CrushMap, PoolType, type Rule, RuleOp, removeRule } from '../../../maps/mod.ts'
 import type { MonContext } from '../common/service.ts'
+import type { PendingMap } from '../osdmap/pending.ts'
 import type { MachineDependencies } from './dependencies.ts'
 import { keepsServing, poolsOfDefaultSize, resize } from './replica-count.ts'
 
 type Steps = Rule['steps']
 interface Host {
-  /** The number of OSDs with a non-zero weight. */
-  readonly osds: number
+  /** The weights of the OSDs that have one. */
+  readonly osds: readonly number[]
   readonly weight: number
 }
 
@@ -28,29 +29,47 @@ const TRIES_MAX = 3200
 const step = (op: number, arg1 = 0, arg2 = 0): Steps[number] => ({ op, arg1, arg2 })
 
 /**
- * CRUSH draws hosts by weight until it has enough. Allows enough tries that fewer than one PG in a million misses the lightest required
- * host.
+ * CRUSH draws hosts or OSDs by weight until it has enough. Returns enough tries that fewer than one PG in a million misses the lightest
+ * required item.
  */
-function triesFor(hosts: readonly Host[], needed: number): Steps {
-  const weights = hosts.map(({ weight }) => weight).sort((a, b) => b - a)
+function triesFor(weights: readonly number[], needed: number): number {
   const sum = (some: readonly number[]): number => some.reduce((total, weight) => total + weight, 0)
-  const share = sum(weights.slice(needed - 1)) / sum(weights)
+  const share = sum(weights.toSorted((a, b) => b - a).slice(Math.min(needed, weights.length) - 1)) / sum(weights)
   let tries = USUAL_TRIES
   while (tries < TRIES_MAX && (1 - share) ** tries > 1e-6) tries *= 2
-  return tries > USUAL_TRIES ? [step(RuleOp.setChooseTries, tries)] : []
+  return tries
 }
+const triesOf = (steps: Steps): number => steps.find(({ op }) => op === RuleOp.setChooseTries)?.arg1 ?? USUAL_TRIES
+const osdsOf = (hosts: readonly Host[]): number[] => hosts.flatMap(({ osds }) => osds)
+
+const ruleOf = (root: number, tries: number, ...choices: Steps): Steps => [
+  ...(tries > USUAL_TRIES ? [step(RuleOp.setChooseTries, tries)] : []),
+  ...[step(RuleOp.take, root), ...choices, step(RuleOp.emit)],
+]
+const onAnyOsds = (size: number, hosts: readonly Host[], root: number): Steps =>
+  ruleOf(root, triesFor(osdsOf(hosts), size), step(RuleOp.chooseFirstn))
 
 function stepsFor(size: number, hosts: readonly Host[], root: number, hostType: number): Steps {
-  const rule = (...choices: Steps): Steps => [step(RuleOp.take, root), ...choices, step(RuleOp.emit)]
-  if (hosts.length > 1 && hosts.length >= size) return [...triesFor(hosts, size), ...rule(step(RuleOp.chooseleafFirstn, 0, hostType))]
+  const forHosts = triesFor(
+    hosts.map(({ weight }) => weight),
+    size,
+  )
+  if (hosts.length > 1 && hosts.length >= size) return ruleOf(root, forHosts, step(RuleOp.chooseleafFirstn, 0, hostType))
   for (let each = 2; hosts.length > 1 && each < size; each++) {
-    if (hosts.reduce((sum, { osds }) => sum + Math.min(osds, each), 0) < size) continue
-    return [
-      ...triesFor(hosts, hosts.length),
-      ...rule(step(RuleOp.chooseFirstn, hosts.length, hostType), step(RuleOp.chooseFirstn, each, 0)),
-    ]
+    if (hosts.reduce((sum, { osds }) => sum + Math.min(osds.length, each), 0) < size) continue
+    const tries = Math.max(forHosts, ...hosts.map(({ osds }) => triesFor(osds, each)))
+    return ruleOf(root, tries, step(RuleOp.chooseFirstn, hosts.length, hostType), step(RuleOp.chooseFirstn, each, 0))
   }
-  return rule(step(RuleOp.chooseFirstn))
+  return onAnyOsds(size, hosts, root)
+}
+
+/** Until a second machine joins, the first rule only gains the tries that disks of very different sizes need. */
+function raiseTries(pending: PendingMap, first: Rule, steps: Steps): void {
+  const isOnAnyOsds = first.steps.every(({ arg2 }) => arg2 === 0)
+  if (!isOnAnyOsds || triesOf(steps) <= triesOf(first.steps)) return
+  pending.editCrush((crush) => {
+    crush.rules[FIRST_RULE] = { ...first, steps }
+  })
 }
 
 /** Returns true if `stepsFor` could have generated these steps. */
@@ -70,7 +89,7 @@ function hostsUnder(crush: CrushMap, root: number, hostType: number): Host[] | u
     const bucket = crush.bucket(id)
     if (!bucket) return undefined
     if (bucket.type !== hostType) todo.push(...bucket.items)
-    else if (bucket.weight > 0) hosts.push({ osds: bucket.weights.filter((weight) => weight > 0).length, weight: bucket.weight })
+    else if (bucket.weight > 0) hosts.push({ osds: [...bucket.weights].filter((weight) => weight > 0), weight: bucket.weight })
   }
   return hosts
 }
@@ -79,17 +98,18 @@ function hostsUnder(crush: CrushMap, root: number, hostType: number): Host[] | u
 export function spreadReplicas(parts: MachineDependencies, context: MonContext): void {
   const { records, osdmap } = parts
   const [spread, charter] = [records.get('spread'), records.get('charter')?.charter]
-  if (!spread || !charter || Number(charter.options['osd_crush_chooseleaf_type'] ?? 0) > 0) return
+  if (!charter || Number(charter.options['osd_crush_chooseleaf_type'] ?? 0) > 0) return
   const { pending } = osdmap
   const [root, hostType, first] = [pending.crush.itemId('default'), pending.crush.typeId('host'), pending.crush.rules[FIRST_RULE]]
   if (root === undefined || hostType === undefined || !first || !isOwn(first.steps, root, hostType)) return
   const hosts = hostsUnder(pending.crush, root, hostType)
   if (!hosts) return
+  let defaultSize = context.options.get('osd_pool_default_size')
+  if (!spread) return void raiseTries(pending, first, onAnyOsds(defaultSize, hosts, root))
   const isOfOwnName = (rule: number): boolean => pending.crush.ruleNames.get(rule)?.startsWith(FOR_SIZE) === true
   const isManaged = ({ type, crushRule }: (typeof pending.pools)[number]): boolean =>
     type === PoolType.replicated && (crushRule === FIRST_RULE || isOfOwnName(crushRule))
 
-  let defaultSize = context.options.get('osd_pool_default_size')
   // The size grows by one at a time, and not at all once an administrator has lowered it.
   const grown = defaultSize + 1
   const mayGrow = charter.sizeGrows && defaultSize >= spread.size && grown <= Math.min(USUAL_SIZE, hosts.length)

@@ -25,8 +25,8 @@ function oneDisk() {
   driver.boot(0, { host: 'one' })
   driver.run('osd pool create a 4')
   const size = (): number | undefined => driver.map.poolByName('a')?.size
-  const spread = (): number | undefined => {
-    if (!records.get('spread')) records.set('spread', { size: 1 })
+  const spread = (isAlone = false): number | undefined => {
+    if (!isAlone && !records.get('spread')) records.set('spread', { size: 1 })
     spreadReplicas(parts, driver.context)
     driver.commit()
     return size()
@@ -61,4 +61,16 @@ test.each([false, true])('the third replica waits for the second (which was adde
   expect(spread()).toBe(2)
   driver.report()
   expect(spread()).toBe(3)
+})
+
+test.each([true, false])('every PG finds a second disk that is 100 times smaller (no machine has ever joined: %s)', (isAlone) => {
+  const { driver, spread, set } = oneDisk()
+  driver.boot(1, { host: 'one' })
+  driver.report()
+  expect(set(2)).toMatch(/^set the size/)
+  for (const [osd, weight] of [10, 0.1].entries()) driver.run(`osd crush reweight osd.${osd} ${weight}`)
+  const copies = (): number[] => [...driver.map.pgsOfPool(1)].map((pg) => driver.map.pgToUpActing(pg).up.length)
+  expect(copies()).toContain(1)
+  spread(isAlone)
+  expect(copies()).toEqual([2, 2, 2, 2])
 })
