@@ -84,7 +84,8 @@ export async function prepare(env: Env, dir: string, given: ClusterOptions): Pro
     asked.onProgress?.('creating the cluster')
     const layout = await withTls(await make(env, dir, asked, options))
     const warnings = disks.flatMap((path) => systemDiskWarnings(dir, path))
-    return { layout, before, warnings, newOsds: [], gone: [], options: {}, notes: [...s3Notes(layout), ...cephNotes(layout)] }
+    const notes = [...s3Notes(layout), ...cephNotes(layout), ...memoryNotes(layout, asked, 0)]
+    return { layout, before, warnings, newOsds: [], gone: [], options: {}, notes }
   }
   asked.onProgress?.('reading the data directory')
   await assertStopped(dir, before)

@@ -64,7 +64,12 @@ export function describeMissing(
   const command = (words: string): string => `'sepiola ${words} --dir ${commandWord(dir)}'`
   const isServer = basename(dir) === SERVER_FOLDER
   const up = isServer ? `'sepiola server ${commandWord(dirname(dir))}'` : command('up')
-  const start = serves === 'none' || (isServer && isInline) ? up : isInline ? `cluster.start('${name}')` : command(`cluster start ${name}`)
+  const start =
+    serves === 'none' || (isServer && isInline && kind === 'rgw')
+      ? up
+      : isInline && !isServer
+        ? `cluster.start('${name}')`
+        : command(`cluster start ${name}`)
   const replace = command(`cluster replace-osd ${name}`)
   const noDisk = hasCluster(dir) && !reason.startsWith(`cannot use ${data}:`) ? whyDiskMissing(dir, name) : undefined
   if (noDisk !== undefined) {
@@ -108,7 +113,7 @@ export function addedButStopped(context: AdviceContext, name: string, error: Err
   if (!(error instanceof SepiolaError)) return error
   const { kind, id } = parseDaemonId(name)
   const command = (words: string): string => `'sepiola ${words} --dir ${commandWord(context.dir)}'`
-  const start = context.isInline ? `cluster.start('${name}')` : command(`cluster start ${name}`)
+  const start = context.isInline && basename(context.dir) !== SERVER_FOLDER ? `cluster.start('${name}')` : command(`cluster start ${name}`)
   const remove = kind === 'osd' ? `, or remove it with ${command(`osd purge ${id} --yes-i-really-mean-it`)}` : ''
   const advice = `${name} was added but is not running. Fix the cause and start it with ${start}${remove}.`
   return new SepiolaError(error.code, `${error.message}\n  ${advice}`, { cause: error })
