@@ -30,6 +30,7 @@ import { type ClusterClock, MovableClock } from './clock/clock.ts'
 import { dueWork, LANES } from './clock/due-work.ts'
 import { type ClusterOptions, checkClusterOptions, registerClasses, withoutNulls } from './config/options.ts'
 import { isPortTaken } from './config/ports.ts'
+import { checkSetupFile, setupProblems } from './config/setup-file.ts'
 import { Connections } from './connections.ts'
 import { followingEnv } from './daemons/following-env.ts'
 import { type InlineListeners, inlineRunner, isInlineRunner } from './daemons/inline-runner.ts'
@@ -57,7 +58,8 @@ import { makeFromState, type Origin } from './snapshots/start-from.ts'
 import { checkDirectory, protectDirectory } from './startup/directory.ts'
 import { startCluster } from './startup/startup.ts'
 import type { ClusterStatus } from './startup/status.ts'
-import type { StartingCluster } from './startup/types.ts'
+import { allActive } from './startup/status.ts'
+import type { StartingCluster, StartupResult } from './startup/types.ts'
 import { upgradeClusterImages } from './startup/upgrade-images.ts'
 import { emitWarning, warnAboutStartup } from './startup/warnings.ts'
 import type { ClusterState } from './state-file/cluster-state.ts'
@@ -185,6 +187,7 @@ export class Cluster implements AsyncDisposable {
       await freeSpaceToStart(env.disk, dir)
       lock = await lockDirectory(env.disk, dir)
       await checkDirectory(dir, options)
+      await checkSetupFile(dir, options)
       origin = options.from === undefined ? undefined : await makeFromState(env, dir, options.from, options)
       prepared = await prepare(env, dir, options)
       cluster = new Cluster(dir, prepared, options)
@@ -198,6 +201,7 @@ export class Cluster implements AsyncDisposable {
         ran = true
       })
       await dashboard
+      await cluster.#awaitSetup(options, result)
       await upgradeClusterImages(dir, cluster.layout, options.onWarning ?? emitWarning)
       writeCephFiles(dir, cluster.layout)
       protectDirectory(dir, options)
@@ -222,6 +226,12 @@ export class Cluster implements AsyncDisposable {
       await lock?.release()
       anchor.release()
     }
+  }
+
+  /** A server prints its gateway's warnings itself. Without data, the gateway applies the file when the cluster has recovered. */
+  async #awaitSetup(options: ClusterOptions, { status, missing }: StartupResult): Promise<void> {
+    if (noticeOf(options) || !status || !allActive(status) || missing.some(({ name }) => name.startsWith('rgw.'))) return
+    for (const problem of await setupProblems(this.dir, this.layout, options)) (options.onWarning ?? emitWarning)(problem)
   }
 
   /** With `dashboard: true`, a failure is only a warning. With explicit settings it fails the startup. */

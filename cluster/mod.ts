@@ -19,6 +19,7 @@ export {
 export { assertRunning } from '../src/datadir/running.ts'
 export { clientTls } from '../src/datadir/tls.ts'
 export type { ClassMethod, ClassObject, ObjectClass } from '../src/osd/mod.ts'
+export type { OpenIdProvider } from '../src/rgw/access/openid.ts'
 export type { S3Event, S3Fault } from '../src/rgw/mod.ts'
 export type { ClusterClock } from './clock/clock.ts'
 export { Cluster } from './cluster.ts'

@@ -1,8 +1,10 @@
 // ClusterOptions and their validation, which runs before anything is written.
+
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { checkOptions, describeValue, type Logger, OptionError, type OptionTypes, parseOption, SepiolaError } from '../../src/base/mod.ts'
 import type { ObjectClass } from '../../src/osd/mod.ts'
+import type { OpenIdProvider } from '../../src/rgw/access/openid.ts'
 import type { S3EventListener } from '../../src/rgw/mod.ts'
 import type { ClusterState } from '../state-file/cluster-state.ts'
 import type { TlsChoice } from './tls-settings.ts'
@@ -96,6 +98,13 @@ export interface ClusterOptions {
   buckets?: readonly string[]
   /** S3 users to create at each startup if they are missing, in addition to the admin user. */
   users?: readonly S3User[]
+  /**
+   * The path of a YAML or JSON file that declares buckets, users, keys, policies, quotas and lifecycle rules. It is applied at each startup,
+   * and deletes nothing. '' removes the setting.
+   */
+  setup?: string
+  /** The OpenID Connect providers whose users can sign in to the dashboard and get S3 credentials. */
+  openId?: readonly OpenIdProvider[]
   /**
    * Called for every change to an S3 object, at least once, and in order for each key. If it throws, the event is delivered again. It
    * requires 'inline' mode. In 'processes' mode, use bucket notifications with a topic.
@@ -220,6 +229,8 @@ export const CLUSTER_OPTIONS: OptionTypes<ClusterOptions> = {
   publicBuckets: 'object',
   buckets: 'string[]',
   users: 'array',
+  setup: 'string',
+  openId: 'array',
   onS3Event: 'function',
   dashboard: 'boolean|object',
   options: 'object',

@@ -20,9 +20,10 @@ import {
 } from '../../src/datadir/layout.ts'
 import { isHostName, whyS3NamesInvalid } from '../../src/datadir/s3-names.ts'
 import { ownAuthority, s3Tls } from '../../src/datadir/tls.ts'
+import { checkOpenIdProviders } from '../../src/rgw/access/openid.ts'
 import { parsePublicUrl, TrustedProxies } from '../../src/rgw/http/proxies.ts'
 import { isAnyAddress, isLoopback } from './addresses.ts'
-import { type ClusterOptions, invalid, type S3TlsChoice, type S3User } from './options.ts'
+import { type ClusterOptions, type DashboardOptions, invalid, type S3TlsChoice, type S3User } from './options.ts'
 
 export const newAccessKey = (): string => randomAccessKey({ bytes: randomBytes })
 export const newSecretKey = (): string => randomSecret({ bytes: randomBytes })
@@ -43,6 +44,7 @@ export async function checkS3(asked: ClusterOptions): Promise<void> {
   const why = whyS3NamesInvalid(s3Region, s3Domains)
   if (why) throw invalid(why)
   checkProxying(asked)
+  checkOpenIdProviders(asked.openId ?? [])
   if (s3Host !== undefined && isIP(s3Host) === 0 && !isHostName(s3Host.toLowerCase()))
     throw invalid(`invalid S3 host '${s3Host}': expected an IP address or a host name, without a port or brackets`)
   if (typeof asked.s3Tls === 'object') await readFiles(asked.s3Tls)
@@ -100,11 +102,14 @@ function revokedKeysOf({ accessKey, revokesOldKey }: ClusterOptions, before: S3S
 
 function proxySettingsOf({ s3Url, trustedProxies, s3CorsOrigins, dashboard }: ClusterOptions): Partial<S3Settings> {
   const parsed = s3Url ? parsePublicUrl(s3Url) : undefined
+  const { url, origins, redirect } = typeof dashboard === 'object' ? dashboard : ({} as DashboardOptions)
+  const consoleHosts = [url ?? '', ...(origins ?? [])].flatMap((one) => URL.parse(one)?.host ?? [])
   return {
+    ...((url !== undefined || origins) && { consoleHosts }),
     ...(s3Url !== undefined && { url: parsed && parsed.origin + parsed.prefix }),
     ...(trustedProxies && { trustedProxies }),
     ...(s3CorsOrigins && { corsOrigins: s3CorsOrigins }),
-    redirectsBrowsers: (typeof dashboard === 'object' && dashboard.redirect) || undefined,
+    redirectsBrowsers: redirect || undefined,
   }
 }
 
@@ -128,6 +133,8 @@ export function s3SettingsOf(asked: ClusterOptions, before?: S3Settings): S3Sett
     ...(asked.s3AnyCredentials === undefined ? {} : { anyCredentials: asked.s3AnyCredentials }),
     ...(asked.s3Webhooks ? { webhooks: asked.s3Webhooks } : {}),
     ...proxySettingsOf(asked),
+    ...(asked.openId && { openId: asked.openId }),
+    ...(asked.setup !== undefined && { setupFile: asked.setup ? resolve(asked.setup) : undefined }),
     ...revokedKeysOf(asked, before),
     ...(users ? { users: users.map((user) => userRecord(user, before?.users ?? [])) } : {}),
   }

@@ -1,4 +1,5 @@
 // SepiolaContainerCluster: a cluster of three containers on a network of their own, which survives the loss of any one container.
+
 import { get } from 'node:http'
 import { GenericContainer, getContainerRuntimeClient, Network, type StartedNetwork, type StartedTestContainer } from 'testcontainers'
 import { allEnded, SepiolaError, unknownName } from '../../src/base/mod.ts'
@@ -9,6 +10,7 @@ import { allClean, type ClusterStatus, describe } from '../startup/status.ts'
 import { readJson, runIn, untilRunning, waitUntil } from './commands.ts'
 import { type ContainerClusterOptions, optionFlags, S3_PORT, STARTUP_TIMEOUT_MS, upFlags } from './options.ts'
 import { HostSettings } from './settings.ts'
+import { withSetupFile } from './setup.ts'
 
 /** The name of a container, which is also its host name and its name in `sepiola machine ls`. */
 export type MachineName = 'one' | 'two' | 'three'
@@ -24,12 +26,14 @@ async function removeAll(containers: Partial<Containers>, network: StartedNetwor
 /** Three containers, each with a monitor, an OSD and a gateway. */
 export class SepiolaContainerCluster {
   readonly #image: string
+  readonly #setup: string | undefined
   readonly #upFlags: readonly string[]
   readonly #joinFlags: readonly string[]
 
   /** @param image an image built from Sepiola's Dockerfile. @throws SepiolaError EINVAL. */
   constructor(image: string, options: ContainerClusterOptions = {}) {
     this.#image = image
+    this.#setup = options.setup
     this.#upFlags = [...upFlags(options), '--mds=0', '--no-s3-tls']
     this.#joinFlags = [...optionFlags(options), '--mons=1', '--rgw=1', '--s3-host=0.0.0.0']
   }
@@ -41,7 +45,7 @@ export class SepiolaContainerCluster {
     const network = await new Network().start()
     const containers: { [Name in MachineName]?: StartedTestContainer } = {}
     const startContainer = async (name: MachineName, command: readonly string[], environment = {}): Promise<StartedTestContainer> =>
-      (containers[name] = await new GenericContainer(this.#image)
+      (containers[name] = await (await withSetupFile(new GenericContainer(this.#image), name === 'one' ? this.#setup : undefined))
         .withNetwork(network)
         .withNetworkAliases(name)
         .withHostname(name)

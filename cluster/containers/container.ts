@@ -2,6 +2,7 @@
 //
 // Ceph's clients connect to the addresses in the cluster's maps. The daemons therefore advertise 127.0.0.1, listen on all addresses, and
 // have their ports published under the same numbers.
+
 import { AbstractStartedContainer, GenericContainer, type StartedTestContainer } from 'testcontainers'
 import { checkOptions, SepiolaError } from '../../src/base/mod.ts'
 import type { CephAccess } from '../../src/datadir/ceph-files.ts'
@@ -14,6 +15,7 @@ import { allClean, type ClusterStatus, describe } from '../startup/status.ts'
 import { readJson, runIn, untilRunning, waitUntil } from './commands.ts'
 import { type ContainerOptions, flagsOf, S3_PORT, SHARED_OPTIONS, STARTUP_TIMEOUT_MS, upFlags } from './options.ts'
 import { HostSettings } from './settings.ts'
+import { withSetupFile } from './setup.ts'
 
 /** Returns free ports of the host: first the gateway's, then the ports that `--port-base` gives to the monitors and OSDs. */
 async function choosePorts(mons: number, osds: number): Promise<[s3: number, ...daemons: number[]]> {
@@ -30,6 +32,7 @@ async function choosePorts(mons: number, osds: number): Promise<[s3: number, ...
 /** A container with a whole cluster. It has all methods of Testcontainers' `GenericContainer`, but sets its own command. */
 export class SepiolaContainer extends GenericContainer {
   readonly #counts: { readonly mons: number; readonly osds: number; readonly mds: number }
+  readonly #setup: string | undefined
   readonly #flags: readonly string[]
 
   /** @param image an image built from Sepiola's Dockerfile. @throws SepiolaError EINVAL. */
@@ -38,6 +41,7 @@ export class SepiolaContainer extends GenericContainer {
     checkOptions(options, { ...SHARED_OPTIONS, mons: 'number', osds: 'number', mds: 'number' })
     const { mons = 1, osds = 3, mds = 0, ...shared } = options
     this.#counts = { mons, osds, mds }
+    this.#setup = shared.setup
     this.#flags = [...upFlags(shared), ...flagsOf(this.#counts)]
     this.withWaitStrategy(untilRunning()).withStartupTimeout(STARTUP_TIMEOUT_MS)
   }
@@ -48,6 +52,7 @@ export class SepiolaContainer extends GenericContainer {
     // The gateway's port is fixed too, so that clients stay valid when the container restarts.
     this.withExposedPorts({ container: S3_PORT, host: s3 }, ...daemons.map((port) => ({ container: port, host: port })))
     this.withCommand(['up', ...this.#flags, ...flagsOf({ 'port-base': daemons[0] })])
+    await withSetupFile(this, this.#setup)
     const started = await super.start()
     try {
       return new StartedSepiolaContainer(started, await HostSettings.copyFrom(started))

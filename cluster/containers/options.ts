@@ -3,7 +3,10 @@ import { checkOptions, SepiolaError } from '../../src/base/mod.ts'
 import type { ClusterOptions } from '../config/options.ts'
 
 /** The options that a cluster in containers shares with `Cluster.start`. */
-export type ContainerClusterOptions = Pick<ClusterOptions, 'buckets' | 'users' | 'accessKey' | 'secretKey' | 's3Region' | 'options'>
+export type ContainerClusterOptions = Pick<
+  ClusterOptions,
+  'buckets' | 'users' | 'setup' | 'accessKey' | 'secretKey' | 's3Region' | 'options'
+>
 
 export interface ContainerOptions extends ContainerClusterOptions {
   /** The number of monitors. Default: 1. */
@@ -21,6 +24,7 @@ export const STARTUP_TIMEOUT_MS = 120_000
 export const SHARED_OPTIONS = {
   buckets: 'string[]',
   users: 'array',
+  setup: 'string',
   accessKey: 'string',
   secretKey: 'string',
   s3Region: 'string',

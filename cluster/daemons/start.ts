@@ -234,12 +234,13 @@ async function runGateway(context: StartContext): Promise<RunningDaemon> {
     return ServerGateway.start({ dir, timers: env.timers, log, front, notice, entity: name, givenUp: parts.givenUp, start })
   }
   const key = readKey(paths.daemonKeyring(dir, daemon.name), name)
-  const [{ Rados }, { followConfig }, { startRgw }, { Tracer }, { availabilityCheck }] = await Promise.all([
+  const [{ Rados }, { followConfig }, { startRgw }, { Tracer }, { availabilityCheck }, { prepareGateway }] = await Promise.all([
     import('../../src/librados/mod.ts'),
     import('../../src/msg/monclient/follow-config.ts'),
     import('../../src/rgw/mod.ts'),
     import('../../src/trace/mod.ts'),
     import('./availability.ts'),
+    import('./prepare-gateway.ts'),
   ])
   const tracer = new Tracer({ env, options, log }, daemon.name)
   // The machines with the monitors may start at any time.
@@ -256,6 +257,7 @@ async function runGateway(context: StartContext): Promise<RunningDaemon> {
     tracer,
     ...savedS3Settings(layout, self.host),
     availability: availabilityCheck(rados, followLayout(dir, layout)),
+    prepare: (store) => prepareGateway(context, rados, store),
     ...ofGateway,
   })
   registerGateway(context, rados, rgw, self)
@@ -272,14 +274,14 @@ async function runGateway(context: StartContext): Promise<RunningDaemon> {
 }
 
 async function endpointSettings({ dir, layout, log }: StartContext) {
-  const { url, trustedProxies, redirectsBrowsers } = layout.s3
+  const { url, trustedProxies, consoleHosts, redirectsBrowsers } = layout.s3
   const renewedTls = layout.s3.tls && (await import('../../src/datadir/s3-certificate.ts')).followS3Certificate(dir, layout, log)
   const consoleUrl = redirectsBrowsers && !hasJoined(layout) ? (opened: URL) => consoleUrlFor(dir, opened) : undefined
-  return { tls: renewedTls?.(), renewedTls, publicUrl: url, trustedProxies, consoleUrl } satisfies Partial<RgwOptions>
+  return { tls: renewedTls?.(), renewedTls, publicUrl: url, trustedProxies, consoleHosts, consoleUrl } satisfies Partial<RgwOptions>
 }
 
 function savedS3Settings(layout: ClusterLayout, host: string) {
-  const { anonymous, buckets, publicBuckets, users, revokedKeys, anyCredentials, webhooks, corsOrigins } = layout.s3
+  const { anonymous, buckets, publicBuckets, users, revokedKeys, anyCredentials, webhooks, corsOrigins, openId } = layout.s3
   return {
     unsignedIsInitialUser: anonymous,
     anyCredentials: anyCredentials === 'everywhere' || (anyCredentials && isLoopback(host)),
@@ -287,6 +289,7 @@ function savedS3Settings(layout: ClusterLayout, host: string) {
     publicBuckets,
     webhooks,
     corsOrigins,
+    openId,
     buckets: typeof anonymous === 'object' ? [...(buckets ?? []), ...anonymous] : buckets,
     users: users?.map(({ uid, accessKeyId, secretAccessKey }) => ({
       uid,

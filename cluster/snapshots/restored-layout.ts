@@ -20,7 +20,7 @@ const ALL_MARKS: readonly Mark[] = ['mon_restored_ms', 'mds_restored_ms']
 
 /** Returns the starting layout for a directory that has no cluster yet. */
 export function emptyLayout(state: ClusterLayout, store: ClusterLayout['store']): ClusterLayout {
-  const { tls: _, tlsFiles: _files, ...s3 } = state.s3
+  const { tls: _, tlsFiles: _files, setupFile: _setup, ...s3 } = state.s3
   return { ...state, machine: undefined, mons: [], osds: [], mdss: [], rgws: [], tls: false, store, s3 }
 }
 

@@ -19,6 +19,8 @@ export interface KeyList {
   readonly keys: readonly KeyEntry[]
   /** Whether the session may create and remove service accounts. */
   readonly mayManage: boolean
+  /** For a user of single sign-on, when the keys stop working unless the user signs in again. */
+  readonly endMs?: number | undefined
 }
 
 /** A new key, with the settings that a client needs. No other response of this API contains its secret. */
@@ -29,5 +31,6 @@ export interface NewKey {
   readonly uid: string
   readonly endpoint: string
   readonly region: string
+  /** Empty for a key with all permissions of its user. */
   readonly bucket: string
 }

@@ -19,8 +19,25 @@ export interface ClusterInfo {
   readonly s3Admin: string
 }
 
-/** The sign-in request: the dashboard password, or an S3 access key. */
-export type SignInRequest = { readonly password: string } | { readonly accessKey: string; readonly secretKey: string }
+/** The path to which an identity provider sends the browser, as in MinIO's console, and the view that receives its response. */
+export const CALLBACK_PATH = 'oauth_callback'
+export const SIGN_ON_VIEW = 'sign-on'
+
+export interface SignOnProvider {
+  readonly id: string
+  readonly name?: string | undefined
+}
+/** The provider's sign-in page, and the secret with which the browser finishes the sign-in. */
+export interface SignOnAttempt {
+  readonly url: string
+  readonly secret: string
+}
+
+/** The sign-in request: the dashboard password, an S3 access key, or the response of an identity provider. */
+export type SignInRequest =
+  | { readonly password: string }
+  | { readonly accessKey: string; readonly secretKey: string }
+  | { readonly provider: string; readonly secret: string; readonly response: string; readonly page: string }
 
 export interface SessionState {
   /** False if the server provides only the laboratory. */

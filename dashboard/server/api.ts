@@ -1,7 +1,7 @@
 // Api: checks the session of an API call and dispatches the call to its route.
 import { version } from '../../src/base/mod.ts'
 import { adminUidOf } from '../../src/datadir/layout.ts'
-import type { ClusterInfo, SessionState } from '../contract/session.ts'
+import type { ClusterInfo, SessionState, SignOnProvider } from '../contract/session.ts'
 import type { ClusterHost } from './host.ts'
 import { Attempts } from './http/attempts.ts'
 import { type Call, HttpError, jsonBody, type Routes } from './http/route.ts'
@@ -39,6 +39,9 @@ export class Api {
       return { token: this.#sessions.open(call, identity), ...this.#stateOf(identity) }
     },
     'DELETE session': (call) => this.#sessions.close(call),
+    'GET sign-on': (): SignOnProvider[] =>
+      (this.#host.layout().s3.openId ?? []).map(({ clientId, displayName }) => ({ id: clientId, name: displayName })),
+    'POST sign-on': async (call) => (await import('./s3/openid.ts')).beginSignOn(this.#host, await jsonBody(call, SIGN_IN_BYTES_MAX)),
   }
 
   constructor(host: ClusterHost, password: string) {
@@ -58,7 +61,7 @@ export class Api {
 
   /** @throws HttpError 401, 403 or 404, and any error of the route. */
   async answer(call: Call, path: string): Promise<unknown> {
-    if (path === 'api/session') return dispatch(this.#sessionRoutes, 'session', call, path)
+    if (path === 'api/session' || path === 'api/sign-on') return dispatch(this.#sessionRoutes, path.slice('api/'.length), call, path)
     if (Object.hasOwn(openParts, path)) return dispatch(await this.#routesOf(openParts[path]), path, call, path)
     const identity = await this.#sessions.admit(call)
     if (!identity) throw new HttpError(401, 'authentication required: sign in with the dashboard password or an S3 access key')
@@ -69,7 +72,9 @@ export class Api {
   }
 
   /** Text that is copied from a terminal often includes surrounding spaces. @throws HttpError 400, 401. */
-  async #identify({ password, accessKey, secretKey }: Readonly<Record<string, unknown>>): Promise<Identity> {
+  async #identify(fields: Readonly<Record<string, unknown>>): Promise<Identity> {
+    const { password, accessKey, secretKey, provider } = fields
+    if (provider !== undefined) return (await import('./s3/openid.ts')).finishSignOn(this.#host, fields)
     if (typeof password === 'string') {
       if (!isSameSecret(password.trim(), this.#password.trim())) throw new HttpError(401, 'wrong password')
       return {}

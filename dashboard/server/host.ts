@@ -1,5 +1,6 @@
 // ClusterHost: gives the parts of the dashboard's server access to the cluster.
 
+import { followingEnv } from '../../cluster/daemons/following-env.ts'
 import type { DashboardServerOptions, ServedCluster } from '../../cluster/dashboard/starter.ts'
 import { type ClusterLayout, paths, type Runner, readKey } from '../../cluster/mod.ts'
 import { isInterruption, type Logger, logFailure, reportedElsewhere } from '../../src/base/mod.ts'
@@ -61,7 +62,7 @@ export class ClusterHost implements ServedCluster {
   async connect(): Promise<Rados> {
     const { Rados } = await import('../../src/librados/mod.ts')
     this.signal.throwIfAborted()
-    return Rados.connect({ dir: this.dir, signal: this.signal, timeoutMs: MONITORS_MS })
+    return Rados.connect({ dir: this.dir, signal: this.signal, timeoutMs: MONITORS_MS }, { env: followingEnv(this.dir, this.layout) })
   }
 
   /** Returns the connection that all parts share. It is reopened if it is blocklisted or the key of client.admin has changed. */

@@ -6,7 +6,7 @@ import type { DashboardServer, DashboardServerOptions } from '../../cluster/dash
 import { isLoopback } from '../../cluster/internal.ts'
 import { logFailure, otherLoopback, processLog } from '../../src/base/mod.ts'
 import { TrustedProxies } from '../../src/rgw/http/proxies.ts'
-import type { SessionState } from '../contract/session.ts'
+import { CALLBACK_PATH, type SessionState, SIGN_ON_VIEW } from '../contract/session.ts'
 import { Api, isApiPath } from './api.ts'
 import { ClusterHost, type CommandRunner } from './host.ts'
 import { sendAsset } from './http/assets.ts'
@@ -45,6 +45,7 @@ export async function startDashboard(options: DashboardServerOptions, commands: 
       if (method !== 'GET' && method !== 'HEAD') throw new HttpError(404, `route ${method} /${path} does not exist`)
       if (certificate && path === '' && isExposed(call))
         return void call.response.writeHead(307, { location: `https://${headers.host}/` }).end()
+      if (path === CALLBACK_PATH) return void call.response.writeHead(303, { location: `./#/${SIGN_ON_VIEW}?${call.query}` }).end()
       return sendAsset(call, path)
     }
     origin.checkCaller(headers)

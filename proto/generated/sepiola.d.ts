@@ -5397,6 +5397,7 @@ export namespace sepiola {
     placement: string
     placementTags: string[]
     noNewBuckets: boolean
+    signOn?: RgwSignOn.$Properties | null
     constructor(properties?: RgwUser.$Properties)
     static encode(message: RgwUser.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -5434,6 +5435,27 @@ export namespace sepiola {
       placement?: string | null
       placementTags?: string[] | null
       noNewBuckets?: boolean | null
+      signOn?: RgwSignOn.$Properties | null
+    }
+  }
+  class RgwSignOn {
+    settings: string
+    policies: string[]
+    claims: RgwPair.$Properties[]
+    issuedMs: number
+    confirmedMs: number
+    constructor(properties?: RgwSignOn.$Properties)
+    static encode(message: RgwSignOn.$Properties): Uint8Array
+    /** @throws RangeError if the bytes are invalid. */
+    static decode(bytes: Uint8Array): RgwSignOn
+  }
+  namespace RgwSignOn {
+    interface $Properties {
+      settings?: string | null
+      policies?: string[] | null
+      claims?: RgwPair.$Properties[] | null
+      issuedMs?: number | null
+      confirmedMs?: number | null
     }
   }
   class RgwSwiftItem {

@@ -11695,6 +11695,7 @@ class RgwUser {
     this.placement = ''
     this.noNewBuckets = false
     this.placementTags = w.NONE
+    this.signOn = null
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeRgwUser, m) }
@@ -11751,6 +11752,8 @@ function writeRgwUser(m, b, p) {
   v = m.noNewBuckets
   if (v != null && v !== false) { b[p++] = 216; b[p++] = 3; p = w.writeU32(b, p, v ? 1 : 0) }
   { const list = m.placementTags; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 226; b[p++] = 3; p = w.writeText(b, p, v) } }
+  v = m.signOn
+  if (v != null) { b[p++] = 234; b[p++] = 3; s = p++; p = writeRgwSignOn(v, b, p); p = w.writeLength(b, s, p) }
   return p
 }
 function readRgwUser(b, p, to) {
@@ -11790,6 +11793,49 @@ function readRgwUser(b, p, to) {
       case 466: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.placement = v; continue
       case 472: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.noNewBuckets = v; continue
       case 482: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; w.countItem(); if (m.placementTags === w.NONE) m.placementTags = [v]; else m.placementTags.push(v); continue
+      case 490: e = w.readEnd(b, p, to); v = readRgwSignOn(b, w.readTo, e); p = e; m.signOn = v; continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class RgwSignOn {
+  constructor(m) {
+    this.settings = ''
+    this.policies = w.NONE
+    this.claims = w.NONE
+    this.issuedMs = 0
+    this.confirmedMs = 0
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeRgwSignOn, m) }
+  static decode(b) { return w.decode(readRgwSignOn, b) }
+}
+function writeRgwSignOn(m, b, p) {
+  let v, s
+  v = m.settings
+  if (v != null && v !== '') { b[p++] = 10; p = w.writeText(b, p, v) }
+  { const list = m.policies; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 18; p = w.writeText(b, p, v) } }
+  { const list = m.claims; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 26; s = p++; p = writeRgwPair(v, b, p); p = w.writeLength(b, s, p) } }
+  v = m.issuedMs
+  if (v != null && v !== 0) { b[p++] = 32; p = w.writeU64(b, p, v) }
+  v = m.confirmedMs
+  if (v != null && v !== 0) { b[p++] = 40; p = w.writeU64(b, p, v) }
+  return p
+}
+function readRgwSignOn(b, p, to) {
+  const m = new RgwSignOn()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 10: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.settings = v; continue
+      case 18: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; w.countItem(); if (m.policies === w.NONE) m.policies = [v]; else m.policies.push(v); continue
+      case 26: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; w.countItem(); if (m.claims === w.NONE) m.claims = [v]; else m.claims.push(v); continue
+      case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.issuedMs = v; continue
+      case 40: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.confirmedMs = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -15008,4 +15054,4 @@ function readStoreOmapLayer(b, p, to) {
   w.checkEnd(p, to)
   return m
 }
-export const sepiola = { CommandRequest, CommandReply, SubscribeRequest, MapUpdate, StatusRequest, StatusReply, Op, OsdOp, OpResult, AllocHint, OsdOpReply, OsdCommand, OsdCommandReply, SnapSet, SnapClone, WatchNotify, WatcherInfo, WatcherList, NotifyAck, NotifyResult, PgList, PgListReply, CopyQuery, CopyReply, Subscription, MonSubscribe, OsdMaps, MonMaps, ConfigUpdate, MonCommand, MonCommandReply, MonGetVersion, MonGetVersionReply, AuthGetTickets, Ticket, ServiceSecret, AuthTickets, ServiceSecrets, OsdBoot, OsdBeacon, OsdFailure, OsdMapOffer, OsdAlive, OsdPgReadyToMerge, OsdPgTemp, OsdMarkMeDown, PgStat, OsdStat, PgStats, PgStatsAck, LogEntry, ServiceBeacon, ClusterLog, ClusterLogAck, DumpFrame, Addr, PgId, Eversion, ReqId, ObjectId, KeyValue, MonInfo, MonMap, MonRecovery, PoolSnap, ReservedSnaps, PoolInfo, PgMerge, ErasureProfile, OsdInfo, PgOsds, PgPrimary, UpmapItems, BlocklistEntry, OsdMap, OsdMapIncremental, PgScrubInfo, UnreadableObject, OsdScrub, ScrubReserve, ScrubMapRequest, ScrubObject, ScrubAttr, ScrubLogged, ScrubMap, BackupPool, BackupSecret, BackupAttributes, BackupRadosObject, BackupSnapshots, BackupSnapshot, BackupBucket, BucketRestore, LockLocker, LockState, LockLockOp, LockUnlockOp, LockBreakOp, LockGetInfoOp, LockAssertOp, LockSetCookieOp, LockNames, RefcountOp, RefcountRefs, RefcountState, NumopsOp, VersionState, VersionCond, VersionConds, ClsLogEntry, LogHeader, LogAddOp, LogListOp, LogListReply, LogTrimOp, CasRef, CasRefs, CasOp, RgwPrepareOp, RgwCompleteOp, RgwListOp, RgwIndexEntry, RgwListReply, MdsInfo, MdsMap, FsMap, FsMaps, MdsBeacon, MdsFailure, MdsBeaconReply, FileLayout, TimeSpec, RStat, MdsSnapContext, InodeStat, CapGrant, DentryStat, ClientSession, ClientReconnect, ReconnectCap, ClientRequest, CapRelease, ClientReply, SnapInfo, FsStat, FileLock, ClientCaps, ClientCapRelease, ClientSnap, ClientSnapAck, ClientQuota, MdsCommand, MdsCommandReply, MdsLink, MdsLinks, MdsInode, MdsDentry, MdsFnode, MdsUpdate, MdsEvent, MdsJournalHeader, MdsSessionRecord, MdsCompleted, MdsCounter, MdsVoucher, MdsVoucherKey, MdsPurgeItem, MdsOpenFile, MdsSnapRecord, StoreEntry, MonPaxos, MonJoin, MonRefusal, MonForward, MonForwardReply, MonRoute, MonMemory, StoreWriteRecord, MonTransaction, MonIdentity, PaxosPending, AuthEntity, AuthServiceSecrets, AuthServiceSecret, StoredAnswer, StoredLogEntries, StoredLogEntry, HealthWebhookState, PgMapMemory, MsgrHello, MsgrChallenge, MsgrProof, MsgrReady, MsgrRefuse, MsgrBye, TicketContents, SealedTicket, ObjectInfo, ObjectSnaps, ObjectClone, PgHistory, PgInfo, PgFastInfo, PgLogEntry, PgLogDup, PgLogSegment, PgMissingItem, PastInterval, PastIntervals, PgRecord, OsdSuperblock, PgQuery, PgNotify, PgLogMsg, PgInfoMsg, PgRemove, LeaseItem, PgLease, PgLeaseAck, StoreChange, RepOp, EcRead, EcReadReply, EcRollForward, RepOpReply, PgPull, PgPush, PgPushReply, PgScan, ScanItem, PgScanReply, PgBackfillProgress, BackfillReserve, OsdPing, CopyGet, CopyGetReply, CopyPiece, RgwPair, RgwZone, RgwStorageClass, RgwAccessKey, RgwServiceAccount, RgwQuota, RgwUser, RgwSwiftItem, RgwTableHeader, RgwAccount, RgwMember, RgwGroup, RgwManagedPolicy, RgwPolicyVersion, RgwRole, RgwOidcProvider, RgwSecret, RgwBucket, RgwGrant, RgwAcl, RgwSetting, RgwUserBuckets, RgwUserBucket, RgwBucketChange, RgwGateway, RgwChecksum, RgwDirEntry, RgwTotals, RgwVersion, RgwLock, RgwPending, RgwWriterSession, RgwPiece, RgwManifest, RgwMetadata, RgwLargeObject, RgwCrypt, RgwHead, RgwUpload, RgwPart, RgwGcEntry, RgwUsage, RgwUsageCategory, RgwTopic, RgwEvent, RgwReplication, RgwDestinationState, RgwVersionInTransit, RgwReplicationTarget, RgwReplicationEntry, RgwReplicationScan, RgwReplica, RgwMigration, RgwMigratedSetting, RgwPushedVersion, StateHead, StatePair, StateRecord, StoreSuperblock, StoreStats, StoreCheckpoint, StoreRecord, StoreTravelled, StoreSpan, StoreCollection, StorePart, StoreAttr, StoreExtents, StoreOnode, StoreOmapLayer }
+export const sepiola = { CommandRequest, CommandReply, SubscribeRequest, MapUpdate, StatusRequest, StatusReply, Op, OsdOp, OpResult, AllocHint, OsdOpReply, OsdCommand, OsdCommandReply, SnapSet, SnapClone, WatchNotify, WatcherInfo, WatcherList, NotifyAck, NotifyResult, PgList, PgListReply, CopyQuery, CopyReply, Subscription, MonSubscribe, OsdMaps, MonMaps, ConfigUpdate, MonCommand, MonCommandReply, MonGetVersion, MonGetVersionReply, AuthGetTickets, Ticket, ServiceSecret, AuthTickets, ServiceSecrets, OsdBoot, OsdBeacon, OsdFailure, OsdMapOffer, OsdAlive, OsdPgReadyToMerge, OsdPgTemp, OsdMarkMeDown, PgStat, OsdStat, PgStats, PgStatsAck, LogEntry, ServiceBeacon, ClusterLog, ClusterLogAck, DumpFrame, Addr, PgId, Eversion, ReqId, ObjectId, KeyValue, MonInfo, MonMap, MonRecovery, PoolSnap, ReservedSnaps, PoolInfo, PgMerge, ErasureProfile, OsdInfo, PgOsds, PgPrimary, UpmapItems, BlocklistEntry, OsdMap, OsdMapIncremental, PgScrubInfo, UnreadableObject, OsdScrub, ScrubReserve, ScrubMapRequest, ScrubObject, ScrubAttr, ScrubLogged, ScrubMap, BackupPool, BackupSecret, BackupAttributes, BackupRadosObject, BackupSnapshots, BackupSnapshot, BackupBucket, BucketRestore, LockLocker, LockState, LockLockOp, LockUnlockOp, LockBreakOp, LockGetInfoOp, LockAssertOp, LockSetCookieOp, LockNames, RefcountOp, RefcountRefs, RefcountState, NumopsOp, VersionState, VersionCond, VersionConds, ClsLogEntry, LogHeader, LogAddOp, LogListOp, LogListReply, LogTrimOp, CasRef, CasRefs, CasOp, RgwPrepareOp, RgwCompleteOp, RgwListOp, RgwIndexEntry, RgwListReply, MdsInfo, MdsMap, FsMap, FsMaps, MdsBeacon, MdsFailure, MdsBeaconReply, FileLayout, TimeSpec, RStat, MdsSnapContext, InodeStat, CapGrant, DentryStat, ClientSession, ClientReconnect, ReconnectCap, ClientRequest, CapRelease, ClientReply, SnapInfo, FsStat, FileLock, ClientCaps, ClientCapRelease, ClientSnap, ClientSnapAck, ClientQuota, MdsCommand, MdsCommandReply, MdsLink, MdsLinks, MdsInode, MdsDentry, MdsFnode, MdsUpdate, MdsEvent, MdsJournalHeader, MdsSessionRecord, MdsCompleted, MdsCounter, MdsVoucher, MdsVoucherKey, MdsPurgeItem, MdsOpenFile, MdsSnapRecord, StoreEntry, MonPaxos, MonJoin, MonRefusal, MonForward, MonForwardReply, MonRoute, MonMemory, StoreWriteRecord, MonTransaction, MonIdentity, PaxosPending, AuthEntity, AuthServiceSecrets, AuthServiceSecret, StoredAnswer, StoredLogEntries, StoredLogEntry, HealthWebhookState, PgMapMemory, MsgrHello, MsgrChallenge, MsgrProof, MsgrReady, MsgrRefuse, MsgrBye, TicketContents, SealedTicket, ObjectInfo, ObjectSnaps, ObjectClone, PgHistory, PgInfo, PgFastInfo, PgLogEntry, PgLogDup, PgLogSegment, PgMissingItem, PastInterval, PastIntervals, PgRecord, OsdSuperblock, PgQuery, PgNotify, PgLogMsg, PgInfoMsg, PgRemove, LeaseItem, PgLease, PgLeaseAck, StoreChange, RepOp, EcRead, EcReadReply, EcRollForward, RepOpReply, PgPull, PgPush, PgPushReply, PgScan, ScanItem, PgScanReply, PgBackfillProgress, BackfillReserve, OsdPing, CopyGet, CopyGetReply, CopyPiece, RgwPair, RgwZone, RgwStorageClass, RgwAccessKey, RgwServiceAccount, RgwQuota, RgwUser, RgwSignOn, RgwSwiftItem, RgwTableHeader, RgwAccount, RgwMember, RgwGroup, RgwManagedPolicy, RgwPolicyVersion, RgwRole, RgwOidcProvider, RgwSecret, RgwBucket, RgwGrant, RgwAcl, RgwSetting, RgwUserBuckets, RgwUserBucket, RgwBucketChange, RgwGateway, RgwChecksum, RgwDirEntry, RgwTotals, RgwVersion, RgwLock, RgwPending, RgwWriterSession, RgwPiece, RgwManifest, RgwMetadata, RgwLargeObject, RgwCrypt, RgwHead, RgwUpload, RgwPart, RgwGcEntry, RgwUsage, RgwUsageCategory, RgwTopic, RgwEvent, RgwReplication, RgwDestinationState, RgwVersionInTransit, RgwReplicationTarget, RgwReplicationEntry, RgwReplicationScan, RgwReplica, RgwMigration, RgwMigratedSetting, RgwPushedVersion, StateHead, StatePair, StateRecord, StoreSuperblock, StoreStats, StoreCheckpoint, StoreRecord, StoreTravelled, StoreSpan, StoreCollection, StorePart, StoreAttr, StoreExtents, StoreOnode, StoreOmapLayer }

@@ -53,8 +53,14 @@ export interface S3Settings {
   readonly trustedProxies?: readonly string[]
   /** The origins that buckets without CORS rules allow. */
   readonly corsOrigins?: readonly string[]
+  /** The hosts at which browsers reach the dashboard through a proxy. */
+  readonly consoleHosts?: readonly string[]
   /** Whether the first machine's gateways send browsers to the dashboard. */
   readonly redirectsBrowsers?: boolean
+  /** The providers for single sign-on, which have further settings (src/rgw/access/openid.ts). */
+  readonly openId?: readonly { readonly configUrl: string; readonly clientId: string; readonly displayName?: string | undefined }[]
+  /** The path of the setup file, which the first gateway of the first machine applies at each start. */
+  readonly setupFile?: string
   /** Unsigned requests run as the admin user: for everything, or for the objects of the listed buckets. */
   readonly anonymous?: boolean | readonly string[]
   /** Buckets that a gateway creates at startup if they are missing. */
@@ -197,6 +203,8 @@ export const paths = {
   /** The exit status of a process that was killed by a signal. */
   ended: (dir: string, daemon: string) => join(dir, 'run', `${daemon}.ended`),
   owner: (dir: string) => join(dir, 'run', 'owner.json'),
+  /** The problems of the setup file, written when the gateway has applied it. */
+  setupReport: (dir: string) => join(dir, 'run', 'setup.json'),
   partition: (dir: string) => join(dir, 'run', 'partition.json'),
   faults: (dir: string) => join(dir, 'run', 'faults.json'),
   /** The number of times that each S3 fault of a gateway has fired. */

@@ -21,5 +21,6 @@ export { createIndex, newIndexFields } from './storage/buckets/shards/lifetime.t
 export { dataPoolOf } from './storage/buckets/storage-classes.ts'
 export { ByteBudget, extentsOf } from './storage/buckets/stripes.ts'
 export { uniqueIdOf } from './storage/identities/users.ts'
-export { unsealKey } from './storage/keys/master-keys.ts'
+export { masterKeyOf } from './storage/keys/external-key.ts'
+export { unsealKey } from './storage/keys/sealing.ts'
 export { queueName } from './workers/events/topics.ts'

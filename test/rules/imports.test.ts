@@ -60,6 +60,8 @@ const packages: Readonly<Record<string, readonly string[]>> = {
   ssh2: ['src/cephfs/sftp/'],
   preact: ['dashboard/page/'],
   '@preact/signals': ['dashboard/page/'],
+  'openid-client': ['dashboard/server/s3/openid.ts'],
+  yaml: ['src/rgw/gateway/setup/file.ts'],
   re2js: ['src/base/caps/argument-rules.ts', 'src/rgw/workers/events/filter.ts'],
   chardet: ['dashboard/page/browse/'],
   uplot: ['dashboard/page/'],
@@ -144,7 +146,7 @@ describe('modules', () => {
       // librados loads it on demand when the caller passes no Env, and so does the node:vfs provider.
       if (i.from.startsWith('src/librados/')) return !i.dynamic
       if (i.from.startsWith('src/cephfs/node/vfs')) return !i.dynamic && !i.typeOnly
-      return !(isShell(i.from) && to === 'src/env/node/descriptors.ts')
+      return !(isShell(i.from) && ['src/env/node/descriptors.ts', 'src/env/node/certificate-renewal.ts'].includes(to))
     })
     expect(lines(problems.map((i) => `${i.from} may not import ${target(i)}`))).toBe('')
   })

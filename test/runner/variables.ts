@@ -18,7 +18,9 @@ function bypassPyenvShims(path: string): string {
 }
 
 /** The programs of `.ci/install-clients` that samples and tests call by name. */
-const installed = ['minio-server', 'minio-client', 'powershell'].map((name) => join(root, '.tmp/clients', name, 'bin'))
+const installed = ['minio-server', 'minio-client', 'powershell', 'caddy', 'nginx', 'traefik'].map((name) =>
+  join(root, '.tmp/clients', name, 'bin'),
+)
 
 export const variables = {
   PATH: [...installed, bypassPyenvShims(process.env['PATH'] ?? '')].join(delimiter),

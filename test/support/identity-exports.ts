@@ -39,7 +39,7 @@ const account = (parent: string) => ({
   expiration: '2090-01-01T00:00:00Z',
 })
 export const minioTables = {
-  policies: { viewer: policy('Allow'), fence: policy('Deny', { Condition: { StringEquals: { 'jwt:sub': ['x'] } } }) },
+  policies: { viewer: policy('Allow'), fence: policy('Deny', { Condition: { StringEquals: { 'ldap:user': ['x'] } } }) },
   users: { alice: user('alice'), bob: user('bob'), carol: user('carol'), tester: user('tester') },
   groups: { fenced: { status: 'enabled', members: ['carol'] }, viewers: { status: 'enabled', members: ['alice'] } },
   svcaccts: { app: account('alice'), stranger: account('uid=x,dc=example'), taken: account('tester') },

@@ -1,7 +1,9 @@
 // The sign-in form, which asks for the dashboard password or for an S3 access key.
+
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { type ApiError, CommandLine, Field, href, Notice, Segmented, session, signIn } from '../kit/mod.ts'
 import { Settings } from './settings.tsx'
+import { SignOn } from './sign-on.tsx'
 import { text } from './texts.ts'
 
 export function SignIn() {
@@ -27,6 +29,7 @@ export function SignIn() {
         <img src="icon.svg" alt="" width="44" height="44" /> Sepiola
       </h1>
       <form class="card" onSubmit={submit}>
+        <SignOn />
         <Segmented
           label={text.signInWith}
           value={method}

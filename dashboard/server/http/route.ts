@@ -8,6 +8,8 @@ import type { ErrorResponse } from '../../contract/session.ts'
 export interface UserKey {
   readonly accessKeyId: string
   readonly secretAccessKey: string
+  /** Set for the temporary credentials of a single sign-on. */
+  readonly session?: { readonly token: string; readonly expiresMs: number } | undefined
 }
 
 export interface Call {

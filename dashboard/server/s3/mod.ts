@@ -6,6 +6,7 @@ import { type AccessKey, isBucketName, type Store, type User } from '../../../sr
 import { type Administration, asCaller, asOperator } from '../../../src/rgw/service/identities/administration.ts'
 import type { Caller } from '../../../src/rgw/service/identities/caller.ts'
 import { isPermitted, ownKeysNeed, permit } from '../../../src/rgw/service/identities/permissions/minio.ts'
+import { rightsEndMs } from '../../../src/rgw/service/sign-on/validity.ts'
 import { type KeyEntry, type KeyList, keyAccesses, type NewKey } from '../../contract/access-keys.ts'
 import type { ClusterHost } from '../host.ts'
 import { type Call, HttpError, type Routes } from '../http/route.ts'
@@ -15,6 +16,8 @@ import { Gateways } from './gateways.ts'
 import { userOf } from './sign-in.ts'
 import { withStore } from './store.ts'
 
+const ALL_RIGHTS = { name: '', description: '' }
+
 type KeyChange = 'CreateServiceAccount' | 'RemoveServiceAccount'
 
 /** The user whose keys a call addresses, and the keys that the caller may see. */
@@ -22,6 +25,7 @@ interface Keyring {
   readonly user: User
   readonly keys: readonly AccessKey[]
   readonly mayCreate: boolean
+  readonly endMs?: number | undefined
   /** @throws HttpError 403. */
   administer(action: KeyChange): Administration
 }
@@ -69,7 +73,7 @@ async function keyringOf(store: Store, call: Call): Promise<Keyring> {
     permit(caller, ownKeysNeed(caller, action))
     return asCaller(caller)
   }
-  return { user, keys, mayCreate: may('CreateServiceAccount'), administer }
+  return { user, keys, mayCreate: may('CreateServiceAccount'), endMs: user.signOn && rightsEndMs(store, user.signOn), administer }
 }
 
 export function routes(host: ClusterHost): Routes {
@@ -77,24 +81,29 @@ export function routes(host: ClusterHost): Routes {
   const withKeyring = <T>(call: Call, work: (keyring: Keyring) => T | Promise<T>): Promise<T> =>
     withStore(host, async (store) => work(await keyringOf(store, call)))
 
+  async function forBucket(call: Call): Promise<NonNullable<AccessKey['service']>> {
+    const [bucket, asked] = [call.userKey ? bucketOf(call) : shortName(bucketOf(call)), nonEmpty(call, 'access')]
+    const access = keyAccesses.find((one) => one === asked)
+    if (!access) throw new HttpError(400, `invalid access '${asked}': expected ${keyAccesses.join(' or ')}`)
+    if (!isBucketName(bucket)) throw new HttpError(400, `cannot create a key for '${bucket}': it is not a valid S3 bucket name`)
+    if (call.userKey) await gateways.until(call.signal, call)({ method: 'HEAD', bucket })
+    return { name: bucket, description: `${access} access to the bucket`, policy: policyFor(bucket, access) }
+  }
+
   return {
-    'GET keys': (call) => withKeyring(call, ({ keys, mayCreate }): KeyList => ({ keys: keys.map(entryOf), mayManage: mayCreate })),
+    'GET keys': (call) =>
+      withKeyring(call, ({ keys, mayCreate, endMs }): KeyList => ({ keys: keys.map(entryOf), mayManage: mayCreate, endMs })),
 
     'POST keys': async (call): Promise<NewKey> => {
-      const [bucket, asked] = [call.userKey ? bucketOf(call) : shortName(bucketOf(call)), nonEmpty(call, 'access')]
-      const access = keyAccesses.find((one) => one === asked)
-      if (!access) throw new HttpError(400, `invalid access '${asked}': expected ${keyAccesses.join(' or ')}`)
-      if (!isBucketName(bucket)) throw new HttpError(400, `cannot create a key for '${bucket}': it is not a valid S3 bucket name`)
-      if (call.userKey) await gateways.until(call.signal, call)({ method: 'HEAD', bucket })
+      const service = call.userKey && !call.query.has('bucket') && !call.query.has('access') ? ALL_RIGHTS : await forBucket(call)
       const { endpoint, region } = gateways.seenBy(call)
       return withKeyring(call, async ({ user: { uid, suspended }, administer }) => {
         const admin = administer('CreateServiceAccount')
         if (suspended)
           throw new HttpError(409, `the bucket's owner '${uid}' is suspended, so its keys would not work; enable the user first`)
-        const service = { name: bucket, description: `${access} access to the bucket`, policy: policyFor(bucket, access) }
         // The store appends the new key.
         const { accessKey, secretKey } = (await admin.addKey(uid, { service })).keys.at(-1) as AccessKey
-        return { accessKey, secretKey, uid, endpoint, region, bucket }
+        return { accessKey, secretKey, uid, endpoint, region, bucket: service.name }
       })
     },
 

@@ -17,12 +17,13 @@ export interface SignedInUser extends KeyHolder {
 }
 
 /** Returns undefined if the key is unknown, inactive or expired, if the secret is wrong, or if the user is suspended. */
-async function verified(store: Store, { accessKeyId, secretAccessKey }: UserKey): Promise<SignedInUser | undefined> {
+async function verified(store: Store, { accessKeyId, secretAccessKey, session }: UserKey): Promise<SignedInUser | undefined> {
   if (accessKeyId === '' || accessKeyId.length > ACCESS_KEY_MAX) return undefined
-  const holder = await holderOf(store, accessKeyId, undefined).catch((error: Error) => {
+  const holder = await holderOf(store, accessKeyId, session?.token).catch((error: Error) => {
     if (error.name !== 'S3Error') throw error
   })
   if (!holder || !isSameSecret(holder.secret.trim(), secretAccessKey.trim())) return undefined
+  if (session) return { ...holder, isOwnKey: holder.requester.isSignedOn === true }
   const key = holder.user.keys.find(({ accessKey }) => accessKey === accessKeyId)
   return { ...holder, isOwnKey: key !== undefined && key.subuser === undefined && key.service === undefined }
 }

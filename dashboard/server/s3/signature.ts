@@ -9,7 +9,7 @@ import {
   stringToSign,
   uriEncode,
 } from '../../../src/rgw/access/signatures/canonical.ts'
-import type { UserKey } from '../http/route.ts'
+import { HttpError, type UserKey } from '../http/route.ts'
 
 const ALGORITHM = 'AWS4-HMAC-SHA256'
 const UNSIGNED = 'UNSIGNED-PAYLOAD'
@@ -59,19 +59,31 @@ export function signed(access: Signer, head: S3Head): { path: string; headers: R
   const { stamp, credential, signHead } = signer(access)
   const { path, headers, names, signature } = signHead({
     ...head,
-    headers: { ...head.headers, 'x-amz-date': stamp, 'x-amz-content-sha256': UNSIGNED },
+    headers: {
+      ...head.headers,
+      'x-amz-date': stamp,
+      'x-amz-content-sha256': UNSIGNED,
+      ...(access.session && { 'x-amz-security-token': access.session.token }),
+    },
   })
   const authorization = `${ALGORITHM} Credential=${credential}, SignedHeaders=${names.join(';')}, Signature=${signature}`
   return { path, headers: { ...headers, authorization } }
 }
 
 export function presigned(access: Signer, head: S3Head, seconds: number): string {
+  const minutesLeft = ((access.session?.expiresMs ?? Number.POSITIVE_INFINITY) - Date.now()) / 60_000
+  if (seconds > 60 * minutesLeft)
+    throw new HttpError(
+      400,
+      `a link ends with this session, in ${Math.floor(minutesLeft)} minutes; choose a shorter time, or sign in with an access key`,
+    )
   const { stamp, credential, signHead } = signer(access)
   const query = {
     'X-Amz-Algorithm': ALGORITHM,
     'X-Amz-Credential': credential,
     'X-Amz-Date': stamp,
     'X-Amz-Expires': String(seconds),
+    'X-Amz-Security-Token': access.session?.token,
     'X-Amz-SignedHeaders': 'host',
   }
   const { path, signature } = signHead({ ...head, query })

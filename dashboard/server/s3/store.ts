@@ -28,8 +28,13 @@ export async function withStore<T>(host: ClusterHost, work: (store: Store) => Pr
   connections.set(rados, connection)
   if (connection.pending >= PENDING_MAX) throw new HttpError(503, SILENT)
   async function run(): Promise<T> {
-    const store = connection.context ? new Store(connection.context) : await openStore(rados.env, rados)
-    connection.context = store.context
+    if (!connection.context) {
+      const first = await openStore(rados.env, rados)
+      await first.stop()
+      connection.context = first.context
+    }
+    const { openId: providers = [], accessKeyId: rootKey } = host.layout().s3
+    const store = new Store(connection.context, { signOn: { providers, rootKey } })
     return work(store).finally(() => store.stop())
   }
   return withTimeout(READ_MS, SILENT, host.signal, () => {

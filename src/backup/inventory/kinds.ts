@@ -251,7 +251,8 @@ const GATEWAY = {
     ...copied,
     configKeys: 'rgw/keys/',
     fields: `RgwPair RgwStorageClass RgwAccessKey RgwServiceAccount RgwQuota RgwUser RgwSwiftItem RgwTableHeader RgwAccount RgwMember RgwGroup
-      RgwManagedPolicy RgwPolicyVersion RgwRole RgwOidcProvider RgwSecret RgwUsage RgwUsageCategory RgwTopic RgwReplicationTarget`,
+      RgwManagedPolicy RgwPolicyVersion RgwRole RgwOidcProvider RgwSecret RgwUsage RgwUsageCategory RgwTopic RgwReplicationTarget
+      RgwSignOn.* RgwUser.sign_on`,
     gateway: 'root meta users.uid users.keys roles roles. oidc oidc. iam usage',
   },
   buckets: {

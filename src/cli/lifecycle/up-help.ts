@@ -50,10 +50,13 @@ S3 options (saved across restarts):
   --s3-user UID[,ACCESS,SECRET]
                              create an additional S3 user at each start if it does not exist; can be repeated
   --bucket NAME,...          create these buckets for the first user at each start if they do not exist
+  --setup FILE               apply this YAML or JSON file of buckets, users, keys and policies at each start; '' removes the setting
+                             (default: $SEPIOLA_SETUP_FILE)
   --s3-domain NAME,...       domains for virtual-hosted-style requests to BUCKET.NAME; BUCKET.localhost always works
   --s3-region REGION         the region that the gateways report (default: us-east-1); clients can use any region
   --s3-url URL               the URL at which clients reach S3 through a proxy, which may have a path prefix; '' removes it
   --trusted-proxies A,...    the addresses and ranges of the proxies whose X-Forwarded headers count; '' clears the list
+                             (default: $SEPIOLA_TRUSTED_PROXIES)
   --s3-tls, --no-s3-tls      enable or disable HTTPS, with a certificate that the cluster generates; up prints the path of its CA
   --s3-tls-cert F --s3-tls-key F [--s3-tls-ca F]
                              enable HTTPS with your own certificate and key; the CA is for clients

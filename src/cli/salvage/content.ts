@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import { pb } from '../../../proto/mod.ts'
 import { SepiolaError, unlessMalformed } from '../../base/mod.ts'
 import type { Catalog, StoredObject } from '../../osd/mod.ts'
-import { decodeRecord, extentsOf, keyStream, type Piece, piecesOf, unsealKey } from '../../rgw/stored-format.ts'
+import { decodeRecord, extentsOf, keyStream, masterKeyOf, type Piece, piecesOf, unsealKey } from '../../rgw/stored-format.ts'
 import type { ReadableVersion } from './buckets.ts'
 
 const CHUNK_BYTES = 1 << 20
@@ -35,7 +35,8 @@ async function objectKey(crypt: pb.RgwCrypt.$Properties, keys: Keys): Promise<Ui
   const master = await keys.master(crypt.master ?? '')
   if (master === undefined)
     throw unavailable(`with the master key ${crypt.master}, which is neither in a monitor's store nor in master-keys.json`)
-  const unsealed = unlessMalformed(() => unsealKey(Buffer.from(master, 'base64'), crypt.sealed ?? new Uint8Array(0), crypt.context ?? ''))
+  const masterKey = masterKeyOf(master)
+  const unsealed = unlessMalformed(() => unsealKey(masterKey, crypt.sealed ?? new Uint8Array(0), crypt.context ?? ''))
   if (!unsealed) throw unavailable(`with another key than the master key ${crypt.master}`)
   return unsealed
 }

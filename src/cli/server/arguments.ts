@@ -10,6 +10,7 @@ const flags = {
   address: { type: 'string' },
   'console-address': { type: 'string' },
   'certs-dir': { type: 'string', short: 'S' },
+  setup: { type: 'string' },
   quiet: { type: 'boolean' },
   json: { type: 'boolean' },
   anonymous: { type: 'boolean' },
@@ -56,7 +57,7 @@ export function folderOf(volumes: readonly string[]): string {
   if (first === '') throw new UsageError(`missing argument; usage: ${serverUsage}`)
   if (volumes.length > 1 || /\{\w+\.\.\.\w+\}|^https?:\/\//.test(first))
     throw new UsageError(
-      `cannot serve '${volumes.join(' ')}': give one local folder. Versioning and object locks need no second drive. Add disks with --osds, and machines with --host and 'sepiola join'`,
+      `cannot serve '${volumes.join(' ')}': give one local folder. Versioning and object locks need no second drive. Add disks with 'sepiola cluster add-osd', and machines with 'sepiola cluster open'`,
     )
   return first
 }

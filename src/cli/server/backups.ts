@@ -4,7 +4,8 @@ import type { ServerBackups } from '../../../cluster/internal.ts'
 import { checkSettings, FILE_SETTINGS, isUrl, SETTING_NAMES, SWITCH_SETTINGS } from '../../mon/core/backups/settings.ts'
 import type { ScheduleSettings, SettingName } from '../../mon/types.ts'
 import { checkPlaces } from '../backup/places.ts'
-import { secretPath, type Variables } from './variables.ts'
+import { secretPath } from '../common/secret-path.ts'
+import type { Variables } from './variables.ts'
 
 const START = 'BACKUP_'
 const suffixOf = (name: SettingName): string => name.toUpperCase().replaceAll('-', '_')

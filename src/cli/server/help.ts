@@ -20,6 +20,7 @@ MinIO's options:
   --anonymous                do not print the root user's name; its password is never printed
 
 Further options:
+  --setup FILE               a YAML or JSON file of buckets, users, keys and policies, which each start applies; it deletes nothing
   --s3-any-credentials[=everywhere]
                              run requests with unknown credentials as the root user; an address other than loopback requires 'everywhere'
   --osds N                   the number of OSDs; a higher number adds OSDs (default: 1)
@@ -27,8 +28,9 @@ Further options:
   --memory SIZE              the memory that the server uses, such as 250M or 2G; it is saved, and 'none' removes it
   --option NAME=VALUE        set a configuration option; can be repeated
   --host ADDRESS             the address at which other machines reach the cluster; prints the command that joins a machine
+                             'sepiola cluster open ADDRESS' does the same for a running server.
   --machine NAME             this machine's host name in the CRUSH map (default: its hostname)
-  --port-base P              the port of the monitor (default: a free port, or 6789 in the image)
+  --port-base P              the port of the monitor (default: a free port, or 6789 with --host and in the image)
   --tls, --no-tls            enable or disable TLS between daemons (default: enabled with --host)
 
 Variables (each also works with the prefix SEPIOLA_, which takes precedence):
@@ -47,10 +49,17 @@ Variables (each also works with the prefix SEPIOLA_, which takes precedence):
   MINIO_BROWSER_REDIRECT     off stops sending browsers from the S3 endpoint to the dashboard
   MINIO_API_CORS_ALLOW_ORIGIN
                              the origins whose pages may use buckets that have no CORS rules, separated by commas (default: *)
+  MINIO_IDENTITY_OPENID_CONFIG_URL, _CLIENT_ID, _CLIENT_SECRET
+                             single sign-on with this OpenID Connect provider; a suffix such as _GOOGLE defines a further provider
+                             The other settings are _CLAIM_NAME, _CLAIM_PREFIX, _CLAIM_USERINFO, _ROLE_POLICY, _SCOPES, _DISPLAY_NAME,
+                             _REDIRECT_URI, _REDIRECT_URI_DYNAMIC, _ENABLE and _KEY_DAYS.
+  MINIO_KMS_SECRET_KEY       NAME:KEY, with 32 bytes in base64: a key outside DIR, without which encrypted objects cannot be read
+                             With the suffix _FILE, it names a file to read.
   MINIO_VOLUMES, MINIO_ADDRESS, MINIO_CONSOLE_ADDRESS
                              the defaults of DIR, --address and --console-address
   MINIO_MEMLIMIT             the default of --memory
   MINIO_CONFIG_ENV_FILE      a file of NAME=VALUE lines, which override the environment
+  SEPIOLA_SETUP_FILE         the default of --setup
   SEPIOLA_TRUSTED_PROXIES    the addresses and ranges of the proxies whose X-Forwarded headers count, separated by commas
   SEPIOLA_CONSOLE_FAULTS     on offers fault injection in the dashboard
   SEPIOLA_ANY_CREDENTIALS    on or everywhere: the default of --s3-any-credentials

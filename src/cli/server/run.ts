@@ -1,10 +1,12 @@
 // `sepiola server DIR`: runs a single-node cluster in this process until it is interrupted, as `minio server` does.
+
 import { performance } from 'node:perf_hooks'
 import { declareServerBackups, startServer } from '../../../cluster/internal.ts'
 import { type Cluster, checkDashboard, replaceFile } from '../../../cluster/mod.ts'
 import { hostPort, type Logger, SepiolaError, setProcessLog, warningsLogger } from '../../base/mod.ts'
 import { isInImage, serverRecordPath } from '../../datadir/server-folder.ts'
 import { commandWord } from '../../env/node/mod.ts'
+import { roleArnOf } from '../../rgw/access/openid.ts'
 import { webhookArn } from '../../rgw/workers/events/webhooks.ts'
 import { trustAuthorities } from '../common/authorities.ts'
 import type { Globals } from '../common/globals.ts'
@@ -52,6 +54,7 @@ function summaryOf(cluster: Cluster, { folder, options }: ServerSettings, showsU
     RootUser: showsUser ? s3.accessKeyId : undefined,
     Region: s3.region,
     'SQS ARNs': options.s3Webhooks?.map(({ id }) => webhookArn(id, s3.region)).join(' ') || undefined,
+    'IAM Roles': options.openId?.flatMap((one) => (one.rolePolicies ? roleArnOf(one) : [])).join(' ') || undefined,
     Data: folder,
     Status: cluster.startedHealth,
   }
@@ -88,6 +91,7 @@ export async function serveFolder(
   if (isInImage(process.env)) recordForOtherCommands(settings, report)
   const options = { ...settings.options, log: loggerOf(report), onWarning: warn, signal: io.signal }
   setProcessLog(options.log)
+  Object.assign(process.env, settings.keyVariables)
   declareServerBackups(settings.backups)
   await using server = await startServer(options, { authorities }).catch(withOwnFlags)
   const { cluster } = server

@@ -1,4 +1,5 @@
 // Translates the flags and variables of `sepiola server` into the options of a cluster. It only reads, so a refused start changes nothing.
+
 import { existsSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
@@ -7,12 +8,14 @@ import { type ClusterOptions, type DashboardOptions, hasCluster, hasJoined, read
 import { adminUidOf, SERVER_ROOT_UID } from '../../datadir/layout.ts'
 import { isInImage } from '../../datadir/server-folder.ts'
 import { checkKey } from '../../rgw/mod.ts'
+import { externalKey } from '../../rgw/storage/keys/external-key.ts'
 import { UsageError } from '../common/io.ts'
 import { anyCredentialsChoice, machineOptions, memoryLimit, toggleFlag } from '../lifecycle/up.ts'
 import { folderOf, type ListenAddress, listenAddress, type ServerArguments } from './arguments.ts'
 import { serverBackups } from './backups.ts'
 import { surveyServerFolder } from './folder.ts'
-import { OFF, ON, type Variable, Variables } from './variables.ts'
+import { openIdProviders } from './openid.ts'
+import { OFF, ON, type Variable, Variables, wordsOf } from './variables.ts'
 
 export interface ServerSettings {
   /** The absolute path of DIR. */
@@ -20,6 +23,8 @@ export interface ServerSettings {
   readonly options: ClusterOptions & { readonly dir: string }
   /** The folder of further CA certificates that webhooks are verified with. */
   readonly authorities: string
+  /** The variables with the external key. The gateway reads them from the environment, even if a file has supplied them. */
+  readonly keyVariables: Readonly<Record<string, string>>
   readonly backups: ServerBackups
   readonly warnings: readonly string[]
 }
@@ -40,9 +45,6 @@ const PROTECTIONS: ReadonlyMap<string, readonly [value: RegExp, advice: string]>
   ['MINIO_API_ROOT_ACCESS', [OFF, 'give the root user a long random password']],
   ['MINIO_KMS_AUTO_ENCRYPTION', [ON, "set each bucket's default encryption with 'mc encrypt set sse-s3'"]],
 ])
-
-const wordsOf = (variable: Pick<Variable, 'value'> | undefined): string[] =>
-  variable?.value.split(/[\s,;]+/).filter((word) => word !== '') ?? []
 
 interface RootKey {
   readonly accessKey: string
@@ -137,6 +139,14 @@ function assertOnlyLoopback(addresses: readonly (ListenAddress | undefined)[]): 
     )
 }
 
+/** @throws SepiolaError EINVAL. */
+function externalKeyVariables(variables: Variables): Record<string, string> {
+  const found = variables.find('KMS_SECRET_KEY_FILE', 'KMS_SECRET_KEY')
+  const given = found ? { [found.name]: found.value } : {}
+  externalKey(given)
+  return given
+}
+
 /** Refuses or warns about each variable that no setting has read. @throws UsageError. */
 function checkUnused(variables: Variables, warnings: string[]): void {
   for (const { name, value } of variables.unused()) {
@@ -150,7 +160,7 @@ function checkUnused(variables: Variables, warnings: string[]): void {
 /** @throws UsageError, or SepiolaError if DIR cannot be used. */
 export function serverSettings({ values, positionals }: ServerArguments, environment: NodeJS.ProcessEnv): ServerSettings {
   const variables = new Variables(environment)
-  const setting = (flag: 'address' | 'console-address' | 'memory' | 's3-any-credentials', name: string): Variable | undefined => {
+  const setting = (flag: 'address' | 'console-address' | 'memory' | 'setup' | 's3-any-credentials', name: string): Variable | undefined => {
     const variable = variables.find(name)
     return values[flag] === undefined ? variable : { name: `--${flag}`, value: values[flag] }
   }
@@ -184,7 +194,7 @@ export function serverSettings({ values, positionals }: ServerArguments, environ
   const options = {
     ...machine,
     memoryBytes: memory && memoryLimit(memory.name, memory.value),
-    ...(before ? {} : { osds: machine.osds ?? 1, portBase: machine.portBase ?? (inImage ? 6789 : 0) }),
+    ...(before ? {} : { osds: machine.osds ?? 1 }),
     adminUid,
     ...key,
     dir: survey.dataDir,
@@ -203,9 +213,12 @@ export function serverSettings({ values, positionals }: ServerArguments, environ
     s3Webhooks: webhooks(variables, warnings),
     buckets: [...survey.buckets, ...buckets],
     publicBuckets,
+    setup: setting('setup', 'SETUP_FILE')?.value ?? '',
+    openId: openIdProviders(variables, warnings),
     dashboard,
   } as const
   const backups = serverBackups(variables, survey.dataDir, warnings)
+  const keyVariables = externalKeyVariables(variables)
   checkUnused(variables, warnings)
-  return { folder, options, authorities: join(certs, 'CAs'), backups, warnings }
+  return { folder, options, keyVariables, authorities: join(certs, 'CAs'), backups, warnings }
 }

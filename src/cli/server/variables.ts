@@ -1,14 +1,12 @@
 // The environment variables of `sepiola server`. Each has a MINIO_ and a SEPIOLA_ name. The reader records which variables were used, so
 // that the others can be reported.
-import { existsSync, readFileSync, statSync } from 'node:fs'
-import { isAbsolute, join } from 'node:path'
+import { readFileSync, statSync } from 'node:fs'
 import { textOf } from '../../base/mod.ts'
 import { UsageError } from '../common/io.ts'
+import { secretPath } from '../common/secret-path.ts'
 
 const PREFIXES = ['SEPIOLA_', 'MINIO_'] as const
 const FILE_MAX_BYTES = 64 << 10
-/** Container engines mount secrets here, and MinIO's image resolves a bare file name against it. */
-const SECRETS = '/run/secrets'
 
 /** The spellings of the two values of a switch. */
 export const ON = /^(on|true|t|yes|1|enabled)$/i
@@ -20,11 +18,8 @@ export interface Variable {
   readonly value: string
 }
 
-/** Returns the path of a file that a variable names. */
-export function secretPath(value: string): string {
-  const mounted = join(SECRETS, value)
-  return !isAbsolute(value) && existsSync(mounted) ? mounted : value
-}
+export const wordsOf = (variable: Pick<Variable, 'value'> | undefined): string[] =>
+  variable?.value.split(/[\s,;]+/).filter((word) => word !== '') ?? []
 
 function readSmallFile({ name }: Variable, path: string): string {
   try {
@@ -107,10 +102,10 @@ export class Variables {
     return Object.fromEntries([...this.#values].filter(([name]) => pattern.test(name)))
   }
 
-  /** Returns the MINIO_ variables that were never looked up. */
-  unused(): Variable[] {
+  /** Returns the variables with this start that were never looked up. */
+  unused(start = 'MINIO_'): Variable[] {
     return [...this.#values]
-      .filter(([name]) => name.startsWith('MINIO_') && !this.#used.has(name))
+      .filter(([name]) => name.startsWith(start) && !this.#used.has(name))
       .map(([name, value]) => ({ name, value }))
       .sort((a, b) => (a.name < b.name ? -1 : 1))
   }

@@ -3,8 +3,11 @@
 import { type FormatSource, NEWEST_FORMAT, requireFormat, requireLatestFormat } from '../../base/mod.ts'
 
 const FORMAT = 3
+/** The features that need format 4. All others need format 3. */
+export const OF_FORMAT_4 = { jwtKey: 'a policy with a jwt: key', signOn: 'single sign-on' } as const
+const formatOf = (feature: string): number => (Object.values<string>(OF_FORMAT_4).includes(feature) ? 4 : FORMAT)
 
-/** Returns the names of a record's features that need format 3, such as 'a bucket quota'. Other entries are ignored. */
+/** Returns the names of a record's features that need format 3 or 4, such as 'a bucket quota'. Other entries are ignored. */
 export type FeaturesOf<T> = (record: T) => readonly unknown[]
 
 export class FormatGate {
@@ -26,18 +29,18 @@ export class FormatGate {
 
   /** @throws FormatTooOld. */
   async require(feature: string): Promise<void> {
-    if (this.#cluster) await requireLatestFormat(this.#cluster, FORMAT, feature)
+    if (this.#cluster) await requireLatestFormat(this.#cluster, formatOf(feature), feature)
   }
   /** Like `require`, but without asking the monitors for a newer map. */
   requireNow(feature: string): void {
-    if (this.#cluster) requireFormat(this.#cluster.osdMap, FORMAT, feature)
+    if (this.#cluster) requireFormat(this.#cluster.osdMap, formatOf(feature), feature)
   }
 
   /** Refuses the first feature that `after` has and `before` lacks. @throws FormatTooOld. */
   async admit<T>(featuresOf: FeaturesOf<T>, after: T, before?: T): Promise<void> {
-    if (this.isOpen) return
+    if (this.current >= NEWEST_FORMAT) return
     const present = before === undefined ? [] : featuresOf(before)
-    const added = featuresOf(after).find((feature) => typeof feature === 'string' && feature !== '' && !present.includes(feature))
-    if (added) await this.require(added as string)
+    for (const feature of featuresOf(after))
+      if (typeof feature === 'string' && feature !== '' && !present.includes(feature)) await this.require(feature)
   }
 }

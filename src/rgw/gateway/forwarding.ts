@@ -12,7 +12,11 @@ export interface ProxySettings {
   readonly trustedProxies?: readonly string[] | undefined
   /** The URL at which clients reach the gateway through a proxy. It may have a path prefix. */
   readonly publicUrl?: string | undefined
+  /** @internal The hosts at which browsers reach the console. */
+  readonly consoleHosts?: readonly string[] | undefined
 }
+
+const SANDBOX = { 'content-security-policy': 'sandbox allow-downloads' }
 
 const withHost = (raw: readonly string[], host: string): string[] =>
   raw.map((text, i) => (i % 2 === 1 && raw[i - 1]?.toLowerCase() === 'host' ? host : text))
@@ -25,8 +29,12 @@ function withoutPrefix(url: string, prefix: string): string {
 }
 
 /** @throws SepiolaError EINVAL. */
-export function behindProxies(next: Handler, { trustedProxies = [], publicUrl }: ProxySettings, domains: readonly string[]): Handler {
-  if (trustedProxies.length === 0 && !publicUrl) return next
+export function behindProxies(
+  next: Handler,
+  { trustedProxies = [], publicUrl, consoleHosts = [] }: ProxySettings,
+  domains: readonly string[],
+): Handler {
+  if (trustedProxies.length + consoleHosts.length === 0 && !publicUrl) return next
   const proxies = new TrustedProxies(trustedProxies)
   const known = publicUrl ? parsePublicUrl(publicUrl) : undefined
   const isPathStyle = (host: string): boolean => bucketOfHost(host, domains) === undefined
@@ -40,6 +48,8 @@ export function behindProxies(next: Handler, { trustedProxies = [], publicUrl }:
     // A proxy that names a bucket in Host does so on purpose.
     const host = (isProxy && isPathStyle(received) && forwardedHost(header)) || received
     const hosts = isPathStyle(host) ? [...new Set([host, received, known?.host ?? host])].filter(isPathStyle) : [host]
+    // A stored page at the console's origin could otherwise use the session of its visitor.
+    if ([...hosts, received, forwardedHost(header)].some((one) => one && consoleHosts.includes(one))) wire.addHeaders(SANDBOX)
     const prefix = prefixAt(host)
     const url = withoutPrefix(wire.url, prefix)
     const signedAs = hosts.map((one) => ({ host: one, prefix: prefixAt(one) }))

@@ -71,7 +71,7 @@ async function ensureUser(users: UserStore, { uid, displayName, accessKey, secre
 }
 
 /** Returns the bucket policy that `mc anonymous set` writes for this access. */
-function publicPolicy(bucket: string, access: PublicAccess): Uint8Array {
+export function publicPolicy(bucket: string, access: PublicAccess): Uint8Array {
   const [reads, writes] = [access !== 'upload', access !== 'download']
   const allow = (resource: string, Action: string[]) => ({
     Effect: 'Allow',

@@ -1,6 +1,8 @@
 // An S3 client for a store in this process. Its requests run the gateway's operations with an admin's rights, without HTTP or an access key.
 // A program can thus treat this cluster like any other S3 server, and bucket settings pass the same checks as a client's.
+
 import { isBytes } from '../../base/mod.ts'
+import type { Owner } from '../access/accounts.ts'
 import { unsigned } from '../access/signatures/version-4.ts'
 import { deliverLog } from '../api/s3/logging.ts'
 import { route } from '../api/s3/mod.ts'
@@ -18,7 +20,7 @@ import { LogBatcher } from '../workers/logs/batcher.ts'
 
 const region = 'us-east-1'
 /** No user can have this ID. */
-const uid = 'sepiola/migrate'
+const NOBODY: Owner = { id: 'sepiola/migrate', displayName: 'sepiola/migrate', maxBuckets: -1, tenant: '' }
 
 function failure(error: unknown): S3Response {
   const { code, status, message, headers } = s3ErrorOf(error)
@@ -44,14 +46,21 @@ function opened({ status, headers: given = {}, body = '', length }: S3Response, 
   return { status, headers: Object.fromEntries(headers), body: chunks(), discard: release }
 }
 
+async function* chunksOf(body: SignedRequest['body']): AsyncGenerator<Uint8Array, undefined> {
+  if (!isBytes(body)) yield* body
+  else if (body.byteLength > 0) yield body
+}
+
 export interface LocalS3 {
-  /** It names a bucket as the store does, with its tenant, and sends only bodies that are in memory. */
+  /** It names a bucket as the store does, with its tenant. */
   readonly client: S3Client
   readonly keys: MasterKeys
   stop(): Promise<void>
 }
 
-export function localS3(store: Store, monitors: Pick<RgwRados, 'monCommand'>): LocalS3 {
+/** @param owner owns the objects that the client creates. */
+export function localS3(store: Store, monitors: Pick<RgwRados, 'monCommand'>, owner = NOBODY): LocalS3 {
+  const uid = owner.id
   const { env, options } = store.context
   const keys = new MasterKeys(env.random, monitors, new Vault(options))
   const logs = new LogBatcher(store.context, (batch) => deliverLog({ store, keys, region }, batch))
@@ -63,7 +72,7 @@ export function localS3(store: Store, monitors: Pick<RgwRados, 'monCommand'>): L
     const key = steps.join('/')
     const query = new Query([...new URLSearchParams(search)])
     const headers = new Map(Object.entries({ ...request.headers, 'x-amz-request-payer': 'requester' }))
-    const unread = isBytes(request.body) && request.body.byteLength > 0 ? [request.body] : []
+    const unread = chunksOf(request.body)
     const memory = store.memory.open()
     const perform = async (): Promise<S3Response> => {
       const { operation, action } = route(method, bucket, key, query, headers)
@@ -71,7 +80,7 @@ export function localS3(store: Store, monitors: Pick<RgwRados, 'monCommand'>): L
         ...{ method, rawPath, bucket, key, query, headers, signal, memory, store, keys, logs, region, options },
         id: newRequestId(env.random),
         user: { ...anonymous, uid, admin: true },
-        owner: { id: uid, displayName: uid, maxBuckets: -1, tenant: '' },
+        owner,
         access: {
           requester: { uid, admin: true, policies: [] },
           action,
@@ -80,10 +89,15 @@ export function localS3(store: Store, monitors: Pick<RgwRados, 'monCommand'>): L
           decided: false,
         },
         verified: unsigned(''),
-        body: { next: async () => unread.pop(), memory },
+        body: { next: async () => (await unread.next()).value, memory },
       })
     }
-    return opened(await perform().catch(failure), () => memory.close())
+    return opened(
+      await perform()
+        .catch(failure)
+        .finally(() => unread.return(undefined)),
+      () => memory.close(),
+    )
   }
 
   const client = new S3Client(env, { url: 'http://cluster', accessKey: '', secretKey: '', region }, { transport: { exchange, close() {} } })

@@ -12,6 +12,7 @@ import {
 } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import type { Tracer } from '../../trace/mod.ts'
+import { checkOpenIdProviders, type OpenIdProvider } from '../access/openid.ts'
 import { deliverLog } from '../api/s3/logging.ts'
 import { isStalled } from '../common/errors.ts'
 import { ensurePools, type RgwRados } from '../common/rados.ts'
@@ -79,6 +80,10 @@ export interface RgwOptions extends InitialRecords, ProxySettings {
   readonly anyCredentials?: boolean | undefined
   /** The targets that bucket notifications name as arn:minio:sqs::ID:webhook. */
   readonly webhooks?: readonly Webhook[] | undefined
+  /** The providers for single sign-on. Their users join the account of `initialUser`. */
+  readonly openId?: readonly OpenIdProvider[] | undefined
+  /** @internal Runs after the initial records exist, and before the first request. */
+  readonly prepare?: ((store: Store) => Promise<void>) | undefined
   /** Reports the state of the pools for /minio/health/. Default: a read from each pool. */
   readonly availability?: AvailabilityCheck | undefined
   /** Receives every change in every bucket at least once, in order for each key. If it throws, it is called again with the same event. */
@@ -132,6 +137,7 @@ function checkRgwOptions(given: RgwOptions): void {
     consoleUrl: 'function',
     corsOrigins: 'string[]',
     trustedProxies: 'string[]',
+    consoleHosts: 'string[]',
     publicUrl: 'string',
     region: 'string',
     domains: 'string[]',
@@ -147,6 +153,8 @@ function checkRgwOptions(given: RgwOptions): void {
     revokedKeys: 'string[]',
     anyCredentials: 'boolean',
     webhooks: 'array',
+    openId: 'array',
+    prepare: 'function',
     availability: 'function',
     onEvent: 'function',
     beforeRequest: 'function',
@@ -157,6 +165,8 @@ function checkRgwOptions(given: RgwOptions): void {
   for (const user of [given.initialUser, ...(given.users ?? [])])
     checkOptions(user, { uid: 'string', displayName: 'string', accessKey: 'string', secretKey: 'string' }, 'user option')
   checkWebhooks(given.webhooks ?? [])
+  checkOpenIdProviders(given.openId ?? [])
+  if (given.openId?.length && !given.initialUser) throw new SepiolaError('EINVAL', "the option 'openId' requires 'initialUser'")
 }
 
 /**
@@ -277,6 +287,7 @@ class GatewayInstance {
         addLogRecord: (bucket, record) => logs.add(bucket, record),
         region,
         webhooks: given.webhooks,
+        signOn: given.initialUser && { providers: given.openId ?? [], rootKey: given.initialUser.accessKey },
         memory,
       },
     )
@@ -287,7 +298,7 @@ class GatewayInstance {
     this.#logs = logs
     this.#leftovers = new Leftovers(store)
     this.ready = this.#untilClusterResponds(gate, async () => {
-      if (isFirst) await ensureRecords(store, given)
+      if (isFirst) await ensureRecords(store, given).then(() => given.prepare?.(store))
       this.isReady = true
       await this.#startWorkers(given, keys, region)
       const startedMs = env.clock.monotonic()

@@ -3,6 +3,7 @@
 import { pb } from '../../../proto/mod.ts'
 import { SepiolaError, unless } from '../../base/mod.ts'
 import { isAccountId } from '../access/accounts.ts'
+import type { SignOnSettings } from '../access/openid.ts'
 import { isCode } from '../common/errors.ts'
 import { MemoryBudget } from '../common/memory-budget.ts'
 import { gatewayApplication } from '../common/pool-names.ts'
@@ -64,6 +65,7 @@ export class Store {
   readonly roles: Roles
   readonly sessions: Sessions
   readonly providers: Providers
+  readonly signOn: SignOnSettings | undefined
 
   /** @param given.region the region in lifecycle events. @param given.send delivers events to push endpoints. */
   constructor(
@@ -73,6 +75,7 @@ export class Store {
       readonly send?: Push
       readonly webhooks?: readonly Webhook[] | undefined
       readonly addLogRecord?: ReportServices['addLogRecord']
+      readonly signOn?: SignOnSettings | undefined
       readonly memory?: MemoryBudget
     } = {},
   ) {
@@ -81,6 +84,7 @@ export class Store {
     const slow = new SlowUploads(context.env.timers, context.limits.heldBytesMax, memory)
     this.context = context
     this.memory = memory
+    this.signOn = given.signOn
     this.index = new BucketIndex(
       context,
       (bucket, key, tag) => this.versions.deferLost(bucket, key, tag),

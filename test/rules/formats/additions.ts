@@ -5,6 +5,7 @@
 export const gated: Readonly<Record<string, string>> = {
   'src/mon/core/cluster/store-scrub.ts': 'monitorServices.scrub',
   'src/mon/core/commands/pool/snapshots.ts': 'ReservedSnaps PoolInfo.reserved_snaps',
+  'src/rgw/common/format-gate.ts': 'RgwSignOn RgwUser.sign_on',
   'src/rgw/workers/replication/notes.ts': 'RgwVersionInTransit',
 }
 

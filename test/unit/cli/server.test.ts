@@ -20,6 +20,7 @@ for (const name of ['both/public.crt', 'both/private.key', 'half/public.crt']) w
 
 const KEYS = { MINIO_ROOT_USER: 'root', MINIO_ROOT_PASSWORD: 'root-secret' }
 const HOOK = 'MINIO_NOTIFY_WEBHOOK_'
+const SSO = 'MINIO_IDENTITY_OPENID_'
 type Environment = Record<string, string>
 const settingsOf = (line: string, environment: Environment, dir = at('new')) =>
   serverSettings(parseServerArguments([dir, ...line.split(' ').flatMap((word) => word.replace('@', `${folder}/`) || [])]), environment)
@@ -77,6 +78,8 @@ test.each<[string, Environment, RegExp]>([
   ['--s3-any-credentials=all', {}, /expected on, off or everywhere/],
   ['', { MINIO_API_ROOT_ACCESS: 'off' }, /MINIO_API_ROOT_ACCESS=off is not supported/],
   ['', { MINIO_KMS_AUTO_ENCRYPTION: 'on' }, /default encryption/],
+  ['', { MINIO_KMS_SECRET_KEY: 'a:short' }, /invalid key in MINIO_KMS_SECRET_KEY/],
+  ['', { [`${SSO}CONFIG_URL_X`]: 'http://a' }, /set MINIO_IDENTITY_OPENID_CLIENT_ID_X/],
   ['second', {}, /give one local folder/],
   ['--sftp=address=:8022', {}, /--sftp is not supported/],
 ])('refuses %j with %j', (line, environment, message) => {
@@ -88,7 +91,14 @@ test.each(['/data{1...4}', 'http://minio1/data'])("refuses MinIO's list of drive
 })
 
 test('warns about each variable without effect, and never shows its value', () => {
-  const idle = ['MINIO_KMS_SECRET_KEY', `${HOOK}ENDPOINT_X`, `${HOOK}QUEUE_LIMIT_X`, 'MINIO_API_ROOT_ACCESS']
+  const idle = [
+    'MINIO_KMS_KES_ENDPOINT',
+    'MINIO_IDENTITY_OPENID_VENDOR',
+    'SEPIOLA_IDENTITY_OPENID_SCOPE',
+    `${HOOK}ENDPOINT_X`,
+    `${HOOK}QUEUE_LIMIT_X`,
+    'MINIO_API_ROOT_ACCESS',
+  ]
   const { warnings } = settingsOf('', { ...KEYS, MINIO_UPDATE: 'off', ...Object.fromEntries(idle.map((name) => [name, 'hush'])) })
   expect(warnings.map((text) => text.split(' ')[0]).sort()).toEqual(idle.sort())
   expect(warnings.join()).not.toContain('hush')
@@ -97,8 +107,12 @@ test('warns about each variable without effect, and never shows its value', () =
 
 test('looks up every variable that the help names', () => {
   for (const name of new Set(serverHelp.match(/MINIO_[A-Z_]+/g))) {
-    const value = /FILE$/.test(name) ? at('config.env') : /ADDRESS$/.test(name) ? ':1' : name === 'MINIO_MEMLIMIT' ? '1G' : 'off'
-    expect(settingsOf('', { ...KEYS, [`${HOOK}ENABLE`]: 'off', [name]: value }).warnings, name).toEqual([])
+    const value = /FILE$/.test(name)
+      ? at('config.env')
+      : /ADDRESS$/.test(name)
+        ? ':1'
+        : ({ MINIO_MEMLIMIT: '1G', MINIO_KMS_SECRET_KEY: `a:${'A'.repeat(43)}=` }[name] ?? 'off')
+    expect(settingsOf('', { ...KEYS, [`${HOOK}ENABLE`]: 'off', [`${SSO}ENABLE`]: 'off', [name]: value }).warnings, name).toEqual([])
   }
 })
 

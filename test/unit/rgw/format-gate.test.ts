@@ -122,3 +122,20 @@ test('a record that already has such a feature can be changed before finalize, s
   expect(await users.removeKey('ann', key?.accessKey ?? '')).toMatchObject({ keys: [], quota: QUOTA })
   expect(await attempt(changeBucket({ quota: { enabled: true } }))).toContain('a quota needs format 3')
 })
+
+const byClaim = { ...allow('s3:*', 'arn:aws:s3:::bucket'), Condition: { StringEquals: { 'jwt:sub': 'a' } } }
+const named = { PolicyName: 'claims', PolicyDocument: policy(byClaim) }
+test.each<[string, () => Promise<unknown>]>([
+  ['a user of single sign-on', changeUser({ signOn: { settings: '', policies: [], claims: {}, issuedMs: 1, confirmedMs: 1 } })],
+  ['a jwt: key in a managed policy', () => call(fixture, 'CreatePolicy', named)],
+  ["a jwt: key in a user's policy", () => call(fixture, 'PutUserPolicy', { ...named, UserName: 'ann' })],
+  ["a jwt: key in a group's policy", () => call(fixture, 'PutGroupPolicy', { ...named, GroupName: 'group' })],
+  ["a jwt: key in a role's policy", () => call(fixture, 'PutRolePolicy', { ...named, RoleName: 'old' })],
+  ['a jwt: key in a session policy', () => call(fixture, 'AssumeRole', { Policy: policy(byClaim) })],
+  ['a jwt: key in a bucket policy', () => put('policy', policy({ ...byClaim, Principal: { AWS: 'ann' } }))],
+])('%s needs format 4', async (_feature, use) => {
+  osdMap.format = 3
+  expect(await attempt(use)).toContain('needs format 4')
+  osdMap.format = 4
+  expect(await attempt(use)).toBe('ok')
+})

@@ -33,7 +33,10 @@ export type SignedRequestArgs = [
   },
 ]
 /** The headers of a request that is signed by hand, so that any part of it can be wrong. */
-export function headersOf(fixture: Fixture, ...[method, path, given = {}]: SignedRequestArgs): Record<string, string> {
+export function headersOf(
+  fixture: { readonly rgw: Pick<Fixture['rgw'], 'endpoint'> },
+  ...[method, path, given = {}]: SignedRequestArgs
+): Record<string, string> {
   const url = new URL(fixture.rgw.endpoint)
   const body = Buffer.from(given.body ?? '')
   const date = formatAmzDate(given.nowMs ?? Date.now())

@@ -8,6 +8,7 @@ import {
   CopyButton,
   Dialog,
   Facts,
+  formatDate,
   get,
   href,
   Loaded,
@@ -116,7 +117,7 @@ function Revocation({ accessKey, bucket }: { accessKey: string; bucket?: string 
 }
 
 /** @param bucket omits the keys for other buckets. */
-function KeyTable({ list: { keys, mayManage }, bucket }: { list: KeyList; bucket?: string }) {
+function KeyTable({ list: { keys, mayManage, endMs }, bucket }: { list: KeyList; bucket?: string }) {
   const scope = ({ kind, name, access, isActive }: KeyEntry) => (
     <>
       {access ? <Badge>{text.accesses[access]}</Badge> : text.kinds[kind]}{' '}
@@ -133,7 +134,13 @@ function KeyTable({ list: { keys, mayManage }, bucket }: { list: KeyList; bucket
     },
   ]
   const rows = keys.filter(({ name, access }) => !bucket || (access && name === bucket.slice(bucket.indexOf(':') + 1)))
-  return rows.length > 0 ? <Table label={text.keys} columns={columns} rows={rows} rowKey={({ accessKey }) => accessKey} /> : null
+  if (rows.length === 0) return null
+  return (
+    <>
+      <Table label={text.keys} columns={columns} rows={rows} rowKey={({ accessKey }) => accessKey} />
+      {endMs !== undefined && <p class="muted">{text.keysEnd(formatDate(endMs))}</p>}
+    </>
+  )
 }
 
 export function KeysSection({ bucket }: { bucket: string }) {
@@ -161,12 +168,36 @@ export function KeysSection({ bucket }: { bucket: string }) {
   )
 }
 
+function FullKey() {
+  const [created, setCreated] = useState<NewKey>()
+  const { isBusy, error, start } = useRequest()
+  const create = (): void => start(async () => setCreated(await (await request('s3/keys', {}, { method: 'POST' })).json()))
+  const close = (): void => {
+    setCreated(undefined)
+    changed()
+  }
+  return (
+    <div class="row">
+      <button type="button" aria-haspopup="dialog" aria-busy={isBusy} onClick={create}>
+        {text.createFull}
+      </button>
+      {error && <Notice tone="error">{error.message}</Notice>}
+      {created && (
+        <Dialog title={text.createFull} onClose={close}>
+          <Created created={created} />
+        </Dialog>
+      )}
+    </div>
+  )
+}
+
 export const KeysView = () => (
   <Card title={text.yourKeys}>
     <Loaded from={useKeys()}>
       {(list) => (
         <>
           <p class="muted">{list.mayManage ? text.howToCreate : text.mayNotManage}</p>
+          {list.mayManage && <FullKey />}
           <KeyTable list={list} />
         </>
       )}

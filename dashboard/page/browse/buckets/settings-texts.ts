@@ -22,7 +22,9 @@ export const settingsText = texts(
     inactive: 'Inactive',
     revoke: 'Revoke',
     askRevoke: (key: string) => `Revoke the key ${key}? Programs that use it lose their access within five seconds.`,
-    howToCreate: 'To create a key for a program, open the bucket that the program needs.',
+    howToCreate: 'To create a key for only one bucket, open that bucket.',
+    createFull: 'Create a key with all your permissions',
+    keysEnd: (date: string) => `These keys work until ${date}. Each single sign-on extends that time.`,
     mayNotManage: 'The key that you signed in with cannot manage keys.',
 
     titles: { policy: 'Bucket policy', lifecycle: 'Lifecycle rules' },
@@ -69,6 +71,8 @@ export const settingsText = texts(
     revoke: '吊销',
     askRevoke: (key) => `要吊销密钥 ${key} 吗？使用它的程序将在五秒内失去访问权限。`,
     howToCreate: '要为程序创建密钥，请打开该程序需要访问的存储桶。',
+    createFull: '创建拥有你全部权限的密钥',
+    keysEnd: (date) => `这些密钥的有效期至 ${date}。每次单点登录都会延长该期限。`,
     mayNotManage: '你登录时使用的密钥不能管理密钥。',
 
     titles: { policy: '存储桶策略', lifecycle: '生命周期规则' },

@@ -40,6 +40,12 @@ export const serviceKeys: readonly string[] = [
   'aws:principalservicenameslist',
 ]
 
+/** The claims that MinIO's jwt: keys name. */
+export const jwtClaims: readonly string[] = [
+  ...'sub iss aud jti upn name groups given_name family_name middle_name nickname preferred_username'.split(' '),
+  ...'profile picture website email gender birthdate phone_number address scope client_id'.split(' '),
+]
+
 /** The actions of each key, by key name in lower case. A name that ends with a slash is followed by a tag key. */
 const conditionKeys: ReadonlyMap<string, KeyActions> = new Map([
   ...each('aws:currenttime aws:epochtime aws:sourceip aws:securetransport aws:referer aws:useragent aws:requestedregion', 'any'),
@@ -47,6 +53,7 @@ const conditionKeys: ReadonlyMap<string, KeyActions> = new Map([
   ...each('aws:principalisawsservice aws:viaawsservice aws:resourceaccount', 'any'),
   // sts:authentication is Ceph's: whether the credentials are temporary.
   ...each('aws:tokenissuetime aws:multifactorauthpresent aws:federatedprovider sts:authentication', 'any'),
+  ...each(jwtClaims.map((claim) => `jwt:${claim}`).join(' '), 'any'),
   ...each(serviceKeys.join(' '), ['s3:PutObject', 'sns:Publish']),
   // AWS's default topic policy compares it with the caller's account.
   ['aws:sourceowner', topicActions],
@@ -88,6 +95,7 @@ const conditionKeys: ReadonlyMap<string, KeyActions> = new Map([
 
 /** Keys with a list of values. They cannot be policy variables. */
 export const multivaluedKeys: readonly string[] = [
+  'jwt:groups',
   'aws:tagkeys',
   'sts:transitivetagkeys',
   's3:requestobjecttagkeys',

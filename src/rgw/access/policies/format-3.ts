@@ -1,6 +1,7 @@
 // The parts of policies that gateways of format 2 cannot parse. They would deny everything to the policy's user, or fail the bucket's
 // requests.
 
+import { OF_FORMAT_4 } from '../../common/format-gate.ts'
 import { knownActions } from './known-actions.ts'
 import { parseStoredPolicy } from './parse-policy.ts'
 import { Pattern } from './pattern.ts'
@@ -14,7 +15,7 @@ const isNewAction = (action: string): boolean => {
   return !knownActions.some((known) => !NEW_ACTIONS.includes(known) && pattern.matches(known.toLowerCase()))
 }
 
-/** Returns the features of a policy document that need format 3. */
+/** Returns the features of a policy document that need format 3 or 4. */
 export function policyFeatures(text: string, kind: 'bucket' | 'identity' | 'trust'): unknown[] {
   const { statements } = parseStoredPolicy(text, kind, '')
   const sources = statements.map(({ source }) => source as Readonly<Record<string, unknown>>)
@@ -23,6 +24,7 @@ export function policyFeatures(text: string, kind: 'bucket' | 'identity' | 'trus
   return [
     new Set(sids).size < sids.length && 'a policy with a repeated Sid',
     kind !== 'trust' && sources.some((source) => !('Resource' in source || 'NotResource' in source)) && 'a policy without a Resource',
+    /["{]jwt:[a-z]/i.test(JSON.stringify(sources)) && OF_FORMAT_4.jwtKey,
     ...actions.filter(isNewAction).map((action) => `a bucket policy with the action ${action}`),
   ]
 }

@@ -2,6 +2,7 @@
 
 import { accountIdOf, arnAccount } from '../accounts.ts'
 import { arnOf, ownerIdOf, roleArn, type Tag, userArn } from '../principals.ts'
+import { jwtClaims } from './condition-keys.ts'
 import { type KeyValues, spellings } from './pattern.ts'
 import type { Requester } from './policy.ts'
 
@@ -68,6 +69,7 @@ const sources = new Map<string, (context: RequestContext) => KeyValues | string 
   // The gateway does not support MFA. As in AWS, requests with long-term keys do not carry this key.
   ['aws:multifactorauthpresent', ({ who }) => who.token && 'false'],
   ['aws:federatedprovider', ({ who }) => who.provider ?? who.token?.provider],
+  ...jwtClaims.map((claim) => [`jwt:${claim}`, ({ who }: RequestContext) => who.jwt?.[claim]] as const),
   ['sts:authentication', ({ who }) => String(who.token !== undefined)],
 ])
 

@@ -49,6 +49,10 @@ export interface Policy {
 
 /** The sender of a request, with the policies that apply to it. */
 export interface Requester extends RequesterIdentity {
+  /** For a user of single sign-on, the values of the jwt: keys by claim. */
+  readonly jwt?: Readonly<Record<string, readonly string[]>> | undefined
+  /** Set for the session of a single sign-on that has all of its user's rights. It takes the place of the user's own key. */
+  readonly isSignedOn?: boolean | undefined
   /** The identity-based policies. */
   readonly policies: readonly Policy[]
   /** Policies that limit the session. Each of them must also allow the action. */

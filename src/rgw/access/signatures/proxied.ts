@@ -31,9 +31,10 @@ function withTransportHeaders(head: SignedHead, signed: readonly string[]): Sign
   // A request without either header has no body.
   if (signed.includes('content-length') && !headers.has('content-length') && !headers.has('transfer-encoding'))
     changed.push(['content-length', '0'])
-  if (changed.length === 0) return [head]
   const removed = changed.filter(([name]) => !headers.has(name))
-  return [head, withHeaders(head, removed), withHeaders(head, changed)]
+  const forms = changed.length === 0 ? [head] : [head, withHeaders(head, removed), withHeaders(head, changed)]
+  // rclone signs this value.
+  return signed.includes('accept-encoding') ? [...forms, withHeaders(head, [...changed, ['accept-encoding', 'gzip']])] : forms
 }
 
 /** Returns the forms of a request whose signatures are accepted, the most likely form first. */

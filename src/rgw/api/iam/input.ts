@@ -137,6 +137,8 @@ const freeText = (shape: Shape): Shape => ({ ...shape, min: Math.min(shape.min ?
 
 /** The shape of a parameter where the gateway accepts more than AWS does. */
 function relaxed(operation: string, name: string, shape: Shape): Shape {
+  // This parameter is MinIO's.
+  if (name === 'WebIdentityAccessToken') return { type: 'string', min: 1, max: 20_000 }
   // The command line and earlier releases create names that IAM would refuse. They must stay reachable.
   const isExisting =
     name === 'AccessKeyId' ||
@@ -182,7 +184,7 @@ export function decodeInput(
     if (name === member && value === '' && members.get(member)?.type === 'list') continue
     throw invalid(`The parameter ${member} of ${operation} is not supported. Remove it from the request.`)
   }
-  // As in MinIO, AssumeRole can be called without a role. It checks its parameters itself.
-  if (operation !== 'AssumeRole') checkRequired(values, '', shape)
+  // As in MinIO, these two operations can be called without a role. They check their parameters themselves.
+  if (!operation.startsWith('AssumeRole')) checkRequired(values, '', shape)
   return new Input(values)
 }

@@ -9,6 +9,7 @@ import { ServiceError } from '../../common/service-error.ts'
 import type { XmlNode } from '../../http/xml/mod.ts'
 import { asCaller } from '../../service/identities/administration.ts'
 import { policyFromMinio } from '../../service/identities/minio-dialect.ts'
+import { signIn } from '../../service/sign-on/sign-in.ts'
 import { providerArn, providerName } from '../../storage/identities/providers.ts'
 import { checkPolicy } from '../../storage/identities/records.ts'
 import type { Role } from '../../storage/identities/roles.ts'
@@ -16,6 +17,7 @@ import type { Session } from '../../storage/identities/sessions.ts'
 import { uniqueIdOf } from '../../storage/identities/users.ts'
 import type { ServiceCall, ServiceOperations } from './call.ts'
 import { type SessionTags, tagsOfRequest } from './session-tags.ts'
+import { signOnTokenOf } from './sign-on-token.ts'
 import { roleScopeIn, trustingRole } from './trust.ts'
 import { webIdentityOf } from './web-identity.ts'
 
@@ -99,6 +101,22 @@ async function assumeNoRole(call: ServiceCall): Promise<XmlNode> {
   }
 }
 
+/** Issues credentials for a user of single sign-on. @throws ServiceError, SepiolaError. */
+async function signOn(unsigned: ServiceCall): Promise<XmlNode> {
+  const { input, store } = unsigned
+  const { provider, claims, subject, audience, issuer } = await signOnTokenOf(unsigned)
+  const { user, session } = await signIn(store, provider, claims)
+  const requester = await store.requesters.ofUser(user)
+  const call: ServiceCall = { ...unsigned, user, requester, grant: { by: 'self', action: 'sts:AssumeRoleWithWebIdentity' } }
+  const limited = { ...session, ...(await policiesIn(call, scopeOf(user), ofMinio)) }
+  return {
+    Credentials: await credentialsNode(call, limited, input.integer('DurationSeconds') ?? ROLE_S),
+    AssumedRoleUser: { AssumedRoleId: user.uid, Arn: arnOf(requester) ?? '' },
+    PackedPolicySize: packedSize(call),
+    ...{ SubjectFromWebIdentityToken: subject, Audience: audience, Provider: issuer },
+  }
+}
+
 /** For calls that need no permission, or that `trustingRole` decides. */
 const nothing = async (): Promise<[]> => []
 const ownCredentials = [['sts:GetSessionToken', { arn: '*' }]] as const
@@ -117,9 +135,12 @@ export const stsOperations: ServiceOperations = {
     },
   },
   AssumeRoleWithWebIdentity: {
-    takes: ['RoleArn', 'RoleSessionName', 'DurationSeconds', 'Policy', 'PolicyArns', 'WebIdentityToken'],
+    takes: ['RoleArn', 'RoleSessionName', 'DurationSeconds', 'Policy', 'PolicyArns', 'WebIdentityToken', 'WebIdentityAccessToken'],
     needs: nothing,
     async run(unsigned) {
+      if (lacksRole(unsigned)) return signOn(unsigned)
+      if (unsigned.input.text('WebIdentityAccessToken') !== undefined)
+        throw new ServiceError('ValidationError', 'WebIdentityAccessToken cannot be used with an IAM role. Remove it.')
       const { provider, subject, audience, claims, tags } = await webIdentityOf(unsigned, await roleScopeIn(unsigned))
       const name = providerName(provider.url)
       // Two providers may use the same subject.

@@ -7,7 +7,7 @@ import { strictText } from '../../http/request.ts'
 import { asCaller } from '../../service/identities/administration.ts'
 import { policyForMinio, policyFromMinio } from '../../service/identities/minio-dialect.ts'
 import { permit } from '../../service/identities/permissions/minio.ts'
-import { defaultDocument, type ManagedPolicy, policyArn, VERSIONS_MAX } from '../../storage/identities/managed-policies.ts'
+import { policyArn, withDocument } from '../../storage/identities/managed-policies.ts'
 import type { User } from '../../storage/identities/users.ts'
 import { Account, type NamedPolicy, noSuch, notAllowed } from './account.ts'
 import { type AdminCall, type AdminOperations, done, json, oneOf, optional, required, timeText } from './call.ts'
@@ -19,14 +19,6 @@ async function permitFor(call: AdminCall, action: string, iamAction: (isStored: 
   const policy = await account.findPolicy(name)
   permit(call, { action, iam: [account.iam(iamAction(policy?.stored !== undefined), 'policy', name, policy?.stored?.path)] })
   return policy
-}
-
-/** Drops the oldest version if the policy has as many as IAM allows. */
-function withDocument(policy: ManagedPolicy, document: string, createdMs: number): ManagedPolicy {
-  if (defaultDocument(policy) === document) return policy
-  const lastVersion = policy.lastVersion + 1
-  const version = { id: `v${lastVersion}`, document, createdMs }
-  return { ...policy, lastVersion, defaultVersion: version.id, versions: [...policy.versions, version].slice(-VERSIONS_MAX) }
 }
 
 /** As in MinIO, a policy with the name of a built-in policy replaces it for the users and groups that have it. */

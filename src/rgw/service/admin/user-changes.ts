@@ -21,7 +21,7 @@ export interface UserSettings extends UserChange {
   readonly accountId?: string | undefined
   readonly accountRoot?: boolean | undefined
 }
-export interface NewUser extends UserSettings, Pick<User, 'rootUid' | 'tags' | 'boundary'> {
+export interface NewUser extends UserSettings, Pick<User, 'rootUid' | 'tags' | 'boundary' | 'signOn'> {
   readonly uid: string
   readonly displayName: string
   readonly accessKey?: string | undefined

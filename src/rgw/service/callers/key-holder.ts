@@ -11,6 +11,7 @@ import { S3Error } from '../../common/errors.ts'
 import { type IssuedSession, isTokenOf } from '../../storage/identities/sessions.ts'
 import { type AccessKey, anonymous, type User, uniqueIdOf } from '../../storage/identities/users.ts'
 import { checkCallerActive } from '../calls/suspension.ts'
+import { checkSignOn, grantOf, rightsEndMs } from '../sign-on/validity.ts'
 import type { Store } from '../store.ts'
 
 export interface KeyHolder {
@@ -37,6 +38,7 @@ export async function holderOf(store: Store, accessKey: string, token: string | 
     if (!user || !key || !isUsable(key, store)) throw unknown(accessKey)
     holder = { user, secret: key.secretKey, requester: requesters.get(key) ?? (await requesterOfKey(store, user, key)) }
   } else holder = await ofSession(store, accessKey, token)
+  if (holder.user.signOn) checkSignOn(store, holder.user.signOn)
   const pending = checkCallerActive(store.users, holder.user, holder.requester)
   if (pending) await pending
   return holder
@@ -109,17 +111,32 @@ async function creatorOf(store: Store, user: User, { subuser, subuserKey, servic
   return subuserRequester(store, user, subuser)
 }
 
+/** A sign-in at the dashboard or at another gateway has just changed its user's record, so the cached record may be outdated. */
+async function userOfSession(store: Store, { uid, userId, signOn }: IssuedSession): Promise<User | undefined> {
+  const cached = await store.users.byUid(uid)
+  if (!signOn) return cached
+  const isCurrent = (user: User | undefined): boolean =>
+    user?.signOn !== undefined &&
+    uniqueIdOf(user) === userId &&
+    grantOf(user.signOn) === signOn.grant &&
+    store.context.env.clock.now() < rightsEndMs(store, user.signOn)
+  const user = isCurrent(cached) ? cached : await store.users.find(uid)
+  if (isCurrent(user)) return user
+  throw new S3Error('ExpiredToken', "The user's rights have changed since this sign-in. Sign in again.")
+}
+
 async function ofSession(store: Store, accessKey: string, text: string): Promise<KeyHolder> {
   const { session, secretKey: secret } = await store.sessions.open(text, accessKey)
   const { uid, userId, role: roleName, roleId, name = '' } = session
   const user = uid.startsWith(WEB_IDENTITY)
     ? { ...anonymous, uid, displayName: uid.slice(WEB_IDENTITY.length), maxBuckets: 1000 }
-    : await store.users.byUid(uid)
+    : await userOfSession(store, session)
   if (!user || (userId !== undefined && userId !== uniqueIdOf(user))) throw unknown(accessKey)
   const token = factsOf(session)
   if (roleName === undefined) {
     const requester = limitedBy(await creatorOf(store, user, session), await sessionLimit(store, session, scopeOf(user)))
-    return { user, secret, requester: { ...requester, token } }
+    const signOn = session.signOn && { jwt: session.signOn.claims, isSignedOn: requester.sessionPolicies === undefined }
+    return { user, secret, requester: { ...requester, ...signOn, token } }
   }
   const role = await store.roles.brief(roleName, scopeOf(session))
   if (!role || (roleId !== undefined && roleId !== role.id)) throw new S3Error('AccessDenied', 'The role of this session has been deleted.')

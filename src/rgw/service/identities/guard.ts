@@ -56,11 +56,11 @@ export function limitedOrigin({ user, requester }: Caller): { readonly expiresMs
 
 /** Decides whether the caller can create, change or see long-term keys, and give rights that no policy can give. */
 export function refusalToIssue(caller: Caller): string | undefined {
-  const { token, role, subuser } = caller.requester
+  const { token, role, subuser, isSignedOn } = caller.requester
   const advice = "use the user's own access key"
   if (limitedOrigin(caller)) return `a service account with an expiry or a policy cannot create, change or read access keys; ${advice}`
   // On AWS a role can have iam:CreateAccessKey, and in Ceph a subuser with full access has its user's capabilities.
   const isMinio = caller.grant?.by === 'minio'
-  if (token && (!role || isMinio)) return `temporary credentials cannot create or change access keys; ${advice}`
+  if (token && !isSignedOn && (!role || isMinio)) return `temporary credentials cannot create or change access keys; ${advice}`
   return subuser !== undefined && isMinio ? `a subuser cannot create or change access keys; ${advice}` : undefined
 }

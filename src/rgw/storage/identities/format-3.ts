@@ -1,6 +1,8 @@
-// The features of users, roles, identity providers and sessions that need format 3 (common/format-gate.ts).
+// The features of users, roles, identity providers and sessions that need format 3 or 4 (common/format-gate.ts).
+
 import type { Membership } from '../../access/accounts.ts'
 import { attachmentFeatures, policyFeatures } from '../../access/policies/format-3.ts'
+import { OF_FORMAT_4 } from '../../common/format-gate.ts'
 import type { Quota } from './quota.ts'
 import type { NameValue } from './records.ts'
 import type { User } from './users.ts'
@@ -11,7 +13,9 @@ interface Identity extends Membership {
   readonly boundary?: string | undefined
 }
 
-const identityFeatures = ({ accountId, rootUid, boundary, policies, attached }: Identity): unknown[] => [
+export const documentFeatures = (documents: readonly string[]): unknown[] => documents.flatMap((text) => policyFeatures(text, 'identity'))
+
+export const identityFeatures = ({ accountId, rootUid, boundary, policies, attached }: Identity): unknown[] => [
   (accountId || rootUid) && 'membership of an account',
   boundary && 'a permissions boundary',
   ...policies.flatMap(({ value }) => policyFeatures(value, 'identity')),
@@ -23,6 +27,8 @@ const isSet = (quota: Quota | undefined): boolean => quota !== undefined && (quo
 export const userFeatures = (user: User): unknown[] => [
   ...identityFeatures(user),
   user.uid.includes('$') && 'a user in a tenant',
+  user.signOn && OF_FORMAT_4.signOn,
+  ...documentFeatures(user.keys.flatMap(({ service }) => service?.policy ?? [])),
   user.accountRoot && 'the root user of an account',
   user.groups?.length && 'membership of a group',
   user.keys.some(({ service }) => service) && 'a service account',
@@ -51,5 +57,5 @@ export const sessionFeatures = (session: {
 }): unknown[] => [
   session.policyArns && 'a session with PolicyArns',
   session.policies && session.role === undefined && 'a session policy without a role',
-  ...(session.policies ?? []).flatMap((policy) => policyFeatures(policy, 'identity')),
+  ...documentFeatures(session.policies ?? []),
 ]

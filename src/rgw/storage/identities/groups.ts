@@ -1,10 +1,12 @@
 // IAM groups. A group's policies apply to its members. Each user's record lists the IDs of its groups, so a group can be renamed.
+
 import { pb } from '../../../../proto/mod.ts'
 import type { Env } from '../../../env/mod.ts'
 import { type Membership, scopeOf } from '../../access/accounts.ts'
 import type { Pools } from '../../common/rados.ts'
 import { decodeRecord, encodeRecord } from '../buckets/layout.ts'
 import type { Accounts } from './accounts.ts'
+import { identityFeatures } from './format-3.ts'
 import { checkName, checkPath, membershipOf, type NameValue, namedOf, newEntityId } from './records.ts'
 import { Table, type TableFormat } from './table.ts'
 
@@ -76,7 +78,11 @@ export class Groups {
   }
   /** `change` can also rename the group. @throws SepiolaError ENOENT, EEXIST, EINVAL, and any error from `change`. */
   update(scope: string, name: string, change: (group: Group) => Group): Promise<Group> {
-    return this.#table.update(scope, name, (group) => checked(change(group)))
+    return this.#table.update(scope, name, async (before) => {
+      const group = checked(change(before))
+      await this.#gate.admit(identityFeatures, group, before)
+      return group
+    })
   }
   /** @throws SepiolaError ENOENT, and any error from `check`. */
   remove(scope: string, name: string, check?: (group: Group) => void | Promise<void>): Promise<void> {

@@ -1,4 +1,5 @@
 // Customer-managed policies, which have versions and are attached to users, groups and roles by ARN.
+
 import { pb } from '../../../../proto/mod.ts'
 import type { Env } from '../../../env/mod.ts'
 import { arnAccount, type Membership, scopeOf } from '../../access/accounts.ts'
@@ -6,6 +7,7 @@ import { managedPolicy } from '../../access/policies/built-in.ts'
 import type { Pools } from '../../common/rados.ts'
 import { decodeRecord, encodeRecord } from '../buckets/layout.ts'
 import type { Accounts } from './accounts.ts'
+import { documentFeatures } from './format-3.ts'
 import { checkName, checkPath, checkPolicy, invalid, membershipOf, type NameValue, namedOf, newEntityId } from './records.ts'
 import { Table, type TableFormat } from './table.ts'
 
@@ -52,6 +54,8 @@ const format: TableFormat<ManagedPolicy> = {
   },
 }
 
+const featuresOf = ({ versions }: ManagedPolicy): unknown[] => documentFeatures(versions.map(({ document }) => document))
+
 export class ManagedPolicies {
   readonly #env: Pick<Env, 'clock' | 'random'>
   readonly #accounts: Accounts
@@ -82,6 +86,7 @@ export class ManagedPolicies {
       ...membershipOf(given),
     }
     await this.#gate.require('a customer managed policy')
+    await this.#gate.admit(featuresOf, policy)
     return this.#table.create(scopeOf(policy), policy, await this.#accounts.limit(scopeOf(policy), 'maxPolicies'))
   }
   find(scope: string, name: string): Promise<ManagedPolicy | undefined> {
@@ -108,11 +113,12 @@ export class ManagedPolicies {
   }
   /** The ARN cannot change, and new versions are validated. @throws SepiolaError ENOENT, EINVAL, and any error from `change`. */
   update(scope: string, name: string, change: (policy: ManagedPolicy) => ManagedPolicy): Promise<ManagedPolicy> {
-    return this.#table.update(scope, name, (before) => {
+    return this.#table.update(scope, name, async (before) => {
       const policy = change(before)
       if (policyArn(policy) !== policyArn(before)) throw invalid("a policy's name and path cannot be changed")
       if (defaultDocument(policy) === '') throw invalid(`policy '${name}' has no version '${policy.defaultVersion}'`)
       for (const version of policy.versions) if (!before.versions.includes(version)) checkPolicy(version.document, 'identity')
+      await this.#gate.admit(featuresOf, policy, before)
       return policy
     })
   }
@@ -123,3 +129,11 @@ export class ManagedPolicies {
 }
 
 export const VERSIONS_MAX = 5
+
+/** Drops the oldest version if the policy has as many as IAM allows. */
+export function withDocument(policy: ManagedPolicy, document: string, createdMs: number): ManagedPolicy {
+  if (defaultDocument(policy) === document) return policy
+  const lastVersion = policy.lastVersion + 1
+  const version = { id: `v${lastVersion}`, document, createdMs }
+  return { ...policy, lastVersion, defaultVersion: version.id, versions: [...policy.versions, version].slice(-VERSIONS_MAX) }
+}

@@ -12,8 +12,10 @@ export type FetchJson = (url: string, thumbprints: readonly string[]) => Promise
 /** A JSON Web Key. Node's type for it has moved between versions of its declarations, so the package's types do not name it. */
 export type SigningKey = { readonly kid?: unknown; readonly use?: unknown; readonly [member: string]: unknown }
 
-interface Issuer {
+export interface Issuer {
   readonly url: string
+  /** The URL of the discovery document. Default: the standard path under `url`. */
+  readonly configUrl?: string
   readonly thumbprints: readonly string[]
   readonly createdMs: number
 }
@@ -25,8 +27,11 @@ const USABLE_MS = 86_400_000
 const KEYS_MAX = 100
 const PROVIDERS_MAX = 1000
 
-interface Entry {
+interface Published {
+  configuration: Readonly<Record<string, unknown>>
   keys: readonly SigningKey[]
+}
+interface Entry extends Published {
   fetchedAt: number
   pausedUntil: number
   /** Why the last fetch failed. */
@@ -34,9 +39,10 @@ interface Entry {
   fetching?: Promise<void> | undefined
 }
 
-async function fetchKeys({ url, thumbprints }: Issuer, fetchJson: FetchJson): Promise<SigningKey[]> {
-  const configuration = (await fetchJson(`${url}/.well-known/openid-configuration`, thumbprints)) as { jwks_uri?: unknown } | null
-  const address = configuration?.jwks_uri
+async function fetchKeys(issuer: Issuer, fetchJson: FetchJson): Promise<Published> {
+  const { url, thumbprints, configUrl = `${url}/.well-known/openid-configuration` } = issuer
+  const configuration = ((await fetchJson(configUrl, thumbprints)) ?? {}) as Published['configuration']
+  const address = configuration['jwks_uri']
   if (typeof address !== 'string' || !/^https?:\/\//.test(address))
     throw new Error("the identity provider's OpenID configuration has no valid jwks_uri (the URL of its signing keys)")
   if (url.startsWith('https:') && !address.startsWith('https:'))
@@ -44,11 +50,11 @@ async function fetchKeys({ url, thumbprints }: Issuer, fetchJson: FetchJson): Pr
   const keys = ((await fetchJson(address, thumbprints)) as { keys?: unknown } | null)?.keys
   if (!Array.isArray(keys) || keys.length > KEYS_MAX)
     throw new Error(`the identity provider's jwks_uri did not return a list of at most ${KEYS_MAX} keys`)
-  return keys.filter((key) => typeof key === 'object' && key !== null)
+  return { configuration, keys: keys.filter((key) => typeof key === 'object' && key !== null) }
 }
 
 /** `fetch` gives its reason in the cause. The message of a system error is omitted, because it has an address of the gateway's network. */
-function reasonOf(error: Error): string {
+export function reasonOf(error: Error): string {
   if (!(error instanceof TypeError && isError(error.cause))) return error.message
   const { syscall, code, message } = error.cause as Error & { readonly syscall?: string; readonly code?: string }
   return (syscall || !message ? code : message) ?? error.message
@@ -80,10 +86,15 @@ export class ProviderKeys {
     return keys
   }
 
+  /** Returns the discovery document from which `find` has taken the keys. */
+  configurationOf(provider: Issuer): Published['configuration'] {
+    return this.#entryOf(provider).configuration
+  }
+
   /** @param isEarly the keys are still fresh, but a token refers to an unknown key. */
-  async #refresh(entry: Entry, fetched: Promise<SigningKey[]>, isEarly: boolean): Promise<void> {
+  async #refresh(entry: Entry, fetched: Promise<Published>, isEarly: boolean): Promise<void> {
     try {
-      entry.keys = await fetched
+      Object.assign(entry, await fetched)
       entry.fetchedAt = this.#clock.monotonic()
       entry.failure = undefined
     } catch (error) {
@@ -99,7 +110,7 @@ export class ProviderKeys {
     let entry = this.#entries.get(id)
     if (!entry) {
       if (this.#entries.size >= PROVIDERS_MAX) this.#entries.clear()
-      entry = { keys: [], fetchedAt: Number.NEGATIVE_INFINITY, pausedUntil: Number.NEGATIVE_INFINITY }
+      entry = { configuration: {}, keys: [], fetchedAt: Number.NEGATIVE_INFINITY, pausedUntil: Number.NEGATIVE_INFINITY }
       this.#entries.set(id, entry)
     }
     return entry

@@ -51,6 +51,7 @@ export class Requesters {
       const identity = { uid, name, path, admin, tags, accountRoot, owner, ...membershipOf(user) }
       return {
         ...identity,
+        ...(user.signOn && { jwt: user.signOn.claims }),
         boundary,
         policies: [...policies, ...opMaskPolicies(user.deniedOps), ...inherited.flatMap((group) => group.policies)],
       }

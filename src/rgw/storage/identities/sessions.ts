@@ -33,6 +33,8 @@ export interface Session {
   /** For a web identity, the name of its provider and the claims that policies can test. */
   readonly provider?: string | undefined
   readonly claims?: Readonly<Record<string, readonly string[]>> | undefined
+  /** For a session of single sign-on, the digest of the granted policies, and the claims of its own token. */
+  readonly signOn?: { readonly grant: string; readonly claims: Readonly<Record<string, readonly string[]>> } | undefined
   /** The inline session policy and the managed session policies. If there are any, one of them must also allow an action. */
   readonly policies?: readonly string[] | undefined
   readonly policyArns?: readonly string[] | undefined

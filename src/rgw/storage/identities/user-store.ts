@@ -45,7 +45,7 @@ const SERVICE_ACCOUNTS_MAX = 1000
 const RECORD_MAX_BYTES = 1 << 20
 
 const optionalFields =
-  'uniqueId path tags accountId accountRoot rootUid groups boundary quota bucketQuota deniedOps placement placementTags'.split(' ')
+  'uniqueId path tags accountId accountRoot rootUid groups boundary quota bucketQuota deniedOps placement placementTags signOn'.split(' ')
 /** A whole user may be passed as a change. `true` marks the fields that every user has. */
 const USER_FIELDS = Object.fromEntries([...Object.keys(anonymous).map((key) => [key, true]), ...optionalFields.map((key) => [key, false])])
 /** A program that passes one of these to `modify` may rely on it to withdraw access. */
@@ -116,6 +116,8 @@ export class UserStore {
     deniedOps?: readonly string[] | undefined
     placement?: string | undefined
     placementTags?: readonly string[] | undefined
+    /** @internal */
+    signOn?: User['signOn']
   }): Promise<User> {
     checkOptions(options, {
       uid: 'string',
@@ -137,6 +139,7 @@ export class UserStore {
       deniedOps: 'string[]',
       placement: 'string',
       placementTags: 'string[]',
+      signOn: 'object',
     })
     const uid = checkUid(options.uid)
     checkProfile(options)
@@ -167,6 +170,7 @@ export class UserStore {
       ...(options.deniedOps?.length ? { deniedOps: options.deniedOps } : {}),
       ...(options.placement ? { placement: options.placement } : {}),
       ...(options.placementTags ? { placementTags: options.placementTags } : {}),
+      ...(options.signOn ? { signOn: options.signOn, attached: options.signOn.policies } : {}),
       ...(options.boundary ? { boundary: options.boundary } : {}),
     }
     await this.#gate.admit(userFeatures, user)

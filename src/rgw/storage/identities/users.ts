@@ -2,7 +2,7 @@
 
 import { pb } from '../../../../proto/mod.ts'
 import { isTenant, type Membership } from '../../access/accounts.ts'
-import { ACCOUNTS_VERSION, decodeRecord, encodeRecord } from '../buckets/layout.ts'
+import { ACCOUNTS_VERSION, decodeRecord, encodeRecord, SIGN_ON_VERSION } from '../buckets/layout.ts'
 import { type Quota, quotaOf, quotaRecord } from './quota.ts'
 import { invalid, membershipOf, type NameValue, namedOf } from './records.ts'
 
@@ -24,6 +24,17 @@ export interface AccessKey {
   readonly createdMs?: number | undefined
   /** Set if the key is a service account. */
   readonly service?: ServiceAccount | undefined
+}
+/** The latest sign-in of a user through an identity provider. */
+export interface SignOn {
+  /** The fingerprint of the provider's settings. */
+  readonly settings: string
+  /** The ARNs of the policies that the provider has granted. */
+  readonly policies: readonly string[]
+  readonly claims: Readonly<Record<string, readonly string[]>>
+  /** When the token was issued, and when it was presented. */
+  readonly issuedMs: number
+  readonly confirmedMs: number
 }
 export interface User extends Membership {
   readonly uid: string
@@ -69,6 +80,8 @@ export interface User extends Membership {
   readonly placement?: string | undefined
   /** In Ceph they grant access to restricted placement targets. The only target here is unrestricted. */
   readonly placementTags?: readonly string[] | undefined
+  /** Set for a user of single sign-on. @internal */
+  readonly signOn?: SignOn | undefined
 }
 export interface UserChange {
   readonly displayName?: string | undefined
@@ -112,6 +125,16 @@ function decodeKey({ accessKey, secretKey, subuser, inactive, createdMs, service
   const limits = { policy: service.policy || undefined, expiresMs: service.expiresMs || undefined }
   return { ...key, service: { name: service.name ?? '', description: service.description ?? '', ...limits } }
 }
+function decodeSignOn({ settings, policies, claims, issuedMs, confirmedMs }: pb.RgwSignOn.$Properties): SignOn {
+  const byName = [...Map.groupBy(namedOf(claims ?? []), ({ name }) => name)].map(([name, pairs]) => [name, pairs.map(({ value }) => value)])
+  const times = { issuedMs: issuedMs ?? 0, confirmedMs: confirmedMs ?? 0 }
+  return { settings: settings ?? '', policies: policies ?? [], claims: Object.fromEntries(byName), ...times }
+}
+const signOnRecord = ({ policies, claims, ...rest }: SignOn): pb.RgwSignOn.$Properties => ({
+  ...rest,
+  policies: [...policies],
+  claims: Object.entries(claims).flatMap(([name, values]) => values.map((value) => ({ name, value }))),
+})
 export function decodeUser(bytes: Uint8Array): User {
   const record = decodeRecord(pb.RgwUser, bytes, 'a user')
   const keys = record.keys.map(decodeKey)
@@ -133,6 +156,7 @@ export function decodeUser(bytes: Uint8Array): User {
     ...(record.deniedOps.length > 0 ? { deniedOps: record.deniedOps } : {}),
     ...(record.placement ? { placement: record.placement } : {}),
     ...(record.placementTags.length > 0 ? { placementTags: record.placementTags } : {}),
+    ...(record.signOn ? { signOn: decodeSignOn(record.signOn) } : {}),
     ...(record.quota ? { quota: quotaOf(record.quota) } : {}),
     ...(record.bucketQuota ? { bucketQuota: quotaOf(record.bucketQuota) } : {}),
   }
@@ -161,10 +185,11 @@ export function encodeUser(user: User): Uint8Array {
     placementTags: [...(user.placementTags ?? [])],
     maxBuckets: Math.max(0, user.maxBuckets),
     noNewBuckets: user.maxBuckets < 0,
+    signOn: user.signOn && signOnRecord(user.signOn),
     quota: quotaRecord(user.quota),
     bucketQuota: quotaRecord(user.bucketQuota),
   }
-  return encodeRecord(pb.RgwUser, record, isLimited ? ACCOUNTS_VERSION : undefined)
+  return encodeRecord(pb.RgwUser, record, user.signOn ? SIGN_ON_VERSION : isLimited ? ACCOUNTS_VERSION : undefined)
 }
 
 /** Whether a text is a user ID: NAME, or TENANT$NAME. */

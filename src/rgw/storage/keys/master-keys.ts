@@ -2,36 +2,49 @@
 // decrypt the data. A master key is created on first use and is never changed or deleted, because each object refers to the key that sealed
 // its own. If Vault is configured, it holds the keys that clients name.
 
-import { createCipheriv, createDecipheriv } from 'node:crypto'
 import { negativeErrno, SepiolaError } from '../../../base/mod.ts'
+import { shellWord } from '../../../base/text/shell-word.ts'
 import type { Env } from '../../../env/mod.ts'
 import type { CommandResult } from '../../../librados/mod.ts'
 import { MissingData, S3Error } from '../../common/errors.ts'
+import { FormatGate } from '../../common/format-gate.ts'
 import type { KeyService, SealedKey } from '../../common/key-service.ts'
 import type { RgwRados } from '../../common/rados.ts'
 import { remembered } from '../../common/remembered.ts'
+import { externalKey, masterKeyOf, storedMasterKey, unwrapWith } from './external-key.ts'
+import { sealKey, unsealKey } from './sealing.ts'
 
 const PREFIX = 'rgw/keys/'
-const NONCE = 12
-const TAG = 16
+/** Holds a wrapped value once an external key is in use, so that a process without that key creates no unwrapped master key. */
+const EXTERNAL_MARK = `${PREFIX}.external`
 const ENOENT = -2
 
 /** The key for aws:kms requests that name no key. The monitors store it, like an AWS managed key. */
 export const DEFAULT_KEY_ID = 'alias/aws/s3'
 
-/** Decrypts an object's key. @throws if the sealed key fails authentication. */
-export function unsealKey(masterKey: Uint8Array, sealed: Uint8Array, context: string): Uint8Array {
-  const decipher = createDecipheriv('aes-256-gcm', masterKey, sealed.subarray(0, NONCE))
-  decipher.setAAD(Buffer.from(context, 'utf8')).setAuthTag(sealed.subarray(-TAG))
-  return Buffer.concat([decipher.update(sealed.subarray(NONCE, -TAG)), decipher.final()])
+/** The previous release cannot read a wrapped master key. */
+export const canWrapKeys = (rados: object): boolean => new FormatGate(rados).current >= 4
+
+/** @throws SepiolaError EINVAL if the cluster uses an external key that this process lacks. */
+export async function checkExternalKey(rados: Pick<RgwRados, 'monCommand'>): Promise<void> {
+  const mark = await readConfigKey(rados, EXTERNAL_MARK)
+  try {
+    if (mark !== undefined) masterKeyOf(mark)
+  } catch (cause) {
+    const advice = `start with that key, or, if it is lost, continue without those objects with 'sepiola config-key rm ${shellWord(EXTERNAL_MARK)}'`
+    throw new SepiolaError('EINVAL', `${(cause as Error).message}; ${advice}`, { cause })
+  }
 }
+
+const explained = (cause: Error): S3Error =>
+  new S3Error('InternalError', `The master encryption key cannot be used: ${cause.message}.`, {}, { cause })
 
 export class MasterKeys {
   readonly #random: Env['random']
   readonly #rados: Pick<RgwRados, 'monCommand'>
   readonly #vault: KeyService
   readonly #keys = new Map<string, Promise<Uint8Array>>()
-  /** Key id -> name of the key that seals new objects. */
+  /** The names of the keys that seal new objects. They change when the cluster can wrap keys. */
   readonly #current = new Map<string, Promise<string>>()
 
   constructor(random: Env['random'], rados: Pick<RgwRados, 'monCommand'>, vault: KeyService) {
@@ -43,12 +56,9 @@ export class MasterKeys {
   /** Creates a key for one object. @param id the client's name for the master key, or '' for the gateway's own master key. */
   async create(id: string, context: string): Promise<SealedKey> {
     if (this.#vault.isNamed && id !== '' && id !== DEFAULT_KEY_ID) return this.#vault.create(id, context)
-    const master = await remembered(this.#current, id, () => this.#currentOf(id))
+    const master = await remembered(this.#current, `${canWrapKeys(this.#rados)} ${id}`, () => this.#currentOf(id))
     const key = this.#random.bytes(32)
-    const nonce = this.#random.bytes(NONCE)
-    const cipher = createCipheriv('aes-256-gcm', await this.#master(master), nonce).setAAD(Buffer.from(context, 'utf8'))
-    const sealed = Buffer.concat([nonce, cipher.update(key), cipher.final(), cipher.getAuthTag()])
-    return { key, sealed, master, vault: false }
+    return { key, sealed: sealKey(this.#random, await this.#master(master), key, context), master, vault: false }
   }
 
   /** Decrypts an object's key. @throws S3Error InternalError if the sealed key fails authentication. */
@@ -65,7 +75,11 @@ export class MasterKeys {
   #master(name: string): Promise<Uint8Array> {
     return remembered(this.#keys, name, async () => {
       const text = await readConfigKey(this.#rados, name)
-      if (text !== undefined) return Buffer.from(text, 'base64')
+      try {
+        if (text !== undefined) return masterKeyOf(text)
+      } catch (cause) {
+        throw explained(cause as Error)
+      }
       const message = `The master encryption key '${name}' does not exist on the monitors. Restore it from a backup.`
       throw new S3Error('InternalError', message, {}, { cause: new MissingData(`the master key '${name}' does not exist`) })
     })
@@ -75,9 +89,16 @@ export class MasterKeys {
   async #currentOf(id: string): Promise<string> {
     const pointer = `${PREFIX}${Buffer.from(id, 'utf8').toString('base64url')}`
     const there = await readConfigKey(this.#rados, pointer)
-    if (there !== undefined) return there
+    await checkExternalKey(this.#rados)
+    const external = canWrapKeys(this.#rados) ? externalKey() : undefined
+    if (external) await this.#set(EXTERNAL_MARK, storedMasterKey(this.#random, new Uint8Array(1), external))
+    if (there !== undefined) {
+      const stored = await readConfigKey(this.#rados, there)
+      // A missing key is reported when it is used. A key from before the external key protects no new object.
+      if (stored === undefined || unwrapWith(external, stored)) return there
+    }
     const name = `${pointer}/${Buffer.from(this.#random.bytes(8)).toString('hex')}`
-    await this.#set(name, Buffer.from(this.#random.bytes(32)).toString('base64'))
+    await this.#set(name, storedMasterKey(this.#random, this.#random.bytes(32), external))
     await this.#set(pointer, name)
     return name
   }

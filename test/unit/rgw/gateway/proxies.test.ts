@@ -83,6 +83,7 @@ test.each<[Headers, Headers, RegExp]>([
   [{ 'content-length': '0' }, { 'content-length': '' }, PHOTO],
   [{ 'content-length': '0', 'accept-encoding': 'br' }, { 'content-length': '' }, PHOTO],
   [{ 'accept-encoding': 'identity', connection: 'keep-alive' }, { 'accept-encoding': 'gzip', connection: '' }, PHOTO],
+  [{ 'accept-encoding': 'gzip' }, { 'accept-encoding': 'identity' }, PHOTO],
   [{ 'content-length': '7' }, { 'content-length': '' }, WRONG],
   [{ 'content-length': '0' }, { 'content-length': '', 'transfer-encoding': 'chunked' }, WRONG],
   [{ 'accept-encoding': 'br' }, { 'accept-encoding': 'gzip', via: 'proxy' }, /arrived with accept-encoding 'gzip'/],

@@ -156,7 +156,7 @@ test('a Deny on a claim applies in each spelling that is accepted', async () => 
     const tokens = [provider.token({ sub: 'other', aud: 'other', oaud: 'app' }), provider.token()]
     expect(await Promise.all(tokens.map(async (token) => outcome(await signIn(fixture, token, arn)))), key).toEqual(['AccessDenied', 'ok'])
   }
-  for (const key of ['jwt:sub', 'jwt:groups', 'ldap:user']) expect(outcome(await denying(key, 'zoe')), key).toBe('MalformedPolicyDocument')
+  for (const key of ['jwt:unknown', 'ldap:user']) expect(outcome(await denying(key, 'zoe')), key).toBe('MalformedPolicyDocument')
   // Hosts of a container network have such names.
   for (const key of ['iam:8080/realms/demo:sub', 'ldap:5556:sub']) expect(outcome(await denying(key, 'zoe')), key).toBe('ok')
 })

@@ -7,6 +7,7 @@ import { headersOf } from '../wire.ts'
 export interface Keys {
   readonly accessKey: string
   readonly secret: string
+  readonly token?: string
 }
 export const ROOT: Keys = { accessKey: credentials.accessKeyId, secret: credentials.secretAccessKey }
 export const keysOf = (name: string): Keys => ({ accessKey: name, secret: `${name}-secret` })
@@ -35,7 +36,11 @@ export class Admin {
     const owner = ownerOf(this.#keys.secret)
     const plain = Buffer.from(typeof document === 'string' ? document : (JSON.stringify(document) ?? ''))
     const body = document !== undefined && ENCRYPTED.test(url) ? await encryptBody(plain, owner, PBKDF2_AES, random) : plain
-    const headers = headersOf(this.#fixture, method, url, { ...this.#keys, body, headers: { 'user-agent': 'madmin-go/3' } })
+    const headers = headersOf(this.#fixture, method, url, {
+      ...this.#keys,
+      body,
+      headers: { 'user-agent': 'madmin-go/3', 'x-amz-security-token': this.#keys.token ?? '' },
+    })
     const reply = await this.#fixture.rgw.answer({ method, url, headers, body, signal: owner.signal })
     const opened = reply.body[32] === PBKDF2_AES ? await decryptBody(reply.body, owner) : reply.body
     const json = JSON.parse(Buffer.from(opened).toString() || '{}')

@@ -1,0 +1,34 @@
+// The steps that a cluster's gateway takes before it serves its first request.
+
+import { type Logger, logUnless, unless } from '../../src/base/mod.ts'
+import { replaceFile } from '../../src/datadir/files.ts'
+import { type ClusterLayout, type DaemonId, paths } from '../../src/datadir/layout.ts'
+import type { Rados } from '../../src/librados/mod.ts'
+import type { Store } from '../../src/rgw/mod.ts'
+import { externalKey } from '../../src/rgw/storage/keys/external-key.ts'
+import { canWrapKeys, checkExternalKey } from '../../src/rgw/storage/keys/master-keys.ts'
+import { setupGatewayOf } from '../config/setup-file.ts'
+
+interface StartingGateway {
+  readonly dir: string
+  readonly layout: ClusterLayout
+  readonly daemon: DaemonId
+  readonly log: Logger
+}
+
+/** @throws SepiolaError EINVAL if the gateway lacks the key for the encrypted objects. */
+export async function prepareGateway({ dir, layout, daemon, log }: StartingGateway, rados: Rados, store: Store): Promise<void> {
+  if (externalKey() && !canWrapKeys(rados)) log.warn({}, "MINIO_KMS_SECRET_KEY protects no object until you run 'sepiola upgrade finalize'")
+  // A gateway whose capabilities exclude the master keys encrypts nothing.
+  await unless(checkExternalKey(rados), 'EACCES')
+  const { setupFile, accessKeyId } = layout.s3
+  if (setupFile === undefined || setupGatewayOf(layout) !== daemon.name) return
+  const { applySetupFile } = await import('../../src/rgw/gateway/setup/apply.ts')
+  const problems = await applySetupFile(store, rados, accessKeyId, setupFile)
+  for (const problem of problems) log.warn({}, problem)
+  try {
+    replaceFile(paths.setupReport(dir), JSON.stringify(problems))
+  } catch (error) {
+    logUnless(error, log, 'cannot report that the setup file has been applied')
+  }
+}

@@ -1,0 +1,45 @@
+// Translates the IDENTITY_OPENID_ variables of `sepiola server` into providers for single sign-on. A suffix such as _GOOGLE names a further
+// provider.
+import { trimTrailing } from '../../base/mod.ts'
+import type { OpenIdProvider } from '../../rgw/access/openid.ts'
+import { UsageError } from '../common/io.ts'
+import { type Variables, wordsOf } from './variables.ts'
+
+const START = 'IDENTITY_OPENID_'
+
+function providerOf(variables: Variables, suffix: string): OpenIdProvider[] {
+  const name = (part: string): string => START + part + suffix
+  const text = (part: string): string | undefined => variables.find(name(part))?.value
+  const list = (part: string): string[] | undefined => (text(part) ? wordsOf(variables.find(name(part))) : undefined)
+  const consoleUrl = variables.isOn(name('REDIRECT_URI_DYNAMIC')) ? undefined : variables.find('BROWSER_REDIRECT_URL')?.value
+  const provider = {
+    configUrl: text('CONFIG_URL') ?? '',
+    clientId: text('CLIENT_ID') ?? '',
+    clientSecret: variables.secret(name('CLIENT_SECRET'))?.value,
+    claimName: (text('CLAIM_PREFIX') ?? '') + (text('CLAIM_NAME') ?? 'policy'),
+    rolePolicies: list('ROLE_POLICY'),
+    usesUserInfo: variables.isOn(name('CLAIM_USERINFO')),
+    scopes: list('SCOPES'),
+    displayName: text('DISPLAY_NAME') ?? (suffix.slice(1) || undefined),
+    redirectUri: text('REDIRECT_URI') ?? (consoleUrl && `${trimTrailing(consoleUrl, '/')}/oauth_callback`),
+    keyDays: text('KEY_DAYS') ? Number(text('KEY_DAYS')) : undefined,
+  }
+  text('COMMENT')
+  if (variables.isOn(name('ENABLE')) === false) return []
+  const missing = ['CONFIG_URL', 'CLIENT_ID'].find((part) => !text(part))
+  if (missing) throw new UsageError(`the settings for single sign-on are incomplete: set MINIO_${name(missing)}`)
+  return [provider]
+}
+
+/** @throws UsageError. */
+export function openIdProviders(variables: Variables, warnings: string[]): OpenIdProvider[] {
+  const suffixes = new Set(['CONFIG_URL', 'CLIENT_ID', 'ENABLE'].flatMap((part) => variables.suffixesOf(START + part)))
+  const providers = [...suffixes].filter((suffix) => /^(_.+)?$/.test(suffix)).flatMap((suffix) => providerOf(variables, suffix))
+  for (const { name } of [...variables.unused(`MINIO_${START}`), ...variables.unused(`SEPIOLA_${START}`)]) {
+    variables.find(name.slice(name.indexOf(START)))
+    warnings.push(
+      `${name} has no effect: it is not supported, or its provider has no CONFIG_URL; 'sepiola help server' lists the variables`,
+    )
+  }
+  return providers
+}

@@ -1,0 +1,87 @@
+// Applies the policies, groups and users of a setup file to the root user's account. Attachments and memberships are only added.
+import { accountOf, type Membership, scopeOf, tenantOf } from '../../access/accounts.ts'
+import { type Administration, asOperator } from '../../service/identities/administration.ts'
+import { policyFromMinio } from '../../service/identities/minio-dialect.ts'
+import { policyArnsOf } from '../../service/identities/root-account.ts'
+import type { Store } from '../../service/store.ts'
+import { defaultDocument, withDocument } from '../../storage/identities/managed-policies.ts'
+import type { AccessKey, User } from '../../storage/identities/users.ts'
+import { fail } from './fields.ts'
+import type { Setup } from './file.ts'
+
+const union = (present: readonly string[] = [], added: readonly string[]): string[] => [...new Set([...present, ...added])]
+const hasAll = (present: readonly string[] = [], wanted: readonly string[]): boolean => wanted.every((one) => present.includes(one))
+const stored = (policy: object): string => policyFromMinio(JSON.stringify(policy))
+
+/** Apply all policies first, then the groups, and then the users. */
+export class IdentitySetup {
+  readonly #store: Store
+  readonly #admin: Administration
+  readonly #root: User
+  readonly #account: Membership
+  readonly #scope: string
+  #arns: Promise<Map<string, string>> | undefined
+
+  constructor(store: Store, root: User, account: Membership) {
+    this.#store = store
+    this.#admin = asOperator(store)
+    this.#root = root
+    this.#account = account
+    this.#scope = scopeOf(account)
+  }
+
+  #own<T extends Membership>(found: T | undefined): T | undefined {
+    return !found || accountOf(found) === accountOf(this.#account) ? found : fail("the name is in use outside the root user's account")
+  }
+
+  async #arnsOf(names: readonly string[]): Promise<string[]> {
+    const arns = await (this.#arns ??= policyArnsOf(this.#store, this.#account))
+    return names.map((name) => arns.get(name) ?? fail(`the policy '${name}' does not exist`))
+  }
+
+  async policy({ name, document: given }: Setup['policies'][number]): Promise<void> {
+    const document = stored(given)
+    const found = this.#own(await this.#store.policies.find(this.#scope, name))
+    if (!found) await this.#admin.createPolicy({ name, document, ...this.#account })
+    else if (defaultDocument(found) !== document)
+      await this.#admin.updatePolicy(found, (policy) => withDocument(policy, document, this.#store.context.env.clock.now()))
+  }
+
+  async group({ name, policies }: Setup['groups'][number]): Promise<void> {
+    const attached = union([], await this.#arnsOf(policies))
+    const found = this.#own(await this.#store.groups.find(this.#scope, name))
+    if (!found) await this.#admin.createGroup({ name, attached, ...this.#account })
+    else if (!hasAll(found.attached, attached))
+      await this.#admin.updateGroup(found, (group) => ({ ...group, attached: union(group.attached, attached) }))
+  }
+
+  /** The keys come last, so that they never work without a declared Deny. */
+  async user({ name, secretKey, policies, groups: groupNames, keys }: Setup['users'][number]): Promise<void> {
+    const attached = await this.#arnsOf(policies)
+    const groups: string[] = []
+    for (const group of groupNames)
+      groups.push(this.#own(await this.#store.groups.find(this.#scope, group))?.id ?? fail(`the group '${group}' does not exist`))
+    const tenant = tenantOf(this.#root.uid)
+    const uid = this.#scope === '' ? name : `${tenant && `${tenant}$`}${this.#scope}-${name}`
+    const user =
+      this.#own(await this.#store.users.byName(this.#scope, name)) ??
+      (await this.#admin.createUser({ uid, displayName: name, keyless: true, ...this.#account }))
+    if (!hasAll(user.attached, attached) || !hasAll(user.groups, groups))
+      await this.#admin.updateUser(user.uid, (now) => ({ attached: union(now.attached, attached), groups: union(now.groups, groups) }))
+    if (secretKey !== undefined) await this.#key(user, { accessKey: name, secretKey })
+    for (const { policy, ...key } of keys)
+      await this.#key(user, { ...key, service: { name: '', description: '', policy: policy && stored(policy) } })
+  }
+
+  /** An existing key keeps its status, its expiry, and a policy that the file does not replace. */
+  async #key({ uid, keys }: User, wanted: AccessKey): Promise<void> {
+    const { accessKey, secretKey } = wanted
+    const found = keys.find((key) => key.accessKey === accessKey)
+    if (!found) return void (await this.#admin.addKey(uid, wanted))
+    if (!found.service !== !wanted.service) fail(`the access key '${accessKey}' already exists, and is of another kind`)
+    const policy = wanted.service?.policy ?? found.service?.policy
+    if (found.secretKey === secretKey && found.service?.policy === policy) return
+    const missing = (): Error => new Error(`the access key '${accessKey}' has just been removed`)
+    await this.#admin.updateKey(uid, accessKey, missing, ({ service }) => ({ secretKey, service: service && { ...service, policy } }))
+  }
+}

@@ -1,0 +1,105 @@
+// The files and variables around a real server: the setup file, renewed certificates, and the external key.
+import { randomBytes } from 'node:crypto'
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { get } from 'node:https'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { S3 } from '@aws-sdk/client-s3'
+import { afterEach, beforeEach, expect, test } from 'vitest'
+import { makeCertificates } from '../support/certificates.ts'
+import { apiCaller } from '../support/dashboard.ts'
+import { writeDeep } from '../support/directory-fixtures.ts'
+import { unusedPort } from '../support/ports.ts'
+import { sepiola, sepiolaOk } from '../support/program.ts'
+import { ROOT_KEY, type RunningServer, runServer } from '../support/server.ts'
+import { Cluster } from '../support/shipped.ts'
+
+let folder: string
+const at = (name: string): string => join(folder, name)
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'sepiola-surroundings-'))
+  writeDeep(at('seed/a.txt'), 'seeded')
+  writeDeep(at('setup.yaml'), 'buckets: [{ name: photos, anonymous: download, seed: seed }]\ngroups: [{ name: apps, policies: [typo] }]')
+})
+afterEach(() => rmSync(folder, { recursive: true }))
+const PROBLEM = "the policy 'typo' does not exist"
+const seeded = async (endpoint: string): Promise<string> => (await fetch(`${endpoint}/photos/a.txt`)).text()
+
+test('the first request that reaches a starting server finds what the setup file declares', async () => {
+  const address = `127.0.0.1:${await unusedPort()}`
+  const starting = runServer(at('data'), { SEPIOLA_SETUP_FILE: at('setup.yaml') }, '--address', address)
+  let first: string | undefined
+  await expect.poll(async () => (first = await seeded(`http://${address}`)), { interval: 2, timeout: 60_000 }).toBeDefined()
+  await using server = await starting
+  expect(first).toBe('seeded')
+  await expect.poll(server.errors).toContain(PROBLEM)
+})
+
+test.each(['inline', 'processes'] as const)(
+  'a cluster in mode %s reports the problems of the file, and its snapshot has the rest',
+  async (mode) => {
+    const warnings: string[] = []
+    await using cluster = await Cluster.start({ mode, mons: 1, osds: 1, setup: at('setup.yaml'), onWarning: (text) => warnings.push(text) })
+    expect(warnings).toEqual([expect.stringContaining(PROBLEM)])
+    if (mode === 'inline') await cluster.restore(await cluster.snapshot())
+    expect(await seeded(cluster.s3.endpoint)).toBe('seeded')
+  },
+)
+
+test('an invalid setup file stops the start before a store exists', async () => {
+  writeDeep(at('setup.yaml'), 'bucket: []')
+  await expect(runServer(at('data'), {}, '--setup', at('setup.yaml'))).rejects.toThrow(/unknown field 'bucket'/)
+  expect(readdirSync(folder, { recursive: true }).join()).not.toContain('cluster.json')
+})
+
+test('S3 and the console take a renewed certificate, and keep the previous certificate while only one file is new', async () => {
+  const [old, renewed] = [makeCertificates('old', ['127.0.0.1']), makeCertificates('renewed', ['127.0.0.1'])]
+  writeDeep(at('certs/public.crt'), old.cert)
+  writeDeep(at('certs/private.key'), old.key)
+  await using server = await runServer(at('data'), { MINIO_DEFAULT_BUCKETS: 'photos' }, '--certs-dir', at('certs'))
+  const statusOf = (url: string, ca: string) =>
+    new Promise((resolve, reject) =>
+      get(url, { ca, agent: false }, (response) => resolve(response.resume().statusCode)).on('error', reject),
+    )
+  // Proxies that were set up for an earlier release use HTTP.
+  const call = await apiCaller({ url: server.WebUI.replace('https:', 'http:'), accessKey: 'demo', secretKey: ROOT_KEY.secretAccessKey })
+  const statuses = async (ca: string) => [
+    await statusOf(server.API, ca),
+    await statusOf(server.WebUI, ca),
+    (await call('browse/buckets/versioning?bucket=photos')).status,
+  ]
+  writeDeep(at('certs/public.crt'), renewed.cert)
+  expect(await statuses(old.ca)).toEqual([200, 200, 200])
+  await expect.poll(server.errors).toContain('the key does not match the certificate')
+  writeDeep(at('certs/private.key'), renewed.key)
+  expect(await statuses(renewed.ca)).toEqual([200, 200, 200])
+})
+
+test('objects that are encrypted under MINIO_KMS_SECRET_KEY need that key, in a server and in a salvage', async () => {
+  const [key, other] = [randomBytes(32).toString('base64'), randomBytes(32).toString('base64')]
+  const variables = (secret: string) => ({ MINIO_DEFAULT_BUCKETS: 'photos', MINIO_KMS_SECRET_KEY: secret && `main:${secret}` })
+  const clientOf = ({ API: endpoint }: RunningServer) => new S3({ endpoint, region: 'us-east-1', maxAttempts: 1, credentials: ROOT_KEY })
+  const write = (server: RunningServer, Key: string) =>
+    clientOf(server).putObject({ Bucket: 'photos', Key, Body: Key, ServerSideEncryption: 'AES256' })
+  const read = (server: RunningServer, Key: string) =>
+    clientOf(server)
+      .getObject({ Bucket: 'photos', Key })
+      .then(({ Body }) => Body?.transformToString(), String)
+  for (const [name, secret] of Object.entries({ before: '', after: key })) {
+    await using server = await runServer(at('data'), variables(secret))
+    await write(server, name)
+    expect([await read(server, 'before'), await read(server, name)]).toEqual(['before', name])
+  }
+  for (const [output, secret] of Object.entries({ without: '', with: key })) {
+    await sepiola(['salvage', at('data'), at(output)], { env: variables(secret) })
+    const names = readdirSync(at(output), { recursive: true, encoding: 'utf8' }).filter((name) => /photos.(before|after)$/.test(name))
+    expect(names.map((name) => readFileSync(join(at(output), name), 'utf8')).sort()).toEqual(secret ? ['after', 'before'] : ['before'])
+  }
+  await using server = await runServer(at('data'), variables(other))
+  await expect.poll(server.errors, { timeout: 60_000 }).toContain("need the key 'main', but MINIO_KMS_SECRET_KEY holds another key")
+  expect((await fetch(`${server.API}/minio/health/ready`)).status).toBe(503)
+  await sepiolaOk(['--dir', at('data'), ...(/'sepiola (config-key [^']+)'/.exec(server.errors())?.[1]?.split(' ') ?? [])])
+  await expect.poll(() => read(server, 'before'), { timeout: 60_000 }).toBe('before')
+  await write(server, 'later')
+  expect([await read(server, 'later'), await read(server, 'after')]).toEqual(['later', expect.stringContaining("need the key 'main'")])
+})
