@@ -37,6 +37,8 @@ export function hasMoreRights(existing: Uint8Array, saved: Uint8Array): boolean 
 /** Returns a user's record with all its own keys, policies, groups, quotas and other items, and with the saved items that it lacks. */
 export function mergedUser(bytes: Uint8Array, savedBytes: Uint8Array): Uint8Array {
   const [existing, saved] = [decode(bytes), decode(savedBytes)]
+  // Only the latest sign-in grants policies. Those of an earlier sign-in would look like an administrator's, and never end.
+  if (existing.signOn) saved.attached = saved.attached.filter((arn) => !saved.signOn?.policies?.includes(arn))
   const merged: Record<string, unknown> = { ...existing, v: Math.max(existing.v, saved.v), compat: Math.max(existing.compat, saved.compat) }
   for (const [field, value] of Object.entries(saved)) {
     const own = merged[field]

@@ -1,7 +1,10 @@
 // Single sign-on through STS, with a real provider: policies from a claim or a role, and the end of sessions and access keys.
+
 import { afterAll, afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { mergedUser } from '../../../../src/backup/s3/users.ts'
 import { createNodeEnv } from '../../../../src/env/node/mod.ts'
 import { type OpenIdProvider, roleArnOf } from '../../../../src/rgw/access/openid.ts'
+import { decodeUser } from '../../../../src/rgw/storage/identities/users.ts'
 import { RealProvider } from '../../../support/identity-provider.ts'
 import { type Fixture, startFixture } from '../harness.ts'
 import { Admin, type Keys, keysOf } from '../minio/harness.ts'
@@ -117,6 +120,12 @@ test('a new token renews the keys, but an old token cannot restore withdrawn rig
   await signIn(['readonly'])
   expect(textOf(await exchange(old), 'Message')).toMatch(/newer token/)
   expect(await rightsOf(KEY)).toBe('GET')
+})
+
+test('a restore does not bring back the policies of an earlier sign-in', async () => {
+  const recordAfter = (name: string) => signIn([name]).then(async () => fixture.rgw.store.context.pools.users.read(await uid()))
+  const saved = await recordAfter('readwrite')
+  expect(decodeUser(mergedUser(await recordAfter('readonly'), saved)).attached).toEqual([expect.stringMatching(/readonly$/)])
 })
 
 test('a rotated key is fetched, and the known keys work while the provider is down', async () => {
