@@ -1,4 +1,4 @@
-// The Kubernetes manifests and the release workflow, checked against their schemas. image.release.test.ts runs the image and the compose file.
+// The Kubernetes manifests and the release workflow, checked against their schemas. kubernetes.release.test.ts runs the manifests.
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'

@@ -6,7 +6,7 @@
 set -euo pipefail
 account=/var/run/secrets/kubernetes.io/serviceaccount
 machine=(--host "$POD.$PEER_DOMAIN" --machine "$POD" --port-base 6789)
-daemons=(--mons 1 --osds 1 --rgw 1 --s3-host 0.0.0.0)
+joining=(--mon "$NAME-0.$PEER_DOMAIN,$NAME-1.$PEER_DOMAIN,$NAME-2.$PEER_DOMAIN" --mons 1 --osds 1 --rgw 1 --s3-host 0.0.0.0)
 
 wait_for() {
   echo "waiting for $1" >&2
@@ -37,9 +37,9 @@ wait_for "$POD.$PEER_DOMAIN to resolve to $POD_IP" has_own_address
 has_data || wait_for "a token in the Secret $NAME-join, or for three pods with empty volumes" may_join_or_create
 
 # The standard output of `join` is discarded, because it contains the root password.
-[ "$POD" = "$SERVER_POD" ] || exec sepiola join "${machine[@]}" "${daemons[@]}" --restart >/dev/null
+[ "$POD" = "$SERVER_POD" ] || exec sepiola join "${machine[@]}" "${joining[@]}" --restart >/dev/null
 if is_replacement; then
-  sepiola join "${machine[@]}" "${daemons[@]}" --detach >/dev/null
+  sepiola join "${machine[@]}" "${joining[@]}" --detach >/dev/null
   sepiola cluster fetch-admin-key
   sepiola down
   unset SEPIOLA_TOKEN
