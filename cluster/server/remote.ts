@@ -1,14 +1,20 @@
 // Controls the daemons of a data directory from another process: through its server if one is running (commands.ts), otherwise by signals.
 import { SepiolaError } from '../../src/base/mod.ts'
 import { daemonState } from '../../src/datadir/daemon-state.ts'
+import { askMonitors } from '../../src/datadir/keys.ts'
 import { readLayout } from '../../src/datadir/layout.ts'
 import { controlUrlOf } from '../../src/datadir/owner-process.ts'
+import { portsOf } from '../config/ports.ts'
 import { callControl } from '../control.ts'
 import { processRunner } from '../daemons/process-runner.ts'
 import { type Runner, sharedPid } from '../daemons/runner.ts'
+import { openSession, ownCaller } from '../machines/session.ts'
+import type { OpenRequest } from './open.ts'
+
+const QUORUM_MS = 30_000
 
 /** Returns undefined if no server runs in the directory. */
-export function callServer(dir: string, command: 'start' | 'stop' | 'kill' | 'open', ...args: unknown[]): Promise<void> | undefined {
+function callServer(dir: string, command: 'start' | 'stop' | 'kill' | 'open', ...args: unknown[]): Promise<void> | undefined {
   const url = controlUrlOf(dir)
   return url === undefined ? undefined : callControl(`${url}/${command}`, args, `the server in ${dir}`)
 }
@@ -27,4 +33,15 @@ export function directoryRunner(dir: string): Runner {
     stop: (name) => callServer(dir, 'stop', name) ?? stopProcess(name),
     kill: (name, signal) => callServer(dir, 'kill', name, signal) ?? processes.kill(name, signal),
   }
+}
+
+/** Opens the directory's server to other machines. @returns its new layout, the ports that they need, and a token for them. */
+export async function requestOpen(dir: string, request: OpenRequest, signal: AbortSignal) {
+  const opening = callServer(dir, 'open', request)
+  if (!opening) throw new SepiolaError('ESHUTDOWN', `no server is running in ${dir}: start 'sepiola server' or 'sepiola up' with --host`)
+  await opening
+  const layout = readLayout(dir)
+  await using session = await openSession(layout.monHosts, ownCaller(dir, layout), QUORUM_MS, signal)
+  const { token, expires } = await askMonitors<{ token: string; expires: string }>(session.command, { prefix: 'machine token create' })
+  return { layout, ports: portsOf({ ...layout, rgws: [] }), join: { token, expires } }
 }

@@ -1,12 +1,14 @@
-// Growth from one disk to three machines with real processes: three hosts in namespaces, unequal tmpfs disks, and a client that never retries.
+// The manual's path from `sepiola server` to three machines: three hosts in namespaces, unequal tmpfs disks, and a client that never retries.
+import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { readLayout } from '../../src/datadir/layout.ts'
+import { portsOf } from '../../cluster/config/ports.ts'
 import type { LoadReport, LoadSettings } from '../support/checked-load.ts'
 import { type Host, Network, whyNoHosts } from '../support/hosts.ts'
+import { exited, program } from '../support/program.ts'
 import { untilAnyMayFail } from '../support/three-hosts.ts'
 
 const whyNot = await whyNoHosts()
@@ -26,14 +28,45 @@ function startLoad(host: Host, settings: LoadSettings): (line: string | number) 
   }
 }
 
-test.skipIf(whyNot)('one disk grows to three machines with equally full disks, and no request fails', async () => {
+const credentials = { accessKeyId: 'root', secretAccessKey: 'root-secret' }
+
+async function startServer(host: Host, dir: string, ...flags: string[]) {
+  const env = { HOME: dir, MINIO_ROOT_USER: credentials.accessKeyId, MINIO_ROOT_PASSWORD: credentials.secretAccessKey }
+  const child = host.spawn([process.execPath, program, 'server', dir, ...HURRY, ...flags], env)
+  child.stderr.pipe(process.stderr)
+  await Promise.race([once(child.stdout, 'data'), exited(child).then((code) => expect.fail(`the server exited with ${code}`))])
+  return child
+}
+const daemonPortsIn = async (host: Host, dir: string): Promise<number[]> =>
+  portsOf({ ...JSON.parse((await host.run(['cat', join(dir, '.sepiola/cluster.json')])).stdout), rgws: [] })
+
+async function makeHosts(...names: string[]) {
   const folder = mkdtempSync(join(tmpdir(), 'sepiola-grow-'))
-  const network = await Network.make(folder, [['one'], ['two'], ['three'], ['laptop']])
+  const network = await Network.make(
+    folder,
+    names.map((name) => [name]),
+  )
   onTestFinished(async () => {
     await network.close()
     rmSync(folder, { recursive: true, force: true })
   })
-  const [one, two, three, laptop] = network.hosts as [Host, Host, Host, Host]
+  return { folder, hosts: network.hosts }
+}
+
+test.skipIf(whyNot)('a new or existing server that is started with --host takes the ports that the manual names', async () => {
+  const { folder, hosts } = await makeHosts('new', 'old')
+  const old = hosts[1] as Host
+  await startServer(old, join(folder, old.address))
+  await old.json('down', '--dir', join(folder, old.address))
+  for (const host of hosts) {
+    await startServer(host, join(folder, host.address), '--host', host.address)
+    expect(await daemonPortsIn(host, join(folder, host.address))).toEqual([6789, 6889, 6989])
+  }
+})
+
+test.skipIf(whyNot)('a server on one disk grows to three machines with equally full disks, and no request fails', async () => {
+  const { folder, hosts } = await makeHosts('one', 'two', 'three', 'laptop')
+  const [one, two, three, laptop] = hosts as [Host, Host, Host, Host]
   const dirOf = (host: Host): string[] => ['--dir', join(folder, host.address)]
   const disk = async (host: Host, mebibytes: number): Promise<string[]> => {
     const path = join(folder, `${host.address}-${mebibytes}`)
@@ -43,20 +76,34 @@ test.skipIf(whyNot)('one disk grows to three machines with equally full disks, a
   }
   const ask = <T>(...words: string[]): Promise<T> => one.json(...words, ...dirOf(one))
 
-  const first = ['--host', one.address, ...(await disk(one, 192)), ...HURRY, '--mds', '0', '--no-dashboard', '--detach']
-  const ready = await ask<{ join: { token: string }; s3: { endpoint: string } }>('up', ...first)
-  const { accessKeyId, secretAccessKey } = readLayout(join(folder, one.address)).s3
-  const caFile = join(folder, one.address, 'tls', 'ca.pem')
-  const load = startLoad(laptop, { endpoint: ready.s3.endpoint, caFile, credentials: { accessKeyId, secretAccessKey } })
-  await load(30)
+  const until = (...words: string[]): Promise<void> =>
+    expect.poll(() => one.sepiola(...words, ...dirOf(one)), SLOWLY).toMatchObject({ code: 0 })
+  const untilClean = (): Promise<void> =>
+    expect.poll(() => ask('status'), SLOWLY).toMatchObject({ pgmap: { pgs_by_state: [{ state_name: 'active+clean' }] } })
 
-  await ask('cluster', 'add-osd', ...(await disk(one, 320)))
-  // Inside the range that the manual tells users to open.
-  expect(readLayout(join(folder, one.address)).osds.map(({ port }) => port)).toEqual([6989, 6990])
+  const dir = join(folder, one.address)
+  mkdirSync(dir)
+  await one.run(['mount', '-t', 'tmpfs', '-o', 'size=8g', 'tmpfs', dir])
+  const server = await startServer(one, dir)
+  const load = startLoad(laptop, { endpoint: `http://${one.address}:9000`, credentials })
+  await load(20)
+
+  await ask('cluster', 'add-osd', ...(await disk(one, 256)))
   await ask('osd', 'pool', 'set-replicas', '2')
-  await load(50)
+  await load(30)
+  await untilClean()
+  await ask('cluster', 'replace-osd', 'osd.0', ...(await disk(one, 192)))
+  await untilClean()
+  await ask('cluster', 'add-osd', ...(await disk(one, 320)))
+  await ask('osd', 'out', '1')
+  await until('osd', 'safe-to-destroy', '1')
+  await ask('cluster', 'kill', 'osd.1', '--signal', 'TERM')
+  await ask('osd', 'purge', '1', '--yes-i-really-mean-it')
+
+  const [opened] = await Promise.all([ask<{ join: { token: string } }>('cluster', 'open', one.address), load(50)])
+  expect(await daemonPortsIn(one, dir)).toEqual([6789, 6889, 6989, 6990])
   const joins = async (host: Host, disks: string[]): Promise<unknown> =>
-    host.json('join', ...dirOf(host), '--token', ready.join.token, '--mons', '1', ...disks, '--detach')
+    host.json('join', ...dirOf(host), '--token', opened.join.token, '--mons', '1', '--rgw', '1', ...disks, '--detach')
   await joins(two, await disk(two, 488))
   await joins(three, [...(await disk(three, 160)), ...(await disk(three, 352))])
   await load(100)
@@ -69,7 +116,19 @@ test.skipIf(whyNot)('one disk grows to three machines with equally full disks, a
   await untilAnyMayFail(ask)
   const data = await ask<{ size: number; pg_num: number }>('osd', 'pool', 'get', 'default.rgw.buckets.data', 'all')
   expect([data.size, data.pg_num > 16]).toEqual([3, true])
-  const { requests, failures } = await load('stop')
-  expect(failures).toEqual([])
+  const { requests, slowestMs, failures } = await load('stop')
+  console.log(`${requests} requests, of which the slowest took ${slowestMs} ms`)
+  expect([failures, server.exitCode]).toEqual([[], null])
   expect(requests).toBeGreaterThan(800)
+
+  await expect(ask('cluster', 'open', one.address, '--no-tls')).rejects.toThrow('other machines already connect to it')
+  const listing = async (host: Host): Promise<string> => {
+    const sign = ['--aws-sigv4', 'aws:amz:us-east-1:s3', '--user', 'root:root-secret', '-H', 'x-amz-content-sha256: UNSIGNED-PAYLOAD']
+    return (await laptop.run(['curl', '--noproxy', '*', ...sign, `http://${host.address}:9000/load0`])).stdout
+  }
+  await ask('down')
+  expect(await listing(two)).toContain('<Key>large0</Key>')
+  await startServer(one, dir)
+  await untilAnyMayFail(ask)
+  expect(await listing(one)).toContain('<Key>large0</Key>')
 })

@@ -147,7 +147,7 @@ test('`join` without flags gives an interrupted join its disk and its monitor, a
   await sepiolaOk(['down', ...dir])
 
   await sepiolaOk(['join', ...dir, '--detach'])
-  expect(await sepiolaOk(['cluster', 'ls', ...dir])).toMatch(/mon\.b +\d+ +running\nosd\.1 +\d+ +running/)
+  expect(await sepiolaOk(['cluster', 'ls', ...dir])).toMatch(/mon\.two-a +\d+ +running\nosd\.1 +\d+ +running/)
   expect(readdirSync(at('disk'))).toEqual(['sepiola-osd'])
   expect(readdirSync(at('resumed')).join()).not.toContain('joining')
 })

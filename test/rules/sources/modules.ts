@@ -170,6 +170,11 @@ export const modules: Readonly<Record<string, Module>> = {
       'machines/monitor-key.ts',
       'machines/recover-monitor.ts',
       'machines/replace-osd.ts',
+      // The growth of a running cluster.
+      'daemons/following-env.ts',
+      'machines/unfinished-join.ts',
+      'provision/osds.ts',
+      'server/remote.ts',
       // The parts that the entry points wire together.
       'containers/mod.ts',
       'dashboard/starter.ts',
