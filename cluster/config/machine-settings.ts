@@ -68,14 +68,13 @@ const CREATION_OPTIONS: Readonly<Partial<Record<keyof ClusterOptions, string>>> 
 /** The options that change the S3 settings of the whole cluster. */
 const S3_OPTIONS = [
   ...['accessKey', 's3Region', 's3Domains', 's3Tls', 's3Anonymous', 's3AnyCredentials', 's3Webhooks'],
-  ...['publicBuckets', 'buckets', 'users', 's3Url', 'trustedProxies', 's3CorsOrigins', 'openId'],
+  ...['publicBuckets', 'buckets', 'users', 's3Url', 'trustedProxies', 's3CorsOrigins', 'openId', 'setup'],
 ] as readonly (keyof ClusterOptions)[]
 
 export const changesS3 = (asked: ClusterOptions): boolean => S3_OPTIONS.some((option) => asked[option] !== undefined)
 
 /** Checks that a machine that has joined can apply the S3 options. @returns notices about them. @throws SepiolaError EINVAL. */
 export function checkJoinedS3(layout: ClusterLayout, asked: ClusterOptions): string[] {
-  if (asked.setup) throw invalid('cannot apply a setup file on a machine that has joined a cluster: give it to the first machine')
   if (!changesS3(asked)) return []
   if ((asked.rgw ?? layout.rgws.length) === 0)
     throw invalid('cannot change the S3 settings on a machine without a gateway: use a machine that has one, or add --rgw 1')

@@ -134,7 +134,7 @@ export function s3SettingsOf(asked: ClusterOptions, before?: S3Settings): S3Sett
     ...(asked.s3Webhooks ? { webhooks: asked.s3Webhooks } : {}),
     ...proxySettingsOf(asked),
     ...(asked.openId && { openId: asked.openId }),
-    ...(asked.setup !== undefined && { setupFile: asked.setup ? resolve(asked.setup) : undefined }),
+    ...(asked.setup !== undefined && { setupFile: asked.setup ? resolve(asked.setup) : undefined, setupMachine: undefined }),
     ...revokedKeysOf(asked, before),
     ...(users ? { users: users.map((user) => userRecord(user, before?.users ?? [])) } : {}),
   }

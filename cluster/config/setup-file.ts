@@ -9,8 +9,10 @@ import { type ClusterOptions, invalid } from './options.ts'
 const WAIT_MS = 60_000
 
 /** Returns the name of the gateway that applies the setup file, if there is such a file. */
-export const setupGatewayOf = (layout: ClusterLayout): string | undefined =>
-  layout.s3.setupFile !== undefined && !hasJoined(layout) && layout.rgws[0] ? `rgw.${layout.rgws[0].id}` : undefined
+export function setupGatewayOf(layout: ClusterLayout): string | undefined {
+  const isHere = layout.s3.setupMachine === (hasJoined(layout) ? layout.machine.name : undefined)
+  return layout.s3.setupFile !== undefined && isHere && layout.rgws[0] ? `rgw.${layout.rgws[0].id}` : undefined
+}
 
 /** A saved file that has become unusable is only reported, by the gateway. @throws SepiolaError EINVAL. */
 export async function checkSetupFile(dir: string, { setup, rgw }: ClusterOptions): Promise<void> {

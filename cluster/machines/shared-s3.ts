@@ -22,7 +22,7 @@ export async function changeSharedS3(dir: string, asked: ClusterOptions, session
   }
   const before = await update({})
   const tls = asked.s3Tls === undefined ? before.tls : asked.s3Tls ? (before.tls ?? 'own') : undefined
-  const changed = { ...s3SettingsOf(asked, before), tls }
+  const changed = { ...s3SettingsOf(asked, before), tls, ...(asked.setup && { setupMachine: layout.machine.name }) }
   if (JSON.stringify(changed) === JSON.stringify(before)) return
   const settings = { ...changed, revision: (before.revision ?? 0) + 1 }
   const after = await update({ s3: { settings, names: sharedNames(changed) } })

@@ -59,8 +59,10 @@ export interface S3Settings {
   readonly redirectsBrowsers?: boolean
   /** The providers for single sign-on, which have further settings (src/rgw/access/openid.ts). */
   readonly openId?: readonly { readonly configUrl: string; readonly clientId: string; readonly displayName?: string | undefined }[]
-  /** The path of the setup file, which the first gateway of the first machine applies at each start. */
+  /** The path of the setup file, which the first gateway of its machine applies at each start. */
   readonly setupFile?: string
+  /** The joined machine that has the setup file, if the first machine does not. */
+  readonly setupMachine?: string
   /** Unsigned requests run as the admin user: for everything, or for the objects of the listed buckets. */
   readonly anonymous?: boolean | readonly string[]
   /** Buckets that a gateway creates at startup if they are missing. */

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { isLoopback, type ServerBackups } from '../../../cluster/internal.ts'
-import { type ClusterOptions, type DashboardOptions, hasCluster, hasJoined, readLayout } from '../../../cluster/mod.ts'
+import { type ClusterOptions, type DashboardOptions, hasAdminKey, hasCluster, hasJoined, readLayout } from '../../../cluster/mod.ts'
 import { adminUidOf, SERVER_ROOT_UID } from '../../datadir/layout.ts'
 import { isInImage } from '../../datadir/server-folder.ts'
 import { checkKey } from '../../rgw/mod.ts'
@@ -172,7 +172,10 @@ export function serverSettings({ values, positionals }: ServerArguments, environ
   const survey = surveyServerFolder(folder)
   const warnings = [...survey.warnings]
   const before = hasCluster(survey.dataDir) ? readLayout(survey.dataDir) : undefined
-  if (before && hasJoined(before)) throw new UsageError(`${folder} has joined another machine's cluster: start it with 'sepiola up'`)
+  if (before && !hasAdminKey(survey.dataDir, before))
+    throw new UsageError(
+      `${folder} has joined another machine's cluster: start it with 'sepiola up'. It can run as a server after 'sepiola cluster fetch-admin-key'`,
+    )
 
   const inImage = isInImage(environment)
   const given = givenKey(variables)
@@ -195,10 +198,9 @@ export function serverSettings({ values, positionals }: ServerArguments, environ
     ...machine,
     memoryBytes: memory && memoryLimit(memory.name, memory.value),
     ...(before ? {} : { osds: machine.osds ?? 1 }),
-    adminUid,
+    ...(before && hasJoined(before) ? {} : ({ adminUid, store: 'block' } as const)),
     ...key,
     dir: survey.dataDir,
-    store: 'block',
     tls: toggleFlag(values, 'tls'),
     revokesOldKey: true,
     s3Host: s3Address.host ?? anyHost,
