@@ -7,14 +7,14 @@ WORKDIR /build
 COPY . .
 RUN npm ci --ignore-scripts && node scripts/build.ts --no-types && npm pack --ignore-scripts --silent \
   && npm install --global --prefix /opt/sepiola --no-audit --no-fund ./sepiola-*.tgz \
-  && node scripts/build/mc.ts /opt/sepiola/bin/mc.mjs
+  && node scripts/build/mc.ts /opt/sepiola/lib/node_modules/sepiola/mc.mjs
 # A first start caches the compiled code, so that a server in a new container starts faster.
 # The cache serves only the user root, and the CPU type that built the image.
 RUN timeout 3 /opt/sepiola/bin/sepiola server /tmp/first --address 127.0.0.1:0 --quiet || true
 
 FROM $BASE
 RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates curl tini && rm -rf /var/lib/apt/lists/* \
-  && install -d -o 1000 -g 1000 -m 1777 /data /join && ln -s /opt/sepiola/bin/mc.mjs /usr/bin/mc
+  && install -d -o 1000 -g 1000 -m 1777 /data /join && ln -s /opt/sepiola/lib/node_modules/sepiola/mc.mjs /usr/bin/mc
 # As in MinIO's image, sh is bash, which replaces itself with the last command of `sh -c`, so that the server receives SIGTERM.
 # Bitnami's data folder is not a VOLUME, because the entry point must see whether the user has mounted one.
 RUN ln -sf bash /bin/sh && install -d -o 1001 -g 0 -m 1777 /bitnami/minio/data \
