@@ -218,12 +218,12 @@ export class MemoryIoCtx implements IoCtx {
     if (oid === '' || Buffer.byteLength(oid) > 2048) fail('EINVAL', 'object name')
     return { pool: this.#pool.name, namespace: this.namespace, oid, kind }
   }
-  operate(oid: string, build: (op: WriteOp) => unknown, options?: CallOptions): Promise<WriteResult> {
+  operate(oid: string, build: (op: WriteOp) => unknown, options?: CallOptions & { mtime?: Date | undefined }): Promise<WriteResult> {
     return this.#rados.perform(this.notice(oid, 'write'), options, () => {
       if (this.snap !== 0) fail('EROFS', 'a snapshot is not written to')
       const writer = new Writer(this.#pool, this.#key(oid), oid, this.#rados.discard?.(this.#pool.name, oid) ?? false)
       build(writer)
-      return writer.commit(Date.now(), this.snapContext)
+      return writer.commit(options?.mtime?.getTime() ?? Date.now(), this.snapContext)
     })
   }
   async operateRead<R extends readonly unknown[]>(oid: string, build: (op: ReadOp<[]>) => ReadOp<R>, options?: CallOptions): Promise<R> {

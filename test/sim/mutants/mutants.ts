@@ -449,9 +449,9 @@ export const mutants: readonly Mutant[] = [
   ),
   ofGateways(
     'a frozen index shard accepts writes while it is copied',
-    'src/rgw/storage/buckets/shards/write.ts',
-    "op.assertExists().cmpXattr(FROZEN_XATTR, 'lt', frozenMark(shard))",
-    'op.assertExists()',
+    'src/rgw/storage/buckets/shards/rewrite.ts',
+    'for (const shard of sources) await freeze(directory, shard, isUrgent)',
+    'void [freeze, isUrgent]',
   ),
   ofGateways(
     'a listing trusts an index shard that has been replaced',

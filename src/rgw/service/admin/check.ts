@@ -1,20 +1,22 @@
 // `radosgw-admin bucket check`: compares a bucket index with the head objects, and repairs the index and the histories from them.
 
 import { pb } from '../../../../proto/mod.ts'
-import { checkOptions, forEachLimit } from '../../../base/mod.ts'
+import { checkOptions, forEachLimit, unless } from '../../../base/mod.ts'
 import { newTag } from '../../storage/buckets/context.ts'
-import { olderVersions, readHistory } from '../../storage/buckets/history.ts'
+import { countHistory } from '../../storage/buckets/history.ts'
 import { readEntry } from '../../storage/buckets/index.ts'
 import { type Bucket, type DirEntry, decodeRecord, historyName, splitHeadName, uploadName } from '../../storage/buckets/layout.ts'
 import { restoreIndex } from '../../storage/buckets/shards/lifetime.ts'
 import { readAll } from '../../storage/buckets/shards/read.ts'
+import { addSums, areSameSums, NO_SUMS, type Sums, sumsOfEntry, sumsOfVersion, unseal } from '../../storage/buckets/sums.ts'
+import { readTotals } from '../../storage/buckets/totals.ts'
 import type { Store } from '../store.ts'
 import type { BulkOptions } from './buckets.ts'
 import { damageInBucket } from './damage.ts'
 import { DataCheck } from './data-check.ts'
 import { Findings, settledEntry } from './findings.ts'
 import { inWholeBucket } from './open-store.ts'
-import { count, newTally, objectsOf, type Tally, uploadsOf, uploadUsage, usageJson } from './usage.ts'
+import { objectsOf, tallyOf, uploadsOf, uploadUsage, usageJson } from './usage.ts'
 import { repairVersions } from './version-repair.ts'
 
 const CONCURRENCY = 32
@@ -46,21 +48,32 @@ export async function checkBucket(store: Store, name: string, options: CheckOpti
     const invalid = await danglingUploads(store, bucket, options.fix, findings)
     const uploads = await uploadUsage(store, bucket)
     const indexed = new Map<string, DirEntry>()
-    const existing = newTally()
+    const stored = await unless(
+      readTotals(store.context, store.index, bucket, { maxAgeMs: Number.POSITIVE_INFINITY, signal: options.signal }),
+      'EIO',
+    )
+    const drifted: string[] = []
+    let listed = NO_SUMS
     for await (const [key, entry] of indexEntries(store, bucket)) {
-      await findings.attempt(key, () => countKey(store, bucket, existing, key, entry))
+      const sums = await findings.attempt(key, () => countKey(store, bucket, key, entry))
+      listed = addSums(listed, sums ?? NO_SUMS)
+      if (sums && entry.history && !areSameSums(sums, sumsOfEntry(entry))) drifted.push(key)
       if (options.heads) indexed.set(key, entry)
     }
-    const calculated = newTally()
-    const wrong = options.heads ? await compareHeads(store, bucket, indexed, calculated, findings, options) : undefined
-    if (!wrong) for await (const { entry } of objectsOf(store, bucket)) count(calculated, entry.size)
+    let calculated = NO_SUMS
+    const add = (sums: Sums): void => {
+      calculated = addSums(calculated, sums)
+    }
+    const wrong = options.heads ? await compareHeads(store, bucket, indexed, add, findings, options) : undefined
+    if (!wrong) for await (const version of objectsOf(store, bucket)) add(sumsOfVersion(version))
+    if (options.fix) await recount(store, bucket, drifted, findings)
     if (options.heads) findings.addDamage(await damageInBucket(store, bucket, options.signal))
-    const usage = (main: Tally): object => ({ usage: usageJson({ main, uploads }) })
+    const usage = (sums: Sums): object => ({ usage: usageJson({ main: tallyOf(sums), uploads }) })
     return {
       invalid_multipart_entries: invalid,
       ...(wrong ? { objects: wrong } : {}),
       ...findings.toJSON(),
-      check_result: { existing_header: usage(existing), calculated_header: usage(calculated) },
+      check_result: { existing_header: usage(stored ?? listed), calculated_header: usage(calculated) },
     }
   })
 }
@@ -73,21 +86,24 @@ async function* indexEntries({ index }: Store, bucket: Bucket): AsyncGenerator<[
   }
 }
 
-/** Adds all versions of a key to the tally. */
-async function countKey(
-  { context }: Store,
-  bucket: Bucket,
-  tally: Tally,
-  key: string,
-  { size, more }: pb.RgwDirEntry.$Properties,
-): Promise<void> {
-  count(tally, size ?? 0)
-  if (!more) return
-  const newest = (await readHistory(context, bucket.id, key, {}, 1))?.newest[0]
-  for (let page = { versions: newest ? [newest] : [], more: newest !== undefined }; page.more; ) {
-    page = await olderVersions(context, bucket.id, key, page.versions.at(-1)?.id ?? '', 1000)
-    for (const { entry } of page.versions) count(tally, entry?.size ?? 0)
+/** Counts the versions of a key, without trusting any stored sums. */
+const countKey = async ({ context }: Store, bucket: Bucket, key: string, entry: pb.RgwDirEntry.$Properties): Promise<Sums> =>
+  sumsOfEntry(entry.more ? { ...entry, history: await countHistory(context, bucket.id, key) } : entry)
+
+/** Replaces the sums of all shards, and of the given keys. */
+async function recount(store: Store, bucket: Bucket, keys: readonly string[], findings: Findings): Promise<void> {
+  const { context, index } = store
+  for (const key of keys) {
+    await findings.attempt(key, async () => {
+      await unless(unseal(context, historyName(bucket.id, key)), 'ENOENT')
+      // An entry that differs in more than its sums may be the last trace of a lost version.
+      const [settled, state] = [await settledEntry(store, bucket, key), await readEntry(context, bucket, key)]
+      if (isSame(settled?.entry, state?.entry)) await index.refresh(bucket, [key])
+    })
   }
+  for (const oid of await index.shardObjects(bucket)) await unless(unseal(context, oid), 'ENOENT')
+  // The other steps report damage.
+  await unless(readTotals(context, index, bucket), 'EIO')
 }
 
 /** Finds uploads that are in the index but have no record, which can happen after a crash. */
@@ -128,7 +144,7 @@ async function compareHeads(
   store: Store,
   given: Bucket,
   indexed: ReadonlyMap<string, DirEntry>,
-  calculated: Tally,
+  add: (sums: Sums) => void,
   findings: Findings,
   { fix, atOnce = CONCURRENCY, signal, onProgress }: CheckOptions,
 ): Promise<string[]> {
@@ -147,7 +163,7 @@ async function compareHeads(
         findings.lost.push({ name: key, instance: '' })
         if (fix) findings.beforeRemoval({ name: key, instance: '' })
       }
-      if (head?.entry) await countKey(store, bucket, calculated, key, head.entry)
+      if (head?.entry) add(await countKey(store, bucket, key, head.entry))
       if (!isSame(entry, head?.entry)) {
         wrong.push(key)
         // The entry of a busy key may be the last trace of its newest version.

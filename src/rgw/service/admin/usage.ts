@@ -1,4 +1,4 @@
-// Bucket, user and account statistics in radosgw-admin's format. Every call computes them from the bucket index.
+// Bucket, user and account statistics in radosgw-admin's format.
 
 import { forEachLimit, logUnless, rethrowUnless } from '../../../base/mod.ts'
 import { absent } from '../../../librados/mod.ts'
@@ -10,6 +10,8 @@ import { allVersions, type ListedVersion } from '../../storage/buckets/list-vers
 import { LOCK_SETTING } from '../../storage/buckets/locks.ts'
 import { settingOf } from '../../storage/buckets/settings.ts'
 import { dataPoolOf, defaultClassOf } from '../../storage/buckets/storage-classes.ts'
+import { addSums, NO_SUMS, roundedUp, type Sums } from '../../storage/buckets/sums.ts'
+import { readTotals } from '../../storage/buckets/totals.ts'
 import { quotaOf } from '../../storage/identities/quota.ts'
 import type { Store } from '../store.ts'
 import { quotaJson } from './json.ts'
@@ -29,15 +31,20 @@ export interface Usage {
   readonly uploads: Tally
 }
 
-const BLOCK = 4096
 const MAX_PARTS = 10_000
 const AT_A_TIME = 32
-export const newTally = (): Tally => ({ objects: 0, bytes: 0, rounded: 0 })
-export function count(tally: Tally, size: number): void {
+const newTally = (): Tally => ({ objects: 0, bytes: 0, rounded: 0 })
+function count(tally: Tally, size: number): void {
   tally.objects++
   tally.bytes += size
-  tally.rounded += Math.ceil(size / BLOCK) * BLOCK
+  tally.rounded += roundedUp(size)
 }
+/** These statistics count a delete marker as an object. */
+export const tallyOf = ({ objects, markers, size, roundedSize }: Sums): Tally => ({
+  objects: objects + markers,
+  bytes: size,
+  rounded: roundedSize,
+})
 
 /** Lists every version of every object in key order, starting after the key `after`. */
 export const objectsOf = ({ context, index }: Store, bucket: Bucket, after = ''): AsyncGenerator<ListedVersion> =>
@@ -54,9 +61,8 @@ export async function* uploadsOf({ context }: Store, bucket: Bucket): AsyncGener
 }
 
 async function usageOf(store: Store, bucket: Bucket): Promise<Usage> {
-  const main = newTally()
-  for await (const { entry } of objectsOf(store, bucket)) count(main, entry.size)
-  return { main, uploads: await uploadUsage(store, bucket) }
+  const totals = await readTotals(store.context, store.index, bucket)
+  return { main: tallyOf(totals), uploads: totals.uploads > 0 ? await uploadUsage(store, bucket) : newTally() }
 }
 
 /** Counts the incomplete multipart uploads and the bytes of their parts. */
@@ -154,11 +160,11 @@ async function* bucketsOf({ buckets }: Store, owner: string): AsyncGenerator<Buc
 
 /** Counts the objects of a user or an account. A member of an account stands for the account. @throws SepiolaError ENOENT. */
 export async function ownerTally(store: Store, id: string): Promise<Tally> {
-  const total = newTally()
+  let total = NO_SUMS
   for await (const bucket of bucketsOf(store, await ownerBehind(store, id))) {
-    for await (const { entry } of objectsOf(store, bucket)) count(total, entry.size)
+    total = addSums(total, await readTotals(store.context, store.index, bucket))
   }
-  return total
+  return tallyOf(total)
 }
 const nowText = (store: Store): string => new Date(store.context.env.clock.now()).toISOString()
 
@@ -181,9 +187,8 @@ export async function limitCheck(store: Store, uids: readonly string[], warnings
   for (const uid of uids) {
     const buckets: object[] = []
     for await (const bucket of bucketsOf(store, uid)) {
-      let objects = 0
-      for await (const _ of objectsOf(store, bucket)) objects++
-      for await (const _ of uploadsOf(store, bucket)) objects++
+      const totals = await readTotals(store.context, store.index, bucket)
+      const objects = tallyOf(totals).objects + totals.uploads
       const shards = (await store.index.shardObjects(bucket)).length
       const perShard = Math.floor(objects / shards)
       const percent = Math.floor((perShard * 100) / SAFE_PER_SHARD)

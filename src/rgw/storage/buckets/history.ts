@@ -12,12 +12,14 @@
 // An imported version (imports.ts) has such an ID too, but clients see its foreign ID, under which the history holds a copy of its record.
 
 import { pb } from '../../../../proto/mod.ts'
+import { unless } from '../../../base/mod.ts'
 import { isAbsentObject } from '../../../librados/pool/holes.ts'
 import { isCode } from '../../common/errors.ts'
-import { EVEN_IF_FULL, type WriteOp } from '../../common/rados.ts'
+import type { WriteOp } from '../../common/rados.ts'
 import type { StoreContext } from './context.ts'
 import { openHead } from './heads.ts'
 import { decodeRecord, encodeRecord, entryOf, headName, historyName, versionHeadName } from './layout.ts'
+import { addSums, ifPossible, NO_SUMS, type Sums, sealedSums, sumOver, sumsOfVersion, writeSealed } from './sums.ts'
 
 export type Version = pb.RgwVersion
 
@@ -54,6 +56,8 @@ export interface History {
   readonly version: number | undefined
   /** The newest versions, at most three. */
   readonly newest: readonly Version[]
+  /** The sums of all versions, if the read has shown them. */
+  readonly sums?: Sums | undefined
   readonly nullVersion: Version | undefined
   /** The version with the requested ID. */
   readonly named: Version | undefined
@@ -81,17 +85,19 @@ export async function readHistory(
 ): Promise<History | undefined> {
   const names = [NULL_NAME, ...namesFor(id), ...namesFor(olderThan), ...(uploadId ? [tokenName(uploadId)] : [])]
   try {
-    const [stat, page, found] = await pools.index.operateRead(historyName(bucketId, key), (op) =>
-      op.stat().omapGet({ prefix: 'v', max }).omapGetByKeys(names),
+    const [stat, xattrs, page, found] = await pools.index.operateRead(historyName(bucketId, key), (op) =>
+      op.stat().getXattrs().omapGet({ prefix: 'v', max }).omapGetByKeys(names),
     )
     const at = (wanted: string | undefined): Version | undefined => {
       const bytes = namesFor(wanted).reduce<Uint8Array | undefined>((first, name) => first ?? found.get(name), undefined)
       return bytes && decodeVersion(bytes)
     }
     const upload = uploadId && found.get(tokenName(uploadId))
+    const newest = page.entries.map(([, bytes]) => decodeVersion(bytes))
     return {
       version: stat.version,
-      newest: page.entries.map(([, bytes]) => decodeVersion(bytes)),
+      newest,
+      sums: page.more ? sealedSums(stat, xattrs) : sumOver(newest, sumsOfVersion),
       nullVersion: at('null'),
       named: at(id),
       newer: at(olderThan),
@@ -150,6 +156,17 @@ export async function allVersions(context: StoreContext, bucketId: string, key: 
     more = page.more
   }
   return all.length > 0 ? all : [...(await firstHistory(context, bucketId, key)).newest]
+}
+
+/** Computes the sums of a history from its records. */
+export async function countHistory(context: StoreContext, bucketId: string, key: string): Promise<Sums> {
+  let sums = NO_SUMS
+  for (let after = ''; ; ) {
+    const { versions, more } = await olderVersions(context, bucketId, key, after, 1000)
+    sums = addSums(sums, sumOver(versions, sumsOfVersion))
+    if (!more) return sums
+    after = (versions.at(-1) as Version).id
+  }
 }
 
 /** Lists the IDs of the versions that are waiting to be replicated, oldest first. The notes "q!" come before them, and "q~" after them. */
@@ -221,16 +238,31 @@ const namesOf = (version: Version): string[] => [
 export const pairsOf = (version: Version): [string, Uint8Array | string][] =>
   namesOf(version).map((name) => [name, name.startsWith('t') ? version.id : name.startsWith('q') ? '' : encodeVersion(version)])
 
+/** A replaced version keeps its size. @returns undefined if a record is damaged, which must not prevent the change. */
+async function sumsAfter(
+  context: StoreContext,
+  bucketId: string,
+  key: string,
+  now: History,
+  { add, remove }: HistoryChange,
+): Promise<Sums | undefined> {
+  const known = now.version === undefined ? sumOver(now.newest, sumsOfVersion) : now.sums
+  const before = known ?? (await unless(countHistory(context, bucketId, key), 'EIO'))
+  const [added, removed] = [add ? sumsOfVersion(add.version) : NO_SUMS, remove ? sumsOfVersion(remove) : NO_SUMS]
+  return before && ifPossible(addSums(addSums(before, added), removed, -1))
+}
+
 /** Applies a change atomically. @returns the key's new state, or undefined if the history changed concurrently. */
 export async function changeHistory(
-  { pools, env }: StoreContext,
+  context: StoreContext,
   bucketId: string,
   key: string,
   now: History,
   { add, remove, replace, notes = [] }: HistoryChange,
-): Promise<{ version: number; newest: readonly Version[]; added: Version | undefined } | undefined> {
+): Promise<{ version: number; newest: readonly Version[]; sums: Sums | undefined; added: Version | undefined } | undefined> {
+  const sums = await sumsAfter(context, bucketId, key, now, { add, remove })
   const newest = now.newest[0]
-  const order = add?.order ?? Math.max(env.clock.now() * 1000, newest ? orderOf(newest) + 1 : 0)
+  const order = add?.order ?? Math.max(context.env.clock.now() * 1000, newest ? orderOf(newest) + 1 : 0)
   const added = add && pb.RgwVersion.decode(pb.RgwVersion.encode({ ...add.version, id: versionId(order, add.tag) }))
   const kept = now.newest.filter(({ id }) => id !== remove?.id).map((version) => (version.id === replace?.id ? replace : version))
   const set = [...(now.version === undefined ? kept : replace ? [replace] : []), ...(added ? [added] : [])].flatMap(pairsOf)
@@ -244,8 +276,9 @@ export async function changeHistory(
     if (set.length + notes.length > 0) op.omapSet([...set, ...notes])
   }
   try {
-    const { version } = await pools.index.operate(historyName(bucketId, key), build, EVEN_IF_FULL)
-    return { version, newest: added ? [added, ...kept].sort((a, b) => (a.id < b.id ? -1 : 1)) : kept, added }
+    const hasSeveral = sums && sums.objects + sums.markers > 1
+    const { version } = await writeSealed(context, historyName(bucketId, key), hasSeveral ? sums : undefined, build)
+    return { version, sums, newest: added ? [added, ...kept].sort((a, b) => (a.id < b.id ? -1 : 1)) : kept, added }
   } catch (error) {
     if (isCode(error, 'EEXIST', 'ENOENT', 'ERANGE', 'EOVERFLOW')) return undefined
     throw error
@@ -253,5 +286,11 @@ export async function changeHistory(
 }
 
 /** Returns the index entry for a key with these newest versions. */
-export const historyEntry = ([newest, ...older]: readonly Version[]): pb.RgwDirEntry.$Properties | undefined =>
-  newest && { ...newest.entry, versionId: clientVersionId(newest), marker: newest.marker, more: older.length > 0 }
+export const historyEntry = ({ newest: [newest, older], sums }: Pick<History, 'newest' | 'sums'>): pb.RgwDirEntry.$Properties | undefined =>
+  newest && {
+    ...newest.entry,
+    versionId: clientVersionId(newest),
+    marker: newest.marker,
+    more: older !== undefined,
+    history: older && sums,
+  }

@@ -65,7 +65,7 @@ export class BucketIndex {
   }
 
   /** False for a store that reads a snapshot or another cluster. It writes nothing that its caller has not asked for. */
-  get #repairs(): boolean {
+  get repairs(): boolean {
     return this.#context.limits.pendingStaleMs !== Number.POSITIVE_INFINITY
   }
 
@@ -78,7 +78,7 @@ export class BucketIndex {
       open = { pendings, entries: new EntryWriter(this.#context, shards, pendings), shards, sessions }
       this.#open.set(id, open)
     }
-    if (ranged && hashedShards > 0 && this.#repairs && !this.#isStopped) open.shards.upkeep.convert()
+    if (ranged && hashedShards > 0 && this.repairs && !this.#isStopped) open.shards.upkeep.convert()
     return open
   }
   #forgetIdle(): void {
@@ -121,7 +121,7 @@ export class BucketIndex {
 
   /** Makes sure that listings will find a head that has just been read. Returns undefined if that is known without a read. */
   confirm(bucket: Bucket, key: string, head: Head): Promise<void> | undefined {
-    if (head.session === '' || !this.#repairs) return undefined
+    if (head.session === '' || !this.repairs) return undefined
     const { sessions, shards } = this.#of(bucket)
     if (sessions.covers(head)) return undefined
     return sessions.check(head).then((isCovered) => (isCovered ? undefined : shards.apply(bucket, [{ key }])))
@@ -136,7 +136,7 @@ export class BucketIndex {
       if (sessions.length === 0 || this.#isStopped) return
       this.#context.log.info({ bucket: bucket.name }, 'a gateway exited while it wrote to the bucket; checking the bucket index')
       await recoverSessions(this.#context, bucket.id, sessions, {
-        refresh: (key) => this.#of(bucket).shards.apply(bucket, [{ key }]),
+        refresh: (key) => this.refresh(bucket, [key]),
         isStopped: () => this.#isStopped,
       })
     }
@@ -216,10 +216,16 @@ export class BucketIndex {
   async reconcile(bucket: Bucket, key: string, tag: string, { abandoned = false } = {}): Promise<void> {
     if (bucket.versioning !== '') await this.#onLost(bucket, key, tag)
     if (abandoned) await this.#of(bucket).shards.setTagged(bucket, abandonedKey(key, tag), timeValue(this.#context))
-    await this.#of(bucket).shards.apply(bucket, [{ key }])
+    await this.refresh(bucket, [key])
     const { pendings } = this.#of(bucket)
     pendings.noteChange()
     pendings.end(key, tag)
+  }
+
+  /** Writes the index entries of distinct keys again, from their heads and histories. */
+  refresh(bucket: Bucket, keys: readonly string[]): Promise<void> {
+    const changes = keys.map((key) => ({ key }))
+    return this.#of(bucket).shards.apply(bucket, changes)
   }
 
   /**

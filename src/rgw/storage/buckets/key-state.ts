@@ -2,7 +2,7 @@
 import { pb } from '../../../../proto/mod.ts'
 import { isCode } from '../../common/errors.ts'
 import type { StoreContext } from './context.ts'
-import { HISTORY_BASE, historyEntry, readHistory } from './history.ts'
+import { countHistory, HISTORY_BASE, historyEntry, readHistory } from './history.ts'
 import { type Bucket, decodeRecord, entryOf, HEAD_XATTR, type Head, headName } from './layout.ts'
 
 export interface KeyState {
@@ -22,7 +22,7 @@ export async function readState(
   mayHaveHistory: boolean,
 ): Promise<KeyState | undefined> {
   const history = mayHaveHistory ? await readHistory(context, bucketId, key) : undefined
-  if (history) return { version: HISTORY_BASE + (history.version ?? 0), entry: historyEntry(history.newest) }
+  if (history) return { version: HISTORY_BASE + (history.version ?? 0), entry: historyEntry(history) }
   try {
     const [stat, bytes] = await context.pools.data.operateRead(headName(bucketId, key), (op) => op.stat().getXattr(HEAD_XATTR))
     const head = decodeRecord(pb.RgwHead, bytes, 'an object head')
@@ -32,6 +32,14 @@ export async function readState(
     throw error
   }
 }
+
+/** Adds the sums of a key's versions to an entry that lacks them. */
+export const measured = async (
+  context: StoreContext,
+  bucketId: string,
+  key: string,
+  entry: KeyState['entry'],
+): Promise<KeyState['entry']> => (entry?.more && !entry.history ? { ...entry, history: await countHistory(context, bucketId, key) } : entry)
 
 export const readEntry = (context: StoreContext, { id, versioning }: Bucket, key: string): Promise<KeyState | undefined> =>
   readState(context, id, key, versioning !== '')

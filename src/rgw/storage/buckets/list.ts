@@ -181,8 +181,17 @@ export async function listRecords(
   return page(query, sources)
 }
 
-/** Returns the keys in the query's range that have a pending entry. What exited gateways have left is repaired in the background. */
-async function openKeys(context: StoreContext, index: BucketIndex, bucket: Bucket, { prefix, after }: ListQuery): Promise<Set<string>> {
+/**
+ * Returns the keys in the query's range that have a pending entry. What exited gateways have left is repaired in the background.
+ * @param minAgeMs skips younger entries.
+ */
+export async function openKeys(
+  context: StoreContext,
+  index: BucketIndex,
+  bucket: Bucket,
+  { prefix, after }: Pick<ListQuery, 'prefix' | 'after'>,
+  minAgeMs = 0,
+): Promise<Set<string>> {
   const open = new Set<string>()
   try {
     // An OSD caches packed pages. Any other read would step over every removed entry that its store has not compacted yet.
@@ -199,8 +208,9 @@ async function openKeys(context: StoreContext, index: BucketIndex, bucket: Bucke
     const last = pending.more ? first.at(-1)?.[0].slice(1) : undefined
     const rest = last === undefined ? [] : await Array.fromAsync(pendingEntries(context, bucket.id, { prefix, after: last }))
     for (const { key, tag, startedMs } of [...first.map(decodePending), ...rest]) {
-      if (compareUtf8(key, after) > 0 && key.startsWith(prefix)) open.add(key)
-      if (context.env.clock.now() - startedMs >= context.limits.pendingStaleMs) {
+      const ageMs = Math.max(0, context.env.clock.now() - startedMs)
+      if (ageMs >= minAgeMs && compareUtf8(key, after) > 0 && key.startsWith(prefix)) open.add(key)
+      if (ageMs >= context.limits.pendingStaleMs) {
         index.reconcile(bucket, key, tag, { abandoned: true }).catch(logFailedRepair(context))
       }
     }
@@ -248,18 +258,4 @@ export async function listUploads(
     return { key: name, uploadId: tag, upload: decodeRecord(pb.RgwUpload, value, 'an upload') }
   })
   return { ...rest, uploads }
-}
-
-/** Counts a bucket's objects and bytes from its index. */
-export async function bucketUsage(context: StoreContext, index: BucketIndex, bucket: Bucket): Promise<{ objects: number; bytes: number }> {
-  let objects = 0
-  let bytes = 0
-  let after = ''
-  for (;;) {
-    const { entries, truncated, last } = await listObjects(context, index, bucket, { prefix: '', delimiter: '', after, max: 1000 })
-    objects += entries.length
-    for (const { entry } of entries) bytes += entry.size
-    if (!truncated) return { objects, bytes }
-    after = last
-  }
 }

@@ -26,6 +26,7 @@ const ETAG = 34
 const MTIME = 40
 const VERSION_ID = 162
 const MORE = 176
+const HISTORY = 186
 
 /** The fields that a run shares: two numbers, and a range of bytes that includes all others. */
 interface CommonFields {
@@ -69,7 +70,7 @@ function scan(entry: ScannedEntry): CommonFields | undefined {
     else if (tag === ETAG) {
       entry.etagFrom = at - value
       entry.etagTo = at
-    } else if (tag !== VERSION_ID && tag !== MORE) {
+    } else if (tag !== VERSION_ID && tag !== MORE && tag !== HISTORY) {
       if (common.to === 0) common.from = start
       common.to = at
     }

@@ -268,7 +268,7 @@ export class Versions {
       const made = await changeHistory(this.#context, bucket.id, key, now, change)
       if (made) {
         const version = HISTORY_BASE + made.version
-        const entry = historyEntry(made.newest)
+        const entry = historyEntry(made)
         const changed = made.added ?? change.replace
         const outcome: Outcome = entry ? { kind: 'put', version, entry } : { kind: 'delete', version }
         return { added: made.added, changed, hasNotes: Boolean(change.notes?.length), outcome }

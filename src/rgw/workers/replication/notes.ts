@@ -5,11 +5,13 @@
 // gateway that holds the lease on the destination's queue changes it.
 
 import { pb } from '../../../../proto/mod.ts'
+import { unless } from '../../../base/mod.ts'
 import { isCode } from '../../common/errors.ts'
-import { EVEN_IF_FULL, type WriteOp } from '../../common/rados.ts'
+import type { WriteOp } from '../../common/rados.ts'
 import type { StoreContext } from '../../storage/buckets/context.ts'
 import { decodeVersion, type Version } from '../../storage/buckets/history.ts'
 import { decodeRecord, encodeRecord, historyName } from '../../storage/buckets/layout.ts'
+import { sealedSums, writeSealed } from '../../storage/buckets/sums.ts'
 
 const FORMAT = 4
 
@@ -69,8 +71,14 @@ export class KeyNotes {
   async #read(name: string): Promise<Uint8Array | undefined> {
     return (await this.#context.pools.index.omapGetByKeys(this.#oid, [name]).catch(withoutHistory))?.get(name)
   }
+  /** Keeps the history's sums valid, unless a version changes concurrently. */
   async #write(build: (op: WriteOp) => unknown): Promise<void> {
-    await this.#context.pools.index.operate(this.#oid, (op) => void build(op.assertExists()), EVEN_IF_FULL).catch(withoutHistory)
+    const [context, oid] = [this.#context, this.#oid]
+    const read = await context.pools.index.operateRead(oid, (op) => op.stat().getXattrs()).catch(withoutHistory)
+    if (!read) return
+    const sealing = writeSealed(context, oid, sealedSums(...read), (op) => void build(op.assertExists().assertVersion(read[0].version)))
+    if (await unless(sealing, 'ENOENT', 'ERANGE', 'EOVERFLOW')) return
+    await writeSealed(context, oid, undefined, (op) => void build(op.assertExists())).catch(withoutHistory)
   }
 }
 

@@ -8,9 +8,8 @@ import type { Bucket } from '../../storage/buckets/layout.ts'
 import type { Commit, Gauge, PartName } from '../../storage/buckets/metering.ts'
 import type { S3Objects } from '../../storage/buckets/objects.ts'
 import { isRefusedForSpace } from '../../storage/buckets/space-pressure.ts'
-import type { Counter } from './counter.ts'
 import type { Meter } from './meter.ts'
-import { currentRecord, partSource, partsOf, type Readers, uploadItem } from './sources.ts'
+import { currentRecord, measureUpload, partsOf, type Readers, uploadItem } from './sources.ts'
 import { growthOf, minus, NOTHING, ofObject, ofPart, plus, type Totals } from './totals.ts'
 
 /** The quotas of a bucket and of its owner, with the meters that they are compared with. */
@@ -25,8 +24,6 @@ export interface Allowance {
 export interface GaugeParts extends Readers {
   readonly objects: S3Objects
 }
-
-type Difference = readonly [counter: Counter, name: string, totals: Totals]
 
 const ABSENT = new Set(['NoSuchKey', 'NoSuchVersion', 'MethodNotAllowed'])
 
@@ -56,46 +53,37 @@ export class BucketGauge implements Gauge {
   }
 
   put<T>(key: string, size: number, commit: Commit<T>): Promise<T> {
-    const { objects } = this.#meter
-    return this.#checked(() =>
-      objects.locked(key, async () => this.#apply(commit, [objects, key, minus(ofObject(size), await this.#replaced(key))])),
-    )
+    return this.#checked(() => this.#meter.locked(key, async () => this.#apply(commit, minus(ofObject(size), await this.#replaced(key)))))
   }
 
   putPart<T>(key: string, size: number, part: PartName, commit: Commit<T>): Promise<T> {
-    const { parts } = this.#meter
     const item = uploadItem(key, part.uploadId)
     return this.#checked(() =>
-      parts.locked(item, async () =>
-        this.#apply(this.#announced(key, commit), [parts, item, minus(ofPart(size), await this.#part(key, part))]),
-      ),
+      this.#meter.locked(item, async () => this.#apply(this.#announced(key, commit), minus(ofPart(size), await this.#part(key, part)))),
     )
   }
 
   complete<T>(key: string, size: number, uploadId: string, commit: Commit<T>): Promise<T> {
-    const { objects, parts } = this.#meter
     const item = uploadItem(key, uploadId)
     const apply = async (): Promise<T> => {
       const isRepeated = (await this.#given.objects.completed(this.#bucket, key, uploadId)) !== undefined
       const added = isRepeated ? NOTHING : minus(ofObject(size), await this.#replaced(key))
-      return this.#apply(this.#announced(key, commit), [objects, key, added], [parts, item, minus(NOTHING, await this.#parts(item))])
+      return this.#apply(this.#announced(key, commit), added, minus(NOTHING, await this.#parts(item)))
     }
-    return this.#checked(() => parts.locked(item, () => objects.locked(key, apply)))
+    return this.#checked(() => this.#meter.locked(item, () => this.#meter.locked(key, apply)))
   }
 
   remove<T>(key: string, versionId: string | undefined, commit: Commit<T>): Promise<T> {
-    const { objects } = this.#meter
-    return objects.locked(key, async () => {
+    return this.#meter.locked(key, async () => {
       const removed = versionId === undefined ? this.#replaced(key) : this.#version(key, versionId)
-      return this.#apply(commit, [objects, key, minus(NOTHING, await this.#orUnknown(removed))])
+      return this.#apply(commit, minus(NOTHING, await this.#orUnknown(removed)))
     })
   }
 
   abort<T>(key: string, uploadId: string, commit: Commit<T>): Promise<T> {
-    const { parts } = this.#meter
     const item = uploadItem(key, uploadId)
-    return parts.locked(item, async () =>
-      this.#apply(this.#announced(key, commit), [parts, item, minus(NOTHING, await this.#orUnknown(this.#parts(item)))]),
+    return this.#meter.locked(item, async () =>
+      this.#apply(this.#announced(key, commit), minus(NOTHING, await this.#orUnknown(this.#parts(item)))),
     )
   }
 
@@ -118,19 +106,20 @@ export class BucketGauge implements Gauge {
     if (excess) throw excess
   }
 
-  async #apply<T>(commit: Commit<T>, ...differences: readonly Difference[]): Promise<T> {
+  async #apply<T>(commit: Commit<T>, ...differences: readonly Totals[]): Promise<T> {
     const meter = this.#meter
-    const growth = growthOf(differences.reduce((sum, [, , totals]) => plus(sum, totals), NOTHING))
+    const growth = growthOf(differences.reduce(plus, NOTHING))
     this.#check(growth)
     meter.reserved = plus(meter.reserved, growth)
+    const add = meter.begin()
     try {
       const result = await commit()
-      for (const [counter, name, totals] of differences) counter.add(name, totals)
+      for (const totals of differences) add(totals)
       return result
     } catch (error) {
       if (error instanceof S3Error || isRefusedForSpace(error)) throw error
       // The change may have happened. Its growth is charged until the next count.
-      for (const [counter, name, totals] of differences) counter.add(name, growthOf(totals))
+      for (const totals of differences) add(growthOf(totals))
       meter.invalidate()
       throw error
     } finally {
@@ -183,6 +172,6 @@ export class BucketGauge implements Gauge {
     return found?.number === number ? ofPart(found.size) : NOTHING
   }
   #parts(item: string): Promise<Totals> {
-    return partSource(this.#given, this.#bucket).measure(item)
+    return measureUpload(this.#given, this.#bucket, item)
   }
 }

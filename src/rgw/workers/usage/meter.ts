@@ -1,20 +1,21 @@
-// A gateway's running totals for one bucket that a quota applies to. Nothing is stored, so no crash can leave a wrong figure behind.
+// A gateway's running totals for one bucket that a quota applies to.
 //
-// The first check counts the bucket. The gateway then adds its own changes as they commit. Every change by any gateway writes the bucket's
+// The first check reads the bucket's totals. The gateway then adds its own changes as they commit. Every change by any gateway writes the
 // pending-entries object, so one read of that object shows whether another gateway has changed the bucket. Only then is it counted again.
+//
+// A count may or may not include a commit that overlaps it, so only the growth of such a commit is added. The total may then be too high,
+// and the bucket is counted again before a request is refused.
 
-import { reportedElsewhere } from '../../../base/mod.ts'
-import { S3Error } from '../../common/errors.ts'
+import { allEnded, reportedElsewhere } from '../../../base/mod.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
-import { Counter, type Source } from './counter.ts'
-import { currentRecord, objectSource, partSource, type Readers } from './sources.ts'
-import { NOTHING, plus, type Totals } from './totals.ts'
+import { measureBucket, type Readers } from './sources.ts'
+import { growthOf, NOTHING, plus, type Totals } from './totals.ts'
 
 /** The time for which a meter is used without looking for the changes of other gateways. */
 export const TRUSTED_MS = 5000
-/** Above this number of keys and uploads, requests do not wait for a new count. */
-const LARGE_ITEMS = 5000
-/** After a count of a large bucket, the next count waits for this multiple of its duration. */
+/** If a count has read more rows, heads and uploads than this, requests do not wait for the next count. */
+const LARGE_ITEMS = 1000
+/** After such a count, the next count waits for this multiple of its duration. */
 const REST_FACTOR = 10
 
 export interface MeterParts extends Readers {
@@ -23,14 +24,18 @@ export interface MeterParts extends Readers {
 }
 
 export class Meter {
-  readonly objects = new Counter()
-  readonly parts = new Counter()
   /** The growth of the commits in progress. */
   reserved = NOTHING
   /** The most recent record of the bucket. */
   bucket: Bucket
   usedMs = 0
   readonly #given: MeterParts
+  readonly #locks = new Map<string, Promise<unknown>>()
+  #total = NOTHING
+  /** During a count, the growth of the commits that have ended since it began. */
+  #grown: Totals | undefined
+  #countsEnded = 0
+  #mayBeHigh = false
   #isStale = true
   #isLarge = false
   #verifiedMs = Number.NEGATIVE_INFINITY
@@ -44,7 +49,28 @@ export class Meter {
 
   /** What the bucket stores, and what is about to be added. */
   get charged(): Totals {
-    return plus(plus(this.objects.total, this.parts.total), this.reserved)
+    return plus(this.#total, this.reserved)
+  }
+
+  /** Runs `act` after all earlier calls for the same key or upload have finished. */
+  locked<T>(name: string, act: () => Promise<T>): Promise<T> {
+    const turn = (this.#locks.get(name) ?? Promise.resolve()).then(act)
+    const release = (): void => {
+      if (this.#locks.get(name) === end) this.#locks.delete(name)
+    }
+    const end = turn.then(release, release)
+    this.#locks.set(name, end)
+    return turn
+  }
+
+  /** Call it before a commit. @returns the function that reports each difference that the commit has made. */
+  begin(): (difference: Totals) => void {
+    const counts = this.#countsEnded
+    return (difference) => {
+      const mayBeCounted = counts !== this.#countsEnded
+      this.#total = plus(this.#total, mayBeCounted ? growthOf(difference) : difference)
+      this.#grown &&= plus(this.#grown, growthOf(difference))
+    }
   }
 
   /** Notes a change whose difference is unknown. */
@@ -64,13 +90,13 @@ export class Meter {
     return nowMs - this.#verifiedMs >= maxAgeMs || (this.#verifying !== undefined && !this.#isLarge)
   }
 
-  /** Brings the totals up to date, unless they are younger than `maxAgeMs`. For a large bucket, this happens in the background. */
+  /** Brings the totals up to date, unless they are younger than `maxAgeMs`. A large count runs in the background. */
   async refresh(maxAgeMs: number): Promise<void> {
     const { clock } = this.#given.context.env
     const calledMs = clock.monotonic()
     if (this.#verifying && !this.#isLarge) await this.#verifying
     if (!this.#verifying && calledMs - this.#verifiedMs >= maxAgeMs) {
-      this.#verifying = this.#verify().finally(() => {
+      this.#verifying = this.#verify(maxAgeMs < TRUSTED_MS).finally(() => {
         this.#verifying = undefined
       })
       this.#verifying.catch((error: unknown) => {
@@ -81,17 +107,19 @@ export class Meter {
     if (!this.#isLarge) await this.#verifying
   }
 
-  async #verify(): Promise<void> {
+  async #verify(isLastResort: boolean): Promise<void> {
     const { context, index } = this.#given
     const { clock } = context.env
     const startedMs = clock.monotonic()
     this.#verifiedMs = startedMs
     try {
       const { isChanged, hasPending } = await index.probe(this.bucket)
-      this.#isStale ||= isChanged
+      this.#isStale ||= isChanged || (isLastResort && this.#mayBeHigh)
       if (!this.#isStale || (this.#isLarge && startedMs < this.#restsUntilMs)) return
       // A pending operation of another gateway may commit after the count, and its gateway may crash before it writes the index.
       this.#isStale = isChanged && hasPending
+      // New checks wait meanwhile, so that only deletions can overlap this count.
+      if (isLastResort) await allEnded(this.#locks.values())
       await this.#count()
       this.#restsUntilMs = clock.monotonic() + REST_FACTOR * (clock.monotonic() - startedMs)
     } catch (error) {
@@ -101,20 +129,19 @@ export class Meter {
   }
 
   async #count(): Promise<void> {
-    const { buckets, stopped } = this.#given
-    const current = (): Promise<Bucket> => currentRecord(this.#given, this.bucket)
-    // A listing with a record from before versioning was enabled would miss versions.
-    buckets.forget(this.bucket.name)
-    const stoppable = (sourceOf: typeof objectSource): Source => ({
-      measure: async (name) => sourceOf(this.#given, await current()).measure(name),
-      page: async (after) => {
-        if (stopped.aborted) throw new S3Error('ServiceUnavailable')
-        return sourceOf(this.#given, await current()).page(after)
-      },
-    })
-    await this.parts.count(stoppable(partSource))
-    await this.objects.count(stoppable(objectSource))
-    this.#isLarge = this.objects.items + this.parts.items > LARGE_ITEMS
+    this.#grown = NOTHING
+    try {
+      const { total, indexed } = await measureBucket(this.#given, this.bucket, { signal: this.#given.stopped })
+      const { read, uploads } = indexed
+      this.#total = plus(total, this.#grown)
+      this.#countsEnded++
+      this.#mayBeHigh = this.#grown !== NOTHING || this.#locks.size > 0
+      // Rows are read in several steps, which can miss a key that loses its delete marker meanwhile.
+      this.#isStale ||= this.#mayBeHigh && read.rows > 0
+      this.#isLarge = read.rows + read.heads + uploads > LARGE_ITEMS
+    } finally {
+      this.#grown = undefined
+    }
   }
 
   /** Resolves once no count is in progress. */

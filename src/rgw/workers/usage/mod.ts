@@ -1,14 +1,12 @@
 // Usage figures and quotas: what a bucket or an owner stores, the usage log, and the enforcement of quotas.
 import { forEachLimit, SepiolaError } from '../../../base/mod.ts'
-import { isCode } from '../../common/errors.ts'
-import { type Bucket, pendingName } from '../../storage/buckets/layout.ts'
+import type { Bucket } from '../../storage/buckets/layout.ts'
 import { type Quota, quotaRecord } from '../../storage/identities/quota.ts'
-import { Counter } from './counter.ts'
 import { bucketQuotaOf, inForce } from './limits.ts'
 import { UsageLog } from './log.ts'
 import { type QuotaParts, Quotas } from './quotas.ts'
 import { RateLimits } from './rate-limits.ts'
-import { currentRecord, objectSource, partSource } from './sources.ts'
+import { measureBucket } from './sources.ts'
 import { NOTHING, plus, type Totals } from './totals.ts'
 
 export type { UsageEntry, UsageFilter } from './log.ts'
@@ -19,23 +17,13 @@ export interface Freshness {
   readonly maxAgeMs?: number | undefined
 }
 
-interface Counted {
-  readonly objects: Totals
-  readonly parts: Totals
-  readonly startedMs: number
-  /** The version of the pending-entries object, if it was empty. The objects are unchanged while that version is current. */
-  readonly version: number | undefined
-}
-
 const AT_A_TIME = 8
-const COUNTS_KEPT = 10_000
 
 export class Usage {
   readonly log: UsageLog
   readonly quotas: Quotas
   readonly rates: RateLimits
   readonly #given: QuotaParts
-  readonly #counted = new Map<string, Counted>()
 
   constructor(given: QuotaParts) {
     this.#given = given
@@ -44,35 +32,9 @@ export class Usage {
     this.rates = new RateLimits(given.context.env.clock)
   }
 
-  /** Returns what a bucket stores, as quotas count it. This lists the bucket, unless it has not changed since the last call. */
-  async ofBucket(bucket: Bucket, { maxAgeMs = 0 }: Freshness = {}): Promise<Totals> {
-    const given = this.#given
-    const startedMs = given.context.env.clock.monotonic()
-    const known = this.#counted.get(bucket.id)
-    if (known && startedMs - known.startedMs < maxAgeMs) return plus(known.objects, known.parts)
-    const version = await this.#restingVersion(bucket)
-    let objects = version !== undefined && version === known?.version ? known.objects : undefined
-    if (!objects) {
-      // A listing with a record from before versioning was enabled would miss versions.
-      given.buckets.forget(bucket.name)
-      objects = await new Counter().count(objectSource(given, await currentRecord(given, bucket)))
-    }
-    const parts = await new Counter().count(partSource(given, bucket))
-    if (this.#counted.size >= COUNTS_KEPT) this.#counted.clear()
-    this.#counted.set(bucket.id, { objects, parts, startedMs, version })
-    return plus(objects, parts)
-  }
-
-  async #restingVersion(bucket: Bucket): Promise<number | undefined> {
-    const { context, index } = this.#given
-    await index.flush(bucket)
-    try {
-      const [stat, { keys }] = await context.pools.index.operateRead(pendingName(bucket.id), (op) => op.stat().omapGetKeys({ max: 1 }))
-      return keys.length === 0 ? stat.version : undefined
-    } catch (error) {
-      if (isCode(error, 'ENOENT')) return undefined
-      throw error
-    }
+  /** Returns what a bucket stores, as quotas count it. */
+  async ofBucket(bucket: Bucket, freshness?: Freshness): Promise<Totals> {
+    return (await measureBucket(this.#given, bucket, freshness)).total
   }
 
   /** Returns the totals of each bucket that a user or an account owns, sorted by name. */

@@ -1,6 +1,7 @@
 // Enforces quotas: keeps a meter for each bucket that a quota applies to, and gives each operation its gauge. A bucket without a quota has
 // no meter, and its operations cost no additional RADOS operation.
 import { forEachLimit } from '../../../base/mod.ts'
+import { S3Error } from '../../common/errors.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import type { Commit, Gauge } from '../../storage/buckets/metering.ts'
 import type { Quota } from '../../storage/identities/quota.ts'
@@ -158,7 +159,7 @@ export class Quotas {
 
   /** Ends the counts in progress. */
   async stop(): Promise<void> {
-    this.#stopping.abort()
+    this.#stopping.abort(new S3Error('ServiceUnavailable'))
     await Promise.all([...this.#meters.values()].map((meter) => meter.idle()))
   }
 }

@@ -1,4 +1,5 @@
 // Storage totals: the figures that quotas limit and that statistics report.
+import { roundedUp } from '../../storage/buckets/sums.ts'
 
 export interface Totals {
   /** The bytes of all object versions, and of the parts of incomplete multipart uploads. */
@@ -9,11 +10,9 @@ export interface Totals {
   readonly objects: number
 }
 
-const BLOCK = 4096
-
 export const NOTHING: Totals = { size: 0, roundedSize: 0, objects: 0 }
 
-export const ofPart = (size: number): Totals => ({ size, roundedSize: Math.ceil(size / BLOCK) * BLOCK, objects: 0 })
+export const ofPart = (size: number): Totals => ({ size, roundedSize: roundedUp(size), objects: 0 })
 export const ofObject = (size: number): Totals => ({ ...ofPart(size), objects: 1 })
 
 export const plus = (a: Totals, b: Totals): Totals => ({

@@ -6,8 +6,6 @@ import type { Store } from '../../../../src/rgw/service/store.ts'
 import type { Bucket } from '../../../../src/rgw/storage/buckets/layout.ts'
 import { listUploads } from '../../../../src/rgw/storage/buckets/list.ts'
 import { allVersions } from '../../../../src/rgw/storage/buckets/list-versions.ts'
-import { Counter } from '../../../../src/rgw/workers/usage/counter.ts'
-import { ofPart } from '../../../../src/rgw/workers/usage/totals.ts'
 import { atLeast } from '../../../support/size.ts'
 import { testRados } from '../cluster-rados.ts'
 import { options, uploadOf } from '../crashes.ts'
@@ -165,34 +163,6 @@ test.each(seeds(1, 15))(
     await Promise.all([store.stop(), other.store.stop(), observer.stop()])
   },
 )
-
-test('a count of many pages is exact, whatever changes while it runs', async () => {
-  for (const seed of seeds(40, 400)) {
-    const random = new SimRandom(seed, 'counter')
-    const names = [...'abcdefghijkl']
-    const sizes = new Map(names.map((name) => [name, random.below(100)]))
-    const counter = new Counter()
-    const measure = async (name: string) => pause(random).then(() => ofPart(sizes.get(name) ?? 0))
-    const page = async (after: string) => {
-      const some = names.filter((name) => name > after).slice(0, 3)
-      const items = await Promise.all(some.map(async (name) => [name, await measure(name)] as const))
-      return { items: items.filter(([, { size }]) => size > 0), last: some.at(-1) === 'l' ? undefined : some.at(-1) }
-    }
-    const writer = async (): Promise<void> => {
-      for (let n = 0; n < 10; n++) {
-        const name = random.pick(names)
-        await counter.locked(name, async () => {
-          const [before, after] = [(await measure(name)).size, random.chance(0.3) ? 0 : random.below(100)]
-          sizes.set(name, after)
-          await pause(random)
-          counter.add(name, { size: after - before, roundedSize: 0, objects: 0 })
-        })
-      }
-    }
-    await Promise.all([writer(), writer(), counter.count({ page, measure }), writer()])
-    expect(counter.total.size, `seed ${seed}`).toBe([...sizes.values()].reduce((a, b) => a + b))
-  }
-})
 
 test('a check costs one read, an unchanged bucket is not counted again, and a bucket without a quota pays nothing', async () => {
   const { clock, gateway, observer } = await world(1)

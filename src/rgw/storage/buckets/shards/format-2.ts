@@ -12,18 +12,8 @@ import { pendingEntries } from '../index-pending.ts'
 import { readEntry } from '../key-state.ts'
 import { type Bucket, headName, historyName, splitTagged } from '../layout.ts'
 import { type Directory, objectsOf, type Shard } from './directory.ts'
-import {
-  ATTEMPTS,
-  assertNewer,
-  assertWritable,
-  type Change,
-  isKnown,
-  isNewer,
-  type KnownChange,
-  readStored,
-  store,
-  tryWrite,
-} from './write.ts'
+import { ATTEMPTS, type Draft } from './editor.ts'
+import { type Change, isKnown, type KnownChange, namesOf, type ShardObject, storeIfNewer } from './write.ts'
 
 /** These rules need unsigned comparisons, which Ceph's protocol lacks on Sepiola too. @throws FormatTooOld. */
 export function requireOwnProtocol({ pools }: StoreContext): void {
@@ -52,24 +42,20 @@ async function lookAt(context: StoreContext, bucket: Bucket, key: string): Promi
 
 /** Writes changes of distinct keys. @returns false if the conversion has begun, or if the object is missing. */
 export async function writeFormat2(
-  directory: Directory,
+  { directory, editor, shard, oid }: ShardObject,
   bucket: Bucket,
-  shard: Shard,
-  oid: string,
   changes: readonly Change[],
 ): Promise<boolean> {
   const { context } = directory
   requireOwnProtocol(context)
-  let left = await Promise.all(changes.map((change) => (isKnown(change) ? change : lookAt(context, bucket, change.key))))
-  for (let attempt = 0; left.length > 0; attempt++) {
-    if (attempt === ATTEMPTS) throw new S3Error('OperationAborted')
-    if (await tryWrite(directory, oid, (op) => store(op, context, shard, assertNewer(assertWritable(op, shard), shard, left)))) break
-    const stored = await readStored(directory, shard, oid, left)
-    // Once a directory exists, a higher stamp no longer shows that a change is outdated.
-    if (!stored || (await directory.reload()).version !== undefined) return false
-    left = left.filter((change) => isNewer(shard, change, stored.values))
+  const known = await Promise.all(changes.map((change) => (isKnown(change) ? change : lookAt(context, bucket, change.key))))
+  let stored = 0
+  const apply = (draft: Draft): void => {
+    stored = known.filter((change) => storeIfNewer(draft, context, shard, change)).length
   }
-  return true
+  if (!(await editor.edit(shard, oid, { names: known.flatMap(namesOf), apply }))) return false
+  // Once a directory exists, a higher stamp no longer shows that a change is outdated.
+  return stored === known.length || (await directory.reload()).version === undefined
 }
 
 /** Removes tombstones. @returns whether some remain that can be removed later. */

@@ -18,6 +18,7 @@ import {
   pendingName,
   splitTagged,
 } from '../layout.ts'
+import { NO_SUMS, writeSealed } from '../sums.ts'
 import { Directory, directoryKey, frozenMark, hashedShard, objectsOf, type Shard } from './directory.ts'
 import { readAll, readFirst } from './read.ts'
 import { removeIndexObject, suffixInGarbageKey } from './rewrite.ts'
@@ -85,7 +86,7 @@ async function createMissing(context: StoreContext, bucket: IndexedBucket, optio
   const { shards, version } = await directory.get()
   if (version === undefined && bucket.ranged) {
     const first = { low: '', id: newTag(context), step: 0 }
-    await index.operate(objectsOf(bucket.id, first)[0] as string, (op) => op.create(), options)
+    await writeSealed(context, objectsOf(bucket.id, first)[0] as string, NO_SUMS, (op) => op.create(), options ?? {})
     if (!(await createDirectory(context, bucket.id, first))) await removeIndexObject(directory, first.id)
   } else {
     const objects = shards.flatMap((shard) => objectsOf(bucket.id, shard).map((oid) => ({ shard, oid })))

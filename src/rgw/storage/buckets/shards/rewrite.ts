@@ -10,10 +10,11 @@ import { isCode } from '../../../common/errors.ts'
 import { EVEN_IF_FULL, type WriteOp } from '../../../common/rados.ts'
 import { newTag } from '../context.ts'
 import { directoryName, FLOOR_XATTR, FROZEN_XATTR, indexObjectName } from '../layout.ts'
+import { sumOver, writeSealed } from '../sums.ts'
 import { type Directory, directoryKey, frozenMark, hashedShard, objectsOf, type Shard, suffixesOf, textXattr } from './directory.ts'
 import type { IndexItem } from './item.ts'
 import { readShard } from './read.ts'
-import { fromHashed, KINDS, type Kind, timeOf, timeValue } from './values.ts'
+import { fromHashed, KINDS, type Kind, sumsOfRow, timeOf, timeValue } from './values.ts'
 
 interface Row extends Pick<IndexItem, 'key' | 'value'> {
   readonly kind: Kind
@@ -117,7 +118,8 @@ async function writeShard({ context, bucketId }: Directory, shard: Shard, rows: 
       else op.setXattr(FLOOR_XATTR, floor)
       if (rows.length > 0) op.omapSet(rows.slice(at, at + ROWS_PER_WRITE).map(({ kind, key, value }) => [kind + key, value]))
     }
-    await context.pools.index.operate(indexObjectName(bucketId, shard.id), build, EVEN_IF_FULL)
+    const sums = at + ROWS_PER_WRITE < rows.length ? undefined : sumOver(rows, ({ kind, value }) => sumsOfRow(shard, kind, value))
+    await writeSealed(context, indexObjectName(bucketId, shard.id), sums, build)
   }
 }
 

@@ -1,15 +1,16 @@
 // The shards of one bucket, as a gateway writes to them. A write is routed by the cached directory. If its shard is frozen, the write waits
 // for the replacement, and makes the replacement itself if none appears.
 import { forEachLimit, reportedElsewhere } from '../../../../base/mod.ts'
-import { isCode, S3Error } from '../../../common/errors.ts'
-import { EVEN_IF_FULL, objectExists } from '../../../common/rados.ts'
+import { S3Error } from '../../../common/errors.ts'
+import { objectExists } from '../../../common/rados.ts'
 import { sleep } from '../../../common/sleep.ts'
 import type { StoreContext } from '../context.ts'
 import { type Bucket, splitTagged } from '../layout.ts'
 import { Directory, includes, objectOf, type Shard, type ShardList, shardFor } from './directory.ts'
+import { ATTEMPTS, type Draft, ShardEditor } from './editor.ts'
 import { writeFormat2 } from './format-2.ts'
 import { Upkeep } from './upkeep.ts'
-import { ATTEMPTS, assertWritable, type Change, isKnown, writeChanges } from './write.ts'
+import { type Change, isKnown, writeChanges } from './write.ts'
 
 const CHANGES_PER_WRITE = 200
 const WRITES_AT_A_TIME = 8
@@ -19,10 +20,12 @@ const FROZEN_LINGERS = 20
 export class Shards {
   readonly directory: Directory
   readonly upkeep: Upkeep
+  readonly #editor: ShardEditor
 
   constructor(context: StoreContext, bucketId: string) {
     this.directory = new Directory(context, bucketId)
-    this.upkeep = new Upkeep(this.directory)
+    this.#editor = new ShardEditor(context)
+    this.upkeep = new Upkeep(this.directory, this.#editor)
   }
 
   /** Returns undefined if the directory has been removed with its bucket. */
@@ -42,11 +45,10 @@ export class Shards {
     const byObject = Map.groupBy(changes, ({ key }) => objectOf(bucket.id, shardFor(list, key), key))
     await forEachLimit(byObject, WRITES_AT_A_TIME, async ([oid, all]) => {
       const shard = shardFor(list, (all[0] as Change).key)
+      const target = { directory: this.directory, editor: this.#editor, shard, oid }
       for (let at = 0; at < all.length; at += CHANGES_PER_WRITE) {
         const some = all.slice(at, at + CHANGES_PER_WRITE)
-        if (
-          !(await (hasDirectory ? writeChanges(this.directory, shard, oid, some) : writeFormat2(this.directory, bucket, shard, oid, some)))
-        ) {
+        if (!(await (hasDirectory ? writeChanges(target, some) : writeFormat2(target, bucket, some)))) {
           if (await this.#awaitReplacement(list, shard, oid)) await this.apply(bucket, all.slice(at), attempt + 1)
           return
         }
@@ -61,22 +63,16 @@ export class Shards {
    * bucket no longer exists.
    */
   async setTagged(bucket: Bucket, name: string, value: Uint8Array | undefined): Promise<boolean> {
-    const options = value && name.startsWith('m') ? {} : EVEN_IF_FULL
+    const needsSpace = value !== undefined && name.startsWith('m')
+    const apply = ({ rows }: Draft): void => void (value ? rows.set(name, value) : rows.delete(name))
     for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
       const list = await this.#list(bucket)
       if (!list) return false
       const shard = shardFor(list, name.slice(1))
       const oid = objectOf(bucket.id, shard, splitTagged(name).key)
-      try {
-        await this.directory.context.pools.index.operate(
-          oid,
-          (op) => (value ? assertWritable(op, shard).omapSet([[name, value]]) : assertWritable(op, shard).omapRmKeys([name])),
-          options,
-        )
+      if (await this.#editor.edit(shard, oid, { names: [name], needsSpace, apply })) {
         if (value) this.upkeep.noteWrite(shard, 1)
         return true
-      } catch (error) {
-        if (!isCode(error, 'ECANCELED', 'ENOENT')) throw error
       }
       if (!(await this.#awaitReplacement(list, shard, oid))) return false
     }

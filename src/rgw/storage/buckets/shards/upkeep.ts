@@ -1,13 +1,13 @@
 // The background work on one bucket's shards: it splits large shards, sweeps old tombstones, merges small shards, and converts the hashed
 // range. None of this changes what a listing returns, so any of it may be skipped, repeated or interrupted.
-import { decodeNameAt, forEachPair } from '../../../../base/mod.ts'
+import { decodeNameAt, EMPTY_BYTES, equalBytes, forEachPair } from '../../../../base/mod.ts'
 import { isCode } from '../../../common/errors.ts'
-import { FLOOR_XATTR, indexObjectName, sortable } from '../layout.ts'
-import { type Directory, includes, isFrozen, positionAfter, type Shard, textXattr } from './directory.ts'
+import { indexObjectName, sortable } from '../layout.ts'
+import { type Directory, includes, isFrozen, positionAfter, type Shard } from './directory.ts'
+import type { Draft, ShardEditor } from './editor.ts'
 import { sweepFormat2 } from './format-2.ts'
 import { removeRetired, rewrite } from './rewrite.ts'
 import { timeOf } from './values.ts'
-import { assertWritable, tryWrite } from './write.ts'
 
 /** On average, a shard is counted this often while it receives `shardEntriesMax` entries. */
 const COUNTS_PER_FILL = 4
@@ -37,7 +37,7 @@ async function count({ context, bucketId }: Directory, shard: Shard, max: number
 }
 
 /** Removes a shard's old tombstones and abandoned changes. The floor then rejects every change that a removed tombstone may have rejected. */
-async function sweep(directory: Directory, shard: Shard): Promise<{ removed: number; hasMore: boolean }> {
+async function sweep(directory: Directory, editor: ShardEditor, shard: Shard): Promise<{ removed: number; hasMore: boolean }> {
   const { env, limits, pools } = directory.context
   const oid = indexObjectName(directory.bucketId, shard.id)
   const result = { removed: 0, hasMore: false }
@@ -53,15 +53,15 @@ async function sweep(directory: Directory, shard: Shard): Promise<{ removed: num
       const old = entries.filter(([, value]) => env.clock.now() - timeOf(value) >= ageMs)
       result.hasMore ||= prefix === 'd' && old.length < entries.length
       if (old.length === 0) continue
-      const floor = textXattr(xattrs, FLOOR_XATTR)
-      // The clock of an older change's gateway may be ahead by half of `pendingStaleMs`.
-      const raised = Math.max(Number(floor) + 1, ...old.map(([, value]) => timeOf(value) + limits.pendingStaleMs / 2))
-      const isSwept = await tryWrite(directory, oid, (op) => {
-        assertWritable(op, shard).cmpXattr(FLOOR_XATTR, 'eq', floor)
-        for (const [name, value] of old) op.omapCmp(name, 'eq', value)
-        op.omapRmKeys(old.map(([name]) => name)).setXattr(FLOOR_XATTR, sortable(raised))
-      })
-      if (isSwept) result.removed += old.length
+      let isUnchanged = false
+      const apply = (draft: Draft): void => {
+        isUnchanged = old.every(([name, value]) => equalBytes(value, draft.rows.get(name) ?? EMPTY_BYTES))
+        if (!isUnchanged) return
+        for (const [name] of old) draft.rows.delete(name)
+        // The clock of an older change's gateway may be ahead by half of `pendingStaleMs`.
+        draft.floor = sortable(Math.max(Number(draft.floor) + 1, ...old.map(([, value]) => timeOf(value) + limits.pendingStaleMs / 2)))
+      }
+      if ((await editor.edit(shard, oid, { names: old.map(([name]) => name), apply })) && isUnchanged) result.removed += old.length
       else result.hasMore = true
     }
   }
@@ -70,6 +70,7 @@ async function sweep(directory: Directory, shard: Shard): Promise<{ removed: num
 
 export class Upkeep {
   readonly #directory: Directory
+  readonly #editor: ShardEditor
   /** The tasks that are waiting, by name. */
   readonly #tasks = new Map<string, () => Promise<void>>()
   #running: Promise<void> | undefined
@@ -78,7 +79,8 @@ export class Upkeep {
   #nextConversionMs = Number.NEGATIVE_INFINITY
   #isStopped = false
 
-  constructor(directory: Directory) {
+  constructor(directory: Directory, editor: ShardEditor) {
+    this.#editor = editor
     this.#directory = directory
   }
 
@@ -86,13 +88,13 @@ export class Upkeep {
     return this.#running !== undefined
   }
 
-  /** No count is stored. Instead, each write may start a count, with a probability that grows with its size. */
+  /** The number of rows is not stored. Instead, each write may start a count, with a probability that grows with its size. */
   noteWrite(shard: Shard, entries: number): void {
     const { env, limits } = this.#directory.context
     if (shard.step > 0 || env.random.below(limits.shardEntriesMax) >= entries * COUNTS_PER_FILL) return
     this.#queue(shard.id, async () => {
       if (!includes(await this.#directory.get(), shard)) return
-      await sweep(this.#directory, shard)
+      await sweep(this.#directory, this.#editor, shard)
       if ((await count(this.#directory, shard, limits.shardEntriesMax)) > limits.shardEntriesMax) await this.rewrite([shard])
     })
   }
@@ -127,7 +129,7 @@ export class Upkeep {
       const [before, shard] = [list.shards[at - 1], list.shards[at] as Shard]
       low = list.shards[at + 1]?.low
       if (shard.step > 0) return true
-      const swept = await sweep(directory, shard)
+      const swept = await sweep(directory, this.#editor, shard)
       hasMore ||= swept.hasMore
       const mayMerge = before && (hasShrunk || swept.removed > 0)
       const isMerged: boolean = !!mayMerge && (await count(directory, before, small)) + (await count(directory, shard, small)) <= small

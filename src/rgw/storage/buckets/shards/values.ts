@@ -3,9 +3,10 @@
 // A stamp is 14 hexadecimal digits, because Ceph compares omap values as signed bytes. The hashed shards of earlier releases have eight
 // big-endian bytes instead.
 import { pb } from '../../../../../proto/mod.ts'
-import { assert, fromUtf8, SepiolaError, utf8 } from '../../../../base/mod.ts'
+import { assert, fromUtf8, SepiolaError, unlessMalformed, utf8 } from '../../../../base/mod.ts'
 import { newTag, type StoreContext } from '../context.ts'
-import { encodeRecord, sortable } from '../layout.ts'
+import { decodeRecord, encodeRecord, sortable } from '../layout.ts'
+import { NO_SUMS, type Sums, sumsOfEntry, UNMEASURED } from '../sums.ts'
 import type { Shard } from './directory.ts'
 import { IndexItem } from './item.ts'
 
@@ -37,6 +38,16 @@ export function recordOf(shard: Shard, { key, bytes, from, to }: IndexItem): Ind
   if (to - from < length) throw new SepiolaError('EIO', `a bucket index entry is damaged: it is shorter than ${length} bytes`)
   return new IndexItem(key, bytes, from + length, to)
 }
+
+/** Returns what a record adds to the sums of its shard. A damaged entry must not prevent its own replacement. */
+export function sumsOfRecord(kind: Kind, record: Uint8Array): Sums {
+  if (kind === 'm') return { ...NO_SUMS, uploads: 1 }
+  if (kind !== 'k' && kind !== 'o') return NO_SUMS
+  return unlessMalformed(() => sumsOfEntry(decodeRecord(pb.RgwDirEntry, record, 'an index entry'))) ?? UNMEASURED
+}
+/** Like `sumsOfRecord`, for an omap key and its value. */
+export const sumsOfRow = (shard: Shard, name: string, value: Uint8Array | undefined): Sums =>
+  value ? sumsOfRecord(name[0] as Kind, value.subarray(stampLength(shard))) : NO_SUMS
 
 /** Tombstones and abandoned changes end with the time at which they were written, except in hashed shards. */
 export const timeValue = ({ env }: StoreContext): Uint8Array => utf8(sortable(env.clock.now()))
