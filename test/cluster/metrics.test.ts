@@ -68,6 +68,14 @@ test("S3 requests are counted by operation and status, and under Ceph's names", 
   expect(await scrape('?names=all')).toContain('ceph_rgw_put_b{instance_id="a"} 5\n')
 })
 
+test('buckets have their sizes, and are named only if the administrator allows that', async () => {
+  await s3('open/key', { method: 'PUT', body: 'hello' })
+  await comesToShow('sepiola_s3_stored_bytes 5', 'sepiola_s3_stored_objects 1')
+  expect(await scrape()).not.toContain('"open"')
+  await rados.monCommand({ prefix: 'config set', who: 'global', name: 'metrics_bucket_names', value: '1' })
+  await comesToShow('sepiola_bucket_bytes{bucket="open"} 5', 'sepiola_bucket_objects{bucket="open"} 1')
+})
+
 test('images and metadata servers have their counters', async () => {
   await rados.createPool('disks', { pgNum: 1, application: 'rbd' })
   const pool = await rados.openPool('disks')
@@ -126,8 +134,9 @@ test('a scrape without a quorum and with a paused OSD tells who is silent, and w
   for (const daemon of paused) await cluster.pause(daemon)
   const text = await scrape()
   for (const daemon of paused) await cluster.resume(daemon)
-  const answered = Object.entries({ monitors: 0, 'osd.0': 0, 'osd.1': 1 }).map(
+  const answered = Object.entries({ monitors: 0, buckets: 0, 'osd.0': 0, 'osd.1': 1 }).map(
     ([source, has]) => `sepiola_scrape_answered{source="${source}"} ${has}`,
   )
   expect(missing(text, ['ceph_health_status 2', 'ceph_mon_quorum_status{ceph_daemon="mon.a"} 0', ...answered])).toEqual([])
+  expect(text).not.toMatch(/sepiola_(bucket|s3_stored)_/)
 })

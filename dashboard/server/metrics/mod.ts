@@ -3,6 +3,7 @@
 import type { ClusterHost } from '../host.ts'
 import { HttpError, type Routes } from '../http/route.ts'
 import { scrapeBackups } from './backups.ts'
+import { BucketMetrics } from './buckets.ts'
 import { CONTENT_TYPE, type Exposition } from './exposition.ts'
 import { scrapeFileSystems } from './file-systems.ts'
 import { scrapeGateways } from './gateways.ts'
@@ -15,6 +16,7 @@ import { Scrape } from './scrape.ts'
 
 export function routes(host: ClusterHost): Routes {
   const work = new OsdCounters()
+  const buckets = new BucketMetrics()
   const checksSeen = new Map<string, string>()
   let inProgress: Promise<Exposition> | undefined
 
@@ -25,6 +27,7 @@ export function routes(host: ClusterHost): Routes {
       scrapeHealth(scrape, checksSeen),
       scrapeQuorum(scrape, monitors),
       work.scrape(scrape),
+      buckets.scrape(scrape, host),
       scrapeReplication(scrape, host),
       ...[scrapeOsdMap, scrapeSpace, scrapePgs, scrapeFileSystems, scrapeGateways, scrapeBackups].map((part) => part(scrape)),
     ])

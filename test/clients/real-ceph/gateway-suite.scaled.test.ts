@@ -10,7 +10,7 @@ import { atLeast, sized } from '../../support/size.ts'
 const FOLDER = 'test/unit/rgw'
 const TIMEOUT_MS = sized({ long: 1_800_000, release: 7_200_000 })
 /** Together, these files write every kind of record. */
-const SELECTION = ['s3/s3', 'bucket/versions', 'events/events', 'iam/entities', 'lifecycle/lifecycle', 'usage/log'].map(
+const SELECTION = ['s3/s3', 'bucket/versions', 'events/events', 'iam/entities', 'lifecycle/lifecycle', 'usage/log', 'usage/sums'].map(
   (name) => `${name}.test.ts`,
 )
 /** These files test parsers, measure the gateway's memory, or repeat other files for other owners. */

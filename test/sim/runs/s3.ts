@@ -82,7 +82,7 @@ async function makeBuckets({ buckets, classes, events, users }: Store, hasQuota:
   await users.update('owner', (user) => ({ ...user, quota: { enabled: true, maxSize: QUOTA_BYTES, maxObjects: -1 } }))
 }
 
-/** Compares a gateway's running totals with a listing. @throws Error if they differ. */
+/** Compares a gateway's running totals with the stored totals. @throws Error if they differ. */
 async function checkQuota({ buckets, objects, usage }: Store): Promise<void> {
   const charged = QUOTA_BYTES - (await (await objects.gaugeOf(await buckets.get(PLAIN))).expect('new', 0))
   const { size } = await usage.ofOwner('owner')
@@ -114,8 +114,11 @@ async function checkEnd(store: Store, ledger: S3Ledger, hasMoves: boolean): Prom
   for (const version of ledger.versions) ledger.checkVersion(version, version, await readData(store, kept, version.key, version.id))
   const named = new Set<string>()
   for (const bucket of [plain, kept, listed]) {
-    for await (const { key, id, marker, entry } of allVersions(context, index, bucket)) {
-      if (marker) continue
+    const versions = (await Array.fromAsync(allVersions(context, index, bucket))).filter(({ marker }) => !marker)
+    const { objects, size } = await store.usage.ofBucket(bucket)
+    if (objects !== versions.length || size !== versions.reduce((sum, { entry }) => sum + entry.size, 0))
+      throw new Error(`the totals of ${bucket.name}, ${objects} objects and ${size} bytes, differ from its listing`)
+    for (const { key, id, entry } of versions) {
       const { head, extents } = await whereIsS3Object(store, bucket.name, key, id)
       if (head.etag !== entry.etag)
         throw new Error(`${bucket.name}/${key} is listed with ETag ${entry.etag}, but its head has ${head.etag}`)

@@ -97,6 +97,14 @@ export const commonOptions = {
     takesEffect: 'on restart',
     isReadAtStart: true,
   },
+  metrics_bucket_names: {
+    type: 'boolean',
+    default: false,
+    description:
+      'Whether /metrics, which needs no password, shows the name, size and quota of each bucket. Set it with `config set global`.',
+    takesEffect: 'immediately',
+    format: 4,
+  },
   otel_exporter_otlp_endpoint: {
     type: 'string',
     default: '',

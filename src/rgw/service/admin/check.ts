@@ -52,20 +52,22 @@ export async function checkBucket(store: Store, name: string, options: CheckOpti
       readTotals(store.context, store.index, bucket, { maxAgeMs: Number.POSITIVE_INFINITY, signal: options.signal }),
       'EIO',
     )
-    const drifted: string[] = []
+    const drifted = new Set<string>()
     let listed = NO_SUMS
     for await (const [key, entry] of indexEntries(store, bucket)) {
       const sums = await findings.attempt(key, () => countKey(store, bucket, key, entry))
       listed = addSums(listed, sums ?? NO_SUMS)
-      if (sums && entry.history && !areSameSums(sums, sumsOfEntry(entry))) drifted.push(key)
+      if (sums && hasDrifted(entry, sums)) drifted.add(key)
       if (options.heads) indexed.set(key, entry)
     }
     let calculated = NO_SUMS
-    const add = (sums: Sums): void => {
+    const add = (key: string, sums: Sums): void => {
+      // The repair of a history may have changed its older versions.
+      if (hasDrifted(indexed.get(key), sums)) drifted.add(key)
       calculated = addSums(calculated, sums)
     }
     const wrong = options.heads ? await compareHeads(store, bucket, indexed, add, findings, options) : undefined
-    if (!wrong) for await (const version of objectsOf(store, bucket)) add(sumsOfVersion(version))
+    if (!wrong) for await (const version of objectsOf(store, bucket)) add(version.key, sumsOfVersion(version))
     if (options.fix) await recount(store, bucket, drifted, findings)
     if (options.heads) findings.addDamage(await damageInBucket(store, bucket, options.signal))
     const usage = (sums: Sums): object => ({ usage: usageJson({ main: tallyOf(sums), uploads }) })
@@ -90,8 +92,11 @@ async function* indexEntries({ index }: Store, bucket: Bucket): AsyncGenerator<[
 const countKey = async ({ context }: Store, bucket: Bucket, key: string, entry: pb.RgwDirEntry.$Properties): Promise<Sums> =>
   sumsOfEntry(entry.more ? { ...entry, history: await countHistory(context, bucket.id, key) } : entry)
 
+const hasDrifted = (entry: DirEntry | undefined, counted: Sums): boolean =>
+  Boolean(entry?.history) && !areSameSums(counted, sumsOfEntry(entry))
+
 /** Replaces the sums of all shards, and of the given keys. */
-async function recount(store: Store, bucket: Bucket, keys: readonly string[], findings: Findings): Promise<void> {
+async function recount(store: Store, bucket: Bucket, keys: Iterable<string>, findings: Findings): Promise<void> {
   const { context, index } = store
   for (const key of keys) {
     await findings.attempt(key, async () => {
@@ -144,7 +149,7 @@ async function compareHeads(
   store: Store,
   given: Bucket,
   indexed: ReadonlyMap<string, DirEntry>,
-  add: (sums: Sums) => void,
+  add: (key: string, sums: Sums) => void,
   findings: Findings,
   { fix, atOnce = CONCURRENCY, signal, onProgress }: CheckOptions,
 ): Promise<string[]> {
@@ -163,7 +168,7 @@ async function compareHeads(
         findings.lost.push({ name: key, instance: '' })
         if (fix) findings.beforeRemoval({ name: key, instance: '' })
       }
-      if (head?.entry) add(await countKey(store, bucket, key, head.entry))
+      if (head?.entry) add(key, await countKey(store, bucket, key, head.entry))
       if (!isSame(entry, head?.entry)) {
         wrong.push(key)
         // The entry of a busy key may be the last trace of its newest version.

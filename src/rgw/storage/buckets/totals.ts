@@ -9,7 +9,7 @@ import type { BucketIndex } from './index.ts'
 import { measured, readState } from './key-state.ts'
 import { type Bucket, CLOSED_XATTR, entryKey, hiddenKey, pendingName } from './layout.ts'
 import { openKeys } from './list.ts'
-import { includes, isFrozen, objectsOf, positionOf, type Shard } from './shards/directory.ts'
+import { includes, objectsOf, positionOf, type Shard } from './shards/directory.ts'
 import { type IndexItem, releasePages } from './shards/item.ts'
 import { readPage } from './shards/read.ts'
 import { type Kind, sumsOfRecord, sumsOfRow } from './shards/values.ts'
@@ -53,6 +53,7 @@ class TotalsReader {
     const [index, bucket] = [this.#index, this.#bucket]
     await index.catchUp(bucket)
     const pending = [...(await openKeys(this.#context, index, bucket, { prefix: '', after: '' }, maxAgeMs))]
+    // The directory is read second, so its shards have every change that was no longer pending, even if they are frozen by now.
     const list = await index.directoryOf(bucket).reload()
     const byShard = Map.groupBy(pending, (key) => positionOf(list, key))
     await forEachLimit(list.shards.entries(), SHARDS_AT_A_TIME, ([at, shard]) =>
@@ -79,7 +80,8 @@ class TotalsReader {
     if (sealed?.unmeasured === ofPending.unmeasured && pending.length <= PENDING_MAX) return this.#add(addSums(sealed, ofPending, -1))
 
     const { all, unmeasured } = await this.#count(shard.low, high, new Set(pending))
-    const mayWrite = stat && xattrs && shard.step === 0 && !isFrozen(shard, xattrs) && this.#index.repairs
+    // If the shard has been replaced, some rows may be those of its successors.
+    const mayWrite = stat && shard.step === 0 && this.#index.repairs && (await this.#isCurrent(shard))
     if (mayWrite) {
       const sealing = writeSealed(context, oid, all, (op) => op.assertExists().assertVersion(stat.version))
       await unless(sealing, 'ERANGE', 'EOVERFLOW').catch(logFailedRepair(context))
@@ -88,11 +90,14 @@ class TotalsReader {
     if (mayWrite) await this.#index.refresh(this.#bucket, unmeasured).catch(logFailedRepair(context))
   }
 
+  async #isCurrent(shard: Shard): Promise<boolean> {
+    return includes(await this.#index.directoryOf(this.#bucket).reload(), shard)
+  }
+
   /** A shard may be missing only because it was replaced, or because its bucket is being removed. */
   async #refuseIfLost(shard: Shard, oid: string): Promise<void> {
     const { id, name } = this.#bucket
-    const isCurrent = includes(await this.#index.directoryOf(this.#bucket).reload(), shard)
-    if (isCurrent && (await objectExists(this.#context.pools.index, pendingName(id))))
+    if ((await this.#isCurrent(shard)) && (await objectExists(this.#context.pools.index, pendingName(id))))
       throw new SepiolaError(
         'EIO',
         `the index of bucket '${name}' lacks the object ${oid}; run 'sepiola bucket check --check-objects --fix'`,
@@ -107,7 +112,7 @@ class TotalsReader {
       for (const { key, value } of items) {
         const sums = sumsOfRecord(kind, value)
         all = addSums(all, sums)
-        if (pending.has(key)) continue
+        if (kind !== 'm' && pending.has(key)) continue
         if (sums.unmeasured > 0) unmeasured.add(key)
         else this.#add(sums)
       }

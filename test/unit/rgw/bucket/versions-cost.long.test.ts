@@ -34,7 +34,7 @@ test('in a bucket that has never kept versions, PUT, GET and DELETE are the oper
   await store.users.byUid(bucket.owner)
   // So is the directory of the index, until a shard is replaced.
   await store.index.shardObjects(bucket)
-  const shard = 'write .dir.ID.TAG'
+  const shard = ['read .dir.ID.TAG', 'write .dir.ID.TAG']
   const [pending, end] = ['write .dir.ID.pending', 'write .dir.ID.pending']
   // On Ceph, no guard accepts both a new key and an overwrite, and the gateway guesses wrongly for both PUTs (head-writer.ts).
   const head = isOnCluster ? ['write ID_k', 'write ID_k'] : ['write ID_k']
@@ -42,11 +42,11 @@ test('in a bucket that has never kept versions, PUT, GET and DELETE are the oper
     // A PUT that follows another immediately would open a writer session.
     at.now += 1000
     const write = () => store.objects.put(bucket, 'k', uploadOf(Buffer.from('x')), put)
-    expect(await operationsOf(at, write)).toEqual([pending, ...head, shard, end])
+    expect(await operationsOf(at, write)).toEqual([pending, ...head, ...shard, end])
   }
   const read = () => store.objects.open(bucket, 'k', { offset: 0, length: undefined })
   expect(await operationsOf(at, read)).toEqual(['read ID_k'])
-  expect(await operationsOf(at, () => store.objects.remove(bucket, 'k'))).toEqual([pending, 'write ID_k', shard, end])
+  expect(await operationsOf(at, () => store.objects.remove(bucket, 'k'))).toEqual([pending, 'write ID_k', ...shard, end])
   await store.stop()
 })
 
@@ -64,6 +64,8 @@ inMemory('an operation on a key with a hundred thousand versions costs as much a
     const pairs = versions.map((id): [string, Uint8Array] => [`v${id}`, encodeRecord(pb.RgwVersion, { id, entry })])
     await store.context.pools.index.omapSet(historyName(bucket.id, 'many'), pairs)
   }
+  // The history has no valid sums now, as in an earlier release, so its first change counts it.
+  await operationsOf(at, () => write('many'))
   const newest = async (key: string): Promise<string | undefined> => (await store.objects.open(bucket, key, undefined)).versionId
   const works: Record<string, (key: string) => Promise<unknown>> = {
     put: write,

@@ -2,7 +2,7 @@
 //
 // An edit is a function of the rows that it names. The editor reads those rows, runs the edit, and writes the result on the condition that
 // the shard is unchanged. The edits that arrive meanwhile share the next read and write, so only different gateways can conflict.
-import { unless } from '../../../../base/mod.ts'
+import { isExpected, unless } from '../../../../base/mod.ts'
 import { S3Error } from '../../../common/errors.ts'
 import { EVEN_IF_FULL, type WriteOp } from '../../../common/rados.ts'
 import { sleep } from '../../../common/sleep.ts'
@@ -72,9 +72,9 @@ export class ShardEditor {
       const edits = batch.map(({ edit }) => edit)
       const written = this.#write((batch[0] as QueuedEdit).shard, oid, edits)
       for (const { resolve } of batch) resolve(written)
-      // The waiting edits share a failure. Otherwise each batch would wait for its own timeout.
+      // The waiting edits share an outage. Otherwise each batch would wait for its own timeout.
       await written.catch((error: unknown) => {
-        if (!isRefusedForSpace(error)) for (const { resolve } of queue.splice(0)) resolve(written)
+        if (!isExpected(error, 'EIO', isRefusedForSpace)) for (const { resolve } of queue.splice(0)) resolve(written)
       })
     }
     this.#queues.delete(oid)
