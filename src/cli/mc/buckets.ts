@@ -52,14 +52,16 @@ export const bucketCommands: McCommands = {
       forEach(targets, async (text) => {
         const found = target(text, 'bucket')
         const { client, bucket, key } = found
-        const exists = await client.send('HEAD', { bucket }).catch(ignoring('404', '403'))
+        const mayExist = key !== '' || flags['ignore-existing']
         // In the region us-east-1, S3 lets an owner create a bucket again. Scripts rely on MinIO's error.
-        if (exists && !key && !flags['ignore-existing'])
+        // A server that names no region is left to refuse the creation itself.
+        const exists = (await client.open('HEAD', { bucket }).catch(ignoring('404', '403')))?.resume().headers['x-amz-bucket-region']
+        if (exists && !mayExist)
           throw new Error(`cannot create the bucket '${text}': you already own it; pass --ignore-existing to accept that`)
         const { region = 'us-east-1' } = flags
         const body = region === 'us-east-1' ? '' : xmlDocument('CreateBucketConfiguration', { LocationConstraint: region })
         const headers: Record<string, string> = flags['with-lock'] ? { 'x-amz-bucket-object-lock-enabled': 'true' } : {}
-        if (!exists) await client.send('PUT', { bucket, body, headers }).catch(ignoring('BucketAlreadyOwnedByYou'))
+        if (!exists) await client.send('PUT', { bucket, body, headers }).catch(ignoring(...(mayExist ? ['BucketAlreadyOwnedByYou'] : [])))
         if (flags['with-versioning']) await setVersioning(found, 'Enabled')
         if (key) await client.send('PUT', { bucket, key: key.endsWith('/') ? key : `${key}/` })
         print(`Bucket created successfully \`${text}\`.`)

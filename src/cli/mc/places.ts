@@ -1,27 +1,15 @@
 // The two ends of a copy: local files and a bucket. Both name their files with paths, in which a folder ends with a slash.
 import { randomUUID } from 'node:crypto'
 import { createReadStream, createWriteStream, mkdirSync, readdirSync, statSync } from 'node:fs'
-import { dirname, extname, join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
+import { contentTypeOf } from '../../base/text/content-types.ts'
 import { removeFile, renameOverSync, replaceablePath } from '../../env/node/mod.ts'
 import { ignoring, type ListEntry, type Target } from './client.ts'
 import type { McContext } from './command.ts'
 import { type Content, STORED_HEADER, upload } from './upload.ts'
 
-/** The types that matter when a browser loads an object from a public bucket. */
-const CONTENT_TYPES = new Map(
-  Object.entries({
-    text: { txt: 'plain', html: 'html', htm: 'html', css: 'css', csv: 'csv', md: 'markdown', js: 'javascript', yaml: 'yaml', yml: 'yaml' },
-    image: { png: 'png', jpg: 'jpeg', jpeg: 'jpeg', gif: 'gif', webp: 'webp', avif: 'avif', svg: 'svg+xml', ico: 'x-icon' },
-    application: { json: 'json', xml: 'xml', pdf: 'pdf', zip: 'zip', gz: 'gzip', wasm: 'wasm' },
-    audio: { mp3: 'mpeg', wav: 'wav' },
-    video: { mp4: 'mp4', webm: 'webm' },
-    font: { woff: 'woff', woff2: 'woff2' },
-  }).flatMap(([kind, types]) => Object.entries(types).map(([extension, type]) => [`.${extension}`, `${kind}/${type}`])),
-)
-export const typeHeader = (path: string): Content['headers'] => ({
-  'content-type': CONTENT_TYPES.get(extname(path).toLowerCase()) ?? 'application/octet-stream',
-})
+export const typeHeader = (path: string): Content['headers'] => ({ 'content-type': contentTypeOf(path) })
 
 export const asFolder = (path: string): string => (path === '' || path.endsWith('/') ? path : `${path}/`)
 

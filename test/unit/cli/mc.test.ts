@@ -53,6 +53,7 @@ test.each([
   ['rm --older-than 1d -r --force s/photos', "'--older-than'"],
   ['rm -r --force s', 'has no bucket'],
   ['rb --force s/photos/folder', 'is not a bucket'],
+  ['mb s/photos', 'you already own it'],
   ['mb typo/photos', 'does not begin with an alias'],
   ['cp package.json typo/photos', 'begins with an alias'],
   ['mirror --remove s/photos folder', 'removes only objects'],
@@ -158,7 +159,7 @@ test('a lifecycle rule replaces the rule with its ID, and an import with an unkn
 test("the forms that MinIO's current client or server lacks take effect", async () => {
   const cors =
     '<CORSConfiguration><CORSRule><AllowedOrigin>*</AllowedOrigin><AllowedMethod>GET</AllowedMethod></CORSRule></CORSConfiguration>'
-  for (const line of ['mb s/old', 'policy download s/old', 'admin bucket quota s/old --hard 1gi', 'cors set s/old -'])
+  for (const line of ['mb s/old', 'mb -p s/old', 'policy download s/old', 'admin bucket quota s/old --hard 1gi', 'cors set s/old -'])
     expect((await ownMc(line.split(' '), env, cors)).stderr, line).toBe('')
   expect((await fetch(`${rgw.endpoint}/old`, { headers: { origin: 'http://a.test' } })).headers.get('access-control-allow-origin')).toBe(
     '*',
