@@ -13,6 +13,7 @@ import { readLayout } from '../../src/datadir/layout.ts'
 import { apiCaller } from '../support/dashboard.ts'
 import { exited, program, run, sepiola, sepiolaOk, spawn } from '../support/program.ts'
 import { runCommandInside } from '../support/run-command.ts'
+import { atLeast } from '../support/size.ts'
 
 const [accessKey, secretKey] = ['root', 'root-secret']
 const object = { Bucket: 'photos', Key: 'k' }
@@ -135,7 +136,7 @@ test('a server replaces a working disk and a failed disk, and removes a disk, in
   expect(server.errors()).not.toMatch(/key/)
 })
 
-test('a server that has lost its first disk returns from the second disk and a copy of its keys', async () => {
+test.runIf(atLeast('release'))('a server that has lost its first disk returns from the second disk and a copy of its keys', async () => {
   const shell = async (script: string) => expect(await run('sh', ['-c', script], { cwd: folder })).toMatchObject({ code: 0 })
   const server = await serve()
   await server.s3.putObject({ ...object, Body: 'old', ServerSideEncryption: 'AES256' })
