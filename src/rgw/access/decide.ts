@@ -112,7 +112,11 @@ function byBucketPolicy(question: AccessQuery, bucket: BucketAccess | undefined)
   const found = findStatement(policiesOf(bucket), 'Allow', question)
   if (!bucket || !found) return undefined
   if (bucket.restrictPublicBuckets && bucket.isPolicyPublic && ownerIdOf(question.who) !== bucket.owner)
-    return { allowed: false, reason: 'the bucket policy is public, and RestrictPublicBuckets limits access to the bucket owner' }
+    return {
+      allowed: false,
+      reason: 'the bucket policy is public, and RestrictPublicBuckets limits access to the bucket owner',
+      overruledBy: 'setting',
+    }
   return allowedBy(found)
 }
 
@@ -132,7 +136,12 @@ function withObjectOwner(who: Requester, target: Target, byPolicy: Decision): De
   if (!byPolicy.allowed || !isForeignObject(target) || (who.admin && byOwnerOrAcl(who, target).allowed)) return byPolicy
   if (byAclAcrossAccounts(who, target).allowed) return { ...byPolicy, byAcl: ownerIdOf(who) !== target.object?.owner }
   const fact = 'another account owns the object, and its ACL does not grant the permission'
-  return { allowed: false, reason: `${byPolicy.reason}, but ${fact}`, cause: noResourcePolicy(target.action, fact) }
+  return {
+    allowed: false,
+    reason: `${byPolicy.reason}, but ${fact}`,
+    cause: noResourcePolicy(target.action, fact),
+    overruledBy: 'ownership',
+  }
 }
 
 /** An object without an ACL is open to the bucket's owner. The standalone users of one tenant count as one account, as in Ceph. */

@@ -36,6 +36,10 @@ export interface Decision {
   /** A human-readable explanation. */
   readonly reason: string
   readonly by?: StatementMatch | undefined
+  /** The permissions boundary or session policy that lacks an Allow. */
+  readonly limit?: Policy | undefined
+  /** What has refused a request that a statement allows. */
+  readonly overruledBy?: 'setting' | 'ownership'
   /** For a refusal, its cause in the words of AWS's error message. Undefined if the cause is that no identity-based policy allows the action. */
   readonly cause?: string | undefined
   /** Whether only an ACL grant allowed the request. */

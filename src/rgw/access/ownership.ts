@@ -14,7 +14,7 @@ export interface Target {
 
 export const isOwner: Decision = { allowed: true, reason: 'the requester owns the bucket' }
 const isObjectOwner: Decision = { allowed: true, reason: 'the requester owns the object' }
-const isAdmin: Decision = { allowed: true, reason: 'the requester is an admin' }
+export const isAdmin: Decision = { allowed: true, reason: 'the requester is an admin' }
 
 export const owns = (who: Requester, owner: string): boolean => isRoot(who) && ownerIdOf(who) === owner
 

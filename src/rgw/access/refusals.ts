@@ -9,6 +9,8 @@ export interface Refusal {
   /** The cause that the requester learns. Undefined if no identity-based policy allows the action. */
   readonly cause?: string | undefined
   readonly by?: StatementMatch | undefined
+  /** The permissions boundary or session policy that lacks an Allow. */
+  readonly limit?: Policy | undefined
 }
 
 /** A refusal whose reason the caller may know. */
@@ -37,9 +39,9 @@ export function limitOf(question: AccessQuery): Refusal | undefined {
   const lacksAllow = (policy: Policy): boolean => !findStatement([policy], 'Allow', question)
   const limit = boundary && lacksAllow(boundary) ? boundary : sessionPolicies?.find(lacksAllow)
   if (!limit) return undefined
-  if (limit.isSetting) return bySetting(limit, question)
+  if (limit.isSetting) return { ...bySetting(limit, question), limit }
   const kind = limit === boundary ? 'permissions boundary' : 'session policy'
-  return { reason: `${limit.name} does not allow it`, cause: `because no ${kind} allows the ${question.action} action` }
+  return { reason: `${limit.name} does not allow it`, cause: `because no ${kind} allows the ${question.action} action`, limit }
 }
 
 /** The cause for a requester that only the bucket policy or an ACL could have allowed. */

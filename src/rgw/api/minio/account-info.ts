@@ -14,7 +14,7 @@ import { hasObjectLock } from '../../storage/buckets/locks.ts'
 import { settingOf } from '../../storage/buckets/settings.ts'
 import { REPLICATION } from '../../workers/replication/rules.ts'
 import { Account } from './account.ts'
-import { type AdminCall, type AdminOperations, invalidArgument, json, oneOf, optional, timeText } from './call.ts'
+import { type AdminOperations, type GatewayCall, invalidArgument, json, oneOf, optional, timeText } from './call.ts'
 import { quotaDocument } from './cluster.ts'
 
 const AT_A_TIME = 16
@@ -30,7 +30,7 @@ function policyOf(who: Requester): object {
 type May = (action: string, key?: string) => boolean
 
 /** Go's library reads the tags in the shape of S3's document, and cannot fill it from JSON, so they are omitted. */
-async function detailsOf(call: AdminCall, bucket: Bucket, may: May): Promise<object> {
+async function detailsOf(call: GatewayCall, bucket: Bucket, may: May): Promise<object> {
   const versioning = may('GetBucketVersioning') ? bucket.versioning : ''
   return {
     versioning: versioning === 'Enabled',
@@ -42,7 +42,7 @@ async function detailsOf(call: AdminCall, bucket: Bucket, may: May): Promise<obj
 }
 
 /** Returns undefined for a bucket that the caller can neither read nor write. */
-async function entryOf(call: AdminCall, bucket: Bucket): Promise<object | undefined> {
+async function entryOf(call: GatewayCall, bucket: Bucket): Promise<object | undefined> {
   const s3 = call.asS3(bucket.name)
   const may: May = (action, key = '') => isAllowed(s3, bucket, { action: `s3:${action}`, key })
   const mayList = may('ListBucket')
@@ -53,7 +53,7 @@ async function entryOf(call: AdminCall, bucket: Bucket): Promise<object | undefi
   return { name: plainBucketName(bucket.name), size, objects, details, created: timeText(bucket.createdMs), access }
 }
 
-async function bucketsOf(call: AdminCall, owner: string): Promise<object[] | null> {
+async function bucketsOf(call: GatewayCall, owner: string): Promise<object[] | null> {
   const { buckets } = call.store
   const entries: (object | undefined)[] = []
   await forEachLimit((await buckets.list(owner)).entries(), AT_A_TIME, async ([n, { name }]) => {
@@ -64,7 +64,7 @@ async function bucketsOf(call: AdminCall, owner: string): Promise<object[] | nul
   return shown.length > 0 ? shown : null
 }
 
-export const accountInfoOperations: AdminOperations = {
+export const accountInfoOperations: AdminOperations<GatewayCall> = {
   'GET accountinfo': {
     takes: ['prefix-usage'],
     async run(call) {

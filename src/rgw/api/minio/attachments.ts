@@ -25,7 +25,7 @@ import { policyNames } from './users.ts'
 
 /** MinIO has no limit, and its users often have a policy for each bucket, so this is more than IAM allows. */
 const ATTACHED_MAX = 100
-const actions = { action: 'UpdatePolicyAssociation', formerly: 'AttachUserOrGroupPolicy' }
+export const associationNeed = { action: 'UpdatePolicyAssociation', formerly: 'AttachUserOrGroupPolicy' }
 
 type Verb = 'Attach' | 'Detach' | 'Set'
 interface Subject {
@@ -53,7 +53,7 @@ async function changePolicies(call: AdminCall, { kind, name }: Subject, verb: Ve
         ...account.iam(`${iamVerb}${kind}Policy`, kind === 'User' ? 'user' : 'group', name, holder.path),
         policyArn,
       }))
-    permit(call, { ...actions, iam: [...equivalents('Attach', added), ...equivalents('Detach', removed)] })
+    permit(call, { ...associationNeed, iam: [...equivalents('Attach', added), ...equivalents('Detach', removed)] })
     const attached = [...current.attached.filter((arn) => !removed.includes(arn)), ...added]
     if (added.length > 0 && attached.length > ATTACHED_MAX)
       throw invalidArgument(`A user or group can have at most ${ATTACHED_MAX} policies.`)
@@ -67,7 +67,7 @@ async function changePolicies(call: AdminCall, { kind, name }: Subject, verb: Ve
 const association = (verb: Verb): AdminOperation => ({
   takes: [],
   async run(call) {
-    permit(call, actions)
+    permit(call, associationNeed)
     const { policies = [], user = '', group = '' } = await decryptFields(call, { policies: 'strings', user: 'string', group: 'string' })
     if (policies.length === 0 || !user === !group) throw invalidArgument('Specify at least one policy, and either a user or a group.')
     const changed = await changePolicies(call, user ? { kind: 'User', name: user } : { kind: 'Group', name: group }, verb, policies)
@@ -116,7 +116,7 @@ export const attachmentOperations: AdminOperations = {
   'PUT set-user-or-group-policy': {
     takes: ['policyName', 'userOrGroup', 'isGroup'],
     async run(call) {
-      permit(call, actions)
+      permit(call, associationNeed)
       const kind = oneOf('isGroup', required(call, 'isGroup'), ['true', 'false']) === 'true' ? 'Group' : 'User'
       const names = optional(call, 'policyName').split(',')
       await changePolicies(call, { kind, name: required(call, 'userOrGroup') }, 'Set', names.map((name) => name.trim()).filter(Boolean))

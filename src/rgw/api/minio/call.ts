@@ -17,7 +17,11 @@ export interface AdminCall extends Caller, Pick<ParsedRequest, 'query'> {
   readonly body: Uint8Array
   /** The access key that signed the request. */
   readonly accessKey: string
-  readonly keyOwner: KeyOwner
+  /** Undefined for a call of the dashboard, whose bodies are not encrypted. */
+  readonly keyOwner: KeyOwner | undefined
+}
+/** A call that a running gateway has received. */
+export interface GatewayCall extends AdminCall {
   readonly monitors: Pick<RgwRados, 'monCommand'>
   /** The start of the gateway, on the monotonic clock. */
   readonly startedMs: number
@@ -25,13 +29,13 @@ export interface AdminCall extends Caller, Pick<ParsedRequest, 'query'> {
   asS3(bucket: string): S3Call
 }
 
-export interface AdminOperation {
+export interface AdminOperation<Call = AdminCall> {
   /** The supported query parameters. Every other parameter is rejected. */
   readonly takes: readonly string[]
-  run(call: AdminCall): Promise<S3Response>
+  run(call: Call): Promise<S3Response>
 }
 /** Operations by method and by the path after /minio/admin/v3/. */
-export type AdminOperations = Readonly<Record<string, AdminOperation>>
+export type AdminOperations<Call = AdminCall> = Readonly<Record<string, AdminOperation<Call>>>
 
 export const invalidArgument = (message: string): ServiceError => new ServiceError('XMinioAdminInvalidArgument', message)
 
@@ -88,7 +92,7 @@ export function parseFields<const S extends Shape>(bytes: Uint8Array, shape: S):
   return Object.fromEntries(given) as Fields<S>
 }
 export const decryptFields = async <const S extends Shape>({ body, keyOwner }: AdminCall, shape: S): Promise<Fields<S>> =>
-  parseFields(await decryptBody(body, keyOwner), shape)
+  parseFields(keyOwner ? await decryptBody(body, keyOwner) : body, shape)
 
 export const timeText = (ms: number): string => new Date(ms).toISOString().replace('.000Z', 'Z')
 
@@ -99,8 +103,9 @@ export const json = (value: unknown, status = 200): S3Response => ({
   body: utf8(JSON.stringify(value)),
 })
 /** PBKDF2 is much cheaper than Argon2id, but only the Go library is known to read it. */
-export const encrypted = async ({ headers, keyOwner, store }: AdminCall, value: unknown): Promise<S3Response> => ({
-  status: 200,
-  headers: { 'content-type': 'application/json' },
-  body: await encryptBody(utf8(JSON.stringify(value)), keyOwner, isFromMadmin(headers) ? PBKDF2_AES : ARGON2_AES, store.context.env.random),
-})
+export async function encrypted({ headers, keyOwner, store }: AdminCall, value: unknown): Promise<S3Response> {
+  if (!keyOwner) return json(value)
+  const cipher = isFromMadmin(headers) ? PBKDF2_AES : ARGON2_AES
+  const body = await encryptBody(utf8(JSON.stringify(value)), keyOwner, cipher, store.context.env.random)
+  return { status: 200, headers: { 'content-type': 'application/json' }, body }
+}

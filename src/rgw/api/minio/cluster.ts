@@ -13,9 +13,9 @@ import { NO_QUOTA, quotaOf } from '../../storage/identities/quota.ts'
 import { webhookArn } from '../../workers/events/webhooks.ts'
 import { Account } from './account.ts'
 import {
-  type AdminCall,
   type AdminOperations,
   done,
+  type GatewayCall,
   invalidArgument,
   json,
   oneOf,
@@ -25,7 +25,7 @@ import {
   timeText,
 } from './call.ts'
 
-async function namedBucket(call: AdminCall): Promise<Bucket> {
+async function namedBucket(call: GatewayCall): Promise<Bucket> {
   const name = required(call, 'bucket')
   const { buckets } = call.store
   const bucket = isContainerName(name) ? await buckets.find(await buckets.resolve(name, call.requester.owner?.tenant ?? '')) : undefined
@@ -35,18 +35,18 @@ async function namedBucket(call: AdminCall): Promise<Bucket> {
   return bucket
 }
 
-export async function quotaDocument({ store }: AdminCall, bucket: Bucket): Promise<object> {
+export async function quotaDocument({ store }: GatewayCall, bucket: Bucket): Promise<object> {
   const { enabled, maxSize } = await store.usage.quotaOfBucket(bucket)
   return enabled && maxSize >= 0 ? { quota: maxSize, size: maxSize, quotatype: 'hard' } : { quota: 0, size: 0 }
 }
 
-async function usageOf(call: AdminCall) {
+async function usageOf(call: GatewayCall) {
   const buckets = await call.store.usage.byBucket(new Account(call).owner)
   const sum = (field: 'size' | 'objects'): number => buckets.reduce((total, bucket) => total + bucket[field], 0)
   return { buckets, size: sum('size'), objects: sum('objects') }
 }
 
-interface ServerFacts extends Pick<AdminCall, 'monitors' | 'headers' | 'region'> {
+interface ServerFacts extends Pick<GatewayCall, 'monitors' | 'headers' | 'region'> {
   readonly uptimeMs: number
   /** Why the data cannot be reached. An OSD that it names is offline, even if the monitors have not noticed that yet. */
   readonly error?: string
@@ -110,7 +110,7 @@ async function serverInfo(facts: ServerFacts): Promise<object> {
   }
 }
 
-async function infoWithUsage(call: AdminCall): Promise<object> {
+async function infoWithUsage(call: GatewayCall): Promise<object> {
   const { store, region } = call
   const uptimeMs = store.context.env.clock.monotonic() - call.startedMs
   const [info, usage] = await Promise.all([serverInfo({ ...call, uptimeMs }), usageOf(call)])
@@ -133,7 +133,7 @@ export async function infoWithoutUsage(facts: ServerFacts, error: string): Promi
   })
 }
 
-export const clusterOperations: AdminOperations = {
+export const clusterOperations: AdminOperations<GatewayCall> = {
   'GET info': {
     takes: ['metrics'],
     async run(call) {

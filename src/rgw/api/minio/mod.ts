@@ -14,32 +14,20 @@ import type { S3Call } from '../../service/calls/call.ts'
 import { GuardRefusal } from '../../service/identities/administration.ts'
 import { AdminRefusal } from '../../service/identities/permissions/minio.ts'
 import { ownerFor } from '../../storage/identities/requesters.ts'
-import { accessKeyOperations } from './access-keys.ts'
 import { notAllowed } from './account.ts'
 import { accountInfoOperations } from './account-info.ts'
-import { attachmentOperations } from './attachments.ts'
-import { type AdminCall, type AdminOperation, invalidArgument, json } from './call.ts'
+import { type AdminOperation, type GatewayCall, invalidArgument, json } from './call.ts'
 import { clusterOperations } from './cluster.ts'
-import { groupOperations } from './groups.ts'
-import { policyOperations } from './policies.ts'
-import { userOperations } from './users.ts'
+import { identityOperations } from './identities.ts'
 
-export const adminOperations: ReadonlyMap<string, AdminOperation> = new Map(
-  [
-    userOperations,
-    groupOperations,
-    policyOperations,
-    attachmentOperations,
-    accessKeyOperations,
-    accountInfoOperations,
-    clusterOperations,
-  ].flatMap(Object.entries),
+export const adminOperations: ReadonlyMap<string, AdminOperation<GatewayCall>> = new Map(
+  [identityOperations, accountInfoOperations, clusterOperations].flatMap(Object.entries),
 )
 
 const PREFIX = 'admin/v3/'
 const BODY_MAX_BYTES = 256 << 10
 
-type AdminContext = Pick<AdminCall, 'store' | 'region' | 'monitors' | 'startedMs'> &
+type AdminContext = Pick<GatewayCall, 'store' | 'region' | 'monitors' | 'startedMs'> &
   Pick<S3Call, 'keys' | 'logs' | 'options'> & { readonly guard: StallGuard }
 
 function notImplemented(name: string): ServiceError {
@@ -47,7 +35,7 @@ function notImplemented(name: string): ServiceError {
   return new ServiceError('NotImplemented', `Sepiola does not implement the MinIO admin operation ${quote(name)}. ${advice}`, 501)
 }
 
-function operationOf({ method, key, query }: ParsedRequest): AdminOperation {
+function operationOf({ method, key, query }: ParsedRequest): AdminOperation<GatewayCall> {
   if (key.startsWith('kms/')) throw notImplemented(`${method} ${key}`)
   // Newer clients repeat the request with version 3 after this status.
   if (!key.startsWith(PREFIX)) throw new ServiceError('XMinioAdminVersionMismatch', 'Sepiola supports version 3 of the admin API.', 426)
@@ -79,7 +67,19 @@ async function serve(context: AdminContext, authenticator: Authenticator, reques
     ...{ user, owner: ownerFor(user, requester), verified, access: { requester, action: '', peer, decided: false } },
     ...{ memory: wire.memory, store, keys: context.keys, logs: context.logs, region, options: context.options },
   })
-  const call: AdminCall = { id, query: request.query, headers, body, ...sender, region, store, monitors, startedMs, asS3, grant: undefined }
+  const call: GatewayCall = {
+    id,
+    query: request.query,
+    headers,
+    body,
+    ...sender,
+    region,
+    store,
+    monitors,
+    startedMs,
+    asS3,
+    grant: undefined,
+  }
   const response = await operation.run(call)
   if (!call.grant) throw new Error(`internal error: ${request.key} returned without an access decision`)
   return response

@@ -38,7 +38,7 @@ export interface AccessScope {
 
 const objectOf = (head: Head): ObjectAccess => ({ owner: head.owner, acl: grantsOf(head.acl) })
 
-function decisionOf(call: S3Call, bucket: Bucket | undefined, asked: AccessScope, head?: Head, pending?: PendingValues): Decision {
+export function decisionOf(call: S3Call, bucket: Bucket | undefined, asked: AccessScope, head?: Head, pending?: PendingValues): Decision {
   const { access } = call
   if (access.isOperator) return { allowed: true, reason: 'the requester operates the cluster' }
   const { requestTags, locationConstraint } = asked
