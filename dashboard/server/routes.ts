@@ -13,6 +13,8 @@ export const apiParts: Readonly<Record<string, Part>> = {
   commands: () => import('./commands/mod.ts').then(({ routes }) => ({ routes: (host) => withTickets(routes(host)) })),
   live: () => import('./live/mod.ts'),
   follow: () => import('./follow/mod.ts'),
+  safety: () => import('./safety/mod.ts'),
+  identities: () => import('./identities/mod.ts'),
   s3: () => import('./s3/mod.ts'),
 }
 
@@ -20,6 +22,9 @@ export const apiParts: Readonly<Record<string, Part>> = {
 export const s3UserRoutes: ReadonlySet<string> = new Set(
   Object.entries({
     ...userBrowseRoutes,
+    'identities/actions': 'GET',
+    'identities/call': 'POST',
+    'identities/check': 'POST',
     's3/keys': 'GET POST DELETE',
   }).flatMap(([path, methods]) => methods.split(' ').map((method) => `${method} api/${path}`)),
 )

@@ -23,8 +23,10 @@ describe.skipIf(!hasChromium)('with chromium', () => {
 
   const button = (name: string) => page.getByRole('button', { name, exact: true })
   const link = (name: string | RegExp) => page.getByRole('link', { name }).first()
+  const risky = ['1. Corrupt', 'Kill', 'Pause', 'Slow the disk', 'Delay packets', 'Partition']
   async function act(name: string): Promise<void> {
     await button(name).click()
+    if (risky.includes(name)) await page.getByRole('dialog').getByRole('button', { name }).click()
     await page.getByText(`${name}: Done`).last().waitFor()
   }
 

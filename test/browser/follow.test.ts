@@ -176,6 +176,7 @@ describe.skipIf(!hasChromium)('the view', () => {
     await seen.show('follow', { name })
     const [first, second] = await agrees(name)
     await click('Kill', card(first))
+    await click('Kill', 'dialog')
     await shows(`${card(second)}[data-role=primary]`, 'was replica')
     await shows('#follow-osds', '2 of 3 OSDs are serving')
 
@@ -183,6 +184,7 @@ describe.skipIf(!hasChromium)('the view', () => {
     await shows('#follow-copies', 'Preview')
     expect(await rados.getPool('data', 'min_size')).toBe(2)
     await click('Apply')
+    await click('Apply', 'dialog')
     await shows('#follow-osds', 'The PG is inactive')
     await shows('#follow-copies tr[aria-current]', /blocked.*blocked.*safe/)
     const stuck = (query: object) => expect.poll(() => call('GET way', { ...query, patienceMs: 500 }), { timeout: 30_000 })
@@ -193,6 +195,7 @@ describe.skipIf(!hasChromium)('the view', () => {
     ])
 
     await click('Mark out', card(first))
+    await click('Mark out', 'dialog')
     await shows('.follow-descents', `osd.${first} ✕ · new`)
     await shows('#follow-osds', '3 of 3 OSDs are serving')
     await shows('.follow-osd', /new.*Has the object/)

@@ -35,6 +35,7 @@ describe.skipIf(!hasChromium)('the live views', () => {
   test('show a kill, say what to do, and show the healing with its flow of data', async () => {
     await sees('.overview-figure', 'Leader: mon.a since')
     await button('Kill osd.2').click()
+    await tab.page.getByRole('dialog').getByRole('button', { name: 'Kill osd.2' }).click()
     await sees('.overview-check', 'PG_DEGRADED')
     await sees('.live-status', 'Warning')
     await pool.writeFull('missed', new Uint8Array(100_000))

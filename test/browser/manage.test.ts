@@ -33,7 +33,8 @@ describe.skipIf(!hasChromium)('in chromium', () => {
       else await dialog.getByLabel(label, { exact: true }).fill(value)
     }
     await dialog.locator('[type=submit]').press('Enter')
-    await tab.page.locator('dialog:not(:has([role=alert]))').waitFor({ state: 'detached' })
+    if (title === 'Quota' || title === 'Capabilities') await dialog.locator('dialog .danger').press('Enter')
+    await tab.page.locator('dialog:not(:has([role=alert]))').first().waitFor({ state: 'detached' })
     const objections = await dialog.getByRole('alert').allTextContents()
     await tab.page.keyboard.press('Escape')
     return objections.join()

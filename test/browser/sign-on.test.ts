@@ -85,6 +85,24 @@ describe.skipIf(!hasChromium || !(await hasProgram('caddy')))('single sign-on', 
     expect(await page.title()).toBe('inert')
   })
 
+  test('a user with consoleAdmin creates a user, finds a person by name, and checks their access with their claims', async () => {
+    provider.accounts.set('boss', { groups: ['consoleAdmin'] })
+    const page = await signIn('boss', '#/users')
+    await page.getByRole('button', { name: 'New user' }).click()
+    for (const label of ['Name', 'Secret key']) await page.getByLabel(label).fill('newcomer')
+    await page.keyboard.press('Enter')
+    await page.getByRole('region', { name: 'newcomer' }).waitFor()
+    await page.getByRole('row', { name: 'ada sso-' }).getByRole('link').click()
+    await page.getByText('“ada” uses single sign-on').waitFor()
+    await page.getByRole('link', { name: 'Check what this user may do' }).click()
+    await page.getByLabel('Bucket', { exact: true }).fill('homes')
+    for (const [folder, answer] of Object.entries({ ada: 'Allowed', bob: 'Denied' })) {
+      await page.getByLabel('Object key').fill(`${folder}/notes.txt`)
+      await page.keyboard.press('Enter')
+      await page.getByText(answer, { exact: true }).waitFor()
+    }
+  })
+
   test('a user without a policy sees the cause as text', async () => {
     const page = await signIn('eve')
     expect(await page.getByText('This user has no policy').innerText()).toContain('<img src=x')

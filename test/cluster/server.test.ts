@@ -125,7 +125,12 @@ test('a sign-in during the startup waits for the root user, and webhooks trust e
 })
 
 test("the gateway's thread obeys faults, a pause and a kill, and large objects cross it under a memory limit", async () => {
-  const { API, WebUI, errors, stop } = await serve({ ...keysOf('zoe'), MINIO_DEFAULT_BUCKETS: 'photos', MINIO_MEMLIMIT: '220MiB' })
+  const { API, WebUI, errors, stop } = await serve({
+    ...keysOf('zoe'),
+    MINIO_DEFAULT_BUCKETS: 'photos',
+    MINIO_MEMLIMIT: '220MiB',
+    SEPIOLA_CONSOLE_FAULTS: 'on',
+  })
   expect(readLayout(join(dir, '.sepiola')).memoryBytes).toBe(220 << 20)
   const api = await apiCaller({ url: WebUI, accessKey: 'zoe', secretKey: secretOf('zoe') })
   const cluster = async (line: string): Promise<void> => {

@@ -37,7 +37,6 @@ const exceptions: Readonly<Record<string, string>> = {
   'src/cli/fs/transfer.ts: has all of node:fs': '`fs get` writes the paths that the user names, as cp does',
   'src/cli/migrate/mount.ts: has all of node:fs': '`migrate --mount` removes only the entries that its ledger records, one by one',
   'src/env/node/vfs.ts: has all of node:fs': "it redirects a program's own calls to CephFS",
-  'dashboard/server/commands/allowed.ts: removes a tree': 'it lists `fs rm -r`, a command for CephFS',
   'cluster/startup/mixture-advice.ts: removes a tree': 'a message explains why that command leaves a hidden folder',
   'src/mgr/volumes/purge.ts: removes a tree': 'it purges removed subvolumes inside CephFS, and touches no local path',
   ...Object.fromEntries(

@@ -1,6 +1,6 @@
 // The disks view: each OSD's disk with its machine and use, and the commands for an OSD that is down.
 import type { DiskRow } from '../../../src/mon/core/machines/disk-row.ts'
-import { ask, Badge, Card, type Column, CommandLine, formatBytes, Loaded, Meter, session, Table, useFetched } from '../kit/mod.ts'
+import { ask, Badge, Card, type Column, CommandLine, formatBytes, isServer, Loaded, Meter, session, Table, useFetched } from '../kit/mod.ts'
 import { latest } from '../live/store.ts'
 import { text } from './texts.ts'
 
@@ -48,8 +48,8 @@ const DownDisk = ({ row }: { row: DiskRow }) => (
   <Card title={text.isDown(nameOf(row), row.machine)}>
     <p>{text.start}</p>
     <CommandLine words={['cluster', 'start', nameOf(row)]} />
-    {/* The command cannot start a daemon inside another program. */}
-    {!session.value?.cluster?.isInline && (
+    {/* The command cannot start a daemon inside another program, except in a server. */}
+    {(isServer() || !session.value?.cluster?.isInline) && (
       <>
         <p>{text.replace}</p>
         <CommandLine words={['cluster', 'replace-osd', nameOf(row), ...(row.own_disk ? ['--disk', 'PATH'] : [])]} />

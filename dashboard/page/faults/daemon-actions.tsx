@@ -1,7 +1,7 @@
 // The buttons that inject and clear faults on one daemon or a CRUSH bucket. Each button toggles to its inverse, so it keeps the focus.
 import { useState } from 'preact/hooks'
 import type { CrushNode, Daemon } from '../../contract/live.ts'
-import { Action, Card, Notice, Segmented } from '../kit/mod.ts'
+import { Action, Card, hasFaults, Notice, Segmented } from '../kit/mod.ts'
 import { hasEnded } from '../live/condition.ts'
 import { LiveOnly } from '../live/live-only.tsx'
 import { latest } from '../live/store.ts'
@@ -59,9 +59,10 @@ export function DaemonActions({ name }: { name: string }) {
   const mark = osd?.isIn ? 'out' : 'in'
   return (
     <LiveOnly key={name}>
+      {daemon?.state === 'running' && !hasFaults() && <p>{text.isRunning(name)}</p>}
       {daemon ? <ProcessActions daemon={daemon} /> : <Notice>{text.notHere(name)}</Notice>}
       {osd && <Action label={text.verbs[mark]} tone={osd.isIn ? undefined : 'primary'} words={['osd', mark, String(osd.id)]} />}
-      {daemon && <Injections daemon={daemon} />}
+      {daemon && hasFaults() && <Injections daemon={daemon} />}
       {daemon?.ended && (
         <Notice tone="warn">
           {name}: {daemon.ended}
@@ -77,7 +78,7 @@ const BUCKET_OSDS_MAX = 16
 export function BucketActions({ bucket, osds }: { bucket: CrushNode; osds: readonly number[] }) {
   const names = new Set(osds.map((id) => `osd.${id}`))
   const daemons = latest.value?.daemons.filter(({ name }) => names.has(name)) ?? []
-  if (daemons.length === 0 || daemons.length > BUCKET_OSDS_MAX) return null
+  if (!hasFaults() || daemons.length === 0 || daemons.length > BUCKET_OSDS_MAX) return null
   const alive = daemons.filter((daemon) => !hasEnded(daemon))
   const verb = alive.length > 0 ? 'kill' : 'start'
   const [first = [], ...others] = (alive.length > 0 ? alive : daemons).map(({ name }) => ['cluster', verb, name])

@@ -4,10 +4,11 @@ import { texts } from '../kit/mod.ts'
 export const text = texts(
   {
     notHere: (name: string) => `${name} does not run from this cluster’s data directory, so it cannot be controlled here.`,
+    isRunning: (name: string) => `${name} is running.`,
     breakOne: 'Inject a daemon fault',
     daemons: 'Daemons',
     kinds: {
-      osd: 'An OSD stores replicas. A killed OSD is detected immediately, and a paused OSD when its heartbeats time out. Once it is marked out, its replicas are rebuilt on other OSDs.',
+      osd: 'An OSD stores replicas. A killed OSD is detected immediately, and a paused OSD when its heartbeats time out. Once it is marked out, its data is rebuilt on other OSDs, if other replicas exist.',
       mon: 'Monitors maintain the cluster maps. They need a quorum: more than half of them must be able to communicate. Without a quorum, the maps cannot change and new clients cannot connect.',
       mds: 'A metadata server manages the directory tree. If it fails, a standby replays its journal and takes over. Without a standby, file operations block.',
       rgw: 'A gateway translates S3 requests into RADOS operations. It is stateless, so any other gateway can serve the same buckets.',
@@ -59,7 +60,7 @@ export const text = texts(
     separated: (groups: string) => `Current partition: ${groups}`,
     damage: 'Corrupt a replica',
     damageHint:
-      'A bad sector goes unnoticed until it is read. A deep scrub reads all replicas, and a repair replaces the corrupt replica with a good one.',
+      'A bad sector goes unnoticed until it is read. A deep scrub reads all replicas, and a repair replaces the corrupt replica if a good one exists.',
     noObjects: 'No objects with data were found. Write some objects first.',
     pool: 'Pool',
     object: 'Object',
@@ -90,10 +91,11 @@ export const text = texts(
   },
   {
     notHere: (name) => `${name} 不是从此集群的数据目录运行的，无法在这里控制。`,
+    isRunning: (name) => `${name} 正在运行。`,
     breakOne: '向守护进程注入故障',
     daemons: '守护进程',
     kinds: {
-      osd: 'OSD 存放副本。被终止会立即被发现，被暂停则要等心跳超时。被标记为 out 后，它的副本会在别处重建。',
+      osd: 'OSD 存放副本。被终止会立即被发现，被暂停则要等心跳超时。被标记为 out 后，如果还有其他副本，它的数据会在别处重建。',
       mon: '监视器负责维护集群图，并且需要形成仲裁，即过半数的监视器能互相通信。失去仲裁后，集群图无法变更，新客户端也无法连接。',
       mds: '元数据服务器管理目录树。它出故障时，备用服务器会重放日志并接管；若没有备用，文件操作只能等待。',
       rgw: '网关把 S3 请求转换为 RADOS 操作。它是无状态的，因此其他网关也能提供同样的存储桶。',
@@ -143,7 +145,7 @@ export const text = texts(
     separate: '断开',
     separated: (groups) => `当前分区：${groups}`,
     damage: '损坏一个副本',
-    damageHint: '坏扇区在被读取之前不会被发现。深度洗刷会读取所有副本，修复则用完好的副本替换损坏的副本。',
+    damageHint: '坏扇区在被读取之前不会被发现。深度洗刷会读取所有副本，如果还有完好的副本，修复会用它替换损坏的副本。',
     noObjects: '没有找到含数据的对象，请先写入一些。',
     pool: '存储池',
     object: '对象',

@@ -1,6 +1,6 @@
 // The OSD section: the stages from CRUSH's result to the acting set, each OSD's replica, and fault injection buttons.
 import type { Copy, Placement } from '../../contract/follow.ts'
-import { Action, Badge, Facts, formatBytes, href, Notice, type Tone } from '../kit/mod.ts'
+import { Action, Badge, Facts, formatBytes, hasFaults, href, Notice, type Tone } from '../kit/mod.ts'
 import { latest } from '../live/store.ts'
 import { type Changes, isActive, osdName, stateTone } from './placement.ts'
 import { PathSection } from './section.tsx'
@@ -38,7 +38,13 @@ export function Osds({ placement, changes }: { placement: Placement; changes: Ch
     <PathSection
       id="osds"
       title={text.osdsTitle}
-      why={erasure ? text.shardsWhy(erasure.k, placement.size - erasure.k, formatBytes(erasure.unit)) : text.osdsWhy}
+      why={
+        erasure
+          ? text.shardsWhy(erasure.k, placement.size - erasure.k, formatBytes(erasure.unit))
+          : copies.length > 1
+            ? text.osdsWhy
+            : text.onlyCopy
+      }
     >
       <Sets placement={placement} first={first} />
       <output>
@@ -111,9 +117,7 @@ function OsdCard({ osd, copy, before, erasure }: { osd: number; copy?: Copy; bef
         <svg viewBox="0 0 24 24" class="icon" aria-hidden="true">
           <path d="M4 6c0-4 16-4 16 0S4 10 4 6v12c0 4 16 4 16 0V6M4 12c0 4 16 4 16 0" />
         </svg>
-        <h3>
-          <a href={href('faults', { daemon: name })}>{name}</a>
-        </h3>
+        <h3>{hasFaults() ? <a href={href('faults', { daemon: name })}>{name}</a> : name}</h3>
         {copy && <Badge tone={copy.role === 'primary' ? 'accent' : 'neutral'}>{text.roles[copy.role]}</Badge>}
         {isChanged && <Badge tone="warn">{before ? text.was(text.roles[before.role]) : text.isNew}</Badge>}
       </div>

@@ -1,9 +1,24 @@
 // The application frame: handles sign-in, and shows the menu and the view that the URL selects.
 import './frame.css'
 import { useEffect, useErrorBoundary, useRef } from 'preact/hooks'
-import { Badge, checkSession, Empty, Loaded, Notice, route, session, Toasts, useFetched } from '../kit/mod.ts'
+import {
+  adminActions,
+  Badge,
+  checkSession,
+  Empty,
+  type FetchState,
+  get,
+  isServer,
+  Loaded,
+  Notice,
+  route,
+  session,
+  Toasts,
+  useFetched,
+} from '../kit/mod.ts'
 import { LiveStatus, StaleNotice } from '../live/status.tsx'
 import { TimeBar } from '../live/time-bar.tsx'
+import { SafetyCard } from '../safety/card.tsx'
 import { Navigation } from './navigation.tsx'
 import { SignIn } from './sign-in.tsx'
 import { text } from './texts.ts'
@@ -24,8 +39,17 @@ function Content({ view }: { view: View }) {
   )
 }
 
+/** Reads an S3 user's admin: actions again for each view, because its policies can change during the session. */
+function useAdminActions(view: string): FetchState<readonly string[]> {
+  const load = async (signal: AbortSignal) =>
+    (adminActions.value = session.peek()?.s3User ? await get<string[]>('identities/actions', {}, signal) : [])
+  useEffect(() => () => void (adminActions.value = []), [])
+  return useFetched(load, [], view)
+}
+
 function Frame({ name }: { name: string }) {
-  const title = isOffered(name) ? text.views[name] : text.notFound
+  const actions = useAdminActions(name)
+  const title = isOffered(name) ? text.views[name] : actions.value ? text.notFound : '…'
   const s3User = session.value?.s3User
   const heading = useRef<HTMLHeadingElement>(null)
   useEffect(() => {
@@ -54,7 +78,12 @@ function Frame({ name }: { name: string }) {
         </div>
         <TimeBar view={name} />
         <StaleNotice />
-        {isOffered(name) ? <Content key={name} view={views[name]} /> : <Empty>{text.noSuchView}</Empty>}
+        {name === 'buckets' && isServer() && !route.value.params.get('bucket') && <SafetyCard />}
+        {isOffered(name) ? (
+          <Content key={name} view={views[name]} />
+        ) : (
+          <Loaded from={actions}>{() => <Empty>{text.noSuchView}</Empty>}</Loaded>
+        )}
       </main>
     </div>
   )
@@ -64,7 +93,7 @@ export function App() {
   const first = useFetched(checkSession, [])
   if (!session.value) return first.error ? <Loaded from={first}>{() => null}</Loaded> : null
   const { hasCluster, cluster, s3User } = session.value
-  const name = hasCluster ? route.value.view || (s3User ? 'buckets' : 'overview') : 'lab'
+  const name = hasCluster ? route.value.view || (s3User || isServer() ? 'buckets' : 'overview') : 'lab'
   return (
     <>
       {/* The key discards what a view has loaded when another tab signs in as a different user. */}

@@ -3,7 +3,8 @@ import { texts } from '../kit/mod.ts'
 
 export const text = texts(
   {
-    groups: { watch: 'Monitoring', learn: 'Test and learn', data: 'Data' },
+    groups: { watch: 'Monitoring', learn: 'Test and learn', data: 'Data', access: 'Access' },
+    cluster: 'Cluster',
     views: {
       overview: 'Overview',
       map: 'CRUSH map',
@@ -25,6 +26,9 @@ export const text = texts(
       objects: 'Objects',
       pools: 'Pools',
       users: 'Users',
+      groups: 'Groups',
+      policies: 'Policies',
+      access: 'Access check',
     },
     menu: 'Menu',
     skip: 'Skip to content',
@@ -38,8 +42,8 @@ export const text = texts(
     accessKey: 'Access key',
     secretKey: 'Secret key',
     wrongKey: 'The access key or secret key is incorrect, or the key is disabled.',
-    aboutKey: 'An S3 user sees only their own buckets and keys.',
-    aboutRootKey: "The root user's name and password open the whole dashboard. Other users see only their own buckets and keys.",
+    aboutKey: 'An S3 user sees only what their policies allow.',
+    aboutRootKey: "The root user's name and password open the whole dashboard. Other users see only what their policies allow.",
     password: 'Password',
     wrongPassword: 'Incorrect password.',
     tooManyTries: 'Too many failed attempts. Try again in a minute.',
@@ -51,7 +55,8 @@ export const text = texts(
     reload: 'Reload',
   },
   {
-    groups: { watch: '监控', learn: '演练与学习', data: '数据' },
+    groups: { watch: '监控', learn: '演练与学习', data: '数据', access: '访问控制' },
+    cluster: '集群',
     views: {
       overview: '概览',
       map: 'CRUSH 图',
@@ -73,6 +78,9 @@ export const text = texts(
       objects: '对象',
       pools: '存储池',
       users: '用户',
+      groups: '用户组',
+      policies: '策略',
+      access: '权限检查',
     },
     menu: '菜单',
     skip: '跳到正文',
@@ -86,8 +94,8 @@ export const text = texts(
     accessKey: '访问密钥',
     secretKey: '私有密钥',
     wrongKey: '访问密钥或私有密钥不正确，或该密钥已停用。',
-    aboutKey: 'S3 用户只能看到自己的存储桶和密钥。',
-    aboutRootKey: '使用根用户的名称和密码可打开整个仪表盘。其他用户只能看到自己的存储桶和密钥。',
+    aboutKey: 'S3 用户只能看到其策略允许的内容。',
+    aboutRootKey: '使用根用户的名称和密码可打开整个仪表盘。其他用户只能看到其策略允许的内容。',
     password: '密码',
     wrongPassword: '密码不正确。',
     tooManyTries: '登录失败次数过多，请一分钟后再试。',

@@ -1,6 +1,6 @@
 // The views, by their names in the URL. Each is loaded when it is first shown.
 import type { ComponentType } from 'preact'
-import { session } from '../kit/mod.ts'
+import { hasFaults, may, session } from '../kit/mod.ts'
 import type { text } from './texts.ts'
 
 export type ViewName = keyof typeof text.views
@@ -11,6 +11,8 @@ export interface View {
   readonly icon: string
   /** A `public` view needs neither a cluster nor a session. Default: administrators only. */
   readonly audience?: 'public' | 'signed-in' | 's3-users'
+  /** The admin: actions with which an S3 user is offered the view too. */
+  readonly needs?: readonly string[]
   load(): Promise<ComponentType>
 }
 
@@ -114,16 +116,36 @@ export const views: Readonly<Record<ViewName, View>> = {
     load: async () => (await import('../manage/pools/view.tsx')).Pools,
   },
   users: {
-    group: 'data',
+    group: 'access',
+    needs: ['ListUsers'],
     icon: 'M12 4a4 4 0 1 0 .01 0M4 21c1-8 15-8 16 0',
-    load: async () => (await import('../manage/users/view.tsx')).Users,
+    load: async () => (await import('../identities/users-view.tsx')).Users,
+  },
+  groups: {
+    group: 'access',
+    needs: ['ListGroups'],
+    icon: 'M9 5a3.5 3.5 0 1 0 .01 0M2 20c1-7 13-7 14 0M16 5a3.5 3.5 0 0 1 0 7M18 15c2 1 3.5 2 4 5',
+    load: async () => (await import('../identities/groups.tsx')).GroupsView,
+  },
+  policies: {
+    group: 'access',
+    needs: ['ListUserPolicies'],
+    icon: 'M6 3h9l4 4v14H6zM9 11h7M9 15h7',
+    load: async () => (await import('../identities/policies.tsx')).PoliciesView,
+  },
+  access: {
+    group: 'access',
+    needs: ['GetUser', 'GetPolicy'],
+    icon: 'M12 3l8 3c0 8-3 13-8 15-5-2-8-7-8-15zM9 11l2 3 4-5',
+    load: async () => (await import('../identities/access.tsx')).AccessView,
   },
 }
 
 /** Returns whether the current session is offered a view. The server enforces the same limits. */
 export function isOffered(name: string): name is ViewName {
   if (!Object.hasOwn(views, name)) return false
-  const { audience } = views[name as ViewName]
+  const { audience, needs } = views[name as ViewName]
   if (!session.value?.hasCluster) return audience === 'public'
-  return session.value.s3User ? audience !== undefined : audience !== 's3-users'
+  if (session.value.s3User) return needs ? needs.every(may) : audience !== undefined
+  return name === 'faults' ? hasFaults() : audience !== 's3-users'
 }

@@ -1,12 +1,15 @@
-// Action: a button, displayed with the equivalent command.
+// Action: a button, displayed with the equivalent command. It asks before it runs a command that can stop the service, and is hidden if
+// its command injects a fault that the dashboard does not offer.
 
-import { useId, useRef, useState } from 'preact/hooks'
+import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { ruleOf } from '../../contract/allowed-commands.ts'
 import { clusterCall } from '../../contract/cluster-calls.ts'
 import { type CommandOutcome, shellLine, shellWord } from '../../contract/commands.ts'
 import { run, session } from './api.ts'
 import { Notice } from './components.tsx'
 import { Dialog } from './dialog.tsx'
 import { useIsLate } from './fetched.tsx'
+import { hasFaults, isServer } from './rights.ts'
 import { route } from './route.ts'
 import { kitText } from './texts.ts'
 import { notify } from './toasts.tsx'
@@ -52,10 +55,14 @@ interface Command {
 /** Prevents line breaks after hyphens, which would make `--signal` look like two words. */
 const withWholeWords = (line: string) => line.split(/(\S+)/).map((part) => (part.includes('-') ? <span>{part}</span> : part))
 
+/** The verbs of `sepiola cluster` that cannot reach into a server from a terminal. */
+const CONSOLE_ONLY = ['pause', 'resume', 'inject', 'partition', 'heal']
+
 /** Displays a command. The copied text includes `--dir`, so that it works from any directory. */
 export function CommandLine({ words, program = 'sepiola', input, id }: Command & { id?: string }) {
   const { dir, isInline } = session.value?.cluster ?? {}
-  const call = isInline && program === 'sepiola' ? clusterCall(words) : undefined
+  if (isInline && isServer() && words[0] === 'cluster' && CONSOLE_ONLY.includes(words[1] ?? '')) return <span id={id} />
+  const call = isInline && !isServer() && program === 'sepiola' ? clusterCall(words) : undefined
   const pipe = input === undefined ? '' : `printf %s ${shellWord(input)} | `
   const where = program === 'sepiola' && dir ? ['--dir', dir] : []
   return (
@@ -74,7 +81,7 @@ interface ActionProps extends Command {
   readonly disabled?: boolean
   /** The button submits its form: Enter activates it, and it runs only if the form is valid. */
   readonly submits?: boolean
-  /** The confirmation prompt for an irreversible action. */
+  /** The confirmation prompt for an irreversible action. Default: the text for the command's risk, if it has one. */
   readonly confirm?: string
   /** The expected duration of a long-running command on a healthy cluster. */
   readonly takesMs?: number
@@ -88,6 +95,16 @@ const SLOW_NOTICE_MS = 6000
 
 const StillRuns = ({ takesMs = 0 }) => (useIsLate(takesMs + SLOW_NOTICE_MS) ? <Notice>{kitText.stillRuns}</Notice> : null)
 
+const rulesOf = ({ program = 'sepiola', words, andThen = [] }: ActionProps) =>
+  program === 'sepiola' ? [words, ...andThen].flatMap((command) => ruleOf(command) ?? []) : []
+
+function questionOf(props: ActionProps): string | undefined {
+  // Such a button ends a dialog that already shows a warning.
+  const isConfirmation = props.submits && props.tone === 'danger'
+  const risk = isConfirmation ? undefined : rulesOf(props).find((rule) => rule.risk)?.risk
+  return props.confirm ?? (risk && kitText.risks[risk])
+}
+
 export function Action(props: ActionProps) {
   const { label, words, input, program, andThen = [] } = props
   const [phase, setPhase] = useState<'idle' | 'asking' | 'busy'>('idle')
@@ -96,6 +113,10 @@ export function Action(props: ActionProps) {
   const button = useRef<HTMLButtonElement>(null)
   const shown = useRef('')
   shown.current = shellLine(words)
+  const question = questionOf(props)
+  // A confirmation must not pass to another command.
+  useLayoutEffect(() => setPhase((now) => (now === 'asking' ? 'idle' : now)), [shown.current])
+  if (!hasFaults() && rulesOf(props).some(({ isFault }) => isFault)) return null
 
   async function act(): Promise<void> {
     const { view } = route.peek()
@@ -119,7 +140,7 @@ export function Action(props: ActionProps) {
   function click(event: Event & { currentTarget: HTMLButtonElement }): void {
     event.preventDefault()
     if (phase !== 'idle' || (props.submits && event.currentTarget.form?.reportValidity() === false)) return
-    if (props.confirm) setPhase('asking')
+    if (question) setPhase('asking')
     else void act()
   }
 
@@ -146,7 +167,8 @@ export function Action(props: ActionProps) {
       {failure?.of === shown.current && <Notice tone="error">{failure.message}</Notice>}
       {phase === 'asking' && (
         <Dialog title={label} onClose={() => setPhase('idle')}>
-          <p>{props.confirm}</p>
+          <p>{question}</p>
+          {!props.confirm && <CommandLine words={words} />}
           <div class="row">
             <button type="button" class="danger" onClick={act}>
               {label}

@@ -30,6 +30,13 @@ export const kitText = texts(
     more: (count: number) => `Show more (${count} left)`,
     unreachable: 'The dashboard server is not responding. Check that the cluster is still running.',
     closeDetails: 'Close details',
+    risks: {
+      daemon: 'This can stop the service. Requests fail or wait while a daemon that they need is unavailable.',
+      placement: 'This can stop the service. Data is unavailable if too few other OSDs can hold it.',
+      pool: 'This can stop the service. Reads and writes fail or wait if the pool’s new name or settings do not suit its clients and disks.',
+      data: 'This can stop the service. Clients and daemons that need this data may be unable to read it.',
+      access: 'This can stop the service for every application that uses these credentials.',
+    },
   },
   {
     loading: '加载中…',
@@ -45,5 +52,12 @@ export const kitText = texts(
     more: (count) => `显示更多（还有 ${count} 项）`,
     unreachable: '仪表盘服务器没有响应。请检查集群是否仍在运行。',
     closeDetails: '关闭详情',
+    risks: {
+      daemon: '此操作可能中断服务。所需的守护进程不可用时，请求会失败或等待。',
+      placement: '此操作可能中断服务。如果能存放数据的其他 OSD 太少，数据将不可用。',
+      pool: '此操作可能中断服务。如果存储池的新名称或设置与客户端和磁盘不匹配，读写会失败或等待。',
+      data: '此操作可能中断服务。需要这些数据的客户端和守护进程可能无法读取它们。',
+      access: '此操作可能中断所有使用这些凭据的程序的服务。',
+    },
   },
 )

@@ -3,7 +3,7 @@ import { useState } from 'preact/hooks'
 import { Action, Dialog, Field } from '../kit/mod.ts'
 import { text } from './texts.ts'
 
-type Values<Name extends string> = Readonly<Record<Name, string>>
+export type Values<Name extends string> = Readonly<Record<Name, string>>
 
 export interface Input<Name extends string = never> {
   readonly label: string
@@ -13,6 +13,9 @@ export interface Input<Name extends string = never> {
   /** Existing names. The form rejects them, because the command would succeed without creating anything. */
   readonly taken?: readonly string[]
   readonly isOptional?: boolean
+  readonly isSecret?: boolean
+  /** The height of a field for a document. */
+  readonly rows?: number
   /** The range of an integer field. */
   readonly range?: readonly [min: number, max: number]
   /** The labels of the choices, by value. */
@@ -20,7 +23,7 @@ export interface Input<Name extends string = never> {
   isShown?(values: Values<Name>): boolean
 }
 
-interface FormProps<Name extends string> {
+export interface FormProps<Name extends string> {
   readonly title: string
   /** The label of the submit button. Default: the title. */
   readonly submit?: string
@@ -29,7 +32,10 @@ interface FormProps<Name extends string> {
   readonly warning?: string
   readonly class?: string
   commands(values: Values<Name>): readonly (readonly string[])[]
-  onDone(values: Values<Name>): void
+  /** Default: sepiola. The server cannot run another program's commands, so they need `perform`. */
+  readonly program?: string
+  perform?(values: Values<Name>): Promise<unknown>
+  onDone?(values: Values<Name>): void
 }
 
 function Control({ input, value, onInput }: { input: Omit<Input, 'isShown'>; value: string; onInput(value: string): void }) {
@@ -37,11 +43,13 @@ function Control({ input, value, onInput }: { input: Omit<Input, 'isShown'>; val
   const shared = {
     value,
     required: !input.isOptional,
-    onInput({ currentTarget: control }: { currentTarget: HTMLInputElement | HTMLSelectElement }) {
+    onInput({ currentTarget: control }: { currentTarget: HTMLInputElement | HTMLSelectElement | HTMLTextAreaElement }) {
       control.setCustomValidity(input.taken?.includes(control.value) ? text.taken : '')
       onInput(control.value)
     },
   }
+  if (input.rows) return <textarea class="mono" rows={input.rows} autocapitalize="off" spellcheck={false} {...shared} />
+  if (input.isSecret) return <input type="password" autocomplete="new-password" {...shared} />
   if (range) return <input type="number" min={range[0]} max={range[1]} {...shared} />
   if (!choices) return <input type="text" pattern={input.pattern} autocapitalize="off" autocomplete="off" spellcheck={false} {...shared} />
   return (
@@ -60,6 +68,7 @@ function Form<Name extends string>(props: FormProps<Name>) {
   const [values, setValues] = useState(
     () => Object.fromEntries(inputs.map(([name, { first = '' }]) => [name, String(first)])) as Values<Name>,
   )
+  const { perform } = props
   const [words = [], ...andThen] = props.commands(values)
   return (
     <form class="stack">
@@ -77,7 +86,9 @@ function Form<Name extends string>(props: FormProps<Name>) {
         tone={props.warning ? 'danger' : 'primary'}
         words={words}
         andThen={andThen}
-        onDone={() => props.onDone(values)}
+        program={props.program}
+        perform={perform && (() => perform(values))}
+        onDone={() => props.onDone?.(values)}
       />
     </form>
   )
@@ -87,7 +98,7 @@ export function FormButton<Name extends string = never>(props: FormProps<Name>) 
   const [isOpen, setOpen] = useState(false)
   const done = (values: Values<Name>): void => {
     setOpen(false)
-    props.onDone(values)
+    props.onDone?.(values)
   }
   return (
     <>

@@ -4,7 +4,7 @@ import { texts } from '../kit/mod.ts'
 export const text = texts(
   {
     intro:
-      'CRUSH descends this tree to choose the OSDs of each PG. Click a bucket to zoom in, or an OSD to see its details and inject faults. Bars show disk usage, and arrows show recovery traffic.',
+      'CRUSH descends this tree to choose the OSDs of each PG. Click a bucket to zoom in, or an OSD to see its details and actions. Bars show disk usage, and arrows show recovery traffic.',
     path: 'Location in the CRUSH tree',
     cluster: 'Cluster',
     elsewhere: 'The rest of the cluster',
@@ -25,8 +25,7 @@ export const text = texts(
     itsCharts: 'Show charts',
   },
   {
-    intro:
-      'CRUSH 沿这棵树向下为每个 PG 选择 OSD。点击某一部分可进入，点击 OSD 可查看详情或注入故障。色条表示磁盘用量，箭头表示恢复的流向。',
+    intro: 'CRUSH 沿这棵树向下为每个 PG 选择 OSD。点击某一部分可进入，点击 OSD 可查看详情和操作。色条表示磁盘用量，箭头表示恢复的流向。',
     path: '在 CRUSH 树中的位置',
     cluster: '集群',
     elsewhere: '集群的其余部分',

@@ -24,8 +24,8 @@ export const advices = {
   },
   osdDown: {
     codes: ['OSD_DOWN'],
-    en: 'An OSD is down, and other replicas serve its data in the meantime. Bring the OSD back, or mark it out so that its data is recovered on other OSDs. By default, the monitors mark it out after 10 minutes.',
-    zh: '有 OSD 没有响应，暂由其他副本提供服务。请恢复它，或将它标记为 out，让数据复制到别处。默认情况下，监视器会在 10 分钟后自动这样做。',
+    en: 'An OSD is down. Data that has no replica elsewhere is unavailable until you bring the OSD back. Other data is recovered on the remaining OSDs once the OSD is marked out, by default after 10 minutes.',
+    zh: '有 OSD 没有响应。在它恢复之前，没有其他副本的数据不可用。它被标记为 out 后（默认在 10 分钟后），其余数据会在其他 OSD 上恢复。',
   },
   bucketDown: {
     codes: ['OSD_*_DOWN'],
@@ -94,8 +94,8 @@ export const advices = {
   },
   damaged: {
     codes: ['PG_DAMAGED'],
-    en: 'The replicas of an object are inconsistent or unreadable. A repair replaces the bad replicas with good ones.',
-    zh: '对象的副本不一致或无法读取。修复会用完好的副本替换损坏的副本。',
+    en: 'The replicas of an object are inconsistent or unreadable. A repair replaces the bad replicas if a good one exists. Otherwise, restore the object from a backup.',
+    zh: '对象的副本不一致或无法读取。如果还有完好的副本，修复会用它替换损坏的副本；否则请从备份恢复该对象。',
   },
   scrubErrors: {
     codes: ['OSD_SCRUB_ERRORS'],
@@ -119,8 +119,8 @@ export const advices = {
   },
   badDisk: {
     codes: ['OSD_TOO_MANY_REPAIRS', 'OSD_RECORDS_LOST'],
-    en: 'A disk has lost data, which must be restored from other replicas. Replace the disk, or check it and clear the warning.',
-    zh: '有磁盘丢失了数据，需要靠其他副本补回。请更换磁盘，或在检查后清除警告。',
+    en: 'A disk has lost data, which must be restored from another replica or a backup. Replace the disk, or check it and clear the warning.',
+    zh: '有磁盘丢失了数据，需要靠其他副本或备份补回。请更换磁盘，或在检查后清除警告。',
   },
   lateScrub: {
     codes: ['PG_NOT_SCRUBBED', 'PG_NOT_DEEP_SCRUBBED'],

@@ -1,6 +1,6 @@
 // The health card: each check's summary from the monitors, its explanation, and the suggested commands.
 import type { HealthCheck, Picture } from '../../contract/live.ts'
-import { Action, Badge, Card, CommandLine, language } from '../kit/mod.ts'
+import { Action, Badge, Card, CommandLine, hasFaults, language } from '../kit/mod.ts'
 import { HealthBadge } from '../live/status.tsx'
 import { isPast } from '../live/store.ts'
 import { healthOf, healthTones } from '../live/tones.ts'
@@ -58,7 +58,7 @@ export function HealthCard({ picture }: { picture: Picture }) {
       ) : (
         gravest.map((check) => <Check key={check.code} check={check} picture={picture} />)
       )}
-      {health === 'HEALTH_OK' && !isPast.value && <Hints picture={picture} />}
+      {health === 'HEALTH_OK' && !isPast.value && hasFaults() && <Hints picture={picture} />}
     </Card>
   )
 }

@@ -17,7 +17,9 @@ export function Hints({ picture }: { picture: Picture }) {
   return (
     <div class="overview-hints">
       <h3>{text.tryThis}</h3>
-      <p class="muted">{text.primer}</p>
+      <p class="muted">
+        {text.primer} {picture.pools.length > 0 && (picture.pools.every(({ size }) => size > 1) ? text.redundant : text.notRedundant)}
+      </p>
       <ol>
         {hint('faults')}
         {victim && (

@@ -37,7 +37,10 @@ const reviveNamed = (picture: Picture, check: HealthCheck): Remedy[] => {
 
 const remedies: Readonly<Partial<Record<HealthProblem, (picture: Picture, check: HealthCheck) => Remedy[]>>> = {
   monitorDown: (picture) => reviveAll(picture, 'mon'),
-  osdDown: (picture, check) => [...reviveNamed(picture, check), ...osdsIn(check).map((osd) => click('out', osd, `osd out ${osd}`))],
+  osdDown: (picture, check) => [
+    ...reviveNamed(picture, check),
+    ...(picture.osds.length === 1 ? [] : osdsIn(check)).map((osd) => click('out', osd, `osd out ${osd}`)),
+  ],
   fewOsds: () => [addOsd],
   flags: ({ flags }) =>
     [...new Set(flags.map((flag) => flag.replace(/^pause(rd|wr)$/, 'pause')))].map((flag) => click('unset', flag, `osd unset ${flag}`)),
@@ -46,7 +49,13 @@ const remedies: Readonly<Partial<Record<HealthProblem, (picture: Picture, check:
   diskFull: (picture, check) => [...reviveNamed(picture, check), addOsd],
   ratios: () => typed('osd set-nearfull-ratio 0.85', 'osd set-backfillfull-ratio 0.9', 'osd set-full-ratio 0.95'),
   poolFull: () => typed('df detail', 'osd pool set-quota POOL max_bytes 0'),
-  oneCopy: ({ pools }) => pools.filter(({ size }) => size === 1).map(({ name }) => ({ words: ['osd', 'pool', 'set', name, 'size', '3'] })),
+  // A size above the number of OSDs could block the pool.
+  oneCopy: ({ pools, osds }) =>
+    osds.length < 2
+      ? typed('cluster add-osd --disk PATH', 'osd pool set-replicas 2')
+      : pools
+          .filter(({ size }) => size === 1)
+          .map(({ name }) => ({ words: ['osd', 'pool', 'set', name, 'size', String(Math.min(3, osds.length))] })),
   pgCount: () => typed('osd pool set POOL pg_num NUMBER'),
   unavailable: (_, check) => typed(`pg ${pgsIn(check)[0] ?? 'PGID'} query`),
   // An OSD that is out does not raise OSD_DOWN, which would otherwise offer these commands.

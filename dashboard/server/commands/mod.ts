@@ -1,10 +1,11 @@
 // Runs the commands of the dashboard's buttons with the code of the `sepiola` program, so a button does exactly what its command does.
 import { allEnded } from '../../../src/base/mod.ts'
+import { ruleOf } from '../../contract/allowed-commands.ts'
 import { type CommandRequest, shellLine } from '../../contract/commands.ts'
+import { checkFaultsOffered } from '../faults/offered.ts'
 import type { ClusterHost } from '../host.ts'
 import { type Call, HttpError, jsonBody, type Routes } from '../http/route.ts'
 import { WRITE_MS, withTimeout } from '../timeouts.ts'
-import { isAllowed } from './allowed.ts'
 
 const RUNNING_MAX = 32
 const NO_MDS = 'the command has not finished, and continues in the background; the metadata server may not be responding'
@@ -17,7 +18,9 @@ async function requestOf(host: ClusterHost, call: Call): Promise<CommandRequest>
   const { words, input = '' } = await jsonBody(call)
   if (!Array.isArray(words) || !words.every((word) => typeof word === 'string') || typeof input !== 'string')
     throw new HttpError(400, "invalid command: 'words' must be a list of strings and 'input' a string")
-  if (!isAllowed(words)) throw new HttpError(403, `the dashboard cannot run '${shellLine(words.slice(0, 3))}'; run it in a terminal`)
+  const rule = ruleOf(words)
+  if (!rule) throw new HttpError(403, `the dashboard cannot run '${shellLine(words.slice(0, 3))}'; run it in a terminal`)
+  if (rule.isFault) checkFaultsOffered(host)
   // Any other global flag could select another cluster or a local file.
   if (host.commands.hasGlobalOptions(words) || beforeNames(words).some((word) => word.startsWith('--format=')))
     throw new HttpError(

@@ -6,6 +6,7 @@ import type { PlacedObject } from '../../contract/faults.ts'
 import type { ClusterHost } from '../host.ts'
 import type { Routes } from '../http/route.ts'
 import { READ_MS, withTimeout } from '../timeouts.ts'
+import { checkFaultsOffered } from './offered.ts'
 
 const LOOKED_AT_MAX = 200
 const OFFERED_MAX = 30
@@ -24,6 +25,8 @@ async function objectsOf(rados: Rados, pool: string, signal: AbortSignal): Promi
 }
 
 export const routes = (host: ClusterHost): Routes => ({
-  'GET objects': ({ query, signal }) =>
-    withTimeout(READ_MS, TIMEOUT_MESSAGE, signal, async (wait) => objectsOf(await host.rados(), query.get('pool') ?? '', wait)),
+  'GET objects': ({ query, signal }) => {
+    checkFaultsOffered(host)
+    return withTimeout(READ_MS, TIMEOUT_MESSAGE, signal, async (wait) => objectsOf(await host.rados(), query.get('pool') ?? '', wait))
+  },
 })

@@ -114,11 +114,13 @@ export const modules: Readonly<Record<string, Module>> = {
     imports: [...COMMON, 'src/maps', 'src/librados'],
     publicFiles: [
       'access/accounts.ts',
+      'access/explanation.ts',
       'access/openid.ts',
       'access/policies/duplicate-keys.ts',
       'access/signatures/canonical.ts',
       'api/minio/encrypted-body.ts',
       'common/errors.ts',
+      'for-dashboard.ts',
       'for-migration.ts',
       'gateway/setup/apply.ts',
       'gateway/setup/file.ts',

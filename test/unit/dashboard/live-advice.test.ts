@@ -2,10 +2,10 @@
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { ruleOf } from '../../../dashboard/contract/allowed-commands.ts'
 import type { HealthCheck, Picture } from '../../../dashboard/contract/live.ts'
 import { advices, type HealthProblem, problemOf } from '../../../dashboard/page/overview/advice.ts'
 import { remediesOf } from '../../../dashboard/page/overview/remedies.ts'
-import { isAllowed } from '../../../dashboard/server/commands/allowed.ts'
 import { BLANK } from '../../../dashboard/server/live/map-picture.ts'
 
 const src = join(import.meta.dirname, '../../../src')
@@ -40,7 +40,7 @@ test('the remedies for an OSD take back what was done to it, in an order that wo
   expect(lines).toEqual(['cluster heal', 'cluster inject osd.1 clear disk-error', 'cluster start osd.1', 'osd out osd.1'])
 })
 
-test('the server runs every remedy that has a button', () => {
+test('the server runs every remedy that has a button, even without fault injection', () => {
   const all = (Object.keys(advices) as HealthProblem[]).flatMap((trouble) => remediesOf(trouble, broken, check))
-  expect(all.filter(({ verb, words }) => verb && !isAllowed(words))).toEqual([])
+  expect(all.filter(({ verb, words }) => verb && (!ruleOf(words) || ruleOf(words)?.isFault))).toEqual([])
 })

@@ -102,6 +102,10 @@ describe('the session of an S3 user', () => {
       // Its stream reports the refusal.
       'POST api/browse/buckets/batch': 200,
       'POST api/browse/buckets/link': 200,
+      // identities.long.test.ts sends valid requests to these routes.
+      'GET api/identities/actions': 200,
+      'POST api/identities/call': 400,
+      'POST api/identities/check': 400,
       'GET api/s3/keys': 200,
       'DELETE api/s3/keys': 404,
     })

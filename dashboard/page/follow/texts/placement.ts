@@ -44,9 +44,10 @@ export const text = texts(
     tooFew: (found: number, size: number) => `CRUSH found only ${found} of ${size} OSDs, because the rule allows no other location.`,
     osdsTitle: 'The OSDs store the object',
     osdsWhy:
-      'These cards show what each OSD reports about its replica. If you kill the primary, the next OSD takes over and no data moves. If you then mark it out, CRUSH selects a replacement, if one is available, and the other OSDs fill it.',
+      'These cards show what each OSD reports about its replica. If the primary fails, the next OSD takes over and no data moves. If you then mark it out, CRUSH selects a replacement, if one is available, and the other OSDs fill it.',
+    onlyCopy: 'Only one OSD stores this object. If that OSD fails, no other can take over.',
     shardsWhy: (k: number, m: number, unit: string) =>
-      `The object is striped over ${k} data shards in units of ${unit}, with ${m} more for coding. Any ${k} shards can reconstruct it. If you kill an OSD, its position stays empty until it returns or is marked out.`,
+      `The object is striped over ${k} data shards in units of ${unit}, with ${m} more for coding. Any ${k} shards can reconstruct it. If an OSD fails, its position stays empty until it returns or is marked out.`,
     sets: {
       raw: 'The OSDs that CRUSH selects, whether they are up or down.',
       upmapped: 'An upmap entry in the OSD map overrides CRUSH, usually to balance disk usage.',
@@ -123,9 +124,10 @@ export const text = texts(
     tooFew: (found, size) => `需要 ${size} 个位置，CRUSH 找到 ${found} 个后放弃：再也找不到规则允许的位置。`,
     osdsTitle: '数据在这些 OSD 上',
     osdsWhy:
-      '这些卡片显示各 OSD 报告的副本状态。终止主 OSD 后，下一个 OSD 会接管，数据不会迁移。再把它标记为 out，CRUSH 会选出替代的 OSD（如果有），由其余 OSD 为它填充数据。',
+      '这些卡片显示各 OSD 报告的副本状态。主 OSD 发生故障后，下一个 OSD 会接管，数据不会迁移。再把它标记为 out，CRUSH 会选出替代的 OSD（如果有），由其余 OSD 为它填充数据。',
+    onlyCopy: '只有一个 OSD 存放此对象。如果它发生故障，没有其他 OSD 可以接管。',
     shardsWhy: (k, m, unit) =>
-      `对象以 ${unit} 为单位轮流分到 ${k} 个分片，另有 ${m} 个分片保存校验：任意 ${k} 个即可还原。终止一个 OSD：它的位置会空着，直到它恢复或被标记为 out。`,
+      `对象以 ${unit} 为单位轮流分到 ${k} 个分片，另有 ${m} 个分片保存校验：任意 ${k} 个即可还原。某个 OSD 发生故障后，它的位置会空着，直到它恢复或被标记为 out。`,
     sets: {
       raw: 'CRUSH 选出的 OSD，无论它们是否在线。',
       upmapped: 'OSD 图中的 upmap 条目覆盖了 CRUSH 的结果，通常用于均衡磁盘用量。',

@@ -21,7 +21,7 @@ export const text = texts(
     readFrom: (count: number) => `from ${count}`,
     writtenTo: (count: number) => `to ${count}`,
     safe: (spare: number) => `safe, tolerates ${spare} more`,
-    atRisk: 'safe, no redundancy left',
+    atRisk: 'intact, without redundancy',
     gone: 'lost, unless OSDs return',
     space: (factor: string, stored: string, used: string) =>
       `Raw space: ${factor} × the data. The ${stored} stored in this pool would use ${used}.`,

@@ -88,7 +88,12 @@ function Account({ uid, info, reload, onRemoved }: Props & { onRemoved(): void }
           commands={({ name, email }) => user('modify', `--display-name=${name}`, `--email=${email}`)}
           onDone={reload}
         />
-        <FormButton title={text[turn]} commands={() => user(turn)} onDone={reload} />
+        <FormButton
+          title={text[turn]}
+          warning={info.suspended ? undefined : text.removeUser(uid)}
+          commands={() => user(turn)}
+          onDone={reload}
+        />
         <FormButton title={text.remove} warning={text.removeUser(uid)} commands={() => user('rm')} onDone={onRemoved} />
       </div>
     </Card>
@@ -117,7 +122,7 @@ function User({ uid, onRemoved }: { uid: string; onRemoved(): void }) {
 export function S3Users() {
   const users = useFetched((signal) => ask<string[]>(['user', 'ls'], signal), [])
   const chosen = route.value.params.get('uid')
-  const show = (uid?: string): void => {
+  const show = (uid = ''): void => {
     users.reload()
     go('users', { uid })
   }

@@ -6,7 +6,6 @@ import { isCode } from '../../common/errors.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import { asCaller } from '../../service/identities/administration.ts'
 import { permit } from '../../service/identities/permissions/minio.ts'
-import { signOnName } from '../../service/sign-on/sign-in.ts'
 import type { Group } from '../../storage/identities/groups.ts'
 import { newEntityId } from '../../storage/identities/records.ts'
 import type { User } from '../../storage/identities/users.ts'
@@ -110,7 +109,7 @@ export const userOperations: AdminOperations = {
       permit(call, { action: 'ListUsers', iam: [account.iam('ListUsers', 'user')] })
       const groups = await account.groups()
       // MinIO's clients do not expect this field, so only the dashboard gets it.
-      const person = ({ signOn }: User) => signOn && !call.keyOwner && { signOnName: signOnName(signOn) }
+      const person = ({ signOn, displayName }: User) => signOn && !call.keyOwner && { signOnName: displayName }
       return encrypted(
         call,
         Object.fromEntries((await account.users()).map((user) => [userName(user), { ...infoOf(user, groups), ...person(user) }])),

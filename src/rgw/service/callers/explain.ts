@@ -11,11 +11,11 @@ import { S3Error } from '../../common/errors.ts'
 import { type Peer, Query } from '../../http/request.ts'
 import { ownerFor } from '../../storage/identities/requesters.ts'
 import type { User } from '../../storage/identities/users.ts'
+import { decisionOf, expectedBucket } from '../calls/authorize.ts'
+import type { S3Call } from '../calls/call.ts'
+import { checkCallerActive } from '../calls/suspension.ts'
 import { checkSignOn } from '../sign-on/validity.ts'
 import type { Store } from '../store.ts'
-import { decisionOf, expectedBucket } from './authorize.ts'
-import type { S3Call } from './call.ts'
-import { checkCallerActive } from './suspension.ts'
 
 /** A request without optional headers, signed in its Authorization header unless it is anonymous. */
 export interface SupposedRequest {

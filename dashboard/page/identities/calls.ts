@@ -1,0 +1,70 @@
+// The calls of the identity views. They are the operations of MinIO's admin API, so each button does what its `mc admin` command does.
+import { signal } from '@preact/signals'
+import type { AdminRequest } from '../../contract/identities.ts'
+import { type FetchState, may, post, useFetched } from '../kit/mod.ts'
+
+type Query = AdminRequest['query']
+export type Status = 'enabled' | 'disabled'
+export interface UserInfo {
+  readonly status: Status
+  /** Separated by commas. */
+  readonly policyName?: string
+  readonly memberOf?: readonly string[]
+  /** The person behind a user that single sign-on has created. */
+  readonly signOnName?: string
+}
+
+const changes = signal(0)
+
+const read = <T>(name: string, query: Query = {}, abort?: AbortSignal): Promise<T> =>
+  post('identities/call', { operation: `GET ${name}`, query } satisfies AdminRequest, abort)
+
+/** Reads again after each change. */
+export const useRead = <T>(name: string, query: Query = {}): FetchState<T> =>
+  useFetched((abort) => read<T>(name, query, abort), [name, JSON.stringify(query)], changes.value)
+
+export function change<T>(operation: string, query: Query, content: object | string = ''): Promise<T> {
+  const body = typeof content === 'string' ? content : JSON.stringify(content)
+  return post<T>('identities/call', { operation, query, body } satisfies AdminRequest).finally(() => changes.value++)
+}
+
+const lists = {
+  users: ['list-users', 'ListUsers'],
+  groups: ['groups', 'ListGroups'],
+  policies: ['list-canned-policies', 'ListUserPolicies'],
+} as const
+export type Kind = keyof typeof lists
+export const mayList = (kind: Kind): boolean => may(lists[kind][1])
+
+/** The list is empty if the session may not read it. */
+export function useNames(kind: Kind): FetchState<string[]> {
+  async function load(abort: AbortSignal): Promise<string[]> {
+    const found = mayList(kind) ? await read<object>(lists[kind][0], {}, abort) : []
+    return (Array.isArray(found) ? found : Object.keys(found)).sort()
+  }
+  return useFetched(load, [kind], changes.value)
+}
+
+export const namesIn = (list = ''): string[] => list.split(',').filter(Boolean)
+
+/** A change, with the arguments of the equivalent `mc` command. */
+export interface Step {
+  readonly words: readonly string[]
+  perform(): Promise<unknown>
+}
+export const step = (command: string, names: readonly string[], perform: Step['perform']): Step => ({
+  words: ['admin', ...command.split(' '), 'ALIAS', ...names],
+  perform,
+})
+
+export function attachment(isAdded: boolean, policy: string, kind: 'user' | 'group', name: string): Step {
+  const verb = isAdded ? 'attach' : 'detach'
+  const body = { policies: [policy], [kind]: name }
+  return step(`policy ${verb}`, [policy, `--${kind}`, name], () => change(`POST idp/builtin/policy/${verb}`, {}, body))
+}
+
+/** Without members, it creates or deletes the group. */
+export const membership = (isAdded: boolean, group: string, ...members: string[]): Step =>
+  step(`group ${isAdded ? 'add' : 'rm'}`, [group, ...members], () =>
+    change('PUT update-group-members', {}, { group, members, isRemove: !isAdded }),
+  )

@@ -1,0 +1,101 @@
+// The parts that the views of users, groups and policies share.
+import type { ComponentChildren } from 'preact'
+import { Badge, Card, href, Loaded, may, route, Table } from '../kit/mod.ts'
+import { FormButton, type FormProps, type Input, type Values } from '../manage/form.tsx'
+import { attachment, type Kind, mayList, type Step, useNames } from './calls.ts'
+import { text } from './texts.ts'
+
+/** A form that runs its steps in order. It is hidden unless the session has the admin: action in `needs`. */
+export function Change<Name extends string = never>({
+  needs,
+  steps,
+  ...form
+}: Omit<FormProps<Name>, 'commands'> & { needs: string; steps(values: Values<Name>): readonly Step[] }) {
+  async function perform(values: Values<Name>): Promise<void> {
+    for (const one of steps(values)) await one.perform()
+  }
+  if (!may(needs)) return null
+  return <FormButton {...form} program="mc" commands={(values) => steps(values).map(({ words }) => words)} perform={perform} />
+}
+
+export const chosenName = (): string | null => route.value.params.get('name')
+
+export const NameLink = ({ kind, name }: { kind: Kind; name: string }) =>
+  mayList(kind) ? (
+    <a class="name" href={href(kind, { name })}>
+      {name}
+    </a>
+  ) : (
+    <span class="name">{name}</span>
+  )
+
+export const NameLinks = ({ kind, names }: { kind: Kind; names: readonly string[] }) => (
+  <span class="row">{names.length > 0 ? names.map((name) => <NameLink key={name} kind={kind} name={name} />) : '–'}</span>
+)
+
+export const State = ({ isEnabled }: { isEnabled: boolean }) => (
+  <Badge tone={isEnabled ? 'ok' : 'warn'}>{isEnabled ? text.enabled : text.disabled}</Badge>
+)
+
+export function NameList({ kind, create }: { kind: 'groups' | 'policies'; create(taken: readonly string[]): ComponentChildren }) {
+  const names = useNames(kind)
+  return (
+    <Card title={text.all[kind]} actions={names.value && create(names.value)}>
+      <Loaded from={names}>
+        {(rows) => (
+          <Table
+            label={text.all[kind]}
+            rows={rows}
+            rowKey={(name) => name}
+            isCurrent={(name) => name === chosenName()}
+            columns={[{ title: text.name, cell: (name) => <NameLink kind={kind} name={name} /> }]}
+          />
+        )}
+      </Loaded>
+    </Card>
+  )
+}
+
+/** A field that selects a user, group or policy. A session that may not list them types the name. */
+export function useChoice(kind: Kind, except: readonly string[] = []): Input {
+  const { value: names = [], error } = useNames(kind)
+  const choices = Object.fromEntries([['', '–'], ...names.filter((name) => !except.includes(name)).map((name) => [name, name])])
+  return { label: text.one[kind], choices: mayList(kind) && !error ? choices : undefined }
+}
+
+interface RelatedProps {
+  readonly kind: Kind
+  readonly names: readonly string[]
+  readonly needs: readonly [toAdd: string, toRemove: string]
+  step(isAdded: boolean, name: string): Step
+}
+
+/** The policies, groups or members of the selected item. */
+export function Related({ kind, names, needs: [toAdd, toRemove], step }: RelatedProps) {
+  const { title, add, remove, none } = text.related[kind]
+  const inputs = { name: useChoice(kind, names) }
+  const removal = (name: string) => (
+    <Change needs={toRemove} title={remove} class="small" warning={text.askUnlink(name)} steps={() => [step(false, name)]} />
+  )
+  return (
+    <Card title={title} actions={<Change needs={toAdd} title={add} inputs={inputs} steps={({ name }) => [step(true, name)]} />}>
+      <Table
+        label={title}
+        rows={names}
+        rowKey={(name) => name}
+        empty={none}
+        columns={[
+          { title: text.name, cell: (name) => <NameLink kind={kind} name={name} /> },
+          ...(may(toRemove) ? [{ title: text.actions, cell: removal }] : []),
+        ]}
+      />
+    </Card>
+  )
+}
+
+export const MEMBERSHIP = ['AddUserToGroup', 'RemoveUserFromGroup'] as const
+export const ATTACHMENT = 'UpdatePolicyAssociation'
+
+export const AttachedPolicies = ({ of, name, policies }: { of: 'user' | 'group'; name: string; policies: readonly string[] }) => (
+  <Related kind="policies" names={policies} needs={[ATTACHMENT, ATTACHMENT]} step={(isAdded, one) => attachment(isAdded, one, of, name)} />
+)

@@ -1,0 +1,114 @@
+// The users of `mc admin user`, with their policies, groups and service accounts. #/users?name=NAME
+import { Card, go, href, Loaded, may, Table } from '../kit/mod.ts'
+import { SelectionCards } from '../manage/selection.tsx'
+import { attachment, change, membership, namesIn, type Status, step, type UserInfo, useRead } from './calls.ts'
+import { ATTACHMENT, AttachedPolicies, Change, chosenName, MEMBERSHIP, NameLink, NameLinks, Related, State, useChoice } from './parts.tsx'
+import { ServiceAccounts } from './service-accounts.tsx'
+import { text } from './texts.ts'
+
+const secretInput = () => ({ label: text.secretKey, hint: text.secretHint, isSecret: true })
+const save = (accessKey: string, secretKey: string, status: Status) =>
+  step('user add', [accessKey, 'SECRET'], () => change('PUT add-user', { accessKey }, { secretKey, status }))
+
+function NewUser({ taken }: { taken: readonly string[] }) {
+  const policy = { ...useChoice('policies'), hint: text.policyHint, isOptional: true, isShown: () => may(ATTACHMENT) }
+  return (
+    <Change
+      needs="CreateUser"
+      title={text.newUser}
+      submit={text.create}
+      class="primary"
+      inputs={{ name: { label: text.name, hint: text.userHint, taken }, secret: secretInput(), policy }}
+      steps={({ name, secret, policy }) => [save(name, secret, 'enabled'), ...(policy ? [attachment(true, policy, 'user', name)] : [])]}
+      onDone={({ name }) => go('users', { name })}
+    />
+  )
+}
+
+function User({ name, info: { status, policyName, memberOf = [], signOnName } }: { name: string; info: UserInfo }) {
+  const isEnabled = status === 'enabled'
+  const turn = isEnabled ? 'disable' : 'enable'
+  return (
+    <SelectionCards>
+      <Card title={<span class="name">{name}</span>} actions={<State isEnabled={isEnabled} />}>
+        {signOnName && <p class="name">{text.signedOn(signOnName)}</p>}
+        <div class="row">
+          {!signOnName && (
+            <Change
+              needs="CreateUser"
+              title={text.changeSecret}
+              warning={text.askSecret}
+              inputs={{ secret: secretInput() }}
+              steps={({ secret }) => [save(name, secret, status)]}
+            />
+          )}
+          <Change
+            needs={isEnabled ? 'DisableUser' : 'EnableUser'}
+            title={text[turn]}
+            warning={isEnabled ? text.askUser(name) : undefined}
+            steps={() => [step(`user ${turn}`, [name], () => change('PUT set-user-status', { accessKey: name, status: `${turn}d` }))]}
+          />
+          <Change
+            needs="DeleteUser"
+            title={text.delete}
+            warning={text.askUser(name)}
+            steps={() => [step('user rm', [name], () => change('DELETE remove-user', { accessKey: name }))]}
+            onDone={() => go('users')}
+          />
+        </div>
+        {may('GetUser') && may('GetPolicy') && <a href={href('access', { who: name })}>{text.checkAccess}</a>}
+        <small>{text.delay}</small>
+      </Card>
+      <AttachedPolicies of="user" name={name} policies={namesIn(policyName)} />
+      <Related kind="groups" names={memberOf} needs={MEMBERSHIP} step={(isAdded, group) => membership(isAdded, group, name)} />
+    </SelectionCards>
+  )
+}
+
+export function AccountUsers() {
+  const users = useRead<Record<string, UserInfo>>('list-users')
+  const rows = Object.entries(users.value ?? {})
+    .map(([name, info]) => ({ name, info }))
+    .sort((a, b) => a.name.localeCompare(b.name))
+  const chosen = rows.find(({ name }) => name === chosenName())
+  return (
+    <>
+      <Card title={text.all.users} actions={users.value && <NewUser taken={rows.map(({ name }) => name)} />}>
+        <Loaded from={users}>
+          {() => (
+            <Table
+              label={text.all.users}
+              rows={rows}
+              rowKey={({ name }) => name}
+              isCurrent={(row) => row === chosen}
+              empty={text.noUsers}
+              columns={[
+                {
+                  title: text.name,
+                  cell: ({ name, info }) => (
+                    <>
+                      <span class="name">{info.signOnName}</span> <NameLink kind="users" name={name} />
+                    </>
+                  ),
+                },
+                { title: text.state, cell: ({ info }) => <State isEnabled={info.status === 'enabled'} /> },
+                {
+                  title: text.related.policies.title,
+                  cell: ({ info }) => <NameLinks kind="policies" names={namesIn(info.policyName)} />,
+                  isMinor: true,
+                },
+                {
+                  title: text.related.groups.title,
+                  cell: ({ info }) => <NameLinks kind="groups" names={info.memberOf ?? []} />,
+                  isMinor: true,
+                },
+              ]}
+            />
+          )}
+        </Loaded>
+      </Card>
+      {chosen && <User key={chosen.name} {...chosen} />}
+      {chosen && may('ListServiceAccounts') && <ServiceAccounts title={text.serviceAccounts} user={chosen.name} />}
+    </>
+  )
+}
