@@ -31,7 +31,7 @@ export const newSecretKey = (): string => randomSecret({ bytes: randomBytes })
 function checkProxying({ s3Url, trustedProxies, s3CorsOrigins }: ClusterOptions): void {
   if (s3Url) parsePublicUrl(s3Url)
   new TrustedProxies(trustedProxies)
-  const wrong = s3CorsOrigins?.find((origin) => origin.split('*').length > 2 || !/^(?:\*[^/\s]*|[\w+.*-]+:\/\/[^/\s]+)$/.test(origin))
+  const wrong = s3CorsOrigins?.find((origin) => origin.split('*').length > 2 || !/^(?:null|\*[^/\s]*|[\w+.*-]+:\/\/[^/\s]+)$/.test(origin))
   if (wrong !== undefined) throw invalid(`invalid CORS origin '${wrong}': expected * or https://NAME[:PORT], with at most one *`)
 }
 

@@ -16,11 +16,13 @@ interface StartingGateway {
   readonly log: Logger
 }
 
-/** @throws SepiolaError EINVAL if the gateway lacks the key for the encrypted objects. */
+/** @throws SepiolaError EEXIST if the gateway lacks the key for the encrypted objects. */
 export async function prepareGateway({ dir, layout, daemon, log }: StartingGateway, rados: Rados, store: Store): Promise<void> {
   if (externalKey() && !canWrapKeys(rados)) log.warn({}, "MINIO_KMS_SECRET_KEY protects no object until you run 'sepiola upgrade finalize'")
+  if (layout.s3.openId?.length && rados.osdMap.format < 4)
+    log.warn({}, "single sign-on works only after you run 'sepiola upgrade finalize'")
   // A gateway whose capabilities exclude the master keys encrypts nothing.
-  await unless(checkExternalKey(rados), 'EACCES')
+  await unless(checkExternalKey(rados, process.env['SEPIOLA_KMS_LOST_KEY']), 'EACCES')
   const { setupFile, accessKeyId } = layout.s3
   if (setupFile === undefined || setupGatewayOf(layout) !== daemon.name) return
   const { applySetupFile } = await import('../../src/rgw/gateway/setup/apply.ts')

@@ -8,7 +8,7 @@ const isLocal = (host: string): boolean => /^(?:localhost|127\.[\d.]+|\[?::1\]?)
 /** @param opened the URL at which the browser has reached S3. @returns undefined if the browser cannot reach the dashboard. */
 export function consoleUrlFor(dir: string, opened: URL): string | undefined {
   const saved = JSON.parse(readSmallFile(paths.dashboard(dir)).toString()) as { host: string; port: number; url?: string; tls?: boolean }
-  if (saved.url) return saved.url
+  if (saved.url) return saved.url === opened.href ? undefined : saved.url
   if (isLocal(saved.host) && (!isLocal(opened.hostname) || isInImage(process.env))) return undefined
   return `${saved.tls ? 'https' : 'http'}://${opened.hostname}:${saved.port}/`
 }

@@ -75,7 +75,13 @@ test('S3 and the console take a renewed certificate, and keep the previous certi
   expect(await statuses(renewed.ca)).toEqual([200, 200, 200])
 })
 
-test('objects that are encrypted under MINIO_KMS_SECRET_KEY need that key, in a server and in a salvage', async () => {
+const objectsIn = (output: string): string[] =>
+  readdirSync(at(output), { recursive: true, encoding: 'utf8' })
+    .filter((name) => /photos.(before|after)$/.test(name))
+    .map((name) => readFileSync(join(at(output), name), 'utf8'))
+    .sort()
+
+test('objects that are encrypted under MINIO_KMS_SECRET_KEY need that key, in a server, a salvage and a copy', async () => {
   const [key, other] = [randomBytes(32).toString('base64'), randomBytes(32).toString('base64')]
   const variables = (secret: string) => ({ MINIO_DEFAULT_BUCKETS: 'photos', MINIO_KMS_SECRET_KEY: secret && `main:${secret}` })
   const clientOf = ({ API: endpoint }: RunningServer) => new S3({ endpoint, region: 'us-east-1', maxAttempts: 1, credentials: ROOT_KEY })
@@ -92,14 +98,21 @@ test('objects that are encrypted under MINIO_KMS_SECRET_KEY need that key, in a 
   }
   for (const [output, secret] of Object.entries({ without: '', with: key })) {
     await sepiola(['salvage', at('data'), at(output)], { env: variables(secret) })
-    const names = readdirSync(at(output), { recursive: true, encoding: 'utf8' }).filter((name) => /photos.(before|after)$/.test(name))
-    expect(names.map((name) => readFileSync(join(at(output), name), 'utf8')).sort()).toEqual(secret ? ['after', 'before'] : ['before'])
+    expect(objectsIn(output)).toEqual(secret ? ['after', 'before'] : ['before'])
   }
-  await using server = await runServer(at('data'), variables(other))
-  await expect.poll(server.errors, { timeout: 60_000 }).toContain("need the key 'main', but MINIO_KMS_SECRET_KEY holds another key")
-  expect((await fetch(`${server.API}/minio/health/ready`)).status).toBe(503)
-  await sepiolaOk(['--dir', at('data'), ...(/'sepiola (config-key [^']+)'/.exec(server.errors())?.[1]?.split(' ') ?? [])])
-  await expect.poll(() => read(server, 'before'), { timeout: 60_000 }).toBe('before')
+  await expect(runServer(at('data'), variables(other))).rejects.toThrow(/need the key 'main', but .* holds another key.*LOST_KEY=main/)
+  await using server = await runServer(at('data'), { ...variables(other), SEPIOLA_KMS_LOST_KEY: 'main' })
   await write(server, 'later')
   expect([await read(server, 'later'), await read(server, 'after')]).toEqual(['later', expect.stringContaining("need the key 'main'")])
+
+  const env = { SEPIOLA_BACKUP_PASSPHRASE: 'long passphrase' }
+  await sepiolaOk(['--dir', at('data'), 'backup', 'create', at('backup')], { env })
+  expect((await sepiola(['backup', 'extract', at('backup'), at('extracted')], { env })).stderr).toContain("need the key 'main'")
+  expect(objectsIn('extracted')).toEqual(['before'])
+  await using _target = await runServer(at('target'), {})
+  for (const words of [
+    ['migrate', at('data'), at('target'), '--dry-run'],
+    ['--dir', at('target'), 'backup', 'restore', at('backup')],
+  ])
+    expect(Object.values(await sepiola(words, { env })).join()).toContain('MINIO_KMS_SECRET_KEY')
 })

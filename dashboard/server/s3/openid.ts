@@ -2,8 +2,10 @@
 //
 // The server stores nothing between the two steps. The browser's tab keeps a random secret, from which the state, the nonce and the PKCE
 // verifier are derived, so only the tab that began a sign-in can finish it.
+
 import { hash, randomBytes } from 'node:crypto'
 import * as openid from 'openid-client'
+import { FormatTooOld } from '../../../src/base/mod.ts'
 import { claimNameOf, type OpenIdProvider } from '../../../src/rgw/access/openid.ts'
 import { asOperator } from '../../../src/rgw/service/identities/administration.ts'
 import { signIn, type VerifiedClaims } from '../../../src/rgw/service/sign-on/sign-in.ts'
@@ -78,7 +80,7 @@ function checksOf({ clientId }: OpenIdProvider, secret: string) {
 export async function beginSignOn(host: ClusterHost, fields: Fields): Promise<SignOnAttempt> {
   const { provider, redirectUri } = providerOf(host, fields)
   const configuration = await configurationOf(provider)
-  const { scopes_supported: offered = ['profile', 'email'] } = configuration.serverMetadata()
+  const offered = [configuration.serverMetadata().scopes_supported ?? ['profile', 'email']].flat()
   const scopes = provider.scopes ?? ['profile', 'email', 'groups', claimNameOf(provider)].filter((scope) => offered.includes(scope))
   const secret = randomBytes(32).toString('base64url')
   const checks = checksOf(provider, secret)
@@ -116,13 +118,16 @@ export async function finishSignOn(host: ClusterHost, fields: Fields): Promise<I
   const { provider, redirectUri } = providerOf(host, fields)
   const callback = new URL(`?${text(fields, 'response')}`, redirectUri)
   const claims = await claimsOf(provider, callback, text(fields, 'secret')).catch((error: Error) => {
-    throw error instanceof HttpError ? error : new HttpError(401, `the identity provider did not confirm the sign-in: ${causeOf(error)}`)
+    if (error instanceof HttpError) throw error
+    // Only a wrong code counts as a failed attempt. A provider's fault must not lock the users of access keys out.
+    const status = error instanceof openid.ResponseBodyError && error.error === 'invalid_grant' ? 401 : 502
+    throw new HttpError(status, `the identity provider did not confirm the sign-in: ${causeOf(error)}`)
   })
   await host.started
   const { accessKey, secretKey, token, expiresMs } = await withStore(host, async (store) =>
     asOperator(store).openSession((await signIn(store, provider, claims)).session, SESSION_S),
   ).catch((error: Error & { status?: number }) => {
-    throw error.status === 403 ? new HttpError(403, error.message) : error
+    throw error.status === 403 || error instanceof FormatTooOld ? new HttpError(403, error.message) : error
   })
   return identityOf(host, { accessKeyId: accessKey, secretAccessKey: secretKey, session: { token, expiresMs } })
 }

@@ -1,7 +1,9 @@
 // The master keys of server-side encryption, which the monitors store. A key has a random name and never changes, so the keys of a backup
 // and those of the target cluster exist side by side. The entry without the random part names the key for new objects.
+
 import { pb } from '../../../proto/mod.ts'
 import { compareUtf8, EMPTY_BYTES, fromUtf8, SepiolaError, utf8 } from '../../base/mod.ts'
+import { wrapperOf } from '../../rgw/stored-format.ts'
 import { type Connection, command } from '../pools/monitors.ts'
 import { decodeValue, RECORD_VERSION } from '../pools/records.ts'
 import type { BackupRecord, CaptureContext, Gap, ReadContext, RestoreContext } from '../section.ts'
@@ -14,6 +16,12 @@ export const isMasterKey = (name: string): boolean => name.includes('/', PREFIX.
 
 export const masterKeysOf = async (context: Pick<Connection, 'rados' | 'signal'>): Promise<Map<string, string>> =>
   new Map(Object.entries(JSON.parse(await command(context, { prefix: 'config-key dump', key: PREFIX }))))
+
+/** Returns what the user must know after a master key has been copied to another cluster. */
+export function notesOnMasterKey(stored: string): string[] {
+  const name = wrapperOf(stored)
+  return name ? [`the target can read the encrypted objects only if it runs with the key '${name}' in MINIO_KMS_SECRET_KEY`] : []
+}
 
 const entryIn = ({ key, value }: BackupRecord) => [fromUtf8(key), decodeValue(pb.BackupSecret, value).value] as const
 
@@ -37,10 +45,13 @@ export async function savedMasterKeys(context: ReadContext): Promise<Map<string,
 /** Adds the keys that the cluster lacks. The cluster continues to encrypt new objects with keys of its own. */
 export async function restoreMasterKeys(context: RestoreContext): Promise<void> {
   const existing = await masterKeysOf(context)
+  const notes = new Set<string>()
   for (const [key, val] of await savedMasterKeys(context)) {
     if (existing.get(key) === val) continue
     if (existing.has(key))
       throw new SepiolaError('EEXIST', `the cluster has a different master key with the name '${key}'; restore into another cluster`)
     await command(context, { prefix: 'config-key set', key, val })
+    for (const note of notesOnMasterKey(val)) notes.add(note)
   }
+  for (const note of notes) context.note(note)
 }

@@ -116,7 +116,7 @@ export class SavedVersion {
     const { crypt } = this.head
     if (!crypt) return undefined
     const master = crypt.vault ? undefined : masterKeys.get(crypt.master ?? '')
-    if (master !== undefined) return unsealKey(masterKeyOf(master), crypt.sealed ?? EMPTY_BYTES, crypt.context ?? '')
+    if (master !== undefined) return unsealKey(masterKeyOf(master, 'EBADMSG'), crypt.sealed ?? EMPTY_BYTES, crypt.context ?? '')
     const key = crypt.mode === 'SSE-C' ? "a client's key" : `the key '${crypt.master}'`
     throw new SepiolaError('EBADMSG', `it is encrypted with ${key}, which is not in the backup; restore it into a new bucket with --as`)
   }

@@ -2,7 +2,7 @@
 import { pb } from '../../../proto/mod.ts'
 import { SERVER_ROOT_UID } from '../../datadir/layout.ts'
 import { absent, type IoCtx } from '../../librados/mod.ts'
-import { decodeRecord, uniqueIdOf } from '../../rgw/stored-format.ts'
+import { decodeRecord, uniqueIdOf, withoutGranted } from '../../rgw/stored-format.ts'
 import type { RestoreContext } from '../section.ts'
 
 const decode = (bytes: Uint8Array): pb.RgwUser => decodeRecord(pb.RgwUser, bytes, 'a user')
@@ -38,7 +38,7 @@ export function hasMoreRights(existing: Uint8Array, saved: Uint8Array): boolean 
 export function mergedUser(bytes: Uint8Array, savedBytes: Uint8Array): Uint8Array {
   const [existing, saved] = [decode(bytes), decode(savedBytes)]
   // Only the latest sign-in grants policies. Those of an earlier sign-in would look like an administrator's, and never end.
-  if (existing.signOn) saved.attached = saved.attached.filter((arn) => !saved.signOn?.policies?.includes(arn))
+  if (existing.signOn) saved.attached = withoutGranted(saved.attached, saved.signOn?.policies ?? [])
   const merged: Record<string, unknown> = { ...existing, v: Math.max(existing.v, saved.v), compat: Math.max(existing.compat, saved.compat) }
   for (const [field, value] of Object.entries(saved)) {
     const own = merged[field]

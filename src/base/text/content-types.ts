@@ -3,7 +3,18 @@
 /** The types that matter when a browser loads an object from a public bucket. */
 const CONTENT_TYPES = new Map(
   Object.entries({
-    text: { txt: 'plain', html: 'html', htm: 'html', css: 'css', csv: 'csv', md: 'markdown', js: 'javascript', yaml: 'yaml', yml: 'yaml' },
+    text: {
+      txt: 'plain',
+      html: 'html',
+      htm: 'html',
+      css: 'css',
+      csv: 'csv',
+      md: 'markdown',
+      js: 'javascript',
+      mjs: 'javascript',
+      yaml: 'yaml',
+      yml: 'yaml',
+    },
     image: { png: 'png', jpg: 'jpeg', jpeg: 'jpeg', gif: 'gif', webp: 'webp', avif: 'avif', svg: 'svg+xml', ico: 'x-icon' },
     application: { json: 'json', xml: 'xml', pdf: 'pdf', zip: 'zip', gz: 'gzip', wasm: 'wasm' },
     audio: { mp3: 'mpeg', wav: 'wav' },

@@ -129,6 +129,8 @@ export async function runUp(argv: readonly string[], globals: Globals, io: CliIo
     tls: tlsChoice(values, globals.tlsCa),
   }
   await checkUsage(given)
+  if (Object.keys(process.env).some((name) => /^(?:MINIO|SEPIOLA)_IDENTITY_OPENID_/.test(name)))
+    io.err("warning: only 'sepiola server' reads the IDENTITY_OPENID variables; this cluster keeps its saved settings for single sign-on")
   const start: StartFunction = (more) => Cluster.start({ ...withDefaults(dir, given), mode: 'processes', ...more })
   return serve(start, { ...values, invites: values.host !== undefined && !isJoined, tokenFile: values['token-file'] }, globals, io)
 }

@@ -54,7 +54,9 @@ function summaryOf(cluster: Cluster, { folder, options }: ServerSettings, showsU
     RootUser: showsUser ? s3.accessKeyId : undefined,
     Region: s3.region,
     'SQS ARNs': options.s3Webhooks?.map(({ id }) => webhookArn(id, s3.region)).join(' ') || undefined,
-    'IAM Roles': options.openId?.flatMap((one) => (one.rolePolicies ? roleArnOf(one) : [])).join(' ') || undefined,
+    'IAM Roles':
+      options.openId?.flatMap((one) => (one.rolePolicies ? roleArnOf(one, s3.region === 'us-east-1' ? '' : s3.region) : [])).join(' ') ||
+      undefined,
     Data: folder,
     Status: cluster.startedHealth,
   }

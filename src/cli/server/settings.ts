@@ -144,7 +144,7 @@ function externalKeyVariables(variables: Variables): Record<string, string> {
   const found = variables.find('KMS_SECRET_KEY_FILE', 'KMS_SECRET_KEY')
   const given = found ? { [found.name]: found.value } : {}
   externalKey(given)
-  return given
+  return { ...given, SEPIOLA_KMS_LOST_KEY: variables.find('KMS_LOST_KEY')?.value ?? '' }
 }
 
 /** Refuses or warns about each variable that no setting has read. @throws UsageError. */
@@ -210,7 +210,7 @@ export function serverSettings({ values, positionals }: ServerArguments, environ
     s3Domains: wordsOf(variables.find('DOMAIN')),
     s3Url: variables.find('SERVER_URL')?.value ?? '',
     trustedProxies: wordsOf(variables.find('TRUSTED_PROXIES')),
-    s3CorsOrigins: wordsOf(variables.find('API_CORS_ALLOW_ORIGIN') ?? { value: '*' }),
+    s3CorsOrigins: wordsOf(variables.find('API_CORS_ALLOW_ORIGIN') ?? { value: '*' }).map((origin) => origin.replace(/\/$/, '')),
     s3AnyCredentials: anyCredentials,
     s3Webhooks: webhooks(variables, warnings),
     buckets: [...survey.buckets, ...buckets],

@@ -1,7 +1,7 @@
 // Migrates the data of Sepiola's S3 gateway: master keys, identities and buckets.
 
 import { hasCode } from '../../../backup/mod.ts'
-import { command, isMasterKey, masterKeysOf } from '../../../backup/shared.ts'
+import { command, isMasterKey, masterKeysOf, notesOnMasterKey } from '../../../backup/shared.ts'
 import { SepiolaError } from '../../../base/mod.ts'
 import { PoolType } from '../../../maps/mod.ts'
 import type { Store } from '../../../rgw/service/store.ts'
@@ -102,6 +102,7 @@ class BucketsMigration implements Part {
       attempt(job, 's3-record', `master key ${key}`, async () => {
         if (isTaken) throw new Refusal(NAME_TAKEN)
         if (job.writes) await command(job.to, { prefix: 'config-key set', key, val })
+        for (const note of notesOnMasterKey(val)) job.report.note(note)
         job.report.totals.copied['s3-record']++
       }),
     )

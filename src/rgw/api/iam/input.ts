@@ -156,6 +156,8 @@ function relaxed(operation: string, name: string, shape: Shape): Shape {
     const tag = shape.member as Shape
     return { ...shape, member: { ...tag, members: { ...tag.members, Value: freeText(tag.members?.['Value'] as Shape) } } }
   }
+  // MinIO's SDKs ask for the lifetime of their token. A role has its own limit, and other sessions are shortened.
+  if (name === 'DurationSeconds' && operation === 'AssumeRoleWithWebIdentity') return { ...shape, max: undefined }
   if (name === 'MaxItems') return { ...shape, max: undefined }
   // A role may limit its sessions to less than an hour.
   return name === 'MaxSessionDuration' ? { ...shape, min: 900 } : shape

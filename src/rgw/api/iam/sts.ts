@@ -110,7 +110,7 @@ async function signOn(unsigned: ServiceCall): Promise<XmlNode> {
   const call: ServiceCall = { ...unsigned, user, requester, grant: { by: 'self', action: 'sts:AssumeRoleWithWebIdentity' } }
   const limited = { ...session, ...(await policiesIn(call, scopeOf(user), ofMinio)) }
   return {
-    Credentials: await credentialsNode(call, limited, input.integer('DurationSeconds') ?? ROLE_S),
+    Credentials: await credentialsNode(call, limited, Math.min(input.integer('DurationSeconds') ?? ROLE_S, SELF_S)),
     AssumedRoleUser: { AssumedRoleId: user.uid, Arn: arnOf(requester) ?? '' },
     PackedPolicySize: packedSize(call),
     ...{ SubjectFromWebIdentityToken: subject, Audience: audience, Provider: issuer },

@@ -21,7 +21,7 @@ async function apply(store: Store, monitors: Monitors, rootKey: string, setup: S
     for (const entry of entries) {
       await applyOne(entry).catch((error: Error) => {
         if (isStalled(error)) throw error
-        problems.push(`the ${kind} '${entry.name}' of the setup file was not fully applied: ${error.message}`)
+        problems.push(`the ${kind} '${entry.name}' differs from the setup file: ${error.message}`)
       })
     }
   }

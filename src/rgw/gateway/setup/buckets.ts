@@ -8,7 +8,7 @@ import type { Store } from '../../service/store.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import { hasObjectLock } from '../../storage/buckets/locks.ts'
 import { settingOf } from '../../storage/buckets/settings.ts'
-import { LIFECYCLE_SETTING, MINIMUM_SETTING } from '../../workers/lifecycle/rules.ts'
+import { activeRules, LIFECYCLE_SETTING, MINIMUM_SETTING } from '../../workers/lifecycle/rules.ts'
 import { publicPolicy } from '../initial-records.ts'
 import { fail } from './fields.ts'
 import type { Setup } from './file.ts'
@@ -67,5 +67,9 @@ export async function applyBucket(store: Store, client: S3Client, owner: Owner, 
   const { quota, seed } = declared
   if (quota && !(bucket.quota?.enabled && bucket.quota.maxSize === quota))
     await changeBucketQuota(store, name, { enabled: true, maxSize: quota })
-  if (seed) await seedBucket(client, name, seed)
+  if (seed) await seedBucket(client, name, seed, store.context.log)
+  // After the correction of a prefix, the rule for the wrong prefix would go on deleting objects unnoticed.
+  const former = activeRules(bucket).find(({ id }) => id.startsWith('setup:') && !declared.lifecycle.some((rule) => rule.id === id))
+  if (former)
+    fail(`its lifecycle rule '${former.id}' is no longer in the file, but still runs; remove it in the console or with 'mc ilm rule rm'`)
 }

@@ -1,10 +1,12 @@
 // Applies the policies, groups and users of a setup file to the root user's account. Attachments and memberships are only added.
+
 import { accountOf, type Membership, scopeOf, tenantOf } from '../../access/accounts.ts'
+import { builtInPolicies, MINIO_POLICY } from '../../access/policies/built-in.ts'
 import { type Administration, asOperator } from '../../service/identities/administration.ts'
 import { policyFromMinio } from '../../service/identities/minio-dialect.ts'
 import { policyArnsOf } from '../../service/identities/root-account.ts'
 import type { Store } from '../../service/store.ts'
-import { defaultDocument, withDocument } from '../../storage/identities/managed-policies.ts'
+import { defaultDocument, policyArn, withDocument } from '../../storage/identities/managed-policies.ts'
 import type { AccessKey, User } from '../../storage/identities/users.ts'
 import { fail } from './fields.ts'
 import type { Setup } from './file.ts'
@@ -42,9 +44,22 @@ export class IdentitySetup {
   async policy({ name, document: given }: Setup['policies'][number]): Promise<void> {
     const document = stored(given)
     const found = this.#own(await this.#store.policies.find(this.#scope, name))
-    if (!found) await this.#admin.createPolicy({ name, document, ...this.#account })
-    else if (defaultDocument(found) !== document)
+    const arn = policyArn(found ?? (await this.#admin.createPolicy({ name, document, ...this.#account })))
+    if (builtInPolicies.has(MINIO_POLICY + name)) await this.#replace(MINIO_POLICY + name, arn)
+    if (found && defaultDocument(found) !== document)
       await this.#admin.updatePolicy(found, (policy) => withDocument(policy, document, this.#store.context.env.clock.now()))
+  }
+
+  /** As in MinIO, a policy with the name of a built-in policy replaces it for the users and groups that have it. */
+  async #replace(builtIn: string, own: string): Promise<void> {
+    const owner = accountOf(this.#account) ?? ''
+    const hasIt = (holder: Membership & Pick<User, 'attached'>): boolean => accountOf(holder) === owner && holder.attached.includes(builtIn)
+    const replaced = <T extends Pick<User, 'attached'>>(holder: T): T => ({
+      ...holder,
+      attached: union(holder.attached, [own]).filter((arn) => arn !== builtIn),
+    })
+    for (const { uid } of (await this.#store.users.membersOf(owner)).filter(hasIt)) await this.#admin.updateUser(uid, replaced)
+    for (const group of (await this.#store.groups.list(this.#scope)).filter(hasIt)) await this.#admin.updateGroup(group, replaced)
   }
 
   async group({ name, policies }: Setup['groups'][number]): Promise<void> {
@@ -55,29 +70,42 @@ export class IdentitySetup {
       await this.#admin.updateGroup(found, (group) => ({ ...group, attached: union(group.attached, attached) }))
   }
 
-  /** The keys come last, so that they never work without a declared Deny. */
+  /** Changed secrets come first, so that no other problem keeps an old secret valid. New keys come last, after every declared Deny. */
   async user({ name, secretKey, policies, groups: groupNames, keys }: Setup['users'][number]): Promise<void> {
+    const found = this.#own(await this.#store.users.byName(this.#scope, name))
+    const services = keys.map(({ policy, ...key }) => ({
+      ...key,
+      service: { name: '', description: '', policy: policy && stored(policy) },
+    }))
+    const added: AccessKey[] = []
+    for (const key of [...(secretKey === undefined ? [] : [{ accessKey: name, secretKey }]), ...services]) {
+      const present = found?.keys.find(({ accessKey }) => accessKey === key.accessKey)
+      if (found && present) await this.#changeKey(found.uid, present, key)
+      else added.push(key)
+    }
+    for (const { accessKey } of added)
+      if (await this.#store.users.byAccessKey(accessKey)) fail(`another user has the access key '${accessKey}'`)
     const attached = await this.#arnsOf(policies)
-    const groups: string[] = []
-    for (const group of groupNames)
-      groups.push(this.#own(await this.#store.groups.find(this.#scope, group))?.id ?? fail(`the group '${group}' does not exist`))
-    const tenant = tenantOf(this.#root.uid)
-    const uid = this.#scope === '' ? name : `${tenant && `${tenant}$`}${this.#scope}-${name}`
-    const user =
-      this.#own(await this.#store.users.byName(this.#scope, name)) ??
-      (await this.#admin.createUser({ uid, displayName: name, keyless: true, ...this.#account }))
+    const groups = await Promise.all(groupNames.map((group) => this.#idOfGroup(group)))
+    const user = found ?? (await this.#createUser(name))
     if (!hasAll(user.attached, attached) || !hasAll(user.groups, groups))
       await this.#admin.updateUser(user.uid, (now) => ({ attached: union(now.attached, attached), groups: union(now.groups, groups) }))
-    if (secretKey !== undefined) await this.#key(user, { accessKey: name, secretKey })
-    for (const { policy, ...key } of keys)
-      await this.#key(user, { ...key, service: { name: '', description: '', policy: policy && stored(policy) } })
+    for (const key of added) await this.#admin.addKey(user.uid, key)
   }
 
-  /** An existing key keeps its status, its expiry, and a policy that the file does not replace. */
-  async #key({ uid, keys }: User, wanted: AccessKey): Promise<void> {
+  async #idOfGroup(name: string): Promise<string> {
+    return this.#own(await this.#store.groups.find(this.#scope, name))?.id ?? fail(`the group '${name}' does not exist`)
+  }
+
+  #createUser(name: string): Promise<User> {
+    const tenant = tenantOf(this.#root.uid)
+    const uid = this.#scope === '' ? name : `${tenant && `${tenant}$`}${this.#scope}-${name}`
+    return this.#admin.createUser({ uid, displayName: name, keyless: true, ...this.#account })
+  }
+
+  /** The key keeps its status, its expiry, and a policy that the file does not replace. */
+  async #changeKey(uid: string, found: AccessKey, wanted: AccessKey): Promise<void> {
     const { accessKey, secretKey } = wanted
-    const found = keys.find((key) => key.accessKey === accessKey)
-    if (!found) return void (await this.#admin.addKey(uid, wanted))
     if (!found.service !== !wanted.service) fail(`the access key '${accessKey}' already exists, and is of another kind`)
     const policy = wanted.service?.policy ?? found.service?.policy
     if (found.secretKey === secretKey && found.service?.policy === policy) return

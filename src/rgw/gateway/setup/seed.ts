@@ -1,14 +1,15 @@
 // Uploads the files of a folder that a bucket lacks. An existing object is never replaced.
-import { createReadStream } from 'node:fs'
-import { readdir, realpath, stat } from 'node:fs/promises'
+import { createReadStream, readdirSync, realpathSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { forEachLimit, isSystemEntry } from '../../../base/mod.ts'
+import { compareUtf8, forEachLimit, isSystemEntry, type Logger } from '../../../base/mod.ts'
 import { contentTypeOf } from '../../../base/text/content-types.ts'
-import { ignoring, type S3Client } from '../../remote/mod.ts'
+import { ignoring, type S3Client, textIn } from '../../remote/mod.ts'
 import { fail } from './fields.ts'
 
 const FILES_MAX = 100_000
-const UPLOADS_AT_ONCE = 4
+const CONCURRENT_UPLOADS = 16
+/** Fewer files do not delay the start noticeably. */
+const ANNOUNCED_FILES = 500
 
 interface SeedFile {
   readonly key: string
@@ -17,22 +18,37 @@ interface SeedFile {
 }
 
 /** Links are followed, because Kubernetes mounts each file of a volume as a link into a folder whose name begins with two dots. */
-async function* filesIn(folder: string, prefix: string, parents: readonly string[]): AsyncGenerator<SeedFile> {
-  const real = await realpath(folder)
+function* filesIn(folder: string, prefix: string, parents: readonly string[]): Generator<SeedFile> {
+  const real = realpathSync(folder)
   if (parents.includes(real)) fail(`${folder} is a link to one of its own parent folders`)
-  for (const name of (await readdir(folder)).sort()) {
-    if (isSystemEntry(name) || name.startsWith('..')) continue
+  for (const name of readdirSync(folder)) {
+    if (isSystemEntry(name) || name === '.git' || name.startsWith('..')) continue
     const path = join(folder, name)
-    const found = await stat(path)
+    const found = statSync(path)
     if (found.isDirectory()) yield* filesIn(path, `${prefix}${name}/`, [...parents, real])
     else yield found.isFile() ? { key: prefix + name, path, size: found.size } : fail(`${path} is neither a file nor a folder`)
   }
 }
 
-async function uploadIfMissing(client: S3Client, bucket: string, { key, path, size }: SeedFile): Promise<void> {
-  const query = { prefix: key, 'max-keys': '1' }
-  const listing = await client.documentOnce(['ListBucketResult'], { method: 'GET', bucket, query })
-  if (listing.one('Contents')?.one('Key')?.text === key) return
+/** Each listing begins just before the next file's key, so the bucket's other objects cost little. */
+async function* missingOf(client: S3Client, bucket: string, files: readonly SeedFile[]): AsyncGenerator<SeedFile> {
+  let page = { keys: new Set<string>(), last: '', isLast: false }
+  for (const file of files.toSorted((a, b) => compareUtf8(a.key, b.key))) {
+    while (!page.isLast && compareUtf8(page.last, file.key) < 0) {
+      const marker = [page.last, [...file.key].slice(0, -1).join('')].sort(compareUtf8)[1]
+      const listing = await client.documentOnce(['ListBucketResult'], { method: 'GET', bucket, query: { marker } })
+      const keys = listing.all('Contents').map((entry) => textIn(entry, 'Key'))
+      page = {
+        keys: new Set(keys),
+        last: textIn(listing, 'NextMarker') || (keys.at(-1) ?? file.key),
+        isLast: textIn(listing, 'IsTruncated') !== 'true',
+      }
+    }
+    if (!page.keys.has(file.key)) yield file
+  }
+}
+
+async function upload(client: S3Client, bucket: string, { key, path, size }: SeedFile): Promise<void> {
   const headers = { 'content-type': contentTypeOf(key), 'if-none-match': '*' }
   async function* open(): AsyncGenerator<Uint8Array> {
     yield* createReadStream(path)
@@ -40,9 +56,11 @@ async function uploadIfMissing(client: S3Client, bucket: string, { key, path, si
   await client.sendOnce({ method: 'PUT', bucket, key, headers, body: { length: size, open } }).catch(ignoring('PreconditionFailed'))
 }
 
-export async function seedBucket(client: S3Client, bucket: string, folder: string): Promise<void> {
+export async function seedBucket(client: S3Client, bucket: string, folder: string, log: Logger): Promise<void> {
   const files: SeedFile[] = []
-  for await (const file of filesIn(folder, '', []))
+  for (const file of filesIn(folder, '', []))
     if (files.push(file) > FILES_MAX) fail(`${folder} has more than ${FILES_MAX} files; upload them with an S3 client instead`)
-  await forEachLimit(files, UPLOADS_AT_ONCE, (file) => uploadIfMissing(client, bucket, file))
+  const missing = await Array.fromAsync(missingOf(client, bucket, files))
+  if (missing.length >= ANNOUNCED_FILES) log.warn({ bucket }, `S3 requests wait until ${missing.length} seed files have been uploaded`)
+  await forEachLimit(missing, CONCURRENT_UPLOADS, (file) => upload(client, bucket, file))
 }

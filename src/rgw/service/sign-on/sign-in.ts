@@ -8,7 +8,7 @@ import { jwtClaims } from '../../access/policies/condition-keys.ts'
 import { quote } from '../../access/policies/policy-error.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import type { Session } from '../../storage/identities/sessions.ts'
-import { type SignOn, type User, uniqueIdOf } from '../../storage/identities/users.ts'
+import { type SignOn, type User, uniqueIdOf, withoutGranted } from '../../storage/identities/users.ts'
 import { checkCallerActive } from '../calls/suspension.ts'
 import { asOperator } from '../identities/administration.ts'
 import { policyArnsOf, rootAccountOf } from '../identities/root-account.ts'
@@ -59,7 +59,7 @@ async function grantedPolicies(store: Store, account: Membership, provider: Open
 }
 
 /** Returns the name by which people know a user. */
-export function signOnName({ claims }: SignOn): string {
+function signOnName({ claims }: SignOn): string {
   const [name = '?'] = ['preferred_username', 'email', 'name', 'sub'].flatMap((claim) => claims[claim] ?? [])
   return name
     .replace(/\p{Cc}/gu, ' ')
@@ -75,7 +75,7 @@ export async function signIn(store: Store, provider: OpenIdProvider, claims: Ver
     settings: fingerprintOf(provider),
     policies: await grantedPolicies(store, membership, provider, claims),
     claims: keptClaims(claims),
-    issuedMs: typeof claims['iat'] === 'number' ? Math.max(0, Math.floor(Math.min(claims['iat'], nowMs / 1000))) * 1000 : nowMs,
+    issuedMs: typeof claims['iat'] === 'number' ? Math.max(0, Math.floor(Math.min(claims['iat'], nowMs / 1000))) * 1000 : 0,
     confirmedMs: nowMs,
   }
   // Only the subject is stable, and only the provider controls it.
@@ -83,10 +83,11 @@ export async function signIn(store: Store, provider: OpenIdProvider, claims: Ver
   const tenant = tenantOf(root.uid)
   const uid = tenant ? `${tenant}$${name}` : name
   const admin = asOperator(store)
-  if (!(await store.users.find(uid))) {
-    if (signOn.policies.length === 0) throw noPolicy(provider, claims)
-    await unless(admin.createUser({ uid, displayName: name, keyless: true, signOn, ...membership }), 'EEXIST')
-  }
+  const isKnown = (await store.users.find(uid)) !== undefined
+  // A token for another audience, such as an access token, often lacks the claim although the user still has the policies.
+  const mayWithdraw = isKnown && claimTexts(claims['aud']).includes(provider.clientId)
+  if (signOn.policies.length === 0 && !mayWithdraw) throw noPolicy(provider, claims)
+  if (!isKnown) await unless(admin.createUser({ uid, displayName: name, keyless: true, signOn, ...membership }), 'EEXIST')
   const user = await admin.updateUser(uid, (before) => afterSignIn(before, signOn))
   if (signOn.policies.length === 0) throw noPolicy(provider, claims)
   await checkCallerActive(store.users, user, await store.requesters.ofUser(user))
@@ -102,7 +103,7 @@ function afterSignIn(user: User, signOn: SignOn): User {
     if (grantOf(signOn) === grantOf(before)) return user
     throw refused("A newer token has changed this user's policies. Get a new token from the identity provider.")
   }
-  const attached = [...new Set([...user.attached.filter((arn) => !before.policies.includes(arn)), ...signOn.policies])]
+  const attached = [...new Set([...withoutGranted(user.attached, before.policies), ...signOn.policies])]
   // In an account, the display name is the IAM name, which a user must not be able to choose.
   return { ...user, signOn, attached, displayName: user.accountId === undefined ? signOnName(signOn) : user.displayName }
 }

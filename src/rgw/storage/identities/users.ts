@@ -125,6 +125,11 @@ function decodeKey({ accessKey, secretKey, subuser, inactive, createdMs, service
   const limits = { policy: service.policy || undefined, expiresMs: service.expiresMs || undefined }
   return { ...key, service: { name: service.name ?? '', description: service.description ?? '', ...limits } }
 }
+/** Removes the policies that a sign-in has granted. They are compared by name, because an account's policy can replace a built-in policy. */
+export function withoutGranted(attached: readonly string[], granted: readonly string[]): string[] {
+  const names = granted.map((arn) => arn.slice(arn.lastIndexOf('/')))
+  return attached.filter((arn) => !names.some((name) => arn.endsWith(name)))
+}
 function decodeSignOn({ settings, policies, claims, issuedMs, confirmedMs }: pb.RgwSignOn.$Properties): SignOn {
   const byName = [...Map.groupBy(namedOf(claims ?? []), ({ name }) => name)].map(([name, pairs]) => [name, pairs.map(({ value }) => value)])
   const times = { issuedMs: issuedMs ?? 0, confirmedMs: confirmedMs ?? 0 }

@@ -39,6 +39,9 @@ export const storedMasterKey = (random: Random, master: Uint8Array, external: Ex
     ? `${external.name}:${sealKey(random, external.key, master, CONTEXT).toString('base64')}`
     : Buffer.from(master).toString('base64')
 
+/** Returns the name of the external key that has wrapped a stored master key, if it is wrapped. */
+export const wrapperOf = (stored: string): string | undefined => (stored.includes(':') ? stored.split(':')[0] : undefined)
+
 /** Returns undefined unless the master key is wrapped with exactly this key, or is not wrapped and no key is given. */
 export function unwrapWith(external: ExternalKey | undefined, stored: string): Uint8Array | undefined {
   const bytes = Buffer.from(stored.slice(stored.indexOf(':') + 1), 'base64')
@@ -46,11 +49,11 @@ export function unwrapWith(external: ExternalKey | undefined, stored: string): U
   return external ? unlessMalformed(() => unsealKey(external.key, bytes, CONTEXT)) : bytes
 }
 
-/** Returns the master key for its stored form. @throws SepiolaError EIO if it is wrapped with a key that this process lacks. */
-export function masterKeyOf(stored: string): Uint8Array {
+/** Returns the master key for its stored form. @throws SepiolaError `code` if it is wrapped with a key that this process lacks. */
+export function masterKeyOf(stored: string, code: 'EIO' | 'EBADMSG' = 'EIO'): Uint8Array {
   const external = stored.includes(':') ? externalKey() : undefined
   const master = unwrapWith(external, stored)
   if (master) return master
   const state = external ? 'holds another key' : 'is not set'
-  throw new SepiolaError('EIO', `encrypted objects need the key '${stored.split(':')[0]}', but MINIO_KMS_SECRET_KEY ${state}`)
+  throw new SepiolaError(code, `encrypted objects need the key '${wrapperOf(stored)}', but MINIO_KMS_SECRET_KEY ${state}`)
 }

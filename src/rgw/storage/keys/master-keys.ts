@@ -3,15 +3,14 @@
 // its own. If Vault is configured, it holds the keys that clients name.
 
 import { negativeErrno, SepiolaError } from '../../../base/mod.ts'
-import { shellWord } from '../../../base/text/shell-word.ts'
 import type { Env } from '../../../env/mod.ts'
 import type { CommandResult } from '../../../librados/mod.ts'
-import { MissingData, S3Error } from '../../common/errors.ts'
+import { isCode, MissingData, S3Error } from '../../common/errors.ts'
 import { FormatGate } from '../../common/format-gate.ts'
 import type { KeyService, SealedKey } from '../../common/key-service.ts'
 import type { RgwRados } from '../../common/rados.ts'
 import { remembered } from '../../common/remembered.ts'
-import { externalKey, masterKeyOf, storedMasterKey, unwrapWith } from './external-key.ts'
+import { externalKey, masterKeyOf, storedMasterKey, unwrapWith, wrapperOf } from './external-key.ts'
 import { sealKey, unsealKey } from './sealing.ts'
 
 const PREFIX = 'rgw/keys/'
@@ -25,14 +24,20 @@ export const DEFAULT_KEY_ID = 'alias/aws/s3'
 /** The previous release cannot read a wrapped master key. */
 export const canWrapKeys = (rados: object): boolean => new FormatGate(rados).current >= 4
 
-/** @throws SepiolaError EINVAL if the cluster uses an external key that this process lacks. */
-export async function checkExternalKey(rados: Pick<RgwRados, 'monCommand'>): Promise<void> {
+/**
+ * @param lostKey the name of a key that the operator has given up.
+ * @throws SepiolaError EEXIST if the cluster already has an external key, and this process lacks it.
+ */
+export async function checkExternalKey(rados: Pick<RgwRados, 'monCommand'>, lostKey?: string): Promise<void> {
   const mark = await readConfigKey(rados, EXTERNAL_MARK)
+  if (mark === undefined) return
   try {
-    if (mark !== undefined) masterKeyOf(mark)
+    masterKeyOf(mark)
   } catch (cause) {
-    const advice = `start with that key, or, if it is lost, continue without those objects with 'sepiola config-key rm ${shellWord(EXTERNAL_MARK)}'`
-    throw new SepiolaError('EINVAL', `${(cause as Error).message}; ${advice}`, { cause })
+    const name = wrapperOf(mark)
+    if (lostKey === name) return setConfigKey(rados, EXTERNAL_MARK, 'none')
+    const advice = `start with that key. If it is lost, start once with SEPIOLA_KMS_LOST_KEY=${name} to continue without those objects`
+    throw new SepiolaError('EEXIST', `${(cause as Error).message}; ${advice}`, { cause })
   }
 }
 
@@ -89,24 +94,24 @@ export class MasterKeys {
   async #currentOf(id: string): Promise<string> {
     const pointer = `${PREFIX}${Buffer.from(id, 'utf8').toString('base64url')}`
     const there = await readConfigKey(this.#rados, pointer)
-    await checkExternalKey(this.#rados)
+    await checkExternalKey(this.#rados).catch((error) => Promise.reject(isCode(error, 'EEXIST') ? explained(error) : error))
     const external = canWrapKeys(this.#rados) ? externalKey() : undefined
-    if (external) await this.#set(EXTERNAL_MARK, storedMasterKey(this.#random, new Uint8Array(1), external))
+    if (external) await setConfigKey(this.#rados, EXTERNAL_MARK, storedMasterKey(this.#random, new Uint8Array(1), external))
     if (there !== undefined) {
       const stored = await readConfigKey(this.#rados, there)
       // A missing key is reported when it is used. A key from before the external key protects no new object.
       if (stored === undefined || unwrapWith(external, stored)) return there
     }
     const name = `${pointer}/${Buffer.from(this.#random.bytes(8)).toString('hex')}`
-    await this.#set(name, storedMasterKey(this.#random, this.#random.bytes(32), external))
-    await this.#set(pointer, name)
+    await setConfigKey(this.#rados, name, storedMasterKey(this.#random, this.#random.bytes(32), external))
+    await setConfigKey(this.#rados, pointer, name)
     return name
   }
+}
 
-  async #set(key: string, val: string): Promise<void> {
-    const { rc, outs } = await command(this.#rados, { prefix: 'config-key set', key, val })
-    if (rc !== 0) throw refused(outs)
-  }
+async function setConfigKey(rados: Pick<RgwRados, 'monCommand'>, key: string, val: string): Promise<void> {
+  const { rc, outs } = await command(rados, { prefix: 'config-key set', key, val })
+  if (rc !== 0) throw refused(outs)
 }
 
 /** Reads an entry of the monitors' config-key store, such as a master key. Returns undefined if it does not exist. */

@@ -13,7 +13,13 @@ import { askSigned } from '../wire.ts'
 const folder = mkdtempSync(join(tmpdir(), 'sepiola-setup-'))
 afterAll(() => rmSync(folder, { recursive: true }))
 const policyFor = (Action: string) => JSON.stringify({ Version: '2012-10-17', Statement: [{ Effect: 'Allow', Action, Resource: '*' }] })
-const FILES = { 'seed/index.html': 'hi', 'seed/..data/é &.txt': 'x'.repeat(200_000), 'seed/a/empty': '', 'seed/.DS_Store': '' }
+const FILES = {
+  'seed/index.html': 'hi',
+  'seed/..data/é &.txt': 'x'.repeat(200_000),
+  'seed/a/empty': '',
+  'seed/.DS_Store': '',
+  'seed/.git/config': '',
+}
 for (const [name, text] of Object.entries({ ...FILES, secret: 'reader-secret\r\n', 'read.json': policyFor('s3:GetObject') }))
   writeDeep(join(folder, name), text)
 symlinkSync('..data/é &.txt', join(folder, 'seed/é &.txt'))
@@ -103,7 +109,8 @@ describe('applying', () => {
     const smaller = `
       buckets: [{ name: assets, seed: seed }, { name: uploads, lifecycle: [{ prefix: tmp/, expireDays: 9 }] }]
       users: [{ name: shop, secretKey: rotated-secret, keys: [{ accessKey: reader, secretKey: rotated-secret }] }]`
-    for (const text of [smaller, '']) expect(await apply(text)).toEqual([])
+    expect(await apply(smaller)).toEqual([expect.stringContaining("rule 'setup:' is no longer in the file")])
+    expect(await apply('')).toEqual([])
     expect((await asset('index.html')).body).toBe('edited')
     expect(await rules()).toMatchObject([{ Expiration: { Days: 9 } }, { AbortIncompleteMultipartUpload: { DaysAfterInitiation: 1 } }])
     expect(await put('shop')).toBe('SignatureDoesNotMatch')
@@ -111,6 +118,24 @@ describe('applying', () => {
     await fixture.rgw.users.modify('shop', { suspended: true })
     await apply(FULL)
     expect(await put('shop')).toBe('UserSuspended')
+  })
+
+  test('a secret changes despite another problem, and a policy replaces the built-in policy of its name', async () => {
+    await apply('users: [{ name: app, secretKey: old-secret, policies: [readwrite] }]')
+    expect(await apply('users: [{ name: app, secretKey: app-secret, policies: [typo] }]')).toHaveLength(1)
+    expect(await put('app')).toBe('ok')
+    await apply('policies: [{ name: readwrite, document: { file: read.json } }]')
+    expect(await put('app')).toBe('AccessDenied')
+  })
+
+  test('only the missing files of a seed with several pages are uploaded', async () => {
+    for (let n = 0; n < 1010; n++) writeDeep(join(folder, 'many', String(n)), '')
+    const text = 'buckets: [{ name: assets, seed: many }]'
+    await apply(text)
+    for (const Key of ['0', '999']) await fixture.s3.deleteObject({ Bucket: 'assets', Key })
+    const upload = vi.spyOn(fixture.rgw.store.objects, 'put')
+    expect(await apply(text)).toEqual([])
+    expect(upload).toHaveBeenCalledTimes(2)
   })
 
   test("conflicts are reported, and change neither other users' things nor the other entries", async () => {

@@ -122,6 +122,18 @@ test('a new token renews the keys, but an old token cannot restore withdrawn rig
   expect(await rightsOf(KEY)).toBe('GET')
 })
 
+test('a granted policy ends although an administrator has replaced the built-in policy of its name', async () => {
+  await createKey(await signIn(['readwrite']))
+  await new Admin(fixture).must('PUT add-canned-policy?name=readwrite', policy(allow('s3:*')))
+  await signIn(['readonly'])
+  expect(await rightsOf(KEY)).toBe('GET')
+})
+
+test('a request for a day gets credentials for 12 hours', async () => {
+  const reply = await exchange(await tokenFor(['readonly']), { DurationSeconds: '86400' })
+  expect(textOf(reply, 'Expiration')).toBe(new Date(Date.now() + 43_200_000).toISOString())
+})
+
 test('a restore does not bring back the policies of an earlier sign-in', async () => {
   const recordAfter = (name: string) => signIn([name]).then(async () => fixture.rgw.store.context.pools.users.read(await uid()))
   const saved = await recordAfter('readwrite')
