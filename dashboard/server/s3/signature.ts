@@ -1,4 +1,5 @@
 // Signs gateway requests with Signature Version 4, in a header or as a presigned URL.
+import { isUtf8 } from 'node:buffer'
 import {
   canonicalQuery,
   canonicalRequest,
@@ -31,6 +32,7 @@ export interface S3Head extends S3Target {
 }
 
 export const pathOf = ({ bucket, key }: S3Target): string => `/${uriEncode(bucket)}${key === undefined ? '' : `/${uriEncode(key, true)}`}`
+const textOf = (bytes: Buffer): string => bytes.toString(isUtf8(bytes) ? 'utf8' : 'latin1')
 
 function signer({ endpoint, region, accessKeyId, secretAccessKey }: Signer) {
   const stamp = formatAmzDate(Date.now())
@@ -44,11 +46,9 @@ function signer({ endpoint, region, accessKeyId, secretAccessKey }: Signer) {
     const headers = { ...head.headers, host }
     const names = Object.keys(headers).sort()
     const rawPath = pathOf(head)
-    const canonical = canonicalRequest(
-      { method: head.method, rawPath: prefix + rawPath, query, headers: new Map(Object.entries(headers)) },
-      names,
-      UNSIGNED,
-    )
+    // Node sends each character of a header as one byte, and the gateway reads those bytes as UTF-8 if it can.
+    const texts = Object.entries(headers).map(([name, value]) => [name, textOf(Buffer.from(value, 'latin1'))] as const)
+    const canonical = canonicalRequest({ method: head.method, rawPath: prefix + rawPath, query, headers: new Map(texts) }, names, UNSIGNED)
     const signature = sign(signingKey(secretAccessKey, scope), stringToSign(stamp, scope, canonical))
     return { path: query.length > 0 ? `${rawPath}?${canonicalQuery(query)}` : rawPath, headers, names, signature }
   }

@@ -86,7 +86,8 @@ describe.for([
       StorageClass: 'STANDARD_IA',
       ServerSideEncryption: 'aws:kms',
     }
-    await put(ODD, body, { ...kept, Tagging: '%E8%89%B2=a%20b%2B' })
+    await put(ODD, body, { ...kept, ContentDisposition: body === LARGE ? 'inline; filename=é' : 'inline', Tagging: '%E8%89%B2=a%20b%2B' })
+    const { ContentDisposition } = await s3.headObject({ Bucket, Key: ODD })
     expect(await batch('move', [ODD], { toBucket: 'other', toPrefix: `${way}/` })).toMatchObject({
       problems: [],
       done: 1,
@@ -95,7 +96,7 @@ describe.for([
     const target = { Bucket: 'other', Key: `${way}/${ODD}` }
     const { Body, ...copy } = await s3.getObject(target)
     expect(body.equals(await Body!.transformToByteArray())).toBe(true)
-    expect(copy).toMatchObject(kept)
+    expect(copy).toMatchObject({ ...kept, ContentDisposition })
     expect((await s3.getObjectTagging(target)).TagSet).toEqual([{ Key: '色', Value: 'a b+' }])
     expect(await contents()).toEqual({})
   })
