@@ -1,6 +1,6 @@
 // The URLs that `mgr services` reports: those of the dashboard's server on this machine, while it runs.
 import { hostPort, isMissingPath, logUnless, processLog } from '../../src/base/mod.ts'
-import { readSmallFile } from '../../src/datadir/copies/small-files.ts'
+import { savedConsoleAddress } from '../../src/datadir/console-url.ts'
 import { daemonState, isAlive } from '../../src/datadir/daemon-state.ts'
 import { DASHBOARD, paths } from '../../src/datadir/layout.ts'
 
@@ -11,8 +11,8 @@ export const inlineDashboards = new Set<string>()
 export function dashboardServices(dir: string, ownHost = '127.0.0.1'): Record<string, string> {
   try {
     if (!inlineDashboards.has(dir) && !isAlive(daemonState(dir, DASHBOARD))) return {}
-    const { host, port } = JSON.parse(readSmallFile(paths.dashboard(dir)).toString()) as { host: string; port: number }
-    const url = `http://${hostPort({ host: host === '0.0.0.0' || host === '::' ? ownHost : host, port })}/`
+    const { host, port, tls } = savedConsoleAddress(dir)
+    const url = `${tls ? 'https' : 'http'}://${hostPort({ host: host === '0.0.0.0' || host === '::' ? ownHost : host, port })}/`
     return { dashboard: url, prometheus: url }
   } catch (error) {
     // `status` must work even if the dashboard's files are damaged. `sepiola dashboard` reports that.

@@ -63,7 +63,7 @@ export class ServerGateway implements RunningDaemon {
     host.front.isKept = true
     void this.#run()
   }
-  /** Resolves when the gateway is ready, or knows why it is not. @throws SepiolaError EEXIST if another user has the root user's key. */
+  /** Resolves when the gateway is ready, or knows why it is not. @throws SepiolaError EEXIST if the root key or the encryption key is unusable. */
   static async start(host: ServerGatewayHost): Promise<ServerGateway> {
     const gateway = new ServerGateway(host)
     const cancel = (): void => gateway.#started.reject(host.givenUp?.reason)

@@ -19,7 +19,7 @@ Run a cluster
   machine            manage machines and join tokens: ls, drain, rm, token create|ls|rm
   upgrade            show the release of every daemon, and finish an upgrade: status, finalize
   dashboard          print the URL and password of the web dashboard
-  cluster            manage daemons: ls, start, add-osd, replace-osd, add-mon, add-mds, add-rgw, rebuild, rotate-key
+  cluster            manage daemons: ls, start, open, add-osd, replace-osd, add-mon, add-mds, add-rgw, rebuild, rotate-key
                      recover from the loss of machines: recover-monitor, fetch-admin-key
                      inject faults: kill, pause, resume, partition, heal, inject
                      save and reset the state of a one-machine cluster: snapshot, restore

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import { fsckMonitor, isMonitorPath } from '../../cluster/provision/repair-monitor.ts'
-import { SepiolaError } from '../base/mod.ts'
+import { parseSize, SepiolaError } from '../base/mod.ts'
 import { DAEMON_FOLDER, daemonContents, MARK } from '../datadir/contents.ts'
 import { osdFolderOn } from '../datadir/disks.ts'
 import { assertPermitted } from '../datadir/permissions.ts'
@@ -15,7 +15,6 @@ import { fsckOsd, hasLoss } from '../osd/mod.ts'
 import { type BlockStore, expandBlockStore, type ObjectKey, openBlockStore } from '../store/mod.ts'
 import { type CliIo, UsageError } from './common/io.ts'
 import { assertNotRootFor } from './common/owner.ts'
-import { parseSize } from './common/sizes.ts'
 
 const objectstoreUsage = `usage: sepiola objectstore fsck DATA-DIR [--repair]
        sepiola objectstore list DATA-DIR [COLLECTION]

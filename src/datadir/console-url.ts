@@ -5,9 +5,12 @@ import { isInImage } from './server-folder.ts'
 
 const isLocal = (host: string): boolean => /^(?:localhost|127\.[\d.]+|\[?::1\]?)$/.test(host)
 
+export const savedConsoleAddress = (dir: string): { host: string; port: number; url?: string; tls?: boolean } =>
+  JSON.parse(readSmallFile(paths.dashboard(dir)).toString())
+
 /** @param opened the URL at which the browser has reached S3. @returns undefined if the browser cannot reach the dashboard. */
 export function consoleUrlFor(dir: string, opened: URL): string | undefined {
-  const saved = JSON.parse(readSmallFile(paths.dashboard(dir)).toString()) as { host: string; port: number; url?: string; tls?: boolean }
+  const saved = savedConsoleAddress(dir)
   if (saved.url) return saved.url === opened.href ? undefined : saved.url
   if (isLocal(saved.host) && (!isLocal(opened.hostname) || isInImage(process.env))) return undefined
   return `${saved.tls ? 'https' : 'http'}://${opened.hostname}:${saved.port}/`

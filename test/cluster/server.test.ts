@@ -1,5 +1,4 @@
 // `sepiola server` as a real process: restarts, changed credentials, health under faults, and growth into a larger cluster.
-import type { ChildProcess } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
@@ -7,7 +6,6 @@ import { createServer as createHttpsServer } from 'node:https'
 import { type AddressInfo, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { createInterface } from 'node:readline'
 import { S3 } from '@aws-sdk/client-s3'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { readLayout } from '../../src/datadir/layout.ts'
@@ -15,20 +13,20 @@ import { makeCertificates } from '../support/certificates.ts'
 import { apiCaller } from '../support/dashboard.ts'
 import { treeOf, writeDeep } from '../support/directory-fixtures.ts'
 import { unusedPort } from '../support/ports.ts'
-import { exited, program, run, sepiola, sepiolaOk, spawn } from '../support/program.ts'
+import { program, run, sepiola, sepiolaOk } from '../support/program.ts'
+import { type RunningServer, runServer } from '../support/server.ts'
 import { Cluster } from '../support/shipped.ts'
 
 let folder: string
 let dir: string
-let children: ChildProcess[]
+let servers: AsyncDisposableStack
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'sepiola-server-'))
   dir = join(folder, 'data')
-  children = []
+  servers = new AsyncDisposableStack()
 })
 afterEach(async () => {
-  for (const child of children) child.kill()
-  await Promise.all(children.map(exited))
+  await servers.disposeAsync()
   await sepiola(['down', '--dir', join(folder, 'second')])
   rmSync(folder, { recursive: true, force: true })
 })
@@ -42,21 +40,8 @@ const clientOf = (endpoint: string, user: string, ca?: string): S3 =>
     credentials: { accessKeyId: user, secretAccessKey: secretOf(user) },
   })
 
-async function serve(env: Record<string, string>, ...flags: string[]) {
-  const child = spawn(process.execPath, [program, ...commandLine(...flags)], { env: { ...process.env, HOME: folder, ...env } })
-  children.push(child)
-  let errors = ''
-  child.stderr.on('data', (text) => (errors += text))
-  const [line] = await Promise.race([
-    once(createInterface(child.stdout), 'line'),
-    once(child, 'close').then(() => Promise.reject(new Error(errors))),
-  ])
-  const summary = JSON.parse(line) as { API: string; WebUI: string; join?: { token: string } }
-  const stop = (signal: NodeJS.Signals): Promise<number | null> => {
-    child.kill(signal)
-    return exited(child)
-  }
-  return { ...summary, errors: () => errors, stop }
+async function serve(env: Record<string, string>, ...flags: string[]): Promise<RunningServer> {
+  return servers.use(await runServer(dir, env, ...flags))
 }
 const object = { Bucket: 'photos', Key: 'k' }
 const read = async (s3: S3): Promise<string | undefined> => (await s3.getObject(object)).Body?.transformToString()
@@ -205,6 +190,6 @@ test('the health routes follow the cluster', async () => {
 
 test('any credentials need loopback or an explicit choice', async () => {
   await expect(Cluster.start({ s3AnyCredentials: true, s3Host: '0.0.0.0' })).rejects.toThrow(/cannot accept any credentials on 0\.0\.0\.0/)
-  const { API } = await serve({}, '--s3-any-credentials')
+  const { API } = await serve({ MINIO_ROOT_USER: '', MINIO_ROOT_PASSWORD: '' }, '--s3-any-credentials')
   expect((await clientOf(API, 'test').listBuckets()).$metadata.httpStatusCode).toBe(200)
 })

@@ -16,6 +16,8 @@ export const guardHeaders: ReadonlyMap<string, string> = new Map([
   ['cache-control', 'no-store'],
 ])
 
+const NAME_THE_URL = "name its URL in MINIO_BROWSER_REDIRECT_URL for a server, or with 'sepiola up --dashboard-origin URL'"
+
 export class OwnOrigin {
   readonly #origins: readonly string[]
   readonly #names: ReadonlySet<string>
@@ -32,7 +34,7 @@ export class OwnOrigin {
   checkHost({ host = '' }: IncomingHttpHeaders): void {
     const name = URL.parse(`http://${host}`)?.hostname ?? ''
     if ((this.#acceptsAnyName && name !== '') || isIP(name.replace(/^\[|\]$/g, '')) || this.#names.has(name)) return
-    throw new HttpError(421, `the dashboard does not accept the host name '${name}'; allow it with 'sepiola up --dashboard-origin URL'`)
+    throw new HttpError(421, `the dashboard does not accept the host name '${name}'; ${NAME_THE_URL}`)
   }
 
   /** Rejects cross-origin browser requests. Other programs send neither header and are accepted. @throws HttpError 403. */
@@ -44,7 +46,7 @@ export class OwnOrigin {
     if (isOwn) return
     throw new HttpError(
       403,
-      `cross-origin request from ${origin ?? 'another origin'} rejected; if the dashboard is behind a proxy, set --dashboard-origin`,
+      `cross-origin request from ${origin ?? 'another origin'} rejected; if the dashboard is behind a proxy, ${NAME_THE_URL}`,
     )
   }
 }

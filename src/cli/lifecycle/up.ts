@@ -19,11 +19,10 @@ import {
   readTopology,
   stopAll,
 } from '../../../cluster/mod.ts'
-import { isInterruption, logFailure, processLog } from '../../base/mod.ts'
+import { isInterruption, logFailure, parseSize, processLog } from '../../base/mod.ts'
 import { isInImage } from '../../datadir/server-folder.ts'
 import { type Globals, parseFlags, wholeNumber } from '../common/globals.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
-import { parseSize } from '../common/sizes.ts'
 import { dashboardFlags, dashboardOptions } from './dashboard.ts'
 import { assertMayHoldToken, inspectMachines } from './machines.ts'
 import { printReady } from './ready.ts'

@@ -1,11 +1,10 @@
 // The arguments of `sepiola migrate`. The two locations select one of its two forms, and each form refuses the other's flags.
 import { setMaxListeners } from 'node:events'
-import { SepiolaError } from '../../base/mod.ts'
+import { parseSize, SepiolaError } from '../../base/mod.ts'
 import { countBuffers, limitBufferGarbage, limitYoungGeneration } from '../../env/node/heap.ts'
 import { parseFlags, wholeNumber } from '../common/globals.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
 import { remoteFlags } from '../common/remote-server.ts'
-import { parseSize } from '../common/sizes.ts'
 import { migrateUsage } from './help.ts'
 
 /** With these, the process stays under 300 MiB. At 30 percent, large objects cost almost half as much CPU again. */

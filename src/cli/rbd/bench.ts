@@ -1,9 +1,8 @@
 // `rbd bench`: runs concurrent reads or writes of a fixed size. It prints one line per second and a summary.
-import { releaseBuffer } from '../../base/mod.ts'
+import { parseSize, releaseBuffer } from '../../base/mod.ts'
 import { Image } from '../../rbd/mod.ts'
 import { wholeNumber } from '../common/globals.ts'
 import { type CliIo, type Connect, UsageError } from '../common/io.ts'
-import { parseSize } from '../common/sizes.ts'
 import { bytesText, json } from '../common/text.ts'
 import { imageSpec, openIo, parse } from './spec.ts'
 import { usages } from './usage.ts'

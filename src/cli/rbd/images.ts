@@ -1,8 +1,8 @@
 // The `rbd` commands for images: create, ls, info, rm, resize, rename and copy.
+import { parseSize } from '../../base/mod.ts'
 import { type IoCtx, isCode, type Rados, RadosError } from '../../librados/mod.ts'
 import { Image, RBD } from '../../rbd/mod.ts'
 import { type CliIo, type Connect, UsageError } from '../common/io.ts'
-import { parseSize } from '../common/sizes.ts'
 import { bytesText, json, table, timeText, withProgress } from '../common/text.ts'
 import { createFlags, createOptions, destFlags, destSpec, imageSpec, openIo, parse, poolSpec, type Spec } from './spec.ts'
 import { usages } from './usage.ts'

@@ -1,10 +1,10 @@
 // Parsing of image specs, snapshot specs, sizes and the common `rbd` flags.
+import { parseSize } from '../../base/mod.ts'
 import { commandWord } from '../../env/node/mod.ts'
 import { type IoCtx, isCode, type Rados, RadosError } from '../../librados/mod.ts'
 import { type FeatureName, parseFeature } from '../../rbd/mod.ts'
 import { parseFlags } from '../common/globals.ts'
 import { UsageError } from '../common/io.ts'
-import { parseSize } from '../common/sizes.ts'
 
 export const DEFAULT_POOL = 'rbd'
 export interface Spec {

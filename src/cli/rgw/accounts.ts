@@ -1,6 +1,6 @@
 // The handlers of `radosgw-admin account|quota|ratelimit|usage ...`.
 
-import { UsageError } from '../../base/mod.ts'
+import { parseSize, UsageError } from '../../base/mod.ts'
 import type { Store } from '../../rgw/mod.ts'
 import {
   accountJson,
@@ -15,7 +15,6 @@ import {
   type UsageSelection,
 } from '../../rgw/service/admin/mod.ts'
 import { asOperator } from '../../rgw/service/identities/administration.ts'
-import { parseSize } from '../common/sizes.ts'
 import type { ParsedFlags } from './flags.ts'
 import type { Command } from './usage.ts'
 

@@ -1,7 +1,9 @@
 // Programs that use Testcontainers as a user's tests would. Each runs on the engine's host: `node testcontainers.ts NAME IMAGE`.
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { existsSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { S3, type S3ClientConfig } from '@aws-sdk/client-s3'
 import { MinioContainer } from '@testcontainers/minio'
 import { Client } from 'minio'
@@ -15,6 +17,20 @@ const Bucket = 'photos'
 const put = (config: S3ClientConfig, Key: string) => new S3(config).putObject({ Bucket, Key, Body: `the ${Key}` })
 const check = async (config: S3ClientConfig, Key: string): Promise<void> =>
   assert.equal(await (await new S3(config).getObject({ Bucket, Key })).Body?.transformToString(), `the ${Key}`)
+
+const reader = { accessKeyId: 'reader', secretAccessKey: 'reader-secret' }
+
+/** Writes a setup file that refers to a secret and a seed folder on this machine. */
+function setupFile(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'sepiola-setup-'))
+  process.once('exit', () => rmSync(folder, { recursive: true }))
+  mkdirSync(join(folder, 'seed', 'nested'), { recursive: true })
+  writeFileSync(join(folder, 'seed', 'nested', 'seeded'), 'the nested/seeded', { mode: 0o600 })
+  writeFileSync(join(folder, 'secret'), reader.secretAccessKey)
+  const users = [{ name: reader.accessKeyId, secretKey: { file: 'secret' }, policies: ['readonly'] }]
+  writeFileSync(join(folder, 'setup.json'), JSON.stringify({ buckets: [{ name: Bucket, seed: 'seed', quota: '1GiB' }], users }))
+  return join(folder, 'setup.json')
+}
 
 const programs: Record<string, () => Promise<void>> = {
   async minio() {
@@ -43,8 +59,9 @@ const programs: Record<string, () => Promise<void>> = {
 
   async single() {
     await assert.rejects(new SepiolaContainer(image, { buckets: ['No_'] }).start(), /did not start: sepiola: .*No_/)
-    const container = await new SepiolaContainer(image, { buckets: [Bucket], users: [{ uid: 'guest' }] }).start()
+    const container = await new SepiolaContainer(image, { buckets: [Bucket], users: [{ uid: 'guest' }], setup: setupFile() }).start()
     const { s3, ceph, env } = container
+    await check({ ...s3.client, credentials: reader }, 'nested/seeded')
     await put(s3.client, 'first')
     await assert.rejects(put(s3.users['guest'] as S3ClientConfig, 'other'), { name: 'AccessDenied' })
     assert.deepEqual([env['AWS_ENDPOINT_URL'], env['CEPH_CONF']], [s3.endpoint, ceph.conf])
@@ -80,7 +97,8 @@ const programs: Record<string, () => Promise<void>> = {
   },
 
   async cluster() {
-    await using cluster = await new SepiolaContainerCluster(image, { buckets: [Bucket] }).start()
+    await using cluster = await new SepiolaContainerCluster(image, { buckets: [Bucket], setup: setupFile() }).start()
+    await check({ ...cluster.s3.two.client, credentials: reader }, 'nested/seeded')
     await put(cluster.s3.one.client, 'before')
     await cluster.kill('one')
     await assert.rejects(check({ ...cluster.s3.one.client, maxAttempts: 1 }, 'before'))

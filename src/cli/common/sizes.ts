@@ -1,2 +1,0 @@
-// Parses the sizes in command-line flags.
-export { parseSize } from '../../base/mod.ts'
