@@ -276,7 +276,7 @@ export const rgwTool: Tool = {
     '--admin': 'give the user full access to every bucket',
     '--no-admin': "revoke the user's admin access",
     '--purge-data': "also delete the user's buckets and objects",
-    '--sync-stats': 'ignored; the statistics are always recomputed',
+    '--sync-stats': 'ignored; the statistics are always current',
     'key rm --access-key': 'the access key ID of the key to remove',
     'key rm --uid': 'the owner of the key (default: looked up from the key)',
     'user info --access-key': 'find the user by one of its access key IDs',

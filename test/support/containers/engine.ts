@@ -59,6 +59,8 @@ export class Engine {
     DOCKER_HOST: `unix://${this.folder}/engine.sock`,
     TESTCONTAINERS_RYUK_DISABLED: 'true',
     TESTCONTAINERS_HOST_OVERRIDE: '127.0.0.1',
+    // If the tests themselves run in a container, the Python module would otherwise look for that container's gateway.
+    TESTCONTAINERS_CONNECTION_MODE: 'docker_host',
   }
   #holder: ChildProcess | undefined
 
