@@ -1,0 +1,76 @@
+// A namespace of the tests' Kubernetes that holds one installation of Sepiola, and the steps that a user takes in it.
+import { join } from 'node:path'
+import { createInterface } from 'node:readline'
+import { vi } from 'vitest'
+import type { LoadReport, LoadSettings } from '../checked-load.ts'
+import { untilAnyMayFail } from '../three-hosts.ts'
+import { CHART } from './chart.ts'
+import type { Kubernetes } from './cluster.ts'
+
+/** Kubernetes' controllers apply a change some time after the API server has accepted it. */
+export const eventually = <T>(attempt: () => Promise<T>): Promise<T> => vi.waitFor(attempt, { timeout: 240_000, interval: 2000 })
+
+export class Namespace implements AsyncDisposable {
+  readonly #kubernetes: Kubernetes
+  readonly #name: string
+
+  private constructor(kubernetes: Kubernetes, name: string) {
+    this.#kubernetes = kubernetes
+    this.#name = name
+  }
+
+  /** The namespace admits only restricted pods. Its Secret `certificate` is valid for *.example.test. */
+  static async create(kubernetes: Kubernetes, name: string): Promise<Namespace> {
+    const namespace = new Namespace(kubernetes, name)
+    await namespace.sh(`kubectl create namespace ${name}
+      kubectl label namespace ${name} pod-security.kubernetes.io/enforce=restricted
+      kubectl create secret tls certificate --cert ~/cert.pem --key ~/key.pem`)
+    return namespace
+  }
+
+  /** Runs a script whose `kubectl` and `helm` use this namespace. */
+  sh(script: string, input?: string): Promise<string> {
+    const functions = ['kubectl', 'helm'].map((program) => `${program}() { command ${program} --namespace ${this.#name} "$@"; }`)
+    return this.#kubernetes.ok(['bash', '-euo', 'pipefail', '-c', [...functions, script].join('\n')], input)
+  }
+
+  async helm(verb: 'install' | 'upgrade', values: object): Promise<void> {
+    await this.sh(`helm ${verb} sepiola ${CHART} --values - --wait`, JSON.stringify(values))
+  }
+
+  rootPassword(): Promise<string> {
+    return this.sh('kubectl get secret sepiola-root --output jsonpath={.data.rootPassword} | base64 --decode')
+  }
+
+  async untilReady(pods: string): Promise<void> {
+    await eventually(() => this.sh(`kubectl wait --for=condition=Ready pod ${pods}`))
+  }
+  async restart(pods: string): Promise<void> {
+    await this.sh(`kubectl delete pod ${pods}`)
+    await this.untilReady(pods)
+  }
+  async untilAnyMayFail(pod: string): Promise<void> {
+    await untilAnyMayFail(async (...words) => JSON.parse(await this.sh(`kubectl exec ${pod} -- sepiola ${words.join(' ')} --format json`)))
+  }
+
+  /** Runs the steps while a client writes, reads and checks objects through the Service. */
+  async underLoad(settings: Pick<LoadSettings, 'maxAttempts'>, steps: () => Promise<void>): Promise<LoadReport> {
+    const endpoint = await this.sh('kubectl get service sepiola --output jsonpath=http://{.spec.clusterIP}:9000')
+    const credentials = { accessKeyId: 'admin', secretAccessKey: await this.rootPassword() }
+    const program = join(import.meta.dirname, '../checked-load.ts')
+    const load = this.#kubernetes.spawn(process.execPath, program, JSON.stringify({ ...settings, endpoint, credentials }))
+    const replies = createInterface({ input: load.stdout })[Symbol.asyncIterator]()
+    try {
+      load.stdin.write('4\n')
+      await replies.next()
+      await steps()
+    } finally {
+      load.stdin.end('stop\n')
+    }
+    return JSON.parse((await replies.next()).value as string)
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.sh('kubectl delete statefulsets --all')
+  }
+}
