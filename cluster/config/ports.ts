@@ -13,9 +13,13 @@ function tryListen(host: string, port: number): Promise<Server | undefined> {
       if (error.code === 'EADDRINUSE') resolve(undefined)
       else if (error.code === 'EADDRNOTAVAIL')
         reject(
-          new SepiolaError('EINVAL', `cannot listen on ${host}: it is not a local address (${ownAddressesText()})`, {
-            cause: error,
-          }),
+          new SepiolaError(
+            'EINVAL',
+            `cannot listen on ${host}: it is not a local address (${ownAddressesText()}). If the machine's address has changed, pass --host`,
+            {
+              cause: error,
+            },
+          ),
         )
       else
         reject(

@@ -6,7 +6,8 @@ import { type ClusterLayout, type DaemonId, paths } from '../../src/datadir/layo
 import type { Rados } from '../../src/librados/mod.ts'
 import type { Store } from '../../src/rgw/mod.ts'
 import { externalKey } from '../../src/rgw/storage/keys/external-key.ts'
-import { canWrapKeys, checkExternalKey } from '../../src/rgw/storage/keys/master-keys.ts'
+import { adoptExternalKey, canWrapKeys } from '../../src/rgw/storage/keys/master-keys.ts'
+import { noteAppliedKeys } from '../config/applied-keys.ts'
 import { setupGatewayOf } from '../config/setup-file.ts'
 
 interface StartingGateway {
@@ -18,11 +19,12 @@ interface StartingGateway {
 
 /** @throws SepiolaError EEXIST if the gateway lacks the key for the encrypted objects. */
 export async function prepareGateway({ dir, layout, daemon, log }: StartingGateway, rados: Rados, store: Store): Promise<void> {
+  noteAppliedKeys(dir, log)
   if (externalKey() && !canWrapKeys(rados)) log.warn({}, "MINIO_KMS_SECRET_KEY protects no object until you run 'sepiola upgrade finalize'")
   if (layout.s3.openId?.length && rados.osdMap.format < 4)
     log.warn({}, "single sign-on works only after you run 'sepiola upgrade finalize'")
   // A gateway whose capabilities exclude the master keys encrypts nothing.
-  await unless(checkExternalKey(rados, process.env['SEPIOLA_KMS_LOST_KEY']), 'EACCES')
+  await unless(adoptExternalKey(store.context.env.random, rados, process.env['SEPIOLA_KMS_LOST_KEY']), 'EACCES')
   const { setupFile, accessKeyId } = layout.s3
   if (setupFile === undefined || setupGatewayOf(layout) !== daemon.name) return
   const { applySetupFile } = await import('../../src/rgw/gateway/setup/apply.ts')

@@ -21,6 +21,7 @@ import type { Rados } from '../../src/librados/mod.ts'
 import type { Front, Rgw, RgwOptions } from '../../src/rgw/mod.ts'
 import type { DiskImage, MemoryDisk } from '../../src/store/mod.ts'
 import { isLoopback } from '../config/addresses.ts'
+import { mayHaveOutdatedKeys } from '../config/applied-keys.ts'
 import { type MemoryPlan, memoryPlanOf } from '../memory/plan.ts'
 import { backupProgram } from './backup-jobs.ts'
 import { dashboardServices } from './dashboard-services.ts'
@@ -257,6 +258,7 @@ async function runGateway(context: StartContext): Promise<RunningDaemon> {
     tracer,
     ...savedS3Settings(layout, self.host),
     availability: availabilityCheck(rados, followLayout(dir, layout)),
+    keepsUsers: mayHaveOutdatedKeys(dir, layout),
     prepare: (store) => prepareGateway(context, rados, store),
     ...ofGateway,
   })

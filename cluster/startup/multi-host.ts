@@ -1,11 +1,13 @@
 // Startup of one machine of a cluster that has several. The other machines may be down and may start in any order, so a missing quorum is
 // not a failure. The daemons wait for it indefinitely.
+
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../../src/base/mod.ts'
 import { isOsdPresent } from '../../src/datadir/disks.ts'
 import { askMonitors, ensureKey } from '../../src/datadir/keys.ts'
 import { daemonsOf, hasJoined, parseDaemonId } from '../../src/datadir/layout.ts'
 import type { MachineRow } from '../../src/mon/types.ts'
+import { noteCurrentKeys } from '../config/applied-keys.ts'
 import { changesS3 } from '../config/machine-settings.ts'
 import { noticeOf } from '../daemons/server-notice.ts'
 import { addOsdAtStart } from '../machines/add-daemon.ts'
@@ -175,6 +177,7 @@ export class MultiHostStartup {
         if (kind !== 'mon' && (kind !== 'osd' || isOsdPresent(dir, name, cluster.layout))) await ensureKey(dir, name, command)
       }
     }
+    noteCurrentKeys(dir)
   }
 
   /**

@@ -1,6 +1,6 @@
 // The process that owns a directory's daemons. Daemons started by `sepiola up` in the foreground or by Cluster.start exit when that process
 // exits, for any reason. run/owner.json identifies it by pid and start time. Without that file the daemons keep running independently.
-import { readFileSync, realpathSync, statSync } from 'node:fs'
+import { accessSync, constants, readFileSync, realpathSync, statSync } from 'node:fs'
 import { clearInterval, setInterval } from 'node:timers'
 import { isMissingPath, logUnless, processLog } from '../base/mod.ts'
 import { isRunning, type ProcessName, pidNamespace, removeFile, thisProcess } from '../env/node/mod.ts'
@@ -34,8 +34,9 @@ function readOwner(dir: string): Owner | undefined {
 }
 export const isTemporary = (dir: string): boolean => readOwner(dir)?.temporary === true
 
-/** Returns undefined unless the owner is a running server. */
+/** Returns undefined unless the owner is a running server. @throws Error EACCES for another account's server. */
 export function controlUrlOf(dir: string): string | undefined {
+  if (statSync(paths.owner(dir), { throwIfNoEntry: false })) accessSync(paths.owner(dir), constants.R_OK)
   const owner = readOwner(dir)
   return owner && isRunning(owner) ? owner.control : undefined
 }

@@ -175,6 +175,22 @@ test('a server gains a disk and a machine, and its data moves there', async () =
   expect(await read(clientOf(`http://127.0.0.1:${readLayout(join(folder, 'second')).rgws[0]?.port}`, 'root'))).toBe('moved')
 })
 
+test("another machine's gateway neither restores a replaced root password nor runs without the encryption key", async () => {
+  const env = { MINIO_KMS_SECRET_KEY: `main:${randomBytes(32).toString('base64')}` }
+  const onSecond = (line: string, given = {}) => sepiola(['--dir', join(folder, 'second'), ...line.split(' ')], { env: given })
+  const first = await serve({ ...env, ...keysOf('root'), MINIO_ROOT_PASSWORD: 'leaked-password' }, '--host', '127.0.0.1')
+  const flags = `--machine second --host 127.0.0.1 --osds 0 --rgw 1 --port-base 0 --s3-port 0 --detach --token ${first.join?.token}`
+  expect(await onSecond(`join ${flags}`, env)).toMatchObject({ code: 0 })
+  await first.stop()
+  const { API } = await serve({ ...env, ...keysOf('root') })
+
+  await onSecond('cluster kill rgw.second-a')
+  expect((await onSecond('cluster start rgw.second-a')).stderr).toContain("need the key 'main'")
+  expect(await onSecond('cluster start rgw.second-a', env)).toMatchObject({ code: 0 })
+  for (const endpoint of [`http://127.0.0.1:${readLayout(join(folder, 'second')).rgws[0]?.port}`, API])
+    expect((await clientOf(endpoint, 'root').listBuckets()).Buckets ?? []).toEqual([])
+})
+
 test('the health routes follow the cluster', async () => {
   await using cluster = await Cluster.start({ osds: 1, store: 'block' })
   await using rados = await cluster.connect()

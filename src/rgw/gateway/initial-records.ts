@@ -21,6 +21,8 @@ export interface InitialRecords {
   readonly revokedKeys?: readonly string[] | undefined
   /** Further users, which are created like the initial user but are not admins. */
   readonly users?: readonly InitialUser[] | undefined
+  /** @internal Leaves all users as they are, because the given keys may have been replaced. */
+  readonly keepsUsers?: boolean | undefined
   /** Buckets that are created for the initial user if they do not exist. */
   readonly buckets?: readonly string[] | undefined
   /** The anonymous access that those buckets receive when they are created. */
@@ -28,12 +30,15 @@ export interface InitialRecords {
 }
 
 export async function ensureRecords(store: Store, given: InitialRecords): Promise<void> {
-  const { initialUser, revokedKeys } = given
   await store.checkZone()
+  if (!given.keepsUsers) await ensureUsers(store, given)
+  await ensureBuckets(store, given)
+}
+
+async function ensureUsers(store: Store, { initialUser, revokedKeys, users = [] }: InitialRecords): Promise<void> {
   if (initialUser && revokedKeys) await revokeKeys(store.users, initialUser, revokedKeys)
   if (initialUser) await ensureUser(store.users, initialUser, true)
-  for (const user of given.users ?? []) await ensureUser(store.users, user, false)
-  await ensureBuckets(store, given)
+  for (const user of users) await ensureUser(store.users, user, false)
 }
 
 /** A revoked name may since have been given to another user or to a service account, which keeps it. */

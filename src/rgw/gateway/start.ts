@@ -151,6 +151,7 @@ function checkRgwOptions(given: RgwOptions): void {
     buckets: 'string[]',
     publicBuckets: 'object',
     revokedKeys: 'string[]',
+    keepsUsers: 'boolean',
     anyCredentials: 'boolean',
     webhooks: 'array',
     openId: 'array',

@@ -9,6 +9,7 @@ import type { S3Response } from '../../http/response.ts'
 import { changeBucketQuota } from '../../service/admin/quotas.ts'
 import { permit, permitOperator } from '../../service/identities/permissions/minio.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
+import { type Sums, sumOver } from '../../storage/buckets/sums.ts'
 import { NO_QUOTA, quotaOf } from '../../storage/identities/quota.ts'
 import { webhookArn } from '../../workers/events/webhooks.ts'
 import { Account } from './account.ts'
@@ -40,10 +41,17 @@ export async function quotaDocument({ store }: GatewayCall, bucket: Bucket): Pro
   return enabled && maxSize >= 0 ? { quota: maxSize, size: maxSize, quotatype: 'hard' } : { quota: 0, size: 0 }
 }
 
+/** MinIO counts a delete marker as a version, and omits incomplete uploads. */
+const figuresOf = ({ size, currentObjects, objects, markers }: Sums) => ({
+  size,
+  objectsCount: currentObjects,
+  versionsCount: objects + markers,
+  deleteMarkersCount: markers,
+})
+
 async function usageOf(call: GatewayCall) {
   const buckets = await call.store.usage.byBucket(new Account(call).owner)
-  const sum = (field: 'size' | 'objects'): number => buckets.reduce((total, bucket) => total + bucket[field], 0)
-  return { buckets, size: sum('size'), objects: sum('objects') }
+  return { buckets, ...figuresOf(sumOver(buckets, ({ indexed }) => indexed)) }
 }
 
 interface ServerFacts extends Pick<GatewayCall, 'monitors' | 'headers' | 'region'> {
@@ -118,7 +126,7 @@ async function infoWithUsage(call: GatewayCall): Promise<object> {
     ...info,
     sqsARN: store.events.webhooks.map(({ id }) => webhookArn(id, region)),
     buckets: { count: usage.buckets.length },
-    objects: { count: usage.objects },
+    objects: { count: usage.objectsCount },
     usage: { size: usage.size },
   }
 }
@@ -147,15 +155,12 @@ export const clusterOperations: AdminOperations<GatewayCall> = {
     takes: ['capacity'],
     async run(call) {
       permit(call, { action: 'DataUsageInfo' })
-      const { buckets, size, objects } = await usageOf(call)
-      const entries = buckets.map((one) => [
-        splitBucketName(one.name).name,
-        { size: one.size, objectsCount: one.objects, versionsCount: one.objects },
-      ])
+      const { buckets, size, objectsCount } = await usageOf(call)
+      const entries = buckets.map((one) => [splitBucketName(one.name).name, figuresOf(one.indexed)])
       const lastUpdate = timeText(call.store.context.env.clock.now())
       return json({
         lastUpdate,
-        objectsCount: objects,
+        objectsCount,
         objectsTotalSize: size,
         bucketsCount: buckets.length,
         bucketsUsageInfo: Object.fromEntries(entries),

@@ -68,7 +68,7 @@ export async function applyBucket(store: Store, client: S3Client, owner: Owner, 
   if (quota && !(bucket.quota?.enabled && bucket.quota.maxSize === quota))
     await changeBucketQuota(store, name, { enabled: true, maxSize: quota })
   if (seed) await seedBucket(client, name, seed, store.context.log)
-  // After the correction of a prefix, the rule for the wrong prefix would go on deleting objects unnoticed.
+  // After the correction of a prefix, the rule for the wrong prefix would keep deleting objects unnoticed.
   const former = activeRules(bucket).find(({ id }) => id.startsWith('setup:') && !declared.lifecycle.some((rule) => rule.id === id))
   if (former)
     fail(`its lifecycle rule '${former.id}' is no longer in the file, but still runs; remove it in the console or with 'mc ilm rule rm'`)

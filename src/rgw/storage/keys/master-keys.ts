@@ -16,6 +16,7 @@ import { sealKey, unsealKey } from './sealing.ts'
 const PREFIX = 'rgw/keys/'
 /** Holds a wrapped value once an external key is in use, so that a process without that key creates no unwrapped master key. */
 const EXTERNAL_MARK = `${PREFIX}.external`
+const NO_MARK = 'none'
 const ENOENT = -2
 
 /** The key for aws:kms requests that name no key. The monitors store it, like an AWS managed key. */
@@ -25,20 +26,24 @@ export const DEFAULT_KEY_ID = 'alias/aws/s3'
 export const canWrapKeys = (rados: object): boolean => new FormatGate(rados).current >= 4
 
 /**
+ * Makes this process's external key mandatory for the cluster.
  * @param lostKey the name of a key that the operator has given up.
+ * @returns the key that wraps new master keys, if any.
  * @throws SepiolaError EEXIST if the cluster already has an external key, and this process lacks it.
  */
-export async function checkExternalKey(rados: Pick<RgwRados, 'monCommand'>, lostKey?: string): Promise<void> {
-  const mark = await readConfigKey(rados, EXTERNAL_MARK)
-  if (mark === undefined) return
+export async function adoptExternalKey(random: Env['random'], rados: Pick<RgwRados, 'monCommand'>, lostKey?: string) {
+  const external = canWrapKeys(rados) ? externalKey() : undefined
+  const mark = (await readConfigKey(rados, EXTERNAL_MARK)) ?? NO_MARK
   try {
     masterKeyOf(mark)
+    if (mark !== NO_MARK || !external) return external
   } catch (cause) {
     const name = wrapperOf(mark)
-    if (lostKey === name) return setConfigKey(rados, EXTERNAL_MARK, 'none')
-    const advice = `start with that key. If it is lost, start once with SEPIOLA_KMS_LOST_KEY=${name} to continue without those objects`
-    throw new SepiolaError('EEXIST', `${(cause as Error).message}; ${advice}`, { cause })
+    const advice = `start with that key. If it is lost everywhere, start once with SEPIOLA_KMS_LOST_KEY=${name} to continue without those objects`
+    if (lostKey !== name) throw new SepiolaError('EEXIST', `${(cause as Error).message}; ${advice}`, { cause })
   }
+  await setConfigKey(rados, EXTERNAL_MARK, external ? storedMasterKey(random, new Uint8Array(1), external) : NO_MARK)
+  return external
 }
 
 const explained = (cause: Error): S3Error =>
@@ -94,9 +99,9 @@ export class MasterKeys {
   async #currentOf(id: string): Promise<string> {
     const pointer = `${PREFIX}${Buffer.from(id, 'utf8').toString('base64url')}`
     const there = await readConfigKey(this.#rados, pointer)
-    await checkExternalKey(this.#rados).catch((error) => Promise.reject(isCode(error, 'EEXIST') ? explained(error) : error))
-    const external = canWrapKeys(this.#rados) ? externalKey() : undefined
-    if (external) await setConfigKey(this.#rados, EXTERNAL_MARK, storedMasterKey(this.#random, new Uint8Array(1), external))
+    const external = await adoptExternalKey(this.#random, this.#rados).catch((error) =>
+      Promise.reject(isCode(error, 'EEXIST') ? explained(error) : error),
+    )
     if (there !== undefined) {
       const stored = await readConfigKey(this.#rados, there)
       // A missing key is reported when it is used. A key from before the external key protects no new object.

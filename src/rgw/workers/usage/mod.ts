@@ -1,6 +1,8 @@
 // Usage figures and quotas: what a bucket or an owner stores, the usage log, and the enforcement of quotas.
+
 import { forEachLimit, SepiolaError } from '../../../base/mod.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
+import type { Sums } from '../../storage/buckets/sums.ts'
 import { type Quota, quotaRecord } from '../../storage/identities/quota.ts'
 import { bucketQuotaOf, inForce } from './limits.ts'
 import { UsageLog } from './log.ts'
@@ -15,6 +17,12 @@ export type { Totals }
 export interface Freshness {
   /** Accepts a figure of up to this age, for callers that poll. Default: the figure reflects every change before the call. */
   readonly maxAgeMs?: number | undefined
+}
+
+interface BucketUsage extends Totals {
+  readonly name: string
+  /** The figures without incomplete uploads. */
+  readonly indexed: Sums
 }
 
 const AT_A_TIME = 8
@@ -38,15 +46,17 @@ export class Usage {
   }
 
   /** Returns the totals of each bucket that a user or an account owns, sorted by name. */
-  async byBucket(owner: string, freshness?: Freshness): Promise<(Totals & { readonly name: string })[]> {
+  async byBucket(owner: string, freshness?: Freshness): Promise<BucketUsage[]> {
     const { buckets } = this.#given
     const listed = await buckets.list(owner)
-    const totals = new Map<string, Totals>()
+    const totals = new Map<string, BucketUsage>()
     await forEachLimit(listed, AT_A_TIME, async ({ name }) => {
       const bucket = await buckets.find(name)
-      if (bucket?.owner === owner) totals.set(name, await this.ofBucket(bucket, freshness))
+      if (bucket?.owner !== owner) return
+      const { total, indexed } = await measureBucket(this.#given, bucket, freshness)
+      totals.set(name, { name, ...total, indexed })
     })
-    return listed.filter(({ name }) => totals.has(name)).map(({ name }) => ({ name, ...(totals.get(name) as Totals) }))
+    return listed.flatMap(({ name }) => totals.get(name) ?? [])
   }
 
   /** Returns what all buckets of a user or an account store. */
