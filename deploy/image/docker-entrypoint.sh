@@ -10,7 +10,7 @@ refuse() { printf 'sepiola: %s\n' "$*" >&2 && exit 2; }
 # The names are listed because Kubernetes sets variables such as MINIO_PORT for each service.
 has_server_variables() {
   names='(ROOT_USER|ROOT_PASSWORD|ACCESS_KEY|SECRET_KEY)(_FILE)?|DEFAULT_BUCKETS|VOLUMES|CONFIG_ENV_FILE|DOMAIN|SERVER_URL'
-  names="$names|(CONSOLE_)?ADDRESS|MEMLIMIT|BACKUP_TARGET|TRUSTED_PROXIES|(BROWSER|(SITE_)?REGION|KMS_SECRET|NOTIFY_|IDENTITY_)[^=]*"
+  names="$names|(CONSOLE_)?ADDRESS|MEMLIMIT|BACKUP_TARGET|(BROWSER|(SITE_)?REGION|NOTIFY_|IDENTITY_)[^=]*"
   env | grep -Eq "^((MINIO|SEPIOLA)_($names)|MINIO_(DATA_DIR|SCHEME|(API|CONSOLE)_PORT_NUMBER|DISTRIBUTED_MODE_ENABLED))=."
 }
 has_bitnami_volume() { cut -d' ' -f5 /proc/self/mountinfo | grep -Eqx '/bitnami(/minio(/data)?)?'; }
@@ -58,7 +58,7 @@ serve() {
 if [ $# = 0 ]; then
   if has_server_variables || has_bitnami_volume || has_server; then
     has_cluster || serve
-    warn "$CLUSTER_DIR holds a cluster, which starts with its own keys. A server's variables and volumes have no effect: to apply the variables, use the command 'server $CLUSTER_DIR'"
+    warn "$CLUSTER_DIR holds a cluster, which starts with its own keys. The volumes and variables that only a server reads have no effect: to apply the variables, use the command 'server $CLUSTER_DIR'"
   fi
   exec sepiola up --s3-host 0.0.0.0 --restart
 fi

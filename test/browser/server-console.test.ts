@@ -151,7 +151,7 @@ describe.skipIf(!hasChromium)("a server's console", () => {
     await signIn('deputy', { viewport: PHONE, colorScheme: 'dark' })
     await tab.show('users', { name: 'ada' })
     for (const title of ['Disable', 'Enable']) expect(await submit(card('ada'), title)).toBe('')
-    expect(await menu()).toEqual(['Laboratory', 'Buckets', 'Access keys', 'Users', 'Groups', 'Policies', 'Access check'])
+    expect(await menu()).toEqual(['Buckets', 'Access keys', 'Users', 'Groups', 'Policies', 'Access check'])
     await isAccessible()
     expect(await submit(card('ada'), 'Delete')).toBe('')
     await tab.show('policies', { name: 'viewing' })

@@ -50,7 +50,9 @@ function ServerLinks({ names, current }: LinksProps) {
 export function Navigation({ current }: { current: string }) {
   const [isOpen, setOpen] = useState(false)
   useEffect(() => setOpen(false), [route.value])
-  const names = Object.keys(views).filter(isOffered)
+  const names = Object.keys(views)
+    .filter(isOffered)
+    .filter((name) => name !== 'lab' || !session.value?.s3User)
   return (
     <header class="frame-side" data-open={isOpen}>
       <button type="button" class="frame-skip" onClick={() => document.querySelector('h1')?.focus()}>

@@ -2,7 +2,7 @@
 import { useEffect, useId, useRef, useState } from 'preact/hooks'
 import { type AccessAnswer, type AccessQuestion, type CheckedAction, checkedActions } from '../../contract/identities.ts'
 import { Card, Facts, Field, Loaded, Notice, post, route, useFetched } from '../kit/mod.ts'
-import { useNames } from './calls.ts'
+import { useLabels } from './calls.ts'
 import { text } from './texts.ts'
 
 function Answer({ question }: { question: AccessQuestion }) {
@@ -45,7 +45,7 @@ export function AccessView() {
   const [who, isSecure] = [route.value.params.get('who') ?? '', location.protocol === 'https:']
   const [question, setQuestion] = useState<AccessQuestion>({ who, action: 's3:GetObject', bucket: '', key: '', address: '', isSecure })
   const [asked, setAsked] = useState<AccessQuestion>()
-  const [users, id] = [useNames('users'), useId()]
+  const [users, id] = [useLabels('users'), useId()]
   const { check } = text
   const target = checkedActions[question.action]
   function set(change: Partial<AccessQuestion>): void {
@@ -73,8 +73,8 @@ export function AccessView() {
             {input('who', { list: id })}
           </Field>
           <datalist id={id}>
-            {users.value?.map((name) => (
-              <option key={name} value={name} />
+            {[...(users.value ?? [])].map(([name, label]) => (
+              <option key={name} value={name} label={label} />
             ))}
           </datalist>
           <Field label={check.action}>

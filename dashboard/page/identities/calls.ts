@@ -36,11 +36,17 @@ const lists = {
 export type Kind = keyof typeof lists
 export const mayList = (kind: Kind): boolean => may(lists[kind][1])
 
-/** The list is empty if the session may not read it. */
-export function useNames(kind: Kind): FetchState<string[]> {
-  async function load(abort: AbortSignal): Promise<string[]> {
-    const found = mayList(kind) ? await read<object>(lists[kind][0], {}, abort) : []
-    return (Array.isArray(found) ? found : Object.keys(found)).sort()
+/** A user of single sign-on has a digest as its name, and the person's name need not be unique. */
+export const labelOf = (name: string, signOnName?: string): string => (signOnName ? `${signOnName} (${name.slice(0, 12)}…)` : name)
+
+/** Returns the labels by name, sorted by name. There are none if the session may not read the list. */
+export function useLabels(kind: Kind): FetchState<Map<string, string>> {
+  async function load(abort: AbortSignal): Promise<Map<string, string>> {
+    const found = mayList(kind) ? await read<string[] | Record<string, Partial<UserInfo>>>(lists[kind][0], {}, abort) : []
+    const labels = Array.isArray(found)
+      ? found.map((name) => [name, name] as const)
+      : Object.entries(found).map(([name, { signOnName }]) => [name, labelOf(name, signOnName)] as const)
+    return new Map(labels.sort(([a], [b]) => (a < b ? -1 : 1)))
   }
   return useFetched(load, [kind], changes.value)
 }

@@ -2,7 +2,7 @@
 import type { ComponentChildren } from 'preact'
 import { Badge, Card, href, Loaded, may, route, Table } from '../kit/mod.ts'
 import { FormButton, type FormProps, type Input, type Values } from '../manage/form.tsx'
-import { attachment, type Kind, mayList, type Step, useNames } from './calls.ts'
+import { attachment, type Kind, mayList, type Step, useLabels } from './calls.ts'
 import { text } from './texts.ts'
 
 /** A form that runs its steps in order. It is hidden unless the session has the admin: action in `needs`. */
@@ -20,13 +20,13 @@ export function Change<Name extends string = never>({
 
 export const chosenName = (): string | null => route.value.params.get('name')
 
-export const NameLink = ({ kind, name }: { kind: Kind; name: string }) =>
+export const NameLink = ({ kind, name, label = name }: { kind: Kind; name: string; label?: string }) =>
   mayList(kind) ? (
     <a class="name" href={href(kind, { name })}>
-      {name}
+      {label}
     </a>
   ) : (
-    <span class="name">{name}</span>
+    <span class="name">{label}</span>
   )
 
 export const NameLinks = ({ kind, names }: { kind: Kind; names: readonly string[] }) => (
@@ -38,14 +38,14 @@ export const State = ({ isEnabled }: { isEnabled: boolean }) => (
 )
 
 export function NameList({ kind, create }: { kind: 'groups' | 'policies'; create(taken: readonly string[]): ComponentChildren }) {
-  const names = useNames(kind)
+  const labels = useLabels(kind)
   return (
-    <Card title={text.all[kind]} actions={names.value && create(names.value)}>
-      <Loaded from={names}>
+    <Card title={text.all[kind]} actions={labels.value && create([...labels.value.keys()])}>
+      <Loaded from={labels}>
         {(rows) => (
           <Table
             label={text.all[kind]}
-            rows={rows}
+            rows={[...rows.keys()]}
             rowKey={(name) => name}
             isCurrent={(name) => name === chosenName()}
             columns={[{ title: text.name, cell: (name) => <NameLink kind={kind} name={name} /> }]}
@@ -57,9 +57,8 @@ export function NameList({ kind, create }: { kind: 'groups' | 'policies'; create
 }
 
 /** A field that selects a user, group or policy. A session that may not list them types the name. */
-export function useChoice(kind: Kind, except: readonly string[] = []): Input {
-  const { value: names = [], error } = useNames(kind)
-  const choices = Object.fromEntries([['', '–'], ...names.filter((name) => !except.includes(name)).map((name) => [name, name])])
+export function choiceOf(kind: Kind, { value, error }: ReturnType<typeof useLabels>, except: readonly string[] = []): Input {
+  const choices = Object.fromEntries([['', '–'], ...[...(value ?? [])].filter(([name]) => !except.includes(name))])
   return { label: text.one[kind], choices: mayList(kind) && !error ? choices : undefined }
 }
 
@@ -73,9 +72,11 @@ interface RelatedProps {
 /** The policies, groups or members of the selected item. */
 export function Related({ kind, names, needs: [toAdd, toRemove], step }: RelatedProps) {
   const { title, add, remove, none } = text.related[kind]
-  const inputs = { name: useChoice(kind, names) }
+  const labels = useLabels(kind)
+  const label = (name: string): string => labels.value?.get(name) ?? name
+  const inputs = { name: choiceOf(kind, labels, names) }
   const removal = (name: string) => (
-    <Change needs={toRemove} title={remove} class="small" warning={text.askUnlink(name)} steps={() => [step(false, name)]} />
+    <Change needs={toRemove} title={remove} class="small" warning={text.askUnlink(label(name))} steps={() => [step(false, name)]} />
   )
   return (
     <Card title={title} actions={<Change needs={toAdd} title={add} inputs={inputs} steps={({ name }) => [step(true, name)]} />}>
@@ -85,7 +86,7 @@ export function Related({ kind, names, needs: [toAdd, toRemove], step }: Related
         rowKey={(name) => name}
         empty={none}
         columns={[
-          { title: text.name, cell: (name) => <NameLink kind={kind} name={name} /> },
+          { title: text.name, cell: (name) => <NameLink kind={kind} name={name} label={label(name)} /> },
           ...(may(toRemove) ? [{ title: text.actions, cell: removal }] : []),
         ]}
       />

@@ -1,8 +1,8 @@
 // The users of `mc admin user`, with their policies, groups and service accounts. #/users?name=NAME
 import { Card, go, href, Loaded, may, Table } from '../kit/mod.ts'
 import { SelectionCards } from '../manage/selection.tsx'
-import { attachment, change, membership, namesIn, type Status, step, type UserInfo, useRead } from './calls.ts'
-import { ATTACHMENT, AttachedPolicies, Change, chosenName, MEMBERSHIP, NameLink, NameLinks, Related, State, useChoice } from './parts.tsx'
+import { attachment, change, labelOf, membership, namesIn, type Status, step, type UserInfo, useLabels, useRead } from './calls.ts'
+import { ATTACHMENT, AttachedPolicies, Change, choiceOf, chosenName, MEMBERSHIP, NameLink, NameLinks, Related, State } from './parts.tsx'
 import { ServiceAccounts } from './service-accounts.tsx'
 import { text } from './texts.ts'
 
@@ -11,7 +11,7 @@ const save = (accessKey: string, secretKey: string, status: Status) =>
   step('user add', [accessKey, 'SECRET'], () => change('PUT add-user', { accessKey }, { secretKey, status }))
 
 function NewUser({ taken }: { taken: readonly string[] }) {
-  const policy = { ...useChoice('policies'), hint: text.policyHint, isOptional: true, isShown: () => may(ATTACHMENT) }
+  const policy = { ...choiceOf('policies', useLabels('policies')), hint: text.policyHint, isOptional: true, isShown: () => may(ATTACHMENT) }
   return (
     <Change
       needs="CreateUser"
@@ -27,10 +27,11 @@ function NewUser({ taken }: { taken: readonly string[] }) {
 
 function User({ name, info: { status, policyName, memberOf = [], signOnName } }: { name: string; info: UserInfo }) {
   const isEnabled = status === 'enabled'
+  const label = labelOf(name, signOnName)
   const turn = isEnabled ? 'disable' : 'enable'
   return (
     <SelectionCards>
-      <Card title={<span class="name">{name}</span>} actions={<State isEnabled={isEnabled} />}>
+      <Card title={<span class="name">{label}</span>} actions={<State isEnabled={isEnabled} />}>
         {signOnName && <p class="name">{text.signedOn(signOnName)}</p>}
         <div class="row">
           {!signOnName && (
@@ -45,13 +46,13 @@ function User({ name, info: { status, policyName, memberOf = [], signOnName } }:
           <Change
             needs={isEnabled ? 'DisableUser' : 'EnableUser'}
             title={text[turn]}
-            warning={isEnabled ? text.askUser(name) : undefined}
+            warning={isEnabled ? text.askUser(label) : undefined}
             steps={() => [step(`user ${turn}`, [name], () => change('PUT set-user-status', { accessKey: name, status: `${turn}d` }))]}
           />
           <Change
             needs="DeleteUser"
             title={text.delete}
-            warning={text.askUser(name)}
+            warning={text.askUser(label)}
             steps={() => [step('user rm', [name], () => change('DELETE remove-user', { accessKey: name }))]}
             onDone={() => go('users')}
           />
@@ -85,11 +86,7 @@ export function AccountUsers() {
               columns={[
                 {
                   title: text.name,
-                  cell: ({ name, info }) => (
-                    <>
-                      <span class="name">{info.signOnName}</span> <NameLink kind="users" name={name} />
-                    </>
-                  ),
+                  cell: ({ name, info }) => <NameLink kind="users" name={name} label={labelOf(name, info.signOnName)} />,
                 },
                 { title: text.state, cell: ({ info }) => <State isEnabled={info.status === 'enabled'} /> },
                 {

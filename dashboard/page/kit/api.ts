@@ -47,7 +47,8 @@ export async function request(path: string, query: Query = {}, init: RequestInit
     response.status,
     await response.json().catch((error) => {
       console.debug('cannot read an error response', error)
-      return { error: `HTTP ${response.status} ${response.statusText}` }
+      const status = `HTTP ${response.status} ${response.statusText}`.trim()
+      return { error: response.status >= 502 ? `${kitText.unreachable} (${status})` : status }
     }),
   )
 }

@@ -22,6 +22,7 @@ async function enter(variables: object, ...args: string[]) {
 test.each([
   [{ MINIO_ROOT_USER: 'a' }, 'sepiola server'],
   [{ SEPIOLA_ROOT_PASSWORD_FILE: 'a' }, 'sepiola server'],
+  [{ MINIO_KMS_SECRET_KEY: 'a' }, UP],
   [{ MINIO_ROOT_USER: '', MINIO_PORT: 'tcp://192.0.2.1:9000', SEPIOLA_LOG_LEVEL: 'debug' }, UP],
 ])('without a command, %j runs %s', async (variables, command) => {
   expect(await enter(variables)).toMatchObject({ command })

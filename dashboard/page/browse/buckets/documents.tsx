@@ -1,10 +1,10 @@
 // The editors of a bucket's policy and lifecycle rules. The gateway validates a document when it is saved, and its error is shown.
 import { useState } from 'preact/hooks'
 import type { DocumentName } from '../../../contract/browse.ts'
-import { Action, ApiError, Badge, Dialog, Field, Loaded, session } from '../../kit/mod.ts'
+import { Action, Badge, Dialog, Field, Loaded } from '../../kit/mod.ts'
 import { changed, useBrowseQuery } from '../item.ts'
 import { Section } from '../layout.tsx'
-import { setDocument } from './s3.ts'
+import { isDenied, setDocument } from './s3.ts'
 import { settingsText as text } from './settings-texts.ts'
 
 interface Props {
@@ -88,7 +88,7 @@ export function DocumentSection(props: Props) {
   const { bucket, name } = props
   const fetched = useBrowseQuery<string>(`buckets/${name}`, { bucket })
   const [isOpen, setOpen] = useState(false)
-  if (session.value?.s3User && fetched.error instanceof ApiError && fetched.error.status === 403) return null
+  if (isDenied(fetched)) return null
   return (
     <Section title={text.titles[name]}>
       <Loaded from={fetched}>

@@ -6,7 +6,7 @@ import { text } from '../texts.ts'
 import { aws, type Key, s3Url } from './s3.ts'
 import { s3Text } from './texts.ts'
 
-const LIFETIMES = [60, 900, 3600, 43_200, 86_400, LINK_SECONDS_MAX]
+const LIFETIMES = [60, 900, 3600, 14_400, 28_800, 43_200, 86_400, LINK_SECONDS_MAX]
 
 interface Props {
   readonly method: 'GET' | 'PUT'
@@ -55,6 +55,7 @@ function LinkForm({ method, target }: Props) {
                   <CopyButton text={made.url} />
                 </div>
                 <p class="muted">{s3Text.worksUntil(formatDate(made.expiresMs))}</p>
+                {made.url.includes('X-Amz-Security-Token=') && <p class="muted">{s3Text.showsIdentity}</p>}
                 {isUpload && <CommandLine program="curl" words={['-T', `./${name}`, made.url]} />}
                 {!isUpload && !target.version && <CommandLine {...aws('s3', 'presign', s3Url(target), '--expires-in', String(seconds))} />}
               </>

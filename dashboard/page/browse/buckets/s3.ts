@@ -1,7 +1,7 @@
 // Bucket operations. Each pairs a server call with the equivalent `aws` command.
 import { signal } from '@preact/signals'
 import type { DocumentName, Pair, Versioning } from '../../../contract/browse.ts'
-import { type Query, request } from '../../kit/mod.ts'
+import { ApiError, type Query, request, session } from '../../kit/mod.ts'
 import { type Command, option } from '../item.ts'
 
 export type Key = { readonly bucket: string; readonly key: string; readonly version?: string }
@@ -10,6 +10,10 @@ export const endpoint = signal('')
 export const aws = (...words: string[]): Command => ({ program: 'aws', words: [...words, '--endpoint-url', endpoint.value] })
 export const s3Url = ({ bucket, key }: Key): string => `s3://${bucket}/${key}`
 export const folderOf = (key: string): string => key.slice(0, key.lastIndexOf('/') + 1)
+
+/** An S3 user does not see the sections that its policies deny. */
+export const isDenied = ({ error }: { readonly error?: unknown }): boolean =>
+  Boolean(session.value?.s3User) && error instanceof ApiError && error.status === 403
 
 const keyOptions = ({ bucket, key, version }: Key): string[] => [
   '--bucket',

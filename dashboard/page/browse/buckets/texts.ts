@@ -49,6 +49,7 @@ export const s3Text = texts(
     uploadLinkHint: 'A presigned URL allows one object to be uploaded here without credentials.',
     uploadLinkReplaces: 'An upload through this link overwrites any object with the same name.',
     lifetime: 'Valid for',
+    showsIdentity: 'The link reveals your profile at the identity provider, such as your name, email address and groups.',
     worksUntil: (date: string) => `Anyone who has this link and can reach the gateway can use it until ${date}.`,
   },
   {
@@ -98,6 +99,7 @@ export const s3Text = texts(
     uploadLinkHint: '预签名链接允许在没有凭据的情况下向此处上传一个对象。',
     uploadLinkReplaces: '通过此链接上传会替换同名对象。',
     lifetime: '有效期',
+    showsIdentity: '此链接会透露你在身份提供方的资料，例如姓名、电子邮件地址和所属的组。',
     worksUntil: (date) => `在 ${date} 之前，任何持有此链接且能访问网关的人都可以使用它。`,
   },
 )

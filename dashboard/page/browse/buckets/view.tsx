@@ -16,7 +16,7 @@ import { Contents } from './contents.tsx'
 import { DocumentSection } from './documents.tsx'
 import { KeyPanel } from './key.tsx'
 import { LinkButton } from './link.tsx'
-import { aws, endpoint, folderOf, makeBucket, makeFolder, removeBucket, removeFolder, s3Url, setVersioning } from './s3.ts'
+import { aws, endpoint, folderOf, isDenied, makeBucket, makeFolder, removeBucket, removeFolder, s3Url, setVersioning } from './s3.ts'
 import { DownloadButton } from './selection/download.tsx'
 import { BatchCard } from './selection/progress.tsx'
 import { s3Text } from './texts.ts'
@@ -45,31 +45,38 @@ function AllBuckets() {
   )
 }
 
-function BucketPanel({ bucket, prefix }: { bucket: string; prefix: string }) {
+function VersioningSection({ bucket }: { bucket: string }) {
   const versioning = useBrowseQuery<Versioning>('buckets/versioning', { bucket })
+  const isOn = versioning.value === 'Enabled'
+  if (isDenied(versioning)) return null
+  return (
+    <Section title={s3Text.versioning}>
+      <Loaded from={versioning}>
+        {(state) => (
+          <>
+            <p class="muted">
+              <VersioningBadge of={state} /> {isOn ? s3Text.keepsVersions : s3Text.keepsNone}
+            </p>
+            <Action
+              label={isOn ? s3Text.suspend : s3Text.enable}
+              {...setVersioning(bucket, isOn ? 'Suspended' : 'Enabled')}
+              onDone={changed}
+            />
+          </>
+        )}
+      </Loaded>
+    </Section>
+  )
+}
+
+function BucketPanel({ bucket, prefix }: { bucket: string; prefix: string }) {
   // Commands name a tenant's bucket TENANT/BUCKET.
   const storedName = bucket.replace(':', '/')
-  const isOn = versioning.value === 'Enabled'
   const after = (): void => go('buckets', prefix === '' ? {} : { bucket, prefix: folderOf(prefix.slice(0, -1)) })
   return (
     <Card title={<Name of={s3Url({ bucket, key: prefix })} />}>
       {prefix === '' && <KeysSection bucket={bucket} />}
-      <Section title={s3Text.versioning}>
-        <Loaded from={versioning}>
-          {(state) => (
-            <>
-              <p class="muted">
-                <VersioningBadge of={state} /> {isOn ? s3Text.keepsVersions : s3Text.keepsNone}
-              </p>
-              <Action
-                label={isOn ? s3Text.suspend : s3Text.enable}
-                {...setVersioning(bucket, isOn ? 'Suspended' : 'Enabled')}
-                onDone={changed}
-              />
-            </>
-          )}
-        </Loaded>
-      </Section>
+      <VersioningSection bucket={bucket} />
       {prefix === '' && (
         <>
           <DocumentSection bucket={bucket} name="policy" />

@@ -46,7 +46,7 @@ function noPolicy(provider: OpenIdProvider, claims: VerifiedClaims): ServiceErro
   const cause =
     names.length > 0
       ? `The claim ${claim} names ${quote(names.join(', '))}, but no such policy exists.`
-      : `The identity provider sent no policy in the claim ${claim}. It sent the claims ${Object.keys(claims).slice(0, 40).join(', ')}.`
+      : `The identity provider sent no policy in the claim ${claim}. It sent the claims ${Object.keys(claims).slice(0, 40).join(', ')}. A claim that is only in UserInfo needs the setting CLAIM_USERINFO.`
   return refused(`This user has no policy. ${cause} Ask an administrator for access.`)
 }
 

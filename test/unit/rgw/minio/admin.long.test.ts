@@ -258,3 +258,16 @@ describe('watching', () => {
     expect(texts.filter((text) => text.includes('"name":"announced"'))).toHaveLength(WATCHERS_PER_USER_MAX)
   })
 })
+
+test("a bucket's usage counts delete markers as versions, and omits incomplete uploads", async () => {
+  const [Bucket, Body] = ['counted', '0123456789']
+  const client = fixture.s3
+  await client.createBucket({ Bucket })
+  await client.putBucketVersioning({ Bucket, VersioningConfiguration: { Status: 'Enabled' } })
+  for (const Key of 'xxxy') await client.putObject({ Bucket, Key, Body })
+  await client.deleteObject({ Bucket, Key: 'y' })
+  const { UploadId } = await client.createMultipartUpload({ Bucket, Key: 'z' })
+  await client.uploadPart({ Bucket, Key: 'z', UploadId, PartNumber: 1, Body })
+  const counted = { size: 40, objectsCount: 1, versionsCount: 5, deleteMarkersCount: 1 }
+  expect(await root.must('GET datausageinfo')).toMatchObject({ bucketsUsageInfo: { counted } })
+})
