@@ -81,14 +81,16 @@ describe.skipIf(whyNot).concurrent('Kubernetes', () => {
     expect(await get(`admin:${password}`, 'https://s3.example.test/photos/cat')).toBe('meow')
   })
 
-  test("a cluster serves a client with the SDK's default retries while a pod is deleted and while it is upgraded", async () => {
+  test('a cluster fails no request through its ingress while a pod is deleted and while it is upgraded', async () => {
     await using space = await Namespace.create(kubernetes, 'cluster')
     const values = { ...CLUSTER, ingress: { s3: hostOf('cluster.example.test') } }
     await space.helm('install', values)
     await space.untilAnyMayFail('service/sepiola-console')
     const password = await space.rootPassword()
 
-    const report = await space.underLoad({ maxAttempts: 3 }, async () => {
+    const ingress = { endpoint: 'https://cluster.example.test', address: '127.0.0.1', caFile: kubernetes.caFile }
+    await get(`admin:${password}`, `${ingress.endpoint}/`)
+    const report = await space.underLoad(ingress, async () => {
       await space.sh('kubectl delete secret sepiola-join')
       await space.restart('sepiola-2')
       await space.helm('upgrade', { ...values, setup: { buckets: [{ name: 'added' }] } })

@@ -1,7 +1,8 @@
-// A client program that keeps an S3 endpoint under load, without retries. Each worker owns its keys, so every read has one correct result.
+// A client program that keeps an S3 endpoint under load. Each worker owns its keys, so every read has one correct result.
 // Its argument is LoadSettings as JSON. To a number on stdin it replies with a LoadReport once that many MiB have been written. To `stop`
 // it replies after it has read everything back.
 import { readFileSync } from 'node:fs'
+import type { LookupFunction } from 'node:net'
 import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { S3 } from '@aws-sdk/client-s3'
@@ -9,6 +10,8 @@ import { S3 } from '@aws-sdk/client-s3'
 export interface LoadSettings {
   readonly endpoint: string
   readonly caFile?: string
+  /** The IPv4 address of an HTTPS endpoint whose name does not resolve. */
+  readonly address?: string
   /** Default: 1. */
   readonly maxAttempts?: number
   readonly credentials: { readonly accessKeyId: string; readonly secretAccessKey: string }
@@ -22,8 +25,9 @@ export interface LoadReport {
 const WORKERS = 2
 const [LARGE, SMALL] = [256 << 10, 1000]
 
-const { endpoint, caFile, credentials, maxAttempts = 1 } = JSON.parse(process.argv[2] as string) as LoadSettings
-const requestHandler = { httpsAgent: { ca: caFile && readFileSync(caFile, 'utf8') } }
+const { endpoint, caFile, address, credentials, maxAttempts = 1 } = JSON.parse(process.argv[2] as string) as LoadSettings
+const lookup: LookupFunction | undefined = address ? (_name, _options, done) => done(null, [{ address, family: 4 }]) : undefined
+const requestHandler = { httpsAgent: { ca: caFile && readFileSync(caFile, 'utf8'), lookup } }
 const s3 = new S3({ endpoint, region: 'us-east-1', credentials, forcePathStyle: true, maxAttempts, requestHandler })
 const report = { requests: 0, slowestMs: 0, failures: [] as string[] }
 let [wantedBytes, writtenBytes, isStopped] = [0, 0, false]

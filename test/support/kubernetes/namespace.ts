@@ -53,12 +53,12 @@ export class Namespace implements AsyncDisposable {
     await untilAnyMayFail(async (...words) => JSON.parse(await this.sh(`kubectl exec ${pod} -- sepiola ${words.join(' ')} --format json`)))
   }
 
-  /** Runs the steps while a client writes, reads and checks objects through the Service. */
-  async underLoad(settings: Pick<LoadSettings, 'maxAttempts'>, steps: () => Promise<void>): Promise<LoadReport> {
+  /** Runs the steps while a client writes, reads and checks objects, by default through the Service. */
+  async underLoad(settings: Partial<LoadSettings>, steps: () => Promise<void>): Promise<LoadReport> {
     const endpoint = await this.sh('kubectl get service sepiola --output jsonpath=http://{.spec.clusterIP}:9000')
     const credentials = { accessKeyId: 'admin', secretAccessKey: await this.rootPassword() }
     const program = join(import.meta.dirname, '../checked-load.ts')
-    const load = this.#kubernetes.spawn(process.execPath, program, JSON.stringify({ ...settings, endpoint, credentials }))
+    const load = this.#kubernetes.spawn(process.execPath, program, JSON.stringify({ endpoint, credentials, ...settings }))
     const replies = createInterface({ input: load.stdout })[Symbol.asyncIterator]()
     try {
       load.stdin.write('4\n')

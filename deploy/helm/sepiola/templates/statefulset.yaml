@@ -98,7 +98,7 @@ spec:
           # The pod keeps serving until the proxies have learned that it is stopping.
           lifecycle:
             preStop:
-              exec: { command: [sleep, "5"] }
+              exec: { command: [sleep, "15"] }
           {{- end }}
           resources: {{ toJson .Values.resources }}
           securityContext:
