@@ -2,7 +2,7 @@
 // indefinitely. The server refuses every other command, and the page takes from here which buttons it hides and which ask first.
 
 /** How a command can stop the service. It selects the text of the confirmation. */
-export type Risk = 'daemon' | 'placement' | 'pool' | 'data' | 'access'
+type Risk = 'daemon' | 'placement' | 'pool' | 'data' | 'access'
 
 export interface CommandRule {
   /** The command belongs to fault injection, which a dashboard may lack. Commands that clear a fault do not. */

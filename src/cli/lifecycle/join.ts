@@ -30,6 +30,7 @@ Daemons:
   --mds N                    the number of metadata servers on this machine
   --rgw N                    the number of S3 gateways on this machine
   --memory SIZE              the memory that this machine's daemons use together, such as 600M; it is saved, and 'none' removes it
+                             (default: 80% of a container's memory limit)
   --option NAME=VALUE        set a configuration option; can be repeated
   --detach                   run the daemons in the background and exit
   --restart                  restart daemons that crash; cannot be used with --detach

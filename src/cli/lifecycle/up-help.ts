@@ -25,6 +25,7 @@ Cluster options:
   --size N                   the number of replicas in each pool (default: 3, or the number of OSDs if that is smaller)
   --store block|memory       keep the data on disk (the default) or only in memory
   --memory SIZE              the memory that this machine's daemons use together, such as 600M; it is saved, and 'none' removes it
+                             (default: 80% of a container's memory limit)
   --option NAME=VALUE        set a configuration option; can be repeated
   --detach                   run the daemons in the background and exit; without this flag, they stop when this command exits
   --restart                  restart daemons that crash; cannot be used with --detach

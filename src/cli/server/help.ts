@@ -26,6 +26,7 @@ Further options:
   --osds N                   the number of OSDs; a higher number adds OSDs (default: 1)
   --mds N                    the number of metadata servers (default: 0)
   --memory SIZE              the memory that the server uses, such as 250M or 2G; it is saved, and 'none' removes it
+                             (default: 80% of a container's memory limit)
   --option NAME=VALUE        set a configuration option; can be repeated
   --host ADDRESS             the address at which other machines reach the cluster; prints the command that joins a machine
                              'sepiola cluster open ADDRESS' does the same for a running server.

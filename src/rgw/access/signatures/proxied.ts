@@ -8,7 +8,7 @@ const withHeaders = (head: SignedHead, more: readonly (readonly [string, string]
 })
 
 /** Returns the request at each address that the client may have used. */
-export function atEachAddress(head: SignedHead): SignedHead[] {
+function atEachAddress(head: SignedHead): SignedHead[] {
   const { signedAs, rawPath } = head
   if (!signedAs) return [head]
   return signedAs.flatMap(({ host, prefix }) => {
