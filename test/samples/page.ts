@@ -68,7 +68,7 @@ export async function runPage(samples: readonly Sample[], upFlags: string, portR
     const script = ['set -eo pipefail', `export SEPIOLA_FREE_PORTS=${portRange}`]
     for (const [i, sample] of samples.entries()) {
       const file = sample.notes.file ?? `sample-${sample.line}.mts`
-      if (sample.language === 'ts') writeFileSync(join(home, file), withPorts(sample.text))
+      if (sample.language !== 'sh') writeFileSync(join(home, file), withPorts(sample.text))
       const command = sample.language === 'sh' ? withPorts(sample.text) : sample.notes.file ? ':\n' : `node ${file}\n`
       const once = `{\n${command}} > ../out.${i} 2>&1`
       script.push(`{\n${withPorts(sample.notes.given ?? ':')}\n} > ../given.${i} 2>&1`)

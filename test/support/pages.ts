@@ -19,7 +19,7 @@ export interface SampleNotes {
 }
 export interface Sample {
   readonly line: number
-  readonly language: 'sh' | 'ts'
+  readonly language: 'sh' | 'ts' | 'yaml'
   readonly text: string
   readonly notes: SampleNotes
   /** The expected output, from a `text` block directly after the sample. `...` matches anything. */
@@ -83,7 +83,7 @@ export function samplesOf(markdown: string): Sample[] {
   const fences = fencesOf(lines)
   return fences.flatMap((fence, i) => {
     const { language, line, text } = fence
-    if (language !== 'sh' && language !== 'ts') return []
+    if (language !== 'sh' && language !== 'ts' && !(language === 'yaml' && notesBefore(lines, fence).file)) return []
     const next = fences[i + 1]
     const follows = next?.language === 'text' && lines.slice(fence.end, next.line - 1).every((between) => between === '')
     return [{ line, language, text, notes: notesBefore(lines, fence), prints: follows ? next.text : undefined }]

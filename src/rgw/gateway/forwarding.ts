@@ -28,7 +28,7 @@ function withoutPrefix(url: string, prefix: string): string {
   return rest === '' || rest.startsWith('?') ? `/${rest}` : url
 }
 
-/** @throws SepiolaError EINVAL. */
+/** @throws SepiolaError EINVAL. @internal */
 export function behindProxies(
   next: Handler,
   { trustedProxies = [], publicUrl, consoleHosts = [] }: ProxySettings,

@@ -21,7 +21,9 @@ export interface UserSettings extends UserChange {
   readonly accountId?: string | undefined
   readonly accountRoot?: boolean | undefined
 }
-export interface NewUser extends UserSettings, Pick<User, 'rootUid' | 'tags' | 'boundary' | 'signOn'> {
+export interface NewUser extends UserSettings, Pick<User, 'rootUid' | 'tags' | 'boundary'> {
+  /** @internal */
+  readonly signOn?: User['signOn']
   readonly uid: string
   readonly displayName: string
   readonly accessKey?: string | undefined
