@@ -189,6 +189,7 @@ test("one function's option is a near miss in another function only if it names 
   expect([...new Set(refused)].sort()).toEqual([
     'anyCredentials s3AnyCredentials',
     'bucket buckets',
+    'corsOrigins s3CorsOrigins',
     'disk disks',
     'domains s3Domains',
     'flag flags',
