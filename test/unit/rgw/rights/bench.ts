@@ -146,8 +146,8 @@ export class Bench {
   }
   async #page({ accessKey, secret }: Credential, method: string, path: string): Promise<Answer> {
     const [name, query] = path.split('?')
-    const request = { socket: { remoteAddress: '127.0.0.1' }, headers: {} }
-    const call = { request, signal, query: new URLSearchParams(query), userKey: { accessKeyId: accessKey, secretAccessKey: secret } }
+    const from = { request: { headers: {} }, client: { address: '127.0.0.1', secure: false } }
+    const call = { ...from, signal, query: new URLSearchParams(query), userKey: { accessKeyId: accessKey, secretAccessKey: secret } }
     try {
       return { status: 200, text: JSON.stringify((await this.#dashboard[`${method} ${name}`]?.(call as unknown as Call)) ?? null) }
     } catch (error) {
