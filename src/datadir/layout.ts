@@ -207,6 +207,8 @@ export const paths = {
   owner: (dir: string) => join(dir, 'run', 'owner.json'),
   /** The problems of the setup file, written when the gateway has applied it. */
   setupReport: (dir: string) => join(dir, 'run', 'setup.json'),
+  /** Exists once a gateway has stored this machine's S3 keys. */
+  appliedKeys: (dir: string) => join(dir, 'run', 's3-keys-applied'),
   partition: (dir: string) => join(dir, 'run', 'partition.json'),
   faults: (dir: string) => join(dir, 'run', 'faults.json'),
   /** The number of times that each S3 fault of a gateway has fired. */

@@ -9,7 +9,7 @@ import type { Call, HttpError } from '../../../dashboard/server/http/route.ts'
 const expand = (line: string): string[] =>
   line.split(' ').reduce((heads, choices) => heads.flatMap((head) => choices.split('|').map((word) => `${head} ${word}`.trim())), [''])
 
-/** A new command fails the first test until somebody has judged it here. */
+/** A new command fails the first test until it is classified in this table. */
 const judged = [
   { asks: true, isFault: true, lines: 'cluster kill|pause|partition|inject, tell * injectdataerr' },
   { asks: false, isFault: true, lines: 'rados bench 10|30, config set osd osd_recovery_sleep_ms' },

@@ -35,7 +35,7 @@ describe.skipIf(!hasZipReaders)('unzip and Python read an archive of the announc
 test('no name leaves the target folder or replaces another', () => {
   const expected = {
     '../../etc/passwd': '._/._/etc/passwd',
-    '/root//a': '_/root/_/a',
+    '/photos//a': '_/photos/_/a',
     'C:\\..\\x\0\n': 'C__.._x__',
     'nul.txt': '_nul.txt',
     '.env': '.env',

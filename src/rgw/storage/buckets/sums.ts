@@ -1,4 +1,4 @@
-// The sums that an index shard or a history stores about its own records, so that nobody has to list them.
+// The sums that an index shard or a history stores about its own records, so that readers need not list them.
 //
 // A write that keeps the sums right also seals them: it gives the object a modification time in January 1970, which the sums name. Any
 // other write, such as that of an earlier release, sets the current time, and thus invalidates the sums in the same operation.
