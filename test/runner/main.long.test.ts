@@ -18,7 +18,7 @@ async function runProject(files: Record<string, string>, ...args: string[]) {
 const PASSES = "test('passes', () => {})"
 
 test('the summary names skipped tests, and gives the place and the reason of each kind of failure', async () => {
-  const { code, summary } = await runProject(
+  const { cwd, code, summary } = await runProject(
     {
       a: `${PASSES}
         test('uploads', ({ skip }) => skip('it needs aws'))
@@ -29,6 +29,7 @@ test('the summary names skipped tests, and gives the place and the reason of eac
       d: "test('leaks', () => { Promise.reject(new Error('unhandled')); return new Promise((done) => setTimeout(done)) })",
     },
     '--first=0',
+    '--failures=failures.txt',
   )
   expect(summary?.slice(0, 2).sort()).toEqual(['skipped: a.test.ts: rclone > syncs', 'skipped: a.test.ts: uploads (it needs aws)'])
   expect(summary?.slice(2)).toEqual([
@@ -42,6 +43,7 @@ test('the summary names skipped tests, and gives the place and the reason of eac
     expect.stringContaining('unhandled'),
     '3 passed, 4 failed, 2 skipped',
   ])
+  expect(readFileSync(join(cwd, 'failures.txt'), 'utf8').trimEnd().split('\n')).toEqual(summary?.slice(2, -1))
   expect(code).toBe(1)
 })
 

@@ -1,4 +1,5 @@
 // `npm test`, `npm run test:long` and `npm run test:release`: runs the Vitest projects of one run, and ends with a summary.
+import { appendFileSync } from 'node:fs'
 import { relative } from 'node:path'
 import { parseArgs } from 'node:util'
 import { createVitest, type TestSpecification, type Vitest } from 'vitest/node'
@@ -9,9 +10,10 @@ import { Summary } from './summary.ts'
 
 const USAGE = `usage: npm test | npm run test:long | npm run test:release [-- OPTIONS]
 
-  PART...       run only the files whose paths contain one of these texts
-  --seconds N   stop after this time, and name the files that did not finish (Linux only)
-  --first N     take the files in the order of their names, beginning with number N and wrapping around`
+  PART...          run only the files whose paths contain one of these texts
+  --seconds N      stop after this time, and name the files that did not finish (Linux only)
+  --first N        take the files in the order of their names, beginning with number N and wrapping around
+  --failures FILE  append the reasons why the run failed to this file`
 
 /** The time that interrupted tests get for their hooks. */
 const GRACE_MS = 30_000
@@ -21,8 +23,13 @@ function refuse(reason: string): never {
   process.exit(2)
 }
 
-function readArguments(): { run: Size; filters: string[]; seconds?: number; first?: number } {
-  const options = { seconds: { type: 'string' }, first: { type: 'string' }, help: { type: 'boolean' } } as const
+function readArguments(): { run: Size; filters: string[]; seconds?: number; first?: number; failures?: string } {
+  const options = {
+    seconds: { type: 'string' },
+    first: { type: 'string' },
+    failures: { type: 'string' },
+    help: { type: 'boolean' },
+  } as const
   const { values, positionals } = parseArgs({ options, allowPositionals: true })
   if (values.help) {
     console.log(USAGE)
@@ -33,7 +40,7 @@ function readArguments(): { run: Size; filters: string[]; seconds?: number; firs
     return text === undefined ? undefined : Number(text)
   })
   if (seconds !== undefined && process.platform !== 'linux') throw new Error('--seconds needs Linux')
-  return { run: parseSize(positionals[0] ?? ''), filters: positionals.slice(1), seconds, first }
+  return { run: parseSize(positionals[0] ?? ''), filters: positionals.slice(1), seconds, first, failures: values.failures }
 }
 
 async function runWithin(seconds: number, vitest: Vitest, files: TestSpecification[], summary: Summary): Promise<void> {
@@ -50,7 +57,7 @@ async function runWithin(seconds: number, vitest: Vitest, files: TestSpecificati
   await vitest.runTestSpecifications(files).finally(() => clearTimeout(timer))
 }
 
-const { run, filters, seconds, first } = await Promise.resolve()
+const { run, filters, seconds, first, failures } = await Promise.resolve()
   .then(readArguments)
   .catch((error: Error) => refuse(error.message))
 process.env['SEPIOLA_TEST_SIZE'] = run
@@ -73,6 +80,7 @@ if (seconds === undefined) await vitest.runTestSpecifications(files)
 else await runWithin(seconds, vitest, files, summary)
 summary.addUnhandled(vitest.state.getUnhandledErrors())
 await vitest.close()
+if (failures !== undefined) appendFileSync(failures, summary.failures.map((failure) => `${failure}\n`).join(''))
 process.stdout.write(`\n== Summary of the ${run} run, after ${process.uptime().toFixed(0)} s\n${summary}\n`, () =>
-  process.exit(summary.isOk ? 0 : 1),
+  process.exit(summary.failures.length === 0 ? 0 : 1),
 )

@@ -55,13 +55,18 @@ export class Summary implements Reporter {
   }
 
   #fail(name: string, error: SerializedError | undefined): void {
-    this.#failed.push(`${name}\n  ${reasonOf(error)}`)
+    this.#failed.push(`failed: ${name}\n  ${reasonOf(error)}`)
     // Vitest prints reasons only at the end, which can be an hour away.
-    console.log(`\nfailed: ${this.#failed.at(-1)}`)
+    console.log(`\n${this.#failed.at(-1)}`)
   }
 
-  get isOk(): boolean {
-    return this.#failed.length === 0 && (this.#isOutOfTime || this.#unfinished.size === 0)
+  get #unfinishedFiles(): string[] {
+    return [...this.#unfinished].map(([file, state]) => `${state}: ${file}`).sort()
+  }
+
+  /** The reasons why the run failed. An unfinished file is a reason unless the time limit explains it. */
+  get failures(): string[] {
+    return [...(this.#isOutOfTime ? [] : this.#unfinishedFiles), ...this.#failed]
   }
 
   toString(): string {
@@ -69,8 +74,8 @@ export class Summary implements Reporter {
     const isEmpty = this.#passed + this.#failed.length + this.#skipped.length === 0
     return [
       ...this.#skipped.map((test) => `skipped: ${test}`),
-      ...[...this.#unfinished].map(([file, state]) => `${state}: ${file}`).sort(),
-      ...this.#failed.map((test) => `failed: ${test}`),
+      ...this.#unfinishedFiles,
+      ...this.#failed,
       this.#isOutOfTime && isEmpty ? 'The time was over before a test of this run had finished.' : totals,
     ].join('\n')
   }
