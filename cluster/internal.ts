@@ -2,7 +2,6 @@
 
 export { removeTemporaryCluster } from '../src/datadir/creation.ts'
 export { assertNotInUseElsewhere, assertRunFilesKept, assertStatesKnown } from '../src/datadir/in-use.ts'
-export { isLoopback } from './config/addresses.ts'
 export { checkClusterOptions } from './config/options.ts'
 export { declareServerBackups, type ServerBackups } from './daemons/backup-jobs.ts'
 export { removeAfterKill } from './daemons/sweeper.ts'

@@ -5,7 +5,6 @@ import { isLoopback, SepiolaError } from '../../src/base/mod.ts'
 import { isHostName } from '../../src/datadir/s3-names.ts'
 import { invalid } from './options.ts'
 
-export { isLoopback }
 export const isAnyAddress = (host: string): boolean => isIP(host) !== 0 && /^[0.:]+$/.test(host)
 
 /** Lists this machine's addresses for an error message: "this machine has 10.0.0.1, fd00::1". */

@@ -1,9 +1,10 @@
 // Settings for a cluster with several machines: the defaults of the first machine, and the options that a machine may change after joining.
 
+import { isLoopback } from '../../src/base/mod.ts'
 import { crushLocation } from '../../src/datadir/identity.ts'
 import { type ClusterLayout, hostOf } from '../../src/datadir/layout.ts'
 import { isMachineName } from '../../src/mon/types.ts'
-import { checkHost, isLoopback } from './addresses.ts'
+import { checkHost } from './addresses.ts'
 import { type ClusterOptions, checkRange, invalid } from './options.ts'
 
 /** @throws SepiolaError EINVAL. */

@@ -1,15 +1,15 @@
 // HostSettings: the settings with which programs on the host reach a cluster in a container. They are derived from copies of the
 // cluster's layout and keyring, which are kept in a private temporary folder together with ceph.conf.
+
 import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { StartedTestContainer } from 'testcontainers'
-import { SepiolaError } from '../../src/base/mod.ts'
+import { isLoopback, SepiolaError } from '../../src/base/mod.ts'
 import { type CephAccess, cephAccess, writeCephFiles } from '../../src/datadir/ceph-files.ts'
 import { replaceFile } from '../../src/datadir/files.ts'
 import { type ClusterLayout, paths, readLayout } from '../../src/datadir/layout.ts'
 import { removeEmptyFolder, removeFile } from '../../src/env/node/mod.ts'
-import { isLoopback } from '../config/addresses.ts'
 import { type Variables, variablesOf } from '../environment.ts'
 import { type S3Access, s3Access } from '../s3.ts'
 import { runIn } from './commands.ts'

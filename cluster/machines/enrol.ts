@@ -7,7 +7,7 @@
 
 import { randomBytes, randomUUID } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
-import { logUnless, machineEntity, processLog, SepiolaError, unlessMalformed } from '../../src/base/mod.ts'
+import { isLoopback, logUnless, machineEntity, processLog, SepiolaError, unlessMalformed } from '../../src/base/mod.ts'
 import { unlessLost } from '../../src/datadir/bad-sector.ts'
 import { newPrivateKey } from '../../src/datadir/certificates.ts'
 import { beginCreation, clearDirectory } from '../../src/datadir/creation.ts'
@@ -16,7 +16,7 @@ import { finishCreation, type JoinedLayout, paths } from '../../src/datadir/layo
 import { noteAuthority, writeTlsFiles } from '../../src/datadir/tls.ts'
 import type { JoinReply } from '../../src/mon/types.ts'
 import { formatKey, formatKeyring, parseKey } from '../../src/msg/mod.ts'
-import { checkHost, isLoopback } from '../config/addresses.ts'
+import { checkHost } from '../config/addresses.ts'
 import { defaultMachineName } from '../config/machine-settings.ts'
 import { type ClusterOptions, daemonOptions, invalid } from '../config/options.ts'
 import { assertCertificateFor, readSignedBy } from '../config/tls-settings.ts'
