@@ -117,6 +117,17 @@ test('a move keeps a source that was overwritten after its copy', async () => {
   expect(await contents()).toEqual({ a: 'newer', b: 'a' })
 })
 
+test.each([
+  [500, { done: 1, failed: 1, problems: [{ key: 'a' }] }],
+  [503, { failed: 0, error: expect.stringContaining('SlowDown') }],
+])('a move keeps an object whose copy fails with status %d, and stops only for an outage', async (status, result) => {
+  await fill('a', 'b')
+  await cluster.inject('rgw.a', { s3: [{ on: `CopyObject ${Bucket}/to/a`, status }] })
+  onTestFinished(() => cluster.inject('rgw.a', {}))
+  expect(await batch('move', ['a', 'b'], { toPrefix: 'to/' })).toMatchObject(result)
+  expect(await read('a')).toBe('a')
+})
+
 test('a move merges folders, and replaces an object only when asked to', async () => {
   await fill('a/', 'a/1', 'a/2', 'ab', 'b/', 'b/2')
   expect(await batch('move', ['a/'], { toName: 'b/' })).toMatchObject({ done: 2, skipped: 1, problems: [{ key: 'a/2' }] })

@@ -1,6 +1,7 @@
 // Batches: copies, moves or deletes the objects of a selection, and reports the progress as an event stream.
 //
-// A batch continues after an object that the gateway refuses. It stops if the gateway fails, or if the browser disconnects.
+// A batch continues after an object that the gateway refuses or cannot read (status 500). It stops if the gateway is unavailable, or if the
+// browser disconnects.
 import { clearInterval, setInterval } from 'node:timers'
 import { forEachLimit } from '../../../../src/base/mod.ts'
 import { type BatchProgress, NO_PROGRESS, type Selection } from '../../../contract/browse.ts'
@@ -65,7 +66,7 @@ function stepOf(senders: Senders, call: Call, selection: Selection): Step {
 async function attempt(step: Step, key: string, progress: BatchProgress): Promise<void> {
   let reason: string | undefined
   const outcome = await step(key, (bytes) => (progress.bytes += bytes)).catch((error) => {
-    if (!(error instanceof HttpError) || error.status >= 500) throw error
+    if (!(error instanceof HttpError) || error.status > 500) throw error
     reason = error.message
     return 'failed' as const
   })
