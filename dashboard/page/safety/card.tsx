@@ -15,7 +15,7 @@ import { text } from './texts.ts'
 const REFRESH_MS = 5000
 /** Without a schedule, nothing else reports that a backup has become old. */
 const OLD_BACKUP_MS = 7 * 86_400_000
-const DAMAGE_CODES = ['OBJECT_UNREADABLE', 'PG_DAMAGED']
+const DAMAGE_CODES = ['OBJECT_UNREADABLE', 'PG_DAMAGED', 'OSD_RECORDS_LOST']
 
 interface Finding {
   readonly tone: Tone
@@ -36,6 +36,7 @@ const link = (view: string, label: string) => (
   </small>
 )
 const ago = (ms: number, { atMs }: Picture): string => text.ago(formatDuration(1000 * Math.max(1, Math.round((atMs - ms) / 1000))))
+const has = ({ health }: Picture, ...codes: string[]): boolean => health.checks.some(({ code }) => codes.includes(code))
 
 function ofHealth(now: Picture): Finding {
   if (isLost.value) return { tone: 'error', value: liveText.disconnected, notes: [] }
@@ -52,7 +53,7 @@ function ofHealth(now: Picture): Finding {
 
 function ofCopies({ copies }: Safety, now: Picture): Finding {
   const advice = link('overview', text.whatToDo)
-  if (!copies) return { tone: 'error', value: text.unknown, notes: [text.unavailable], next: advice }
+  if (!copies || has(now, 'OBJECT_UNREADABLE')) return { tone: 'error', value: text.unknown, notes: [text.unavailable], next: advice }
   const { count, wanted, needed, disks, machines, spareDisks } = copies
   const isShort = count < wanted
   const steps = (
@@ -76,9 +77,8 @@ function ofCopies({ copies }: Safety, now: Picture): Finding {
 
 function ofScrubs({ scrubs: { latestMs, completeMs, isRunning, errors } }: Safety, now: Picture): Finding {
   const value = latestMs ? ago(latestMs, now) : text.never
-  const has = (...codes: string[]): boolean => now.health.checks.some(({ code }) => codes.includes(code))
-  if (errors > 0 || has(...DAMAGE_CODES)) return { tone: 'error', value, notes: [text.damaged], next: link('overview', text.whatToDo) }
-  const isLate = has('PG_NOT_DEEP_SCRUBBED')
+  if (errors > 0 || has(now, ...DAMAGE_CODES)) return { tone: 'error', value, notes: [text.damaged], next: link('overview', text.whatToDo) }
+  const isLate = has(now, 'PG_NOT_DEEP_SCRUBBED')
   return {
     tone: isLate ? 'warn' : latestMs ? 'ok' : 'neutral',
     value,
