@@ -1,4 +1,5 @@
 // The files and variables around a real server: the setup file, renewed certificates, and the external key.
+
 import { randomBytes } from 'node:crypto'
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { get } from 'node:https'
@@ -6,6 +7,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { S3 } from '@aws-sdk/client-s3'
 import { afterEach, beforeEach, expect, test } from 'vitest'
+import { createNodeEnv } from '../../src/env/node/mod.ts'
+import { openBlockStore } from '../../src/store/mod.ts'
 import { makeCertificates } from '../support/certificates.ts'
 import { apiCaller } from '../support/dashboard.ts'
 import { writeDeep } from '../support/directory-fixtures.ts'
@@ -45,6 +48,27 @@ test.each(['inline', 'processes'] as const)(
     expect(await seeded(cluster.s3.endpoint)).toBe('seeded')
   },
 )
+
+test('after a loss of records, the root user gets its key back, and the setup file waits until the loss is acknowledged', async () => {
+  const admin = (line: string) => sepiolaOk(['--dir', at('data'), ...line.split(' ')])
+  const start = () => runServer(at('data'), {}, '--setup', at('setup.yaml'))
+  {
+    await using _server = await runServer(at('data'), {})
+    await admin(`rados -p default.rgw.meta -N users.keys rm ${ROOT_KEY.accessKeyId}`)
+  }
+  const store = await openBlockStore(createNodeEnv(), at('data/.sepiola/osd.0'))
+  await store.setMeta('lost_records', JSON.stringify({ why: 'a table was unreadable', marked: true }))
+  await store.close()
+  {
+    await using server = await start()
+    expect((await new S3({ endpoint: server.API, region: 'us-east-1', credentials: ROOT_KEY }).listBuckets()).Buckets).toEqual([])
+    await expect.poll(server.errors).toContain('the setup file has not been applied, because an OSD has lost records')
+    expect(await admin('health detail')).toContain('bucket check --check-objects --fix')
+    await admin('tell osd.0 clear_shards_repaired')
+  }
+  await using server = await start()
+  expect(await seeded(server.API)).toBe('seeded')
+})
 
 test('an invalid setup file stops the start before a store exists', async () => {
   writeDeep(at('setup.yaml'), 'bucket: []')

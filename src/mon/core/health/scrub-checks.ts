@@ -41,6 +41,9 @@ export function* checkScrubs({ map, pgmap, context }: HealthInputs): Generator<C
   )
 
   const lost = disks.filter(({ lostRecords, doubtfulPgs }) => lostRecords !== '' || doubtfulPgs > 0)
+  const advice = pools.some(({ size }) => size === 1)
+    ? "pools with one copy may lack objects, listing entries, users and policies: run 'bucket check --check-objects --fix', and check the users' rights and the disk"
+    : 'its pgs have been compared with other copies since: check its disk'
   yield check(
     'OSD_RECORDS_LOST',
     'HEALTH_WARN',
@@ -49,7 +52,7 @@ export function* checkScrubs({ map, pgmap, context }: HealthInputs): Generator<C
       const why = lostRecords || 'it restarted without some writes that it had acknowledged'
       if (doubtfulPgs > 0)
         return `osd.${osd}: ${why}; ${doubtfulPgs} of its pgs are yet to be compared with other copies: have all OSDs up, and wait`
-      return `osd.${osd}: ${why}; its pgs have been compared with other copies since: check its disk, then run 'tell osd.${osd} clear_shards_repaired'`
+      return `osd.${osd}: ${why}; ${advice}, then run 'tell osd.${osd} clear_shards_repaired'`
     }),
   )
 

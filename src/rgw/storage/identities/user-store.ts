@@ -348,7 +348,8 @@ export class UserStore {
     const limits = { ...(subuser ? { subuser } : {}), ...(service ? { service } : {}), ...(inactive === undefined ? {} : { inactive }) }
     const key = { ...named, createdMs, ...limits }
     const isNew = !before.keys.some((k) => k.accessKey === key.accessKey)
-    if (isNew) await this.#claims.claim(key.accessKey, uid)
+    // A damaged disk may have lost the claim of an existing key.
+    if (isNew || !(await this.#claims.holder(key.accessKey))) await this.#claims.claim(key.accessKey, uid)
     const changed = await this.update(uid, (stored) => {
       const user = prepare(stored)
       const others = user.keys.filter((k) => k.accessKey !== key.accessKey)
