@@ -1,7 +1,10 @@
 // Divides a machine's memory among its daemons. Each daemon has a fixed cost, and a flexible part for its caches, buffers and garbage. One
-// factor scales all flexible parts, and it is 1 if the machine has no limit.
+// factor scales all flexible parts, and it is 1 if the machine has no limit. A server buys further gateway threads before it raises
+// the factor above 1.
+import { availableParallelism } from 'node:os'
 import { type ClusterLayout, type DaemonKind, daemonsOf } from '../../src/datadir/layout.ts'
 import { isInImage } from '../../src/datadir/server-folder.ts'
+import { thisRuntime } from '../../src/env/node/runtime.ts'
 import { containerLimit } from './container.ts'
 
 export const MIB = 1 << 20
@@ -16,6 +19,10 @@ const FIXED: Readonly<Record<Mode, Readonly<Record<DaemonKind | 'machine', numbe
 }
 /** In MiB, at a factor of 1. */
 const FLEXIBLE: Readonly<Record<DaemonKind, number>> = { mon: 0, osd: 50, mds: 30, rgw: 65 }
+/** In MiB: the cost of each gateway thread after the first, and what it adds to the gateway's budget. */
+const THREAD = { fixed: 35, flexible: 15, budget: 8 }
+/** The OSD's one thread cannot keep more of them busy. */
+const GATEWAY_THREADS_MAX = 8
 const FACTOR_MIN = 0.25
 /** Larger caches and buffers gain nothing. */
 const FACTOR_MAX = 16
@@ -24,7 +31,9 @@ const CONTAINER_SHARE = 0.8
 
 /** The sizes for every daemon of a machine. */
 export interface MemoryPlan {
-  /** A gateway's budget for the data of requests. */
+  /** The threads of a server's gateway. Any other gateway has 1. */
+  readonly gatewayThreads: number
+  /** A gateway's budget for the data of requests, for all of its threads together. */
   readonly gatewayBytes: number
   /** The part of that which is in flight to the OSDs, each of which holds a copy. */
   readonly uploadBytes: number
@@ -64,18 +73,36 @@ function defaultLimit(usualBytes: number): number | undefined {
   return bytes > 0 && (bytes < usualBytes || isInImage(process.env)) ? bytes : undefined
 }
 
-export function memoryPlanOf(layout: ClusterLayout, mode: Mode): MemoryPlan {
+/** Returns the limit that applies, and what it pays for. */
+function divide(
+  layout: ClusterLayout,
+  mode: Mode,
+  cores: number,
+): { memoryBytes: number | undefined; addedThreads: number; factor: number } {
   const { fixedBytes, flexibleBytes } = costsOf(
     daemonsOf(layout).map(({ kind }) => kind),
     mode,
   )
-  const { memoryBytes = defaultLimit(fixedBytes + flexibleBytes) } = layout
-  const wanted = memoryBytes === undefined || flexibleBytes === 0 ? 1 : (memoryBytes - fixedBytes) / flexibleBytes
-  const factor = Math.min(FACTOR_MAX, Math.max(FACTOR_MIN, wanted))
+  const gateways = layout.rgws.length
+  const usable = gateways === 0 ? 0 : Math.min(cores, GATEWAY_THREADS_MAX) - 1
+  const threadBytes = gateways * (THREAD.fixed + THREAD.flexible) * MIB
+  const { memoryBytes = defaultLimit(fixedBytes + flexibleBytes + usable * threadBytes) } = layout
+  if (memoryBytes === undefined || flexibleBytes === 0) return { memoryBytes, addedThreads: usable, factor: 1 }
+  const surplus = memoryBytes - fixedBytes - flexibleBytes
+  if (surplus < 0) return { memoryBytes, addedThreads: 0, factor: Math.max(FACTOR_MIN, 1 + surplus / flexibleBytes) }
+  if (surplus < usable * threadBytes) return { memoryBytes, addedThreads: Math.floor(surplus / threadBytes), factor: 1 }
+  const factor = 1 + (surplus - usable * threadBytes) / (flexibleBytes + usable * gateways * THREAD.flexible * MIB)
+  return { memoryBytes, addedThreads: usable, factor: Math.min(FACTOR_MAX, factor) }
+}
+
+/** @param cores the number of cores that a gateway may use. */
+export function memoryPlanOf(layout: ClusterLayout, mode: Mode, cores = 1): MemoryPlan {
+  const { memoryBytes, addedThreads, factor } = divide(layout, mode, cores)
   const scaled = (mib: number): number => Math.floor(mib * factor) * MIB
   return {
-    gatewayBytes: scaled(40),
-    uploadBytes: scaled(16),
+    gatewayThreads: 1 + addedThreads,
+    gatewayBytes: scaled(40 + THREAD.budget * addedThreads),
+    uploadBytes: scaled(16 + (THREAD.budget / 2) * addedThreads),
     onodeCacheBytes: scaled(12),
     spareBytes: Math.min(scaled(32), 128 * MIB),
     arenaBytes: memoryBytes === undefined ? 80 * MIB : Math.min(scaled(24), 256 * MIB),
@@ -88,3 +115,10 @@ export function memoryPlanOf(layout: ClusterLayout, mode: Mode): MemoryPlan {
       memoryBytes === undefined ? {} : { osd_client_message_size_cap_bytes: scaled(16), mds_cache_inodes_max: Math.floor(10_000 * factor) },
   }
 }
+
+/** A server's gateway shares the main thread on other runtimes, on one core, and if Node's permission model forbids threads. */
+export const canUseThreads = (): boolean =>
+  thisRuntime.name === 'Node' && availableParallelism() > 1 && (process.permission?.has('worker') ?? true)
+
+export const serverPlanOf = (layout: ClusterLayout): MemoryPlan =>
+  memoryPlanOf(layout, 'inline', canUseThreads() ? availableParallelism() : 1)

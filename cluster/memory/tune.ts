@@ -27,7 +27,8 @@ export function tuneHeap(plan: MemoryPlan): void {
  * @param hasArenas large data is in arenas, so few other buffers are worth keeping.
  */
 export function limitBuffers(plan: MemoryPlan, kind: DaemonKind, hasArenas = false): void {
-  const spareBytes = hasArenas ? plan.spareBytes / 4 : plan.spareBytes
+  const threads = kind === 'rgw' ? plan.gatewayThreads : 1
+  const spareBytes = Math.floor(plan.spareBytes / (hasArenas ? 4 : threads))
   limitSpares(spareBytes)
   limitArenas(plan.arenaBytes)
   setInterval(freeIdleSpares, SPARES_KEPT_MS).unref()
@@ -37,5 +38,5 @@ export function limitBuffers(plan: MemoryPlan, kind: DaemonKind, hasArenas = fal
     limitBufferGarbage(spareBytes + (hasArenas ? plan.arenaBytes : plan.uploadBytes) + osdGarbageBytes, osdGarbageBytes)
   if (kind !== 'rgw') return
   limitDigestThreads(plan.digestThreads)
-  limitBufferGarbage(plan.gatewayBytes + plan.spareBytes / 2 + plan.garbageBytes, plan.garbageBytes)
+  limitBufferGarbage((plan.gatewayBytes + plan.spareBytes / 2) / threads + plan.garbageBytes, plan.garbageBytes)
 }

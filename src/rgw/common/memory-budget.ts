@@ -6,12 +6,15 @@
 //   block each other, so they may pass the queue.
 // - When memory is short, stalled clients give theirs up: a download drops what it can read again, and an upload writes out what it has.
 //   A client whose memory cannot be freed in this way is evicted, but only while other requests are waiting.
-import { ChurnSet, floorPowerOfTwo } from '../../base/mod.ts'
+// - The threads of a gateway share the limit. Each has its own queue, and tickets order the requests of all queues.
+import { ChurnSet } from '../../base/mod.ts'
 import type { Env, TimerHandle } from '../../env/mod.ts'
-import { S3Error } from './errors.ts'
+import { type BudgetShare, BudgetTable, Figure } from './budget-table.ts'
+import { type AccountBudget, MemoryAccount, MINIMUM_BYTES, type Reclaimable } from './memory-account.ts'
 
-/** Every transfer may hold this much, even when the budget is exhausted. */
-export const MINIMUM_BYTES = 64 << 10
+export { type BudgetShare, clearBudgetShare, newSharedBudget } from './budget-table.ts'
+export { type MemoryAccount, MINIMUM_BYTES, memoryExhausted, type Reclaimable } from './memory-account.ts'
+
 /** A client that has made no progress for this long is stalled. The time shrinks as the queue grows. */
 const STALLED_MS = 1000
 /** A client is evicted only if it has stalled this long, and a request has waited this long. */
@@ -24,49 +27,54 @@ const STANDING_SHARE = 3 / 8
 const RECLAIM_EVERY_MS = 25
 const QUEUE_TIMEOUT_MS = 30_000
 
-/** Memory that is held until a client sends or reads more. */
-export interface Reclaimable {
-  /** When the client last made progress, by the monotonic clock. */
-  readonly sinceMs: number
-  /** Frees what can be freed without failing the request. */
-  shed?(): void
-  /** Fails the request, which frees all that the account holds. */
-  readonly eviction?: { readonly account: MemoryAccount; evict(): void }
-}
-
 interface Waiter {
   readonly bytes: number
+  readonly ticket: number
   readonly sinceMs: number
   readonly timeoutMs: number
   readonly account: MemoryAccount
   readonly resolve: (isGranted: boolean) => void
 }
 
-export const memoryExhausted = (): S3Error =>
-  new S3Error('SlowDown', 'The gateway does not have enough free memory for this request. Try again.')
-
-export class MemoryBudget {
+export class MemoryBudget implements AccountBudget {
+  /** The limit for all threads together. */
   readonly maxBytes: number
-  usedBytes = 0
+  /** One thread's part of the limit. A fixed share that each thread counts by itself is a share of this. */
+  readonly threadBytes: number
+  /** The most that this thread has held. */
   peakBytes = 0
+  #ownBytes = 0
+  readonly #table: BudgetTable
   readonly #env: Pick<Env, 'clock' | 'timers'>
   readonly #watched = new ChurnSet<Reclaimable>()
-  #queue: Waiter[] = []
+  readonly #queue: Waiter[] = []
   #queuedBytes = 0
   #timer: TimerHandle | undefined
   #reclaimedMs = Number.NEGATIVE_INFINITY
 
-  constructor(env: Pick<Env, 'clock' | 'timers'>, maxBytes: number) {
+  constructor(env: Pick<Env, 'clock' | 'timers'>, maxBytes: number, share?: BudgetShare) {
     this.#env = env
     this.maxBytes = maxBytes
+    this.#table = new BudgetTable(share, () => {
+      this.#advance()
+      this.#shed()
+    })
+    this.threadBytes = Math.floor(maxBytes / this.#table.threads)
   }
 
-  /** The bytes that transfers may share. The first request in the queue has its bytes set aside. */
+  /** What all threads hold. */
+  get usedBytes(): number {
+    return this.#ownBytes + this.#table.ofOthers(Figure.used)
+  }
+  /** The bytes that transfers may share. The first request in each queue has its bytes set aside. */
   get freeBytes(): number {
-    return Math.max(0, this.maxBytes - this.usedBytes - (this.#queue[0]?.bytes ?? 0))
+    return Math.max(0, this.maxBytes - this.usedBytes - this.#firstBytes)
+  }
+  get #firstBytes(): number {
+    return (this.#queue[0]?.bytes ?? 0) + this.#table.ofOthers(Figure.first)
   }
   get isIdle(): boolean {
-    return this.usedBytes === 0 && this.#queue.length === 0 && this.#watched.size === 0
+    return this.#ownBytes === 0 && this.#queue.length === 0 && this.#watched.size === 0
   }
   now(): number {
     return this.#env.clock.monotonic()
@@ -95,16 +103,17 @@ export class MemoryBudget {
 
   /** For `MemoryAccount`. */
   change(bytes: number): void {
-    this.usedBytes += bytes
-    if (this.usedBytes > this.peakBytes) this.peakBytes = this.usedBytes
-    if (bytes < 0 && this.#queue.length > 0) this.#grant()
+    this.#ownBytes += bytes
+    this.#table.set(Figure.used, this.#ownBytes)
+    if (this.#ownBytes > this.peakBytes) this.peakBytes = this.#ownBytes
+    if (bytes < 0 && this.#firstBytes > 0) this.#advance()
   }
 
   /** For `MemoryAccount`. @returns true, without a promise, if the bytes are free now. */
-  enqueue(account: MemoryAccount, wanted: number, timeoutMs: number): true | Promise<boolean> {
+  enqueue(account: MemoryAccount, wanted: number, timeoutMs = QUEUE_TIMEOUT_MS): true | Promise<boolean> {
     // A reservation that is larger than half of the budget must not wait for every other request to end.
     const bytes = Math.min(wanted, this.maxBytes / 2)
-    if (wanted <= MINIMUM_BYTES || (this.#queue.length === 0 && this.usedBytes + bytes <= this.maxBytes)) {
+    if (wanted <= MINIMUM_BYTES || (this.#firstBytes === 0 && bytes <= this.freeBytes)) {
       account.charge(wanted)
       return true
     }
@@ -113,31 +122,48 @@ export class MemoryBudget {
         if (isGranted) account.charge(wanted)
         resolve(isGranted)
       }
-      this.#queue.push({ bytes, sinceMs: this.now(), timeoutMs, account, resolve: granted })
+      this.#queue.push({ bytes, ticket: this.#table.nextTicket(), sinceMs: this.now(), timeoutMs, account, resolve: granted })
       this.#queuedBytes += bytes
-      this.#timer ??= this.#env.timers.every(RECLAIM_EVERY_MS, () => this.#tick())
+      this.#advance()
       this.reclaim()
     })
   }
 
-  /** Reclaims memory from stalled clients until half of the budget is free. */
+  /** Reclaims memory from the stalled clients of every thread until half of the budget is free. */
   reclaim(): void {
-    const now = this.now()
-    if (now - this.#reclaimedMs < RECLAIM_EVERY_MS / 2) return
-    this.#reclaimedMs = now
-    const stalledMs = STALLED_MS / (1 + (4 * this.#queuedBytes) / this.maxBytes)
-    for (const held of this.#watched) {
-      if (this.freeBytes > this.maxBytes / 2) return
-      if (now - held.sinceMs >= stalledMs) held.shed?.()
-    }
+    if (this.#shed()) this.#table.wakeOthers()
   }
 
-  #grant(): void {
-    for (let next = this.#queue[0]; next && this.usedBytes + next.bytes <= this.maxBytes; next = this.#queue[0]) {
-      this.#queue.shift()
-      this.#queuedBytes -= next.bytes
-      next.resolve(true)
+  /** @returns whether it has tried all of this thread's clients, and memory is still short. */
+  #shed(): boolean {
+    const now = this.now()
+    if (now - this.#reclaimedMs < RECLAIM_EVERY_MS / 2) return false
+    this.#reclaimedMs = now
+    const stalledMs = STALLED_MS / (1 + (4 * this.#table.total(Figure.queued, this.#queuedBytes)) / this.maxBytes)
+    for (const held of this.#watched) {
+      if (this.freeBytes > this.maxBytes / 2) return false
+      if (now - held.sinceMs >= stalledMs) held.shed?.()
     }
+    return true
+  }
+
+  /** Grants what fits. The timer runs while a request waits on any thread. */
+  #advance(): void {
+    for (let next = this.#queue[0]; next && this.#fits(next); next = this.#queue[0]) this.#dequeue(next, true)
+    const [first] = this.#queue
+    this.#table.setFirst(first)
+    if (!first || !this.#table.isOldest(first.ticket)) this.#table.offer(this.maxBytes - this.usedBytes)
+    if (this.#firstBytes > 0) this.#timer ??= this.#env.timers.every(RECLAIM_EVERY_MS, () => this.#tick())
+  }
+
+  #fits({ bytes, ticket }: Waiter): boolean {
+    return this.usedBytes + bytes <= this.maxBytes && this.#table.isOldest(ticket)
+  }
+
+  #dequeue(waiter: Waiter, isGranted: boolean): void {
+    this.#queue.splice(this.#queue.indexOf(waiter), 1)
+    this.#queuedBytes -= waiter.bytes
+    waiter.resolve(isGranted)
   }
 
   /**
@@ -145,133 +171,49 @@ export class MemoryBudget {
    * far as the budget allows without counting what the other waiting requests hold. Requests that hold nothing stay, which bounds the excess.
    */
   #unblock(): void {
-    const [first] = this.#queue
-    let heldBytes = this.#queue.reduce((sum, { account }) => sum + account.bytes, 0)
-    if (!first || heldBytes + first.bytes <= (1 - STANDING_SHARE) * this.maxBytes) return
+    let heldBytes = this.#table.total(Figure.heldInQueue, heldBy(this.#queue))
+    if (heldBytes + this.#firstBytes <= (1 - STANDING_SHARE) * this.maxBytes) return
     for (const waiter of this.#queue.filter(({ account }) => account.bytes > 0)) {
       const othersBytes = heldBytes - waiter.account.bytes
       if (this.usedBytes - othersBytes + waiter.bytes > this.maxBytes) continue
       heldBytes = othersBytes
-      this.#queue.splice(this.#queue.indexOf(waiter), 1)
-      this.#queuedBytes -= waiter.bytes
-      waiter.resolve(true)
+      this.#dequeue(waiter, true)
     }
+    this.#table.set(Figure.heldInQueue, heldBy(this.#queue))
   }
 
   #tick(): void {
     const now = this.now()
-    this.#queue = this.#queue.filter((waiter) => {
-      if (!waiter.account.isAbandoned && now - waiter.sinceMs < waiter.timeoutMs) return true
-      this.#queuedBytes -= waiter.bytes
-      waiter.resolve(false)
-      return false
-    })
-    this.#grant()
+    const hasEnded = ({ account, sinceMs, timeoutMs }: Waiter): boolean => account.isAbandoned || now - sinceMs >= timeoutMs
+    for (const waiter of this.#queue.filter(hasEnded)) this.#dequeue(waiter, false)
+    this.#advance()
     this.#unblock()
     if (this.#queue.length > 0) this.reclaim()
-    const [first] = this.#queue
-    if (!first) {
-      this.#timer?.cancel()
-      this.#timer = undefined
-    } else if (now - first.sinceMs >= EVICT_MS) this.#evict(now)
+    this.#evict(now)
+    this.#advance()
+    if (this.#firstBytes > 0) return
+    this.#table.endWaiting()
+    this.#timer?.cancel()
+    this.#timer = undefined
   }
 
-  /** Evicts at most one client for each request in the queue, starting with the clients that have stalled longest. */
+  /** Evicts about one client for each request in a queue that is overdue, starting with the clients that have stalled longest. */
   #evict(now: number): void {
+    const isOverdue = now - (this.#queue[0]?.sinceMs ?? now) >= EVICT_MS
+    const overdue = this.#table.total(Figure.overdue, isOverdue ? this.#queue.length : 0)
+    if (overdue === 0) return
     const stalled = [...this.#watched].filter(
       (held) => (held.eviction?.account.bytes ?? 0) > EVICT_MIN_BYTES && now - held.sinceMs >= EVICT_MS,
     )
+    const stalledBytes = this.#table.total(Figure.stalled, heldBy(stalled.flatMap(({ eviction }) => eviction ?? [])))
     // Otherwise the queue is waiting for requests that are making progress.
-    if (stalled.reduce((sum, { eviction }) => sum + (eviction?.account.bytes ?? 0), 0) < EVICT_MIN_SHARE * this.maxBytes) return
-    for (const held of stalled.sort((a, b) => a.sinceMs - b.sinceMs).slice(0, this.#queue.length)) {
+    if (stalledBytes < EVICT_MIN_SHARE * this.maxBytes) return
+    for (const held of stalled.sort((a, b) => a.sinceMs - b.sinceMs).slice(0, Math.ceil(overdue / this.#table.threads))) {
       this.#watched.delete(held)
       held.eviction?.evict()
     }
   }
 }
 
-/** The share of the budget that one request or background task holds. */
-export class MemoryAccount implements Disposable {
-  readonly budget: MemoryBudget
-  bytes = 0
-  /** Set when the client has disconnected. The request then leaves the queue. */
-  isAbandoned = false
-  #isClosed = false
-  #watched: Reclaimable[] | undefined
-  /** The largest piece that a transfer may take next. It drops to the minimum when the client stalls, and doubles with each piece. */
-  #pieceBytes = Number.POSITIVE_INFINITY
-
-  constructor(budget: MemoryBudget) {
-    this.budget = budget
-  }
-
-  /** Records memory that is in use already. */
-  charge(bytes: number): void {
-    if (this.#isClosed) return
-    this.bytes += bytes
-    this.budget.change(bytes)
-  }
-  release(bytes: number): void {
-    this.charge(-bytes)
-  }
-
-  /** Whether the account may hold `bytes` more: no account holds more than remains free. */
-  hasShareFor(bytes: number): boolean {
-    return this.bytes + 2 * bytes <= this.budget.freeBytes
-  }
-
-  /** Charges the next piece of a transfer, without waiting. @returns its size: `bytes`, or less if memory is short. */
-  takePiece(bytes: number): number {
-    const wanted = Math.min(bytes, this.#pieceBytes)
-    if (wanted > MINIMUM_BYTES && !this.hasShareFor(wanted)) this.budget.reclaim()
-    const share = floorPowerOfTwo((this.budget.freeBytes - this.bytes) / 2)
-    const size = Math.min(wanted, Math.max(MINIMUM_BYTES, share))
-    this.#pieceBytes *= 2
-    this.charge(size)
-    return size
-  }
-
-  /** Charges a piece that is read before the client needs it. @returns false if memory is not plentiful, or the client is slow. */
-  takeAhead(bytes: number): boolean {
-    if (4 * bytes > this.#pieceBytes || !this.budget.isPlentiful(bytes)) return false
-    this.charge(bytes)
-    return true
-  }
-
-  /** The client has stalled: the next pieces are small. */
-  slowDown(): void {
-    this.#pieceBytes = MINIMUM_BYTES
-  }
-
-  /** Waits until the bytes are free, and charges them. @returns false after the timeout, or if the client disconnects. */
-  tryReserve(bytes: number, timeoutMs: number): true | Promise<boolean> {
-    return this.budget.enqueue(this, bytes, timeoutMs)
-  }
-  /** As `tryReserve`, for work that cannot proceed without the memory. @throws S3Error SlowDown. */
-  async reserve(bytes: number): Promise<void> {
-    if (!(await this.tryReserve(bytes, QUEUE_TIMEOUT_MS))) throw memoryExhausted()
-  }
-
-  /** Offers memory to the budget until `unwatch`, or until the account is closed. */
-  watch(held: Reclaimable): void {
-    if (this.#isClosed) return
-    this.#watched ??= []
-    this.#watched.push(held)
-    this.budget.watch(held)
-  }
-  unwatch(held: Reclaimable): void {
-    this.#watched = this.#watched?.filter((other) => other !== held)
-    this.budget.unwatch(held)
-  }
-
-  /** Releases everything. Later charges and releases, by work that is still ending, have no effect. */
-  close(): void {
-    for (const held of this.#watched ?? []) this.budget.unwatch(held)
-    this.release(this.bytes)
-    this.#isClosed = true
-    this.isAbandoned = true
-  }
-  [Symbol.dispose](): void {
-    this.close()
-  }
-}
+const heldBy = (holders: readonly { readonly account: MemoryAccount }[]): number =>
+  holders.reduce((sum, { account }) => sum + account.bytes, 0)

@@ -59,7 +59,7 @@ test('for any machine, the sizes are valid options, never shrink as the limit gr
       )
       let before: number[] = []
       for (let memoryBytes = least; memoryBytes < 2 ** 40; memoryBytes = Math.ceil(memoryBytes * 1.3)) {
-        const { optionDefaults, ...plan } = memoryPlanOf({ ...layout, memoryBytes }, mode)
+        const { optionDefaults, ...plan } = memoryPlanOf({ ...layout, memoryBytes }, mode, 4)
         expect(new Options(optionDefaults).get('mds_cache_inodes_max')).toBe(optionDefaults['mds_cache_inodes_max'])
         const sizes = [...Object.values(plan), ...Object.values(optionDefaults)] as number[]
         expect(sizes.every((size, n) => Number.isSafeInteger(size) && size >= (before[n] ?? 1))).toBe(true)
@@ -69,6 +69,14 @@ test('for any machine, the sizes are valid options, never shrink as the limit gr
       }
     }
   }
+})
+
+test('a server has a gateway thread for each core, up to 8 and as far as its limit pays for them, and its budget grows with them', () => {
+  const plan = (cores: number, mib?: number) => memoryPlanOf(mib ? { ...server, memoryBytes: mib * MIB } : server, 'inline', cores)
+  expect([1, 2, 8, 64].map((cores) => plan(cores).gatewayThreads)).toEqual([1, 2, 8, 8])
+  expect([214, 349, 350, 400, 9000].map((mib) => plan(4, mib).gatewayThreads)).toEqual([1, 1, 2, 3, 4])
+  expect(plan(64, 214)).toEqual(plan(1, 214))
+  expect(plan(4).gatewayBytes).toBeGreaterThan(plan(2).gatewayBytes)
 })
 
 test('an option that is set overrides the default from the limit, which applies again when it is removed', () => {

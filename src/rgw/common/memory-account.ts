@@ -1,0 +1,119 @@
+// A request's account with the memory budget (memory-budget.ts). Closing it releases all that the request holds, however the request ended.
+import { floorPowerOfTwo } from '../../base/mod.ts'
+import { S3Error } from './errors.ts'
+
+/** Every transfer may hold this much, even when the budget is exhausted. */
+export const MINIMUM_BYTES = 64 << 10
+
+/** Memory that is held until a client sends or reads more. */
+export interface Reclaimable {
+  /** When the client last made progress, by the monotonic clock. */
+  readonly sinceMs: number
+  /** Frees what can be freed without failing the request. */
+  shed?(): void
+  /** Fails the request, which frees all that the account holds. */
+  readonly eviction?: { readonly account: MemoryAccount; evict(): void }
+}
+
+/** What an account and its holder use of `MemoryBudget`. */
+export interface AccountBudget {
+  readonly maxBytes: number
+  readonly freeBytes: number
+  now(): number
+  isPlentiful(bytes: number): boolean
+  spare(bytes: number): number
+  reclaim(): void
+  watch(held: Reclaimable): void
+  unwatch(held: Reclaimable): void
+  change(bytes: number): void
+  enqueue(account: MemoryAccount, bytes: number, timeoutMs?: number): true | Promise<boolean>
+}
+
+export const memoryExhausted = (): S3Error =>
+  new S3Error('SlowDown', 'The gateway does not have enough free memory for this request. Try again.')
+
+/** The share of the budget that one request or background task holds. */
+export class MemoryAccount implements Disposable {
+  readonly budget: AccountBudget
+  bytes = 0
+  /** Set when the client has disconnected. The request then leaves the queue. */
+  isAbandoned = false
+  #isClosed = false
+  #watched: Reclaimable[] | undefined
+  /** The largest piece that a transfer may take next. It drops to the minimum when the client stalls, and doubles with each piece. */
+  #pieceBytes = Number.POSITIVE_INFINITY
+
+  constructor(budget: AccountBudget) {
+    this.budget = budget
+  }
+
+  /** Records memory that is in use already. */
+  charge(bytes: number): void {
+    if (this.#isClosed) return
+    this.bytes += bytes
+    this.budget.change(bytes)
+  }
+  release(bytes: number): void {
+    this.charge(-bytes)
+  }
+
+  /** Whether the account may hold `bytes` more: no account holds more than remains free. */
+  hasShareFor(bytes: number): boolean {
+    return this.bytes + 2 * bytes <= this.budget.freeBytes
+  }
+
+  /** Charges the next piece of a transfer, without waiting. @returns its size: `bytes`, or less if memory is short. */
+  takePiece(bytes: number): number {
+    const wanted = Math.min(bytes, this.#pieceBytes)
+    if (wanted > MINIMUM_BYTES && !this.hasShareFor(wanted)) this.budget.reclaim()
+    const share = floorPowerOfTwo((this.budget.freeBytes - this.bytes) / 2)
+    const size = Math.min(wanted, Math.max(MINIMUM_BYTES, share))
+    this.#pieceBytes *= 2
+    this.charge(size)
+    return size
+  }
+
+  /** Charges a piece that is read before the client needs it. @returns false if memory is not plentiful, or the client is slow. */
+  takeAhead(bytes: number): boolean {
+    if (4 * bytes > this.#pieceBytes || !this.budget.isPlentiful(bytes)) return false
+    this.charge(bytes)
+    return true
+  }
+
+  /** The client has stalled: the next pieces are small. */
+  slowDown(): void {
+    this.#pieceBytes = MINIMUM_BYTES
+  }
+
+  /** Waits until the bytes are free, and charges them. @returns false after the timeout, or if the client disconnects. */
+  tryReserve(bytes: number, timeoutMs: number): true | Promise<boolean> {
+    return this.budget.enqueue(this, bytes, timeoutMs)
+  }
+  /** As `tryReserve`, for work that cannot proceed without the memory. @throws S3Error SlowDown. */
+  async reserve(bytes: number): Promise<void> {
+    if (!(await this.budget.enqueue(this, bytes))) throw memoryExhausted()
+  }
+
+  /** Offers memory to the budget until `unwatch`, or until the account is closed. */
+  watch(held: Reclaimable): void {
+    if (this.#isClosed) return
+    this.#watched ??= []
+    this.#watched.push(held)
+    this.budget.watch(held)
+  }
+  unwatch(held: Reclaimable): void {
+    this.#watched = this.#watched?.filter((other) => other !== held)
+    this.budget.unwatch(held)
+  }
+
+  /** Releases everything. Later charges and releases, by work that is still ending, have no effect. */
+  close(): void {
+    for (const held of this.#watched ?? []) this.budget.unwatch(held)
+    this.release(this.bytes)
+    this.#isClosed = true
+    this.isAbandoned = true
+  }
+  [Symbol.dispose](): void {
+    this.close()
+  }
+}
