@@ -45,7 +45,7 @@ function sharedNetwork(network: Network): LocalNetwork {
   return new LocalNetwork(network, (callback) => void setImmediate(inOwnContext, callback))
 }
 
-/** @param options the cluster's options. A server's may run each gateway on a thread of its own, without the listeners and with the machine's clock. */
+/** @param options the cluster's options. A server's may run each gateway on threads of its own, without the listeners and with the machine's clock. */
 export function inlineRunner(
   envOf: (kind: DaemonKind) => Env,
   dir: string,
@@ -94,7 +94,7 @@ export function inlineRunner(
     const { kind } = parseDaemonId(name)
     const env = envOf(kind)
     if (kind === 'rgw' && gatewayThreads)
-      return (await import('./thread/host.ts')).hostOnThread({ ...gatewayThreads, network, log: env.log }, hosting)
+      return (await import('./thread/host.ts')).ThreadedGateway.start({ ...gatewayThreads, network, log: env.log }, hosting)
     const open: Env['kv']['open'] = async (path, options) => {
       const kv = await env.kv.open(path, options)
       stores.set(name, kv)

@@ -1,10 +1,12 @@
 // The gateway of a server. It keeps its port whatever the state of the cluster: it repeats a start that has failed, answers 503 with the
-// cause meanwhile, and reports when it is not ready and when it is ready again.
+// cause meanwhile, and reports when it is not ready and when it is ready again. A further thread reports nothing, and has started
+// only when it is ready.
 import { isInterruption, type Logger, logFailure, processLog, SepiolaError } from '../../src/base/mod.ts'
 import type { TimerHandle, Timers } from '../../src/env/mod.ts'
 import { commandWord } from '../../src/env/node/mod.ts'
 import { obstacleOfPools, type Rados } from '../../src/librados/mod.ts'
 import type { OSDMap } from '../../src/maps/mod.ts'
+import { threads } from '../../src/rgw/common/threads/mod.ts'
 import type { Front, Rgw } from '../../src/rgw/mod.ts'
 import { isOfGateway } from './availability.ts'
 import type { RunningDaemon } from './running-daemon.ts'
@@ -127,8 +129,9 @@ export class ServerGateway implements RunningDaemon {
     this.#daemon = daemon
     this.#failure = undefined
     if (this.#s3Faults) daemon.setS3Faults?.(...this.#s3Faults)
-    this.#started.resolve()
+    if (threads.isFirst) this.#started.resolve()
     await daemon.inside.rgw?.whenReady()
+    this.#started.resolve()
     return new Promise((resolve) => (this.#giveUp = resolve))
   }
 
@@ -175,6 +178,7 @@ export class ServerGateway implements RunningDaemon {
     } else if (this.#failedChecks >= SETTLED_CHECKS) {
       // A daemon that is absent for no known reason is probably starting, so requests wait for it, up to their limit.
       if (cause !== NO_MONITOR && !cause.endsWith(' is down')) front.gate.refuse(cause)
+      if (!threads.isFirst) return
       const where = cause.includes("'sepiola ") ? ` (add --dir ${commandWord(dir)})` : ''
       if (cause !== this.#reported) log.warn({}, `the server is not ready: ${cause}${where}`)
       this.#reported = cause

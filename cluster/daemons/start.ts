@@ -35,11 +35,13 @@ export interface InlineParts extends Pick<RgwOptions, 'onEvent' | 'beforeRequest
   readonly image?: DiskImage | undefined
   /** Set if the daemon belongs to a server (server-notice.ts). */
   readonly notice?: SharedArrayBuffer | undefined
+  readonly memory?: MemoryPlan
+  /** Set for a gateway's threads after the first. They neither listen nor represent the gateway. */
+  readonly isFurtherThread?: boolean
 }
 
 interface StartParts extends InlineParts {
   readonly options?: Options
-  readonly memory?: MemoryPlan
   /** For a server's gateway. */
   readonly front?: Front
   readonly onConnected?: (rados: Rados) => void
@@ -85,7 +87,8 @@ export async function startDaemon(...given: Parameters<typeof startOne>): Promis
   // Several machines may have the same hostname.
   const env = layout.machine ? { ...base, machine: { ...base.machine, hostname: layout.machine.name } } : base
   const daemon = await startOne(env, dir, layout, ...rest)
-  return hasJoined(layout) && layout.mons.length === 0 ? stoppingFirst(trackMonitorsAsClient(env, dir, layout), daemon) : daemon
+  const tracksMonitors = hasJoined(layout) && layout.mons.length === 0 && !rest[2]?.isFurtherThread
+  return tracksMonitors ? stoppingFirst(trackMonitorsAsClient(env, dir, layout), daemon) : daemon
 }
 
 const stoppingFirst = (part: Pick<RunningDaemon, 'stop'>, daemon: RunningDaemon): RunningDaemon => ({
@@ -214,7 +217,7 @@ async function runMds({ env, dir, layout, daemon, onFatal, options, log, monHost
 
 async function runGateway(context: StartContext): Promise<RunningDaemon> {
   const { env, dir, layout, daemon, onFatal, parts, memory, options, log } = context
-  const { image: _image, memory: _memory, options: _options, notice, onConnected, ...ofGateway } = parts
+  const { image: _image, memory: _memory, options: _options, notice, onConnected, isFurtherThread, ...ofGateway } = parts
   const self = layout.rgws.find((r) => r.id === daemon.id)
   if (!self) throw new SepiolaError('ENOENT', `${daemon.name} does not exist in this cluster`)
   const { region, domains } = layout.s3
@@ -225,7 +228,8 @@ async function runGateway(context: StartContext): Promise<RunningDaemon> {
     secretKey: layout.s3.secretAccessKey,
   }
   const limits = { memoryBytesMax: memory.gatewayBytes, uploadBytesMax: memory.uploadBytes }
-  const ofFront = { env, host: self.host, port: self.port, ...(await endpointSettings(context)), region, domains, log, initialUser, limits }
+  const port = isFurtherThread ? ('none' as const) : self.port
+  const ofFront = { env, host: self.host, port, ...(await endpointSettings(context)), region, domains, log, initialUser, limits }
   const name = `client.rgw.${daemon.id}`
   if (notice && !parts.front) {
     const [{ Front }, { ServerGateway }] = await Promise.all([import('../../src/rgw/mod.ts'), import('./server-gateway.ts')])
@@ -261,7 +265,7 @@ async function runGateway(context: StartContext): Promise<RunningDaemon> {
     prepare: (store) => prepareGateway(context, rados, store),
     ...ofGateway,
   })
-  registerGateway(context, rados, rgw, self)
+  if (!isFurtherThread) registerGateway(context, rados, rgw, self)
   return {
     inside: { rgw },
     async stop(): Promise<void> {
@@ -274,9 +278,10 @@ async function runGateway(context: StartContext): Promise<RunningDaemon> {
   }
 }
 
-async function endpointSettings({ dir, layout, log }: StartContext) {
+async function endpointSettings({ dir, layout, log, parts }: StartContext) {
   const { url, trustedProxies, consoleHosts, redirectsBrowsers } = layout.s3
-  const renewedTls = layout.s3.tls && (await import('../../src/datadir/s3-certificate.ts')).followS3Certificate(dir, layout, log)
+  const certificates = layout.s3.tls && !parts.isFurtherThread ? await import('../../src/datadir/s3-certificate.ts') : undefined
+  const renewedTls = certificates?.followS3Certificate(dir, layout, log)
   const consoleUrl = redirectsBrowsers && !hasJoined(layout) ? (opened: URL) => consoleUrlFor(dir, opened) : undefined
   return { tls: renewedTls?.(), renewedTls, publicUrl: url, trustedProxies, consoleHosts, consoleUrl } satisfies Partial<RgwOptions>
 }

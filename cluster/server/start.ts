@@ -1,6 +1,5 @@
 // A server: a durable cluster whose daemons share this process, which exists only to run them. One process starts several times faster
 // than a process for each daemon, and uses less memory. docs/internals/messenger.md describes its threads.
-import { availableParallelism } from 'node:os'
 import { setTimeout } from 'node:timers'
 import { isLoopback, type Logger, SepiolaError } from '../../src/base/mod.ts'
 import { daemonState, isAlive } from '../../src/datadir/daemon-state.ts'
@@ -11,15 +10,15 @@ import { isInImage } from '../../src/datadir/server-folder.ts'
 import { arenaAllowance } from '../../src/env/node/disk/arena-allowance.ts'
 import { limitYoungGeneration, postponeKeepingCode } from '../../src/env/node/heap.ts'
 import { createNodeEnv, createPrivateFiles, hasSemiSpaceOption, shrinkAtRest } from '../../src/env/node/mod.ts'
-import { thisRuntime } from '../../src/env/node/runtime.ts'
+import { canTransferSockets } from '../../src/env/node/socket-transfer.ts'
 import { Cluster } from '../cluster.ts'
 import type { ClusterOptions } from '../config/options.ts'
 import { DEFAULT_PORT_BASE, freePorts } from '../config/ports.ts'
 import { stopDaemon } from '../daemons/processes.ts'
 import { logUnhandledRejections } from '../daemons/rejections.ts'
 import { asServer, newNotice } from '../daemons/server-notice.ts'
-import { type ThreadSettings, withGatewayThreads } from '../daemons/thread/protocol.ts'
-import { memoryPlanOf } from '../memory/plan.ts'
+import { withGatewayThreads } from '../daemons/thread/protocol.ts'
+import { canUseThreads, memoryPlanOf } from '../memory/plan.ts'
 import { limitBuffers, tuneHeap } from '../memory/tune.ts'
 import { serveCommands } from './commands.ts'
 import { Supervisor } from './supervisor.ts'
@@ -34,10 +33,6 @@ export interface Server extends AsyncDisposable {
 const TUNE_AFTER_MS = 1500
 
 const PORT_ATTEMPTS = 3
-
-/** The gateway shares the main thread on other runtimes, on one core, and if Node's permission model forbids threads. */
-const canUseThreads = (): boolean =>
-  thisRuntime.name === 'Node' && availableParallelism() > 1 && (process.permission?.has('worker') ?? true)
 
 /** A server on loopback takes free ports, so that several can run. When it leaves loopback, it takes the ports that a firewall allows. */
 function defaultPortBase({ dir, host = '127.0.0.1' }: ClusterOptions & { readonly dir: string }): number {
@@ -72,7 +67,7 @@ async function startOnFreePorts(options: ClusterOptions & { readonly dir: string
  */
 export async function startServer(
   options: ClusterOptions & { readonly dir: string; readonly log: Logger },
-  threadSettings: ThreadSettings,
+  { authorities, gatewayThreads }: { readonly authorities: readonly string[]; readonly gatewayThreads?: number | undefined },
 ): Promise<Server> {
   const { dir, log } = options
   createPrivateFiles()
@@ -81,6 +76,8 @@ export async function startServer(
   const notice = newNotice()
   const inline = asServer({ ...options, mode: 'inline', keepAlive: true } as const, notice)
   const hasThreads = canUseThreads()
+  const cores = hasThreads && canTransferSockets() ? (gatewayThreads ?? 1) : 1
+  const threadSettings = { authorities, cores, startsAll: gatewayThreads !== undefined }
   const cluster = await startOnFreePorts(hasThreads ? withGatewayThreads(inline, threadSettings) : inline)
   const gateways = cluster.daemons().filter(({ name }) => name.startsWith('rgw.'))
   if (!gateways.some(isAlive) && cluster.startedHealth !== 'NO_QUORUM') {
@@ -102,7 +99,11 @@ export async function startServer(
       .filter(isAlive)
       .map(({ name }) => reserve(name)),
   )
-  const memory = memoryPlanOf(cluster.layout, 'inline')
+  const memory = memoryPlanOf(cluster.layout, 'inline', cores)
+  if (gatewayThreads !== undefined && memory.gatewayThreads < gatewayThreads) {
+    const cause = cores === 1 ? 'this platform allows no more' : 'the memory limit allows no more'
+    log.warn({}, `the gateway runs ${memory.gatewayThreads} of the ${gatewayThreads} threads in SEPIOLA_GATEWAY_THREADS, because ${cause}`)
+  }
   limitBuffers(memory, hasThreads ? 'osd' : 'rgw')
   // Arenas cannot be transferred to the gateway's thread.
   if (hasThreads) arenaAllowance.disable()

@@ -1,79 +1,141 @@
-// Runs a gateway on a worker thread, so that a server uses a second core. This is the main thread's side; main.ts runs on the worker.
-import { MessageChannel, Worker } from 'node:worker_threads'
-import { type Logger, SepiolaError } from '../../../src/base/mod.ts'
-import type { LocalNetwork } from '../../../src/env/mod.ts'
-import { acceptFromThread } from '../../../src/env/node/mod.ts'
+// Runs a server's gateway on worker threads, as one daemon. It starts with one thread, and adds the others when it is busy. If a thread
+// exits, all end, and the next gateway gets new shared memory, so nothing that a thread held can stay charged.
+
+import { randomBytes } from 'node:crypto'
+import { performance } from 'node:perf_hooks'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { MessageChannel, type MessagePort } from 'node:worker_threads'
+import { newSharedBudget } from '../../../src/rgw/common/budget-table.ts'
+import type { SharedState } from '../../../src/rgw/common/threads/mod.ts'
+import { MAY_GROW, newTallies, sharedTally } from '../../../src/rgw/common/threads/tally.ts'
+import type { Faults } from '../../faults/injected.ts'
+import type { Partition } from '../../faults/partitions.ts'
+import { memoryPlanOf } from '../../memory/plan.ts'
 import { type HostedDaemon, type Hosting, unlessAborted } from '../hosted.ts'
-import type { ThreadCall, ThreadEvent, ThreadSettings, ThreadStart } from './protocol.ts'
+import type { ThreadCall, ThreadSettings } from './protocol.ts'
+import { GatewayWorker, type WorkerHost } from './worker.ts'
 
-export interface ThreadHosting extends ThreadSettings {
-  readonly network: LocalNetwork
-  readonly log: Logger
+export type ThreadHosting = ThreadSettings & Pick<WorkerHost, 'network' | 'log'>
+
+const CHECK_MS = 250
+/** A thread is added when the running threads work for this share of the time. */
+const BUSY_SHARE = 0.5
+
+/** Returns each thread's ports to the others. */
+function connectAll(count: number): (MessagePort | undefined)[][] {
+  const indexes = [...Array(count).keys()]
+  const channels = indexes.map((to) => indexes.slice(0, to).map(() => new MessageChannel()))
+  return indexes.map((from) => indexes.map((to) => channels[from]?.[to]?.port1 ?? channels[to]?.[from]?.port2))
 }
 
-/** The thread's script: the built file if this code is bundled into a chunk of dist/, otherwise its source. */
-function threadScript(): URL {
-  const here = import.meta.url
-  return new URL(here.endsWith('.ts') ? '../../../src/entry/daemon-thread.ts' : '../daemon-thread.js', here)
-}
+export class ThreadedGateway implements HostedDaemon {
+  readonly inside = {}
+  readonly #given: ThreadHosting
+  readonly #hosting: Hosting
+  readonly #shared: SharedState
+  readonly #ports: (MessagePort | undefined)[][]
+  readonly #newWorker: (index: number) => GatewayWorker
+  readonly #workers: GatewayWorker[] = []
+  #starting: GatewayWorker | undefined
+  /** The latest call of each kind, which a new thread has to repeat. */
+  readonly #calls = new Map<ThreadCall[0], ThreadCall>()
+  #isRunning = true
 
-/** Starts the thread. Terminating it closes its sockets and files, and a gateway has no other state. */
-export async function hostOnThread({ network, log, authorities }: ThreadHosting, hosting: Hosting): Promise<HostedDaemon> {
-  const { name, dir, faults, partition, notice, signal } = hosting
-  const { port1, port2: bridge } = new MessageChannel()
-  const workerData: ThreadStart = { name, dir, faults, partition, notice, authorities, bridge }
-  const worker = new Worker(threadScript(), { name, workerData, transferList: [bridge] })
-  acceptFromThread(port1, network)
+  private constructor(given: ThreadHosting, hosting: Hosting) {
+    const { name, dir, faults, partition, notice, onS3Fault } = hosting
+    const layout = hosting.layout()
+    const memory = memoryPlanOf(layout, 'inline', given.cores)
+    const count = memory.gatewayThreads
+    const sequencer = new BigInt64Array(new SharedArrayBuffer(8))
+    this.#given = given
+    this.#hosting = hosting
+    this.#shared = {
+      tallies: newTallies(),
+      budget: newSharedBudget(count),
+      sequencer,
+      ticketKeys: randomBytes(48),
+      startedMs: performance.now(),
+    }
+    this.#ports = connectAll(count)
+    const settings = { s3: layout.s3, options: layout.options }
+    const start = { name, dir, faults, partition, notice, memory, settings, authorities: given.authorities }
+    this.#newWorker = (index) => {
+      const membership = count > 1 ? { index, shared: this.#shared, ports: this.#ports[index] ?? [] } : undefined
+      return new GatewayWorker({ ...given, onS3Fault }, { ...start, membership })
+    }
+  }
 
-  const calls: PromiseWithResolvers<void>[] = []
-  let isRunning = false
-  let hasExited = false
-  let failure: Error | undefined
-  const answer = (): Promise<void> => {
-    const call = Promise.withResolvers<void>()
-    calls.push(call)
-    return call.promise
+  /** Resolves when the first thread has started. */
+  static async start(given: ThreadHosting, hosting: Hosting): Promise<ThreadedGateway> {
+    const gateway = new ThreadedGateway(given, hosting)
+    await unlessAborted(hosting.name, gateway.#add(), hosting.signal).catch(async (error: unknown) => {
+      await gateway.kill()
+      throw error
+    })
+    gateway.#grow().catch((error: Error) => {
+      if (gateway.#isRunning) given.log.warn({ daemon: hosting.name, err: error.message }, 'cannot start a further gateway thread')
+      return gateway.#starting?.terminate()
+    })
+    return gateway
   }
-  const call = async (...message: ThreadCall): Promise<void> => {
-    if (hasExited) return
-    worker.postMessage(message)
-    await answer()
-  }
-  const kill = async (): Promise<void> => {
-    isRunning = false
-    await worker.terminate()
-  }
-  worker.on('message', (event: ThreadEvent) => {
-    if (event[0] === 'done') calls.shift()?.resolve()
-    else if (event[0] === 'failed') calls.shift()?.reject(new SepiolaError(event[1], event[2]))
-    else if (event[0] === 's3Fault') hosting.onS3Fault(event[1])
-    else log[event[1]](JSON.parse(event[2]) as object, event[3])
-  })
-  worker.once('error', (error: Error) => {
-    failure = error
-    log.error({ daemon: name, err: error.stack }, 'the thread of a daemon has failed')
-  })
-  worker.once('exit', (code) => {
-    hasExited = true
-    const error = new SepiolaError('EIO', failure?.message ?? `the thread of ${name} exited with code ${code}`, { cause: failure })
-    for (const { reject } of calls.splice(0)) reject(error)
-    if (isRunning) hosting.onFatal(error, Promise.resolve())
-  })
 
-  await unlessAborted(name, answer(), signal).catch(async (error: unknown) => {
-    await kill()
-    throw error
-  })
-  isRunning = true
-  return {
-    inside: {},
-    async stop(): Promise<void> {
-      isRunning = false
-      await call('stop').finally(kill)
-    },
-    kill,
-    setPaused: (isPaused) => call('setPaused', isPaused),
-    setPartition: (next) => call('setPartition', next),
-    setFaults: (next) => call('setFaults', next),
+  async #add(): Promise<void> {
+    const worker = this.#newWorker(this.#workers.length)
+    this.#starting = worker
+    await worker.started
+    this.#starting = undefined
+    this.#workers.push(worker)
+    void worker.exited.then(async (error) => {
+      if (!this.#isRunning) return
+      // The port must be free before the supervisor learns of the failure.
+      await this.kill()
+      this.#hosting.onFatal(error, Promise.resolve())
+    })
+    await Promise.all([...this.#calls.values()].map((call) => worker.call(call)))
+  }
+
+  async #grow(): Promise<void> {
+    const threads = sharedTally(this.#shared.tallies, 'threads')
+    while (this.#isRunning && this.#workers.length < this.#ports.length) {
+      const isWanted = (await this.#isBusy()) || this.#given.startsAll
+      if (!isWanted || !this.#isRunning || threads.get(MAY_GROW) === 0) continue
+      await this.#add()
+      threads.add(1)
+    }
+  }
+
+  /** Watches the threads for a moment. A further thread helps only if there is a connection for it. */
+  async #isBusy(): Promise<boolean> {
+    const { length } = this.#workers
+    const activeMs = (): number => this.#workers.reduce((sum, worker) => sum + worker.activeMs, 0) / length
+    const [before, sinceMs] = [activeMs(), performance.now()]
+    await sleep(CHECK_MS, undefined, { ref: false })
+    const connections = sharedTally(this.#shared.tallies, 'connections').get()
+    return connections > length && activeMs() - before > BUSY_SHARE * (performance.now() - sinceMs)
+  }
+
+  async #callAll(...call: ThreadCall): Promise<void> {
+    this.#calls.set(call[0], call)
+    await Promise.all(this.#workers.map((worker) => worker.call(call)))
+  }
+  setPaused(isPaused: boolean): Promise<void> {
+    return this.#callAll('setPaused', isPaused)
+  }
+  setPartition(partition: Partition): Promise<void> {
+    return this.#callAll('setPartition', partition)
+  }
+  setFaults(faults: Faults): Promise<void> {
+    return this.#callAll('setFaults', faults)
+  }
+
+  /** A thread that has stopped still answers the others, until all have stopped. */
+  stop(): Promise<void> {
+    this.#isRunning = false
+    return this.#callAll('stop').finally(() => this.kill())
+  }
+  async kill(): Promise<void> {
+    this.#isRunning = false
+    await Promise.all([...this.#workers, this.#starting].map((worker) => worker?.terminate()))
+    for (const port of this.#ports.flat()) port?.close()
   }
 }

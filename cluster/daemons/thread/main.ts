@@ -1,9 +1,9 @@
-// The code of a gateway's thread. host.ts starts it.
+// The code of a gateway's thread. worker.ts starts it.
 import type { MessagePort } from 'node:worker_threads'
 import { SepiolaError, setProcessLog, warningsLogger } from '../../../src/base/mod.ts'
 import { followLayout, readLayout } from '../../../src/datadir/layout.ts'
 import { connectingToMainThread, keepCompiledCode, shrinkAtRest, trustCertificates } from '../../../src/env/node/mod.ts'
-import { memoryPlanOf } from '../../memory/plan.ts'
+import { threads } from '../../../src/rgw/common/threads/mod.ts'
 import { limitBuffers } from '../../memory/tune.ts'
 import { followingEnv } from '../following-env.ts'
 import { type HostedDaemon, hostDaemon } from '../hosted.ts'
@@ -12,14 +12,16 @@ import type { ThreadCall, ThreadEvent, ThreadStart } from './protocol.ts'
 
 type Post = (...event: ThreadEvent) => void
 
-async function start({ name, dir, faults, partition, notice, authorities, bridge }: ThreadStart, post: Post): Promise<HostedDaemon> {
+async function start(given: ThreadStart, post: Post): Promise<HostedDaemon> {
+  const { name, dir, faults, partition, notice, authorities, bridge, memory, settings, membership } = given
+  if (membership) threads.join(membership)
   // A server reports only warnings and errors.
   const log = warningsLogger((level, fields, message) => post('log', level, JSON.stringify(fields), message))
   setProcessLog(log.child({ daemon: name }))
   logUnhandledRejections(log.child({ daemon: name }))
   trustCertificates(authorities)
   const layout = followLayout(dir, readLayout(dir))
-  limitBuffers(memoryPlanOf(layout(), 'inline'), 'rgw')
+  limitBuffers(memory, 'rgw')
   shrinkAtRest()
   const env = followingEnv(dir, layout, { logger: log })
   return hostDaemon(
@@ -27,7 +29,7 @@ async function start({ name, dir, faults, partition, notice, authorities, bridge
     {
       name,
       dir,
-      layout,
+      layout: () => ({ ...layout(), ...settings }),
       faults,
       partition,
       notice,
@@ -38,6 +40,7 @@ async function start({ name, dir, faults, partition, notice, authorities, bridge
       },
       onS3Fault: (used) => post('s3Fault', used),
     },
+    { memory, isFurtherThread: !threads.isFirst },
   )
 }
 

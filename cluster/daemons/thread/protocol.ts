@@ -1,14 +1,20 @@
 // The messages between the main thread and a gateway's thread.
 import type { MessagePort } from 'node:worker_threads'
 import type { ErrorCode } from '../../../src/base/mod.ts'
+import type { ClusterLayout } from '../../../src/datadir/layout.ts'
+import type { Membership } from '../../../src/rgw/common/threads/mod.ts'
 import type { S3Fault } from '../../../src/rgw/mod.ts'
 import type { Faults } from '../../faults/injected.ts'
 import type { Partition } from '../../faults/partitions.ts'
+import type { MemoryPlan } from '../../memory/plan.ts'
 
-/** The settings of a process that each of its threads must apply again. */
 export interface ThreadSettings {
-  /** Certificates in PEM format that are trusted in addition to Node's. */
+  /** Certificates in PEM format that are trusted in addition to Node's. Each thread must apply them again. */
   readonly authorities: readonly string[]
+  /** The number of cores that a gateway may use. */
+  readonly cores: number
+  /** Whether its threads start without waiting for load. */
+  readonly startsAll: boolean
 }
 
 const GATEWAY_THREADS = Symbol('gateway threads')
@@ -21,12 +27,17 @@ export const gatewayThreadsOf = (options: object): ThreadSettings | undefined =>
   (options as { [GATEWAY_THREADS]?: ThreadSettings })[GATEWAY_THREADS]
 
 /** The thread's `workerData`. */
-export interface ThreadStart extends ThreadSettings {
+export interface ThreadStart extends Pick<ThreadSettings, 'authorities'> {
   readonly name: string
   readonly dir: string
   readonly faults: Faults
   readonly partition: Partition
   readonly notice: SharedArrayBuffer | undefined
+  readonly memory: MemoryPlan
+  /** As they were at the gateway's start, so that a later thread behaves like the first. */
+  readonly settings: Pick<ClusterLayout, 's3' | 'options'>
+  /** Undefined for the only thread. */
+  readonly membership: (Omit<Membership, 'ports'> & { readonly ports: readonly (MessagePort | undefined)[] }) | undefined
   /** Carries the local connections to the daemons on the main thread. */
   readonly bridge: MessagePort
 }

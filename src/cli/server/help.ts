@@ -61,6 +61,7 @@ Variables (each also works with the prefix SEPIOLA_, which takes precedence):
   MINIO_MEMLIMIT             the default of --memory
   MINIO_CONFIG_ENV_FILE      a file of NAME=VALUE lines, which override the environment
   SEPIOLA_KMS_LOST_KEY       the NAME of a lost MINIO_KMS_SECRET_KEY, to start without its objects
+  SEPIOLA_GATEWAY_THREADS    the number of threads that serve S3, from 1 to 8 (default: up to one for each core, added under load)
   SEPIOLA_SETUP_FILE         the default of --setup
   SEPIOLA_TRUSTED_PROXIES    the addresses and ranges of the proxies whose X-Forwarded headers count, separated by commas
   SEPIOLA_CONSOLE_FAULTS     on offers fault injection in the dashboard

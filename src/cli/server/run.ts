@@ -95,7 +95,7 @@ export async function serveFolder(
   setProcessLog(options.log)
   Object.assign(process.env, settings.keyVariables)
   declareServerBackups(settings.backups)
-  await using server = await startServer(options, { authorities }).catch(withOwnFlags)
+  await using server = await startServer(options, { authorities, gatewayThreads: settings.gatewayThreads }).catch(withOwnFlags)
   const { cluster } = server
   const { invitation, notes } = await inspectMachines(cluster, host !== undefined && !onReady, undefined)
   for (const note of [...cluster.notes, ...notes]) warn(note)

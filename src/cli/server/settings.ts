@@ -26,6 +26,7 @@ export interface ServerSettings {
   readonly authorities: string
   /** The variables with the external key. The gateway reads them from the environment, even if a file has supplied them. */
   readonly keyVariables: Readonly<Record<string, string>>
+  readonly gatewayThreads: number | undefined
   readonly backups: ServerBackups
   readonly warnings: readonly string[]
 }
@@ -148,6 +149,15 @@ function externalKeyVariables(variables: Variables): Record<string, string> {
   return { ...given, SEPIOLA_KMS_LOST_KEY: variables.find('KMS_LOST_KEY')?.value ?? '' }
 }
 
+/** @throws UsageError. */
+function gatewayThreadsIn(variables: Variables): number | undefined {
+  const found = variables.find('GATEWAY_THREADS')
+  if (!found) return undefined
+  const count = Number(found.value)
+  if (Number.isInteger(count) && count >= 1 && count <= 8) return count
+  throw new UsageError(`invalid value '${found.value}' for ${found.name}: expected a number from 1 to 8`)
+}
+
 /** Refuses or warns about each variable that no setting has read. @throws UsageError. */
 function checkUnused(variables: Variables, warnings: string[]): void {
   for (const { name, value } of variables.unused()) {
@@ -222,6 +232,7 @@ export function serverSettings({ values, positionals }: ServerArguments, environ
   } as const
   const backups = serverBackups(variables, survey.dataDir, warnings)
   const keyVariables = externalKeyVariables(variables)
+  const gatewayThreads = gatewayThreadsIn(variables)
   checkUnused(variables, warnings)
-  return { folder, options, keyVariables, authorities: join(certs, 'CAs'), backups, warnings }
+  return { folder, options, keyVariables, gatewayThreads, authorities: join(certs, 'CAs'), backups, warnings }
 }

@@ -7,6 +7,7 @@ import type { Tracer } from '../../trace/mod.ts'
 import type { RgwRados } from '../common/cluster.ts'
 import { MemoryBudget } from '../common/memory-budget.ts'
 import { StallGuard } from '../common/stall-guard.ts'
+import { threads } from '../common/threads/mod.ts'
 import { RgwCounters } from '../http/server/counters.ts'
 import type { Handler } from '../http/server/handler.ts'
 import { defaultHttpLimits, type HttpLimits } from '../http/server/limits.ts'
@@ -64,7 +65,11 @@ export class Front {
     const front = this
     const domains = [...(given.domains ?? []), 'localhost']
     this.limits = { ...defaultLimits, ...defaultHttpLimits, ...given.limits }
-    this.memory = new MemoryBudget(env, this.limits.memoryBytesMax)
+    this.memory = new MemoryBudget(
+      env,
+      this.limits.memoryBytesMax,
+      threads.shared && { buffer: threads.shared.budget, thread: threads.index },
+    )
     this.guard = new StallGuard(env.timers, { oldestWait: () => this.backend?.rados.oldestWait?.() })
     const cause = () => this.cause ?? this.backend?.rados.oldestWait?.()?.cause
     this.gate = new RequestGate({ before: given.beforeRequest, guard: this.guard, timers: env.timers, cause })

@@ -17,6 +17,7 @@ import { deliverLog } from '../api/s3/logging.ts'
 import { isStalled } from '../common/errors.ts'
 import { ensurePools, type RgwRados } from '../common/rados.ts'
 import { sleep } from '../common/sleep.ts'
+import { threads } from '../common/threads/mod.ts'
 import { fetchProviderJson as fetchJson } from '../http/client/provider-json.ts'
 import { Vault } from '../http/client/vault.ts'
 import type { RgwCounters } from '../http/server/counters.ts'
@@ -198,7 +199,7 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
       gate,
       guard,
     }
-    let instance = new GatewayInstance(given, parts, true)
+    let instance = new GatewayInstance(given, parts, threads.isFirst)
     gate.open(instance.ready)
     readyStore = () => (instance.isReady ? instance.store : undefined)
     await Promise.race([instance.ready, sleep(env.timers, STARTUP_WAIT_MS)])
@@ -302,7 +303,7 @@ class GatewayInstance {
       if (isFirst) await ensureRecords(store, given).then(() => given.prepare?.(store))
       this.isReady = true
       await this.#startWorkers(given, keys, region)
-      const startedMs = env.clock.monotonic()
+      const startedMs = threads.shared?.startedMs ?? env.clock.monotonic()
       const services = { monitors: given.rados, fetchJson, store, keys, logs, faults, guard }
       return new Gateway({ ...services, ...requestSettings(given), corsOrigins: given.corsOrigins, region, options, startedMs })
     })
@@ -327,6 +328,7 @@ class GatewayInstance {
   #startWorkers({ rados, onEvent }: RgwOptions, keys: MasterKeys, region: string): Promise<void> {
     const { store } = this
     this.#leftovers.start()
+    if (!threads.isFirst) return Promise.resolve()
     store.gc.start()
     store.lifecycle.start()
     store.expirer.start()

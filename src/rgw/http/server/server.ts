@@ -12,6 +12,7 @@ import { type KeyPair, withRenewal } from '../../../env/node/certificate-renewal
 import { admitClient } from '../../../env/node/descriptors.ts'
 import { isCode, S3Error, s3ErrorOf } from '../../common/errors.ts'
 import { type MemoryAccount, type MemoryBudget, MINIMUM_BYTES } from '../../common/memory-budget.ts'
+import { threads } from '../../common/threads/mod.ts'
 import type { RequestNotes, WireRequest } from '../request.ts'
 import type { S3Response } from '../response.ts'
 import { type ConnectionHost, type Exchange, HttpConnection } from './connection.ts'
@@ -19,10 +20,13 @@ import { Download } from './download.ts'
 import { errorResponse, type Handler } from './handler.ts'
 import type { HttpLimits } from './limits.ts'
 import { Observation, type Observers } from './observation.ts'
+import { Spread } from './spread.ts'
 
 /** The read-ahead limits for bodies: a share of the memory budget for all of them, and a maximum size for each. */
 const AHEAD_SHARE = 1 / 4
 const AHEAD_MAX_BYTES = 1 << 20
+/** A handshake is expensive, so a thread keeps this many more encrypted connections than another. */
+const TLS_EXCESS_MAX = 3
 const XML = { 'content-type': 'application/xml' }
 
 export interface HttpServerOptions extends Observers {
@@ -48,16 +52,24 @@ export class HttpServer implements ConnectionHost {
   readonly #servers: Server[] = []
   /** All open sockets, including those whose TLS handshake is incomplete. */
   readonly #sockets = new Set<Socket>()
-  readonly #connections = new Set<HttpConnection>()
+  readonly #connections = new Map<HttpConnection, Socket>()
+  readonly #spread: Spread
+  /** The TLS server for the connections that are assigned to this thread. It does not listen. */
+  #handshakes: { readonly cert: string; readonly server: Server } | undefined
+  #leaving: Socket | undefined
   #requests = 0
-  /** The number of requests that are receiving a body, and the number that are waiting for their client to read. */
-  #bodies = 0
-  #slowDownloads = 0
+  /** The requests of all threads, those that are receiving a body, and those that are waiting for their client to read. */
+  readonly #allRequests = threads.tally('requests')
+  readonly #bodies = threads.tally('bodies')
+  readonly #slowDownloads = threads.tally('downloads')
+  readonly #stopped = Promise.withResolvers<void>()
+  readonly #othersStopped = threads.onOthers('stopped', () => this.#stopped.promise)
   #stopping = false
   #onIdle: (() => void) | undefined
 
   constructor(options: HttpServerOptions) {
     this.#options = options
+    this.#spread = new Spread((socket, pair) => this.#accept(socket, pair), options.log)
     this.env = options.env
     this.limits = options.limits
     this.memory = options.memory
@@ -66,34 +78,64 @@ export class HttpServer implements ConnectionHost {
 
   #newServer(): Server {
     const { tls, renewedTls } = this.#options
-    const server = tls
-      ? withRenewal(createTlsServer({ ...tls, noDelay: true, ALPNProtocols: ['http/1.1'] }), renewedTls)
-          .on('secureConnection', (socket) => this.#connect(() => socket))
-          .on('connection', (socket) => this.#admits(socket) && this.#keep(socket))
-          .on('tlsClientError', (_error, socket: Socket) => socket.destroy())
-      : createServer({ noDelay: true, pauseOnConnect: true }, (socket) => {
-          if (this.#admits(socket)) this.#connect((onread) => this.#keep(readingInto(socket, onread)))
-        })
+    const server =
+      tls && !threads.shared
+        ? this.#newTlsServer(tls, renewedTls).on('connection', (socket) => this.#admits(socket) && this.#keep(socket))
+        : createServer({ noDelay: true, pauseOnConnect: true }, (socket) => {
+            if (this.#admits(socket)) this.#spread.assign(socket, renewedTls?.() ?? tls)
+          })
     this.#servers.push(server)
     return this.env.isBackground ? server.unref() : server
   }
+  #newTlsServer(pair: KeyPair, renewed?: () => KeyPair): Server {
+    const ticketKeys = threads.shared && Buffer.from(threads.shared.ticketKeys)
+    return withRenewal(createTlsServer({ ...pair, noDelay: true, ALPNProtocols: ['http/1.1'], ticketKeys }), renewed)
+      .on('secureConnection', (socket) => this.#connect(() => socket))
+      .on('tlsClientError', (_error, socket: Socket) => socket.destroy())
+  }
 
   #admits(socket: Socket): boolean {
-    if (this.#sockets.size >= this.limits.maxConnections) socket.destroy()
+    if (this.#spread.total >= this.limits.maxConnections) socket.destroy()
     return !socket.destroyed && admitClient(socket, this.#options.log)
+  }
+  #accept(socket: Socket, pair: KeyPair | undefined): void {
+    if (this.#stopping) socket.destroy()
+    else if (!pair) this.#connect((onread) => this.#keep(readingInto(socket, onread)))
+    else {
+      if (this.#handshakes?.cert !== pair.cert) this.#handshakes = { cert: pair.cert, server: this.#newTlsServer(pair) }
+      this.#handshakes.server.emit('connection', this.#keep(socket))
+    }
   }
   #keep(socket: Socket): Socket {
     this.#sockets.add(socket)
+    this.#spread.count(1)
     if (this.env.isBackground) socket.unref()
-    return socket.on('error', () => {}).on('close', () => this.#sockets.delete(socket))
+    return socket
+      .on('error', () => {})
+      .on('close', () => {
+        this.#sockets.delete(socket)
+        this.#spread.count(-1)
+      })
   }
   #connect(open: (onread: OnReadOpts) => Socket): void {
+    let socket!: Socket
     const connection = new HttpConnection(this, (onread) => {
-      const socket = open(onread)
+      socket = open(onread)
       if (this.env.isBackground) socket.unref()
       return socket.on('close', () => this.#connections.delete(connection))
     })
-    this.#connections.add(connection)
+    this.#connections.set(connection, socket)
+  }
+
+  /** The state of TLS cannot move to another thread, so such a client is asked to reconnect, one client at a time. */
+  #shedEncrypted({ connection, reply }: Exchange): void {
+    if (this.#leaving?.destroyed === false || this.#spread.excess <= TLS_EXCESS_MAX) return
+    this.#leaving = this.#connections.get(connection)
+    reply.closes = true
+  }
+  #shedIfIdle(connection: HttpConnection): void {
+    const socket = this.#connections.get(connection)
+    if (connection.isIdle && socket?.writable && socket.writableLength === 0) this.#spread.shed(socket)
   }
 
   /** The number of requests whose response is incomplete. */
@@ -135,7 +177,7 @@ export class HttpServer implements ConnectionHost {
   async stop(graceMs: number): Promise<void> {
     this.#stopping = true
     const closed = Promise.all(this.#servers.map((server) => new Promise((resolve) => server.close(resolve))))
-    for (const connection of this.#connections) if (connection.isIdle) connection.cut()
+    for (const connection of this.#connections.keys()) if (connection.isIdle) connection.cut()
     if (this.#requests > 0 && graceMs > 0) {
       await new Promise<void>((resolve) => {
         const timer = this.#options.env.timers.after(graceMs, resolve)
@@ -145,14 +187,17 @@ export class HttpServer implements ConnectionHost {
         }
       })
     }
-    for (const connection of this.#connections) connection.cut()
+    for (const connection of this.#connections.keys()) connection.cut()
     for (const socket of this.#sockets) socket.destroy()
     await closed
+    this.#stopped.resolve()
+    // The requests of the other threads may still need this thread's store.
+    if (graceMs > 0) await this.#othersStopped()
   }
 
   share(): number {
     const { maxBytes, freeBytes } = this.memory
-    const share = Math.floor(Math.min(AHEAD_MAX_BYTES, (AHEAD_SHARE * maxBytes) / this.#bodies, freeBytes / 16))
+    const share = Math.floor(Math.min(AHEAD_MAX_BYTES, (AHEAD_SHARE * maxBytes) / this.#bodies.get(), freeBytes / 16))
     // A single read may bring this much.
     return share < MINIMUM_BYTES ? 0 : share
   }
@@ -160,7 +205,7 @@ export class HttpServer implements ConnectionHost {
     this.#options.log.error({ err: isError(error) ? error.stack : String(error) }, 'connection failed')
   }
   countBody(change: number): void {
-    this.#bodies += change
+    this.#bodies.add(change)
   }
 
   serve(exchange: Exchange): Promise<void> {
@@ -185,10 +230,12 @@ export class HttpServer implements ConnectionHost {
       peer: connection.peer,
     }
     this.#requests++
+    this.#allRequests.add(1)
+    if (connection.peer.secure) this.#shedEncrypted(exchange)
     try {
       if (this.#stopping) throw new S3Error('ServiceUnavailable')
-      const tooMany = this.#bodies >= limits.maxBodies && head.length !== 0
-      const atWork = this.#requests - this.#bodies - this.#slowDownloads
+      const tooMany = this.#bodies.get() >= limits.maxBodies && head.length !== 0
+      const atWork = this.#allRequests.get() - this.#bodies.get() - this.#slowDownloads.get()
       if (tooMany || atWork > limits.maxRequests) throw new S3Error('SlowDown')
       const { slow, response } = await this.#options.gateway.handle(wire)
       const sending = slow ? this.#answerSlowly(response, exchange, wire) : this.#send(await response, exchange, notes)
@@ -197,7 +244,9 @@ export class HttpServer implements ConnectionHost {
       await this.#fail(error, exchange, wire)
     } finally {
       if (--this.#requests === 0) this.#onIdle?.()
+      this.#allRequests.add(-1)
       observation.end()
+      if (!connection.peer.secure && this.#spread.excess > 1) this.env.timers.soon(() => this.#shedIfIdle(connection))
     }
   }
 
@@ -247,13 +296,13 @@ export class HttpServer implements ConnectionHost {
     const download = new Download(body, answer.resume, exchange.memory)
     const half = answer.cut ? Math.floor((answer.length ?? 0) / 2) : Number.POSITIVE_INFINITY
     try {
-      if (this.#slowDownloads >= this.limits.maxSlowDownloads) throw new S3Error('SlowDown')
+      if (this.#slowDownloads.get() >= this.limits.maxSlowDownloads) throw new S3Error('SlowDown')
       // A failure of the first read still gets its own status.
       let hasMore = await download.fill()
       reply.begin(answer.status, answer.headers, answer.length)
       while (hasMore && download.sentBytes < half) {
-        this.#slowDownloads++
-        await download.send(reply, connection, half - download.sentBytes).finally(() => this.#slowDownloads--)
+        this.#slowDownloads.add(1)
+        await download.send(reply, connection, half - download.sentBytes).finally(() => this.#slowDownloads.add(-1))
         if (answer.status < 400) notes.sentBytes = download.sentBytes
         if (connection.gone.aborted) return
         hasMore = await download.fill()

@@ -2,6 +2,7 @@
 // still holds (roster.ts): the stripes of its uploads, its pending index entries and its writer sessions.
 import { forEachLimit } from '../../../base/mod.ts'
 import { isCode } from '../../common/errors.ts'
+import { threads } from '../../common/threads/mod.ts'
 import { endChange, readChanges } from './bucket-changes.ts'
 import type { Buckets } from './buckets.ts'
 import { findGone, hasLapsed, isGone, type StoreContext, waitAtMost } from './context.ts'
@@ -99,6 +100,8 @@ export class Leftovers {
   async #release(): Promise<void> {
     const { context, buckets, gc } = this.#parts
     await context.roster?.refresh()
+    // The gateway is ready, and its new threads can no longer be taken for its predecessor's.
+    threads.allowGrowth()
     const gone = [...(context.roster?.gone ?? [])]
     if (gone.length === 0) return
     context.log.info({ gateways: gone }, 'releasing the leases of gateways that have exited')

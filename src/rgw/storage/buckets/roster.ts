@@ -2,14 +2,17 @@
 //
 // A lease protects unfinished work, because its gateway may only be slow. A gateway is gone if its process has exited, or if a successor has
 // taken its name. It is then blocklisted, so that none of its requests can still take effect, and its leases no longer count.
+// Each thread of a gateway has its own connection, and so its own entry.
 import { pb } from '../../../../proto/mod.ts'
 import type { Logger } from '../../../base/mod.ts'
 import type { Env } from '../../../env/mod.ts'
 import { isCode } from '../../common/errors.ts'
 import { allEntries, EVEN_IF_FULL, type Pools } from '../../common/rados.ts'
+import { threads } from '../../common/threads/mod.ts'
 import { decodeRecord, encodeRecord } from './layout.ts'
 
 const ROSTER = 'gateways'
+const THREAD_INFIX = ' thread '
 const RENEW_MS = 6 * 3_600_000
 /** An entry that has not been renewed for this long is dropped. All leases of its gateway have expired by then. */
 const EXPIRY_MS = 4 * RENEW_MS
@@ -36,7 +39,7 @@ export class Roster {
   /** @param gateway absent for a command. No other running gateway may have the same name, unless it is empty. */
   constructor(context: RosterContext, gateway?: { readonly name: string }) {
     this.#context = context
-    this.#name = gateway?.name ?? ''
+    this.#name = (gateway?.name ?? '') + (threads.isFirst ? '' : THREAD_INFIX + threads.index)
     this.self = (gateway && context.pools.monitors.addr) ?? ''
   }
 
@@ -54,7 +57,7 @@ export class Roster {
     const others = new Map(entries.map(([addr, bytes]) => [addr, decodeRecord(pb.RgwGateway, bytes, "a gateway's entry in the roster")]))
     const own = others.get(this.self)
     others.delete(this.self)
-    this.#predecessors ??= new Set([...others].filter(([, { name }]) => name !== '' && name === this.#name).map(([addr]) => addr))
+    this.#predecessors ??= new Set([...others].filter(([, { name }]) => this.#succeeds(name)).map(([addr]) => addr))
     const nowMs = env.clock.now()
     if (this.self !== '' && !this.#hasLeft && (!own || nowMs - own.renewedMs >= RENEW_MS)) {
       const record = encodeRecord(pb.RgwGateway, { name: this.#name, process: env.processes?.self ?? '', renewedMs: nowMs })
@@ -64,6 +67,11 @@ export class Roster {
       if (nowMs - renewedMs >= EXPIRY_MS) await this.forget([addr])
       else if (this.#predecessors.has(addr) || (process !== '' && env.processes?.isGone(process))) await this.#fence(addr)
     }
+  }
+
+  /** A first thread that has only reconnected does not succeed the other threads. */
+  #succeeds(name: string): boolean {
+    return name !== '' && (name === this.#name || (!threads.mayGrow && name.startsWith(this.#name + THREAD_INFIX)))
   }
 
   async #fence(addr: string): Promise<void> {
