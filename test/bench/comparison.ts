@@ -1,4 +1,5 @@
-// The course of a run: start the sides, measure their idle memory, warm them up, load them in turn, and watch their memory afterwards.
+// The course of a run: start the sides, measure their idle memory, warm them up, load them in turn, count their system calls, and
+// watch their memory afterwards.
 import { hasProgram } from '../support/program.ts'
 import { quietMachine, setQuietWaiting, sleep } from './cpu.ts'
 import { measureDisk } from './disk.ts'
@@ -7,13 +8,17 @@ import { MemoryWatch, pssMiB } from './memory.ts'
 import type { Options } from './options.ts'
 import { type RoundOptions, Rounds } from './rounds.ts'
 import { MEMORY_UNDER_LOAD } from './rows.ts'
-import type { Contender, Server } from './sides/side.ts'
+import { type Contender, isPeer, type Server, type SideName, titleOf } from './sides/side.ts'
+import { traced } from './system-calls.ts'
+import { UsageError } from './usage-error.ts'
+import { PAGE_KEYS } from './works/s3.ts'
 import type { Work, WorkOptions } from './works/work.ts'
 
 /** The time between a start and the measurement of idle memory. */
 const SETTLE_MS = 5000
 /** The peers have no just-in-time compiler, so only their caches need a warm-up. */
 const PEER_WARM_UP_SHARE = 0.25
+const TRACED_LOAD = { seconds: 1, keys: PAGE_KEYS, largeShare: 0.5 }
 
 export interface Plan<S extends Server> {
   /** Sepiola is the first. */
@@ -31,6 +36,8 @@ export class Comparison<S extends Server> {
   /** Sentences about the sides, for the report. */
   readonly remarks: string[] = []
   readonly failures: string[] = []
+  /** The sides beside Sepiola. */
+  readonly others: readonly SideName[]
   readonly #plan: Plan<S>
   readonly #options: Options
   readonly #load: RoundOptions<S>
@@ -39,9 +46,12 @@ export class Comparison<S extends Server> {
   constructor(plan: Plan<S>, options: Options) {
     this.#plan = plan
     this.#options = options
-    const { seconds, keys, keepSmall, rounds, waits } = options
+    const { seconds, keys, keepSmall, rounds, waits, skipped } = options
+    this.others = plan.contenders.slice(1).map(({ name }) => name)
+    for (const name of skipped.keys())
+      if (!this.others.includes(name)) throw new UsageError(`invalid side '${name}' in --skip: expected one of ${this.others.join(', ')}`)
     const wanted = (row: string): boolean => options.wanted.has(row)
-    this.#load = { seconds, keys, keepSmall, wanted, rounds, repeatsDisturbed: waits, figures: this.figures, note }
+    this.#load = { seconds, keys, keepSmall, wanted, skipped, rounds, repeatsDisturbed: waits, figures: this.figures, note }
   }
 
   /** The caller stops the sides, with `stopAll`. */
@@ -65,6 +75,7 @@ export class Comparison<S extends Server> {
       this.#add('memory-peak', side, peakMiB)
       this.#add('memory-after', side, afterMiB)
     }
+    if (works.length > 0) await this.#countCalls(rounds, works)
 
     const separate = new Rounds(sides.slice(0, 1), this.#load)
     const later = wanted('memory-later') ? [...watches] : []
@@ -78,7 +89,7 @@ export class Comparison<S extends Server> {
   }
 
   #add(row: string, { name }: Server, value: number): void {
-    if (this.#load.wanted(row)) this.figures.add(row, name, { value })
+    if (this.#load.wanted(row) && !this.#options.skipped.get(name)?.includes(row)) this.figures.add(row, name, { value })
   }
 
   /** Each round starts every side in a new folder. The sides of the last round remain, and are paused. */
@@ -117,10 +128,31 @@ export class Comparison<S extends Server> {
     if (warmUpSeconds === 0) return
     setQuietWaiting(false)
     await rounds.onEach('warms up', (side) => {
-      const seconds = warmUpSeconds * (side.name === 'sepiola' ? 1 : PEER_WARM_UP_SHARE)
-      return this.#plan.warmUp(side, { ...this.#load, seconds })
+      const seconds = warmUpSeconds * (isPeer(side.name) ? PEER_WARM_UP_SHARE : 1)
+      return this.#plan.warmUp(side, { ...rounds.optionsFor(side), seconds })
     })
     setQuietWaiting(waits)
+  }
+
+  async #countCalls(rounds: Rounds<S>, works: readonly Work<S>[]): Promise<void> {
+    const { countsCalls, waits } = this.#options
+    if (!countsCalls) return void this.remarks.push('System calls were not counted, because of --no-calls.')
+    this.remarks.push('System calls are counted in a separate turn under strace, which slows a server and can change how it batches work.')
+    setQuietWaiting(false)
+    await rounds.onEach('is traced', (side) =>
+      this.#trace(side, works, { ...rounds.optionsFor(side), ...TRACED_LOAD }).catch((error: Error) => {
+        this.remarks.push(`System calls are missing for ${titleOf(side.name)}: ${error.message}`)
+      }),
+    )
+    setQuietWaiting(waits)
+  }
+
+  async #trace(side: S, works: readonly Work<S>[], load: WorkOptions): Promise<void> {
+    for (const work of works) {
+      if (work.startsOwnServer || !work.rows.some(load.wanted)) continue
+      const figures = await traced([...side.pids.values()], () => work.run(side, load))
+      for (const [row, figure] of Object.entries(figures)) this.figures.addTraced(row, side.name, figure)
+    }
   }
 
   async #findFio(): Promise<void> {

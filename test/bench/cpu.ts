@@ -1,5 +1,6 @@
-// CPU time as the operating system reports it, for a side's daemons, the load client and the machine's other processes. Requires /proc.
+// What a load costs a side's daemons, and the CPU time of its client and of the machine's other processes. Requires /proc.
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { tracedCalls } from './system-calls.ts'
 
 /** USER_HZ, which Linux fixes for programs. */
 const TICKS_PER_SECOND = 100
@@ -26,6 +27,11 @@ const seconds = (...ticks: (string | undefined)[]): number => ticks.reduce((sum,
 export function cpuOf(pid: number | 'self'): { self: number; children: number } {
   const stat = statOf(pid)
   return { self: seconds(stat?.[11], stat?.[12]), children: seconds(stat?.[13], stat?.[14]) }
+}
+/** The minor and major page faults of all threads. */
+function faultsOf(pid: number): number {
+  const stat = statOf(pid)
+  return Number(stat?.[7] ?? 0) + Number(stat?.[9] ?? 0)
 }
 /** The CPU seconds of every process seen so far. Kernel threads are not attributed to any process. */
 function everybodySeconds(): number {
@@ -64,6 +70,10 @@ export interface Cost {
   readonly gateways: number
   readonly client: number
   readonly foreignCores: number
+  /** The page faults of all daemons. */
+  readonly faults: number
+  /** Their system calls, or 0 if they were not traced. */
+  readonly calls: number
 }
 
 /** How many cores these processes use, over so many milliseconds. */
@@ -113,6 +123,8 @@ export function counting(pids: ReadonlyMap<string, number>, client?: number): ()
       others: daemons - osds,
       gateways: of('rgw.'),
       client: working,
+      faults: [...pids.values()].reduce((sum, pid) => sum + faultsOf(pid), 0),
+      calls: tracedCalls(),
       foreign: everybodySeconds() - daemons - working - own.self,
       at: performance.now(),
     }
@@ -126,6 +138,8 @@ export function counting(pids: ReadonlyMap<string, number>, client?: number): ()
       others: after.others - before.others,
       gateways: after.gateways - before.gateways,
       client: after.client - before.client,
+      faults: after.faults - before.faults,
+      calls: after.calls - before.calls,
       foreignCores: Math.max(0, foreign),
     }
   }

@@ -25,7 +25,7 @@ export async function record(lines: readonly Line[], options: Options): Promise<
   const machine = { cores: cpus().length, cpu: cpus()[0]?.model, node: process.version }
   const medians = lines.map(({ row, outcomes }) => [
     row.name,
-    Object.fromEntries(Object.entries(outcomes).map(([source, { median }]) => [source, short(median)])),
+    Object.fromEntries(Object.entries(outcomes).map(([source, outcome]) => [source, outcome && short(outcome.median)])),
   ])
   const entry = {
     ...{ date: new Date().toISOString().slice(0, 19), commit, machine, table: isServer ? 'server' : 'cluster' },

@@ -5,26 +5,28 @@ import { Comparison } from './comparison.ts'
 import { record } from './history.ts'
 import { HELP, type Options, readOptions } from './options.ts'
 import { clusterPlan, serverPlan } from './plans.ts'
-import { cpuTable, lineOf, markdown, pageTable, table, targetText } from './report.ts'
+import { costTable, lineOf, markdown, pageTable, table, targetText } from './report.ts'
 import { stopAll } from './sides/cleanup.ts'
 import { UsageError } from './usage-error.ts'
 
 async function measure(options: Options): Promise<void> {
-  const { peers, json, wanted } = options
+  const { json, wanted } = options
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => void stopAll().finally(() => process.exit(130)))
   await useReservedPorts()
-  const comparison = options.isServer ? new Comparison(serverPlan(options), options) : new Comparison(clusterPlan(options), options)
+  const comparison = options.isServer
+    ? new Comparison(await serverPlan(options), options)
+    : new Comparison(await clusterPlan(options), options)
   await comparison.run().finally(stopAll)
-  const { figures, remarks, failures } = comparison
-  const lines = options.rows.filter(({ name }) => wanted.has(name)).map((row) => lineOf(row, figures, peers))
+  const { figures, remarks, failures, others } = comparison
+  const lines = options.rows.filter(({ name }) => wanted.has(name)).map((row) => lineOf(row, figures, others))
   const asJson = `${JSON.stringify(lines, undefined, 2)}\n`
-  const tables = options.isMarkdown ? pageTable(lines, peers) : `${table(lines, peers)}${cpuTable(lines, peers)}`
+  const tables = (options.isMarkdown ? pageTable : table)(lines, others) + costTable(lines, others)
   process.stdout.write(json === '-' ? asJson : tables)
   const notes = json === '-' ? process.stderr : process.stdout
   notes.write(`\n${[...remarks, ...failures].join('\n')}\n`)
   if (json !== undefined && json !== '-') writeFileSync(json, asJson)
   if (options.record) await record(lines, options)
-  process.exitCode = failures.length === 0 && lines.every(({ outcomes }) => outcomes.sepiola) ? 0 : 1
+  process.exitCode = failures.length === 0 && lines.every(({ outcomes }) => outcomes['sepiola']) ? 0 : 1
 }
 
 function list({ rows }: Options): string {

@@ -2,14 +2,14 @@
 import { parseArgs } from 'node:util'
 import { clusterRows, MEMORY_UNDER_LOAD, type Row, serverRows } from './rows.ts'
 import type { RunningCeph } from './sides/running-ceph.ts'
-import type { PeerName, SepiolaExtras } from './sides/side.ts'
+import { isPeer, isRelease, isSepiola, PEERS, type PeerName, type SepiolaExtras, type SideName } from './sides/side.ts'
 import { UsageError } from './usage-error.ts'
 
-export const HELP = `npm run bench -- [--server] [--peer NAMES] [--only SCENARIO]... [options]
+export const HELP = `npm run bench -- [--server] [--peer NAMES] [--only SCENARIOS]... [options]
 
-Starts Sepiola and its peers on loopback, in the system's temporary folder. It warms them up, measures them in turn, and prints the median
-and the range of each figure. Progress is written to standard error. A figure that was not measured stays empty. The exit status is 1 if a
-load failed. docs/reference/performance.md describes the method.
+Starts Sepiola, its previous release and its peers on loopback, in the system's temporary folder. It warms them up, measures them in turn,
+and prints the median and the range of each figure, and the cost of a request. Progress is written to standard error. A figure that was not
+measured stays empty. The exit status is 1 if a load failed. docs/reference/performance.md describes the method.
 
 What is compared:
   (default)          the cluster of 'sepiola up', with three OSDs and three replicas
@@ -17,16 +17,24 @@ What is compared:
   --peer ceph        also start Ceph 20, with three OSDs and three replicas (.ci/install-ceph-20 installs it)
   --peer minio,garage,seaweedfs
                      also start some or all of these servers, with one copy; implies --server (.ci/install-clients --bench installs them)
+  --release COMMIT   also build and start this release; repeatable. A release without 'sepiola server' runs one OSD instead
+  --no-previous      omit the previous release
+  --side NAME=COMMAND
+                     also start an S3 server with this shell command; repeatable, and implies --server. It must stay in the foreground,
+                     listen on 127.0.0.1:$PORT, keep its data in $DIR, and accept $ACCESS_KEY and $SECRET_KEY. No target refers to it
   --sepiola-arg=ARGUMENT
                      add an argument to 'sepiola up' or 'sepiola server'; repeatable
   --sepiola-env NAME=VALUE
-                     set a variable for that command; repeatable. Neither flag applies to the rows for Sepiola alone
+                     set a variable for that command; repeatable. Neither flag applies to releases, or to the rows for Sepiola alone
 
 What is measured:
   --list             list the scenarios and their targets
-  --only SCENARIO    run the scenarios with this name or prefix, such as s3-4k; repeatable. Memory under load refers to the selected
-                     loads, or to the default loads if none is selected
-  --skip SCENARIO    omit the scenarios with this name or prefix; repeatable. '--skip memory-later' saves two minutes
+  --only SCENARIOS   run the scenarios with these names, prefixes or sizes, such as s3-4k or 1m,8m; repeatable. Memory under load refers
+                     to the selected loads, or to the default loads if none is selected
+  --skip SCENARIOS   omit these scenarios; repeatable. '--skip memory-later' saves two minutes
+  --skip SIDE:SCENARIOS
+                     omit them for one release, peer or --side, as in minio:s3-4k-list,cold
+  --no-calls         do not count system calls, which takes one more turn under strace
   --rounds N         the number of measurements per scenario (default: 3)
   --seconds N        the duration of each timed load (default: 3 for servers, 2 for clusters)
   --keys N           the number of 4 KiB objects that an S3 round writes, reads and deletes (default: 5000 for servers, 2000 for clusters)
@@ -34,7 +42,7 @@ What is measured:
   --no-wait          do not wait for a quiet machine, and do not repeat a measurement that other programs disturbed
 
 Output:
-  --markdown         print the table as the manual shows it, without targets and CPU times
+  --markdown         print the table as the manual shows it, without targets
   --json FILE        also write the figures to FILE as JSON; with -, print JSON instead of the table
   --record           append the medians to test/bench/history.jsonl
 
@@ -52,12 +60,20 @@ export interface Options {
   /** Whether single servers are compared, and not clusters. */
   readonly isServer: boolean
   readonly peers: readonly PeerName[]
+  readonly hasPrevious: boolean
+  /** The commits of further releases. */
+  readonly releases: readonly string[]
+  /** The shell command of each `--side`. */
+  readonly customSides: ReadonlyMap<SideName, string>
   readonly ceph: RunningCeph | undefined
   readonly sepiola: SepiolaExtras
   /** All rows of this comparison. */
   readonly rows: readonly Row[]
   /** Names of rows. */
   readonly wanted: ReadonlySet<string>
+  /** The rows that single sides omit. */
+  readonly skipped: ReadonlyMap<SideName, readonly string[]>
+  readonly countsCalls: boolean
   readonly rounds: number
   readonly seconds: number
   readonly keys: number
@@ -70,7 +86,6 @@ export interface Options {
   readonly record: boolean
 }
 
-const PEERS: readonly PeerName[] = ['ceph', 'minio', 'garage', 'seaweedfs']
 /** A listing needs a full page. */
 const KEYS_MIN = 1000
 
@@ -82,6 +97,7 @@ function parse(args: string[]) {
   const [flag, text, texts] = [{ type: 'boolean' }, { type: 'string' }, { type: 'string', multiple: true }] as const
   const options = {
     ...{ help: { ...flag, short: 'h' }, list: flag, server: flag, peer: texts, 'sepiola-arg': texts, 'sepiola-env': texts },
+    ...{ release: texts, 'no-previous': flag, side: texts, 'no-calls': flag },
     ...{ only: texts, skip: texts, rounds: text, seconds: text, keys: text, 'warm-up': text, 'no-wait': flag },
     ...{ markdown: flag, json: text, record: flag, 'peer-conf': text, 'peer-pids': text, 'peer-s3': text, 'keep-small': flag },
   }
@@ -98,21 +114,36 @@ function wholeNumber(values: Values, flag: 'rounds' | 'seconds' | 'keys' | 'warm
   return Number.isSafeInteger(n) && n >= least ? n : refuse(`invalid --${flag} ${values[flag]}: expected a whole number, ${least} or more`)
 }
 
-/** An exact name selects one scenario. Any other text selects the scenarios that begin with it. */
-function select(rows: readonly Row[], parts: readonly string[]): Row[] {
+/** A text selects the scenario of that name, or else the scenarios that begin with it, or else the default scenarios that contain it. */
+function select(rows: readonly Row[], lists: readonly string[]): Row[] {
+  const parts = lists.flatMap((list) => list.split(','))
   return parts.flatMap((part) => {
-    const exact = rows.filter(({ name }) => name === part)
-    const some = exact.length > 0 ? exact : rows.filter(({ name }) => name.startsWith(`${part}-`))
-    return some.length > 0 ? some : refuse(`there is no scenario '${part}'; --list names them`)
+    const choices = [
+      rows.filter(({ name }) => name === part),
+      rows.filter(({ name }) => name.startsWith(`${part}-`)),
+      rows.filter(({ name, isOptional }) => !isOptional && `${name}-`.includes(`-${part}-`)),
+    ]
+    return choices.find((some) => some.length > 0) ?? refuse(`there is no scenario '${part}'; --list names them`)
   })
 }
 
+function skippedBySide(rows: readonly Row[], { skip = [] }: Values): Map<SideName, string[]> {
+  const skipped = new Map<SideName, string[]>()
+  for (const text of skip) {
+    const [side = '', ...lists] = text.split(':')
+    if (lists.length > 0) skipped.set(side, [...(skipped.get(side) ?? []), ...select(rows, lists).map(({ name }) => name)])
+  }
+  return skipped
+}
+
 function wantedRows(rows: readonly Row[], { only, skip = [] }: Values, hasPeer: boolean): Set<string> {
-  const skipped = select(rows, skip)
+  const forAllSides = skip.filter((text) => !text.includes(':'))
+  const skipped = select(rows, forAllSides)
   const kept = (some: readonly Row[]): Row[] => some.filter((row) => !skipped.includes(row))
   // Without a peer, Ceph's programs may not be installed.
   const defaults = kept(rows.filter(({ name, isOptional }) => !isOptional && (hasPeer || !name.startsWith('stock-'))))
   const chosen = only ? kept(select(rows, only)) : defaults
+  chosen.push(...kept(rows.filter(({ name }) => chosen.some(({ warmRow }) => warmRow === name))))
   const isLoad = ({ name }: Row): boolean => /^(rados|stock|rbd|s3|cephfs)-/.test(name)
   if (chosen.some(({ name }) => MEMORY_UNDER_LOAD.includes(name)) && !chosen.some(isLoad)) {
     if (!defaults.some(isLoad)) refuse('memory under load cannot be measured, because --skip omits every load')
@@ -123,9 +154,10 @@ function wantedRows(rows: readonly Row[], { only, skip = [] }: Values, hasPeer: 
 
 function peersOf(values: Values): PeerName[] {
   const names = values.peer?.flatMap((list) => list.split(',')) ?? []
-  for (const name of names) if (!PEERS.some((peer) => peer === name)) refuse(`invalid --peer ${name}: expected ${PEERS.join(', ')}`)
+  for (const name of names) if (!isPeer(name)) refuse(`invalid --peer ${name}: expected ${PEERS.join(', ')}`)
   const peers = PEERS.filter((peer) => names.includes(peer))
-  if (peers.includes('ceph') && (peers.length > 1 || values.server)) refuse('--peer ceph cannot be used with --server or with another peer')
+  if (peers.includes('ceph') && (peers.length > 1 || values.server || values.side))
+    refuse('--peer ceph cannot be used with --server, --side or another peer')
   return peers
 }
 
@@ -141,27 +173,46 @@ function runningCephOf(values: Values, peers: readonly PeerName[]): RunningCeph 
   return { conf, pidsDir: values['peer-pids'], s3 }
 }
 
-function variable(text: string): [name: string, value: string] {
-  const at = text.indexOf('=')
-  return at > 0 ? [text.slice(0, at), text.slice(at + 1)] : refuse(`invalid --sepiola-env ${text}: expected NAME=VALUE`)
+function pairs(values: Values, flag: 'sepiola-env' | 'side', form: string): [name: string, value: string][] {
+  return (values[flag] ?? []).map((text) => {
+    const at = text.indexOf('=')
+    return at > 0 ? [text.slice(0, at), text.slice(at + 1)] : refuse(`invalid --${flag} ${text}: expected ${form}`)
+  })
 }
+
+function customSidesOf(values: Values): Map<SideName, string> {
+  const sides = new Map<SideName, string>()
+  for (const [name, command] of pairs(values, 'side', 'NAME=COMMAND')) {
+    if (!/^[a-z0-9-]{1,40}$/.test(name)) refuse(`invalid --side name '${name}': expected up to 40 lowercase letters, digits and hyphens`)
+    if (sides.has(name) || isSepiola(name) || isPeer(name) || name === 'fio') refuse(`the --side name '${name}' is taken: choose another`)
+    sides.set(name, command)
+  }
+  return sides
+}
+
+const commitOf = (text: string): string => (isRelease(text) ? text : refuse(`invalid --release ${text}: expected a commit's hash`))
 
 /** @throws UsageError */
 export function readOptions(args: string[]): Options {
   const values = parse(args)
   const peers = peersOf(values)
   const ceph = runningCephOf(values, peers)
-  const isServer = values.server === true || peers.some((peer) => peer !== 'ceph')
+  const isServer = values.server === true || values.side !== undefined || peers.some((peer) => peer !== 'ceph')
   const rows = isServer ? serverRows : clusterRows
   if (values.markdown && values.json === '-') refuse('--markdown cannot be used with --json -')
   return {
     show: values.help ? 'help' : values.list ? 'list' : undefined,
     isServer,
     peers,
+    hasPrevious: !values['no-previous'],
+    releases: values.release?.map(commitOf) ?? [],
+    customSides: customSidesOf(values),
     ceph,
-    sepiola: { args: values['sepiola-arg'] ?? [], env: Object.fromEntries(values['sepiola-env']?.map(variable) ?? []) },
+    sepiola: { args: values['sepiola-arg'] ?? [], env: Object.fromEntries(pairs(values, 'sepiola-env', 'NAME=VALUE')) },
     rows,
     wanted: wantedRows(rows, values, peers.length > 0),
+    skipped: skippedBySide(rows, values),
+    countsCalls: !values['no-calls'],
     rounds: wholeNumber(values, 'rounds', 3),
     seconds: wholeNumber(values, 'seconds', isServer ? 3 : 2),
     keys: wholeNumber(values, 'keys', isServer ? 5000 : 2000, KEYS_MIN),

@@ -1,6 +1,6 @@
 // Runs pieces of work on all sides in turn, round after round.
 import type { Figures } from './figures.ts'
-import type { Server } from './sides/side.ts'
+import type { Server, SideName } from './sides/side.ts'
 import type { Figure, Work, WorkOptions } from './works/work.ts'
 
 /** How often a turn is repeated if other programs disturbed it. */
@@ -12,6 +12,8 @@ export interface RoundOptions<S extends Server> extends WorkOptions {
   readonly rounds: number
   readonly repeatsDisturbed: boolean
   readonly figures: Figures
+  /** The rows that single sides omit. */
+  readonly skipped?: ReadonlyMap<SideName, readonly string[]>
   note(text: string): void
   /** Runs before each round of a piece of work. */
   beforeRound?(work: Work<S>): Promise<void>
@@ -58,6 +60,11 @@ export class Rounds<S extends Server> {
       }
   }
 
+  optionsFor({ name }: S): WorkOptions {
+    const { wanted, skipped } = this.#options
+    return { ...this.#options, wanted: (row) => wanted(row) && !skipped?.get(name)?.includes(row) }
+  }
+
   #inOrder(): S[] {
     const first = this.#awake ? this.#sides.indexOf(this.#awake) : 0
     return [...this.#sides.slice(first), ...this.#sides.slice(0, first)]
@@ -72,7 +79,9 @@ export class Rounds<S extends Server> {
   }
 
   async #turn(work: Work<S>, side: S): Promise<void> {
-    const { around, wanted, figures } = this.#options
+    const { around, figures } = this.#options
+    const { wanted } = this.optionsFor(side)
+    if (!work.rows.some(wanted)) return
     await this.#wake(side)
     const run = (): Promise<Record<string, Figure>> => this.#undisturbed(work, side)
     for (const [row, figure] of Object.entries(await (around?.(side, run) ?? run()))) if (wanted(row)) figures.add(row, side.name, figure)
@@ -80,7 +89,7 @@ export class Rounds<S extends Server> {
 
   async #undisturbed(work: Work<S>, side: S): Promise<Record<string, Figure>> {
     for (let repeats = 0; ; repeats++) {
-      const figures = await work.run(side, this.#options)
+      const figures = await work.run(side, this.optionsFor(side))
       const foreign = Math.max(...Object.values(figures).map(({ foreignCores }) => foreignCores ?? 0))
       if (foreign <= FOREIGN_CORES_MAX || !this.#options.repeatsDisturbed || repeats === REPEATS_MAX) return figures
       this.#options.note(`${side.name} ${work.rows[0]}: other programs used ${foreign.toFixed(2)} cores, so the turn is repeated`)

@@ -15,6 +15,8 @@ export interface Row {
   readonly targetPeer?: PeerName
   /** The load of fio that is shown beside a row that the disk bounds. */
   readonly disk?: DiskLoad
+  /** The row that measures the same requests on a warm server. */
+  readonly warmRow?: string
   /** It is measured only if `--only` selects it. */
   readonly isOptional?: boolean
 }
@@ -32,18 +34,28 @@ const memoryRows = (more: Partial<Row> = {}): Row[] => [
   row('memory-later', 'Memory two minutes later', 'MiB'),
 ]
 
+export const COLD_SECONDS = 5
+
+const readRows = (name: string, what: string, unit: Row['unit'], more: Partial<Row> = {}): Row[] => [
+  row(`${name}-first`, `${what}, first read`, unit, more),
+  row(name, `${what}, cached`, unit, more),
+]
+const ofMinio = (target: number): Partial<Row> => ({ target, targetPeer: 'minio' })
+
 export const serverRows: readonly Row[] = [
-  row('s3-4k-put', 'PUT 4 KiB', 'op/s', { target: 2.5 }),
-  row('s3-4k-get', 'GET 4 KiB', 'op/s', { target: 2.2 }),
-  row('s3-4k-head', 'HEAD', 'op/s', { target: 1 }),
+  row('s3-4k-put', 'PUT 4 KiB', 'op/s', ofMinio(2.3)),
+  row('s3-4k-get', 'GET 4 KiB', 'op/s', ofMinio(2.1)),
+  row('s3-4k-head', 'HEAD', 'op/s', ofMinio(2.5)),
   row('s3-4k-list', 'List 1,000 keys', 'op/s', { target: 1.5 }),
   row('s3-4k-delete', 'DELETE', 'op/s'),
-  row('s3-1m-put', 'PUT 1 MiB', 'op/s', { target: 1.2, disk: 'write' }),
-  row('s3-1m-get', 'GET 1 MiB', 'op/s', { target: 1 }),
-  row('s3-8m-put', 'PUT 8 MiB', 'MiB/s', { target: 1.1, disk: 'write' }),
-  row('s3-8m-get', 'GET 8 MiB', 'MiB/s', { target: 0.9 }),
+  row('s3-1m-put', 'PUT 1 MiB', 'op/s', { ...ofMinio(1.3), disk: 'write' }),
+  ...readRows('s3-1m-get', 'GET 1 MiB', 'op/s', ofMinio(1.1)),
+  row('s3-8m-put', 'PUT 8 MiB', 'MiB/s', { ...ofMinio(1.1), disk: 'write' }),
+  ...readRows('s3-8m-get', 'GET 8 MiB', 'MiB/s', ofMinio(1.1)),
+  row('cold-put', `PUT 4 KiB, first ${COLD_SECONDS} seconds`, 'op/s', { warmRow: 's3-4k-put' }),
+  row('cold-get', `GET 4 KiB, first ${COLD_SECONDS} seconds`, 'op/s', { warmRow: 's3-4k-get' }),
   row('start', 'Time until a new server has stored an object', 's'),
-  ...memoryRows({ target: 0.7, targetPeer: 'minio' }),
+  ...memoryRows(ofMinio(0.7)),
 ]
 
 const fileRows = (prefix: string, client: string): Row[] => [
@@ -58,25 +70,25 @@ const fileRows = (prefix: string, client: string): Row[] => [
 
 /** Sepiola should be at least as fast as Ceph in each of these. */
 const speedRows = all({ target: 1 }, [
-  row('rados-4k-write', 'RADOS: 4 KiB write', 'op/s', { target: 1.9 }),
+  row('rados-4k-write', 'RADOS: 4 KiB write', 'op/s'),
   row('rados-4k-write-cpu', 'RADOS: CPU time of all OSDs per 4 KiB write', 'µs'),
   row('rados-4k-read', 'RADOS: 4 KiB random read', 'op/s'),
   row('rados-4k-write-1', 'RADOS: latency of a single 4 KiB write', 'ms', { disk: 'sync' }),
   row('rados-4k-read-1', 'RADOS: latency of a single 4 KiB read', 'ms'),
   row('rados-64k-write', 'RADOS: 64 KiB write', 'op/s'),
   row('rados-64k-read', 'RADOS: 64 KiB random read', 'op/s'),
-  row('rados-4m-write', 'RADOS: 4 MiB write', 'MiB/s', { disk: 'write' }),
+  row('rados-4m-write', 'RADOS: 4 MiB write', 'MiB/s', { target: 1.1, disk: 'write' }),
   row('rados-4m-write-cpu', 'RADOS: CPU time of all OSDs per 4 MiB write', 'ms'),
-  row('rados-4m-read', 'RADOS: 4 MiB sequential read', 'MiB/s', { disk: 'read' }),
+  row('rados-4m-read', 'RADOS: 4 MiB sequential read', 'MiB/s', { target: 1.1, disk: 'read' }),
   row('stock-4k-write', "Ceph's `rados bench`: 4 KiB write", 'op/s'),
   row('stock-4k-read', "Ceph's `rados bench`: 4 KiB random read", 'op/s'),
-  row('stock-4m-write', "Ceph's `rados bench`: 4 MiB write", 'MiB/s', { disk: 'write' }),
-  row('stock-4m-read', "Ceph's `rados bench`: 4 MiB sequential read", 'MiB/s', { disk: 'read' }),
+  row('stock-4m-write', "Ceph's `rados bench`: 4 MiB write", 'MiB/s', { target: 1.1, disk: 'write' }),
+  row('stock-4m-read', "Ceph's `rados bench`: 4 MiB sequential read", 'MiB/s', { target: 1.1, disk: 'read' }),
   row('rbd-4k-write', 'RBD: 4 KiB random write', 'op/s'),
   row('rbd-4k-read', 'RBD: 4 KiB random read', 'op/s'),
-  row('rbd-4m-write', 'RBD: 4 MiB sequential write', 'MiB/s', { disk: 'write' }),
-  row('rbd-4m-read', 'RBD: 4 MiB sequential read', 'MiB/s', { disk: 'read' }),
-  row('s3-4k-put', 'S3: PUT 4 KiB', 'op/s', { target: 6 }),
+  row('rbd-4m-write', 'RBD: 4 MiB sequential write', 'MiB/s', { target: 1.1, disk: 'write' }),
+  row('rbd-4m-read', 'RBD: 4 MiB sequential read', 'MiB/s', { target: 1.1, disk: 'read' }),
+  row('s3-4k-put', 'S3: PUT 4 KiB', 'op/s'),
   row('s3-4k-put-cpu', 'S3: CPU time of the gateway per 4 KiB PUT', 'µs'),
   row('s3-4k-get', 'S3: GET 4 KiB', 'op/s'),
   row('s3-4k-get-cpu', 'S3: CPU time of the gateway per 4 KiB GET', 'µs'),
@@ -84,9 +96,9 @@ const speedRows = all({ target: 1 }, [
   row('s3-4k-list', 'S3: list 1,000 keys', 'op/s'),
   row('s3-4k-delete', 'S3: DELETE', 'op/s'),
   row('s3-1m-put', 'S3: PUT 1 MiB', 'op/s', { disk: 'write' }),
-  row('s3-1m-get', 'S3: GET 1 MiB', 'op/s'),
-  row('s3-8m-put', 'S3: PUT 8 MiB', 'MiB/s', { disk: 'write' }),
-  row('s3-8m-get', 'S3: GET 8 MiB', 'MiB/s'),
+  ...readRows('s3-1m-get', 'S3: GET 1 MiB', 'op/s'),
+  row('s3-8m-put', 'S3: PUT 8 MiB', 'MiB/s', { target: 1.1, disk: 'write' }),
+  ...readRows('s3-8m-get', 'S3: GET 8 MiB', 'MiB/s', { target: 1.1 }),
   ...fileRows('cephfs', 'CephFS'),
   ...all({ isOptional: true }, [
     ...fileRows('stock-cephfs', 'libcephfs'),

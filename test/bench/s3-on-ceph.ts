@@ -6,7 +6,7 @@ import { useReservedPorts } from '../support/ports.ts'
 import type { S3Keys } from '../support/program.ts'
 import { serveGateway } from '../support/served-gateway.ts'
 import { Figures } from './figures.ts'
-import { cpuTable, lineOf, table } from './report.ts'
+import { costTable, lineOf, table } from './report.ts'
 import { Rounds } from './rounds.ts'
 import type { Row } from './rows.ts'
 import type { Server } from './sides/side.ts'
@@ -58,6 +58,6 @@ ceph.assertNoCrash()
 
 const lines = rows.map((row) => lineOf(row, figures, ['ceph']))
 process.stdout.write(
-  `Ceph ${values.release}, ${osds} OSDs; the column Ceph is radosgw\n${table(lines, ['ceph'])}${cpuTable(lines, ['ceph'])}`,
+  `Ceph ${values.release}, ${osds} OSDs; the column Ceph is radosgw\n${table(lines, ['ceph'])}${costTable(lines, ['ceph'])}`,
 )
 process.exitCode = measurement.failures.length > 0 || lines.some(({ met }) => met === false) ? 1 : 0

@@ -13,6 +13,7 @@ export function minio(): Contender<Server> {
           ...{ MINIO_BROWSER: 'off', MINIO_UPDATE: 'off', MINIO_CALLHOME_ENABLE: 'off' },
         }),
       ),
-    prepare: async () => `MinIO ${versionOf(program, '--version', /\d{4}-\d\d-\d\d/)} syncs by default.`,
+    prepare: async () =>
+      `MinIO ${versionOf(program, '--version', /\d{4}-\d\d-\d\d/)} syncs the data of a large PUT, but neither its metadata nor its renames.`,
   }
 }

@@ -1,16 +1,13 @@
-// A copy of the Node executable that only the measured Sepiola runs. PSS divides each page among all processes that map it. With the
+// A copy of the Node executable that only one build of Sepiola runs. PSS divides each page among all processes that map it. With the
 // original, the benchmark and every other Node program on the machine would carry a part of Sepiola's memory.
 import { closeSync, copyFileSync, fsyncSync, mkdtempSync, openSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 
-let copy: string | undefined
-
 export function privateNode(): string {
-  if (copy !== undefined) return copy
   const folder = mkdtempSync(join(tmpdir(), 'sepiola-bench-'))
   process.once('exit', () => rmSync(folder, { recursive: true }))
-  copy = join(folder, 'node')
+  const copy = join(folder, 'node')
   copyFileSync(process.execPath, copy)
   // Otherwise the kernel would write it during a measurement.
   const fd = openSync(copy, 'r')

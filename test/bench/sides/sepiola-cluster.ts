@@ -2,12 +2,13 @@
 import { readFileSync } from 'node:fs'
 import { paths } from '../../../src/datadir/layout.ts'
 import { absent, Rados } from '../../../src/librados/mod.ts'
-import { type Commands, program, run, sepiola, UpCluster } from '../../support/program.ts'
+import { type Commands, run, UpCluster } from '../../support/program.ts'
 import { parentOf } from '../cpu.ts'
 import { putProbe } from '../works/s3-requests.ts'
+import { type Build, checkoutBuild, startedWith } from './builds.ts'
 import { stopLater } from './cleanup.ts'
 import { privateNode } from './private-node.ts'
-import { type Contender, type SepiolaExtras, type Side, startedWith, tool, waitUntilWhole } from './side.ts'
+import { type Contender, type Side, tool, waitUntilWhole } from './side.ts'
 
 /** Resumed OSDs report their PGs as laggy until their next statistics. Reads show sooner that they are serving. */
 const WHOLE_OR_LAGGY = /^active\+clean(\+(laggy|scrubbing|deep))*$/
@@ -22,8 +23,8 @@ async function readEverywhere(dir: string): Promise<void> {
 }
 
 /** Runs `sepiola up`. `stopAll` also stops a cluster that is still starting. */
-async function startCluster(args: readonly string[], launch?: Commands): Promise<{ cluster: UpCluster; stop: () => Promise<void> }> {
-  const starting = UpCluster.start(args, sepiola, launch)
+async function startCluster(args: readonly string[], commands?: Commands): Promise<{ cluster: UpCluster; stop: () => Promise<void> }> {
+  const starting = UpCluster.start(args, commands, commands)
   const stop = stopLater(async () => (await starting.catch(() => undefined))?.stop())
   return { cluster: await starting, stop }
 }
@@ -34,8 +35,8 @@ function rootOf(pid: number, dir: string): number {
   return readFileSync(`/proc/${parent}/cmdline`, 'utf8').includes(dir) ? parent : pid
 }
 
-async function startSide(args: readonly string[], launch: Commands): Promise<Side> {
-  const { cluster, stop } = await startCluster(args, launch)
+async function startSide({ name, program, dist, args, env }: Build, node: string): Promise<Side> {
+  const { cluster, stop } = await startCluster(args, (words) => run(node, [program, ...words], { env }))
   await putProbe(cluster.s3)
   const pids = new Map<string, number>()
   let paused = false
@@ -45,7 +46,8 @@ async function startSide(args: readonly string[], launch: Commands): Promise<Sid
     paused = !on
   }
   const side: Side = {
-    name: 'sepiola',
+    name,
+    dist,
     pids,
     get roots() {
       return [...pids.values()].map((pid) => rootOf(pid, cluster.dir))
@@ -73,15 +75,15 @@ async function startSide(args: readonly string[], launch: Commands): Promise<Sid
   return side
 }
 
-export function sepiolaCluster({ args, env }: SepiolaExtras = { args: [], env: {} }): Contender<Side> {
+export function sepiolaCluster(build = checkoutBuild()): Contender<Side> {
   const node = privateNode()
   return {
-    name: 'sepiola',
-    start: () => startSide(args, (words) => run(node, [program, ...words], { env })),
+    name: build.name,
+    start: () => startSide(build, node),
     async prepare(side) {
       await tool(side, 'ceph', 'osd', 'pool', 'create', 'bench', '32')
       await waitUntilWhole(side)
-      return startedWith('sepiola up --no-dashboard', { args, env })
+      return startedWith('sepiola up --no-dashboard', build)
     },
   }
 }

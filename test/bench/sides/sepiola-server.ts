@@ -1,18 +1,27 @@
-// `sepiola server` with its defaults, started as a user starts it.
-import { program } from '../../support/program.ts'
+// `sepiola server` with its defaults, started as a user starts it. A release without that command runs its smallest cluster instead.
+import { run } from '../../support/program.ts'
+import { type Build, startedWith } from './builds.ts'
 import { privateNode } from './private-node.ts'
-import { type Contender, type SepiolaExtras, type Server, startedWith } from './side.ts'
+import { sepiolaCluster } from './sepiola-cluster.ts'
+import type { Contender, Server } from './side.ts'
 import { SingleServer } from './single-server.ts'
 
-export function sepiolaServer({ args, env }: SepiolaExtras): Contender<Server> {
+function oneOsd(release: Build): Contender<Server> {
+  const build = { ...release, args: ['--mons', '1', '--osds', '1', '--size', '1', '--mds', '0'] }
+  return { ...sepiolaCluster(build), prepare: async () => startedWith('sepiola up --no-dashboard', build) }
+}
+
+export async function sepiolaServer(build: Build): Promise<Contender<Server>> {
+  const { name, program, args, env } = build
+  if ((await run(process.execPath, [program, 'server', '--help'])).stderr.includes("no command 'server'")) return oneOsd(build)
   const node = privateNode()
   return {
-    name: 'sepiola',
+    name,
     start: () =>
-      SingleServer.start('sepiola', (server) => {
+      SingleServer.start(name, (server) => {
         const keys = { MINIO_ROOT_USER: server.s3.accessKeyId, MINIO_ROOT_PASSWORD: server.s3.secretAccessKey }
         server.spawn(node, [program, 'server', 'data', '--address', server.address, ...args], { ...keys, ...env })
       }),
-    prepare: async () => `${startedWith('sepiola server', { args, env })} It syncs the data and the name before it acknowledges a PUT.`,
+    prepare: async () => `${startedWith('sepiola server', build)} It syncs the data and the name before it acknowledges a PUT.`,
   }
 }

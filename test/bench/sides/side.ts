@@ -8,16 +8,22 @@ const WHOLE_WAIT_MS_MAX = 90_000
 const WHOLE = /^active\+clean(\+scrubbing(\+deep)?)?$/
 
 export type PeerName = 'ceph' | 'minio' | 'garage' | 'seaweedfs'
-export type SideName = 'sepiola' | PeerName
+/** 'sepiola' for the checkout, the commit of a release, a peer, or a name from `--side`. */
+export type SideName = string
+
+export const PEERS: readonly PeerName[] = ['ceph', 'minio', 'garage', 'seaweedfs']
+const TITLES = ['Sepiola', 'Ceph', 'MinIO', 'Garage', 'SeaweedFS']
+
+export const titleOf = (name: SideName): string => TITLES.find((title) => title.toLowerCase() === name) ?? name
+export const isPeer = (name: SideName): boolean => PEERS.some((peer) => peer === name)
+export const isRelease = (name: SideName): boolean => /^[0-9a-f]{7,40}$/.test(name)
+export const isSepiola = (name: SideName): boolean => name === 'sepiola' || isRelease(name)
 
 /** What the user adds to the command that starts Sepiola. */
 export interface SepiolaExtras {
   readonly args: readonly string[]
   readonly env: Readonly<Record<string, string>>
 }
-
-export const startedWith = (command: string, { args, env }: SepiolaExtras): string =>
-  `Sepiola was started with '${[...Object.entries(env).map((pair) => pair.join('=')), command, ...args].join(' ')}'.`
 
 /** A product that can be started, and is then a side. */
 export interface Contender<S extends Server> {
@@ -49,7 +55,8 @@ export interface Server {
 
 /** A side that has Ceph's tools and all its interfaces. */
 export interface Side extends Server {
-  readonly name: 'sepiola' | 'ceph'
+  /** The folder of its libraries, if it is a build of Sepiola. */
+  readonly dist?: string
   /** Where clients find it: our cluster's directory, Ceph's ceph.conf. */
   readonly at: string
   /** For Ceph's own programs. */

@@ -10,7 +10,7 @@ import { processTree, sleep } from '../cpu.ts'
 import { UsageError } from '../usage-error.ts'
 import { putProbe } from '../works/s3-requests.ts'
 import { stopLater } from './cleanup.ts'
-import type { Server, SideName } from './side.ts'
+import { isSepiola, type Server, type SideName } from './side.ts'
 
 export const HOST = '127.0.0.1'
 const START_MS_MAX = 60_000
@@ -99,10 +99,10 @@ export class SingleServer implements Server {
    * nothing, and SeaweedFS gives up its volumes after missed heartbeats.
    */
   async pause(): Promise<void> {
-    if (this.name === 'sepiola') this.#child?.kill('SIGSTOP')
+    if (isSepiola(this.name)) this.#child?.kill('SIGSTOP')
   }
   async resume(): Promise<void> {
-    if (this.name !== 'sepiola') return
+    if (!isSepiola(this.name)) return
     this.#child?.kill('SIGCONT')
     await this.retry(async () => {
       const { status } = await fetch(`${this.s3.endpoint}/minio/health/cluster`)

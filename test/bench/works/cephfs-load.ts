@@ -1,8 +1,11 @@
-// A file system client that runs one operation at a time in its own process: SEPIOLA_DIR=DIR cephfs-load.ts files|large NEW-DIRECTORY
+// A file system client that runs one operation at a time in its own process, with the libraries of one build:
+//   DIST=FOLDER SEPIOLA_DIR=DIR cephfs-load.ts files|large NEW-DIRECTORY
 // It prints `begin` before each step and {row, ops, seconds} after it. A quarter of each step runs first as an unreported warm-up.
 // cephfs-load.py does the same on Ceph.
-import { FileSystem } from '../../../src/cephfs/mod.ts'
-import { Rados } from '../../../src/librados/mod.ts'
+import type { FileSystem } from '../../../src/cephfs/mod.ts'
+
+const cephfs: typeof import('../../../src/cephfs/mod.ts') = await import(`${process.env['DIST']}/cephfs.js`)
+const { Rados }: typeof import('../../../src/librados/mod.ts') = await import(`${process.env['DIST']}/librados.js`)
 
 const PIECES = 128
 const [part, top] = process.argv.slice(2)
@@ -48,9 +51,9 @@ async function large(fs: FileSystem, other: FileSystem, at: string, step: Step):
 }
 
 await using rados = await Rados.connect({ dir })
-await using fs = await FileSystem.mount(rados)
+await using fs = await cephfs.FileSystem.mount(rados)
 await using otherRados = await Rados.connect({ dir })
-await using other = await FileSystem.mount(otherRados)
+await using other = await cephfs.FileSystem.mount(otherRados)
 await fs.mkdir(top as string)
 const work = part === 'files' ? files : large
 for (const [name, step] of [['warm', warmUp] as const, ['measured', measured] as const]) {

@@ -23,7 +23,7 @@ async function python(): Promise<string | undefined> {
 }
 
 async function client(side: Side, isStock: boolean): Promise<{ command: string; script: string; env: NodeJS.ProcessEnv } | undefined> {
-  if (side.name === 'sepiola' && !isStock) return { command: process.execPath, script: 'cephfs-load.ts', env: { SEPIOLA_DIR: side.at } }
+  if (side.dist && !isStock) return { command: process.execPath, script: 'cephfs-load.ts', env: { SEPIOLA_DIR: side.at, DIST: side.dist } }
   const command = await python()
   return command === undefined ? undefined : { command, script: 'cephfs-load.py', env: { CEPH_CONF: side.cephConf } }
 }

@@ -2,8 +2,9 @@
 // plain HTTP, SigV4 with a signed payload. s3-requests.ts compiles it.
 //   cc -O2 -pthread -o s3-load s3-load.c
 //   AWS_ACCESS_KEY_ID=K AWS_SECRET_ACCESS_KEY=S AWS_REGION=R s3-load HOST PORT BUCKET PREFIX VERB BYTES CONNECTIONS SECONDS KEYS
-// The verbs put and delete visit each of the keys 0 to KEYS-1 once. The verbs get, head and list choose keys at random for SECONDS, and list
-// fetches the 1,000 keys that follow. The verb put reads its payloads from standard input, as `payloads` in s3-requests.ts describes.
+// If SECONDS is 0, it visits each of the keys 0 to KEYS-1 once. Otherwise get, head and list choose keys at random for that time, and put and
+// delete end after it at the latest. The verb list fetches the 1,000 keys that follow. The verb put reads its payloads from standard input,
+// as `payloads` in s3-requests.ts describes.
 // Prints {"ops":N,"seconds":S,"errors":N}, and exits with 1 if there were errors.
 #define _GNU_SOURCE
 #include <netdb.h>
@@ -141,7 +142,7 @@ static char *payloads;
 static size_t payload_bytes;
 static char empty_hash[65];
 static long keys;
-static double deadline;
+static double seconds, deadline;
 static atomic_long issued, done, failed;
 
 enum { RECEIVE_BYTES = 8192, HEAD_BYTES = 4096, PAGE_BYTES = 2 << 20, PAGE_KEYS = 1000 };
@@ -285,8 +286,8 @@ static void *work(void *seed) {
   int fd = -1;
   for (;;) {
     long turn = atomic_fetch_add(&issued, 1);
-    int visits_each_key = verb == PUT || verb == DELETE;
-    if (visits_each_key ? turn >= keys : now() >= deadline) break;
+    int visits_each_key = verb == PUT || verb == DELETE || seconds == 0;
+    if ((visits_each_key && turn >= keys) || (seconds > 0 && now() >= deadline)) break;
     long choices = verb != LIST ? keys : keys > PAGE_KEYS ? keys - PAGE_KEYS : 1;
     long key = visits_each_key ? turn : rand_r(&random) % choices;
     char path[200], query[300] = "";
@@ -355,7 +356,8 @@ int main(int count, char **argument) {
 
   pthread_t threads[1024];
   double began = now();
-  deadline = began + atof(argument[8]);
+  seconds = atof(argument[8]);
+  deadline = began + seconds;
   for (long i = 0; i < connections; i++) pthread_create(&threads[i], NULL, work, (void *)(uintptr_t)(i + 1));
   for (int i = 0; i < connections; i++) pthread_join(threads[i], NULL);
   printf("{\"ops\":%ld,\"seconds\":%.6f,\"errors\":%ld}\n", (long)done, now() - began, (long)failed);

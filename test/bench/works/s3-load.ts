@@ -16,10 +16,11 @@ if (!verb || !keys || !accessKeyId || !secretAccessKey || !region) {
 }
 const target = { endpoint: `http://${host}:${port}`, accessKeyId, secretAccessKey, region }
 const method = verb === 'list' ? 'GET' : verb.toUpperCase()
-const visitsEachKey = verb === 'put' || verb === 'delete'
+const visitsEachKey = verb === 'put' || verb === 'delete' || seconds === 0
 const input = verb === 'put' ? Buffer.concat(await process.stdin.toArray()) : undefined
 const agent = new Agent({ keepAlive: true, maxSockets: connections })
 const began = performance.now()
+const deadline = seconds > 0 ? began + seconds * 1000 : Infinity
 let [issued, ops, errors] = [0, 0, 0]
 
 function send(key: number): Promise<IncomingMessage> {
@@ -46,7 +47,7 @@ async function once(key: number): Promise<void> {
 
 async function connection(): Promise<void> {
   const choices = verb === 'list' ? Math.max(1, keys - PAGE_KEYS) : keys
-  for (let turn = issued++; visitsEachKey ? turn < keys : performance.now() < began + seconds * 1000; turn = issued++) {
+  for (let turn = issued++; !(visitsEachKey && turn >= keys) && performance.now() < deadline; turn = issued++) {
     try {
       await once(visitsEachKey ? turn : Math.floor(Math.random() * choices))
       ops++

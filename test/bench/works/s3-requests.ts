@@ -46,7 +46,10 @@ function payloads({ keys, bytes }: KeySet): Buffer {
   return Buffer.concat([pool, Buffer.from(hashes.join(''))])
 }
 
-/** Prepares a load. PUT and DELETE visit each key once. The others choose keys at random for `seconds`. @returns the function that runs it. */
+/**
+ * Prepares a load, which visits each key once if `seconds` is 0. Otherwise reads choose keys at random for that time, and PUT and DELETE end
+ * after it at the latest. @returns the function that runs it.
+ */
 export async function prepareLoad(target: S3Keys, verb: Verb, set: KeySet, seconds: number) {
   client ??= makeClient()
   const [command, ...first] = (await client) as [string, ...string[]]

@@ -25,24 +25,26 @@ const newPrefix = (): string => `t${Date.now()}-${String(turns++).padStart(4, '0
 function s3Work(size: keyof typeof SIZES): Work<Server> {
   const { bytes, largeKeys, reads } = SIZES[size]
   const isSmall = largeKeys === undefined
-  const row = (verb: Verb): string => `s3-${size}-${verb}`
+  const row = (step: string): string => `s3-${size}-${step}`
   const rowsOf = (verb: Verb): string[] => (isSmall && (verb === 'put' || verb === 'get') ? [row(verb), `${row(verb)}-cpu`] : [row(verb)])
   return {
-    rows: (['put', ...reads, ...(isSmall ? ['delete' as const] : [])] as const).flatMap(rowsOf),
+    rows: [...rowsOf('put'), ...reads.flatMap(rowsOf), row(isSmall ? 'delete' : 'get-first')],
     isHeavy: !isSmall,
-    async run(side, { seconds, keys, wanted, keepSmall }) {
+    async run(side, { seconds, keys, largeShare = 1, wanted, keepSmall }) {
       const target = side.s3
       if (!target) return {}
-      const set = { prefix: newPrefix(), keys: largeKeys ?? keys, bytes }
+      const set = { prefix: newPrefix(), keys: isSmall ? keys : largeKeys * largeShare, bytes }
       const figures: Record<string, Figure> = {}
-      const measure = async (verb: Verb): Promise<void> => {
-        const { result, cost } = await metered(side.pids, await prepareLoad(target, verb, set, seconds))
+      const measure = async (verb: Verb, duration = 0, name = row(verb)): Promise<void> => {
+        const { result, cost } = await metered(side.pids, await prepareLoad(target, verb, set, duration))
         const perSecond = result.ops / result.seconds
-        figures[row(verb)] = figure(size === '8m' ? perSecond * 8 : perSecond, result.ops, cost, side)
-        if (cost.gateways > 0) figures[`${row(verb)}-cpu`] = { value: (cost.gateways * 1e6) / result.ops }
+        figures[name] = figure(size === '8m' ? perSecond * 8 : perSecond, result.ops, cost, side)
+        if (cost.gateways > 0) figures[`${name}-cpu`] = { value: (cost.gateways * 1e6) / result.ops }
       }
       await measure('put')
-      for (const verb of reads) if (rowsOf(verb).some(wanted)) await measure(verb)
+      // The first read also fills the caches for the later reads.
+      if (!isSmall && [row('get-first'), row('get')].some(wanted)) await measure('get', 0, row('get-first'))
+      for (const verb of reads) if (rowsOf(verb).some(wanted)) await measure(verb, seconds)
       if (wanted(row('delete'))) await measure('delete')
       else if (!(keepSmall && isSmall)) await (await prepareLoad(target, 'delete', set, 0))()
       if (size === '8m') await collectGarbage(side)

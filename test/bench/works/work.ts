@@ -8,6 +8,9 @@ export interface Figure {
   readonly osdUs?: number
   readonly othersUs?: number
   readonly clientUs?: number
+  /** The page faults and system calls of all daemons, per operation. Only a traced turn has `calls`. */
+  readonly faults?: number
+  readonly calls?: number
   /** Cores that strangers used meanwhile. */
   readonly foreignCores?: number
 }
@@ -17,6 +20,8 @@ export interface Work<S extends Server = Side> {
   readonly rows: readonly string[]
   /** Writes gigabytes. A disk may be slow for a while afterwards, so it is done after all that does not. */
   readonly isHeavy?: boolean
+  /** It does not load the side's own processes, so its system calls are not counted. */
+  readonly startsOwnServer?: boolean
   /** For what takes minutes. */
   readonly roundsMax?: number
   /** The figures of the `wanted` rows, and possibly of others. There are none if the work cannot be measured on that side. */
@@ -26,6 +31,8 @@ export interface WorkOptions {
   readonly seconds: number
   /** The number of small S3 objects in a turn. */
   readonly keys: number
+  /** The share of the usual number of large S3 objects that a turn writes. Default: 1. */
+  readonly largeShare?: number
   /** Small objects are not removed afterwards. */
   readonly keepSmall: boolean
   wanted(row: string): boolean
@@ -37,6 +44,7 @@ export function figure(value: number, ops: number, cost: Cost, side: Server): Fi
     value,
     clientUs: perOp(cost.client),
     ...(side.pids.has('osd.0') && { osdUs: perOp(cost.osds) }),
-    ...(side.pids.size > 0 && { othersUs: perOp(cost.others), foreignCores: cost.foreignCores }),
+    ...(side.pids.size > 0 && { othersUs: perOp(cost.others), faults: cost.faults / ops, foreignCores: cost.foreignCores }),
+    ...(cost.calls > 0 && { calls: cost.calls / ops }),
   }
 }

@@ -18,6 +18,7 @@ test('objects are left in a running Ceph only on request', () => {
 test('scenarios are selected and skipped by name or prefix', () => {
   expect(wanted('--server --only s3-1m --only memory --skip memory-later --skip s3-1m-get')).toEqual([
     's3-1m-put',
+    's3-1m-get-first',
     'memory-idle',
     'memory-peak',
     'memory-after',
@@ -25,9 +26,29 @@ test('scenarios are selected and skipped by name or prefix', () => {
   expect(wanted('--only start')).toEqual(['start'])
 })
 
+test('a size selects the default scenarios of that size', () => {
+  expect(wanted('--only 4m,8m --skip rados,stock')).toEqual(['rbd-4m-write', 'rbd-4m-read', 's3-8m-put', 's3-8m-get-first', 's3-8m-get'])
+})
+
+test('a scenario on a new server brings its warm counterpart', () => {
+  expect(wanted('--server --only cold-get')).toEqual(['cold-get', 's3-4k-get'])
+})
+
+test('scenarios that one side skips remain for the others', () => {
+  const options = read('--peer minio --skip minio:cold,start --skip minio:s3-4k-list')
+  expect([...options.skipped]).toEqual([['minio', ['cold-put', 'cold-get', 'start', 's3-4k-list']]])
+  expect(options.wanted).toEqual(read('--peer minio').wanted)
+})
+
+test('releases and commands add sides to the previous release', () => {
+  const options = read('--release 18c0c630 --side one=A=$PORT --side two=b')
+  expect(options).toMatchObject({ isServer: true, hasPrevious: true, releases: ['18c0c630'], peers: [] })
+  expect(Object.fromEntries(options.customSides)).toEqual({ one: 'A=$PORT', two: 'b' })
+})
+
 test('memory under load brings the default loads if none is selected', () => {
   expect(wanted('--server --only memory-idle')).toEqual(['memory-idle'])
-  expect(wanted('--server --only memory-peak --skip s3-4k')).toEqual(['memory-peak', 's3-1m-put', 's3-1m-get', 's3-8m-put', 's3-8m-get'])
+  expect(wanted('--server --only memory-peak --skip s3-4k,get')).toEqual(['memory-peak', 's3-1m-put', 's3-8m-put'])
 })
 
 test('arguments and variables are passed to Sepiola', () => {
@@ -43,6 +64,13 @@ test.each([
   ['--server --only rados', "no scenario 'rados'"],
   ['--server --skip s3', 'omits every load'],
   ['--only start --skip start', 'omits every selected scenario'],
+  ['--release main', 'invalid --release main'],
+  ['--side a', 'expected NAME=COMMAND'],
+  ['--side a:b=c', 'invalid --side name'],
+  ['--side a=b --side a=c', 'is taken'],
+  ['--side minio=a', 'is taken'],
+  ['--side a=b --peer ceph', 'cannot be used with'],
+  ['--skip ceph:nothing', "no scenario 'nothing'"],
   ['--keys 999', 'invalid --keys 999'],
   ['--sepiola-env A', 'expected NAME=VALUE'],
 ])('%s is refused', (line, message) => {

@@ -1,16 +1,16 @@
 import { expect, test } from 'vitest'
 import { Figures, type Source } from '../../bench/figures.ts'
-import { cpuTable, lineOf, median, pageTable, table } from '../../bench/report.ts'
+import { costTable, lineOf, median, pageTable, table } from '../../bench/report.ts'
 import { clusterRows, type Row, serverRows } from '../../bench/rows.ts'
 
 const rate: Row = { name: 'a', what: 'Writes', unit: 'op/s', target: 2, disk: 'write' }
 const memory: Row = { name: 'b', what: 'Memory', unit: 'MiB', target: 0.7, targetPeer: 'minio' }
 const peers = ['minio', 'garage'] as const
 
-function line(row: Row, values: Partial<Record<Source, number[]>>) {
+function line(row: Row, values: Record<Source, number[]>, others: readonly string[] = peers) {
   const figures = new Figures(() => {})
-  for (const [source, list] of Object.entries(values)) for (const value of list) figures.add(row.name, source as Source, { value })
-  return lineOf(row, figures, peers)
+  for (const [source, list] of Object.entries(values)) for (const value of list) figures.add(row.name, source, { value })
+  return lineOf(row, figures, others)
 }
 const cellsOf = (text: string): string[][] =>
   text.split('\n').map((row) =>
@@ -55,9 +55,29 @@ test("the manual's table has ranges and fio, but no targets", () => {
   ])
 })
 
-test('CPU times are shown for the processes that were measured', () => {
+test('a release and a custom side each have a ratio, and no target refers to them', () => {
+  const others = ['9d14cb47', 'minio', 'other']
+  const one = line(rate, { sepiola: [200], '9d14cb47': [250], minio: [100], other: [400] }, others)
+  const [head, , body] = cellsOf(table([one], others))
+  expect(head?.slice(5, 8)).toEqual(['Ratio to 9d14cb47', 'Ratio to MinIO', 'Ratio to other'])
+  expect(body?.slice(5)).toEqual(['0.80', '2.00', '0.50', '', '>= 2', 'yes'])
+})
+
+test("the rate of a new server is divided by the same side's warm rate, if that was measured", () => {
   const figures = new Figures(() => {})
-  figures.add('a', 'sepiola', { value: 1, osdUs: 7, othersUs: 5, clientUs: 3 })
+  for (const value of [100, 200, 900]) figures.add('warm', 'sepiola', { value })
+  for (const side of ['sepiola', 'minio']) figures.add('a', side, { value: 80 })
+  const cold = lineOf({ ...rate, warmRow: 'warm' }, figures, peers)
+  expect(cellsOf(table([cold], peers))[2]?.slice(1, 3)).toEqual(['80 op/s, 0.40 of warm', '80 op/s'])
+})
+
+test('costs are shown for the processes that were measured, and a traced turn contributes only its system calls', () => {
+  const figures = new Figures(() => {})
+  figures.add('a', 'sepiola', { value: 9, osdUs: 7, othersUs: 5, clientUs: 3, faults: 0 })
+  figures.addTraced('a', 'sepiola', { value: 1, osdUs: 70, faults: 50, calls: 6 })
   figures.add('a', 'ceph', { value: 1, clientUs: 4 })
-  expect(cellsOf(cpuTable([lineOf(rate, figures, ['ceph'])], ['ceph']))[3]).toEqual(['Writes', 'OSDs 7, others 5, client 3', 'client 4'])
+  expect(cellsOf(costTable([lineOf(rate, figures, ['ceph'])], ['ceph'])).slice(3, 5)).toEqual([
+    ['Writes', 'Sepiola', '9 op/s', '12', '7', '0', '6', '3'],
+    ['Writes', 'Ceph', '1 op/s', '', '', '', '', '4'],
+  ])
 })

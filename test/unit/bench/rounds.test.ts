@@ -32,6 +32,12 @@ test('each of three sides is first in one of three rounds, directly after the di
   )
 })
 
+test('a side is not woken for work that it skips', async () => {
+  const { events, work, rounds } = setUp(['sepiola', 'minio'], { skipped: new Map([['minio', ['a']]]) })
+  await rounds.measure([work])
+  expect(events).toEqual(['wake sepiola', 'sepiola'])
+})
+
 test('work that writes gigabytes comes last', async () => {
   const { events, work, rounds } = setUp(['sepiola'])
   const heavy: Work<Server> = { rows: ['a'], isHeavy: true, run: async () => ({ a: { value: events.push('heavy') } }) }
