@@ -2,8 +2,9 @@
 //
 // - Every request has an account. Closing the account releases all that the request holds, however the request ended.
 // - A transfer never waits for memory. It may hold as much as is still free, and always a minimum, so it continues in smaller pieces.
-// - Work that cannot be split, such as a listing, waits in a queue, with a timeout. Requests that wait while they hold memory could
-//   block each other, so they may pass the queue.
+// - Work that cannot be split, such as a listing, waits in a queue for as long as the queue moves. The minimums of many transfers can
+//   fill the budget, so this work has a minimum too: on each thread, one overdue request at a time overdraws the budget.
+// - Requests that wait while they hold memory could block each other, so they may pass the queue.
 // - When memory is short, stalled clients give theirs up: a download drops what it can read again, and an upload writes out what it has.
 //   A client whose memory cannot be freed in this way is evicted, but only while other requests are waiting.
 // - The threads of a gateway share the limit. Each has its own queue, and tickets order the requests of all queues.
@@ -19,19 +20,23 @@ export { type MemoryAccount, MINIMUM_BYTES, memoryExhausted, type Reclaimable } 
 const STALLED_MS = 1000
 /** A client is evicted only if it has stalled this long, and a request has waited this long. */
 const EVICT_MS = 500
+/** A request may overdraw the budget if the queue has stood still this long. Stalled clients have given up their memory by then. */
+const OVERDRAW_MS = STALLED_MS
 /** Eviction is worthwhile for a client that holds more than this, and if such clients hold this part of the budget together. */
 const EVICT_MIN_BYTES = 2 * MINIMUM_BYTES
 const EVICT_MIN_SHARE = 1 / 8
 /** The part of the budget that may be in use even if no request runs: the read buffers of connections, and the bodies that they read ahead. */
 const STANDING_SHARE = 3 / 8
 const RECLAIM_EVERY_MS = 25
+/** A request fails if no request like it has got its memory for this long. */
 const QUEUE_TIMEOUT_MS = 30_000
 
 interface Waiter {
   readonly bytes: number
   readonly ticket: number
   readonly sinceMs: number
-  readonly timeoutMs: number
+  /** Undefined if the request cannot proceed without the memory. */
+  readonly timeoutMs: number | undefined
   readonly account: MemoryAccount
   readonly resolve: (isGranted: boolean) => void
 }
@@ -50,6 +55,10 @@ export class MemoryBudget implements AccountBudget {
   readonly #queue: Waiter[] = []
   #queuedBytes = 0
   #timer: TimerHandle | undefined
+  #overdraft: Waiter | undefined
+  /** When a request without a timeout last got its memory in the ordinary way, and in any way. */
+  #grantedMs = Number.NEGATIVE_INFINITY
+  #movedMs = Number.NEGATIVE_INFINITY
   #reclaimedMs = Number.NEGATIVE_INFINITY
 
   constructor(env: Pick<Env, 'clock' | 'timers'>, maxBytes: number, share?: BudgetShare) {
@@ -110,7 +119,7 @@ export class MemoryBudget implements AccountBudget {
   }
 
   /** For `MemoryAccount`. @returns true, without a promise, if the bytes are free now. */
-  enqueue(account: MemoryAccount, wanted: number, timeoutMs = QUEUE_TIMEOUT_MS): true | Promise<boolean> {
+  enqueue(account: MemoryAccount, wanted: number, timeoutMs?: number): true | Promise<boolean> {
     // A reservation that is larger than half of the budget must not wait for every other request to end.
     const bytes = Math.min(wanted, this.maxBytes / 2)
     if (wanted <= MINIMUM_BYTES || (this.#firstBytes === 0 && bytes <= this.freeBytes)) {
@@ -150,6 +159,7 @@ export class MemoryBudget implements AccountBudget {
   /** Grants what fits. The timer runs while a request waits on any thread. */
   #advance(): void {
     for (let next = this.#queue[0]; next && this.#fits(next); next = this.#queue[0]) this.#dequeue(next, true)
+    this.#overdraw()
     const [first] = this.#queue
     this.#table.setFirst(first)
     if (!first || !this.#table.isOldest(first.ticket)) this.#table.offer(this.maxBytes - this.usedBytes)
@@ -160,10 +170,23 @@ export class MemoryBudget implements AccountBudget {
     return this.usedBytes + bytes <= this.maxBytes && this.#table.isOldest(ticket)
   }
 
+  /** The request that has overdrawn the budget may do so again, because it could not end otherwise. */
+  #overdraw(): void {
+    if (this.#overdraft && this.#overdraft.account.bytes < this.#overdraft.bytes) this.#overdraft = undefined
+    const holder = this.#overdraft?.account
+    const next = this.#queue.find(({ account, timeoutMs }) => timeoutMs === undefined && (!holder || account === holder))
+    if (!next || (!holder && this.now() - Math.max(next.sinceMs, this.#grantedMs) < OVERDRAW_MS)) return
+    this.#overdraft ??= next
+    this.#dequeue(next, true)
+  }
+
   #dequeue(waiter: Waiter, isGranted: boolean): void {
     this.#queue.splice(this.#queue.indexOf(waiter), 1)
     this.#queuedBytes -= waiter.bytes
     waiter.resolve(isGranted)
+    if (!isGranted || waiter.timeoutMs !== undefined) return
+    this.#movedMs = this.now()
+    if (waiter.account !== this.#overdraft?.account) this.#grantedMs = this.#movedMs
   }
 
   /**
@@ -184,7 +207,8 @@ export class MemoryBudget implements AccountBudget {
 
   #tick(): void {
     const now = this.now()
-    const hasEnded = ({ account, sinceMs, timeoutMs }: Waiter): boolean => account.isAbandoned || now - sinceMs >= timeoutMs
+    const hasEnded = ({ account, sinceMs, timeoutMs }: Waiter): boolean =>
+      account.isAbandoned || now >= (timeoutMs === undefined ? Math.max(sinceMs, this.#movedMs) + QUEUE_TIMEOUT_MS : sinceMs + timeoutMs)
     for (const waiter of this.#queue.filter(hasEnded)) this.#dequeue(waiter, false)
     this.#advance()
     this.#unblock()

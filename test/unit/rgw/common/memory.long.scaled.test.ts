@@ -61,11 +61,26 @@ describe('the budget', () => {
     holder.close()
     pass(1000)
     expect(await Promise.all(waits)).toEqual([false, true, false])
-    const refused = second.reserve(MIB)
-    pass(30_000)
-    await expect(refused).rejects.toMatchObject({ code: 'SlowDown' })
     first.close()
     expect(budget.isIdle).toBe(true)
+  })
+
+  test('while transfers fill it, listings run one at a time, and fail only if the queue stops', async () => {
+    const { budget, pass } = budgetOf(10 * MIB)
+    for (let n = 0; n < 200; n++) budget.open().takePiece(MIB)
+    const transferBytes = budget.usedBytes
+    const listings = Array.from({ length: 10 }, () => budget.open())
+    const waits = listings.map((account) => account.reserve(4 * MIB))
+    for (const account of listings.slice(0, -2)) {
+      pass(20_000)
+      await waits.shift()
+      await account.reserve(MIB)
+      expect(budget.usedBytes).toBe(transferBytes + 5 * MIB)
+      account.close()
+    }
+    await waits.shift()
+    pass(30_000)
+    await expect(waits.shift()).rejects.toMatchObject({ code: 'SlowDown' })
   })
 
   test.each([
@@ -150,8 +165,8 @@ const untilAnswered = (clients: readonly RawClient[]): Promise<void> =>
 /** Reserves so much that every stalled download must drop its data. */
 async function makeMemoryShort(budget = memory, clients = 3): Promise<void> {
   using account = budget.open()
-  await account.reserve(budget.maxBytes / 2)
-  await account.reserve(budget.maxBytes / 2 - clients * (MINIMUM_BYTES / 2 + 1024))
+  for (const bytes of [budget.maxBytes / 2, budget.maxBytes / 2 - clients * (MINIMUM_BYTES / 2 + 1024)])
+    expect(await account.tryReserve(bytes, 30_000)).toBe(true)
 }
 
 const resumable = Object.entries(downloads).filter(([name]) => !/Select|listing/.test(name))
