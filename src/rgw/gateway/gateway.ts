@@ -32,13 +32,12 @@ import { usageNoteOf } from '../service/calls/usage-note.ts'
 import type { FetchJson } from '../storage/identities/provider-keys.ts'
 import { ownerFor } from '../storage/identities/requesters.ts'
 import type { MasterKeys } from '../storage/keys/master-keys.ts'
-import type { LogBatcher } from '../workers/logs/batcher.ts'
 import type { FaultPoint } from './faults.ts'
 import { peerOf } from './forwarding.ts'
 
 export interface GatewayOptions extends AuthenticatorOptions {
   readonly keys: MasterKeys
-  readonly logs: LogBatcher
+  readonly logs: S3Call['logs']
   readonly region: string
   readonly options: Options
   /** Fetches the configuration and keys of an identity provider. */
