@@ -4,6 +4,7 @@
 import { availableParallelism } from 'node:os'
 import { type ClusterLayout, type DaemonKind, daemonsOf } from '../../src/datadir/layout.ts'
 import { isInImage } from '../../src/datadir/server-folder.ts'
+import { SERVER_SEMI_SPACE_MIB } from '../../src/env/node/process/memory-settings.ts'
 import { thisRuntime } from '../../src/env/node/runtime.ts'
 import { containerLimit } from './container.ts'
 
@@ -22,7 +23,10 @@ const FLEXIBLE: Readonly<Record<DaemonKind, number>> = { mon: 0, osd: 50, mds: 3
 /** In MiB: the cost of each gateway thread after the first, and what it adds to the gateway's budget. */
 const THREAD = { fixed: 35, flexible: 15, budget: 8 }
 /** The OSD's one thread cannot keep more of them busy. */
-const GATEWAY_THREADS_MAX = 8
+export const GATEWAY_THREADS_MAX = 8
+/** The young generations of a server's threads grow as long as they fit in this part of its limit. */
+const YOUNG_SHARE = 0.1
+const LARGER_SEMI_SPACES_MIB = [8, 16, 32]
 const FACTOR_MIN = 0.25
 /** Larger caches and buffers gain nothing. */
 const FACTOR_MAX = 16
@@ -95,6 +99,8 @@ function divide(
   return { memoryBytes, addedThreads: usable, factor: Math.min(FACTOR_MAX, factor) }
 }
 
+const daemonSemiSpaceMib = (factor: number): number => (factor < 0.75 ? 4 : factor < 2 ? 8 : 16)
+
 /** @param cores the number of cores that a gateway may use. */
 export function memoryPlanOf(layout: ClusterLayout, mode: Mode, cores = 1): MemoryPlan {
   const { memoryBytes, addedThreads, factor } = divide(layout, mode, cores)
@@ -109,7 +115,7 @@ export function memoryPlanOf(layout: ClusterLayout, mode: Mode, cores = 1): Memo
     garbageBytes: scaled(16),
     osdGarbageBytes: memoryBytes === undefined || layout.store === 'memory' ? undefined : scaled(16),
     digestThreads: Math.max(1, Math.min(4, Math.floor(2 * factor))),
-    semiSpaceMib: factor < 0.75 ? 4 : factor < 2 ? 8 : 16,
+    semiSpaceMib: mode === 'inline' ? serverSemiSpaceMib(layout.memoryBytes) : daemonSemiSpaceMib(factor),
     heapGrowingPercent: factor < 2 ? 50 : 125,
     optionDefaults:
       memoryBytes === undefined ? {} : { osd_client_message_size_cap_bytes: scaled(16), mds_cache_inodes_max: Math.floor(10_000 * factor) },
@@ -120,5 +126,9 @@ export function memoryPlanOf(layout: ClusterLayout, mode: Mode, cores = 1): Memo
 export const canUseThreads = (): boolean =>
   thisRuntime.name === 'Node' && availableParallelism() > 1 && (process.permission?.has('worker') ?? true)
 
-export const serverPlanOf = (layout: ClusterLayout): MemoryPlan =>
-  memoryPlanOf(layout, 'inline', canUseThreads() ? availableParallelism() : 1)
+/** Returns half of the young generation of each of a server's threads, in MiB. @param memoryBytes the given or saved limit. */
+export function serverSemiSpaceMib(memoryBytes = defaultLimit(0) ?? 0, cores = availableParallelism()): number {
+  const heaps = 1 + Math.min(cores, GATEWAY_THREADS_MAX)
+  const mib = Number.isFinite(memoryBytes) ? (YOUNG_SHARE * memoryBytes) / (2 * heaps * MIB) : 0
+  return LARGER_SEMI_SPACES_MIB.findLast((size) => size <= mib) ?? SERVER_SEMI_SPACE_MIB
+}

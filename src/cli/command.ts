@@ -143,6 +143,7 @@ export async function main(
     if (given.protocol === 'ceph' && localCommands.has(verb ?? '')) throw new UsageError(`'${verb}' cannot be used with --protocol ceph`)
     if (startDaemons.has(verb ?? '')) (await import('../env/node/runtime.ts')).assertRunsDaemons()
     if (io.ownsProcess && followContainer.has(verb ?? '')) (await import('../../cluster/internal.ts')).adoptContainerLimit()
+    if (io.ownsProcess && verb === 'server') (await import('./server/young-generation.ts')).sizeYoungGeneration(rest.slice(1))
     const globals = given.conf === undefined ? given : await (await import('./common/conf.ts')).withConf(given, verb)
     return await runWithConnection(rest, globals, io, connection)
   } catch (error) {

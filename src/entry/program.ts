@@ -10,12 +10,10 @@ import { restartWithMemorySettings } from '../env/node/process/memory-settings.t
 import { onInterrupt, typedArguments } from '../env/node/program.ts'
 import { installDashboard } from './dashboard.ts'
 
-/** A server has two heaps, so each gets a small young generation. */
-const SERVER_SEMI_SPACE_MIB = 4
 /** The first words that are neither flags nor the values of flags. This is only a guess, because a few global flags have no value. */
 const [command, subcommand] = process.argv.slice(2).filter((word, n, all) => !word.startsWith('-') && !/^-[^=]*$/.test(all[n - 1] ?? ''))
 const isServer = command === 'server'
-if (isServer || (command === 'service' && subcommand === 'run')) restartWithMemorySettings(SERVER_SEMI_SPACE_MIB)
+if (isServer || (command === 'service' && subcommand === 'run')) restartWithMemorySettings()
 
 installDashboard()
 

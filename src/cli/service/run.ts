@@ -21,6 +21,8 @@ function readyText(cluster: Cluster): string {
 
 async function serve({ dir, waitSeconds, variables, server }: ServiceArguments, globals: Globals, io: CliIo): Promise<void> {
   assertRunsDaemons()
+  if (server && variables !== undefined) process.env['SEPIOLA_CONFIG_ENV_FILE'] = variables
+  if (server) (await import('../server/young-generation.ts')).sizeYoungGeneration(server.argv)
   createPrivateFiles()
   const { signal } = io
   const report = (text: string): void => io.err(io.format === 'plain' ? text : JSON.stringify({ message: text }))
@@ -39,7 +41,6 @@ async function serve({ dir, waitSeconds, variables, server }: ServiceArguments, 
     return notify('READY=1', `STATUS=${readyText(cluster)}`)
   }
   if (server) {
-    if (variables !== undefined) process.env['SEPIOLA_CONFIG_ENV_FILE'] = variables
     await (await import('../server/run.ts')).serveFolder(server.argv, globals, io, onReady)
     return
   }

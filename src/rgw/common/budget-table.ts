@@ -35,11 +35,6 @@ const bytesFor = (threads: number): number => (threads * ROW + 1) * Int32Array.B
 
 export const newSharedBudget = (threads: number): SharedArrayBuffer => new SharedArrayBuffer(bytesFor(threads))
 
-/** Releases all that a thread held or waited for. Call it after the thread has ended. */
-export function clearBudgetShare(buffer: SharedArrayBuffer, thread: number): void {
-  new Int32Array(buffer).fill(0, thread * ROW, (thread + 1) * ROW)
-}
-
 export class BudgetTable {
   readonly threads: number
   readonly #cells: Int32Array

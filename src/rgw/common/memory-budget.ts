@@ -13,7 +13,7 @@ import type { Env, TimerHandle } from '../../env/mod.ts'
 import { type BudgetShare, BudgetTable, Figure } from './budget-table.ts'
 import { type AccountBudget, MemoryAccount, MINIMUM_BYTES, type Reclaimable } from './memory-account.ts'
 
-export { type BudgetShare, clearBudgetShare, newSharedBudget } from './budget-table.ts'
+export { type BudgetShare, newSharedBudget } from './budget-table.ts'
 export { type MemoryAccount, MINIMUM_BYTES, memoryExhausted, type Reclaimable } from './memory-account.ts'
 
 /** A client that has made no progress for this long is stalled. The time shrinks as the queue grows. */

@@ -2,7 +2,7 @@
 import { afterEach, expect, test, vi } from 'vitest'
 import { adoptContainerLimit, ignoreContainerLimit } from '../../../cluster/memory/container.ts'
 import { memoryNotes, withMemoryLimit } from '../../../cluster/memory/limit.ts'
-import { leastMemoryBytes, MIB, memoryPlanOf } from '../../../cluster/memory/plan.ts'
+import { leastMemoryBytes, MIB, memoryPlanOf, serverSemiSpaceMib } from '../../../cluster/memory/plan.ts'
 import { Options } from '../../../src/base/mod.ts'
 import { memoryLimit } from '../../../src/cli/lifecycle/up.ts'
 import { type ClusterLayout, daemonsOf } from '../../../src/datadir/layout.ts'
@@ -77,6 +77,12 @@ test('a server has a gateway thread for each core, up to 8 and as far as its lim
   expect([214, 349, 350, 400, 9000].map((mib) => plan(4, mib).gatewayThreads)).toEqual([1, 1, 2, 3, 4])
   expect(plan(64, 214)).toEqual(plan(1, 214))
   expect(plan(4).gatewayBytes).toBeGreaterThan(plan(2).gatewayBytes)
+})
+
+test("a server's young generations grow with its limit, within a tenth of it", () => {
+  const limits = [214, 479, 480, 960, 1920, 2 ** 20, Number.POSITIVE_INFINITY]
+  expect(limits.map((mib) => serverSemiSpaceMib(mib * MIB, 2))).toEqual([4, 4, 8, 16, 32, 32, 4])
+  expect(serverSemiSpaceMib(1920 * MIB, 64)).toBe(8)
 })
 
 test('an option that is set overrides the default from the limit, which applies again when it is removed', () => {

@@ -22,6 +22,11 @@ export const semiSpaceOption = (mib: number): string => `${SEMI_SPACE_OPTION}=${
 export const hasSemiSpaceOption = (): boolean =>
   [...process.execArgv, process.env['NODE_OPTIONS'] ?? ''].some((word) => word.replaceAll('_', '-').includes(SEMI_SPACE_OPTION))
 
+/** A server has a heap for each thread, so each gets a small young generation unless its memory limit pays for more. */
+export const SERVER_SEMI_SPACE_MIB = 4
+/** Holds the pid of a process whose first option is a size that the program chose itself. */
+const OWN_OPTION_VARIABLE = 'SEPIOLA_SEMI_SPACE_PID'
+
 const O_ACCMODE = 0o3
 const O_CLOEXEC = 0o2000000
 
@@ -77,10 +82,22 @@ function wouldLoseState(): boolean {
  * Replaces this process with the same command, under the settings that the user has not chosen. The pid and the standard streams stay the
  * same. Call it before anything has been read or written. It returns if the settings are in place or cannot be applied.
  */
-export function restartWithMemorySettings(semiSpaceMib: number): void {
-  const options = hasSemiSpaceOption() ? [] : [semiSpaceOption(semiSpaceMib)]
-  const isSet = options.length === 0 && Object.keys(MALLOC_SETTINGS).every((name) => name in process.env)
-  if (isSet || thisRuntime.name !== 'Node' || process.platform !== 'linux' || wouldLoseState()) return
+export function restartWithMemorySettings(): void {
+  if (!hasSemiSpaceOption())
+    restart([semiSpaceOption(SERVER_SEMI_SPACE_MIB), ...process.execArgv], { [OWN_OPTION_VARIABLE]: String(process.pid) })
+  else if (!Object.keys(MALLOC_SETTINGS).every((name) => name in process.env)) restart(process.execArgv)
+}
+
+export const canResizeSemiSpace = (): boolean => process.env[OWN_OPTION_VARIABLE] === String(process.pid)
+
+/** Replaces the process once more, if `restartWithMemorySettings` has chosen a different size. */
+export function restartWithSemiSpace(mib: number): void {
+  const [chosen, ...others] = process.execArgv
+  if (canResizeSemiSpace() && chosen !== semiSpaceOption(mib)) restart([semiSpaceOption(mib), ...others])
+}
+
+function restart(options: readonly string[], variables: NodeJS.ProcessEnv = {}): void {
+  if (thisRuntime.name !== 'Node' || process.platform !== 'linux' || wouldLoseState()) return
   const [program = process.execPath, ...words] = process.argv
-  process.execve?.(process.execPath, [program, ...options, ...process.execArgv, ...words], { ...MALLOC_SETTINGS, ...process.env })
+  process.execve?.(process.execPath, [program, ...options, ...words], { ...MALLOC_SETTINGS, ...process.env, ...variables })
 }

@@ -2,7 +2,7 @@
 import { expect, test, vi } from 'vitest'
 import type { Env } from '../../../../src/env/mod.ts'
 import { createNodeEnv } from '../../../../src/env/node/mod.ts'
-import { clearBudgetShare, MemoryBudget, newSharedBudget } from '../../../../src/rgw/common/memory-budget.ts'
+import { MemoryBudget, newSharedBudget } from '../../../../src/rgw/common/memory-budget.ts'
 
 const MIB = 1 << 20
 
@@ -21,7 +21,7 @@ function twoThreads(maxBytes: number) {
   }
   const buffer = newSharedBudget(2)
   const budgetOf = (thread: number): MemoryBudget => new MemoryBudget(env, maxBytes, { buffer, thread })
-  return { a: budgetOf(0), b: budgetOf(1), buffer, pass, ticks }
+  return { a: budgetOf(0), b: budgetOf(1), pass, ticks }
 }
 
 test('requests get the memory that another thread frees in the order of their arrival, without a timer', async () => {
@@ -68,14 +68,4 @@ test("requests of different threads that wait for each other's memory all finish
   for (let n = 0; n < 3; n++) await pass(25)
   await Promise.all(requests)
   expect(a.usedBytes).toBe(0)
-})
-
-test('the memory of a thread that has ended is free again', async () => {
-  const { a, b, buffer, pass } = twoThreads(4 * MIB)
-  await a.open().reserve(4 * MIB)
-  const waiting = b.open().reserve(MIB)
-  clearBudgetShare(buffer, 0)
-  await pass(25)
-  await waiting
-  expect(b.usedBytes).toBe(MIB)
 })
