@@ -1,6 +1,5 @@
 // XXH32 (seed 0) of 4096-byte pieces, four pieces at a time. Their rounds are independent, and each round's four lanes form one vector.
 // biome-ignore-all lint/correctness/noPrecisionLoss: AssemblyScript has 64-bit integers
-// biome-ignore-all lint/correctness/noPrecisionLoss: AssemblyScript has whole numbers of 64 bits
 const PIECE: usize = 4096
 const P1: u32 = 0x9e3779b1
 const P2: u32 = 0x85ebca77

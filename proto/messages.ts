@@ -17,6 +17,7 @@ export const messageTypes = {
   CopyReply: { id: 22, codec: pb.CopyReply },
   OsdCommand: { id: 23, codec: pb.OsdCommand },
   OsdCommandReply: { id: 24, codec: pb.OsdCommandReply },
+  OsdLoans: { id: 25, codec: pb.OsdLoans },
 
   MonSubscribe: { id: 64, codec: pb.MonSubscribe },
   OsdMaps: { id: 65, codec: pb.OsdMaps },

@@ -215,6 +215,9 @@ async function runMds({ env, dir, layout, daemon, onFatal, options, log, monHost
   }
 }
 
+const blockFilesOf = (dir: string, { osds }: ClusterLayout): Map<number, string> =>
+  new Map(osds.map(({ id }) => [id, resolve(paths.data(dir, `osd.${id}`), 'block')]))
+
 async function runGateway(context: StartContext): Promise<RunningDaemon> {
   const { env, dir, layout, daemon, onFatal, parts, memory, options, log } = context
   const { image: _image, memory: _memory, options: _options, notice, onConnected, isFurtherThread, ...ofGateway } = parts
@@ -251,6 +254,7 @@ async function runGateway(context: StartContext): Promise<RunningDaemon> {
   const patience = isAmongOthers(dir, layout) ? { timeoutMs: 0 } : {}
   const rados = await Rados.connect({ monHosts: [...layout.monHosts], name, key, options: layout.options, ...patience }, { env, tracer })
   onConnected?.(rados)
+  if (layout.store !== 'memory') rados.useLocalOsds({ blockFiles: blockFilesOf(dir, layout) })
   followConfig(rados.monClient, options, log)
   await waitForOsds(rados, layout)
   const rgw = await startRgw({

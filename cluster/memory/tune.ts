@@ -1,6 +1,6 @@
 // Applies a memory plan to a process or thread that exists only to run daemons. A program that embeds a cluster keeps its own settings.
 import { setInterval } from 'node:timers'
-import { freeIdleSpares, limitArenas, limitSpares } from '../../src/base/mod.ts'
+import { freeIdleSpares, limitArenas, limitSlots, limitSpares } from '../../src/base/mod.ts'
 import type { DaemonKind } from '../../src/datadir/layout.ts'
 import {
   addBallast,
@@ -37,6 +37,7 @@ export function limitBuffers(plan: MemoryPlan, kind: DaemonKind, hasArenas = fal
   if (kind === 'osd' && osdGarbageBytes)
     limitBufferGarbage(spareBytes + (hasArenas ? plan.arenaBytes : plan.uploadBytes) + osdGarbageBytes, osdGarbageBytes)
   if (kind !== 'rgw') return
+  limitSlots(plan.gatewayBytes / threads)
   limitDigestThreads(plan.digestThreads)
   limitBufferGarbage((plan.gatewayBytes + plan.spareBytes / 2) / threads + plan.garbageBytes, plan.garbageBytes)
 }

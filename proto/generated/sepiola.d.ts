@@ -114,6 +114,7 @@ export namespace sepiola {
     src?: ObjectId.$Properties | null
     srcPool: number
     packed: boolean
+    leaseLength: number
     constructor(properties?: Op.$Properties)
     static encode(message: Op.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -148,6 +149,7 @@ export namespace sepiola {
       src?: ObjectId.$Properties | null
       srcPool?: number | null
       packed?: boolean | null
+      leaseLength?: number | null
     }
   }
   class OsdOp {
@@ -212,6 +214,40 @@ export namespace sepiola {
       version?: number | null
       offset?: number | null
       mtimeNs?: number | null
+    }
+  }
+  class BlockLoan {
+    id: number
+    osd: number
+    length: number
+    runs: number[]
+    sums: Uint8Array
+    constructor(properties?: BlockLoan.$Properties)
+    static encode(message: BlockLoan.$Properties): Uint8Array
+    /** @throws RangeError if the bytes are invalid. */
+    static decode(bytes: Uint8Array): BlockLoan
+  }
+  namespace BlockLoan {
+    interface $Properties {
+      id?: number | null
+      osd?: number | null
+      length?: number | null
+      runs?: number[] | null
+      sums?: Uint8Array | null
+    }
+  }
+  class OsdLoans {
+    renewed: number[]
+    returned: number[]
+    constructor(properties?: OsdLoans.$Properties)
+    static encode(message: OsdLoans.$Properties): Uint8Array
+    /** @throws RangeError if the bytes are invalid. */
+    static decode(bytes: Uint8Array): OsdLoans
+  }
+  namespace OsdLoans {
+    interface $Properties {
+      renewed?: number[] | null
+      returned?: number[] | null
     }
   }
   class AllocHint {

@@ -223,6 +223,7 @@ class Op {
     this.src = null
     this.srcPool = 0
     this.packed = false
+    this.leaseLength = 0
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeOp, m) }
@@ -282,6 +283,8 @@ function writeOp(m, b, p) {
   if (v != null && v !== 0) { b[p++] = 208; b[p++] = 1; p = w.writeU32(b, p, v) }
   v = m.packed
   if (v != null && v !== false) { b[p++] = 216; b[p++] = 1; p = w.writeU32(b, p, v ? 1 : 0) }
+  v = m.leaseLength
+  if (v != null && v !== 0) { b[p++] = 224; b[p++] = 1; p = w.writeU64(b, p, v) }
   return p
 }
 function readOp(b, p, to) {
@@ -318,6 +321,7 @@ function readOp(b, p, to) {
       case 202: e = w.readEnd(b, p, to); v = readObjectId(b, w.readTo, e); p = e; m.src = v; continue
       case 208: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.srcPool = v; continue
       case 216: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.packed = v; continue
+      case 224: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.leaseLength = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -452,6 +456,82 @@ function readOpResult(b, p, to) {
       case 64: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.version = v; continue
       case 72: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.offset = v; continue
       case 80: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.mtimeNs = v; continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class BlockLoan {
+  constructor(m) {
+    this.id = 0
+    this.osd = 0
+    this.length = 0
+    this.runs = w.NONE
+    this.sums = w.NO_BYTES
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeBlockLoan, m) }
+  static decode(b) { return w.decode(readBlockLoan, b) }
+}
+function writeBlockLoan(m, b, p) {
+  let v, s
+  v = m.id
+  if (v != null && v !== 0) { b[p++] = 8; p = w.writeU64(b, p, v) }
+  v = m.osd
+  if (v != null && v !== 0) { b[p++] = 16; p = w.writeU32(b, p, v) }
+  v = m.length
+  if (v != null && v !== 0) { b[p++] = 24; p = w.writeU64(b, p, v) }
+  { const list = m.runs; if (list != null && list.length > 0) { b[p++] = 34; s = p++; for (let i = 0; i < list.length; i++) { v = list[i]; p = w.writeU32(b, p, v) } p = w.writeLength(b, s, p) } }
+  v = m.sums
+  if (v != null && v.length > 0) { b[p++] = 42; p = w.writeBytes(b, p, v) }
+  return p
+}
+function readBlockLoan(b, p, to) {
+  const m = new BlockLoan()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 8: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.id = v; continue
+      case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.osd = v; continue
+      case 24: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.length = v; continue
+      case 32: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; w.countItem(); if (m.runs === w.NONE) m.runs = [v]; else m.runs.push(v); continue
+      case 34: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; w.countItem(); if (m.runs === w.NONE) m.runs = [v]; else m.runs.push(v) } w.checkEnd(p, end); continue }
+      case 42: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; m.sums = v; continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class OsdLoans {
+  constructor(m) {
+    this.renewed = w.NONE
+    this.returned = w.NONE
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeOsdLoans, m) }
+  static decode(b) { return w.decode(readOsdLoans, b) }
+}
+function writeOsdLoans(m, b, p) {
+  let v, s
+  { const list = m.renewed; if (list != null && list.length > 0) { b[p++] = 10; s = p++; for (let i = 0; i < list.length; i++) { v = list[i]; p = w.writeU64(b, p, v) } p = w.writeLength(b, s, p) } }
+  { const list = m.returned; if (list != null && list.length > 0) { b[p++] = 18; s = p++; for (let i = 0; i < list.length; i++) { v = list[i]; p = w.writeU64(b, p, v) } p = w.writeLength(b, s, p) } }
+  return p
+}
+function readOsdLoans(b, p, to) {
+  const m = new OsdLoans()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 8: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.renewed === w.NONE) m.renewed = [v]; else m.renewed.push(v); continue
+      case 10: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.renewed === w.NONE) m.renewed = [v]; else m.renewed.push(v) } w.checkEnd(p, end); continue }
+      case 16: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.returned === w.NONE) m.returned = [v]; else m.returned.push(v); continue
+      case 18: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.returned === w.NONE) m.returned = [v]; else m.returned.push(v) } w.checkEnd(p, end); continue }
     }
     p = w.skip(b, p, to, t)
   }
@@ -15054,4 +15134,4 @@ function readStoreOmapLayer(b, p, to) {
   w.checkEnd(p, to)
   return m
 }
-export const sepiola = { CommandRequest, CommandReply, SubscribeRequest, MapUpdate, StatusRequest, StatusReply, Op, OsdOp, OpResult, AllocHint, OsdOpReply, OsdCommand, OsdCommandReply, SnapSet, SnapClone, WatchNotify, WatcherInfo, WatcherList, NotifyAck, NotifyResult, PgList, PgListReply, CopyQuery, CopyReply, Subscription, MonSubscribe, OsdMaps, MonMaps, ConfigUpdate, MonCommand, MonCommandReply, MonGetVersion, MonGetVersionReply, AuthGetTickets, Ticket, ServiceSecret, AuthTickets, ServiceSecrets, OsdBoot, OsdBeacon, OsdFailure, OsdMapOffer, OsdAlive, OsdPgReadyToMerge, OsdPgTemp, OsdMarkMeDown, PgStat, OsdStat, PgStats, PgStatsAck, LogEntry, ServiceBeacon, ClusterLog, ClusterLogAck, DumpFrame, Addr, PgId, Eversion, ReqId, ObjectId, KeyValue, MonInfo, MonMap, MonRecovery, PoolSnap, ReservedSnaps, PoolInfo, PgMerge, ErasureProfile, OsdInfo, PgOsds, PgPrimary, UpmapItems, BlocklistEntry, OsdMap, OsdMapIncremental, PgScrubInfo, UnreadableObject, OsdScrub, ScrubReserve, ScrubMapRequest, ScrubObject, ScrubAttr, ScrubLogged, ScrubMap, BackupPool, BackupSecret, BackupAttributes, BackupRadosObject, BackupSnapshots, BackupSnapshot, BackupBucket, BucketRestore, LockLocker, LockState, LockLockOp, LockUnlockOp, LockBreakOp, LockGetInfoOp, LockAssertOp, LockSetCookieOp, LockNames, RefcountOp, RefcountRefs, RefcountState, NumopsOp, VersionState, VersionCond, VersionConds, ClsLogEntry, LogHeader, LogAddOp, LogListOp, LogListReply, LogTrimOp, CasRef, CasRefs, CasOp, RgwPrepareOp, RgwCompleteOp, RgwListOp, RgwIndexEntry, RgwListReply, MdsInfo, MdsMap, FsMap, FsMaps, MdsBeacon, MdsFailure, MdsBeaconReply, FileLayout, TimeSpec, RStat, MdsSnapContext, InodeStat, CapGrant, DentryStat, ClientSession, ClientReconnect, ReconnectCap, ClientRequest, CapRelease, ClientReply, SnapInfo, FsStat, FileLock, ClientCaps, ClientCapRelease, ClientSnap, ClientSnapAck, ClientQuota, MdsCommand, MdsCommandReply, MdsLink, MdsLinks, MdsInode, MdsDentry, MdsFnode, MdsUpdate, MdsEvent, MdsJournalHeader, MdsSessionRecord, MdsCompleted, MdsCounter, MdsVoucher, MdsVoucherKey, MdsPurgeItem, MdsOpenFile, MdsSnapRecord, StoreEntry, MonPaxos, MonJoin, MonRefusal, MonForward, MonForwardReply, MonRoute, MonMemory, StoreWriteRecord, MonTransaction, MonIdentity, PaxosPending, AuthEntity, AuthServiceSecrets, AuthServiceSecret, StoredAnswer, StoredLogEntries, StoredLogEntry, HealthWebhookState, PgMapMemory, MsgrHello, MsgrChallenge, MsgrProof, MsgrReady, MsgrRefuse, MsgrBye, TicketContents, SealedTicket, ObjectInfo, ObjectSnaps, ObjectClone, PgHistory, PgInfo, PgFastInfo, PgLogEntry, PgLogDup, PgLogSegment, PgMissingItem, PastInterval, PastIntervals, PgRecord, OsdSuperblock, PgQuery, PgNotify, PgLogMsg, PgInfoMsg, PgRemove, LeaseItem, PgLease, PgLeaseAck, StoreChange, RepOp, EcRead, EcReadReply, EcRollForward, RepOpReply, PgPull, PgPush, PgPushReply, PgScan, ScanItem, PgScanReply, PgBackfillProgress, BackfillReserve, OsdPing, CopyGet, CopyGetReply, CopyPiece, RgwPair, RgwZone, RgwStorageClass, RgwAccessKey, RgwServiceAccount, RgwQuota, RgwUser, RgwSignOn, RgwSwiftItem, RgwTableHeader, RgwAccount, RgwMember, RgwGroup, RgwManagedPolicy, RgwPolicyVersion, RgwRole, RgwOidcProvider, RgwSecret, RgwBucket, RgwGrant, RgwAcl, RgwSetting, RgwUserBuckets, RgwUserBucket, RgwBucketChange, RgwGateway, RgwChecksum, RgwDirEntry, RgwTotals, RgwVersion, RgwLock, RgwPending, RgwWriterSession, RgwPiece, RgwManifest, RgwMetadata, RgwLargeObject, RgwCrypt, RgwHead, RgwUpload, RgwPart, RgwGcEntry, RgwUsage, RgwUsageCategory, RgwTopic, RgwEvent, RgwReplication, RgwDestinationState, RgwVersionInTransit, RgwReplicationTarget, RgwReplicationEntry, RgwReplicationScan, RgwReplica, RgwMigration, RgwMigratedSetting, RgwPushedVersion, StateHead, StatePair, StateRecord, StoreSuperblock, StoreStats, StoreCheckpoint, StoreRecord, StoreTravelled, StoreSpan, StoreCollection, StorePart, StoreAttr, StoreExtents, StoreOnode, StoreOmapLayer }
+export const sepiola = { CommandRequest, CommandReply, SubscribeRequest, MapUpdate, StatusRequest, StatusReply, Op, OsdOp, OpResult, BlockLoan, OsdLoans, AllocHint, OsdOpReply, OsdCommand, OsdCommandReply, SnapSet, SnapClone, WatchNotify, WatcherInfo, WatcherList, NotifyAck, NotifyResult, PgList, PgListReply, CopyQuery, CopyReply, Subscription, MonSubscribe, OsdMaps, MonMaps, ConfigUpdate, MonCommand, MonCommandReply, MonGetVersion, MonGetVersionReply, AuthGetTickets, Ticket, ServiceSecret, AuthTickets, ServiceSecrets, OsdBoot, OsdBeacon, OsdFailure, OsdMapOffer, OsdAlive, OsdPgReadyToMerge, OsdPgTemp, OsdMarkMeDown, PgStat, OsdStat, PgStats, PgStatsAck, LogEntry, ServiceBeacon, ClusterLog, ClusterLogAck, DumpFrame, Addr, PgId, Eversion, ReqId, ObjectId, KeyValue, MonInfo, MonMap, MonRecovery, PoolSnap, ReservedSnaps, PoolInfo, PgMerge, ErasureProfile, OsdInfo, PgOsds, PgPrimary, UpmapItems, BlocklistEntry, OsdMap, OsdMapIncremental, PgScrubInfo, UnreadableObject, OsdScrub, ScrubReserve, ScrubMapRequest, ScrubObject, ScrubAttr, ScrubLogged, ScrubMap, BackupPool, BackupSecret, BackupAttributes, BackupRadosObject, BackupSnapshots, BackupSnapshot, BackupBucket, BucketRestore, LockLocker, LockState, LockLockOp, LockUnlockOp, LockBreakOp, LockGetInfoOp, LockAssertOp, LockSetCookieOp, LockNames, RefcountOp, RefcountRefs, RefcountState, NumopsOp, VersionState, VersionCond, VersionConds, ClsLogEntry, LogHeader, LogAddOp, LogListOp, LogListReply, LogTrimOp, CasRef, CasRefs, CasOp, RgwPrepareOp, RgwCompleteOp, RgwListOp, RgwIndexEntry, RgwListReply, MdsInfo, MdsMap, FsMap, FsMaps, MdsBeacon, MdsFailure, MdsBeaconReply, FileLayout, TimeSpec, RStat, MdsSnapContext, InodeStat, CapGrant, DentryStat, ClientSession, ClientReconnect, ReconnectCap, ClientRequest, CapRelease, ClientReply, SnapInfo, FsStat, FileLock, ClientCaps, ClientCapRelease, ClientSnap, ClientSnapAck, ClientQuota, MdsCommand, MdsCommandReply, MdsLink, MdsLinks, MdsInode, MdsDentry, MdsFnode, MdsUpdate, MdsEvent, MdsJournalHeader, MdsSessionRecord, MdsCompleted, MdsCounter, MdsVoucher, MdsVoucherKey, MdsPurgeItem, MdsOpenFile, MdsSnapRecord, StoreEntry, MonPaxos, MonJoin, MonRefusal, MonForward, MonForwardReply, MonRoute, MonMemory, StoreWriteRecord, MonTransaction, MonIdentity, PaxosPending, AuthEntity, AuthServiceSecrets, AuthServiceSecret, StoredAnswer, StoredLogEntries, StoredLogEntry, HealthWebhookState, PgMapMemory, MsgrHello, MsgrChallenge, MsgrProof, MsgrReady, MsgrRefuse, MsgrBye, TicketContents, SealedTicket, ObjectInfo, ObjectSnaps, ObjectClone, PgHistory, PgInfo, PgFastInfo, PgLogEntry, PgLogDup, PgLogSegment, PgMissingItem, PastInterval, PastIntervals, PgRecord, OsdSuperblock, PgQuery, PgNotify, PgLogMsg, PgInfoMsg, PgRemove, LeaseItem, PgLease, PgLeaseAck, StoreChange, RepOp, EcRead, EcReadReply, EcRollForward, RepOpReply, PgPull, PgPush, PgPushReply, PgScan, ScanItem, PgScanReply, PgBackfillProgress, BackfillReserve, OsdPing, CopyGet, CopyGetReply, CopyPiece, RgwPair, RgwZone, RgwStorageClass, RgwAccessKey, RgwServiceAccount, RgwQuota, RgwUser, RgwSignOn, RgwSwiftItem, RgwTableHeader, RgwAccount, RgwMember, RgwGroup, RgwManagedPolicy, RgwPolicyVersion, RgwRole, RgwOidcProvider, RgwSecret, RgwBucket, RgwGrant, RgwAcl, RgwSetting, RgwUserBuckets, RgwUserBucket, RgwBucketChange, RgwGateway, RgwChecksum, RgwDirEntry, RgwTotals, RgwVersion, RgwLock, RgwPending, RgwWriterSession, RgwPiece, RgwManifest, RgwMetadata, RgwLargeObject, RgwCrypt, RgwHead, RgwUpload, RgwPart, RgwGcEntry, RgwUsage, RgwUsageCategory, RgwTopic, RgwEvent, RgwReplication, RgwDestinationState, RgwVersionInTransit, RgwReplicationTarget, RgwReplicationEntry, RgwReplicationScan, RgwReplica, RgwMigration, RgwMigratedSetting, RgwPushedVersion, StateHead, StatePair, StateRecord, StoreSuperblock, StoreStats, StoreCheckpoint, StoreRecord, StoreTravelled, StoreSpan, StoreCollection, StorePart, StoreAttr, StoreExtents, StoreOnode, StoreOmapLayer }

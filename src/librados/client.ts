@@ -8,6 +8,7 @@ import { Tracer } from '../trace/mod.ts'
 import { limitedCall } from './call-limits.ts'
 import { type ConnectContext, type ConnectOptions, connectWith } from './connect.ts'
 import { type DescribeOptions, describeObject } from './describe-object.ts'
+import { LocalOsds, type LocalSettings } from './local/local-osds.ts'
 import { ClusterLog } from './monitors/cluster-log.ts'
 import { reportedCause } from './monitors/reported-cause.ts'
 import { clusterStats } from './monitors/stats.ts'
@@ -451,6 +452,10 @@ export class Rados implements RadosClient, AsyncDisposable {
     if (limitMs > 0 && !hasOwnLimit) this.#options.set('rados_mon_op_timeout_ms', limitMs, 'override')
     else this.#options.unset('rados_mon_op_timeout_ms', 'override')
     this.#objecter.limitStalls({ limitMs, knownCause, askMonitors: () => reportedCause(this) })
+  }
+  /** @internal Lets large data bypass the messages while all OSDs are on this machine. */
+  useLocalOsds(settings: LocalSettings): void {
+    this.#objecter.local = new LocalOsds(this.env, this.#objecter, settings)
   }
   /** @internal */
   get options(): Options {

@@ -103,6 +103,15 @@ export interface StagedData {
   release(): void
 }
 
+/** @internal Blocks of the block file that keep their contents until they are released. */
+export interface HeldBlocks {
+  /** The number of bytes for which they are held. */
+  readonly length: number
+  readonly runs: readonly { readonly start: number; readonly count: number }[]
+  readonly sums: Uint32Array
+  release(): void
+}
+
 export interface ObjectStat {
   readonly size: number
 }
@@ -181,6 +190,11 @@ export interface ObjectStore {
   stat(cid: CollectionId, oid: ObjectKey): Promise<ObjectStat | undefined>
   /** Reads a range, which is cut off at the end of the object. Holes read as zeros. @throws SepiolaError ENOENT, EIO. */
   read(cid: CollectionId, oid: ObjectKey, offset: number, length: number): Promise<Uint8Array>
+  /**
+   * @internal Holds the blocks of a range, for a reader of the block file. It reads and verifies nothing.
+   * @returns undefined if the range must be read with `read`, for example because it has holes.
+   */
+  lease?(cid: CollectionId, oid: ObjectKey, offset: number, length: number): MaybePromise<HeldBlocks | undefined>
   /** Injects a fault: `read` of this object fails with EIO until the object is removed or overwritten, or the store is closed. */
   injectReadError(cid: CollectionId, oid: ObjectKey): void
   /** Returns the allocated ranges within [offset, offset+length), for sparse reads. @throws SepiolaError ENOENT. */

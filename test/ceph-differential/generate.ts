@@ -110,7 +110,7 @@ function stepTables(random: SimRandom, objects: number, current: () => { object:
         ['numops', 'absent'],
       ]),
   }
-  const reads: Arguments<ReadOp<[]>> = {
+  const reads: Omit<Arguments<ReadOp<[]>>, 'leaseOrRead'> = {
     ...guards,
     stat: () => [],
     read: () => [offset(), maybe(length())],

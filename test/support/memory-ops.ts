@@ -290,6 +290,9 @@ export class Reader implements ReadOp<readonly unknown[]> {
     const { size, version, mtimeMs } = this.#must()
     return this.#push({ size, version, mtime: new Date(mtimeMs) } satisfies ObjectStat)
   }
+  leaseOrRead(offset: number, length: number) {
+    return this.read(offset, length)
+  }
   read(offset = 0, length?: number) {
     const object = this.#must()
     const end = length === undefined ? object.size : Math.min(object.size, offset + length)

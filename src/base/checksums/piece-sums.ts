@@ -29,13 +29,14 @@ function notedSums({ buffer, byteOffset, byteLength }: Uint8Array): Uint32Array 
  * needs.
  */
 const BATCH = 16
+/** The address of the results. The memory before it holds a copied batch, or a slot's tables. */
+const SUMS_AT = BATCH * PIECE_BYTES
 function load(): { hash(count: number): void; data: Uint8Array; sums: Uint32Array } {
   const { memory, sums } = newArena()
-  const dataBytes = BATCH * PIECE_BYTES
   return {
-    hash: (count) => sums(0, count, dataBytes),
-    data: new Uint8Array(memory.buffer, 0, dataBytes),
-    sums: new Uint32Array(memory.buffer, dataBytes, BATCH),
+    hash: (count) => sums(0, count, SUMS_AT),
+    data: new Uint8Array(memory.buffer, 0, SUMS_AT),
+    sums: new Uint32Array(memory.buffer, SUMS_AT, BATCH),
   }
 }
 let hasher: ReturnType<typeof load> | undefined
@@ -54,8 +55,8 @@ export function hashPiecesInto(sums: Uint32Array, data: Uint8Array, first: numbe
   const arena = whole - at >= 4 ? arenaOf(data) : undefined
   if (arena) {
     const count = (whole - at) & ~3
-    arena.sums(data.byteOffset + at * PIECE_BYTES, count, 0)
-    sums.set(new Uint32Array(data.buffer, 0, count), at)
+    arena.sums(data.byteOffset + at * PIECE_BYTES, count, SUMS_AT)
+    sums.set(new Uint32Array(data.buffer, SUMS_AT, count), at)
     at += count
   }
   while (whole - at >= 4) {

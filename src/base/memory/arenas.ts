@@ -17,7 +17,7 @@ export const ARENA_BYTES_MIN = 512 << 10
 export const ARENA_BYTES_MAX = 16 << 20
 const PAGE_BYTES = 64 << 10
 /** The module's initial memory is reserved for its own use. */
-const DATA_AT = 5 * PAGE_BYTES
+export const ARENA_DATA_AT = 5 * PAGE_BYTES
 /** The limit for all arenas: in use, released, or lost to the garbage collector. By default it allows 16 writes of 4 MiB, with a margin. */
 let bytesMax = 80 << 20
 export function limitArenas(maxBytes: number): void {
@@ -27,7 +27,7 @@ export function limitArenas(maxBytes: number): void {
 let instantiate: (() => Arena) | undefined
 /** Creates an arena that has no space for data yet. */
 export const newArena = (): Arena => (instantiate ??= compile<Arena>(pieceSumsWasm))()
-const capacityOf = ({ memory }: Arena): number => memory.buffer.byteLength - DATA_AT
+const capacityOf = ({ memory }: Arena): number => memory.buffer.byteLength - ARENA_DATA_AT
 
 interface Spare {
   readonly arena: Arena
@@ -61,7 +61,7 @@ export function allocateArena(length: number): Uint8Array | undefined {
   if (!arena) return undefined
   const { buffer } = arena.memory
   ensureMetadata(buffer).arena = arena
-  return new Uint8Array(buffer, DATA_AT, length)
+  return new Uint8Array(buffer, ARENA_DATA_AT, length)
 }
 
 /**

@@ -63,7 +63,8 @@ function trimSpares(maxBytes: number): void {
 
 /** Transfers the memory to a new buffer, so that existing views become empty and never show other data. */
 function free(buffer: ArrayBuffer, metadata: BufferMetadata): void {
-  if (metadata.isPinned) return
+  // A slot is released only by the code that took it (slots.ts).
+  if (metadata.isPinned || !buffer.transfer) return
   metadata.owner = undefined
   metadata.summed = undefined
   const { arena } = metadata

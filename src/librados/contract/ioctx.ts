@@ -95,6 +95,8 @@ export interface LockEncoding {
 
 /** A handle for a pool and a namespace in it. Operations on one object through one IoCtx take effect in the order of the calls. */
 export interface IoCtx {
+  /** @internal Whether `ReadOp.leaseOrRead` is available. */
+  readonly canLease?: boolean
   readonly client: RadosClient
   readonly poolId: number
   readonly poolName: string

@@ -1,6 +1,7 @@
 // Compound operations: several steps on one object that are applied atomically, or that read one consistent state.
 // WriteOp is declared in ioctx.ts, because it and IoCtx refer to each other.
 import type { RadosError, StepFlag } from './calls.ts'
+import type { Lease } from './local.ts'
 import type {
   ChecksumOptions,
   ChecksumType,
@@ -52,6 +53,8 @@ export interface ReadOp<R extends readonly unknown[]> extends Guards<ReadOp<R>> 
   stat(): ReadOp<[...R, ObjectStat]>
   /** Reads data. Without `length`, reads to the end of the object. */
   read(offset?: number, length?: number): ReadOp<[...R, Uint8Array]>
+  /** @internal Leases up to `leaseLength` bytes if `read` would return fewer and the OSD can. Otherwise it reads. Needs `IoCtx.canLease`. */
+  leaseOrRead(offset: number, length: number, leaseLength: number): ReadOp<[...R, Lease | Uint8Array]>
   /** Reads an xattr. Fails with ENODATA if it does not exist. */
   getXattr(name: string): ReadOp<[...R, Uint8Array]>
   /** Returns all xattrs of the object. */

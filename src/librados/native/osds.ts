@@ -4,7 +4,7 @@ import { EMPTY_BYTES, type EntityName } from '../../base/mod.ts'
 import { type MapAddr, objectHash } from '../../maps/mod.ts'
 import type { Dispatcher, Message, Messenger, Session } from '../../msg/mod.ts'
 import { NoCapabilities } from '../../msg/monclient/ticket-cache.ts'
-import type { Envelope, OsdEvents, OsdPort, OsdSession } from '../ports/osds.ts'
+import type { Envelope, LoanUpdate, OsdEvents, OsdPort, OsdSession } from '../ports/osds.ts'
 import type { CopyRequest, OpRequest, PgListRequest } from '../ports/requests.ts'
 import { RadosError } from '../types.ts'
 
@@ -62,6 +62,9 @@ class NativeSession implements OsdSession {
   }
   command(cmd: string, { tid, map, pg }: Envelope): void {
     this.#session.send('OsdCommand', { tid, epoch: map.epoch, cmd, ...(pg ? { pg } : {}) })
+  }
+  updateLoans(update: LoanUpdate): void {
+    this.#session.send('OsdLoans', update)
   }
   /** The session keeps no record of requests. */
   withdraw(): void {}

@@ -8,10 +8,12 @@ import { OpFlag } from '../../../proto/mod.ts'
 import { ChurnMap, chunksLength, errno, type Options, type PgId, untilAborted } from '../../base/mod.ts'
 import type { Env, TimerHandle } from '../../env/mod.ts'
 import { ANY_HOST, type OSDMap, objectHash, pgAtPlace } from '../../maps/mod.ts'
+import type { LocalOsds } from '../local/local-osds.ts'
 import type {
   CommandReply,
   CopyReply,
   ListReply,
+  LoanUpdate,
   OperationReply,
   OsdEvents,
   OsdPort,
@@ -51,6 +53,8 @@ export interface ObjecterContext {
 
 export class Objecter implements OsdEvents {
   isUnfound: ((target: OpRequest['target']) => boolean) | undefined
+  /** @internal */
+  local: LocalOsds | undefined
   readonly #context: ObjecterContext
   #map: OSDMap | undefined
   /** The placements under `#map`. */
@@ -252,6 +256,11 @@ export class Objecter implements OsdEvents {
       (session, envelope) => session.command(cmd, envelope),
     )
     return this.#query(question, options)
+  }
+
+  /** @internal The update may be lost. */
+  updateLoans(osd: number, update: LoanUpdate): void {
+    if (!this.#closed && this.#map?.isUp(osd)) this.#sessionTo(this.#map, osd)?.updateLoans?.(update)
   }
 
   /** Starts the operation, or queues it if the in-flight limits are reached. @throws if the operation fails immediately. */
@@ -490,6 +499,7 @@ export class Objecter implements OsdEvents {
   close(): void {
     this.#closed = closedError()
     this.#retry?.cancel()
+    this.local?.close()
     this.#stalls?.stop()
     for (const waiter of this.#mapWaiters) waiter.reject(this.#closed)
     this.#mapWaiters.clear()

@@ -1,6 +1,8 @@
 // The builders behind `operate` and `operateRead`: steps in wire form, their payloads, and the readers of each step's result.
 import { CmpMode, CmpOp, OpCode, pb } from '../../../proto/mod.ts'
 import { type Chunks, checkOptions, chunksLength, EMPTY_BYTES, isBytes, packPairs, unknownName, utf8 } from '../../base/mod.ts'
+import type { Lease } from '../contract/local.ts'
+import type { LocalOsds } from '../local/local-osds.ts'
 import type { WireOp } from '../ports/requests.ts'
 import type {
   AllocHint,
@@ -196,7 +198,7 @@ export class WriteSteps extends Steps implements WriteOp {
   }
 }
 
-type Decode = (result: WireResult, data: Uint8Array) => unknown
+type Decode<T = unknown> = (result: WireResult, data: Uint8Array, local?: LocalOsds) => T
 
 const decodeStat = (result: WireResult): ObjectStat => ({
   size: result.size,
@@ -264,7 +266,7 @@ export class ReadSteps<R extends readonly unknown[] = []> extends Steps implemen
   readonly decoders: { readonly step: number; readonly decode: Decode }[] = []
 
   // Each step widens R. Only the type changes; the object stays the same.
-  #yielding<T>(op: WireOp, decode: (result: WireResult, data: Uint8Array) => T, payload?: Payload): ReadSteps<[...R, T]> {
+  #yielding<T>(op: WireOp, decode: Decode<T>, payload?: Payload): ReadSteps<[...R, T]> {
     this.decoders.push({ step: this.ops.length, decode })
     if (payload === undefined) this.add(op)
     else this.addData(op, payload)
@@ -279,6 +281,10 @@ export class ReadSteps<R extends readonly unknown[] = []> extends Steps implemen
   }
   read(offset = 0, length?: number): ReadSteps<[...R, Uint8Array]> {
     return this.#yielding(readStep(offset, length), (_result, data) => (length === 0 ? EMPTY_BYTES : data))
+  }
+  leaseOrRead(offset: number, length: number, leaseLength: number): ReadSteps<[...R, Lease | Uint8Array]> {
+    const step = { code: OpCode.read, offset, length, leaseLength }
+    return this.#yielding(step, ({ value }, data, local) => (local && value.length > 0 ? local.borrow(value, offset) : data))
   }
   getXattr(name: string): ReadSteps<[...R, Uint8Array]> {
     return this.#yielding({ code: OpCode.getXattr, name }, ({ value }) => value)

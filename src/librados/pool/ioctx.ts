@@ -155,6 +155,11 @@ export class PoolIoCtx implements IoCtx {
   get lastVersion(): number {
     return this.#lastVersion
   }
+  /** @internal */
+  get canLease(): boolean {
+    return this.objecter.local?.canLease(this.poolId) === true
+  }
+
   withNamespace(namespace: string): this {
     return this.with({ namespace })
   }
@@ -204,7 +209,7 @@ export class PoolIoCtx implements IoCtx {
         )
       if ((result.rval ?? 0) < 0)
         return RadosError.of(result.rval ?? 0, `${this.poolName}/${oid}: ${errorText(result.rval ?? 0)} (step ${step + 1})`)
-      return decode(result as Parameters<typeof decode>[0], data[step] ?? EMPTY_BYTES)
+      return decode(result as Parameters<typeof decode>[0], data[step] ?? EMPTY_BYTES, this.objecter.local)
     })
   }
 

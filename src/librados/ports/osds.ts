@@ -40,6 +40,8 @@ export interface CommandReply extends Reply {
 export type QueryReply = ListReply | CopyReply | CommandReply
 export type WatchEvent = Pick<MessageBody<'WatchNotify'>, 'cookie' | 'notifyId' | 'notifier' | 'notifierAddr' | 'disconnected' | 'result'>
 
+export type LoanUpdate = Partial<Record<'renewed' | 'returned', readonly number[]>>
+
 /** No event is reported while a method of the session is running. */
 export interface OsdEvents {
   onOperationReply(reply: OperationReply): void
@@ -61,6 +63,8 @@ export interface OsdSession {
   queryCopy(request: CopyRequest, envelope: Envelope): void
   /** @param command a JSON object. */
   command(command: string, envelope: Envelope): void
+  /** Absent if the protocol has no loans of blocks. */
+  updateLoans?(update: LoanUpdate): void
   /** Reports that the Objecter no longer expects a reply to this request from this session. */
   withdraw(tid: number): void
   close(): void

@@ -15,12 +15,15 @@ import type { PgHost } from '../pg/host.ts'
 import type { Pg } from '../pg/pg.ts'
 import { checkAccess } from './access.ts'
 import type { ClientGate } from './gate.ts'
+import type { Loans } from './loans.ts'
 import { namesUnknownSnaps, type SnapGate } from './snap-gate.ts'
 
 export interface ClientHost extends PgHost {
   readonly gate: ClientGate
   readonly pgs: ReadonlyMap<string, Pg>
   readonly snapGate: SnapGate
+  /** @internal */
+  readonly loans: Loans
 }
 
 type OpBody = MessageBody<'OsdOp'>
@@ -92,9 +95,11 @@ export function acceptClientOp(
     ? beginOp(host.tracer, 'server', body.traceparent, { pool: pool.name, object: oid, steps: body.ops, isWrite, bytes: data.length })
     : undefined
   span?.set({ 'rados.pg': pg.cid, 'rados.osd': host.whoami, 'rados.client': session.peer, 'rados.epoch': map.epoch })
+  const { caller, mayBorrow } = host.gate.of(session)
   pg.ops.accept({
     session,
-    caller: host.gate.of(session).caller,
+    caller,
+    lender: mayBorrow ? host.loans : undefined,
     reqid,
     attempt: body.attempt,
     oid,

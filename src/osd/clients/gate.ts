@@ -15,6 +15,8 @@ export interface ClientSession {
   readonly isOsd: boolean
   /** Whether the client has full access to all pools. */
   readonly mayAll: boolean
+  /** Loans take space outside all quotas, so they need the right to read and write every pool. */
+  readonly mayBorrow: boolean
   inFlight: number
   waiting: number
 }
@@ -43,7 +45,8 @@ export class ClientGate {
     const caps = new OsdCaps(session.peerCaps['osd'] ?? '')
     const caller = callerOf(session)
     const isOsd = parseEntity(session.peer)?.type === 'osd'
-    const fresh: ClientSession = { caps, caller, isOsd, mayAll: caps.allowsAll(caller.instance.host), inFlight: 0, waiting: 0 }
+    const mayBorrow = caps.allows({ pool: '', namespace: '', read: true, write: true, host: caller.instance.host })
+    const fresh: ClientSession = { caps, caller, isOsd, mayBorrow, mayAll: caps.allowsAll(caller.instance.host), inFlight: 0, waiting: 0 }
     session.context = fresh
     return fresh
   }

@@ -6,6 +6,7 @@ import type { Span } from '../../trace/mod.ts'
 import type { ObjectKey, ReqId, SnapContext } from '../core/mod.ts'
 import type { SpacePolicy } from '../disk/disk-space.ts'
 import type { Caller } from '../ops/caller.ts'
+import type { Lender } from '../ops/op-context.ts'
 import type { Dialect } from './dialect.ts'
 
 export interface ClientOp {
@@ -34,6 +35,8 @@ export interface ClientOp {
   readonly need: SpacePolicy
   /** Set for an operation from a Ceph client. */
   readonly dialect?: Dialect | undefined
+  /** @internal Set if the client may borrow blocks. */
+  readonly lender?: Lender | undefined
   /** Set if the operation is traced. */
   readonly span?: Span | undefined
   /** Called when the operation has been answered or dropped. */

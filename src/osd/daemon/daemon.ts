@@ -24,6 +24,7 @@ import type { CephHost } from '../ceph/host.ts'
 import { passClientOp } from '../clients/accept.ts'
 import { ClientGate } from '../clients/gate.ts'
 import { listPg } from '../clients/listing.ts'
+import { Loans } from '../clients/loans.ts'
 import { OpHistory } from '../clients/op-history.ts'
 import { onProcessExit } from '../clients/process-exit.ts'
 import { describeCopy } from '../clients/replica-query.ts'
@@ -77,6 +78,8 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
   readonly identity: OsdIdentity
   readonly whoami: number
   readonly gate: ClientGate
+  /** @internal */
+  readonly loans: Loans = new Loans(this)
   readonly pace: RecoveryPace
   readonly snapGate = new SnapGate((run) => this.#whenNewest(run))
   readonly cephClients: CephClients = new CephClients(this)
@@ -341,6 +344,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
   #tick(): void {
     if (!this.#map || this.#loading.isDue) return
     this.#boot.tick()
+    this.loans.tick()
     this.scrubs.load.sample()
     for (const pg of this.pgs.values()) {
       pg.step({ type: 'retry' })
@@ -422,6 +426,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
 
   onMessage(session: Session, message: Message): void {
     if (!this.isRunning) return
+    if (message.type === 'OsdLoans') return void this.loans.update(this.gate.of(session).caller, message.body)
     if (CLIENT_MESSAGES.has(message.type)) {
       this.admit(session, message.data.length, (message.body as { epoch: number }).epoch, (done) => this.#serve(session, message, done))
       return

@@ -1,6 +1,6 @@
 // Steps on an object's data.
 import { OpCode, pb } from '../../../proto/mod.ts'
-import { type Chunks, chunksLength, EMPTY_BYTES, MAX_ERRNO, type MaybePromise } from '../../base/mod.ts'
+import { type Chunks, chunksLength, EMPTY_BYTES, MAX_ERRNO, type MaybePromise, whenReady } from '../../base/mod.ts'
 import { checksums } from './checksum.ts'
 import { type OpContext, type StepTable, valueResult } from './op-context.ts'
 import { fail, StepFailed, type StepResult } from './result.ts'
@@ -45,6 +45,18 @@ async function read(run: OpContext, offset: number, length: number): Promise<Ste
   const bytes = await bytesOf(run, offset, length === 0 ? Number.MAX_SAFE_INTEGER - offset : length)
   return { result: { rval: 0, dataLen: bytes.length, offset }, data: bytes.length === 0 ? [] : [bytes] }
 }
+/** Lends the blocks of a long range to the client, if it asks for that and the stored object has not been changed by an earlier step. */
+function leaseOrRead(run: OpContext, op: pb.Op.$Properties): Promise<StepResult> | StepResult {
+  const [offset, length] = [Number(op.offset ?? 0), Number(op.length ?? 0)]
+  const lentBytes = Math.min(Number(op.leaseLength ?? 0), run.size - offset)
+  const { lender, caller } = run.origin
+  if (lentBytes <= length || !lender?.mayLease || run.changes.length > 0) return read(run, offset, length)
+  return whenReady(run.store.lease?.(run.cid, run.oid, offset, lentBytes), (blocks) => {
+    const value = blocks && lender.lend(caller, blocks)
+    return value ? { result: { rval: 0, value, offset }, data: [], lentBytes } : read(run, offset, length)
+  })
+}
+
 function stat(run: OpContext): StepResult {
   run.mustExist()
   const { info } = run.context
@@ -154,7 +166,7 @@ function setAllocHint(run: OpContext, op: pb.Op.$Properties): StepResult {
 }
 
 export const dataSteps: StepTable = {
-  [OpCode.read]: (run, op) => read(run, Number(op.offset ?? 0), Number(op.length ?? 0)),
+  [OpCode.read]: leaseOrRead,
   [OpCode.stat]: stat,
   [OpCode.sparseRead]: (run, op) => sparseRead(run, Number(op.offset ?? 0), Number(op.length ?? 0)),
   [OpCode.checksum]: checksum,

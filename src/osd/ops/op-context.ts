@@ -2,7 +2,7 @@
 import type { pb } from '../../../proto/mod.ts'
 import { type Chunks, EMPTY_BYTES, OMAP_KEYS_PER_OPERATION_MAX } from '../../base/mod.ts'
 import type { Random } from '../../env/mod.ts'
-import type { Change, ObjectStore } from '../../store/mod.ts'
+import type { Change, HeldBlocks, ObjectStore } from '../../store/mod.ts'
 import type { AllocHint, DataChange, ObjectContext, ObjectKey, WatchRecord } from '../core/mod.ts'
 import type { Caller } from './caller.ts'
 import type { CopiedObject, SpooledOmap } from './copy-source.ts'
@@ -15,6 +15,8 @@ export type ObjectReader = Pick<
   'read' | 'extents' | 'getAttr' | 'getAttrs' | 'omapHeader' | 'omapGet' | 'omapRange' | 'omapPacked'
 > & {
   readonly noOmap?: true
+  /** @internal */
+  readonly lease?: ObjectStore['lease']
 }
 
 export interface OpLimits {
@@ -30,6 +32,13 @@ export interface StepRunner {
   refusal(context: ObjectContext): number
   step(run: OpContext, index: number): StepResult | Promise<StepResult>
 }
+/** @internal The OSD's loans of blocks (clients/loans.ts). */
+export interface Lender {
+  readonly mayLease: boolean
+  /** @returns an encoded BlockLoan. If there are too many loans, it releases the blocks and returns undefined. */
+  lend(owner: Caller, blocks: HeldBlocks): Uint8Array | undefined
+}
+
 /** The caller of an operation, and the time on this OSD's clock. */
 export interface OpOrigin {
   readonly caller: Caller
@@ -38,6 +47,8 @@ export interface OpOrigin {
   /** The fetched source object of each copy_from step. */
   readonly copied?: ReadonlyMap<pb.Op.$Properties, CopiedObject> | undefined
   readonly runner?: StepRunner | undefined
+  /** @internal Set if the caller may borrow blocks. */
+  readonly lender?: Lender | undefined
 }
 export interface OpOutcome {
   /** 0, or the negative errno of the step that failed. */

@@ -5,6 +5,8 @@ import { type Chunks, errno } from '../../base/mod.ts'
 export interface OpResultData {
   readonly result: pb.OpResult.$Properties
   readonly data: Chunks
+  /** The bytes that the client reads or has written through a loan of blocks. */
+  readonly lentBytes?: number
 }
 /** Undefined means success without output. */
 export type StepResult = OpResultData | undefined

@@ -44,6 +44,8 @@ type ShardData = readonly (readonly Change[])[]
 /** Whether a write step reads from another object. */
 const needsOther = ({ code }: pb.Op.$Properties): boolean => code === OpCode.copyFrom || code === OpCode.rollback
 
+const lentBytesOf = (results: readonly OpResultData[]): number => results.reduce((sum, { lentBytes = 0 }) => sum + lentBytes, 0)
+
 export interface OpsHost extends RepairHost, CopyingPg, ClonesHost, OpPg {
   readonly host: PgHost
   readonly shards: PgShards | undefined
@@ -250,6 +252,7 @@ export class PgOps {
       return
     }
     pg.counters.reads++
+    pg.counters.readBytes += lentBytesOf(outcome.results)
     for (const { data } of outcome.results) for (const chunk of data) pg.counters.readBytes += chunk.length
     if (outcome.rval >= 0 && op.snap === 0 && pg.watches.carryOut(op, context, outcome.watchEffects, outcome.results)) return
     this.answer(op, outcome.rval, context.info, outcome.results)
@@ -462,7 +465,7 @@ export class PgOps {
     const tookMs = host.env.clock.monotonic() - op.arrivedMs
     host.history.note(cid, op, tookMs, host.options.get('osd_op_complaint_time_ms'))
     op.span?.endWith(rval)
-    host.counters.answered(core.pg.pool, op, tookMs, op.isWrite ? op.data.length : readBytes)
+    host.counters.answered(core.pg.pool, op, tookMs, (op.isWrite ? op.data.length : readBytes) + lentBytesOf(results))
     host.stopwatch.of(op)?.('done')
     if (op.session.closed) return
     if (host.env.rare('osd.reply lost')) {

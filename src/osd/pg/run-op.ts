@@ -26,7 +26,7 @@ export function runOp(pg: OpPg, op: ClientOp, oid: ObjectKey, context: ObjectCon
     answerBytesMax: options.get('ms_max_frame_bytes') * REPLY_FRACTION,
     writeBytesMax: options.get('osd_max_write_size_bytes'),
   }
-  const origin = { caller: op.caller, nowMs: env.clock.now(), random: env.random, copied, runner: op.dialect }
+  const origin = { caller: op.caller, nowMs: env.clock.now(), random: env.random, copied, runner: op.dialect, lender: op.lender }
   const outcome = runSteps(pg.shards?.readerIn(op.span?.traceparent) ?? store, pg.cid, oid, context, op.steps, op.data, limits, origin)
   // A write with an explicit mtime always changes at least the mtime.
   return op.isWrite && op.mtimeMs > 0 ? whenReady(outcome, withTime) : outcome

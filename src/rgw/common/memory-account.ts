@@ -1,5 +1,5 @@
 // A request's account with the memory budget (memory-budget.ts). Closing it releases all that the request holds, however the request ended.
-import { floorPowerOfTwo } from '../../base/mod.ts'
+import { SLOT_BYTES } from '../../base/mod.ts'
 import { S3Error } from './errors.ts'
 
 /** Every transfer may hold this much, even when the budget is exhausted. */
@@ -13,6 +13,10 @@ export interface Reclaimable {
   shed?(): void
   /** Fails the request, which frees all that the account holds. */
   readonly eviction?: { readonly account: MemoryAccount; evict(): void }
+}
+
+interface Releasable {
+  release(): void
 }
 
 /** What an account and its holder use of `MemoryBudget`. */
@@ -40,8 +44,9 @@ export class MemoryAccount implements Disposable {
   isAbandoned = false
   #isClosed = false
   #watched: Reclaimable[] | undefined
-  /** The largest piece that a transfer may take next. It drops to the minimum when the client stalls, and doubles with each piece. */
-  #pieceBytes = Number.POSITIVE_INFINITY
+  #owned: Set<Releasable> | undefined
+  /** While this is positive, it is the number of small pieces that a client must take after a stall. */
+  #smallPieces = 0
 
   constructor(budget: AccountBudget) {
     this.budget = budget
@@ -62,27 +67,25 @@ export class MemoryAccount implements Disposable {
     return this.bytes + 2 * bytes <= this.budget.freeBytes
   }
 
-  /** Charges the next piece of a transfer, without waiting. @returns its size: `bytes`, or less if memory is short. */
+  /** Charges the next piece of a transfer, without waiting. @returns its size: up to a slot, or up to the minimum if memory is short. */
   takePiece(bytes: number): number {
-    const wanted = Math.min(bytes, this.#pieceBytes)
+    const wanted = Math.min(bytes, this.#smallPieces-- > 0 ? MINIMUM_BYTES : SLOT_BYTES)
     if (wanted > MINIMUM_BYTES && !this.hasShareFor(wanted)) this.budget.reclaim()
-    const share = floorPowerOfTwo((this.budget.freeBytes - this.bytes) / 2)
-    const size = Math.min(wanted, Math.max(MINIMUM_BYTES, share))
-    this.#pieceBytes *= 2
+    const size = this.hasShareFor(wanted) ? wanted : Math.min(wanted, MINIMUM_BYTES)
     this.charge(size)
     return size
   }
 
   /** Charges a piece that is read before the client needs it. @returns false if memory is not plentiful, or the client is slow. */
   takeAhead(bytes: number): boolean {
-    if (4 * bytes > this.#pieceBytes || !this.budget.isPlentiful(bytes)) return false
+    if (this.#smallPieces > 0 || !this.budget.isPlentiful(bytes)) return false
     this.charge(bytes)
     return true
   }
 
   /** The client has stalled: the next pieces are small. */
   slowDown(): void {
-    this.#pieceBytes = MINIMUM_BYTES
+    this.#smallPieces = SLOT_BYTES / MINIMUM_BYTES
   }
 
   /** Waits until the bytes are free, and charges them. @returns false after the timeout, or if the client disconnects. */
@@ -106,9 +109,20 @@ export class MemoryAccount implements Disposable {
     this.budget.unwatch(held)
   }
 
+  /** Releases a resource when the account is closed, unless `end` does that earlier. */
+  own(resource: Releasable): void {
+    if (this.#isClosed) resource.release()
+    else this.#owned = (this.#owned ?? new Set()).add(resource)
+  }
+  end(resource: Releasable): void {
+    if (this.#owned?.delete(resource)) resource.release()
+  }
+
   /** Releases everything. Later charges and releases, by work that is still ending, have no effect. */
   close(): void {
     for (const held of this.#watched ?? []) this.budget.unwatch(held)
+    for (const resource of this.#owned ?? []) resource.release()
+    this.#owned = undefined
     this.release(this.bytes)
     this.#isClosed = true
     this.isAbandoned = true

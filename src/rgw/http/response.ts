@@ -12,8 +12,10 @@ export interface S3Response {
   readonly length?: number
   /** For the access log: the size of the object that was written. */
   readonly objectBytes?: number
-  /** Reopens the stream at an offset, so that the data of a stalled download can be dropped. */
+  /** Reopens the stream at an offset, so that a stalled download's data can be dropped. A chunk is valid until the next is requested. */
   readonly resume?: (offset: number) => AsyncIterable<Uint8Array>
+  /** `body` has not begun, and `resume(0)` is faster for a consumer that keeps no chunk. */
+  readonly startsByResuming?: true
   /** An injected fault (gateway/faults.ts): the connection closes before the response, or halfway through its body. */
   readonly cut?: 'whole' | 'half'
 }

@@ -47,6 +47,7 @@ export class BlockChanges {
   // Most transactions need none of these, so they are created lazily.
   #dirty: Map<number, Set<number>> | undefined // onode id -> shards
   #refs: Map<number, number> | undefined
+  #leased: Set<number> | undefined
   /** The damaged blocks that this transaction partly overwrites. */
   #damaged: Set<number> | undefined
 
@@ -297,7 +298,13 @@ export class BlockChanges {
   }
   #isOwn(onode: Onode, block: number): boolean {
     const number = block < onode.mapped ? (onode.map[block] as number) : 0
-    return number !== 0 && number < this.#ceiling && this.refsOf(number) === 1
+    return number !== 0 && number < this.#ceiling && this.refsOf(number) === 1 && !this.#isLeased(number)
+  }
+
+  /** The answer must not change while the transaction waits for the space that it has computed from it. */
+  #isLeased(block: number): boolean {
+    if (this.#state.leases.has(block)) this.#leased = (this.#leased ?? new Set()).add(block)
+    return this.#leased?.has(block) === true
   }
 
   /** @param fresh the new locations for the logged blocks that need one. */

@@ -112,6 +112,10 @@ export class BlockFile {
     })
     return done
   }
+  isWriting({ start, count }: Run): boolean {
+    return this.#under(start, count) !== undefined
+  }
+
   /** Resolves when the writes in flight to these blocks have settled. The callers of those writes handle their errors. */
   #under(start: number, count: number): Promise<unknown> | undefined {
     let under: Promise<void>[] | undefined

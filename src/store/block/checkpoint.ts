@@ -54,7 +54,7 @@ export function blockRuns(blocks: BlocksByNumber): { start: number; chunks: Uint
  * @param turn yields to the event loop.
  */
 export async function writeCheckpoint(state: StoreState, from: number, cut: Cut, turn: () => Promise<void>): Promise<void> {
-  const { file, view, allocator } = state
+  const { file, view, leases } = state
   state.cache.makeRecords()
   view.put(statsKey, encodeTotals(state.totals))
   const records = view.take()
@@ -80,7 +80,7 @@ export async function writeCheckpoint(state: StoreState, from: number, cut: Cut,
   view.stored()
   state.closed = undefined
   blocks.release()
-  for (const block of freed) allocator.free(block, 1)
+  for (const block of freed) leases.free(block)
   await deleteRanges(view.kv, ranges)
   state.checkpoints++
 }

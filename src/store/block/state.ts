@@ -12,6 +12,7 @@ import {
   reportedElsewhere,
 } from '../../base/mod.ts'
 import { Damage } from '../damage.ts'
+import type { HeldBlocks } from '../types.ts'
 import { type Allocator, largeBlocks, type Run } from './allocator.ts'
 import type { BlockFile } from './block-file.ts'
 import { OnodeCache } from './cache.ts'
@@ -21,6 +22,7 @@ import { type DeferredBlock, DeferredBlocks } from './deferred-blocks.ts'
 import type { BinaryKey } from './keys.ts'
 import type { KeyRange, KvView } from './kv-view.ts'
 import { blockBytes, type StoreTunables } from './layout.ts'
+import { BlockLeases } from './leases.ts'
 import type { Onode } from './onode.ts'
 import type { Collection, PartRange } from './parts.ts'
 import type { Superblock } from './superblock.ts'
@@ -56,6 +58,7 @@ interface PlacedRun {
 /** The bounds of the preallocated zeros, which otherwise amount to half the size of the data. */
 const aheadBlocksMin = 512
 const aheadBlocksMax = 8192
+const leasedRunBlocksMin = 4
 /** The messenger does not reuse the checksums of smaller reads. */
 const NOTED_BLOCKS_MIN = 8
 
@@ -67,6 +70,7 @@ export class StoreState {
   readonly view: KvView
   readonly cache: OnodeCache
   readonly allocator: Allocator
+  readonly leases: BlockLeases
   readonly totals: StoreTotals
   readonly copies: BlockCopies = new BlockCopies(this)
   /** The reference count of each block that more than one object maps. */
@@ -96,6 +100,7 @@ export class StoreState {
     this.view = parts.view
     this.cache = new OnodeCache(parts.view, parts.tunables.cacheBytes)
     this.allocator = parts.allocator
+    this.leases = new BlockLeases(parts.allocator)
     this.totals = parts.totals
   }
 
@@ -108,9 +113,9 @@ export class StoreState {
     this.open = new Generation(this.closed)
     return this.closed
   }
-  /** The number of blocks that pending checkpoints will free. */
+  /** The number of blocks that pending checkpoints will free, or that only leases retain. */
   get freedBlocks(): number {
-    return this.open.freed.length + (this.closed?.freed.length ?? 0)
+    return this.open.freed.length + (this.closed?.freed.length ?? 0) + this.leases.retainedBlocks
   }
   /** Returns a block that waits in memory for a checkpoint. */
   deferred(block: number): DeferredBlock | undefined {
@@ -140,6 +145,28 @@ export class StoreState {
     const written = writes.length === 1 ? (writes[0] as Promise<void>) : Promise.all(writes)
     written.catch(reportedElsewhere)
     return written
+  }
+
+  /** Leases the blocks of a range, unless the file does not have all of them yet, or they are too scattered to be read one run at a time. */
+  lease(onode: Onode, offset: number, length: number): HeldBlocks | undefined {
+    const [first, end] = [Math.floor(offset / blockBytes), Math.ceil((offset + length) / blockBytes)]
+    if (end > onode.mapped) return undefined
+    const hasDeferred = this.open.blocks.size > 0 || this.closed !== undefined
+    const runs: { start: number; count: number }[] = []
+    const sums = new Uint32Array(end - first)
+    let run = { start: 0, count: 0 }
+    for (let at = first; at < end; at++) {
+      const block = onode.map[at] as number
+      if (block === 0 || (hasDeferred && this.deferred(block))) return undefined
+      if (block !== run.start + run.count) {
+        run = { start: block, count: 0 }
+        runs.push(run)
+      }
+      run.count++
+      sums[at - first] = onode.checksums[at] as number
+    }
+    if (runs.length > 1 + sums.length / leasedRunBlocksMin || runs.some((one) => this.file.isWriting(one))) return undefined
+    return { length, runs, sums, release: this.leases.add(runs) }
   }
 
   /** Reads and verifies blocks of an object. @throws DamagedBlock; SepiolaError EIO if the disk as a whole cannot be read. */

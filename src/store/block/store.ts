@@ -22,6 +22,7 @@ import { openWithReserve } from '../space-reserve.ts'
 import type {
   CollectionId,
   CopyRule,
+  HeldBlocks,
   ObjectKey,
   ObjectStat,
   ObjectStore,
@@ -403,6 +404,17 @@ export class BlockStore implements ObjectStore {
     const skip = offset - first * blockBytes
     const blocks = this.#state.readBlocks(onode, first, count, () => describeObject(cid, oid))
     return end - offset === count * blockBytes ? blocks : whenReady(blocks, (bytes) => bytes.subarray(skip, skip + end - offset))
+  }
+
+  /** @internal */
+  lease(cid: CollectionId, oid: ObjectKey, offset: number, length: number): MaybePromise<HeldBlocks | undefined> {
+    this.#readErrors.check(cid, oid)
+    const lease = (): HeldBlocks | undefined => {
+      const onode = this.#findNow(cid, oid)
+      return onode && offset + length <= onode.size ? this.#state.lease(onode, offset, length) : undefined
+    }
+    // A running transaction may have decided to overwrite a block in place.
+    return this.#ready() ? this.#transactions.runExclusive(async () => lease()) : lease()
   }
 
   async extents(cid: CollectionId, oid: ObjectKey, offset: number, length: number): Promise<{ offset: number; length: number }[]> {

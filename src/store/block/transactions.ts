@@ -218,6 +218,7 @@ export class Transactions {
     // Without freed blocks the transaction is rejected, which may fail the store. The transactions before it must be durable first.
     await (this.#state.freedBlocks > 0 ? this.#checkpoints.make() : this.#log.cut().durable)
     if (this.failure) throw this.failure
+    this.#state.leases.revoke()
   }
 
   /** Writes data ahead of its transaction. The sync of the frame that refers to these blocks makes them durable. */

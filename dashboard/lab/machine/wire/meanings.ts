@@ -26,6 +26,11 @@ export const meanings: Readonly<Record<MessageName, Meaning>> = {
     ['CopyQuery', 'CopyReply'],
     notable('client', "A client inspects one OSD's replica of an object.", '客户端查看某个 OSD 上的对象副本。'),
   ),
+  OsdLoans: notable(
+    'client',
+    'A gateway renews or returns the blocks that a local OSD has lent to it.',
+    '网关续借或归还本机 OSD 借给它的数据块。',
+  ),
   ...each(
     ['OsdCommand', 'OsdCommandReply', 'MdsCommand', 'MdsCommandReply'],
     notable('client', 'A command to one daemon, or its reply.', '发给单个守护进程的命令，或其应答。'),

@@ -109,8 +109,8 @@ export const getObject: Operation = async (call) => {
   const status = span.partial ? 206 : 200
   const small = data.small(span.from, span.to)
   if (small) return { status, headers: answer, body: key ? keyStream(key, head.tag, span.from)(small) : small }
-  const resume = (offset: number): AsyncIterable<Uint8Array> => data.read(span.from + offset, span.to, key)
-  return { status, headers: answer, length, body: resume(0), resume }
+  const resume = (offset: number): AsyncIterable<Uint8Array> => data.read(span.from + offset, span.to, key, true)
+  return { status, headers: answer, length, body: data.read(span.from, span.to, key), resume, startsByResuming: true }
 }
 
 /** Like Ceph, states that a missing key has no delete marker. */

@@ -2,7 +2,7 @@
 //
 // The socket never holds a chunk of the body. It receives only what the kernel accepts immediately, or a small copy. The chunk can
 // therefore be dropped while the client is stalled, and be read again when the client continues.
-import { EMPTY_BYTES, isInterruption, logFailure, processLog, releaseBuffer } from '../../../base/mod.ts'
+import { copyBytes, EMPTY_BYTES, isInterruption, logFailure, processLog, releaseBuffer } from '../../../base/mod.ts'
 import type { MemoryAccount, Reclaimable } from '../../common/memory-budget.ts'
 import type { S3Response } from '../response.ts'
 import type { Reply } from './reply.ts'
@@ -30,8 +30,8 @@ export class Download {
   /** The unsent part of the current chunk. */
   #chunk: Uint8Array = EMPTY_BYTES
 
-  constructor(body: AsyncIterable<Uint8Array>, resume: S3Response['resume'], memory: MemoryAccount) {
-    this.#chunks = body[Symbol.asyncIterator]()
+  constructor(body: AsyncIterable<Uint8Array>, { resume, startsByResuming }: S3Response, memory: MemoryAccount) {
+    this.#chunks = startsByResuming ? undefined : body[Symbol.asyncIterator]()
     this.#resume = resume
     this.#memory = memory
   }
@@ -85,7 +85,7 @@ export class Download {
 
   #writeCopy(reply: Reply, size: number): Promise<void> {
     const copy = Buffer.allocUnsafeSlow(size)
-    copy.set(this.#chunk.subarray(0, size))
+    copyBytes(this.#chunk.subarray(0, size), copy)
     this.#advance(size)
     return new Promise((resolve) => reply.write(copy, () => resolve()))
   }

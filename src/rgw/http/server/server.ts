@@ -293,7 +293,7 @@ export class HttpServer implements ConnectionHost {
 
   async #stream(answer: S3Response, body: AsyncIterable<Uint8Array>, exchange: Exchange, notes: RequestNotes): Promise<void> {
     const { reply, connection } = exchange
-    const download = new Download(body, answer.resume, exchange.memory)
+    const download = new Download(body, answer, exchange.memory)
     const half = answer.cut ? Math.floor((answer.length ?? 0) / 2) : Number.POSITIVE_INFINITY
     try {
       if (this.#slowDownloads.get() >= this.limits.maxSlowDownloads) throw new S3Error('SlowDown')

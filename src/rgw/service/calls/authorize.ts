@@ -12,6 +12,7 @@ import { S3Error } from '../../common/errors.ts'
 import { Query } from '../../http/request.ts'
 import { excerpt } from '../../http/xml/element.ts'
 import { accessUnder, grantsOf } from '../../storage/buckets/access.ts'
+import type { ReadRange } from '../../storage/buckets/heads.ts'
 import type { Bucket, Head } from '../../storage/buckets/layout.ts'
 import type { OpenedObject } from '../../storage/buckets/objects.ts'
 import { actionFor } from './actions.ts'
@@ -215,7 +216,7 @@ export async function concealing<T>(call: S3Call, bucket: Bucket, asked: AccessS
 export async function openObject(
   call: S3Call,
   bucket: Bucket,
-  want: { readonly offset: number; readonly length: number | undefined } | undefined,
+  want: ReadRange | undefined,
   asked: AccessScope = {},
 ): Promise<OpenedObject> {
   const [key, versionId] = asked.key === undefined ? [call.key, versionOf(call.query)] : [asked.key, asked.versionId]

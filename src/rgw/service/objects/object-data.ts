@@ -1,11 +1,12 @@
 // Opens an object to read its data within the memory budget, for GET, copies, Select and Swift.
 //
-// A PUT replaces an object's head immediately, whereas its stripes stay readable. The data in the head is therefore read in the same
-// operation as the metadata. It is read again later only if memory is short. That read fails if the object has been replaced, and never
-// returns other data.
+// A PUT replaces an object's head immediately, whereas its stripes stay readable. The data in the head is therefore read or leased in
+// the same operation as the metadata. It is read again later only if memory is short or the lease is lost. That read fails if the object
+// has been replaced, and never returns other data.
 import { EMPTY_BYTES, markExclusive, releaseBuffer } from '../../../base/mod.ts'
 import { MINIMUM_BYTES, type Reclaimable } from '../../common/memory-budget.ts'
-import type { OpenedObject } from '../../storage/buckets/heads.ts'
+import { UNLEASED_BYTES } from '../../storage/buckets/extents.ts'
+import type { OpenedObject, ReadRange } from '../../storage/buckets/heads.ts'
 import { decrypted } from '../../storage/buckets/key-stream.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import { type AccessScope, openObject } from '../calls/authorize.ts'
@@ -35,29 +36,30 @@ export async function openData(call: S3Call, bucket: Bucket, wanted: ExpectedRan
 async function openWithData(call: S3Call, bucket: Bucket, wanted: ExpectedRange, asked?: AccessScope): Promise<OpenedObject> {
   const { memory, options } = call
   const { offset, length = HEAD_MAX_BYTES } = wanted
+  const lease = call.store.context.pools.data.canLease ? { length, owner: memory } : undefined
   // The size is not known yet. Unless memory is plentiful, the first attempt is for a small object.
-  const whole = Math.min(length, options.get('rgw_obj_stripe_size_bytes'))
+  const whole = Math.min(length, lease ? UNLEASED_BYTES : options.get('rgw_obj_stripe_size_bytes'))
   const guess = memory.budget.isPlentiful(whole) ? whole : Math.min(whole, Math.max(MINIMUM_BYTES, memory.budget.spare(SMALL_BYTES)))
   memory.charge(guess)
-  let opened = await openCharged(call, bucket, offset, guess, asked)
+  let opened = await openCharged(call, bucket, { offset, length: guess, lease }, asked)
   const inHead = Math.min(length, opened.head.headSize - offset)
-  if (inHead > guess) {
+  if (inHead > guess && !opened.lease) {
     memory.release(opened.data.byteLength)
     releaseBuffer(opened.data)
     opened = { ...opened, data: EMPTY_BYTES }
-    if (await memory.tryReserve(inHead, HEAD_TIMEOUT_MS)) opened = await openCharged(call, bucket, offset, inHead, asked)
+    if (await memory.tryReserve(inHead, HEAD_TIMEOUT_MS)) opened = await openCharged(call, bucket, { offset, length: inHead }, asked)
   }
   return opened
 }
 
 /** The caller has charged `length` bytes. On return, only the data that was read remains charged. */
-async function openCharged(call: S3Call, bucket: Bucket, offset: number, length: number, asked?: AccessScope): Promise<OpenedObject> {
+async function openCharged(call: S3Call, bucket: Bucket, want: ReadRange & { length: number }, asked?: AccessScope): Promise<OpenedObject> {
   try {
-    const opened = await openObject(call, bucket, { offset, length }, asked)
+    const opened = await openObject(call, bucket, want, asked)
     call.memory.charge(opened.data.byteLength)
     return opened
   } finally {
-    call.memory.release(length)
+    call.memory.release(want.length)
   }
 }
 
@@ -86,9 +88,10 @@ export class ObjectData {
   /**
    * Reads bytes [from, to). A chunk is charged to the budget until the next is requested. The caller owns the chunk and may release it.
    * @param key the key of an encrypted object.
+   * @param isBorrowing the caller instead drops each chunk before it requests the next or ends.
    */
-  read(from: number, to: number, key: Uint8Array | undefined): AsyncGenerator<Uint8Array> {
-    return this.#plain(this.#stored(from, to), from, key)
+  read(from: number, to: number, key: Uint8Array | undefined, isBorrowing = false): AsyncGenerator<Uint8Array> {
+    return this.#plain(this.#stored(from, to, isBorrowing), from, key)
   }
 
   /** Keeps the head's data for `readPieces`, until it has been unused for a while and memory is short. */
@@ -113,6 +116,7 @@ export class ObjectData {
   close(): void {
     if (this.#kept) this.#call.memory.unwatch(this.#kept)
     this.#call.memory.release(PART_BYTES * this.opened.parts.length)
+    if (this.opened.lease) this.#call.memory.end(this.opened.lease)
     this.#dropFirst()
   }
 
@@ -121,12 +125,12 @@ export class ObjectData {
     return from < dataOffset ? EMPTY_BYTES : this.#first.subarray(from - dataOffset, Math.max(0, Math.min(to, head.headSize) - dataOffset))
   }
 
-  #rest(from: number, to: number, pieceBytes?: number): AsyncGenerator<Uint8Array> {
+  #rest(from: number, to: number, pieceBytes?: number, isBorrowing?: boolean): AsyncGenerator<Uint8Array> {
     const { store, signal, memory } = this.#call
-    return store.objects.read(this.#bucket, this.opened, from, to, signal, undefined, { memory, pieceBytes })
+    return store.objects.read(this.#bucket, this.opened, from, to, signal, undefined, { memory, pieceBytes, isBorrowing })
   }
 
-  async *#stored(from: number, to: number): AsyncGenerator<Uint8Array> {
+  async *#stored(from: number, to: number, isBorrowing: boolean): AsyncGenerator<Uint8Array> {
     // In a list, so that this generator keeps no reference to the chunk once it has been taken.
     const first = [this.#firstOf(from, to)]
     const [length, charged] = [first[0]?.byteLength ?? 0, this.#first.byteLength]
@@ -136,7 +140,7 @@ export class ObjectData {
     } finally {
       this.#call.memory.release(charged)
     }
-    if (from + length < to) yield* this.#rest(from + length, to)
+    if (from + length < to) yield* this.#rest(from + length, to, undefined, isBorrowing)
   }
 
   async *#pieces(from: number, to: number): AsyncGenerator<Uint8Array> {

@@ -1,11 +1,14 @@
 // Reads head objects, which hold an S3 object's metadata, its first bytes and the location of the remaining bytes.
 import { pb } from '../../../../proto/mod.ts'
-import { isError, SepiolaError } from '../../../base/mod.ts'
+import { EMPTY_BYTES, isBytes, isError, SepiolaError } from '../../../base/mod.ts'
+import type { Lease } from '../../../librados/mod.ts'
 import { isCode, isMissingData, S3Error } from '../../common/errors.ts'
+import type { MemoryAccount } from '../../common/memory-account.ts'
+import type { IoCtx } from '../../common/rados.ts'
 import type { StoreContext } from './context.ts'
+import { extentsOf, type Pacing, readExtents, readLeased, takePiece } from './extents.ts'
 import { type Bucket, decodeRecord, HEAD_XATTR, type Head, type Piece } from './layout.ts'
 import type { Lock } from './locks.ts'
-import { extentsOf, type Pacing, readExtents, takePiece } from './stripes.ts'
 
 export interface OpenedObject {
   readonly key: string
@@ -22,6 +25,8 @@ export interface OpenedObject {
   /** The requested bytes of the head's data, starting at `dataOffset`. */
   readonly data: Uint8Array
   readonly dataOffset: number
+  /** @internal Replaces `data`, if the range asked for a lease and got it. */
+  readonly lease?: Lease | undefined
   /** The version ID that clients see. Undefined in a bucket that has never had versioning enabled. */
   readonly versionId?: string | undefined
   readonly lock?: Lock | undefined
@@ -30,6 +35,8 @@ export interface OpenedObject {
 export interface ReadRange {
   readonly offset: number
   readonly length: number | undefined
+  /** Asks for a lease on this many bytes instead, if the head has more than `length` of them. It ends with the account. */
+  readonly lease?: { readonly length: number; readonly owner: MemoryAccount } | undefined
 }
 
 const ATTEMPTS = 20
@@ -61,6 +68,14 @@ function withoutManifest(opened: Omit<OpenedObject, 'pieces' | 'parts'>, damage:
 export const removablePieces = (opened: OpenedObject): readonly Piece[] =>
   opened.isManifestLost ? piecesOf(opened.head, []) : opened.pieces
 
+function readHead(pool: IoCtx, oid: string, want: ReadRange | undefined, signal: AbortSignal | undefined) {
+  if (!want) return pool.operateRead(oid, (op) => op.stat().getXattr(HEAD_XATTR), { signal })
+  const { offset, length, lease } = want
+  return lease && length
+    ? pool.operateRead(oid, (op) => op.stat().getXattr(HEAD_XATTR).leaseOrRead(offset, length, lease.length), { signal })
+    : pool.operateRead(oid, (op) => op.stat().getXattr(HEAD_XATTR).read(offset, length), { signal })
+}
+
 /** Reads a head and, if `want` is given, a range of its data in the same operation. Returns undefined if the head does not exist. */
 export async function openHead(
   { pools: { data: pool } }: StoreContext,
@@ -71,12 +86,12 @@ export async function openHead(
 ): Promise<OpenedObject | undefined> {
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     try {
-      const [stat, bytes, data] = want
-        ? await pool.operateRead(oid, (op) => op.stat().getXattr(HEAD_XATTR).read(want.offset, want.length), { signal })
-        : [...(await pool.operateRead(oid, (op) => op.stat().getXattr(HEAD_XATTR), { signal })), new Uint8Array(0)]
+      const [stat, bytes, found = EMPTY_BYTES] = await readHead(pool, oid, want, signal)
+      const [data, lease] = isBytes(found) ? [found] : [EMPTY_BYTES, found]
+      if (lease) want?.lease?.owner.own(lease)
       const head = decodeRecord(pb.RgwHead, bytes, 'an object head')
       const [version, dataOffset] = [stat.version, want?.offset ?? 0]
-      if (head.parts === 0) return { key, oid, head, version, data, dataOffset, pieces: piecesOf(head, []), parts: [] }
+      if (head.parts === 0) return { key, oid, head, version, data, dataOffset, lease, pieces: piecesOf(head, []), parts: [] }
       const size = head.manifestSize
       const whole = want?.offset === 0 && data.byteLength >= size
       const manifest = whole
@@ -114,6 +129,7 @@ export async function* readObject(
       at += have.byteLength
       yield have // the consumer may release its memory
     }
+    if (opened.lease && pacing) at = yield* readLeased(opened.lease, at, inHead, pacing)
     while (at < inHead) {
       const length = takePiece(pacing, inHead - at)
       let found: Uint8Array | { readonly tail: Piece }

@@ -1,11 +1,9 @@
-// Striped object data, with one RADOS object per stripe. Several writes are in flight while the client is still sending, and a few stripes
-// are read ahead of the client. Memory use stays within the window and the memory budget, regardless of the object size.
-import { releaseBuffer, reportedElsewhere } from '../../../base/mod.ts'
+// Writes striped data, with one RADOS object per stripe. Several writes are in flight while the client is still sending. Memory use stays
+// within the window and the memory budget, regardless of the object size.
 import { ChunkList } from '../../common/chunk-list.ts'
-import { isCode, lostData, MissingData } from '../../common/errors.ts'
 import { type MemoryAccount, MINIMUM_BYTES } from '../../common/memory-budget.ts'
 import type { StoreContext } from './context.ts'
-import { type Piece, stripeName, stripesOf } from './layout.ts'
+import { stripeName } from './layout.ts'
 import { ReceivedBuffers } from './received-buffers.ts'
 import type { SlowUploads } from './slow-uploads.ts'
 
@@ -271,91 +269,5 @@ export class StripeWriter implements Disposable {
     this.#keepsHead = false
     slow.hold(-this.#held)
     this.#held = 0
-  }
-}
-
-/** A byte range in one RADOS object. */
-interface Extent {
-  /** The data pool, or '' for the default pool. */
-  readonly pool: string
-  readonly oid: string
-  readonly offset: number
-  readonly length: number
-}
-
-/** Returns the extents of bytes [from, to) of an object whose pieces start at offset `base`. */
-export function* extentsOf(bucketId: string, pieces: readonly Piece[], base: number, from: number, to: number): Generator<Extent, void> {
-  let start = base
-  for (const piece of pieces) {
-    const size = piece.size ?? 0
-    const stripeSize = piece.stripeSize ?? 0
-    if (start >= to) return
-    if (start + size > from && size > 0) {
-      const first = Math.floor(Math.max(0, from - start) / stripeSize)
-      for (let stripe = first; stripe < stripesOf(size, stripeSize); stripe++) {
-        const at = start + stripe * stripeSize
-        if (at >= to) return
-        const begin = Math.max(from, at)
-        const end = Math.min(to, at + stripeSize, start + size)
-        yield { pool: piece.pool ?? '', oid: stripeName(bucketId, piece.tag ?? '', stripe), offset: begin - at, length: end - begin }
-      }
-    }
-    start += size
-  }
-}
-
-/** How a read for a client keeps within the memory budget. */
-export interface Pacing {
-  /** Is charged for each chunk until the next is requested. */
-  readonly memory: MemoryAccount
-  /** The maximum chunk size, which also disables read-ahead. Default: whole stripes, with a window of them read ahead. */
-  readonly pieceBytes?: number | undefined
-}
-
-/** Charges the next piece, of at most `bytes`. @returns its size. */
-export const takePiece = (pacing: Pacing | undefined, bytes: number): number =>
-  pacing?.memory.takePiece(Math.min(bytes, pacing.pieceBytes ?? bytes)) ?? bytes
-
-/** Reads extents in order, a window of them ahead while memory is plentiful. @throws S3Error or SepiolaError EIO when data is missing. */
-export async function* readExtents(
-  context: StoreContext,
-  extents: Iterator<Extent, void>,
-  signal: AbortSignal | undefined,
-  pacing?: Pacing,
-): AsyncGenerator<Uint8Array> {
-  const reads: { readonly length: number; readonly bytes: Promise<Uint8Array> }[] = []
-  let next = extents.next().value
-  const fill = (): void => {
-    while (next && reads.length < context.limits.window) {
-      const { pool, oid, offset, length: whole } = next
-      if (reads.length > 0 && pacing && (pacing.pieceBytes !== undefined || !pacing.memory.takeAhead(whole))) return
-      const length = reads.length > 0 ? whole : takePiece(pacing, whole)
-      next = length < whole ? { pool, oid, offset: offset + length, length: whole - length } : extents.next().value
-      const bytes = context.pools.ofStripes(pool).then(async (data) => {
-        const read = await data.read(oid, { offset, length, signal }).catch((error: unknown) => {
-          throw isCode(error, 'ENOENT') ? lostData(oid) : error
-        })
-        if (read.byteLength !== length)
-          throw new MissingData(
-            `the object is damaged: RADOS object '${oid}' is shorter than its manifest specifies; upload the object again`,
-          )
-        return read
-      })
-      // The error is thrown when this read is consumed.
-      bytes.catch(reportedElsewhere)
-      reads.push({ length, bytes })
-    }
-  }
-  let current = 0
-  try {
-    for (fill(); reads[0]; fill()) {
-      current = reads[0].length
-      yield await (reads.shift() as (typeof reads)[0]).bytes
-      pacing?.memory.release(current)
-      current = 0
-    }
-  } finally {
-    pacing?.memory.release(current)
-    for (const { length, bytes } of reads) void bytes.then(releaseBuffer, reportedElsewhere).then(() => pacing?.memory.release(length))
   }
 }

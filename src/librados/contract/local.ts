@@ -1,0 +1,15 @@
+// Large data that bypasses the messages, because the OSDs are on the client's machine (../local). Only Sepiola's own gateways use it.
+
+/** A range of an object as it was when it was read. It stays readable after the object has changed. */
+export interface Lease {
+  /** The offset in the object at which the range ends. */
+  readonly end: number
+  /**
+   * Reads and verifies the blocks from `offset` on, as far as they fit.
+   * @param into its length is a multiple of 4 KiB.
+   * @returns a view of `into` that starts at `offset`. Undefined if the blocks are damaged or the lease was lost, and the OSD must be asked.
+   */
+  read(offset: number, into: Uint8Array): Promise<Uint8Array | undefined>
+  /** May be called more than once. */
+  release(): void
+}

@@ -1,0 +1,66 @@
+// Blocks that a local OSD has lent to this client: where they are in its block file, and the checksums that their bytes must match.
+import { pb } from '../../../proto/mod.ts'
+import { hashPieces, PIECE_BYTES } from '../../base/mod.ts'
+import type { Lease } from '../contract/local.ts'
+import type { BlockFiles } from './block-files.ts'
+
+interface Borrower {
+  readonly files: BlockFiles
+  holds(loan: Loan): boolean
+  giveBack(loan: Loan): void
+}
+
+export class Loan implements Lease {
+  readonly id: number
+  readonly osd: number
+  readonly end: number
+  readonly #borrower: Borrower
+  /** The position in the object of the first block. */
+  readonly #first: number
+  /** Pairs of a block number and a count. */
+  readonly #runs: readonly number[]
+  readonly #sums: Uint32Array
+
+  /** @param record a BlockLoan. @param offset the position in the object of the first byte. */
+  constructor(borrower: Borrower, record: Uint8Array, offset: number) {
+    const { id, osd, length, runs, sums } = pb.BlockLoan.decode(record)
+    this.id = id
+    this.osd = osd
+    this.end = offset + length
+    this.#borrower = borrower
+    this.#first = Math.floor(offset / PIECE_BYTES)
+    this.#runs = runs
+    this.#sums = new Uint32Array(new Uint8Array(sums).buffer, 0, sums.length >> 2)
+  }
+
+  async read(offset: number, into: Uint8Array): Promise<Uint8Array | undefined> {
+    const skip = offset % PIECE_BYTES
+    const from = (offset - skip) / PIECE_BYTES - this.#first
+    const count = Math.min(into.length / PIECE_BYTES, this.#sums.length - from)
+    if (from < 0 || count <= 0 || !this.#borrower.holds(this)) return undefined
+    const blocks = into.subarray(0, count * PIECE_BYTES)
+    if (!(await this.#fetch(from, blocks))) return undefined
+    const found = hashPieces(blocks)
+    for (let i = 0; i < count; i++) if (found[i] !== this.#sums[from + i]) return undefined
+    return blocks.subarray(skip, skip + this.end - offset)
+  }
+
+  /** @param from an index into the blocks of the loan. */
+  async #fetch(from: number, into: Uint8Array): Promise<boolean> {
+    let filled = 0
+    for (let i = 0, skipped = from; i < this.#runs.length && filled < into.length; i += 2) {
+      const [start, count] = [this.#runs[i] as number, this.#runs[i + 1] as number]
+      if (skipped < count) {
+        const part = into.subarray(filled, filled + (count - skipped) * PIECE_BYTES)
+        if (!(await this.#borrower.files.read(this.osd, (start + skipped) * PIECE_BYTES, part))) return false
+        filled += part.length
+      }
+      skipped = Math.max(0, skipped - count)
+    }
+    return filled === into.length
+  }
+
+  release(): void {
+    this.#borrower.giveBack(this)
+  }
+}

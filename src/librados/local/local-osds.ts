@@ -1,0 +1,80 @@
+// A client's access to the OSDs of its own machine. It renews the client's loans, and returns them in batches.
+import { ChurnSet } from '../../base/mod.ts'
+import type { Env, TimerHandle } from '../../env/mod.ts'
+import { type OSDMap, PoolType } from '../../maps/mod.ts'
+import type { LoanUpdate } from '../ports/osds.ts'
+import { BlockFiles } from './block-files.ts'
+import { Loan } from './loan.ts'
+
+const RENEW_MS = 2000
+const RETURN_MS = 20
+
+export interface LocalSettings {
+  /** The path of each local OSD's block file. */
+  readonly blockFiles: ReadonlyMap<number, string>
+}
+
+interface OsdLink {
+  readonly map: OSDMap | undefined
+  updateLoans(osd: number, update: LoanUpdate): void
+}
+
+export class LocalOsds {
+  readonly files: BlockFiles
+  readonly #timers: Env['timers']
+  readonly #link: OsdLink
+  readonly #settings: LocalSettings
+  readonly #held = new ChurnSet<Loan>()
+  readonly #returned: Loan[] = []
+  #renewal: TimerHandle | undefined
+  #known: { readonly map: OSDMap; readonly areAllLocal: boolean } | undefined
+
+  constructor(env: Env, link: OsdLink, settings: LocalSettings) {
+    this.files = new BlockFiles(env, settings.blockFiles)
+    this.#timers = env.timers
+    this.#link = link
+    this.#settings = settings
+  }
+
+  /** Whether every object of the pool is stored whole in a local block file. */
+  canLease(pool: number): boolean {
+    const { map } = this.#link
+    if (map?.pools.get(pool)?.type !== PoolType.replicated) return false
+    if (this.#known?.map !== map) this.#known = { map, areAllLocal: map.osds.every(({ id }) => this.#settings.blockFiles.has(id)) }
+    return this.#known.areAllLocal
+  }
+
+  /** Takes over a loan from an OSD's reply. */
+  borrow(record: Uint8Array, offset: number): Loan {
+    const loan = new Loan(this, record, offset)
+    this.#held.add(loan)
+    this.#renewal ??= this.#timers.every(RENEW_MS, () => this.#renew())
+    return loan
+  }
+
+  holds(loan: Loan): boolean {
+    return this.#held.has(loan)
+  }
+
+  giveBack(loan: Loan): void {
+    if (this.#held.delete(loan) && this.#returned.push(loan) === 1)
+      this.#timers.after(RETURN_MS, () => this.#send('returned', this.#returned.splice(0)))
+  }
+
+  close(): void {
+    for (const loan of [...this.#held]) this.#held.delete(loan)
+    this.#renew()
+  }
+
+  #renew(): void {
+    this.#send('renewed', this.#held)
+    this.files.close()
+    if (this.#held.size > 0) return
+    this.#renewal?.cancel()
+    this.#renewal = undefined
+  }
+
+  #send(kind: keyof LoanUpdate, loans: Iterable<Loan>): void {
+    for (const [osd, some] of Map.groupBy(loans, ({ osd }) => osd)) this.#link.updateLoans(osd, { [kind]: some.map(({ id }) => id) })
+  }
+}

@@ -1,0 +1,163 @@
+// Reads striped data within the memory budget: from the block files of local OSDs under a lease, or through the OSDs with read-ahead.
+import {
+  allocateRounded,
+  isBytes,
+  markExclusive,
+  PIECE_BYTES,
+  releaseBuffer,
+  reportedElsewhere,
+  returnSlot,
+  SLOT_BYTES,
+  takeSlot,
+} from '../../../base/mod.ts'
+import type { Lease } from '../../../librados/mod.ts'
+import { isCode, lostData, MissingData } from '../../common/errors.ts'
+import type { MemoryAccount } from '../../common/memory-budget.ts'
+import type { IoCtx } from '../../common/rados.ts'
+import type { StoreContext } from './context.ts'
+import { type Piece, stripeName, stripesOf } from './layout.ts'
+
+/** A byte range in one RADOS object. */
+interface Extent {
+  /** The data pool, or '' for the default pool. */
+  readonly pool: string
+  readonly oid: string
+  readonly offset: number
+  readonly length: number
+}
+
+/** Returns the extents of bytes [from, to) of an object whose pieces start at offset `base`. */
+export function* extentsOf(bucketId: string, pieces: readonly Piece[], base: number, from: number, to: number): Generator<Extent, void> {
+  let start = base
+  for (const piece of pieces) {
+    const size = piece.size ?? 0
+    const stripeSize = piece.stripeSize ?? 0
+    if (start >= to) return
+    if (start + size > from && size > 0) {
+      const first = Math.floor(Math.max(0, from - start) / stripeSize)
+      for (let stripe = first; stripe < stripesOf(size, stripeSize); stripe++) {
+        const at = start + stripe * stripeSize
+        if (at >= to) return
+        const begin = Math.max(from, at)
+        const end = Math.min(to, at + stripeSize, start + size)
+        yield { pool: piece.pool ?? '', oid: stripeName(bucketId, piece.tag ?? '', stripe), offset: begin - at, length: end - begin }
+      }
+    }
+    start += size
+  }
+}
+
+/** How a read for a client keeps within the memory budget. */
+export interface Pacing {
+  /** Is charged for each chunk until the next is requested. */
+  readonly memory: MemoryAccount
+  /** The maximum chunk size, which also disables read-ahead. Default: slots, with a window of them read ahead. */
+  readonly pieceBytes?: number | undefined
+  /** The consumer keeps no reference to a chunk once it requests the next or ends, so the chunks can be in slots. */
+  readonly isBorrowing?: boolean | undefined
+}
+
+/** Charges the next piece, of at most `bytes`. @returns its size. */
+export const takePiece = (pacing: Pacing | undefined, bytes: number): number =>
+  pacing?.memory.takePiece(Math.min(bytes, pacing.pieceBytes ?? bytes)) ?? bytes
+
+/** A read up to this size is cheaper through the OSD than under a lease. */
+export const UNLEASED_BYTES = 128 << 10
+
+/** @internal Reads bytes [from, to) of a leased object. @returns the offset from which the rest must be read through the OSD. */
+export async function* readLeased(lease: Lease, from: number, to: number, pacing: Pacing): AsyncGenerator<Uint8Array, number> {
+  const wholeBlocks = (bytes: number): number => Math.ceil(bytes / PIECE_BYTES) * PIECE_BYTES
+  const end = Math.min(to, lease.end)
+  let at = from
+  while (at < end) {
+    const charged = takePiece(pacing, end - at + (at % PIECE_BYTES))
+    const buffer = pacing.isBorrowing ? takeSlot(wholeBlocks(charged)) : markExclusive(allocateRounded(wholeBlocks(charged)))
+    try {
+      const bytes = (await lease.read(at, buffer))?.subarray(0, end - at)
+      if (!bytes) break
+      at += bytes.length
+      yield bytes
+    } finally {
+      if (pacing.isBorrowing) returnSlot(buffer)
+      pacing.memory.release(charged)
+    }
+  }
+  return at
+}
+
+/** Reads extents in order. @throws S3Error or SepiolaError EIO when data is missing. */
+export async function* readExtents(
+  context: StoreContext,
+  extents: Iterator<Extent, void>,
+  signal: AbortSignal | undefined,
+  pacing?: Pacing,
+): AsyncGenerator<Uint8Array> {
+  for (let extent = extents.next().value; extent; extent = extents.next().value) {
+    const pool = await context.pools.ofStripes(extent.pool)
+    if (!pacing || !pool.canLease) return yield* readThroughOsds(context, extent, extents, signal, pacing)
+    const end = extent.offset + extent.length
+    const offset = extent.length > UNLEASED_BYTES ? yield* readLocally(pool, extent, signal, pacing) : extent.offset
+    if (offset < end) yield* readThroughOsds(context, { ...extent, offset, length: end - offset }, [].values(), signal, pacing)
+  }
+}
+
+const failedRead = (oid: string) => (error: unknown) => {
+  throw isCode(error, 'ENOENT') ? lostData(oid) : error
+}
+
+/** @returns as `readLeased` does. */
+async function* readLocally(pool: IoCtx, { oid, offset, length }: Extent, signal: AbortSignal | undefined, pacing: Pacing) {
+  const [lease] = await pool.operateRead(oid, (op) => op.leaseOrRead(offset, 1, length), { signal }).catch(failedRead(oid))
+  if (isBytes(lease)) return offset
+  // A consumer that fails may never end this generator.
+  pacing.memory.own(lease)
+  try {
+    return yield* readLeased(lease, offset, offset + length, pacing)
+  } finally {
+    pacing.memory.end(lease)
+  }
+}
+
+/** Reads a window of pieces ahead while memory is plentiful. */
+async function* readThroughOsds(
+  context: StoreContext,
+  first: Extent,
+  extents: Iterator<Extent, void>,
+  signal: AbortSignal | undefined,
+  pacing?: Pacing,
+): AsyncGenerator<Uint8Array> {
+  const reads: { readonly length: number; readonly bytes: Promise<Uint8Array> }[] = []
+  let next: Extent | undefined = first
+  const fill = (): void => {
+    while (next && reads.length < context.limits.window) {
+      const { pool, oid, offset, length: whole }: Extent = next
+      const ahead = pacing ? Math.min(whole, SLOT_BYTES) : whole
+      if (reads.length > 0 && pacing && (pacing.pieceBytes !== undefined || !pacing.memory.takeAhead(ahead))) return
+      const length: number = reads.length > 0 ? ahead : takePiece(pacing, whole)
+      next = length < whole ? { pool, oid, offset: offset + length, length: whole - length } : (extents.next().value ?? undefined)
+      const bytes = context.pools.ofStripes(pool).then(async (data) => {
+        const read = await data.read(oid, { offset, length, signal }).catch(failedRead(oid))
+        if (read.byteLength !== length)
+          throw new MissingData(
+            `the object is damaged: RADOS object '${oid}' is shorter than its manifest specifies; upload the object again`,
+          )
+        return read
+      })
+      // The error is thrown when this read is consumed.
+      bytes.catch(reportedElsewhere)
+      reads.push({ length, bytes })
+    }
+  }
+  let current = 0
+  try {
+    for (fill(); reads[0]; fill()) {
+      current = reads[0].length
+      yield await (reads.shift() as (typeof reads)[0]).bytes
+      pacing?.memory.release(current)
+      current = 0
+    }
+  } finally {
+    pacing?.memory.release(current)
+    for (const { length, bytes } of reads) void bytes.then(releaseBuffer, reportedElsewhere).then(() => pacing?.memory.release(length))
+  }
+}
