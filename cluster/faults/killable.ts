@@ -160,7 +160,6 @@ export function killable(env: Env): { env: Env; kill(): Promise<void>; setPaused
     ...(env.isBackground ? { isBackground: true } : {}),
     ...(env.machine ? { machine: env.machine } : {}),
     ...(env.loadPerCpu ? { loadPerCpu: env.loadPerCpu } : {}),
-    ...(env.digests ? { digests: env.digests } : {}),
     ...(env.tracing ? { tracing: env.tracing } : {}),
     timers: {
       after: (delayMs, callback) => (alive ? after(delayMs, callback) : { cancel() {} }),

@@ -51,7 +51,6 @@ export interface MemoryPlan {
   readonly garbageBytes: number
   /** The same for an OSD, but only under a limit, because it slows recovery. A store in memory would be collected constantly as it grows. */
   readonly osdGarbageBytes: number | undefined
-  readonly digestThreads: number
   /** Half of V8's young generation, in MiB. */
   readonly semiSpaceMib: number
   /** The growth of a heap after a full collection that triggers the next. */
@@ -114,7 +113,6 @@ export function memoryPlanOf(layout: ClusterLayout, mode: Mode, cores = 1): Memo
     arenaBytes: memoryBytes === undefined ? 80 * MIB : Math.min(scaled(24), 256 * MIB),
     garbageBytes: scaled(16),
     osdGarbageBytes: memoryBytes === undefined || layout.store === 'memory' ? undefined : scaled(16),
-    digestThreads: Math.max(1, Math.min(4, Math.floor(2 * factor))),
     semiSpaceMib: mode === 'inline' ? serverSemiSpaceMib(layout.memoryBytes) : daemonSemiSpaceMib(factor),
     heapGrowingPercent: factor < 2 ? 50 : 125,
     optionDefaults:

@@ -2,14 +2,7 @@
 import { setInterval } from 'node:timers'
 import { freeIdleSpares, limitArenas, limitSlots, limitSpares } from '../../src/base/mod.ts'
 import type { DaemonKind } from '../../src/datadir/layout.ts'
-import {
-  addBallast,
-  countBuffers,
-  keepCodeInPauses,
-  limitBufferGarbage,
-  limitDigestThreads,
-  tuneYoungGeneration,
-} from '../../src/env/node/mod.ts'
+import { addBallast, countBuffers, keepCodeInPauses, limitBufferGarbage, tuneYoungGeneration } from '../../src/env/node/mod.ts'
 import type { MemoryPlan } from './plan.ts'
 
 const SPARES_KEPT_MS = 500
@@ -38,6 +31,5 @@ export function limitBuffers(plan: MemoryPlan, kind: DaemonKind, hasArenas = fal
     limitBufferGarbage(spareBytes + (hasArenas ? plan.arenaBytes : plan.uploadBytes) + osdGarbageBytes, osdGarbageBytes)
   if (kind !== 'rgw') return
   limitSlots(plan.gatewayBytes / threads)
-  limitDigestThreads(plan.digestThreads)
   limitBufferGarbage((plan.gatewayBytes + plan.spareBytes / 2) / threads + plan.garbageBytes, plan.garbageBytes)
 }

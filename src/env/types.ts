@@ -25,7 +25,7 @@ export interface Env {
   readonly processes?: Processes
   /** Undefined if traces cannot be exported. */
   readonly tracing?: Tracing
-  /** Undefined if there are no threads. */
+  /** @deprecated Sepiola neither sets nor uses it, because a body is hashed on the thread that receives it. */
   readonly digests?: Digests
   /**
    * Returns the injected disk faults, for effects that `disk` cannot show: a memory store, and an OSD's free space. Absent if faults cannot
@@ -34,7 +34,7 @@ export interface Env {
   diskFaults?(): DiskFaults
 }
 
-/** MD5 and SHA-256 of long messages, computed on other threads. */
+/** @deprecated MD5 and SHA-256 of long messages, computed on other threads. */
 export interface Digests {
   /**
    * Begins a digest. If the result is undefined, synchronously or not, the caller must hash the message itself.

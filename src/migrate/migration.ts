@@ -22,7 +22,7 @@ import type { Cluster, Owners } from './s3/cluster-target.ts'
 import type { Job, Options } from './s3/types.ts'
 
 export interface Migration extends Options {
-  readonly env: Pick<Env, 'clock' | 'timers' | 'random' | 'digests'>
+  readonly env: Pick<Env, 'clock' | 'timers' | 'random'>
   readonly rados: RgwRados & FormatSource
   readonly from: Location
   readonly to: Location

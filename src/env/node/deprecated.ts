@@ -3,3 +3,6 @@ import { startupHeapOptions } from './heap.ts'
 
 /** @deprecated Use `startupHeapOptions`. */
 export const roomToStart = startupHeapOptions
+
+/** @internal @deprecated There are no hashing threads to limit. */
+export const limitDigestThreads = (_count: number): void => {}

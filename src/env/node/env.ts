@@ -18,7 +18,6 @@ import { clearInterval, clearTimeout, setImmediate, setInterval, setTimeout } fr
 import type { Logger } from '../../base/mod.ts'
 import { checkOptions, silentLogger } from '../../base/mod.ts'
 import type { Clock, Env, LoadPerCpu, Random, Timers } from '../types.ts'
-import { DigestThreads } from './digests/threads.ts'
 import { nodeDisk } from './disk/disk.ts'
 import { nodeKv } from './kv.ts'
 import { inBackground, nodeNetwork } from './network.ts'
@@ -108,12 +107,6 @@ function loadPerCpu(): LoadPerCpu {
   return [one / cpuCount, five / cpuCount, fifteen / cpuCount]
 }
 
-/** Shared by all daemons of a process. */
-const digests = new DigestThreads()
-export function limitDigestThreads(count: number): void {
-  digests.threadsAllowed = count
-}
-
 interface NodeEnvOptions {
   logger?: Logger
   /** Enables TLS for every connection. */
@@ -138,7 +131,6 @@ export function createNodeEnv(options: NodeEnvOptions = {}): Env {
     kv: nodeKv,
     log: logger,
     rare: () => false,
-    digests,
     machine: machine(),
     loadPerCpu,
     processes: nodeProcesses,

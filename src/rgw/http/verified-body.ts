@@ -1,11 +1,9 @@
 // Verified request bodies: decodes aws-chunked encoding, and checks the length and every hash that the client sent.
 
 import { createHash } from 'node:crypto'
-import { isPromise } from '../../base/mod.ts'
-import type { Digests, MessageDigests } from '../../env/mod.ts'
 import { ChunkedDecoder } from '../access/signatures/aws-chunked.ts'
 import type { VerifiedSignature } from '../access/signatures/version-4.ts'
-import { BodyDigests } from '../common/checksum/body-digests.ts'
+import { BodyDigests, type Digested } from '../common/checksum/body-digests.ts'
 import {
   type ChecksumAlgorithm,
   checksumHeader,
@@ -126,10 +124,9 @@ interface UploadOptions {
   readonly maxBytes: number
   /** The required checksum algorithm. If the client sends no checksum, the gateway computes this or the default one. */
   readonly algorithm?: ChecksumAlgorithm | undefined
-  readonly digests?: Digests | undefined
 }
 
-class CheckedBody implements Upload, Disposable {
+class CheckedBody implements Upload {
   readonly size: number
   readonly mayBeShorter: boolean
   readonly #raw: RawBody
@@ -150,11 +147,7 @@ class CheckedBody implements Upload, Disposable {
     this.mayBeShorter = raw.isPart === true || expect.size === undefined
     this.#algorithm = expect.checksum?.algorithm ?? algorithm
     this.#checksum = this.#algorithm && startChecksum(this.#algorithm)
-    this.#digests = new BodyDigests(this.size, expect.sha256 !== undefined, options.digests)
-  }
-
-  [Symbol.dispose](): void {
-    this.#digests.drop()
+    this.#digests = new BodyDigests(this.size, expect.sha256 !== undefined)
   }
 
   async next(): Promise<Uint8Array | undefined> {
@@ -162,12 +155,6 @@ class CheckedBody implements Upload, Disposable {
       const ready = this.#queue.shift()
       if (ready) {
         this.#take(ready)
-        const taken = this.#digests.update(ready)
-        if (taken) {
-          this.#raw.memory?.charge(ready.byteLength)
-          await taken
-          this.#raw.memory?.release(ready.byteLength)
-        }
         return ready
       }
       if (this.#ended) return undefined
@@ -175,8 +162,7 @@ class CheckedBody implements Upload, Disposable {
       if (!chunk) {
         this.#ended = true
         this.#checkLength()
-        const digested = this.#digests.end()
-        this.#checkDigests(isPromise(digested) ? await digested : digested)
+        this.#checkDigests(this.#digests.end())
         return undefined
       }
       this.#wireBytes += chunk.byteLength
@@ -192,6 +178,7 @@ class CheckedBody implements Upload, Disposable {
       throw new S3Error('IncompleteBody', 'The request body is longer than its declared length.')
     }
     this.#checksum?.update(chunk)
+    this.#digests.update(chunk)
   }
 
   #checkLength(): void {
@@ -201,7 +188,7 @@ class CheckedBody implements Upload, Disposable {
       throw new S3Error('IncompleteBody')
   }
 
-  #checkDigests({ md5: digest, sha256: computed }: MessageDigests): void {
+  #checkDigests({ md5: digest, sha256: computed }: Digested): void {
     const { sha256, md5, checksum } = this.#expect
     if (sha256 !== undefined && computed !== sha256) {
       throw new S3Error('XAmzContentSHA256Mismatch', undefined, {
@@ -238,13 +225,13 @@ class CheckedBody implements Upload, Disposable {
   }
 }
 
-/** Opens a body as object data. The caller must dispose of it, because a worker thread may be hashing it. @throws S3Error. */
+/** Opens a body as object data. @throws S3Error. */
 export function openUpload(
   raw: RawBody,
   headers: ReadonlyMap<string, string>,
   verified: VerifiedSignature,
   options: UploadOptions,
-): Upload & Disposable {
+): Upload {
   const expect = expectationsOf(headers, verified)
   if ((expect.size ?? 0) > options.maxBytes) {
     throw new S3Error('EntityTooLarge', undefined, { ProposedSize: String(expect.size), MaxSizeAllowed: String(options.maxBytes) })

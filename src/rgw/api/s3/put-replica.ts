@@ -7,12 +7,12 @@ import { actionOf, type ReplicaPermit, storeReplica } from '../../service/replic
 import { OBJECT_BYTES_MAX, RECORD_BYTES_MAX, readReplica } from '../../workers/replication/replica-record.ts'
 
 export const putReplica: Operation = async (call) => {
-  const { store, headers } = call
+  const { headers } = call
   refuseHeaders(headers)
   const bucket = await expectedBucket(call)
   precheckObjects(call, bucket, ['s3:ReplicateObject', 's3:ReplicateDelete'])
   const maxBytes = OBJECT_BYTES_MAX + 2 * RECORD_BYTES_MAX
-  using body = openUpload(call.body, headers, call.verified, { maxBytes, digests: store.context.env.digests })
+  const body = openUpload(call.body, headers, call.verified, { maxBytes })
   const { replica, data } = await readReplica(body)
   const allow: ReplicaPermit = (action) => permit(call, bucket, { action })
   allow(actionOf(replica))

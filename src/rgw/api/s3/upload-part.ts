@@ -31,10 +31,9 @@ export const uploadPart: Operation = async (call) => {
   const { bucket, upload: found } = await uploadToWrite(call)
   const { checksumAlgorithm, crypt, pool } = existing(call, found)
   const cryptKey = await objectKey(call, crypt)
-  using body = openUpload(call.body, headers, call.verified, {
+  const body = openUpload(call.body, headers, call.verified, {
     maxBytes: call.options.get('rgw_max_put_size_bytes'),
     algorithm: (checksumAlgorithm || undefined) as ChecksumAlgorithm | undefined,
-    digests: store.context.env.digests,
   })
   const { etag, checksum: computed } = await store.multipart.putPart(bucket, key, uploadId, number, body, signal, cryptKey, pool)
   // Clients repeat the checksums of parts on completion, so they must not receive a checksum that they did not request.

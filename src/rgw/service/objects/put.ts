@@ -23,7 +23,7 @@ export async function putObject(call: S3Call): Promise<WrittenObject> {
   refuseHeaders(headers, { locks: true })
   const metadata = call.metadata ?? metadataOf(headers)
   const maxBytes = call.options.get('rgw_max_put_size_bytes')
-  using upload = openUpload(call.body, headers, call.verified, { maxBytes, digests: store.context.env.digests })
+  const upload = openUpload(call.body, headers, call.verified, { maxBytes })
   const bucket = await ownBucket(call)
   const condition = writeCondition(call, bucket)
   const { owner, acl, lock, placement } = await newObject(call, bucket, metadata)

@@ -6,7 +6,6 @@
 import { createHash } from 'node:crypto'
 import { pb } from '../../../../proto/mod.ts'
 import { type FormatSource, requireLatestFormat } from '../../../base/mod.ts'
-import { BodyDigests } from '../../common/checksum/body-digests.ts'
 import { S3Error } from '../../common/errors.ts'
 import type { Buckets } from './buckets.ts'
 import { newTag, type StoreContext } from './context.ts'
@@ -237,10 +236,9 @@ export class Imports {
     const chunks = Symbol.asyncIterator in body ? body[Symbol.asyncIterator]() : body[Symbol.iterator]()
     const md5s: string[] = []
     let rest: Uint8Array = new Uint8Array(0)
-    let digests: BodyDigests | undefined
     try {
       for (const run of runs) {
-        digests = verifyEtag ? new BodyDigests(run.size, false, this.#context.env.digests) : undefined
+        const md5 = verifyEtag ? createHash('md5') : undefined
         const encrypt = crypt && keyStream(crypt.key, run.tag)
         for (let left = run.size; left > 0; ) {
           if (rest.byteLength === 0) {
@@ -251,17 +249,14 @@ export class Imports {
           const chunk = rest.subarray(0, left)
           rest = rest.subarray(chunk.byteLength)
           left -= chunk.byteLength
-          await digests?.update(chunk)
+          md5?.update(chunk)
           await write(encrypt ? encrypt(chunk) : chunk)
         }
-        const ending = digests?.end()
-        digests = undefined
-        if (ending) md5s.push((await ending).md5)
+        if (md5) md5s.push(md5.digest('hex'))
       }
       if (rest.byteLength > 0) throw wrongSize()
       for (let next = await chunks.next(); !next.done; next = await chunks.next()) if (next.value.byteLength > 0) throw wrongSize()
     } catch (error) {
-      digests?.drop()
       await chunks.return?.()
       throw error
     }

@@ -1,18 +1,16 @@
-// The gateway's connections: when they close, the memory that they hold, and bodies that are hashed in threads.
+// The gateway's connections: when they close, the memory that they hold, and large bodies.
 import { hash, randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
-import { DigestThreads } from '../../../../src/env/node/digests/threads.ts'
 import { createNodeEnv } from '../../../../src/env/node/mod.ts'
 import { httpTime } from '../../../../src/rgw/http/response.ts'
 import { type Fixture, startFixture } from '../harness.ts'
 import { sendSigned } from '../wire.ts'
 
-const digests = new DigestThreads({ startBytes: 0, restMs: 100 })
 let fixture: Fixture
 beforeAll(async () => {
-  const rgw = { env: { ...createNodeEnv(), digests }, unsignedIsInitialUser: true, buckets: ['bkt'] }
+  const rgw = { unsignedIsInitialUser: true, buckets: ['bkt'] }
   fixture = await startFixture({ rgw, limits: { drainBytes: 1 << 20 } })
 })
 afterAll(() => fixture.stop())
@@ -103,7 +101,7 @@ test('a head that does not come to its end is refused, and so is a connection to
   await expect.poll(async () => statuses(await open(LAST, narrow).answer), { timeout: 20_000 }).toEqual(['404'])
 })
 
-test('a body that a thread hashes is checked like any other, and an interrupted body is discarded there', async () => {
+test('a large body is checked like any other', async () => {
   const body = randomBytes((5 << 20) + 1)
   const other = { sha256: hash('sha256', ''), md5: hash('md5', '', 'base64') }
   const answers = await Promise.all([
@@ -117,11 +115,6 @@ test('a body that a thread hashes is checked like any other, and an interrupted 
     'BadDigest',
   ])
   expect((await sendSigned(fixture, 'GET', '/bkt/wrong')).status).toBe(404)
-  await expect.poll(() => digests.threads, { timeout: 20_000 }).toBe(0)
-  const { socket } = open(`${put('/bkt/broken', body.length)}a`)
-  await expect.poll(() => digests.threads, { timeout: 20_000 }).toBe(1)
-  socket.destroy()
-  await expect.poll(() => digests.threads, { timeout: 20_000 }).toBe(0)
 })
 
 test('times are written as JavaScript writes them', () => {
