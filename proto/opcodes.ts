@@ -40,6 +40,8 @@ export const OpCode = {
   copyFrom: 47,
   rollback: 48,
   setAllocHint: 49,
+  stage: 50,
+  writeStaged: 51,
   // reads or writes, depending on the method
   exec: 64,
   watch: 65,

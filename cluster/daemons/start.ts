@@ -254,7 +254,7 @@ async function runGateway(context: StartContext): Promise<RunningDaemon> {
   const patience = isAmongOthers(dir, layout) ? { timeoutMs: 0 } : {}
   const rados = await Rados.connect({ monHosts: [...layout.monHosts], name, key, options: layout.options, ...patience }, { env, tracer })
   onConnected?.(rados)
-  if (layout.store !== 'memory') rados.useLocalOsds({ blockFiles: blockFilesOf(dir, layout) })
+  if (layout.store !== 'memory') rados.useLocalOsds({ blockFiles: blockFilesOf(dir, layout), mayStage: notice !== undefined })
   followConfig(rados.monClient, options, log)
   await waitForOsds(rados, layout)
   const rgw = await startRgw({

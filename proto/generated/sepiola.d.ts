@@ -115,6 +115,7 @@ export namespace sepiola {
     srcPool: number
     packed: boolean
     leaseLength: number
+    loans: number[]
     constructor(properties?: Op.$Properties)
     static encode(message: Op.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -150,6 +151,7 @@ export namespace sepiola {
       srcPool?: number | null
       packed?: boolean | null
       leaseLength?: number | null
+      loans?: number[] | null
     }
   }
   class OsdOp {

@@ -224,6 +224,7 @@ class Op {
     this.srcPool = 0
     this.packed = false
     this.leaseLength = 0
+    this.loans = w.NONE
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeOp, m) }
@@ -285,6 +286,7 @@ function writeOp(m, b, p) {
   if (v != null && v !== false) { b[p++] = 216; b[p++] = 1; p = w.writeU32(b, p, v ? 1 : 0) }
   v = m.leaseLength
   if (v != null && v !== 0) { b[p++] = 224; b[p++] = 1; p = w.writeU64(b, p, v) }
+  { const list = m.loans; if (list != null && list.length > 0) { b[p++] = 234; b[p++] = 1; s = p++; for (let i = 0; i < list.length; i++) { v = list[i]; p = w.writeU64(b, p, v) } p = w.writeLength(b, s, p) } }
   return p
 }
 function readOp(b, p, to) {
@@ -322,6 +324,8 @@ function readOp(b, p, to) {
       case 208: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.srcPool = v; continue
       case 216: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.packed = v; continue
       case 224: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.leaseLength = v; continue
+      case 232: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.loans === w.NONE) m.loans = [v]; else m.loans.push(v); continue
+      case 234: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.loans === w.NONE) m.loans = [v]; else m.loans.push(v) } w.checkEnd(p, end); continue }
     }
     p = w.skip(b, p, to, t)
   }

@@ -3,7 +3,7 @@
 // Header and data are contiguous on both sides, so one call computes their checksum. XXH64 in WASM takes 0.7 us for 4 KiB, including the
 // copy into WASM memory, whereas `zlib.crc32` takes 1.3 us.
 
-import { allocateBytes, type Chunks, chunksLength, EMPTY_BYTES, hashPieces, pieceSums, SepiolaError, xxh64 } from '../base/mod.ts'
+import { allocateBytes, type Chunks, chunksLength, EMPTY_BYTES, hashPieces, isShared, pieceSums, SepiolaError, xxh64 } from '../base/mod.ts'
 import { ByteQueue, ownData } from './byte-queue.ts'
 import { LargeData } from './large-data.ts'
 import type { EncodedMessage } from './types.ts'
@@ -239,6 +239,8 @@ export class FrameParser {
     const data = coming ? coming.read(this.#input) : this.#input.take(this.#dataBytes)
     if (!data) return undefined
     this.#large = undefined
+    // A slot still belongs to its sender, which has hashed it.
+    if (isShared(data)) return this.#checked(0n, header, data, undefined)
     if (!coming) return this.#checked(0n, header, data, this.#input.isForDisk ? hashPieces(data) : NO_SUMS)
     return this.#checked(sumOfLarge(header, coming.sums), header, data, coming.sums)
   }

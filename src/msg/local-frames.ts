@@ -1,15 +1,15 @@
 // The frame encoder for local connections, which keep the chunks that they are given. The frames have no checksum of header and data,
 // because they never leave the process's memory.
-import { allocateBytes, allocateForDisk, chunksLength, copyChunks, takeExclusive } from '../base/mod.ts'
+import { allocateBytes, allocateForDisk, chunksLength, copyChunks, isInSlot, takeExclusive } from '../base/mod.ts'
 import { BadFrame, LARGE_BYTES, type OutFrame, PREAMBLE_BYTES, writePreamble } from './frame.ts'
 
 /**
- * Returns a frame's large data in a buffer that the receiver may own. Exclusive data that its sender was going to release is moved, and
- * any other data is copied.
+ * Returns a frame's large data in a buffer that the receiver may own. Exclusive data that its sender was going to release is moved, a
+ * slot is shared until the reply, and any other data is copied.
  */
 function dataForReceiver({ message: { data, dataBytes }, sent }: OutFrame): Uint8Array {
   const [only] = data
-  if (sent && only?.byteLength === dataBytes && takeExclusive(only)) return only
+  if (only?.byteLength === dataBytes && (isInSlot(only) || (sent && takeExclusive(only)))) return only
   const copy = allocateForDisk(dataBytes)
   copyChunks(data, copy)
   sent?.()

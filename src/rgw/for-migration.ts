@@ -5,6 +5,7 @@ export { builtInPolicies, MINIO_POLICY } from './access/policies/built-in.ts'
 export { parseStoredPolicy } from './access/policies/parse-policy.ts'
 export { isPublicPolicy } from './access/policies/public.ts'
 export { isBucketName } from './common/bucket-names.ts'
+export { ByteBudget } from './common/byte-budget.ts'
 export {
   type ChecksumAlgorithm,
   checksumAlgorithms,
@@ -13,9 +14,7 @@ export {
   startChecksum,
   supportsType,
 } from './common/checksum/mod.ts'
-
 export { isCode, S3Error } from './common/errors.ts'
-
 export { ensurePools, type IoCtx, type RgwRados } from './common/rados.ts'
 export { ServiceError } from './common/service-error.ts'
 export { sleep } from './common/sleep.ts'
@@ -33,7 +32,6 @@ export { readHistory } from './storage/buckets/history.ts'
 export { type Bucket, decodeRecord, encodeRecord } from './storage/buckets/layout.ts'
 export { allVersions } from './storage/buckets/list-versions.ts'
 export { hasObjectLock, type Lock } from './storage/buckets/locks.ts'
-export { ByteBudget } from './storage/buckets/stripes.ts'
 export { defaultDocument, policyArn } from './storage/identities/managed-policies.ts'
 export { parseOpMask } from './storage/identities/op-mask.ts'
 export type { Quota } from './storage/identities/quota.ts'

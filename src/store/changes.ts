@@ -3,14 +3,14 @@
 // store and the replicas' frames.
 import { pb } from '../../proto/mod.ts'
 import { type Chunks, chunksLength, SepiolaError } from '../base/mod.ts'
-import type { ObjectKey, StoreOp } from './types.ts'
+import type { ObjectKey, StagedData, StoreOp } from './types.ts'
 
 /** `oid` is set only if the change applies to another object than the write's own. */
 export type Change = Step & { readonly oid?: ObjectKey }
 type Step =
   | { readonly op: 'clone'; readonly to: ObjectKey }
   | { readonly op: 'touch' | 'remove' | 'omapClear' | 'clearAttrs' }
-  | { readonly op: 'write'; readonly offset: number; readonly data: Chunks }
+  | { readonly op: 'write'; readonly offset: number; readonly data: Chunks; readonly staged?: StagedData | undefined }
   | { readonly op: 'zero'; readonly offset: number; readonly length: number }
   | { readonly op: 'truncate'; readonly size: number }
   | { readonly op: 'setAttrs'; readonly attrs: ReadonlyMap<string, Uint8Array> }
@@ -44,7 +44,7 @@ export const toStoreOps = (cid: string, oid: ObjectKey, changes: readonly Change
 
 function toStoreOp(cid: string, oid: ObjectKey, change: Change): StoreOp {
   // Nearly all changes are of these two kinds. Building them explicitly is faster than a spread and gives each kind a single shape.
-  if (change.op === 'write') return { op: 'write', cid, oid, offset: change.offset, data: change.data }
+  if (change.op === 'write') return { op: 'write', cid, oid, offset: change.offset, data: change.data, staged: change.staged }
   if (change.op === 'setAttrs') return { op: 'setAttrs', cid, oid, attrs: change.attrs }
   return { ...change, cid, oid } as StoreOp
 }

@@ -109,6 +109,8 @@ export interface HeldBlocks {
   readonly length: number
   readonly runs: readonly { readonly start: number; readonly count: number }[]
   readonly sums: Uint32Array
+  /** The blocks hold new data, and can be passed to a write op. Otherwise they are leased. */
+  readonly isStaged?: true
   release(): void
 }
 
@@ -180,6 +182,11 @@ export interface ObjectStore {
    * @returns a handle to pass to one write op or to release, or undefined if staging would not help.
    */
   stage(data: Chunks): Promise<StagedData | undefined>
+  /**
+   * @internal Like `stage`, but the write op then has no data. It must start at a block, at the end of the object.
+   * @returns undefined if the store is full.
+   */
+  reserve?(data: Chunks): Promise<HeldBlocks | undefined>
 
   listCollections(): Promise<CollectionId[]>
   collectionExists(cid: CollectionId): Promise<boolean>

@@ -4,7 +4,7 @@
 // assigns the lowest free number, so a new socket's number shows how many descriptors the whole process uses:
 //
 //   0 ... any connection ... | other daemons only | stores, and connections that this process opens | the limit (ulimit -n)
-import { readFileSync, writeSync, writevSync } from 'node:fs'
+import { readFileSync, readSync, writeSync, writevSync } from 'node:fs'
 import type { Socket } from 'node:net'
 import { logUnless } from '../../base/expected-errors.ts'
 import { processLog } from '../../base/log.ts'
@@ -105,4 +105,15 @@ export function writeDirectly(socket: Socket, chunks: Chunks): number | undefine
   const fd = 'encrypted' in socket ? undefined : descriptorOf(socket)
   if (fd === undefined) return undefined
   return socket.writable && socket.writableLength === 0 ? writeToDescriptor(socket, fd, chunks) : 0
+}
+
+/** Reads without blocking, past Node's stream, which must hold no unread data. @returns 0 if nothing has arrived, or at the end. */
+export function readDirectly(socket: Socket, into: Uint8Array): number {
+  const fd = descriptorOf(socket)
+  try {
+    return fd === undefined ? 0 : readSync(fd, into, 0, into.length, null)
+  } catch (cause) {
+    if ((cause as NodeJS.ErrnoException).code !== 'EAGAIN') socket.destroy(cause as Error)
+    return 0
+  }
 }

@@ -7,6 +7,7 @@ import {
   allocateBytes,
   arenaOf,
   type Chunks,
+  isShared,
   markExclusive,
   POOLED_BYTES_MIN,
   releaseBuffer,
@@ -29,7 +30,7 @@ type ControlMessage = Exclude<BridgeMessage, readonly unknown[]>
 /** Returns a chunk's bytes in a buffer that holds nothing else of value. Slabs are shared, and arenas cannot be transferred. */
 function transferable(chunk: Uint8Array): Uint8Array {
   if (chunk.buffer.byteLength < POOLED_BYTES_MIN) return new Uint8Array(chunk)
-  if (!arenaOf(chunk)) return chunk
+  if (isShared(chunk) || !arenaOf(chunk)) return chunk
   const copy = allocateBytes(chunk.byteLength)
   copy.set(chunk)
   releaseBuffer(markExclusive(chunk))
@@ -77,7 +78,7 @@ class Bridge {
       const part = transferable(chunk)
       const buffer = part.buffer as ArrayBuffer
       parts.push(part)
-      if (buffer.byteLength < POOLED_BYTES_MIN || large.includes(buffer)) continue
+      if (buffer.byteLength < POOLED_BYTES_MIN || isShared(part) || large.includes(buffer)) continue
       large.push(buffer)
       this.#owedBytes = Math.max(0, this.#owedBytes - buffer.byteLength)
     }
@@ -96,7 +97,7 @@ class Bridge {
     for (const part of parts) {
       if (!ArrayBuffer.isView(part)) addSpare(part)
       else {
-        if (part.byteLength >= POOLED_BYTES_MIN) this.#owedBytes += part.byteLength
+        if (part.byteLength >= POOLED_BYTES_MIN && !isShared(part)) this.#owedBytes += part.byteLength
         chunks.push(part)
       }
     }

@@ -3,6 +3,7 @@
 import type { Env } from '../../env/mod.ts'
 import type { CallOptions, StepFlag } from './calls.ts'
 import type { ClientCache, PoolSummary } from './cluster.ts'
+import type { Staging } from './local.ts'
 import type {
   AllocHint,
   CopyOptions,
@@ -97,6 +98,8 @@ export interface LockEncoding {
 export interface IoCtx {
   /** @internal Whether `ReadOp.leaseOrRead` is available. */
   readonly canLease?: boolean
+  /** @internal Set if the only OSD is in this process. The name is used only to route the data. */
+  readonly stage?: ((oid: string) => Staging) | undefined
   readonly client: RadosClient
   readonly poolId: number
   readonly poolName: string
@@ -245,6 +248,8 @@ export interface WriteOp extends Guards<WriteOp> {
   write(data: Payload, offset?: number): WriteOp
   /** Replaces the object's data. Its xattrs and omap are kept. */
   writeFull(data: Payload): WriteOp
+  /** @internal With staged data, no other step may carry data. */
+  writeFull(data: Payload | Staging): WriteOp
   /** Appends data to the object. */
   append(data: Payload): WriteOp
   /** Truncates the object, or extends it with zeros. */

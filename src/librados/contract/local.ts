@@ -13,3 +13,12 @@ export interface Lease {
   /** May be called more than once. */
   release(): void
 }
+
+/** Data that is written to reserved blocks as it arrives. It is neither visible nor durable until it is passed to `WriteOp.writeFull`. */
+export interface Staging {
+  readonly length: number
+  /** Only the last piece may end inside a block of 4 KiB. The bytes must not change until the call settles. */
+  append(bytes: Uint8Array): Promise<void>
+  /** Frees the blocks, unless an object has them by now. */
+  release(): void
+}

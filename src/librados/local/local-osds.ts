@@ -1,5 +1,5 @@
 // A client's access to the OSDs of its own machine. It renews the client's loans, and returns them in batches.
-import { ChurnSet } from '../../base/mod.ts'
+import { ChurnSet, reportedElsewhere } from '../../base/mod.ts'
 import type { Env, TimerHandle } from '../../env/mod.ts'
 import { type OSDMap, PoolType } from '../../maps/mod.ts'
 import type { LoanUpdate } from '../ports/osds.ts'
@@ -12,6 +12,8 @@ const RETURN_MS = 20
 export interface LocalSettings {
   /** The path of each local OSD's block file. */
   readonly blockFiles: ReadonlyMap<number, string>
+  /** Staged data can be lost when its OSD restarts, so this is for a client that usually ends together with its OSD. */
+  readonly mayStage?: boolean
 }
 
 interface OsdLink {
@@ -27,7 +29,8 @@ export class LocalOsds {
   readonly #held = new ChurnSet<Loan>()
   readonly #returned: Loan[] = []
   #renewal: TimerHandle | undefined
-  #known: { readonly map: OSDMap; readonly areAllLocal: boolean } | undefined
+  #known: { readonly map: OSDMap; readonly localOsds: number } | undefined
+  #turn: Promise<unknown> = Promise.resolve()
 
   constructor(env: Env, link: OsdLink, settings: LocalSettings) {
     this.files = new BlockFiles(env, settings.blockFiles)
@@ -38,10 +41,28 @@ export class LocalOsds {
 
   /** Whether every object of the pool is stored whole in a local block file. */
   canLease(pool: number): boolean {
+    return this.#localOsds(pool) > 0
+  }
+  canStage(pool: number): boolean {
+    return this.#settings.mayStage === true && this.#localOsds(pool) === 1
+  }
+  has(osd: number): boolean {
+    return this.#settings.blockFiles.has(osd)
+  }
+
+  /** Returns the number of OSDs if all are local and the pool is replicated, and otherwise 0. */
+  #localOsds(pool: number): number {
     const { map } = this.#link
-    if (map?.pools.get(pool)?.type !== PoolType.replicated) return false
-    if (this.#known?.map !== map) this.#known = { map, areAllLocal: map.osds.every(({ id }) => this.#settings.blockFiles.has(id)) }
-    return this.#known.areAllLocal
+    if (map?.pools.get(pool)?.type !== PoolType.replicated) return 0
+    if (this.#known?.map !== map) this.#known = { map, localOsds: map.osds.every(({ id }) => this.has(id)) ? map.osds.length : 0 }
+    return this.#known.localOsds
+  }
+
+  /** Runs one piece of work at a time, because each holds a whole object in memory. */
+  inTurn<T>(work: () => Promise<T>): Promise<T> {
+    const done = this.#turn.then(work)
+    this.#turn = done.catch(reportedElsewhere)
+    return done
   }
 
   /** Takes over a loan from an OSD's reply. */

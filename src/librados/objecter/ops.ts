@@ -1,8 +1,9 @@
 // The builders behind `operate` and `operateRead`: steps in wire form, their payloads, and the readers of each step's result.
 import { CmpMode, CmpOp, OpCode, pb } from '../../../proto/mod.ts'
 import { type Chunks, checkOptions, chunksLength, EMPTY_BYTES, isBytes, packPairs, unknownName, utf8 } from '../../base/mod.ts'
-import type { Lease } from '../contract/local.ts'
+import type { Lease, Staging } from '../contract/local.ts'
 import type { LocalOsds } from '../local/local-osds.ts'
+import { StagedObject } from '../local/staged-object.ts'
 import type { WireOp } from '../ports/requests.ts'
 import type {
   AllocHint,
@@ -128,6 +129,8 @@ class Steps {
 }
 
 export class WriteSteps extends Steps implements WriteOp {
+  staged: StagedObject | undefined
+
   flags(...flags: StepFlag[]): this {
     return this.flagLast(flags)
   }
@@ -139,8 +142,10 @@ export class WriteSteps extends Steps implements WriteOp {
   write(data: Payload, offset = 0): this {
     return this.addData({ code: OpCode.write, offset: byteCount('offset', offset) }, data)
   }
-  writeFull(data: Payload): this {
-    return this.addData({ code: OpCode.writeFull }, data)
+  writeFull(data: Payload | Staging): this {
+    if (!(data instanceof StagedObject)) return this.addData({ code: OpCode.writeFull }, data as Payload)
+    this.staged = data
+    return this.add({ code: OpCode.writeStaged })
   }
   append(data: Payload): this {
     return this.addData({ code: OpCode.append }, data)

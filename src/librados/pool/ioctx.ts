@@ -2,6 +2,7 @@
 import { OpFlag } from '../../../proto/mod.ts'
 import { checkOptions, EMPTY_BYTES, errorText, type Options, type OptionTypes, type ResultFields } from '../../base/mod.ts'
 import { limitedCall } from '../call-limits.ts'
+import { StagedObject } from '../local/staged-object.ts'
 import { MissingPoolError } from '../objecter/missing-pool.ts'
 import type { Objecter } from '../objecter/objecter.ts'
 import { asChunks, ReadSteps, readStep, WriteSteps } from '../objecter/ops.ts'
@@ -160,6 +161,14 @@ export class PoolIoCtx implements IoCtx {
     return this.objecter.local?.canLease(this.poolId) === true
   }
 
+  /** @internal */
+  get stage(): IoCtx['stage'] {
+    const { local } = this.objecter
+    return local?.canStage(this.poolId)
+      ? (oid) => new StagedObject(local, (steps) => this.#submit(oid, steps, OpFlag.write, {}))
+      : undefined
+  }
+
   withNamespace(namespace: string): this {
     return this.with({ namespace })
   }
@@ -183,7 +192,8 @@ export class PoolIoCtx implements IoCtx {
     checkOptions(options, { ...CALL_OPTIONS, mtime: 'object', mtimeNs: 'number' }, 'option', STAT_FIELDS)
     const steps = new WriteSteps()
     assertSynchronous(build(steps))
-    const reply = this.#checked(oid, await this.#submit(oid, steps, OpFlag.write, options))
+    const staged = steps.staged?.commit(steps.ops, (sent) => this.#submit(oid, sent, OpFlag.write, options))
+    const reply = this.#checked(oid, await (staged ?? this.#submit(oid, steps, OpFlag.write, options)))
     return { version: reply.userVersion }
   }
 

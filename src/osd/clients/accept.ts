@@ -1,6 +1,6 @@
 // Admission of client operations. Checks that an operation is for this OSD, permitted and well formed, then passes it to its PG.
 
-import { type MessageBody, OpFlag } from '../../../proto/mod.ts'
+import { type MessageBody, OpCode, OpFlag } from '../../../proto/mod.ts'
 import { errno, type PgId, SepiolaError, ZERO_VERSION } from '../../base/mod.ts'
 import type { OSDMap, Pool } from '../../maps/mod.ts'
 import type { Session } from '../../msg/types.ts'
@@ -17,6 +17,7 @@ import { checkAccess } from './access.ts'
 import type { ClientGate } from './gate.ts'
 import type { Loans } from './loans.ts'
 import { namesUnknownSnaps, type SnapGate } from './snap-gate.ts'
+import { serveStage } from './stage.ts'
 
 export interface ClientHost extends PgHost {
   readonly gate: ClientGate
@@ -90,6 +91,7 @@ export function acceptClientOp(
   if (refusal !== undefined) return void refuse(refusal)
   const pg = servingPg(host, pgid, body.epoch)
   if (!pg || (!dialect && isPaused(map, traits))) return void refuse('not served')
+  if (body.ops[0]?.code === OpCode.stage) return void serveStage(host, pg, session, body, data).then(done, (error) => host.fatal(error))
 
   const span = host.tracer.isOn
     ? beginOp(host.tracer, 'server', body.traceparent, { pool: pool.name, object: oid, steps: body.ops, isWrite, bytes: data.length })

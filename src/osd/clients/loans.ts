@@ -3,7 +3,7 @@
 import { pb } from '../../../proto/mod.ts'
 import { ChurnMap } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
-import type { HeldBlocks } from '../../store/mod.ts'
+import type { Change, HeldBlocks, StagedData } from '../../store/mod.ts'
 import type { Caller } from '../ops/caller.ts'
 import type { Lender } from '../ops/op-context.ts'
 
@@ -21,6 +21,7 @@ interface Loan {
 export class Loans implements Lender {
   readonly #host: { readonly env: Pick<Env, 'random' | 'diskFaults'>; readonly whoami: number }
   readonly #loans = new ChurnMap<number, Loan>()
+  readonly #idsOfStaged = new ChurnMap<StagedData, number>()
   #lastId: number | undefined
 
   constructor(host: { readonly env: Env; readonly whoami: number }) {
@@ -43,6 +44,7 @@ export class Loans implements Lender {
     this.#lastId ??= Math.floor(this.#host.env.random.float() * 2 ** 52)
     const id = ++this.#lastId
     this.#loans.set(id, { id, owner, blocks, idleTicks: 0 })
+    if (blocks.isStaged) this.#idsOfStaged.set(blocks, id)
     const { length, runs, sums } = blocks
     return pb.BlockLoan.encode({
       id,
@@ -56,6 +58,20 @@ export class Loans implements Lender {
   #find({ client, instance }: Caller, id: number): Loan | undefined {
     const loan = this.#loans.get(id)
     return loan?.owner.client === client && loan.owner.instance.nonce === instance.nonce ? loan : undefined
+  }
+
+  staged(owner: Caller, id: number): HeldBlocks | undefined {
+    const blocks = this.#find(owner, id)?.blocks
+    return blocks?.isStaged && blocks
+  }
+
+  claim(changes: readonly Change[]): boolean {
+    const staged = changes.flatMap((change) => (change.op === 'write' && change.staged) || [])
+    const ids = new Set(staged.flatMap((blocks) => this.#idsOfStaged.get(blocks) ?? []))
+    if (ids.size < staged.length) return false
+    for (const id of ids) this.#loans.delete(id)
+    for (const blocks of staged) this.#idsOfStaged.delete(blocks)
+    return true
   }
 
   update(owner: Caller, { renewed, returned }: Pick<pb.OsdLoans, 'renewed' | 'returned'>): void {
@@ -76,6 +92,7 @@ export class Loans implements Lender {
 
   #end({ id, blocks }: Loan): void {
     this.#loans.delete(id)
+    this.#idsOfStaged.delete(blocks)
     blocks.release()
   }
 }

@@ -228,7 +228,10 @@ export class DiskSpace {
 
   /** Counts a queued transaction. @returns whether the store should be measured again. */
   note(ops: Transaction): boolean {
-    this.#queued += transactionBytes(ops)
+    return this.noteBytes(transactionBytes(ops))
+  }
+  noteBytes(bytes: number): boolean {
+    this.#queued += bytes
     return this.#refreshing === undefined && this.#queued > Math.max(REFRESH_AFTER_BYTES, (this.left ?? 0) / 8)
   }
 

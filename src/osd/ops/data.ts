@@ -1,6 +1,6 @@
 // Steps on an object's data.
 import { OpCode, pb } from '../../../proto/mod.ts'
-import { type Chunks, chunksLength, EMPTY_BYTES, MAX_ERRNO, type MaybePromise, whenReady } from '../../base/mod.ts'
+import { type Chunks, chunksLength, EMPTY_BYTES, MAX_ERRNO, type MaybePromise, PIECE_BYTES, whenReady } from '../../base/mod.ts'
 import { checksums } from './checksum.ts'
 import { type OpContext, type StepTable, valueResult } from './op-context.ts'
 import { fail, StepFailed, type StepResult } from './result.ts'
@@ -15,6 +15,7 @@ const PIECES_MAX = 65_536
 export function bytesOf(run: OpContext, offset: number, length: number): MaybePromise<Uint8Array> {
   const end = Math.min(offset + length, run.size)
   if (end <= offset) return EMPTY_BYTES
+  if (run.hasStaged) fail('EINVAL')
   const want = end - offset
   if (run.dataEdits.length > 0) return editedBytes(run, offset, end)
   return run.fresh ? new Uint8Array(want) : run.store.read(run.cid, run.oid, offset, want)
@@ -117,6 +118,26 @@ function writeFull(run: OpContext, data: Uint8Array): StepResult {
   if (run.exists && run.size > data.length) cut(run, data.length)
   return write(run, 0, [data])
 }
+/** Replaces the object's data with pieces that are on the disk already (clients/stage.ts). */
+function writeStaged(run: OpContext, op: pb.Op.$Properties): StepResult {
+  const { lender, caller } = run.origin
+  // The reader of an erasure-coded pool has no blocks of its own.
+  if (!run.store.lease) fail('ESTALE')
+  const pieces = (op.loans ?? []).map((id) => lender?.staged(caller, Number(id)) ?? fail('ESTALE'))
+  if (pieces.slice(0, -1).some(({ length }) => length % PIECE_BYTES !== 0)) fail('EINVAL')
+  const lentBytes = pieces.reduce((sum, { length }) => sum + length, 0)
+  checkExtent(run, 0, lentBytes)
+  if (run.exists && run.size > 0) cut(run, 0)
+  run.create()
+  run.hasStaged = true
+  run.dataChanges.push({ from: 0 })
+  for (const staged of pieces) {
+    run.changes.push({ op: 'write', offset: run.size, data: [], staged })
+    run.size += staged.length
+  }
+  return { result: { rval: 0 }, data: [], lentBytes }
+}
+
 function writeSame(run: OpContext, offset: number, length: number, data: Uint8Array): StepResult {
   if (data.length === 0 || length % data.length !== 0) fail('EINVAL')
   if (length / data.length > PIECES_MAX) fail('EFBIG')
@@ -179,6 +200,7 @@ export const dataSteps: StepTable = {
   },
   [OpCode.write]: (run, op, data) => write(run, Number(op.offset ?? 0), [data]),
   [OpCode.writeFull]: (run, _op, data) => writeFull(run, data),
+  [OpCode.writeStaged]: writeStaged,
   [OpCode.append]: (run, _op, data) => write(run, run.size, [data]),
   [OpCode.writeSame]: (run, op, data) => writeSame(run, Number(op.offset ?? 0), Number(op.length ?? 0), data),
   [OpCode.truncate]: (run, op) => truncate(run, Number(op.offset ?? 0)),

@@ -37,6 +37,10 @@ export interface Lender {
   readonly mayLease: boolean
   /** @returns an encoded BlockLoan. If there are too many loans, it releases the blocks and returns undefined. */
   lend(owner: Caller, blocks: HeldBlocks): Uint8Array | undefined
+  /** Returns the blocks that a client has staged. */
+  staged(owner: Caller, id: number): HeldBlocks | undefined
+  /** Ends the loans of the staged blocks in these changes, which the store takes over. @returns false, and ends none, if any has ended. */
+  claim(changes: readonly Change[]): boolean
 }
 
 /** The caller of an operation, and the time on this OSD's clock. */
@@ -100,6 +104,8 @@ export class OpContext {
   /** Whether none of the stored object's content is visible any more. */
   fresh: boolean
   dataEdits: DataEdit[] = []
+  /** Staged data is not in memory, so later steps cannot read it. */
+  hasStaged = false
   #attrs: Map<string, Uint8Array | undefined> | undefined
   #omap: Map<string, Uint8Array | undefined> | undefined
   omapCleared = false

@@ -44,6 +44,7 @@ type ShardData = readonly (readonly Change[])[]
 /** Whether a write step reads from another object. */
 const needsOther = ({ code }: pb.Op.$Properties): boolean => code === OpCode.copyFrom || code === OpCode.rollback
 
+const isStagedWrite = ({ code }: pb.Op.$Properties): boolean => code === OpCode.writeStaged
 const lentBytesOf = (results: readonly OpResultData[]): number => results.reduce((sum, { lentBytes = 0 }) => sum + lentBytes, 0)
 
 export interface OpsHost extends RepairHost, CopyingPg, ClonesHost, OpPg {
@@ -346,8 +347,14 @@ export class PgOps {
     }
     const plan = this.#plan(op, context, outcome, snapContext)
     if (typeof plan === 'string') this.#refuse(op, state, context, plan)
+    else if (op.steps.some(isStagedWrite) && !this.#claimStaged(op, plan)) this.#refuse(op, state, context, 'ESTALE')
     else this.#submit(op, state, plan, outcome, bytes, shardData)
   }
+  /** Staged data is only on this OSD's disk, so it is of no use to a PG with other members. */
+  #claimStaged({ lender }: ClientOp, { changes }: WritePlan): boolean {
+    return this.#pg.core.actingBackfill.length === 1 && lender?.claim(changes) === true
+  }
+
   #orderAfter(delay: Promise<void>, op: ClientOp, state: ObjectState, context: ObjectContext, ran: OpOutcome, shardData?: ShardData) {
     const { interval } = this.#pg
     return delay.then(() => (interval === this.#pg.interval ? this.#order(op, state, context, ran, shardData) : undefined))
@@ -366,7 +373,7 @@ export class PgOps {
     const pg = this.#pg
     const { interval } = pg
     pg.counters.writes++
-    pg.counters.writeBytes += op.data.length
+    pg.counters.writeBytes += op.data.length + lentBytesOf(outcome.results)
     const { version, userVersion } = plan.entry
     let isLetGo = false
     const letGo = !pg.shards && isLargeWrite(op) ? () => void (isLetGo = true) : undefined

@@ -2,8 +2,16 @@
 
 import type { ChecksumAlgorithm } from './checksum/mod.ts'
 
+/** A stream that can also put its bytes into the reader's own buffer. */
+export interface DirectReads {
+  /** Whether `readInto` is likely to return bytes now. */
+  readonly hasArrived?: boolean
+  /** Reads the next bytes without waiting, and keeps no reference to the buffer. @returns their number. After 0, call `next`. */
+  readInto?(buffer: Uint8Array): number
+}
+
 /** The bytes of an upload, as a pull stream. The hashes have been verified when `next` reports the end. */
-export interface Upload {
+export interface Upload extends DirectReads {
   /** The exact size, declared in advance. */
   readonly size: number
   /** If true, `size` is only an upper limit. */

@@ -6,6 +6,7 @@ import { isPlainPath, percentDecode, type SignedHead } from '../access/signature
 import { S3Error } from '../common/errors.ts'
 import { toHex } from '../common/hex.ts'
 import type { MemoryAccount } from '../common/memory-budget.ts'
+import type { DirectReads } from '../common/upload.ts'
 
 export const KEY_MAX_BYTES = 1024
 const QUERY_PARAMETERS_MAX = 200
@@ -58,7 +59,7 @@ export interface Peer {
   /** The path prefix under which the client reaches the gateway. */
   readonly prefix?: string | undefined
 }
-export interface RawBody {
+export interface RawBody extends DirectReads {
   /** Returns the next wire bytes, or undefined at the end of the message. */
   next(): Promise<Uint8Array | undefined>
   /** Whether the body is only part of a message, so that Content-Length is an upper limit. */

@@ -1,6 +1,7 @@
 // Verified request bodies: decodes aws-chunked encoding, and checks the length and every hash that the client sent.
 
 import { createHash } from 'node:crypto'
+import { copyBytes } from '../../base/mod.ts'
 import { ChunkedDecoder } from '../access/signatures/aws-chunked.ts'
 import type { VerifiedSignature } from '../access/signatures/version-4.ts'
 import { BodyDigests, type Digested } from '../common/checksum/body-digests.ts'
@@ -126,6 +127,9 @@ interface UploadOptions {
   readonly algorithm?: ChecksumAlgorithm | undefined
 }
 
+/** All encoded bodies are read through this buffer, which is small enough to stay in the CPU cache. */
+const encodedBuffer = Buffer.allocUnsafeSlow(256 << 10)
+
 class CheckedBody implements Upload {
   readonly size: number
   readonly mayBeShorter: boolean
@@ -169,6 +173,27 @@ class CheckedBody implements Upload {
       if (this.#expect.decoder) this.#expect.decoder.push(chunk, this.#queue)
       else this.#queue.push(chunk)
     }
+  }
+
+  get hasArrived(): boolean {
+    return this.#queue.bytes === 0 && this.#raw.hasArrived === true
+  }
+
+  readInto(buffer: Uint8Array): number {
+    if (!this.hasArrived) return 0
+    const { decoder } = this.#expect
+    const wire = decoder ? encodedBuffer.subarray(0, buffer.length) : buffer
+    const wireBytes = this.#raw.readInto?.(wire) ?? 0
+    this.#wireBytes += wireBytes
+    let length = decoder ? 0 : wireBytes
+    decoder?.push(wire.subarray(0, wireBytes), {
+      push(part): void {
+        copyBytes(part, buffer.subarray(length))
+        length += part.length
+      },
+    })
+    if (length > 0) this.#take(buffer.subarray(0, length))
+    return length
   }
 
   #take(chunk: Uint8Array): void {

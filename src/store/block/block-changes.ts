@@ -1,7 +1,7 @@
 // BlockChanges: the data blocks that one execution allocates, frees and shares. A write becomes a span (span.ts), which is then mapped. A
 // replayed record already has its spans. It works on the execution's own onode copies. The only shared state that it changes before
 // `accept` is the allocator, and `abort` reverts that.
-import { assert, type Chunks, type MaybePromise, reportedElsewhere, SepiolaError, whenReady } from '../../base/mod.ts'
+import { assert, type Chunks, chunksLength, type MaybePromise, reportedElsewhere, SepiolaError, whenReady } from '../../base/mod.ts'
 import { numbersOf, type Run } from './allocator.ts'
 import { objectName } from './cache.ts'
 import { blocksOf, splitBlocks } from './checksum.ts'
@@ -221,12 +221,22 @@ export class BlockChanges {
     if (length === 0) return staged?.release()
     const end = offset + length
     const whole = offset % blockBytes === 0 && (end % blockBytes === 0 || end >= onode.size)
-    if (!whole) return this.#writeParted(onode, offset, data, length, staged)
-    return this.#writeWhole(onode, offset / blockBytes, Math.ceil(length / blockBytes), padded(data, length), end, undefined, staged)
+    const runs = whole ? staged?.take() : undefined
+    if (staged && runs) {
+      const span = { op: this.op, first: offset / blockBytes, end, sums: staged.sums, runs, blocks: undefined, damaged: undefined }
+      for (const run of runs) this.#allocated.push(run)
+      this.spans.push(span)
+      return this.#mapSpan(onode, span, noRuns)
+    }
+    // Staged blocks are usable only once, and only for a write that needs no old data.
+    staged?.release()
+    if (staged && chunksLength(data) !== length) throw new SepiolaError('EINVAL', 'a write has neither its data nor usable staged blocks')
+    if (!whole) return this.#writeParted(onode, offset, data, length)
+    return this.#writeWhole(onode, offset / blockBytes, Math.ceil(length / blockBytes), padded(data, length), end)
   }
 
   /** Handles a write that covers its first or last block only partly (read-modify-write). */
-  async #writeParted(onode: Onode, offset: number, data: Chunks, length: number, staged?: StagedBlocks): Promise<void> {
+  async #writeParted(onode: Onode, offset: number, data: Chunks, length: number): Promise<void> {
     const end = offset + length
     const first = Math.floor(offset / blockBytes)
     const count = Math.ceil(end / blockBytes) - first
@@ -245,31 +255,16 @@ export class BlockChanges {
       const lastBlock = !keeps ? zeros : count === 1 && firstBlock ? firstBlock : await this.#oldBlock(onode, first + count - 1, damaged)
       span.push(lastBlock.subarray(blockBytes - tail))
     }
-    // Staged blocks are usable only for a write that needs no old data.
-    staged?.release()
     await this.#writeWhole(onode, first, count, span, end, damaged.size > 0 ? [...damaged].map((block) => block - first) : undefined)
   }
 
   /** Writes whole blocks. A small write goes through the log, and a large one goes directly to free blocks. */
-  #writeWhole(
-    onode: Onode,
-    first: number,
-    count: number,
-    whole: Chunks,
-    end: number,
-    damaged?: number[],
-    staged?: StagedBlocks,
-  ): MaybePromise<void> {
+  #writeWhole(onode: Onode, first: number, count: number, whole: Chunks, end: number, damaged?: number[]): MaybePromise<void> {
     const { deferredMaxBytes, deferredMaxTransactionBytes } = this.#state.tunables
     const map = (span: Span, fresh: readonly Run[]): void => {
       span.damaged = damaged
       this.spans.push(span)
       this.#mapSpan(onode, span, fresh)
-    }
-    const there = staged?.take()
-    if (there) {
-      for (const run of there) this.#allocated.push(run)
-      return map(placedSpan(this.op, first, end, whole, there), noRuns)
     }
     if (count * blockBytes <= deferredMaxBytes && (this.loggedBlocks + count) * blockBytes <= deferredMaxTransactionBytes) {
       this.loggedBlocks += count

@@ -208,7 +208,7 @@ export class Execution {
         return
       case 'write': {
         const staged = op.staged instanceof StagedBlocks ? op.staged : undefined
-        return this.blocks.write(this.#ensure(op.cid, op.oid), op.offset, op.data, chunksLength(op.data), staged)
+        return this.blocks.write(this.#ensure(op.cid, op.oid), op.offset, op.data, staged?.length ?? chunksLength(op.data), staged)
       }
       case 'zero':
         return this.blocks.zero(this.#ensure(op.cid, op.oid), op.offset, op.length)

@@ -1,21 +1,27 @@
 // StagedBlocks: data that was written ahead of its transaction, to blocks that no object maps yet. After a crash these blocks are free,
 // because free space is derived from the block maps alone.
-import type { StagedData } from '../types.ts'
+import type { HeldBlocks } from '../types.ts'
 import type { Allocator, Run } from './allocator.ts'
 
-export class StagedBlocks implements StagedData {
+export class StagedBlocks implements HeldBlocks {
+  readonly isStaged = true
+  readonly runs: readonly Run[]
+  readonly length: number
+  readonly sums: Uint32Array
   readonly #allocator: Allocator
-  #runs: readonly Run[] | undefined
+  #isTaken = false
 
-  constructor(allocator: Allocator, runs: readonly Run[]) {
+  constructor(allocator: Allocator, runs: readonly Run[], length: number, sums: Uint32Array) {
     this.#allocator = allocator
-    this.#runs = runs
+    this.runs = runs
+    this.length = length
+    this.sums = sums
   }
   /** Transfers ownership of the blocks to the caller, which must free them if it does not use them. Later calls return undefined. */
   take(): readonly Run[] | undefined {
-    const runs = this.#runs
-    this.#runs = undefined
-    return runs
+    if (this.#isTaken) return undefined
+    this.#isTaken = true
+    return this.runs
   }
   release(): void {
     for (const { start, count } of this.take() ?? []) this.#allocator.free(start, count)

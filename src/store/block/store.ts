@@ -232,9 +232,16 @@ export class BlockStore implements ObjectStore {
     })
   }
 
-  async stage(data: Chunks): Promise<StagedData | undefined> {
+  stage(data: Chunks): Promise<StagedData | undefined> {
+    return this.#stage(data, false)
+  }
+  /** @internal */
+  reserve(data: Chunks): Promise<HeldBlocks | undefined> {
+    return this.#stage(data, true)
+  }
+  async #stage(data: Chunks, mayReclaim: boolean): Promise<HeldBlocks | undefined> {
     if (this.#closed) throw new SepiolaError('ESHUTDOWN', 'the store is closed')
-    const staging = this.#transactions.stage(data)
+    const staging = this.#transactions.stage(data, mayReclaim)
     this.#staging.add(staging)
     try {
       return await staging

@@ -2,8 +2,9 @@
 // other is executed first, because it may be rejected and its record must contain whatever it derives from old data.
 import { type Chunks, chunksLength, type MaybePromise, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
-import type { StagedData, WireBytes } from '../types.ts'
+import type { WireBytes } from '../types.ts'
 import { type CheckpointHooks, Checkpoints } from './checkpoint.ts'
+import { blockChecksums } from './checksum.ts'
 import { DeferredApply, type PlainTransaction } from './deferred-apply.ts'
 import { Execution } from './execution.ts'
 import { blockBytes } from './layout.ts'
@@ -221,18 +222,22 @@ export class Transactions {
     this.#state.leases.revoke()
   }
 
-  /** Writes data ahead of its transaction. The sync of the frame that refers to these blocks makes them durable. */
-  async stage(data: Chunks): Promise<StagedData | undefined> {
+  /**
+   * Writes data ahead of its transaction. The sync of the frame that refers to these blocks makes them durable.
+   * @param mayReclaim waits for freed blocks if no others are available. @returns undefined if there is no space.
+   */
+  async stage(data: Chunks, mayReclaim: boolean): Promise<StagedBlocks | undefined> {
     const state = this.#state
     if (this.failure) throw this.failure
     const bytes = chunksLength(data)
     const count = Math.ceil(bytes / blockBytes)
-    if (!state.file.hasGrantedSpace(count)) await state.file.requestSpace(count)
+    // Other writes may take the granted space first.
+    while (count <= state.allocator.freeBlocks && !state.file.hasGrantedSpace(count)) if (!(await state.file.requestSpace(count))) break
     const runs = this.deferredApply.allocate(count)
-    // No space is available immediately. The transaction itself will find space or fail with ENOSPC.
-    if (!runs) return undefined
-    const staged = new StagedBlocks(state.allocator, runs)
-    await state.writeRuns(runs, padded(data, bytes)).catch((error) => {
+    if (!runs) return mayReclaim ? this.#reclaim().then(() => this.stage(data, false)) : undefined
+    const whole = padded(data, bytes)
+    const staged = new StagedBlocks(state.allocator, runs, bytes, blockChecksums(whole))
+    await state.writeRuns(runs, whole).catch((error) => {
       throw error instanceof SepiolaError ? this.#log.fail(error) : error
     })
     return staged

@@ -13,6 +13,7 @@ import {
   chunksLength,
   EMPTY_BYTES,
   forEachLimit,
+  isShared,
   logFailure,
   markExclusive,
   processLog,
@@ -126,7 +127,8 @@ const OWN_BYTES_MAX = 4 << 20
 
 function* piecesOf(chunks: Chunks): Generator<Piece> {
   const [first = EMPTY_BYTES] = chunks
-  const aligned = arenaOf(first) && first.byteOffset % DIRECT_UNIT === 0 ? first.length - (first.length % DIRECT_UNIT) : 0
+  const aligned =
+    (arenaOf(first) || isShared(first)) && first.byteOffset % DIRECT_UNIT === 0 ? first.length - (first.length % DIRECT_UNIT) : 0
   for (let at = 0; at < aligned; at += OWN_BYTES_MAX) {
     const own = first.subarray(at, Math.min(aligned, at + OWN_BYTES_MAX))
     yield { at, length: own.length, own }

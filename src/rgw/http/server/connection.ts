@@ -8,8 +8,9 @@
 import type { OnReadOpts, Socket } from 'node:net'
 import { clearTimeout, setTimeout } from 'node:timers'
 import type { TLSSocket } from 'node:tls'
-import { allocateBytes, allocateRounded, floorPowerOfTwo, markReceived, POOLED_BYTES_MIN } from '../../../base/mod.ts'
+import { allocateBytes, allocateRounded, markReceived, POOLED_BYTES_MIN } from '../../../base/mod.ts'
 import type { Env, TimerHandle, Timers } from '../../../env/mod.ts'
+import { descriptorOf, readDirectly } from '../../../env/node/descriptors.ts'
 import { S3Error } from '../../common/errors.ts'
 import type { MemoryAccount, MemoryBudget } from '../../common/memory-budget.ts'
 import { newRequestId, type Peer } from '../request.ts'
@@ -39,8 +40,6 @@ export interface ConnectionHost {
   connectionFailed(error: unknown): void
   /** The number of body bytes that may be read ahead. With 0, the socket is read only while an operation waits for the body. */
   share(): number
-  /** Is charged for the buffers that bodies are read into. */
-  readonly places: MemoryAccount
   /** Adjusts the number of bodies that are being received. */
   countBody(change: 1 | -1): void
 }
@@ -51,13 +50,10 @@ const KEEP_ALIVE_MS = (KEEP_ALIVE_S + 1) * 1000
 const LINGER_MS = 1000
 const HELD_BYTES_MAX = 64 << 10
 const HELD_PIECES_MAX = 64
+const STREAMING_BYTES = 32 << 10
 
-/** All connections read into this buffer, unless a body has its own. Bytes that must be kept are copied out immediately. */
+/** All connections read into this buffer, unless an upload supplies its own. Bytes that must be kept are copied out immediately. */
 const sharedReadBuffer = Buffer.allocUnsafeSlow(64 << 10)
-/** A body buffer is at most this multiple of the bytes received so far, so that declaring a large body costs no memory. */
-const BODY_BUFFER_GROWTH = 16
-/** The share of the memory budget for all body buffers. It is small because a stalled client's buffer cannot be reclaimed. */
-const BODY_BUFFERS_SHARE = 1 / 8
 
 export class HttpConnection implements RequestSink, BodySource {
   readonly timers: Timers
@@ -71,16 +67,14 @@ export class HttpConnection implements RequestSink, BodySource {
   #exchange: Exchange | undefined
   /** Whether the host counts the body. */
   #receives = false
-  #bodyBytes = 0
   #drainLeft = 0
   /** The timeout for receiving a request head or draining a body. */
   #deadline: TimerHandle | undefined
   #held: Buffer[] = []
   #heldBytes = 0
   #isPaused = false
-  /** The unused part of the current body buffer. */
-  #bodyBuffer: Buffer | undefined
-  #bodyBufferBytes = 0
+  /** The last read was large, so more has probably arrived, and the socket can be read directly. */
+  #isStreaming = false
 
   /** @param open returns the socket, which uses `onread` if it can, and emits `data` events otherwise. */
   constructor(host: ConnectionHost, open: (onread: OnReadOpts) => Socket) {
@@ -88,12 +82,11 @@ export class HttpConnection implements RequestSink, BodySource {
     this.timers = host.env.timers
     this.idleMs = host.limits.idleMs
     this.#reader = new RequestReader(this, host.limits.maxHeaderBytes)
-    const socket = open({
-      buffer: () => this.#nextReadBuffer(),
-      callback: (length, buffer) => {
-        this.#bodyBuffer = buffer !== sharedReadBuffer && length < buffer.byteLength ? (buffer as Buffer).subarray(length) : undefined
-        if (buffer !== sharedReadBuffer && !this.#bodyBuffer) this.#handOver(buffer)
-        this.#onBytes(buffer as Buffer, length)
+    const socket: Socket = open({
+      buffer: sharedReadBuffer,
+      callback: (length) => {
+        this.#isStreaming = length >= STREAMING_BYTES && descriptorOf(socket) !== undefined
+        this.#onBytes(sharedReadBuffer, length)
         return true
       },
     })
@@ -150,29 +143,18 @@ export class HttpConnection implements RequestSink, BodySource {
 
   // --- bytes in ---
 
-  #nextReadBuffer(): Buffer {
-    if (this.#bodyBuffer) return this.#bodyBuffer
-    this.#releaseBodyBuffer()
-    if (this.#state !== 'serving') return sharedReadBuffer
-    const { places, memory } = this.#host
-    const available = Math.floor((BODY_BUFFERS_SHARE * memory.maxBytes - places.bytes) / 8)
-    const length = Math.min(
-      this.#reader.dataLeft,
-      floorPowerOfTwo(Math.min(this.#host.share(), BODY_BUFFER_GROWTH * this.#bodyBytes, available)),
-    )
-    if (length < sharedReadBuffer.byteLength) return sharedReadBuffer
-    this.#bodyBufferBytes = length
-    places.charge(length)
-    const { buffer, byteOffset } = allocateRounded(length)
-    return Buffer.from(buffer, byteOffset, length)
+  get hasArrived(): boolean {
+    return this.#isStreaming && this.#state === 'serving' && this.#held.length === 0 && this.#reader.dataLeft > 0
   }
-  /** Lets an upload release a buffer that this connection no longer reads into. A form's parser may still need it after the upload. */
-  #handOver(buffer: Uint8Array): void {
-    if (this.#exchange?.head.method === 'PUT') markReceived(buffer)
-  }
-  #releaseBodyBuffer(): void {
-    if (this.#bodyBufferBytes > 0) this.#host.places.release(this.#bodyBufferBytes)
-    this.#bodyBufferBytes = 0
+
+  /** Reads bytes of the current body into an upload's buffer. The socket never keeps that buffer, so the upload can give it up at any time. */
+  readInto(buffer: Uint8Array): number {
+    const wanted = buffer.subarray(0, this.#reader.dataLeft)
+    const length = readDirectly(this.#socket, wanted)
+    this.#isStreaming = length >= Math.min(wanted.length, STREAMING_BYTES)
+    this.#reader.skipData(length)
+    this.#pace()
+    return length
   }
 
   #onBytes(bytes: Buffer, length: number): void {
@@ -199,10 +181,13 @@ export class HttpConnection implements RequestSink, BodySource {
   }
 
   #pace(): void {
+    // The bytes of a stream wait in the kernel, from where they need no copy.
     const isFull =
       this.#heldBytes >= HELD_BYTES_MAX ||
       this.#held.length >= HELD_PIECES_MAX ||
-      (this.#state === 'serving' && this.#reader.isInBody && this.#exchange?.body.hasEnough(this.#host.share()) === true)
+      (this.#state === 'serving' &&
+        this.#reader.isInBody &&
+        this.#exchange?.body.hasEnough(this.hasArrived ? 0 : this.#host.share()) === true)
     if (isFull === this.#isPaused) return
     this.#isPaused = isFull
     if (isFull) this.#socket.pause()
@@ -216,7 +201,6 @@ export class HttpConnection implements RequestSink, BodySource {
     const exchange = { head, body: new IncomingBody(this, memory), reply, connection: this, memory }
     this.#exchange = exchange
     this.#state = 'serving'
-    this.#bodyBytes = 0
     void this.#serve(exchange)
   }
 
@@ -254,10 +238,10 @@ export class HttpConnection implements RequestSink, BodySource {
       const isWhole = length === this.#exchange?.head.length
       const copy = isLarge ? allocateRounded(length) : isWhole ? allocateBytes(length) : Buffer.allocUnsafeSlow(length)
       copy.set(chunk)
-      if (isLarge) this.#handOver(copy)
+      // An upload may release it. A form's parser may still need it after the upload.
+      if (isLarge && this.#exchange?.head.method === 'PUT') markReceived(copy)
       chunk = copy
     }
-    this.#bodyBytes += length
     this.#exchange?.body.push(chunk)
   }
 
@@ -361,7 +345,6 @@ export class HttpConnection implements RequestSink, BodySource {
     if (this.#state === 'closing') return
     const exchange = this.#state === 'serving' ? this.#exchange : undefined
     this.#state = 'closing'
-    this.#releaseBodyBuffer()
     this.#endDeadline()
     this.#stopReceiving()
     if (!exchange) return

@@ -13,6 +13,8 @@ export interface BodySource {
   bodyWanted(): void
   /** Called when buffered data has been consumed, or when an operation starts waiting for more. */
   bodyTaken(): void
+  readonly hasArrived: boolean
+  readInto(buffer: Uint8Array): number
 }
 
 export class IncomingBody implements RawBody {
@@ -59,6 +61,15 @@ export class IncomingBody implements RawBody {
   /** The response has been sent. A read that is still pending, by a parser that reads ahead, fails. */
   abandon(): void {
     if (this.#wake) this.fail(new S3Error('IncompleteBody'))
+  }
+
+  get hasArrived(): boolean {
+    return !this.#ended && !this.#error && this.#waiting.bytes === 0 && this.#source.hasArrived
+  }
+  readInto(buffer: Uint8Array): number {
+    const length = this.hasArrived ? this.#source.readInto(buffer) : 0
+    this.#bytes += length
+    return length
   }
 
   async next(): Promise<Uint8Array | undefined> {

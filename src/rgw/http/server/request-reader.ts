@@ -61,12 +61,17 @@ export class RequestReader {
 
   #readData(bytes: Buffer, from: number, to: number): number {
     const end = Math.min(to, from + this.#dataLeft)
-    this.#dataLeft -= end - from
     this.#sink.data(bytes, from, end)
-    if (this.#dataLeft > 0) return end
+    this.skipData(end - from)
+    return end
+  }
+
+  /** Advances by at most `dataLeft` bytes, which the caller has taken itself. */
+  skipData(length: number): void {
+    this.#dataLeft -= length
+    if (this.#dataLeft > 0) return
     if (this.#isChunked) this.#state = 'end of chunk'
     else this.#end()
-    return end
   }
 
   #readText(bytes: Buffer, from: number, to: number): number {

@@ -11,7 +11,7 @@ import type { Env } from '../../../env/mod.ts'
 import { type KeyPair, withRenewal } from '../../../env/node/certificate-renewal.ts'
 import { admitClient } from '../../../env/node/descriptors.ts'
 import { isCode, S3Error, s3ErrorOf } from '../../common/errors.ts'
-import { type MemoryAccount, type MemoryBudget, MINIMUM_BYTES } from '../../common/memory-budget.ts'
+import { type MemoryBudget, MINIMUM_BYTES } from '../../common/memory-budget.ts'
 import { threads } from '../../common/threads/mod.ts'
 import type { RequestNotes, WireRequest } from '../request.ts'
 import type { S3Response } from '../response.ts'
@@ -46,7 +46,6 @@ export class HttpServer implements ConnectionHost {
   readonly env: HttpServerOptions['env']
   readonly limits: HttpLimits
   readonly memory: MemoryBudget
-  readonly places: MemoryAccount
   readonly #options: HttpServerOptions
   /** The listeners: the configured address, and the loopback address of the other IP version. */
   readonly #servers: Server[] = []
@@ -73,7 +72,6 @@ export class HttpServer implements ConnectionHost {
     this.env = options.env
     this.limits = options.limits
     this.memory = options.memory
-    this.places = options.memory.open()
   }
 
   #newServer(): Server {

@@ -1,5 +1,5 @@
 // `radosgw-admin gc list`: lists the data of deleted objects that awaits garbage collection.
-import { extentsOf } from '../../storage/buckets/extents.ts'
+import { extentsOf } from '../../storage/buckets/stripes/extents.ts'
 import type { Store } from '../store.ts'
 
 /** Lists the garbage that is due for collection. @param all also lists garbage whose grace period for readers has not ended. */

@@ -3,9 +3,9 @@ import { SepiolaError } from '../../../base/mod.ts'
 import { absent } from '../../../librados/mod.ts'
 import { S3Error } from '../../common/errors.ts'
 import { objectExists } from '../../common/rados.ts'
-import { extentsOf } from '../../storage/buckets/extents.ts'
 import { entryKey, historyName } from '../../storage/buckets/layout.ts'
 import { allObjects, objectOf, shardFor } from '../../storage/buckets/shards/directory.ts'
+import { extentsOf } from '../../storage/buckets/stripes/extents.ts'
 import type { Store } from '../store.ts'
 
 export interface S3ObjectExtent {

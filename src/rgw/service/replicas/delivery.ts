@@ -2,9 +2,9 @@
 // each outcome in the key's history.
 
 import type { Requester } from '../../access/policies/policy.ts'
+import type { ByteBudget } from '../../common/byte-budget.ts'
 import type { OpenedObject } from '../../storage/buckets/heads.ts'
 import { allVersions, clientVersionId, olderVersions, pendingWork, type Version } from '../../storage/buckets/history.ts'
-import type { ByteBudget } from '../../storage/buckets/stripes.ts'
 import { mayReplicate } from '../../workers/replication/authority.ts'
 import { keepsNotes } from '../../workers/replication/notes.ts'
 import { type DestinationState, stateFor, withState } from '../../workers/replication/states.ts'

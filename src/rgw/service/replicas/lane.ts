@@ -5,8 +5,8 @@
 // block the others, and an outage costs a few requests for each retry.
 
 import { forEachLimit } from '../../../base/mod.ts'
+import { ByteBudget } from '../../common/byte-budget.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
-import { ByteBudget } from '../../storage/buckets/stripes.ts'
 import { actorOf } from '../../workers/replication/authority.ts'
 import { localBucket, remoteTarget } from '../../workers/replication/destinations.ts'
 import { type BucketQueues, destinationId, type QueueEntry, SHARDS } from '../../workers/replication/queue.ts'

@@ -14,6 +14,7 @@ import { VersioningStartedError } from './index-pending.ts'
 import { type Bucket, encodeRecord, entryOf, HEAD_XATTR, type Head, headName, TAG_XATTR, withFields } from './layout.ts'
 import type { Lock } from './locks.ts'
 import { isRefusedForSpace } from './space-pressure.ts'
+import type { HeadData } from './stripes/destination.ts'
 import type { Insertion, RemoveOptions, RemoveResult, StoredHead, Versions } from './versions.ts'
 
 /** Called with the head that a change would replace. Throws S3Error to refuse the change. */
@@ -71,7 +72,7 @@ export class HeadChanges {
     key: string,
     entry: Promise<PendingEntry>,
     record: pb.RgwHead.$Properties,
-    data: readonly Uint8Array[],
+    data: HeadData,
   ): Promise<StoredHead | undefined> {
     const head = Object.assign(record, { mtimeMs: this.#context.env.clock.now() }) as Head
     const writing = this.#writer.write(headName(bucket.id, key), head, data, { kind: 'no tails' })
@@ -101,7 +102,7 @@ export class HeadChanges {
     key: string,
     first: PendingEntry,
     record: pb.RgwHead.$Properties,
-    data: readonly Uint8Array[],
+    data: HeadData,
     options: { condition?: HeadCondition | undefined; blind: boolean; uploadId?: string; lock?: Lock | undefined; imported?: Insertion },
   ): Promise<{ head: StoredHead; refused?: unknown }> {
     let pending = first

@@ -6,6 +6,7 @@ import type { StoreContext } from './context.ts'
 import { tagValue } from './heads.ts'
 import type { Outcome } from './index.ts'
 import { encodeRecord, HEAD_XATTR, type Head, TAG_XATTR } from './layout.ts'
+import type { HeadData } from './stripes/destination.ts'
 
 /** The state that a head must be in to be replaced. */
 export type ExpectedHead = { readonly kind: 'no tails' } | { readonly kind: 'absent' } | { readonly kind: 'tag'; readonly tag: string }
@@ -27,7 +28,7 @@ export class HeadWriter {
   }
 
   /** @returns the new head's version, or undefined if the current head is not in the expected state. */
-  async write(name: string, head: Head, data: readonly Uint8Array[], expected: ExpectedHead): Promise<number | undefined> {
+  async write(name: string, head: Head, data: HeadData, expected: ExpectedHead): Promise<number | undefined> {
     const record = encodeRecord(pb.RgwHead, head)
     let isAbsent = expected.kind === 'absent' || (expected.kind === 'no tails' && this.#createsFirst > 0)
     const build = (op: WriteOp): void => {

@@ -6,9 +6,9 @@ import { isCode, isMissingData, S3Error } from '../../common/errors.ts'
 import type { MemoryAccount } from '../../common/memory-account.ts'
 import type { IoCtx } from '../../common/rados.ts'
 import type { StoreContext } from './context.ts'
-import { extentsOf, type Pacing, readExtents, readLeased, takePiece } from './extents.ts'
 import { type Bucket, decodeRecord, HEAD_XATTR, type Head, type Piece } from './layout.ts'
 import type { Lock } from './locks.ts'
+import { extentsOf, type Pacing, readExtents, readLeased, takePiece } from './stripes/extents.ts'
 
 export interface OpenedObject {
   readonly key: string

@@ -6,6 +6,7 @@
 import { createHash } from 'node:crypto'
 import { pb } from '../../../../proto/mod.ts'
 import { type FormatSource, requireLatestFormat } from '../../../base/mod.ts'
+import type { ByteBudget } from '../../common/byte-budget.ts'
 import { S3Error } from '../../common/errors.ts'
 import type { Buckets } from './buckets.ts'
 import { newTag, type StoreContext } from './context.ts'
@@ -15,9 +16,9 @@ import { keyStream, type ObjectCrypt } from './key-stream.ts'
 import { type Bucket, encodeRecord, entryOf, type Head, type Metadata, type Piece } from './layout.ts'
 import { hasObjectLock, type Lock } from './locks.ts'
 import type { S3Objects } from './objects.ts'
-import type { SlowUploads } from './slow-uploads.ts'
 import { type Placement, standardPlacement } from './storage-classes.ts'
-import { type ByteBudget, StripeWriter } from './stripes.ts'
+import type { SlowUploads } from './stripes/slow-uploads.ts'
+import { StripeWriter } from './stripes/writer.ts'
 import type { Versions } from './versions.ts'
 
 export interface ImportedContent {
@@ -218,6 +219,7 @@ export class Imports {
         throw refused
       })
       if (intent) gc.release(intent)
+      writer.isStored = true
     } catch (error) {
       gc.pressure.noteError(error)
       await writer.settle()

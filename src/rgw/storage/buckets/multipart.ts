@@ -4,12 +4,12 @@
 import { createHash } from 'node:crypto'
 import { pb } from '../../../../proto/mod.ts'
 import { chunksLength } from '../../../base/mod.ts'
+import type { ByteBudget } from '../../common/byte-budget.ts'
 import type { ChecksumAlgorithm, ChecksumType } from '../../common/checksum/mod.ts'
 import { isCode, S3Error } from '../../common/errors.ts'
 import { EVEN_IF_FULL } from '../../common/rados.ts'
 import type { StoredChecksum, Upload } from '../../common/upload.ts'
 import { newTag, type StoreContext } from './context.ts'
-import { extentsOf, readExtents } from './extents.ts'
 import type { GarbageCollector, Intent } from './gc.ts'
 import type { BucketIndex } from './index.ts'
 import { decrypted, keyStream, runsOfPieces } from './key-stream.ts'
@@ -18,10 +18,11 @@ import type { Lock } from './locks.ts'
 import type { PutOptions, S3Objects } from './objects.ts'
 import { checksumOf, type GivenChecksum, sumOf } from './part-checksums.ts'
 import { readFirst } from './shards/read.ts'
-import type { SlowUploads } from './slow-uploads.ts'
 import { isRefusedForSpace } from './space-pressure.ts'
 import { dataPoolOf, type Placement } from './storage-classes.ts'
-import { type ByteBudget, StripeWriter } from './stripes.ts'
+import { extentsOf, readExtents } from './stripes/extents.ts'
+import type { SlowUploads } from './stripes/slow-uploads.ts'
+import { StripeWriter } from './stripes/writer.ts'
 import { newUploadId } from './upload-ids.ts'
 import type { StoredHead } from './versions.ts'
 
@@ -169,6 +170,7 @@ export class Multipart {
       stripeSize,
       pool,
       headSize: 0,
+      expectedBytes: upload.mayBeShorter ? undefined : upload.size,
       budget: this.#budget,
       slow: this.#slow,
       signal,
@@ -179,11 +181,10 @@ export class Multipart {
     const encrypt = cryptKey && keyStream(cryptKey, piece.tag as string)
     const part: pb.RgwPart.$Properties = { number, tag: piece.tag, stripeSize, pool }
     try {
-      for (let chunk = await upload.next(); chunk; chunk = await upload.next()) {
-        if (writer.size + chunk.length > fits) fits = await gauge.expect(key, writer.size + chunk.length, { uploadId, number })
-        await writer.write(encrypt ? encrypt(chunk) : chunk)
+      await writer.receive(upload, encrypt, async () => {
+        if (writer.size > fits) fits = await gauge.expect(key, writer.size, { uploadId, number })
         if (intent) await this.#gc.renew(intent)
-      }
+      })
       if (writer.size !== upload.size && !upload.mayBeShorter) throw new S3Error('IncompleteBody')
       await writer.finish()
       const { md5, checksum } = upload.digest()

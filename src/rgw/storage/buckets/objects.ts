@@ -3,10 +3,10 @@
 // object until garbage collection removes the stripes. This file reads objects, and passes changes to put.ts and head-changes.ts.
 
 import type { pb } from '../../../../proto/mod.ts'
+import type { ByteBudget } from '../../common/byte-budget.ts'
 import { S3Error } from '../../common/errors.ts'
 import type { Upload } from '../../common/upload.ts'
 import type { StoreContext } from './context.ts'
-import type { Pacing } from './extents.ts'
 import type { GarbageCollector } from './gc.ts'
 import { HeadChanges, type HeadCondition } from './head-changes.ts'
 import { type OpenedObject, openHead, type ReadRange, readObject } from './heads.ts'
@@ -16,8 +16,8 @@ import { decrypted } from './key-stream.ts'
 import { type Bucket, type Head, headName } from './layout.ts'
 import type { GaugeOf } from './metering.ts'
 import { type PutOptions, type PutParts, putObject } from './put.ts'
-import type { SlowUploads } from './slow-uploads.ts'
-import type { ByteBudget } from './stripes.ts'
+import type { Pacing } from './stripes/extents.ts'
+import type { SlowUploads } from './stripes/slow-uploads.ts'
 import type { RemoveOptions, RemoveResult, StoredHead, Versions } from './versions.ts'
 
 export type { OpenedObject, PutOptions }

@@ -2,6 +2,7 @@
 // After a failure of either, `abandon` removes what no head can refer to.
 
 import type { pb } from '../../../../proto/mod.ts'
+import type { ByteBudget } from '../../common/byte-budget.ts'
 import { S3Error } from '../../common/errors.ts'
 import type { Upload } from '../../common/upload.ts'
 import { newTag, type StoreContext } from './context.ts'
@@ -13,9 +14,9 @@ import { type Bucket, type Metadata, type Piece, withFields } from './layout.ts'
 import type { Lock } from './locks.ts'
 import type { Gauge, GaugeOf } from './metering.ts'
 import { PutClaims } from './put-claims.ts'
-import type { SlowUploads } from './slow-uploads.ts'
 import { type Placement, standardPlacement } from './storage-classes.ts'
-import { type ByteBudget, StripeWriter } from './stripes.ts'
+import type { SlowUploads } from './stripes/slow-uploads.ts'
+import { StripeWriter } from './stripes/writer.ts'
 import type { StoredHead } from './versions.ts'
 
 export interface PutOptions {
@@ -56,7 +57,7 @@ export async function putObject(parts: PutParts, bucket: Bucket, key: string, up
     const now = put.claims.hasEntry ? gauge : await parts.gaugeOf(bucket)
     const stored = await now.put(key, put.writer.size, () => put.commit(head))
     put.claims.releaseIntent()
-    put.writer.releaseHead()
+    put.writer.isStored = true
     return stored
   } catch (error) {
     await put.abandon(error)
@@ -118,13 +119,12 @@ class Put implements Disposable {
     const slowAfterMs = env.clock.now() + limits.pendingStaleMs / 4
     const encrypt = crypt && keyStream(crypt.key, this.#tag)
     let fits = fitting
-    for (let chunk = await upload.next(); chunk; chunk = await upload.next()) {
-      if (writer.size + chunk.length > fits) fits = await gauge.expect(this.#key, writer.size + chunk.length)
-      await writer.write(encrypt ? encrypt(chunk) : chunk)
+    await writer.receive(upload, encrypt, async () => {
+      if (writer.size > fits) fits = await gauge.expect(this.#key, writer.size)
       if (claims.hasStripes) await claims.renewIntent()
       // A slow upload must not appear abandoned. Its pending entry is removed now and written again by the commit.
       if (claims.hasEntry && env.clock.now() > slowAfterMs) await claims.withdrawEntry()
-    }
+    })
     if (writer.size !== upload.size && !upload.mayBeShorter) throw new S3Error('IncompleteBody')
     await writer.finish()
     const head = this.#head()
@@ -165,7 +165,7 @@ class Put implements Disposable {
   }
 
   get #isSmall(): boolean {
-    return this.#upload.size <= this.#stripeSize
+    return this.#upload.size <= Math.max(this.#stripeSize, this.writer.headSize)
   }
 
   #stripes(size: number): Piece {

@@ -6,6 +6,7 @@
 // Both sets of stripes are in the garbage collection log before the head changes, and they stay there. After a crash or a concurrent write
 // at any point, the collector removes the set that no head refers to.
 import type { pb } from '../../../../proto/mod.ts'
+import type { ByteBudget } from '../../common/byte-budget.ts'
 import { S3Error } from '../../common/errors.ts'
 import { newTag, type StoreContext } from './context.ts'
 import type { GarbageCollector } from './gc.ts'
@@ -13,9 +14,9 @@ import { type OpenedObject, tagValue } from './heads.ts'
 import { tagOf } from './history.ts'
 import { type Bucket, entryOf, type Head } from './layout.ts'
 import type { S3Objects } from './objects.ts'
-import type { SlowUploads } from './slow-uploads.ts'
 import { dataPoolOf, type Placement, STANDARD } from './storage-classes.ts'
-import { type ByteBudget, StripeWriter } from './stripes.ts'
+import type { SlowUploads } from './stripes/slow-uploads.ts'
+import { StripeWriter } from './stripes/writer.ts'
 import type { StoredHead, Versions } from './versions.ts'
 
 interface TransitionServices {

@@ -32,6 +32,7 @@ import { type Bucket, encodeRecord, entryOf, HEAD_XATTR, type Head, headName, TA
 import { checkRemoval, type Lock } from './locks.ts'
 import { isAbandoned, readSessions } from './sessions.ts'
 import { isRefusedForSpace } from './space-pressure.ts'
+import type { HeadData } from './stripes/destination.ts'
 
 const ATTEMPTS = 50
 
@@ -99,7 +100,7 @@ export class Versions {
     key: string,
     pending: PendingEntry,
     head: Head,
-    data: readonly Uint8Array[],
+    data: HeadData,
     options: { condition?: Condition; uploadId?: string | undefined; lock?: Lock | undefined; imported?: Insertion },
   ): Promise<{ refused?: unknown; versionId?: string }> {
     const { condition, uploadId = '', lock, imported } = options

@@ -1,12 +1,13 @@
 // The pieces in which an upload is written, alone and among other uploads.
 import { randomBytes } from 'node:crypto'
 import { expect, test } from 'vitest'
-import { chunksLength } from '../../../../src/base/mod.ts'
+import { type Chunks, chunksLength } from '../../../../src/base/mod.ts'
 import { SimRandom } from '../../../../src/env/sim/mod.ts'
+import { ByteBudget } from '../../../../src/rgw/common/byte-budget.ts'
 import { MemoryBudget } from '../../../../src/rgw/common/memory-budget.ts'
 import { stripeName } from '../../../../src/rgw/storage/buckets/layout.ts'
-import { SlowUploads } from '../../../../src/rgw/storage/buckets/slow-uploads.ts'
-import { ByteBudget, StripeWriter } from '../../../../src/rgw/storage/buckets/stripes.ts'
+import { SlowUploads } from '../../../../src/rgw/storage/buckets/stripes/slow-uploads.ts'
+import { StripeWriter } from '../../../../src/rgw/storage/buckets/stripes/writer.ts'
 import { MemoryRados } from '../../../support/memory-ioctx.ts'
 import { openTestStore } from '../harness.ts'
 
@@ -38,9 +39,10 @@ async function upload(size: number, others: () => number, seed = 1): Promise<{ h
   }
   await writer.finish()
   for (const other of idle) slow.delete(other)
-  const headBytes = chunksLength(writer.head)
+  const head = writer.head as Chunks
+  const headBytes = chunksLength(head)
   const stripes = Array.from({ length: Math.ceil((size - headBytes) / STRIPE) }, (_, n) => pools.data.read(stripeName('bucket', 'tag', n)))
-  expect(Buffer.concat([...writer.head, ...(await Promise.all(stripes))]).equals(source.subarray(0, size))).toBe(true)
+  expect(Buffer.concat([...head, ...(await Promise.all(stripes))]).equals(source.subarray(0, size))).toBe(true)
   expect(headBytes).toBe(Math.min(size, writer.headSize))
   return { headBytes, writes }
 }

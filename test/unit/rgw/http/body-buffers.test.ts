@@ -2,42 +2,8 @@
 import { createHash } from 'node:crypto'
 import { Readable } from 'node:stream'
 import { expect, onTestFinished, test } from 'vitest'
-import { allocateBytes, markReceived } from '../../../../src/base/mod.ts'
 import { SimRandom } from '../../../../src/env/sim/mod.ts'
-import { ReceivedBuffers } from '../../../../src/rgw/storage/buckets/received-buffers.ts'
 import { startFixture } from '../harness.ts'
-
-const BUFFER_BYTES = 64 << 10
-
-test('a buffer is released exactly when the body has moved on and all its parts are written, in any order', () => {
-  for (let seed = 1; seed <= 100; seed++) {
-    const random = new SimRandom(seed)
-    const tracked = new ReceivedBuffers()
-    const buffers = Array.from({ length: 4 }, () => allocateBytes(BUFFER_BYTES))
-    const unwritten: { index: number; part: Uint8Array }[] = []
-    const check = (current: number): void =>
-      expect(buffers.map(({ length }) => length === 0)).toEqual(
-        buffers.map((_, index) => index < current && !unwritten.some((one) => one.index === index)),
-      )
-    const writeOne = (): void => tracked.written(unwritten.splice(random.below(unwritten.length), 1).map(({ part }) => part))
-    for (const [index, buffer] of buffers.entries()) {
-      markReceived(buffer)
-      for (let at = 0; at < BUFFER_BYTES; at += BUFFER_BYTES / 4) {
-        const part = buffer.subarray(at + random.below(100), at + BUFFER_BYTES / 4)
-        tracked.next(part)
-        if (random.chance(0.8)) {
-          tracked.hold(part)
-          unwritten.push({ index, part })
-        }
-        if (random.chance(0.3)) tracked.next(new Uint8Array(10))
-        while (unwritten.length > 0 && random.chance(0.4)) writeOne()
-        check(index)
-      }
-    }
-    tracked.next(undefined)
-    for (check(buffers.length); unwritten.length > 0; check(buffers.length)) writeOne()
-  }
-})
 
 test.each([2, 40])('concurrent uploads of all sizes and encodings are stored intact, with a budget of %i MiB', async (mib) => {
   const fixture = await startFixture({ limits: { memoryBytesMax: mib << 20 }, options: { rgw_obj_stripe_size_bytes: 256 << 10 } })

@@ -6,10 +6,11 @@ import { CreateBucketCommand, GetObjectCommand, PutObjectCommand } from '@aws-sd
 import { getSignedUrl } from '@aws-sdk/s3-request-presigner'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { createNodeEnv } from '../../../../src/env/node/mod.ts'
+import { ByteBudget } from '../../../../src/rgw/common/byte-budget.ts'
 import { pendingEntries } from '../../../../src/rgw/storage/buckets/index.ts'
 import { listObjects } from '../../../../src/rgw/storage/buckets/list.ts'
-import { SlowUploads } from '../../../../src/rgw/storage/buckets/slow-uploads.ts'
-import { ByteBudget, StripeWriter } from '../../../../src/rgw/storage/buckets/stripes.ts'
+import { SlowUploads } from '../../../../src/rgw/storage/buckets/stripes/slow-uploads.ts'
+import { StripeWriter } from '../../../../src/rgw/storage/buckets/stripes/writer.ts'
 import { MemoryRados } from '../../../support/memory-ioctx.ts'
 import { type Fixture, openTestStore, refusal, startFixture } from '../harness.ts'
 

@@ -9,13 +9,13 @@ import {
   returnSlot,
   SLOT_BYTES,
   takeSlot,
-} from '../../../base/mod.ts'
-import type { Lease } from '../../../librados/mod.ts'
-import { isCode, lostData, MissingData } from '../../common/errors.ts'
-import type { MemoryAccount } from '../../common/memory-budget.ts'
-import type { IoCtx } from '../../common/rados.ts'
-import type { StoreContext } from './context.ts'
-import { type Piece, stripeName, stripesOf } from './layout.ts'
+} from '../../../../base/mod.ts'
+import type { Lease } from '../../../../librados/mod.ts'
+import { isCode, lostData, MissingData } from '../../../common/errors.ts'
+import type { MemoryAccount } from '../../../common/memory-budget.ts'
+import type { IoCtx } from '../../../common/rados.ts'
+import type { StoreContext } from '../context.ts'
+import { type Piece, stripeName, stripesOf } from '../layout.ts'
 
 /** A byte range in one RADOS object. */
 interface Extent {

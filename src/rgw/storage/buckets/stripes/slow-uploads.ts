@@ -1,13 +1,12 @@
 // Tracks the data that uploads hold until it fills a stripe or is written with the head. Every few seconds each upload writes out what it has held
 // since the previous tick, and only a few uploads keep the first bytes of a large object for its head. Thousands of slow clients thus cost little memory.
-import { ChurnSet, floorPowerOfTwo } from '../../../base/mod.ts'
-import type { Timers } from '../../../env/mod.ts'
-import type { MemoryBudget } from '../../common/memory-budget.ts'
+import { ChurnSet, floorPowerOfTwo, SLOT_BYTES } from '../../../../base/mod.ts'
+import type { Timers } from '../../../../env/mod.ts'
+import type { MemoryBudget } from '../../../common/memory-budget.ts'
 
 const PERIOD_MS = 5000
 /** Kept heads cannot be reclaimed, so they get only this part of the memory budget. */
 const HEADS_SHARE = 1 / 4
-const PIECE_BYTES_MIN = 1 << 20
 
 export interface BufferingUpload {
   /** Flushes data that has been buffered since the previous tick. */
@@ -44,7 +43,7 @@ export class SlowUploads {
 
   /** The largest write with which every upload can fill one piece while another is written, within the memory budget. */
   get pieceBytes(): number {
-    return Math.max(PIECE_BYTES_MIN, floorPowerOfTwo(this.memory.maxBytes / (2 * this.#uploads.size)))
+    return Math.max(SLOT_BYTES, floorPowerOfTwo(this.memory.maxBytes / (2 * this.#uploads.size)))
   }
 
   /** Adjusts the number of buffered bytes, which excludes kept heads. */
