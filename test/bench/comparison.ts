@@ -18,7 +18,7 @@ import type { Work, WorkOptions } from './works/work.ts'
 const SETTLE_MS = 5000
 /** The peers have no just-in-time compiler, so only their caches need a warm-up. */
 const PEER_WARM_UP_SHARE = 0.25
-const TRACED_LOAD = { seconds: 1, keys: PAGE_KEYS, largeShare: 0.5 }
+const TRACED_LOAD = { seconds: 1, keys: PAGE_KEYS, largeKeys: 32 }
 
 export interface Plan<S extends Server> {
   /** Sepiola is the first. */
@@ -46,12 +46,12 @@ export class Comparison<S extends Server> {
   constructor(plan: Plan<S>, options: Options) {
     this.#plan = plan
     this.#options = options
-    const { seconds, keys, keepSmall, rounds, waits, skipped } = options
+    const { seconds, keys, largeKeys, keepSmall, rounds, waits, skipped } = options
     this.others = plan.contenders.slice(1).map(({ name }) => name)
     for (const name of skipped.keys())
       if (!this.others.includes(name)) throw new UsageError(`invalid side '${name}' in --skip: expected one of ${this.others.join(', ')}`)
     const wanted = (row: string): boolean => options.wanted.has(row)
-    this.#load = { seconds, keys, keepSmall, wanted, skipped, rounds, repeatsDisturbed: waits, figures: this.figures, note }
+    this.#load = { seconds, keys, largeKeys, keepSmall, wanted, skipped, rounds, repeatsDisturbed: waits, figures: this.figures, note }
   }
 
   /** The caller stops the sides, with `stopAll`. */
@@ -125,7 +125,7 @@ export class Comparison<S extends Server> {
 
   async #warmUp(rounds: Rounds<S>): Promise<void> {
     const { warmUpSeconds, waits } = this.#options
-    if (warmUpSeconds === 0) return
+    if (warmUpSeconds === 0) return void this.remarks.push('No side was warmed up, so no rate is a warm rate.')
     setQuietWaiting(false)
     await rounds.onEach('warms up', (side) => {
       const seconds = warmUpSeconds * (isPeer(side.name) ? PEER_WARM_UP_SHARE : 1)

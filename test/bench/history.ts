@@ -14,12 +14,12 @@ async function git(...args: string[]): Promise<string> {
 }
 
 /**
- * Appends {date, commit, machine, table, sepiola, rounds, seconds, keys, warmUpSeconds, medians}, where `medians` maps each row to the medians
- * of the sides that were measured. A `+` after the commit marks uncommitted changes. Older lines have `figures` instead, which maps a row to
- * [Sepiola, Ceph 16] and gives memory as resident size.
+ * Appends {date, commit, machine, table, sepiola, rounds, seconds, keys, largeKeys, warmUpSeconds, medians}, where `medians` maps each row
+ * to the medians of the sides that were measured. A `+` after the commit marks uncommitted changes. Older lines have `figures` instead,
+ * which maps a row to [Sepiola, Ceph 16] and gives memory as resident size.
  */
 export async function record(lines: readonly Line[], options: Options): Promise<void> {
-  const { isServer, sepiola, rounds, seconds, keys, warmUpSeconds } = options
+  const { isServer, sepiola, rounds, seconds, keys, largeKeys, warmUpSeconds } = options
   const changed = await git('status', '--porcelain', '--untracked-files=no', '--', 'src', 'cluster', 'proto', 'package.json')
   const commit = `${await git('rev-parse', '--short=12', 'HEAD')}${changed === '' ? '' : '+'}`
   const machine = { cores: cpus().length, cpu: cpus()[0]?.model, node: process.version }
@@ -29,7 +29,7 @@ export async function record(lines: readonly Line[], options: Options): Promise<
   ])
   const entry = {
     ...{ date: new Date().toISOString().slice(0, 19), commit, machine, table: isServer ? 'server' : 'cluster' },
-    ...{ sepiola, rounds, seconds, keys, warmUpSeconds, medians: Object.fromEntries(medians) },
+    ...{ sepiola, rounds, seconds, keys, largeKeys, warmUpSeconds, medians: Object.fromEntries(medians) },
   }
   appendFileSync(file, `${JSON.stringify(entry)}\n`)
 }

@@ -4,6 +4,7 @@ import { clusterRows, MEMORY_UNDER_LOAD, type Row, serverRows } from './rows.ts'
 import type { RunningCeph } from './sides/running-ceph.ts'
 import { isPeer, isRelease, isSepiola, PEERS, type PeerName, type SepiolaExtras, type SideName } from './sides/side.ts'
 import { UsageError } from './usage-error.ts'
+import { LARGE_KEYS } from './works/work.ts'
 
 export const HELP = `npm run bench -- [--server] [--peer NAMES] [--only SCENARIOS]... [options]
 
@@ -38,6 +39,7 @@ What is measured:
   --rounds N         the number of measurements per scenario (default: 3)
   --seconds N        the duration of each timed load (default: 3 for servers, 2 for clusters)
   --keys N           the number of 4 KiB objects that an S3 round writes, reads and deletes (default: 5000 for servers, 2000 for clusters)
+  --large-keys N     the same for objects of 8 MiB; a round has 6.25 times as many of 1 MiB (default: 64)
   --warm-up N        the seconds of load on each kind of daemon before measuring, and a quarter of that for peers (default: 20)
   --no-wait          do not wait for a quiet machine, and do not repeat a measurement that other programs disturbed
 
@@ -77,6 +79,7 @@ export interface Options {
   readonly rounds: number
   readonly seconds: number
   readonly keys: number
+  readonly largeKeys: number
   readonly warmUpSeconds: number
   readonly waits: boolean
   readonly keepSmall: boolean
@@ -88,6 +91,8 @@ export interface Options {
 
 /** A listing needs a full page. */
 const KEYS_MIN = 1000
+/** Each connection needs an object. */
+const LARGE_KEYS_MIN = 16
 
 function refuse(text: string): never {
   throw new UsageError(text)
@@ -98,7 +103,7 @@ function parse(args: string[]) {
   const options = {
     ...{ help: { ...flag, short: 'h' }, list: flag, server: flag, peer: texts, 'sepiola-arg': texts, 'sepiola-env': texts },
     ...{ release: texts, 'no-previous': flag, side: texts, 'no-calls': flag },
-    ...{ only: texts, skip: texts, rounds: text, seconds: text, keys: text, 'warm-up': text, 'no-wait': flag },
+    ...{ only: texts, skip: texts, rounds: text, seconds: text, keys: text, 'large-keys': text, 'warm-up': text, 'no-wait': flag },
     ...{ markdown: flag, json: text, record: flag, 'peer-conf': text, 'peer-pids': text, 'peer-s3': text, 'keep-small': flag },
   }
   try {
@@ -109,7 +114,7 @@ function parse(args: string[]) {
 }
 type Values = ReturnType<typeof parse>
 
-function wholeNumber(values: Values, flag: 'rounds' | 'seconds' | 'keys' | 'warm-up', fallback: number, least = 1): number {
+function wholeNumber(values: Values, flag: 'rounds' | 'seconds' | 'keys' | 'large-keys' | 'warm-up', fallback: number, least = 1): number {
   const n = Number(values[flag] ?? fallback)
   return Number.isSafeInteger(n) && n >= least ? n : refuse(`invalid --${flag} ${values[flag]}: expected a whole number, ${least} or more`)
 }
@@ -216,6 +221,7 @@ export function readOptions(args: string[]): Options {
     rounds: wholeNumber(values, 'rounds', 3),
     seconds: wholeNumber(values, 'seconds', isServer ? 3 : 2),
     keys: wholeNumber(values, 'keys', isServer ? 5000 : 2000, KEYS_MIN),
+    largeKeys: wholeNumber(values, 'large-keys', LARGE_KEYS, LARGE_KEYS_MIN),
     warmUpSeconds: wholeNumber(values, 'warm-up', 20, 0),
     waits: !values['no-wait'],
     // A cluster that the benchmark started is removed anyway.

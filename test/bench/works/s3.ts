@@ -3,14 +3,14 @@ import { run } from '../../support/program.ts'
 import { metered } from '../cpu.ts'
 import { isCeph, type Server } from '../sides/side.ts'
 import { prepareLoad, type Verb } from './s3-requests.ts'
-import { type Figure, figure, type Work } from './work.ts'
+import { type Figure, figure, LARGE_KEYS, type Work } from './work.ts'
 
 /** The keys in a page of a listing. */
 export const PAGE_KEYS = 1000
 const SIZES = {
-  '4k': { bytes: 4096, largeKeys: undefined, reads: ['get', 'head', 'list'] },
-  '1m': { bytes: 1 << 20, largeKeys: 400, reads: ['get'] },
-  '8m': { bytes: 8 << 20, largeKeys: 64, reads: ['get'] },
+  '4k': { bytes: 4096, perLargeKey: undefined, reads: ['get', 'head', 'list'] },
+  '1m': { bytes: 1 << 20, perLargeKey: 6.25, reads: ['get'] },
+  '8m': { bytes: 8 << 20, perLargeKey: 1, reads: ['get'] },
 } as const
 
 /** Ceph frees the tails of large objects two hours after their deletion, which fills small disks. */
@@ -23,17 +23,17 @@ let turns = 0
 const newPrefix = (): string => `t${Date.now()}-${String(turns++).padStart(4, '0')}-`
 
 function s3Work(size: keyof typeof SIZES): Work<Server> {
-  const { bytes, largeKeys, reads } = SIZES[size]
-  const isSmall = largeKeys === undefined
+  const { bytes, perLargeKey, reads } = SIZES[size]
+  const isSmall = perLargeKey === undefined
   const row = (step: string): string => `s3-${size}-${step}`
   const rowsOf = (verb: Verb): string[] => (isSmall && (verb === 'put' || verb === 'get') ? [row(verb), `${row(verb)}-cpu`] : [row(verb)])
   return {
     rows: [...rowsOf('put'), ...reads.flatMap(rowsOf), row(isSmall ? 'delete' : 'get-first')],
     isHeavy: !isSmall,
-    async run(side, { seconds, keys, largeShare = 1, wanted, keepSmall }) {
+    async run(side, { seconds, keys, largeKeys = LARGE_KEYS, wanted, keepSmall }) {
       const target = side.s3
       if (!target) return {}
-      const set = { prefix: newPrefix(), keys: isSmall ? keys : largeKeys * largeShare, bytes }
+      const set = { prefix: newPrefix(), keys: isSmall ? keys : Math.round(largeKeys * perLargeKey), bytes }
       const figures: Record<string, Figure> = {}
       const measure = async (verb: Verb, duration = 0, name = row(verb)): Promise<void> => {
         const { result, cost } = await metered(side.pids, await prepareLoad(target, verb, set, duration))

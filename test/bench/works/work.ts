@@ -2,6 +2,8 @@
 import type { Cost } from '../cpu.ts'
 import type { Server, Side } from '../sides/side.ts'
 
+export const LARGE_KEYS = 64
+
 export interface Figure {
   readonly value: number
   /** Microseconds of CPU per operation, of all OSDs, of the other daemons and of the client's process. */
@@ -31,8 +33,8 @@ export interface WorkOptions {
   readonly seconds: number
   /** The number of small S3 objects in a turn. */
   readonly keys: number
-  /** The share of the usual number of large S3 objects that a turn writes. Default: 1. */
-  readonly largeShare?: number
+  /** The number of S3 objects of 8 MiB in a turn. Default: `LARGE_KEYS`. */
+  readonly largeKeys?: number
   /** Small objects are not removed afterwards. */
   readonly keepSmall: boolean
   wanted(row: string): boolean

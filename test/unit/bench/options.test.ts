@@ -83,5 +83,5 @@ test('the help names only options that exist, and their real defaults', () => {
   const [server, cluster] = [read('--server'), readOptions([])]
   for (const name of ['seconds', 'keys'] as const)
     expect(HELP).toContain(`(default: ${server[name]} for servers, ${cluster[name]} for clusters)`)
-  for (const name of ['rounds', 'warmUpSeconds'] as const) expect(HELP).toContain(`(default: ${server[name]})`)
+  for (const name of ['rounds', 'largeKeys', 'warmUpSeconds'] as const) expect(HELP).toContain(`(default: ${server[name]})`)
 })
