@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { allocateForDisk, allowArenas, markExclusive, releaseBuffer } from '../../../src/base/mod.ts'
+import { allocateForDisk, allowArenas, chunksLength, markExclusive, releaseBuffer, returnSlot, takeSlot } from '../../../src/base/mod.ts'
 import { CachePolicy, LARGE_BYTES } from '../../../src/env/node/disk/cache-policy.ts'
 import { CachedFile } from '../../../src/env/node/disk/cached-file.ts'
 import { type DirectFile, openDirect, withAlignedBuffer } from '../../../src/env/node/disk/direct-file.ts'
@@ -165,16 +165,35 @@ describe('a file with both ways', () => {
     const handed: Uint8Array[] = []
     const file = fileWith(emptyFile(), {
       read: async () => 0,
-      write: async (_, from) => handed.push(from) && from.length,
+      write: async (_, from) => handed.push(...from) && chunksLength(from),
       close: async () => {},
     })
-    allowArenas(6 * MIB)
-    const data = allocateForDisk(5 * MIB + 1)
+    allowArenas(10 * MIB)
+    const data = allocateForDisk(9 * MIB + 1)
     await file.write(0, [data, new Uint8Array(BLOCK - 1)], true)
     expect(handed.map(({ buffer, length }) => [buffer === data.buffer, length])).toEqual([
-      [true, 4 * MIB],
+      [true, 8 * MIB],
       [true, MIB],
       [false, BLOCK],
+    ])
+    await file.close()
+  })
+
+  test('merges the adjacent slots that wait for the disk, up to a limit', async () => {
+    const calls: number[][] = []
+    const write: DirectFile['write'] = async (offset, from) =>
+      calls.push([offset / MIB, ...from.map(([first = -1]) => first)]) && chunksLength(from)
+    const file = fileWith(emptyFile(), { read: async () => 0, write, close: async () => {} })
+    const places = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 20, 21]
+    const slots = places.map((place) => takeSlot(MIB).fill(place))
+    await Promise.all(slots.map((slot) => file.write((slot[0] as number) * MIB, [slot], true)))
+    slots.forEach(returnSlot)
+    expect(calls).toEqual([
+      [0, 0],
+      [1, 1],
+      [2, 2, 3, 4, 5, 6, 7, 8, 9],
+      [10, 10],
+      [20, 20, 21],
     ])
     await file.close()
   })
@@ -195,7 +214,7 @@ describe('a file with both ways', () => {
         const before = readFileSync(path).length
         await nextTurn()
         events.push(readFileSync(path).length === before ? 'alone' : 'overlapped')
-        return from.length
+        return chunksLength(from)
       },
       close: async () => void events.push('closed'),
     })

@@ -1,7 +1,8 @@
 // Direct file I/O (O_DIRECT), which bypasses the page cache. It needs page-aligned memory, which ordinary buffers are not, so data outside
 // an arena is copied through a few aligned buffers that all files share.
-import { close, constants, open, read, statfs, write } from 'node:fs'
+import { close, constants, open, readv, statfs, writev } from 'node:fs'
 import { promisify } from 'node:util'
+import type { Chunks } from '../../../base/mod.ts'
 import { logFailure, processLog } from '../../../base/mod.ts'
 import { fileError, guard } from '../errors.ts'
 import { thisRuntime } from '../runtime.ts'
@@ -20,7 +21,7 @@ const FILE_SYSTEMS = new Set([0xef53, 0x58465342])
 /** `read` and `write` need aligned memory. They return the number of bytes transferred, or 0 if the system rejects the alignment. */
 export interface DirectFile {
   read(offset: number, into: Uint8Array): Promise<number>
-  write(offset: number, from: Uint8Array): Promise<number>
+  write(offset: number, from: Chunks): Promise<number>
   close(): Promise<void>
 }
 
@@ -54,16 +55,16 @@ export async function openDirect(path: string): Promise<DirectFile | undefined> 
     .open(path, constants.O_RDWR | constants.O_DIRECT)
     .catch(logFailure(processLog, `cannot open ${path} for direct I/O`, 'EINVAL'))
   if (fd === undefined) return undefined
-  const moving = (move: typeof read | typeof write, what: string) => (offset: number, bytes: Uint8Array) =>
+  const moving = (move: typeof readv | typeof writev, what: string, offset: number, chunks: Chunks) =>
     new Promise<number>((resolve, reject) => {
-      ;(move as typeof read)(fd, bytes, 0, bytes.length, offset, (error, moved) => {
+      move(fd, chunks, offset, (error, moved) => {
         if (error && error.code !== 'EINVAL') reject(fileError(`${what} ${path}`, error))
         else resolve(error ? 0 : moved)
       })
     })
   return {
-    read: moving(read, 'cannot read'),
-    write: moving(write, 'cannot write'),
+    read: (offset, into) => moving(readv, 'cannot read', offset, [into]),
+    write: (offset, from) => moving(writev, 'cannot write', offset, from),
     close: () => guard(`cannot close ${path}`, fs.close(fd)),
   }
 }

@@ -11,7 +11,6 @@ import {
   arenaOf,
   type Chunks,
   chunksLength,
-  EMPTY_BYTES,
   forEachLimit,
   isShared,
   logFailure,
@@ -27,11 +26,13 @@ import type { CachedFile } from './cached-file.ts'
 import { ALIGNED_BUFFERS, ALIGNED_BYTES, DIRECT_UNIT, type DirectFile, withAlignedBuffer } from './direct-file.ts'
 import { isMemoryFree } from './free-memory.ts'
 import { GroupLock } from './group-lock.ts'
+import { WriteQueue } from './write-queue.ts'
 
 export class StreamingFile implements DiskFile {
   readonly #cached: CachedFile
   readonly #direct: DirectFile
   readonly #policy: CachePolicy
+  readonly #directWrites = new WriteQueue((offset, chunks) => this.#writeDirect(offset, chunks), OWN_BYTES_MAX)
   readonly #lock = new GroupLock<'cached' | 'direct' | 'closing'>()
   /**
    * The large reads and writes in flight. They may be waiting for a buffer, so their descriptor must not be closed and reused meanwhile.
@@ -62,7 +63,7 @@ export class StreamingFile implements DiskFile {
   }
   async #readDirect(offset: number, bytes: Uint8Array): Promise<Uint8Array> {
     const isWhole = await inPieces([bytes], async ({ at, own }, buffer) => {
-      const moved = await this.#lock.take('direct', () => this.#direct.read(offset + at, own ?? buffer))
+      const moved = await this.#lock.take('direct', () => this.#direct.read(offset + at, own?.[0] ?? buffer))
       if (!own) bytes.set(buffer, at)
       return moved
     })
@@ -73,7 +74,9 @@ export class StreamingFile implements DiskFile {
     if (!isBulk) return this.#writeCached(offset, chunks)
     const length = chunksLength(chunks)
     if (length >= ARENA_BYTES_MIN) arenaAllowance.noteLargeData()
-    return this.#policy.bypassesWrite(offset, length) ? this.#stream(this.#writeDirect(offset, chunks)) : this.#writeCached(offset, chunks)
+    return this.#policy.bypassesWrite(offset, length)
+      ? this.#stream(this.#directWrites.add(offset, chunks))
+      : this.#writeCached(offset, chunks)
   }
   #writeCached(offset: number, chunks: Chunks): Promise<void> {
     return this.#lock.take('cached', () => this.#cached.write(offset, chunks))
@@ -85,7 +88,7 @@ export class StreamingFile implements DiskFile {
         buffer.set(chunk, filled)
         filled += chunk.length
       }
-      return this.#lock.take('direct', () => this.#direct.write(offset + at, own ?? buffer))
+      return this.#lock.take('direct', () => this.#direct.write(offset + at, own ?? [buffer]))
     })
     this.#cached.noteWritten(chunksLength(chunks))
     // The cached path either completes the write or reports the error.
@@ -120,18 +123,26 @@ interface Piece {
   readonly at: number
   readonly length: number
   /** The piece's own bytes, if they are already aligned. */
-  readonly own: Uint8Array | undefined
+  readonly own: Chunks | undefined
 }
 /** The maximum piece size. A small write waits for at most a few such pieces. */
-const OWN_BYTES_MAX = 4 << 20
+const OWN_BYTES_MAX = 8 << 20
+
+/** Returns the length of the leading bytes that need no copy. */
+function alignedBytes(chunks: Chunks): number {
+  let bytes = 0
+  for (const chunk of chunks) {
+    if (bytes % DIRECT_UNIT !== 0 || chunk.byteOffset % DIRECT_UNIT !== 0 || !(arenaOf(chunk) || isShared(chunk))) break
+    bytes += chunk.length
+  }
+  return bytes - (bytes % DIRECT_UNIT)
+}
 
 function* piecesOf(chunks: Chunks): Generator<Piece> {
-  const [first = EMPTY_BYTES] = chunks
-  const aligned =
-    (arenaOf(first) || isShared(first)) && first.byteOffset % DIRECT_UNIT === 0 ? first.length - (first.length % DIRECT_UNIT) : 0
+  const aligned = alignedBytes(chunks)
   for (let at = 0; at < aligned; at += OWN_BYTES_MAX) {
-    const own = first.subarray(at, Math.min(aligned, at + OWN_BYTES_MAX))
-    yield { at, length: own.length, own }
+    const length = Math.min(OWN_BYTES_MAX, aligned - at)
+    yield { at, length, own: sliceChunks(chunks, at, length) }
   }
   const end = chunksLength(chunks)
   for (let at = aligned; at < end; at += ALIGNED_BYTES) yield { at, length: Math.min(ALIGNED_BYTES, end - at), own: undefined }
