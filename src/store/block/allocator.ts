@@ -1,8 +1,9 @@
 // The block allocator: an in-memory bitmap that is rebuilt from the block maps at mount, so that no block leaks across a restart. While
-// little is free below the high-water mark, it allocates at that mark, which keeps objects contiguous. When the file system is low on
+// little is free below the high-water mark, it allocates at that mark, which keeps objects contiguous. Large data takes a gap
+// into which it fits whole, because written blocks are much faster to write again than new blocks. When the file system is low on
 // space, the file grows only if its free blocks do not suffice.
 import { assert } from '../../base/mod.ts'
-import { firstDataBlock } from './layout.ts'
+import { firstDataBlock, firstLogBlock } from './layout.ts'
 
 export interface Run {
   readonly start: number
@@ -16,6 +17,9 @@ export const numbersOf = (runs: readonly Run[]): number[] =>
 const groupBlocks = 1024
 /** A write of at least this many blocks extends the file directly. Writing zeros first would cost more than it saves. */
 export const largeBlocks = 128
+
+/** A step of the search for a gap passes a word of the bitmap, or a full group. */
+const gapStepsMax = 4096
 
 export class Allocator {
   readonly totalBlocks: number
@@ -33,6 +37,7 @@ export class Allocator {
   #free: number
   #highWater = firstDataBlock // all blocks from here on are free
   #cursor = firstDataBlock
+  #gapCursor = firstLogBlock
 
   /** @param log the blocks of the write-ahead log, which are never free. */
   constructor(totalBlocks: number, log: Run = { start: 0, count: 0 }) {
@@ -88,7 +93,7 @@ export class Allocator {
     return end <= this.totalBlocks && mayGrow && this.prefersEnd(count)
   }
   /**
-   * Returns the high-water mark after `allocate(count)`, or 0 if it would not move. The space must be requested from the file system before
+   * Returns the most that the high-water mark can be after `allocate(count)`, or 0 if it cannot move. The space must be requested from the file system before
    * the allocation. Blocks below the mark count as part of the file even if they are freed without having been written.
    */
   endAfter(count: number): number {
@@ -109,8 +114,9 @@ export class Allocator {
     if (count > this.#free) return undefined
     const runs: Run[] = []
     let left = count
-    if (this.#takesEnd(count)) left -= this.#take(runs, this.#highWater, left)
     const end = Math.min(this.ceiling, this.#highWater)
+    const gap = count >= largeBlocks && count <= this.#freeBelow ? this.#findGap(count, end) : undefined
+    if (gap !== undefined || this.#takesEnd(count)) left -= this.#take(runs, gap ?? this.#highWater, left)
     if (left > 0) left = this.#scan(runs, this.#cursor, end, left)
     if (left > 0) left = this.#scan(runs, firstDataBlock, Math.min(this.#cursor, end), left)
     if (left > 0) left = this.#scan(runs, end, this.#highWater, left)
@@ -120,6 +126,28 @@ export class Allocator {
     if (last && last.start + last.count < this.#highWater) this.#cursor = last.start + last.count
     this.mostUsedBlocks = Math.max(this.mostUsedBlocks, this.usedBlocks)
     return runs
+  }
+
+  /**
+   * Returns the start of `count` adjacent free blocks below `end`. The first blocks of the file are left for small data. A search is
+   * bounded, and the next search continues it.
+   */
+  #findGap(count: number, end: number): number | undefined {
+    let block = this.#gapCursor
+    for (let steps = gapStepsMax; steps > 0; steps--, block += 32) {
+      if (block >= end) block = firstLogBlock
+      if (this.#groupFree[(block / groupBlocks) | 0] === 0) block += groupBlocks - (block % groupBlocks) - 32
+      if (this.#used[block >>> 5] !== 0) continue
+      let from = block
+      let to = from
+      while (from > firstLogBlock && to - from < count && !this.isUsed(from - 1)) from--
+      while (to < end && to - from < count && !this.isUsed(to)) to++
+      block = this.#gapCursor = to - (to % 32)
+      if (to - from === count) return from
+      steps -= (to - from) / 4
+    }
+    this.#gapCursor = block
+    return undefined
   }
 
   free(start: number, count: number): void {

@@ -107,6 +107,21 @@ describe('Allocator', () => {
     for (let i = 0; i < 20; i++) expect(allocator.allocate(1024)?.length).toBe(1)
     expect(() => allocator.free(90_000, 1)).toThrow('freed once')
   })
+  it('puts large data into any gap that holds it whole, before the file grows', () => {
+    for (let seed = 1; seed <= 20; seed++) {
+      const d = dice(seed)
+      const allocator = new Allocator(1_000_000, { start: 256, count: 32 })
+      const held = Array.from({ length: 60 }, () => allocator.allocate(128 + d.below(900)) ?? []).flat()
+      for (let step = 0; step < 20; step++) {
+        const { highWater, freeBlocks } = allocator
+        const { start, count } = held[d.below(held.length)] as (typeof held)[0]
+        allocator.free(start, count)
+        expect(allocator.allocate(count + 1)?.map((run) => run.count)).toEqual([count + 1])
+        expect(allocator.allocate(count)).toEqual([{ start, count }])
+        expect([allocator.highWater - highWater, freeBlocks - allocator.freeBlocks]).toEqual([count + 1, count + 1])
+      }
+    }
+  })
 })
 
 describe('small helpers', () => {
