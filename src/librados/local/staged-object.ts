@@ -4,17 +4,18 @@ import { OpCode } from '../../../proto/mod.ts'
 import { allocateBytes, assert, errno, hashPieces, isBytes, isInSlot, PIECE_BYTES } from '../../base/mod.ts'
 import { RadosError } from '../contract/calls.ts'
 import type { Staging } from '../contract/local.ts'
-import type { OpReply } from '../objecter/pending.ts'
+import type { OperationReply } from '../ports/osds.ts'
 import type { WireOp } from '../ports/requests.ts'
 import type { Loan } from './loan.ts'
 import type { LocalOsds } from './local-osds.ts'
 
-type Submit = (steps: { ops: WireOp[]; data: Uint8Array[] }) => Promise<OpReply>
+type Reply = Pick<OperationReply, 'result' | 'results'>
+type Submit<R = Reply> = (steps: { ops: WireOp[]; data: Uint8Array[] }) => Promise<R>
 
 /** A piece that no local OSD has staged stays in memory. */
 type Piece = Loan | Uint8Array
 
-const isDeclined = ({ result }: OpReply): boolean => result === -errno.ESTALE || result === -errno.EOPNOTSUPP
+const isDeclined = ({ result }: Reply): boolean => result === -errno.ESTALE || result === -errno.EOPNOTSUPP
 
 export class StagedObject implements Staging {
   length = 0
@@ -50,7 +51,7 @@ export class StagedObject implements Staging {
   }
 
   /** Sends an operation whose step `writeStaged` stands for this data. @throws RadosError EAGAIN if the data is lost. */
-  async commit(ops: readonly WireOp[], submit: Submit): Promise<OpReply> {
+  async commit<R extends Reply>(ops: readonly WireOp[], submit: Submit<R>): Promise<R> {
     const pieces = await Promise.all(this.#pieces)
     const replaced = (step: WireOp): WireOp[] => ops.map((op) => (op.code === OpCode.writeStaged ? step : op))
     const loans = pieces.flatMap((piece) => (isBytes(piece) ? [] : [piece.id]))

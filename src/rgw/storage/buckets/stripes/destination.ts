@@ -34,7 +34,7 @@ export interface Destination {
   readonly head: HeadData
   /** The bytes in memory that `flush` would write. */
   readonly heldBytes: number
-  /** Takes over the next piece. It lies within one stripe, and only the last piece may end inside a block. */
+  /** Takes over the next piece. It is within one stripe, and only the last piece may end inside a block. */
   add(piece: UploadBuffer): void
   flush(): void
   /** Starts to write all that is not in the head. */

@@ -43,7 +43,7 @@ export class SlowUploads {
 
   /** The largest write with which every upload can fill one piece while another is written, within the memory budget. */
   get pieceBytes(): number {
-    return Math.max(SLOT_BYTES, floorPowerOfTwo(this.memory.maxBytes / (2 * this.#uploads.size)))
+    return Math.max(SLOT_BYTES, floorPowerOfTwo(this.memory.threadBytes / (2 * this.#uploads.size)))
   }
 
   /** Adjusts the number of buffered bytes, which excludes kept heads. */
@@ -56,7 +56,7 @@ export class SlowUploads {
 
   /** Reserves memory to keep a full head until its upload completes. If it returns true, the caller must call `dropHead` later. */
   keepHead(bytes: number): boolean {
-    if (this.#headBytes + bytes > HEADS_SHARE * this.memory.maxBytes) return false
+    if (this.#headBytes + bytes > HEADS_SHARE * this.memory.threadBytes) return false
     this.#headBytes += bytes
     return true
   }
