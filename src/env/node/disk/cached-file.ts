@@ -3,9 +3,11 @@
 import { close, fdatasync, fdatasyncSync, fstat, ftruncate, read, readSync, writev, writevSync } from 'node:fs'
 import { performance } from 'node:perf_hooks'
 import { promisify } from 'node:util'
-import { allocateForDisk, chunksLength } from '../../../base/mod.ts'
+import { allocateForDisk, chunksLength, isShared } from '../../../base/mod.ts'
 import type { DiskFile } from '../../types.ts'
 import { fileError, guard } from '../errors.ts'
+import { thisRuntime } from '../runtime.ts'
+import { CacheHits } from './cache-hits.ts'
 import { PathCheck } from './detached.ts'
 import { LatencyEstimator } from './latency-estimator.ts'
 
@@ -18,6 +20,9 @@ const COPY_BYTES = 128 << 10
 /** If reads or syncs are slower than these limits, they go to the thread pool. */
 const QUICK_READ_MS = 0.2
 const QUICK_SYNC_MS = 1
+
+/** For the reads into slots. Only Linux is known to count a process's reads from the disk. */
+const slotReads = process.platform === 'linux' && thisRuntime.name === 'Node' ? new CacheHits() : undefined
 
 export class CachedFile implements DiskFile {
   readonly #fd: number
@@ -35,11 +40,12 @@ export class CachedFile implements DiskFile {
   read(offset: number, length: number, into?: Uint8Array): Promise<Uint8Array> {
     // The buffer is uninitialised, so only the part that was read is returned.
     const buffer = into ?? allocateForDisk(length)
-    if (length <= COPY_BYTES && this.#reads.shouldRunInline()) {
+    const reads = isShared(buffer) ? slotReads : length <= COPY_BYTES ? this.#reads : undefined
+    if (reads?.shouldRunInline()) {
       const begun = performance.now()
       try {
         const bytes = readSync(this.#fd, buffer, 0, length, offset)
-        this.#reads.record(performance.now() - begun)
+        reads.record(performance.now() - begun)
         if (bytes === length) return Promise.resolve(buffer)
       } catch (cause) {
         return Promise.reject(fileError(`cannot read ${this.#path}`, cause))

@@ -91,7 +91,8 @@ export class ObjectData {
    * @param isBorrowing the caller instead drops each chunk before it requests the next or ends.
    */
   read(from: number, to: number, key: Uint8Array | undefined, isBorrowing = false): AsyncGenerator<Uint8Array> {
-    return this.#plain(this.#stored(from, to, isBorrowing), from, key)
+    const chunks = this.#first.length > 0 ? this.#stored(from, to, isBorrowing) : this.#rest(from, to, undefined, isBorrowing)
+    return this.#plain(chunks, from, key)
   }
 
   /** Keeps the head's data for `readPieces`, until it has been unused for a while and memory is short. */
