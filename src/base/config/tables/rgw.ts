@@ -124,7 +124,8 @@ export const rgwOptions = {
     default: 4 << 20,
     min: 64 << 10,
     max: 64 << 20,
-    description: 'The size of the pieces (RADOS objects) in which a large S3 object is stored, after its first piece.',
+    description:
+      'The size of the pieces (RADOS objects) in which a large S3 object is stored, after its first piece. A server with one OSD does not split an object of up to four pieces and 16 MiB.',
     takesEffect: 'immediately',
   },
 } as const satisfies Record<string, OptionSpec>
