@@ -46,6 +46,8 @@ export interface OsdPerfDump {
     readonly stat_bytes_avail: number
   }
   readonly objectstore: { readonly commit_lat: Pick<PerfLatency, 'avgtime'> }
+  /** The blocks that gateways on this machine use directly: the current loans, and the bytes lent for reads and for uploads so far. */
+  readonly loans?: { readonly active: number; readonly leased_bytes: number; readonly staged_bytes: number }
   /** By pool id. Pools without any activity on this OSD are absent. */
   readonly pools: Readonly<Record<string, PerfWork>>
   /** The operations on the data objects of RBD images, by "POOL_ID/NAMESPACE/IMAGE_ID". The pool is that of the image's header. */

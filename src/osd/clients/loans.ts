@@ -1,7 +1,7 @@
 // The blocks that this OSD has lent to clients on its machine (src/librados/local). A loan belongs to a client instance, so it survives a
 // reconnect. It expires unless it is renewed, which also covers lost messages and clients that have gone.
 import { pb } from '../../../proto/mod.ts'
-import { ChurnMap } from '../../base/mod.ts'
+import { ChurnMap, type OsdPerfDump } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import type { Change, HeldBlocks, StagedData } from '../../store/mod.ts'
 import type { Caller } from '../ops/caller.ts'
@@ -10,6 +10,8 @@ import type { Lender } from '../ops/op-context.ts'
 /** A loan expires after this many ticks without a renewal. Time in which the whole machine was suspended does not count. */
 const IDLE_TICKS_MAX = 30
 const LOANS_MAX = 65_536
+/** A lease keeps 1 KiB of checksums in memory for each MiB. */
+const LEASED_BYTES_MAX = 16 * 2 ** 30
 
 interface Loan {
   readonly id: number
@@ -18,24 +20,32 @@ interface Loan {
   idleTicks: number
 }
 
+const kindOf = ({ isStaged }: HeldBlocks): 'staged' | 'leased' => (isStaged ? 'staged' : 'leased')
+
 export class Loans implements Lender {
   readonly #host: { readonly env: Pick<Env, 'random' | 'diskFaults'>; readonly whoami: number }
   readonly #loans = new ChurnMap<number, Loan>()
-  readonly #idsOfStaged = new ChurnMap<StagedData, number>()
+  readonly #ofStaged = new ChurnMap<StagedData, Loan>()
+  /** The bytes of the current loans, and of all loans so far. */
+  readonly bytes = { leased: 0, staged: 0 }
+  #totals = { leased: 0, staged: 0 }
   #lastId: number | undefined
 
   constructor(host: { readonly env: Env; readonly whoami: number }) {
     this.#host = host
   }
 
-  get size(): number {
-    return this.#loans.size
+  get counters(): NonNullable<OsdPerfDump['loans']> {
+    return { active: this.#loans.size, leased_bytes: this.#totals.leased, staged_bytes: this.#totals.staged }
+  }
+  resetCounters(): void {
+    this.#totals = { leased: 0, staged: 0 }
   }
 
   /** A client that reads the file itself would bypass injected faults. */
   get mayLease(): boolean {
     const faults = this.#host.env.diskFaults?.()
-    return !faults?.diskError && !faults?.diskSlowMs
+    return this.bytes.leased < LEASED_BYTES_MAX && !faults?.diskError && !faults?.diskSlowMs
   }
 
   lend(owner: Caller, blocks: HeldBlocks): Uint8Array | undefined {
@@ -43,9 +53,12 @@ export class Loans implements Lender {
     // The random start keeps an ID from before a restart from naming another loan.
     this.#lastId ??= Math.floor(this.#host.env.random.float() * 2 ** 52)
     const id = ++this.#lastId
-    this.#loans.set(id, { id, owner, blocks, idleTicks: 0 })
-    if (blocks.isStaged) this.#idsOfStaged.set(blocks, id)
+    const loan = { id, owner, blocks, idleTicks: 0 }
+    this.#loans.set(id, loan)
+    if (blocks.isStaged) this.#ofStaged.set(blocks, loan)
     const { length, runs, sums } = blocks
+    this.bytes[kindOf(blocks)] += length
+    this.#totals[kindOf(blocks)] += length
     return pb.BlockLoan.encode({
       id,
       osd: this.#host.whoami,
@@ -67,10 +80,9 @@ export class Loans implements Lender {
 
   claim(changes: readonly Change[]): boolean {
     const staged = changes.flatMap((change) => (change.op === 'write' && change.staged) || [])
-    const ids = new Set(staged.flatMap((blocks) => this.#idsOfStaged.get(blocks) ?? []))
-    if (ids.size < staged.length) return false
-    for (const id of ids) this.#loans.delete(id)
-    for (const blocks of staged) this.#idsOfStaged.delete(blocks)
+    const loans = new Set(staged.flatMap((blocks) => this.#ofStaged.get(blocks) ?? []))
+    if (loans.size < staged.length) return false
+    for (const loan of loans) this.#forget(loan)
     return true
   }
 
@@ -90,9 +102,13 @@ export class Loans implements Lender {
     for (const loan of [...this.#loans.values()]) if (++loan.idleTicks > IDLE_TICKS_MAX) this.#end(loan)
   }
 
-  #end({ id, blocks }: Loan): void {
+  #end(loan: Loan): void {
+    this.#forget(loan)
+    loan.blocks.release()
+  }
+  #forget({ id, blocks }: Loan): void {
     this.#loans.delete(id)
-    this.#idsOfStaged.delete(blocks)
-    blocks.release()
+    this.#ofStaged.delete(blocks)
+    this.bytes[kindOf(blocks)] -= blocks.length
   }
 }

@@ -37,7 +37,10 @@ async function stage(
   // Only a thread of this process can send shared memory.
   const sums = isShared(data) ? ops[0]?.value : undefined
   if (sums?.length === 4 * Math.ceil(data.length / PIECE_BYTES)) noteSums(data, new Uint32Array(new Uint8Array(sums).buffer))
-  if (disk.noteBytes(data.length)) pg.host.look()
+  // A measurement misses the blocks while the store is still waiting for them.
+  const endStaging = disk.staging(data.length)
   const blocks = await store.reserve([data])
+  endStaging()
+  if (disk.noteBytes(data.length)) pg.host.look()
   return blocks ? (loans.lend(caller, blocks) ?? 'ESTALE') : 'ENOSPC'
 }

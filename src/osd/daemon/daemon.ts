@@ -151,6 +151,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
       space: () => (this.env.diskFaults?.().diskFull ? this.store.space().then(withoutFreeSpace) : this.store.space()),
       map: () => this.#map,
       failsafeRatio: () => this.options.get('osd_failsafe_full_ratio'),
+      lentBytes: () => this.loans.bytes.staged,
     })
     this.scrubs = new OsdScrubs(this)
     this.copies = new CopyFetcher(this, (body) => serveCopyGet(this, this.whoami, body))

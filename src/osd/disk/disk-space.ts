@@ -40,6 +40,8 @@ export interface DiskContext {
   space(): Promise<StoreSpace>
   map(): OSDMap | undefined
   failsafeRatio(): number
+  /** The staged data of clients. The store leaves it out of both its size and its used bytes. */
+  lentBytes?(): number
 }
 
 const BLOCK = 4096
@@ -160,7 +162,8 @@ export class DiskSpace {
   #leftTo(ratio: number): number | undefined {
     const space = this.#space
     if (!space || space.totalBytes === 0) return undefined
-    const allowed = (space.totalBytes - this.#othersShare) * ratio - space.usedBytes
+    const lent = this.#context.lentBytes?.() ?? 0
+    const allowed = (space.totalBytes + lent - this.#othersShare) * ratio - space.usedBytes - lent
     return Math.max(0, Math.floor(Math.min(allowed, space.availBytes - this.#othersShare) - this.#queued - this.#staging))
   }
   get #cleanupLeft(): number | undefined {

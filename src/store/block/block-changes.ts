@@ -195,13 +195,14 @@ export class BlockChanges {
     const { allocator, file } = this.#state
     return count <= allocator.freeBlocks && file.hasGrantedSpace(count)
   }
-  /** Tries three sources in order: the file system's spare space, blocks that a checkpoint frees, and the file system's headroom. */
+  /** Tries three sources in order: the file system's spare space, blocks that a checkpoint frees, and leased blocks with the headroom. */
   async #allocateLater(count: number): Promise<readonly Run[]> {
-    const { allocator, file } = this.#state
-    for (const mayUseHeadroom of [false, true]) {
-      if (mayUseHeadroom) await this.#reclaim?.()
+    const { allocator, file, leases } = this.#state
+    for (const source of ['spare', 'freed', 'any']) {
+      if (source === 'freed') await this.#reclaim?.()
+      if (source === 'any') leases.revoke()
       // Loop, because staged writes may take the blocks in the meantime.
-      while (count <= allocator.freeBlocks && (await file.requestSpace(count, mayUseHeadroom))) {
+      while (count <= allocator.freeBlocks && (await file.requestSpace(count, source === 'any'))) {
         if (this.#canTake(count)) return this.#take(count)
       }
     }

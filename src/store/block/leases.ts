@@ -18,6 +18,8 @@ export class BlockLeases {
   readonly #allocator: Allocator
   readonly #regions = new ChurnMap<number, Region>()
   retainedBlocks = 0
+  /** Called when the end of a lease has freed blocks. */
+  onFreed: (() => void) | undefined
 
   constructor(allocator: Allocator) {
     this.#allocator = allocator
@@ -26,13 +28,16 @@ export class BlockLeases {
   /** @returns the function that ends the lease. It must be called once. */
   add(runs: readonly Run[]): () => void {
     this.#eachRegion(runs, (region, run) => region.runs.push(run))
-    return () =>
+    return () => {
+      const before = this.retainedBlocks
       this.#eachRegion(runs, (region, run, key) => {
         region.runs.splice(region.runs.indexOf(run), 1)
         if (region.runs.length === 0) this.#regions.delete(key)
         this.retainedBlocks -= region.retained.length
         for (const block of region.retained.splice(0)) this.free(block)
       })
+      if (this.retainedBlocks < before) this.onFreed?.()
+    }
   }
 
   #eachRegion(runs: readonly Run[], visit: (region: Region, run: Run, key: number) => void): void {

@@ -1,18 +1,18 @@
 // StagedBlocks: data that was written ahead of its transaction, to blocks that no object maps yet. After a crash these blocks are free,
 // because free space is derived from the block maps alone.
 import type { HeldBlocks } from '../types.ts'
-import type { Allocator, Run } from './allocator.ts'
+import type { Run } from './allocator.ts'
 
 export class StagedBlocks implements HeldBlocks {
   readonly isStaged = true
   readonly runs: readonly Run[]
   readonly length: number
   readonly sums: Uint32Array
-  readonly #allocator: Allocator
+  readonly #free: () => void
   #isTaken = false
 
-  constructor(allocator: Allocator, runs: readonly Run[], length: number, sums: Uint32Array) {
-    this.#allocator = allocator
+  constructor(runs: readonly Run[], length: number, sums: Uint32Array, free: () => void) {
+    this.#free = free
     this.runs = runs
     this.length = length
     this.sums = sums
@@ -24,6 +24,6 @@ export class StagedBlocks implements HeldBlocks {
     return this.runs
   }
   release(): void {
-    for (const { start, count } of this.take() ?? []) this.#allocator.free(start, count)
+    if (this.take()) this.#free()
   }
 }

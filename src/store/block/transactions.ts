@@ -3,6 +3,7 @@
 import { type Chunks, chunksLength, type MaybePromise, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import type { WireBytes } from '../types.ts'
+import type { Run } from './allocator.ts'
 import { type CheckpointHooks, Checkpoints } from './checkpoint.ts'
 import { blockChecksums } from './checksum.ts'
 import { DeferredApply, type PlainTransaction } from './deferred-apply.ts'
@@ -61,7 +62,11 @@ export class Transactions {
     this.deferredApply = new DeferredApply(state, (error) => this.#log.fail(error))
     this.#checkpoints = new Checkpoints(state, this.#log, env, seq, () => this.deferredApply.applyAll(), options)
     this.#maxRecordBytes = state.superblock.logBytes / 4 - 2 * blockBytes
+    state.leases.onFreed = this.#onFreed
   }
+
+  /** Leased and staged blocks become free without a checkpoint. The file of an idle store must shrink then too. */
+  readonly #onFreed = (): void => this.#options.afterCheckpoint()
 
   get failure(): SepiolaError | undefined {
     return this.#log.failure
@@ -219,7 +224,6 @@ export class Transactions {
     // Without freed blocks the transaction is rejected, which may fail the store. The transactions before it must be durable first.
     await (this.#state.freedBlocks > 0 ? this.#checkpoints.make() : this.#log.cut().durable)
     if (this.failure) throw this.failure
-    this.#state.leases.revoke()
   }
 
   /**
@@ -231,12 +235,22 @@ export class Transactions {
     if (this.failure) throw this.failure
     const bytes = chunksLength(data)
     const count = Math.ceil(bytes / blockBytes)
-    // Other writes may take the granted space first.
-    while (count <= state.allocator.freeBlocks && !state.file.hasGrantedSpace(count)) if (!(await state.file.requestSpace(count))) break
-    const runs = this.deferredApply.allocate(count)
-    if (!runs) return mayReclaim ? this.#reclaim().then(() => this.stage(data, false)) : undefined
-    const whole = padded(data, bytes)
-    const staged = new StagedBlocks(state.allocator, runs, bytes, blockChecksums(whole))
+    for (const source of mayReclaim ? ['spare', 'freed', 'leased'] : ['spare']) {
+      if (source === 'freed') await this.#reclaim()
+      if (source === 'leased') state.leases.revoke()
+      // Other writes may take the granted space first.
+      while (count <= state.allocator.freeBlocks && !state.file.hasGrantedSpace(count)) if (!(await state.file.requestSpace(count))) break
+      const runs = this.deferredApply.allocate(count)
+      if (runs) return this.#writeStaged(runs, padded(data, bytes), bytes)
+    }
+    return undefined
+  }
+  async #writeStaged(runs: readonly Run[], whole: Chunks, bytes: number): Promise<StagedBlocks> {
+    const state = this.#state
+    const staged = new StagedBlocks(runs, bytes, blockChecksums(whole), () => {
+      for (const { start, count } of runs) state.allocator.free(start, count)
+      this.#onFreed()
+    })
     await state.writeRuns(runs, whole).catch((error) => {
       throw error instanceof SepiolaError ? this.#log.fail(error) : error
     })

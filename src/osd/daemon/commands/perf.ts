@@ -23,6 +23,7 @@ export function perfDump(osd: CommandHost): OsdPerfDump {
       stat_bytes_avail: space?.availBytes ?? 0,
     },
     objectstore: { commit_lat: { avgtime: osd.commits.average(osd.env.clock.monotonic()) / 1000 } },
+    loans: osd.loans.counters,
     pools: osd.counters.byPool,
     images: osd.counters.byImage,
     recovery_from: osd.counters.bySender,

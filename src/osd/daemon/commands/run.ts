@@ -59,8 +59,9 @@ const OSD_COMMANDS: Readonly<Record<string, OsdCommand>> = {
   'perf dump': { permission: 'r', run: (osd, command) => ({ json: perfSelection(perfDump(osd), command) }) },
   'perf reset': {
     permission: 'rw',
-    run({ counters }) {
+    run({ counters, loans }) {
       counters.reset()
+      loans.resetCounters()
       return { json: { success: 'perf reset all' } }
     },
   },
