@@ -2,7 +2,7 @@
 import type { workloadNames } from '../../src/lab-contract/seeds.ts'
 
 /** These workloads need Node's own modules, so the laboratory cannot run them. */
-export const nodeWorkloads = ['backup', 'migration', 'server', 'unreadable'] as const
+export const nodeWorkloads = ['backup', 'loans', 'migration', 'server', 'unreadable'] as const
 export type WorkloadName = (typeof workloadNames)[number] | (typeof nodeWorkloads)[number]
 
 /** The client in ceph-client, which imitates Ceph's own, or Sepiola's librados. */

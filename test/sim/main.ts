@@ -23,7 +23,7 @@ import { laboratoryLine, mixed, workloadNames as ofLaboratory, replayOf, runJob 
 
 const workloadNames: readonly WorkloadName[] = [...ofLaboratory, ...nodeWorkloads]
 /** The laboratory shares the mixture, and cannot run a server. */
-const ofAll = (seed: number): WorkloadName => (seed % 20 === 12 ? 'server' : mixed(seed))
+const ofAll = (seed: number): WorkloadName => (seed % 20 === 12 ? 'server' : seed % 20 === 2 ? 'loans' : mixed(seed))
 const USAGE = `usage: npm run sim -- --seed N | --seeds COUNT [--from FIRST] [--workers W] [--workload ${workloadNames.join('|')}|all] [--out FILE] [--twice-every N] [--seconds-max S] [--until-failure]\n`
 /** The interval between the seeds that run twice to check determinism. */
 const TWICE_EVERY = '50'

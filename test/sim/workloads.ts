@@ -26,6 +26,7 @@ export { workloadNames }
 
 /** The paths are variables, so that the laboratory's bundle leaves these workloads out. */
 const BACKUP_RUN = './runs/backup/run.ts'
+const LOANS_RUN = './runs/loans/run.ts'
 const MIGRATION_RUN = './runs/migration.ts'
 const SERVER_RUN = './runs/server/run.ts'
 const UNREADABLE_RUN = './runs/unreadable.ts'
@@ -96,6 +97,7 @@ async function runOnce({ workload, seed, snapshots, plain, pgNum }: Job, log?: L
     grow: () => counted(runGrowSeed, seed, common),
     monrecovery: () => counted(runMonitorRecoverySeed, seed, common),
     backup: async () => counted((await import(BACKUP_RUN)).runBackupSeed, seed, common),
+    loans: async () => counted((await import(LOANS_RUN)).runLoansSeed, seed, common),
     migration: async () => counted((await import(MIGRATION_RUN)).runMigrationSeed, seed, common),
     server: async () => counted((await import(SERVER_RUN)).runServerSeed, seed, common),
     upgrade: () => counted(runUpgradeSeed, seed, common),

@@ -12,6 +12,7 @@
 import { backupMutants } from './backup.ts'
 import { cephMutants } from './ceph.ts'
 import { cephFilesMutants } from './ceph-files.ts'
+import { loansMutants } from './loans.ts'
 import { membershipMutants } from './membership.ts'
 import { type Edit, type Mutant, where } from './plant.ts'
 import { statesMutants } from './states.ts'
@@ -482,4 +483,5 @@ export const mutants: readonly Mutant[] = [
   ...membershipMutants,
   ...backupMutants,
   ...statesMutants,
+  ...loansMutants,
 ]

@@ -7,7 +7,8 @@ import { type Answer, elements, type SimServer } from './server.ts'
 
 const KEYS_PER_CLIENT = 3
 const BUCKETS_PER_CLIENT = 3
-export const LARGE_BYTES = 400 << 10
+/** A third of the sizes up to this are staged. */
+export const LARGE_BYTES = 768 << 10
 
 export class Clients {
   /** A response that has begun cannot become a 503, so it is cut off instead. */

@@ -5,6 +5,7 @@
 import { SimCluster } from '../../../../cluster/simulation/sim-cluster.ts'
 import { type LogSink, SimRandom, SimStorage, SimVolume } from '../../../../src/env/sim/mod.ts'
 import { collectEarly } from '../../../../src/rgw/storage/buckets/gc-early.ts'
+import { loansOf } from '../../../support/local-osds.ts'
 import type { Counts } from '../../job.ts'
 import { reportFailure, runScenario, step, type Verdict } from '../../scenario.ts'
 import { Clients, LARGE_BYTES } from './clients.ts'
@@ -33,7 +34,7 @@ const OPTIONS = {
   osd_pool_default_size: 1,
   mon_warn_on_pool_no_redundancy: false,
   osd_stats_interval_ms: 500,
-  rgw_obj_stripe_size_bytes: 128 << 10,
+  rgw_obj_stripe_size_bytes: 192 << 10,
 }
 
 export interface ServerSeedResult extends Verdict {
@@ -110,7 +111,7 @@ class ServerRun {
     const urls: string[] = []
     const filler = async (): Promise<void> => {
       do urls.push(`/${PLAIN}/filler-${urls.length}`)
-      while (await this.clients.put(urls.at(-1) as string, 2 * LARGE_BYTES))
+      while (await this.clients.put(urls.at(-1) as string, LARGE_BYTES))
     }
     await Promise.all([filler(), filler()])
     await this.#underLoad(async () => (this.#random.chance(0.7) ? this.#crash() : undefined))
@@ -245,6 +246,9 @@ class ServerRun {
     })
     await this.#expectHealth('the server is empty', CLEAR_MS, ({ status }) => status === 'HEALTH_OK')
     if (!(await this.clients.put(`/${PLAIN}/last`, DATA_BYTES / 3))) this.#cluster.violation('an empty server refuses a large object')
+    await this.#checkAllReadable()
+    const loans = await this.#server.inside('perf dump', ({ rados }) => loansOf(rados))
+    if (!loans?.staged_bytes) this.#cluster.violation('a large object was not staged')
   }
 }
 

@@ -9,6 +9,7 @@ import { generateKey } from '../../../../src/msg/mod.ts'
 import { mkfsOsd, startOsd } from '../../../../src/osd/mod.ts'
 import { type InProcessResponse, type Rgw, startRgw } from '../../../../src/rgw/mod.ts'
 import { signedHeaders } from '../../../bench/s3-sign.ts'
+import { allowManySlots } from '../../../support/local-osds.ts'
 
 export const SERVER = 'server'
 export const BLOCK_FILE = '/data/osd.0/block'
@@ -31,14 +32,14 @@ interface Life {
 const FSID = '5e91a000-0000-4000-8000-000000000002'
 const HOST = '10.1.0.1'
 const MONITOR = { host: HOST, port: 6789 }
-const KEYS = { endpoint: 'http://localhost', region: 'us-east-1', accessKeyId: 'SIMULATED', secretAccessKey: 'simulated-secret-key' }
-const ROOT = { uid: 'admin', displayName: 'Admin', accessKey: KEYS.accessKeyId, secretKey: KEYS.secretAccessKey }
+export const KEYS = { endpoint: 'http://localhost', region: 'us-east-1', accessKeyId: 'SIMULATED', secretAccessKey: 'simulated-secret-key' }
+export const ROOT = { uid: 'admin', displayName: 'Admin', accessKey: KEYS.accessKeyId, secretKey: KEYS.secretAccessKey }
 const DIED: Answer = { status: 0, headers: {}, body: new Uint8Array(0), text: '' }
 /** Few PGs, because even an idle PG costs time in every run. */
 const PG_NUM = 2
 /** A server answers within this time, if only with 503. */
 const ANSWER_MS = 30_000
-const SERVER_DEFAULTS = { rgw_stall_timeout_ms: 20_000 }
+export const SERVER_DEFAULTS = { rgw_stall_timeout_ms: 20_000 }
 const RESTART_MS = 100
 
 export class SimServer {
@@ -51,6 +52,7 @@ export class SimServer {
 
   /** @param cluster has no daemons. It provides the world, and collects the violations. */
   constructor(cluster: SimCluster, options: Readonly<Record<string, string | number | boolean>>) {
+    allowManySlots()
     this.#cluster = cluster
     this.#options = options
     this.#key = generateKey(cluster.world.random)
@@ -98,6 +100,7 @@ export class SimServer {
     await startOsd({ ...partsOf('osd.0'), ...place, id: 0, store: 'block', monHosts: [MONITOR], secret: this.#key })
     const access = { monHosts: [`${HOST}:${MONITOR.port}`], name: 'client.rgw.a', key: this.#key }
     const rados = await Rados.connect({ ...access, options: this.#options, log: env.log, timeoutMs: 0 }, { env })
+    rados.useLocalOsds({ blockFiles: new Map([[0, BLOCK_FILE]]), mayStage: true })
     const createPool = rados.createPool.bind(rados)
     rados.createPool = (name, shape) => createPool(name, { ...shape, pgNum: PG_NUM })
     const { options, log } = partsOf('rgw.a')
