@@ -1,5 +1,6 @@
 // A server: a durable cluster whose daemons share this process, which exists only to run them. One process starts several times faster
 // than a process for each daemon, and uses less memory. docs/internals/messenger.md describes its threads.
+import { availableParallelism } from 'node:os'
 import { setTimeout } from 'node:timers'
 import { isLoopback, type Logger, SepiolaError } from '../../src/base/mod.ts'
 import { daemonState, isAlive } from '../../src/datadir/daemon-state.ts'
@@ -76,7 +77,7 @@ export async function startServer(
   const notice = newNotice()
   const inline = asServer({ ...options, mode: 'inline', keepAlive: true } as const, notice)
   const hasThreads = canUseThreads()
-  const cores = hasThreads && canTransferSockets() ? (gatewayThreads ?? 1) : 1
+  const cores = hasThreads && canTransferSockets() ? (gatewayThreads ?? availableParallelism()) : 1
   const threadSettings = { authorities, cores, startsAll: gatewayThreads !== undefined }
   const cluster = await startOnFreePorts(hasThreads ? withGatewayThreads(inline, threadSettings) : inline)
   const gateways = cluster.daemons().filter(({ name }) => name.startsWith('rgw.'))

@@ -7,6 +7,7 @@ import { exited, program, spawn } from './program.ts'
 export const ROOT_KEY = { accessKeyId: 'demo', secretAccessKey: 'demo-password' }
 
 export interface RunningServer extends AsyncDisposable {
+  readonly pid: number
   readonly API: string
   readonly WebUI: string
   readonly join?: { readonly token: string }
@@ -29,5 +30,5 @@ export async function runServer(dir: string, variables: Record<string, string>, 
     child.kill(signal)
     return exited(child)
   }
-  return { ...JSON.parse(line), errors: () => errors, stop, [Symbol.asyncDispose]: async () => void (await stop()) }
+  return { ...JSON.parse(line), pid: child.pid, errors: () => errors, stop, [Symbol.asyncDispose]: async () => void (await stop()) }
 }

@@ -4,6 +4,7 @@ import type { Env } from '../../env/mod.ts'
 import { operationNames } from '../api/s3/operation-names.ts'
 import { messageOf } from '../common/errors.ts'
 import { sleep } from '../common/sleep.ts'
+import { threads } from '../common/threads/mod.ts'
 import type { S3Response } from '../http/response.ts'
 import { xmlDocument } from '../http/xml/mod.ts'
 
@@ -140,13 +141,15 @@ interface ActiveFault {
   readonly fault: S3Fault
   readonly operation: Matcher
   readonly target: Matcher
+  readonly serial: number
   left: number
 }
 
-/** The active faults of one gateway. */
+/** The active faults of one gateway. Its first thread counts their uses. */
 export class FaultPoint {
   readonly #timers: Env['timers']
   #active: readonly ActiveFault[] = []
+  #serials = 0
   #onUse: (fault: S3Fault) => void = () => {}
 
   constructor(timers: Env['timers']) {
@@ -158,23 +161,39 @@ export class FaultPoint {
 
   /** Replaces the active faults. @param onUse called before the response for each request that matches a fault with `times`. */
   set(faults: readonly S3Fault[], onUse: (fault: S3Fault) => void): void {
-    this.#active = faults.map((fault) => ({ fault, ...patternsOf(fault), left: fault.times ?? Number.POSITIVE_INFINITY }))
+    this.#active = faults.map((fault) => ({
+      fault,
+      serial: ++this.#serials,
+      ...patternsOf(fault),
+      left: fault.times ?? Number.POSITIVE_INFINITY,
+    }))
     this.#onUse = onUse
   }
+
+  #find(operation: string, target: string): ActiveFault | undefined {
+    return this.#active.find((one) => one.left > 0 && one.operation(operation) && one.target(target))
+  }
+  readonly #take = threads.onFirst('take fault', (operation: string, target: string) => {
+    const met = this.#find(operation, target)
+    if (met) met.left--
+    return met && { fault: met.fault, serial: met.serial }
+  })
+  readonly #giveBack = threads.onFirst('return fault', (serial: number) => {
+    for (const one of this.#active) if (one.serial === serial) one.left++
+  })
 
   /** Runs a request, applying the first fault that matches it. */
   async answer(call: FaultyCall, work: () => Promise<S3Response>): Promise<S3Response> {
     const target = `${call.bucket}/${call.key}`
-    const met = this.#active.find((one) => one.left > 0 && one.operation(call.operation) && one.target(target))
-    if (!met) return work()
-    met.left--
-    const { fault } = met
+    const taken = this.#find(call.operation, target) && (await this.#take(call.operation, target))
+    if (!taken) return work()
+    const { fault, serial } = taken
     let done: S3Response | undefined
     if (fault.after || fault.half) {
       try {
         done = await work()
       } catch (error) {
-        met.left++ // the request failed without the fault
+        await this.#giveBack(serial) // the request failed without the fault
         throw error
       }
     }

@@ -33,6 +33,7 @@ import { MasterKeys } from '../storage/keys/master-keys.ts'
 import type { S3EventListener } from '../workers/events/mod.ts'
 import { checkWebhooks, type Webhook } from '../workers/events/webhooks.ts'
 import { LogBatcher } from '../workers/logs/batcher.ts'
+import { sharedLogs } from '../workers/logs/shared.ts'
 import { FailedReads } from './failed-reads.ts'
 import { FaultPoint, type S3Fault } from './faults.ts'
 import type { ProxySettings } from './forwarding.ts'
@@ -284,7 +285,7 @@ class GatewayInstance {
     const { env, options, log } = context
     const roster = new Roster({ ...context, env: given.env }, { name: given.name ?? '' })
     const store: Store = new Store(
-      { ...context, roster, onMissingData: (bucket, key) => failedReads.note(bucket, key) },
+      { ...context, roster, onMissingData: (bucket, key) => noteFailedRead(bucket, key) },
       {
         addLogRecord: (bucket, record) => logs.add(bucket, record),
         region,
@@ -294,10 +295,11 @@ class GatewayInstance {
       },
     )
     const failedReads = new FailedReads(store)
+    const noteFailedRead = threads.toFirst('failed read', (bucket: string, key: string) => failedReads.note(bucket, key))
     const keys = new MasterKeys(env.random, given.rados, new Vault(options))
-    const logs = new LogBatcher(context, (batch) => deliverLog({ store, keys, region }, batch))
+    this.#logs = new LogBatcher(context, (batch) => deliverLog({ store, keys, region }, batch))
+    const logs = sharedLogs(this.#logs)
     this.store = store
-    this.#logs = logs
     this.#leftovers = new Leftovers(store)
     this.ready = this.#untilClusterResponds(gate, async () => {
       if (isFirst) await ensureRecords(store, given).then(() => given.prepare?.(store))

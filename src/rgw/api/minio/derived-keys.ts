@@ -3,6 +3,8 @@
 
 import { reportedElsewhere } from '../../../base/mod.ts'
 import { S3Error } from '../../common/errors.ts'
+import { threads } from '../../common/threads/mod.ts'
+import { type Tally, takePlace } from '../../common/threads/tally.ts'
 import { argon2idKey, pbkdf2Key } from './thread-pool-keys.ts'
 
 export type Derivation = 'argon2id' | 'pbkdf2'
@@ -20,8 +22,8 @@ const PBKDF2_ITERATIONS = 8192
 const WAITING_MAX = 64
 export const WAITING_PER_USER_MAX = 16
 
-/** The user of each running or waiting derivation. */
-const waiting: string[] = []
+/** The running and waiting derivations, in all and by user. */
+let derivations: Tally | undefined
 let last: Promise<unknown> = Promise.resolve()
 
 /** Argon2id for runtimes that lack it. It yields to the event loop every few milliseconds. */
@@ -33,13 +35,14 @@ export async function portableArgon2id(secret: string, salt: Uint8Array): Promis
 /** @throws S3Error SlowDown. */
 export async function deriveKey(derivation: Derivation, { secret, uid, signal }: KeyOwner, salt: Uint8Array): Promise<Uint8Array> {
   if (derivation === 'pbkdf2') return pbkdf2Key(secret, salt, PBKDF2_ITERATIONS)
-  if (waiting.length >= WAITING_MAX || waiting.filter((one) => one === uid).length >= WAITING_PER_USER_MAX)
-    throw new S3Error('SlowDown', 'Too many encrypted admin requests are in progress. Try again shortly.')
-  waiting.push(uid)
-  const key = last.then(async () => {
+  derivations ??= threads.tally('derivations')
+  const release = takePlace(derivations, WAITING_MAX, uid, WAITING_PER_USER_MAX)
+  if (!release) throw new S3Error('SlowDown', 'Too many encrypted admin requests are in progress. Try again shortly.')
+  const derive = async (): Promise<Uint8Array> => {
     signal.throwIfAborted()
     return (await argon2idKey(secret, salt, ARGON2)) ?? portableArgon2id(secret, salt)
-  })
+  }
+  const key = last.then(() => threads.exclusively(derive, 'argon2id'))
   last = key.catch(reportedElsewhere)
-  return key.finally(() => waiting.splice(waiting.indexOf(uid), 1))
+  return key.finally(release)
 }

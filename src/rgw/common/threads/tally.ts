@@ -49,3 +49,13 @@ export function privateTally(): Tally {
     },
   }
 }
+
+/** Takes one of a limited number of places. @returns the function that frees it, or undefined if either limit has been reached. */
+export function takePlace(tally: Tally, max: number, key: string, maxOfKey: number): (() => void) | undefined {
+  const [taken, takenByKey] = [tally.add(1), tally.add(1, key)]
+  const release = (): void => {
+    tally.add(-1)
+    tally.add(-1, key)
+  }
+  return taken < max && takenByKey < maxOfKey ? release : void release()
+}

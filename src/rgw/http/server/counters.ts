@@ -1,5 +1,9 @@
 // Request counters by operation. The gateway chooses the operation names and statuses, so a client cannot make the table grow.
+// A gateway's further threads send what they have counted to the first.
+
+import { setTimeout } from 'node:timers'
 import { perfLatency, RGW_LATENCY_BOUNDS, type RgwPerfDump } from '../../../base/mod.ts'
+import { threads } from '../../common/threads/mod.ts'
 
 export interface RequestSample {
   readonly operation: string
@@ -18,10 +22,36 @@ const nothing = () => ({
   sent_bytes: 0,
 })
 
+type Sums = ReturnType<typeof nothing>
+
+const REPORT_MS = 100
+
+function addTo(sums: Sums, added: Sums): Sums {
+  for (const field of ['count', 'sumMs', 'received_bytes', 'sent_bytes'] as const) sums[field] += added[field]
+  for (const [status, count] of Object.entries(added.statuses)) sums.statuses[status] = (sums.statuses[status] ?? 0) + count
+  sums.within = sums.within.map((count, at) => count + (added.within[at] ?? 0))
+  return sums
+}
+
 export class RgwCounters {
-  readonly #operations = new Map<string, ReturnType<typeof nothing>>()
+  readonly #operations = new Map<string, Sums>()
   #active = 0
-  onChange: (() => void) | undefined
+  onChange: (() => void) | undefined = threads.isFirst ? undefined : () => this.#reportSoon()
+  #timer: unknown
+  readonly #report = threads.toFirst('counters', (active: number, operations: ReadonlyMap<string, Sums>) => {
+    this.#active += active
+    for (const [name, added] of operations) this.#operations.set(name, addTo(this.#operations.get(name) ?? nothing(), added))
+    this.onChange?.()
+  })
+
+  #reportSoon(): void {
+    this.#timer ??= setTimeout(() => {
+      this.#report(this.#active, this.#operations)
+      this.#operations.clear()
+      this.#active = 0
+      this.#timer = undefined
+    }, REPORT_MS).unref()
+  }
 
   begun(): void {
     this.#active++

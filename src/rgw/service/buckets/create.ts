@@ -74,7 +74,7 @@ export async function createBucket(call: S3Call, wanted: NewBucket): Promise<boo
   try {
     const created = await store.buckets.create(bucket, owner.id, owner.maxBuckets, wanted.region, settings)
     notePublicAcl(call, created, grantsOf(created.acl) ?? [])
-    store.events.announceBucket(call, created, 'BucketCreated:*')
+    await store.events.announceBucket(call, created, 'BucketCreated:*')
     return true
   } catch (error) {
     // This gateway may have cached the bucket as missing.

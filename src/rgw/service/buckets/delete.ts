@@ -8,5 +8,5 @@ export async function deleteBucket(call: S3Call): Promise<void> {
   store.buckets.forget(call.bucket)
   const bucket = await ownBucket(call)
   await store.buckets.remove(bucket, (key, uploadId) => store.multipart.abortIfOpen(bucket, key, uploadId))
-  store.events.announceBucket(call, bucket, 'BucketRemoved:*')
+  await store.events.announceBucket(call, bucket, 'BucketRemoved:*')
 }

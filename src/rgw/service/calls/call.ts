@@ -13,7 +13,7 @@ import type { DocumentRoot, XmlElement } from '../../http/xml/mod.ts'
 import type { Bucket, Metadata } from '../../storage/buckets/layout.ts'
 import type { User } from '../../storage/identities/users.ts'
 import type { MasterKeys } from '../../storage/keys/master-keys.ts'
-import type { LogBatcher } from '../../workers/logs/batcher.ts'
+import type { AccessLogs } from '../../workers/logs/batcher.ts'
 import type { Store } from '../store.ts'
 
 /** The authorization state of a call (authorize.ts). */
@@ -56,7 +56,7 @@ export interface S3Call {
   readonly memory: MemoryAccount
   readonly store: Store
   readonly keys: MasterKeys
-  readonly logs: LogBatcher
+  readonly logs: AccessLogs
   readonly region: string
   readonly options: Options
   /** Overrides the metadata in the headers for a new object. Swift has metadata that no S3 header carries. */

@@ -43,7 +43,7 @@ export class Buckets {
     this.#isAccount = isAccount
     this.#context = context
     this.#index = index
-    this.#cache = new TtlCache(context.env.clock, BUCKET_TTL_MS)
+    this.#cache = new TtlCache(context.env.clock, 'buckets', BUCKET_TTL_MS)
     this.#owned = new OwnedBuckets(context)
   }
 

@@ -1,11 +1,14 @@
 // A cache with a short time to live, so that requests need not read their user and bucket records every time. A change by another gateway
-// becomes visible when the entry expires.
+// becomes visible when the entry expires. A change by another thread of this gateway is visible immediately: dropping an entry raises a
+// shared generation, which every hit compares.
 
 import { reportedElsewhere } from '../../../base/mod.ts'
 import type { Clock } from '../../../env/mod.ts'
+import { type Tally, type TallyName, threads } from '../../common/threads/mod.ts'
 
 interface Entry<T> {
   readonly at: number
+  readonly generation: number
   readonly value: Promise<T>
   /** The value once it has loaded, and its promise until then. */
   latest: T | Promise<T>
@@ -13,12 +16,14 @@ interface Entry<T> {
 
 export class TtlCache<T> {
   readonly #clock: Clock
+  readonly #generations: Tally | undefined
   readonly #ttlMs: number
   readonly #max: number
   readonly #entries = new Map<string, Entry<T>>()
 
-  constructor(clock: Clock, ttlMs = 5000, max = 10_000) {
+  constructor(clock: Clock, name: TallyName, ttlMs = 5000, max = 10_000) {
     this.#clock = clock
+    this.#generations = threads.shared && threads.tally(name)
     this.#ttlMs = ttlMs
     this.#max = max
   }
@@ -35,10 +40,11 @@ export class TtlCache<T> {
   #entry(key: string, load: (key: string) => Promise<T>): Entry<T> {
     const now = this.#clock.monotonic()
     const found = this.#entries.get(key)
-    if (found && now - found.at < this.#ttlMs) return found
+    const generation = this.#generations ? this.#generations.get() + this.#generations.get(key) : 0
+    if (found?.generation === generation && now - found.at < this.#ttlMs) return found
     if (this.#entries.size >= this.#max) this.#entries.clear()
     const value = load(key)
-    const entry: Entry<T> = { at: now, value, latest: value }
+    const entry: Entry<T> = { at: now, generation, value, latest: value }
     this.#entries.set(key, entry)
     value
       .then(
@@ -53,9 +59,11 @@ export class TtlCache<T> {
   }
 
   delete(key: string): void {
+    this.#generations?.add(1, key)
     this.#entries.delete(key)
   }
   clear(): void {
+    this.#generations?.add(1)
     this.#entries.clear()
   }
 }

@@ -7,6 +7,7 @@ import { pb } from '../../../../proto/mod.ts'
 import { isInterruption, logFailure, logUnless, reportedElsewhere } from '../../../base/mod.ts'
 import { isCode, S3Error } from '../../common/errors.ts'
 import { EVEN_IF_FULL, type WriteOp } from '../../common/rados.ts'
+import { threads } from '../../common/threads/mod.ts'
 import { newTag, type StoreContext } from './context.ts'
 import { collectEarly, type GcLogEntry } from './gc-early.ts'
 import { referringHead, removeVersionHead } from './gc-heads.ts'
@@ -93,6 +94,10 @@ export class GarbageCollector {
   #running: Promise<void> | undefined
   #stopped = false
   #leases = 0
+  readonly #noteGarbage = threads.toFirst('garbage', () => {
+    this.deferrals++
+    this.pressure.noteGarbage()
+  })
 
   constructor(context: StoreContext) {
     this.#context = context
@@ -187,8 +192,7 @@ export class GarbageCollector {
       writes.push(this.#writer(this.#pickShard()).write((op) => op.omapSet([[name, value]])))
     }
     await Promise.all(writes)
-    this.deferrals++
-    this.pressure.noteGarbage()
+    this.#noteGarbage()
   }
 
   /**
@@ -199,8 +203,7 @@ export class GarbageCollector {
     const dueMs = this.#context.env.clock.now() + this.#context.limits.gcWaitMs
     const value = encodeRecord(pb.RgwGcEntry, { ...owner, pieces: [...pieces], garbage: true, version: true })
     await this.#writer(this.#pickShard()).write((op) => op.omapSet([[entryName(dueMs, newTag(this.#context)), value]]))
-    this.deferrals++
-    this.pressure.noteGarbage()
+    this.#noteGarbage()
   }
 
   /** Removes the stripes of a failed upload, and then its log entry. Never rejects: the collector removes what is left. */

@@ -20,12 +20,13 @@ export class EntryWriter {
   readonly #shards: Shards
   readonly #pendings: Pick<PendingWriter, 'end' | 'giveUp' | 'begun'>
   #completes: Completion[] = []
-  readonly #progress = new Progress()
+  readonly #progress: Progress
   #flying = false
   #timer: { cancel(): void } | undefined
 
-  constructor(context: StoreContext, shards: Shards, pendings: Pick<PendingWriter, 'end' | 'giveUp' | 'begun'>) {
+  constructor(context: StoreContext, bucketId: string, shards: Shards, pendings: Pick<PendingWriter, 'end' | 'giveUp' | 'begun'>) {
     this.#context = context
+    this.#progress = new Progress(bucketId)
     this.#shards = shards
     this.#pendings = pendings
   }

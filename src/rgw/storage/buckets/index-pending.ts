@@ -8,6 +8,7 @@
 import { pb } from '../../../../proto/mod.ts'
 import { isCode, S3Error } from '../../common/errors.ts'
 import { EVEN_IF_FULL } from '../../common/rados.ts'
+import { threads } from '../../common/threads/mod.ts'
 import { newTag, type StoreContext } from './context.ts'
 import {
   CLOSED_XATTR,
@@ -98,6 +99,12 @@ export class Progress {
   #queued = 0
   #done = 0
   #waiting: { until: number; resolve: () => void }[] = []
+  /** The unfinished items of all threads, by bucket ID. */
+  readonly #unindexed = threads.shared && threads.tally('unindexed')
+  readonly #bucketId: string
+  constructor(bucketId: string) {
+    this.#bucketId = bucketId
+  }
   get awaited(): boolean {
     return this.#waiting.length > 0
   }
@@ -106,9 +113,11 @@ export class Progress {
   }
   add(): void {
     this.#queued++
+    this.#unindexed?.add(1, this.#bucketId)
   }
   finish(count: number): void {
     this.#done += count
+    this.#unindexed?.add(-count, this.#bucketId)
     while ((this.#waiting[0]?.until ?? Number.POSITIVE_INFINITY) <= this.#done) this.#waiting.shift()?.resolve()
   }
   all(): Promise<void> {
@@ -127,7 +136,7 @@ export class PendingWriter {
   readonly #onRefused: (error: unknown) => void
   #prepares: QueuedPrepare[] = []
   #ended: string[] = []
-  readonly #ends = new Progress()
+  readonly #ends: Progress
   #flying = false
   #probes: ((probe: Promise<Probe>) => void)[] = []
   /** The object's version, from a probe until another process writes the object. While it is set, writes assert it. */
@@ -149,6 +158,7 @@ export class PendingWriter {
     this.#context = context
     this.#bucketId = bucketId
     this.#known = known
+    this.#ends = new Progress(bucketId)
   }
 
   get busy(): boolean {

@@ -11,6 +11,7 @@ import type { pb } from '../../../../proto/mod.ts'
 import { allEnded, SepiolaError } from '../../../base/mod.ts'
 import { isCode, S3Error } from '../../common/errors.ts'
 import { EVEN_IF_FULL } from '../../common/rados.ts'
+import { threads } from '../../common/threads/mod.ts'
 import type { StoreContext } from './context.ts'
 import { EntryWriter } from './index-entries.ts'
 import { type AheadOfEntry, type PendingEntry, PendingWriter, type Probe, pendingEntries, VERSION_KIND } from './index-pending.ts'
@@ -48,6 +49,12 @@ export class BucketIndex {
   readonly #onRefused: (error: unknown) => void
   readonly #open = new Map<string, OpenIndex>()
   readonly #recoveries = new Map<string, Promise<void>>()
+  readonly #unindexed = threads.tally('unindexed')
+  readonly #flushOthers = threads.onOthers('flush index', (id: string, endsSession: boolean) => this.#flush(id, endsSession))
+  readonly #throwIfOthersGaveUp = threads.onOthers('given up', (id: string, key: string, tag: string) => {
+    const error = this.#open.get(id)?.pendings.whyGivenUp(key, tag)
+    if (error) throw error
+  })
   #isStopped = false
 
   /**
@@ -75,7 +82,7 @@ export class BucketIndex {
       if (this.#open.size >= BUCKETS_MAX) this.#forgetIdle()
       const [shards, sessions] = [new Shards(this.#context, id), new KnownSessions(this.#context, id)]
       const pendings = new PendingWriter(this.#context, id, sessions, this.#onRefused)
-      open = { pendings, entries: new EntryWriter(this.#context, shards, pendings), shards, sessions }
+      open = { pendings, entries: new EntryWriter(this.#context, id, shards, pendings), shards, sessions }
       this.#open.set(id, open)
     }
     if (ranged && hashedShards > 0 && this.repairs && !this.#isStopped) open.shards.upkeep.convert()
@@ -185,8 +192,13 @@ export class BucketIndex {
   }
 
   /** Returns the error that kept this gateway from completing a pending entry. Such an entry may be reconciled before it is stale. */
-  whyGivenUp(bucket: Bucket, key: string, tag: string): unknown {
-    return this.#of(bucket).pendings.whyGivenUp(key, tag)
+  async whyGivenUp(bucket: Bucket, key: string, tag: string): Promise<unknown> {
+    try {
+      await this.#throwIfOthersGaveUp(bucket.id, key, tag)
+      return this.#of(bucket).pendings.whyGivenUp(key, tag)
+    } catch (error) {
+      return error
+    }
   }
 
   /** Whether another gateway, whose clock may be ahead, could soon treat the entry as abandoned. */
@@ -254,22 +266,21 @@ export class BucketIndex {
   }
 
   /** Resolves once a bucket's queued completions are in the index, so that a listing has few heads to read. */
-  async catchUp(bucket: Bucket): Promise<void> {
-    const open = this.#open.get(bucket.id)
-    await open?.entries.flush()
-    await open?.pendings.flush()
+  async catchUp({ id }: Bucket): Promise<void> {
+    await Promise.all([this.#unindexed.get(id) > 0 && this.#flushOthers(id, false), this.#flush(id, false)])
   }
 
-  /** Like `catchUp`, for one bucket or for all. It also closes the writer sessions. */
+  /** Like `catchUp`, but it also closes the writer sessions. @param bucket default: all buckets, on this thread only. */
   async flush(bucket?: Bucket): Promise<void> {
-    const all = bucket ? [this.#open.get(bucket.id)] : [...this.#open.values()]
-    await Promise.all(
-      all.map(async (open) => {
-        open?.pendings.endSession()
-        await open?.entries.flush()
-        await open?.pendings.flush()
-      }),
-    )
+    const ids = bucket ? [bucket.id] : [...this.#open.keys()]
+    await Promise.all([bucket && this.#flushOthers(bucket.id, true), ...ids.map((id) => this.#flush(id, true))])
+  }
+
+  async #flush(id: string, endsSession: boolean): Promise<void> {
+    const open = this.#open.get(id)
+    if (endsSession) open?.pendings.endSession()
+    await open?.entries.flush()
+    await open?.pendings.flush()
   }
 
   async stop(): Promise<void> {

@@ -25,7 +25,7 @@ async function removePending(context: StoreContext, index: BucketIndex, bucket: 
       let pending = 0
       for await (const { key, tag, startedMs, gateway } of pendingEntries(context, bucket.id)) {
         pending++
-        const cause = index.whyGivenUp(bucket, key, tag)
+        const cause = await index.whyGivenUp(bucket, key, tag)
         failure ??= cause
         if (cause) await index.reconcile(bucket, key, tag)
         else if (hasLapsed(context, gateway, startedMs)) await index.reconcile(bucket, key, tag, { abandoned: !isGone(context, gateway) })

@@ -1,6 +1,7 @@
 // Collects garbage early while the cluster is short of space. Deleted data normally waits half an hour for readers that have not finished, but
 // a user who deletes objects from a full cluster needs the space now. A download of a deleted or replaced object may then fail.
 import { isCode } from '../../common/errors.ts'
+import { threads } from '../../common/threads/mod.ts'
 import type { StoreContext } from './context.ts'
 
 /** For this long after a refused write, new garbage is collected early too. */
@@ -28,10 +29,12 @@ export class SpacePressure {
 
   /** Records a failed write. Errors other than a lack of space are ignored. */
   noteError(error: unknown): void {
-    if (!isRefusedForSpace(error)) return
+    if (isRefusedForSpace(error)) this.#noteRefusal()
+  }
+  readonly #noteRefusal = threads.toFirst('no space', () => {
     this.#refusedMs = this.#context.env.clock.monotonic()
     this.noteGarbage()
-  }
+  })
 
   noteGarbage(): void {
     if (this.#context.env.clock.monotonic() - this.#refusedMs > PRESSURE_MS) return

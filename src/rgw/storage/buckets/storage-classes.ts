@@ -47,7 +47,7 @@ export class StorageClasses {
 
   constructor({ env, pools }: StoreContext) {
     this.#pools = pools
-    this.#cache = new TtlCache(env.clock)
+    this.#cache = new TtlCache(env.clock, 'classes')
   }
 
   /** The pool of each class, by name. */

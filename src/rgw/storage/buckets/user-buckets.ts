@@ -9,6 +9,7 @@ import { isAbsentObject } from '../../../librados/pool/holes.ts'
 import { isCode, S3Error } from '../../common/errors.ts'
 import { EVEN_IF_FULL, type IoCtx } from '../../common/rados.ts'
 import { sleep } from '../../common/sleep.ts'
+import { threads } from '../../common/threads/mod.ts'
 import { endChange, logChange, type OwnedName, readChanges } from './bucket-changes.ts'
 import type { StoreContext } from './context.ts'
 import { type Bucket, decodeRecord, encodeRecord, userBuckets } from './layout.ts'
@@ -159,7 +160,7 @@ export class OwnedBuckets {
     const before = this.#changes.get(owner) ?? Promise.resolve()
     const change = before
       .catch(reportedElsewhere)
-      .then(() => this.#write(bucket, value))
+      .then(() => threads.inTurn(() => this.#write(bucket, value), userBuckets(owner)))
       .finally(() => {
         if (this.#changes.get(owner) === change) this.#changes.delete(owner)
       })

@@ -9,6 +9,7 @@ import { pb } from '../../../../proto/mod.ts'
 import { isInterruption, logFailure, reportedElsewhere } from '../../../base/mod.ts'
 import { lostData, S3Error } from '../../common/errors.ts'
 import { sleep } from '../../common/sleep.ts'
+import { threads } from '../../common/threads/mod.ts'
 import { logFailedRepair, newTag, type StoreContext } from './context.ts'
 import type { GarbageCollector } from './gc.ts'
 import { type OpenedObject, openHead, removablePieces, tagValue } from './heads.ts'
@@ -328,7 +329,7 @@ export class Versions {
 
   #serialized<T>(name: string, act: () => Promise<T>): Promise<T> {
     const before = this.#lastChanges.get(name) ?? Promise.resolve()
-    const turn = before.catch(reportedElsewhere).then(act)
+    const turn = before.catch(reportedElsewhere).then(() => threads.inTurn(act, name))
     const end = turn.finally(() => {
       if (this.#lastChanges.get(name) === end) this.#lastChanges.delete(name)
     })

@@ -79,7 +79,7 @@ export class Accounts {
     this.#gate = pools.format
     this.#env = env
     this.#users = pools.users
-    this.#cache = new TtlCache(env.clock)
+    this.#cache = new TtlCache(env.clock, 'accounts')
     this.#table = new Table(pools.users.withNamespace('iam'), format, () => {
       this.#cache.clear()
       onChange?.()

@@ -80,7 +80,7 @@ export class Roles {
     this.#accounts = accounts
     this.#env = env
     this.#pool = pools.roles
-    this.#cache = new TtlCache(env.clock)
+    this.#cache = new TtlCache(env.clock, 'roles')
   }
 
   #poolOf(scope: string): IoCtx {

@@ -6,6 +6,7 @@ import { fromUtf8, reportedElsewhere, SepiolaError } from '../../../base/mod.ts'
 import { isAbsentObject } from '../../../librados/pool/holes.ts'
 import { isCode } from '../../common/errors.ts'
 import { EVEN_IF_FULL, type IoCtx, optionsToReplace } from '../../common/rados.ts'
+import { threads } from '../../common/threads/mod.ts'
 import { decodeRecord, encodeRecord } from '../buckets/layout.ts'
 
 export interface TableFormat<T> {
@@ -128,7 +129,9 @@ export class Table<T extends { readonly id: string }> {
 
   /** Applies the change that `plan` returns. `plan` runs again if the table has changed since it started, and must not change the table. */
   change(scope: string, plan: (count: number) => Promise<TableChange<T>>): Promise<TableChange<T>> {
-    const result = this.#last.then(() => this.#apply(scope, plan)).finally(this.#onChange)
+    const result = this.#last
+      .then(() => threads.inTurn(() => this.#apply(scope, plan), `table of ${this.#format.noun}`))
+      .finally(this.#onChange)
     this.#last = result.catch(reportedElsewhere)
     return result
   }

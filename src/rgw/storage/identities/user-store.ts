@@ -68,8 +68,8 @@ export class UserStore {
     this.#gate = pools.format ?? new FormatGate()
     this.#env = env
     this.#pools = pools
-    this.#byKey = new TtlCache(env.clock)
-    this.#byUid = new TtlCache(env.clock)
+    this.#byKey = new TtlCache(env.clock, 'keys')
+    this.#byUid = new TtlCache(env.clock, 'users')
     this.accounts = new Accounts(env, { users: pools.users, format: this.#gate }, () => this.forget())
     this.#members = new Members(pools, this.accounts, (uid) => this.find(uid))
     this.#claims = new KeyClaims(pools.keys, this.#load)

@@ -10,6 +10,7 @@ import { FormatGate } from '../../common/format-gate.ts'
 import type { KeyService, SealedKey } from '../../common/key-service.ts'
 import type { RgwRados } from '../../common/rados.ts'
 import { remembered } from '../../common/remembered.ts'
+import { threads } from '../../common/threads/mod.ts'
 import { externalKey, masterKeyOf, storedMasterKey, unwrapWith, wrapperOf } from './external-key.ts'
 import { sealKey, unsealKey } from './sealing.ts'
 
@@ -66,7 +67,9 @@ export class MasterKeys {
   /** Creates a key for one object. @param id the client's name for the master key, or '' for the gateway's own master key. */
   async create(id: string, context: string): Promise<SealedKey> {
     if (this.#vault.isNamed && id !== '' && id !== DEFAULT_KEY_ID) return this.#vault.create(id, context)
-    const master = await remembered(this.#current, `${canWrapKeys(this.#rados)} ${id}`, () => this.#currentOf(id))
+    const master = await remembered(this.#current, `${canWrapKeys(this.#rados)} ${id}`, () =>
+      threads.exclusively(() => this.#currentOf(id), 'master key'),
+    )
     const key = this.#random.bytes(32)
     return { key, sealed: sealKey(this.#random, await this.#master(master), key, context), master, vault: false }
   }

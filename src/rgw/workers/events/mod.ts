@@ -8,6 +8,7 @@ import { plainBucketName } from '../../access/accounts.ts'
 import { parsePolicy } from '../../access/policies/parse-policy.ts'
 import { PolicyError } from '../../access/policies/policy-error.ts'
 import { EVEN_IF_FULL } from '../../common/rados.ts'
+import { threads } from '../../common/threads/mod.ts'
 import type { StoreContext } from '../../storage/buckets/context.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import type { UserStore } from '../../storage/identities/user-store.ts'
@@ -47,7 +48,9 @@ export class Events {
   readonly #queues = new Map<string, EventQueue>()
   #listener: S3EventListener | undefined
   #timer: { cancel(): void } | undefined
-  #lastMicros = 0
+  readonly #lastMicros = threads.shared?.sequencer ?? new BigInt64Array(1)
+  /** The first thread has the queues, so the threads do not compete for their leases. */
+  readonly #enqueue = threads.onFirst('queue event', (topic: string, event: QueuedEvent) => this.#queueOf(topic).add(event))
 
   constructor(context: StoreContext, push: Push, users: Pick<UserStore, 'byUid'>, webhooks: readonly Webhook[] = []) {
     this.webhooks = webhooks
@@ -88,19 +91,19 @@ export class Events {
     return !this.watchers.isEmpty || notificationsOf(bucket).some(({ events }) => events.some(isRead))
   }
   /** Reports the creation or removal of a bucket, which only watchers receive. */
-  announceBucket(cause: Cause, bucket: Bucket, name: 'BucketCreated:*' | 'BucketRemoved:*'): void {
+  async announceBucket(cause: Cause, bucket: Bucket, name: 'BucketCreated:*' | 'BucketRemoved:*'): Promise<void> {
     const at = { nowMs: this.#context.env.clock.now(), sequencer: this.#nextSequencer() }
-    this.watchers.offer({ cause, bucket, name, change: { key: '' }, at })
+    await this.watchers.offer({ cause, bucket, name, change: { key: '' }, at })
   }
 
   /** Queues an event for every subscriber. Durable once resolved. @param name an event name such as ObjectCreated:Put. */
   async announce(cause: Cause, bucket: Bucket, name: string, change: KeyChange): Promise<void> {
     const at = { nowMs: this.#context.env.clock.now(), sequencer: this.#nextSequencer() }
-    this.watchers.offer({ cause, bucket, name, change, at })
+    if (!this.watchers.isEmpty) await this.watchers.offer({ cause, bucket, name, change, at })
     const add = (topic: string, configurationId: string, recipient?: string): Promise<void> => {
       const record = eventRecord(cause, bucket, name, change, { ...at, configurationId })
       const event = { group: `${bucket.id}/${change.key}`, queuedMs: at.nowMs, sequencer: at.sequencer, body: JSON.stringify(record) }
-      return this.#queueOf(topic).add({ ...event, recipient })
+      return this.#enqueue(topic, { ...event, recipient })
     }
     const passed: Notification[] = []
     for (const one of notificationsOf(bucket))
@@ -113,7 +116,7 @@ export class Events {
     await Promise.all([
       ...webhooks.map(({ id }) => {
         const body = webhookMessage(cause, bucket, name, change, { ...at, configurationId: '' })
-        return this.#queueOf(webhookQueue(id)).add({
+        return this.#enqueue(webhookQueue(id), {
           group: `${bucket.id}/${change.key}`,
           queuedMs: at.nowMs,
           sequencer: at.sequencer,
@@ -145,7 +148,7 @@ export class Events {
     const reachable = topics.filter(({ attributes }) => attributes.get('push-endpoint'))
     await Promise.all(
       reachable.map((topic) =>
-        this.#queueOf(topic.name).add({
+        this.#enqueue(topic.name, {
           group: bucket.id,
           queuedMs,
           sequencer: this.#nextSequencer(),
@@ -158,8 +161,9 @@ export class Events {
 
   /** Sequencers increase strictly within a gateway. Across gateways they are ordered as far as the clocks agree. */
   #nextSequencer(): string {
-    this.#lastMicros = Math.max(Math.round(this.#context.env.clock.now() * 1000), this.#lastMicros + 1)
-    return this.#lastMicros.toString(16).toUpperCase().padStart(16, '0')
+    const [last, beforeNow] = [Atomics.load(this.#lastMicros, 0), BigInt(Math.round(this.#context.env.clock.now() * 1000) - 1)]
+    if (last < beforeNow) Atomics.compareExchange(this.#lastMicros, 0, last, beforeNow)
+    return (Atomics.add(this.#lastMicros, 0, 1n) + 1n).toString(16).toUpperCase().padStart(16, '0')
   }
 
   #queueOf(topic: string): EventQueue {

@@ -84,7 +84,7 @@ export class Topics {
 
   constructor(context: StoreContext) {
     this.#context = context
-    this.#cache = new TtlCache(context.env.clock)
+    this.#cache = new TtlCache(context.env.clock, 'topics')
   }
 
   /** Returns a topic. The result is cached for 5 seconds. */

@@ -1,7 +1,10 @@
 // The clients that watch events on an open connection to this gateway, as `mc watch` does. Their events are not stored.
 
 import { S3Error } from '../../common/errors.ts'
+import { threads } from '../../common/threads/mod.ts'
+import { takePlace } from '../../common/threads/tally.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
+import { fromPortable, type PortableBucket, portable } from '../../storage/buckets/portable.ts'
 import type { Cause, KeyChange } from './record.ts'
 
 export interface WatchedEvent {
@@ -23,29 +26,57 @@ export interface Watcher {
 const WATCHERS_MAX = 128
 export const WATCHERS_PER_USER_MAX = 32
 
+type PortableEvent = Omit<WatchedEvent, 'bucket'> & { readonly bucket: PortableBucket }
+
+/** Keeps only what a record shows. A cause is usually a whole call, and a change a whole head. */
+function portableEvent({ cause, bucket, name, change, at }: WatchedEvent): PortableEvent {
+  const { id, region, user, access, headers, verified } = cause
+  const { key, size, etag, versionId, metadata } = change
+  return {
+    ...{ bucket: portable(bucket), name, at, change: { key, size, etag, versionId, metadata } },
+    cause: {
+      ...{ id, region, user: { uid: user.uid }, access: { peer: { address: access.peer.address } } },
+      headers: new Map([['user-agent', headers?.get('user-agent') ?? '']]),
+      ...(verified && { verified: { claim: { accessKey: verified.claim.accessKey } } }),
+    },
+  }
+}
+
 export class Watchers {
-  readonly #all = new Set<Watcher>()
+  /** This thread's watchers, each with the function that frees its place. */
+  readonly #own = new Map<Watcher, () => void>()
+  readonly #all = threads.tally('watchers')
+  readonly #offerToOthers = threads.onOthers('event', (event: PortableEvent) =>
+    this.#offer({ ...event, bucket: fromPortable(event.bucket) }),
+  )
   #isClosed = false
 
   get isEmpty(): boolean {
-    return this.#all.size === 0
+    return this.#all.get() === 0
   }
   /** @throws S3Error SlowDown, ServiceUnavailable. */
   add(watcher: Watcher): void {
     if (this.#isClosed) throw new S3Error('ServiceUnavailable')
-    if (this.#all.size >= WATCHERS_MAX || [...this.#all].filter(({ uid }) => uid === watcher.uid).length >= WATCHERS_PER_USER_MAX)
+    const release = takePlace(this.#all, WATCHERS_MAX, watcher.uid ?? '', WATCHERS_PER_USER_MAX)
+    if (!release)
       throw new S3Error('SlowDown', `At most ${WATCHERS_MAX} clients can watch events, ${WATCHERS_PER_USER_MAX} of them for each user.`)
-    this.#all.add(watcher)
+    this.#own.set(watcher, release)
   }
   remove(watcher: Watcher): void {
-    this.#all.delete(watcher)
+    this.#own.get(watcher)?.()
+    this.#own.delete(watcher)
   }
-  offer(event: WatchedEvent): void {
-    for (const watcher of this.#all) watcher.offer(event)
+  /** Resolves once the watchers of all threads have the event, so that the event of a later request cannot overtake it. */
+  async offer(event: WatchedEvent): Promise<void> {
+    this.#offer(event)
+    if (this.#all.get() > this.#own.size) await this.#offerToOthers(portableEvent(event))
+  }
+  #offer(event: WatchedEvent): void {
+    for (const watcher of this.#own.keys()) watcher.offer(event)
   }
   /** Ends all responses, which would otherwise delay a stop or a snapshot. */
   close(): void {
     this.#isClosed = true
-    for (const watcher of this.#all) watcher.end()
+    for (const watcher of this.#own.keys()) watcher.end()
   }
 }

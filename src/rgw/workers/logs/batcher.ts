@@ -12,6 +12,11 @@ import { targetOf } from './target.ts'
 /** The maximum size of all batches, including those being written. Further records are dropped with a warning. */
 const HELD_BYTES_MAX = 64 << 20
 
+/** What requests do with the logs. */
+export interface AccessLogs extends Pick<LogBatcher, 'add' | 'flush' | 'roll'> {
+  readonly journal: Pick<Journal, 'append' | 'flush' | 'roll'>
+}
+
 export class LogBatcher {
   /** The logs of the type Journal, which are not held in memory. */
   readonly journal: Journal

@@ -5,6 +5,7 @@ import type { pb } from '../../../../proto/mod.ts'
 import type { StoreContext } from '../../storage/buckets/context.ts'
 import type { Version } from '../../storage/buckets/history.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
+import { bucketToFirst } from '../../storage/buckets/portable.ts'
 import type { ReplicationHooks } from '../../storage/buckets/versions.ts'
 import { keepsNotes, removalNote } from './notes.ts'
 import { BucketQueues, queueShard } from './queue.ts'
@@ -20,6 +21,8 @@ export interface WorkListener {
 export class Replication implements ReplicationHooks {
   listener: WorkListener | undefined
   readonly #context: StoreContext
+  readonly #queued = bucketToFirst('replica queued', (bucket, arn: string, shard: number) => this.listener?.queued(bucket, arn, shard))
+  readonly #scanStarted = bucketToFirst('scan started', (bucket) => this.listener?.scanStarted(bucket))
 
   constructor(context: StoreContext) {
     this.#context = context
@@ -50,13 +53,13 @@ export class Replication implements ReplicationHooks {
     if (arns.length === 0) return
     const hasData = pending.some(({ copied }) => !copied)
     await this.queuesOf(bucket).add(key, arns, hasData ? (version?.entry?.size ?? 0) : 0)
-    for (const arn of arns) this.listener?.queued(bucket, arn, queueShard(key))
+    for (const arn of arns) this.#queued(bucket, arn, queueShard(key))
   }
 
   /** Queues the comparison of a key with destinations. It follows the delivery of the key's pending versions. */
   async enqueueComparison(bucket: Bucket, key: string, arns: readonly string[]): Promise<void> {
     await this.queuesOf(bucket).add(key, arns, 0, true)
-    for (const arn of arns) this.listener?.queued(bucket, arn, queueShard(key))
+    for (const arn of arns) this.#queued(bucket, arn, queueShard(key))
   }
 
   /** Starts a scan of the existing versions. @param all whether to send every version again, including replicas. */
@@ -64,6 +67,6 @@ export class Replication implements ReplicationHooks {
     const queues = this.queuesOf(bucket)
     await queues.register()
     await queues.startScan(all)
-    this.listener?.scanStarted(bucket)
+    this.#scanStarted(bucket)
   }
 }

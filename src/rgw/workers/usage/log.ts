@@ -8,6 +8,7 @@ import { compareUtf8, forEachLimit } from '../../../base/mod.ts'
 import { isCode } from '../../common/errors.ts'
 import { EVEN_IF_FULL } from '../../common/rados.ts'
 import { sleep } from '../../common/sleep.ts'
+import { threads } from '../../common/threads/mod.ts'
 import type { UsageNote } from '../../http/request.ts'
 import type { StoreContext } from '../../storage/buckets/context.ts'
 import { decodeRecord, encodeRecord } from '../../storage/buckets/layout.ts'
@@ -88,6 +89,7 @@ export class UsageLog {
   /** A write that has been queued, and has not taken the unwritten figures yet. */
   #next: Promise<void> | undefined
   #isStopped = false
+  readonly #flushOthers = threads.onOthers('flush usage', () => this.flush())
 
   constructor(context: StoreContext) {
     this.#context = context
@@ -174,7 +176,7 @@ export class UsageLog {
   }
 
   async #owners({ owner }: UsageFilter): Promise<string[]> {
-    await this.flush()
+    await Promise.all([this.flush(), this.#flushOthers()])
     if (owner !== undefined) return [owner]
     const owners: string[] = []
     for await (const { oid } of this.#context.pools.usage.list()) owners.push(oid.slice(objectName('').length))

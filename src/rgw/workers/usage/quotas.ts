@@ -2,12 +2,14 @@
 // no meter, and its operations cost no additional RADOS operation.
 import { forEachLimit } from '../../../base/mod.ts'
 import { S3Error } from '../../common/errors.ts'
+import { threads } from '../../common/threads/mod.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import type { Commit, Gauge } from '../../storage/buckets/metering.ts'
 import type { Quota } from '../../storage/identities/quota.ts'
 import { type Allowance, BucketGauge, type GaugeParts } from './gauge.ts'
 import { bucketQuotaOf, excessOf, inForce, isLimiting, type OwnerQuotas } from './limits.ts'
 import { Meter, type MeterParts, TRUSTED_MS } from './meter.ts'
+import { remoteGauges } from './remote-gauge.ts'
 import { NOTHING, plus, type Totals } from './totals.ts'
 
 export interface QuotaParts extends GaugeParts {
@@ -29,14 +31,16 @@ const IDLE_MS = 60 * 60_000
 /** A refusal looks at this many buckets of an owner. More buckets are checked every second at most, so that refusals stay cheap. */
 const FEW_BUCKETS = 16
 
+type ResetMeter = (bucketId: string) => unknown
+
 /** The gauge of a bucket without a quota. A quota may be set before the commit, and its meter then has to count again. */
 class OpenGauge implements Gauge {
   readonly isMetered = false
-  readonly #meters: ReadonlyMap<string, Meter>
+  readonly #resetMeter: ResetMeter
   readonly #bucketId: string
 
-  constructor(meters: ReadonlyMap<string, Meter>, bucketId: string) {
-    this.#meters = meters
+  constructor(resetMeter: ResetMeter, bucketId: string) {
+    this.#resetMeter = resetMeter
     this.#bucketId = bucketId
   }
   async expect(): Promise<number> {
@@ -46,7 +50,8 @@ class OpenGauge implements Gauge {
     try {
       return await commit()
     } finally {
-      this.#meters.get(this.#bucketId)?.reset()
+      const resetting = this.#resetMeter(this.#bucketId)
+      if (resetting) await resetting
     }
   }
   put<T>(_key: string, _size: number, commit: Commit<T>): Promise<T> {
@@ -72,6 +77,11 @@ export class Quotas {
   readonly #meters = new Map<string, Meter>()
   readonly #owners = new Map<string, OwnerMeters>()
   #sweepsAt = METERS_KEPT
+  /** Tells all threads which buckets have meters. */
+  readonly #metered = threads.tally('meters')
+  readonly #resetOnFirst = threads.onFirst('reset meter', (id: string) => this.#meters.get(id)?.reset())
+  readonly #resetMeter: ResetMeter = (id) => this.#metered.get(id) > 0 && this.#resetOnFirst(id)
+  readonly #remoteGauge = remoteGauges((bucket) => this.gaugeOf(bucket))
 
   constructor(given: QuotaParts) {
     this.#given = { ...given, stopped: this.#stopping.signal }
@@ -80,7 +90,8 @@ export class Quotas {
   async gaugeOf(bucket: Bucket): Promise<Gauge> {
     const owner = await this.#given.ownerOf(bucket.owner)
     const [ofBucket, ofOwner] = [bucketQuotaOf(bucket, owner), inForce(owner?.quota)]
-    if (!isLimiting(ofBucket) && !isLimiting(ofOwner)) return new OpenGauge(this.#meters, bucket.id)
+    if (!isLimiting(ofBucket) && !isLimiting(ofOwner)) return new OpenGauge(this.#resetMeter, bucket.id)
+    if (!threads.isFirst) return this.#remoteGauge(bucket)
     const meter = this.#meterOf(bucket)
     return new BucketGauge(this.#given, bucket, meter, this.#allowanceOf(bucket, meter, ofBucket, ofOwner))
   }
@@ -95,6 +106,7 @@ export class Quotas {
     if (meter.bucket.owner !== bucket.owner) this.#owners.get(meter.bucket.owner)?.meters.delete(bucket.id)
     meter.bucket = bucket
     meter.usedMs = this.#now()
+    if (!this.#meters.has(bucket.id)) this.#metered.add(1, bucket.id)
     this.#meters.set(bucket.id, meter)
     this.#owners.get(bucket.owner)?.meters.set(bucket.id, meter)
     return meter
@@ -105,6 +117,7 @@ export class Quotas {
     for (const [id, meter] of this.#meters) {
       if (meter.usedMs > oldest) continue
       this.#meters.delete(id)
+      this.#metered.add(-1, id)
       const owner = this.#owners.get(meter.bucket.owner)
       owner?.meters.delete(id)
       if (owner?.meters.size === 0) this.#owners.delete(meter.bucket.owner)

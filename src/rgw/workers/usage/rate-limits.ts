@@ -1,9 +1,10 @@
 // Rate limits of buckets, as in Ceph: each gateway allows a bucket a number of requests and of bytes per minute.
 //
 // An allowance refills continuously. Bytes are counted when a request has ended, so a large transfer completes and delays later requests,
-// by at most a minute.
+// by at most a minute. The gateway's first thread keeps the allowances.
 import type { Clock } from '../../../env/mod.ts'
 import { S3Error } from '../../common/errors.ts'
+import { threads } from '../../common/threads/mod.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import { parsedSetting, withSetting } from '../../storage/buckets/settings.ts'
 
@@ -38,11 +39,11 @@ export class RateLimits {
   }
 
   /** Returns what a bucket has spent of its allowances, after refilling them. */
-  #amounts(bucket: Bucket, limit: RateLimit): Spent['amounts'] {
+  #amounts(id: string, limit: RateLimit): Spent['amounts'] {
     const nowMs = this.#clock.monotonic()
-    const spent = this.#spent.get(bucket.id) ?? { atMs: nowMs, amounts: new Map() }
-    if (this.#spent.size >= BUCKETS_MAX && !this.#spent.has(bucket.id)) this.#spent.delete(this.#spent.keys().next().value as string)
-    this.#spent.set(bucket.id, spent)
+    const spent = this.#spent.get(id) ?? { atMs: nowMs, amounts: new Map() }
+    if (this.#spent.size >= BUCKETS_MAX && !this.#spent.has(id)) this.#spent.delete(this.#spent.keys().next().value as string)
+    this.#spent.set(id, spent)
     for (const [name, amount] of spent.amounts as Spent['amounts'])
       spent.amounts.set(name, Math.max(0, Math.min(amount, 2 * limit[name]) - (limit[name] * (nowMs - spent.atMs)) / MINUTE_MS))
     spent.atMs = nowMs
@@ -50,11 +51,15 @@ export class RateLimits {
   }
 
   /** Counts a request. @param action as policies name it. @throws S3Error SlowDown. */
-  admit(bucket: Bucket, method: string, action: string): void {
+  admit(bucket: Bucket, method: string, action: string): Promise<void> | undefined {
     const limit = rateLimitOf(bucket)
-    if (!limit.enabled) return
-    const amounts = this.#amounts(bucket, limit)
+    return limit.enabled ? this.#admit(bucket.id, limit, method, action) : undefined
+  }
+  readonly #admit = threads.onFirst('admit', async (id: string, limit: RateLimit, method: string, action: string) => {
     const kind = isRead(method) ? 'read' : 'write'
+    // The bytes of a request that has ended may still be on their way.
+    if (limit[`max_${kind}_bytes`] > 0) await threads.settle()
+    const amounts = this.#amounts(id, limit)
     const counted: RateName[] = [`max_${kind}_ops`]
     if (method === 'GET' && action.startsWith('s3:ListBucket')) counted.push('max_list_ops')
     if (action.startsWith('s3:DeleteObject')) counted.push('max_delete_ops')
@@ -63,7 +68,7 @@ export class RateLimits {
     )
     if (exceeded) throw new S3Error('SlowDown', `The bucket has reached its rate limit: ${exceeded} is ${limit[exceeded]} per minute.`)
     for (const name of counted) amounts.set(name, (amounts.get(name) ?? 0) + 1)
-  }
+  })
 
   /** Returns the function that counts the bytes of a request, or undefined if the bucket has no rate limit. */
   meterOf(bucket: Bucket, method: string): ((sentBytes: number, receivedBytes: number) => void) | undefined {
@@ -71,8 +76,11 @@ export class RateLimits {
     if (!limit.enabled) return undefined
     return (sentBytes, receivedBytes) => {
       const [name, bytes] = isRead(method) ? (['max_read_bytes', sentBytes] as const) : (['max_write_bytes', receivedBytes] as const)
-      const amounts = this.#amounts(bucket, limit)
-      amounts.set(name, (amounts.get(name) ?? 0) + bytes)
+      this.#spend(bucket.id, limit, name, bytes)
     }
   }
+  readonly #spend = threads.toFirst('spend', (id: string, limit: RateLimit, name: RateName, bytes: number) => {
+    const amounts = this.#amounts(id, limit)
+    amounts.set(name, (amounts.get(name) ?? 0) + bytes)
+  })
 }

@@ -1,0 +1,69 @@
+// The threads of a gateway start, share their port, fail and stop as one daemon.
+import { rmSync, writeFileSync } from 'node:fs'
+import { networkInterfaces } from 'node:os'
+import { join } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import { makeCertificates } from '../../support/certificates.ts'
+import { writeDeep } from '../../support/directory-fixtures.ts'
+import { sepiolaOk } from '../../support/program.ts'
+import { runServer } from '../../support/server.ts'
+import { Connection, canSeeThreads, PATIENTLY, ThreadedServer } from './harness.ts'
+
+/** Ends the second thread when the file exists. */
+const killer = (file: string): string => `
+  if (require('node:worker_threads').workerData?.membership?.index === 1)
+    setInterval(() => require('node:fs').existsSync(${JSON.stringify(file)}) && process.exit(7), 20)`
+
+describe.runIf(canSeeThreads)('gateway threads', () => {
+  test('the death of one thread restarts the gateway, which fences all of its predecessor and keeps every acknowledged write', async () => {
+    await using gateway = new ThreadedServer()
+    const [script, trigger] = [join(gateway.folder, 'killer.cjs'), join(gateway.folder, 'kill')]
+    writeFileSync(script, killer(trigger))
+    await gateway.start({ SEPIOLA_GATEWAY_THREADS: '2', MINIO_DEFAULT_BUCKETS: 'photos', NODE_OPTIONS: `--require ${script}` })
+    await expect.poll(gateway.spread, PATIENTLY).toEqual([6, 6])
+    const written: string[] = []
+    await gateway.onAll(async (one, n) => {
+      for (let i = 0; (await one.send(`PUT /photos/${n}-${i}`).catch(String)) === '200 '; i++)
+        if (written.push(`${n}-${i}`) === 50) writeFileSync(trigger, '')
+    })
+    rmSync(trigger)
+    await expect.poll(gateway.spread, PATIENTLY).toEqual([6, 6])
+    expect(gateway.server.errors()).toContain('restarted a daemon that had failed')
+    await Promise.all(
+      written.map(async (key, n) => expect(await gateway.at(n).ok(`GET /photos?prefix=${key}&max-keys=1`)).toContain(`<Key>${key}<`)),
+    )
+    expect((await sepiolaOk(['--dir', gateway.dir, 'osd', 'blocklist', 'ls'])).match(/\/\d+ /g)).toHaveLength(2)
+
+    // A stop lets the requests of every thread finish.
+    await gateway.cluster('inject rgw.a s3 PutObject --after --delay 2000')
+    const late = gateway.onAll((one, n) => one.send(`PUT /photos/late${n}`))
+    const observer = new Connection(gateway.server.API)
+    await expect.poll(() => observer.ok('GET /photos?list-type=2&prefix=late'), PATIENTLY).toContain('<KeyCount>12<')
+    expect(await gateway.server.stop()).toBe(0)
+    expect(await late).toEqual(Array(12).fill('200 '))
+  })
+
+  test('load adds a thread, which serves HTTPS with the current certificate on a port that no other server can take', async () => {
+    await using gateway = new ThreadedServer()
+    const install = (name: string): string => {
+      const { cert, key, ca } = makeCertificates(name, ['127.0.0.1', '::1'])
+      writeDeep(join(gateway.folder, '.minio/certs/public.crt'), cert)
+      writeDeep(join(gateway.folder, '.minio/certs/private.key'), key)
+      return ca
+    }
+    await gateway.start({ MINIO_BROWSER: 'off', MINIO_DEFAULT_BUCKETS: 'photos', SEPIOLA_GATEWAY_THREADS: '' }, install('old'))
+    const underLoad = async (): Promise<number> => {
+      await Promise.all(Array.from({ length: 240 }, (_, n) => gateway.at(n).ok('GET /photos?acl')))
+      return Math.max(...(await gateway.spread()))
+    }
+    await expect.poll(underLoad, { ...PATIENTLY, interval: 1 }).toBeLessThan(8)
+
+    const { API } = gateway.server
+    const hasIpv6 = Object.values(networkInterfaces())
+      .flat()
+      .some((one) => one?.address === '::1')
+    const ca = install('renewed')
+    for (let n = 0; n < 8; n++) await new Connection(hasIpv6 && n >= 4 ? API.replace('127.0.0.1', '[::1]') : API, ca).ok('GET /')
+    await expect(runServer(join(gateway.folder, 'second'), {}, '--address', new URL(API).host)).rejects.toThrow('in use')
+  })
+})
