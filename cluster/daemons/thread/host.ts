@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { MessageChannel, type MessagePort } from 'node:worker_threads'
 import { newSharedBudget } from '../../../src/rgw/common/budget-table.ts'
 import type { SharedState } from '../../../src/rgw/common/threads/mod.ts'
-import { MAY_GROW, newTallies, sharedTally } from '../../../src/rgw/common/threads/tally.ts'
+import { GATHERED, MAY_GROW, newTallies, sharedTally } from '../../../src/rgw/common/threads/tally.ts'
 import type { Faults } from '../../faults/injected.ts'
 import type { Partition } from '../../faults/partitions.ts'
 import { memoryPlanOf } from '../../memory/plan.ts'
@@ -110,8 +110,8 @@ export class ThreadedGateway implements HostedDaemon {
     const activeMs = (): number => this.#workers.reduce((sum, worker) => sum + worker.activeMs, 0) / length
     const [before, sinceMs] = [activeMs(), performance.now()]
     await sleep(CHECK_MS, undefined, { ref: false })
-    const connections = sharedTally(this.#shared.tallies, 'connections').get()
-    return connections > length && activeMs() - before > BUSY_SHARE * (performance.now() - sinceMs)
+    const connections = sharedTally(this.#shared.tallies, 'connections')
+    return connections.get() - connections.get(GATHERED) > length && activeMs() - before > BUSY_SHARE * (performance.now() - sinceMs)
   }
 
   async #callAll(...call: ThreadCall): Promise<void> {

@@ -29,7 +29,9 @@ export class GatewayWorker {
     const { name, membership } = start
     const { port1, port2: bridge } = new MessageChannel()
     const transferList = [bridge, ...(membership?.ports.filter((port) => port !== undefined) ?? [])]
-    const worker = new Worker(threadScript(), { name, workerData: { ...start, bridge }, transferList })
+    // V8 counts three semi-spaces. A size on the process's command line takes precedence.
+    const resourceLimits = { maxYoungGenerationSizeMb: 3 * start.memory.semiSpaceMib }
+    const worker = new Worker(threadScript(), { name, workerData: { ...start, bridge }, transferList, resourceLimits })
     acceptFromThread(port1, network)
     this.#worker = worker
     this.started = this.#answer()

@@ -4,7 +4,7 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { createInterface } from 'node:readline'
 import { text } from 'node:stream/consumers'
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { Connection, canSeeThreads, PATIENTLY, type Sent, ThreadedServer } from './harness.ts'
 
 type Request = readonly [line: string, sent?: Sent]
@@ -85,7 +85,6 @@ describe.runIf(canSeeThreads)('three gateway threads', () => {
   beforeAll(async () => {
     gateway = new ThreadedServer()
     await gateway.start({ SEPIOLA_GATEWAY_THREADS: '3', MINIO_DEFAULT_BUCKETS: 'quota,parts,rates,plain,hot,counted,logged,logs,events' })
-    await vi.waitFor(async () => expect(await gateway.spread()).toEqual([4, 4, 4]), PATIENTLY)
     await ok(`POST /admin/account?id=${ACCOUNT}&name=firm`)
     for (const uid of ['boss', 'clerk'])
       await ok(`PUT /admin/user?uid=${uid}&display-name=${uid}&account-id=${ACCOUNT}&account-root=${uid === 'boss'}&${keyQuery(uid)}`)
@@ -93,6 +92,7 @@ describe.runIf(canSeeThreads)('three gateway threads', () => {
     await ok(...call('CreateGroup', { GroupName: 'staff' }, boss))
     await ok(...call('AddUserToGroup', { GroupName: 'staff', UserName: 'clerk' }, boss))
   }, 120_000)
+  beforeEach(async () => void (await expect.poll(gateway.spread, PATIENTLY).toEqual([4, 4, 4])), 120_000)
   afterAll(() => gateway[Symbol.asyncDispose]())
 
   test.each(changes)('%s is in effect on every connection at once', async (_name, change, [line, sent], shows) => {
@@ -136,6 +136,14 @@ describe.runIf(canSeeThreads)('three gateway threads', () => {
     expect(await burst(12, () => ['GET /plain/faulty'])).toEqual({ 404: 12 })
     await ok('PUT /plain/faulty')
     expect(await burst(36, () => ['GET /plain/faulty'])).toEqual({ 200: 29, 429: 7 })
+  })
+
+  test('streams of small PUTs gather on one thread, and no request is lost on the way', async () => {
+    const afterPuts = async (): Promise<number[]> => {
+      expect(await burst(72, (n) => [`PUT /plain/small${n}`])).toEqual({ 200: 72 })
+      return gateway.loops()
+    }
+    await expect.poll(afterPuts, PATIENTLY).toEqual([12])
   })
 
   test('no concurrent version of one key is refused or lost', async () => {

@@ -86,9 +86,13 @@ export class ThreadedServer implements AsyncDisposable {
     return Promise.all(this.connections.map(act))
   }
 
-  /** Uses every connection, and returns the number of connections in each event loop that has some. */
+  /** Like `loops`, after a request on every connection. */
   readonly spread = async (): Promise<number[]> => {
     await this.onAll((one) => one.ok('GET /'))
+    return this.loops()
+  }
+  /** Returns the number of connections in each event loop that has some. */
+  loops(): number[] {
     const proc = `/proc/${this.server.pid}`
     const port = `:${Number(new URL(this.server.API).port).toString(16).toUpperCase().padStart(4, '0')}`
     const rows = readFileSync(`${proc}/net/tcp`, 'utf8')

@@ -52,8 +52,10 @@ describe.runIf(canSeeThreads)('gateway threads', () => {
       return ca
     }
     await gateway.start({ MINIO_BROWSER: 'off', MINIO_DEFAULT_BUCKETS: 'photos', SEPIOLA_GATEWAY_THREADS: '' }, install('old'))
+    // Parsing this costs the gateway far more than sending it costs the client.
+    const body = `<Tagging><TagSet>${'<Tag><Key>k</Key><Value>v</Value></Tag>'.repeat(1000)}</TagSet></Tagging>`
     const underLoad = async (): Promise<number> => {
-      await Promise.all(Array.from({ length: 240 }, (_, n) => gateway.at(n).ok('GET /photos?acl')))
+      await Promise.all(Array.from({ length: 120 }, (_, n) => gateway.at(n).send('PUT /photos?tagging', { body })))
       return Math.max(...(await gateway.spread()))
     }
     await expect.poll(underLoad, { ...PATIENTLY, interval: 1 }).toBeLessThan(8)

@@ -64,6 +64,7 @@ test.each<[string, Environment, RegExp]>([
   ['--address 0.0.0.0:9000', {}, /with the default credentials/],
   ['--console-address 192.0.2.1:9001', {}, /with the default credentials/],
   ['--address 9000', KEYS, /invalid value '9000' for --address/],
+  ['', { SEPIOLA_GATEWAY_THREADS: '0' }, /for SEPIOLA_GATEWAY_THREADS: expected a number from 1 to 8/],
   ['', { MINIO_CONSOLE_ADDRESS: ':65536' }, /for MINIO_CONSOLE_ADDRESS/],
   ['', { ...KEYS, MINIO_ROOT_PASSWORD: 'two\nlines' }, /cannot use MINIO_ROOT_USER and MINIO_ROOT_PASSWORD: invalid secret key/],
   ['', { MINIO_ROOT_USER: 'root' }, /set MINIO_ROOT_PASSWORD too/],

@@ -25,8 +25,6 @@ import { Spread } from './spread.ts'
 /** The read-ahead limits for bodies: a share of the memory budget for all of them, and a maximum size for each. */
 const AHEAD_SHARE = 1 / 4
 const AHEAD_MAX_BYTES = 1 << 20
-/** A handshake is expensive, so a thread keeps this many more encrypted connections than another. */
-const TLS_EXCESS_MAX = 3
 const XML = { 'content-type': 'application/xml' }
 
 export interface HttpServerOptions extends Observers {
@@ -55,9 +53,8 @@ export class HttpServer implements ConnectionHost {
   readonly #spread: Spread
   /** The TLS server for the connections that are assigned to this thread. It does not listen. */
   #handshakes: { readonly cert: string; readonly server: Server } | undefined
-  #leaving: Socket | undefined
   #requests = 0
-  /** The requests of all threads, those that are receiving a body, and those that are waiting for their client to read. */
+  /** The requests of all threads: in all, receiving a body, and waiting for their client to read. */
   readonly #allRequests = threads.tally('requests')
   readonly #bodies = threads.tally('bodies')
   readonly #slowDownloads = threads.tally('downloads')
@@ -68,7 +65,7 @@ export class HttpServer implements ConnectionHost {
 
   constructor(options: HttpServerOptions) {
     this.#options = options
-    this.#spread = new Spread((socket, pair) => this.#accept(socket, pair), options.log)
+    this.#spread = new Spread({ timers: options.env.timers, log: options.log, accept: (socket, pair) => this.#accept(socket, pair) })
     this.env = options.env
     this.limits = options.limits
     this.memory = options.memory
@@ -120,20 +117,12 @@ export class HttpServer implements ConnectionHost {
     const connection = new HttpConnection(this, (onread) => {
       socket = open(onread)
       if (this.env.isBackground) socket.unref()
-      return socket.on('close', () => this.#connections.delete(connection))
+      return socket.on('close', () => {
+        this.#connections.delete(connection)
+        this.#spread.notePut(socket, false)
+      })
     })
     this.#connections.set(connection, socket)
-  }
-
-  /** The state of TLS cannot move to another thread, so such a client is asked to reconnect, one client at a time. */
-  #shedEncrypted({ connection, reply }: Exchange): void {
-    if (this.#leaving?.destroyed === false || this.#spread.excess <= TLS_EXCESS_MAX) return
-    this.#leaving = this.#connections.get(connection)
-    reply.closes = true
-  }
-  #shedIfIdle(connection: HttpConnection): void {
-    const socket = this.#connections.get(connection)
-    if (connection.isIdle && socket?.writable && socket.writableLength === 0) this.#spread.shed(socket)
   }
 
   /** The number of requests whose response is incomplete. */
@@ -229,7 +218,8 @@ export class HttpServer implements ConnectionHost {
     }
     this.#requests++
     this.#allRequests.add(1)
-    if (connection.peer.secure) this.#shedEncrypted(exchange)
+    const movable = threads.shared && this.#connections.get(connection)
+    if (movable) this.#spread.beforeRequest(movable, exchange)
     try {
       if (this.#stopping) throw new S3Error('ServiceUnavailable')
       const tooMany = this.#bodies.get() >= limits.maxBodies && head.length !== 0
@@ -244,7 +234,7 @@ export class HttpServer implements ConnectionHost {
       if (--this.#requests === 0) this.#onIdle?.()
       this.#allRequests.add(-1)
       observation.end()
-      if (!connection.peer.secure && this.#spread.excess > 1) this.env.timers.soon(() => this.#shedIfIdle(connection))
+      if (movable) this.#spread.afterRequest(movable, exchange, notes)
     }
   }
 
