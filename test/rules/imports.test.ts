@@ -146,7 +146,10 @@ describe('modules', () => {
       // librados loads it on demand when the caller passes no Env, and so does the node:vfs provider.
       if (i.from.startsWith('src/librados/')) return !i.dynamic
       if (i.from.startsWith('src/cephfs/node/vfs')) return !i.dynamic && !i.typeOnly
-      return !(isShell(i.from) && ['src/env/node/descriptors.ts', 'src/env/node/certificate-renewal.ts'].includes(to))
+      return !(
+        isShell(i.from) &&
+        ['src/env/node/descriptors.ts', 'src/env/node/certificate-renewal.ts', 'src/env/node/socket-transfer.ts'].includes(to)
+      )
     })
     expect(lines(problems.map((i) => `${i.from} may not import ${target(i)}`))).toBe('')
   })

@@ -38,6 +38,7 @@ export const modules: Readonly<Record<string, Module>> = {
     publicFiles: [
       'node/mod.ts',
       'node/certificate-renewal.ts',
+      'node/socket-transfer.ts',
       'node/descriptors.ts',
       'node/disk/arena-allowance.ts',
       'node/heap.ts',
@@ -141,6 +142,9 @@ export const modules: Readonly<Record<string, Module>> = {
       'service/sign-on/validity.ts',
       'service/store.ts',
       'storage/keys/external-key.ts',
+      'common/budget-table.ts',
+      'common/threads/mod.ts',
+      'common/threads/tally.ts',
       'storage/keys/master-keys.ts',
       'stored-format.ts',
       'workers/events/webhooks.ts',
