@@ -25,7 +25,7 @@ const OVERDRAW_MS = STALLED_MS
 /** Eviction is worthwhile for a client that holds more than this, and if such clients hold this part of the budget together. */
 const EVICT_MIN_BYTES = 2 * MINIMUM_BYTES
 const EVICT_MIN_SHARE = 1 / 8
-/** The part of the budget that may be in use even if no request runs: the read buffers of connections, and the bodies that they read ahead. */
+/** The part of the budget that may be in use even if no request runs: the bodies that connections read ahead, and a margin. */
 const STANDING_SHARE = 3 / 8
 const RECLAIM_EVERY_MS = 25
 /** A request fails if no request like it has got its memory for this long. */
