@@ -30,6 +30,10 @@ async function expectNoLoss(
     const lost = cuts.filter(({ result }) => result.problems.length > 0)
     expect(lost.map(({ seconds, why, result }) => ({ seconds, why, problems: result.problems }))).toEqual([])
     expect(Object.keys(cuts.at(-1)?.result.promised ?? {}).sort()).toEqual([...apis].sort())
+    if (mons === 'server') {
+      expect(recording.stagedBytes).toBeGreaterThan(0)
+      expect(cuts.some(({ result }) => result.leasedBytes)).toBe(true)
+    }
   } catch (error) {
     // A store begins a new file after a fixed amount of writes, which takes longer on a busy machine.
     if (!(error instanceof NothingToAimAt) || seconds >= SECONDS_MAX) throw error

@@ -17,6 +17,8 @@ export interface StoredObject {
 const MARK = '<sweep '
 const LINE_BYTES = 64
 const PART_BYTES = 5 << 20
+/** A server stores an object of up to this size whole in its head. */
+const HEAD_BYTES_MAX = 16 << 20
 
 function contentOf(number: number, bytes: number): Buffer {
   const content = Buffer.alloc(bytes, '.')
@@ -98,9 +100,11 @@ export async function fill(server: Server, random: SimRandom): Promise<StoredObj
     // A deleted object must not return.
     await ok('PUT', `/plain/deleted-${round}`, 'deleted')
     await ok('DELETE', `/plain/deleted-${round}`)
-    if (round === 0) await put('plain', 'striped', PART_BYTES)
+    if (round === 0) await put('plain', 'striped', HEAD_BYTES_MAX + 10 * 4096)
     else await putInParts(round === 1 ? 'plain' : 'versions', 'multipart')
   }
+  await put('plain', 'whole', PART_BYTES + LINE_BYTES)
+  if (await server.hasLentNo('staged_bytes')) throw new Error('the server has staged no upload')
   // An OSD checkpoints its write-ahead log after a second without writes.
   await sleep(3000)
   return objects

@@ -1,4 +1,5 @@
-// Chooses the trials of a sweep: every file with every kind of damage, and sampled sectors with every kind of bad sector.
+// Chooses the trials of a sweep: every file with every kind of damage, and sampled sectors with every kind of bad sector. Each large object
+// has at least one such sector.
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import type { SimRandom } from '../../src/env/sim/mod.ts'
@@ -9,6 +10,7 @@ export const SECTOR_BYTES = 512
 /** An OSD checksums blocks of this size, and the kernel reads pages of this size. */
 export const BLOCK_BYTES = 4096
 
+const LEASED_SECTORS_MIN = (1 << 20) / SECTOR_BYTES
 const BAD_SECTORS = [...SECTOR_DAMAGES, 'unreadable'] as const
 export interface Trial {
   /** The path within the server's folder. */
@@ -16,6 +18,8 @@ export interface Trial {
   readonly how: (typeof BAD_SECTORS)[number] | 'truncated' | 'deleted'
   /** The start of the sector, or the length after a truncation. */
   readonly offset: number
+  /** The sector belongs to an object that was staged, and that the gateway reads under a lease. */
+  readonly isLeased?: boolean
 }
 type Sector = Pick<Trial, 'file' | 'offset'>
 
@@ -56,7 +60,10 @@ export function planTrials(dir: string, sectors: number, random: SimRandom): Tri
     if (size > 0) trials.push({ file, how: 'truncated', offset: Math.floor(size / 2) })
     trials.push({ file, how: 'deleted', offset: 0 })
   }
-  const groups = Object.values(groupsOf(dir, files))
+  const byKind = groupsOf(dir, files)
+  for (const sector of byKind.objects.filter(({ length }) => length >= LEASED_SECTORS_MIN).map((all) => random.pick(all)))
+    for (const how of BAD_SECTORS) trials.push({ ...sector, how, isLeased: true })
+  const groups = Object.values(byKind)
   const chosen = new Set<Sector>()
   const available = groups.flat(2).length
   for (let draw = 0; chosen.size < Math.min(sectors, available); draw++)

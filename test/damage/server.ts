@@ -2,6 +2,7 @@
 import { once } from 'node:events'
 import { request } from 'node:http'
 import { createInterface } from 'node:readline'
+import type { OsdPerfDump } from '../../src/base/mod.ts'
 import { signedHeaders } from '../bench/s3-sign.ts'
 import { exited, type RunResult, run, spawn } from '../support/program.ts'
 
@@ -63,6 +64,11 @@ export class Server {
 
   command(...words: string[]): Promise<RunResult> {
     return run(process.execPath, [this.#program, ...words], { env: { ...this.env, SEPIOLA_DIR: this.dir } })
+  }
+
+  /** Whether the OSD has lent no blocks of this kind since its start. An earlier release has no such counters, and passes. */
+  async hasLentNo(kind: 'staged_bytes' | 'leased_bytes'): Promise<boolean> {
+    return (JSON.parse((await this.command('tell', 'osd.0', 'perf', 'dump')).stdout) as OsdPerfDump).loans?.[kind] === 0
   }
 
   /** @param path with its query in canonical form. */

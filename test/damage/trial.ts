@@ -46,7 +46,9 @@ export async function runTrial(subject: Subject, trial: Trial): Promise<Outcome>
     if (how === 'unreadable') server.env = { LD_PRELOAD: library, SEPIOLA_BAD_SECTOR: `${dev} ${ino} ${offset} ${SECTOR_BYTES}` }
     else damageSector(path, offset, SECTOR_BYTES, how, random)
     const [from, length] = how === 'unreadable' ? [offset - (offset % BLOCK_BYTES), BLOCK_BYTES] : [offset, SECTOR_BYTES]
-    return await checkBadSector(subject, ownersOf(before.subarray(from, from + length)))
+    const outcome = await checkBadSector(subject, ownersOf(before.subarray(from, from + length)))
+    if (trial.isLeased && server.isRunning && (await server.hasLentNo('leased_bytes'))) outcome.problems.push('no read used a lease')
+    return outcome
   } finally {
     await server.stop('SIGKILL')
     server.env = {}

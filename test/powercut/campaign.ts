@@ -73,13 +73,15 @@ class Checker {
   }
 }
 
-function chooseMoments({ root, notes, acknowledged, apis }: Recording, { aimed, random: others, seed }: CampaignOptions): Moment[] {
+function chooseMoments({ root, notes, acknowledged, apis, mons }: Recording, { aimed, random: others, seed }: CampaignOptions): Moment[] {
   // The cuts begin when every interface has something to lose.
   const first = Math.max(...apis.map((name) => acknowledged.find(({ api }) => api === name)?.at ?? 0))
   const span = { first, last: acknowledged.at(-1)?.at ?? 0 }
   const random = new SimRandom(seed, 'moments')
   const atLarge = apis.every(isLarge) ? aimed : apis.some(isLarge) ? Math.floor(aimed / 2) : 0
-  const largeTimes = acknowledged.filter(({ api, at }) => isLarge(api) && at >= first).map(({ at }) => at)
+  // Only a server's gateway stages its data.
+  const targets = mons === 'server' && apis.includes('versions') ? ['versions'] : apis.filter(isLarge)
+  const largeTimes = acknowledged.filter(({ api, at }) => targets.includes(api) && at >= first).map(({ at }) => at)
   const all = [
     ...(aimed > atLarge ? aimedMoments(root, notes, span, aimed - atLarge, random) : []),
     ...(atLarge > 0 ? largeMoments(notes, largeTimes, span, atLarge, random) : []),

@@ -11,6 +11,7 @@ import { createNodeEnv } from '../../src/env/node/mod.ts'
 import { Rados } from '../../src/librados/mod.ts'
 import { fsckBlockStore } from '../../src/store/mod.ts'
 import '../support/tune-worker.ts'
+import { loansOf } from '../support/local-osds.ts'
 import { type Api, type ClusterAccess, openApi } from './apis.ts'
 import { type ApiName, type Change, contentOf, describe, isRemoval } from './content.ts'
 import { serve } from './server.ts'
@@ -28,6 +29,8 @@ export interface CheckResult {
   readonly promised: Readonly<Partial<Record<ApiName, number>>>
   /** What is lost or wrong, in words. */
   readonly problems: readonly string[]
+  /** The bytes that the gateway has read under leases of osd.0. */
+  readonly leasedBytes?: number
   /** What each part took, and CPU time in all. */
   readonly ms: Readonly<Record<Part, number>>
   readonly cpuMs: number
@@ -104,6 +107,7 @@ async function check({ dir, isServer, apis, promised }: CheckRequest): Promise<C
   const said: string[] = []
   const byApi = Map.groupBy(promised, ({ api }) => api)
   const problems: string[] = []
+  let leasedBytes = 0
   const cpu = process.cpuUsage()
   const ms: Record<Part, number> = { start: 0, read: 0, stop: 0, fsck: 0 }
   const timed = async <T>(part: Part, work: () => Promise<T>): Promise<T> => {
@@ -122,6 +126,7 @@ async function check({ dir, isServer, apis, promised }: CheckRequest): Promise<C
       const found = await Promise.all(apis.map((name) => checkApi(name, { rados, s3: cluster.s3 }, byApi.get(name) ?? [])))
       await scrubbing
       problems.push(...found.flat(), ...scrubbed.violations)
+      leasedBytes = (await loansOf(rados)).leased_bytes
       await rados.close()
     })
     await timed('stop', () => cluster.stop())
@@ -136,7 +141,7 @@ async function check({ dir, isServer, apis, promised }: CheckRequest): Promise<C
   if (problems.length > 0) problems.push(...said.slice(-LINES_KEPT))
   const { user, system } = process.cpuUsage(cpu)
   const counts = Object.fromEntries([...byApi].map(([api, all]) => [api, all.length]))
-  return { promised: counts, problems, ms, cpuMs: Math.round((user + system) / 1000) }
+  return { promised: counts, problems, leasedBytes, ms, cpuMs: Math.round((user + system) / 1000) }
 }
 
 function loggerInto(lines: string[], of: object = {}): Logger {

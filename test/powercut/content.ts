@@ -30,11 +30,13 @@ const sizes: Readonly<Record<(typeof smallApis)[number], readonly number[]>> = {
   rbd: [BLOCK_BYTES],
   mon: [3000, 50_000],
 }
+/** Two keys of the unversioned bucket, of which one changes, are large enough for a server to stage and lease them. */
+const STAGED = { keys: ['s3-0-0', 's3-0-n0'], sizes: [600_000, 1_100_000] }
 const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex')
 
 export function contentOf({ api, key, version }: Change): Buffer {
   if (isLarge(api)) return api === 'versions' ? versionedContent(key, version) : largeVersion(key, version).content
-  const own = sizes[api]
+  const own = STAGED.keys.includes(key) ? STAGED.sizes : sizes[api]
   const hash = sha256(`${key} ${version}`)
   const size = own[(version + key.charCodeAt(key.length - 1)) % own.length] as number
   return Buffer.from(`${key} ${version} `.padEnd(40, '.') + hash.repeat(Math.ceil(size / 64))).subarray(0, Math.max(size, 40))

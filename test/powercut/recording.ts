@@ -6,6 +6,8 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { processRunner, readLayout } from '../../cluster/mod.ts'
 import { SERVER_FOLDER } from '../../src/datadir/server-folder.ts'
+import { Rados } from '../../src/librados/mod.ts'
+import { loansOf } from '../support/local-osds.ts'
 import { exited, hasProgram, sepiolaOk } from '../support/program.ts'
 import { type AcknowledgedChange, readAcknowledged } from './acknowledged.ts'
 import { type ApiName, isLarge } from './content.ts'
@@ -26,6 +28,8 @@ export interface Recording extends RecordingOptions {
   /** Where the cluster was, and the ports that it will need again. */
   readonly root: string
   readonly ports: readonly number[]
+  /** The bytes that osd.0 had staged when every interface had its first acknowledgement. */
+  readonly stagedBytes: number
   readonly notes: readonly Note[]
   readonly acknowledged: readonly AcknowledgedChange[]
 }
@@ -116,11 +120,13 @@ export async function record(folder: string, options: RecordingOptions): Promise
   }
   const { restarts, kill } = await (options.mons === 'server' ? startServer(root, env) : startCluster(root, options.mons, env))
   const load = fork(join(import.meta.dirname, 'load.ts'), [root, acknowledged, options.apis.join(',')])
+  let stagedBytes: number
   try {
     await new Promise((resolve, reject) => {
       load.once('message', resolve)
       load.once('exit', () => reject(new Error('the load could not begin')))
     })
+    stagedBytes = await stagedBytesOf(root)
     const pauseMs = (options.seconds * 1000) / (restarts.length + 1)
     for (const restart of restarts) {
       await sleep(pauseMs)
@@ -134,16 +140,21 @@ export async function record(folder: string, options: RecordingOptions): Promise
   }
   const { mons, osds, mdss, rgws } = readLayout(root)
   const ports = [...mons.flatMap(({ port, grpcPort }) => [port, grpcPort]), ...[...osds, ...mdss, ...rgws].map(({ port }) => port)]
-  writeFileSync(saved, JSON.stringify({ ...options, ports }))
+  writeFileSync(saved, JSON.stringify({ ...options, ports, stagedBytes }))
   rmSync(root, { recursive: true }) // the journals know it all
   return readRecording(folder)
+}
+
+async function stagedBytesOf(dir: string): Promise<number> {
+  await using rados = await Rados.connect({ dir })
+  return (await loansOf(rados)).staged_bytes
 }
 
 export const directBytesOf = ({ notes }: Recording): number => notes.reduce((sum, { isDirect, length }) => sum + (isDirect ? length : 0), 0)
 
 export function readRecording(folder: string): Recording {
   const { journals, acknowledged, options } = inside(folder)
-  const recorded = JSON.parse(readFileSync(options, 'utf8')) as RecordingOptions & Pick<Recording, 'ports'>
+  const recorded = JSON.parse(readFileSync(options, 'utf8')) as RecordingOptions & Pick<Recording, 'ports' | 'stagedBytes'>
   return {
     ...recorded,
     folder,
