@@ -2,6 +2,7 @@
 // of a head or a stripe. The head needs no memory, so it can hold a whole object of moderate size, which then needs no garbage collection.
 import type { Staging } from '../../../../librados/mod.ts'
 import type { IoCtx } from '../../../common/rados.ts'
+import type { StoreContext } from '../context.ts'
 import { stripeName } from '../layout.ts'
 import type { Destination, HeadData, StripeWriterOptions, TrackWrite } from './destination.ts'
 import type { UploadBuffer } from './upload-buffer.ts'
@@ -22,11 +23,12 @@ export class StagedPieces implements Destination {
   #stripes = 0
   #begun: Promise<void> | undefined
 
-  constructor(pool: IoCtx, stage: (oid: string) => Staging, options: StripeWriterOptions, track: TrackWrite) {
+  constructor(context: StoreContext, stage: (oid: string) => Staging, options: StripeWriterOptions, track: TrackWrite) {
     const { headSize, expectedBytes = 0 } = options
-    const isWhole = expectedBytes <= Math.min(WHOLE_BYTES_MAX, WHOLE_STRIPES_MAX * headSize)
+    const ofOsd = Math.min(context.options.get('osd_max_write_size_bytes'), context.options.get('osd_max_object_size_bytes'))
+    const isWhole = expectedBytes <= Math.min(WHOLE_BYTES_MAX, WHOLE_STRIPES_MAX * headSize, ofOsd)
     this.headSize = isWhole ? Math.max(headSize, expectedBytes) : headSize
-    this.#pool = pool
+    this.#pool = context.pools.data
     this.#options = options
     this.#track = track
     this.#stage = stage

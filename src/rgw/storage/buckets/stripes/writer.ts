@@ -33,10 +33,9 @@ export class StripeWriter implements Disposable {
 
   constructor(context: StoreContext, options: StripeWriterOptions) {
     const { pool, stripeSize, expectedBytes = 0, slow } = options
-    const { data } = context.pools
     const track = (write: Promise<unknown>): void => this.#track(write)
-    const stage = expectedBytes >= STAGED_BYTES_MIN && !pool && stripeSize % PIECE_BYTES === 0 ? data.stage : undefined
-    this.#destination = stage ? new StagedPieces(data, stage, options, track) : new SentPieces(context, options, track)
+    const stage = expectedBytes >= STAGED_BYTES_MIN && !pool && stripeSize % PIECE_BYTES === 0 ? context.pools.data.stage : undefined
+    this.#destination = stage ? new StagedPieces(context, stage, options, track) : new SentPieces(context, options, track)
     this.#context = context
     this.#options = options
     this.#memory = slow.memory.open()
