@@ -25,7 +25,8 @@ export function limitBuffers(plan: MemoryPlan, kind: DaemonKind, hasArenas = fal
   limitSpares(spareBytes)
   limitArenas(plan.arenaBytes)
   setInterval(freeIdleSpares, SPARES_KEPT_MS).unref()
-  addBallast(Math.floor((100 * plan.spareBytes * 1.5) / plan.heapGrowingPercent))
+  // A server with several heaps cannot afford the garbage that a ballast allows in each. Its large data is in slots.
+  if (plan.gatewayThreads === 1) addBallast(Math.floor((100 * plan.spareBytes * 1.5) / plan.heapGrowingPercent))
   const { osdGarbageBytes } = plan
   if (kind === 'osd' && osdGarbageBytes)
     limitBufferGarbage(spareBytes + (hasArenas ? plan.arenaBytes : plan.uploadBytes) + osdGarbageBytes, osdGarbageBytes)
