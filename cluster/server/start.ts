@@ -103,7 +103,9 @@ export async function startServer(
   const memory = memoryPlanOf(cluster.layout, 'inline', cores)
   if (gatewayThreads !== undefined && memory.gatewayThreads < gatewayThreads) {
     const cause = cores === 1 ? 'this platform allows no more' : 'the memory limit allows no more'
-    log.warn({}, `the gateway runs ${memory.gatewayThreads} of the ${gatewayThreads} threads in SEPIOLA_GATEWAY_THREADS, because ${cause}`)
+    options.onWarning?.(
+      `the gateway runs ${memory.gatewayThreads} of the ${gatewayThreads} threads in SEPIOLA_GATEWAY_THREADS, because ${cause}`,
+    )
   }
   limitBuffers(memory, hasThreads ? 'osd' : 'rgw')
   // Arenas cannot be transferred to the gateway's thread.

@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
-import type { ServerBackups } from '../../../cluster/internal.ts'
+import { GATEWAY_THREADS_MAX, type ServerBackups } from '../../../cluster/internal.ts'
 import { type ClusterOptions, type DashboardOptions, hasAdminKey, hasCluster, hasJoined, readLayout } from '../../../cluster/mod.ts'
 import { isLoopback } from '../../base/mod.ts'
 import { adminUidOf, SERVER_ROOT_UID } from '../../datadir/layout.ts'
@@ -154,8 +154,8 @@ function gatewayThreadsIn(variables: Variables): number | undefined {
   const found = variables.find('GATEWAY_THREADS')
   if (!found) return undefined
   const count = Number(found.value)
-  if (Number.isInteger(count) && count >= 1 && count <= 8) return count
-  throw new UsageError(`invalid value '${found.value}' for ${found.name}: expected a number from 1 to 8`)
+  if (Number.isInteger(count) && count >= 1 && count <= GATEWAY_THREADS_MAX) return count
+  throw new UsageError(`invalid value '${found.value}' for ${found.name}: expected a number from 1 to ${GATEWAY_THREADS_MAX}`)
 }
 
 /** Refuses or warns about each variable that no setting has read. @throws UsageError. */
