@@ -5,7 +5,7 @@ import type { DiskFile, Env } from '../../src/env/mod.ts'
 import type { SimWorld } from '../../src/env/sim/mod.ts'
 import type { Rados } from '../../src/librados/mod.ts'
 
-export type LoanCounters = NonNullable<OsdPerfDump['loans']>
+type LoanCounters = NonNullable<OsdPerfDump['loans']>
 
 export const loansOf = async (rados: Rados): Promise<LoanCounters> =>
   ((await rados.tellOsd(0, { prefix: 'perf dump' })).json as { loans: LoanCounters }).loans

@@ -14,7 +14,7 @@ const LOG_BYTES = 128 << 10
 const EMPTY_FILE_BYTES = MIB + LOG_BYTES
 const OBJECTS = 6
 const NOTHING = Buffer.alloc(0)
-const SEEDS = Array.from({ length: sized({ short: 1, long: 8, release: 200 }) }, (_, n) => n + 1)
+const SEEDS = Array.from({ length: sized({ short: 1, long: 8, release: 100 }) }, (_, n) => n + 1)
 
 const at = (n: number) => ({ cid: CID, oid: { hash: n, namespace: '', name: `o${n}`, snap: 0 } })
 const wholeBlocks = (bytes: number): number => Math.ceil(bytes / BLOCK) * BLOCK

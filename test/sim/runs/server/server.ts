@@ -39,7 +39,7 @@ const DIED: Answer = { status: 0, headers: {}, body: new Uint8Array(0), text: ''
 const PG_NUM = 2
 /** A server answers within this time, if only with 503. */
 const ANSWER_MS = 30_000
-export const SERVER_DEFAULTS = { rgw_stall_timeout_ms: 20_000 }
+const SERVER_DEFAULTS = { rgw_stall_timeout_ms: 20_000 }
 const RESTART_MS = 100
 
 export class SimServer {
