@@ -1,11 +1,13 @@
 // Applies a memory plan to a process or thread that exists only to run daemons. A program that embeds a cluster keeps its own settings.
 import { setInterval } from 'node:timers'
-import { freeIdleSpares, limitArenas, limitSlots, limitSpares } from '../../src/base/mod.ts'
+import { dropIdleSlots, freeIdleSpares, limitArenas, limitSlots, limitSpares } from '../../src/base/mod.ts'
 import type { DaemonKind } from '../../src/datadir/layout.ts'
 import { addBallast, countBuffers, keepCodeInPauses, limitBufferGarbage, tuneYoungGeneration } from '../../src/env/node/mod.ts'
 import type { MemoryPlan } from './plan.ts'
 
 const SPARES_KEPT_MS = 500
+/** Two periods end before an idle daemon shrinks its heap, which frees the slots. */
+const SLOTS_KEPT_MS = 40_000
 
 /** Sets V8's flags, which apply to all threads. They stop the caching of compiled code, so call this after the startup. */
 export function tuneHeap(plan: MemoryPlan): void {
@@ -32,5 +34,6 @@ export function limitBuffers(plan: MemoryPlan, kind: DaemonKind, hasArenas = fal
     limitBufferGarbage(spareBytes + (hasArenas ? plan.arenaBytes : plan.uploadBytes) + osdGarbageBytes, osdGarbageBytes)
   if (kind !== 'rgw') return
   limitSlots(plan.gatewayBytes / threads)
+  setInterval(dropIdleSlots, SLOTS_KEPT_MS).unref()
   limitBufferGarbage((plan.gatewayBytes + plan.spareBytes / 2) / threads + plan.garbageBytes, plan.garbageBytes)
 }

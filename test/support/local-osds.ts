@@ -16,7 +16,7 @@ export async function accountedBytes(cluster: SimCluster, osd: number): Promise<
   return dataBytes! + cleanupBytes!
 }
 
-/** Killed processes leave their slots to the garbage collector, on which a test must not depend. */
+/** Killed processes never return their slots, and a run must not depend on earlier runs. */
 export const allowManySlots = (): void => limitSlots(4096 * SLOT_BYTES)
 
 /** The paths for `useLocalOsds` in a client that has `withBlockFiles`. */

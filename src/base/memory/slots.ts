@@ -18,17 +18,24 @@ export const SLOT_BYTES = 1 << 20
 /** Less data is not worth a slot. */
 const SLOT_USE_MIN = SLOT_BYTES / 8
 
-/** Only the garbage collector can free a slot, so the unused slots are held weakly. The most recently used is last. */
-const unused: WeakRef<Arena>[] = []
-/** The slots that have not been collected. Each reserves 8 GiB of address space. */
+/** The most recently used is last. */
+const unused: Arena[] = []
+/** How many of the first of those have not been used since the last call of `dropIdleSlots`. */
+let idleCount = 0
+/** The slots that are in use or unused. Each reserves 8 GiB of address space. */
 let living = 0
 let livingMax = 32
-const collected = new FinalizationRegistry(() => living--)
 let instantiate: (() => Arena & { prepare(): number }) | undefined
 
 /** Sets the total size of this thread's slots. */
 export function limitSlots(maxBytes: number): void {
   livingMax = Math.floor(maxBytes / SLOT_BYTES)
+}
+
+/** Leaves the slots that have not been used since the last call to the garbage collector, which alone can free them. */
+export function dropIdleSlots(): void {
+  living -= unused.splice(0, idleCount).length
+  idleCount = unused.length
 }
 
 function createSlot(): Arena | undefined {
@@ -38,7 +45,6 @@ function createSlot(): Arena | undefined {
     const slot = instantiate()
     slot.prepare()
     ensureMetadata(slot.memory.buffer).arena = slot
-    collected.register(slot, undefined)
     living++
     return slot
   } catch (error) {
@@ -50,11 +56,8 @@ function createSlot(): Arena | undefined {
 
 /** Returns uninitialised memory of at most SLOT_BYTES. It is an ordinary buffer if it is small, or if no slot is left. */
 export function takeSlot(length: number): Uint8Array {
-  let slot: Arena | undefined
-  if (length > SLOT_USE_MIN) {
-    while (!slot && unused.length > 0) slot = unused.pop()?.deref()
-    slot ??= createSlot()
-  }
+  const slot = length > SLOT_USE_MIN ? (unused.pop() ?? createSlot()) : undefined
+  idleCount = Math.min(idleCount, unused.length)
   return slot ? new Uint8Array(slot.memory.buffer, ARENA_DATA_AT, length) : allocateRounded(length)
 }
 
@@ -62,9 +65,10 @@ export function takeSlot(length: number): Uint8Array {
 export function returnSlot(bytes: Uint8Array): void {
   const metadata = isShared(bytes) ? metadataOf(bytes.buffer) : undefined
   if (!metadata?.arena) releaseBuffer(markExclusive(bytes))
-  else if (!metadata.isPinned) {
+  else if (metadata.isPinned) living--
+  else {
     metadata.summed = undefined
-    unused.push(new WeakRef(metadata.arena))
+    unused.push(metadata.arena)
   }
 }
 

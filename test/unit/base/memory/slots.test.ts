@@ -4,6 +4,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import {
   copyBytes,
   crc64nvme,
+  dropIdleSlots,
   hashPieces,
   isInSlot,
   markExclusive,
@@ -63,4 +64,13 @@ test('a slot is not reused if an OSD may still write from it, or if only a borro
   releaseBuffer(markExclusive(lent))
   expect([pinned.buffer, lent.buffer].includes(slotForTest().buffer)).toBe(false)
   expect(isInSlot(lent)).toBe(true)
+})
+
+test('a slot is dropped after a whole period without use', () => {
+  const [idle, busy] = [takeSlot(SLOT_BYTES), takeSlot(SLOT_BYTES)]
+  for (const slot of [idle, busy]) returnSlot(slot)
+  dropIdleSlots()
+  returnSlot(takeSlot(SLOT_BYTES))
+  dropIdleSlots()
+  expect([slotForTest().buffer === busy.buffer, slotForTest().buffer === idle.buffer]).toEqual([true, false])
 })

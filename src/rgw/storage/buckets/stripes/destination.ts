@@ -1,4 +1,4 @@
-// What the two ways of storing an upload's pieces have in common: sent-pieces.ts and staged-pieces.ts.
+// The common interface of the two ways of storing an upload's pieces: sent-pieces.ts and staged-pieces.ts.
 import type { Chunks } from '../../../../base/mod.ts'
 import type { Staging } from '../../../../librados/mod.ts'
 import type { ByteBudget } from '../../../common/byte-budget.ts'
