@@ -1,6 +1,7 @@
 // A request's account with the memory budget (memory-budget.ts). Closing it releases all that the request holds, however the request ended.
 import { SLOT_BYTES } from '../../base/mod.ts'
 import { S3Error } from './errors.ts'
+import type { Turns } from './turns.ts'
 
 /** Every transfer may hold this much, even when the budget is exhausted. */
 export const MINIMUM_BYTES = 64 << 10
@@ -23,6 +24,8 @@ interface Releasable {
 export interface AccountBudget {
   readonly maxBytes: number
   readonly freeBytes: number
+  /** A large transfer waits for its turn before it takes a piece. */
+  readonly turns: Turns
   now(): number
   isPlentiful(bytes: number): boolean
   spare(bytes: number): number

@@ -12,6 +12,7 @@ import { ChurnSet } from '../../base/mod.ts'
 import type { Env, TimerHandle } from '../../env/mod.ts'
 import { type BudgetShare, BudgetTable, Figure } from './budget-table.ts'
 import { type AccountBudget, MemoryAccount, MINIMUM_BYTES, type Reclaimable } from './memory-account.ts'
+import { Turns } from './turns.ts'
 
 export { type BudgetShare, newSharedBudget } from './budget-table.ts'
 export { type MemoryAccount, MINIMUM_BYTES, memoryExhausted, type Reclaimable } from './memory-account.ts'
@@ -48,6 +49,7 @@ export class MemoryBudget implements AccountBudget {
   readonly threadBytes: number
   /** The most that this thread has held. */
   peakBytes = 0
+  readonly turns: Turns
   #ownBytes = 0
   readonly #table: BudgetTable
   readonly #env: Pick<Env, 'clock' | 'timers'>
@@ -64,6 +66,7 @@ export class MemoryBudget implements AccountBudget {
   constructor(env: Pick<Env, 'clock' | 'timers'>, maxBytes: number, share?: BudgetShare) {
     this.#env = env
     this.maxBytes = maxBytes
+    this.turns = new Turns(env.timers)
     this.#table = new BudgetTable(share, () => {
       this.#advance()
       this.#shed()

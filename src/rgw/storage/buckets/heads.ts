@@ -129,7 +129,7 @@ export async function* readObject(
       at += have.byteLength
       yield have // the consumer may release its memory
     }
-    if (opened.lease && pacing) at = yield* readLeased(context, opened.lease, at, inHead, pacing)
+    if (opened.lease && pacing) at = yield* readLeased(opened.lease, at, inHead, pacing)
     while (at < inHead) {
       const length = takePiece(pacing, inHead - at)
       let found: Uint8Array | { readonly tail: Piece }

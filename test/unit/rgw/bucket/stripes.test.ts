@@ -68,3 +68,16 @@ test.each([1, 2, 3, 4])('the bytes are stored intact while other uploads come an
   const { headBytes, writes } = await upload(size, () => random.pick([0, 0, 0, 8, 19]), seed)
   expect(writes.reduce((sum, bytes) => sum + bytes, headBytes)).toBe(size)
 })
+
+test('many fast uploads together process one piece in each turn of the event loop, so they cannot starve other clients', async () => {
+  const { context, memory } = await openTestStore(new MemoryRados())
+  const slow = new SlowUploads(context.env.timers, Number.MAX_SAFE_INTEGER, memory)
+  const sizes = { stripeSize: STRIPE, headSize: STRIPE, expectedBytes: 2 * MIB }
+  const options = { ...sizes, bucketId: 'bucket', budget: new ByteBudget(MIB), slow, beforeStripes: async () => {}, signal: undefined }
+  using stack = new DisposableStack()
+  const writers = Array.from({ length: 10 }, (_, n) => stack.use(new StripeWriter(context, { ...options, tag: `tag${n}` })))
+  const done = Promise.all(writers.map((writer) => writer.write(source.subarray(0, 2 * MIB))))
+  for (let turn = 0; turn <= 20; turn++, await new Promise(setImmediate))
+    expect(writers.reduce((sum, { size }) => sum + size, 0)).toBe(turn * MIB)
+  await done
+})

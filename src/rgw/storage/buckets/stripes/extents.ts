@@ -65,19 +65,12 @@ export const takePiece = (pacing: Pacing | undefined, bytes: number): number =>
 export const UNLEASED_BYTES = 128 << 10
 
 /** @internal Reads bytes [from, to) of a leased object. @returns the offset from which the rest must be read through the OSD. */
-export async function* readLeased(
-  { env }: StoreContext,
-  lease: Lease,
-  from: number,
-  to: number,
-  pacing: Pacing,
-): AsyncGenerator<Uint8Array, number> {
+export async function* readLeased(lease: Lease, from: number, to: number, pacing: Pacing): AsyncGenerator<Uint8Array, number> {
   const wholeBlocks = (bytes: number): number => Math.ceil(bytes / PIECE_BYTES) * PIECE_BYTES
   const end = Math.min(to, lease.end)
   let at = from
   while (at < end) {
-    // In a turn of its own, a piece is read, verified and sent while it is in the CPU cache, and the next download reuses its slot.
-    await new Promise<void>((resolve) => env.timers.soon(resolve))
+    await pacing.memory.budget.turns.next()
     const charged = takePiece(pacing, end - at + (at % PIECE_BYTES))
     const buffer = pacing.isBorrowing ? takeSlot(wholeBlocks(charged)) : markExclusive(allocateRounded(wholeBlocks(charged)))
     try {
@@ -104,7 +97,7 @@ export async function* readExtents(
     const pool = await context.pools.ofStripes(extent.pool)
     if (!pacing || !pool.canLease) return yield* readThroughOsds(context, extent, extents, signal, pacing)
     const end = extent.offset + extent.length
-    const offset = extent.length > UNLEASED_BYTES ? yield* readLocally(context, pool, extent, signal, pacing) : extent.offset
+    const offset = extent.length > UNLEASED_BYTES ? yield* readLocally(pool, extent, signal, pacing) : extent.offset
     if (offset < end) yield* readThroughOsds(context, { ...extent, offset, length: end - offset }, [].values(), signal, pacing)
   }
 }
@@ -114,19 +107,13 @@ const failedRead = (oid: string) => (error: unknown) => {
 }
 
 /** @returns as `readLeased` does. */
-async function* readLocally(
-  context: StoreContext,
-  pool: IoCtx,
-  { oid, offset, length }: Extent,
-  signal: AbortSignal | undefined,
-  pacing: Pacing,
-) {
+async function* readLocally(pool: IoCtx, { oid, offset, length }: Extent, signal: AbortSignal | undefined, pacing: Pacing) {
   const [lease] = await pool.operateRead(oid, (op) => op.leaseOrRead(offset, 1, length), { signal }).catch(failedRead(oid))
   if (isBytes(lease)) return offset
   // A consumer that fails may never end this generator.
   pacing.memory.own(lease)
   try {
-    return yield* readLeased(context, lease, offset, offset + length, pacing)
+    return yield* readLeased(lease, offset, offset + length, pacing)
   } finally {
     pacing.memory.end(lease)
   }

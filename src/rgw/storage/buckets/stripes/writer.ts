@@ -12,6 +12,9 @@ import { KEPT_BYTES, UploadBuffer } from './upload-buffer.ts'
 /** For less data, the additional operation costs more than staging saves. */
 const STAGED_BYTES_MIN = SLOT_BYTES / 2
 
+/** A smaller upload does not queue behind large transfers. */
+const TURN_BYTES_MIN = MINIMUM_BYTES
+
 type Encrypt = ((chunk: Uint8Array) => Uint8Array) | undefined
 
 export class StripeWriter implements Disposable {
@@ -70,9 +73,9 @@ export class StripeWriter implements Disposable {
       }
       await this.write(encrypt ? encrypt(chunk) : chunk)
       await progress()
-      while (upload.hasArrived && this.#pull(upload, encrypt)) {
-        // A fast client must not keep the thread to itself.
-        if (!this.#buffer) await new Promise<void>((resolve) => this.#context.env.timers.soon(resolve))
+      while (upload.hasArrived && this.size !== this.#options.expectedBytes) {
+        if (!this.#buffer) await this.#memory.budget.turns.next()
+        if (!this.#pull(upload, encrypt)) break
         await this.#pace()
         await progress()
       }
@@ -82,7 +85,6 @@ export class StripeWriter implements Disposable {
 
   /** Lets the upload put the bytes that have arrived straight into the buffer. @returns false if there were none. */
   #pull(upload: Upload, encrypt: Encrypt): boolean {
-    if (this.size === this.#options.expectedBytes) return false
     const buffer = this.#open()
     const space = buffer.space(SLOT_BYTES)
     const length = upload.readInto?.(space) ?? 0
@@ -95,6 +97,7 @@ export class StripeWriter implements Disposable {
   /** Appends a chunk, which must not change afterwards. Resolves when the writer can accept more. */
   async write(chunk: Uint8Array): Promise<void> {
     for (let at = 0; at < chunk.length; ) {
+      if (!this.#buffer && (this.#options.expectedBytes ?? this.size) > TURN_BYTES_MIN) await this.#memory.budget.turns.next()
       const length = this.#open().append(at === 0 ? chunk : chunk.subarray(at))
       at += length
       this.#grown(length)
