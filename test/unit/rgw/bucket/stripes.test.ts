@@ -49,7 +49,7 @@ async function upload(size: number, others: () => number, seed = 1): Promise<{ h
 
 test.each([
   [0, STRIPE, [STRIPE, 5]],
-  [8, 0, [...Array(4).fill(2 * MIB), 5]],
+  [15, 0, [...Array(4).fill(2 * MIB), 5]],
   [19, 0, [...Array(8).fill(MIB), 5]],
 ])(
   'beside %i other uploads, a large upload keeps a head of %i bytes and is written in aligned pieces',
@@ -65,7 +65,7 @@ test('an object that fits into its head stays there among many uploads', async (
 test.each([1, 2, 3, 4])('the bytes are stored intact while other uploads come and go (seed %i)', async (seed) => {
   const random = new SimRandom(seed, 'others')
   const size = STRIPE + 1 + random.below(6 * MIB)
-  const { headBytes, writes } = await upload(size, () => random.pick([0, 0, 0, 8, 19]), seed)
+  const { headBytes, writes } = await upload(size, () => random.pick([0, 0, 0, 15, 19]), seed)
   expect(writes.reduce((sum, bytes) => sum + bytes, headBytes)).toBe(size)
 })
 

@@ -41,9 +41,9 @@ export class SlowUploads {
     this.#uploads.delete(upload)
   }
 
-  /** The largest write with which every upload can fill one piece while another is written, within the memory budget. */
+  /** The largest write that every upload can hold within the memory budget. Its socket receives the next bytes meanwhile. */
   get pieceBytes(): number {
-    return Math.max(SLOT_BYTES, floorPowerOfTwo(this.memory.threadBytes / (2 * this.#uploads.size)))
+    return Math.max(SLOT_BYTES, floorPowerOfTwo(this.memory.threadBytes / (1 + this.#uploads.size)))
   }
 
   /** Adjusts the number of buffered bytes, which excludes kept heads. */
