@@ -81,6 +81,20 @@ describe('the choice of the way', () => {
     expect(readsAfterStream(false)).toEqual([true, true, false])
   })
 
+  test.each([
+    [false, true, false],
+    [false, false, true],
+    [true, true, true],
+  ])('with forced direct I/O %s and free memory %s, a stream of only copies bypasses the cache: %s', (isAlways, isFree, bypasses) => {
+    const choice = new CachePolicy(
+      () => 0,
+      isAlways,
+      () => isFree,
+    )
+    choice.bypassesWrite(0, 16 * MIB, true)
+    expect(choice.bypassesWrite(0, MIB, true)).toBe(bypasses)
+  })
+
   test('has a region fetched at its second small read, once, and none that is in the cache', () => {
     const choice = streaming()
     choice.bypassesWrite(MIB, MIB)

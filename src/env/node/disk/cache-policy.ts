@@ -32,14 +32,17 @@ export class CachePolicy {
     this.#nowMs = nowMs
   }
 
-  /** Must be called exactly once for each write of bulk data. */
-  bypassesWrite(offset: number, length: number): boolean {
+  /**
+   * Must be called exactly once for each write of bulk data.
+   * @param isOnlyCopy every read of the data will come to this file, so it is worth caching while that displaces nothing.
+   */
+  bypassesWrite(offset: number, length: number, isOnlyCopy = false): boolean {
     if (!isLarge(offset, length)) return false
     const now = this.#nowMs()
     const before = Math.max(0, this.#aheadBytes - (now - this.#lastMs) * BYTES_PER_MS)
     this.#aheadBytes = Math.min(2 * AHEAD_BYTES, before + length)
     this.#lastMs = now
-    const isStream = this.#isAlways || before >= AHEAD_BYTES
+    const isStream = this.#isAlways || (before >= AHEAD_BYTES && !(isOnlyCopy && this.#isMemoryFree()))
     const end = regionFrom(offset + length)
     if (isStream && end > this.#readsLeft.length) {
       const longer = new Uint8Array(2 * end)

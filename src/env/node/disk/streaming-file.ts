@@ -74,7 +74,8 @@ export class StreamingFile implements DiskFile {
     if (!isBulk) return this.#writeCached(offset, chunks)
     const length = chunksLength(chunks)
     if (length >= ARENA_BYTES_MIN) arenaAllowance.noteLargeData()
-    return this.#policy.bypassesWrite(offset, length)
+    // Only a server with one OSD writes from slots.
+    return this.#policy.bypassesWrite(offset, length, chunks.some(isShared))
       ? this.#stream(this.#directWrites.add(offset, chunks))
       : this.#writeCached(offset, chunks)
   }
