@@ -6,8 +6,9 @@ import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { MessageChannel, type MessagePort } from 'node:worker_threads'
 import { newSharedBudget } from '../../../src/rgw/common/budget-table.ts'
+import { Demand } from '../../../src/rgw/common/threads/demand.ts'
 import type { SharedState } from '../../../src/rgw/common/threads/mod.ts'
-import { GATHERED, MAY_GROW, newTallies, sharedTally } from '../../../src/rgw/common/threads/tally.ts'
+import { MAY_GROW, newTallies, sharedTally } from '../../../src/rgw/common/threads/tally.ts'
 import type { Faults } from '../../faults/injected.ts'
 import type { Partition } from '../../faults/partitions.ts'
 import { memoryPlanOf } from '../../memory/plan.ts'
@@ -52,6 +53,7 @@ export class ThreadedGateway implements HostedDaemon {
     this.#shared = {
       tallies: newTallies(),
       budget: newSharedBudget(count),
+      smallThreads: given.startsAll ? count : given.cores - 1,
       sequencer,
       ticketKeys: randomBytes(48),
       startedMs: performance.now(),
@@ -104,14 +106,13 @@ export class ThreadedGateway implements HostedDaemon {
     }
   }
 
-  /** Watches the threads for a moment. A further thread helps only if there is a connection for it. */
+  /** Watches the threads for a moment. */
   async #isBusy(): Promise<boolean> {
     const { length } = this.#workers
     const activeMs = (): number => this.#workers.reduce((sum, worker) => sum + worker.activeMs, 0) / length
     const [before, sinceMs] = [activeMs(), performance.now()]
     await sleep(CHECK_MS, undefined, { ref: false })
-    const connections = sharedTally(this.#shared.tallies, 'connections')
-    return connections.get() - connections.get(GATHERED) > length && activeMs() - before > BUSY_SHARE * (performance.now() - sinceMs)
+    return new Demand(this.#shared).threads > length && activeMs() - before > BUSY_SHARE * (performance.now() - sinceMs)
   }
 
   async #callAll(...call: ThreadCall): Promise<void> {

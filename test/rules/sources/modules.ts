@@ -143,6 +143,7 @@ export const modules: Readonly<Record<string, Module>> = {
       'service/store.ts',
       'storage/keys/external-key.ts',
       'common/budget-table.ts',
+      'common/threads/demand.ts',
       'common/threads/mod.ts',
       'common/threads/tally.ts',
       'storage/keys/master-keys.ts',

@@ -13,6 +13,8 @@ export type { Tally, TallyName }
 export interface SharedState {
   readonly tallies: SharedArrayBuffer
   readonly budget: SharedArrayBuffer
+  /** The most threads that serve a streak of small requests (demand.ts). */
+  readonly smallThreads: number
   /** One number: the latest sequencer of an event. */
   readonly sequencer: BigInt64Array
   /** Lets any thread resume a TLS session. */

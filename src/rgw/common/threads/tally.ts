@@ -2,7 +2,7 @@
 
 const NAMES = [
   ...(['threads', 'connections', 'requests', 'bodies', 'downloads', 'watchers', 'derivations', 'meters', 'unindexed', 'turns'] as const),
-  ...(['users', 'keys', 'accounts', 'roles', 'buckets', 'classes', 'topics'] as const),
+  ...(['users', 'keys', 'accounts', 'roles', 'buckets', 'classes', 'topics', 'streaks'] as const),
 ]
 export type TallyName = (typeof NAMES)[number]
 
@@ -21,8 +21,6 @@ const TALLY_BYTES = COUNTERS * Int32Array.BYTES_PER_ELEMENT
 
 /** The tally 'threads' counts the further threads that serve clients. This key is set once they may start. */
 export const MAY_GROW = 'g'
-/** The key in the tally 'connections' for connections that would stay on the first thread if there were more threads. */
-export const GATHERED = 's'
 
 export const newTallies = (): SharedArrayBuffer => new SharedArrayBuffer(NAMES.length * TALLY_BYTES)
 

@@ -77,7 +77,7 @@ export class HttpConnection implements RequestSink, BodySource {
   #isStreaming = false
 
   /** @param open returns the socket, which uses `onread` if it can, and emits `data` events otherwise. */
-  constructor(host: ConnectionHost, open: (onread: OnReadOpts) => Socket) {
+  constructor(host: ConnectionHost, open: (onread: OnReadOpts) => Socket, hasMoved = false) {
     this.#host = host
     this.timers = host.env.timers
     this.idleMs = host.limits.idleMs
@@ -104,7 +104,8 @@ export class HttpConnection implements RequestSink, BodySource {
       if (this.#state !== 'serving' || socket.writableLength > 0) this.cut()
     })
     socket.setTimeout(KEEP_ALIVE_MS)
-    this.#awaitHead()
+    // A connection from another thread has had its first request.
+    if (!hasMoved) this.#awaitHead()
   }
 
   /** Aborts when the client disconnects during a request. */

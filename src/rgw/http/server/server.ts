@@ -65,7 +65,7 @@ export class HttpServer implements ConnectionHost {
 
   constructor(options: HttpServerOptions) {
     this.#options = options
-    this.#spread = new Spread({ timers: options.env.timers, log: options.log, accept: (socket, pair) => this.#accept(socket, pair) })
+    this.#spread = new Spread({ timers: options.env.timers, log: options.log, accept: (...given) => this.#accept(...given) })
     this.env = options.env
     this.limits = options.limits
     this.memory = options.memory
@@ -93,9 +93,9 @@ export class HttpServer implements ConnectionHost {
     if (this.#spread.total >= this.limits.maxConnections) socket.destroy()
     return !socket.destroyed && admitClient(socket, this.#options.log)
   }
-  #accept(socket: Socket, pair: KeyPair | undefined): void {
+  #accept(socket: Socket, pair: KeyPair | undefined, hasMoved?: boolean): void {
     if (this.#stopping) socket.destroy()
-    else if (!pair) this.#connect((onread) => this.#keep(readingInto(socket, onread)))
+    else if (!pair) this.#connect((onread) => this.#keep(readingInto(socket, onread)), hasMoved)
     else {
       if (this.#handshakes?.cert !== pair.cert) this.#handshakes = { cert: pair.cert, server: this.#newTlsServer(pair) }
       this.#handshakes.server.emit('connection', this.#keep(socket))
@@ -112,16 +112,17 @@ export class HttpServer implements ConnectionHost {
         this.#spread.count(-1)
       })
   }
-  #connect(open: (onread: OnReadOpts) => Socket): void {
+  #connect(open: (onread: OnReadOpts) => Socket, hasMoved?: boolean): void {
     let socket!: Socket
-    const connection = new HttpConnection(this, (onread) => {
-      socket = open(onread)
-      if (this.env.isBackground) socket.unref()
-      return socket.on('close', () => {
-        this.#connections.delete(connection)
-        this.#spread.notePut(socket, false)
-      })
-    })
+    const connection = new HttpConnection(
+      this,
+      (onread) => {
+        socket = open(onread)
+        if (this.env.isBackground) socket.unref()
+        return socket.on('close', () => this.#connections.delete(connection))
+      },
+      hasMoved,
+    )
     this.#connections.set(connection, socket)
   }
 
@@ -281,6 +282,7 @@ export class HttpServer implements ConnectionHost {
 
   async #stream(answer: S3Response, body: AsyncIterable<Uint8Array>, exchange: Exchange, notes: RequestNotes): Promise<void> {
     const { reply, connection } = exchange
+    this.#spread.demand?.begin(answer.length ?? 0)
     const download = new Download(body, answer, exchange.memory)
     const half = answer.cut ? Math.floor((answer.length ?? 0) / 2) : Number.POSITIVE_INFINITY
     try {

@@ -1,46 +1,36 @@
 // Spreads a gateway's connections over its threads. Only the first thread listens, so the port is as exclusive as any other. A connection
-// goes to the thread that has the fewest, and can move again between two requests.
-//
-// Streams of small PUTs gather on the first thread instead. A thread's concurrent PUTs share one write to the bucket index, so spreading
-// a few of them would only add work for the OSD.
+// goes to the thread that has the fewest, and can move again between two requests, to one of the threads that are in demand.
 import type { Socket } from 'node:net'
 import type { Logger } from '../../../base/mod.ts'
 import type { Timers } from '../../../env/mod.ts'
 import type { KeyPair } from '../../../env/node/certificate-renewal.ts'
 import { detachHandle, type SocketHandle, socketOf } from '../../../env/node/socket-transfer.ts'
+import { Demand } from '../../common/threads/demand.ts'
 import { threads } from '../../common/threads/mod.ts'
-import { GATHERED } from '../../common/threads/tally.ts'
 import type { RequestNotes } from '../request.ts'
 import type { Exchange } from './connection.ts'
 
-const SMALL_BYTES = 32 << 10
-/** This many small PUTs in a row are a stream. */
-const STREAM_PUTS = 16
-/** With more connections, the batches are large enough on several threads. */
-const GATHERED_MAX = 32
 /** A handshake is expensive, so a thread keeps this many more encrypted connections than another. */
 const TLS_EXCESS_MAX = 3
 
 interface SpreadHost {
   readonly timers: Timers
   readonly log: Logger
-  /** Serves a paused socket. @param pair the certificate for its handshake. */
-  accept(socket: Socket, pair: KeyPair | undefined): void
+  /** Serves a paused socket. @param pair the certificate for its handshake. @param hasMoved another thread has served it before. */
+  accept(socket: Socket, pair: KeyPair | undefined, hasMoved?: boolean): void
 }
 
 export class Spread {
   /** In all, and by thread. A connection that is on its way counts for its receiver. */
   readonly #connections = threads.tally('connections')
   readonly #host: SpreadHost
-  /** The number of small PUTs that each connection has sent since its last other request. */
-  readonly #puts = new Map<Socket, number>()
-  #gathered = 0
+  readonly demand = threads.shared && new Demand(threads.shared)
   #reconnecting: Socket | undefined
 
   constructor(host: SpreadHost) {
     this.#host = host
-    threads.define('connection', (handle: SocketHandle, pair: KeyPair | undefined) => {
-      host.accept(socketOf(handle), pair)
+    threads.define('connection', (handle: SocketHandle, pair: KeyPair | undefined, hasMoved: boolean) => {
+      host.accept(socketOf(handle), pair, hasMoved)
       this.count(-1)
     })
   }
@@ -61,53 +51,44 @@ export class Spread {
   }
 
   /** The state of TLS cannot move to another thread, so such a client is asked to reconnect, one client at a time. */
-  beforeRequest(socket: Socket, { connection, reply }: Exchange): void {
-    if (!connection.peer.secure || this.#reconnecting?.destroyed === false || this.#puts.has(socket)) return
+  beforeRequest(socket: Socket, { connection, head, reply }: Exchange): void {
+    if (head.length !== 0) this.demand?.begin(head.length === 'chunked' ? Number.POSITIVE_INFINITY : head.length)
+    if (!connection.peer.secure || this.#reconnecting?.destroyed === false) return
     if (this.#of(threads.index) - this.#of(this.#emptiest()) <= TLS_EXCESS_MAX) return
     this.#reconnecting = socket
     reply.closes = true
   }
 
-  afterRequest(socket: Socket, { connection, body }: Exchange, { operation }: RequestNotes): void {
-    this.notePut(socket, operation === 'PutObject' && body.receivedBytes <= SMALL_BYTES && !socket.destroyed)
-    if (connection.peer.secure || this.#placeOf(socket) === threads.index) return
+  afterRequest(socket: Socket, { connection, body }: Exchange, { operation, sentBytes = 0 }: RequestNotes): void {
+    this.demand?.note(Math.max(body.receivedBytes, sentBytes), operation === 'PutObject')
+    if (connection.peer.secure || this.#place() === threads.index) return
     this.#host.timers.soon(() => {
-      const thread = this.#placeOf(socket)
-      if (thread !== threads.index && connection.isIdle && socket.writable && socket.writableLength === 0) this.#send(socket, thread)
+      const thread = this.#place()
+      if (thread !== threads.index && connection.isIdle && socket.writable && socket.writableLength === 0)
+        this.#send(socket, thread, undefined, true)
     })
-  }
-
-  /** @param isSmallPut false for any other request, and when the socket closes. */
-  notePut(socket: Socket, isSmallPut: boolean): void {
-    if (isSmallPut) this.#puts.set(socket, (this.#puts.get(socket) ?? 0) + 1)
-    else this.#puts.delete(socket)
-    const gathered = threads.isFirst ? Math.min(this.#puts.size, GATHERED_MAX) : 0
-    if (gathered !== this.#gathered) this.#connections.add(gathered - this.#gathered, GATHERED)
-    this.#gathered = gathered
   }
 
   #of(thread: number): number {
     return this.#connections.get(String(thread))
   }
-  #emptiest(): number {
+  #emptiest(among = threads.running): number {
     let best = 0
-    for (let thread = 1; thread < threads.running; thread++) if (this.#of(thread) < this.#of(best)) best = thread
+    for (let thread = 1; thread < among; thread++) if (this.#of(thread) < this.#of(best)) best = thread
     return best
   }
   /** Returns the thread that should have one of this thread's connections. */
-  #placeOf(socket: Socket): number {
-    const puts = this.#puts.get(socket) ?? 0
-    const gathers = threads.isFirst ? puts > 0 && this.#of(0) <= GATHERED_MAX : puts >= STREAM_PUTS && this.#of(0) < GATHERED_MAX
-    if (gathers) return 0
-    const emptiest = this.#emptiest()
-    return this.#of(threads.index) - this.#of(emptiest) > 1 ? emptiest : threads.index
+  #place(): number {
+    const wanted = Math.min(threads.running, this.demand?.threads ?? 1)
+    const emptiest = this.#emptiest(wanted)
+    return threads.index >= wanted || this.#of(threads.index) - this.#of(emptiest) > 1 ? emptiest : threads.index
   }
 
-  #send(socket: Socket, thread: number, pair?: KeyPair): void {
+  #send(socket: Socket, thread: number, pair: KeyPair | undefined, hasMoved = false): void {
     const handle = detachHandle(socket)
     this.count(1, thread)
     try {
-      threads.linkTo(thread).tell('connection', [handle, pair], handle)
+      threads.linkTo(thread).tell('connection', [handle, pair, hasMoved], handle)
     } catch (error) {
       this.count(-1, thread)
       handle.close()
