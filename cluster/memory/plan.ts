@@ -25,8 +25,10 @@ const THREAD = { fixed: 35, flexible: 15, budget: 8 }
 /** The OSD's one thread cannot keep more of them busy. */
 export const GATEWAY_THREADS_MAX = 8
 /** The young generations of a server's threads grow as long as they fit in this part of its limit. */
-const YOUNG_SHARE = 0.1
+const YOUNG_SHARE = 1 / 7
+const SEMI_SPACE_MIB_MIN = 4
 const LARGER_SEMI_SPACES_MIB = [8, 16, 32]
+const USUAL_SERVER_BYTES = 350 * MIB
 const FACTOR_MIN = 0.25
 /** Larger caches and buffers gain nothing. */
 const FACTOR_MAX = 16
@@ -125,8 +127,9 @@ export const canUseThreads = (): boolean =>
   thisRuntime.name === 'Node' && availableParallelism() > 1 && (process.permission?.has('worker') ?? true)
 
 /** Returns half of the young generation of each of a server's threads, in MiB. @param memoryBytes the given or saved limit. */
-export function serverSemiSpaceMib(memoryBytes = defaultLimit(0) ?? 0, cores = availableParallelism()): number {
-  const heaps = 1 + Math.min(cores, GATEWAY_THREADS_MAX)
-  const mib = Number.isFinite(memoryBytes) ? (YOUNG_SHARE * memoryBytes) / (2 * heaps * MIB) : 0
-  return LARGER_SEMI_SPACES_MIB.findLast((size) => size <= mib) ?? SERVER_SEMI_SPACE_MIB
+export function serverSemiSpaceMib(memoryBytes = defaultLimit(USUAL_SERVER_BYTES), cores = availableParallelism()): number {
+  if (memoryBytes === undefined || !Number.isFinite(memoryBytes)) return SERVER_SEMI_SPACE_MIB
+  const heaps = 1 + Math.max(2, Math.min(cores, GATEWAY_THREADS_MAX))
+  const mib = (YOUNG_SHARE * memoryBytes) / (2 * heaps * MIB)
+  return LARGER_SEMI_SPACES_MIB.findLast((size) => size <= mib) ?? SEMI_SPACE_MIB_MIN
 }

@@ -20,5 +20,5 @@ test.runIf(process.platform === 'linux')("it follows a given or saved memory lim
   expect(await sizesWith({}, '--memory', '8G')).toEqual(['--max-semi-space-size=32'])
   expect(await sizesWith({})).toEqual(['--max-semi-space-size=32'])
   expect(await sizesWith({ NODE_OPTIONS: '--max-semi-space-size=2' })).toEqual([])
-  expect(await sizesWith({ MINIO_MEMLIMIT: 'none' })).toEqual(['--max-semi-space-size=4'])
+  expect(await sizesWith({ MINIO_MEMLIMIT: 'none' })).toEqual(['--max-semi-space-size=8'])
 })

@@ -79,9 +79,9 @@ test('a server has a gateway thread for each core, up to 8 and as far as its lim
   expect(plan(4).gatewayBytes).toBeGreaterThan(plan(2).gatewayBytes)
 })
 
-test("a server's young generations grow with its limit, within a tenth of it", () => {
-  const limits = [214, 479, 480, 960, 1920, 2 ** 20, Number.POSITIVE_INFINITY]
-  expect(limits.map((mib) => serverSemiSpaceMib(mib * MIB, 2))).toEqual([4, 4, 8, 16, 32, 32, 4])
+test("a server's young generations grow with its limit, within a seventh of it", () => {
+  const limits = [214, 335, 350, 700, 1400, 2 ** 20, Number.POSITIVE_INFINITY]
+  expect(limits.map((mib) => serverSemiSpaceMib(mib * MIB, 2))).toEqual([4, 4, 8, 16, 32, 32, 8])
   expect(serverSemiSpaceMib(1920 * MIB, 64)).toBe(8)
 })
 

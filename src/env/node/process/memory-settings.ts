@@ -22,8 +22,8 @@ export const semiSpaceOption = (mib: number): string => `${SEMI_SPACE_OPTION}=${
 export const hasSemiSpaceOption = (): boolean =>
   [...process.execArgv, process.env['NODE_OPTIONS'] ?? ''].some((word) => word.replaceAll('_', '-').includes(SEMI_SPACE_OPTION))
 
-/** A server has a heap for each thread, so each gets a small young generation unless its memory limit pays for more. */
-export const SERVER_SEMI_SPACE_MIB = 4
+/** The size for each of a server's threads, unless a memory limit calls for another. */
+export const SERVER_SEMI_SPACE_MIB = 8
 /** Holds the pid of a process whose first option is a size that the program chose itself. */
 const OWN_OPTION_VARIABLE = 'SEPIOLA_SEMI_SPACE_PID'
 
