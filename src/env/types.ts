@@ -35,7 +35,7 @@ export interface Env {
 }
 
 /** @deprecated MD5 and SHA-256 of long messages, computed on other threads. */
-export interface Digests {
+interface Digests {
   /**
    * Begins a digest. If the result is undefined, synchronously or not, the caller must hash the message itself.
    * @param length the approximate length of the message.
@@ -46,7 +46,7 @@ export interface Digests {
  * A digest in progress. Make one call at a time, and finish with `end` or `drop`. Calls reject with SepiolaError EIO if the thread has
  * failed.
  */
-export interface RunningDigests {
+interface RunningDigests {
   /** Resolves when the bytes have been copied, which is before they are hashed. */
   update(bytes: Uint8Array): Promise<void>
   end(): Promise<MessageDigests>
@@ -54,7 +54,7 @@ export interface RunningDigests {
   drop(): void
 }
 /** The digests of a message, in hexadecimal. */
-export interface MessageDigests {
+interface MessageDigests {
   readonly md5: string
   readonly sha256: string | undefined
 }

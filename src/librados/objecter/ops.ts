@@ -30,7 +30,7 @@ import type {
 import { STAT_FIELDS } from '../types.ts'
 import { cookieFields } from './cookies.ts'
 
-export type WireResult = pb.OpResult
+type WireResult = pb.OpResult
 
 /** @throws TypeError for an invalid payload, which would otherwise fail later, where the caller cannot see the error. */
 export function asChunks(data: Payload): Chunks {

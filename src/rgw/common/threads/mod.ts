@@ -31,7 +31,7 @@ export interface Membership {
 
 type Step = () => Promise<void>
 
-export class GatewayThreads {
+class GatewayThreads {
   index = 0
   /** Undefined if the gateway can have only one thread. */
   shared: SharedState | undefined

@@ -1,6 +1,7 @@
 // An S3 client whose retries do not wait, a server that answers from a function, and servers on loopback.
 import { once } from 'node:events'
 import type { AddressInfo, Server, Socket } from 'node:net'
+import type { Env } from '../../../../src/env/mod.ts'
 import { createNodeEnv } from '../../../../src/env/node/mod.ts'
 import { type OpenResponse, S3Client, type S3Endpoint, type SignedRequest, type Transport } from '../../../../src/rgw/remote/mod.ts'
 
@@ -9,7 +10,7 @@ const after = (_ms: number, act: () => void) => {
   queueMicrotask(act)
   return { cancel() {} }
 }
-export const env = { ...real, timers: Object.assign(Object.create(real.timers), { after }) }
+export const env: Env = { ...real, timers: Object.assign(Object.create(real.timers), { after }) }
 export const ENDPOINT = { url: 'http://server', accessKey: 'KEY', secretKey: 'secret' }
 /** The headers of a right response about an object. */
 export const OBJECT = { 'x-amz-request-id': '1', etag: '"1"' }
