@@ -20,7 +20,11 @@ const asValue: OutputReader = (value) => ({ value })
 const asPairs: OutputReader = (output) => ({ pairs: pairsOf(new Reader(output)) })
 const asPage: OutputReader = (output, { code, prefix, packed }) => {
   const r = new Reader(output)
-  if (packed) return { data: r.raw(Math.max(0, output.length - 1)), more: r.bool() }
+  if (packed) {
+    // Ceph repeats the page if the operation also reads data from an erasure-coded pool.
+    for (let fields = 2 * r.u32(); fields > 0; fields--) r.skip(r.u32())
+    return { data: output.subarray(0, r.offset), more: r.bool() }
+  }
   return { pairs: code === OpCode.omapGet || prefix ? pairsOf(r) : r.list(() => ({ key: r.str() })), more: r.bool() }
 }
 

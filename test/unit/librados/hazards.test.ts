@@ -51,6 +51,8 @@ test.each<Build>([
   (op) => op.rollback(1).write(data),
   (op) => op.write(data).write(data, 9),
   (op) => op.exec('lock', 'assert_locked').cmpExt(data, 0),
+  () => new ReadSteps().read().exec('hello', 'say_hello'),
+  () => new ReadSteps().sparseRead().exec('hello', 'say_hello'),
 ])('a combination that harms only an erasure-coded pool is refused there, case %#', (build) => {
   expect(translate(build)).toHaveLength(2)
   expect(() => translate(build, [], true)).toThrow(/step 2 .*erasure-coded/)
@@ -70,6 +72,14 @@ test('an empty sparse read of Ceph 16 is decoded, and an invalid output fails on
 test('a removal may follow a write only without a snapshot context', () => {
   expect(translate((op) => op.create().remove())).toHaveLength(2)
   expect(() => translate((op) => op.create().remove(), [4])).toThrow('step 2 (remove)')
+  expect(() => translate((op) => op.exec('numops', 'add').remove(), [4])).toThrow('step 2 (remove)')
+  expect(translate((op) => op.exec('lock', 'assert_locked').remove(), [4])).toHaveLength(2)
+})
+
+test('a packed page that Ceph returns twice is read once', () => {
+  const page = Uint8Array.of(1, 0, 0, 0, 1, 0, 0, 0, 0x6b, 0, 0, 0, 0)
+  const reply = { result: 0, rvals: [0], outputs: [Uint8Array.of(...page, 1, ...page, 1)] } as unknown as ReceivedOsdOpReply
+  expect(outcomeOf(new ReadSteps().omapGetPacked().ops, reply)).toMatchObject({ data: [page], results: [{ more: true }] })
 })
 
 test.each<[string, Build]>([
