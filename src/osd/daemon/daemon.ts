@@ -427,7 +427,8 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
 
   onMessage(session: Session, message: Message): void {
     if (!this.isRunning) return
-    if (message.type === 'OsdLoans') return void this.loans.update(this.gate.of(session).caller, message.body)
+    if (message.type === 'OsdLoans' && this.gate.of(session).mayBorrow)
+      return void this.loans.update(this.gate.of(session).caller, message.body)
     if (CLIENT_MESSAGES.has(message.type)) {
       this.admit(session, message.data.length, (message.body as { epoch: number }).epoch, (done) => this.#serve(session, message, done))
       return
