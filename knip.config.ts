@@ -18,8 +18,7 @@ const loadedByPath = [
   'test/bench/{fixtures/one-file,works/*-load}.ts',
   'test/clients/programs/*-round.ts',
   'test/{platforms/tour,powercut/load,samples/output-matches,support/containers/testcontainers}.ts',
-  'test/sim/runs/loans/run.ts',
-  'test/sim/runs/{backup/run,migration,server/run,unreadable}.ts',
+  'test/sim/runs/{backup/run,loans/run,migration,server/run,unreadable}.ts',
 ]
 
 export default {

@@ -3,8 +3,6 @@
 export { decodeName, nameBytes } from '../base/mod.ts'
 export { type PoolVariable, Rados, type TellCommand } from './client.ts'
 export type { ConnectOptions } from './connect.ts'
-/** @internal */
-export type * from './contract/local.ts'
 export * from './deprecated.ts'
 export { type Anchor, KeepAlive } from './objecter/keep-alive.ts'
 export { BYTES_IN_FLIGHT_MAX, OPS_IN_FLIGHT_MAX } from './objecter/objecter.ts'

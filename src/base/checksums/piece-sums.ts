@@ -8,6 +8,9 @@ import { xxh32 } from './xxhash.ts'
 
 export const PIECE_BYTES = 4096
 
+/** Rounds a length up to a multiple of PIECE_BYTES. */
+export const wholeBlocks = (bytes: number): number => Math.ceil(bytes / PIECE_BYTES) * PIECE_BYTES
+
 /** Caches the checksums of data that will never change. They are reused later without verification. */
 export function noteSums(data: Uint8Array, sums: Uint32Array): void {
   ensureMetadata(data.buffer).summed = { from: data.byteOffset, length: data.byteLength, sums }

@@ -1,7 +1,7 @@
 // The data of one RADOS object, which a server's OSD writes to reserved blocks piece by piece. If the OSD cannot use those blocks in the
 // end, because it has restarted or has gained a replica, the client reads them back and sends an ordinary write.
 import { OpCode } from '../../../proto/mod.ts'
-import { allocateBytes, assert, errno, hashPieces, isBytes, isInSlot, PIECE_BYTES } from '../../base/mod.ts'
+import { allocateBytes, assert, errno, hashPieces, isBytes, isInSlot, PIECE_BYTES, wholeBlocks } from '../../base/mod.ts'
 import { RadosError } from '../contract/calls.ts'
 import type { Staging } from '../contract/local.ts'
 import type { OperationReply } from '../ports/osds.ts'
@@ -71,7 +71,7 @@ export class StagedObject implements Staging {
 }
 
 async function readBack(piece: Piece): Promise<Uint8Array> {
-  const bytes = isBytes(piece) ? piece : await piece.read(0, allocateBytes(Math.ceil(piece.end / PIECE_BYTES) * PIECE_BYTES))
+  const bytes = isBytes(piece) ? piece : await piece.read(0, allocateBytes(wholeBlocks(piece.end)))
   if (!bytes) throw new RadosError('EAGAIN', 'the OSD no longer has the data of an unfinished upload; send it again', { retriable: true })
   return bytes
 }

@@ -15,7 +15,6 @@ import { type AccountBudget, MemoryAccount, MINIMUM_BYTES, type Reclaimable } fr
 import { Turns } from './turns.ts'
 
 export { type BudgetShare, newSharedBudget } from './budget-table.ts'
-export { type MemoryAccount, MINIMUM_BYTES, memoryExhausted, type Reclaimable } from './memory-account.ts'
 
 /** A client that has made no progress for this long is stalled. The time shrinks as the queue grows. */
 const STALLED_MS = 1000

@@ -1,7 +1,7 @@
 // Reads a request document into memory, within the gateway's memory budget.
 import { joinChunks } from '../../base/mod.ts'
 import { ChunkList } from '../common/chunk-list.ts'
-import { MINIMUM_BYTES, memoryExhausted, type Reclaimable } from '../common/memory-budget.ts'
+import { MINIMUM_BYTES, memoryExhausted, type Reclaimable } from '../common/memory-account.ts'
 import type { RawBody } from './request.ts'
 
 /** A document is in memory as chunks or bytes, and in its parsed form. */

@@ -5,7 +5,7 @@ import type { Random } from '../../env/mod.ts'
 import { isPlainPath, percentDecode, type SignedHead } from '../access/signatures/canonical.ts'
 import { S3Error } from '../common/errors.ts'
 import { toHex } from '../common/hex.ts'
-import type { MemoryAccount } from '../common/memory-budget.ts'
+import type { MemoryAccount } from '../common/memory-account.ts'
 import type { DirectReads } from '../common/upload.ts'
 
 export const KEY_MAX_BYTES = 1024

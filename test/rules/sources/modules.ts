@@ -90,6 +90,7 @@ export const modules: Readonly<Record<string, Module>> = {
     imports: [...COMMON, ...MAPS, 'src/msg', 'src/ceph', 'src/datadir'],
     publicFiles: [
       'types.ts',
+      'contract/local.ts',
       'call-limits.ts',
       'objecter/cookies.ts',
       'pool/holes.ts',

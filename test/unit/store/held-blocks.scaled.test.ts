@@ -127,7 +127,7 @@ class Model {
     })
   }
 
-  /** Replaces an object with the oldest reserved pieces, up to one that ends inside a block. */
+  /** Replaces an object with the oldest reserved pieces, up to the first piece that ends inside a block. */
   #commit(n: number): Promise<void> {
     const pieces = this.#reserved.splice(0, this.#reserved.findIndex(({ data }) => data.length % BLOCK !== 0) + 1 || 3)
     const data = pieces.map((piece) => piece.data)

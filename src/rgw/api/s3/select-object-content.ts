@@ -1,6 +1,6 @@
 // SelectObjectContent (POST /bucket/key?select): runs an SQL query on an object. It requires the same permission as GetObject.
 
-import { type MemoryAccount, memoryExhausted } from '../../common/memory-budget.ts'
+import { type MemoryAccount, memoryExhausted } from '../../common/memory-account.ts'
 import { readDocument } from '../../http/verified-body.ts'
 import { ownBucket } from '../../service/calls/authorize.ts'
 import type { Operation } from '../../service/calls/call.ts'

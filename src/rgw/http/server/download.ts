@@ -3,7 +3,7 @@
 // The socket never holds a chunk of the body. It receives only what the kernel accepts immediately, or a small copy. The chunk can
 // therefore be dropped while the client is stalled, and be read again when the client continues.
 import { copyBytes, EMPTY_BYTES, isInterruption, logFailure, processLog, releaseBuffer } from '../../../base/mod.ts'
-import type { MemoryAccount, Reclaimable } from '../../common/memory-budget.ts'
+import type { MemoryAccount, Reclaimable } from '../../common/memory-account.ts'
 import type { S3Response } from '../response.ts'
 import type { Reply } from './reply.ts'
 

@@ -3,7 +3,7 @@
 import type { Timers } from '../../../env/mod.ts'
 import { ChunkList } from '../../common/chunk-list.ts'
 import { S3Error } from '../../common/errors.ts'
-import type { MemoryAccount } from '../../common/memory-budget.ts'
+import type { MemoryAccount } from '../../common/memory-account.ts'
 import type { RawBody } from '../request.ts'
 
 export interface BodySource {

@@ -4,7 +4,7 @@
 // the same operation as the metadata. It is read again later only if memory is short or the lease is lost. That read fails if the object
 // has been replaced, and never returns other data.
 import { EMPTY_BYTES, markExclusive, releaseBuffer } from '../../../base/mod.ts'
-import { MINIMUM_BYTES, type Reclaimable } from '../../common/memory-budget.ts'
+import { MINIMUM_BYTES, type Reclaimable } from '../../common/memory-account.ts'
 import type { OpenedObject, ReadRange } from '../../storage/buckets/heads.ts'
 import { decrypted } from '../../storage/buckets/key-stream.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'

@@ -1,7 +1,7 @@
 // Reads head objects, which hold an S3 object's metadata, its first bytes and the location of the remaining bytes.
 import { pb } from '../../../../proto/mod.ts'
 import { EMPTY_BYTES, isBytes, isError, SepiolaError } from '../../../base/mod.ts'
-import type { Lease } from '../../../librados/mod.ts'
+import type { Lease } from '../../../librados/contract/local.ts'
 import { isCode, isMissingData, S3Error } from '../../common/errors.ts'
 import type { MemoryAccount } from '../../common/memory-account.ts'
 import type { IoCtx } from '../../common/rados.ts'

@@ -1,6 +1,6 @@
 // The common interface of the two ways of storing an upload's pieces: sent-pieces.ts and staged-pieces.ts.
 import type { Chunks } from '../../../../base/mod.ts'
-import type { Staging } from '../../../../librados/mod.ts'
+import type { Staging } from '../../../../librados/contract/local.ts'
 import type { ByteBudget } from '../../../common/byte-budget.ts'
 import type { SlowUploads } from './slow-uploads.ts'
 import type { UploadBuffer } from './upload-buffer.ts'
@@ -32,6 +32,8 @@ export interface Destination {
   /** The maximum size of the head. All other bytes are in stripes. */
   readonly headSize: number
   readonly head: HeadData
+  /** Whether the pieces should be collected in slots. */
+  readonly takesSlots: boolean
   /** The bytes in memory that `flush` would write. */
   readonly heldBytes: number
   /** Takes over the next piece. It is within one stripe, and only the last piece may end inside a block. */

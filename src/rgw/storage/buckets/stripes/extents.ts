@@ -9,10 +9,11 @@ import {
   returnSlot,
   SLOT_BYTES,
   takeSlot,
+  wholeBlocks,
 } from '../../../../base/mod.ts'
-import type { Lease } from '../../../../librados/mod.ts'
+import type { Lease } from '../../../../librados/contract/local.ts'
 import { isCode, lostData, MissingData } from '../../../common/errors.ts'
-import type { MemoryAccount } from '../../../common/memory-budget.ts'
+import type { MemoryAccount } from '../../../common/memory-account.ts'
 import type { IoCtx } from '../../../common/rados.ts'
 import type { StoreContext } from '../context.ts'
 import { type Piece, stripeName, stripesOf } from '../layout.ts'
@@ -64,9 +65,8 @@ export const takePiece = (pacing: Pacing | undefined, bytes: number): number =>
 /** A read up to this size is cheaper through the OSD than under a lease. */
 export const UNLEASED_BYTES = 128 << 10
 
-/** @internal Reads bytes [from, to) of a leased object. @returns the offset from which the rest must be read through the OSD. */
+/** Reads bytes [from, to) of a leased object. @returns the offset from which the rest must be read through the OSD. */
 export async function* readLeased(lease: Lease, from: number, to: number, pacing: Pacing): AsyncGenerator<Uint8Array, number> {
-  const wholeBlocks = (bytes: number): number => Math.ceil(bytes / PIECE_BYTES) * PIECE_BYTES
   const end = Math.min(to, lease.end)
   let at = from
   while (at < end) {

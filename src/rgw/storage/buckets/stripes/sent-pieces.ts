@@ -7,6 +7,7 @@ import type { Destination, StripeWriterOptions, TrackWrite } from './destination
 import type { UploadBuffer } from './upload-buffer.ts'
 
 export class SentPieces implements Destination {
+  readonly takesSlots = false
   headSize: number
   heldBytes = 0
   readonly #context: StoreContext

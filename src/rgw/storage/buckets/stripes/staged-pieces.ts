@@ -1,6 +1,6 @@
 // Stores an upload's pieces on a server's own OSD. Each piece goes from its slot to reserved blocks, and one transaction commits all pieces
 // of a head or a stripe. The head needs no memory, so it can hold a whole object of moderate size, which then needs no garbage collection.
-import type { Staging } from '../../../../librados/mod.ts'
+import type { Staging } from '../../../../librados/contract/local.ts'
 import type { IoCtx } from '../../../common/rados.ts'
 import type { StoreContext } from '../context.ts'
 import { stripeName } from '../layout.ts'
@@ -13,6 +13,7 @@ const WHOLE_BYTES_MAX = 16 << 20
 
 export class StagedPieces implements Destination {
   readonly headSize: number
+  readonly takesSlots = true
   readonly heldBytes = 0
   readonly #pool: IoCtx
   readonly #options: StripeWriterOptions

@@ -112,7 +112,7 @@ export class StripeWriter implements Disposable {
     const offset = position % stripeSize
     const left = expectedBytes > position ? expectedBytes - position : SLOT_BYTES
     const maxBytes = Math.min(left, SLOT_BYTES - (offset % SLOT_BYTES), stripeSize - offset)
-    this.#buffer = new UploadBuffer(this.#memory, maxBytes, this.#destination instanceof StagedPieces)
+    this.#buffer = new UploadBuffer(this.#memory, maxBytes, this.#destination.takesSlots)
     return this.#buffer
   }
 
