@@ -1,7 +1,7 @@
 // Leased and reserved blocks of a block store against a model, through overwrites, deletions, clones, shrinks and power cuts.
 import assert from 'node:assert/strict'
 import { expect, test } from 'vitest'
-import { hashPieces } from '../../../src/base/mod.ts'
+import { hashPieces, wholeBlocks } from '../../../src/base/mod.ts'
 import { SimRandom, SimWorld } from '../../../src/env/sim/mod.ts'
 import { type BlockStore, fsckBlockStore, type HeldBlocks, mkfsBlockStore, openBlockStore, type StoreOp } from '../../../src/store/mod.ts'
 import { stamped } from '../../support/bytes.ts'
@@ -17,7 +17,6 @@ const NOTHING = Buffer.alloc(0)
 const SEEDS = Array.from({ length: sized({ short: 1, long: 8, release: 100 }) }, (_, n) => n + 1)
 
 const at = (n: number) => ({ cid: CID, oid: { hash: n, namespace: '', name: `o${n}`, snap: 0 } })
-const wholeBlocks = (bytes: number): number => Math.ceil(bytes / BLOCK) * BLOCK
 const spaceOf = (all: readonly Buffer[]): number => all.reduce((sum, { length }) => sum + wholeBlocks(length), 0)
 
 interface Held {
@@ -223,7 +222,7 @@ async function play(isSmall: boolean, story: (model: Model) => Promise<unknown>)
   const model = new Model(1, isSmall)
   // With less, the gap before the log keeps the shrinker trying.
   model.shrinkMinBytes = MIB
-  for (const part of [() => model.start(), () => story(model), () => model.checkSpaceReturns()]) await model.world.run(part())
+  for (const part of [() => model.start(), () => story(model), () => model.checkSpaceReturns()]) await model.world.run(part(), 3_600_000)
   return model.counts
 }
 
@@ -233,6 +232,16 @@ test('the file shrinks when the lease on a deleted object ends', async () => {
 
 test('the file shrinks when reserved blocks are given up', async () => {
   expect(await play(false, (model) => model.reserve(4 * MIB))).toMatchObject({ refused: 0 })
+})
+
+test.for(['leased', 'reserved'])('the file shrinks promptly after %s blocks have held its end for a long time', async (kind) => {
+  const counts = await play(false, async (model) => {
+    await model.write(0, 0, 8 * MIB)
+    await (kind === 'leased' ? model.write(1, 0, MIB).then(() => model.lease(1, 0, MIB)) : model.reserve(MIB))
+    await model.remove(0)
+    await model.world.sleep(1_200_000)
+  })
+  expect(counts).toMatchObject({ refused: 0, revoked: 0 })
 })
 
 test.for(['write', 'reserve'] as const)('a lease is kept if a checkpoint frees enough space for a %s', async (kind) => {

@@ -47,11 +47,16 @@ export class Pacer {
     this.#awakeMs = this.#env.clock.monotonic()
   }
 
+  /** Ends the current delay or pause. */
+  wake(): void {
+    this.#sleep?.timer.cancel()
+    this.#sleep?.wake()
+  }
+
   /** Resolves when the task has finished its current step. */
   async stop(): Promise<void> {
     this.isStopped = true
-    this.#sleep?.timer.cancel()
-    this.#sleep?.wake()
+    this.wake()
     await this.#task
   }
 }

@@ -17,8 +17,10 @@ export class Shrinker {
   readonly #onShrunk: () => Promise<void>
   /** The most data blocks that the store has held since it last shrank. */
   #mostDataBlocks = 0
-  /** The delay grows while blocks cannot be moved, for example because they are damaged. */
+  /** The delay grows while blocks cannot be moved, for example because they are damaged or lent. */
   #delayMs: number
+  /** The block at which the last attempt got stuck. The delay ends when it becomes free. */
+  #obstacle: number | undefined
 
   constructor(host: RelocationHost, env: PacerEnv, onShrunk: () => Promise<void>) {
     this.#host = host
@@ -27,10 +29,15 @@ export class Shrinker {
     this.#delayMs = host.state.tunables.shrinkDelayMs
   }
 
-  /** Schedules a shrink if the file is too long. It is called after the mount and after each checkpoint. */
+  /** Schedules a shrink if the file is too long. It is called after the mount, and whenever blocks have become free. */
   consider(): void {
-    const { allocator, totals } = this.#host.state
+    const { allocator, totals, tunables } = this.#host.state
     this.#mostDataBlocks = Math.max(this.#mostDataBlocks, totals.blocks)
+    if (this.#obstacle !== undefined && !allocator.isUsed(this.#obstacle)) {
+      this.#obstacle = undefined
+      this.#delayMs = tunables.shrinkDelayMs
+      this.#pacer.wake()
+    }
     if (!this.#pacer.isIdle || !this.#isTooLong(allocator.usedBlocks)) return
     allocator.mostUsedBlocks = allocator.usedBlocks
     this.#pacer.start(
@@ -84,6 +91,7 @@ export class Shrinker {
     allocator.ceiling = allocator.totalBlocks
     const isStuck = file.blocks >= before && this.#isTooLong(allocator.usedBlocks)
     this.#delayMs = isStuck ? Math.min(retryMsMax, 4 * this.#delayMs + 1) : tunables.shrinkDelayMs
+    this.#obstacle = isStuck ? allocator.usedEnd - 1 : undefined
     if (file.blocks >= before) return
     if (!this.#isTooLong(allocator.usedBlocks)) this.#mostDataBlocks = totals.blocks
     log.info({ fromBytes: before * blockBytes, toBytes: file.blocks * blockBytes }, 'shrank the block file')
