@@ -43,6 +43,21 @@ describe.runIf(canSeeThreads)('gateway threads', () => {
     expect(await late).toEqual(Array(12).fill('200 '))
   })
 
+  test('idle connections do not keep the busy connections from spreading', async () => {
+    await using gateway = new ThreadedServer()
+    await gateway.start({ SEPIOLA_GATEWAY_THREADS: '2', MINIO_BROWSER: 'off', MINIO_DEFAULT_BUCKETS: 'photos' })
+    await expect.poll(gateway.spread, PATIENTLY).toEqual([6, 6])
+    const afterPuts = (count: number, body: string) => async (): Promise<number[]> => {
+      await Promise.all(gateway.connections.slice(0, count).map((one, n) => one.ok(`PUT /photos/${n}`, { body })))
+      return gateway.loops().sort((a, b) => a - b)
+    }
+    await expect.poll(afterPuts(12, 'small'), { ...PATIENTLY, interval: 1 }).toEqual([12])
+    const afterLargePuts = afterPuts(4, 'large'.repeat(10_000))
+    // The other eight connections still count as active during these requests.
+    for (let n = 0; n < 5; n++) await afterLargePuts()
+    await expect.poll(afterLargePuts, PATIENTLY).toEqual([2, 10])
+  })
+
   test('load adds a thread, which serves HTTPS with the current certificate on a port that no other server can take', async () => {
     await using gateway = new ThreadedServer()
     const install = (name: string): string => {

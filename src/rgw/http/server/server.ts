@@ -120,7 +120,11 @@ export class HttpServer implements ConnectionHost {
       (onread) => {
         socket = open(onread)
         if (this.env.isBackground) socket.unref()
-        return socket.on('close', () => this.#connections.delete(connection))
+        this.#spread.activate(socket)
+        return socket.on('close', () => {
+          this.#connections.delete(connection)
+          this.#spread.deactivate(socket)
+        })
       },
       hasMoved,
     )

@@ -1,8 +1,9 @@
 // Spreads a gateway's connections over its threads. Only the first thread listens, so the port is as exclusive as any other. A connection
-// goes to the thread that has the fewest, and can move again between two requests, to one of the threads that are in demand.
+// goes to the thread that has the fewest active connections, and can move again between two requests, to a thread that is in demand.
 import type { Socket } from 'node:net'
 import type { Logger } from '../../../base/mod.ts'
-import type { Timers } from '../../../env/mod.ts'
+import { ChurnMap } from '../../../base/mod.ts'
+import type { TimerHandle, Timers } from '../../../env/mod.ts'
 import type { KeyPair } from '../../../env/node/certificate-renewal.ts'
 import { detachHandle, type SocketHandle, socketOf } from '../../../env/node/socket-transfer.ts'
 import { Demand } from '../../common/threads/demand.ts'
@@ -12,6 +13,8 @@ import type { Exchange } from './connection.ts'
 
 /** A handshake is expensive, so a thread keeps this many more encrypted connections than another. */
 const TLS_EXCESS_MAX = 3
+/** A connection stays active for one or two of these periods after a request. */
+const ACTIVE_MS = 1000
 
 interface SpreadHost {
   readonly timers: Timers
@@ -23,6 +26,11 @@ interface SpreadHost {
 export class Spread {
   /** In all, and by thread. A connection that is on its way counts for its receiver. */
   readonly #connections = threads.tally('connections')
+  /** The same for active connections. An idle connection in a client's pool must not push busy connections off its thread. */
+  readonly #load = threads.tally('active')
+  /** This thread's active connections, each with the periods that it has left. */
+  readonly #active = new ChurnMap<Socket, number>()
+  #timer: TimerHandle | undefined
   readonly #host: SpreadHost
   readonly demand = threads.shared && new Demand(threads.shared)
   #reconnecting: Socket | undefined
@@ -31,16 +39,41 @@ export class Spread {
     this.#host = host
     threads.define('connection', (handle: SocketHandle, pair: KeyPair | undefined, hasMoved: boolean) => {
       host.accept(socketOf(handle), pair, hasMoved)
-      this.count(-1)
+      this.#countInTransit(-1)
     })
   }
 
   get total(): number {
     return this.#connections.get()
   }
+
   count(change: number, thread = threads.index): void {
     this.#connections.add(change)
     this.#connections.add(change, String(thread))
+  }
+  #countInTransit(change: number, thread = threads.index): void {
+    this.count(change, thread)
+    this.#load.add(change, String(thread))
+  }
+
+  /** Counts a connection as active, from the end of its handshake. */
+  activate(socket: Socket, periods = 2): void {
+    if (!threads.shared || socket.destroyed) return
+    if (this.#active.get(socket) === undefined) this.#load.add(1, String(threads.index))
+    this.#active.set(socket, periods)
+    this.#timer ??= this.#host.timers.every(ACTIVE_MS, () => this.#age())
+  }
+  deactivate(socket: Socket): void {
+    if (this.#active.delete(socket)) this.#load.add(-1, String(threads.index))
+    if (this.#active.size > 0) return
+    this.#timer?.cancel()
+    this.#timer = undefined
+  }
+  #age(): void {
+    for (const [socket, periods] of [...this.#active]) {
+      if (periods > 1) this.#active.set(socket, periods - 1)
+      else this.deactivate(socket)
+    }
   }
 
   /** Gives a new connection to a thread. */
@@ -52,6 +85,7 @@ export class Spread {
 
   /** The state of TLS cannot move to another thread, so such a client is asked to reconnect, one client at a time. */
   beforeRequest(socket: Socket, { connection, head, reply }: Exchange): void {
+    this.activate(socket, Number.POSITIVE_INFINITY)
     if (head.length !== 0) this.demand?.begin(head.length === 'chunked' ? Number.POSITIVE_INFINITY : head.length)
     if (!connection.peer.secure || this.#reconnecting?.destroyed === false) return
     if (this.#of(threads.index) - this.#of(this.#emptiest()) <= TLS_EXCESS_MAX) return
@@ -60,6 +94,7 @@ export class Spread {
   }
 
   afterRequest(socket: Socket, { connection, body }: Exchange, { operation, sentBytes = 0 }: RequestNotes): void {
+    this.activate(socket)
     this.demand?.note(Math.max(body.receivedBytes, sentBytes), operation === 'PutObject')
     if (connection.peer.secure || this.#place() === threads.index) return
     this.#host.timers.soon(() => {
@@ -70,11 +105,12 @@ export class Spread {
   }
 
   #of(thread: number): number {
-    return this.#connections.get(String(thread))
+    return this.#load.get(String(thread))
   }
   #emptiest(among = threads.running): number {
+    const open = (thread: number): number => this.#connections.get(String(thread))
     let best = 0
-    for (let thread = 1; thread < among; thread++) if (this.#of(thread) < this.#of(best)) best = thread
+    for (let thread = 1; thread < among; thread++) if ((this.#of(thread) - this.#of(best) || open(thread) - open(best)) < 0) best = thread
     return best
   }
   /** Returns the thread that should have one of this thread's connections. */
@@ -86,11 +122,12 @@ export class Spread {
 
   #send(socket: Socket, thread: number, pair: KeyPair | undefined, hasMoved = false): void {
     const handle = detachHandle(socket)
-    this.count(1, thread)
+    this.deactivate(socket)
+    this.#countInTransit(1, thread)
     try {
       threads.linkTo(thread).tell('connection', [handle, pair, hasMoved], handle)
     } catch (error) {
-      this.count(-1, thread)
+      this.#countInTransit(-1, thread)
       handle.close()
       this.#host.log.warn({ err: String(error) }, 'cannot pass a connection to another thread')
     }
