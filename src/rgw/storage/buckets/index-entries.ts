@@ -1,4 +1,5 @@
 // Batches the completions of one bucket, and writes them to its shards. A pending entry is removed once its change is durable there.
+import { threads } from '../../common/threads/mod.ts'
 import type { StoreContext } from './context.ts'
 import { type PendingEntry, type PendingWriter, Progress } from './index-pending.ts'
 import type { Bucket } from './layout.ts'
@@ -72,7 +73,7 @@ export class EntryWriter {
       if (change.version > (newest.get(change.key)?.version ?? -1)) newest.set(change.key, change)
     }
     try {
-      await this.#shards.apply(bucket, [...newest.values()])
+      await threads.inTurn(() => this.#shards.apply(bucket, [...newest.values()]), `index of ${bucket.id}`)
       for (const { pending } of batch) this.#pendings.end(pending.key, pending.tag)
     } catch (error) {
       for (const { pending } of batch) this.#pendings.giveUp(pending.key, pending.tag, error)
