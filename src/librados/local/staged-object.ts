@@ -1,7 +1,7 @@
 // The data of one RADOS object, which a server's OSD writes to reserved blocks piece by piece. If the OSD cannot use those blocks in the
 // end, because it has restarted or has gained a replica, the client reads them back and sends an ordinary write.
 import { OpCode } from '../../../proto/mod.ts'
-import { allocateBytes, assert, errno, hashPieces, isBytes, isInSlot, PIECE_BYTES, wholeBlocks } from '../../base/mod.ts'
+import { allocateBytes, assert, errno, errorText, hashPieces, isBytes, isInSlot, PIECE_BYTES, wholeBlocks } from '../../base/mod.ts'
 import { RadosError } from '../contract/calls.ts'
 import type { Staging } from '../contract/local.ts'
 import type { OperationReply } from '../ports/osds.ts'
@@ -42,7 +42,8 @@ export class StagedObject implements Staging {
     const step: WireOp = { code: OpCode.stage, dataLen: bytes.length }
     if (isInSlot(bytes)) step.value = new Uint8Array(hashPieces(bytes).buffer)
     const reply = await this.#submit({ ops: [step], data: [bytes] })
-    if (reply.result < 0 && !isDeclined(reply)) throw RadosError.of(reply.result, 'the OSD cannot store the data of an upload')
+    if (reply.result < 0 && !isDeclined(reply))
+      throw RadosError.of(reply.result, `the OSD cannot store the data of an upload: ${errorText(reply.result)}`)
     const record = reply.results[0]?.value
     const loan = record?.length ? this.#local.borrow(record, 0) : undefined
     if (loan) this.#loans.push(loan)

@@ -187,6 +187,8 @@ export function s3ErrorOf(error: unknown): S3Error {
     if (error.code === 'EPERM' || error.code === 'EACCES') return new S3Error('InternalError', LACKS_CAPABILITY, {}, { cause: error })
     if (error.code === 'EIO') return new S3Error('InternalError', UNREADABLE, {}, { cause: error })
     if (error.code === 'ESHUTDOWN') return unreachable('the gateway is on the blocklist, or its connection is closed', error)
+    if (error.retriable && error.code === 'EAGAIN')
+      return new S3Error('SlowDown', 'The request to the storage cluster was interrupted. Send it again.', {}, { cause: error })
     if (error.retriable) return new S3Error('SlowDown', 'The request to the storage cluster timed out. Try again.', {}, { cause: error })
   }
   return new S3Error('InternalError', undefined, {}, { cause: error })
