@@ -31,7 +31,7 @@ const fileWith = (path: string, direct: DirectFile): StreamingFile =>
   new StreamingFile(new CachedFile(openSync(path, 'r+'), path), direct, streaming())
 
 describe('the choice of the way', () => {
-  test('leaves in the cache what comes at 60 MiB a second, and the first 16 MiB of what comes faster', () => {
+  test('leaves in the cache what comes at 15 MiB a second, and the first 16 MiB of what comes faster', () => {
     let now = 0
     const choice = new CachePolicy(() => now)
     const ways = (count: number, everyMs: number): boolean[] =>
@@ -39,11 +39,11 @@ describe('the choice of the way', () => {
         now += everyMs
         return choice.bypassesWrite(0, 4 * MIB)
       })
-    expect(ways(100, 67)).not.toContain(true)
+    expect(ways(100, 267)).not.toContain(true)
     now += 1000
     expect(ways(6, 0)).toEqual([false, false, false, false, true, true])
-    expect(ways(100, 50)).not.toContain(false)
-    expect(ways(1, 1000)).toEqual([false])
+    expect(ways(100, 200)).not.toContain(false)
+    expect(ways(1, 4000)).toEqual([false])
   })
 
   test('sends nothing past it that is small, or not of whole blocks', () => {

@@ -5,9 +5,9 @@ import { DIRECT_UNIT } from './direct-file.ts'
 
 /** Smaller I/O always uses the cache. The file is tracked in regions of this size. */
 export const LARGE_BYTES = 512 << 10
-/** Large writes count as a stream once they are this far ahead of a rate of 64 MiB per second. */
+/** Large writes count as a stream once they are this far ahead of a rate that even a slow machine exceeds through the cache. */
 const AHEAD_BYTES = 16 << 20
-const BYTES_PER_MS = (64 << 20) / 1000
+const BYTES_PER_MS = (16 << 20) / 1000
 /** Data that bypassed the cache is cached on its third read, because further reads are then likely. While memory is free, the first suffices. */
 const FETCHING_READ = 3
 
