@@ -215,8 +215,12 @@ async function runMds({ env, dir, layout, daemon, onFatal, options, log, monHost
   }
 }
 
-const blockFilesOf = (dir: string, { osds }: ClusterLayout): Map<number, string> =>
-  new Map(osds.map(({ id }) => [id, resolve(paths.data(dir, `osd.${id}`), 'block')]))
+/** It also finds the OSDs that are added later. */
+function blockFilesOf(dir: string, first: ClusterLayout): { get(osd: number): string | undefined } {
+  const current = followLayout(dir, first)
+  const has = ({ osds }: ClusterLayout, osd: number): boolean => osds.some(({ id }) => id === osd)
+  return { get: (osd) => (has(first, osd) || has(current(), osd) ? resolve(paths.data(dir, `osd.${osd}`), 'block') : undefined) }
+}
 
 async function runGateway(context: StartContext): Promise<RunningDaemon> {
   const { env, dir, layout, daemon, onFatal, parts, memory, options, log } = context

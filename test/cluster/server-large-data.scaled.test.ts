@@ -15,6 +15,7 @@ import { Rados } from '../../src/librados/mod.ts'
 import { sha256 } from '../bench/s3-sign.ts'
 import { stamped } from '../support/bytes.ts'
 import { loansOf } from '../support/local-osds.ts'
+import { sepiolaOk } from '../support/program.ts'
 import { ROOT_KEY, runServer } from '../support/server.ts'
 import { atLeast, sized } from '../support/size.ts'
 import { headersOf } from '../unit/rgw/wire.ts'
@@ -137,7 +138,7 @@ async function start(...flags: string[]) {
   const dir = join(folder, 'data', SERVER_FOLDER)
   const rados = await Rados.connect({ dir })
   onTestFinished(() => rados.close())
-  return { client: new Client(server.API), rados, fileBytes: () => statSync(join(dir, 'osd.0/block')).size }
+  return { client: new Client(server.API), rados, dir, fileBytes: () => statSync(join(dir, 'osd.0/block')).size }
 }
 
 const expectNoLoans = (rados: Rados): Promise<void> => expect.poll(() => loansOf(rados), { timeout: 120_000 }).toMatchObject({ active: 0 })
@@ -201,4 +202,17 @@ test('stalled downloads survive an overwrite, a deletion and a shrink, and space
   await Promise.all(downloads.map((read) => read()))
   await expectNoLoans(rados)
   await expect.poll(fileBytes, { timeout: 300_000 }).toBeLessThan(64 * MIB)
+})
+
+test('stalled downloads survive an overwrite after the running server has gained an OSD', async () => {
+  const { client, rados, dir } = await start()
+  const data = stamped(1, STALLING_BYTES)
+  await client.put('key', data)
+  await sepiolaOk(['--dir', dir, 'cluster', 'add-osd'])
+  await expect.poll(() => sepiolaOk(['--dir', dir, 'pg', 'stat'])).toMatch(/^(\d+) pgs: \1 active\+clean;/)
+  const downloads = await Promise.all(Array.from({ length: 8 }, () => client.beginGet('key', data)))
+  const loans = await Promise.all([0, 1].map((osd) => loansOf(rados, osd)))
+  expect(loans.reduce((sum, { active }) => sum + active, 0)).toBe(8)
+  await client.put('key', stamped(2, 100))
+  await Promise.all(downloads.map((read) => read()))
 })

@@ -7,8 +7,8 @@ import type { Rados } from '../../src/librados/mod.ts'
 
 type LoanCounters = NonNullable<OsdPerfDump['loans']>
 
-export const loansOf = async (rados: Rados): Promise<LoanCounters> =>
-  ((await rados.tellOsd(0, { prefix: 'perf dump' })).json as { loans: LoanCounters }).loans
+export const loansOf = async (rados: Rados, osd = 0): Promise<LoanCounters> =>
+  ((await rados.tellOsd(osd, { prefix: 'perf dump' })).json as { loans: LoanCounters }).loans
 
 /** Returns the bytes that objects use or could use in a store of a fixed size. Leaked blocks are neither. */
 export async function accountedBytes(cluster: SimCluster, osd: number): Promise<number> {

@@ -2,6 +2,9 @@
 import { logFailure } from '../../base/mod.ts'
 import type { DiskFile, Env } from '../../env/mod.ts'
 
+/** Returns the path of an OSD's block file, or undefined if the OSD is not local. */
+export type BlockFilePaths = Pick<ReadonlyMap<number, string>, 'get'>
+
 interface OpenFile {
   readonly file: Promise<DiskFile | undefined>
   /** The reads in flight, plus 1 while the file is in the table. */
@@ -10,11 +13,11 @@ interface OpenFile {
 
 export class BlockFiles {
   readonly #env: Pick<Env, 'disk' | 'log'>
-  readonly #paths: ReadonlyMap<number, string>
+  readonly #paths: BlockFilePaths
   readonly #open = new Map<number, OpenFile>()
   #hasWarned = false
 
-  constructor(env: Pick<Env, 'disk' | 'log'>, paths: ReadonlyMap<number, string>) {
+  constructor(env: Pick<Env, 'disk' | 'log'>, paths: BlockFilePaths) {
     this.#env = env
     this.#paths = paths
   }

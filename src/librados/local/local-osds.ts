@@ -3,15 +3,14 @@ import { ChurnSet, reportedElsewhere } from '../../base/mod.ts'
 import type { Env, TimerHandle } from '../../env/mod.ts'
 import { type OSDMap, PoolType } from '../../maps/mod.ts'
 import type { LoanUpdate } from '../ports/osds.ts'
-import { BlockFiles } from './block-files.ts'
+import { type BlockFilePaths, BlockFiles } from './block-files.ts'
 import { Loan } from './loan.ts'
 
 const RENEW_MS = 2000
 const RETURN_MS = 20
 
 export interface LocalSettings {
-  /** The path of each local OSD's block file. */
-  readonly blockFiles: ReadonlyMap<number, string>
+  readonly blockFiles: BlockFilePaths
   /** Staged data can be lost when its OSD restarts, so this is for a client that usually ends together with its OSD. */
   readonly mayStage?: boolean
 }
@@ -47,7 +46,7 @@ export class LocalOsds {
     return this.#settings.mayStage === true && this.#localOsds(pool) === 1
   }
   has(osd: number): boolean {
-    return this.#settings.blockFiles.has(osd)
+    return this.#settings.blockFiles.get(osd) !== undefined
   }
 
   /** Returns the number of OSDs if all are local and the pool is replicated, and otherwise 0. */
