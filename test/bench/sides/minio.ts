@@ -14,6 +14,6 @@ export function minio(): Contender<Server> {
         }),
       ),
     prepare: async () =>
-      `MinIO ${versionOf(program, '--version', /\d{4}-\d\d-\d\d/)} syncs the data of a large PUT, but neither its metadata nor its renames.`,
+      `MinIO ${versionOf(program, '--version', /\d{4}-\d\d-\d\d/)} syncs the data and the metadata of a large PUT, but not its renames.`,
   }
 }
