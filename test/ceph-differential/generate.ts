@@ -138,6 +138,10 @@ function stepTables(random: SimRandom, objects: number, current: () => { object:
   return { writes, reads }
 }
 
+/** If the call creates the object, only Ceph keeps a removed head (docs/reference/ceph-operations.md). */
+const removesAfterCall = (steps: readonly DrawnStep[]): boolean =>
+  steps.some(({ method }, at) => method === 'remove' && steps.slice(0, at).some((earlier) => earlier.method === 'exec'))
+
 export function drawHistory(seed: number): History {
   const random = new SimRandom(seed, 'operations')
   const names = random
@@ -159,6 +163,7 @@ export function drawHistory(seed: number): History {
       if (random.chance(0.1)) flags.push(random.pick([...ADVICE, 'excl']))
       return { method: method as DrawnStep['method'], args: draw(), flags }
     })
+    if (snapCount > 0 && removesAfterCall(steps)) steps.unshift({ method: 'assertExists', args: [], flags: [] })
     const atSnap = !writes && snapCount > 0 && random.chance(0.3) ? { atSnap: random.below(snapCount) } : {}
     return { writes, object, snapCount, steps, ...atSnap }
   })

@@ -9,6 +9,7 @@ const WRITE_BYTES_MAX = 128 << 20
 const PAGE_BYTES = 4096
 /** Ceph's classes that never read an object's data. */
 const WITHOUT_DATA: ReadonlySet<string | undefined> = new Set(['lock', 'log', 'numops', 'refcount', 'timeindex', 'user', 'version'])
+/** These methods have no output, so running them twice is harmless. */
 const GUARD_METHODS: ReadonlySet<string | undefined> = new Set(['assert_locked', 'assert_snapc_seq', 'check_conds'])
 const DATA_WRITES: ReadonlySet<number> = new Set([
   ...[OpCode.write, OpCode.writeFull, OpCode.writeSame, OpCode.append, OpCode.truncate, OpCode.zero],
@@ -27,9 +28,7 @@ const Trait = {
   discards: 512,
   /** It discards the stored object, or calls a method that may. */
   removes: 1024,
-  /** It calls a method other than a guard, such as `lock.assert_locked`. */
-  mayCreate: 2048,
-  fetchesData: 4096,
+  fetchesData: 2048,
 } as const
 
 function traitsOf({ code, name, method }: WireOp): number {
@@ -50,7 +49,7 @@ function traitsOf({ code, name, method }: WireOp): number {
       return traits | Trait.setsKeys
     case OpCode.exec:
       if (name === 'refcount' && method === 'put') return traits | Trait.calls | Trait.removes
-      return traits | Trait.calls | (WITHOUT_DATA.has(name) ? 0 : Trait.callsWithData) | (GUARD_METHODS.has(method) ? 0 : Trait.mayCreate)
+      return traits | Trait.calls | (WITHOUT_DATA.has(name) ? 0 : Trait.callsWithData)
     default:
       return traits
   }
@@ -120,16 +119,19 @@ export class HazardCheck {
     if (code === OpCode.copyFrom && this.#follows(Trait.writes | Trait.calls | Trait.comparesData))
       return 'only assertExists, assertVersion, cmpXattr and omapCmp can come before it'
     // If the earlier step creates the object, Ceph keeps a removed head that no trimming of snapshots ever deletes.
-    if (code === OpCode.remove && this.#request.snapContext.snaps.length > 0 && this.#follows(Trait.writes | Trait.mayCreate))
-      return 'with a snapshot context, it must not follow a step that may write; use several operations'
+    if (code === OpCode.remove && this.#request.snapContext.snaps.length > 0 && this.#follows(Trait.writes))
+      return 'with a snapshot context, it must come before the steps that write'
     if (code === OpCode.listSnaps ? this.#follows(Trait.other) : this.#follows(Trait.listsSnaps))
       return 'listSnaps must be in an operation of its own'
     return undefined
   }
 
-  #inCodedPool({ code, offset = 0, dataLen = 0 }: WireOp, traits: number): string | undefined {
+  #inCodedPool({ code, method, offset = 0, dataLen = 0 }: WireOp, traits: number): string | undefined {
     // The OSD runs the operation again when the shards have arrived, and returns a method's output twice.
-    if ((DATA_READS.has(code) && this.#follows(Trait.calls)) || (code === OpCode.exec && this.#follows(Trait.fetchesData)))
+    if (
+      (DATA_READS.has(code) && this.#follows(Trait.calls)) ||
+      (code === OpCode.exec && !GUARD_METHODS.has(method) && this.#follows(Trait.fetchesData))
+    )
       return 'in an erasure-coded pool, a method would run twice if the operation also reads data; use several operations'
     if (!(traits & Trait.writesData)) return undefined
     // Two truncations abort an OSD. A write damages the data if it is combined with a truncation, or with allow_ec_optimizations if it

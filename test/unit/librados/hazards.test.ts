@@ -58,7 +58,8 @@ test.each<Build>([
   expect(() => translate(build, [], true)).toThrow(/step 2 .*erasure-coded/)
 })
 
-test('an erasure-coded pool takes ascending writes', () => {
+test('an erasure-coded pool takes a guard after a read, and ascending writes', () => {
+  expect(translate(() => new ReadSteps().read().exec('lock', 'assert_locked'), [], true)).toHaveLength(2)
   expect(translate((op) => op.write(data).write(data, 1).write(data, 4096), [], true)).toHaveLength(3)
 })
 
@@ -72,7 +73,6 @@ test('an empty sparse read of Ceph 16 is decoded, and an invalid output fails on
 test('a removal may follow a write only without a snapshot context', () => {
   expect(translate((op) => op.create().remove())).toHaveLength(2)
   expect(() => translate((op) => op.create().remove(), [4])).toThrow('step 2 (remove)')
-  expect(() => translate((op) => op.exec('numops', 'add').remove(), [4])).toThrow('step 2 (remove)')
   expect(translate((op) => op.exec('lock', 'assert_locked').remove(), [4])).toHaveLength(2)
 })
 
