@@ -176,6 +176,8 @@ describe('a cluster of processes', () => {
   })
 
   test('up changes what there is, or says in a sentence why it cannot', async () => {
+    // The S3 port, which stays, would seem free while the cluster is down.
+    const base = await freePortBase({ mon: 3, grpc: 3, osd: 4, mds: 2 })
     await cluster.ok('down')
     const refused = async (...args: string[]): Promise<string> => (await cluster.run('up', '--detach', ...args)).stderr
     expect(await refused('--mons', '26')).toMatch(/25/)
@@ -183,7 +185,6 @@ describe('a cluster of processes', () => {
     expect(await refused('--size', '2')).toMatch(/from size 3 to 2/)
     expect(await refused('--mds', '0')).toMatch(/--mds must be at least 1/)
     const before = readFileSync(join(cluster.dir, 'cluster.json'), 'utf8')
-    const base = await freePortBase({ mon: 3, grpc: 3, osd: 4, mds: 2 })
     const keys = ['--access-key', 'ANOTHER', '--secret-key', 'another-secret']
     const more = ['--osds', '4', '--mds', '2', '--rgw', '2', '--option', 'osd_max_scrubs=5', ...keys]
     expect(readFileSync(join(cluster.dir, 'cluster.json'), 'utf8')).toBe(before)
