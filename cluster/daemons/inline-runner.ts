@@ -60,6 +60,7 @@ export function inlineRunner(
   let partition: Partition = []
   const faults = new Map<string, Faults>()
   const stores = new Map<string, Kv>()
+  const leftLoans: Record<string, InlineParts['leftLoans']> = {}
   let firstData = new Map<string, { readonly image: DiskImage }>()
   const lock = new InlineLock(dir)
   const network = sharedNetwork(envOf('mon').network)
@@ -103,7 +104,8 @@ export function inlineRunner(
     const { onEvent, beforeRequest } = listeners
     const image = firstData.get(name)?.image
     firstData.delete(name)
-    return hostDaemon({ ...env, network, kv: { open } }, hosting, { onEvent, beforeRequest, image })
+    leftLoans[name] ??= []
+    return hostDaemon({ ...env, network, kv: { open } }, hosting, { onEvent, beforeRequest, image, leftLoans: leftLoans[name] })
   }
   const setPaused = async (name: string, isPaused: boolean): Promise<void> => {
     const daemon = held(name)

@@ -18,6 +18,7 @@ import { repairDaemonFiles } from '../../src/datadir/repair-files.ts'
 import { daemonTls } from '../../src/datadir/tls.ts'
 import type { Env } from '../../src/env/mod.ts'
 import type { Rados } from '../../src/librados/mod.ts'
+import type { StartOsdOptions } from '../../src/osd/mod.ts'
 import type { Front, Rgw, RgwOptions } from '../../src/rgw/mod.ts'
 import type { DiskImage, MemoryDisk } from '../../src/store/mod.ts'
 import { mayHaveOutdatedKeys } from '../config/applied-keys.ts'
@@ -33,6 +34,8 @@ import { trackMonitorsAsClient, trackMonitorsAsMonitor } from './track-monitors.
 export interface InlineParts extends Pick<RgwOptions, 'onEvent' | 'beforeRequest' | 'givenUp'> {
   /** The initial data of an OSD with the memory store. */
   readonly image?: DiskImage | undefined
+  /** @internal Lets a gateway's transfers outlast a restart of this OSD. */
+  readonly leftLoans?: StartOsdOptions['leftLoans']
   /** Set if the daemon belongs to a server (server-notice.ts). */
   readonly notice?: SharedArrayBuffer | undefined
   readonly memory?: MemoryPlan
@@ -182,6 +185,7 @@ async function runOsd(context: StartContext): Promise<RunningDaemon> {
     disk: diskOf(dir, daemon.name),
     store: layout.store,
     cacheBytes: memory.onodeCacheBytes,
+    leftLoans: parts.leftLoans,
     ...(disk && { memory: { disk, commitDelayMs: 0 } }),
     monHosts,
     secret,

@@ -7,7 +7,7 @@ import { type Mds, startMds } from '../../src/mds/mod.ts'
 import { managerProgram } from '../../src/mgr/mod.ts'
 import { type Monitor, mkfsMonitor, type StartMonitorOptions, startMonitor } from '../../src/mon/mod.ts'
 import { formatKeyring, generateKey, type KeyringEntry } from '../../src/msg/mod.ts'
-import { mkfsOsd, type Osd, startOsd } from '../../src/osd/mod.ts'
+import { mkfsOsd, type Osd, type StartOsdOptions, startOsd } from '../../src/osd/mod.ts'
 import { logPlace, MemoryDisk } from '../../src/store/mod.ts'
 
 export interface SimClusterOptions {
@@ -51,6 +51,8 @@ export class SimCluster {
   readonly monNames: readonly string[]
   osdIds: readonly number[]
   readonly monitors = new Map<string, Monitor>()
+  /** @internal For the OSDs that restart inside their process, as those of a server do. */
+  readonly leftLoans = new Map<string, StartOsdOptions['leftLoans']>()
   readonly osds = new Map<number, Osd>()
   /** The CRUSH host and the capacity of OSDs that do not have the defaults. Set before the OSD's store is created. */
   readonly osdShapes = new Map<number, { readonly host: string; readonly bytes: number }>()
@@ -283,6 +285,7 @@ export class SimCluster {
               secret,
               host: osdHost(Number(id)),
               port: OSD_PORT,
+              leftLoans: this.leftLoans.get(process),
               crushLocation: { root: 'default', host: shape?.host ?? `host-${id}` },
             }).then((osd) => void this.osds.set(Number(id), osd))
     starting.catch(onFatal)

@@ -202,6 +202,8 @@ export interface ObjectStore {
    * @returns undefined if the range must be read with `read`, for example because it has holes.
    */
   lease?(cid: CollectionId, oid: ObjectKey, offset: number, length: number): MaybePromise<HeldBlocks | undefined>
+  /** @internal Leases blocks that were held when the store was closed. @returns undefined if the file no longer has them. */
+  leaseAgain?(earlier: Omit<HeldBlocks, 'release'>): HeldBlocks | undefined
   /** Injects a fault: `read` of this object fails with EIO until the object is removed or overwritten, or the store is closed. */
   injectReadError(cid: CollectionId, oid: ObjectKey): void
   /** Returns the allocated ranges within [offset, offset+length), for sparse reads. @throws SepiolaError ENOENT. */

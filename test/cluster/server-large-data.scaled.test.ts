@@ -216,3 +216,18 @@ test('stalled downloads survive an overwrite after the running server has gained
   await client.put('key', stamped(2, 100))
   await Promise.all(downloads.map((read) => read()))
 })
+
+test('uploads and downloads in progress survive the restart of the OSD by `cluster open`', async () => {
+  const { client, rados, dir } = await start()
+  const [old, fresh] = [stamped(1, STALLING_BYTES), stamped(2, 12 * MIB)]
+  await client.put('replaced', old)
+  const download = await client.beginGet('replaced', old)
+  await client.put('replaced', stamped(3, 100))
+  const upload = await client.beginPut('fresh', fresh, 8 * MIB)
+  await expect.poll(async () => (await loansOf(rados)).staged_bytes).toBeGreaterThan(old.length + 4 * MIB)
+  await rados.close()
+  await sepiolaOk(['--dir', dir, 'cluster', 'open', '127.0.0.1', '--port-base', '0'])
+  await client.put('filler', stamped(4, 40 * MIB))
+  await Promise.all([upload.finish(), download()])
+  await (await client.beginGet('fresh', fresh))()
+})

@@ -3,7 +3,7 @@
 import { pb } from '../../../proto/mod.ts'
 import { ChurnMap, type OsdPerfDump } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
-import type { Change, HeldBlocks, StagedData } from '../../store/mod.ts'
+import type { Change, HeldBlocks, ObjectStore, StagedData } from '../../store/mod.ts'
 import type { Caller } from '../ops/caller.ts'
 import type { Lender } from '../ops/op-context.ts'
 
@@ -19,6 +19,9 @@ interface Loan {
   readonly blocks: HeldBlocks
   idleTicks: number
 }
+
+/** The loans that a stopped OSD leaves for its next start. */
+export type LeftLoans = (Pick<Loan, 'id' | 'owner'> & Omit<HeldBlocks, 'release'>)[]
 
 const kindOf = ({ isStaged }: HeldBlocks): 'staged' | 'leased' => (isStaged ? 'staged' : 'leased')
 
@@ -53,11 +56,8 @@ export class Loans implements Lender {
     // The random start keeps an ID from before a restart from naming another loan.
     this.#lastId ??= Math.floor(this.#host.env.random.float() * 2 ** 52)
     const id = ++this.#lastId
-    const loan = { id, owner, blocks, idleTicks: 0 }
-    this.#loans.set(id, loan)
-    if (blocks.isStaged) this.#ofStaged.set(blocks, loan)
+    this.#add(id, owner, blocks)
     const { length, runs, sums } = blocks
-    this.bytes[kindOf(blocks)] += length
     this.#totals[kindOf(blocks)] += length
     return pb.BlockLoan.encode({
       id,
@@ -66,6 +66,28 @@ export class Loans implements Lender {
       runs: runs.flatMap(({ start, count }) => [start, count]),
       sums: new Uint8Array(sums.buffer, sums.byteOffset, sums.byteLength),
     })
+  }
+
+  #add(id: number, owner: Caller, blocks: HeldBlocks): void {
+    const loan = { id, owner, blocks, idleTicks: 0 }
+    this.#loans.set(id, loan)
+    if (blocks.isStaged) this.#ofStaged.set(blocks, loan)
+    this.bytes[kindOf(blocks)] += blocks.length
+  }
+
+  leaveIn(left: LeftLoans): void {
+    for (const loan of [...this.#loans.values()]) {
+      const { length, runs, sums } = loan.blocks
+      left.push({ id: loan.id, owner: loan.owner, length, runs, sums })
+      this.#forget(loan)
+    }
+  }
+  /** Staged blocks continue as leases. Nothing has verified them since the mount, so their client must read them back. */
+  takeFrom(left: LeftLoans, store: ObjectStore): void {
+    for (const earlier of left.splice(0)) {
+      const blocks = store.leaseAgain?.(earlier)
+      if (blocks) this.#add(earlier.id, earlier.owner, blocks)
+    }
   }
 
   #find({ client, instance }: Caller, id: number): Loan | undefined {

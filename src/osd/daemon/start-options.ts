@@ -3,6 +3,7 @@ import type { Logger, Options } from '../../base/mod.ts'
 import type { Endpoint, Env } from '../../env/mod.ts'
 import type { MonClient } from '../../msg/mod.ts'
 import type { MemoryDisk, ObjectStore } from '../../store/mod.ts'
+import type { LeftLoans } from '../clients/loans.ts'
 import type { OsdDaemon } from './daemon.ts'
 
 export interface StartOsdOptions {
@@ -17,6 +18,8 @@ export interface StartOsdOptions {
   readonly memory?: { readonly disk: MemoryDisk; readonly commitDelayMs: number | (() => number) }
   /** The size of a block store's cache of object metadata. Default: 12 MiB. */
   readonly cacheBytes?: number | undefined
+  /** @internal The OSD continues the loans in this list, and puts its own there when it stops. */
+  readonly leftLoans?: LeftLoans | undefined
   readonly monHosts: readonly Endpoint[]
   readonly secret: Uint8Array
   readonly host: string

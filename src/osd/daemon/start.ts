@@ -33,6 +33,7 @@ export async function startOsd(options: StartOsdOptions): Promise<Osd> {
     store: 'string',
     memory: 'object',
     cacheBytes: 'number',
+    leftLoans: 'array',
     monHosts: 'array',
     secret: 'object',
     host: 'string',
@@ -46,7 +47,7 @@ export async function startOsd(options: StartOsdOptions): Promise<Osd> {
 }
 
 async function startOnce(options: StartOsdOptions): Promise<Osd> {
-  const { env, id, dataDir, log } = options
+  const { env, id, dataDir, log, leftLoans = [] } = options
   const identity = { ...(await readIdentity(env, dataDir, id)), dataDir, disk: options.disk }
   let running: OsdDaemon | undefined
   const repairs = new StoreRepairs(log)
@@ -68,6 +69,7 @@ async function startOnce(options: StartOsdOptions): Promise<Osd> {
     },
   })
   running = daemon
+  daemon.loans.takeFrom(leftLoans, store)
   const recovery = new MonitorRecovery(daemon, daemon.mapStore)
   const mon = new MonClient({
     env,
@@ -119,6 +121,7 @@ async function startOnce(options: StartOsdOptions): Promise<Osd> {
         await daemon.stop()
         await messenger.close()
         await mon.stop()
+        daemon.loans.leaveIn(leftLoans)
         if (!fatal) await store.close()
         else if (isResolvedByReopening(fatal)) await store.close().catch(logFailure(log, 'cannot close the store after a fatal error'))
         await daemon.tracer.close()
@@ -126,6 +129,7 @@ async function startOnce(options: StartOsdOptions): Promise<Osd> {
     }
   } catch (error) {
     daemon.halt()
+    daemon.loans.leaveIn(leftLoans)
     await messenger.close()
     await mon.stop()
     await store.close().catch(logFailure(log, 'cannot close the store after a failed start'))

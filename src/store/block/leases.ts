@@ -2,7 +2,7 @@
 // the reader keeps its data through an overwrite, a deletion or a shrink. Leases exist only in memory, and end early if the store needs
 // their space. The reader notices both through the checksums.
 import { ChurnMap } from '../../base/mod.ts'
-import type { Allocator, Run } from './allocator.ts'
+import { type Allocator, numbersOf, type Run } from './allocator.ts'
 
 /** Leases are indexed by regions of the file, so that their cost does not depend on the number of blocks. */
 const regionBlocks = 256
@@ -38,6 +38,13 @@ export class BlockLeases {
       })
       if (this.retainedBlocks < before) this.onFreed?.()
     }
+  }
+
+  /** As `add`, for runs that may contain free blocks. Those are retained. */
+  restore(runs: readonly Run[]): () => void {
+    const release = this.add(runs)
+    for (const block of numbersOf(runs)) if (this.#allocator.markUsed(block)) this.free(block)
+    return release
   }
 
   #eachRegion(runs: readonly Run[], visit: (region: Region, run: Run, key: number) => void): void {

@@ -34,6 +34,7 @@ import type {
   Transaction,
   WireBytes,
 } from '../types.ts'
+import { numbersOf } from './allocator.ts'
 import { headroomBytes } from './block-file.ts'
 import { objectName } from './cache.ts'
 import { Copier } from './copier.ts'
@@ -422,6 +423,12 @@ export class BlockStore implements ObjectStore {
     }
     // A running transaction may have decided to overwrite a block in place.
     return this.#ready() ? this.#transactions.runExclusive(async () => lease()) : lease()
+  }
+  /** @internal */
+  leaseAgain({ length, runs, sums }: Omit<HeldBlocks, 'release'>): HeldBlocks | undefined {
+    const { allocator, file, leases } = this.#state
+    const isInFile = numbersOf(runs).every((block) => block < file.blocks && allocator.isValid(block))
+    return isInFile ? { length, runs, sums, release: leases.restore(runs) } : undefined
   }
 
   async extents(cid: CollectionId, oid: ObjectKey, offset: number, length: number): Promise<{ offset: number; length: number }[]> {

@@ -1,5 +1,5 @@
 // The `loans` workload: a gateway stages its uploads on a local OSD, and reads that OSD's block file slowly under leases. Meanwhile connections
-// break, the OSD is killed or loses power, and a second OSD joins. Unlike in the `server` workload, the gateway outlives its OSD.
+// break, the OSD restarts, is killed or loses power, and a second OSD joins. Unlike in the `server` workload, the gateway outlives its OSD.
 // In the end all loans have ended, no block is leaked, and the replicas agree.
 import assert from 'node:assert/strict'
 import { SimCluster } from '../../../../cluster/simulation/sim-cluster.ts'
@@ -29,6 +29,7 @@ class LoansRun {
   readonly #random: SimRandom
   /** The delay of the gateway's reads of a block file, which stands for a slow client. */
   #readMs = (): number => 1
+  #isRestarting = false
 
   constructor(cluster: SimCluster, seed: number) {
     this.#cluster = cluster
@@ -47,7 +48,13 @@ class LoansRun {
     for (const n of KEYS) await this.clients.change(n, 'put')
     await this.#readAll()
     assert(this.#loans[0]?.staged_bytes && this.#loans[0].leased_bytes, 'the gateway does not both stage and lease')
-    const faults = [() => this.#crash(), () => this.#crash(), () => this.#breakConnections(), () => this.#stallReaders()]
+    const faults = [
+      () => this.#crash(),
+      () => this.#crash(),
+      () => this.#restart(),
+      () => this.#breakConnections(),
+      () => this.#stallReaders(),
+    ]
     await this.#underLoad(async () => {})
     if (!losesReplies) await this.#expectNoLoans(RETURN_MS)
     for (let round = 1; round <= ROUNDS; round++) {
@@ -71,7 +78,7 @@ class LoansRun {
     const options = new Options({ rgw_obj_stripe_size_bytes: this.#random.pick([192, 256, 1280]) << 10 })
     const rgw = await startRgw({ env, rados, name: GATEWAY, host: '10.4.0.1', port: 'none', options, log: env.log, initialUser: ROOT })
     this.clients = new Clients(rgw, env, new SimRandom(world.seed, 'clients'))
-    world.onDeath(() => this.clients.osdDeaths++)
+    world.onDeath(() => this.#isRestarting || this.clients.osdDeaths++)
     assert.equal((await this.clients.request('PUT', `/${BUCKET}`)).status, 200)
   }
 
@@ -102,6 +109,17 @@ class LoansRun {
     machine.crashAtPoint = undefined
     cluster.kill(name, options)
     cluster.start(name)
+  }
+
+  /** An orderly restart fails no request. */
+  async #restart(): Promise<void> {
+    const cluster = this.#cluster
+    cluster.countFault(this.faultCounts, 'restart')
+    await cluster.world.sleep(this.#random.below(2000))
+    this.#isRestarting = true
+    await cluster.stop('osd.0')
+    this.#isRestarting = false
+    cluster.start('osd.0')
   }
 
   /** Loses the OSD's replies for a while, and then breaks a connection, after which the gateway sends its operations again. */
@@ -160,6 +178,7 @@ export async function runLoansSeed(seed: number, { log }: { log?: LogSink } = {}
     log,
   })
   for (const id of [0, 1]) cluster.osdShapes.set(id, { host: `host-${id}`, bytes: 256 << 20 })
+  cluster.leftLoans.set('osd.0', [])
   const run = new LoansRun(cluster, seed)
   const scenario = async (): Promise<void> => {
     await cluster.mkfs()
