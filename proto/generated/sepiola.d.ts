@@ -116,6 +116,7 @@ export namespace sepiola {
     packed: boolean
     leaseLength: number
     loans: number[]
+    leaseOver: number
     constructor(properties?: Op.$Properties)
     static encode(message: Op.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -152,6 +153,7 @@ export namespace sepiola {
       packed?: boolean | null
       leaseLength?: number | null
       loans?: number[] | null
+      leaseOver?: number | null
     }
   }
   class OsdOp {

@@ -225,6 +225,7 @@ class Op {
     this.packed = false
     this.leaseLength = 0
     this.loans = w.NONE
+    this.leaseOver = 0
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeOp, m) }
@@ -287,6 +288,8 @@ function writeOp(m, b, p) {
   v = m.leaseLength
   if (v != null && v !== 0) { b[p++] = 224; b[p++] = 1; p = w.writeU64(b, p, v) }
   { const list = m.loans; if (list != null && list.length > 0) { b[p++] = 234; b[p++] = 1; s = p++; for (let i = 0; i < list.length; i++) { v = list[i]; p = w.writeU64(b, p, v) } p = w.writeLength(b, s, p) } }
+  v = m.leaseOver
+  if (v != null && v !== 0) { b[p++] = 240; b[p++] = 1; p = w.writeU64(b, p, v) }
   return p
 }
 function readOp(b, p, to) {
@@ -326,6 +329,7 @@ function readOp(b, p, to) {
       case 224: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.leaseLength = v; continue
       case 232: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.loans === w.NONE) m.loans = [v]; else m.loans.push(v); continue
       case 234: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.loans === w.NONE) m.loans = [v]; else m.loans.push(v) } w.checkEnd(p, end); continue }
+      case 240: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.leaseOver = v; continue
     }
     p = w.skip(b, p, to, t)
   }

@@ -204,6 +204,8 @@ export interface ObjectStore {
   lease?(cid: CollectionId, oid: ObjectKey, offset: number, length: number): MaybePromise<HeldBlocks | undefined>
   /** @internal Leases blocks that were held when the store was closed. @returns undefined if the file no longer has them. */
   leaseAgain?(earlier: Omit<HeldBlocks, 'release'>): HeldBlocks | undefined
+  /** @internal Reads and verifies `count` held blocks, from the index `first` on. @returns undefined if they are damaged or have been reused. */
+  readHeld?(blocks: HeldBlocks, first: number, count: number): Promise<Uint8Array | undefined>
   /** Injects a fault: `read` of this object fails with EIO until the object is removed or overwritten, or the store is closed. */
   injectReadError(cid: CollectionId, oid: ObjectKey): void
   /** Returns the allocated ranges within [offset, offset+length), for sparse reads. @throws SepiolaError ENOENT. */

@@ -231,3 +231,35 @@ test('uploads and downloads in progress survive the restart of the OSD by `clust
   await Promise.all([upload.finish(), download()])
   await (await client.beginGet('fresh', fresh))()
 })
+
+test('stalled downloads from the OSD of another machine survive an overwrite while memory is short', async () => {
+  const { client, dir } = await start('--memory', '220M')
+  const objects = [stamped(1, STALLING_BYTES), stamped(2, STALLING_BYTES + MIB)]
+  for (const [n, data] of objects.entries()) await client.put(`key-${n}`, data)
+  const opened = JSON.parse(await sepiolaOk(['--dir', dir, 'cluster', 'open', '127.0.0.1', '--port-base', '0', '--format', 'json']))
+  const other = join(dir, '../../other')
+  onTestFinished(async () => void (await sepiolaOk(['--dir', other, 'down'])))
+  await sepiolaOk([
+    'join',
+    '--dir',
+    other,
+    '--token',
+    opened.join.token,
+    '--machine',
+    'other',
+    '--osds',
+    '1',
+    '--port-base',
+    '0',
+    '--detach',
+  ])
+  await sepiolaOk(['--dir', dir, 'osd', 'primary-affinity', '0', '0'])
+  const states = async (): Promise<Set<string>> => {
+    const { pg_stats } = JSON.parse(await sepiolaOk(['--dir', dir, 'pg', 'ls', '--format', 'json']))
+    return new Set(pg_stats.map(({ state, acting }: { state: string; acting: number[] }) => `${state} ${acting}`))
+  }
+  await expect.poll(states, { timeout: 120_000 }).toEqual(new Set(['active+clean 1,0']))
+  const downloads = await Promise.all(Array.from({ length: 16 }, (_, n) => client.beginGet(`key-${n % 2}`, objects[n % 2]!)))
+  for (const n of objects.keys()) await client.put(`key-${n}`, stamped(3, 8 * MIB))
+  await Promise.all(downloads.map((read) => read()))
+})

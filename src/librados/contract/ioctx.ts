@@ -96,8 +96,8 @@ export interface LockEncoding {
 
 /** A handle for a pool and a namespace in it. Operations on one object through one IoCtx take effect in the order of the calls. */
 export interface IoCtx {
-  /** @internal Whether `ReadOp.leaseOrRead` is available. */
-  readonly canLease?: boolean
+  /** @internal Set if `ReadOp.leaseOrRead` is available. 'remote': a lease may have to be read through its OSD. */
+  readonly leasing?: 'local' | 'remote' | undefined
   /** @internal Set if the only OSD is in this process. The name is used only to route the data. */
   readonly stage?: ((oid: string) => Staging) | undefined
   readonly client: RadosClient

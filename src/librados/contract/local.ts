@@ -1,9 +1,11 @@
-// Large data that bypasses the messages, because the OSDs are on the client's machine (../local). Only Sepiola's own gateways use it.
+// Loans of blocks, by which large data bypasses the messages if its OSD is on the client's machine (../local). Only Sepiola's gateways use them.
 
 /** A range of an object as it was when it was read. It stays readable after the object has changed. */
 export interface Lease {
   /** The offset in the object at which the range ends. */
   readonly end: number
+  /** Hands over the first bytes of the range, if they arrived with the lease. */
+  takeData(): Uint8Array
   /**
    * Reads and verifies the blocks from `offset` on, as far as they fit.
    * @param into its length is a multiple of 4 KiB.

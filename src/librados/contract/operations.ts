@@ -53,8 +53,11 @@ export interface ReadOp<R extends readonly unknown[]> extends Guards<ReadOp<R>> 
   stat(): ReadOp<[...R, ObjectStat]>
   /** Reads data. Without `length`, reads to the end of the object. */
   read(offset?: number, length?: number): ReadOp<[...R, Uint8Array]>
-  /** @internal Leases up to `leaseLength` bytes if `read` would return fewer and the OSD can. Otherwise it reads. Needs `IoCtx.canLease`. */
-  leaseOrRead(offset: number, length: number, leaseLength: number): ReadOp<[...R, Lease | Uint8Array]>
+  /**
+   * @internal Leases up to `leaseLength` bytes if `read` would return fewer and the OSD can. Otherwise it reads. Needs `IoCtx.leasing`.
+   * @param leaseOver leases any range that is longer than this, and reads as well.
+   */
+  leaseOrRead(offset: number, length: number, leaseLength: number, leaseOver?: number): ReadOp<[...R, Lease | Uint8Array]>
   /** Reads an xattr. Fails with ENODATA if it does not exist. */
   getXattr(name: string): ReadOp<[...R, Uint8Array]>
   /** Returns all xattrs of the object. */

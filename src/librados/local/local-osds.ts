@@ -4,7 +4,7 @@ import type { Env, TimerHandle } from '../../env/mod.ts'
 import { type OSDMap, PoolType } from '../../maps/mod.ts'
 import type { LoanUpdate } from '../ports/osds.ts'
 import { type BlockFilePaths, BlockFiles } from './block-files.ts'
-import { Loan } from './loan.ts'
+import { Loan, type SubmitRead } from './loan.ts'
 
 const RENEW_MS = 2000
 const RETURN_MS = 20
@@ -38,9 +38,11 @@ export class LocalOsds {
     this.#settings = settings
   }
 
-  /** Whether every object of the pool is stored whole in a local block file. */
-  canLease(pool: number): boolean {
-    return this.#localOsds(pool) > 0
+  /** 'local' if every object of the pool is stored whole in a local block file. */
+  leasing(pool: number): 'local' | 'remote' | undefined {
+    const count = this.#localOsds(pool)
+    if (count === undefined) return undefined
+    return count > 0 ? 'local' : 'remote'
   }
   canStage(pool: number): boolean {
     return this.#settings.mayStage === true && this.#localOsds(pool) === 1
@@ -49,10 +51,10 @@ export class LocalOsds {
     return this.#settings.blockFiles.get(osd) !== undefined
   }
 
-  /** Returns the number of OSDs if all are local and the pool is replicated, and otherwise 0. */
-  #localOsds(pool: number): number {
+  /** Returns the number of OSDs if all are local, and otherwise 0. Undefined unless the pool is replicated. */
+  #localOsds(pool: number): number | undefined {
     const { map } = this.#link
-    if (map?.pools.get(pool)?.type !== PoolType.replicated) return 0
+    if (map?.pools.get(pool)?.type !== PoolType.replicated) return undefined
     if (this.#known?.map !== map) this.#known = { map, localOsds: map.osds.every(({ id }) => this.has(id)) ? map.osds.length : 0 }
     return this.#known.localOsds
   }
@@ -65,8 +67,8 @@ export class LocalOsds {
   }
 
   /** Takes over a loan from an OSD's reply. */
-  borrow(record: Uint8Array, offset: number): Loan {
-    const loan = new Loan(this, record, offset)
+  borrow(record: Uint8Array, offset: number, data?: Uint8Array, submit?: SubmitRead): Loan {
+    const loan = new Loan(this, record, offset, data, submit)
     this.#held.add(loan)
     this.#renewal ??= this.#timers.every(RENEW_MS, () => this.#renew())
     return loan

@@ -2,7 +2,6 @@
 import { CmpMode, CmpOp, OpCode, pb } from '../../../proto/mod.ts'
 import { type Chunks, checkOptions, chunksLength, EMPTY_BYTES, isBytes, packPairs, unknownName, utf8 } from '../../base/mod.ts'
 import type { Lease, Staging } from '../contract/local.ts'
-import type { LocalOsds } from '../local/local-osds.ts'
 import { StagedObject } from '../local/staged-object.ts'
 import type { WireOp } from '../ports/requests.ts'
 import type {
@@ -203,7 +202,9 @@ export class WriteSteps extends Steps implements WriteOp {
   }
 }
 
-type Decode<T = unknown> = (result: WireResult, data: Uint8Array, local?: LocalOsds) => T
+/** Takes over the loan in a reply, for a range that starts at `offset`. */
+export type Borrow = (record: Uint8Array, offset: number, data: Uint8Array) => Lease
+type Decode<T = unknown> = (result: WireResult, data: Uint8Array, borrow?: Borrow) => T
 
 const decodeStat = (result: WireResult): ObjectStat => ({
   size: result.size,
@@ -287,9 +288,10 @@ export class ReadSteps<R extends readonly unknown[] = []> extends Steps implemen
   read(offset = 0, length?: number): ReadSteps<[...R, Uint8Array]> {
     return this.#yielding(readStep(offset, length), (_result, data) => (length === 0 ? EMPTY_BYTES : data))
   }
-  leaseOrRead(offset: number, length: number, leaseLength: number): ReadSteps<[...R, Lease | Uint8Array]> {
-    const step = { code: OpCode.read, offset, length, leaseLength }
-    return this.#yielding(step, ({ value }, data, local) => (local && value.length > 0 ? local.borrow(value, offset) : data))
+  leaseOrRead(offset: number, length: number, leaseLength: number, leaseOver?: number): ReadSteps<[...R, Lease | Uint8Array]> {
+    const step: WireOp = { code: OpCode.read, offset, length, leaseLength }
+    if (leaseOver) step.leaseOver = leaseOver
+    return this.#yielding(step, ({ value }, data, borrow) => (borrow && value.length > 0 ? borrow(value, offset, data) : data))
   }
   getXattr(name: string): ReadSteps<[...R, Uint8Array]> {
     return this.#yielding({ code: OpCode.getXattr, name }, ({ value }) => value)

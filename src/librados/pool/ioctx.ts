@@ -5,7 +5,7 @@ import { limitedCall } from '../call-limits.ts'
 import { StagedObject } from '../local/staged-object.ts'
 import { MissingPoolError } from '../objecter/missing-pool.ts'
 import type { Objecter } from '../objecter/objecter.ts'
-import { asChunks, ReadSteps, readStep, WriteSteps } from '../objecter/ops.ts'
+import { asChunks, type Borrow, ReadSteps, readStep, WriteSteps } from '../objecter/ops.ts'
 import type { OpReply } from '../objecter/pending.ts'
 import type { ObjectTarget, WireOp } from '../ports/requests.ts'
 import {
@@ -157,8 +157,8 @@ export class PoolIoCtx implements IoCtx {
     return this.#lastVersion
   }
   /** @internal */
-  get canLease(): boolean {
-    return this.objecter.local?.canLease(this.poolId) === true
+  get leasing(): IoCtx['leasing'] {
+    return this.objecter.local?.leasing(this.poolId)
   }
 
   /** @internal */
@@ -210,6 +210,9 @@ export class PoolIoCtx implements IoCtx {
 
   async #read(oid: string, steps: ReadSteps<readonly unknown[] & []>, options: CallOptions): Promise<unknown[]> {
     const { results, data } = this.#checked(oid, await this.#submit(oid, steps, OpFlag.read, options))
+    const { local } = this.objecter
+    const submit = (step: WireOp) => this.#submit(oid, { ops: [step], data: [] }, OpFlag.read, options)
+    const borrow: Borrow | undefined = local && ((record, offset, first) => local.borrow(record, offset, first, submit))
     return steps.decoders.map(({ step, decode }) => {
       const result = results[step]
       if (!result)
@@ -219,7 +222,7 @@ export class PoolIoCtx implements IoCtx {
         )
       if ((result.rval ?? 0) < 0)
         return RadosError.of(result.rval ?? 0, `${this.poolName}/${oid}: ${errorText(result.rval ?? 0)} (step ${step + 1})`)
-      return decode(result as Parameters<typeof decode>[0], data[step] ?? EMPTY_BYTES, this.objecter.local)
+      return decode(result as Parameters<typeof decode>[0], data[step] ?? EMPTY_BYTES, borrow)
     })
   }
 

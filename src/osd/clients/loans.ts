@@ -1,4 +1,4 @@
-// The blocks that this OSD has lent to clients on its machine (src/librados/local). A loan belongs to a client instance, so it survives a
+// The blocks that this OSD has lent to gateways (src/librados/local). A loan belongs to a client instance, so it survives a
 // reconnect. It expires unless it is renewed, which also covers lost messages and clients that have gone.
 import { pb } from '../../../proto/mod.ts'
 import { ChurnMap, type OsdPerfDump } from '../../base/mod.ts'
@@ -95,6 +95,10 @@ export class Loans implements Lender {
     return loan?.owner.client === client && loan.owner.instance.nonce === instance.nonce ? loan : undefined
   }
 
+  leased(owner: Caller, id: number): HeldBlocks | undefined {
+    const blocks = this.#find(owner, id)?.blocks
+    return blocks?.isStaged ? undefined : blocks
+  }
   staged(owner: Caller, id: number): HeldBlocks | undefined {
     const blocks = this.#find(owner, id)?.blocks
     return blocks?.isStaged && blocks

@@ -1,6 +1,6 @@
 // Steps on an object's data.
 import { OpCode, pb } from '../../../proto/mod.ts'
-import { type Chunks, chunksLength, EMPTY_BYTES, MAX_ERRNO, type MaybePromise, PIECE_BYTES, whenReady } from '../../base/mod.ts'
+import { type Chunks, chunksLength, EMPTY_BYTES, MAX_ERRNO, type MaybePromise, PIECE_BYTES, SLOT_BYTES, whenReady } from '../../base/mod.ts'
 import { checksums } from './checksum.ts'
 import { type OpContext, type StepTable, valueResult } from './op-context.ts'
 import { fail, StepFailed, type StepResult } from './result.ts'
@@ -41,7 +41,7 @@ async function editedBytes(run: OpContext, offset: number, end: number): Promise
   return out
 }
 
-async function read(run: OpContext, offset: number, length: number): Promise<StepResult> {
+async function read(run: OpContext, offset: number, length: number): Promise<NonNullable<StepResult>> {
   run.mustExist()
   const bytes = await bytesOf(run, offset, length === 0 ? Number.MAX_SAFE_INTEGER - offset : length)
   return { result: { rval: 0, dataLen: bytes.length, offset }, data: bytes.length === 0 ? [] : [bytes] }
@@ -49,13 +49,23 @@ async function read(run: OpContext, offset: number, length: number): Promise<Ste
 /** Lends the blocks of a long range to the client, if it asks for that and the stored object has not been changed by an earlier step. */
 function leaseOrRead(run: OpContext, op: pb.Op.$Properties): Promise<StepResult> | StepResult {
   const [offset, length] = [Number(op.offset ?? 0), Number(op.length ?? 0)]
+  if (op.loans?.length) return readLeased(run, Number(op.loans[0]), offset, length)
+  const leaseOver = Number(op.leaseOver ?? 0)
   const lentBytes = Math.min(Number(op.leaseLength ?? 0), run.size - offset)
   const { lender, caller } = run.origin
-  if (lentBytes <= length || !lender?.mayLease || run.changes.length > 0) return read(run, offset, length)
-  return whenReady(run.store.lease?.(run.cid, run.oid, offset, lentBytes), (blocks) => {
-    const value = blocks && lender.lend(caller, blocks)
-    return value ? { result: { rval: 0, value, offset }, data: [], lentBytes } : read(run, offset, length)
-  })
+  if (lentBytes <= (leaseOver || length) || !lender?.mayLease || run.changes.length > 0) return read(run, offset, length)
+  const lend = () => whenReady(run.store.lease?.(run.cid, run.oid, offset, lentBytes), (blocks) => blocks && lender.lend(caller, blocks))
+  if (leaseOver > 0)
+    return read(run, offset, length).then(async ({ result, data }) => ({ result: { ...result, value: (await lend()) ?? null }, data }))
+  return whenReady(lend(), (value) => (value ? { result: { rval: 0, value, offset }, data: [], lentBytes } : read(run, offset, length)))
+}
+/** Reads leased blocks for a client that cannot open the block file. */
+async function readLeased({ origin, store }: OpContext, id: number, offset: number, length: number): Promise<StepResult> {
+  const blocks = origin.lender?.leased(origin.caller, id) ?? fail('ESTALE')
+  const [first, count] = [offset / PIECE_BYTES, length / PIECE_BYTES]
+  if (![first, count].every(Number.isInteger) || count === 0 || length > SLOT_BYTES || first + count > blocks.sums.length) fail('EINVAL')
+  const bytes = (await store.readHeld?.(blocks, first, count)) ?? fail('ESTALE')
+  return { result: { rval: 0, dataLen: length, offset }, data: [bytes] }
 }
 
 function stat(run: OpContext): StepResult {

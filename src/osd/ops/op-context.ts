@@ -17,6 +17,8 @@ export type ObjectReader = Pick<
   readonly noOmap?: true
   /** @internal */
   readonly lease?: ObjectStore['lease']
+  /** @internal */
+  readonly readHeld?: ObjectStore['readHeld']
 }
 
 export interface OpLimits {
@@ -37,6 +39,8 @@ export interface Lender {
   readonly mayLease: boolean
   /** @returns an encoded BlockLoan. If there are too many loans, it releases the blocks and returns undefined. */
   lend(owner: Caller, blocks: HeldBlocks): Uint8Array | undefined
+  /** Returns the blocks that a client has leased. */
+  leased(owner: Caller, id: number): HeldBlocks | undefined
   /** Returns the blocks that a client has staged. */
   staged(owner: Caller, id: number): HeldBlocks | undefined
   /** Ends the loans of the staged blocks in these changes, which the store takes over. @returns false, and ends none, if any has ended. */

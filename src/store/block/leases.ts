@@ -1,4 +1,4 @@
-// Leases on blocks that a client on this machine reads from the block file. A leased block is neither overwritten in place nor reused, so
+// Leases on blocks that a client reads later, usually from the block file. A leased block is neither overwritten in place nor reused, so
 // the reader keeps its data through an overwrite, a deletion or a shrink. Leases exist only in memory, and end early if the store needs
 // their space. The reader notices both through the checksums.
 import { ChurnMap } from '../../base/mod.ts'

@@ -49,6 +49,13 @@ export class Generation {
   }
 }
 
+/** The part of an onode that a read needs. */
+interface BlockMap {
+  readonly mapped: number
+  readonly map: ArrayLike<number>
+  readonly checksums: ArrayLike<number>
+}
+
 /** `at` is the run's offset in blocks from the start of the read. */
 interface PlacedRun {
   readonly at: number
@@ -170,7 +177,7 @@ export class StoreState {
   }
 
   /** Reads and verifies blocks of an object. @throws DamagedBlock; SepiolaError EIO if the disk as a whole cannot be read. */
-  readBlocks(onode: Onode, first: number, count: number, what: () => string): MaybePromise<Uint8Array> {
+  readBlocks(onode: BlockMap, first: number, count: number, what: () => string): MaybePromise<Uint8Array> {
     const runs: PlacedRun[] = []
     let out: Uint8Array | undefined
     const whole = (): Uint8Array => (out ??= allocateForDisk(count * blockBytes))
@@ -198,7 +205,7 @@ export class StoreState {
     return this.#readRuns(onode, first, runs, out === undefined, whole(), what)
   }
 
-  async #readWhole(onode: Onode, first: number, run: Run, what: () => string): Promise<Uint8Array> {
+  async #readWhole(onode: BlockMap, first: number, run: Run, what: () => string): Promise<Uint8Array> {
     const bytes = await this.file.read(run.start, run.count, refuseUnreadable(what, first, run))
     const sums = verifiedSums(bytes, onode, first, run, what)
     if (run.count >= NOTED_BLOCKS_MIN) noteSums(bytes, sums)
@@ -207,7 +214,7 @@ export class StoreState {
 
   /** Reads each run into its place in the buffer. @param isCovered the runs fill the buffer, so the checksums of all blocks are known. */
   async #readRuns(
-    onode: Onode,
+    onode: BlockMap,
     first: number,
     runs: readonly PlacedRun[],
     isCovered: boolean,
@@ -228,7 +235,7 @@ export class StoreState {
 }
 
 /** Returns the checksums of a run's bytes, whose first block is block `first` of the object. @throws DamagedBlock. */
-function verifiedSums(bytes: Uint8Array, onode: Onode, first: number, { start, count }: Run, what: () => string): Uint32Array {
+function verifiedSums(bytes: Uint8Array, onode: BlockMap, first: number, { start, count }: Run, what: () => string): Uint32Array {
   const sums = hashPieces(bytes)
   for (let i = 0; i < count; i++) {
     if ((i + 1) * blockBytes <= bytes.length && sums[i] === onode.checksums[first + i]) continue

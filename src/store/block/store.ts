@@ -430,6 +430,16 @@ export class BlockStore implements ObjectStore {
     const isInFile = numbersOf(runs).every((block) => block < file.blocks && allocator.isValid(block))
     return isInFile ? { length, runs, sums, release: leases.restore(runs) } : undefined
   }
+  /** @internal */
+  async readHeld({ runs, sums }: HeldBlocks, first: number, count: number): Promise<Uint8Array | undefined> {
+    const blocks = { map: numbersOf(runs), mapped: sums.length, checksums: sums }
+    try {
+      return await this.#state.readBlocks(blocks, first, count, () => 'under a lease')
+    } catch (error) {
+      if (error instanceof DamagedBlock) return undefined
+      throw error
+    }
+  }
 
   async extents(cid: CollectionId, oid: ObjectKey, offset: number, length: number): Promise<{ offset: number; length: number }[]> {
     return mappedRanges(await this.#must(cid, oid), offset, length)

@@ -19,7 +19,7 @@ export const ignorable: Readonly<Record<string, string>> = {
   'These only carry attributes that the previous release already stores. A backup and a migration say when an MDS does not send them.':
     'InodeStat.settings InodeStat.lists_settings ClientRequest.btime ClientRequest.original SnapInfo.metadata',
   'They are not stored. An OSD of the previous release reads instead of leasing, and refuses to stage, so the client sends the data.':
-    'BlockLoan OsdLoans messageTypes.OsdLoans Op.lease_length Op.loans OpCode.stage OpCode.writeStaged',
+    'BlockLoan OsdLoans messageTypes.OsdLoans Op.lease_length Op.lease_over Op.loans OpCode.stage OpCode.writeStaged',
   'a write by the previous release invalidates the totals, which are then counted again': 'RgwTotals RgwDirEntry.history',
   'the previous release waits until every lease has expired': 'RgwGateway RgwPending.gateway RgwWriterSession.gateway RgwGcEntry.gateway',
   'the previous release trusts the bucket lists, which are audited at every start until the upgrade is finalized':

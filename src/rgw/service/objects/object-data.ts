@@ -36,18 +36,23 @@ export async function openData(call: S3Call, bucket: Bucket, wanted: ExpectedRan
 async function openWithData(call: S3Call, bucket: Bucket, wanted: ExpectedRange, asked?: AccessScope): Promise<OpenedObject> {
   const { memory, options } = call
   const { offset, length = HEAD_MAX_BYTES } = wanted
-  const lease = call.store.context.pools.data.canLease ? { length, owner: memory } : undefined
+  const { leasing } = call.store.context.pools.data
+  const lease = leasing ? { length, owner: memory } : undefined
   // The size is not known yet. Unless memory is plentiful, the first attempt is for a small object.
-  const whole = Math.min(length, lease ? UNLEASED_BYTES : options.get('rgw_obj_stripe_size_bytes'))
+  const whole = Math.min(length, leasing === 'local' ? UNLEASED_BYTES : options.get('rgw_obj_stripe_size_bytes'))
   const guess = memory.budget.isPlentiful(whole) ? whole : Math.min(whole, Math.max(MINIMUM_BYTES, memory.budget.spare(SMALL_BYTES)))
   memory.charge(guess)
   let opened = await openCharged(call, bucket, { offset, length: guess, lease }, asked)
   const inHead = Math.min(length, opened.head.headSize - offset)
-  if (inHead > guess && !opened.lease) {
+  // A remote lease is lost if its object gets another primary OSD, so memory is safer.
+  if (inHead > guess && (!opened.lease || (leasing === 'remote' && memory.budget.isPlentiful(inHead)))) {
     memory.release(opened.data.byteLength)
     releaseBuffer(opened.data)
     opened = { ...opened, data: EMPTY_BYTES }
-    if (await memory.tryReserve(inHead, HEAD_TIMEOUT_MS)) opened = await openCharged(call, bucket, { offset, length: inHead }, asked)
+    if (await memory.tryReserve(inHead, HEAD_TIMEOUT_MS)) {
+      if (opened.lease) memory.end(opened.lease)
+      opened = await openCharged(call, bucket, { offset, length: inHead, lease }, asked)
+    }
   }
   return opened
 }

@@ -8,7 +8,7 @@ import type { IoCtx } from '../../common/rados.ts'
 import type { StoreContext } from './context.ts'
 import { type Bucket, decodeRecord, HEAD_XATTR, type Head, type Piece } from './layout.ts'
 import type { Lock } from './locks.ts'
-import { extentsOf, type Pacing, readExtents, readLeased, takePiece } from './stripes/extents.ts'
+import { extentsOf, type Pacing, readExtents, readLeased, takePiece, UNLEASED_BYTES } from './stripes/extents.ts'
 
 export interface OpenedObject {
   readonly key: string
@@ -25,7 +25,7 @@ export interface OpenedObject {
   /** The requested bytes of the head's data, starting at `dataOffset`. */
   readonly data: Uint8Array
   readonly dataOffset: number
-  /** @internal Replaces `data`, if the range asked for a lease and got it. */
+  /** @internal Set if the range asked for a lease and got it. `data` is then empty if the OSDs are local. */
   readonly lease?: Lease | undefined
   /** The version ID that clients see. Undefined in a bucket that has never had versioning enabled. */
   readonly versionId?: string | undefined
@@ -35,7 +35,7 @@ export interface OpenedObject {
 export interface ReadRange {
   readonly offset: number
   readonly length: number | undefined
-  /** Asks for a lease on this many bytes instead, if the head has more than `length` of them. It ends with the account. */
+  /** Asks for a lease on this many bytes, if the head has enough of them to be worth it. It ends with the account. */
   readonly lease?: { readonly length: number; readonly owner: MemoryAccount } | undefined
 }
 
@@ -71,8 +71,10 @@ export const removablePieces = (opened: OpenedObject): readonly Piece[] =>
 function readHead(pool: IoCtx, oid: string, want: ReadRange | undefined, signal: AbortSignal | undefined) {
   if (!want) return pool.operateRead(oid, (op) => op.stat().getXattr(HEAD_XATTR), { signal })
   const { offset, length, lease } = want
+  // Reading a remote lease costs a round trip for each piece, so the data comes with it.
+  const leaseOver = pool.leasing === 'remote' ? UNLEASED_BYTES : undefined
   return lease && length
-    ? pool.operateRead(oid, (op) => op.stat().getXattr(HEAD_XATTR).leaseOrRead(offset, length, lease.length), { signal })
+    ? pool.operateRead(oid, (op) => op.stat().getXattr(HEAD_XATTR).leaseOrRead(offset, length, lease.length, leaseOver), { signal })
     : pool.operateRead(oid, (op) => op.stat().getXattr(HEAD_XATTR).read(offset, length), { signal })
 }
 
@@ -87,7 +89,7 @@ export async function openHead(
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     try {
       const [stat, bytes, found = EMPTY_BYTES] = await readHead(pool, oid, want, signal)
-      const [data, lease] = isBytes(found) ? [found] : [EMPTY_BYTES, found]
+      const [data, lease] = isBytes(found) ? [found] : [found.takeData(), found]
       if (lease) want?.lease?.owner.own(lease)
       const head = decodeRecord(pb.RgwHead, bytes, 'an object head')
       const [version, dataOffset] = [stat.version, want?.offset ?? 0]

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict'
 import { SimCluster } from '../../../../cluster/simulation/sim-cluster.ts'
 import { Options } from '../../../../src/base/mod.ts'
 import { type LogSink, SimRandom } from '../../../../src/env/sim/mod.ts'
-import { startRgw } from '../../../../src/rgw/mod.ts'
+import { type Rgw, startRgw } from '../../../../src/rgw/mod.ts'
 import { accountedBytes, allowManySlots, blockFilesOf, withBlockFiles } from '../../../support/local-osds.ts'
 import { checkStores, scrubAll } from '../../checks/end-checks.ts'
 import { boot, reportFailure, runScenario, step } from '../../scenario.ts'
@@ -44,7 +44,7 @@ class LoansRun {
   async run(losesReplies: boolean): Promise<void> {
     const cluster = this.#cluster
     const capacity = await accountedBytes(cluster, 0)
-    await this.#startGateway()
+    const rgw = await this.#startGateway()
     for (const n of KEYS) await this.clients.change(n, 'put')
     await this.#readAll()
     assert(this.#loans[0]?.staged_bytes && this.#loans[0].leased_bytes, 'the gateway does not both stage and lease')
@@ -61,13 +61,14 @@ class LoansRun {
       const joins = round >= ROUNDS - 1 && cluster.osdIds.length === 1 && this.#random.chance(0.4)
       await this.#underLoad(joins ? () => this.#join() : this.#random.pick(faults))
     }
+    if (cluster.osdIds.length > 1) await this.#withShortMemory(rgw)
     await this.#expectNoLoans(EXPIRY_MS)
     for (const id of cluster.osdIds) assert.equal(await accountedBytes(cluster, id), capacity, `osd.${id} has leaked blocks`)
     await scrubAll(cluster)
     await checkStores(cluster, true)
   }
 
-  async #startGateway(): Promise<void> {
+  async #startGateway(): Promise<Rgw> {
     const { world } = this.#cluster
     const env = withBlockFiles(world, world.process(GATEWAY), () => this.#readMs())
     const rados = await this.#cluster.connect(GATEWAY, env)
@@ -80,6 +81,7 @@ class LoansRun {
     this.clients = new Clients(rgw, env, new SimRandom(world.seed, 'clients'))
     world.onDeath(() => this.#isRestarting || this.clients.osdDeaths++)
     assert.equal((await this.clients.request('PUT', `/${BUCKET}`)).status, 200)
+    return rgw
   }
 
   async #underLoad(fault: () => Promise<void>): Promise<void> {
@@ -91,6 +93,14 @@ class LoansRun {
     await Promise.all([fault(), ...KEYS.flatMap((n) => [client(() => this.clients.change(n)), client(() => this.clients.read(n))])])
     while (this.#cluster.unconverged) await world.sleep(250)
     await this.#readAll()
+  }
+
+  /** Downloads then depend on their leases, also if the OSD is on another machine. */
+  async #withShortMemory({ store }: Rgw): Promise<void> {
+    this.#cluster.countFault(this.faultCounts, 'shortMemory')
+    using others = store.memory.open()
+    others.charge(0.75 * store.memory.maxBytes)
+    await this.#underLoad(() => this.#breakConnections())
   }
 
   async #readAll(): Promise<void> {

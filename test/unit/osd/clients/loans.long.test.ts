@@ -7,7 +7,7 @@ import type { Lease, Staging } from '../../../../src/librados/contract/local.ts'
 import { type IoCtx, Rados } from '../../../../src/librados/mod.ts'
 import type { Objecter } from '../../../../src/librados/objecter/objecter.ts'
 import type { WireOp } from '../../../../src/librados/ports/requests.ts'
-import { fsckBlockStore } from '../../../../src/store/mod.ts'
+import { type BlockStore, fsckBlockStore } from '../../../../src/store/mod.ts'
 import { boot } from '../../../sim/scenario.ts'
 import { stamped } from '../../../support/bytes.ts'
 import { accountedBytes, blockFilesOf, withBlockFiles } from '../../../support/local-osds.ts'
@@ -49,13 +49,13 @@ class Site extends SimCluster {
   get osd() {
     return this.osds.get(0)!.daemon
   }
-  async client(caps = 'allow rw', pool = 'data'): Promise<Client> {
+  async client(caps = 'allow rw', pool = 'data', localOsds = [0]): Promise<Client> {
     const name = `client.${caps.replaceAll(/\W/g, '-')}`
     const monitor = this.monitors.get('a')!
     const { out } = await monitor.command({ prefix: 'auth get-or-create-key', entity: name, caps: ['mon', 'allow *', 'osd', caps] })
     const env = withBlockFiles(this.world, this.world.process(`client.${++this.#clients}`))
     const rados = await Rados.connect({ monHosts: this.monHosts, name, key: fromUtf8(out).trim(), log: env.log }, { env })
-    rados.useLocalOsds({ blockFiles: blockFilesOf([0]), mayStage: true })
+    rados.useLocalOsds({ blockFiles: blockFilesOf(localOsds), mayStage: true })
     return new Client(await rados.openPool(pool))
   }
   async converge(): Promise<void> {
@@ -218,6 +218,44 @@ test('among any other steps, a staged write acts as an ordinary one, also in a r
     await expectData(io.withSnap(snap), 'a', SECOND)
   }))
 
+test('a client on another machine reads its lease through the OSD, after an overwrite and a removal', () =>
+  simulate(async ({ io: local }, site) => {
+    const { io } = await site.client('allow rw', 'data', [])
+    await commit(local, await staged(local, SECOND))
+    const ask = async (leaseOver: number) => (await io.operateRead('a', (op) => op.leaseOrRead(0, MIB, MIB, leaseOver)))[0]
+    expect(SECOND.equals((await ask(SECOND.length)) as Uint8Array)).toBe(true)
+    const [first, second, lost] = [(await ask(BLOCK)) as Lease, await leased(io), await leased(io)]
+    expect(SECOND.equals(first.takeData())).toBe(true)
+    await io.writeFull('a', FIRST)
+    await expectLeased(first, SECOND)
+    await io.remove('a')
+    await io.writeFull('other', stamped(3, 8 * MIB))
+    await expectLeased(second, SECOND)
+    await site.restart()
+    expect(await lost.read(0, new Uint8Array(MIB))).toBeUndefined()
+    lost.release()
+  }))
+
+test('the OSD reads a lease only for its client, only within its blocks, and only while they are intact', () =>
+  simulate(async (client, site) => {
+    await client.io.writeFull('a', stamped(1, 2 * MIB))
+    const id = await client.borrow('a', [LEASING])
+    const reading = (loan: number, offset = 0, length = BLOCK): WireOp[] => [{ code: OpCode.read, loans: [loan], offset, length }]
+    expect(await client.resultOf('a', reading(id, MIB, MIB))).toBe(0)
+    for (const offset of [1, 2 * MIB, 2 ** 52]) expect(await client.resultOf('a', reading(id, offset))).toBe(-errno.EINVAL)
+    for (const length of [0, 1, 2 * MIB]) expect(await client.resultOf('a', reading(id, 0, length))).toBe(-errno.EINVAL)
+    for (const other of [0, await client.stage(FIRST)]) expect(await client.resultOf('a', reading(other))).toBe(-errno.ESTALE)
+    for (const caps of ['allow rw', 'allow r']) expect(await (await site.client(caps)).resultOf('a', reading(id))).toBe(-errno.ESTALE)
+
+    const oid = { hash: site.osd.map.objectHash('a', '', ''), namespace: '', name: 'a', snap: 0 }
+    const offset = await (site.osd.store as BlockStore).diskOffset(`${client.io.poolId}.0`, oid, 0)
+    await client.io.remove('a')
+    const file = await site.osd.env.disk.open(`${DATA}/block`, 'rw')
+    await file.write(offset!, [new Uint8Array(BLOCK)])
+    await file.close()
+    expect(await client.resultOf('a', reading(id))).toBe(-errno.ESTALE)
+  }))
+
 test('after a restart, staged data is read back, or the write fails and changes nothing', () =>
   simulate(async ({ io }, site) => {
     // The new maps take the first free blocks.
@@ -242,7 +280,7 @@ test('staged data reaches a new replica, and an erasure-coded pool uses no loans
     const oid = { hash: site.osd.map.objectHash('a', '', ''), namespace: '', name: 'a', snap: 0 }
     for (const { daemon } of site.osds.values())
       expect(Buffer.concat([FIRST, SECOND]).equals(await daemon.store.read(`${io.poolId}.0`, oid, 0, MIB))).toBe(true)
-    expect([io.canLease, io.stage]).toEqual([false, undefined])
+    expect([io.leasing, io.stage]).toEqual(['remote', undefined])
 
     const coded = await site.client('allow rw', 'coded')
     await coded.io.writeFull('a', SECOND)

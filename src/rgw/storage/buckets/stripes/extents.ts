@@ -95,7 +95,7 @@ export async function* readExtents(
 ): AsyncGenerator<Uint8Array> {
   for (let extent = extents.next().value; extent; extent = extents.next().value) {
     const pool = await context.pools.ofStripes(extent.pool)
-    if (!pacing || !pool.canLease) return yield* readThroughOsds(context, extent, extents, signal, pacing)
+    if (!pacing || pool.leasing !== 'local') return yield* readThroughOsds(context, extent, extents, signal, pacing)
     const end = extent.offset + extent.length
     const offset = extent.length > UNLEASED_BYTES ? yield* readLocally(pool, extent, signal, pacing) : extent.offset
     if (offset < end) yield* readThroughOsds(context, { ...extent, offset, length: end - offset }, [].values(), signal, pacing)
