@@ -18,6 +18,7 @@ interface Borrower {
 export class Loan implements Lease {
   readonly id: number
   readonly osd: number
+  readonly isLocal: boolean
   readonly end: number
   readonly #borrower: Borrower
   /** The position in the object of the first block. */
@@ -33,6 +34,7 @@ export class Loan implements Lease {
     const { id, osd, length, runs, sums } = pb.BlockLoan.decode(record)
     this.id = id
     this.osd = osd
+    this.isLocal = borrower.has(osd)
     this.end = offset + length
     this.#borrower = borrower
     this.#first = Math.floor(offset / PIECE_BYTES)
@@ -54,7 +56,7 @@ export class Loan implements Lease {
     const count = Math.min(into.length / PIECE_BYTES, this.#sums.length - from)
     if (from < 0 || count <= 0 || !this.#borrower.holds(this)) return undefined
     const blocks = into.subarray(0, count * PIECE_BYTES)
-    const isFilled = await (this.#borrower.has(this.osd) ? this.#readFile(from, blocks) : this.#askOsd(from, blocks))
+    const isFilled = await (this.isLocal ? this.#readFile(from, blocks) : this.#askOsd(from, blocks))
     if (!isFilled) return undefined
     const found = hashPieces(blocks)
     for (let i = 0; i < count; i++) if (found[i] !== this.#sums[from + i]) return undefined

@@ -48,7 +48,7 @@ export class StagedObject implements Staging {
     const loan = record?.length ? this.#local.borrow(record, 0) : undefined
     if (loan) this.#loans.push(loan)
     if (this.#isReleased) this.release()
-    return loan && this.#local.has(loan.osd) ? loan : new Uint8Array(bytes)
+    return loan?.isLocal ? loan : new Uint8Array(bytes)
   }
 
   /** Sends an operation whose step `writeStaged` stands for this data. @throws RadosError EAGAIN if the data is lost. */

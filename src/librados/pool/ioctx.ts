@@ -210,9 +210,7 @@ export class PoolIoCtx implements IoCtx {
 
   async #read(oid: string, steps: ReadSteps<readonly unknown[] & []>, options: CallOptions): Promise<unknown[]> {
     const { results, data } = this.#checked(oid, await this.#submit(oid, steps, OpFlag.read, options))
-    const { local } = this.objecter
-    const submit = (step: WireOp) => this.#submit(oid, { ops: [step], data: [] }, OpFlag.read, options)
-    const borrow: Borrow | undefined = local && ((record, offset, first) => local.borrow(record, offset, first, submit))
+    const borrow = this.#borrowing(oid, options)
     return steps.decoders.map(({ step, decode }) => {
       const result = results[step]
       if (!result)
@@ -224,6 +222,14 @@ export class PoolIoCtx implements IoCtx {
         return RadosError.of(result.rval ?? 0, `${this.poolName}/${oid}: ${errorText(result.rval ?? 0)} (step ${step + 1})`)
       return decode(result as Parameters<typeof decode>[0], data[step] ?? EMPTY_BYTES, borrow)
     })
+  }
+
+  /** A loan outlives the reply. A closure that was made in `#read` would keep the reply's data in memory. */
+  #borrowing(oid: string, options: CallOptions): Borrow | undefined {
+    const { local } = this.objecter
+    if (!local) return undefined
+    return (record, offset, data) =>
+      local.borrow(record, offset, data, (step) => this.#submit(oid, { ops: [step], data: [] }, OpFlag.read, options))
   }
 
   /** @throws synchronously if the request is invalid. */
