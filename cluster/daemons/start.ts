@@ -228,7 +228,7 @@ function blockFilesOf(dir: string, first: ClusterLayout): { get(osd: number): st
 
 async function runGateway(context: StartContext): Promise<RunningDaemon> {
   const { env, dir, layout, daemon, onFatal, parts, memory, options, log } = context
-  const { image: _image, memory: _memory, options: _options, notice, onConnected, isFurtherThread, ...ofGateway } = parts
+  const { notice, onConnected, isFurtherThread, onEvent, beforeRequest, givenUp, front } = parts
   const self = layout.rgws.find((r) => r.id === daemon.id)
   if (!self) throw new SepiolaError('ENOENT', `${daemon.name} does not exist in this cluster`)
   const { region, domains } = layout.s3
@@ -244,9 +244,9 @@ async function runGateway(context: StartContext): Promise<RunningDaemon> {
   const name = `client.rgw.${daemon.id}`
   if (notice && !parts.front) {
     const [{ Front }, { ServerGateway }] = await Promise.all([import('../../src/rgw/mod.ts'), import('./server-gateway.ts')])
-    const front = await Front.open({ ...ofFront, beforeRequest: parts.beforeRequest })
+    const front = await Front.open({ ...ofFront, beforeRequest })
     const start = (onConnected: (rados: Rados) => void) => startOne(env, dir, layout, daemon, onFatal, { ...parts, front, onConnected })
-    return ServerGateway.start({ dir, timers: env.timers, log, front, notice, entity: name, givenUp: parts.givenUp, start })
+    return ServerGateway.start({ dir, timers: env.timers, log, front, notice, entity: name, givenUp, start })
   }
   const key = readKey(paths.daemonKeyring(dir, daemon.name), name)
   const [{ Rados }, { followConfig }, { startRgw }, { Tracer }, { availabilityCheck }, { prepareGateway }] = await Promise.all([
@@ -275,7 +275,10 @@ async function runGateway(context: StartContext): Promise<RunningDaemon> {
     availability: availabilityCheck(rados, followLayout(dir, layout)),
     keepsUsers: mayHaveOutdatedKeys(dir, layout),
     prepare: (store) => prepareGateway(context, rados, store),
-    ...ofGateway,
+    onEvent,
+    beforeRequest,
+    givenUp,
+    front,
   })
   if (!isFurtherThread) registerGateway(context, rados, rgw, self)
   return {

@@ -1,6 +1,6 @@
 // Runs before each test file.
 import { flushCompileCache } from 'node:module'
-import { afterAll, vi } from 'vitest'
+import { afterAll, expect, vi } from 'vitest'
 import './byte-equality.ts'
 import './tune-worker.ts'
 import { useReservedPorts } from './ports.ts'
@@ -12,6 +12,17 @@ vi.useRealTimers()
 
 // Node would save the cache at a normal exit, but Vitest kills its workers.
 afterAll(() => flushCompileCache())
+
+// Users would see an option that one part of the product passes to another by mistake. A test of this warning mocks `emitWarning`.
+const ignoredOptions: string[] = []
+function noteWarning({ code, message }: NodeJS.ErrnoException): void {
+  if (code === 'SEPIOLA_UNKNOWN_OPTION') ignoredOptions.push(message)
+}
+process.on('warning', noteWarning)
+afterAll(() => {
+  process.off('warning', noteWarning)
+  expect(ignoredOptions).toEqual([])
+})
 
 // These settings are for the worker only (test/runner/variables.ts).
 delete process.env['GLIBC_TUNABLES']
