@@ -12,9 +12,10 @@ import { Rados } from '../../src/librados/mod.ts'
 import { fsckBlockStore } from '../../src/store/mod.ts'
 import '../support/tune-worker.ts'
 import { loansOf } from '../support/local-osds.ts'
-import { type Api, type ClusterAccess, openApi } from './apis.ts'
-import { type ApiName, type Change, contentOf, describe, isRemoval } from './content.ts'
+import { type ClusterAccess, openApi } from './apis.ts'
+import type { ApiName, Change } from './content.ts'
 import { serve } from './server.ts'
+import { verifyApi } from './verify.ts'
 
 type Part = 'start' | 'read' | 'stop' | 'fsck'
 
@@ -36,51 +37,10 @@ export interface CheckResult {
   readonly cpuMs: number
 }
 
-const READERS = 32
 /** Long enough for a machine that is busy with other work. A real hang is permanent. */
 const START_MS = 120_000
-const ANSWER_MS = 90_000
 const SCRUB_MS = 120_000
 const LINES_KEPT = 8
-
-const inTime = <T>(what: string, work: Promise<T>): Promise<T> => {
-  let timer: NodeJS.Timeout
-  const late = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new Error(`${what}: no answer for ${ANSWER_MS / 1000} s`)), ANSWER_MS)
-  })
-  return Promise.race([work, late]).finally(() => clearTimeout(timer))
-}
-
-/** undefined: as promised. The change after the last that was acknowledged may have been made, or not. */
-async function findProblem(api: Api, listed: ReadonlySet<string> | undefined, promised: Change): Promise<string | undefined> {
-  const { key, version } = promised
-  const found = await inTime('read', api.read(key)).catch((error: Error) => error)
-  if (found instanceof Error) return found.message
-  if (listed && listed.has(key) !== (found !== undefined)) return found ? 'is missing in the list' : 'is in the list, and not there'
-  const allowed = /-n\d+$/.test(key) ? [promised] : [promised, { ...promised, version: version + 1 }]
-  const isAllowed = allowed.some((change) => (isRemoval(change) ? !found : found && contentOf(change).equals(found)))
-  return isAllowed ? undefined : found ? `is ${describe(found)}` : 'is gone'
-}
-
-async function checkApi(name: ApiName, access: ClusterAccess, promised: readonly Change[]): Promise<string[]> {
-  const problems: string[] = []
-  try {
-    const api = await inTime('open', openApi[name](access))
-    const listed = await inTime('list', Promise.resolve(api.list?.()))
-    const queue = [...promised]
-    const reader = async (): Promise<void> => {
-      for (let next = queue.pop(); next; next = queue.pop()) {
-        const problem = await findProblem(api, listed, next)
-        if (problem) problems.push(`${next.key}, acknowledged at version ${next.version}: ${problem}`)
-      }
-    }
-    await Promise.all(Array.from({ length: READERS }, reader))
-    await inTime('close', Promise.resolve(api.close?.()))
-  } catch (error) {
-    problems.push(`${name}: ${(error as Error).message}`)
-  }
-  return problems
-}
 
 interface Started extends Pick<ClusterAccess, 's3'> {
   connect(): Promise<Rados>
@@ -123,7 +83,7 @@ async function check({ dir, isServer, apis, promised }: CheckRequest): Promise<C
       // What clients read are primaries' copies: a scrub looks at the others.
       const scrubbed = new RunStats()
       const scrubbing = scrubAll(scrubbed, rados, 0, SCRUB_MS)
-      const found = await Promise.all(apis.map((name) => checkApi(name, { rados, s3: cluster.s3 }, byApi.get(name) ?? [])))
+      const found = await Promise.all(apis.map((name) => verifyApi(name, openApi[name]({ rados, s3: cluster.s3 }), byApi.get(name) ?? [])))
       await scrubbing
       problems.push(...found.flat(), ...scrubbed.violations)
       leasedBytes = (await loansOf(rados)).leased_bytes
