@@ -103,21 +103,27 @@ const inside = (folder: string) => ({
   options: join(folder, 'options.json'),
 })
 
-/** In an empty folder. */
-export async function record(folder: string, options: RecordingOptions): Promise<Recording> {
-  const { journals, library, acknowledged, options: saved } = inside(folder)
-  const root = rootOf(folder, options)
+/** Builds the recorder. @returns the variables with which a process records its changes below `root`. */
+export function prepareRecorder(folder: string, root: string, syncMs: number) {
+  const { journals, library } = inside(folder)
   for (const made of [root, journals]) mkdirSync(made, { recursive: true })
   execFileSync('cc', ['-O2', '-shared', '-fPIC', '-o', library, join(import.meta.dirname, 'record.c'), '-ldl', '-lpthread'])
-  const env = {
+  return {
     LD_PRELOAD: library,
     POWERCUT_ROOT: root,
     POWERCUT_JOURNALS: journals,
-    POWERCUT_SYNC_US: String(Math.round(options.syncMs * 1000)),
+    POWERCUT_SYNC_US: String(Math.round(syncMs * 1000)),
     UV_USE_IO_URING: '0',
     // Recording slows a disk so much that no data would arrive fast enough to count as a stream.
     SEPIOLA_DIRECT_IO: 'always',
   }
+}
+
+/** In an empty folder. */
+export async function record(folder: string, options: RecordingOptions): Promise<Recording> {
+  const { acknowledged, options: saved } = inside(folder)
+  const root = rootOf(folder, options)
+  const env = prepareRecorder(folder, root, options.syncMs)
   const { restarts, kill } = await (options.mons === 'server' ? startServer(root, env) : startCluster(root, options.mons, env))
   const load = fork(join(import.meta.dirname, 'load.ts'), [root, acknowledged, options.apis.join(',')])
   let stagedBytes: number

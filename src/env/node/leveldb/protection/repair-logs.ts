@@ -1,5 +1,6 @@
 // Repairs the logs of a closed store and their copies from each other.
 import { judgeLogs, type LoggedBatch } from '../../../kv/recovery.ts'
+import { syncFile, syncFolder } from '../../files.ts'
 import { batchOf } from '../batch.ts'
 import { mergeCopies, readRecords } from '../log.ts'
 import { logName } from '../names.ts'
@@ -55,6 +56,8 @@ export async function completeCopies(folder: StoreFolder, first: number, report:
   for (const log of logsFrom(folder, first)) {
     const [live, copy] = [readAround(folder.live(logName(log))), readAround(folder.kept(logName(log)))]
     if (copy?.unreadableUntil === 0 && live?.bytes.equals(copy.bytes)) continue
+    // After a kill, the log may not be durable. If a power cut then left it shorter than its copy, it would count as damaged.
+    if (live) await Promise.all([syncFile(folder.live(logName(log))), syncFolder(folder.path)])
     const records = readRecords(live?.bytes ?? EMPTY)
     await replaceDurably(folder.kept(logName(log)), live?.bytes.subarray(0, records.at(-1)?.end ?? 0) ?? EMPTY)
     // A crash can tear a copy, but a store that was closed ends with an empty batch.
