@@ -123,9 +123,13 @@ export function refuseKeys(options: object | undefined, keys: readonly string[],
   if (key !== undefined) throw new SepiolaError('EINVAL', `unknown option '${key}'; ${reason}`)
 }
 
+/** Whether the options have every field that the returned value always has. */
+export const isWholeResult = (options: object, result: Fields): boolean =>
+  Object.entries(result).every(([name, isAlways]) => !isAlways || name in Object(options))
+
 /** @param key is not in the table. @throws SepiolaError EINVAL. */
 function isIgnored(options: object, key: string, types: Table, noun: string, result: Fields = {}): boolean {
-  if (Object.hasOwn(result, key) && Object.entries(result).every(([name, isAlways]) => !isAlways || name in options)) return false
+  if (Object.hasOwn(result, key) && isWholeResult(options, result)) return false
   if (isAbortSignal(options)) throw new SepiolaError('EINVAL', `the ${noun}s must be an object such as { signal }, not an AbortSignal`)
   // Some libraries add enumerable properties to Object.prototype.
   if (!Object.hasOwn(options, key)) return false

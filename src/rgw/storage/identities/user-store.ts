@@ -3,6 +3,7 @@ import {
   checkOptions,
   forEachLimit,
   isInterruption,
+  isWholeResult,
   logFailure,
   type MaybePromise,
   processLog,
@@ -306,16 +307,12 @@ export class UserStore {
 
   /** Changes the given attributes of a user. @throws SepiolaError ENOENT, EINVAL. */
   async modify(uid: string, change: UserChange): Promise<User> {
+    if (!isWholeResult(change, USER_FIELDS)) refuseKeys(change, ACCESS_FIELDS, 'modify() takes it only as part of a whole user')
     const known = checkOptions(
       change,
       { displayName: 'string', email: 'string', suspended: 'boolean', maxBuckets: 'number', admin: 'boolean' },
       'option',
       USER_FIELDS,
-    )
-    refuseKeys(
-      change,
-      ACCESS_FIELDS.filter((name) => !(name in known)),
-      'modify() takes it only as part of a whole user',
     )
     const given = Object.fromEntries(Object.entries(known).filter(([, value]) => value !== undefined))
     if (change.displayName === '') throw invalid('invalid display name: it must not be empty')
