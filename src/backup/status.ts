@@ -16,11 +16,22 @@ export async function configKey(rados: Pick<Rados, 'monCommand'>, verb: string, 
   return fromUtf8(out)
 }
 
+/** Returns undefined for a damaged record. An administrator can set the key to anything. */
 function parseStatus(text: string | undefined): BackupStatus | undefined {
-  // An administrator can set the key to anything.
   const status = jsonOrUndefined(text ?? '') as BackupStatus | null | undefined
-  return typeof status?.target === 'string' ? status : undefined
+  const { repository, target, state, attempted, latest } = status ?? {}
+  const texts = [repository, target, state, attempted, ...(latest === undefined ? [] : [latest?.id, latest?.started])]
+  return status && texts.every((one) => typeof one === 'string') ? status : undefined
 }
+
+/** The row of a damaged record has no target. */
+const damagedStatus = (key: string): BackupStatus => ({
+  repository: key.slice(PREFIX.length),
+  target: '',
+  state: 'failed',
+  attempted: '',
+  error: `the config key ${key} is damaged; the next backup to its repository replaces it, and 'sepiola config-key rm ${key}' removes it`,
+})
 
 export async function updateStatus(rados: Rados, change: BackupStatus): Promise<void> {
   const key = PREFIX + change.repository
@@ -37,10 +48,22 @@ export async function recordFailure(rados: Rados, target: string, error: Error):
 }
 export const failureOf = (error: unknown) => ({ state: 'failed', error: String((error as Error).message).slice(0, 1000) }) as const
 
-export async function backupStatuses(rados: Pick<Rados, 'monCommand'>): Promise<BackupStatus[]> {
+async function backupStatuses(rados: Pick<Rados, 'monCommand'>): Promise<BackupStatus[]> {
   const keys = (JSON.parse(await configKey(rados, 'ls')) as string[]).filter((key) => key.startsWith(PREFIX))
-  const values = await Promise.all(keys.map((key) => absent(configKey(rados, 'get', key))))
-  return values.flatMap((text) => parseStatus(text) ?? [])
+  const records = await Promise.all(keys.map(async (key) => [key, await absent(configKey(rados, 'get', key))] as const))
+  return records.flatMap(([key, text]) => (text === undefined ? [] : (parseStatus(text) ?? damagedStatus(key))))
+}
+
+/** Returns the statuses of the repositories that a target has held. @throws SepiolaError EBADMSG if a damaged record may be among them. */
+export async function statusesAt(rados: Pick<Rados, 'monCommand'>, location: string): Promise<BackupStatus[]> {
+  const statuses = await backupStatuses(rados)
+  const damaged = statuses.find(({ target }) => target === '')
+  if (damaged)
+    throw new SepiolaError(
+      'EBADMSG',
+      `${location} has no repository, and may have had one before; check that its disk is mounted. The cluster cannot tell, because ${damaged.error}`,
+    )
+  return statuses.filter(({ target }) => target === location)
 }
 
 /** The monitors of an earlier release reject the commands for schedules with EINVAL. */

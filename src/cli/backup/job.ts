@@ -1,7 +1,7 @@
 // The jobs of a backup schedule: a backup, a prune or a verification. Each runs in a process of its own (cluster/daemons/backup-main.ts).
 import type { JobContext } from '../../../cluster/daemons/backup-main.ts'
 import { allKinds, createBackup, pruneBackups, type Repository, unreadableText, verifyBackups } from '../../backup/mod.ts'
-import { backupStatuses } from '../../backup/status.ts'
+import { statusesAt } from '../../backup/status.ts'
 import { SepiolaError } from '../../base/mod.ts'
 import { KEEP_RULES } from '../../mon/core/backups/settings.ts'
 import type { Job, Outcome } from '../../mon/types.ts'
@@ -64,7 +64,7 @@ export async function runJob(job: Job, context: JobContext, io: CliIo): Promise<
   return withRepository(settings.target, scheduleFlags(settings), { ...io, err: warn }, (repository) => work(repository, job, context), {
     holder: `schedules-of-${rados.fsid}`,
     async check(location) {
-      if (latest || (await backupStatuses(rados)).some(({ target }) => target === location)) throw missingRepository(location)
+      if (latest || (await statusesAt(rados, location)).length > 0) throw missingRepository(location)
     },
   })
 }

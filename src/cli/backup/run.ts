@@ -12,7 +12,7 @@ import {
   unreadableText,
   verifyBackups,
 } from '../../backup/mod.ts'
-import { backupStatuses, forgetStatus, recordFailure } from '../../backup/status.ts'
+import { forgetStatus, recordFailure, statusesAt } from '../../backup/status.ts'
 import { isoStamp, logFailure, processLog } from '../../base/mod.ts'
 import { FAILED, PARTIAL } from '../common/exit-code.ts'
 import type { Globals } from '../common/globals.ts'
@@ -63,7 +63,7 @@ async function create(call: Call): Promise<number> {
     })
   const manifest = await withRepository(target, values, io, run, {
     async check(location) {
-      const earlier = (await backupStatuses(rados)).filter((status) => status.target === location)
+      const earlier = await statusesAt(rados, location)
       if (earlier.some(({ latest }) => latest) && !values['new-repository']) throw missingRepository(location)
       for (const status of earlier) await forgetStatus(rados, status)
     },

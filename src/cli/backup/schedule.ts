@@ -1,7 +1,7 @@
 // `sepiola backup schedule set|ls|run|rm`, and `sepiola backup status`. The monitors store the schedules (src/mon/core/backups).
 import { accessSync, constants, existsSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
-import { backupOverview, backupStatuses, changeSchedule, scheduleRows } from '../../backup/status.ts'
+import { backupOverview, changeSchedule, scheduleRows, statusesAt } from '../../backup/status.ts'
 import type { BackupStatus } from '../../backup/status-type.ts'
 import { readLayout } from '../../datadir/layout.ts'
 import type { Rados } from '../../librados/mod.ts'
@@ -38,7 +38,7 @@ const problemLines = (rows: readonly ScheduleRow[]): string[] =>
 async function checkTarget(settings: ScheduleSettings, rados: Rados, io: CliIo): Promise<void> {
   await checkRepository(settings.target, scheduleFlags(settings), io, {
     async check(location) {
-      if ((await backupStatuses(rados)).some(({ target }) => target === location)) throw missingRepository(location)
+      if ((await statusesAt(rados, location)).length > 0) throw missingRepository(location)
     },
   })
   if (isUrl(settings.target)) return
@@ -120,7 +120,7 @@ async function status({ args, usage, io, connect }: Call): Promise<number> {
   const rows = statuses.map((one) => {
     const { target, latest, schedule } = one
     const planned = schedule ? [`${schedule.name}, ${whenText(schedule.settings)}`, nextText(schedule)] : ['-', '-']
-    return [printable(target), latest?.id ?? 'none', ...(hasSchedules ? planned : []), attemptText(one)]
+    return [printable(target || 'unknown'), latest?.id ?? 'none', ...(hasSchedules ? planned : []), attemptText(one)]
   })
   const headers = ['TARGET', 'LATEST BACKUP', ...(hasSchedules ? ['SCHEDULE', 'NEXT'] : []), 'LATEST ATTEMPT']
   print(io, statuses, table(headers, rows) + lines(problemLines(schedules)))

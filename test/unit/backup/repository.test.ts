@@ -4,6 +4,7 @@ import { createBackup, type Manifest, pruneBackups, Repository, restoreBackup, t
 import { expiredBackups } from '../../../src/backup/prune.ts'
 import { LOCK_EXPIRY_MS } from '../../../src/backup/repository/lock.ts'
 import type { DataKind, Selection } from '../../../src/backup/section.ts'
+import { backupOverview, configKey, statusesAt } from '../../../src/backup/status.ts'
 import { fromUtf8, range, SepiolaError, utf8 } from '../../../src/base/mod.ts'
 import { memoryTarget } from '../../support/memory-target.ts'
 import type { Files } from './clusters.ts'
@@ -162,4 +163,14 @@ test('one command at a time changes a repository, and a command whose lock has e
 test('a repository is not created among other files, and a later format is refused', async () => {
   await expect(open(memoryTarget(new Map([['notes.txt', utf8('')]])))).rejects.toThrow("contains 'notes.txt'")
   await expect(open(memoryTarget(new Map([['sepiola-backup.json', utf8('{"format":2}')]])))).rejects.toThrow('newer version')
+})
+
+test.each(['{"target', 'null', '{"target":"/backups"}'])('the damaged status %s is a failure until the next backup', async (text) => {
+  const [cluster, repository] = [clusterOf('garbled'), await open(memoryTarget(new Map()))]
+  const key = `backup/status/${repository.keys.repositoryId}`
+  await configKey(cluster, 'set', key, text)
+  expect(await backupOverview(cluster)).toMatchObject([{ state: 'failed', error: expect.stringContaining(`${key} is damaged`) }])
+  await expect(statusesAt(cluster, '/unmounted')).rejects.toThrow(`config-key rm ${key}`)
+  await createBackup(repository, cluster, { kinds: [], signal })
+  expect([await backupOverview(cluster), await statusesAt(cluster, '/unmounted')]).toMatchObject([[{ state: 'ok' }], []])
 })

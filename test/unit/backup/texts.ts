@@ -25,6 +25,7 @@ export function clusterOf(fsid: string): Rados {
   const stored = new Map<string, string>()
   async function monCommand({ prefix, key, val }: { prefix: string; key: string; val: string }) {
     if (prefix === 'pg ls-unreadable') return { rc: 0, outs: '', out: utf8('{"pgs":[],"num_unknown":0}') }
+    if (prefix === 'backup-schedule dump') return { rc: 0, outs: '', out: utf8('[]') }
     if (prefix.endsWith('set')) stored.set(key, val)
     if (prefix.endsWith('rm')) stored.delete(key)
     const out = prefix.endsWith('ls') ? JSON.stringify([...stored.keys()]) : prefix.endsWith('get') ? stored.get(key) : ''
