@@ -1,9 +1,10 @@
 // Opens one backup of a repository for reading. Restoring, repairing, listing and extracting all begin here.
 import { SepiolaError } from '../base/mod.ts'
 import type { ChunkStore } from './repository/chunk-store.ts'
+import { Reachable } from './repository/reachable.ts'
 import { findBackup, type Manifest, type ManifestEntry, type Repository } from './repository/repository.ts'
 import { sectionOpener } from './repository/tree.ts'
-import type { DataKind, Lost, ReadContext, Selection } from './section.ts'
+import type { ChunkReader, DataKind, Lost, ReadContext, Selection } from './section.ts'
 import { lackingIn } from './unreadable.ts'
 
 const NAMES_SHOWN = 5
@@ -42,7 +43,7 @@ export async function chooseBackup(repository: Repository, id: string | undefine
 }
 
 /** @returns the context, and the items that have been reported to it as lost. */
-export function readContext(store: ChunkStore, manifest: Manifest, options: ReadOptions, onRead?: (bytes: number) => void) {
+export function readContext(store: ChunkReader, manifest: Manifest, options: ReadOptions, onRead?: (bytes: number) => void) {
   const { selection, signal } = options
   const open = sectionOpener(store)
   const notes = new Set<string>()
@@ -78,6 +79,19 @@ export async function reportLacking(context: ReadContext, kinds: readonly Pick<D
     const result = copy === 'none' ? 'the backup lacks it' : 'the backup has an earlier state of it'
     context.lost({ name, reason: `${result}, because the cluster could not read it (${reason})` })
   }
+}
+
+/** Reports the selected sections that need a missing or truncated pack. It reads their records, but not their data. */
+export async function reportMissing(
+  context: ReadContext,
+  store: ChunkStore,
+  manifest: Manifest,
+  kinds: readonly DataKind[],
+): Promise<void> {
+  const selected = context.selection && new Set((await Promise.all(kinds.map(async (kind) => kind.sectionsOf?.(context) ?? []))).flat())
+  const sections = manifest.sections.filter(({ name }) => selected?.has(name) ?? true)
+  for (const name of (await new Reachable(store, context.signal).follow({ ...manifest, sections })).broken)
+    context.lost({ name, reason: "the repository has lost data in this section of the backup; run 'sepiola backup verify'" })
 }
 
 export const describeSelection = ({ type, name, key, prefix }: Selection): string =>

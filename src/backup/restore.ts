@@ -3,18 +3,18 @@
 import { hash } from 'node:crypto'
 import { isInterruption, logFailure, processLog, SepiolaError } from '../base/mod.ts'
 import type { Rados } from '../librados/mod.ts'
-import { absent, lostIfDamaged } from './errors.ts'
-import { chooseBackup, describeSelection, type ReadOptions, readContext, reportLacking, someOf } from './reading.ts'
+import { absent, isDamage, lostIfDamaged } from './errors.ts'
+import { chooseBackup, describeSelection, type ReadOptions, readContext, reportLacking, reportMissing, someOf } from './reading.ts'
 import type { RepositoryLock } from './repository/lock.ts'
 import type { Repository } from './repository/repository.ts'
 import { lockRestores } from './restore-lock.ts'
-import type { DataKind, Lost, RestoreContext, RestoreStep, RootUser, Selection } from './section.ts'
+import type { ChunkId, DataKind, Lost, RestoreContext, RestoreStep, RootUser, Selection } from './section.ts'
 import { configKey } from './status.ts'
 
 export interface RestoreOptions extends ReadOptions {
   readonly kinds: readonly DataKind[]
   readonly rootUser?: RootUser | undefined
-  /** Checks and lists the steps, but changes nothing. */
+  /** Checks and lists the steps, and looks for missing packs. It changes nothing. */
   readonly dryRun?: boolean
   onProgress?(progress: { step: string; bytes: number }): void
 }
@@ -43,10 +43,11 @@ function progressRecord(rados: Rados, backupId: string, selection: Selection | u
   }
 }
 
-function keptOf(lost: ReadonlyMap<string, Lost>): Lost[] {
+/** @param mayBeMore whether the running step can lose items before their names are saved. */
+function keptOf(lost: ReadonlyMap<string, Lost>, mayBeMore: boolean): Lost[] {
   const cut = ({ name, reason }: Lost): Lost => ({ name: name.slice(0, LOST_CHARS), reason: reason.slice(0, LOST_CHARS / 4) })
-  const more = { name: 'further items', reason: "the interrupted run has named them; 'sepiola backup verify' finds the damage" }
-  return [...lost.values().take(LOST_KEPT).map(cut), ...(lost.size > LOST_KEPT ? [more] : [])]
+  const more = { name: 'further items', reason: "the interrupted run may have lost more; 'sepiola backup verify' finds the damage" }
+  return [...lost.values().take(LOST_KEPT).map(cut), ...(mayBeMore || lost.size > LOST_KEPT ? [more] : [])]
 }
 
 export interface RestoreReport {
@@ -70,13 +71,22 @@ async function restore(repository: Repository, rados: Rados, options: RestoreOpt
   const progress = { step: '', bytes: 0 }
   let saveLosses: (() => Promise<unknown>) | undefined
   let saving: Promise<unknown> = Promise.resolve()
+  /** The save that marks the running step as partial. */
+  let marking: Promise<unknown> | undefined
   const onLost = (item: Lost): void => {
     options.onLost?.(item)
-    // If this fails, the next step saves them.
+    // If this fails, the mark stands for the items until the next step saves them.
     if (saveLosses && lost.size <= LOST_KEPT + 1)
       saving = saving.then(saveLosses).catch(logFailure(processLog, 'cannot save the list of lost items', isInterruption))
   }
-  const { context: reading, lost } = readContext(await repository.openChunks(), manifest, { ...options, onLost }, (bytes) => {
+  const store = await repository.openChunks()
+  // A resumed step skips what it has finished. It therefore learns of damage only after the record says that the restore is partial.
+  const get = (chunk: ChunkId): Promise<Uint8Array> =>
+    store.get(chunk).catch(async (error: unknown) => {
+      if (saveLosses && isDamage(error)) await (marking ??= saving = saving.then(saveLosses))
+      throw error
+    })
+  const { context: reading, lost } = readContext({ get }, manifest, { ...options, onLost }, (bytes) => {
     progress.bytes += bytes
     options.onProgress?.(progress)
   })
@@ -111,7 +121,9 @@ async function restore(repository: Repository, rados: Rados, options: RestoreOpt
       await lock.check()
       progress.step = step.name
       options.onProgress?.(progress)
-      const save = () => record.set({ furthest: begun.has(step) ? furthest : step.name, running: step.name, lost: keptOf(lost) })
+      const position = { furthest: begun.has(step) ? furthest : step.name, running: step.name }
+      const save = () => record.set({ ...position, lost: keptOf(lost, marking !== undefined) })
+      marking = undefined
       await save()
       saveLosses = save
       await step
@@ -120,7 +132,7 @@ async function restore(repository: Repository, rados: Rados, options: RestoreOpt
         .finally(() => saving)
     }
     await record.clear()
-  }
+  } else await reportMissing(context, store, manifest, options.kinds)
   const done = (lock ? steps : remaining).filter((step) => !lost.has(step.name) && !step.isLost?.()).map(({ name }) => name)
   return { id, steps: done, lost: [...lost.values()] }
 }

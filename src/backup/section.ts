@@ -187,6 +187,8 @@ export interface DataKind {
   plan(context: RestoreContext): Promise<RestoreStep[]>
   /** Whether the context's selection includes the item with this name. */
   selects?(context: ReadContext, name: string): boolean
+  /** Returns the names of the sections that hold the data of the context's selection, which is not the whole backup. */
+  sectionsOf?(context: ReadContext): Promise<string[]>
   /** Yields the items of the context's selection. */
   contents?(context: ReadContext): AsyncIterable<Item>
   /** Returns undefined if the entry is of another kind, or if the backup has no copy of it. It changes nothing. */

@@ -95,6 +95,9 @@ export function selectedPlaces(context: ReadContext): Place[] {
   return selection.type === 'directory' ? [parsePlace(selection.name, names[0] ?? '')] : []
 }
 
+export const fileSections = async (context: ReadContext): Promise<string[]> =>
+  selectedPlaces(context).flatMap(({ fs }) => [FILES_PREFIX + fs, ...context.sections(`${SNAPSHOTS_PREFIX}${fs}/`).map(({ name }) => name)])
+
 /** Returns the snapshots of a file system, oldest first. Those whose description is damaged are reported as lost. */
 export async function snapshotsIn(context: ReadContext, fs: string): Promise<SnapshotState[]> {
   const states: SnapshotState[] = []

@@ -34,6 +34,12 @@ export function selectsImage({ selection }: ReadContext, name: string): boolean 
   return selection?.type === 'image' && name.split('@')[0] === damageName(parseImageSpec(selection.name))
 }
 
+export async function imageSections(context: ReadContext): Promise<string[]> {
+  return (await selectedRecords(context)).flatMap(({ image }) =>
+    image ? [image.head, ...image.snapshots.map(({ section }) => section), ...Object.keys(image.states ?? {})] : [],
+  )
+}
+
 export function stateOpener(context: ReadContext): (image: ImageRecord, section: string) => Promise<ImageState> {
   const sections = new Map(context.sections('images/').map((section) => [section.name, section]))
   return (image, section) => ImageState.open(context, sections, image, section)

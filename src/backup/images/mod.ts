@@ -1,6 +1,6 @@
 // Block images as a kind of data in a backup.
 import type { DataKind } from '../section.ts'
-import { imageContents, selectsImage } from './contents.ts'
+import { imageContents, imageSections, selectsImage } from './contents.ts'
 import { ImageList } from './list.ts'
 import { findImageRepair } from './repair.ts'
 import { planImages } from './restore.ts'
@@ -9,6 +9,7 @@ export const imagesKind: DataKind = {
   capture: (context) => new ImageList(context).capture(),
   plan: planImages,
   selects: selectsImage,
+  sectionsOf: imageSections,
   contents: imageContents,
   findRepair: findImageRepair,
 }

@@ -49,6 +49,8 @@ export const poolsKind: DataKind = {
 
   selects: ({ selection }, name) => selection?.type === 'pool' && name.startsWith(`rados:${selection.name}/`),
 
+  sectionsOf: async (context) => selectedPools(context).map(({ name }) => name),
+
   async *contents(context) {
     for (const section of selectedPools(context)) {
       const pool = poolNameOf(section)

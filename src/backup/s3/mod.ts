@@ -13,7 +13,7 @@ import { storeOn } from '../gateway-store.ts'
 import { isGatewayPool } from '../pools/owners.ts'
 import { decodeValue, RECORD_VERSION } from '../pools/records.ts'
 import { restoreQuotas, settingsOf } from '../pools/settings.ts'
-import type { CaptureContext, DataKind, RestoreContext, RestoreStep, SectionReader } from '../section.ts'
+import type { CaptureContext, DataKind, ReadContext, RestoreContext, RestoreStep, SectionReader } from '../section.ts'
 import { BUCKET_SECTION, bucketOf, recordPrefix, selectedBuckets, selectsItem, storedName } from './bucket-section.ts'
 import { BucketCapture, keepEarlierKeys } from './capture-bucket.ts'
 import { s3Contents } from './contents.ts'
@@ -177,10 +177,16 @@ async function plan(context: RestoreContext): Promise<RestoreStep[]> {
   return [await planUsers(context, pools), ...buckets, quotas]
 }
 
+async function sectionsOf(context: ReadContext): Promise<string[]> {
+  const names = (context.selection?.type === 'users' ? context.sections('s3/') : []).map(({ name }) => name)
+  return [...names.filter((name) => !name.startsWith(BUCKET_SECTION)), ...selectedBuckets(context).map(({ name }) => name)]
+}
+
 export const s3Kind: DataKind = {
   capture,
   plan,
   selects: ({ selection }, name) => selectsItem(selection, name),
+  sectionsOf,
   contents: s3Contents,
   findRepair: findS3Repair,
 }

@@ -1,5 +1,6 @@
 // The repository against a model: sections, a crash at any write, pruning and locks.
 import { expect, test } from 'vitest'
+import { lostIfDamaged } from '../../../src/backup/errors.ts'
 import { createBackup, type Manifest, pruneBackups, Repository, restoreBackup, type Target } from '../../../src/backup/mod.ts'
 import { expiredBackups } from '../../../src/backup/prune.ts'
 import { LOCK_EXPIRY_MS } from '../../../src/backup/repository/lock.ts'
@@ -173,4 +174,51 @@ test.each(['{"target', 'null', '{"target":"/backups"}'])('the damaged status %s 
   await expect(statusesAt(cluster, '/unmounted')).rejects.toThrow(`config-key rm ${key}`)
   await createBackup(repository, cluster, { kinds: [], signal })
   expect([await backupOverview(cluster), await statusesAt(cluster, '/unmounted')]).toMatchObject([[{ state: 'ok' }], []])
+})
+
+/** Returns a repository whose only pack of data is missing. */
+async function withoutData(): Promise<Repository> {
+  const files: Files = new Map()
+  await backUp(files, texts(5, 2000))
+  const [[largest = ''] = []] = [...files].sort(([, a], [, b]) => b.length - a.length)
+  files.delete(largest)
+  return open(memoryTarget(files))
+}
+
+test('a dry run of a restore names the selected sections that need a missing pack', async () => {
+  const repository = await withoutData()
+  const lostOf = async (name?: string) => {
+    const selection = name === undefined ? undefined : ({ type: 'pool', name } as const)
+    const { lost } = await restoreBackup(repository, rados, { kinds: [kindOf(new Map())], selection, dryRun: true, signal })
+    return lost.map((item) => item.name)
+  }
+  expect([await lostOf(), await lostOf('texts'), await lostOf('other')]).toEqual([['test/texts'], ['test/texts'], []])
+})
+
+test.each([1, 2, 3])('a resumed restore is partial, although the monitors stored only %i states of its record', async (saves) => {
+  const [repository, cluster, finished] = [await withoutData(), clusterOf('one'), new Set<string>()]
+  // Like a bucket's step, it does not return to an item that it has finished or left out.
+  const kind: DataKind = {
+    capture: async () => {},
+    async plan(context) {
+      async function run(isResumed: boolean): Promise<void> {
+        for await (const { key, chunks } of context.sections('test/')[0]?.records() ?? []) {
+          if (finished.has(fromUtf8(key))) continue
+          await context.get(chunks[0] as string).catch(lostIfDamaged(context, fromUtf8(key)))
+          finished.add(fromUtf8(key))
+        }
+        if (!isResumed) throw new Error('killed')
+      }
+      return [{ name: 'texts', conflicts: async () => false, run }]
+    },
+  }
+  let left = saves
+  const monCommand: typeof cluster.monCommand = (args) =>
+    String(args['key']).startsWith('backup/restore/') && args.prefix === 'config-key set' && left-- <= 0
+      ? Promise.reject(new SepiolaError('ECANCELED', 'killed'))
+      : cluster.monCommand(args)
+  await expect(restoreBackup(repository, { ...cluster, monCommand } as typeof cluster, { kinds: [kind], signal })).rejects.toThrow('killed')
+  const names = (await restoreBackup(repository, cluster, { kinds: [kind], signal })).lost.map(({ name }) => name)
+  if (saves === 1) expect(names).toEqual(['key-1', 'key-2', 'key-3', 'key-4'])
+  else expect(names).toContain('further items')
 })

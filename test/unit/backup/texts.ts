@@ -51,6 +51,7 @@ export function kindOf(content: Content, reads: string[] = [], restored = new Ma
           await writer.add(isCurrent && !isVital(name) ? previous : { key, value, chunks: [await put()] })
         }
       }),
+    sectionsOf: async ({ selection }) => (selection?.name === 'texts' ? ['test/texts'] : []),
     plan: async (context) =>
       context.sections('test/').map((section) => ({
         name: 'texts',
