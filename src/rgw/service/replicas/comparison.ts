@@ -25,13 +25,22 @@ function remoteIdOf({ arn }: KeyStates, sender: Sender, version: Version): strin
 const isCurrent = (current: Stored | undefined, newest: Version, remoteId: string): boolean =>
   newest.marker ? (current?.isMarker ?? true) : current?.id === remoteId
 
-/** Makes a plain S3 server serve the source's current version, by sending it again. @param current the server's current version. */
-export async function restoreCurrent(states: KeyStates, current: Stored | undefined): Promise<void> {
+/**
+ * Makes a plain S3 server serve the source's current version, by sending it again.
+ * @param current the server's current version.
+ * @param willBeRemoved says whether other work removes that version. It is asked after the source's current version has been read.
+ */
+export async function restoreCurrent(
+  states: KeyStates,
+  current: Stored | undefined,
+  willBeRemoved?: (current: Stored) => Promise<boolean>,
+): Promise<void> {
   const newest = (await states.history())?.newest[0]
   const state = newest && stateFor(newest, states.arn)
   if (!newest || state?.status !== 'COMPLETED') return
+  if (isCurrent(current, newest, state.remoteId ?? '') || (current && (await willBeRemoved?.(current)))) return
   // An empty listing proves nothing, so the version is looked up before it is copied.
-  if (!isCurrent(current, newest, state.remoteId ?? '')) await states.requeue(newest, { copied: !current })
+  await states.requeue(newest, { copied: !current })
 }
 
 class Comparison {

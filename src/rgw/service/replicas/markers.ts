@@ -3,7 +3,7 @@
 // Sepiola knows its replicas. A plain S3 server does not, so the source must learn the ID of each marker, even if a response is lost.
 
 import type { pb } from '../../../../proto/mod.ts'
-import { clientVersionId, type Version } from '../../storage/buckets/history.ts'
+import { clientVersionId, pendingWork, type Version } from '../../storage/buckets/history.ts'
 import { keepsNotes } from '../../workers/replication/notes.ts'
 import { stateFor, withState } from '../../workers/replication/states.ts'
 import { restoreCurrent } from './comparison.ts'
@@ -73,7 +73,19 @@ export class MarkerDelivery {
     if (newest?.marker && stateFor(newest, states.arn)?.remoteId === state.remoteId && state.remoteId) return
     if (state.remoteId) await sender.removeMarker(states.key, state.remoteId, true)
     // The version beneath the marker can be an older version that has arrived late.
-    await this.#current().then((current) => restoreCurrent(states, current), unlessRefused)
+    await this.#current().then((current) => restoreCurrent(states, current, (found) => this.#hasRemoval(found, marker)), unlessRefused)
+  }
+
+  /** Whether a version at the destination is the copy of another removed marker, whose own removal then restores the current version. */
+  async #hasRemoval({ id, isMarker }: Stored, except: Version): Promise<boolean> {
+    const { services, bucket, key, arn, notes } = this.#states
+    if (!isMarker) return false
+    for await (const { note } of pendingWork(services.store.context, bucket.id, key)) {
+      const removedId = note && notes.removedIdIn(note)
+      const other = removedId && removedId !== except.id && (await notes.removed(removedId))
+      if (other && stateFor(other, arn)?.remoteId === id) return true
+    }
+    return false
   }
 
   async #current(): Promise<Stored | undefined> {

@@ -47,6 +47,24 @@ describe.each(['other', 'plain', ''])("to the target '%s'", (target) => {
     expect(await versionsIn(far, copy, fields)).toEqual(await versionsIn(here.s3, Bucket, fields))
   })
 
+  test('removing two markers at once does not send the version again', async () => {
+    const { Bucket, copy, far, marker } = await deletedObject(target)
+    const { VersionId } = await here.s3.deleteObject({ Bucket, Key })
+    await untilStatus(here, Bucket, SETTLED)
+    // A remote destination is silent until both removals are queued.
+    const { promise: removed, resolve } = Promise.withResolvers<void>()
+    const openTransport = (endpoint: S3Endpoint): Transport => {
+      const inner = httpTransport(endpoint)
+      return { exchange: (request) => removed.then(() => inner.exchange(request)), close: () => inner.close() }
+    }
+    Object.assign(here.rgw.store.context, { openTransport })
+    for (const id of [VersionId, marker]) await here.s3.deleteObject({ Bucket, Key, VersionId: id })
+    resolve()
+    await untilStatus(here, Bucket, SETTLED)
+    const fields = ['Key', 'ETag', 'IsLatest']
+    expect(await versionsIn(far, copy, fields)).toEqual(await versionsIn(here.s3, Bucket, fields))
+  })
+
   test("the destination's own markers stay", async () => {
     const { copy, far, undelete } = await deletedObject(target)
     const { VersionId } = await far.deleteObject({ Bucket: copy, Key })
