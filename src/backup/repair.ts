@@ -9,7 +9,8 @@ import { chooseBackup, type ReadOptions, readContext } from './reading.ts'
 import { findBackup, type Manifest, type Repository } from './repository/repository.ts'
 import { lockRestores } from './restore-lock.ts'
 import { removeCuts } from './s3/cut.ts'
-import { type DataKind, type Lost, type Repair, type RestoreContext, SNAPSHOT_PREFIX } from './section.ts'
+import { type DataKind, isBackupSnapshot, type Lost, type Repair, type RestoreContext, SNAPSHOT_PREFIX } from './section.ts'
+import { backupStatuses } from './status.ts'
 import { isOnlyInCut } from './unreadable.ts'
 
 const ENTRIES_AT_A_TIME = 4
@@ -108,6 +109,14 @@ async function afterClearing(rados: Rados, isRepaired: (entry: DamageEntry) => b
 const hasSnapshots = ({ osdMap }: Rados, prefix: string): boolean =>
   osdMap.pools.values().some(({ poolSnaps }) => poolSnaps.some(({ name }) => name.startsWith(prefix)))
 
+/** Names the repositories whose backups have snapshots in the cluster's pools. */
+async function holdersOfCuts(rados: Rados): Promise<string> {
+  const names = [...rados.osdMap.pools.values()].flatMap(({ poolSnaps }) => poolSnaps.map(({ name }) => name.split('.')[0] ?? ''))
+  const ids = new Set(names.filter(isBackupSnapshot).map((name) => name.slice(SNAPSHOT_PREFIX.length)))
+  const targets = new Map((await backupStatuses(rados)).map(({ repository, target }) => [repository, target]))
+  return Array.from(ids, (id) => targets.get(id) || `the repository ${id}`).join(' or ') || 'another repository'
+}
+
 /**
  * The snapshots of a killed backup would keep the damaged bytes after their repair. The lock proves that no backup still reads them.
  * A failure is returned instead of thrown, because the repair also works with a read-only repository.
@@ -181,13 +190,15 @@ async function repair(repository: Repository, rados: Rados, options: RepairOptio
   const isHeldByCuts = live.length < list.damage.length
   if (isHeldByCuts)
     options.onNote?.(
-      'the temporary snapshots of a backup still hold damaged bytes that no object uses; the health clears when that backup has ended, or, if it was killed, after the next backup to its repository',
+      `the temporary snapshots of a backup to ${await holdersOfCuts(rados)} still hold damaged bytes that no object uses; the health clears when that backup has ended, or, if it was killed, after the next backup to that repository`,
     )
-  const left = live.flatMap(({ name }) => {
+  const left = live.flatMap(({ name, objects }) => {
     const reason = reasons.get(name) ?? (options.dryRun ? undefined : 'it is unreadable again after its repair; check the disk')
-    return reason === undefined ? [] : [{ name, reason }]
+    if (reason === undefined) return []
+    // A snapshot that keeps the damage is an item of its own, although it can have the name of the repaired item.
+    if (objects.some(({ snap }) => snap === 0)) repaired.delete(name)
+    return [{ name, reason }]
   })
-  for (const { name } of left) repaired.delete(name)
   const warnings = [...list.warnings, ...(list.more ? ['more objects are damaged than the cluster can list'] : [])]
   // The snapshots keep the replaced bytes even if no scrub has found them there yet.
   if (cuts?.failure && (isHeldByCuts || repaired.size > 0)) {

@@ -48,7 +48,7 @@ export async function recordFailure(rados: Rados, target: string, error: Error):
 }
 export const failureOf = (error: unknown) => ({ state: 'failed', error: String((error as Error).message).slice(0, 1000) }) as const
 
-async function backupStatuses(rados: Pick<Rados, 'monCommand'>): Promise<BackupStatus[]> {
+export async function backupStatuses(rados: Pick<Rados, 'monCommand'>): Promise<BackupStatus[]> {
   const keys = (JSON.parse(await configKey(rados, 'ls')) as string[]).filter((key) => key.startsWith(PREFIX))
   const records = await Promise.all(keys.map(async (key) => [key, await absent(configKey(rados, 'get', key))] as const))
   return records.flatMap(([key, text]) => (text === undefined ? [] : (parseStatus(text) ?? damagedStatus(key))))

@@ -130,7 +130,10 @@ test('damage that a repair leaves to a pool snapshot is not blamed on the disk',
   await backUp()
   await damageMarked(cluster, ['mark:shared'])
   await expect(io.read('o')).rejects.toMatchObject({ code: 'EIO' })
-  expect((await repairAll()).left).toEqual([{ name: 'rados:p/o', reason: expect.stringContaining('belongs to a snapshot') }])
+  expect(await repairAll()).toMatchObject({
+    repaired: [{ name: 'rados:p/o' }],
+    left: [{ name: 'rados:p/o', reason: expect.stringContaining('belongs to a snapshot') }],
+  })
   expect(data.equals(await io.read('o'))).toBe(true)
 })
 
@@ -153,6 +156,12 @@ test("damage that only a killed backup's snapshots hold is gone when a repair re
   await damageMarked(cluster, ['mark:replaced'])
   expect((await listDamage(rados, { scan: true })).damage).toHaveLength(1)
   await expect.poll(async () => (await cluster.status()).health.checks).toHaveProperty('OBJECT_UNREADABLE')
+
+  const other = await Repository.create(rados.env, { ...memoryTarget(new Map()), location: 'other' }, 'test', 4)
+  const call = { kinds: [], signal: new AbortController().signal, onNote: (note: string) => void notes.push(note) }
+  await createBackup(other, rados, call)
+  await repairFromBackups(other, rados, call)
+  expect(notes.at(-1)).toContain(`a backup to ${repository.target.location} still hold`)
 
   notes.length = 0
   expect(await repairAll()).toEqual({ repaired: [], left: [], warnings: [] })
