@@ -31,11 +31,24 @@ function unitPathOf(given: ServiceArguments): string {
   return resolve(given.unitDir ?? UNIT_FOLDERS[manager], `${given.name}.${manager === 'systemd' ? 'service' : 'plist'}`)
 }
 
-/** Returns the folder and the files of the backup schedule in a server's variables, which the unit's sandbox must not hide. */
-function backupPaths(variables: string | undefined): string[] {
+/** Returns the folder and the files of the backup schedule in a server's variables, which the service must be able to use. */
+function backupPaths(variables: string | undefined): { folders: string[]; files: string[] } {
   const settings = variables === undefined ? undefined : scheduleIn(new Variables({ SEPIOLA_CONFIG_ENV_FILE: variables }))
-  if (!settings) return []
-  return [...(isUrl(settings.target) ? [] : [settings.target]), ...FILE_SETTINGS.flatMap((name) => settings[name] ?? [])]
+  if (!settings) return { folders: [], files: [] }
+  return { folders: isUrl(settings.target) ? [] : [settings.target], files: FILE_SETTINGS.flatMap((name) => settings[name] ?? []) }
+}
+
+/** A file that everybody may read, such as the system's CA certificates, keeps its owner. */
+function backupSteps(variables: string | undefined, user: string): string[] {
+  const { folders, files } = backupPaths(variables)
+  const isForeign = (path: string): boolean => existsSync(path) && statSync(path).uid !== userIdOf(user)
+  return [
+    ...files.filter((file) => isForeign(file) && (statSync(file).mode & 0o004) === 0).map((file) => `chown ${user} ${commandWord(file)}`),
+    ...folders.flatMap((folder) => {
+      if (existsSync(folder)) return isForeign(folder) ? `chown -R ${user} ${commandWord(folder)}` : []
+      return isForeign(dirname(folder)) ? `mkdir ${commandWord(folder)} && chown ${user} ${commandWord(folder)}` : []
+    }),
+  ]
 }
 
 /** @throws SepiolaError ENOENT if the cluster does not exist, UsageError. */
@@ -63,7 +76,9 @@ function define({ name, dir, waitSeconds, variables, server, ...given }: Service
   ]
   return {
     ...{ name, user, command, dir, waitSeconds },
-    paths: [...used, ...backupPaths(variables)].flatMap((path) => (existsSync(path) ? [path, realpathSync(path)] : path)),
+    paths: [...used, ...Object.values(backupPaths(variables)).flat()].flatMap((path) =>
+      existsSync(path) ? [path, realpathSync(path)] : path,
+    ),
     log: paths.log(dir, 'service'),
     hasPrivilegedPort: ports.some((port) => port > 0 && port < FIRST_UNPRIVILEGED_PORT),
   }
@@ -101,6 +116,7 @@ function nextSteps({ name, user, dir }: ServiceDefinition, given: ServiceArgumen
         ? `chown ${user} ${commandWord(one)} && chown -R ${user} ${commandWord(join(one, DISK_FOLDER))}`
         : `chown -R ${user} ${commandWord(one)}`,
     ),
+    ...backupSteps(variables, user),
     ...(variables !== undefined && (statSync(variables).mode & 0o077) !== 0 ? [`chmod 600 ${commandWord(variables)}`] : []),
     ...(manager === 'systemd'
       ? ['systemctl daemon-reload', `systemctl enable --now ${unit}`]

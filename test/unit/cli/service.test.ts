@@ -90,6 +90,24 @@ test("a server's unit has its command line with absolute paths, and only the pat
   expect(installed.stdout).toContain(`chmod 600 ${variables}\n`)
 })
 
+test("the remaining steps give the service's user the passphrase file and the folder of a backup schedule", async () => {
+  const [served, variables, passphrase, target] = ['saved', 'saved.env', 'passphrase', 'backups'].map((name) => join(folder, name)) as [
+    string,
+    string,
+    string,
+    string,
+  ]
+  dataDirectory('saved/.sepiola')
+  writeFileSync(passphrase, 'words\n', { mode: 0o600 })
+  writeFileSync(variables, `SEPIOLA_BACKUP_TARGET=${target}\nSEPIOLA_BACKUP_PASSPHRASE_FILE=${passphrase}\nSEPIOLA_BACKUP_EVERY=1d\n`)
+  const flags = ['--dir', served, '--unit-dir', served, '--user', 'saver', '--variables', variables, '--', 'server', served]
+  expect((await service('install', ...flags)).stdout).toContain(`  chown saver ${passphrase}\n  mkdir ${target} && chown saver ${target}\n`)
+  mkdirSync(target)
+  chmodSync(passphrase, 0o644)
+  const { stdout } = await service('install', ...flags)
+  expect([stdout.includes(`chown -R saver ${target}\n`), stdout.includes(passphrase)]).toEqual([true, false])
+})
+
 test.each([
   ['systemd', 'sepiola.service'],
   ['launchd', 'sepiola.plist'],
