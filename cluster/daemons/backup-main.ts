@@ -1,14 +1,16 @@
 // The entry point of the process that runs one job of a backup schedule (backup-jobs.ts). It exits as soon as its monitor has exited or no
 // longer extends its lease, because another monitor may then start the job.
-import { clearTimeout, setTimeout } from 'node:timers'
+import { clearTimeout, setInterval, setTimeout } from 'node:timers'
 import { MANAGER_ENTITY } from '../../src/base/mod.ts'
 import { removePidFile } from '../../src/datadir/daemon-state.ts'
 import { BACKUP, paths } from '../../src/datadir/layout.ts'
-import { createPrivateFiles, receiveSignals, yieldMemory } from '../../src/env/node/mod.ts'
+import { closeInheritedStores, createPrivateFiles, receiveSignals, yieldMemory } from '../../src/env/node/mod.ts'
 import { Rados } from '../../src/librados/mod.ts'
 import type { Job, Outcome } from '../../src/mon/types.ts'
 import { type FromJob, JOB_STOP_MS, type ToJob } from './backup-jobs.ts'
 import { becomeDaemon } from './processes.ts'
+
+const PROGRESS_MS = 10_000
 
 export interface JobContext {
   readonly dir: string
@@ -16,6 +18,8 @@ export interface JobContext {
   readonly signal: AbortSignal
   /** Writes to the monitor's log. */
   warn(text: string): void
+  /** Reports progress other than a reply from an OSD. The monitor ends a job that makes none. */
+  onProgress(): void
 }
 
 export async function backupMain(dir: string, work: (job: Job, context: JobContext) => Promise<Outcome>): Promise<void> {
@@ -39,11 +43,18 @@ export async function backupMain(dir: string, work: (job: Job, context: JobConte
     isRegistered = true
     const { signal } = stopping
     await using rados = await Rados.connect({ dir, name: MANAGER_ENTITY, key, signal })
-    return await work(job, { dir, rados, signal, warn: (warning) => send({ warning }) })
+    let [steps, reported] = [0, 0]
+    setInterval(() => {
+      const total = steps + rados.counters.opsCompleted
+      if (total > reported) send({ progress: true })
+      reported = total
+    }, PROGRESS_MS).unref()
+    return await work(job, { dir, rados, signal, warn: (warning) => send({ warning }), onProgress: () => void steps++ })
   }
   const failed = (error: Error): void => end(stopping.signal.aborted ? { state: 'stopped' } : { state: 'failed', error: error.message })
 
   if (!process.connected) process.exit(1)
+  closeInheritedStores()
   createPrivateFiles()
   yieldMemory()
   let lease: NodeJS.Timeout | undefined

@@ -153,7 +153,7 @@ async function runMonitor({ env, dir, layout, daemon, onFatal, options, log, dat
     tls,
     certify,
     manager: { ...managerProgram, services: () => dashboardServices(dir, places.find(({ name }) => name === daemon.id)?.host) },
-    backups: backupProgram(dir, log),
+    backups: backupProgram(dir, log, env.timers),
     postJson,
     onConfigKeys: masterKeyCopier(dir, layout, daemon.name, (text) => log.warn({}, text)),
     onFatal,

@@ -1,7 +1,19 @@
 // Backup schedules with real processes: a server's variables, a job that is killed, a missing disk, a damaged repository, and an S3 target.
 import type { ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  renameSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
@@ -55,6 +67,11 @@ function commandsOf(dir: string) {
       return schedule?.latest?.id as string
     })
   return { run, ok, status, warnings, backupAfter }
+}
+/** Only Linux shows them. */
+function openFilesOf(pid: number): string[] {
+  const fds = existsSync('/proc/self/fd') ? readdirSync(`/proc/${pid}/fd`).map((fd) => `/proc/${pid}/fd/${fd}`) : []
+  return fds.flatMap((link) => (statSync(link, { throwIfNoEntry: false })?.isFile() ? readlinkSync(link) : []))
 }
 const filesIn = (path: string): string[] =>
   readdirSync(path, { recursive: true, withFileTypes: true }).flatMap((one) => (one.isFile() ? join(one.parentPath, one.name) : []))
@@ -157,7 +174,9 @@ test('a schedule is checked when it is set, and daemons in processes run it to S
   await ok('osd set pause')
   await ok(set(bucket, withKey))
   await eventually(async () => expect(await status()).toMatchObject({ state: 'unfinished' }))
-  process.kill(daemonState(cluster.dir, BACKUP).pid as number, 'SIGKILL')
+  const pid = daemonState(cluster.dir, BACKUP).pid as number
+  expect(openFilesOf(pid).filter((path) => path.includes('store.db'))).toEqual([])
+  process.kill(pid, 'SIGKILL')
   await eventually(async () => expect((await status()).schedule?.failure?.error).toContain('was killed'))
   await ok('osd unset pause')
   await ok('backup schedule run offsite')

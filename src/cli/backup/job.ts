@@ -15,11 +15,12 @@ const NAMED_PROBLEMS_MAX = 3
 
 type Work = (repository: Repository, job: Job, context: JobContext) => Promise<Outcome>
 
-const backup: Work = async (repository, _job, { rados, signal, warn }) => {
+const backup: Work = async (repository, _job, { rados, signal, warn, onProgress }) => {
   let named = 0
   const { id, unreadable: { items = 0, lacking = 0 } = {} } = await createBackup(repository, rados, {
     kinds: allKinds,
     signal,
+    onProgress,
     onUnreadable(item) {
       if (named++ < NAMED_ITEMS_MAX) warn(`${printable(item.name)}: ${printable(unreadableText(item))}`)
     },
@@ -58,11 +59,12 @@ const verify: Work = async (repository, _job, { signal }) => {
 
 export async function runJob(job: Job, context: JobContext, io: CliIo): Promise<Outcome> {
   const { kind, settings, latest } = job
-  const { rados, dir, warn } = context
+  const { rados, dir, warn, onProgress } = context
   checkPlaces(settings, dir, (name) => `the schedule's ${name}`)
   const work = { backup, prune, verify }[kind]
   return withRepository(settings.target, scheduleFlags(settings), { ...io, err: warn }, (repository) => work(repository, job, context), {
     holder: `schedules-of-${rados.fsid}`,
+    onProgress,
     async check(location) {
       if (latest || (await statusesAt(rados, location)).length > 0) throw missingRepository(location)
     },

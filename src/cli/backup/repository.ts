@@ -80,6 +80,18 @@ function holding(env: Env, holder: string): Env {
   return { ...env, processes: { ...processes, self: `${processes.self} ${holder}`, isGone } }
 }
 
+/** Returns a target that reports each request that has succeeded. The renewal of a lock is no progress. */
+export function reporting(target: Target, onProgress: () => void): Target {
+  const watch =
+    <Rest extends unknown[], T>(call: (path: string, ...rest: Rest) => Promise<T>) =>
+    async (path: string, ...rest: Rest): Promise<T> => {
+      const result = await call(path, ...rest)
+      if (!path.startsWith('locks/')) onProgress()
+      return result
+    }
+  return { ...target, list: watch(target.list), read: watch(target.read), write: watch(target.write), remove: watch(target.remove) }
+}
+
 /** The empty mount point of a missing disk looks like a new folder. */
 export const missingRepository = (location: string): SepiolaError =>
   new SepiolaError(
@@ -93,6 +105,8 @@ export interface Creation {
   onError?(location: string, error: Error): Promise<void>
   /** Commands with the same holder never overlap, so none waits for the lock of another that was killed on any machine. */
   readonly holder?: string
+  /** Called whenever the target has completed a request. */
+  readonly onProgress?: () => void
 }
 
 export async function withRepository<T>(
@@ -107,7 +121,8 @@ export async function withRepository<T>(
     limitYoungGeneration(YOUNG_GENERATION_BYTES)
   }
   const env = creation?.holder ? holding(createNodeEnv(), creation.holder) : createNodeEnv()
-  const { target, client } = await targetOf(env, text, flags, io)
+  const { target: plain, client } = await targetOf(env, text, flags, io)
+  const target = creation?.onProgress ? reporting(plain, creation.onProgress) : plain
   try {
     const passphrase = await passphraseOf(flags['passphrase-file'], io)
     if (!creation || (await Repository.exists(target))) return await action(await Repository.open(env, target, passphrase))

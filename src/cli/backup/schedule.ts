@@ -22,6 +22,9 @@ import { type Call, lines, parse, print, TEXT } from './call.ts'
 import { checkPlaces } from './places.ts'
 import { checkRepository, missingRepository, scheduleFlags } from './repository.ts'
 
+/** The releases of earlier formats have no schedules. */
+const SCHEDULES_FORMAT = 4
+
 const flagOf = (name: SettingName): string => (name === 'target' ? 'TARGET' : `--${name}`)
 const timeText = (stamp: string): string => stamp.replace(/\.\d+/, '')
 
@@ -72,6 +75,8 @@ async function set(call: Call): Promise<number> {
   await changeSchedule(rados, { op: 'set', name, settings, machine })
   if (isUrl(target) && settings['credentials-file'] === undefined)
     io.err("note: without --credentials-file, the jobs find the target's key in the daemons' environment, and not in this shell's")
+  if (rados.osdMap.format < SCHEDULES_FORMAT)
+    io.err('note: the upgrade is not finalized, and the previous release runs no schedules; after a rollback, create the backups yourself')
   const row = (await scheduleRows(rados)).find((one) => one.name === name)
   print(
     io,

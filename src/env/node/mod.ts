@@ -64,7 +64,7 @@ export { explainObstacle } from './obstacles.ts'
 /** @internal */
 export { overlayOn } from './overlay-file.ts'
 /** @internal */
-export { startAttached, yieldMemory } from './process/attached.ts'
+export { closeInheritedStores, startAttached, yieldMemory } from './process/attached.ts'
 /** @internal */
 export { resumeWrapper, wrapperOf } from './process/background.ts'
 /** @internal */
