@@ -4,6 +4,7 @@
 // obsolete limits, only after the objects are up to date. If a limit cannot be read or kept, the target is closed instead. If it cannot be
 // closed, nothing is copied into it.
 import { publicAccessBlocks } from '../../rgw/for-migration.ts'
+import { isRefusal } from '../../rgw/remote/mod.ts'
 import { Refusal } from '../report.ts'
 import {
   ACL,
@@ -94,8 +95,19 @@ export class Access {
         if (mayWrite && mustWait) throw new Refusal('it would expose outdated copies; run the command again with --recheck')
         if (setting === ACL && this.#target.reader.server === 'SeaweedFS' && wanted !== undefined && !this.#job.allowWiderAccess)
           throw new Refusal(`in SeaweedFS it would also apply to the objects; to copy it anyway, ${OPEN_ANYWAY}`)
-        await this.#settings.apply(setting, wanted)
+        await this.#settings.apply(setting, wanted).catch((error: unknown) => this.#explainBlock(setting, wanted, error))
       })
+  }
+
+  /** A source can have a public setting that is older than its block. The target gets the block first, and then refuses that setting. */
+  #explainBlock(setting: AccessSetting, wanted: string | undefined, error: unknown): never {
+    const limit = setting === POLICY ? 'BlockPublicPolicy' : 'BlockPublicAcls'
+    const isBlocked = isPublic(setting, wanted) && rulesOf(BLOCK, this.#wanted.get(BLOCK)).limits.includes(limit)
+    if (!isBlocked || !isRefusal(error)) throw error
+    throw new Refusal(
+      `it is public, and the target refuses it because of the source's ${limit} (${this.#settings.reasonOf(error)}); ` +
+        `to copy it, turn ${limit} off at the source, and run the command again`,
+    )
   }
 
   async #narrow(setting: AccessSetting): Promise<void> {

@@ -127,6 +127,17 @@ describe.each(['pull', 'push'] as const)('%s', (direction) => {
     expect(await target.openTo(name, PATHS)).toEqual(isPull ? ['anybody a'] : [])
   })
 
+  test("a public policy that the source's own block refuses at the target is left behind with the remedy", async () => {
+    const { name, source, target, migrate } = await bucketOf('blocked')
+    await source.s3(`PUT ${name}/a`, 'x')
+    await source.s3(`PUT ${name}?policy`, policyOf(name, {}))
+    await source.s3(`PUT ${name}?publicAccessBlock`, blockOf('BlockPublicPolicy'))
+    expect((await migrate()).left).toEqual([expect.stringContaining('turn BlockPublicPolicy off at the source')])
+    await source.s3(`DELETE ${name}?publicAccessBlock`)
+    expect((await migrate()).left).toEqual([])
+    expect(await target.openTo(name, PATHS)).toEqual(await source.openTo(name, PATHS))
+  })
+
   if (!isPull) return
 
   test.each([
