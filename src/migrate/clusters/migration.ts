@@ -78,22 +78,17 @@ export async function migrateCluster(given: ClusterMigration): Promise<void> {
   }
   try {
     from.rados.refuseUnfound((await knownUnreadable(from.rados, signal)).filter(({ state }) => state === 'unfound'))
+    const base = { from, to, selection, concurrency, report, signal, pace, budget: new ByteBudget(BYTES_IN_FLIGHT_MAX) }
+    // A name that the source lacks must end the first run before it creates the ledger's pool.
+    if (writes && selection.hasNames && !to.rados.osdMap.poolByName(LEDGER_POOL)) {
+      const trial: Job = { ...base, writes: false, ledger: new Ledger(undefined, false) }
+      await partsOf(trial, new TargetPools(trial), given.mount)
+    }
     const pool = await ledgerPool(to.rados, writes)
     const lock = writes && pool ? await lockTarget(to.rados, pool, (error) => lost.abort(error)) : undefined
     try {
       const ledger = new Ledger(pool?.withNamespace(from.rados.fsid), writes)
-      const job: Job = {
-        from,
-        to,
-        writes,
-        selection,
-        concurrency,
-        ledger,
-        report,
-        signal,
-        pace,
-        budget: new ByteBudget(BYTES_IN_FLIGHT_MAX),
-      }
+      const job: Job = { ...base, writes, ledger }
       const targets = new TargetPools(job)
       const parts = await partsOf(job, targets, given.mount)
       await reportOmissions(job)

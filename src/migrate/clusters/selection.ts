@@ -19,6 +19,9 @@ export class Selection {
   get isWhole(): boolean {
     return this.#words === undefined
   }
+  get hasNames(): boolean {
+    return SINGLE.some((part) => this.named(part).length > 0)
+  }
   all(part: (typeof WHOLE)[number]): boolean {
     return this.#words?.has(part) ?? true
   }

@@ -50,6 +50,7 @@ test('the internal pools of radosgw, the gateway, CephFS and the daemons are not
   await expect(migrate(source, target, { only: 'pool:none' })).rejects.toThrow("the source has no pool 'none'")
   await expect(migrate(source, target, { only: 'image:files/none' })).rejects.toThrow("the source has no image 'files/none'")
   await expect(migrate(source, target, { only: 'bucket:none' })).rejects.toThrow("the source has no bucket 'none'")
+  expect(await poolsOf(target)).not.toContain(LEDGER_POOL)
   await expect(migrate(source, source)).rejects.toThrow('the source and the target are the same cluster')
   expect(() => new Selection('pools,pool:')).toThrow("invalid part 'pool:'")
 
