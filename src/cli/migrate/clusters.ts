@@ -1,6 +1,7 @@
 // `sepiola migrate` between two clusters: connects to both, runs the migration, and prints its findings and totals.
 import { existsSync, statSync } from 'node:fs'
 import { SepiolaError } from '../../base/mod.ts'
+import { followFate } from '../../datadir/access.ts'
 import { hasCluster } from '../../datadir/layout.ts'
 import { dataDirectoryIn } from '../../datadir/server-folder.ts'
 import { Rados } from '../../librados/mod.ts'
@@ -18,6 +19,7 @@ import { PARTIAL } from '../common/exit-code.ts'
 import type { Globals } from '../common/globals.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
 import { bytesText, counted } from '../common/text.ts'
+import { COMMAND_LIMITS, runWatchdog } from '../common/watchdog.ts'
 import { type Arguments, limitMemory } from './arguments.ts'
 import { openMount } from './mount.ts'
 import { printLine, showProgress } from './output.ts'
@@ -93,6 +95,13 @@ async function connect(path: string, name: string | undefined, { connectTimeoutM
   }
 }
 
+/** Says so while the cluster of a data directory is stopped. @throws SepiolaError ESHUTDOWN if it has been removed. */
+async function watch(path: string, rados: Rados, io: CliIo, over: AbortSignal): Promise<void> {
+  const dir = dataDirectoryIn(path)
+  // The migration handles an interrupt itself.
+  await runWatchdog({ rados, dir, presence: followFate(dir) }, { err: (text) => io.err(text), signal: over }, COMMAND_LIMITS, over)
+}
+
 /** Parses [FS=]DIR. */
 async function mountOf(text: string, report: ClusterReport): Promise<Mount> {
   const [, fs, directory = text] = /^([\w.-]+)=(.*)$/s.exec(text) ?? []
@@ -121,6 +130,7 @@ export async function migrateClusters(given: Arguments, globals: Globals, io: Cl
   await using to = await connect(given.to, values['to-name'], globals, io)
   io.signal.addEventListener('abort', () => setTimeout(() => void Promise.all([from.close(), to.close()]), INTERRUPTED_MS).unref())
   let isFinished = false
+  const over = new AbortController()
   limitMemory(io)
   try {
     using _progress = showProgress(
@@ -128,9 +138,14 @@ export async function migrateClusters(given: Arguments, globals: Globals, io: Cl
       () => report.progress,
       ({ items }) => (items > 0 ? counted(items, 'item') : ''),
     )
-    await migrateCluster({ from, to, mode, selection, mount, concurrency, bytesPerSecond, report, signal: io.signal })
+    const local = [[given.from, from] as const, [given.to, to] as const].filter(([path]) => statSync(path).isDirectory())
+    await Promise.race([
+      migrateCluster({ from, to, mode, selection, mount, concurrency, bytesPerSecond, report, signal: io.signal }),
+      ...local.map(([path, rados]) => watch(path, rados, io, over.signal)),
+    ])
     isFinished = true
   } finally {
+    over.abort()
     output.end(report.totals, mode, isFinished)
   }
   return report.totals.leftBehind + report.totals.differences > 0 ? PARTIAL : 0
