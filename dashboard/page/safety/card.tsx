@@ -2,9 +2,10 @@
 import './safety.css'
 import type { ComponentChildren } from 'preact'
 import { useEffect } from 'preact/hooks'
+import type { Safety } from '../../../cluster/safety/types.ts'
+import { recencyOf } from '../../../src/backup/recency.ts'
 import type { BackupStatus } from '../../../src/backup/status-type.ts'
 import type { Picture } from '../../contract/live.ts'
-import type { Safety } from '../../contract/safety.ts'
 import { Action, ask, Card, CommandLine, formatBytes, formatDate, formatDuration, get, href, type Tone, useFetched } from '../kit/mod.ts'
 import { Connecting } from '../live/status.tsx'
 import { isLost, latest } from '../live/store.ts'
@@ -13,8 +14,6 @@ import { healthOf, healthTones } from '../live/tones.ts'
 import { text } from './texts.ts'
 
 const REFRESH_MS = 5000
-/** Without a schedule, nothing else reports that a backup has become old. */
-const OLD_BACKUP_MS = 7 * 86_400_000
 const DAMAGE_CODES = ['OBJECT_UNREADABLE', 'PG_DAMAGED', 'OSD_RECORDS_LOST']
 
 interface Finding {
@@ -98,11 +97,8 @@ const problemsOf = ({ state, error, latest, schedule }: BackupStatus): string[] 
 ]
 
 function ofBackups(rows: readonly BackupStatus[], now: Picture): Finding {
-  const newestMs = Math.max(0, ...rows.map(({ latest }) => (latest ? Date.parse(latest.started) : 0)))
+  const { newestMs, due, isUnfinished, isCurrent } = recencyOf(rows, now.atMs)
   const [problem] = rows.flatMap(problemsOf)
-  const [due] = rows.flatMap(({ schedule }) => schedule?.next ?? []).sort()
-  const isUnfinished = rows.some(({ state }) => state === 'unfinished')
-  const isCurrent = newestMs > 0 && (due !== undefined || now.atMs - newestMs < OLD_BACKUP_MS)
   const steps = (
     <Steps title={text.setUpBackups}>
       <small>{text.backupSteps}</small>

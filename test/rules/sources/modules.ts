@@ -158,7 +158,7 @@ export const modules: Readonly<Record<string, Module>> = {
   },
   'src/mgr': { imports: [...COMMON, 'src/librados', 'src/maps', 'src/mon', 'src/rbd', 'src/cephfs'] },
   'src/locate': { imports: SERVICES },
-  'src/backup': { imports: [...SERVICES, 'src/locate'], publicFiles: ['shared.ts', 'status.ts', 'status-type.ts'] },
+  'src/backup': { imports: [...SERVICES, 'src/locate'], publicFiles: ['recency.ts', 'shared.ts', 'status.ts', 'status-type.ts'] },
   'src/migrate': { imports: [...SERVICES, 'src/backup'], publicFiles: ['clusters/mod.ts'] },
   'src/lab-contract': { imports: [], publicFiles: 'all' },
   cluster: {
@@ -178,6 +178,8 @@ export const modules: Readonly<Record<string, Module>> = {
       'machines/monitor-key.ts',
       'machines/recover-monitor.ts',
       'machines/replace-osd.ts',
+      'safety/survey.ts',
+      'safety/types.ts',
       // The growth of a running cluster.
       'daemons/following-env.ts',
       'machines/unfinished-join.ts',

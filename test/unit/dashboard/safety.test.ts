@@ -1,6 +1,6 @@
 // The figures of a server's first card never promise more than the PGs report.
 import { expect, test } from 'vitest'
-import { copiesOf, type PgReport, scrubsOf } from '../../../dashboard/server/safety/summary.ts'
+import { copiesOf, type PgReport, scrubsOf } from '../../../cluster/safety/summary.ts'
 
 const stamp = (day: number): string => `2030-01-0${day}T00:00:00.000000+0000`
 const pg = (acting: number[], sums: Partial<PgReport['stat_sum']> = {}, more: Partial<PgReport> = {}): PgReport => ({
@@ -9,7 +9,7 @@ const pg = (acting: number[], sums: Partial<PgReport['stat_sum']> = {}, more: Pa
 })
 /** The letter is the machine. OSDs 0 and 1 share a disk. */
 const places = new Map(['a1', 'a1', 'a2', 'b1', 'c1'].map((disk, osd) => [osd, { disk, machine: disk.charAt(0) }]))
-const coded = { size: 3, erasure: { k: 2, m: 1 } }
+const coded = { size: 3, dataChunks: 2 }
 
 test.for<[string, { size: number }, PgReport[], [count: number, disks: number, machines: number, spareDisks: number] | undefined]>([
   ['one disk', { size: 1 }, [pg([0])], [1, 1, 1, 0]],

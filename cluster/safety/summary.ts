@@ -1,6 +1,5 @@
 // Derives the copies that exist, and the state of scrubbing, from the PGs' own reports. Where a report leaves a doubt, it assumes the worst.
-import type { Pool } from '../../contract/live.ts'
-import type { Copies, Scrubs } from '../../contract/safety.ts'
+import type { Copies, Scrubs } from './types.ts'
 
 /** An entry of `pg dump`. */
 export interface PgReport {
@@ -16,7 +15,12 @@ export interface OsdPlace {
   /** Unique in the cluster. */
   readonly disk: string
 }
-type PoolShape = Pick<Pool, 'id' | 'size' | 'erasure'>
+interface PoolShape {
+  readonly id: number
+  readonly size: number
+  /** The number of data shards of an erasure-coded pool. Otherwise it is 0 or absent. */
+  readonly dataChunks?: number | undefined
+}
 
 /** Returns how many copies each group holds, in descending order. The missing copies are taken from the smallest groups. */
 function shares(groups: readonly string[], count: number): number[] {
@@ -25,9 +29,9 @@ function shares(groups: readonly string[], count: number): number[] {
 }
 const sum = (numbers: readonly number[]): number => numbers.reduce((all, one) => all + one, 0)
 
-function copiesOfPg({ acting, stat_sum }: PgReport, { size, erasure }: PoolShape, places: ReadonlyMap<number, OsdPlace>): Copies {
+function copiesOfPg({ acting, stat_sum }: PgReport, { size, dataChunks }: PoolShape, places: ReadonlyMap<number, OsdPlace>): Copies {
   const holders = acting.flatMap((osd) => places.get(osd) ?? [])
-  const needed = erasure?.k ?? 1
+  const needed = dataChunks || 1
   // An absent OSD lacks every object. The other missing or damaged copies could all belong to one object.
   const missing = Math.max(0, stat_sum.num_objects_degraded - stat_sum.num_objects * Math.max(0, size - holders.length))
   const count = Math.min(holders.length, Math.max(needed, holders.length - missing - stat_sum.num_scrub_errors))

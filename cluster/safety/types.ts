@@ -1,4 +1,5 @@
-// The response to GET api/safety/summary: how well the stored data is protected now, whatever the pools' settings promise.
+// Safety: how well the stored data is protected now, whatever the pools' settings promise. The dashboard's page imports these types, so
+// this file imports nothing.
 
 /** The copies of the least protected data. */
 export interface Copies {
