@@ -96,17 +96,24 @@ export const portSeries = (base: number): Record<'mon' | 'grpc' | 'osd' | 'mds',
 interface PortRequirement {
   readonly host: string
   readonly port: number
+  readonly daemon: string
   readonly what: string
   readonly flag: '--port-base' | '--s3-port'
 }
-const requiredPorts = (layout: ClusterLayout): PortRequirement[] => [
+export const requiredPorts = (layout: ClusterLayout): PortRequirement[] => [
   ...layout.mons.flatMap(({ id, host, port, grpcPort }): PortRequirement[] => [
-    { host, port, what: `mon.${id}`, flag: '--port-base' },
-    { host, port: grpcPort, what: `mon.${id}'s gRPC`, flag: '--port-base' },
+    { host, port, daemon: `mon.${id}`, what: `mon.${id}`, flag: '--port-base' },
+    { host, port: grpcPort, daemon: `mon.${id}`, what: `mon.${id}'s gRPC`, flag: '--port-base' },
   ]),
-  ...layout.osds.map(({ id, host, port }): PortRequirement => ({ host, port, what: `osd.${id}`, flag: '--port-base' })),
-  ...layout.mdss.map(({ id, host, port }): PortRequirement => ({ host, port, what: `mds.${id}`, flag: '--port-base' })),
-  ...layout.rgws.map(({ host, port }): PortRequirement => ({ host, port, what: 'the S3 endpoint', flag: '--s3-port' })),
+  ...layout.osds.map(
+    ({ id, host, port }): PortRequirement => ({ host, port, daemon: `osd.${id}`, what: `osd.${id}`, flag: '--port-base' }),
+  ),
+  ...layout.mdss.map(
+    ({ id, host, port }): PortRequirement => ({ host, port, daemon: `mds.${id}`, what: `mds.${id}`, flag: '--port-base' }),
+  ),
+  ...layout.rgws.map(
+    ({ id, host, port }): PortRequirement => ({ host, port, daemon: `rgw.${id}`, what: 'the S3 endpoint', flag: '--s3-port' }),
+  ),
 ]
 export const portsOf = (layout: ClusterLayout): number[] => requiredPorts(layout).map(({ port }) => port)
 

@@ -22,6 +22,7 @@ const handlers: Record<string, () => Promise<Handler>> = {
   join: async () => (await import('./lifecycle/join.ts')).runJoin,
   leave: async () => (await import('./lifecycle/join.ts')).runLeave,
   dashboard: async () => (await import('./lifecycle/dashboard.ts')).runDashboard,
+  doctor: async () => (await import('./doctor/run.ts')).runDoctor,
   backup: async () => {
     const { runBackup } = await import('./backup/run.ts')
     return (argv, globals, io, connect) =>
@@ -90,6 +91,7 @@ const localCommands: ReadonlySet<string> = new Set([
   'server',
   'cluster',
   'dashboard',
+  'doctor',
   'lab',
   'objectstore',
   'salvage',

@@ -19,6 +19,7 @@ Run a cluster
   machine            manage machines and join tokens: ls, drain, rm, token create|ls|rm
   upgrade            show the release of every daemon, and finish an upgrade: status, finalize
   dashboard          print the URL and password of the web dashboard
+  doctor             check this machine and the cluster for the usual causes of trouble
   cluster            manage daemons: ls, start, open, add-osd, replace-osd, add-mon, add-mds, add-rgw, rebuild, rotate-key
                      recover from the loss of machines: recover-monitor, fetch-admin-key
                      inject faults: kill, pause, resume, partition, heal, inject
@@ -97,6 +98,7 @@ const own: Readonly<Record<OwnCommand, () => Promise<string>>> = {
   join: async () => (await import('./lifecycle/join.ts')).joinHelp,
   leave: async () => (await import('./lifecycle/join.ts')).leaveHelp,
   dashboard: async () => (await import('./lifecycle/dashboard.ts')).dashboardHelp,
+  doctor: async () => (await import('./doctor/help.ts')).doctorHelp,
   tell: async () =>
     Object.values((await import('./ceph/tell/usage.ts')).tellTools)
       .filter(({ name }) => name.startsWith('tell'))

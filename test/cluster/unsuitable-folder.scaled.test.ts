@@ -67,6 +67,20 @@ describe.runIf(canBeUser)('for a user other than root', () => {
     for (const [n, path] of pathsIn(join(dir, 'osd.0')).entries()) await expectNamed(path, n, 'salvage', dir, join(parent, 'out'))
   })
 
+  test('doctor names a closed folder, also if it hides the cluster', async () => {
+    for (const [name, undo] of [
+      ['osd.0', 0o700],
+      ['.', statSync(dir).mode],
+    ] as const) {
+      const path = join(dir, name)
+      chmodSync(path, 0)
+      const { code, stdout } = await asUser('doctor', '--dir', dir)
+      chmodSync(path, undo)
+      expect([code, stdout]).toEqual([1, expect.stringMatching(new RegExp(`^error +permissions .*${path} has the mode 0000`, 'm'))])
+      expect(stdout).not.toMatch(BLAMES_DATA)
+    }
+  })
+
   test('the start and other commands name them too, and the remedies work', async () => {
     const closed = ['.', 'cluster.json', 'run', 'mon.a/store.db/CURRENT', 'mon.a', 'keyring']
     for (const [n, name] of closed.entries()) await expectNamed(join(dir, name), n, ...UP, '--dir', dir)
@@ -121,7 +135,18 @@ describe.runIf(isRoot && (await whyNoDisk('tmpfs')) === undefined)('on a mounted
     expect(stderr).not.toMatch(BLAMES_DATA)
   })
 
+  const DOCTOR = 'SEPIOLA_ADDRESS=127.0.0.1:0 sepiola doctor --dir mnt/c'
+  test('doctor names a small file system in memory, and a low limit on open files', async () => {
+    const { code, stdout } = await inNamespace(`mount -t tmpfs -o size=8M tmpfs mnt; ulimit -n 1024; ${DOCTOR}`)
+    expect([code, stdout]).toEqual([1, expect.stringMatching(/^warning .* is on tmpfs.*^error .* of 8 MiB free.*^warning .* 1024 files/ms)])
+  })
+
   const hasMergerfs = (await inNamespace('mergerfs "$PWD/disk" mnt')).code === 0
+  test.runIf(hasMergerfs)('doctor finds that memory maps fail, and leaves nothing behind', async () => {
+    const { stdout } = await inNamespace(`mergerfs -o cache.files=off "$PWD/disk" mnt; ${DOCTOR}; echo "left: $(ls -A disk)"`)
+    expect(stdout).toMatch(/^error +file system .*\(mmap\).*^left: $/ms)
+  })
+
   test.runIf(hasMergerfs)('mergerfs without memory maps is named, and works with the mount option in the message', async () => {
     const mount = (option: string): string => `mergerfs -o ${option} "$PWD/disk" mnt`
     const { code, stderr } = await inNamespace(`${mount('cache.files=off')}; up; umount mnt; ${mount('cache.files=auto-full')}; up`)

@@ -38,6 +38,7 @@ export const monCommandDescriptions: CommandDescriptions = {
   mon_status: ['', "Shows this monitor's view of the monitor cluster."],
   quorum_status: ['', 'Shows the monitors in the quorum.'],
   sessions: ['', 'Lists the connected clients and daemons.'],
+  time: ['', "Shows the time on this monitor's clock."],
   ...config,
 }
 export const mdsCommandDescriptions: CommandDescriptions = {

@@ -23,6 +23,7 @@ const plain: ReadonlySet<string> = new Set([
   'rados',
   'locate',
   'damage',
+  'doctor',
   'migrate',
   'objectstore',
   'salvage',

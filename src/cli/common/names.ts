@@ -12,6 +12,7 @@ export const ownCommands = [
   'join',
   'leave',
   'dashboard',
+  'doctor',
   'tell',
   'test',
   'thrash',

@@ -68,6 +68,8 @@ export interface ListenAddress {
   readonly port: number
 }
 
+export const DEFAULT_ADDRESS: ListenAddress = { host: undefined, port: 9000 }
+
 /** Parses HOST:PORT, [IPV6]:PORT or :PORT. @throws UsageError. */
 export function listenAddress({ name, value }: Variable): ListenAddress {
   const [, bracketed, plain, port] = /^(?:\[([^\]]+)\]|([^:[\]]*)):(\d{1,5})$/.exec(value) ?? []

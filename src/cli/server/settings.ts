@@ -12,7 +12,7 @@ import { checkKey } from '../../rgw/mod.ts'
 import { externalKey } from '../../rgw/storage/keys/external-key.ts'
 import { UsageError } from '../common/io.ts'
 import { anyCredentialsChoice, machineOptions, memoryLimit, toggleFlag } from '../lifecycle/up.ts'
-import { folderOf, type ListenAddress, listenAddress, type ServerArguments } from './arguments.ts'
+import { DEFAULT_ADDRESS, folderOf, type ListenAddress, listenAddress, type ServerArguments } from './arguments.ts'
 import { serverBackups } from './backups.ts'
 import { surveyServerFolder } from './folder.ts'
 import { openIdProviders } from './openid.ts'
@@ -32,7 +32,6 @@ export interface ServerSettings {
 }
 
 const DEFAULT_KEY = 'minioadmin'
-const DEFAULT_ADDRESS: ListenAddress = { host: undefined, port: 9000 }
 const ALL_ADDRESSES = '0.0.0.0'
 const LOOPBACK = '127.0.0.1'
 /** Variables that ask for what the server does anyway, with the values for which that is true. */

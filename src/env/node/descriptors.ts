@@ -4,7 +4,7 @@
 // assigns the lowest free number, so a new socket's number shows how many descriptors the whole process uses:
 //
 //   0 ... any connection ... | other daemons only | stores, and connections that this process opens | the limit (ulimit -n)
-import { readFileSync, readSync, writeSync, writevSync } from 'node:fs'
+import { readdirSync, readFileSync, readSync, writeSync, writevSync } from 'node:fs'
 import type { Socket } from 'node:net'
 import { logUnless } from '../../base/expected-errors.ts'
 import { processLog } from '../../base/log.ts'
@@ -41,12 +41,17 @@ function reportedLimit(): unknown {
   }
 }
 
-function descriptorLimit(): number {
+function limitOf(pid: number | 'self'): number {
+  const [, soft] = /^Max open files +(\d+)/m.exec(readFileSync(`/proc/${pid}/limits`, 'latin1')) ?? []
+  return Number(soft) || Number.POSITIVE_INFINITY
+}
+
+/** Returns the limit of this process. It is infinite if there is none, or if the system does not report it. */
+export function descriptorLimit(): number {
   const now = performance.now()
   if (now < known.untilMs) return known.limit
   try {
-    const [, soft] = /^Max open files +(\d+)/m.exec(readFileSync('/proc/self/limits', 'latin1')) ?? []
-    known = { limit: Number(soft) || Number.POSITIVE_INFINITY, untilMs: now + LIMIT_KEPT_MS }
+    known = { limit: limitOf('self'), untilMs: now + LIMIT_KEPT_MS }
   } catch (error) {
     // Without /proc, use Node's diagnostic report. It is slow to generate, so it is read once.
     if ((error as NodeJS.ErrnoException).code === 'EMFILE' && known.untilMs > 0) return known.limit
@@ -62,6 +67,12 @@ function admissionOf(fd: number, limit: number): Admission {
   const reserveFrom = limit - Math.min(RESERVE_MAX, limit * RESERVE_SHARE)
   if (fd >= reserveFrom) return 'none'
   return fd >= reserveFrom - Math.min(DAEMONS_MAX, limit * DAEMONS_SHARE) ? 'daemons' : 'anyone'
+}
+
+/** Examines another process. @throws the system's error, which is ENOENT on a system without /proc. */
+export function descriptorUse(pid: number): { limit: number; used: number; admitsClients: boolean } {
+  const [limit, used] = [limitOf(pid), readdirSync(`/proc/${pid}/fd`).length]
+  return { limit, used, admitsClients: admissionOf(used, limit) === 'anyone' }
 }
 
 /** Returns the kind of peer that may keep a newly accepted socket. */

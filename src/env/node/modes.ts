@@ -13,6 +13,12 @@ export function makePrivate(path: string): void {
   }
 }
 
+/** Whether users other than the owner and the group may read a file or enter a folder. */
+export const isOpenToAll = (path: string): boolean => {
+  const found = thisSystem === 'windows' ? undefined : statSync(path, { throwIfNoEntry: false })
+  return found !== undefined && (found.mode & (found.isDirectory() ? 0o001 : 0o004)) !== 0
+}
+
 /** For a process that belongs to Sepiola alone: LevelDB creates its files with the umask. */
 export function createPrivateFiles(): void {
   if (thisSystem !== 'windows') process.umask(0o077)

@@ -19,7 +19,8 @@ function mirror(from: string, to: string, isOwn: (name: string) => boolean): voi
   }
 }
 
-function discard(scratch: string): void {
+/** Removes a temporary store. */
+export function discard(scratch: string): void {
   for (const folder of [join(scratch, RECOVERY_FOLDER), scratch]) {
     for (const entry of entriesOf(folder)) if (!entry.isDirectory()) removeFile(join(folder, entry.name))
     removeEmptyFolder(folder)

@@ -1,5 +1,5 @@
 // `ceph tell mon.X ...`: commands about one monitor's own options and its view of the quorum. They also work without a quorum.
-import { configCommands, injectArgs, SepiolaError } from '../../base/mod.ts'
+import { configCommands, injectArgs, isoStamp, SepiolaError } from '../../base/mod.ts'
 import type { Command, CommandRequest, CommandResult, MonService } from '../core/common/service.ts'
 
 /** The regular commands that are also available through `tell`, because they describe only the monitor that handles them. */
@@ -42,6 +42,13 @@ export function tellCommands(services: readonly MonService[], sessions: () => ob
     args: [],
     description: 'list the clients and daemons that are connected to this monitor',
     run: () => json(sessions()),
+  })
+  own.push({
+    prefix: 'time',
+    permission: 'r',
+    args: [],
+    description: "show the time on this monitor's clock",
+    run: (_request, { nowMs }) => json({ time: isoStamp(nowMs) }),
   })
   const help: Command = {
     prefix: 'help',

@@ -1,0 +1,43 @@
+// Checks that the daemons of the folder are running and have their disks, or that a server could be created in the folder.
+import { dirname } from 'node:path'
+import type { DaemonState } from '../../../datadir/daemon-state.ts'
+import { whyDiskMissing } from '../../../datadir/disks.ts'
+import { commandWord } from '../../../env/node/mod.ts'
+import { counted } from '../../common/text.ts'
+import { surveyServerFolder } from '../../server/folder.ts'
+import { error, explained, type Finding, ok, orElse, warning } from '../finding.ts'
+import { type Folder, isServer, startCommand } from '../subject.ts'
+
+function ofEmptyFolder(dir: string): Finding {
+  try {
+    const { dataDir } = surveyServerFolder(isServer(dir) ? dirname(dir) : dir)
+    if (!isServer(dataDir))
+      return warning('CLUSTER_IN_SUBFOLDER', `The cluster is in ${dataDir}, and was not checked.`, `Pass --dir ${commandWord(dataDir)}.`)
+    return ok('NO_CLUSTER', `${dir} holds no server or cluster yet, so only this machine is checked.`)
+  } catch (thrown) {
+    return error('FOLDER_UNUSABLE', ...explained(thrown, 'Pass the folder of a server or cluster, or an empty or new folder, with --dir.'))
+  }
+}
+
+function ofDaemon(dir: string, { name, state, ended }: DaemonState, isRunning: boolean): Finding[] {
+  const start = isRunning ? `'sepiola cluster start ${name} --dir ${commandWord(dir)}'` : startCommand(dir)
+  if (state === 'dead') return [error('DAEMON_DEAD', `${name} ${ended}.`, `Fix the cause, and run ${start}.`)]
+  if (state === 'starting') return [warning('DAEMON_STARTING', `${name} is still starting.`, 'Wait, and read its log if this lasts.')]
+  if (state === 'paused') {
+    const remedy = `Run 'sepiola cluster resume ${name} --dir ${commandWord(dir)}', or send SIGCONT to its process.`
+    return [error('DAEMON_PAUSED', `${name} is paused.`, remedy)]
+  }
+  return state === 'stopped' && isRunning ? [warning('DAEMON_STOPPED', `${name} is stopped.`, `Run ${start}.`)] : []
+}
+
+export function checkDaemons({ dir, cluster }: Folder): Finding[] {
+  if (!cluster) return [ofEmptyFolder(dir)]
+  const { layout, daemons, isRunning } = cluster
+  const problems = daemons.flatMap((daemon) => {
+    const why = whyDiskMissing(dir, daemon.name, layout)
+    if (why === undefined) return ofDaemon(dir, daemon, isRunning)
+    return error('DISK_MISSING', `${daemon.name} cannot run: ${why}.`, "Mount its disk, or replace it with 'sepiola cluster replace-osd'.")
+  })
+  if (!isRunning) problems.unshift(warning('NOT_RUNNING', `No daemon of ${dir} is running.`, `Start it with ${startCommand(dir)}.`))
+  return orElse(problems, ok('RUNNING', `This machine runs ${counted(daemons.length, 'daemon')}, and none is missing.`))
+}

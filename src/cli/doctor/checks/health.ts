@@ -1,0 +1,22 @@
+// Reports the cluster's own health checks, including the muted ones.
+import { error, type Finding, ok, orElse, warning } from '../finding.ts'
+import type { Monitors } from '../monitors.ts'
+
+interface HealthCheck {
+  readonly severity: string
+  readonly summary: { readonly message: string; readonly count: number }
+  readonly muted: boolean
+}
+
+export async function checkHealth(monitors: Monitors): Promise<Finding[]> {
+  const { checks } = await monitors.ask<{ checks: Record<string, HealthCheck> }>({ prefix: 'health' })
+  const problems = Object.entries(checks).map(([code, { severity, summary, muted }]) =>
+    (severity === 'HEALTH_WARN' ? warning : error)(
+      code,
+      `${code}${muted ? ' (muted)' : ''}: ${summary.message}.`,
+      `Run 'sepiola health detail', and look up ${code} in the manual's page operations/health.md.`,
+      { count: Number(summary.count), is_muted: muted === true },
+    ),
+  )
+  return orElse(problems, ok('HEALTH_OK', 'The cluster reports HEALTH_OK.'))
+}
