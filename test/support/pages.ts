@@ -44,6 +44,7 @@ export const pages: readonly string[] = [
   'README.md',
   'CONTRIBUTING.md',
   'CHANGELOG.md',
+  'SECURITY.md',
   'proto/FORMATS.md',
   'test/fuzz/README.md',
   'test/clients/real-ceph/README.md',
@@ -118,7 +119,7 @@ export function anchorsOf(markdown: string): Set<string> {
 
 const folders = ['src', 'cluster', 'dashboard', 'proto', 'test', 'scripts', 'assembly', 'docs']
 const sources = [...folders, ...folders.flatMap(pathsUnder)]
-const byEnd = new Set([...sources, 'README.md', 'CONTRIBUTING.md', 'CHANGELOG.md'].flatMap((file) => endsOf(file)))
+const byEnd = new Set([...sources, 'README.md', 'CONTRIBUTING.md', 'CHANGELOG.md', 'SECURITY.md'].flatMap((file) => endsOf(file)))
 function endsOf(file: string): string[] {
   const parts = file.split('/')
   return parts.map((_, i) => parts.slice(i).join('/'))
