@@ -57,7 +57,7 @@ export const clusterTool: Tool = {
     'rebuild ID': 'a monitor name, such as mon.b',
     ADDRESS: 'the fixed IP address or host name at which other machines reach this machine',
     '--port-base': 'the first of the 400 ports that the daemons use (default: 6789)',
-    '--no-tls': 'do not encrypt the traffic between machines',
+    '--no-tls': 'do not protect the traffic between machines from being read or changed',
     FILE: 'the path of a cluster snapshot file',
     NAME: 'the name of the new monitor (default: the next unused letter)',
     '--signal': 'the signal to send; TERM stops the daemon cleanly',

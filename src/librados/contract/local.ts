@@ -4,7 +4,7 @@
 export interface Lease {
   /** The offset in the object at which the range ends. */
   readonly end: number
-  /** Hands over the first bytes of the range, if they arrived with the lease. */
+  /** Hands over the first bytes of the range, if they arrived with the lease and match its checksums. */
   takeData(): Uint8Array
   /**
    * Reads and verifies the blocks from `offset` on, as far as they fit.

@@ -1,6 +1,6 @@
 // Blocks that an OSD has lent to this client: where they are in its block file, and the checksums that their bytes must match.
 import { OpCode, pb } from '../../../proto/mod.ts'
-import { copyBytes, EMPTY_BYTES, hashPieces, PIECE_BYTES, releaseBuffer } from '../../base/mod.ts'
+import { copyBytes, EMPTY_BYTES, hashPieces, PIECE_BYTES, releaseBuffer, wholeBlocks } from '../../base/mod.ts'
 import type { Lease } from '../contract/local.ts'
 import type { WireOp } from '../ports/requests.ts'
 import type { BlockFiles } from './block-files.ts'
@@ -23,6 +23,8 @@ export class Loan implements Lease {
   readonly #borrower: Borrower
   /** The position in the object of the first block. */
   readonly #first: number
+  /** The number of bytes of the range that come before its first whole block. */
+  readonly #lead: number
   /** Pairs of a block number and a count. */
   readonly #runs: readonly number[]
   readonly #sums: Uint32Array
@@ -38,6 +40,7 @@ export class Loan implements Lease {
     this.end = offset + length
     this.#borrower = borrower
     this.#first = Math.floor(offset / PIECE_BYTES)
+    this.#lead = wholeBlocks(offset) - offset
     this.#runs = runs
     this.#sums = new Uint32Array(new Uint8Array(sums).buffer, 0, sums.length >> 2)
     this.#data = data
@@ -47,7 +50,17 @@ export class Loan implements Lease {
   takeData(): Uint8Array {
     const data = this.#data
     this.#data = EMPTY_BYTES
-    return data
+    if (this.isLocal || this.#isIntact(data)) return data
+    releaseBuffer(data)
+    return EMPTY_BYTES
+  }
+
+  /** Compares the whole blocks of the data with the store's checksums. */
+  #isIntact(data: Uint8Array): boolean {
+    const blocks = data.subarray(this.#lead)
+    const found = hashPieces(blocks.subarray(0, blocks.length - (blocks.length % PIECE_BYTES)))
+    const from = this.#lead > 0 ? 1 : 0
+    return found.every((sum, i) => sum === this.#sums[from + i])
   }
 
   async read(offset: number, into: Uint8Array): Promise<Uint8Array | undefined> {

@@ -14,10 +14,11 @@ interface Requester {
   readonly incarnation: number
 }
 
-/** Splits the reply's data segment into the part for each step. */
-function splitData(results: readonly pb.OpResult.$Properties[], data: Uint8Array): Uint8Array[] {
+/** Splits the reply's data segment into the part for each step. Returns undefined if the segment is shorter than the results state. */
+function splitData(results: readonly pb.OpResult.$Properties[], data: Uint8Array): Uint8Array[] | undefined {
   let at = 0
-  return results.map(({ dataLen }) => (dataLen ? data.subarray(at, (at += dataLen)) : EMPTY_BYTES))
+  const parts = results.map(({ dataLen }) => (dataLen ? data.subarray(at, (at += dataLen)) : EMPTY_BYTES))
+  return at <= data.length ? parts : undefined
 }
 
 class NativeSession implements OsdSession {
@@ -98,7 +99,12 @@ export class NativeOsds implements OsdPort, Dispatcher {
     if (message.type === 'OsdOpReply') {
       const { reqid, attempt, result, epoch, retarget, userVersion, results } = message.body
       const data = splitData(results, message.data)
-      events?.onOperationReply({ tid: reqid?.tid ?? 0, attempt, result, epoch, retarget, userVersion, results, data })
+      if (data) events?.onOperationReply({ tid: reqid?.tid ?? 0, attempt, result, epoch, retarget, userVersion, results, data })
+      else {
+        // A reader would take the missing bytes for the end of the object, or for zeros. As after a bad checksum, the requests are resent.
+        session.close()
+        this.onReset(session)
+      }
     } else if (message.type === 'PgListReply') events?.onQueryReply(message.body)
     else if (message.type === 'CopyReply') events?.onQueryReply(Object.assign(message.body, { retarget: false }))
     else if (message.type === 'OsdCommandReply') events?.onQueryReply(Object.assign(message.body, { data: message.data }))

@@ -1,10 +1,11 @@
 // An OSD's loans of blocks with wrong input, and the client's ways back to ordinary operations. The daemons are simulated, on block stores.
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { DATA, SimCluster } from '../../../../cluster/simulation/sim-cluster.ts'
 import { OpCode, pb } from '../../../../proto/mod.ts'
 import { errno, fromUtf8, isBytes } from '../../../../src/base/mod.ts'
 import type { Lease, Staging } from '../../../../src/librados/contract/local.ts'
 import { type IoCtx, Rados } from '../../../../src/librados/mod.ts'
+import { NativeOsds } from '../../../../src/librados/native/osds.ts'
 import type { Objecter } from '../../../../src/librados/objecter/objecter.ts'
 import type { WireOp } from '../../../../src/librados/ports/requests.ts'
 import { type BlockStore, fsckBlockStore } from '../../../../src/store/mod.ts'
@@ -234,6 +235,33 @@ test('a client on another machine reads its lease through the OSD, after an over
     await site.restart()
     expect(await lost.read(0, new Uint8Array(MIB))).toBeUndefined()
     lost.release()
+  }))
+
+test.each([0, 100])('data that arrives with a remote lease is used only if it matches the stored checksums (offset %i)', (offset) =>
+  simulate(async ({ io: local }, site) => {
+    const client = await site.client('allow rw', 'data', [])
+    await local.writeFull('a', SECOND)
+    const received = async (changedByte?: number): Promise<Uint8Array> => {
+      const { results, data } = await client.send('a', [{ ...LEASING, offset, length: MIB, leaseOver: BLOCK }])
+      const bytes = Uint8Array.from(data[0]!)
+      if (changedByte !== undefined) bytes[changedByte]! ^= 1
+      const lease = client.objecter.local!.borrow(results[0]!.value!, offset, bytes)
+      lease.release()
+      return lease.takeData()
+    }
+    expect(SECOND.subarray(offset).equals(await received())).toBe(true)
+    for (const at of [BLOCK, 19 * BLOCK]) expect(await received(at)).toHaveLength(0)
+  }),
+)
+
+test('a reply with less data than it states is not a short read, and its request is sent again', () =>
+  simulate(async ({ io }) => {
+    await io.writeFull('a', FIRST)
+    const { onMessage } = NativeOsds.prototype
+    const shortened = vi.spyOn(NativeOsds.prototype, 'onMessage').mockImplementationOnce(function (this: NativeOsds, session, message) {
+      onMessage.call(this, session, { ...message, data: message.data.subarray(1) })
+    })
+    await expectData(io, 'a', FIRST).finally(() => shortened.mockRestore())
   }))
 
 test('the OSD reads a lease only for its client, only within its blocks, and only while they are intact', () =>
