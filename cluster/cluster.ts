@@ -6,6 +6,7 @@ import { join, resolve } from 'node:path'
 import { performance } from 'node:perf_hooks'
 import {
   allEnded,
+  checkDestructiveOptions,
   checkOptions,
   isInterruption,
   literalOptions,
@@ -365,7 +366,7 @@ export class Cluster implements AsyncDisposable {
   async reset(...given: unknown[]): Promise<void> {
     const options = literalOptions(given[0] as object)
     refuseKeys(options, ['keep'], 'reset() deletes everything that the cluster did not start with')
-    checkOptions(options, {})
+    checkDestructiveOptions(options, {})
     return this.#keepAlive.during(() => this.#snapshots.reset())
   }
 

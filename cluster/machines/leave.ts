@@ -1,7 +1,7 @@
 // Permanent removal of a machine from its cluster. Its data is drained while its daemons run. Then the daemons stop, the monitors remove
 // the machine, and its files are deleted.
 import { setTimeout as sleep } from 'node:timers/promises'
-import { checkOptions, fromUtf8, hostPort, SepiolaError } from '../../src/base/mod.ts'
+import { checkDestructiveOptions, fromUtf8, hostPort, SepiolaError } from '../../src/base/mod.ts'
 import { abandonCreation, clearDirectory } from '../../src/datadir/creation.ts'
 import { whyDiskMissing } from '../../src/datadir/disks.ts'
 import { assertReplaceable } from '../../src/datadir/folder-ownership.ts'
@@ -58,7 +58,7 @@ async function untilRemoved({ command }: Session, name: string, signal: AbortSig
  * @throws SepiolaError EBUSY (the cluster needs the machine), EEXIST (a daemon's folder holds foreign files), ETIMEDOUT, EINVAL.
  */
 export async function leave(dir: string, options: LeaveOptions = {}): Promise<string> {
-  checkOptions(options, { signal: 'signal', onProgress: 'function' })
+  checkDestructiveOptions(options, { signal: 'signal', onProgress: 'function' })
   const layout = readLayout(dir)
   if (!isAmongOthers(dir, layout))
     throw new SepiolaError('EINVAL', `cannot leave: the cluster in ${dir} has no other machines; to stop it, use 'sepiola down'`)

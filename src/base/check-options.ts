@@ -2,7 +2,7 @@
 // an unknown key. The compiler derives each table from the declared type of the options, so the two cannot drift apart.
 import { SepiolaError } from './errors.ts'
 import { isAbortSignal } from './realms.ts'
-import { ignoreUnknown, unknownName } from './unknown-names.ts'
+import { ignoreUnknown, isRestraint, unknownName } from './unknown-names.ts'
 
 const isArrayOf = (type: string) => (value: unknown) => Array.isArray(value) && value.every((item) => typeof item === type)
 const KINDS = {
@@ -92,6 +92,21 @@ export function checkOptions(options: object | undefined, types: Table, noun = '
     } else if (isIgnored(options, key, types, noun, result)) used = without(used, key, types)
   }
   return used
+}
+
+/** As `checkOptions`, for a function that deletes or overwrites data. @throws SepiolaError EINVAL, also as `refuseRestraints` does. */
+export const checkDestructiveOptions: typeof checkOptions = (options: object | undefined, types: Table, noun?: string, result?: Fields) => {
+  refuseRestraints(options, types)
+  return checkOptions(options, types as never, noun, result)
+}
+
+/** @param known the function's own options. @throws SepiolaError EINVAL if another key asks for less destruction, as `dryRun: true` does. */
+export function refuseRestraints(options: unknown, known: Table = {}): void {
+  if (typeof options !== 'object') return
+  for (const key in options) {
+    if (!(key in known) && (options as Table)[key] && isRestraint(key))
+      throw new SepiolaError('EINVAL', `unknown option '${key}'; this call deletes or overwrites data, so it was not performed`)
+  }
 }
 
 /** As `checkOptions`, but every unknown key is an error: a test would pass without the fault that it asks for. @throws SepiolaError EINVAL. */

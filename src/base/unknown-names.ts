@@ -1,5 +1,6 @@
 // Decides about a name that a function does not know. Programs pass one options object to several functions, so the name is ignored with a
 // process warning. It is an error only where ignoring it would mislead: if it is a near miss of a known name, or the name of a fault.
+// A function that destroys data also refuses a name that asks it to hold back.
 import { SepiolaError } from './errors.ts'
 import { keyWords, misspelledKey, nearestKey } from './text/suggestions.ts'
 
@@ -13,6 +14,8 @@ const LOOK_ALIKES = new Set(
 const QUALIFIERS = new Set(['ms', 'sec', 'secs', 'seconds', 'bytes', 'name'])
 /** A test that passes one of these to another function than `inject` would succeed without its fault. */
 const FAULTS = new Set(['diskError', 'diskFull', 'diskSlowMs', 'netDelayMs', 'netDrop'])
+/** Names that ask a function to destroy less, in lower case and without separators. */
+const RESTRAINTS = new Set('checkonly dry dryrun noclobber nodelete noop nooverwrite pretend preview simulate whatif'.split(' '))
 const WARNINGS_MAX = 1000
 const NAME_CHARS_MAX = 64
 
@@ -39,6 +42,12 @@ export function nearMiss(name: string, known: readonly string[]): string | undef
   if (LOOK_ALIKES.has(name)) return undefined
   const meaning = meaningOf(name)
   return misspelledKey(name, known) ?? known.find((one) => meaning !== '' && meaningOf(one) === meaning)
+}
+
+/** Whether a name asks for less destruction, as `dryRun` and `keepData` do. */
+export function isRestraint(name: string): boolean {
+  const words = keyWords(name)
+  return RESTRAINTS.has(words.join('')) || ((words[0] === 'keep' || words[0] === 'retain') && words[1] !== 'alive')
 }
 
 /**

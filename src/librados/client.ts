@@ -1,6 +1,17 @@
 // Rados: a connection to a cluster. It follows the cluster maps, opens pools, and sends administrative commands to the monitors.
 
-import { checkOptions, entity, fromUtf8, type Logger, type Options, type PgId, parsePgId, SepiolaError, silentLogger } from '../base/mod.ts'
+import {
+  checkOptions,
+  entity,
+  fromUtf8,
+  type Logger,
+  type Options,
+  type PgId,
+  parsePgId,
+  refuseRestraints,
+  SepiolaError,
+  silentLogger,
+} from '../base/mod.ts'
 import type { Env } from '../env/mod.ts'
 import { type FSMap, instanceString, type OSDMap, parseInstance } from '../maps/mod.ts'
 import type { MonClientApi } from '../msg/mod.ts'
@@ -266,6 +277,7 @@ export class Rados implements RadosClient, AsyncDisposable {
   }
   /** Deletes a pool and all its objects permanently. */
   async deletePool(name: string, call: CallOptions = {}): Promise<void> {
+    refuseRestraints(call)
     await this.#mustCommand({ prefix: 'osd pool rm', pool: name, pool2: name, yes_i_really_really_mean_it: true }, call)
     await this.newestMap(call)
   }
@@ -284,11 +296,15 @@ export class Rados implements RadosClient, AsyncDisposable {
    * Sends a monitor command, with Ceph's argument names. A failed command is reported in `rc`. The call rejects only if no reply arrives.
    */
   async monCommand(args: Readonly<Record<string, unknown>>, data?: Uint8Array, call: CallOptions = {}): Promise<CommandResult> {
+    refuseRestraints(call)
+    return this.#command(args, data, call)
+  }
+  #command(args: Readonly<Record<string, unknown>>, data: Uint8Array | undefined, call: CallOptions): Promise<CommandResult> {
     checkOptions(call, CALL_OPTIONS)
     return this.awaited.during(this.#monitors.command(args, data, call).catch(rethrow))
   }
   async #mustCommand(args: Readonly<Record<string, unknown>>, call: CallOptions): Promise<CommandResult> {
-    const result = await this.monCommand(args, undefined, call)
+    const result = await this.#command(args, undefined, call)
     if (result.rc < 0)
       throw RadosError.of(result.rc, result.outs || `the monitor command '${String(args['prefix'])}' failed with error code ${result.rc}`)
     return result

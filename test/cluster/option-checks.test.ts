@@ -180,6 +180,18 @@ test('every function passes over an unknown key with one warning, and refuses an
   expect(wrong).toEqual([])
 })
 
+test('every function whose name says that it destroys data refuses a dry run that it does not have', async () => {
+  const DESTROYS = /remove|delete|purge|truncate|discard|zero|rollback|resize|leave|[#.]rm/i
+  const destructive = tested.filter(({ callee, keys }) => DESTROYS.test(callee) && !keys.includes('dryRun'))
+  expect(destructive.length).toBeGreaterThan(20)
+  const wrong: string[] = []
+  for (const parameter of destructive) {
+    const message = await failureOf(parameter, { dryRun: true })
+    if (!message.includes("unknown option 'dryRun'; this call deletes")) wrong.push(`${parameter.callee}: ${message}`)
+  }
+  expect(wrong).toEqual([])
+})
+
 test("one function's option is a near miss in another function only if it names the same thing", () => {
   const all = [...new Set(tested.flatMap(({ keys }) => keys))]
   const refused = all.flatMap((key) => {

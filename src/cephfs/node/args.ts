@@ -2,7 +2,7 @@
 
 import { Buffer } from 'node:buffer'
 import { LockType } from '../../../proto/mod.ts'
-import { nameBytes } from '../../base/mod.ts'
+import { nameBytes, refuseRestraints } from '../../base/mod.ts'
 import { constants } from '../client/constants.ts'
 import type { LockRange } from '../client/locks.ts'
 import { type Time, timeOfMs } from '../client/time.ts'
@@ -233,6 +233,7 @@ export function rmOptions(options: unknown): Required<RmOptions> {
   const defaults = { recursive: false, force: false, retryDelay: 100, maxRetries: 0 }
   if (options === undefined) return defaults
   validateObject(options, 'options')
+  refuseRestraints(options)
   refuseMisspelled(options as RmOptions, { force: true, maxRetries: true, recursive: true, retryDelay: true })
   const given = { ...defaults, ...(options as RmOptions) }
   validateBoolean(given.recursive, 'options.recursive')

@@ -2,7 +2,7 @@
 // omap, locator keys and modification times; proto/FORMATS.md has the format. Each object is consistent. The pool as a whole is consistent
 // only when exported from a snapshot.
 import { pb } from '../../../proto/mod.ts'
-import { type Chunks, checkOptions, chunksLength, itemsUntilAborted, utf8, xxh64 } from '../../base/mod.ts'
+import { type Chunks, checkDestructiveOptions, checkOptions, chunksLength, itemsUntilAborted, utf8, xxh64 } from '../../base/mod.ts'
 import {
   CALL_OPTIONS,
   type CallOptions,
@@ -139,7 +139,7 @@ export interface ImportOptions extends CallOptions {
  * @throws RadosError EINVAL if the stream is not an export, or is damaged or truncated. The objects before that point remain imported.
  */
 export async function importObjects(io: RadosIoCtx, source: ByteStream, options: ImportOptions = {}): Promise<number> {
-  checkOptions(options, { ...CALL_OPTIONS, noOverwrite: 'boolean', dryRun: 'boolean', onObject: 'function' })
+  checkDestructiveOptions(options, { ...CALL_OPTIONS, noOverwrite: 'boolean', dryRun: 'boolean', onObject: 'function' })
   const reader = new StreamReader(itemsUntilAborted(options.signal, source), 'the export')
   try {
     await reader.banner(BANNER)

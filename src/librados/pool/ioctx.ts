@@ -1,6 +1,14 @@
 // The implementation of IoCtx: the object operations of one pool and namespace. rados-ioctx.ts adds the rest of librados.
 import { OpFlag } from '../../../proto/mod.ts'
-import { checkOptions, EMPTY_BYTES, errorText, type Options, type OptionTypes, type ResultFields } from '../../base/mod.ts'
+import {
+  checkDestructiveOptions,
+  checkOptions,
+  EMPTY_BYTES,
+  errorText,
+  type Options,
+  type OptionTypes,
+  type ResultFields,
+} from '../../base/mod.ts'
 import { limitedCall } from '../call-limits.ts'
 import { StagedObject } from '../local/staged-object.ts'
 import { MissingPoolError } from '../objecter/missing-pool.ts'
@@ -189,7 +197,7 @@ export class PoolIoCtx implements IoCtx {
   }
 
   async operate(oid: string, build: (op: WriteOp) => unknown, options: CallOptions & WriteOptions = {}): Promise<WriteResult> {
-    checkOptions(options, { ...CALL_OPTIONS, mtime: 'object', mtimeNs: 'number' }, 'option', STAT_FIELDS)
+    checkDestructiveOptions(options, { ...CALL_OPTIONS, mtime: 'object', mtimeNs: 'number' }, 'option', STAT_FIELDS)
     const steps = new WriteSteps()
     assertSynchronous(build(steps))
     const staged = steps.staged?.commit(steps.ops, (sent) => this.#submit(oid, sent, OpFlag.write, options))

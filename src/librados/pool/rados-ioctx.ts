@@ -1,7 +1,7 @@
 // The implementation of RadosIoCtx: the librados operations that only applications use, such as pool snapshots, sliced listings and
 // statistics.
 
-import { applicationMetadata, checkOptions, fromUtf8, logUnless, processLog } from '../../base/mod.ts'
+import { applicationMetadata, checkDestructiveOptions, checkOptions, fromUtf8, logUnless, processLog } from '../../base/mod.ts'
 import {
   type AllocHint,
   CALL_OPTIONS,
@@ -55,7 +55,7 @@ export class RadosPoolIoCtx extends PoolIoCtx implements RadosIoCtx {
     return sums
   }
   async copyFrom(oid: string, source: IoCtx, sourceOid: string, options: CopyOptions & CallOptions = {}): Promise<WriteResult> {
-    const { version, ...call } = checkOptions(options, { ...CALL_OPTIONS, version: 'number' }, 'option', STAT_FIELDS)
+    const { version, ...call } = checkDestructiveOptions(options, { ...CALL_OPTIONS, version: 'number' }, 'option', STAT_FIELDS)
     // If the options are the result of a stat, the copy also gets that mtime.
     return this.operate(oid, (op) => op.copyFrom(source, sourceOid, { version }), 'mtime' in options ? options : call)
   }

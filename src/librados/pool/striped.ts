@@ -6,7 +6,16 @@
 // truncation removes data first and sets the size last, so that truncated data never reappears. Truncation and removal first record
 // the offset at which they cut. If they are interrupted, data that is missing beyond this offset is an error instead of a hole.
 import { ReadableStream as NodeReadableStream, WritableStream as NodeWritableStream } from 'node:stream/web'
-import { checkOptions, EMPTY_BYTES, forEachLimit, fromUtf8, joinChunks, logFailure, releaseBuffer } from '../../base/mod.ts'
+import {
+  checkDestructiveOptions,
+  checkOptions,
+  EMPTY_BYTES,
+  forEachLimit,
+  fromUtf8,
+  joinChunks,
+  logFailure,
+  releaseBuffer,
+} from '../../base/mod.ts'
 import { type LimitedWait, limitedCall } from '../call-limits.ts'
 import { asChunks, byteCount } from '../objecter/ops.ts'
 import { CALL_OPTIONS, type CallOptions, type ErrorCode, type IoCtx, type Payload, RadosError, type ReadRange } from '../types.ts'
@@ -221,7 +230,7 @@ export class StripedObjects {
   }
   /** Writes at an offset, creating the object if necessary. Writing past the end fills the gap with zeros. */
   async write(name: string, data: Payload, offset = 0, options: CallOptions = {}): Promise<void> {
-    options = checkOptions(options, CALL_OPTIONS)
+    options = checkDestructiveOptions(options, CALL_OPTIONS)
     const bytes = joinChunks(asChunks(data))
     byteCount('offset', offset)
     await this.#create(name, options)
@@ -233,7 +242,7 @@ export class StripedObjects {
   }
   /** Replaces the object's content. */
   async writeFull(name: string, data: Payload, options: CallOptions = {}): Promise<void> {
-    options = checkOptions(options, CALL_OPTIONS)
+    options = checkDestructiveOptions(options, CALL_OPTIONS)
     const bytes = joinChunks(asChunks(data))
     await this.write(name, bytes, 0, options)
     await this.#resize(name, bytes.length, 0, options)
@@ -276,7 +285,7 @@ export class StripedObjects {
   }
   /** Truncates the object, or extends it with zeros. @throws RadosError ENOENT. */
   async truncate(name: string, size: number, options: CallOptions = {}): Promise<void> {
-    options = checkOptions(options, CALL_OPTIONS)
+    options = checkDestructiveOptions(options, CALL_OPTIONS)
     if (!Number.isSafeInteger(size) || size < 0) throw new RangeError(`invalid size ${size}: expected a non-negative integer`)
     await this.#resize(name, size, size, options)
   }
@@ -307,7 +316,7 @@ export class StripedObjects {
   }
   /** Removes a striped object and all its RADOS objects. @throws RadosError ENOENT. */
   async remove(name: string, options: CallOptions = {}): Promise<void> {
-    options = checkOptions(options, CALL_OPTIONS)
+    options = checkDestructiveOptions(options, CALL_OPTIONS)
     await this.#locked(
       name,
       'exclusive',
@@ -368,7 +377,7 @@ export class StripedObjects {
    * the data already written.
    */
   writable(name: string, given: { offset?: number } & CallOptions = {}): WritableStream<Uint8Array> {
-    const { offset = 0, ...options } = checkOptions(given, { ...CALL_OPTIONS, offset: 'number' })
+    const { offset = 0, ...options } = checkDestructiveOptions(given, { ...CALL_OPTIONS, offset: 'number' })
     let at = offset
     let waiting: Uint8Array[] = []
     let bytes = 0

@@ -1,6 +1,6 @@
 // `Image`, the public API of an open RBD image or snapshot. Every acknowledged write is durable.
 
-import { checkOptions, forEachLimit, isBytes, joinChunks, untilAborted } from '../../base/mod.ts'
+import { checkDestructiveOptions, checkOptions, forEachLimit, isBytes, joinChunks, refuseRestraints, untilAborted } from '../../base/mod.ts'
 import { limitedCall, limitedStream } from '../../librados/call-limits.ts'
 import { CALL_OPTIONS, checkText, mapExtent, objectBytes, type Striping } from '../../librados/mod.ts'
 import { type CallOptions, type IoCtx, type Payload, RadosError } from '../../librados/types.ts'
@@ -141,7 +141,7 @@ export class Image implements BlockDevice, AsyncDisposable {
 
   /** Writes data. It is durable on return, with or without `fua`. @throws RadosError EINVAL, EROFS. */
   async write(offset: number, data: Payload, options: BlockIoOptions & { fua?: boolean } = {}): Promise<void> {
-    checkOptions(options, { signal: 'signal', fua: 'boolean' })
+    checkDestructiveOptions(options, { signal: 'signal', fua: 'boolean' })
     const { signal } = options
     const { session } = this
     const length = payloadLength(data)
@@ -157,7 +157,7 @@ export class Image implements BlockDevice, AsyncDisposable {
 
   /** Zeroes a range, and frees its space where possible. */
   async discard(offset: number, length: number, options: BlockIoOptions & { fua?: boolean } = {}): Promise<void> {
-    checkOptions(options, { signal: 'signal', fua: 'boolean' })
+    checkDestructiveOptions(options, { signal: 'signal', fua: 'boolean' })
     const { signal } = options
     const { session } = this
     this.#check(session.view, offset, length)
@@ -174,7 +174,7 @@ export class Image implements BlockDevice, AsyncDisposable {
 
   /** Zeroes a range like `discard`. With `noHole`, the zeros are written and the space stays allocated. */
   async writeZeroes(offset: number, length: number, options: BlockIoOptions & { fua?: boolean; noHole?: boolean } = {}): Promise<void> {
-    checkOptions(options, { signal: 'signal', fua: 'boolean', noHole: 'boolean' })
+    checkDestructiveOptions(options, { signal: 'signal', fua: 'boolean', noHole: 'boolean' })
     const { noHole = false, signal } = options
     if (!noHole) return this.discard(offset, length, { signal })
     for (let at = 0; at < length; ) {
@@ -199,7 +199,7 @@ export class Image implements BlockDevice, AsyncDisposable {
    * @throws RadosError ECANCELED if the bytes differ, or EINVAL.
    */
   async compareAndWrite(offset: number, expected: Payload, data: Payload, options: BlockIoOptions = {}): Promise<void> {
-    checkOptions(options, { signal: 'signal' })
+    checkDestructiveOptions(options, { signal: 'signal' })
     const { signal } = options
     const { session } = this
     const [old, fresh] = [expected, data].map((payload) => (isBytes(payload) ? payload : joinChunks(payload)))
@@ -261,7 +261,9 @@ export class Image implements BlockDevice, AsyncDisposable {
    * Removes a snapshot. If it has format 2 clones, its data is kept until the last clone is removed or flattened.
    * @throws RadosError ENOENT, or EBUSY if the snapshot is protected.
    */
-  removeSnapshot(name: string): Promise<void> {
+  removeSnapshot(name: string): Promise<void>
+  async removeSnapshot(name: string, ...given: unknown[]): Promise<void> {
+    refuseRestraints(given[0])
     return removeSnapshot(this.session, name)
   }
   /** Renames a snapshot. @throws RadosError ENOENT, EEXIST. */
@@ -278,7 +280,7 @@ export class Image implements BlockDevice, AsyncDisposable {
   }
   /** Rolls the image back to a snapshot's contents and size. If a rollback is interrupted, run it again. */
   async rollback(name: string, options?: LongCallOptions): Promise<void> {
-    options = checkOptions(options, LONG_CALL_OPTIONS)
+    options = checkDestructiveOptions(options, LONG_CALL_OPTIONS)
     return limitedCall(onImage(this.session.io), options, (limited) => rollbackTo(this.session, name, limited))
   }
   /** Lists the clones of one snapshot, or of all snapshots. */
@@ -294,7 +296,7 @@ export class Image implements BlockDevice, AsyncDisposable {
 
   /** Sets the size in bytes. Shrinking deletes the data beyond the new size, or fails with EINVAL if `allowShrink` is false. */
   async resize(size: number, options?: LongCallOptions & { allowShrink?: boolean }): Promise<void> {
-    options = checkOptions(options, { ...LONG_CALL_OPTIONS, allowShrink: 'boolean' })
+    options = checkDestructiveOptions(options, { ...LONG_CALL_OPTIONS, allowShrink: 'boolean' })
     return limitedCall(onImage(this.session.io), options, (limited) => resizeImage(this.session, size, limited))
   }
   /** Copies all inherited data into this clone and detaches it from its parent. @throws RadosError EINVAL if the image has no parent. */
@@ -371,7 +373,7 @@ export class Image implements BlockDevice, AsyncDisposable {
   }
   /** Returns a stream that writes to the image sequentially, starting at `offset` (default 0). */
   writable(options: { offset?: number } = {}): WritableStream<Uint8Array> {
-    checkOptions(options, { offset: 'number' })
+    checkDestructiveOptions(options, { offset: 'number' })
     const { offset = 0 } = options
     let at = offset
     return new WritableStream<Uint8Array>({

@@ -1,6 +1,6 @@
 // `RBD`: the operations that address a pool's images by name.
 
-import { checkOptions, forEachLimit, limitedItems } from '../../base/mod.ts'
+import { checkDestructiveOptions, checkOptions, forEachLimit, limitedItems } from '../../base/mod.ts'
 import { limitedCall } from '../../librados/call-limits.ts'
 import { CALL_OPTIONS } from '../../librados/mod.ts'
 import type { IoCtx } from '../../librados/types.ts'
@@ -105,7 +105,7 @@ export const RBD = {
   clone: cloneImage,
   /** Removes an image. It must have no snapshots and must not be open. */
   remove: async (io: IoCtx, name: string, options: LongCallOptions = {}): Promise<void> => {
-    options = checkOptions(options, LONG_CALL_OPTIONS)
+    options = checkDestructiveOptions(options, LONG_CALL_OPTIONS)
     return limitedCall(openingImages(io), options, (limited) => removeImage(io, name, limited))
   },
   /** Renames an image within its pool. */
@@ -137,7 +137,7 @@ export const RBD = {
     limitedImport(importImage, io, name, source, options),
   /** Applies a diff stream to an open image. */
   importDiff: async (image: Image, source: ByteStream, options: StreamOptions = {}): Promise<void> => {
-    options = checkOptions(options, LONG_CALL_OPTIONS)
+    options = checkDestructiveOptions(options, LONG_CALL_OPTIONS)
     return limitedCall(onImage(image.session.io), options, (limited) => importDiff(image, source, limited))
   },
   /** Merges two consecutive diff streams. */
@@ -150,11 +150,11 @@ export const RBD = {
     list: listTrash,
     restore: restoreFromTrash,
     remove: async (io: IoCtx, id: string, options: LongCallOptions & { force?: boolean } = {}): Promise<void> => {
-      options = checkOptions(options, { ...LONG_CALL_OPTIONS, force: 'boolean' })
+      options = checkDestructiveOptions(options, { ...LONG_CALL_OPTIONS, force: 'boolean' })
       return limitedCall(openingImages(io), options, (limited) => removeFromTrash(io, id, limited))
     },
     purge: async (io: IoCtx, options: LongCallOptions & { expiredBefore?: Date } = {}): Promise<string[]> => {
-      options = checkOptions(options, { ...LONG_CALL_OPTIONS, expiredBefore: 'object' })
+      options = checkDestructiveOptions(options, { ...LONG_CALL_OPTIONS, expiredBefore: 'object' })
       return limitedCall(openingImages(io), options, (limited) => purgeTrash(io, limited))
     },
   },

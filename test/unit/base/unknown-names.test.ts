@@ -1,6 +1,6 @@
 // What becomes of an unknown key in an options object. test/cluster/option-checks.test.ts tries every public function.
 import { beforeEach, expect, type MockInstance, test, vi } from 'vitest'
-import { checkOptions } from '../../../src/base/mod.ts'
+import { checkDestructiveOptions, checkOptions } from '../../../src/base/mod.ts'
 
 const check = (options: object, known: string) => checkOptions(options, Object.fromEntries(known.split(' ').map((key) => [key, 'any'])))
 let warn: MockInstance
@@ -45,6 +45,17 @@ test.each([
   check({ [key]: 1 }, `${known} another`)
   expect(warn).toHaveBeenCalledTimes(2)
 })
+
+test.each(['dryRun', 'dry_run', 'DryRun', 'whatIf', 'noOverwrite', 'keep', 'keepSnapshots', 'retainData'])(
+  '%s is refused only if it is true, the function destroys data, and it does not have that option',
+  (key) => {
+    expect(() => checkDestructiveOptions<object>({ [key]: true }, {})).toThrow(`unknown option '${key}'; this call deletes`)
+    expect(warn).not.toHaveBeenCalled()
+    expect(checkDestructiveOptions<object>({ [key]: false, keepAlive: true }, {})).toEqual({})
+    expect(checkDestructiveOptions<object>({ [key]: true }, { [key]: 'boolean' })).toEqual({ [key]: true })
+    expect(check({ [key]: true }, 'signal')).toEqual({})
+  },
+)
 
 test("known options are not copied, and a copy keeps a class's getters and leaves the original alone", () => {
   const plain = { max: 1 }

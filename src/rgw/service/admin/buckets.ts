@@ -1,5 +1,5 @@
 // Admin commands for buckets: remove, link, unlink, change the owner, and list. Also checks an owner's bucket list.
-import { checkOptions, forEachLimit, SepiolaError } from '../../../base/mod.ts'
+import { checkDestructiveOptions, checkOptions, forEachLimit, SepiolaError } from '../../../base/mod.ts'
 import { splitBucketName, storedBucketName } from '../../access/accounts.ts'
 import { isBucketName } from '../../common/bucket-names.ts'
 import { S3Error } from '../../common/errors.ts'
@@ -46,7 +46,12 @@ async function forEachObject(
  * SepiolaError ENOENT, ENOTEMPTY.
  */
 export async function removeBucket(store: Store, name: string, options: BulkOptions & { readonly purge: boolean }): Promise<string> {
-  const { purge, ...work } = checkOptions(options, { atOnce: 'number', signal: 'signal', onProgress: 'function', purge: 'boolean' })
+  const { purge, ...work } = checkDestructiveOptions(options, {
+    atOnce: 'number',
+    signal: 'signal',
+    onProgress: 'function',
+    purge: 'boolean',
+  })
   return inWholeBucket(store, name, work, async () => {
     const bucket = await store.buckets.get(name)
     const abort = (key: string, uploadId: string): Promise<void> => store.multipart.abortIfOpen(bucket, key, uploadId)
