@@ -190,7 +190,7 @@ export class Image implements BlockDevice, AsyncDisposable {
     checkOptions(options, { signal: 'signal' })
     this.session.checkAlive()
     options.signal?.throwIfAborted()
-    if (!this.readOnly) await untilAborted(options.signal, this.session.gate.drained())
+    if (!this.readOnly) await untilAborted(options.signal, this.session.gate.flushed())
   }
 
   /**
