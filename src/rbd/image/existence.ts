@@ -4,7 +4,8 @@ import { absent } from '../../librados/mod.ts'
 import { Owner, unlessAbsent } from '../../librados/pool/holes.ts'
 import { type IoCtx, RadosError } from '../../librados/types.ts'
 import { type DirectoryEntry, isNamed } from '../records/directory.ts'
-import { hasRemovalMark, readSnap, type SnapRecord } from '../records/header.ts'
+import { readHeadState, readSnap, type SnapRecord } from '../records/header.ts'
+import { TRASH } from '../records/names.ts'
 import { isRemovedThroughTrash } from '../records/trash.ts'
 
 /** A removed snapshot keeps its data while clones depend on it. */
@@ -12,31 +13,45 @@ export const isIntact = ({ namespace, childCount }: SnapRecord): boolean => name
 
 /**
  * Sepiola marks the header. librbd takes the image's name away and marks its entry in the trash, so only an image without its name
- * depends on the trash. A key that may read neither cannot see that mark. @throws RadosError ENOENT.
+ * depends on the trash. A key that may not read the trash cannot see that mark, and must rely on a watch, which prevents a removal.
+ * @returns the image's current size. @throws RadosError ENOENT, EPERM.
  */
 export async function checkNoRemoval(
   io: IoCtx,
   { id, name }: DirectoryEntry,
   action: string,
-  signal: AbortSignal | undefined,
-): Promise<void> {
-  const isMarkedByLibrbd = async () => !(await isNamed(io, id, name, signal)) && (await isRemovedThroughTrash(io, id, signal))
+  { signal, isWatched }: { readonly signal: AbortSignal | undefined; readonly isWatched: boolean },
+): Promise<number> {
+  const readMark = async () => !(await absent(isNamed(io, id, name, signal), 'EPERM', 'EACCES')) && isRemovedThroughTrash(io, id, signal)
   // The trash entry outlasts the header, so it is read first.
-  const isMarked = (await absent(isMarkedByLibrbd(), 'EPERM', 'EACCES')) || (await unlessAbsent(hasRemovalMark(io, id, signal)))
-  if (isMarked === undefined) throw new RadosError('ENOENT', `cannot ${action}: it has been removed`)
-  if (isMarked) throw new RadosError('ENOENT', `cannot ${action}: its removal has begun; if that was interrupted, remove it again`)
+  const isMarkedByLibrbd = await absent(readMark(), 'EPERM', 'EACCES')
+  const head = await unlessAbsent(readHeadState(io, id, signal))
+  if (!head) throw new RadosError('ENOENT', `cannot ${action}: it has been removed`)
+  if (isMarkedByLibrbd || head.hasRemovalMark)
+    throw new RadosError('ENOENT', `cannot ${action}: its removal has begun; if that was interrupted, remove it again`)
+  if (isMarkedByLibrbd === undefined && !isWatched) {
+    const advice = `open it by its current name, or let the key read the object ${TRASH}`
+    throw new RadosError('EPERM', `cannot ${action}: it does not have that name, and may be being removed; ${advice}`)
+  }
+  return head.size
 }
 
-/** @param isWatched whether this client watches the header and has seen no change to it. Nobody begins to remove a watched image. */
-export function imageOwner(io: IoCtx, image: DirectoryEntry, isWatched: () => boolean = () => false): Owner {
-  // A removal may have begun before the watch, so the watch is a proof only after one check.
-  let isChecked = false
-  const check = async (signal: AbortSignal | undefined): Promise<void> => {
-    const wasWatched = isWatched()
-    await checkNoRemoval(io, image, `read image ${io.poolName}/${image.name}`, signal)
-    isChecked ||= wasWatched
+/** The owner of the data objects of an image's head. */
+export class HeadOwner extends Owner {
+  /** The size that the last check found. Without a watch, that is the only way to learn of a shrink. */
+  size = Number.POSITIVE_INFINITY
+
+  /** @param isWatched whether this client watches the header and has seen no change to it. Nobody begins to remove a watched image. */
+  constructor(io: IoCtx, image: DirectoryEntry, isWatched: () => boolean) {
+    // A removal may have begun before the watch, so the watch is a proof only after one check.
+    let isChecked = false
+    const check = async (signal: AbortSignal | undefined): Promise<void> => {
+      const wasWatched = isWatched()
+      this.size = await checkNoRemoval(io, image, `read image ${io.poolName}/${image.name}`, { signal, isWatched: wasWatched })
+      isChecked ||= wasWatched
+    }
+    super(check, () => isChecked && isWatched())
   }
-  return new Owner(check, () => isChecked && isWatched())
 }
 
 /** A watch proves nothing here, because watchers are notified only after a snapshot's data has been released. */

@@ -165,6 +165,7 @@ export class Image implements BlockDevice, AsyncDisposable {
     for (const part of parts(session.layout, offset, length)) {
       await session.write(async (view) => {
         this.#check(view, part.offset, part.length)
+        if (view.isKnownHole(part.offset, part.length)) return
         await forEachLimit(mapExtent(view.layout, part.offset, part.length), OBJECTS_AT_A_TIME, ({ objectNo, pieces }) =>
           discardObject(session, view, objectNo, mergePieces(pieces), objectBytes(view.layout, objectNo, view.size), { signal }),
         )

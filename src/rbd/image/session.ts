@@ -284,6 +284,7 @@ export class ImageSession {
   /** The object map and the lock are trusted only while the watch is confirmed. Another client can take the lock once it has expired. */
   readonly #knowledge: HeadKnowledge = {
     mayExist: (objectNo) => !this.#map || this.#map.mayExist(objectNo) || !this.peers.seenAlive,
+    areAbsent: (from, to) => this.#map?.states.existing(from, to).next().done === true && this.peers.seenAlive,
     isWatched: (view) => view === this.#view && !this.#stale && this.peers.seenAlive,
     isLocked: () => this.lockHeld,
   }

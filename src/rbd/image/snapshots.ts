@@ -71,7 +71,7 @@ export async function createSnapshot(session: ImageSession, name: string, option
   const create = (): Promise<number> =>
     withLineage(session, options, async () => {
       // The snapshot would keep the removed objects as holes, and would block the rest of the removal.
-      await checkNoRemoval(session.io, session, `create a snapshot of image ${session.spec}`, options.signal)
+      await checkNoRemoval(session.io, session, `create a snapshot of image ${session.spec}`, { signal: options.signal, isWatched: true })
       await finishRemovals(session)
       for (let attempt = 1; ; attempt++) {
         try {

@@ -9,7 +9,7 @@ import { type Header, layoutOf, readHeader, type SnapRecord } from '../records/h
 import { dataObject } from '../records/names.ts'
 import { openPoolById } from '../records/pools.ts'
 import type { BlockExtent } from '../types.ts'
-import { imageOwner, snapshotOwner } from './existence.ts'
+import { HeadOwner, snapshotOwner } from './existence.ts'
 
 /** The maximum number of concurrent object operations per request. */
 export const OBJECTS_AT_A_TIME = 32
@@ -32,10 +32,13 @@ export interface ViewOptions {
   readonly currentParent: (signal: AbortSignal | undefined) => Promise<View | undefined>
   /** Returns false for an object that is known to be absent. If undefined, every object may exist. */
   readonly mayExist?: ((objectNo: number) => boolean) | undefined
+  readonly areAbsent?: HeadKnowledge['areAbsent'] | undefined
 }
 /** What an open image knows about its head without asking the cluster. */
 export interface HeadKnowledge {
   readonly mayExist: (objectNo: number) => boolean
+  /** Whether all objects in [from, to) are known to be absent. */
+  readonly areAbsent: (from: number, to: number) => boolean
   /** Whether this view is up to date, and the watch on the header is confirmed. */
   readonly isWatched: (view: View) => boolean
   /** Whether this client holds the exclusive lock, without which nobody can detach the image from its parent. */
@@ -102,9 +105,24 @@ export class View {
     })
   }
 
+  /** Like `withHoles`, for a read that ends at the offset `end`. @throws RadosError EINVAL if the image has shrunk below that offset. */
+  async #upTo<T>(end: number, signal: AbortSignal | undefined, read: (view: View, holes: Holes) => Promise<T>): Promise<T> {
+    const result = await this.withHoles(signal, read)
+    const { owner } = this
+    if (!(owner instanceof HeadOwner) || end <= owner.size) return result
+    // The image may have grown again since the last check.
+    await owner.confirm(signal)
+    if (end <= owner.size) return result
+    throw new RadosError('EINVAL', `cannot read image ${this.name} up to offset ${end}: it has been shrunk to ${owner.size} bytes`)
+  }
+  /** Records that an object ends before the range that was read. A shrink truncates the objects at the head's new end. */
+  #endsEarly(holes: Holes): void {
+    if (this.snapId === 0) holes.add(this.owner)
+  }
+
   /** Reads a range. The result may be the receive buffer itself, which saves a copy. */
   read(offset: number, length: number, options: CallOptions = {}): Promise<Uint8Array> {
-    return this.withHoles(options.signal, (view, holes) => view.#read(holes, offset, length, options))
+    return this.#upTo(offset + length, options.signal, (view, holes) => view.#read(holes, offset, length, options))
   }
   async #read(holes: Holes, offset: number, length: number, options: CallOptions, into?: Uint8Array): Promise<Uint8Array> {
     const objects = mapExtent(this.layout, offset, length)
@@ -117,8 +135,10 @@ export class View {
       )
       if (data?.byteLength === length) return data
       const whole = new Uint8Array(length)
-      if (data) whole.set(data)
-      else await this.#fromParent(holes, only.objectNo, only.pieces, whole, options)
+      if (data) {
+        whole.set(data)
+        this.#endsEarly(holes)
+      } else await this.#fromParent(holes, only.objectNo, only.pieces, whole, options)
       return whole
     }
     const whole = into ?? new Uint8Array(length)
@@ -126,7 +146,7 @@ export class View {
       if (this.mayExist(objectNo)) {
         const found = await holes.read(
           this.owner,
-          this.#readPieces(objectNo, pieces, whole, options).then(() => true),
+          this.#readPieces(holes, objectNo, pieces, whole, options).then(() => true),
         )
         if (found) return
       }
@@ -134,10 +154,11 @@ export class View {
     })
     return whole
   }
-  async #readPieces(objectNo: number, pieces: readonly Piece[], into: Uint8Array, options: CallOptions): Promise<void> {
+  async #readPieces(holes: Holes, objectNo: number, pieces: readonly Piece[], into: Uint8Array, options: CallOptions): Promise<void> {
     await forEachLimit(pieces, 4, async ({ offset, length, at }) => {
       const data = await this.io.read(this.oid(objectNo), { offset, length, ...options, unordered: true })
       into.set(data, at)
+      if (data.length < length) this.#endsEarly(holes)
       releaseBuffer(data)
     })
   }
@@ -174,7 +195,7 @@ export class View {
 
   /** Returns a range as data and holes, in order. */
   readSparse(offset: number, length: number, options: CallOptions = {}): Promise<SparsePiece[]> {
-    return this.withHoles(options.signal, (view, holes) => view.#readSparse(holes, offset, length, options))
+    return this.#upTo(offset + length, options.signal, (view, holes) => view.#readSparse(holes, offset, length, options))
   }
   async #readSparse(holes: Holes, offset: number, length: number, options: CallOptions): Promise<SparsePiece[]> {
     const found: SparsePiece[] = []
@@ -186,8 +207,10 @@ export class View {
               this.io.sparseRead(this.oid(objectNo), { offset: piece.offset, length: piece.length, ...options, unordered: true }),
             )
           : undefined
-        if (read) found.push(...place(read, piece, offset))
-        else {
+        if (read) {
+          found.push(...place(read, piece, offset))
+          if (read.data.length < piece.length) this.#endsEarly(holes)
+        } else {
           for (const part of this.inParent(objectNo, [piece])) {
             const shift = offset + part.at - part.offset
             const pieces = await part.parent.#readSparse(holes, part.offset, part.length, options)
@@ -205,10 +228,11 @@ export class View {
 
   /** Returns the allocated and unallocated extents of a range, based on object sizes. No data is read. */
   blockStatus(offset: number, length: number, options: CallOptions = {}): Promise<BlockExtent[]> {
-    return this.withHoles(options.signal, (view, holes) => view.extents(holes, offset, length, options))
+    return this.#upTo(offset + length, options.signal, (view, holes) => view.extents(holes, offset, length, options))
   }
   /** Like `blockStatus`, as a part of a larger read. */
   async extents(holes: Holes, offset: number, length: number, options: CallOptions): Promise<BlockExtent[]> {
+    if (length > 0 && this.isKnownHole(offset, length)) return [{ offset, length, allocated: false }]
     const found: BlockExtent[] = []
     await forEachLimit(mapExtent(this.layout, offset, length), OBJECTS_AT_A_TIME, async ({ objectNo, pieces }) => {
       const stat = this.mayExist(objectNo) ? await holes.read(this.owner, this.io.stat(this.oid(objectNo), options)) : undefined
@@ -217,7 +241,10 @@ export class View {
         if (stat) {
           const data = Math.max(0, Math.min(piece.length, stat.size - piece.offset))
           if (data > 0) found.push({ offset: at, length: data, allocated: true })
-          if (data < piece.length) found.push({ offset: at + data, length: piece.length - data, allocated: false })
+          if (data < piece.length) {
+            found.push({ offset: at + data, length: piece.length - data, allocated: false })
+            this.#endsEarly(holes)
+          }
           continue
         }
         let covered = 0
@@ -237,6 +264,14 @@ export class View {
       else merged.push(extent)
     }
     return merged
+  }
+  /** Whether the range inherits nothing, and the object map lists no object in its object sets. */
+  isKnownHole(offset: number, length: number): boolean {
+    if (offset < this.overlap) return false
+    const { objectSize, stripeCount } = this.layout
+    const setBytes = objectSize * stripeCount
+    const end = Math.ceil((offset + length) / setBytes) * stripeCount
+    return this.#options.areAbsent?.(Math.floor(offset / setBytes) * stripeCount, end) === true
   }
 }
 
@@ -303,7 +338,10 @@ async function openParent(child: ViewSource, isProven?: () => boolean): Promise<
   return viewOfSource(source, { name, owner, parent: await openParent(source), dataIo: await openDataPool(io, header) })
 }
 
-function viewOfSource(source: ViewSource, parts: Pick<ViewOptions, 'name' | 'owner' | 'parent' | 'dataIo' | 'mayExist'>): View {
+function viewOfSource(
+  source: ViewSource,
+  parts: Pick<ViewOptions, 'name' | 'owner' | 'parent' | 'dataIo' | 'mayExist' | 'areAbsent'>,
+): View {
   const { io, header, snap } = source
   return new View({
     ...parts,
@@ -334,7 +372,7 @@ export async function makeView(
     return viewOfSource(source, { name, dataIo, owner: snapshotOwner(io, header.id, snap.id, name), parent: await openParent(source) })
   const isWatched = (): boolean => head?.isWatched(view) === true
   const parent = await openParent(source, () => isWatched() && head?.isLocked() === true)
-  const owner = imageOwner(io, { id: header.id, name: image }, isWatched)
-  const view = viewOfSource(source, { name, dataIo, owner, parent, mayExist: head?.mayExist })
+  const owner = new HeadOwner(io, { id: header.id, name: image }, isWatched)
+  const view = viewOfSource(source, { name, dataIo, owner, parent, mayExist: head?.mayExist, areAbsent: head?.areAbsent })
   return view
 }

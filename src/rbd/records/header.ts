@@ -164,6 +164,14 @@ export const markRemoval = (io: IoCtx, id: string): Promise<unknown> =>
 export const hasRemovalMark = async (io: IoCtx, id: string, signal?: AbortSignal): Promise<boolean> =>
   (await io.omapGetByKeys(headerObject(id), [REMOVAL_KEY], { signal })).has(REMOVAL_KEY)
 
+/** Reads what decides whether the head's missing data is a hole. @throws RadosError ENOENT if the header is gone. */
+export async function readHeadState(io: IoCtx, id: string, signal?: AbortSignal): Promise<{ hasRemovalMark: boolean; size: number }> {
+  const oid = headerObject(id)
+  const omap = await io.omapGetByKeys(oid, [REMOVAL_KEY, 'size'], { signal })
+  const size = decodeStored(u64, omap.get('size') ?? corrupt(`${oid}: key size`, 'the key is missing'), `${oid}: key size`)
+  return { hasRemovalMark: omap.has(REMOVAL_KEY), size }
+}
+
 function parseHeader(oid: string, id: string, version: number, omap: ReadonlyMap<string, Uint8Array>): Header {
   const bad = (key: string, why: string): never => corrupt(`${oid}: key ${key}`, why)
   const maybe = <T>(key: string, codec: Codec<T, never>): T | undefined => {

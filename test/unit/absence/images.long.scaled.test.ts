@@ -84,6 +84,7 @@ const scenarios: Record<string, Scenario> = {
   'the image, which has no object map,': removal({ features: ['layering'] }, (name) => RBD.remove(io, name)),
   'the image, through the trash,': removal({}, async (name) => RBD.trash.remove(io, await RBD.trash.move(io, name))),
   'the data of an interrupted removal': removal({}, removePartly),
+  'the end of the image': removal({}, (name) => withImage(io, name, (image) => image.resize(OBJECT + 1))),
   'the pool': {
     keys: BOTH,
     async make() {
@@ -198,6 +199,8 @@ const rows = Object.entries(scenarios).flatMap(([what, scenario]) =>
   Object.entries({ ...contentReaders, ...(!scenario.survives && otherReaders) })
     // The usage of a clone that has no objects of its own takes no request for a data object.
     .filter(([reader]) => reader !== 'du' || what !== "the parent's pool")
+    // These take the size that they report from the header, or list the changes of the objects, so they show the shrunk range as discarded.
+    .filter(([reader]) => what !== 'the end of the image' || !/diff|migration|du|snapshots/.test(reader))
     .flatMap(([reader, read]) =>
       scenario.keys.flatMap((key) =>
         MOMENTS.flatMap((moment) => PROTOCOLS.map((protocol) => ({ what, scenario, reader, read, key, moment, protocol }))),
@@ -291,6 +294,28 @@ test('a key for a single image reads its holes, and sees its removal', async () 
   expect(Buffer.from(await image.read(0, SIZE))).toEqual(CONTENT)
   await removePartly(name)
   await expect(image.read(0, SIZE)).rejects.toThrow('its removal has begun')
+})
+
+test('a key that may not read the trash reads no zeros once the image has lost its name', async () => {
+  const name = await filled(io, { features: ['layering'] })
+  const { id } = (await RBD.list(io)).find((image) => image.name === name)!
+  const caps = [`rbd_id.${name}`, `rbd_header.${id}`, `rbd_data.${id}`].map((prefix) => `allow rx pool=rbd object_prefix ${prefix}`)
+  await using image = await Image.open(await (await site.connect('sepiola', caps.join(', '))).openPool('rbd'), name, { readOnly: true })
+  await setTrashed(io, { ...(await lookUpTrashed(io, await RBD.trash.move(io, name))), source: 'removing' })
+  await io.remove(image.session.view.oid(0))
+  await expect(image.read(0, OBJECT)).rejects.toMatchObject({ code: 'EPERM', message: expect.stringContaining('may be being removed') })
+})
+
+test('a reader without a watch reads no zeros beyond the end of a shrunk image, and still reads the rest', async () => {
+  const name = await filled(io)
+  await using image = await Image.open(await clients.sepiola.readOnly.openPool('rbd'), name, { readOnly: true })
+  const end = 3 * OBJECT + 100
+  await withImage(io, name, (other) => other.resize(end))
+  const beyond = [() => image.read(3 * OBJECT, OBJECT), () => image.read(4 * OBJECT, 1), () => image.blockStatus(0, SIZE)]
+  for (const read of [...beyond, () => drained(image.readable())]) await expect(read()).rejects.toThrow(`shrunk to ${end} bytes`)
+  expect(Buffer.from(await image.read(0, end))).toEqual(CONTENT.subarray(0, end))
+  await withImage(io, name, (other) => other.resize(SIZE).then(() => other.write(4 * OBJECT, Buffer.from('x'))))
+  expect(String(Buffer.from(await image.read(4 * OBJECT, 1)))).toBe('x')
 })
 
 test("the usage of a pool's images skips a partly removed one, with a warning", async () => {

@@ -1,7 +1,8 @@
 // Images as their users see them, on pools in memory.
 
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { mapExtent, objectBytes, objectCount, objectToFile } from '../../../src/librados/mod.ts'
+import { View } from '../../../src/rbd/image/view.ts'
 import { Image, RBD } from '../../../src/rbd/mod.ts'
 import { loadStates } from '../../../src/rbd/records/object-map.ts'
 import { MemoryRados } from '../../support/memory-ioctx.ts'
@@ -47,6 +48,24 @@ test('written data reads back, across objects and stripes, and after reopening',
     await expect(again.read(again.size - 1, 2)).rejects.toMatchObject({ code: 'EINVAL' })
     await again.close()
   }
+})
+
+test("the block status and a discard of a huge image skip the ranges that the lock owner's object map shows as empty", async () => {
+  const { io } = await pool()
+  const [size, at] = [10 * 2 ** 40, 2 ** 42]
+  await RBD.create(io, 'huge', size)
+  await using image = await Image.open(io, 'huge')
+  await image.write(at, bytes(100, 1))
+  const visits = vi.spyOn(View.prototype, 'mayExist')
+  expect(await image.blockStatus(0, size)).toEqual([
+    { offset: 0, length: at, allocated: false },
+    { offset: at, length: 100, allocated: true },
+    { offset: at + 100, length: size - at - 100, allocated: false },
+  ])
+  await image.discard(0, size)
+  expect(await image.blockStatus(0, size)).toEqual([{ offset: 0, length: size, allocated: false }])
+  expect(visits.mock.calls.length).toBeLessThan(3000)
+  visits.mockRestore()
 })
 
 test('names that would be kept as others are refused, and a byte-order mark is a part of one', async () => {
