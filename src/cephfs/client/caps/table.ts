@@ -110,7 +110,9 @@ export class CapTable {
       this.#count(inode, need)
       return
     }
-    if (inode.capId === 0 && session.isOpen) await this.regain(inode)
+    // A reconnect restores only existing caps, so this request is also needed while there is no MDS.
+    if (inode.capId === 0) await this.regain(inode)
+    if (session.dead) throw session.dead
     throwIfAborted(signal)
     await new Promise<void>((resolve, reject) => {
       const settle = (): void => {

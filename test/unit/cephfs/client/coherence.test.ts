@@ -1,8 +1,10 @@
 // Cache coherence of two clients on one tree: each sees the other's completed changes, and cached data costs no request.
 import { Buffer } from 'node:buffer'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
-import type { FileSystem } from '../../../../src/cephfs/mod.ts'
+import { CapOp } from '../../../../proto/mod.ts'
+import { FileSystem } from '../../../../src/cephfs/mod.ts'
 import { SimRandom } from '../../../../src/env/sim/mod.ts'
+import type { Message } from '../../../../src/msg/mod.ts'
 import { MountHarness } from '../../../support/mount-harness.ts'
 
 let cluster: MountHarness
@@ -17,6 +19,20 @@ afterEach(async () => {
   await cluster.end()
 })
 const requests = (run: () => Promise<unknown>): Promise<number> => cluster.requests(run)
+
+test('a read of an open file whose cap was dropped completes if it begins during a failover', async () => {
+  await a.writeFile('/f', 'kept')
+  await using file = await a.open('/f')
+  const { ino } = await file.stat()
+  const { caps, session } = FileSystem.mountOf(a).client
+  await FileSystem.mountOf(a).flush()
+  caps.onMessage({ type: 'ClientCaps', body: { op: CapOp.drop, ino } } as Message)
+  cluster.mds.kill()
+  await cluster.mds.until(() => !session.isOpen)
+  const reading = file.read(Buffer.alloc(4), 0, 4, 0)
+  await cluster.mds.start()
+  expect(String((await reading).buffer)).toBe('kept')
+})
 
 describe('what is cached', () => {
   test('costs no request while the caps are held: attributes, names, absent names, listings', async () => {
