@@ -86,6 +86,8 @@ export class Rados implements RadosClient, AsyncDisposable {
   readonly #openedPools = new OpenedPools()
   /** @internal */
   readonly caches = new Set<ClientCache>()
+  /** @internal Called before the connection closes. */
+  readonly onClose = new Set<() => void>()
   #closed = false
   /** @internal */
   readonly awaited: KeepAlive
@@ -428,11 +430,12 @@ export class Rados implements RadosClient, AsyncDisposable {
     return this.#native('the file system').fsMaps.subscribe(listener)
   }
 
-  /** Closes the connection. Operations in flight reject with ESHUTDOWN. */
+  /** Closes the connection. Operations in flight reject with ESHUTDOWN, and so do later calls on its mounted file systems. */
   async close(): Promise<void> {
     if (this.#closed) return
     this.#closed = true
     this.awaited.begin()
+    for (const listener of [...this.onClose]) listener()
     this.#clusterLog.close()
     if (this.#monitors instanceof NativeMonitors) this.#monitors.registration.end()
     await this.#objecter.leave()

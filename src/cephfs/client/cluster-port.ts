@@ -16,6 +16,8 @@ export interface ClusterPort {
   readonly pools: Pools
   /** Calls the listener with the current map, if there is one, and after every change. Returns a function that unsubscribes. */
   subscribeFsMap(listener: (map: FSMap) => void): () => void
+  /** Calls the listener when the connection is closed, or immediately if it already is. Returns a function that unsubscribes. */
+  onClose?(listener: () => void): () => void
   /** Keeps the process alive while calls are in progress. */
   readonly awaited?: Pick<KeepAlive, 'begin' | 'end'>
   /** The connection's client caches. A mount is a member while it has a session. */

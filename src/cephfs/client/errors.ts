@@ -7,6 +7,7 @@ export const errnoTable = {
   ENOENT: [2, 'no such file or directory'],
   EINTR: [4, 'interrupted system call'],
   EIO: [5, 'i/o error'],
+  ENXIO: [6, 'no such device or address'],
   E2BIG: [7, 'argument list too long'],
   EBADF: [9, 'bad file descriptor'],
   EAGAIN: [11, 'resource temporarily unavailable'],

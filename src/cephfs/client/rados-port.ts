@@ -25,6 +25,11 @@ export function portOf(rados: Rados): ClusterPort {
       reach: (epoch) => rados.waitForOsdMap(epoch),
     },
     subscribeFsMap: (listener) => rados.subscribeFsMap(listener),
+    onClose(listener) {
+      if (rados.isClosed) listener()
+      else rados.onClose.add(listener)
+      return () => void rados.onClose.delete(listener)
+    },
     createMessenger: (dispatcher) =>
       createMessenger({
         env,

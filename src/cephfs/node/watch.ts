@@ -15,7 +15,7 @@ import { basename, joinPath } from './paths.ts'
 export interface WatchOptions {
   /** If true, also watches subdirectories. Default false. */
   recursive?: boolean
-  /** Accepted for compatibility with Node, but has no effect. */
+  /** If true, the program keeps running while it waits for an event. Default false, unlike in Node. */
   persistent?: boolean
   /**
    * The maximum number of queued events. Further events are dropped if `overflow` is 'ignore', and end the watch with an error if it is
@@ -120,7 +120,9 @@ export async function* watch(
   }
   let before = await take()
   for (;;) {
-    await pause(client, intervalMs, signal)
+    const awaited = persistent ? client.port.awaited : undefined
+    awaited?.begin()
+    await pause(client, intervalMs, signal).finally(() => awaited?.end())
     let after: Map<string, EntryState>
     try {
       after = await take()

@@ -32,6 +32,7 @@ export class MdsSession {
   readonly #handlers: SessionHandlers
   readonly #messenger: Messenger
   readonly #forgetExit: (() => void) | undefined
+  #forgetClose: (() => void) | undefined
   #waits: WaitReporter | undefined
   #unsubscribe: (() => void) | undefined
   #map: FSMap | undefined
@@ -76,12 +77,17 @@ export class MdsSession {
       onReset: (session) => this.#lost(session),
     })
     // This handler runs before the messenger's exit handler, which was registered earlier.
-    this.#forgetExit = port.env.processes?.onExit(() => this.#closeOnExit())
+    this.#forgetExit = port.env.processes?.onExit(() => this.#closeImmediately())
   }
 
   /** @param root the mounted directory, which `session ls` shows. */
   start(root = '/'): void {
     this.#root = root
+    this.#forgetClose = this.#port.onClose?.(() => {
+      this.#closeImmediately()
+      this.abandon('the connection to the cluster has been closed; connect and mount the file system again')
+    })
+    if (this.#dead) return
     this.#waits = new WaitReporter(this.#port, () => this.#blockedBy())
     this.#unsubscribe = this.#port.subscribeFsMap((map) => this.#takeMap(map))
     if (this.#dead) this.#unsubscribe()
@@ -439,14 +445,16 @@ export class MdsSession {
   }
 
   /**
-   * Closes the session when the process exits. Otherwise the MDS would have to blocklist this client and recover the sizes of its files.
+   * Closes the session when the process exits or its connection closes. Otherwise the MDS would have to blocklist this client and recover
+   * the sizes of its files.
    */
-  #closeOnExit(): void {
+  #closeImmediately(): void {
     if (this.#handlers.onExit() && this.#state === 'open') this.#session?.send('ClientSession', { op: SessionOp.requestClose })
   }
   #die(error: Errno): void {
     if (this.#dead) return
     this.#forgetExit?.()
+    this.#forgetClose?.()
     this.#dead = error
     this.#state = 'dead'
     this.#stopTimers()
@@ -467,7 +475,7 @@ export class MdsSession {
     this.#retryTimer?.cancel()
   }
 
-  /** Drops the session without notifying the MDS, which no longer has it. */
+  /** Drops the session without notifying the MDS. */
   abandon(why: string): void {
     this.#die(new Errno('ESHUTDOWN', why))
     void this.#messenger.close()

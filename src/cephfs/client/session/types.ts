@@ -21,7 +21,7 @@ export interface SessionHandlers {
   onTrusted(): void
   /** Another client holds caps on this inode that this client is waiting for. */
   onWait(ino: number, what: string): void
-  /** The process is about to exit, so final messages must be sent synchronously. @returns whether the session can be closed cleanly. */
+  /** The process is about to exit or the connection to close, so final messages must be sent synchronously. @returns whether the session can be closed cleanly. */
   onExit(): boolean
   /** The session and all its caps are permanently lost. */
   onDead(error: Errno): void
