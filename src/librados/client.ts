@@ -283,10 +283,12 @@ export class Rados implements RadosClient, AsyncDisposable {
     await this.#mustCommand({ prefix: 'osd pool rm', pool: name, pool2: name, yes_i_really_really_mean_it: true }, call)
     await this.newestMap(call)
   }
-  /** Returns a pool setting (`ceph osd pool get`). */
-  async getPool(name: string, variable: PoolVariable, call: CallOptions = {}): Promise<number> {
+  /** Returns a pool setting (`ceph osd pool get`). For `crush_rule`, that is the rule's name. */
+  getPool(name: string, variable: 'crush_rule', call?: CallOptions): Promise<string>
+  getPool(name: string, variable: PoolVariable, call?: CallOptions): Promise<number>
+  async getPool(name: string, variable: PoolVariable, call: CallOptions = {}): Promise<number | string> {
     const { out } = await this.#mustCommand({ prefix: 'osd pool get', pool: name, var: variable, format: 'json' }, call)
-    return (JSON.parse(new TextDecoder().decode(out)) as Record<string, number>)[variable] as number
+    return (JSON.parse(new TextDecoder().decode(out)) as Record<PoolVariable, number | string>)[variable]
   }
   /** Changes a pool setting (`ceph osd pool set`). */
   async setPool(name: string, variable: PoolVariable, value: number | string, call: CallOptions = {}): Promise<void> {
