@@ -23,12 +23,11 @@ export const warning = problem('warning')
 export const error = problem('error')
 export const unchecked = problem('unchecked')
 
-/** Splits an error into its cause and its remedy. The remedy is the last sentence of the explanation of an obstacle, if it has one. */
+/** Splits an error into its cause and its remedy, which is the last of several sentences. A system error is first given its explanation. */
 export function explained(thrown: unknown, otherwise: string): [cause: string, remedy: string] {
-  const { message, cause = thrown } = thrown as Error
-  const { code = '', path } = cause as NodeJS.ErrnoException
-  const obstacle = explainObstacle(code, path)
-  const text = obstacle !== undefined && cause === thrown ? `${message}. ${obstacle}` : String(message)
+  const { message, syscall, code = '', path } = thrown as NodeJS.ErrnoException
+  const obstacle = syscall === undefined ? undefined : explainObstacle(code, path)
+  const text = obstacle === undefined ? String(message) : `${message}. ${obstacle}`
   const end = text.lastIndexOf('. ')
   return end < 0 ? [`${text}.`, otherwise] : [text.slice(0, end + 1), text.slice(end + 2)]
 }

@@ -8,7 +8,7 @@ import { SERVER_FOLDER } from '../../datadir/server-folder.ts'
 import { commandWord } from '../../env/node/mod.ts'
 import type { Monitors } from './monitors.ts'
 
-export interface LocalCluster {
+interface LocalCluster {
   readonly layout: ClusterLayout
   readonly daemons: readonly DaemonState[]
   readonly isRunning: boolean

@@ -122,8 +122,15 @@ describe('with a cluster', () => {
       3,
       'unchecked REMOTE',
       'ok CLOCKS_AGREE',
-      'unchecked CHECK_FAILED',
+      'unchecked KEY_REFUSED',
     ])
+  })
+
+  test('a wrong key is not mistaken for a closed file', async () => {
+    const keyring = join(parent, 'wrong.keyring')
+    writeFileSync(keyring, (await sepiola('auth', 'get-or-create', 'client.other')).replace('client.other', 'client.admin'))
+    const { findings } = await doctor(...remote(), '--keyring', keyring)
+    expect(findings).toContainEqual(expect.objectContaining({ code: 'NO_CONNECTION', remedy: expect.stringContaining('--keyring') }))
   })
 
   test('monitors that never reply are an error, and their checks are unchecked', async () => {
@@ -202,6 +209,11 @@ describe('with a cluster', () => {
         findings: findings.map(({ check, status, code }) => ({ check, status, code })),
       })
     }
+  })
+
+  test("a schedule's folder is examined on the only machine, whose name the directory does not record", async () => {
+    await expect.poll(() => sepiola('backup', 'schedule', 'ls', '--format', 'json')).toContain('"machine"')
+    expect((await doctor('--dir', dir)).of('backups')).toContain('warning BACKUP_ON_SAME_DISK')
   })
 
   describe('that is stopped', () => {

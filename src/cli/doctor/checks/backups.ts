@@ -3,7 +3,7 @@ import { statSync } from 'node:fs'
 import { recencyOf } from '../../../backup/recency.ts'
 import { backupOverview } from '../../../backup/status.ts'
 import type { BackupStatus } from '../../../backup/status-type.ts'
-import { isoStamp } from '../../../base/mod.ts'
+import { isoStamp, unless } from '../../../base/mod.ts'
 import { isUrl } from '../../../mon/core/backups/settings.ts'
 import { attempt, error, type Finding, ok, unchecked, warning } from '../finding.ts'
 import type { Monitors } from '../monitors.ts'
@@ -45,7 +45,7 @@ function ofAge(rows: readonly BackupStatus[]): Finding {
 function ofPlace({ target, schedule }: BackupStatus, folder: Folder | undefined): Finding[] {
   if (isUrl(target)) return []
   const own = folder?.cluster?.layout.machine?.name
-  if (!folder?.cluster || (schedule?.machine ?? own) !== own)
+  if (!folder?.cluster || (folder.cluster.isAmongOthers && (schedule?.machine ?? own) !== own))
     return [
       unchecked(
         'TARGET_ELSEWHERE',
@@ -70,7 +70,8 @@ function ofPlace({ target, schedule }: BackupStatus, folder: Folder | undefined)
 }
 
 export async function checkBackups(monitors: Monitors, folder: Folder | undefined): Promise<Finding[]> {
-  const rows = await backupOverview(monitors)
+  const rows = await unless(backupOverview(monitors), 'EACCES')
+  if (!rows) return [unchecked('KEY_REFUSED', 'This key may not read the state of the backups.', 'Pass the admin key with --keyring.')]
   const problems = rows.flatMap(problemsOf)
   const age = ofAge(rows)
   const places = await Promise.all(rows.map((row) => attempt(() => ofPlace(row, folder))))

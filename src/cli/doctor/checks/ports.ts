@@ -15,7 +15,7 @@ async function ofPort(host: string, port: number, what: string, flag: string, pr
     return [problem('PORT_IN_USE', cause, `Stop that program, or choose another port with ${flag}.`, { port })]
   } catch (thrown) {
     if (!(thrown instanceof SepiolaError)) throw thrown
-    return [problem('PORT_UNUSABLE', ...explained(new Error(thrown.message), `Choose another port with ${flag}.`), { port })]
+    return [problem('PORT_UNUSABLE', ...explained(thrown, `Choose another port with ${flag}.`), { port })]
   }
 }
 
