@@ -113,6 +113,8 @@ export async function* diffImage(session: ImageSession, options: DiffOptions = {
     }
     options.onProgress?.(Math.min(total, ++done), total)
   }
+  // A shrink would otherwise appear as a discard in an image of the old size.
+  if (!newerSnap) await newer.upTo(end, options.signal, async ({ owner }, holes) => holes.add(owner))
   if (pending) yield pending
 }
 

@@ -106,7 +106,7 @@ export class View {
   }
 
   /** Like `withHoles`, for a read that ends at the offset `end`. @throws RadosError EINVAL if the image has shrunk below that offset. */
-  async #upTo<T>(end: number, signal: AbortSignal | undefined, read: (view: View, holes: Holes) => Promise<T>): Promise<T> {
+  async upTo<T>(end: number, signal: AbortSignal | undefined, read: (view: View, holes: Holes) => Promise<T>): Promise<T> {
     const result = await this.withHoles(signal, read)
     const { owner } = this
     if (!(owner instanceof HeadOwner) || end <= owner.size) return result
@@ -122,7 +122,7 @@ export class View {
 
   /** Reads a range. The result may be the receive buffer itself, which saves a copy. */
   read(offset: number, length: number, options: CallOptions = {}): Promise<Uint8Array> {
-    return this.#upTo(offset + length, options.signal, (view, holes) => view.#read(holes, offset, length, options))
+    return this.upTo(offset + length, options.signal, (view, holes) => view.#read(holes, offset, length, options))
   }
   async #read(holes: Holes, offset: number, length: number, options: CallOptions, into?: Uint8Array): Promise<Uint8Array> {
     const objects = mapExtent(this.layout, offset, length)
@@ -195,7 +195,7 @@ export class View {
 
   /** Returns a range as data and holes, in order. */
   readSparse(offset: number, length: number, options: CallOptions = {}): Promise<SparsePiece[]> {
-    return this.#upTo(offset + length, options.signal, (view, holes) => view.#readSparse(holes, offset, length, options))
+    return this.upTo(offset + length, options.signal, (view, holes) => view.#readSparse(holes, offset, length, options))
   }
   async #readSparse(holes: Holes, offset: number, length: number, options: CallOptions): Promise<SparsePiece[]> {
     const found: SparsePiece[] = []
@@ -228,7 +228,7 @@ export class View {
 
   /** Returns the allocated and unallocated extents of a range, based on object sizes. No data is read. */
   blockStatus(offset: number, length: number, options: CallOptions = {}): Promise<BlockExtent[]> {
-    return this.#upTo(offset + length, options.signal, (view, holes) => view.extents(holes, offset, length, options))
+    return this.upTo(offset + length, options.signal, (view, holes) => view.extents(holes, offset, length, options))
   }
   /** Like `blockStatus`, as a part of a larger read. */
   async extents(holes: Holes, offset: number, length: number, options: CallOptions): Promise<BlockExtent[]> {

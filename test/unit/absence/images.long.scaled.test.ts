@@ -85,6 +85,7 @@ const scenarios: Record<string, Scenario> = {
   'the image, through the trash,': removal({}, async (name) => RBD.trash.remove(io, await RBD.trash.move(io, name))),
   'the data of an interrupted removal': removal({}, removePartly),
   'the end of the image': removal({}, (name) => withImage(io, name, (image) => image.resize(OBJECT + 1))),
+  'the later objects of the image': removal({}, (name) => withImage(io, name, (image) => image.resize(OBJECT))),
   'the pool': {
     keys: BOTH,
     async make() {
@@ -199,8 +200,8 @@ const rows = Object.entries(scenarios).flatMap(([what, scenario]) =>
   Object.entries({ ...contentReaders, ...(!scenario.survives && otherReaders) })
     // The usage of a clone that has no objects of its own takes no request for a data object.
     .filter(([reader]) => reader !== 'du' || what !== "the parent's pool")
-    // These take the size that they report from the header, or list the changes of the objects, so they show the shrunk range as discarded.
-    .filter(([reader]) => what !== 'the end of the image' || !/diff|migration|du|snapshots/.test(reader))
+    // A migration and `du` read the header anew, so they correctly see the smaller image.
+    .filter(([reader]) => !what.endsWith('of the image') || (reader !== 'a migration' && reader !== 'du'))
     .flatMap(([reader, read]) =>
       scenario.keys.flatMap((key) =>
         MOMENTS.flatMap((moment) => PROTOCOLS.map((protocol) => ({ what, scenario, reader, read, key, moment, protocol }))),
