@@ -1,9 +1,9 @@
 # The Sepiola image. It runs a whole cluster with S3 on port 9000, or a server if it gets the command line or the variables of MinIO's image.
 # See docs/operations/containers.md. BASE must be a Debian image with Node and npm.
-ARG BASE=default-base
+ARG BASE=node:24-slim
 
-# Dependabot updates an image only if a FROM line names it.
-FROM node:24-slim AS default-base
+# Dependabot does not read ARG, so this unused stage repeats the default. Podman could not use a stage's name as the default.
+FROM node:24-slim AS for-dependabot
 
 FROM $BASE AS build
 WORKDIR /build

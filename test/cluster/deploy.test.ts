@@ -55,14 +55,12 @@ test('a pull request must pass npm test on Linux, and may fail it on macOS and W
   expect(JSON.stringify(workflow.jobs['linux'])).not.toContain('continue-on-error')
 })
 
-test('Dependabot watches both lock files, the actions and the base image', () => {
+test('Dependabot watches both lock files, the actions and the Dockerfile', () => {
   expect(parse(textOf('.github/dependabot.yml')).updates).toMatchObject([
     { 'package-ecosystem': 'npm', directories: ['/', '/site'] },
     { 'package-ecosystem': 'github-actions' },
     { 'package-ecosystem': 'docker' },
   ])
-  // Dependabot does not follow an ARG.
-  expect(textOf('Dockerfile')).toMatch(/^FROM node:\d/m)
 })
 
 describe('a release', () => {

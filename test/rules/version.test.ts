@@ -1,4 +1,4 @@
-// The version in package.json is repeated in a few files, which a release must change together.
+// The version in package.json is repeated in a few files, which a release must change together. So is the base image's.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
@@ -12,4 +12,9 @@ test("the lock file, the Helm chart and the manual have the package's version", 
   expect(parse(read('deploy/helm/sepiola/Chart.yaml'))).toMatchObject({ version, appVersion: version })
   const tarballs = read('docs/start/install.md').match(/sepiola-\d[\w.-]*/g)
   expect([...new Set(tarballs)]).toEqual([`sepiola-${version}.tgz`])
+})
+
+test('the image is built on the base image that Dependabot watches', () => {
+  const [, base] = /^ARG BASE=(\S+)$/m.exec(read('Dockerfile')) ?? []
+  expect(read('Dockerfile')).toContain(`\nFROM ${base} AS for-dependabot\n`)
 })
