@@ -20,7 +20,7 @@ const ADMIN = entity('client.admin')
 /**
  * Sends one command to one monitor, and returns its output.
  * @param tell whether the monitor answers for itself, which needs no quorum.
- * @throws SepiolaError ECONNREFUSED, ECONNRESET or ETIMEDOUT if it does not answer, and the command's errors.
+ * @throws SepiolaError ECONNREFUSED, ECONNRESET or ETIMEDOUT if it does not answer, EACCES if the key or its certificate is rejected, and the command's errors.
  */
 export async function askWithMonitorKey(dir: string, monHost: string, args: object, tell = false): Promise<string> {
   const tls = clientTls(dir, readLayout(dir))
@@ -43,7 +43,7 @@ export async function askWithMonitorKey(dir: string, monHost: string, args: obje
       },
       onRefused: () => reject(new SepiolaError('ECONNREFUSED', `no monitor is listening at ${monHost}`)),
       onReset: (_session, why, error) =>
-        reject(new SepiolaError('ECONNRESET', `the connection to ${monHost} failed: ${error?.message ?? why}`)),
+        reject(new SepiolaError(why === 'auth' ? 'EACCES' : 'ECONNRESET', `the connection to ${monHost} failed: ${error?.message ?? why}`)),
     },
   })
   const timer = env.timers.after(TIMEOUT_MS, () => reject(new SepiolaError('ETIMEDOUT', `the monitor at ${monHost} did not answer`)))

@@ -1,7 +1,7 @@
 // Recovery of a cluster whose monitors have lost their majority permanently, from one surviving monitor in this data directory. The
 // operation can be repeated: after an interruption, it continues where it was.
 import { setTimeout as sleep } from 'node:timers/promises'
-import { hostPort, isInterruption, logFailure, processLog, SepiolaError, unless } from '../../src/base/mod.ts'
+import { hostPort, isInterruption, SepiolaError, unless } from '../../src/base/mod.ts'
 import { writeCephFiles } from '../../src/datadir/ceph-files.ts'
 import { isAlive } from '../../src/datadir/daemon-state.ts'
 import { type ClusterLayout, daemonsOf, isAmongOthers, paths, readLayout, writeLayout } from '../../src/datadir/layout.ts'
@@ -51,12 +51,21 @@ async function membersAt(dir: string, host: string): ReturnType<typeof readMonit
   return { monHosts, isCollecting: monmap.is_recovering === true }
 }
 
+/** Returns undefined if nothing answers. @throws SepiolaError EBUSY after any other error, which may come from a monitor in a quorum. */
+const statusIfRunning = (dir: string, host: string): Promise<MonStatus | undefined> =>
+  statusAt(dir, host).catch((cause: Error) => {
+    if (isInterruption(cause)) return undefined
+    throw new SepiolaError(
+      'EBUSY',
+      `cannot tell whether the monitor at ${host} is in a quorum: ${cause.message}. Correct that, or stop the program at that address, then try again`,
+      { cause },
+    )
+  })
+
 /** Asks every monitor that may exist. @throws SepiolaError EBUSY if they have a quorum, or would have one with the survivor. */
 async function assertNoMajority(dir: string, monHosts: readonly string[], survivor: string): Promise<void> {
   const { fsid } = readLayout(dir)
-  const asked = [...new Set(monHosts)].map((host) =>
-    statusAt(dir, host).catch(logFailure(processLog, `cannot ask the monitor at ${host}`, isInterruption)),
-  )
+  const asked = [...new Set(monHosts)].map((host) => statusIfRunning(dir, host))
   const running = (await Promise.all(asked)).filter((status) => status !== undefined)
   const names = new Set([survivor, ...running.map(({ name }) => name)])
   for (const { name, quorum, monmap } of running.filter((one) => one.monmap.fsid === fsid)) {
@@ -143,11 +152,12 @@ export async function recoverMonitor(dir: string, runner: Runner, request: Recov
   const { monitor } = request
   const place = readLayout(dir).mons.find(({ id }) => `mon.${id}` === monitor)
   if (!place) throw new SepiolaError('EINVAL', `cannot recover the cluster from ${monitor}: name a monitor of this machine`)
-  await withDirectoryLock(dir, async () => {
+  const restart = async (): Promise<void> => {
     await isolate(dir, runner, place, request)
     if (!runner.states().some((state) => state.name === monitor && isAlive(state))) await runner.start(monitor)
     await startStopped(dir, runner, ['osd'], request)
-  })
+  }
+  await withDirectoryLock(dir, restart, request.signal)
   await collectMaps(dir, hostPort(place), request)
   await startStopped(dir, runner, ['mds'], request)
   // A gateway becomes ready only when its pools serve, which may need OSDs that are still down.

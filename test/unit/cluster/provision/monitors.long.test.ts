@@ -1,12 +1,14 @@
 // Adding and removing monitors in a cluster's data directory. test/sim/runs/membership tests this under faults.
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, expect, test } from 'vitest'
 import { addServer, Cluster } from '../../../../cluster/mod.ts'
 import { errno } from '../../../../src/base/mod.ts'
 import type { Rados } from '../../../../src/librados/mod.ts'
+import { formatKeyring, MON_KEY } from '../../../../src/msg/mod.ts'
 import { unusedPort } from '../../../support/ports.ts'
+import { runCommandInside } from '../../../support/run-command.ts'
 import { until } from '../../mon/support.ts'
 
 let dir = ''
@@ -88,4 +90,14 @@ test("a monitor that 'mon add' has entered starts at that address", async () => 
   await cluster.start(await addServer(dir, 'mon', async (args) => (await rados.monCommand(args)).out, 'x'))
   await until('a quorum of three', async () => (await cluster.status()).quorum_names.length === 3)
   expect(cluster.monHosts.at(-1)).toBe(addr)
+})
+
+test('a recovery is refused while a monitor answers with an error, because that monitor may be in a quorum', async () => {
+  await start(3)
+  await cluster.stopDaemon('mon.a')
+  for (const name of ['mon.a', 'mon.b', 'mon.c'])
+    writeFileSync(join(dir, name, 'keyring'), formatKeyring(new Map([[MON_KEY, { key: new Uint8Array(32).fill(7), caps: {} }]])))
+  const { stderr } = await runCommandInside(['cluster', 'recover-monitor', 'mon.a', '--yes-i-really-mean-it', '--dir', dir])
+  expect(stderr).toContain('cannot tell whether the monitor at')
+  expect(ids()).toEqual(['a', 'b', 'c'])
 })
