@@ -2,7 +2,7 @@
 import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError, unless } from '../src/base/mod.ts'
-import { type DaemonState, isStarting } from '../src/datadir/daemon-state.ts'
+import { type DaemonState, settledStates } from '../src/datadir/daemon-state.ts'
 import { hasOtherMachines } from '../src/datadir/other-machines.ts'
 import { byDeadline } from './provision/deadline.ts'
 import { allClean, type ClusterStatus, describe } from './startup/status.ts'
@@ -43,9 +43,8 @@ export async function watchDaemons(
   while (!signal.aborted) {
     await unless(sleep(1000, undefined, { signal }), 'AbortError')
     if (signal.aborted) break
-    const states = cluster.daemons()
-    // A snapshot or restore is in progress, so the daemons will restart.
-    if (isStarting(cluster.dir)) continue
+    const states = settledStates(cluster.dir, () => cluster.daemons())
+    if (!states) continue
     if (states.every((d) => d.state === 'stopped')) return true
     for (const daemon of states) {
       if (seen.get(daemon.name) !== daemon.state) await onChange(daemon)

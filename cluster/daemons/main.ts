@@ -108,7 +108,13 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
     }
     followFaults()
     const signals = receiveSignals(paths.pid(dir, name))
-    signals.on('SIGUSR2', followFaults)
+    signals.on('SIGUSR2', () => {
+      try {
+        followFaults()
+      } catch (error) {
+        logUnless(error, log, 'cannot load the injected faults; keeping the current faults')
+      }
+    })
     const lock = await becomeDaemon(dir, name, logFrom)
     isRunning = true
     const keepAlive = setInterval(() => {}, 1 << 30)

@@ -2,8 +2,8 @@
 // clear them.
 import { setInterval } from 'node:timers'
 import { Options, setProcessLog } from '../../src/base/mod.ts'
-import { daemonState, isAlive, isStarting, removePidFile, writePidFile } from '../../src/datadir/daemon-state.ts'
-import { DASHBOARD, daemonsOf, followLayout, paths, readLayout } from '../../src/datadir/layout.ts'
+import { isAlive, removePidFile, settledStates, writePidFile } from '../../src/datadir/daemon-state.ts'
+import { DASHBOARD, followLayout, paths, readLayout } from '../../src/datadir/layout.ts'
 import { whenAbandoned } from '../../src/datadir/owner-process.ts'
 import { receiveSignals } from '../../src/env/node/mod.ts'
 import { BoundedLog } from '../daemons/bounded-log.ts'
@@ -52,9 +52,7 @@ export async function dashboardMain(dir: string): Promise<void> {
       end()
     })
     setInterval(() => {
-      const isNeeded =
-        server.idleMs < OUTLIVES_MS || isStarting(dir) || daemonsOf(layout()).some(({ name }) => isAlive(daemonState(dir, name)))
-      if (!isNeeded) end()
+      if (server.idleMs >= OUTLIVES_MS && settledStates(dir, runner.states)?.some(isAlive) === false) end()
     }, LOOK_EVERY_MS)
     writePidFile(dir, DASHBOARD, { ready: true })
     await notifyParent({ ready: true })

@@ -1,8 +1,8 @@
 // Fault injection for one daemon's disk and network, in addition to kill, pause and partition. It wraps an Env whose behaviour follows the
 // current faults, which may change at any time. Without faults, calls pass straight through.
-import { readFileSync } from 'node:fs'
-import { checkFaultNames, INJECTED, isMissingPath, logUnless, processLog, SepiolaError, unknownName } from '../../src/base/mod.ts'
+import { checkFaultNames, INJECTED, jsonOrUndefined, SepiolaError, unknownName } from '../../src/base/mod.ts'
 import type { Connection, Disk, DiskFaults, DiskFile, Env, Kv, Network } from '../../src/env/mod.ts'
+import { readRunFile } from '../../src/env/node/mod.ts'
 import type { S3Fault } from '../../src/rgw/mod.ts'
 import { isStoredFault, s3FaultText } from './s3-faults.ts'
 
@@ -16,7 +16,6 @@ export interface Faults extends DiskFaults {
   readonly s3?: readonly S3Fault[]
 }
 
-/** One day, which is long enough to simulate a hung disk or network. */
 /** The longest delay in a fault's text, which the command line and daemons in other processes use. It stands for a hang. */
 const MS_MAX = 86_400_000
 const faultKeys = {
@@ -80,13 +79,7 @@ export const machineFaults = (faults: Faults): string[] =>
  * {"osd.0": ["disk-slow 50"], "rgw.a": [{"id": "...", "on": "PutObject", "status": 503}]}.
  */
 export function readFaults(path: string): Record<string, Faults> {
-  let stored: unknown
-  try {
-    stored = JSON.parse(readFileSync(path, 'utf8'))
-  } catch (error) {
-    logUnless(error, processLog, `cannot read ${path}`, isMissingPath)
-    return {}
-  }
+  const stored = jsonOrUndefined(readRunFile(path) ?? '{}')
   if (typeof stored !== 'object' || stored === null) return {}
   return Object.fromEntries(Object.entries(stored).map(([daemon, texts]) => [daemon, parseFaults(texts)]))
 }

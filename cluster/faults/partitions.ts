@@ -2,22 +2,17 @@
 //
 // The initiator of a connection knows from the address which daemon it calls, so only initiators enforce a partition. New connections
 // across it hang until they time out. Established connections carry no data in either direction until it heals.
-import { readFileSync } from 'node:fs'
-import { isMissingPath, logUnless, processLog, SepiolaError } from '../../src/base/mod.ts'
+import { jsonOrUndefined, SepiolaError } from '../../src/base/mod.ts'
 import type { Connection, Endpoint, Env, Network } from '../../src/env/mod.ts'
+import { readRunFile } from '../../src/env/node/mod.ts'
 
 /** Groups of daemon names. Daemons in different groups cannot reach each other. A daemon that is in no group reaches all others. */
 export type Partition = readonly (readonly string[])[]
 
 /** Reads run/partition.json. */
 export function readPartition(path: string): Partition {
-  try {
-    const value: unknown = JSON.parse(readFileSync(path, 'utf8'))
-    return Array.isArray(value) ? (value as Partition) : []
-  } catch (error) {
-    logUnless(error, processLog, `cannot read ${path}`, isMissingPath)
-    return []
-  }
+  const value = jsonOrUndefined(readRunFile(path) ?? '[]')
+  return Array.isArray(value) ? (value as Partition) : []
 }
 
 export function separated(partition: Partition, a: string, b: string): boolean {

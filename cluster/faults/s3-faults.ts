@@ -1,8 +1,8 @@
 // Formatting, storage and use counts of injected S3 faults. Only the injecting process writes run/faults.json, and only the gateway writes
 // its file of use counts, so neither overwrites the other's changes.
 import { randomUUID } from 'node:crypto'
-import { existsSync, readFileSync } from 'node:fs'
-import { isMissingPath, logUnless, processLog, SepiolaError } from '../../src/base/mod.ts'
+import { jsonOrUndefined, SepiolaError } from '../../src/base/mod.ts'
+import { readRunFile } from '../../src/env/node/mod.ts'
 import type { S3Fault } from '../../src/rgw/mod.ts'
 
 /** A stored fault. Its uses are counted by id. */
@@ -29,15 +29,7 @@ export const isStoredFault = (value: unknown): value is StoredS3Fault =>
   typeof (value as StoredS3Fault).id === 'string' &&
   typeof (value as S3Fault).on === 'string'
 
-export function readUses(path: string): FaultUses {
-  if (!existsSync(path)) return {}
-  try {
-    return JSON.parse(readFileSync(path, 'utf8')) as FaultUses
-  } catch (error) {
-    logUnless(error, processLog, `cannot read ${path}`, isMissingPath)
-    return {}
-  }
-}
+export const readUses = (path: string): FaultUses => (jsonOrUndefined(readRunFile(path) ?? '{}') ?? {}) as FaultUses
 
 /** Subtracts the uses from each fault's `times`, and drops the faults that are used up. */
 export const remainingFaults = (faults: readonly S3Fault[], uses: FaultUses): S3Fault[] =>

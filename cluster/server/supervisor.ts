@@ -1,7 +1,7 @@
 // The supervisor of a running server. It restarts daemons that fail, and tells the gateway why a daemon is not working.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isInterruption, type Logger, logFailure, logUnless, SepiolaError, unless } from '../../src/base/mod.ts'
-import { isStarting } from '../../src/datadir/daemon-state.ts'
+import { type DaemonState, settledStates } from '../../src/datadir/daemon-state.ts'
 import { isOsdPresent } from '../../src/datadir/disks.ts'
 import type { AdminCommand } from '../../src/datadir/keys.ts'
 import { isMoved, movedText } from '../../src/datadir/owner-process.ts'
@@ -42,16 +42,15 @@ export class Supervisor {
     const { dir } = this.#cluster
     do {
       if (isMoved(dir)) throw new SepiolaError('ENOENT', movedText(dir))
-      // A command is changing the daemons, and starts them itself.
-      if (isStarting(dir)) continue
-      this.#checkDaemons()
+      const states = settledStates(dir, () => this.#cluster.daemons())
+      if (!states) continue
+      this.#checkDaemons(states)
       if (this.#check++ % KEYS_EVERY_CHECKS === 0 || this.#failures.size + this.#keyProblems.size > 0) void this.#checkKeys()
       this.#publish()
     } while (await unless(sleep(CHECK_EVERY_MS, true, { signal }), 'AbortError'))
   }
 
-  #checkDaemons(): void {
-    const states = this.#cluster.daemons()
+  #checkDaemons(states: readonly DaemonState[]): void {
     for (const name of this.#failures.keys()) if (!states.some((one) => one.name === name)) this.#failures.delete(name)
     for (const { name, state, ended } of states) {
       if (this.#restarting.has(name)) continue

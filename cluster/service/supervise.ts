@@ -1,7 +1,7 @@
 // Supervision of the daemons and the dashboard of a cluster that runs as a service.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError, unless } from '../../src/base/mod.ts'
-import { daemonState, isStarting } from '../../src/datadir/daemon-state.ts'
+import { daemonState, settledStates } from '../../src/datadir/daemon-state.ts'
 import { DASHBOARD } from '../../src/datadir/layout.ts'
 import { isMoved, movedText } from '../../src/datadir/owner-process.ts'
 import type { Cluster } from '../cluster.ts'
@@ -26,9 +26,9 @@ export async function supervise(
   const restarts = new Restarts({ start, report }, states())
   while (await unless(sleep(CHECK_EVERY_MS, true, { signal }), 'AbortError')) {
     if (isMoved(dir)) throw new SepiolaError('ENOENT', movedText(dir))
-    // Another command is changing the cluster, and may have stopped daemons for that.
-    if (isStarting(dir)) continue
-    if (cluster.daemons().every(({ state }) => state === 'stopped')) return
-    restarts.check(states(), performance.now())
+    const now = settledStates(dir, states)
+    if (!now) continue
+    if (now.every(({ name, state }) => state === 'stopped' || name === DASHBOARD)) return
+    restarts.check(now, performance.now())
   }
 }

@@ -1,11 +1,21 @@
 // The process state of a directory's daemons: running, starting, paused, stopped or dead. Each daemon writes run/NAME.json, and counts as
 // running for as long as it holds the lock named in that file.
-import { existsSync, readFileSync, statSync } from 'node:fs'
-import { isMissingPath, logUnless, processLog, SepiolaError } from '../base/mod.ts'
-import { isRunning, lockHolder, type ProcessName, pidNamespace, type Receiver, removeFile, stateOf, thisProcess } from '../env/node/mod.ts'
+import { existsSync, statSync } from 'node:fs'
+import { jsonOrUndefined, logUnless, processLog, SepiolaError } from '../base/mod.ts'
+import {
+  isRunning,
+  lockHolder,
+  type ProcessName,
+  pidNamespace,
+  type Receiver,
+  readRunFile,
+  removeFile,
+  stateOf,
+  thisProcess,
+} from '../env/node/mod.ts'
 import { exitCauseOf } from './exit-cause.ts'
 import { replaceFile } from './files.ts'
-import { paths } from './layout.ts'
+import { BACKUP, DASHBOARD, paths } from './layout.ts'
 
 /** The state of one daemon's process. */
 export interface DaemonState {
@@ -42,13 +52,21 @@ export function removePidFile(dir: string, daemon: string): void {
 }
 export const logBytes = (dir: string, daemon: string): number => statSync(paths.log(dir, daemon), { throwIfNoEntry: false })?.size ?? 0
 
+/** Stands in for a damaged pid file, because a lock names its holder too. */
+function pidFileFromLock(dir: string, daemon: string): PidFile | undefined {
+  const own = lockHolder(paths.processLock(dir, daemon))
+  const holder = own ?? ([DASHBOARD, BACKUP].includes(daemon) ? undefined : lockHolder(paths.inlineLock(dir)))
+  return holder && { pid: holder.pid, startTime: holder.startTime, ready: true, lock: own ? 'own' : 'inline' }
+}
+
+/** @throws SepiolaError if the file or the lock is there and cannot be read. */
 function readPidFile(dir: string, daemon: string): (PidFile & Receiver) | undefined {
   const path = paths.pid(dir, daemon)
-  try {
-    return { ...(JSON.parse(readFileSync(path, 'utf8')) as PidFile), inbox: path }
-  } catch (error) {
-    return logUnless(error, processLog, `cannot read ${path}`, isMissingPath)
-  }
+  const text = readRunFile(path)
+  if (text === undefined) return undefined
+  const stored = jsonOrUndefined(text) as PidFile | null | undefined
+  const file = typeof stored?.pid === 'number' ? stored : pidFileFromLock(dir, daemon)
+  return file && { ...file, inbox: path }
 }
 function whereItRuns(dir: string, daemon: string, file: PidFile): 'here' | 'elsewhere' | undefined {
   if (file.lock === undefined) return isRunning(file) ? 'here' : undefined
@@ -76,6 +94,7 @@ export function processOf(dir: string, daemon: string): Receiver | undefined {
   return place && file
 }
 
+/** @throws SepiolaError if the state cannot be read. */
 export function daemonState(dir: string, name: string): DaemonState {
   const file = readPidFile(dir, name)
   if (!file) return { name, pid: undefined, state: 'stopped' }
@@ -99,6 +118,20 @@ export function mayRunUnseen(dir: string, daemon: string): boolean {
 
 /** Whether any program holds the directory lock. */
 export const isStarting = (dir: string): boolean => lockHolder(paths.lock(dir)) !== undefined
+
+/**
+ * Returns the states for one round of a periodic check. Returns undefined if the check must skip the round: the states cannot be read, or
+ * another command is changing the cluster, and starts the daemons that it has stopped.
+ */
+export function settledStates(dir: string, read: () => DaemonState[]): DaemonState[] | undefined {
+  try {
+    if (isStarting(dir)) return undefined
+    const states = read()
+    return isStarting(dir) ? undefined : states
+  } catch (error) {
+    return logUnless(error, processLog, 'cannot read the states of the daemons')
+  }
+}
 
 /** Part of the error with which a removed monitor exits (see src/mon). */
 export const REMOVED = 'has been removed from the cluster'

@@ -2,7 +2,7 @@
 
 import { connect } from 'node:net'
 import { basename, dirname } from 'node:path'
-import { parseMonHosts, SepiolaError } from '../base/mod.ts'
+import { logUnless, parseMonHosts, processLog, SepiolaError } from '../base/mod.ts'
 import { commandWord } from '../env/node/mod.ts'
 import { daemonState, isAlive, isStarting, REMOVED } from './daemon-state.ts'
 import { assertStatesKnown } from './in-use.ts'
@@ -10,7 +10,7 @@ import { type ClusterLayout, daemonsOf } from './layout.ts'
 import { SERVER_FOLDER } from './server-folder.ts'
 
 /** Whether a server may be listening at the address. Only a refused connection proves that there is none. */
-function mayAnswer(host: string, port: number): Promise<boolean> {
+export function mayAnswer(host: string, port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ host, port, timeout: 1000 })
     const done = (answer: boolean) => (): void => {
@@ -28,20 +28,32 @@ export const downMonitors = (dir: string, { mons }: ClusterLayout): string[] =>
     .filter((state) => !isAlive(state) && !state.ended?.includes(REMOVED))
     .map(({ name, ended }) => `${name} ${ended ?? 'is stopped'}`)
 
+const aliveMonitors = (dir: string, { mons }: ClusterLayout) => mons.map(({ id }) => daemonState(dir, `mon.${id}`)).filter(isAlive)
+
+function isKnownToRun(dir: string, layout: ClusterLayout): boolean {
+  try {
+    return aliveMonitors(dir, layout).some(({ isElsewhere, state }) => !isElsewhere || state === 'starting') || isStarting(dir)
+  } catch (error) {
+    // A client needs only a monitor that answers.
+    logUnless(error, processLog, 'cannot read the states of the monitors')
+    return false
+  }
+}
+
 /**
  * Fails immediately if no monitor is running. A client would otherwise keep retrying, because monitors may come back.
  * @throws SepiolaError ESHUTDOWN if no monitor is running anywhere, ECONNREFUSED or EBUSY if the monitors cannot be reached from here.
  */
 export async function assertRunning(dir: string, layout: ClusterLayout): Promise<void> {
-  const alive = layout.mons.map(({ id }) => daemonState(dir, `mon.${id}`)).filter(isAlive)
-  if (alive.some(({ isElsewhere, state }) => !isElsewhere || state === 'starting') || isStarting(dir)) return
+  if (isKnownToRun(dir, layout)) return
   if ((await Promise.all(parseMonHosts(layout.monHosts).map(({ host, port }) => mayAnswer(host, port)))).some(Boolean)) return
-  if (alive.length > 0)
+  if (aliveMonitors(dir, layout).some(({ isElsewhere }) => isElsewhere))
     throw new SepiolaError(
       'ECONNREFUSED',
       `cannot reach the monitors (${layout.monHosts.join(', ')}): the cluster in ${dir} is running in another container or on another machine. Run this command there`,
     )
   await assertStatesKnown(dir, layout)
+  if (isKnownToRun(dir, layout)) return // It has started meanwhile.
   const down = downMonitors(dir, layout)
   const ended = down.find((text) => !text.endsWith(' is stopped'))
   if (layout.monHosts.length > layout.mons.length && daemonsOf(layout).some(({ name }) => isAlive(daemonState(dir, name))))

@@ -72,6 +72,8 @@ export { hasExited } from './process/identity.ts'
 /** @internal */
 export { hasSemiSpaceOption, MALLOC_SETTINGS, semiSpaceOption } from './process/memory-settings.ts'
 /** @internal */
+export { readRunFile } from './run-file.ts'
+/** @internal */
 export { acceptFromThread, connectingToMainThread } from './thread-bridge.ts'
 /** @internal */
 export { trustCertificates } from './trust.ts'

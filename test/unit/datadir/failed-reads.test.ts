@@ -3,10 +3,15 @@ import fs, { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
+import { readFaults } from '../../../cluster/faults/injected.ts'
+import { readPartition } from '../../../cluster/faults/partitions.ts'
+import { daemonState, isStarting, settledStates, writePidFile } from '../../../src/datadir/daemon-state.ts'
 import { readDiskRecords, recordReplacement, rememberDisk } from '../../../src/datadir/disk-records.ts'
 import { ensureDirectoryId } from '../../../src/datadir/folder-ownership.ts'
+import { paths } from '../../../src/datadir/layout.ts'
 import { lostOwner, own } from '../../../src/datadir/owner-process.ts'
+import { takeLock } from '../../../src/env/node/mod.ts'
 
 let dir: string
 beforeEach(() => {
@@ -54,4 +59,30 @@ test('the owner of a temporary cluster does not count as exited when its state c
   fs.mkdirSync(join(dir, 'run'))
   own(dir, true)
   expect(whileReadsFail('/proc/', 'ENFILE', () => lostOwner(dir))).toBeUndefined()
+})
+
+test('a running daemon never counts as stopped because of its pid file or its lock file', async () => {
+  fs.mkdirSync(paths.run(dir))
+  const lock = await takeLock(paths.processLock(dir, 'osd.0'))
+  onTestFinished(() => lock.release())
+  writePidFile(dir, 'osd.0', { ready: true })
+  const state = () => daemonState(dir, 'osd.0')
+  const running = { name: 'osd.0', pid: process.pid, state: 'running' }
+  for (const path of [paths.pid(dir, 'osd.0'), paths.processLock(dir, 'osd.0')]) {
+    for (const code of ['EMFILE', 'EACCES']) expect(() => whileReadsFail(path, code, state)).toThrow(`cannot read ${path}`)
+    expect(whileReadsFail(path, 'EMFILE', () => settledStates(dir, () => [state()]))).toBeUndefined()
+  }
+  expect(whileReadsFail(paths.processLock(dir, 'osd.0'), 'EIO', state)).toEqual(running)
+  writeFileSync(paths.pid(dir, 'osd.0'), '{"pi')
+  expect(state()).toEqual(running)
+  await lock.release()
+  expect(state().state).toBe('stopped')
+})
+
+test('an unreadable directory lock, fault or partition is an error, and a missing one is not', () => {
+  const path = paths.lock(dir)
+  const reads = [() => isStarting(dir), () => readFaults(path), () => readPartition(path)]
+  expect(reads.map((read) => whileReadsFail<unknown>(dir, 'EMFILE', read))).toEqual([false, {}, []])
+  writeFileSync(path, '')
+  for (const read of reads) expect(() => whileReadsFail<unknown>(dir, 'EMFILE', read)).toThrow('Too many files are open')
 })

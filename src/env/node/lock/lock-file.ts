@@ -24,6 +24,7 @@ import { fileError } from '../errors.ts'
 import { isRunning, type ProcessName, thisProcess } from '../process/identity.ts'
 import { pidNamespace } from '../processes.ts'
 import { removeFile } from '../removal.ts'
+import { readRunFile } from '../run-file.ts'
 import { codeOf, thisSystem } from '../system.ts'
 import { isLocked, openLocked } from './kernel.ts'
 
@@ -57,7 +58,8 @@ const lastReleased = new Map<string, string>()
 /** @param askKernel false when the caller has the kernel's lock itself. */
 function holderOf(path: string, askKernel: boolean): LockHolder | undefined {
   try {
-    const record = readFileSync(path, 'utf8')
+    const record = readRunFile(path)
+    if (record === undefined) return undefined
     const [pid, startTime = '', namespace, identity] = record.trim().split(' ')
     const name = { pid: Number(pid), startTime }
     const isOfOlderRelease = namespace === undefined && name.pid > 0
@@ -69,10 +71,11 @@ function holderOf(path: string, askKernel: boolean): LockHolder | undefined {
     if (record !== '') lastReleased.set(path, record)
     return undefined
   } catch (error) {
-    return logUnless(error, processLog, `cannot read ${path}`, isMissingPath) // There is no such file, or it belongs to another user.
+    if (isMissingPath(error)) return undefined // Its holder has just removed it.
+    throw fileError(`cannot check the lock ${path}`, error)
   }
 }
-/** Returns the process that holds a lock, or undefined if the lock is free. */
+/** Returns the process that holds a lock, or undefined if the lock is free. @throws SepiolaError if that cannot be determined. */
 export const lockHolder = (path: string): LockHolder | undefined => holderOf(path, true)
 
 const RECORD_BYTES_MAX = 256
@@ -116,8 +119,14 @@ function tryLock(path: string): (() => void) | undefined {
   if (fd === 'unsupported') return tryLink(path)
   if (fd === 'busy') return undefined
   const identity = identityOfOpen(fd)
-  // The previous holder may have removed the file meanwhile, or may hold it by name only.
-  if (!isAt(path, identity) || holderOf(path, false)) return void closeSync(fd)
+  let isFree = false
+  try {
+    // The previous holder may have removed the file meanwhile, or may hold it by name only.
+    isFree = isAt(path, identity) && !holderOf(path, false)
+  } finally {
+    if (!isFree) closeSync(fd)
+  }
+  if (!isFree) return undefined
   try {
     ftruncateSync(fd, writeSync(fd, recordFor(fd), 0))
   } catch (error) {
