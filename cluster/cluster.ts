@@ -386,7 +386,9 @@ export class Cluster implements AsyncDisposable {
 
   /** Starts a daemon that is not running, and resolves when it is ready. */
   async start(daemon: string): Promise<void> {
-    await this.#keepAlive.during(() => this.#runner.start(this.#known(daemon)))
+    const name = this.#known(daemon)
+    // `stop` cancels a start that is in progress, but not a later one.
+    await this.#keepAlive.during(() => (this.#shutdown.signal.aborted ? this.#runner.start(name) : this.#start(name)))
   }
 
   /**

@@ -180,13 +180,16 @@ export async function waitForExit(daemon: ProcessName & Wrapped, timeoutMs: numb
 /** Sends SIGTERM, and SIGKILL if the daemon is still running after `patienceMs`. */
 export async function stopDaemon(dir: string, daemon: string, patienceMs = 10_000): Promise<void> {
   const found = daemonState(dir, daemon)
-  if (isAlive(found)) {
+  try {
     if (found.state === 'paused') signalDaemon(dir, daemon, 'SIGCONT')
-    const to = signalDaemon(dir, daemon, 'SIGTERM')
-    if (!(await waitForExit(to, patienceMs))) {
+    const to = isAlive(found) && signalDaemon(dir, daemon, 'SIGTERM')
+    if (to && !(await waitForExit(to, patienceMs))) {
       sendSignal(to, 'SIGKILL')
       await waitForExit(to, patienceMs)
     }
+  } catch (error) {
+    // It may have exited by itself meanwhile.
+    if (isAlive(daemonState(dir, daemon))) throw error
   }
   removePidFile(dir, daemon)
 }

@@ -3,7 +3,7 @@
 import { accessSync, constants, readFileSync, realpathSync, statSync } from 'node:fs'
 import { clearInterval, setInterval } from 'node:timers'
 import { isMissingPath, logUnless, processLog } from '../base/mod.ts'
-import { isRunning, type ProcessName, pidNamespace, removeFile, thisProcess } from '../env/node/mod.ts'
+import { isRunning, type ProcessName, pidNamespace, removeFile, stateOf, thisProcess } from '../env/node/mod.ts'
 import { replaceFile } from './files.ts'
 import { hasCluster, paths } from './layout.ts'
 
@@ -15,6 +15,8 @@ interface Owner extends ProcessName {
   readonly dir?: string
   /** The secret URL at which a server accepts commands. */
   readonly control?: string | undefined
+  /** The owner restarts daemons that fail, until it sees that all have been stopped. */
+  readonly supervises?: boolean
 }
 
 export function own(dir: string, temporary: boolean, control?: string): void {
@@ -32,6 +34,22 @@ function readOwner(dir: string): Owner | undefined {
     return logUnless(error, processLog, `cannot read ${paths.owner(dir)}`, isMissingPath)
   }
 }
+
+/** Records that the owner restarts daemons, so that `down` waits until it has given them up with `disown`. */
+export function markSupervised(dir: string): void {
+  try {
+    const owner = readOwner(dir)
+    if (owner) replaceFile(paths.owner(dir), JSON.stringify({ ...owner, supervises: true }))
+  } catch (error) {
+    // The disk is full, and the daemons must run nevertheless.
+    logUnless(error, processLog, `cannot update ${paths.owner(dir)}`)
+  }
+}
+export function isSupervised(dir: string): boolean {
+  const owner = readOwner(dir)
+  return owner?.supervises === true && stateOf({ ...owner, inbox: paths.owner(dir) }) === 'running'
+}
+
 export const isTemporary = (dir: string): boolean => readOwner(dir)?.temporary === true
 
 /** Returns undefined unless the owner is a running server. @throws Error EACCES for another account's server. */

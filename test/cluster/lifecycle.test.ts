@@ -1,12 +1,15 @@
 // The lifecycle of programs and the clusters that they start: crashes, closed terminals, moved directories and concurrent starts. The tests
 // restart one small cluster repeatedly.
-import { existsSync, mkdtempSync, renameSync, rmSync } from 'node:fs'
+import { closeSync, existsSync, mkdtempSync, openSync, renameSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { freePorts } from '../../cluster/config/ports.ts'
-import { processIdentity } from '../../src/env/node/mod.ts'
+import { daemonState } from '../../src/datadir/daemon-state.ts'
+import { paths } from '../../src/datadir/layout.ts'
+import { findWrappers, processIdentity, startInBackground } from '../../src/env/node/mod.ts'
 import { exited, program, run, sepiola, sepiolaOk, spawn } from '../support/program.ts'
+import { runCommandInside } from '../support/run-command.ts'
 
 let parent: string
 let dir: string
@@ -33,8 +36,8 @@ async function allGone(pids: readonly number[]): Promise<void> {
   await expect.poll(() => pids.filter((pid) => processIdentity(pid)), { timeout: 60_000 }).toEqual([])
 }
 /** `up` in the foreground, once it says that it runs. */
-async function foreground(): Promise<{ child: ReturnType<typeof spawn>; said: () => string }> {
-  const child = spawn(process.execPath, [program, 'up', '--dir', dir], { stdio: ['ignore', 'ignore', 'pipe'] })
+async function foreground(...flags: string[]): Promise<{ child: ReturnType<typeof spawn>; said: () => string }> {
+  const child = spawn(process.execPath, [program, 'up', '--dir', dir, ...flags], { stdio: ['ignore', 'ignore', 'pipe'] })
   let said = ''
   await new Promise<void>((resolve, reject) => {
     child.stderr?.on('data', (chunk) => {
@@ -98,6 +101,30 @@ test('daemons end with `up` when its terminal closes and when it is killed; the 
   await sepiolaOk(['down', '--dir', dir])
   const status = await sepiola(['status', '--dir', dir], { timeoutMs: 20_000 })
   expect(status.stderr).toMatch(/is not running: start it with 'sepiola up --dir/)
+})
+
+test('`down` also stops a daemon that `up --restart` is just restarting, and leaves no process of the directory', async () => {
+  const up = await foreground('--restart')
+  onTestFinished(() => void up.child.kill())
+  const restarting = new Promise((resolve) => up.child.stderr?.on('data', () => up.said().includes('restarting it') && resolve(true)))
+  process.kill(daemonState(dir, 'osd.0').pid as number, 'SIGKILL')
+  await restarting
+  expect(await runCommandInside(['down', '--dir', dir])).toMatchObject({ code: 0 })
+  expect(findWrappers((note) => note.startsWith(dir))).toEqual([])
+  expect(await exited(up.child)).toBe(0)
+  expect(up.said()).toContain('all daemons have been stopped')
+})
+
+test('`down` waits for a process that has no pid file', async () => {
+  const log = openSync(join(dir, 'log', 'osd.0.log'), 'a')
+  const args = ['-e', "process.on('message', () => process.exit())"]
+  const { child, giveUp } = startInBackground({ args, nodeOptions: [], env: {}, log, name: 'osd.0', note: paths.ended(dir, 'osd.0') })
+  closeSync(log)
+  onTestFinished(giveUp)
+  const down = runCommandInside(['down', '--dir', dir]).then(() => processIdentity(child.pid as number))
+  await daemons()
+  child.send('exit')
+  expect(await down).toBeUndefined()
 })
 
 test('a program that crashes leaves neither daemons, though one is paused, nor their directory', async () => {

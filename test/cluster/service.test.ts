@@ -1,6 +1,6 @@
 // The units, as systemd and Python read them, and `sepiola service run` with real daemons. `npm run tool -- reboot` runs it under a real systemd.
 import { once } from 'node:events'
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
@@ -87,6 +87,18 @@ test('the service reports readiness, restarts processes, bounds logs, calls the 
   expect(printed).toContain('started osd.0')
   const { password } = JSON.parse(readFileSync(join(dir, 'dashboard.json'), 'utf8'))
   for (const secret of [password, readLayout(dir).s3.secretAccessKey]) expect(printed).not.toContain(secret)
+})
+
+test('a service ends without an error if its directory disappears directly after `down`', async () => {
+  const service = spawn(process.execPath, [program, 'service', 'run', '--dir', dir], { stdio: ['ignore', 'ignore', 'pipe'] })
+  onTestFinished(() => void service.kill())
+  let said = ''
+  service.stderr.on('data', (chunk) => (said += chunk))
+  await expect.poll(() => said).toContain('state at start')
+  await inside('down')
+  renameSync(dir, `${dir}.away`)
+  onTestFinished(() => renameSync(`${dir}.away`, dir))
+  expect(await exited(service), said).toBe(0)
 })
 
 test('a service whose address never appears fails, so that its manager starts it again', async () => {

@@ -1,7 +1,8 @@
 // `sepiola up` and `sepiola down`: start and stop a cluster whose daemons run as processes.
 
 import { resolve } from 'node:path'
-import { assertNotInUseElsewhere, assertRunFilesKept } from '../../../cluster/internal.ts'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { assertNotInUseElsewhere, assertRunFilesKept, stopDirectory } from '../../../cluster/internal.ts'
 import {
   Cluster,
   type ClusterOptions,
@@ -17,9 +18,9 @@ import {
   processRunner,
   readLayout,
   readTopology,
-  stopAll,
 } from '../../../cluster/mod.ts'
 import { isInterruption, logFailure, parseSize, processLog } from '../../base/mod.ts'
+import { markSupervised } from '../../datadir/owner-process.ts'
 import { isInImage } from '../../datadir/server-folder.ts'
 import { type Globals, parseFlags, wholeNumber } from '../common/globals.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
@@ -192,6 +193,7 @@ export async function serve(start: StartFunction, values: ServeOptions, globals:
   const warnings: string[] = []
   const onWarning = (text: string): void => void warnings.push(text)
   const cluster = await start({ dir, onProgress: progress.show, onWarning, signal: io.signal }).finally(progress.clear)
+  if (values.restart) markSupervised(dir)
   const { invitation, notes } = await inspectMachines(cluster, values.invites === true, values.tokenFile)
   printReady(cluster, invitation, globals, io)
   for (const note of [...cluster.notes, ...notes]) io.err(`note: ${note}`)
@@ -288,6 +290,9 @@ export function progressLine(io: CliIo): { show(text: string): void; clear(): vo
   }
 }
 
+/** A container ends with `up`, which would kill the `down` that has waited for it there. */
+const DOWN_EXITS_MS = 1000
+
 /**
  * Runs in the foreground until Ctrl-C, SIGTERM or the loss of the terminal. Reports daemons that exit, and restarts them if `restart` is
  * set.
@@ -302,11 +307,15 @@ async function runUntilSignal(cluster: Cluster, io: CliIo, restart: boolean): Pr
   })
   if (allStopped) {
     const isThere = hasCluster(cluster.dir)
-    return io.err(
+    io.err(
       isThere
         ? 'all daemons have been stopped'
         : `${cluster.dir} was moved or removed while the cluster was running; its daemons will exit automatically`,
     )
+    if (!restart) return
+    await cluster.disconnect()
+    if (isInImage(process.env)) await sleep(DOWN_EXITS_MS)
+    return
   }
   io.err('stopping')
   await cluster.stop()
@@ -320,10 +329,7 @@ export async function runDown(argv: readonly string[], globals: Globals, io: Cli
   await assertNotInUseElsewhere(dir, layout)
   await assertRunFilesKept(dir, layout)
   const alive = daemonsOf(layout).filter(({ name }) => isAlive(daemonState(dir, name)))
-  await stopAll(
-    layout,
-    processRunner(dir, () => layout),
-  )
+  await stopDirectory(dir, layout)
   io.err(alive.length > 0 ? `stopped ${alive.map((d) => d.name).join(', ')}` : 'no daemons were running')
   reportFaults(dir, io)
   return 0

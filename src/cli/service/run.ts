@@ -5,6 +5,7 @@ import { Cluster, daemonsOf, isAlive, readLayout } from '../../../cluster/mod.ts
 import { awaitAddressesAndDisks, BoundedLog, supervise } from '../../../cluster/service/mod.ts'
 import { Options } from '../../base/mod.ts'
 import { paths } from '../../datadir/layout.ts'
+import { markSupervised } from '../../datadir/owner-process.ts'
 import { assertRunsDaemons, createPrivateFiles } from '../../env/node/mod.ts'
 import { takeNotifier } from '../../env/node/service-manager.ts'
 import type { Globals } from '../common/globals.ts'
@@ -55,6 +56,7 @@ async function serve({ dir, waitSeconds, variables, server }: ServiceArguments, 
     signal,
     timeoutMs: START_SECONDS * 1000,
   })
+  markSupervised(dir)
   for (const note of cluster.notes) report(`note: ${note}`)
   await onReady(cluster)
   await supervise(cluster, dashboard, signal, report)

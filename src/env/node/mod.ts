@@ -66,7 +66,7 @@ export { overlayOn } from './overlay-file.ts'
 /** @internal */
 export { closeInheritedStores, startAttached, yieldMemory } from './process/attached.ts'
 /** @internal */
-export { resumeWrapper, wrapperOf } from './process/background.ts'
+export { findWrappers, resumeWrapper, wrapperOf } from './process/background.ts'
 /** @internal */
 export { hasExited } from './process/identity.ts'
 /** @internal */

@@ -1,8 +1,8 @@
 // Starts a script on the current runtime, in a process that outlives this process and its terminal.
 import { type ChildProcess, spawn } from 'node:child_process'
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs'
 import { constants } from 'node:os'
-import { logUnless } from '../../../base/expected-errors.ts'
+import { logUnless, rethrowUnless } from '../../../base/expected-errors.ts'
 import { processLog } from '../../../base/log.ts'
 import { runtimeWords } from '../runtime.ts'
 import { thisSystem } from '../system.ts'
@@ -54,6 +54,25 @@ export function wrapperOf({ pid }: ProcessName): ProcessName | undefined {
     return readFileSync(`/proc/${parent}/cmdline`, 'utf8').split('\0')[2] === NOTE_SIGNAL ? { pid: parent, startTime } : undefined
   } catch (error) {
     return logUnless(error, processLog, 'cannot find the parent of a process', isNotInProc)
+  }
+}
+
+/** Returns the shells in this pid namespace whose `note` is wanted. A shell exists for the whole life of its script. Without /proc it finds none. */
+export function findWrappers(isWanted: (note: string) => boolean): (ProcessName & { readonly name: string })[] {
+  const examine = (pid: number) => {
+    if (readFileSync(`/proc/${pid}/comm`, 'utf8') !== 'sh\n') return []
+    const [, , script, name = '', note = ''] = readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0')
+    const isOurs = script === NOTE_SIGNAL && isWanted(note) && readlinkSync(`/proc/${pid}/ns/pid`) === readlinkSync('/proc/self/ns/pid')
+    return isOurs ? [{ pid, startTime: processStat(pid).startTime, name }] : []
+  }
+  const pids = unlessHidden(() => readdirSync('/proc').map(Number).filter(Number.isInteger))
+  return pids.flatMap((pid) => unlessHidden(() => examine(pid)))
+}
+function unlessHidden<T>(read: () => T[]): T[] {
+  try {
+    return read()
+  } catch (error) {
+    return rethrowUnless(error, isNotInProc) ?? []
   }
 }
 
