@@ -1,14 +1,21 @@
 // Permanent removal of a machine from its cluster. Its data is drained while its daemons run. Then the daemons stop, the monitors remove
 // the machine, and its files are deleted.
+import { readFileSync } from 'node:fs'
+import { basename, dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { checkDestructiveOptions, fromUtf8, hostPort, SepiolaError } from '../../src/base/mod.ts'
+import { directoryContents } from '../../src/datadir/contents.ts'
 import { abandonCreation, clearDirectory } from '../../src/datadir/creation.ts'
+import { daemonState, isAlive } from '../../src/datadir/daemon-state.ts'
 import { whyDiskMissing } from '../../src/datadir/disks.ts'
 import { assertReplaceable } from '../../src/datadir/folder-ownership.ts'
 import { crushLocation } from '../../src/datadir/identity.ts'
 import { assertRunFilesKept } from '../../src/datadir/in-use.ts'
 import { askMonitors } from '../../src/datadir/keys.ts'
-import { type ClusterLayout, daemonsOf, hasJoined, isAmongOthers, paths, readLayout } from '../../src/datadir/layout.ts'
+import { type ClusterLayout, DASHBOARD, daemonsOf, hasJoined, isAmongOthers, paths, readLayout } from '../../src/datadir/layout.ts'
+import { mayAnswer } from '../../src/datadir/running.ts'
+import { surveyFolder } from '../../src/env/node/mod.ts'
+import type { MachineRow } from '../../src/mon/types.ts'
 import { processRunner } from '../daemons/process-runner.ts'
 import { stopAll } from '../daemons/runner.ts'
 import { withDirectoryLock } from '../provision/osds.ts'
@@ -22,6 +29,31 @@ interface LeaveOptions {
 const QUORUM_MS = 15_000
 const POLL_MS = 250
 const codeOf = (error: unknown): unknown => (error as { code?: unknown }).code
+
+/** A copy of a data directory has the identity of its original, which must not be drained in its place. @throws SepiolaError EBUSY. */
+async function assertNoCopy(dir: string, { command }: Session, { mons, osds }: ClusterLayout, machine: string): Promise<void> {
+  const row = (await askMonitors<MachineRow[]>(command, { prefix: 'machine ls' })).find(({ name }) => name === machine)
+  const places = [...mons.map((mon) => ({ ...mon, name: `mon.${mon.id}` })), ...osds.map((osd) => ({ ...osd, name: `osd.${osd.id}` }))]
+  for (const { name, host, port } of places) {
+    if (!row?.daemons.includes(name) || row.down.includes(name) || isAlive(daemonState(dir, name))) continue
+    // The monitors may not have noticed yet that it has stopped.
+    if (await mayAnswer(host, port))
+      throw new SepiolaError(
+        'EBUSY',
+        `cannot leave: ${name} is running at ${hostPort({ host, port })}, but not from ${dir}, which seems to be a copy. Run 'sepiola leave' in the original directory, or delete the copy`,
+      )
+  }
+}
+
+/** Returns the files that are named like the log of a daemon that this machine does not have, and that contain no line of a log. */
+function falseLogs(dir: string, layout: ClusterLayout): string[] {
+  const own = [...daemonsOf(layout).map(({ name }) => name), DASHBOARD, 'service']
+  const isOwn = (path: string): boolean => own.some((name) => basename(path).startsWith(`${name}.log`))
+  const holdsOtherText = (text: string): boolean => text !== '' && !text.includes('{"level":')
+  return surveyFolder(dir, directoryContents).files.filter(
+    (path) => dirname(path) === join(dir, 'log') && !isOwn(path) && holdsOtherText(readFileSync(path, 'latin1')),
+  )
+}
 
 async function untilDrained({ command }: Session, { osds }: ClusterLayout, { signal, onProgress }: LeaveOptions): Promise<void> {
   for (; osds.length > 0; await sleep(POLL_MS, undefined, { signal })) {
@@ -55,7 +87,7 @@ async function untilRemoved({ command }: Session, name: string, signal: AbortSig
  * Removes this machine from its cluster. If it is interrupted, call it again to continue. The client.admin keyring is kept, because it may
  * be the only copy. Files that Sepiola did not create are kept too.
  * @returns the machine's name.
- * @throws SepiolaError EBUSY (the cluster needs the machine), EEXIST (a daemon's folder holds foreign files), ETIMEDOUT, EINVAL.
+ * @throws SepiolaError EBUSY (the cluster needs the machine, or the directory is a copy), EEXIST (a daemon's folder holds foreign files), ETIMEDOUT, EINVAL.
  */
 export async function leave(dir: string, options: LeaveOptions = {}): Promise<string> {
   checkDestructiveOptions(options, { signal: 'signal', onProgress: 'function' })
@@ -80,13 +112,15 @@ export async function leave(dir: string, options: LeaveOptions = {}): Promise<st
     // This machine's monitors are about to be removed, so use the remaining monitors to learn the outcome.
     const staying = monHosts.filter((at) => !layout.mons.map(hostPort).includes(at))
     await using session = await openSession(staying.length > 0 ? staying : monHosts, caller, QUORUM_MS, options.signal)
+    await assertNoCopy(dir, session, layout, name)
+    const kept = [...falseLogs(dir, layout), ...(hasJoined(layout) ? [] : [paths.keyring(dir)])]
     await session.command({ prefix: 'machine drain', name })
     await untilDrained(session, layout, options)
     await stopAll({ ...layout, mons: [] }, runner)
     await untilRemoved(session, name, options.signal)
     await stopAll(layout, runner)
     abandonCreation(dir)
-    clearDirectory(dir, hasJoined(layout) ? [] : [paths.keyring(dir)])
+    clearDirectory(dir, kept)
     return name
   }
   return withDirectoryLock(dir, drainAndRemove, options.signal)

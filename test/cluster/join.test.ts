@@ -4,13 +4,13 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync 
 import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, test, vi } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
 import { issue, makeAuthority, type TlsFiles } from '../../src/datadir/certificates.ts'
 import type { Rados } from '../../src/librados/mod.ts'
 import type { MachineRow } from '../../src/mon/types.ts'
 import { makeCertificates } from '../support/certificates.ts'
 import { disks, obstacles, type Site, treeOf, writeDeep } from '../support/directory-fixtures.ts'
-import { exited, program, sepiola, sepiolaOk, spawn } from '../support/program.ts'
+import { exited, program, run, sepiola, sepiolaOk, spawn } from '../support/program.ts'
 import { Cluster } from '../support/shipped.ts'
 import { run as typed } from '../unit/cli/run-offline.ts'
 
@@ -203,8 +203,12 @@ test('join, add-osd and leave refuse foreign files by name, and keep a linked di
   await sepiolaOk([...line.split(' '), '--dir', dir])
   await expectRefused('cluster add-osd', 'osd.2')
   await expectRefused('leave', readdirSync(dir).find((name) => name.startsWith('mds.')) as string)
-  writeDeep(join(dir, 'log', 'notes.txt'))
+  const copy = `${dir}-copy`
+  await run('cp', ['-aL', dir, copy])
+  onTestFinished(() => rmSync(copy, { recursive: true }))
+  expect((await typed(`leave --dir ${copy}`)).said).toContain('seems to be a copy')
+  for (const name of ['notes.txt', 'osd.9.log']) writeDeep(join(dir, 'log', name))
   await sepiolaOk(['leave', '--dir', dir])
   expect([disk?.look(), readdirSync(dir), readdirSync(join(dir, 'osd.1'))]).toEqual([before, ['log', 'osd.1'], ['lost+found']])
-  expect(readdirSync(join(dir, 'log'))).toEqual(['notes.txt'])
+  expect(readdirSync(join(dir, 'log'))).toEqual(['notes.txt', 'osd.9.log'])
 })
