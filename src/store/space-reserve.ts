@@ -6,8 +6,8 @@
 // - A running daemon releases at most three quarters of it, and only as needed, since the other program may take what is released. The
 //   rest is for opening LevelDB, which first writes its log into a table.
 // - It grows back as soon as there is space, before the block file may grow again.
-import { isError, reportedElsewhere, SepiolaError } from '../base/mod.ts'
-import type { Disk, Env } from '../env/mod.ts'
+import { isError, reportedElsewhere, SepiolaError, unless } from '../base/mod.ts'
+import type { Disk, DiskFile, Env } from '../env/mod.ts'
 
 const RESERVE_FILE = 'reserve'
 export const MON_RESERVE_BYTES = 4 << 20
@@ -35,6 +35,14 @@ async function reserveSize(disk: Disk, path: string): Promise<number> {
   if (!found?.isLink) return found?.size ?? 0
   await disk.unlink(path)
   return 0
+}
+
+/** Creates the reserve file. An empty file is replaced, and so is a dangling link, which looks like a missing file. */
+async function openEmpty(disk: Disk, path: string): Promise<DiskFile> {
+  const file = await unless(disk.open(path, 'exclusive'), 'EEXIST')
+  if (file) return file
+  await disk.unlink(path)
+  return disk.open(path, 'exclusive')
 }
 
 /** Releases up to `bytes` of the reserve in a directory. @returns how many bytes were released. */
@@ -133,7 +141,7 @@ export class SpaceReserve {
     if (pieces <= 0) return 0
     // Zeros would take no space on a file system that compresses.
     const piece = random.bytes(PIECE_BYTES)
-    const file = await disk.open(path, 'create')
+    const file = await (size > 0 ? disk.open(path, 'create') : openEmpty(disk, path))
     try {
       await file.write(
         size,

@@ -1,5 +1,5 @@
 // The reserve file on a real disk.
-import { linkSync, lstatSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { existsSync, linkSync, lstatSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
@@ -23,4 +23,14 @@ test.each([
   const roomy = { ...disk, space: async () => ({ totalBytes: 2 ** 40, freeBytes: 2 ** 40 }) }
   await new SpaceReserve({ disk: roomy, random }, dir).createInAdvance(1 << 20)
   expect([readFileSync(target, 'utf8'), lstatSync(reserve).size]).toEqual(['mine', 1 << 20])
+})
+
+test('a dangling link named reserve is replaced, and its target is not created', async () => {
+  const dir = mkdtempSync(join(tmpdir(), 'sepiola-reserve-'))
+  onTestFinished(() => rmSync(dir, { recursive: true }))
+  const { disk, random } = createNodeEnv()
+  symlinkSync(join(dir, 'mine'), join(dir, 'reserve'))
+  const roomy = { ...disk, space: async () => ({ totalBytes: 2 ** 40, freeBytes: 2 ** 40 }) }
+  await new SpaceReserve({ disk: roomy, random }, dir).createInAdvance(1 << 20)
+  expect([existsSync(join(dir, 'mine')), lstatSync(join(dir, 'reserve')).size]).toEqual([false, 1 << 20])
 })
