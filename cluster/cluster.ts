@@ -397,7 +397,11 @@ export class Cluster implements AsyncDisposable {
    * @throws SepiolaError EINVAL if the CRUSH location is invalid.
    */
   async addOsd(place: OsdPlace = {}): Promise<string> {
-    const { name } = await addOsd(this.dir, place, this.#command)
+    const known = this.layout.osds.map(({ uuid }) => uuid)
+    const { name, layout } = await addOsd(this.dir, place, this.#command)
+    // A new OSD may have the name of a purged OSD, whose faults an inline runner keeps in memory.
+    const isNew = layout.osds.some(({ id, uuid }) => `osd.${id}` === name && !known.includes(uuid))
+    if (isNew && this.#runner.isInline) await this.#runner.inject(name, {})
     await this.#keepAlive.during(() => this.#runner.start(name))
     return name
   }

@@ -8,7 +8,7 @@ import { prepareForDaemons } from '../../src/datadir/directory-lock.ts'
 import { replaceFile, writeFileDurably } from '../../src/datadir/files.ts'
 import { assertNotInUseElsewhere } from '../../src/datadir/in-use.ts'
 import { type ClusterLayout, daemonsOf, paths } from '../../src/datadir/layout.ts'
-import { disown, lostOwner } from '../../src/datadir/owner-process.ts'
+import { controlUrlOf, disown, lostOwner } from '../../src/datadir/owner-process.ts'
 import { freeSpaceToStart } from '../../src/datadir/reserves.ts'
 import { createNodeEnv, signalTaken, statusOf } from '../../src/env/node/mod.ts'
 import { type Faults, faultTexts, machineFaults, readFaults } from '../faults/injected.ts'
@@ -33,6 +33,11 @@ export function processRunner(dir: string, layout: () => ClusterLayout): Runner 
   const assertApart = (): void => {
     const shared = sharedPid(states())
     if (shared === undefined) return
+    if (controlUrlOf(dir) !== undefined)
+      throw new SepiolaError(
+        'EOPNOTSUPP',
+        `cannot inject faults into a server from the command line: start it with SEPIOLA_CONSOLE_FAULTS=on and use its console, or run its daemons as separate processes with 'sepiola up'`,
+      )
     throw new SepiolaError(
       'EOPNOTSUPP',
       `cannot inject faults: the daemons run inside another program (pid ${shared}). Start them as separate processes with 'sepiola up', 'sepiola test --processes' or { mode: 'processes' }`,

@@ -3,7 +3,7 @@
 
 import { commandWord } from '../../src/env/node/mod.ts'
 import { type Faults, faultTexts } from './injected.ts'
-import type { Partition } from './partitions.ts'
+import { type Partition, separated } from './partitions.ts'
 
 interface FaultKeeper {
   readonly isInline: boolean
@@ -27,4 +27,14 @@ export function faultAdvice(dir: string, runner: FaultKeeper, only?: string): st
   if (groups.flat().some(isWanted))
     lines.push(`the network is still partitioned (${groups.map((group) => group.join('+')).join(' | ')}): ${remedy('heal', 'heal()')}`)
   return lines
+}
+
+/** Returns the faults of each daemon that has any, as the command line names them. A partition is listed with each daemon that it affects. */
+export function faultRows(runner: FaultKeeper): { id: string; faults: string[] }[] {
+  const [faults, groups] = [runner.faults(), runner.partitioned()]
+  return [...new Set([...Object.keys(faults), ...groups.flat()])].flatMap((id) => {
+    const cutOff = groups.flat().filter((other) => separated(groups, id, other))
+    const texts = [...faultTexts(faults[id] ?? {}), ...(cutOff.length > 0 ? [`partitioned from ${cutOff.join('+')}`] : [])]
+    return texts.length > 0 ? [{ id, faults: texts }] : []
+  })
 }

@@ -25,6 +25,7 @@ import type { ClusterOptions } from '../config/options.ts'
 import { assertPorts, DEFAULT_PORT_BASE, freePorts, isFree, portSeries, portsOf } from '../config/ports.ts'
 import { useS3Tls } from '../config/s3-settings.ts'
 import { requestMkfs } from '../daemons/mkfs.ts'
+import { forgetFaults } from '../faults/forget.ts'
 import type { Session } from './session.ts'
 
 export type DaemonRequest = Pick<ClusterOptions, 'osds' | 'mds' | 'rgw' | 'portBase' | 's3Port' | 's3Host'> & {
@@ -152,6 +153,7 @@ function emptyOsdFolder(dir: string, name: string, disk: string | undefined): vo
   assertReplaceable(dir, [name])
   if (disk !== undefined) formatDisk(dir, name, disk)
   emptyDaemonFolder(dir, name)
+  forgetFaults(dir, name)
 }
 
 /**

@@ -15,6 +15,7 @@ import type { MachineRow } from '../../src/mon/types.ts'
 import { nextOsdPort } from '../config/ports.ts'
 import { LEVELS, locationFrom } from '../config/topology.ts'
 import { requestMkfs } from '../daemons/mkfs.ts'
+import { forgetFaults } from '../faults/forget.ts'
 
 /** The disk and the CRUSH location of a new OSD. A host that already has OSDs keeps its location. */
 export interface OsdPlace {
@@ -96,6 +97,7 @@ export async function makeOsd(dir: string, place: OsdPlace, command: AdminComman
   emptyDaemonFolder(dir, name)
   writeDaemonKeyring(dir, name, keyring)
   requestMkfs(dir, name)
+  forgetFaults(dir, name)
   const host = hostOf(before)
   const port = await nextOsdPort(before, host)
   const layout = readLayout(dir)

@@ -2,7 +2,7 @@
 
 import { addAbortListener } from 'node:events'
 import { resolve } from 'node:path'
-import { addedButStopped, assertNotInUseElsewhere, assertStatesKnown } from '../../../cluster/internal.ts'
+import { addedButStopped, assertNotInUseElsewhere, assertStatesKnown, faultRows } from '../../../cluster/internal.ts'
 import {
   addOsd,
   addServer,
@@ -121,6 +121,7 @@ export async function runCluster(argv: readonly string[], globals: Globals, io: 
         io.out(
           `${[row('ID', 'PID', 'STATE'), ...states.map((d) => row(d.name, String(d.pid ?? '-'), d.state, d.isElsewhere ? ELSEWHERE : d.ended))].join('\n')}\n`,
         )
+        if (runner().partitioned().length > 1) io.err("note: the network is partitioned; 'sepiola cluster inject ls' shows how")
       }
       return 0
     }
@@ -301,7 +302,7 @@ async function runInject(
   if (fault !== 's3' && Object.keys(values).length > 0)
     throw new UsageError(`--${Object.keys(values)[0]} applies only to S3 faults; usage: ${usage}`)
   if (id === 'ls' && fault === undefined) {
-    const all = Object.entries(runner.faults()).map(([daemon, faults]) => ({ id: daemon, faults: faultTexts(faults) }))
+    const all = faultRows(runner)
     if (globals.format !== 'plain') io.out(`${JSON.stringify(all, undefined, globals.format === 'json-pretty' ? 2 : 0)}\n`)
     else
       io.out(
