@@ -1,5 +1,6 @@
 // A start's part in applying the setup file. It checks the file before anything changes, and later waits for the gateway that applies it.
 import { existsSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type ClusterLayout, hasCluster, hasJoined, paths, readLayout } from '../../src/datadir/layout.ts'
@@ -7,6 +8,9 @@ import { removeFile } from '../../src/env/node/mod.ts'
 import { type ClusterOptions, invalid } from './options.ts'
 
 const WAIT_MS = 60_000
+
+/** The file with the problems of the setup file, which the gateway writes when it has applied it. */
+export const setupReportOf = (dir: string): string => join(paths.run(dir), 'setup.json')
 
 /** Returns the name of the gateway that applies the setup file, if there is such a file. */
 export function setupGatewayOf(layout: ClusterLayout): string | undefined {
@@ -16,7 +20,7 @@ export function setupGatewayOf(layout: ClusterLayout): string | undefined {
 
 /** A saved file that has become unusable is only reported, by the gateway. @throws SepiolaError EINVAL. */
 export async function checkSetupFile(dir: string, { setup, rgw }: ClusterOptions): Promise<void> {
-  if (existsSync(paths.setupReport(dir))) removeFile(paths.setupReport(dir))
+  if (existsSync(setupReportOf(dir))) removeFile(setupReportOf(dir))
   if (!setup) return
   if ((rgw ?? (hasCluster(dir) ? readLayout(dir).rgws.length : 1)) === 0) throw invalid('a setup file needs an S3 gateway: add --rgw 1')
   const { readSetupFile } = await import('../../src/rgw/gateway/setup/file.ts')
@@ -30,7 +34,7 @@ export async function setupProblems(
   { timeoutMs = WAIT_MS, signal }: ClusterOptions,
 ): Promise<string[]> {
   if (!setupGatewayOf(layout)) return []
-  const report = paths.setupReport(dir)
+  const report = setupReportOf(dir)
   for (const until = performance.now() + timeoutMs; !existsSync(report); await sleep(10))
     if (performance.now() > until || signal?.aborted) return ['the setup file has not been applied yet; S3 requests wait for it']
   return JSON.parse(readFileSync(report, 'utf8')) as string[]

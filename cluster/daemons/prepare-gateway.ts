@@ -2,13 +2,13 @@
 
 import { fromUtf8, type Logger, logUnless, unless } from '../../src/base/mod.ts'
 import { replaceFile } from '../../src/datadir/files.ts'
-import { type ClusterLayout, type DaemonId, paths } from '../../src/datadir/layout.ts'
+import type { ClusterLayout, DaemonId } from '../../src/datadir/layout.ts'
 import type { Rados } from '../../src/librados/mod.ts'
 import type { Store } from '../../src/rgw/mod.ts'
 import { externalKey } from '../../src/rgw/storage/keys/external-key.ts'
 import { adoptExternalKey, canWrapKeys } from '../../src/rgw/storage/keys/master-keys.ts'
 import { noteAppliedKeys } from '../config/applied-keys.ts'
-import { setupGatewayOf } from '../config/setup-file.ts'
+import { setupGatewayOf, setupReportOf } from '../config/setup-file.ts'
 
 interface StartingGateway {
   readonly dir: string
@@ -43,7 +43,7 @@ export async function prepareGateway({ dir, layout, daemon, log }: StartingGatew
     : await applySetupFile(store, rados, accessKeyId, setupFile)
   for (const problem of problems) log.warn({}, problem)
   try {
-    replaceFile(paths.setupReport(dir), JSON.stringify(problems))
+    replaceFile(setupReportOf(dir), JSON.stringify(problems))
   } catch (error) {
     logUnless(error, log, 'cannot report that the setup file has been applied')
   }

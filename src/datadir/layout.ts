@@ -19,7 +19,7 @@
 // A new name must also be listed in contents.ts, or it is never removed.
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
-import { hostPort, isMissingPath, logUnless, parseJsonFile, processLog, SepiolaError, textOf } from '../base/mod.ts'
+import { hostPort, isExpected, isMissingPath, logUnless, parseJsonFile, processLog, SepiolaError, textOf } from '../base/mod.ts'
 import { commandWord, fileError, removeFile } from '../env/node/mod.ts'
 import { readSmallFile } from './copies/small-files.ts'
 import { replaceFile, syncFolder, writeFileDurably } from './files.ts'
@@ -205,10 +205,6 @@ export const paths = {
   /** The exit status of a process that was killed by a signal. */
   ended: (dir: string, daemon: string) => join(dir, 'run', `${daemon}.ended`),
   owner: (dir: string) => join(dir, 'run', 'owner.json'),
-  /** The problems of the setup file, written when the gateway has applied it. */
-  setupReport: (dir: string) => join(dir, 'run', 'setup.json'),
-  /** Exists once a gateway has stored this machine's S3 keys. */
-  appliedKeys: (dir: string) => join(dir, 'run', 's3-keys-applied'),
   partition: (dir: string) => join(dir, 'run', 'partition.json'),
   faults: (dir: string) => join(dir, 'run', 'faults.json'),
   /** The number of times that each S3 fault of a gateway has fired. */
@@ -228,7 +224,16 @@ export const hasCluster = holdsCluster
 /** Whether cluster.json is from a release without metadata servers. Later releases write an empty `mdss` list. */
 export const isBeforeMds = (dir: string): boolean => !('mdss' in (JSON.parse(textOf(readSmallFile(paths.layout(dir)))) as object))
 
-/** Reads cluster.json. @throws SepiolaError ENOENT if there is no cluster, EIO if the file is damaged, EACCES or similar. */
+const newerLayout = (dir: string, version: number): SepiolaError =>
+  new SepiolaError(
+    'EOPNOTSUPP',
+    `${paths.layout(dir)} has format version ${version}, which a newer release has written, but this release supports only version 1: upgrade Sepiola`,
+  )
+
+/**
+ * Reads cluster.json.
+ * @throws SepiolaError ENOENT (there is no cluster), EIO (the file is damaged), EOPNOTSUPP (it is from a newer release), EACCES or similar.
+ */
 export function readLayout(dir: string): ClusterLayout {
   let text: string
   try {
@@ -248,8 +253,8 @@ export function readLayout(dir: string): ClusterLayout {
   try {
     // Releases without metadata servers wrote no `mdss`.
     const layout = { mdss: [], ...(parseJsonFile(text, 'it') as Partial<ClusterLayout>) } as ClusterLayout
-    if (layout.formatVersion !== 1)
-      throw new Error(`it has format version ${String(layout.formatVersion)}, but this release supports only version 1`)
+    if (Number.isInteger(layout.formatVersion) && layout.formatVersion > 1) throw newerLayout(dir, layout.formatVersion)
+    if (layout.formatVersion !== 1) throw new Error(`it has the invalid format version ${String(layout.formatVersion)}`)
     for (const list of ['monHosts', 'mons', 'osds', 'mdss', 'rgws'] as const) {
       if (!Array.isArray(layout[list])) throw new Error(`'${list}' is missing`)
     }
@@ -257,6 +262,7 @@ export function readLayout(dir: string): ClusterLayout {
       throw new Error('the fsid or the S3 access key is missing')
     return { ...layout, monHosts: [...new Set([...layout.monHosts, ...recordedMonHosts(dir)])] }
   } catch (cause) {
+    if (isExpected(cause, 'EOPNOTSUPP')) throw cause
     throw new SepiolaError('EIO', `${paths.layout(dir)} is damaged: ${(cause as Error).message}`, { cause })
   }
 }

@@ -239,7 +239,7 @@ describe('a deliberate change', () => {
 
   test('to a newer format is refused, not reverted', () => {
     replace(edited('"formatVersion": 1', '"formatVersion": 2'))
-    expect(repair).toThrow(/format version 2/)
+    expect(repair).toThrow(/cluster.json has format version 2, .* upgrade Sepiola/)
   })
 
   test('that abandons the creation of the cluster does not bring cluster.json back', () => {
