@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { Cluster } from '../../cluster/mod.ts'
 import { copyPathOf } from '../../src/datadir/copies/names.ts'
 import { hasProgram, program, type RunResult, run } from '../support/program.ts'
+import { runCommandInside } from '../support/run-command.ts'
 import { atLeast } from '../support/size.ts'
 import { whyNoDisk } from '../support/small-disk.ts'
 
@@ -61,6 +62,11 @@ describe.runIf(canBeUser)('for a user other than root', () => {
     const folder = join(dir, daemon)
     for (const [n, path] of pathsIn(folder).entries()) await expectNamed(path, n, 'objectstore', 'fsck', folder)
     expect(await asUser('objectstore', 'fsck', folder)).toMatchObject({ code: 0 })
+  })
+
+  test("root cannot start another user's cluster", async () => {
+    for (const command of [UP, ['service', 'run']])
+      expect((await runCommandInside([...command, '--dir', dir])).stderr).toContain(`sudo -u '#${USER}'`)
   })
 
   test('salvage names every closed file and folder of an OSD', async () => {

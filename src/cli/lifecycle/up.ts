@@ -24,6 +24,7 @@ import { markSupervised } from '../../datadir/owner-process.ts'
 import { isInImage } from '../../datadir/server-folder.ts'
 import { type Globals, parseFlags, wholeNumber } from '../common/globals.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
+import { assertNotRootToStart } from '../common/owner.ts'
 import { dashboardFlags, dashboardOptions } from './dashboard.ts'
 import { assertMayHoldToken, inspectMachines } from './machines.ts'
 import { printReady } from './ready.ts'
@@ -187,6 +188,7 @@ interface ServeOptions extends Pick<MachineFlags, 'detach' | 'restart'> {
 /** Starts the daemons and prints their endpoints. Without --detach, it then supervises them until it is interrupted. */
 export async function serve(start: StartFunction, values: ServeOptions, globals: Globals, io: CliIo): Promise<number> {
   const dir = resolve(globals.dir)
+  assertNotRootToStart(dir)
   if (values.tokenFile !== undefined) assertMayHoldToken(values.tokenFile)
   reportFaults(dir, io)
   const progress = progressLine(io)

@@ -11,6 +11,7 @@ import { webhookArn } from '../../rgw/workers/events/webhooks.ts'
 import { trustAuthorities } from '../common/authorities.ts'
 import type { Globals } from '../common/globals.ts'
 import type { CliIo } from '../common/io.ts'
+import { assertNotRootToStart } from '../common/owner.ts'
 import { inspectMachines } from '../lifecycle/machines.ts'
 import { invitationLines } from '../lifecycle/ready.ts'
 import { asUsage, checkUsage } from '../lifecycle/up.ts'
@@ -88,6 +89,7 @@ export async function serveFolder(
   const settings = serverSettings(parsed, process.env)
   await checkUsage(settings.options)
   await asUsage(() => checkDashboard(settings.options.dashboard))
+  assertNotRootToStart(settings.options.dir)
   settings.warnings.forEach(warn)
   const authorities = trustAuthorities(settings.authorities, warn)
   if (isInImage(process.env)) recordForOtherCommands(settings, report)

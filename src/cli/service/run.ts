@@ -10,6 +10,7 @@ import { assertRunsDaemons, createPrivateFiles } from '../../env/node/mod.ts'
 import { takeNotifier } from '../../env/node/service-manager.ts'
 import type { Globals } from '../common/globals.ts'
 import type { CliIo } from '../common/io.ts'
+import { assertNotRootToStart } from '../common/owner.ts'
 import { parseServiceArguments, type ServiceArguments } from './arguments.ts'
 import { START_SECONDS } from './definition.ts'
 import { installService, printService, uninstallService } from './install.ts'
@@ -29,6 +30,7 @@ async function serve({ dir, waitSeconds, variables, server }: ServiceArguments, 
   const report = (text: string): void => io.err(io.format === 'plain' ? text : JSON.stringify({ message: text }))
   const notify = takeNotifier(report)
   const layout = readLayout(dir)
+  assertNotRootToStart(dir)
   // launchd has no journal, and sends the output to this file.
   new BoundedLog(dir, 'service').options = new Options(layout.options)
   const onWaiting = (why: string): void => {
