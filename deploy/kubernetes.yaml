@@ -70,12 +70,22 @@ spec:
         - name: sepiola
           image: localhost/sepiola:local
           imagePullPolicy: IfNotPresent
+          # With an empty volume, the pod creates a cluster only if no other pod runs a monitor.
           # The pod's name may still resolve to its previous address.
           command:
             - sh
             - -c
             - |
               trap exit TERM
+              has_peer() {
+                getent ahosts sepiola.$(NAMESPACE).svc.cluster.local | grep STREAM | while read -r address _; do
+                  timeout 5 bash -c ': <>"/dev/tcp/$0/6789"' "$address" 2>/dev/null && echo "$address"
+                done | grep -q .
+              }
+              while ! ls /data/sepiola/cluster.json* >/dev/null 2>&1 && has_peer; do
+                echo 'this volume is empty, but the cluster exists: scale sepiola-first to 0, and continue without this machine' >&2
+                sleep 10
+              done
               until getent ahosts $(POD).sepiola.$(NAMESPACE).svc.cluster.local | grep -qwF $(POD_IP); do sleep 1; done
               exec tini -- sepiola "$@"
             - sh
