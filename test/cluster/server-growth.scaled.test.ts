@@ -147,8 +147,8 @@ test.runIf(atLeast('release'))('a server that has lost its first disk returns fr
   await server.stop('SIGKILL')
   rmSync(at('data'), { recursive: true })
 
-  symlinkSync(at('b/sepiola-osd'), at('c/osd.1'))
-  await runCommandInside(['salvage', at('c'), at('out')])
+  const salvaged = await runCommandInside(['salvage', at('b'), at('out')])
+  expect(salvaged).toMatchObject({ code: 3, stderr: expect.stringContaining('only 1 of 2 OSDs were read') })
   expect(readFileSync(at('out/photos/plain'), 'utf8')).toBe('salvaged')
 
   const offline = (line: string) => sepiolaOk(['--dir', at('data'), ...line.split(' ')])

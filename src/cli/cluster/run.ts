@@ -15,6 +15,7 @@ import {
   faultNames,
   faultTexts,
   hasCluster,
+  isAmongOthers,
   parseDaemonId,
   type Runner,
   readLayout,
@@ -51,6 +52,9 @@ const commandOf =
     if (rc < 0) throw RadosError.of(rc, outs)
     return out
   }
+
+const firstDiskNote = (dir: string): string =>
+  `note: the monitor and the keys exist only in ${dir}, so the loss of that disk stops the cluster, even with two copies. Keep a copy of the keys on another disk, as docs/operations/disks.md describes`
 
 function oneDisk(paths: readonly string[] = []): string | undefined {
   if (paths.length > 1) throw new UsageError('--disk can be given only once here: run the command once for each disk')
@@ -164,7 +168,11 @@ export async function runCluster(argv: readonly string[], globals: Globals, io: 
       )
       const place = { ...values, disk: oneDisk(values.disk) }
       return add(
-        async (rados) => (await addOsd(dir, place, commandOf(rados), io.err)).name,
+        async (rados) => {
+          const { name, layout } = await addOsd(dir, place, commandOf(rados), io.err)
+          if (place.disk !== undefined && layout.osds.length === 2 && !isAmongOthers(dir, layout)) io.err(firstDiskNote(dir))
+          return name
+        },
         (rados, name) => awaitFirstReport(commandOf(rados), name),
       )
     }

@@ -2,8 +2,9 @@
 export const salvageUsage = 'usage: sepiola salvage DIR OUT [--client-key FILE]...'
 export const salvageHelp = `${salvageUsage}
 
-Writes the S3 buckets of a stopped server or cluster as plain files. DIR is the server's folder or a data directory. It is never changed, and
-may be damaged or read-only. OUT must be empty or new. A copy of the metadata is kept in the temporary folder (TMPDIR) meanwhile.
+Writes the S3 buckets of a stopped server or cluster as plain files. DIR is the server's folder, a data directory or the path of one disk.
+It is never changed, and may be damaged or read-only.
+OUT must be empty or new. A copy of the metadata is kept in the temporary folder (TMPDIR) meanwhile.
 
   --client-key FILE   decrypt the objects that a client has encrypted with this key (SSE-C); FILE has 32 bytes, or their base64
 

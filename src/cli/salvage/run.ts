@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { basename, dirname, join, resolve, sep } from 'node:path'
 import { fromUtf8, SepiolaError } from '../../base/mod.ts'
 import { daemonContents } from '../../datadir/contents.ts'
+import { DISK_FOLDER } from '../../datadir/disk-links.ts'
 import { readMasterKeys } from '../../datadir/master-keys.ts'
 import { assertReadable } from '../../datadir/permissions.ts'
 import { dataDirectoryIn } from '../../datadir/server-folder.ts'
@@ -152,18 +153,32 @@ export async function runSalvage(argv: readonly string[], io: CliIo): Promise<nu
   })
 }
 
+/** Returns the folders of the daemons of a data directory, or the folder of the OSD on a disk. */
+function storesIn(dir: string): { osds: string[]; monitors: string[] } {
+  const daemons = daemonsWithStores(dir)
+  const folders = (kind: string): string[] => daemons.flatMap((name) => (name.startsWith(kind) ? join(dir, name) : []))
+  if (daemons.length > 0) return { osds: folders('osd.'), monitors: folders('mon.') }
+  const disk = [join(dir, DISK_FOLDER), ...(basename(resolve(dir)) === DISK_FOLDER ? [dir] : [])]
+  return { osds: disk.filter((folder) => existsSync(folder)), monitors: [] }
+}
+
+/** Explains why the OSDs that were read may not have every object of these pools. */
+function whyIncomplete({ map }: Catalog, sources: Sources, pools: readonly string[]): string {
+  const unknown = 'objects that are not listed may be missing, because'
+  if (!map) return `${unknown} no OSD map is left`
+  if (sources.losses.length > 0 || sources.osds.length >= map.osds.length)
+    return `${unknown} no complete copy of ${pools.join(', ')} is here`
+  return `${unknown} only ${sources.osds.length} of ${map.osds.length} OSDs were read: they lack whatever only the others stored in ${pools.join(', ')}, such as writes made while they were down`
+}
+
 async function salvage({ given, out, ofClients }: ReturnType<typeof parse>, io: CliIo): Promise<number> {
   const dir = dataDirectoryIn(given)
   assertReadable(dir, { files: { test: (name) => name === 'master-keys.json' } }, dir)
-  const daemons = daemonsWithStores(dir)
-  const [osds, monitors] = ['osd.', 'mon.'].map((kind) => daemons.flatMap((name) => (name.startsWith(kind) ? join(dir, name) : []))) as [
-    string[],
-    string[],
-  ]
+  const { osds, monitors } = storesIn(dir)
   for (const folder of osds) assertReadable(folder, daemonContents.osd, dir)
   if (!osds.some((folder) => existsSync(join(folder, 'block')))) {
     const advice =
-      osds.length > 0 ? 'the block files hold all data, so restore a backup' : 'name the folder of a server, or a data directory'
+      osds.length > 0 ? 'the block files hold all data, so restore a backup' : 'name the folder of a server, a data directory or a disk'
     throw new SepiolaError('ENOENT', `no OSD with a block file was found in ${given}; ${advice}`)
   }
   await assertUsable(given, [...osds, ...monitors], out)
@@ -199,8 +214,7 @@ async function salvage({ given, out, ofClients }: ReturnType<typeof parse>, io: 
   }
   for (const bucket of buckets.names.values()) output.folder([], [folderOf(bucket)])
 
-  const unknown = `objects that are not listed may be missing, because ${catalog.map ? `no complete copy of ${pools.join(', ')} is here` : 'no OSD map is left'}`
-  const damage = [...(hasLosses ? [...sources.losses, unknown] : []), ...buckets.losses]
+  const damage = [...(hasLosses ? [...sources.losses, whyIncomplete(catalog, sources, pools)] : []), ...buckets.losses]
   for (const reason of damage) output.list(PROBLEM_LIST, { status: 'damage', reason })
   for (const reason of damage.slice(0, PROBLEMS_PRINTED)) io.err(`damage: ${JSON.stringify(reason).slice(1, -1)}`)
   await output.finish()
