@@ -38,7 +38,7 @@ import { type InlineListeners, inlineRunner, isInlineRunner } from './daemons/in
 import { processRunner } from './daemons/process-runner.ts'
 import { type Runner, stopAll } from './daemons/runner.ts'
 import { noticeOf } from './daemons/server-notice.ts'
-import { checkDashboard, chooseSettings, type DashboardAccess } from './dashboard/settings.ts'
+import { checkDashboard, chooseSettings, type DashboardAccess, discardDamagedSettings } from './dashboard/settings.ts'
 import { launchDashboard, type RunningDashboard } from './dashboard/start.ts'
 import { type Variables, variablesOf } from './environment.ts'
 import { faultAdvice } from './faults/advice.ts'
@@ -146,7 +146,7 @@ export class Cluster implements AsyncDisposable {
    * start), ETIMEDOUT.
    */
   static async start(given: ClusterOptions = {}): Promise<Cluster> {
-    const options = withoutNulls(checkClusterOptions(given))
+    const options = withoutNulls(checkClusterOptions(given ?? {}))
     try {
       return await Cluster.#attempt(options)
     } catch (error) {
@@ -240,6 +240,7 @@ export class Cluster implements AsyncDisposable {
     if (!dashboard) return
     const served = { dir: this.dir, runner: this.#runner, layout: this.#layout, log, started }
     try {
+      if (noticeOf(options)) discardDamagedSettings(this.dir, onWarning)
       this.#dashboard = await launchDashboard(served, await chooseSettings(this.dir, this.layout, dashboard === true ? {} : dashboard))
     } catch (error) {
       if (dashboard !== true) throw error

@@ -3,7 +3,9 @@
 import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { isIP } from 'node:net'
-import { checkOptions, hostPort, parseJsonFile, randomSecret, SepiolaError } from '../../src/base/mod.ts'
+import { checkOptions, hostPort, jsonOrUndefined, parseJsonFile, randomSecret, SepiolaError } from '../../src/base/mod.ts'
+import { unlessLost } from '../../src/datadir/bad-sector.ts'
+import { removeWithCopy } from '../../src/datadir/copies/copy-file.ts'
 import { readSmallFile } from '../../src/datadir/copies/small-files.ts'
 import { type ClusterLayout, paths } from '../../src/datadir/layout.ts'
 import { fileError } from '../../src/env/node/mod.ts'
@@ -69,6 +71,14 @@ export function readSettings(dir: string): DashboardSettings {
       { cause },
     )
   }
+}
+
+/** Removes settings that are damaged together with their copy. A server calls this, because its flags and variables supply them again. */
+export function discardDamagedSettings(dir: string, warn: (text: string) => void): void {
+  const path = paths.dashboard(dir)
+  if (!existsSync(path) || jsonOrUndefined(unlessLost(() => readSmallFile(path).toString()) ?? '')) return
+  removeWithCopy(path)
+  warn(`${path} was damaged, and has been reset: the console may have a new port`)
 }
 
 /**

@@ -2,7 +2,8 @@
 // `join` without flags finishes a join that has failed or was interrupted.
 import { existsSync, readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { parseJsonFile } from '../../src/base/mod.ts'
+import { jsonOrUndefined, SepiolaError } from '../../src/base/mod.ts'
+import { unlessLost } from '../../src/datadir/bad-sector.ts'
 import { hasCluster, paths } from '../../src/datadir/layout.ts'
 import { commandWord } from '../../src/env/node/mod.ts'
 import type { ClusterOptions } from '../config/options.ts'
@@ -28,7 +29,9 @@ export function unfinishedJoinOf({ mons, disks, portBase, memoryBytes }: Cluster
 export function readUnfinishedJoin(dir: string): UnfinishedJoin | undefined {
   const path = paths.joining(dir)
   if (!hasCluster(dir) || !existsSync(path)) return undefined
-  return (parseJsonFile(readFileSync(path, 'utf8'), path) as { request?: UnfinishedJoin }).request
+  const stored = jsonOrUndefined(unlessLost(() => readFileSync(path, 'utf8')) ?? '') as { request?: UnfinishedJoin } | null | undefined
+  if (stored) return stored.request
+  throw new SepiolaError('EIO', `${path} is damaged: delete it, then repeat 'sepiola join' with the flags of the unfinished join`)
 }
 
 /** Fills in the options that the repeated command omits. */

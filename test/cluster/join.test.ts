@@ -1,6 +1,6 @@
 // `sepiola join` and `leave` on loopback, with an in-process first machine: failures, repeated runs and shutdowns.
 import { once } from 'node:events'
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -145,6 +145,11 @@ test('`join` without flags gives an interrupted join its disk and its monitor, a
   await exited(child)
   expect((await sepiola(['up', ...dir, '--detach'])).stderr).toContain("this machine's join is unfinished")
   await sepiolaOk(['down', ...dir])
+
+  const request = readFileSync(at('resumed/joining.json'))
+  writeFileSync(at('resumed/joining.json'), request.subarray(0, 20))
+  expect((await typed(`join ${dir.join(' ')}`)).said).toContain("joining.json is damaged: delete it, then repeat 'sepiola join'")
+  writeFileSync(at('resumed/joining.json'), request)
 
   await sepiolaOk(['join', ...dir, '--detach'])
   expect(await sepiolaOk(['cluster', 'ls', ...dir])).toMatch(/mon\.two-a +\d+ +running\nosd\.1 +\d+ +running/)

@@ -339,6 +339,8 @@ test('a cluster option that is null counts as absent', async () => {
   await using cluster = await api.Cluster.start({ ...Object.fromEntries(keys.map((key) => [key, null])), osds: 1 })
   expect(keys).toContain('buckets')
   expect(cluster.startedHealth).toBe('HEALTH_OK')
+  await using plain = await api.Cluster.start(null)
+  expect(plain.startedHealth).toBe('HEALTH_OK')
 })
 
 test('a result can be passed on whole as options, but a part of it is still unknown', async () => {

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { S3 } from '@aws-sdk/client-s3'
 import { afterEach, beforeEach, expect, test } from 'vitest'
+import { copyPathOf } from '../../src/datadir/copies/names.ts'
 import { createNodeEnv } from '../../src/env/node/mod.ts'
 import { openBlockStore } from '../../src/store/mod.ts'
 import { makeCertificates } from '../support/certificates.ts'
@@ -68,6 +69,15 @@ test('after a loss of records, the root user gets its key back, and the setup fi
   }
   await using server = await start()
   expect(await seeded(server.API)).toBe('seeded')
+})
+
+test('a server starts without its console settings and their copy, and names the way to inject faults', async () => {
+  await (await runServer(at('data'), {})).stop()
+  const settings = at('data/.sepiola/dashboard.json')
+  for (const path of [settings, copyPathOf(settings)]) writeDeep(path, '{"ho')
+  await using server = await runServer(at('data'), {})
+  expect([(await fetch(server.WebUI)).status, server.errors()]).toEqual([200, expect.stringContaining('dashboard.json was damaged')])
+  expect((await sepiola(['cluster', 'pause', 'osd.0', '--dir', at('data')])).stderr).toContain('SEPIOLA_CONSOLE_FAULTS=on')
 })
 
 test('an invalid setup file stops the start before a store exists', async () => {
