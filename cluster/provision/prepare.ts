@@ -62,8 +62,8 @@ export async function checkWords(asked: ClusterOptions): Promise<void> {
   if (asked.machine && asked.host !== undefined) checkHostText(asked.host)
   if (typeof asked.machine === 'string') checkMachineName(asked.machine)
   if (asked.disks) checkDisks(asked)
-  const { s3Host, s3Region, s3Domains } = asked
-  await checkS3({ s3Host, s3Region, s3Domains })
+  const { s3Host, s3Region, s3Domains, accessKey, secretKey, buckets } = asked
+  await checkS3({ s3Host, s3Region, s3Domains, accessKey, secretKey, buckets })
 }
 
 /**

@@ -264,7 +264,8 @@ describe('bad input', () => {
     ['size above OSDs', ['up', '--osds', '1', '--size', '3', '--port-base', '0', '--s3-port', '0'], 1, /size 3 need at least 3 OSDs/],
     ['no cluster', ['status'], 1, /no cluster in/],
     ['bad daemon', ['cluster', 'kill', 'foo'], 2, /invalid daemon name/],
-    ['one key of two', ['up', '--access-key', 'A', '--port-base', '0', '--s3-port', '0'], 1, /specify both or neither/],
+    ['one key of two', ['up', '--access-key', 'A', '--port-base', '0', '--s3-port', '0'], 2, /--access-key and --secret-key/],
+    ['bad bucket', ['up', '--bucket', 'A', '--port-base', '0', '--s3-port', '0'], 2, /invalid bucket name/],
     ['mon without keyring', ['--mon', '127.0.0.1:1', 'status'], 2, /--keyring/],
   ]
   let dir: string

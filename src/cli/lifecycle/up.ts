@@ -110,6 +110,8 @@ export async function runUp(argv: readonly string[], globals: Globals, io: CliIo
     throw new UsageError(`invalid value '${store}' for --store: expected block or memory`)
   if (values.topology !== undefined && values.osds !== undefined)
     throw new UsageError('--osds cannot be used with --topology, which defines the OSDs')
+  if ((values['access-key'] === undefined) !== (values['secret-key'] === undefined))
+    throw new UsageError('--access-key and --secret-key must be used together')
   const dashboard = dashboardOptions(values)
   if (dashboard && values['no-dashboard']) throw new UsageError('--no-dashboard cannot be used with other dashboard options')
   const dir = resolve(globals.dir)
