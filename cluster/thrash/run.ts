@@ -51,8 +51,8 @@ const PG_NUM = 16
 const SETTLE_MS = 300_000
 
 /**
- * Runs random faults and verified workloads against a running cluster. The faults are always cleared afterwards. The test pool is deleted
- * after a completed run.
+ * Runs random faults and verified workloads against a running cluster. The faults are always cleared afterwards. The test pool and the test
+ * bucket are deleted after a completed run.
  */
 export async function thrash(options: ThrashOptions): Promise<ThrashVerdict> {
   checkOptions(options, { dir: 'string', layout: 'object', seconds: 'number', seed: 'number', onProgress: 'function', signal: 'signal' })
@@ -120,6 +120,7 @@ export async function thrash(options: ThrashOptions): Promise<ThrashVerdict> {
     }
     for (let n = 0; n < FIXED_OBJECTS; n++) await readFixed(stats, io, n)
     s3Checked = (await s3?.check()) ?? 0
+    await s3?.end()
     await admin.deletePool(run)
   } finally {
     thrasher.stopped = stopped = shared.stopped = true

@@ -180,7 +180,19 @@ export class S3Work {
         )
     }
     for (const key of listed) if (!this.#keys.has(key)) this.#stats.violation(`s3 ${key} is listed, but it was never written`)
-    this.#client.close()
     return checked
+  }
+
+  /** Deletes the bucket with its objects. */
+  async end(): Promise<void> {
+    const objects = [...this.#keys].flatMap(([key, hash]) => (hash === null ? [] : `/${this.#bucket}/${key}`))
+    for (const path of [...objects, `/${this.#bucket}`]) {
+      const answer = await this.#client.ask('DELETE', path)
+      // A 404 can follow an attempt whose response was lost.
+      if (answer?.status === 204 || answer?.status === 404) continue
+      processLog.warn({ status: answer?.status }, `cannot delete the bucket ${this.#bucket}`)
+      break
+    }
+    this.#client.close()
   }
 }

@@ -29,6 +29,7 @@ test(
     expect(verdict.faults.length).toBeGreaterThan(seconds / 12)
     expect(verdict.histories_checked).toBeGreaterThan(0)
     expect(verdict.s3_objects_checked).toBeGreaterThan(0)
+    expect(await cluster.json('bucket', 'list')).toEqual([])
     // No client was served in plain text meanwhile.
     const { rgws, ...layout } = JSON.parse(readFileSync(join(cluster.dir, 'cluster.json'), 'utf8'))
     expect([layout.tls, rgws.length]).toEqual([true, 1])
