@@ -14,13 +14,14 @@ function sample(trials: Trial[]): Trial[] {
   return [...new Set([...leased, ...trials])].slice(0, TRIALS)
 }
 
-test.skipIf(!canSweep).each(['stopped', 'killed'] as const)(
+test.skipIf(!canSweep).for(['stopped', 'killed'] as const)(
   'damage to a server that was %s costs only the objects that it touched',
   { timeout: 60_000 + TRIALS * 90_000 },
-  async (ending) => {
+  async (ending, { signal }) => {
     const results = await sweep({
       program,
       ending,
+      signal,
       seed: 1,
       sectors: 50,
       select: (trials, random) => sample(random.shuffle(trials)),

@@ -25,6 +25,7 @@ export interface Reply {
 export class Server {
   readonly dir: string
   readonly #program: string
+  readonly #signal: AbortSignal | undefined
   /** Variables for the server and for every command. */
   env: NodeJS.ProcessEnv = {}
   /** The standard error of the last start. */
@@ -32,7 +33,10 @@ export class Server {
   #child: ReturnType<typeof spawn> | undefined
   #endpoint = ''
 
-  constructor(program: string, dir: string) {
+  /** @param signal kills the server, and makes later starts fail. */
+  constructor(program: string, dir: string, signal?: AbortSignal) {
+    this.#signal = signal
+    signal?.addEventListener('abort', () => this.#child?.kill('SIGKILL'))
     this.#program = program
     this.dir = dir
   }
@@ -42,6 +46,7 @@ export class Server {
 
   /** @returns false if the server exits, or does not become ready. */
   async start(): Promise<boolean> {
+    this.#signal?.throwIfAborted()
     const variables = { MINIO_ROOT_USER: ROOT.accessKeyId, MINIO_ROOT_PASSWORD: ROOT.secretAccessKey, MINIO_BROWSER: 'off' }
     const args = [this.#program, 'server', this.dir, '--address', '127.0.0.1:0', '--json']
     const child = spawn(process.execPath, args, { env: { ...process.env, ...variables, ...this.env } })

@@ -18,14 +18,15 @@ export interface SweepOptions {
   /** Selects from the planned trials. */
   readonly select: (trials: Trial[], random: SimRandom) => Trial[]
   readonly onResult?: (result: Trial & Outcome) => void
+  readonly signal?: AbortSignal
 }
 
 export const describeTrial = ({ file, how, offset }: Trial): string => `${file} ${how}${how === 'deleted' ? '' : ` at ${offset}`}`
 
-export async function sweep({ program, ending, seed, sectors, select, onResult }: SweepOptions): Promise<(Trial & Outcome)[]> {
+export async function sweep({ program, ending, seed, sectors, select, onResult, signal }: SweepOptions): Promise<(Trial & Outcome)[]> {
   const work = mkdtempSync(join(tmpdir(), 'sepiola-damage-'))
   const [dir, original, library] = ['data', 'original', 'unreadable.so'].map((name) => join(work, name)) as [string, string, string]
-  const server = new Server(program, dir)
+  const server = new Server(program, dir, signal)
   const random = new SimRandom(seed, ending)
   try {
     execFileSync('cc', ['-O2', '-shared', '-fPIC', '-o', library, join(import.meta.dirname, 'unreadable.c'), '-ldl'])
