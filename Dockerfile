@@ -12,8 +12,8 @@ RUN npm ci --ignore-scripts && node scripts/build.ts --no-types && npm pack --ig
   && npm install --global --prefix /opt/sepiola --no-audit --no-fund ./sepiola-*.tgz \
   && node scripts/build/mc.ts /opt/sepiola/lib/node_modules/sepiola/mc.mjs
 # A first start caches the compiled code, so that a server in a new container starts faster.
-# The cache serves only the user root, and the CPU type that built the image.
-RUN timeout 3 /opt/sepiola/bin/sepiola server /tmp/first --address 127.0.0.1:0 --quiet || true
+# The cache serves only the user root, and the CPU type that built the image. The status 124 means that the server ran until the timeout.
+RUN timeout 3 /opt/sepiola/bin/sepiola server /tmp/first --address 127.0.0.1:0 --quiet || [ $? = 124 ]
 
 FROM $BASE
 RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates curl tini && rm -rf /var/lib/apt/lists/* \
