@@ -1,5 +1,6 @@
 // Refuses a data directory whose stores come from different points in time or from different clusters, before anything is written to it.
 // Damage is not its subject: a store that cannot be read gives no verdict, and its daemon repairs or reports it.
+
 import { existsSync } from 'node:fs'
 import { basename } from 'node:path'
 import { isMissingPath, logUnless, processLog, SepiolaError } from '../../src/base/mod.ts'
@@ -7,6 +8,7 @@ import { daemonState, isAlive } from '../../src/datadir/daemon-state.ts'
 import { whyDiskMissing } from '../../src/datadir/disks.ts'
 import { osdIdentity } from '../../src/datadir/folder-ownership.ts'
 import { type ClusterLayout, daemonsOf, paths } from '../../src/datadir/layout.ts'
+import { isDenied } from '../../src/datadir/permissions.ts'
 import { MixedFiles } from '../../src/env/mod.ts'
 import { onTrial } from '../../src/env/node/trial.ts'
 import { type MonitorPeek, peekMonitor } from '../../src/mon/store/peek.ts'
@@ -38,7 +40,7 @@ async function examine(dir: string, layout: ClusterLayout, name: string): Promis
     return other === undefined ? { folder, epoch, upThru } : foreign(other)
   } catch (error) {
     if (error instanceof MixedFiles) return { folder, evidence: error.evidence }
-    logUnless(error, processLog, `cannot examine the store of ${name}`, isMissingPath, 'EBUSY')
+    logUnless(error, processLog, `cannot examine the store of ${name}`, isMissingPath, isDenied, 'EBUSY')
     return { folder }
   }
 }

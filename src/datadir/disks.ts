@@ -1,6 +1,7 @@
 // The disks of a data directory's OSDs: what a path holds, whether an OSD's disk is present, and linking an OSD to a disk.
 //
 // A disk is identified by the osd.json and the ownership mark in its OSD folder, never by its path.
+
 import { existsSync, lstatSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { isMissingPath, logUnless, processLog, SepiolaError } from '../base/mod.ts'
@@ -20,6 +21,7 @@ import {
   whyNoFolder,
 } from './folder-ownership.ts'
 import { type ClusterLayout, paths, readLayout } from './layout.ts'
+import { isDenied } from './permissions.ts'
 
 type Osd = ClusterLayout['osds'][number]
 
@@ -84,7 +86,7 @@ function isEmptyOrUnreadable(folder: string): boolean {
   try {
     return entriesOf(folder).length === 0
   } catch (error) {
-    logUnless(error, processLog, `cannot list ${folder}`, isMissingPath)
+    logUnless(error, processLog, `cannot list ${folder}`, isMissingPath, isDenied)
     return true
   }
 }

@@ -5,6 +5,7 @@
 // - A folder is used in place. A user's link or a mount point is never replaced.
 //
 // The fsid cannot be the mark: a restore changes it, a joining machine does not know it yet, and clusters from one snapshot share it.
+
 import { randomUUID } from 'node:crypto'
 import { existsSync, lstatSync, readlinkSync, statSync } from 'node:fs'
 import { basename, dirname, join, relative, sep } from 'node:path'
@@ -18,6 +19,7 @@ import { linkedDisk, linkTarget, unlinkDisk } from './disk-links.ts'
 import { isUnmounted } from './disk-records.ts'
 import { makeFolderDurably, makePrivateFolder, replaceFile, writeFileDurably } from './files.ts'
 import { type ClusterLayout, type DaemonKind, daemonsOf, hasCluster, parseDaemonId, paths, readLayout } from './layout.ts'
+import { isDenied } from './permissions.ts'
 
 const NAMES_SHOWN = 5
 const WELL_FORMED_MARK = /^[0-9a-f-]{36}( [\w.-]{1,68})?$/
@@ -33,7 +35,7 @@ export function readMark(folder: string): string {
   try {
     return storedMark(folder)
   } catch (error) {
-    logUnless(error, processLog, `cannot read ${join(folder, MARK)}`)
+    logUnless(error, processLog, `cannot read ${join(folder, MARK)}`, isDenied)
     return ''
   }
 }
@@ -72,7 +74,7 @@ export function osdIdentity(folder: string): OsdIdentity | undefined {
   try {
     return JSON.parse(readSmallFile(join(folder, 'osd.json')).toString()) as OsdIdentity
   } catch (error) {
-    return logUnless(error, processLog, `cannot read osd.json in ${folder}`, isMissingPath)
+    return logUnless(error, processLog, `cannot read osd.json in ${folder}`, isMissingPath, isDenied)
   }
 }
 
@@ -233,7 +235,7 @@ export function makeContentsPrivate(dir: string): void {
       restrict(found)
     } catch (error) {
       // The disk fails, which the daemon reports when it starts. The other daemons can start without it.
-      logUnless(error, processLog, `cannot make ${folder} private`, isMissingPath)
+      logUnless(error, processLog, `cannot make ${folder} private`, isMissingPath, isDenied)
     }
   }
 }

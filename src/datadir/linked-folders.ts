@@ -1,6 +1,7 @@
 // Protects symlinked daemon data from being used by two data directories. A copy of a directory has the same id and the same links as the
 // original. A daemon's folder that is a link, or whose store or block file is a link, therefore records the directory from which the daemon
 // last started. Another directory may use the data only when that directory no longer links to it.
+
 import { lstatSync, realpathSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { isMissingPath, logUnless, processLog, SepiolaError } from '../base/mod.ts'
@@ -10,6 +11,7 @@ import { isSameFile } from './disk-links.ts'
 import { replaceFile } from './files.ts'
 import { daemonFoldersIn, hasMark, readMark, whyNoFolder } from './folder-ownership.ts'
 import { hasCluster, paths } from './layout.ts'
+import { isDenied } from './permissions.ts'
 
 const isLink = (path: string): boolean => lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true
 
@@ -26,7 +28,7 @@ function readHome(folder: string): string {
   try {
     return readSmallFile(join(folder, HOME)).toString().replace(/\n$/, '')
   } catch (error) {
-    logUnless(error, processLog, `cannot read ${join(folder, HOME)}`, isMissingPath)
+    logUnless(error, processLog, `cannot read ${join(folder, HOME)}`, isMissingPath, isDenied)
     return ''
   }
 }

@@ -1,12 +1,16 @@
 // Checks that this process may use the files of a data directory. LevelDB opens its tables only when it reads them, and many checks of a
 // folder cannot tell a closed file from a missing file. Without this check, a wrong owner would show late, and look like damage.
 import { accessSync, constants } from 'node:fs'
+import { isExpected } from '../base/mod.ts'
 import { type FolderContents, fileError, surveyFolder } from '../env/node/mod.ts'
 
 const { R_OK, W_OK, X_OK } = constants
 const FULL_ACCESS = R_OK | W_OK | X_OK
 /** Other errors, such as a missing folder or a failing disk, are left to the code that opens the files. */
 const OBSTACLES = ['EACCES', 'EPERM', 'EROFS', 'ENOTCONN', 'ESTALE']
+
+/** Whether access was denied. `assertPermitted` reports that with its remedy when the daemon starts, so earlier steps need not log it. */
+export const isDenied = (error: unknown): boolean => isExpected(error, 'EACCES')
 
 /**
  * Checks that the folders are writable and that the files are readable.

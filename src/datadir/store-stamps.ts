@@ -1,11 +1,13 @@
 // run/stores: the identities that the files of the stores had at the last start. It shows cheaply whether another program has replaced any
 // of them since. A wrong answer costs only time: the daemons check their own stores too.
+
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { isMissingPath, logUnless, processLog } from '../base/mod.ts'
 import { entriesOf } from '../env/node/mod.ts'
 import { replaceFile } from './files.ts'
 import { type ClusterLayout, daemonsOf, paths } from './layout.ts'
+import { isDenied } from './permissions.ts'
 
 const fileOf = (dir: string): string => join(paths.run(dir), 'stores')
 const statOf = (path: string) => statSync(path, { bigint: true, throwIfNoEntry: false })
@@ -42,7 +44,7 @@ export function mayBeReplaced(dir: string, layout: ClusterLayout): boolean {
   try {
     return readFileSync(fileOf(dir), 'utf8') !== stampsOf(dir, layout) || layout.osds.some(({ id }) => isBlockFileTouched(dir, `osd.${id}`))
   } catch (error) {
-    logUnless(error, processLog, `cannot compare the stores with ${fileOf(dir)}`, isMissingPath)
+    logUnless(error, processLog, `cannot compare the stores with ${fileOf(dir)}`, isMissingPath, isDenied)
     return true
   }
 }

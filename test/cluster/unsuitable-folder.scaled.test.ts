@@ -113,6 +113,12 @@ describe.runIf(canBeUser)('for a user other than root', () => {
       expect.stringMatching(/keyring is owned by user 0.*start it with 'sepiola server /s),
     ])
     expect(stderr).toContain('sepiola: the S3 gateway could not start')
+
+    chownSync(join(folder, '.sepiola', 'rgw.a', 'keyring'), USER, USER)
+    chmodSync(join(folder, '.sepiola', 'osd.0'), 0)
+    const closed = await asUser('server', folder, '--address', '127.0.0.1:0')
+    expect(closed.stderr).toContain('osd.0 has the mode 0000')
+    expect(closed.stderr).not.toMatch(/^warning: .*EACCES/m)
   })
 })
 

@@ -43,7 +43,8 @@ export function readCopy(path: string): Copy | undefined {
     const isInPlace = identity === identityOf(statSync(copyPathOf(path), { bigint: true }))
     return { content: body.subarray(end + 1), original: isInPlace ? original : undefined }
   } catch (error) {
-    return logUnless(error, processLog, `cannot read the copy of ${path}`, isMissingPath)
+    // A start reports a denied access, with its remedy.
+    return logUnless(error, processLog, `cannot read the copy of ${path}`, isMissingPath, 'EACCES')
   }
 }
 
