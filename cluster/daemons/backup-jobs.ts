@@ -1,6 +1,5 @@
 // Runs each job of a backup schedule in a process of its own, so that a job can neither stall the daemons nor end them. The process is
 // `sepiola daemon backup` (backup-main.ts).
-import type { ChildProcess } from 'node:child_process'
 import type { Logger } from '../../src/base/mod.ts'
 import { BACKUP } from '../../src/datadir/layout.ts'
 import type { TimerHandle, Timers } from '../../src/env/mod.ts'
@@ -17,6 +16,8 @@ const STALLED: Outcome = {
   error: "the job made no progress for an hour, and was ended; check the target and 'sepiola status'",
 }
 const OUTPUT_CHARS_MAX = 16 << 10
+
+type ChildProcess = ReturnType<typeof startAttached>
 
 /** `key` is in base64. */
 export type ToJob = { readonly job: Job; readonly key: string } | { readonly leaseMs: number } | { readonly stop: true }

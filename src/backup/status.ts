@@ -1,6 +1,7 @@
 // The result of the latest backup to each repository, and the schedules. The monitors store both, so the dashboard can show them without
 // the passphrase.
 import { errorCodeOf, fromUtf8, isoStamp, jsonOrUndefined, SepiolaError } from '../base/mod.ts'
+import { shellWord } from '../base/text/shell-word.ts'
 import type { Rados } from '../librados/mod.ts'
 import { s3PlaceOf } from '../mon/core/backups/settings.ts'
 import type { ScheduleChange, ScheduleRow } from '../mon/types.ts'
@@ -30,7 +31,7 @@ const damagedStatus = (key: string): BackupStatus => ({
   target: '',
   state: 'failed',
   attempted: '',
-  error: `the config key ${key} is damaged; the next backup to its repository replaces it, and 'sepiola config-key rm ${key}' removes it`,
+  error: `the config key ${key} is damaged; the next backup to its repository replaces it, and 'sepiola config-key rm ${shellWord(key)}' removes it`,
 })
 
 export async function updateStatus(rados: Rados, change: BackupStatus): Promise<void> {

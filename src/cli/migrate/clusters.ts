@@ -95,7 +95,7 @@ async function connect(path: string, name: string | undefined, { connectTimeoutM
   }
 }
 
-/** Says so while the cluster of a data directory is stopped. @throws SepiolaError ESHUTDOWN if it has been removed. */
+/** Reports that the cluster of a data directory has stopped. @throws SepiolaError ESHUTDOWN if it has been removed. */
 async function watch(path: string, rados: Rados, io: CliIo, over: AbortSignal): Promise<void> {
   const dir = dataDirectoryIn(path)
   // The migration handles an interrupt itself.
