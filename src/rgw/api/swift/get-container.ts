@@ -107,7 +107,8 @@ export const getContainer: SwiftOperation = async (call) => {
     delimiter: query.delimiter || undefined,
     'max-keys': String(query.limit),
   }
-  const bucket = await enter(call, 's3:ListBucket', { query: asked })
+  const cached = await enter(call, 's3:ListBucket', { query: asked })
+  const bucket = call.query.has('versions') ? await call.store.objects.forVersions(cached) : cached
   // `swift delete --all` always requests versions. In an unversioned bucket, the objects are the only versions.
   const hasVersions = call.query.has('versions') && bucket.versioning !== ''
   if (hasVersions) await enter(call, 's3:ListBucketVersions', { query: asked })

@@ -1,6 +1,7 @@
 // Swift's object expiry, its three kinds of versioning, and headers that clients repeat.
 import { expect, test } from 'vitest'
 import { createNodeEnv } from '../../../../src/env/node/mod.ts'
+import { openTestStore } from '../harness.ts'
 import { tester } from '../owners/tester.ts'
 import { bobId, status, swiftGateway, text } from './harness.ts'
 
@@ -184,4 +185,12 @@ test('segments, copies and bulk deletions have records in the access log', async
     `${tester.uid} SWIFT.COPY.OBJECT_PUT copy -`,
     `${tester.uid} BATCH.DELETE.OBJECT copy -`,
   ])
+})
+
+test('a listing of versions sees at once that another gateway has enabled versioning', async () => {
+  await fill('elsewhere', { a: 'first' })
+  const other = await openTestStore(fixture().rados)
+  await other.objects.remove(await other.buckets.setVersioning('elsewhere', 'Enabled'), 'a')
+  await other.stop()
+  expect(JSON.parse(await text(owner('GET elsewhere?versions&format=json')))).toHaveLength(2)
 })
