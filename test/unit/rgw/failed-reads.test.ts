@@ -1,5 +1,7 @@
 // Every way of reading an object records every kind of missing data, under the name of the object that was read.
 import { expect, test } from 'vitest'
+import { StalledError } from '../../../src/librados/objecter/stalls.ts'
+import { errorResponse } from '../../../src/rgw/http/server/handler.ts'
 import { lossOf, lossRecords } from '../../../src/rgw/storage/buckets/losses.ts'
 import { swiftGateway } from './swift/harness.ts'
 import { askSigned, sendSigned } from './wire.ts'
@@ -59,4 +61,11 @@ test.each(cases)('the reader $reader records a missing $loss', async ({ reader, 
   const recorded = async () =>
     (await Array.fromAsync(lossRecords(store.context).list(), lossOf)).filter((record) => record?.bucketId === id)
   await expect.poll(recorded).toMatchObject([{ key: 'source', kind: loss === 'key' ? 'key' : 'data' }])
+})
+
+test('the error of a stalled change warns that it may still be applied', () => {
+  const bodyOf = (method: string): string =>
+    String(errorResponse(new StalledError('osd.0 is down'), { id: '1', method, url: '/photos/a' }).body)
+  expect(bodyOf('PUT')).toContain('may still be applied')
+  expect(bodyOf('GET')).not.toContain('may still be applied')
 })

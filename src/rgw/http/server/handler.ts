@@ -1,6 +1,6 @@
 // The interface between the HTTP server and the gateway, and the response to a request that has failed.
 import { plainBucketName } from '../../access/accounts.ts'
-import { s3ErrorOf } from '../../common/errors.ts'
+import { isStalled, s3ErrorOf } from '../../common/errors.ts'
 import type { WireRequest } from '../request.ts'
 import type { S3Response } from '../response.ts'
 import { xmlDocument } from '../xml/mod.ts'
@@ -22,9 +22,11 @@ export function errorResponse(error: unknown, wire: Pick<WireRequest, 'id' | 'me
   if (wire.method === 'HEAD' || status === 304) return { status, headers }
   const named = fields['BucketName'] === undefined ? {} : { BucketName: plainBucketName(fields['BucketName']) }
   const resource = wire.url.split('?')[0] ?? ''
+  // The OSD may already have the write, and nothing can recall it.
+  const doubt = wire.method !== 'GET' && isStalled(error) ? ' The change may still be applied later.' : ''
   const body = xmlDocument(
     'Error',
-    { Code: code, Message: message, ...fields, ...named, Resource: resource, RequestId: wire.id, HostId: wire.id },
+    { Code: code, Message: message + doubt, ...fields, ...named, Resource: resource, RequestId: wire.id, HostId: wire.id },
     '',
   )
   return {
