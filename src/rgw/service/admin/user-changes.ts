@@ -4,7 +4,7 @@ import { ownerOf } from '../../access/accounts.ts'
 import { managedPolicy } from '../../access/policies/built-in.ts'
 import { parseOpMask } from '../../storage/identities/op-mask.ts'
 import { checkPath, invalid } from '../../storage/identities/records.ts'
-import { checkProfile, type User, type UserChange } from '../../storage/identities/users.ts'
+import { checkProfile, type User, type UserChange, type UserCheck } from '../../storage/identities/users.ts'
 import type { Store } from '../store.ts'
 import { type BulkOptions, removeBucket, transferBucket } from './buckets.ts'
 import { AdminError } from './errors.ts'
@@ -59,12 +59,19 @@ export async function createUser(store: Store, { caps, ...given }: NewUser): Pro
 }
 
 /** Changes the given settings. A user that joins an account passes its buckets to it. @throws SepiolaError ENOENT, EEXIST, EINVAL. */
-export async function modifyUser(store: Store, uid: string, settings: UserSettings, work: BulkOptions = {}): Promise<User> {
+export async function modifyUser(
+  store: Store,
+  uid: string,
+  settings: UserSettings,
+  work: BulkOptions = {},
+  check?: UserCheck,
+): Promise<User> {
   const change = Object.fromEntries(Object.entries(fieldsOf(settings)).filter(([, value]) => value !== undefined))
   const { accountId } = settings
   checkProfile(settings)
   await checkPlacement(store, settings)
   const user = await store.users.update(uid, async (before) => {
+    check?.(before)
     if (accountId !== undefined && before.accountId === undefined) await checkCanJoin(store, before)
     return { ...before, ...change }
   })
@@ -77,8 +84,8 @@ export async function modifyUser(store: Store, uid: string, settings: UserSettin
 async function checkCanJoin(store: Store, user: User): Promise<void> {
   const what = `add user '${user.uid}' to an account`
   if (user.rootUid !== undefined) throw invalid(`cannot ${what}: it already belongs to user '${user.rootUid}'`)
-  const [group] = await store.groups.ofUser(user)
-  if (group) throw invalid(`cannot ${what}: it is in group '${group.name}'; remove it from the group first`)
+  const [group] = [...(await store.groups.ofUser(user)).map(({ name }) => name), ...(user.groups ?? [])]
+  if (group) throw invalid(`cannot ${what}: it is in group '${group}'; remove it from the group first`)
   const policy = [...user.attached, user.boundary ?? []].flat().find((arn) => managedPolicy(arn) === undefined)
   if (policy) throw invalid(`cannot ${what}: it uses the policy '${policy}', which the account lacks; detach the policy first`)
   await checkHasNoIdentities(store, user.uid, what)
@@ -125,9 +132,9 @@ async function moveUser(store: Store, uid: string, newUid: string, work: BulkOpt
 }
 
 /** Removes a user, unless it owns buckets, IAM users or roles. @throws SepiolaError ENOENT, ENOTEMPTY. */
-export async function removeEmptyUser(store: Store, uid: string): Promise<void> {
+export async function removeEmptyUser(store: Store, uid: string, check?: UserCheck): Promise<void> {
   await checkCanRemove(store, uid)
-  await store.users.rm(uid)
+  await store.users.rmAfter(uid, check)
 }
 async function checkCanRemove(store: Store, uid: string): Promise<void> {
   if (ownerOf(await store.users.info(uid)) === uid) await checkHasNoIdentities(store, uid, `remove user '${uid}'`)
@@ -137,7 +144,14 @@ async function checkCanRemove(store: Store, uid: string): Promise<void> {
  * Removes a user. With `purge`, also deletes the buckets that the user itself owns, which are never those of its account.
  * @param purgeName the flag or parameter that sets `purge`. @throws SepiolaError ENOENT, ENOTEMPTY.
  */
-export async function removeUser(store: Store, uid: string, purge: boolean, purgeName: string, work: BulkOptions = {}): Promise<void> {
+export async function removeUser(
+  store: Store,
+  uid: string,
+  purge: boolean,
+  purgeName: string,
+  work: BulkOptions = {},
+  check?: UserCheck,
+): Promise<void> {
   await checkCanRemove(store, uid)
   for (const name of await store.users.bucketNames(uid)) {
     store.buckets.forget(name)
@@ -147,5 +161,5 @@ export async function removeUser(store: Store, uid: string, purge: boolean, purg
     else
       throw new AdminError('BucketAlreadyExists', `cannot remove user '${uid}': it still owns buckets; use ${purgeName} to remove them too`)
   }
-  await store.users.rm(uid)
+  await store.users.rmAfter(uid, check)
 }

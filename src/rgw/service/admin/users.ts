@@ -2,7 +2,7 @@
 import { checkOptions, SepiolaError } from '../../../base/mod.ts'
 import { managedPolicy, subuserPermissions } from '../../access/policies/built-in.ts'
 import { invalid, type NameValue } from '../../storage/identities/records.ts'
-import type { AccessKey, User } from '../../storage/identities/users.ts'
+import { type AccessKey, afterCheck, type User, type UserCheck } from '../../storage/identities/users.ts'
 import type { Store } from '../store.ts'
 import { AdminError } from './errors.ts'
 import { removeTempUrlKeys } from './temp-url-keys.ts'
@@ -41,8 +41,11 @@ export function withCaps(caps: readonly NameValue[], text: string, add: boolean)
   return kept.sort((a, b) => (a.name < b.name ? -1 : 1))
 }
 /** Adds or removes a user's capabilities, such as `users=read; roles=*`. @throws SepiolaError ENOENT, EINVAL. */
-export const changeCaps = (store: Store, uid: string, text: string, add: boolean): Promise<User> =>
-  store.users.update(uid, (user) => ({ ...user, caps: withCaps(user.caps, text, add) }))
+export const changeCaps = (store: Store, uid: string, text: string, add: boolean, check?: UserCheck): Promise<User> =>
+  store.users.update(
+    uid,
+    afterCheck(check, (user) => ({ ...user, caps: withCaps(user.caps, text, add) })),
+  )
 
 /** Parses a subuser name: `alice:reader`, or `reader` if `uid` is given. @throws SepiolaError EINVAL. */
 export function subuserNames(uid: string | undefined, text: string): { uid: string; name: string } {
@@ -62,7 +65,14 @@ export interface SubuserChange {
   readonly swiftKey?: Pick<Partial<AccessKey>, 'secretKey'> | undefined
 }
 /** Creates or modifies a subuser, in one write with its key. @throws SepiolaError ENOENT, EINVAL. */
-export async function setSubuser(store: Store, uid: string, name: string, options: SubuserChange, mustBeThere = false): Promise<User> {
+export async function setSubuser(
+  store: Store,
+  uid: string,
+  name: string,
+  options: SubuserChange,
+  mustBeThere = false,
+  check?: UserCheck,
+): Promise<User> {
   checkOptions(options, { access: 'string', key: 'object', swiftKey: 'object' })
   const { access, key, swiftKey } = options
   if (access && !subuserPermissions.includes(access))
@@ -70,6 +80,7 @@ export async function setSubuser(store: Store, uid: string, name: string, option
   const parent = await store.users.info(uid)
   if (!parent.subusers.some((one) => one.name === name)) await removeTempUrlKeys(store, parent, name)
   const withSubuser = (current: User): User => {
+    check?.(current)
     const before = current.subusers.find((one) => one.name === name)
     if (mustBeThere && !before) throw new AdminError('NoSuchSubUser', `user '${uid}' has no subuser '${name}'`)
     const others = current.subusers.filter((one) => one.name !== name)
@@ -80,15 +91,19 @@ export async function setSubuser(store: Store, uid: string, name: string, option
   return key ? store.users.addKeyAfter(uid, { ...key, subuser: name }, withSubuser) : store.users.update(uid, withSubuser)
 }
 /** Removes a subuser and its keys. @throws SepiolaError ENOENT. */
-export async function removeSubuser(store: Store, uid: string, name: string): Promise<User> {
+export async function removeSubuser(store: Store, uid: string, name: string, check?: UserCheck): Promise<User> {
   const { keys, subusers } = await store.users.info(uid)
   if (!subusers.some((one) => one.name === name)) throw new AdminError('NoSuchSubUser', `user '${uid}' has no subuser '${name}'`)
-  for (const key of keys.filter((one) => one.subuser === name)) await store.users.removeKey(uid, key.accessKey)
-  return store.users.update(uid, (user) => ({ ...user, subusers: without(user.subusers, name), swiftKeys: without(user.swiftKeys, name) }))
+  for (const key of keys.filter((one) => one.subuser === name)) await store.users.removeKeyAfter(uid, key.accessKey, check)
+  return store.users.update(
+    uid,
+    afterCheck(check, (user) => ({ ...user, subusers: without(user.subusers, name), swiftKeys: without(user.swiftKeys, name) })),
+  )
 }
 /** Removes a subuser's Swift key. @throws SepiolaError ENOENT. */
-export function removeSwiftKey(store: Store, uid: string, name: string): Promise<User> {
+export function removeSwiftKey(store: Store, uid: string, name: string, check?: UserCheck): Promise<User> {
   return store.users.update(uid, (user) => {
+    check?.(user)
     if (!user.swiftKeys.some((one) => one.name === name))
       throw new AdminError('InvalidAccessKeyId', `subuser '${uid}:${name}' has no Swift key`)
     return { ...user, swiftKeys: without(user.swiftKeys, name) }

@@ -10,7 +10,7 @@ import type { ManagedPolicy, NewPolicy } from '../../storage/identities/managed-
 import type { Provider } from '../../storage/identities/providers.ts'
 import type { NewRole, Role } from '../../storage/identities/roles.ts'
 import type { Credentials, Session } from '../../storage/identities/sessions.ts'
-import type { AccessKey, User } from '../../storage/identities/users.ts'
+import { type AccessKey, afterCheck, type User, type UserCheck } from '../../storage/identities/users.ts'
 import { modifyAccount, removeAccount } from '../admin/accounts.ts'
 import type { BulkOptions } from '../admin/buckets.ts'
 import { changeOwnerQuota, type OwnerQuotaChange } from '../admin/quotas.ts'
@@ -79,15 +79,17 @@ export class Administration {
   checkGroup(group: Group): Promise<void> {
     return this.#guardShared(group, (store) => dependentsOfGroup(store, group))
   }
-  async #guardUser(uid: string): Promise<void> {
-    if (this.#caller) this.checkUser(await this.#store.users.info(uid))
+  /** Refuses before the first of several writes. @returns the same check, for the record that each write replaces. */
+  async #guardUser(uid: string, check: UserCheck = (user) => this.checkUser(user)): Promise<UserCheck> {
+    if (this.#caller) check(await this.#store.users.info(uid))
+    return check
   }
   /** As `checkUser`, for a change that creates or alters a long-term key, or gives it rights that no policy can give. */
   checkKeysOf(user: User): void {
     this.#guard((caller) => refusalToIssue(caller) ?? refusalToManage(caller, user))
   }
-  async #guardKeys(uid: string): Promise<void> {
-    if (this.#caller) this.checkKeysOf(await this.#store.users.info(uid))
+  #guardKeys(uid: string): Promise<UserCheck> {
+    return this.#guardUser(uid, (user) => this.checkKeysOf(user))
   }
 
   /** Whether a response can contain the secret keys of a user. */
@@ -102,8 +104,8 @@ export class Administration {
   }
   async modifyUser(uid: string, settings: UserSettings, work?: BulkOptions): Promise<User> {
     const isPromotion = settings.admin || settings.accountRoot || settings.accountId !== undefined
-    await (isPromotion ? this.#guardKeys(uid) : this.#guardUser(uid))
-    return modifyUser(this.#store, uid, settings, work)
+    const check = await (isPromotion ? this.#guardKeys(uid) : this.#guardUser(uid))
+    return modifyUser(this.#store, uid, settings, work, check)
   }
   async updateUser(uid: string, change: (user: User) => UserUpdate | Promise<UserUpdate>): Promise<User> {
     return this.#store.users.update(uid, async (user) => {
@@ -113,8 +115,8 @@ export class Administration {
   }
   /** Changes the IAM name of a user that belongs to an account. */
   async setUserName(uid: string, name: string): Promise<User> {
-    await this.#guardUser(uid)
-    return this.#store.users.setName(uid, name)
+    const check = await this.#guardUser(uid)
+    return this.#store.users.setNameAfter(uid, name, check)
   }
   async renameUser(uid: string, newUid: string, work: BulkOptions): Promise<User> {
     await this.#guardKeys(uid)
@@ -122,17 +124,17 @@ export class Administration {
   }
   /** @param purge also deletes the user's own buckets, and names the flag or parameter that requests it. */
   async removeUser(uid: string, purge: { readonly isWanted: boolean; readonly name: string }, work?: BulkOptions): Promise<void> {
-    await this.#guardUser(uid)
-    await removeUser(this.#store, uid, purge.isWanted, purge.name, work)
+    const check = await this.#guardUser(uid)
+    await removeUser(this.#store, uid, purge.isWanted, purge.name, work, check)
   }
   /** Removes a user, unless it owns buckets, IAM users or roles. */
   async removeEmptyUser(uid: string): Promise<void> {
-    await this.#guardUser(uid)
-    await removeEmptyUser(this.#store, uid)
+    const check = await this.#guardUser(uid)
+    await removeEmptyUser(this.#store, uid, check)
   }
   async changeCaps(uid: string, text: string, add: boolean): Promise<User> {
-    await (add ? this.#guardKeys(uid) : this.#guardUser(uid))
-    return changeCaps(this.#store, uid, text, add)
+    const check = await (add ? this.#guardKeys(uid) : this.#guardUser(uid))
+    return changeCaps(this.#store, uid, text, add, check)
   }
 
   async addKey(uid: string, given: Partial<AccessKey> = {}): Promise<User> {
@@ -151,24 +153,28 @@ export class Administration {
     })
   }
   async removeKey(uid: string, accessKey: string): Promise<User> {
-    await this.#guardUser(uid)
-    return this.#store.users.removeKey(uid, accessKey)
+    const check = await this.#guardUser(uid)
+    return this.#store.users.removeKeyAfter(uid, accessKey, check)
   }
   async setSubuser(uid: string, name: string, change: SubuserChange, mustExist?: boolean): Promise<User> {
-    await this.#guardKeys(uid)
-    return setSubuser(this.#store, uid, name, change, mustExist)
+    const check = await this.#guardKeys(uid)
+    return setSubuser(this.#store, uid, name, change, mustExist, check)
   }
   async removeSubuser(uid: string, name: string): Promise<User> {
-    await this.#guardUser(uid)
-    return removeSubuser(this.#store, uid, name)
+    const check = await this.#guardUser(uid)
+    return removeSubuser(this.#store, uid, name, check)
   }
   async setSwiftKey(uid: string, subuser: string, secretKey: string | undefined): Promise<User> {
-    await this.#guardKeys(uid)
-    return this.#store.users.setSwiftKey(uid, subuser, secretKey)
+    return this.#store.users.setSwiftKeyAfter(
+      uid,
+      subuser,
+      secretKey,
+      afterCheck(await this.#guardKeys(uid), (user) => user),
+    )
   }
   async removeSwiftKey(uid: string, subuser: string): Promise<User> {
-    await this.#guardUser(uid)
-    return removeSwiftKey(this.#store, uid, subuser)
+    const check = await this.#guardUser(uid)
+    return removeSwiftKey(this.#store, uid, subuser, check)
   }
 
   /** A session that descends from a limited service account ends with that key at the latest, and inherits its refusal to create keys. */
@@ -188,7 +194,7 @@ export class Administration {
   }
   async removeRole(role: Named): Promise<void> {
     this.#guardEntity(role)
-    await this.#store.roles.remove(role.name, scopeOf(role))
+    await this.#store.roles.remove(role.name, scopeOf(role), (stored) => this.#guardEntity(stored))
   }
 
   async createGroup(given: Membership & NewGroup): Promise<Group> {

@@ -7,7 +7,7 @@ import { parseStoredPolicy } from '../../access/policies/parse-policy.ts'
 import type { Policy } from '../../access/policies/policy.ts'
 import { roleArn } from '../../access/principals.ts'
 import { isCode } from '../../common/errors.ts'
-import { type IoCtx, optionsToReplace, type Pools } from '../../common/rados.ts'
+import { EVEN_IF_FULL, type IoCtx, optionsToReplace, type Pools } from '../../common/rados.ts'
 import { TtlCache } from '../buckets/cache.ts'
 import { ACCOUNTS_VERSION, decodeRecord, encodeRecord } from '../buckets/layout.ts'
 import type { Accounts } from './accounts.ts'
@@ -66,7 +66,7 @@ export function checkSessionLength(seconds: number): number {
   return seconds
 }
 
-/** The last argument of a method, `scope`, is the ID of the role's account. Without it, the role is in the shared namespace. */
+/** The argument `scope` is the ID of the role's account. Without it, the role is in the shared namespace. */
 export class Roles {
   readonly #env: Pick<Env, 'clock' | 'random'>
   readonly #pool: Pools['roles']
@@ -173,13 +173,25 @@ export class Roles {
     }
     throw new SepiolaError('EAGAIN', `cannot update role '${name}': too many concurrent changes; try again`)
   }
-  /** @throws SepiolaError ENOENT, or ENOTEMPTY if the role has policies. */
-  async remove(name: string, scope = ''): Promise<void> {
-    const { policies, attached } = await this.info(name, scope)
-    if (policies.length + attached.length > 0)
-      throw new SepiolaError('ENOTEMPTY', `cannot remove role '${name}': it still has policies; delete or detach them first`)
-    await this.#poolOf(scope).remove(objectName(name, scope))
-    this.forget()
+  /** @throws SepiolaError ENOENT, ENOTEMPTY if the role has policies, and any error from `check`. */
+  async remove(name: string, scope = '', check?: (role: Role) => void): Promise<void> {
+    const [pool, oid] = [this.#poolOf(scope), objectName(name, scope)]
+    for (let attempt = 0; attempt < UPDATE_ATTEMPTS; attempt++) {
+      await this.info(name, scope)
+      const [{ version }, bytes] = await pool.operateRead(oid, (op) => op.stat().read())
+      const role = decodeRole(bytes)
+      check?.(role)
+      if (role.policies.length + role.attached.length > 0)
+        throw new SepiolaError('ENOTEMPTY', `cannot remove role '${name}': it still has policies; delete or detach them first`)
+      try {
+        return void (await pool.operate(oid, (op) => op.assertVersion(version).remove(), EVEN_IF_FULL))
+      } catch (error) {
+        if (!isCode(error, 'ERANGE', 'EOVERFLOW')) throw error
+      } finally {
+        this.forget()
+      }
+    }
+    throw new SepiolaError('EAGAIN', `cannot remove role '${name}': too many concurrent changes; try again`)
   }
 
   /** Returns a role's trust policy, which is parsed once per record. */

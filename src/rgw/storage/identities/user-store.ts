@@ -16,7 +16,7 @@ import type { Env } from '../../../env/mod.ts'
 import { accountOf, scopeOf, tenantOf, userName } from '../../access/accounts.ts'
 import { isCode } from '../../common/errors.ts'
 import { FormatGate } from '../../common/format-gate.ts'
-import { ensurePools, optionsToReplace, type Pools, type RgwRados } from '../../common/rados.ts'
+import { EVEN_IF_FULL, ensurePools, optionsToReplace, type Pools, type RgwRados } from '../../common/rados.ts'
 import { TtlCache } from '../buckets/cache.ts'
 import { userBuckets } from '../buckets/layout.ts'
 import { listOwned } from '../buckets/user-buckets.ts'
@@ -27,6 +27,7 @@ import { Members } from './members.ts'
 import { checkPolicy, invalid, membershipOf, type NameValue, UPDATE_ATTEMPTS } from './records.ts'
 import {
   type AccessKey,
+  afterCheck,
   anonymous,
   checkKey,
   checkProfile,
@@ -36,6 +37,7 @@ import {
   isUid,
   type User,
   type UserChange,
+  type UserCheck,
   uniqueIdOf,
 } from './users.ts'
 
@@ -195,7 +197,7 @@ export class UserStore {
       await this.#members.enter(undefined, user)
       if (key) await this.#claims.claim(key.accessKey, uid)
     } catch (error) {
-      if (isCode(error, 'EEXIST', 'EDQUOT', 'ENOENT')) await this.#remove(user)
+      if (isCode(error, 'EEXIST', 'EDQUOT', 'ENOENT')) await this.#remove(uid)
       throw error
     }
     return user
@@ -264,12 +266,19 @@ export class UserStore {
   }
 
   /** Changes the IAM name of a user that belongs to an account. @throws SepiolaError ENOENT, EEXIST, EINVAL. */
-  async setName(uid: string, name: string): Promise<User> {
+  setName(uid: string, name: string): Promise<User> {
+    return this.setNameAfter(uid, name)
+  }
+  /** @internal */
+  async setNameAfter(uid: string, name: string, check?: UserCheck): Promise<User> {
     const { accountId, rootUid } = await this.info(uid)
     if (accountId === undefined && rootUid === undefined)
       throw invalid(`user '${uid}' is a standalone user and can own buckets; rename it with 'sepiola user rename'`)
     const renamed = accountId === undefined ? await this.rename(uid, name, async () => {}) : undefined
-    return this.update(renamed?.uid ?? uid, (user) => ({ ...user, displayName: name }))
+    return this.update(
+      renamed?.uid ?? uid,
+      afterCheck(check, (user) => ({ ...user, displayName: name })),
+    )
   }
 
   /** Updates a user's record, retrying after concurrent changes. @throws SepiolaError ENOENT, and any error from `change`. */
@@ -292,6 +301,7 @@ export class UserStore {
         await this.#members.move(before, user)
         await this.#pools.users.operate(uid, (op) => op.assertVersion(stat.version).writeFull(record), optionsToReplace(record, bytes))
         this.forget()
+        await this.#members.moved(before, user)
         return user
       } catch (error) {
         if (isCode(error, 'ERANGE', 'EOVERFLOW')) continue
@@ -307,6 +317,7 @@ export class UserStore {
 
   /** Changes the given attributes of a user. @throws SepiolaError ENOENT, EINVAL. */
   async modify(uid: string, change: UserChange): Promise<User> {
+    if (change === null || change === undefined) throw invalid(`cannot modify user '${uid}': the changes must be an object, not ${change}`)
     if (!isWholeResult(change, USER_FIELDS)) refuseKeys(change, ACCESS_FIELDS, 'modify() takes it only as part of a whole user')
     const known = checkOptions(
       change,
@@ -392,8 +403,13 @@ export class UserStore {
   }
 
   /** Removes an access key. @throws SepiolaError ENOENT. */
-  async removeKey(uid: string, accessKey: string): Promise<User> {
+  removeKey(uid: string, accessKey: string): Promise<User> {
+    return this.removeKeyAfter(uid, accessKey)
+  }
+  /** @internal */
+  async removeKeyAfter(uid: string, accessKey: string, check?: UserCheck): Promise<User> {
     const user = await this.update(uid, (one) => {
+      check?.(one)
       if (!one.keys.some((k) => k.accessKey === accessKey))
         throw new SepiolaError('ENOENT', `user '${uid}' has no access key '${accessKey}'`)
       return { ...one, keys: one.keys.filter((k) => k.accessKey !== accessKey) }
@@ -404,24 +420,42 @@ export class UserStore {
   }
 
   /** Removes a user and its keys. @throws SepiolaError ENOENT, or ENOTEMPTY if the user has buckets or IAM users. */
-  async rm(uid: string): Promise<void> {
-    const user = await this.info(uid)
+  rm(uid: string): Promise<void> {
+    return this.rmAfter(uid)
+  }
+  /** @internal */
+  async rmAfter(uid: string, check?: UserCheck): Promise<void> {
+    await this.info(uid)
     if ((await this.bucketNames(uid)).length > 0)
       throw new SepiolaError('ENOTEMPTY', `cannot remove user '${uid}': it still has buckets; remove them first`)
     const [member] = await this.membersOf(uid)
     if (member)
       throw new SepiolaError('ENOTEMPTY', `cannot remove user '${uid}': it still has IAM users, such as '${member.uid}'; remove them first`)
-    await this.#remove(user)
-    await this.#members.leave(user)
+    await this.#members.leave(await this.#remove(uid, check))
   }
-  async #remove(user: User): Promise<void> {
-    const { uid } = user
-    await this.#pools.users.remove(uid)
+  /** Removes the record that has passed `check`, and returns it. */
+  async #removeRecord(uid: string, check: UserCheck): Promise<User> {
+    for (let attempt = 0; attempt < UPDATE_ATTEMPTS; attempt++) {
+      const [{ version }, bytes] = await this.#pools.users.operateRead(uid, (op) => op.stat().read())
+      const user = decodeUser(bytes)
+      check(user)
+      try {
+        await this.#pools.users.operate(uid, (op) => op.assertVersion(version).remove(), EVEN_IF_FULL)
+        return user
+      } catch (error) {
+        if (!isCode(error, 'ERANGE', 'EOVERFLOW')) throw error
+      }
+    }
+    throw new SepiolaError('EAGAIN', `cannot remove user '${uid}': too many concurrent changes; try again`)
+  }
+  async #remove(uid: string, check: UserCheck = () => {}): Promise<User> {
+    const user = await this.#removeRecord(uid, check)
     const gone = [...user.keys.map(({ accessKey }) => this.#claims.release(accessKey, uid)), this.#pools.users.remove(userBuckets(uid))]
     for (const result of await Promise.allSettled(gone)) {
       if (result.status === 'rejected' && !isCode(result.reason, 'ENOENT')) throw result.reason
     }
     this.forget()
+    return user
   }
 
   /**

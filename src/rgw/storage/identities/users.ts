@@ -225,3 +225,12 @@ export function checkProfile({ displayName, email = '', maxBuckets = 0 }: UserCh
   if (email.length > EMAIL_MAX) throw invalid(`invalid email address: expected at most ${EMAIL_MAX} characters`)
   if (maxBuckets !== (maxBuckets | 0)) throw invalid(`invalid bucket limit ${maxBuckets}: expected an integer below 2^31`)
 }
+
+/** Throws to refuse a change. It sees the very record that the change replaces or removes. */
+export type UserCheck = (user: User) => void
+export const afterCheck =
+  <T>(check: UserCheck | undefined, change: (user: User) => T) =>
+  (user: User): T => {
+    check?.(user)
+    return change(user)
+  }

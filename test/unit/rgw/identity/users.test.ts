@@ -154,3 +154,24 @@ test("a gateway that starts again takes its first user as it is now: renamed, or
   expect(await startAndStop('S2')).toBe('root')
   expect(await run('user ls')).toEqual(['root'])
 })
+
+test.each([1, 2, 3, 4, 5])("an account's user keeps the name in its record if a rename dies at write %i", async (write) => {
+  const rados = testRados()
+  const dying = rados.another()
+  const [{ users, accounts }, other] = [await openTestStore(rados), await openTestStore(dying)]
+  const { id: accountId } = await accounts.create({ name: 'team' })
+  await users.create({ uid: 'u1', displayName: 'old', accountId })
+  dying.crashAtWrite(write, false)
+  await Promise.allSettled([other.users.setName('u1', 'new')])
+  const { displayName } = await users.info('u1')
+  expect(await users.byName(accountId, displayName)).toMatchObject({ uid: 'u1' })
+  await expect(users.create({ uid: 'u2', displayName, accountId })).rejects.toThrow('already exists')
+  await users.setName('u1', 'new')
+  expect(await users.byName(accountId, 'old')).toBeUndefined()
+  await users.create({ uid: 'u2', displayName: 'old', accountId })
+})
+
+test('modify() refuses changes that are not an object', async () => {
+  const { users } = await openTestStore(testRados())
+  await expect(users.modify('alice', null as never)).rejects.toMatchObject({ code: 'EINVAL' })
+})

@@ -110,3 +110,26 @@ test('a call does not change the user or role of another account that has taken 
   const trust = { RoleName: 'job', PolicyDocument: policy(trusting('*')) }
   expect(outcome(await call(fixture, 'UpdateAssumeRolePolicy', trust, caller))).toBe('AccessDenied')
 })
+
+test.each([
+  ['DeleteUser', { UserName: 'app' }],
+  ['DeleteAccessKey', { UserName: 'app', AccessKeyId: 'app' }],
+  ['DeleteRole', { RoleName: 'app' }],
+])('%s spares the entity that another account creates under the name just before the write', async (action, params) => {
+  const { users, store } = fixture.rgw
+  const caller = await addUser(fixture, 'caller')
+  await setPolicy(fixture, 'caller', allow('iam:*'))
+  const createFor = async (rootUid: string): Promise<void> => {
+    await users.create({ uid: 'app', displayName: 'app', accessKey: 'app', keyless: action === 'DeleteUser', rootUid })
+    await store.roles.create({ name: 'app', trust: policy(trusting({ AWS: 'tester' })), rootUid })
+  }
+  await createFor('caller')
+  fixture.rados.delay = async ({ oid, kind }) => {
+    if (oid !== 'app' || kind !== 'write') return
+    fixture.rados.delay = undefined
+    await Promise.all([users.rm('app'), store.roles.remove('app')])
+    await createFor('tester')
+  }
+  expect(outcome(await call(fixture, action, params, caller))).toBe('AccessDenied')
+  expect([await users.info('app'), await store.roles.info('app')]).toMatchObject([{ rootUid: 'tester' }, { rootUid: 'tester' }])
+})
