@@ -1,6 +1,6 @@
 // The steps that a cluster's gateway takes before it serves its first request.
 
-import { fromUtf8, type Logger, logUnless, unless } from '../../src/base/mod.ts'
+import { type Logger, logUnless, unless } from '../../src/base/mod.ts'
 import { replaceFile } from '../../src/datadir/files.ts'
 import type { ClusterLayout, DaemonId } from '../../src/datadir/layout.ts'
 import type { Rados } from '../../src/librados/mod.ts'
@@ -17,15 +17,6 @@ interface StartingGateway {
   readonly log: Logger
 }
 
-/** The file would recreate lost records: it would enable a disabled user, and take the name of a bucket that a repair can still restore. */
-async function obstacleToSetup(rados: Rados): Promise<string | undefined> {
-  const { rc, out, outs } = await rados.monCommand({ prefix: 'health', format: 'json' })
-  if (rc < 0) return `the gateway cannot read the cluster's health: ${outs}`
-  return 'OSD_RECORDS_LOST' in JSON.parse(fromUtf8(out)).checks
-    ? "an OSD has lost records; follow the advice of 'sepiola health detail', and then restart"
-    : undefined
-}
-
 /** @throws SepiolaError EEXIST if the gateway lacks the key for the encrypted objects. */
 export async function prepareGateway({ dir, layout, daemon, log }: StartingGateway, rados: Rados, store: Store): Promise<void> {
   noteAppliedKeys(dir, log)
@@ -37,10 +28,7 @@ export async function prepareGateway({ dir, layout, daemon, log }: StartingGatew
   const { setupFile, accessKeyId } = layout.s3
   if (setupFile === undefined || setupGatewayOf(layout) !== daemon.name) return
   const { applySetupFile } = await import('../../src/rgw/gateway/setup/apply.ts')
-  const obstacle = await obstacleToSetup(rados)
-  const problems = obstacle
-    ? [`the setup file has not been applied, because ${obstacle}`]
-    : await applySetupFile(store, rados, accessKeyId, setupFile)
+  const problems = await applySetupFile(store, rados, accessKeyId, setupFile)
   for (const problem of problems) log.warn({}, problem)
   try {
     replaceFile(setupReportOf(dir), JSON.stringify(problems))

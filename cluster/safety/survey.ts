@@ -22,10 +22,12 @@ async function placesOf({ ask }: Monitors): Promise<Map<number, OsdPlace>> {
 }
 
 export async function surveySafety(monitors: Monitors): Promise<Safety> {
-  const [places, { pg_map: dump }] = await Promise.all([
+  const [places, { pg_map: dump }, damaged] = await Promise.all([
     placesOf(monitors),
     monitors.ask<{ pg_map: { last_osdmap_epoch: number; pg_stats: PgReport[] } }>({ prefix: 'pg dump', dumpcontents: ['pgs', 'osds'] }),
+    monitors.ask<{ pgs: unknown[] }>({ prefix: 'pg ls-unreadable' }),
   ])
   const { pools } = await monitors.mapAt(dump.last_osdmap_epoch)
-  return { copies: copiesOf(dump.pg_stats, [...pools.values()], places), scrubs: scrubsOf(dump.pg_stats) }
+  const copies = damaged.pgs.length > 0 ? undefined : copiesOf(dump.pg_stats, [...pools.values()], places)
+  return { copies, scrubs: scrubsOf(dump.pg_stats) }
 }

@@ -25,7 +25,7 @@ export interface Scrubs {
 }
 
 export interface Safety {
-  /** Absent while some data is unavailable, so that its copies cannot be counted. */
+  /** Absent while some data is unavailable or unreadable, so that its copies cannot be counted. */
   readonly copies?: Copies | undefined
   readonly scrubs: Scrubs
 }

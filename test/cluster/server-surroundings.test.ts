@@ -50,11 +50,11 @@ test.each(['inline', 'processes'] as const)(
   },
 )
 
-test('after a loss of records, the root user gets its key back, and the setup file waits until the loss is acknowledged', async () => {
+test('after a loss of records, the root user gets its key back, listings wait for the repair, and the setup file waits until the loss is acknowledged', async () => {
   const admin = (line: string) => sepiolaOk(['--dir', at('data'), ...line.split(' ')])
   const start = () => runServer(at('data'), {}, '--setup', at('setup.yaml'))
   {
-    await using _server = await runServer(at('data'), {})
+    await using _server = await runServer(at('data'), { MINIO_DEFAULT_BUCKETS: 'kept' })
     await admin(`rados -p default.rgw.meta -N users.keys rm ${ROOT_KEY.accessKeyId}`)
   }
   const store = await openBlockStore(createNodeEnv(), at('data/.sepiola/osd.0'))
@@ -62,7 +62,13 @@ test('after a loss of records, the root user gets its key back, and the setup fi
   await store.close()
   {
     await using server = await start()
-    expect((await new S3({ endpoint: server.API, region: 'us-east-1', credentials: ROOT_KEY }).listBuckets()).Buckets).toEqual([])
+    const s3 = new S3({ endpoint: server.API, region: 'us-east-1', maxAttempts: 1, credentials: ROOT_KEY })
+    await expect(s3.listBuckets()).rejects.toThrow('an OSD has lost records')
+    writeDeep(at('passphrase'), 'a long passphrase')
+    const backup = await sepiola(['--dir', at('data'), 'backup', 'create', at('backup'), '--passphrase-file', at('passphrase')])
+    expect([backup.code, backup.stdout + backup.stderr]).toEqual([3, expect.stringContaining('an OSD has lost records')])
+    await admin('bucket check --check-objects --fix')
+    expect((await s3.listBuckets()).Buckets).toMatchObject([{ Name: 'kept' }])
     await expect.poll(server.errors).toContain('the setup file has not been applied, because an OSD has lost records')
     expect(await admin('health detail')).toContain('bucket check --check-objects --fix')
     await admin('tell osd.0 clear_shards_repaired')

@@ -94,6 +94,7 @@ async function checkWorseDamage(subject: Subject, mayBeLost: ReadonlySet<number>
   const salvaged = await salvage(subject)
   const problems = [...salvaged.problems, ...lostBeyond(subject, salvaged.lost, mayBeLost, 'salvage')]
   const neededRepair = !(await server.start())
+  let advice = ''
   if (neededRepair) {
     if (!server.errors.includes('--repair')) problems.push(`the start fails without naming the repair: ${lastLine(server.errors)}`)
     const { stdout, stderr } = await server.command('objectstore', 'fsck', server.dir, '--repair')
@@ -101,9 +102,11 @@ async function checkWorseDamage(subject: Subject, mayBeLost: ReadonlySet<number>
       problems.push(`the server does not start after the repair: ${lastLine(server.errors)}; the repair said: ${lastLine(stdout + stderr)}`)
       return { problems, lost: objects.length, neededRepair }
     }
-    const relist = ['bucket', 'check', '--check-objects', '--fix']
-    if ((stdout + stderr).includes(relist.join(' '))) await server.command(...relist)
+    advice = stdout + stderr
   }
+  const relist = ['bucket', 'check', '--check-objects', '--fix']
+  advice += (await server.command('bucket', 'list')).stderr
+  if (advice.includes(relist.join(' '))) await server.command(...relist)
   const { lost, wrongBytes } = await readBack(server, objects)
   problems.push(...wrongBytes, ...lostBeyond(subject, lost, mayBeLost, 'the server'))
   if (lost.length > 0 && (await server.command('health')).stdout.startsWith('HEALTH_OK')) problems.push('the health is HEALTH_OK')

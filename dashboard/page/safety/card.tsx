@@ -52,7 +52,7 @@ function ofHealth(now: Picture): Finding {
 
 function ofCopies({ copies }: Safety, now: Picture): Finding {
   const advice = link('overview', text.whatToDo)
-  if (!copies || has(now, 'OBJECT_UNREADABLE')) return { tone: 'error', value: text.unknown, notes: [text.unavailable], next: advice }
+  if (!copies) return { tone: 'error', value: text.unknown, notes: [text.unavailable], next: advice }
   const { count, wanted, needed, disks, machines, spareDisks } = copies
   const isShort = count < wanted
   const steps = (

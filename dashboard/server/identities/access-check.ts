@@ -9,6 +9,7 @@ import {
   anonymous,
   explainAccess,
   explainRefusal,
+  lostKeyReason,
   ownerFor,
   type SupposedRequest,
 } from '../../../src/rgw/for-dashboard.ts'
@@ -83,6 +84,7 @@ export async function checkAccess(host: ClusterHost, call: Call): Promise<Access
     const target = { object: { key }, prefix: { key: '', prefix: key }, bucket: { key: '' } }[checkedActions[action]]
     const request = { ...gateway, ...target, user, action, bucket, peer: { address, secure: isSecure } }
     if (!user.keys.some(({ accessKey }) => accessKey === who)) return explainAccess(store, { ...request, requester: ofUser })
+    if (!(await store.users.byAccessKey(who))) return { isAllowed: false, source: 'setting', reason: lostKeyReason(user, who) }
     return holderOf(store, who, undefined).then(({ requester }) => explainAccess(store, { ...request, requester }), explainRefusal)
   })
 }

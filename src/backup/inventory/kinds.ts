@@ -267,7 +267,7 @@ const GATEWAY = {
     ...rebuilt('the target assigns or derives them'),
     fields: `RgwZone.* RgwUserBuckets.* RgwUserBucket.* RgwBucketChange.* RgwGateway.* RgwDirEntry.* RgwPending.* RgwWriterSession.* RgwGcEntry.*
       RgwTotals.* ${fieldsOf('RgwBucket', 'id shards pending_beside renamed_to closed replication_epoch ranged')}`,
-    gateway: 'index log gc lc sepiola.lost',
+    gateway: 'index log gc lc repairs sepiola.lost',
   },
   unlistedKeys: {
     what: "S3 objects that their bucket's index does not list",

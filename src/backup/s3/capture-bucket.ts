@@ -22,6 +22,7 @@ import {
   TAG_XATTR,
   tagOf,
   tagValue,
+  UnrepairedLoss,
 } from '../../rgw/stored-format.ts'
 import { isUnreadable, unlessDamaged } from '../errors.ts'
 import { notInBackup } from '../inventory/survey.ts'
@@ -140,7 +141,7 @@ export class BucketCapture {
       this.#context.signal.throwIfAborted()
       const page = await listAllKeys(context, index, this.#bucket, { prefix: '', delimiter: '', after, max: PAGE }).catch(
         (error: unknown) => {
-          if (!isUnreadable(error)) throw error
+          if (!(isUnreadable(error) || error instanceof UnrepairedLoss)) throw error
           this.#unlisted = { after, error }
         },
       )

@@ -3,7 +3,7 @@ import { pb } from '../../../proto/mod.ts'
 import { SepiolaError, utf8 } from '../../base/mod.ts'
 import { absent, type IoCtx, type Rados } from '../../librados/mod.ts'
 import type { Store } from '../../rgw/service/store.ts'
-import { ensurePools, type Pools } from '../../rgw/stored-format.ts'
+import { ensurePools, LostRecords, type Pools } from '../../rgw/stored-format.ts'
 import { lostIfDamaged } from '../errors.ts'
 import { storeOn } from '../gateway-store.ts'
 import { decodeValue } from '../pools/records.ts'
@@ -14,12 +14,13 @@ import type { Cut } from './cut.ts'
 const SETTINGS = 'the settings of the S3 pools'
 
 /** Opens the gateway's pools without creating any. @throws SepiolaError ENOENT. */
-export function openPools(rados: Rados, cut?: Cut): Promise<Pools> {
-  return ensurePools({
+export async function openPools(rados: Rados, cut?: Cut): Promise<Pools> {
+  const pools = await ensurePools({
     openPool: async (name) => cut?.pool(name) ?? rados.openPool(name),
     createPool: (name) =>
       Promise.reject(new SepiolaError('ENOENT', `the S3 gateway's pool '${name}' does not exist; start a gateway first`)),
   })
+  return { ...pools, lostRecords: new LostRecords(rados, pools) }
 }
 
 /** The gateway's pools in the cluster that is being restored. A pool that exists is used as it is. */

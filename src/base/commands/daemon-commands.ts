@@ -22,6 +22,7 @@ export const osdCommandDescriptions: CommandDescriptions = {
   dump_ops_in_flight: ['', 'Shows the client operations in flight.'],
   ops: ['', 'Same as dump_ops_in_flight.'],
   dump_write_holds: ['', 'Lists the snapshots with which a backup delays writes.'],
+  dump_lost_records: ['', 'Shows the epoch of an unacknowledged loss of records.'],
   dump_blocked_ops: ['', 'Shows the slow operations in flight.'],
   dump_historic_ops: ['', 'Shows recent operations and their durations.'],
   dump_historic_slow_ops: ['', 'Shows recent slow operations.'],

@@ -322,7 +322,7 @@ const objects = {
   'gc process': async (store, given, io) => {
     if (!given.has('include-all')) return void (await store.gc.process())
     const { left } = await collectEarly(store.context, store.gc)
-    if (left > 0) io.err(`skipped ${left} entries that belong to uploads in progress; they are processed when they expire`)
+    if (left > 0) io.err(`skipped ${left} entries that belong to uploads or other changes in progress; they are processed when they expire`)
   },
 } satisfies Partial<Record<Command, Handler>>
 

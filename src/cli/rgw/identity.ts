@@ -89,6 +89,12 @@ export const identity = {
   'user policy detach': async (store, given) =>
     void (await asOperator(store).updateUser(given.must('uid'), (user) => attach(user, given.must('policy-arn'), false))),
   'user policy list attached': async (store, given) => attachedJson(await store.users.info(given.must('uid'))),
+  'user group forget': async (store, given) =>
+    userJson(
+      await asOperator(store).updateUser(given.must('uid'), async (user) => ({
+        groups: (await store.groups.ofUser(user)).map(({ id }) => id),
+      })),
+    ),
 
   'oidc-provider create': async (store, given) => {
     const clientId = given.get('client-id')

@@ -85,6 +85,7 @@ const commands = {
   'user policy attach': [`${ofUser} --policy-arn ARN`, 'Attaches a managed policy to a user.'],
   'user policy detach': [`${ofUser} --policy-arn ARN`, 'Detaches a managed policy from a user.'],
   'user policy list attached': [ofUser, 'Lists the managed policies that are attached to a user.'],
+  'user group forget': [ofUser, 'Removes a user from the groups that a damaged disk has lost. Until then, its requests are refused.'],
 
   'oidc-provider create': [`${ofProvider} [--client-id ID]`, 'Registers an OpenID Connect identity provider.'],
   'oidc-provider get': [ofProvider, 'Shows an OpenID Connect provider.'],

@@ -28,9 +28,10 @@ export function checkAccess(
 }
 
 /** Returns the error if the client may not send a command to this OSD. `rw` requires full access to all pools. */
-export function checkCommandAccess(host: AccessHost, session: Session, permission: 'r' | 'rw'): 'ESHUTDOWN' | 'EACCES' | undefined {
+export function checkCommandAccess(host: AccessHost, session: Session, permission: 'any' | 'r' | 'rw'): 'ESHUTDOWN' | 'EACCES' | undefined {
   const { caps, caller } = host.gate.of(session)
   if (host.map.isBlocklisted(caller.instance)) return 'ESHUTDOWN'
+  if (permission === 'any') return undefined
   const from = caller.instance.host
   const isAllowed =
     permission === 'rw' ? caps.allowsAll(from) : caps.allows({ pool: '', namespace: '', read: true, write: false, host: from })

@@ -16,7 +16,8 @@ export interface Refusal {
 /** A refusal whose reason the caller may know. */
 export const because = (reason: string): Refusal => ({ reason, cause: `because ${reason}` })
 
-const bySetting = ({ name }: Policy, { action }: AccessQuery): Refusal => because(`${name} does not allow the ${action} action`)
+const bySetting = ({ name, loss }: Policy, { action }: AccessQuery): Refusal =>
+  because(loss ?? `${name} does not allow the ${action} action`)
 
 /** Returns the refusal if a policy of the requester denies the action. */
 export function ownDenial(question: AccessQuery): Refusal | undefined {

@@ -6,6 +6,8 @@ import type { CommandResult, CreatePoolOptions, IoCtx, Rados } from '../../libra
 export interface PoolFacts {
   readonly type: number
   readonly flags: number
+  /** @internal */
+  readonly size?: number
   readonly application: Readonly<Record<string, unknown>>
 }
 
@@ -24,8 +26,15 @@ export interface RgwRados {
   monCommand?(args: Readonly<Record<string, unknown>>): Promise<CommandResult>
   /** With this and `monCommand`, the gateway removes deleted data without delay if it is damaged. */
   tellPg?: Rados['tellPg']
+  /** @internal With this, the gateway refuses listings that a loss of records may have left incomplete. */
+  tellOsd?: Rados['tellOsd']
   /** With these two, the gateway refuses the features that the cluster's format does not allow yet. */
-  readonly osdMap?: { readonly format: number; poolByName?(name: string): PoolFacts | undefined }
+  readonly osdMap?: {
+    readonly format: number
+    poolByName?(name: string): PoolFacts | undefined
+    /** @internal */
+    readonly osds?: readonly { readonly id: number; readonly up: boolean; readonly upFrom: number }[]
+  }
   waitForLatestOsdMap?(): Promise<unknown>
   /** @internal Required for the option rgw_stall_timeout_ms. */
   limitWaits?(limitMs: number, knownCause: () => string | undefined): void

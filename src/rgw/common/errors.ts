@@ -104,6 +104,8 @@ export type S3Code = keyof typeof table
 
 /** Returns AWS's message for an error code, or undefined if the code is unknown. */
 export const messageOf = (code: string): string | undefined => (Object.hasOwn(table, code) ? table[code as S3Code][1] : undefined)
+/** Returns the status of an error code, or undefined if the code is unknown. */
+export const statusOf = (code: string): number | undefined => (Object.hasOwn(table, code) ? table[code as S3Code][0] : undefined)
 
 interface S3ErrorOptions {
   readonly cause?: unknown
@@ -142,6 +144,16 @@ const LOST =
   "Stored data of this object no longer exists. Unless the object was just replaced or deleted, 'sepiola bucket check --check-objects --fix' lists the loss."
 const UNREADABLE = "Stored data that this request needs cannot be read. 'sepiola damage ls' lists the damaged objects."
 
+/** Refuses a listing, a size, or the creation or deletion of a bucket, which lost records could make wrong (lost-records.ts). */
+export class UnrepairedLoss extends SepiolaError {
+  constructor() {
+    super(
+      'EIO',
+      "an OSD has lost records, so the lists of buckets and objects may be incomplete; run 'sepiola bucket check --check-objects --fix' to rebuild them",
+    )
+  }
+}
+
 /** The cause of a failed read whose head, stripe or master key does not exist. */
 export class MissingData extends SepiolaError {
   constructor(message: string) {
@@ -177,6 +189,8 @@ export function translateError(error: unknown, codes: ErrorTable): { code: strin
 export function s3ErrorOf(error: unknown): S3Error {
   if (error instanceof S3Error) return error
   if (error instanceof FormatTooOld) return new S3Error('NotImplemented', error.message)
+  if (error instanceof UnrepairedLoss)
+    return new S3Error('ServiceUnavailable', `The request is refused: ${error.message}.`, {}, { cause: error })
   if (isStalled(error)) return unreachable(error.why, error)
   if (error instanceof SepiolaError) {
     if (error.code === 'ETIMEDOUT' && error.message.includes('the monitors')) return unreachable('no monitor responds', error)

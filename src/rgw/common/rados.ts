@@ -3,6 +3,7 @@ import { SepiolaError } from '../../base/mod.ts'
 import type { IoCtx, WriteOp } from '../../librados/mod.ts'
 import { type ClusterKind, clusterKindOf, formatSourceOf, type RgwRados } from './cluster.ts'
 import { FormatGate } from './format-gate.ts'
+import { LostRecords } from './lost-records.ts'
 import { gatewayApplication, gatewayPoolName, gatewayPoolNames, type PoolRole } from './pool-names.ts'
 
 export type { IoCtx, RgwRados, WriteOp }
@@ -28,6 +29,8 @@ export interface Pools {
   readonly kind: ClusterKind
   /** What may be written to these pools. */
   readonly format: FormatGate
+  /** @internal Whether these pools may have lost records. */
+  readonly lostRecords: LostRecords
   /** Zone record. */
   readonly root: IoCtx
   /** Bucket records (namespace root). */
@@ -61,6 +64,10 @@ export interface Pools {
   /** For commands about pools and their damage, and for fencing. */
   readonly monitors: Pick<RgwRados, 'monCommand' | 'protocol' | 'addr' | 'blocklistAdd' | 'tellPg'>
 }
+
+/** Whether a pool holds the gateway's own records, so that objects' data does not belong in it. */
+export const isMetadataPool = ({ root, buckets, gc, index, nonEc }: Pools, name: string): boolean =>
+  [root, buckets, gc, index, nonEc].some(({ poolName }) => poolName === name)
 
 export async function objectExists(pool: IoCtx, oid: string): Promise<boolean> {
   try {
@@ -123,6 +130,7 @@ export async function ensurePools(rados: RgwRados): Promise<Pools> {
   return {
     kind,
     format: new FormatGate(await formatSourceOf(rados, kind)),
+    lostRecords: new LostRecords(rados, { buckets: of('meta'), index: of('index'), data: of('data'), gc: of('log') }),
     root: of('root'),
     buckets: of('meta').withNamespace('root'),
     users: of('meta').withNamespace('users.uid'),

@@ -1,7 +1,7 @@
 // The users and buckets that a gateway creates at startup, and the earlier keys of the initial user that it revokes.
 import { SepiolaError } from '../../base/mod.ts'
 import { storedBucketName } from '../access/accounts.ts'
-import { isCode, S3Error } from '../common/errors.ts'
+import { isCode, S3Error, UnrepairedLoss } from '../common/errors.ts'
 import type { Store } from '../service/store.ts'
 import { ownerFor } from '../storage/identities/requesters.ts'
 import type { UserStore } from '../storage/identities/user-store.ts'
@@ -35,10 +35,18 @@ export async function ensureRecords(store: Store, given: InitialRecords): Promis
   await ensureBuckets(store, given)
 }
 
+/** A declared user would return without the suspension, the groups and the policies of its lost record. */
+export async function obstacleToSetup({ context }: Store): Promise<string | undefined> {
+  const losses = await context.pools.lostRecords.current()
+  return losses.length > 0 ? "an OSD has lost records; follow the advice of 'sepiola health detail', and then restart" : undefined
+}
+
 async function ensureUsers(store: Store, { initialUser, revokedKeys, users = [] }: InitialRecords): Promise<void> {
   if (initialUser && revokedKeys) await revokeKeys(store.users, initialUser, revokedKeys)
   if (initialUser) await ensureUser(store.users, initialUser, true)
-  for (const user of users) await ensureUser(store.users, user, false)
+  const obstacle = users.length > 0 ? await obstacleToSetup(store) : undefined
+  if (obstacle) store.context.log.warn({}, `the initial users have not been created, because ${obstacle}`)
+  else for (const user of users) await ensureUser(store.users, user, false)
 }
 
 /** A revoked name may since have been given to another user or to a service account, which keeps it. */
@@ -106,7 +114,7 @@ async function ensureBuckets({ buckets, users, requesters, context }: Store, giv
     try {
       if (!(await buckets.find(stored))) await buckets.create(stored, owner.id, 0, '', settings)
     } catch (error) {
-      if (!(error instanceof S3Error)) throw error
+      if (!(error instanceof S3Error || error instanceof UnrepairedLoss)) throw error
       if (error.code !== 'BucketAlreadyOwnedByYou')
         context.log.warn({ bucket: name, err: error.message }, 'cannot create an initial bucket')
     }

@@ -1,6 +1,7 @@
 // The dashboard's routes for users, groups and policies: the rights of a session, and the access check compared with real requests.
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { AccessAnswer, AccessQuestion, CheckedAction } from '../../../dashboard/contract/identities.ts'
+import type { Safety } from '../../../dashboard/contract/safety.ts'
 import { type S3Head, signed } from '../../../dashboard/server/s3/signature.ts'
 import { Cluster } from '../../../src/entry/library.ts'
 import { identityOperations } from '../../../src/rgw/api/minio/identities.ts'
@@ -228,4 +229,20 @@ describe("an S3 user's session", () => {
     expect((await call(api, 'GET info')).status).toBe(400)
     expect((await call(api, 'GET list-users', { other: '' })).status).toBe(400)
   })
+})
+
+test('the access check names a key whose mapping is lost', async () => {
+  await addUser('unmapped')
+  await store.context.pools.keys.remove('unmapped')
+  expect((await ok<AccessAnswer>(check(admin, { who: 'unmapped' }))).reason).toContain('key create --uid unmapped')
+})
+
+test('the safety summary counts no copies while an object is unreadable', async () => {
+  const copies = async () => (await ok<Safety>(admin('safety/summary'))).copies?.count
+  await expect.poll(copies).toBe(1)
+  const [{ data }, rados] = [store.context.pools, await cluster.connect()]
+  await data.writeFull('damaged', Buffer.from('data'))
+  await rados.tellOsd(0, { prefix: 'injectdataerr', pool: data.poolName, objname: 'damaged' })
+  await expect(data.read('damaged')).rejects.toMatchObject({ code: 'EIO' })
+  await expect.poll(copies).toBeUndefined()
 })

@@ -2,6 +2,7 @@
 import { ownerOf, splitBucketName } from '../../../../src/rgw/access/accounts.ts'
 import { parseTrustedXml } from '../../../../src/rgw/http/xml/mod.ts'
 import type { Store } from '../../../../src/rgw/mod.ts'
+import { bucketNames } from '../../../../src/rgw/service/admin/mod.ts'
 import { type BucketEntry, type BucketUsage, PAGE_ENTRIES, type Page, type Versioning } from '../../../contract/browse.ts'
 import { HttpError } from '../../http/route.ts'
 import { field, type SendS3 } from '../../s3/gateways.ts'
@@ -18,7 +19,7 @@ const isDenied = (error: unknown): boolean => error instanceof HttpError && erro
 
 /** Reads the bucket records directly, like `sepiola bucket list`, because S3 lists only the caller's own buckets. */
 export async function allBuckets(store: Store, { search, after }: BucketQuery): Promise<Page<BucketEntry>> {
-  const names = (await store.buckets.names()).filter((name) => name > after && name.replace('/', ':').startsWith(search))
+  const names = (await bucketNames(store, undefined)).filter((name) => name > after && name.replace('/', ':').startsWith(search))
   const buckets = await Promise.all(names.slice(0, PAGE_ENTRIES).map((name) => store.buckets.find(name)))
   const entries = buckets
     .filter((bucket) => bucket !== undefined)

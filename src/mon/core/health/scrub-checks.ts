@@ -42,7 +42,7 @@ export function* checkScrubs({ map, pgmap, context }: HealthInputs): Generator<C
 
   const lost = disks.filter(({ lostRecords, doubtfulPgs }) => lostRecords !== '' || doubtfulPgs > 0)
   const advice = pools.some(({ size }) => size === 1)
-    ? "pools with one copy may lack objects, listing entries, users and policies: run 'bucket check --check-objects --fix', and check the users' rights and the disk"
+    ? "pools with one copy may lack objects, listing entries, users and policies, so S3 refuses listings until they are repaired: run 'bucket check --check-objects --fix', and check the users' rights and the disk"
     : 'its pgs have been compared with other copies since: check its disk'
   yield check(
     'OSD_RECORDS_LOST',

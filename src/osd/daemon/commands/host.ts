@@ -8,7 +8,7 @@ import type { Stopwatch } from '../../stats/stopwatch.ts'
 export interface CommandHost extends ClientHost {
   readonly history: OpHistory
   readonly stopwatch: Stopwatch
-  readonly lostRecords: { takenNoteOf(): void }
+  readonly lostRecords: { readonly unacknowledgedEpoch: number | undefined; takenNoteOf(): void }
   readonly mapStore: { readonly oldest: number }
   /** Creates a PG as of `epoch`. */
   create(pg: PgId, epoch: number, history: PgHistory, past: readonly PastInterval[]): void

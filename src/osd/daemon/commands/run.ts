@@ -29,7 +29,7 @@ import { injectDataError } from './inject.ts'
 import { perfDump } from './perf.ts'
 
 interface OsdCommand {
-  readonly permission: 'r' | 'rw'
+  readonly permission: 'any' | 'r' | 'rw'
   run(osd: CommandHost, command: CommandArgs): CommandReply | Promise<CommandReply>
 }
 
@@ -76,6 +76,8 @@ const OSD_COMMANDS: Readonly<Record<string, OsdCommand>> = {
   },
   injectdataerr: { permission: 'rw', run: async (osd, command) => ({ text: await injectDataError(osd, command) }) },
   dump_write_holds: { permission: 'r', run: ({ map }) => ({ json: [...map.pools.values()].flatMap(writeHoldsOf) }) },
+  // A gateway's key may be limited to its pools.
+  dump_lost_records: { permission: 'any', run: ({ lostRecords }) => ({ json: { lost_in_epoch: lostRecords.unacknowledgedEpoch } }) },
   dump_blocked_ops: { permission: 'r', run: (osd) => ({ json: opsInFlight(osd, osd.options.get('osd_op_complaint_time_ms')) }) },
   // As in Ceph, this clears OSD_TOO_MANY_REPAIRS. Here it also acknowledges OSD_RECORDS_LOST.
   clear_shards_repaired: {

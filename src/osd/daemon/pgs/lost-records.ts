@@ -40,6 +40,10 @@ export class LostRecords {
   constructor(host: Host) {
     this.#host = host
   }
+  /** Identifies the latest loss, until an operator acknowledges it. */
+  get unacknowledgedEpoch(): number | undefined {
+    return this.why === '' ? undefined : this.#epoch
+  }
   /** The number of replicas that have not been deep-scrubbed since the loss. */
   get doubtfulPgs(): number {
     let count = 0

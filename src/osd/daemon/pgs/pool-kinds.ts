@@ -16,7 +16,7 @@ const GATEWAY_POOLS: ReadonlyMap<string, PoolKind> = new Map([
 /** By the part of a namespace before its first dot. */
 const NAMESPACES: ReadonlyMap<string, readonly PoolKind[]> = new Map([
   ...['root', 'users', 'roles', 'oidc', 'iam'].map((name): [string, PoolKind[]] => [name, ['meta']]),
-  ...['gc', 'notifications', 'usage', 'lc', 'journal'].map((name): [string, PoolKind[]] => [name, ['log']]),
+  ...['gc', 'notifications', 'usage', 'lc', 'repairs', 'journal'].map((name): [string, PoolKind[]] => [name, ['log']]),
   ['replication', ['meta', 'log']],
 ])
 const IN_ROOT = ['zone_info.default', 'storage_classes', 'session_key']

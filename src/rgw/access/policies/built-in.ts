@@ -31,12 +31,17 @@ export const builtInPolicies: ReadonlyMap<string, string> = new Map([
 ])
 export const managedPolicy = (arn: string): string | undefined => builtInPolicies.get(arn)
 
-export const emptyPolicy = (name: string): Policy => ({ name, statements: [] })
-
 /** Returns the policy that implements a setting of a user or of the gateway. */
 export const settingPolicy = (document: string, name: string): Policy => ({
   ...parsePolicy(document, { kind: 'identity' }, name),
   isSetting: true,
+})
+
+const DENY_ALL = managed('*').replace('Allow', 'Deny')
+/** Returns the policy that takes the place of a lost group or policy, which may have had a Deny for any action. */
+export const lossPolicy = (name: string, remedy: string): Policy => ({
+  ...settingPolicy(DENY_ALL, name),
+  loss: `${name} no longer exists, and may have denied the action; ${remedy}`,
 })
 
 const reads = ['s3:Get*', 's3:List*']
@@ -56,4 +61,4 @@ const bounds: Readonly<Record<string, Policy>> = Object.fromEntries(
 export const subuserPermissions = Object.keys(bounds)
 /** Returns the policy that limits a subuser. A subuser without an access level is denied everything. */
 export const subuserBound = (permission: string): Policy =>
-  bounds[permission] ?? settingPolicy(managed('*').replace('Allow', 'Deny'), "the subuser's empty access level")
+  bounds[permission] ?? settingPolicy(DENY_ALL, "the subuser's empty access level")

@@ -45,6 +45,8 @@ export interface Policy {
   readonly statements: readonly Statement[]
   /** Set if the policy only implements a setting, such as an operation mask. A refusal then names that setting. */
   readonly isSetting?: boolean
+  /** Set if the policy stands in for a lost record, and denies everything. It names the loss and its remedy. */
+  readonly loss?: string
 }
 
 /** The sender of a request, with the policies that apply to it. */

@@ -2,6 +2,7 @@
 
 import type { XmlNode } from '../../http/xml/mod.ts'
 import { asCaller } from '../../service/identities/administration.ts'
+import { hasMembers } from '../../service/identities/dependents.ts'
 import type { Group } from '../../storage/identities/groups.ts'
 import { GROUPS_PER_USER_MAX } from '../../storage/identities/groups.ts'
 import type { ServiceCall, ServiceOperation, ServiceOperations } from './call.ts'
@@ -68,7 +69,7 @@ export const groupOperations: ServiceOperations = {
     needs,
     async run(call) {
       await asCaller(call).removeGroup(await GROUP.read(call), async (group) => {
-        if ((await membersOf(call, group)).length > 0) throw deleteConflict('Cannot delete entity, must remove users from group first.')
+        if (await hasMembers(call.store, group)) throw deleteConflict('Cannot delete entity, must remove users from group first.')
         if (group.policies.length > 0) throw deleteConflict('Cannot delete entity, must delete policies first.')
         if (group.attached.length > 0) throw deleteConflict('Cannot delete entity, must detach all policies first.')
       })
@@ -80,8 +81,8 @@ export const groupOperations: ServiceOperations = {
     needs: onMembership,
     async run(call) {
       const { id } = await GROUP.read(call)
-      await asCaller(call).updateUser((await USER.read(call)).uid, async (user) => {
-        const others = (await call.store.groups.ofUser(user)).map((group) => group.id).filter((one) => one !== id)
+      await asCaller(call).updateUser((await USER.read(call)).uid, (user) => {
+        const others = (user.groups ?? []).filter((one) => one !== id)
         if (others.length >= GROUPS_PER_USER_MAX) throw limitExceeded(`Cannot exceed quota for GroupsPerUser: ${GROUPS_PER_USER_MAX}`)
         return { groups: [...others, id] }
       })

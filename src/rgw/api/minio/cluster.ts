@@ -4,7 +4,7 @@
 import { fromUtf8, version } from '../../../base/mod.ts'
 import { splitBucketName } from '../../access/accounts.ts'
 import { isContainerName } from '../../common/bucket-names.ts'
-import { S3Error } from '../../common/errors.ts'
+import { isCode, S3Error, s3ErrorOf } from '../../common/errors.ts'
 import type { S3Response } from '../../http/response.ts'
 import { changeBucketQuota } from '../../service/admin/quotas.ts'
 import { permit, permitOperator } from '../../service/identities/permissions/minio.ts'
@@ -118,16 +118,30 @@ async function serverInfo(facts: ServerFacts): Promise<object> {
   }
 }
 
+const unknownFigures = (error: string): object => ({
+  buckets: { count: 0, error },
+  objects: { count: 0, error },
+  usage: { size: 0, error },
+})
+
+async function figuresOfServer(call: GatewayCall): Promise<object> {
+  try {
+    const { buckets, objectsCount, size } = await usageOf(call)
+    return { buckets: { count: buckets.length }, objects: { count: objectsCount }, usage: { size } }
+  } catch (error) {
+    if (!isCode(error, 'EIO')) throw error
+    return unknownFigures(s3ErrorOf(error).message)
+  }
+}
+
 async function infoWithUsage(call: GatewayCall): Promise<object> {
   const { store, region } = call
   const uptimeMs = store.context.env.clock.monotonic() - call.startedMs
-  const [info, usage] = await Promise.all([serverInfo({ ...call, uptimeMs }), usageOf(call)])
+  const [info, figures] = await Promise.all([serverInfo({ ...call, uptimeMs }), figuresOfServer(call)])
   return {
     ...info,
     sqsARN: store.events.webhooks.map(({ id }) => webhookArn(id, region)),
-    buckets: { count: usage.buckets.length },
-    objects: { count: usage.objectsCount },
-    usage: { size: usage.size },
+    ...figures,
   }
 }
 
@@ -135,9 +149,7 @@ async function infoWithUsage(call: GatewayCall): Promise<object> {
 export async function infoWithoutUsage(facts: ServerFacts, error: string): Promise<S3Response> {
   return json({
     ...(await serverInfo({ ...facts, error })),
-    buckets: { count: 0, error },
-    objects: { count: 0, error },
-    usage: { size: 0, error },
+    ...unknownFigures(error),
   })
 }
 

@@ -5,6 +5,7 @@ import { quote } from '../../access/policies/policy-error.ts'
 import { isCode } from '../../common/errors.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import { asCaller } from '../../service/identities/administration.ts'
+import { hasMembers } from '../../service/identities/dependents.ts'
 import { permit } from '../../service/identities/permissions/minio.ts'
 import type { Group } from '../../storage/identities/groups.ts'
 import { GROUPS_PER_USER_MAX } from '../../storage/identities/groups.ts'
@@ -78,13 +79,12 @@ async function addMembers(call: AdminCall, name: string, members: readonly strin
 }
 
 async function removeMembers(call: AdminCall, name: string, members: readonly string[]): Promise<void> {
-  const account = new Account(call)
   const group = await existingGroup(call, name, 'RemoveUserFromGroup', members.length > 0 ? 'RemoveUserFromGroup' : 'DeleteGroup')
   for (const { uid } of await usersNamed(call, members))
     await asCaller(call).updateUser(uid, (user) => ({ groups: user.groups?.filter((id) => id !== group.id) }))
   if (members.length > 0) return
   await asCaller(call).removeGroup(group, async () => {
-    if ((await membersOf(account, group)).length > 0)
+    if (await hasMembers(call.store, group))
       throw new ServiceError('XMinioAdminGroupNotEmpty', `The group ${quote(name)} is not empty. Remove its members first.`)
   })
 }

@@ -4,6 +4,7 @@ import type { RgwRados } from '../../common/rados.ts'
 import { rootAccountOf } from '../../service/identities/root-account.ts'
 import type { Store } from '../../service/store.ts'
 import { ownerFor } from '../../storage/identities/requesters.ts'
+import { obstacleToSetup } from '../initial-records.ts'
 import { localS3 } from '../local-client.ts'
 import { applyBucket } from './buckets.ts'
 import { readSetupFile, type Setup } from './file.ts'
@@ -39,6 +40,8 @@ async function apply(store: Store, monitors: Monitors, rootKey: string, setup: S
 /** @returns the problems. @throws only while the cluster does not respond, so that the gateway's start tries again. */
 export async function applySetupFile(store: Store, monitors: Monitors, rootKey: string, path: string): Promise<string[]> {
   try {
+    const obstacle = await obstacleToSetup(store)
+    if (obstacle) return [`the setup file has not been applied, because ${obstacle}`]
     return await apply(store, monitors, rootKey, readSetupFile(path))
   } catch (error) {
     if (isStalled(error)) throw error

@@ -42,6 +42,8 @@ export async function checkBucket(store: Store, name: string, options: CheckOpti
   })
   return inWholeBucket(store, name, options, async () => {
     const bucket = await store.buckets.get(name)
+    const { lostRecords } = store.context.pools
+    const losses = options.fix && options.heads ? await lostRecords.current() : []
     if (options.fix && options.heads) await restoreIndex(store.context, bucket)
     const findings = new Findings(options.signal, (version) => options.onLoss?.({ bucket: name, ...version }))
     if (options.fix) await findings.attempt('', () => store.index.recover(bucket).then(() => store.index.tidy(bucket)))
@@ -69,6 +71,7 @@ export async function checkBucket(store: Store, name: string, options: CheckOpti
     const wrong = options.heads ? await compareHeads(store, bucket, indexed, add, findings, options) : undefined
     if (!wrong) for await (const version of objectsOf(store, bucket)) add(version.key, sumsOfVersion(version))
     if (options.fix) await recount(store, bucket, drifted, findings)
+    if (findings.busy.size === 0) await lostRecords.noteRepaired(losses, bucket.id)
     if (options.heads) findings.addDamage(await damageInBucket(store, bucket, options.signal))
     const usage = (sums: Sums): object => ({ usage: usageJson({ main: tallyOf(sums), uploads }) })
     return {

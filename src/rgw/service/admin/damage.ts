@@ -7,12 +7,12 @@ import { S3Error } from '../../common/errors.ts'
 import { garbageAmong, namesIn } from '../../storage/buckets/gc-early.ts'
 import { clientVersionId, namedIn, readHistory } from '../../storage/buckets/history.ts'
 import { type Bucket, keyOfHead, splitHeadName, stripePrefix, stripePrefixOf } from '../../storage/buckets/layout.ts'
-import type { ListedVersion } from '../../storage/buckets/list-versions.ts'
+import { allVersions, type ListedVersion } from '../../storage/buckets/list-versions.ts'
 import { type Loss, lossOf, versionOfLoss } from '../../storage/buckets/losses.ts'
 import { extentsOf } from '../../storage/buckets/stripes/extents.ts'
 import type { Store } from '../store.ts'
 import { type DamagedVersion, UNREADABLE } from './findings.ts'
-import { objectsOf, uploadsOf } from './usage.ts'
+import { uploadsOf } from './usage.ts'
 
 export interface RadosObject extends Pick<UnreadableObject, 'namespace' | 'oid' | 'offset' | 'length' | 'state'> {
   readonly pool: string
@@ -220,7 +220,7 @@ class BucketSearch<T extends RadosObject> {
     const [store, bucket] = [this.#store, this.#bucket]
     await this.#each(uploadsOf(store, bucket), (upload) => this.#inUpload(upload))
     for (const isLarge of [true, false]) {
-      await this.#each(objectsOf(store, bucket), async (version) => {
+      await this.#each(allVersions(store.context, store.index, bucket, { acceptsGaps: true }), async (version) => {
         const isWanted = version.entry.size > 0 && version.entry.size > LARGE_BYTES === isLarge
         if (isWanted && !version.marker && !this.#unfoundKeys.has(version.key)) await this.#inObject(version)
       })

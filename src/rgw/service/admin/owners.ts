@@ -1,5 +1,6 @@
 // Resolves the names in admin commands: users and buckets of tenants, and the account or user that owns a user's buckets.
 import { isTenant, ownerOf, storedBucketName, tenantOf } from '../../access/accounts.ts'
+import { BUCKET_NAMES } from '../../common/lost-records.ts'
 import { invalid } from '../../storage/identities/records.ts'
 import type { Store } from '../store.ts'
 
@@ -43,5 +44,7 @@ export async function checkOwner(store: Store, id: string, what: string): Promis
 
 /** Lists the stored names of an owner's buckets, or of all buckets. A member of an account stands for it. @throws SepiolaError ENOENT. */
 export async function bucketNames(store: Store, id: string | undefined): Promise<string[]> {
-  return id === undefined ? store.buckets.names() : store.users.bucketNames(await ownerBehind(store, id))
+  const owner = id === undefined ? undefined : await ownerBehind(store, id)
+  const read = (): Promise<string[]> => (owner === undefined ? store.buckets.names() : store.users.bucketNames(owner))
+  return store.context.pools.lostRecords.complete(BUCKET_NAMES, read)
 }

@@ -2,6 +2,7 @@
 // objects, and then rebuilds every index from the heads.
 import { pb } from '../../../../proto/mod.ts'
 import { isCode, S3Error } from '../../common/errors.ts'
+import { BUCKET_NAMES } from '../../common/lost-records.ts'
 import { allEntries } from '../../common/rados.ts'
 import { openHead } from '../../storage/buckets/heads.ts'
 import { readHistory } from '../../storage/buckets/history.ts'
@@ -10,6 +11,7 @@ import { newIndexFields } from '../../storage/buckets/shards/lifetime.ts'
 import type { Store } from '../store.ts'
 import { type CheckOptions, checkBucket } from './check.ts'
 import { Findings } from './findings.ts'
+import { refusedIdentities } from './refused-identities.ts'
 import { deletedTags } from './version-repair.ts'
 
 /** What the objects of a bucket show about its lost record. */
@@ -86,6 +88,8 @@ async function restoreRecord(store: Store, id: string, traces: Traces, entry: pb
  * `error` in the result.
  */
 export async function repairBuckets(store: Store, options: Omit<CheckOptions, 'fix' | 'heads'>) {
+  const { lostRecords } = store.context.pools
+  const losses = await lostRecords.current()
   const buckets = new Map<string, object>()
   const attempt = async (name: string, act: () => Promise<unknown>): Promise<void> => {
     try {
@@ -114,10 +118,17 @@ export async function repairBuckets(store: Store, options: Omit<CheckOptions, 'f
   }
   for (const name of [...names.values(), ...restored].sort()) {
     await attempt(name, async () => {
-      buckets.set(name, await checkBucket(store, name, { ...options, fix: true, heads: true }))
       const bucket = await store.buckets.find(name)
       if (bucket && !bucket.unlinked) await findings.attempt('', () => store.buckets.relist(bucket), userBuckets(bucket.owner))
+      buckets.set(name, await checkBucket(store, name, { ...options, fix: true, heads: true }))
     })
   }
-  return { restored_without_settings: restored, buckets: Object.fromEntries(buckets), ...findings.toJSON() }
+  if (restored.length === lost.size) await lostRecords.noteRepaired(losses, BUCKET_NAMES)
+  const refused = (await findings.attempt('', () => refusedIdentities(store), 'users and roles')) ?? []
+  return {
+    restored_without_settings: restored,
+    ...(refused.length > 0 && { refused_identities: refused }),
+    buckets: Object.fromEntries(buckets),
+    ...findings.toJSON(),
+  }
 }

@@ -1,6 +1,7 @@
 // Checks and prepares the pool to which a bucket is about to move. A pool that cannot take writes would stall every upload to the bucket.
 import { type ErrorCode, fromUtf8, SepiolaError } from '../../../base/mod.ts'
 import { isCode } from '../../common/errors.ts'
+import { isMetadataPool } from '../../common/rados.ts'
 import { sleep } from '../../common/sleep.ts'
 import type { StoreContext } from '../../storage/buckets/context.ts'
 
@@ -28,8 +29,7 @@ async function unfitState({ pools }: StoreContext, pool: string): Promise<string
 /** @throws SepiolaError ENOENT, EINVAL if the pool has another purpose, and EAGAIN if it lacks OSDs. */
 export async function prepareTarget(context: StoreContext, pool: string, signal: AbortSignal | undefined): Promise<void> {
   const { pools, env } = context
-  if ([pools.root, pools.buckets, pools.gc, pools.index, pools.nonEc].some(({ poolName }) => poolName === pool))
-    throw refusal('EINVAL', pool, "it holds the gateway's metadata; choose another pool")
+  if (isMetadataPool(pools, pool)) throw refusal('EINVAL', pool, "it holds the gateway's metadata; choose another pool")
   pools.check(pool)
   const opened = await pools.ofStripes(pool).catch((error: unknown) => (isCode(error, 'ENOENT') ? undefined : Promise.reject(error)))
   if (opened?.poolName !== pool) throw refusal('ENOENT', pool, `it does not exist; create it with '${pools.kind} osd pool create'`)

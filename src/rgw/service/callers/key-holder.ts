@@ -88,7 +88,7 @@ async function sessionLimit(store: Store, session: IssuedSession, scope: string)
   const name = 'the session policy'
   const inline = (session.policies ?? []).map((policy) => parseStoredPolicy(policy, 'identity', name))
   const all = [...inline, ...(await Promise.all((session.policyArns ?? []).map((arn) => store.requesters.managed(scope, arn, name))))]
-  return all.length > 1 ? { name, statements: all.flatMap(({ statements }) => statements) } : all[0]
+  return all.find(({ loss }) => loss) ?? (all.length > 1 ? { name, statements: all.flatMap(({ statements }) => statements) } : all[0])
 }
 
 /** A session tag replaces the role's tag with the same key. */

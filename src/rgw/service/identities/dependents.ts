@@ -16,6 +16,9 @@ export async function dependentsOfGroup(store: Store, group: Group): Promise<Dep
   return { users: (await store.users.inScope(scopeOf(group))).filter(({ groups }) => groups?.includes(group.id)), roles: [] }
 }
 
+/** In the shared namespace, a member can belong to another account than the group. */
+export const hasMembers = async (store: Store, group: Group): Promise<boolean> => (await dependentsOfGroup(store, group)).users.length > 0
+
 /** Returns the users and roles that have the policy attached, inherit it from a group, or have it as their boundary. */
 export async function dependentsOfPolicy(store: Store, policy: ManagedPolicy): Promise<Dependents> {
   const [scope, arn] = [scopeOf(policy), policyArn(policy)]

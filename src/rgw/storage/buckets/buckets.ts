@@ -8,6 +8,7 @@ import { isInterruption, logFailure } from '../../../base/mod.ts'
 import { addressedBucket, storedBucketName } from '../../access/accounts.ts'
 import { isContainerName } from '../../common/bucket-names.ts'
 import { isCode, S3Error } from '../../common/errors.ts'
+import { BUCKET_NAMES } from '../../common/lost-records.ts'
 import { EVEN_IF_FULL, objectExists, optionsToReplace } from '../../common/rados.ts'
 import { sleep } from '../../common/sleep.ts'
 import type { LoggedChange, OwnedName } from './bucket-changes.ts'
@@ -142,10 +143,12 @@ export class Buckets {
     this.#cache.delete(name)
   }
 
-  /** @throws S3Error BucketAlreadyOwnedByYou, BucketAlreadyExists, TooManyBuckets, AccessDenied. */
+  /** @throws S3Error BucketAlreadyOwnedByYou, BucketAlreadyExists, TooManyBuckets, AccessDenied; UnrepairedLoss. */
   async create(name: string, owner: string, maxBuckets: number, region = '', given: BucketSettings = {}): Promise<Bucket> {
     const existing = await this.#read(name)
     if (existing) return this.#refuse(existing, owner)
+    // The name may be that of a lost bucket, which a repair can still restore.
+    const losses = await this.#context.pools.lostRecords.check(BUCKET_NAMES)
     if (maxBuckets < 0) throw new S3Error('AccessDenied', 'The bucket limit of the owner does not allow creating buckets.')
     if (maxBuckets > 0 && (await this.#owned.has(owner, maxBuckets))) throw new S3Error('TooManyBuckets')
     const bucket = {
@@ -162,6 +165,7 @@ export class Buckets {
     const record = encodeBucket(bucket)
     const created = decodeRecord(pb.RgwBucket, record, 'a bucket record')
     await createIndex(this.#context, created)
+    await this.#context.pools.lostRecords.noteRepaired(losses, created.id)
     try {
       await this.#owned.follow([created], () =>
         this.#context.pools.buckets.operate(name, (op) => op.create({ exclusive: true }).writeFull(record)),
@@ -337,7 +341,8 @@ export class Buckets {
   /** Lists up to `max` of a user's buckets, sorted by name. */
   async list(owner: string, range?: BucketRange, max?: number): Promise<UserBucket[]> {
     await this.repaired
-    return listOwned(this.#context.pools.users, owner, range, max, (name) => this.#read(name))
+    const { users, lostRecords } = this.#context.pools
+    return lostRecords.complete(BUCKET_NAMES, () => listOwned(users, owner, range, max, (name) => this.#read(name)))
   }
 
   /** Lists the names of all buckets, sorted. */
@@ -349,9 +354,10 @@ export class Buckets {
 
   /**
    * Removes an empty bucket. `abortUpload` is called for each incomplete multipart upload.
-   * @throws S3Error BucketNotEmpty.
+   * @throws S3Error BucketNotEmpty; UnrepairedLoss, because the bucket may only look empty.
    */
   async remove(bucket: Bucket, abortUpload: AbortUpload): Promise<void> {
+    await this.#context.pools.lostRecords.check(bucket.id)
     const act = async (): Promise<void> => {
       await removeIndex(this.#context, this.#index, bucket, abortUpload)
       await this.#removeRecord(bucket)

@@ -140,9 +140,9 @@ export async function* allVersions(
   context: StoreContext,
   index: BucketIndex,
   bucket: Bucket,
-  { prefix = '', after = '' }: { readonly prefix?: string; readonly after?: string } = {},
+  { prefix = '', after = '', acceptsGaps }: Partial<Pick<ListQuery, 'prefix' | 'after' | 'acceptsGaps'>> = {},
 ): AsyncGenerator<ListedVersion> {
-  for (let query: VersionQuery = { prefix, delimiter: '', after, max: 1000 }; ; ) {
+  for (let query: VersionQuery = { prefix, delimiter: '', after, max: 1000, acceptsGaps }; ; ) {
     const { versions, truncated, last } = await listVersions(context, index, bucket, query)
     yield* versions
     if (!truncated) return

@@ -20,6 +20,8 @@ export interface ListQuery {
   /** Lists only keys after this marker. A common prefix is skipped if the marker equals it or starts with it. */
   readonly after: string
   readonly max: number
+  /** Lists what the index has, even if lost records may have left it incomplete. */
+  readonly acceptsGaps?: boolean | undefined
 }
 interface ListedPage {
   readonly commonPrefixes: readonly string[]
@@ -158,13 +160,23 @@ export const listObjects = (context: StoreContext, index: BucketIndex, bucket: B
 export const listAllKeys = (context: StoreContext, index: BucketIndex, bucket: Bucket, query: ListQuery): Promise<Listing> =>
   listRecords(context, index, bucket, query, bucket.versioning === '' ? ['k'] : ['k', 'o']).then(decoded)
 
-/** Like `listObjects`, but does not decode the entries. */
-export async function listRecords(
+/** Like `listObjects`, but does not decode the entries. @throws UnrepairedLoss. */
+export function listRecords(
   context: StoreContext,
   index: BucketIndex,
   bucket: Bucket,
   query: ListQuery,
   kinds: readonly ('k' | 'o')[] = ['k'],
+): Promise<RecordListing> {
+  const read = (): Promise<RecordListing> => readRecords(context, index, bucket, query, kinds)
+  return query.acceptsGaps ? read() : context.pools.lostRecords.complete(bucket.id, read)
+}
+async function readRecords(
+  context: StoreContext,
+  index: BucketIndex,
+  bucket: Bucket,
+  query: ListQuery,
+  kinds: readonly ('k' | 'o')[],
 ): Promise<RecordListing> {
   await index.catchUp(bucket)
   // Pending keys are read before the shards, so that a change that completes between the two reads is found in the shards.

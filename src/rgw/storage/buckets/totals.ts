@@ -32,7 +32,7 @@ const PENDING_MAX = 20_000
 
 /** @throws SepiolaError EIO if a part of the index is damaged or lost. */
 export const readTotals = (context: StoreContext, index: BucketIndex, bucket: Bucket, options: TotalsOptions = {}): Promise<BucketTotals> =>
-  new TotalsReader(context, index, bucket, options.signal).run(options.maxAgeMs)
+  context.pools.lostRecords.complete(bucket.id, () => new TotalsReader(context, index, bucket, options.signal).run(options.maxAgeMs))
 
 class TotalsReader {
   readonly #context: StoreContext

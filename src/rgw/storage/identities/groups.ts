@@ -23,6 +23,11 @@ export interface Group extends Membership {
 
 export type NewGroup = Pick<Group, 'name'> & Partial<Pick<Group, 'attached' | 'disabled'>> & { readonly path?: string | undefined }
 
+type Member = Membership & { readonly groups?: readonly string[] | undefined }
+/** Returns the IDs in a user's record that none of the found groups has. */
+export const lostGroups = ({ groups = [] }: Member, found: readonly Group[]): string[] =>
+  groups.filter((id) => !found.some((group) => group.id === id))
+
 const format: TableFormat<Group> = {
   table: 'groups',
   noun: 'group',
@@ -70,8 +75,10 @@ export class Groups {
     return this.#table.info(scope, name)
   }
   /** Returns the groups of a user. IDs of groups that no longer exist are skipped. */
-  ofUser(user: Membership & { readonly groups?: readonly string[] | undefined }): Promise<Group[]> {
-    return this.#table.byIds(scopeOf(user), user.groups ?? [])
+  async ofUser(user: Member): Promise<Group[]> {
+    const found = await this.#table.byIds(scopeOf(user), user.groups ?? [])
+    // Only the entry that leads from the ID to the name may be lost.
+    return lostGroups(user, found).length === 0 ? found : (await this.list(scopeOf(user))).filter(({ id }) => user.groups?.includes(id))
   }
   list(scope: string): Promise<Group[]> {
     return this.#table.list(scope)

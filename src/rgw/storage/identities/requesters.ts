@@ -1,11 +1,13 @@
 // Turns a user or a role into the requester of access decisions: its account, and its own, attached and group policies. The result is kept
 // as long as the cached record, so a change reaches other gateways within 5 seconds.
+//
+// A group or a policy cannot be deleted while it is in use. If it is missing, it has been lost, and its holder is denied everything.
 import { type Membership, type Owner, ownerOf, scopeOf, tenantOf, userName } from '../../access/accounts.ts'
-import { emptyPolicy } from '../../access/policies/built-in.ts'
+import { lossPolicy } from '../../access/policies/built-in.ts'
 import { parseStoredPolicy } from '../../access/policies/parse-policy.ts'
 import type { Policy, Requester } from '../../access/policies/policy.ts'
 import { remembered } from '../../common/remembered.ts'
-import type { Groups } from './groups.ts'
+import { type Groups, lostGroups } from './groups.ts'
 import type { ManagedPolicies } from './managed-policies.ts'
 import { opMaskPolicies } from './op-mask.ts'
 import { membershipOf, type NameValue } from './records.ts'
@@ -45,7 +47,11 @@ export class Requesters {
       const { uid, path, admin, tags, accountRoot } = user
       const name = userName(user)
       const { policies, boundary } = await this.#permissions(user, `user ${name}`)
-      const groups = (await this.#groups.ofUser(user)).filter(({ disabled }) => !disabled)
+      const found = await this.#groups.ofUser(user)
+      const lost = lostGroups(user, found).map((id) =>
+        lossPolicy(`group ${id} of user ${name}`, `restore the user's restrictions, and then run 'sepiola user group forget --uid ${uid}'`),
+      )
+      const groups = found.filter(({ disabled }) => !disabled)
       const inherited = await Promise.all(groups.map((group) => this.#permissions(group, `group ${group.name}`)))
       const owner = await this.#owner(user, user)
       const identity = { uid, name, path, admin, tags, accountRoot, owner, ...membershipOf(user) }
@@ -53,7 +59,7 @@ export class Requesters {
         ...identity,
         ...(user.signOn && { jwt: user.signOn.claims }),
         boundary,
-        policies: [...policies, ...opMaskPolicies(user.deniedOps), ...inherited.flatMap((group) => group.policies)],
+        policies: [...lost, ...policies, ...opMaskPolicies(user.deniedOps), ...inherited.flatMap((group) => group.policies)],
       }
     })
   }
@@ -69,10 +75,10 @@ export class Requesters {
     return { uid: user.uid, admin: false, role: { name, path, id, session }, tags, owner, ...membershipOf(role), ...permissions }
   }
 
-  /** Returns a managed policy. A policy that no longer exists allows nothing. */
+  /** Returns a managed policy. A policy that no longer exists denies everything. */
   async managed(scope: string, arn: string, name: string): Promise<Policy> {
     const document = await this.#policies.documentOf(scope, arn)
-    return document === undefined ? emptyPolicy(`${name}, which no longer exists,`) : parseStoredPolicy(document, 'identity', name)
+    return document === undefined ? lossPolicy(name, `create ${arn} again, or detach it`) : parseStoredPolicy(document, 'identity', name)
   }
 
   async #permissions(holder: PolicyHolder, whose: string): Promise<Permissions> {

@@ -70,10 +70,12 @@ export class Table<T extends { readonly id: string }> {
   /** Returns the records with these IDs that exist. */
   async byIds(scope: string, ids: readonly string[]): Promise<T[]> {
     for (let attempt = 0; ids.length > 0 && attempt < ATTEMPTS; attempt++) {
+      const before = attempt > 0 ? await this.#state(scope) : undefined
       const keys = (await this.#values(scope, ids.map(idKey))).map((name) => nameKey(fromUtf8(name)))
       const records = (keys.length === 0 ? [] : await this.#values(scope, keys)).map(this.#format.decode)
-      // A record was renamed between the two reads if this fails.
-      if (records.length === keys.length && records.every(({ id }) => ids.includes(id))) return records
+      const wanted = records.filter(({ id }) => ids.includes(id))
+      // A missing record was renamed between the two reads. If the table has not changed, the record is lost.
+      if (wanted.length === keys.length || (before && before.version === (await this.#state(scope)).version)) return wanted
     }
     if (ids.length > 0) throw this.#busy()
     return []

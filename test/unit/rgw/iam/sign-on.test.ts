@@ -168,3 +168,10 @@ test("claims from the UserInfo endpoint need the same user's access token", asyn
   expect(outcome(await exchange(id_token, { WebIdentityAccessToken: other.access_token }))).toBe('InvalidIdentityToken')
   expect(await rightsOf(await credentialsOf(exchange(id_token, { WebIdentityAccessToken: access_token })))).toBe('GET')
 })
+
+test('a new sign-in does not drop a lost policy, which may have had a Deny', async () => {
+  await new Admin(fixture).must('PUT add-canned-policy?name=limits', policy({ ...allow('s3:PutObject', 'arn:aws:s3:::*'), Effect: 'Deny' }))
+  expect(await rightsOf(await signIn(['readwrite', 'limits']))).toBe('GET')
+  await fixture.rgw.store.context.pools.iam.remove('policies/')
+  expect(await rightsOf(await signIn(['readwrite', 'limits']))).toBe('')
+})
