@@ -5,6 +5,7 @@ import http, { type IncomingHttpHeaders, type IncomingMessage } from 'node:http'
 import https from 'node:https'
 import { buffer } from 'node:stream/consumers'
 import { s3Access } from '../../../cluster/mod.ts'
+import { statusOf } from '../../../src/rgw/common/errors.ts'
 import { parseTrustedXml, type XmlElement } from '../../../src/rgw/http/xml/mod.ts'
 import type { ClusterHost } from '../host.ts'
 import { addressOf, type Call, HttpError } from '../http/route.ts'
@@ -38,13 +39,16 @@ function pinnedTo(ca: string): https.RequestOptions {
   }
 }
 
-function refusalOf({ method, bucket, key = '' }: S3Request, { status, body }: S3Response): HttpError | undefined {
+export function refusalOf({ method, bucket, key = '' }: S3Request, { status, body }: S3Response): HttpError | undefined {
   const hasError = body.subarray(0, 64).includes('<Error>')
   // Copies and multipart completions can fail with status 200.
   if (status < 300 && (method === 'GET' || !hasError)) return undefined
   if (!hasError) return new HttpError(status, `s3://${bucket}/${key}: ${http.STATUS_CODES[status]}`)
   const error = parseTrustedXml(body, 'Error')
-  return new HttpError(status < 400 ? 502 : status, `${field(error, 'Message')} (${field(error, 'Code')})`)
+  return new HttpError(
+    status < 400 ? (statusOf(field(error, 'Code')) ?? 502) : status,
+    `${field(error, 'Message')} (${field(error, 'Code')})`,
+  )
 }
 
 export class Gateways {
