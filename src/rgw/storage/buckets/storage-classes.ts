@@ -4,6 +4,7 @@
 import { pb } from '../../../../proto/mod.ts'
 import { fromUtf8, SepiolaError } from '../../../base/mod.ts'
 import { isCode, S3Error } from '../../common/errors.ts'
+import { isMetadataPool } from '../../common/rados.ts'
 import { TtlCache } from './cache.ts'
 import type { StoreContext } from './context.ts'
 import { type Bucket, decodeRecord, encodeRecord } from './layout.ts'
@@ -80,6 +81,11 @@ export class StorageClasses {
       throw new SepiolaError(
         'EINVAL',
         `cannot change the storage class ${STANDARD}: it always uses the pool '${this.#pools.data.poolName}'`,
+      )
+    if (pool !== undefined && isMetadataPool(this.#pools, pool))
+      throw new SepiolaError(
+        'EINVAL',
+        `cannot store the class ${name} in pool '${pool}': it holds the gateway's metadata; choose another pool`,
       )
     if (pool !== undefined) await this.#pools.ensure(pool)
     const record = encodeRecord(pb.RgwStorageClass, { pool: pool ?? (await this.all()).get(name) ?? usualPool(name) })

@@ -81,6 +81,9 @@ describe('by S3', () => {
     expect((await refusal(write())).name).toBe('InvalidStorageClass')
     const admin = commandLine(fixture.rados)
     await admin.run('zonegroup placement add --rgw-zonegroup default --placement-id default-placement --storage-class COLD')
+    await expect(admin.run('zone placement add --storage-class COLD --data-pool default.rgw.meta')).rejects.toThrow(
+      "the gateway's metadata",
+    )
     const zone = await admin.run('zone placement add --storage-class COLD --data-pool cold')
     expect(zone.placement_pools[0].val.storage_classes.COLD).toEqual({ data_pool: 'cold' })
     await write()
