@@ -29,7 +29,7 @@ export class LostRecords {
   constructor(rados: Pick<RgwRados, 'protocol' | 'osdMap' | 'tellOsd'>, { buckets, index, data, gc }: GatewayPools) {
     this.#rados = rados
     this.#poolNames = [buckets, index, data].map(({ poolName }) => poolName)
-    this.#repairs = gc.withNamespace(REPAIRS)
+    this.#repairs = gc.withNamespace('repairs')
   }
 
   /** Returns the unacknowledged losses, unless the pools have other copies to recover from. */

@@ -1,10 +1,11 @@
 // Finds the users and roles whose requests are refused because a record that they depend on has been lost.
+import { shellWord } from '../../../base/text/shell-word.ts'
 import type { Requester } from '../../access/policies/policy.ts'
 import { anonymous, type User } from '../../storage/identities/users.ts'
 import type { Store } from '../store.ts'
 
 export const lostKeyReason = ({ uid }: User, accessKey: string): string =>
-  `the record of the access key ${accessKey} no longer exists; set the key again with 'sepiola key create --uid ${uid} --access-key ${accessKey} --secret-key SECRET'`
+  `the record of the access key ${accessKey} no longer exists; set the key again with 'sepiola key create --uid ${shellWord(uid)} --access-key ${shellWord(accessKey)} --secret-key SECRET'`
 
 const lossesOf = ({ policies, boundary }: Requester): string[] => [...policies, boundary].flatMap((policy) => policy?.loss ?? [])
 

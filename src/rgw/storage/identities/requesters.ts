@@ -2,6 +2,7 @@
 // as long as the cached record, so a change reaches other gateways within 5 seconds.
 //
 // A group or a policy cannot be deleted while it is in use. If it is missing, it has been lost, and its holder is denied everything.
+import { shellWord } from '../../../base/text/shell-word.ts'
 import { type Membership, type Owner, ownerOf, scopeOf, tenantOf, userName } from '../../access/accounts.ts'
 import { lossPolicy } from '../../access/policies/built-in.ts'
 import { parseStoredPolicy } from '../../access/policies/parse-policy.ts'
@@ -49,7 +50,10 @@ export class Requesters {
       const { policies, boundary } = await this.#permissions(user, `user ${name}`)
       const found = await this.#groups.ofUser(user)
       const lost = lostGroups(user, found).map((id) =>
-        lossPolicy(`group ${id} of user ${name}`, `restore the user's restrictions, and then run 'sepiola user group forget --uid ${uid}'`),
+        lossPolicy(
+          `group ${id} of user ${name}`,
+          `restore the user's restrictions, and then run 'sepiola user group forget --uid ${shellWord(uid)}'`,
+        ),
       )
       const groups = found.filter(({ disabled }) => !disabled)
       const inherited = await Promise.all(groups.map((group) => this.#permissions(group, `group ${group.name}`)))
