@@ -1,7 +1,7 @@
 // The gateway of a server. It keeps its port whatever the state of the cluster: it repeats a start that has failed, answers 503 with the
 // cause meanwhile, and reports when it is not ready and when it is ready again. A further thread reports nothing, and has started
 // only when it is ready.
-import { isInterruption, type Logger, logFailure, processLog, SepiolaError } from '../../src/base/mod.ts'
+import { isInterruption, type Logger, logFailure, processLog, SERVICE_FAILED, SepiolaError } from '../../src/base/mod.ts'
 import type { TimerHandle, Timers } from '../../src/env/mod.ts'
 import { commandWord } from '../../src/env/node/mod.ts'
 import { obstacleOfPools, type Rados } from '../../src/librados/mod.ts'
@@ -143,6 +143,8 @@ export class ServerGateway implements RunningDaemon {
   async #disconnect(): Promise<void> {
     const [daemon, rados] = [this.#daemon, this.#rados]
     this.#daemon = this.#rados = this.#giveUp = this.#host.front.backend = undefined
+    // A gateway that has started is registered. The monitors must continue to expect it.
+    if (daemon && threads.isFirst) rados?.serviceUpdateStatus(SERVICE_FAILED)
     // The operations in flight fail first, so that nothing waits for them.
     await rados?.close()
     await daemon?.stop().catch(logFailure(processLog, 'cannot stop the gateway', isInterruption))

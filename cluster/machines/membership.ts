@@ -160,7 +160,13 @@ function emptyOsdFolder(dir: string, name: string, disk: string | undefined): vo
  * Applies the requested daemon counts to the monitors and the directory. The caller must hold the directory lock. @throws SepiolaError
  * EACCES, EBUSY, EINVAL.
  */
-export async function updateMembership(dir: string, before: JoinedLayout, wanted: DaemonRequest, session: Session): Promise<ClusterLayout> {
+export async function updateMembership(
+  dir: string,
+  before: JoinedLayout,
+  wanted: DaemonRequest,
+  session: Session,
+  { isStarting }: Pick<JoinRequest, 'isStarting'> = {},
+): Promise<ClusterLayout> {
   const plan = await planFor(before, wanted)
   unlinkUnusedDisks(dir, before)
   // The monitors choose the ids, and must not create a daemon whose folder is then refused.
@@ -171,7 +177,7 @@ export async function updateMembership(dir: string, before: JoinedLayout, wanted
       before[`${kind}s`].slice(plan[`${kind}s`].length).map(({ id }) => `${kind}.${id}`),
     )
   }
-  const application = applicationFor(dir, plan, ownCredentials(dir, before).key)
+  const application = { ...applicationFor(dir, plan, ownCredentials(dir, before).key), isStarting }
   const admission = await session.send<JoinReply>({ prefix: 'machine update', name: before.machine.name }, application)
   const layout = await storeAdmission(dir, plan, admission, wanted.disk)
   // If the cluster has no CA, each machine creates its own for S3.

@@ -163,7 +163,7 @@ export class MultiHostStartup {
     const { layout } = cluster
     if (hasJoined(layout)) {
       await checkOptionFormats(layout, this.#prepared.before, command)
-      await updateMembership(dir, layout, this.#options, session)
+      await updateMembership(dir, layout, this.#options, session, { isStarting: true })
       if (changesS3(this.#options)) await changeSharedS3(dir, this.#options, session)
     } else {
       while (cluster.layout.mons.length < (this.#prepared.leastMons ?? 0)) {

@@ -137,6 +137,11 @@ export const advices = {
     en: 'Some operations have been blocked for a long time, possibly by a slow disk, the network or an inactive placement group. List the OSD’s operations in flight to find the cause.',
     zh: '有操作等待过久，原因可能是慢盘、网络或非活动的归置组。可向 OSD 查询是哪些操作。',
   },
+  gatewayDown: {
+    codes: ['RGW_DOWN'],
+    en: 'An S3 gateway has failed or does not respond, so its clients are not served. Check its log, and restart it.',
+    zh: '有 S3 网关发生故障或没有响应，其客户端无法得到服务。请检查它的日志，然后重启它。',
+  },
   noMds: {
     codes: ['MDS_ALL_DOWN'],
     en: 'No metadata server is serving the file system, so its clients are blocked. Start a metadata server.',

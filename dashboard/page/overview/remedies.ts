@@ -71,6 +71,7 @@ const remedies: Readonly<Partial<Record<HealthProblem, (picture: Picture, check:
   badDisk: (_, check) => osdsIn(check).flatMap((osd) => typed(`tell ${osd} clear_shards_repaired`)),
   lateScrub: (_, check) => pgsIn(check).map((pg) => click('scrub', pg, `pg deep-scrub ${pg}`)),
   slow: (_, check) => osdsIn(check).flatMap((osd) => typed(`tell ${osd} dump_ops_in_flight`)),
+  gatewayDown: (picture) => reviveAll(picture, 'rgw'),
   noMds: (picture) => reviveAll(picture, 'mds'),
   takeOver: (picture) => reviveAll(picture, 'mds'),
   noStandby: (picture) => [...reviveAll(picture, 'mds'), click('add', 'MDS', 'cluster add-mds')],

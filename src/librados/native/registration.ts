@@ -1,4 +1,5 @@
 // Service registration (rados_service_register). The monitors list a registered client for as long as it sends beacons.
+import { SERVICE_FAILED } from '../../base/mod.ts'
 import type { Env, TimerHandle } from '../../env/mod.ts'
 import type { MonClientApi } from '../../msg/mod.ts'
 import { RadosError } from '../types.ts'
@@ -31,7 +32,7 @@ export class Registration {
       throw new RadosError('EINVAL', `the service name '${service}' is reserved for the cluster's own daemons`)
     if (this.#beacon) throw new RadosError('EEXIST', `this client is already registered as ${this.#beacon.service}.${this.#beacon.daemon}`)
     this.#beacon = { service, daemon, startMs: this.#env.clock.now(), metadata, status: {} }
-    this.#forgetExit = this.#env.processes?.onExit(() => this.end())
+    this.#forgetExit = this.#env.processes?.onExit(() => this.end(SERVICE_FAILED))
     this.#timer = this.#env.timers.every(BEACON_MS, () => this.#sendBeacon())
     this.#sendBeacon()
   }
@@ -57,8 +58,10 @@ export class Registration {
     const body = { ...this.#beacon, gid: this.#monitors.globalId, addr: this.#addr, stopping, counters: this.#counters }
     this.#monitors.send('ServiceBeacon', body, stopping ? {} : { keep: SLOT })
   }
-  end(): void {
+  /** @param status replaces the service's status in the last beacon. */
+  end(status?: StringMap): void {
     if (!this.#beacon) return
+    if (status) this.#beacon.status = status
     this.#timer?.cancel()
     this.#countersDue?.cancel()
     this.#forgetExit?.()

@@ -17,6 +17,7 @@ import { balancerCommands } from './commands/balancer.ts'
 import { fsAuthorizeCommand } from './commands/fs/authorize.ts'
 import { reportCommand } from './commands/report.ts'
 import type { Command, MonService } from './common/service.ts'
+import { checkGateways } from './health/gateway-check.ts'
 import { checkReplication } from './health/replication-check.ts'
 import { WebhookService } from './health/webhook.ts'
 import { createMachineService, type MachineService } from './machines/service.ts'
@@ -85,11 +86,13 @@ export function createServices(seeds: ServiceSeeds): Services {
     commands,
   })
   maps.upgrades.machines = () => machines.all
+  maps.servicemap.onBeacon = (beacon, from) => machines.gateways.hear(beacon, from)
   const recovery = new RecoveryService(monmap, maps.osdmap, maps.fsmap)
   const scrub = new StoreScrubService(maps.osdmap)
   const backups = new BackupService({ machines: () => machines.all, configKey: configKey.get })
   maps.health.otherChecks = (context) => [
     scrub.healthCheck(context),
+    checkGateways(machines.gateways.down),
     ...backupChecks(backups.rows(context)),
     checkReplication(configKey.get(REPLICATION_REPORT_KEY), context.nowMs),
   ]

@@ -4,6 +4,7 @@ import { expect, test } from 'vitest'
 import { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { entity, errorCodeOf, fromUtf8, machineEntity, Options, utf8 } from '../../../src/base/mod.ts'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
+import { Rados } from '../../../src/librados/mod.ts'
 import { parseToken, tokenEntity } from '../../../src/mon/mod.ts'
 import type { Announcement, JoinReply, JoinRequest } from '../../../src/mon/types.ts'
 import { formatKey, MonClient, parseKey, parseKeyring } from '../../../src/msg/mod.ts'
@@ -156,3 +157,66 @@ test('a machine goes with its OSDs and keys; a removal that is run again succeed
   expect([await run(admin({ prefix: 'osd ls' })), await entities()]).toEqual([[], ['client.admin', tokenEntity(token.id)]])
   expect(cluster.violations).toEqual([])
 })
+
+test.each(seeds.filter((seed) => seed % 4 === 1))(
+  'RGW_DOWN is raised for an expected gateway that is silent, and for no other (seed %i)',
+  async (seed) => {
+    const { cluster, run, as, admin, invite, sleep } = await boot(seed, 3)
+    const { world } = cluster
+    const application = applicationOf(1, { osds: [], rgw: 1 })
+    const { name: machine, keyring } = await run((await invite())<JoinReply>(JOIN, application))
+    const own = as(machineEntity(machine), parseKey(application.key))
+    const update = (more: Partial<JoinRequest> = {}) => run(own({ prefix: 'machine update', name: machine }, { ...application, ...more }))
+    const start = async (name = 'client.rgw.box-2-a', key = parseKeyring(keyring).get(entity(name))?.key): Promise<Rados> => {
+      const rados = await run(Rados.connect({ monHosts: cluster.monHosts, name, key }, { env: world.process('gateway') }))
+      rados.serviceRegister('rgw', 'box-2-a')
+      return rados
+    }
+    const isRaisedAfter = async (ms: number): Promise<boolean> => {
+      await sleep(ms)
+      return 'RGW_DOWN' in (await run(admin<{ checks: object }>({ prefix: 'health' }))).checks
+    }
+    const restartMonitors = async (): Promise<void> => {
+      for (const name of cluster.monNames) cluster.kill(`mon.${name}`, { powerLoss: true })
+      await sleep(30_000)
+      cluster.startAll()
+    }
+    // The previous release leaves such a record.
+    await update()
+    expect(await isRaisedAfter(30_000)).toBe(false)
+
+    await start()
+    expect(await isRaisedAfter(30_000)).toBe(false)
+    await restartMonitors()
+    for (let n = 0; n < 15; n++) expect(await isRaisedAfter(2000)).toBe(false)
+
+    world.kill('gateway')
+    expect([await isRaisedAfter(10_000), await isRaisedAfter(15_000)]).toEqual([false, true])
+    expect(await run(admin({ prefix: 'machine ls' }))).toMatchObject([{ down: [] }, { down: ['rgw.box-2-a'] }])
+    await restartMonitors()
+    expect(await isRaisedAfter(0)).toBe(true)
+    await start('client.admin', cluster.adminSecret)
+    expect(await isRaisedAfter(3000)).toBe(true)
+    world.kill('gateway')
+
+    const rados = await start()
+    expect(await isRaisedAfter(2000)).toBe(false)
+    await run(rados.close())
+    expect(await isRaisedAfter(30_000)).toBe(false)
+    await restartMonitors()
+    await update()
+    expect(await isRaisedAfter(30_000)).toBe(false)
+
+    // The machine starts, but its gateway does not.
+    await update({ isStarting: true })
+    expect([await isRaisedAfter(10_000), await isRaisedAfter(15_000)]).toEqual([false, true])
+    world.kill('gateway')
+    await start()
+    expect(await isRaisedAfter(2000)).toBe(false)
+    world.exit('gateway')
+    expect(await isRaisedAfter(3000)).toBe(true)
+
+    await update({ rgw: 0 })
+    expect(await isRaisedAfter(0)).toBe(false)
+  },
+)

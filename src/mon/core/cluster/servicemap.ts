@@ -42,6 +42,7 @@ export class ServiceMapService implements MonService {
       run: (request) => answer(request, this.#counters(), () => JSON.stringify(this.#counters(), undefined, 4)),
     },
   ]
+  onBeacon: (beacon: pb.ServiceBeacon, from: string) => void = () => {}
   /** By service, then by daemon. */
   readonly #services = new Map<string, Map<string, Daemon>>()
   #epoch = 1
@@ -58,6 +59,7 @@ export class ServiceMapService implements MonService {
   handle(message: DaemonMessage, context: MonContext): [] {
     if (message.type !== 'ServiceBeacon') return []
     this.#hear(message.body, context)
+    this.onBeacon(message.body, message.from)
     return []
   }
   /** A monitor that has restarted would otherwise know no gateway until its next beacon. */

@@ -25,7 +25,7 @@ export interface Health {
 
 export class HealthService implements MonService {
   readonly name = 'health'
-  /** Returns the checks of `mon scrub`, of the backup schedules and of bucket replication. */
+  /** Returns the checks of `mon scrub`, of the gateways, of the backup schedules and of bucket replication. */
   otherChecks: (context: MonContext) => (Check | undefined)[] = () => []
   readonly commands: readonly Command[]
   readonly #osdmap: OsdMapService

@@ -3,12 +3,14 @@
 // - A request is fully validated before anything changes, and repeating it has no further effect.
 // - A machine receives only the keys of its own daemons. The monitors' key is sent only by `join`, to a machine that runs a monitor.
 // - A machine that is admitted but never confirms that it has saved the reply (`update`) is removed again.
+
 import { DAEMON_CAPS, equalBytes, fromUtf8, machineEntity, requireFormat, SepiolaError, unlessMalformed, utf8 } from '../../../base/mod.ts'
 import type { Entity } from '../auth/entities.ts'
 import { invalid, mapOf, missing, text } from '../commands/args.ts'
 import { committed } from '../common/command-output.ts'
 import type { CommandRequest, CommandResult, MonContext } from '../common/service.ts'
 import { type MachineDependencies, monHostsOf, run } from './dependencies.ts'
+import { startingGateways } from './gateways.ts'
 import { osdsOf } from './overview.ts'
 import type { MachineRecord } from './records.ts'
 import { spreadReplicas } from './replica-placement.ts'
@@ -93,7 +95,17 @@ export function announce({ records }: MachineDependencies, request: CommandReque
   for (const before of records.machines) if (before.uuid === fsid && before.name !== name) records.set(`machine/${before.name}`, undefined)
   // A disk may have moved to another machine since this machine last started.
   const own = osds.filter(({ id, uuid }) => !others.some((other) => other.osds.some((osd) => osd.id === id && osd.uuid === uuid)))
-  records.set(`machine/${name}`, { uuid: fsid, name, host, mons, osds: own, mdss, rgws, kinds: DAEMON_KINDS })
+  records.set(`machine/${name}`, {
+    uuid: fsid,
+    name,
+    host,
+    mons,
+    osds: own,
+    mdss,
+    rgws,
+    kinds: DAEMON_KINDS,
+    gateways: startingGateways(rgws),
+  })
   const kept = records.get('charter')?.charter
   // Another machine has changed the S3 settings. The reply has them, and the first machine announces again.
   const newer = kept && revisionOf(kept) > revisionOf(charter) ? kept : undefined
@@ -210,7 +222,9 @@ function admit(
   const isThere = ({ id, uuid }: MachineRecord['osds'][number]): boolean => osdmap.pending.osd(id)?.uuid === uuid
   const osds = [...before.osds.filter((osd) => isThere(osd) || requested.osds.includes(osd.uuid)), ...made]
   const mons = ids(Math.max(requested.mons, before.mons.length))
-  const machine: MachineRecord = { ...before, host: requested.host, mons, osds, mdss: ids(requested.mds), rgws: ids(requested.rgw) }
+  const rgws = ids(requested.rgw)
+  const gateways = requested.isStarting === true ? startingGateways(rgws) : before.gateways
+  const machine: MachineRecord = { ...before, host: requested.host, mons, osds, mdss: ids(requested.mds), rgws, gateways }
   const keyring = new Map<string, Entity>()
   const give = (entity: string, kind: DaemonKind, isNew = false): void => {
     if (isNew) run(parts, context, { prefix: 'auth rm', entity })

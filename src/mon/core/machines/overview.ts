@@ -3,6 +3,7 @@ import { mapOf } from '../commands/args.ts'
 import { answer, table } from '../common/command-output.ts'
 import type { CommandRequest, CommandResult, MonContext } from '../common/service.ts'
 import type { MachineDependencies } from './dependencies.ts'
+import type { GatewayWatch } from './gateways.ts'
 import type { MachineRecord } from './records.ts'
 import type { MachineRow } from './types.ts'
 
@@ -23,7 +24,12 @@ export function monitorsOf({ monmap, records }: MachineDependencies, { uuid, mon
   return names.filter((name) => (uuid === monmap.map.fsid ? !joined.includes(name) : mons.includes(name)))
 }
 
-export function listMachines(parts: MachineDependencies, request: CommandRequest, { quorum, mons: all }: MonContext): CommandResult {
+export function listMachines(
+  gateways: GatewayWatch,
+  parts: MachineDependencies,
+  request: CommandRequest,
+  { quorum, mons: all }: MonContext,
+): CommandResult {
   const map = mapOf(parts.osdmap)
   const pgs = [...map.pools.values()].flatMap((pool) => [...map.pgsOfPool(pool.id)].map((pg) => ({ pool, ...map.pgToUpActing(pg) })))
   const rows = parts.records.machines.map((machine): MachineRow => {
@@ -38,7 +44,7 @@ export function listMachines(parts: MachineDependencies, request: CommandRequest
       name: machine.name,
       address: machine.host,
       daemons: [...named('mon', mons), ...named('osd', osds), ...named('mds', machine.mdss), ...named('rgw', machine.rgws)],
-      down: [...named('mon', outside), ...named('osd', down)],
+      down: [...named('mon', outside), ...named('osd', down), ...named('rgw', gateways.downOn(machine))],
       without_it: {
         quorum: quorum.filter((name) => !mons.includes(name)).length * 2 > all.length,
         pgs_stopped: left.filter(({ pool, copies }) => copies < pool.minSize).length,

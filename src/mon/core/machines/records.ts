@@ -4,6 +4,7 @@ import { fromUtf8, utf8 } from '../../../base/mod.ts'
 import type { StoreReader, StoreWrite } from '../common/service.ts'
 import type { DaemonKind, Daemons, SharedSettings } from './types.ts'
 
+export type GatewayState = 'up' | 'down'
 export interface MachineRecord extends Daemons {
   /** For the first machine, the cluster's fsid. */
   readonly uuid: string
@@ -11,6 +12,8 @@ export interface MachineRecord extends Daemons {
   readonly host: string
   /** The daemon types that the machine may run. */
   readonly kinds: readonly DaemonKind[]
+  /** The gateways that should be running, by id. The previous release ignores this, and drops it when the first machine starts. */
+  readonly gateways?: Readonly<Record<string, GatewayState>> | undefined
   /** Set until the machine confirms that it has saved its admission. If it has not confirmed by this time, it is removed. */
   readonly reservedUntilMs?: number | undefined
 }

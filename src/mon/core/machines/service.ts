@@ -3,6 +3,7 @@ import type { Command, CommandRequest, CommandResult, MonContext, MonService } f
 import { announce, join, update } from './admission.ts'
 import type { MachineDependencies } from './dependencies.ts'
 import { changeOsd, listDisks } from './disks.ts'
+import { GatewayWatch } from './gateways.ts'
 import { listMachines } from './overview.ts'
 import { type MachineRecord, PREFIX, Records } from './records.ts'
 import { drain, forgetUnconfirmed, remove } from './removal.ts'
@@ -14,10 +15,12 @@ export interface MachineService extends MonService {
   /** The number of machines, not counting the first. */
   readonly joined: number
   readonly all: readonly MachineRecord[]
+  readonly gateways: GatewayWatch
 }
 
 export function createMachineService(others: Omit<MachineDependencies, 'records'>): MachineService {
   const records = new Records()
+  const gateways = new GatewayWatch(records)
   const parts: MachineDependencies = { ...others, records }
   const command = (
     words: string,
@@ -28,6 +31,7 @@ export function createMachineService(others: Omit<MachineDependencies, 'records'
   ): Command => ({ prefix: `machine ${words}`, permission, args, description, run: (request, context) => run(parts, request, context) })
   return {
     name: PREFIX,
+    gateways,
     get all() {
       return records.machines
     },
@@ -35,7 +39,9 @@ export function createMachineService(others: Omit<MachineDependencies, 'records'
       return records.machines.filter(({ uuid }) => uuid !== parts.monmap.map.fsid).length
     },
     commands: [
-      command('ls', 'r', [], 'list the machines, their daemons, and the impact of losing each machine', listMachines),
+      command('ls', 'r', [], 'list the machines, their daemons, and the impact of losing each machine', (...given) =>
+        listMachines(gateways, ...given),
+      ),
       command('drain', 'rw', ['name'], 'move all data off a machine', drain),
       {
         ...command('rm', 'rw', ['name', 'sure?'], 'permanently remove a machine with its OSDs, monitors and keys', remove),
@@ -76,6 +82,7 @@ export function createMachineService(others: Omit<MachineDependencies, 'records'
     hasPending: () => records.hasPending,
     takePending: () => records.takePending(),
     tick(context) {
+      gateways.tick(context)
       if (!context.isLeader || !parts.osdmap.map) return
       expireTokens(parts, context)
       forgetUnconfirmed(parts, context)

@@ -60,6 +60,8 @@ export interface JoinRequest {
   readonly osds: readonly string[]
   readonly mds: number
   readonly rgw: number
+  /** For `machine update`: true if the machine is about to start all its daemons. */
+  readonly isStarting?: boolean | undefined
   /** The PEM public key for which the monitors should issue a certificate. */
   readonly publicKey?: string | undefined
   /** For `machine update`: the next revision of the S3 settings, and the names that certificates need with them. */
@@ -84,7 +86,7 @@ export interface MachineRow {
   readonly name: string
   readonly address: string
   readonly daemons: readonly string[]
-  /** The machine's monitors that are out of quorum and its OSDs that are down. */
+  /** The machine's monitors that are out of quorum, its OSDs that are down, and its gateways that have failed. */
   readonly down: readonly string[]
   /** The impact of losing this machine, given the current state of the others. */
   readonly without_it: { readonly quorum: boolean; readonly pgs_stopped: number; readonly pgs_lost: number }
