@@ -52,6 +52,7 @@ export async function hostDaemon(env: Env, hosting: Hosting, parts: InlineParts 
     ...parts,
     notice: hosting.notice,
     givenUp: signal,
+    whilePaused: life.whilePaused,
   })
   const running = await unlessAborted(name, starting, signal).catch(async (error: unknown) => {
     await life.kill()

@@ -36,6 +36,8 @@ export interface InlineParts extends Pick<RgwOptions, 'onEvent' | 'beforeRequest
   readonly image?: DiskImage | undefined
   /** @internal Lets a gateway's transfers outlast a restart of this OSD. */
   readonly leftLoans?: StartOsdOptions['leftLoans']
+  /** @internal */
+  readonly whilePaused?: RgwOptions['whilePaused']
   /** Set if the daemon belongs to a server (server-notice.ts). */
   readonly notice?: SharedArrayBuffer | undefined
   readonly memory?: MemoryPlan
@@ -228,7 +230,7 @@ function blockFilesOf(dir: string, first: ClusterLayout): { get(osd: number): st
 
 async function runGateway(context: StartContext): Promise<RunningDaemon> {
   const { env, dir, layout, daemon, onFatal, parts, memory, options, log } = context
-  const { notice, onConnected, isFurtherThread, onEvent, beforeRequest, givenUp, front } = parts
+  const { notice, onConnected, isFurtherThread, onEvent, beforeRequest, whilePaused, givenUp, front } = parts
   const self = layout.rgws.find((r) => r.id === daemon.id)
   if (!self) throw new SepiolaError('ENOENT', `${daemon.name} does not exist in this cluster`)
   const { region, domains } = layout.s3
@@ -240,7 +242,18 @@ async function runGateway(context: StartContext): Promise<RunningDaemon> {
   }
   const limits = { memoryBytesMax: memory.gatewayBytes, uploadBytesMax: memory.uploadBytes }
   const port = isFurtherThread ? ('none' as const) : self.port
-  const ofFront = { env, host: self.host, port, ...(await endpointSettings(context)), region, domains, log, initialUser, limits }
+  const ofFront = {
+    env,
+    host: self.host,
+    port,
+    ...(await endpointSettings(context)),
+    region,
+    domains,
+    log,
+    initialUser,
+    limits,
+    whilePaused,
+  }
   const name = `client.rgw.${daemon.id}`
   if (notice && !parts.front) {
     const [{ Front }, { ServerGateway }] = await Promise.all([import('../../src/rgw/mod.ts'), import('./server-gateway.ts')])

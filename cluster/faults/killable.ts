@@ -6,7 +6,12 @@ import type { Connection, Disk, DiskFile, Env, Kv, Listener, TimerHandle } from 
  * Wraps an Env so that an in-process daemon can be killed like a process. After `kill()`, none of its timers, connections, disk calls or
  * store calls has any effect or completes. As with SIGKILL, data that was already handed to the operating system is kept.
  */
-export function killable(env: Env): { env: Env; kill(): Promise<void>; setPaused(paused: boolean): void } {
+export function killable(env: Env): {
+  env: Env
+  kill(): Promise<void>
+  setPaused(paused: boolean): void
+  whilePaused(): Promise<void> | undefined
+} {
   let alive = true
   let paused = false
   const parked: (() => void)[] = []
@@ -196,6 +201,8 @@ export function killable(env: Env): { env: Env; kill(): Promise<void>; setPaused
       paused = next
       if (!paused) for (const callback of parked.splice(0)) run(callback)
     },
+    /** For work that bypasses the Env, such as HTTP. */
+    whilePaused: () => (paused ? new Promise((resolve) => run(resolve)) : undefined),
     async kill(): Promise<void> {
       alive = false
       parked.length = 0

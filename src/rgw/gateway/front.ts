@@ -33,6 +33,8 @@ export interface FrontOptions extends ProxySettings {
   readonly log?: Logger | undefined
   readonly initialUser?: InitialUser | undefined
   readonly beforeRequest?: (() => Promise<void> | undefined) | undefined
+  /** Returns a promise while the gateway is paused. Every request waits for it, even if it needs no cluster. */
+  readonly whilePaused?: (() => Promise<void> | undefined) | undefined
   readonly limits?: Partial<StoreLimits & HttpLimits> | undefined
 }
 
@@ -44,6 +46,9 @@ export interface Backend {
   /** Returns undefined until the initial users and buckets exist. */
   readyStore(): Store | undefined
 }
+
+const pausable = (next: Handler, { whilePaused }: FrontOptions): Handler =>
+  whilePaused ? { handle: (wire) => whilePaused()?.then(() => next.handle(wire)) ?? next.handle(wire) } : next
 
 export class Front {
   readonly limits: StoreLimits & HttpLimits
@@ -85,7 +90,7 @@ export class Front {
         return front.backend?.check
       },
     })
-    this.handler = behindProxies(withConsoleRedirect(health, domains, given.consoleUrl), given, domains)
+    this.handler = pausable(behindProxies(withConsoleRedirect(health, domains, given.consoleUrl), given, domains), given)
     const { limits, counters, memory, handler: gateway } = this
     this.server = new HttpServer({
       ...{ env, gateway, host, port: given.port === 'none' ? 0 : given.port, tls, renewedTls, log, limits, counters, memory },

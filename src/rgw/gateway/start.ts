@@ -92,6 +92,8 @@ export interface RgwOptions extends InitialRecords, ProxySettings {
   readonly onEvent?: S3EventListener | undefined
   /** Called when a request arrives. The request waits for the returned promise. */
   readonly beforeRequest?: (() => Promise<void> | undefined) | undefined
+  /** @internal */
+  readonly whilePaused?: FrontOptions['whilePaused']
   readonly limits?: Partial<StoreLimits & HttpLimits> | undefined
   /** @internal A front that is already listening. Its owner reports a failed start. */
   readonly front?: Front | undefined
@@ -161,6 +163,7 @@ function checkRgwOptions(given: RgwOptions): void {
     availability: 'function',
     onEvent: 'function',
     beforeRequest: 'function',
+    whilePaused: 'function',
     limits: 'object',
     front: 'object',
   })
