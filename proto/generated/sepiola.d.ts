@@ -854,6 +854,7 @@ export namespace sepiola {
     osd: number
     epoch: number
     minLastEpochClean: number
+    storeSerial: number
     constructor(properties?: OsdBeacon.$Properties)
     static encode(message: OsdBeacon.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -864,6 +865,7 @@ export namespace sepiola {
       osd?: number | null
       epoch?: number | null
       minLastEpochClean?: number | null
+      storeSerial?: number | null
     }
   }
   class OsdFailure {
@@ -968,6 +970,7 @@ export namespace sepiola {
     osd: number
     epoch: number
     addr: string
+    storeSerial: number
     constructor(properties?: OsdMarkMeDown.$Properties)
     static encode(message: OsdMarkMeDown.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -978,6 +981,7 @@ export namespace sepiola {
       osd?: number | null
       epoch?: number | null
       addr?: string | null
+      storeSerial?: number | null
     }
   }
   class PgStat {

@@ -1857,6 +1857,7 @@ class OsdBeacon {
     this.osd = 0
     this.epoch = 0
     this.minLastEpochClean = 0
+    this.storeSerial = 0
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeOsdBeacon, m) }
@@ -1870,6 +1871,8 @@ function writeOsdBeacon(m, b, p) {
   if (v != null && v !== 0) { b[p++] = 16; p = w.writeU32(b, p, v) }
   v = m.minLastEpochClean
   if (v != null && v !== 0) { b[p++] = 24; p = w.writeU32(b, p, v) }
+  v = m.storeSerial
+  if (v != null && v !== 0) { b[p++] = 32; p = w.writeU64(b, p, v) }
   return p
 }
 function readOsdBeacon(b, p, to) {
@@ -1882,6 +1885,7 @@ function readOsdBeacon(b, p, to) {
       case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.osd = v; continue
       case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.epoch = v; continue
       case 24: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.minLastEpochClean = v; continue
+      case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.storeSerial = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -2107,6 +2111,7 @@ class OsdMarkMeDown {
     this.osd = 0
     this.epoch = 0
     this.addr = ''
+    this.storeSerial = 0
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeOsdMarkMeDown, m) }
@@ -2120,6 +2125,8 @@ function writeOsdMarkMeDown(m, b, p) {
   if (v != null && v !== 0) { b[p++] = 16; p = w.writeU32(b, p, v) }
   v = m.addr
   if (v != null && v !== '') { b[p++] = 26; p = w.writeText(b, p, v) }
+  v = m.storeSerial
+  if (v != null && v !== 0) { b[p++] = 32; p = w.writeU64(b, p, v) }
   return p
 }
 function readOsdMarkMeDown(b, p, to) {
@@ -2132,6 +2139,7 @@ function readOsdMarkMeDown(b, p, to) {
       case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.osd = v; continue
       case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.epoch = v; continue
       case 26: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.addr = v; continue
+      case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.storeSerial = v; continue
     }
     p = w.skip(b, p, to, t)
   }

@@ -4,12 +4,13 @@
 //      ^------------------the map shows the OSD as down------------------------------|
 //   active --stop()--> stopping --the map shows the OSD as down, or timeout--> stopped
 import type { MessageBody } from '../../../proto/mod.ts'
-import { isInterruption, type Logger, logUnless, type Options, utf8, versionMetadata } from '../../base/mod.ts'
+import { isInterruption, type Logger, logFailure, logUnless, type Options, utf8, versionMetadata } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import type { OSDMap } from '../../maps/mod.ts'
 import type { Addr } from '../../msg/types.ts'
 import type { DiskSpace } from '../disk/disk-space.ts'
 import type { MonLink } from './mon-link.ts'
+import type { StoreSerial } from './store-serial.ts'
 
 /** The number of ticks between boot messages. The monitors may ignore a message (noup, an election). */
 const RESEND_TICKS = 5
@@ -23,6 +24,7 @@ export interface BootHost {
   readonly map: OSDMap
   readonly epoch: number
   readonly disk: DiskSpace
+  readonly serial: StoreSerial
   readonly identity: { readonly fsid: string; readonly uuid: string; readonly dataDir?: string; readonly disk?: string | undefined }
   readonly objectStore: string
   readonly crushLocation: Readonly<Record<string, string>>
@@ -96,19 +98,33 @@ export class Boot {
     )
   }
   #send(): void {
-    this.#mon?.send('OsdBoot', bootMessage(this.#host, this.#addr as Addr), { keep: 'boot' })
+    const { serial, log } = this.#host
+    const mon = this.#mon as MonLink
+    if (serial.isChecked) return void mon.send('OsdBoot', bootMessage(this.#host, this.#addr as Addr), { keep: 'boot' })
+    // After a failure, a later tick tries again.
+    serial
+      .check(mon)
+      .then(
+        () => this.state === 'booting' && this.#send(),
+        logFailure(log, "cannot ask the monitors for the store's serial number", isInterruption, 'EAGAIN'),
+      )
   }
 
   /** Asks the monitors to mark this OSD down. Resolves when the map shows it as down, or after a timeout. */
-  leave(): Promise<void> {
-    const { env, whoami: osd, epoch } = this.#host
+  async leave(): Promise<void> {
+    const { env, log, serial, whoami: osd, epoch } = this.#host
+    const raising = serial.raise()?.catch(logFailure(log, "cannot store the store's serial number", isInterruption, 'ENOSPC'))
+    if (raising) await Promise.race([raising, new Promise<void>((resolve) => env.timers.after(MARK_DOWN_WAIT_MS, resolve))])
     const down = new Promise<void>((resolve) => {
       this.#onDown = resolve
       env.timers.after(MARK_DOWN_WAIT_MS, resolve)
     })
-    const { host, port, nonce } = this.#addr as Addr
-    this.#mon?.send('OsdMarkMeDown', { osd, epoch, addr: `${host}:${port}/${nonce}` })
+    this.#mon?.send('OsdMarkMeDown', { osd, epoch, addr: this.#instance, storeSerial: serial.value })
     return down
+  }
+  get #instance(): string {
+    const { host, port, nonce } = this.#addr as Addr
+    return `${host}:${port}/${nonce}`
   }
 }
 

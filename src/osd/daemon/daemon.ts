@@ -60,6 +60,7 @@ import { type CreateHost, PgCreator } from './pgs/create.ts'
 import { PgLoader } from './pgs/loader.ts'
 import { LostRecords } from './pgs/lost-records.ts'
 import { Reports, type ReportsHost } from './reports.ts'
+import { StoreSerial } from './store-serial.ts'
 import type { OsdDaemonOptions, OsdIdentity } from './types.ts'
 
 const BEACON_INTERVAL_MS = 5000
@@ -91,6 +92,8 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
   readonly scrubs: OsdScrubs
   isAlteredByCommand = false
   readonly lostRecords: LostRecords = new LostRecords(this)
+  /** @internal */
+  readonly serial: StoreSerial = new StoreSerial(this)
   readonly copies: CopyFetcher
   readonly pgs = new Map<string, Pg>()
   readonly disk: DiskSpace
@@ -191,6 +194,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
   /** Loads the maps and PGs from the store. @throws SepiolaError if the stored data cannot be decoded. */
   async load(): Promise<void> {
     this.#leaseHorizon = this.env.clock.monotonic() + this.options.get('osd_read_lease_ms')
+    await this.serial.load()
     this.#map = await this.mapStore.load()
     if (!(await this.#loading.atStart(this.#map))) this.#map = undefined
     await this.disk.look()
@@ -345,6 +349,11 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
   #tick(): void {
     if (!this.#map || this.#loading.isDue) return
     this.#boot.tick()
+    if (this.isActive)
+      this.serial.tick()?.then(
+        () => this.guard(() => this.#reports.beacon()),
+        (error) => this.fatal(error),
+      )
     this.loans.tick()
     this.scrubs.load.sample()
     for (const pg of this.pgs.values()) {

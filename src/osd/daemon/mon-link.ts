@@ -7,5 +7,6 @@ export interface MonLink {
   send<N extends MessageName>(type: N, body: MessageBody<N> | object, options?: { keep?: string }): void
   forget(slot: string): void
   doubt?(): void
+  command?(args: Readonly<Record<string, unknown>> & { readonly prefix: string }): Promise<{ rc: number; outs: string; out: Uint8Array }>
   getVersion(what: string, options?: { signal?: AbortSignal; timeoutMs?: number }): Promise<{ version: number; oldest: number }>
 }

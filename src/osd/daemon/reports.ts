@@ -29,6 +29,7 @@ export interface ReportsHost {
   readonly scrubs: OsdScrubs
   readonly log: Logger
   readonly lostRecords: LostRecords
+  readonly serial: { readonly value: number }
   guard(run: () => void): void
   report<N extends MessageName>(type: N, body: MessageBody<N> | object, options?: { keep?: string }): void
   forgetReport(slot: string): void
@@ -97,7 +98,12 @@ export class Reports {
       // A PG that became clean in its current interval needs no older maps, however long ago that was.
       if (lastEpochClean < sameIntervalSince) minLastEpochClean = Math.min(minLastEpochClean, lastEpochClean)
     }
-    this.#host.report('OsdBeacon', { osd: this.#host.whoami, epoch: this.#host.epoch, minLastEpochClean })
+    this.#host.report('OsdBeacon', {
+      osd: this.#host.whoami,
+      epoch: this.#host.epoch,
+      minLastEpochClean,
+      storeSerial: this.#host.serial.value,
+    })
   }
 
   publish(pg: Pg): void {

@@ -29,6 +29,8 @@ export const ignorable: Readonly<Record<string, string>> = {
   'The previous release removes no replicas. Any source may remove a replica of a marker that has no origin.': 'RgwReplication.origin',
   'They are not stored. The previous release refuses a removal as an invalid record.': 'RgwReplica.removal RgwReplica.origin',
   'The previous release does not protect the hard-linked files of a snapshot in any case.': 'MdsSnapRecord.covers_links_since',
+  'The previous release keeps the stored numbers and raises none, so it only fails to notice an earlier copy of a store.':
+    'OsdBeacon.store_serial OsdMarkMeDown.store_serial',
   'Only health checks read these. After a rollback, a scrub finds the damage again and counts it as scrub errors.': `UnreadableObject
     PgScrubInfo.unreadable PgScrubInfo.unreadable_overflow PgScrubInfo.unreadable_revision PgStat.unreadable OsdStat.refused_writes
     OsdStat.detached_file`,

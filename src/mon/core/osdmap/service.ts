@@ -1,6 +1,7 @@
 // The OSDMap service. Stores every epoch as an incremental and some in full, holds the pending epoch, and publishes maps to subscribers.
 //   osdmap/N  pb.OsdMapIncremental      osdmap/full_N  pb.OsdMap, every 32nd    osdmap/first, osdmap/last  the stored range
 //   osdmap/metadata_N  the host metadata from osd.N's boot           osdmap/stamps  the times of the last up/down and in/out changes
+//   osdmap/serial_N  the serial number of osd.N's store (store-serials.ts)
 import { pb } from '../../../../proto/mod.ts'
 import { assert, type EntityName, fromUtf8, UNNAMED_FORMAT, utf8 } from '../../../base/mod.ts'
 import { createDefaultMap, encodeCrushMap, MapFlag, OSDMap, OsdState } from '../../../maps/mod.ts'
@@ -11,6 +12,7 @@ import { MetadataCache } from './metadata.ts'
 import { encodeIncremental, encodeMetadata, type OsdMetadata, PendingMap } from './pending.ts'
 import { PoolPgs } from './pool-pgs.ts'
 import { OsdReports } from './reports.ts'
+import { StoreSerials } from './store-serials.ts'
 import { erase, FULL_EVERY, put, storedMap, writesOfMaps } from './stored-maps.ts'
 import { OsdTicker } from './tick.ts'
 
@@ -46,6 +48,7 @@ export class OsdMapService implements MonService {
   readonly #reports: OsdReports
   readonly #ticker: OsdTicker
   readonly poolPgs: PoolPgs
+  readonly serials = new StoreSerials()
   #store: StoreReader | undefined
   #map: OSDMap | undefined
   #oldest = 0
@@ -98,7 +101,7 @@ export class OsdMapService implements MonService {
   }
 
   refresh(store: StoreReader): void {
-    this.#store = store
+    this.#store = this.serials.store = store
     const last = numberAt(store, 'last')
     if (last === 0 || last === this.#map?.epoch) return
     this.#oldest = numberAt(store, 'first')
@@ -150,15 +153,23 @@ export class OsdMapService implements MonService {
   onDeposed(): void {
     this.#pending = undefined
     this.#initial = undefined
+    this.serials.dropPending()
     this.#reports.end()
   }
 
   hasPending(): boolean {
     if (this.#map === undefined) return this.#initial !== undefined
     this.#reports.replayBoots(this.#map)
-    return this.#pending?.base === this.#map && !this.#pending.isEmpty
+    return this.#hasNextEpoch || this.serials.hasPending
+  }
+  get #hasNextEpoch(): boolean {
+    return this.#pending !== undefined && this.#pending.base === this.#map && !this.#pending.isEmpty
   }
   takePending(context: MonContext): StoreWrite[] {
+    const serials = this.serials.takePending()
+    return serials.length > 0 && !this.#hasNextEpoch ? serials : this.#takeEpoch(context).concat(serials)
+  }
+  #takeEpoch(context: MonContext): StoreWrite[] {
     const initial = this.#initial
     if (!this.#map && initial) {
       this.#initial = undefined
@@ -218,6 +229,8 @@ export class OsdMapService implements MonService {
   }
   handle(message: DaemonMessage, context: MonContext): readonly DaemonReply[] {
     if (this.#map && message.type === 'OsdPgReadyToMerge') this.poolPgs.said(message, context)
+    if (message.type === 'OsdBeacon' || message.type === 'OsdMarkMeDown')
+      this.serials.note(this.#map?.osd(message.body.osd), message.body.storeSerial)
     return this.#map ? this.#reports.handle(message, context) : []
   }
 

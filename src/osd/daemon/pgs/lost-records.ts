@@ -82,6 +82,12 @@ export class LostRecords {
     }
     this.#note(true).catch((error) => this.#host.fatal(error))
   }
+  /** Records that the whole store is from an earlier time. It is consistent in itself, so no replica needs a check. */
+  reverted(why: string): Promise<void> {
+    this.#host.log.error({ why }, 'this OSD has lost records from its store')
+    if (!this.why.includes(why)) this.why = this.why === '' ? why : `${this.why}; ${why}`
+    return this.#note(true)
+  }
   /** Called when the OSD is first marked up after the loss. The loss may include maps, so it may affect any interval before this epoch. */
   bootedIn(epoch: number): void {
     if (!this.#isNew) return

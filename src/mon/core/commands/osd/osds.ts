@@ -363,9 +363,11 @@ class OsdCommands {
   metadata(request: CommandRequest): CommandResult {
     const one = (id: number): object => {
       const osd = this.#map.osd(id)
+      const serial = osd ? this.#osdmap.serials.of(osd) : 0
       return {
         id,
         ...this.#osdmap.metadata(id),
+        ...(serial > 0 && { osd_store_serial: String(serial) }),
         back_addr: addrString(osd?.addr),
         front_addr: addrString(osd?.addr),
         hb_back_addr: addrString(osd?.hbAddr),
