@@ -19,7 +19,7 @@ export interface Filler {
 const BATCH_BYTES = 1 << 20
 const PAGE = 500
 /** All metadata keys that an OSD sets. An ObjectStore cannot list them. */
-const META_KEYS = ['whoami', 'ceph_fsid', 'osd_fsid', 'lost_records', 'repaired_loss', 'store_serial']
+const META_KEYS = ['whoami', 'ceph_fsid', 'osd_fsid', 'lost_records', 'repaired_loss', 'store_serial', 'space_shortage']
 
 export const record = (fields: pb.StateRecord.$Properties): StateRecord => new pb.StateRecord(fields) as StateRecord
 

@@ -68,6 +68,8 @@ const RETRY_INTERVAL_MS = 1000
 /** The number of epochs after which a PG persists its map epoch even if nothing changed for it. */
 const PERSIST_EVERY_EPOCHS = 50
 
+const SHORTAGE_KEY = 'space_shortage'
+
 const CLIENT_MESSAGES: ReadonlySet<string> = new Set<MessageName>(['OsdOp', 'PgList', 'CopyQuery', 'OsdCommand'])
 
 export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetectorHost, ReportsHost, Dispatcher {
@@ -155,6 +157,9 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
       map: () => this.#map,
       failsafeRatio: () => this.options.get('osd_failsafe_full_ratio'),
       lentBytes: () => this.loans.bytes.staged,
+      keepShortage: (shortage) => {
+        if (this.isRunning) this.store.setMeta(SHORTAGE_KEY, shortage ? JSON.stringify(shortage) : '').catch((error) => this.fatal(error))
+      },
     })
     this.scrubs = new OsdScrubs(this)
     this.copies = new CopyFetcher(this, (body) => serveCopyGet(this, this.whoami, body))
@@ -197,6 +202,8 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
     await this.serial.load()
     this.#map = await this.mapStore.load()
     if (!(await this.#loading.atStart(this.#map))) this.#map = undefined
+    const shortage = await this.store.getMeta(SHORTAGE_KEY)
+    if (shortage) this.disk.earlierShortage = JSON.parse(shortage)
     await this.disk.look()
   }
 

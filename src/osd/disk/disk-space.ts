@@ -36,12 +36,20 @@ interface Peer {
   fileSystem: string
 }
 
+/** The space that a rejected write needed, and the full ratio at that time. The disk counts as full until that write would fit. */
+export interface Shortage {
+  readonly bytes: number
+  readonly fullRatio: number
+}
+
 export interface DiskContext {
   space(): Promise<StoreSpace>
   map(): OSDMap | undefined
   failsafeRatio(): number
   /** The staged data of clients. The store leaves it out of both its size and its used bytes. */
   lentBytes?(): number
+  /** Stores a shortage, or its end, for the OSD's next start. */
+  keepShortage?(shortage: Shortage | undefined): void
 }
 
 const BLOCK = 4096
@@ -123,8 +131,9 @@ export class DiskSpace {
   readonly #peers = new Map<number, Peer>()
   /** Bytes of `availBytes` that are the share of other OSDs on the same file system. */
   #othersShare = 0
-  /** The space that a rejected write needed, and the full ratio at that time. The disk counts as full until that write would fit. */
-  #shortage: { readonly bytes: number; readonly fullRatio: number } | undefined
+  #shortage: Shortage | undefined
+  /** The shortage with which the OSD last ended. It may apply only once the other OSDs on the file system are known. */
+  earlierShortage: Shortage | undefined
   /** The bytes of the writes that this OSD submitted as primary and that are not yet durable on all members. */
   #orderedBytes = 0
   #waitingWrites: (() => void)[] = []
@@ -198,7 +207,11 @@ export class DiskSpace {
     this.#space = await this.#context.space()
     this.#queued -= before
     this.#divideFileSystem()
-    if (this.#shortage && this.fits(this.#shortage.bytes)) this.#shortage = undefined
+    if (this.earlierShortage && !this.fits(this.earlierShortage.bytes)) {
+      this.#shortage = this.earlierShortage
+      this.earlierShortage = undefined
+    }
+    if (this.#shortage && this.fits(this.#shortage.bytes)) this.#setShortage(undefined)
     for (let next = this.#waiting[0]; next && this.#takes(next.bytes); next = this.#waiting[0]) {
       this.#waiting.shift()
       next.run()
@@ -339,7 +352,12 @@ export class DiskSpace {
     const isFileSystemFull = this.#space?.shared?.freeBytes === 0
     if (writeBytes > ORDINARY_WRITE_BYTES_MAX || (writeBytes > shareBytes && !isFileSystemFull)) return
     const bytes = writeBytes > shareBytes ? shareBytes : neededBytes
-    if (fullRatio > 0 && !this.full && !this.fits(bytes)) this.#shortage = { bytes, fullRatio }
+    if (fullRatio > 0 && !this.full && !this.fits(bytes)) this.#setShortage({ bytes, fullRatio })
+  }
+  #setShortage(shortage: Shortage | undefined): void {
+    this.#shortage = shortage
+    this.earlierShortage = undefined
+    this.#context.keepShortage?.(shortage)
   }
 }
 
