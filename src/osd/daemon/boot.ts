@@ -11,6 +11,7 @@ import type { Addr } from '../../msg/types.ts'
 import type { DiskSpace } from '../disk/disk-space.ts'
 import type { MonLink } from './mon-link.ts'
 import type { StoreSerial } from './store-serial.ts'
+import type { Withdrawal } from './withdrawal.ts'
 
 /** The number of ticks between boot messages. The monitors may ignore a message (noup, an election). */
 const RESEND_TICKS = 5
@@ -25,6 +26,7 @@ export interface BootHost {
   readonly epoch: number
   readonly disk: DiskSpace
   readonly serial: StoreSerial
+  readonly withdrawal: Withdrawal
   readonly identity: { readonly fsid: string; readonly uuid: string; readonly dataDir?: string; readonly disk?: string | undefined }
   readonly objectStore: string
   readonly crushLocation: Readonly<Record<string, string>>
@@ -58,7 +60,7 @@ export class Boot {
 
   /** Advances the state after a new map or on a tick. */
   check(): void {
-    const { log, whoami: osd, epoch } = this.#host
+    const { log, withdrawal, whoami: osd, epoch } = this.#host
     const listed = this.isListed
     if (this.state === 'stopping') {
       if (!listed) this.#onDown?.()
@@ -70,15 +72,20 @@ export class Boot {
       log.info({ osd, epoch }, 'up')
       this.#host.onUp()
     } else if (!listed && this.state === 'active') {
-      log.warn({ osd, epoch }, 'the monitors marked this OSD down; booting again')
       this.state = 'preboot'
+      if (!withdrawal.isDue()) log.warn({ osd, epoch }, 'the monitors marked this OSD down; booting again')
     }
-    if (!listed && this.state === 'preboot') this.#boot()
+    if (!listed && this.state === 'preboot' && !withdrawal.isDue()) this.#boot()
   }
   /** Called once per second. */
   tick(): void {
     if (this.state === 'preboot') this.check()
     else if (this.state === 'booting' && ++this.#ticks % RESEND_TICKS === 0) this.#send()
+    else if (this.state === 'active' && this.#host.withdrawal.isDue()) this.#reportOwnFailure()
+  }
+  /** Unlike after OsdMarkMeDown, the next primaries wait for this OSD's read leases. */
+  #reportOwnFailure(): void {
+    this.#mon?.send('OsdFailure', { target: this.#host.whoami, targetAddr: this.#instance, epoch: this.#host.epoch, failed: true })
   }
 
   /** Sends the boot message once this OSD has the newest map. */

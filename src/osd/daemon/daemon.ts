@@ -62,6 +62,7 @@ import { LostRecords } from './pgs/lost-records.ts'
 import { Reports, type ReportsHost } from './reports.ts'
 import { StoreSerial } from './store-serial.ts'
 import type { OsdDaemonOptions, OsdIdentity } from './types.ts'
+import { Withdrawal } from './withdrawal.ts'
 
 const BEACON_INTERVAL_MS = 5000
 const RETRY_INTERVAL_MS = 1000
@@ -96,6 +97,8 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
   readonly lostRecords: LostRecords = new LostRecords(this)
   /** @internal */
   readonly serial: StoreSerial = new StoreSerial(this)
+  /** @internal */
+  readonly withdrawal: Withdrawal = new Withdrawal(this)
   readonly copies: CopyFetcher
   readonly pgs = new Map<string, Pg>()
   readonly disk: DiskSpace

@@ -39,3 +39,23 @@ test.each([
   await expect.poll(refusal, patience).toBe('""')
   await io.writeFull('new', data)
 })
+
+test('an OSD whose file is gone gives way to complete replicas, and serves reads again when a PG needs it', async () => {
+  await using three = await Cluster.start({ mons: 1, osds: 3, mds: 0, rgw: 0, store: 'block' })
+  await using rados = await three.connect()
+  await rados.createPool('data', { pgNum: 2 })
+  const pool = await rados.openPool('data')
+  await three.waitForClean()
+  const health = async (): Promise<string> => Buffer.from((await rados.monCommand({ prefix: 'health', detail: 'detail' })).out).toString()
+  const [block, aside] = [join(three.dir, 'osd.0', 'block'), join(three.dir, 'aside')]
+  fs.renameSync(block, aside)
+  await expect.poll(health, patience).toMatch(/osd.0 .* is down: .*block" was removed or replaced/)
+  await pool.writeFull('new', data)
+
+  await three.stopDaemon('osd.1')
+  await expect.poll(health, patience).toContain("a store's file is gone")
+  expect(data.equals(await pool.read('new'))).toBe(true)
+  fs.renameSync(aside, block)
+  await three.start('osd.1')
+  await expect.poll(health, patience).toBe('HEALTH_OK')
+})

@@ -85,11 +85,15 @@ function* checkOsds({ map, pgmap, context }: HealthInputs): Generator<Check | un
     yield check('TOO_FEW_OSDS', 'HEALTH_WARN', `OSD count ${osds.length} < osd_pool_default_size ${wanted}`, [], wanted - osds.length)
   }
   const down = osds.filter((osd) => !osd.up && osd.weight > 0).map(({ id }) => id)
+  const causeOf = (id: number): string => {
+    const file = pgmap.osdStat(id)?.detachedFile
+    return file ? `: ${JSON.stringify(file)} was removed or replaced` : ''
+  }
   yield check(
     'OSD_DOWN',
     'HEALTH_WARN',
     `${down.length} osds down`,
-    down.map((id) => `osd.${id} (${locationText(map, id)}) is down`),
+    down.map((id) => `osd.${id} (${locationText(map, id)}) is down${causeOf(id)}`),
   )
   yield* checkSubtrees(map, new Set(down))
   const flags = mapFlagNames(map.flags).filter((flag) => FLAGS_TO_WARN_OF.has(flag))

@@ -222,10 +222,11 @@ export class OsdReports {
       }
       return
     }
-    if (body.immediate) {
+    if (body.immediate || reporter === body.target) {
       if (hasOsdFlag(pending, body.target, 'nodown')) return
-      context.clog('info', `osd.${body.target} failed (connection refused reported by osd.${reporter})`)
-      pending.markDown(body.target, context.nowMs, true)
+      const evidence = body.immediate ? `connection refused reported by osd.${reporter}` : 'reported by itself'
+      context.clog('info', `osd.${body.target} failed (${evidence})`)
+      pending.markDown(body.target, context.nowMs, body.immediate)
       return
     }
     this.failures.add(body.target, reporter, context.monotonicMs - Math.max(0, body.failedForMs))
