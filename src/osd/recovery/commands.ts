@@ -78,7 +78,15 @@ export const recoveryCommands: Readonly<Record<string, PgCommand<RecoveringPg>>>
       return { text: lost === 0 ? 'pg has no unfound objects' : `pg has ${lost} objects unfound and apparently lost marking` }
     },
   },
-  'force-create': { permission: 'rw', run: ({ cid }) => ({ text: `pg ${cid} exists, and has not been changed` }) },
+  'force-create': {
+    permission: 'rw',
+    run: ({ cid, core }) => {
+      if (core.phase !== 'incomplete') return { text: `pg ${cid} exists, and has not been changed` }
+      const advice =
+        "Start the OSDs that had the rest, or save what is left with 'sepiola objectstore export' and restore a backup into a new pool."
+      throw new SepiolaError('EEXIST', `cannot create pg ${cid}: it is incomplete, and some OSDs still have a part of it. ${advice}`)
+    },
+  },
   'force-recovery': force('recovery', true),
   'force-backfill': force('backfill', true),
   'cancel-force-recovery': force('recovery', false),

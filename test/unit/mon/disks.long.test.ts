@@ -201,8 +201,28 @@ test('a PG is not created again while an OSD that may have it is down', async ()
     await expect(rados.tellPg(pgid, { prefix: 'force-create' })).rejects.toThrow(`osd.${only} is down and may have its data`)
     await admin({ prefix: 'osd lost', id: only, yes_i_really_mean_it: true })
     await world.sleep(2000)
+    await expect(rados.tellPg(pgid, { prefix: 'query' })).rejects.toThrow(`run 'sepiola pg force-create ${pgid}'`)
     await rados.tellPg(pgid, { prefix: 'force-create' })
     await expect(io.read('a')).rejects.toMatchObject({ code: 'ENOENT' })
+  }
+  await run(scenario())
+})
+
+test('an erasure-coded PG with too few shards is not created again, and the command says so', async () => {
+  const { cluster, world, run, admin } = await boot(1, 1, 3)
+  const scenario = async (): Promise<void> => {
+    await admin({ prefix: 'osd erasure-code-profile set', name: 'small', profile: ['k=2', 'm=1'] })
+    await admin({ prefix: 'osd pool create', pool: 'p', pg_num: 1, pool_type: 'erasure', erasure_code_profile: 'small' })
+    const rados = await cluster.connect('client.writer')
+    await (await rados.openPool('p')).writeFull('a', utf8('a'))
+    const { pgid, acting } = JSON.parse(await admin({ prefix: 'osd map', pool: 'p', object: 'a' }))
+    await Promise.all(acting.slice(1).map((id: number) => cluster.stop(`osd.${id}`)))
+    for (const id of acting.slice(1)) {
+      await admin({ prefix: 'osd out', ids: [String(id)] })
+      await admin({ prefix: 'osd lost', id, yes_i_really_mean_it: true })
+    }
+    await world.sleep(10_000)
+    await expect(rados.tellPg(pgid, { prefix: 'force-create' })).rejects.toThrow('it is incomplete')
   }
   await run(scenario())
 })

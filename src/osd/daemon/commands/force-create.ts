@@ -7,6 +7,28 @@ import type { CommandReply } from '../../common/pg-command.ts'
 import { createdInfo, memberOf, type PastInterval } from '../../core/mod.ts'
 import type { CommandHost } from './host.ts'
 
+const CREATION_POLL_MS = 100
+const CREATION_POLLS = 50
+
+/** Whether this OSD is the PG's primary, but lacks it. That is normal for a moment, until a replica notifies a new primary. */
+export const isLost = ({ map, pgs, whoami }: CommandHost, pg: PgId): boolean =>
+  !pgs.has(pgIdString(pg)) && map.pgToUpActing({ pool: pg.pool, seed: pg.seed }).actingPrimary === whoami
+
+/** Resolves when this OSD has the PG or is no longer its primary. @throws SepiolaError ENOENT after a few seconds. */
+export async function untilCreated(host: CommandHost, pg: PgId): Promise<void> {
+  for (let polls = 0; isLost(host, pg); polls++) {
+    if (polls === CREATION_POLLS) {
+      const name = pgIdString({ pool: pg.pool, seed: pg.seed })
+      const advice = `Start every OSD that had it. If they are lost, run 'sepiola pg force-create ${name}'.`
+      throw new SepiolaError(
+        'ENOENT',
+        `cannot query pg ${name}: no OSD has reported a replica to its primary, osd.${host.whoami}. ${advice}`,
+      )
+    }
+    await new Promise<void>((resolve) => host.env.timers.after(CREATION_POLL_MS, resolve))
+  }
+}
+
 /** @param pg a PG that this OSD should serve but does not have. @throws SepiolaError EBUSY if an OSD that is down may have the PG. */
 export function forceCreate(host: CommandHost, pool: Pool, pg: PgId): CommandReply {
   const { map, mapStore, env } = host

@@ -23,7 +23,7 @@ import { pgCommands } from '../../pg/query.ts'
 import { recoveryCommands } from '../../recovery/commands.ts'
 import { scrubCommands } from '../../scrub/commands.ts'
 import { bench } from './bench.ts'
-import { forceCreate } from './force-create.ts'
+import { forceCreate, isLost, untilCreated } from './force-create.ts'
 import type { CommandHost } from './host.ts'
 import { injectDataError } from './inject.ts'
 import { perfDump } from './perf.ts'
@@ -115,9 +115,11 @@ async function execute(host: CommandHost, session: Session, body: CommandRequest
   const pool = host.map.pools.get(pgid.pool)
   if (!pool || pgid.seed >= pool.pgNum) throw new SepiolaError('ENOENT', `PG ${pgIdString(pgid)} does not exist`)
   const served = servedAs(host.map, pgid, host.whoami)
+  if (served && isLost(host, served)) {
+    if (command.prefix === 'force-create') return forceCreate(host, pool, served)
+    if (command.prefix === 'query') await untilCreated(host, served)
+  }
   const pg = served && host.pgs.get(pgIdString(served))
-  if (served && !pg && command.prefix === 'force-create' && host.map.pgToUpActing(pgid).actingPrimary === host.whoami)
-    return forceCreate(host, pool, served)
   return pg ? (found as PgCommand<Pg>).run(pg, command) : { retarget: true }
 }
 
