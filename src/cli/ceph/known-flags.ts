@@ -1,4 +1,4 @@
-// Refuses the flags that a monitor command does not have. A monitor ignores them, so `--dry-run` would let a command act.
+// Refuses the flags that a monitor command does not have. A monitor ignores most of them, as in Ceph.
 import { misspelledKey } from '../../base/mod.ts'
 import { signatureOf } from '../../mon/ceph/commands/signatures.ts'
 import { monCommands } from '../../mon/mod.ts'

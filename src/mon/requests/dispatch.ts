@@ -38,6 +38,7 @@ import { decodeMessage, encodeMessage } from './nested-messages.ts'
 import type { Waiter } from './proposals.ts'
 import { QuorumWait } from './quorum-wait.ts'
 import { tellCommands } from './tell-commands.ts'
+import { IgnoredArguments, misleadingArgument } from './unknown-arguments.ts'
 import { WaitingRequests } from './waiting-requests.ts'
 
 /** The source of a request: a local session, a peon acting for one of its sessions, or the gRPC service. */
@@ -114,6 +115,7 @@ export class Dispatch {
   readonly #handlers = new Map<MessageName, { service: MonService; everywhere: boolean }>()
   readonly #blocks: (work: string) => string | undefined
   readonly #quorumWait = new QuorumWait(() => this.#host.deadRanks())
+  readonly #ignored: IgnoredArguments
   readonly #services: readonly MonService[]
   /** The tests that a command waits for, from its first attempt. */
   readonly #readiness = new WeakMap<Request, (() => boolean)[]>()
@@ -128,6 +130,7 @@ export class Dispatch {
     this.#host = host
     this.#log = log
     this.#services = services
+    this.#ignored = new IgnoredArguments(log)
     const blockers = services.filter((service) => service.blocks)
     this.#blocks = (work) => blockers.map((service) => service.blocks?.(work)).find(Boolean)
     this.#commands = new Map(services.flatMap((s) => s.commands ?? []).map((c) => [c.prefix, c]))
@@ -363,7 +366,7 @@ export class Dispatch {
       refuse('EACCES', `access denied: ${requester.name} does not have permission to run '${command.prefix}'`)
       return
     }
-    const problem = checkArguments(command, args)
+    const problem = checkArguments(command, args) ?? misleadingArgument(command, args)
     if (problem) {
       refuse('EINVAL', problem)
       return
@@ -399,8 +402,8 @@ export class Dispatch {
       mayRunOnFs: (fsName) => !caps.grants.some((grant) => grant.fsName) || mayRun(capsForFileSystem(caps, fsName), command, access),
     }
     const run = (): CommandResult | undefined => {
-      const commandRequest = { args, data: message.data, who: requester.name, speaksCeph: body.cephRequest !== '', ...rights }
-      const result = runCommand(command, commandRequest, context)
+      const commandRequest = { data: message.data, who: requester.name, speaksCeph: body.cephRequest !== '', ...rights }
+      const result = this.#ignored.during(command, args, (args) => runCommand(command, { ...commandRequest, args }, context))
       if (this.#quorumWait.postpones(request, command, result, context)) return undefined
       if (command.permission === 'rw' && result.rc === 0)
         context.clog('info', `from='${requester.name}' cmd=${auditedCommand(args)}: dispatch`, 'audit')
