@@ -148,6 +148,7 @@ async function runMonitor({ env, dir, layout, daemon, onFatal, options, log, dat
     env,
     name: daemon.id,
     dataDir,
+    fsid: layout.fsid,
     places,
     options,
     log,

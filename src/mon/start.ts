@@ -21,6 +21,8 @@ export interface StartMonitorOptions {
   /** The monitor's name in the monmap, such as "a". */
   readonly name: string
   readonly dataDir: string
+  /** @internal The cluster to which the store must belong. */
+  readonly fsid?: string | undefined
   /** The addresses of this machine's monitors. They override the monmap, which is then updated. A joining monitor must be listed. */
   readonly places?: readonly MonPlace[] | undefined
   readonly options: Options
@@ -74,6 +76,7 @@ export async function startMonitor(options: StartMonitorOptions): Promise<Monito
     env: 'object',
     name: 'string',
     dataDir: 'string',
+    fsid: 'string',
     places: 'array',
     options: 'object',
     log: 'object',

@@ -143,6 +143,7 @@ export async function openMonitorStore(
     env: Env
     dataDir: string
     name: string
+    fsid?: string | undefined
     log: Logger
     options: Options
     places?: readonly MonPlace[] | undefined
@@ -190,6 +191,8 @@ export async function openMonitorStore(
         `the monitor store in ${dataDir} has the unknown format ${identity.version}; use the version of Sepiola that wrote it`,
       )
     if (identity.name !== name) throw new SepiolaError('EINVAL', `${dataDir} belongs to mon.${identity.name}, not to mon.${name}`)
+    if (options.fsid !== undefined && identity.fsid !== options.fsid)
+      throw new SepiolaError('EINVAL', `${dataDir} belongs to cluster ${identity.fsid}, not to cluster ${options.fsid}`)
     const monmap = decoded('monmap', () => pb.MonMap.decode(read('monmap')))
     const keyring = decoded('keyring', () => parseKeyring(fromUtf8(read('keyring'))))
     const config = decoded('configuration', () => JSON.parse(fromUtf8(read('config'))) as Record<string, string | number | boolean>)
