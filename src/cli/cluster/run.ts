@@ -186,7 +186,13 @@ export async function runCluster(argv: readonly string[], globals: Globals, io: 
       const options = { disk: oneDisk(values.disk), force: values.force, signal: io.signal, onWarning: io.err }
       const { replaceOsd } = await import('../../../cluster/machines/replace-osd.ts')
       const progress = progressLine(io)
-      await replaceOsd(dir, name, runner(), { ...options, onProgress: progress.show }).finally(progress.clear)
+      let hasWaited = false
+      const onProgress = (text: string): void => {
+        if (io.interactive) progress.show(text)
+        else if (!hasWaited) io.err(text)
+        hasWaited = true
+      }
+      await replaceOsd(dir, name, runner(), { ...options, onProgress }).finally(progress.clear)
       io.out(globals.format === 'plain' ? `${name}\n` : `${JSON.stringify({ id: name })}\n`)
       io.err(`replaced the disk of ${name} and started it; 'sepiola status' shows the recovery`)
       if (values.force)

@@ -62,9 +62,10 @@ export function osdSafetyCommands(osdmap: OsdMapService, pgmap: PgMapService): C
     const touched = views.filter(({ placed, states }) => !states.has('unknown') && placed.acting.some((id) => wanted.has(id)))
     const unknown = views.filter(({ states }) => states.has('unknown')).map(({ id }) => id)
     const inactive = touched.filter(({ pg, placed, states }) => {
-      const left = placed.acting.filter((id) => map.isUp(id) && !ids.includes(id)).length
+      const left = placed.acting.filter((id) => map.isUp(id) && !wanted.has(id)).length
       return !states.has('active') || left < (map.pools.get(pg.pool)?.minSize ?? 1)
     })
+    const lost = new Set(inactive)
     const json = {
       ok_to_stop: inactive.length + unknown.length === 0,
       osds: ids,
@@ -72,7 +73,7 @@ export function osdSafetyCommands(osdmap: OsdMapService, pgmap: PgMapService): C
       num_not_ok_pgs: inactive.length,
       ...(unknown.length > 0 && { unknown_pgs: unknown }),
       bad_become_inactive: inactive.map(({ id }) => id),
-      ok_become_degraded: touched.filter((view) => !inactive.includes(view)).map(({ id }) => id),
+      ok_become_degraded: touched.filter((view) => !lost.has(view)).map(({ id }) => id),
     }
     if (unknown.length > 0) return { ...failure('EAGAIN', undecided(unknown.length)), out: answer(request, json, '').out }
     const text =
