@@ -1,10 +1,10 @@
 // Tells a read error that means damage from an error that means an obstacle, such as a missing permission or too many open files.
 import { isMissingPath, rethrowUnless } from '../base/expected-errors.ts'
+import { isUnnamedDamage } from '../env/node/mod.ts'
 
-/** File systems with checksums report a bad sector with codes of their own, of which Node knows only some. */
 export function isBadSector(error: unknown): boolean {
   const { code = '' } = error as NodeJS.ErrnoException
-  return ['EIO', 'ENODATA', 'EBADMSG', 'EILSEQ'].includes(code) || code.toUpperCase().startsWith('UNKNOWN')
+  return ['EIO', 'ENODATA', 'EBADMSG', 'EILSEQ'].includes(code) || isUnnamedDamage(error)
 }
 
 /** Returns undefined if the file is missing or has a bad sector. After any other error it may be intact, and must not be replaced. */

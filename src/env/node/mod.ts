@@ -74,6 +74,8 @@ export { hasSemiSpaceOption, MALLOC_SETTINGS, semiSpaceOption } from './process/
 /** @internal */
 export { readRunFile } from './run-file.ts'
 /** @internal */
+export { isUnnamedDamage } from './system.ts'
+/** @internal */
 export { acceptFromThread, connectingToMainThread } from './thread-bridge.ts'
 /** @internal */
 export { trustCertificates } from './trust.ts'

@@ -1,11 +1,12 @@
 // A file that cannot be read for the moment does not count as absent.
 import fs, { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
-import { tmpdir } from 'node:os'
+import { constants, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { readFaults } from '../../../cluster/faults/injected.ts'
 import { readPartition } from '../../../cluster/faults/partitions.ts'
+import { isBadSector } from '../../../src/datadir/bad-sector.ts'
 import { daemonState, isStarting, settledStates, writePidFile } from '../../../src/datadir/daemon-state.ts'
 import { readDiskRecords, recordReplacement, rememberDisk } from '../../../src/datadir/disk-records.ts'
 import { ensureDirectoryId } from '../../../src/datadir/folder-ownership.ts'
@@ -85,4 +86,10 @@ test('an unreadable directory lock, fault or partition is an error, and a missin
   expect(reads.map((read) => whileReadsFail<unknown>(dir, 'EMFILE', read))).toEqual([false, {}, []])
   writeFileSync(path, '')
   for (const read of reads) expect(() => whileReadsFail<unknown>(dir, 'EMFILE', read)).toThrow('Too many files are open')
+})
+
+test('of the errors that Node cannot name, only those of a damaged file count as a bad sector', () => {
+  const { EBADMSG, ESTALE, EDQUOT } = constants.errno
+  const verdicts = [EBADMSG, 117, ESTALE, EDQUOT].map((errno) => isBadSector({ code: `Unknown system error -${errno}`, errno: -errno }))
+  expect(verdicts).toEqual([true, true, false, false])
 })
