@@ -5,7 +5,9 @@ import type { CollectionId, ObjectKey, Transaction } from './types.ts'
 
 const OBJECTS_MAX = 1000
 
-const keyOf = (cid: CollectionId, { namespace, name, snap }: ObjectKey): string => JSON.stringify([cid, namespace, name, snap])
+/** The key has the pool and the shard of a collection such as "3.1fs2", but not its PG, which a split or a merge changes. */
+const keyOf = (cid: CollectionId, { namespace, name, snap }: ObjectKey): string =>
+  JSON.stringify([cid.split('.')[0], cid.split('s')[1], namespace, name, snap])
 
 export class ReadErrors {
   readonly #keys = new Set<string>()

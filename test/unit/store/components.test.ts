@@ -18,6 +18,7 @@ import {
   openBlockStore,
   type StoreOp,
 } from '../../../src/store/mod.ts'
+import { ReadErrors } from '../../../src/store/read-errors.ts'
 import { SortedMap } from '../../../src/store/sorted-map.ts'
 import { dice, dumpStore, randomOp } from '../../contract/store-model.ts'
 
@@ -392,4 +393,11 @@ describe('BlockStore', () => {
         await expect(call).rejects.toBeInstanceOf(SepiolaError)
       }
     }))
+})
+
+it('an injected read error follows its object into another PG, but not into another pool or shard', () => {
+  const errors = new ReadErrors()
+  errors.add('1.0s1', oid('a'))
+  expect(() => errors.check('1.8s1', oid('a'))).toThrow('injected read error')
+  for (const other of ['2.0s1', '1.0s2']) expect(() => errors.check(other, oid('a'))).not.toThrow()
 })
