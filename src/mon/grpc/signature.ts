@@ -77,19 +77,21 @@ export class SignatureChecker {
     // Make an unknown name take as long as a known one.
     if (!key) signatureOf(new Uint8Array(32), method, { entity, timestamp, nonce }, body)
     if (!key) return { refused: `${name}: unknown name or wrong key` }
-    return this.#remember(`${name} ${nonce}`, nowMs)
-      ? { name, key }
-      : { refused: 'this call is a replay, or the replay cache is full; sign the call again with a new nonce' }
+    const refused = this.#remember(`${name} ${nonce}`, nowMs)
+    return refused === undefined ? { name, key } : { refused }
   }
 
-  #remember(id: string, nowMs: number): boolean {
+  /** Returns why the nonce cannot be accepted. */
+  #remember(id: string, nowMs: number): string | undefined {
     for (const [old, until] of this.#seen) {
       if (until > nowMs && this.#seen.size < NONCES_MAX) break
-      if (until > nowMs) return false // the table is full, and evicting a live nonce would allow a replay
+      // Evicting a live nonce would allow a replay.
+      if (until > nowMs)
+        return `the monitor has accepted ${NONCES_MAX} calls within ${(2 * WINDOW_MS) / 1000} s, which is its limit; try again later`
       this.#seen.delete(old)
     }
-    if (this.#seen.has(id)) return false
+    if (this.#seen.has(id)) return 'this call is a replay; sign the call again with a new nonce'
     this.#seen.set(id, nowMs + 2 * WINDOW_MS)
-    return true
+    return undefined
   }
 }

@@ -289,10 +289,10 @@ describe('signatures', () => {
       sign(secret, '/m', name, stamp, new Uint8Array(16).fill(nonce), body)
     expect(checker.check('/m', call(1), body, at)).toMatchObject({ name })
     expect(checker.check('/m', call(1), body, at)).toEqual({
-      refused: 'this call is a replay, or the replay cache is full; sign the call again with a new nonce',
+      refused: 'this call is a replay; sign the call again with a new nonce',
     })
     expect(checker.check('/m', call(1), body, at + WINDOW_MS)).toEqual({
-      refused: 'this call is a replay, or the replay cache is full; sign the call again with a new nonce',
+      refused: 'this call is a replay; sign the call again with a new nonce',
     })
     expect(checker.check('/m', call(1), body, at + WINDOW_MS + 1)).toEqual({
       refused: "the timestamp differs from the monitor's clock by 60 s; check the client's clock",

@@ -381,10 +381,7 @@ class PoolCommands {
     mayChangePgs(pool, 'pg_num')
     const pgNumTarget = parseIntegerArg('pg_num', value)
     if (pgNumTarget < 1 || pgNumTarget > PG_NUM_MAX)
-      throw new SepiolaError(
-        'ERANGE',
-        `'pg_num' must be greater than 0 and less than or equal to ${PG_NUM_MAX} (you may adjust 'mon max pool pg num' for higher values)`,
-      )
+      throw new SepiolaError('ERANGE', `'pg_num' must be greater than 0 and less than or equal to ${PG_NUM_MAX}`)
     if (pgNumTarget === pool.pgNumTarget) return {}
     checkBounds(pool.options, pgNumTarget)
     if (pgNumTarget > pool.pgNum) this.#checkPgCount(this.#osdmap.pending, (pgNumTarget - pool.pgNum) * pool.size, context)
