@@ -28,7 +28,9 @@ test.each(seeds)('an earlier copy of the only OSD is reported, and a crash is no
     await step(cluster, 'start', () => cluster.unconverged === undefined, 60_000)
     return fromUtf8((await run(rados.monCommand({ prefix: 'health', detail: 'detail' }))).out).includes('is an earlier copy')
   }
+  const losses = new Set<string>()
   const acknowledge = async (): Promise<void> => {
+    losses.add(JSON.stringify((await run(rados.tellOsd(0, { prefix: 'dump_lost_records' }))).json))
     await run(rados.tellOsd(0, { prefix: 'clear_shards_repaired' }))
     await run(cluster.stop(OSD))
     expect(await isReportedAfterStart()).toBe(false)
@@ -67,5 +69,7 @@ test.each(seeds)('an earlier copy of the only OSD is reported, and a crash is no
   cluster.kill(OSD, { powerLoss: true })
   expect(await isReportedAfterStart(beforeCrash)).toBe(true)
   await acknowledge()
+  // A gateway must not take the repair of one loss for that of the other.
+  expect(losses.size).toBe(2)
   expect(cluster.violations).toEqual([])
 })

@@ -14,6 +14,8 @@ interface LossRecord {
   readonly why: string
   /** The newest map epoch when the loss was detected. */
   readonly epoch?: number
+  /** The newest map epoch when the store was found to be an earlier copy. */
+  readonly revertedIn?: number
   /** The already reported collections that hold objects of lost collections. */
   readonly found?: readonly string[]
   /** Whether the affected replicas have been marked in their own records. */
@@ -33,6 +35,7 @@ export class LostRecords {
   /** The description of the loss. Empty if nothing was lost or an operator has acknowledged it. */
   why = ''
   #epoch = 0
+  #revertedIn = 0
   #found: readonly string[] = []
   /** Whether this process detected the loss and the OSD has not been marked up since. */
   #isNew = false
@@ -42,7 +45,7 @@ export class LostRecords {
   }
   /** Identifies the latest loss, until an operator acknowledges it. */
   get unacknowledgedEpoch(): number | undefined {
-    return this.why === '' ? undefined : this.#epoch
+    return this.why === '' ? undefined : Math.max(this.#epoch, this.#revertedIn)
   }
   /** The number of replicas that have not been deep-scrubbed since the loss. */
   get doubtfulPgs(): number {
@@ -59,6 +62,7 @@ export class LostRecords {
     const found = (await store.listCollections()).filter(isLostCollection)
     const strange = found.filter((cid) => !noted.found?.includes(cid))
     this.#found = found
+    this.#revertedIn = noted.revertedIn ?? 0
     const flaws = [
       ...(store.flaws ?? []),
       ...strange.map((cid) => `the record of a collection is gone, its objects are in ${cid}`),
@@ -85,6 +89,7 @@ export class LostRecords {
   /** Records that the whole store is from an earlier time. It is consistent in itself, so no replica needs a check. */
   reverted(why: string): Promise<void> {
     this.#host.log.error({ why }, 'this OSD has lost records from its store')
+    this.#revertedIn = this.#host.epoch
     if (!this.why.includes(why)) this.why = this.why === '' ? why : `${this.why}; ${why}`
     return this.#note(true)
   }
@@ -112,7 +117,7 @@ export class LostRecords {
   #note(marked: boolean): Promise<void> {
     return this.#host.store.setMeta(
       KEY,
-      JSON.stringify({ why: this.why, epoch: this.#epoch, found: this.#found, marked } satisfies LossRecord),
+      JSON.stringify({ why: this.why, epoch: this.#epoch, revertedIn: this.#revertedIn, found: this.#found, marked } satisfies LossRecord),
     )
   }
 }
