@@ -1,7 +1,7 @@
 // The dashboard's routes for users, groups and policies: the rights of a session, and the access check compared with real requests.
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import type { Safety } from '../../../cluster/safety/types.ts'
 import type { AccessAnswer, AccessQuestion, CheckedAction } from '../../../dashboard/contract/identities.ts'
-import type { Safety } from '../../../dashboard/contract/safety.ts'
 import { type S3Head, signed } from '../../../dashboard/server/s3/signature.ts'
 import { Cluster } from '../../../src/entry/library.ts'
 import { identityOperations } from '../../../src/rgw/api/minio/identities.ts'
