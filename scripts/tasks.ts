@@ -79,6 +79,8 @@ const tool: Group = {
     mutants: task('inserts known bugs, and checks that the simulator finds them', 'node test/sim/mutants/main.ts'),
     powercut: onBuild('cuts the power of real clusters, and checks every acknowledged write', 'test/powercut/main.ts'),
     damage: onBuild("damages a server's files and sectors, and checks what is lost", 'test/damage/main.ts'),
+    soak: onBuild('runs a server or a cluster for an hour, with load, kills, scrubs and backups', 'test/endurance/soak/main.ts'),
+    capacity: onBuild('fills a server with a million objects and the largest uploads', 'test/endurance/capacity/main.ts'),
     'backup-sweep': onBuild('runs the backup commands against a server that answers wrongly', 'test/backup-sweep/main.ts'),
     reboot: onBuild('reboots a Linux guest that runs the service; needs root and .ci/install-service-guest', 'test/reboot/main.ts'),
     nodes: onBuild('tests the packed package on Node 22, 24 and 26', 'scripts/test-nodes.ts'),

@@ -9,16 +9,19 @@ const SAMPLE_MS_MIN = 100
 const SAMPLING_SHARE = 0.01
 const LATER_MS = 120_000
 
-function pssKiB(pid: number): number {
+const FIELDS = { Pss: /^Pss:\s+(\d+)/m, Pss_Anon: /^Pss_Anon:\s+(\d+)/m }
+
+function pssKiB(pid: number, field: keyof typeof FIELDS): number {
   try {
-    return Number(/^Pss:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8'))?.[1] ?? 0)
+    return Number(FIELDS[field].exec(readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8'))?.[1] ?? 0)
   } catch (error) {
     // The process has exited.
     if (['ENOENT', 'ESRCH'].includes((error as NodeJS.ErrnoException).code ?? '')) return 0
     throw error
   }
 }
-const sumMiB = (pids: readonly number[]): number => pids.reduce((sum, pid) => sum + pssKiB(pid), 0) / 1024
+export const sumMiB = (pids: readonly number[], field: keyof typeof FIELDS = 'Pss'): number =>
+  pids.reduce((sum, pid) => sum + pssKiB(pid, field), 0) / 1024
 const processesOf = (side: Server): number[] => processTree(side.roots ?? side.pids.values())
 
 export const pssMiB = (side: Server): number => sumMiB(processesOf(side))

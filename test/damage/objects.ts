@@ -2,7 +2,8 @@
 // block file itself shows whose data a sector holds.
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { SimRandom } from '../../src/env/sim/mod.ts'
-import { type Keys, type Reply, ROOT, type Server } from './server.ts'
+import type { Reply } from '../support/plain-s3.ts'
+import { type Keys, ROOT, type Server } from './server.ts'
 
 export interface StoredObject {
   readonly bucket: string

@@ -1,9 +1,8 @@
 // A server's folder under test: starts `sepiola server` on it, and runs commands and S3 requests against it.
 import { once } from 'node:events'
-import { request } from 'node:http'
 import { createInterface } from 'node:readline'
 import type { OsdPerfDump } from '../../src/base/mod.ts'
-import { signedHeaders } from '../bench/s3-sign.ts'
+import { type Reply, sendS3 } from '../support/plain-s3.ts'
 import { exited, type RunResult, run, spawn } from '../support/program.ts'
 
 export interface Keys {
@@ -11,16 +10,7 @@ export interface Keys {
   readonly secretAccessKey: string
 }
 export const ROOT: Keys = { accessKeyId: 'sweep-root', secretAccessKey: 'sweep-root-secret' }
-/** Longer than a server may take to answer 503. */
-const ANSWER_MS_MAX = 60_000
-
-export interface Reply {
-  /** 0 if the connection failed or the body was cut off. */
-  readonly status: number
-  readonly headers: Readonly<Record<string, unknown>>
-  /** The bytes that arrived. */
-  readonly body: Buffer
-}
+const START_MS_MAX = 120_000
 
 export class Server {
   readonly dir: string
@@ -53,7 +43,7 @@ export class Server {
     this.#child = child
     this.errors = ''
     child.stderr.on('data', (text) => (this.errors += text))
-    const signal = AbortSignal.timeout(2 * ANSWER_MS_MAX)
+    const signal = AbortSignal.timeout(START_MS_MAX)
     const [line] = await Promise.race([once(createInterface(child.stdout), 'line', { signal }), once(child, 'close').then(() => [])]).catch(
       () => [],
     )
@@ -78,19 +68,6 @@ export class Server {
 
   /** @param path with its query in canonical form. */
   s3(method: string, path: string, body: Buffer | string = '', keys = ROOT): Promise<Reply> {
-    const signed = signedHeaders({ ...keys, endpoint: this.#endpoint, region: 'us-east-1' }, method, path, new Date())
-    const options = { method, headers: { ...signed, 'content-length': Buffer.byteLength(body) }, timeout: ANSWER_MS_MAX }
-    return new Promise((resolve) => {
-      const chunks: Buffer[] = []
-      const sent = request(this.#endpoint + path, options, (response) => {
-        response.on('data', (chunk) => chunks.push(chunk)).on('error', () => {})
-        response.on('close', () =>
-          resolve({ status: response.complete ? (response.statusCode ?? 0) : 0, headers: response.headers, body: Buffer.concat(chunks) }),
-        )
-      })
-      sent.on('timeout', () => sent.destroy())
-      sent.on('error', () => resolve({ status: 0, headers: {}, body: Buffer.concat(chunks) }))
-      sent.end(body)
-    })
+    return sendS3({ ...keys, endpoint: this.#endpoint, region: 'us-east-1' }, method, path, body)
   }
 }

@@ -18,10 +18,19 @@ export interface RunningServer extends AsyncDisposable {
 }
 
 /** The folder that contains `dir` is the server's home. @throws Error with the server's output if it does not start. */
-export async function runServer(dir: string, variables: Record<string, string>, ...flags: string[]): Promise<RunningServer> {
+export const runServer = (dir: string, variables: Record<string, string>, ...flags: string[]): Promise<RunningServer> =>
+  runServerOf(program, dir, variables, ...flags)
+
+/** @param file the program, such as that of an earlier release. */
+export async function runServerOf(
+  file: string,
+  dir: string,
+  variables: Record<string, string>,
+  ...flags: string[]
+): Promise<RunningServer> {
   const keys = { MINIO_ROOT_USER: ROOT_KEY.accessKeyId, MINIO_ROOT_PASSWORD: ROOT_KEY.secretAccessKey }
   const env = { ...process.env, HOME: dirname(dir), ...keys, ...variables }
-  const child = spawn(process.execPath, [program, 'server', dir, '--address', '127.0.0.1:0', '--json', ...flags], { env })
+  const child = spawn(process.execPath, [file, 'server', dir, '--address', '127.0.0.1:0', '--json', ...flags], { env })
   let errors = ''
   child.stderr.on('data', (text) => (errors += text))
   const [line] = await Promise.race([once(createInterface(child.stdout), 'line'), once(child, 'close').then(() => [])])
