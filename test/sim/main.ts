@@ -3,8 +3,8 @@
 // --seed N           Replay one run and print its trace hash.
 // --seeds COUNT      Run a campaign and print a summary. `--from FIRST` sets the first seed, `--workers W` the number of processes.
 // --regressions      Run the seeds of regressions.ts as a campaign.
-// --workload NAME    objects (the default), rbd, cephfs, s3, poolsnaps and others, or `all` for a mixture. The ceph-* workloads add
-//                    clients of Ceph's protocol.
+// --workload NAME    objects (the default), rbd, cephfs, s3, poolsnaps and others, `all` for a mixture of the main workloads, or
+//                    `each` for every workload in turn. The ceph-* workloads add clients of Ceph's protocol.
 // --pg-num           Raise and lower pg_num in every run.
 // --no-snapshots     Do not let clients take snapshots.
 // --plain            Use only the basic plan, without the additional faults, operations and rare timings.
@@ -24,7 +24,13 @@ import { laboratoryLine, mixed, workloadNames as ofLaboratory, replayOf, runJob 
 const workloadNames: readonly WorkloadName[] = [...ofLaboratory, ...nodeWorkloads]
 /** The laboratory shares the mixture, and cannot run a server. */
 const ofAll = (seed: number): WorkloadName => (seed % 20 === 12 ? 'server' : seed % 20 === 2 ? 'loans' : mixed(seed))
-const USAGE = `usage: npm run sim -- --seed N | --seeds COUNT [--from FIRST] [--workers W] [--workload ${workloadNames.join('|')}|all] [--out FILE] [--twice-every N] [--seconds-max S] [--until-failure]\n`
+/** The workload of a seed, for each value of --workload. */
+const selections = new Map<string, (seed: number) => WorkloadName>([
+  ...workloadNames.map((name) => [name, () => name] as const),
+  ['all', ofAll],
+  ['each', (seed) => workloadNames[seed % workloadNames.length] as WorkloadName],
+])
+const USAGE = `usage: npm run sim -- --seed N | --seeds COUNT [--from FIRST] [--workers W] [--workload ${[...selections.keys()].join('|')}] [--out FILE] [--twice-every N] [--seconds-max S] [--until-failure]\n`
 /** The interval between the seeds that run twice to check determinism. */
 const TWICE_EVERY = '50'
 
@@ -64,12 +70,12 @@ function wholeNumber(text: string | undefined, what: string): number {
     ? refuse(`invalid or missing value for ${what}: expected a non-negative integer`)
     : n
 }
-if (values.workload !== 'all' && !workloadNames.includes(values.workload as WorkloadName)) {
-  refuse(`invalid value '${values.workload}' for --workload: expected one of ${workloadNames.join(', ')}, all`)
-}
+const workloadOf =
+  selections.get(values.workload) ??
+  refuse(`invalid value '${values.workload}' for --workload: expected one of ${[...selections.keys()].join(', ')}`)
 
 const jobOf = (seed: number): Job => ({
-  workload: values.workload === 'all' ? ofAll(seed) : (values.workload as WorkloadName),
+  workload: workloadOf(seed),
   seed,
   ...(values['no-snapshots'] ? { snapshots: false } : {}),
   ...(values.plain ? { plain: true } : {}),
