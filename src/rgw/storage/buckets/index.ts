@@ -8,7 +8,7 @@
 // Completions can arrive out of order, from one gateway or from several (shards/write.ts).
 
 import type { pb } from '../../../../proto/mod.ts'
-import { allEnded, SepiolaError } from '../../../base/mod.ts'
+import { SepiolaError } from '../../../base/mod.ts'
 import { isCode, S3Error } from '../../common/errors.ts'
 import { EVEN_IF_FULL } from '../../common/rados.ts'
 import { threads } from '../../common/threads/mod.ts'
@@ -17,7 +17,8 @@ import { EntryWriter } from './index-entries.ts'
 import { type AheadOfEntry, type PendingEntry, PendingWriter, type Probe, pendingEntries, VERSION_KIND } from './index-pending.ts'
 import { type KeyState, readEntry } from './key-state.ts'
 import { abandonedKey, type Bucket, EPOCH_XATTR, epochValue, type Head, pendingName, uploadKey } from './layout.ts'
-import { isAbandoned, KnownSessions, readSessions, recoverSessions, type StoredSession } from './sessions.ts'
+import { SessionRecovery } from './session-recovery.ts'
+import { KnownSessions, type StoredSession } from './sessions.ts'
 import { allObjects, type Directory } from './shards/directory.ts'
 import { requireOwnProtocol } from './shards/format-2.ts'
 import { Shards } from './shards/shards.ts'
@@ -48,7 +49,7 @@ export class BucketIndex {
   readonly #onLost: (bucket: Bucket, key: string, tag: string) => Promise<void>
   readonly #onRefused: (error: unknown) => void
   readonly #open = new Map<string, OpenIndex>()
-  readonly #recoveries = new Map<string, Promise<void>>()
+  readonly #recovery: SessionRecovery
   readonly #unindexed = threads.tally('unindexed')
   readonly #flushOthers = threads.onOthers('flush index', (id: string, endsSession: boolean) => this.#flush(id, endsSession))
   readonly #throwIfOthersGaveUp = threads.onOthers('given up', (id: string, key: string, tag: string) => {
@@ -69,6 +70,7 @@ export class BucketIndex {
     this.#onRefused = onRefused
     this.#context = context
     this.#onLost = onLost
+    this.#recovery = new SessionRecovery(context, (bucket, key) => this.refresh(bucket, [key]))
   }
 
   /** False for a store that reads a snapshot or another cluster. It writes nothing that its caller has not asked for. */
@@ -134,24 +136,9 @@ export class BucketIndex {
     return sessions.check(head).then((isCovered) => (isCovered ? undefined : shards.apply(bucket, [{ key }])))
   }
 
-  /** Indexes what abandoned writer sessions have left. A gateway recovers one bucket at a time. @param given default: all such sessions. */
+  /** Indexes what abandoned writer sessions have left. Concurrent calls share their pass over the data pool. @param given default: all such sessions. */
   recover(bucket: Bucket, given?: readonly StoredSession[]): Promise<void> {
-    const running = this.#recoveries.get(bucket.id)
-    if (running) return running
-    const run = async (): Promise<void> => {
-      const sessions = given ?? (await readSessions(this.#context, bucket.id)).filter((session) => isAbandoned(this.#context, session))
-      if (sessions.length === 0 || this.#isStopped) return
-      this.#context.log.info({ bucket: bucket.name }, 'a gateway exited while it wrote to the bucket; checking the bucket index')
-      await recoverSessions(this.#context, bucket.id, sessions, {
-        refresh: (key) => this.refresh(bucket, [key]),
-        isStopped: () => this.#isStopped,
-      })
-    }
-    const begun = allEnded([...this.#recoveries.values()].slice(-1))
-      .then(run)
-      .finally(() => this.#recoveries.delete(bucket.id))
-    this.#recoveries.set(bucket.id, begun)
-    return begun
+    return this.#recovery.recover(bucket, given)
   }
 
   /** Makes gateways with a cached record of the bucket read its new replication rules before they write. */
@@ -285,7 +272,7 @@ export class BucketIndex {
 
   async stop(): Promise<void> {
     this.#isStopped = true
-    await allEnded(this.#recoveries.values())
+    await this.#recovery.stop()
     await this.flush()
     for (const { pendings, entries } of this.#open.values()) {
       pendings.stop()

@@ -98,7 +98,7 @@ export class Leftovers {
   }
 
   async #release(): Promise<void> {
-    const { context, buckets, gc } = this.#parts
+    const { context, gc } = this.#parts
     await context.roster?.refresh()
     // The gateway is ready, and its new threads can no longer be taken for its predecessor's.
     threads.allowGrowth()
@@ -107,16 +107,28 @@ export class Leftovers {
     context.log.info({ gateways: gone }, 'releasing the leases of gateways that have exited')
     const isFreed = await this.#forEach(gc.entries(), async (logged) => isGone(context, logged.entry.gateway) && gc.take(logged))
     await this.#completeChanges()
-    const isIndexed = await this.#forEach(await buckets.names(), async (name) => {
-      const bucket = await buckets.find(name)
-      if (bucket) await this.#releaseIndex(bucket)
-    })
+    const isIndexed = await this.#releaseIndexes()
     if (this.#stopping.signal.aborted || (!(isFreed && isIndexed) && ++this.#failures < ATTEMPTS)) return
     this.#failures = 0
     await context.roster?.forget(gone)
   }
 
-  async #releaseIndex(bucket: Bucket): Promise<void> {
+  /** @returns whether all buckets succeeded. */
+  async #releaseIndexes(): Promise<boolean> {
+    const { context, buckets, index } = this.#parts
+    const withSessions: Bucket[] = []
+    const isReconciled = await this.#forEach(await buckets.names(), async (name) => {
+      const bucket = await buckets.find(name)
+      if (!bucket) return
+      await this.#reconcile(bucket)
+      if ((await readSessions(context, bucket.id)).some(({ record }) => isGone(context, record.gateway))) withSessions.push(bucket)
+      else await index.catchUp(bucket)
+    })
+    const recoveries = withSessions.map((bucket) => this.#attempt(() => index.recover(bucket).then(() => index.catchUp(bucket))))
+    return (await Promise.all(recoveries)).every(Boolean) && isReconciled
+  }
+
+  async #reconcile(bucket: Bucket): Promise<void> {
     const { context, index } = this.#parts
     try {
       for await (const { key, tag, gateway } of pendingEntries(context, bucket.id))
@@ -125,8 +137,6 @@ export class Leftovers {
       // The bucket is being deleted.
       if (!isCode(error, 'ENOENT')) throw error
     }
-    if ((await readSessions(context, bucket.id)).some(({ record }) => isGone(context, record.gateway))) await index.recover(bucket)
-    await index.catchUp(bucket)
   }
 
   /** A failure, such as a damaged object, does not hold up the other items. @returns whether all items succeeded. */

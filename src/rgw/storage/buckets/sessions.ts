@@ -3,14 +3,11 @@
 //
 // Such a head names its session and a sequence number. The session's record gives the number up to which all pending entries were written,
 // and is removed only after the last of them. A reader that finds a head beyond that number indexes the key before it uses the head, so
-// no listing contradicts an earlier read. The heads that no reader finds are indexed by `recoverSessions`.
+// no listing contradicts an earlier read. The heads that no reader finds are indexed by session-recovery.ts.
 import { pb } from '../../../../proto/mod.ts'
-import { forEachLimit } from '../../../base/mod.ts'
 import { isCode } from '../../common/errors.ts'
-import { EVEN_IF_FULL, type WriteOp } from '../../common/rados.ts'
 import { hasLapsed, type StoreContext } from './context.ts'
-import { readState } from './key-state.ts'
-import { decodeRecord, encodeRecord, type Head, keyOfHead, pendingName, SESSION_PREFIX } from './layout.ts'
+import { decodeRecord, type Head, pendingName, SESSION_PREFIX } from './layout.ts'
 
 export interface StoredSession {
   readonly tag: string
@@ -20,7 +17,6 @@ export interface StoredSession {
 
 const CLOSED = Number.POSITIVE_INFINITY
 const KNOWN_MAX = 1000
-const HEADS_AT_A_TIME = 8
 
 export const decodeSession = ([name, value]: readonly [string, Uint8Array]): StoredSession => ({
   tag: name.slice(SESSION_PREFIX.length),
@@ -82,59 +78,5 @@ export class KnownSessions {
     for (const tag of [...open.keys(), ...earlier]) this.note(tag, open.get(tag))
     this.#readMs = Math.max(this.#readMs, startedMs)
     return head.sequence <= (open.get(head.session) ?? CLOSED)
-  }
-}
-
-export interface RecoveryParts {
-  /** Writes the index entry of a key from its head. */
-  refresh(key: string): Promise<void>
-  isStopped(): boolean
-}
-
-/**
- * Indexes the heads that abandoned sessions have left, and removes those sessions. Only the heads record their keys, so this lists the data
- * pool and reads every head of the bucket. It ends early if a session changes, because its gateway is alive or another has taken over.
- */
-export async function recoverSessions(
-  context: StoreContext,
-  bucketId: string,
-  given: readonly StoredSession[],
-  parts: RecoveryParts,
-): Promise<void> {
-  const { env, limits, pools } = context
-  let sessions = given
-  const change = (then: (op: WriteOp) => unknown): Promise<unknown> => {
-    const build = (op: WriteOp): void => {
-      for (const { tag, value } of sessions) op.assertExists().omapCmp(SESSION_PREFIX + tag, 'eq', value)
-      then(op)
-    }
-    return pools.index.operate(pendingName(bucketId), build, EVEN_IF_FULL)
-  }
-  let claimedMs = Number.NEGATIVE_INFINITY
-  const claim = async (nowMs: number): Promise<void> => {
-    const claimed = sessions.map((one) => ({ ...one, value: encodeRecord(pb.RgwWriterSession, { ...one.record, claimedMs: nowMs }) }))
-    await change((op) => op.omapSet(claimed.map(({ tag, value }) => [SESSION_PREFIX + tag, value])))
-    ;[sessions, claimedMs] = [claimed, nowMs]
-  }
-  let isComplete = false
-  async function* keys(): AsyncGenerator<string> {
-    for await (const { oid } of pools.data.list()) {
-      if (parts.isStopped()) return
-      if (env.clock.now() - claimedMs > limits.pendingStaleMs / 4) await claim(env.clock.now())
-      const key = keyOfHead(bucketId, oid)
-      if (key !== undefined) yield key
-    }
-    isComplete = true
-  }
-  const covered = new Map(sessions.map(({ tag, record }) => [tag, record.covered]))
-  try {
-    await forEachLimit(keys(), HEADS_AT_A_TIME, async (key) => {
-      const head = (await readState(context, bucketId, key, false))?.head
-      if (head && head.sequence > (covered.get(head.session) ?? CLOSED)) await parts.refresh(key)
-    })
-    if (isComplete) await change((op) => op.omapRmKeys(sessions.map(({ tag }) => SESSION_PREFIX + tag)))
-    else await claim(0)
-  } catch (error) {
-    if (!isCode(error, 'ECANCELED', 'ENOENT')) throw error
   }
 }

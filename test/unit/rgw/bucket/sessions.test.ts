@@ -1,8 +1,9 @@
 // Writer sessions: a small PUT waits for one write, and no listing contradicts a read, even if the gateway is killed with a head ahead of
 // its pending entry.
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { RadosError } from '../../../../src/librados/mod.ts'
 import type { Bucket } from '../../../../src/rgw/storage/buckets/layout.ts'
+import { Leftovers } from '../../../../src/rgw/storage/buckets/leftovers.ts'
 import { allVersions } from '../../../../src/rgw/storage/buckets/list-versions.ts'
 import { copyToCeph, DATA, type Gateway, type Gateways, INDEX, listed, putText, STALE_MS, simulate } from './gateways.ts'
 
@@ -66,6 +67,31 @@ test('a head that a killed gateway wrote ahead of its entry is indexed in the ba
     await gateways.world.sleep(1000)
     expect(await listed(other, bucket)).toEqual({ a: 'new', b: 'old', c: 'new' })
     expect([gateways.omapKeys('w'), gateways.omapKeys('p')]).toEqual([[], []])
+  }))
+
+test("a killed gateway's successor lists the data pool once for all buckets, and a damaged bucket holds up no other", () =>
+  simulate(async (gateways) => {
+    const writer = await gateways.start(0, 'first')
+    new Leftovers(writer.store).start()
+    const buckets = await Promise.all(Array.from({ length: 30 }, (_, n) => writer.store.buckets.create(`b${n}`, 'o', 0)))
+    for (const key of ['a', 'b']) await Promise.all(buckets.map((bucket) => putText(writer, bucket, key)))
+    writer.latency = ({ pool }) => (pool === INDEX ? Number.POSITIVE_INFINITY : 1)
+    for (const bucket of buckets) void putText(writer, bucket, 'c', 'new')
+    await gateways.world.sleep(10)
+    gateways.world.kill(writer.name)
+
+    const [damaged, ...intact] = buckets as [Bucket, ...Bucket[]]
+    const successor = await gateways.start(0, 'first')
+    successor.rados.fault = ({ oid }) => {
+      if (oid === `${damaged.id}_a`) throw new RadosError('EIO', 'a bad sector')
+      return undefined
+    }
+    const list = vi.spyOn(successor.store.context.pools.data, 'list')
+    new Leftovers(successor.store).start()
+    await gateways.world.sleep(5000)
+    expect(list).toHaveBeenCalledTimes(1)
+    expect(gateways.omapKeys('w')).toHaveLength(1)
+    for (const bucket of intact) expect(await listed(successor, bucket)).toEqual({ a: 'old', b: 'old', c: 'new' })
   }))
 
 test('a head that a listing has shown stays listed when an older change of its key completes', () =>
