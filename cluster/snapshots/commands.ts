@@ -4,6 +4,7 @@ import { SepiolaError } from '../../src/base/mod.ts'
 import { isAlive } from '../../src/datadir/daemon-state.ts'
 import { lockDirectory } from '../../src/datadir/directory-lock.ts'
 import { followLayout, hasCluster, readLayout } from '../../src/datadir/layout.ts'
+import { controlUrlOf } from '../../src/datadir/owner-process.ts'
 import { createNodeEnv } from '../../src/env/node/mod.ts'
 import { Connections } from '../connections.ts'
 import { endAbandoned, processRunner } from '../daemons/process-runner.ts'
@@ -23,6 +24,7 @@ async function withStates(
   const running = runner.states().filter(isAlive)
   const shared = sharedPid(running)
   if (shared !== undefined) {
+    if (controlUrlOf(dir) !== undefined) throw new SepiolaError('EBUSY', `the server in ${dir} is running: stop it first`)
     const text = `the cluster in ${dir} runs inside a program (process ${shared}): call cluster.snapshot() or cluster.restore() in that program`
     throw new SepiolaError('EBUSY', text)
   }

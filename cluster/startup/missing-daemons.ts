@@ -1,10 +1,11 @@
 // Error messages and repair advice for daemons that could not start with their cluster.
 import { existsSync } from 'node:fs'
-import { basename, dirname } from 'node:path'
+import { basename } from 'node:path'
 import { type ErrorCode, INJECTED, SepiolaError } from '../../src/base/mod.ts'
 import { REMOVED } from '../../src/datadir/daemon-state.ts'
 import { isOsdPresent, whyDiskMissing } from '../../src/datadir/disks.ts'
 import { hasCluster, parseDaemonId, paths, readLayout } from '../../src/datadir/layout.ts'
+import { startCommand } from '../../src/datadir/running.ts'
 import { SERVER_FOLDER } from '../../src/datadir/server-folder.ts'
 import { MixedFiles } from '../../src/env/mod.ts'
 import { commandWord } from '../../src/env/node/mod.ts'
@@ -63,7 +64,7 @@ export function describeMissing(
   const data = paths.data(dir, name)
   const command = (words: string): string => `'sepiola ${words} --dir ${commandWord(dir)}'`
   const isServer = basename(dir) === SERVER_FOLDER
-  const up = isServer ? `'sepiola server ${commandWord(dirname(dir))}'` : command('up')
+  const up = startCommand(dir)
   const start =
     serves === 'none' || (isServer && isInline && kind === 'rgw')
       ? up

@@ -1,8 +1,9 @@
 // Creation and removal of a data directory. It checks whether a directory may hold a new cluster, and cleans up after a failed creation,
 // when a machine leaves, and when a temporary cluster stops. Only Sepiola's own files are removed (contents.ts, folder-ownership.ts).
+import { existsSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { isMissingPath, logUnless, processLog, SepiolaError } from '../base/mod.ts'
-import { entriesOf, mayBeLockFile, removeContents, removeEmptyFolder, removeFile, surveyFolder } from '../env/node/mod.ts'
+import { commandWord, entriesOf, mayBeLockFile, removeContents, removeEmptyFolder, removeFile, surveyFolder } from '../env/node/mod.ts'
 import { hasUserSettings } from './ceph-files.ts'
 import { DAEMON_FOLDER, directoryContents, MARK } from './contents.ts'
 import { removeWithCopy } from './copies/copy-file.ts'
@@ -36,11 +37,13 @@ export function assertMayCreateIn(dir: string): void {
   const others = [...files, ...foreign].filter(
     (path) => !remains.includes(path) && !isDaemon(path) && !isLinkForLogs(path) && !isLockFile(path),
   )
-  if (others.length > 0)
-    throw new SepiolaError(
-      'EEXIST',
-      `${dir} is not empty and holds no Sepiola cluster: it contains ${listOf(dir, others)}. Choose an empty or new directory with --dir.`,
-    )
+  if (others.length > 0) {
+    const hasData = !isUnfinished(dir) && daemons.some((name) => existsSync(join(paths.data(dir, name), 'block')))
+    const advice = hasData
+      ? `It has an OSD's data, so its cluster.json is lost: put that file back, or copy the objects out with 'sepiola salvage ${commandWord(dir)} OUT'.`
+      : 'Choose an empty or new directory with --dir.'
+    throw new SepiolaError('EEXIST', `${dir} is not empty and holds no Sepiola cluster: it contains ${listOf(dir, others)}. ${advice}`)
+  }
   assertReplaceable(dir, daemons)
 }
 

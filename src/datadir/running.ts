@@ -28,6 +28,10 @@ export const downMonitors = (dir: string, { mons }: ClusterLayout): string[] =>
     .filter((state) => !isAlive(state) && !state.ended?.includes(REMOVED))
     .map(({ name, ended }) => `${name} ${ended ?? 'is stopped'}`)
 
+/** Returns the quoted command that starts the server or the cluster of a data directory. */
+export const startCommand = (dir: string): string =>
+  basename(dir) === SERVER_FOLDER ? `'sepiola server ${commandWord(dirname(dir))}'` : `'sepiola up --dir ${commandWord(dir)}'`
+
 const aliveMonitors = (dir: string, { mons }: ClusterLayout) => mons.map(({ id }) => daemonState(dir, `mon.${id}`)).filter(isAlive)
 
 function isKnownToRun(dir: string, layout: ClusterLayout): boolean {
@@ -65,7 +69,8 @@ export async function assertRunning(dir: string, layout: ClusterLayout): Promise
       'ESHUTDOWN',
       `no monitor is running (${down.join('; ')}): start one with 'sepiola cluster start ${name} --dir ${commandWord(dir)}'`,
     )
-  const isOfServer = basename(dir) === SERVER_FOLDER
-  const start = isOfServer ? `'sepiola server ${commandWord(dirname(dir))}'` : `'sepiola up --dir ${commandWord(dir)}'`
-  throw new SepiolaError('ESHUTDOWN', `the cluster in ${dir} is not running${ended ? ` (${ended})` : ''}: start it with ${start}`)
+  throw new SepiolaError(
+    'ESHUTDOWN',
+    `the cluster in ${dir} is not running${ended ? ` (${ended})` : ''}: start it with ${startCommand(dir)}`,
+  )
 }

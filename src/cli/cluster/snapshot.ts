@@ -4,7 +4,7 @@ import { statSync } from 'node:fs'
 import { isAbsolute, relative, resolve } from 'node:path'
 import { restoreDirectory, saveDirectory } from '../../../cluster/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
-import { commandWord } from '../../env/node/mod.ts'
+import { startCommand } from '../../datadir/running.ts'
 import { parseFlags } from '../common/globals.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
 import { bytesText } from '../common/text.ts'
@@ -17,7 +17,7 @@ export async function runState(verb: 'snapshot' | 'restore', argv: readonly stri
     throw new SepiolaError('EINVAL', `'sepiola cluster ${verb}' needs access to local files; run it in a terminal on the cluster's machine`)
   if (verb === 'restore') {
     const isRunning = await restoreDirectory(dir, file, io.signal)
-    io.err(`restored ${file}${isRunning ? '' : `; start the cluster with 'sepiola up --dir ${commandWord(dir)}'`}`)
+    io.err(`restored ${file}${isRunning ? '' : `; start the cluster with ${startCommand(dir)}`}`)
     return 0
   }
   const within = relative(dir, resolve(file))

@@ -5,7 +5,6 @@ import { type DaemonState, daemonState, isAlive } from '../../datadir/daemon-sta
 import { assertStatesKnown } from '../../datadir/in-use.ts'
 import { type ClusterLayout, daemonsOf, hasCluster, isAmongOthers, paths, readLayout } from '../../datadir/layout.ts'
 import { SERVER_FOLDER } from '../../datadir/server-folder.ts'
-import { commandWord } from '../../env/node/mod.ts'
 import type { Monitors } from './monitors.ts'
 
 interface LocalCluster {
@@ -39,9 +38,6 @@ export async function readFolder(given: string): Promise<Folder> {
 }
 
 export const isServer = (dir: string): boolean => basename(dir) === SERVER_FOLDER
-
-export const startCommand = (dir: string): string =>
-  isServer(dir) ? `'sepiola server ${commandWord(dirname(dir))}'` : `'sepiola up --dir ${commandWord(dir)}'`
 
 /** Returns the path, or the folder in which it would be created. */
 export const nearestExisting = (path: string): string =>

@@ -2,6 +2,7 @@
 import {
   chmodSync,
   chownSync,
+  cpSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -13,7 +14,7 @@ import {
 } from 'node:fs'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { hostname, tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { join, relative } from 'node:path'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { Cluster } from '../../../cluster/mod.ts'
 import type { Copies } from '../../../cluster/safety/types.ts'
@@ -21,6 +22,7 @@ import { configKey } from '../../../src/backup/status.ts'
 import { skewOf } from '../../../src/cli/doctor/checks/clocks.ts'
 import { ofCopies, ofMonitors } from '../../../src/cli/doctor/checks/redundancy.ts'
 import type { CheckedFinding } from '../../../src/cli/doctor/examine.ts'
+import { copyPathOf } from '../../../src/datadir/copies/names.ts'
 import { readLayout, writeLayout } from '../../../src/datadir/layout.ts'
 import { runCommandInside } from '../../support/run-command.ts'
 
@@ -225,6 +227,18 @@ describe('with a cluster', () => {
       expect([code, ...of('daemons'), ...of('ports')]).toEqual([3, 'warning NOT_RUNNING', 'ok PORTS_FREE'])
       expect(['clock skew', 'health', 'redundancy', 'backups'].flatMap(of)).toEqual(Array(4).fill('unchecked NOT_RUNNING'))
       expect(contentsOf(dir)).toEqual(before)
+    })
+
+    test.for([
+      [['mon.a/store.db'], 'STORE_MISSING', 'Put it back'],
+      [['osd.0'], 'STORE_MISSING', 'Put it back'],
+      [['osd.0/db'], 'STORE_MISSING', 'Put it back'],
+      [['cluster.json', copyPathOf('cluster.json')], 'FOLDER_UNUSABLE', 'sepiola salvage'],
+    ] as const)('the loss of %s is an error', async ([lost, code, remedy]) => {
+      const copy = join(mkdtempSync(join(parent, 'lost-')), '.sepiola')
+      cpSync(dir, copy, { recursive: true, filter: (path) => !lost.includes(relative(dir, path) as never) })
+      const { findings } = await doctor('--dir', copy)
+      expect(findings).toContainEqual(expect.objectContaining({ status: 'error', code, remedy: expect.stringContaining(remedy) }))
     })
 
     test('a taken port and a clock that is earlier than the data are errors', async () => {

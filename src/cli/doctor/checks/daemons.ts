@@ -1,18 +1,26 @@
 // Checks that the daemons of the folder are running and have their disks, or that a server could be created in the folder.
-import { dirname } from 'node:path'
+import { existsSync, statSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { assertMayCreateIn } from '../../../datadir/creation.ts'
 import type { DaemonState } from '../../../datadir/daemon-state.ts'
 import { whyDiskMissing } from '../../../datadir/disks.ts'
+import { type ClusterLayout, parseDaemonId, paths } from '../../../datadir/layout.ts'
+import { startCommand } from '../../../datadir/running.ts'
 import { commandWord } from '../../../env/node/mod.ts'
 import { counted } from '../../common/text.ts'
 import { surveyServerFolder } from '../../server/folder.ts'
 import { error, explained, type Finding, ok, orElse, warning } from '../finding.ts'
-import { type Folder, isServer, startCommand } from '../subject.ts'
+import { type Folder, isServer } from '../subject.ts'
+
+/** Unlike `existsSync`, this fails for a folder that is closed to this user. */
+const isAbsent = (path: string): boolean => statSync(path, { throwIfNoEntry: false }) === undefined
 
 function ofEmptyFolder(dir: string): Finding {
   try {
     const { dataDir } = surveyServerFolder(isServer(dir) ? dirname(dir) : dir)
     if (!isServer(dataDir))
       return warning('CLUSTER_IN_SUBFOLDER', `The cluster is in ${dataDir}, and was not checked.`, `Pass --dir ${commandWord(dataDir)}.`)
+    if (existsSync(dataDir)) assertMayCreateIn(dataDir)
     return ok('NO_CLUSTER', `${dir} holds no server or cluster yet, so only this machine is checked.`)
   } catch (thrown) {
     return error('FOLDER_UNUSABLE', ...explained(thrown, 'Pass the folder of a server or cluster, or an empty or new folder, with --dir.'))
@@ -30,13 +38,27 @@ function ofDaemon(dir: string, { name, state, ended }: DaemonState, isRunning: b
   return state === 'stopped' && isRunning ? [warning('DAEMON_STOPPED', `${name} is stopped.`, `Run ${start}.`)] : []
 }
 
+/** Returns a missing part of a daemon's store. A new daemon has none yet, because it creates its store at its first start. */
+function missingPart(dir: string, name: string, { store }: ClusterLayout): string | undefined {
+  const parts = { mon: ['store.db'], osd: store === 'block' ? ['block', 'db'] : [], mds: [], rgw: [] }[parseDaemonId(name).kind]
+  return existsSync(paths.mkfs(dir, name)) ? undefined : parts.map((part) => join(paths.data(dir, name), part)).find(isAbsent)
+}
+
 export function checkDaemons({ dir, cluster }: Folder): Finding[] {
   if (!cluster) return [ofEmptyFolder(dir)]
   const { layout, daemons, isRunning } = cluster
   const problems = daemons.flatMap((daemon) => {
     const why = whyDiskMissing(dir, daemon.name, layout)
-    if (why === undefined) return ofDaemon(dir, daemon, isRunning)
-    return error('DISK_MISSING', `${daemon.name} cannot run: ${why}.`, "Mount its disk, or replace it with 'sepiola cluster replace-osd'.")
+    if (why !== undefined)
+      return error(
+        'DISK_MISSING',
+        `${daemon.name} cannot run: ${why}.`,
+        "Mount its disk, or replace it with 'sepiola cluster replace-osd'.",
+      )
+    const part = missingPart(dir, daemon.name, layout)
+    if (part === undefined) return ofDaemon(dir, daemon, isRunning)
+    const remedy = "Put it back before you stop or start anything, or follow the manual's page operations/damaged-disk.md."
+    return error('STORE_MISSING', `${daemon.name} has lost ${part}.`, remedy)
   })
   if (!isRunning) problems.unshift(warning('NOT_RUNNING', `No daemon of ${dir} is running.`, `Start it with ${startCommand(dir)}.`))
   return orElse(problems, ok('RUNNING', `This machine runs ${counted(daemons.length, 'daemon')}, and none is missing.`))
