@@ -73,7 +73,7 @@ export class StoreSerial {
     const known = reply?.rc === 0 ? Number(JSON.parse(fromUtf8(reply.out)).osd_store_serial ?? 0) : 0
     if (known > this.#durable) {
       await lostRecords.reverted(
-        'its store is an earlier copy, which lacks later writes; if you have a newer copy, stop the OSD and put it back',
+        'its store is an earlier copy, which lacks later writes; if you have a newer copy, stop the OSD and put it back, which raises this warning once more',
       )
       await this.#write({ ...this.#queued, serial: known })
     }

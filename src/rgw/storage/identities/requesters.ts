@@ -1,7 +1,8 @@
 // Turns a user or a role into the requester of access decisions: its account, and its own, attached and group policies. The result is kept
 // as long as the cached record, so a change reaches other gateways within 5 seconds.
 //
-// A group or a policy cannot be deleted while it is in use. If it is missing, it has been lost, and its holder is denied everything.
+// A group or a policy cannot be deleted while it is in use. If it is missing, it may have been lost, and its holder is denied everything.
+// Release 9d14cb47 could delete a group with members. That looks the same, and the upgrade notes give the remedy.
 import { shellWord } from '../../../base/text/shell-word.ts'
 import { type Membership, type Owner, ownerOf, scopeOf, tenantOf, userName } from '../../access/accounts.ts'
 import { lossPolicy } from '../../access/policies/built-in.ts'
