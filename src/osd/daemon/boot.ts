@@ -25,7 +25,9 @@ export interface BootHost {
   readonly map: OSDMap
   readonly epoch: number
   readonly disk: DiskSpace
+  /** @internal */
   readonly serial: StoreSerial
+  /** @internal */
   readonly withdrawal: Withdrawal
   readonly identity: { readonly fsid: string; readonly uuid: string; readonly dataDir?: string; readonly disk?: string | undefined }
   readonly objectStore: string

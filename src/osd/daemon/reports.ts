@@ -29,6 +29,7 @@ export interface ReportsHost {
   readonly scrubs: OsdScrubs
   readonly log: Logger
   readonly lostRecords: LostRecords
+  /** @internal */
   readonly serial: { readonly value: number }
   guard(run: () => void): void
   report<N extends MessageName>(type: N, body: MessageBody<N> | object, options?: { keep?: string }): void
