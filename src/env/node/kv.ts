@@ -65,6 +65,7 @@ export const engineOf = (db: Db, path: string, system = thisSystem, sync = syncL
 /** Takes the bounds of a range as bytes, and returns keys as text. */
 const TEXT_KEYS = { name: 'text-keys', format: 'utf8', encode: (key: unknown) => key as string, decode: (key: string) => key } as const
 const ENTRIES_IN_TURN = 336
+/** The size of a first read. An iterator reserves 64 bytes for each entry that it is asked for, until a full garbage collection. */
 const FEW_ENTRIES = 32
 
 async function readText(db: Db, range: KvRange): Promise<[string, Uint8Array][]> {
@@ -73,7 +74,8 @@ async function readText(db: Db, range: KvRange): Promise<[string, Uint8Array][]>
   try {
     let found: [unknown, Uint8Array][] = []
     while (found.length !== limit) {
-      const entries = await iterator.nextv(limit < 0 ? ENTRIES_IN_TURN : Math.min(ENTRIES_IN_TURN, limit - found.length))
+      const size = found.length === 0 ? FEW_ENTRIES : ENTRIES_IN_TURN
+      const entries = await iterator.nextv(limit < 0 ? size : Math.min(size, limit - found.length))
       if (entries.length === 0) break
       found = found.concat(entries)
     }
@@ -143,8 +145,8 @@ async function wrap(db: Db, path: string, found: Inspection, options: KvOpenOpti
     async *iterate(range) {
       const iterator = db.iterator({ ...range, limit: range.limit ?? -1, reverse: range.reverse ?? false, highWaterMarkBytes: 1 << 18 })
       try {
-        for (;;) {
-          const entries = await guarded('read', () => iterator.nextv(256))
+        for (let size = FEW_ENTRIES; ; size = 256) {
+          const entries = await guarded('read', () => iterator.nextv(size))
           if (entries.length === 0) return
           yield* entries
         }
