@@ -34,12 +34,14 @@ export async function waitForClean(cluster: WatchedCluster, timeoutMs: number): 
   )
 }
 
+/** @param known the states that the caller has seen. Any other state is reported in the first round. */
 export async function watchDaemons(
   cluster: WatchedCluster,
   signal: AbortSignal,
   onChange: (daemon: DaemonState) => Promise<void>,
+  known: readonly DaemonState[] = cluster.daemons(),
 ): Promise<boolean> {
-  const seen = new Map(cluster.daemons().map((d) => [d.name, d.state]))
+  const seen = new Map(known.map((d) => [d.name, d.state]))
   while (!signal.aborted) {
     await unless(sleep(1000, undefined, { signal }), 'AbortError')
     if (signal.aborted) break

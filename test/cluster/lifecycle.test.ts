@@ -115,6 +115,19 @@ test('`down` also stops a daemon that `up --restart` is just restarting, and lea
   expect(up.said()).toContain('all daemons have been stopped')
 })
 
+test('`up --restart` restarts a daemon that died before the supervision began', async () => {
+  const stop = new AbortController()
+  const onOutput = (line: string): void => {
+    if (line.includes('restarting it')) stop.abort()
+    if (!line.startsWith('running;')) return
+    process.kill(daemonState(dir, 'osd.0').pid as number, 'SIGKILL')
+    // `up` runs in this thread, so it waits too.
+    while (daemonState(dir, 'osd.0').state !== 'dead');
+  }
+  const { code, stderr } = await runCommandInside(['up', '--restart', '--dir', dir], { signal: stop.signal, onOutput })
+  expect([code, stderr]).toEqual([0, expect.stringMatching(/osd\.0 .*; restarting it/)])
+})
+
 test('`down` waits for a process that has no pid file', async () => {
   const log = openSync(join(dir, 'log', 'osd.0.log'), 'a')
   const args = ['-e', "process.on('message', () => process.exit())"]

@@ -2,7 +2,7 @@
 
 import { resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { assertNotInUseElsewhere, assertRunFilesKept, stopDirectory } from '../../../cluster/internal.ts'
+import { assertNotInUseElsewhere, assertRunFilesKept, stopDirectory, watchDaemons } from '../../../cluster/internal.ts'
 import {
   Cluster,
   type ClusterOptions,
@@ -20,6 +20,7 @@ import {
   readTopology,
 } from '../../../cluster/mod.ts'
 import { isInterruption, logFailure, parseSize, processLog } from '../../base/mod.ts'
+import type { DaemonState } from '../../datadir/daemon-state.ts'
 import { markSupervised } from '../../datadir/owner-process.ts'
 import { isInImage } from '../../datadir/server-folder.ts'
 import { type Globals, parseFlags, wholeNumber } from '../common/globals.ts'
@@ -302,14 +303,16 @@ const DOWN_EXITS_MS = 1000
  * set.
  */
 async function runUntilSignal(cluster: Cluster, io: CliIo, restart: boolean): Promise<void> {
-  const allStopped = await cluster.watch(io.signal, async ({ name, state, ended }) => {
+  const onChange = async ({ name, state, ended }: DaemonState): Promise<void> => {
     if (state !== 'dead') return io.err(`${name} is ${state}`)
     const what = `${name} ${ended ?? 'has died'}`
     io.err(restart ? `${what}; restarting it` : `${what}; restart it with 'sepiola cluster start ${name}'`)
     cluster.log(what).catch(logFailure(processLog, 'cannot write to the cluster log', isInterruption)) // the cluster log is unavailable without a quorum
     if (restart) await cluster.start(name).catch((error: Error) => io.err(error.message))
-  })
-  if (allStopped) {
+  }
+  // A daemon may have died between its start and this moment.
+  const known = cluster.daemons().filter(({ state }) => state !== 'dead')
+  if (await watchDaemons(cluster, io.signal, onChange, known)) {
     const isThere = hasCluster(cluster.dir)
     io.err(
       isThere
