@@ -190,7 +190,7 @@ test('segments, copies and bulk deletions have records in the access log', async
 test('a listing of versions sees at once that another gateway has enabled versioning', async () => {
   await fill('elsewhere', { a: 'first' })
   const other = await openTestStore(fixture().rados)
-  await other.objects.remove(await other.buckets.setVersioning('elsewhere', 'Enabled'), 'a')
+  await other.objects.remove(await other.buckets.setVersioning(tester.stored('elsewhere'), 'Enabled'), 'a')
   await other.stop()
   expect(JSON.parse(await text(owner('GET elsewhere?versions&format=json')))).toHaveLength(2)
 })
