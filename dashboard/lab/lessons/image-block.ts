@@ -65,11 +65,11 @@ export const imageBlock: Lesson = {
     t.chapter([BOB, data.osd, data.pg], {
       en: [
         'Any client can find the block',
-        `Bob opens the image in the same way, computes the same name, and reads "${value}" from ${data.osd}. While the image stays open, reading a block costs one request. A virtual machine can therefore move to another host without copying its disk.`,
+        `Bob opens the image in the same way, computes the same name, and reads "${value}" from ${data.osd}. The object ends before the requested range does, so the library checks once that the image has not been shrunk or removed. While the image stays open, reading a block costs one request. A virtual machine can therefore move to another host without copying its disk.`,
       ],
       zh: [
         '任何客户端都能找到这个块',
-        `Bob 以同样的方式打开映像，算出同样的名称，从 ${data.osd} 读到“${value}”。只要映像保持打开，读取一个块就只需一个请求。因此虚拟机迁移到另一台主机时无需复制磁盘。`,
+        `Bob 以同样的方式打开映像，算出同样的名称，从 ${data.osd} 读到“${value}”。该对象在请求的范围内就已结束，所以客户端库检查一次映像是否已被缩小或删除。只要映像保持打开，读取一个块就只需一个请求。因此虚拟机迁移到另一台主机时无需复制磁盘。`,
       ],
     })
 
@@ -78,11 +78,11 @@ export const imageBlock: Lesson = {
     t.chapter([BOB, hole.osd, hole.pg], {
       en: [
         'Unwritten blocks take no space',
-        `Bob reads at 500 MiB, which is in "${hole.object}". ${hole.osd} replies ENOENT. The library checks once that the image has not been removed, and returns zeros. Only one of the image's 256 data objects exists. Most images also have an object map that lists the existing objects, which can save this request.`,
+        `Bob reads at 500 MiB, which is in "${hole.object}". ${hole.osd} replies ENOENT. Bob's watch proves that the image has not been removed since that check, so the library returns zeros. Only one of the image's 256 data objects exists. Most images also have an object map that lists the existing objects, which can save this request.`,
       ],
       zh: [
         '未写入的块不占空间',
-        `Bob 读取 500 MiB 处，它位于“${hole.object}”中。${hole.osd} 回复 ENOENT。客户端库检查一次映像是否已被删除，然后返回全零。映像的 256 个数据对象中只有一个真正存在。多数映像还有一张对象图，记录哪些对象存在，可以省去这个请求。`,
+        `Bob 读取 500 MiB 处，它位于“${hole.object}”中。${hole.osd} 回复 ENOENT。Bob 的监视证明映像在那次检查之后未被删除，所以客户端库返回全零。映像的 256 个数据对象中只有一个真正存在。多数映像还有一张对象图，记录哪些对象存在，可以省去这个请求。`,
       ],
     })
   },

@@ -140,9 +140,10 @@ describe.each(seeds)('with seed %i', (seed) => {
   test('a block is found by dividing its offset, and a link replays a write across two objects', async () => {
     const { lab, at, sent, asked } = await played('image-block', seed)
     expect(asked(1, 4, 'client.alice').join()).toMatch(/^rbd_id\.disk .*rbd_header\.(\w+) .*rbd_data\.\1\.0{15}2 osd\.\d$/)
-    expect(asked(4, 5, 'client.bob')).toEqual(asked(1, 4, 'client.alice'))
-    expect(asked(5, 6, 'client.bob').join()).toMatch(/^rbd_data\.(\w+)\.0{14}7d osd\.\d,rbd_id\.disk osd\.\d,rbd_header\.\1 osd\.\d$/)
-    expect(sent(5, 6, 'OsdOpReply')).toMatchObject([{ summary: 'ENOENT' }, {}, {}])
+    const opening = asked(1, 4, 'client.alice')
+    expect(asked(4, 5, 'client.bob')).toEqual([...opening, ...opening.slice(0, 2)])
+    expect(asked(5, 6, 'client.bob').join()).toMatch(/^rbd_data\.\w+\.0{14}7d osd\.\d$/)
+    expect(sent(5, 6, 'OsdOpReply')).toMatchObject([{ summary: 'ENOENT' }])
     expect([5, 6].map((chapter) => lastOperation(at(chapter)).value)).toEqual(['hello', ''])
     await lab.act({ kind: 'write', client: 'client.alice', object: '4194302', value: 'hello' })
     const end = await lab.pass(100)
