@@ -86,7 +86,12 @@ export const regressions: readonly Regression[] = [
   },
   { workload: 'backup', seed: 48, found: 'a queued request of a killed restore removed a directory before the next restore did' },
   { workload: 'backup', seed: 63, found: 'the model treated an unsynced unlink as durable' },
-  { workload: 'backup', seed: 6, heldBy: 'test/unit/backup/images.long.test.ts', found: 'a restore was killed while it renamed an image' },
+  {
+    workload: 'backup',
+    seed: 6,
+    heldBy: 'test/unit/backup/images.long.test.ts',
+    found: "a restore was killed while it renamed an image, and a killed backup's queued request made the next backup's snapshot",
+  },
   { workload: 'migration', seed: 2, found: 'a write whose response was lost was repeated, which left a duplicate version' },
   {
     workload: 'server',
