@@ -4,7 +4,7 @@ import { closeSync, readdirSync, readlinkSync, writeFileSync } from 'node:fs'
 import { logUnless } from '../../../base/expected-errors.ts'
 import { processLog } from '../../../base/log.ts'
 import { runtimeWords } from '../runtime.ts'
-import { isNotInProc } from './procfs.ts'
+import { ifInProc, isNotInProc } from './procfs.ts'
 
 /** Starts a script with an IPC channel and a pipe for its standard error. The script receives 'disconnect' if this process exits. */
 export const startAttached = (args: readonly string[], env: NodeJS.ProcessEnv): ChildProcess =>
@@ -17,16 +17,8 @@ const STORE_FILE = /\/(?:store\.)?db\/[^/]+$/
  * Linux. Call it only in a process that has opened no store.
  */
 export function closeInheritedStores(): void {
-  const read = <T>(call: () => T): T | undefined => {
-    try {
-      return call()
-    } catch (error) {
-      if (!isNotInProc(error)) throw error
-      return undefined
-    }
-  }
-  for (const fd of read(() => readdirSync('/proc/self/fd')) ?? [])
-    if (STORE_FILE.test(read(() => readlinkSync(`/proc/self/fd/${fd}`)) ?? '')) closeSync(Number(fd))
+  for (const fd of ifInProc(() => readdirSync('/proc/self/fd')) ?? [])
+    if (STORE_FILE.test(ifInProc(() => readlinkSync(`/proc/self/fd/${fd}`)) ?? '')) closeSync(Number(fd))
 }
 
 /** Asks Linux to end this process before any other when memory runs out. */

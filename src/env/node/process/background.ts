@@ -2,12 +2,12 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs'
 import { constants } from 'node:os'
-import { logUnless, rethrowUnless } from '../../../base/expected-errors.ts'
+import { logUnless } from '../../../base/expected-errors.ts'
 import { processLog } from '../../../base/log.ts'
 import { runtimeWords } from '../runtime.ts'
 import { thisSystem } from '../system.ts'
 import { lookAt, type ProcessName } from './identity.ts'
-import { isNotInProc, processStat } from './procfs.ts'
+import { ifInProc, isNotInProc, processStat } from './procfs.ts'
 
 export interface BackgroundOptions {
   /** The script and its arguments. */
@@ -65,15 +65,8 @@ export function findWrappers(isWanted: (note: string) => boolean): (ProcessName 
     const isOurs = script === NOTE_SIGNAL && isWanted(note) && readlinkSync(`/proc/${pid}/ns/pid`) === readlinkSync('/proc/self/ns/pid')
     return isOurs ? [{ pid, startTime: processStat(pid).startTime, name }] : []
   }
-  const pids = unlessHidden(() => readdirSync('/proc').map(Number).filter(Number.isInteger))
-  return pids.flatMap((pid) => unlessHidden(() => examine(pid)))
-}
-function unlessHidden<T>(read: () => T[]): T[] {
-  try {
-    return read()
-  } catch (error) {
-    return rethrowUnless(error, isNotInProc) ?? []
-  }
+  const pids = ifInProc(() => readdirSync('/proc').map(Number).filter(Number.isInteger)) ?? []
+  return pids.flatMap((pid) => ifInProc(() => examine(pid)) ?? [])
 }
 
 /** Resumes the shell if it is paused, as it is after a SIGSTOP to the script's process group. */

@@ -24,3 +24,13 @@ export function processStat(pid: number): ProcessStat {
     .split(' ')
   return { state, parent: Number(fields[0]), threads: Number(fields[16]), startTime: fields[18] ?? '' }
 }
+
+/** Returns undefined if /proc does not show what is read. */
+export function ifInProc<T>(read: () => T): T | undefined {
+  try {
+    return read()
+  } catch (error) {
+    if (!isNotInProc(error)) throw error
+    return undefined
+  }
+}
