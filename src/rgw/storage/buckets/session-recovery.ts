@@ -115,11 +115,10 @@ export class SessionRecovery {
       forEachLimit(recoveries, AT_A_TIME, (one) => one.attempt(() => step(one)))
     if (!this.#isStopped) await forEach((one) => one.begin())
     if (!this.#isStopped) {
-      const finish = await this.#indexHeads(recoveries, (nowMs) => forEach((one) => one.claim(nowMs))).then(
-        (isComplete) => (one: Recovery) => (isComplete ? one.removeSessions() : one.claim(0)),
-        (error: unknown) => () => Promise.reject(error),
-      )
-      await forEach(finish)
+      const isComplete = this.#indexHeads(recoveries, (nowMs) => forEach((one) => one.claim(nowMs)))
+      // A failed pass fails each recovery that is not over.
+      await allEnded([isComplete])
+      await forEach(async (one) => ((await isComplete) ? one.removeSessions() : one.claim(0)))
     }
     for (const one of recoveries) one.end()
   }
