@@ -200,7 +200,7 @@ const rows = Object.entries(scenarios).flatMap(([what, scenario]) =>
   Object.entries({ ...contentReaders, ...(!scenario.survives && otherReaders) })
     // The usage of a clone that has no objects of its own takes no request for a data object.
     .filter(([reader]) => reader !== 'du' || what !== "the parent's pool")
-    // A migration and `du` read the header anew, so they correctly see the smaller image.
+    // A migration and `du` read the header again, so they correctly see the smaller image.
     .filter(([reader]) => !what.endsWith('of the image') || (reader !== 'a migration' && reader !== 'du'))
     .flatMap(([reader, read]) =>
       scenario.keys.flatMap((key) =>

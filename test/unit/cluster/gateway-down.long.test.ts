@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { Cluster } from '../../../cluster/mod.ts'
 
-test('a paused gateway answers nothing and raises RGW_DOWN, unlike one that was stopped before it', async () => {
+test('a paused gateway answers nothing and raises RGW_DOWN, unlike a gateway that was stopped earlier', async () => {
   await using cluster = await Cluster.start({ mons: 1, osds: 1, rgw: 2 })
   await using rados = await cluster.connect()
   const { endpoint } = cluster.s3
