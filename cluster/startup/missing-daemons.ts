@@ -1,12 +1,11 @@
 // Error messages and repair advice for daemons that could not start with their cluster.
 import { existsSync } from 'node:fs'
-import { basename } from 'node:path'
 import { type ErrorCode, INJECTED, SepiolaError } from '../../src/base/mod.ts'
 import { REMOVED } from '../../src/datadir/daemon-state.ts'
 import { isOsdPresent, whyDiskMissing } from '../../src/datadir/disks.ts'
 import { hasCluster, parseDaemonId, paths, readLayout } from '../../src/datadir/layout.ts'
 import { startCommand } from '../../src/datadir/running.ts'
-import { SERVER_FOLDER } from '../../src/datadir/server-folder.ts'
+import { isOfServer } from '../../src/datadir/server-folder.ts'
 import { MixedFiles } from '../../src/env/mod.ts'
 import { commandWord } from '../../src/env/node/mod.ts'
 import { mixtureAdvice } from './mixture-advice.ts'
@@ -63,7 +62,7 @@ export function describeMissing(
   const { kind, id } = parseDaemonId(name)
   const data = paths.data(dir, name)
   const command = (words: string): string => `'sepiola ${words} --dir ${commandWord(dir)}'`
-  const isServer = basename(dir) === SERVER_FOLDER
+  const isServer = isOfServer(dir)
   const up = startCommand(dir)
   const start =
     serves === 'none' || (isServer && isInline && kind === 'rgw')
@@ -114,7 +113,7 @@ export function addedButStopped(context: AdviceContext, name: string, error: Err
   if (!(error instanceof SepiolaError)) return error
   const { kind, id } = parseDaemonId(name)
   const command = (words: string): string => `'sepiola ${words} --dir ${commandWord(context.dir)}'`
-  const start = context.isInline && basename(context.dir) !== SERVER_FOLDER ? `cluster.start('${name}')` : command(`cluster start ${name}`)
+  const start = context.isInline && !isOfServer(context.dir) ? `cluster.start('${name}')` : command(`cluster start ${name}`)
   const remove = kind === 'osd' ? `, or remove it with ${command(`osd purge ${id} --yes-i-really-mean-it`)}` : ''
   const advice = `${name} was added but is not running. Fix the cause and start it with ${start}${remove}.`
   return new SepiolaError(error.code, `${error.message}\n  ${advice}`, { cause: error })

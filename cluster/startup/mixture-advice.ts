@@ -1,11 +1,11 @@
 // The remedies for a data directory whose files come from different points in time.
-import { basename, dirname } from 'node:path'
-import { SERVER_FOLDER } from '../../src/datadir/server-folder.ts'
+import { dirname } from 'node:path'
+import { isOfServer } from '../../src/datadir/server-folder.ts'
 import { commandWord } from '../../src/env/node/mod.ts'
 
 /** @param folders the folders of the daemons that a repair can make usable. */
 export function mixtureAdvice(dir: string, folders: readonly string[]): string[] {
-  const hidden = basename(dir) === SERVER_FOLDER ? ` (the folder is hidden, so 'rm -rf ${commandWord(dirname(dir))}/*' leaves it)` : ''
+  const hidden = isOfServer(dir) ? ` (the folder is hidden, so 'rm -rf ${commandWord(dirname(dir))}/*' leaves it)` : ''
   const repairs = folders.map((folder) => `'sepiola objectstore fsck --repair ${commandWord(folder)}'`)
   return [
     `if an archive was unpacked here, move ${dir} away${hidden}, then unpack the whole archive again`,

@@ -1,7 +1,7 @@
 // The lock on a data directory. Only one program at a time may start or change the cluster in it.
 
 import { lstatSync } from 'node:fs'
-import { basename, join } from 'node:path'
+import { join } from 'node:path'
 import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { logUnless, processLog, SepiolaError } from '../base/mod.ts'
@@ -18,7 +18,7 @@ import { hasCluster, paths, readLayout } from './layout.ts'
 import { assertLinksNotShared } from './linked-folders.ts'
 import { assertPermitted } from './permissions.ts'
 import { finishRestore } from './restore-staging.ts'
-import { SERVER_FOLDER } from './server-folder.ts'
+import { isOfServer } from './server-folder.ts'
 
 export interface DirectoryLock {
   /** Releases the lock. A directory that was created for the lock and is still empty is removed. */
@@ -26,7 +26,7 @@ export interface DirectoryLock {
 }
 
 /** A server's hidden folder counts by its name, because this process may be unable to look into it. */
-const isDataDirectory = (dir: string): boolean => hasCluster(dir) || basename(dir) === SERVER_FOLDER
+const isDataDirectory = (dir: string): boolean => hasCluster(dir) || isOfServer(dir)
 
 /** Runs before the lock file is created, so that nothing is written to a directory with foreign files. */
 function assertMayLock(dir: string): void {

@@ -1,13 +1,13 @@
 // Detects immediately that the cluster in a directory is not running or cannot be reached from this container.
 
 import { connect } from 'node:net'
-import { basename, dirname } from 'node:path'
+import { dirname } from 'node:path'
 import { logUnless, parseMonHosts, processLog, SepiolaError } from '../base/mod.ts'
 import { commandWord } from '../env/node/mod.ts'
 import { daemonState, isAlive, isStarting, REMOVED } from './daemon-state.ts'
 import { assertStatesKnown } from './in-use.ts'
 import { type ClusterLayout, daemonsOf } from './layout.ts'
-import { SERVER_FOLDER } from './server-folder.ts'
+import { isOfServer } from './server-folder.ts'
 
 /** Whether a server may be listening at the address. Only a refused connection proves that there is none. */
 export function mayAnswer(host: string, port: number): Promise<boolean> {
@@ -30,7 +30,7 @@ export const downMonitors = (dir: string, { mons }: ClusterLayout): string[] =>
 
 /** Returns the quoted command that starts the server or the cluster of a data directory. */
 export const startCommand = (dir: string): string =>
-  basename(dir) === SERVER_FOLDER ? `'sepiola server ${commandWord(dirname(dir))}'` : `'sepiola up --dir ${commandWord(dir)}'`
+  isOfServer(dir) ? `'sepiola server ${commandWord(dirname(dir))}'` : `'sepiola up --dir ${commandWord(dir)}'`
 
 const aliveMonitors = (dir: string, { mons }: ClusterLayout) => mons.map(({ id }) => daemonState(dir, `mon.${id}`)).filter(isAlive)
 

@@ -2,11 +2,13 @@
 // names in DIR remain free for buckets. Every command loads this file, so it imports almost nothing.
 import { existsSync, readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { rethrowUnless } from '../base/expected-errors.ts'
 import { copyPathOf } from './copies/names.ts'
 
 export const SERVER_FOLDER = '.sepiola'
+/** Whether a data directory is that of a server. */
+export const isOfServer = (dir: string): boolean => basename(dir) === SERVER_FOLDER
 
 /** Deno throws if it lacks permission to read. Commands that need no files must still run, and the others explain what is missing. */
 function isVisible(path: string): boolean {

@@ -5,7 +5,7 @@ import { SepiolaError } from '../base/mod.ts'
 import { entriesOf, fileError } from '../env/node/mod.ts'
 import { DAEMON_FOLDER } from './contents.ts'
 import { daemonsOf, readLayout } from './layout.ts'
-import { SERVER_FOLDER } from './server-folder.ts'
+import { isOfServer } from './server-folder.ts'
 
 function listedIn(dir: string): string[] {
   try {
@@ -21,7 +21,7 @@ function foldersIn(dir: string): string[] | undefined {
     if (!statSync(dir, { throwIfNoEntry: false })?.isDirectory()) return undefined
     return entriesOf(dir).flatMap((entry) => (DAEMON_FOLDER.test(entry.name) && !entry.isFile() ? entry.name : []))
   } catch (cause) {
-    const isOwn = DAEMON_FOLDER.test(basename(dir)) || basename(dir) === SERVER_FOLDER
+    const isOwn = DAEMON_FOLDER.test(basename(dir)) || isOfServer(dir)
     throw fileError(`cannot read ${dir}`, cause, isOwn ? dir : undefined)
   }
 }

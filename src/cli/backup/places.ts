@@ -3,7 +3,7 @@ import { accessSync, constants, existsSync, readFileSync, realpathSync, statSync
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path'
 import { textOf } from '../../base/mod.ts'
 import { daemonsOf, hasCluster, paths, readLayout } from '../../datadir/layout.ts'
-import { SERVER_FOLDER } from '../../datadir/server-folder.ts'
+import { isOfServer } from '../../datadir/server-folder.ts'
 import { FILE_SETTINGS, isUrl } from '../../mon/core/backups/settings.ts'
 import type { ScheduleSettings, SettingName } from '../../mon/types.ts'
 import { UsageError } from '../common/io.ts'
@@ -24,7 +24,7 @@ function isInside(path: string, folder: string): boolean {
 function dataFolderAround(path: string, dataDir: string): string | undefined {
   const dir = resolve(dataDir)
   const ofDaemons = hasCluster(dir) ? daemonsOf(readLayout(dir)).map(({ name }) => paths.data(dir, name)) : []
-  return [basename(dir) === SERVER_FOLDER ? dirname(dir) : dir, ...ofDaemons].find((folder) => isInside(resolve(path), folder))
+  return [isOfServer(dir) ? dirname(dir) : dir, ...ofDaemons].find((folder) => isInside(resolve(path), folder))
 }
 
 function checkFile(path: string, label: string): void {

@@ -1,11 +1,11 @@
 // The report for a bug report. It is built from an allow-list: numbers, switches, and words that Sepiola itself defines. No message, name,
 // path, address or variable is copied, because any of them can hold a secret.
 import { isoStamp, logFailure, NEWEST_FORMAT, type OptionName, optionSpecs, processLog, version } from '../../base/mod.ts'
-import { isInImage } from '../../datadir/server-folder.ts'
+import { isInImage, isOfServer } from '../../datadir/server-folder.ts'
 import { machineFacts } from '../../env/node/machine-facts.ts'
 import type { Examination } from './examine.ts'
 import type { Monitors } from './monitors.ts'
-import { type Folder, isServer } from './subject.ts'
+import type { Folder } from './subject.ts'
 
 const OMITTED = '(omitted)'
 /** The words below come from the cluster, whose daemons may run another release. */
@@ -27,7 +27,7 @@ function ofFolder({ dir, cluster }: Folder): object | undefined {
   if (!cluster) return undefined
   const { layout, daemons, isAmongOthers } = cluster
   return {
-    is_server: isServer(dir),
+    is_server: isOfServer(dir),
     has_other_machines: isAmongOthers,
     has_memory_store: layout.store === 'memory',
     memory_bytes: Number(layout.memoryBytes ?? 0),

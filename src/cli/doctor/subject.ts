@@ -1,10 +1,9 @@
 // Subject: what the checks examine. It is the data directory on this machine, the connection to the monitors, or both.
 import { existsSync, statSync } from 'node:fs'
-import { basename, dirname, resolve } from 'node:path'
+import { dirname, resolve } from 'node:path'
 import { type DaemonState, daemonState, isAlive } from '../../datadir/daemon-state.ts'
 import { assertStatesKnown } from '../../datadir/in-use.ts'
 import { type ClusterLayout, daemonsOf, hasCluster, isAmongOthers, paths, readLayout } from '../../datadir/layout.ts'
-import { SERVER_FOLDER } from '../../datadir/server-folder.ts'
 import type { Monitors } from './monitors.ts'
 
 interface LocalCluster {
@@ -36,8 +35,6 @@ export async function readFolder(given: string): Promise<Folder> {
   const daemons = daemonsOf(layout).map(({ name }) => daemonState(dir, name))
   return { dir, cluster: { layout, daemons, isRunning: daemons.some(isAlive), isAmongOthers: isAmongOthers(dir, layout) } }
 }
-
-export const isServer = (dir: string): boolean => basename(dir) === SERVER_FOLDER
 
 /** Returns the path, or the folder in which it would be created. */
 export const nearestExisting = (path: string): string =>

@@ -1,4 +1,5 @@
 // Checks that the daemons of the folder are running and have their disks, or that a server could be created in the folder.
+
 import { existsSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { assertMayCreateIn } from '../../../datadir/creation.ts'
@@ -6,19 +7,20 @@ import type { DaemonState } from '../../../datadir/daemon-state.ts'
 import { whyDiskMissing } from '../../../datadir/disks.ts'
 import { type ClusterLayout, parseDaemonId, paths } from '../../../datadir/layout.ts'
 import { startCommand } from '../../../datadir/running.ts'
+import { isOfServer } from '../../../datadir/server-folder.ts'
 import { commandWord } from '../../../env/node/mod.ts'
 import { counted } from '../../common/text.ts'
 import { surveyServerFolder } from '../../server/folder.ts'
 import { error, explained, type Finding, ok, orElse, warning } from '../finding.ts'
-import { type Folder, isServer } from '../subject.ts'
+import type { Folder } from '../subject.ts'
 
 /** Unlike `existsSync`, this fails for a folder that is closed to this user. */
 const isAbsent = (path: string): boolean => statSync(path, { throwIfNoEntry: false }) === undefined
 
 function ofEmptyFolder(dir: string): Finding {
   try {
-    const { dataDir } = surveyServerFolder(isServer(dir) ? dirname(dir) : dir)
-    if (!isServer(dataDir))
+    const { dataDir } = surveyServerFolder(isOfServer(dir) ? dirname(dir) : dir)
+    if (!isOfServer(dataDir))
       return warning('CLUSTER_IN_SUBFOLDER', `The cluster is in ${dataDir}, and was not checked.`, `Pass --dir ${commandWord(dataDir)}.`)
     if (existsSync(dataDir)) assertMayCreateIn(dataDir)
     return ok('NO_CLUSTER', `${dir} holds no server or cluster yet, so only this machine is checked.`)

@@ -1,5 +1,6 @@
 // Checks the limit on open files: of each running daemon, or else of this process, from which a start would inherit it.
 import { isExpected } from '../../../base/mod.ts'
+import { isAlive } from '../../../datadir/daemon-state.ts'
 import { descriptorLimit, descriptorUse } from '../../../env/node/descriptors.ts'
 import { error, type Finding, ok, orElse, unchecked, warning } from '../finding.ts'
 import type { Folder } from '../subject.ts'
@@ -36,7 +37,7 @@ function ofProcess(pid: number | undefined, names: string): Finding {
 }
 
 export function checkDescriptors({ cluster }: Folder): Finding[] {
-  const alive = (cluster?.daemons ?? []).filter(({ pid, isElsewhere }) => pid !== undefined || isElsewhere)
+  const alive = (cluster?.daemons ?? []).filter(isAlive)
   if (alive.length === 0) return [ofLimit('A daemon that is started from here', descriptorLimit())]
   const all = [...Map.groupBy(alive, ({ pid }) => pid)].map(([pid, daemons]) => ofProcess(pid, daemons.map(({ name }) => name).join(', ')))
   const limit = Math.min(...all.map(({ facts }) => Number(facts?.['limit'])))

@@ -1,11 +1,13 @@
 // Checks that the daemons that are not running could listen on their ports. Without a cluster, it checks the port of a new S3 endpoint.
+
 import { isFree, requiredPorts } from '../../../../cluster/config/ports.ts'
 import { SepiolaError } from '../../../base/mod.ts'
 import { isAlive } from '../../../datadir/daemon-state.ts'
+import { isOfServer } from '../../../datadir/server-folder.ts'
 import { DEFAULT_ADDRESS, listenAddress } from '../../server/arguments.ts'
 import { Variables } from '../../server/variables.ts'
 import { error, explained, type Finding, ok, orElse, unchecked, warning } from '../finding.ts'
-import { type Folder, isServer } from '../subject.ts'
+import type { Folder } from '../subject.ts'
 
 /** @param problem `warning` for a port that is only a default. */
 async function ofPort(host: string, port: number, what: string, flag: string, problem = error): Promise<Finding[]> {
@@ -34,7 +36,7 @@ export async function checkPorts({ dir, cluster }: Folder): Promise<Finding[]> {
   const needed = requiredPorts(cluster.layout).filter(({ daemon }) => !running.includes(daemon))
   const problems: Finding[] = []
   for (const { host, port, what, flag } of needed)
-    problems.push(...(await ofPort(host, port, what, flag === '--s3-port' && isServer(dir) ? '--address' : flag)))
+    problems.push(...(await ofPort(host, port, what, flag === '--s3-port' && isOfServer(dir) ? '--address' : flag)))
   const cause = needed.length > 0 ? 'The ports of the stopped daemons are free.' : 'Every daemon has its ports.'
   return orElse(problems, ok('PORTS_FREE', cause))
 }
