@@ -217,12 +217,12 @@ export class MdsHarness {
     const { seq } = core
     await this.until(() => core.durable >= seq)
   }
-  /** Waits for the purge queue to drain, then returns the errors of a full scrub and the orphaned objects in the pools. */
+  /** Waits for trimming and purging to end, then returns the errors of a full scrub and the orphaned objects in the pools. */
   async findings(): Promise<string[]> {
     const { core } = this
     await this.until(() => {
       this.tick()
-      return core.purge.size === 0 && !core.fragments.isBusy
+      return !core.snaps.isTrimming && core.purge.size === 0 && !core.fragments.isBusy
     })
     let report: { errors: string[] } | undefined
     core.scrub.start('/', true, (done) => {

@@ -60,6 +60,7 @@ export class SnapTrim {
         core.purge.snapshot(txn, snapid)
       })
       this.#isRunning = false
+      this.tick()
       return
     }
     this.#list(markerPrefix(kind, snapid), (keys) => {

@@ -1,5 +1,5 @@
 // Snapshots under random changes. Each shows its directory as it was, also after a failover, and leaves nothing behind when it is removed.
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { FileSystem } from '../../../../src/cephfs/mod.ts'
 import { SimRandom } from '../../../../src/env/sim/mod.ts'
 import { MdsHarness } from '../../../support/mds-harness.ts'
@@ -150,3 +150,26 @@ async function snapshots(fs: FileSystem, path = ''): Promise<{ at: string; name:
   const below = await Promise.all(names.filter((entry) => entry.isDirectory()).map(({ name }) => snapshots(fs, `${path}/${name}`)))
   return [...here, ...below.flat()]
 }
+
+test('trimming continues with the next removed snapshot without waiting for a tick', async () => {
+  const mds = await MdsHarness.create()
+  const fs = await FileSystem.mountOn(mds.port())
+  const names = Array.from({ length: 40 }, (_, n) => `s${n}`)
+  await fs.mkdir('/d')
+  for (const name of names) {
+    await fs.mkdir(`/d/${name}`)
+    await fs.mkdir(`/d/.snap/${name}`)
+    await fs.rmdir(`/d/${name}`)
+  }
+  const step = mds.core.step.bind(mds.core)
+  const withoutTicks = vi
+    .spyOn(mds.core, 'step')
+    .mockImplementation((event, ...rest) => (event.type === 'tick' ? [] : step(event, ...rest)))
+  for (const name of names) await fs.rmdir(`/d/.snap/${name}`)
+  mds.core.snapTrim.tick()
+  await fs.unmount()
+  await expect.poll(() => mds.core.snaps.isTrimming).toBe(false)
+  withoutTicks.mockRestore()
+  expect(await mds.findings()).toEqual([])
+  await mds.stop()
+})
