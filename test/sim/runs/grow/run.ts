@@ -30,6 +30,17 @@ class GrowingCluster extends ChangingCluster {
   }
 }
 
+type DiskUsage = Readonly<Record<'id' | 'kb' | 'kb_used_omap' | 'utilization', number>>
+
+/**
+ * Returns the fill of each disk in percent, less the machine's share of metadata. Each machine holds one copy of every PG, so no move can
+ * make up for an older machine's additional metadata, which takes several points of so small a disk.
+ */
+function fillsOfMachine(disks: readonly DiskUsage[]): number[] {
+  const sum = (field: keyof DiskUsage): number => disks.reduce((total, disk) => total + disk[field], 0)
+  return disks.map(({ utilization }) => utilization - (100 * sum('kb_used_omap')) / sum('kb'))
+}
+
 class Operator {
   readonly #cluster: GrowingCluster
   readonly #rados: Rados
@@ -82,8 +93,8 @@ class Operator {
   /** @returns figures for the summary. */
   async checkEnd(): Promise<Counts> {
     const cluster = this.#cluster
-    const { nodes } = await this.ask<{ nodes: { utilization: number }[] }>({ prefix: 'osd df' })
-    const fills = nodes.map(({ utilization }) => utilization)
+    const { nodes } = await this.ask<{ nodes: DiskUsage[] }>({ prefix: 'osd df' })
+    const fills = [...Map.groupBy(nodes, ({ id }) => cluster.osdShapes.get(id)?.host).values()].flatMap(fillsOfMachine)
     const spread = Math.max(...fills) - Math.min(...fills)
     if (spread > 5) cluster.violation(`the disks are ${fills} % full: ${JSON.stringify(await this.ask({ prefix: 'balancer status' }))}`)
     const map = this.#rados.osdMap
