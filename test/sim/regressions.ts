@@ -99,4 +99,11 @@ export const regressions: readonly Regression[] = [
     heldBy: 'test/unit/rgw/gateway/refusals.test.ts',
     found: 'pending entries that a full disk had left behind kept an empty bucket from being deleted',
   },
+  {
+    workload: 'lostrecords',
+    seed: 100138,
+    heldBy: 'test/unit/store/lost-checkpoints.test.ts',
+    found: 'an OSD did not notice a loss of records that left its totals unchanged',
+  },
+  { workload: 'grow', seed: 100113, found: "the check expected the balancer to make up for the first machine's additional metadata" },
 ]

@@ -9,6 +9,7 @@ import type { BlocksByNumber, DeferredBlock } from './deferred-blocks.ts'
 import { type BinaryKey, checkpointKey, fromKeyBytes, keyBytes, statsKey } from './keys.ts'
 import type { KeyRange, PendingChange } from './kv-view.ts'
 import type { Cut, Log } from './log.ts'
+import { replaceMarker } from './markers.ts'
 import { seal } from './seal.ts'
 import { encodeTotals, type StoreState } from './state.ts'
 
@@ -57,6 +58,7 @@ export async function writeCheckpoint(state: StoreState, from: number, cut: Cut,
   const { file, view, leases } = state
   state.cache.makeRecords()
   view.put(statsKey, encodeTotals(state.totals))
+  state.marker = replaceMarker(view, state.marker, cut.seq)
   const records = view.take()
   const { blocks, freed, ranges } = state.closeGeneration()
   // Blocks are overwritten in place, so their log records must be durable first.

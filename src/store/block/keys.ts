@@ -52,6 +52,9 @@ export const parseCopyKey = (key: BinaryKey): { key: BinaryKey; index: number } 
   key: key.slice(copyPrefix.length, -4),
   index: readU32(key, key.length - 4),
 })
+export const markerPrefix: BinaryKey = `${metaPrefix}\x01`
+/** The newest marker (markers.ts) sorts first, so that a scan of the preceding keys ends before the tombstones of the other markers. */
+export const markerKey = (seq: number): BinaryKey => markerPrefix + u64(Number.MAX_SAFE_INTEGER - seq)
 export const sweptKey: BinaryKey = metaKey('copies_swept')
 export const collectionPrefix: BinaryKey = 'C'
 export const collectionKey = (cid: string): BinaryKey => collectionPrefix + binary(cid)

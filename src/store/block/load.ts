@@ -20,6 +20,7 @@ import {
 } from './keys.ts'
 import { KvView } from './kv-view.ts'
 import type { StoreTunables } from './layout.ts'
+import { readMarkers } from './markers.ts'
 import { decodeOnode, decodeShard, newOnode, type Onode } from './onode.ts'
 import { decodeCollection, rangesOf } from './parts.ts'
 import { printable, unseal } from './seal.ts'
@@ -41,6 +42,8 @@ export interface LoadResult extends Omit<ScanResult, 'parts'> {
   readonly damagedCollections: readonly string[]
   /** The parts that contain objects but belong to no collection record. */
   readonly lostParts: readonly number[]
+  /** The markers that lost checkpoints should have deleted. */
+  readonly staleMarkers: readonly BinaryKey[]
 }
 
 export async function* records(kv: Kv, prefix: BinaryKey): AsyncGenerator<[BinaryKey, Uint8Array]> {
@@ -140,5 +143,7 @@ export async function loadState(disk: Disk, files: StoreFiles, tunables: StoreTu
   }
   const known = [...state.collections.values()].flatMap((collection) => rangesOf(collection.parts))
   for (const { id } of [...known, ...state.garbage]) parts.delete(id)
-  return { state, ...found, damagedCollections, lostParts: [...parts] }
+  const [marker, ...staleMarkers] = await readMarkers(state.view)
+  state.marker = marker
+  return { state, ...found, damagedCollections, lostParts: [...parts], staleMarkers }
 }

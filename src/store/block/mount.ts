@@ -11,6 +11,7 @@ import { damagedLog, type Sequence } from './frame.ts'
 import { collectionKey, metaKey } from './keys.ts'
 import { files as fileNames, type StoreTunables } from './layout.ts'
 import { type LoadResult, loadState } from './load.ts'
+import { LOST_CHECKPOINT } from './markers.ts'
 import { findMixture } from './mixture.ts'
 import { encodeCollection, wholePart } from './parts.ts'
 import { type LogContents, type ReadFrame, readLog, replay } from './replay.ts'
@@ -76,12 +77,13 @@ function lossIn(found: LogContents): string | undefined {
 }
 
 /**
- * Stores a loss from the log with the checkpoint that removes its traces. @returns the description of this loss, or of an earlier loss that
- * the OSD has not recorded yet, or ''.
+ * Stores a loss of frames or checkpoints with the checkpoint that removes its traces. @returns the description of this loss, or of an
+ * earlier loss that the OSD has not recorded yet, or ''.
  */
-function noteLoss({ view, log }: StoreState, found: LogContents): string {
+function noteLoss({ state: { view, log }, staleMarkers }: LoadResult, found: LogContents): string {
   const key = metaKey(UNRECORDED_LOSS)
-  const loss = lossIn(found)
+  const loss = staleMarkers.length > 0 ? LOST_CHECKPOINT : lossIn(found)
+  for (const marker of staleMarkers) view.put(marker, undefined)
   if (loss !== undefined) {
     log.error({ loss }, 'the store has lost logged changes')
     view.put(key, Buffer.from(loss))
@@ -117,7 +119,7 @@ export async function mountState(disk: Disk, opened: StoreFiles, tunables: Store
   if (skipped.length > 0) flaws.push(`${skipped.length} logged changes could not be replayed: ${skipped[0]}`)
   if (torn !== undefined)
     log.warn({ seq: torn }, 'discarded the incomplete last frame of the log; its write was interrupted, or the disk has damaged it')
-  const loss = noteLoss(state, found)
+  const loss = noteLoss(loaded, found)
   if (loss !== '') flaws.push(loss)
   await checkpointReplayed(state, checkpoint, found)
   if (frames.length > 0) log.info({ frames: frames.length, seq: lastSeq }, 'replayed the log')

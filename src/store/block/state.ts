@@ -95,6 +95,8 @@ export class StoreState {
   omapWrittenBytes = 0
   /** The number of checkpoints completed since the store was opened. */
   checkpoints = 0
+  /** The key of the last checkpoint's marker. */
+  marker: BinaryKey | undefined
   open = new Generation()
   /** The previous generation, while its checkpoint is being written. */
   closed: Generation | undefined

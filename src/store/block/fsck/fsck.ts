@@ -29,6 +29,7 @@ import {
   uuidKey,
 } from '../keys.ts'
 import { blockBytes, files, firstDataBlock } from '../layout.ts'
+import { LOST_CHECKPOINT, readMarkers } from '../markers.ts'
 import { decodeOnode, loadShards, type Onode } from '../onode.ts'
 import { decodeCollection, type PartRange, rangesOf } from '../parts.ts'
 import { printable } from '../seal.ts'
@@ -227,6 +228,9 @@ class Fsck {
         else this.#error('record', `unknown record ${printable(key)}`)
       } else if (type !== metaPrefix && !single.has(key)) this.#error('record', `unknown record ${printable(key)}`)
     }
+    const [, ...staleMarkers] = await readMarkers(this.#overlay.view)
+    if (staleMarkers.length > 0) this.#error('record', LOST_CHECKPOINT, undefined, this.#repair)
+    this.#orphans.push(...staleMarkers)
   }
   async *#outsideObjects(skip: ReadonlySet<BinaryKey>): AsyncGenerator<[BinaryKey, Uint8Array | undefined]> {
     const prefixes = Array.from({ length: 255 }, (_, i) => String.fromCharCode(i))
