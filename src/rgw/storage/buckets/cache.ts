@@ -20,6 +20,7 @@ export class TtlCache<T> {
   readonly #ttlMs: number
   readonly #max: number
   readonly #entries = new Map<string, Entry<T>>()
+  #sweptAt = 0
 
   constructor(clock: Clock, name: TallyName, ttlMs = 5000, max = 10_000) {
     this.#clock = clock
@@ -42,6 +43,7 @@ export class TtlCache<T> {
     const found = this.#entries.get(key)
     const generation = this.#generations ? this.#generations.get() + this.#generations.get(key) : 0
     if (found?.generation === generation && now - found.at < this.#ttlMs) return found
+    this.#dropExpired(now)
     if (this.#entries.size >= this.#max) this.#entries.clear()
     const value = load(key)
     const entry: Entry<T> = { at: now, generation, value, latest: value }
@@ -56,6 +58,12 @@ export class TtlCache<T> {
       )
       .catch(reportedElsewhere)
     return entry
+  }
+
+  #dropExpired(now: number): void {
+    if (now - this.#sweptAt < this.#ttlMs) return
+    this.#sweptAt = now
+    for (const [key, { at }] of this.#entries) if (now - at >= this.#ttlMs) this.#entries.delete(key)
   }
 
   delete(key: string): void {
