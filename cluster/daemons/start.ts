@@ -188,6 +188,7 @@ async function runOsd(context: StartContext): Promise<RunningDaemon> {
     disk: diskOf(dir, daemon.name),
     store: layout.store,
     cacheBytes: memory.onodeCacheBytes,
+    cachedObjectsPerPg: memory.cachedObjectsPerPg,
     leftLoans: parts.leftLoans,
     ...(disk && { memory: { disk, commitDelayMs: 0 } }),
     monHosts,

@@ -45,6 +45,8 @@ export interface MemoryPlan {
   readonly uploadBytes: number
   /** An OSD's cache of object metadata. */
   readonly onodeCacheBytes: number
+  /** The objects whose state each PG keeps decoded. Without a limit, the OSD's default applies. */
+  readonly cachedObjectsPerPg: number | undefined
   /** The released buffers that a thread keeps for reuse. */
   readonly spareBytes: number
   /** All arenas of a process. Each has at least 512 KiB and reserves 8 GiB of address space, so the maximum also bounds that. */
@@ -111,6 +113,7 @@ export function memoryPlanOf(layout: ClusterLayout, mode: Mode, cores = 1): Memo
     gatewayBytes: scaled(40 + THREAD.budget * addedThreads),
     uploadBytes: scaled(16 + (THREAD.budget / 2) * addedThreads),
     onodeCacheBytes: scaled(12),
+    cachedObjectsPerPg: memoryBytes === undefined ? undefined : Math.floor(64 * factor),
     spareBytes: Math.min(scaled(32), 128 * MIB),
     arenaBytes: memoryBytes === undefined ? 80 * MIB : Math.min(scaled(24), 256 * MIB),
     garbageBytes: scaled(16),

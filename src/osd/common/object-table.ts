@@ -89,18 +89,24 @@ export class ObjectState {
   }
 }
 
-/** With 256, random reads over 18,000 objects in 32 PGs were about 6% slower. */
-const CACHED_OBJECTS_MAX = 1024
+/** An object takes about 800 bytes. With 256, random reads over 18,000 objects in 32 PGs were about 6% slower. */
+const DEFAULT_CAPACITY = 1024
 
 /** The table of one interval: a new interval starts an empty one. */
 export class ObjectTable {
   readonly #states = new ChurnMap<string, ObjectState>()
+  readonly #capacity: number
+
+  /** @param capacity the number of objects above which idle objects are evicted. */
+  constructor(capacity = DEFAULT_CAPACITY) {
+    this.#capacity = capacity
+  }
 
   get(oid: ObjectKey): ObjectState {
     const key = keyOf(oid)
     let state = this.#states.get(key)
     if (!state) {
-      if (this.#states.size >= CACHED_OBJECTS_MAX) this.#evict()
+      if (this.#states.size >= this.#capacity) this.#evict()
       state = new ObjectState(oid)
       this.#states.set(key, state)
     }
@@ -121,7 +127,7 @@ export class ObjectTable {
     if (state.idle && this.#states.get(key) === state) this.#states.delete(key)
   }
   #evict(): void {
-    let excess = this.#states.size - CACHED_OBJECTS_MAX + 64
+    let excess = this.#states.size - this.#capacity + Math.ceil(this.#capacity / 16)
     for (const [key, state] of this.#states) {
       if (excess <= 0) return
       if (!state.idle) continue

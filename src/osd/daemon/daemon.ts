@@ -119,6 +119,8 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
   readonly #loading: PgLoader
   readonly #creator: PgCreator
   readonly crushLocation: Readonly<Record<string, string>>
+  /** @internal */
+  readonly cachedObjectsPerPg: number | undefined
   readonly #onFatal: (error: Error) => void
   #messenger: Messenger | undefined
   #mon: MonLink | undefined
@@ -140,6 +142,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
     this.whoami = options.identity.id
     this.objectStore = options.objectStore ?? ''
     this.crushLocation = options.crushLocation
+    this.cachedObjectsPerPg = options.cachedObjectsPerPg
     this.#onFatal = options.onFatal
     this.tracer = new Tracer(this, `osd.${this.whoami}`)
     this.gate = new ClientGate(this.options, this.env.timers)

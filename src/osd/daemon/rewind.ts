@@ -101,7 +101,7 @@ export class Rewinder {
       if (held?.contents === contents && compareEversion(held.lastUpdate, info.lastUpdate) === 0) continue
       Object.assign(info, { objects, bytes })
       pg.core.trimLog(info.lastUpdate)
-      pg.objects = new ObjectTable()
+      pg.objects = new ObjectTable(pg.host.cachedObjectsPerPg)
       pg.watches.reset()
       pg.persist()
       // `revert` also commits the queued transactions, so the trimmed log and the objects change atomically.

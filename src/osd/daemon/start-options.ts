@@ -18,6 +18,8 @@ export interface StartOsdOptions {
   readonly memory?: { readonly disk: MemoryDisk; readonly commitDelayMs: number | (() => number) }
   /** The size of a block store's cache of object metadata. Default: 12 MiB. */
   readonly cacheBytes?: number | undefined
+  /** @internal The number of objects whose state each PG keeps decoded. */
+  readonly cachedObjectsPerPg?: number | undefined
   /** @internal The OSD continues the loans in this list, and puts its own there when it stops. */
   readonly leftLoans?: LeftLoans | undefined
   readonly monHosts: readonly Endpoint[]

@@ -33,6 +33,7 @@ export async function startOsd(options: StartOsdOptions): Promise<Osd> {
     store: 'string',
     memory: 'object',
     cacheBytes: 'number',
+    cachedObjectsPerPg: 'number',
     leftLoans: 'array',
     monHosts: 'array',
     secret: 'object',
@@ -63,6 +64,7 @@ async function startOnce(options: StartOsdOptions): Promise<Osd> {
     log,
     crushLocation: options.crushLocation,
     objectStore: options.store,
+    cachedObjectsPerPg: options.cachedObjectsPerPg,
     onFatal: (error) => {
       fatal = error
       options.onFatal?.(error)

@@ -18,4 +18,6 @@ export interface OsdDaemonOptions {
   readonly onFatal: (error: Error) => void
   /** 'block' or 'memory'. Reported to the monitors in the OSD's metadata. */
   readonly objectStore?: string
+  /** @internal */
+  readonly cachedObjectsPerPg?: number | undefined
 }

@@ -15,6 +15,8 @@ import type { Reserver } from '../throttling/reserver.ts'
 import type { Throttle } from '../throttling/throttle.ts'
 
 export interface PgHost extends PgOsd {
+  /** @internal */
+  readonly cachedObjectsPerPg?: number | undefined
   readonly commits: CommitLatency
   /** The history of client operations. */
   readonly history: { note(pgid: string, op: ClientOp, tookMs: number, complaintMs: number): void }

@@ -63,7 +63,7 @@ export class Pg {
   reindexing = false
   /** The number of PGs that have been merged into this one. */
   merges = 0
-  objects = new ObjectTable()
+  objects: ObjectTable
   /** A token that is replaced in each interval. Work started under an earlier token must stop. */
   interval: object = {}
   removed = false
@@ -82,6 +82,7 @@ export class Pg {
   constructor(host: PgOwner, core: PgCore) {
     this.host = host
     this.core = core
+    this.objects = new ObjectTable(host.cachedObjectsPerPg)
     this.#store = new StoreQueue(host)
     this.cid = pgIdString(core.pg)
     const pool = core.map.pools.get(core.pg.pool)
@@ -210,7 +211,7 @@ export class Pg {
   }
 
   #onNewInterval(): void {
-    this.objects = new ObjectTable()
+    this.objects = new ObjectTable(this.host.cachedObjectsPerPg)
     this.writes.endInterval()
     this.#cancelWork()
     if (this.temps.size > 0) this.queue(dropTemps(this))
