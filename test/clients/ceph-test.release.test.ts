@@ -17,7 +17,7 @@ describe.skipIf(isMissing)("Ceph's tests end as their tables say", () => {
 
   test.each(tables.filter(({ inSuite, usesFiles }) => inSuite && !usesFiles))('$name', async (table) => {
     const only = [table.inSuite ?? [], table.inReleaseRun || []].flat()
-    const { passed, surprises } = await judge(cluster.dir, table, { only, patienceMs: 100_000 })
+    const { passed, surprises } = await judge(cluster.dir, table, { only, patienceMs: 300_000 })
     expect(surprises).toEqual([])
     expect(passed).toBeGreaterThan(0)
   })

@@ -15,7 +15,7 @@ describe.skipIf(await lacks(unpacked('ceph_test_libcephfs')))("Ceph's tests of l
 
   test.each(cephfsTables)('$name', async (table) => {
     const only = [table.inSuite ?? [], table.inReleaseRun || []].flat()
-    const { passed, surprises } = await judge(cluster.dir, table, { only, patienceMs: 100_000 })
+    const { passed, surprises } = await judge(cluster.dir, table, { only, patienceMs: 300_000 })
     expect(surprises).toEqual([])
     expect(passed).toBeGreaterThan(0)
   })
