@@ -79,6 +79,8 @@ export class SimCluster {
   mayFailReads = false
   /** Whether an OSD may silently lose records of its store. */
   mayLoseRecords = false
+  /** A small value makes the OSDs evict the states of objects although a run has few objects. */
+  cachedObjectsPerPg: number | undefined
   /** The daemon whose disk has bit rot. It may exit at any time because of what it reads. */
   rotten: string | undefined
   /** The restore mark. It increases whenever all stores are restored from a snapshot. */
@@ -285,6 +287,7 @@ export class SimCluster {
               secret,
               host: osdHost(Number(id)),
               port: OSD_PORT,
+              cachedObjectsPerPg: this.cachedObjectsPerPg,
               leftLoans: this.leftLoans.get(process),
               crushLocation: { root: 'default', host: shape?.host ?? `host-${id}` },
             }).then((osd) => void this.osds.set(Number(id), osd))

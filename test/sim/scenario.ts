@@ -130,7 +130,9 @@ function basicPlan(random: SimRandom, snapshots: boolean, coordination: boolean)
 
 export function clusterOf(seed: number, plan: Plan, log: LogSink | undefined, mdss = 0): SimCluster {
   const { osds, store, commitMs, options, rareSites, logBytes } = plan
-  return new SimCluster({ seed, mons: 3, osds, mdss, store, commitMs, options, rareSites, logBytes, log })
+  const cluster = new SimCluster({ seed, mons: 3, osds, mdss, store, commitMs, options, rareSites, logBytes, log })
+  if (new SimRandom(seed, 'object table').chance(0.25)) cluster.cachedObjectsPerPg = 2
+  return cluster
 }
 export async function makePool(cluster: SimCluster, rados: Rados, name: string, { pgNum, size, minSize }: Plan): Promise<void> {
   await rados.createPool(name, { pgNum, size, ...(minSize ? { minSize } : {}) })

@@ -96,17 +96,29 @@ const DEFAULT_CAPACITY = 1024
 export class ObjectTable {
   readonly #states = new ChurnMap<string, ObjectState>()
   readonly #capacity: number
+  /** It exceeds the capacity while more objects are busy, so that not every request searches them for an idle object. */
+  #evictAt: number
 
   /** @param capacity the number of objects above which idle objects are evicted. */
   constructor(capacity = DEFAULT_CAPACITY) {
     this.#capacity = capacity
+    this.#evictAt = capacity
   }
 
+  /** The next call may evict the state, unless it has been locked by then. */
   get(oid: ObjectKey): ObjectState {
+    if (this.#states.size >= this.#evictAt) this.#evict()
+    return this.#stateOf(oid)
+  }
+  /** Like `get`, for states that are locked together. None of them evicts another. */
+  getAll(oids: readonly ObjectKey[]): ObjectState[] {
+    if (this.#states.size >= this.#evictAt) this.#evict()
+    return oids.map((oid) => this.#stateOf(oid))
+  }
+  #stateOf(oid: ObjectKey): ObjectState {
     const key = keyOf(oid)
     let state = this.#states.get(key)
     if (!state) {
-      if (this.#states.size >= this.#capacity) this.#evict()
       state = new ObjectState(oid)
       this.#states.set(key, state)
     }
@@ -129,10 +141,11 @@ export class ObjectTable {
   #evict(): void {
     let excess = this.#states.size - this.#capacity + Math.ceil(this.#capacity / 16)
     for (const [key, state] of this.#states) {
-      if (excess <= 0) return
+      if (excess <= 0) break
       if (!state.idle) continue
       this.#states.delete(key)
       excess--
     }
+    this.#evictAt = Math.max(this.#capacity, (this.#states.size * 16) / 15)
   }
 }

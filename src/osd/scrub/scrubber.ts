@@ -275,7 +275,7 @@ export class Scrubber {
       const gate = new ScrubGate(range, preempted < options.get('osd_scrub_max_preemptions'))
       this.#gate = gate
       const busy = pg.objects.busy().filter((state) => isInRange(state.oid, range) && state.oid.name !== '')
-      const locks = new SharedLocks([...new Set([...heads.map((oid) => pg.objects.get(oid)), ...busy])])
+      const locks = new SharedLocks([...new Set([...pg.objects.getAll(heads), ...busy])])
       try {
         await Promise.race([locks.held, gate.preemption])
         if (interval !== pg.interval) return false

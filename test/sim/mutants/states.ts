@@ -5,7 +5,12 @@ const mutant = where({ workload: 'states' })
 
 export const statesMutants: readonly Mutant[] = [
   mutant('a restored PG keeps its log', 'src/osd/daemon/rewind.ts', 'pg.core.trimLog(info.lastUpdate)', ''),
-  mutant('a restored PG keeps its object table', 'src/osd/daemon/rewind.ts', 'pg.objects = new ObjectTable(pg.host.cachedObjectsPerPg)', ''),
+  mutant(
+    'a restored PG keeps its object table',
+    'src/osd/daemon/rewind.ts',
+    'pg.objects = new ObjectTable(pg.host.cachedObjectsPerPg)',
+    '',
+  ),
   mutant(
     'an object changes in the image that shares it',
     'src/store/memory/disk.ts',

@@ -13,3 +13,11 @@ test.each([16, 64, 1024])('a table of %i objects evicts the oldest idle objects,
   expect(table.get(oid(capacity / 2))).toBe(idle[capacity / 2 - 1])
   expect(table.get(oid(1))).not.toBe(idle[0])
 })
+
+test('states that are locked together all stay in the table, even beyond its capacity', () => {
+  const table = new ObjectTable(16)
+  const oids = Array.from({ length: 25 }, (_, n) => oid(n))
+  const states = table.getAll(oids)
+  for (const state of states) state.acquire(false, () => {})
+  for (const state of states) expect(table.get(state.oid)).toBe(state)
+})
