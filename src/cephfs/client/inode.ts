@@ -120,8 +120,8 @@ export class Inode {
   dirty = 0
   flushing: { tid: number; dirty: number } | undefined
   flushWaiters: (() => void)[] = []
-  /** The write caps were released with the flush in flight. Until that is acknowledged, attributes from the MDS may predate it. */
-  releasedWriteCaps = false
+  /** The modification time that the MDS last sent. */
+  #mdsMtime: Time = ZERO_TIME
   /** The numbers of handles open for reading and for writing. */
   openReads = 0
   openWrites = 0
@@ -180,7 +180,7 @@ export class Inode {
     return caps
   }
 
-  /** Applies attributes from the MDS. The local size and times are kept while this client has unflushed changes to them. */
+  /** Applies attributes from the MDS. */
   take(stat: pb.InodeStat.$Properties): void {
     // An inode in a snapshot never changes. A request that names a snapshot's directory by number returns the current attributes.
     if ((stat.version ?? 0) < this.version || (this.snapid > 0 && this.version > 0)) return
@@ -192,21 +192,7 @@ export class Inode {
     this.rdev = stat.rdev ?? 0
     this.symlink = stat.symlink ?? ''
     this.btime = timeOf(stat.btime)
-    const truncated = (stat.truncateSeq ?? 0) > this.truncateSeq
-    const unflushed = (this.dirty | (this.flushing?.dirty ?? 0)) !== 0
-    const mine = unflushed && ((this.issued & (Cap.fileWr | Cap.fileExcl)) !== 0 || this.releasedWriteCaps)
-    if (!mine || truncated) {
-      this.size = stat.size ?? 0
-      this.mtime = timeOf(stat.mtime)
-      this.atime = timeOf(stat.atime)
-      this.ctime = timeOf(stat.ctime)
-      this.truncateSeq = stat.truncateSeq ?? 0
-      this.timeWarpSeq = stat.timeWarpSeq ?? 0
-      if (truncated) {
-        this.dataVersion++
-        this.pages?.truncate(this.size)
-      }
-    } else this.ctime = laterTime(this.ctime, timeOf(stat.ctime))
+    this.#takeSizeAndTimes(stat)
     this.maxSize = stat.maxSize ?? 0
     const layout = stat.layout
     if (layout) {
@@ -231,6 +217,28 @@ export class Inode {
     this.quotaMaxFiles = stat.quotaMaxFiles ?? 0
     this.quotaIno = stat.quotaIno ?? 0
     if (stat.snapContext) this.takeSnapContext(stat.snapContext)
+  }
+  /**
+   * Until a flush is acknowledged, the MDS's values may predate it, or may include later changes by other clients. The caps do not say
+   * which, because they may have been given up with the flush. The values are therefore merged: only a truncation lowers the size.
+   */
+  #takeSizeAndTimes(stat: pb.InodeStat.$Properties): void {
+    const [size, mtime, truncateSeq, timeWarpSeq] = [stat.size ?? 0, timeOf(stat.mtime), stat.truncateSeq ?? 0, stat.timeWarpSeq ?? 0]
+    const isTruncated = truncateSeq > this.truncateSeq
+    const isMerged = !isTruncated && (this.dirty !== 0 || this.flushing !== undefined)
+    if (isMerged && truncateSeq < this.truncateSeq) return
+    this.size = isMerged ? Math.max(this.size, size) : size
+    this.ctime = isMerged ? laterTime(this.ctime, timeOf(stat.ctime)) : timeOf(stat.ctime)
+    this.truncateSeq = truncateSeq
+    if (!isMerged || timeWarpSeq > this.timeWarpSeq) {
+      this.mtime = mtime
+      this.atime = timeOf(stat.atime)
+      this.timeWarpSeq = timeWarpSeq
+    } else if (mtime.sec !== this.#mdsMtime.sec || mtime.nsec !== this.#mdsMtime.nsec) this.mtime = laterTime(this.mtime, mtime)
+    this.#mdsMtime = mtime
+    if (!isTruncated) return
+    this.dataVersion++
+    this.pages?.truncate(size)
   }
   /** Adopts a snapshot context unless it is older than the current context. An older context would hide a snapshot from writes. */
   takeSnapContext({ seq, snaps }: pb.MdsSnapContext.$Properties): void {

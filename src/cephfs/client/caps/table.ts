@@ -305,7 +305,6 @@ export class CapTable {
       }
       // The new MDS restarts the sequence numbers.
       inode.capSeq = 0
-      inode.releasedWriteCaps = false
       if (inode.capId === 0) continue
       const { ino, capId, wanted, issued, size, mtime, atime, name, parentIno, dirty, truncateSeq, timeWarpSeq, openReads, openWrites } =
         inode

@@ -88,7 +88,6 @@ export class CapUpdates {
   /** Called when the MDS has journaled the flush or dropped the inode. */
   flushed(inode: Inode): void {
     inode.flushing = undefined
-    inode.releasedWriteCaps = false
     if (inode.dirty === 0) this.#dirty.delete(inode)
     const waiters = inode.flushWaiters
     inode.flushWaiters = []
@@ -162,7 +161,6 @@ export class CapUpdates {
     const { issued, openWrites, writers, waiters, revoke } = inode
     if ((issued & WRITE_CAPS) !== 0 && openWrites + writers + waiters.length === 0 && !revoke && this.#session().isOpen) {
       inode.issued &= ~WRITE_CAPS
-      inode.releasedWriteCaps = true
       this.update(inode)
       return
     }
