@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { errno } from '../../../../src/base/mod.ts'
 import { decode, type Input, u8, u64 } from '../../../../src/ceph/encoding/mod.ts'
 import { osdMapTable } from '../../../../src/ceph/maps/osdmap-table.ts'
@@ -181,7 +181,12 @@ describe('commands', () => {
   })
 
   test('all get replies however many arrive concurrently, and only the latest replies are kept', async () => {
-    using client = clientOf(0)
+    // On a busy machine the burst outlasts a lease, and a monitor that has lost its quorum closes its sessions.
+    const alone = new MonCluster(1, { auth_service_required: 'none' })
+    onTestFinished(() => alone.close())
+    await alone.mkfs()
+    await alone.startAll()
+    using client = new WireClient(alone.ports[0]!, {})
     const pool = await newPool(client, 'many')
     const request = { op: PoolOp.createOwnSnap, pool }
     const snap = async () => decode(u64, (await client.next(wire.POOL_OP_REPLY)).output!)

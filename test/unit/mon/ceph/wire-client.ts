@@ -47,6 +47,7 @@ export class WireClient {
   #take({ type }: MessageKind): Promise<Frame> {
     return until(`a message of type ${type}`, () => {
       const at = this.#messages.findIndex(({ head }) => decode(header, head).type === type)
+      if (at < 0 && this.#socket.closed) throw new Error(`the monitor closed the connection before it sent a message of type ${type}`)
       return at >= 0 && this.#messages.splice(at, 1)[0]
     })
   }
