@@ -6,7 +6,7 @@ import { previousRelease } from '../support/previous-release.ts'
 import { root, run } from '../support/program.ts'
 
 const SHORT = '--server --rounds 1 --seconds 1 --keys 1100 --warm-up 0 --no-wait --json -'.split(' ')
-const bench = (...args: string[]) => run(process.execPath, [join(root, 'test/bench/main.ts'), ...SHORT, ...args])
+const bench = (...args: string[]) => run(process.execPath, [join(root, 'test/bench/main.ts'), ...SHORT, ...args], { timeoutMs: 900_000 })
 
 test('the benchmark measures every small request, the start and the memory of a server', async () => {
   const { code, stdout, stderr } = await bench('--no-previous', '--only', 's3-4k', '--only', 'start', '--only', 'memory-peak')
