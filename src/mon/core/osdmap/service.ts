@@ -225,7 +225,7 @@ export class OsdMapService implements MonService {
   }
 
   tick(context: MonContext): void {
-    if (context.isLeader && this.#map) this.#ticker.tick(context)
+    if (this.#map) this.#ticker.tick(context)
   }
   handle(message: DaemonMessage, context: MonContext): readonly DaemonReply[] {
     if (this.#map && message.type === 'OsdPgReadyToMerge') this.poolPgs.said(message, context)

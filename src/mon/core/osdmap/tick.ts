@@ -14,6 +14,8 @@ export class OsdTicker {
   readonly #reports: OsdReports
   readonly #pgmap: PgMapService
   readonly #poolPgs: PoolPgs
+  /** The time of this monitor's first tick. Before that, the whole cluster may have been stopped, so that no OSD could boot. */
+  #startedMs = Number.POSITIVE_INFINITY
 
   constructor(service: OsdMapSource, reports: OsdReports, pgmap: PgMapService, poolPgs: PoolPgs) {
     this.#service = service
@@ -23,6 +25,8 @@ export class OsdTicker {
   }
 
   tick(context: MonContext): void {
+    this.#startedMs = Math.min(this.#startedMs, context.nowMs)
+    if (!context.isLeader) return
     for (const id of this.#reports.failures.targets) this.#reports.checkFailure(id, context)
     this.#downSilent(context)
     this.#outLongDown(context)
@@ -50,7 +54,7 @@ export class OsdTicker {
   #outLongDown(context: MonContext): void {
     const { pending } = this.#service
     const intervalMs = context.options.get('mon_osd_down_out_interval_ms')
-    if (intervalMs === 0) return
+    if (intervalMs === 0 || context.nowMs - this.#startedMs < intervalMs) return
     for (const osd of pending.osds) {
       if (osd.up || osd.weight === 0 || osd.downStampMs === 0 || hasOsdFlag(pending, osd.id, 'noout')) continue
       const downMs = context.nowMs - osd.downStampMs

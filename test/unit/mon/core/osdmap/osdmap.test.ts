@@ -238,6 +238,18 @@ describe('down and out', () => {
     driver.boot(3, { nonce: 2 })
     expect(driver.map.osd(3)).toMatchObject({ up: true, weight: 0x8000, autoOut: false })
   })
+  it('has the whole interval to boot after the monitors have started, whichever monitor leads', () => {
+    const driver = downOne()
+    driver.nowMs += 86_400_000
+    driver.isLeader = false
+    driver.advance(30_000)
+    driver.isLeader = true
+    driver.reelect()
+    driver.advance(29_000)
+    expect(driver.map.isIn(3)).toBe(true)
+    driver.advance(2000)
+    expect(driver.map.isIn(3)).toBe(false)
+  })
   it('stays in under noout, or when too few would be in', () => {
     const noout = downOne()
     noout.run('osd set noout')
