@@ -43,6 +43,12 @@ function causeOfFailure(error: Error): string {
   return `the gateway cannot start: ${error.message}${advice}`
 }
 
+function obstacleIn(map: OSDMap): string | undefined {
+  const obstacle = obstacleOfPools(map, [...map.pools.values()].filter(isOfGateway))
+  // A new server's OSD enters the map only when it boots.
+  return obstacle !== undefined && map.maxOsd === 0 ? 'the first OSD is down' : obstacle
+}
+
 export class ServerGateway implements RunningDaemon {
   readonly #host: ServerGatewayHost
   readonly #started = Promise.withResolvers<void>()
@@ -152,8 +158,7 @@ export class ServerGateway implements RunningDaemon {
 
   #cause(): string | undefined {
     const map = this.#rados?.osdMap
-    if (map && map !== this.#obstacle?.map)
-      this.#obstacle = { map, text: obstacleOfPools(map, [...map.pools.values()].filter(isOfGateway)) }
+    if (map && map !== this.#obstacle?.map) this.#obstacle = { map, text: obstacleIn(map) }
     const seen = this.#failure ?? (map ? this.#obstacle?.text : NO_MONITOR)
     const isReady = this.#daemon?.inside.rgw?.isReady === true
     return seen === undefined && isReady ? undefined : (readNotice(this.#host.notice) ?? seen)

@@ -16,10 +16,16 @@ function downObstacle(map: OSDMap, osd: number): string {
   return map.hasFlag('noup') ? `osd.${osd} is down, and the flag noup keeps it down; ${run('osd unset noup')}` : `osd.${osd} is down`
 }
 
+/** A new OSD, and an OSD that the monitors have marked out, need no `osd in`. */
+function comesInAtBoot(map: OSDMap, id: number): boolean {
+  const osd = map.osd(id)
+  return osd !== undefined && !osd.up && (osd.autoOut || osd.upFrom === 0)
+}
+
 /** Explains why CRUSH selects too few OSDs for a pool. */
 function placementObstacle(map: OSDMap, pool: Pool, selected: number): string {
   const osds = map.osds.filter(({ exists }) => exists).map(({ id }) => id)
-  const out = osds.find((id) => !map.isIn(id))
+  const out = osds.find((id) => !map.isIn(id) && !comesInAtBoot(map, id))
   const weightless = osds.find((id) => !(map.crush.itemWeight(id) > 0))
   const down = osds.find((id) => !map.isUp(id))
   if (osds.length === 0) return `the cluster has no OSD; ${run('cluster add-osd')}`
