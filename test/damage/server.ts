@@ -10,6 +10,7 @@ export interface Keys {
   readonly secretAccessKey: string
 }
 export const ROOT: Keys = { accessKeyId: 'sweep-root', secretAccessKey: 'sweep-root-secret' }
+export const RELIST = 'bucket check --check-objects --fix'
 const START_MS_MAX = 120_000
 
 export class Server {
@@ -35,7 +36,7 @@ export class Server {
   }
 
   /** @returns false if the server exits, or does not become ready. */
-  async start(): Promise<boolean> {
+  async start({ mayNeedRelisting = false } = {}): Promise<boolean> {
     this.#signal?.throwIfAborted()
     const variables = { MINIO_ROOT_USER: ROOT.accessKeyId, MINIO_ROOT_PASSWORD: ROOT.secretAccessKey, MINIO_BROWSER: 'off' }
     const args = [this.#program, 'server', this.dir, '--address', '127.0.0.1:0', '--json']
@@ -48,7 +49,10 @@ export class Server {
       () => [],
     )
     if (line !== undefined) this.#endpoint = (JSON.parse(line) as { API: string }).API
-    if (line !== undefined && (await this.s3('GET', '/')).status === 200) return true
+    const listed = line === undefined ? undefined : await this.s3('GET', '/')
+    if (listed?.status === 200) return true
+    // After a loss of records, the server refuses listings and names the command that rebuilds them.
+    if (mayNeedRelisting && listed?.status === 503 && listed.body.includes(RELIST)) return true
     await this.stop('SIGKILL')
     return false
   }

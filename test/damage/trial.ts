@@ -6,7 +6,7 @@ import type { SimRandom } from '../../src/env/sim/mod.ts'
 import { damageSector } from '../support/sector-damage.ts'
 import { nameOf, ownersOf, readBack, type StoredObject } from './objects.ts'
 import { BLOCK_BYTES, isBlockFile, SECTOR_BYTES, type Trial } from './plan.ts'
-import type { Server } from './server.ts'
+import { RELIST, type Server } from './server.ts'
 
 export interface Subject {
   readonly server: Server
@@ -93,20 +93,21 @@ async function checkWorseDamage(subject: Subject, mayBeLost: ReadonlySet<number>
   const { server, objects } = subject
   const salvaged = await salvage(subject)
   const problems = [...salvaged.problems, ...lostBeyond(subject, salvaged.lost, mayBeLost, 'salvage')]
-  const neededRepair = !(await server.start())
+  const neededRepair = !(await server.start({ mayNeedRelisting: true }))
   let advice = ''
   if (neededRepair) {
     if (!server.errors.includes('--repair')) problems.push(`the start fails without naming the repair: ${lastLine(server.errors)}`)
     const { stdout, stderr } = await server.command('objectstore', 'fsck', server.dir, '--repair')
-    if (!(await server.start())) {
+    if (!(await server.start({ mayNeedRelisting: true }))) {
       problems.push(`the server does not start after the repair: ${lastLine(server.errors)}; the repair said: ${lastLine(stdout + stderr)}`)
       return { problems, lost: objects.length, neededRepair }
     }
     advice = stdout + stderr
   }
-  const relist = ['bucket', 'check', '--check-objects', '--fix']
-  advice += (await server.command('bucket', 'list')).stderr
-  if (advice.includes(relist.join(' '))) await server.command(...relist)
+  advice += (await server.command('bucket', 'list')).stderr + (await server.s3('GET', '/')).body
+  if (advice.includes(RELIST)) await server.command(...RELIST.split(' '))
+  const listed = await server.s3('GET', '/')
+  if (listed.status !== 200) problems.push(`the buckets cannot be listed after the repair: ${listed.status} ${listed.body}`)
   const { lost, wrongBytes } = await readBack(server, objects)
   problems.push(...wrongBytes, ...lostBeyond(subject, lost, mayBeLost, 'the server'))
   if (lost.length > 0 && (await server.command('health')).stdout.startsWith('HEALTH_OK')) problems.push('the health is HEALTH_OK')
