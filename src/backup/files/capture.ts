@@ -1,10 +1,11 @@
 // Backs up file systems. The current state of each is read at a temporary snapshot of its root. The snapshots of its directories follow.
 import { SepiolaError } from '../../base/mod.ts'
-import { currentFsMap, type FileSystem } from '../../cephfs/mod.ts'
+import { currentFsMap } from '../../cephfs/mod.ts'
 import { type Inode, type SnapshotTree, snapshotTree } from '../../cephfs/node/snapshot-tree.ts'
 import type { MdsMap } from '../../maps/mod.ts'
 import { absent, hasCode } from '../errors.ts'
 import { jsonRecord } from '../records.ts'
+import { replacingSnapshot } from '../replace-snapshot.ts'
 import { type CaptureContext, isBackupSnapshot, RESTORE_PREFIX, type SectionWriter } from '../section.ts'
 import { captureDataPools } from './data-pools.ts'
 import { keepSnapshot } from './earlier.ts'
@@ -15,7 +16,6 @@ import { layoutText, TreeCapture, type TreeSource } from './tree-capture.ts'
 import { FILES_PREFIX, SNAPSHOT_KEY, SNAPSHOTS_PREFIX, type SnapshotRecord } from './types.ts'
 
 const DEFAULT_STRIPING = { stripeUnit: 4 << 20, stripeCount: 1, objectSize: 4 << 20 }
-const SNAPSHOT_ATTEMPTS_MAX = 5
 
 interface FoundSnapshot {
   /** The directory's inode number. */
@@ -75,19 +75,6 @@ async function captureStates(context: CaptureContext, { name, dataPools, metadat
   }
 }
 
-/** The MDS may run a killed backup's queued request for the same snapshot between the removal and the creation. */
-async function replaceSnapshot(fs: FileSystem, path: string): Promise<void> {
-  for (let attempt = 1; ; attempt++) {
-    await absent(fs.rmdir(path))
-    try {
-      await fs.mkdir(path)
-      return
-    } catch (error) {
-      if (!hasCode(error, 'EEXIST') || attempt === SNAPSHOT_ATTEMPTS_MAX) throw error
-    }
-  }
-}
-
 export async function captureFiles(context: CaptureContext): Promise<void> {
   const { rados, signal } = context
   const root = `/.snap/${context.snapshotName}`
@@ -101,7 +88,7 @@ export async function captureFiles(context: CaptureContext): Promise<void> {
       const tree = snapshotTree(fs)
       if (!(await tree.listsSettings()))
         context.note(`the settings of directories and the metadata of snapshots in ${map.name} are not in the backup; upgrade its MDS`)
-      await replaceSnapshot(fs, root)
+      await replacingSnapshot(() => absent(fs.rmdir(root)).then(() => fs.mkdir(root)))
       try {
         await captureStates(context, map, tree, await tree.inodeAt(root))
       } finally {

@@ -9,6 +9,7 @@ import { absent, hasCode, ifReadable } from '../errors.ts'
 import type { DataGap, StoredObject } from '../object-data.ts'
 import { captureAroundDamage, partialStamp } from '../object-salvage.ts'
 import { jsonIn, jsonRecord, numberKey, objectIn, objectRecord } from '../records.ts'
+import { replacingSnapshot } from '../replace-snapshot.ts'
 import { type CaptureContext, isBackupSnapshot, type SectionWriter } from '../section.ts'
 import { rangesText } from './flaws.ts'
 import { damageName, HEAD, type ImageRecord, type StateRecord, type StateSummary, sectionPrefix } from './types.ts'
@@ -44,14 +45,13 @@ export class ImageCapture {
     }
     const removeSnapshot = (image: Image) =>
       image.snapshots().some((snap) => snap.name === snapshotName) ? image.removeSnapshot(snapshotName) : undefined
+    const freeze = async (image: Image) => {
+      await removeSnapshot(image)
+      const snapId = await image.createSnapshot(snapshotName, { signal })
+      return { snapId, snaps: image.session.snaps, features: image.features, header: image.session.header }
+    }
     try {
-      const frozen = await absent(
-        change(async (image) => {
-          await removeSnapshot(image)
-          const snapId = await image.createSnapshot(snapshotName, { signal })
-          return { snapId, snaps: image.session.snaps, features: image.features, header: image.session.header }
-        }),
-      )
+      const frozen = await absent(replacingSnapshot(() => change(freeze)))
       if (!frozen) return undefined
       const { metadata, dataPoolId, createdMs, modifiedMs, accessedMs, snapLimit } = frozen.header
       const neighbours = frozen.snaps.length > 1 ? { newer: new Map(), former: new Map() } : undefined

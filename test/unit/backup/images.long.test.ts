@@ -115,3 +115,18 @@ test('after scattered 4 KiB writes to 1 % of an image, a backup reads and writes
   await target.restore(files, { kinds })
   expect(await describeImage(restored, 'disk')).toEqual(await describeImage(io, 'disk'))
 })
+
+test("a killed backup's request that arrives late neither fails the next backup nor supplies its snapshot", async () => {
+  const [cluster, files] = [await simulated({ rgw: 0 }), new Map() as Files]
+  const io = await poolIn(cluster)
+  await RBD.create(io, 'disk', 4096)
+  using _late = vi.spyOn(Image.prototype, 'createSnapshot').mockImplementationOnce(async function (this: Image, name) {
+    await using owner = await Image.open(io, 'disk')
+    await owner.createSnapshot(name)
+    await owner.write(0, Uint8Array.of(1))
+    return await this.createSnapshot(name)
+  })
+  await cluster.backUp(files, kinds)
+  await cluster.restore(files, { kinds, selection: { type: 'image', name: 'rbd/disk', as: 'rbd/copy' } })
+  expect(await describeImage(io, 'copy')).toEqual(await describeImage(io, 'disk'))
+})
