@@ -73,7 +73,8 @@ export class StallLimit {
   /** The epoch in which an operation last failed. Until the next epoch, an operation with an obstacle in the map fails immediately. */
   #failedEpoch: number | undefined
   #reported = ''
-  #isAsking = false
+  /** The number of sweeps for which the monitors have owed an answer. It is undefined while they owe none. */
+  #askedSweeps: number | undefined
 
   constructor(host: StallHost, settings: StallSettings) {
     this.#host = host
@@ -110,6 +111,7 @@ export class StallLimit {
   #sweep(): void {
     const limit = this.#aftermath > 0 ? SHORT_SWEEPS : SWEEPS
     if (this.#aftermath > 0) this.#aftermath--
+    if (this.#askedSweeps !== undefined) this.#askedSweeps++
     const lowest = this.#lowestAnswered
     this.#lowestAnswered = Number.POSITIVE_INFINITY
     const waiting = this.#host.operations().filter((op) => !op.isAbandoned && !op.hasTimeout)
@@ -121,18 +123,17 @@ export class StallLimit {
   }
 
   #ask(): void {
-    if (this.#isAsking) return
-    this.#isAsking = true
-    this.#reported = ''
+    if (this.#askedSweeps !== undefined) return
+    this.#askedSweeps = 0
     void this.#settings.askMonitors().then((reported) => {
-      this.#isAsking = false
+      this.#askedSweeps = undefined
       this.#reported = reported
     })
   }
 
   #causeOf(op: PendingRequest): string {
     const map = this.#host.map()
-    const reported = this.#isAsking ? 'no monitor responds' : this.#reported
+    const reported = this.#askedSweeps ? 'no monitor responds' : this.#reported
     const known = this.#settings.knownCause?.() ?? obstacleOf(map, op)
     if (known) return known
     return `${describeWait(map, op)} (${reported || 'its disk may hang, or the PG may be inactive'}); run 'sepiola health detail'`

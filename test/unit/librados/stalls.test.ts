@@ -82,3 +82,12 @@ test.each([
   await pass(cluster, 1000)
   expect([cluster.sent.length, cluster.objecter.counters.opsInFlight]).toEqual([1, 0])
 })
+
+test.each([1, 2, 3, 4, 5])("an operation fails with the monitors' report although another began %i seconds later", async (seconds) => {
+  const cluster = limited('1 pg inactive')
+  const first = outcomeOf(cluster.io.stat('a'))
+  await pass(cluster, seconds * 1000)
+  outcomeOf(cluster.io.stat('b'))
+  await pass(cluster, LIMIT_MS)
+  expect(first()).toContain('(1 pg inactive)')
+})
