@@ -9,6 +9,7 @@ const FACTORS: Readonly<Record<string, number>> = { B: 1, K: 2 ** 10, M: 2 ** 20
 export function parseSize(flag: string, text: string, unit: 'B' | 'M', round = (bytes: number): number => bytes): number {
   const found = /^(\d+(?:\.\d+)?)\s*([BKMGTP])?(?:i?B|(?<=[KMGTP])i)?$/i.exec(text)
   const bytes = found ? round(Number(found[1]) * (FACTORS[(found[2] ?? unit).toUpperCase()] as number)) : Number.NaN
+  if (bytes > Number.MAX_SAFE_INTEGER) throw new UsageError(`invalid value '${text}' for ${flag}: expected a size of less than 8P`)
   if (!Number.isSafeInteger(bytes)) throw new UsageError(`invalid value '${text}' for ${flag}: expected a size such as 512M, 10G or 4096B`)
   return bytes
 }
