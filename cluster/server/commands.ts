@@ -1,11 +1,25 @@
 // The commands that a running server accepts from `sepiola cluster`, because no signal can address one daemon of its process. Their secret
 // URL is in run/owner.json, which only the directory's owner can read.
-import { allEnded, SepiolaError } from '../../src/base/mod.ts'
+import { allEnded, isInterruption, logFailure, processLog, SepiolaError } from '../../src/base/mod.ts'
 import { isAlive } from '../../src/datadir/daemon-state.ts'
+import { RadosError } from '../../src/librados/mod.ts'
 import type { Cluster } from '../cluster.ts'
 import type { ClusterOptions } from '../config/options.ts'
 import { serveCalls } from '../control.ts'
 import type { OpenRequest } from './open.ts'
+
+const REPORT_MS_MAX = 5000
+
+/** No peer reports the last OSD, so the health would be OK until its beacon is overdue. */
+async function reportIfLast(cluster: Cluster, osd: string): Promise<void> {
+  const running = (kind: string): number =>
+    cluster.daemons().filter(({ name, state }) => name.startsWith(kind) && state === 'running').length
+  // A kill must not wait for a monitor that is stopped, or on another machine.
+  if (running('osd.') > 0 || running('mon.') < cluster.layout.monHosts.length) return
+  await using rados = await cluster.connect()
+  const { rc, outs } = await rados.monCommand({ prefix: 'osd down', ids: [osd.slice(4)] }, undefined, { timeoutMs: REPORT_MS_MAX })
+  if (rc < 0) throw RadosError.of(rc, outs)
+}
 
 async function kill(cluster: Cluster, name: string, signal?: NodeJS.Signals): Promise<void> {
   const states = cluster.daemons()
@@ -16,6 +30,7 @@ async function kill(cluster: Cluster, name: string, signal?: NodeJS.Signals): Pr
   if (own && isAlive(own) && states.filter(isAlive).length <= 2)
     throw new SepiolaError('EBUSY', `cannot stop ${name}: a server needs two running daemons. To stop the server, run 'sepiola down'`)
   await cluster.kill(name, signal)
+  if (name.startsWith('osd.')) await reportIfLast(cluster, name).catch(logFailure(processLog, `cannot mark ${name} down`, isInterruption))
 }
 
 /** @param started the options from the server's command line. */

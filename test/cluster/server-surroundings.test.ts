@@ -156,3 +156,9 @@ test('objects that are encrypted under MINIO_KMS_SECRET_KEY need that key, in a 
   ])
     expect(Object.values(await sepiola(words, { env })).join()).toContain('MINIO_KMS_SECRET_KEY')
 })
+
+test('the health reports the only OSD as down as soon as it has been killed', async () => {
+  await using _server = await runServer(at('data'), {}, '--option', 'mon_osd_beacon_timeout_ms=3600000')
+  await sepiolaOk(['--dir', at('data'), 'cluster', 'kill', 'osd.0'])
+  expect((await sepiola(['--dir', at('data'), 'health', 'detail'])).stdout).toContain('OSD_DOWN')
+})
