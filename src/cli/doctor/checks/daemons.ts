@@ -62,6 +62,13 @@ export function checkDaemons({ dir, cluster }: Folder): Finding[] {
     const remedy = "Put it back before you stop or start anything, or follow the manual's page operations/damaged-disk.md."
     return error('STORE_MISSING', `${daemon.name} has lost ${part}.`, remedy)
   })
-  if (!isRunning) problems.unshift(warning('NOT_RUNNING', `No daemon of ${dir} is running.`, `Start it with ${startCommand(dir)}.`))
+  if (!isRunning)
+    problems.unshift(
+      warning(
+        'NOT_RUNNING',
+        `No daemon of ${dir} is running, so damage inside its stores cannot be seen.`,
+        `Start it with ${startCommand(dir)}. If that fails, follow its message.`,
+      ),
+    )
   return orElse(problems, ok('RUNNING', `This machine runs ${counted(daemons.length, 'daemon')}, and none is missing.`))
 }
