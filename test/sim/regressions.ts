@@ -106,4 +106,10 @@ export const regressions: readonly Regression[] = [
     found: 'an OSD did not notice a loss of records that left its totals unchanged',
   },
   { workload: 'grow', seed: 100113, found: "the check expected the balancer to make up for the first machine's additional metadata" },
+  {
+    workload: 'ceph-space',
+    seed: 100274,
+    heldBy: 'test/unit/osd/disk/disk-space.test.ts',
+    found: 'recovery data that did not fit held up the smaller object that a deletion was waiting for',
+  },
 ]

@@ -138,7 +138,7 @@ export class DiskSpace {
   #orderedBytes = 0
   #waitingWrites: (() => void)[] = []
   /** Recovery writes that are waiting for space, in order. */
-  #waiting: { readonly bytes: number; readonly run: () => void }[] = []
+  #waiting: { readonly bytes: number; readonly run: () => void; readonly isWanted: () => boolean }[] = []
 
   constructor(context: DiskContext) {
     this.#context = context
@@ -212,10 +212,7 @@ export class DiskSpace {
       this.earlierShortage = undefined
     }
     if (this.#shortage && this.fits(this.#shortage.bytes)) this.#setShortage(undefined)
-    for (let next = this.#waiting[0]; next && this.#takes(next.bytes); next = this.#waiting[0]) {
-      this.#waiting.shift()
-      next.run()
-    }
+    for (const { bytes, run, isWanted } of this.#waiting.splice(0)) if (isWanted()) this.whenTakes(bytes, run, isWanted)
   }
 
   #divideFileSystem(): void {
@@ -225,13 +222,13 @@ export class DiskSpace {
     this.#othersShare = shared ? Math.max(0, shared.claimBytes - Math.floor(shared.freeBytes / osds)) : 0
   }
 
-  /** Runs `run` when the disk can accept this much recovery data: immediately, or after a measurement that finds enough space. */
-  whenTakes(bytes: number, run: () => void): void {
-    if (this.#waiting.length === 0 && this.#takes(bytes)) run()
-    else this.#waiting.push({ bytes, run })
-  }
-  #takes(bytes: number): boolean {
-    return bytes <= (this.#leftTo(RECOVERY_RATIO) ?? bytes)
+  /**
+   * Runs `run` when the disk can accept this much recovery data: immediately, or after a measurement that finds enough space. Data that fits
+   * overtakes data that does not, because the deletion that would free space may be waiting for it.
+   */
+  whenTakes(bytes: number, run: () => void, isWanted: () => boolean): void {
+    if (bytes <= (this.#leftTo(RECOVERY_RATIO) ?? bytes)) run()
+    else this.#waiting.push({ bytes, run, isWanted })
   }
 
   /** Counts data that is being staged. @returns a function to call when its transaction is queued or abandoned. */

@@ -101,9 +101,8 @@ export async function readPiece(pg: RecoveryHost, oid: ObjectKey, need: Eversion
 export function applyPiece(pg: RecoveryHost, body: MessageBody<'PgPush'>, data: Uint8Array, oid: ObjectKey, then: () => void): void {
   const { interval } = pg
   const omapBytes = (body.omap ?? []).reduce((sum, { key, value }) => sum + (key?.length ?? 0) + (value?.length ?? 0), 0)
-  pg.host.disk.whenTakes(data.length + omapBytes, () => {
-    if (interval === pg.interval) takePiece(pg, body, data, oid, then)
-  })
+  const take = (): void => takePiece(pg, body, data, oid, then)
+  pg.host.disk.whenTakes(data.length + omapBytes, take, () => interval === pg.interval)
 }
 function takePiece(pg: RecoveryHost, body: MessageBody<'PgPush'>, data: Uint8Array, oid: ObjectKey, then: () => void): void {
   const { host, interval } = pg

@@ -78,24 +78,29 @@ test('blocks count whole, and nothing is known before the first look', () => {
   expect(ask(disk, 'try', MIB)).toBe(undefined)
 })
 
-test('writes that would fill the disk wait, in order, until a check finds space', async () => {
+test('writes that would fill the disk wait until a check finds space, and delay no write that fits', async () => {
   const { at, disk } = diskAt(98)
   await disk.look()
   const done: string[] = []
   const put = (name: string, bytes: number): void =>
-    disk.whenTakes(bytes, () => {
-      disk.note(write(bytes))
-      done.push(name)
-    })
+    disk.whenTakes(
+      bytes,
+      () => {
+        disk.note(write(bytes))
+        done.push(name)
+      },
+      () => name !== 'cancelled',
+    )
   put('fits', MIB / 2)
   put('too large', 2 * MIB)
+  put('cancelled', 2 * MIB)
   put('behind it', 1)
-  expect(done).toEqual(['fits'])
+  expect(done).toEqual(['fits', 'behind it'])
   await disk.look()
-  expect(done).toEqual(['fits'])
+  expect(done).toEqual(['fits', 'behind it'])
   at.used = 70 * MIB
   await disk.look()
-  expect(done).toEqual(['fits', 'too large', 'behind it'])
+  expect(done).toEqual(['fits', 'behind it', 'too large'])
   put('at once', 1)
   expect(done.slice(3)).toEqual(['at once'])
 })
@@ -106,10 +111,14 @@ test('what is being staged counts before any transaction speaks of it', async ()
   const done: string[] = []
   const staged: (() => void)[] = []
   for (const name of ['a', 'b', 'c']) {
-    disk.whenTakes(2 * MIB, () => {
-      done.push(name)
-      staged.push(disk.staging(2 * MIB))
-    })
+    disk.whenTakes(
+      2 * MIB,
+      () => {
+        done.push(name)
+        staged.push(disk.staging(2 * MIB))
+      },
+      () => true,
+    )
   }
   at.used = 96 * MIB
   await disk.look()
