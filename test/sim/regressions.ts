@@ -112,4 +112,5 @@ export const regressions: readonly Regression[] = [
     heldBy: 'test/unit/osd/disk/disk-space.test.ts',
     found: 'recovery data that did not fit held up the smaller object that a deletion was waiting for',
   },
+  { workload: 'ceph-garbage', seed: 100368, found: 'a monitor without a lease ignored a truncated request for tickets' },
 ]

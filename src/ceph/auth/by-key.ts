@@ -123,10 +123,10 @@ const withTicketRenewal =
     return {
       onEnd: (reason, error) => handler.onEnd(reason, error),
       onMessage(message) {
-        if (message.type !== AUTH.type) handler.onMessage(message)
+        if (message.type !== AUTH.type) return handler.onMessage(message)
+        const { payload } = decode(AUTH.front, message.front)
         // The client repeats the request until it receives a reply.
-        else if (host.isCurrent())
-          session.send(AUTH_REPLY, message.tid, renewTickets(host, holder, decode(AUTH.front, message.front).payload))
+        if (host.isCurrent()) session.send(AUTH_REPLY, message.tid, renewTickets(host, holder, payload))
       },
     }
   }
