@@ -113,4 +113,5 @@ export const regressions: readonly Regression[] = [
     found: 'recovery data that did not fit held up the smaller object that a deletion was waiting for',
   },
   { workload: 'ceph-garbage', seed: 100368, found: 'a monitor without a lease ignored a truncated request for tickets' },
+  { workload: 'unreadable', seed: 100439, found: 'a crash directly after a damage scan lost what the scan had found' },
 ]

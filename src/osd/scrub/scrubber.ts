@@ -79,6 +79,8 @@ export class Scrubber {
   #gate: ScrubGate | undefined
   #failedRepair = false
   #notBeforeMs = 0
+  /** The number of finished scrubs whose results a crash could still undo. */
+  #unsaved = 0
 
   constructor(pg: ScrubHost) {
     this.#pg = pg
@@ -100,9 +102,10 @@ export class Scrubber {
   get idle(): boolean {
     return this.#job === undefined && this.#request === undefined
   }
-  /** Whether a scrub is requested or running, whether the PG's state allows a scrub, and the number of objects that have been compared. */
+  /** Whether a scrub is requested, running or not yet durable, whether the PG's state allows a scrub, and the number of compared objects. */
   get progress(): { pending: boolean; possible: boolean; objects: number } {
-    return { pending: !this.idle, possible: this.#job !== undefined || mayBegin(this.#pg), objects: this.#job?.objects ?? 0 }
+    const pending = !this.idle || this.#unsaved > 0
+    return { pending, possible: this.#job !== undefined || mayBegin(this.#pg), objects: this.#job?.objects ?? 0 }
   }
   get #history(): ScrubHistory {
     return this.#pg.core.info.history.scrub
@@ -433,6 +436,8 @@ export class Scrubber {
         job.deep,
       ),
     )
+    this.#unsaved++
+    pg.whenDurable(() => this.#unsaved--)
     const { options } = host
     if (job.deep && job.kind !== 'repair' && left > 0 && options.get('osd_scrub_auto_repair')) {
       if (left <= options.get('osd_scrub_auto_repair_num_errors')) this.#request ??= { kind: 'repair', auto: true }
