@@ -21,6 +21,12 @@ interface GateOptions {
   cause(): string | undefined
 }
 
+function newOutcome(): PromiseWithResolvers<Handler> {
+  const outcome = Promise.withResolvers<Handler>()
+  outcome.promise.catch(reportedElsewhere) // no request may be waiting
+  return outcome
+}
+
 export class RequestGate implements Handler {
   /** The number of requests that arrived while the gate was closed. */
   waiting = 0
@@ -28,8 +34,8 @@ export class RequestGate implements Handler {
   /** Each function resumes a request that has arrived before the gateway has connected. */
   readonly #early = new Set<() => void>()
   #gateway: Handler | undefined
-  /** Settles when the gateway that is starting is ready or has failed, or when requests are refused. */
-  #starting: PromiseWithResolvers<Handler> | undefined
+  /** The outcome settles when the gateway that is starting is ready or has failed, or when requests are refused. */
+  #starting: { outcome: PromiseWithResolvers<Handler> } | undefined
   #refusal: string | undefined
   #closed: PromiseWithResolvers<void> | undefined
 
@@ -41,16 +47,18 @@ export class RequestGate implements Handler {
     this.#closed ??= Promise.withResolvers()
   }
   open(gateway: Promise<Handler>): void {
-    const starting = Promise.withResolvers<Handler>()
-    starting.promise.catch(reportedElsewhere) // no request may be waiting
+    const starting = { outcome: newOutcome() }
     this.#starting = starting
     this.#gateway = undefined
-    gateway.then((ready) => {
-      starting.resolve(ready)
-      if (this.#starting !== starting) return
-      this.#gateway = ready
-      this.#refusal = undefined
-    }, starting.reject)
+    gateway.then(
+      (ready) => {
+        starting.outcome.resolve(ready)
+        if (this.#starting !== starting) return
+        this.#gateway = ready
+        this.#refusal = undefined
+      },
+      (error) => starting.outcome.reject(error),
+    )
     this.#closed?.resolve()
     this.#closed = undefined
     this.waiting = 0
@@ -60,8 +68,15 @@ export class RequestGate implements Handler {
   refuse(why: string): void {
     if (this.#gateway) return
     this.#refusal = why
-    this.#starting?.reject(unreachable(why))
+    this.#starting?.outcome.reject(unreachable(why))
     for (const resume of this.#early) resume()
+  }
+  /** Answers the waiting requests with 503 after a failed attempt to start. Later requests wait for the next attempt, which may succeed. */
+  refuseWaiting(why: string): void {
+    if (this.#refusal !== undefined) this.#refusal = why
+    if (!this.#starting) return
+    this.#starting.outcome.reject(unreachable(why))
+    this.#starting.outcome = newOutcome()
   }
   /** Stops passing requests to the current gateway. */
   detach(why: string): void {
@@ -95,7 +110,7 @@ export class RequestGate implements Handler {
   async #started({ url }: WireRequest): Promise<Handler> {
     if (!this.#starting && this.#refusal === undefined) await this.#untilConnected()
     if (this.#refusal !== undefined) throw unreachable(this.#refusal)
-    const starting = this.#starting?.promise
+    const starting = this.#starting?.outcome.promise
     if (!starting) throw unreachable(this.#options.cause() ?? 'the gateway is still starting')
     return isAdminPath(url) ? this.#options.guard.run(() => starting) : starting
   }

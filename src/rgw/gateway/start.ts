@@ -322,7 +322,7 @@ class GatewayInstance {
         return await start()
       } catch (error) {
         if (this.#isGivenUp || !(error instanceof SepiolaError && error.retriable)) throw error
-        if (isStalled(error)) gate.refuse(error.why)
+        if (isStalled(error)) gate.refuseWaiting(error.why)
         if (error.message !== lastError) log.warn({ err: error.message }, 'waiting for the cluster')
         lastError = error.message
         await sleep(env.timers, 500)

@@ -218,6 +218,17 @@ test.each([{}, SERVER])('admin calls end while the gateway cannot start (%o)', a
   expect((await site.run(site.send('GET', '/minio/admin/v3/info'))).status).toBe(200)
 })
 
+test.each(SEEDS)(
+  'the first request succeeds after the cluster has kept a starting gateway waiting beyond the limit (seed %i)',
+  async (seed) => {
+    const site = await new Site(seed).start(SERVER, { isEmpty: true })
+    await site.cluster.world.run(LIMIT_MS)
+    expect((await site.run(site.send('GET', '/'))).status).toBe(503)
+    await site.run(site.cluster.insist({ prefix: 'osd unpause' }))
+    expect((await site.run(site.send('GET', '/'))).status).toBe(200)
+  },
+)
+
 test.each([{}, SERVER])('`mc admin info` shows the offline drive to the root user alone, at its first use (%o)', async (options) => {
   const site = await new Site(1).start(options)
   site.cluster.kill('osd.0')
