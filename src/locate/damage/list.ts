@@ -48,7 +48,9 @@ export async function listDamage(rados: Rados, options: DamageOptions = {}): Pro
     signal,
   )
   const warnings = [
-    ...(skipped.length > 0 ? [`these PGs were not scanned because they are not active and clean: ${pgsText(skipped)}`] : []),
+    ...(skipped.length > 0
+      ? [`these PGs were not scanned because they are splitting, merging, or not active and clean: ${pgsText(skipped)}`]
+      : []),
     ...(silent.length > 0 ? [`the damage in these PGs is not listed because they are not active: ${pgsText(silent)}`] : []),
     ...(unknown > 0 && !options.scan && !options.asksAll ? [`${unknown} PGs have not reported yet, so their damage is not listed`] : []),
   ]
