@@ -114,4 +114,9 @@ export const regressions: readonly Regression[] = [
   },
   { workload: 'ceph-garbage', seed: 100368, found: 'a monitor without a lease ignored a truncated request for tickets' },
   { workload: 'unreadable', seed: 100439, found: 'a crash directly after a damage scan lost what the scan had found' },
+  { workload: 'unreadable', seed: 100749, found: 'a damage scan missed the PGs that a split created meanwhile' },
+  { workload: 'lostpgs', seed: 100760, found: 'the check expected a warning about old maps that the OSD no longer needed' },
+  { workload: 'ceph-garbage', seed: 100585, found: 'a monitor without a lease ignored a truncated request for tickets' },
+  { workload: 'ceph-garbage', seed: 100647, found: 'a monitor without a lease ignored a truncated request for tickets' },
+  { workload: 'ceph-garbage', seed: 100771, found: 'a monitor without a lease ignored a truncated request for tickets' },
 ]

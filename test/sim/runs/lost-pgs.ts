@@ -31,7 +31,7 @@ const losses: Readonly<Record<string, Loss>> = {
   all: (records, omap) => removed(records, (key) => key.startsWith(`P${omap}`)),
   /** Loses some of the OSD's maps, or the superblock that lists them. */
   maps: (records, _omap, random) => {
-    const maps = [...records.keys()].filter((key) => key.startsWith('P') && /^(full\.|superblock$)/.test(key.slice(9))).sort()
+    const maps = mapKeysOf(records)
     const from = random.below(maps.length)
     const gone = new Set(maps.slice(from, from + 1 + random.below(maps.length)))
     removed(records, (key) => gone.has(key))
@@ -46,6 +46,9 @@ const losses: Readonly<Record<string, Loss>> = {
     if (collections.length > 0) records.delete(random.pick(collections))
   },
 }
+/** Returns the keys of the OSD's maps from the oldest to the newest, and then the key of the superblock. */
+const mapKeysOf = (records: Records): string[] =>
+  [...records.keys()].filter((key) => key.startsWith('P') && /^(full\.|superblock$)/.test(key.slice(9))).sort()
 const omapsOf = (records: Records): string[] =>
   [...records.keys()].flatMap((key) => (key.startsWith('P') && key.slice(9) === RECORD ? [key.slice(1, 9)] : []))
 
@@ -64,9 +67,11 @@ export async function runLostPgsSeed(
   const owners = new Owners(cluster, { seed, pool: POOL, clients: 3, objects: 8 })
   const faultCounts: Record<string, number> = { [kind]: 1 }
 
-  /** Damages the records of some or all PGs of a stopped OSD. */
-  const lose = (id: number, ofAll: boolean): void => {
-    const records = new Map(recordsOf(cluster, `osd.${id}`))
+  /** Damages the records of some or all PGs of a stopped OSD. @returns false if it has lost only earlier maps, which it may never read again. */
+  const lose = (id: number, ofAll: boolean): boolean => {
+    const before = [...recordsOf(cluster, `osd.${id}`)]
+    const records = new Map(before)
+    const earlierMaps = mapKeysOf(records).slice(0, -2)
     const omaps = random.shuffle(omapsOf(records))
     const count = ofAll ? omaps.length : 1 + random.below(omaps.length)
     for (const omap of omaps.slice(0, count)) {
@@ -75,6 +80,7 @@ export async function runLostPgsSeed(
       cluster.countFault(faultCounts, name)
     }
     putRecords(cluster, `osd.${id}`, records)
+    return before.some(([key, value]) => records.get(key) !== value && !earlierMaps.includes(key))
   }
   const startAll = async (ids: readonly number[]): Promise<void> => {
     for (const id of random.shuffle([...ids])) {
@@ -108,7 +114,7 @@ export async function runLostPgsSeed(
   const borne = async (lossy: readonly number[]): Promise<void> => {
     await world.run(random.float() * 1500)
     await stopAll(lossy)
-    for (const id of lossy) lose(id, false)
+    const mustReport = lossy.map((id) => lose(id, false)).includes(true)
     await startAll(lossy)
     if (random.chance(0.5)) {
       const other = random.pick(cluster.osdIds.filter((id) => !lossy.includes(id)))
@@ -118,7 +124,8 @@ export async function runLostPgsSeed(
       cluster.start(`osd.${other}`)
     }
     await world.run(500)
-    if (!(await world.run(health(), 60_000)).includes('OSD_RECORDS_LOST')) cluster.violation('health does not report the lost records')
+    const isReported = (await world.run(health(), 60_000)).includes('OSD_RECORDS_LOST')
+    if (mustReport && !isReported) cluster.violation('health does not report the lost records')
     await step(cluster, 'recovery of all replicas', whole, CONVERGE_MS_MAX)
   }
 
