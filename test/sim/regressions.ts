@@ -119,4 +119,9 @@ export const regressions: readonly Regression[] = [
   { workload: 'ceph-garbage', seed: 100585, found: 'a monitor without a lease ignored a truncated request for tickets' },
   { workload: 'ceph-garbage', seed: 100647, found: 'a monitor without a lease ignored a truncated request for tickets' },
   { workload: 'ceph-garbage', seed: 100771, found: 'a monitor without a lease ignored a truncated request for tickets' },
+  {
+    workload: 'ceph-cephfs',
+    seed: 101206,
+    found: 'a client replaced a file that it had opened from its cache, and the MDS purged the file',
+  },
 ]

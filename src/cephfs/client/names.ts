@@ -90,8 +90,11 @@ export class Names {
   }
   async #remove(op: MdsOp, directory: Inode, name: string): Promise<void> {
     checkNotSnapshot(directory)
-    this.#reportWanted(directory, name)
-    await this.#requests.send({ op, ino: directory.ino, path: name }, { after: () => this.#inodes.setName(directory, name, null) })
+    await this.#sendRemoval(
+      directory.dentries.get(name),
+      { op, ino: directory.ino, path: name },
+      { after: () => this.#inodes.setName(directory, name, null) },
+    )
   }
   async rename(from: NameLocation, to: NameLocation, flags = 0): Promise<void> {
     if (from.directory.snapid === SNAP_DIR_ID || to.directory.snapid === SNAP_DIR_ID) {
@@ -101,8 +104,8 @@ export class Names {
     }
     checkNotSnapshot(from.directory)
     checkNotSnapshot(to.directory)
-    this.#reportWanted(to.directory, to.name)
-    await this.#requests.send(
+    await this.#sendRemoval(
+      to.directory.dentries.get(to.name),
       { op: MdsOp.rename, ino: to.directory.ino, path: to.name, ino2: from.directory.ino, path2: from.name, flags },
       {
         after: (reply) => {
@@ -120,9 +123,8 @@ export class Names {
       },
     )
   }
-  #reportWanted(directory: Inode, name: string): void {
-    const inode = directory.dentries.get(name)
-    if (inode?.isFile) this.#updates.reportWanted(inode)
+  #sendRemoval(cached: Inode | null | undefined, ...request: Parameters<Requests['send']>): Promise<void> {
+    return this.#updates.removingName(cached, () => this.#requests.send(...request))
   }
 
   // --- directories ---

@@ -147,7 +147,7 @@ export class OpenFiles {
     }
     const isReadable = access === constants.O_RDONLY && (flags & constants.O_TRUNC) === 0
     const held = Cap.pin | Cap.authShared | Cap.linkShared | (inode.isDirectory ? 0 : READER_CAPS)
-    if (isReadable && this.#caps.has(inode, held)) {
+    if (isReadable && this.#updates.mayOpenSilently && this.#caps.has(inode, held)) {
       if (!this.#permissions.allows(inode, constants.R_OK)) throw new Errno('EACCES')
       this.countOpen(inode, flags, 1)
       return inode

@@ -27,7 +27,10 @@ export class CapUpdates {
   readonly #dirty = new Set<Inode>()
   /** The inodes that were opened or closed since their wanted caps were last reported. */
   readonly #unreported = new Set<Inode>()
+  /** The part of `#unreported` that the MDS does not know to be open. */
+  readonly #opened = new Set<Inode>()
   readonly #closed = new Set<Inode>()
+  #removals = 0
   #closing: { cancel(): void } | undefined
   #lastFlushTid = 0
   readonly #flushTimer: { cancel(): void }
@@ -76,8 +79,9 @@ export class CapUpdates {
   }
   #tick(): void {
     this.flushAll()
-    for (const inode of [...this.#unreported]) this.reportWanted(inode)
+    for (const inode of [...this.#unreported]) this.#reportWanted(inode)
     this.#unreported.clear()
+    this.#opened.clear()
   }
   flushAll(): void {
     for (const inode of [...this.#dirty]) this.sendFlush(inode)
@@ -152,8 +156,8 @@ export class CapUpdates {
   }
   /**
    * Called when handles have been opened or closed. Reporting a close can wait, unless the file may have been unlinked: the MDS then keeps
-   * its data only for this client. Reporting an open can also wait, because the MDS revokes linkShared before it removes a name, and the
-   * acknowledgement carries the wanted caps.
+   * its data only for this client. Reporting an open can also wait, because the MDS revokes linkShared before another client removes a
+   * name, and the acknowledgement carries the wanted caps.
    */
   wantedChanged(inode: Inode): void {
     if (((inode.wanted ^ inode.mdsWanted) & FILE_CAPS) === 0) return
@@ -167,9 +171,28 @@ export class CapUpdates {
     const mayBeNameless = inode.nlink === 0 || (inode.issued & Cap.linkShared) === 0
     if (inode.dirty !== 0 || mayBeNameless || (inode.mdsWanted & ~inode.wanted & WRITE_CAPS) !== 0) this.update(inode)
     else this.#unreported.add(inode)
+    if ((inode.wanted & ~inode.mdsWanted & FILE_CAPS) !== 0) this.#opened.add(inode)
   }
-  /** Reports the wanted caps now. Call this before one of the inode's names is removed. */
-  reportWanted(inode: Inode): void {
+  /**
+   * Sends a request that removes a name. The MDS revokes nothing from the requester, so it must already know every open file.
+   * @param cached the file that has the name according to the cache, which may not know it, or may be outdated when the request runs.
+   */
+  async removingName(cached: Inode | null | undefined, send: () => Promise<unknown>): Promise<void> {
+    if (cached?.isFile) this.#reportWanted(cached)
+    for (const inode of this.#opened) if (inode.openReads > 0) this.#reportWanted(inode)
+    this.#opened.clear()
+    this.#removals++
+    try {
+      await send()
+    } finally {
+      this.#removals--
+    }
+  }
+  /** Whether a file may be opened without a request. A removal in flight could purge the file before the MDS learns of the handle. */
+  get mayOpenSilently(): boolean {
+    return this.#removals === 0
+  }
+  #reportWanted(inode: Inode): void {
     if (this.#closed.delete(inode)) this.wantedChanged(inode)
     if (((inode.wanted ^ inode.mdsWanted) & FILE_CAPS) !== 0) this.update(inode)
   }
