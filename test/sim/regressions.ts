@@ -124,4 +124,5 @@ export const regressions: readonly Regression[] = [
     seed: 101206,
     found: 'a client replaced a file that it had opened from its cache, and the MDS purged the file',
   },
+  { workload: 'states', seed: 101317, found: 'directly after a restore, a client subscribed to the maps after its former epoch' },
 ]

@@ -74,7 +74,8 @@ export class NativeMonitors implements MonitorPort {
     })
   }
   wantMap(epoch: number): void {
-    this.client.subscribe('osdmap', epoch === 0 ? 0 : epoch + 1)
+    // Until the first map after a restore, the caller's epoch is from the abandoned history, and the cluster may never reach it.
+    this.client.subscribe('osdmap', epoch === 0 || !this.#map ? 0 : epoch + 1)
     this.client.doubt()
   }
   async newestEpoch(call: CallOptions): Promise<number> {
