@@ -63,7 +63,7 @@ export const cephMutants: readonly Mutant[] = [
     'const holder = { name, globalId,',
     'const holder = { name, globalId: drawGlobalId(random),',
   ),
-  withShortTickets('Ceph: tickets are not renewed', 'src/ceph/auth/by-key.ts', 'else if (host.isCurrent())', 'else if (false)'),
+  withShortTickets('Ceph: tickets are not renewed', 'src/ceph/auth/by-key.ts', 'if (host.isCurrent()) session', 'if (false) session'),
   withPoolSnaps(
     'Ceph: the reply to a pool operation names the epoch before it',
     'src/mon/ceph/pool-ops.ts',
