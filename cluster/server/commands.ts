@@ -2,10 +2,10 @@
 // URL is in run/owner.json, which only the directory's owner can read.
 import { allEnded, isInterruption, logFailure, processLog, SepiolaError } from '../../src/base/mod.ts'
 import { isAlive } from '../../src/datadir/daemon-state.ts'
-import { RadosError } from '../../src/librados/mod.ts'
 import type { Cluster } from '../cluster.ts'
 import type { ClusterOptions } from '../config/options.ts'
 import { serveCalls } from '../control.ts'
+import { markOsdDown } from './as-admin.ts'
 import type { OpenRequest } from './open.ts'
 
 const REPORT_MS_MAX = 5000
@@ -16,9 +16,7 @@ async function reportIfLast(cluster: Cluster, osd: string): Promise<void> {
     cluster.daemons().filter(({ name, state }) => name.startsWith(kind) && state === 'running').length
   // A kill must not wait for a monitor that is stopped, or on another machine.
   if (running('osd.') > 0 || running('mon.') < cluster.layout.monHosts.length) return
-  await using rados = await cluster.connect()
-  const { rc, outs } = await rados.monCommand({ prefix: 'osd down', ids: [osd.slice(4)] }, undefined, { timeoutMs: REPORT_MS_MAX })
-  if (rc < 0) throw RadosError.of(rc, outs)
+  await markOsdDown(cluster, osd, { timeoutMs: REPORT_MS_MAX })
 }
 
 async function kill(cluster: Cluster, name: string, signal?: NodeJS.Signals): Promise<void> {

@@ -3,11 +3,10 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { isInterruption, type Logger, logFailure, logUnless, SepiolaError, unless } from '../../src/base/mod.ts'
 import { type DaemonState, settledStates } from '../../src/datadir/daemon-state.ts'
 import { isOsdPresent } from '../../src/datadir/disks.ts'
-import type { AdminCommand } from '../../src/datadir/keys.ts'
 import { isMoved, movedText } from '../../src/datadir/owner-process.ts'
-import { RadosError } from '../../src/librados/mod.ts'
 import type { Cluster } from '../cluster.ts'
 import { writeNotice } from '../daemons/server-notice.ts'
+import { asAdmin, markOsdDown } from './as-admin.ts'
 import { checkKeys } from './keys.ts'
 
 const CHECK_EVERY_MS = 1000
@@ -79,7 +78,7 @@ export class Supervisor {
       this.#reported.set(daemon, err)
       // No other OSD may be there to report it, and the monitors would show it as up until its beacon is overdue.
       if (daemon.startsWith('osd.'))
-        await this.#asAdmin((command) => command({ prefix: 'osd down', ids: [daemon.slice(4)] })).catch(
+        await markOsdDown(this.#cluster, daemon, { signal: this.#signal }).catch(
           logFailure(this.#log, `cannot mark ${daemon} down`, isInterruption, () => this.#signal.aborted),
         )
     }
@@ -98,7 +97,7 @@ export class Supervisor {
     this.#isCheckingKeys = true
     // Without a monitor nothing is known, and a later check tries again.
     const { dir } = this.#cluster
-    const problems = await this.#asAdmin((command) => checkKeys(dir, this.#wanted, command)).catch(
+    const problems = await asAdmin(this.#cluster, { signal: this.#signal }, (command) => checkKeys(dir, this.#wanted, command)).catch(
       (error) =>
         logUnless(error, this.#log, 'cannot check the keys of the daemons', isInterruption, () => this.#signal.aborted) ??
         this.#keyProblems,
@@ -113,14 +112,5 @@ export class Supervisor {
       if (before.has(daemon) && !problems.has(daemon) && !daemon.startsWith('rgw.') && !this.#restarting.has(daemon))
         void this.#restart(daemon)
     this.#publish()
-  }
-
-  async #asAdmin<T>(work: (command: AdminCommand) => Promise<T>): Promise<T> {
-    await using rados = await this.#cluster.connect()
-    return await work(async (args) => {
-      const { rc, outs, out } = await rados.monCommand(args, undefined, { signal: this.#signal })
-      if (rc < 0) throw RadosError.of(rc, outs)
-      return out
-    })
   }
 }
