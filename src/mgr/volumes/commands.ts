@@ -7,7 +7,7 @@ import { hasCode, json, type Output, reworded } from '../results.ts'
 import { authorize, authorizedList, deauthorize, evict } from './access.ts'
 import { beginClone, cancelClone, cloneStatus } from './clones.ts'
 import type { Jobs } from './jobs.ts'
-import { createSubvolume, removeSubvolume } from './lifecycle.ts'
+import { createSubvolume, removeAccessList, removeSubvolume } from './lifecycle.ts'
 import {
   checkedName,
   groupNamed,
@@ -124,7 +124,10 @@ async function create(call: VolumeCall): Promise<void> {
 
 async function remove(call: VolumeCall): Promise<void> {
   const isForced = call.args.flag('force')
-  const subvolume = await Subvolume.open(call.volume, nameIn(call), isForced ? 'rm-force' : 'rm').catch((error: Error) => {
+  const name = nameIn(call)
+  const found = await Subvolume.find(call.volume, name)
+  if (!found || found.isRetained) await removeAccessList(call.volume, name)
+  const subvolume = await Subvolume.open(call.volume, name, isForced ? 'rm-force' : 'rm').catch((error: Error) => {
     throw hasCode(error, 'EAGAIN') ? new SepiolaError('EAGAIN', `${error.message} (use --force to override)`) : error
   })
   await removeSubvolume(subvolume, call.args.flag('retain_snapshots') ?? false).finally(() => call.jobs.wakePurger())

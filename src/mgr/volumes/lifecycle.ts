@@ -40,6 +40,7 @@ export async function createSubvolume(
     await fs.mkdir(`${directory}/${incarnation}`, { mode: 0o700 })
     await applySettings(volume, `${directory}/${incarnation}`, { ...settings, uid, gid, pool })
   }
+  await removeAccessList(volume, name)
   if (retained) {
     await removeAbandonedIncarnations(retained)
     await createFilesIn(retained.base)
@@ -52,7 +53,6 @@ export async function createSubvolume(
   await fs.writeFile(`${staging}/.meta`, meta.toString(), { mode: 0o640, flush: true })
   // A metadata server of the previous release does not know the mark, which forbids snapshots further down.
   await unless(fs.setxattr(staging, 'ceph.dir.subvolume', '1'), 'ENOTSUP', 'EOPNOTSUPP')
-  await unless(fs.unlink(accessListPath(name)), 'ENOENT')
   await fs.rename(staging, basePath(name))
 }
 
@@ -88,7 +88,12 @@ export async function removeSubvolume(subvolume: Subvolume, retainsSnapshots: bo
     await subvolume.save()
     await trashIncarnation(subvolume, incarnation)
   } else await moveToTrash(subvolume)
-  await unless(volume.fs.unlink(accessListPath(subvolume)), 'ENOENT')
+  await removeAccessList(volume, subvolume)
+}
+
+/** The last step of a removal. If that was interrupted, the next creation or removal of the same name calls this. */
+export async function removeAccessList({ fs }: Volume, name: SubvolumeName): Promise<void> {
+  await unless(fs.unlink(accessListPath(name)), 'ENOENT', 'ENAMETOOLONG')
 }
 
 /** Moves former files of a subvolume to its own trash, unless they are already there. */

@@ -331,3 +331,23 @@ test('every argument of every command refuses a wrong type and a misspelling, an
     expect(await c.fs.readdir('/', { recursive: true })).toEqual(before)
     await expect(c.subvolume('y', { casesensitive: false })).rejects.toMatchObject({ code: 'EOPNOTSUPP' })
   }))
+
+test.each([
+  ['create', true],
+  ['create', false],
+  ['rm', true],
+  ['rm', false],
+])('%s removes the list of clients that an interrupted removal has left (snapshots retained: %s)', (command, isRetained) =>
+  ManagedCluster.run(async (c) => {
+    const removal = { sub_name: 'a', force: true, retain_snapshots: true }
+    await c.subvolume('a')
+    await c.ok('fs subvolume authorize', { sub_name: 'a', auth_id: 'former' })
+    if (isRetained) await c.ok('fs subvolume snapshot create', snapshot('a'))
+    const list = await c.fs.readFile('/volumes/_:a.meta')
+    await c.ok('fs subvolume rm', removal)
+    await c.purged()
+    await c.fs.writeFile('/volumes/_:a.meta', list)
+    await c.ok(`fs subvolume ${command}`, command === 'rm' ? removal : { sub_name: 'a' })
+    expect(await c.fs.readdir('/volumes')).not.toContain('_:a.meta')
+  }),
+)
