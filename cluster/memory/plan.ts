@@ -2,6 +2,7 @@
 // factor scales all flexible parts, and it is 1 if the machine has no limit. A server buys further gateway threads before it raises
 // the factor above 1.
 import { availableParallelism } from 'node:os'
+import { optionSpecs } from '../../src/base/config/options.ts'
 import { type ClusterLayout, type DaemonKind, daemonsOf } from '../../src/datadir/layout.ts'
 import { isInImage } from '../../src/datadir/server-folder.ts'
 import { SERVER_SEMI_SPACE_MIB } from '../../src/env/node/process/memory-settings.ts'
@@ -108,6 +109,8 @@ const daemonSemiSpaceMib = (factor: number): number => (factor < 0.75 ? 4 : fact
 export function memoryPlanOf(layout: ClusterLayout, mode: Mode, cores = 1): MemoryPlan {
   const { memoryBytes, addedThreads, factor } = divide(layout, mode, cores)
   const scaled = (mib: number): number => Math.floor(mib * factor) * MIB
+  // Only a full collection frees the native memory of LevelDB's iterators and batches, and the allocator keeps its peak.
+  const isTight = mode === 'inline' && memoryBytes !== undefined && addedThreads === 0 && factor <= 1
   return {
     gatewayThreads: 1 + addedThreads,
     gatewayBytes: scaled(40 + THREAD.budget * addedThreads),
@@ -119,9 +122,15 @@ export function memoryPlanOf(layout: ClusterLayout, mode: Mode, cores = 1): Memo
     garbageBytes: scaled(16),
     osdGarbageBytes: memoryBytes === undefined || layout.store === 'memory' ? undefined : scaled(16),
     semiSpaceMib: mode === 'inline' ? serverSemiSpaceMib(layout.memoryBytes) : daemonSemiSpaceMib(factor),
-    heapGrowingPercent: factor < 2 ? 50 : 125,
+    heapGrowingPercent: isTight ? 25 : factor < 2 ? 50 : 125,
     optionDefaults:
-      memoryBytes === undefined ? {} : { osd_client_message_size_cap_bytes: scaled(16), mds_cache_inodes_max: Math.floor(10_000 * factor) },
+      memoryBytes === undefined
+        ? {}
+        : {
+            osd_client_message_size_cap_bytes: scaled(16),
+            osd_min_pg_log_entries: Math.min(optionSpecs.osd_min_pg_log_entries.default, Math.floor(100 * factor)),
+            mds_cache_inodes_max: Math.floor(10_000 * factor),
+          },
   }
 }
 

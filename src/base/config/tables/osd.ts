@@ -316,7 +316,8 @@ export const osdOptions = {
     default: 500,
     min: 10,
     max: 100_000,
-    description: 'The number of recent writes that a PG keeps in its log while all its replicas are up to date.',
+    description:
+      'The number of recent writes that a PG keeps in its log while all its replicas are up to date. On a machine with --memory, the default follows that limit.',
     takesEffect: 'immediately',
   },
   osd_max_pg_log_entries: {
