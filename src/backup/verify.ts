@@ -8,6 +8,7 @@ import { packPath } from './repository/packs.ts'
 import { Reachable } from './repository/reachable.ts'
 import { repack } from './repository/repack.ts'
 import type { Repository } from './repository/repository.ts'
+import { checkRoundTrip } from './repository/round-trip.ts'
 
 export interface VerifyOptions {
   /** Restores what has a second copy, and removes the other damaged chunks, so that the next backup stores them again. */
@@ -61,6 +62,8 @@ async function verify(repository: Repository, options: VerifyOptions, repairLock
 
   if (repairLock) {
     const packs = store.index.packs.filter(({ name }) => problems.has(packPath(name)))
+    const largest = packs.reduce((size, { sizeNow = 0 }) => Math.max(size, sizeNow), 0)
+    if (largest > 0 || store.unusable.length > 0) await checkRoundTrip(repository, largest)
     if (problems.size > 0) await repack(repository, store, repairLock, { packs, marks: reachable.marks, isRepair: true, signal })
     await repairLock.check()
     for (const path of store.unusable) await repository.target.remove(path)

@@ -134,7 +134,7 @@ export class Repository {
       if (this.keyDamage.length > 0) for (const name of KEY_FILES) await this.target.write(name, this.#keyFile)
       for (const folder of ['packs', 'index', 'backups', 'copies', 'unfinished'])
         for (const { name } of await this.target.list(folder))
-          if (/^[0-9a-f-]{20,32}\.tmp$/.test(name)) await this.target.remove(`${folder}/${name}`)
+          if (/^[0-9a-f-]{20,32}(?:\.tmp){1,2}$/.test(name)) await this.target.remove(`${folder}/${name}`)
       return await action(lock)
     } finally {
       await lock.release()

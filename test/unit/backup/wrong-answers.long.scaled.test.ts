@@ -81,6 +81,26 @@ test('a listed file that cannot be found stops a prune and a repair, unless a pr
   expect((await restoreIntact(stale)).restored).toEqual(content)
 })
 
+test.each([0, 0.5, 0.999])('a connection that always changes the byte at %d of a response costs no data', async (place) => {
+  const [intact, content] = [new Map() as Files, texts(40, 100)]
+  await backUp(intact, content)
+  for (const paths of [/^packs/, /^index/, /^(packs|index)/, /^(backups|copies)/, /^(?!sepiola|locks)/])
+    for (const reads of ['whole', 'range', 'all']) {
+      const inner = memoryTarget(new Map(intact))
+      const read: typeof inner.read = async (path, range) => {
+        const bytes = await inner.read(path, range)
+        if (!paths.test(path) || reads === (range ? 'whole' : 'range')) return bytes
+        return Uint8Array.from(bytes, (byte, at) => (at === Math.floor(place * bytes.length) ? byte ^ 1 : byte))
+      }
+      const repository = await open({ ...inner, read })
+      const refused = (error: SepiolaError) => expect(['EAGAIN', 'EBADMSG']).toContain(error.code)
+      await verifyBackups(repository, { repair: true, signal }).catch(refused)
+      await pruneBackups(repository, { keep: { last: 1 }, signal }).catch(refused)
+      expect((await restoreIntact(inner)).restored, `${paths}, ${reads}`).toEqual(content)
+      expect((await inner.list('packs')).filter(({ name }) => name.endsWith('.tmp'))).toEqual([])
+    }
+})
+
 test('a key file is not replaced although the listing is empty and a read has not found it', async () => {
   const files: Files = new Map()
   await backUp(files, texts(1, 10))

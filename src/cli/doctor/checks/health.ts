@@ -13,7 +13,7 @@ export async function checkHealth(monitors: Monitors): Promise<Finding[]> {
   const problems = Object.entries(checks).map(([code, { severity, summary, muted }]) =>
     (severity === 'HEALTH_WARN' ? warning : error)(
       code,
-      `${code}${muted ? ' (muted)' : ''}: ${summary.message}.`,
+      `${code}${muted ? ' (muted)' : ''}: ${summary.message.replace(/\.$/, '')}.`,
       `Run 'sepiola health detail', and look up ${code} in the manual's page operations/health.md.`,
       { count: Number(summary.count), is_muted: muted === true },
     ),

@@ -1,0 +1,29 @@
+// Distinguishes damaged files from a faulty proxy, cable or driver, which changes the same bytes at every read.
+import { equalBytes } from '../../base/mod.ts'
+import { hex } from './keys.ts'
+import { ID_BYTES, packPath } from './packs.ts'
+import { contradiction, readExtent } from './reads.ts'
+import type { Repository } from './repository.ts'
+
+/** A prime, so that a displaced block differs from the right block. */
+const PATTERN_BYTES = 4099
+
+/**
+ * Writes a temporary file beside the packs, and reads it back, whole and as a range. Call it under the lock.
+ * @param size the size of the largest file that is suspect. @throws SepiolaError EAGAIN if the file comes back changed.
+ */
+export async function checkRoundTrip({ env, target }: Repository, size: number): Promise<void> {
+  const path = `${packPath(hex(env.random.bytes(ID_BYTES)))}.tmp`
+  const written = Buffer.alloc(Math.max(size, PATTERN_BYTES), env.random.bytes(PATTERN_BYTES))
+  await target.write(path, written)
+  try {
+    for (const offset of [undefined, written.length >> 1]) {
+      const expected = written.subarray(offset)
+      const read = await readExtent(target, { path, offset, length: expected.length })
+      if (!read || !equalBytes(read, expected))
+        throw contradiction(target, 'a new test file came back damaged too, so the backups may be intact, and nothing was removed')
+    }
+  } finally {
+    await target.remove(path)
+  }
+}
