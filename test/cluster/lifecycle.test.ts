@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { freePorts } from '../../cluster/config/ports.ts'
+import { withDirectoryLock } from '../../cluster/provision/osds.ts'
 import { daemonState } from '../../src/datadir/daemon-state.ts'
 import { paths } from '../../src/datadir/layout.ts'
 import { findWrappers, processIdentity, startInBackground } from '../../src/env/node/mod.ts'
@@ -138,6 +139,17 @@ test('`down` waits for a process that has no pid file', async () => {
   await daemons()
   child.send('exit')
   expect(await down).toBeUndefined()
+})
+
+test('`down` waits for a command that holds the directory, such as a snapshot that will restart the daemons', async () => {
+  let isLocked = true
+  const { down } = await withDirectoryLock(dir, async () => {
+    const down = runCommandInside(['down', '--dir', dir]).then(() => isLocked)
+    await daemons()
+    isLocked = false
+    return { down }
+  })
+  expect(await down).toBe(false)
 })
 
 test('a program that crashes leaves neither daemons, though one is paused, nor their directory', async () => {

@@ -7,12 +7,9 @@ import {
   Cluster,
   type ClusterOptions,
   checkWords,
-  daemonState,
-  daemonsOf,
   faultAdvice,
   hasCluster,
   hasJoined,
-  isAlive,
   isAmongOthers,
   isBeforeMds,
   processRunner,
@@ -335,9 +332,8 @@ export async function runDown(argv: readonly string[], globals: Globals, io: Cli
   const layout = readLayout(dir)
   await assertNotInUseElsewhere(dir, layout)
   await assertRunFilesKept(dir, layout)
-  const alive = daemonsOf(layout).filter(({ name }) => isAlive(daemonState(dir, name)))
-  await stopDirectory(dir, layout)
-  io.err(alive.length > 0 ? `stopped ${alive.map((d) => d.name).join(', ')}` : 'no daemons were running')
+  const stopped = await stopDirectory(dir, layout)
+  io.err(stopped.length > 0 ? `stopped ${stopped.join(', ')}` : 'no daemons were running')
   reportFaults(dir, io)
   return 0
 }
