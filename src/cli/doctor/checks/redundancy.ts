@@ -18,7 +18,7 @@ export function ofCopies({ count, wanted, needed, disks, machines, spareDisks }:
     return warning(
       'COPIES_MISSING',
       `${placed}, instead of ${wanted}.`,
-      'Start or replace the OSDs that are down, and wait for the recovery.',
+      "Wait for the recovery. If 'sepiola health detail' names OSDs that are down or full, start or replace them, or free space.",
       facts,
     )
   if (count === needed)
