@@ -127,4 +127,5 @@ export const regressions: readonly Regression[] = [
   { workload: 'states', seed: 101317, found: 'directly after a restore, a client subscribed to the maps after its former epoch' },
   { workload: 'manager', seed: 101541, found: 'an interrupted removal of a subvolume left its list of clients' },
   { workload: 'ceph-objects', seed: 101542, found: 'the final check did not wait for restored blocks to reach the disk' },
+  { workload: 'manager', seed: 101975, found: 'an interrupted removal of a subvolume left its list of clients' },
 ]
