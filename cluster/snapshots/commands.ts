@@ -16,7 +16,7 @@ import { makeFromState } from './start-from.ts'
 async function withStates(
   dir: string,
   signal: AbortSignal,
-  work: (states: SnapshotManager, isRunning: boolean) => Promise<void>,
+  work: (states: SnapshotManager, isRunning: () => boolean) => Promise<void>,
 ): Promise<boolean> {
   const layout = followLayout(dir, readLayout(dir))
   await endAbandoned(dir, layout())
@@ -30,8 +30,9 @@ async function withStates(
   }
   const connections = new Connections({ dir, layout, signal })
   const states = new SnapshotManager({ env: createNodeEnv(), dir, isTemporary: false, runner, connections, signal, layout })
-  await work(states, running.length > 0).finally(() => connections.closeAdmin())
-  return running.length > 0
+  const isRunning = (): boolean => runner.states().some(isAlive)
+  await work(states, isRunning).finally(() => connections.closeAdmin())
+  return isRunning()
 }
 
 /**
@@ -41,7 +42,7 @@ async function withStates(
  */
 export function saveDirectory(dir: string, file: string, signal: AbortSignal): Promise<boolean> {
   return withStates(dir, signal, async (states, isRunning) => {
-    if (!isRunning && readLayout(dir).store === 'memory')
+    if (!isRunning() && readLayout(dir).store === 'memory')
       throw new SepiolaError('ESHUTDOWN', `there is nothing to save: the cluster in ${dir} uses the memory store and is not running`)
     await states.save(file)
   })

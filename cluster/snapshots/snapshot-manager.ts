@@ -114,15 +114,15 @@ export class SnapshotManager {
     })
   }
 
-  /** @param start if false, the cluster is left stopped. */
-  restore(state: ClusterState | string, start = true): Promise<void> {
-    return this.#serialized(async () => this.#restore(await sourceOf(state, this.#inPlace !== undefined), start))
+  /** @param starts is called under the directory's lock. If it returns false, the cluster is left stopped. */
+  restore(state: ClusterState | string, starts = (): boolean => true): Promise<void> {
+    return this.#serialized(async () => this.#restore(await sourceOf(state, this.#inPlace !== undefined), starts))
   }
   reset(): Promise<void> {
-    return this.#serialized(() => this.#restore(this.#first, true))
+    return this.#serialized(() => this.#restore(this.#first, () => true))
   }
 
-  async #restore(source: StateSource | undefined, start: boolean): Promise<void> {
+  async #restore(source: StateSource | undefined, starts: () => boolean): Promise<void> {
     const { clock } = this.#host
     const offsetBefore = clock?.offsetMs ?? 0
     if (clock) clock.offsetMs = source?.head.clockOffsetMs ?? 0
@@ -135,7 +135,7 @@ export class SnapshotManager {
     if (source instanceof CapturedState && (await this.#inPlace?.restore(source).catch(byRestart))) return
     await this.#locked(async () => {
       const { env, dir, runner, connections, isTemporary, signal } = this.#host
-      const own = this.#host.layout()
+      const [own, start] = [this.#host.layout(), starts()]
       const layout = await restoredLayout(source?.head.layout ?? this.#firstLayout ?? own, own)
       await assertStoresClosed(
         dir,

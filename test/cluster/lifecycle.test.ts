@@ -5,9 +5,12 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { freePorts } from '../../cluster/config/ports.ts'
+import { processRunner } from '../../cluster/daemons/process-runner.ts'
+import { stopAll } from '../../cluster/daemons/runner.ts'
 import { withDirectoryLock } from '../../cluster/provision/osds.ts'
+import { restoreDirectory } from '../../cluster/snapshots/commands.ts'
 import { daemonState } from '../../src/datadir/daemon-state.ts'
-import { paths } from '../../src/datadir/layout.ts'
+import { paths, readLayout } from '../../src/datadir/layout.ts'
 import { findWrappers, processIdentity, startInBackground } from '../../src/env/node/mod.ts'
 import { exited, program, run, sepiola, sepiolaOk, spawn } from '../support/program.ts'
 import { runCommandInside } from '../support/run-command.ts'
@@ -150,6 +153,23 @@ test('`down` waits for a command that holds the directory, such as a snapshot th
     return { down }
   })
   expect(await down).toBe(false)
+})
+
+test('a restore leaves a cluster stopped that was stopped while the restore waited', async () => {
+  const [file, { signal }] = [join(parent, 'saved.state'), new AbortController()]
+  await sepiolaOk(['cluster', 'snapshot', file, '--dir', dir])
+  await sepiolaOk(['up', '--dir', dir, '--detach', '--no-dashboard'])
+  const { isRunning } = await withDirectoryLock(dir, async () => {
+    const isRunning = restoreDirectory(dir, file, signal)
+    await daemons()
+    const layout = readLayout(dir)
+    await stopAll(
+      layout,
+      processRunner(dir, () => layout),
+    )
+    return { isRunning }
+  })
+  expect(await isRunning).toBe(false)
 })
 
 test('a program that crashes leaves neither daemons, though one is paused, nor their directory', async () => {
