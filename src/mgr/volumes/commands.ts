@@ -126,7 +126,8 @@ async function remove(call: VolumeCall): Promise<void> {
   const isForced = call.args.flag('force')
   const name = nameIn(call)
   const found = await Subvolume.find(call.volume, name)
-  if (!found || found.isRetained) await removeAccessList(call.volume, name)
+  // With a colon in either name, the list may belong to another subvolume.
+  if ((!found || found.isRetained) && !(name.group + name.name).includes(':')) await removeAccessList(call.volume, name)
   const subvolume = await Subvolume.open(call.volume, name, isForced ? 'rm-force' : 'rm').catch((error: Error) => {
     throw hasCode(error, 'EAGAIN') ? new SepiolaError('EAGAIN', `${error.message} (use --force to override)`) : error
   })

@@ -351,3 +351,13 @@ test.each([
     expect(await c.fs.readdir('/volumes')).not.toContain('_:a.meta')
   }),
 )
+
+test("the removal of an absent subvolume keeps another subvolume's list of clients that has the same file name", () =>
+  ManagedCluster.run(async (c) => {
+    const other = { sub_name: 'b:c', group_name: 'a' }
+    await c.ok('fs subvolumegroup create', { group_name: 'a' })
+    await c.ok('fs subvolume create', other)
+    await c.ok('fs subvolume authorize', { ...other, auth_id: 'kept' })
+    await c.ok('fs subvolume rm', { sub_name: 'c', group_name: 'a:b', force: true })
+    expect(await c.json('fs subvolume authorized_list', other)).toEqual([{ kept: 'rw' }])
+  }))
