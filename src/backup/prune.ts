@@ -77,7 +77,7 @@ async function prune(repository: Repository, { keep, remove, signal }: PruneOpti
     throw new SepiolaError(
       'EBADMSG',
       `nothing was removed, because backup ${unknown[0]} is damaged, and its data cannot be identified; ` +
-        `run 'sepiola backup verify', or remove it with '--backup ${unknown[0]}'`,
+        `check the connection and run 'sepiola backup verify'; if the damage is real, remove it with '--backup ${unknown[0]}'`,
     )
   const removed = entries.filter((entry) => !kept.includes(entry))
   const sparse = unknown.length > 0 ? [] : sparsePacks(store, marks)

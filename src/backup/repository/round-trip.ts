@@ -1,5 +1,6 @@
 // Distinguishes damaged files from a faulty proxy, cable or driver, which changes the same bytes at every read.
 import { equalBytes } from '../../base/mod.ts'
+import { isFull } from '../errors.ts'
 import { hex } from './keys.ts'
 import { ID_BYTES, packPath } from './packs.ts'
 import { contradiction, readExtent } from './reads.ts'
@@ -10,12 +11,17 @@ const PATTERN_BYTES = 4099
 
 /**
  * Writes a temporary file beside the packs, and reads it back, whole and as a range. Call it under the lock.
- * @param size the size of the largest file that is suspect. @throws SepiolaError EAGAIN if the file comes back changed.
+ * @param size the size of the largest file that is suspect. A nearly full target gets a small file instead.
+ * @throws SepiolaError EAGAIN if the file comes back changed.
  */
 export async function checkRoundTrip({ env, target }: Repository, size: number): Promise<void> {
   const path = `${packPath(hex(env.random.bytes(ID_BYTES)))}.tmp`
-  const written = Buffer.alloc(Math.max(size, PATTERN_BYTES), env.random.bytes(PATTERN_BYTES))
-  await target.write(path, written)
+  let written = Buffer.alloc(Math.max(size, PATTERN_BYTES), env.random.bytes(PATTERN_BYTES))
+  await target.write(path, written).catch((error: unknown) => {
+    if (!isFull(error)) throw error
+    written = written.subarray(0, PATTERN_BYTES)
+    return target.write(path, written)
+  })
   try {
     for (const offset of [undefined, written.length >> 1]) {
       const expected = written.subarray(offset)

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { createBackup, folderTarget, pruneBackups, type Retention, verifyBackups } from '../../../src/backup/mod.ts'
 import { isCopyPack } from '../../../src/backup/repository/packs.ts'
-import { range } from '../../../src/base/mod.ts'
+import { range, SepiolaError } from '../../../src/base/mod.ts'
 import type { Disk } from '../../../src/env/mod.ts'
 import { fileError } from '../../../src/env/node/errors.ts'
 import { memoryTarget } from '../../support/memory-target.ts'
@@ -58,6 +58,18 @@ describe.each<[string, number, (bytes: Uint8Array) => Uint8Array | undefined]>([
       expect([await restore(files, id), await restore(files), (await verify(files)).problems], path).toEqual([content, content, []])
     }
   })
+})
+
+test('a repair removes a destroyed pack from a target that has no space for another pack', async () => {
+  const files: Files = new Map()
+  await backUp(files, texts(8, 20_000))
+  const path = largestOf(files, packsIn(files))
+  const { length } = files.get(path) as Uint8Array
+  const inner = memoryTarget(files.set(path, new Uint8Array(length)))
+  const write: typeof inner.write = (name, bytes) =>
+    bytes.length < length ? inner.write(name, bytes) : Promise.reject(new SepiolaError('ENOSPC', name))
+  await verifyBackups(await open({ ...inner, write }), { repair: true, signal })
+  expect((await verify(files)).problems).toEqual([])
 })
 
 test('a changed byte anywhere costs at most one text', async () => {
