@@ -24,7 +24,7 @@ export async function stopDirectory(dir: string, layout: ClusterLayout): Promise
   const isOwn = (note: string): boolean => notes.includes(basename(note)) && isSameFile(dirname(note), paths.run(dir))
   const stopped = new Set<string>()
   const stop = async (): Promise<void> => {
-    for (const { name } of daemonsOf(layout)) if (isAlive(daemonState(dir, name))) stopped.add(name)
+    for (const { name } of runner.states().filter(isAlive)) stopped.add(name)
     await stopAll(layout, runner)
   }
   await stop()
