@@ -67,15 +67,12 @@ export function compareWithNode(): (context: TestContext, run: Step) => Promise<
   let ours: FileSystem
   let base: string
   let n = 0
-  let umask: number
   beforeAll(async () => {
-    umask = process.umask(0o022)
     ours = await FileSystem.mountOn((await MdsHarness.create()).port())
     base = await nodeFs.mkdtemp(join(tmpdir(), 'fs-differential-'))
     await ours.mkdir(base, { recursive: true })
   })
   afterAll(async () => {
-    process.umask(umask)
     await ours?.unmount()
     await nodeFs.rm(base, { recursive: true, force: true })
   })

@@ -10,6 +10,12 @@ vi.unstubAllEnvs()
 vi.restoreAllMocks()
 vi.useRealTimers()
 
+// Tests that compare file modes expect the usual umask, whatever the developer's shell has. A file that leaves another umask fails itself,
+// instead of the files that happen to follow it in the same process.
+process.umask(0o022)
+const umask = process.umask(0o022)
+afterAll(() => expect(process.umask(umask).toString(8), 'the umask after this file').toBe(umask.toString(8)))
+
 // Node would save the cache at a normal exit, but Vitest kills its workers.
 afterAll(() => flushCompileCache())
 

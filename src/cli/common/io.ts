@@ -18,7 +18,7 @@ export interface CliIo {
   readonly printsOnTerminal: boolean
   /** Whether standard error is a terminal, so that progress may be shown. */
   readonly interactive: boolean
-  /** Whether the command has the process to itself. Only then may it tune the garbage collector, which cannot be undone. */
+  /** Whether the command has the process to itself. Only then may it change the umask or tune the garbage collector. */
   readonly ownsProcess?: boolean
   /** Replaces the progress line on the terminal. An empty string clears it. */
   progress(text: string): void

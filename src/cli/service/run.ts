@@ -24,8 +24,10 @@ function readyText(cluster: Cluster): string {
 async function serve({ dir, waitSeconds, variables, server }: ServiceArguments, globals: Globals, io: CliIo): Promise<void> {
   assertRunsDaemons()
   if (server && variables !== undefined) process.env['SEPIOLA_CONFIG_ENV_FILE'] = variables
-  if (server) (await import('../server/young-generation.ts')).sizeYoungGeneration(server.argv)
-  createPrivateFiles()
+  if (io.ownsProcess) {
+    if (server) (await import('../server/young-generation.ts')).sizeYoungGeneration(server.argv)
+    createPrivateFiles()
+  }
   const { signal } = io
   const report = (text: string): void => io.err(io.format === 'plain' ? text : JSON.stringify({ message: text }))
   const notify = takeNotifier(report)

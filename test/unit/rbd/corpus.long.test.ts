@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import type { CliIo } from '../../../src/cli/common/io.ts'
 import { runRbd } from '../../../src/cli/rbd/run.ts'
 import type { Rados } from '../../../src/librados/mod.ts'
@@ -14,7 +14,7 @@ import { headerObject, objectMapObject, snapshotKey } from '../../../src/rbd/rec
 import { loadStates, saveStates } from '../../../src/rbd/records/object-map.ts'
 import { MemoryRados } from '../../support/memory-ioctx.ts'
 
-process.env['TZ'] = 'UTC'
+vi.stubEnv('TZ', 'UTC')
 const corpus = join(import.meta.dirname, '..', '..', 'corpus', 'rbd')
 const read = (file: string): Uint8Array => gunzipSync(readFileSync(join(corpus, `${file}.gz`)))
 const text = (file: string): string => readFileSync(join(corpus, file), 'utf8')
