@@ -8,6 +8,7 @@ import { authorize, authorizedList, deauthorize, evict } from './access.ts'
 import { beginClone, cancelClone, cloneStatus } from './clones.ts'
 import type { Jobs } from './jobs.ts'
 import { createSubvolume, removeAccessList, removeSubvolume } from './lifecycle.ts'
+import { ownNamespace } from './namesakes.ts'
 import {
   checkedName,
   groupNamed,
@@ -107,10 +108,7 @@ async function createGroup({ volume, args }: VolumeCall): Promise<void> {
 async function create(call: VolumeCall): Promise<void> {
   const { volume, args, jobs } = call
   const name = nameIn(call)
-  const settings = {
-    ...settingsIn(args),
-    namespace: args.flag('namespace_isolated') ? `fsvolumens__${name.group}_${name.name}` : undefined,
-  }
+  const settings = { ...settingsIn(args), namespace: args.flag('namespace_isolated') ? await ownNamespace(volume, name) : undefined }
   const existing = await Subvolume.find(volume, name)
   if (existing && !existing.isRetained) {
     await existing.check('create')
@@ -126,8 +124,7 @@ async function remove(call: VolumeCall): Promise<void> {
   const isForced = call.args.flag('force')
   const name = nameIn(call)
   const found = await Subvolume.find(call.volume, name)
-  // With a colon in either name, the list may belong to another subvolume.
-  if ((!found || found.isRetained) && !(name.group + name.name).includes(':')) await removeAccessList(call.volume, name)
+  if (!found || found.isRetained) await removeAccessList(call.volume, name)
   const subvolume = await Subvolume.open(call.volume, name, isForced ? 'rm-force' : 'rm').catch((error: Error) => {
     throw hasCode(error, 'EAGAIN') ? new SepiolaError('EAGAIN', `${error.message} (use --force to override)`) : error
   })

@@ -3,12 +3,11 @@ import { Buffer } from 'node:buffer'
 import { SepiolaError, unless } from '../../base/mod.ts'
 import { isUuid } from '../uuid.ts'
 import { MetaFile } from './meta-file.ts'
-import { accessListPath, basePath, groupPath, lastName, type SubvolumeName, TRASH } from './paths.ts'
+import { assertOwnAccessList, otherOwnerOfAccessList } from './namesakes.ts'
+import { accessListPath, basePath, groupPath, lastName, NAME_BYTES_MAX, type SubvolumeName, TRASH } from './paths.ts'
 import { applySettings, poolOf, type Settings } from './settings.ts'
 import { CLONE_FAILURE, GLOBAL, incarnationOf, openGroup, SOURCE, Subvolume, USER_METADATA, VERSION } from './subvolume.ts'
 import type { Volume } from './volume.ts'
-
-const FILE_NAME_BYTES_MAX = 255
 
 /**
  * Creates a subvolume that does not exist, or has only its snapshots left.
@@ -22,9 +21,10 @@ export async function createSubvolume(
 ): Promise<void> {
   const { fs } = volume
   const { id: incarnation = volume.uuid(), source } = clone ?? {}
-  if (Buffer.byteLength(lastName(accessListPath(name))) > FILE_NAME_BYTES_MAX)
+  if (Buffer.byteLength(lastName(accessListPath(name))) > NAME_BYTES_MAX)
     throw new SepiolaError('ENAMETOOLONG', 'use shorter group or subvol name, combination of both should be less than 249 characters')
   const group = await openGroup(volume, name.group)
+  await assertOwnAccessList(volume, name)
   const retained = await Subvolume.find(volume, name)
   if (await retained?.hasPendingPurges()) throw new SepiolaError('EAGAIN', 'asynchronous purge of subvolume in progress')
   await volume.ensureDirectory(groupPath(name.group), 0o755)
@@ -92,8 +92,9 @@ export async function removeSubvolume(subvolume: Subvolume, retainsSnapshots: bo
 }
 
 /** The last step of a removal. If that was interrupted, the next creation or removal of the same name calls this. */
-export async function removeAccessList({ fs }: Volume, name: SubvolumeName): Promise<void> {
-  await unless(fs.unlink(accessListPath(name)), 'ENOENT', 'ENAMETOOLONG')
+export async function removeAccessList(volume: Volume, name: SubvolumeName): Promise<void> {
+  if (await otherOwnerOfAccessList(volume, name)) return
+  await unless(volume.fs.unlink(accessListPath(name)), 'ENOENT', 'ENAMETOOLONG')
 }
 
 /** Moves former files of a subvolume to its own trash, unless they are already there. */

@@ -15,7 +15,7 @@ export const CLONE_INDEX = `${VOLUMES}/_index/clone`
 export const INTERNAL_DIRECTORIES: readonly string[] = [NO_GROUP, '_index', '_deleting', '_legacy']
 /** A record is written under this name, and then renamed. */
 export const TEMPORARY_FILE = '.meta.tmp'
-const NAME_BYTES_MAX = 255
+export const NAME_BYTES_MAX = 255
 /** Clients see the snapshot of a subvolume as _NAME_INODE, which must also be a valid file name. */
 export const SNAPSHOT_NAME_BYTES_MAX = 240
 
@@ -27,6 +27,8 @@ export interface SubvolumeName {
 export const groupPath = (group: string): string => `${VOLUMES}/${group}`
 export const basePath = ({ group, name }: SubvolumeName): string => `${groupPath(group)}/${name}`
 export const lastName = (path: string): string => path.slice(path.lastIndexOf('/') + 1)
+/** The RADOS namespace of a subvolume that is isolated. */
+export const isolatedNamespace = ({ group, name }: SubvolumeName): string => `fsvolumens__${group}_${name}`
 /** The file that lists the clients with access to a subvolume. */
 export const accessListPath = ({ group, name }: SubvolumeName): string => `${VOLUMES}/_${group === NO_GROUP ? '' : group}:${name}.meta`
 

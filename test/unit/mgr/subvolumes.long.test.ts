@@ -361,3 +361,46 @@ test("the removal of an absent subvolume keeps another subvolume's list of clien
     await c.ok('fs subvolume rm', { sub_name: 'c', group_name: 'a:b', force: true })
     expect(await c.json('fs subvolume authorized_list', other)).toEqual([{ kept: 'rw' }])
   }))
+
+test.each([':', '_'])("no two subvolumes share a list of clients or an isolated namespace, wherever their names have '%s'", (mark) =>
+  ManagedCluster.run(async (c) => {
+    const texts = ['a', `a${mark}`, `${mark}a`, `a${mark}a`, `${mark}a${mark}a`]
+    const groups = [undefined, ...texts, `_nogroup${mark}a`]
+    const owners = new Map<string, object>()
+    let refusals = 0
+    for (const group_name of groups) {
+      if (group_name) await c.ok('fs subvolumegroup create', { group_name })
+      for (const sub_name of texts) {
+        const name = { sub_name, ...(group_name && { group_name }) }
+        const joined = mark === ':' ? `${group_name ?? ''}:${sub_name}` : `${group_name ?? '_nogroup'}_${sub_name}`
+        const creation = c.ok('fs subvolume create', { ...name, namespace_isolated: true })
+        if (owners.has(joined)) {
+          await expect(creation, joined).rejects.toMatchObject({ code: 'EINVAL', message: expect.stringContaining('would share') })
+          await c.ok('fs subvolume rm', { ...name, force: true })
+          refusals++
+          continue
+        }
+        await creation
+        await c.ok('fs subvolume authorize', { ...name, auth_id: `id${owners.size}` })
+        owners.set(joined, name)
+      }
+    }
+    expect(refusals).toBeGreaterThan(2)
+    const namespaces = new Set<unknown>()
+    for (const [n, name] of [...owners.values()].entries()) {
+      await c.ok('fs subvolume create', { ...name, namespace_isolated: true })
+      expect(await c.json('fs subvolume authorized_list', { ...name })).toEqual([{ [`id${n}`]: 'rw' }])
+      namespaces.add(((await c.json('fs subvolume info', { ...name })) as { pool_namespace: string }).pool_namespace)
+    }
+    expect(namespaces.size).toBe(owners.size)
+  }),
+)
+
+test('a subvolume may have the namespace that a subvolume without isolation does not use', () =>
+  ManagedCluster.run(async (c) => {
+    for (const group_name of ['a', 'a_b']) await c.ok('fs subvolumegroup create', { group_name })
+    const first = { group_name: 'a', sub_name: 'b_c' }
+    await c.ok('fs subvolume create', first)
+    await c.ok('fs subvolume create', { group_name: 'a_b', sub_name: 'c', namespace_isolated: true })
+    await expect(c.ok('fs subvolume create', { ...first, namespace_isolated: true })).rejects.toMatchObject({ code: 'EINVAL' })
+  }))
