@@ -9,7 +9,7 @@ import { type AccessLevel, type Caps, isGrantable, type Place, withAccess, witho
 import { accessListPath, NO_GROUP, VOLUMES } from './paths.ts'
 import { evictSessions } from './sessions.ts'
 import { namespaceOf, poolOf } from './settings.ts'
-import type { Subvolume } from './subvolume.ts'
+import { Subvolume } from './subvolume.ts'
 import type { Volume } from './volume.ts'
 
 /** `dirty` marks an entry whose capabilities may not have been changed yet. */
@@ -24,7 +24,9 @@ interface ClientRecord {
 
 const VERSION = 6
 const clientPath = (id: string): string => `${VOLUMES}/$${id}.meta`
-const keyOf = ({ group, name }: Subvolume): string => `${group === NO_GROUP ? 'None' : group}/${name}`
+/** A client's record has this name for the default group. */
+const NONE = 'None'
+const keyOf = ({ group, name }: Subvolume): string => `${group === NO_GROUP ? NONE : group}/${name}`
 const without = (entries: Entries, key: string): Entries => Object.fromEntries(Object.entries(entries).filter(([name]) => name !== key))
 
 async function readRecord<T>(volume: Volume, path: string, list: keyof T): Promise<T | undefined> {
@@ -45,6 +47,13 @@ const readList = async (subvolume: Subvolume): Promise<Entries> =>
   (await readRecord<{ auths: Entries }>(subvolume.volume, accessListPath(subvolume), 'auths'))?.auths ?? {}
 const writeList = (subvolume: Subvolume, auths: Entries): Promise<void> =>
   subvolume.volume.writeSmallFile(accessListPath(subvolume), JSON.stringify({ auths, compat_version: 1, version: VERSION }))
+
+/** Whether the client has access to another subvolume with the same key, which needs a group that is really named 'None'. */
+async function isKeyShared({ volume, group, name }: Subvolume, id: string): Promise<boolean> {
+  if (group !== NO_GROUP && group !== NONE) return false
+  const other = await Subvolume.find(volume, { group: group === NONE ? NO_GROUP : NONE, name })
+  return other !== undefined && Object.hasOwn(await readList(other), id)
+}
 
 function idIn({ args }: Call): string {
   const id = args.text('auth_id')
@@ -108,6 +117,7 @@ export async function deauthorize(monitor: Monitor, subvolume: Subvolume, call: 
     else await monitor.run({ prefix: 'auth caps', entity, caps: caps.length > 0 ? caps : ['mon', 'allow r'] })
   }
   await writeList(subvolume, without(await readList(subvolume), id))
+  if (await isKeyShared(subvolume, id)) return
   const subvolumes = without(known.subvolumes, keyOf(subvolume))
   if (Object.keys(subvolumes).length > 0) await writeClient(volume, id, { ...known, subvolumes })
   else await volume.fs.unlink(clientPath(id))

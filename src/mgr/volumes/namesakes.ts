@@ -25,7 +25,7 @@ export async function otherOwnerOfAccessList(volume: Volume, name: SubvolumeName
 }
 
 const conflict = (name: SubvolumeName, other: SubvolumeName, what: string): SepiolaError =>
-  new SepiolaError('EINVAL', `subvolume '${name.name}' would share ${what} with ${basePath(other)}; choose another name`)
+  new SepiolaError('EINVAL', `subvolume '${name.name}' could share ${what} with ${basePath(other)}; choose another name`)
 
 /** @throws SepiolaError EINVAL. */
 export async function assertOwnAccessList(volume: Volume, name: SubvolumeName): Promise<void> {
@@ -33,13 +33,18 @@ export async function assertOwnAccessList(volume: Volume, name: SubvolumeName): 
   if (other) throw conflict(name, other, 'its list of clients')
 }
 
-/** Returns the namespace that isolates a subvolume. @throws SepiolaError EINVAL if another subvolume or its snapshots may use it. */
+/**
+ * Returns the namespace that isolates a subvolume.
+ * @throws SepiolaError EINVAL if the subvolume does not have it yet, and another subvolume or its snapshots may use it.
+ */
 export async function ownNamespace(volume: Volume, name: SubvolumeName): Promise<string> {
   const namespace = isolatedNamespace(name)
+  const usesIt = async (found: Subvolume | undefined): Promise<boolean> =>
+    found?.isRetained === false && (await namespaceOf(volume, found.path)) === namespace
+  if (await usesIt(await Subvolume.find(volume, name))) return namespace
   for (const division of otherDivisions(name, '_', NO_GROUP)) {
     const other = await Subvolume.find(volume, division)
-    if (other && (other.isRetained || (await namespaceOf(volume, other.path)) === namespace))
-      throw conflict(name, other, `the namespace '${namespace}'`)
+    if (other?.isRetained || (await usesIt(other))) throw conflict(name, division, `the namespace '${namespace}'`)
   }
   return namespace
 }

@@ -375,7 +375,7 @@ test.each([':', '_'])("no two subvolumes share a list of clients or an isolated 
         const joined = mark === ':' ? `${group_name ?? ''}:${sub_name}` : `${group_name ?? '_nogroup'}_${sub_name}`
         const creation = c.ok('fs subvolume create', { ...name, namespace_isolated: true })
         if (owners.has(joined)) {
-          await expect(creation, joined).rejects.toMatchObject({ code: 'EINVAL', message: expect.stringContaining('would share') })
+          await expect(creation, joined).rejects.toMatchObject({ code: 'EINVAL', message: expect.stringContaining('could share') })
           await c.ok('fs subvolume rm', { ...name, force: true })
           refusals++
           continue
@@ -403,4 +403,29 @@ test('a subvolume may have the namespace that a subvolume without isolation does
     await c.ok('fs subvolume create', first)
     await c.ok('fs subvolume create', { group_name: 'a_b', sub_name: 'c', namespace_isolated: true })
     await expect(c.ok('fs subvolume create', { ...first, namespace_isolated: true })).rejects.toMatchObject({ code: 'EINVAL' })
+    // A creation can be repeated, whatever has become of the other subvolume.
+    await c.ok('fs subvolume snapshot create', { ...first, snap_name: 's' })
+    await c.ok('fs subvolume rm', { ...first, retain_snapshots: true })
+    await c.ok('fs subvolume create', { group_name: 'a_b', sub_name: 'c', namespace_isolated: true })
   }))
+
+test.each([
+  [{}, { group_name: 'None' }],
+  [{ group_name: 'None' }, {}],
+])("access is revoked separately in the default group and in a group named 'None': %j first", (...groups) =>
+  ManagedCluster.run(async (c) => {
+    await c.ok('fs subvolumegroup create', { group_name: 'None' })
+    const names = groups.map((group) => ({ ...group, sub_name: 'same' }))
+    for (const name of names) {
+      await c.ok('fs subvolume create', name)
+      await c.ok('fs subvolume authorize', { ...name, auth_id: 'both' })
+    }
+    for (const name of names) {
+      expect(await c.json('fs subvolume authorized_list', name)).toEqual([{ both: 'rw' }])
+      await c.ok('fs subvolume deauthorize', { ...name, auth_id: 'both' })
+      expect(await c.json('fs subvolume authorized_list', name)).toEqual([])
+    }
+    expect(await c.rados.monCommand({ prefix: 'auth get', entity: 'client.both' })).toMatchObject({ rc: -2 })
+    expect(await c.fs.readdir('/volumes')).not.toContain('$both.meta')
+  }),
+)
