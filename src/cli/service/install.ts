@@ -53,8 +53,6 @@ function backupSteps(variables: string | undefined, user: string): string[] {
 
 /** @throws SepiolaError ENOENT if the cluster does not exist, UsageError. */
 function define({ name, dir, waitSeconds, variables, server, ...given }: ServiceArguments): ServiceDefinition {
-  if (server && !existsSync(paths.layout(dir)))
-    throw new SepiolaError('ENOENT', `no server in ${server.folder}: run 'sepiola server ${commandWord(server.folder)}' once to create it`)
   if (variables !== undefined && !existsSync(variables)) throw new SepiolaError('ENOENT', `--variables: ${variables} does not exist`)
   const { mons, osds, mdss, rgws } = readLayout(dir)
   const user = given.user ?? unprivilegedOwnerOf(dir) ?? 'sepiola'

@@ -3,10 +3,10 @@
 import { existsSync } from 'node:fs'
 import { Cluster, daemonsOf, isAlive, readLayout } from '../../../cluster/mod.ts'
 import { awaitAddressesAndDisks, BoundedLog, supervise } from '../../../cluster/service/mod.ts'
-import { Options } from '../../base/mod.ts'
+import { isExpected, Options, SepiolaError } from '../../base/mod.ts'
 import { paths } from '../../datadir/layout.ts'
 import { markSupervised } from '../../datadir/owner-process.ts'
-import { assertRunsDaemons, createPrivateFiles } from '../../env/node/mod.ts'
+import { assertRunsDaemons, commandWord, createPrivateFiles } from '../../env/node/mod.ts'
 import { takeNotifier } from '../../env/node/service-manager.ts'
 import type { Globals } from '../common/globals.ts'
 import type { CliIo } from '../common/io.ts'
@@ -68,8 +68,20 @@ async function serve({ dir, waitSeconds, variables, server }: ServiceArguments, 
   await notify('STOPPING=1')
 }
 
+/** The usual advice for a missing cluster is 'sepiola up', which would not create a server. */
+function assertServerExists(dir: string, folder: string): void {
+  try {
+    readLayout(dir)
+  } catch (cause) {
+    if (!isExpected(cause, 'ENOENT')) throw cause
+    const advice = `check that its disk is mounted, or run 'sepiola server ${commandWord(folder)}' once to create it`
+    throw new SepiolaError('ENOENT', `no server in ${folder}: ${advice}`, { cause })
+  }
+}
+
 export async function runService(argv: readonly string[], globals: Globals, io: CliIo): Promise<number> {
   const given = parseServiceArguments(argv, globals)
+  if (given.server && given.verb !== 'uninstall') assertServerExists(given.dir, given.server.folder)
   if (given.verb === 'install') installService(given, io)
   else if (given.verb === 'print') printService(given, io)
   else if (given.verb === 'uninstall') uninstallService(given, io)

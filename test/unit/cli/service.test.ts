@@ -41,6 +41,13 @@ test.each([
   expect(await typed(line)).toEqual({ code: 2, said: expect.stringMatching(sentence) })
 })
 
+test.each(['print', 'install', 'run'])('`service %s` says how to create a server that does not exist', async (verb) => {
+  const absent = join(folder, 'absent')
+  const flags = verb === 'install' ? ['--unit-dir', folder] : []
+  const { code, stderr } = await runCommandInside(['service', verb, ...flags, '--', 'server', absent])
+  expect({ code, stderr }).toEqual({ code: 1, stderr: expect.stringMatching(/no server in .* run 'sepiola server .*absent"?' once/) })
+})
+
 test("Ceph's service commands still go to the monitors", async () => {
   expect((await typed('service dump')).said).toMatch(/no cluster in/)
 })
