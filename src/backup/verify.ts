@@ -1,6 +1,6 @@
 // `backup verify`: reads every file of a repository, and names the damaged files and the backups that they affect.
-import { mapAhead } from '../base/mod.ts'
-import { damaged } from './errors.ts'
+import { mapAhead, SepiolaError } from '../base/mod.ts'
+import { damaged, isFull } from './errors.ts'
 import { type Pack, slotsOf } from './repository/chunk-index.ts'
 import type { ChunkStore } from './repository/chunk-store.ts'
 import type { RepositoryLock } from './repository/lock.ts'
@@ -48,6 +48,11 @@ async function checkPacks(store: ChunkStore, totalBytes: number, { signal, onPro
   return problems
 }
 
+function noSpace({ target }: Repository, cause: Error): SepiolaError {
+  const advice = "free some space or raise its quota, and repeat the command; 'sepiola backup verify' lists the damage"
+  return new SepiolaError('ENOSPC', `${target.location} has too little free space for a repair; ${advice}: ${cause.message}`, { cause })
+}
+
 async function verify(repository: Repository, options: VerifyOptions, repairLock?: RepositoryLock): Promise<VerifyReport> {
   const { signal } = options
   const catalog = await repository.catalog()
@@ -60,15 +65,16 @@ async function verify(repository: Repository, options: VerifyOptions, repairLock
   for (const { id, manifest } of entries)
     backups.push({ id, damaged: manifest ? (await reachable.follow(manifest)).broken : ['everything'] })
 
-  if (repairLock) {
+  const repair = async (lock: RepositoryLock): Promise<void> => {
     const packs = store.index.packs.filter(({ name }) => problems.has(packPath(name)))
     const largest = packs.reduce((size, { sizeNow = 0 }) => Math.max(size, sizeNow), 0)
     if (largest > 0 || store.unusable.length > 0) await checkRoundTrip(repository, largest)
-    if (problems.size > 0) await repack(repository, store, repairLock, { packs, marks: reachable.marks, isRepair: true, signal })
-    await repairLock.check()
+    if (problems.size > 0) await repack(repository, store, lock, { packs, marks: reachable.marks, isRepair: true, signal })
+    await lock.check()
     for (const path of store.unusable) await repository.target.remove(path)
     await repository.updateCatalog({ written: await repository.restoreManifests(entries) })
   }
+  if (repairLock) await repair(repairLock).catch((error: unknown) => Promise.reject(isFull(error) ? noSpace(repository, error) : error))
   const faults = entries.flatMap((entry) => [...entry.faults.values()])
   return { bytes, problems: [...repository.keyDamage, catalog.damage ?? [], ...faults, ...problems.values()].flat(), backups }
 }

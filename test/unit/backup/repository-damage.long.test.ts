@@ -72,6 +72,21 @@ test('a repair removes a destroyed pack from a target that has no space for anot
   expect((await verify(files)).problems).toEqual([])
 })
 
+test('a repair without space says what to do, and removes nothing', async () => {
+  const files: Files = new Map()
+  await backUp(files, texts(8, 20_000))
+  const path = largestOf(files, packsIn(files))
+  const inner = memoryTarget(files.set(path, new Uint8Array((files.get(path) as Uint8Array).length)))
+  const before = new Map(files)
+  const write: typeof inner.write = (name, bytes) =>
+    name.startsWith('packs/') ? Promise.reject(new SepiolaError('ENOSPC', name)) : inner.write(name, bytes)
+  await expect(verifyBackups(await open({ ...inner, write }), { repair: true, signal })).rejects.toMatchObject({
+    code: 'ENOSPC',
+    message: expect.stringContaining('too little free space for a repair; free some space'),
+  })
+  expect(files).toEqual(before)
+})
+
 test('a changed byte anywhere costs at most one text', async () => {
   const [intact, content] = [new Map() as Files, texts(24, 10)]
   await backUp(intact, content)
