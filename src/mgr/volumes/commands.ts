@@ -108,8 +108,10 @@ async function createGroup({ volume, args }: VolumeCall): Promise<void> {
 async function create(call: VolumeCall): Promise<void> {
   const { volume, args, jobs } = call
   const name = nameIn(call)
-  const settings = { ...settingsIn(args), namespace: args.flag('namespace_isolated') ? await ownNamespace(volume, name) : undefined }
+  const given = settingsIn(args)
+  const isIsolated = args.flag('namespace_isolated')
   const existing = await Subvolume.find(volume, name)
+  const settings = { ...given, namespace: isIsolated ? await ownNamespace(volume, name, existing) : undefined }
   if (existing && !existing.isRetained) {
     await existing.check('create')
     return applySettings(volume, existing.path, settings)

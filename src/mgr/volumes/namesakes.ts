@@ -37,11 +37,11 @@ export async function assertOwnAccessList(volume: Volume, name: SubvolumeName): 
  * Returns the namespace that isolates a subvolume.
  * @throws SepiolaError EINVAL if the subvolume does not have it yet, and another subvolume or its snapshots may use it.
  */
-export async function ownNamespace(volume: Volume, name: SubvolumeName): Promise<string> {
+export async function ownNamespace(volume: Volume, name: SubvolumeName, existing: Subvolume | undefined): Promise<string> {
   const namespace = isolatedNamespace(name)
   const usesIt = async (found: Subvolume | undefined): Promise<boolean> =>
     found?.isRetained === false && (await namespaceOf(volume, found.path)) === namespace
-  if (await usesIt(await Subvolume.find(volume, name))) return namespace
+  if (await usesIt(existing)) return namespace
   for (const division of otherDivisions(name, '_', NO_GROUP)) {
     const other = await Subvolume.find(volume, division)
     if (other?.isRetained || (await usesIt(other))) throw conflict(name, division, `the namespace '${namespace}'`)
