@@ -25,7 +25,7 @@ const declarations = loadDeclarations(root)
 const wordsOf = (text: string): Set<string> => new Set(text.match(/[\w-]+/g))
 
 test('every release has been recorded', () => {
-  expect(releases).toEqual(expect.arrayContaining(['d4f3fa1', '18c0c630', '9d14cb47']))
+  expect(releases).toEqual(expect.arrayContaining(['d4f3fa1', '18c0c630', '9d14cb47', 'd095e63e']))
 })
 
 describe.each(releases)('a program written for %s', (release) => {

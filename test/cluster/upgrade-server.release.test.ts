@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import { NEWEST_FORMAT } from '../../src/base/mod.ts'
 import { SimRandom } from '../../src/env/sim/random.ts'
 import { contentOf } from '../endurance/content.ts'
 import { S3Client } from '../endurance/soak/s3-load.ts'
@@ -55,19 +56,43 @@ test.skipIf(previous.whyNot)(
 
     await underLoad(() => sendS3(target(), 'PUT', '/large'))
     await restart('new', 'SIGTERM')
-    expect(await format()).toBe(3)
+    expect(await format()).toBe(NEWEST_FORMAT - 1)
     await restart('old', 'SIGTERM')
     // Each release must also replay the log that the other has left.
     await restart('new', 'SIGKILL')
     await restart('old', 'SIGKILL')
     await restart('new', 'SIGTERM')
     await underLoad(() => expect.poll(() => admin('upgrade', 'finalize'), { interval: 500 }).toMatchObject({ code: 0 }))
-    expect(await format()).toBe(4)
+    expect(await format()).toBe(NEWEST_FORMAT)
 
     await server.stop()
-    await expect(start('old')).rejects.toThrow(/format 4/)
+    await expect(start('old')).rejects.toThrow(`format ${NEWEST_FORMAT}`)
     server = await start('new')
     for (const client of clients) expect(await client.readAll()).toBeGreaterThan(0)
     await expect.poll(async () => (await admin('health', 'detail')).stdout, { interval: 500 }).toMatch(/^HEALTH_OK/)
   },
 )
+
+test('a server of format 3 is upgraded directly, and keeps its objects', async ({ skip }) => {
+  const { folder: release, whyNot } = await previousRelease('9d14cb47')
+  if (whyNot) return skip(whyNot)
+  const folder = mkdtempSync(join(tmpdir(), 'sepiola-upgrade-server-'))
+  const dir = join(folder, 'data')
+  let server = await runServerOf(join(release, 'dist/sepiola.js'), dir, { MINIO_BROWSER: 'off' })
+  onTestFinished(async () => {
+    await server.stop('SIGKILL')
+    rmSync(folder, { recursive: true, force: true })
+  })
+  const target = () => ({ ...ROOT_KEY, endpoint: server.API, region: 'us-east-1' })
+  const objects = [100, 9 << 20].map((size) => [`/kept/${size}`, contentOf(`${size}`, size)] as const)
+  await sendS3(target(), 'PUT', '/kept')
+  for (const [path, content] of objects) expect((await sendS3(target(), 'PUT', path, content)).status).toBe(200)
+  const restartAndRead = async (): Promise<void> => {
+    await server.stop('SIGKILL')
+    server = await runServerOf(program, dir, { MINIO_BROWSER: 'off' })
+    for (const [path, content] of objects) expect((await sendS3(target(), 'GET', path)).body.equals(content), path).toBe(true)
+  }
+  await restartAndRead()
+  await expect.poll(() => commandsInside(['upgrade', 'finalize', '--dir', dir]), { interval: 500 }).toMatchObject({ code: 0 })
+  await restartAndRead()
+})

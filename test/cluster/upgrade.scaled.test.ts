@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
+import { NEWEST_FORMAT } from '../../src/base/mod.ts'
 import { Rados } from '../../src/librados/mod.ts'
 import type { UpgradeSurvey } from '../../src/mon/upgrade.ts'
 import { commandsInside } from '../support/commands-inside.ts'
@@ -24,7 +25,8 @@ if (previous.whyNot) console.warn(`the tests of upgrades are skipped: ${previous
 const programs = { old: join(previous.folder, 'dist/sepiola.js'), new: program }
 type Release = keyof typeof programs
 const MACHINES = ['a', 'b', 'c']
-const OUTDATED = /supports only format 3, but the cluster has been finalized at format 4/
+const PREVIOUS_FORMAT = NEWEST_FORMAT - 1
+const OUTDATED = new RegExp(`supports only format ${PREVIOUS_FORMAT}, but the cluster has been finalized at format ${NEWEST_FORMAT}`)
 
 describe.skipIf(previous.whyNot)('a cluster of the previous release', () => {
   let folder: string
@@ -111,15 +113,20 @@ describe.skipIf(previous.whyNot)('a cluster of the previous release', () => {
   })
 
   test('shows mixed versions while it is upgraded, also through old monitors, and is not finalized early', async () => {
-    expect(await survey()).toMatchObject({ format: 3, finalized: false, mixed: false, releases: [{ format: 3, daemons: 12 }] })
+    expect(await survey()).toMatchObject({
+      format: PREVIOUS_FORMAT,
+      finalized: false,
+      mixed: false,
+      releases: [{ format: PREVIOUS_FORMAT, daemons: 12 }],
+    })
     await restart('c', 'new')
-    const mixed = /versions: mixed: \S+ \(format 3\) on 8 daemons, \S+ \(format 4\) on 4 daemons/
+    const mixed = new RegExp(
+      `versions: mixed: \\S+ \\(format ${PREVIOUS_FORMAT}\\) on 8 daemons, \\S+ \\(format ${NEWEST_FORMAT}\\) on 4 daemons`,
+    )
     for (const host of JSON.parse(readFileSync(join(dirOf('c'), 'cluster.json'), 'utf8')).monHosts as string[]) {
       const through = (...words: string[]) => commandsInside([...words, '--mon', host, '--keyring', join(dirOf('a'), 'keyring')])
       await vi.waitFor(async () => expect(outputOf(await through('status'))).toMatch(mixed), { timeout: 60_000, interval: 500 })
       expect(await through('upgrade', 'finalize')).toMatchObject({ code: 16, stderr: expect.stringContaining('mon.a on a') })
-      const { stdout, stderr } = await through('mon', 'scrub')
-      expect(stdout + stderr).toMatch(/needs format 4|a monitor still runs the previous release/)
     }
   })
 
@@ -151,17 +158,15 @@ describe.skipIf(previous.whyNot)('a cluster of the previous release', () => {
     expect(await refusal()).toMatch(/EBUSY.*older release: .*osd\.1 on b/)
     await expect.poll(refusal, { interval: 500 }).toMatch(/older release: osd\.1 on b\..*not running.*mon\.b/)
     await up('b', 'new')
-    await expect.poll(survey).toMatchObject({ format: 3, mixed: false, blocked_by: [] })
+    await expect.poll(survey).toMatchObject({ format: PREVIOUS_FORMAT, mixed: false, blocked_by: [] })
   })
 
-  test('refuses what the previous release could not read, and rolls back with all data and users', async () => {
-    const refused = [await admin('mon', 'scrub'), await admin('config', 'set', 'mon', 'mon_scrub_interval_ms', '60000')]
-    for (const { stderr } of refused) expect(stderr).toMatch(/needs format 4.*sepiola upgrade finalize/)
-    expect(outputOf(await admin('status'))).toContain("waiting:  checksums on the monitors' records")
+  test('rolls back with all data and users', async () => {
+    expect(outputOf(await admin('status'))).toContain("not finalized; run 'sepiola upgrade finalize'")
     outputOf(await admin('account', 'create', '--account-name', 'acme'))
     for (const machine of MACHINES) await restart(machine, 'old')
     await must(iam('c', 'GetUser', { UserName: 'new' }))
-    expect(await survey()).toMatchObject({ format: 3, releases: [{ format: 3 }] })
+    expect(await survey()).toMatchObject({ format: PREVIOUS_FORMAT, releases: [{ format: PREVIOUS_FORMAT }] })
   })
 
   test('is upgraded again, and then protects hard-linked files in old and new snapshots', async () => {
@@ -169,12 +174,11 @@ describe.skipIf(previous.whyNot)('a cluster of the previous release', () => {
     await snapshots.check()
     await snapshots.snapshotAndChange('upgraded')
     await snapshots.check()
-    expect(await snapshots.leakedClones()).toBe(1)
   })
 
-  test('is finalized, and then has the new features', async () => {
+  test('is finalized, and then has monitors with equal stores', async () => {
     await expect.poll(survey).toMatchObject({ blocked_by: [] })
-    expect(await admin('upgrade', 'finalize')).toMatchObject({ code: 0, stderr: 'the cluster now uses format 4\n' })
+    expect(await admin('upgrade', 'finalize')).toMatchObject({ code: 0, stderr: `the cluster now uses format ${NEWEST_FORMAT}\n` })
     expect(outputOf(await admin('status'))).not.toContain('upgrade:')
     outputOf(await admin('mon', 'scrub'))
     await expect.poll(async () => outputOf(await admin('log', 'last', '100'))).toMatch(/the stores of mon\.a, .* are equal/)
@@ -193,8 +197,8 @@ describe.skipIf(previous.whyNot)('a cluster of the previous release', () => {
     await down('c')
     expect(await on('c', 'old', 'up', '--detach')).toMatchObject({ code: 1, stderr: expect.stringMatching(OUTDATED) })
     const [monitor, osd] = await Promise.all(['mon.c-a', 'osd.2'].map(startOld))
-    expect(monitor).toContain('has the unknown format 4')
-    expect(osd).toContain('written by a newer version of Sepiola (format 4)')
+    expect(monitor).toContain(`has the unknown format ${NEWEST_FORMAT}`)
+    expect(osd).toContain(`written by a newer version of Sepiola (format ${NEWEST_FORMAT})`)
     await up('c', 'new')
     await snapshots.check()
     await load.stop()

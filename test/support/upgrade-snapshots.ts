@@ -23,7 +23,7 @@ export class UpgradeSnapshots {
     this.#rados = rados
   }
 
-  /** Writes the files into an added data pool, with the client of the release in `folder`. One removed snapshot leaves a clone there. */
+  /** Writes the files into an added data pool, with the client of the release in `folder`. It also takes and removes a snapshot there. */
   async write(folder: string, dir: string): Promise<void> {
     const load = <T>(entry: string): Promise<T> => import(pathToFileURL(join(folder, 'dist', `${entry}.js`)).href)
     await using rados = await (await load<typeof librados>('librados')).Rados.connect({ dir })

@@ -143,7 +143,7 @@ test('the S3 users of a finalized cluster are not restored where the previous re
   const files: Files = new Map()
   await (await simulated({ mds: 0 })).backUp(files)
   const older = await simulated({ mds: 0, rgw: 0, options: { mon_initial_format: 2 } })
-  await expect(older.restore(files)).rejects.toThrow('restoring the S3 data of this backup needs format 4')
+  await expect(older.restore(files)).rejects.toThrow('restoring the S3 data of this backup needs format 5')
   expect(await older.command({ prefix: 'osd pool ls' })).toBe('')
 })
 

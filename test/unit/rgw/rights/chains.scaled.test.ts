@@ -106,8 +106,8 @@ if (atLeast('long'))
   test('the same search finds the three escalations of release 9d14cb47', async ({ skip }) => {
     // This module requires the built program, which the short run can do without.
     const { previousRelease } = await import('../../../support/previous-release.ts')
-    const { folder, whyNot } = await previousRelease()
-    if (whyNot || !folder.endsWith('9d14cb47')) return skip(whyNot ?? 'the previous release is a later one')
+    const { folder, whyNot } = await previousRelease('9d14cb47')
+    if (whyNot) return skip(whyNot)
     await using world = await openWorld(await gatewayOf(folder))
     const gainsOf = async (name: string, ...calls: number[]): Promise<object> =>
       Object.fromEntries((await world.search(kinds[name] as Kind, { calls, withoutDashboard: true })).gains)
