@@ -19,6 +19,12 @@ export function utf8(text: string): Uint8Array {
 }
 export const fromUtf8 = (bytes: Uint8Array): string => decoder.decode(bytes)
 
+/**
+ * Copies bytes that will be kept for long. Bytes that were received, read or encoded are usually a view of a shared buffer of up to 256 KiB,
+ * and a view keeps its whole buffer alive. Unlike `slice`, this copies a Buffer too.
+ */
+export const ownCopy = (bytes: Uint8Array | null | undefined): Uint8Array => (bytes?.length ? new Uint8Array(bytes) : EMPTY_BYTES)
+
 export function chunksLength(chunks: Chunks): number {
   let total = 0
   for (const chunk of chunks) total += chunk.byteLength

@@ -18,8 +18,8 @@ export const addrString = (a: Addr): string => `${a.host}:${a.port}/${a.nonce}`
  * message is held, unless the holder releases large data to the buffer pool. The header stays valid after that.
  *
  * The header, the body's `bytes` fields and small data are views into a receive buffer of typically 64 KiB and at most 256 KiB. Buffers are
- * filled in order of arrival, so the last second's messages pin no more memory than arrived in that second. Copy anything that you retain
- * for long.
+ * filled in order of arrival, so the last second's messages pin no more memory than arrived in that second. Keep nothing of them for
+ * long, except through `ownCopy`.
  */
 export type Message = {
   [N in MessageName]: { readonly type: N; readonly body: MessageBody<N>; readonly header: Uint8Array; readonly data: Uint8Array }

@@ -1,5 +1,7 @@
 // The PaxosMessage codec. Decoding validates the peer's input, so the core sees only well-formed messages.
+
 import type { pb } from '../../proto/mod.ts'
+import { ownCopy } from '../base/mod.ts'
 import type { GrantAck, GuardReport, PaxosMessage, Versions } from './types.ts'
 
 // These numbers are part of the wire format. Never reuse one.
@@ -47,9 +49,6 @@ export function encodePaxos(m: PaxosMessage): Wire {
   return wire as Wire
 }
 
-/** Values are retained for a long time, so they are copied. A view would pin its whole receive buffer. */
-const own = (bytes: Uint8Array): Uint8Array => new Uint8Array(bytes)
-
 /** Returns undefined for an unknown or malformed message. */
 export function decodePaxos(w: pb.MonPaxos): PaxosMessage | undefined {
   const op = names.get(w.op)
@@ -57,7 +56,7 @@ export function decodePaxos(w: pb.MonPaxos): PaxosMessage | undefined {
   const grant = { round: w.round, echo: w.echo, confirmed: w.confirmed }
   const ack: GrantAck = { round: w.round, stamp: w.stamp }
   const { epoch, pn, version, quorum, valuesFrom, cookie, chunk } = w
-  const values = w.values.map(own)
+  const values = w.values.map(ownCopy)
   if (![w.echo, w.stamp, w.guardRemainingMs].every(Number.isFinite) || w.guardRemainingMs < 0) return undefined
   switch (op) {
     case 'probe':
@@ -74,12 +73,12 @@ export function decodePaxos(w: pb.MonPaxos): PaxosMessage | undefined {
     case 'collect':
       return { op, epoch, pn, have, ...grant }
     case 'last': {
-      const pending = w.pendingPn > 0 ? { pn: w.pendingPn, version: w.pendingVersion, value: own(w.pendingValue) } : undefined
+      const pending = w.pendingPn > 0 ? { pn: w.pendingPn, version: w.pendingVersion, value: ownCopy(w.pendingValue) } : undefined
       const guard: GuardReport = { reign: w.guardReign, remainingMs: w.guardRemainingMs, exact: w.guardExact }
       return { op, epoch, pn, have, pending, valuesFrom, values, guard, ...ack }
     }
     case 'begin':
-      return { op, epoch, pn, version, value: own(w.value), ...grant }
+      return { op, epoch, pn, version, value: ownCopy(w.value), ...grant }
     case 'accept':
       return { op, epoch, pn, version, ...ack }
     case 'commit':
@@ -96,7 +95,7 @@ export function decodePaxos(w: pb.MonPaxos): PaxosMessage | undefined {
       const entries = w.entries.map(({ prefix, key, value }) => ({
         prefix: prefix ?? '',
         key: key ?? '',
-        value: own(value ?? new Uint8Array(0)),
+        value: ownCopy(value ?? new Uint8Array(0)),
       }))
       return { op, cookie, chunk, end: w.end, entries, valuesFrom, values, have }
     }

@@ -52,7 +52,8 @@ export function allocateRounded(length: number): Uint8Array {
 }
 
 /**
- * Prepares bytes for long-term storage. Small arrays are copied to a separate slab, so that they do not retain a slab of short-lived data.
+ * Prepares bytes that are kept for a while and then dropped together, such as the changes until a checkpoint. Small arrays are copied to a
+ * separate slab, so that they do not retain a slab of short-lived data. Bytes that are dropped one by one need `ownCopy`.
  */
 export function toLongLived(bytes: Uint8Array): Uint8Array {
   if (bytes.length === 0) return EMPTY_BYTES

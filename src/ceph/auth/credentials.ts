@@ -1,6 +1,6 @@
 // A client's side of authentication. With cephx, it proves its key to a monitor, keeps and renews the tickets that it receives, and presents
 // them to OSDs. With the method `none`, it only states its name.
-import { EMPTY_BYTES, errorText, SepiolaError } from '../../base/mod.ts'
+import { EMPTY_BYTES, errorText, ownCopy, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { BadEncoding, bits64, bytes, decode, EntityKind, encode, type Input, msOf, Reader, type Value } from '../encoding/mod.ts'
 import * as cephx from './cephx.ts'
@@ -132,7 +132,7 @@ export class Credentials {
       const plain = isBoxed ? unbox(this.#ticket(service).sessionKey, cephx.Box.ticket, ticket) : ticket
       this.#tickets.set(service, {
         sessionKey: granted.key.secret,
-        ticket: decode(cephx.ticket, Uint8Array.from(plain)),
+        ticket: decode(cephx.ticket, ownCopy(plain)),
         renewAtMs: this.#env.clock.monotonic() + msOf(granted.validity) * RENEW_AFTER,
       })
     }

@@ -1,5 +1,7 @@
 // The client's inode: the attributes from the MDS, the caps that cover them, and local changes that are not flushed yet.
+
 import { Cap, type pb } from '../../../proto/mod.ts'
+import { ownCopy } from '../../base/mod.ts'
 import type { SnapContext } from '../../librados/types.ts'
 import { constants } from './constants.ts'
 import type { PageCache } from './data/pages.ts'
@@ -205,8 +207,8 @@ export class Inode {
       }
     }
     // Copy the values, because the message holds views of a receive buffer.
-    this.xattrs = new Map((stat.xattrs ?? []).map(({ key, value }) => [key ?? '', Uint8Array.from(value ?? [])]))
-    this.settings = stat.settings?.length ? stat.settings.map(({ key, value }) => [key ?? '', Uint8Array.from(value ?? [])]) : NO_SETTINGS
+    this.xattrs = new Map((stat.xattrs ?? []).map(({ key, value }) => [key ?? '', ownCopy(value)]))
+    this.settings = stat.settings?.length ? stat.settings.map(({ key, value }) => [key ?? '', ownCopy(value)]) : NO_SETTINGS
     this.files = stat.files ?? 0
     this.subdirs = stat.subdirs ?? 0
     const r = stat.rstat

@@ -3,7 +3,7 @@
 // From format 4 on, the store is sealed. Every value ends with a checksum of its key and content, which reveals a changed record. Every batch
 // also writes the sum of each prefix's checksums, which reveals a missing or outdated record. Sealed records have keys of their own, so that
 // earlier releases ignore them, and find only an identity whose format they refuse.
-import { compareUtf8, fromUtf8, utf8 } from '../../base/mod.ts'
+import { compareUtf8, fromUtf8, ownCopy, utf8 } from '../../base/mod.ts'
 import type { Kv, KvOp } from '../../env/mod.ts'
 import type { StoreEntry } from '../../paxos/mod.ts'
 import { checksumOf, openSealed, printable, seal } from '../../store/block/seal.ts'
@@ -90,7 +90,7 @@ export class Records implements StoreReader {
     if ((before !== undefined) !== (write.op === 'put')) this.#sortedKeys.delete(prefix)
     if (before && this.#sums) addToSums(this.#sums, { prefix, key, value: before }, -1)
     if (write.op === 'erase') return void values.delete(key)
-    values.set(key, write.value)
+    values.set(key, ownCopy(write.value))
     if (this.#sums) addToSums(this.#sums, write)
   }
 }

@@ -3,7 +3,7 @@
 //   	key = AQ...==
 //   	caps mon = "allow *"
 // `mon.` (the key that all monitors share) is a section name too, though not an entity of its own.
-import { type EntityName, parseEntity, SepiolaError } from '../../base/mod.ts'
+import { type EntityName, ownCopy, parseEntity, SepiolaError } from '../../base/mod.ts'
 
 /** An entity's key and its capabilities by service. */
 export interface KeyringEntry {
@@ -24,7 +24,7 @@ export function parseKey(text: string): Uint8Array {
   if (key.length < MIN_KEY_BYTES || key.length > MAX_KEY_BYTES) {
     throw new SepiolaError('EINVAL', `invalid key: expected ${MIN_KEY_BYTES} to ${MAX_KEY_BYTES} bytes, but got ${key.length}`)
   }
-  return Uint8Array.from(key)
+  return ownCopy(key)
 }
 /** Encodes a key as base64. */
 export const formatKey = (key: Uint8Array): string => Buffer.from(key.buffer, key.byteOffset, key.byteLength).toString('base64')

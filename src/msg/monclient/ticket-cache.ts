@@ -1,7 +1,7 @@
 // The cache of a client's or daemon's tickets and, for daemons, of the service secrets that open other entities' tickets.
 // Lifetimes are measured on the monotonic clock from the time of receipt, so a wrong wall clock does not expire them early.
 import { type MessageBody, pb } from '../../../proto/mod.ts'
-import { type EntityName, type Logger, parseEntity, SepiolaError } from '../../base/mod.ts'
+import { type EntityName, type Logger, ownCopy, parseEntity, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { openSealed, openTicket, ticketSecretId } from '../auth/sealing.ts'
 import type { AuthServer, Credential } from '../types.ts'
@@ -57,8 +57,7 @@ export class TicketCache {
       }
       const lifetime = t.validForMs || this.#untilMs(t.expiresMs)
       shortest = Math.min(shortest, lifetime)
-      // Copied, because the originals are views into a receive buffer.
-      const held: CachedTicket = { ticket: t.blob.slice(), sessionKey: sessionKey.slice(), until: monotonic + lifetime, refused: false }
+      const held: CachedTicket = { ticket: ownCopy(t.blob), sessionKey: ownCopy(sessionKey), until: monotonic + lifetime, refused: false }
       this.#held.set(t.service, held)
       for (const waiter of this.#waiting.get(t.service) ?? []) waiter.resolve(held)
       this.#waiting.delete(t.service)
@@ -89,7 +88,7 @@ export class TicketCache {
     for (const s of pb.ServiceSecrets.decode(text).secrets) {
       if (s.service !== own || !s.secretId || !s.secret || s.secret.length < 16) continue
       this.#secrets.set(s.secretId, {
-        secret: s.secret.slice(),
+        secret: ownCopy(s.secret),
         until: this.#env.clock.monotonic() + (s.validForMs || 2 * this.#untilMs(s.expiresMs)),
       })
     }

@@ -1,7 +1,7 @@
 // A Ceph client's operation while a PG processes it. This class applies Ceph's semantics where they differ from Sepiola's, and sends the
 // reply.
 import { OpCode, pb } from '../../../proto/mod.ts'
-import { chunksLength, EMPTY_BYTES, type Eversion, errno, globalIdOf, ZERO_VERSION } from '../../base/mod.ts'
+import { chunksLength, EMPTY_BYTES, type Eversion, errno, globalIdOf, ownCopy, ZERO_VERSION } from '../../base/mod.ts'
 import { bytes, decode, encode, map, msOf, SNAP_DIR, s32, u64 } from '../../ceph/encoding/mod.ts'
 import { notifyReplies, OsdErrno, type OsdOp, OsdOpFlag, WATCH_EVENT, WatchEventKind, watchEvent } from '../../ceph/mod.ts'
 import type { Pool } from '../../maps/mod.ts'
@@ -113,7 +113,7 @@ export class CephRequest implements Dialect {
   #outputs(results: readonly OpResultData[]): Uint8Array | undefined {
     if (!this.#has(OsdOpFlag.returnOutputs) || results.some(isTooLongToLog)) return undefined
     const pairs = results.map(({ result, data }) => [result.rval ?? 0, Buffer.concat(data)] as const)
-    return encode(loggedOutputs, pairs).slice()
+    return ownCopy(encode(loggedOutputs, pairs))
   }
   resultsOf(outputs: Uint8Array): OpResultData[] {
     return decode(loggedOutputs, outputs).map(([rval, data]) => ({ ...output(data), result: { rval } }))

@@ -8,6 +8,7 @@ import {
   type Eversion,
   type Intervals,
   isIntervals,
+  ownCopy,
   type PgId,
   SepiolaError,
   ZERO_VERSION,
@@ -271,7 +272,7 @@ export const reqIdFromPb = (r: pb.ReqId.$Properties | null | undefined): ReqId |
 
 /** Returns a copy of the outputs of an entry or dup, if it has any. */
 export const outputsOf = ({ outputs }: { readonly outputs?: Uint8Array | null | undefined }): { outputs: Uint8Array } | undefined =>
-  outputs?.length ? { outputs: new Uint8Array(outputs) } : undefined
+  outputs?.length ? { outputs: ownCopy(outputs) } : undefined
 
 export function entryFromPb(p: pb.PgLogEntry.$Properties | null | undefined): LogEntry {
   const e = required(p, 'log entry')

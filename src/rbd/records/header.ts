@@ -1,7 +1,7 @@
 // The image header, `rbd_header.ID`, with the same omap keys as Ceph's cls_rbd. Every change is one compound operation, guarded by the
 // object version that it was computed from. A header is therefore always consistent, and no update is lost.
 
-import { compareUtf8, decodeName, EMPTY_BYTES } from '../../base/mod.ts'
+import { compareUtf8, decodeName, EMPTY_BYTES, ownCopy } from '../../base/mod.ts'
 import {
   type Codec,
   childSpec,
@@ -113,7 +113,7 @@ function decodeSnap(bytes: Uint8Array, what: string): SnapRecord {
     ...snap,
     protection: keyOf(SnapProtection, protection) ?? corrupt(what, 'unknown protection status'),
     namespace: keyOf(SnapKind, namespace.kind) ?? corrupt(what, `unsupported snapshot namespace ${namespace.kind}`),
-    details: namespace.details,
+    details: ownCopy(namespace.details),
     timestampMs: msOf(time),
   }
 }

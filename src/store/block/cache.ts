@@ -1,6 +1,6 @@
 // OnodeCache: the newest state of each onode in memory. A changed onode is kept until its records are encoded, which happens once per
 // checkpoint however often it changed. Any other onode may be evicted at any time.
-import { SepiolaError } from '../../base/mod.ts'
+import { ownCopy, SepiolaError } from '../../base/mod.ts'
 import { Damage } from '../damage.ts'
 import { KeyFilter } from './key-filter.ts'
 import { type BinaryKey, parseOnodeKey, shardKey } from './keys.ts'
@@ -27,8 +27,8 @@ function loadOnode(view: KvView, key: BinaryKey): Onode | null {
   const record = view.get(key)
   if (!record) return null
   return loadShards(
-    // Attributes are views of this buffer. Wrap it so that they are plain Uint8Arrays whatever its source.
-    new Uint8Array(record.buffer, record.byteOffset, record.length),
+    // The attributes are views of these bytes, and stay in the cache.
+    ownCopy(record),
     (shard) => view.get(shard),
     () => `object ${objectName(key)}`,
   )

@@ -2,7 +2,7 @@
 // on copies, and then commits all changes (`accept`) or none (`abort`). Only the allocator changes before `accept`, and `abort` reverts
 // that.
 
-import { assert, chunksLength, type MaybePromise, SepiolaError } from '../../base/mod.ts'
+import { assert, chunksLength, type MaybePromise, ownCopy, SepiolaError } from '../../base/mod.ts'
 import { describeObject } from '../order.ts'
 import type { CollectionId, ObjectKey, StoreOp } from '../types.ts'
 import { BlockChanges } from './block-changes.ts'
@@ -50,8 +50,6 @@ const noSpans: readonly Span[] = []
 const purgeSlice = 64
 /** The memory overhead of a change, in addition to its key and value. */
 const changeBytes = 128
-/** Copies bytes for the cache. A caller's bytes are often a view of a whole receive buffer, which the cache would keep alive. */
-const owned = (bytes: Uint8Array): Uint8Array => new Uint8Array(bytes)
 
 function usable(work: WorkingObject, evenDamaged: boolean): WorkingObject {
   if (work.damage && !work.changed && !evenDamaged) throw work.damage
@@ -166,7 +164,7 @@ export class Execution {
           open.bytes += state.cache.changeCold(key, onode)
           return
         }
-        onode.attrs = new Map([...onode.attrs].map(([name, value]) => [name, owned(value)]))
+        onode.attrs = new Map([...onode.attrs].map(([name, value]) => [name, ownCopy(value)]))
       }
       open.bytes += state.cache.change(key, onode)
       if (!onode?.omapId || onode.omapLayers.length === 0) return
@@ -252,7 +250,7 @@ export class Execution {
       }
       case 'omapSetHeader': {
         const onode = this.#ensure(op.cid, op.oid)
-        onode.omapHeader = owned(op.header)
+        onode.omapHeader = ownCopy(op.header)
         return
       }
       case 'clone':
@@ -408,7 +406,7 @@ export class Execution {
       attrs.set(name, value)
     })
     more.forEach((value, name) => {
-      attrs.set(name, isNew ? value : owned(value))
+      attrs.set(name, isNew ? value : ownCopy(value))
     })
     onode.attrs = attrs
   }

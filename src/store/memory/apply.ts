@@ -1,5 +1,5 @@
 // Applies a transaction to a MemoryDisk and records an undo action for each step. If an op throws, the caller runs the undo list.
-import { chunksLength, compareUtf8, joinChunks, SepiolaError, sliceChunks } from '../../base/mod.ts'
+import { chunksLength, compareUtf8, EMPTY_BYTES, joinChunks, ownCopy, SepiolaError, sliceChunks } from '../../base/mod.ts'
 import { describeObject } from '../order.ts'
 import type { CollectionId, ObjectKey, StoreOp, Transaction } from '../types.ts'
 import {
@@ -82,7 +82,7 @@ function applyOp(disk: MemoryDisk, op: StoreOp, undo: Undo): void {
     case 'setAttrs': {
       const object = ensure(collection, op.oid, undo)
       const attrs = new Map(object.attrs)
-      for (const [name, value] of op.attrs) attrs.set(name, value)
+      for (const [name, value] of op.attrs) attrs.set(name, ownCopy(value))
       setAttrs(object, attrs, undo)
       return
     }
@@ -101,13 +101,13 @@ function applyOp(disk: MemoryDisk, op: StoreOp, undo: Undo): void {
     }
     case 'omapSet': {
       const object = ensure(collection, op.oid, undo)
-      for (const [key, value] of op.pairs) omapPut(disk, object, key, value, undo)
+      for (const [key, value] of op.pairs) omapPut(disk, object, key, ownCopy(value), undo)
       return
     }
     case 'omapAppend': {
       const object = ensure(collection, op.oid, undo)
       const before = object.omap.get(op.key)
-      omapPut(disk, object, op.key, before ? joinChunks([before, op.value]) : op.value, undo)
+      omapPut(disk, object, op.key, joinChunks([before ?? EMPTY_BYTES, op.value]), undo)
       return
     }
     case 'omapRm': {
@@ -139,7 +139,7 @@ function applyOp(disk: MemoryDisk, op: StoreOp, undo: Undo): void {
     case 'omapSetHeader': {
       const object = ensure(collection, op.oid, undo)
       const before = object.omapHeader
-      object.omapHeader = op.header
+      object.omapHeader = ownCopy(op.header)
       undo.push(() => {
         object.omapHeader = before
       })

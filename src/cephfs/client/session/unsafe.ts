@@ -1,6 +1,8 @@
 // Unsafe requests (as in Ceph): changes that the MDS has acknowledged but not yet journaled. The client keeps them until they are safe, so
 // that a new MDS can replay any that are missing from the journal. Sync waits for them here.
+
 import type { pb } from '../../../../proto/mod.ts'
+import { ownCopy } from '../../../base/mod.ts'
 import { codeOf, Errno } from '../errors.ts'
 import type { Reply, Request } from './types.ts'
 
@@ -46,7 +48,7 @@ export class UnsafeChanges {
     this.#newest = tid
     const made = created ? (target?.ino ?? 0) : 0
     // Copy the data, because it is a view of a receive buffer.
-    const voucher = data.byteLength > 0 && this.isIndependent(request) ? { tid, data: new Uint8Array(data) } : undefined
+    const voucher = data.byteLength > 0 && this.isIndependent(request) ? { tid, data: ownCopy(data) } : undefined
     this.#changes.set(tid, { request, event, made, stamp: dir?.mtime ?? undefined, replayed: false, voucher })
   }
   voucherOf(tid: number): Voucher | undefined {

@@ -1,6 +1,6 @@
 // Conversions of caps, times, attributes, locks and realms between the core's forms and Ceph's.
 import { Cap, LockType } from '../../../../proto/mod.ts'
-import { nameBytes } from '../../../base/mod.ts'
+import { nameBytes, ownCopy } from '../../../base/mod.ts'
 import { type Codec, decode, type Input, type Value, type Time as WireTime } from '../../../ceph/encoding/mod.ts'
 import {
   CapBit,
@@ -39,7 +39,7 @@ export const coreTime = ({ seconds, nanoseconds }: WireTime): Time => ({ sec: se
 
 /** Decodes xattrs into copies. @throws BadEncoding. */
 export const coreXattrs = (bytes: Uint8Array): Pair[] =>
-  [...new Map(decode(xattrPairs, bytes))].map(([key, value]) => ({ key, value: Uint8Array.from(value) }))
+  [...new Map(decode(xattrPairs, bytes))].map(([key, value]) => ({ key, value: ownCopy(value) }))
 
 const NO_FSCRYPT: FscryptFields = { auth: undefined, file: undefined }
 /** Returns the fscrypt fields at the end of a message. An empty field is absent, because clients without fscrypt send that. @throws BadEncoding. */

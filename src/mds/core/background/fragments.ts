@@ -1,6 +1,7 @@
 // Directory fragmentation. A dirfrag that grows too large is split in two, and two small siblings are merged. The new objects are written
 // before anything refers to them. One journal event then switches the directory to them.
 
+import { ownCopy } from '../../../base/mod.ts'
 import { canSplit, fragContains, nameHash, parentFrag, parseKey, ROOT_FRAG, sortFrags, splitFrag } from '../format/frag.ts'
 import { fnode } from '../metadata/batch.ts'
 import { PAGE_MAX } from '../metadata/cache.ts'
@@ -178,7 +179,7 @@ export class Fragments {
             frag.oid,
             range,
             (read) => {
-              for (const [key, value] of read.entries) entries.push([key, Uint8Array.from(value)])
+              for (const [key, value] of read.entries) entries.push([key, ownCopy(value)])
               if (read.more) after = read.entries.at(-1)?.[0] ?? after
               else {
                 at++

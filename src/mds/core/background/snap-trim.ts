@@ -1,5 +1,6 @@
 // Trims removed snapshots. Each old version that a removed snapshot was the newest to need passes to the next older snapshot in its range,
 // or is deleted. The snapshot's id then goes to the purge queue, which frees its data.
+import { ownCopy } from '../../../base/mod.ts'
 import { fragOid, leafOfName, parseKey, ROOT_FRAG, snapKey } from '../format/frag.ts'
 import { TABLES, unsealDentry } from '../format/records.ts'
 import {
@@ -163,6 +164,6 @@ function keyReader(task: string): ReadKey {
   return (oid, key) => {
     const id = `${oid} ${key}`
     if (values.has(id)) return values.get(id)
-    throw new LoadNeeded(oid, { keys: [key] }, ({ entries: [entry] }) => void values.set(id, entry && Uint8Array.from(entry[1])), task)
+    throw new LoadNeeded(oid, { keys: [key] }, ({ entries: [entry] }) => void values.set(id, entry && ownCopy(entry[1])), task)
   }
 }

@@ -1,5 +1,6 @@
 // The two opaque fields that libcephfs shows as the xattrs `ceph.fscrypt.auth` and `ceph.fscrypt.file`. A file stores them among its settings.
 // A directory cannot have them, so no client can give it an encryption policy.
+import { ownCopy } from '../../../base/mod.ts'
 import type { InodeData, Pair } from '../format/records.ts'
 import type { FscryptFields } from '../runtime/ceph-messages.ts'
 
@@ -19,5 +20,5 @@ export function storeFscrypt(data: InodeData, { auth, file }: FscryptFields): vo
 export function withValue(settings: readonly Pair[], key: string, value: Uint8Array): Pair[] {
   const others = settings.filter((setting) => setting.key !== key)
   // Copy the value, because it is a view of a receive buffer.
-  return value.length === 0 ? others : [...others, { key, value: Uint8Array.from(value) }]
+  return value.length === 0 ? others : [...others, { key, value: ownCopy(value) }]
 }

@@ -2,7 +2,7 @@
 // record := v u8, compat u8, sum u32 (XXH32 of the protobuf message), message
 import { Buffer } from 'node:buffer'
 import { pb } from '../../../../proto/mod.ts'
-import { unlessMalformed, xxh32 } from '../../../base/mod.ts'
+import { ownCopy, unlessMalformed, xxh32 } from '../../../base/mod.ts'
 
 const VERSION = 1
 const FRAME_BYTES = 6
@@ -100,7 +100,7 @@ export const pairsBytes = (pairs: readonly Pair[]): number =>
   pairs.reduce((bytes, { key, value }) => bytes + Buffer.byteLength(key) + value.byteLength, 0)
 /** Copies the values, because they are views of a receive buffer. */
 const pairsFrom = (pairs: readonly pb.KeyValue.$Properties[]): Pair[] =>
-  pairs.map(({ key, value }) => ({ key: key ?? '', value: Uint8Array.from(value ?? []) }))
+  pairs.map(({ key, value }) => ({ key: key ?? '', value: ownCopy(value) }))
 
 /** The stored fields of an inode. */
 export interface InodeData {

@@ -2,7 +2,7 @@
 // every omap read, so cached inodes can be evicted before they are written back. The journal can be trimmed up to the oldest event in the
 // overlay.
 import { pb } from '../../../../proto/mod.ts'
-import { compareUtf8 as compare } from '../../../base/mod.ts'
+import { compareUtf8 as compare, EMPTY_BYTES, ownCopy } from '../../../base/mod.ts'
 
 /** An omap value, or undefined for a removed key. */
 export type Value = Uint8Array | undefined
@@ -60,7 +60,8 @@ export class Overlay {
     return this.#objects.get(oid)?.entries.get(HEADER)?.value
   }
 
-  put(oid: string, key: string, value: Value, seq: number, fresh = false): void {
+  put(oid: string, key: string, given: Value, seq: number, fresh = false): void {
+    const value = given && ownCopy(given)
     const object = this.#object(oid)
     const entry = object.entries.get(key)
     if (!entry) {
@@ -98,9 +99,9 @@ export class Overlay {
     for (const u of event.updates) {
       const update = new pb.MdsUpdate(u)
       if (update.drop) this.drop(update.oid)
-      for (const { key, value } of update.set) this.put(update.oid, key ?? '', Uint8Array.from(value ?? []), event.seq)
+      for (const { key, value } of update.set) this.put(update.oid, key ?? '', value ?? EMPTY_BYTES, event.seq)
       for (const key of update.remove) this.put(update.oid, key, undefined, event.seq)
-      if (update.hasHeader) this.putHeader(update.oid, Uint8Array.from(update.header), event.seq)
+      if (update.hasHeader) this.putHeader(update.oid, update.header, event.seq)
     }
   }
 

@@ -1,5 +1,5 @@
 // Snapshot views: reads a directory as of a snapshot by selecting the version of each entry that was current then.
-import { compareUtf8 } from '../../../base/mod.ts'
+import { compareUtf8, ownCopy } from '../../../base/mod.ts'
 import type { SnapRecord } from '../background/snaps.ts'
 import {
   fragContains,
@@ -30,7 +30,7 @@ function rawPage(request: Request, oid: string, after: string, max: number): Oma
     oid,
     { after, max },
     (got) => {
-      const entries = got.entries.map(([k, v]) => [k, Uint8Array.from(v)] as const)
+      const entries = got.entries.map(([k, v]) => [k, ownCopy(v)] as const)
       request.stash.set(key, { ...got, entries })
     },
     `snapshot ${request.ticket}`,

@@ -1,6 +1,6 @@
 // Extended attributes. Names that start with `ceph.` are virtual (`virtual-xattrs.ts`).
 import { Cap } from '../../../../proto/mod.ts'
-import { EMPTY_BYTES, isNameLonger, MdsMay, utf8 } from '../../../base/mod.ts'
+import { EMPTY_BYTES, isNameLonger, MdsMay, ownCopy, utf8 } from '../../../base/mod.ts'
 import { type Pair, pairsBytes } from '../format/records.ts'
 import { MdsError } from '../metadata/errors.ts'
 import type { Inode } from '../metadata/inode.ts'
@@ -66,7 +66,7 @@ export function setxattr(request: Request): void {
       if (msg.flags & CREATE && at >= 0) throw new MdsError('EEXIST')
       if (msg.flags & REPLACE && at < 0) throw new MdsError('ENODATA')
       // Copy the value, because it is a view of a receive buffer.
-      const pair = { key: msg.name, value: Uint8Array.from(msg.value) }
+      const pair = { key: msg.name, value: ownCopy(msg.value) }
       const next = at < 0 ? [...pairs, pair] : pairs.with(at, pair)
       if (pairsBytes(next) > PAIRS_BYTES_MAX) throw new MdsError('ENOSPC')
       return next

@@ -6,7 +6,7 @@
 //   clientreplay  replays the changes that the journal lost (client-replay.ts)
 //   active        runs the requests that arrived in the meantime
 import { Cap, CapOp, pb, ROOT_INO } from '../../../../proto/mod.ts'
-import { MdsMay } from '../../../base/mod.ts'
+import { MdsMay, ownCopy } from '../../../base/mod.ts'
 import type { Purge } from '../background/purge.ts'
 import type { Snaps } from '../background/snaps.ts'
 import { allowedCaps, isEverAllowed } from '../clients/access.ts'
@@ -168,7 +168,7 @@ export class Startup {
       () => {
         if (more) {
           throw new LoadNeeded(oid, { after, max: PAGE_MAX }, (read) => {
-            for (const [key, value] of read.entries) rows.push([key, Uint8Array.from(value)])
+            for (const [key, value] of read.entries) rows.push([key, ownCopy(value)])
             more = read.more
             after = read.entries.at(-1)?.[0] ?? after
           })

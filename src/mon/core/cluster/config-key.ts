@@ -1,6 +1,6 @@
 // `ceph config-key`: a general-purpose key/value store in the monitors, for programs and administrators. The monitors do not interpret the
 // values. Configuration options are in config.ts.
-import { fromUtf8, utf8 } from '../../../base/mod.ts'
+import { fromUtf8, ownCopy, utf8 } from '../../../base/mod.ts'
 import { answer, committed, failure, textArg } from '../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, MonService, StoreReader, StoreWrite } from '../common/service.ts'
 
@@ -37,7 +37,7 @@ export function createConfigKeyService(): ConfigKeyService {
     if (value.length > VALUE_BYTES_MAX) return failure('EFBIG', `error: entry size limited to ${VALUE_BYTES_MAX} bytes`)
     if (current(key) === undefined && values.size + pending.size >= KEYS_MAX)
       return failure('ENOSPC', `cannot add a key: the limit of ${KEYS_MAX} keys has been reached; remove keys with 'config-key rm'`)
-    pending.set(key, new Uint8Array(value))
+    pending.set(key, ownCopy(value))
     return committed(`set ${key}`)
   }
   const remove = (request: CommandRequest): CommandResult => {

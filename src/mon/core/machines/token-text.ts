@@ -1,7 +1,7 @@
 // The text form of a join token: `sepiola1-` followed by the fields listed in proto/FORMATS.md, in base64url. A trailing checksum
 // distinguishes a mistyped token from a rejected one.
 import { hash } from 'node:crypto'
-import { SepiolaError } from '../../../base/mod.ts'
+import { ownCopy, SepiolaError } from '../../../base/mod.ts'
 
 /** The contents of a join token. */
 export interface Token {
@@ -55,7 +55,7 @@ export function parseToken(given: string): Token {
   if (at >= body.length || seconds.length !== 5) throw mistyped
   return {
     id: id.toString('hex'),
-    key: Uint8Array.from(key),
+    key: ownCopy(key),
     expiresMs: seconds.readUIntBE(0, 5) * 1000,
     cluster: cluster.toString('hex'),
     pin: pin.toString('hex') || undefined,

@@ -4,7 +4,7 @@
 // of a record's name, owner or existence runs inside `OwnedBuckets.follow`.
 
 import { pb } from '../../../../proto/mod.ts'
-import { isInterruption, logFailure } from '../../../base/mod.ts'
+import { isInterruption, logFailure, ownCopy } from '../../../base/mod.ts'
 import { addressedBucket, storedBucketName } from '../../access/accounts.ts'
 import { isContainerName } from '../../common/bucket-names.ts'
 import { isCode, S3Error } from '../../common/errors.ts'
@@ -69,7 +69,7 @@ export class Buckets {
     try {
       for (;;) {
         const [{ version }, bytes] = await buckets.operateRead(name, (op) => op.stat().read())
-        const bucket = decodeRecord(pb.RgwBucket, bytes, 'a bucket record')
+        const bucket = decodeRecord(pb.RgwBucket, ownCopy(bytes), 'a bucket record')
         if (bucket.renamedTo !== '') {
           await this.#finishRename(bucket, version).catch((error) => {
             if (!isCode(error, 'ERANGE', 'EOVERFLOW')) throw error

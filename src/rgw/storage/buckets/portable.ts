@@ -1,6 +1,8 @@
 // A bucket's record as the argument of a call between threads. The receiver gets the same object for the same record, so what it has
 // parsed from the record stays cached.
+
 import { pb } from '../../../../proto/mod.ts'
+import { ownCopy } from '../../../base/mod.ts'
 import { threads } from '../../common/threads/mod.ts'
 import { type Bucket, decodeRecord, encodeBucket } from './layout.ts'
 
@@ -19,7 +21,7 @@ export function portable(bucket: Bucket): PortableBucket {
 export function fromPortable(given: PortableBucket): Bucket {
   if (typeof given !== 'string') return given
   if (received.size > RECEIVED_MAX) received.clear()
-  if (!received.has(given)) received.set(given, decodeRecord(pb.RgwBucket, Buffer.from(given, 'latin1'), 'a bucket record'))
+  if (!received.has(given)) received.set(given, decodeRecord(pb.RgwBucket, ownCopy(Buffer.from(given, 'latin1')), 'a bucket record'))
   return received.get(given) as Bucket
 }
 

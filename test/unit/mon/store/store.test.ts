@@ -31,6 +31,17 @@ describe('the monitor store', () => {
     expect(store.keys('s').length).toBe(state.lastCommitted)
   })
 
+  it('keeps no view of the buffer in which a change arrived', async () => {
+    const world = new SimWorld({ seed: 1 })
+    const store = await world.run(MonStore.open(world.process('mon'), '/store', (error) => expect.fail(error.message)))
+    const change = encodeTransaction([{ op: 'put', prefix: 's', key: 'k', value: utf8('x') }])
+    const received = new Uint8Array(64 << 10)
+    received.set(change)
+    await world.run(store.persist({ commits: [{ version: 1, value: received.subarray(0, change.length) }] }, true))
+    const kept = [store.get('s', 'k'), store.get('%value', '1'.padStart(16, '0'))]
+    expect(kept.map((value) => value?.buffer.byteLength)).toEqual([1, change.length])
+  })
+
   it('is refused when versions are missing', async () => {
     const world = new SimWorld({ seed: 2 })
     const env = world.process('mon')
