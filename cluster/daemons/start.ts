@@ -14,7 +14,7 @@ import { adminUidOf, type ClusterLayout, type DaemonId, followLayout, hasJoined,
 import { recordHome } from '../../src/datadir/linked-folders.ts'
 import { masterKeyCopier } from '../../src/datadir/master-keys.ts'
 import { assertPermitted } from '../../src/datadir/permissions.ts'
-import { repairDaemonFiles } from '../../src/datadir/repair-files.ts'
+import { protectDaemonFiles, repairDaemonFiles } from '../../src/datadir/repair-files.ts'
 import { daemonTls } from '../../src/datadir/tls.ts'
 import type { Env } from '../../src/env/mod.ts'
 import type { Rados } from '../../src/librados/mod.ts'
@@ -119,8 +119,11 @@ async function startOne(
   if (missing !== undefined) throw new SepiolaError('EIO', missing)
   await mkfsIfNew(env, dir, layout, daemon)
   recordHome(dir, daemon.name)
-  repairDaemonFiles(dir, daemon, (text) => log.warn({}, text))
-  return starters[daemon.kind]({ env, dir, layout, daemon, onFatal, parts, memory, options, log, dataDir, monHosts })
+  const report = (text: string): void => log.warn({}, text)
+  repairDaemonFiles(dir, daemon, report)
+  const running = await starters[daemon.kind]({ env, dir, layout, daemon, onFatal, parts, memory, options, log, dataDir, monHosts })
+  protectDaemonFiles(dir, daemon, report)
+  return running
 }
 
 interface StartContext {

@@ -214,5 +214,8 @@ async function assertStopped(dir: string, layout: ClusterLayout): Promise<void> 
  */
 export function rollBackStart(dir: string, { before, layout }: PreparedCluster): void {
   if (!before) abandonCreation(dir)
-  else if (hasCluster(dir) && readLayout(dir).osds.length === layout.osds.length) writeLayout(dir, before)
+  else if (hasCluster(dir)) {
+    const stored = readLayout(dir)
+    if (stored.osds.length === layout.osds.length && JSON.stringify(stored) !== JSON.stringify(before)) writeLayout(dir, before)
+  }
 }

@@ -9,7 +9,7 @@ import { replaceFile, syncAll, syncFolder } from '../../src/datadir/files.ts'
 import { ensureDaemonFolder } from '../../src/datadir/folder-ownership.ts'
 import { entityOf, makeKeys } from '../../src/datadir/keys.ts'
 import { type ClusterLayout, daemonsOf, finishCreation, paths } from '../../src/datadir/layout.ts'
-import { repairFiles } from '../../src/datadir/repair-files.ts'
+import { protectFiles } from '../../src/datadir/repair-files.ts'
 import type { Env } from '../../src/env/mod.ts'
 import type { MonMapSeed } from '../../src/mon/mod.ts'
 import { formatKeyring, type KeyringEntry } from '../../src/msg/mod.ts'
@@ -137,7 +137,7 @@ export async function provision(env: Env, dir: string, options: ProvisionOptions
   finishCreation(dir, layout, !options.temporary)
   if (options.temporary) return layout
   syncFolder(dirname(dir))
-  repairFiles(dir, (text) => env.log.warn({}, text))
+  protectFiles(dir, (text) => env.log.warn({}, text))
   return layout
 }
 

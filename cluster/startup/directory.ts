@@ -1,6 +1,6 @@
 // The care of the data directory before and after a start. The caller must hold the directory lock.
 import { hasCluster, isAmongOthers, readLayout } from '../../src/datadir/layout.ts'
-import { repairFiles } from '../../src/datadir/repair-files.ts'
+import { protectFiles, repairFiles } from '../../src/datadir/repair-files.ts'
 import { mayBeReplaced, recordStores } from '../../src/datadir/store-stamps.ts'
 import type { ClusterOptions } from '../config/options.ts'
 import { emitWarning } from './warnings.ts'
@@ -15,9 +15,9 @@ export async function checkDirectory(dir: string, { onWarning = emitWarning }: C
   repairFiles(dir, onWarning)
 }
 
-/** Protects the files that the start has created, unless the directory is temporary. */
+/** Protects the files that the start has created or accepted, unless the directory is temporary. */
 export function protectDirectory(dir: string, { dir: given, onWarning = emitWarning }: ClusterOptions): void {
   if (given === undefined) return
-  repairFiles(dir, onWarning)
+  protectFiles(dir, onWarning)
   recordStores(dir, readLayout(dir))
 }

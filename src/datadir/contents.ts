@@ -2,13 +2,13 @@
 // removed.
 import { isRecoveryFile, KV_FILE, RECOVERY_FOLDER } from '../env/mod.ts'
 import type { FolderContents } from '../env/node/mod.ts'
+import { DAEMON_FOLDER } from './daemon-folder.ts'
 import type { DaemonKind } from './layout.ts'
 
 /** The ownership mark of a data directory and of the folders in it (folder-ownership.ts). */
 export const MARK = 'directory.id'
 /** The file that records which data directory uses a daemon's folder, if that folder is or contains a symbolic link (linked-folders.ts). */
 export const HOME = 'directory.path'
-export const DAEMON_FOLDER = /^(mon|osd|mds|rgw)\.[\w-]{1,64}$/
 
 /** A file is first written under its name with a UUID appended (files.ts). Its copy has such a name too (copies/names.ts). */
 const TEMPORARY_SUFFIX = /\.[0-9a-f]{8}-[0-9a-f-]{27}$/

@@ -5,8 +5,9 @@ import { basename, join } from 'node:path'
 import { isMissingPath, logUnless, processLog, SepiolaError } from '../base/mod.ts'
 import { commandWord, entriesOf, mayBeLockFile, removeContents, removeEmptyFolder, removeFile, surveyFolder } from '../env/node/mod.ts'
 import { hasUserSettings } from './ceph-files.ts'
-import { DAEMON_FOLDER, directoryContents, MARK } from './contents.ts'
+import { directoryContents, MARK } from './contents.ts'
 import { removeWithCopy } from './copies/copy-file.ts'
+import { DAEMON_FOLDER } from './daemon-folder.ts'
 import { makePrivateFolder, replaceFile, syncFolder, writeFileDurably } from './files.ts'
 import {
   assertReplaceable,

@@ -1,21 +1,19 @@
 // Atomic and durable file writes in a data directory. Under POSIX, a file's content is durable after its own fsync, but its name only after
 // an fsync of its folder.
-import { randomUUID } from 'node:crypto'
-import { closeSync, existsSync, mkdirSync, openSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { type ErrorCode, SepiolaError } from '../base/mod.ts'
 import {
   fileError,
   makePrivate,
-  removeFile,
-  renameOverSync,
+  removeEmptyFolder,
   replaceablePath,
   syncFile,
   syncFolderSync,
   syncFolder as syncNames,
-  syncOpenFile,
 } from '../env/node/mod.ts'
 import { hasCopy, writeCopy } from './copies/copy-file.ts'
+import { writeAndRename } from './temporary-file.ts'
 
 const reasons: Partial<Record<ErrorCode, string>> = {
   ENOSPC: 'its file system is full',
@@ -41,34 +39,24 @@ export function linksToSame(path: string, content: Buffer | string): boolean {
 /**
  * Replaces a file atomically. Only its owner can read it. Without `durably` it may be empty after a power failure.
  * The target of a link is never written, because it may belong to the user or to another cluster. The link is replaced instead, unless its
- * target already has this text. If the file has a copy (copies/), the copy is updated.
+ * target already has this text. If the file has a copy (copies/), the copy is updated once the file is durable.
  */
 export function replaceFile(path: string, text: string | Buffer, durably = false): void {
-  if (linksToSame(path, text)) return
-  const temporary = `${path}.${randomUUID()}`
+  const isLinked = linksToSame(path, text)
   try {
-    const fd = openSync(temporary, 'wx', 0o600)
-    try {
-      writeFileSync(fd, text)
-      if (durably) syncOpenFile(fd)
-    } finally {
-      closeSync(fd)
-    }
-    renameOverSync(temporary, path)
+    if (!isLinked) writeAndRename(path, path, () => text, durably)
   } catch (error) {
-    removeFile(temporary)
     // Node's message for a failed write names no file.
     if ((error as NodeJS.ErrnoException).code !== 'ENOSPC') throw error
     throw new SepiolaError('ENOSPC', `cannot write ${path}: its file system is full. Remove other files from it, then try again.`, {
       cause: error,
     })
   }
-  if (hasCopy(path)) writeCopy(path, Buffer.from(text))
+  if (durably) syncFolder(dirname(path))
+  if (!isLinked && hasCopy(path)) writeCopy(path, Buffer.from(text))
 }
-export function writeFileDurably(path: string, text: string | Buffer): void {
-  replaceFile(path, text, true)
-  syncFolder(dirname(path))
-}
+export const writeFileDurably = (path: string, text: string | Buffer): void => replaceFile(path, text, true)
+
 /** Syncs a folder. EACCES is ignored, because a parent of the data directory may belong to another user and be unreadable. */
 export function syncFolder(path: string): void {
   try {
@@ -108,6 +96,12 @@ function makeOne(folder: string, mode: number): boolean {
     if ((error as NodeJS.ErrnoException).code === 'EEXIST') return false // another process created it first
     throw error
   }
-  syncFolder(dirname(folder))
+  try {
+    syncFolder(dirname(folder))
+  } catch (error) {
+    // The next attempt would find the folder, and would take its name for durable.
+    removeEmptyFolder(folder)
+    throw error
+  }
   return true
 }

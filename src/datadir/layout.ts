@@ -294,7 +294,6 @@ export const writeLayout = (dir: string, layout: ClusterLayout): void => writeFi
 /** Commits a new cluster by writing cluster.json. Until then the directory counts as an unfinished creation that may be discarded. */
 export function finishCreation(dir: string, layout: ClusterLayout, durably: boolean): void {
   replaceFile(paths.layout(dir), layoutText(layout), durably)
-  if (durably) syncFolder(dir)
   removeFile(paths.provisioning(dir))
   if (durably) syncFolder(dir)
 }

@@ -1,6 +1,6 @@
 // master-keys.json: a copy of the S3 master keys, for a cluster whose only monitor could take them with it. No other record of a monitor
 // is needed to read the OSDs' data. A monitor on a disk of its own gets no copy, because that would put the keys beside the data.
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fromUtf8, unlessMalformed, utf8, xxh32 } from '../base/mod.ts'
 import { fileError, removeFile, renameOverSync } from '../env/node/mod.ts'
@@ -46,7 +46,12 @@ export function readMasterKeys(dir: string, fsid: string): Keys | undefined {
 /** The damaged file is kept, because it may hold a key that the monitor has lost. */
 function replaceDamaged(path: string, text: string, report: Report): void {
   renameOverSync(path, keptPathOf(path))
-  writeFileDurably(path, text)
+  try {
+    writeFileDurably(path, text)
+  } catch (error) {
+    if (!existsSync(path)) renameOverSync(keptPathOf(path), path)
+    throw error
+  }
   report(`${path} was damaged, and has been repaired from the monitor's keys. The damaged file is ${keptPathOf(path)}`)
 }
 
@@ -57,19 +62,23 @@ function replaceDamaged(path: string, text: string, report: Report): void {
 export function masterKeyCopier(dir: string, { fsid, monHosts }: ClusterLayout, monitor: string, report: Report): (values: Keys) => void {
   let before: Keys = new Map()
   let beforeText: string | undefined
+  /** After a failed sync, the file can read back correctly although the disk lacks it. */
+  let isInDoubt = false
   return (values) => {
     const now: Keys = new Map([...values].filter(([name]) => name.startsWith(PREFIX)))
     const nowText = textOf(fsid, now)
-    if (nowText === beforeText) return
+    if (nowText === beforeText && !isInDoubt) return
     const copied = readMasterKeys(dir, fsid)
     const isWanted = monHosts.length === 1 && !isOnOwnDisk(paths.data(dir, monitor))
     const keys = new Map([...[...(copied ?? [])].filter(([name]) => !before.has(name)), ...(isWanted ? now : [])])
     if (!isWanted) for (const name of now.keys()) keys.delete(name)
-    if (!copied || textOf(fsid, keys) !== textOf(fsid, copied)) {
+    if (!copied || isInDoubt || textOf(fsid, keys) !== textOf(fsid, copied)) {
+      isInDoubt = true
       if (keys.size > 0 && !copied) replaceDamaged(masterKeysPath(dir), textOf(fsid, keys), report)
       else if (keys.size > 0) writeFileDurably(masterKeysPath(dir), textOf(fsid, keys))
       else if (copied) removeFile(masterKeysPath(dir))
     }
+    isInDoubt = false
     before = now
     beforeText = nowText
   }

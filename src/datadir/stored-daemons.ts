@@ -3,7 +3,7 @@ import { statSync } from 'node:fs'
 import { basename } from 'node:path'
 import { SepiolaError } from '../base/mod.ts'
 import { entriesOf, fileError } from '../env/node/mod.ts'
-import { DAEMON_FOLDER } from './contents.ts'
+import { DAEMON_FOLDER } from './daemon-folder.ts'
 import { daemonsOf, readLayout } from './layout.ts'
 import { isOfServer } from './server-folder.ts'
 

@@ -227,6 +227,8 @@ export interface Disk {
   rename(from: string, to: string): Promise<void>
   unlink(path: string): Promise<void>
   removeTree(path: string): Promise<void>
+  /** @internal Does nothing if the folder has entries. */
+  removeEmptyFolder?(path: string): Promise<void>
   syncDirectory(path: string): Promise<void>
   /** Returns the free and total bytes of the file system that holds the path, and a unique id of that file system if it is known. */
   space(path: string): Promise<{ totalBytes: number; freeBytes: number; fileSystem?: string }>

@@ -13,6 +13,7 @@ import { readChecked, settled } from './reads.ts'
 
 /** Nothing can be decrypted without the key file, so it is stored twice. */
 const KEY_FILES = ['sepiola-backup.json', 'sepiola-backup.copy.json'] as const
+const FOLDERS = ['packs', 'index', 'backups', 'copies', 'unfinished']
 /** The names that an otherwise empty target may contain. */
 const HARMLESS = /^(?:locks(?:\/.*)?|sepiola-backup\.json\.tmp)$/
 
@@ -61,20 +62,55 @@ async function readKeyFile(target: Target, name: string) {
   }
 }
 
+interface ValidKeyFile {
+  readonly name: string
+  readonly bytes: Uint8Array
+  readonly file: ReturnType<typeof parseKeyFile>
+}
+
+/**
+ * Chooses between the key files of two repositories, of which a misdirected write has brought one. With the wrong key every file would look
+ * damaged, and a repair would remove them all. The right key opens the catalog or a manifest.
+ * @throws SepiolaError EACCES, EBADMSG.
+ */
+async function ownKeyFile(target: Target, candidates: readonly ValidKeyFile[], unlock: (candidate: ValidKeyFile) => Keys) {
+  let refusal: unknown
+  for (const own of candidates) {
+    try {
+      const keys = unlock(own)
+      if ((await Catalog.read(target, keys)).exists) return { own, keys }
+      for (const { name, size } of await target.list('backups')) {
+        const path = `backups/${name}`
+        if (await readChecked(target, { path, length: size }, (bytes) => keys.open(path, bytes))) return { own, keys }
+      }
+    } catch (error) {
+      if (!hasCode(error, 'EACCES')) throw error
+      refusal = error
+    }
+  }
+  const problem = `${KEY_FILES.join(' and ')} in ${target.location} belong to different repositories, and neither opens a backup`
+  throw refusal ?? new SepiolaError('EBADMSG', `${problem}; move the file that does not belong there away`)
+}
+
 export class Repository {
   readonly env: Env
   readonly target: Target
   readonly keys: Keys
-  /** The problems with a copy of the key file. */
-  readonly keyDamage: readonly string[]
+  /** The problems with a copy of the key file, by its name. */
+  readonly #keyDamage: ReadonlyMap<string, string>
   readonly #keyFile: Uint8Array
 
-  private constructor(env: Env, target: Target, keys: Keys, keyFile: Uint8Array, keyDamage: string[]) {
+  private constructor(env: Env, target: Target, keys: Keys, keyFile: Uint8Array, keyDamage: ReadonlyMap<string, string>) {
     this.env = env
     this.target = target
     this.keys = keys
     this.#keyFile = keyFile
-    this.keyDamage = keyDamage
+    this.#keyDamage = keyDamage
+  }
+
+  /** The problems with a copy of the key file. */
+  get keyDamage(): readonly string[] {
+    return [...this.#keyDamage.values()]
   }
 
   static async exists(target: Target): Promise<boolean> {
@@ -113,26 +149,34 @@ export class Repository {
 
   /** @throws SepiolaError ENOENT, EACCES (wrong passphrase), EBADMSG, EOPNOTSUPP. */
   static async open(env: Env, target: Target, passphrase: string): Promise<Repository> {
-    const problems: string[] = []
-    let found: { bytes: Uint8Array; file: ReturnType<typeof parseKeyFile> } | undefined
+    const problems = new Map<string, string>()
+    const valid: ValidKeyFile[] = []
     let refusal: unknown
     for (const name of KEY_FILES) {
       const first = await readKeyFile(target, name)
       const { bytes, file, error } = first.file ? first : await readKeyFile(target, name)
-      if (file) found ??= { bytes, file }
-      else problems.push(error?.message ?? `${name} is missing`)
+      if (file) valid.push({ name, bytes, file })
+      else problems.set(name, error?.message ?? `${name} is missing`)
       refusal ??= error
     }
-    if (!found) throw refusal ?? new SepiolaError('ENOENT', `no backups found in ${target.location}: it has no ${KEY_FILES[0]}`)
-    return new Repository(env, target, new Keys(env.random, found.file, passphrase, target.location), found.bytes, problems)
+    const [first, second] = valid
+    if (!first) throw refusal ?? new SepiolaError('ENOENT', `no backups found in ${target.location}: it has no ${KEY_FILES[0]}`)
+    const unlock = ({ file }: ValidKeyFile): Keys => new Keys(env.random, file, passphrase, target.location)
+    if (!second || second.file.id === first.file.id) return new Repository(env, target, unlock(first), first.bytes, problems)
+    const { own, keys } = await ownKeyFile(target, valid, unlock)
+    const foreign = own === first ? second : first
+    problems.set(foreign.name, damaged(foreign.name, 'it belongs to another repository').message)
+    return new Repository(env, target, keys, own.bytes, problems)
   }
 
   /** Runs a command that changes the repository. @throws SepiolaError EBUSY. */
   async locked<T>(command: string, action: (lock: RepositoryLock) => Promise<T>): Promise<T> {
     const lock = await lockRepository(this.env, this.target, command)
     try {
-      if (this.keyDamage.length > 0) for (const name of KEY_FILES) await this.target.write(name, this.#keyFile)
-      for (const folder of ['packs', 'index', 'backups', 'copies', 'unfinished'])
+      // The command relies on the files that it finds, such as the packs of a killed backup.
+      await this.target.syncNames?.(FOLDERS)
+      for (const name of this.#keyDamage.keys()) await this.target.write(name, this.#keyFile)
+      for (const folder of FOLDERS)
         for (const { name } of await this.target.list(folder))
           if (/^[0-9a-f-]{20,32}(?:\.tmp){1,2}$/.test(name)) await this.target.remove(`${folder}/${name}`)
       return await action(lock)

@@ -1,6 +1,6 @@
 // A repository in a folder. A file counts as missing or damaged only while the rest of the repository is still readable.
 import { posix } from 'node:path'
-import { logFailure, mapAhead, processLog, SepiolaError } from '../../base/mod.ts'
+import { logFailure, mapAhead, processLog, reportedElsewhere, SepiolaError } from '../../base/mod.ts'
 import { isBadSector } from '../../datadir/bad-sector.ts'
 import type { Disk } from '../../env/mod.ts'
 import { absent, damaged, hasCode } from '../errors.ts'
@@ -12,6 +12,7 @@ export function folderTarget(disk: Disk, root: string, parent = posix.dirname(ro
   const created = new Set<string>()
   /** The first key file that has been read. */
   let witness: string | undefined
+  let lastTurn: Promise<void> = Promise.resolve()
 
   async function read(path: string, range?: { offset: number; length: number }): Promise<Uint8Array> {
     const file = await disk.open(pathOf(path), 'r')
@@ -36,14 +37,36 @@ export function folderTarget(disk: Disk, root: string, parent = posix.dirname(ro
     throw isBad ? damaged(path, error.message) : error
   }
 
+  /**
+   * After a failed sync, a new name stays visible although the disk lacks it, and a later sync may succeed without writing it. A later
+   * command would rely on such a file, so `undo` removes the name again.
+   */
+  async function syncOrUndo(folder: string, undo: () => Promise<void>): Promise<void> {
+    await disk.syncDirectory(folder).catch(async (error: unknown) => {
+      await undo().catch(logFailure(processLog, `cannot remove a new name in ${folder} after a failed sync`, 'ENOENT'))
+      throw error
+    })
+  }
+
+  /** Adds names one at a time, so that a failed sync concerns only the name whose writer sees the failure. */
+  function inTurn(action: () => Promise<void>): Promise<void> {
+    const result = lastTurn.then(action)
+    lastTurn = result.catch(reportedElsewhere)
+    return result
+  }
+
+  async function createIfMissing(folder: string, above: string): Promise<void> {
+    if (await disk.stat(folder)) return
+    await disk.mkdir(folder)
+    await syncOrUndo(above, async () => disk.removeEmptyFolder?.(folder))
+  }
+
   async function createFolder(folder: string): Promise<void> {
     if (created.has(folder)) return
     await checkPresent()
     if (!(await disk.stat(parent))) throw new SepiolaError('ENOENT', `cannot create ${root}: the folder ${parent} does not exist`)
-    const isNew = !(await disk.stat(root))
-    await disk.mkdir(folder)
-    await disk.syncDirectory(root)
-    if (isNew) await disk.syncDirectory(parent)
+    await createIfMissing(root, parent)
+    await createIfMissing(folder, root)
     created.add(folder)
   }
 
@@ -65,7 +88,7 @@ export function folderTarget(disk: Disk, root: string, parent = posix.dirname(ro
     async write(path, data) {
       const folder = posix.dirname(pathOf(path))
       const temporary = `${pathOf(path)}.tmp`
-      await createFolder(folder)
+      await inTurn(() => createFolder(folder))
       const file = await disk.open(temporary, 'create')
       try {
         await file.truncate(0)
@@ -77,8 +100,15 @@ export function folderTarget(disk: Disk, root: string, parent = posix.dirname(ro
       } finally {
         await file.close()
       }
-      await disk.rename(temporary, pathOf(path))
-      await disk.syncDirectory(folder)
+      await inTurn(async () => {
+        const isNew = !(await disk.stat(pathOf(path)))
+        await disk.rename(temporary, pathOf(path))
+        // The earlier content of a replaced file is valid too, so it does no harm if it returns.
+        await syncOrUndo(folder, async () => (isNew ? disk.unlink(pathOf(path)) : undefined))
+      })
+    },
+    async syncNames(folders) {
+      for (const folder of [root, ...folders.map(pathOf)]) if (await disk.stat(folder)) await disk.syncDirectory(folder)
     },
     async remove(path) {
       const wasRemoved = await absent(disk.unlink(pathOf(path)).then(() => true))

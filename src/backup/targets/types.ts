@@ -17,6 +17,8 @@ export interface Target {
   write(path: string, data: Uint8Array): Promise<void>
   /** Removes a file durably. Succeeds if it does not exist. */
   remove(path: string): Promise<void>
+  /** Makes the names in the top level and in these folders durable, if a writer that was killed can leave names that are not. */
+  syncNames?(folders: readonly string[]): Promise<void>
   /** If the target keeps the bytes of removed files, returns a note that tells the user how to free them. */
   whyNotFreed?(): Promise<string | undefined>
 }

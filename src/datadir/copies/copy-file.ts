@@ -1,9 +1,11 @@
-// The checksummed copy of a small file (proto/FORMATS.md, "Copies of small files"). A copy is written after its original and is not synced:
-// a copy that a crash leaves torn or outdated is recognised, and the next start writes it again.
+// The checksummed copy of a small file (proto/FORMATS.md, "Copies of small files"). A copy is written after its original, and is replaced
+// atomically and durably, so a failed write leaves the previous copy. A copy that a crash leaves outdated is written again by the next start.
 import { createHash } from 'node:crypto'
-import { type BigIntStats, closeSync, fstatSync, lstatSync, openSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { type BigIntStats, fstatSync, lstatSync, readFileSync, statSync } from 'node:fs'
+import { dirname } from 'node:path'
 import { isMissingPath, logUnless, processLog } from '../../base/mod.ts'
-import { removeFile } from '../../env/node/mod.ts'
+import { removeFile, syncFolderSync } from '../../env/node/mod.ts'
+import { writeAndRename } from '../temporary-file.ts'
 import { copyPathOf } from './names.ts'
 
 /** Identifies a file and its last write. A file that replaces it, or a copy of it, has another identity. */
@@ -16,8 +18,13 @@ export const stampOf = (stats: BigIntStats): Stamp => ({ identity: identityOf(st
 
 export interface Copy {
   readonly content: Buffer
-  /** The original when it had this content. Undefined if the folder has been copied since, which gives every file a new identity. */
+  /**
+   * The original when it had this content. Undefined if the copy was not written in this place: the folder has been copied since, which
+   * gives every file a new identity, or the disk has returned an earlier copy or the copy of another file.
+   */
   readonly original: Stamp | undefined
+  /** When the copy was written, in nanoseconds. */
+  readonly writtenNs: bigint
 }
 interface Header {
   readonly formatVersion: 1
@@ -27,6 +34,9 @@ interface Header {
 
 const CHECKSUM_LINE_BYTES = 65
 const checksumLine = (bytes: Buffer): string => `${createHash('sha256').update(bytes).digest('hex')}\n`
+
+/** Whether bytes begin as a copy does. An original that does has received a misdirected write. */
+export const looksLikeCopy = (bytes: Buffer): boolean => /^[0-9a-f]{64}\n\{"formatVersion":/.test(bytes.toString('latin1', 0, 128))
 
 export const hasCopy = (path: string): boolean => lstatSync(copyPathOf(path), { throwIfNoEntry: false })?.isFile() === true
 
@@ -40,8 +50,8 @@ export function readCopy(path: string): Copy | undefined {
     const end = body.indexOf('\n')
     const { formatVersion, identity, original } = JSON.parse(body.toString('utf8', 0, end)) as Header
     if (formatVersion !== 1) return undefined
-    const isInPlace = identity === identityOf(statSync(copyPathOf(path), { bigint: true }))
-    return { content: body.subarray(end + 1), original: isInPlace ? original : undefined }
+    const stats = statSync(copyPathOf(path), { bigint: true })
+    return { content: body.subarray(end + 1), original: identity === identityOf(stats) ? original : undefined, writtenNs: stats.mtimeNs }
   } catch (error) {
     // A start reports a denied access, with its remedy.
     return logUnless(error, processLog, `cannot read the copy of ${path}`, isMissingPath, 'EACCES')
@@ -58,16 +68,14 @@ export function removeCopy(path: string): void {
  */
 export function writeCopy(path: string, content: Buffer): Error | undefined {
   try {
-    removeCopy(path)
     const original = stampOf(statSync(path, { bigint: true }))
-    const fd = openSync(copyPathOf(path), 'wx', 0o600)
-    try {
+    const contentOf = (fd: number): Buffer => {
       const header: Header = { formatVersion: 1, identity: identityOf(fstatSync(fd, { bigint: true })), original }
       const body = Buffer.concat([Buffer.from(`${JSON.stringify(header)}\n`), content])
-      writeFileSync(fd, Buffer.concat([Buffer.from(checksumLine(body)), body]))
-    } finally {
-      closeSync(fd)
+      return Buffer.concat([Buffer.from(checksumLine(body)), body])
     }
+    writeAndRename(path, copyPathOf(path), contentOf, true)
+    syncFolderSync(dirname(path))
     return undefined
   } catch (error) {
     return error as Error

@@ -2,10 +2,19 @@
 // difference is not always damage. This file has no I/O.
 import { isUtf8 } from 'node:buffer'
 import { textOf } from '../../base/mod.ts'
-import type { Copy, Stamp } from './copy-file.ts'
+import { type Copy, looksLikeCopy, type Stamp } from './copy-file.ts'
 
 /** Whether a text has the form of its kind of file. */
 export type Form = (text: string) => boolean
+
+/** A file as a reader has found it. */
+export interface Found {
+  readonly bytes: Buffer
+  readonly stamp: Stamp
+  /** The file's ctime, which every write and rename advances, and which no program can set. */
+  readonly changedNs: bigint
+  readonly nowNs: bigint
+}
 
 export type Verdict =
   /** The file counts. It is `doubtful` if damage could also explain the change. */
@@ -23,7 +32,7 @@ function hasControls(text: string): boolean {
 
 export function isWellFormed(bytes: Buffer, form: Form): boolean {
   const text = textOf(bytes)
-  return !hasControls(text) && form(text)
+  return !hasControls(text) && !looksLikeCopy(bytes) && form(text)
 }
 
 function differsInOneBit(a: Buffer, b: Buffer): boolean {
@@ -38,8 +47,17 @@ function keepsMostLines(text: string, before: string): boolean {
   return lines.filter((line) => kept.has(line)).length * 2 > lines.length
 }
 
-/** @param found the file's content, which differs from the copy's. */
-export function judge(found: Buffer, stamp: Stamp, { content, original }: Copy, form: Form): Verdict {
+/** Whether the file was last touched before the copy's content was written, so that the disk has lost the later write or rename. */
+function isFromEarlier({ changedNs, nowNs }: Found, { original, writtenNs }: Copy): boolean {
+  // After the clock has been set back, a new edit looks old too.
+  return original !== undefined && changedNs < BigInt(original.modified) && changedNs < writtenNs && writtenNs <= nowNs
+}
+
+/** Judges a file whose content differs from the copy's. */
+export function judge(file: Found, copy: Copy, form: Form): Verdict {
+  if (isFromEarlier(file, copy)) return { kind: 'damaged', how: 'had returned to an earlier state' }
+  const { bytes: found, stamp } = file
+  const { content, original } = copy
   // Older releases and most editors replace a file. Damage never does.
   const isReplaced = original !== undefined && stamp.identity !== original.identity
   const damaged = (how: string): Verdict => ({ kind: 'damaged', how: isReplaced ? `${how} after a change that its copy may lack` : how })
@@ -48,14 +66,16 @@ export function judge(found: Buffer, stamp: Stamp, { content, original }: Copy, 
   const isPrefix = found.length < content.length && found.equals(content.subarray(0, found.length))
   const isValid = isWellFormed(found, form)
   const endsInLine = (): boolean => found.at(-1) !== 0x0a && content[found.length] !== 0x0a
-  if (isPrefix && (!isValid || endsInLine())) return damaged('was truncated')
+  if (isPrefix && (!isValid || isUnwritten || endsInLine())) return damaged('was truncated')
   if (!isValid) {
     const text = textOf(found)
-    const isEdit = (isReplaced || !isSameSize) && !hasControls(text) && keepsMostLines(text, textOf(content))
+    const isEdit = (isReplaced || !isSameSize) && isWellFormed(found, () => true) && keepsMostLines(text, textOf(content))
     return isEdit ? { kind: 'mistyped' } : damaged('was damaged')
   }
   if (isSameSize && (isUnwritten || (isUtf8(content) && !isUtf8(found)))) return damaged('was damaged')
   if (isSameSize && differsInOneBit(found, content))
     return isReplaced ? { kind: 'changed', isDoubtful: true } : damaged('had one flipped bit')
-  return { kind: 'changed', isDoubtful: !isReplaced && (isSameSize || isPrefix) }
+  const isOlder = original !== undefined && BigInt(stamp.modified) < BigInt(original.modified)
+  const isOverwritten = !isReplaced && (isSameSize || isPrefix || !keepsMostLines(textOf(found), textOf(content)))
+  return { kind: 'changed', isDoubtful: isOlder || isOverwritten }
 }

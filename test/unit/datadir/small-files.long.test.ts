@@ -21,7 +21,7 @@ import { runObjectstore } from '../../../src/cli/objectstore.ts'
 import { copyPathOf, keptPathOf } from '../../../src/datadir/copies/names.ts'
 import { readSmallFile, SMALL_FILES } from '../../../src/datadir/copies/small-files.ts'
 import { hasCluster, paths, readLayout, writeLayout } from '../../../src/datadir/layout.ts'
-import { repairFiles } from '../../../src/datadir/repair-files.ts'
+import { protectFiles, repairFiles } from '../../../src/datadir/repair-files.ts'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
 
 const parent = mkdtempSync(join(tmpdir(), 'sepiola-test-'))
@@ -50,7 +50,8 @@ beforeAll(async () => {
   writeFileSync(paths.cephConf(dir), '[client]\nrbd cache = false\n', { flag: 'a' })
   repair()
   for (const name of filesIn(dir)) {
-    if (!isUncopied(name) && !name.endsWith(copyPathOf(''))) originals.set(join(dir, name), readFileSync(join(dir, name)))
+    if (!isUncopied(name) && !name.endsWith(copyPathOf('')) && !name.endsWith(keptPathOf('')))
+      originals.set(join(dir, name), readFileSync(join(dir, name)))
   }
 })
 afterEach(() => {
@@ -61,7 +62,7 @@ afterAll(() => rmSync(parent, { recursive: true, force: true }))
 
 function repair(folder = dir): string[] {
   const reports: string[] = []
-  repairFiles(folder, (text) => reports.push(text))
+  for (const step of [repairFiles, protectFiles]) step(folder, (text) => reports.push(text))
   return reports
 }
 
@@ -111,7 +112,7 @@ test('a copy that cannot be written is reported at each start, until it has been
   const copy = copyPathOf(paths.keyring(dir))
   rmSync(copy)
   mkdirSync(copy)
-  for (let start = 0; start < 2; start++) expect(repair()).toEqual([expect.stringMatching(/keyring has no copy .*EEXIST/)])
+  for (let start = 0; start < 2; start++) expect(repair()).toEqual([expect.stringMatching(/keyring has no copy .*EISDIR/)])
   rmSync(copy, { recursive: true })
   expect([repair(), statSync(copy).isFile()]).toEqual([[], true])
 })

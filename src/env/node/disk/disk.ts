@@ -8,7 +8,7 @@ import { fileError, guard } from '../errors.ts'
 import { syncFolder } from '../files.ts'
 import { takeLock } from '../lock/lock-file.ts'
 import { thisBoot } from '../processes.ts'
-import { removeTree, renameOver, unlinkFile } from '../removal.ts'
+import { removeEmptyFolder, removeTree, renameOver, unlinkFile } from '../removal.ts'
 import { CachedFile } from './cached-file.ts'
 import { openDirect } from './direct-file.ts'
 import { spaceOf } from './space.ts'
@@ -52,6 +52,7 @@ export const nodeDisk: Disk = {
   rename: (from, to) => guard(`cannot rename ${from}`, renameOver(from, to)),
   unlink: (path) => guard(`cannot remove ${path}`, unlinkFile(path)),
   removeTree: (path) => guard(`cannot remove ${path}`, removeTree(path)),
+  removeEmptyFolder: async (path) => removeEmptyFolder(path),
   syncDirectory: (path) => guard(`cannot sync ${path}`, syncFolder(path)),
   async space(path) {
     const found = await guard(`cannot check the free space of ${path}`, fs.statfs(path))
