@@ -11,6 +11,7 @@ import { ADMIN_CAPS, entityOf } from '../../src/datadir/keys.ts'
 import { type ClusterLayout, daemonsOf, hasCluster, paths, readLayout } from '../../src/datadir/layout.ts'
 import { masterKeysPath, readMasterKeys } from '../../src/datadir/master-keys.ts'
 import { assertReadable } from '../../src/datadir/permissions.ts'
+import { isRefusedOutright, onCopies, rehearse } from '../../src/datadir/rehearsal.ts'
 import { dataDirectoryIn } from '../../src/datadir/server-folder.ts'
 import type { Env } from '../../src/env/mod.ts'
 import type { OSDMap } from '../../src/maps/mod.ts'
@@ -34,27 +35,53 @@ function monitorAt(path: string): { dir: string; name: string; layout: ClusterLa
 export const isMonitorPath = async (env: Env, path: string): Promise<boolean> =>
   (await isMonitorFolder(env, path)) || monitorAt(path) !== undefined
 
-/** @throws SepiolaError EBUSY if the monitor is running, EIO if it cannot be repaired, EINVAL if the store is not its own. */
-export async function fsckMonitor(env: Env, path: string, repair: boolean): Promise<MonitorCheck> {
+/**
+ * @param beforeChanges is called once it is known that a repair can succeed.
+ * @throws SepiolaError EBUSY if the monitor is running, EIO if it cannot be repaired, EINVAL if the store is not its own. Nothing is changed then.
+ */
+export async function fsckMonitor(env: Env, path: string, repair: boolean, beforeChanges: () => void): Promise<MonitorCheck> {
   const found = monitorAt(path)
-  if (!found) return checkWithFacts(env, path, repair, undefined)
+  if (!found) {
+    if (repair) await isSoundInRehearsal(path, undefined)
+    beforeChanges()
+    return checkWithFacts(env, path, repair, undefined)
+  }
   const { dir, name, layout } = found
   const folder = paths.data(dir, name)
-  // The monitor creates its store at its next start.
-  if (existsSync(paths.mkfs(dir, name))) return { problems: [], repaired: false }
-  assertKeysReadable(dir, layout)
-  if (!(await isMonitorFolder(env, folder))) {
-    if (!repair) return { problems: ['the store is missing'], repaired: false }
-    if (isAlive(daemonState(dir, name))) throw new SepiolaError('EBUSY', `${name} is running: stop it before you repair it`)
-    ensureDaemonFolder(dir, name)
+  const withoutOpening = (problems: readonly string[]): MonitorCheck => {
+    beforeChanges()
+    return { problems, repaired: false }
   }
+  // The monitor creates its store at its next start.
+  if (existsSync(paths.mkfs(dir, name))) return withoutOpening([])
+  assertKeysReadable(dir, layout)
+  const isMissing = !(await isMonitorFolder(env, folder))
+  if (isMissing && !repair) return withoutOpening(['the store is missing'])
+  if (isMissing && isAlive(daemonState(dir, name))) throw new SepiolaError('EBUSY', `${name} is running: stop it before you repair it`)
   const masterKeys = readMasterKeys(dir, layout.fsid)
-  const result = await checkWithFacts(env, folder, repair, factsOf(env, dir, layout, name, masterKeys ?? new Map()))
+  const facts = factsOf(env, dir, layout, name, masterKeys ?? new Map())
+  // Opening a store rewrites its files, so a sound store stays closed. The repair of an OSD that has failed then leaves the whole directory as it was.
+  if (repair && (await isSoundInRehearsal(folder, facts))) return withoutOpening([])
+  if (isMissing) ensureDaemonFolder(dir, name)
+  beforeChanges()
+  const result = await checkWithFacts(env, folder, repair, facts)
   if (!result.losses?.some((loss) => loss.includes('config-key'))) return result
   const ofMasterKeys = masterKeys?.size
     ? `restored: the S3 master keys, from ${masterKeysPath(dir)}`
     : `not restored: the S3 master keys, if there were any, because ${masterKeysPath(dir)} is ${masterKeys ? 'absent' : 'damaged'}; objects with SSE-S3 or SSE-KMS need them, and 'sepiola bucket check --check-objects --fix' names those objects`
   return { ...result, losses: [...result.losses, ofMasterKeys] }
+}
+
+/** Repairs a copy of the store. @returns true if there was nothing to repair. @throws what the repair would throw. */
+async function isSoundInRehearsal(folder: string, facts: MonitorFacts | undefined): Promise<boolean> {
+  if (await isRefusedOutright(`${folder}/store.db`)) return false
+  return rehearse('mon', folder, async (env, copy) => {
+    let hasRepairedFile = false
+    const onRepair = (): void => void (hasRepairedFile = true)
+    const kv: Env['kv'] = { open: (path, options) => env.kv.open(path, { ...options, onRepair }) }
+    const { problems } = await checkWithFacts({ kv }, copy, true, facts && { ...facts, onRepaired() {} })
+    return problems.length === 0 && !hasRepairedFile
+  })
 }
 
 /** A key that is only closed to this user must not be replaced as if it were lost. */
@@ -68,6 +95,7 @@ function factsOf(env: Env, dir: string, layout: ClusterLayout, name: string, con
   const keyring = keysIn(dir, layout)
   // No other daemon needs the key of a single monitor.
   if (monHosts.length === 1 && !keyring.has(MON_KEY)) keyring.set(MON_KEY, { key: generateKey(env.random), caps: DAEMON_CAPS.mon })
+  let osds: Promise<OsdFacts> | undefined
   const seed = firstMonMap(layout, env.clock.now())
   return {
     name: name.slice('mon.'.length),
@@ -77,7 +105,7 @@ function factsOf(env: Env, dir: string, layout: ClusterLayout, name: string, con
     keyring,
     config: initialConfigOf(layout),
     configKeys,
-    readOsds: () => readOsds(env, dir, layout),
+    readOsds: () => (osds ??= readOsds(env, dir, layout)),
     onRepaired: (text) => writeDaemonKeyring(dir, name, formatKeyring(new Map([...parseKeyring(text)].filter(([who]) => who === MON_KEY)))),
   }
 }
@@ -110,14 +138,20 @@ async function readOsds(env: Env, dir: string, layout: ClusterLayout): Promise<O
     const name = `osd.${id}`
     const hasStore = layout.store === 'block' && !existsSync(paths.mkfs(dir, name))
     try {
-      if (hasStore) facts.recoveryEpoch = Math.max(facts.recoveryEpoch, await addMaps(env, paths.data(dir, name), layout.fsid, facts.maps))
+      if (hasStore) facts.recoveryEpoch = Math.max(facts.recoveryEpoch, await readMaps(env, paths.data(dir, name), layout.fsid, facts.maps))
       facts.read.push(id)
     } catch (error) {
-      if (!(error instanceof SepiolaError)) throw error
+      if (!(error instanceof SepiolaError) || error.code === 'ENOSPC') throw error
       facts.failures.push(`${name} cannot be read: ${error.message}`)
     }
   }
   return facts
+}
+
+/** Opening an OSD's store would change it, and would erase the evidence from which its own repair counts the losses. */
+async function readMaps(env: Env, folder: string, fsid: string, maps: Map<number, OSDMap>): Promise<number> {
+  if (await isRefusedOutright(`${folder}/db`)) return addMaps(env, folder, fsid, maps)
+  return onCopies(async (copies) => addMaps(copies.env, await copies.ofOsd(folder), fsid, maps))
 }
 
 /** Adds the readable maps of an OSD. @returns the last recovery from one monitor that it has seen. */

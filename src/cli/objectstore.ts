@@ -1,21 +1,9 @@
 // `sepiola objectstore ...`: checks, lists, exports and expands the store of a stopped OSD.
-import { existsSync } from 'node:fs'
-import { basename, join, resolve } from 'node:path'
-import { fsckMonitor, isMonitorPath } from '../../cluster/provision/repair-monitor.ts'
+import { isMonitorPath } from '../../cluster/provision/repair-monitor.ts'
 import { parseSize, SepiolaError } from '../base/mod.ts'
-import { daemonContents, MARK } from '../datadir/contents.ts'
-import { DAEMON_FOLDER } from '../datadir/daemon-folder.ts'
-import { osdFolderOn } from '../datadir/disks.ts'
-import { assertPermitted } from '../datadir/permissions.ts'
-import { checkSmallFiles } from '../datadir/repair-files.ts'
-import { dataDirectoryIn } from '../datadir/server-folder.ts'
-import { daemonsWithStores } from '../datadir/stored-daemons.ts'
-import type { Env } from '../env/mod.ts'
-import { createNodeEnv } from '../env/node/mod.ts'
-import { fsckOsd, hasLoss } from '../osd/mod.ts'
 import { type BlockStore, expandBlockStore, type ObjectKey, openBlockStore } from '../store/mod.ts'
 import { type CliIo, UsageError } from './common/io.ts'
-import { assertNotRootFor } from './common/owner.ts'
+import { jsonText, permittedFolder, reportingRepairs, runFsckCommand } from './fsck.ts'
 
 const objectstoreUsage = `usage: sepiola objectstore fsck DATA-DIR [--repair]
        sepiola objectstore list DATA-DIR [COLLECTION]
@@ -26,24 +14,19 @@ export const objectstoreHelp = `${objectstoreUsage}
 Inspects or expands the store of a stopped OSD. DATA-DIR is the OSD's own directory, or its disk. fsck also accepts a monitor's directory,
 a whole data directory, and the folder of a server.
 
-  fsck        check all metadata and data; the exit code is 1 if any error remains unrepaired
+  fsck        check all metadata and data
   list        list the objects, optionally of one collection (a PG ID, or meta)
   export      print objects as JSON lines, with values in base64
   expand      raise the OSD's capacity to what its file system now offers
-  --repair    let fsck make the store usable again; it keeps every readable record and the damaged files, and lists the losses that it can name
+  --repair    let fsck make the store usable again; it keeps every readable record and the damaged files, and counts and lists the losses
   -o FILE     let export write the data of the object NAME to a file
-  --size SIZE let expand raise the capacity to this size instead, such as 500G`
+  --size SIZE let expand raise the capacity to this size instead, such as 500G
+
+The exit code of fsck is 1 if any error remains, such as an object with damaged data. Otherwise it is 3 if a repair has lost objects or records,
+or may have, and 0 if nothing is lost. With --format json, the field 'lost' has the counts 'objects', 'records' and 'damagedObjects'.
+A repair is first tried on a copy of the metadata in TMPDIR. If it cannot succeed, it leaves the store unchanged.`
 
 type Io = Pick<CliIo, 'out' | 'err' | 'writeFile' | 'format'>
-const INCOMPLETE_LIST =
-  'This list may be incomplete: fsck can name a lost object only while the log of its PG survives and mentions it. Compare your data with a backup.\n'
-/** Damaged files alone do not prove that a record is lost. */
-function afterLoss(errors: readonly Problem[]): string {
-  const isProven = errors.some(({ kind, repaired }) => repaired && !['superblock', 'data', 'log', 'outdated'].includes(kind))
-  const remedy = "If this OSD has the only replica of S3 data, start it and run 'sepiola bucket check --check-objects --fix'."
-  return `${isProven ? 'Records were lost.' : 'Records may have been lost.'} ${remedy}\n`
-}
-const SUCCESS = 'fsck success\n'
 const pageObjects = 256
 
 /** @returns the exit code. @throws UsageError, SepiolaError. */
@@ -64,38 +47,15 @@ export async function runObjectstore(argv: readonly string[], io: Io): Promise<n
   if (output !== undefined && (verb !== 'export' || name === undefined))
     throw new UsageError('-o can be used only when exporting a single object')
   if (verb !== 'expand' && size !== undefined) throw new UsageError('--size can be used only with expand')
-  const daemons = verb === 'fsck' ? daemonsWithStores(dataDirectoryIn(given)) : []
-  if (daemons.length > 0) return fsckAll(dataDirectoryIn(given), daemons, repair, io)
-  const path = osdFolderOn(given)
-  assertNotRootFor(`${path}/keyring`)
-  const isOfDaemon = DAEMON_FOLDER.test(basename(path)) || existsSync(join(path, MARK))
-  if (isOfDaemon) for (const contents of [daemonContents.osd, daemonContents.mon]) assertPermitted(path, contents)
-  const ofFiles = verb === 'fsck' ? checkSmallFiles(path, repair).map((problem) => ({ kind: 'file', ...problem })) : []
-  const env = reportingRepairs((what) => {
-    if (verb === 'fsck') ofFiles.push({ kind: 'file', detail: `${what} was damaged or missing, and nothing is lost`, repaired: true })
-    else io.err(`warning: the store repaired ${what}`)
-  })
-  if (await isMonitorPath(env, path)) {
-    if (verb !== 'fsck')
-      throw new SepiolaError('EINVAL', `${path} is a monitor's directory and contains no objects; only fsck can be used on it`)
-    const { problems, repaired, losses = [] } = await fsckMonitor(env, path, repair)
-    const found = { errors: [...ofFiles, ...problems.map((detail) => ({ kind: 'monitor', detail, repaired }))], losses }
-    return report(found, losses.map((loss) => `${loss}\n`).join(''), io)
-  }
-  if (verb === 'fsck') {
-    const found = await fsckOsd(env, path, repair)
-    const { collections, objects, bytes, omapKeys, blocks } = found
-    const advice = (found.isLossListIncomplete ? INCOMPLETE_LIST : '') + (hasLoss(found.errors) ? afterLoss(found.errors) : '')
-    return report(
-      { ...found, errors: [...ofFiles, ...found.errors] },
-      `${collections} collections, ${objects} objects, ${bytes} bytes, ${omapKeys} omap keys, ${blocks} blocks\n${advice}`,
-      io,
-    )
-  }
+  if (verb === 'fsck') return runFsckCommand(given, repair, io)
+  const path = permittedFolder(given)
+  const env = reportingRepairs((what) => io.err(`warning: the store repaired ${what}`))
+  if (await isMonitorPath(env, path))
+    throw new SepiolaError('EINVAL', `${path} is a monitor's directory and contains no objects; only fsck can be used on it`)
   if (verb === 'expand') {
     const { fromBytes, toBytes } = await expandBlockStore(env, path, size)
     const text = toBytes > fromBytes ? `expanded from ${fromBytes} to ${toBytes} bytes` : `the capacity remains ${fromBytes} bytes`
-    io.out(io.format === 'plain' ? `${text}\n` : json({ from_bytes: fromBytes, to_bytes: toBytes }, io))
+    io.out(io.format === 'plain' ? `${text}\n` : jsonText({ from_bytes: fromBytes, to_bytes: toBytes }, io))
     return 0
   }
   const store = await openBlockStore(env, path)
@@ -108,41 +68,6 @@ export async function runObjectstore(argv: readonly string[], io: Io): Promise<n
     await store.close()
   }
   return 0
-}
-
-/** Opening a store repairs its files if that loses nothing, even without `--repair`. */
-function reportingRepairs(onRepair: (what: string) => void): Env {
-  const env = createNodeEnv()
-  return { ...env, kv: { open: (path, options) => env.kv.open(path, { ...options, onRepair }) } }
-}
-
-/** Checks each store of a data directory. The OSDs come first, because a lost monitor is rebuilt from them. */
-async function fsckAll(dir: string, daemons: readonly string[], repair: boolean, io: Io): Promise<number> {
-  const reports: Record<string, unknown> = {}
-  const [failed, damaged]: [string[], string[]] = [[], []]
-  for (const name of daemons) {
-    const isPlain = io.format === 'plain'
-    if (isPlain) io.out(`${name}:\n`)
-    let isClean = false
-    const collect = (text: string | Uint8Array): void => {
-      isClean = text === SUCCESS
-      if (isPlain) io.out(text)
-      else reports[name] = JSON.parse(String(text))
-    }
-    const own = { ...io, out: collect }
-    const result = await runObjectstore(['fsck', join(resolve(dir), name), ...(repair ? ['--repair'] : [])], own).catch(
-      (error: unknown) => {
-        if (!(error instanceof SepiolaError) || !['ENOENT', 'EIO'].includes(error.code)) throw error
-        return report({ errors: [{ kind: 'store', detail: error.message, repaired: false }] }, '', own)
-      },
-    )
-    if (result !== 0) failed.push(name)
-    else if (!isClean) damaged.push(name)
-  }
-  if (io.format !== 'plain') io.out(json(reports, io))
-  else if (failed.length > 0) io.out(`fsck failed: errors remain in ${failed.join(', ')}\n`)
-  else if (damaged.length > 0) io.out(`fsck repaired ${damaged.join(', ')}\n`)
-  return failed.length > 0 ? 1 : 0
 }
 
 function parse(argv: readonly string[]): { words: string[]; repair: boolean; output: string | undefined; size: number | undefined } {
@@ -161,29 +86,6 @@ function parse(argv: readonly string[]): { words: string[]; repair: boolean; out
     else words.push(word)
   }
   return { words, repair, output, size }
-}
-
-const json = (value: unknown, io: Io): string => `${JSON.stringify(value, undefined, io.format === 'json-pretty' ? 4 : undefined)}\n`
-
-interface Problem {
-  readonly kind: string
-  readonly object?: string
-  readonly detail: string
-  readonly repaired: boolean
-}
-
-/** Prints the result of fsck and returns the exit code. @param contents a summary line for the plain format. */
-function report(found: { readonly errors: readonly Problem[] }, contents: string, io: Io): number {
-  const left = found.errors.filter(({ repaired }) => !repaired).length
-  if (io.format === 'plain') {
-    for (const { kind, object, detail, repaired } of found.errors) {
-      const outcome = !repaired ? '' : kind === 'lost' || kind === 'outdated' ? ' (accepted)' : ' (repaired)'
-      io.out(`${kind}: ${object === undefined ? '' : `${object}: `}${detail}${outcome}\n`)
-    }
-    io.out(contents)
-    io.out(found.errors.length === 0 ? SUCCESS : `fsck found ${found.errors.length} errors, ${found.errors.length - left} repaired\n`)
-  } else io.out(json(found, io))
-  return left > 0 ? 1 : 0
 }
 
 async function* objectsOf(store: BlockStore, cid: string): AsyncGenerator<ObjectKey> {
@@ -221,7 +123,7 @@ async function list(store: BlockStore, collections: readonly string[], io: Io): 
       else io.out(`${cid}\t${oid.namespace}\t${oid.name}\t${entry.snap}\t${entry.error ?? entry.size}\n`)
     }
   }
-  if (io.format !== 'plain') io.out(json(all, io))
+  if (io.format !== 'plain') io.out(jsonText(all, io))
 }
 
 const toError = (error: unknown): SepiolaError => {

@@ -314,6 +314,8 @@ export interface KvOpenOptions {
   readonly salvage?: boolean
   /** After a salvage, receives each key whose value may be outdated, because a newer record of the key may have been lost. */
   readonly onOutdated?: (key: Uint8Array) => void
+  /** After a salvage, receives the number of records that could not be read. It is a lower bound, because a lost block hides its count. */
+  readonly onLostRecords?: (count: number) => void
 }
 export interface KvProvider {
   /**

@@ -16,7 +16,7 @@ export type { OpEvent } from './stats/stopwatch.ts'
 /** @internal */
 export { Catalog, type StoppedOsd } from './offline/catalog.ts'
 /** @internal */
-export { fsckOsd, hasLoss } from './offline/fsck.ts'
+export { fsckOsd, hasLoss, isFatal, type Losses } from './offline/fsck.ts'
 /** @internal */
 export { openCopy } from './offline/open-copy.ts'
 /** @internal */

@@ -154,7 +154,7 @@ test.runIf(atLeast('release'))('a server that has lost its first disk returns fr
   const offline = (line: string) => sepiolaOk(['--dir', at('data'), ...line.split(' ')])
   onTestFinished(async () => void (await sepiola(['down', '--dir', at('data')])))
   await shell('mkdir data && tar -C data -xf keys.tar')
-  await admin(`objectstore fsck ${at('data/mon.a')} --repair`)
+  expect(await attempt(`objectstore fsck ${at('data/mon.a')} --repair`)).toMatchObject({ code: 3, stderr: '' })
   await offline('cluster recover-monitor mon.a --lost-osds 0 --yes-i-really-mean-it')
   await admin('down')
   const again = await serve()

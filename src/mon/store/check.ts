@@ -16,6 +16,8 @@ export interface MonitorCheck {
   readonly repaired: boolean
   /** After a repair: one line for each thing that could not be restored, and a line that names the copy of the old records. */
   readonly losses?: readonly string[]
+  /** Set after a repair that has lost something, or may have: the number of records that are known to be lost. There may be more. */
+  readonly lostRecords?: number
 }
 
 /** What a data directory knows about one of its monitors. */
@@ -61,9 +63,15 @@ export async function checkWithFacts(
   facts: MonitorFacts | undefined,
 ): Promise<MonitorCheck> {
   const problems: string[] = []
+  let lostRecords = 0
   let kv: Kv | undefined
   try {
-    kv = await env.kv.open(storePath(dataDir), { onDamage: (what) => void problems.push(what), acceptDamage: repair, salvage: repair })
+    kv = await env.kv.open(storePath(dataDir), {
+      onDamage: (what) => void problems.push(what),
+      onLostRecords: (count) => void (lostRecords += count),
+      acceptDamage: repair,
+      salvage: repair,
+    })
     const contents = await readRecords(kv)
     const { records } = contents
     assertUsable(records, dataDir, facts)
@@ -76,7 +84,7 @@ export async function checkWithFacts(
     const { version } = pb.MonIdentity.decode(records.get(MON_PREFIX, 'identity') as Uint8Array)
     await kv.batch(await replacementOf(kv, records, contents.isSealed || version >= SEALED_FORMAT), { sync: true })
     facts?.onRepaired(fromUtf8(records.get(MON_PREFIX, 'keyring') as Uint8Array))
-    return { problems: [...new Set(problems)], repaired: true, losses: [...losses, ...kept] }
+    return { problems: [...new Set(problems)], repaired: true, losses: [...losses, ...kept], ...(losses.length > 0 && { lostRecords }) }
   } catch (error) {
     if (repair || !(error instanceof SepiolaError) || error.code !== 'EIO') throw error
     return { problems: [...problems, error.message], repaired: false }

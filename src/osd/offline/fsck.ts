@@ -7,6 +7,7 @@ import {
   describeObject,
   type FsckError,
   type FsckReport,
+  type FsckResult,
   isLostCollection,
   openBlockStore,
   REPAIRED_LOSS,
@@ -22,8 +23,20 @@ import { noteSuspects } from '../disk/suspects.ts'
 /** An OSD that is being examined keeps its blocks where they are. */
 export const WITHOUT_SHRINKING = { log: silentLogger, tunables: { shrinkMinBytes: Number.MAX_SAFE_INTEGER } } as const
 
+/** What a repair could not restore. Objects are those of the store, of which one S3 object, image or file can have several. */
+export interface Losses {
+  /** The objects that are gone, or that have lost their newest version. */
+  readonly objects: number
+  /** The metadata records that are gone, including those of the objects. It is a lower bound. */
+  readonly records: number
+  /** The objects that remain, but cannot be read whole. */
+  readonly damagedObjects: number
+}
+
 export interface OsdFsckReport extends Omit<FsckReport, 'errors'> {
-  /** Set after a repair if objects may be lost that `errors` does not name. */
+  /** Set after a repair that has finished. */
+  readonly lost?: Losses
+  /** Set after a repair if objects may be lost that `errors` does not name, and that `lost` may not count. */
   readonly isLossListIncomplete?: true
   readonly errors: (Omit<FsckError, 'kind'> & { readonly kind: FsckError['kind'] | 'identity' | 'pg' | 'lost' | 'outdated' })[]
 }
@@ -32,6 +45,9 @@ type Errors = OsdFsckReport['errors']
 /** Whether a repair has accepted a loss of records. */
 export const hasLoss = (errors: Errors): boolean =>
   errors.some(({ kind, repaired }) => repaired && kind !== 'superblock' && kind !== 'data')
+
+/** Whether an error keeps the store from opening. */
+export const isFatal = ({ kind, repaired }: Errors[number]): boolean => kind === 'superblock' && !repaired
 
 /** Returns the content of osd.json, or undefined if the file is missing or damaged. */
 async function identityIn({ disk }: Env, dataDir: string): Promise<Record<string, unknown> | undefined> {
@@ -68,15 +84,22 @@ export async function restoreMeta(store: ObjectStore): Promise<void> {
   }
 }
 
+const OBJECT_LOSSES = {
+  record: 'its record is lost',
+  version: 'its newest version is lost, and its older version will not be served',
+} as const
+/** The number of objects that the logs show to have each loss. */
+type NamedLosses = Record<keyof typeof OBJECT_LOSSES, number>
+
 /** Says how an object differs from its newest logged change. @param cids the collections that may hold the object. */
-async function lossOf(store: ObjectStore, cids: readonly string[], logged: LoggedObject): Promise<string | undefined> {
+async function lossOf(store: ObjectStore, cids: readonly string[], logged: LoggedObject): Promise<keyof NamedLosses | undefined> {
   for (const cid of cids) {
     const info = await infoIn(store, cid, logged.oid)
     if (!info) continue
     if (info === 'damaged' || !isSuperseded(info, logged)) return undefined
-    return logged.removed ? undefined : 'its newest version is lost, and its older version will not be served'
+    return logged.removed ? undefined : 'version'
   }
-  return logged.removed ? undefined : 'its record is lost'
+  return logged.removed ? undefined : 'record'
 }
 
 function flawsOf({ stored }: PgRemains): readonly string[] {
@@ -90,7 +113,7 @@ const namesAllObjects = (one: PgRemains): boolean =>
   typeof one.stored !== 'string' && flawsOf(one).length === 0 && one.stored.info.logTail.version === 0
 
 /** @returns whether the logs name every object of every PG that is left. */
-async function checkPgs(store: ObjectStore, errors: Errors): Promise<boolean> {
+async function checkPgs(store: ObjectStore, errors: Errors, named: NamedLosses): Promise<boolean> {
   const remains = await remainsIn(store)
   const nameless = (await store.listCollections()).filter(isLostCollection)
   for (const one of remains) {
@@ -98,8 +121,10 @@ async function checkPgs(store: ObjectStore, errors: Errors): Promise<boolean> {
     const isRecovering = typeof one.stored !== 'string' && one.stored.info.doubt === CopyDoubt.none && one.stored.missing.size > 0
     if (isRecovering || (typeof one.stored !== 'string' && one.stored.info.lastBackfill !== 'max')) continue
     for (const logged of newestChanges([one]).values()) {
-      const detail = await lossOf(store, [one.cid, ...nameless], logged)
-      if (detail !== undefined) errors.push({ kind: 'lost', object: describeObject(one.cid, logged.oid), detail, repaired: true })
+      const loss = await lossOf(store, [one.cid, ...nameless], logged)
+      if (loss === undefined) continue
+      named[loss]++
+      errors.push({ kind: 'lost', object: describeObject(one.cid, logged.oid), detail: OBJECT_LOSSES[loss], repaired: true })
     }
   }
   const unplaced = await unplacedIn(store)
@@ -116,18 +141,27 @@ async function checkPgs(store: ObjectStore, errors: Errors): Promise<boolean> {
   return waiting === 0 && remains.length > 0 && remains.every(namesAllObjects)
 }
 
+/** The store's totals and the PGs' logs are two witnesses of the same missing objects, and either of them can be damaged too. */
+function countLosses({ missingObjects, damagedObjects, unreadableRecords }: FsckResult, named: NamedLosses, errors: Errors): Losses {
+  const objects = Math.max(missingObjects, named.record) + named.version
+  const others = errors.filter(({ kind, repaired }) => repaired && ['record', 'collection', 'identity'].includes(kind)).length
+  return { objects, records: Math.max(objects + others, unreadableRecords), damagedObjects }
+}
+
 /** Checks the directory of a stopped OSD. @throws SepiolaError ENOENT (no store), EBUSY (in use). */
-export async function fsckOsd(env: Env, dataDir: string, repair: boolean): Promise<OsdFsckReport> {
+export async function fsckOsd(env: Env, dataDir: string, repair: boolean, { skipsData = false } = {}): Promise<OsdFsckReport> {
   const identity = await identityIn(env, dataDir)
-  const { report, outdated, damaged } = await runFsck(env, dataDir, { repair, isKnown: identity?.['store'] === 'block' })
-  if (!repair || report.errors.some(({ kind, repaired }) => kind === 'superblock' && !repaired)) return report
+  const result = await runFsck(env, dataDir, { repair, skipsData, isKnown: identity?.['store'] === 'block' })
+  const { report, outdated, damaged } = result
+  if (!repair || report.errors.some(isFatal)) return report
+  const losses = { record: 0, version: 0 }
   const errors: Errors = []
   let namesAll = false
   const store = await openBlockStore(env, dataDir, WITHOUT_SHRINKING)
   try {
     await restoreIdentity(store, identity ?? {}, errors)
     await restoreMeta(store)
-    if (identity) namesAll = await checkPgs(store, errors)
+    if (identity) namesAll = await checkPgs(store, errors, losses)
     if (identity && damaged.length > 0) await noteSuspects(store, damaged)
     const found = errors.find(({ repaired }) => repaired)
     if (found && !(await store.getMeta(REPAIRED_LOSS)))
@@ -143,5 +177,5 @@ export async function fsckOsd(env: Env, dataDir: string, repair: boolean): Promi
   const all = [...report.errors, ...errors]
   // Only the logs name lost objects. A lost frame or range of records can take a log's newest entries, or a whole PG, without a trace.
   const isIncomplete = hasLoss(all) && (!namesAll || all.some(({ kind }) => kind === 'log' || kind === 'orphan'))
-  return { ...report, errors: all, ...(isIncomplete && { isLossListIncomplete: true }) }
+  return { ...report, errors: all, lost: countLosses(result, losses, all), ...(isIncomplete && { isLossListIncomplete: true }) }
 }

@@ -4,12 +4,12 @@ import type { Env } from '../../env/mod.ts'
 import { openBlockStore, REPAIRED_LOSS, runFsck } from '../../store/mod.ts'
 import { keyOf } from '../core/mod.ts'
 import type { StoppedOsd } from './catalog.ts'
-import { restoreMeta, WITHOUT_SHRINKING } from './fsck.ts'
+import { isFatal, restoreMeta, WITHOUT_SHRINKING } from './fsck.ts'
 
 /** Repairs the store, so `path` must not be the OSD's own directory. @throws SepiolaError if not even that opens it. */
 export async function openCopy(env: Env, path: string): Promise<StoppedOsd & { readonly losses: readonly string[] }> {
   const { report, outdated } = await runFsck(env, path, { repair: true, isKnown: true, skipsData: true })
-  const fatal = report.errors.find(({ kind, repaired }) => kind === 'superblock' && !repaired)
+  const fatal = report.errors.find(isFatal)
   if (fatal) throw new SepiolaError('EIO', fatal.detail)
   const store = await openBlockStore(env, path, WITHOUT_SHRINKING)
   await restoreMeta(store)

@@ -70,7 +70,7 @@ test('the objects of S3, RBD, CephFS and a plain pool return to their PGs', asyn
   const before = await objectsOf(dir)
   await loseNames(dir)
   const { code, stdout } = await repair(dir)
-  expect([code, stdout.split('\n').at(-2)]).toEqual([0, 'fsck repaired osd.0'])
+  expect([code, stdout.split('\n').at(-2)]).toEqual([3, 'fsck repaired osd.0, with possible losses in osd.0'])
   expect(stdout).toContain('objects have lost their PGs')
   expect(stdout).toContain('This list may be incomplete')
   await run(dir, async (cluster) => {

@@ -3,11 +3,14 @@ import { execFileSync } from 'node:child_process'
 import fs from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { Cluster } from '../../../cluster/mod.ts'
+import { blocksOfTable, entriesOfBlock } from '../../../src/env/node/leveldb/table.ts'
 import { createNodeEnv } from '../../../src/env/node/mod.ts'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
-import { openBlockStore } from '../../../src/store/mod.ts'
+import { statsKey } from '../../../src/store/block/keys.ts'
+import { mkfsBlockStore, openBlockStore } from '../../../src/store/mod.ts'
+import { contentsOf } from '../../support/folder-contents.ts'
 import { runCommandInside } from '../../support/run-command.ts'
 import { damageSector } from '../../support/sector-damage.ts'
 import { sized } from '../../support/size.ts'
@@ -60,12 +63,16 @@ beforeAll(async () => {
   execFileSync('cp', ['-a', dir, saved])
 })
 
-/** @returns the output of the repair, and the names of the objects that the cluster no longer serves as they were. */
-async function afterRepair(damage: () => unknown): Promise<{ output: string; lost: string[]; outdated: string[] }> {
+function restore(): void {
   fs.rmSync(dir, { recursive: true })
   execFileSync('cp', ['-a', saved, dir])
+}
+
+/** @returns the output of the repair, and the names of the objects that the cluster no longer serves as they were. */
+async function afterRepair(damage: () => unknown): Promise<{ output: string; lost: string[]; outdated: string[] }> {
+  restore()
   await damage()
-  const { stdout: output, stderr } = await runCommandInside(['objectstore', 'fsck', dir, '--repair'])
+  const { code, stdout: output, stderr } = await runCommandInside(['objectstore', 'fsck', dir, '--repair'])
   expect(stderr).toBe('')
   await using cluster = await Cluster.start({ dir, onWarning: () => {} })
   await cluster.waitForClean()
@@ -84,6 +91,7 @@ async function afterRepair(damage: () => unknown): Promise<{ output: string; los
   await Promise.all(names.map(check))
   await Promise.all(names.slice(1, 20).map((name) => io.writeFull(`new ${name}`, Buffer.from(name))))
   await rados.close()
+  if (lost.length + outdated.length > 0) expect(code, `${output}`).toBeOneOf([1, 3])
   return { output: `${output}`, lost, outdated }
 }
 
@@ -122,6 +130,91 @@ test('an object whose record is lost is named, and does not hang', async () => {
   const { output, ...found } = await afterRepair(() => change((key) => key.startsWith('O') && key.includes('object-55\0')))
   expect(found).toEqual({ lost: ['object-55'], outdated: [] })
   expect(output).toMatch(/^lost: \S+\/object-55: its record is lost/m)
+})
+
+async function repairAfter(damage: () => unknown): Promise<Record<string, unknown>> {
+  restore()
+  await damage()
+  const { code, stdout } = await runCommandInside(['objectstore', 'fsck', osd, '--repair', '--format', 'json'])
+  const { lost, isLossListIncomplete = false } = JSON.parse(`${stdout}`)
+  return { code, ...lost, isLossListIncomplete }
+}
+const isObject =
+  (pattern: RegExp): Matcher =>
+  (key) =>
+    key.startsWith('O') && pattern.test(key)
+
+test.for<[string, () => unknown, object]>([
+  ['nothing', () => {}, { code: 0, objects: 0, records: 0, damagedObjects: 0 }],
+  ['a file that has a copy', () => fs.rmSync(join(db, 'CURRENT')), { code: 0, objects: 0, records: 0, damagedObjects: 0 }],
+  [
+    'the records of 20 objects',
+    () => change(isObject(/object-\d*5\0/)),
+    { code: 3, objects: 20, records: 20, isLossListIncomplete: false },
+  ],
+  [
+    'the records of 20 objects, and the totals that count them',
+    () => change((key) => isObject(/object-\d*5\0/)(key) || key === statsKey),
+    { code: 3, objects: 20, records: 21 },
+  ],
+  [
+    'the records of 20 objects, and the logs that name them',
+    () => change((key) => isObject(/object-\d*5\0/)(key) || key.startsWith('P')),
+    { code: 3, objects: 20, isLossListIncomplete: true },
+  ],
+  ['a part of a block map', () => change(startsWith('X')), { code: 1, objects: 0, damagedObjects: 1 }],
+])('a repair after the loss of %s says so in its counts and its exit code', async ([, damage, expected]) => {
+  expect(await repairAfter(damage)).toMatchObject(expected)
+})
+
+test('a repair counts the objects that the salvage of a table has lost', async () => {
+  const { output, lost } = await afterRepair(async () => {
+    const kv = await env.kv.open(db)
+    await kv.compact?.({ gte: Uint8Array.of(0), lt: Uint8Array.of(255) })
+    await kv.close()
+    dropRecovery()
+    const [table] = tables().sort((a, b) => fs.statSync(b).size - fs.statSync(a).size) as [string]
+    const { data } = blocksOfTable(fs.readFileSync(table))
+    const holdsObjects = (block: (typeof data)[number]): boolean =>
+      entriesOfBlock(fs.readFileSync(table), block).every(([key]) => isObject(/object-/)(key.toString('latin1')))
+    for (const { offset } of data.filter(holdsObjects).slice(0, 2)) damageSector(table, offset, 16, 'garbage', new SimRandom(1))
+  })
+  expect(lost.length).toBeGreaterThan(2)
+  expect(output).toContain(`losses: at least ${lost.length} lost objects, at least ${lost.length} lost records\n`)
+  expect(output).toMatch(/fsck repaired osd\.0, with possible losses in osd\.0\n$/)
+})
+
+const loseTable = (): void => {
+  dropRecovery()
+  fs.truncateSync(tables().at(-1) as string, 10)
+}
+
+test('a repair that would salvage the metadata, and then fail, changes nothing', async () => {
+  restore()
+  const other = join(root, 'other')
+  await mkfsBlockStore(env, other, { sizeBytes: 64 << 20, logBytes: 256 << 10 })
+  fs.copyFileSync(join(other, 'block'), join(osd, 'block'))
+  dropRecovery()
+  fs.rmSync(join(db, 'CURRENT'))
+  const before = contentsOf(dir)
+  const { code, stdout } = await runCommandInside(['objectstore', 'fsck', dir, '--repair'])
+  expect([code, `${stdout}`]).toEqual([1, expect.stringContaining(`${osd}/block and ${db} belong to different stores`)])
+  expect(contentsOf(dir)).toEqual(before)
+})
+
+test('a repair that lacks space for its rehearsal or for the new metadata changes nothing', async () => {
+  restore()
+  loseTable()
+  const before = contentsOf(dir)
+  const repair = async (): Promise<unknown[]> => {
+    const { code, stderr } = await runCommandInside(['objectstore', 'fsck', dir, '--repair'])
+    return [code, stderr, contentsOf(dir)]
+  }
+  const space = vi.spyOn(env.disk, 'space')
+  space.mockImplementation(async (path) => ({ totalBytes: 1 << 30, freeBytes: path.startsWith(dir) ? 100 : 1 << 30 }))
+  expect(await repair().finally(() => space.mockRestore())).toEqual([1, expect.stringContaining('its disk has 100 free'), before])
+  vi.stubEnv('TMPDIR', join(root, 'absent'))
+  expect(await repair().finally(() => vi.unstubAllEnvs())).toEqual([1, expect.stringContaining('set TMPDIR'), before])
 })
 
 test('deleting the objects that have lost a part of their block maps leaves a sound store', async () => {

@@ -72,6 +72,12 @@ export interface FsckResult {
   readonly outdated: readonly { readonly name: string; readonly oid: ObjectKey }[]
   /** The objects with damaged data. The list has the same limit as the errors. */
   readonly damaged: readonly ObjectKey[]
+  /** The number of objects with an error that remains. It has no limit. */
+  readonly damagedObjects: number
+  /** By how many objects the records fall short of the stored totals. */
+  readonly missingObjects: number
+  /** The least number of records that the salvage of the KV store could not read. */
+  readonly unreadableRecords: number
 }
 
 export async function runFsck(env: RepairEnv, path: string, options: FsckOptions): Promise<FsckResult> {
@@ -88,13 +94,14 @@ export async function runFsck(env: RepairEnv, path: string, options: FsckOptions
       const result = await fsck.run(env.disk).finally(() => opened.close())
       if (!result) continue
       if (restored?.isLossPending) await (await env.kv.open(`${path}/${files.kv}`, { onDamage, acceptDamage: true })).close()
-      return result
+      return { ...result, unreadableRecords: restored?.lostRecords ?? 0 }
     }
   } catch (error) {
     const isOfStore = error instanceof SepiolaError && (['EIO', 'EINVAL'].includes(error.code) || (isKnown && error.code === 'ENOENT'))
     if (!isOfStore) throw error
     errors.push({ kind: 'superblock', detail: error.message, repaired: false })
-    return { report: { errors, collections: 0, objects: 0, bytes: 0, blocks: 0, omapKeys: 0, logFrames: 0 }, outdated: [], damaged: [] }
+    const report = { errors, collections: 0, objects: 0, bytes: 0, blocks: 0, omapKeys: 0, logFrames: 0 }
+    return { report, outdated: [], damaged: [], damagedObjects: 0, missingObjects: 0, unreadableRecords: 0 }
   }
 }
 
@@ -127,6 +134,9 @@ class Fsck {
   #maxId = 0
   #orphans: BinaryKey[] = []
   readonly #damaged: ObjectKey[] = []
+  /** The names of the objects with an error that remains. */
+  readonly #flawed = new Set<string>()
+  #missingObjects = 0
 
   /** @param errors receives the errors. */
   constructor(files: StoreFiles, options: FsckOptions, errors: FsckError[], outdated: ReadonlySet<BinaryKey>) {
@@ -142,6 +152,7 @@ class Fsck {
   }
 
   #error(kind: FsckKind, detail: string, object?: string, repaired = false): void {
+    if (object !== undefined && !repaired) this.#flawed.add(object)
     // The totals come last, and their repair must not go unreported.
     if (this.#errors.length >= maxErrors && kind !== 'totals') return
     this.#errors.push({ kind, ...(object === undefined ? {} : { object }), detail, repaired })
@@ -149,7 +160,7 @@ class Fsck {
   }
 
   /** @returns undefined if the repair has removed objects, after which the check must start again. */
-  async run(disk: Disk): Promise<FsckResult | undefined> {
+  async run(disk: Disk): Promise<Omit<FsckResult, 'unreadableRecords'> | undefined> {
     await this.#superblocks()
     await this.#readLog(disk)
     const lasting = this.#errors.length
@@ -173,6 +184,8 @@ class Fsck {
     return {
       report,
       damaged: this.#damaged,
+      damagedObjects: this.#flawed.size,
+      missingObjects: this.#missingObjects,
       outdated: outdated.flatMap(({ key, name }) => [parseOnodeKey(key) ?? []].flat().map(({ oid }) => ({ name, oid }))),
     }
   }
@@ -429,6 +442,7 @@ class Fsck {
       this.#error('record', (error as Error).message, undefined, this.#repair)
     }
     const found = { objects: this.#objects, blocks: this.#blocks }
+    this.#missingObjects = Math.max(0, (recorded?.objects ?? 0) - found.objects)
     if (recorded && (recorded.objects !== found.objects || recorded.blocks !== found.blocks)) {
       const detail = `the totals record ${recorded.objects} objects and ${recorded.blocks} blocks, but ${found.objects} objects and ${found.blocks} blocks were found`
       this.#error('totals', detail, undefined, this.#repair)

@@ -40,6 +40,8 @@ export interface Restoration {
   readonly outdated: ReadonlySet<BinaryKey>
   /** The KV store still reports its loss, so that a repair that is interrupted learns of it again. */
   readonly isLossPending: boolean
+  /** The least number of records that the salvage of the KV store could not read. */
+  readonly lostRecords: number
 }
 
 const opened = (key: BinaryKey, sealed: Uint8Array | undefined): Uint8Array | undefined =>
@@ -245,13 +247,15 @@ export async function restoreStore(env: RepairEnv, path: string, isKnown: boolea
   const restorer = new Restorer(env, path)
   const { errors, outdated } = restorer
   let isLossPending = false
-  if (!isKnown && !(await superblockAt(disk, `${path}/${files.block}`))) return { errors, outdated, isLossPending }
+  let lostRecords = 0
+  if (!isKnown && !(await superblockAt(disk, `${path}/${files.block}`))) return { errors, outdated, isLossPending, lostRecords }
   const lock = await disk.lock(`${path}/${files.lock}`)
   try {
     const superblock = await superblockAt(disk, `${path}/${files.block}`)
     const kv = await env.kv.open(`${path}/${files.kv}`, {
       salvage: true,
       onOutdated: (key) => void outdated.add(fromKeyBytes(key)),
+      onLostRecords: (count) => void (lostRecords += count),
       onDamage(what) {
         isLossPending = true
         restorer.note('log', what)
@@ -261,5 +265,5 @@ export async function restoreStore(env: RepairEnv, path: string, isKnown: boolea
   } finally {
     await lock.release()
   }
-  return { errors, outdated, isLossPending }
+  return { errors, outdated, isLossPending, lostRecords }
 }

@@ -21,6 +21,7 @@ import { fromUtf8 } from '../../../../src/base/mod.ts'
 import { FileSystem } from '../../../../src/cephfs/mod.ts'
 import { keptPathOf } from '../../../../src/datadir/copies/names.ts'
 import { createNodeEnv } from '../../../../src/env/node/mod.ts'
+import { contentsOf } from '../../../support/folder-contents.ts'
 import { runCommandInside } from '../../../support/run-command.ts'
 
 const parent = mkdtempSync(join(tmpdir(), 'sepiola-test-'))
@@ -76,10 +77,10 @@ async function expectAllData(): Promise<void> {
   expect(await files.readFile('/file', 'utf8')).toBe('file')
 }
 /** @returns what the repair has printed. */
-async function repair(): Promise<string> {
+async function repair(expectedCode = 3): Promise<string> {
   expect((await fsck()).code).toBe(1)
   const { code, stdout, stderr } = await fsck('--repair')
-  expect(code, stderr).toBe(0)
+  expect(code, stderr).toBe(expectedCode)
   expect(await fsck()).toMatchObject({ code: 0, stdout: 'fsck success\n' })
   return stdout
 }
@@ -123,7 +124,7 @@ test.each([1, 2, 3])('a store that has lost a third of its records keeps the oth
 
 test('the loss of one service is not blamed on the others, which keep everything', async () => {
   await eraseRecords((key) => key.startsWith('#osdmap'))
-  expect(await repair()).not.toContain('lost')
+  expect(await repair(0)).not.toContain('lost')
   await using _cluster = await start()
   expect([await cli('config-key get k3'), await cli('auth ls')]).toEqual([
     expect.stringMatching(/^3/),
@@ -134,8 +135,21 @@ test('the loss of one service is not blamed on the others, which keep everything
 test('a repair refuses to create an empty cluster while the OSD cannot be read', async () => {
   remove(monitor)
   truncateSync(join(dir, 'osd.0', 'block'))
+  const before = contentsOf(dir)
   expect((await fsck('--repair')).stderr).toMatch(/neither the monitor nor an OSD has an OSD map; osd\.0 cannot be read/)
+  expect([existsSync(monitor), contentsOf(dir)]).toEqual([false, before])
   await expect(start()).rejects.toThrow('objectstore fsck')
+})
+
+test('a repair that would salvage the store, and then fail, changes nothing', async () => {
+  remove(join(store, 'recovery'))
+  for (const name of fs.readdirSync(store)) if (/\.(ldb|log)$/.test(name)) truncateSync(join(store, name), 10)
+  remove(join(dir, 'osd.0', 'db', 'recovery'))
+  remove(join(dir, 'osd.0', 'db', 'CURRENT'))
+  const before = contentsOf(dir)
+  const { code, stderr } = await fsck('--repair')
+  expect([code, stderr]).toEqual([1, expect.stringContaining(`cannot repair the monitor in ${monitor}:`)])
+  expect(contentsOf(dir)).toEqual(before)
 })
 
 test.each(['keyring', 'master-keys.json', 'rgw.a/keyring'])('a repair does not take a closed %s for a lost key', async (name) => {
@@ -161,7 +175,7 @@ test('master keys that return after a rebuild are restored by another repair', a
   expect(await repair()).toContain('not restored: the S3 master keys')
   await (await start()).stop()
   cpSync(join(whole, 'master-keys.json'), copy)
-  expect(await repair()).toMatch(/it lacks 'rgw\/keys\//)
+  expect(await repair(0)).toMatch(/it lacks 'rgw\/keys\//)
   await expectAllData()
 })
 
@@ -226,7 +240,7 @@ test('an OSD that could not be read sends its maps before the rebuilt monitor ch
 test('a lost monitor among others is not rebuilt from the OSDs, but copies their store', async () => {
   await (await start({ mons: 3 })).stop()
   remove(monitor)
-  expect(await repair()).not.toContain('lost')
+  expect(await repair(0)).not.toContain('lost')
   await using cluster = await start()
   await expect.poll(async () => (await cluster.status()).quorum_names, { timeout: 60_000 }).toEqual(['a', 'b', 'c'])
   expect(await cli('auth ls')).toContain('client.app')

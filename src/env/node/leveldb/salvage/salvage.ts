@@ -1,7 +1,8 @@
 // Salvages a store that does not open: moves its files to a folder beside it, and writes their readable records to a new store.
 //
 // A marker in the store's folder names the current step, so an interrupted salvage resumes, and nothing else opens the store meanwhile.
-// The last marker holds the report until the loss is accepted: the keys that may be outdated in hexadecimal, and then the description.
+// The last marker holds the report until the loss is accepted: the keys that may be outdated in hexadecimal, the number of lost
+// records after a minus sign, and then the description.
 import { appendFileSync, createReadStream, mkdirSync, writeFileSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
 import { createInterface } from 'node:readline'
@@ -99,6 +100,7 @@ async function rebuild(path: string, originals: string): Promise<void> {
   const losses = [...survey.losses.slice(0, LOSSES_NAMED), ...(more > 0 ? [`${more} more files are damaged`] : [])]
   if (counts.outdated > 0) losses.push(`${counts.outdated} records may be outdated`)
   const text = `the database was rebuilt from ${counts.kept} readable records: ${losses.join('; ') || 'the files that are left show no damage, but cannot prove that they are complete'}`
+  appendFileSync(marker, `-${survey.lostRecords}\n`)
   appendFileSync(marker, JSON.stringify(`${text}; the damaged files are in ${originals}`))
   for (const name of [REBUILDING, ...logNumbers(path).map(logName)]) await syncFile(`${path}/${name}`)
   await syncFolder(path)
@@ -126,9 +128,10 @@ async function salvage(path: string): Promise<void> {
   await advance(REBUILDING, REPORT)
 }
 
-async function report(path: string, { onDamage, onOutdated }: KvOpenOptions): Promise<void> {
+async function report(path: string, { onDamage, onOutdated, onLostRecords }: KvOpenOptions): Promise<void> {
   for await (const line of createInterface({ input: createReadStream(`${path}/${REPORT}`) })) {
     if (/^[0-9a-f]+$/.test(line)) onOutdated?.(Buffer.from(line, 'hex'))
+    else if (/^-\d+$/.test(line)) onLostRecords?.(Number(line.slice(1)))
     else if (line.startsWith('"') && line.endsWith('"')) onDamage?.(JSON.parse(line))
   }
 }

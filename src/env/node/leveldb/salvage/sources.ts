@@ -41,6 +41,8 @@ export interface TableSurvey {
   readonly oldestSequence: number
   readonly newestSequence: number
   readonly lost: readonly LostRange[]
+  /** A lower bound: each lost block held a record, and each lost range held a block. */
+  readonly lostRecords: number
 }
 
 const userKey = (key: Buffer): Buffer => key.subarray(0, -TAG_BYTES)
@@ -57,13 +59,20 @@ interface ReadableTable {
   readonly blocks: readonly BlockHandle[]
   /** The end of the last data block, if the index says so. */
   readonly end?: number
+  /** The number of data blocks, if the index says so. */
+  readonly blockCount?: number
 }
 
 function readable(bytes: Buffer): ReadableTable {
   try {
     const { data } = blocksOfTable(bytes)
     const last = data.at(-1)
-    return { bytes, blocks: data.filter((block) => isBlockIntact(bytes, block)), end: last ? last.offset + last.size + TRAILER_BYTES : 0 }
+    return {
+      bytes,
+      blocks: data.filter((block) => isBlockIntact(bytes, block)),
+      blockCount: data.length,
+      end: last ? last.offset + last.size + TRAILER_BYTES : 0,
+    }
   } catch (error) {
     if (!(error instanceof RangeError)) throw error
     return { bytes, blocks: findDataBlocks(bytes) }
@@ -105,7 +114,8 @@ export function surveyTable(folder: StoreFolder, number: number, info: TableInfo
   }
   const hasLastKey = end === table?.end || (info !== undefined && last?.equals(info.largest))
   if (!hasLastKey) lost.push({ from: ownKey(last ?? info?.smallest), to: ownKey(info?.largest) })
-  return { number, level: info?.level, isMissing: !table, first, lost, ...found }
+  const lostRecords = table?.blockCount === undefined ? lost.length : table.blockCount - table.blocks.length
+  return { number, level: info?.level, isMissing: !table, first, lost, lostRecords, ...found }
 }
 
 export function tableSource(folder: StoreFolder, table: TableSurvey, info: TableInfo | undefined): Source | undefined {

@@ -19,6 +19,8 @@ export interface Survey {
   readonly damaged: readonly TableSurvey[]
   /** One sentence fragment for each loss. */
   readonly losses: readonly string[]
+  /** The least number of records that the damaged tables and the gaps in the logs held. */
+  readonly lostRecords: number
 }
 
 const NOTHING = Buffer.alloc(0)
@@ -45,7 +47,7 @@ function recordsOf(folder: StoreFolder, log: number): { records: LogRecord[]; le
   return { records, length: Math.max(live.length, kept.length) }
 }
 
-function surveyLogs(folder: StoreFolder, logs: readonly number[], losses: string[]): Source[] {
+function surveyLogs(folder: StoreFolder, logs: readonly number[], losses: string[]): { sources: Source[]; lostRecords: number } {
   const batches: (LoggedBatch & { readonly log: number; readonly end: number })[] = []
   let headMissing = false
   let unreadBytes = 0
@@ -64,8 +66,18 @@ function surveyLogs(folder: StoreFolder, logs: readonly number[], losses: string
   // The batches after a gap that a power loss has left were never durable.
   const cut = verdict.kind === 'cut' ? next : undefined
   const isKept = (log: number, end: number): boolean => !cut || log < cut.log || (log === cut.log && end < cut.end)
-  return logs.map((log) => logSource(() => recordsOf(folder, log).records.flatMap(({ bytes, end }) => (isKept(log, end) ? [bytes] : []))))
+  const sources = logs.map((log) =>
+    logSource(() => recordsOf(folder, log).records.flatMap(({ bytes, end }) => (isKept(log, end) ? [bytes] : []))),
+  )
+  return { sources, lostRecords: verdict.kind === 'damaged' ? countGaps(batches) : 0 }
 }
+
+/** Each gap in the sequence numbers held a batch. Its length proves no more, because a batch's first operation is not a record. */
+const countGaps = (batches: readonly LoggedBatch[]): number =>
+  batches.filter(
+    ({ sequence }, i) => i > 0 && sequence > (batches[i - 1] as LoggedBatch).sequence + (batches[i - 1] as LoggedBatch).operations,
+  ).length
+const lostIn = (tables: readonly TableSurvey[]): number => tables.reduce((sum, { lostRecords }) => sum + lostRecords, 0)
 
 function describe({ number, isMissing, records, lost }: TableSurvey): string {
   if (isMissing) return `the table ${tableName(number)} is missing`
@@ -89,7 +101,8 @@ function surveyArchive(folder: StoreFolder): Survey | undefined {
   ]
   const logs = folder.liveNumbers(logName).filter((log) => log >= version.log && log < mixture.newer)
   const sources = tables.flatMap((table) => tableSource(folder, table, version.tables.get(table.number)) ?? [])
-  return { current: [...sources, ...surveyLogs(folder, logs, losses)], spare: [], damaged, losses }
+  const ofLogs = surveyLogs(folder, logs, losses)
+  return { current: [...sources, ...ofLogs.sources], spare: [], damaged, losses, lostRecords: lostIn(damaged) + ofLogs.lostRecords }
 }
 
 export function surveyStore(folder: StoreFolder): Survey {
@@ -116,8 +129,10 @@ export function surveyStore(folder: StoreFolder): Survey {
   const logs = allLogs.filter((log) => log >= firstLog)
   if (logs.length === 0 || (version && logs[0] !== firstLog && unlisted.length === 0))
     losses.push('a log is missing, so the newest changes may be lost')
-  const current = [...sources(tables), ...surveyLogs(folder, logs, losses)]
-  if (damaged.length === 0) return { current, spare: [], damaged, losses }
+  const ofLogs = surveyLogs(folder, logs, losses)
+  const current = [...sources(tables), ...ofLogs.sources]
+  const lostRecords = lostIn(damaged) + ofLogs.lostRecords
+  if (damaged.length === 0) return { current, spare: [], damaged, losses, lostRecords }
 
   const used = new Set(tables.map(({ number }) => number))
   const spareTables = union(live, kept).filter((number) => !used.has(number))
@@ -126,5 +141,5 @@ export function surveyStore(folder: StoreFolder): Survey {
     ...sources(spareTables.map(survey)),
     ...spareLogs.map((log) => logSource(() => recordsOf(folder, log).records.map(({ bytes }) => bytes))),
   ]
-  return { current, spare, damaged, losses }
+  return { current, spare, damaged, losses, lostRecords }
 }
