@@ -343,6 +343,7 @@ function faultyDisk(env: Env, faults: () => DiskFaults): { disk: Disk; kv: Env['
     approximateSize: (range) => before(path, () => kv.approximateSize(range)),
     compact: (range) => before(path, async () => kv.compact?.(range)),
     verify: () => kv.verify?.(),
+    voucherKey: kv.voucherKey,
     isDetached: async () => (await kv.isDetached?.()) ?? false,
     close: () => kv.close(),
   })

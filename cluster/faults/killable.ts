@@ -115,6 +115,7 @@ export function killable(env: Env): {
     return {
       get: (key) => kv.get(key),
       verify: () => kv.verify?.(),
+      voucherKey: kv.voucherKey,
       isDetached: () => whileAlive(async () => (await kv.isDetached?.()) ?? false),
       getMany: (keys) => whileAlive(() => kv.getMany(keys)),
       batch: (ops, options) => whileAlive(() => kv.batch(ops, options)),

@@ -6804,6 +6804,7 @@ export namespace sepiola {
     nextId: number
     objects: number
     blocks: number
+    summarySum?: number | null
     constructor(properties?: StoreStats.$Properties)
     static encode(message: StoreStats.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -6814,6 +6815,7 @@ export namespace sepiola {
       nextId?: number | null
       objects?: number | null
       blocks?: number | null
+      summarySum?: number | null
     }
   }
   class StoreCheckpoint {

@@ -14723,6 +14723,7 @@ class StoreStats {
     this.nextId = 0
     this.objects = 0
     this.blocks = 0
+    this.summarySum = null
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeStoreStats, m) }
@@ -14736,6 +14737,8 @@ function writeStoreStats(m, b, p) {
   if (v != null && v !== 0) { b[p++] = 16; p = w.writeU64(b, p, v) }
   v = m.blocks
   if (v != null && v !== 0) { b[p++] = 24; p = w.writeU64(b, p, v) }
+  v = m.summarySum
+  if (v != null) { b[p++] = 45; p = w.writeFixed32(b, p, v) }
   return p
 }
 function readStoreStats(b, p, to) {
@@ -14748,6 +14751,7 @@ function readStoreStats(b, p, to) {
       case 8: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.nextId = v; continue
       case 16: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.objects = v; continue
       case 24: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.blocks = v; continue
+      case 45: v = w.readFixed32(b, p); p += 4; m.summarySum = v; continue
     }
     p = w.skip(b, p, to, t)
   }

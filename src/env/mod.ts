@@ -5,6 +5,6 @@ export { isRecoveryFile, KV_FILE, RECOVERY_FOLDER } from './kv/files.ts'
 /** @internal */
 export { MixedFiles } from './kv/mixed-files.ts'
 /** @internal */
-export { needsRepair } from './kv/needs-repair.ts'
+export { NeedsRepair, needsRepair } from './kv/needs-repair.ts'
 export { LocalNetwork } from './local/network.ts'
 export type * from './types.ts'

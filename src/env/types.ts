@@ -289,9 +289,13 @@ export interface Kv {
   verify?(): void
   /** Whether the store's files have been removed or replaced since it was opened, beyond what it can repair. */
   isDetached?(): Promise<boolean>
+  /** @internal The key of the voucher (kv/voucher.ts). A store that does not verify its files has none. */
+  readonly voucherKey?: Uint8Array | undefined
   close(): Promise<void>
 }
 export interface KvOpenOptions {
+  /** @internal Whether the caller's writes leave the voucher in place. */
+  readonly isOwner?: boolean
   /** Receives a noun phrase for each damaged file that is repaired without any loss while the store opens. */
   readonly onRepair?: ((what: string) => void) | undefined
   /** Called when the open store finds damage in its files. Every later call fails with this error. Opening the store again repairs it. */

@@ -7,6 +7,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { ClassicLevel } from 'classic-level'
 import { logFailure, processLog, reportedElsewhere, SepiolaError } from '../../base/mod.ts'
 import { KV_FILE } from '../kv/files.ts'
+import { guardVoucher, VOUCHER_KEY } from '../kv/voucher.ts'
 import { type LogEngine, OrderedWrites } from '../kv/writes.ts'
 import type { Kv, KvOp, KvOpenOptions, KvProvider, KvRange } from '../types.ts'
 import { loadClassicLevel } from './classic-level.ts'
@@ -200,11 +201,16 @@ async function inspect(path: string, what: string, { onRepair }: KvOpenOptions):
   }
 }
 
-async function openDb(path: string, what: string, options: KvOpenOptions): Promise<[Db, Inspection]> {
+async function openDb(path: string, what: string, options: KvOpenOptions): Promise<[Db, Inspection, hasVoucher: boolean]> {
   const { onDamage, acceptDamage = false } = options
   // RocksDB, which Ceph uses, names its other files as LevelDB does.
   if (existsSync(`${path}/IDENTITY`)) throw new SepiolaError('EINVAL', `${what}: it is a RocksDB database, which Sepiola did not create`)
-  const found = await inspect(path, what, options)
+  let hasRepaired = false
+  const onRepair = (repaired: string): void => {
+    hasRepaired = true
+    options.onRepair?.(repaired)
+  }
+  const found = await inspect(path, what, { ...options, onRepair })
   const damage = await guard(what, knownDamage(path, found.lost))
   if (damage !== undefined) {
     if (!onDamage) throw new SepiolaError('EIO', `${what}: ${damage}`, { retriable: false })
@@ -214,11 +220,15 @@ async function openDb(path: string, what: string, options: KvOpenOptions): Promi
   const db: Db = new ClassicLevel(path, { keyEncoding: 'view', valueEncoding: 'view', writeBufferSize: 4 << 20, cacheSize: 8 << 20 })
   await new StoreFolder(path).yieldingSpace(() => guard(what, db.open()))
   try {
+    // Only a current recovery point shows that no other program has opened the store, and that no compaction has read a damaged table.
+    const isVerified = found.point !== undefined && !hasRepaired && damage === undefined
+    const hadVoucher = db.getSync(VOUCHER_KEY) !== undefined
+    if (hadVoucher && !isVerified) await db.del(VOUCHER_KEY, { sync: true })
     makeStorePrivate(path)
     if (damage !== undefined && acceptDamage) await unlinkFile(damageFile(path))
     await nodeDisk.syncDirectory(path)
     await nodeDisk.syncDirectory(dirname(path))
-    return [db, found]
+    return [db, found, hadVoucher && isVerified]
   } catch (cause) {
     await db.close().catch(logFailure(processLog, `cannot close ${path}`))
     throw kvError(what, cause)
@@ -232,11 +242,12 @@ export const nodeKv: KvProvider = {
     const release = await guard(what, reserveStore(path))
     if (!release) throw new SepiolaError('EBUSY', `${what}: it is already open in this or another process`, { retriable: false })
     try {
-      const [db, found] = await openOrSalvage(path, what, options, (given) => openDb(path, what, given))
-      return await wrap(db, path, found, options, release).catch(async (cause) => {
+      const [db, found, hasVoucher] = await openOrSalvage(path, what, options, (given) => openDb(path, what, given))
+      const kv = await wrap(db, path, found, options, release).catch(async (cause) => {
         await db.close().catch(logFailure(processLog, `cannot close ${path}`))
         throw kvError(what, cause)
       })
+      return guardVoucher(kv, hasVoucher, options)
     } catch (error) {
       release()
       throw error

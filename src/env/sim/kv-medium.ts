@@ -70,6 +70,8 @@ export class KvMedium {
   open = false
   /** Set when a power loss has destroyed durable data. */
   damage: string | undefined
+  /** Whether all contents came through the store's own writes. If not, it loses its voucher when it is opened. */
+  isVerifiable = false
 
   constructor(tables = new SortedMap(), current = new SortedMap()) {
     this.#tables = tables
@@ -151,6 +153,7 @@ export class KvMedium {
     copy.#logs = this.#logs.map((log) => log.copy())
     copy.#sequence = this.#sequence
     copy.damage = this.damage
+    copy.isVerifiable = this.isVerifiable
     return copy
   }
 }

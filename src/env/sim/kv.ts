@@ -1,5 +1,6 @@
 // The simulated Kv of one process: a LevelDB-like engine (kv-medium.ts) below the production write ordering (kv/writes.ts).
 import { reportedElsewhere, SepiolaError } from '../../base/mod.ts'
+import { guardVoucher, VOUCHER_KEY } from '../kv/voucher.ts'
 import { type LogEngine, OrderedWrites, uncoveredIn } from '../kv/writes.ts'
 import type { Kv, KvOp, KvProvider, KvRange } from '../types.ts'
 import type { StorageDriver, StorageOp } from './disk.ts'
@@ -20,7 +21,8 @@ const KEYS_CLEARED_AT_A_TIME = 16
 
 export function createSimKv(storage: SimStorage, driver: StorageDriver): KvProvider {
   return {
-    open: (given, { onDamage, acceptDamage } = {}) => {
+    open: (given, options = {}) => {
+      const { onDamage, acceptDamage } = options
       const path = normalize(given)
       return driver.perform('open', 0, () => {
         if (storage.files.has(path)) throw new SepiolaError('EIO', `opening the store in ${path}: it is a file`)
@@ -35,14 +37,17 @@ export function createSimKv(storage: SimStorage, driver: StorageDriver): KvProvi
         if (state.damage !== undefined) {
           if (!onDamage) throw new SepiolaError('EIO', `opening the store in ${path}: ${state.damage}`, { retriable: false })
           onDamage(state.damage)
+          state.isVerifiable = false
           if (acceptDamage) state.damage = undefined
         }
         if (state.flushBytes + MANIFEST_BYTES > storage.volume.freeBytes) throw new SepiolaError('ENOSPC', `no space to open ${path}`)
         state.open = true
         const opened = state
         return () => {
+          if (!opened.isVerifiable) opened.current.delete(text(VOUCHER_KEY))
+          opened.isVerifiable = true
           opened.begin(driver.logs)
-          return new SimKv(opened, path, storage, driver)
+          return guardVoucher(new SimKv(opened, path, storage, driver), opened.current.get(text(VOUCHER_KEY)) !== undefined, options)
         }
       })
     },

@@ -1,4 +1,4 @@
-// The block allocator: an in-memory bitmap that is rebuilt from the block maps at mount, so that no block leaks across a restart. While
+// The block allocator: an in-memory bitmap. A mount marks only the blocks that objects map, so no block leaks across a restart. While
 // little is free below the high-water mark, it allocates at that mark, which keeps objects contiguous. Large data takes a gap
 // into which it fits whole, because written blocks are much faster to write again than new blocks. When the file system is low on
 // space, the file grows only if its free blocks do not suffice.
@@ -20,6 +20,12 @@ export const largeBlocks = 128
 
 /** A step of the search for a gap passes a word of the bitmap, or a full group. */
 const gapStepsMax = 4096
+
+function bitsIn(word: number): number {
+  const pairs = word - ((word >>> 1) & 0x5555_5555)
+  const nibbles = (pairs & 0x3333_3333) + ((pairs >>> 2) & 0x3333_3333)
+  return Math.imul((nibbles + (nibbles >>> 4)) & 0x0f0f_0f0f, 0x0101_0101) >>> 24
+}
 
 export class Allocator {
   readonly totalBlocks: number
@@ -166,6 +172,38 @@ export class Allocator {
     this.#grow(block + 1)
     this.#mark(block)
     return true
+  }
+
+  /**
+   * Marks the blocks of a bitmap as used. Its first bit is the block `start`, a multiple of 32.
+   * @returns false, having marked some of them, if a block is not free.
+   */
+  markBitmap(start: number, words: Uint32Array): boolean {
+    const lastWord = words.findLastIndex((word) => word !== 0)
+    if (lastWord < 0) return true
+    const end = start + 32 * lastWord + 32 - Math.clz32(words[lastWord] as number)
+    if (end > this.totalBlocks || (start === 0 && (words[0] as number) % 2 ** firstDataBlock !== 0)) return false
+    this.#grow(end)
+    for (let i = 0; i <= lastWord; i++) {
+      const word = words[i] as number
+      const at = start / 32 + i
+      if (((this.#used[at] as number) & word) !== 0) return false
+      const count = bitsIn(word)
+      const group = Math.floor((32 * at) / groupBlocks)
+      this.#used[at] = (this.#used[at] as number) | word
+      this.#groupFree[group] = (this.#groupFree[group] as number) - count
+      this.#free -= count
+    }
+    return true
+  }
+  /** The reverse of `markBitmap`: returns the used blocks without the log's. */
+  bitmapOf(start: number, length: number): Uint32Array {
+    const words = new Uint32Array(length)
+    words.set(this.#used.subarray(start / 32, start / 32 + length))
+    const logEnd = Math.min(this.#log.start + this.#log.count, start + 32 * length)
+    for (let block = Math.max(this.#log.start, start); block < logEnd; block++)
+      words[(block - start) >>> 5] = (words[(block - start) >>> 5] as number) & ~(1 << (block & 31))
+    return words
   }
 
   #mark(block: number): void {

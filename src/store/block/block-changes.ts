@@ -43,7 +43,8 @@ export class BlockChanges {
   readonly #placed: DirectWrite[] = []
   readonly #allocated: Run[] = []
   readonly #freed: number[] = []
-  #taken = 0
+  /** The blocks that have gained their first reference. */
+  readonly #taken: number[] = []
   // Most transactions need none of these, so they are created lazily.
   #dirty: Map<number, Set<number>> | undefined // onode id -> shards
   #refs: Map<number, number> | undefined
@@ -74,6 +75,7 @@ export class BlockChanges {
     this.#refs?.forEach((refs, block) => {
       if (refs > 1) state.shared.set(block, refs)
       else state.shared.delete(block)
+      state.summary.noteShared(block)
     })
     this.#dirty?.forEach((shards, id) => {
       state.cache.changeShards(id, shards)
@@ -87,7 +89,9 @@ export class BlockChanges {
     }
     const copied = state.copiedBlocks
     if (copied?.size) for (const block of [...this.#deferred.keys(), ...this.#freed]) copied.delete(block)
-    state.totals.blocks += this.#taken - this.#freed.length
+    state.totals.blocks += this.#taken.length - this.#freed.length
+    state.summary.flip(this.#taken)
+    state.summary.flip(this.#freed)
     if (this.#placed.length === 0) return undefined
     const written = Promise.all(this.#placed.map(({ runs, whole }) => state.writeRuns(runs, whole)))
     written.catch(reportedElsewhere) // the commit handles the error
@@ -101,7 +105,7 @@ export class BlockChanges {
     this.#placed.push({ runs, whole })
     for (const block of numbersOf(runs)) {
       this.#freed.push(block)
-      this.#taken++
+      this.#taken.push(block)
     }
     return placedSpan(0, 0, record.length, whole, runs)
   }
@@ -123,7 +127,7 @@ export class BlockChanges {
   /** Accounts for a block that was allocated elsewhere and is now mapped by `refs` objects. */
   adopt(block: number, refs: number): void {
     if (refs > 1) this.#setRefs(block, refs)
-    this.#taken++
+    this.#taken.push(block)
   }
   /** Releases all blocks of an onode that is being removed. */
   dropAll(onode: Onode): void {
@@ -318,7 +322,7 @@ export class BlockChanges {
           used = 0
         }
         number = (runs[run] as Run).start + used++
-        this.#taken++
+        this.#taken.push(number)
       }
       const checksum = sums[i] as number
       this.#damaged?.delete(number)

@@ -2,7 +2,7 @@
 // checkpoint however often it changed. Any other onode may be evicted at any time.
 import { ownCopy, SepiolaError } from '../../base/mod.ts'
 import { Damage } from '../damage.ts'
-import { KeyFilter } from './key-filter.ts'
+import { ExistingKeys } from './existing-keys.ts'
 import { type BinaryKey, parseOnodeKey, shardKey } from './keys.ts'
 import type { KvView } from './kv-view.ts'
 import { encodeOnode, encodeShard, loadRemains, loadShards, type Onode, onodeWeight } from './onode.ts'
@@ -55,7 +55,7 @@ export class OnodeCache {
   readonly #maxBytes: number
   readonly #slots = new Map<BinaryKey, Slot>()
   /** The keys of all onodes that are in the KV store or will be written to it. */
-  readonly #existingKeys = new KeyFilter()
+  readonly existingKeys = new ExistingKeys()
   /** Changed onodes whose records have not been encoded yet. The map is replaced, never cleared; src/base/collections/churn-map.ts explains why. */
   #changed = new Map<BinaryKey, Onode | null>()
   /** The changed shards other than the first, by onode ID. */
@@ -76,18 +76,9 @@ export class OnodeCache {
     return this.#slots.size
   }
 
-  /** Records that an onode exists. It must be called for every stored onode before the first lookup, and for every new onode. */
-  noteExists(key: BinaryKey): void {
-    this.#existingKeys.add(key)
-  }
-  /** Records that a readable onode has been removed. */
-  noteRemoved(key: BinaryKey): void {
-    this.#existingKeys.remove(key)
-  }
-
   /** Returns an object's state, loading it if necessary. A failed load is not cached. */
   slot(key: BinaryKey): Slot {
-    if (!this.#existingKeys.mayHave(key)) return absent
+    if (!this.existingKeys.mayHave(key)) return absent
     const found = this.#slots.get(key)
     if (found) {
       found.used = true

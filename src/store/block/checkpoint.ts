@@ -57,7 +57,8 @@ export function blockRuns(blocks: BlocksByNumber): { start: number; chunks: Uint
 export async function writeCheckpoint(state: StoreState, from: number, cut: Cut, turn: () => Promise<void>): Promise<void> {
   const { file, view, leases } = state
   state.cache.makeRecords()
-  view.put(statsKey, encodeTotals(state.totals))
+  if (state.cache.hasSeenDamage) state.summary.abandon()
+  view.put(statsKey, encodeTotals(state.totals, state.summary.makeRecords()))
   state.marker = replaceMarker(view, state.marker, cut.seq)
   const records = view.take()
   const { blocks, freed, ranges } = state.closeGeneration()

@@ -28,6 +28,7 @@ import type { AnyOp, LogRecord, RelocateOp } from './record.ts'
 import type { Span } from './span.ts'
 import { StagedBlocks } from './staged.ts'
 import type { StoreState } from './state.ts'
+import { isLayered } from './summary/records.ts'
 
 interface WorkingObject {
   /** The reason why the object cannot be read. */
@@ -153,10 +154,12 @@ export class Execution {
     })
     state.totals.objects += this.#objects
     this.#omaps.accept()
-    this.#works.forEach(({ before, onode, changed, isNew }, key) => {
+    this.#works.forEach(({ before, onode, changed, isNew, damage }, key) => {
       if (!changed) return
-      if (onode && !before) state.cache.noteExists(key)
-      else if (!onode && before) state.cache.noteRemoved(key)
+      // The blocks and layers of an unreadable object are not all known, so only a scan can find what its removal has freed.
+      if (damage) state.summary.abandon()
+      if (!onode !== !before) state.cache.existingKeys.change(key, !before)
+      if (isLayered(onode) !== isLayered(before)) state.summary.noteLayered(key, isLayered(onode))
       state.copies.changed(key, before, onode)
       if (onode && isNew) {
         // Most new objects are not used again soon. Keeping them decoded would cost more in garbage collection than encoding them now.
@@ -167,7 +170,7 @@ export class Execution {
         onode.attrs = new Map([...onode.attrs].map(([name, value]) => [name, ownCopy(value)]))
       }
       open.bytes += state.cache.change(key, onode)
-      if (!onode?.omapId || onode.omapLayers.length === 0) return
+      if (!isLayered(onode)) return
       state.layered.add(key)
       this.needsCleanup = true
     })

@@ -71,13 +71,13 @@ async function readSealed(kv: Kv, key: BinaryKey): Promise<Uint8Array> {
   return unseal(key, value)
 }
 
-export async function readTotals(kv: Kv): Promise<StoreTotals> {
+export async function readTotals(kv: Kv): Promise<StoreTotals & { summarySum: number | undefined }> {
   const record = await readSealed(kv, statsKey)
-  const { nextId, objects, blocks } = decodeRecord(
+  const { nextId, objects, blocks, summarySum } = decodeRecord(
     () => pb.StoreStats.decode(record),
     () => 'the totals',
   )
-  return { nextId, objects, blocks }
+  return { nextId, objects, blocks, summarySum: summarySum ?? undefined }
 }
 export async function readCheckpoint(kv: Kv): Promise<pb.StoreCheckpoint> {
   const record = await readSealed(kv, checkpointKey)

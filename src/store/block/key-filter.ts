@@ -17,6 +17,10 @@ export class KeyFilter {
   #slots = new Int32Array(FIRST_SLOTS)
   #size = 0
 
+  get size(): number {
+    return this.#size
+  }
+
   add(key: BinaryKey): void {
     if (++this.#size > FILLED_MAX * this.#slots.length) {
       const old = this.#slots

@@ -23,13 +23,13 @@ export const compareKeys = (a: BinaryKey, b: BinaryKey): number => (a === b ? 0 
 
 const char = String.fromCharCode
 export const u32 = (n: number): BinaryKey => char((n >>> 24) & 255, (n >>> 16) & 255, (n >>> 8) & 255, n & 255)
-const u64 = (n: number): BinaryKey => u32(Math.floor(n / 2 ** 32)) + u32(n >>> 0)
+export const u64 = (n: number): BinaryKey => u32(Math.floor(n / 2 ** 32)) + u32(n >>> 0)
 /** Builds a one-character prefix and a u64 as one flat string. V8 would have to flatten a concatenated string at its first comparison. */
 function numbered(prefix: BinaryKey, n: number): BinaryKey {
   if (n >= 2 ** 32) return prefix + u64(n)
   return char(prefix.charCodeAt(0), 0, 0, 0, 0, n >>> 24, (n >>> 16) & 255, (n >>> 8) & 255, n & 255)
 }
-const readU32 = (key: BinaryKey, at: number): number =>
+export const readU32 = (key: BinaryKey, at: number): number =>
   ((key.charCodeAt(at) << 24) | (key.charCodeAt(at + 1) << 16) | (key.charCodeAt(at + 2) << 8) | key.charCodeAt(at + 3)) >>> 0
 export const readU64 = (key: BinaryKey, at: number): number => readU32(key, at) * 2 ** 32 + readU32(key, at + 4)
 
@@ -55,6 +55,8 @@ export const parseCopyKey = (key: BinaryKey): { key: BinaryKey; index: number } 
 export const markerPrefix: BinaryKey = `${metaPrefix}\x01`
 /** The newest marker (markers.ts) sorts first, so that a scan of the preceding keys ends before the tombstones of the other markers. */
 export const markerKey = (seq: number): BinaryKey => markerPrefix + u64(Number.MAX_SAFE_INTEGER - seq)
+/** The records of the summary (summary/records.ts) are among the meta values too. */
+export const summaryPrefix: BinaryKey = `${metaPrefix}\x02`
 export const sweptKey: BinaryKey = metaKey('copies_swept')
 export const collectionPrefix: BinaryKey = 'C'
 export const collectionKey = (cid: string): BinaryKey => collectionPrefix + binary(cid)

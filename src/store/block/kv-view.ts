@@ -38,6 +38,12 @@ const FEW = 16
 /** This holds about 35,000 entries of a bucket index. */
 const RUN_CACHE_BYTES = 4 << 20
 
+/** Yields the records under a prefix as the KV store has them. */
+export async function* records(kv: Kv, prefix: BinaryKey): AsyncGenerator<[BinaryKey, SealedValue]> {
+  for await (const [key, value] of kv.iterate({ gte: keyBytes(prefix), lt: keyBytes(afterPrefix(prefix)) }))
+    yield [fromKeyBytes(key), value]
+}
+
 export class KvView {
   readonly kv: Kv
   readonly runs: RunCache
@@ -53,6 +59,14 @@ export class KvView {
   put(key: BinaryKey, value: Uint8Array | undefined): void {
     this.runs.noteChange(key)
     this.#pending.set(key, { key, value: value && toLongLived(value), generation: this.#generation })
+  }
+
+  /** Yields the overlay's changes under a prefix. */
+  *changesUnder(prefix: BinaryKey): Generator<PendingChange> {
+    for (const [key, change] of this.#pending.from(prefix, false)) {
+      if (!key.startsWith(prefix)) return
+      yield change
+    }
   }
 
   /** Returns the whole overlay in key order for a checkpoint. `stored` must be called before the next `take`. */

@@ -1,30 +1,23 @@
 // Loads the in-memory state from the records at a checkpoint: collections, the free block map and reference counts. It writes nothing.
+//
+// A scan of all object records computes this state, and also notices damaged and lost records. The stored summary replaces the scan only if
+// something else proves that there are none: the KV store vouches for its records, no checkpoint is lost, and the summary has its sum.
 import { type Logger, SepiolaError } from '../../base/mod.ts'
-import type { Disk, Kv } from '../../env/mod.ts'
+import type { Disk } from '../../env/mod.ts'
 import { Damage } from '../damage.ts'
 import { Allocator } from './allocator.ts'
 import { BlockFile } from './block-file.ts'
 import { readTotals, type StoreFiles } from './files.ts'
-import {
-  afterPrefix,
-  type BinaryKey,
-  collectionPrefix,
-  fromKeyBytes,
-  garbagePrefix,
-  keyBytes,
-  onodePrefix,
-  parseGarbageKey,
-  readU64,
-  shardPrefix,
-  unbinary,
-} from './keys.ts'
-import { KvView } from './kv-view.ts'
+import { type BinaryKey, collectionPrefix, garbagePrefix, onodePrefix, parseGarbageKey, readU64, shardPrefix, unbinary } from './keys.ts'
+import { KvView, records } from './kv-view.ts'
 import type { StoreTunables } from './layout.ts'
-import { readMarkers } from './markers.ts'
+import { LOST_CHECKPOINT, readMarkers } from './markers.ts'
 import { decodeOnode, decodeShard, newOnode, type Onode } from './onode.ts'
 import { decodeCollection, rangesOf } from './parts.ts'
 import { printable, unseal } from './seal.ts'
-import { StoreState } from './state.ts'
+import { StoreState, type StoreTotals } from './state.ts'
+import { isLayered, type Usage } from './summary/records.ts'
+import { correctionsOf, decodeSummary, readSummary } from './summary/stored.ts'
 import { logRun, totalBlocks } from './superblock.ts'
 
 interface ScanResult {
@@ -44,12 +37,16 @@ export interface LoadResult extends Omit<ScanResult, 'parts'> {
   readonly lostParts: readonly number[]
   /** The markers that lost checkpoints should have deleted. */
   readonly staleMarkers: readonly BinaryKey[]
+  /** What is wrong with a summary that claims to be current. Nothing is lost by that. */
+  readonly summaryError: string | undefined
 }
 
-export async function* records(kv: Kv, prefix: BinaryKey): AsyncGenerator<[BinaryKey, Uint8Array]> {
-  for await (const [key, value] of kv.iterate({ gte: keyBytes(prefix), lt: keyBytes(afterPrefix(prefix)) }))
-    yield [fromKeyBytes(key), value]
-}
+const emptyUsage = ({ superblock }: StoreFiles): Usage => ({
+  allocator: new Allocator(totalBlocks(superblock), logRun(superblock)),
+  shared: new Map(),
+  omapUsers: new Map(),
+  layered: new Set(),
+})
 
 /**
  * Marks the blocks of every block map as used, and collects the parts that contain objects. A damaged record is logged and skipped, so only
@@ -89,16 +86,18 @@ async function rebuildSpace(state: StoreState): Promise<ScanResult> {
       log.error({ key: printable(key), error: error.message }, 'a metadata record is damaged')
     }
   }
+  // Nothing looks a key up during the scan, so the filter can count as complete from the start.
+  cache.existingKeys.addPage([], true)
   for await (const [key, value] of records(kv, onodePrefix)) {
     objects++
     parts.add(readU64(key, onodePrefix.length))
-    cache.noteExists(key)
+    cache.existingKeys.change(key, true)
     tolerant(key, () => {
       const { onode, blocks: declared } = decodeOnode(unseal(key, value), () => printable(key))
       unmapped += declared
       mark(onode)
       for (const { id } of onode.omapLayers) omapUsers.set(id, (omapUsers.get(id) ?? 0) + 1)
-      if (onode.omapId !== 0 && onode.omapLayers.length > 0) layered.add(key)
+      if (isLayered(onode)) layered.add(key)
     })
   }
   for await (const [key, value] of records(kv, shardPrefix)) {
@@ -111,39 +110,60 @@ async function rebuildSpace(state: StoreState): Promise<ScanResult> {
   return { damaged, lacksShards: unmapped > 0, objects, blocks, parts }
 }
 
-/** @throws SepiolaError EIO. */
-export async function loadState(disk: Disk, files: StoreFiles, tunables: StoreTunables, log: Logger): Promise<LoadResult> {
-  const { path, superblock, blockFile, kv } = files
-  const allocator = new Allocator(totalBlocks(superblock), logRun(superblock))
-  const deferredMaxTransactionBytes = Math.min(tunables.deferredMaxTransactionBytes, superblock.logBytes / 4)
-  const state = new StoreState({
-    superblock,
-    tunables: { ...tunables, deferredMaxTransactionBytes },
-    log,
-    file: new BlockFile(blockFile, await blockFile.size(), allocator, disk, path),
-    view: new KvView(kv, Math.floor(tunables.cacheBytes / 3)),
-    allocator,
-    totals: await readTotals(kv),
-  })
-  const { parts, ...found } = await rebuildSpace(state)
-  const damagedCollections: string[] = []
+/** Returns what a scan finds in an intact store. */
+const provenBy = ({ objects, blocks }: StoreTotals): ScanResult => ({ damaged: 0, lacksShards: false, objects, blocks, parts: new Set() })
+
+/** Loads the collections and the ranges that wait for a purge. @returns the collections whose records are damaged. */
+async function loadCollections({ view: { kv }, collections, garbage, log }: StoreState): Promise<string[]> {
+  const damaged: string[] = []
   for await (const [key, value] of records(kv, collectionPrefix)) {
     const cid = unbinary(key.slice(collectionPrefix.length))
     try {
-      state.collections.set(cid, decodeCollection(cid, unseal(key, value)))
+      collections.set(cid, decodeCollection(cid, unseal(key, value)))
     } catch (error) {
       if (!(error instanceof Damage)) throw error
       log.error({ cid, error: error.message }, 'the record of a collection is damaged')
-      damagedCollections.push(cid)
+      damaged.push(cid)
     }
   }
   for await (const [key] of records(kv, garbagePrefix)) {
     const range = parseGarbageKey(key)
-    if (range) state.garbage.push(range)
+    if (range) garbage.push(range)
   }
+  return damaged
+}
+
+/** @param isCheck reads every object record in any case, compares the summary with them, and does not keep it. @throws SepiolaError EIO. */
+export async function loadState(disk: Disk, files: StoreFiles, tunables: StoreTunables, log: Logger, isCheck = false): Promise<LoadResult> {
+  const { path, superblock, blockFile, kv } = files
+  const view = new KvView(kv, Math.floor(tunables.cacheBytes / 3))
+  const { summarySum, ...totals } = await readTotals(kv)
+  const [marker, ...staleMarkers] = await readMarkers(view)
+  const stored = await readSummary(kv, summarySum)
+  const summarized = emptyUsage(files)
+  const lapse = staleMarkers.length > 0 ? LOST_CHECKPOINT : stored.lapse
+  const damage = lapse === undefined ? (stored.damage ?? decodeSummary(stored, summarized, totals.blocks)) : undefined
+  const whyScan = lapse ?? damage ?? (isCheck ? 'the store is being checked' : undefined)
+  const usage = whyScan === undefined ? summarized : emptyUsage(files)
+  const deferredMaxTransactionBytes = Math.min(tunables.deferredMaxTransactionBytes, superblock.logBytes / 4)
+  const state = new StoreState({
+    ...usage,
+    superblock,
+    tunables: { ...tunables, deferredMaxTransactionBytes },
+    log,
+    file: new BlockFile(blockFile, await blockFile.size(), usage.allocator, disk, path),
+    view,
+    totals,
+  })
+  state.marker = marker
+  if (whyScan !== undefined && totals.objects > 0) log.info({ why: whyScan, objects: totals.objects }, 'reading every object record')
+  const { parts, ...found } = whyScan === undefined ? provenBy(totals) : await rebuildSpace(state)
+  const damagedCollections = await loadCollections(state)
   const known = [...state.collections.values()].flatMap((collection) => rangesOf(collection.parts))
   for (const { id } of [...known, ...state.garbage]) parts.delete(id)
-  const [marker, ...staleMarkers] = await readMarkers(state.view)
-  state.marker = marker
-  return { state, ...found, damagedCollections, lostParts: [...parts], staleMarkers }
+  const corrections = whyScan === undefined ? undefined : correctionsOf(stored, usage)
+  if (!isCheck && damagedCollections.length === 0 && parts.size === 0) state.summary.keep(stored.sum, corrections)
+  const mismatch =
+    lapse === undefined && corrections?.size ? `${corrections.size} records of the summary contradict the objects` : undefined
+  return { state, ...found, damagedCollections, lostParts: [...parts], staleMarkers, summaryError: damage ?? mismatch }
 }

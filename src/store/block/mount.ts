@@ -121,6 +121,7 @@ export async function mountState(disk: Disk, opened: StoreFiles, tunables: Store
     log.warn({ seq: torn }, 'discarded the incomplete last frame of the log; its write was interrupted, or the disk has damaged it')
   const loss = noteLoss(loaded, found)
   if (loss !== '') flaws.push(loss)
+  if (flaws.length > 0) state.summary.abandon()
   await checkpointReplayed(state, checkpoint, found)
   if (frames.length > 0) log.info({ frames: frames.length, seq: lastSeq }, 'replayed the log')
   return { state, seq: lastSeq, flaws, repairs: await rewriteBadSectors(state, opened.path, found) }

@@ -37,11 +37,12 @@ export class OmapChanges {
   }
 
   accept(): void {
-    const { omapUsers } = this.#state
+    const { omapUsers, summary } = this.#state
     this.#state.omapWrittenBytes += this.#writtenBytes
     this.#users?.forEach((users, id) => {
       if (users > 0) omapUsers.set(id, users)
       else omapUsers.delete(id)
+      summary.noteUsers(id, users)
     })
   }
 

@@ -18,13 +18,17 @@ export function seal(key: Uint8Array, value: Uint8Array): SealedValue {
   return sealed
 }
 
+/** Returns the checksum that a value ends with, without verifying it. */
+export function checksumIn(sealed: SealedValue): number {
+  let sum = 0
+  for (let i = 0; i < SEAL_BYTES; i++) sum |= (sealed[sealed.length - SEAL_BYTES + i] ?? 0) << (8 * i)
+  return sum >>> 0
+}
+
 /** Whether the value is what was written under the key that consists of these two parts. */
 export function isSealed(prefix: BinaryKey, rest: BinaryKey, sealed: SealedValue): boolean {
   const length = sealed.length - SEAL_BYTES
-  if (length < 0) return false
-  let sum = 0
-  for (let i = 0; i < SEAL_BYTES; i++) sum |= (sealed[length + i] as number) << (8 * i)
-  return sum >>> 0 === xxh32(sealed, xxh32OfLatin1(prefix, rest), length)
+  return length >= 0 && checksumIn(sealed) === xxh32(sealed, xxh32OfLatin1(prefix, rest), length)
 }
 
 /** Like `unseal`, for a key in bytes. @returns undefined if the value is damaged. */

@@ -1,5 +1,5 @@
 // StagedBlocks: data that was written ahead of its transaction, to blocks that no object maps yet. After a crash these blocks are free,
-// because free space is derived from the block maps alone.
+// because only the blocks that objects map are stored as used.
 import type { HeldBlocks } from '../types.ts'
 import type { Run } from './allocator.ts'
 

@@ -25,6 +25,8 @@ import { blockBytes, type StoreTunables } from './layout.ts'
 import { BlockLeases } from './leases.ts'
 import type { Onode } from './onode.ts'
 import type { Collection, PartRange } from './parts.ts'
+import type { Usage } from './summary/records.ts'
+import { Summary } from './summary/summary.ts'
 import type { Superblock } from './superblock.ts'
 
 export interface StoreTotals {
@@ -32,7 +34,9 @@ export interface StoreTotals {
   objects: number
   blocks: number
 }
-export const encodeTotals = (totals: StoreTotals): Uint8Array => pb.StoreStats.encode(totals)
+/** @param summarySum is given only by a checkpoint that has kept the summary current. */
+export const encodeTotals = ({ nextId, objects, blocks }: StoreTotals, summarySum?: number): Uint8Array =>
+  pb.StoreStats.encode({ nextId, objects, blocks, summarySum: summarySum ?? null })
 
 /** The effects of the transactions between two checkpoints, other than their records (kv-view.ts, cache.ts). */
 export class Generation {
@@ -79,16 +83,17 @@ export class StoreState {
   readonly allocator: Allocator
   readonly leases: BlockLeases
   readonly totals: StoreTotals
+  readonly summary: Summary
   readonly copies: BlockCopies = new BlockCopies(this)
   /** The reference count of each block that more than one object maps. */
-  readonly shared = new Map<number, number>()
+  readonly shared: Map<number, number>
   /** The reference count of each omap layer. */
-  readonly omapUsers = new Map<number, number>()
+  readonly omapUsers: Map<number, number>
   readonly collections = new Map<string, Collection>()
   /** The ranges that belong to no collection and have not been purged yet. */
   readonly garbage: PartRange[] = []
   /** The objects whose omap layers still have to be copied up. */
-  readonly layered = new Set<BinaryKey>()
+  readonly layered: Set<BinaryKey>
   /** During a relocation, the blocks that were read for a copy. A block leaves the set when it is overwritten or freed. */
   copiedBlocks: Set<number> | undefined
   /** The bytes written to omaps since the store was opened or last compacted. */
@@ -101,7 +106,7 @@ export class StoreState {
   /** The previous generation, while its checkpoint is being written. */
   closed: Generation | undefined
 
-  constructor(parts: Pick<StoreState, 'superblock' | 'tunables' | 'log' | 'file' | 'view' | 'allocator' | 'totals'>) {
+  constructor(parts: Usage & Pick<StoreState, 'superblock' | 'tunables' | 'log' | 'file' | 'view' | 'totals'>) {
     this.superblock = parts.superblock
     this.tunables = parts.tunables
     this.log = parts.log
@@ -111,6 +116,10 @@ export class StoreState {
     this.allocator = parts.allocator
     this.leases = new BlockLeases(parts.allocator)
     this.totals = parts.totals
+    this.shared = parts.shared
+    this.omapUsers = parts.omapUsers
+    this.layered = parts.layered
+    this.summary = new Summary(parts.view, parts.shared, parts.log)
   }
 
   newId(): number {

@@ -14,7 +14,7 @@ import {
   SepiolaError,
   whenReady,
 } from '../../base/mod.ts'
-import type { Env } from '../../env/mod.ts'
+import { type Env, NeedsRepair } from '../../env/mod.ts'
 import { checkTransaction, describeObject, reverseBits } from '../order.ts'
 import { ReadErrors } from '../read-errors.ts'
 import { warnOfNoProtection } from '../repairs.ts'
@@ -37,6 +37,7 @@ import type {
 import { numbersOf } from './allocator.ts'
 import { headroomBytes } from './block-file.ts'
 import { objectName } from './cache.ts'
+import { Census } from './census.ts'
 import { Copier } from './copier.ts'
 import { checkingFiles } from './detached.ts'
 import type { Execution } from './execution.ts'
@@ -90,6 +91,7 @@ async function openOnce(env: Env, path: string, options: BlockStoreOptions): Pro
     onRepair,
     onNeedsRepair: (error) => store?.fail(error),
     outlivesFiles: true,
+    isOwner: !env.rare('store.loses its voucher'),
     onUnprotected: warnOfNoProtection(log, path),
   })
   try {
@@ -116,7 +118,7 @@ export class BlockStore implements ObjectStore {
   readonly #transactions: Transactions
   readonly #copier: Copier
   /** The background tasks that follow checkpoints. */
-  readonly #tasks: readonly (Shrinker | KvSweeper | Copier)[]
+  readonly #tasks: readonly (Shrinker | KvSweeper | Copier | Census)[]
   readonly #staging = new Set<Promise<unknown>>()
   #purging = false
   #carrying = false
@@ -149,7 +151,12 @@ export class BlockStore implements ObjectStore {
     const host = { state, transactions: this.#transactions, queue: (op: InternalOp) => this.#queueOwn(op) }
     const hasSpace = async (): Promise<boolean> => (await env.disk.space(opened.path)).freeBytes > headroomBytes
     this.#copier = new Copier({ ...host, hasSpace }, env, flaws.length === 0 ? seq : undefined)
-    this.#tasks = [new Shrinker(host, env, () => this.#freeSpace.trimReserve()), new KvSweeper(state, env, opened.path), this.#copier]
+    this.#tasks = [
+      new Shrinker(host, env, () => this.#freeSpace.trimReserve()),
+      new KvSweeper(state, env, opened.path),
+      this.#copier,
+      new Census({ ...host, onLoss: (what) => this.#failForScan(what) }, env),
+    ]
     state.copies.onRestored = (key, index, block) => {
       void this.#transactions.requestCheckpoint()
       options.onRepair?.(`block ${block} of ${opened.path}/${files.block} (object ${objectName(key)}, offset ${index * blockBytes})`)
@@ -249,6 +256,15 @@ export class BlockStore implements ObjectStore {
     } finally {
       this.#staging.delete(staging)
     }
+  }
+
+  /** Fails the store in a way that its owner resolves by opening it again. That mount reads every record, and reports the loss as a flaw. */
+  async #failForScan(what: string): Promise<void> {
+    this.#log.error({ what }, 'object records are damaged or missing; the store must be opened again')
+    this.#state.summary.abandon()
+    await this.#transactions.requestCheckpoint()
+    await this.#transactions.checkpoint()
+    this.fail(new NeedsRepair(`${this.#opened.path}/${files.kv}`))
   }
 
   #considerTasks(): void {

@@ -5,4 +5,6 @@
 export const gated: Readonly<Record<string, string>> = {}
 
 /** The previous release ignores these, or drops them when it rewrites a record. The key says why that is safe. */
-export const ignorable: Readonly<Record<string, string>> = {}
+export const ignorable: Readonly<Record<string, string>> = {
+  'The previous release drops the sum with each checkpoint, so the next mount rebuilds the summary.': 'StoreStats.summary_sum',
+}

@@ -1,12 +1,15 @@
 // Golden bytes of the object store (proto/FORMATS.md): what is on disks must stay readable.
 import { describe, expect, it } from 'vitest'
 import { pb } from '../../../proto/mod.ts'
+import { Allocator } from '../../../src/store/block/allocator.ts'
 import { encodeFrame, findFrames, recordsOf } from '../../../src/store/block/frame.ts'
 import { keyBytes, omapKey, onodeKey, parseOnodeKey } from '../../../src/store/block/keys.ts'
 import { decodeOnode, encodeOnode, newOnode } from '../../../src/store/block/onode.ts'
 import { encodeRecord, recordFromPb } from '../../../src/store/block/record.ts'
 import { seal, unseal } from '../../../src/store/block/seal.ts'
 import { loggedSpan } from '../../../src/store/block/span.ts'
+import { encodeTotals } from '../../../src/store/block/state.ts'
+import { decodeInto, encodeUsage } from '../../../src/store/block/summary/records.ts'
 import { decodeSuperblock, encodeSuperblock } from '../../../src/store/block/superblock.ts'
 import { compareObjectKeys, type ObjectKey, type StoreOp } from '../../../src/store/mod.ts'
 import { dice } from '../../contract/store-model.ts'
@@ -67,6 +70,32 @@ describe('formats', () => {
     // A later version may add fields, and says when it may not be read.
     expect(decodeOnode(Buffer.concat([record, Buffer.from('fa3f0178', 'hex')]), () => 'it').onode.id).toBe(9)
     expect(() => decodeOnode(Buffer.concat([record, Buffer.from('1063', 'hex')]), () => 'it')).toThrow('newer version')
+  })
+
+  it('summary', () => {
+    const usage = () => ({
+      allocator: new Allocator(3 * 4096, { start: 32, count: 8 }),
+      shared: new Map<number, number>(),
+      omapUsers: new Map<number, number>(),
+      layered: new Set<string>(),
+    })
+    const written = usage()
+    for (const block of [16, 17, 41, ...Array.from({ length: 4096 }, (_, i) => 8192 + i)]) written.allocator.markUsed(block)
+    written.shared.set(16, 2).set(17, 2).set(41, 3)
+    written.omapUsers.set(7, 2)
+    written.layered.add('Okey')
+    const stored = [...encodeUsage(written)]
+    expect(stored.map(([key, value]) => [keyHex(key), hex(value)])).toEqual([
+      ['4d024200000000', '0000030000020000'.padEnd(1024, '0')],
+      ['4d024200000002', ''],
+      ['4d025200000000', '101102000000292903000000'],
+      ['4d02550000000000000007', '02000000'],
+      ['4d024c4f6b6579', ''],
+    ])
+    const read = usage()
+    for (const [key, value] of stored) decodeInto(read, key, value)
+    expect([[...encodeUsage(read)], read.allocator.freeBlocks]).toEqual([stored, written.allocator.freeBlocks])
+    expect(hex(encodeTotals({ nextId: 1, objects: 2, blocks: 3 }, 0))).toBe('0801100218032d00000000')
   })
 
   const ones = new Uint8Array(4096).fill(1)

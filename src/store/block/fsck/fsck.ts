@@ -15,6 +15,7 @@ import {
   type BinaryKey,
   checkpointKey,
   collectionPrefix,
+  fromKeyBytes,
   garbagePrefix,
   metaPrefix,
   omapPrefix,
@@ -24,6 +25,7 @@ import {
   readU64,
   shardPrefix,
   statsKey,
+  summaryPrefix,
   tombstonePrefix,
   unbinary,
   uuidKey,
@@ -175,6 +177,7 @@ class Fsck {
     }
     await this.#shardRecords()
     await this.#omapRecords()
+    this.#summary()
     const homes = [...this.#homeless].map((id) => lostCollectionOp(id, this.#parts.get(id) ?? [], () => ++this.#maxId))
     const totals = await this.#totals()
     if (this.#repair) await this.#write([...this.#orphans.map((key) => kvOp(key, undefined)), ...homes, ...totals])
@@ -214,6 +217,15 @@ class Fsck {
     for (const detail of this.#overlay.lost) this.#error('log', detail, undefined, this.#repair)
   }
 
+  /** A repair deletes the voucher, so that the next mount rebuilds the summary. */
+  #summary(): void {
+    const { summaryError } = this.#overlay
+    const { voucherKey } = this.#files.kv
+    if (summaryError === undefined || !voucherKey) return
+    this.#error('superblock', summaryError, undefined, this.#repair)
+    this.#orphans.push(fromKeyBytes(voucherKey))
+  }
+
   /** Yields the records under a prefix. A damaged value is reported and yielded as undefined. */
   async *#under(prefix: BinaryKey, name: (key: BinaryKey) => string | undefined): AsyncGenerator<[BinaryKey, Uint8Array | undefined]> {
     for await (const { key, value: read } of this.#overlay.view.under(prefix)) {
@@ -222,7 +234,9 @@ class Fsck {
       try {
         value = read()
       } catch (error) {
-        this.#error('record', (error as Error).message, name(key))
+        const isDerived = key.startsWith(summaryPrefix)
+        if (isDerived) this.#orphans.push(key)
+        this.#error(isDerived ? 'superblock' : 'record', (error as Error).message, name(key), isDerived && this.#repair)
       }
       yield [key, value]
     }

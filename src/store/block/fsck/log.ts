@@ -24,6 +24,8 @@ export interface LogOverlay {
   readonly frames: number
   /** Descriptions of acknowledged changes that cannot be replayed. */
   readonly lost: readonly string[]
+  /** What is wrong with the summary at the checkpoint. */
+  readonly summaryError?: string | undefined
 }
 
 export const emptyOverlay = ({ kv }: StoreFiles): LogOverlay => ({
@@ -39,7 +41,7 @@ const gapIn = (log: Sequence<unknown>): string[] => (log.missing === undefined ?
 export async function overlayLog(disk: Disk, files: StoreFiles, repair: boolean): Promise<LogOverlay> {
   if (files.superblock.logStart === 0) return overlayOldLog(disk, files, repair)
   const checkpoint = await readCheckpoint(files.kv)
-  const { state } = await loadState(disk, files, defaultTunables, silentLogger)
+  const { state, summaryError } = await loadState(disk, files, defaultTunables, silentLogger, true)
   const log = await readLog(state, checkpoint)
   const mixture = await findMixture(state, files.path, checkpoint, log)
   const lost = [
@@ -49,12 +51,12 @@ export async function overlayLog(disk: Disk, files: StoreFiles, repair: boolean)
   if (repair) {
     await checkpointReplayed(state, checkpoint, log)
     if (mixture) await acceptMixture(state, log)
-    return { ...emptyOverlay(files), lost }
+    return { ...emptyOverlay(files), lost, summaryError }
   }
   state.cache.makeRecords()
   state.view.put(statsKey, encodeTotals(state.totals))
   const ranges = [...rangesOfCheckpoint(checkpoint), ...state.open.ranges]
-  return { view: state.view, blocks: state.open.blocks, ranges, frames: log.frames.length, lost }
+  return { view: state.view, blocks: state.open.blocks, ranges, frames: log.frames.length, lost, summaryError }
 }
 
 async function overlayOldLog(disk: Disk, files: StoreFiles, repair: boolean): Promise<LogOverlay> {

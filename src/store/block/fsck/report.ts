@@ -5,7 +5,7 @@ import { kvOp } from '../checkpoint.ts'
 import { metaKey } from '../keys.ts'
 
 export type FsckKind =
-  | 'superblock' // a copy is damaged, or the files do not belong together
+  | 'superblock' // a copy is damaged, the files do not belong together, or the summary of the objects is wrong
   | 'log' // acknowledged frames cannot be read
   | 'record' // a metadata record is damaged or of an unknown kind
   | 'onode' // an object's record is inconsistent with itself or with other records

@@ -19,6 +19,7 @@ import {
   readU64,
   shardPrefix,
   statsKey,
+  summaryPrefix,
   tombstonePrefix,
   uuidKey,
 } from '../keys.ts'
@@ -195,7 +196,8 @@ class Restorer {
     const ops = lacksUuid ? [kvOp(uuidKey, uuid)] : []
     if (lacksUuid) this.note('record', "the record of the store's identity is lost")
     for await (const [key, value] of recordsUnder(kv, metaPrefix)) {
-      if (value) continue
+      // The summary is derived from other records, so its damage is no loss.
+      if (value || key.startsWith(summaryPrefix)) continue
       this.note('record', `the metadata record ${printable(key)} is damaged`)
       ops.push(kvOp(key, undefined))
     }
