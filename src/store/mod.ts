@@ -26,3 +26,5 @@ export * from './types.ts'
 export { type FsckResult, runFsck } from './block/fsck/fsck.ts'
 /** @internal */
 export { REPAIRED_LOSS, UNRECORDED_LOSS } from './damage.ts'
+/** @internal */
+export { noteSuspects, readSuspects, SUSPECTS_MAX } from './suspects.ts'

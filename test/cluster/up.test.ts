@@ -339,7 +339,7 @@ describe('damage and wrong keys', () => {
     }
     const ran = await cluster.run('cluster', 'start', 'osd.2')
     expect(ran.code).toBe(1)
-    expect(ran.stderr).toMatch(/osd\.2: .*(damaged|corrupt|not a|magic|superblock).*\n.*objectstore fsck --repair .*osd\.2'/i)
+    expect(ran.stderr).toMatch(/osd\.2: .*(damaged|corrupt|not a|magic|superblock).*objectstore fsck .*osd\.2 --repair'/i)
     expect(await cluster.ok('rados', '-p', 'data', 'get', 'x', '-')).toBe('still here')
   })
 

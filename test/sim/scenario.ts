@@ -7,7 +7,7 @@ import { type LogSink, SimRandom } from '../../src/env/sim/mod.ts'
 import type { Rados } from '../../src/librados/mod.ts'
 import { cephClientsOf } from './clients/ceph-clients.ts'
 import { chains } from './faults/chains.ts'
-import { drawnSingly, drawnTogether } from './faults/kinds.ts'
+import { damagesData, drawnSingly, drawnTogether } from './faults/kinds.ts'
 import { standstill } from './faults/maps.ts'
 import { rotationOf } from './faults/rotation.ts'
 import type { Plan } from './plan.ts'
@@ -74,7 +74,7 @@ export const CONVERGE_MS_MAX = 240_000
  */
 function rotting({ store, size }: BasicPlan, names: readonly string[]): string[] {
   const possible = store === 'block' && size === 3
-  return names.filter((name) => (possible ? name !== 'replaced' && name !== 'crush' : name !== 'bitRot'))
+  return names.filter((name) => (possible ? name !== 'replaced' && name !== 'crush' : !damagesData(name)))
 }
 
 export interface PlanChoices {
@@ -92,7 +92,7 @@ export function planOf(seed: number, random: SimRandom, { snapshots, coordinatio
   const misplaced: Plan['options'] = changes ? { target_max_misplaced_ratio: seed % 2 === 0 ? 1 : 0.3 } : {}
   const options = { ...first.options, ...misplaced, ...(plain ? {} : rotationOf(seed)) }
   const names = [...first.faults, ...later.faults]
-  const faults = names.includes('bitRot') ? rotting(first, names) : names
+  const faults = names.some(damagesData) ? rotting(first, names) : names
   const plan = { ...first, ...later, options, changePgNum: changes, faults }
   return plain ? plan : themed(seed, plan)
 }

@@ -1,18 +1,21 @@
 // Themes focus a run on one subject. They find bugs that need several consecutive faults of one kind, which a uniform mix rarely produces.
+
 import { SimRandom } from '../../src/env/sim/mod.ts'
+import { damagesData } from './faults/kinds.ts'
 import type { Plan } from './plan.ts'
 
 const TAKE_OVERS = ['succession', 'crashAfterAck', 'slowDisksAfterAck', 'lateDisks', 'halfDone', 'moved', 'crashOsds', 'kill -9', 'island']
 const BACKFILLS = ['moved', 'kill -9', 'crash', 'crashLoop', 'restart', 'halfDone', 'flags', 'temps']
 const MONITORS = ['hastyElection', 'leaderRelay', 'crashMons', 'swizzle', 'slowLinks', 'partition', 'pause']
 const DISKS = ['failingDisk', 'slowDisk', 'crashAfterAck', 'crashInWrite', 'kill -9', 'restart', 'crashOsds', 'fullDisk']
+const MEDIUM = ['failedSyncs', 'badRun', 'shortFile']
 const SHORT_GRACE = { osd_heartbeat_interval_ms: 300, osd_heartbeat_grace_ms: 1500, osd_read_lease_ms: 1000 }
 
 export function themed(seed: number, plan: Plan): Plan {
   const random = new SimRandom(seed, 'take-overs')
   const patience = random.chance(0.4) ? { patienceMs: random.pick([200, 1000, 3000]) } : {}
   // With min_size 1, a single replica may accept writes.
-  const lonely = random.chance(0.5) && !plan.rot && !plan.faults.includes('bitRot') ? { minSize: 1 } : {}
+  const lonely = random.chance(0.5) && !plan.rot && !plan.faults.some(damagesData) ? { minSize: 1 } : {}
   const varied = { ...plan, ...patience, ...lonely, logBytes: random.pick([1 << 20, 4 << 20]) }
   if (plan.rot) return varied
   const dice = random.float()
@@ -39,6 +42,13 @@ export function themed(seed: number, plan: Plan): Plan {
       faults,
       options,
     }
+  }
+  if (new SimRandom(seed, 'medium').chance(0.08)) {
+    const faults = [...MEDIUM, random.pick(['crash', 'kill -9', 'crashInWrite', 'restart'])]
+    const options = { ...plan.options, ...SHORT_GRACE }
+    // The damaged OSD must never have the only replica of a write, so min_size keeps its default.
+    const { logBytes } = varied
+    return { ...plan, ...common, logBytes, theme: 'medium', store: 'block', size: 3, pgNum: 4, objects: 6, faults, options }
   }
   if (dice < 0.35) {
     const faults = random.shuffle(TAKE_OVERS).slice(0, 2 + random.below(4))

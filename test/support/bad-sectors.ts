@@ -1,4 +1,4 @@
-// The ways in which a sector of a simulated file goes bad.
+// The ways in which a sector of a simulated file, or a run of sectors, goes bad.
 import type { SimRandom, SimStorage } from '../../src/env/sim/mod.ts'
 
 const BLOCK = 4096
@@ -23,4 +23,35 @@ export function writtenBlocks(storage: SimStorage, path: string): Map<number, Ui
   const inode = storage.inode(path)
   const blocks = Array.from({ length: inode.size / BLOCK }, (_, block) => [block, inode.read(block * BLOCK, BLOCK)] as const)
   return new Map(blocks.filter(([, bytes]) => bytes.some((byte) => byte !== 0)))
+}
+
+/** `stale` is what a lost write leaves, and `misplaced` what a misdirected write leaves. The checksums within their sectors are valid. */
+export const RUN_FAULTS = ['garbage', 'zeros', 'unreadable', 'stale', 'misplaced'] as const
+export type RunFault = (typeof RUN_FAULTS)[number]
+export type Inode = ReturnType<SimStorage['inode']>
+
+/**
+ * Damages adjacent 4 KiB sectors on the medium.
+ * @param earlier the file at an earlier time, for `stale`.
+ * @param source the first sector that `misplaced` copies. By default it is a random sector of the same file that is not all zeros.
+ */
+export function damageRun(
+  file: Inode,
+  { start, count }: { readonly start: number; readonly count: number },
+  fault: RunFault,
+  random: SimRandom,
+  earlier: Inode,
+  source = { file, start: writtenBlock(file, random) },
+): void {
+  const bytes = new Uint8Array(count * BLOCK)
+  if (fault === 'garbage') bytes.set(random.bytes(bytes.length))
+  else if (fault === 'stale') bytes.set(earlier.peek(start * BLOCK, bytes.length))
+  else if (fault === 'misplaced') bytes.set(source.file.peek(source.start * BLOCK, bytes.length))
+  if (fault === 'unreadable') for (let i = 0; i < count; i++) file.makeUnreadable((start + i) * BLOCK)
+  else file.replace(start * BLOCK, bytes)
+}
+
+function writtenBlock(file: Inode, random: SimRandom): number {
+  const blocks = random.shuffle(Array.from({ length: Math.floor(file.size / BLOCK) }, (_, block) => block))
+  return blocks.find((block) => file.peek(block * BLOCK, 64).some(Boolean)) ?? 0
 }

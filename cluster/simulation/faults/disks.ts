@@ -88,6 +88,27 @@ export const failingDisk: Fault = (context) =>
     cluster.start(daemon)
   })
 
+/**
+ * Syncs fail for a moment, as on a thin volume whose pool is full. The machine keeps its page cache, so the restarted daemon reads data that
+ * is not on the disk. That data disappears later, with the cache.
+ */
+export const failedSyncs: Fault = (context) =>
+  withDaemon(context, anyKind(context.random), async (daemon) => {
+    const { cluster, random, sleep } = context
+    const machine = cluster.world.machine(daemon)
+    const code = random.pick(['ENOSPC', 'EIO'] as const)
+    let failures = random.pick([1, 1, 5])
+    cluster.failing.add(daemon)
+    machine.syncError = () => (failures-- > 0 ? code : undefined)
+    await sleep(random.float() * 3000)
+    machine.syncError = undefined
+    cluster.kill(daemon, { powerLoss: false })
+    cluster.failing.delete(daemon)
+    cluster.start(daemon)
+    await sleep(random.float() * 3000)
+    machine.storage.evict()
+  })
+
 export const fullDisk: Fault = (context) =>
   withDaemon(context, 'osd', async (daemon) => {
     const { cluster, random, sleep } = context

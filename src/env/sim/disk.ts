@@ -33,11 +33,15 @@ const writeOps: ReadonlySet<StorageOp> = new Set([
   'kvWrite',
   'kvSync',
 ])
+export const isSync = (op: StorageOp): boolean => op === 'sync' || op === 'kvSync' || op === 'syncDirectory'
 export const isWritePoint = (op: StorageOp): boolean => writeOps.has(op)
 
 export interface StorageDriver {
-  /** `begin` runs immediately, and returns the function to run on completion. */
-  perform<T>(op: StorageOp, bytes: number, begin: () => () => T): Promise<T>
+  /**
+   * @param begin runs immediately, and returns the function to run on completion.
+   * @param onSyncError runs instead if the operation is a sync that the disk fails. It applies what such a sync leaves behind.
+   */
+  perform<T>(op: StorageOp, bytes: number, begin: () => () => T, onSyncError?: (random: SimRandom) => void): Promise<T>
   /** Runs an operation that takes no time. @throws SepiolaError EIO if the machine's disk fails. */
   now<T>(op: StorageOp, action: () => T): T
   /** The random stream that decides the capacity of the ordered stores' logs, and when they become tables. */
@@ -206,10 +210,11 @@ class SimFile implements DiskFile {
     })
   }
   sync(): Promise<void> {
-    return this.#perform('sync', 0, () => {
+    const begin = () => {
       const mark = this.#inode.mark()
       return () => this.#inode.synced(mark)
-    })
+    }
+    return this.#perform('sync', 0, begin, (random) => this.#inode.failSync(random))
   }
   truncate(size: number): Promise<void> {
     return this.#perform('truncate', 0, () => {
@@ -230,11 +235,12 @@ class SimFile implements DiskFile {
       return () => {}
     })
   }
-  #perform<T>(op: StorageOp, bytes: number, begin: () => () => T): Promise<T> {
-    return this.#driver.perform(op, bytes, () => {
+  readonly #perform: StorageDriver['perform'] = (op, bytes, begin, onSyncError) => {
+    const beginIfOpen = () => {
       if (this.#closed) throw new SepiolaError('EINVAL', `${this.#path} is closed`)
       return begin()
-    })
+    }
+    return this.#driver.perform(op, bytes, beginIfOpen, onSyncError)
   }
   #mustBeWritable(): void {
     if (!this.#writable) throw new SepiolaError('EINVAL', `${this.#path} is open for reading`)

@@ -67,6 +67,8 @@ export class KvMedium {
   /** The logs that are not yet in tables, with the active log last. */
   #logs: SimLog[] = []
   #sequence = 1
+  /** The changes of a batch whose sync has failed. They are in the log, but readers see them only after the next opening. */
+  #unconfirmed: readonly KvChange[] = []
   open = false
   /** Set when a power loss has destroyed durable data. */
   damage: string | undefined
@@ -105,6 +107,8 @@ export class KvMedium {
 
   /** As LevelDB does when it opens a store: all that the logs hold goes into tables, and a new log begins. */
   begin(random: SimRandom): void {
+    applyTo(this.#current, this.#unconfirmed)
+    this.#unconfirmed = []
     this.settle()
     this.#tables = copyMap(this.#current)
     this.#logs = [this.#newLog(random)]
@@ -117,6 +121,16 @@ export class KvMedium {
 
   /** @returns the log that received the batch. */
   write(changes: readonly KvChange[], uncovered: number | undefined, random: SimRandom): SimLog {
+    applyTo(this.#current, changes)
+    return this.#append(changes, uncovered, random)
+  }
+  /** Records a batch whose sync fails. The next opening finds it unless its pages have left the page cache. */
+  failWrite(changes: readonly KvChange[], uncovered: number | undefined, random: SimRandom): void {
+    if (random.chance(0.5)) return
+    this.#unconfirmed = changes
+    this.#append(changes, uncovered, random)
+  }
+  #append(changes: readonly KvChange[], uncovered: number | undefined, random: SimRandom): SimLog {
     let log = this.#logs.at(-1) as SimLog
     if (log.batches.length >= log.capacity) {
       this.#toTables() // a full log waits until the previous log is in tables
@@ -126,7 +140,6 @@ export class KvMedium {
     log.batches.push({ sequence: this.#sequence, operations: changes.length, uncovered, changes })
     this.#sequence += changes.length
     for (const { key, value } of changes) log.bytes += key.length + (value?.length ?? 0)
-    applyTo(this.#current, changes)
     return log
   }
   #newLog(random: SimRandom): SimLog {
@@ -144,6 +157,7 @@ export class KvMedium {
     if (verdict.kind === 'damaged') this.damage = 'changes that had been durable are missing from its log'
     for (const { changes } of verdict.kind === 'whole' ? batches : batches.slice(0, verdict.before)) applyTo(this.#tables, changes)
     this.#logs = []
+    this.#unconfirmed = []
     this.#current = copyMap(this.#tables)
     this.open = false
   }
@@ -152,6 +166,7 @@ export class KvMedium {
     const copy = new KvMedium(copyMap(this.#tables), copyMap(this.#current))
     copy.#logs = this.#logs.map((log) => log.copy())
     copy.#sequence = this.#sequence
+    copy.#unconfirmed = this.#unconfirmed
     copy.damage = this.damage
     copy.isVerifiable = this.isVerifiable
     return copy

@@ -3,7 +3,7 @@ import { reportedElsewhere, SepiolaError } from '../../base/mod.ts'
 import { guardVoucher, VOUCHER_KEY } from '../kv/voucher.ts'
 import { type LogEngine, OrderedWrites, uncoveredIn } from '../kv/writes.ts'
 import type { Kv, KvOp, KvProvider, KvRange } from '../types.ts'
-import type { StorageDriver, StorageOp } from './disk.ts'
+import type { StorageDriver } from './disk.ts'
 import { type KvChange, KvMedium } from './kv-medium.ts'
 import { normalize, parentOf, type SimStorage } from './storage.ts'
 
@@ -137,14 +137,15 @@ class SimKv implements Kv {
     }
   }
   #write(sync: boolean, bytes: number, changes: readonly KvChange[], uncovered: number | undefined): Promise<void> {
-    return this.#perform(sync ? 'kvSync' : 'kvWrite', bytes, () => {
+    const begin = () => {
       if (bytes > this.#storage.volume.freeBytes) throw new SepiolaError('ENOSPC', `no space for ${this.#path}`)
       const log = this.#state.write(changes, uncovered, this.#driver.logs)
       const batches = log.batches.length
       return () => {
         if (sync) log.synced(batches)
       }
-    })
+    }
+    return this.#perform(sync ? 'kvSync' : 'kvWrite', bytes, begin, (random) => this.#state.failWrite(changes, uncovered, random))
   }
 
   iterate(range: KvRange): AsyncIterable<[Uint8Array, Uint8Array]> {
@@ -183,10 +184,11 @@ class SimKv implements Kv {
   #mustBeOpen(): void {
     if (this.#closed) throw new SepiolaError('EIO', `the store in ${this.#path} is closed`, { retriable: false })
   }
-  #perform<T>(op: StorageOp, bytes: number, begin: () => () => T): Promise<T> {
-    return this.#driver.perform(op, bytes, () => {
+  readonly #perform: StorageDriver['perform'] = (op, bytes, begin, onSyncError) => {
+    const beginIfOpen = () => {
       this.#mustBeOpen()
       return begin()
-    })
+    }
+    return this.#driver.perform(op, bytes, beginIfOpen, onSyncError)
   }
 }

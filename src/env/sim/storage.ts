@@ -6,6 +6,9 @@
 // - Names (create, rename, unlink): the state at the last `syncDirectory`, plus a prefix of the directory's later changes. A file whose
 //   name is lost is lost too, even if it was synced. Directories created by mkdir are durable immediately.
 // - Ordered stores: see kv-medium.ts.
+//
+// A sync that fails behaves as on Linux, which marks the pages clean although it has not written them. They stay readable until they leave
+// the page cache, and no later sync writes them, unless the program changes them again.
 import { type Chunks, chunksLength, SepiolaError } from '../../base/mod.ts'
 import type { KvMedium } from './kv-medium.ts'
 import type { SimRandom } from './random.ts'
@@ -102,6 +105,8 @@ export class Inode {
   #synced = 0
   /** The pages whose reads fail until they are overwritten. */
   readonly #unreadable = new Set<number>()
+  /** The pages that a failed sync has left only in the page cache. */
+  readonly #cachedOnly = new Set<number>()
 
   get size(): number {
     return this.#current.size
@@ -134,6 +139,10 @@ export class Inode {
         throw new SepiolaError('EIO', `cannot read the sector at offset ${page * PAGE}`)
     return this.#current.read(offset, length)
   }
+  /** Like `read`, but it also returns the content of unreadable sectors. */
+  peek(offset: number, length: number): Uint8Array {
+    return this.#current.read(offset, length)
+  }
   write(offset: number, chunks: Chunks): void {
     const bytes = new Uint8Array(chunksLength(chunks))
     let at = 0
@@ -143,9 +152,16 @@ export class Inode {
     }
     for (const page of this.#unreadable)
       if (offset <= page * PAGE && (page + 1) * PAGE <= offset + bytes.length) this.#unreadable.delete(page)
+    for (const page of this.#cachedOnly) {
+      if (page * PAGE >= offset + bytes.length || (page + 1) * PAGE <= offset) continue
+      // The kernel writes whole pages, so a change to any part of a page also saves the rest of it.
+      this.#cachedOnly.delete(page)
+      this.#unsynced.push({ offset: page * PAGE, bytes: this.#current.read(page * PAGE, PAGE) })
+    }
     this.#change({ offset, bytes })
   }
   truncate(size: number): void {
+    for (const page of this.#cachedOnly) if (page * PAGE >= size) this.#cachedOnly.delete(page)
     this.#change({ truncate: size })
   }
   #change(change: FileChange): void {
@@ -162,8 +178,33 @@ export class Inode {
     if (count <= 0) return
     const covered = this.#unsynced.splice(0, count)
     this.#synced = mark
-    if (this.#unsynced.length > 0) for (const change of covered) this.#durable.apply(change, this.#current)
+    const differsElsewhere = this.#unsynced.length > 0 || this.#cachedOnly.size > 0
+    if (differsElsewhere) for (const change of covered) this.#durable.apply(change, this.#current)
     else this.#durable.share(this.#current, covered)
+  }
+  /** Ends a sync with a failure. None or some of the changed pages have reached the medium, and all of them count as clean. */
+  failSync(random: SimRandom): void {
+    const writtenChance = random.pick([0, 0.5, 0.9])
+    const changes = this.#unsynced.splice(0)
+    this.#synced += changes.length
+    const dirty = new Set<number>()
+    for (const change of changes) {
+      if ('truncate' in change) this.#durable.apply(change, this.#current)
+      else for (let page = Math.floor(change.offset / PAGE); page * PAGE < change.offset + change.bytes.length; page++) dirty.add(page)
+    }
+    for (const page of dirty) {
+      if (page * PAGE >= this.size) continue
+      if (random.chance(writtenChance))
+        this.#durable.apply({ offset: page * PAGE, bytes: this.#current.read(page * PAGE, PAGE) }, this.#current)
+      else this.#cachedOnly.add(page)
+    }
+    // The length belongs to the file system's journal, so the pages that were not written read as zeros.
+    this.#durable.size = this.size
+  }
+  /** Drops the clean pages from the page cache, as a remount or a shortage of memory does. */
+  evict(): void {
+    for (const page of this.#cachedOnly) this.#current.pages.set(page, this.#durable.pages.get(page) ?? new Uint8Array(PAGE))
+    this.#cachedOnly.clear()
   }
 
   crash(random: SimRandom, tear: boolean): void {
@@ -175,6 +216,7 @@ export class Inode {
       else for (const part of torn(change, sector, random)) this.#durable.apply(part, this.#current)
     }
     this.#unsynced = []
+    this.#cachedOnly.clear()
     this.#current.pages = new Map(this.#durable.pages)
     this.#current.size = this.#durable.size
   }
@@ -192,6 +234,15 @@ export class Inode {
     this.#durable.flip(offset)
   }
 
+  /** Silently replaces bytes on the medium, as a lost or a misdirected write does. The file keeps its length. */
+  replace(offset: number, bytes: Uint8Array): void {
+    for (const [content, other] of [
+      [this.#current, this.#durable],
+      [this.#durable, this.#current],
+    ] as const)
+      if (offset < content.size) content.apply({ offset, bytes: bytes.subarray(0, content.size - offset) }, other)
+  }
+
   /** Makes reads of the page at this offset fail with EIO. As on a real disk, a write of the whole page replaces the bad sector. */
   makeUnreadable(offset: number): void {
     this.#unreadable.add(Math.floor(offset / PAGE))
@@ -200,6 +251,7 @@ export class Inode {
   copy(): Inode {
     const copy = new Inode()
     for (const page of this.#unreadable) copy.#unreadable.add(page)
+    for (const page of this.#cachedOnly) copy.#cachedOnly.add(page)
     copy.#durable = new Content()
     copy.#durable.pages = new Map([...this.#durable.pages].map(([index, page]) => [index, page.slice()]))
     copy.#durable.size = this.#durable.size
@@ -300,6 +352,11 @@ export class SimStorage {
     for (const change of this.#unsyncedNames.splice(0)) this.#keep(change)
     for (const inode of this.files.values()) inode.synced(inode.mark())
     for (const store of this.stores.values()) store.settle()
+  }
+
+  /** Drops the clean pages of all files from the page cache. */
+  evict(): void {
+    for (const inode of this.files.values()) inode.evict()
   }
 
   crash({ random, tear }: CrashOptions): void {

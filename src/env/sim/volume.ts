@@ -1,7 +1,8 @@
 // The capacity of a simulated file system, which the storages of several processes and a foreign program may share. It behaves as ext4, XFS and tmpfs:
 // - A page takes space when it is first written, from the start of the call. Holes take none, and overwriting takes no more.
 // - A write that does not fit stores the pages that do, and then fails with ENOSPC.
-// - A sync never fails for lack of space. Truncating and removing a file release its space.
+// - Truncating and removing a file release its space.
+// - A sync needs no space in the file system. It can still fail with ENOSPC on a thin volume, which `SimMachine.syncError` simulates.
 // The simulated LevelDB needs space for its logs and for opening, but has no background compactions.
 
 export class SimVolume {

@@ -4,7 +4,7 @@
 // Simulated code must wait only on its Env. Real I/O or timers would complete at a different event in each run.
 import { assert, checkOptions, checkOverrides, isError, type Logger, SepiolaError, silentLogger } from '../../base/mod.ts'
 import type { Env, LoadPerCpu, Network, TimerHandle } from '../types.ts'
-import { createSimDisk, isWritePoint, type StorageDriver, type StorageOp } from './disk.ts'
+import { createSimDisk, isSync, isWritePoint, type StorageDriver, type StorageOp } from './disk.ts'
 import { createSimKv } from './kv.ts'
 import { defaultNetwork, type NetworkConfig, SimNetwork } from './network.ts'
 import { SimRandom } from './random.ts'
@@ -67,6 +67,8 @@ export class SimMachine {
   readonly errorChance = new Map<StorageOp, number>()
   /** If true, writes fail with ENOSPC. */
   full = false
+  /** @internal Called for each sync, which then fails with the code that it returns. A thin volume without space fails syncs with ENOSPC. */
+  syncError: (() => 'EIO' | 'ENOSPC' | undefined) | undefined
   /** The number of operations so far that changed the medium. */
   writePoints = 0
   /** The last operation that changed the medium, for reporting where the power was cut. */
@@ -420,7 +422,7 @@ export class SimWorld {
         if (life.alive && failsNow(op)) throw new SepiolaError('EIO', `${op}: input/output error`)
         return action()
       },
-      perform: <T>(op: StorageOp, bytes: number, begin: () => () => T): Promise<T> =>
+      perform: <T>(op: StorageOp, bytes: number, begin: () => () => T, onSyncError?: (random: SimRandom) => void): Promise<T> =>
         new Promise((resolve, reject) => {
           if (!life.alive) return
           const kind = op.startsWith('kv') ? 'kv' : 'disk'
@@ -431,7 +433,11 @@ export class SimWorld {
             if (machine.full && (op === 'write' || op === 'create' || op === 'kvWrite' || op === 'kvSync')) {
               throw new SepiolaError('ENOSPC', 'no space left on the device')
             }
-            if (failsNow(op)) throw new SepiolaError('EIO', `${op}: input/output error`)
+            const code = failsNow(op) ? 'EIO' : isSync(op) && machine.syncError?.()
+            if (code) {
+              if (isSync(op)) onSyncError?.(this.#diskRandom)
+              throw new SepiolaError(code, `${op}: ${code === 'EIO' ? 'input/output error' : 'no space left on the device'}`)
+            }
             complete = begin()
           } catch (error) {
             this.scheduler.at(atMs, life, kind, () => reject(error))
@@ -453,7 +459,7 @@ export class SimWorld {
   }
   #diskDelay(machine: SimMachine, op: StorageOp, bytes: number): number {
     const { readMs, writeMs, syncMs, bytesPerMs } = machine.config
-    const range = op === 'sync' || op === 'kvSync' || op === 'syncDirectory' ? syncMs : op === 'read' || op === 'kvRead' ? readMs : writeMs
+    const range = isSync(op) ? syncMs : op === 'read' || op === 'kvRead' ? readMs : writeMs
     return (this.#diskRandom.between(range) + bytes / bytesPerMs) * machine.slowness
   }
 

@@ -9,6 +9,7 @@ import {
   type FsckReport,
   type FsckResult,
   isLostCollection,
+  noteSuspects,
   openBlockStore,
   REPAIRED_LOSS,
   runFsck,
@@ -18,7 +19,6 @@ import { CopyDoubt, type LoggedObject } from '../core/mod.ts'
 import { MAPS, META } from '../disk/map-store.ts'
 import { isMember } from '../disk/pg-store.ts'
 import { infoIn, isSuperseded, newestChanges, objectsIn, type PgRemains, remainsIn, unplacedIn } from '../disk/survivors.ts'
-import { noteSuspects } from '../disk/suspects.ts'
 
 /** An OSD that is being examined keeps its blocks where they are. */
 export const WITHOUT_SHRINKING = { log: silentLogger, tunables: { shrinkMinBytes: Number.MAX_SAFE_INTEGER } } as const

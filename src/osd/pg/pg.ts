@@ -195,6 +195,7 @@ export class Pg {
           this.writes.beginInterval(core.isWriteable ? core.now.acting : [])
           this.recovery.search()
           this.recovery.kick()
+          this.unreadable.checkSuspectsSoon()
           this.ops.wake()
           break
         case 'clean':

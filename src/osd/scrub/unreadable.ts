@@ -92,6 +92,10 @@ export class UnreadableObjects {
     this.#due?.set(keyOf(oid), oid)
     return suspect.checked.promise
   }
+  /** Called when the PG becomes active. The health would be OK until the next tick, although the suspects may be unreadable. */
+  checkSuspectsSoon(): void {
+    if (this.#suspects.size > 0) this.#pg.host.env.timers.soon(() => this.tick())
+  }
   /** Records that an object has an intact replica, or no longer exists. */
   remove(oid: ObjectKey): void {
     if (this.has(oid)) this.#change([], [oid])

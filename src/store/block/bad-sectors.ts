@@ -5,8 +5,8 @@ import { SepiolaError } from '../../base/mod.ts'
 import type { DiskFile } from '../../env/mod.ts'
 import { blockBytes } from './layout.ts'
 
-const attempts = 3
-/** The number of blocks at the start of the file that are read after each failed attempt. */
+const attempts = 4
+/** The number of other blocks that are read after each failed attempt. */
 const probeBlocks = 8
 
 export function isReadError(error: unknown): boolean {
@@ -19,7 +19,7 @@ export function isReadError(error: unknown): boolean {
  * @throws the disk's error if other blocks cannot be read either.
  */
 export async function readAround(
-  file: Pick<DiskFile, 'read'>,
+  file: Pick<DiskFile, 'read' | 'size'>,
   start: number,
   count: number,
   onUnreadable: (block: number) => void,
@@ -37,10 +37,24 @@ export async function readAround(
       return false
     }
   }
+  /** Where the probes begin. Bad sectors come in runs, so a run that covers one end of the file moves them to the other end. */
+  let probed = 0
+  const readProbes = async (except: number): Promise<void> => {
+    for (let other = probed; other < probed + probeBlocks; other++) if (other !== except) await file.read(other * blockBytes, blockBytes)
+  }
+  const probe = async (except: number): Promise<void> => {
+    try {
+      await readProbes(except)
+    } catch (error) {
+      if (!isReadError(error)) throw error
+      probed = probed > 0 ? 0 : Math.max(0, Math.floor((await file.size()) / blockBytes) - probeBlocks)
+      await readProbes(except)
+    }
+  }
   const retry = async (block: number): Promise<void> => {
     for (let attempt = 0; attempt < attempts; attempt++) {
       if (await readInto(block, 1)) return
-      for (let other = 0; other < probeBlocks; other++) if (other !== block) await file.read(other * blockBytes, blockBytes)
+      await probe(block)
     }
     length = (block + 1 - start) * blockBytes
     onUnreadable(block)

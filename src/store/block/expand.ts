@@ -3,7 +3,7 @@ import { SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { openFiles } from './files.ts'
 import { blockBytes, maxStoreBytes } from './layout.ts'
-import { encodeSuperblock, type Superblock, superblockCopies } from './superblock.ts'
+import { writeCopies } from './superblock-copies.ts'
 
 /**
  * @param wantedBytes the new capacity. Default: the size of the block file plus the free space of its file system, if that is more.
@@ -15,7 +15,8 @@ export async function expandBlockStore(
   path: string,
   wantedBytes?: number,
 ): Promise<{ fromBytes: number; toBytes: number }> {
-  const { superblock, blockFile, damagedCopies, close } = await openFiles(env, path)
+  const opened = await openFiles(env, path)
+  const { superblock, blockFile, close } = opened
   try {
     const { sizeBytes: fromBytes, logBytes } = superblock
     if (wantedBytes !== undefined && (wantedBytes < fromBytes || wantedBytes > maxStoreBytes))
@@ -25,13 +26,7 @@ export async function expandBlockStore(
       )
     const bytes = wantedBytes ?? (await blockFile.size()) + (await env.disk.space(path)).freeBytes - logBytes
     const toBytes = Math.max(fromBytes, Math.floor(Math.min(bytes, maxStoreBytes) / blockBytes) * blockBytes)
-    const write = async (copy: number, contents: Superblock): Promise<void> => {
-      await blockFile.write(copy * blockBytes, [encodeSuperblock(contents)])
-      await blockFile.sync()
-    }
-    for (const { copy } of damagedCopies) await write(copy, superblock)
-    // The first valid copy counts, so it is written last: a fallback to a later copy never makes the store smaller than its data.
-    for (let copy = superblockCopies - 1; copy >= 0; copy--) await write(copy, { ...superblock, sizeBytes: toBytes })
+    await writeCopies(opened, { ...superblock, sizeBytes: toBytes })
     return { fromBytes, toBytes }
   } finally {
     await close()

@@ -4,16 +4,14 @@ import { SepiolaError } from '../../base/mod.ts'
 import { shellWord } from '../../base/text/shell-word.ts'
 import { type DiskFile, type Env, type Kv, type KvOpenOptions, MixedFiles } from '../../env/mod.ts'
 import { type BinaryKey, checkpointKey, keyBytes, statsKey, uuidKey } from './keys.ts'
-import { blockBytes, files } from './layout.ts'
+import { files } from './layout.ts'
 import { decodeRecord } from './onode.ts'
 import { printable, unseal } from './seal.ts'
 import type { StoreTotals } from './state.ts'
-import { encodeSuperblock, readSuperblock, type Superblock } from './superblock.ts'
+import { type ChosenSuperblock, chooseSuperblock, isValid, readFileCopies } from './superblock-copies.ts'
 
-export interface StoreFiles {
+export interface StoreFiles extends ChosenSuperblock {
   readonly path: string
-  readonly superblock: Superblock
-  readonly damagedCopies: readonly { copy: number; error: Error }[]
   readonly blockFile: DiskFile
   readonly kv: Kv
   close(): Promise<void>
@@ -35,13 +33,16 @@ export async function openFiles(env: Pick<Env, 'disk' | 'kv'>, path: string, opt
     undo.push(() => lock.release())
     const blockFile = await disk.open(`${path}/${files.block}`, 'rw')
     undo.push(() => blockFile.close())
-    const { superblock, damaged } = await readSuperblock(blockFile)
+    const copies = await readFileCopies(blockFile)
+    // Opening a KV store that does not exist would create it.
+    if (!(await disk.stat(`${path}/${files.kv}`)))
+      throw copies.some(isValid)
+        ? new SepiolaError('EIO', `${path}/${files.kv} is missing`)
+        : new SepiolaError('EINVAL', 'this is not a block store')
     const kv = await env.kv.open(`${path}/${files.kv}`, options)
     undo.push(() => kv.close())
-    const uuid = await readSealed(kv, uuidKey)
-    if (!Buffer.from(uuid).equals(superblock.uuid))
-      throw new MixedFiles(`${path}/${files.block} and ${path}/${files.kv} belong to different stores`)
-    return { path, superblock, damagedCopies: damaged, blockFile, kv, close }
+    const opened = { path, blockFile, kv, close }
+    return { ...opened, ...(await chooseSuperblock(opened, copies, await readSealed(kv, uuidKey))) }
   } catch (error) {
     await close()
     const what = `opening the store in ${path}`
@@ -50,18 +51,6 @@ export async function openFiles(env: Pick<Env, 'disk' | 'kv'>, path: string, opt
       throw error
     const text = error.message.startsWith(what) ? error.message : `${what}: ${error.message}`
     throw new SepiolaError(error.code, error.code === 'EIO' ? `${text}; ${repairAdvice(path)}` : text, { cause: error })
-  }
-}
-
-/** Rewrites the damaged copies of the superblock from the intact copy. */
-export async function repairSuperblock(
-  { path, blockFile, superblock, damagedCopies }: StoreFiles,
-  onRepair: (what: string) => void,
-): Promise<void> {
-  for (const { copy } of damagedCopies) {
-    await blockFile.write(copy * blockBytes, [encodeSuperblock(superblock)])
-    await blockFile.sync()
-    onRepair(`copy ${copy} of the superblock in ${path}/${files.block}`)
   }
 }
 

@@ -20,6 +20,8 @@ export interface FramePlace {
 export interface Frame extends FramePlace {
   readonly body: Buffer
   readonly blocks: Uint8Array
+  /** The whole frame, as it was read. */
+  readonly bytes: Uint8Array
 }
 
 /** A frame occupies whole blocks, so that writing it never touches a sector of a durable frame. */
@@ -119,7 +121,8 @@ export function findFrames(
       onBroken?.(place)
       continue
     }
-    frames.push({ ...place, body, blocks: bytes.subarray(data, data + count * blockBytes) })
+    const blocks = bytes.subarray(data, data + count * blockBytes)
+    frames.push({ ...place, body, blocks, bytes: bytes.subarray(at, at + place.count * blockBytes) })
     at += (place.count - 1) * blockBytes
   }
   return frames

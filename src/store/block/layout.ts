@@ -5,6 +5,8 @@ export const shardBlocks = 128
 export const firstDataBlock = 16
 /** The first log block of a new store. An idle OSD's data fits before it, so little of the log has to be written at first. */
 export const firstLogBlock = 256
+/** The longest run of damaged blocks that loses no metadata: 128 KiB. */
+export const toleratedRunBlocks = 32
 export const superblockVersion = 2
 export const onodeVersion = 2
 export const collectionVersion = 2

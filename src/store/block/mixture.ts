@@ -1,5 +1,5 @@
 // Recognises a block file that is older or newer than the KV store, as after only one of them was restored from an archive. The sequence
-// numbers of the log give the first evidence. A bad sector or a torn write can disturb those too, so each verdict needs evidence that neither
+// numbers of the log give the first evidence. A run of bad sectors or a torn write can disturb those too, so each verdict needs evidence that neither
 // can produce.
 import type { pb } from '../../../proto/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
@@ -8,11 +8,12 @@ import { blockChecksum } from './checksum.ts'
 import { encodeFrame } from './frame.ts'
 import { onodePrefix } from './keys.ts'
 import { records } from './kv-view.ts'
-import { blockBytes, files } from './layout.ts'
+import { blockBytes, files, toleratedRunBlocks } from './layout.ts'
 import { decodeOnode } from './onode.ts'
 import type { LogContents } from './replay.ts'
 import { printable, unseal } from './seal.ts'
 import type { StoreState } from './state.ts'
+import { logRun } from './superblock.ts'
 
 /** The number of objects whose data is compared. The newest objects are chosen, because an older file is most likely to lack them. */
 const SAMPLED_OBJECTS = 2048
@@ -38,10 +39,12 @@ async function sampleBlocks({ view }: StoreState): Promise<Map<number, number>> 
   return new Map(newest().flatMap(({ blocks }) => blocks))
 }
 
-/** Whether more data contradicts the metadata than one bad sector can explain. */
+/** Whether more data contradicts the metadata than one other bad sector, or the run of bad sectors that has hidden the frames, can explain. */
 async function lacksData(state: StoreState): Promise<boolean> {
+  const log = logRun(state.superblock)
   let wrong = 0
   for (const [block, checksum] of await sampleBlocks(state)) {
+    if (block > log.start - toleratedRunBlocks && block < log.start + log.count + toleratedRunBlocks - 1) continue
     let isReadable = true
     const bytes = await state.file.read(block, 1, () => (isReadable = false))
     if (isReadable && (bytes.length < blockBytes || blockChecksum(bytes) !== checksum) && ++wrong > 1) return true

@@ -3,7 +3,7 @@
 import { pb } from '../../../proto/mod.ts'
 import { checkOptions, isSystemEntry, SepiolaError } from '../../base/mod.ts'
 import { type DiskFile, type Env, isRecoveryFile, KV_FILE, type KvProvider, RECOVERY_FOLDER } from '../../env/mod.ts'
-import { type BinaryKey, checkpointKey, keyBytes, statsKey, uuidKey } from './keys.ts'
+import { type BinaryKey, checkpointKey, keyBytes, statsKey, superblockKey, uuidKey } from './keys.ts'
 import { blockBytes, defaultLogBytes, files, firstLogBlock, maxLogBytes, maxStoreBytes, minLogBytes, minStoreBytes } from './layout.ts'
 import { seal } from './seal.ts'
 import { encodeTotals } from './state.ts'
@@ -49,8 +49,9 @@ export async function mkfsBlockStore(env: Pick<Env, 'disk' | 'kv' | 'random'>, p
     if (await disk.stat(`${path}/${files.block}`)) throw new SepiolaError('EEXIST', `a store already exists in ${path}`)
     await clearUnfinishedKv(env, `${path}/${files.kv}`)
     const uuid = env.random.bytes(16)
-    await makeKv(env, `${path}/${files.kv}`, uuid)
-    await makeBlockFile(env, path, encodeSuperblock({ uuid, sizeBytes, logBytes, logStart: firstLogBlock }), logBytes)
+    const superblock = encodeSuperblock({ uuid, sizeBytes, logBytes, logStart: firstLogBlock })
+    await makeKv(env, `${path}/${files.kv}`, uuid, superblock)
+    await makeBlockFile(env, path, superblock, logBytes)
     await disk.syncDirectory(path)
   } finally {
     await lock.release()
@@ -77,7 +78,7 @@ async function holdsOtherRecords(provider: KvProvider, path: string): Promise<bo
   const kv = await provider.open(path, { onDamage: () => {} }).catch((error: SepiolaError) => {
     if (error.code !== 'EIO') throw error
   })
-  const first = [uuidKey, statsKey, checkpointKey].map((key) => Buffer.from(keyBytes(key)))
+  const first = [uuidKey, statsKey, checkpointKey, superblockKey].map((key) => Buffer.from(keyBytes(key)))
   try {
     for await (const [key] of kv?.iterate({ limit: first.length + 1 }) ?? []) if (!first.some((known) => known.equals(key))) return true
     return false
@@ -86,13 +87,15 @@ async function holdsOtherRecords(provider: KvProvider, path: string): Promise<bo
   }
 }
 
-async function makeKv(env: Pick<Env, 'kv'>, path: string, uuid: Uint8Array): Promise<void> {
+async function makeKv(env: Pick<Env, 'kv'>, path: string, uuid: Uint8Array, superblock: Uint8Array): Promise<void> {
   const kv = await env.kv.open(path)
   try {
     const put = (key: BinaryKey, value: Uint8Array) => ({ type: 'put', key: keyBytes(key), value: seal(keyBytes(key), value) }) as const
     const totals = encodeTotals({ nextId: 1, objects: 0, blocks: 0 })
     const checkpoint = pb.StoreCheckpoint.encode({ seq: 0 })
-    await kv.batch([put(uuidKey, uuid), put(statsKey, totals), put(checkpointKey, checkpoint)], { sync: true })
+    await kv.batch([put(uuidKey, uuid), put(statsKey, totals), put(checkpointKey, checkpoint), put(superblockKey, superblock)], {
+      sync: true,
+    })
   } finally {
     await kv.close()
   }

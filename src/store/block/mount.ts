@@ -15,7 +15,9 @@ import { LOST_CHECKPOINT } from './markers.ts'
 import { findMixture } from './mixture.ts'
 import { encodeCollection, wholePart } from './parts.ts'
 import { type LogContents, type ReadFrame, readLog, replay } from './replay.ts'
+import { noteShortFile } from './short-file.ts'
 import type { StoreState } from './state.ts'
+import { writeCopies } from './superblock-copies.ts'
 import { upgrade } from './upgrade/upgrade.ts'
 
 export interface MountResult {
@@ -63,7 +65,7 @@ export async function checkpointReplayed(
   await deleteRanges(state.view.kv, rangesOfCheckpoint(from))
   if (lastSeq === from.seq) return
   const last = frames.at(-1)
-  // The writes of a killed process may not be durable yet.
+  // This sync covers the last frame, which `readLog` has written again if it was not known to be durable.
   const cut = { seq: lastSeq, placed: last?.seq === lastSeq ? last.placed : [], durable: state.file.sync() }
   await writeCheckpoint(state, from.seq, cut, async () => {})
 }
@@ -110,19 +112,23 @@ export async function mountState(disk: Disk, opened: StoreFiles, tunables: Store
   const checkpoint = await readCheckpoint(files.kv)
   const loaded = await loadState(disk, files, tunables, log)
   const { state } = loaded
-  const found = await readLog(state, checkpoint)
+  const found = await readLog(state, checkpoint, { willCheckpoint: true })
   const mixture = await findMixture(state, files.path, checkpoint, found)
   if (mixture) throw mixture
+  if (!files.copiesAgree) await writeCopies(files, files.superblock)
+  const repairs = files.damagedCopies.map(({ copy }) => `copy ${copy} of the superblock in ${files.path}/${fileNames.block}`)
   const { frames, lastSeq, torn } = found
   const flaws = await acceptLosses(loaded)
   const skipped = await replay(state, frames)
   if (skipped.length > 0) flaws.push(`${skipped.length} logged changes could not be replayed: ${skipped[0]}`)
   if (torn !== undefined)
     log.warn({ seq: torn }, 'discarded the incomplete last frame of the log; its write was interrupted, or the disk has damaged it')
+  await noteShortFile(state)
   const loss = noteLoss(loaded, found)
   if (loss !== '') flaws.push(loss)
   if (flaws.length > 0) state.summary.abandon()
   await checkpointReplayed(state, checkpoint, found)
   if (frames.length > 0) log.info({ frames: frames.length, seq: lastSeq }, 'replayed the log')
-  return { state, seq: lastSeq, flaws, repairs: await rewriteBadSectors(state, opened.path, found) }
+  repairs.push(...(await rewriteBadSectors(state, opened.path, found)))
+  return { state, seq: lastSeq, flaws, repairs }
 }

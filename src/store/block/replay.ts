@@ -33,18 +33,20 @@ export interface ReadFrame {
 }
 
 type ReadBlocks = (start: number, count: number) => Promise<Uint8Array>
+/** Receives blocks that have matched their checksums, and their position in the file. */
+type OnVerified = (start: number, bytes: Uint8Array) => unknown
 
 const checkedBlocksMax = 1024
 
 /** Reads a directly written span and passes each piece to `each`. @returns false at the first checksum mismatch. */
-async function readPlaced(read: ReadBlocks, { runs = [], sums }: Span, each?: (bytes: Uint8Array) => void): Promise<boolean> {
+async function readPlaced(read: ReadBlocks, { runs = [], sums }: Span, each?: OnVerified): Promise<boolean> {
   let at = 0
   for (const { start, count } of runs) {
     for (let done = 0; done < count; done += checkedBlocksMax) {
       const some = Math.min(checkedBlocksMax, count - done)
       const bytes = await read(start + done, some)
       if (bytes.length < some * blockBytes || hashPieces(bytes).some((sum, i) => sum !== sums[at + i])) return false
-      each?.(bytes)
+      await each?.(start + done, bytes)
       at += some
     }
   }
@@ -52,7 +54,7 @@ async function readPlaced(read: ReadBlocks, { runs = [], sums }: Span, each?: (b
 }
 
 /** Decodes a frame. Returns undefined if one of its spilled records is damaged. */
-async function readFrame(read: ReadBlocks, frame: Frame): Promise<ReadFrame | undefined> {
+async function readFrame(read: ReadBlocks, frame: Frame, onSpilled?: OnVerified): Promise<ReadFrame | undefined> {
   const blocks = splitBlocks([frame.blocks])
   const take = (count: number): Uint8Array[] => blocks.splice(0, count)
   const records: LogRecord[] = []
@@ -64,7 +66,11 @@ async function readFrame(read: ReadBlocks, frame: Frame): Promise<ReadFrame | un
     if (stored.spilled) {
       const span = spanFromPb(stored.spilled, take)
       const pieces: Uint8Array[] = []
-      if (!(await readPlaced(read, span, (piece) => pieces.push(piece)))) return undefined
+      const keep: OnVerified = (start, piece) => {
+        pieces.push(piece)
+        return onSpilled?.(start, piece)
+      }
+      if (!(await readPlaced(read, span, keep))) return undefined
       for (const run of span.runs ?? []) spilled.push(run)
       stored = pb.StoreRecord.decode(joinChunks(pieces).subarray(0, span.end))
     }
@@ -80,9 +86,13 @@ async function readFrame(read: ReadBlocks, frame: Frame): Promise<ReadFrame | un
   return { seq: frame.seq, records, placed, spilled, damaged }
 }
 
-async function hasAllData(read: ReadBlocks, { records, damaged }: ReadFrame): Promise<boolean> {
-  for (const { spans } of records) for (const span of spans) if (!(await readPlaced(read, span))) return false
-  return damaged === 0
+/** Decodes a frame whose sync may not have completed, and passes all its blocks to `each`. Returns undefined if any block is wrong. */
+async function readUnconfirmed(read: ReadBlocks, frame: Frame, each?: OnVerified): Promise<ReadFrame | undefined> {
+  const decoded = await readFrame(read, frame, each)
+  if (!decoded || decoded.damaged > 0) return undefined
+  for (const { spans } of decoded.records) for (const span of spans) if (!(await readPlaced(read, span, each))) return undefined
+  await each?.(frame.at, frame.bytes)
+  return decoded
 }
 
 export interface LogContents extends Sequence<ReadFrame> {
@@ -126,9 +136,14 @@ async function scanLog({ superblock }: StoreState, read: ReadBlocks, after: numb
  * Reads the frames after the checkpoint. One sync covers a frame and its data, so the last frame may lack some of its data. It is then
  * discarded, and only its sequence number is consumed. All earlier frames were durable, so a mismatch in their data is damage, which later
  * reads report. An unreadable block counts as a block of zeros.
+ *
+ * If the last frame's sync has failed, the frame and its data can be intact in the page cache and missing on the disk. Linux has marked those
+ * pages clean, so no later sync writes them. A caller that will write a checkpoint must therefore have them written again, which changes
+ * no byte of the file. The bytes that were verified are written, because the cache may drop the pages before a second read.
  * @throws SepiolaError EIO if the log has transactions of another version.
  */
-export async function readLog(state: StoreState, checkpoint: pb.StoreCheckpoint): Promise<LogContents> {
+export async function readLog(state: StoreState, checkpoint: pb.StoreCheckpoint, { willCheckpoint = false } = {}): Promise<LogContents> {
+  const rewrite: OnVerified = (start, bytes) => state.file.write(start, bytes.length / blockBytes, [bytes])
   const bad: number[] = []
   const read: ReadBlocks = (start, count) => state.file.read(start, count, (block) => void bad.push(block))
   const { intact, broken, confirmed, ...headers } = await scanLog(state, read, checkpoint.seq)
@@ -138,9 +153,9 @@ export async function readLog(state: StoreState, checkpoint: pb.StoreCheckpoint)
   const lastSeq = broken.reduce((last, { seq }) => Math.max(last, seq), sequence.lastSeq)
   const frames: ReadFrame[] = []
   for (const one of sequence.frames) {
-    const frame = await readFrame(read, one)
     const mayBeTorn = one.seq === lastSeq && one.seq > durable
-    if (!frame || (mayBeTorn && !(await hasAllData(read, frame)))) break
+    const frame = await (mayBeTorn ? readUnconfirmed(read, one, willCheckpoint ? rewrite : undefined) : readFrame(read, one))
+    if (!frame) break
     frames.push(frame)
   }
   const next = checkpoint.seq + frames.length + 1

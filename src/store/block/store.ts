@@ -41,7 +41,7 @@ import { Census } from './census.ts'
 import { Copier } from './copier.ts'
 import { checkingFiles } from './detached.ts'
 import type { Execution } from './execution.ts'
-import { openFiles, repairSuperblock, type StoreFiles } from './files.ts'
+import { openFiles, type StoreFiles } from './files.ts'
 import { FreeSpace } from './free-space.ts'
 import { type BinaryKey, binary, metaKey, onodeKey, parseOnodeKey, unbinary } from './keys.ts'
 import { blockBytes, defaultTunables, files, type StoreTunables } from './layout.ts'
@@ -95,7 +95,6 @@ async function openOnce(env: Env, path: string, options: BlockStoreOptions): Pro
     onUnprotected: warnOfNoProtection(log, path),
   })
   try {
-    await repairSuperblock(opened, onRepair)
     const layers = env.rare('store.small omaps in layers') ? { omapCopiedKeys: 0, omapRemovedKeys: 0, omapSliceKeys: 2 } : {}
     const slices = env.rare('store.small slices') ? { sliceRecords: 3 } : {}
     const shrinks = env.rare('store.shrinks eagerly') ? { shrinkMinBytes: 0, shrinkDelayMs: 200 } : {}

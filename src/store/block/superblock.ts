@@ -1,13 +1,12 @@
-// The superblock identifies the block file and its store. mkfs writes it after everything else is durable, and an upgrade rewrites it.
+// The superblock identifies the block file and its store. This file encodes it, and superblock-copies.ts reads and writes its copies.
 
 import { pb } from '../../../proto/mod.ts'
 import { SepiolaError, xxh64 } from '../../base/mod.ts'
-import type { DiskFile } from '../../env/mod.ts'
 import type { Run } from './allocator.ts'
 import { blockBytes, firstDataBlock, maxLogBytes, maxStoreBytes, minLogBytes, superblockVersion } from './layout.ts'
 
 const magic = Buffer.from('SEPIOLA-STORE\n\0\0', 'latin1')
-/** The number of copies. Each occupies one block at the start of the file. */
+/** The number of copies in the block file. Each occupies one block at its start. */
 export const superblockCopies = 2
 
 export interface Superblock {
@@ -33,10 +32,10 @@ export function encodeSuperblock(superblock: Superblock): Uint8Array {
   return block
 }
 
-/** @throws SepiolaError EIO (damaged), EINVAL (not a block store, or a newer format). */
+/** @throws SepiolaError EIO (missing or damaged), EINVAL (a newer format). */
 export function decodeSuperblock(bytes: Uint8Array): Superblock {
   const block = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
-  if (block.length < blockBytes || !block.subarray(0, 16).equals(magic)) throw new SepiolaError('EINVAL', 'this is not a block store')
+  if (block.length < blockBytes || !block.subarray(0, 16).equals(magic)) throw new SepiolaError('EIO', 'the superblock is missing')
   const length = block.readUInt32LE(16)
   if (length > blockBytes - 28 || block.readBigUInt64LE(20) !== xxh64(block.subarray(28, 28 + length))) {
     throw new SepiolaError('EIO', 'the superblock is damaged')
@@ -60,27 +59,4 @@ export function decodeSuperblock(bytes: Uint8Array): Superblock {
     (record.version === 1 ? logStart === 0 : logStart >= firstDataBlock && logStart * blockBytes <= sizeBytes)
   if (!sane) throw new SepiolaError('EIO', 'the superblock is damaged: it contains invalid values')
   return { uuid, sizeBytes, logBytes, logStart }
-}
-
-/** Returns the first valid copy and the errors of the other copies. @throws the most relevant error if no copy is valid. */
-export async function readSuperblock(file: DiskFile): Promise<{ superblock: Superblock; damaged: { copy: number; error: Error }[] }> {
-  const damaged: { copy: number; error: Error }[] = []
-  let superblock: Superblock | undefined
-  for (let copy = 0; copy < superblockCopies; copy++) {
-    try {
-      const found = decodeSuperblock(await file.read(copy * blockBytes, blockBytes))
-      if (superblock && !Buffer.from(found.uuid).equals(superblock.uuid))
-        throw new SepiolaError('EIO', 'the copies of the superblock differ')
-      superblock ??= found
-    } catch (error) {
-      damaged.push({ copy, error: error as Error })
-    }
-  }
-  if (!superblock) {
-    const foreign = damaged.every(({ error }) => error instanceof SepiolaError && error.code === 'EINVAL')
-    throw foreign || damaged.length === 0
-      ? (damaged[0]?.error ?? new SepiolaError('EIO', 'the block file has no superblock'))
-      : (damaged.find(({ error }) => !(error instanceof SepiolaError && error.code === 'EINVAL'))?.error as Error)
-  }
-  return { superblock, damaged }
 }

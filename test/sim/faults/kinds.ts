@@ -13,6 +13,7 @@ import {
 } from '../../../cluster/simulation/faults/crashes.ts'
 import {
   bitRot,
+  failedSyncs,
   failingDisk,
   fullDisk,
   lateDisks,
@@ -27,6 +28,7 @@ import { halfDone, succession } from './failovers.ts'
 import { admin, crush, flags, temps } from './maps.ts'
 import { monitorFaults } from './monitors.ts'
 import { moved } from './moves.ts'
+import { badRun, shortFile } from './sectors.ts'
 
 /** One random stream chooses among all of these, so adding a kind here would change every seed. */
 export const drawnTogether: Readonly<Record<string, Fault>> = {
@@ -52,6 +54,10 @@ export const drawnTogether: Readonly<Record<string, Fault>> = {
   clientCrash,
 }
 
+/** These damage the data of the OSD `cluster.rotten`. */
+const ofRottenDisk: Readonly<Record<string, Fault>> = { bitRot, badRun, shortFile }
+export const damagesData = (name: string): boolean => name in ofRottenDisk
+
 /** Each of these has its own random stream, so adding a kind changes only the seeds that draw it. */
 export const drawnSingly: Readonly<Record<string, Fault>> = {
   clocks,
@@ -68,5 +74,6 @@ export const drawnSingly: Readonly<Record<string, Fault>> = {
   crush,
   flags,
   temps,
-  bitRot,
+  failedSyncs,
+  ...ofRottenDisk,
 }

@@ -19,6 +19,7 @@ import { Pools } from '../clients/pools.ts'
 import { Ring } from '../clients/ring.ts'
 import { POOL, Workload } from '../clients/workload.ts'
 import { WriteOnceClients } from '../clients/write-once.ts'
+import { damagesData } from '../faults/kinds.ts'
 import type { Counts, RunOptions } from '../job.ts'
 import type { Plan } from '../plan.ts'
 import { boot, CONVERGE_MS_MAX, clusterOf, FaultLanes, heal, makePool, planOf, runScenario, step, type Verdict } from '../scenario.ts'
@@ -66,9 +67,9 @@ export async function runSeed(
   const plan = shards ? { ...rotting, osds: shards.osds, size: shards.k + shards.m } : rotting
   const cluster = clusterOf(seed, plan, log)
   if (ceph) admitCephClients(cluster, ceph)
-  cluster.mayFailReads = plan.faults.includes('unreadable') || plan.faults.includes('bitRot')
+  cluster.mayFailReads = plan.faults.includes('unreadable') || plan.faults.some(damagesData)
   // With one coding shard, an object written while a shard was down has no redundancy.
-  if (plan.faults.includes('bitRot') && shards?.m !== 1) cluster.rotten = `osd.${new SimRandom(seed, 'rotten').pick(cluster.osdIds)}`
+  if (plan.faults.some(damagesData) && shards?.m !== 1) cluster.rotten = `osd.${new SimRandom(seed, 'rotten').pick(cluster.osdIds)}`
   const { world } = cluster
   const watch = new Watch(cluster)
   const workload = new Workload(

@@ -4,9 +4,9 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { Cluster } from '../../../cluster/mod.ts'
 import { createNodeEnv } from '../../../src/env/node/mod.ts'
-import { readSuspects } from '../../../src/osd/disk/suspects.ts'
 import { fsckOsd } from '../../../src/osd/mod.ts'
 import { openBlockStore } from '../../../src/store/mod.ts'
+import { readSuspects } from '../../../src/store/suspects.ts'
 import { damageMarked, marked } from '../../support/marked-data.ts'
 
 test('the list is emptied although two pools have a damaged object of the same name', async () => {

@@ -156,14 +156,15 @@ describe('fsck', () => {
     const both = (world: SimWorld): void => {
       for (const at of [30, 4126]) world.machine('osd').corrupt(blockFile, at)
     }
-    await on(closed, both, async (env) => {
-      expect(await kindsOf(env)).toEqual(['superblock'])
-      await expect(openBlockStore(env, path)).rejects.toMatchObject({ code: 'EIO' })
-    })
     const magic = (world: SimWorld): void => {
       for (const at of [3, 4099]) world.machine('osd').corrupt(blockFile, at)
     }
-    await on(closed, magic, (env) => expect(openBlockStore(env, path)).rejects.toMatchObject({ code: 'EINVAL' }))
+    for (const damage of [both, magic])
+      await on(closed, damage, async (env) => {
+        expect(await kindsOf(env)).toEqual(['superblock'])
+        await (await openBlockStore(env, path)).close()
+        expect(await kindsOf(env)).toEqual([])
+      })
   })
 
   it('finds a flipped byte in every metadata record', async () => {

@@ -1,9 +1,9 @@
 // Power loss at every write point. Acknowledged writes survive, the others are applied completely or not at all and in order, and fsck
-// finds no error.
+// finds no error. The same holds if a sync fails first, and the store is opened again on the data that the page cache still has.
 import { describe, expect, it } from 'vitest'
 import type { SepiolaError } from '../../../src/base/mod.ts'
 import type { Env } from '../../../src/env/mod.ts'
-import { atEveryWritePoint } from '../../../src/env/sim/mod.ts'
+import { atEveryWritePoint, SimWorld } from '../../../src/env/sim/mod.ts'
 import { fsckBlockStore, mkfsBlockStore, type ObjectKey, openBlockStore, type StoreOp, type StoreTunables } from '../../../src/store/mod.ts'
 import { applyToModel, dice, dumpModel, dumpStore, type Model, randomOp, staged } from '../../contract/store-model.ts'
 import { sized } from '../../support/size.ts'
@@ -255,4 +255,59 @@ describe('power loss', () => {
       },
     })
   })
+})
+
+/** Fails the nth sync of a workload, restarts the process, and cuts the power. @returns false if the workload has fewer syncs. */
+async function failSync(work: Script, seed: number, nth: number, sizeBytes: number): Promise<boolean> {
+  const world = new SimWorld({ seed: 1000 * seed + nth })
+  const machine = world.machine('osd')
+  const first = world.process('osd')
+  await world.run(mkfsBlockStore(first, path, { ...sizes, sizeBytes }))
+  let syncs = 0
+  machine.syncError = () => (++syncs === nth ? world.random.pick(['EIO', 'ENOSPC'] as const) : undefined)
+  let acknowledged = 0
+  const playOneAtATime = async (): Promise<void> => {
+    const store = await openBlockStore(first, path, { tunables })
+    for (const transaction of work.transactions) {
+      await store.queueTransaction(world.random.chance(0.3) ? await staged(store, transaction) : transaction)
+      acknowledged++
+    }
+    await store.close()
+  }
+  await world.run(playOneAtATime()).catch((error: SepiolaError) => expect(['EIO', 'ENOSPC']).toContain(error.code))
+  if (syncs < nth) return false
+  world.kill('osd', { powerLoss: false })
+
+  // What the restarted store shows counts as acknowledged, because a client that repeats its request is told so.
+  const env = world.process('osd')
+  if (world.random.chance(0.5)) machine.crashAt(1 + world.random.below(8))
+  const reopen = async (): Promise<void> => {
+    const store = await openBlockStore(env, path, { tunables })
+    if (world.random.chance(0.5)) machine.storage.evict()
+    const at = work.states.lastIndexOf(JSON.stringify(await dumpStore(store)))
+    expect(at).toBeGreaterThanOrEqual(acknowledged)
+    acknowledged = at
+  }
+  await world.run(Promise.race([reopen(), new Promise((resolve) => world.onDeath(resolve))]))
+  machine.crashAtPoint = undefined
+  world.kill('osd')
+  await world.run(mustBePrefix(world.process('osd'), work.states, acknowledged))
+  return true
+}
+
+describe('a sync that fails, and leaves its data readable but not durable', () => {
+  const workloads: Record<string, (seed: number) => { script: Script; sizeBytes: number }> = {
+    'random transactions': (seed) => ({ script: script(seed, 20), sizeBytes: sizes.sizeBytes }),
+    'blocks that are soon reused': () => crowded(2),
+    'records that are larger than the log': () => ({ script: large(2), sizeBytes: sizes.sizeBytes }),
+  }
+  for (const [name, workload] of Object.entries(workloads))
+    it(`loses nothing at any sync of ${name}`, async () => {
+      for (let seed = 1; seed <= sized({ long: 1, release: 12 }); seed++) {
+        const { script, sizeBytes } = workload(seed)
+        let nth = 1
+        while (await failSync(script, seed, nth, sizeBytes)) nth++
+        expect(nth).toBeGreaterThan(script.transactions.length)
+      }
+    })
 })

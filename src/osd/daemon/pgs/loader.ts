@@ -60,8 +60,8 @@ export class PgLoader {
     await this.#host.lostRecords.check(this.#loss === '' ? flaws : [`fsck has accepted a loss: ${this.#loss}`, ...flaws])
     if (this.#loss !== '') await this.#host.store.setMeta(REPAIRED_LOSS, '')
     const warn = (error: unknown): void =>
-      this.#host.log.warn({ error: String(error) }, 'cannot check the objects that fsck could not read')
-    if (map) checkSuspects(this.#host, map).catch(warn)
+      this.#host.log.warn({ error: String(error) }, 'cannot check the objects whose data is known to be damaged')
+    if (map) await checkSuspects(this.#host, map, warn).catch(warn)
   }
   /** Queues maps that arrive during loading. */
   keep(body: Maps): void {

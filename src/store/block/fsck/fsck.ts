@@ -36,7 +36,8 @@ import { decodeOnode, loadShards, type Onode } from '../onode.ts'
 import { decodeCollection, type PartRange, rangesOf } from '../parts.ts'
 import { printable } from '../seal.ts'
 import { encodeTotals, type StoreTotals } from '../state.ts'
-import { encodeSuperblock, logRun, totalBlocks } from '../superblock.ts'
+import { logRun, totalBlocks } from '../superblock.ts'
+import { writeCopies } from '../superblock-copies.ts'
 import { type DataDamage, damageOf } from './data.ts'
 import { lostCollectionOp } from './homeless.ts'
 import { emptyOverlay, type LogOverlay, overlayLog } from './log.ts'
@@ -199,12 +200,9 @@ class Fsck {
   }
 
   async #superblocks(): Promise<void> {
-    const { damagedCopies, blockFile, superblock } = this.#files
-    for (const { copy, error } of damagedCopies) {
-      if (this.#repair) await blockFile.write(copy * blockBytes, [encodeSuperblock(superblock)])
-      this.#error('superblock', `copy ${copy}: ${error.message}`, undefined, this.#repair)
-    }
-    if (this.#repair && damagedCopies.length > 0) await blockFile.sync()
+    const { damagedCopies, superblock } = this.#files
+    for (const { copy, error } of damagedCopies) this.#error('superblock', `copy ${copy}: ${error.message}`, undefined, this.#repair)
+    if (this.#repair && damagedCopies.length > 0) await writeCopies(this.#files, superblock)
   }
 
   async #readLog(disk: Disk): Promise<void> {

@@ -42,7 +42,7 @@ export async function overlayLog(disk: Disk, files: StoreFiles, repair: boolean)
   if (files.superblock.logStart === 0) return overlayOldLog(disk, files, repair)
   const checkpoint = await readCheckpoint(files.kv)
   const { state, summaryError } = await loadState(disk, files, defaultTunables, silentLogger, true)
-  const log = await readLog(state, checkpoint)
+  const log = await readLog(state, checkpoint, { willCheckpoint: repair })
   const mixture = await findMixture(state, files.path, checkpoint, log)
   const lost = [
     ...(mixture ? [mixture.message] : gapIn(log)),

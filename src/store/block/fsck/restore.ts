@@ -30,7 +30,8 @@ import { decodeCollection } from '../parts.ts'
 import { readLog } from '../replay.ts'
 import { isSealed, printable, SEAL_BYTES } from '../seal.ts'
 import { encodeTotals } from '../state.ts'
-import { encodeSuperblock, readSuperblock, type Superblock, superblockCopies } from '../superblock.ts'
+import { encodeSuperblock, type Superblock, superblockCopies } from '../superblock.ts'
+import { copyIn, isValid, readFileCopies } from '../superblock-copies.ts'
 import { type FsckError, type FsckKind, lossNote } from './report.ts'
 
 export type RepairEnv = Pick<Env, 'disk' | 'kv'> & Partial<Pick<Env, 'random'>>
@@ -112,11 +113,7 @@ async function superblockAt(disk: Disk, path: string): Promise<Superblock | unde
   if (!(await disk.stat(path))) return undefined
   const file = await disk.open(path, 'r')
   try {
-    return (await readSuperblock(file)).superblock
-  } catch (error) {
-    const isDamage = error instanceof SepiolaError && (error.code === 'EIO' || error.message === 'this is not a block store')
-    if (!isDamage) throw error
-    return undefined
+    return (await readFileCopies(file)).find(isValid)
   } finally {
     await file.close()
   }
@@ -166,6 +163,7 @@ class Restorer {
       path: this.#path,
       superblock,
       damagedCopies: [],
+      copiesAgree: true,
       blockFile,
       kv,
       close: async () => {},
@@ -181,8 +179,11 @@ class Restorer {
     const uuid = known ?? random?.bytes(16)
     if (!uuid) throw new SepiolaError('EIO', `the store in ${this.#path} has lost its identity`)
     const before = await disk.stat(this.#blockPath)
-    const superblock = await newSuperblock(disk, this.#path, uuid, await this.#usageIn(kv), before?.size ?? 0)
-    if (before) this.note('superblock', 'no copy is readable; the superblock was rebuilt, with the capacity that the file system offers')
+    const kept = known && copyIn(kv)
+    const superblock = kept ?? (await newSuperblock(disk, this.#path, uuid, await this.#usageIn(kv), before?.size ?? 0))
+    if (before && kept) this.note('superblock', 'no copy in the block file is readable; both were restored from the metadata')
+    else if (before)
+      this.note('superblock', 'no copy is readable; the superblock was rebuilt, with the capacity that the file system offers')
     else this.note('log', `${this.#blockPath} is missing, so the data of all objects is lost`)
     await this.#write(kv, [])
     const file = await disk.open(this.#blockPath, before ? 'rw' : 'exclusive')

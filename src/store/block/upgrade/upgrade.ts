@@ -11,7 +11,8 @@ import { checkpointOp } from '../checkpoint.ts'
 import { readCheckpoint, type StoreFiles } from '../files.ts'
 import { damagedLog } from '../frame.ts'
 import { blockBytes } from '../layout.ts'
-import { encodeSuperblock, type Superblock, superblockCopies } from '../superblock.ts'
+import type { Superblock } from '../superblock.ts'
+import { writeCopies } from '../superblock-copies.ts'
 import { applyOldLog, oldLogName, readOldLog } from './old-log.ts'
 
 /** @returns the format 2 superblock. @throws SepiolaError EIO, ENOSPC. */
@@ -21,13 +22,8 @@ export async function upgrade(disk: Disk, files: StoreFiles, log: Logger): Promi
   const isOld = files.superblock.logStart === 0
   if (!isOld && !checkpoint.oldLogDone) return files.superblock
   const superblock = isOld ? await moveLog(disk, files, checkpoint) : files.superblock
-  // Write a torn copy first, because the other copy is then the only valid one.
-  const isDamaged = (copy: number): number => Number(files.damagedCopies.some((one) => one.copy === copy))
   await blockFile.sync()
-  for (const copy of Array.from({ length: superblockCopies }, (_, i) => i).sort((a, b) => isDamaged(b) - isDamaged(a))) {
-    await blockFile.write(copy * blockBytes, [encodeSuperblock(superblock)])
-    await blockFile.sync()
-  }
+  await writeCopies(files, superblock)
   await kv.batch([checkpointOp({ seq: (await readCheckpoint(kv)).seq })], { sync: true })
   log.info({ path: files.path }, 'upgraded the store to format 2')
   return superblock

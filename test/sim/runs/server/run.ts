@@ -1,6 +1,6 @@
 // The `server` workload: the configuration of `sepiola server`, in which no second replica hides a fault. In each round, S3 clients run
-// while the whole process crashes, the disk fills up, the OSD stays down, or sectors of the block file go bad. The rounds end with the checks of model.ts.
-// Health must report a failed read until the damaged objects are gone.
+// while the whole process crashes, the disk fills up, syncs fail, the OSD stays down, or the block file is damaged or cut short. The rounds
+// end with the checks of model.ts. Health must report a failed read until the damaged objects are gone.
 // After a restart, no interrupted upload may hold space. After everything has been deleted, the space must be usable again.
 import { SimCluster } from '../../../../cluster/simulation/sim-cluster.ts'
 import { type LogSink, SimRandom, SimStorage, SimVolume } from '../../../../src/env/sim/mod.ts'
@@ -12,7 +12,7 @@ import { Clients, LARGE_BYTES } from './clients.ts'
 import type { Content } from './contents.ts'
 import { BadSectors } from './damage.ts'
 import { describe, isOk, Model, PLAIN, VERSIONED } from './model.ts'
-import { type Health, LOG_BYTES, SERVER, SimServer } from './server.ts'
+import { BLOCK_FILE, type Health, LOG_BYTES, SERVER, SimServer } from './server.ts'
 
 const MIB = 1 << 20
 const ROUNDS = 4
@@ -69,7 +69,15 @@ class ServerRun {
     const enabled = Buffer.from('<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>')
     if (!isOk(await this.#server.request('PUT', `/${VERSIONED}?versioning=`, enabled))) throw new Error('versioning was not enabled')
     const crash = (): Promise<void> => this.#underLoad(() => this.#crash())
-    const rounds = [crash, crash, () => this.#damage(), () => this.#fill(), () => this.#fillFromOutside()]
+    const rounds = [
+      crash,
+      crash,
+      () => this.#failSyncs(),
+      () => this.#damage(),
+      () => this.#cutEnd(),
+      () => this.#fill(),
+      () => this.#fillFromOutside(),
+    ]
     for (let round = 0; round < ROUNDS; round++) {
       await (this.#random.chance(STALL_CHANCE) ? this.#stall() : this.#random.pick(rounds)())
       await this.#check()
@@ -132,6 +140,26 @@ class ServerRun {
     })
   }
 
+  /** Syncs fail for a moment, and their data stays in the page cache. The server continues on that cache, and loses it only later. */
+  async #failSyncs(): Promise<void> {
+    const { world } = this.#cluster
+    const machine = world.machine(SERVER)
+    const code = this.#random.pick(['ENOSPC', 'EIO'] as const)
+    this.#cluster.countFault(this.faultCounts, `failedSync${code}`)
+    let untilFailure = this.#random.below(60)
+    let failures = this.#random.pick([1, 1, 4])
+    this.#server.isDiskFailing = this.clients.isOsdDown = true
+    machine.syncError = () => (untilFailure-- <= 0 && failures-- > 0 ? code : undefined)
+    await this.#underLoad(async () => {})
+    machine.syncError = undefined
+    await world.sleep(CHECKPOINT_MS)
+    await this.#untilServing()
+    this.#server.isDiskFailing = this.clients.isOsdDown = false
+    await this.#checkAllReadable()
+    machine.storage.evict()
+    await this.#restart()
+  }
+
   /** While the OSD stays down, requests are answered with 503. The server accepts the command that repairs it, even after a restart. */
   async #stall(): Promise<void> {
     this.#cluster.countFault(this.faultCounts, 'osdDown')
@@ -147,41 +175,73 @@ class ServerRun {
       await this.#server.command({ prefix: 'osd unset', key: 'noup' })
     })
     this.clients.isOsdDown = false
-    await this.#eventually(CLEAR_MS, async () => {
-      const answer = await this.#server.request('GET', `/${PLAIN}`)
-      return isOk(answer) ? undefined : `the OSD may start, but a listing is answered with ${describe(answer)}`
-    })
+    await this.#untilServing()
     await this.#checkAllReadable()
     // While their gateway runs, writes with an unknown outcome keep their leases.
     await this.#restart()
   }
 
+  #untilServing(): Promise<void> {
+    return this.#eventually(CLEAR_MS, async () => {
+      const answer = await this.#server.request('GET', `/${PLAIN}`)
+      return isOk(answer) ? undefined : `the OSD may start, but a listing is answered with ${describe(answer)}`
+    })
+  }
+
+  #contentsOf(url: string): Content[] {
+    return [...(this.#model.objects.get(url) ?? [])].filter((content) => content !== undefined)
+  }
+
   /** The store is idle first, because a crash together with damage to the log may lose writes. */
   async #damage(): Promise<void> {
     const { world } = this.#cluster
+    const machine = world.machine(SERVER)
+    const earlier = machine.storage.inode(BLOCK_FILE).copy()
     await this.#underLoad(async () => {})
     await world.sleep(CHECKPOINT_MS)
-    const contentsOf = (url: string): Content[] => [...(this.#model.objects.get(url) ?? [])].filter((content) => content !== undefined)
-    const live = new Set([...this.#model.objects.keys()].flatMap(contentsOf).map(({ id }) => id))
-    for (const kind of this.#badSectors.inflict(world.machine(SERVER), live, this.#random)) this.#cluster.countFault(this.faultCounts, kind)
+    const live = new Set([...this.#model.objects.keys()].flatMap((url) => this.#contentsOf(url)).map(({ id }) => id))
+    for (const kind of this.#badSectors.inflict(machine, live, earlier, this.#random)) this.#cluster.countFault(this.faultCounts, kind)
     if (this.#random.chance(0.5)) await this.#restart()
+    await this.#settleDamage()
+  }
+
+  /** The block file loses its end. If that has cost an object, the health must report it before any client reads. */
+  async #cutEnd(): Promise<void> {
+    const { world } = this.#cluster
+    await this.#underLoad(async () => {})
+    // The health also reports the data of abandoned uploads and deleted objects, for as long as it exists. The model knows neither.
+    for (const bucket of [PLAIN, VERSIONED]) await this.clients.abortUploads(bucket)
+    await this.#collectGarbage()
+    await world.sleep(CHECKPOINT_MS)
+    this.#cluster.countFault(this.faultCounts, 'shortFile')
+    this.#server.kill({ powerLoss: true })
+    this.#badSectors.cutEnd(world.machine(SERVER), this.#random)
+    await this.#untilServing()
+    await world.sleep(REPORT_MS)
+    const health = await this.#server.health()
+    if ((await this.#settleDamage()) > 0 && !(UNREADABLE in health.checks))
+      this.#cluster.violation(`the block file was too short for its objects, but the health was ${JSON.stringify(health)}`)
+  }
+
+  /** Checks that only objects with damaged data fail, and that the health reports them until they are gone. @returns their number. */
+  async #settleDamage(): Promise<number> {
+    const isDamaged = (url: string): boolean => this.#contentsOf(url).some((content) => this.#badSectors.holds(content))
     await this.#model.checkBuckets()
     const failed = await this.#model.checkObjects()
     for (const [url, answer] of failed)
-      if (!contentsOf(url).some((content) => this.#badSectors.holds(content)))
-        this.#cluster.violation(`${url} has no data in a bad sector, but cannot be read: ${describe(answer)}`)
+      if (!isDamaged(url)) this.#cluster.violation(`${url} has no data in a bad sector, but cannot be read: ${describe(answer)}`)
     if (failed.size > 0) {
       await this.#expectHealth('a read has failed', REPORT_MS, ({ status, checks }) => status === 'HEALTH_ERR' && UNREADABLE in checks)
       if (this.#random.chance(0.5)) await this.#restart()
       await this.#expectHealth('a read has failed', 0, ({ status }) => status !== 'HEALTH_OK')
       await this.#expectHealth('a read has failed', REPORT_MS, ({ checks }) => UNREADABLE in checks)
     }
-    const damaged = [...this.#model.objects.keys()].filter((url) => contentsOf(url).some((one) => this.#badSectors.holds(one)))
-    for (const url of damaged) {
+    for (const url of [...this.#model.objects.keys()].filter(isDamaged)) {
       const isOverwritten = url.startsWith(`/${PLAIN}/`) && this.#random.chance(0.5) && (await this.clients.put(url))
       if (!isOverwritten) await this.#removeAll([url])
     }
     await this.#expectHealth('the damaged objects are gone', CLEAR_MS, ({ checks }) => !(UNREADABLE in checks))
+    return failed.size
   }
 
   async #restart(): Promise<void> {

@@ -49,6 +49,8 @@ export class SimServer {
   #life: Life | undefined
   /** The number of times that the process has been started. */
   starts = 0
+  /** While the disk fails, a daemon may exit or fail to start. The process is then started again, as its supervisor would do. */
+  isDiskFailing = false
 
   /** @param cluster has no daemons. It provides the world, and collects the violations. */
   constructor(cluster: SimCluster, options: Readonly<Record<string, string | number | boolean>>) {
@@ -83,8 +85,17 @@ export class SimServer {
     const own = this.#cluster.world.process(SERVER)
     const env = { ...own, network: new LocalNetwork(own.network, own.timers.soon) }
     const started = this.#startDaemons(env)
-    started.catch((error: Error) => this.#cluster.violation(`the server did not start: ${error.stack}`))
-    this.#life = { env, started, ended: Promise.withResolvers() }
+    // A request that waits for a start that fails ends with the process.
+    const orNever = started.catch((error: Error) => {
+      this.#exit(`the server did not start: ${error.stack}`)
+      return new Promise<never>(() => {})
+    })
+    this.#life = { env, started: orNever, ended: Promise.withResolvers() }
+  }
+
+  #exit(why: string): void {
+    if (this.isDiskFailing) this.#cluster.world.scheduler.soon(undefined, () => this.kill({ powerLoss: false }))
+    else this.#cluster.violation(why)
   }
 
   async #startDaemons(env: Env): Life['started'] {
@@ -93,7 +104,7 @@ export class SimServer {
       dataDir: `/data/${daemon}`,
       options: new Options(this.#options, SERVER_DEFAULTS),
       log: env.log.child({ daemon }),
-      onFatal: (error: Error) => this.#cluster.violation(`${daemon} exited: ${error.stack}`),
+      onFatal: (error: Error) => this.#exit(`${daemon} exited: ${error.stack}`),
     })
     await startMonitor({ ...partsOf('mon.a'), name: 'a' })
     const place = { host: HOST, port: 6800, crushLocation: { root: 'default', host: 'server' } }

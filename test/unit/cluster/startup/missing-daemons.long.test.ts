@@ -45,7 +45,7 @@ describe('inside a program', () => {
       expect(warnings).toEqual([
         expect.stringMatching(/^mon\.b could not start: .*mon\.b.*\n.*cluster\.start\('mon\.b'\)\n.*cluster\.rebuildMonitor\('mon\.b'\)/),
         expect.stringMatching(
-          /^osd\.1 could not start: .*not a block store\n.*fsck --repair .*osd\.1'.*\n.*osd purge 1 .*cluster\.addOsd\(\)/,
+          /^osd\.1 could not start: .*superblocks .* are missing or damaged; .*fsck .*osd\.1 --repair'.*\n.*\n.*osd purge 1 .*cluster\.addOsd\(\)/,
         ),
         expect.stringMatching(/^the cluster is up without mon\.b and osd\.1: HEALTH_WARN, 2\/3 OSDs up/),
       ])
