@@ -6,8 +6,9 @@
  * - backfills: backfills are interrupted and resumed repeatedly.
  * - monitors: monitors lead, follow and are partitioned in turn while clients query all of them.
  * - disks: disks fail briefly while they may hold the only replica.
+ * - medium: syncs fail, runs of sectors go bad, and a block file loses its end.
  */
-type Theme = 'takeOvers' | 'backfills' | 'monitors' | 'disks'
+type Theme = 'takeOvers' | 'backfills' | 'monitors' | 'disks' | 'medium'
 
 export interface Plan {
   readonly store: 'block' | 'memory'

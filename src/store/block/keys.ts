@@ -57,6 +57,7 @@ export const markerPrefix: BinaryKey = `${metaPrefix}\x01`
 export const markerKey = (seq: number): BinaryKey => markerPrefix + u64(Number.MAX_SAFE_INTEGER - seq)
 /** The records of the summary (summary/records.ts) are among the meta values too. */
 export const summaryPrefix: BinaryKey = `${metaPrefix}\x02`
+/** The third copy of the superblock (superblock-copies.ts). */
 export const superblockKey: BinaryKey = metaKey('store_superblock')
 export const sweptKey: BinaryKey = metaKey('copies_swept')
 export const collectionPrefix: BinaryKey = 'C'
