@@ -7,7 +7,7 @@ import { kvOp } from './checkpoint.ts'
 import { metaKey, onodePrefix, parseOnodeKey } from './keys.ts'
 import type { StoreState } from './state.ts'
 
-/** A block that only the log holds has not been written to its place yet, so it may lie beyond the end. */
+/** A block that only the log holds has not been written to its place yet, so that place may be beyond the end. */
 const isCutOff = (state: StoreState, block: number): boolean => block >= state.file.blocks && !state.deferred(block)
 
 function countCutOff(state: StoreState): number {
