@@ -1,4 +1,4 @@
-// `npm run bench -- restart [OBJECTS [FOLDER]]` measures the start of a server that holds many objects, beside the previous release in the
+// `npm run bench -- restart [OBJECTS [ROUNDS [FOLDER]]]` measures the start of a server that holds many objects, beside the previous release in the
 // same run. That release fills one data directory, and each side gets a copy. A FOLDER keeps the filled directory for later runs.
 import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
@@ -15,7 +15,7 @@ import { type Build, checkoutBuild, releaseBuild } from './sides/builds.ts'
 import { prepareLoad, putProbe } from './works/s3-requests.ts'
 
 const OBJECTS = Number(process.argv[2] ?? 1_000_000)
-const ROUNDS = 3
+const ROUNDS = Number(process.argv[3] ?? 3)
 const BYTES = 1000
 /** Only these objects are written through S3, which would take several times as long as librados for the rest. */
 const S3_OBJECTS = Math.min(OBJECTS, 20_000)
@@ -79,7 +79,7 @@ const CASES = ['first start of a copy', 'after an orderly stop', 'after a kill',
 const folder = mkdtempSync(join(tmpdir(), 'sepiola-bench-'))
 try {
   const previous = await releaseBuild()
-  const filled = resolve(process.argv[3] ?? join(folder, 'filled'))
+  const filled = resolve(process.argv[4] ?? join(folder, 'filled'))
   if (!existsSync(filled)) await fill(previous, filled)
   const sides = [previous, checkoutBuild()].map((build) => ({
     build,
@@ -109,7 +109,7 @@ try {
     })
     process.stdout.write(`${name}: ${figures.join('; ')}\n`)
   }
-  const passes = Array.from({ length: ROUNDS }, () => passOverTables(filled))
+  const passes = Array.from({ length: 3 }, () => passOverTables(filled))
   const size = `${Math.round((passes[0]?.bytes ?? 0) / 2 ** 20)} MiB`
   process.stdout.write(
     `one pass over the tables (${size}): cpu ${median(passes, 'cpu').toFixed(2)}; elapsed ${median(passes, 'elapsed').toFixed(2)}\n`,

@@ -6,7 +6,7 @@ import { pb } from '../../../proto/mod.ts'
 import type { Env, Kv, KvOp, TimerHandle } from '../../env/mod.ts'
 import { numbersOf } from './allocator.ts'
 import type { BlocksByNumber, DeferredBlock } from './deferred-blocks.ts'
-import { type BinaryKey, checkpointKey, fromKeyBytes, keyBytes, statsKey } from './keys.ts'
+import { type BinaryKey, checkpointKey, fromKeyBytes, keyBytes, statsKey, sweptKey } from './keys.ts'
 import type { KeyRange, PendingChange } from './kv-view.ts'
 import type { Cut, Log } from './log.ts'
 import { replaceMarker } from './markers.ts'
@@ -59,6 +59,8 @@ export async function writeCheckpoint(state: StoreState, from: number, cut: Cut,
   state.cache.makeRecords()
   if (state.cache.hasSeenDamage) state.summary.abandon()
   view.put(statsKey, encodeTotals(state.totals, state.summary.makeRecords()))
+  const progress = state.copies.progressAt?.(cut.seq)
+  if (progress) view.put(sweptKey, progress)
   state.marker = replaceMarker(view, state.marker, cut.seq)
   const records = view.take()
   const { blocks, freed, ranges } = state.closeGeneration()

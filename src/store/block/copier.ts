@@ -1,5 +1,5 @@
 // Copier: the background work for the copies of system records (copies.ts). It copies the blocks of large writes, and sweeps the collections
-// whose copies may be incomplete: after a crash, after an earlier release has used the store, and when a rule is new.
+// whose copies may be incomplete: after a crash while copies were due, after an earlier release has used the store, and when a rule is new.
 import { isPromise } from '../../base/mod.ts'
 import { Damage } from '../damage.ts'
 import type { CopyRule } from '../types.ts'
@@ -38,11 +38,15 @@ export class Copier {
   #awaitsSpace = false
   /** Whether copies have changed since a checkpoint was last requested. */
   #hasChanges = false
+  /** The number of objects whose due copies are being made. */
+  #copying = 0
 
-  /** @param seq the checkpoint with which the store was mounted, or undefined if records may have been lost. */
+  /** @param seq the checkpoint from which the mount has replayed the log, or undefined if records may have been lost. */
   constructor(host: CopierHost, env: PacerEnv, seq: number | undefined) {
     this.#host = host
     this.#pacer = new Pacer(env)
+    host.state.copies.endReplay()
+    host.state.copies.progressAt = (at) => this.#progressAt(at)
     // Any release that changes the store moves its checkpoint, which invalidates the record.
     const [sweptAt, ...ids] = Buffer.from(unlessDamaged(() => host.state.view.get(sweptKey)) ?? [])
       .toString()
@@ -89,12 +93,17 @@ export class Copier {
     await this.#copyChanged()
   }
 
-  /** Saves the next mount a sweep. It is called after the last checkpoint. */
+  /** Saves the next mount a sweep that has ended since the last checkpoint. It is called when no checkpoint can follow. */
   async recordProgress(): Promise<void> {
-    const { copies, view } = this.#host.state
-    if (!this.#rules || this.#mayHaveOrphans || copies.uncopied.size > 0 || this.#host.transactions.failure) return
-    const { seq } = await readCheckpoint(view.kv)
-    await view.kv.batch([kvOp(sweptKey, Buffer.from([seq, ...this.#swept].join('\n')))], { sync: true })
+    const { kv } = this.#host.state.view
+    if (this.#host.transactions.failure || !this.#isCurrent) return
+    await kv.batch([kvOp(sweptKey, this.#progressAt((await readCheckpoint(kv)).seq))], { sync: true })
+  }
+  get #isCurrent(): boolean {
+    return this.#rules !== undefined && !this.#mayHaveOrphans && this.#host.state.copies.uncopied.size === 0 && this.#copying === 0
+  }
+  #progressAt(seq: number): Uint8Array | undefined {
+    return this.#isCurrent ? Buffer.from([seq, ...this.#swept].join('\n')) : undefined
   }
 
   #unsweptRule(): CopyRule | undefined {
@@ -120,7 +129,8 @@ export class Copier {
     const { uncopied } = this.#host.state.copies
     for (const [key, indexes] of [...uncopied]) {
       uncopied.delete(key)
-      await this.#copyBlocks(key, indexes)
+      this.#copying++
+      await this.#copyBlocks(key, indexes).finally(() => this.#copying--)
     }
     if (!this.#hasChanges) return
     this.#hasChanges = false

@@ -51,8 +51,13 @@ export class BlockCopies {
   readonly #ruleOfPart = new Map<number, CopyRule | null>()
   /** The blocks that have to be read from the block file for their copies, by object key. */
   readonly uncopied = new Map<BinaryKey, Set<number>>()
-  /** Whether an object's data has changed before the rules were set, for example in a replay. */
+  /** Whether an object's data has changed before the rules were set, and only a sweep can find that object again. */
   hasMissedChanges = false
+  /** The first and the last state of each object that the mount's replay has changed. They wait for the rules. */
+  #replayed: Map<BinaryKey, { readonly before: Onode | null; readonly after: Onode | null }> | undefined = new Map()
+  #isReplaying = true
+  /** Returns the record of the sweeps (copier.ts) for the checkpoint with this number, or undefined if copies are incomplete. */
+  progressAt: ((seq: number) => Uint8Array | undefined) | undefined
   /** Called when a block has been restored. The block reaches the disk with the next checkpoint. */
   onRestored: ((key: BinaryKey, index: number, block: number) => void) | undefined
 
@@ -63,6 +68,11 @@ export class BlockCopies {
   setRules(rules: readonly CopyRule[]): void {
     this.#rules = rules
     this.#ruleOfPart.clear()
+    for (const [key, { before, after }] of this.#replayed ?? []) this.changed(key, before, after)
+    this.#replayed = undefined
+  }
+  endReplay(): void {
+    this.#isReplaying = false
   }
 
   /** Returns the rule that selects an object by its collection and name. */
@@ -88,7 +98,7 @@ export class BlockCopies {
   changed(key: BinaryKey, before: Onode | null, after: Onode | null): void {
     if (!before?.blocks && !after?.blocks) return
     if (!this.#rules) {
-      this.hasMissedChanges = true
+      this.#miss(key, before, after)
       return
     }
     const rule = this.ruleFor(key)
@@ -99,6 +109,14 @@ export class BlockCopies {
       if (!isMapped(now, index)) {
         if (hadCopy) this.remove(copyKey(key, index))
       } else if (!hadCopy || old.checksums[index] !== now.checksums[index]) this.#copy(key, now, index)
+    }
+  }
+  /** The log limits the changes of a replay. Nothing limits later changes, so they are not remembered. */
+  #miss(key: BinaryKey, before: Onode | null, after: Onode | null): void {
+    if (this.#isReplaying) this.#replayed?.set(key, { before: (this.#replayed.get(key) ?? { before }).before, after })
+    else {
+      this.#replayed = undefined
+      this.hasMissedChanges = true
     }
   }
   #copy(key: BinaryKey, onode: Onode, index: number): void {

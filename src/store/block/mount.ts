@@ -28,6 +28,8 @@ export interface MountResult {
   readonly state: StoreState
   /** The sequence number of the checkpoint, which covers all frames in the log. */
   readonly seq: number
+  /** The sequence number of the checkpoint before the replay. */
+  readonly replayedFrom: number
 }
 
 /** Adjusts the state to the records that survive. @returns descriptions of the damage. */
@@ -130,5 +132,5 @@ export async function mountState(disk: Disk, opened: StoreFiles, tunables: Store
   await checkpointReplayed(state, checkpoint, found)
   if (frames.length > 0) log.info({ frames: frames.length, seq: lastSeq }, 'replayed the log')
   repairs.push(...(await rewriteBadSectors(state, opened.path, found)))
-  return { state, seq: lastSeq, flaws, repairs }
+  return { state, seq: lastSeq, replayedFrom: checkpoint.seq, flaws, repairs }
 }

@@ -129,7 +129,7 @@ export class BlockStore implements ObjectStore {
   readonly flaws: readonly string[]
 
   /** @internal Use openBlockStore. */
-  constructor(env: Env, opened: StoreFiles, { state, seq, flaws }: MountResult, options: BlockStoreOptions) {
+  constructor(env: Env, opened: StoreFiles, { state, seq, replayedFrom, flaws }: MountResult, options: BlockStoreOptions) {
     this.#opened = opened
     this.#freeSpace = new FreeSpace(state, env, opened.path)
     this.#measure = checkingFiles(opened, () => this.#freeSpace.measure())
@@ -149,7 +149,7 @@ export class BlockStore implements ObjectStore {
     })
     const host = { state, transactions: this.#transactions, queue: (op: InternalOp) => this.#queueOwn(op) }
     const hasSpace = async (): Promise<boolean> => (await env.disk.space(opened.path)).freeBytes > headroomBytes
-    this.#copier = new Copier({ ...host, hasSpace }, env, flaws.length === 0 ? seq : undefined)
+    this.#copier = new Copier({ ...host, hasSpace }, env, flaws.length === 0 ? replayedFrom : undefined)
     this.#tasks = [
       new Shrinker(host, env, () => this.#freeSpace.trimReserve()),
       new KvSweeper(state, env, opened.path),

@@ -217,6 +217,26 @@ test('a store that was closed with all its copies does not search its objects ag
     expect(counts[1]).toBe(counts[0])
   }))
 
+test('after a crash, only the objects in the log are searched, and they get their copies', () =>
+  inRig(1, async (rig) => {
+    const searched = new Set<number | undefined>()
+    const counting: CopyRule[] = [{ kind: 'counted', collections: '2.', attrs: (attrs) => searched.add(attrs.get('n')?.[0]).size > 0 }]
+    const numbered = (name: string, n: number): StoreOp[] => [
+      write(DATA, name, 10, n),
+      { op: 'setAttrs', cid: DATA, oid: oid(name), attrs: new Map([['n', Uint8Array.of(n)]]) },
+    ]
+    let store = await rig.open(counting)
+    await store.queueTransaction([...numbered('a', 1), ...numbered('b', 2)])
+    await rig.world.sleep(1000)
+    await store.queueTransaction([...numbered('c', 3), { op: 'remove', cid: DATA, oid: oid('b') }])
+    rig.crash()
+    searched.clear()
+    store = await rig.open(counting)
+    await rig.world.sleep(1000)
+    await store.close()
+    expect([searched, await rig.countCopies()]).toEqual([new Set([2, 3]), 2])
+  }))
+
 test('an unreadable sector fails only the reads that need it, and its object can be changed, replaced and removed', () =>
   inRig(1, async (rig) => {
     const store = await rig.open(rules, { shrinkMinBytes: 0, shrinkDelayMs: 100 })
