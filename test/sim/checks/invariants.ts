@@ -3,6 +3,7 @@
 import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { compareBytes } from '../../../src/base/mod.ts'
 import type { OSDMap } from '../../../src/maps/mod.ts'
+import { CopyDoubt } from '../../../src/osd/core/mod.ts'
 import { decodeObjectInfo, OBJECT_INFO_ATTR, type ObjectInfo } from '../../../src/osd/core/object-info.ts'
 import { clonedBytes } from '../../../src/osd/core/snapset.ts'
 import type { CollectionId, ObjectKey, ObjectStore } from '../../../src/store/mod.ts'
@@ -30,7 +31,9 @@ export class Watch {
     for (const [id, osd] of osds) {
       for (const pg of osd.daemon.pgs.values()) {
         if (pg.core.isPrimary && pg.core.phase === 'active') this.#isPrimary(id, pg.cid, pg.core.info.history.sameIntervalSince)
-        if (pg.core.info.doubt > 0 && !this.#cluster.mayLoseRecords)
+        // A block file that was cut short has lost data but no records, so its replicas are only unchecked.
+        const expected = `osd.${id}` === this.#cluster.rotten ? CopyDoubt.unchecked : CopyDoubt.none
+        if (pg.core.info.doubt > expected && !this.#cluster.mayLoseRecords)
           this.#cluster.violation(`osd.${id} unexpectedly reports lost records of ${pg.cid}: ${osd.daemon.lostRecords.why}`)
       }
       for (const pg of osd.daemon.pgs.values()) {
