@@ -1,5 +1,6 @@
 // Refuses a data directory whose stores come from different points in time or from different clusters, before anything is written to it.
-// Damage is not its subject: a store that cannot be read gives no verdict, and its daemon repairs or reports it.
+// Damage is not its subject: a store that cannot be read gives no verdict, and its daemon repairs or reports it. The exception is
+// a block file without a superblock, which its daemon would refuse only after it has opened, and thereby rewritten, the KV store.
 
 import { existsSync } from 'node:fs'
 import { basename } from 'node:path'
@@ -13,6 +14,7 @@ import { MixedFiles } from '../../src/env/mod.ts'
 import { onTrial } from '../../src/env/node/trial.ts'
 import { type MonitorPeek, peekMonitor } from '../../src/mon/store/peek.ts'
 import { peekOsd } from '../../src/osd/disk/peek.ts'
+import { LostSuperblocks } from '../../src/store/mod.ts'
 import { mixtureAdvice } from './mixture-advice.ts'
 
 interface Finding {
@@ -40,6 +42,8 @@ async function examine(dir: string, layout: ClusterLayout, name: string): Promis
     return other === undefined ? { folder, epoch, upThru } : foreign(other)
   } catch (error) {
     if (error instanceof MixedFiles) return { folder, evidence: error.evidence }
+    if (error instanceof SepiolaError && error.cause instanceof LostSuperblocks && layout.osds.length === 1)
+      throw new SepiolaError('EIO', `${name} could not start: ${error.message}`, { cause: error })
     logUnless(error, processLog, `cannot examine the store of ${name}`, isMissingPath, isDenied, 'EBUSY')
     return { folder }
   }
@@ -69,7 +73,7 @@ function warningOfOlderOsd(mons: readonly Finding[], { folder, epoch }: Finding)
 
 /**
  * A cluster that can start without the affected daemons is not refused. Those daemons then refuse their own stores.
- * @throws SepiolaError EINVAL, with the remedies.
+ * @throws SepiolaError EINVAL with the remedies, or EIO if the only OSD has no superblock.
  */
 export async function assertNoMixture(dir: string, layout: ClusterLayout, warn: (text: string) => void): Promise<void> {
   if (daemonsOf(layout).some(({ name }) => isAlive(daemonState(dir, name)))) return

@@ -22,6 +22,9 @@ export interface ChosenSuperblock {
   readonly copiesAgree: boolean
 }
 
+/** Nothing in a block file shows which store it belongs to. Only a repair opens such a store. */
+export class LostSuperblocks extends SepiolaError {}
+
 export const isValid = (copy: FileCopy): copy is Superblock => !(copy instanceof Error)
 const isEqual = (a: Superblock, b: Superblock): boolean => Buffer.compare(encodeSuperblock(a), encodeSuperblock(b)) === 0
 
@@ -74,7 +77,7 @@ export async function chooseSuperblock(
   const third = copyIn(kv)
   if (!copies.some(isOwn) && !(third && (await hasFramesOf(blockFile, third)))) {
     if (copies.some(isValid)) throw new MixedFiles(`${path}/${files.block} and ${path}/${files.kv} belong to different stores`)
-    throw new SepiolaError('EIO', `both superblocks of ${path}/${files.block} are missing or damaged`, { cause: copies[0] })
+    throw new LostSuperblocks('EIO', `both superblocks of ${path}/${files.block} are missing or damaged`, { cause: copies[0] })
   }
   const own = [...copies.filter(isOwn), ...(third ? [third] : [])]
   const superblock = own.reduce((newest, copy) => (supersedes(copy, newest) ? copy : newest))
