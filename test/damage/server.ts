@@ -19,6 +19,8 @@ export class Server {
   readonly #signal: AbortSignal | undefined
   /** Variables for the server and for every command. */
   env: NodeJS.ProcessEnv = {}
+  /** A command that replaces itself with the server, such as nsenter. */
+  launcher: readonly string[] = []
   /** The standard error of the last start. */
   errors = ''
   #child: ReturnType<typeof spawn> | undefined
@@ -39,8 +41,8 @@ export class Server {
   async start({ mayNeedRelisting = false } = {}): Promise<boolean> {
     this.#signal?.throwIfAborted()
     const variables = { MINIO_ROOT_USER: ROOT.accessKeyId, MINIO_ROOT_PASSWORD: ROOT.secretAccessKey, MINIO_BROWSER: 'off' }
-    const args = [this.#program, 'server', this.dir, '--address', '127.0.0.1:0', '--json']
-    const child = spawn(process.execPath, args, { env: { ...process.env, ...variables, ...this.env } })
+    const [command, ...args] = [...this.launcher, process.execPath, this.#program, 'server', this.dir, '--address', '127.0.0.1:0', '--json']
+    const child = spawn(command as string, args, { env: { ...process.env, ...variables, ...this.env } })
     this.#child = child
     this.errors = ''
     child.stderr.on('data', (text) => (this.errors += text))
@@ -59,6 +61,15 @@ export class Server {
   async stop(signal: NodeJS.Signals): Promise<void> {
     this.#child?.kill(signal)
     if (this.#child) await exited(this.#child)
+  }
+
+  whilePaused(work: () => void): void {
+    this.#child?.kill('SIGSTOP')
+    try {
+      work()
+    } finally {
+      this.#child?.kill('SIGCONT')
+    }
   }
 
   command(...words: string[]): Promise<RunResult> {

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import type { Change } from './content.ts'
 
 export interface AcknowledgedChange extends Change {
+  readonly begunAt: number
   readonly at: number
 }
 

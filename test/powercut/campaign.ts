@@ -7,6 +7,7 @@ import { exited } from '../support/program.ts'
 import { promisedAt } from './acknowledged.ts'
 import type { CheckRequest, CheckResult } from './checker.ts'
 import { isLarge } from './content.ts'
+import { damageStore } from './damage.ts'
 import { Disk, type NameRule } from './disk.ts'
 import type { Survivors } from './file.ts'
 import { aimedMoments, largeMoments, type Moment, randomMoments } from './moments.ts'
@@ -29,6 +30,8 @@ export interface CampaignOptions {
   readonly names: NameRule
   /** Only these; undefined: all. */
   readonly numbers: ReadonlySet<number> | undefined
+  /** Each cut also damages one file. */
+  readonly damages?: boolean
   readonly keep: boolean
   readonly onCut: (cut: Cut) => void
 }
@@ -73,7 +76,10 @@ class Checker {
   }
 }
 
-function chooseMoments({ root, notes, acknowledged, apis, mons }: Recording, { aimed, random: others, seed }: CampaignOptions): Moment[] {
+function chooseMoments(
+  { root, notes, acknowledged, apis, mons, moments }: Recording,
+  { aimed, random: others, seed }: CampaignOptions,
+): Moment[] {
   // The cuts begin when every interface has something to lose.
   const first = Math.max(...apis.map((name) => acknowledged.find(({ api }) => api === name)?.at ?? 0))
   const span = { first, last: acknowledged.at(-1)?.at ?? 0 }
@@ -83,12 +89,23 @@ function chooseMoments({ root, notes, acknowledged, apis, mons }: Recording, { a
   const targets = mons === 'server' && apis.includes('versions') ? ['versions'] : apis.filter(isLarge)
   const largeTimes = acknowledged.filter(({ api, at }) => targets.includes(api) && at >= first).map(({ at }) => at)
   const all = [
+    ...moments,
     ...(aimed > atLarge ? aimedMoments(root, notes, span, aimed - atLarge, random) : []),
     ...(atLarge > 0 ? largeMoments(notes, largeTimes, span, atLarge, random) : []),
     ...randomMoments(span, others, random),
   ]
   return all.sort((a, b) => a.at - b.at)
 }
+
+/**
+ * A copy that is not durable loses nothing by itself, so no read would reveal it. The block file is left to the reads and to fsck, because
+ * its forgotten blocks may be free. Temporary files are never read.
+ */
+const forgottenMetadata = (disk: Disk): string[] =>
+  disk
+    .forgottenFiles()
+    .filter((file) => !/\/block$|\.dbtmp$|\.(?!0{8})[0-9a-f]{8}-[0-9a-f-]{27}$/.test(file))
+    .map((file) => `${file} is still in use, although a failed sync has left a part of it unwritten`)
 
 /** The next directory is rebuilt while a cluster runs on the last one. */
 export async function cutAll(recording: Recording, options: CampaignOptions): Promise<Cut[]> {
@@ -106,21 +123,25 @@ export async function cutAll(recording: Recording, options: CampaignOptions): Pr
       const dir = join(folder, `cut-${number}`)
       disk.advance(moment.at)
       disk.rebuild(dataDirectoryOf(dir, recording), survivors, random)
+      const why = options.damages ? `${moment.why}; ${damageStore(dataDirectoryOf(dir, recording), random)}` : moment.why
+      const forgotten = moment.isRewritten ? forgottenMetadata(disk) : []
       const untouched = `${dir}-untouched`
       if (options.keep) cpSync(dir, untouched, { recursive: true })
       await checking
       checking = (async (): Promise<void> => {
-        const result = await checker.check({
+        const checked = await checker.check({
           dir: dataDirectoryOf(dir, recording),
           isServer: recording.mons === 'server',
+          program: recording.program,
           apis,
           promised: promisedAt(acknowledged, moment.at),
         })
+        const result = { ...checked, problems: [...forgotten, ...checked.problems] }
         rmSync(dir, { recursive: true })
         const isKept = options.keep && result.problems.length > 0
         if (!isKept) rmSync(untouched, { recursive: true, force: true })
         const seconds = (moment.at - (acknowledged[0]?.at ?? 0)) / 1e9
-        const cut = { ...moment, number, seconds, survivors, result, kept: isKept ? untouched : undefined } as const
+        const cut = { ...moment, why, number, seconds, survivors, result, kept: isKept ? untouched : undefined } as const
         cuts.push(cut)
         options.onCut(cut)
       })()

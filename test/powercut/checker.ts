@@ -22,6 +22,7 @@ type Part = 'start' | 'read' | 'stop' | 'fsck'
 export interface CheckRequest {
   readonly dir: string
   readonly isServer: boolean
+  readonly program: string | undefined
   readonly apis: readonly ApiName[]
   readonly promised: readonly Change[]
 }
@@ -58,12 +59,12 @@ async function start(dir: string, log: Logger): Promise<Started> {
   }
 }
 
-async function startServer(dir: string, said: string[]): Promise<Started> {
-  const { s3, stop } = await serve(dir, { onLine: (line) => said.push(line) })
+async function startServer(dir: string, program: string | undefined, said: string[]): Promise<Started> {
+  const { s3, stop } = await serve(dir, { program, onLine: (line) => said.push(line) })
   return { s3, connect: () => Rados.connect({ dir }), stop: () => stop('SIGTERM') }
 }
 
-async function check({ dir, isServer, apis, promised }: CheckRequest): Promise<CheckResult> {
+async function check({ dir, isServer, program, apis, promised }: CheckRequest): Promise<CheckResult> {
   const said: string[] = []
   const byApi = Map.groupBy(promised, ({ api }) => api)
   const problems: string[] = []
@@ -77,7 +78,7 @@ async function check({ dir, isServer, apis, promised }: CheckRequest): Promise<C
     })
   }
   try {
-    const cluster = await timed('start', () => (isServer ? startServer(dir, said) : start(dir, loggerInto(said))))
+    const cluster = await timed('start', () => (isServer ? startServer(dir, program, said) : start(dir, loggerInto(said))))
     await timed('read', async () => {
       const rados = await cluster.connect()
       // What clients read are primaries' copies: a scrub looks at the others.

@@ -42,6 +42,11 @@ export class Disk {
     for (let note = this.#notes[this.#next]; note && note.at <= to; note = this.#notes[++this.#next]) this.#play(note)
   }
 
+  /** Returns the files that programs can read although a failed sync has left parts of them unwritten. */
+  forgottenFiles(): string[] {
+    return [...this.#current].flatMap(([path, file]) => (file?.forgottenPages ? relative(this.#root, path) : []))
+  }
+
   #play(note: Note): void {
     const file = this.#byInode.get(note.inode)
     switch (note.kind) {
@@ -52,6 +57,9 @@ export class Disk {
       case Kind.sync:
         if (this.#rule === 'ordered' && file?.grownAt !== undefined && file.grownAt <= note.began) this.#namesSynced(note.began)
         file?.synced(note.began)
+        return
+      case Kind.failedSync:
+        file?.syncFailed(note.at)
         return
       case Kind.syncFolder:
         this.#namesSynced(note.began, this.#rule === 'folder' ? note.path : undefined)

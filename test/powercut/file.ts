@@ -1,4 +1,7 @@
 // The model of a file on disk: its durable content, and the later changes, which a power cut may apply in part.
+//
+// After a failed sync, Linux marks the file's dirty pages clean and keeps their content in its cache (Rebello et al., "Can Applications
+// Recover from fsync Failures?"). Such a forgotten page reaches the disk only if a later write makes it dirty again, and then as a whole.
 import type { Random } from '../../src/env/mod.ts'
 import { contentOf, type Note } from './journal.ts'
 
@@ -22,6 +25,11 @@ export class Content {
     }
     this.size = Math.max(this.size, offset + bytes.length)
   }
+  page(number: number): Uint8Array {
+    const into = (number * PAGE_BYTES) % PIECE_BYTES
+    const held = this.pieces.get(Math.floor((number * PAGE_BYTES) / PIECE_BYTES))
+    return held?.slice(into, into + PAGE_BYTES) ?? new Uint8Array(PAGE_BYTES)
+  }
   cut(size: number): void {
     for (const [piece, held] of this.pieces) {
       if (piece * PIECE_BYTES >= size) this.pieces.delete(piece)
@@ -40,10 +48,17 @@ export class Content {
 /** What becomes of changes that no sync has covered: none is there, or any of them are. */
 export type Survivors = 'nothing' | 'some'
 
+/** A write, or with the length 0 a truncation. */
+interface Change extends Pick<Note, 'at' | 'offset' | 'length' | 'isDirect'> {
+  content(): Uint8Array
+}
+
 export class RecordedFile {
   readonly #durable = new Content()
   /** Writes and truncations, in order. */
-  #unsynced: Note[] = []
+  #unsynced: Change[] = []
+  /** The cached content of the pages that a failed sync has left unwritten, by their numbers. */
+  readonly #forgotten = new Map<number, Uint8Array>()
   /** When the file was made or last changed its size, unless a sync has covered that. */
   grownAt: number | undefined
   #size = 0
@@ -54,9 +69,14 @@ export class RecordedFile {
   get unsyncedSince(): number | undefined {
     return this.#unsynced[0]?.at
   }
+  get forgottenPages(): number {
+    return this.#forgotten.size
+  }
   /** A write or a truncation. */
   change(note: Note): void {
-    this.#unsynced.push(note)
+    if (this.#forgotten.size > 0) this.#remember(note)
+    const { at, offset, length, isDirect } = note
+    this.#unsynced.push({ at, offset, length, isDirect, content: () => contentOf(note) })
     const size = sizeAfter(this.#size, note)
     if (size !== this.#size) this.grownAt = note.at
     this.#size = size
@@ -65,6 +85,33 @@ export class RecordedFile {
     const covered = this.#unsynced.findIndex(({ at }) => at > began)
     for (const note of this.#unsynced.splice(0, covered < 0 ? this.#unsynced.length : covered)) apply(this.#durable, note)
     if (this.grownAt !== undefined && this.grownAt <= began) this.grownAt = undefined
+  }
+
+  /** Forgets the dirty pages. The file's size, and writes that went past the cache, still become durable with the next sync. */
+  syncFailed(at: number): void {
+    const cache = this.#durable.copy()
+    const dirty = new Set<number>()
+    for (const change of this.#unsynced) {
+      apply(cache, change)
+      for (const page of pagesOf(change)) {
+        if (change.isDirect) dirty.delete(page)
+        else dirty.add(page)
+      }
+    }
+    for (const page of dirty) if (page * PAGE_BYTES < this.#size) this.#forgotten.set(page, cache.page(page))
+    const resize = { at, offset: this.#size, length: 0, isDirect: false, content: () => new Uint8Array() }
+    this.#unsynced = [...this.#unsynced.filter(({ isDirect, length }) => isDirect || length === 0), resize]
+  }
+  /** Makes the forgotten pages that a change touches dirty again. A truncation touches the page in which it ends the file. */
+  #remember(note: Note): void {
+    const isCut = note.length === 0
+    if (isCut) for (const page of this.#forgotten.keys()) if (page * PAGE_BYTES >= note.offset) this.#forgotten.delete(page)
+    for (const page of isCut ? [Math.floor(note.offset / PAGE_BYTES)] : pagesOf(note)) {
+      const cached = this.#forgotten.get(page)?.subarray(0, this.#size - page * PAGE_BYTES)
+      if (!cached) continue
+      this.#forgotten.delete(page)
+      this.#unsynced.push({ at: note.at, offset: page * PAGE_BYTES, length: cached.length, isDirect: false, content: () => cached })
+    }
   }
 
   /** What a power cut now leaves. */
@@ -87,7 +134,7 @@ export class RecordedFile {
         if (i < reached) content.cut(note.offset)
         continue
       }
-      const bytes = contentOf(note)
+      const bytes = note.content()
       for (let done = 0; done < bytes.length; ) {
         const page = Math.floor((note.offset + done) / PAGE_BYTES)
         const end = Math.min(bytes.length, (page + 1) * PAGE_BYTES - note.offset)
@@ -100,8 +147,12 @@ export class RecordedFile {
   }
 }
 
-const sizeAfter = (size: number, { length, offset }: Note): number => (length === 0 ? offset : Math.max(size, offset + length))
-function apply(content: Content, note: Note): void {
-  if (note.length === 0) content.cut(note.offset)
-  else content.write(note.offset, contentOf(note))
+type Range = Pick<Change, 'offset' | 'length'>
+function* pagesOf({ offset, length }: Range): Generator<number> {
+  for (let page = Math.floor(offset / PAGE_BYTES); length > 0 && page * PAGE_BYTES < offset + length; page++) yield page
+}
+const sizeAfter = (size: number, { length, offset }: Range): number => (length === 0 ? offset : Math.max(size, offset + length))
+function apply(content: Content, change: Change): void {
+  if (change.length === 0) content.cut(change.offset)
+  else content.write(change.offset, change.content())
 }

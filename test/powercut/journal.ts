@@ -14,6 +14,7 @@ export const Kind = {
   mkdir: 8,
   rmdir: 9,
   link: 10,
+  failedSync: 11,
 } as const
 
 export interface Note {

@@ -34,6 +34,7 @@ async function writer(name: ApiName, api: Api, number: number, acknowledge: (cha
     const changed: Change = isNew
       ? { api: name, key: `${name}-${number}-n${news++}`, version: 0 }
       : { api: name, key: `${name}-${number}-${changes % keys}`, version: Math.floor(changes++ / keys) }
+    const begunAt = now()
     for (let again = false; ; again = true) {
       try {
         await change(api, changed, again)
@@ -43,7 +44,7 @@ async function writer(name: ApiName, api: Api, number: number, acknowledge: (cha
         await new Promise((resolve) => setTimeout(resolve, RETRY_MS))
       }
     }
-    acknowledge({ ...changed, at: now() })
+    acknowledge({ ...changed, begunAt, at: now() })
   }
 }
 

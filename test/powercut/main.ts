@@ -2,8 +2,10 @@
 import { mkdirSync, readdirSync, rmSync } from 'node:fs'
 import { createServer, type Server } from 'node:net'
 import { join } from 'node:path'
+import { previousRelease } from '../support/previous-release.ts'
 import { type Cut, cutAll } from './campaign.ts'
 import { isLarge } from './content.ts'
+import type { FailedSync } from './failed-syncs.ts'
 import { HELP, type Options, parseOptions } from './options.ts'
 import { canRecord, directBytesOf, makeWorkFolder, type Recording, readRecording, record } from './recording.ts'
 
@@ -21,15 +23,18 @@ function tell(mons: Recording['mons'], { number, seconds, why, survivors, result
   if (kept) say(`    kept: ${kept}`)
 }
 
-async function recordAll(options: Options, work: string): Promise<Recording[]> {
+async function recordAll(options: Options, work: string, failure: FailedSync | undefined): Promise<Recording[]> {
+  const previous = options.previous ? await previousRelease() : undefined
+  if (previous?.whyNot) throw new Error(previous.whyNot)
+  const program = previous && join(previous.folder, 'dist/sepiola.js')
   const recordings: Recording[] = []
   // Nothing listens on these ports until the cuts, and no other recording may get the same ports.
   const held: Server[] = []
   for (const [i, mons] of options.mons.entries()) {
-    const folder = join(work, `${i + 1}`)
+    const folder = join(work, failure ? `${failure.target}-${failure.error}` : `${i + 1}`)
     mkdirSync(folder)
     const { apis, seconds, syncMs } = options
-    const recording = await record(folder, { mons, apis, seconds, syncMs })
+    const recording = await record(folder, { mons, apis, seconds, syncMs, program, failure })
     say(
       `recorded ${nameOf(mons)}: ${recording.acknowledged.length} acknowledged changes, ${recording.notes.length} changes and syncs of files`,
     )
@@ -47,21 +52,23 @@ async function recordAll(options: Options, work: string): Promise<Recording[]> {
   return recordings
 }
 
+async function cutRecording(recording: Recording, options: Options): Promise<(Cut & Pick<Recording, 'mons'>)[]> {
+  const { aimed, random, seed, names, damages, keep, cuts: numbers } = options
+  const cuts = await cutAll(recording, { aimed, random, seed, names, damages, keep, numbers, onCut: (cut) => tell(recording.mons, cut) })
+  const isKept = options.again || (keep && cuts.some(({ result }) => result.problems.length > 0))
+  if (isKept) say(`kept: ${recording.folder}`)
+  else rmSync(recording.folder, { recursive: true })
+  return cuts.map((cut) => ({ mons: recording.mons, ...cut }))
+}
+
 async function main(options: Options): Promise<boolean> {
   const work = options.again ? undefined : makeWorkFolder(options.apis, options.work)
   try {
-    const recordings = work ? await recordAll(options, work) : [readRecording(options.again as string)]
-    const all = await Promise.all(
-      recordings.map(async (recording) => {
-        const { aimed, random, seed, names, keep, cuts: numbers } = options
-        const cuts = await cutAll(recording, { aimed, random, seed, names, keep, numbers, onCut: (cut) => tell(recording.mons, cut) })
-        const isKept = options.again || (keep && cuts.some(({ result }) => result.problems.length > 0))
-        if (isKept) say(`kept: ${recording.folder}`)
-        else rmSync(recording.folder, { recursive: true })
-        return cuts.map((cut) => ({ mons: recording.mons, ...cut }))
-      }),
-    )
-    const cuts = all.flat()
+    const cuts: Awaited<ReturnType<typeof cutRecording>> = []
+    for (const failure of (work && options.failures) || [undefined]) {
+      const recordings = work ? await recordAll(options, work, failure) : [readRecording(options.again as string)]
+      cuts.push(...(await Promise.all(recordings.map((recording) => cutRecording(recording, options)))).flat())
+    }
     const count = (of: readonly Cut[]): string => `${of.filter(({ result }) => result.problems.length > 0).length} of ${of.length}`
     const promises = cuts.flatMap(({ result }) => Object.values(result.promised)).reduce((sum, keys) => sum + keys, 0)
     if (options.json) process.stdout.write(`${JSON.stringify(cuts)}\n`)

@@ -10,6 +10,8 @@ export interface Moment {
   /** What is special about it. */
   readonly why: string
   readonly isAimed: boolean
+  /** By now, whatever a failed sync has left unwritten must have been written again or removed. */
+  readonly isRewritten?: boolean
 }
 
 /** From when a newer file was there until the older one was synced, or removed. */

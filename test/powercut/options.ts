@@ -2,6 +2,10 @@
 import { parseArgs } from 'node:util'
 import { type ApiName, apiNames, largeApis, serverApis } from './content.ts'
 import { type NameRule, nameRules } from './disk.ts'
+import { allFailedSyncs, FAILED_SYNC_APIS, type FailedSync, SYNC_TARGETS } from './failed-syncs.ts'
+
+const TARGETS = Object.keys(SYNC_TARGETS)
+const TARGET_LINES = TARGETS.join(', ').replace(/(.{100,}?,) /g, `$1\n${' '.repeat(21)}`)
 
 export const HELP = `npm run tool -- powercut [options]
 
@@ -13,9 +17,15 @@ The command needs Linux and a C compiler. It exits with code 1 if any data was l
 
   --mons LIST        test one cluster for each of these monitor counts; the clusters are recorded in turn and cut concurrently (default: 1,3)
   --server           test 'sepiola server' instead of clusters; its interfaces are ${serverApis.join(',')}
+  --failed-sync LIST record one server for each of these files and for each of ENOSPC and EIO, and let one sync of the file fail. Its data stays
+                     readable but is not durable. The power is cut after further writes, and again after a restart. LIST is 'all', or from:
+                     ${TARGET_LINES}
+  --damage           give one file of a KV store a run of up to 256 bad, lost or misplaced sectors at each cut
+  --previous         test the server of the previous release
   --aimed N          cuts per cluster at risky moments: when a file was created or synced before its predecessor was synced, just after a file
-                     name changed, just after a large object was acknowledged, or just before its data is synced (default: 10)
-  --random N         cuts per cluster at random moments (default: 10)
+                     name changed, just after a large object was acknowledged, or just before its data is synced (default: 10,
+                     or 0 with --failed-sync)
+  --random N         cuts per cluster at random moments (default: 10, or 0 with --failed-sync)
   --doors LIST       the interfaces to write through: ${apiNames.join(',')} (default: all)
                      ${largeApis.join(', ')} write, edit and remove objects of 1 to 16 MiB, with direct I/O on ext4 and XFS
   --seconds N        the duration of the load (default: 8)
@@ -34,6 +44,9 @@ The command needs Linux and a C compiler. It exits with code 1 if any data was l
 
 export interface Options {
   readonly mons: readonly (number | 'server')[]
+  readonly failures: readonly FailedSync[] | undefined
+  readonly damages: boolean
+  readonly previous: boolean
   readonly aimed: number
   readonly random: number
   readonly apis: readonly ApiName[]
@@ -65,8 +78,11 @@ export function parseOptions(argv: readonly string[]): Options | 'help' {
       help: { type: 'boolean', short: 'h' },
       mons: text,
       server: flag,
-      aimed: { ...text, default: '10' },
-      random: { ...text, default: '10' },
+      'failed-sync': text,
+      damage: flag,
+      previous: flag,
+      aimed: text,
+      random: text,
       doors: text,
       seconds: { ...text, default: '8' },
       'sync-ms': { ...text, default: '0.5' },
@@ -80,9 +96,15 @@ export function parseOptions(argv: readonly string[]): Options | 'help' {
     },
   })
   if (values.help) return 'help'
-  if (values.server && values.mons !== undefined) throw new TypeError('--mons cannot be used with --server, which has one monitor')
-  const offered: readonly string[] = values.server ? serverApis : apiNames
-  const apis = values.doors?.split(',') ?? offered
+  const targets = values['failed-sync'] === 'all' ? TARGETS : values['failed-sync']?.split(',')
+  for (const target of targets ?? []) {
+    if (!TARGETS.includes(target)) throw new TypeError(`invalid value '${target}' for --failed-sync: expected one of ${TARGETS.join(', ')}`)
+  }
+  const isServer = values.server || values.previous || targets !== undefined
+  if (isServer && values.mons !== undefined) throw new TypeError('--mons cannot be used with a server, which has one monitor')
+  const offered: readonly string[] = isServer ? serverApis : apiNames
+  const apis = values.doors?.split(',') ?? (targets ? FAILED_SYNC_APIS : offered)
+  const standardCuts = targets ? '0' : '10'
   for (const api of apis) {
     if (!offered.includes(api)) throw new TypeError(`invalid value '${api}' for --doors: expected one of ${offered.join(', ')}`)
   }
@@ -90,9 +112,12 @@ export function parseOptions(argv: readonly string[]): Options | 'help' {
   if (!names) throw new TypeError(`--names takes ${nameRules.join(' or ')}, not '${values.names}'`)
   return {
     names,
-    mons: values.server ? ['server'] : (values.mons ?? '1,3').split(',').map((one) => numberOf('mons', one, 1, 7)),
-    aimed: numberOf('aimed', values.aimed, 0, 10_000),
-    random: numberOf('random', values.random, 0, 10_000),
+    failures: targets && allFailedSyncs(targets),
+    damages: values.damage,
+    previous: values.previous,
+    mons: isServer ? ['server'] : (values.mons ?? '1,3').split(',').map((one) => numberOf('mons', one, 1, 7)),
+    aimed: numberOf('aimed', values.aimed ?? standardCuts, 0, 10_000),
+    random: numberOf('random', values.random ?? standardCuts, 0, 10_000),
     apis: apis as ApiName[],
     seconds: numberOf('seconds', values.seconds, 1, 60),
     syncMs: numberOf('sync-ms', values['sync-ms'], 0, 100, false),

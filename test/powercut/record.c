@@ -3,10 +3,13 @@
 //
 // One lock is held from before a change until it is noted, so that the notes of a process are in the order of its changes. A sync notes when it
 // began: what was noted before that is durable by the time of the note. Syncs take $POWERCUT_SYNC_US longer than they do, as on a disk.
+//
+// If $POWERCUT_FAILURE exists, it asks for one sync to fail (failed-syncs.ts). The data stays readable, and file.ts knows that it is not durable.
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <pthread.h>
 #include <stdarg.h>
 #include <stdint.h>
@@ -25,13 +28,13 @@
 #define FDS 65536
 
 /** The same in journal.ts. */
-enum kind { CREATE = 1, WRITE, TRUNCATE, SYNC, SYNC_FOLDER, RENAME, UNLINK, MKDIR, RMDIR, LINK };
+enum kind { CREATE = 1, WRITE, TRUNCATE, SYNC, SYNC_FOLDER, RENAME, UNLINK, MKDIR, RMDIR, LINK, FAILED_SYNC };
 struct note {
   uint64_t at, inode, offset, began;
   uint32_t kind, path, to, data; // lengths of what follows
 };
 
-static char root[PATH], journals[PATH];
+static char root[PATH], journals[PATH], failure[PATH];
 static size_t root_length;
 static useconds_t sync_us;
 static dev_t device;
@@ -39,6 +42,11 @@ static int journal = -1;
 static pid_t journal_owner;
 /** The open files below the root, by descriptor. A descriptor that was closed and reused is detected by its inode. */
 static ino_t open_inodes[FDS];
+/** By inode, modulo FDS: what this process has written since a file's last sync began, and the syncs that are running. */
+static struct {
+  size_t dirty_bytes;
+  int syncs;
+} files[FDS];
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 
 #define REAL(name) ({ static __typeof__(&name) real; if (!real) real = (__typeof__(&name))dlsym(RTLD_NEXT, #name); real; })
@@ -64,6 +72,7 @@ __attribute__((constructor)) static void begin(void) {
   if (!below || !into || strlen(below) >= PATH || strlen(into) >= PATH || stat(below, &s)) return;
   strcpy(root, below);
   strcpy(journals, into);
+  snprintf(failure, PATH, "%s", getenv("POWERCUT_FAILURE") ?: "");
   device = s.st_dev;
   sync_us = us ? (useconds_t)atoi(us) : 0;
   root_length = strlen(root);
@@ -85,6 +94,8 @@ static void note(struct note n, const char *path, const char *to, const struct i
     journal = (int)syscall(SYS_openat, AT_FDCWD, name, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
     if (journal < 0) give_up("cannot make a journal");
   }
+  if (n.kind == CREATE) files[n.inode % FDS].dirty_bytes = 0;
+  if (n.kind == WRITE && !n.began) files[n.inode % FDS].dirty_bytes += bytes;
   n.at = now();
   n.path = path ? (uint32_t)strlen(path) : 0;
   n.to = to ? (uint32_t)strlen(to) : 0;
@@ -259,21 +270,49 @@ int fflush_unlocked(FILE *f) {
 }
 int fclose(FILE *f) { STREAMS(f, int, REAL(fclose)(f)); }
 
+/**
+ * To be called under the lock. Returns the error with which this sync is to fail, or 0. No sync fails beside a running sync of the same
+ * file, which would report success for the same pages.
+ */
+static int requested_error(const char *path, const struct stat *s) {
+  char request[PATH];
+  int error, pattern;
+  size_t dirty_bytes_min;
+  ssize_t length = S_ISREG(s->st_mode) && is_below(path) ? readlink(failure, request, PATH - 1) : -1;
+  if (length < 0) return 0;
+  request[length] = 0;
+  if (sscanf(request, "%d %zu %n", &error, &dirty_bytes_min, &pattern) != 2) give_up("cannot read the request for a failure");
+  if (files[s->st_ino % FDS].syncs || files[s->st_ino % FDS].dirty_bytes < dirty_bytes_min) return 0;
+  if (fnmatch(request + pattern, path + root_length + 1, FNM_PATHNAME | FNM_EXTMATCH)) return 0;
+  return syscall(SYS_unlinkat, AT_FDCWD, failure, 0) ? 0 : error;
+}
+
 static int sync_file(int fd, int (*really)(int)) {
   struct stat s;
+  char own[64], path[PATH];
   if (!is_watched(fd, &s)) return really(fd);
+  snprintf(own, sizeof own, "/proc/self/fd/%d", fd);
+  ssize_t length = readlink(own, path, PATH - 1);
+  path[length > 0 ? length : 0] = 0;
+  pthread_mutex_lock(&lock);
   uint64_t began = now();
-  int result = really(fd), error = errno;
-  if (sync_us) usleep(sync_us);
-  if (!result) {
-    char own[64], path[PATH];
-    snprintf(own, sizeof own, "/proc/self/fd/%d", fd);
-    ssize_t length = S_ISDIR(s.st_mode) ? readlink(own, path, PATH - 1) : 0;
-    path[length > 0 ? length : 0] = 0;
-    pthread_mutex_lock(&lock);
-    note((struct note){.kind = length > 0 ? SYNC_FOLDER : SYNC, .inode = s.st_ino, .began = began}, path, NULL, NULL, 0);
-    pthread_mutex_unlock(&lock);
+  int error = requested_error(path, &s);
+  if (error) note((struct note){.kind = FAILED_SYNC, .inode = s.st_ino, .began = began}, path, NULL, NULL, 0);
+  else files[s.st_ino % FDS].syncs++;
+  files[s.st_ino % FDS].dirty_bytes = 0;
+  pthread_mutex_unlock(&lock);
+  if (error) {
+    errno = error;
+    return -1;
   }
+  int result = really(fd);
+  error = errno;
+  if (sync_us) usleep(sync_us);
+  pthread_mutex_lock(&lock);
+  files[s.st_ino % FDS].syncs--;
+  enum kind kind = result ? FAILED_SYNC : S_ISDIR(s.st_mode) ? SYNC_FOLDER : SYNC;
+  note((struct note){.kind = kind, .inode = s.st_ino, .began = began}, kind == SYNC ? NULL : path, NULL, NULL, 0);
+  pthread_mutex_unlock(&lock);
   errno = error;
   return result;
 }

@@ -11,7 +11,10 @@ import { loansOf } from '../support/local-osds.ts'
 import { exited, hasProgram, sepiolaOk } from '../support/program.ts'
 import { type AcknowledgedChange, readAcknowledged } from './acknowledged.ts'
 import { type ApiName, isLarge } from './content.ts'
+import type { FailedSync } from './failed-syncs.ts'
+import { FailingServer } from './failing-server.ts'
 import { type Note, readJournals } from './journal.ts'
+import type { Moment } from './moments.ts'
 import { shrinkPools } from './pools.ts'
 import { serve } from './server.ts'
 
@@ -22,6 +25,10 @@ export interface RecordingOptions {
   readonly apis: readonly ApiName[]
   /** What a sync takes, beside what it takes here. */
   readonly syncMs: number
+  /** For a server: another build than the current one. */
+  readonly program?: string | undefined
+  /** For a server: the sync that fails. The load then lasts as long as that takes, instead of `seconds`. */
+  readonly failure?: FailedSync | undefined
 }
 export interface Recording extends RecordingOptions {
   readonly folder: string
@@ -30,6 +37,8 @@ export interface Recording extends RecordingOptions {
   readonly ports: readonly number[]
   /** The bytes that osd.0 had staged when every interface had its first acknowledgement. */
   readonly stagedBytes: number
+  /** The moments that the recording has prepared for cuts. */
+  readonly moments: readonly Moment[]
   readonly notes: readonly Note[]
   readonly acknowledged: readonly AcknowledgedChange[]
 }
@@ -71,29 +80,50 @@ export const dataDirectoryOf = (folder: string, { mons }: RecordingOptions): str
 const rootOf = (folder: string, options: RecordingOptions): string => dataDirectoryOf(join(folder, 'cluster'), options)
 
 interface Recorded {
-  /** Each kills a process and starts it again under the load, so that the opening of stores is cut as well. */
-  readonly restarts: readonly (() => Promise<unknown>)[]
+  /** Runs while the load does. @returns the moments that it has prepared for cuts. */
+  underLoad(): Promise<Moment[]>
   kill(): Promise<unknown>
 }
 
-async function startCluster(root: string, mons: number, env: NodeJS.ProcessEnv): Promise<Recorded> {
+/** @param restarts each kills a process and starts it again, so that the opening of stores is cut as well. */
+async function restartInTurn(restarts: readonly (() => Promise<unknown>)[], seconds: number): Promise<Moment[]> {
+  const pauseMs = (seconds * 1000) / (restarts.length + 1)
+  for (const restart of restarts) {
+    await sleep(pauseMs)
+    await restart()
+  }
+  await sleep(pauseMs)
+  return []
+}
+
+async function startCluster(root: string, { mons, seconds }: RecordingOptions, env: NodeJS.ProcessEnv): Promise<Recorded> {
   await sepiolaOk(['up', '--dir', root, '--detach', '--mons', String(mons), ...UP], { env })
   const inCluster = (...command: string[]): Promise<string> => sepiolaOk(['cluster', ...command, '--dir', root], { env })
   await inCluster('kill', 'rgw.a')
   await shrinkPools(root)
   await inCluster('start', 'rgw.a')
   const restarts = RESTARTED.map((daemon) => () => inCluster('kill', daemon).then(() => inCluster('start', daemon)))
-  return { restarts, kill: () => killAll(root) }
+  return { underLoad: () => restartInTurn(restarts, seconds), kill: () => killAll(root) }
 }
 
-async function startServer(root: string, env: NodeJS.ProcessEnv): Promise<Recorded> {
-  let server = await serve(root, { env })
+async function startServer(root: string, { program, seconds }: RecordingOptions, env: NodeJS.ProcessEnv): Promise<Recorded> {
+  let server = await serve(root, { env, program })
   const kill = (): Promise<unknown> => server.stop('SIGKILL')
   const restart = async (): Promise<void> => {
     await kill()
-    server = await serve(root, { env, port: new URL(server.s3.endpoint).port })
+    server = await serve(root, { env, program, port: new URL(server.s3.endpoint).port })
   }
-  return { restarts: [restart], kill }
+  return { underLoad: () => restartInTurn([restart], seconds), kill }
+}
+
+async function start(folder: string, root: string, options: RecordingOptions): Promise<Recorded> {
+  const { mons, program, failure, apis, syncMs } = options
+  const env = prepareRecorder(folder, root, syncMs)
+  if (!failure) return mons === 'server' ? startServer(root, options, env) : startCluster(root, options, env)
+  // A failed sync forgets only what is in the page cache.
+  const server = new FailingServer({ root, program, failure, env: { ...env, SEPIOLA_DIRECT_IO: '' } })
+  await server.start()
+  return { underLoad: () => server.fail(inside(folder).acknowledged, apis), kill: () => server.kill() }
 }
 
 const inside = (folder: string) => ({
@@ -112,6 +142,7 @@ export function prepareRecorder(folder: string, root: string, syncMs: number) {
     LD_PRELOAD: library,
     POWERCUT_ROOT: root,
     POWERCUT_JOURNALS: journals,
+    POWERCUT_FAILURE: join(folder, 'failure'),
     POWERCUT_SYNC_US: String(Math.round(syncMs * 1000)),
     UV_USE_IO_URING: '0',
     // Recording slows a disk so much that no data would arrive fast enough to count as a stream.
@@ -123,22 +154,17 @@ export function prepareRecorder(folder: string, root: string, syncMs: number) {
 export async function record(folder: string, options: RecordingOptions): Promise<Recording> {
   const { acknowledged, options: saved } = inside(folder)
   const root = rootOf(folder, options)
-  const env = prepareRecorder(folder, root, options.syncMs)
-  const { restarts, kill } = await (options.mons === 'server' ? startServer(root, env) : startCluster(root, options.mons, env))
+  const { underLoad, kill } = await start(folder, root, options)
   const load = fork(join(import.meta.dirname, 'load.ts'), [root, acknowledged, options.apis.join(',')])
   let stagedBytes: number
+  let moments: Moment[]
   try {
     await new Promise((resolve, reject) => {
       load.once('message', resolve)
       load.once('exit', () => reject(new Error('the load could not begin')))
     })
     stagedBytes = await stagedBytesOf(root)
-    const pauseMs = (options.seconds * 1000) / (restarts.length + 1)
-    for (const restart of restarts) {
-      await sleep(pauseMs)
-      await restart()
-    }
-    await sleep(pauseMs)
+    moments = await underLoad()
   } finally {
     load.kill('SIGKILL')
     await exited(load)
@@ -146,7 +172,7 @@ export async function record(folder: string, options: RecordingOptions): Promise
   }
   const { mons, osds, mdss, rgws } = readLayout(root)
   const ports = [...mons.flatMap(({ port, grpcPort }) => [port, grpcPort]), ...[...osds, ...mdss, ...rgws].map(({ port }) => port)]
-  writeFileSync(saved, JSON.stringify({ ...options, ports, stagedBytes }))
+  writeFileSync(saved, JSON.stringify({ ...options, ports, stagedBytes, moments }))
   rmSync(root, { recursive: true }) // the journals know it all
   return readRecording(folder)
 }
@@ -160,7 +186,7 @@ export const directBytesOf = ({ notes }: Recording): number => notes.reduce((sum
 
 export function readRecording(folder: string): Recording {
   const { journals, acknowledged, options } = inside(folder)
-  const recorded = JSON.parse(readFileSync(options, 'utf8')) as RecordingOptions & Pick<Recording, 'ports' | 'stagedBytes'>
+  const recorded = JSON.parse(readFileSync(options, 'utf8')) as RecordingOptions & Pick<Recording, 'ports' | 'stagedBytes' | 'moments'>
   return {
     ...recorded,
     folder,

@@ -2,16 +2,19 @@
 import { once } from 'node:events'
 import { dirname } from 'node:path'
 import { createInterface } from 'node:readline'
-import { exited, program, type S3Keys, spawn } from '../support/program.ts'
+import { program as currentProgram, exited, type S3Keys, spawn } from '../support/program.ts'
 import { s3Of } from './reach.ts'
 
 export interface RunningServer {
   readonly s3: S3Keys
+  hasEnded(): boolean
   stop(signal: NodeJS.Signals): Promise<unknown>
 }
 interface ServerSettings {
   /** Default: a free port. */
   readonly port?: string
+  /** Default: the current build. */
+  readonly program?: string | undefined
   readonly env?: NodeJS.ProcessEnv
   readonly onLine?: (line: string) => void
 }
@@ -19,7 +22,7 @@ interface ServerSettings {
 const ROOT_USER = { MINIO_ROOT_USER: 'powercut', MINIO_ROOT_PASSWORD: 'powercut-secret' }
 
 /** Resolves when the server has announced its address. @param dir the hidden subfolder of the server's folder. */
-export async function serve(dir: string, { port = '0', env, onLine }: ServerSettings): Promise<RunningServer> {
+export async function serve(dir: string, { port = '0', program = currentProgram, env, onLine }: ServerSettings): Promise<RunningServer> {
   const args = [program, 'server', dirname(dir), '--address', `127.0.0.1:${port}`, '--json']
   const child = spawn(process.execPath, args, { env: { ...process.env, ...ROOT_USER, ...env } })
   const kill = (): boolean => child.kill('SIGKILL')
@@ -36,6 +39,7 @@ export async function serve(dir: string, { port = '0', env, onLine }: ServerSett
   ])
   return {
     s3: { ...s3Of(dir), endpoint: (JSON.parse(summary) as { API: string }).API },
+    hasEnded: () => child.exitCode !== null || child.signalCode !== null,
     stop(signal) {
       child.kill(signal)
       return exited(child)

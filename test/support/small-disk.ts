@@ -9,13 +9,15 @@ import { program, type RunResult, run } from './program.ts'
 
 export type DiskKind = 'tmpfs' | 'ext4'
 
+const SMALLEST_MIB = { tmpfs: 16, ext4: 16, xfs: 300 } as const
 const isRoot = process.getuid?.() === 0
 const UNSHARE = [...(isRoot ? [] : ['--user', '--map-root-user']), '--mount', '--pid', '--fork', '--kill-child', '--mount-proc']
 
-function mountScript(kind: DiskKind, folder: string, mebibytes: number): string {
+function mountScript(kind: DiskKind | 'xfs', folder: string, mebibytes: number): string {
   if (kind === 'tmpfs') return `mount -t tmpfs -o size=${mebibytes}m tmpfs '${folder}/mnt'`
   // No blocks are reserved for root, which the test is.
-  return `truncate -s ${mebibytes}M '${folder}/image' && mkfs.ext4 -q -m 0 -b 4096 '${folder}/image' && mount -o loop '${folder}/image' '${folder}/mnt'`
+  const mkfs = kind === 'xfs' ? 'mkfs.xfs -q' : 'mkfs.ext4 -q -m 0 -b 4096'
+  return `truncate -s ${mebibytes}M '${folder}/image' && ${mkfs} '${folder}/image' && mount -o loop '${folder}/image' '${folder}/mnt'`
 }
 function makeFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'sepiola-disk-'))
@@ -24,9 +26,14 @@ function makeFolder(): string {
 }
 
 /** Returns the reason why such a file system cannot be mounted here, or undefined if it can. */
-export async function whyNoDisk(kind: DiskKind): Promise<string | undefined> {
+export async function whyNoDisk(kind: DiskKind | 'xfs'): Promise<string | undefined> {
   const folder = makeFolder()
-  const { code, stderr } = await run('unshare', [...UNSHARE, 'sh', '-c', `nsenter --version && ${mountScript(kind, folder, 16)}`])
+  const { code, stderr } = await run('unshare', [
+    ...UNSHARE,
+    'sh',
+    '-c',
+    `nsenter --version && ${mountScript(kind, folder, SMALLEST_MIB[kind])}`,
+  ])
   rmSync(folder, { recursive: true })
   return code === 0 ? undefined : `${kind} cannot be mounted in a namespace: ${stderr.trim()}`
 }
