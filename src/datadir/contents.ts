@@ -1,6 +1,6 @@
 // The list of every name that Sepiola creates in a data directory (layout.ts describes them). A name that is not listed here is never
 // removed.
-import { isRecoveryFile, KV_FILE, RECOVERY_FOLDER } from '../env/mod.ts'
+import { isRecoveryFile, KV_FILE, RECOVERY_FOLDER, SALVAGE_FOLDER } from '../env/mod.ts'
 import type { FolderContents } from '../env/node/mod.ts'
 import { DAEMON_FOLDER } from './daemon-folder.ts'
 import type { DaemonKind } from './layout.ts'
@@ -23,7 +23,10 @@ function named(...names: (string | RegExp)[]): FolderContents['files'] {
 
 const orderedStore: FolderContents = {
   files: KV_FILE,
-  folders: [[named(RECOVERY_FOLDER), { files: { test: isRecoveryFile } }]],
+  folders: [
+    [named(RECOVERY_FOLDER), { files: { test: isRecoveryFile } }],
+    [named(SALVAGE_FOLDER), { files: KV_FILE }],
+  ],
   mayBeLinked: true,
 }
 const OF_EVERY_DAEMON = [MARK, HOME, 'keyring']

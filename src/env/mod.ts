@@ -1,7 +1,7 @@
 // The interfaces to time, randomness, network and disk that all daemons and clients use. `env/node` is the real environment, and `env/sim`
 // is the simulated environment.
 /** @internal */
-export { isRecoveryFile, KV_FILE, RECOVERY_FOLDER } from './kv/files.ts'
+export { isRecoveryFile, KV_FILE, RECOVERY_FOLDER, SALVAGE_FOLDER } from './kv/files.ts'
 /** @internal */
 export { MixedFiles } from './kv/mixed-files.ts'
 /** @internal */

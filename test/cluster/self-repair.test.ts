@@ -60,6 +60,12 @@ describe.each(['osd.0/db', 'mon.a/store.db'])('a bad sector in a table of %s', (
     server.errors = ''
     const table = damageLargestTable(store)
     expect(await readBack(server, objects)).toEqual({ lost: [], wrongBytes: [], wrongListings: [] })
+    // Only a store that is in use verifies its tables, and a monitor answers reads from its memory.
+    const errorsAfterUse = async (): Promise<string> => {
+      expect((await server.command('config-key', 'set', 'in-use', String(random.below(1e9)))).code).toBe(0)
+      return server.errors
+    }
+    await expect.poll(errorsAfterUse, { timeout: 90_000, interval: 1000 }).toMatch(/the store repaired damage/)
     await expectRepairOf(table)
   })
 })

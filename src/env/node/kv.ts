@@ -1,7 +1,6 @@
 // The Kv interface on LevelDB.
 
 import { existsSync, readdirSync } from 'node:fs'
-import { open } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { ClassicLevel } from 'classic-level'
@@ -15,9 +14,11 @@ import { nodeDisk } from './disk/disk.ts'
 import { syncFile } from './files.ts'
 import { guard, kvError } from './leveldb/errors.ts'
 import { logName, logNumbers } from './leveldb/names.ts'
+import { applyChanges } from './leveldb/protection/changes.ts'
 import { StoreFolder } from './leveldb/protection/folder.ts'
+import { openLevelDb } from './leveldb/protection/opening.ts'
 import { Protector } from './leveldb/protection/protector.ts'
-import { type Inspection, repairStore } from './leveldb/protection/repair.ts'
+import { type Inspection, inspectStore } from './leveldb/protection/repair.ts'
 import { openOrSalvage } from './leveldb/salvage/salvage.ts'
 import { readAround } from './leveldb/sectors.ts'
 import { reserveStore } from './lock/leveldb.ts'
@@ -121,6 +122,8 @@ async function wrap(db: Db, path: string, found: Inspection, options: KvOpenOpti
       return await run()
     } catch (cause) {
       throw failure(action, cause)
+    } finally {
+      protector.wake()
     }
   }
   let closed: Promise<void> | undefined
@@ -168,20 +171,10 @@ async function wrap(db: Db, path: string, found: Inspection, options: KvOpenOpti
 /** The file that records what a store has lost. LevelDB keeps no trace of the loss once it has opened the store. */
 const damageFile = (path: string): string => `${path}/DAMAGED`
 
-async function knownDamage(path: string, found: string | undefined): Promise<string | undefined> {
+function knownDamage(path: string): string | undefined {
   const known = readAround(damageFile(path))
   if (known?.unreadableUntil === 0 && known.bytes.length > 0) return known.bytes.toString()
-  if (known) return found ?? `records were lost earlier, and ${damageFile(path)}, which describes the loss, is damaged`
-  if (found === undefined) return undefined
-  const file = await open(damageFile(path), 'w', 0o600)
-  try {
-    await file.writeFile(found)
-    await file.sync()
-  } finally {
-    await file.close()
-  }
-  await nodeDisk.syncDirectory(path)
-  return found
+  return known && `records were lost earlier, and ${damageFile(path)}, which describes the loss, is damaged`
 }
 
 /** A store can hold secret keys, and LevelDB creates its files with the umask. The folder's mode protects files that are created later. */
@@ -190,45 +183,47 @@ function makeStorePrivate(path: string): void {
   for (const name of readdirSync(path)) if (KV_FILE.test(name)) makePrivate(`${path}/${name}`)
 }
 
-/** Repairs the store's files. */
-async function inspect(path: string, what: string, { onRepair }: KvOpenOptions): Promise<Inspection> {
-  try {
-    return await repairStore(new StoreFolder(path), (repaired) => onRepair?.(repaired))
-  } catch (cause) {
-    throw cause instanceof SepiolaError && cause.code === 'EIO'
-      ? new SepiolaError('EIO', `${what}: ${cause.message}`, { cause, retriable: false })
-      : kvError(what, cause)
+/** Repairs the store's files, unless the store must be refused. @returns also the description of any loss that has not been accepted. */
+async function repair(folder: StoreFolder, { onDamage, onRepair }: KvOpenOptions): Promise<[Inspection, string | undefined]> {
+  const found = inspectStore(folder)
+  const { changes, lost } = found
+  const known = knownDamage(folder.path)
+  const damage = known ?? lost
+  if (damage !== undefined) {
+    if (!onDamage) throw new SepiolaError('EIO', damage, { retriable: false })
+    onDamage(damage)
+    if (known === undefined) changes.replacements.unshift({ path: damageFile(folder.path), content: () => Buffer.from(damage) })
   }
+  await applyChanges(folder, changes)
+  for (const repaired of changes.repairs) onRepair?.(repaired)
+  return [found, damage]
 }
 
 async function openDb(path: string, what: string, options: KvOpenOptions): Promise<[Db, Inspection, hasVoucher: boolean]> {
-  const { onDamage, acceptDamage = false } = options
   // RocksDB, which Ceph uses, names its other files as LevelDB does.
   if (existsSync(`${path}/IDENTITY`)) throw new SepiolaError('EINVAL', `${what}: it is a RocksDB database, which Sepiola did not create`)
-  let hasRepaired = false
-  const onRepair = (repaired: string): void => {
-    hasRepaired = true
-    options.onRepair?.(repaired)
-  }
-  const found = await inspect(path, what, { ...options, onRepair })
-  const damage = await guard(what, knownDamage(path, found.lost))
-  if (damage !== undefined) {
-    if (!onDamage) throw new SepiolaError('EIO', `${what}: ${damage}`, { retriable: false })
-    onDamage(damage)
-  }
   const { ClassicLevel } = await loadClassicLevel()
+  const folder = new StoreFolder(path)
+  const [found, damage] = await repair(folder, options).catch((cause) => {
+    throw cause instanceof SepiolaError && cause.code === 'EIO'
+      ? new SepiolaError('EIO', `${what}: ${cause.message}`, { cause, retriable: false })
+      : kvError(what, cause)
+  })
   const db: Db = new ClassicLevel(path, { keyEncoding: 'view', valueEncoding: 'view', writeBufferSize: 4 << 20, cacheSize: 8 << 20 })
-  await new StoreFolder(path).yieldingSpace(() => guard(what, db.open()))
+  const hasPoint = await guard(
+    what,
+    openLevelDb(folder, () => guard(what, db.open())),
+  )
   try {
     // Only a current recovery point shows that no other program has opened the store, and that no compaction has read a damaged table.
-    const isVerified = found.point !== undefined && !hasRepaired && damage === undefined
+    const isVerified = found.point !== undefined && found.changes.repairs.length === 0 && damage === undefined
     const hadVoucher = db.getSync(VOUCHER_KEY) !== undefined
     if (hadVoucher && !isVerified) await db.del(VOUCHER_KEY, { sync: true })
     makeStorePrivate(path)
-    if (damage !== undefined && acceptDamage) await unlinkFile(damageFile(path))
+    if (damage !== undefined && options.acceptDamage) await unlinkFile(damageFile(path))
     await nodeDisk.syncDirectory(path)
     await nodeDisk.syncDirectory(dirname(path))
-    return [db, found, hadVoucher && isVerified]
+    return [db, hasPoint ? found : { ...found, point: undefined }, hadVoucher && isVerified]
   } catch (cause) {
     await db.close().catch(logFailure(processLog, `cannot close ${path}`))
     throw kvError(what, cause)

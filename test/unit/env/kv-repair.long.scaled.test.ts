@@ -8,7 +8,10 @@ import { ClassicLevel } from 'classic-level'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { type Kv, type KvOpenOptions, MixedFiles, needsRepair } from '../../../src/env/mod.ts'
 import { nodeKv } from '../../../src/env/node/kv.ts'
-import { encodeParity, isParityIntact, rebuildPages } from '../../../src/env/node/leveldb/protection/parity.ts'
+import { StoreFolder } from '../../../src/env/node/leveldb/protection/folder.ts'
+import { encodeLogSums } from '../../../src/env/node/leveldb/protection/log-sums.ts'
+import { decodeParity, encodeParity, rebuildPages } from '../../../src/env/node/leveldb/protection/parity.ts'
+import { encodePoint, type Point, readPoint, writePoint } from '../../../src/env/node/leveldb/protection/point.ts'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
 import { damageSector, SECTOR_DAMAGES } from '../../support/sector-damage.ts'
 import { atLeast, sized } from '../../support/size.ts'
@@ -118,25 +121,41 @@ const filesOf = (path: string): string[] =>
   fs.readdirSync(path, { recursive: true, encoding: 'utf8' }).filter((name) => fs.statSync(join(path, name)).isFile())
 const tablesOf = (path: string): string[] => fs.readdirSync(path).flatMap((name) => (name.endsWith('.ldb') ? join(path, name) : []))
 
-test('parity rebuilds any page, and any run of pages as long as the number of groups', () => {
+test('parity rebuilds any run of 128 KiB, and any run of pages as long as the number of groups', () => {
   const random = new SimRandom(1)
-  for (const size of [1, 4095, 4096, 4097, 8192, 100_001, 2 << 20]) {
+  for (const size of [1, 4095, 4096, 4097, 8192, 100_001, 135_169, 2 << 20, 8 << 20]) {
     const table = Buffer.from(random.bytes(size))
     const parity = encodeParity(table)
-    expect([isParityIntact(parity, size), isParityIntact(parity, size + 1)]).toEqual([true, false])
-    const run = size === 2 << 20 ? 15 * 4096 : 4096
-    for (const at of [0, random.below(size), size - 1]) {
+    expect([decodeParity(parity.file, size)?.digest, decodeParity(parity.file, size + 1)]).toEqual([parity.digest, undefined])
+    const run = size === 8 << 20 ? 63 * 4096 : 128 << 10
+    for (const at of [0, 512, random.below(size), size - 1].filter((offset) => offset < size)) {
       const damaged = Buffer.from(table).fill(0xa5, at, Math.min(size, at + run))
-      expect(rebuildPages(damaged, size, parity).equals(table)).toBe(true)
+      expect(rebuildPages(damaged, parity).equals(table)).toBe(true)
     }
   }
-  expect(encodeParity(Buffer.alloc(2 << 20)).length / (2 << 20)).toBeLessThan(0.033)
+  expect(encodeParity(Buffer.alloc(2 << 20)).file.length / (2 << 20)).toBeLessThan(0.066)
 })
 
-test('the parity file has the documented bytes', () => {
-  const parity = encodeParity(Buffer.from('abc'))
-  expect(parity.toString('hex', 0, 24)).toBe('79c1bd20535052310300000000000000ff53d13261626300')
-  expect(parity.length).toBe(20 + 4096)
+test('the files of the folder `recovery` have the documented bytes', () => {
+  const { file } = encodeParity(Buffer.from('abc'))
+  expect(file.toString('hex', 0, 24)).toBe('c0ce2447535052320300000000000000ff53d13261626300')
+  expect(file.length).toBe(20 + 4096)
+  expect(encodeLogSums(new Map([[3, { length: 26, crc: 0x01020304 }]])).toString('hex')).toBe(
+    '467694eb53504c310100000003000000000000001a0000000000000004030201',
+  )
+  const table = { number: 5, level: 0, size: 300, smallest: Buffer.from('a'), largest: Buffer.from('b') }
+  const version = { log: 6, nextFile: 7, lastSequence: 8, tables: new Map([[5, table]]) }
+  expect(encodePoint({ ...version, manifest: 4, digests: new Map([[5, 1000]]) }).toString('hex')).toBe(
+    '137598d82b0001011a6c6576656c64622e4279746577697365436f6d70617261746f72020603070408070005ac02016101620405e80780287225',
+  )
+})
+
+test('the parity of release 0.2.0 still rebuilds a page', () => {
+  const file = Buffer.alloc(20 + 4096)
+  file.write('79c1bd20535052310300000000000000ff53d13261626300', 'hex')
+  const parity = decodeParity(file, 3)
+  expect(parity?.isWeak).toBe(true)
+  expect(parity && String(rebuildPages(Buffer.from('xyz'), parity))).toBe('abc')
 })
 
 describe.each([
@@ -221,12 +240,13 @@ describe('an open store', () => {
     await reopened(path)
     const [table] = tablesOf(path) as [string]
     damageSector(table, fs.readFileSync(table).indexOf(secret.subarray(100, 120)), 1, 'flip', random)
-    const before = fs.readdirSync(join(path, 'recovery')).find((name) => name.startsWith('MANIFEST')) as string
     const db = new ClassicLevel<Uint8Array, Uint8Array>(path, { keyEncoding: 'view', valueEncoding: 'view' })
     await db.compactRange(ALL.gte, ALL.lt)
     expect(secret.equals((await db.get(Buffer.from('secret'))) as Uint8Array)).toBe(false)
     await db.close()
-    fs.renameSync(join(path, 'recovery', before), join(path, 'recovery', fs.readFileSync(join(path, 'CURRENT'), 'utf8').trim()))
+    const folder = new StoreFolder(path)
+    const manifest = Number(fs.readFileSync(join(path, 'CURRENT'), 'utf8').replace('MANIFEST-', ''))
+    await writePoint(folder, { ...(readPoint(folder, undefined) as Point), manifest })
     expect(await reopened(path)).toEqual({ content: model, repairs: [`the table ${table}, which a compaction had read`] })
   })
 

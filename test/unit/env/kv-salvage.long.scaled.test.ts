@@ -151,7 +151,7 @@ test('a salvage that is interrupted at any step gives the same result when it is
   const damaged = (): string => {
     const path = copy(true)
     fs.truncateSync(join(path, namesIn(path, /\.ldb$/)[1] as string), 20_000)
-    for (const name of namesIn(join(path, 'recovery'), /\.log$/)) fs.rmSync(join(path, 'recovery', name))
+    for (const name of namesIn(join(path, 'recovery'), /\.(log|parity)$/)) fs.rmSync(join(path, 'recovery', name))
     return path
   }
   const expected = await salvaged(damaged())

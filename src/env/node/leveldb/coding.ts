@@ -41,6 +41,11 @@ export class Cursor {
   string(): Buffer {
     return this.bytes(this.varint())
   }
+  /** Passes bytes that follow their length. Only the next read notices if they reach beyond the end. */
+  skipString(): void {
+    const length = this.varint()
+    this.at += length
+  }
 }
 
 /** Encodes numbers as varints, and bytes after their length. */

@@ -59,11 +59,15 @@ export function readRecords(file: Buffer, from = 0): LogRecord[] {
   return records
 }
 
-/** Combines two copies of a log, by taking each fragment from a copy in which it is valid. The result ends where neither copy continues. */
-export function mergeCopies(first: Buffer, second: Buffer): Buffer {
-  const merged = Buffer.alloc(Math.max(first.length, second.length))
-  let length = 0
-  for (let at = 0; ; at = afterPadding(length)) {
+/**
+ * Combines two copies of a log, by taking each fragment from the first copy in which it is valid. The result ends where neither copy
+ * continues. A valid fragment may still be in the wrong place, so the caller must check the records.
+ * @param known the start of the log, up to the end of a record.
+ */
+export function mergeFragments(known: Buffer, first: Buffer, second: Buffer): Buffer {
+  const merged = Buffer.alloc(Math.max(known.length, first.length, second.length))
+  let length = known.copy(merged)
+  for (let at = afterPadding(length); ; at = afterPadding(length)) {
     const source = [first, second].find((copy) => fragmentEnd(copy, at) !== undefined)
     if (!source) return merged.subarray(0, length)
     length = at + HEADER + source.readUInt16LE(at + 4)

@@ -22,53 +22,87 @@ export interface Version {
   readonly tables: ReadonlyMap<number, TableInfo>
 }
 export interface Manifest {
-  /** The sum of the edits before the first unreadable byte. */
+  /** The sum of the edits before the first unreadable or misplaced record. */
   readonly version: Version
   /** The tables that the edits have added, including tables that they deleted again. */
   readonly added: readonly TableInfo[]
   /** The length of those edits in the file. */
   readonly length: number
-  /** Whether readable edits follow the unreadable bytes. Each edit is synced, so a crash cannot cause this. */
-  readonly hasGap: boolean
+  /**
+   * Whether a readable record follows those edits, either after unreadable bytes or because it does not fit the edits. Each edit is
+   * synced, so a crash cannot cause this.
+   */
+  readonly isDamaged: boolean
 }
 
 export const EMPTY_MANIFEST: Manifest = {
   version: { log: 0, nextFile: 0, lastSequence: 0, tables: new Map() },
   added: [],
   length: 0,
-  hasGap: false,
+  isDamaged: false,
 }
 
 type Draft = { -readonly [name in keyof Omit<Version, 'tables'>]: number } & { tables: Map<number, TableInfo> }
 
-/** An edit lists its deleted tables first, so a table that moves to another level stays. */
-function applyEdit(version: Draft, edit: Cursor, added: TableInfo[]): void {
-  while (!edit.isAtEnd) {
-    const tag = edit.varint()
-    if (tag === Tag.comparator) {
-      edit.string()
-      continue
+interface Edit {
+  readonly counters: Partial<Omit<Draft, 'tables'>>
+  readonly deleted: number[]
+  readonly added: TableInfo[]
+  /** Only the first edit of a manifest names the comparator. */
+  isFirst: boolean
+}
+
+/** @returns undefined if the record is not an edit. */
+function decodeEdit(record: Buffer): Edit | undefined {
+  const cursor = new Cursor(record)
+  const edit: Edit = { counters: {}, deleted: [], added: [], isFirst: false }
+  try {
+    while (!cursor.isAtEnd) {
+      const tag = cursor.varint()
+      if (tag === Tag.comparator) {
+        if (!cursor.string().equals(COMPARATOR)) return undefined
+        edit.isFirst = true
+        continue
+      }
+      const value = cursor.varint()
+      if (tag === Tag.log) edit.counters.log = value
+      else if (tag === Tag.nextFile) edit.counters.nextFile = value
+      else if (tag === Tag.lastSequence) edit.counters.lastSequence = value
+      else if (tag === Tag.compactPointer) cursor.string()
+      else if (tag === Tag.deletedTable) edit.deleted.push(cursor.varint())
+      else if (tag === Tag.newTable) edit.added.push(decodeTable(cursor, value))
+      else if (tag !== Tag.previousLog) return undefined
     }
-    const value = edit.varint()
-    if (tag === Tag.log) version.log = value
-    else if (tag === Tag.nextFile) version.nextFile = value
-    else if (tag === Tag.lastSequence) version.lastSequence = value
-    else if (tag === Tag.compactPointer) edit.string()
-    else if (tag === Tag.deletedTable) version.tables.delete(edit.varint())
-    else if (tag === Tag.newTable) {
-      const [number, size, smallest, largest] = [edit.varint(), edit.varint(), Buffer.from(edit.string()), Buffer.from(edit.string())]
-      const table = { number, level: value, size, smallest, largest }
-      version.tables.set(number, table)
-      added.push(table)
-    } else if (tag !== Tag.previousLog) throw new RangeError(`the manifest has an edit with the unknown tag ${tag}`)
+  } catch (error) {
+    if (error instanceof RangeError) return undefined
+    throw error
   }
+  return edit
+}
+function decodeTable(cursor: Cursor, level: number): TableInfo {
+  const number = cursor.varint()
+  const size = cursor.varint()
+  return { number, level, size, smallest: Buffer.from(cursor.string()), largest: Buffer.from(cursor.string()) }
+}
+
+/** Whether LevelDB could have written the edit next. A record from another place or time has a valid checksum too, but fails here. */
+function canFollow(version: Version, { counters, deleted, added, isFirst }: Edit, offset: number): boolean {
+  if (offset === 0 || isFirst) return offset === 0 && isFirst
+  return (
+    (['log', 'nextFile', 'lastSequence'] as const).every((name) => (counters[name] ?? -1) >= version[name]) &&
+    deleted.every((table) => version.tables.has(table)) &&
+    added.every(({ number }) => !version.tables.has(number) || deleted.includes(number))
+  )
 }
 
 /** The offset from which `readManifest` needs the file in order to continue. */
 export const resumeOffset = ({ length }: Manifest): number => length - (length % BLOCK)
 
-/** @param file the file's bytes, from `resumeOffset(before)` on. */
-export function readManifest(file: Buffer, before = EMPTY_MANIFEST): Manifest {
+/**
+ * @param file the file's bytes, from `resumeOffset(before)` on.
+ * @param onVersion receives the version after each edit. The object is reused.
+ */
+export function readManifest(file: Buffer, before = EMPTY_MANIFEST, onVersion?: (version: Version) => void): Manifest {
   const offset = resumeOffset(before)
   const records = readRecords(file, before.length - offset)
   if (records.length === 0) return { ...before, added: [] }
@@ -76,12 +110,30 @@ export function readManifest(file: Buffer, before = EMPTY_MANIFEST): Manifest {
   const added: TableInfo[] = []
   let { length } = before
   for (const { bytes, end, followsGap } of records) {
-    if (followsGap) return { version, added, length, hasGap: true }
-    applyEdit(version, new Cursor(bytes), added)
+    const edit = followsGap ? undefined : decodeEdit(bytes)
+    if (!edit || !canFollow(version, edit, length)) return { version, added, length, isDamaged: true }
+    Object.assign(version, edit.counters)
+    // A table that moves to another level is deleted and added by the same edit.
+    for (const table of edit.deleted) version.tables.delete(table)
+    for (const table of edit.added) {
+      version.tables.set(table.number, table)
+      added.push(table)
+    }
     length = offset + end
+    onVersion?.(version)
   }
-  return { version, added, length, hasGap: false }
+  return { version, added, length, isDamaged: false }
 }
+
+export const isSameTable = (a: TableInfo, b: TableInfo | undefined): boolean =>
+  a.size === b?.size && a.smallest.equals(b.smallest) && a.largest.equals(b.largest)
+
+/** Whether two versions describe the same records in the same files. */
+export const isSameVersion = (a: Version, b: Version): boolean =>
+  a.log === b.log &&
+  a.lastSequence === b.lastSequence &&
+  a.tables.size === b.tables.size &&
+  [...a.tables.values()].every((table) => isSameTable(table, b.tables.get(table.number)))
 
 /** Returns a manifest that describes a version in one edit. */
 export function encodeManifest({ log, nextFile, lastSequence, tables }: Version): Buffer {

@@ -1,8 +1,5 @@
-// Reads files on a disk with bad sectors, and replaces them.
-import { closeSync, fstatSync, openSync, readSync, writeFileSync } from 'node:fs'
-import { dirname } from 'node:path'
-import { syncFile, syncFolder } from '../files.ts'
-import { removeFile, renameOverSync } from '../removal.ts'
+// Reads files on a disk with bad sectors.
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import { codeOf } from '../system.ts'
 
 /** The page cache reads whole pages, so a bad sector makes this much unreadable. */
@@ -69,21 +66,3 @@ export const readBriefly = (path: string): FileContent | undefined =>
     if (!buffer || buffer.length < bytes) shared = new WeakRef((buffer = Buffer.allocUnsafeSlow(bytes + (bytes >>> 3))))
     return buffer.subarray(0, bytes)
   })
-
-/** LevelDB removes a file with such a name when it opens the folder. */
-export const TEMPORARY = '000000.dbtmp'
-
-/** Replaces a file atomically and durably. The new file gets other sectors than the old file. */
-export async function replaceDurably(path: string, bytes: Uint8Array): Promise<void> {
-  const temporary = `${dirname(path)}/${TEMPORARY}`
-  removeFile(temporary)
-  try {
-    writeFileSync(temporary, bytes, { mode: 0o600, flag: 'wx' })
-    await syncFile(temporary)
-    renameOverSync(temporary, path)
-  } catch (error) {
-    removeFile(temporary)
-    throw error
-  }
-  await syncFolder(dirname(path))
-}

@@ -1,6 +1,7 @@
 // Reads and verifies LevelDB's tables (doc/table_format.md in its source). LevelDB stores a checksum for each block, but verifies it only
 // with an option that classic-level does not offer.
 import { Cursor, maskedCrc } from './coding.ts'
+import type { TableInfo } from './manifest.ts'
 import { uncompress } from './snappy.ts'
 
 const FOOTER_BYTES = 48
@@ -60,4 +61,14 @@ export function isTableIntact(table: Buffer): boolean {
     if (error instanceof RangeError) return false
     throw error
   }
+}
+
+/** Whether an intact table begins and ends with the keys that the manifest records. A misdirected write may have left another table. */
+export function hasBounds(table: Buffer, { smallest, largest }: TableInfo): boolean {
+  const { data } = blocksOfTable(table)
+  const keyAt = (index: 0 | -1): Buffer | undefined => {
+    const block = data.at(index)
+    return block && entriesOfBlock(table, block).at(index)?.[0]
+  }
+  return keyAt(0)?.equals(smallest) === true && keyAt(-1)?.equals(largest) === true
 }

@@ -1,10 +1,12 @@
 // The files of a store, and those of its subfolder `recovery`, from which the store can be rebuilt:
 //
-//   MANIFEST-N   the recovery point: an earlier version of the store. N is the number of LevelDB's manifest, which changes whenever LevelDB
-//                opens the store. Another number means that an earlier release has written since, and that the point is outdated.
-//   N.ldb        a second name of a table, which keeps the table after a compaction has replaced it
-//   N.parity     the parity of a table
-//   N.log        a copy of the durable part of a log, for each log since the recovery point
+//   MANIFEST-000000  the recovery point: an earlier version of the store (point.ts)
+//   N.ldb            a second name of a table, which keeps the table after a compaction has replaced it
+//   N.parity         the parity of a table
+//   N.log            a copy of the durable part of a log, for each log since the recovery point
+//   000000.parity    the length and the checksum of each of those copies (log-sums.ts)
+//
+// LevelDB never uses the number 0. Release 0.2.0 takes the two files with that number for leftovers, removes them, and builds its own point.
 import { linkSync, statSync } from 'node:fs'
 import { RECOVERY_FOLDER } from '../../../kv/files.ts'
 import { isPresent, syncFolder } from '../../files.ts'
@@ -12,16 +14,23 @@ import { entriesOf, removeFile, renameOverSync } from '../../removal.ts'
 import { codeOf } from '../../system.ts'
 import type { TableInfo } from '../manifest.ts'
 import { logName, manifestName, numbersIn, tableName } from '../names.ts'
-import { type FileContent, readAround, readBriefly, TEMPORARY } from '../sectors.ts'
-import { isTableIntact } from '../table.ts'
-import { isParityIntact } from './parity.ts'
+import { type FileContent, readAround, readBriefly } from '../sectors.ts'
+import { hasBounds, isTableIntact } from '../table.ts'
+import { decodeParity, digestOf, type Parity } from './parity.ts'
+import { TEMPORARY } from './writing.ts'
 
 export const parityName = (table: number): string => tableName(table).replace('.ldb', '.parity')
+export const POINT = manifestName(0)
+export const LOG_SUMS = parityName(0)
 
-export const holdsTable = (content: FileContent | undefined, { size }: TableInfo): content is FileContent =>
-  content?.unreadableUntil === 0 && content.bytes.length === size && isTableIntact(content.bytes)
+/** @param digest known once the table has been verified. It is cheaper to check than the table's own checksums, and stricter. */
+export function holdsTable(content: FileContent | undefined, table: TableInfo, digest: number | undefined): boolean {
+  if (content?.unreadableUntil !== 0 || content.bytes.length !== table.size) return false
+  return digest === undefined ? isTableIntact(content.bytes) && hasBounds(content.bytes, table) : digestOf(content.bytes) === digest
+}
 /** Reads a whole table, and verifies it. */
-export const isIntactAt = (path: string, table: TableInfo): boolean => holdsTable(readBriefly(path), table)
+export const isIntactAt = (path: string, table: TableInfo, digest: number | undefined): boolean =>
+  holdsTable(readBriefly(path), table, digest)
 
 export class StoreFolder {
   readonly path: string
@@ -45,56 +54,55 @@ export class StoreFolder {
   }
 
   /** Returns a table's parity, or undefined if it is missing or damaged. */
-  parityOf({ number, size }: TableInfo): Buffer | undefined {
-    const bytes = readAround(this.kept(parityName(number)))?.bytes
-    return bytes && isParityIntact(bytes, size) ? bytes : undefined
+  parityOf({ number, size }: Pick<TableInfo, 'number' | 'size'>): Parity | undefined {
+    const content = readAround(this.kept(parityName(number)))
+    return content?.unreadableUntil === 0 ? decodeParity(content.bytes, size) : undefined
   }
 
-  /** Whether both names of a table refer to the same file. */
-  isLinked(table: number): boolean {
-    const [live, kept] = [this.live(tableName(table)), this.kept(tableName(table))].map((path) =>
-      statSync(path, { bigint: true, throwIfNoEntry: false }),
-    )
-    return live !== undefined && live.nlink > 1n && live.ino === kept?.ino
-  }
-  /** Replaces the copy of a live table, as `cp -r` leaves it, with a second name. @returns false as `link` does. */
-  relink(table: number): boolean {
-    removeFile(this.kept(TEMPORARY))
-    if (!this.link(table, this.kept(TEMPORARY))) return false
-    renameOverSync(this.kept(TEMPORARY), this.kept(tableName(table)))
+  /**
+   * Gives a live table its second name, which replaces a copy as `cp -r` leaves it.
+   * @returns false if the table is gone, or if the file system has no hard links.
+   */
+  link(table: number): boolean {
+    const live = this.live(tableName(table))
+    const kept = this.kept(tableName(table))
+    const [first, second] = [live, kept].map((path) => statSync(path, { bigint: true, throwIfNoEntry: false }))
+    if (first !== undefined && first.nlink > 1n && first.ino === second?.ino) return true
+    if (!second) return tryLink(live, kept)
+    const temporary = this.kept(TEMPORARY_LINK)
+    removeFile(temporary)
+    if (!tryLink(live, temporary)) return false
+    renameOverSync(temporary, kept)
     return true
-  }
-  /** Gives a live table its second name. @returns false if the table is gone, or if the file system has no hard links. */
-  link(table: number, kept = this.kept(tableName(table))): boolean {
-    try {
-      linkSync(this.live(tableName(table)), kept)
-      return true
-    } catch (error) {
-      if (['ENOENT', 'EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EXDEV', 'EMLINK', 'EISDIR', 'EINVAL'].includes(codeOf(error)))
-        return false
-      throw error
-    }
   }
 
   /** Removes the kept files with these names, except the files whose numbers are needed. */
   removeKept(nameOf: (number: number) => string, isNeeded: (number: number) => boolean = () => false): void {
     for (const number of this.keptNumbers(nameOf)) if (!isNeeded(number)) removeFile(this.kept(nameOf(number)))
   }
+  removeTemporaries(): void {
+    for (const name of [TEMPORARY, TEMPORARY_LINK]) removeFile(this.kept(name))
+  }
   /** Removes the recovery point and the copies of the logs. The parity still protects the live tables. */
   async dropPoint(): Promise<void> {
     if (!isPresent(this.recovery)) return
     this.removeKept(manifestName)
     await syncFolder(this.recovery)
+    removeFile(this.kept(LOG_SUMS))
     this.removeKept(logName)
   }
-  /** Runs a step of opening a store whose own files are intact. If the disk is full, the next attempt has the space of the point. */
-  async yieldingSpace<T>(step: () => Promise<T>): Promise<T> {
-    try {
-      return await step()
-    } catch (error) {
-      if (codeOf(error) === 'ENOSPC') await this.dropPoint()
-      throw error
-    }
+}
+
+/** A table may be linked while another file is being written under the name `TEMPORARY`. */
+const TEMPORARY_LINK = '000001.dbtmp'
+
+function tryLink(from: string, to: string): boolean {
+  try {
+    linkSync(from, to)
+    return true
+  } catch (error) {
+    if (['ENOENT', 'EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EXDEV', 'EMLINK', 'EISDIR', 'EINVAL'].includes(codeOf(error))) return false
+    throw error
   }
 }
 

@@ -1,26 +1,34 @@
 // Copies the durable part of each log. A copy repairs its log, and outlives it until the recovery point has moved past it.
-import { closeSync, fdatasync, openSync, writeFileSync } from 'node:fs'
+import { closeSync, fdatasync, ftruncateSync, openSync, writeFileSync, writeSync } from 'node:fs'
 import { promisify } from 'node:util'
-import { SepiolaError } from '../../../../base/mod.ts'
+import { crc32c, SepiolaError } from '../../../../base/mod.ts'
 import { syncFolder } from '../../files.ts'
+import { removeFile } from '../../removal.ts'
 import { codeOf } from '../../system.ts'
 import { logName } from '../names.ts'
 import { readFrom } from '../sectors.ts'
-import type { StoreFolder } from './folder.ts'
+import { LOG_SUMS, type StoreFolder } from './folder.ts'
+import { encodeLogSums, type LogSum } from './log-sums.ts'
+import { SPREAD_BYTES } from './writing.ts'
 
-const syncData = promisify(fdatasync)
+/** From this length on, ext4 reserves so much space for each file at a time that a log and its copy stay apart by themselves. */
+const APART_FROM_BYTES = 256 << 10
+const NOTHING_COPIED: LogSum = { length: 0, crc: 0 }
 
 interface OpenLog {
   readonly number: number
   /** The log stays readable through this descriptor after LevelDB has removed it. */
   readonly source: number
   readonly copy: number
-  length: number
+  /** Whether the copy has been extended to `SPREAD_BYTES`. */
+  isSpread: boolean
 }
 
 export class LogCopies {
   readonly #folder: StoreFolder
   #open: OpenLog | undefined
+  readonly #sums = new Map<number, LogSum>()
+  #sumsFd: number | undefined
   /** The copies are complete from this log on. Infinite before the first copy. */
   completeFrom = Number.POSITIVE_INFINITY
   /** The total of all bytes copied. */
@@ -43,10 +51,12 @@ export class LogCopies {
       if (isOpen) await Promise.all([this.#append(), syncFolder(this.#folder.recovery)])
     }
     if (mayHaveSkipped) this.completeFrom = (logs.at(-1) ?? 0) + 1
+    this.#writeSums()
   }
 
   /** @returns false if LevelDB has removed the log. */
   #begin(number: number): boolean {
+    this.trim()
     this.#release()
     let source: number
     try {
@@ -56,7 +66,8 @@ export class LogCopies {
       throw error
     }
     try {
-      this.#open = { number, source, copy: openSync(this.#folder.kept(logName(number)), 'wx', 0o600), length: 0 }
+      this.#open = { number, source, copy: openSync(this.#folder.kept(logName(number)), 'wx', 0o600), isSpread: false }
+      this.#sums.set(number, NOTHING_COPIED)
       return true
     } catch (error) {
       closeSync(source)
@@ -67,13 +78,41 @@ export class LogCopies {
   async #append(): Promise<void> {
     const log = this.#open
     if (!log) return
-    const { bytes, unreadableUntil } = readFrom(log.source, log.length)
+    const before = this.#sums.get(log.number) as LogSum
+    const { bytes, unreadableUntil } = readFrom(log.source, before.length)
     if (unreadableUntil > 0) throw new SepiolaError('EIO', `cannot read ${this.#folder.live(logName(log.number))}`)
     if (bytes.length === 0) return
+    const length = before.length + bytes.length
+    if (!log.isSpread && length < APART_FROM_BYTES) {
+      ftruncateSync(log.copy, SPREAD_BYTES)
+      log.isSpread = true
+    }
     writeFileSync(log.copy, bytes)
-    log.length += bytes.length
+    this.#sums.set(log.number, { length, crc: crc32c(bytes, before.crc) })
     this.bytes += bytes.length
-    await syncData(log.copy)
+    await promisify(fdatasync)(log.copy)
+    if (length >= APART_FROM_BYTES) this.trim()
+  }
+
+  /** Gives the active copy the length of its content. */
+  trim(): void {
+    const log = this.#open
+    if (!log?.isSpread) return
+    ftruncateSync(log.copy, (this.#sums.get(log.number) as LogSum).length)
+    log.isSpread = false
+  }
+
+  #writeSums(): void {
+    const bytes = encodeLogSums(this.#sums)
+    if (this.#sumsFd === undefined) removeFile(this.#folder.kept(LOG_SUMS))
+    this.#sumsFd ??= openSync(this.#folder.kept(LOG_SUMS), 'wx', 0o600)
+    writeSync(this.#sumsFd, bytes, 0, bytes.length, 0)
+  }
+
+  /** Removes the copies of the logs before `first`. */
+  removeBefore(first: number): void {
+    this.#folder.removeKept(logName, (log) => log >= first)
+    for (const log of this.#sums.keys()) if (log < first && log !== this.#open?.number) this.#sums.delete(log)
   }
 
   #release(): void {
@@ -84,6 +123,9 @@ export class LogCopies {
   /** The next update copies the logs from their start. */
   close(): void {
     this.#release()
+    if (this.#sumsFd !== undefined) closeSync(this.#sumsFd)
+    this.#sumsFd = undefined
+    this.#sums.clear()
     this.completeFrom = Number.POSITIVE_INFINITY
   }
 }

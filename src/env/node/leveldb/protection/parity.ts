@@ -3,15 +3,35 @@
 import { crc32c, hashPieces } from '../../../../base/mod.ts'
 import { PAGE_BYTES } from '../sectors.ts'
 
-const MAGIC = 0x31525053 // "SPR1"
 const HEADER_BYTES = 16
 const PAGES_IN_GROUP = 32
-/** Damage of a page's length may straddle two pages. */
-const GROUPS_MIN = 2
+
+interface Layout {
+  readonly magic: number
+  readonly groupsMin: number
+}
+/** A run of 128 KiB touches 33 pages unless it begins with a page. The parity of a smaller table is a full copy. */
+const LAYOUT: Layout = { magic: 0x32525053, groupsMin: 33 } // "SPR2"
+const LAYOUT_OF_0_2_0: Layout = { magic: 0x31525053, groupsMin: 2 } // "SPR1"
+
+export interface Parity {
+  readonly file: Buffer
+  /** The size and the digest of the table. */
+  readonly size: number
+  readonly digest: number
+  /** Whether it covers only the shorter runs of release 0.2.0. */
+  readonly isWeak: boolean
+}
 
 const pagesOf = (size: number): number => Math.ceil(size / PAGE_BYTES)
-const groupsOf = (pages: number): number => Math.min(pages, Math.max(GROUPS_MIN, Math.ceil(pages / PAGES_IN_GROUP)))
-const lengthFor = (size: number): number => HEADER_BYTES + 4 * pagesOf(size) + PAGE_BYTES * groupsOf(pagesOf(size))
+const groupsAt = (size: number): number => HEADER_BYTES + 4 * pagesOf(size)
+function lengthFor(size: number, { groupsMin }: Layout): number {
+  const pages = pagesOf(size)
+  return groupsAt(size) + PAGE_BYTES * Math.min(pages, Math.max(groupsMin, Math.ceil(pages / PAGES_IN_GROUP)))
+}
+
+/** Identifies the content of a table. Unlike the table's own checksums, it changes if a valid block comes from another place. */
+export const digestOf = (table: Uint8Array): number => crc32c(new Uint8Array(hashPieces(table).buffer))
 
 /** Adds each page of a table to its group. */
 function addPages(groups: Uint8Array, table: Uint8Array): void {
@@ -26,33 +46,39 @@ function addPages(groups: Uint8Array, table: Uint8Array): void {
     groups[at % groups.length] = (groups[at % groups.length] as number) ^ (table[at] as number)
 }
 
-export function encodeParity(table: Uint8Array): Buffer {
-  const file = Buffer.alloc(lengthFor(table.length))
-  const sums = hashPieces(table)
-  file.writeUInt32LE(MAGIC, 4)
+const parityIn = (file: Buffer, size: number, layout: Layout): Parity => ({
+  file,
+  size,
+  digest: crc32c(file.subarray(HEADER_BYTES, groupsAt(size))),
+  isWeak: layout !== LAYOUT,
+})
+
+export function encodeParity(table: Uint8Array): Parity {
+  const file = Buffer.alloc(lengthFor(table.length, LAYOUT))
+  file.writeUInt32LE(LAYOUT.magic, 4)
   file.writeBigUInt64LE(BigInt(table.length), 8)
-  sums.forEach((sum, page) => void file.writeUInt32LE(sum, HEADER_BYTES + 4 * page))
-  addPages(file.subarray(HEADER_BYTES + 4 * sums.length), table)
+  hashPieces(table).forEach((sum, page) => void file.writeUInt32LE(sum, HEADER_BYTES + 4 * page))
+  addPages(file.subarray(groupsAt(table.length)), table)
   file.writeUInt32LE(crc32c(file.subarray(4)), 0)
-  return file
+  return parityIn(file, table.length, LAYOUT)
 }
 
-/** Whether a parity file is intact, and belongs to a table of this size. */
-export const isParityIntact = (file: Buffer, size: number): boolean =>
-  file.length === lengthFor(size) &&
-  file.readUInt32LE(0) === crc32c(file.subarray(4)) &&
-  file.readUInt32LE(4) === MAGIC &&
-  file.readBigUInt64LE(8) === BigInt(size)
+/** @returns undefined unless the file is intact, and belongs to a table of this size. */
+export function decodeParity(file: Buffer, size: number): Parity | undefined {
+  const layout = [LAYOUT, LAYOUT_OF_0_2_0].find((one) => file.length === lengthFor(size, one) && file.readUInt32LE(4) === one.magic)
+  if (!layout || file.readUInt32LE(0) !== crc32c(file.subarray(4)) || file.readBigUInt64LE(8) !== BigInt(size)) return undefined
+  return parityIn(file, size, layout)
+}
 
 /** Returns a table with its damaged pages rebuilt. The caller must verify it, because a group with two damaged pages yields garbage. */
-export function rebuildPages(damaged: Uint8Array, size: number, parity: Buffer): Buffer {
+export function rebuildPages(damaged: Uint8Array, { file, size }: Parity): Buffer {
   const table = Buffer.alloc(size)
   table.set(damaged.subarray(0, size))
   const sums = hashPieces(table)
-  const bad = [...sums.keys()].filter((page) => sums[page] !== parity.readUInt32LE(HEADER_BYTES + 4 * page))
+  const bad = [...sums.keys()].filter((page) => sums[page] !== file.readUInt32LE(HEADER_BYTES + 4 * page))
   for (const page of bad) table.subarray(page * PAGE_BYTES, (page + 1) * PAGE_BYTES).fill(0)
-  const groups = Buffer.alloc(groupsOf(sums.length) * PAGE_BYTES)
-  parity.copy(groups, 0, HEADER_BYTES + 4 * sums.length)
+  const groups = Buffer.alloc(file.length - groupsAt(size))
+  file.copy(groups, 0, groupsAt(size))
   addPages(groups, table)
   for (const page of bad) {
     const from = (page * PAGE_BYTES) % groups.length

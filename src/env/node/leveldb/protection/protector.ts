@@ -1,8 +1,9 @@
 // Keeps an open store recoverable: at every moment, the recovery point and the copies of the logs hold everything that is durable. Damage
 // that it finds is repaired when the store is opened again (repair.ts). A failure to protect, as on a full disk, never fails a write.
+// The protector ticks only while the store is in use or has work left, so an idle store lets its disk sleep.
 import { closeSync, mkdirSync, openSync } from 'node:fs'
 import { performance } from 'node:perf_hooks'
-import { clearInterval, setInterval } from 'node:timers'
+import { clearTimeout, setTimeout } from 'node:timers'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { logUnless, processLog, reportedElsewhere } from '../../../../base/mod.ts'
 import { NeedsRepair } from '../../../kv/needs-repair.ts'
@@ -10,14 +11,13 @@ import type { KvOpenOptions } from '../../../types.ts'
 import { PathCheck } from '../../disk/detached.ts'
 import { nodeDisk } from '../../disk/disk.ts'
 import { isPresent, syncFile, syncFolder } from '../../files.ts'
-import { renameOverSync } from '../../removal.ts'
-import { encodeManifest, type Version } from '../manifest.ts'
+import type { Version } from '../manifest.ts'
 import { logName, manifestName } from '../names.ts'
-import { replaceDurably } from '../sectors.ts'
-import type { StoreFolder } from './folder.ts'
+import { POINT, type StoreFolder } from './folder.ts'
 import { DamagedFile, KeptTables } from './kept-tables.ts'
 import { LogCopies } from './log-copies.ts'
 import { Patrol } from './patrol.ts'
+import { type Point, writePoint } from './point.ts'
 import type { Inspection } from './repair.ts'
 
 const TICK_MS = 1000
@@ -33,10 +33,10 @@ const LOW_SPACE_BYTES = 1 << 30
 /** With less free space the copies would take what LevelDB needs in order to delete anything. */
 const SUSPEND_BELOW_BYTES = 4 << 20
 const RESUME_ABOVE_BYTES = 12 << 20
-/** Once in this many ticks an idle store patrols, and a suspended store tries to resume. */
+/** Once in this many ticks a suspended store tries to resume. */
 const SLOW_TICKS = 10
-/** A large store gets its first point over several ticks, so that it can be closed meanwhile. */
-const FIRST_TABLES_IN_TURN = 64
+/** A large store gets its first point, or stronger parity, over several ticks, so that it can be closed meanwhile. */
+const TABLES_IN_TURN = 64
 
 export class Protector {
   readonly #folder: StoreFolder
@@ -47,13 +47,18 @@ export class Protector {
   readonly #tables: KeptTables
   readonly #copies: LogCopies
   readonly #patrol: Patrol
-  readonly #timer: NodeJS.Timeout
-  #point: Version | undefined
+  readonly #flush: () => Promise<void>
+  #timer: NodeJS.Timeout | undefined
+  #isClosed = false
+  #point: Point | undefined
   #moved = { atMs: performance.now(), copiedBytes: 0 }
   /** Set while protection is suspended. It resolves when the outdated point is gone. */
   #suspension: Promise<void> | undefined
   #hasWarned = false
+  /** Whether no batch has been synced since the last tick. */
   #isIdle = true
+  /** The version at the last tick. */
+  #seen: Version | undefined
   #ticks = 0
   /** Copying logs and moving the point each run one at a time. Suspending waits for both. */
   #copying: Promise<void> = Promise.resolve()
@@ -62,7 +67,12 @@ export class Protector {
   #damage: NeedsRepair | undefined
 
   /** @param flush writes an empty synced batch. */
-  constructor(folder: StoreFolder, { point, withParity }: Inspection, options: KvOpenOptions, flush: () => Promise<void>) {
+  constructor(
+    folder: StoreFolder,
+    { point, tables }: Pick<Inspection, 'point' | 'tables'>,
+    options: KvOpenOptions,
+    flush: () => Promise<void>,
+  ) {
     this.#folder = folder
     this.#options = options
     this.#manifest = folder.liveNumbers(manifestName).at(-1) as number
@@ -70,34 +80,57 @@ export class Protector {
     this.#manifestFd = openSync(path, 'r')
     this.#manifestCheck = new PathCheck(this.#manifestFd, path)
     this.#point = point
-    this.#tables = new KeptTables(folder, this.#manifest, withParity)
+    this.#tables = new KeptTables(folder, this.#manifest, tables)
     this.#copies = new LogCopies(folder)
     this.#patrol = new Patrol(this.#tables)
-    const tick = (): void => {
-      this.#ticking ??= this.#attempt(() => this.#tick(flush)).then(() => (this.#ticking = undefined))
-    }
-    this.#timer = setInterval(tick, TICK_MS).unref()
+    this.#flush = flush
   }
 
-  /** Called once LevelDB has opened the store, before any write. */
+  /** Called once LevelDB has opened the store, before any write. Nothing is removed from the folder `recovery` earlier. */
   async start(): Promise<void> {
     const folder = this.#folder
     await this.#attempt(async () => {
       mkdirSync(folder.recovery, { recursive: true, mode: 0o700 })
-      const [before] = folder.keptNumbers(manifestName)
-      if (before !== undefined) renameOverSync(folder.kept(manifestName(before)), folder.kept(manifestName(this.#manifest)))
-      await this.#copies.update(folder.liveNumbers(logName))
+      folder.removeTemporaries()
+      this.#tables.adopt()
       this.#tables.follow()
+      if (this.#point) await writePoint(folder, this.#pointAt(this.#point))
+      else await folder.dropPoint()
+      folder.removeKept(manifestName, (number) => manifestName(number) === POINT)
+      await this.#copies.update(folder.liveNumbers(logName))
     })
-    // The copies may lack unsynced batches that LevelDB has kept, so no batch may follow the point from before the start.
+    // No batch may follow the point from before the start. Its copies may lack unsynced batches that LevelDB has just moved to a table, and
+    // they have only been read, which after a failed sync does not prove that they are on the disk.
     const moved = this.#move()
     if (this.#point) await moved
+    this.wake()
+  }
+  #pointAt(version: Version): Point {
+    return { ...version, manifest: this.#manifest, digests: this.#tables.digestsOf(version) }
+  }
+
+  /** Called after anything that may start a compaction. */
+  wake(): void {
+    if (this.#timer || this.#isClosed) return
+    this.#timer = setTimeout(() => {
+      this.#timer = undefined
+      if (this.#ticking) return this.wake()
+      this.#ticking = this.#attempt(() => this.#tick()).then(() => {
+        this.#ticking = undefined
+        if (this.#suspension && !this.#damage) this.wake()
+      })
+    }, TICK_MS).unref()
   }
 
   /** Called before each read. @throws NeedsRepair. */
   beforeRead(): void {
-    if (this.#patrol.isDue) this.#check(() => this.#patrol.run())
+    this.#patrolIfDue()
     this.throwIfDamaged()
+    // LevelDB also compacts a table that reads often search in vain.
+    this.wake()
+  }
+  #patrolIfDue(): void {
+    if (this.#patrol.isDue) this.#check(() => this.#patrol.run())
   }
   /** Verifies all tables now. @throws NeedsRepair. */
   verify(): void {
@@ -116,7 +149,7 @@ export class Protector {
   get #isGone(): boolean {
     const name = manifestName(this.#manifest)
     try {
-      return !isPresent(this.#folder.live(name)) && !isPresent(this.#folder.kept(name))
+      return !isPresent(this.#folder.live(name)) && !isPresent(this.#folder.kept(POINT))
     } catch (error) {
       // A folder that cannot be examined has not been removed. The store's own reads and writes report its error.
       logUnless(error, processLog, `cannot examine ${this.#folder.live(name)}`)
@@ -127,6 +160,7 @@ export class Protector {
   /** Called after a batch has been synced, and before the next write. The batch is protected when this resolves. @throws NeedsRepair. */
   async afterSync(logs: readonly number[]): Promise<void> {
     this.#isIdle = false
+    this.wake()
     if (!this.#suspension) await this.#copy(logs)
     if (this.#hasSkippedLogs) await this.#move()
     if (this.#hasSkippedLogs) {
@@ -148,31 +182,42 @@ export class Protector {
 
   /** Protects what the last writes have left. @param lastWrite runs when no tick can write any more. */
   async close(lastWrite: () => Promise<void>): Promise<void> {
-    clearInterval(this.#timer)
+    this.#isClosed = true
+    clearTimeout(this.#timer)
     closeSync(this.#manifestFd)
     await this.#ticking
-    await lastWrite()
+    // A batch after the gap in the copies would keep the repair from returning to the point.
+    if (!(this.#damage && this.#hasSkippedLogs)) await lastWrite()
     // A damaged store may have refused the last write, and the repair must find the unsynced batches too.
     if (this.#damage && !this.#suspension) await this.#copy(this.#folder.liveNumbers(logName))
     await this.#move()
+    await this.#attempt(async () => this.#copies.trim())
     await this.#moving
     this.#copies.close()
   }
 
-  async #tick(flush: () => Promise<void>): Promise<void> {
+  async #tick(): Promise<void> {
     const wasIdle = this.#isIdle
     const isSlowTick = ++this.#ticks % SLOW_TICKS === 0
     this.#isIdle = true
-    if (isSlowTick) this.#check(() => this.#patrol.run())
-    if (this.#damage || (wasIdle && !isSlowTick && (this.#suspension || !this.#isBehind()))) return
+    if (this.#damage) return
     this.#tables.follow()
+    const isChanging = !wasIdle || this.#seen !== this.#tables.version
+    this.#seen = this.#tables.version
+    if (isChanging) this.#patrolIfDue()
+    if (wasIdle) this.#copies.trim()
+    const hasWork = this.#suspension ? isSlowTick : this.#canMove(this.#seen)
+    if (!this.#damage && (isChanging || hasWork)) await this.#maintain(wasIdle, isSlowTick)
+    if (isChanging || hasWork || this.#tables.isCompacting) this.wake()
+  }
+  async #maintain(wasIdle: boolean, isSlowTick: boolean): Promise<void> {
     await this.#verifyReplaced()
     const { freeBytes } = await nodeDisk.space(this.#folder.path)
     if (freeBytes < SUSPEND_BELOW_BYTES) this.#suspend(new Error('its file system is full'))
     if (this.#suspension && isSlowTick && freeBytes >= RESUME_ABOVE_BYTES) {
       await this.#suspended()
       this.#suspension = undefined
-      await flush()
+      await this.#flush()
     }
     if (wasIdle || freeBytes < LOW_SPACE_BYTES || this.#isOverdue()) await this.#move()
     else await this.#inTurn(() => this.#release())
@@ -185,6 +230,7 @@ export class Protector {
     this.#hasWarned = true
     this.#suspension = Promise.all([this.#copying, this.#moving]).then(() => this.#dropPoint())
     this.#moving = this.#suspension.catch(reportedElsewhere)
+    this.wake()
   }
   /** Waits until a suspended store has no point. A removal that has failed is tried again. */
   async #suspended(): Promise<void> {
@@ -209,11 +255,14 @@ export class Protector {
     for (const { number, size } of this.#point.tables.values()) if (!tables.has(number)) heldBytes += size
     return heldBytes > Math.max(HELD_BYTES, HELD_PART * liveBytes)
   }
-  #isBehind(): boolean {
-    const { log, tables } = this.#tables.version
+  /** Whether a version would be a better point, and the copies lead from it to the present. */
+  #canMove({ log, tables }: Version): boolean {
+    if (this.#suspension || log < this.#copies.completeFrom) return false
     const point = this.#point
     if (point?.log !== log || point.tables.size !== tables.size) return true
-    return [...tables.keys()].some((table) => !point.tables.has(table) || !this.#tables.isProtected(table))
+    return [...tables.keys()].some(
+      (table) => !point.tables.has(table) || !this.#tables.isProtected(table) || this.#tables.hasWeakParity(table),
+    )
   }
 
   async #verifyReplaced(): Promise<void> {
@@ -229,15 +278,15 @@ export class Protector {
       if (this.#damage) return
       this.#tables.follow()
       const next = this.#tables.version
-      const hasLogs = (): boolean => next.log >= this.#copies.completeFrom
-      if (!this.#suspension && this.#isBehind() && hasLogs() && (await this.#prepare(next)) && hasLogs()) {
+      if (this.#canMove(next) && (await this.#prepare(next)) && next.log >= this.#copies.completeFrom) {
+        const point = this.#pointAt(next)
         // A batch that is synced meanwhile must already honour the first point.
-        this.#point ??= next
-        await replaceDurably(this.#folder.kept(manifestName(this.#manifest)), encodeManifest(next))
-        this.#point = next
+        this.#point ??= point
+        await writePoint(this.#folder, point)
+        this.#point = point
         this.#hasWarned = false
         this.#moved = { atMs: performance.now(), copiedBytes: this.#copies.bytes }
-        this.#folder.removeKept(logName, (log) => log >= next.log)
+        this.#copies.removeBefore(next.log)
       }
       await this.#release()
     })
@@ -246,13 +295,11 @@ export class Protector {
   async #prepare(next: Version): Promise<boolean> {
     await this.#verifyReplaced()
     const unprotected = [...next.tables.keys()].filter((table) => !this.#tables.isProtected(table))
-    const inTurn = this.#point ? unprotected : unprotected.slice(0, FIRST_TABLES_IN_TURN)
+    const inTurn = this.#point ? unprotected : unprotected.slice(0, TABLES_IN_TURN)
     let isWhole = inTurn.length === unprotected.length
-    for (const table of inTurn) {
-      const written = this.#tables.protect(table)
-      isWhole &&= written !== undefined
-      await Promise.all((written ?? []).map((path) => syncFile(path)))
-    }
+    for (const table of inTurn) if (!(await this.#tables.protect(table))) isWhole = false
+    const weak = [...next.tables.keys()].filter((table) => this.#tables.hasWeakParity(table))
+    for (const table of weak.slice(0, TABLES_IN_TURN)) await this.#tables.protect(table)
     // LevelDB may not have synced the manifest's last edit yet.
     await Promise.all([syncFile(this.#folder.live(manifestName(this.#manifest))), syncFolder(this.#folder.recovery)])
     return isWhole

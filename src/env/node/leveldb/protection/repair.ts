@@ -1,52 +1,76 @@
-// Verifies every file of a store before LevelDB opens it, and repairs what the folder `recovery` allows. A table is rebuilt from its parity,
-// and a log from its copy. All other damage has one remedy: the store returns to its recovery point, and LevelDB replays the logs since.
-// Every step replaces one file atomically, so a repair can be interrupted and repeated.
+// Verifies every file of a store before LevelDB opens it, and decides what the folder `recovery` can repair. A table is rebuilt from its
+// parity, and a log from its copy. All other damage has one remedy: the store returns to its recovery point, and LevelDB replays the logs
+// since. This module only reads, so a store that it refuses stays as it was.
 
 import { SepiolaError } from '../../../../base/mod.ts'
 import { MixedFiles } from '../../../kv/mixed-files.ts'
 import { isPresent } from '../../files.ts'
-import { removeFile } from '../../removal.ts'
-import { cutLogs, truncateFile } from '../cut-logs.ts'
-import { encodeManifest, type Manifest, readManifest, type TableInfo, type Version } from '../manifest.ts'
+import { EMPTY_MANIFEST, encodeManifest, isSameVersion, type Manifest, readManifest, type TableInfo, type Version } from '../manifest.ts'
 import { logName, manifestName, numbersIn, tableName } from '../names.ts'
-import { readAround, replaceDurably, TEMPORARY } from '../sectors.ts'
-import { isIntactAt, parityName, type StoreFolder } from './folder.ts'
-import { completeCopies, copiesMatch, holdAllBatches, restoreLogs } from './repair-logs.ts'
-import { checkParity, isRecoverable, keepLive, type Report, restoreLive } from './repair-tables.ts'
+import { readAround } from '../sectors.ts'
+import { type Changes, joinChanges, noChanges } from './changes.ts'
+import { isIntactAt, type StoreFolder } from './folder.ts'
+import { type LogSums, readLogSums } from './log-sums.ts'
+import { haveDifferentStarts } from './merged-log.ts'
+import { type Point, readPoint } from './point.ts'
+import { planLogs } from './repair-logs.ts'
+import { type CheckedTable, TableChecks } from './repair-tables.ts'
 
 export interface Inspection {
-  /** The recovery point, if it is complete and up to date. */
-  readonly point: Version | undefined
-  /** The tables whose parity is intact. */
-  readonly withParity: readonly TableInfo[]
+  /** The recovery point, if it belongs to the store and is up to date. */
+  readonly point: Point | undefined
+  /** The tables of the version that LevelDB will open, and those of the point. */
+  readonly tables: readonly CheckedTable[]
+  readonly changes: Changes
   /** A description of durable records that may be lost. The store can still be opened without them. */
   readonly lost: string | undefined
 }
 
 /** @throws SepiolaError EIO if the damage cannot be repaired, MixedFiles. */
-export async function repairStore(folder: StoreFolder, report: Report): Promise<Inspection> {
-  if (isNew(folder)) return { point: undefined, withParity: [], lost: undefined }
+export function inspectStore(folder: StoreFolder): Inspection {
+  if (isNew(folder)) return { point: undefined, tables: [], changes: noChanges(), lost: undefined }
   const current = readCurrent(folder)
   refuseMixture(folder, current)
-  let point = readPoint(folder, current, report)
-  const live = await checkLive(folder, current, point, report)
-  const hasReturned = live.damaged !== undefined && point !== undefined && (await returnTo(folder, point))
-  if (hasReturned) report(live.damaged as string)
-  const version = hasReturned ? point : live.version
-  if (!version)
-    throw new SepiolaError('EIO', `${live.damaged} is damaged or missing, and no copy or parity can replace it`, { retriable: false })
-  const beyondRepair = hasReturned || live.damaged === undefined ? undefined : `${live.damaged}, is damaged, so records may be missing`
-  const lost = (await cutLogs(folder.path, version.log)) ?? beyondRepair
-  if (lost !== undefined || isBehind(version, point)) point = undefined
-  if (point && !hasReturned && !isComplete(folder, point, version)) {
-    report(`the recovery point in ${folder.recovery}`)
-    point = undefined
-  }
-  return folder.yieldingSpace(async () => {
-    if (point) await completeCopies(folder, version.log, report)
-    else await folder.dropPoint()
-    return { point, withParity: await tidyTables(folder, version, point, report), lost }
-  })
+  const manifests = folder.liveNumbers(manifestName)
+  const point = readPoint(folder, current !== undefined && manifests.includes(current) ? current : (manifests.at(-1) ?? current))
+  const withPoint = typeof point === 'object' ? inspectWith(folder, current, point) : point
+  if (typeof withPoint === 'object') return withPoint
+  const live = readLive(folder, current, undefined)
+  // The copies of the logs may outlive a point that cannot be read. A point that is outdated or foreign discredits them.
+  const sums = point === 'damaged' ? readLogSums(folder) : undefined
+  const found = 'damaged' in live ? live : planLive(folder, live, new TableChecks(folder, undefined), undefined, sums)
+  if ('damaged' in found) throw beyondRepair(found.damaged)
+  if (withPoint === 'damaged') found.changes.repairs.push(`the recovery point in ${folder.recovery}`)
+  return found
+}
+
+const beyondRepair = (file: string): SepiolaError =>
+  new SepiolaError('EIO', `${file} is damaged or missing, and no copy or parity can replace it`, { retriable: false })
+
+/** @returns 'damaged' if the point is wrong, and undefined if the whole folder `recovery` comes from another store. */
+function inspectWith(folder: StoreFolder, current: number | undefined, point: Point): Inspection | 'damaged' | undefined {
+  const checks = new TableChecks(folder, point)
+  const ofPoint = checks.all(point)
+  const live = readLive(folder, current, point)
+  const descends = !('damaged' in live) && live.descends
+  // A misdirected write changes one file. If several valid files contradict the folder `recovery`, that folder is the stranger.
+  const contradictions =
+    ofPoint.filter((table) => table.live === 'foreign').length +
+    folder.liveNumbers(logName).filter((log) => haveDifferentStarts(folder, log)).length
+  if (contradictions + Number(!descends) > 1) return undefined
+  if (ofPoint.some((table) => table.live === 'agreed')) return 'damaged'
+
+  const sums = readLogSums(folder)
+  const found = 'damaged' in live ? live : planLive(folder, live, checks, descends ? point : undefined, descends ? sums : undefined)
+  const isSound = !('damaged' in found) && found.lost === undefined
+  if (isSound && descends) return found
+  // A valid manifest and a valid point disagree. The point is right if its digests are those of the store's own tables.
+  if (isSound && !ofPoint.some(({ info, live }) => live === 'intact' && point.digests.has(info.number))) return 'damaged'
+  const cause = ('damaged' in found ? found.damaged : found.suspect) ?? `the manifest ${folder.live(manifestName(point.manifest))}`
+  const returned = planReturn(folder, point, checks, sums, cause)
+  if (returned) return returned
+  if ('damaged' in found) throw beyondRepair(found.damaged)
+  return isSound ? 'damaged' : found
 }
 
 /** Without CURRENT, LevelDB would create an empty store and remove every table. */
@@ -80,92 +104,92 @@ function refuseMixture(folder: StoreFolder, current: number | undefined): void {
     )
 }
 
-function readPoint(folder: StoreFolder, current: number | undefined, report: Report): Version | undefined {
-  const manifests = folder.liveNumbers(manifestName)
-  const own = current !== undefined && (manifests.includes(current) || manifests.length === 0) ? current : manifests.at(-1)
-  folder.removeKept(manifestName, (number) => own === undefined || number === own)
-  const content = readAround(folder.kept(manifestName(own ?? 0)))
-  if (!content || !copiesMatch(folder)) return undefined
-  const { version, length } = readManifest(content.bytes)
-  if (length > 0) return version
-  report(`the recovery point in ${folder.recovery}`)
-  return undefined
+/** The file that keeps LevelDB from opening its own version, as a noun phrase. */
+interface Damage {
+  readonly damaged: string
 }
 
-interface LiveState {
-  /** The version that LevelDB would open, if all its files are intact. */
-  readonly version?: Version
-  /** The file that calls for a return to the recovery point, as a noun phrase. */
-  readonly damaged?: string
+interface LiveManifest extends Manifest {
+  readonly path: string
+  /** Whether bytes follow the last edit. */
+  readonly isCut: boolean
+  /** Whether the edits have passed through the point. */
+  readonly descends: boolean
 }
 
-async function checkLive(folder: StoreFolder, current: number | undefined, point: Version | undefined, report: Report): Promise<LiveState> {
+function readLive(folder: StoreFolder, current: number | undefined, point: Point | undefined): LiveManifest | Damage {
   const path = folder.live(manifestName(current ?? 0))
   const content = current === undefined ? undefined : readAround(path)
   const isCurrentWrong = current === undefined || folder.liveNumbers(manifestName).length > 0
   if (!content) return { damaged: isCurrentWrong ? `the file ${folder.live('CURRENT')}` : `the manifest ${path}` }
-  const manifest = readManifest(content.bytes)
+  let descends = false
+  const manifest = readManifest(content.bytes, EMPTY_MANIFEST, (version) => {
+    descends ||= point !== undefined && isSameVersion(version, point)
+  })
   const { version, length } = manifest
+  // A point from before the store was last opened is older than the manifest's first edit.
+  if (point && point.nextFile <= point.manifest) descends ||= version.nextFile >= point.nextFile && version.log >= point.log
   const isCut = length < content.bytes.length
   // A crash can tear the last edit. But LevelDB removes no file before the edit that replaces the file is durable.
-  const hasLostEdits = (isCut || isBehind(version, point)) && lacksFiles(folder, version)
-  if (manifest.hasGap || content.unreadableUntil > 0 || version.nextFile === 0 || hasLostEdits) return { damaged: `the manifest ${path}` }
-  for (const table of version.tables.values()) {
-    const name = `the table ${folder.live(tableName(table.number))}`
-    const outcome = await restoreLive(folder, table)
-    if (outcome === 'lost') return { damaged: name }
-    if (outcome === 'repaired') report(name)
-  }
-  if (point && !isBehind(version, point)) await restoreLogs(folder, version.log, report)
-  if (lacksFiles(folder, version)) return { damaged: `the log ${folder.live(logName(version.log))}` }
-  if (isCut) await truncateFile(path, length)
-  const input = damagedInput(folder, manifest, point)
-  return input ? { version, damaged: `the table ${folder.live(tableName(input.number))}, which a compaction had read` } : { version }
+  const hasLostEdits = (isCut || (point !== undefined && !descends)) && lacksFiles(folder, version)
+  const isDamaged = manifest.isDamaged || content.unreadableUntil > 0 || version.nextFile === 0 || hasLostEdits
+  return isDamaged ? { damaged: `the manifest ${path}` } : { ...manifest, path, isCut, descends }
 }
-
-const isBehind = (version: Version, point: Version | undefined): boolean =>
-  point !== undefined && (version.nextFile < point.nextFile || version.log < point.log)
 
 const lacksFiles = (folder: StoreFolder, { log, tables }: Version): boolean =>
   (log > 0 && !isPresent(folder.live(logName(log)))) || [...tables.keys()].some((table) => !isPresent(folder.live(tableName(table))))
 
+/** Plans to open LevelDB's own version. `suspect` names a file whose damage that version may have absorbed. */
+function planLive(
+  folder: StoreFolder,
+  live: LiveManifest,
+  checks: TableChecks,
+  point: Point | undefined,
+  sums: LogSums | undefined,
+): (Inspection & { readonly suspect: string | undefined }) | Damage {
+  const { version } = live
+  const tables = checks.plan(version)
+  if ('lost' in tables) return { damaged: `the table ${folder.live(tableName(tables.lost.number))}` }
+  const logs = planLogs(folder, version, sums)
+  if (logs.lacksFirst) return { damaged: `the log ${folder.live(logName(version.log))}` }
+  const changes = joinChanges(tables, logs.changes)
+  if (live.isCut) changes.truncations.push({ path: live.path, length: live.length })
+  const input = damagedInput(folder, live, checks, point)
+  const suspect = input && `the table ${folder.live(tableName(input.number))}, which a compaction had read`
+  const lost = logs.lost ?? (suspect && `${suspect}, is damaged, so records may be missing`)
+  const kept = lost === undefined ? point : undefined
+  return { point: kept, tables: [...(kept ? checks.all(kept) : []), ...checks.all(version)], changes, lost, suspect }
+}
+
 /** Finds a damaged table that a compaction has replaced. The compaction may have copied the damage into tables that look intact. */
-function damagedInput(folder: StoreFolder, { version, added }: Manifest, point: Version | undefined): TableInfo | undefined {
+function damagedInput(
+  folder: StoreFolder,
+  { version, added }: Manifest,
+  checks: TableChecks,
+  point: Point | undefined,
+): TableInfo | undefined {
   const kept = new Set(folder.keptNumbers(tableName))
-  return [...(point?.tables.values() ?? []), ...added].find(
-    (table) => !version.tables.has(table.number) && kept.delete(table.number) && !isIntactAt(folder.kept(tableName(table.number)), table),
-  )
+  const isIntact = (table: TableInfo): boolean =>
+    point?.tables.has(table.number)
+      ? ['intact', 'replaced'].includes(checks.of(table).live)
+      : isIntactAt(folder.kept(tableName(table.number)), table, undefined)
+  const known = [...(point?.tables.values() ?? []), ...added]
+  return known.find((table) => !version.tables.has(table.number) && kept.delete(table.number) && !isIntact(table))
 }
 
-/** Makes the recovery point the store's version. @returns false, having changed nothing, if a part of the point is lost too. */
-async function returnTo(folder: StoreFolder, point: Version): Promise<boolean> {
-  const tables = [...point.tables.values()]
-  if (!holdAllBatches(folder, point.log) || !tables.every((table) => isRecoverable(folder, table))) return false
-  for (const table of tables) await restoreLive(folder, table)
-  await restoreLogs(folder, point.log, () => {})
+/** Plans to make the recovery point the store's version. @returns undefined if a part of the point is lost too. */
+function planReturn(folder: StoreFolder, point: Point, checks: TableChecks, sums: LogSums, cause: string): Inspection | undefined {
+  const tables = checks.plan(point)
+  const logs = planLogs(folder, point, sums)
+  if ('lost' in tables || logs.lacksFirst || logs.lost !== undefined) return undefined
   // The manifest keeps its number, by which the point is recognised as up to date. No number of another file is used again.
-  const [manifest] = folder.keptNumbers(manifestName) as [number]
+  const manifest = manifestName(point.manifest)
   const used = [tableName, logName, manifestName].flatMap((nameOf) => [...folder.liveNumbers(nameOf), ...folder.keptNumbers(nameOf)])
-  const nextFile = used.reduce((next, number) => Math.max(next, number + 1), point.nextFile)
-  await replaceDurably(folder.live(manifestName(manifest)), encodeManifest({ ...point, nextFile }))
-  await replaceDurably(folder.live('CURRENT'), Buffer.from(`${manifestName(manifest)}\n`))
-  return true
-}
-
-/** Whether the store could return to the point. */
-function isComplete(folder: StoreFolder, point: Version, version: Version): boolean {
-  const hasTables = [...point.tables.keys()].every((table) => version.tables.has(table) || isPresent(folder.kept(tableName(table))))
-  return hasTables && (point.log === version.log || holdAllBatches(folder, point.log))
-}
-
-/** Keeps the second name and the parity of each table in use, and removes the others. @returns the tables with parity. */
-async function tidyTables(folder: StoreFolder, version: Version, point: Version | undefined, report: Report): Promise<TableInfo[]> {
-  const tables = new Map([...(point?.tables ?? []), ...version.tables])
-  removeFile(folder.kept(TEMPORARY))
-  for (const nameOf of [tableName, parityName]) folder.removeKept(nameOf, (table) => tables.has(table))
-  for (const table of version.tables.values()) await keepLive(folder, table)
-  const withParity: TableInfo[] = []
-  for (const table of tables.values())
-    if (await checkParity(folder, table, point?.tables.has(table.number) ?? false, report)) withParity.push(table)
-  return withParity
+  const nextFile = used.reduce((next, number) => Math.max(next, number + 1), Math.max(point.nextFile, point.manifest + 1))
+  const changes = joinChanges(tables, logs.changes)
+  changes.replacements.push(
+    { path: folder.live(manifest), content: () => encodeManifest({ ...point, nextFile }) },
+    { path: folder.live('CURRENT'), content: () => Buffer.from(`${manifest}\n`) },
+  )
+  return { point, tables: checks.all(point), changes: { ...changes, repairs: [cause] }, lost: undefined }
 }

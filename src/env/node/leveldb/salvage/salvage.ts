@@ -1,18 +1,19 @@
-// Salvages a store that does not open: moves its files to a folder beside it, and writes their readable records to a new store.
+// Salvages a store that does not open: writes its readable records to a new store, and moves its files to a folder beside it.
 //
-// A marker in the store's folder names the current step, so an interrupted salvage resumes, and nothing else opens the store meanwhile.
+// The new store is complete before any file moves, so a salvage that fails, as for lack of space, changes nothing.
+// From then on, a marker in the store's folder names the step, so an interrupted salvage resumes, and nothing else opens the store meanwhile.
 // The last marker holds the report until the loss is accepted: the keys that may be outdated in hexadecimal, the number of lost
 // records after a minus sign, and then the description.
 import { appendFileSync, createReadStream, mkdirSync, writeFileSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
 import { createInterface } from 'node:readline'
 import { SepiolaError } from '../../../../base/mod.ts'
-import { isRecoveryFile, KV_FILE, RECOVERY_FOLDER } from '../../../kv/files.ts'
+import { isRecoveryFile, KV_FILE, RECOVERY_FOLDER, SALVAGE_FOLDER } from '../../../kv/files.ts'
 import { MixedFiles } from '../../../kv/mixed-files.ts'
 import type { KvOpenOptions } from '../../../types.ts'
 import { loadClassicLevel } from '../../classic-level.ts'
 import { isPresent, syncFile, syncFolder } from '../../files.ts'
-import { entriesOf, removeFile, renameOverSync } from '../../removal.ts'
+import { entriesOf, removeContents, removeEmptyFolder, removeFile, renameOverSync } from '../../removal.ts'
 import { codeOf } from '../../system.ts'
 import { guard, kvError } from '../errors.ts'
 import { logName, logNumbers } from '../names.ts'
@@ -66,13 +67,18 @@ async function moveFiles(folder: string, names: NamePattern, to: string): Promis
   for (const changed of [to, dirname(to), folder]) await syncFolder(changed)
 }
 
-/** Writes the survivors to a new store, and the report to the marker. */
-async function rebuild(path: string, originals: string): Promise<void> {
-  const marker = `${path}/${REBUILDING}`
-  for (const name of filesIn(path, KV_FILE)) removeFile(`${path}/${name}`)
-  const earlier = readAround(`${originals}/${REPORT}`)?.bytes
-  writeFileSync(marker, earlier ? `${earlier}\n` : '')
-  const survey = surveyStore(new StoreFolder(originals))
+function discardStage(path: string): void {
+  removeContents(`${path}/${SALVAGE_FOLDER}`, { files: KV_FILE })
+  removeEmptyFolder(`${path}/${SALVAGE_FOLDER}`)
+}
+
+/** Writes the survivors of the store in `from` to a new store in `path`, with the report. @param originals where the damaged files will be. */
+async function rebuild(from: string, path: string, originals: string): Promise<void> {
+  const marker = `${path}/${REPORT}`
+  mkdirSync(path, { mode: 0o700 })
+  const earlier = readAround(`${from}/${REPORT}`)?.bytes
+  writeFileSync(marker, earlier ? `${earlier}\n` : '', { mode: 0o600 })
+  const survey = surveyStore(new StoreFolder(from))
   const { ClassicLevel } = await loadClassicLevel()
   const db = new ClassicLevel<Uint8Array, Uint8Array>(path, { keyEncoding: 'view', valueEncoding: 'view' })
   await db.open()
@@ -102,30 +108,42 @@ async function rebuild(path: string, originals: string): Promise<void> {
   const text = `the database was rebuilt from ${counts.kept} readable records: ${losses.join('; ') || 'the files that are left show no damage, but cannot prove that they are complete'}`
   appendFileSync(marker, `-${survey.lostRecords}\n`)
   appendFileSync(marker, JSON.stringify(`${text}; the damaged files are in ${originals}`))
-  for (const name of [REBUILDING, ...logNumbers(path).map(logName)]) await syncFile(`${path}/${name}`)
+  for (const name of [REPORT, ...logNumbers(path).map(logName)]) await syncFile(`${path}/${name}`)
   await syncFolder(path)
 }
 
 async function salvage(path: string): Promise<void> {
   const has = (marker: string): boolean => isPresent(`${path}/${marker}`)
-  const advance = async (from: string, to: string): Promise<void> => {
-    renameOverSync(`${path}/${from}`, `${path}/${to}`)
-    await syncFolder(path)
-  }
-  if (!has(MOVING) && !has(REBUILDING)) {
-    mkdirSync(originalsAt(path, lastOriginals(path) + 1), { mode: 0o700 })
-    await syncFolder(dirname(path))
-    writeFileSync(`${path}/${MOVING}`, '', { mode: 0o600 })
-    await syncFolder(path)
-  }
-  const originals = originalsAt(path, lastOriginals(path))
-  if (has(MOVING)) {
+  const stage = `${path}/${SALVAGE_FOLDER}`
+  const isResumed = has(MOVING) || has(REBUILDING)
+  const originals = originalsAt(path, lastOriginals(path) + (isResumed ? 0 : 1))
+  const moveOriginals = async (): Promise<void> => {
     await moveFiles(path, KV_FILE, originals)
     await moveFiles(`${path}/${RECOVERY_FOLDER}`, RECOVERY_FILE, `${originals}/${RECOVERY_FOLDER}`)
-    await advance(MOVING, REBUILDING)
+    renameOverSync(`${path}/${MOVING}`, `${path}/${REBUILDING}`)
+    await syncFolder(path)
   }
-  await rebuild(path, originals)
-  await advance(REBUILDING, REPORT)
+  discardStage(path)
+  if (has(MOVING)) await moveOriginals()
+  if (isResumed) for (const name of filesIn(path, KV_FILE)) removeFile(`${path}/${name}`)
+  try {
+    await rebuild(isResumed ? originals : path, stage, originals)
+    if (!isResumed) {
+      mkdirSync(originals, { mode: 0o700 })
+      await syncFolder(dirname(path))
+      writeFileSync(`${path}/${MOVING}`, '', { mode: 0o600 })
+    }
+  } catch (error) {
+    discardStage(path)
+    if (!isResumed && !has(MOVING)) removeEmptyFolder(originals)
+    throw error
+  }
+  await syncFolder(path)
+  if (has(MOVING)) await moveOriginals()
+  await moveFiles(stage, KV_FILE, path)
+  discardStage(path)
+  removeFile(`${path}/${REBUILDING}`)
+  await syncFolder(path)
 }
 
 async function report(path: string, { onDamage, onOutdated, onLostRecords }: KvOpenOptions): Promise<void> {

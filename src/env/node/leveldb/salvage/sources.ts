@@ -1,10 +1,10 @@
 // Turns the tables and logs of a damaged store into sorted runs of records, and finds the key ranges in which records are lost.
-import { BATCH_HEADER_BYTES } from '../batch.ts'
+import { BATCH_HEADER_BYTES, PUT } from '../batch.ts'
 import { Cursor } from '../coding.ts'
 import type { TableInfo } from '../manifest.ts'
 import { tableName } from '../names.ts'
-import { parityName, type StoreFolder } from '../protection/folder.ts'
-import { isParityIntact, rebuildPages } from '../protection/parity.ts'
+import type { StoreFolder } from '../protection/folder.ts'
+import { rebuildPages } from '../protection/parity.ts'
 import { readAround } from '../sectors.ts'
 import { type BlockHandle, blocksOfTable, entriesOfBlock, isBlockIntact, isTableIntact, TRAILER_BYTES } from '../table.ts'
 import { findDataBlocks, TAG_BYTES } from './find-blocks.ts'
@@ -86,9 +86,9 @@ function readTable(folder: StoreFolder, number: number, info: TableInfo | undefi
     const bytes = readAround(path)?.bytes
     if (!bytes || candidates.some((other) => other.equals(bytes))) continue
     if (isTableIntact(bytes)) return readable(bytes)
-    const [size, parity] = [info?.size ?? bytes.length, readAround(folder.kept(parityName(number)))?.bytes]
+    const parity = folder.parityOf({ number, size: info?.size ?? bytes.length })
     candidates.push(bytes)
-    if (parity && isParityIntact(parity, size)) candidates.push(rebuildPages(bytes, size, parity))
+    if (parity) candidates.push(rebuildPages(bytes, parity))
   }
   return candidates.map(readable).sort((a, b) => b.blocks.length - a.blocks.length)[0]
 }
@@ -129,7 +129,7 @@ export function tableSource(folder: StoreFolder, table: TableSurvey, info: Table
 function* operationsOf(batch: Buffer): Generator<Entry> {
   const cursor = new Cursor(batch, BATCH_HEADER_BYTES)
   for (let sequence = Number(batch.readBigUInt64LE(0)); !cursor.isAtEnd; sequence++) {
-    const isPut = cursor.byte() === 1
+    const isPut = cursor.byte() === PUT
     yield { key: cursor.string(), sequence, value: isPut ? cursor.string() : undefined }
   }
 }

@@ -4,11 +4,14 @@
 // only for the keys that a current table has lost.
 import { judgeLogs, type LoggedBatch } from '../../../kv/recovery.ts'
 import { batchOf } from '../batch.ts'
-import { type LogRecord, mergeCopies, readRecords } from '../log.ts'
+import { type LogRecord, mergeFragments, readRecords } from '../log.ts'
 import { readManifest, type Version } from '../manifest.ts'
 import { logName, manifestName, tableName } from '../names.ts'
 import type { StoreFolder } from '../protection/folder.ts'
+import { readLogSums } from '../protection/log-sums.ts'
+import { readMergedLog } from '../protection/merged-log.ts'
 import { findMixture } from '../protection/repair.ts'
+import { SPREAD_BYTES } from '../protection/writing.ts'
 import { readAround } from '../sectors.ts'
 import { logSource, type Source, surveyTable, type TableSurvey, tableSource } from './sources.ts'
 
@@ -38,13 +41,18 @@ function newestVersion(folder: StoreFolder): Version | undefined {
   return undefined
 }
 
-/** Returns the records of a log and its copy, in the order of the file. */
+/** Returns the batches of a log and its copy, in the order of the file. After a gap, a batch must at least be newer than those before the gap. */
 function recordsOf(folder: StoreFolder, log: number): { records: LogRecord[]; length: number } {
-  const [live, kept] = [bytesAt(folder.live(logName(log))), bytesAt(folder.kept(logName(log)))]
-  const copies = kept.length > 0 ? [live, kept, mergeCopies(live, kept)] : [live]
-  const byEnd = new Map(copies.flatMap((copy) => readRecords(copy)).map((record) => [record.end, record]))
-  const records = [...byEnd.values()].filter(({ bytes }) => batchOf(bytes)).sort((a, b) => a.end - b.end)
-  return { records, length: Math.max(live.length, kept.length) }
+  const merged = readMergedLog(folder, log, readLogSums(folder))
+  const live = merged.live?.bytes ?? NOTHING
+  const kept = merged.copy?.bytes ?? NOTHING
+  const copies = kept.length > 0 ? [live, kept, mergeFragments(merged.bytes, live, kept)] : [live]
+  const lastSequence = merged.batches.at(-1)?.sequence ?? 0
+  const isLater = ({ bytes }: LogRecord): boolean => (batchOf(bytes)?.sequence ?? 0) > lastSequence
+  const later = copies.flatMap((copy) => readRecords(copy, merged.bytes.length).filter(isLater))
+  const byEnd = new Map(later.map((record) => [record.end, record]))
+  const records = [...readRecords(merged.bytes), ...[...byEnd.values()].sort((a, b) => a.end - b.end)]
+  return { records, length: Math.max(live.length, kept.length === SPREAD_BYTES ? 0 : kept.length) }
 }
 
 function surveyLogs(folder: StoreFolder, logs: readonly number[], losses: string[]): { sources: Source[]; lostRecords: number } {
