@@ -48,11 +48,11 @@ async function watchSyncs(before: (fd: number) => void): Promise<void> {
   syncBuiltinESMExports()
 }
 
-/** Returns a closed store with two tables and a log. */
-async function closedStore(): Promise<{ path: string; writer: RecordWriter }> {
+/** Returns a closed store. Each session leaves a table, and the last leaves a log. */
+async function closedStore(sessions = [100, 10, 10]): Promise<{ path: string; writer: RecordWriter }> {
   const path = newPath()
   const writer = new RecordWriter()
-  for (const records of [100, 10, 10]) {
+  for (const records of sessions) {
     const kv = await nodeKv.open(path)
     await writer.write(kv, 2, records)
     await kv.close()
@@ -181,7 +181,8 @@ describe('after a failed sync', () => {
   }
 
   test.each([0, 1000])('of a copy, and %i more, a store that is opened again is fully protected', async (further) => {
-    const original = await closedStore()
+    // A fourth table would start a compaction, which replaces the tables whose parity is in doubt.
+    const original = await closedStore([100])
     let index = 0
     for (let hasFailed = true; hasFailed; index++) {
       const path = copyFolder(original.path, newPath())
