@@ -1,18 +1,26 @@
 // A sample of the damage sweep on a real server. `npm run tool -- damage` runs all of it.
 import { expect, test } from 'vitest'
-import type { Trial } from '../damage/plan.ts'
-import { describeTrial, sweep } from '../damage/sweep.ts'
+import { RUN_BYTES_MAX } from '../damage/kinds.ts'
+import { describeTrial, type Trial } from '../damage/plan.ts'
+import { sweep } from '../damage/sweep.ts'
 import { hasProgram, program } from '../support/program.ts'
 import { sized } from '../support/size.ts'
 
 const canSweep = process.platform === 'linux' && (await hasProgram('cc'))
 const TRIALS = sized({ long: 12, release: 100 })
 
-/** Two trials damage leased blocks: one with a read error, and one with wrong bytes. */
-function sample(trials: Trial[]): Trial[] {
-  const leased = [true, false].map((fails) => trials.find(({ isLeased, how }) => isLeased && (how === 'unreadable') === fails) as Trial)
-  return [...new Set([...leased, ...trials])].slice(0, TRIALS)
-}
+/** The first two trials damage leased blocks: one with a read error, and one with wrong bytes. Each further test selects one trial. */
+const REQUIRED: readonly ((trial: Trial) => unknown)[] = [
+  ({ isLeased, how }) => isLeased && how === 'unreadable',
+  ({ isLeased, how }) => isLeased && how !== 'unreadable',
+  ({ kind, how }) => kind.endsWith('/db/N.log') && how === 'misplaced',
+  ({ kind, how }) => kind.endsWith('/db/N.ldb') && how === 'stale',
+  ({ kind, length }) => kind.endsWith('block superblock') && length === RUN_BYTES_MAX,
+  ({ kind, how }) => kind.endsWith('block data') && how === 'truncated',
+  ({ kind, how }) => kind.endsWith('block superblock') && how === 'truncated',
+]
+const sample = (trials: Trial[]): Trial[] =>
+  [...new Set([...REQUIRED.map((test) => trials.find(test) as Trial), ...trials])].slice(0, TRIALS)
 
 test.skipIf(!canSweep).for(['stopped', 'killed'] as const)(
   'damage to a server that was %s costs only the objects that it touched',

@@ -41,8 +41,11 @@ const tagsOf = (xml: Buffer, name: string): string[] =>
     .slice(1)
     .map((rest) => rest.slice(0, rest.indexOf('<')))
 
-/** Fills a new server over several starts, so that its stores have tables of several ages. It is left running and idle. */
-export async function fill(server: Server, random: SimRandom): Promise<StoredObject[]> {
+/**
+ * Fills a new server over several starts, so that its stores have tables of several ages. It is left running and idle.
+ * @param midway is called in the middle of each start's writes, while the server is paused.
+ */
+export async function fill(server: Server, random: SimRandom, midway?: () => void): Promise<StoredObject[]> {
   const objects: StoredObject[] = []
   const ok = async (...request: Parameters<Server['s3']>): Promise<Reply> => {
     const reply = await server.s3(...request)
@@ -95,6 +98,7 @@ export async function fill(server: Server, random: SimRandom): Promise<StoredObj
     }
     for (let i = 0; i < 5; i++) await put(`of-user${round}`, `file-${i}`, size(), user)
     for (let i = 0; i < 20; i++) await put('plain', `round-${round}/${i}`, size())
+    if (midway) server.whilePaused(midway)
     for (let i = 0; i < 6; i++) await put('versions', `document-${i}`, size())
     await ok('DELETE', `/versions/document-${round}`)
     hide('versions', `document-${round}`)

@@ -4,15 +4,18 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { SimRandom } from '../../src/env/sim/mod.ts'
+import { copyFolder, Folders } from './folders.ts'
+import { RUN_BYTES_MAX } from './kinds.ts'
 import { fill } from './objects.ts'
 import { planTrials, type Trial } from './plan.ts'
+import { listStore } from './repair.ts'
 import { Server } from './server.ts'
+import type { Subject } from './subject.ts'
 import { type Outcome, runTrial } from './trial.ts'
 
 export interface SweepOptions {
   readonly program: string
-  /** How the filled server ends. */
-  readonly ending: 'stopped' | 'killed'
+  readonly ending: Subject['ending']
   readonly seed: number
   readonly sectors: number
   /** Selects from the planned trials. */
@@ -21,24 +24,47 @@ export interface SweepOptions {
   readonly signal?: AbortSignal
 }
 
-export const describeTrial = ({ file, how, offset }: Trial): string => `${file} ${how}${how === 'deleted' ? '' : ` at ${offset}`}`
+async function makeForeignServer(server: Server): Promise<void> {
+  try {
+    // The second start turns the first start's logs into tables.
+    for (let starts = 0; starts < 2; starts++) {
+      if (!(await server.start())) throw new Error(`the server does not start: ${server.errors}`)
+      await server.s3('PUT', '/foreign')
+      await server.s3('PUT', `/foreign/object-${starts}`, Buffer.alloc(RUN_BYTES_MAX, 'foreign '))
+      await server.stop('SIGTERM')
+    }
+  } finally {
+    await server.stop('SIGKILL')
+  }
+}
 
 export async function sweep({ program, ending, seed, sectors, select, onResult, signal }: SweepOptions): Promise<(Trial & Outcome)[]> {
   const work = mkdtempSync(join(tmpdir(), 'sepiola-damage-'))
-  const [dir, original, library] = ['data', 'original', 'unreadable.so'].map((name) => join(work, name)) as [string, string, string]
-  const server = new Server(program, dir, signal)
+  const folders = new Folders(work)
+  const original = folders.pathOf('original')
+  const library = join(work, 'unreadable.so')
+  const server = new Server(program, join(work, 'data'), signal)
   const random = new SimRandom(seed, ending)
+  let listing: Promise<string[]> | undefined
+  async function listOriginal(): Promise<string[]> {
+    const copy = join(work, 'listed')
+    copyFolder(original, copy)
+    const names = await listStore(server, copy)
+    if (!names) throw new Error('the intact OSD cannot be listed')
+    return names
+  }
   try {
     execFileSync('cc', ['-O2', '-shared', '-fPIC', '-o', library, join(import.meta.dirname, 'unreadable.c'), '-ldl'])
-    const objects = await fill(server, random)
+    await makeForeignServer(new Server(program, folders.pathOf('foreign'), signal))
+    const objects = await fill(server, random, () => folders.keepEarlier(server.dir))
     await server.stop(ending === 'killed' ? 'SIGKILL' : 'SIGTERM')
-    // Unlike Node's copy, this keeps hard links.
-    execFileSync('cp', ['-a', dir, original])
+    copyFolder(server.dir, original)
+    const subject = { server, objects, folders, ending, library, random, storeObjects: () => (listing ??= listOriginal()) }
     const results: (Trial & Outcome)[] = []
-    for (const trial of select(planTrials(original, sectors, random), random)) {
-      rmSync(dir, { recursive: true })
-      execFileSync('cp', ['-a', original, dir])
-      const result = { ...trial, ...(await runTrial({ server, objects, library, random }, trial)) }
+    for (const trial of select(planTrials(folders, sectors, random), random)) {
+      rmSync(server.dir, { recursive: true })
+      copyFolder(original, server.dir)
+      const result = { ...trial, ...(await runTrial(subject, trial)) }
       results.push(result)
       onResult?.(result)
     }

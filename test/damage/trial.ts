@@ -1,20 +1,16 @@
 // One trial of the sweep: damages a copy of the filled folder, and checks the guarantee of docs/operations/damaged-disk.md.
-import { closeSync, openSync, readdirSync, readFileSync, rmSync, statSync, truncateSync } from 'node:fs'
+import { closeSync, openSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { SimRandom } from '../../src/env/sim/mod.ts'
-import { damageSector } from '../support/sector-damage.ts'
+import { inflict } from './inflict.ts'
+import { BLOCK_BYTES, isBlockFile, SECTOR_BYTES, touchesLog } from './kinds.ts'
 import { nameOf, ownersOf, readBack, type StoredObject } from './objects.ts'
-import { BLOCK_BYTES, isBlockFile, SECTOR_BYTES, type Trial } from './plan.ts'
+import { isBeyondGuarantee, type Trial } from './plan.ts'
+import { countMissing, judgeRepair, type Repair, runRepair } from './repair.ts'
 import { RELIST, type Server } from './server.ts'
+import type { Subject } from './subject.ts'
+import { watchFolder } from './unchanged.ts'
 
-export interface Subject {
-  readonly server: Server
-  readonly objects: readonly StoredObject[]
-  /** The compiled unreadable.c. */
-  readonly library: string
-  readonly random: SimRandom
-}
 export interface Outcome {
   readonly problems: string[]
   readonly lost: number
@@ -22,31 +18,20 @@ export interface Outcome {
   readonly neededRepair?: boolean
 }
 
-/** The monitors learn of a failed read with the OSD's next report. */
+/** The monitors learn of damage with the OSD's next report. */
 const REPORT_POLLS = 40
 const lastLine = (text: string): string => text.trim().split('\n').at(-1)?.slice(0, 400) ?? ''
 
 export async function runTrial(subject: Subject, trial: Trial): Promise<Outcome> {
-  const { server, library, random } = subject
-  const { how, offset } = trial
+  const { server } = subject
   const path = join(server.dir, trial.file)
-  const before = isBlockFile(trial.file) ? readFileSync(path) : Buffer.alloc(0)
+  const mayBeLost = objectsAtRisk(subject, trial)
   // While the file is open, no new file gets its inode.
   const held = openSync(path, 'r')
   try {
-    if (how === 'truncated' || how === 'deleted') {
-      if (how === 'truncated') truncateSync(path, offset)
-      else rmSync(path)
-      // Nothing here knows which records a table held.
-      const isTableCut = how === 'truncated' && path.endsWith('.ldb')
-      const mayBeLost = isTableCut ? new Set(subject.objects.keys()) : ownersOf(before.subarray(offset - (offset % BLOCK_BYTES)))
-      return await checkWorseDamage(subject, mayBeLost)
-    }
-    const { dev, ino } = statSync(path)
-    if (how === 'unreadable') server.env = { LD_PRELOAD: library, SEPIOLA_BAD_SECTOR: `${dev} ${ino} ${offset} ${SECTOR_BYTES}` }
-    else damageSector(path, offset, SECTOR_BYTES, how, random)
-    const [from, length] = how === 'unreadable' ? [offset - (offset % BLOCK_BYTES), BLOCK_BYTES] : [offset, SECTOR_BYTES]
-    const outcome = await checkBadSector(subject, ownersOf(before.subarray(from, from + length)))
+    inflict(subject, trial)
+    if (isBeyondGuarantee(trial)) return await checkWorseDamage(subject, trial, mayBeLost)
+    const outcome = await checkRun(subject, trial, mayBeLost)
     if (trial.isLeased && server.isRunning && (await server.hasLentNo('leased_bytes'))) outcome.problems.push('no read used a lease')
     return outcome
   } finally {
@@ -56,26 +41,66 @@ export async function runTrial(subject: Subject, trial: Trial): Promise<Outcome>
   }
 }
 
+/** Returns the numbers of the objects that a trial may cost. */
+function objectsAtRisk({ server, objects }: Subject, { file, how, offset, length }: Trial): Set<number> {
+  // Nothing here knows which records a part of a KV store held.
+  if (how === 'unprotected' || how === 'replaced' || (how === 'truncated' && file.endsWith('.ldb'))) return new Set(objects.keys())
+  if (!isBlockFile(file)) return new Set()
+  const bytes = readFileSync(join(server.dir, file))
+  const end = how === 'truncated' || how === 'deleted' ? bytes.length : offset + length
+  const owners = new Set<number>()
+  // The write-ahead log holds data too, but the filled server has been idle long enough to have it all in its own blocks.
+  for (let block = offset - (offset % BLOCK_BYTES); block < end; block += BLOCK_BYTES)
+    if (!touchesLog(block, BLOCK_BYTES)) for (const owner of ownersOf(bytes.subarray(block, block + BLOCK_BYTES))) owners.add(owner)
+  return owners
+}
+
 const lostBeyond = ({ objects }: Subject, lost: readonly number[], allowed: ReadonlySet<number>, by: string): string[] => {
   const names = lost.filter((number) => !allowed.has(number)).map((number) => nameOf(objects[number] as StoredObject))
   return names.length > 0 ? [`${by} lost ${names.length} objects whose data survives, such as ${names[0]}`] : []
 }
 
-async function checkBadSector(subject: Subject, owners: ReadonlySet<number>): Promise<Outcome> {
-  const { server, objects } = subject
-  if (!(await server.start())) return { problems: [`the server does not start: ${lastLine(server.errors)}`], lost: objects.length }
+/** Repeats a look until its result passes the test, or until the OSD must have sent a report. @returns the last result. */
+async function afterReport<T>(look: () => Promise<T>, test: (found: T) => boolean): Promise<T> {
+  let found = await look()
+  for (let polls = 0; polls < REPORT_POLLS && !test(found); polls++) {
+    await sleep(250)
+    found = await look()
+  }
+  return found
+}
+const healthOf = async (server: Server): Promise<string> => (await server.command('health')).stdout
+const isError = (health: string): boolean => health.startsWith('HEALTH_ERR')
+
+/** Starts the server. @returns undefined if it runs, and otherwise what the failed start has changed. */
+async function failureOfStart(server: Server, { file }: Trial, mayNeedRelisting: boolean): Promise<string[] | undefined> {
+  const changesBy = watchFolder(server.dir, file)
+  return (await server.start({ mayNeedRelisting })) ? undefined : changesBy('start')
+}
+
+/** Rebuilds the listings if the server asks for that. */
+async function relistIfAsked(server: Server): Promise<void> {
+  const advice = (await server.command('bucket', 'list')).stderr + (await server.s3('GET', '/')).body
+  if (advice.includes(RELIST)) await server.command(...RELIST.split(' '))
+}
+
+/** The server must start unaided, lose only the objects with data in the run, and name them. */
+async function checkRun(subject: Subject, trial: Trial, owners: ReadonlySet<number>): Promise<Outcome> {
+  const { server, objects, ending } = subject
+  // The exception of the guarantee: after a crash, a server cannot know that its damaged log held no further writes, and may say so.
+  const mayDoubt = ending === 'killed' && isBlockFile(trial.file) && touchesLog(trial.offset, trial.length)
+  const changes = await failureOfStart(server, trial, mayDoubt)
+  if (changes) return { problems: [`the server does not start: ${lastLine(server.errors)}`, ...changes], lost: objects.length }
+  if (mayDoubt) await relistIfAsked(server)
   const { lost, wrongBytes, wrongListings } = await readBack(server, objects)
   const problems = [...wrongBytes, ...wrongListings, ...lostBeyond(subject, lost, owners, 'the server')]
   const expected = lost.map((number) => nameOf(objects[number] as StoredObject)).sort()
-  let listed = await listDamage(server)
-  for (let polls = 0; polls < REPORT_POLLS && Array.isArray(listed) && listed.length < expected.length; polls++) {
-    await sleep(250)
-    listed = await listDamage(server)
-  }
-  // The previous release has no such list, which matters only if something is lost.
-  if (Array.isArray(listed) ? listed.join() !== expected.join() : lost.length > 0)
-    problems.push(`the list is [${listed}] for [${expected}]`)
-  if (lost.length > 0 && !(await server.command('health')).stdout.startsWith('HEALTH_ERR')) problems.push('the health is not HEALTH_ERR')
+  const listed = await afterReport(
+    () => listDamage(server),
+    (found) => !Array.isArray(found) || found.length >= expected.length,
+  )
+  if (String(listed) !== String(expected)) problems.push(`the list is [${listed}] for [${expected}]`)
+  if (lost.length > 0 && !isError(await healthOf(server))) problems.push('the health is not HEALTH_ERR')
   if ((await server.s3('PUT', '/plain/afterwards', 'new')).status !== 200) problems.push(`a PUT fails: ${lastLine(server.errors)}`)
   return { problems, lost: lost.length }
 }
@@ -88,29 +113,39 @@ async function listDamage(server: Server): Promise<string[] | string> {
   return damage.map(({ name, bucket, key, version_id }) => (bucket && key ? nameOf({ bucket, key, versionId: version_id }) : name)).sort()
 }
 
-/** Each of `salvage` and `fsck --repair` must recover every object that survives. */
-async function checkWorseDamage(subject: Subject, mayBeLost: ReadonlySet<number>): Promise<Outcome> {
+/** Each of `salvage` and `fsck --repair` must recover every object that survives, and no loss may be silent. */
+async function checkWorseDamage(subject: Subject, trial: Trial, mayBeLost: ReadonlySet<number>): Promise<Outcome> {
   const { server, objects } = subject
   const salvaged = await salvage(subject)
   const problems = [...salvaged.problems, ...lostBeyond(subject, salvaged.lost, mayBeLost, 'salvage')]
-  const neededRepair = !(await server.start({ mayNeedRelisting: true }))
-  let advice = ''
+  const changes = await failureOfStart(server, trial, true)
+  const neededRepair = changes !== undefined
+  let repair: Repair | undefined
   if (neededRepair) {
+    problems.push(...changes)
     if (!server.errors.includes('--repair')) problems.push(`the start fails without naming the repair: ${lastLine(server.errors)}`)
-    const { stdout, stderr } = await server.command('objectstore', 'fsck', server.dir, '--repair')
+    const changesBy = watchFolder(server.dir, trial.file)
+    const ran = await runRepair(server)
+    const changesOfRepair = changesBy('repair')
+    repair = { ...ran, missing: await countMissing(subject) }
     if (!(await server.start({ mayNeedRelisting: true }))) {
-      problems.push(`the server does not start after the repair: ${lastLine(server.errors)}; the repair said: ${lastLine(stdout + stderr)}`)
-      return { problems, lost: objects.length, neededRepair }
+      // No repair can join the halves of two stores. It must say so, and leave both as they are.
+      if (trial.how !== 'replaced' || repair.code !== 1)
+        problems.push(`the server does not start after the repair: ${lastLine(server.errors)}; the repair said: ${lastLine(repair.said)}`)
+      return { problems: [...problems, ...changesOfRepair], lost: objects.length, neededRepair }
     }
-    advice = stdout + stderr
   }
-  advice += (await server.command('bucket', 'list')).stderr + (await server.s3('GET', '/')).body
-  if (advice.includes(RELIST)) await server.command(...RELIST.split(' '))
+  // The length of the block file shows the loss, so the health must not wait for a client's read.
+  const isShort = isBlockFile(trial.file) && trial.how === 'truncated' && mayBeLost.size > 0
+  if (isShort && !isError(await afterReport(() => healthOf(server), isError)))
+    problems.push('the block file is too short, but the health is not HEALTH_ERR before the first read')
+  if (repair && repair.code !== 0) await server.command(...RELIST.split(' '))
+  else await relistIfAsked(server)
   const listed = await server.s3('GET', '/')
   if (listed.status !== 200) problems.push(`the buckets cannot be listed after the repair: ${listed.status} ${listed.body}`)
   const { lost, wrongBytes } = await readBack(server, objects)
-  problems.push(...wrongBytes, ...lostBeyond(subject, lost, mayBeLost, 'the server'))
-  if (lost.length > 0 && (await server.command('health')).stdout.startsWith('HEALTH_OK')) problems.push('the health is HEALTH_OK')
+  problems.push(...wrongBytes, ...lostBeyond(subject, lost, mayBeLost, 'the server'), ...(repair ? judgeRepair(repair, lost.length) : []))
+  if (lost.length > 0 && (await healthOf(server)).startsWith('HEALTH_OK')) problems.push('the health is HEALTH_OK')
   const isWritable =
     (await server.s3('PUT', '/afterwards')).status === 200 && (await server.s3('PUT', '/afterwards/new', 'new')).status === 200
   if (!isWritable) problems.push(`a PUT fails: ${lastLine(server.errors)}`)

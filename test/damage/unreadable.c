@@ -1,5 +1,5 @@
-// A library for LD_PRELOAD that makes one sector of one file unreadable, as a disk would: reads fail with EIO until the sector is written.
-// SEPIOLA_BAD_SECTOR is "DEVICE INODE OFFSET LENGTH".
+// A library for LD_PRELOAD that makes a run of sectors in one file unreadable, as a disk would: each page with such a sector fails with EIO
+// until it is written. SEPIOLA_BAD_SECTOR is "DEVICE INODE OFFSET LENGTH".
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <errno.h>
@@ -10,21 +10,35 @@
 #include <sys/uio.h>
 #include <unistd.h>
 
+#define PAGE 4096
+#define PAGES_MAX 64
+
 static unsigned long long device, inode;
-static long long start, length;
-static volatile int is_bad;
+static long long first_page;
+/** One bit for each page from `first_page` on. */
+static _Atomic unsigned long long bad_pages;
+
+static unsigned long long pages_of(long long offset, long long bytes) {
+  unsigned long long pages = 0;
+  for (int i = 0; i < PAGES_MAX; i++)
+    if (offset < (first_page + i + 1) * PAGE && offset + bytes > (first_page + i) * PAGE) pages |= 1ULL << i;
+  return pages;
+}
 
 __attribute__((constructor)) static void configure(void) {
   const char *text = getenv("SEPIOLA_BAD_SECTOR");
-  is_bad = text && sscanf(text, "%llu %llu %lld %lld", &device, &inode, &start, &length) == 4;
+  long long start, length;
+  if (!text || sscanf(text, "%llu %llu %lld %lld", &device, &inode, &start, &length) != 4) return;
+  first_page = start / PAGE;
+  bad_pages = pages_of(start, length);
 }
 
-// An offset of -1 means the file's own position.
-static int touches(int fd, off_t offset, size_t bytes) {
+// Returns the bad pages in a range. An offset of -1 means the file's own position.
+static unsigned long long touches(int fd, off_t offset, size_t bytes) {
   struct stat found;
-  if (!is_bad || fd < 0 || fstat(fd, &found) != 0 || found.st_ino != inode || found.st_dev != device || found.st_size <= start) return 0;
+  if (!bad_pages || fd < 0 || fstat(fd, &found) != 0 || found.st_ino != inode || found.st_dev != device) return 0;
   if (offset < 0) offset = lseek(fd, 0, SEEK_CUR);
-  return offset < start + length && offset + (off_t)bytes > start;
+  return bad_pages & pages_of(0, found.st_size) & pages_of(offset, bytes);
 }
 static size_t total(const struct iovec *parts, int count) {
   size_t bytes = 0;
@@ -45,7 +59,7 @@ static size_t total(const struct iovec *parts, int count) {
 #define WRITE(name, offset, bytes, parameters, arguments) \
   ssize_t name parameters { \
     NEXT(name); \
-    if (touches(fd, offset, bytes)) is_bad = 0; \
+    bad_pages &= ~touches(fd, offset, bytes); \
     return next arguments; \
   }
 
@@ -65,7 +79,9 @@ WRITE(pwritev64, at, total(v, n), (int fd, const struct iovec *v, int n, off_t a
 void *mmap(void *address, size_t bytes, int protection, int flags, int fd, off_t offset) {
   NEXT(mmap);
   char *mapped = next(address, bytes, protection, flags, fd, offset);
-  if (mapped != MAP_FAILED && touches(fd, offset, bytes)) mprotect(mapped + ((start - offset) & ~4095LL), 4096, PROT_NONE);
+  unsigned long long pages = mapped == MAP_FAILED ? 0 : touches(fd, offset, bytes);
+  for (int i = 0; i < PAGES_MAX; i++)
+    if (pages >> i & 1) mprotect(mapped + (first_page + i) * PAGE - offset, PAGE, PROT_NONE);
   return mapped;
 }
 
@@ -73,7 +89,7 @@ void *mmap(void *address, size_t bytes, int protection, int flags, int fd, off_t
 FILE *fopen(const char *path, const char *mode) {
   NEXT(fopen);
   FILE *file = next(path, mode);
-  if (!file || mode[0] != 'r' || !touches(fileno(file), start, 1)) return file;
+  if (!file || mode[0] != 'r' || !touches(fileno(file), first_page * PAGE, PAGES_MAX * PAGE)) return file;
   fclose(file);
   errno = EIO;
   return NULL;
