@@ -34,9 +34,9 @@ class StallableConnection implements Connection {
   #stalled = false
   #paused = false
   #ending = false
-  closed = false
+  #closed = false
 
-  constructor(inner: Connection) {
+  constructor(inner: Connection, onClosed: () => void) {
     this.#inner = inner
     this.remote = inner.remote
     this.isLocal = inner.isLocal
@@ -46,7 +46,8 @@ class StallableConnection implements Connection {
       if (!this.#stalled) this.onDrain?.()
     }
     inner.onClose = (error) => {
-      this.closed = true
+      this.#closed = true
+      onClosed()
       this.onClose?.(error)
     }
   }
@@ -54,7 +55,7 @@ class StallableConnection implements Connection {
     return this.#heldBytes + this.#inner.bufferedBytes
   }
   stall(stalled: boolean): void {
-    if (this.#stalled === stalled || this.closed) return
+    if (this.#stalled === stalled || this.#closed) return
     this.#stalled = stalled
     if (stalled) {
       this.#inner.pause()
@@ -108,7 +109,7 @@ export function partitionable(env: Env, self: string, nameOf: (to: Endpoint) => 
       if (blocked(name)) await healedOrTimeout(options?.timeoutMs ?? 10_000, to, () => blocked(name))
       const inner = await env.network.connect(to, options)
       if (name === undefined) return inner
-      const connection = new StallableConnection(inner)
+      const connection: StallableConnection = new StallableConnection(inner, () => open.delete(connection))
       open.set(connection, name)
       connection.stall(blocked(name))
       return connection
@@ -133,10 +134,7 @@ export function partitionable(env: Env, self: string, nameOf: (to: Endpoint) => 
     network,
     set(next): void {
       partition = next
-      for (const [connection, name] of open) {
-        if (connection.closed) open.delete(connection)
-        else connection.stall(blocked(name))
-      }
+      for (const [connection, name] of open) connection.stall(blocked(name))
       for (const check of [...waiting]) check()
     },
   }
