@@ -1,8 +1,9 @@
-// Key derivation for the encrypted bodies of MinIO's admin API. An Argon2id derivation needs 64 MiB, so a process runs one at a time and
-// limits the number that wait.
+// Key derivation for the encrypted bodies of MinIO's admin API. An Argon2id derivation needs 64 MiB, so a process runs one at a time,
+// charges it to the memory budget, and limits the number that wait.
 
 import { reportedElsewhere } from '../../../base/mod.ts'
 import { S3Error } from '../../common/errors.ts'
+import type { MemoryAccount } from '../../common/memory-account.ts'
 import { threads } from '../../common/threads/mod.ts'
 import { type Tally, takePlace } from '../../common/threads/tally.ts'
 import { argon2idKey, pbkdf2Key } from './thread-pool-keys.ts'
@@ -15,9 +16,12 @@ export interface KeyOwner {
   /** The waiting derivations are counted for each user, so that one user cannot fill the queue. */
   readonly uid: string
   readonly signal: AbortSignal
+  /** Absent in a client, which has no budget. */
+  readonly memory?: Pick<MemoryAccount, 'reserve' | 'release'>
 }
 
 const ARGON2 = { passes: 1, memoryKiB: 64 << 10, lanes: 4 }
+const ARGON2_BYTES = ARGON2.memoryKiB << 10
 const PBKDF2_ITERATIONS = 8192
 const WAITING_MAX = 64
 export const WAITING_PER_USER_MAX = 16
@@ -33,14 +37,19 @@ export async function portableArgon2id(secret: string, salt: Uint8Array): Promis
 }
 
 /** @throws S3Error SlowDown. */
-export async function deriveKey(derivation: Derivation, { secret, uid, signal }: KeyOwner, salt: Uint8Array): Promise<Uint8Array> {
+export async function deriveKey(derivation: Derivation, { secret, uid, signal, memory }: KeyOwner, salt: Uint8Array): Promise<Uint8Array> {
   if (derivation === 'pbkdf2') return pbkdf2Key(secret, salt, PBKDF2_ITERATIONS)
   derivations ??= threads.tally('derivations')
   const release = takePlace(derivations, WAITING_MAX, uid, WAITING_PER_USER_MAX)
   if (!release) throw new S3Error('SlowDown', 'Too many encrypted admin requests are in progress. Try again shortly.')
   const derive = async (): Promise<Uint8Array> => {
     signal.throwIfAborted()
-    return (await argon2idKey(secret, salt, ARGON2)) ?? portableArgon2id(secret, salt)
+    await memory?.reserve(ARGON2_BYTES)
+    try {
+      return (await argon2idKey(secret, salt, ARGON2)) ?? (await portableArgon2id(secret, salt))
+    } finally {
+      memory?.release(ARGON2_BYTES)
+    }
   }
   const key = last.then(() => threads.exclusively(derive, 'argon2id'))
   last = key.catch(reportedElsewhere)

@@ -61,7 +61,7 @@ async function serve(context: AdminContext, authenticator: Authenticator, reques
   })
   const { body } = await readDocument(wire.body, headers, verified, BODY_MAX_BYTES)
   const { id, peer, signal } = wire
-  const sender = { user, requester, accessKey, keyOwner: { secret, uid: user.uid, signal }, peer }
+  const sender = { user, requester, accessKey, keyOwner: { secret, uid: user.uid, signal, memory: wire.memory }, peer }
   const asS3 = (bucket: string): S3Call => ({
     ...{ id, method: 'GET', rawPath: request.rawPath, bucket, key: '', query: new Query([]), headers, body: wire.body, signal },
     ...{ user, owner: ownerFor(user, requester), verified, access: { requester, action: '', peer, decided: false } },

@@ -1,5 +1,7 @@
 // MinIO's admin API: who may do what, the conversion of policies, encrypted bodies, and watching. test/clients/mc.release.test.ts compares the
 // ordinary cases with MinIO.
+import { createNodeEnv } from '../../../../src/env/node/mod.ts'
+import { MemoryBudget } from '../../../../src/rgw/common/memory-budget.ts'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import { minioAdminActions } from '../../../../src/rgw/access/policies/minio-actions.ts'
 import { deriveKey, portableArgon2id, WAITING_PER_USER_MAX } from '../../../../src/rgw/api/minio/derived-keys.ts'
@@ -208,6 +210,20 @@ describe('encrypted bodies', () => {
     )
     const reasons = results.map((result) => result.status === 'rejected' && (result.reason.code ?? result.reason.message))
     expect(reasons).toEqual([...Array(WAITING_PER_USER_MAX).fill('gone'), 'SlowDown'])
+  })
+
+  test('Argon2id waits for the memory budget, and is charged to it while it runs', async () => {
+    const budget = new MemoryBudget(createNodeEnv(), 160 << 20)
+    using transfer = budget.open()
+    using memory = budget.open()
+    transfer.charge(100 << 20)
+    const key = deriveKey('argon2id', { ...owner, memory }, random.bytes(32))
+    await new Promise(setImmediate)
+    expect(budget.freeBytes).toBe(0)
+    transfer.close()
+    expect(memory.bytes).toBe(64 << 20)
+    await key
+    expect(budget.usedBytes).toBe(0)
   })
 
   test('both implementations of Argon2id agree, and the portable one lets timers run', async () => {
