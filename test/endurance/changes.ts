@@ -53,13 +53,13 @@ export class Changes implements AsyncDisposable {
     const rados = this.#rados
     const entity = `client.user${n}`
     if (isRepeated) await command(rados, { prefix: 'auth rm', entity })
+    else await command(rados, { prefix: 'fs subvolume create', vol_name: 'cephfs', sub_name: `subvolume${n}` })
     await Promise.all([
       command(rados, { prefix: 'auth get-or-create', entity, caps: ['mon', 'allow r'] }),
       command(rados, { prefix: 'config-key set', key: `key${n}` }, text(n)),
       command(rados, { prefix: 'config set', who: entity, name: 'rados_osd_op_timeout_ms', value: String(60_000 + n) }),
       command(rados, { prefix: 'log', logtext: [`line ${n}`] }),
       command(rados, { prefix: 'osd pool application set', pool: 'erasure', app: 'rados', key: 'round', value: String(n) }),
-      command(rados, { prefix: 'fs subvolume create', vol_name: 'cephfs', sub_name: `subvolume${n}` }),
       command(rados, { prefix: 'status' }),
     ])
   }

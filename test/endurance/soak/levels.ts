@@ -1,7 +1,15 @@
 // Decides whether a resource is level in the second half of a run, by comparing the medians of the last two quarters.
 
-/** The growth that still counts as level is a tenth, and this amount. It covers the steps in which heaps and files grow. */
-const SLACK = { 'memory (MiB)': 8, descriptors: 4, 'disk (MiB)': 32 }
+/**
+ * The growth that still counts as level: a share, and an amount. It covers the steps in which heaps and files grow. Memory that is measured
+ * after a full collection has no such steps.
+ */
+const SLACK = {
+  'memory (MiB)': { share: 0.1, amount: 8 },
+  'collected memory (MiB)': { share: 0, amount: 1 },
+  descriptors: { share: 0.1, amount: 4 },
+  'disk (MiB)': { share: 0.1, amount: 32 },
+}
 export type Resource = keyof typeof SLACK
 
 export interface Level {
@@ -29,7 +37,8 @@ export class Levels {
     return [...this.#series.values()].map(({ of, resource, quarters }) => {
       const medians = quarters.map(median)
       const [, , third = Number.NaN, last = Number.NaN] = medians
-      return { of, resource, quarters: medians, isLevel: last <= third * 1.1 + SLACK[resource] }
+      const { share, amount } = SLACK[resource]
+      return { of, resource, quarters: medians, isLevel: last <= third * (1 + share) + amount }
     })
   }
 }
