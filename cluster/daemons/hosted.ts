@@ -47,7 +47,10 @@ export async function hostDaemon(env: Env, hosting: Hosting, parts: InlineParts 
   const control = partitionable(injected.env, name, (to) => daemonsByAddress(layout()).get(hostPort(to)))
   control.set(hosting.partition)
   const onFatal = (error: Error): void => hosting.onFatal(error, life.kill())
-  const daemonEnv = { ...injected.env, network: control.network }
+  // A server's monitor tells its own gateway from other programs by their processes (only-reader.ts). A killed daemon does nothing at exit.
+  const namesProcess = hosting.notice && ['mon', 'rgw'].includes(parseDaemonId(name).kind)
+  const processes = namesProcess && env.processes && { ...env.processes, onExit: () => () => {} }
+  const daemonEnv = { ...injected.env, network: control.network, ...(processes && { processes }) }
   const starting = startDaemon(daemonEnv, dir, layout(), parseDaemonId(name), onFatal, {
     ...parts,
     notice: hosting.notice,

@@ -267,14 +267,16 @@ async function runGateway(context: StartContext): Promise<RunningDaemon> {
     return ServerGateway.start({ dir, timers: env.timers, log, front, notice, entity: name, givenUp, start })
   }
   const key = readKey(paths.daemonKeyring(dir, daemon.name), name)
-  const [{ Rados }, { followConfig }, { startRgw }, { Tracer }, { availabilityCheck }, { prepareGateway }] = await Promise.all([
-    import('../../src/librados/mod.ts'),
-    import('../../src/msg/monclient/follow-config.ts'),
-    import('../../src/rgw/mod.ts'),
-    import('../../src/trace/mod.ts'),
-    import('./availability.ts'),
-    import('./prepare-gateway.ts'),
-  ])
+  const [{ Rados }, { followConfig }, { startRgw }, { Tracer }, { availabilityCheck }, { prepareGateway }, { onlyReaderCheck }] =
+    await Promise.all([
+      import('../../src/librados/mod.ts'),
+      import('../../src/msg/monclient/follow-config.ts'),
+      import('../../src/rgw/mod.ts'),
+      import('../../src/trace/mod.ts'),
+      import('./availability.ts'),
+      import('./prepare-gateway.ts'),
+      import('./only-reader.ts'),
+    ])
   const tracer = new Tracer({ env, options, log }, daemon.name)
   // The machines with the monitors may start at any time.
   const patience = isAmongOthers(dir, layout) ? { timeoutMs: 0 } : {}
@@ -291,6 +293,7 @@ async function runGateway(context: StartContext): Promise<RunningDaemon> {
     tracer,
     ...savedS3Settings(layout, self.host),
     availability: availabilityCheck(rados, followLayout(dir, layout)),
+    isOnlyReader: notice && onlyReaderCheck(rados, followLayout(dir, layout)),
     keepsUsers: mayHaveOutdatedKeys(dir, layout),
     prepare: (store) => prepareGateway(context, rados, store),
     onEvent,

@@ -147,7 +147,7 @@ export class MonitorDaemon {
     const tickable = (): MonContext | undefined => (!this.#leadership.isLeading || this.#isWriteable() ? readable() : undefined)
     this.#ticks = new ServiceTicks({ timers, services, guarded, context: tickable, finished: (context) => this.#afterTicks(context) })
     this.#clients = new ClientSessions({
-      timers,
+      env,
       subscriptions: this.#subscriptions,
       lookupKey: (name) => this.lookupKey(name),
       keyUsed: (name) => this.keyUsed(name),
@@ -494,7 +494,7 @@ export class MonitorDaemon {
       hasPending: () => this.#proposals.hasPending(),
       soon: (run) => this.#env.timers.soon(() => void (this.#stopped || run())),
       startedWork: () => this.#background.resume(),
-      sessions: () => this.#clients.list(),
+      sessions: this.#clients,
       toLeader: (type, body, data) => {
         if (this.#node.leader !== undefined) this.#toPeer(this.#node.leader, type, body, data)
       },

@@ -39,6 +39,7 @@ export const monCommandDescriptions: CommandDescriptions = {
   mon_status: ['', "Shows this monitor's view of the monitor cluster."],
   quorum_status: ['', 'Shows the monitors in the quorum.'],
   sessions: ['', 'Lists the connected clients and daemons.'],
+  dump_other_programs: ['', "Shows whether a client outside this monitor's process may be connected."],
   time: ['', "Shows the time on this monitor's clock."],
   ...config,
 }

@@ -37,7 +37,7 @@ import type { ManagerCommand, ManagerReply, ManagerRequest } from '../core/manag
 import { decodeMessage, encodeMessage } from './nested-messages.ts'
 import type { Waiter } from './proposals.ts'
 import { QuorumWait } from './quorum-wait.ts'
-import { tellCommands } from './tell-commands.ts'
+import { type SessionTable, tellCommands } from './tell-commands.ts'
 import { IgnoredArguments, misleadingArgument } from './unknown-arguments.ts'
 import { WaitingRequests } from './waiting-requests.ts'
 
@@ -82,7 +82,7 @@ export interface DispatchHost {
   soon(run: () => void): void
   /** Called when a service may have started background work. */
   startedWork(): void
-  sessions(): object[]
+  readonly sessions: SessionTable
   toLeader(type: MessageName, body: object, data: Uint8Array): void
   toQuorum(type: MessageName, body: object, data: Uint8Array): void
   /** Sends a message to an entity's sessions on this or another monitor. */
@@ -134,7 +134,7 @@ export class Dispatch {
     const blockers = services.filter((service) => service.blocks)
     this.#blocks = (work) => blockers.map((service) => service.blocks?.(work)).find(Boolean)
     this.#commands = new Map(services.flatMap((s) => s.commands ?? []).map((c) => [c.prefix, c]))
-    this.#own = new Map(tellCommands(services, () => host.sessions()).map((c) => [c.prefix, c]))
+    this.#own = new Map(tellCommands(services, host.sessions).map((c) => [c.prefix, c]))
     for (const service of services) {
       for (const type of service.messages ?? [])
         this.#handlers.set(type, { service, everywhere: service.everywhere?.includes(type) ?? false })

@@ -7,7 +7,12 @@ const NO_QUORUM_COMMANDS: ReadonlySet<string> = new Set(['mon_status', 'quorum_s
 
 const json = (value: unknown): CommandResult => ({ rc: 0, outs: '', out: JSON.stringify(value) })
 
-export function tellCommands(services: readonly MonService[], sessions: () => object[]): Command[] {
+export interface SessionTable {
+  list(): object[]
+  mayHaveOtherPrograms(): boolean
+}
+
+export function tellCommands(services: readonly MonService[], sessions: SessionTable): Command[] {
   const shared = services.flatMap(({ commands = [] }) => commands.filter(({ prefix }) => NO_QUORUM_COMMANDS.has(prefix)))
   const own: Command[] = [
     ...shared.map((command) => ({
@@ -41,7 +46,14 @@ export function tellCommands(services: readonly MonService[], sessions: () => ob
     permission: 'r',
     args: [],
     description: 'list the clients and daemons that are connected to this monitor',
-    run: () => json(sessions()),
+    run: () => json(sessions.list()),
+  })
+  own.push({
+    prefix: 'dump_other_programs',
+    permission: 'r',
+    args: [],
+    description: "show whether a client outside this monitor's process may be connected",
+    run: () => json({ may_be_connected: sessions.mayHaveOtherPrograms() }),
   })
   own.push({
     prefix: 'time',

@@ -2,7 +2,10 @@
 import type { Session } from '../../msg/mod.ts'
 
 export interface ClientSession
-  extends Pick<Session, 'peer' | 'peerNonce' | 'peerAddr' | 'peerSecret' | 'closed' | 'pendingBytes' | 'send' | 'close'> {
+  extends Pick<
+    Session,
+    'peer' | 'peerNonce' | 'peerAddr' | 'peerSecret' | 'peerProcess' | 'peerEnded' | 'closed' | 'pendingBytes' | 'send' | 'close'
+  > {
   /** Used instead of the entity's capabilities when authentication is disabled. */
   readonly grantedCaps?: Session['peerCaps'] | undefined
   /** Absent if the session has a wire format of its own. */

@@ -1,7 +1,7 @@
 // The monitor's table of client and daemon sessions. Wraps each session in a Requester, which receives the replies.
 import type { pb } from '../../../proto/mod.ts'
 import { EMPTY_BYTES, type EntityName, SepiolaError } from '../../base/mod.ts'
-import type { Timers } from '../../env/mod.ts'
+import type { Env } from '../../env/mod.ts'
 import { ANY_HOST, instanceString } from '../../maps/mod.ts'
 import type { AuthServer, Message } from '../../msg/mod.ts'
 import { mayRead, maySeeFileSystem, parseMonCaps, topicService } from '../core/auth/caps.ts'
@@ -10,12 +10,13 @@ import type { Request, Requester } from '../requests/dispatch.ts'
 import { decodeMessage } from '../requests/nested-messages.ts'
 import { AuthSessions } from './auth-sessions.ts'
 import type { ClientSession } from './client-session.ts'
+import { OtherPrograms } from './other-programs.ts'
 import type { Subscriptions } from './subscriptions.ts'
 
 const CLIENT_SESSIONS_MAX = 10_000
 
 export interface ClientSessionsHost extends Pick<AuthServer, 'lookupKey'> {
-  readonly timers: Timers
+  readonly env: Pick<Env, 'clock' | 'timers' | 'processes'>
   readonly subscriptions: Subscriptions
   /** Called when an entity authenticates with its pending key. */
   keyUsed(name: EntityName): void
@@ -29,13 +30,15 @@ export interface ClientSessionsHost extends Pick<AuthServer, 'lookupKey'> {
 export class ClientSessions {
   readonly #host: ClientSessionsHost
   readonly #keys: AuthSessions
+  readonly #others: OtherPrograms
   readonly #requesters = new Map<ClientSession, Requester>()
   /** Sessions that have received tickets are long-lived, so they are sent monmap changes without subscribing. */
   readonly #ticketHolders = new Set<ClientSession>()
 
   constructor(host: ClientSessionsHost) {
     this.#host = host
-    this.#keys = new AuthSessions(host.timers, host.lookupKey, host.keyUsed, (session) => this.#close(session))
+    this.#others = new OtherPrograms(host.env)
+    this.#keys = new AuthSessions(host.env.timers, host.lookupKey, host.keyUsed, (session) => this.#close(session))
   }
 
   opened(session: ClientSession): void {
@@ -138,8 +141,12 @@ export class ClientSessions {
     }))
   }
 
+  mayHaveOtherPrograms(): boolean {
+    return this.#others.mayExist(this.#requesters.keys())
+  }
+
   ended(session: ClientSession): void {
-    this.#requesters.delete(session)
+    if (this.#requesters.delete(session)) this.#others.ended(session)
     this.#ticketHolders.delete(session)
     this.#keys.closed(session)
     this.#host.subscriptions.drop(session)

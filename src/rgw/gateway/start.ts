@@ -95,6 +95,8 @@ export interface RgwOptions extends InitialRecords, ProxySettings {
   /** @internal */
   readonly whilePaused?: FrontOptions['whilePaused']
   readonly limits?: Partial<StoreLimits & HttpLimits> | undefined
+  /** @internal Whether no other program can be reading the pools now. Garbage then does not wait, unless `limits.gcWaitMs` is given. */
+  readonly isOnlyReader?: (() => Promise<boolean>) | undefined
   /** @internal A front that is already listening. Its owner reports a failed start. */
   readonly front?: Front | undefined
 }
@@ -165,6 +167,7 @@ function checkRgwOptions(given: RgwOptions): void {
     beforeRequest: 'function',
     whilePaused: 'function',
     limits: 'object',
+    isOnlyReader: 'function',
     front: 'object',
   })
   checkOverrides(given.limits, { ...defaultLimits, ...defaultHttpLimits }, 'limit')
@@ -330,11 +333,12 @@ class GatewayInstance {
     }
   }
 
-  #startWorkers({ rados, onEvent }: RgwOptions, keys: MasterKeys, region: string): Promise<void> {
+  #startWorkers({ rados, onEvent, isOnlyReader, limits }: RgwOptions, keys: MasterKeys, region: string): Promise<void> {
     const { store } = this
     this.#leftovers.start()
     if (!threads.isFirst) return Promise.resolve()
     store.gc.start()
+    if (isOnlyReader && limits?.gcWaitMs === undefined) store.gc.collectUnread(isOnlyReader)
     store.lifecycle.start()
     store.expirer.start()
     if (!this.#stopping) {

@@ -113,7 +113,15 @@ export class Store {
       isAccountId(id) ? this.accounts.brief(id).then(async (account) => account ?? this.users.byUid(id)) : this.users.byUid(id)
     this.usage = new Usage({ context, buckets: this.buckets, index, objects, multipart, ownerOf })
     const reports = { events, region, addLogRecord: given.addLogRecord }
-    this.lifecycle = new Lifecycle(context, this.buckets, { index, objects, multipart, classes, transitions, ...reports })
+    this.lifecycle = new Lifecycle(context, this.buckets, {
+      index,
+      objects,
+      multipart,
+      classes,
+      transitions,
+      readers: gc.readers,
+      ...reports,
+    })
     this.expirer = new Expirer(context, { buckets: this.buckets, objects, ...reports })
     this.accounts = this.users.accounts
     this.roles = new Roles(context.env, context.pools, this.accounts)

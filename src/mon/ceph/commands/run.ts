@@ -104,7 +104,7 @@ export class CephCommands {
   }
 
   #describe(tell: boolean): Uint8Array {
-    if (tell) return utf8(describeCommands(tellCommands(this.#services.all, () => [])))
+    if (tell) return utf8(describeCommands(tellCommands(this.#services.all, { list: () => [], mayHaveOtherPrograms: () => true })))
     this.#descriptions ??= utf8(describeCommands([...allSignatures(this.#services.commands), ...this.#ofManager]))
     return this.#descriptions
   }

@@ -8,6 +8,7 @@ import { MINIMUM_BYTES, type Reclaimable } from '../../common/memory-account.ts'
 import type { OpenedObject, ReadRange } from '../../storage/buckets/heads.ts'
 import { decrypted } from '../../storage/buckets/key-stream.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
+import type { ReadHold } from '../../storage/buckets/readers.ts'
 import { UNLEASED_BYTES } from '../../storage/buckets/stripes/extents.ts'
 import { type AccessScope, openObject } from '../calls/authorize.ts'
 import type { S3Call } from '../calls/call.ts'
@@ -28,9 +29,12 @@ export interface ExpectedRange {
 
 /** @param wanted undefined: the caller will probably read no data. @throws S3Error NoSuchKey, AccessDenied. */
 export async function openData(call: S3Call, bucket: Bucket, wanted: ExpectedRange | undefined, asked?: AccessScope): Promise<ObjectData> {
+  const hold = call.store.gc.readers.hold(bucket.id, asked?.key ?? call.key)
+  call.memory.own(hold)
   const opened = await (wanted ? openWithData(call, bucket, wanted, asked) : openObject(call, bucket, undefined, asked))
+  hold.narrowTo(opened)
   if (opened.parts.length > 0) await call.memory.reserve(PART_BYTES * opened.parts.length)
-  return new ObjectData(call, bucket, opened)
+  return new ObjectData(call, bucket, opened, hold)
 }
 
 async function openWithData(call: S3Call, bucket: Bucket, wanted: ExpectedRange, asked?: AccessScope): Promise<OpenedObject> {
@@ -73,11 +77,13 @@ export class ObjectData {
   readonly opened: OpenedObject
   readonly #call: S3Call
   readonly #bucket: Bucket
+  readonly #hold: ReadHold
   /** The bytes that were read with the metadata, from `opened.dataOffset` on. */
   #first: Uint8Array
   #kept: (Reclaimable & { sinceMs: number }) | undefined
 
-  constructor(call: S3Call, bucket: Bucket, opened: OpenedObject) {
+  constructor(call: S3Call, bucket: Bucket, opened: OpenedObject, hold: ReadHold) {
+    this.#hold = hold
     this.opened = { ...opened, data: EMPTY_BYTES }
     this.#call = call
     this.#bucket = bucket
@@ -123,6 +129,7 @@ export class ObjectData {
     if (this.#kept) this.#call.memory.unwatch(this.#kept)
     this.#call.memory.release(PART_BYTES * this.opened.parts.length)
     if (this.opened.lease) this.#call.memory.end(this.opened.lease)
+    this.#call.memory.end(this.#hold)
     this.#dropFirst()
   }
 

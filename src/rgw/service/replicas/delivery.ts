@@ -61,6 +61,7 @@ export class KeyDelivery {
    */
   async run(compares: boolean): Promise<void> {
     const { services, bucket, key, notes } = this.#states
+    using _hold = services.store.gc.readers.hold(bucket.id, key)
     for await (const work of pendingWork(services.store.context, bucket.id, key)) {
       this.#signal.throwIfAborted()
       const removedId = work.note && notes.removedIdIn(work.note)

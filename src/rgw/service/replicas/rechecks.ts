@@ -25,6 +25,7 @@ async function recheck(states: KeyStates, { versionId, resync }: QueueEntry, sig
   const configuration = configurationOf(bucket)
   const version = configuration?.destinations.has(arn) ? await states.find(versionId) : undefined
   const state = version && stateFor(version, arn)
+  using _hold = services.store.gc.readers.hold(bucket.id, key)
   const source = new SourceKey(services, bucket, key, signal)
   const opened = version && (await source.open(version))
   if (!configuration || !version || !opened) return states.setFailure(versionId, undefined)

@@ -23,7 +23,7 @@ export interface GcLogEntry {
 }
 
 /** The part of the garbage collector (gc.ts) that early collection uses. */
-interface GarbageLog {
+export interface GarbageLog {
   entries(): AsyncIterable<GcLogEntry>
   take(logged: GcLogEntry): Promise<number>
   inUse(entry: pb.RgwGcEntry): Promise<(piece: Piece) => boolean>
@@ -63,22 +63,25 @@ async function isUnused(context: StoreContext, gc: GarbageLog, { entry }: GcLogE
   const { bucketId, key, uploadId } = entry
   if (!entry.garbage) return false
   if (uploadId !== '' && (await objectExists(context.pools.nonEc, uploadName(bucketId, key, uploadId)))) return false
-  if (await isPending(context, bucketId, key)) return false
+  if ((await pendingChanges(context, bucketId, key))?.length !== 0) return false
   return !(await isReferred(gc, entry))
 }
-async function isReferred(gc: GarbageLog, entry: pb.RgwGcEntry): Promise<boolean> {
+export async function isReferred(gc: GarbageLog, entry: pb.RgwGcEntry): Promise<boolean> {
   const inUse = await gc.inUse(entry)
   return (entry.pieces ?? []).some(inUse) || (entry.version && inUse({ tag: entry.headTag }))
 }
 
-/** Abandoned changes count as pending, because their gateways may still apply them. */
-async function isPending(context: StoreContext, bucketId: string, key: string): Promise<boolean> {
+/** Stands for the abandoned changes of a key. They count as pending, because their gateways may still apply them. */
+export const ABANDONED = 'abandoned'
+
+/** Names the pending changes of a key. Returns undefined if the bucket is gone, or if its deletion has begun and may still fail. */
+export async function pendingChanges(context: StoreContext, bucketId: string, key: string): Promise<string[] | undefined> {
   try {
-    const { entries } = await context.pools.index.omapGet(pendingName(bucketId), { prefix: pendingKey(key, ''), max: 1 })
-    return entries.length > 0 || (await readFirst(new Directory(context, bucketId), 'x', `${key}\u0000`)) !== undefined
+    const entries = context.pools.index.omapEntries(pendingName(bucketId), { prefix: pendingKey(key, '') })
+    const names = await Array.fromAsync(entries, ([name]) => name)
+    return (await readFirst(new Directory(context, bucketId), 'x', `${key}\u0000`)) === undefined ? names : [...names, ABANDONED]
   } catch (error) {
-    // The bucket is being deleted, and the deletion may still fail.
-    if (isCode(error, 'ENOENT')) return true
+    if (isCode(error, 'ENOENT')) return undefined
     throw error
   }
 }

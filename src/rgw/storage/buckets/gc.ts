@@ -11,7 +11,9 @@ import { threads } from '../../common/threads/mod.ts'
 import { newTag, type StoreContext } from './context.ts'
 import { collectEarly, type GcLogEntry } from './gc-early.ts'
 import { referringHead, removeVersionHead } from './gc-heads.ts'
+import { UnreadGarbage } from './gc-unread.ts'
 import { decodeRecord, encodeRecord, type Piece, partKey, stripeName, stripesOf, uploadName } from './layout.ts'
+import { Readers } from './readers.ts'
 import { SpacePressure } from './space-pressure.ts'
 
 const SHARDS = 8
@@ -86,21 +88,26 @@ class SharedWriter {
 
 export class GarbageCollector {
   readonly pressure: SpacePressure
+  /** @internal */
+  readonly readers: Readers
   /** The number of times that this gateway has logged garbage. */
   deferrals = 0
   readonly #context: StoreContext
   readonly #writers = new Map(shardNames.map((name) => [name, undefined as SharedWriter | undefined]))
   #timer: { cancel(): void } | undefined
   #running: Promise<void> | undefined
+  #unread: UnreadGarbage | undefined
   #stopped = false
   #leases = 0
   readonly #noteGarbage = threads.toFirst('garbage', () => {
     this.deferrals++
     this.pressure.noteGarbage()
+    this.#unread?.noteGarbage()
   })
 
   constructor(context: StoreContext) {
     this.#context = context
+    this.readers = new Readers(context.env.timers)
     this.pressure = new SpacePressure(context, () => collectEarly(context, this))
   }
 
@@ -109,10 +116,16 @@ export class GarbageCollector {
     const failed = logFailure(this.#context.log, 'cannot collect garbage', isInterruption)
     this.#timer = this.#context.env.timers.every(period, () => void this.process().catch(failed))
   }
+  /** @internal From now on, removes garbage before it is due if nobody reads it. That includes what an earlier process has left. */
+  collectUnread(isOnlyReader: () => Promise<boolean>): void {
+    if (this.#stopped) return
+    this.#unread ??= new UnreadGarbage(this.#context, this, this.readers, isOnlyReader)
+    this.#unread.noteGarbage()
+  }
   async stop(): Promise<void> {
     this.#stopped = true
     this.#timer?.cancel()
-    await this.pressure.stop()
+    await Promise.all([this.pressure.stop(), this.#unread?.stop()])
     await this.#running?.catch(reportedElsewhere)
   }
 
@@ -216,7 +229,7 @@ export class GarbageCollector {
     }
   }
 
-  /** Processes all entries that are due at `nowMs`. @returns the number of stripes removed. */
+  /** Processes the entries that are due at `nowMs`, unless this gateway still reads their data. @returns the number of stripes removed. */
   async process(nowMs = this.#context.env.clock.now()): Promise<number> {
     if (this.#running) {
       await this.#running
@@ -270,6 +283,8 @@ export class GarbageCollector {
       for (const [name, value] of page.entries) {
         if (dueOf(name) > nowMs || this.#stopped) return removed
         after = name
+        const entry = decodeEntry(value)
+        if (entry.garbage && (await this.readers.isRead(entry))) continue
         removed += await this.#processEntry(shard, name, value, nowMs)
       }
       if (!page.more) return removed

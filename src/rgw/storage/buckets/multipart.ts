@@ -256,6 +256,8 @@ export class Multipart {
       readonly cryptKey?: ((upload: pb.RgwUpload) => Promise<Uint8Array | undefined>) | undefined
     },
   ): Promise<StoredHead> {
+    // The parts that are listed here may be replaced or aborted meanwhile.
+    using _hold = this.#gc.readers.hold(bucket.id, key)
     const upload = await this.find(bucket, key, uploadId)
     if (!upload) return this.#completedHead(bucket, key, uploadId)
     await options.check?.(upload)
@@ -301,7 +303,7 @@ export class Multipart {
     }
     await options.beforeCommit?.(head)
     const gauge = await this.#objects.gaugeOf(bucket)
-    return gauge.complete(key, size, uploadId, () => this.#commit(bucket, key, upload, { head, manifest, parts }, options.condition))
+    return await gauge.complete(key, size, uploadId, () => this.#commit(bucket, key, upload, { head, manifest, parts }, options.condition))
   }
 
   async #commit(

@@ -11,6 +11,7 @@ import { listUploads } from '../../storage/buckets/list.ts'
 import { allVersions, type ListedVersion } from '../../storage/buckets/list-versions.ts'
 import type { Multipart } from '../../storage/buckets/multipart.ts'
 import type { S3Objects } from '../../storage/buckets/objects.ts'
+import type { Readers } from '../../storage/buckets/readers.ts'
 import { settingOf } from '../../storage/buckets/settings.ts'
 import { isRefusedForSpace } from '../../storage/buckets/space-pressure.ts'
 import type { StorageClasses } from '../../storage/buckets/storage-classes.ts'
@@ -41,6 +42,7 @@ export interface LifecycleServices extends ReportServices {
   readonly multipart: Multipart
   readonly classes: StorageClasses
   readonly transitions: Transitions
+  readonly readers: Readers
 }
 
 /** @throws S3Error unless a head or an entry is still the listed version. The ID `null` may now refer to another version. */
@@ -114,7 +116,8 @@ export class LifecycleRun {
   }
 
   async #move(version: RankedVersion, storageClass: string): Promise<void> {
-    const { objects, classes, transitions } = this.#parts
+    const { objects, classes, transitions, readers } = this.#parts
+    using _hold = readers.hold(this.#bucket.id, version.key)
     const placement = await classes.placementOf(storageClass)
     const opened = await objects.open(this.#bucket, version.key, { offset: 0, length: undefined }, undefined, version.id)
     checkSame(version, opened.head)

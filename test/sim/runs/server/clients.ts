@@ -13,6 +13,8 @@ export const LARGE_BYTES = 768 << 10
 export class Clients {
   /** A response that has begun cannot become a 503, so it is cut off instead. */
   isOsdDown = false
+  /** Whether an upload may have two parts, which take nearly half of the disk. */
+  mayBeHuge = true
   readonly counts = { written: 0, multipart: 0, refused: 0, deleted: 0, buckets: 0 }
   readonly #server: SimServer
   readonly #model: Model
@@ -57,9 +59,9 @@ export class Clients {
     return answer.status === 0 ? this.#insist(method, url, body) : answer
   }
 
-  /** The upload continues after a crash, so its completion shows that the acknowledged parts were kept. */
-  async #upload(url: string): Promise<void> {
-    const content = this.#content(this.#anySize() + (this.#random.chance(0.04) ? MIN_PART_SIZE : 0))
+  /** The upload continues after a crash, so its completion shows that the acknowledged parts were kept. @returns true if it succeeded. */
+  async upload(url: string, size = this.#anySize() + (this.mayBeHuge && this.#random.chance(0.04) ? MIN_PART_SIZE : 0)): Promise<true | undefined> {
+    const content = this.#content(size)
     const bytes = bytesOf(content)
     const [uploadId] = elements((await this.#insist('POST', `${url}?uploads=`)).text, 'UploadId')
     if (!uploadId) return
@@ -67,13 +69,15 @@ export class Clients {
     for (let at = 0, number = 1; at < bytes.length; at += MIN_PART_SIZE, number++) {
       const answer = await this.#insist('PUT', `${url}?partNumber=${number}&uploadId=${uploadId}`, bytes.subarray(at, at + MIN_PART_SIZE))
       if (answer.status === 503) return void (await this.#insist('DELETE', `${url}?uploadId=${uploadId}`))
-      if (!isOk(answer)) return this.#violation(`part ${number} of ${url} was answered with ${describe(answer)}`)
+      if (!isOk(answer)) return void this.#violation(`part ${number} of ${url} was answered with ${describe(answer)}`)
       parts += `<Part><PartNumber>${number}</PartNumber><ETag>${answer.headers['etag']}</ETag></Part>`
     }
     const body = Buffer.from(`<CompleteMultipartUpload>${parts}</CompleteMultipartUpload>`)
     const answer = await this.#insist('POST', `${url}?uploadId=${uploadId}`, body)
     this.#model.changed(url, content, answer)
-    if (isOk(answer)) this.counts.multipart++
+    if (!isOk(answer)) return
+    this.counts.multipart++
+    return true
   }
 
   /** Writes, reads or deletes one of a client's objects. */
@@ -84,7 +88,7 @@ export class Clients {
     const existing = this.#model.urlsIn(bucket).filter((one) => one.startsWith(`/${bucket}/key-${client}-`))
     const action = random.pick(existing.length === 0 ? ['put', 'upload'] : ['put', 'put', 'put', 'upload', 'read', 'remove', 'remove'])
     if (action === 'put') await this.put(url)
-    else if (action === 'upload') await this.#upload(url)
+    else if (action === 'upload') await this.upload(url)
     else if (action === 'remove') await this.remove(random.pick(existing))
     else {
       const failed = await this.#model.read(random.pick(existing))

@@ -12,6 +12,7 @@ import { Clients, LARGE_BYTES } from './clients.ts'
 import type { Content } from './contents.ts'
 import { BadSectors } from './damage.ts'
 import { describe, isOk, Model, PLAIN, VERSIONED } from './model.ts'
+import { expectGarbage, stallDownloads } from './readers.ts'
 import { BLOCK_FILE, type Health, LOG_BYTES, SERVER, SimServer } from './server.ts'
 
 const MIB = 1 << 20
@@ -29,6 +30,8 @@ const CLEAR_MS = 90_000
 const UNREADABLE = 'OBJECT_UNREADABLE'
 /** A stall is rare, because it lasts half a minute of virtual time. */
 const STALL_CHANCE = 0.06
+/** Only one of this many seeds has stalled downloads, because they last up to two minutes of virtual time. */
+const READERS_EVERY = 3
 const RUN_MS = 900_000
 const OPTIONS = {
   osd_pool_default_size: 1,
@@ -68,6 +71,7 @@ class ServerRun {
     for (const bucket of [PLAIN, VERSIONED]) await this.clients.createBucket(bucket)
     const enabled = Buffer.from('<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>')
     if (!isOk(await this.#server.request('PUT', `/${VERSIONED}?versioning=`, enabled))) throw new Error('versioning was not enabled')
+    if (this.#cluster.world.seed % READERS_EVERY === 1) await this.#stallDownloads()
     const crash = (): Promise<void> => this.#underLoad(() => this.#crash())
     const rounds = [
       crash,
@@ -242,6 +246,22 @@ class ServerRun {
     }
     await this.#expectHealth('the damaged objects are gone', CLEAR_MS, ({ checks }) => !(UNREADABLE in checks))
     return failed.size
+  }
+
+  /**
+   * Another program's download also outlasts a crash. Afterwards, a crash may interrupt the removal of the data. The disk must not fill up,
+   * because the gateway then frees all garbage.
+   */
+  async #stallDownloads(): Promise<void> {
+    const parts = { cluster: this.#cluster, server: this.#server, model: this.#model, clients: this.clients, random: this.#random }
+    const isOutside = this.#random.chance(0.5)
+    this.#cluster.countFault(this.faultCounts, isOutside ? 'outsideReader' : 'stalledReader')
+    this.clients.mayBeHuge = false
+    await stallDownloads(parts, isOutside, () => this.#underLoad(async () => (isOutside ? this.#crash() : undefined)))
+    if (this.#random.chance(0.5)) await this.#cluster.world.sleep(this.#random.below(4000)).then(() => this.#crash())
+    await expectGarbage(parts, [])
+    this.clients.mayBeHuge = true
+    await this.#check()
   }
 
   async #restart(): Promise<void> {

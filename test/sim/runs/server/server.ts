@@ -1,4 +1,5 @@
 // A simulated `sepiola server`: one monitor, one OSD and the gateway in one process, on one file system and with local connections.
+import { onlyReaderCheck } from '../../../../cluster/daemons/only-reader.ts'
 import type { SimCluster } from '../../../../cluster/simulation/sim-cluster.ts'
 import { type EntityName, fromUtf8, Options } from '../../../../src/base/mod.ts'
 import { type Env, LocalNetwork } from '../../../../src/env/mod.ts'
@@ -109,14 +110,23 @@ export class SimServer {
     await startMonitor({ ...partsOf('mon.a'), name: 'a' })
     const place = { host: HOST, port: 6800, crushLocation: { root: 'default', host: 'server' } }
     await startOsd({ ...partsOf('osd.0'), ...place, id: 0, store: 'block', monHosts: [MONITOR], secret: this.#key })
-    const access = { monHosts: [`${HOST}:${MONITOR.port}`], name: 'client.rgw.a', key: this.#key }
-    const rados = await Rados.connect({ ...access, options: this.#options, log: env.log, timeoutMs: 0 }, { env })
+    const rados = await this.#connect(env)
     rados.useLocalOsds({ blockFiles: new Map([[0, BLOCK_FILE]]), mayStage: true })
     const createPool = rados.createPool.bind(rados)
     rados.createPool = (name, shape) => createPool(name, { ...shape, pgNum: PG_NUM })
     const { options, log } = partsOf('rgw.a')
-    const rgw = await startRgw({ env, rados, name: 'rgw.a', host: HOST, port: 'none', options, log, initialUser: ROOT })
+    const isOnlyReader = onlyReaderCheck(rados, () => ({ mons: [{ id: 'a' }], rgws: ['a'] }))
+    const rgw = await startRgw({ env, rados, name: 'rgw.a', host: HOST, port: 'none', options, log, initialUser: ROOT, isOnlyReader })
     return { rgw, rados }
+  }
+
+  #connect(env: Env): Promise<Rados> {
+    const access = { monHosts: [`${HOST}:${MONITOR.port}`], name: 'client.rgw.a', key: this.#key }
+    return Rados.connect({ ...access, options: this.#options, log: env.log, timeoutMs: 0 }, { env })
+  }
+  /** Connects as another program does, such as a backup. */
+  connectFromOutside(): Promise<Rados> {
+    return this.#connect(this.#cluster.world.process('program'))
   }
 
   kill(options: KillOptions): void {
