@@ -60,7 +60,10 @@ export class Clients {
   }
 
   /** The upload continues after a crash, so its completion shows that the acknowledged parts were kept. @returns true if it succeeded. */
-  async upload(url: string, size = this.#anySize() + (this.mayBeHuge && this.#random.chance(0.04) ? MIN_PART_SIZE : 0)): Promise<true | undefined> {
+  async upload(
+    url: string,
+    size = this.#anySize() + (this.mayBeHuge && this.#random.chance(0.04) ? MIN_PART_SIZE : 0),
+  ): Promise<true | undefined> {
     const content = this.#content(size)
     const bytes = bytesOf(content)
     const [uploadId] = elements((await this.#insist('POST', `${url}?uploads=`)).text, 'UploadId')

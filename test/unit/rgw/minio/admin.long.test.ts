@@ -1,12 +1,13 @@
 // MinIO's admin API: who may do what, the conversion of policies, encrypted bodies, and watching. test/clients/mc.release.test.ts compares the
 // ordinary cases with MinIO.
-import { createNodeEnv } from '../../../../src/env/node/mod.ts'
-import { MemoryBudget } from '../../../../src/rgw/common/memory-budget.ts'
+
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
+import { createNodeEnv } from '../../../../src/env/node/mod.ts'
 import { minioAdminActions } from '../../../../src/rgw/access/policies/minio-actions.ts'
 import { deriveKey, portableArgon2id, WAITING_PER_USER_MAX } from '../../../../src/rgw/api/minio/derived-keys.ts'
 import { ARGON2_CHACHA, decryptBody, encryptBody, PBKDF2_AES } from '../../../../src/rgw/api/minio/encrypted-body.ts'
 import { adminOperations } from '../../../../src/rgw/api/minio/mod.ts'
+import { MemoryBudget } from '../../../../src/rgw/common/memory-budget.ts'
 import { WATCHERS_PER_USER_MAX } from '../../../../src/rgw/workers/events/watchers.ts'
 import { type Fixture, startFixture } from '../harness.ts'
 import { askSigned, headersOf } from '../wire.ts'
