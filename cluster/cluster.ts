@@ -119,7 +119,7 @@ export class Cluster implements AsyncDisposable {
       ? inlineRunner((kind) => clock.lane(env, LANES[kind]), dir, this.#layout, listeners, options)
       : processRunner(dir, this.#layout)
     const host = { dir, layout: this.#layout, signal: this.#shutdown.signal, clock }
-    this.#connections = new Connections({ ...host, keepAlive })
+    this.#connections = new Connections({ ...host, keepAlive, isServer: noticeOf(options) !== undefined })
     this.#snapshots = new SnapshotManager({
       ...host,
       env,
@@ -266,6 +266,12 @@ export class Cluster implements AsyncDisposable {
     const started = this.#runner.start(name, this.#shutdown.signal)
     this.#starting.add(started)
     await started.finally(() => this.#starting.delete(started))
+  }
+
+  /** @internal The records of the keys, if a monitor runs in this process. */
+  get keyRecords(): { readonly entityChanges: number } | undefined {
+    const insides = isInlineRunner(this.#runner) ? [...this.#runner.insides().values()] : []
+    return insides.find(({ mon }) => mon)?.mon?.services.auth
   }
 
   readonly #command: AdminCommand = (args, data) => this.#connections.command(args, data)

@@ -1,5 +1,6 @@
 // A program's client.admin connections to its cluster: an internal connection for monitor commands, and the connections returned by
 // `Cluster.connect`.
+import { clearTimeout, setTimeout } from 'node:timers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isInterruption, logFailure, processLog, reportedElsewhere, SepiolaError } from '../src/base/mod.ts'
 import { cephAccess } from '../src/datadir/ceph-files.ts'
@@ -15,8 +16,10 @@ import type { ClusterKeepAlive } from './keep-alive.ts'
 import type { ClusterStatus } from './startup/status.ts'
 
 const FLUSH_MS_MAX = 15_000
+const ADMIN_KEPT_MS = 10_000
 
 interface ConnectionsHost {
+  readonly isServer?: boolean
   readonly dir: string
   layout(): ClusterLayout
   readonly signal?: AbortSignal | undefined
@@ -28,6 +31,8 @@ interface ConnectionsHost {
 export class Connections {
   readonly #host: ConnectionsHost
   #admin: Promise<Rados> | undefined
+  #commandsRunning = 0
+  #adminUnused: NodeJS.Timeout | undefined
   /** The connections returned to the program, with the key that each uses. */
   readonly #userConnections = new Map<Rados, Uint8Array>()
 
@@ -68,9 +73,20 @@ export class Connections {
       this.#admin = undefined // the next command tries again
       throw error
     })
-    const { rc, outs, out } = await (await this.#admin).monCommand(args, data)
-    if (rc < 0) throw RadosError.of(rc, `${String(args['prefix'])}: ${outs}`)
-    return out
+    this.#commandsRunning++
+    try {
+      const { rc, outs, out } = await (await this.#admin).monCommand(args, data)
+      if (rc < 0) throw RadosError.of(rc, `${String(args['prefix'])}: ${outs}`)
+      return out
+    } finally {
+      this.#commandsRunning--
+      if (this.#host.isServer) this.#closeAdminWhenUnused()
+    }
+  }
+  /** An open connection is pinged, and keeps the service secrets rotating, so an idle server has none. */
+  #closeAdminWhenUnused(): void {
+    clearTimeout(this.#adminUnused)
+    this.#adminUnused = setTimeout(() => this.#commandsRunning === 0 && void this.closeAdmin(), ADMIN_KEPT_MS).unref()
   }
   status(): Promise<ClusterStatus> {
     return askMonitors(this.command, { prefix: 'status' })

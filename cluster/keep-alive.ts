@@ -7,6 +7,8 @@ import type { ClusterOptions } from './config/options.ts'
 const LINGER_MS = 1000
 /** The linger time with `onS3Event`. An event whose listener throws is redelivered after a delay. */
 const LINGER_FOR_EVENTS_MS = 5000
+/** The timer of a permanent cluster only has to exist. */
+const PERMANENT_MS = 2 ** 30
 /** Set by `node --test`, Vitest and Jest. */
 const TEST_RUNNER_VARIABLES = ['NODE_TEST_CONTEXT', 'VITEST_WORKER_ID', 'JEST_WORKER_ID']
 
@@ -23,7 +25,7 @@ export class ClusterKeepAlive {
   constructor(options: ClusterOptions) {
     this.isPermanent = options.keepAlive ?? servesOtherPrograms(options)
     const lingerMs = options.onS3Event ? LINGER_FOR_EVENTS_MS : LINGER_MS
-    this.#lingering = setTimeout(() => this.isPermanent && this.touch(), lingerMs)
+    this.#lingering = setTimeout(() => this.isPermanent && this.touch(), this.isPermanent ? PERMANENT_MS : lingerMs)
   }
 
   /** Records a use of the cluster. */

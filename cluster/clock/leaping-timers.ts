@@ -1,5 +1,6 @@
 // LeapingTimers: timers on a monotonic clock that runs in real time and can also jump forward.
-import type { TimerHandle, Timers } from '../../src/env/mod.ts'
+import { performance } from 'node:perf_hooks'
+import { delayToNextTick, type TimerHandle, type Timers } from '../../src/env/mod.ts'
 
 interface Timer {
   readonly dueMs: number
@@ -25,7 +26,7 @@ export class LeapingTimers implements Timers {
   readonly after: Timers['after'] = (delayMs, callback) => this.#add(delayMs, callback, false)
   readonly every: Timers['every'] = (intervalMs, callback) => {
     const again = (): void => {
-      next = this.#add(intervalMs, again, true)
+      next = this.#add(delayToNextTick(performance.now(), intervalMs), again, true)
       callback()
     }
     let next = this.#add(intervalMs, again, true)

@@ -6,7 +6,7 @@ import type { Rgw } from '../../src/rgw/mod.ts'
 
 /** The parts of an in-process daemon that snapshots and the clock need, by kind of daemon. */
 export interface DaemonInternals {
-  readonly mon?: { readonly lastCommitted: number }
+  readonly mon?: { readonly lastCommitted: number; readonly services: { readonly auth: { readonly entityChanges: number } } }
   /** Set for monitors. */
   readonly options?: Options
   /** Set for OSDs with the memory store. */

@@ -77,7 +77,11 @@ async function memoryDiskOf(dir: string, osd: string, image: DiskImage | undefin
 }
 
 /** These are not stored, so an earlier release can still open the server's directory. */
-const SERVER_DEFAULTS = { rgw_stall_timeout_ms: 20_000 }
+export const SERVER_DEFAULTS = {
+  rgw_stall_timeout_ms: 20_000,
+  // The PGs are scrubbed one after another once a day. Spread over the day, their scrubs would never let the disk sleep.
+  osd_scrub_interval_randomize_ratio: 0,
+}
 
 const OSDS_WAIT_MS = 3000
 /** Briefly delays the first pools of a new cluster until its OSDs are up. Otherwise their PGs would peer again for each OSD that boots. */
@@ -142,7 +146,7 @@ interface StartContext {
 
 const starters = { mon: runMonitor, osd: runOsd, mds: runMds, rgw: runGateway }
 
-async function runMonitor({ env, dir, layout, daemon, onFatal, options, log, dataDir }: StartContext): Promise<RunningDaemon> {
+async function runMonitor({ env, dir, layout, daemon, onFatal, parts, options, log, dataDir }: StartContext): Promise<RunningDaemon> {
   const [{ startMonitor }, { managerProgram }] = await Promise.all([import('../../src/mon/mod.ts'), import('../../src/mgr/mod.ts')])
   const places = layout.mons.map(({ id, host, port, grpcPort }) => ({ name: id, host, port, grpcPort }))
   const tls = daemonTls(dir, layout)
@@ -161,6 +165,7 @@ async function runMonitor({ env, dir, layout, daemon, onFatal, options, log, dat
     manager: { ...managerProgram, services: () => dashboardServices(dir, places.find(({ name }) => name === daemon.id)?.host) },
     backups: backupProgram(dir, log, env.timers),
     postJson,
+    pausesRotation: parts.notice !== undefined,
     onConfigKeys: masterKeyCopier(dir, layout, daemon.name, (text) => log.warn({}, text)),
     onFatal,
   })

@@ -13,7 +13,8 @@ interface Stoppable {
 }
 type Mons = readonly { readonly addr?: { readonly host?: string | null; readonly port?: number | null } | null }[]
 
-const POLL_MS = 250
+/** A whole second, so that it shares the wake-up of the monitor's tick. */
+const POLL_MS = 1000
 
 function note(dir: string, mons: Mons | undefined, log: Logger): void {
   try {

@@ -2,7 +2,14 @@
 import { setInterval } from 'node:timers'
 import { dropIdleSlots, freeIdleSpares, limitArenas, limitSlots, limitSpares } from '../../src/base/mod.ts'
 import type { DaemonKind } from '../../src/datadir/layout.ts'
-import { addBallast, countBuffers, keepCodeInPauses, limitBufferGarbage, tuneYoungGeneration } from '../../src/env/node/mod.ts'
+import {
+  addBallast,
+  countBuffers,
+  keepCodeInPauses,
+  limitBufferGarbage,
+  pollWhileBusy,
+  tuneYoungGeneration,
+} from '../../src/env/node/mod.ts'
 import type { MemoryPlan } from './plan.ts'
 
 const SPARES_KEPT_MS = 500
@@ -26,7 +33,7 @@ export function limitBuffers(plan: MemoryPlan, kind: DaemonKind, hasArenas = fal
   const spareBytes = Math.floor(plan.spareBytes / (hasArenas ? 4 : threads))
   limitSpares(spareBytes)
   limitArenas(plan.arenaBytes)
-  setInterval(freeIdleSpares, SPARES_KEPT_MS).unref()
+  pollWhileBusy(SPARES_KEPT_MS, freeIdleSpares)
   // A server with several heaps cannot afford the garbage that a ballast allows in each. Its large data is in slots.
   if (plan.gatewayThreads === 1) addBallast(Math.floor((100 * plan.spareBytes * 1.5) / plan.heapGrowingPercent))
   const { osdGarbageBytes } = plan

@@ -3,7 +3,9 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { isInterruption, type Logger, logFailure, logUnless, SepiolaError, unless } from '../../src/base/mod.ts'
 import { type DaemonState, settledStates } from '../../src/datadir/daemon-state.ts'
 import { isOsdPresent } from '../../src/datadir/disks.ts'
+import type { AdminCommand } from '../../src/datadir/keys.ts'
 import { isMoved, movedText } from '../../src/datadir/owner-process.ts'
+import { delayToNextTick } from '../../src/env/mod.ts'
 import type { Cluster } from '../cluster.ts'
 import { writeNotice } from '../daemons/server-notice.ts'
 import { asAdmin, markOsdDown } from './as-admin.ts'
@@ -26,6 +28,8 @@ export class Supervisor {
   readonly #reported = new Map<string, string>()
   #keyProblems = new Map<string, string>()
   #isCheckingKeys = false
+  /** The monitor's records at the last complete comparison of the keys. */
+  #compared: { readonly records: object; readonly changes: number } | undefined
   #check = 0
 
   constructor(cluster: Cluster, log: Logger, notice: SharedArrayBuffer, signal: AbortSignal) {
@@ -44,9 +48,10 @@ export class Supervisor {
       const states = settledStates(dir, () => this.#cluster.daemons())
       if (!states) continue
       this.#checkDaemons(states)
-      if (this.#check++ % KEYS_EVERY_CHECKS === 0 || this.#failures.size + this.#keyProblems.size > 0) void this.#checkKeys()
+      const areKeysDue = this.#check++ % KEYS_EVERY_CHECKS === 0 && this.#mayKeysHaveChanged()
+      if (areKeysDue || this.#failures.size + this.#keyProblems.size > 0) void this.#checkKeys()
       this.#publish()
-    } while (await unless(sleep(CHECK_EVERY_MS, true, { signal }), 'AbortError'))
+    } while (await unless(sleep(Math.ceil(delayToNextTick(performance.now(), CHECK_EVERY_MS)), true, { signal }), 'AbortError'))
   }
 
   #checkDaemons(states: readonly DaemonState[]): void {
@@ -92,12 +97,24 @@ export class Supervisor {
     return states.map(({ name }) => name).filter((name) => !name.startsWith('osd.') || isOsdPresent(dir, name, layout))
   }
 
+  /** A comparison reads files and opens a connection, which an idle server avoids. */
+  #mayKeysHaveChanged(): boolean {
+    const records = this.#cluster.keyRecords
+    return !records || records !== this.#compared?.records || records.entityChanges !== this.#compared.changes
+  }
+
   async #checkKeys(): Promise<void> {
     if (this.#isCheckingKeys) return
     this.#isCheckingKeys = true
     // Without a monitor nothing is known, and a later check tries again.
-    const { dir } = this.#cluster
-    const problems = await asAdmin(this.#cluster, { signal: this.#signal }, (command) => checkKeys(dir, this.#wanted, command)).catch(
+    const { dir, keyRecords: records } = this.#cluster
+    const compared = records && { records, changes: records.entityChanges }
+    const compare = async (command: AdminCommand): Promise<Map<string, string>> => {
+      const found = await checkKeys(dir, this.#wanted, command)
+      this.#compared = compared
+      return found
+    }
+    const problems = await asAdmin(this.#cluster, { signal: this.#signal }, compare).catch(
       (error) =>
         logUnless(error, this.#log, 'cannot check the keys of the daemons', isInterruption, () => this.#signal.aborted) ??
         this.#keyProblems,

@@ -7,4 +7,6 @@ export { MixedFiles } from './kv/mixed-files.ts'
 /** @internal */
 export { NeedsRepair, needsRepair } from './kv/needs-repair.ts'
 export { LocalNetwork } from './local/network.ts'
+/** @internal */
+export { delayToNextTick, Poller } from './ticks.ts'
 export type * from './types.ts'

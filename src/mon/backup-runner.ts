@@ -1,7 +1,7 @@
 // Starts the backup jobs that the leader gives to this monitor, and reports their outcomes (core/backups/service.ts).
 // Each poll compares the committed run with the job that it holds, so a lost reply or a restart needs no handling of its own.
 import type { Logger } from '../base/mod.ts'
-import type { Env } from '../env/mod.ts'
+import { type Env, Poller } from '../env/mod.ts'
 import type { Run } from './core/backups/schedule.ts'
 import { type BackupService, JOB_LEASE_MS } from './core/backups/service.ts'
 import { SERVER_SCHEDULE } from './core/backups/settings.ts'
@@ -47,7 +47,7 @@ export interface BackupRunnerHost {
 export class BackupRunner {
   readonly #host: BackupRunnerHost
   readonly #program: BackupProgram
-  readonly #timer: { cancel(): void }
+  readonly #poller: Poller
   /** It is stored before its first job starts, so that no job runs with the variables of the previous start. */
   #declared: BackupProgram['declared']
   #held: { readonly run: string; job?: RunningJob; outcome?: Outcome } | undefined
@@ -59,11 +59,21 @@ export class BackupRunner {
     this.#host = host
     this.#program = program
     this.#declared = program.declared
-    this.#timer = host.env.timers.every(POLL_MS, () => this.#poll())
+    const hasWork = (): boolean => this.#declared !== undefined || this.#isJobRunning || host.service.committed.run?.monitor === host.name
+    this.#poller = new Poller(host.env.timers, POLL_MS, hasWork, () => this.#poll())
+    this.wake()
+  }
+
+  /** Call it after each commit. */
+  wake(): void {
+    this.#poller.wake()
+  }
+  get #isJobRunning(): boolean {
+    return this.#held?.job !== undefined && this.#held.outcome === undefined
   }
 
   async stop(): Promise<void> {
-    this.#timer.cancel()
+    this.#poller.stop()
     const held = this.#held
     if (!held?.job) return
     held.job.stop()
@@ -76,7 +86,7 @@ export class BackupRunner {
   }
 
   abandon(): void {
-    this.#timer.cancel()
+    this.#poller.stop()
     this.#held?.job?.kill()
   }
 

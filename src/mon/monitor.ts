@@ -79,6 +79,7 @@ export class MonitorDaemon {
   readonly #manager: ManagerRunner
   readonly #clients: ClientSessions
   readonly #proposals: Proposals
+  readonly #listeners: (() => void)[] = []
   #ticker: TimerHandle | undefined
   #stopped = false
   readonly #leadership: Leadership
@@ -309,7 +310,13 @@ export class MonitorDaemon {
     return this.#leadership.isCurrent && this.#node.isWriteable && this.isReadable
   }
 
+  /** @internal Calls the listener whenever a commit or a lease may have given it work. */
+  onProgress(listener: () => void): void {
+    this.#listeners.push(listener)
+  }
+
   #resume(): void {
+    for (const listener of this.#listeners) listener()
     this.#publisher.changed()
     this.#dispatch.wake()
     this.#ticks.resume()

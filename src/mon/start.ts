@@ -1,6 +1,6 @@
 // Monitor startup. Opens the store, joins the other monitors, and optionally serves the gRPC API.
 import { checkOptions, EMPTY_BYTES, type EntityName, type Logger, logFailure, type Options } from '../base/mod.ts'
-import type { Endpoint, Env } from '../env/mod.ts'
+import { type Endpoint, type Env, Poller } from '../env/mod.ts'
 import { type BackupProgram, BackupRunner } from './backup-runner.ts'
 import type { MonPlace } from './core/cluster/mon-addresses.ts'
 import type { Certify } from './core/machines/types.ts'
@@ -41,6 +41,8 @@ export interface StartMonitorOptions {
   readonly postJson?: PostJson | undefined
   /** @internal Receives all config-key values at startup and after each change, before the change is acknowledged. */
   readonly onConfigKeys?: ((values: ReadonlyMap<string, Uint8Array>) => void) | undefined
+  /** @internal Whether the rotation of service secrets pauses while no other process can know them. */
+  readonly pausesRotation?: boolean | undefined
   /** Called after the monitor has stopped because of a disk failure, a broken invariant or its removal. The process must then exit. */
   readonly onFatal?: (error: Error) => void
 }
@@ -87,6 +89,7 @@ export async function startMonitor(options: StartMonitorOptions): Promise<Monito
     backups: 'object',
     postJson: 'function',
     onConfigKeys: 'function',
+    pausesRotation: 'boolean',
     onFatal: 'function',
   })
   let run: Run
@@ -171,6 +174,7 @@ async function startRun(options: StartMonitorOptions, onOutvoted: () => void): P
     }
   }
   try {
+    opened.services.auth.pausesRotation = options.pausesRotation === true
     daemon = new MonitorDaemon({ env, name, ...opened, manager: options.manager, options: options.options, log, onFatal })
     await daemon.start()
     const at = daemon.grpcAddr
@@ -186,9 +190,12 @@ async function startRun(options: StartMonitorOptions, onOutvoted: () => void): P
   const running = daemon
   if (options.postJson) {
     const sender = new WebhookSender(env, running.services.webhook, options.postJson)
-    const timer = env.timers.every(WEBHOOK_POLL_MS, () => void (running.isLeader && running.isReadable && sender.poll()))
+    const hasEvents = (): boolean => running.isLeader && running.services.webhook.due(Number.POSITIVE_INFINITY) !== undefined
+    const poller = new Poller(env.timers, WEBHOOK_POLL_MS, hasEvents, () => void (running.isReadable && sender.poll()))
+    running.onProgress(() => poller.wake())
+    poller.wake()
     stopWebhook = () => {
-      timer.cancel()
+      poller.stop()
       sender.abort()
     }
   }
@@ -197,6 +204,7 @@ async function startRun(options: StartMonitorOptions, onOutvoted: () => void): P
     const managerKey = managerIdentity(opened.monSecret).key
     const host = { env, log, name, managerKey, service: running.services.backups, isReadable: () => running.isReadable, command }
     backups = new BackupRunner(host, options.backups)
+    running.onProgress(() => backups?.wake())
   }
   return {
     daemon: running,

@@ -374,6 +374,7 @@ class MessengerImpl implements Messenger, SessionHost {
       peerCaps: accepted.caps,
       peerSecret: accepted.secret,
       peerProcess: accepted.process,
+      isInProcess: link.connection.isLocal,
       peerFormat: accepted.format,
       id: sessionId,
     })

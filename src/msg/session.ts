@@ -66,6 +66,7 @@ export interface SessionIdentity {
   peerCaps: Readonly<Record<string, string>>
   peerSecret: Uint8Array | undefined
   readonly peerProcess?: string
+  readonly isInProcess?: boolean | undefined
   readonly peerFormat?: number
   /** 8 bytes in hex. */
   readonly id: string
@@ -128,6 +129,9 @@ export class SessionImpl implements Session {
   }
   get peerCaps(): Readonly<Record<string, string>> {
     return this.identity.peerCaps
+  }
+  get isInProcess(): boolean {
+    return this.identity.isInProcess === true
   }
   get peerProcess(): string {
     return this.identity.peerProcess ?? ''

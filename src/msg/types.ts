@@ -57,6 +57,8 @@ export interface Session {
   readonly peerSecret?: Uint8Array | undefined
   /** The peer's process identifier for `Env.processes`, or '' if it is unknown. Set only on sessions that the peer opened. */
   readonly peerProcess?: string
+  /** @internal Whether the peer is in this process. Set only on sessions that the peer opened. */
+  readonly isInProcess?: boolean
   /** The newest cluster format that the peer supports. Set only on sessions that a Sepiola peer opened. */
   readonly peerFormat?: number | undefined
   /** True if the peer has announced that its process is exiting, so it will not reconnect. */

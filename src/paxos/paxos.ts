@@ -198,12 +198,18 @@ export class Paxos {
     this.#host.onWriteable()
   }
 
+  /** The lease of the only monitor never expires. */
+  #scheduleRenewal(): void {
+    const isAlone = this.#peers().length + this.#outside().length === 0
+    this.#host.setDeadline('renew', isAlone ? undefined : this.#host.now + leaseRenewMs(this.#config.leaseMs))
+  }
+
   /** Starts a round that only renews the lease. */
   #renew(): void {
     const leading = this.#leading as LeaderState
     leading.lease.beginRound(this.#host.now)
     this.#sendLease()
-    this.#host.setDeadline('renew', this.#host.now + leaseRenewMs(this.#config.leaseMs))
+    this.#scheduleRenewal()
   }
 
   #sendLease(): void {
@@ -294,7 +300,7 @@ export class Paxos {
       this.#host.setDeadline('accept', undefined)
       this.#host.setDeadline('guard', leading.guardUntil)
       // Keep renewing leases while waiting.
-      this.#host.setDeadline('renew', this.#host.now + leaseRenewMs(this.#config.leaseMs))
+      this.#scheduleRenewal()
       return
     }
     assert(proposing.version === this.last + 1, 'versions are committed without a gap')
@@ -312,7 +318,7 @@ export class Paxos {
         ...leading.lease.grantFor(to),
       })
     }
-    this.#host.setDeadline('renew', this.#host.now + leaseRenewMs(this.#config.leaseMs))
+    this.#scheduleRenewal()
     this.#noteReadable()
     this.#host.onWriteable()
   }

@@ -146,6 +146,8 @@ export interface OmapRange {
   readonly lt?: string
   readonly prefix?: string
   readonly max: number
+  /** @internal Whether a cache may answer. A scrub must read the disk. */
+  readonly mayUseCache?: boolean
 }
 export interface PackedOmapPage {
   /** The number of entries, then each key and each value after its length. All numbers are little-endian u32. */

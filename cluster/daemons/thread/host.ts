@@ -5,6 +5,7 @@ import { randomBytes } from 'node:crypto'
 import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { MessageChannel, type MessagePort } from 'node:worker_threads'
+import { delayToNextTick } from '../../../src/env/mod.ts'
 import { newSharedBudget } from '../../../src/rgw/common/budget-table.ts'
 import { Demand } from '../../../src/rgw/common/threads/demand.ts'
 import type { SharedState } from '../../../src/rgw/common/threads/mod.ts'
@@ -21,6 +22,9 @@ export type ThreadHosting = ThreadSettings & Pick<WorkerHost, 'network' | 'log'>
 const CHECK_MS = 250
 /** A thread is added when the running threads work for this share of the time. */
 const BUSY_SHARE = 0.5
+/** Threads that work less than this share of the time are watched less often. */
+const IDLE_SHARE = 0.05
+const IDLE_CHECK_MS = 1000
 
 /** Returns each thread's ports to the others. */
 function connectAll(count: number): (MessagePort | undefined)[][] {
@@ -41,6 +45,7 @@ export class ThreadedGateway implements HostedDaemon {
   /** The latest call of each kind, which a new thread has to repeat. */
   readonly #calls = new Map<ThreadCall[0], ThreadCall>()
   #isRunning = true
+  #isIdle = false
 
   private constructor(given: ThreadHosting, hosting: Hosting) {
     const { name, dir, faults, partition, notice, onS3Fault } = hosting
@@ -111,8 +116,11 @@ export class ThreadedGateway implements HostedDaemon {
     const { length } = this.#workers
     const activeMs = (): number => this.#workers.reduce((sum, worker) => sum + worker.activeMs, 0) / length
     const [before, sinceMs] = [activeMs(), performance.now()]
-    await sleep(CHECK_MS, undefined, { ref: false })
-    return new Demand(this.#shared).threads > length && activeMs() - before > BUSY_SHARE * (performance.now() - sinceMs)
+    const delayMs = this.#isIdle && !this.#given.startsAll ? Math.ceil(delayToNextTick(sinceMs, IDLE_CHECK_MS)) : CHECK_MS
+    await sleep(delayMs, undefined, { ref: false })
+    const share = (activeMs() - before) / (performance.now() - sinceMs)
+    this.#isIdle = share < IDLE_SHARE
+    return new Demand(this.#shared).threads > length && share > BUSY_SHARE
   }
 
   async #callAll(...call: ThreadCall): Promise<void> {

@@ -51,10 +51,11 @@ export function limitSpares(maxBytes: number): void {
   trimSpares(maxBytes)
 }
 
-/** Frees the buffers that have not been used since the last call. */
-export function freeIdleSpares(): void {
+/** Frees the buffers that have not been used since the last call. @returns whether any are left. */
+export function freeIdleSpares(): boolean {
   while (idleCount > 0) removeSpare(0).transfer(0)
   idleCount = spares.length
+  return idleCount > 0
 }
 
 function trimSpares(maxBytes: number): void {

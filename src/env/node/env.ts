@@ -14,9 +14,10 @@ import {
   totalmem,
 } from 'node:os'
 import { performance } from 'node:perf_hooks'
-import { clearInterval, clearTimeout, setImmediate, setInterval, setTimeout } from 'node:timers'
+import { clearTimeout, setImmediate, setInterval, setTimeout } from 'node:timers'
 import type { Logger } from '../../base/mod.ts'
 import { checkOptions, silentLogger } from '../../base/mod.ts'
+import { delayToNextTick } from '../ticks.ts'
 import type { Clock, Env, LoadPerCpu, Random, Timers } from '../types.ts'
 import { nodeDisk } from './disk/disk.ts'
 import { nodeKv } from './kv.ts'
@@ -56,16 +57,12 @@ const timers: Timers = {
     return { cancel: () => clearTimeout(timer) }
   },
   every(intervalMs, callback) {
-    if (intervalMs > DELAY_MS_MAX) {
-      const again = (): void => {
-        next = timers.after(intervalMs, again)
-        callback()
-      }
-      let next = timers.after(intervalMs, again)
-      return { cancel: () => next.cancel() }
+    const again = (): void => {
+      next = timers.after(Math.ceil(delayToNextTick(performance.now(), intervalMs)), again)
+      callback()
     }
-    const timer = setInterval(callback, intervalMs).unref()
-    return { cancel: () => clearInterval(timer) }
+    let next = timers.after(intervalMs, again)
+    return { cancel: () => next.cancel() }
   },
   soon: (callback) => void setImmediate(callback),
 }

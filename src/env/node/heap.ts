@@ -6,6 +6,7 @@ import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'n
 import { runInNewContext } from 'node:vm'
 import { KEEP_CODE } from './chunks/keep-code.ts'
 import { thisRuntime } from './runtime.ts'
+import { pollWhileBusy } from './while-busy.ts'
 
 let isPostponed = false
 
@@ -76,12 +77,14 @@ export function tuneYoungGeneration(): void {
 export function limitYoungGeneration(maxBytes: number): void {
   if (!hasKnownFlags()) return
   let factor = 2
-  setInterval(() => {
+  pollWhileBusy(50, () => {
     const bytes = getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space')?.space_size ?? 0
     const wanted = bytes < maxBytes ? 2 : 1
-    if (wanted !== factor) setFlagsFromString(`--semi-space-growth-factor=${wanted}`)
+    if (wanted === factor) return false
+    setFlagsFromString(`--semi-space-growth-factor=${wanted}`)
     factor = wanted
-  }, 50).unref()
+    return true
+  })
 }
 
 /** V8's "memory reducer" makes its first collection 8 s after the start at the earliest. */
@@ -106,6 +109,8 @@ function collect(options: object): void {
 }
 
 const BUFFERS_EVERY_MS = 100
+/** The messages of an idle daemon change its buffers by less than this between two looks. */
+const IDLE_CHANGE_BYTES = 256 << 10
 
 /**
  * V8 lets unreachable buffers pile up in proportion to the buffers in use, which would more than double a memory budget. Above `maxBytes`
@@ -120,13 +125,18 @@ export function limitBufferGarbage(
   if (thisRuntime.name !== 'Node') return
   /** The minimum since the last collection, because V8 frees buffers in the background. */
   let inUse = 0
-  setInterval(() => {
+  let before = 0
+  pollWhileBusy(BUFFERS_EVERY_MS, () => {
     const bytes = bufferBytes()
+    const hasChanged = Math.abs(bytes - before) > IDLE_CHANGE_BYTES
+    before = bytes
     inUse = Math.min(inUse, bytes)
-    if (bytes <= Math.max(maxBytes, inUse + garbageBytes)) return
-    collectNow()
-    inUse = bufferBytes()
-  }, BUFFERS_EVERY_MS).unref()
+    if (bytes > Math.max(maxBytes, inUse + garbageBytes)) {
+      collectNow()
+      inUse = bufferBytes()
+    }
+    return hasChanged
+  })
 }
 
 const POLL_MS = 2000

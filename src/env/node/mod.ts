@@ -79,3 +79,5 @@ export { isUnnamedDamage } from './system.ts'
 export { acceptFromThread, connectingToMainThread } from './thread-bridge.ts'
 /** @internal */
 export { trustCertificates } from './trust.ts'
+/** @internal */
+export { pollWhileBusy } from './while-busy.ts'

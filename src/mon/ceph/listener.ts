@@ -34,6 +34,7 @@ export function createCephListener(
   const sealFor = (service: 'osd' | 'mds') => (contents: TicketContents) => {
     const secret = sealing(service)
     assert(secret !== undefined, 'tickets are sealed only once there are service secrets')
+    services.auth.noteExposure()
     return sealTicket(secret, contents, env.random)
   }
   const auth = authenticateByKey({

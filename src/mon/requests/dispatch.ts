@@ -52,6 +52,8 @@ export interface Requester {
   readonly host: string | undefined
   /** True for a requester on this monitor, which then broadcasts the messages that every monitor handles. */
   readonly isLocal: boolean
+  /** True for a daemon that shares this monitor's process. */
+  readonly isInProcess?: boolean | undefined
   readonly closed: boolean
   send(type: MessageName, body: object, data?: Uint8Array): void
   /** Called after the last reply to a request. */

@@ -4,7 +4,17 @@ import type { Session } from '../../msg/mod.ts'
 export interface ClientSession
   extends Pick<
     Session,
-    'peer' | 'peerNonce' | 'peerAddr' | 'peerSecret' | 'peerProcess' | 'peerEnded' | 'closed' | 'pendingBytes' | 'send' | 'close'
+    | 'peer'
+    | 'peerNonce'
+    | 'peerAddr'
+    | 'peerSecret'
+    | 'peerProcess'
+    | 'peerEnded'
+    | 'isInProcess'
+    | 'closed'
+    | 'pendingBytes'
+    | 'send'
+    | 'close'
   > {
   /** Used instead of the entity's capabilities when authentication is disabled. */
   readonly grantedCaps?: Session['peerCaps'] | undefined

@@ -99,6 +99,7 @@ export class ClientSessions {
       secret: session.peerSecret,
       host: session.peerAddr?.host,
       isLocal: true,
+      isInProcess: session.isInProcess,
       get closed() {
         return session.closed
       },

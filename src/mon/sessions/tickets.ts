@@ -13,13 +13,14 @@ import type { Services } from '../core/services.ts'
 export function issueTickets(
   env: Env,
   { auth, monmap }: Pick<Services, 'auth' | 'monmap'>,
-  who: { name: EntityName; nonce: number; host: string | undefined; secret: Uint8Array | undefined },
+  who: { name: EntityName; nonce: number; host: string | undefined; secret: Uint8Array | undefined; isInProcess?: boolean | undefined },
   entity: Entity | undefined,
   request: { tid: number; services: readonly string[] },
   options: Options,
 ): object | undefined {
   const ttlMs = options.get('auth_service_ticket_ttl_ms')
   if (!entity || who.name.startsWith('mon.')) return { tid: request.tid, rc: -13, tickets: [], globalId: 0 }
+  if (!who.isInProcess) auth.noteExposure()
   const globalId = globalIdOf(who.name, who.nonce)
   const expiresMs = env.clock.now() + ttlMs
   const key = who.secret ?? entity.key // the key it authenticated with, because it may not have its new key yet

@@ -126,6 +126,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
   #mon: MonLink | undefined
   readonly #boot = new Boot(this)
   #leaseHorizon = 0
+  #keepsLeases = false
   readonly clientSessions = new ClientSessions()
   readonly #mapWaiters = new MapWaiters((epoch) => epoch <= this.epoch && !this.#loading.isDue)
   readonly #timers: TimerHandle[] = []
@@ -228,7 +229,6 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
     // A new OSD requests all available maps, because a PG's history may start in any of them.
     mon.subscribe('osdmap', this.epoch + 1)
     mon.subscribe('config', 0)
-    this.#timers.push(keepLeases(this))
     this.#every(BEACON_INTERVAL_MS, () => this.#reports.beacon())
     this.#every(RETRY_INTERVAL_MS, () => this.#tick())
     this.#peers.start(mon)
@@ -340,6 +340,11 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
 
   #mapChanged(): void {
     const { map } = this
+    // The only OSD of a cluster needs leases only among the shards of an erasure-coded PG.
+    if (!this.#keepsLeases && this.isRunning && (map.maxOsd > 1 || map.pools.values().some(({ size }) => size > 1))) {
+      this.#keepsLeases = true
+      this.#timers.push(keepLeases(this))
+    }
     this.holds.follow()
     this.copies.mapChanged()
     this.cephClients.mapChanged()

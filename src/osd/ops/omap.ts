@@ -65,7 +65,7 @@ async function getKeys(run: OpContext, after: string | undefined, prefix: string
 export async function omapPage(run: OpContext, after: string | undefined, prefix: string, max: number, bound = PAGE_MAX): Promise<Page> {
   const limit = limitOf(max, bound)
   if (isUnchanged(run)) {
-    const page = await run.store.omapRange(run.cid, run.oid, rangeOf(after, prefix, limit))
+    const page = await run.store.omapRange(run.cid, run.oid, { ...rangeOf(after, prefix, limit), mayUseCache: true })
     return boundedPage(page.pairs, limit, page.more)
   }
   const isBehind = (key: string): boolean => after === undefined || compareUtf8(key, after) > 0

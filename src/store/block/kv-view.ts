@@ -55,6 +55,11 @@ export class KvView {
     this.runs = new RunCache(runCacheBytes)
   }
 
+  /** Whether nothing has changed since the last checkpoint. */
+  get isSettled(): boolean {
+    return this.#pending.size === 0
+  }
+
   /** Makes a change visible. */
   put(key: BinaryKey, value: Uint8Array | undefined): void {
     this.runs.noteChange(key)

@@ -1,5 +1,5 @@
 // Omap reads, for both plain and layered omaps.
-import type { MaybePromise } from '../../base/mod.ts'
+import { type MaybePromise, unpackPairs } from '../../base/mod.ts'
 import { omapBounds } from '../order.ts'
 import type { OmapRange, PackedOmapPage } from '../types.ts'
 import { afterPrefix, type BinaryKey, binary, endOf, omapKey, omapKeyOf, omapOf, unbinary } from './keys.ts'
@@ -54,7 +54,14 @@ export async function omapPairs(
   const [onode, query] = [await find(), queryOf(range)]
   if (!onode || !query || (onode.omapId === 0 && onode.omapLayers.length === 0)) return { pairs: [], more: false }
   if (onode.omapLayers.length > 0) return layeredPairs(view, find, query)
-  const { entries, more } = await view.range(under(omapOf(onode.omapId), query))
+  const prefix = omapOf(onode.omapId)
+  // Gateways poll their queues every few seconds. Each read of the KV store verifies tables, which would keep an idle disk awake.
+  if (range.mayUseCache && view.isSettled) {
+    const page = await packedPage(view, prefix, under(prefix, query))
+    // A page that is damaged or too large is read again, because the object may have changed meanwhile.
+    return page ? { pairs: unpackPairs(page.bytes), more: page.more } : omapPairs(view, find, { ...range, mayUseCache: false })
+  }
+  const { entries, more } = await view.range(under(prefix, query))
   return { pairs: entries.map(([key, value]) => [unbinary(omapKeyOf(key)), value]), more }
 }
 

@@ -158,7 +158,8 @@ export const osdOptions = {
     default: 0.5,
     min: 0,
     max: 10,
-    description: 'The maximum random delay added to osd_scrub_min_interval_ms, as a fraction of that interval.',
+    description:
+      'The maximum random delay added to osd_scrub_min_interval_ms, as a fraction of that interval. Under `sepiola server` the default is 0, so that the disk can sleep between scrubs.',
     takesEffect: 'immediately',
   },
   osd_deep_scrub_randomize_ratio: {

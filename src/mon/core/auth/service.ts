@@ -18,7 +18,19 @@ export interface AuthService extends MonService {
   newest(name: string): Entity | undefined
   /** Returns the secrets, oldest first. Tickets are sealed under the second newest, so every daemon has a secret before it is used. */
   secrets(service: string): readonly ServiceSecretRecord[]
+  /**
+   * @internal Set in a server. Secrets rotate so that a leaked secret or ticket loses its value. While none has left the process, a rotation
+   * would protect nothing, and its commit would wake the disk every hour.
+   */
+  pausesRotation?: boolean
+  /** @internal Call it when another process gets a ticket or a secret. */
+  noteExposure(): void
+  /** @internal The number of commits that have changed an entity since this monitor started. */
+  readonly entityChanges: number
 }
+
+/** The third rotation drops a secret, and the first may be a whole lifetime away. One more lifetime allows for late ticks. */
+const LIFETIMES_EXPOSED = 4
 
 type PendingChange = { readonly kind: 'put'; readonly entity: Entity } | { readonly kind: 'rm' }
 
@@ -32,6 +44,9 @@ export function createAuthService(
   let secrets: ServiceSecretRecord[] = []
   let nextSecretId = 1
   let version = 0
+  let entityChanges = 0
+  /** The monotonic time of the first tick after the last exposure. The start counts as one, because its predecessor's are unknown. */
+  let exposedMs: number | undefined
   const pending = new Map<string, PendingChange>()
   let pendingSecrets: ServiceSecretRecord[] | undefined
   /** True once the stored MDS capabilities list the rights to quotas, layouts and snapshots explicitly. See `withAllRights`. */
@@ -60,6 +75,12 @@ export function createAuthService(
     if (pendingSecrets) rotatedMs = monotonicMs
   }
 
+  /** Whether another process may know one of the secrets, or hold a ticket that one of them opens. */
+  const mayBeExposed = ({ mons, monotonicMs, options }: MonContext): boolean => {
+    if (mons.length > 1 || exposedMs === undefined) exposedMs = monotonicMs
+    return monotonicMs - exposedMs < LIFETIMES_EXPOSED * Math.max(options.get('auth_service_ticket_ttl_ms'), lifetimeOf(secrets))
+  }
+
   const nameRightsOnce = ({ isLeader }: MonContext): void => {
     if (!isLeader || version === 0 || namesRights || pendingRights) return
     pendingRights = true
@@ -83,12 +104,14 @@ export function createAuthService(
       if (newest === version) return
       version = newest
       namesRights = store.get('auth', RIGHTS_NAMED) !== undefined
+      const before = entities
       entities = new Map()
       for (const at of store.keys('auth')) {
         if (!at.startsWith('entity/')) continue
         const { name, key, caps, pendingKey } = pb.AuthEntity.decode(store.get('auth', at) as Uint8Array)
         entities.set(name, { key, caps: sortedCaps(caps), pendingKey: pendingKey.length > 0 ? pendingKey : undefined })
       }
+      if (JSON.stringify([...before]) !== JSON.stringify([...entities])) entityChanges++
       const rotating = store.get('auth', 'service_secrets')
       if (!rotating) return
       const record = pb.AuthServiceSecrets.decode(rotating)
@@ -134,9 +157,15 @@ export function createAuthService(
       pendingRights = false
       return writes
     },
+    get entityChanges() {
+      return entityChanges
+    },
+    noteExposure() {
+      exposedMs = undefined
+    },
     tick(context) {
       nameRightsOnce(context)
-      rotateIfDue(context)
+      if (mayBeExposed(context) || !this.pausesRotation) rotateIfDue(context)
     },
   }
 }

@@ -25,6 +25,7 @@ export class Heartbeats {
   readonly #context: HeartbeatContext
   readonly #peers = new Map<number, Peer>()
   #timer: TimerHandle | undefined
+  #isStarted = false
   #lastTick = 0
 
   constructor(context: HeartbeatContext) {
@@ -40,15 +41,26 @@ export class Heartbeats {
   }
 
   start(): void {
+    this.#isStarted = true
+    this.#tickWhileNeeded()
+  }
+  /** An OSD without peers has no timer. */
+  #tickWhileNeeded(): void {
+    if (!this.#isStarted || this.#peers.size === 0) {
+      this.#timer?.cancel()
+      this.#timer = undefined
+      return
+    }
+    if (this.#timer) return
     // Check twice per ping interval, so that a failure is detected soon after the grace period.
     let ping = false
-    this.#timer ??= this.#context.every(this.#context.intervalMs() / 2, () => this.tick((ping = !ping)))
+    this.#timer = this.#context.every(this.#context.intervalMs() / 2, () => this.tick((ping = !ping)))
     this.#lastTick = this.#context.now()
   }
   stop(): void {
-    this.#timer?.cancel()
-    this.#timer = undefined
+    this.#isStarted = false
     this.#peers.clear()
+    this.#tickWhileNeeded()
   }
 
   /** Sets the peers to monitor, each with its instance (up_from). A restarted peer gets a new grace period. */
@@ -60,6 +72,7 @@ export class Heartbeats {
       this.#peers.set(osd, { lastHeard: this.#context.now(), reportedAt: undefined, instance })
       this.#context.ping(osd, this.#context.now())
     }
+    this.#tickWhileNeeded()
   }
 
   heard(osd: number): void {

@@ -1,11 +1,12 @@
 // A simulated `sepiola server`: one monitor, one OSD and the gateway in one process, on one file system and with local connections.
 import { onlyReaderCheck } from '../../../../cluster/daemons/only-reader.ts'
+import { SERVER_DEFAULTS } from '../../../../cluster/daemons/start.ts'
 import type { SimCluster } from '../../../../cluster/simulation/sim-cluster.ts'
 import { type EntityName, fromUtf8, Options } from '../../../../src/base/mod.ts'
 import { type Env, LocalNetwork } from '../../../../src/env/mod.ts'
 import type { KillOptions } from '../../../../src/env/sim/mod.ts'
 import { Rados } from '../../../../src/librados/mod.ts'
-import { mkfsMonitor, startMonitor } from '../../../../src/mon/mod.ts'
+import { type Monitor, mkfsMonitor, startMonitor } from '../../../../src/mon/mod.ts'
 import { generateKey } from '../../../../src/msg/mod.ts'
 import { mkfsOsd, startOsd } from '../../../../src/osd/mod.ts'
 import { type InProcessResponse, type Rgw, startRgw } from '../../../../src/rgw/mod.ts'
@@ -40,7 +41,6 @@ const DIED: Answer = { status: 0, headers: {}, body: new Uint8Array(0), text: ''
 const PG_NUM = 2
 /** A server answers within this time, if only with 503. */
 const ANSWER_MS = 30_000
-const SERVER_DEFAULTS = { rgw_stall_timeout_ms: 20_000 }
 const RESTART_MS = 100
 
 export class SimServer {
@@ -48,10 +48,13 @@ export class SimServer {
   readonly #options: Readonly<Record<string, string | number | boolean>>
   readonly #key: Uint8Array
   #life: Life | undefined
+  #monitor: Monitor | undefined
   /** The number of times that the process has been started. */
   starts = 0
   /** While the disk fails, a daemon may exit or fail to start. The process is then started again, as its supervisor would do. */
   isDiskFailing = false
+  /** Applies to the Env of each later start. */
+  wrapEnv = (env: Env): Env => env
 
   /** @param cluster has no daemons. It provides the world, and collects the violations. */
   constructor(cluster: SimCluster, options: Readonly<Record<string, string | number | boolean>>) {
@@ -83,7 +86,7 @@ export class SimServer {
 
   #start(): void {
     this.starts++
-    const own = this.#cluster.world.process(SERVER)
+    const own = this.wrapEnv(this.#cluster.world.process(SERVER))
     const env = { ...own, network: new LocalNetwork(own.network, own.timers.soon) }
     const started = this.#startDaemons(env)
     // A request that waits for a start that fails ends with the process.
@@ -107,7 +110,7 @@ export class SimServer {
       log: env.log.child({ daemon }),
       onFatal: (error: Error) => this.#exit(`${daemon} exited: ${error.stack}`),
     })
-    await startMonitor({ ...partsOf('mon.a'), name: 'a' })
+    this.#monitor = await startMonitor({ ...partsOf('mon.a'), name: 'a', pausesRotation: true })
     const place = { host: HOST, port: 6800, crushLocation: { root: 'default', host: 'server' } }
     await startOsd({ ...partsOf('osd.0'), ...place, id: 0, store: 'block', monHosts: [MONITOR], secret: this.#key })
     const rados = await this.#connect(env)
@@ -127,6 +130,10 @@ export class SimServer {
   /** Connects as another program does, such as a backup. */
   connectFromOutside(): Promise<Rados> {
     return this.#connect(this.#cluster.world.process('program'))
+  }
+  /** Returns the IDs of the secrets that open tickets for the OSD. */
+  secretIds(): number[] {
+    return this.#monitor?.daemon.services.auth.secrets('osd').map(({ id }) => id) ?? []
   }
 
   kill(options: KillOptions): void {

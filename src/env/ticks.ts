@@ -1,0 +1,52 @@
+// Periodic timers that cost an idle process little. Each wake-up of a sleeping thread takes more CPU time than most callbacks do, so the
+// timers of a thread share their wake-ups, and a poll runs only while there is work.
+import type { TimerHandle, Timers } from './types.ts'
+
+const GRID_MS = 1000
+/** A period may be this much shorter, so that its end approaches the grid. */
+const SHORTENING_MS_MAX = 25
+/** A timer of the system can fire slightly before its time. */
+const EARLY_MS = 2
+
+/**
+ * Returns the delay before the next run of a periodic timer. Runs drift towards whole seconds, or half seconds, and stay there.
+ * The delay is never longer than the interval, apart from rounding, so no failure is detected later. It is never much shorter either,
+ * because callers that count runs expect time to pass between them.
+ */
+export function delayToNextTick(nowMs: number, intervalMs: number): number {
+  if (intervalMs <= 0 || intervalMs % (GRID_MS / 2) !== 0) return intervalMs
+  const gridMs = intervalMs % GRID_MS === 0 ? GRID_MS : GRID_MS / 2
+  const pastGridMs = ((nowMs + EARLY_MS) % gridMs) - EARLY_MS
+  return intervalMs - Math.min(pastGridMs, SHORTENING_MS_MAX)
+}
+
+/** Polls at an interval for as long as there is work. */
+export class Poller {
+  readonly #timers: Timers
+  readonly #intervalMs: number
+  readonly #hasWork: () => boolean
+  readonly #poll: () => void
+  #timer: TimerHandle | undefined
+  #isStopped = false
+
+  constructor(timers: Timers, intervalMs: number, hasWork: () => boolean, poll: () => void) {
+    this.#timers = timers
+    this.#intervalMs = intervalMs
+    this.#hasWork = hasWork
+    this.#poll = poll
+  }
+
+  /** Call it whenever work may have arisen. */
+  wake(): void {
+    if (this.#timer || this.#isStopped || !this.#hasWork()) return
+    this.#timer = this.#timers.every(this.#intervalMs, () => (this.#hasWork() ? this.#poll() : this.#pause()))
+  }
+  stop(): void {
+    this.#isStopped = true
+    this.#pause()
+  }
+  #pause(): void {
+    this.#timer?.cancel()
+    this.#timer = undefined
+  }
+}
