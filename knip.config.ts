@@ -17,6 +17,7 @@ const loadedByPath = [
   'scripts/{action,build/mc}.ts',
   'test/bench/{fixtures/one-file,works/*-load}.ts',
   'test/clients/programs/*-round.ts',
+  'test/endurance/retention/main.ts',
   'test/{platforms/tour,powercut/{load,killed-store},samples/output-matches,support/containers/testcontainers}.ts',
   'test/sim/runs/{backup/run,loans/run,migration,server/run,unreadable}.ts',
 ]

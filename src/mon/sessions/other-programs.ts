@@ -6,7 +6,7 @@ import { parseEntity } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import type { ClientSession } from './client-session.ts'
 
-export const RECONNECT_MS = 20_000
+const RECONNECT_MS = 20_000
 
 export class OtherPrograms {
   readonly #env: Pick<Env, 'clock' | 'processes'>

@@ -14,7 +14,7 @@ import { decodeRecord, encodeRecord } from './layout.ts'
 const ROSTER = 'gateways'
 const THREAD_INFIX = ' thread '
 const RENEW_MS = 6 * 3_600_000
-/** An entry that has not been renewed for this long is dropped. All leases of its gateway have expired by then. */
+/** An entry that has not been renewed for this long is dropped. If its gateway is still running, that gateway adds it again. */
 const EXPIRY_MS = 4 * RENEW_MS
 
 interface RosterContext {
@@ -59,13 +59,16 @@ export class Roster {
     others.delete(this.self)
     this.#predecessors ??= new Set([...others].filter(([, { name }]) => this.#succeeds(name)).map(([addr]) => addr))
     const nowMs = env.clock.now()
-    if (this.self !== '' && !this.#hasLeft && (!own || nowMs - own.renewedMs >= RENEW_MS)) {
+    const isInThisProcess = (process: string): boolean => process !== '' && process === env.processes?.self
+    // Only a gateway in another process drops an entry for its age. Without such a gateway, a renewal would only wake an idle disk.
+    const mayExpire = others.values().some(({ process }) => !isInThisProcess(process))
+    if (this.self !== '' && !this.#hasLeft && (!own || (mayExpire && nowMs - own.renewedMs >= RENEW_MS))) {
       const record = encodeRecord(pb.RgwGateway, { name: this.#name, process: env.processes?.self ?? '', renewedMs: nowMs })
       await pools.gc.operate(ROSTER, (op) => op.omapSet([[this.self, record]]), EVEN_IF_FULL)
     }
     for (const [addr, { process, renewedMs }] of others) {
-      if (nowMs - renewedMs >= EXPIRY_MS) await this.forget([addr])
-      else if (this.#predecessors.has(addr) || (process !== '' && env.processes?.isGone(process))) await this.#fence(addr)
+      if (this.#predecessors.has(addr) || (process !== '' && env.processes?.isGone(process))) await this.#fence(addr)
+      if (nowMs - renewedMs >= EXPIRY_MS && !this.gone.has(addr) && !isInThisProcess(process)) await this.forget([addr])
     }
   }
 
