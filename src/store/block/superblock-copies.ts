@@ -1,7 +1,7 @@
 // The three copies of the superblock. Two are the first blocks of the block file, where one run of bad sectors can destroy both, so the
 // third is a record of the KV store. A copy with a valid checksum can still be wrong: a lost write leaves an earlier superblock, and a
 // misdirected write can leave that of another store.
-import { SepiolaError } from '../../base/mod.ts'
+import { isError, SepiolaError } from '../../base/mod.ts'
 import { type DiskFile, type Kv, MixedFiles } from '../../env/mod.ts'
 import { readAround } from './bad-sectors.ts'
 import { kvOp } from './checkpoint.ts'
@@ -25,7 +25,7 @@ export interface ChosenSuperblock {
 /** Nothing in a block file shows which store it belongs to. Only a repair opens such a store. */
 export class LostSuperblocks extends SepiolaError {}
 
-export const isValid = (copy: FileCopy): copy is Superblock => !(copy instanceof Error)
+export const isValid = (copy: FileCopy): copy is Superblock => !isError(copy)
 const isEqual = (a: Superblock, b: Superblock): boolean => Buffer.compare(encodeSuperblock(a), encodeSuperblock(b)) === 0
 
 /** @throws SepiolaError EINVAL if the only intact copies have a newer format. */

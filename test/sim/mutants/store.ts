@@ -56,8 +56,8 @@ const bugs: readonly Mutant[] = [
   inShrinks(
     'a relocated block forgets that it is shared',
     at('block-changes'),
-    '    if (refs > 1) this.#setRefs(block, refs)\n    this.#taken++',
-    '    this.#taken++',
+    '    if (refs > 1) this.#setRefs(block, refs)\n    this.#taken.push(block)',
+    '    this.#taken.push(block)',
   ),
   inShrinks(
     'a block is relocated for only some of its objects',
@@ -100,7 +100,8 @@ const bugs: readonly Mutant[] = [
     if (part) return this.#apply({ ...op, data: [part] })
 `,
   ),
-  inReplays('the last frame is accepted without its data', at('replay'), '(mayBeTorn &&', '(false &&'),
+  inReplays('the last frame is accepted without its data', at('replay'), '(mayBeTorn ?', '(false ?'),
+  inReplays('a mount trusts a last frame that it has only read', at('replay'), 'willCheckpoint ? rewrite', 'false ? rewrite'),
   inReplays('any frame with damaged data is treated as torn', at('replay'), 'one.seq === lastSeq && one.seq > durable', 'true'),
   inReplays('a last frame whose data was overwritten is treated as torn', at('checkpoint'), 'if (isOverwritten) await', 'if (false) await'),
   inReplays(
