@@ -6,6 +6,7 @@ import type { S3Fault } from '../../src/rgw/mod.ts'
 import { type Faults, injectable } from '../faults/injected.ts'
 import { killable } from '../faults/killable.ts'
 import { type Partition, partitionable } from '../faults/partitions.ts'
+import { withResting } from './resting.ts'
 import type { DaemonInternals } from './running-daemon.ts'
 import { type InlineParts, startDaemon } from './start.ts'
 
@@ -42,7 +43,7 @@ export interface Hosting {
 export async function hostDaemon(env: Env, hosting: Hosting, parts: InlineParts = {}): Promise<HostedDaemon> {
   const { name, dir, layout, signal } = hosting
   const life = killable(env)
-  const injected = injectable(life.env, name)
+  const injected = injectable(hosting.notice ? withResting(life.env, hosting.notice) : life.env, name)
   injected.set(hosting.faults)
   const control = partitionable(injected.env, name, (to) => daemonsByAddress(layout()).get(hostPort(to)))
   control.set(hosting.partition)

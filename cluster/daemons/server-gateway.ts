@@ -2,7 +2,7 @@
 // cause meanwhile, and reports when it is not ready and when it is ready again. A further thread reports nothing, and has started
 // only when it is ready.
 import { isInterruption, type Logger, logFailure, processLog, SERVICE_FAILED, SepiolaError } from '../../src/base/mod.ts'
-import type { TimerHandle, Timers } from '../../src/env/mod.ts'
+import { everyUnlessResting, type TimerHandle, type Timers } from '../../src/env/mod.ts'
 import { commandWord } from '../../src/env/node/mod.ts'
 import { obstacleOfPools, type Rados } from '../../src/librados/mod.ts'
 import type { OSDMap } from '../../src/maps/mod.ts'
@@ -15,6 +15,7 @@ import { readNotice } from './server-notice.ts'
 export interface ServerGatewayHost {
   readonly dir: string
   readonly timers: Timers
+  readonly isResting?: (() => boolean) | undefined
   readonly log: Logger
   readonly front: Front
   readonly notice: SharedArrayBuffer
@@ -67,7 +68,7 @@ export class ServerGateway implements RunningDaemon {
 
   private constructor(host: ServerGatewayHost) {
     this.#host = host
-    this.#checks = host.timers.every(CHECK_MS, () => this.#check())
+    this.#checks = everyUnlessResting(host, CHECK_MS, () => this.#check())
     host.front.isKept = true
     void this.#run()
   }

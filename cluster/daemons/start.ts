@@ -269,7 +269,7 @@ async function runGateway(context: StartContext): Promise<RunningDaemon> {
     const [{ Front }, { ServerGateway }] = await Promise.all([import('../../src/rgw/mod.ts'), import('./server-gateway.ts')])
     const front = await Front.open({ ...ofFront, beforeRequest })
     const start = (onConnected: (rados: Rados) => void) => startOne(env, dir, layout, daemon, onFatal, { ...parts, front, onConnected })
-    return ServerGateway.start({ dir, timers: env.timers, log, front, notice, entity: name, givenUp, start })
+    return ServerGateway.start({ dir, timers: env.timers, isResting: env.isResting, log, front, notice, entity: name, givenUp, start })
   }
   const key = readKey(paths.daemonKeyring(dir, daemon.name), name)
   const [{ Rados }, { followConfig }, { startRgw }, { Tracer }, { availabilityCheck }, { prepareGateway }, { onlyReaderCheck }] =

@@ -5,8 +5,9 @@ import { type DaemonState, settledStates } from '../../src/datadir/daemon-state.
 import { isOsdPresent } from '../../src/datadir/disks.ts'
 import type { AdminCommand } from '../../src/datadir/keys.ts'
 import { isMoved, movedText } from '../../src/datadir/owner-process.ts'
-import { delayToNextTick } from '../../src/env/mod.ts'
+import { delayToNextTick, roundsUnlessResting } from '../../src/env/mod.ts'
 import type { Cluster } from '../cluster.ts'
+import { restingTest } from '../daemons/resting.ts'
 import { writeNotice } from '../daemons/server-notice.ts'
 import { asAdmin, markOsdDown } from './as-admin.ts'
 import { checkKeys } from './keys.ts'
@@ -43,7 +44,9 @@ export class Supervisor {
   async run(): Promise<void> {
     const signal = this.#signal
     const { dir } = this.#cluster
+    const isDue = roundsUnlessResting(CHECK_EVERY_MS, restingTest(this.#notice, { monotonic: () => performance.now() }))
     do {
+      if (!isDue()) continue
       if (isMoved(dir)) throw new SepiolaError('ENOENT', movedText(dir))
       const states = settledStates(dir, () => this.#cluster.daemons())
       if (!states) continue

@@ -17,6 +17,8 @@ export interface Env {
   rare(site: string): boolean
   /** If true, the Env's sockets do not keep the program alive, and any other socket that a daemon opens must not either. */
   readonly isBackground?: boolean
+  /** @internal Set in a server. Whether nothing has used it for a while, so that its daemons may look for work less often. */
+  readonly isResting?: (() => boolean) | undefined
   /** The machine's metadata, with Ceph's names (hostname, arch, cpu, os, kernel_version, mem_total_kb, ...). */
   readonly machine?: Readonly<Record<string, string>>
   /** Returns the machine's load. The function is absent or returns undefined if that is unknown. */

@@ -15,7 +15,7 @@ import {
   parseEntity,
   SepiolaError,
 } from '../base/mod.ts'
-import type { Endpoint, Env, TimerHandle } from '../env/mod.ts'
+import { type Endpoint, type Env, everyUnlessResting, type TimerHandle } from '../env/mod.ts'
 import { createMessenger, type Dispatcher, type Message, type Messenger, type Session } from '../msg/mod.ts'
 import { NO_RANK, type PaxosNode } from '../paxos/mod.ts'
 import { Background } from './background.ts'
@@ -270,7 +270,7 @@ export class MonitorDaemon {
     await this.#messenger.listen(this.addr)
     this.#members.links.open()
     this.#leadership.start()
-    this.#ticker = this.#env.timers.every(TICK_MS, () => this.#tick())
+    this.#ticker = everyUnlessResting(this.#env, TICK_MS, () => this.#tick())
     this.#paxos.step({ type: 'start' })
   }
 

@@ -28,5 +28,10 @@ export function readArguments<Name extends string>(help: string, defaults: Recor
 export function interruptible<T>(run: (signal: AbortSignal) => Promise<T>): Promise<T> {
   const controller = new AbortController()
   for (const name of ['SIGINT', 'SIGTERM']) process.on(name, () => controller.abort())
-  return run(controller.signal).finally(() => controller.signal.aborted && process.exit(130))
+  return run(controller.signal)
+    .finally(() => controller.signal.aborted && process.exit(130))
+    .catch((error: unknown) => Promise.reject(firstCause(error)))
 }
+
+/** If the clean-up of a failed run fails too, Node prints neither error. */
+const firstCause = (error: unknown): unknown => (error instanceof SuppressedError ? firstCause(error.suppressed) : error)

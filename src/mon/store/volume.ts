@@ -1,7 +1,7 @@
 // The volume that holds a monitor's store. Keeps a reserve file on it, and reopens LevelDB after a write has failed on a full file system,
 // or for the repair of its files.
 import { type Logger, logFailure } from '../../base/mod.ts'
-import type { Env, Kv, KvOpenOptions, TimerHandle } from '../../env/mod.ts'
+import { type Env, everyUnlessResting, type Kv, type KvOpenOptions, type TimerHandle } from '../../env/mod.ts'
 import { isOutOfSpace, MON_RESERVE_BYTES, openWithReserve, releaseReserve, SpaceReserve } from '../../store/mod.ts'
 
 const RELEASE_BYTES = 256 << 10
@@ -32,7 +32,7 @@ export class MonVolume {
       void this.#reserve
         .adjust(MON_RESERVE_BYTES)
         .then(({ freeBytes }) => (this.#freeBytes = freeBytes), logFailure(log, 'cannot adjust the reserve file', 'ENOSPC', 'ESHUTDOWN'))
-    this.#timer = env.timers.every(ADJUST_INTERVAL_MS, adjust)
+    this.#timer = everyUnlessResting(env, ADJUST_INTERVAL_MS, adjust)
     adjust()
   }
 

@@ -14,7 +14,7 @@ import {
   parseEntity,
   SepiolaError,
 } from '../../base/mod.ts'
-import type { Env, TimerHandle } from '../../env/mod.ts'
+import { type Env, everyUnlessResting, type TimerHandle } from '../../env/mod.ts'
 import type { OSDMap } from '../../maps/mod.ts'
 import type { Addr, Dispatcher, Message, Messenger, Session } from '../../msg/types.ts'
 import type { ObjectStore } from '../../store/types.ts'
@@ -229,13 +229,11 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
     // A new OSD requests all available maps, because a PG's history may start in any of them.
     mon.subscribe('osdmap', this.epoch + 1)
     mon.subscribe('config', 0)
-    this.#every(BEACON_INTERVAL_MS, () => this.#reports.beacon())
-    this.#every(RETRY_INTERVAL_MS, () => this.#tick())
+    const beacon = (): void => this.guard(() => this.#reports.beacon())
+    const tick = (): void => this.guard(() => this.#tick())
+    this.#timers.push(this.env.timers.every(BEACON_INTERVAL_MS, beacon), everyUnlessResting(this.env, RETRY_INTERVAL_MS, tick))
     this.#peers.start(mon)
     if (this.#map) this.#mapChanged()
-  }
-  #every(ms: number, run: () => void): void {
-    this.#timers.push(this.env.timers.every(ms, () => this.guard(run)))
   }
 
   /** Stops serving and notifies the monitors, so that peers do not have to detect the failure. The store stays open. */

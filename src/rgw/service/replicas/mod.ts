@@ -1,5 +1,6 @@
 // Starts replication in a gateway. The replicator's code is loaded only when a bucket has replication queues.
 
+import { everyUnlessResting } from '../../../env/mod.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import { registeredBuckets } from '../../workers/replication/queue.ts'
 import type { ReplicatorServices } from './outgoing.ts'
@@ -21,7 +22,7 @@ export function startReplicator(
     queued: (bucket: Bucket, arn, shard) => void use((replicator) => replicator.queued(bucket, arn, shard)).catch(warn),
     scanStarted: (bucket) => void use((replicator) => replicator.scanStarted(bucket)).catch(warn),
   }
-  const timer = context.env.timers.every(context.limits.replicationSweepMs, () => {
+  const timer = everyUnlessResting(context.env, context.limits.replicationSweepMs, () => {
     sweeping ??= registeredBuckets(context)
       .then((registered) => registered.length > 0 && use((replicator) => replicator.sweep(registered)))
       .catch(warn)

@@ -2,6 +2,7 @@
 // they would keep the cluster's health in error for that long, although the user has already done what it asks for.
 // The loss records (losses.ts) of replaced or deleted objects are removed for the same reason.
 import { forEachLimit } from '../../../base/mod.ts'
+import { everyUnlessResting } from '../../../env/mod.ts'
 import type { Rados } from '../../../librados/mod.ts'
 import { damagedPgs, unreadableObjects } from '../../../librados/unreadable.ts'
 import { isCode } from '../../common/errors.ts'
@@ -41,7 +42,7 @@ export class DamagedGarbage {
     this.#context = context
     this.#gc = gc
     this.#rados = rados
-    this.#timer = context.env.timers.every(PERIOD_MS, () => void this.#round())
+    this.#timer = everyUnlessResting(context.env, PERIOD_MS, () => void this.#round())
   }
   /** A round that is interrupted leaves its log entry to the ordinary collection. */
   stop(): void {

@@ -2,6 +2,7 @@
 // ID in the omap of the `lc` object in the log pool. Only the first gateway to do so performs the run.
 
 import { forEachLimit } from '../../../base/mod.ts'
+import { everyUnlessResting } from '../../../env/mod.ts'
 import { isCode } from '../../common/errors.ts'
 import { EVEN_IF_FULL } from '../../common/rados.ts'
 import type { Buckets } from '../../storage/buckets/buckets.ts'
@@ -38,7 +39,7 @@ export class Lifecycle {
     const { env, options, log } = this.#context
     const startedMs = env.clock.monotonic()
     let doneMs = 0
-    this.#timer = env.timers.every(TICK_MS, () => {
+    this.#timer = everyUnlessResting(env, TICK_MS, () => {
       const shortMs = options.get('rgw_lc_debug_interval') * 1000
       const everyMs = shortMs > 0 ? shortMs / RUNS_A_SHORT_DAY : DAY_MS
       const beginMs = Math.floor(env.clock.now() / everyMs) * everyMs
