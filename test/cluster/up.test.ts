@@ -346,7 +346,7 @@ describe('damage and wrong keys', () => {
   test('up starts the others without it, and says why and what to do; without enough of them it leaves nothing running', async () => {
     await cluster.ok('down')
     const up = await cluster.run('up', '--detach', '--format', 'json')
-    expect(up.stderr).toMatch(/^osd\.2 could not start: .*\n.*fsck --repair .*osd\.2'.*\n.*cluster replace-osd osd\.2 /)
+    expect(up.stderr).toMatch(/^osd\.2 could not start: .*fsck .*osd\.2 --repair'.*\n.*\n.*cluster replace-osd osd\.2 /)
     expect(up.stderr).toMatch(/\nthe cluster is up without osd\.2: HEALTH_WARN, 2\/3 OSDs up.*\n$/)
     const down = [{ id: 'osd.2', ended: expect.stringContaining('could not start') }]
     expect([up.code, JSON.parse(up.stdout)]).toEqual([0, expect.objectContaining({ health: 'HEALTH_WARN', down })])

@@ -44,6 +44,12 @@ const clock: Clock = { now: () => Date.now(), monotonic: () => performance.now()
 /** Node treats a longer delay as 1 ms. */
 const DELAY_MS_MAX = 2 ** 31 - 1
 
+/**
+ * Node has a list of timers for each delay. When the last timer of a list is cleared, Node keeps the list until that timer was due, unless
+ * the timer is ref'd. The long delays that the movable clock computes are all different, so their lists would pile up.
+ */
+const LIST_KEPT_MS_MAX = 60_000
+
 /** Timers are unref'd. A daemon's process is kept alive by its sockets or its entry point. */
 const timers: Timers = {
   after(delayMs, callback) {
@@ -54,7 +60,7 @@ const timers: Timers = {
       return { cancel: () => rest.cancel() }
     }
     const timer = setTimeout(callback, delayMs).unref()
-    return { cancel: () => clearTimeout(timer) }
+    return { cancel: () => clearTimeout(delayMs > LIST_KEPT_MS_MAX ? timer.ref() : timer) }
   },
   every(intervalMs, callback) {
     const again = (): void => {

@@ -94,6 +94,9 @@ class LingeringWatch implements Watch {
   }
 }
 
+/** Whether a watch has been closed or lost. */
+export const hasEnded = (watch: Watch): boolean => watch instanceof LingeringWatch && (watch.state === 'closed' || watch.state === 'lost')
+
 export class Watches {
   readonly #host: LingerHost
   readonly #byCookie = new Map<number, LingeringWatch>()

@@ -1,7 +1,8 @@
 // The implementation of RadosIoCtx: the librados operations that only applications use, such as pool snapshots, sliced listings and
 // statistics.
 
-import { applicationMetadata, checkDestructiveOptions, checkOptions, fromUtf8, logUnless, processLog } from '../../base/mod.ts'
+import { applicationMetadata, checkDestructiveOptions, checkOptions, fromUtf8 } from '../../base/mod.ts'
+import { hasEnded } from '../objecter/watches.ts'
 import {
   type AllocHint,
   CALL_OPTIONS,
@@ -158,13 +159,3 @@ export class RadosPoolIoCtx extends PoolIoCtx implements RadosIoCtx {
 }
 
 const noSnap = (pool: string, snap: string | number): RadosError => new RadosError('ENOENT', `pool ${pool} has no snapshot '${snap}'`)
-
-function hasEnded(watch: Watch): boolean {
-  try {
-    watch.check()
-    return false
-  } catch (error) {
-    logUnless(error, processLog, 'cannot check a watch', 'RadosError')
-    return true
-  }
-}

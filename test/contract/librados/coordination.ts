@@ -1,5 +1,5 @@
 // The contract of watches, notifications, locks and the blocklist.
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { fromUtf8, utf8 } from '../../../src/base/mod.ts'
 import type { Locker } from '../../../src/librados/mod.ts'
 import { codeOf, type Scene } from './scene.ts'
@@ -18,6 +18,17 @@ export function coordinationContract(scene: Scene): void {
     await scene.rados.watchFlush()
     await io.close()
     expect([await otherIo.listWatchers('a'), await otherIo.notify('a')]).toEqual([[], { acks: [], timeouts: [] }])
+  })
+
+  test('an IoCtx forgets a closed watch, and with it everything that its handlers refer to', async () => {
+    const { io } = scene
+    await io.writeFull('a', [])
+    const closed = await io.watch('a', { onNotify() {} })
+    await closed.close()
+    const open = await io.watch('a', { onNotify() {} })
+    const closings = [closed, open].map((watch) => vi.spyOn(watch, 'close'))
+    await io.close()
+    expect(closings.map(({ mock }) => mock.calls.length)).toEqual([0, 1])
   })
 
   test('a watcher that does not answer is reported as a timeout', async () => {
