@@ -214,7 +214,7 @@ class ServerRun {
     const { world } = this.#cluster
     await this.#underLoad(async () => {})
     // The health also reports the data of abandoned uploads and deleted objects, for as long as it exists. The model knows neither.
-    for (const bucket of [PLAIN, VERSIONED]) await this.clients.abortUploads(bucket)
+    await this.#abortUploads()
     await this.#collectGarbage()
     await world.sleep(CHECKPOINT_MS)
     this.#cluster.countFault(this.faultCounts, 'shortFile')
@@ -244,6 +244,8 @@ class ServerRun {
       const isOverwritten = url.startsWith(`/${PLAIN}/`) && this.#random.chance(0.5) && (await this.clients.put(url))
       if (!isOverwritten) await this.#removeAll([url])
     }
+    // If a completion was interrupted after it had taken effect, its upload is still listed, and keeps the damaged parts.
+    await this.#abortUploads()
     await this.#expectHealth('the damaged objects are gone', CLEAR_MS, ({ checks }) => !(UNREADABLE in checks))
     return failed.size
   }
@@ -267,6 +269,10 @@ class ServerRun {
   async #restart(): Promise<void> {
     this.#server.kill({ powerLoss: this.#random.chance(0.5) })
     await this.#server.inside('the start', async () => {})
+  }
+
+  async #abortUploads(): Promise<void> {
+    for (const bucket of [PLAIN, VERSIONED]) await this.clients.abortUploads(bucket)
   }
 
   async #removeAll(urls: readonly string[]): Promise<void> {
@@ -316,7 +322,7 @@ class ServerRun {
   async #checkSpaceReturns(): Promise<void> {
     await this.#crash()
     await this.#removeAll([...this.#model.objects.keys()])
-    for (const bucket of [PLAIN, VERSIONED]) await this.clients.abortUploads(bucket)
+    await this.#abortUploads()
     await this.#eventually(RELEASE_MS, async () => {
       await this.#collectGarbage()
       const left = await this.#server.inside('rados ls', ({ rgw }) =>
