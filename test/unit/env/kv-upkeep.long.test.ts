@@ -63,9 +63,17 @@ test.each<[string, (kv: Kv) => unknown]>([
   const writer = new RecordWriter()
   await fill(path, writer)
   const pending = new Set<object>()
-  const { setTimeout } = timers
-  const intervals = vi.spyOn(timers, 'setInterval')
-  const timeouts = vi.spyOn(timers, 'setTimeout').mockImplementation(((run: () => void, ms: number) => {
+  const { setInterval, setTimeout } = timers
+  // Test files share their process, so earlier files may have left timers of their own.
+  const isOfStore = (): boolean => /env[\\/]node[\\/](?:kv\.ts|leveldb)/.test(new Error().stack ?? '')
+  const started = { timeouts: 0, intervals: 0 }
+  vi.spyOn(timers, 'setInterval').mockImplementation(((run: () => void, ms: number) => {
+    if (isOfStore()) started.intervals++
+    return setInterval(run, ms)
+  }) as typeof setInterval)
+  vi.spyOn(timers, 'setTimeout').mockImplementation(((run: () => void, ms: number) => {
+    if (!isOfStore()) return setTimeout(run, ms)
+    started.timeouts++
     const timer = setTimeout(() => {
       run()
       // A tick decides about the next tick when its work is done.
@@ -79,9 +87,9 @@ test.each<[string, (kv: Kv) => unknown]>([
   const kv = await nodeKv.open(path, { onNeedsRepair: (error) => told.push(error) })
   await writer.write(kv, 1, 10)
   await flushLog(kv)
-  expect(timeouts).toHaveBeenCalled()
+  expect(started.timeouts).toBeGreaterThan(0)
   await expect.poll(() => pending.size, { timeout: 60_000 }).toBe(0)
-  expect(intervals).not.toHaveBeenCalled()
+  expect(started.intervals).toBe(0)
   // The store has finished its work before it went to sleep.
   const hasParity = (table: string): boolean => fs.existsSync(join(path, 'recovery', table.replace('.ldb', '.parity')))
   await expect.poll(() => tablesOf(path).every(hasParity), { timeout: 60_000 }).toBe(true)
