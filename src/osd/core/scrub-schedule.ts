@@ -44,8 +44,8 @@ export function scrubDue(
   // A clock that was set back must not postpone scrubs by the amount that it was ahead.
   const overdue = nowMs - history.lastScrubMs >= intervals.maxMs || history.lastScrubMs > nowMs
   if (!overdue) {
-    // Every PG calls this once per second, so skip the hashing until a scrub can be due.
-    if (conditions.loaded || nowMs < history.lastScrubMs + intervals.minMs || nowMs < scrubDueMs(pgid, history, intervals)) return undefined
+    // Every PG calls this once per second, so skip the hashing and the reading of the load until a scrub can be due.
+    if (nowMs < history.lastScrubMs + intervals.minMs || nowMs < scrubDueMs(pgid, history, intervals) || conditions.loaded) return undefined
   }
   const deepDue = nowMs - history.lastDeepScrubMs >= intervals.deepMs || history.lastDeepScrubMs > nowMs
   const deep = deepDue || drawn(pgid, history.lastScrubMs).deep < intervals.deepRandomizeRatio

@@ -8,8 +8,6 @@ const SAMPLES = 86_400
 export class MachineLoad {
   readonly #read: () => LoadPerCpu | undefined
   #daily: number | undefined
-  /** Every PG asks at every tick, and each reading is a system call. */
-  #latest: LoadPerCpu | undefined
 
   constructor(read: () => LoadPerCpu | undefined) {
     this.#read = read
@@ -17,11 +15,10 @@ export class MachineLoad {
   /** Called once per second. */
   sample(): void {
     const now = this.#read()
-    this.#latest = now
     if (now) this.#daily = this.#daily === undefined ? now[0] : (this.#daily * (SAMPLES - 1) + now[0]) / SAMPLES
   }
   isHigh(threshold: number): boolean {
-    const now = this.#latest ?? this.#read()
+    const now = this.#read()
     if (!now) return false
     const [one, , fifteen] = now
     return one >= threshold && !(one < (this.#daily ?? 0) && one < fifteen)

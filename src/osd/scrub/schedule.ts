@@ -30,7 +30,9 @@ export function dueNow({ core, host, cid }: ScrubHost): 'scrub' | 'deep' | undef
     {
       noscrub: map.hasFlag('noscrub') || (flags & PoolFlag.noscrub) !== 0,
       nodeepScrub: map.hasFlag('nodeep-scrub') || (flags & PoolFlag.nodeepScrub) !== 0,
-      loaded: host.scrubs.loaded,
+      get loaded() {
+        return host.scrubs.loaded
+      },
     },
     host.env.clock.now(),
   )
