@@ -7,7 +7,10 @@ import type { S3Endpoint, Transport } from '../../remote/types.ts'
 import type { Roster } from './roster.ts'
 
 export interface StoreContext {
-  readonly env: Pick<Env, 'clock' | 'timers' | 'random' | 'digests' | 'isResting'>
+  readonly env: Pick<Env, 'clock' | 'timers' | 'random' | 'digests'> & {
+    /** @internal */
+    readonly isResting?: Env['isResting']
+  }
   readonly pools: Pools
   readonly options: Options
   readonly log: Logger
