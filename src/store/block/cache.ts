@@ -23,6 +23,8 @@ const slotWeight = 256
 /** The fraction of the capacity that remains in use after a sweep. Sweeping for every new slot would cost a search each time. */
 const SWEEP_TO = 0.9
 
+const weightOf = (key: BinaryKey, onode: Onode | null): number => slotWeight + key.length + onodeWeight(onode)
+
 function loadOnode(view: KvView, key: BinaryKey): Onode | null {
   const record = view.get(key)
   if (!record) return null
@@ -105,7 +107,9 @@ export class OnodeCache {
   change(key: BinaryKey, onode: Onode | null): number {
     const before = this.#changed.size
     this.#changed.set(key, onode)
-    const { weight } = this.#put(key, onode)
+    // The filter answers for a removed object, so its slot would only take memory until the cache is full.
+    if (!onode) this.#evict(key)
+    const weight = onode ? this.#put(key, onode).weight : weightOf(key, null)
     return this.#changed.size > before ? weight : 0
   }
   /**
@@ -113,8 +117,7 @@ export class OnodeCache {
    */
   changeCold(key: BinaryKey, onode: Onode): number {
     const record = encodeOnode(onode)
-    this.#bytes -= this.#slots.get(key)?.weight ?? 0
-    this.#slots.delete(key)
+    this.#evict(key)
     this.#changed.delete(key)
     this.#view.put(key, record)
     return slotWeight + key.length + record.length
@@ -138,9 +141,14 @@ export class OnodeCache {
     this.#changedShards = new Map()
   }
 
+  #evict(key: BinaryKey): void {
+    this.#bytes -= this.#slots.get(key)?.weight ?? 0
+    this.#slots.delete(key)
+  }
+
   #put(key: BinaryKey, onode: Onode | null): Slot {
     const before = this.#slots.get(key)
-    const slot = { onode, damage: undefined, used: before !== undefined, weight: slotWeight + key.length + onodeWeight(onode) }
+    const slot = { onode, damage: undefined, used: before !== undefined, weight: weightOf(key, onode) }
     this.#bytes += slot.weight - (before?.weight ?? 0)
     this.#slots.set(key, slot)
     if (this.#bytes > this.#maxBytes) this.#sweep(key)
