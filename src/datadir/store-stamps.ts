@@ -1,7 +1,8 @@
 // run/stores: the identities that the files of the stores had at the last start. It shows cheaply whether another program has replaced any
 // of them since. A wrong answer costs only time: the daemons check their own stores too.
 
-import { existsSync, readFileSync, statSync } from 'node:fs'
+import { createHash } from 'node:crypto'
+import { closeSync, existsSync, openSync, readFileSync, readSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { isMissingPath, logUnless, processLog } from '../base/mod.ts'
 import { entriesOf } from '../env/node/mod.ts'
@@ -12,13 +13,27 @@ import { isDenied } from './permissions.ts'
 const fileOf = (dir: string): string => join(paths.run(dir), 'stores')
 const statOf = (path: string) => statSync(path, { bigint: true, throwIfNoEntry: false })
 
+/** The first page of a block file is its superblock, which names the store and rarely changes. */
+function firstPageSum(path: string): string {
+  const page = Buffer.alloc(4096)
+  const fd = openSync(path, 'r')
+  try {
+    return createHash('sha256')
+      .update(page.subarray(0, readSync(fd, page)))
+      .digest('hex')
+  } finally {
+    closeSync(fd)
+  }
+}
+
 /** LevelDB writes CURRENT only when it opens a store. */
 function stampsOf(dir: string, layout: ClusterLayout): string {
   const lines = daemonsOf(layout).flatMap(({ name }) => {
     const store = paths.orderedStore(dir, name)
     if (store === undefined) return []
-    const [current, block] = [statOf(join(store, 'CURRENT')), statOf(join(paths.data(dir, name), 'block'))]
-    return `${name} ${current?.ctimeNs ?? 0} ${block?.ino ?? 0}\n`
+    const blockPath = join(paths.data(dir, name), 'block')
+    const [current, block] = [statOf(join(store, 'CURRENT')), statOf(blockPath)]
+    return `${name} ${current?.ctimeNs ?? 0} ${block?.ino ?? 0} ${block ? firstPageSum(blockPath) : 0}\n`
   })
   return lines.join('')
 }

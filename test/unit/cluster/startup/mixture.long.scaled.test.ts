@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { Cluster } from '../../../../cluster/mod.ts'
 import { readLayout } from '../../../../src/datadir/layout.ts'
-import { mayBeReplaced } from '../../../../src/datadir/store-stamps.ts'
+import { mayBeReplaced, recordStores } from '../../../../src/datadir/store-stamps.ts'
 import { runCommandInside } from '../../../support/run-command.ts'
 import { atLeast } from '../../../support/size.ts'
 
@@ -140,6 +140,20 @@ test.each([
   await using cluster = await start((text) => void warnings.push(text))
   expect(warnings.filter((text) => text.includes('osd.0 appears to be an earlier copy'))).toHaveLength(count)
   expect([...(await readAll(cluster)).keys()].sort()).toEqual(namesOf(from))
+})
+
+test.each([
+  ['emptied', () => Buffer.alloc(0), /both superblocks/],
+  ['overwritten with that of another cluster', () => readFileSync(join(archive('other'), 'osd.0', 'block')), /belong to different stores/],
+])('a block file that was %s after a crash is refused before anything changes', async (_how, content, refusal) => {
+  mix('running', 'running', '.')
+  // These are the stamps that the crashed cluster would have left in its own folder.
+  recordStores(dir, readLayout(dir))
+  expect(mayBeReplaced(dir, readLayout(dir))).toBe(false)
+  writeFileSync(join(dir, 'osd.0', 'block'), content())
+  const before = fingerprint()
+  await expect(start()).rejects.toThrow(refusal)
+  expect(fingerprint()).toEqual(before)
 })
 
 test('the stores are examined only after their files were replaced', async () => {
