@@ -7,7 +7,7 @@ import type { OSDMap } from '../../../src/maps/mod.ts'
 import type { LogEntry } from '../../../src/osd/core/mod.ts'
 import { isMember, loadPg } from '../../../src/osd/disk/pg-store.ts'
 import type { Pg } from '../../../src/osd/pg/pg.ts'
-import { fsckBlockStore, type ObjectKey, type ObjectStore } from '../../../src/store/mod.ts'
+import { fsckBlockStore, type ObjectKey, type ObjectStore, openBlockStore } from '../../../src/store/mod.ts'
 
 const STRAYS_MS_MAX = 60_000
 const REPAIR_MS_MAX = 120_000
@@ -121,7 +121,7 @@ function differ(cluster: SimCluster, a: { osd: number; pg: Pg }, b: { osd: numbe
 }
 
 /** Stops every OSD, cleanly or by a power loss, and checks its store. Nothing may be damaged, lost or leaked. */
-export async function checkStores(cluster: SimCluster, powerLoss: boolean): Promise<void> {
+export async function checkStores(cluster: SimCluster, powerLoss: boolean, hadBadRuns = false): Promise<void> {
   for (const id of cluster.osdIds) {
     const process = `osd.${id}`
     if (powerLoss) cluster.kill(process)
@@ -129,7 +129,13 @@ export async function checkStores(cluster: SimCluster, powerLoss: boolean): Prom
   }
   for (const id of cluster.osdIds) {
     const process = `osd.${id}`
-    const { errors } = await fsckBlockStore(cluster.world.process(process), DATA)
+    const env = cluster.world.process(process)
+    let { errors } = await fsckBlockStore(env, DATA)
+    // Only a mount reads the superblocks, so a run of bad sectors may have hit them unnoticed. The next mount must repair them.
+    if (process === cluster.rotten && hadBadRuns && errors.length > 0 && errors.every(({ kind }) => kind === 'superblock')) {
+      await (await openBlockStore(env, DATA)).close()
+      errors = (await fsckBlockStore(env, DATA)).errors
+    }
     for (const { kind, object, detail } of errors)
       cluster.violation(`the store of ${process}: ${kind}${object ? ` of ${object}` : ''}: ${detail}`)
     cluster.kill(process, { powerLoss: false })

@@ -121,7 +121,8 @@ export async function runSeed(
     await rot?.check()
     if (!rot && !cluster.rotten) await world.run(scrubAll(cluster), 240_000)
     await finalChecks(cluster, workload, watch, companions)
-    if (plan.store === 'block' && cluster.violations.length === 0) await world.run(checkStores(cluster, plan.endsByPowerLoss), 60_000)
+    if (plan.store === 'block' && cluster.violations.length === 0)
+      await world.run(checkStores(cluster, plan.endsByPowerLoss, plan.faults.includes('badRun')), 60_000)
   }
   return {
     ...(await runScenario(seed, cluster, scenario, () => report(cluster, plan, workload, companions))),
