@@ -32,13 +32,13 @@ export class Changes implements AsyncDisposable {
    * @param cluster has three OSDs and a file system.
    * @param native the connection for files, which need Sepiola's own protocol.
    */
-  static async open(cluster: Cluster, rados: Rados, native = rados): Promise<Changes> {
+  static async open(cluster: Cluster, rados: Rados, native = rados, mount: { maxInodes?: number } = {}): Promise<Changes> {
     await rados.createPool('replicated', { pgNum: 4, application: 'rbd' })
     await command(rados, { prefix: 'osd pool create', pool: 'erasure', pg_num: 4, pool_type: 'erasure' })
     await command(rados, { prefix: 'osd pool application enable', pool: 'erasure', app: 'rados' })
     await rados.waitForLatestOsdMap()
     const pools = [await rados.openPool('replicated'), await rados.openPool('erasure')] as const
-    return new Changes(cluster, rados, pools, await FileSystem.mount(native))
+    return new Changes(cluster, rados, pools, await FileSystem.mount(native, mount))
   }
 
   async make(n: number): Promise<void> {

@@ -24,14 +24,16 @@ const STEPS_PER_DAY = 24
 const ITEMS = 3
 const OBJECTS_PER_STEP = 8
 const STRIPE_BYTES = 256 << 10
-/** The logs that have a limit get a low one, so that they are full after the first days. Every PG is scrubbed deeply several times. */
+/** Logs and caches get low limits, so that they are full after the first days. Every PG is scrubbed deeply several times, whatever the load. */
 const OPTIONS = {
   osd_min_pg_log_entries: 10,
   osd_pg_log_dups_tracked: 20,
   paxos_max_versions: 100,
   osd_deep_scrub_interval_ms: 36 * HOUR_MS,
+  osd_scrub_load_threshold: 1_000_000,
   rgw_obj_stripe_size_bytes: STRIPE_BYTES,
 }
+const CACHED_INODES = 100
 const RULES = `<LifecycleConfiguration><Rule><Status>Enabled</Status><Filter><Prefix></Prefix></Filter>
 <Expiration><Days>1</Days></Expiration><NoncurrentVersionExpiration><NoncurrentDays>1</NoncurrentDays></NoncurrentVersionExpiration>
 <AbortIncompleteMultipartUpload><DaysAfterInitiation>1</DaysAfterInitiation></AbortIncompleteMultipartUpload></Rule></LifecycleConfiguration>`
@@ -89,7 +91,7 @@ async function deepScrubStamps(rados: Rados): Promise<string[]> {
 export async function runWeek({ days, onProgress, signal }: WeekOptions): Promise<SoakReport> {
   await using cluster = await Cluster.start({ mons: 1, osds: 3, mds: 1, store: 'block', options: OPTIONS, now })
   await using rados = await cluster.connect()
-  await using changes = await Changes.open(cluster, rados)
+  await using changes = await Changes.open(cluster, rados, rados, { maxInodes: CACHED_INODES })
   for (const bucket of ['expiring', 'versioned']) {
     await changes.s3('PUT', `/${bucket}`)
     await changes.s3('PUT', `/${bucket}?lifecycle=`, RULES)
