@@ -3,6 +3,7 @@
 // a block file without a superblock, which its daemon would refuse only after it has opened, and thereby rewritten, the KV store.
 
 import { existsSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { basename } from 'node:path'
 import { isMissingPath, logUnless, processLog, SepiolaError } from '../../src/base/mod.ts'
 import { daemonState, isAlive } from '../../src/datadir/daemon-state.ts'
@@ -44,7 +45,15 @@ async function examine(dir: string, layout: ClusterLayout, name: string): Promis
     if (error instanceof MixedFiles) return { folder, evidence: error.evidence }
     if (error instanceof SepiolaError && error.cause instanceof LostSuperblocks && layout.osds.length === 1)
       throw new SepiolaError('EIO', `${name} could not start: ${error.message}`, { cause: error })
-    logUnless(error, processLog, `cannot examine the store of ${name}`, isMissingPath, isDenied, 'EBUSY')
+    logUnless(
+      error,
+      processLog,
+      `cannot examine a temporary copy of the store of ${name} in ${tmpdir()}`,
+      isMissingPath,
+      isDenied,
+      'EBUSY',
+      'EIO',
+    )
     return { folder }
   }
 }
