@@ -21,3 +21,5 @@ export const isLostCollection = (cid: string): boolean => cid.startsWith(LOST)
 
 /** The store-wide value in which a repair describes the loss that it has accepted. The store's owner empties it. */
 export const REPAIRED_LOSS = 'repaired_loss'
+/** The number of objects by which repairs have lowered the totals, so that a repeated repair still counts them. The owner empties it too. */
+export const MISSING_OBJECTS = 'missing_objects'

@@ -25,8 +25,10 @@ export * from './types.ts'
 /** @internal */
 export { type FsckResult, runFsck } from './block/fsck/fsck.ts'
 /** @internal */
+export { isAcceptedLoss } from './block/fsck/report.ts'
+/** @internal */
 export { LostSuperblocks } from './block/superblock-copies.ts'
 /** @internal */
-export { REPAIRED_LOSS, UNRECORDED_LOSS } from './damage.ts'
+export { MISSING_OBJECTS, REPAIRED_LOSS, UNRECORDED_LOSS } from './damage.ts'
 /** @internal */
 export { noteSuspects, readSuspects, SUSPECTS_MAX } from './suspects.ts'

@@ -8,6 +8,7 @@ import {
   type FsckError,
   type FsckReport,
   type FsckResult,
+  isAcceptedLoss,
   isLostCollection,
   noteSuspects,
   openBlockStore,
@@ -43,8 +44,7 @@ export interface OsdFsckReport extends Omit<FsckReport, 'errors'> {
 type Errors = OsdFsckReport['errors']
 
 /** Whether a repair has accepted a loss of records. */
-export const hasLoss = (errors: Errors): boolean =>
-  errors.some(({ kind, repaired }) => repaired && kind !== 'superblock' && kind !== 'data')
+export const hasLoss = (errors: Errors): boolean => errors.some(isAcceptedLoss)
 
 /** Whether an error keeps the store from opening. */
 export const isFatal = ({ kind, repaired }: Errors[number]): boolean => kind === 'superblock' && !repaired
@@ -142,8 +142,9 @@ async function checkPgs(store: ObjectStore, errors: Errors, named: NamedLosses):
 }
 
 /** The store's totals and the PGs' logs are two witnesses of the same missing objects, and either of them can be damaged too. */
-function countLosses({ missingObjects, damagedObjects, unreadableRecords }: FsckResult, named: NamedLosses, errors: Errors): Losses {
-  const objects = Math.max(missingObjects, named.record) + named.version
+function countLosses(result: FsckResult, named: NamedLosses, errors: Errors): Losses {
+  const { missingObjects, missingEarlier, damagedObjects, unreadableRecords } = result
+  const objects = Math.max(missingObjects + missingEarlier, named.record) + named.version
   const others = errors.filter(({ kind, repaired }) => repaired && ['record', 'collection', 'identity'].includes(kind)).length
   return { objects, records: Math.max(objects + others, unreadableRecords), damagedObjects }
 }
@@ -156,6 +157,8 @@ export async function fsckOsd(env: Env, dataDir: string, repair: boolean, { skip
   if (!repair || report.errors.some(isFatal)) return report
   const losses = { record: 0, version: 0 }
   const errors: Errors = []
+  if (result.missingEarlier > 0)
+    errors.push({ kind: 'totals', detail: `an earlier repair found ${result.missingEarlier} objects missing`, repaired: true })
   let namesAll = false
   const store = await openBlockStore(env, dataDir, WITHOUT_SHRINKING)
   try {

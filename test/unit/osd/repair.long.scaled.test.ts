@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { Cluster } from '../../../cluster/mod.ts'
+import { SepiolaError } from '../../../src/base/mod.ts'
 import { blocksOfTable, entriesOfBlock } from '../../../src/env/node/leveldb/table.ts'
 import { createNodeEnv } from '../../../src/env/node/mod.ts'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
@@ -167,6 +168,18 @@ test.for<[string, () => unknown, object]>([
   expect(await repairAfter(damage)).toMatchObject(expected)
 })
 
+test('a repeated repair counts the same objects, until the OSD has started', async () => {
+  const repair = ['objectstore', 'fsck', osd, '--repair', '--format', 'json']
+  const repeated = async (): Promise<number> => JSON.parse(`${(await runCommandInside(repair)).stdout}`).lost.objects
+  const first = await repairAfter(() => change((key) => isObject(/object-\d*5\0/)(key) || key.startsWith('P')))
+  expect([first['objects'], await repeated(), await repeated()]).toEqual([20, 20, 20])
+  {
+    await using cluster = await Cluster.start({ dir, onWarning: () => {} })
+    await cluster.waitForClean()
+  }
+  expect(await repeated()).toBe(0)
+})
+
 test('a repair counts the objects that the salvage of a table has lost', async () => {
   const { output, lost } = await afterRepair(async () => {
     const kv = await env.kv.open(db)
@@ -215,6 +228,20 @@ test('a repair that lacks space for its rehearsal or for the new metadata change
   expect(await repair().finally(() => space.mockRestore())).toEqual([1, expect.stringContaining('its disk has 100 free'), before])
   vi.stubEnv('TMPDIR', join(root, 'absent'))
   expect(await repair().finally(() => vi.unstubAllEnvs())).toEqual([1, expect.stringContaining('set TMPDIR'), before])
+})
+
+test('a repair that cannot write the block file changes nothing', async () => {
+  restore()
+  loseTable()
+  const before = contentsOf(dir)
+  // The tests may run as root, whom no mode refuses.
+  const { open } = env.disk
+  const refusing = vi.spyOn(env.disk, 'open').mockImplementation(async (path, mode) => {
+    if (path === join(osd, 'block') && mode !== 'r') throw new SepiolaError('EACCES', `cannot open ${path}`)
+    return open(path, mode)
+  })
+  const { code, stderr } = await runCommandInside(['objectstore', 'fsck', dir, '--repair']).finally(() => refusing.mockRestore())
+  expect([code, stderr, contentsOf(dir)]).toEqual([1, expect.stringContaining(join(osd, 'block')), before])
 })
 
 test('deleting the objects that have lost a part of their block maps leaves a sound store', async () => {

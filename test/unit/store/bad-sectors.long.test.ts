@@ -11,6 +11,7 @@ import {
   mkfsBlockStore,
   type ObjectKey,
   openBlockStore,
+  REPAIRED_LOSS,
   type StoreOp,
   type StoreTunables,
   UNRECORDED_LOSS,
@@ -171,6 +172,8 @@ test.each(SECTOR_FAULTS)('fsck names the one bad block of each object, and a rep
     for (const repair of [false, true])
       expect((await fsckBlockStore(rig.env, path, { repair })).errors).toMatchObject([{ ...record, repaired: repair }, data])
     expect((await fsckBlockStore(rig.env, path)).errors).toMatchObject([data])
+    // No record is lost, so the OSD must not be told of a loss.
+    expect(await (await rig.open(rules)).getMeta(REPAIRED_LOSS)).toBeUndefined()
   }),
 )
 

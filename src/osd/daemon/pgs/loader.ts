@@ -4,7 +4,7 @@
 import type { MessageBody } from '../../../../proto/mod.ts'
 import { SepiolaError } from '../../../base/mod.ts'
 import type { OSDMap } from '../../../maps/mod.ts'
-import { REPAIRED_LOSS } from '../../../store/mod.ts'
+import { MISSING_OBJECTS, REPAIRED_LOSS } from '../../../store/mod.ts'
 import type { CommonOptions } from '../../core/mod.ts'
 import type { MapStore } from '../../disk/map-store.ts'
 import type { PgsHost } from './advance.ts'
@@ -58,7 +58,7 @@ export class PgLoader {
   }
   async #report(flaws: readonly string[], map: OSDMap | undefined): Promise<void> {
     await this.#host.lostRecords.check(this.#loss === '' ? flaws : [`fsck has accepted a loss: ${this.#loss}`, ...flaws])
-    if (this.#loss !== '') await this.#host.store.setMeta(REPAIRED_LOSS, '')
+    if (this.#loss !== '') for (const key of [MISSING_OBJECTS, REPAIRED_LOSS]) await this.#host.store.setMeta(key, '')
     const warn = (error: unknown): void =>
       this.#host.log.warn({ error: String(error) }, 'cannot check the objects whose data is known to be damaged')
     if (map) await checkSuspects(this.#host, map, warn).catch(warn)

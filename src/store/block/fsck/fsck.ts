@@ -4,6 +4,7 @@
 import { pb } from '../../../../proto/mod.ts'
 import { checkOptions, type Logger, logFailure, SepiolaError, silentLogger, xxh32 } from '../../../base/mod.ts'
 import type { Disk, Env, KvOp } from '../../../env/mod.ts'
+import { MISSING_OBJECTS } from '../../damage.ts'
 import { describeObject, reverseBits } from '../../order.ts'
 import type { ObjectKey } from '../../types.ts'
 import { Allocator } from '../allocator.ts'
@@ -17,6 +18,7 @@ import {
   collectionPrefix,
   fromKeyBytes,
   garbagePrefix,
+  metaKey,
   metaPrefix,
   omapPrefix,
   onodePrefix,
@@ -79,6 +81,8 @@ export interface FsckResult {
   readonly damagedObjects: number
   /** By how many objects the records fall short of the stored totals. */
   readonly missingObjects: number
+  /** The same for earlier repairs, whose loss the store's owner has not recorded yet. Only a repair reads it. */
+  readonly missingEarlier: number
   /** The least number of records that the salvage of the KV store could not read. */
   readonly unreadableRecords: number
 }
@@ -104,7 +108,7 @@ export async function runFsck(env: RepairEnv, path: string, options: FsckOptions
     if (!isOfStore) throw error
     errors.push({ kind: 'superblock', detail: error.message, repaired: false })
     const report = { errors, collections: 0, objects: 0, bytes: 0, blocks: 0, omapKeys: 0, logFrames: 0 }
-    return { report, outdated: [], damaged: [], damagedObjects: 0, missingObjects: 0, unreadableRecords: 0 }
+    return { report, outdated: [], damaged: [], damagedObjects: 0, missingObjects: 0, missingEarlier: 0, unreadableRecords: 0 }
   }
 }
 
@@ -181,6 +185,8 @@ class Fsck {
     this.#summary()
     const homes = [...this.#homeless].map((id) => lostCollectionOp(id, this.#parts.get(id) ?? [], () => ++this.#maxId))
     const totals = await this.#totals()
+    const missingEarlier = this.#repair ? Number(Buffer.from(this.#overlay.view.get(metaKey(MISSING_OBJECTS)) ?? []).toString()) : 0
+    if (this.#missingObjects > 0) totals.push(kvOp(metaKey(MISSING_OBJECTS), Buffer.from(String(missingEarlier + this.#missingObjects))))
     if (this.#repair) await this.#write([...this.#orphans.map((key) => kvOp(key, undefined)), ...homes, ...totals])
     const counts = { collections: this.#collections, objects: this.#objects, bytes: this.#bytes, blocks: this.#blocks }
     const report = { errors: this.#errors, ...counts, omapKeys: this.#omapKeys, logFrames: this.#overlay.frames }
@@ -190,6 +196,7 @@ class Fsck {
       damaged: this.#damaged,
       damagedObjects: this.#flawed.size,
       missingObjects: this.#missingObjects,
+      missingEarlier,
       outdated: outdated.flatMap(({ key, name }) => [parseOnodeKey(key) ?? []].flat().map(({ oid }) => ({ name, oid }))),
     }
   }
@@ -420,7 +427,7 @@ class Fsck {
       const shard = readU64(`\0\0\0\0${key.slice(9)}`, 0)
       if (key.length === 13 && owner && shard >= 1 && shard < owner.shards) continue
       this.#orphans.push(key)
-      this.#error('orphan', `block map ${printable(key)} belongs to no object`, owner?.name, this.#repair)
+      this.#error('orphan', `block map ${readU64(key, 1)}.${shard} belongs to no object`, owner?.name, this.#repair)
     }
   }
 

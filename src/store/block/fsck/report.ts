@@ -37,9 +37,13 @@ export interface FsckReport {
 
 const DETAILS_IN_NOTE = 3
 
+/** Whether the repair of an error has given up records. Superblocks and data are repaired only from intact copies. */
+export const isAcceptedLoss = ({ kind, repaired }: { readonly kind: string; readonly repaired: boolean }): boolean =>
+  repaired && kind !== 'superblock' && kind !== 'data'
+
 /** Returns the change that tells the store's owner about lost records, which a repaired store no longer shows. */
 export function lossNote(errors: readonly FsckError[]): KvOp[] {
-  const losses = errors.filter(({ kind, repaired }) => repaired && kind !== 'superblock')
+  const losses = errors.filter(isAcceptedLoss)
   const text = losses.slice(0, DETAILS_IN_NOTE).map(({ object, detail }) => (object === undefined ? detail : `${object}: ${detail}`))
   return losses.length === 0 ? [] : [kvOp(metaKey(REPAIRED_LOSS), Buffer.from(text.join('; ')))]
 }

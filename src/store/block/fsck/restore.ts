@@ -109,9 +109,9 @@ async function writeSuperblock(file: DiskFile, superblock: Superblock): Promise<
 }
 
 /** @returns undefined if the file is missing, or if no copy is intact. */
-async function superblockAt(disk: Disk, path: string): Promise<Superblock | undefined> {
+async function superblockAt(disk: Disk, path: string, mode: 'r' | 'rw'): Promise<Superblock | undefined> {
   if (!(await disk.stat(path))) return undefined
-  const file = await disk.open(path, 'r')
+  const file = await disk.open(path, mode)
   try {
     return (await readFileCopies(file)).find(isValid)
   } finally {
@@ -251,10 +251,11 @@ export async function restoreStore(env: RepairEnv, path: string, isKnown: boolea
   const { errors, outdated } = restorer
   let isLossPending = false
   let lostRecords = 0
-  if (!isKnown && !(await superblockAt(disk, `${path}/${files.block}`))) return { errors, outdated, isLossPending, lostRecords }
+  if (!isKnown && !(await superblockAt(disk, `${path}/${files.block}`, 'r'))) return { errors, outdated, isLossPending, lostRecords }
   const lock = await disk.lock(`${path}/${files.lock}`)
   try {
-    const superblock = await superblockAt(disk, `${path}/${files.block}`)
+    // A block file that cannot be written must stop the repair before it replaces the KV store.
+    const superblock = await superblockAt(disk, `${path}/${files.block}`, 'rw')
     const kv = await env.kv.open(`${path}/${files.kv}`, {
       salvage: true,
       onOutdated: (key) => void outdated.add(fromKeyBytes(key)),
