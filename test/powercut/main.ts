@@ -6,6 +6,7 @@ import { previousRelease } from '../support/previous-release.ts'
 import { type Cut, cutAll } from './campaign.ts'
 import { isLarge } from './content.ts'
 import type { FailedSync } from './failed-syncs.ts'
+import { NothingToAimAt } from './moments.ts'
 import { HELP, type Options, parseOptions } from './options.ts'
 import { canRecord, directBytesOf, makeWorkFolder, type Recording, readRecording, record } from './recording.ts'
 
@@ -90,7 +91,7 @@ try {
   else if (!(await canRecord())) throw new TypeError('power cuts need Linux and a C compiler (cc): install gcc and libc6-dev')
   else process.exitCode = (await main(options)) ? 0 : 1
 } catch (error) {
-  if (!(error instanceof TypeError)) throw error
+  if (!(error instanceof TypeError || error instanceof NothingToAimAt)) throw error
   say(`powercut: ${error.message}`)
   process.exitCode = 2
 }
