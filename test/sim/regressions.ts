@@ -43,6 +43,7 @@ export const regressions: readonly Regression[] = [
   { workload: 'rbd', seed: 2003363, found: 'a copied image was deleted although it was complete when its client died' },
   ...objects('the checker could not decide a history within its step limit', [2001819]),
   ...objects('a write to a block with a transient read error damaged the only replica', [2002634]),
+  ...objects('fsck could not rebuild a block that was damaged only past the end of its object', [277]),
   ...objects('a PG left an OSD while its replicas were being compared', [2007139]),
   {
     workload: 'rbd',

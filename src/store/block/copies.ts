@@ -23,6 +23,13 @@ interface Host {
   deferred(block: number): DeferredBlock | undefined
 }
 
+export interface BadBlock {
+  /** The position of the block in its object. */
+  readonly index: number
+  /** What the disk returned. */
+  readonly found?: Uint8Array | undefined
+}
+
 const isMapped = (onode: Onode | null, index: number): onode is Onode => onode !== null && index < onode.mapped && onode.map[index] !== 0
 
 /** Returns the copy of a block of the object with this key, if the copy is intact and current. */
@@ -34,6 +41,14 @@ export function findCopy(view: Pick<KvView, 'get'>, key: BinaryKey, onode: Onode
     if (!(error instanceof Damage)) throw error
   }
   return stored && blockFrom(stored, onode, index)
+}
+
+/**
+ * Returns the right content of a damaged block, if it is known. Damage past the end of an object needs no copy, because that part of its
+ * last block is zeros.
+ */
+export function rebuildBlock(view: Pick<KvView, 'get'>, key: BinaryKey, onode: Onode, { index, found }: BadBlock): Uint8Array | undefined {
+  return findCopy(view, key, onode, index) ?? (found && blockFrom(found.subarray(0, onode.size - index * blockBytes), onode, index))
 }
 
 /** Pads the start of a block with zeros. @returns undefined unless the result is that block. */
@@ -138,13 +153,13 @@ export class BlockCopies {
   }
 
   /**
-   * Replaces a damaged block with its copy. Damage past the end of an object needs no copy, because that part of its last block is zeros.
+   * Replaces a damaged block with its right content.
    * @param onode the object's current state. @returns false if the block cannot be restored.
    */
-  restore(key: BinaryKey, onode: Onode, { index, found }: { index: number; found: Uint8Array | undefined }): boolean {
-    const used = found?.subarray(0, onode.size - index * blockBytes)
-    const bytes = findCopy(this.#host.view, key, onode, index) ?? (used && blockFrom(used, onode, index))
+  restore(key: BinaryKey, onode: Onode, bad: BadBlock): boolean {
+    const bytes = rebuildBlock(this.#host.view, key, onode, bad)
     if (!bytes) return false
+    const { index } = bad
     const block = onode.map[index] as number
     const checksum = onode.checksums[index] as number
     // A concurrent read may have restored the block already.

@@ -136,6 +136,11 @@ export async function checkStores(cluster: SimCluster, powerLoss: boolean, hadBa
       await (await openBlockStore(env, DATA)).close()
       errors = (await fsckBlockStore(env, DATA)).errors
     }
+    // A block that a read has rebuilt reaches the disk with the next checkpoint. After a power loss, a repair must rebuild it again.
+    if (process === cluster.rotten && powerLoss && errors.length > 0 && errors.every(({ kind }) => kind === 'data')) {
+      await fsckBlockStore(env, DATA, { repair: true })
+      errors = (await fsckBlockStore(env, DATA)).errors
+    }
     for (const { kind, object, detail } of errors)
       cluster.violation(`the store of ${process}: ${kind}${object ? ` of ${object}` : ''}: ${detail}`)
     cluster.kill(process, { powerLoss: false })

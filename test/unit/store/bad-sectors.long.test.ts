@@ -167,7 +167,7 @@ test.each(SECTOR_FAULTS)('fsck names the one bad block of each object, and a rep
     const blocks = [await rig.blockOf(store, RECORDS, 'a', 7), await rig.blockOf(store, DATA, 'a', 7)]
     await store.close()
     for (const block of blocks) rig.damage(block, fault)
-    const record = { object: `${RECORDS}/space/a`, detail: expect.stringContaining(`block ${blocks[0]}; a second copy is intact`) }
+    const record = { object: `${RECORDS}/space/a`, detail: expect.stringContaining(`block ${blocks[0]}; the right content is known`) }
     const data = { object: `${DATA}/space/a`, detail: expect.stringMatching(/^offset 28672: [a-z ]+ \d+$/), repaired: false }
     for (const repair of [false, true])
       expect((await fsckBlockStore(rig.env, path, { repair })).errors).toMatchObject([{ ...record, repaired: repair }, data])
@@ -202,6 +202,29 @@ test('damage after the end of an object loses nothing, and damage to its last by
     expect(rig.repairs).toHaveLength(1)
     await store.close()
     expect((await fsckBlockStore(rig.env, path)).errors.map(({ object }) => object)).toEqual([expect.stringContaining('b')])
+  }))
+
+test('fsck rebuilds a last block exactly if a read would', () =>
+  inRig(1, async (rig) => {
+    const cases = [1, 1000, BLOCK - 1, BLOCK + 1, 300 * BLOCK + 7].flatMap((size) =>
+      [(size % BLOCK) - 1, size % BLOCK, BLOCK - 1].map((at, i) => ({ name: `${size}-${i}`, size, at, isLost: i === 0 })),
+    )
+    const before = await rig.open(undefined)
+    const offsets: number[] = []
+    for (const { name, size, at } of cases) {
+      await before.queueTransaction([write(DATA, name, size, 1)])
+      offsets.push((await rig.blockOf(before, DATA, name, Math.floor(size / BLOCK))) * BLOCK + at)
+    }
+    await before.close()
+    for (const offset of offsets) rig.storage.inode(`${path}/block`).corrupt(offset)
+    const { errors } = await fsckBlockStore(rig.env, path, { repair: true })
+    const store = await rig.open(undefined)
+    for (const { name, size, isLost } of cases) {
+      expect(errors.find(({ object }) => object?.endsWith(`/${name}`))?.repaired, name).toBe(!isLost)
+      const last = await store.read(DATA, oid(name), size - 1, 1).catch((error: { code: string }) => error.code)
+      expect(typeof last === 'string' ? last : [...last], name).toEqual(isLost ? 'EIO' : [1])
+    }
+    expect(rig.repairs).toEqual([])
   }))
 
 test('a store that was closed with all its copies does not search its objects again', () =>

@@ -3,6 +3,7 @@ import { xxh32 } from '../../../base/mod.ts'
 import type { DiskFile } from '../../../env/mod.ts'
 import type { Allocator } from '../allocator.ts'
 import { isReadError, readAround } from '../bad-sectors.ts'
+import type { BadBlock } from '../copies.ts'
 import type { BlocksByNumber } from '../deferred-blocks.ts'
 import { blockBytes } from '../layout.ts'
 import type { Onode } from '../onode.ts'
@@ -21,8 +22,8 @@ function* runsOf({ map, mapped }: Onode): Generator<{ first: number; start: numb
 
 export interface DataDamage {
   readonly detail: string
-  /** The positions of the damaged blocks in the object. */
-  readonly indexes: readonly number[]
+  /** Only the object's last block has its bytes. */
+  readonly blocks: readonly BadBlock[]
 }
 
 /** Reads a run, and adds its unreadable blocks to `unreadable`. @throws SepiolaError if the disk as a whole cannot be read. */
@@ -44,6 +45,8 @@ export async function damageOf(
 ): Promise<DataDamage | undefined> {
   let description: string | undefined
   const indexes: number[] = []
+  let lastBlock: Uint8Array | undefined
+  const lastIndex = Math.ceil(onode.size / blockBytes) - 1
   const note = (index: number, what: string, blocks = 1): void => {
     description ??= `offset ${index * blockBytes}: ${what}`
     for (let i = 0; i < blocks; i++) indexes.push(index + i)
@@ -55,6 +58,7 @@ export async function damageOf(
     for (let i = 0; bytes && i < count; i++) {
       const pending = logged.get(start + i)?.bytes
       const block = pending ?? bytes.subarray(i * blockBytes, (i + 1) * blockBytes)
+      if (first + i === lastIndex && !unreadable.has(start + i) && block.length === blockBytes) lastBlock = block
       if (!pending && unreadable.has(start + i)) note(first + i, `the disk cannot read block ${start + i}`)
       else if (block.length < blockBytes) note(first + i, `block ${start + i} is beyond the end of the block file`)
       else if (xxh32(block) !== onode.checksums[first + i]) note(first + i, `checksum mismatch in block ${start + i}`)
@@ -64,5 +68,8 @@ export async function damageOf(
     }
   }
   if (description === undefined) return undefined
-  return { detail: indexes.length > 1 ? `${description}, and ${indexes.length - 1} more blocks are damaged` : description, indexes }
+  return {
+    detail: indexes.length > 1 ? `${description}, and ${indexes.length - 1} more blocks are damaged` : description,
+    blocks: indexes.map((index) => ({ index, found: index === lastIndex ? lastBlock : undefined })),
+  }
 }

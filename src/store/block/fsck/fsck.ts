@@ -10,7 +10,7 @@ import type { ObjectKey } from '../../types.ts'
 import { Allocator } from '../allocator.ts'
 import { remainsOf } from '../cache.ts'
 import { kvOp } from '../checkpoint.ts'
-import { findCopy } from '../copies.ts'
+import { rebuildBlock } from '../copies.ts'
 import { openFiles, readTotals, type StoreFiles } from '../files.ts'
 import {
   type BinaryKey,
@@ -319,24 +319,24 @@ class Fsck {
       if (damage !== undefined) await this.#damagedData(key, onode, damage, name)
     }
   }
-  /** Reports damaged data. A repair restores it if all damaged blocks have second copies. */
-  async #damagedData(key: BinaryKey, onode: Onode, { detail, indexes }: DataDamage, name: string): Promise<void> {
+  /** Reports damaged data. A repair restores it if all damaged blocks can be rebuilt. */
+  async #damagedData(key: BinaryKey, onode: Onode, { detail, blocks }: DataDamage, name: string): Promise<void> {
     const copies = new Map<number, Uint8Array>()
-    for (const index of indexes) {
-      const copy = findCopy(this.#overlay.view, key, onode, index)
+    for (const bad of blocks) {
+      const copy = rebuildBlock(this.#overlay.view, key, onode, bad)
       if (!copy) {
         const parsed = parseOnodeKey(key)
         if (parsed && this.#damaged.length < maxErrors) this.#damaged.push(parsed.oid)
         return this.#error('data', detail, name)
       }
-      copies.set(onode.map[index] as number, copy)
+      copies.set(onode.map[bad.index] as number, copy)
     }
     if (this.#repair) {
       const { blockFile } = this.#files
       for (const [block, copy] of copies) await blockFile.write(block * blockBytes, [copy])
       await blockFile.sync()
     }
-    this.#error('data', `${detail}; a second copy is intact, so nothing is lost`, name, this.#repair)
+    this.#error('data', `${detail}; the right content is known, so nothing is lost`, name, this.#repair)
   }
 
   async #loadOnode(key: BinaryKey, value: Uint8Array, name: string): Promise<Onode | undefined> {

@@ -37,7 +37,7 @@ export interface FsckReport {
 
 const DETAILS_IN_NOTE = 3
 
-/** Whether the repair of an error has given up records. Superblocks and data are repaired only from intact copies. */
+/** Whether the repair of an error has given up records. Superblocks and data are repaired only if their content is known. */
 export const isAcceptedLoss = ({ kind, repaired }: { readonly kind: string; readonly repaired: boolean }): boolean =>
   repaired && kind !== 'superblock' && kind !== 'data'
 
