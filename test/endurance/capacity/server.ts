@@ -6,6 +6,7 @@ import { sepiolaOk } from '../../support/program.ts'
 import { ROOT_KEY, type RunningServer, runServer } from '../../support/server.ts'
 import { diskBytesOf } from '../usage.ts'
 
+export const LIMIT_MIB = 300
 const SAMPLE_MS = 500
 
 export interface Cost {
@@ -34,7 +35,7 @@ export class MeasuredServer implements AsyncDisposable {
   }
 
   async start(): Promise<void> {
-    this.#running = await runServer(this.#dir, {}, '--memory', '300M', '--console-address', '127.0.0.1:0')
+    this.#running = await runServer(this.#dir, {}, '--memory', `${LIMIT_MIB}M`, '--console-address', '127.0.0.1:0')
   }
   async kill(): Promise<void> {
     await this.#running?.stop('SIGKILL')
