@@ -184,7 +184,7 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
         log.warn({ daemon: name, err: error.message }, 'the reserve file could not be created'),
       )
     }
-    limitBuffers(memory, daemon.kind, daemon.kind === 'osd')
+    limitBuffers(memory, daemon.kind, { hasArenas: daemon.kind === 'osd' })
     setTimeout(() => tuneHeap(memory), STARTED_AFTER_MS)
     shrinkAtRest()
   } catch (error) {

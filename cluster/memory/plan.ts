@@ -60,6 +60,8 @@ export interface MemoryPlan {
   readonly semiSpaceMib: number
   /** The growth of a heap after a full collection that triggers the next. */
   readonly heapGrowingPercent: number
+  /** Whether the heap shrinks after the start even if work has already begun. That discards optimised code. */
+  readonly shrinksAfterStart: boolean
   /** Defaults for the options that bound memory. Without a limit, the options keep their usual defaults. */
   readonly optionDefaults: Readonly<Record<string, number>>
 }
@@ -123,6 +125,7 @@ export function memoryPlanOf(layout: ClusterLayout, mode: Mode, cores = 1): Memo
     osdGarbageBytes: memoryBytes === undefined || layout.store === 'memory' ? undefined : scaled(16),
     semiSpaceMib: mode === 'inline' ? serverSemiSpaceMib(layout.memoryBytes) : daemonSemiSpaceMib(factor),
     heapGrowingPercent: isTight ? 25 : factor < 2 ? 50 : 125,
+    shrinksAfterStart: isTight,
     optionDefaults:
       memoryBytes === undefined
         ? {}

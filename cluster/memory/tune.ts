@@ -8,6 +8,7 @@ import {
   keepCodeInPauses,
   limitBufferGarbage,
   pollWhileBusy,
+  shrinkHeap,
   tuneYoungGeneration,
 } from '../../src/env/node/mod.ts'
 import type { MemoryPlan } from './plan.ts'
@@ -21,21 +22,29 @@ export function tuneHeap(plan: MemoryPlan): void {
   countBuffers(plan.heapGrowingPercent)
   keepCodeInPauses()
   tuneYoungGeneration()
+  // Until its next full collection, V8 still lets the heap triple. It keeps the pages of that peak as long as the process is busy.
+  if (plan.shrinksAfterStart) shrinkHeap()
+}
+
+interface ThreadTraits {
+  /** Large data is in arenas, so few other buffers are worth keeping. */
+  readonly hasArenas?: boolean
+  /** The process runs daemons on other threads too. */
+  readonly hasOtherHeaps?: boolean
 }
 
 /**
  * Limits the buffers of the current thread.
  * @param kind the daemon on this thread that handles the most data.
- * @param hasArenas large data is in arenas, so few other buffers are worth keeping.
  */
-export function limitBuffers(plan: MemoryPlan, kind: DaemonKind, hasArenas = false): void {
+export function limitBuffers(plan: MemoryPlan, kind: DaemonKind, { hasArenas = false, hasOtherHeaps = false }: ThreadTraits): void {
   const threads = kind === 'rgw' ? plan.gatewayThreads : 1
   const spareBytes = Math.floor(plan.spareBytes / (hasArenas ? 4 : threads))
   limitSpares(spareBytes)
   limitArenas(plan.arenaBytes)
   pollWhileBusy(SPARES_KEPT_MS, freeIdleSpares)
   // A server with several heaps cannot afford the garbage that a ballast allows in each. Its large data is in slots.
-  if (plan.gatewayThreads === 1) addBallast(Math.floor((100 * plan.spareBytes * 1.5) / plan.heapGrowingPercent))
+  if (!hasOtherHeaps) addBallast(Math.floor((100 * plan.spareBytes * 1.5) / plan.heapGrowingPercent))
   const { osdGarbageBytes } = plan
   if (kind === 'osd' && osdGarbageBytes)
     limitBufferGarbage(spareBytes + (hasArenas ? plan.arenaBytes : plan.uploadBytes) + osdGarbageBytes, osdGarbageBytes)

@@ -107,7 +107,7 @@ export async function startServer(
       `the gateway runs ${memory.gatewayThreads} of the ${gatewayThreads} threads in SEPIOLA_GATEWAY_THREADS, because ${cause}`,
     )
   }
-  limitBuffers(memory, hasThreads ? 'osd' : 'rgw')
+  limitBuffers(memory, hasThreads ? 'osd' : 'rgw', { hasOtherHeaps: hasThreads })
   // Arenas cannot be transferred to the gateway's thread.
   if (hasThreads) arenaAllowance.disable()
   setTimeout(() => {

@@ -21,7 +21,7 @@ async function start(given: ThreadStart, post: Post): Promise<HostedDaemon> {
   logUnhandledRejections(log.child({ daemon: name }))
   trustCertificates(authorities)
   const layout = followLayout(dir, readLayout(dir))
-  limitBuffers(memory, 'rgw')
+  limitBuffers(memory, 'rgw', { hasOtherHeaps: true })
   shrinkAtRest()
   const env = followingEnv(dir, layout, { logger: log })
   return hostDaemon(
