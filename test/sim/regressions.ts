@@ -100,6 +100,7 @@ export const regressions: readonly Regression[] = [
     heldBy: 'test/unit/rgw/gateway/refusals.test.ts',
     found: 'pending entries that a full disk had left behind kept an empty bucket from being deleted',
   },
+  { workload: 'server', seed: 394, found: 'the check expected a stalled download to keep its data although the disk had filled up' },
   {
     workload: 'lostrecords',
     seed: 100138,

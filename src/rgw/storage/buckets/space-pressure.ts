@@ -36,8 +36,13 @@ export class SpacePressure {
     this.noteGarbage()
   })
 
+  /** Whether garbage is collected even if it is being read. */
+  get isActive(): boolean {
+    return this.#context.env.clock.monotonic() - this.#refusedMs <= PRESSURE_MS
+  }
+
   noteGarbage(): void {
-    if (this.#context.env.clock.monotonic() - this.#refusedMs > PRESSURE_MS) return
+    if (!this.isActive) return
     this.#roundsLeft = ROUNDS
     this.#schedule()
   }

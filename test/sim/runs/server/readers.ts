@@ -1,5 +1,6 @@
 // A round of the `server` workload in which downloads stall while their objects are deleted or replaced. Every download must end with its
-// whole version, and all other garbage must be gone within a minute, unless another program is connected.
+// whole version, and all other garbage must be gone within a minute, unless another program is connected. If the disk fills up, a
+// download may fail instead.
 import type { SimCluster } from '../../../../cluster/simulation/sim-cluster.ts'
 import type { SimRandom } from '../../../../src/env/sim/mod.ts'
 import type { Rados } from '../../../../src/librados/mod.ts'
@@ -70,13 +71,16 @@ export async function stallDownloads(parts: Parts, isOutside: boolean, disturb: 
     await clients.remove(url)
   }
   await disturb()
+  const hasBeenFull = await server.inside('a look at the space', async ({ rgw }) => rgw.store.gc.pressure.isActive)
   if (outside) await cluster.world.sleep(STALL_MS)
-  else
+  else if (!hasBeenFull)
     await expectGarbage(
       parts,
       [PLAIN, VERSIONED].map((bucket) => `stalled-${bucket}`).filter((key) => downloads.some(({ url }) => url.includes(key))),
     )
-  for (const { url, content, rest } of downloads)
-    if (!(await rest()).equals(bytesOf(content))) cluster.violation(`the stalled download of ${url} has other bytes`)
+  for (const { url, content, rest } of downloads) {
+    const bytes = await rest().catch((error: unknown) => (hasBeenFull ? undefined : Promise.reject(error)))
+    if (bytes && !bytes.equals(bytesOf(content))) cluster.violation(`the stalled download of ${url} has other bytes`)
+  }
   await outside?.close()
 }

@@ -251,7 +251,7 @@ class ServerRun {
   }
 
   /**
-   * Another program's download also outlasts a crash. Afterwards, a crash may interrupt the removal of the data. The disk must not fill up,
+   * Another program's download also outlasts a crash. Afterwards, a crash may interrupt the removal of the data. The disk should not fill up,
    * because the gateway then frees all garbage.
    */
   async #stallDownloads(): Promise<void> {
