@@ -59,7 +59,8 @@ test('for any machine, the sizes are valid options, never shrink as the limit gr
       )
       let before: number[] = []
       for (let memoryBytes = least; memoryBytes < 2 ** 40; memoryBytes = Math.ceil(memoryBytes * 1.3)) {
-        const { optionDefaults, ...plan } = memoryPlanOf({ ...layout, memoryBytes }, mode, 4)
+        const { optionDefaults, shrinksAfterStart, ...plan } = memoryPlanOf({ ...layout, memoryBytes }, mode, 4)
+        if (mode === 'processes' || plan.gatewayThreads > 1) expect(shrinksAfterStart).toBe(false)
         expect(new Options(optionDefaults).get('mds_cache_inodes_max')).toBe(optionDefaults['mds_cache_inodes_max'])
         const sizes = [...Object.values(plan), ...Object.values(optionDefaults)] as number[]
         expect(sizes.every((size, n) => Number.isSafeInteger(size) && size >= (before[n] ?? 1))).toBe(true)
@@ -69,6 +70,11 @@ test('for any machine, the sizes are valid options, never shrink as the limit gr
       }
     }
   }
+})
+
+test('only a server with a tight limit shrinks its heap after the start', () => {
+  const shrinks = (mib?: number) => memoryPlanOf(mib ? { ...server, memoryBytes: mib * MIB } : server, 'inline', 2).shrinksAfterStart
+  expect([250, 300, 350, 1000, undefined].map(shrinks)).toEqual([true, true, false, false, false])
 })
 
 test('a server has a gateway thread for each core, up to 8 and as far as its limit pays for them, and its budget grows with them', () => {
