@@ -100,7 +100,13 @@ export const regressions: readonly Regression[] = [
     heldBy: 'test/unit/rgw/gateway/refusals.test.ts',
     found: 'pending entries that a full disk had left behind kept an empty bucket from being deleted',
   },
-  { workload: 'server', seed: 394, found: 'the check expected a stalled download to keep its data although the disk had filled up' },
+  ...[394, 436].map(
+    (seed): Regression => ({
+      workload: 'server',
+      seed,
+      found: 'the check expected a stalled download to keep its data although the disk had filled up',
+    }),
+  ),
   {
     workload: 'lostrecords',
     seed: 100138,
