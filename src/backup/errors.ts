@@ -9,6 +9,10 @@ export const hasCode = (error: unknown, ...codes: string[]): error is Error & { 
 export const damaged = (what: string, problem: string): SepiolaError => new SepiolaError('EBADMSG', `${what} is damaged: ${problem}`)
 export const isDamage = (error: unknown): error is Error => hasCode(error, 'EBADMSG')
 
+/** The target's answers disagree. The code differs from those of damage and absence, so no caller takes it for either. */
+export const contradiction = (target: { readonly location: string }, problem: string): SepiolaError =>
+  new SepiolaError('EAGAIN', `${target.location} answers inconsistently: ${problem}; check the storage, and run the command again`)
+
 export const isFull = (error: unknown): error is Error => hasCode(error, 'ENOSPC', 'EDQUOT')
 
 /** Resolves with undefined if the call fails because the repository is damaged. */

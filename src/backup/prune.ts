@@ -1,13 +1,12 @@
 // `backup prune`: removes the backups that no retention rule keeps, and the chunks that no remaining backup needs.
 // Release 9d14cb47 prunes only a manifest's first copy. Such a backup is listed as damaged until it is pruned again.
 import { isoStamp, SepiolaError } from '../base/mod.ts'
-import { isFull } from './errors.ts'
+import { contradiction, isFull } from './errors.ts'
 import { type Pack, slotsOf } from './repository/chunk-index.ts'
 import type { ChunkStore } from './repository/chunk-store.ts'
 import type { RepositoryLock } from './repository/lock.ts'
 import { indexPath } from './repository/packs.ts'
 import { Mark, Reachable } from './repository/reachable.ts'
-import { contradiction } from './repository/reads.ts'
 import { repack } from './repository/repack.ts'
 import { findBackup, type Manifest, type ManifestEntry, type Repository } from './repository/repository.ts'
 

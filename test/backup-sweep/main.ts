@@ -66,7 +66,7 @@ const subject: Subject = {
 try {
   await s3.createBucket({ Bucket: 'data' })
   const sweep = await prepareSweep(subject, bucket, wrong)
-  const isQuick = (kind: string): boolean => ['expired token', 'short page', 'lost entries'].includes(kind)
+  const isQuick = (kind: string): boolean => ['expired token', 'short page', 'lost entries', 'lost write'].includes(kind)
   let seen = 0
   for (const scenario of SCENARIOS) {
     const { runs, failures } = await sweep(

@@ -6,7 +6,7 @@ import { slotsOf } from '../../src/backup/repository/chunk-index.ts'
 import { utf8 } from '../../src/base/mod.ts'
 import { createNodeEnv } from '../../src/env/node/mod.ts'
 import { memoryTarget } from '../support/memory-target.ts'
-import { type Outcome, type Sweep, sweep, type WrongAnswers } from '../support/wrong-answers.ts'
+import { type Outcome, type Sweep, sweep, WRONG_ANSWERS, type WrongAnswers } from '../support/wrong-answers.ts'
 import type { MemoryBucket } from './bucket.ts'
 
 type Files = Map<string, Uint8Array>
@@ -155,5 +155,6 @@ export async function prepareSweep(subject: Subject, bucket: MemoryBucket, wrong
         same(value, { id: latest, isEqual: true }, value.id === latest ? 'intact data was not restored' : 'an older backup was restored')
     }),
   }
-  return (scenario: Scenario, only: NonNullable<Sweep<Files, unknown>['only']>) => sweep(wrong, { ...plans[scenario], only })
+  return (scenario: Scenario, only: NonNullable<Sweep<Files, unknown>['only']>) =>
+    sweep(wrong, { ...plans[scenario], kinds: [...WRONG_ANSWERS, 'lost write'], only })
 }

@@ -94,10 +94,13 @@ const KINDS = {
   'lost entries': listing((entries, frame) => [entries.slice(Math.ceil(entries.length / 2)), without(frame, 'KeyCount')]),
   'reset before': { give: async () => 'reset' },
   'reset after': { give: (forward) => forward().then(() => 'reset') },
+  /** The answer is valid, but nothing is stored. The ETag is no MD5, as with SSE-KMS. */
+  'lost write': { fits: ({ method }) => method === 'PUT', ...fixed(200, '', { etag: '"encrypted"', 'x-amz-request-id': '1' }) },
 } satisfies Record<string, Kind>
 
 export type WrongAnswer = keyof typeof KINDS
-export const WRONG_ANSWERS = Object.keys(KINDS) as WrongAnswer[]
+/** Omits the lost write, which only a client that reads its writes back can notice. */
+export const WRONG_ANSWERS: readonly WrongAnswer[] = (Object.keys(KINDS) as WrongAnswer[]).filter((kind) => kind !== 'lost write')
 const fits = (kind: WrongAnswer, request: SeenRequest): boolean => (KINDS[kind] as Kind).fits?.(request) ?? true
 
 export interface Fault {
@@ -193,7 +196,7 @@ export interface Sweep<State, Result> {
   act(state: State): Promise<Result>
   /** Throws if the outcome or the state is wrong. All answers are right meanwhile. `fault` is undefined for the first run. */
   check(state: State, outcome: Outcome<Result>, fault: Fault | undefined): void | Promise<void>
-  /** Default: all. */
+  /** Default: WRONG_ANSWERS. */
   readonly kinds?: readonly WrongAnswer[]
   /** Selects the faults to try. Default: all, both for a single request and lasting. */
   readonly only?: (fault: Fault, request: SeenRequest) => boolean

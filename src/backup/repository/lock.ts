@@ -2,11 +2,11 @@
 // That needs no atomic operation from the target. The lock of a process that has exited, or that has not renewed it, is removed.
 import { fromUtf8, isoStamp, jsonOrUndefined, logFailure, processLog, SepiolaError, utf8 } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
-import { absent, isFull } from '../errors.ts'
+import { absent, contradiction, isFull } from '../errors.ts'
 import type { Target } from '../targets/types.ts'
 import { hex } from './keys.ts'
 import { isRandomName } from './packs.ts'
-import { contradiction, readChecked, settled } from './reads.ts'
+import { readChecked, settled } from './reads.ts'
 
 const RENEW_MS = 60_000
 /** It is also the tolerance for clocks that differ. */

@@ -1,7 +1,6 @@
 // Careful reads of a repository's files. A target can answer wrongly, so a single answer proves neither damage nor absence. A file is damaged
 // if two reads of the right length fail their check. It is missing if the listing omits it and a read does not find it.
-import { SepiolaError } from '../../base/mod.ts'
-import { absent, hasCode, unlessDamaged } from '../errors.ts'
+import { absent, contradiction, hasCode, unlessDamaged } from '../errors.ts'
 import type { Target } from '../targets/types.ts'
 
 type Reader = Pick<Target, 'location' | 'read'>
@@ -13,10 +12,6 @@ export interface Extent {
   readonly offset?: number | undefined
   readonly length: number
 }
-
-/** The target's answers disagree. The code differs from those of damage and absence, so no caller takes it for either. */
-export const contradiction = (target: Pick<Target, 'location'>, problem: string): SepiolaError =>
-  new SepiolaError('EAGAIN', `${target.location} answers inconsistently: ${problem}; check the storage, and run the command again`)
 
 /** Repeats a read-only action once after a contradiction, which a concurrent `prune` can cause too. */
 export const settled = <T>(action: () => Promise<T>): Promise<T> =>

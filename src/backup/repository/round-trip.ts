@@ -1,9 +1,9 @@
 // Distinguishes damaged files from a faulty proxy, cable or driver, which changes the same bytes at every read.
 import { equalBytes } from '../../base/mod.ts'
-import { isFull } from '../errors.ts'
+import { contradiction, isFull } from '../errors.ts'
 import { hex } from './keys.ts'
 import { ID_BYTES, packPath } from './packs.ts'
-import { contradiction, readExtent } from './reads.ts'
+import { readExtent } from './reads.ts'
 import type { Repository } from './repository.ts'
 
 /** A prime, so that a displaced block differs from the right block. */

@@ -39,8 +39,8 @@ test.each(SCENARIOS)('%s is right or fails, and deletes nothing intact', async (
   const { bucket, wrong, subject } = setUp()
   const sweep = await prepareSweep(subject, bucket, wrong)
   let seen = 0
-  // Lost entries are the answer that the client cannot recognize.
-  const { runs, failures } = await sweep(scenario, ({ kind }) => ++seen % EVERY === 0 || kind === 'lost entries')
+  // Lost entries and lost writes are the answers that the client cannot recognize.
+  const { runs, failures } = await sweep(scenario, ({ kind }) => ++seen % EVERY === 0 || kind === 'lost entries' || kind === 'lost write')
   expect(failures).toEqual([])
   expect(runs).toBeGreaterThan(0)
 })
