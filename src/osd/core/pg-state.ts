@@ -213,7 +213,7 @@ export class PgState {
     }
     return sources
   }
-  /** The acting members whose data may not match their log, and which therefore need a deep scrub. */
+  /** The acting members whose data may not match their log, and which therefore need a repair. */
   get doubtful(): number[] {
     return this.now.acting.filter((osd) => (osd === this.whoami ? this.info : this.peerInfo.get(osd))?.doubt)
   }

@@ -472,7 +472,7 @@ export class PgCore extends PgState {
   }
 
   /**
-   * Persists the result of a scrub or read repair and shares it with every member. `allChecked` is set after a deep scrub of all replicas.
+   * Persists the result of a scrub or read repair and shares it with every member. `allChecked` is set after a repair of all replicas.
    */
   noteScrub(scrub: ScrubHistory, allChecked = false): Effect[] {
     this.#cleanState.noteScrub(scrub, allChecked)

@@ -107,7 +107,7 @@ export interface PgHistory {
 /**
  * Whether a replica's data can be trusted to match its log. If an OSD's store has lost records, its replicas may lack objects or have old
  * versions (`lacking`). Such a replica is neither authoritative nor counted while an intact replica exists. After it has been synchronised
- * with an intact replica, it still needs a deep scrub (`unchecked`).
+ * with an intact replica, it still needs a repair (`unchecked`).
  */
 export const CopyDoubt = { none: 0, unchecked: 1, lacking: 2 } as const
 

@@ -433,7 +433,7 @@ export class Scrubber {
           shallowErrors: job.shallow + listed.shallow,
           deepErrors: job.deep ? job.deepErrors + listed.deep : before.deepErrors,
         },
-        job.deep,
+        job.kind === 'repair',
       ),
     )
     this.#unsaved++

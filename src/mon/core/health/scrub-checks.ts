@@ -49,7 +49,7 @@ export function* checkScrubs({ map, pgmap, context }: HealthInputs): Generator<C
     'HEALTH_WARN',
     `${lost.length} osds have lost records of their stores`,
     lost.map(({ osd, lostRecords, doubtfulPgs }) => {
-      const why = lostRecords || 'it restarted without some writes that it had acknowledged'
+      const why = lostRecords || 'it has damaged data, or has restarted without some writes that it had acknowledged'
       if (doubtfulPgs > 0)
         return `osd.${osd}: ${why}; ${doubtfulPgs} of its pgs are yet to be compared with other copies: have all OSDs up, and wait`
       return `osd.${osd}: ${why}; ${advice}, then run 'tell osd.${osd} clear_shards_repaired'`

@@ -47,7 +47,7 @@ export class LostRecords {
   get unacknowledgedEpoch(): number | undefined {
     return this.why === '' ? undefined : Math.max(this.#epoch, this.#revertedIn)
   }
-  /** The number of replicas that have not been deep-scrubbed since the loss. */
+  /** The number of replicas that have not been repaired since the loss. */
   get doubtfulPgs(): number {
     let count = 0
     for (const { core } of this.#host.pgs.values()) if (core.info.doubt !== CopyDoubt.none) count++

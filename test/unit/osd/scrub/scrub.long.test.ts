@@ -3,6 +3,7 @@ import { expect, test } from 'vitest'
 import { OpCode, type pb } from '../../../../proto/mod.ts'
 import { utf8 } from '../../../../src/base/mod.ts'
 import { MapFlag } from '../../../../src/maps/mod.ts'
+import { CopyDoubt } from '../../../../src/osd/core/mod.ts'
 import { objectsJson, snapsetsJson } from '../../../../src/osd/scrub/report.ts'
 import type { ScrubKind } from '../../../../src/osd/scrub/scrubber.ts'
 import type { StoreOp } from '../../../../src/store/types.ts'
@@ -56,6 +57,20 @@ test('copies that are alike pass, and the stamps are kept by every member and th
   await cluster.start(first)
   await cluster.waitClean()
   expect(pgOn(cluster, first).core.info.history.scrub).toEqual(kept)
+})
+
+test.each(['scrub', 'deep-scrub', 'repair'] as const)('a requested %s does not cancel the repair of an unchecked replica', async (kind) => {
+  for (const which of [0, 1, 2]) {
+    const cluster = await cleanCluster()
+    await cluster.world.run(cluster.client().write('a', 'text'))
+    const osd = cluster.acting()[which] as number
+    await rot(cluster, osd, 'a', 'data')
+    const { core } = primary(cluster)
+    for (const info of [pgOn(cluster, osd).core.info, core.peerInfo.get(osd)]) if (info) info.doubt = CopyDoubt.unchecked
+    await scrub(cluster, kind)
+    expect(cluster.mon.log).toContain(`${CID} repair 1 errors, 1 fixed`)
+    expect([core.doubtful, primary(cluster).scrubber.states]).toEqual([[], []])
+  }
 })
 
 test('an object that is removed while a member scans an abandoned chunk crashes no OSD', async () => {
