@@ -2,7 +2,18 @@
 //
 // The socket never holds a chunk of the body. It receives only what the kernel accepts immediately, or a small copy. The chunk can
 // therefore be dropped while the client is stalled, and be read again when the client continues.
-import { copyBytes, EMPTY_BYTES, isInterruption, logFailure, processLog, releaseBuffer } from '../../../base/mod.ts'
+import {
+  allocateRounded,
+  copyBytes,
+  EMPTY_BYTES,
+  floorPowerOfTwo,
+  isInterruption,
+  logFailure,
+  markExclusive,
+  POOLED_BYTES_MIN,
+  processLog,
+  releaseBuffer,
+} from '../../../base/mod.ts'
 import type { MemoryAccount, Reclaimable } from '../../common/memory-account.ts'
 import type { S3Response } from '../response.ts'
 import type { Reply } from './reply.ts'
@@ -54,7 +65,7 @@ export class Download {
     const left = Math.min(this.#chunk.byteLength, maxBytes - (direct ?? 0))
     if (left === 0) return
     const memory = this.#memory
-    const size = Math.min(left, Math.max(WAITING_BYTES, direct === undefined ? memory.budget.spare(COPY_BYTES) : 0))
+    const size = Math.min(left, Math.max(WAITING_BYTES, direct === undefined ? floorPowerOfTwo(memory.budget.spare(COPY_BYTES)) : 0))
     const written = this.#writeCopy(reply, size)
     const held = this.#reclaimable(client)
     // TLS keeps an encrypted copy too.
@@ -84,10 +95,10 @@ export class Download {
   }
 
   #writeCopy(reply: Reply, size: number): Promise<void> {
-    const copy = Buffer.allocUnsafeSlow(size)
+    const copy = size < POOLED_BYTES_MIN ? Buffer.allocUnsafeSlow(size) : markExclusive(allocateRounded(size))
     copyBytes(this.#chunk.subarray(0, size), copy)
     this.#advance(size)
-    return new Promise((resolve) => reply.write(copy, () => resolve()))
+    return new Promise<void>((resolve) => reply.write(copy, () => resolve())).then(() => releaseBuffer(copy))
   }
 
   #advance(bytes: number): void {

@@ -1,7 +1,8 @@
 // Access to a gateway over TLS, by host name, in any region, and without a signature where that is enabled.
+import { randomBytes } from 'node:crypto'
 import { request } from 'node:http'
 import { CreateBucketCommand, GetObjectCommand, ListBucketsCommand, PutBucketCorsCommand, PutObjectCommand } from '@aws-sdk/client-s3'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { bucketOfHost } from '../../../../src/rgw/http/request.ts'
 import { makeCertificates } from '../../../support/certificates.ts'
 import { credentials, type Fixture, refusal, startFixture } from '../harness.ts'
@@ -41,6 +42,20 @@ describe('over TLS', () => {
     const other = fixture.client({ requestHandler, credentials: zoe })
     expect((await other.send(new ListBucketsCommand())).Buckets ?? []).toEqual([])
     expect(await refusal(other.send(new GetObjectCommand({ Bucket, Key: 'k' })))).toMatchObject({ name: 'AccessDenied' })
+  })
+  test('concurrent downloads reuse their buffers, and arrive intact', async () => {
+    const client = fixture.client({ requestHandler: { httpsAgent: { ca: files.ca } }, expectContinueHeader: false })
+    const bodies = [0, 1, 2].map((n) => randomBytes((4 << 20) + n * 50_001))
+    for (const [n, Body] of bodies.entries()) await client.send(new PutObjectCommand({ Bucket, Key: `large-${n}`, Body }))
+    const download = async (body: Buffer, n: number): Promise<void> => {
+      const { Body } = await client.send(new GetObjectCommand({ Bucket, Key: `large-${n}` }))
+      expect(body.equals((await Body?.transformToByteArray()) as Uint8Array)).toBe(true)
+    }
+    const allocations = vi.spyOn(Buffer, 'allocUnsafeSlow')
+    onTestFinished(() => allocations.mockRestore())
+    await Promise.all(bodies.map(download))
+    // The bodies are sent in 48 copies of 256 KiB.
+    expect(allocations.mock.calls.filter(([size]) => size >> 10 === 256).length).toBeLessThan(12)
   })
   test('a client that uses plain HTTP is disconnected', async () => {
     const plain = fixture.client({ endpoint: fixture.rgw.endpoint.replace('https', 'http') })
