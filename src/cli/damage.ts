@@ -18,10 +18,11 @@ health reports it as a scrub error, and 'sepiola pg repair' repairs it.
 
 The exit code is 0 even if there is damage. It is 1 if the list may be incomplete, and a warning then gives the reason.`
 
-function notes({ damage, more, deleted_objects: deleted, warnings }: DamageList, isScan: boolean): string[] {
+function notes({ damage, more, deleted_objects: deleted, warnings }: DamageList, isScan: boolean, hasReplicas: boolean): string[] {
   const isClean = damage.length === 0 && warnings.length === 0 && !more
   return [
     ...(isClean ? [isScan ? 'no unreadable data was found' : "no damage is known; 'sepiola damage scan' reads all data"] : []),
+    ...(isScan && hasReplicas ? ["note: damaged replicas of readable data are not listed; 'sepiola health detail' reports them"] : []),
     ...(more ? ['note: more objects are damaged than can be listed; they appear when these have been overwritten or deleted'] : []),
     ...(deleted > 0
       ? [`note: ${deleted} damaged RADOS objects hold only deleted S3 data, and a running gateway removes them shortly`]
@@ -42,7 +43,8 @@ export async function runDamage(argv: readonly string[], _globals: Globals, io: 
   const list = await listDamage(rados, { scan: verb === 'scan', signal: io.signal, onProgress })
   if (io.format === 'plain') {
     for (const entry of list.damage) io.out(`${printable(entry.name)}  ${printable(damageText(entry))}\n`)
-    for (const note of notes(list, verb === 'scan')) io.err(note)
+    const hasReplicas = [...rados.osdMap.pools.values()].some(({ size }) => size > 1)
+    for (const note of notes(list, verb === 'scan', hasReplicas)) io.err(note)
   } else io.out(`${JSON.stringify(list, undefined, io.format === 'json' ? 0 : 2)}\n`)
   for (const warning of list.warnings) io.err(`warning: ${warning}`)
   return list.warnings.length > 0 ? FAILED : 0

@@ -92,6 +92,18 @@ test('SEPIOLA_BACKUP_PASSPHRASE_FILE names the passphrase', async () => {
   expect(await sepiola(['backup', 'list', target], { env })).toMatchObject({ code: 0 })
 })
 
+test('verify says that a repository has no backup', async () => {
+  const target = join(folder, 'emptied')
+  const { id } = await other.json<{ id: string }>('backup', 'create', target)
+  await other.ok('backup', 'prune', target, '--backup', id)
+  expect(await other.ok('backup', 'verify', target)).toContain('contains no finished backup')
+})
+
+test('a scan of replicated pools says where damaged replicas are reported', async () => {
+  expect((await source.run('damage', 'scan')).stderr).toContain("'sepiola health detail'")
+  expect((await other.run('damage', 'scan')).stderr.trim()).toBe('no unreadable data was found')
+})
+
 test('wrong usage is refused with its cause', async () => {
   const [target, passphrase] = [join(folder, 'usage'), join(folder, 'passphrase')]
   const cases: [args: string[], code: number, message: string][] = [

@@ -126,7 +126,8 @@ async function verify(call: Call): Promise<number> {
     : "the damaged data has been removed; run 'sepiola backup create', and then verify again"
   const advice = values.repair ? repaired : "damage found; run 'sepiola backup verify --repair', and then 'sepiola backup create'"
   const verdicts = backups.map(({ id, damaged }) => `backup ${id}: ${damaged.length === 0 ? 'ok' : `DAMAGED: ${damaged.join(', ')}`}`)
-  print(io, { ok, ...report }, lines([...problems, ...verdicts, ok ? `no damage found in ${bytesText(bytes)}` : advice]))
+  const intact = `no damage found in ${bytesText(bytes)}${backups.length === 0 ? ', but the repository contains no finished backup' : ''}`
+  print(io, { ok, ...report }, lines([...problems, ...verdicts, ok ? intact : advice]))
   return ok ? 0 : FAILED
 }
 
