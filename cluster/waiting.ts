@@ -34,12 +34,16 @@ export async function waitForClean(cluster: WatchedCluster, timeoutMs: number): 
   )
 }
 
-/** @param known the states that the caller has seen. Any other state is reported in the first round. */
+/**
+ * @param known the states that the caller has seen. Any other state is reported in the first round.
+ * @param onRound receives all states after the changes of each round.
+ */
 export async function watchDaemons(
   cluster: WatchedCluster,
   signal: AbortSignal,
   onChange: (daemon: DaemonState) => Promise<void>,
   known: readonly DaemonState[] = cluster.daemons(),
+  onRound?: (states: readonly DaemonState[]) => void,
 ): Promise<boolean> {
   const seen = new Map(known.map((d) => [d.name, d.state]))
   while (!signal.aborted) {
@@ -52,6 +56,7 @@ export async function watchDaemons(
       if (seen.get(daemon.name) !== daemon.state) await onChange(daemon)
       seen.set(daemon.name, daemon.state)
     }
+    onRound?.(states)
   }
   return false
 }

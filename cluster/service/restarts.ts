@@ -1,5 +1,5 @@
-// The restart policy of a service. A daemon that has crashed, or has not started yet, is started again and again, with a delay that doubles
-// while it keeps failing. A daemon that was stopped on purpose stays stopped.
+// The restart policy of a service and of `up --restart`. A daemon that has crashed, or has not started yet, is started again and again, with
+// a delay that doubles while it keeps failing. A daemon that was stopped on purpose stays stopped.
 import { type DaemonState, isAlive, REMOVED } from '../../src/datadir/daemon-state.ts'
 
 const DELAY_FIRST_MS = 1000
@@ -15,7 +15,8 @@ export interface RestartHost {
 interface Attempts {
   delayMs: number
   lastAtMs: number
-  isStarting: boolean
+  /** Undefined between the attempts. */
+  starting: Promise<unknown> | undefined
   /** The last problem that was reported. It is not repeated. */
   problem: string | undefined
 }
@@ -37,7 +38,7 @@ export class Restarts {
     for (const state of states) {
       const { name, ended } = state
       const attempts = this.#attempts.get(name)
-      if (attempts?.isStarting) continue
+      if (attempts?.starting) continue
       if (isAlive(state)) {
         this.#unstarted.delete(name)
         if (attempts && nowMs - attempts.lastAtMs >= STABLE_MS) this.#attempts.delete(name)
@@ -47,13 +48,19 @@ export class Restarts {
     }
   }
 
+  /** Waits for the starts in progress, whatever their result. */
+  async settle(): Promise<void> {
+    await Promise.allSettled(Array.from(this.#attempts.values(), ({ starting }) => starting))
+  }
+
   async #restart({ name, ended }: DaemonState, before: Attempts | undefined, nowMs: number): Promise<void> {
     const delayMs = before ? Math.min(before.delayMs * 2, DELAY_MAX_MS) : DELAY_FIRST_MS
-    const attempts: Attempts = { delayMs, lastAtMs: nowMs, isStarting: true, problem: before?.problem }
+    const attempts: Attempts = { delayMs, lastAtMs: nowMs, starting: undefined, problem: before?.problem }
     this.#attempts.set(name, attempts)
     if (!this.#unstarted.has(name)) this.#host.report(`${name} ${ended}; restarting it`)
     try {
-      await this.#host.start(name)
+      attempts.starting = this.#host.start(name)
+      await attempts.starting
       this.#unstarted.delete(name)
       attempts.problem = undefined
       this.#host.report(`started ${name}`)
@@ -63,6 +70,6 @@ export class Restarts {
       if (message !== attempts.problem) this.#host.report(`cannot start ${name}, and will keep trying: ${message}`)
       attempts.problem = message
     }
-    attempts.isStarting = false
+    attempts.starting = undefined
   }
 }

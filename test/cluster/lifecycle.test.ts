@@ -132,6 +132,20 @@ test('`up --restart` restarts a daemon that died before the supervision began', 
   expect([code, stderr]).toEqual([0, expect.stringMatching(/osd\.0 .*; restarting it/)])
 })
 
+test('`up --restart` keeps trying to restart a daemon whose disk is gone for a while', async () => {
+  const up = await foreground('--restart')
+  onTestFinished(() => void up.child.kill())
+  const [block, away] = [join(dir, 'osd.0', 'block'), join(parent, 'block-away')]
+  renameSync(block, away)
+  process.kill(daemonState(dir, 'osd.0').pid as number, 'SIGKILL')
+  await expect.poll(up.said, { timeout: 30_000 }).toContain('cannot start osd.0, and will keep trying')
+  renameSync(away, block)
+  await expect.poll(up.said, { timeout: 30_000 }).toContain('started osd.0')
+  expect(daemonState(dir, 'osd.0').state).toBe('running')
+  up.child.kill()
+  expect(await exited(up.child)).toBe(0)
+})
+
 test('`down` waits for a process that has no pid file', async () => {
   const log = openSync(join(dir, 'log', 'osd.0.log'), 'a')
   const args = ['-e', "process.on('message', () => process.exit())"]

@@ -2,7 +2,7 @@
 
 import { resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { assertNotInUseElsewhere, assertRunFilesKept, stopDirectory, watchDaemons } from '../../../cluster/internal.ts'
+import { assertNotInUseElsewhere, assertRunFilesKept, Restarts, stopDirectory, watchDaemons } from '../../../cluster/internal.ts'
 import {
   Cluster,
   type ClusterOptions,
@@ -303,13 +303,15 @@ async function runUntilSignal(cluster: Cluster, io: CliIo, restart: boolean): Pr
   const onChange = async ({ name, state, ended }: DaemonState): Promise<void> => {
     if (state !== 'dead') return io.err(`${name} is ${state}`)
     const what = `${name} ${ended ?? 'has died'}`
-    io.err(restart ? `${what}; restarting it` : `${what}; restart it with 'sepiola cluster start ${name}'`)
+    if (!restart) io.err(`${what}; restart it with 'sepiola cluster start ${name}'`)
     cluster.log(what).catch(logFailure(processLog, 'cannot write to the cluster log', isInterruption)) // the cluster log is unavailable without a quorum
-    if (restart) await cluster.start(name).catch((error: Error) => io.err(error.message))
   }
   // A daemon may have died between its start and this moment.
   const known = cluster.daemons().filter(({ state }) => state !== 'dead')
-  if (await watchDaemons(cluster, io.signal, onChange, known)) {
+  const restarts = restart ? new Restarts({ start: (name) => cluster.start(name), report: (text) => io.err(text) }, []) : undefined
+  const areStopped = await watchDaemons(cluster, io.signal, onChange, known, (states) => restarts?.check(states, performance.now()))
+  await restarts?.settle()
+  if (areStopped) {
     const isThere = hasCluster(cluster.dir)
     io.err(
       isThere
