@@ -61,7 +61,8 @@ const UNSUPPORTED = 'Its file system does not support this operation. Use a fold
 const EXPLANATIONS: Readonly<Record<string, string>> = {
   EACCES: DENIED,
   EPERM: "The system does not permit this operation. Check the file's owner, its attributes ('lsattr') and the mount's options",
-  EROFS: 'Its file system is read-only. Mount it for writing; if the system has made it read-only after an error, its log gives the reason',
+  EROFS:
+    'Its file system is read-only. Mount it for writing; if the system has made it read-only after an error, its log gives the reason, and you must unmount and check it first',
   ENODEV:
     'Its file system cannot map files into memory (mmap), which the metadata store needs. Mount mergerfs with cache.files=auto-full, and another FUSE file system without direct_io, or use a folder on the underlying disk',
   ENOLCK: 'Its file system does not support locks. Mount it with locking enabled, or use a folder on a local disk',

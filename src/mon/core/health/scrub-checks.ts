@@ -51,7 +51,7 @@ export function* checkScrubs({ map, pgmap, context }: HealthInputs): Generator<C
     lost.map(({ osd, lostRecords, doubtfulPgs }) => {
       const why = lostRecords || 'it has damaged data, or has restarted without some writes that it had acknowledged'
       if (doubtfulPgs > 0)
-        return `osd.${osd}: ${why}; ${doubtfulPgs} of its pgs are yet to be compared with other copies: have all OSDs up, and wait`
+        return `osd.${osd}: ${why}; ${doubtfulPgs} of its pgs are yet to be compared with other copies: that happens once they are active and clean`
       return `osd.${osd}: ${why}; ${advice}, then run 'tell osd.${osd} clear_shards_repaired'`
     }),
   )
