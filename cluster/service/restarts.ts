@@ -1,5 +1,6 @@
 // The restart policy of a service and of `up --restart`. A daemon that has crashed, or has not started yet, is started again and again, with
 // a delay that doubles while it keeps failing. A daemon that was stopped on purpose stays stopped.
+import { allEnded } from '../../src/base/mod.ts'
 import { type DaemonState, isAlive, REMOVED } from '../../src/datadir/daemon-state.ts'
 
 const DELAY_FIRST_MS = 1000
@@ -50,7 +51,7 @@ export class Restarts {
 
   /** Waits for the starts in progress, whatever their result. */
   async settle(): Promise<void> {
-    await Promise.allSettled(Array.from(this.#attempts.values(), ({ starting }) => starting))
+    await allEnded(Array.from(this.#attempts.values(), ({ starting }) => starting))
   }
 
   async #restart({ name, ended }: DaemonState, before: Attempts | undefined, nowMs: number): Promise<void> {
