@@ -14,7 +14,7 @@ export class OsdTicker {
   readonly #reports: OsdReports
   readonly #pgmap: PgMapService
   readonly #poolPgs: PoolPgs
-  /** The time of this monitor's first tick. Before that, the whole cluster may have been stopped, so that no OSD could boot. */
+  /** When this monitor first joined a quorum. Before that, the whole cluster may have been stopped, so that no OSD could boot. */
   #startedMs = Number.POSITIVE_INFINITY
 
   constructor(service: OsdMapSource, reports: OsdReports, pgmap: PgMapService, poolPgs: PoolPgs) {
@@ -25,7 +25,8 @@ export class OsdTicker {
   }
 
   tick(context: MonContext): void {
-    this.#startedMs = Math.min(this.#startedMs, context.nowMs)
+    // The clock may have been set forward or back since the quorum formed.
+    this.#startedMs = Math.min(this.#startedMs, context.quorumSinceMs, context.nowMs)
     if (!context.isLeader) return
     for (const id of this.#reports.failures.targets) this.#reports.checkFailure(id, context)
     this.#downSilent(context)

@@ -26,6 +26,7 @@ export class MapDriver {
   readonly more: MonService[] = []
   readonly options: Options
   nowMs = EPOCH_MS
+  quorumSinceMs = EPOCH_MS
   quorum = ['a', 'b', 'c']
   isLeader = true
   readonly #kv = new Map<string, Uint8Array>()
@@ -63,7 +64,7 @@ export class MapDriver {
     return map
   }
   get context(): MonContext {
-    const { nowMs, quorum, options, isLeader } = this
+    const { nowMs, quorumSinceMs, quorum, options, isLeader } = this
     return {
       nowMs,
       monotonicMs: nowMs - EPOCH_MS + 1_000_000,
@@ -76,7 +77,7 @@ export class MapDriver {
       mons: ['a', 'b', 'c'].map((name, rank) => ({ name, rank, addr: `127.0.0.1:${6789 + rank}/0` })),
       monmapEpoch: 1,
       electionEpoch: 4,
-      quorumSinceMs: EPOCH_MS,
+      quorumSinceMs,
       options,
       log: silentLogger,
       randomBytes: (length) => new Uint8Array(length),

@@ -241,13 +241,22 @@ describe('down and out', () => {
   it('has the whole interval to boot after the monitors have started, whichever monitor leads', () => {
     const driver = downOne()
     driver.nowMs += 86_400_000
+    driver.quorumSinceMs = driver.nowMs
     driver.isLeader = false
     driver.advance(30_000)
+    driver.quorumSinceMs = driver.nowMs
     driver.isLeader = true
     driver.reelect()
     driver.advance(29_000)
     expect(driver.map.isIn(3)).toBe(true)
     driver.advance(2000)
+    expect(driver.map.isIn(3)).toBe(false)
+  })
+  it.each([0, 1000, 30_000])('goes out if the clock leaps past the interval %i ms after the quorum formed', (afterMs) => {
+    const driver = downOne()
+    driver.advance(afterMs)
+    driver.nowMs += 60_000
+    driver.advance(1000)
     expect(driver.map.isIn(3)).toBe(false)
   })
   it('stays in under noout, or when too few would be in', () => {
