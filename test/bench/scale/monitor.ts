@@ -78,7 +78,7 @@ function measureEpochs(cluster: ScaleCluster, context: MonContext): Omit<Monitor
       writes = osdmap.takePending(context)
     })
     store.commit(writes)
-    const follow = cpuMs(() => osdmap.refresh(store))
+    const follow = cpuMs(() => osdmap.refresh(store, context))
     for (const session of waiting) subscriptions.markWaiting(session)
     const tellWaiting = cpuMs(() => subscriptions.pushToWaiting(context))
     return [make, follow, tellWaiting, cpuMs(pushAll)]

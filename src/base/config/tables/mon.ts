@@ -51,7 +51,7 @@ export const monOptions = {
     min: 0,
     max: 86_400_000,
     description:
-      'How long an OSD may be down before it is marked out, which moves its data to other OSDs. The time before the leading monitor started does not count. 0 means never.',
+      'How long an OSD may be down before it is marked out, which moves its data to other OSDs. The time before the leading monitor first joined a quorum does not count. 0 means never.',
     takesEffect: 'immediately',
   },
   mon_osd_min_in_ratio: {

@@ -100,7 +100,8 @@ export class OsdMapService implements MonService {
     return this.#metadata.work
   }
 
-  refresh(store: StoreReader): void {
+  refresh(store: StoreReader, context: MonContext): void {
+    this.#ticker.noteTime(context)
     this.#store = this.serials.store = store
     const last = numberAt(store, 'last')
     if (last === 0 || last === this.#map?.epoch) return

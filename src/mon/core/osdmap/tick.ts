@@ -24,9 +24,13 @@ export class OsdTicker {
     this.#poolPgs = poolPgs
   }
 
+  /** Called after each commit too, because an election or a move of the clock can come before the next tick. */
+  noteTime({ quorumSinceMs, nowMs }: MonContext): void {
+    if (quorumSinceMs > 0) this.#startedMs = Math.min(this.#startedMs, quorumSinceMs, nowMs)
+  }
+
   tick(context: MonContext): void {
-    // The clock may have been set forward or back since the quorum formed.
-    this.#startedMs = Math.min(this.#startedMs, context.quorumSinceMs, context.nowMs)
+    this.noteTime(context)
     if (!context.isLeader) return
     for (const id of this.#reports.failures.targets) this.#reports.checkFailure(id, context)
     this.#downSilent(context)

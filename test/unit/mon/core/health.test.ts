@@ -217,7 +217,7 @@ describe('PG reports', () => {
   it('reach a monitor that joins', () => {
     const driver = cluster()
     const other = new MapDriver()
-    other.services.osdmap.refresh(driver.store)
+    other.services.osdmap.refresh(driver.store, driver.context)
     expect(other.run('pg stat').text).toContain('8 unknown')
     for (const part of driver.services.pgmap.exportMemoryParts()) other.services.pgmap.importMemory(part)
     expect(other.run('pg stat').text).toBe(driver.run('pg stat').text)

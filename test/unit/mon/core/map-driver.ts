@@ -20,7 +20,7 @@ export const FSID = '5bca6a0e-b4f4-4c46-b6b8-9b46a93790b4'
 const EPOCH_MS = Date.UTC(2026, 10, 23, 12)
 
 export class MapDriver {
-  readonly services = createMapServices()
+  services = createMapServices()
   readonly log: string[] = []
   /** Further services that a test adds. */
   readonly more: MonService[] = []
@@ -100,6 +100,12 @@ export class MapDriver {
   reelect(): void {
     for (const service of this.all) service.onDeposed?.(this.context)
     for (const service of this.all) service.onElected?.(this.context)
+  }
+  /** Replaces the services with those of a monitor that has just started on the same store and joined a quorum. */
+  restart(): void {
+    this.services = createMapServices()
+    this.quorumSinceMs = this.nowMs
+    for (const service of this.all) service.refresh(this.store, this.context)
   }
   advance(ms: number): void {
     for (let left = ms; left > 0; left -= 1000) {

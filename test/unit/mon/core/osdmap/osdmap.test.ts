@@ -241,7 +241,7 @@ describe('down and out', () => {
   it('has the whole interval to boot after the monitors have started, whichever monitor leads', () => {
     const driver = downOne()
     driver.nowMs += 86_400_000
-    driver.quorumSinceMs = driver.nowMs
+    driver.restart()
     driver.isLeader = false
     driver.advance(30_000)
     driver.quorumSinceMs = driver.nowMs
@@ -258,6 +258,19 @@ describe('down and out', () => {
     driver.nowMs += 60_000
     driver.advance(1000)
     expect(driver.map.isIn(3)).toBe(false)
+  })
+  it.each([
+    ['another election', 0],
+    ['a clock that was set back', -86_400_000],
+  ])('goes out after a leap although no tick came before %s', (_, movedMs) => {
+    const driver = downOne()
+    driver.nowMs += movedMs
+    driver.fail(2, 0, { immediate: true })
+    driver.nowMs += 60_000
+    driver.quorumSinceMs = driver.nowMs
+    driver.reelect()
+    driver.advance(1000)
+    expect(driver.map.isIn(2)).toBe(false)
   })
   it('stays in under noout, or when too few would be in', () => {
     const noout = downOne()
@@ -376,7 +389,7 @@ describe('the feed', () => {
     const driver = threeOsds()
     driver.run('osd pool create data 8')
     const other = new MapDriver()
-    other.services.osdmap.refresh(driver.store)
+    other.services.osdmap.refresh(driver.store, driver.context)
     expect(other.map.encode()).toEqual(driver.map.encode())
     expect(decodeCrushMap(other.map.crushBytes).itemName(-1)).toBe('default')
   })

@@ -94,7 +94,7 @@ test.each(SEEDS)('states, placements, sums, health and stale overrides are those
   }
   const joined = new MapDriver(OPTIONS)
   for (const part of pgmap.exportMemoryParts()) joined.services.pgmap.importMemory(part)
-  joined.services.osdmap.refresh(driver.store)
+  joined.services.osdmap.refresh(driver.store, driver.context)
   expect(joined.run('pg dump pgs').text.split('\n').slice(4)).toEqual(driver.run('pg dump pgs').text.split('\n').slice(4))
 })
 
