@@ -1,6 +1,6 @@
 // The two arguments of `sepiola migrate`. The scheme of a location selects the kind of data, so further kinds need no new flags.
 import { UsageError } from '../base/mod.ts'
-import { bucketInHost } from '../rgw/remote/mod.ts'
+import { bucketInHost } from '../s3/client/mod.ts'
 
 interface Selection {
   /** Undefined for all buckets. */

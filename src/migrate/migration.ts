@@ -11,7 +11,7 @@ import {
   type S3Endpoint,
   type Transport,
   textIn,
-} from '../rgw/remote/mod.ts'
+} from '../s3/client/mod.ts'
 import { IdentityImport } from './identities/create.ts'
 import type { Identities } from './identities/types.ts'
 import type { Location } from './locations.ts'

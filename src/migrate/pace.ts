@@ -1,6 +1,6 @@
 // The rate limit of a migration, which all its transfers share.
 import type { Env } from '../env/mod.ts'
-import { sleep } from '../rgw/for-migration.ts'
+import { sleep } from '../env/mod.ts'
 
 /** How much unused time may be made up for later. */
 const BURST_MS = 100

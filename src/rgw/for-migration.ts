@@ -17,7 +17,6 @@ export {
 export { isCode, S3Error } from './common/errors.ts'
 export { ensurePools, type IoCtx, type RgwRados } from './common/rados.ts'
 export { ServiceError } from './common/service-error.ts'
-export { sleep } from './common/sleep.ts'
 export { type LocalS3, localS3 } from './gateway/local-client.ts'
 export { KEY_MAX_BYTES } from './http/request.ts'
 export { withCaps } from './service/admin/users.ts'

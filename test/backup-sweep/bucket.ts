@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto'
 import { once } from 'node:events'
 import { createServer, type Server } from 'node:http'
-import type { HeaderValues, Transport } from '../../src/rgw/remote/mod.ts'
+import type { HeaderValues, Transport } from '../../src/s3/client/mod.ts'
 import { errorDocument } from '../support/wrong-answers.ts'
 
 type Reply = [status: number, body?: string | Uint8Array, headers?: HeaderValues]

@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 
 import { createNodeEnv } from '../../src/env/node/mod.ts'
 import { BucketReader } from '../../src/migrate/s3/reader.ts'
 import type { Job } from '../../src/migrate/s3/types.ts'
-import { S3Client } from '../../src/rgw/remote/mod.ts'
+import { S3Client } from '../../src/s3/client/mod.ts'
 import { garage } from '../bench/sides/garage.ts'
 import { seaweedfs } from '../bench/sides/seaweedfs.ts'
 import { lacks } from '../support/ceph-programs.ts'

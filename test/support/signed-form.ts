@@ -1,6 +1,6 @@
 // The fields of a browser's upload form, with a policy signed as AWS' SDKs sign it.
 import { createHmac } from 'node:crypto'
-import { signingKey } from '../../src/rgw/access/signatures/canonical.ts'
+import { signingKey } from '../../src/s3/signature.ts'
 
 export type Fields = Record<string, string>
 export type Condition = Fields | (string | number)[]

@@ -3,7 +3,7 @@
 import { once } from 'node:events'
 import { createServer, request as httpRequest, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { type HeaderValues, type OpenResponse, S3Outage, type Transport } from '../../src/rgw/remote/mod.ts'
+import { type HeaderValues, type OpenResponse, S3Outage, type Transport } from '../../src/s3/client/mod.ts'
 
 /** A whole response. If `isCut` is set, the connection breaks after `body`. */
 interface Reply {

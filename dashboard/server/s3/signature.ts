@@ -9,7 +9,7 @@ import {
   signingKey,
   stringToSign,
   uriEncode,
-} from '../../../src/rgw/access/signatures/canonical.ts'
+} from '../../../src/s3/signature.ts'
 import { HttpError, type UserKey } from '../http/route.ts'
 
 const ALGORITHM = 'AWS4-HMAC-SHA256'

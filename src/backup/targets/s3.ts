@@ -1,7 +1,7 @@
 // A repository under a prefix of an S3 bucket.
 import { hash } from 'node:crypto'
 import { EMPTY_BYTES, equalBytes, SepiolaError } from '../../base/mod.ts'
-import { ignoring, isRefusal, listObjects, type S3Client, type S3Request } from '../../rgw/remote/mod.ts'
+import { ignoring, isRefusal, listObjects, type S3Client, type S3Request } from '../../s3/client/mod.ts'
 import { absent, contradiction } from '../errors.ts'
 import type { Target, TargetFile } from './types.ts'
 

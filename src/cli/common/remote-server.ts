@@ -1,6 +1,6 @@
 // The flags that describe a remote S3 server. Its key is never a flag, so that it does not appear in a command line.
-import { resolveEndpoint } from '../../rgw/remote/endpoint.ts'
-import type { S3Endpoint } from '../../rgw/remote/mod.ts'
+import { resolveEndpoint } from '../../s3/client/endpoint.ts'
+import type { S3Endpoint } from '../../s3/client/mod.ts'
 import type { CliIo } from './io.ts'
 
 export const remoteFlags = {

@@ -1,6 +1,7 @@
 // The `mc` commands that create, configure and remove buckets: mb, rb, version and event.
-import { contentOf, type XmlElement, xmlDocument } from '../../rgw/http/xml/mod.ts'
-import { textIn } from '../../rgw/remote/mod.ts'
+
+import { textIn } from '../../s3/client/mod.ts'
+import { contentOf, type XmlElement, xmlDocument } from '../../s3/xml/mod.ts'
 import { ignoring, keyIn, type Target } from './client.ts'
 import { ANY, bucketCommand, forEach, type McCommand, type McCommands, wholeBucket } from './command.ts'
 

@@ -5,9 +5,9 @@ import { request as httpRequest, type IncomingMessage } from 'node:http'
 import { request as httpsRequest } from 'node:https'
 import { buffer } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { parseTrustedXml, type XmlElement } from '../../rgw/http/xml/mod.ts'
-import type { S3Request } from '../../rgw/remote/mod.ts'
-import { errorFields, Signer, textIn } from '../../rgw/remote/mod.ts'
+import type { S3Request } from '../../s3/client/mod.ts'
+import { errorFields, Signer, textIn } from '../../s3/client/mod.ts'
+import { parseTrustedXml, type XmlElement } from '../../s3/xml/mod.ts'
 import type { Alias } from './aliases.ts'
 
 const IDLE_TIMEOUT_MS = 60_000

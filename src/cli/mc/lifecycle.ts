@@ -1,7 +1,7 @@
 // `mc ilm`: lifecycle rules. MinIO's client shows them as JSON with the names of S3's XML, except that lists are called Rules and Tags.
 import { randomBytes } from 'node:crypto'
-import { contentOf, type XmlElement, type XmlNode, xmlDocument } from '../../rgw/http/xml/mod.ts'
-import { textIn } from '../../rgw/remote/mod.ts'
+import { textIn } from '../../s3/client/mod.ts'
+import { contentOf, type XmlElement, type XmlNode, xmlDocument } from '../../s3/xml/mod.ts'
 import { ignoring, type Target } from './client.ts'
 import { bucketCommand, inputText, type McCommand, type McCommands, type McFlags, textFlag, textFlags, under } from './command.ts'
 import { parseSize, parseTags } from './values.ts'

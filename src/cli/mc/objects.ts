@@ -1,6 +1,6 @@
 // The `mc` commands that read and remove objects: ls, find, stat, cat and rm.
 
-import { textIn } from '../../rgw/remote/mod.ts'
+import { textIn } from '../../s3/client/mod.ts'
 import { ignoring, type ListEntry, type Target } from './client.ts'
 import { ANY, forEach, type McCommands, type McContext } from './command.ts'
 import { sizeText } from './values.ts'

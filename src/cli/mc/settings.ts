@@ -1,7 +1,7 @@
 // The `mc` commands that set, show and clear one setting: quota, tag, encrypt, retention and cors.
 import { readFileSync } from 'node:fs'
-import { type XmlNode, xmlDocument } from '../../rgw/http/xml/mod.ts'
-import { textIn } from '../../rgw/remote/mod.ts'
+import { textIn } from '../../s3/client/mod.ts'
+import { type XmlNode, xmlDocument } from '../../s3/xml/mod.ts'
 import { AdminApi } from './admin/api.ts'
 import type { Target } from './client.ts'
 import { bucketCommand, inputText, type McCommands, type McContext, type McFlags, textFlag, textFlags, wholeBucket } from './command.ts'

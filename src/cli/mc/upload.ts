@@ -1,7 +1,7 @@
 // Uploads a stream as an object. Each part is held in memory, so that its request can be repeated.
 import { reportedElsewhere } from '../../base/mod.ts'
-import { parseTrustedXml, xmlDocument } from '../../rgw/http/xml/mod.ts'
-import { textIn } from '../../rgw/remote/mod.ts'
+import { textIn } from '../../s3/client/mod.ts'
+import { parseTrustedXml, xmlDocument } from '../../s3/xml/mod.ts'
 import type { Target } from './client.ts'
 
 /** With S3's 10,000 parts, an object can have 156 GiB. */

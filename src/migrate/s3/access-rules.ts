@@ -1,7 +1,7 @@
 // The four settings that control access to a bucket, each as a set of limits and a set of grants. In that form it is plain whether a change
 // opens or closes a bucket.
 import { groupOf, isPublicAcl, isPublicPolicy, parseStoredPolicy, publicAccessBlocks } from '../../rgw/for-migration.ts'
-import { parseTrustedXml, xmlDocument } from '../../rgw/http/xml/mod.ts'
+import { parseTrustedXml, xmlDocument } from '../../s3/xml/mod.ts'
 import type { Setting } from './setting-kinds.ts'
 import type { Grant } from './types.ts'
 

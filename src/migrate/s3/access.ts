@@ -4,7 +4,7 @@
 // obsolete limits, only after the objects are up to date. If a limit cannot be read or kept, the target is closed instead. If it cannot be
 // closed, nothing is copied into it.
 import { publicAccessBlocks } from '../../rgw/for-migration.ts'
-import { isRefusal } from '../../rgw/remote/mod.ts'
+import { isRefusal } from '../../s3/client/mod.ts'
 import { Refusal } from '../report.ts'
 import {
   ACL,

@@ -1,7 +1,7 @@
 // Compares a copy with its original by reading it back. Unlike the comparison of listings, this relies on nothing that the copier recorded.
 import { createHash } from 'node:crypto'
 import { metadataOf } from '../../rgw/for-migration.ts'
-import type { HeaderValues } from '../../rgw/remote/mod.ts'
+import type { HeaderValues } from '../../s3/client/mod.ts'
 import { Refusal } from '../report.ts'
 import { ChecksumCheck } from './checksums.ts'
 import type { BucketReader } from './reader.ts'

@@ -1,7 +1,7 @@
 // Lists the versions of a bucket on any S3 server, page by page.
 
 import { reportedElsewhere } from '../../base/mod.ts'
-import { type ListedEntry, listPages, textIn, wrongAnswer } from '../../rgw/remote/mod.ts'
+import { type ListedEntry, listPages, textIn, wrongAnswer } from '../../s3/client/mod.ts'
 import type { Job, S3Bucket, Version } from './types.ts'
 
 export const PAGE_SIZE = 1000

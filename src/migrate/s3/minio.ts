@@ -1,5 +1,5 @@
 // Reads what MinIO tells only through its admin API.
-import { isRefusal, wrongAnswer } from '../../rgw/remote/mod.ts'
+import { isRefusal, wrongAnswer } from '../../s3/client/mod.ts'
 import type { Job, S3Bucket } from './types.ts'
 
 /** @returns undefined if the key may not make this call, or if the server lacks it. */

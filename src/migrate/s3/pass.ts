@@ -5,7 +5,7 @@
 // the versions in flight. Keys are processed concurrently, and the versions of one key in turn.
 import { compareUtf8, SepiolaError } from '../../base/mod.ts'
 import { ByteBudget } from '../../rgw/for-migration.ts'
-import { S3CredentialsError, S3SignatureError } from '../../rgw/remote/mod.ts'
+import { S3CredentialsError, S3SignatureError } from '../../s3/client/mod.ts'
 import { Refusal, reasonOf } from '../report.ts'
 import { audit } from './audit.ts'
 import { Cursor, PAGE_SIZE } from './listing.ts'

@@ -1,7 +1,6 @@
 // Reads a bucket and its versions over S3. It is the only way to the source of a migration, and sends only GET and HEAD.
 import { forEachLimit, range, SepiolaError } from '../../base/mod.ts'
 import type { Lock } from '../../rgw/for-migration.ts'
-import { parseTrustedXml, type XmlElement } from '../../rgw/http/xml/mod.ts'
 import {
   type HeaderValues,
   ignoring,
@@ -11,7 +10,8 @@ import {
   type S3Request,
   textIn,
   UNSUPPORTED,
-} from '../../rgw/remote/mod.ts'
+} from '../../s3/client/mod.ts'
+import { parseTrustedXml, type XmlElement } from '../../s3/xml/mod.ts'
 import { Refusal } from '../report.ts'
 import { listVersions, unquoted } from './listing.ts'
 import type { Attributes, Description, Grant, Job, Part, S3Bucket, Shape, Tag, Version } from './types.ts'

@@ -2,8 +2,8 @@
 // which original. An intent precedes each write. After a crash or a lost response, the key's current version is taken for the
 // copy if it fits the intent.
 import { checksumAlgorithms, checksumHeader } from '../../rgw/for-migration.ts'
-import { xmlDocument } from '../../rgw/http/xml/mod.ts'
-import { createBucket, ignoring, isRefusal, RemoteS3Error, type S3Request, UNSUPPORTED } from '../../rgw/remote/mod.ts'
+import { createBucket, ignoring, isRefusal, RemoteS3Error, type S3Request, UNSUPPORTED } from '../../s3/client/mod.ts'
+import { xmlDocument } from '../../s3/xml/mod.ts'
 import { Refusal } from '../report.ts'
 import { areSameTags, stricterLock } from './attributes.ts'
 import type { Ledger, Pushed } from './ledger.ts'

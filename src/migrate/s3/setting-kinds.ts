@@ -1,7 +1,7 @@
 // The settings that a bucket can have, and how each is read and written. access-rules.ts has the settings that control access.
 
-import { contentOf, escapeXml, type XmlElement, type XmlNode, xmlDocument } from '../../rgw/http/xml/mod.ts'
-import type { S3Request } from '../../rgw/remote/mod.ts'
+import type { S3Request } from '../../s3/client/mod.ts'
+import { contentOf, escapeXml, type XmlElement, type XmlNode, xmlDocument } from '../../s3/xml/mod.ts'
 import { type BucketReader, documentIn, grantsIn, ownerIn } from './reader.ts'
 import type { Grant, Job } from './types.ts'
 import { withDocument } from './upload.ts'

@@ -3,7 +3,7 @@
 import { hash } from 'node:crypto'
 import { SepiolaError } from '../../base/mod.ts'
 import { bucketPolicyFromMinio } from '../../rgw/for-migration.ts'
-import { isRefusal, isUnanswered, RemoteS3Error } from '../../rgw/remote/mod.ts'
+import { isRefusal, isUnanswered, RemoteS3Error } from '../../s3/client/mod.ts'
 import { Refusal, reasonOf } from '../report.ts'
 import type { Ledger, MigrationRecord } from './ledger.ts'
 import type { BucketReader } from './reader.ts'

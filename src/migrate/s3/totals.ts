@@ -1,6 +1,6 @@
 // Asks a server how much a bucket holds, which reveals objects that its listing omits. Garage, SeaweedFS and AWS tell that only through
 // other services, with other credentials.
-import { RemoteS3Error, S3Outage } from '../../rgw/remote/mod.ts'
+import { RemoteS3Error, S3Outage } from '../../s3/client/mod.ts'
 import { minioAdmin } from './minio.ts'
 import type { BucketReader } from './reader.ts'
 import type { Job } from './types.ts'

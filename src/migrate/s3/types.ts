@@ -1,7 +1,7 @@
 // The types that the parts of a bucket migration share.
 import type { Env } from '../../env/mod.ts'
 import type { Lock, Quota } from '../../rgw/for-migration.ts'
-import type { HeaderValues, S3Client } from '../../rgw/remote/mod.ts'
+import type { HeaderValues, S3Client } from '../../s3/client/mod.ts'
 import type { Report } from '../report.ts'
 
 /** `plan` and `compare` change nothing. `plan` counts the differences as work, and `compare` reports them as left behind. */

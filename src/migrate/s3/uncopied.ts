@@ -1,6 +1,6 @@
 // Names what a source has and a migration does not copy, beyond the settings in setting-kinds.ts.
 import { BINDS_OWNER, type Bucket, checksumAlgorithms, checksumHeader, REDIRECT } from '../../rgw/for-migration.ts'
-import type { HeaderValues } from '../../rgw/remote/mod.ts'
+import type { HeaderValues } from '../../s3/client/mod.ts'
 import type { Report } from '../report.ts'
 
 /** The headers that are copied, or that describe the response or follow from what is copied. */

@@ -1,5 +1,5 @@
 // Reports the incomplete multipart uploads of a source, which a migration cannot copy.
-import { isRefusal, textIn } from '../../rgw/remote/mod.ts'
+import { isRefusal, textIn } from '../../s3/client/mod.ts'
 import { type BucketReader, documentIn } from './reader.ts'
 import type { Job } from './types.ts'
 

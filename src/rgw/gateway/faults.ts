@@ -1,9 +1,9 @@
 // S3 fault injection: makes matching requests fail, stall or lose their connection, as requests to AWS sometimes do.
 import { checkFaultNames, isBytes, misspelledKey, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
+import { sleep } from '../../env/mod.ts'
 import { operationNames } from '../api/s3/operation-names.ts'
 import { messageOf } from '../common/errors.ts'
-import { sleep } from '../common/sleep.ts'
 import { threads } from '../common/threads/mod.ts'
 import type { S3Response } from '../http/response.ts'
 import { xmlDocument } from '../http/xml/mod.ts'

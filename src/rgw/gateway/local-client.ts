@@ -2,6 +2,7 @@
 // A program can thus treat this cluster like any other S3 server, and bucket settings pass the same checks as a client's.
 
 import { isBytes } from '../../base/mod.ts'
+import { type OpenResponse, S3Client, type SignedRequest } from '../../s3/client/mod.ts'
 import type { Owner } from '../access/accounts.ts'
 import { unsigned } from '../access/signatures/version-4.ts'
 import { deliverLog } from '../api/s3/logging.ts'
@@ -12,7 +13,6 @@ import { Vault } from '../http/client/vault.ts'
 import { newRequestId, Query } from '../http/request.ts'
 import type { S3Response } from '../http/response.ts'
 import { xmlDocument } from '../http/xml/mod.ts'
-import { type OpenResponse, S3Client, type SignedRequest } from '../remote/mod.ts'
 import type { Store } from '../service/store.ts'
 import { anonymous } from '../storage/identities/users.ts'
 import { MasterKeys } from '../storage/keys/master-keys.ts'

@@ -11,12 +11,12 @@ import {
   silentLogger,
 } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
+import { sleep } from '../../env/mod.ts'
 import type { Tracer } from '../../trace/mod.ts'
 import { checkOpenIdProviders, type OpenIdProvider } from '../access/openid.ts'
 import { deliverLog } from '../api/s3/logging.ts'
 import { isStalled } from '../common/errors.ts'
 import { ensurePools, type RgwRados } from '../common/rados.ts'
-import { sleep } from '../common/sleep.ts'
 import { threads } from '../common/threads/mod.ts'
 import { fetchProviderJson as fetchJson } from '../http/client/provider-json.ts'
 import { Vault } from '../http/client/vault.ts'

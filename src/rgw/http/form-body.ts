@@ -1,5 +1,5 @@
 // Reads the small body of an administrative call, whose hash the signature covers.
-import { sha256Hex } from '../access/signatures/canonical.ts'
+import { sha256Hex } from '../../s3/signature.ts'
 import { S3Error } from '../common/errors.ts'
 import { bufferBody } from './buffer-body.ts'
 import type { RawBody } from './request.ts'

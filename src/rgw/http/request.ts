@@ -2,7 +2,7 @@
 
 import { unlessMalformed } from '../../base/mod.ts'
 import type { Random } from '../../env/mod.ts'
-import { isPlainPath, percentDecode, type SignedHead } from '../access/signatures/canonical.ts'
+import { isPlainPath, percentDecode, type SignedHead } from '../../s3/signature.ts'
 import { S3Error } from '../common/errors.ts'
 import { toHex } from '../common/hex.ts'
 import type { MemoryAccount } from '../common/memory-account.ts'

@@ -17,6 +17,7 @@ const SERVICES = [
   ...MAPS,
   'src/msg',
   'src/store',
+  'src/s3',
   'src/datadir',
   'src/librados',
   'src/mon',
@@ -67,6 +68,10 @@ export const modules: Readonly<Record<string, Module>> = {
     publicFiles: ['client.ts', 'encoding/mod.ts', 'messenger/frames.ts', 'messenger/crc-mode.ts'],
   },
   'src/store': { imports: COMMON, publicFiles: ['block/seal.ts', 'types.ts'] },
+  'src/s3': {
+    imports: ['src/base', 'src/env'],
+    publicFiles: ['client/endpoint.ts', 'client/mod.ts', 'errors.ts', 'signature.ts', 'xml/element.ts', 'xml/mod.ts', 'xml/parser.ts'],
+  },
   'src/datadir': { imports: ['src/base', 'src/env', 'src/msg', 'src/store'], publicFiles: 'all' },
   'src/mon': {
     imports: [...COMMON, 'src/paxos', 'src/maps', 'src/msg', 'src/ceph', 'src/store'],
@@ -117,13 +122,12 @@ export const modules: Readonly<Record<string, Module>> = {
     ],
   },
   'src/rgw': {
-    imports: [...COMMON, 'src/maps', 'src/librados'],
+    imports: [...COMMON, 'src/maps', 'src/s3', 'src/librados'],
     publicFiles: [
       'access/accounts.ts',
       'access/explanation.ts',
       'access/openid.ts',
       'access/policies/duplicate-keys.ts',
-      'access/signatures/canonical.ts',
       'api/minio/encrypted-body.ts',
       'common/errors.ts',
       'for-dashboard.ts',
@@ -131,9 +135,6 @@ export const modules: Readonly<Record<string, Module>> = {
       'gateway/setup/apply.ts',
       'gateway/setup/file.ts',
       'http/proxies.ts',
-      'http/xml/mod.ts',
-      'remote/endpoint.ts',
-      'remote/mod.ts',
       'service/admin/damage.ts',
       'service/admin/mod.ts',
       'service/admin/objects.ts',
@@ -207,7 +208,7 @@ export const modules: Readonly<Record<string, Module>> = {
 }
 
 /** The gateway's layers, from the lowest to the highest. docs/internals/s3.md describes them. */
-export const gatewayLayers = ['common', 'access', 'http', 'remote', 'storage', 'workers', 'service', 'api', 'gateway']
+export const gatewayLayers = ['common', 'access', 'http', 'storage', 'workers', 'service', 'api', 'gateway']
 
 /** Returns the folder of the module that a file belongs to. */
 export const moduleOf = (file: string): string => file.split('/', /^(src|test)\//.test(file) ? 2 : 1).join('/')
@@ -222,10 +223,10 @@ const shells: readonly (readonly [prefix: string, reason: string])[] = [
   ['dashboard/', 'an HTTP server and a web page'],
   ['src/rgw/http/server/', "the S3 gateway's HTTP server"],
   ['src/rgw/http/client/', "the S3 gateway's HTTP clients"],
-  ['src/rgw/remote/http-transport.ts', 'the connections to remote S3 servers'],
-  ['src/rgw/remote/proxies.ts', 'the connections through proxies'],
-  ['src/rgw/remote/endpoint.ts', "AWS's variables and files"],
-  ['src/rgw/remote/aws-profiles.ts', "AWS's sources of credentials"],
+  ['src/s3/client/http-transport.ts', 'the connections to remote S3 servers'],
+  ['src/s3/client/proxies.ts', 'the connections through proxies'],
+  ['src/s3/client/endpoint.ts', "AWS's variables and files"],
+  ['src/s3/client/aws-profiles.ts', "AWS's sources of credentials"],
   ['src/rgw/api/minio/thread-pool-keys.ts', "key derivation for MinIO's admin API, on the thread pool"],
   ['src/rgw/gateway/setup/', 'the setup file, and the files and variables that it names'],
   ['src/rgw/storage/keys/external-key.ts', 'the key in the environment'],

@@ -1,8 +1,8 @@
 // Requests as they go over the wire: signed by hand, or bytes of any kind.
 import { request as httpRequest } from 'node:http'
 import { connect } from 'node:net'
-import { canonicalRequest, formatAmzDate, sha256Hex, sign, signingKey, stringToSign } from '../../../src/rgw/access/signatures/canonical.ts'
 import { parseRequest } from '../../../src/rgw/http/request.ts'
+import { canonicalRequest, formatAmzDate, sha256Hex, sign, signingKey, stringToSign } from '../../../src/s3/signature.ts'
 import { credentials, type Fixture, region } from './harness.ts'
 
 export interface Reply {

@@ -1,8 +1,8 @@
 // The list of buckets: all buckets for an administrator, and an S3 user's own buckets.
 import { ownerOf, splitBucketName } from '../../../../src/rgw/access/accounts.ts'
-import { parseTrustedXml } from '../../../../src/rgw/http/xml/mod.ts'
 import type { Store } from '../../../../src/rgw/mod.ts'
 import { bucketNames } from '../../../../src/rgw/service/admin/mod.ts'
+import { parseTrustedXml } from '../../../../src/s3/xml/mod.ts'
 import { type BucketEntry, type BucketUsage, PAGE_ENTRIES, type Page, type Versioning } from '../../../contract/browse.ts'
 import { HttpError } from '../../http/route.ts'
 import { field, type SendS3 } from '../../s3/gateways.ts'

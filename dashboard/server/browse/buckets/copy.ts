@@ -3,7 +3,7 @@
 // Each step is conditional: the copy on the source's ETag and on a free target, and the deletion on the source being what was copied.
 import type { IncomingHttpHeaders } from 'node:http'
 import { rethrowUnless, unless } from '../../../../src/base/mod.ts'
-import { canonicalQuery } from '../../../../src/rgw/access/signatures/canonical.ts'
+import { canonicalQuery } from '../../../../src/s3/signature.ts'
 import { HttpError } from '../../http/route.ts'
 import { pathOf, type S3Target } from '../../s3/signature.ts'
 import { WRITE_MS } from '../../timeouts.ts'

@@ -1,5 +1,5 @@
 // The bucket settings that are edited as JSON documents. The gateway validates and authorises every change.
-import { parseTrustedXml, xmlDocument } from '../../../../src/rgw/http/xml/mod.ts'
+import { parseTrustedXml, xmlDocument } from '../../../../src/s3/xml/mod.ts'
 import type { DocumentName } from '../../../contract/browse.ts'
 import { HttpError } from '../../http/route.ts'
 import type { SendS3 } from '../../s3/gateways.ts'

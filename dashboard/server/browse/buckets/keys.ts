@@ -1,6 +1,6 @@
 // Operations on S3 objects: details, downloads, uploads and the deletion of a whole folder.
 import type { IncomingHttpHeaders } from 'node:http'
-import { parseTrustedXml, xmlDocument } from '../../../../src/rgw/http/xml/mod.ts'
+import { parseTrustedXml, xmlDocument } from '../../../../src/s3/xml/mod.ts'
 import type { KeyDetails, Pair } from '../../../contract/browse.ts'
 import { HttpError } from '../../http/route.ts'
 import { field, type SendS3 } from '../../s3/gateways.ts'

@@ -1,7 +1,7 @@
 // Converts lifecycle rules between S3's XML and the JSON of the AWS CLI. The gateway validates the rules. JSON that would
 // turn into an empty filter by mistake is refused here, because that filter selects every object.
 import { duplicateKeys } from '../../../../src/rgw/access/policies/duplicate-keys.ts'
-import type { XmlElement, XmlNode } from '../../../../src/rgw/http/xml/mod.ts'
+import type { XmlElement, XmlNode } from '../../../../src/s3/xml/mod.ts'
 import { HttpError } from '../../http/route.ts'
 
 /** The repeated elements, and the names of their lists in JSON. A single Tag outside And is not a list. */

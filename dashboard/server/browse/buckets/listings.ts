@@ -1,5 +1,5 @@
 // S3 listings: a folder of a bucket, and the versions of a key.
-import { parseTrustedXml, type XmlElement } from '../../../../src/rgw/http/xml/mod.ts'
+import { parseTrustedXml, type XmlElement } from '../../../../src/s3/xml/mod.ts'
 import { type Entry, type KeyVersion, PAGE_ENTRIES, type Page } from '../../../contract/browse.ts'
 import { field, type SendS3 } from '../../s3/gateways.ts'
 

@@ -1,6 +1,6 @@
 // Writes an object as a multipart upload, which is aborted if it fails or is cancelled.
 import { isInterruption, logFailure, processLog } from '../../../../src/base/mod.ts'
-import { parseTrustedXml, xmlDocument } from '../../../../src/rgw/http/xml/mod.ts'
+import { parseTrustedXml, xmlDocument } from '../../../../src/s3/xml/mod.ts'
 import { field, type S3Request, type SendS3 } from '../../s3/gateways.ts'
 import type { S3Target } from '../../s3/signature.ts'
 

@@ -1,5 +1,5 @@
 // The routes of the bucket browser.
-import { parseTrustedXml, xmlDocument } from '../../../../src/rgw/http/xml/mod.ts'
+import { parseTrustedXml, xmlDocument } from '../../../../src/s3/xml/mod.ts'
 import { type DocumentName, LINK_SECONDS_MAX, type Pair, type PresignedLink } from '../../../contract/browse.ts'
 import type { ClusterHost } from '../../host.ts'
 import { type Call, HttpError, jsonBody, type Routes } from '../../http/route.ts'

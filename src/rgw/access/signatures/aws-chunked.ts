@@ -9,8 +9,8 @@
 //
 // Each chunk signature covers the previous one, so chunks cannot be changed, omitted or reordered.
 import { createHash, type Hash } from 'node:crypto'
+import { EMPTY_SHA256, type Scope, scopeText, sha256Hex, sign } from '../../../s3/signature.ts'
 import { S3Error } from '../../common/errors.ts'
-import { EMPTY_SHA256, type Scope, scopeText, sha256Hex, sign } from './canonical.ts'
 import { equalSignatures } from './version-4.ts'
 
 const MAX_LINE_BYTES = 4096

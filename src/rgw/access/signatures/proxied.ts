@@ -1,6 +1,6 @@
 // The forms that a signed request may have had before a proxy changed it. Forms with the same meaning are accepted. The others only
 // explain a refusal.
-import type { SignedHead } from './canonical.ts'
+import type { SignedHead } from '../../../s3/signature.ts'
 
 const withHeaders = (head: SignedHead, more: readonly (readonly [string, string])[]): SignedHead => ({
   ...head,

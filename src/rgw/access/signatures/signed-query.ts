@@ -1,9 +1,10 @@
 // The query of a signed request. SDKs move the x-amz-* headers of a presigned request into its URL, and they apply from there.
+
+import type { SignedHead } from '../../../s3/signature.ts'
 import { parseAlgorithm, startChecksum } from '../../common/checksum/mod.ts'
 import { S3Error } from '../../common/errors.ts'
 import { checkHeaderText } from '../../common/header-text.ts'
 import { subResources } from '../../common/sub-resources.ts'
-import type { SignedHead } from './canonical.ts'
 
 /** The parameters of MinIO's APIs that are sets. Their order has no meaning. */
 const isSet = (name: string, rawPath: string): boolean =>

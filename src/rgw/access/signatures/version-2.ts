@@ -1,9 +1,9 @@
 // Signature Version 2 (S3 developer guide, "Signing and authenticating REST requests"). `aws s3 presign` and `s3cmd signurl` still use its
 // query form for endpoints other than AWS, and older programs use its header form. It does not cover the body.
 import { createHmac } from 'node:crypto'
+import type { SignedHead } from '../../../s3/signature.ts'
 import { S3Error } from '../../common/errors.ts'
 import { subResources } from '../../common/sub-resources.ts'
-import type { SignedHead } from './canonical.ts'
 import { equalSignatures, MAX_SKEW_MS } from './version-4.ts'
 
 /** A request head with the bucket and key that it addresses. */

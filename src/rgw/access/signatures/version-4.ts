@@ -1,6 +1,5 @@
 // Authenticates requests: Signature Version 4 in the Authorization header or in the query (presigned).
 
-import { S3Error } from '../../common/errors.ts'
 import {
   blankRuns,
   canonicalRequest,
@@ -11,7 +10,8 @@ import {
   sign,
   signingKey,
   stringToSign,
-} from './canonical.ts'
+} from '../../../s3/signature.ts'
+import { S3Error } from '../../common/errors.ts'
 import { acceptedForms, proxyCause } from './proxied.ts'
 
 /** The maximum clock skew between a client and the gateway. */

@@ -1,7 +1,7 @@
 // The managed policies that a caller can see: the built-in policies, and the customer-managed policies of the caller's namespace.
 
+import { sha256Hex } from '../../../s3/signature.ts'
 import { builtInPolicies } from '../../access/policies/built-in.ts'
-import { sha256Hex } from '../../access/signatures/canonical.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import { asCaller } from '../../service/identities/administration.ts'
 import { type ManagedPolicy, policyArn } from '../../storage/identities/managed-policies.ts'

@@ -1,10 +1,10 @@
 // GET and PUT of ?acl, of buckets and of objects.
 
 import type { pb } from '../../../../proto/mod.ts'
+import { excerpt } from '../../../s3/xml/element.ts'
 import { type Grant, groupUri, ofOwner } from '../../access/acl.ts'
 import { S3Error } from '../../common/errors.ts'
 import { readDocument } from '../../http/verified-body.ts'
-import { excerpt } from '../../http/xml/element.ts'
 import { escapeXml, parseXml, xmlDocument } from '../../http/xml/mod.ts'
 import { updateBucket } from '../../service/buckets/update.ts'
 import { announce } from '../../service/calls/announce.ts'

@@ -1,7 +1,8 @@
 // Swift calls, and their conversion to S3 calls. Access is decided on the S3 calls, so S3's rules apply to Swift too.
+
+import { percentDecode } from '../../../s3/signature.ts'
 import { storedBucketName } from '../../access/accounts.ts'
 import type { Requester } from '../../access/policies/policy.ts'
-import { percentDecode } from '../../access/signatures/canonical.ts'
 import { unsigned } from '../../access/signatures/version-4.ts'
 import { CONTAINER_NAME_MAX_BYTES, isContainerName } from '../../common/bucket-names.ts'
 import { S3Error } from '../../common/errors.ts'

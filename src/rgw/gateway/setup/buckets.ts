@@ -1,8 +1,8 @@
 // Applies a bucket of a setup file. Settings are changed with S3 requests, so that they pass the usual checks, and only if they differ.
 import { fromUtf8 } from '../../../base/mod.ts'
+import type { S3Client } from '../../../s3/client/mod.ts'
 import { type Owner, storedBucketName } from '../../access/accounts.ts'
 import { contentOf, parseTrustedXml, type XmlNode, xmlDocument } from '../../http/xml/mod.ts'
-import type { S3Client } from '../../remote/mod.ts'
 import { changeBucketQuota } from '../../service/admin/quotas.ts'
 import type { Store } from '../../service/store.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'

@@ -3,7 +3,7 @@ import { createReadStream, readdirSync, realpathSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { compareUtf8, forEachLimit, isSystemEntry, type Logger } from '../../../base/mod.ts'
 import { contentTypeOf } from '../../../base/text/content-types.ts'
-import { ignoring, type S3Client, textIn } from '../../remote/mod.ts'
+import { ignoring, type S3Client, textIn } from '../../../s3/client/mod.ts'
 import { fail } from './fields.ts'
 
 const FILES_MAX = 100_000

@@ -1,7 +1,8 @@
 // The schema of every XML document that S3 requests carry, by its root element. A schema gives the structure and the types. Rules that
 // have an error code of their own, such as ranges and combinations, are checked by the operation that reads the document.
+
+import { localName, malformed } from '../../../s3/xml/element.ts'
 import { S3Error } from '../../common/errors.ts'
-import { localName, malformed } from './element.ts'
 import {
   anyTime,
   boolean,

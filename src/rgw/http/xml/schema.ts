@@ -1,7 +1,8 @@
 // Schemas for XML documents. A schema accounts for every element, attribute and piece of text, so nothing in a request is ignored.
+
+import { excerpt, localName, malformed, notImplemented, type XmlElement } from '../../../s3/xml/element.ts'
 import { S3Error } from '../../common/errors.ts'
 import { isHeaderText } from '../../common/header-text.ts'
-import { excerpt, localName, malformed, notImplemented, type XmlElement } from './element.ts'
 
 /** Checks an element, and replaces the text of typed values with its canonical form. @throws S3Error. */
 export type Schema = (element: XmlElement, path: string) => void

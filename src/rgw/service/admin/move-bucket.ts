@@ -3,8 +3,8 @@
 // The bucket's record names the pool first, so that new data goes there. Passes over all versions then move what is elsewhere, each object
 // by a transition (buckets/transitions.ts). The move has no state of its own: running it again skips the objects that have been moved.
 import { forEachLimit, SepiolaError } from '../../../base/mod.ts'
+import { sleep } from '../../../env/mod.ts'
 import { isCode, S3Error } from '../../common/errors.ts'
-import { sleep } from '../../common/sleep.ts'
 import { BUCKET_TTL_MS } from '../../storage/buckets/buckets.ts'
 import type { Bucket, Piece } from '../../storage/buckets/layout.ts'
 import { allVersions, type ListedVersion } from '../../storage/buckets/list-versions.ts'

@@ -1,7 +1,7 @@
 // `sepiola replication`: manages remote targets, and shows and repairs the state of replication. No result contains a secret key.
 import { forEachLimit, SepiolaError } from '../../../base/mod.ts'
+import { parseEndpointUrl } from '../../../s3/client/mod.ts'
 import { accountOf } from '../../access/accounts.ts'
-import { parseEndpointUrl } from '../../remote/mod.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import { KeyNotes } from '../../workers/replication/notes.ts'
 import { type QueueEntry, registeredBuckets } from '../../workers/replication/queue.ts'

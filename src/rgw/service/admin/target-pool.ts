@@ -1,8 +1,8 @@
 // Checks and prepares the pool to which a bucket is about to move. A pool that cannot take writes would stall every upload to the bucket.
 import { type ErrorCode, fromUtf8, SepiolaError } from '../../../base/mod.ts'
+import { sleep } from '../../../env/mod.ts'
 import { isCode } from '../../common/errors.ts'
 import { isMetadataPool } from '../../common/rados.ts'
-import { sleep } from '../../common/sleep.ts'
 import type { StoreContext } from '../../storage/buckets/context.ts'
 
 const EPERM = 1

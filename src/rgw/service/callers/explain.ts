@@ -1,11 +1,11 @@
 // Explains the decision on a request without performing it. The request becomes a call, which passes the checks of authorize.ts.
 import type { Options } from '../../../base/mod.ts'
+import { formatAmzDate } from '../../../s3/signature.ts'
 import { type Decision, needsObject } from '../../access/decide.ts'
 import type { Explanation } from '../../access/explanation.ts'
 import { isAdmin } from '../../access/ownership.ts'
 import { unmarked } from '../../access/policies/minio-statements.ts'
 import { explain, type Policy, type Requester, type StatementMatch } from '../../access/policies/policy.ts'
-import { formatAmzDate } from '../../access/signatures/canonical.ts'
 import { unsigned } from '../../access/signatures/version-4.ts'
 import { S3Error } from '../../common/errors.ts'
 import { type Peer, Query } from '../../http/request.ts'

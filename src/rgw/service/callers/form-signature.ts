@@ -1,6 +1,6 @@
 // The signature of a browser-based POST upload: Signature Version 4 or 2 over the form's policy document.
 import { createHmac } from 'node:crypto'
-import { parseAmzDate, type Scope, sign } from '../../access/signatures/canonical.ts'
+import { parseAmzDate, type Scope, sign } from '../../../s3/signature.ts'
 import { equalSignatures, parseCredential, type SigningKeys } from '../../access/signatures/version-4.ts'
 import { S3Error } from '../../common/errors.ts'
 

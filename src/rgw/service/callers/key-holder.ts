@@ -1,12 +1,12 @@
 // Resolves an access key to its holder: a user, a subuser, a service account or a session.
 
+import type { SignedHead } from '../../../s3/signature.ts'
 import { scopeOf, WEB_IDENTITY } from '../../access/accounts.ts'
 import { subuserBound } from '../../access/policies/built-in.ts'
 import { claimKeys } from '../../access/policies/condition-keys.ts'
 import { parseStoredPolicy } from '../../access/policies/parse-policy.ts'
 import type { Policy, Requester } from '../../access/policies/policy.ts'
 import { providerArnOf, type Tag, type TokenInfo } from '../../access/principals.ts'
-import type { SignedHead } from '../../access/signatures/canonical.ts'
 import { S3Error } from '../../common/errors.ts'
 import { type IssuedSession, isTokenOf } from '../../storage/identities/sessions.ts'
 import { type AccessKey, anonymous, type User, uniqueIdOf } from '../../storage/identities/users.ts'

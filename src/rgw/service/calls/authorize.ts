@@ -1,6 +1,7 @@
 // Authorizes S3 calls. `ownBucket` loads the bucket's record and checks the call's action. An action that the object's ACL or tags can affect is checked
 // once the head has been read (`openObject`, `permitHead`). A call that ends without a decision fails (gateway.ts).
 
+import { excerpt } from '../../../s3/xml/element.ts'
 import { isIdOf, resourceNames } from '../../access/accounts.ts'
 import { aclRuleOf } from '../../access/acl.ts'
 import { type Decision, decide, needsObject, type ObjectAccess, type Relation } from '../../access/decide.ts'
@@ -10,7 +11,6 @@ import type { MinioQuestion, PendingValues } from '../../access/policies/policy.
 import { because } from '../../access/refusals.ts'
 import { S3Error } from '../../common/errors.ts'
 import { Query } from '../../http/request.ts'
-import { excerpt } from '../../http/xml/element.ts'
 import { accessUnder, grantsOf } from '../../storage/buckets/access.ts'
 import type { ReadRange } from '../../storage/buckets/heads.ts'
 import type { Bucket, Head } from '../../storage/buckets/layout.ts'

@@ -2,11 +2,11 @@
 // access/condition-keys.ts lists the actions that carry each key. A value is computed only when a condition needs it.
 
 import { rethrowUnless } from '../../../base/mod.ts'
+import { parseAmzDate } from '../../../s3/signature.ts'
 import { needsObject } from '../../access/decide.ts'
 import { carriesKey } from '../../access/policies/condition-keys.ts'
 import { globalKey, tagValues } from '../../access/policies/global-keys.ts'
 import type { Keys } from '../../access/policies/pattern.ts'
-import { parseAmzDate } from '../../access/signatures/canonical.ts'
 import { parseIsoTime } from '../../http/xml/schema.ts'
 import { bucketTagsOf } from '../../storage/buckets/access.ts'
 import type { Bucket, Head } from '../../storage/buckets/layout.ts'

@@ -1,7 +1,7 @@
 // The source of a copy: parses and authorizes it, checks its preconditions, and hashes its data like an upload.
 
 import { createHash } from 'node:crypto'
-import { percentDecode } from '../../access/signatures/canonical.ts'
+import { percentDecode } from '../../../s3/signature.ts'
 import { type ChecksumAlgorithm, DEFAULT_ALGORITHM, startChecksum } from '../../common/checksum/mod.ts'
 import { S3Error } from '../../common/errors.ts'
 import type { StoredChecksum, Upload } from '../../common/upload.ts'

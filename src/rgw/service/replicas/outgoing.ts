@@ -1,8 +1,8 @@
 // A version on its way to a destination: its headers and its data, and the interfaces of the senders.
 
 import { createHash } from 'node:crypto'
-import { uriEncode } from '../../access/signatures/canonical.ts'
-import type { HeaderValues, StreamedBody } from '../../remote/mod.ts'
+import type { HeaderValues, StreamedBody } from '../../../s3/client/mod.ts'
+import { uriEncode } from '../../../s3/signature.ts'
 import type { OpenedObject } from '../../storage/buckets/heads.ts'
 import type { Version } from '../../storage/buckets/history.ts'
 import type { Head } from '../../storage/buckets/layout.ts'

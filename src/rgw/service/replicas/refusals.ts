@@ -1,8 +1,8 @@
 // Tells the refusal of one version from a condition of the whole target. A refusal makes the version FAILED. Any other error makes it wait.
 
+import { sleep } from '../../../env/mod.ts'
+import { isRefusal } from '../../../s3/client/mod.ts'
 import { S3Error } from '../../common/errors.ts'
-import { sleep } from '../../common/sleep.ts'
-import { isRefusal } from '../../remote/mod.ts'
 import type { StoreContext } from '../../storage/buckets/context.ts'
 
 /** The S3 errors that can be about a version's key, data, metadata or lock. */

@@ -1,6 +1,5 @@
 // The destination bucket on a remote server: sends it requests, and reads its state with S3's ordinary operations.
 
-import { type XmlElement, type XmlNode, xmlDocument } from '../../http/xml/mod.ts'
 import {
   type HeaderValues,
   ignoring,
@@ -10,7 +9,8 @@ import {
   type S3Response,
   textIn,
   wrongAnswer,
-} from '../../remote/mod.ts'
+} from '../../../s3/client/mod.ts'
+import { type XmlElement, type XmlNode, xmlDocument } from '../../http/xml/mod.ts'
 import { ownerHeader } from '../../workers/replication/remote.ts'
 import type { Destination } from '../../workers/replication/rules.ts'
 import { type DestinationReader, md5Header, type Stored } from './outgoing.ts'

@@ -3,8 +3,8 @@
 
 import type { pb } from '../../../../proto/mod.ts'
 import { forEachLimit } from '../../../base/mod.ts'
+import { sleep } from '../../../env/mod.ts'
 import { isCode } from '../../common/errors.ts'
-import { sleep } from '../../common/sleep.ts'
 import { allVersions, clientVersionId, type Version } from '../../storage/buckets/history.ts'
 import { pendingEntries } from '../../storage/buckets/index.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'

@@ -2,8 +2,8 @@
 // parts, so that it keeps its ETag.
 
 import { isInterruption, logFailure, processLog } from '../../../base/mod.ts'
+import { evenPartSizes, type HeaderValues, ignoring, sendParts, textIn } from '../../../s3/client/mod.ts'
 import { parseTrustedXml } from '../../http/xml/mod.ts'
-import { evenPartSizes, type HeaderValues, ignoring, sendParts, textIn } from '../../remote/mod.ts'
 import type { Lock } from '../../storage/buckets/locks.ts'
 import { headersOf, type Outgoing, payloadOf, type Sender, SSE } from './outgoing.ts'
 import { Refusal } from './refusals.ts'

@@ -5,12 +5,12 @@
 
 import { pb } from '../../../../proto/mod.ts'
 import { isInterruption, logFailure, ownCopy } from '../../../base/mod.ts'
+import { sleep } from '../../../env/mod.ts'
 import { addressedBucket, storedBucketName } from '../../access/accounts.ts'
 import { isContainerName } from '../../common/bucket-names.ts'
 import { isCode, S3Error } from '../../common/errors.ts'
 import { BUCKET_NAMES } from '../../common/lost-records.ts'
 import { EVEN_IF_FULL, objectExists, optionsToReplace } from '../../common/rados.ts'
-import { sleep } from '../../common/sleep.ts'
 import type { LoggedChange, OwnedName } from './bucket-changes.ts'
 import { TtlCache } from './cache.ts'
 import { newTag, type StoreContext } from './context.ts'

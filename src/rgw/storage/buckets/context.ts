@@ -1,9 +1,9 @@
 // The context that all parts of the bucket layer share: pools, clock, randomness and limits.
 import { isInterruption, type Logger, logFailure, type Options } from '../../../base/mod.ts'
 import type { Env } from '../../../env/mod.ts'
+import type { S3Endpoint, Transport } from '../../../s3/client/mod.ts'
 import { toHex } from '../../common/hex.ts'
 import type { Pools } from '../../common/rados.ts'
-import type { S3Endpoint, Transport } from '../../remote/types.ts'
 import type { Roster } from './roster.ts'
 
 export interface StoreContext {

@@ -2,9 +2,9 @@
 
 import { pb } from '../../../../proto/mod.ts'
 import { reportedElsewhere } from '../../../base/mod.ts'
+import { sleep } from '../../../env/mod.ts'
 import { isCode, S3Error } from '../../common/errors.ts'
 import { EVEN_IF_FULL, type WriteOp } from '../../common/rados.ts'
-import { sleep } from '../../common/sleep.ts'
 import { logFailedRepair, newTag, type StoreContext } from './context.ts'
 import type { GarbageCollector } from './gc.ts'
 import { type ExpectedHead, HeadWriter } from './head-writer.ts'

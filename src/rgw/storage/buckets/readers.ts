@@ -5,7 +5,7 @@
 import type { pb } from '../../../../proto/mod.ts'
 import { ChurnSet } from '../../../base/mod.ts'
 import type { Timers } from '../../../env/mod.ts'
-import { sleep } from '../../common/sleep.ts'
+import { sleep } from '../../../env/mod.ts'
 import { threads } from '../../common/threads/mod.ts'
 import { type OpenedObject, removablePieces } from './heads.ts'
 import type { Piece } from './layout.ts'

@@ -1,8 +1,9 @@
 // Removes the index of an empty bucket. The pending-entries object goes first. No key can be added afterwards, and earlier keys are in the
 // shards.
+
+import { sleep } from '../../../env/mod.ts'
 import { isCode, S3Error } from '../../common/errors.ts'
 import { EVEN_IF_FULL } from '../../common/rados.ts'
-import { sleep } from '../../common/sleep.ts'
 import { findGone, hasLapsed, isGone, type StoreContext } from './context.ts'
 import { type BucketIndex, pendingEntries, readEntry } from './index.ts'
 import { type Bucket, pendingName } from './layout.ts'

@@ -5,10 +5,10 @@
 
 import { pb } from '../../../../proto/mod.ts'
 import { compareUtf8, equalBytes, forEachLimit, reportedElsewhere, SepiolaError } from '../../../base/mod.ts'
+import { sleep } from '../../../env/mod.ts'
 import { isAbsentObject } from '../../../librados/pool/holes.ts'
 import { isCode, S3Error } from '../../common/errors.ts'
 import { EVEN_IF_FULL, type IoCtx } from '../../common/rados.ts'
-import { sleep } from '../../common/sleep.ts'
 import { threads } from '../../common/threads/mod.ts'
 import { endChange, logChange, type OwnedName, readChanges } from './bucket-changes.ts'
 import type { StoreContext } from './context.ts'

@@ -7,8 +7,8 @@
 // refers to it (gc.ts). A gateway serialises its changes to each key, so conflicts arise only between gateways.
 import { pb } from '../../../../proto/mod.ts'
 import { isInterruption, logFailure, reportedElsewhere } from '../../../base/mod.ts'
+import { sleep } from '../../../env/mod.ts'
 import { lostData, S3Error } from '../../common/errors.ts'
-import { sleep } from '../../common/sleep.ts'
 import { threads } from '../../common/threads/mod.ts'
 import { logFailedRepair, newTag, type StoreContext } from './context.ts'
 import type { GarbageCollector } from './gc.ts'

@@ -6,9 +6,9 @@
 
 import { pb } from '../../../../proto/mod.ts'
 import { forEachLimit, isInterruption, logFailure } from '../../../base/mod.ts'
+import { sleep } from '../../../env/mod.ts'
 import { isCode } from '../../common/errors.ts'
 import { EVEN_IF_FULL } from '../../common/rados.ts'
-import { sleep } from '../../common/sleep.ts'
 import { newTag, type StoreContext } from '../../storage/buckets/context.ts'
 import { decodeRecord, encodeRecord } from '../../storage/buckets/layout.ts'
 import { queueName } from './topics.ts'

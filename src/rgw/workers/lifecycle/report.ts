@@ -1,6 +1,6 @@
 // Reports what the gateway does to objects without a request: in the bucket's access log, and as an event.
 
-import { uriEncode } from '../../access/signatures/canonical.ts'
+import { uriEncode } from '../../../s3/signature.ts'
 import { newTag, type StoreContext } from '../../storage/buckets/context.ts'
 import { type Bucket, regionOf } from '../../storage/buckets/layout.ts'
 import type { Events } from '../events/mod.ts'

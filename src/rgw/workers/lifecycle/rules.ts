@@ -1,8 +1,8 @@
 // Lifecycle rules: parsing, validation and due dates. A day ends at midnight UTC, unless `rgw_lc_debug_interval` sets its length.
 
+import { malformed as malformedBecause } from '../../../s3/xml/element.ts'
 import { S3Error } from '../../common/errors.ts'
 import { lifecycleRule } from '../../http/xml/documents.ts'
-import { malformed as malformedBecause } from '../../http/xml/element.ts'
 import { parseTrustedXml, type XmlElement } from '../../http/xml/mod.ts'
 import { many, parseIsoTime, structure } from '../../http/xml/schema.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'

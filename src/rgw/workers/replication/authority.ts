@@ -1,6 +1,7 @@
 // The permissions of replication. It acts as the role that the configuration names, or else as the owner of the source bucket.
 
 import type { pb } from '../../../../proto/mod.ts'
+import { excerpt } from '../../../s3/xml/element.ts'
 import { accountOf, arnAccount, bucketArn, resourceNames, scopeOf, splitBucketName } from '../../access/accounts.ts'
 import { decide } from '../../access/decide.ts'
 import { accountNames, globalKey, tagValues } from '../../access/policies/global-keys.ts'
@@ -9,7 +10,6 @@ import { type AccessQuery, findStatement, type PendingValues, type Requester } f
 import { EVENT_SERVICE, isRoot, ownerIdOf, roleArn } from '../../access/principals.ts'
 import { limitOf, ownDenial } from '../../access/refusals.ts'
 import { S3Error } from '../../common/errors.ts'
-import { excerpt } from '../../http/xml/element.ts'
 import { accessUnder, grantsOf } from '../../storage/buckets/access.ts'
 import type { StoreContext } from '../../storage/buckets/context.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'

@@ -1,7 +1,7 @@
 // Connections to replication targets, and the checks that a target or a remote destination must pass when it is configured.
 
 import { SepiolaError } from '../../../base/mod.ts'
-import { ignoring, isRefusal, S3Client, textIn } from '../../remote/mod.ts'
+import { ignoring, isRefusal, S3Client, textIn } from '../../../s3/client/mod.ts'
 import type { StoreContext } from '../../storage/buckets/context.ts'
 import type { Destination } from './rules.ts'
 import type { Target } from './targets.ts'

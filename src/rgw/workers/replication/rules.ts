@@ -1,10 +1,10 @@
 // Replication rules: parses and validates a bucket's configuration, and selects the destinations of a version.
 
 import type { pb } from '../../../../proto/mod.ts'
+import { excerpt, malformed } from '../../../s3/xml/element.ts'
 import { plainBucketName } from '../../access/accounts.ts'
 import { isBucketName } from '../../common/bucket-names.ts'
 import { S3Error } from '../../common/errors.ts'
-import { excerpt, malformed } from '../../http/xml/element.ts'
 import { parseTrustedXml, type XmlElement } from '../../http/xml/mod.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import { parsedSetting } from '../../storage/buckets/settings.ts'

@@ -5,9 +5,9 @@
 // figures that it has not written. No request is counted twice.
 import { pb } from '../../../../proto/mod.ts'
 import { compareUtf8, forEachLimit } from '../../../base/mod.ts'
+import { sleep } from '../../../env/mod.ts'
 import { isCode } from '../../common/errors.ts'
 import { EVEN_IF_FULL } from '../../common/rados.ts'
-import { sleep } from '../../common/sleep.ts'
 import { threads } from '../../common/threads/mod.ts'
 import type { UsageNote } from '../../http/request.ts'
 import type { StoreContext } from '../../storage/buckets/context.ts'

@@ -2,10 +2,10 @@
 // Each run lasts long enough for sessions to be recovered, tombstones to be swept and shards to merge.
 import { expect, test } from 'vitest'
 import { range } from '../../../../src/base/mod.ts'
+import { sleep } from '../../../../src/env/mod.ts'
 import { SimRandom } from '../../../../src/env/sim/mod.ts'
 import { RadosError } from '../../../../src/librados/mod.ts'
 import { isCode } from '../../../../src/rgw/common/errors.ts'
-import { sleep } from '../../../../src/rgw/common/sleep.ts'
 import { readEntry } from '../../../../src/rgw/storage/buckets/index.ts'
 import { S3Ledger } from '../../../sim/clients/s3-ledger.ts'
 import { checkListing, LISTED, LISTED_KEYS, listedRequest } from '../../../sim/clients/s3-listings.ts'

@@ -5,7 +5,7 @@ import { CreateBucketCommand, GetObjectCommand, HeadObjectCommand, PutObjectComm
 import { getSignedUrl } from '@aws-sdk/s3-request-presigner'
 import { Client as MinioClient } from 'minio'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
-import { sha256Hex } from '../../../../src/rgw/access/signatures/canonical.ts'
+import { sha256Hex } from '../../../../src/s3/signature.ts'
 import { MemoryRados } from '../../../support/memory-ioctx.ts'
 import { credentials, type Fixture, region, startFixture } from '../harness.ts'
 import { type Reply, type SignedRequestArgs, sendRaw, sendSigned } from '../wire.ts'

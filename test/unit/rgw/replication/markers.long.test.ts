@@ -2,9 +2,9 @@
 import type { S3 } from '@aws-sdk/client-s3'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { NEWEST_FORMAT } from '../../../../src/base/mod.ts'
-import { httpTransport } from '../../../../src/rgw/remote/http-transport.ts'
-import type { S3Endpoint, Transport } from '../../../../src/rgw/remote/mod.ts'
 import { isComplete, readWholeHistory } from '../../../../src/rgw/storage/buckets/history-records.ts'
+import { httpTransport } from '../../../../src/s3/client/http-transport.ts'
+import type { S3Endpoint, Transport } from '../../../../src/s3/client/mod.ts'
 import { answer } from '../../../support/wrong-answers.ts'
 import { bucketPair, OFF, ON, ruleTo, type Site, setRules, startSites, untilStatus, versionedBucket, versionsIn } from './harness.ts'
 

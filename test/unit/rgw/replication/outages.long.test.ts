@@ -2,8 +2,8 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { REPLICATION_REPORT_KEY, REPLICATION_REPORT_MS } from '../../../../src/base/mod.ts'
 import { checkReplication } from '../../../../src/mon/core/health/replication-check.ts'
-import { httpTransport } from '../../../../src/rgw/remote/http-transport.ts'
-import type { S3Endpoint, SignedRequest, Transport } from '../../../../src/rgw/remote/mod.ts'
+import { httpTransport } from '../../../../src/s3/client/http-transport.ts'
+import type { S3Endpoint, SignedRequest, Transport } from '../../../../src/s3/client/mod.ts'
 import { answer, errorDocument } from '../../../support/wrong-answers.ts'
 import { bucketPair, ruleTo, type Site, setRules, startSites, statusOf, untilStatus } from './harness.ts'
 

@@ -1,7 +1,7 @@
 // The client for remote S3 servers finds the region and the host of each bucket, and reads objects as they are stored.
 import { expect, test } from 'vitest'
 import { parseLocations } from '../../../../src/migrate/mod.ts'
-import { bucketInHost, createBucket, S3CredentialsError, type SignedRequest } from '../../../../src/rgw/remote/mod.ts'
+import { bucketInHost, createBucket, S3CredentialsError, type SignedRequest } from '../../../../src/s3/client/mod.ts'
 import { answer, errorDocument } from '../../../support/wrong-answers.ts'
 import { OBJECT, scripted } from './harness.ts'
 

@@ -11,7 +11,7 @@ import {
   S3Client,
   S3CredentialsError,
   S3Outage,
-} from '../../../../src/rgw/remote/mod.ts'
+} from '../../../../src/s3/client/mod.ts'
 import { sized } from '../../../support/size.ts'
 import { answer, errorDocument, sweep, WrongAnswers } from '../../../support/wrong-answers.ts'
 import { Site } from '../../migrate/harness.ts'

@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import type { AddressInfo, Server, Socket } from 'node:net'
 import type { Env } from '../../../../src/env/mod.ts'
 import { createNodeEnv } from '../../../../src/env/node/mod.ts'
-import { type OpenResponse, S3Client, type S3Endpoint, type SignedRequest, type Transport } from '../../../../src/rgw/remote/mod.ts'
+import { type OpenResponse, S3Client, type S3Endpoint, type SignedRequest, type Transport } from '../../../../src/s3/client/mod.ts'
 
 const real = createNodeEnv()
 const after = (_ms: number, act: () => void) => {

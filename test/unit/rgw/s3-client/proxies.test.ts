@@ -3,8 +3,8 @@ import { createServer, type IncomingMessage, type RequestListener } from 'node:h
 import { createServer as createSecureServer } from 'node:https'
 import { connect, type Socket } from 'node:net'
 import { expect, test } from 'vitest'
-import { httpTransport } from '../../../../src/rgw/remote/http-transport.ts'
-import { proxyFor, type Variables } from '../../../../src/rgw/remote/proxies.ts'
+import { httpTransport } from '../../../../src/s3/client/http-transport.ts'
+import { proxyFor, type Variables } from '../../../../src/s3/client/proxies.ts'
 import { makeCertificates } from '../../../support/certificates.ts'
 import { clientOver, listen, OBJECT } from './harness.ts'
 

@@ -3,7 +3,7 @@ import * as fc from 'fast-check'
 import { XMLParser } from 'fast-xml-parser'
 import { expect, test } from 'vitest'
 import { contentOf, parseXml, type XmlElement, xmlDocument } from '../../../../src/rgw/http/xml/mod.ts'
-import { parseTree, xmlLimits } from '../../../../src/rgw/http/xml/parser.ts'
+import { parseTree, xmlLimits } from '../../../../src/s3/xml/parser.ts'
 
 const parse = (text: string): XmlElement => parseTree(Buffer.from(text), 'a', false)
 

@@ -3,9 +3,9 @@
 // An edit is a function of the rows that it names. The editor reads those rows, runs the edit, and writes the result on the condition that
 // the shard is unchanged. The edits that arrive meanwhile share the next read and write, so only different gateways can conflict.
 import { isExpected, unless } from '../../../../base/mod.ts'
+import { sleep } from '../../../../env/mod.ts'
 import { S3Error } from '../../../common/errors.ts'
 import { EVEN_IF_FULL, type WriteOp } from '../../../common/rados.ts'
-import { sleep } from '../../../common/sleep.ts'
 import type { StoreContext } from '../context.ts'
 import { FLOOR_XATTR, FROZEN_XATTR } from '../layout.ts'
 import { isRefusedForSpace } from '../space-pressure.ts'

@@ -1,9 +1,9 @@
 // The shards of one bucket, as a gateway writes to them. A write is routed by the cached directory. If its shard is frozen, the write waits
 // for the replacement, and makes the replacement itself if none appears.
 import { forEachLimit, reportedElsewhere } from '../../../../base/mod.ts'
+import { sleep } from '../../../../env/mod.ts'
 import { S3Error } from '../../../common/errors.ts'
 import { objectExists } from '../../../common/rados.ts'
-import { sleep } from '../../../common/sleep.ts'
 import type { StoreContext } from '../context.ts'
 import { type Bucket, splitTagged } from '../layout.ts'
 import { Directory, includes, objectOf, type Shard, type ShardList, shardFor } from './directory.ts'

@@ -1,8 +1,8 @@
 // S3Client: sends signed requests to a remote S3 server, and repeats a request after a temporary failure.
 import { SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
-import { sleep } from '../common/sleep.ts'
-import type { XmlElement } from '../http/xml/mod.ts'
+import { sleep } from '../../env/mod.ts'
+import type { XmlElement } from '../xml/mod.ts'
 import { Addresses } from './addresses.ts'
 import { collect, faultOfBody, faultOfHead, isAboutData, isTranscoded, parseDocument, rootOf } from './answers.ts'
 import { Credentials } from './credentials.ts'

@@ -1,6 +1,6 @@
 // Checks that a response with status 2xx comes from an S3 server and fits its request. A proxy's page can have status 200 too.
 import { SepiolaError, unlessMalformed } from '../../base/mod.ts'
-import { parseTrustedXml, type XmlElement } from '../http/xml/mod.ts'
+import { parseTrustedXml, type XmlElement } from '../xml/mod.ts'
 import type { OpenResponse, S3Request, S3Response } from './types.ts'
 
 /** The parameters with which a request still reads or writes an object's data. */

@@ -1,5 +1,5 @@
 // Creates a bucket in the region of its endpoint.
-import { xmlDocument } from '../http/xml/mod.ts'
+import { xmlDocument } from '../xml/mod.ts'
 import { DEFAULT_REGION } from './addresses.ts'
 import type { S3Client } from './client.ts'
 import { isRefusal } from './errors.ts'

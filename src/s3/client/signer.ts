@@ -10,7 +10,7 @@ import {
   signingKey,
   stringToSign,
   uriEncode,
-} from '../access/signatures/canonical.ts'
+} from '../signature.ts'
 import type { Address } from './addresses.ts'
 import type { S3Credentials, S3Request, SignedRequest } from './types.ts'
 

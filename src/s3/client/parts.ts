@@ -1,5 +1,5 @@
 // The parts of a multipart upload to a remote server.
-import { xmlDocument } from '../http/xml/mod.ts'
+import { xmlDocument } from '../xml/mod.ts'
 import type { S3Response } from './types.ts'
 
 const PUT_BYTES_MAX = 5 * 2 ** 30

@@ -1,7 +1,7 @@
 // Lists a bucket on any S3 server, page by page. A page is used only if it says whether more follows, and if it leads further.
 // Entries come in the server's order, which is not always that of their keys: SeaweedFS sorts each folder by itself.
 import { rethrowUnless, SepiolaError } from '../../base/mod.ts'
-import type { XmlElement } from '../http/xml/mod.ts'
+import type { XmlElement } from '../xml/mod.ts'
 import type { S3Client } from './client.ts'
 import { textIn, wrongAnswer } from './errors.ts'
 

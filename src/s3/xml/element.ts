@@ -1,5 +1,5 @@
 // An element of a parsed XML document.
-import { S3Error } from '../../common/errors.ts'
+import { S3Error } from '../errors.ts'
 
 export interface XmlAttribute {
   /** With its namespace prefix, if it has one. */

@@ -2,8 +2,8 @@
 // Unlike XML 1.0, the dialect allows references to control characters, which object keys may contain. A DOCTYPE is refused, so the
 // only entities are the five predefined ones.
 
-import { unlessMalformed } from '../../../base/mod.ts'
-import { S3Error } from '../../common/errors.ts'
+import { unlessMalformed } from '../../base/mod.ts'
+import { S3Error } from '../errors.ts'
 import { excerpt, localName, malformed, type XmlAttribute, XmlElement } from './element.ts'
 
 /** The largest valid document completes an upload of 10,000 parts with 13 elements each. */

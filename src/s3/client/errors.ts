@@ -1,6 +1,6 @@
 // The three ways in which a request to a remote S3 server fails. Only a RemoteS3Error says something about a bucket or an object.
 import { type ErrorCode, SepiolaError, unlessMalformed } from '../../base/mod.ts'
-import { parseTrustedXml, type XmlElement } from '../http/xml/mod.ts'
+import { parseTrustedXml, type XmlElement } from '../xml/mod.ts'
 import type { HeaderValues, S3Response } from './types.ts'
 
 const CODES: Readonly<Record<number, ErrorCode>> = { 400: 'EINVAL', 403: 'EACCES', 404: 'ENXIO', 501: 'EOPNOTSUPP', 507: 'ENOSPC' }
