@@ -21,7 +21,7 @@ type Step =
   | { readonly op: 'omapRmRange'; readonly gte: string; readonly lt: string }
   | { readonly op: 'omapSetHeader'; readonly header: Uint8Array }
 
-const codes = {
+const CODES = {
   touch: 1,
   write: 2,
   zero: 3,
@@ -74,7 +74,7 @@ export function keyFromPb(oid: pb.ObjectId.$Properties | null | undefined): Obje
 /** Encodes a change without its object and without write data. */
 export function stepToPb(c: Step): pb.StoreChange {
   const out = new pb.StoreChange()
-  out.op = codes[c.op]
+  out.op = CODES[c.op]
   switch (c.op) {
     case 'clone':
       out.to = c.to
@@ -131,35 +131,35 @@ export function changesToPb(changes: readonly Change[]): { changes: pb.StoreChan
 /** @param data the payload, if the change is a write. @throws SepiolaError EINVAL. */
 export function stepFromPb(c: pb.StoreChange.$Properties, data: Chunks): Step {
   switch (c.op) {
-    case codes.clone:
+    case CODES.clone:
       return { op: 'clone', to: keyFromPb(c.to) }
-    case codes.touch:
+    case CODES.touch:
       return { op: 'touch' }
-    case codes.write:
+    case CODES.write:
       return { op: 'write', offset: c.offset ?? 0, data }
-    case codes.zero:
+    case CODES.zero:
       return { op: 'zero', offset: c.offset ?? 0, length: c.length ?? 0 }
-    case codes.truncate:
+    case CODES.truncate:
       return { op: 'truncate', size: c.offset ?? 0 }
-    case codes.remove:
+    case CODES.remove:
       return { op: 'remove' }
-    case codes.setAttrs:
+    case CODES.setAttrs:
       return { op: 'setAttrs', attrs: attrsFromPb(c.pairs ?? []) }
-    case codes.rmAttrs:
+    case CODES.rmAttrs:
       return { op: 'rmAttrs', names: c.keys ?? [] }
-    case codes.omapSet:
+    case CODES.omapSet:
       return { op: 'omapSet', pairs: pairsFromPb(c.pairs) }
-    case codes.omapAppend:
+    case CODES.omapAppend:
       return { op: 'omapAppend', key: c.gte ?? '', value: c.value ?? EMPTY }
-    case codes.omapRm:
+    case CODES.omapRm:
       return { op: 'omapRm', keys: c.keys ?? [] }
-    case codes.omapRmRange:
+    case CODES.omapRmRange:
       return { op: 'omapRmRange', gte: c.gte ?? '', lt: c.lt ?? '' }
-    case codes.omapClear:
+    case CODES.omapClear:
       return { op: 'omapClear' }
-    case codes.omapSetHeader:
+    case CODES.omapSetHeader:
       return { op: 'omapSetHeader', header: c.value ?? EMPTY }
-    case codes.clearAttrs:
+    case CODES.clearAttrs:
       return { op: 'clearAttrs' }
     default:
       throw new SepiolaError('EINVAL', `invalid replicated write: a change has the unknown operation ${c.op}`)
@@ -171,7 +171,7 @@ const NO_DATA: Chunks = []
 export function changesFromPb(list: readonly pb.StoreChange.$Properties[], data: Uint8Array): Change[] {
   let at = 0
   return list.map((c) => {
-    const length = c.op === codes.write ? (c.dataLen ?? 0) : 0
+    const length = c.op === CODES.write ? (c.dataLen ?? 0) : 0
     if (at + length > data.length)
       throw new SepiolaError('EINVAL', 'invalid replicated write: it carries less data than its changes require')
     const step = stepFromPb(c, length === 0 ? NO_DATA : [length === data.length ? data : data.subarray(at, at + length)])

@@ -13,7 +13,7 @@ export { Damage, isLostCollection } from './damage.ts'
 export * from './deprecated.ts'
 export { type DiskImage, MemoryDisk } from './memory/disk.ts'
 export { MemoryStore, type MemoryStoreOptions } from './memory/store.ts'
-export * from './order.ts'
+export { checkTransaction, compareObjectKeys, describeObject, omapBounds, reverseBits } from './order.ts'
 /** @internal */
 export { isResolvedByReopening, StoreRepairs, warnOfNoProtection } from './repairs.ts'
 /** @internal */
@@ -30,5 +30,7 @@ export { isAcceptedLoss } from './block/fsck/report.ts'
 export { LostSuperblocks } from './block/superblock-copies.ts'
 /** @internal */
 export { MISSING_OBJECTS, REPAIRED_LOSS, UNRECORDED_LOSS } from './damage.ts'
+/** @internal */
+export { MAX_ATTR_NAME_BYTES, MAX_ATTR_VALUE_BYTES, MAX_NAME_BYTES, MAX_OMAP_KEY_BYTES, MAX_OMAP_VALUE_BYTES } from './order.ts'
 /** @internal */
 export { noteSuspects, readSuspects, SUSPECTS_MAX } from './suspects.ts'

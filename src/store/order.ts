@@ -2,15 +2,15 @@
 import { compareUtf8, isName, isNameLonger, SepiolaError } from '../base/mod.ts'
 import type { ObjectKey, StoreOp, Transaction } from './types.ts'
 
-export const maxNameBytes = 2048
-export const maxNamespaceBytes = 2048
-export const maxCollectionIdBytes = 256
-export const maxAttrNameBytes = 256
-export const maxAttrValueBytes = 64 << 10
-export const maxOmapKeyBytes = 2048
-export const maxOmapValueBytes = 4 << 20
+export const MAX_NAME_BYTES = 2048
+export const MAX_NAMESPACE_BYTES = 2048
+export const MAX_COLLECTION_ID_BYTES = 256
+export const MAX_ATTR_NAME_BYTES = 256
+export const MAX_ATTR_VALUE_BYTES = 64 << 10
+export const MAX_OMAP_KEY_BYTES = 2048
+export const MAX_OMAP_VALUE_BYTES = 4 << 20
 /** The largest offset that any op may reach. It is far above the default of osd_max_object_size_bytes. */
-export const maxObjectBytes = 1 << 30
+export const MAX_OBJECT_BYTES = 1 << 30
 
 /**
  * Reverses the 32 bits of a hash. In this order, the objects of a PG, which share their low hash bits, stay contiguous when the PG splits.
@@ -56,27 +56,28 @@ function checkObject(oid: ObjectKey): void {
     invalid(`invalid hash ${oid.hash} for object '${oid.name}': expected an unsigned 32-bit integer`)
   if (!Number.isSafeInteger(oid.snap) || oid.snap < 0)
     invalid(`invalid snapshot id ${oid.snap} for object '${oid.name}': expected a non-negative integer`)
-  checkText(oid.namespace, maxNamespaceBytes, 'namespace')
-  checkText(oid.name, maxNameBytes, 'object name')
+  checkText(oid.namespace, MAX_NAMESPACE_BYTES, 'namespace')
+  checkText(oid.name, MAX_NAME_BYTES, 'object name')
 }
 function checkRange(offset: number, length: number): void {
   if (!Number.isSafeInteger(offset) || !Number.isSafeInteger(length) || offset < 0 || length < 0)
     invalid(`invalid range (offset ${offset}, length ${length}): expected non-negative integers`)
-  if (offset + length > maxObjectBytes)
-    throw new SepiolaError('EFBIG', `an object size of ${offset + length} bytes exceeds the limit of ${maxObjectBytes} bytes`)
+  if (offset + length > MAX_OBJECT_BYTES)
+    throw new SepiolaError('EFBIG', `an object size of ${offset + length} bytes exceeds the limit of ${MAX_OBJECT_BYTES} bytes`)
 }
 
 function checkAttr(value: Uint8Array, name: string): void {
-  checkText(name, maxAttrNameBytes, 'attribute name')
-  if (value.byteLength > maxAttrValueBytes) throw new SepiolaError('E2BIG', `attribute ${name} is longer than ${maxAttrValueBytes} bytes`)
+  checkText(name, MAX_ATTR_NAME_BYTES, 'attribute name')
+  if (value.byteLength > MAX_ATTR_VALUE_BYTES)
+    throw new SepiolaError('E2BIG', `attribute ${name} is longer than ${MAX_ATTR_VALUE_BYTES} bytes`)
 }
 
 /** @param before the previous op, which usually has the same object and lets the check be skipped. */
 function checkOp(op: StoreOp, before: StoreOp | undefined): void {
-  if (!before || op.cid !== before.cid) checkText(op.cid, maxCollectionIdBytes, 'collection id')
+  if (!before || op.cid !== before.cid) checkText(op.cid, MAX_COLLECTION_ID_BYTES, 'collection id')
   if (op.op === 'createCollection' || op.op === 'removeCollection') return
   if (op.op === 'splitCollection' || op.op === 'mergeCollection') {
-    checkText(op.to, maxCollectionIdBytes, 'collection id')
+    checkText(op.to, MAX_COLLECTION_ID_BYTES, 'collection id')
     const { bits, seed } = op
     if (!Number.isInteger(bits) || bits < 0 || bits > 32 || !Number.isInteger(seed) || seed < 0 || seed >= 2 ** bits) {
       invalid(`cannot split or merge a collection: PG seed ${seed} does not fit into ${bits} bits`)
@@ -102,19 +103,19 @@ function checkOp(op: StoreOp, before: StoreOp | undefined): void {
       return
     case 'omapSet':
       for (const pair of op.pairs) {
-        checkText(pair[0], maxOmapKeyBytes, 'omap key')
-        if (pair[1].byteLength > maxOmapValueBytes)
-          throw new SepiolaError('E2BIG', `an omap value is longer than ${maxOmapValueBytes} bytes`)
+        checkText(pair[0], MAX_OMAP_KEY_BYTES, 'omap key')
+        if (pair[1].byteLength > MAX_OMAP_VALUE_BYTES)
+          throw new SepiolaError('E2BIG', `an omap value is longer than ${MAX_OMAP_VALUE_BYTES} bytes`)
       }
       return
     case 'omapAppend':
-      checkText(op.key, maxOmapKeyBytes, 'omap key')
-      if (op.value.byteLength > maxOmapValueBytes)
-        throw new SepiolaError('E2BIG', `an omap value is longer than ${maxOmapValueBytes} bytes`)
+      checkText(op.key, MAX_OMAP_KEY_BYTES, 'omap key')
+      if (op.value.byteLength > MAX_OMAP_VALUE_BYTES)
+        throw new SepiolaError('E2BIG', `an omap value is longer than ${MAX_OMAP_VALUE_BYTES} bytes`)
       return
     case 'omapSetHeader':
-      if (op.header.byteLength > maxOmapValueBytes)
-        throw new SepiolaError('E2BIG', `the omap header is longer than ${maxOmapValueBytes} bytes`)
+      if (op.header.byteLength > MAX_OMAP_VALUE_BYTES)
+        throw new SepiolaError('E2BIG', `the omap header is longer than ${MAX_OMAP_VALUE_BYTES} bytes`)
       return
     case 'cloneRange':
       checkObject(op.to)

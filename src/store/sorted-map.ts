@@ -1,7 +1,7 @@
 // SortedMap: an in-memory sorted map with O(log n) lookups. Keys are kept in leaves of bounded size, so an insertion moves few entries. To
 // iterate while the map changes, call `from` again with the last key.
 
-const leafMax = 256
+const LEAF_MAX = 256
 
 interface Leaf<K, V> {
   keys: K[]
@@ -48,9 +48,9 @@ export class SortedMap<K, V> {
     leaf.keys.splice(~at, 0, key)
     leaf.values.splice(~at, 0, value)
     this.#size++
-    if (leaf.keys.length > leafMax) {
+    if (leaf.keys.length > LEAF_MAX) {
       // Sequential inserts fill their leaves completely. A leaf is split in half only after an insert in the middle.
-      const half = ~at === leaf.keys.length - 1 ? leafMax : leafMax >> 1
+      const half = ~at === leaf.keys.length - 1 ? LEAF_MAX : LEAF_MAX >> 1
       this.#leaves.splice(index + 1, 0, { keys: leaf.keys.splice(half), values: leaf.values.splice(half) })
     }
   }

@@ -4,7 +4,7 @@ import { closeSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { blockBytes, firstLogBlock } from '../../src/store/block/layout.ts'
+import { BLOCK_BYTES, FIRST_LOG_BLOCK } from '../../src/store/block/layout.ts'
 import { Server } from '../damage/server.ts'
 import { Kind, readJournals } from '../powercut/journal.ts'
 import { canRecord, prepareRecorder } from '../powercut/recording.ts'
@@ -20,7 +20,7 @@ const OLD = Buffer.alloc(40 << 10, 'old ')
 /** It is too large for the write-ahead log and too small to be staged, so the sync that fails is the sync of its commit. */
 const NEW = Buffer.alloc(400 << 10, 'new ')
 /** A new store has written zeros to its free blocks before the log. Its own small objects stay before these, and NEW reaches into them. */
-const FREE_BLOCKS = { from: 64, to: firstLogBlock }
+const FREE_BLOCKS = { from: 64, to: FIRST_LOG_BLOCK }
 
 async function whyNot(kind: keyof typeof MKFS): Promise<string | undefined> {
   if (process.getuid?.() !== 0) return 'a loop device needs root'
@@ -31,7 +31,7 @@ async function whyNot(kind: keyof typeof MKFS): Promise<string | undefined> {
 
 /** Returns the blocks of the volume under those of FREE_BLOCKS that hold only zeros. @param filefrag the list of the file's extents. */
 function freeBlocksOnVolume(file: Buffer, filefrag: string): number[] {
-  const isZero = (block: number): boolean => !file.subarray(block * blockBytes, (block + 1) * blockBytes).some((byte) => byte !== 0)
+  const isZero = (block: number): boolean => !file.subarray(block * BLOCK_BYTES, (block + 1) * BLOCK_BYTES).some((byte) => byte !== 0)
   const blocks: number[] = []
   for (const line of filefrag.split('\n').filter((one) => one.includes('..'))) {
     const [, first, last, physical] = (line.match(/\d+/g) ?? []).map(Number) as [number, number, number, number]
@@ -77,9 +77,11 @@ test.for(['ext4', 'xfs'] as const)('an upload survives a sync that fails on %s, 
   expect((await server.s3('PUT', '/files/report', OLD)).status).toBe(200)
 
   // Only the blocks that the upload will get lack space in the pool, so no other write fails first.
-  const extents = await shell(`filefrag -s -v -b${blockBytes} ${BLOCK_FILE}`)
+  const extents = await shell(`filefrag -s -v -b${BLOCK_BYTES} ${BLOCK_FILE}`)
   const blocks = freeBlocksOnVolume(readFileSync(`/proc/${namespace.pid}/root${join(folder, BLOCK_FILE)}`), extents)
-  await shell(`for block in ${blocks.join(' ')}; do fallocate --punch-hole -o $((block * ${blockBytes})) -l ${blockBytes} pool/image; done`)
+  await shell(
+    `for block in ${blocks.join(' ')}; do fallocate --punch-hole -o $((block * ${BLOCK_BYTES})) -l ${BLOCK_BYTES} pool/image; done`,
+  )
   await shell(`fallocate -l $(($(stat -f -c '%a * %S' pool))) pool/filler`)
   const upload = server.s3('PUT', '/files/report', NEW)
   await expect.poll(() => filesWithFailedSync(join(folder, 'journals')), { timeout: 60_000 }).toEqual([join(folder, BLOCK_FILE)])

@@ -1,6 +1,6 @@
 // Shows whether the mount of a block store has scanned its object records.
 import type { Env, Kv } from '../../src/env/mod.ts'
-import { fromKeyBytes, onodePrefix } from '../../src/store/block/keys.ts'
+import { fromKeyBytes, ONODE_PREFIX } from '../../src/store/block/keys.ts'
 
 /** Returns an environment whose KV stores have passed through `change`. */
 export const withKv = (env: Env, change: (kv: Kv) => Partial<Kv>): Env => ({
@@ -15,7 +15,7 @@ export function watched(env: Env): { env: Env; hasScanned: boolean } {
     const iterate = kv.iterate.bind(kv)
     return {
       iterate(range) {
-        watch.hasScanned ||= range.limit === undefined && range.gte !== undefined && fromKeyBytes(range.gte) === onodePrefix
+        watch.hasScanned ||= range.limit === undefined && range.gte !== undefined && fromKeyBytes(range.gte) === ONODE_PREFIX
         return iterate(range)
       },
     }

@@ -2,7 +2,7 @@
 // the PG's counts. The primary builds the plan, and it is applied atomically.
 import { assert, type Eversion, type Intervals, ZERO_VERSION } from '../../base/mod.ts'
 import type { Change } from '../../store/mod.ts'
-import { maxAttrValueBytes } from '../../store/mod.ts'
+import { MAX_ATTR_VALUE_BYTES } from '../../store/mod.ts'
 import {
   type Clone,
   cloneBefore,
@@ -64,7 +64,7 @@ interface Head {
 }
 
 /** The maximum size of an object info, with a margin below the store's limit for an attribute. */
-const RECORD_BYTES_MAX = maxAttrValueBytes - 1024
+const RECORD_BYTES_MAX = MAX_ATTR_VALUE_BYTES - 1024
 const OVERLAP_RANGES_MAX = 256
 
 const next = ({ epoch, version }: Eversion): Eversion => ({ epoch, version: version + 1 })

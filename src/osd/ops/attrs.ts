@@ -1,7 +1,7 @@
 // Steps on an object's attributes.
 import { OpCode } from '../../../proto/mod.ts'
 import { compareUtf8, EMPTY_BYTES } from '../../base/mod.ts'
-import { maxAttrValueBytes } from '../../store/mod.ts'
+import { MAX_ATTR_VALUE_BYTES } from '../../store/mod.ts'
 import { OBJECT_INFO_ATTR } from '../core/mod.ts'
 import { checkXattr } from './names.ts'
 import { type OpContext, type StepTable, valueResult } from './op-context.ts'
@@ -30,7 +30,7 @@ async function getXattrs(run: OpContext): Promise<StepResult> {
 }
 function setXattr(run: OpContext, name: string, value: Uint8Array): StepResult {
   checkXattr(name)
-  if (value.length > maxAttrValueBytes) fail('E2BIG')
+  if (value.length > MAX_ATTR_VALUE_BYTES) fail('E2BIG')
   run.create()
   run.attrs.set(name, value)
   run.changes.push({ op: 'setAttrs', attrs: new Map([[name, value]]) })

@@ -1,6 +1,6 @@
 // Validation of object names, attribute names and omap keys from clients.
 import { isName, isNameLonger, SepiolaError } from '../../base/mod.ts'
-import { maxAttrNameBytes, maxNameBytes, maxOmapKeyBytes } from '../../store/mod.ts'
+import { MAX_ATTR_NAME_BYTES, MAX_NAME_BYTES, MAX_OMAP_KEY_BYTES } from '../../store/mod.ts'
 import { fail } from './result.ts'
 
 /** Validates an object name from a client. @throws SepiolaError EINVAL, ENAMETOOLONG. */
@@ -8,14 +8,14 @@ export function checkObjectName(name: string, namespace: string): void {
   if (name === '') throw new SepiolaError('EINVAL', 'the object name is empty')
   if (!isName(name) || !isName(namespace))
     throw new SepiolaError('EINVAL', 'the object name or namespace is neither valid Unicode nor escaped bytes')
-  if (isNameLonger(name, maxNameBytes) || isNameLonger(namespace, maxNameBytes)) {
-    throw new SepiolaError('ENAMETOOLONG', `the object name or namespace is longer than ${maxNameBytes} bytes`)
+  if (isNameLonger(name, MAX_NAME_BYTES) || isNameLonger(namespace, MAX_NAME_BYTES)) {
+    throw new SepiolaError('ENAMETOOLONG', `the object name or namespace is longer than ${MAX_NAME_BYTES} bytes`)
   }
 }
 
 export function checkXattr(name: string): string {
   if (name === '' || !isName(name)) fail('EINVAL')
-  if (isNameLonger(name, maxAttrNameBytes)) fail('ENAMETOOLONG')
+  if (isNameLonger(name, MAX_ATTR_NAME_BYTES)) fail('ENAMETOOLONG')
   return name
 }
 /** Lookups are validated too, because a malformed string would match the key that has the same bytes. */
@@ -24,7 +24,7 @@ export function checkAreNames(keys: readonly string[]): void {
 }
 export function checkOmapKey(key: string): string {
   if (!isName(key)) fail('EINVAL')
-  if (isNameLonger(key, maxOmapKeyBytes)) fail('ENAMETOOLONG')
+  if (isNameLonger(key, MAX_OMAP_KEY_BYTES)) fail('ENAMETOOLONG')
   return key
 }
 

@@ -1,7 +1,7 @@
 // Steps on an object's omap, which is a header and key-value pairs in byte order.
 import { OpCode, type pb } from '../../../proto/mod.ts'
 import { compareUtf8, EMPTY_BYTES, nameStartsWith } from '../../base/mod.ts'
-import { maxOmapValueBytes, type OmapRange } from '../../store/mod.ts'
+import { MAX_OMAP_VALUE_BYTES, type OmapRange } from '../../store/mod.ts'
 import { checkAreNames, checkOmapKey } from './names.ts'
 import { type OpContext, type StepTable, valueResult } from './op-context.ts'
 import { fail, type StepResult } from './result.ts'
@@ -105,14 +105,14 @@ async function getHeader(run: OpContext): Promise<StepResult> {
 function set(run: OpContext, list: readonly pb.KeyValue.$Properties[]): StepResult {
   run.nameOmapKeys(list.length)
   const pairs = list.map(({ key, value }) => [checkOmapKey(key ?? ''), value ?? EMPTY_BYTES] as const)
-  if (pairs.some(([, value]) => value.length > maxOmapValueBytes)) fail('E2BIG')
+  if (pairs.some(([, value]) => value.length > MAX_OMAP_VALUE_BYTES)) fail('E2BIG')
   run.create()
   for (const [key, value] of pairs) run.omap.set(key, value)
   if (pairs.length > 0) run.changes.push({ op: 'omapSet', pairs })
   return undefined
 }
 function setHeader(run: OpContext, header: Uint8Array): StepResult {
-  if (header.length > maxOmapValueBytes) fail('E2BIG')
+  if (header.length > MAX_OMAP_VALUE_BYTES) fail('E2BIG')
   run.create()
   run.header = header
   run.changes.push({ op: 'omapSetHeader', header })

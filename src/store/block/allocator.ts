@@ -3,7 +3,7 @@
 // into which it fits whole, because written blocks are much faster to write again than new blocks. When the file system is low on
 // space, the file grows only if its free blocks do not suffice.
 import { assert } from '../../base/mod.ts'
-import { firstDataBlock, firstLogBlock } from './layout.ts'
+import { FIRST_DATA_BLOCK, FIRST_LOG_BLOCK } from './layout.ts'
 
 export interface Run {
   readonly start: number
@@ -14,12 +14,12 @@ export const numbersOf = (runs: readonly Run[]): number[] =>
   runs.flatMap(({ start, count }) => Array.from({ length: count }, (_, i) => start + i))
 
 /** The number of blocks per summary counter. A search skips a full group in one step. */
-const groupBlocks = 1024
+const GROUP_BLOCKS = 1024
 /** A write of at least this many blocks extends the file directly. Writing zeros first would cost more than it saves. */
-export const largeBlocks = 128
+export const LARGE_BLOCKS = 128
 
 /** A step of the search for a gap passes a word of the bitmap, or a full group. */
-const gapStepsMax = 4096
+const GAP_STEPS_MAX = 4096
 
 function bitsIn(word: number): number {
   const pairs = word - ((word >>> 1) & 0x5555_5555)
@@ -41,17 +41,17 @@ export class Allocator {
   #used: Uint32Array<ArrayBuffer>
   #groupFree: Uint16Array<ArrayBuffer>
   #free: number
-  #highWater = firstDataBlock // all blocks from here on are free
-  #cursor = firstDataBlock
-  #gapCursor = firstLogBlock
+  #highWater = FIRST_DATA_BLOCK // all blocks from here on are free
+  #cursor = FIRST_DATA_BLOCK
+  #gapCursor = FIRST_LOG_BLOCK
 
   /** @param log the blocks of the write-ahead log, which are never free. */
   constructor(totalBlocks: number, log: Run = { start: 0, count: 0 }) {
-    assert(totalBlocks > firstDataBlock, 'a store has space for data')
+    assert(totalBlocks > FIRST_DATA_BLOCK, 'a store has space for data')
     this.totalBlocks = this.ceiling = totalBlocks
     this.#used = new Uint32Array(0)
     this.#groupFree = new Uint16Array(0)
-    this.#free = totalBlocks - firstDataBlock
+    this.#free = totalBlocks - FIRST_DATA_BLOCK
     this.#log = log
     if (log.count > 0) this.#take([], log.start, log.count)
   }
@@ -66,8 +66,8 @@ export class Allocator {
   /** The block after the last one in use. */
   get usedEnd(): number {
     let end = this.#highWater
-    while (end > firstDataBlock && !this.isUsed(end - 1))
-      end -= end % groupBlocks === 0 && this.#groupFree[end / groupBlocks - 1] === groupBlocks ? groupBlocks : 1
+    while (end > FIRST_DATA_BLOCK && !this.isUsed(end - 1))
+      end -= end % GROUP_BLOCKS === 0 && this.#groupFree[end / GROUP_BLOCKS - 1] === GROUP_BLOCKS ? GROUP_BLOCKS : 1
     return end
   }
   /** Records that the file is being truncated to `end` blocks, after which no block may be in use. */
@@ -95,7 +95,7 @@ export class Allocator {
   }
   #takesEnd(count: number): boolean {
     const end = this.#highWater + count
-    const mayGrow = end <= this.written || (!this.prefersHoles && (count >= largeBlocks || this.readyBlocks < count))
+    const mayGrow = end <= this.written || (!this.prefersHoles && (count >= LARGE_BLOCKS || this.readyBlocks < count))
     return end <= this.totalBlocks && mayGrow && this.prefersEnd(count)
   }
   /**
@@ -112,7 +112,7 @@ export class Allocator {
   }
   isValid(block: number): boolean {
     const { start, count } = this.#log
-    return block >= firstDataBlock && block < this.totalBlocks && (block < start || block >= start + count)
+    return block >= FIRST_DATA_BLOCK && block < this.totalBlocks && (block < start || block >= start + count)
   }
 
   /** Allocates `count` blocks in as few runs as possible. Returns undefined and allocates nothing if too few are free. */
@@ -121,10 +121,10 @@ export class Allocator {
     const runs: Run[] = []
     let left = count
     const end = Math.min(this.ceiling, this.#highWater)
-    const gap = count >= largeBlocks && count <= this.#freeBelow ? this.#findGap(count, end) : undefined
+    const gap = count >= LARGE_BLOCKS && count <= this.#freeBelow ? this.#findGap(count, end) : undefined
     if (gap !== undefined || this.#takesEnd(count)) left -= this.#take(runs, gap ?? this.#highWater, left)
     if (left > 0) left = this.#scan(runs, this.#cursor, end, left)
-    if (left > 0) left = this.#scan(runs, firstDataBlock, Math.min(this.#cursor, end), left)
+    if (left > 0) left = this.#scan(runs, FIRST_DATA_BLOCK, Math.min(this.#cursor, end), left)
     if (left > 0) left = this.#scan(runs, end, this.#highWater, left)
     if (left > 0) left -= this.#take(runs, this.#highWater, left)
     assert(left === 0, 'the count of free blocks is right')
@@ -140,13 +140,13 @@ export class Allocator {
    */
   #findGap(count: number, end: number): number | undefined {
     let block = this.#gapCursor
-    for (let steps = gapStepsMax; steps > 0; steps--, block += 32) {
-      if (block >= end) block = firstLogBlock
-      if (this.#groupFree[(block / groupBlocks) | 0] === 0) block += groupBlocks - (block % groupBlocks) - 32
+    for (let steps = GAP_STEPS_MAX; steps > 0; steps--, block += 32) {
+      if (block >= end) block = FIRST_LOG_BLOCK
+      if (this.#groupFree[(block / GROUP_BLOCKS) | 0] === 0) block += GROUP_BLOCKS - (block % GROUP_BLOCKS) - 32
       if (this.#used[block >>> 5] !== 0) continue
       let from = block
       let to = from
-      while (from > firstLogBlock && to - from < count && !this.isUsed(from - 1)) from--
+      while (from > FIRST_LOG_BLOCK && to - from < count && !this.isUsed(from - 1)) from--
       while (to < end && to - from < count && !this.isUsed(to)) to++
       block = this.#gapCursor = to - (to % 32)
       if (to - from === count) return from
@@ -160,7 +160,7 @@ export class Allocator {
     for (let block = start; block < start + count; block++) {
       assert(this.isUsed(block), 'a block is freed once')
       this.#used[block >>> 5] = (this.#used[block >>> 5] as number) & ~(1 << (block & 31))
-      this.#groupFree[(block / groupBlocks) | 0] = (this.#groupFree[(block / groupBlocks) | 0] as number) + 1
+      this.#groupFree[(block / GROUP_BLOCKS) | 0] = (this.#groupFree[(block / GROUP_BLOCKS) | 0] as number) + 1
     }
     this.#free += count
   }
@@ -182,14 +182,14 @@ export class Allocator {
     const lastWord = words.findLastIndex((word) => word !== 0)
     if (lastWord < 0) return true
     const end = start + 32 * lastWord + 32 - Math.clz32(words[lastWord] as number)
-    if (end > this.totalBlocks || (start === 0 && (words[0] as number) % 2 ** firstDataBlock !== 0)) return false
+    if (end > this.totalBlocks || (start === 0 && (words[0] as number) % 2 ** FIRST_DATA_BLOCK !== 0)) return false
     this.#grow(end)
     for (let i = 0; i <= lastWord; i++) {
       const word = words[i] as number
       const at = start / 32 + i
       if (((this.#used[at] as number) & word) !== 0) return false
       const count = bitsIn(word)
-      const group = Math.floor((32 * at) / groupBlocks)
+      const group = Math.floor((32 * at) / GROUP_BLOCKS)
       this.#used[at] = (this.#used[at] as number) | word
       this.#groupFree[group] = (this.#groupFree[group] as number) - count
       this.#free -= count
@@ -208,7 +208,7 @@ export class Allocator {
 
   #mark(block: number): void {
     this.#used[block >>> 5] = (this.#used[block >>> 5] as number) | (1 << (block & 31))
-    this.#groupFree[(block / groupBlocks) | 0] = (this.#groupFree[(block / groupBlocks) | 0] as number) - 1
+    this.#groupFree[(block / GROUP_BLOCKS) | 0] = (this.#groupFree[(block / GROUP_BLOCKS) | 0] as number) - 1
     this.#free--
   }
 
@@ -226,8 +226,8 @@ export class Allocator {
     let block = from
     let wanted = left
     while (block < to && wanted > 0) {
-      if (block % groupBlocks === 0 && this.#groupFree[block / groupBlocks] === 0) {
-        block += groupBlocks
+      if (block % GROUP_BLOCKS === 0 && this.#groupFree[block / GROUP_BLOCKS] === 0) {
+        block += GROUP_BLOCKS
         continue
       }
       if (this.#used[block >>> 5] === 0xffff_ffff && (block & 31) === 0) {
@@ -248,13 +248,13 @@ export class Allocator {
 
   #grow(highWater: number): void {
     if (highWater <= this.#highWater && this.#used.length > 0) return
-    const groups = Math.ceil(highWater / groupBlocks)
+    const groups = Math.ceil(highWater / GROUP_BLOCKS)
     if (groups > this.#groupFree.length) {
-      const capacity = Math.max(64, groups, Math.min(this.#groupFree.length * 2, Math.ceil(this.totalBlocks / groupBlocks)))
-      const groupFree = new Uint16Array(capacity).fill(groupBlocks)
+      const capacity = Math.max(64, groups, Math.min(this.#groupFree.length * 2, Math.ceil(this.totalBlocks / GROUP_BLOCKS)))
+      const groupFree = new Uint16Array(capacity).fill(GROUP_BLOCKS)
       groupFree.set(this.#groupFree)
-      if (this.#groupFree.length === 0) groupFree[0] = groupBlocks - firstDataBlock
-      const used = new Uint32Array((capacity * groupBlocks) / 32)
+      if (this.#groupFree.length === 0) groupFree[0] = GROUP_BLOCKS - FIRST_DATA_BLOCK
+      const used = new Uint32Array((capacity * GROUP_BLOCKS) / 32)
       used.set(this.#used)
       this.#groupFree = groupFree
       this.#used = used

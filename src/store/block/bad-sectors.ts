@@ -3,11 +3,11 @@
 // The store keeps no list of bad sectors. It relies on the disk to replace a sector that is overwritten.
 import { SepiolaError } from '../../base/mod.ts'
 import type { DiskFile } from '../../env/mod.ts'
-import { blockBytes } from './layout.ts'
+import { BLOCK_BYTES } from './layout.ts'
 
-const attempts = 4
+const ATTEMPTS = 4
 /** The number of other blocks that are read after each failed attempt. */
-const probeBlocks = 8
+const PROBE_BLOCKS = 8
 
 export function isReadError(error: unknown): boolean {
   return error instanceof SepiolaError && ['EIO', 'ENODATA', 'EBADMSG', 'EILSEQ'].includes(error.code)
@@ -24,13 +24,13 @@ export async function readAround(
   count: number,
   onUnreadable: (block: number) => void,
 ): Promise<Uint8Array> {
-  const bytes = new Uint8Array(count * blockBytes)
+  const bytes = new Uint8Array(count * BLOCK_BYTES)
   let length = 0
   const readInto = async (first: number, blocks: number): Promise<boolean> => {
     try {
-      const piece = await file.read(first * blockBytes, blocks * blockBytes)
-      bytes.set(piece, (first - start) * blockBytes)
-      if (piece.length > 0) length = (first - start) * blockBytes + piece.length
+      const piece = await file.read(first * BLOCK_BYTES, blocks * BLOCK_BYTES)
+      bytes.set(piece, (first - start) * BLOCK_BYTES)
+      if (piece.length > 0) length = (first - start) * BLOCK_BYTES + piece.length
       return true
     } catch (error) {
       if (!isReadError(error)) throw error
@@ -40,23 +40,23 @@ export async function readAround(
   /** Where the probes begin. Bad sectors come in runs, so a run that covers one end of the file moves them to the other end. */
   let probed = 0
   const readProbes = async (except: number): Promise<void> => {
-    for (let other = probed; other < probed + probeBlocks; other++) if (other !== except) await file.read(other * blockBytes, blockBytes)
+    for (let other = probed; other < probed + PROBE_BLOCKS; other++) if (other !== except) await file.read(other * BLOCK_BYTES, BLOCK_BYTES)
   }
   const probe = async (except: number): Promise<void> => {
     try {
       await readProbes(except)
     } catch (error) {
       if (!isReadError(error)) throw error
-      probed = probed > 0 ? 0 : Math.max(0, Math.floor((await file.size()) / blockBytes) - probeBlocks)
+      probed = probed > 0 ? 0 : Math.max(0, Math.floor((await file.size()) / BLOCK_BYTES) - PROBE_BLOCKS)
       await readProbes(except)
     }
   }
   const retry = async (block: number): Promise<void> => {
-    for (let attempt = 0; attempt < attempts; attempt++) {
+    for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
       if (await readInto(block, 1)) return
       await probe(block)
     }
-    length = (block + 1 - start) * blockBytes
+    length = (block + 1 - start) * BLOCK_BYTES
     onUnreadable(block)
   }
   const search = async (first: number, blocks: number): Promise<void> => {

@@ -7,9 +7,9 @@ import { objectName } from './cache.ts'
 import { blocksOf, splitBlocks } from './checksum.ts'
 import type { DeferredBlock } from './deferred-blocks.ts'
 import type { BinaryKey } from './keys.ts'
-import { blockBytes, shardBlocks } from './layout.ts'
+import { BLOCK_BYTES, SHARD_BLOCKS } from './layout.ts'
 import { type Onode, reserveMap } from './onode.ts'
-import { loggedSpan, padded, placedSpan, type Span, zeroBlock as zeros } from './span.ts'
+import { loggedSpan, padded, placedSpan, type Span, ZERO_BLOCK as zeros } from './span.ts'
 import type { StagedBlocks } from './staged.ts'
 import { DamagedBlock, type StoreState } from './state.ts'
 
@@ -23,8 +23,8 @@ export interface Part {
   readonly bytes: Uint8Array
 }
 
-const noShards: readonly number[] = []
-const noRuns: readonly Run[] = []
+const NO_SHARDS: readonly number[] = []
+const NO_RUNS: readonly Run[] = []
 
 export class BlockChanges {
   readonly #state: StoreState
@@ -61,7 +61,7 @@ export class BlockChanges {
 
   /** Returns the onode's shards, other than the first, whose records must be rewritten. */
   dirtyShards(onode: Onode): Iterable<number> {
-    return this.#dirty?.get(onode.id) ?? noShards
+    return this.#dirty?.get(onode.id) ?? NO_SHARDS
   }
 
   abort(): void {
@@ -101,7 +101,7 @@ export class BlockChanges {
   /** Writes a record that is too large for the log to its own blocks. The next checkpoint frees them. */
   async spill(record: Uint8Array): Promise<Span> {
     const whole = padded([record], record.length)
-    const runs = await this.#allocate(Math.ceil(record.length / blockBytes))
+    const runs = await this.#allocate(Math.ceil(record.length / BLOCK_BYTES))
     this.#placed.push({ runs, whole })
     for (const block of numbersOf(runs)) {
       this.#freed.push(block)
@@ -138,10 +138,10 @@ export class BlockChanges {
   async readParts(onode: Onode, offset: number, length: number): Promise<Part[]> {
     const parts: Part[] = []
     for (let at = offset; at < offset + length; ) {
-      const block = Math.floor(at / blockBytes)
-      const next = Math.min((block + 1) * blockBytes, offset + length)
+      const block = Math.floor(at / BLOCK_BYTES)
+      const next = Math.min((block + 1) * BLOCK_BYTES, offset + length)
       if (block < onode.mapped && onode.map[block] !== 0) {
-        const bytes = (await this.#readBlock(onode, block)).subarray(at - block * blockBytes, next - block * blockBytes)
+        const bytes = (await this.#readBlock(onode, block)).subarray(at - block * BLOCK_BYTES, next - block * BLOCK_BYTES)
         parts.push({ at: at - offset, bytes })
       }
       at = next
@@ -178,7 +178,7 @@ export class BlockChanges {
     if (refs === 0) this.#freed.push(block)
   }
   #touch(onode: Onode, block: number): void {
-    const shard = (block / shardBlocks) | 0
+    const shard = (block / SHARD_BLOCKS) | 0
     if (shard === 0) return
     this.#dirty ??= new Map()
     const dirty = this.#dirty.get(onode.id)
@@ -225,28 +225,28 @@ export class BlockChanges {
   write(onode: Onode, offset: number, data: Chunks, length: number, staged?: StagedBlocks): MaybePromise<void> {
     if (length === 0) return staged?.release()
     const end = offset + length
-    const whole = offset % blockBytes === 0 && (end % blockBytes === 0 || end >= onode.size)
+    const whole = offset % BLOCK_BYTES === 0 && (end % BLOCK_BYTES === 0 || end >= onode.size)
     const runs = whole ? staged?.take() : undefined
     if (staged && runs) {
-      const span = { op: this.op, first: offset / blockBytes, end, sums: staged.sums, runs, blocks: undefined, damaged: undefined }
+      const span = { op: this.op, first: offset / BLOCK_BYTES, end, sums: staged.sums, runs, blocks: undefined, damaged: undefined }
       for (const run of runs) this.#allocated.push(run)
       this.spans.push(span)
-      return this.#mapSpan(onode, span, noRuns)
+      return this.#mapSpan(onode, span, NO_RUNS)
     }
     // Staged blocks are usable only once, and only for a write that needs no old data.
     staged?.release()
     if (staged && chunksLength(data) !== length) throw new SepiolaError('EINVAL', 'a write has neither its data nor usable staged blocks')
     if (!whole) return this.#writeParted(onode, offset, data, length)
-    return this.#writeWhole(onode, offset / blockBytes, Math.ceil(length / blockBytes), padded(data, length), end)
+    return this.#writeWhole(onode, offset / BLOCK_BYTES, Math.ceil(length / BLOCK_BYTES), padded(data, length), end)
   }
 
   /** Handles a write that covers its first or last block only partly (read-modify-write). */
   async #writeParted(onode: Onode, offset: number, data: Chunks, length: number): Promise<void> {
     const end = offset + length
-    const first = Math.floor(offset / blockBytes)
-    const count = Math.ceil(end / blockBytes) - first
-    const head = offset % blockBytes
-    const tail = count * blockBytes - head - length
+    const first = Math.floor(offset / BLOCK_BYTES)
+    const count = Math.ceil(end / BLOCK_BYTES) - first
+    const head = offset % BLOCK_BYTES
+    const tail = count * BLOCK_BYTES - head - length
     const span: Uint8Array[] = []
     const damaged = new Set<number>()
     let firstBlock: Uint8Array | undefined
@@ -258,7 +258,7 @@ export class BlockChanges {
     if (tail > 0) {
       const keeps = end < onode.size
       const lastBlock = !keeps ? zeros : count === 1 && firstBlock ? firstBlock : await this.#oldBlock(onode, first + count - 1, damaged)
-      span.push(lastBlock.subarray(blockBytes - tail))
+      span.push(lastBlock.subarray(BLOCK_BYTES - tail))
     }
     await this.#writeWhole(onode, first, count, span, end, damaged.size > 0 ? [...damaged].map((block) => block - first) : undefined)
   }
@@ -271,21 +271,21 @@ export class BlockChanges {
       this.spans.push(span)
       this.#mapSpan(onode, span, fresh)
     }
-    if (count * blockBytes <= deferredMaxBytes && (this.loggedBlocks + count) * blockBytes <= deferredMaxTransactionBytes) {
+    if (count * BLOCK_BYTES <= deferredMaxBytes && (this.loggedBlocks + count) * BLOCK_BYTES <= deferredMaxTransactionBytes) {
       this.loggedBlocks += count
       const fresh = this.#freshFor(onode, first, count)
-      return whenReady(fresh === 0 ? noRuns : this.#allocate(fresh), (runs) => map(loggedSpan(this.op, first, end, whole), runs))
+      return whenReady(fresh === 0 ? NO_RUNS : this.#allocate(fresh), (runs) => map(loggedSpan(this.op, first, end, whole), runs))
     }
     return whenReady(this.#allocate(count), (runs) => {
       this.#placed.push({ runs, whole })
-      map(placedSpan(this.op, first, end, whole, runs), noRuns)
+      map(placedSpan(this.op, first, end, whole, runs), NO_RUNS)
     })
   }
 
   /** Maps a span of a record that is already logged. Its space was reserved when it was logged. */
   redo(onode: Onode, span: Span): void {
     const fresh = span.blocks ? this.#freshFor(onode, span.first, span.blocks.length) : 0
-    const runs = fresh === 0 ? noRuns : this.#state.allocator.allocate(fresh)
+    const runs = fresh === 0 ? NO_RUNS : this.#state.allocator.allocate(fresh)
     if (!runs) throw this.#full(fresh)
     this.#mapSpan(onode, span, runs)
   }
@@ -390,17 +390,17 @@ export class BlockChanges {
   /** Replays `zero` without the partly changed blocks, for which the record has spans. `redoTruncate` does the same for `truncate`. */
   redoZero(onode: Onode, offset: number, length: number): void {
     if (length === 0) return
-    this.#punch(onode, Math.ceil(offset / blockBytes), Math.floor((offset + length) / blockBytes))
+    this.#punch(onode, Math.ceil(offset / BLOCK_BYTES), Math.floor((offset + length) / BLOCK_BYTES))
     onode.size = Math.max(onode.size, offset + length)
   }
   redoTruncate(onode: Onode, size: number): void {
-    this.#punch(onode, Math.ceil(size / blockBytes), onode.mapped)
+    this.#punch(onode, Math.ceil(size / BLOCK_BYTES), onode.mapped)
     onode.size = size
   }
 
   /** Zeros part of one block, if the block is mapped. */
   async #zeroPart(onode: Onode, from: number, to: number): Promise<void> {
-    const block = Math.floor(from / blockBytes)
+    const block = Math.floor(from / BLOCK_BYTES)
     if (from >= to || block >= onode.mapped || onode.map[block] === 0) return
     const { size } = onode
     await this.write(onode, from, [zeros.subarray(0, to - from)], to - from)
@@ -410,7 +410,7 @@ export class BlockChanges {
   zero(onode: Onode, offset: number, length: number): MaybePromise<void> {
     if (length === 0) return
     const end = offset + length
-    return whenReady(this.#unmap(onode, offset, Math.min(end, onode.mapped * blockBytes)), () => {
+    return whenReady(this.#unmap(onode, offset, Math.min(end, onode.mapped * BLOCK_BYTES)), () => {
       onode.size = Math.max(onode.size, end)
     })
   }
@@ -419,16 +419,16 @@ export class BlockChanges {
     return from < to ? this.#unmapSome(onode, from, to) : undefined
   }
   async #unmapSome(onode: Onode, from: number, to: number): Promise<void> {
-    const firstWhole = Math.ceil(from / blockBytes)
-    const lastWhole = Math.floor(to / blockBytes)
+    const firstWhole = Math.ceil(from / BLOCK_BYTES)
+    const lastWhole = Math.floor(to / BLOCK_BYTES)
     if (firstWhole > lastWhole) return this.#zeroPart(onode, from, to)
-    await this.#zeroPart(onode, from, firstWhole * blockBytes)
-    await this.#zeroPart(onode, lastWhole * blockBytes, to)
+    await this.#zeroPart(onode, from, firstWhole * BLOCK_BYTES)
+    await this.#zeroPart(onode, lastWhole * BLOCK_BYTES, to)
     this.#punch(onode, firstWhole, lastWhole)
   }
 
   truncate(onode: Onode, size: number): MaybePromise<void> {
-    const cut = size < onode.size ? this.#unmap(onode, size, Math.max(onode.mapped * blockBytes, size)) : undefined
+    const cut = size < onode.size ? this.#unmap(onode, size, Math.max(onode.mapped * BLOCK_BYTES, size)) : undefined
     return whenReady(cut, () => {
       onode.size = size
     })

@@ -3,27 +3,27 @@
 import { allEnded, type Chunks, ChurnSet, reportedElsewhere, SepiolaError } from '../../base/mod.ts'
 import type { Disk, DiskFile } from '../../env/mod.ts'
 import { isOutOfSpace, LOW_SPACE_BYTES } from '../space-reserve.ts'
-import { type Allocator, largeBlocks, type Run } from './allocator.ts'
+import { type Allocator, LARGE_BLOCKS, type Run } from './allocator.ts'
 import { isReadError, readAround } from './bad-sectors.ts'
-import { blockBytes } from './layout.ts'
+import { BLOCK_BYTES } from './layout.ts'
 
 interface Write extends Run {
   readonly done: Promise<void>
 }
 
 /** Thresholds of the file system's free space. free-space.ts explains them. */
-export const headroomBytes = 16 << 20
-export const largeFloorBytes = 6 << 20
-export const smallFloorBytes = 1 << 20
+export const HEADROOM_BYTES = 16 << 20
+export const LARGE_FLOOR_BYTES = 6 << 20
+export const SMALL_FLOOR_BYTES = 1 << 20
 /** The file grows by at most this much before the file system's free space is read again. */
-const growthStepBytes = 64 << 20
+const GROWTH_STEP_BYTES = 64 << 20
 /** Zeros are written and synced in pieces of this many blocks, so that a commit never waits for many of them. */
-const pieceBlocks = 512
+const PIECE_BLOCKS = 512
 
-const zeroBlocks = new Uint8Array(16 * blockBytes)
+const ZERO_BLOCKS = new Uint8Array(16 * BLOCK_BYTES)
 export function zerosOf(blocks: number): Chunks {
   const chunks: Uint8Array[] = []
-  for (let left = blocks * blockBytes; left > 0; left -= zeroBlocks.length) chunks.push(zeroBlocks.subarray(0, left))
+  for (let left = blocks * BLOCK_BYTES; left > 0; left -= ZERO_BLOCKS.length) chunks.push(ZERO_BLOCKS.subarray(0, left))
   return chunks
 }
 
@@ -49,7 +49,7 @@ export class BlockFile {
     this.#file = file
     this.#allocator = allocator
     this.#freeBytes = async () => (await disk.space(directory)).freeBytes
-    this.#end = this.#dataEnd = this.#grantedUpTo = allocator.written = Math.floor(bytes / blockBytes)
+    this.#end = this.#dataEnd = this.#grantedUpTo = allocator.written = Math.floor(bytes / BLOCK_BYTES)
   }
 
   /** The length of the file, including the blocks that are being written. */
@@ -70,7 +70,7 @@ export class BlockFile {
     this.#end = this.#grantedUpTo = end
     this.#dataEnd = Math.min(this.#dataEnd, end)
     this.#wanted = Math.min(this.#wanted, end)
-    const cut = { start: end, count, done: this.#file.truncate(end * blockBytes) }
+    const cut = { start: end, count, done: this.#file.truncate(end * BLOCK_BYTES) }
     this.#writes.add(cut)
     await cut.done.finally(() => this.#writes.delete(cut))
     // ext4 and XFS reuse freed blocks only after their journal has committed.
@@ -82,7 +82,7 @@ export class BlockFile {
     const before = this.#under(start, count)
     if (before) await before
     try {
-      return await this.#file.read(start * blockBytes, count * blockBytes, into)
+      return await this.#file.read(start * BLOCK_BYTES, count * BLOCK_BYTES, into)
     } catch (error) {
       if (!isReadError(error)) throw error
       return readAround(this.#file, start, count, onUnreadable)
@@ -98,7 +98,7 @@ export class BlockFile {
   }
   #write(start: number, count: number, chunks: Chunks, isBulk = false, before = this.#under(start, count)): Promise<void> {
     this.#end = Math.max(this.#end, start + count)
-    const at = start * blockBytes
+    const at = start * BLOCK_BYTES
     const done = before ? before.then(() => this.#file.write(at, chunks, isBulk)) : this.#file.write(at, chunks, isBulk)
     const write = { start, count, done }
     this.#writes.add(write)
@@ -158,8 +158,8 @@ export class BlockFile {
   /** Checks the file system for the space that an allocation of `count` blocks needs. @returns whether `hasGrantedSpace` is now true. */
   async requestSpace(count: number, mayUseHeadroom = false): Promise<boolean> {
     const freeBytes = await this.#readFreeSpace()
-    const floorBytes = count < largeBlocks ? smallFloorBytes : largeFloorBytes
-    return this.#grant(this.#allocator.endAfter(count), freeBytes, mayUseHeadroom ? floorBytes : headroomBytes)
+    const floorBytes = count < LARGE_BLOCKS ? SMALL_FLOOR_BYTES : LARGE_FLOOR_BYTES
+    return this.#grant(this.#allocator.endAfter(count), freeBytes, mayUseHeadroom ? floorBytes : HEADROOM_BYTES)
   }
   async #readFreeSpace(): Promise<number> {
     const freeBytes = await this.#freeBytes()
@@ -169,7 +169,7 @@ export class BlockFile {
   /** Allows the file to grow to block `end` if that leaves `floorBytes` free, and further if there is plenty of space. */
   #grant(end: number, freeBytes: number, floorBytes: number): boolean {
     if (end <= this.#grantedUpTo) return true
-    const leftBytes = freeBytes - Math.max(0, end - this.#allocator.written) * blockBytes
+    const leftBytes = freeBytes - Math.max(0, end - this.#allocator.written) * BLOCK_BYTES
     if (leftBytes < floorBytes) return false
     this.#grantedUpTo = end + stepBlocks(leftBytes)
     return true
@@ -195,9 +195,9 @@ export class BlockFile {
   async #fill(): Promise<void> {
     try {
       while (this.#end < this.#wanted) {
-        const end = this.#end + pieceBlocks
-        if (end > this.#grantedUpTo && !this.#grant(end, await this.#readFreeSpace(), headroomBytes)) break
-        const count = Math.min(pieceBlocks, this.#wanted - this.#end)
+        const end = this.#end + PIECE_BLOCKS
+        if (end > this.#grantedUpTo && !this.#grant(end, await this.#readFreeSpace(), HEADROOM_BYTES)) break
+        const count = Math.min(PIECE_BLOCKS, this.#wanted - this.#end)
         if (count > 0) await this.#write(this.#end, count, zerosOf(count))
         await this.sync()
       }
@@ -219,4 +219,4 @@ export class BlockFile {
 
 /** A step is only a fraction of the free space, because several stores may act on the same reading. */
 const stepBlocks = (freeBytes: number): number =>
-  Math.floor(Math.max(0, Math.min(growthStepBytes, (freeBytes - headroomBytes) / 8)) / blockBytes)
+  Math.floor(Math.max(0, Math.min(GROWTH_STEP_BYTES, (freeBytes - HEADROOM_BYTES) / 8)) / BLOCK_BYTES)

@@ -17,13 +17,13 @@ export interface Slot {
   readonly weight: number
 }
 
-const noShards: readonly number[] = []
-const absent: Slot = { onode: null, damage: undefined, used: true, weight: 0 }
-const slotWeight = 256
+const NO_SHARDS: readonly number[] = []
+const ABSENT: Slot = { onode: null, damage: undefined, used: true, weight: 0 }
+const SLOT_WEIGHT = 256
 /** The fraction of the capacity that remains in use after a sweep. Sweeping for every new slot would cost a search each time. */
 const SWEEP_TO = 0.9
 
-const weightOf = (key: BinaryKey, onode: Onode | null): number => slotWeight + key.length + onodeWeight(onode)
+const weightOf = (key: BinaryKey, onode: Onode | null): number => SLOT_WEIGHT + key.length + onodeWeight(onode)
 
 function loadOnode(view: KvView, key: BinaryKey): Onode | null {
   const record = view.get(key)
@@ -80,7 +80,7 @@ export class OnodeCache {
 
   /** Returns an object's state, loading it if necessary. A failed load is not cached. */
   slot(key: BinaryKey): Slot {
-    if (!this.existingKeys.mayHave(key)) return absent
+    if (!this.existingKeys.mayHave(key)) return ABSENT
     const found = this.#slots.get(key)
     if (found) {
       found.used = true
@@ -120,7 +120,7 @@ export class OnodeCache {
     this.#evict(key)
     this.#changed.delete(key)
     this.#view.put(key, record)
-    return slotWeight + key.length + record.length
+    return SLOT_WEIGHT + key.length + record.length
   }
   changeShards(id: number, shards: Set<number>): void {
     const known = this.#changedShards.get(id)
@@ -128,7 +128,7 @@ export class OnodeCache {
     else this.#changedShards.set(id, shards)
   }
   changedShards(id: number): Iterable<number> {
-    return this.#changedShards.get(id) ?? noShards
+    return this.#changedShards.get(id) ?? NO_SHARDS
   }
 
   /** Encodes all changed onodes into the view. Call this before reading a range of onode keys from the view. */

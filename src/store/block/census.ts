@@ -1,7 +1,7 @@
 // Census: the background pass over the object records after a mount that has used the summary instead of reading them. It completes the key
 // filter. It also verifies each record's checksum and counts the records, which finds a loss that the KV store has failed to notice.
 import { Damage } from '../damage.ts'
-import { afterPrefix, onodePrefix } from './keys.ts'
+import { afterPrefix, ONODE_PREFIX } from './keys.ts'
 import { Pacer, type PacerEnv } from './reclaim/pacer.ts'
 import type { StoreState } from './state.ts'
 import type { Transactions } from './transactions.ts'
@@ -13,11 +13,11 @@ export interface CensusHost {
   readonly onLoss: (what: string) => Promise<void>
 }
 
-const pageRecords = 512
+const PAGE_RECORDS = 512
 /** The pass over a large store waits, so that it does not compete with the rest of the start. */
-const delayMsPerObject = 1 / 100
-const delayMsMax = 5000
-const retryMs = 30_000
+const DELAY_MS_PER_OBJECT = 1 / 100
+const DELAY_MS_MAX = 5000
+const RETRY_MS = 30_000
 
 export class Census {
   readonly #host: CensusHost
@@ -28,7 +28,7 @@ export class Census {
   constructor(host: CensusHost, env: PacerEnv) {
     this.#host = host
     this.#pacer = new Pacer(env)
-    this.#delayMs = Math.min(delayMsMax, host.state.totals.objects * delayMsPerObject)
+    this.#delayMs = Math.min(DELAY_MS_MAX, host.state.totals.objects * DELAY_MS_PER_OBJECT)
   }
 
   /** Starts or resumes the pass, unless it is over. */
@@ -49,7 +49,7 @@ export class Census {
   async #work(): Promise<void> {
     const loss = await this.#findLoss().catch((error) => {
       if (error instanceof Damage) return error.message
-      this.#delayMs = retryMs
+      this.#delayMs = RETRY_MS
       this.#host.state.log.warn({ error: String(error) }, 'failed to read the object records; the store will try again')
       return undefined
     })
@@ -69,7 +69,7 @@ export class Census {
       const { objects } = totals
       const counted = existingKeys.size
       const from = existingKeys.beginPage()
-      const { entries, more } = await view.range({ from, exclusive: true, lt: afterPrefix(onodePrefix), max: pageRecords })
+      const { entries, more } = await view.range({ from, exclusive: true, lt: afterPrefix(ONODE_PREFIX), max: PAGE_RECORDS })
       const keys = entries.map(([key]) => key)
       const found = counted + keys.length
       if (!more && found !== objects) return `there are records of ${found} objects, and there should be of ${objects}`

@@ -6,7 +6,7 @@ import { pb } from '../../../proto/mod.ts'
 import type { Env, Kv, KvOp, TimerHandle } from '../../env/mod.ts'
 import { numbersOf } from './allocator.ts'
 import type { BlocksByNumber, DeferredBlock } from './deferred-blocks.ts'
-import { type BinaryKey, checkpointKey, fromKeyBytes, keyBytes, statsKey, sweptKey } from './keys.ts'
+import { type BinaryKey, CHECKPOINT_KEY, fromKeyBytes, keyBytes, STATS_KEY, SWEPT_KEY } from './keys.ts'
 import type { KeyRange, PendingChange } from './kv-view.ts'
 import type { Cut, Log } from './log.ts'
 import { replaceMarker } from './markers.ts'
@@ -14,19 +14,19 @@ import { seal } from './seal.ts'
 import { encodeTotals, type StoreState } from './state.ts'
 
 /** More freed blocks than this trigger a checkpoint, which makes them reusable. */
-const maxFreedBlocks = 16_384
-const maxRunBlocks = 1024
+const MAX_FREED_BLOCKS = 16_384
+const MAX_RUN_BLOCKS = 1024
 /** The amount of work per turn of the event loop. */
-const runsInTurn = 64
-const recordsInTurn = 4096
+const RUNS_IN_TURN = 64
+const RECORDS_IN_TURN = 4096
 /** When the changes in memory exceed this multiple of `applyBytes`, transactions wait for the checkpoint. */
-const overflowAt = 4
+const OVERFLOW_AT = 4
 
 export function kvOp(key: BinaryKey, value: Uint8Array | undefined): KvOp {
   const bytes = keyBytes(key)
   return value ? { type: 'put', key: bytes, value: seal(bytes, value) } : { type: 'del', key: bytes }
 }
-export const checkpointOp = (record: pb.StoreCheckpoint.$Properties): KvOp => kvOp(checkpointKey, pb.StoreCheckpoint.encode(record))
+export const checkpointOp = (record: pb.StoreCheckpoint.$Properties): KvOp => kvOp(CHECKPOINT_KEY, pb.StoreCheckpoint.encode(record))
 
 export function rangesOfCheckpoint({ ranges }: pb.StoreCheckpoint): KeyRange[] {
   const keys = ranges.map(fromKeyBytes)
@@ -43,7 +43,7 @@ export function blockRuns(blocks: BlocksByNumber): { start: number; chunks: Uint
   for (const number of Uint32Array.from(blocks.keys()).sort()) {
     const { bytes } = blocks.get(number) as DeferredBlock
     const last = runs[runs.length - 1]
-    if (last && last.start + last.chunks.length === number && last.chunks.length < maxRunBlocks) last.chunks.push(bytes)
+    if (last && last.start + last.chunks.length === number && last.chunks.length < MAX_RUN_BLOCKS) last.chunks.push(bytes)
     else runs.push({ start: number, chunks: [bytes] })
   }
   return runs
@@ -58,9 +58,9 @@ export async function writeCheckpoint(state: StoreState, from: number, cut: Cut,
   const { file, view, leases } = state
   state.cache.makeRecords()
   if (state.cache.hasSeenDamage) state.summary.abandon()
-  view.put(statsKey, encodeTotals(state.totals, state.summary.makeRecords()))
+  view.put(STATS_KEY, encodeTotals(state.totals, state.summary.makeRecords()))
   const progress = state.copies.progressAt?.(cut.seq)
-  if (progress) view.put(sweptKey, progress)
+  if (progress) view.put(SWEPT_KEY, progress)
   state.marker = replaceMarker(view, state.marker, cut.seq)
   const records = view.take()
   const { blocks, freed, ranges } = state.closeGeneration()
@@ -70,14 +70,14 @@ export async function writeCheckpoint(state: StoreState, from: number, cut: Cut,
   // Mark the last frame as complete first. Otherwise a replay would see the overwritten data and treat the frame as torn.
   if (isOverwritten) await view.kv.batch([checkpointOp({ seq: from, whole: cut.seq })], { sync: true })
   const runs = blockRuns(blocks)
-  for (let i = 0; i < runs.length; i += runsInTurn) {
+  for (let i = 0; i < runs.length; i += RUNS_IN_TURN) {
     if (i > 0) await turn()
-    await Promise.all(runs.slice(i, i + runsInTurn).map(({ start, chunks }) => file.write(start, chunks.length, chunks)))
+    await Promise.all(runs.slice(i, i + RUNS_IN_TURN).map(({ start, chunks }) => file.write(start, chunks.length, chunks)))
   }
   if (runs.length > 0) await file.sync()
   const ops = [checkpointOp({ seq: cut.seq, ranges: ranges.flatMap(({ gte, lt }) => [keyBytes(gte), keyBytes(lt)]) })]
   for (let i = 0; i < records.length; i++) {
-    if (i % recordsInTurn === recordsInTurn - 1) await turn()
+    if (i % RECORDS_IN_TURN === RECORDS_IN_TURN - 1) await turn()
     const { key, value } = records[i] as PendingChange
     ops.push(kvOp(key, value))
   }
@@ -121,7 +121,7 @@ export class Checkpoints {
 
   /** Whether transactions must wait for `make`. */
   get isOverdue(): boolean {
-    return this.#state.open.bytes > overflowAt * this.#state.tunables.applyBytes
+    return this.#state.open.bytes > OVERFLOW_AT * this.#state.tunables.applyBytes
   }
 
   /** Called after a record has been added to the log. */
@@ -129,7 +129,7 @@ export class Checkpoints {
     if (this.#next) return
     const { open, tunables } = this.#state
     const isFull =
-      open.bytes > tunables.applyBytes || open.freed.length > maxFreedBlocks || (this.#log.otherHalfNeedsCheckpoint && !this.#running)
+      open.bytes > tunables.applyBytes || open.freed.length > MAX_FREED_BLOCKS || (this.#log.otherHalfNeedsCheckpoint && !this.#running)
     if (isFull || this.#env.rare('store.checkpoint now')) void this.make()
     else this.#timer ??= this.#env.timers.after(Math.min(tunables.applyDelayMs, tunables.checkpointIdleMs), () => void this.make())
   }

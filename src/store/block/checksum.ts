@@ -1,6 +1,6 @@
 // Checksums of data blocks, and helpers that split chunk lists into blocks.
 import { assert, type Chunks, joinChunks, PIECE_BYTES, pieceSums, sliceChunks, xxh32 } from '../../base/mod.ts'
-import { blockBytes } from './layout.ts'
+import { BLOCK_BYTES } from './layout.ts'
 
 export const blockChecksum = (block: Uint8Array): number => xxh32(block)
 
@@ -9,7 +9,7 @@ export const blockChecksum = (block: Uint8Array): number => xxh32(block)
  * chunks.
  */
 export function blockChecksums(chunks: Chunks): Uint32Array {
-  assert(PIECE_BYTES === blockBytes, 'blocks are summed as the messenger sums pieces')
+  assert(PIECE_BYTES === BLOCK_BYTES, 'blocks are summed as the messenger sums pieces')
   return pieceSums(chunks)
 }
 
@@ -21,11 +21,11 @@ export function splitBlocks(chunks: Chunks): Uint8Array[] {
   for (const chunk of chunks) {
     let at = 0
     while (at < chunk.length) {
-      const take = Math.min(blockBytes - have, chunk.length - at)
+      const take = Math.min(BLOCK_BYTES - have, chunk.length - at)
       const part = chunk.subarray(at, at + take)
       at += take
       have += take
-      if (have < blockBytes) {
+      if (have < BLOCK_BYTES) {
         parts.push(part)
         continue
       }
@@ -43,4 +43,4 @@ export function splitBlocks(chunks: Chunks): Uint8Array[] {
 
 /** Returns views of `count` blocks of a chunk list, starting at block `first`. */
 export const blocksOf = (chunks: Chunks, first: number, count: number): Uint8Array[] =>
-  sliceChunks(chunks, first * blockBytes, count * blockBytes)
+  sliceChunks(chunks, first * BLOCK_BYTES, count * BLOCK_BYTES)

@@ -6,7 +6,7 @@ import type { CopyRule } from '../types.ts'
 import { kvOp } from './checkpoint.ts'
 import { findCopy } from './copies.ts'
 import { readCheckpoint } from './files.ts'
-import { afterPrefix, type BinaryKey, copyPrefix, parseCopyKey, sweptKey } from './keys.ts'
+import { afterPrefix, type BinaryKey, COPY_PREFIX, parseCopyKey, SWEPT_KEY } from './keys.ts'
 import type { KeyRange } from './kv-view.ts'
 import type { Onode } from './onode.ts'
 import { keysOf, rangesOf } from './parts.ts'
@@ -21,9 +21,9 @@ export interface CopierHost {
   readonly hasSpace: () => Promise<boolean>
 }
 
-const pageKeys = 256
-const retryMs = 30_000
-const spacePollMs = 1000
+const PAGE_KEYS = 256
+const RETRY_MS = 30_000
+const SPACE_POLL_MS = 1000
 const idOf = ({ collections, kind }: CopyRule): string => `${collections} ${kind}`
 
 export class Copier {
@@ -48,7 +48,7 @@ export class Copier {
     host.state.copies.endReplay()
     host.state.copies.progressAt = (at) => this.#progressAt(at)
     // Any release that changes the store moves its checkpoint, which invalidates the record.
-    const [sweptAt, ...ids] = Buffer.from(unlessDamaged(() => host.state.view.get(sweptKey)) ?? [])
+    const [sweptAt, ...ids] = Buffer.from(unlessDamaged(() => host.state.view.get(SWEPT_KEY)) ?? [])
       .toString()
       .split('\n')
     if (sweptAt !== String(seq)) return
@@ -97,7 +97,7 @@ export class Copier {
   async recordProgress(): Promise<void> {
     const { kv } = this.#host.state.view
     if (this.#host.transactions.failure || !this.#isCurrent) return
-    await kv.batch([kvOp(sweptKey, this.#progressAt((await readCheckpoint(kv)).seq))], { sync: true })
+    await kv.batch([kvOp(SWEPT_KEY, this.#progressAt((await readCheckpoint(kv)).seq))], { sync: true })
   }
   get #isCurrent(): boolean {
     return this.#rules !== undefined && !this.#mayHaveOrphans && this.#host.state.copies.uncopied.size === 0 && this.#copying === 0
@@ -116,11 +116,11 @@ export class Copier {
       await this.#copyChanged()
       this.#awaitsSpace &&= !(await this.#host.hasSpace())
       const rule = this.#unsweptRule()
-      if (this.#awaitsSpace) this.#delayMs = spacePollMs
+      if (this.#awaitsSpace) this.#delayMs = SPACE_POLL_MS
       else if (rule) await this.#sweep(rule)
       else if (this.#mayHaveOrphans) await this.#removeOrphans()
     } catch (error) {
-      this.#delayMs = this.#awaitsSpace ? spacePollMs : retryMs
+      this.#delayMs = this.#awaitsSpace ? SPACE_POLL_MS : RETRY_MS
       this.#host.state.log.warn({ error: String(error) }, 'failed to make the second copies of system records; the store will try again')
     }
   }
@@ -156,12 +156,12 @@ export class Copier {
     this.#awaitsSpace = !(await this.#host.hasSpace())
     if (this.#awaitsSpace) throw new Error('the file system is nearly full')
     await this.#copyBlocks(key, indexes)
-    if (indexes.length >= pageKeys) await this.#copyChanged()
+    if (indexes.length >= PAGE_KEYS) await this.#copyChanged()
   }
 
   async #removeOrphans(): Promise<void> {
     const rules = this.#rules
-    const isComplete = await this.#scan({ gte: copyPrefix, lt: afterPrefix(copyPrefix) }, (recordKey) => {
+    const isComplete = await this.#scan({ gte: COPY_PREFIX, lt: afterPrefix(COPY_PREFIX) }, (recordKey) => {
       const { key, index } = parseCopyKey(recordKey)
       if (this.#record(key)?.map[index]) return
       this.#host.state.copies.remove(recordKey)
@@ -175,7 +175,7 @@ export class Copier {
     const { cache, view } = this.#host.state
     for (let from = gte; !this.#pacer.isStopped; ) {
       cache.makeRecords()
-      const { keys, more } = await view.rangeKeys({ from, exclusive: true, lt, max: pageKeys })
+      const { keys, more } = await view.rangeKeys({ from, exclusive: true, lt, max: PAGE_KEYS })
       for (const key of keys) {
         const visiting = visit(key)
         if (isPromise(visiting)) await visiting

@@ -5,16 +5,16 @@ import { Damage } from '../damage.ts'
 import type { CopyRule } from '../types.ts'
 import { blockChecksum } from './checksum.ts'
 import type { DeferredBlock } from './deferred-blocks.ts'
-import { type BinaryKey, copyKey, nameStart, onodePrefix, readU64 } from './keys.ts'
+import { type BinaryKey, copyKey, nameStart, ONODE_PREFIX, readU64 } from './keys.ts'
 import type { KvView } from './kv-view.ts'
-import { blockBytes } from './layout.ts'
+import { BLOCK_BYTES } from './layout.ts'
 import type { Onode } from './onode.ts'
 import type { Collection } from './parts.ts'
 
 /** A larger object is not treated as a system record. */
-const recordBytesMax = 16 << 20
+const RECORD_BYTES_MAX = 16 << 20
 /** The memory overhead of a change, in addition to its key and value. */
-const changeBytes = 128
+const CHANGE_BYTES = 128
 
 interface Host {
   readonly view: KvView
@@ -48,13 +48,13 @@ export function findCopy(view: Pick<KvView, 'get'>, key: BinaryKey, onode: Onode
  * last block is zeros.
  */
 export function rebuildBlock(view: Pick<KvView, 'get'>, key: BinaryKey, onode: Onode, { index, found }: BadBlock): Uint8Array | undefined {
-  return findCopy(view, key, onode, index) ?? (found && blockFrom(found.subarray(0, onode.size - index * blockBytes), onode, index))
+  return findCopy(view, key, onode, index) ?? (found && blockFrom(found.subarray(0, onode.size - index * BLOCK_BYTES), onode, index))
 }
 
 /** Pads the start of a block with zeros. @returns undefined unless the result is that block. */
 function blockFrom(start: Uint8Array, onode: Onode, index: number): Uint8Array | undefined {
-  if (start.length > blockBytes) return undefined
-  const bytes = new Uint8Array(blockBytes)
+  if (start.length > BLOCK_BYTES) return undefined
+  const bytes = new Uint8Array(BLOCK_BYTES)
   bytes.set(start)
   return blockChecksum(bytes) === onode.checksums[index] ? bytes : undefined
 }
@@ -92,7 +92,7 @@ export class BlockCopies {
 
   /** Returns the rule that selects an object by its collection and name. */
   ruleFor(key: BinaryKey): CopyRule | undefined {
-    const part = readU64(key, onodePrefix.length)
+    const part = readU64(key, ONODE_PREFIX.length)
     let rule = this.#ruleOfPart.get(part)
     if (rule === undefined) {
       const collections = [...this.#host.collections.values()]
@@ -106,7 +106,7 @@ export class BlockCopies {
   }
   /** Returns the onode if it is a system record under its rule. */
   asRecord(rule: CopyRule | undefined, onode: Onode | null): Onode | null {
-    return rule && onode?.blocks && onode.size <= recordBytesMax && (rule.attrs?.(onode.attrs) ?? true) ? onode : null
+    return rule && onode?.blocks && onode.size <= RECORD_BYTES_MAX && (rule.attrs?.(onode.attrs) ?? true) ? onode : null
   }
 
   /** Updates the copies of an object that a transaction has changed. Its logged blocks must already be in the state. */
@@ -145,11 +145,11 @@ export class BlockCopies {
     let end = block.length
     while (end > 0 && block[end - 1] === 0) end--
     this.#host.view.put(copyKey(key, index), new Uint8Array(block.subarray(0, end)))
-    this.#host.open.bytes += changeBytes + key.length + end
+    this.#host.open.bytes += CHANGE_BYTES + key.length + end
   }
   remove(recordKey: BinaryKey): void {
     this.#host.view.put(recordKey, undefined)
-    this.#host.open.bytes += changeBytes + recordKey.length
+    this.#host.open.bytes += CHANGE_BYTES + recordKey.length
   }
 
   /**

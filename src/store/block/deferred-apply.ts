@@ -4,7 +4,7 @@ import { type Chunks, chunksLength, type SepiolaError } from '../../base/mod.ts'
 import type { CollectionId, ObjectKey, StoreOp } from '../types.ts'
 import type { Run } from './allocator.ts'
 import { Execution } from './execution.ts'
-import { blockBytes } from './layout.ts'
+import { BLOCK_BYTES } from './layout.ts'
 import { keyIn } from './parts.ts'
 import type { AnyOp, LogRecord } from './record.ts'
 import { loggedSpan, padded, placedSpan, type Span } from './span.ts'
@@ -28,7 +28,7 @@ interface Queue {
 }
 
 /** Pending records keep their data in memory. This limits the number of directly written blocks that they hold. */
-const maxPlacedBlocks = 1024
+const MAX_PLACED_BLOCKS = 1024
 
 export class DeferredApply {
   readonly #state: StoreState
@@ -55,13 +55,13 @@ export class DeferredApply {
     const index = ops.findIndex(isWrite)
     const write = ops[index] as Write | undefined
     const length = write ? chunksLength(write.data) : 0
-    if (!write || length === 0) return { cid, ops, spans: noSpans, logged: 0, placed: 0, written: undefined }
+    if (!write || length === 0) return { cid, ops, spans: NO_SPANS, logged: 0, placed: 0, written: undefined }
     if (!this.#needsNoOldData(ops, index, write.offset + length)) return undefined
-    const count = Math.ceil(length / blockBytes)
-    const first = write.offset / blockBytes
+    const count = Math.ceil(length / BLOCK_BYTES)
+    const first = write.offset / BLOCK_BYTES
     const end = write.offset + length
     const whole = padded(write.data, length)
-    if (count * blockBytes <= Math.min(state.tunables.deferredMaxBytes, state.tunables.deferredMaxTransactionBytes)) {
+    if (count * BLOCK_BYTES <= Math.min(state.tunables.deferredMaxBytes, state.tunables.deferredMaxTransactionBytes)) {
       state.keepZerosAhead(count)
       if (state.allocator.readyBlocks - this.#reserved < count) return undefined
       this.#reserved += count
@@ -79,10 +79,10 @@ export class DeferredApply {
     for (const op of ops) {
       switch (op.op) {
         case 'write':
-          if (writes++ > 0 || op.staged || op.offset % blockBytes !== 0) return undefined
+          if (writes++ > 0 || op.staged || op.offset % BLOCK_BYTES !== 0) return undefined
           break
         case 'truncate':
-          if (op.size % blockBytes !== 0) return undefined
+          if (op.size % BLOCK_BYTES !== 0) return undefined
           break
         case 'touch':
         case 'remove':
@@ -107,7 +107,7 @@ export class DeferredApply {
 
   /** Returns true if the write's last block holds no existing data after the end of the write. */
   #needsNoOldData(ops: readonly AnyOp[], index: number, end: number): boolean {
-    if (end % blockBytes === 0) return true
+    if (end % BLOCK_BYTES === 0) return true
     const { cid, oid } = ops[index] as Write
     for (let i = index - 1; i >= 0; i--) {
       const op = ops[i] as AnyOp
@@ -152,7 +152,7 @@ export class DeferredApply {
   }
   /** Applies the pending records if there are enough for a batch. */
   applyIfMany(): void {
-    if (this.#records >= this.#state.tunables.sliceRecords || this.#placed > maxPlacedBlocks) this.#applyAll()
+    if (this.#records >= this.#state.tunables.sliceRecords || this.#placed > MAX_PLACED_BLOCKS) this.#applyAll()
   }
 
   /** Applies the pending records that may affect an object. Call it before reading the object. @throws SepiolaError EIO. */
@@ -196,5 +196,5 @@ export class DeferredApply {
   }
 }
 
-const noSpans: readonly Span[] = []
+const NO_SPANS: readonly Span[] = []
 const isWrite = (op: AnyOp): boolean => op.op === 'write'

@@ -1,7 +1,7 @@
 // DeferredBlocks: logged blocks that have not been written to their final locations. They wait for the checkpoint as copies in reusable
 // pages. Keeping the callers' buffers would promote those to V8's old generation, which causes a full garbage collection every few seconds
 // under small writes.
-import { blockBytes } from './layout.ts'
+import { BLOCK_BYTES } from './layout.ts'
 
 export interface DeferredBlock {
   readonly bytes: Uint8Array
@@ -13,11 +13,11 @@ export interface BlocksByNumber {
   keys(): Iterable<number>
 }
 
-const pageBlocks = 32
+const PAGE_BLOCKS = 32
 
 class Page {
-  readonly bytes = new Uint8Array(pageBlocks * blockBytes)
-  readonly checksums = new Uint32Array(pageBlocks)
+  readonly bytes = new Uint8Array(PAGE_BLOCKS * BLOCK_BYTES)
+  readonly checksums = new Uint32Array(PAGE_BLOCKS)
 }
 
 /** The deferred blocks of one generation. */
@@ -46,9 +46,9 @@ export class DeferredBlocks implements BlocksByNumber {
   get(number: number): DeferredBlock | undefined {
     const place = this.#places.get(number)
     if (place === undefined) return undefined
-    const { bytes, checksums } = this.#pages[Math.floor(place / pageBlocks)] as Page
-    const at = place % pageBlocks
-    return { bytes: bytes.subarray(at * blockBytes, (at + 1) * blockBytes), checksum: checksums[at] as number }
+    const { bytes, checksums } = this.#pages[Math.floor(place / PAGE_BLOCKS)] as Page
+    const at = place % PAGE_BLOCKS
+    return { bytes: bytes.subarray(at * BLOCK_BYTES, (at + 1) * BLOCK_BYTES), checksum: checksums[at] as number }
   }
 
   set(number: number, { bytes, checksum }: DeferredBlock): void {
@@ -56,11 +56,11 @@ export class DeferredBlocks implements BlocksByNumber {
     if (place === undefined) {
       place = this.#taken++
       this.#places.set(number, place)
-      if (place % pageBlocks === 0) this.#pages.push(this.#spare.pop() ?? new Page())
+      if (place % PAGE_BLOCKS === 0) this.#pages.push(this.#spare.pop() ?? new Page())
     }
-    const page = this.#pages[Math.floor(place / pageBlocks)] as Page
-    page.bytes.set(bytes, (place % pageBlocks) * blockBytes)
-    page.checksums[place % pageBlocks] = checksum
+    const page = this.#pages[Math.floor(place / PAGE_BLOCKS)] as Page
+    page.bytes.set(bytes, (place % PAGE_BLOCKS) * BLOCK_BYTES)
+    page.checksums[place % PAGE_BLOCKS] = checksum
   }
   delete(number: number): void {
     this.#places.delete(number)

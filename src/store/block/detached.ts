@@ -2,11 +2,11 @@
 // open, so the measurement must not fail just because the folder is gone.
 import type { StoreSpace } from '../types.ts'
 import type { StoreFiles } from './files.ts'
-import { files } from './layout.ts'
+import { FILES } from './layout.ts'
 
 async function detachedFile({ path, blockFile, kv }: StoreFiles): Promise<string | undefined> {
-  if (await blockFile.isDetached?.()) return `${path}/${files.block}`
-  return (await kv.isDetached?.()) ? `${path}/${files.kv}` : undefined
+  if (await blockFile.isDetached?.()) return `${path}/${FILES.block}`
+  return (await kv.isDetached?.()) ? `${path}/${FILES.kv}` : undefined
 }
 
 /** Wraps a store's measurement. */

@@ -7,9 +7,9 @@ import { describeObject } from '../order.ts'
 import type { CollectionId, ObjectKey, StoreOp } from '../types.ts'
 import { BlockChanges } from './block-changes.ts'
 import { remainsOf } from './cache.ts'
-import { type BinaryKey, binary, collectionKey, copyPrefix, garbageKey, metaKey, shardKey } from './keys.ts'
+import { type BinaryKey, binary, COPY_PREFIX, collectionKey, garbageKey, metaKey, shardKey } from './keys.ts'
 import type { KeyRange } from './kv-view.ts'
-import { blockBytes, shardBlocks } from './layout.ts'
+import { BLOCK_BYTES, SHARD_BLOCKS } from './layout.ts'
 import { OmapChanges } from './omap-changes.ts'
 import { copyOnode, NO_ATTRS, newOnode, type Onode, shardCount } from './onode.ts'
 import {
@@ -47,10 +47,10 @@ interface RecentLookup {
   readonly oid: ObjectKey
   readonly work: WorkingObject
 }
-const noSpans: readonly Span[] = []
-const purgeSlice = 64
+const NO_SPANS: readonly Span[] = []
+const PURGE_SLICE = 64
 /** The memory overhead of a change, in addition to its key and value. */
-const changeBytes = 128
+const CHANGE_BYTES = 128
 
 function usable(work: WorkingObject, evenDamaged: boolean): WorkingObject {
   if (work.damage && !work.changed && !evenDamaged) throw work.damage
@@ -104,7 +104,7 @@ export class Execution {
   }
   #checkSize(): void {
     const { maxTransactionBytes } = this.#state.tunables
-    let bytes = this.blocks.loggedBlocks * blockBytes
+    let bytes = this.blocks.loggedBlocks * BLOCK_BYTES
     for (const [key, value] of this.#changes) bytes += key.length + (value?.length ?? 0)
     if (bytes > maxTransactionBytes)
       throw new SepiolaError('E2BIG', `the transaction's metadata takes ${bytes} bytes; the limit is ${maxTransactionBytes}`)
@@ -114,7 +114,7 @@ export class Execution {
   redoPlain({ ops, spans }: LogRecord): void {
     for (let i = 0; i < ops.length; i++) {
       const op = ops[i] as AnyOp
-      void this.#redo(op, op.op === 'write' ? spans : noSpans)
+      void this.#redo(op, op.op === 'write' ? spans : NO_SPANS)
     }
   }
   /** Replays a record. @param onError called for each op that fails. The other ops are still applied. */
@@ -122,7 +122,7 @@ export class Execution {
     const byOp = Map.groupBy(spans, ({ op }) => op)
     for (const [i, op] of ops.entries()) {
       try {
-        await this.#redo(op, byOp.get(i) ?? noSpans)
+        await this.#redo(op, byOp.get(i) ?? NO_SPANS)
       } catch (error) {
         onError(error)
       }
@@ -163,7 +163,7 @@ export class Execution {
       state.copies.changed(key, before, onode)
       if (onode && isNew) {
         // Most new objects are not used again soon. Keeping them decoded would cost more in garbage collection than encoding them now.
-        if (onode.map.length <= shardBlocks && onode.omapId === 0) {
+        if (onode.map.length <= SHARD_BLOCKS && onode.omapId === 0) {
           open.bytes += state.cache.changeCold(key, onode)
           return
         }
@@ -176,7 +176,7 @@ export class Execution {
     })
     this.#changes.forEach((value, key) => {
       state.view.put(key, value)
-      open.bytes += changeBytes + key.length + (value?.length ?? 0)
+      open.bytes += CHANGE_BYTES + key.length + (value?.length ?? 0)
     })
     for (const range of this.#omaps.ranges) open.ranges.push(range)
     if (this.#purgedCopies) open.ranges.push(this.#purgedCopies)
@@ -319,11 +319,11 @@ export class Execution {
   async #purge(range: PartRange): Promise<void> {
     const { gte, lt } = keysOf(range)
     this.#state.cache.makeRecords()
-    const { keys, more } = await this.#state.view.rangeKeys({ from: gte, lt, max: purgeSlice })
+    const { keys, more } = await this.#state.view.rangeKeys({ from: gte, lt, max: PURGE_SLICE })
     for (const key of keys) this.#remove(this.#workOf(key, true))
     if (more) return
     this.#changes.set(garbageKey(range), undefined)
-    this.#purgedCopies = { gte: copyPrefix + gte, lt: copyPrefix + lt }
+    this.#purgedCopies = { gte: COPY_PREFIX + gte, lt: COPY_PREFIX + lt }
     this.purged = true
   }
 

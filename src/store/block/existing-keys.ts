@@ -1,12 +1,12 @@
 // ExistingKeys: the filter of the onode keys (key-filter.ts), which can be filled page by page while objects are created and removed. It calls
 // no key absent before it is complete.
 import { KeyFilter } from './key-filter.ts'
-import { type BinaryKey, onodePrefix } from './keys.ts'
+import { type BinaryKey, ONODE_PREFIX } from './keys.ts'
 
 export class ExistingKeys {
   readonly #filter = new KeyFilter()
   /** The filter has exactly the existing keys up to this key. It is undefined once the filter has all keys. */
-  #upTo: BinaryKey | undefined = onodePrefix
+  #upTo: BinaryKey | undefined = ONODE_PREFIX
   /** The changes after `#upTo` that the page which is being read does not show, in their order. */
   #missed: { readonly key: BinaryKey; readonly exists: boolean }[] | undefined
 

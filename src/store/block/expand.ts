@@ -2,7 +2,7 @@
 import { SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { openFiles } from './files.ts'
-import { blockBytes, maxStoreBytes } from './layout.ts'
+import { BLOCK_BYTES, MAX_STORE_BYTES } from './layout.ts'
 import { writeCopies } from './superblock-copies.ts'
 
 /**
@@ -19,13 +19,13 @@ export async function expandBlockStore(
   const { superblock, blockFile, close } = opened
   try {
     const { sizeBytes: fromBytes, logBytes } = superblock
-    if (wantedBytes !== undefined && (wantedBytes < fromBytes || wantedBytes > maxStoreBytes))
+    if (wantedBytes !== undefined && (wantedBytes < fromBytes || wantedBytes > MAX_STORE_BYTES))
       throw new SepiolaError(
         'EINVAL',
-        `invalid size ${wantedBytes}: expected from ${fromBytes} to ${maxStoreBytes} bytes, because a store cannot shrink`,
+        `invalid size ${wantedBytes}: expected from ${fromBytes} to ${MAX_STORE_BYTES} bytes, because a store cannot shrink`,
       )
     const bytes = wantedBytes ?? (await blockFile.size()) + (await env.disk.space(path)).freeBytes - logBytes
-    const toBytes = Math.max(fromBytes, Math.floor(Math.min(bytes, maxStoreBytes) / blockBytes) * blockBytes)
+    const toBytes = Math.max(fromBytes, Math.floor(Math.min(bytes, MAX_STORE_BYTES) / BLOCK_BYTES) * BLOCK_BYTES)
     await writeCopies(opened, { ...superblock, sizeBytes: toBytes })
     return { fromBytes, toBytes }
   } finally {

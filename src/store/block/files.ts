@@ -3,8 +3,8 @@ import { pb } from '../../../proto/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
 import { shellWord } from '../../base/text/shell-word.ts'
 import { type DiskFile, type Env, type Kv, type KvOpenOptions, MixedFiles } from '../../env/mod.ts'
-import { type BinaryKey, checkpointKey, keyBytes, statsKey, uuidKey } from './keys.ts'
-import { files } from './layout.ts'
+import { type BinaryKey, CHECKPOINT_KEY, keyBytes, STATS_KEY, UUID_KEY } from './keys.ts'
+import { FILES } from './layout.ts'
 import { decodeRecord } from './onode.ts'
 import { printable, unseal } from './seal.ts'
 import type { StoreTotals } from './state.ts'
@@ -23,26 +23,26 @@ const repairAdvice = (path: string): string =>
 /** Locks the directory and opens its files. @throws SepiolaError ENOENT, EINVAL (not a Sepiola store), EIO (damaged), EBUSY (in use). */
 export async function openFiles(env: Pick<Env, 'disk' | 'kv'>, path: string, options?: KvOpenOptions): Promise<StoreFiles> {
   const { disk } = env
-  if (!(await disk.stat(`${path}/${files.block}`))) throw new SepiolaError('ENOENT', `no block store found in ${path}`)
+  if (!(await disk.stat(`${path}/${FILES.block}`))) throw new SepiolaError('ENOENT', `no block store found in ${path}`)
   const undo: (() => Promise<void>)[] = []
   const close = async (): Promise<void> => {
     for (let step = undo.pop(); step; step = undo.pop()) await step()
   }
   try {
-    const lock = await disk.lock(`${path}/${files.lock}`)
+    const lock = await disk.lock(`${path}/${FILES.lock}`)
     undo.push(() => lock.release())
-    const blockFile = await disk.open(`${path}/${files.block}`, 'rw')
+    const blockFile = await disk.open(`${path}/${FILES.block}`, 'rw')
     undo.push(() => blockFile.close())
     const copies = await readFileCopies(blockFile)
     // Opening a KV store that does not exist would create it.
-    if (!(await disk.stat(`${path}/${files.kv}`)))
+    if (!(await disk.stat(`${path}/${FILES.kv}`)))
       throw copies.some(isValid)
-        ? new SepiolaError('EIO', `${path}/${files.kv} is missing`)
+        ? new SepiolaError('EIO', `${path}/${FILES.kv} is missing`)
         : new SepiolaError('EINVAL', 'this is not a block store')
-    const kv = await env.kv.open(`${path}/${files.kv}`, options)
+    const kv = await env.kv.open(`${path}/${FILES.kv}`, options)
     undo.push(() => kv.close())
     const opened = { path, blockFile, kv, close }
-    return { ...opened, ...(await chooseSuperblock(opened, copies, await readSealed(kv, uuidKey))) }
+    return { ...opened, ...(await chooseSuperblock(opened, copies, await readSealed(kv, UUID_KEY))) }
   } catch (error) {
     await close()
     const what = `opening the store in ${path}`
@@ -61,7 +61,7 @@ async function readSealed(kv: Kv, key: BinaryKey): Promise<Uint8Array> {
 }
 
 export async function readTotals(kv: Kv): Promise<StoreTotals & { summarySum: number | undefined }> {
-  const record = await readSealed(kv, statsKey)
+  const record = await readSealed(kv, STATS_KEY)
   const { nextId, objects, blocks, summarySum } = decodeRecord(
     () => pb.StoreStats.decode(record),
     () => 'the totals',
@@ -69,7 +69,7 @@ export async function readTotals(kv: Kv): Promise<StoreTotals & { summarySum: nu
   return { nextId, objects, blocks, summarySum: summarySum ?? undefined }
 }
 export async function readCheckpoint(kv: Kv): Promise<pb.StoreCheckpoint> {
-  const record = await readSealed(kv, checkpointKey)
+  const record = await readSealed(kv, CHECKPOINT_KEY)
   return decodeRecord(
     () => pb.StoreCheckpoint.decode(record),
     () => 'the checkpoint',

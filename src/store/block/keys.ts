@@ -8,13 +8,13 @@ import type { ObjectKey } from '../types.ts'
 export type BinaryKey = string
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: ASCII, from NUL on
-const ascii = /^[\x00-\x7f]*$/
-const zero = /\0/g
-const escapedZero = /\0\xff/g
+const ASCII = /^[\x00-\x7f]*$/
+const ZERO = /\0/g
+const ESCAPED_ZERO = /\0\xff/g
 
 /** Returns the bytes of a name as a binary string. */
-export const binary = (text: string): BinaryKey => (ascii.test(text) ? text : fromKeyBytes(Buffer.from(textOrBytes(text))))
-export const unbinary = (key: BinaryKey): string => (ascii.test(key) ? key : decodeName(keyBytes(key)))
+export const binary = (text: string): BinaryKey => (ASCII.test(text) ? text : fromKeyBytes(Buffer.from(textOrBytes(text))))
+export const unbinary = (key: BinaryKey): string => (ASCII.test(key) ? key : decodeName(keyBytes(key)))
 export const keyBytes = (key: BinaryKey): Uint8Array => Buffer.from(key, 'latin1')
 export function fromKeyBytes(bytes: Uint8Array): BinaryKey {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('latin1')
@@ -40,49 +40,49 @@ export function afterPrefix(prefix: BinaryKey): BinaryKey {
   return end === 0 ? '' : prefix.slice(0, end - 1) + char(prefix.charCodeAt(end - 1) + 1)
 }
 
-export const uuidKey: BinaryKey = 'Suuid'
-export const statsKey: BinaryKey = 'Sstats'
-export const checkpointKey: BinaryKey = 'Scheckpoint'
-export const metaPrefix: BinaryKey = 'M'
-export const metaKey = (name: string): BinaryKey => metaPrefix + binary(name)
+export const UUID_KEY: BinaryKey = 'Suuid'
+export const STATS_KEY: BinaryKey = 'Sstats'
+export const CHECKPOINT_KEY: BinaryKey = 'Scheckpoint'
+export const META_PREFIX: BinaryKey = 'M'
+export const metaKey = (name: string): BinaryKey => META_PREFIX + binary(name)
 /** Copies of blocks (copies.ts) are stored among the meta values, where earlier releases ignore them. */
-export const copyPrefix: BinaryKey = `${metaPrefix}\0`
-export const copyKey = (onode: BinaryKey, index: number): BinaryKey => copyPrefix + onode + u32(index)
+export const COPY_PREFIX: BinaryKey = `${META_PREFIX}\0`
+export const copyKey = (onode: BinaryKey, index: number): BinaryKey => COPY_PREFIX + onode + u32(index)
 export const parseCopyKey = (key: BinaryKey): { key: BinaryKey; index: number } => ({
-  key: key.slice(copyPrefix.length, -4),
+  key: key.slice(COPY_PREFIX.length, -4),
   index: readU32(key, key.length - 4),
 })
-export const markerPrefix: BinaryKey = `${metaPrefix}\x01`
+export const MARKER_PREFIX: BinaryKey = `${META_PREFIX}\x01`
 /** The newest marker (markers.ts) sorts first, so that a scan of the preceding keys ends before the tombstones of the other markers. */
-export const markerKey = (seq: number): BinaryKey => markerPrefix + u64(Number.MAX_SAFE_INTEGER - seq)
+export const markerKey = (seq: number): BinaryKey => MARKER_PREFIX + u64(Number.MAX_SAFE_INTEGER - seq)
 /** The records of the summary (summary/records.ts) are among the meta values too. */
-export const summaryPrefix: BinaryKey = `${metaPrefix}\x02`
+export const SUMMARY_PREFIX: BinaryKey = `${META_PREFIX}\x02`
 /** The third copy of the superblock (superblock-copies.ts). */
-export const superblockKey: BinaryKey = metaKey('store_superblock')
-export const sweptKey: BinaryKey = metaKey('copies_swept')
-export const collectionPrefix: BinaryKey = 'C'
-export const collectionKey = (cid: string): BinaryKey => collectionPrefix + binary(cid)
+export const SUPERBLOCK_KEY: BinaryKey = metaKey('store_superblock')
+export const SWEPT_KEY: BinaryKey = metaKey('copies_swept')
+export const COLLECTION_PREFIX: BinaryKey = 'C'
+export const collectionKey = (cid: string): BinaryKey => COLLECTION_PREFIX + binary(cid)
 /** The prefix of records for parts, or ranges of parts, that belong to no collection and still have to be purged. */
-export const garbagePrefix: BinaryKey = 'G'
+export const GARBAGE_PREFIX: BinaryKey = 'G'
 export const garbageKey = ({ id, from, to }: { id: number; from: number; to: number }): BinaryKey =>
-  garbagePrefix + u64(id) + (from === 0 && to === 2 ** 32 ? '' : u32(from) + u32(to - 1))
+  GARBAGE_PREFIX + u64(id) + (from === 0 && to === 2 ** 32 ? '' : u32(from) + u32(to - 1))
 /** @returns undefined if the key is not a valid garbage key. */
 export function parseGarbageKey(key: BinaryKey): { id: number; from: number; to: number } | undefined {
   if (key.length !== 9 && key.length !== 17) return undefined
   const id = readU64(key, 1)
   return key.length === 9 ? { id, from: 0, to: 2 ** 32 } : { id, from: readU32(key, 9), to: readU32(key, 13) + 1 }
 }
-export const onodePrefix: BinaryKey = 'O'
-export const onodesOf = (collection: number): BinaryKey => numbered(onodePrefix, collection)
-export const shardPrefix: BinaryKey = 'X'
-const shardsOf = (onode: number): BinaryKey => shardPrefix + u64(onode)
+export const ONODE_PREFIX: BinaryKey = 'O'
+export const onodesOf = (collection: number): BinaryKey => numbered(ONODE_PREFIX, collection)
+export const SHARD_PREFIX: BinaryKey = 'X'
+const shardsOf = (onode: number): BinaryKey => SHARD_PREFIX + u64(onode)
 export const shardKey = (onode: number, shard: number): BinaryKey => shardsOf(onode) + u32(shard)
-export const omapPrefix: BinaryKey = 'P'
-export const omapOf = (omap: number): BinaryKey => numbered(omapPrefix, omap)
+export const OMAP_PREFIX: BinaryKey = 'P'
+export const omapOf = (omap: number): BinaryKey => numbered(OMAP_PREFIX, omap)
 export const omapKey = (omap: number, key: string): BinaryKey => omapOf(omap) + binary(key)
 /** The prefix of tombstones, with which an omap layer hides keys of the layers below it (omap-layers.ts). */
-export const tombstonePrefix: BinaryKey = 'Q'
-export const tombstonesOf = (omap: number): BinaryKey => tombstonePrefix + u64(omap)
+export const TOMBSTONE_PREFIX: BinaryKey = 'Q'
+export const tombstonesOf = (omap: number): BinaryKey => TOMBSTONE_PREFIX + u64(omap)
 export const tombstoneKey = (omap: number, key: BinaryKey): BinaryKey => tombstonesOf(omap) + key
 export const OMAP_PREFIX_LENGTH = 9
 /** Strips the prefix and omap ID from an omap key or a tombstone key. */
@@ -95,23 +95,23 @@ export const endOf = (prefix: BinaryKey, lt: BinaryKey): BinaryKey => (lt === ''
 const ordered = (text: string): BinaryKey => {
   if (text === '') return '\0\0'
   const bytes = binary(text)
-  return `${bytes.includes('\0') ? bytes.replace(zero, '\0\xff') : bytes}\0\0`
+  return `${bytes.includes('\0') ? bytes.replace(ZERO, '\0\xff') : bytes}\0\0`
 }
-const headSnap = '\xff'.repeat(8)
+const HEAD_SNAP = '\xff'.repeat(8)
 
 export const onodeKey = (collection: number, oid: ObjectKey): BinaryKey =>
   onodesOf(collection) +
   u32(reverseBits(oid.hash)) +
   ordered(oid.namespace) +
   ordered(oid.name) +
-  (oid.snap === 0 ? headSnap : u64(oid.snap))
+  (oid.snap === 0 ? HEAD_SNAP : u64(oid.snap))
 
 /** Returns the position of the object's name in an onode key. */
 export const nameStart = (key: BinaryKey): number => key.indexOf('\0\0', 13) + 2
 
 /** @returns undefined if the key is not a valid onode key. */
 export function parseOnodeKey(key: BinaryKey): { collection: number; oid: ObjectKey } | undefined {
-  if (key.length < 13 || !key.startsWith(onodePrefix)) return undefined
+  if (key.length < 13 || !key.startsWith(ONODE_PREFIX)) return undefined
   const texts: string[] = []
   let at = 13
   for (let field = 0; field < 2; field++) {
@@ -123,11 +123,11 @@ export function parseOnodeKey(key: BinaryKey): { collection: number; oid: Object
       if (key.charCodeAt(at + 1) !== 255) return undefined
       at += 2
     }
-    texts.push(unbinary(key.slice(start, at).replace(escapedZero, '\0')))
+    texts.push(unbinary(key.slice(start, at).replace(ESCAPED_ZERO, '\0')))
     at += 2
   }
   if (key.length !== at + 8) return undefined
-  const snap = key.endsWith(headSnap) ? 0 : readU64(key, at)
+  const snap = key.endsWith(HEAD_SNAP) ? 0 : readU64(key, at)
   const oid = { hash: reverseBits(readU32(key, 9)), namespace: texts[0] as string, name: texts[1] as string, snap }
   return { collection: readU64(key, 1), oid }
 }

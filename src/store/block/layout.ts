@@ -1,28 +1,28 @@
 // The layout of a block store: file names, block positions and limits. See proto/FORMATS.md, "Object store".
-export const blockBytes = 4096
-export const shardBlocks = 128
+export const BLOCK_BYTES = 4096
+export const SHARD_BLOCKS = 128
 /** The first data block. Blocks 0 and 1 hold the superblock. In a block map, block number 0 means a hole. */
-export const firstDataBlock = 16
+export const FIRST_DATA_BLOCK = 16
 /** The first log block of a new store. An idle OSD's data fits before it, so little of the log has to be written at first. */
-export const firstLogBlock = 256
+export const FIRST_LOG_BLOCK = 256
 /** The longest run of damaged blocks that loses no metadata: 128 KiB. */
-export const toleratedRunBlocks = 32
-export const superblockVersion = 2
-export const onodeVersion = 2
-export const collectionVersion = 2
-export const files = { block: 'block', kv: 'db', lock: 'lock' } as const
+export const TOLERATED_RUN_BLOCKS = 32
+export const SUPERBLOCK_VERSION = 2
+export const ONODE_VERSION = 2
+export const COLLECTION_VERSION = 2
+export const FILES = { block: 'block', kv: 'db', lock: 'lock' } as const
 
-export const defaultLogBytes = 16 << 20
+export const DEFAULT_LOG_BYTES = 16 << 20
 /** Returns the byte range of the log in the block file of a newly created store. Fault injection uses it when it corrupts data. */
-export const logPlace = (logBytes = defaultLogBytes): { from: number; to: number } => ({
-  from: firstLogBlock * blockBytes,
-  to: firstLogBlock * blockBytes + logBytes,
+export const logPlace = (logBytes = DEFAULT_LOG_BYTES): { from: number; to: number } => ({
+  from: FIRST_LOG_BLOCK * BLOCK_BYTES,
+  to: FIRST_LOG_BLOCK * BLOCK_BYTES + logBytes,
 })
-export const minLogBytes = 128 << 10
-export const maxLogBytes = 1 << 30
-export const minStoreBytes = 1 << 20
+export const MIN_LOG_BYTES = 128 << 10
+export const MAX_LOG_BYTES = 1 << 30
+export const MIN_STORE_BYTES = 1 << 20
 /** Block numbers must fit into 32 bits. */
-export const maxStoreBytes = 2 ** 31 * blockBytes
+export const MAX_STORE_BYTES = 2 ** 31 * BLOCK_BYTES
 
 export interface StoreTunables {
   /** A write op up to this size goes through the log. A larger one is written directly to free blocks. */
@@ -55,7 +55,7 @@ export interface StoreTunables {
   /** How long space must stay unused before it is returned to the file system. */
   readonly shrinkDelayMs: number
 }
-export const defaultTunables: StoreTunables = {
+export const DEFAULT_TUNABLES: StoreTunables = {
   deferredMaxBytes: 32 << 10,
   deferredMaxTransactionBytes: 256 << 10,
   maxTransactionBytes: 512 << 20,

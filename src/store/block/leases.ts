@@ -5,8 +5,8 @@ import { ChurnMap } from '../../base/mod.ts'
 import { type Allocator, numbersOf, type Run } from './allocator.ts'
 
 /** Leases are indexed by regions of the file, so that their cost does not depend on the number of blocks. */
-const regionBlocks = 256
-const regionOf = (block: number): number => Math.floor(block / regionBlocks)
+const REGION_BLOCKS = 256
+const regionOf = (block: number): number => Math.floor(block / REGION_BLOCKS)
 
 interface Region {
   readonly runs: Run[]

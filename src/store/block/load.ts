@@ -8,7 +8,16 @@ import { Damage } from '../damage.ts'
 import { Allocator } from './allocator.ts'
 import { BlockFile } from './block-file.ts'
 import { readTotals, type StoreFiles } from './files.ts'
-import { type BinaryKey, collectionPrefix, garbagePrefix, onodePrefix, parseGarbageKey, readU64, shardPrefix, unbinary } from './keys.ts'
+import {
+  type BinaryKey,
+  COLLECTION_PREFIX,
+  GARBAGE_PREFIX,
+  ONODE_PREFIX,
+  parseGarbageKey,
+  readU64,
+  SHARD_PREFIX,
+  unbinary,
+} from './keys.ts'
 import { KvView, records } from './kv-view.ts'
 import type { StoreTunables } from './layout.ts'
 import { LOST_CHECKPOINT, readMarkers } from './markers.ts'
@@ -88,9 +97,9 @@ async function rebuildSpace(state: StoreState): Promise<ScanResult> {
   }
   // Nothing looks a key up during the scan, so the filter can count as complete from the start.
   cache.existingKeys.addPage([], true)
-  for await (const [key, value] of records(kv, onodePrefix)) {
+  for await (const [key, value] of records(kv, ONODE_PREFIX)) {
     objects++
-    parts.add(readU64(key, onodePrefix.length))
+    parts.add(readU64(key, ONODE_PREFIX.length))
     cache.existingKeys.change(key, true)
     tolerant(key, () => {
       const { onode, blocks: declared } = decodeOnode(unseal(key, value), () => printable(key))
@@ -100,7 +109,7 @@ async function rebuildSpace(state: StoreState): Promise<ScanResult> {
       if (isLayered(onode)) layered.add(key)
     })
   }
-  for await (const [key, value] of records(kv, shardPrefix)) {
+  for await (const [key, value] of records(kv, SHARD_PREFIX)) {
     tolerant(key, () => {
       const onode = newOnode(0)
       decodeShard(onode, 0, unseal(key, value), () => printable(key))
@@ -116,8 +125,8 @@ const provenBy = ({ objects, blocks }: StoreTotals): ScanResult => ({ damaged: 0
 /** Loads the collections and the ranges that wait for a purge. @returns the collections whose records are damaged. */
 async function loadCollections({ view: { kv }, collections, garbage, log }: StoreState): Promise<string[]> {
   const damaged: string[] = []
-  for await (const [key, value] of records(kv, collectionPrefix)) {
-    const cid = unbinary(key.slice(collectionPrefix.length))
+  for await (const [key, value] of records(kv, COLLECTION_PREFIX)) {
+    const cid = unbinary(key.slice(COLLECTION_PREFIX.length))
     try {
       collections.set(cid, decodeCollection(cid, unseal(key, value)))
     } catch (error) {
@@ -126,7 +135,7 @@ async function loadCollections({ view: { kv }, collections, garbage, log }: Stor
       damaged.push(cid)
     }
   }
-  for await (const [key] of records(kv, garbagePrefix)) {
+  for await (const [key] of records(kv, GARBAGE_PREFIX)) {
     const range = parseGarbageKey(key)
     if (range) garbage.push(range)
   }

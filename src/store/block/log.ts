@@ -4,8 +4,8 @@
 import { assert, isError, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import type { Run } from './allocator.ts'
-import { encodeFrame, encodeReceipt, frameBlocks, lengthBytes } from './frame.ts'
-import { blockBytes } from './layout.ts'
+import { encodeFrame, encodeReceipt, frameBlocks, LENGTH_BYTES } from './frame.ts'
+import { BLOCK_BYTES } from './layout.ts'
 import type { Span } from './span.ts'
 import type { StoreState } from './state.ts'
 
@@ -49,7 +49,7 @@ export interface Cut {
 }
 
 /** The number of log blocks that must be preallocated ahead of the write position. Only a new store has fewer. */
-const aheadBlocks = 64
+const AHEAD_BLOCKS = 64
 
 export class Log {
   readonly #state: StoreState
@@ -80,8 +80,8 @@ export class Log {
     this.#env = env
     this.#onFailure = onFailure
     this.#at = this.#start = state.superblock.logStart
-    this.#halfBlocks = state.superblock.logBytes / blockBytes / 2
-    this.#groupBlocks = state.tunables.maxGroupBytes / blockBytes
+    this.#halfBlocks = state.superblock.logBytes / BLOCK_BYTES / 2
+    this.#groupBlocks = state.tunables.maxGroupBytes / BLOCK_BYTES
     this.#seq = this.#checkpointed = seq
   }
 
@@ -101,7 +101,7 @@ export class Log {
 
   /** Returns true if a record of this size and with this many logged blocks fits now. Otherwise it fits after a checkpoint. */
   hasSpace(bytes: number, blocks: number): boolean {
-    const count = frameBlocks(lengthBytes + bytes, blocks)
+    const count = frameBlocks(LENGTH_BYTES + bytes, blocks)
     assert(count <= this.#halfBlocks, 'a record fits into half the log')
     if (this.#at + count <= this.#start + (this.#half + 1) * this.#halfBlocks) return true
     if (this.otherHalfNeedsCheckpoint) return false
@@ -116,7 +116,7 @@ export class Log {
   add({ bytes, spans, written, settled }: Entry): void {
     const group = this.#open ?? this.#begin()
     group.records.push(bytes)
-    group.bodyBytes += lengthBytes + bytes.length
+    group.bodyBytes += LENGTH_BYTES + bytes.length
     for (const { blocks, runs } of spans) {
       if (blocks) for (const block of blocks) group.blocks.push(block)
       else if (runs) for (const run of runs) group.placed.push(run)
@@ -176,7 +176,7 @@ export class Log {
     else this.#writing = false
     for (const settled of group.settled) settled()
     const end = this.#start + 2 * this.#halfBlocks
-    file.keepAhead(Math.min(end, start + count + aheadBlocks), end)
+    file.keepAhead(Math.min(end, start + count + AHEAD_BLOCKS), end)
   }
 
   /** The receipt is never synced, and the next frame overwrites the same page, so it costs no disk write under load. */

@@ -6,9 +6,9 @@ import { SepiolaError } from '../../base/mod.ts'
 import { MixedFiles } from '../../env/mod.ts'
 import { blockChecksum } from './checksum.ts'
 import { encodeFrame } from './frame.ts'
-import { onodePrefix } from './keys.ts'
+import { ONODE_PREFIX } from './keys.ts'
 import { records } from './kv-view.ts'
-import { blockBytes, files, toleratedRunBlocks } from './layout.ts'
+import { BLOCK_BYTES, FILES, TOLERATED_RUN_BLOCKS } from './layout.ts'
 import { decodeOnode } from './onode.ts'
 import type { LogContents } from './replay.ts'
 import { printable, unseal } from './seal.ts'
@@ -27,7 +27,7 @@ interface Sample {
 async function sampleBlocks({ view }: StoreState): Promise<Map<number, number>> {
   let samples: Sample[] = []
   const newest = (): Sample[] => samples.sort((a, b) => b.id - a.id).slice(0, SAMPLED_OBJECTS)
-  for await (const [key, value] of records(view.kv, onodePrefix)) {
+  for await (const [key, value] of records(view.kv, ONODE_PREFIX)) {
     try {
       const { id, map, checksums, mapped } = decodeOnode(unseal(key, value), () => printable(key)).onode
       const blocks = [0, mapped - 1].flatMap((i) => (map[i] ? [[map[i], checksums[i] as number] as const] : []))
@@ -44,17 +44,17 @@ async function lacksData(state: StoreState): Promise<boolean> {
   const log = logRun(state.superblock)
   let wrong = 0
   for (const [block, checksum] of await sampleBlocks(state)) {
-    if (block > log.start - toleratedRunBlocks && block < log.start + log.count + toleratedRunBlocks - 1) continue
+    if (block > log.start - TOLERATED_RUN_BLOCKS && block < log.start + log.count + TOLERATED_RUN_BLOCKS - 1) continue
     let isReadable = true
     const bytes = await state.file.read(block, 1, () => (isReadable = false))
-    if (isReadable && (bytes.length < blockBytes || blockChecksum(bytes) !== checksum) && ++wrong > 1) return true
+    if (isReadable && (bytes.length < BLOCK_BYTES || blockChecksum(bytes) !== checksum) && ++wrong > 1) return true
   }
   return false
 }
 
 /** A file grows ahead of its log with zeros, so a file that ends among the frames has been truncated. */
 async function isTruncated({ file, superblock }: StoreState): Promise<boolean> {
-  if (file.blocks >= superblock.logStart + superblock.logBytes / blockBytes) return false
+  if (file.blocks >= superblock.logStart + superblock.logBytes / BLOCK_BYTES) return false
   return (await file.read(file.blocks - 1, 1, () => {})).some((byte) => byte !== 0)
 }
 
@@ -79,7 +79,7 @@ export async function findMixture(
   if (age === undefined) return undefined
   const last = log.seqs.reduce((a, b) => Math.max(a, b))
   return new MixedFiles(
-    `${path}/${files.block} is ${age} than ${path}/${files.kv} (the file is at change ${last}, and the metadata at change ${seq})${age === 'older' ? ', or many of its sectors are damaged' : ''}`,
+    `${path}/${FILES.block} is ${age} than ${path}/${FILES.kv} (the file is at change ${last}, and the metadata at change ${seq})${age === 'older' ? ', or many of its sectors are damaged' : ''}`,
   )
 }
 

@@ -3,11 +3,20 @@
 import { pb } from '../../../proto/mod.ts'
 import { checkOptions, isSystemEntry, SepiolaError } from '../../base/mod.ts'
 import { type DiskFile, type Env, isRecoveryFile, KV_FILE, type KvProvider, RECOVERY_FOLDER } from '../../env/mod.ts'
-import { type BinaryKey, checkpointKey, keyBytes, statsKey, superblockKey, uuidKey } from './keys.ts'
-import { blockBytes, defaultLogBytes, files, firstLogBlock, maxLogBytes, maxStoreBytes, minLogBytes, minStoreBytes } from './layout.ts'
+import { type BinaryKey, CHECKPOINT_KEY, keyBytes, STATS_KEY, SUPERBLOCK_KEY, UUID_KEY } from './keys.ts'
+import {
+  BLOCK_BYTES,
+  DEFAULT_LOG_BYTES,
+  FILES,
+  FIRST_LOG_BLOCK,
+  MAX_LOG_BYTES,
+  MAX_STORE_BYTES,
+  MIN_LOG_BYTES,
+  MIN_STORE_BYTES,
+} from './layout.ts'
 import { seal } from './seal.ts'
 import { encodeTotals } from './state.ts'
-import { encodeSuperblock, superblockCopies } from './superblock.ts'
+import { encodeSuperblock, SUPERBLOCK_COPIES } from './superblock.ts'
 
 export interface MkfsOptions {
   /** The maximum size of the block file in bytes, excluding the log. Default: the file system's current free space. */
@@ -17,7 +26,7 @@ export interface MkfsOptions {
 }
 
 /** The part of the log that mkfs writes. The rest is written when the store is used (block-file.ts). */
-const firstLogBytes = 1 << 20
+const FIRST_LOG_BYTES = 1 << 20
 
 const roundDown = (bytes: number, unit: number): number => Math.floor(bytes / unit) * unit
 
@@ -29,28 +38,28 @@ export async function mkfsBlockStore(env: Pick<Env, 'disk' | 'kv' | 'random'>, p
   checkOptions(options, { sizeBytes: 'number', logBytes: 'number' })
   const { disk } = env
   await disk.mkdir(path)
-  const logBytes = options.logBytes ?? defaultLogBytes
-  if (logBytes < minLogBytes || logBytes > maxLogBytes || logBytes % (2 * blockBytes) !== 0) {
+  const logBytes = options.logBytes ?? DEFAULT_LOG_BYTES
+  if (logBytes < MIN_LOG_BYTES || logBytes > MAX_LOG_BYTES || logBytes % (2 * BLOCK_BYTES) !== 0) {
     throw new SepiolaError(
       'EINVAL',
-      `invalid log size ${logBytes}: expected a multiple of ${2 * blockBytes} from ${minLogBytes} to ${maxLogBytes} bytes`,
+      `invalid log size ${logBytes}: expected a multiple of ${2 * BLOCK_BYTES} from ${MIN_LOG_BYTES} to ${MAX_LOG_BYTES} bytes`,
     )
   }
   const { freeBytes } = await disk.space(path)
-  const sizeBytes = roundDown(Math.min(options.sizeBytes ?? freeBytes - logBytes, maxStoreBytes), blockBytes)
-  if (sizeBytes < minStoreBytes) {
+  const sizeBytes = roundDown(Math.min(options.sizeBytes ?? freeBytes - logBytes, MAX_STORE_BYTES), BLOCK_BYTES)
+  if (sizeBytes < MIN_STORE_BYTES) {
     if (options.sizeBytes !== undefined)
-      throw new SepiolaError('EINVAL', `invalid store size ${sizeBytes}: a block store needs at least ${minStoreBytes} bytes`)
-    const text = `a block store needs ${minStoreBytes + logBytes} bytes, but only ${freeBytes} are free on the file system of ${path}`
+      throw new SepiolaError('EINVAL', `invalid store size ${sizeBytes}: a block store needs at least ${MIN_STORE_BYTES} bytes`)
+    const text = `a block store needs ${MIN_STORE_BYTES + logBytes} bytes, but only ${freeBytes} are free on the file system of ${path}`
     throw new SepiolaError('ENOSPC', text)
   }
-  const lock = await disk.lock(`${path}/${files.lock}`)
+  const lock = await disk.lock(`${path}/${FILES.lock}`)
   try {
-    if (await disk.stat(`${path}/${files.block}`)) throw new SepiolaError('EEXIST', `a store already exists in ${path}`)
-    await clearUnfinishedKv(env, `${path}/${files.kv}`)
+    if (await disk.stat(`${path}/${FILES.block}`)) throw new SepiolaError('EEXIST', `a store already exists in ${path}`)
+    await clearUnfinishedKv(env, `${path}/${FILES.kv}`)
     const uuid = env.random.bytes(16)
-    const superblock = encodeSuperblock({ uuid, sizeBytes, logBytes, logStart: firstLogBlock })
-    await makeKv(env, `${path}/${files.kv}`, uuid, superblock)
+    const superblock = encodeSuperblock({ uuid, sizeBytes, logBytes, logStart: FIRST_LOG_BLOCK })
+    await makeKv(env, `${path}/${FILES.kv}`, uuid, superblock)
     await makeBlockFile(env, path, superblock, logBytes)
     await disk.syncDirectory(path)
   } finally {
@@ -78,7 +87,7 @@ async function holdsOtherRecords(provider: KvProvider, path: string): Promise<bo
   const kv = await provider.open(path, { onDamage: () => {} }).catch((error: SepiolaError) => {
     if (error.code !== 'EIO') throw error
   })
-  const first = [uuidKey, statsKey, checkpointKey, superblockKey].map((key) => Buffer.from(keyBytes(key)))
+  const first = [UUID_KEY, STATS_KEY, CHECKPOINT_KEY, SUPERBLOCK_KEY].map((key) => Buffer.from(keyBytes(key)))
   try {
     for await (const [key] of kv?.iterate({ limit: first.length + 1 }) ?? []) if (!first.some((known) => known.equals(key))) return true
     return false
@@ -93,7 +102,7 @@ async function makeKv(env: Pick<Env, 'kv'>, path: string, uuid: Uint8Array, supe
     const put = (key: BinaryKey, value: Uint8Array) => ({ type: 'put', key: keyBytes(key), value: seal(keyBytes(key), value) }) as const
     const totals = encodeTotals({ nextId: 1, objects: 0, blocks: 0 })
     const checkpoint = pb.StoreCheckpoint.encode({ seq: 0 })
-    await kv.batch([put(uuidKey, uuid), put(statsKey, totals), put(checkpointKey, checkpoint), put(superblockKey, superblock)], {
+    await kv.batch([put(UUID_KEY, uuid), put(STATS_KEY, totals), put(CHECKPOINT_KEY, checkpoint), put(SUPERBLOCK_KEY, superblock)], {
       sync: true,
     })
   } finally {
@@ -102,17 +111,17 @@ async function makeKv(env: Pick<Env, 'kv'>, path: string, uuid: Uint8Array, supe
 }
 
 async function makeBlockFile(env: Pick<Env, 'disk'>, path: string, superblock: Uint8Array, logBytes: number): Promise<void> {
-  const aside = `${path}/${files.block}.new`
+  const aside = `${path}/${FILES.block}.new`
   const file: DiskFile = await env.disk.open(aside, 'create')
   try {
     await file.truncate(0)
-    const start = new Uint8Array(firstLogBlock * blockBytes + Math.min(logBytes, firstLogBytes))
-    for (let copy = 0; copy < superblockCopies; copy++) start.set(superblock, copy * blockBytes)
+    const start = new Uint8Array(FIRST_LOG_BLOCK * BLOCK_BYTES + Math.min(logBytes, FIRST_LOG_BYTES))
+    for (let copy = 0; copy < SUPERBLOCK_COPIES; copy++) start.set(superblock, copy * BLOCK_BYTES)
     await file.write(0, [start])
     await file.sync()
   } finally {
     await file.close()
   }
   await env.disk.syncDirectory(path)
-  await env.disk.rename(aside, `${path}/${files.block}`)
+  await env.disk.rename(aside, `${path}/${FILES.block}`)
 }

@@ -9,7 +9,7 @@ import { deleteRanges, kvOp, rangesOfCheckpoint, writeCheckpoint } from './check
 import { readCheckpoint, type StoreFiles } from './files.ts'
 import { damagedLog, type Sequence } from './frame.ts'
 import { collectionKey, metaKey } from './keys.ts'
-import { files as fileNames, type StoreTunables } from './layout.ts'
+import { FILES as fileNames, type StoreTunables } from './layout.ts'
 import { type LoadResult, loadState } from './load.ts'
 import { LOST_CHECKPOINT } from './markers.ts'
 import { findMixture } from './mixture.ts'

@@ -2,7 +2,7 @@
 // costs one copy. A run holds all entries of a key range, so it serves pages that begin anywhere in the range. A change removes its run.
 import { joinPairs, pairKeyAt } from '../../base/mod.ts'
 import type { PackedOmapPage } from '../types.ts'
-import { type BinaryKey, OMAP_PREFIX_LENGTH, omapKeyOf, omapPrefix } from './keys.ts'
+import { type BinaryKey, OMAP_PREFIX, OMAP_PREFIX_LENGTH, omapKeyOf } from './keys.ts'
 
 /** All entries of one omap with keys in [from, to). These keys include the omap's prefix. */
 export interface Run {
@@ -112,7 +112,7 @@ export class RunCache {
 
   /** Must be called for each key of the KV store that is set or deleted, except for the keys of an omap that is no longer used. */
   noteChange(key: BinaryKey): void {
-    const omap = this.#omaps.size > 0 && key.startsWith(omapPrefix) ? this.#omaps.get(prefixOf(key)) : undefined
+    const omap = this.#omaps.size > 0 && key.startsWith(OMAP_PREFIX) ? this.#omaps.get(prefixOf(key)) : undefined
     if (!omap) return
     omap.changes++
     const run = omap.runs[firstEndingAfter(omap.runs, key)]

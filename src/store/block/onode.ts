@@ -5,7 +5,7 @@ import { pb } from '../../../proto/mod.ts'
 import { assert, EMPTY_BYTES, SepiolaError } from '../../base/mod.ts'
 import { Damage } from '../damage.ts'
 import { type BinaryKey, fromKeyBytes, keyBytes, shardKey } from './keys.ts'
-import { blockBytes, onodeVersion, shardBlocks } from './layout.ts'
+import { BLOCK_BYTES, ONODE_VERSION, SHARD_BLOCKS } from './layout.ts'
 import type { Layer } from './omap-layers.ts'
 
 /** Short lists use a plain array, because a typed array has 200 bytes of overhead and is slow to allocate. */
@@ -30,7 +30,7 @@ export interface Onode {
   blocks: number
 }
 
-const none: Numbers = []
+const NONE: Numbers = []
 export const NO_ATTRS: Onode['attrs'] = new Map()
 const NO_LAYERS: readonly Layer[] = []
 export const newOnode = (id: number): Onode => ({
@@ -41,8 +41,8 @@ export const newOnode = (id: number): Onode => ({
   omapLayers: NO_LAYERS,
   omapHeader: undefined,
   shareGroup: 0,
-  map: none,
-  checksums: none,
+  map: NONE,
+  checksums: NONE,
   mapped: 0,
   blocks: 0,
 })
@@ -80,12 +80,12 @@ export const onodeWeight = (onode: Onode | null | undefined): number => 512 + (o
 
 /** Returns the parts of [offset, offset + length) that are not holes. */
 export function mappedRanges(onode: Onode, offset: number, length: number): { offset: number; length: number }[] {
-  const end = Math.min(onode.size, offset + length, onode.mapped * blockBytes)
+  const end = Math.min(onode.size, offset + length, onode.mapped * BLOCK_BYTES)
   const out: { offset: number; length: number }[] = []
-  for (let block = Math.floor(offset / blockBytes); block * blockBytes < end; block++) {
+  for (let block = Math.floor(offset / BLOCK_BYTES); block * BLOCK_BYTES < end; block++) {
     if (onode.map[block] === 0) continue
-    const from = Math.max(offset, block * blockBytes)
-    const to = Math.min(end, (block + 1) * blockBytes)
+    const from = Math.max(offset, block * BLOCK_BYTES)
+    const to = Math.min(end, (block + 1) * BLOCK_BYTES)
     const last = out[out.length - 1]
     if (last && last.offset + last.length === from) last.length += to - from
     else out.push({ offset: from, length: to - from })
@@ -93,13 +93,13 @@ export function mappedRanges(onode: Onode, offset: number, length: number): { of
   return out
 }
 
-export const shardCount = (onode: Onode): number => Math.ceil(onode.mapped / shardBlocks)
+export const shardCount = (onode: Onode): number => Math.ceil(onode.mapped / SHARD_BLOCKS)
 
 function encodeExtents(onode: Onode, shard: number): pb.StoreExtents.$Properties {
   const runs: number[] = []
   const sums: number[] = []
-  const end = Math.min(onode.mapped, (shard + 1) * shardBlocks)
-  let after = shard * shardBlocks
+  const end = Math.min(onode.mapped, (shard + 1) * SHARD_BLOCKS)
+  let after = shard * SHARD_BLOCKS
   for (let block = after; block < end; ) {
     const start = onode.map[block] as number
     if (start === 0) {
@@ -123,8 +123,8 @@ function decodeExtents(extents: pb.StoreExtents.$Properties | null | undefined, 
     throw new Damage(`the block map of ${what()} is damaged`)
   }
   if (runs.length % 3 !== 0) bad()
-  const limit = (shard + 1) * shardBlocks
-  let block = shard * shardBlocks
+  const limit = (shard + 1) * SHARD_BLOCKS
+  let block = shard * SHARD_BLOCKS
   let sum = 0
   for (let i = 0; i < runs.length; i += 3) {
     const start = runs[i + 1] as number
@@ -152,8 +152,8 @@ export function encodeOnode(onode: Onode): Uint8Array {
   const isLayered = onode.omapLayers.length > 0
   return pb.StoreOnode.encode({
     // An onode without layers uses version 1, which older releases can read.
-    version: isLayered ? onodeVersion : 1,
-    compat: isLayered ? onodeVersion : 1,
+    version: isLayered ? ONODE_VERSION : 1,
+    compat: isLayered ? ONODE_VERSION : 1,
     id: onode.id,
     size: onode.size,
     attrs,
@@ -180,7 +180,7 @@ export function encodeShard(onode: Onode, shard: number): Uint8Array | undefined
  */
 export function decodeOnode(record: Uint8Array, what: () => string): { onode: Onode; shards: number; blocks: number } {
   const decoded = decodeRecord(() => pb.StoreOnode.decode(record), what)
-  if (decoded.compat > onodeVersion)
+  if (decoded.compat > ONODE_VERSION)
     throw new SepiolaError(
       'EIO',
       `${what()} was written by a newer version of Sepiola (format ${decoded.version}); upgrade Sepiola to use it`,
@@ -196,7 +196,7 @@ export function decodeOnode(record: Uint8Array, what: () => string): { onode: On
   }
   onode.omapHeader = decoded.omapHeader ?? undefined
   onode.shareGroup = decoded.shareGroup
-  if (decoded.shards > 1) reserveMap(onode, decoded.shards * shardBlocks)
+  if (decoded.shards > 1) reserveMap(onode, decoded.shards * SHARD_BLOCKS)
   decodeExtents(decoded.extents, 0, onode, what)
   return { onode, shards: decoded.shards, blocks: decoded.blocks }
 }

@@ -5,7 +5,7 @@ import { pb } from '../../../proto/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
 import { reverseBits } from '../order.ts'
 import { afterPrefix, type BinaryKey, onodeKey, onodesOf, u32 } from './keys.ts'
-import { collectionVersion } from './layout.ts'
+import { COLLECTION_VERSION } from './layout.ts'
 import { decodeRecord } from './onode.ts'
 
 export interface Part {
@@ -71,15 +71,15 @@ export function placesOf(bits: number, seed: number): { from: number; to: number
 /** A collection with a single part uses compat 1, which older releases can read. */
 export function encodeCollection({ parts }: Collection): Uint8Array {
   const id = (parts[0] as Part).id
-  if (parts.length === 1) return pb.StoreCollection.encode({ version: collectionVersion, compat: 1, id })
-  return pb.StoreCollection.encode({ version: collectionVersion, compat: 2, id, parts: parts.map((part) => ({ ...part })) })
+  if (parts.length === 1) return pb.StoreCollection.encode({ version: COLLECTION_VERSION, compat: 1, id })
+  return pb.StoreCollection.encode({ version: COLLECTION_VERSION, compat: 2, id, parts: parts.map((part) => ({ ...part })) })
 }
 
 /** @throws SepiolaError EIO. */
 export function decodeCollection(cid: string, record: Uint8Array): Collection {
   const what = (): string => `collection ${cid}`
   const { compat, id, parts } = decodeRecord(() => pb.StoreCollection.decode(record), what)
-  if (compat > collectionVersion)
+  if (compat > COLLECTION_VERSION)
     throw new SepiolaError('EIO', `collection ${cid} was written by a newer version of Sepiola; upgrade Sepiola to use it`)
   if (parts.length === 0) return { cid, parts: wholePart(id) }
   const list = parts.map((part) => ({ from: part.from ?? 0, id: part.id ?? 0 }))

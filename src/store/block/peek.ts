@@ -3,7 +3,7 @@ import { silentLogger } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import type { CollectionId, ObjectKey } from '../types.ts'
 import { openFiles, readCheckpoint } from './files.ts'
-import { defaultTunables } from './layout.ts'
+import { DEFAULT_TUNABLES } from './layout.ts'
 import { loadState } from './load.ts'
 import { findMixture } from './mixture.ts'
 import { omapValues } from './omap-reads.ts'
@@ -25,7 +25,7 @@ export async function peekOmap<T>(
   try {
     if (opened.superblock.logStart === 0) return undefined
     const checkpoint = await readCheckpoint(opened.kv)
-    const { state } = await loadState(env.disk, opened, defaultTunables, silentLogger)
+    const { state } = await loadState(env.disk, opened, DEFAULT_TUNABLES, silentLogger)
     const log = await readLog(state, checkpoint)
     const mixture = await findMixture(state, path, checkpoint, log)
     if (mixture) throw mixture

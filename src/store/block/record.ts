@@ -40,7 +40,7 @@ export interface LogRecord {
   readonly spans: readonly Span[]
 }
 
-const codes = {
+const CODES = {
   cloneRange: 32,
   rename: 33,
   createCollection: 34,
@@ -58,17 +58,17 @@ export const isCleanupOp = (op: AnyOp): op is CleanupOp => op.op === 'purge' || 
 function opToPb(op: Exclude<AnyOp, CleanupOp>): pb.StoreChange {
   switch (op.op) {
     case 'setMeta':
-      return new pb.StoreChange({ op: codes.setMeta, gte: op.key, lt: op.value })
+      return new pb.StoreChange({ op: CODES.setMeta, gte: op.key, lt: op.value })
     case 'createCollection':
     case 'removeCollection':
-      return new pb.StoreChange({ op: codes[op.op] })
+      return new pb.StoreChange({ op: CODES[op.op] })
     case 'splitCollection':
     case 'mergeCollection':
-      return new pb.StoreChange({ op: codes[op.op], toCid: op.to, length: op.bits, offset: op.seed })
+      return new pb.StoreChange({ op: CODES[op.op], toCid: op.to, length: op.bits, offset: op.seed })
     case 'cloneRange':
-      return new pb.StoreChange({ op: codes.cloneRange, to: op.to, offset: op.offset, length: op.length, toOffset: op.toOffset })
+      return new pb.StoreChange({ op: CODES.cloneRange, to: op.to, offset: op.offset, length: op.length, toOffset: op.toOffset })
     case 'rename':
-      return new pb.StoreChange({ op: codes.rename, to: op.to })
+      return new pb.StoreChange({ op: CODES.rename, to: op.to })
     default:
       return stepToPb(op)
   }
@@ -77,19 +77,19 @@ function opToPb(op: Exclude<AnyOp, CleanupOp>): pb.StoreChange {
 function opFromPb(change: pb.StoreChange.$Properties, cid: CollectionId, oid: ObjectKey): AnyOp {
   const { offset, length, toOffset, toCid, gte, lt, to } = new pb.StoreChange(change)
   switch (change.op) {
-    case codes.setMeta:
+    case CODES.setMeta:
       return { op: 'setMeta', key: gte, value: lt }
-    case codes.createCollection:
+    case CODES.createCollection:
       return { op: 'createCollection', cid }
-    case codes.removeCollection:
+    case CODES.removeCollection:
       return { op: 'removeCollection', cid }
-    case codes.splitCollection:
+    case CODES.splitCollection:
       return { op: 'splitCollection', cid, to: toCid, bits: length, seed: offset }
-    case codes.mergeCollection:
+    case CODES.mergeCollection:
       return { op: 'mergeCollection', cid, to: toCid, bits: length, seed: offset }
-    case codes.cloneRange:
+    case CODES.cloneRange:
       return { op: 'cloneRange', cid, oid, to: keyFromPb(to), offset, length, toOffset }
-    case codes.rename:
+    case CODES.rename:
       return { op: 'rename', cid, oid, to: keyFromPb(to) }
     default:
       return { ...stepFromPb(change, []), cid, oid }

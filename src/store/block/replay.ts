@@ -8,16 +8,16 @@ import { blockChecksum, splitBlocks } from './checksum.ts'
 import { Execution } from './execution.ts'
 import {
   confirmedIn,
+  FRAME_VERSION,
   type Frame,
   type FramePlace,
   findFrames,
-  frameVersion,
   recordsOf,
   type Sequence,
   seqsIn,
   sequenceOf,
 } from './frame.ts'
-import { blockBytes } from './layout.ts'
+import { BLOCK_BYTES } from './layout.ts'
 import { type LogRecord, recordFromPb, spanFromPb } from './record.ts'
 import type { Span } from './span.ts'
 import type { StoreState } from './state.ts'
@@ -36,16 +36,16 @@ type ReadBlocks = (start: number, count: number) => Promise<Uint8Array>
 /** Receives blocks that have matched their checksums, and their position in the file. */
 type OnVerified = (start: number, bytes: Uint8Array) => unknown
 
-const checkedBlocksMax = 1024
+const CHECKED_BLOCKS_MAX = 1024
 
 /** Reads a directly written span and passes each piece to `each`. @returns false at the first checksum mismatch. */
 async function readPlaced(read: ReadBlocks, { runs = [], sums }: Span, each?: OnVerified): Promise<boolean> {
   let at = 0
   for (const { start, count } of runs) {
-    for (let done = 0; done < count; done += checkedBlocksMax) {
-      const some = Math.min(checkedBlocksMax, count - done)
+    for (let done = 0; done < count; done += CHECKED_BLOCKS_MAX) {
+      const some = Math.min(CHECKED_BLOCKS_MAX, count - done)
       const bytes = await read(start + done, some)
-      if (bytes.length < some * blockBytes || hashPieces(bytes).some((sum, i) => sum !== sums[at + i])) return false
+      if (bytes.length < some * BLOCK_BYTES || hashPieces(bytes).some((sum, i) => sum !== sums[at + i])) return false
       await each?.(start + done, bytes)
       at += some
     }
@@ -117,7 +117,7 @@ interface Scan extends Pick<LogContents, 'seqs' | 'firstSeq'> {
 
 /** Finds the frames after the checkpoint. Their positions are block numbers of the file. */
 async function scanLog({ superblock }: StoreState, read: ReadBlocks, after: number): Promise<Scan> {
-  const half = superblock.logBytes / blockBytes / 2
+  const half = superblock.logBytes / BLOCK_BYTES / 2
   const intact: Frame[] = []
   const broken: FramePlace[] = []
   const halves: (number | undefined)[][] = []
@@ -127,7 +127,7 @@ async function scanLog({ superblock }: StoreState, read: ReadBlocks, after: numb
     const part = await read(start, half)
     halves.push(seqsIn(part, superblock.uuid))
     confirmed = Math.max(confirmed, confirmedIn(part, superblock.uuid))
-    for (const frame of findFrames(part, superblock.uuid, after, frameVersion, onBroken)) intact.push({ ...frame, at: start + frame.at })
+    for (const frame of findFrames(part, superblock.uuid, after, FRAME_VERSION, onBroken)) intact.push({ ...frame, at: start + frame.at })
   }
   return { intact, broken, confirmed, seqs: halves.flat().filter((seq) => seq !== undefined), firstSeq: halves[0]?.[0] }
 }
@@ -143,7 +143,7 @@ async function scanLog({ superblock }: StoreState, read: ReadBlocks, after: numb
  * @throws SepiolaError EIO if the log has transactions of another version.
  */
 export async function readLog(state: StoreState, checkpoint: pb.StoreCheckpoint, { willCheckpoint = false } = {}): Promise<LogContents> {
-  const rewrite: OnVerified = (start, bytes) => state.file.write(start, bytes.length / blockBytes, [bytes])
+  const rewrite: OnVerified = (start, bytes) => state.file.write(start, bytes.length / BLOCK_BYTES, [bytes])
   const bad: number[] = []
   const read: ReadBlocks = (start, count) => state.file.read(start, count, (block) => void bad.push(block))
   const { intact, broken, confirmed, ...headers } = await scanLog(state, read, checkpoint.seq)

@@ -4,7 +4,7 @@ import { Damage } from '../damage.ts'
 import { decodeSuspects, encodeSuspects, SUSPECTS, SUSPECTS_MAX } from '../suspects.ts'
 import type { ObjectKey } from '../types.ts'
 import { kvOp } from './checkpoint.ts'
-import { metaKey, onodePrefix, parseOnodeKey } from './keys.ts'
+import { metaKey, ONODE_PREFIX, parseOnodeKey } from './keys.ts'
 import type { StoreState } from './state.ts'
 
 /** A block that only the log holds has not been written to its place yet, so that place may be beyond the end. */
@@ -36,7 +36,7 @@ export async function noteShortFile(state: StoreState): Promise<void> {
   log.error({ fileBlocks: file.blocks, blocks }, 'the block file ends before blocks that are in use, so their data is lost')
   const suspects = new Map(earlierSuspects(state).map((oid) => [JSON.stringify(oid), oid]))
   cache.makeRecords()
-  for await (const { key } of view.under(onodePrefix)) {
+  for await (const { key } of view.under(ONODE_PREFIX)) {
     if (suspects.size >= SUSPECTS_MAX) break
     const { onode } = cache.slot(key)
     const oid = parseOnodeKey(key)?.oid

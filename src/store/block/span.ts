@@ -3,7 +3,7 @@
 import type { Chunks } from '../../base/mod.ts'
 import type { Run } from './allocator.ts'
 import { blockChecksum, blockChecksums, splitBlocks } from './checksum.ts'
-import { blockBytes } from './layout.ts'
+import { BLOCK_BYTES } from './layout.ts'
 
 export interface Span {
   /** The index of the op in its transaction. */
@@ -21,11 +21,11 @@ export interface Span {
   damaged: readonly number[] | undefined
 }
 
-export const zeroBlock = new Uint8Array(blockBytes)
+export const ZERO_BLOCK = new Uint8Array(BLOCK_BYTES)
 
 /** Pads data with zeros to a whole number of blocks. */
 export const padded = (data: Chunks, length: number): Chunks =>
-  length % blockBytes === 0 ? data : [...data, zeroBlock.subarray(length % blockBytes)]
+  length % BLOCK_BYTES === 0 ? data : [...data, ZERO_BLOCK.subarray(length % BLOCK_BYTES)]
 
 export function loggedSpan(op: number, first: number, end: number, whole: Chunks): Span {
   const blocks = splitBlocks(whole)

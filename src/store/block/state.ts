@@ -13,7 +13,7 @@ import {
 } from '../../base/mod.ts'
 import { Damage } from '../damage.ts'
 import type { HeldBlocks } from '../types.ts'
-import { type Allocator, largeBlocks, type Run } from './allocator.ts'
+import { type Allocator, LARGE_BLOCKS, type Run } from './allocator.ts'
 import type { BlockFile } from './block-file.ts'
 import { OnodeCache } from './cache.ts'
 import { blocksOf } from './checksum.ts'
@@ -21,7 +21,7 @@ import { BlockCopies } from './copies.ts'
 import { type DeferredBlock, DeferredBlocks } from './deferred-blocks.ts'
 import type { BinaryKey } from './keys.ts'
 import type { KeyRange, KvView } from './kv-view.ts'
-import { blockBytes, type StoreTunables } from './layout.ts'
+import { BLOCK_BYTES, type StoreTunables } from './layout.ts'
 import { BlockLeases } from './leases.ts'
 import type { Onode } from './onode.ts'
 import type { Collection, PartRange } from './parts.ts'
@@ -67,9 +67,9 @@ interface PlacedRun {
 }
 
 /** The bounds of the preallocated zeros, which otherwise amount to half the size of the data. */
-const aheadBlocksMin = 512
-const aheadBlocksMax = 8192
-const leasedRunBlocksMin = 4
+const AHEAD_BLOCKS_MIN = 512
+const AHEAD_BLOCKS_MAX = 8192
+const LEASED_RUN_BLOCKS_MIN = 4
 /** The messenger does not reuse the checksums of smaller reads. */
 const NOTED_BLOCKS_MIN = 8
 
@@ -142,13 +142,13 @@ export class StoreState {
 
   /** The number of blocks of zeros that small writes keep ahead of the data. */
   get zerosAhead(): number {
-    const most = this.allocator.prefersHoles ? aheadBlocksMin : aheadBlocksMax
-    return Math.min(Math.max(this.totals.blocks >> 1, aheadBlocksMin), most, (2 * this.superblock.logBytes) / blockBytes)
+    const most = this.allocator.prefersHoles ? AHEAD_BLOCKS_MIN : AHEAD_BLOCKS_MAX
+    return Math.min(Math.max(this.totals.blocks >> 1, AHEAD_BLOCKS_MIN), most, (2 * this.superblock.logBytes) / BLOCK_BYTES)
   }
   /** Preallocates zeros if necessary when `count` blocks are allocated. */
   keepZerosAhead(count: number): void {
     const { allocator } = this
-    if (count >= largeBlocks || !allocator.prefersEnd(Math.max(count, largeBlocks / 4))) return
+    if (count >= LARGE_BLOCKS || !allocator.prefersEnd(Math.max(count, LARGE_BLOCKS / 4))) return
     const ahead = this.zerosAhead
     this.file.keepAhead(allocator.highWater + (ahead >> 1), allocator.highWater + ahead)
   }
@@ -167,7 +167,7 @@ export class StoreState {
 
   /** Leases the blocks of a range, unless the file does not have all of them yet, or they are too scattered to be read one run at a time. */
   lease(onode: Onode, offset: number, length: number): HeldBlocks | undefined {
-    const [first, end] = [Math.floor(offset / blockBytes), Math.ceil((offset + length) / blockBytes)]
+    const [first, end] = [Math.floor(offset / BLOCK_BYTES), Math.ceil((offset + length) / BLOCK_BYTES)]
     if (end > onode.mapped) return undefined
     const hasDeferred = this.open.blocks.size > 0 || this.closed !== undefined
     const runs: { start: number; count: number }[] = []
@@ -183,7 +183,7 @@ export class StoreState {
       run.count++
       sums[at - first] = onode.checksums[at] as number
     }
-    if (runs.length > 1 + sums.length / leasedRunBlocksMin || runs.some((one) => this.file.isWriting(one))) return undefined
+    if (runs.length > 1 + sums.length / LEASED_RUN_BLOCKS_MIN || runs.some((one) => this.file.isWriting(one))) return undefined
     return { length, runs, sums, release: this.leases.add(runs) }
   }
 
@@ -191,18 +191,18 @@ export class StoreState {
   readBlocks(onode: BlockMap, first: number, count: number, what: () => string): MaybePromise<Uint8Array> {
     const runs: PlacedRun[] = []
     let out: Uint8Array | undefined
-    const whole = (): Uint8Array => (out ??= allocateForDisk(count * blockBytes))
+    const whole = (): Uint8Array => (out ??= allocateForDisk(count * BLOCK_BYTES))
     for (let i = 0; i < count; i++) {
       const block = first + i < onode.mapped ? (onode.map[first + i] as number) : 0
       if (block === 0) {
-        whole().fill(0, i * blockBytes, (i + 1) * blockBytes)
+        whole().fill(0, i * BLOCK_BYTES, (i + 1) * BLOCK_BYTES)
         continue
       }
       const pending = this.deferred(block)
       if (pending) {
         // A mismatch here means that a damaged block was partly overwritten.
         if (pending.checksum !== onode.checksums[first + i]) throw mismatch(what(), first + i, block)
-        whole().set(pending.bytes, i * blockBytes)
+        whole().set(pending.bytes, i * BLOCK_BYTES)
         continue
       }
       const last = runs[runs.length - 1]
@@ -232,9 +232,9 @@ export class StoreState {
     buffer: Uint8Array,
     what: () => string,
   ): Promise<Uint8Array> {
-    const sums = new Uint32Array(buffer.length / blockBytes)
+    const sums = new Uint32Array(buffer.length / BLOCK_BYTES)
     const read = async ({ at, run }: PlacedRun): Promise<void> => {
-      const place = buffer.subarray(at * blockBytes, (at + run.count) * blockBytes)
+      const place = buffer.subarray(at * BLOCK_BYTES, (at + run.count) * BLOCK_BYTES)
       const bytes = await this.file.read(run.start, run.count, refuseUnreadable(what, first + at, run), place)
       sums.set(verifiedSums(bytes, onode, first + at, run, what), at)
       if (bytes !== place) place.set(bytes)
@@ -249,9 +249,9 @@ export class StoreState {
 function verifiedSums(bytes: Uint8Array, onode: BlockMap, first: number, { start, count }: Run, what: () => string): Uint32Array {
   const sums = hashPieces(bytes)
   for (let i = 0; i < count; i++) {
-    if ((i + 1) * blockBytes <= bytes.length && sums[i] === onode.checksums[first + i]) continue
+    if ((i + 1) * BLOCK_BYTES <= bytes.length && sums[i] === onode.checksums[first + i]) continue
     const error = mismatch(what(), first + i, start + i)
-    error.found = Uint8Array.from(bytes.subarray(i * blockBytes, (i + 1) * blockBytes))
+    error.found = Uint8Array.from(bytes.subarray(i * BLOCK_BYTES, (i + 1) * BLOCK_BYTES))
     throw error
   }
   return sums
@@ -273,7 +273,7 @@ const refuseUnreadable =
   (what: () => string, first: number, { start }: Run) =>
   (block: number): never => {
     const at = first + block - start
-    throw new DamagedBlock(`the disk cannot read object ${what()} at offset ${at * blockBytes} (block ${block})`, at)
+    throw new DamagedBlock(`the disk cannot read object ${what()} at offset ${at * BLOCK_BYTES} (block ${block})`, at)
   }
 const mismatch = (what: string, at: number, block: number): DamagedBlock =>
-  new DamagedBlock(`checksum mismatch in object ${what} at offset ${at * blockBytes} (block ${block})`, at)
+  new DamagedBlock(`checksum mismatch in object ${what} at offset ${at * BLOCK_BYTES} (block ${block})`, at)

@@ -35,7 +35,7 @@ import type {
   WireBytes,
 } from '../types.ts'
 import { numbersOf } from './allocator.ts'
-import { headroomBytes } from './block-file.ts'
+import { HEADROOM_BYTES } from './block-file.ts'
 import { objectName } from './cache.ts'
 import { Census } from './census.ts'
 import { Copier } from './copier.ts'
@@ -44,7 +44,7 @@ import type { Execution } from './execution.ts'
 import { openFiles, type StoreFiles } from './files.ts'
 import { FreeSpace } from './free-space.ts'
 import { type BinaryKey, binary, metaKey, onodeKey, parseOnodeKey, unbinary } from './keys.ts'
-import { blockBytes, defaultTunables, files, type StoreTunables } from './layout.ts'
+import { BLOCK_BYTES, DEFAULT_TUNABLES, FILES, type StoreTunables } from './layout.ts'
 import { type MountResult, mountState } from './mount.ts'
 import { omapPacked, omapPairs, omapValues } from './omap-reads.ts'
 import { mappedRanges, type Onode } from './onode.ts'
@@ -68,7 +68,7 @@ export interface BlockStoreOptions {
   readonly failStop?: boolean
 }
 
-const readTries = 8
+const READ_TRIES = 8
 
 /** Opens the store in the directory `path` and replays its log. @throws SepiolaError ENOENT, EINVAL, EIO, EBUSY, ENOSPC. */
 export async function openBlockStore(env: Env, path: string, options: BlockStoreOptions = {}): Promise<BlockStore> {
@@ -80,7 +80,7 @@ export async function openBlockStore(env: Env, path: string, options: BlockStore
     onRepair: 'function',
     failStop: 'boolean',
   })
-  checkOverrides(options.tunables, defaultTunables, 'tunable')
+  checkOverrides(options.tunables, DEFAULT_TUNABLES, 'tunable')
   return openWithReserve(env.disk, path, () => openOnce(env, path, options))
 }
 async function openOnce(env: Env, path: string, options: BlockStoreOptions): Promise<BlockStore> {
@@ -98,7 +98,7 @@ async function openOnce(env: Env, path: string, options: BlockStoreOptions): Pro
     const layers = env.rare('store.small omaps in layers') ? { omapCopiedKeys: 0, omapRemovedKeys: 0, omapSliceKeys: 2 } : {}
     const slices = env.rare('store.small slices') ? { sliceRecords: 3 } : {}
     const shrinks = env.rare('store.shrinks eagerly') ? { shrinkMinBytes: 0, shrinkDelayMs: 200 } : {}
-    const mounted = await mountState(env.disk, opened, { ...defaultTunables, ...layers, ...slices, ...shrinks, ...options.tunables }, log)
+    const mounted = await mountState(env.disk, opened, { ...DEFAULT_TUNABLES, ...layers, ...slices, ...shrinks, ...options.tunables }, log)
     for (const what of mounted.repairs) onRepair(what)
     store = new BlockStore(env, opened, mounted, { ...options, onRepair })
     return store
@@ -148,7 +148,7 @@ export class BlockStore implements ObjectStore {
       },
     })
     const host = { state, transactions: this.#transactions, queue: (op: InternalOp) => this.#queueOwn(op) }
-    const hasSpace = async (): Promise<boolean> => (await env.disk.space(opened.path)).freeBytes > headroomBytes
+    const hasSpace = async (): Promise<boolean> => (await env.disk.space(opened.path)).freeBytes > HEADROOM_BYTES
     this.#copier = new Copier({ ...host, hasSpace }, env, flaws.length === 0 ? replayedFrom : undefined)
     this.#tasks = [
       new Shrinker(host, env, () => this.#freeSpace.trimReserve()),
@@ -158,7 +158,7 @@ export class BlockStore implements ObjectStore {
     ]
     state.copies.onRestored = (key, index, block) => {
       void this.#transactions.requestCheckpoint()
-      options.onRepair?.(`block ${block} of ${opened.path}/${files.block} (object ${objectName(key)}, offset ${index * blockBytes})`)
+      options.onRepair?.(`block ${block} of ${opened.path}/${FILES.block} (object ${objectName(key)}, offset ${index * BLOCK_BYTES})`)
     }
     this.#cleanUp()
     this.#considerTasks()
@@ -263,7 +263,7 @@ export class BlockStore implements ObjectStore {
     this.#state.summary.abandon()
     await this.#transactions.requestCheckpoint()
     await this.#transactions.checkpoint()
-    this.fail(new NeedsRepair(`${this.#opened.path}/${files.kv}`))
+    this.fail(new NeedsRepair(`${this.#opened.path}/${FILES.kv}`))
   }
 
   #considerTasks(): void {
@@ -398,7 +398,7 @@ export class BlockStore implements ObjectStore {
         await this.#ready()
         if (this.#findNow(cid, oid) === onode && (restored++ > onode.blocks || !this.#restore(cid, oid, onode, error))) throw error
       }
-      if (tries - restored >= readTries) return this.#transactions.runExclusive(() => this.#readAlone(cid, oid, offset, length))
+      if (tries - restored >= READ_TRIES) return this.#transactions.runExclusive(() => this.#readAlone(cid, oid, offset, length))
     }
   }
   /** Reads an object that changes too often for a read between transactions. */
@@ -422,11 +422,11 @@ export class BlockStore implements ObjectStore {
   #readData(onode: Onode, cid: CollectionId, oid: ObjectKey, offset: number, length: number): MaybePromise<Uint8Array> {
     const end = Math.min(onode.size, offset + length)
     if (end <= offset) return new Uint8Array(0)
-    const first = Math.floor(offset / blockBytes)
-    const count = Math.ceil(end / blockBytes) - first
-    const skip = offset - first * blockBytes
+    const first = Math.floor(offset / BLOCK_BYTES)
+    const count = Math.ceil(end / BLOCK_BYTES) - first
+    const skip = offset - first * BLOCK_BYTES
     const blocks = this.#state.readBlocks(onode, first, count, () => describeObject(cid, oid))
-    return end - offset === count * blockBytes ? blocks : whenReady(blocks, (bytes) => bytes.subarray(skip, skip + end - offset))
+    return end - offset === count * BLOCK_BYTES ? blocks : whenReady(blocks, (bytes) => bytes.subarray(skip, skip + end - offset))
   }
 
   /** @internal */
@@ -462,8 +462,8 @@ export class BlockStore implements ObjectStore {
 
   async diskOffset(cid: CollectionId, oid: ObjectKey, byte: number): Promise<number | undefined> {
     const onode = await this.#find(cid, oid)
-    const block = onode && byte < onode.size ? onode.map[Math.floor(byte / blockBytes)] : undefined
-    return block ? block * blockBytes + (byte % blockBytes) : undefined
+    const block = onode && byte < onode.size ? onode.map[Math.floor(byte / BLOCK_BYTES)] : undefined
+    return block ? block * BLOCK_BYTES + (byte % BLOCK_BYTES) : undefined
   }
 
   async getAttr(cid: CollectionId, oid: ObjectKey, name: string): Promise<Uint8Array | undefined> {

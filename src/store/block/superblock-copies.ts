@@ -6,10 +6,10 @@ import { type DiskFile, type Kv, MixedFiles } from '../../env/mod.ts'
 import { readAround } from './bad-sectors.ts'
 import { kvOp } from './checkpoint.ts'
 import { seqsIn } from './frame.ts'
-import { keyBytes, superblockKey } from './keys.ts'
-import { blockBytes, files } from './layout.ts'
+import { keyBytes, SUPERBLOCK_KEY } from './keys.ts'
+import { BLOCK_BYTES, FILES } from './layout.ts'
 import { isSealed, SEAL_BYTES } from './seal.ts'
-import { decodeSuperblock, encodeSuperblock, logRun, type Superblock, superblockCopies } from './superblock.ts'
+import { decodeSuperblock, encodeSuperblock, logRun, SUPERBLOCK_COPIES, type Superblock } from './superblock.ts'
 
 /** A copy in the block file, or the reason why it is invalid. */
 export type FileCopy = Superblock | Error
@@ -31,9 +31,9 @@ const isEqual = (a: Superblock, b: Superblock): boolean => Buffer.compare(encode
 /** @throws SepiolaError EINVAL if the only intact copies have a newer format. */
 export async function readFileCopies(file: DiskFile): Promise<FileCopy[]> {
   const copies: FileCopy[] = []
-  for (let copy = 0; copy < superblockCopies; copy++) {
+  for (let copy = 0; copy < SUPERBLOCK_COPIES; copy++) {
     try {
-      copies.push(decodeSuperblock(await file.read(copy * blockBytes, blockBytes)))
+      copies.push(decodeSuperblock(await file.read(copy * BLOCK_BYTES, BLOCK_BYTES)))
     } catch (error) {
       if (!(error instanceof SepiolaError)) throw error
       copies.push(error)
@@ -46,8 +46,8 @@ export async function readFileCopies(file: DiskFile): Promise<FileCopy[]> {
 
 /** @returns undefined if the record is damaged, or if only earlier releases have opened the store. */
 export function copyIn(kv: Kv): Superblock | undefined {
-  const sealed = kv.get(keyBytes(superblockKey))
-  return sealed && isSealed(superblockKey, '', sealed) ? decodeSuperblock(sealed.subarray(0, -SEAL_BYTES)) : undefined
+  const sealed = kv.get(keyBytes(SUPERBLOCK_KEY))
+  return sealed && isSealed(SUPERBLOCK_KEY, '', sealed) ? decodeSuperblock(sealed.subarray(0, -SEAL_BYTES)) : undefined
 }
 
 /** A superblock changes only when the upgrade from format 1 adds the log, and when the capacity rises. */
@@ -76,8 +76,8 @@ export async function chooseSuperblock(
   const isOwn = (copy: FileCopy): copy is Superblock => isValid(copy) && Buffer.compare(copy.uuid, uuid) === 0
   const third = copyIn(kv)
   if (!copies.some(isOwn) && !(third && (await hasFramesOf(blockFile, third)))) {
-    if (copies.some(isValid)) throw new MixedFiles(`${path}/${files.block} and ${path}/${files.kv} belong to different stores`)
-    throw new LostSuperblocks('EIO', `both superblocks of ${path}/${files.block} are missing or damaged`, { cause: copies[0] })
+    if (copies.some(isValid)) throw new MixedFiles(`${path}/${FILES.block} and ${path}/${FILES.kv} belong to different stores`)
+    throw new LostSuperblocks('EIO', `both superblocks of ${path}/${FILES.block} are missing or damaged`, { cause: copies[0] })
   }
   const own = [...copies.filter(isOwn), ...(third ? [third] : [])]
   const superblock = own.reduce((newest, copy) => (supersedes(copy, newest) ? copy : newest))
@@ -85,7 +85,7 @@ export async function chooseSuperblock(
     if (isOwn(found)) return []
     return { copy, error: isValid(found) ? new SepiolaError('EIO', 'the superblock belongs to another store') : found }
   })
-  return { superblock, damagedCopies, copiesAgree: own.length > superblockCopies && own.every((copy) => isEqual(copy, superblock)) }
+  return { superblock, damagedCopies, copiesAgree: own.length > SUPERBLOCK_COPIES && own.every((copy) => isEqual(copy, superblock)) }
 }
 
 /**
@@ -97,10 +97,10 @@ export async function writeCopies(
   superblock: Superblock,
 ): Promise<void> {
   const block = encodeSuperblock(superblock)
-  const order = new Set([...damagedCopies.map(({ copy }) => copy), ...Array(superblockCopies).keys()])
+  const order = new Set([...damagedCopies.map(({ copy }) => copy), ...Array(SUPERBLOCK_COPIES).keys()])
   for (const copy of order) {
-    await blockFile.write(copy * blockBytes, [block])
+    await blockFile.write(copy * BLOCK_BYTES, [block])
     await blockFile.sync()
   }
-  await kv.batch([kvOp(superblockKey, block)], { sync: true })
+  await kv.batch([kvOp(SUPERBLOCK_KEY, block)], { sync: true })
 }

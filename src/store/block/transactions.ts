@@ -8,7 +8,7 @@ import { type CheckpointHooks, Checkpoints } from './checkpoint.ts'
 import { blockChecksums } from './checksum.ts'
 import { DeferredApply, type PlainTransaction } from './deferred-apply.ts'
 import { Execution } from './execution.ts'
-import { blockBytes } from './layout.ts'
+import { BLOCK_BYTES } from './layout.ts'
 import { Log, type SettleCallback } from './log.ts'
 import { type AnyOp, encodeRecord, encodeSpilled, isCleanupOp } from './record.ts'
 import { padded, type Span } from './span.ts'
@@ -61,7 +61,7 @@ export class Transactions {
     this.#log = new Log(state, env, seq, options.onFailure)
     this.deferredApply = new DeferredApply(state, (error) => this.#log.fail(error))
     this.#checkpoints = new Checkpoints(state, this.#log, env, seq, () => this.deferredApply.applyAll(), options)
-    this.#maxRecordBytes = state.superblock.logBytes / 4 - 2 * blockBytes
+    this.#maxRecordBytes = state.superblock.logBytes / 4 - 2 * BLOCK_BYTES
     state.leases.onFreed = this.#onFreed
   }
 
@@ -234,7 +234,7 @@ export class Transactions {
     const state = this.#state
     if (this.failure) throw this.failure
     const bytes = chunksLength(data)
-    const count = Math.ceil(bytes / blockBytes)
+    const count = Math.ceil(bytes / BLOCK_BYTES)
     for (const source of mayReclaim ? ['spare', 'freed', 'leased'] : ['spare']) {
       if (source === 'freed') await this.#reclaim()
       if (source === 'leased') state.leases.revoke()

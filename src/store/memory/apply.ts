@@ -15,7 +15,7 @@ import {
 } from './disk.ts'
 
 /** To remove a range with more keys than this, it is faster to copy the remaining keys. */
-const removedSinglyMax = 1000
+const REMOVED_SINGLY_MAX = 1000
 
 export function applyTransaction(disk: MemoryDisk, transaction: Transaction, totalBytes: number, undo: Undo): void {
   const { dataBytes, omapBytes } = disk
@@ -126,7 +126,7 @@ function applyOp(disk: MemoryDisk, op: StoreOp, undo: Undo): void {
         keys.push(key)
         bytes += key.length + value.length
       }
-      if (keys.length > removedSinglyMax) {
+      if (keys.length > REMOVED_SINGLY_MAX) {
         replaceOmap(disk, object, object.omap.without(op.gte, end), object.omapBytes - bytes, object.omapHeader, undo)
       } else for (const key of keys) omapDelete(disk, object, key, undo)
       return

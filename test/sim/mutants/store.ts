@@ -96,7 +96,7 @@ const bugs: readonly Mutant[] = [
     at('execution'),
     "    if (op.op !== 'write' && op.op !== 'zero' && op.op !== 'truncate' && op.op !== 'cloneRange') return this.#apply(op)\n",
     `    if (op.op !== 'write' && op.op !== 'zero' && op.op !== 'truncate') return this.#apply(op)
-    const part = op.op === 'write' && op.offset % blockBytes > 0 && spans[0]?.blocks?.[0]?.subarray(op.offset % blockBytes, (spans[0].end - 1) % blockBytes + 1)
+    const part = op.op === 'write' && op.offset % BLOCK_BYTES > 0 && spans[0]?.blocks?.[0]?.subarray(op.offset % BLOCK_BYTES, (spans[0].end - 1) % BLOCK_BYTES + 1)
     if (part) return this.#apply({ ...op, data: [part] })
 `,
   ),

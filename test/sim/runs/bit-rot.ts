@@ -8,7 +8,7 @@ import type { SimRandom } from '../../../src/env/sim/mod.ts'
 import { osdOf, shardOf } from '../../../src/osd/core/mod.ts'
 import { isMember } from '../../../src/osd/disk/pg-store.ts'
 import type { Pg } from '../../../src/osd/pg/pg.ts'
-import { defaultTunables } from '../../../src/store/block/layout.ts'
+import { DEFAULT_TUNABLES } from '../../../src/store/block/layout.ts'
 import type { ObjectKey } from '../../../src/store/mod.ts'
 import type { Plan } from '../plan.ts'
 import { step } from '../scenario.ts'
@@ -86,7 +86,7 @@ export class BitRot {
     if (left.length > 0) this.#cluster.violation(`still unreadable after repair: ${left.join(', ')}`)
     await step(this.#cluster, 'clean cluster after the repair', () => this.#cluster.unconverged === undefined, SCRUB_MS_MAX)
     // A block that a store has restored by itself reaches the disk with the next checkpoint. After an earlier power cut, it is restored again.
-    await world.run(world.sleep(defaultTunables.checkpointIdleMs), 60_000)
+    await world.run(world.sleep(DEFAULT_TUNABLES.checkpointIdleMs), 60_000)
   }
 
   *#primaries(): Generator<Pg> {

@@ -9,7 +9,7 @@ import { SepiolaError } from '../../../src/base/mod.ts'
 import { blocksOfTable, entriesOfBlock } from '../../../src/env/node/leveldb/table.ts'
 import { createNodeEnv } from '../../../src/env/node/mod.ts'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
-import { statsKey } from '../../../src/store/block/keys.ts'
+import { STATS_KEY } from '../../../src/store/block/keys.ts'
 import { mkfsBlockStore, openBlockStore } from '../../../src/store/mod.ts'
 import { contentsOf } from '../../support/folder-contents.ts'
 import { runCommandInside } from '../../support/run-command.ts'
@@ -155,7 +155,7 @@ test.for<[string, () => unknown, object]>([
   ],
   [
     'the records of 20 objects, and the totals that count them',
-    () => change((key) => isObject(/object-\d*5\0/)(key) || key === statsKey),
+    () => change((key) => isObject(/object-\d*5\0/)(key) || key === STATS_KEY),
     { code: 3, objects: 20, records: 21 },
   ],
   [

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import type { Env } from '../../../src/env/mod.ts'
 import { SimWorld } from '../../../src/env/sim/mod.ts'
-import { afterPrefix, copyPrefix, keyBytes } from '../../../src/store/block/keys.ts'
+import { afterPrefix, COPY_PREFIX, keyBytes } from '../../../src/store/block/keys.ts'
 import {
   type BlockStore,
   type CopyRule,
@@ -78,7 +78,7 @@ class Rig {
   async countCopies(): Promise<number> {
     const kv = await this.env.kv.open(`${path}/db`)
     let count = 0
-    for await (const _ of kv.iterate({ gte: keyBytes(copyPrefix), lt: keyBytes(afterPrefix(copyPrefix)) })) count++
+    for await (const _ of kv.iterate({ gte: keyBytes(COPY_PREFIX), lt: keyBytes(afterPrefix(COPY_PREFIX)) })) count++
     await kv.close()
     return count
   }

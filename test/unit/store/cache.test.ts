@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest'
 import { SimWorld } from '../../../src/env/sim/mod.ts'
 import { OnodeCache } from '../../../src/store/block/cache.ts'
-import { onodePrefix } from '../../../src/store/block/keys.ts'
+import { ONODE_PREFIX } from '../../../src/store/block/keys.ts'
 import { KvView } from '../../../src/store/block/kv-view.ts'
 import { newOnode } from '../../../src/store/block/onode.ts'
 
@@ -10,7 +10,7 @@ it('objects that come and go leave the cache empty, and read as absent', async (
   const world = new SimWorld({ seed: 1 })
   const env = world.process('osd')
   const cache = new OnodeCache(new KvView(await world.run(env.kv.open('/db'))), 1 << 20)
-  const keys = Array.from({ length: 100 }, (_, n) => `${onodePrefix}${n}`)
+  const keys = Array.from({ length: 100 }, (_, n) => `${ONODE_PREFIX}${n}`)
   for (const [n, key] of keys.entries()) cache.change(key, newOnode(n + 1))
   cache.makeRecords()
   expect(cache.size).toBe(keys.length)

@@ -8,7 +8,7 @@ import { SimWorld } from '../../../src/env/sim/mod.ts'
 import { Allocator } from '../../../src/store/block/allocator.ts'
 import { splitBlocks } from '../../../src/store/block/checksum.ts'
 import { afterPrefix } from '../../../src/store/block/keys.ts'
-import { firstDataBlock } from '../../../src/store/block/layout.ts'
+import { FIRST_DATA_BLOCK } from '../../../src/store/block/layout.ts'
 import {
   fsckBlockStore,
   MemoryDisk,
@@ -90,12 +90,12 @@ describe('Allocator', () => {
         let got = 0
         for (const run of runs) {
           for (let block = run.start; block < run.start + run.count; block++, got++) {
-            expect(block >= firstDataBlock && block < total && !used.has(block)).toBe(true)
+            expect(block >= FIRST_DATA_BLOCK && block < total && !used.has(block)).toBe(true)
             used.add(block)
           }
         }
         expect(got).toBe(count)
-        expect(allocator.freeBlocks).toBe(total - firstDataBlock - used.size)
+        expect(allocator.freeBlocks).toBe(total - FIRST_DATA_BLOCK - used.size)
       }
       const rest = allocator.freeBlocks
       expect(allocator.allocate(rest + 1)).toBeUndefined()

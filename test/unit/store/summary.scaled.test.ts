@@ -7,9 +7,9 @@ import { type Env, type Kv, type KvOp, needsRepair } from '../../../src/env/mod.
 import { SimWorld } from '../../../src/env/sim/mod.ts'
 import { kvOp } from '../../../src/store/block/checkpoint.ts'
 import { openFiles, readTotals } from '../../../src/store/block/files.ts'
-import { type BinaryKey, fromKeyBytes, keyBytes, statsKey, summaryPrefix } from '../../../src/store/block/keys.ts'
+import { type BinaryKey, fromKeyBytes, keyBytes, STATS_KEY, SUMMARY_PREFIX } from '../../../src/store/block/keys.ts'
 import { records } from '../../../src/store/block/kv-view.ts'
-import { defaultTunables } from '../../../src/store/block/layout.ts'
+import { DEFAULT_TUNABLES } from '../../../src/store/block/layout.ts'
 import { loadState } from '../../../src/store/block/load.ts'
 import { LOST_CHECKPOINT } from '../../../src/store/block/markers.ts'
 import { checksumIn, SEAL_BYTES, seal } from '../../../src/store/block/seal.ts'
@@ -30,7 +30,7 @@ const sleep = (env: Env, ms: number): Promise<void> => new Promise((resolve) => 
 async function load(env: Env, isCheck: boolean) {
   const watch = watched(env)
   const files = await openFiles(watch.env, path)
-  const { state, objects, blocks, summaryError } = await loadState(env.disk, files, defaultTunables, silentLogger, isCheck)
+  const { state, objects, blocks, summaryError } = await loadState(env.disk, files, DEFAULT_TUNABLES, silentLogger, isCheck)
   await files.close()
   const { allocator, shared, omapUsers, layered } = state
   const used = Array.from({ length: allocator.highWater }, (_, block) => block).filter((block) => allocator.isUsed(block))
@@ -165,7 +165,7 @@ const falsify =
     const value = sealed.slice(0, -SEAL_BYTES).reverse()
     const { summarySum = 0, ...totals } = await readTotals(kv)
     const sum = (summarySum - checksumIn(sealed) + checksumIn(seal(keyBytes(key), value))) >>> 0
-    return [kvOp(key, value), kvOp(statsKey, encodeTotals(totals, sum))]
+    return [kvOp(key, value), kvOp(STATS_KEY, encodeTotals(totals, sum))]
   }
 const errorsOf = async (env: Env, repair = false) => (await fsckBlockStore(env, path, { repair })).errors
 
@@ -186,7 +186,7 @@ describe('a mount', () => {
 
   test('scans after a program has written the totals without the sum, as earlier releases do', () =>
     onStore(async (env) => {
-      await edit(env, true, async (kv) => [kvOp(statsKey, encodeTotals(await readTotals(kv)))])
+      await edit(env, true, async (kv) => [kvOp(STATS_KEY, encodeTotals(await readTotals(kv)))])
       expect([await errorsOf(env), await mount(env), await mount(env)]).toEqual([[], SCANNED, FAST])
     }))
 
@@ -194,7 +194,7 @@ describe('a mount', () => {
     onStore(async (env) => {
       await edit(env, true, async (kv) => {
         const totals = await readTotals(kv)
-        return [kvOp(statsKey, encodeTotals({ ...totals, blocks: 1 }, totals.summarySum))]
+        return [kvOp(STATS_KEY, encodeTotals({ ...totals, blocks: 1 }, totals.summarySum))]
       })
       expect(await mount(env)).toEqual({ hasScanned: true, flaws: [expect.stringContaining('there should be')] })
       expect([await mount(env), await mount(env)]).toEqual([SCANNED, FAST])
@@ -239,7 +239,7 @@ describe('a mount', () => {
 })
 
 describe.each(['B', 'R', 'U'])('a record of kind %s in the summary', (kind) => {
-  const prefix = summaryPrefix + kind
+  const prefix = SUMMARY_PREFIX + kind
   const FAULTS = { lost: lose(prefix), damaged: garble(prefix) }
 
   test.each(Object.entries(FAULTS))('is rebuilt by a mount if it is %s', (_, change) =>

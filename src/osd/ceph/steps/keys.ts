@@ -3,7 +3,7 @@ import { CmpMode, CmpOp, OpCode, type pb } from '../../../../proto/mod.ts'
 import { decodeName, EMPTY_BYTES, isNameLonger, OMAP_KEYS_PER_OPERATION_MAX, SepiolaError } from '../../../base/mod.ts'
 import { BadEncoding, Reader, Writer } from '../../../ceph/encoding/mod.ts'
 import { StepCode } from '../../../ceph/mod.ts'
-import { maxAttrValueBytes } from '../../../store/mod.ts'
+import { MAX_ATTR_VALUE_BYTES } from '../../../store/mod.ts'
 import { attrOf } from '../../ops/attrs.ts'
 import { checkXattrComparison } from '../../ops/guards.ts'
 import { CEPH_ATTR_NAME_BYTES_MAX } from '../../ops/names.ts'
@@ -63,7 +63,7 @@ async function compareXattr(run: OpContext, op: Op): Promise<StepResult> {
   return { result: { rval: 1 }, data: [] }
 }
 function setXattr(run: OpContext, op: Op): StepReturn {
-  if ((op.value?.length ?? 0) > maxAttrValueBytes) fail('EFBIG')
+  if ((op.value?.length ?? 0) > MAX_ATTR_VALUE_BYTES) fail('EFBIG')
   if (isNameLonger(op.name ?? '', CEPH_ATTR_NAME_BYTES_MAX)) fail('ENAMETOOLONG')
   return perform(run, op, EMPTY_BYTES)
 }

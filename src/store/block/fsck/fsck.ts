@@ -14,25 +14,25 @@ import { rebuildBlock } from '../copies.ts'
 import { openFiles, readTotals, type StoreFiles } from '../files.ts'
 import {
   type BinaryKey,
-  checkpointKey,
-  collectionPrefix,
+  CHECKPOINT_KEY,
+  COLLECTION_PREFIX,
   fromKeyBytes,
-  garbagePrefix,
+  GARBAGE_PREFIX,
+  META_PREFIX,
   metaKey,
-  metaPrefix,
-  omapPrefix,
-  onodePrefix,
+  OMAP_PREFIX,
+  ONODE_PREFIX,
   parseGarbageKey,
   parseOnodeKey,
   readU64,
-  shardPrefix,
-  statsKey,
-  summaryPrefix,
-  tombstonePrefix,
+  SHARD_PREFIX,
+  STATS_KEY,
+  SUMMARY_PREFIX,
+  TOMBSTONE_PREFIX,
+  UUID_KEY,
   unbinary,
-  uuidKey,
 } from '../keys.ts'
-import { blockBytes, files, firstDataBlock } from '../layout.ts'
+import { BLOCK_BYTES, FILES, FIRST_DATA_BLOCK } from '../layout.ts'
 import { LOST_CHECKPOINT, readMarkers } from '../markers.ts'
 import { decodeOnode, loadShards, type Onode } from '../onode.ts'
 import { decodeCollection, type PartRange, rangesOf } from '../parts.ts'
@@ -46,7 +46,7 @@ import { emptyOverlay, type LogOverlay, overlayLog } from './log.ts'
 import { type FsckError, type FsckKind, type FsckReport, lossNote } from './report.ts'
 import { type RepairEnv, restoreStore } from './restore.ts'
 
-const maxErrors = 10_000
+const MAX_ERRORS = 10_000
 
 /**
  * Checks the store in the directory `path`. The store must not be open.
@@ -100,7 +100,7 @@ export async function runFsck(env: RepairEnv, path: string, options: FsckOptions
       const fsck = new Fsck(opened, options, errors, restored?.outdated ?? new Set())
       const result = await fsck.run(env.disk).finally(() => opened.close())
       if (!result) continue
-      if (restored?.isLossPending) await (await env.kv.open(`${path}/${files.kv}`, { onDamage, acceptDamage: true })).close()
+      if (restored?.isLossPending) await (await env.kv.open(`${path}/${FILES.kv}`, { onDamage, acceptDamage: true })).close()
       return { ...result, unreadableRecords: restored?.lostRecords ?? 0 }
     }
   } catch (error) {
@@ -161,7 +161,7 @@ class Fsck {
   #error(kind: FsckKind, detail: string, object?: string, repaired = false): void {
     if (object !== undefined && !repaired) this.#flawed.add(object)
     // The totals come last, and their repair must not go unreported.
-    if (this.#errors.length >= maxErrors && kind !== 'totals') return
+    if (this.#errors.length >= MAX_ERRORS && kind !== 'totals') return
     this.#errors.push({ kind, ...(object === undefined ? {} : { object }), detail, repaired })
     this.#log.warn({ kind, object, detail, repaired }, 'fsck')
   }
@@ -239,7 +239,7 @@ class Fsck {
       try {
         value = read()
       } catch (error) {
-        const isDerived = key.startsWith(summaryPrefix)
+        const isDerived = key.startsWith(SUMMARY_PREFIX)
         if (isDerived) this.#orphans.push(key)
         this.#error(isDerived ? 'superblock' : 'record', (error as Error).message, name(key), isDerived && this.#repair)
       }
@@ -249,16 +249,16 @@ class Fsck {
 
   /** Checks all records that do not belong to an object. */
   async #records(): Promise<void> {
-    const known = new Set([onodePrefix, shardPrefix, omapPrefix, tombstonePrefix])
-    const single = new Set<BinaryKey>([uuidKey, statsKey, checkpointKey])
+    const known = new Set([ONODE_PREFIX, SHARD_PREFIX, OMAP_PREFIX, TOMBSTONE_PREFIX])
+    const single = new Set<BinaryKey>([UUID_KEY, STATS_KEY, CHECKPOINT_KEY])
     for await (const [key, value] of this.#outsideObjects(known)) {
       const type = key[0] as string
-      if (type === collectionPrefix) this.#collectionRecord(key, value)
-      else if (type === garbagePrefix) {
+      if (type === COLLECTION_PREFIX) this.#collectionRecord(key, value)
+      else if (type === GARBAGE_PREFIX) {
         const range = parseGarbageKey(key)
         if (range) this.#claim('', range)
         else this.#error('record', `unknown record ${printable(key)}`)
-      } else if (type !== metaPrefix && !single.has(key)) this.#error('record', `unknown record ${printable(key)}`)
+      } else if (type !== META_PREFIX && !single.has(key)) this.#error('record', `unknown record ${printable(key)}`)
     }
     const [, ...staleMarkers] = await readMarkers(this.#overlay.view)
     if (staleMarkers.length > 0) this.#error('record', LOST_CHECKPOINT, undefined, this.#repair)
@@ -300,7 +300,7 @@ class Fsck {
   }
 
   async #onodeRecords(): Promise<void> {
-    for await (const [key, value] of this.#under(onodePrefix, (k) => this.#name(k))) {
+    for await (const [key, value] of this.#under(ONODE_PREFIX, (k) => this.#name(k))) {
       this.#objects++
       const name = this.#name(key)
       const parsed = parseOnodeKey(key)
@@ -326,14 +326,14 @@ class Fsck {
       const copy = rebuildBlock(this.#overlay.view, key, onode, bad)
       if (!copy) {
         const parsed = parseOnodeKey(key)
-        if (parsed && this.#damaged.length < maxErrors) this.#damaged.push(parsed.oid)
+        if (parsed && this.#damaged.length < MAX_ERRORS) this.#damaged.push(parsed.oid)
         return this.#error('data', detail, name)
       }
       copies.set(onode.map[bad.index] as number, copy)
     }
     if (this.#repair) {
       const { blockFile } = this.#files
-      for (const [block, copy] of copies) await blockFile.write(block * blockBytes, [copy])
+      for (const [block, copy] of copies) await blockFile.write(block * BLOCK_BYTES, [copy])
       await blockFile.sync()
     }
     this.#error('data', `${detail}; the right content is known, so nothing is lost`, name, this.#repair)
@@ -373,7 +373,7 @@ class Fsck {
 
   #checkOnode(onode: Onode, name: string): void {
     this.#bytes += onode.size
-    if (onode.mapped > 0 && (onode.mapped - 1) * blockBytes >= onode.size) {
+    if (onode.mapped > 0 && (onode.mapped - 1) * BLOCK_BYTES >= onode.size) {
       this.#error('onode', `has data up to block ${onode.mapped} but a size of ${onode.size}`, name)
     }
     for (let i = 0; i < onode.mapped; i++) {
@@ -382,7 +382,7 @@ class Fsck {
       if (!this.#allocator.isValid(block)) {
         this.#error(
           'extent',
-          `offset ${i * blockBytes}: block ${block} is outside the store (${firstDataBlock}..${this.#allocator.totalBlocks})`,
+          `offset ${i * BLOCK_BYTES}: block ${block} is outside the store (${FIRST_DATA_BLOCK}..${this.#allocator.totalBlocks})`,
           name,
         )
       } else if (this.#allocator.markUsed(block)) this.#blocks++
@@ -393,7 +393,7 @@ class Fsck {
   /** Checks the blocks that several onodes map. The onodes must be in the same share group and agree on the checksum. */
   async #sharing(): Promise<void> {
     const users = new Map<number, { key: BinaryKey; group: number; checksum: number; name: string }>()
-    for await (const { key } of this.#overlay.view.under(onodePrefix)) {
+    for await (const { key } of this.#overlay.view.under(ONODE_PREFIX)) {
       const name = this.#name(key)
       const onode = remainsOf(this.#overlay.view, key)?.onode
       if (!onode) continue // already reported
@@ -404,7 +404,7 @@ class Fsck {
         const other = users.get(block)
         if (!other) users.set(block, mine)
         else if (other.key === key || mine.group === 0 || mine.group !== other.group || mine.checksum !== other.checksum) {
-          this.#error('extent', `offset ${i * blockBytes}: block ${block} is also used by ${other.name}`, name)
+          this.#error('extent', `offset ${i * BLOCK_BYTES}: block ${block} is also used by ${other.name}`, name)
           if (mine.checksum === other.checksum) this.#supersede(key, other.key)
           else await this.#keepWriterOf(block, [mine, other])
         }
@@ -415,14 +415,14 @@ class Fsck {
   /** A block was freed and reused. Its content shows which object has it now. */
   async #keepWriterOf(block: number, users: readonly { key: BinaryKey; checksum: number }[]): Promise<void> {
     const bytes = await this.#files.blockFile
-      .read(block * blockBytes, blockBytes)
+      .read(block * BLOCK_BYTES, BLOCK_BYTES)
       .catch(logFailure(this.#log, 'cannot read a block that several objects use', 'EIO'))
     const stale = users.filter(({ checksum }) => bytes && checksum !== xxh32(bytes))
     if (stale.length === 1) for (const { key } of stale) this.#superseded.add(key)
   }
 
   async #shardRecords(): Promise<void> {
-    for await (const [key] of this.#under(shardPrefix, (k) => this.#onodes.get(readU64(k, 1))?.name)) {
+    for await (const [key] of this.#under(SHARD_PREFIX, (k) => this.#onodes.get(readU64(k, 1))?.name)) {
       const owner = this.#onodes.get(readU64(key, 1))
       const shard = readU64(`\0\0\0\0${key.slice(9)}`, 0)
       if (key.length === 13 && owner && shard >= 1 && shard < owner.shards) continue
@@ -437,10 +437,10 @@ class Fsck {
       if (owner) this.#error('onode', `its writable omap is also a read-only layer of the omap of ${name}`, owner)
     }
     let orphan = -1
-    for (const prefix of [omapPrefix, tombstonePrefix]) {
+    for (const prefix of [OMAP_PREFIX, TOMBSTONE_PREFIX]) {
       const ownerOf = (id: number): string | undefined => this.#omaps.get(id) ?? this.#layers.get(id)
       for await (const [key] of this.#under(prefix, (k) => ownerOf(readU64(k, 1)))) {
-        if (prefix === omapPrefix) this.#omapKeys++
+        if (prefix === OMAP_PREFIX) this.#omapKeys++
         const id = readU64(key, 1)
         const owner = key.length >= 9 ? ownerOf(id) : undefined
         if (owner !== undefined) continue
@@ -455,7 +455,7 @@ class Fsck {
   async #totals(): Promise<KvOp[]> {
     let recorded: StoreTotals | undefined
     try {
-      const stored = this.#overlay.view.get(statsKey)
+      const stored = this.#overlay.view.get(STATS_KEY)
       recorded = stored ? pb.StoreStats.decode(stored) : await readTotals(this.#files.kv)
     } catch (error) {
       this.#error('record', (error as Error).message, undefined, this.#repair)
@@ -469,6 +469,6 @@ class Fsck {
       this.#error('totals', `the next id is ${recorded.nextId}, but ${this.#maxId} is in use`, undefined, this.#repair)
     } else if (recorded) return []
     const totals = { ...found, nextId: Math.max(this.#maxId + 1, recorded?.nextId ?? 1) }
-    return [kvOp(statsKey, encodeTotals(totals))]
+    return [kvOp(STATS_KEY, encodeTotals(totals))]
   }
 }

@@ -5,15 +5,15 @@ import { rangesOfCheckpoint } from '../checkpoint.ts'
 import type { BlocksByNumber } from '../deferred-blocks.ts'
 import { readCheckpoint, type StoreFiles } from '../files.ts'
 import { damagedLog, type Sequence } from '../frame.ts'
-import { statsKey } from '../keys.ts'
+import { STATS_KEY } from '../keys.ts'
 import { type KeyRange, KvView } from '../kv-view.ts'
-import { defaultTunables } from '../layout.ts'
+import { DEFAULT_TUNABLES } from '../layout.ts'
 import { loadState } from '../load.ts'
 import { acceptMixture, findMixture } from '../mixture.ts'
 import { checkpointReplayed } from '../mount.ts'
 import { readLog, replay } from '../replay.ts'
 import { encodeTotals } from '../state.ts'
-import { applyOldLog, oldLogName, readOldLog } from '../upgrade/old-log.ts'
+import { applyOldLog, OLD_LOG_NAME, readOldLog } from '../upgrade/old-log.ts'
 
 export interface LogOverlay {
   readonly view: KvView
@@ -41,7 +41,7 @@ const gapIn = (log: Sequence<unknown>): string[] => (log.missing === undefined ?
 export async function overlayLog(disk: Disk, files: StoreFiles, repair: boolean): Promise<LogOverlay> {
   if (files.superblock.logStart === 0) return overlayOldLog(disk, files, repair)
   const checkpoint = await readCheckpoint(files.kv)
-  const { state, summaryError } = await loadState(disk, files, defaultTunables, silentLogger, true)
+  const { state, summaryError } = await loadState(disk, files, DEFAULT_TUNABLES, silentLogger, true)
   const log = await readLog(state, checkpoint, { willCheckpoint: repair })
   const mixture = await findMixture(state, files.path, checkpoint, log)
   const lost = [
@@ -54,7 +54,7 @@ export async function overlayLog(disk: Disk, files: StoreFiles, repair: boolean)
     return { ...emptyOverlay(files), lost, summaryError }
   }
   state.cache.makeRecords()
-  state.view.put(statsKey, encodeTotals(state.totals))
+  state.view.put(STATS_KEY, encodeTotals(state.totals))
   const ranges = [...rangesOfCheckpoint(checkpoint), ...state.open.ranges]
   return { view: state.view, blocks: state.open.blocks, ranges, frames: log.frames.length, lost, summaryError }
 }
@@ -62,7 +62,7 @@ export async function overlayLog(disk: Disk, files: StoreFiles, repair: boolean)
 async function overlayOldLog(disk: Disk, files: StoreFiles, repair: boolean): Promise<LogOverlay> {
   const { seq, oldLogDone } = await readCheckpoint(files.kv)
   const nothing = emptyOverlay(files)
-  if (!(await disk.stat(`${files.path}/${oldLogName}`))) {
+  if (!(await disk.stat(`${files.path}/${OLD_LOG_NAME}`))) {
     if (oldLogDone) return nothing
     throw new SepiolaError('EIO', `the store in ${files.path} is damaged: its log file is missing`)
   }

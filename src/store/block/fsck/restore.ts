@@ -8,29 +8,38 @@ import type { StoreFiles } from '../files.ts'
 import {
   afterPrefix,
   type BinaryKey,
-  checkpointKey,
-  collectionPrefix,
+  CHECKPOINT_KEY,
+  COLLECTION_PREFIX,
   fromKeyBytes,
-  garbagePrefix,
+  GARBAGE_PREFIX,
   keyBytes,
-  metaPrefix,
-  omapPrefix,
-  onodePrefix,
+  META_PREFIX,
+  OMAP_PREFIX,
+  ONODE_PREFIX,
   readU64,
-  shardPrefix,
-  statsKey,
-  summaryPrefix,
-  tombstonePrefix,
-  uuidKey,
+  SHARD_PREFIX,
+  STATS_KEY,
+  SUMMARY_PREFIX,
+  TOMBSTONE_PREFIX,
+  UUID_KEY,
 } from '../keys.ts'
-import { blockBytes, defaultLogBytes, defaultTunables, files, firstLogBlock, maxStoreBytes, minLogBytes, minStoreBytes } from '../layout.ts'
+import {
+  BLOCK_BYTES,
+  DEFAULT_LOG_BYTES,
+  DEFAULT_TUNABLES,
+  FILES,
+  FIRST_LOG_BLOCK,
+  MAX_STORE_BYTES,
+  MIN_LOG_BYTES,
+  MIN_STORE_BYTES,
+} from '../layout.ts'
 import { loadState } from '../load.ts'
 import { decodeOnode, decodeShard, newOnode, type Onode } from '../onode.ts'
 import { decodeCollection } from '../parts.ts'
 import { readLog } from '../replay.ts'
 import { isSealed, printable, SEAL_BYTES } from '../seal.ts'
 import { encodeTotals } from '../state.ts'
-import { encodeSuperblock, type Superblock, superblockCopies } from '../superblock.ts'
+import { encodeSuperblock, SUPERBLOCK_COPIES, type Superblock } from '../superblock.ts'
 import { copyIn, isValid, readFileCopies } from '../superblock-copies.ts'
 import { type FsckError, type FsckKind, lossNote } from './report.ts'
 
@@ -69,42 +78,42 @@ async function usageOf(kv: Kv): Promise<Usage> {
   const use = (...ids: number[]): void => void (usage.maxId = Math.max(usage.maxId, ...ids))
   const useBlocks = ({ map, mapped }: Onode): void => {
     for (const block of map.slice(0, mapped)) {
-      if (block >= firstLogBlock) usage.afterLog = Math.min(usage.afterLog, block)
+      if (block >= FIRST_LOG_BLOCK) usage.afterLog = Math.min(usage.afterLog, block)
       usage.end = Math.max(usage.end, block + 1)
     }
   }
-  for await (const [key, value] of recordsUnder(kv, onodePrefix)) {
+  for await (const [key, value] of recordsUnder(kv, ONODE_PREFIX)) {
     usage.objects++
     if (!value) continue
     const { onode } = decodeOnode(value, () => printable(key))
     use(readU64(key, 1), onode.id, onode.omapId, onode.shareGroup, ...onode.omapLayers.map(({ id }) => id))
     useBlocks(onode)
   }
-  for await (const [key, value] of recordsUnder(kv, shardPrefix)) {
+  for await (const [key, value] of recordsUnder(kv, SHARD_PREFIX)) {
     if (!value) continue
     const onode = newOnode(0)
     decodeShard(onode, 0, value, () => printable(key))
     use(readU64(key, 1))
     useBlocks(onode)
   }
-  for await (const [key, value] of recordsUnder(kv, collectionPrefix))
+  for await (const [key, value] of recordsUnder(kv, COLLECTION_PREFIX))
     if (value) use(...decodeCollection(printable(key), value).parts.map(({ id }) => id))
-  for (const prefix of [garbagePrefix, omapPrefix, tombstonePrefix])
+  for (const prefix of [GARBAGE_PREFIX, OMAP_PREFIX, TOMBSTONE_PREFIX])
     for await (const [key, value] of recordsUnder(kv, prefix, true)) if (value) use(readU64(key, 1))
   return usage
 }
 
 /** Places the log where no object has data: at its usual place if possible, and otherwise after the data. */
 async function newSuperblock(disk: Disk, path: string, uuid: Uint8Array, usage: Usage, fileBytes: number): Promise<Superblock> {
-  const roomBytes = Math.min(defaultLogBytes, Math.floor((usage.afterLog - firstLogBlock) / 2) * 2 * blockBytes)
-  const [logStart, logBytes] = roomBytes >= minLogBytes ? [firstLogBlock, roomBytes] : [usage.end, defaultLogBytes]
+  const roomBytes = Math.min(DEFAULT_LOG_BYTES, Math.floor((usage.afterLog - FIRST_LOG_BLOCK) / 2) * 2 * BLOCK_BYTES)
+  const [logStart, logBytes] = roomBytes >= MIN_LOG_BYTES ? [FIRST_LOG_BLOCK, roomBytes] : [usage.end, DEFAULT_LOG_BYTES]
   const offered = fileBytes + (await disk.space(path)).freeBytes - logBytes
-  const sizeBytes = Math.min(maxStoreBytes, Math.max(minStoreBytes, usage.end * blockBytes, offered - (offered % blockBytes)))
+  const sizeBytes = Math.min(MAX_STORE_BYTES, Math.max(MIN_STORE_BYTES, usage.end * BLOCK_BYTES, offered - (offered % BLOCK_BYTES)))
   return { uuid, sizeBytes, logBytes, logStart }
 }
 
 async function writeSuperblock(file: DiskFile, superblock: Superblock): Promise<void> {
-  await file.write(0, Array(superblockCopies).fill(encodeSuperblock(superblock)))
+  await file.write(0, Array(SUPERBLOCK_COPIES).fill(encodeSuperblock(superblock)))
   await file.sync()
 }
 
@@ -137,7 +146,7 @@ class Restorer {
   constructor(env: RepairEnv, path: string) {
     this.#env = env
     this.#path = path
-    this.#blockPath = `${path}/${files.block}`
+    this.#blockPath = `${path}/${FILES.block}`
   }
   note(kind: FsckKind, detail: string): void {
     this.errors.push({ kind, detail, repaired: true })
@@ -152,12 +161,12 @@ class Restorer {
 
   async run(kv: Kv, found: Superblock | undefined): Promise<void> {
     const { disk } = this.#env
-    const uuid = recordIn(kv, uuidKey)
+    const uuid = recordIn(kv, UUID_KEY)
     if (found && uuid && !Buffer.from(uuid).equals(found.uuid)) return
     const superblock = found ?? (await this.#restoreBlockFile(kv, uuid))
     await this.#restoreRecords(kv, superblock, uuid === undefined)
-    const isMissing = !recordIn(kv, checkpointKey)
-    if (!isMissing && !this.outdated.has(checkpointKey)) return
+    const isMissing = !recordIn(kv, CHECKPOINT_KEY)
+    if (!isMissing && !this.outdated.has(CHECKPOINT_KEY)) return
     const blockFile = await disk.open(this.#blockPath, 'rw')
     const seq = await this.#checkpointFor({
       path: this.#path,
@@ -194,21 +203,21 @@ class Restorer {
 
   /** Restores the identity and the totals, and removes damaged store-wide values. */
   async #restoreRecords(kv: Kv, { uuid }: Superblock, lacksUuid: boolean): Promise<void> {
-    const ops = lacksUuid ? [kvOp(uuidKey, uuid)] : []
+    const ops = lacksUuid ? [kvOp(UUID_KEY, uuid)] : []
     if (lacksUuid) this.note('record', "the record of the store's identity is lost")
-    for await (const [key, value] of recordsUnder(kv, metaPrefix)) {
+    for await (const [key, value] of recordsUnder(kv, META_PREFIX)) {
       // The summary is derived from other records, so its damage is no loss.
-      if (value || key.startsWith(summaryPrefix)) continue
+      if (value || key.startsWith(SUMMARY_PREFIX)) continue
       this.note('record', `the metadata record ${printable(key)} is damaged`)
       ops.push(kvOp(key, undefined))
     }
-    const stats = recordIn(kv, statsKey)
+    const stats = recordIn(kv, STATS_KEY)
     if (!stats) this.note('record', 'the record of the totals is lost')
     if (this.errors.every(({ kind }) => kind === 'superblock')) return
     // A replay assigns IDs, which must not be in use.
     const { objects, maxId } = await this.#usageIn(kv)
     const totals = stats ? pb.StoreStats.decode(stats) : { nextId: 1, objects, blocks: 0 }
-    ops.push(kvOp(statsKey, encodeTotals({ objects: totals.objects, blocks: totals.blocks, nextId: Math.max(totals.nextId, maxId + 1) })))
+    ops.push(kvOp(STATS_KEY, encodeTotals({ objects: totals.objects, blocks: totals.blocks, nextId: Math.max(totals.nextId, maxId + 1) })))
     await this.#write(kv, ops)
   }
 
@@ -217,10 +226,10 @@ class Restorer {
    * @returns undefined if the stored checkpoint can stay.
    */
   async #checkpointFor(store: StoreFiles): Promise<number | undefined> {
-    const record = recordIn(store.kv, checkpointKey)
+    const record = recordIn(store.kv, CHECKPOINT_KEY)
     const checkpoint = record ? pb.StoreCheckpoint.decode(record) : new pb.StoreCheckpoint({ seq: 0 })
     if (store.superblock.logStart === 0) return record ? undefined : 0
-    const { state } = await loadState(this.#env.disk, store, defaultTunables, silentLogger)
+    const { state } = await loadState(this.#env.disk, store, DEFAULT_TUNABLES, silentLogger)
     const { frames, missing, lastSeq } = await readLog(state, checkpoint)
     if (missing !== undefined) return lastSeq
     if (!record) return (await this.#usageIn(store.kv)).objects === 0 && state.collections.size === 0 ? 0 : lastSeq
@@ -251,12 +260,12 @@ export async function restoreStore(env: RepairEnv, path: string, isKnown: boolea
   const { errors, outdated } = restorer
   let isLossPending = false
   let lostRecords = 0
-  if (!isKnown && !(await superblockAt(disk, `${path}/${files.block}`, 'r'))) return { errors, outdated, isLossPending, lostRecords }
-  const lock = await disk.lock(`${path}/${files.lock}`)
+  if (!isKnown && !(await superblockAt(disk, `${path}/${FILES.block}`, 'r'))) return { errors, outdated, isLossPending, lostRecords }
+  const lock = await disk.lock(`${path}/${FILES.lock}`)
   try {
     // A block file that cannot be written must stop the repair before it replaces the KV store.
-    const superblock = await superblockAt(disk, `${path}/${files.block}`, 'rw')
-    const kv = await env.kv.open(`${path}/${files.kv}`, {
+    const superblock = await superblockAt(disk, `${path}/${FILES.block}`, 'rw')
+    const kv = await env.kv.open(`${path}/${FILES.kv}`, {
       salvage: true,
       onOutdated: (key) => void outdated.add(fromKeyBytes(key)),
       onLostRecords: (count) => void (lostRecords += count),

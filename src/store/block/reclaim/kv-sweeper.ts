@@ -2,13 +2,13 @@
 // trigger, so a store that was emptied would keep its size. A sweep reads the live records, one range at a time, and compacts each range
 // whose files are mostly garbage.
 import type { Env } from '../../../env/mod.ts'
-import { allKeys, compactionBytesMax } from '../free-space.ts'
+import { ALL_KEYS, COMPACTION_BYTES_MAX } from '../free-space.ts'
 import type { StoreState } from '../state.ts'
 import { Pacer, type PacerEnv } from './pacer.ts'
 
 /** Sweeps and their compactions take about this fraction of the time, unless half of the objects have been removed. */
-const timeShare = 1 / 500
-const pageRecords = 1024
+const TIME_SHARE = 1 / 500
+const PAGE_RECORDS = 1024
 
 type SweeperEnv = PacerEnv & Pick<Env, 'disk'>
 
@@ -57,20 +57,20 @@ export class KvSweeper {
     } catch (error) {
       state.log.warn({ error: String(error) }, 'failed to compact the metadata')
     }
-    this.#nextMs = clock.monotonic() + this.#pacer.workedMs / timeShare
+    this.#nextMs = clock.monotonic() + this.#pacer.workedMs / TIME_SHARE
   }
 
   async #sweep(): Promise<void> {
     const { view, tunables } = this.#state
     const { kv } = view
     const rangeBytes = Math.max(64 << 10, tunables.shrinkMinBytes / 4)
-    if (!kv.compact || (await kv.approximateSize(allKeys)) <= 2 * rangeBytes) return
-    for (let gte: Uint8Array = allKeys.gte; gte !== allKeys.lt; ) {
+    if (!kv.compact || (await kv.approximateSize(ALL_KEYS)) <= 2 * rangeBytes) return
+    for (let gte: Uint8Array = ALL_KEYS.gte; gte !== ALL_KEYS.lt; ) {
       const { lt, liveBytes } = await this.#rangeFrom(gte, rangeBytes)
       if (this.#pacer.isStopped) return
       if ((await kv.approximateSize({ gte, lt })) > 2 * liveBytes + rangeBytes) {
         // A compaction that runs out of space restarts the OSD. On a full file system, free-space.ts requests the compactions.
-        if ((await this.#env.disk.space(this.#directory)).freeBytes < compactionBytesMax) return
+        if ((await this.#env.disk.space(this.#directory)).freeBytes < COMPACTION_BYTES_MAX) return
         await kv.compact({ gte, lt })
       }
       if (!(await this.#pacer.pause())) return
@@ -81,9 +81,9 @@ export class KvSweeper {
   /** Returns the end of the range that holds about `bytes` of live records. */
   async #rangeFrom(gte: Uint8Array, bytes: number): Promise<{ lt: Uint8Array; liveBytes: number }> {
     let liveBytes = 0
-    for (let from = gte, count = pageRecords; count === pageRecords; ) {
+    for (let from = gte, count = PAGE_RECORDS; count === PAGE_RECORDS; ) {
       count = 0
-      for await (const [key, value] of this.#state.view.kv.iterate({ gte: from, lt: allKeys.lt, limit: pageRecords })) {
+      for await (const [key, value] of this.#state.view.kv.iterate({ gte: from, lt: ALL_KEYS.lt, limit: PAGE_RECORDS })) {
         if (liveBytes >= bytes) return { lt: key, liveBytes }
         liveBytes += key.length + value.length
         from = key
@@ -91,6 +91,6 @@ export class KvSweeper {
       }
       if (!(await this.#pacer.pause())) break
     }
-    return { lt: allKeys.lt, liveBytes }
+    return { lt: ALL_KEYS.lt, liveBytes }
   }
 }

@@ -4,7 +4,7 @@ import type { Env, TimerHandle } from '../../../env/mod.ts'
 export type PacerEnv = Pick<Env, 'clock' | 'timers'>
 
 /** A task pauses for this multiple of the time that it has worked, so it takes at most a third of the time. */
-const pauseFactor = 2
+const PAUSE_FACTOR = 2
 
 export class Pacer {
   readonly #env: PacerEnv
@@ -37,7 +37,7 @@ export class Pacer {
   async pause(): Promise<boolean> {
     const stepMs = this.#env.clock.monotonic() - this.#awakeMs
     this.workedMs += stepMs
-    if (!this.isStopped) await this.#wait(pauseFactor * stepMs)
+    if (!this.isStopped) await this.#wait(PAUSE_FACTOR * stepMs)
     return !this.isStopped
   }
 

@@ -7,7 +7,7 @@
 import { releaseBuffer } from '../../../base/mod.ts'
 import { numbersOf, type Run } from '../allocator.ts'
 import { objectName } from '../cache.ts'
-import { afterPrefix, type BinaryKey, onodePrefix } from '../keys.ts'
+import { afterPrefix, type BinaryKey, ONODE_PREFIX } from '../keys.ts'
 import type { Onode } from '../onode.ts'
 import type { BlockMove, RelocateOp } from '../record.ts'
 import { DamagedBlock, type StoreState } from '../state.ts'
@@ -21,10 +21,10 @@ export interface RelocationHost {
   readonly queue: (op: RelocateOp) => Promise<void>
 }
 
-const batchBlocks = 256
-const pageKeys = 256
+const BATCH_BLOCKS = 256
+const PAGE_KEYS = 256
 /** The number of keys of clones that one pass keeps in memory. Further share groups are left to the next pass. */
-const groupedKeysMax = 100_000
+const GROUPED_KEYS_MAX = 100_000
 
 /** One pass over all objects. */
 export class Relocation {
@@ -66,14 +66,14 @@ export class Relocation {
     const { view, cache } = this.#host.state
     const groups = new Map<number, BinaryKey[]>()
     let grouped = 0
-    for (let from = onodePrefix; !this.#isOver; ) {
-      const { keys, more } = await view.rangeKeys({ from, exclusive: true, lt: afterPrefix(onodePrefix), max: pageKeys })
+    for (let from = ONODE_PREFIX; !this.#isOver; ) {
+      const { keys, more } = await view.rangeKeys({ from, exclusive: true, lt: afterPrefix(ONODE_PREFIX), max: PAGE_KEYS })
       for (const key of keys) {
         const onode = cache.peek(key)
         if (!onode || this.#nextRange(onode, 0).count === 0) continue
         const group = groups.get(onode.shareGroup)
         if (onode.shareGroup === 0) await this.#moveObject(key, [key])
-        else if (group || grouped < groupedKeysMax) {
+        else if (group || grouped < GROUPED_KEYS_MAX) {
           if (group) group.push(key)
           else groups.set(onode.shareGroup, [key])
           grouped++
@@ -92,7 +92,7 @@ export class Relocation {
     let start = from
     while (start < mapped && !mustMove(start)) start++
     let count = 0
-    while (start + count < mapped && this.#sources.length + count < batchBlocks && mustMove(start + count)) count++
+    while (start + count < mapped && this.#sources.length + count < BATCH_BLOCKS && mustMove(start + count)) count++
     return { start, count }
   }
 
@@ -116,7 +116,7 @@ export class Relocation {
         // The blocks were overwritten during the read, or they are damaged and stay in place until they are repaired.
         if (!(error instanceof DamagedBlock)) throw error
       }
-      if (this.#sources.length === batchBlocks) await this.#flush()
+      if (this.#sources.length === BATCH_BLOCKS) await this.#flush()
     }
   }
 

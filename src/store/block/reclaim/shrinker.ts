@@ -1,15 +1,15 @@
 // Shrinker: returns the free space in the block file to the file system. Node cannot punch holes, so it moves the blocks at the end of the
 // file into the gaps (relocate.ts) and truncates the file. It starts only when far more is free than overwrites leave behind, so a store
 // whose data keeps its size moves nothing.
-import { blockBytes } from '../layout.ts'
+import { BLOCK_BYTES } from '../layout.ts'
 import { Pacer, type PacerEnv } from './pacer.ts'
 import { Relocation, type RelocationHost } from './relocate.ts'
 
 /** The first pass vacates at most this much, and each further pass four times as much, so that some space returns early. */
-const firstPassBlocks = (1 << 30) / blockBytes
+const FIRST_PASS_BLOCKS = (1 << 30) / BLOCK_BYTES
 /** The maximum for one truncation, which holds up the log's syncs while the file system frees the extents. */
-const cutBlocksMax = (256 << 20) / blockBytes
-const retryMsMax = 3_600_000
+const CUT_BLOCKS_MAX = (256 << 20) / BLOCK_BYTES
+const RETRY_MS_MAX = 3_600_000
 
 export class Shrinker {
   readonly #host: RelocationHost
@@ -53,13 +53,13 @@ export class Shrinker {
   }
 
   get #minBlocks(): number {
-    return Math.ceil(this.#host.state.tunables.shrinkMinBytes / blockBytes)
+    return Math.ceil(this.#host.state.tunables.shrinkMinBytes / BLOCK_BYTES)
   }
 
   /** Returns the length at which the file holds its log, `used` blocks and some space for new data. */
   #lengthFor(used: number): number {
     const { superblock, totals } = this.#host.state
-    return Math.max(superblock.logStart + superblock.logBytes / blockBytes, used + Math.ceil(this.#minBlocks / 4 + totals.blocks / 32))
+    return Math.max(superblock.logStart + superblock.logBytes / BLOCK_BYTES, used + Math.ceil(this.#minBlocks / 4 + totals.blocks / 32))
   }
 
   #isTooLong(used: number): boolean {
@@ -78,7 +78,7 @@ export class Shrinker {
     const before = file.blocks
     try {
       // On a full file system, the first pass is small, because its metadata needs space too.
-      let passBlocks = allocator.prefersHoles ? Math.max(1, this.#minBlocks) : firstPassBlocks
+      let passBlocks = allocator.prefersHoles ? Math.max(1, this.#minBlocks) : FIRST_PASS_BLOCKS
       for (let mayContinue = true; mayContinue; passBlocks *= 4) {
         allocator.ceiling = this.#lengthFor(allocator.usedBlocks)
         await this.#host.transactions.checkpoint()
@@ -90,11 +90,11 @@ export class Shrinker {
     }
     allocator.ceiling = allocator.totalBlocks
     const isStuck = file.blocks >= before && this.#isTooLong(allocator.usedBlocks)
-    this.#delayMs = isStuck ? Math.min(retryMsMax, 4 * this.#delayMs + 1) : tunables.shrinkDelayMs
+    this.#delayMs = isStuck ? Math.min(RETRY_MS_MAX, 4 * this.#delayMs + 1) : tunables.shrinkDelayMs
     this.#obstacle = isStuck ? allocator.usedEnd - 1 : undefined
     if (file.blocks >= before) return
     if (!this.#isTooLong(allocator.usedBlocks)) this.#mostDataBlocks = totals.blocks
-    log.info({ fromBytes: before * blockBytes, toBytes: file.blocks * blockBytes }, 'shrank the block file')
+    log.info({ fromBytes: before * BLOCK_BYTES, toBytes: file.blocks * BLOCK_BYTES }, 'shrank the block file')
   }
 
   /** Frees up to `blocks` blocks at the end of the file. @returns whether the last used block is now further from the end. */
@@ -116,7 +116,7 @@ export class Shrinker {
       // Logged transactions rely on free blocks that the file already has, so they take those blocks first.
       const { cutting } = await transactions.runExclusive(async () => {
         transactions.deferredApply.applyAll()
-        const end = Math.max(allocator.usedEnd, allocator.ceiling, file.blocks - cutBlocksMax)
+        const end = Math.max(allocator.usedEnd, allocator.ceiling, file.blocks - CUT_BLOCKS_MAX)
         return { cutting: end < file.blocks ? file.truncate(end) : undefined }
       })
       if (!cutting) return true

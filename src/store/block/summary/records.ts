@@ -1,7 +1,7 @@
 // The records of the summary (summary.ts), and their encoding. proto/FORMATS.md has the grammar.
 import { Damage } from '../../damage.ts'
 import type { Allocator } from '../allocator.ts'
-import { type BinaryKey, readU32, readU64, summaryPrefix, u32, u64 } from '../keys.ts'
+import { type BinaryKey, readU32, readU64, SUMMARY_PREFIX, u32, u64 } from '../keys.ts'
 import type { Onode } from '../onode.ts'
 import { printable } from '../seal.ts'
 
@@ -22,10 +22,10 @@ export const SHARED_REGION = 256
 const SHARED_RUN_BYTES = 6
 const EMPTY = new Uint8Array(0)
 
-export const mappedKey = (region: number): BinaryKey => `${summaryPrefix}B${u32(region)}`
-export const sharedKey = (region: number): BinaryKey => `${summaryPrefix}R${u32(region)}`
-export const layerKey = (omap: number): BinaryKey => `${summaryPrefix}U${u64(omap)}`
-export const layeredKey = (onode: BinaryKey): BinaryKey => `${summaryPrefix}L${onode}`
+export const mappedKey = (region: number): BinaryKey => `${SUMMARY_PREFIX}B${u32(region)}`
+export const sharedKey = (region: number): BinaryKey => `${SUMMARY_PREFIX}R${u32(region)}`
+export const layerKey = (omap: number): BinaryKey => `${SUMMARY_PREFIX}U${u64(omap)}`
+export const layeredKey = (onode: BinaryKey): BinaryKey => `${SUMMARY_PREFIX}L${onode}`
 
 /** Whether an object has omap layers that have to be copied up. */
 export const isLayered = (onode: Onode | null): boolean => onode !== null && onode.omapId !== 0 && onode.omapLayers.length > 0
@@ -99,8 +99,8 @@ export function* encodeUsage({ allocator, shared, omapUsers, layered }: Usage): 
 
 /** Adds one record to a usage. @throws Damage. */
 export function decodeInto({ allocator, shared, omapUsers, layered }: Usage, key: BinaryKey, value: Uint8Array): void {
-  const kind = key[summaryPrefix.length]
-  const rest = key.slice(summaryPrefix.length + 1)
+  const kind = key[SUMMARY_PREFIX.length]
+  const rest = key.slice(SUMMARY_PREFIX.length + 1)
   const view = viewOf(value)
   if (kind === 'B' && rest.length === 4) {
     if (!allocator.markBitmap(readU32(rest, 0) * MAPPED_REGION, decodeMapped(key, value))) throw malformed(key)

@@ -1,7 +1,7 @@
 // Reads the summary at a checkpoint, and decides whether it may replace a scan of the object records.
 import type { Kv } from '../../../env/mod.ts'
 import { Damage } from '../../damage.ts'
-import { type BinaryKey, fromKeyBytes, summaryPrefix } from '../keys.ts'
+import { type BinaryKey, fromKeyBytes, SUMMARY_PREFIX } from '../keys.ts'
 import { records } from '../kv-view.ts'
 import { checksumIn, isSealed, SEAL_BYTES } from '../seal.ts'
 import { decodeInto, encodeUsage, type Usage } from './records.ts'
@@ -27,7 +27,7 @@ export async function readSummary(kv: Kv, recordedSum: number | undefined): Prom
   for (const prefix of SUMMED_PREFIXES) {
     for await (const [key, sealed] of records(kv, prefix)) {
       const value = isSealed(key, '', sealed) ? sealed.subarray(0, -SEAL_BYTES) : undefined
-      if (prefix === summaryPrefix) values.set(key, value)
+      if (prefix === SUMMARY_PREFIX) values.set(key, value)
       isIntact &&= value !== undefined
       sum = (sum + checksumIn(sealed)) >>> 0
     }

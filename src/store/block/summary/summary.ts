@@ -7,7 +7,7 @@
 // The totals carry a sum of the checksums of the summary's and the collections' records. A missing or outdated record changes that sum. Any
 // program that does not keep the summary, such as an earlier release, drops the sum when it writes the totals.
 import { type Logger, SepiolaError } from '../../../base/mod.ts'
-import { type BinaryKey, collectionPrefix, fromKeyBytes, garbagePrefix, keyBytes, summaryPrefix } from '../keys.ts'
+import { type BinaryKey, COLLECTION_PREFIX, fromKeyBytes, GARBAGE_PREFIX, keyBytes, SUMMARY_PREFIX } from '../keys.ts'
 import type { KvChanges, KvView } from '../kv-view.ts'
 import { checksumIn, checksumOf } from '../seal.ts'
 import {
@@ -25,7 +25,7 @@ import {
   sharedKey,
 } from './records.ts'
 
-export const SUMMED_PREFIXES = [collectionPrefix, garbagePrefix, summaryPrefix] as const
+export const SUMMED_PREFIXES = [COLLECTION_PREFIX, GARBAGE_PREFIX, SUMMARY_PREFIX] as const
 
 export class Summary {
   readonly #view: KvView

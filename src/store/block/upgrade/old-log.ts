@@ -8,11 +8,11 @@ import type { StoreFiles } from '../files.ts'
 import { type Frame, findFrames, type Sequence, sequenceOf } from '../frame.ts'
 import { type BinaryKey, fromKeyBytes } from '../keys.ts'
 import type { KeyRange } from '../kv-view.ts'
-import { blockBytes } from '../layout.ts'
+import { BLOCK_BYTES } from '../layout.ts'
 
-export const oldLogName = 'log'
-const version = 2
-const types = { put: 1, del: 2, range: 3, block: 4 } as const
+export const OLD_LOG_NAME = 'log'
+const VERSION = 2
+const TYPES = { put: 1, del: 2, range: 3, block: 4 } as const
 
 interface OldChanges {
   readonly changes: Map<BinaryKey, Uint8Array | undefined>
@@ -37,13 +37,13 @@ function decode({ seq, body, blocks: data }: Frame): OldFrame[] {
   const text = (): BinaryKey => fromKeyBytes(next(next(2).readUInt16LE()))
   while (at < body.length) {
     const type = body[at++]
-    if (type === types.put) changes.set(text(), next(next(4).readUInt32LE()))
-    else if (type === types.del) changes.set(text(), undefined)
-    else if (type === types.range) ranges.push({ gte: text(), lt: text() })
-    else if (type === types.block) {
+    if (type === TYPES.put) changes.set(text(), next(next(4).readUInt32LE()))
+    else if (type === TYPES.del) changes.set(text(), undefined)
+    else if (type === TYPES.range) ranges.push({ gte: text(), lt: text() })
+    else if (type === TYPES.block) {
       const number = next(4).readUInt32LE()
-      const block = { checksum: next(4).readUInt32LE(), bytes: data.subarray(dataAt, dataAt + blockBytes) }
-      dataAt += blockBytes
+      const block = { checksum: next(4).readUInt32LE(), bytes: data.subarray(dataAt, dataAt + BLOCK_BYTES) }
+      dataAt += BLOCK_BYTES
       if (xxh32(block.bytes) !== block.checksum) return []
       blocks.set(number, block)
     } else return []
@@ -62,7 +62,7 @@ export interface OldLog extends Sequence<OldFrame> {
  */
 export async function readOldLog(disk: Disk, { path, superblock }: StoreFiles, checkpoint: number, mode: 'r' | 'rw'): Promise<OldLog> {
   const { logBytes, uuid } = superblock
-  const file = await disk.open(`${path}/${oldLogName}`, mode)
+  const file = await disk.open(`${path}/${OLD_LOG_NAME}`, mode)
   const found: OldFrame[] = []
   try {
     const size = await file.size()
@@ -73,7 +73,7 @@ export async function readOldLog(disk: Disk, { path, superblock }: StoreFiles, c
       [logBytes / 2, logBytes],
       [logBytes, size],
     ] as const) {
-      for (const frame of findFrames(await file.read(from, to - from), uuid, checkpoint, version)) found.push(...decode(frame))
+      for (const frame of findFrames(await file.read(from, to - from), uuid, checkpoint, VERSION)) found.push(...decode(frame))
     }
   } finally {
     await file.close()
@@ -89,7 +89,7 @@ export async function readOldLog(disk: Disk, { path, superblock }: StoreFiles, c
 
 /** Applies the old log, and records in the checkpoint that its file is no longer needed. */
 export async function applyOldLog({ blockFile, kv }: StoreFiles, { all, lastSeq }: OldLog): Promise<void> {
-  for (const { start, chunks } of blockRuns(all.blocks)) await blockFile.write(start * blockBytes, chunks)
+  for (const { start, chunks } of blockRuns(all.blocks)) await blockFile.write(start * BLOCK_BYTES, chunks)
   await blockFile.sync()
   const changes = [...all.changes].map(([key, value]) => kvOp(key, value))
   await kv.batch(changes, { sync: false })

@@ -10,10 +10,10 @@ import { zerosOf } from '../block-file.ts'
 import { checkpointOp } from '../checkpoint.ts'
 import { readCheckpoint, type StoreFiles } from '../files.ts'
 import { damagedLog } from '../frame.ts'
-import { blockBytes } from '../layout.ts'
+import { BLOCK_BYTES } from '../layout.ts'
 import type { Superblock } from '../superblock.ts'
 import { writeCopies } from '../superblock-copies.ts'
-import { applyOldLog, oldLogName, readOldLog } from './old-log.ts'
+import { applyOldLog, OLD_LOG_NAME, readOldLog } from './old-log.ts'
 
 /** @returns the format 2 superblock. @throws SepiolaError EIO, ENOSPC. */
 export async function upgrade(disk: Disk, files: StoreFiles, log: Logger): Promise<Superblock> {
@@ -31,7 +31,7 @@ export async function upgrade(disk: Disk, files: StoreFiles, log: Logger): Promi
 
 async function moveLog(disk: Disk, files: StoreFiles, checkpoint: { seq: number; oldLogDone: boolean }): Promise<Superblock> {
   const { path, blockFile, superblock } = files
-  const oldLog = `${path}/${oldLogName}`
+  const oldLog = `${path}/${OLD_LOG_NAME}`
   // As long as the file exists, an older release may have written to it again.
   const isThere = (await disk.stat(oldLog)) !== undefined
   if (isThere || !checkpoint.oldLogDone) {
@@ -42,7 +42,7 @@ async function moveLog(disk: Disk, files: StoreFiles, checkpoint: { seq: number;
     await disk.unlink(oldLog)
   }
   await disk.syncDirectory(path)
-  const logStart = Math.min(Math.ceil((await blockFile.size()) / blockBytes), superblock.sizeBytes / blockBytes)
-  await blockFile.write(logStart * blockBytes, zerosOf(superblock.logBytes / blockBytes))
+  const logStart = Math.min(Math.ceil((await blockFile.size()) / BLOCK_BYTES), superblock.sizeBytes / BLOCK_BYTES)
+  await blockFile.write(logStart * BLOCK_BYTES, zerosOf(superblock.logBytes / BLOCK_BYTES))
   return { ...superblock, logStart }
 }
