@@ -2,7 +2,7 @@
 
 export { removeTemporaryCluster } from '../src/datadir/creation.ts'
 export { assertNotInUseElsewhere, assertRunFilesKept, assertStatesKnown } from '../src/datadir/in-use.ts'
-export { checkClusterOptions } from './config/options.ts'
+export { checkClusterOptions } from './config/settings/checks.ts'
 export { declareServerBackups, type ServerBackups } from './daemons/backup-jobs.ts'
 export { stopDirectory } from './daemons/stop-directory.ts'
 export { removeAfterKill } from './daemons/sweeper.ts'

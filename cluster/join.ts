@@ -12,9 +12,9 @@ import type { JoinReply } from '../src/mon/types.ts'
 import { MON_KEY, parseKeyring } from '../src/msg/mod.ts'
 import { Cluster } from './cluster.ts'
 import { checkJoined, checkMachineName } from './config/machine-settings.ts'
-import { CLUSTER_OPTIONS, type ClusterOptions, checkRange, invalid } from './config/options.ts'
+import { type ClusterOptions, invalid } from './config/options.ts'
 import { assertPorts } from './config/ports.ts'
-import { checkS3 } from './config/s3-settings.ts'
+import { CLUSTER_OPTIONS, checkCounts, checkSettings } from './config/settings/checks.ts'
 import { enrol, withdraw } from './machines/enrol.ts'
 import { type Invitation, openJoinSession, readToken } from './machines/invitation.ts'
 import { applicationFor, portChooser } from './machines/membership.ts'
@@ -125,8 +125,8 @@ export async function joinCluster(options: JoinOptions): Promise<Cluster> {
   const disks = checkDisks(options)
   assertRunsDaemons()
   checkJoined(options)
-  checkRange('the number of monitors', mons, 0, 16)
-  await checkS3(options)
+  checkCounts({ mons }, { isJoined: true })
+  await checkSettings(options)
   if (typeof machine === 'string') checkMachineName(machine)
   const isNew = !hasCluster(dir)
   if (isNew && !(mons || options.osds || options.disks || options.mds || options.rgw))

@@ -5,7 +5,9 @@ import { crushLocation } from '../../src/datadir/identity.ts'
 import { type ClusterLayout, hostOf } from '../../src/datadir/layout.ts'
 import { isMachineName } from '../../src/mon/types.ts'
 import { checkHost } from './addresses.ts'
-import { type ClusterOptions, checkRange, invalid } from './options.ts'
+import { type ClusterOptions, invalid } from './options.ts'
+import { checkCounts } from './settings/checks.ts'
+import { SETTING_ROWS } from './settings/table.ts'
 
 /** @throws SepiolaError EINVAL. */
 export function checkMachineName(name: string): void {
@@ -59,20 +61,9 @@ export function checkMultiHostChanges(before: ClusterLayout, next: ClusterLayout
     )
 }
 
-/** The options that are fixed when the cluster is created. */
-const CREATION_OPTIONS: Readonly<Partial<Record<keyof ClusterOptions, string>>> = {
-  size: 'the pool size',
-  store: 'the store',
-  topology: 'the topology',
-  adminUid: 'the S3 admin user',
-}
-/** The options that change the S3 settings of the whole cluster. */
-const S3_OPTIONS = [
-  ...['accessKey', 's3Region', 's3Domains', 's3Tls', 's3Anonymous', 's3AnyCredentials', 's3Webhooks'],
-  ...['publicBuckets', 'buckets', 'users', 's3Url', 'trustedProxies', 's3CorsOrigins', 'openId', 'setup'],
-] as readonly (keyof ClusterOptions)[]
-
-export const changesS3 = (asked: ClusterOptions): boolean => S3_OPTIONS.some((option) => asked[option] !== undefined)
+/** Whether the options change the S3 settings of the whole cluster. */
+export const changesS3 = (asked: ClusterOptions): boolean =>
+  SETTING_ROWS.some(([name, { scope }]) => scope === 'cluster' && asked[name] !== undefined)
 
 /** Checks that a machine that has joined can apply the S3 options. @returns notices about them. @throws SepiolaError EINVAL. */
 export function checkJoinedS3(layout: ClusterLayout, asked: ClusterOptions): string[] {
@@ -95,10 +86,9 @@ export function checkJoinedS3(layout: ClusterLayout, asked: ClusterOptions): str
 
 /** @throws SepiolaError EINVAL. */
 export function checkJoined(asked: ClusterOptions): void {
-  const [, what] = Object.entries(CREATION_OPTIONS).find(([option]) => asked[option as keyof ClusterOptions] !== undefined) ?? []
-  if (what)
-    throw invalid(`cannot set ${what} on a machine that has joined a cluster, because it was set when the cluster was created: omit it`)
-  checkRange('the number of OSDs', asked.osds, 0, 100)
-  checkRange('the number of metadata servers', asked.mds, 0, 16)
-  checkRange('the number of gateways', asked.rgw, 0, 16)
+  for (const [name, { scope, noun = name }] of SETTING_ROWS) {
+    if (scope === 'creation' && asked[name] !== undefined)
+      throw invalid(`cannot set ${noun} on a machine that has joined a cluster, because it was set when the cluster was created: omit it`)
+  }
+  checkCounts({ osds: asked.osds, mds: asked.mds, rgw: asked.rgw }, { isJoined: true })
 }

@@ -1,8 +1,9 @@
-// ClusterOptions and their validation, which runs before anything is written.
+// The public types of the options of a cluster, and the conversion of the options for its daemons. Each option also has a row in
+// settings/table.ts.
 
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { checkOptions, describeValue, type Logger, OptionError, type OptionTypes, parseOption, SepiolaError } from '../../src/base/mod.ts'
+import { describeValue, type Logger, OptionError, type OptionTypes, parseOption, SepiolaError } from '../../src/base/mod.ts'
 import type { ObjectClass } from '../../src/osd/mod.ts'
 import type { OpenIdProvider } from '../../src/rgw/access/openid.ts'
 import type { S3EventListener } from '../../src/rgw/mod.ts'
@@ -197,57 +198,6 @@ export interface DashboardOptions {
  */
 export type S3TlsChoice = boolean | { readonly cert: string; readonly key: string; readonly ca?: string }
 
-export const CLUSTER_OPTIONS: OptionTypes<ClusterOptions> = {
-  mons: 'number',
-  osds: 'number',
-  disks: 'string[]',
-  rgw: 'number',
-  mds: 'number',
-  size: 'number',
-  mode: 'string',
-  store: 'string',
-  dir: 'string',
-  host: 'string',
-  machine: 'boolean|string',
-  portBase: 'number',
-  s3Port: 'number',
-  adminUid: 'string',
-  accessKey: 'string',
-  secretKey: 'string',
-  revokesOldKey: 'boolean',
-  startsWithoutData: 'boolean',
-  s3Host: 'string',
-  s3Region: 'string',
-  s3Domains: 'string[]',
-  s3Tls: 'boolean|object',
-  s3Url: 'string',
-  trustedProxies: 'string[]',
-  s3CorsOrigins: 'string[]',
-  s3Anonymous: 'boolean|string[]',
-  s3AnyCredentials: 'boolean|string',
-  s3Webhooks: 'array',
-  publicBuckets: 'object',
-  buckets: 'string[]',
-  users: 'array',
-  setup: 'string',
-  openId: 'array',
-  onS3Event: 'function',
-  dashboard: 'boolean|object',
-  options: 'object',
-  cephProtocol: 'boolean',
-  tls: 'boolean|object',
-  classes: 'string[]|object',
-  topology: 'object',
-  from: 'string|object',
-  now: 'function',
-  keepAlive: 'boolean',
-  memoryBytes: 'number',
-  timeoutMs: 'number',
-  onProgress: 'function',
-  onWarning: 'function',
-  signal: 'signal',
-  log: 'object',
-}
 export const DASHBOARD_OPTIONS: OptionTypes<DashboardOptions> = {
   host: 'string',
   port: 'number',
@@ -259,25 +209,6 @@ export const DASHBOARD_OPTIONS: OptionTypes<DashboardOptions> = {
   tls: 'boolean',
   redirect: 'boolean',
   faults: 'boolean',
-}
-
-/** Checks the names and types of the options, and of the objects inside them. @returns the known options. @throws SepiolaError EINVAL. */
-export function checkClusterOptions(given: ClusterOptions): ClusterOptions {
-  const options = checkOptions(given, CLUSTER_OPTIONS)
-  const { tls, s3Tls, dashboard, users } = options
-  if (typeof tls === 'object') checkOptions(tls, { cert: 'string', key: 'string', ca: 'string' }, 'tls option')
-  if (typeof s3Tls === 'object') checkOptions(s3Tls, { cert: 'string', key: 'string', ca: 'string' }, 's3Tls option')
-  if (typeof dashboard === 'object') checkOptions(dashboard, DASHBOARD_OPTIONS, 'dashboard option')
-  for (const user of users ?? []) {
-    if (typeof user !== 'object' || user === null)
-      throw invalid(`option 'users' must be an array of objects such as { uid: 'alice' }, but it contains ${describeValue(user)}`)
-    // A likely mistake, because the credentials in `cluster.s3.users` have these names.
-    if ('accessKeyId' in user && !user.accessKey)
-      throw invalid("invalid entry in option 'users': rename accessKeyId to accessKey, and secretAccessKey to secretKey")
-    checkOptions(user, { uid: 'string', accessKey: 'string', secretKey: 'string' }, 'user option')
-    if (typeof user.uid !== 'string') throw invalid("an entry of option 'users' has no uid: expected an object such as { uid: 'alice' }")
-  }
-  return options
 }
 
 /** Removes null values. Validation treats `null` as absent, but later code tests for `undefined`. */
@@ -293,18 +224,6 @@ export function checkRange(what: string, value: number | undefined, min: number,
   if (value !== undefined && (!Number.isInteger(value) || value < min || value > max)) {
     throw invalid(`${what} must be a whole number from ${min} to ${max}, not ${typeof value === 'number' ? value : describeValue(value)}`)
   }
-}
-
-/** Validates at run time the choices that TypeScript checks at compile time. @throws SepiolaError EINVAL. */
-export function checkChoices({ mode, store, onS3Event }: Pick<ClusterOptions, 'mode' | 'store' | 'onS3Event'>): void {
-  if (onS3Event && mode === 'processes')
-    throw invalid("onS3Event cannot be used with mode 'processes': send the events to a topic with a push-endpoint instead")
-  const one = (what: string, value: string | undefined, choices: readonly string[]): void => {
-    if (value !== undefined && !choices.includes(value))
-      throw invalid(`${what} must be ${choices.join(' or ')}, not ${JSON.stringify(value)}`)
-  }
-  one('mode', mode, ['inline', 'processes'])
-  one('store', store, ['block', 'memory'])
 }
 
 const isPaths = (classes: ClusterOptions['classes']): classes is readonly string[] => Array.isArray(classes)

@@ -1,5 +1,5 @@
-// The settings of a cluster's S3 endpoint. This module validates them, merges them with the saved settings, and generates or installs the
-// certificate.
+// The settings of a cluster's S3 endpoint. This module handles those that are not plain values (keys, users and TLS), merges the
+// options with the saved settings, and generates or installs the certificate.
 
 import { randomBytes, X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
@@ -18,48 +18,30 @@ import {
   type S3UserRecord,
   writeLayout,
 } from '../../src/datadir/layout.ts'
-import { isHostName, whyS3NamesInvalid } from '../../src/datadir/s3-names.ts'
 import { ownAuthority, s3Tls } from '../../src/datadir/tls.ts'
-import { checkOpenIdProviders } from '../../src/rgw/access/openid.ts'
-import { parsePublicUrl, TrustedProxies } from '../../src/rgw/http/proxies.ts'
 import { isAnyAddress } from './addresses.ts'
 import { type ClusterOptions, type DashboardOptions, invalid, type S3TlsChoice, type S3User } from './options.ts'
+import { savedSettingsOf } from './settings/saved.ts'
+import { DEFAULT_REGION } from './settings/table.ts'
 
 export const newAccessKey = (): string => randomAccessKey({ bytes: randomBytes })
 export const newSecretKey = (): string => randomSecret({ bytes: randomBytes })
 
-function checkProxying({ s3Url, trustedProxies, s3CorsOrigins }: ClusterOptions): void {
-  if (s3Url) parsePublicUrl(s3Url)
-  new TrustedProxies(trustedProxies)
-  const wrong = s3CorsOrigins?.find((origin) => origin.split('*').length > 2 || !/^(?:null|\*[^/\s]*|[\w+.*-]+:\/\/[^/\s]+)$/.test(origin))
-  if (wrong !== undefined) throw invalid(`invalid CORS origin '${wrong}': expected * or https://NAME[:PORT], with at most one *`)
-}
-
-/** Validates the S3 options. @throws SepiolaError EINVAL for a value that the gateways would reject. */
-export async function checkS3(asked: ClusterOptions): Promise<void> {
-  const { accessKey, secretKey, s3Region, s3Host, s3Domains = [], buckets = [], users = [] } = asked
+/** Checks the S3 options that depend on each other or on files. @throws SepiolaError EINVAL, ENOENT (a certificate). */
+export async function checkS3Combination(asked: ClusterOptions): Promise<void> {
+  const { accessKey, secretKey, buckets = [], users = [] } = asked
   const keys = [{ accessKey, secretKey }, ...users]
   if (keys.some((one) => (one.accessKey === undefined) !== (one.secretKey === undefined)))
     throw invalid('an S3 access key was given without a secret key, or a secret key without an access key: specify both or neither')
-  const why = whyS3NamesInvalid(s3Region, s3Domains)
-  if (why) throw invalid(why)
-  checkProxying(asked)
-  checkOpenIdProviders(asked.openId ?? [])
-  if (s3Host !== undefined && isIP(s3Host) === 0 && !isHostName(s3Host.toLowerCase()))
-    throw invalid(`invalid S3 host '${s3Host}': expected an IP address or a host name, without a port or brackets`)
   if (typeof asked.s3Tls === 'object') await readFiles(asked.s3Tls)
-  if (typeof asked.s3AnyCredentials === 'string' && asked.s3AnyCredentials !== 'everywhere')
-    throw invalid(`s3AnyCredentials must be true, false or 'everywhere', not ${JSON.stringify(asked.s3AnyCredentials)}`)
-  if (asked.s3Webhooks) (await import('../../src/rgw/workers/events/webhooks.ts')).checkWebhooks(asked.s3Webhooks)
   for (const [name, access] of Object.entries(asked.publicBuckets ?? {})) {
     if (!buckets.includes(name))
       throw invalid(`publicBuckets names the bucket '${name}', which is not in the option 'buckets': add it there`)
     if (!['download', 'upload', 'public'].includes(access))
       throw invalid(`invalid access ${JSON.stringify(access)} for the public bucket '${name}': expected download, upload or public`)
   }
-  const named = typeof asked.s3Anonymous === 'object' ? [...buckets, ...asked.s3Anonymous] : buckets
-  if (!accessKey && asked.adminUid === undefined && named.length === 0 && users.length === 0) return
-  const { checkKey, checkUid, isBucketName } = await import('../../src/rgw/mod.ts')
+  if (!accessKey && asked.adminUid === undefined && users.length === 0) return
+  const { checkKey, checkUid } = await import('../../src/rgw/mod.ts')
   for (const one of keys) {
     if (one.accessKey !== undefined && one.secretKey !== undefined) checkKey({ accessKey: one.accessKey, secretKey: one.secretKey })
   }
@@ -68,9 +50,6 @@ export async function checkS3(asked: ClusterOptions): Promise<void> {
     checkUid(uid)
     if (uid === adminUid)
       throw invalid(`the user '${uid}' always exists and cannot be added: set its keys with --access-key and --secret-key`)
-  }
-  for (const name of named) {
-    if (!isBucketName(name)) throw invalid(`invalid bucket name '${name}': use 3 to 63 characters from a-z, 0-9, '.' and '-'`)
   }
   const twice = keys.find(({ accessKey: key }, i) => key !== undefined && keys.findIndex((other) => other.accessKey === key) !== i)
   if (twice) throw invalid(`the access key ${twice.accessKey} is assigned to two users; each user needs its own`)
@@ -100,41 +79,28 @@ function revokedKeysOf({ accessKey, revokesOldKey }: ClusterOptions, before: S3S
   return { revokedKeys: [...keys].filter((key) => key !== current).slice(-REVOKED_KEYS_MAX) }
 }
 
-function proxySettingsOf({ s3Url, trustedProxies, s3CorsOrigins, dashboard }: ClusterOptions): Partial<S3Settings> {
-  const parsed = s3Url ? parsePublicUrl(s3Url) : undefined
-  const { url, origins, redirect } = typeof dashboard === 'object' ? dashboard : ({} as DashboardOptions)
+/** Returns what the gateways need to know about the dashboard. */
+function consoleSettingsOf({ dashboard }: ClusterOptions): Partial<S3Settings> {
+  const { url, origins, redirect }: DashboardOptions = typeof dashboard === 'object' ? dashboard : {}
   const consoleHosts = [url ?? '', ...(origins ?? [])].flatMap((one) => URL.parse(one)?.host ?? [])
-  return {
-    ...((url !== undefined || origins) && { consoleHosts }),
-    ...(s3Url !== undefined && { url: parsed && parsed.origin + parsed.prefix }),
-    ...(trustedProxies && { trustedProxies }),
-    ...(s3CorsOrigins && { corsOrigins: s3CorsOrigins }),
-    redirectsBrowsers: redirect || undefined,
-  }
+  return { ...((url !== undefined || origins) && { consoleHosts }), redirectsBrowsers: redirect || undefined }
 }
 
 /** @param before the settings of an existing cluster. They are kept unless the options change them. */
 export function s3SettingsOf(asked: ClusterOptions, before?: S3Settings): S3Settings {
-  const { accessKey, secretKey, s3Region, s3Domains, s3Anonymous, buckets, users } = asked
+  const { accessKey, secretKey, users } = asked
   if (before && asked.adminUid !== undefined && asked.adminUid !== adminUidOf(before))
     throw invalid(
       `cannot set adminUid to '${asked.adminUid}', because this cluster's admin user is '${adminUidOf(before)}': omit it, or create a new cluster`,
     )
   return {
     ...before,
-    ...(asked.adminUid === undefined ? {} : { adminUid: asked.adminUid }),
-    region: s3Region ?? before?.region ?? 'us-east-1',
+    region: before?.region ?? DEFAULT_REGION,
     accessKeyId: accessKey ?? before?.accessKeyId ?? newAccessKey(),
     secretAccessKey: secretKey ?? before?.secretAccessKey ?? newSecretKey(),
-    ...(s3Domains ? { domains: s3Domains.map((name) => name.toLowerCase()) } : {}),
-    ...(s3Anonymous === undefined ? {} : { anonymous: s3Anonymous }),
-    ...(buckets ? { buckets: [...new Set(buckets)] } : {}),
-    ...(asked.publicBuckets ? { publicBuckets: asked.publicBuckets } : {}),
-    ...(asked.s3AnyCredentials === undefined ? {} : { anyCredentials: asked.s3AnyCredentials }),
-    ...(asked.s3Webhooks ? { webhooks: asked.s3Webhooks } : {}),
-    ...proxySettingsOf(asked),
-    ...(asked.openId && { openId: asked.openId }),
-    ...(asked.setup !== undefined && { setupFile: asked.setup ? resolve(asked.setup) : undefined, setupMachine: undefined }),
+    ...savedSettingsOf(asked),
+    ...consoleSettingsOf(asked),
+    ...(asked.setup !== undefined && { setupMachine: undefined }),
     ...revokedKeysOf(asked, before),
     ...(users ? { users: users.map((user) => userRecord(user, before?.users ?? [])) } : {}),
   }

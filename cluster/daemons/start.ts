@@ -243,7 +243,7 @@ async function runGateway(context: StartContext): Promise<RunningDaemon> {
   const { notice, onConnected, isFurtherThread, onEvent, beforeRequest, whilePaused, givenUp, front } = parts
   const self = layout.rgws.find((r) => r.id === daemon.id)
   if (!self) throw new SepiolaError('ENOENT', `${daemon.name} does not exist in this cluster`)
-  const { region, domains } = layout.s3
+  const { gatewayOptionsOf } = await import('../config/settings/saved.ts')
   const initialUser = {
     uid: adminUidOf(layout.s3),
     displayName: 'Admin',
@@ -253,12 +253,11 @@ async function runGateway(context: StartContext): Promise<RunningDaemon> {
   const limits = { memoryBytesMax: memory.gatewayBytes, uploadBytesMax: memory.uploadBytes }
   const port = isFurtherThread ? ('none' as const) : self.port
   const ofFront = {
+    ...gatewayOptionsOf(layout.s3),
     env,
     host: self.host,
     port,
     ...(await endpointSettings(context)),
-    region,
-    domains,
     log,
     initialUser,
     limits,
@@ -296,7 +295,7 @@ async function runGateway(context: StartContext): Promise<RunningDaemon> {
     name: daemon.name,
     options,
     tracer,
-    ...savedS3Settings(layout, self.host),
+    ...computedS3Settings(layout, self.host),
     availability: availabilityCheck(rados, followLayout(dir, layout)),
     isOnlyReader: notice && onlyReaderCheck(rados, followLayout(dir, layout)),
     keepsUsers: mayHaveOutdatedKeys(dir, layout),
@@ -320,23 +319,19 @@ async function runGateway(context: StartContext): Promise<RunningDaemon> {
 }
 
 async function endpointSettings({ dir, layout, log, parts }: StartContext) {
-  const { url, trustedProxies, consoleHosts, redirectsBrowsers } = layout.s3
+  const { consoleHosts, redirectsBrowsers } = layout.s3
   const certificates = layout.s3.tls && !parts.isFurtherThread ? await import('../../src/datadir/s3-certificate.ts') : undefined
   const renewedTls = certificates?.followS3Certificate(dir, layout, log)
   const consoleUrl = redirectsBrowsers && !hasJoined(layout) ? (opened: URL) => consoleUrlFor(dir, opened) : undefined
-  return { tls: renewedTls?.(), renewedTls, publicUrl: url, trustedProxies, consoleHosts, consoleUrl } satisfies Partial<RgwOptions>
+  return { tls: renewedTls?.(), renewedTls, consoleHosts, consoleUrl } satisfies Partial<RgwOptions>
 }
 
-function savedS3Settings(layout: ClusterLayout, host: string) {
-  const { anonymous, buckets, publicBuckets, users, revokedKeys, anyCredentials, webhooks, corsOrigins, openId } = layout.s3
+/** Returns the gateway's options that are computed from saved settings. The table of settings forwards the others. */
+function computedS3Settings(layout: ClusterLayout, host: string) {
+  const { anonymous, buckets, users, revokedKeys, anyCredentials } = layout.s3
   return {
-    unsignedIsInitialUser: anonymous,
     anyCredentials: anyCredentials === 'everywhere' || (anyCredentials && isLoopback(host)),
     revokedKeys,
-    publicBuckets,
-    webhooks,
-    corsOrigins,
-    openId,
     buckets: typeof anonymous === 'object' ? [...(buckets ?? []), ...anonymous] : buckets,
     users: users?.map(({ uid, accessKeyId, secretAccessKey }) => ({
       uid,

@@ -1,9 +1,10 @@
 // Plans the changes that start options make to an existing cluster. An impossible change is rejected before anything is written.
 import { hostPort, SepiolaError } from '../../src/base/mod.ts'
 import { type ClusterLayout, hostOf } from '../../src/datadir/layout.ts'
-import { type ClusterOptions, checkRange, type DaemonOptions, invalid } from '../config/options.ts'
+import { type ClusterOptions, type DaemonOptions, invalid } from '../config/options.ts'
 import { portSeries, portsAfter, portsOf } from '../config/ports.ts'
 import { s3SettingsOf } from '../config/s3-settings.ts'
+import { checkCounts } from '../config/settings/checks.ts'
 import { type Location, placeByTopology } from '../config/topology.ts'
 import type { OsdPlace } from './osds.ts'
 import { MEMORY_STORE_NOTE } from './recreate-file-systems.ts'
@@ -34,8 +35,7 @@ export async function planChanges(layout: ClusterLayout, asked: ClusterOptions, 
   const notes: string[] = layout.store === 'memory' ? [MEMORY_STORE_NOTE] : []
   const placement = asked.topology && placeByTopology(asked.topology)
   const { osds = placement?.osds.length, mons = placement?.mons, mds = placement?.mds, rgw = placement?.rgw, size, store } = asked
-  checkRange('the number of OSDs', osds, 1, 100)
-  checkRange('the number of monitors', mons, 1, 25)
+  checkCounts({ mons, osds })
   if (mons !== undefined && mons < layout.mons.length) notes.push("--mons does not remove monitors: use 'mon remove' to remove one")
   if (store !== undefined && store !== layout.store) {
     throw invalid(
@@ -91,8 +91,7 @@ export function missingPlaces({ osds }: ClusterLayout, wanted: readonly Location
 
 /** Changes the number of metadata servers and gateways. They have no local data, so they can be added and removed freely. */
 export async function resize(layout: ClusterLayout, mds: number | undefined, rgw: number | undefined): Promise<ClusterLayout> {
-  checkRange('the number of metadata servers', mds, 0, 16)
-  checkRange('the number of gateways', rgw, 0, 16)
+  checkCounts({ mds, rgw })
   if (mds === 0 && layout.mdss.length > 0) throw invalid('--mds must be at least 1, because this cluster has a file system')
   const taken = portsOf(layout)
   const resized = async (servers: ClusterLayout['rgws'], count = servers.length, after = 65_535): Promise<ClusterLayout['rgws']> => {

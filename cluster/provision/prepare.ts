@@ -34,9 +34,10 @@ import {
   checkMultiHostChanges,
   withMachineDefaults,
 } from '../config/machine-settings.ts'
-import { type ClusterOptions, checkChoices, daemonOptions, invalid } from '../config/options.ts'
+import { type ClusterOptions, daemonOptions, invalid } from '../config/options.ts'
 import { assertPorts } from '../config/ports.ts'
-import { checkAnyCredentials, checkS3, s3Notes, s3SettingsOf, useS3Tls } from '../config/s3-settings.ts'
+import { checkAnyCredentials, s3Notes, s3SettingsOf, useS3Tls } from '../config/s3-settings.ts'
+import { checkChoices, checkSettings, checkSettingsAsUsage } from '../config/settings/checks.ts'
 import { placeByTopology } from '../config/topology.ts'
 import { endAbandoned } from '../daemons/process-runner.ts'
 import { stopDaemon } from '../daemons/processes.ts'
@@ -62,8 +63,7 @@ export async function checkWords(asked: ClusterOptions): Promise<void> {
   if (asked.machine && asked.host !== undefined) checkHostText(asked.host)
   if (typeof asked.machine === 'string') checkMachineName(asked.machine)
   if (asked.disks) checkDisks(asked)
-  const { s3Host, s3Region, s3Domains, accessKey, secretKey, buckets } = asked
-  await checkS3({ s3Host, s3Region, s3Domains, accessKey, secretKey, buckets })
+  await checkSettingsAsUsage(asked)
 }
 
 /**
@@ -74,7 +74,7 @@ export async function prepare(env: Env, dir: string, given: ClusterOptions): Pro
   checkChoices(given)
   if (given.mode === 'processes') assertRunsDaemons()
   const options = daemonOptions(given)
-  await checkS3(given)
+  await checkSettings(given)
   const disks = checkDisks(given)
   finishRestore(dir)
   const before = hasCluster(dir) ? readLayout(dir) : undefined

@@ -13,8 +13,9 @@ import { protectFiles } from '../../src/datadir/repair-files.ts'
 import type { Env } from '../../src/env/mod.ts'
 import type { MonMapSeed } from '../../src/mon/mod.ts'
 import { formatKeyring, type KeyringEntry } from '../../src/msg/mod.ts'
-import { checkRange, type DaemonOptions, invalid } from '../config/options.ts'
+import { type DaemonOptions, invalid } from '../config/options.ts'
 import { assertPorts, freePorts, portSeries } from '../config/ports.ts'
+import { checkCounts } from '../config/settings/checks.ts'
 import type { Placement } from '../config/topology.ts'
 import { requestMkfs } from '../daemons/mkfs.ts'
 
@@ -51,11 +52,7 @@ const letters = 'abcdefghijklmnopqrstuvwxyz'
 
 /** @throws SepiolaError EINVAL. */
 function check(options: ProvisionOptions): void {
-  checkRange('the number of monitors', options.mons, 1, 25)
-  checkRange('the number of OSDs', options.osds, 1, 100)
-  checkRange('the number of metadata servers', options.mds, 0, 16)
-  checkRange('the number of gateways', options.rgw, 0, 16)
-  checkRange('the pool size', options.size, 1, 10)
+  checkCounts(options)
   const size = Number(options.options['osd_pool_default_size'] ?? options.size)
   if (size > options.osds) {
     throw invalid(`pools of size ${size} need at least ${size} OSDs, not ${options.osds}: use --osds ${size} or --size ${options.osds}`)

@@ -1,7 +1,8 @@
 // The settings of a simulation: validation, defaults, and the seeds selected by environment variables.
 import { checkOptions, type OptionTypes, unknownName } from '../../src/base/mod.ts'
 import { isBucketName } from '../../src/rgw/mod.ts'
-import { checkChoices, checkRange, daemonOptions, invalid } from '../config/options.ts'
+import { checkRange, daemonOptions, invalid } from '../config/options.ts'
+import { checkChoices } from '../config/settings/checks.ts'
 import type { FaultKind, SeedsOptions } from './types.ts'
 
 const DEFAULT_FAULTS: readonly FaultKind[] = [

@@ -32,6 +32,7 @@ export interface S3UserRecord {
   readonly accessKeyId: string
   readonly secretAccessKey: string
 }
+// A setting that only the gateways use needs no field here, because its row saves and forwards it (cluster/config/settings/table.ts).
 /** The startup settings of the S3 gateways. Their addresses are in `rgws`. */
 export interface S3Settings {
   /** The number of changes that machines other than the first have made (cluster/machines/shared-s3.ts). */

@@ -4,9 +4,10 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { type ClusterOptions, checkChoices, daemonOptions } from '../../../../cluster/config/options.ts'
+import { type ClusterOptions, daemonOptions } from '../../../../cluster/config/options.ts'
 import { assertPorts } from '../../../../cluster/config/ports.ts'
-import { checkS3, useS3Tls } from '../../../../cluster/config/s3-settings.ts'
+import { useS3Tls } from '../../../../cluster/config/s3-settings.ts'
+import { checkChoices, checkSettings } from '../../../../cluster/config/settings/checks.ts'
 import { planChanges } from '../../../../cluster/provision/plan-changes.ts'
 import { s3Access } from '../../../../cluster/s3.ts'
 import { describeSignalExit } from '../../../../src/datadir/exit-cause.ts'
@@ -148,7 +149,7 @@ describe('the S3 endpoint', () => {
     [{ s3Tls: { cert: '/nowhere/cert.pem', key: '/nowhere/key.pem' } }, /cannot read the certificate \/nowhere/],
   ]
   test.each(wrong)('refuses %j', async (asked, why) => {
-    await expect(checkS3(asked)).rejects.toThrow(why)
+    await expect(checkSettings(asked)).rejects.toThrow(why)
   })
   test('gets another certificate with other names, and no other without', async () => {
     const dir = mkdtempSync(join(tmpdir(), 'sepiola-test-'))
