@@ -2,12 +2,13 @@
 import { backupTool } from '../src/cli/backup/usage.ts'
 import { cephTool } from '../src/cli/ceph/tool.ts'
 import { clusterTool } from '../src/cli/cluster/usage.ts'
+import { layOut } from '../src/cli/common/command-help.ts'
 import { ownCommands } from '../src/cli/common/names.ts'
-import { type Tool, toolHelp } from '../src/cli/common/tool.ts'
+import { namesOf, type Tool, toolHelp } from '../src/cli/common/tool.ts'
 import { fsTool } from '../src/cli/fs/usage.ts'
 import { helpFor, helpText } from '../src/cli/help.ts'
 import { radosTool } from '../src/cli/rados/usage.ts'
-import { rbdTool } from '../src/cli/rbd/help.ts'
+import { rbdTool } from '../src/cli/rbd/tool.ts'
 import { radosgwAdminTool } from '../src/cli/rgw/usage.ts'
 import { fenced, writePage } from './generated-pages.ts'
 
@@ -25,13 +26,13 @@ const toolPages: readonly { readonly name: string; readonly tool: Tool; readonly
 ]
 
 for (const { name, tool, summary } of toolPages) {
-  const commands = Object.keys(tool.usages).sort()
+  const commands = namesOf(tool).sort()
   write(name, [
     `# ${name} commands`,
     '',
     `${summary}. The [global options](README.md#global-options-and-exit-codes) apply to every command.`,
     '',
-    ...(tool.notes ? fenced('text', tool.notes) : []),
+    ...(tool.notes?.length ? fenced('text', layOut(tool.notes)) : []),
     ...commands.flatMap((command) => [`## ${`${tool.name} ${command}`.trim()}`, '', ...fenced('text', toolHelp(tool, command.split(' ')))]),
   ])
 }

@@ -3,6 +3,7 @@ import { SepiolaError } from '../base/errors.ts'
 import { holdsCluster } from '../datadir/server-folder.ts'
 import type { Rados } from '../librados/mod.ts'
 import { connector } from './common/connect.ts'
+import type { Command } from './common/declaration.ts'
 import { errnoOf, FAILED, failedCode, WRONG_USAGE } from './common/exit-code.ts'
 import { noteFullDisk } from './common/full-disk.ts'
 import { type Globals, globalFlags, takeGlobals } from './common/globals.ts'
@@ -10,6 +11,11 @@ import { type CliIo, type Connect, UsageError } from './common/io.ts'
 import { sepiolaOnly } from './common/sepiola-only.ts'
 
 type Handler = (argv: string[], globals: Globals, io: CliIo, connect: Connect) => Promise<number>
+
+const declared =
+  ({ run }: Pick<Command, 'run'>): Handler =>
+  (argv, globals, io, connect) =>
+    run(argv, { globals, io, connect })
 
 /** `pg PGID COMMAND` goes to the PG's primary. All other `pg` commands go to the monitors. */
 const isOfPg = (words: readonly string[]): boolean => words.length > 1 && /^\d+\.[0-9a-f]+(s\d+)?$/.test(words[0] ?? '')
@@ -33,10 +39,7 @@ const handlers: Record<string, () => Promise<Handler>> = {
     const { runRados } = await import('./rados/run.ts')
     return (argv, _globals, io, connect) => runRados(argv, io, connect)
   },
-  rbd: async () => {
-    const { runRbd } = await import('./rbd/run.ts')
-    return (argv, _globals, io, connect) => runRbd(argv, io, connect)
-  },
+  rbd: async () => declared((await import('./rbd/tool.ts')).rbdTool),
   fs: async () => (await import('./fs/run.ts')).runFs,
   'radosgw-admin': async () => {
     const [{ runRgw }, { radosgwAdminTool }] = await Promise.all([import('./rgw/run.ts'), import('./rgw/usage.ts')])
@@ -48,7 +51,7 @@ const handlers: Record<string, () => Promise<Handler>> = {
     return run(['radosgw-admin', ...argv], globals, io, connect)
   },
   completion: async () => (await import('./completion/run.ts')).runCompletion,
-  lab: async () => (await import('./lab.ts')).runLab,
+  lab: async () => declared((await import('./lab.ts')).lab),
   test: async () => (await import('./lifecycle/test.ts')).runTest,
   thrash: async () => (await import('./thrash.ts')).runThrash,
   locate: async () => (await import('./locate.ts')).runLocate,

@@ -1,6 +1,7 @@
 // `sepiola --help` and `sepiola help COMMAND`: the general help text, and the help for each command.
 import { cephTool } from './ceph/tool.ts'
 import { clusterTool } from './cluster/usage.ts'
+import { commandHelp } from './common/command-help.ts'
 import type { OwnCommand, ToolName } from './common/names.ts'
 import { findCommand, type Tool, toolHelp } from './common/tool.ts'
 import { upHelp } from './lifecycle/up-help.ts'
@@ -86,7 +87,7 @@ const tools: Readonly<Record<ToolName, () => Promise<Tool>>> = {
   cluster: async () => clusterTool,
   fs: async () => (await import('./fs/usage.ts')).fsTool,
   rados: async () => (await import('./rados/usage.ts')).radosTool,
-  rbd: async () => (await import('./rbd/help.ts')).rbdTool,
+  rbd: async () => (await import('./rbd/tool.ts')).rbdTool,
   'radosgw-admin': async () => (await import('./rgw/usage.ts')).radosgwAdminTool,
 }
 const own: Readonly<Record<OwnCommand, () => Promise<string>>> = {
@@ -104,7 +105,7 @@ const own: Readonly<Record<OwnCommand, () => Promise<string>>> = {
       .filter(({ name }) => name.startsWith('tell'))
       .map((tool) => toolHelp(tool, []))
       .join('\n'),
-  lab: async () => (await import('./lab.ts')).labHelp,
+  lab: async () => commandHelp((await import('./lab.ts')).lab),
   test: async () => (await import('./lifecycle/test.ts')).testHelp,
   thrash: async () => (await import('./thrash.ts')).thrashHelp,
   locate: async () => (await import('./locate.ts')).locateHelp,
@@ -134,5 +135,5 @@ export async function helpFor(typed: readonly string[]): Promise<string> {
   if (verb === 'pg' && rest.length === 0) return `${toolHelp(cephTool, words)}\n${toolHelp(tellTools.pg, [])}`
   if (verb === 'pg' && /^(PGID|\d+\.[0-9a-f]+)$/.test(rest[0] ?? '')) return toolHelp(tellTools.pg, rest.slice(1))
   const usage = Object.hasOwn(own, verb) ? own[verb as OwnCommand] : undefined
-  return usage && !ofMonitors ? `${await usage()}\n` : toolHelp(cephTool, words)
+  return usage && !ofMonitors ? `${(await usage()).trimEnd()}\n` : toolHelp(cephTool, words)
 }

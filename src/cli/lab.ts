@@ -1,26 +1,13 @@
 // `sepiola lab`: serves the dashboard's laboratory on its own until interrupted. Its simulated clusters run in the browser.
+
 import { once } from 'node:events'
 import { startDashboardServer } from '../../cluster/dashboard/starter.ts'
 import { hostPort, SepiolaError } from '../base/mod.ts'
 import { LAB_ADDRESS, labLink, workloadNames } from '../lab-contract/seeds.ts'
 import { defaultShape, type LabOrigin } from '../lab-contract/types.ts'
-import { type Globals, parseFlags, wholeNumber } from './common/globals.ts'
-import { type CliIo, UsageError } from './common/io.ts'
-
-const labUsage = 'sepiola lab [--port P] [--host ADDRESS] [--workload W] [--seed N]'
-export const labHelp = `usage: ${labUsage}
-
-Serves the laboratory and prints its URL. The laboratory runs simulated clusters in the browser, step by step, and includes lessons.
-It does not need a running cluster.
-
-  --port P          the port to listen on (default: ${LAB_ADDRESS.port}); 0 chooses a free port
-  --host ADDRESS    the listen address (default: ${LAB_ADDRESS.host})
-  --seed N          open a simulated cluster with this random seed
-  --workload W      open the simulator's test run for this workload and seed
-
-Workloads: ${workloadNames.join(', ')}`
-
-const flags = { port: { type: 'string' }, host: { type: 'string' }, workload: { type: 'string' }, seed: { type: 'string' } } as const
+import { command } from './common/declaration.ts'
+import { wholeNumber } from './common/globals.ts'
+import { UsageError } from './common/io.ts'
 
 function originOf({ workload, seed: typed }: { workload?: string; seed?: string }): LabOrigin | undefined {
   const seed = wholeNumber('--seed', typed, 1, 0, Number.MAX_SAFE_INTEGER)
@@ -30,17 +17,28 @@ function originOf({ workload, seed: typed }: { workload?: string; seed?: string 
   return { kind: 'sim', seed, workload }
 }
 
-export async function runLab(argv: readonly string[], _globals: Globals, io: CliIo): Promise<number> {
-  const { values } = parseFlags(argv, flags, { min: 0, max: 0, usage: labUsage })
-  const origin = originOf(values)
-  const host = values.host || LAB_ADDRESS.host
-  const port = wholeNumber('--port', values.port, LAB_ADDRESS.port, 0, 65_535)
-  const server = await startDashboardServer({ host, port }).catch((cause: SepiolaError) => {
-    throw cause.code === 'EBUSY' ? new SepiolaError('EBUSY', `${cause.message}; choose another port with --port`, { cause }) : cause
-  })
-  const url = labLink(origin, { at: hostPort({ host: ['0.0.0.0', '::'].includes(host) ? 'localhost' : host, port: server.port }) })
-  io.out(io.format === 'plain' ? `The laboratory is at ${url}\nPress Ctrl-C to stop.\n` : `${JSON.stringify({ url })}\n`)
-  if (!io.signal.aborted) await once(io.signal, 'abort')
-  await server.stop()
-  return 0
-}
+export const lab = command({
+  name: 'lab',
+  summary: `Serves the laboratory and prints its URL. The laboratory runs simulated clusters in the browser, step by step, and includes lessons.
+It does not need a running cluster.`,
+  flags: {
+    port: { value: 'P', help: `the port to listen on (default: ${LAB_ADDRESS.port}); 0 chooses a free port` },
+    host: { value: 'ADDRESS', help: `the listen address (default: ${LAB_ADDRESS.host})` },
+    seed: { value: 'N', help: 'open a simulated cluster with this random seed' },
+    workload: { value: 'W', help: "open the simulator's test run for this workload and seed" },
+  },
+  notes: [`Workloads: ${workloadNames.join(', ')}`],
+  async run({ flags, io }) {
+    const origin = originOf(flags)
+    const host = flags.host || LAB_ADDRESS.host
+    const port = wholeNumber('--port', flags.port, LAB_ADDRESS.port, 0, 65_535)
+    const server = await startDashboardServer({ host, port }).catch((cause: SepiolaError) => {
+      throw cause.code === 'EBUSY' ? new SepiolaError('EBUSY', `${cause.message}; choose another port with --port`, { cause }) : cause
+    })
+    const url = labLink(origin, { at: hostPort({ host: ['0.0.0.0', '::'].includes(host) ? 'localhost' : host, port: server.port }) })
+    io.out(io.format === 'plain' ? `The laboratory is at ${url}\nPress Ctrl-C to stop.\n` : `${JSON.stringify({ url })}\n`)
+    if (!io.signal.aborted) await once(io.signal, 'abort')
+    await server.stop()
+    return 0
+  },
+})

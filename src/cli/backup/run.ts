@@ -172,5 +172,11 @@ const handlers: Readonly<Record<BackupCommand, (call: Call) => Promise<number>>>
 export async function runBackup(argv: readonly string[], globals: Globals, io: CliIo, connect: Connect): Promise<number> {
   const found = findCommand(backupTool, argv)
   if (!found) throw unknownCommand(backupTool, argv)
-  return handlers[found.name as BackupCommand]({ args: found.args, usage: backupTool.usages[found.name] as string, globals, io, connect })
+  return handlers[found.command.name as BackupCommand]({
+    args: found.args,
+    usage: backupTool.usages[found.command.name] as string,
+    globals,
+    io,
+    connect,
+  })
 }

@@ -1,5 +1,5 @@
 // Usage of the `sepiola backup` commands and their arguments.
-import type { Tool } from '../common/tool.ts'
+import { fromUsages } from '../common/tool.ts'
 import { type ScheduleCommand, scheduleDoes, scheduleUsages, scheduleWords } from './schedule-usage.ts'
 
 const COMMON = '[--passphrase-file FILE] [--profile NAME] [--region REGION] [--ca FILE] [--virtual-hosted] [--requester-pays]'
@@ -32,7 +32,7 @@ const commands = {
 } as const
 export type BackupCommand = keyof typeof commands | ScheduleCommand
 
-export const backupTool: Tool = {
+export const backupTool = fromUsages({
   name: 'backup',
   usages: {
     ...Object.fromEntries(
@@ -80,4 +80,4 @@ export const backupTool: Tool = {
   },
   notes:
     'Backups are encrypted with a passphrase. Without the passphrase, nothing can be restored. Only create, restore, status and schedule need a cluster.',
-}
+})

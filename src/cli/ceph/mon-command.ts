@@ -25,7 +25,7 @@ export async function runMonCommand(argv: readonly string[], globals: Globals, i
     if (rgwWords.has(words[0] ?? '')) return (await import('../rgw/run.ts')).runRgw(argv, io, connect)
     throw (await import('./unknown-command.ts')).unknownTopLevelCommand(words)
   }
-  const parsed = parseCommandLine([...found.name.split(' '), ...found.args], [...monCommands, ...managerShapes])
+  const parsed = parseCommandLine([...found.command.name.split(' '), ...found.args], [...monCommands, ...managerShapes])
   if ('error' in parsed) throw new UsageError(parsed.error)
   if (parsed.args['block'] === true) throw new UsageError("--block is not supported; run 'sepiola -w' to see when the scrub finishes")
   checkFlags(parsed.args)
@@ -35,20 +35,24 @@ export async function runMonCommand(argv: readonly string[], globals: Globals, i
   const isOwnProtocol = rados.protocol !== 'ceph'
   const args = isOwnProtocol ? parsed.args : commandForCeph(parsed.args, await describedCommands(rados, io.signal))
   const isUpgrading = (): boolean => isOwnProtocol && rados.osdMap.format < NEWEST_FORMAT
-  if (found.name === 'health webhook test') return (await import('./webhook-test.ts')).testWebhook(rados, io)
+  if (found.command.name === 'health webhook test') return (await import('./webhook-test.ts')).testWebhook(rados, io)
   let reply = await rados.monCommand({ ...args, format: globals.format }, data, { signal: io.signal })
-  if (SHOWS_UPGRADE.includes(found.name) && isUpgrading())
-    reply = await (await import('./upgrade.ts')).withUpgradeState(rados, found.name, reply, { format: globals.format, signal: io.signal })
+  if (SHOWS_UPGRADE.includes(found.command.name) && isUpgrading())
+    reply = await (await import('./upgrade.ts')).withUpgradeState(rados, found.command.name, reply, {
+      format: globals.format,
+      signal: io.signal,
+    })
   const { rc, outs, out } = reply
   if (out.byteLength > 0) {
-    if (output !== undefined) await io.writeFile(output, out, { isSecret: PRINTS_SECRETS.test(found.name) })
+    if (output !== undefined) await io.writeFile(output, out, { isSecret: PRINTS_SECRETS.test(found.command.name) })
     else {
       io.out(out)
-      const isWhole = verbatimCommands.has(found.name) && globals.format === 'plain' && !io.printsOnTerminal
+      const isWhole = verbatimCommands.has(found.command.name) && globals.format === 'plain' && !io.printsOnTerminal
       if (!isWhole && out[out.byteLength - 1] !== 10) io.out('\n')
     }
   }
-  const isDetail = found.name === 'health' && parsed.args['detail'] !== undefined && globals.format === 'plain' && output === undefined
+  const isDetail =
+    found.command.name === 'health' && parsed.args['detail'] !== undefined && globals.format === 'plain' && output === undefined
   if (isDetail && fromUtf8(out).includes('[ERR] OBJECT_UNREADABLE'))
     await (await import('./unreadable-names.ts')).printUnreadableNames(rados, io)
   if (rc < 0) io.err(`Error ${errorCodeOf(rc)}: ${outs || errorText(rc)}`)

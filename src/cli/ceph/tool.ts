@@ -1,7 +1,7 @@
 // Usage of the `ceph` commands: the monitors' own command descriptions, a description of each argument, and alternatives for unsupported
 // commands.
 import { monCommands, unsupportedCommandHints } from '../../mon/mod.ts'
-import type { Tool } from '../common/tool.ts'
+import { fromUsages } from '../common/tool.ts'
 import { managerHelp } from './manager-commands.ts'
 
 const shown = (argument: string): string => {
@@ -190,7 +190,7 @@ const toDaemons: Readonly<Record<string, readonly [usage: string, does: string]>
   ping: ['sepiola ping MONITOR', 'check that a monitor responds, and show its status'],
 }
 
-export const cephTool: Tool = {
+export const cephTool = fromUsages({
   name: '',
   usages: Object.fromEntries([
     ...monCommands.map(({ prefix, args }) => [prefix, ['sepiola', prefix, ...args.map(shown)].join(' ')]),
@@ -204,4 +204,4 @@ export const cephTool: Tool = {
   aliases: { 'osd blacklist': 'osd blocklist' },
   words: { ...managerHelp.words, ...words },
   instead: unsupportedCommandHints,
-}
+})

@@ -18,5 +18,5 @@ export function unknownTopLevelCommand(words: readonly string[], more: readonly 
     ...more,
     ...[...toolNames, ...ownCommands, 'user', 'bucket', 'object', 'daemon', 'help'].filter((name) => name !== words[0]),
   ]
-  return unknownCommand({ ...cephTool, usages: { ...cephTool.usages, ...Object.fromEntries(names.map((name) => [name, ''])) } }, words)
+  return unknownCommand({ ...cephTool, commands: [...cephTool.commands, ...names.map((name) => ({ name, summary: '' }))] }, words)
 }

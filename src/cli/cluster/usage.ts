@@ -1,5 +1,5 @@
 // Usage of the `sepiola cluster` commands and their arguments.
-import type { Tool } from '../common/tool.ts'
+import { fromUsages } from '../common/tool.ts'
 
 const commands: Readonly<Record<string, readonly [args: string, does: string]>> = {
   ls: ['', 'Lists the daemons with their process IDs and states.'],
@@ -44,7 +44,7 @@ const commands: Readonly<Record<string, readonly [args: string, does: string]>> 
   'inject ls': ['', 'Lists the active faults.'],
 }
 
-export const clusterTool: Tool = {
+export const clusterTool = fromUsages({
   name: 'cluster',
   usages: Object.fromEntries(Object.entries(commands).map(([name, [args]]) => [name, `sepiola cluster ${name} ${args}`.trimEnd()])),
   does: Object.fromEntries(Object.entries(commands).map(([name, [, does]]) => [name, does])),
@@ -90,4 +90,4 @@ S3 faults (HOW) apply to requests that match a pattern such as 'PutObject photos
   --delay MS       Delay the request.
   --after          Apply the fault after the operation has been carried out.
   --times N        Apply the fault to the next N matching requests only.`,
-}
+})

@@ -1,47 +1,65 @@
-// Tool: the description of a set of commands. It provides the help texts, suggestions for mistyped commands, and alternatives for
-// unsupported Ceph commands.
+// Tool: a set of commands under one name, such as `rbd`. This file finds and runs the command that was typed, lists the commands in the help,
+// suggests commands for a mistyped one, and names alternatives for unsupported Ceph commands.
 import { nearestNames, SepiolaError } from '../../base/mod.ts'
+import { commandHelp, layOut } from './command-help.ts'
+import { type Command, type Description, type Session, usageLines, usageOf } from './declaration.ts'
 import { UsageError } from './io.ts'
 
-export interface Tool {
-  /** The prefix of the tool's commands, such as "rbd". It is empty for the `ceph` commands. */
+export interface Tool<C extends Description = Description> extends Pick<Description, 'description' | 'notes'> {
+  /** The words before the names of its commands, such as "rbd". It is empty for the `ceph` commands. */
   readonly name: string
-  /** The usage of each command ("snap create"), starting with "sepiola". Each form has its own line. */
-  readonly usages: Readonly<Record<string, string>>
-  /** A short description of each command. */
-  readonly does?: Readonly<Record<string, string>>
-  /** The description of each placeholder ("IMAGE", "KEY=VALUE") and flag ("--size"). "snap create IMAGE" overrides "IMAGE". */
-  readonly words?: Readonly<Record<string, string>>
-  /** Aliases of commands or command prefixes, such as { list: 'ls' }. */
+  readonly commands: readonly C[]
+  /** Aliases of the first words of commands, such as { 'osd blacklist': 'osd blocklist' }. A command declares its own aliases. */
   readonly aliases?: Readonly<Record<string, string>>
   /** The message for each unsupported Ceph command or command prefix. It suggests an alternative. */
   readonly instead?: Readonly<Record<string, string>>
-  /** Notes that apply to all commands. They are printed after the list of commands. */
-  readonly notes?: string
+}
+
+export interface RunnableTool extends Tool<Command> {
+  /** Runs the words after the tool's name. @returns the exit code. */
+  run(argv: readonly string[], session: Session): Promise<number>
+}
+
+export interface FoundCommand<C> {
+  readonly command: C
+  readonly args: readonly string[]
 }
 
 const isFlag = (word: string): boolean => word.startsWith('-')
 const full = ({ name }: Tool, words: string): string => (name === '' ? words : `${name} ${words}`)
+export const namesOf = ({ commands }: Tool): string[] => commands.map(({ name }) => name)
+const aliasesOf = ({ commands, aliases }: Tool): Record<string, string> => ({
+  ...Object.fromEntries(commands.flatMap(({ name, aliases = [] }) => aliases.map((alias) => [alias, name]))),
+  ...aliases,
+})
+
 /** Returns the longest name that is a prefix of the words. */
 function longest(words: readonly string[], names: readonly string[]): string | undefined {
   const begins = (name: string): boolean => name.split(' ').every((word, i) => words[i] === word)
   return names.filter(begins).sort((a, b) => b.split(' ').length - a.split(' ').length)[0]
 }
 
-/** Returns the command that the words begin with, and its arguments. */
-export function findCommand(tool: Tool, words: readonly string[]): { name: string; args: readonly string[] } | undefined {
-  const name = longest(words, Object.keys(tool.usages))
-  if (name !== undefined) return { name, args: words.slice(name.split(' ').length) }
-  const alias = longest(words, Object.keys(tool.aliases ?? {}))
-  if (alias === undefined) return undefined
-  const real = tool.aliases?.[alias] as string
-  return findCommand({ ...tool, aliases: {} }, [...real.split(' '), ...words.slice(alias.split(' ').length)])
+/** Replaces an alias at the start of the words. */
+function withoutAlias(tool: Tool, words: readonly string[]): readonly string[] {
+  const aliases = aliasesOf(tool)
+  const alias = longest(words, Object.keys(aliases))
+  return alias === undefined ? words : [...(aliases[alias] as string).split(' '), ...words.slice(alias.split(' ').length)]
 }
+
+function findByName<C extends Description>(tool: Tool<C>, words: readonly string[]): FoundCommand<C> | undefined {
+  const name = longest(words, namesOf(tool))
+  const command = tool.commands.find((one) => one.name === name)
+  return command && { command, args: words.slice(command.name.split(' ').length) }
+}
+
+/** Returns the command that the words begin with, and its arguments. */
+export const findCommand = <C extends Description>(tool: Tool<C>, words: readonly string[]): FoundCommand<C> | undefined =>
+  findByName(tool, words) ?? findByName(tool, withoutAlias(tool, words))
 
 /** Returns the error for an unsupported Ceph command, even if a shorter prefix of it is a supported command. */
 export function unsupportedCommand(tool: Tool, words: readonly string[]): SepiolaError | undefined {
   const name = longest(words, Object.keys(tool.instead ?? {}))
-  if (name === undefined || name.split(' ').length < (findCommand(tool, words)?.name.split(' ').length ?? 0)) return undefined
+  if (name === undefined || name.split(' ').length < (findCommand(tool, words)?.command.name.split(' ').length ?? 0)) return undefined
   return new SepiolaError('EOPNOTSUPP', `'${full(tool, name)}': ${tool.instead?.[name]}`)
 }
 
@@ -49,16 +67,12 @@ const NEXT_MAX = 20
 /** Returns the error for an unknown command, with suggestions or an alternative. */
 export function unknownCommand(tool: Tool, typed: readonly string[]): UsageError | SepiolaError {
   const flag = typed.findIndex(isFlag)
-  const given = flag < 0 ? typed : typed.slice(0, flag)
-  const { aliases = {} } = tool
-  const alias = longest(given, Object.keys(aliases))
-  const words = alias === undefined ? given : [...(aliases[alias] as string).split(' '), ...given.slice(alias.split(' ').length)]
+  const words = withoutAlias(tool, flag < 0 ? typed : typed.slice(0, flag))
   const instead = unsupportedCommand(tool, words)
   if (instead) return instead
   const help = `'sepiola help${tool.name && ` ${tool.name}`}'`
   if (words.length === 0) return new UsageError(`missing command; ${help} lists the commands`)
-  const others = Object.keys(aliases).filter((name) => Object.hasOwn(tool.usages, aliases[name] as string))
-  const names = [...new Set([...Object.keys(tool.usages), ...others])]
+  const names = [...namesOf(tool), ...tool.commands.flatMap(({ aliases = [] }) => aliases)]
   const deeper = names.filter((name) => name.startsWith(`${words.join(' ')} `))
   if (deeper.length > 0) {
     const next = [...new Set(deeper.map((name) => name.split(' ')[words.length] as string))]
@@ -81,48 +95,58 @@ function longestGroup(words: readonly string[], names: readonly string[]): numbe
 }
 
 /** Returns a usage error that consists of the problem and the command's usage. */
-export const wrongArguments = (tool: Tool, name: string, what: string): UsageError =>
-  new UsageError(`${full(tool, name)}: ${what}; usage: ${(tool.usages[name] ?? '').replaceAll('\n', '\n  or: ')}`)
+export const wrongArguments = (tool: Tool, command: Description, what: string): UsageError =>
+  new UsageError(`${full(tool, command.name)}: ${what}; usage: ${usageOf(command)}`)
 
-const TOKEN = /--?[A-Za-z][\w-]*|[A-Z][A-Z0-9_-]*(?:=[A-Z]+)?/g
-/** Returns a help line for each argument of a command that has a description. */
-function argumentLines({ words = {} }: Tool, name: string, usage: string): string[] {
-  const tokens = [...new Set(usage.match(TOKEN) ?? [])]
-  const known = tokens.flatMap((token) => {
-    const text = words[`${name} ${token}`] ?? words[token]
-    return text === undefined ? [] : [{ token, text }]
-  })
-  const width = Math.max(0, ...known.map(({ token }) => token.length))
-  return known.map(({ token, text }) => `  ${token.padEnd(width)}  ${text}`)
-}
+/** A longer usage has its summary on the next line. */
+const LISTED_COLUMNS = 39
 
-function commandHelp(tool: Tool, name: string): string {
-  const usage = tool.usages[name] as string
-  const does = tool.does?.[name]
-  const lines = argumentLines(tool, name, usage)
-  return [usage.replace(/^/gm, '  ').replace(/^ {2}/, 'usage: '), ...(does ? ['', does] : []), ...(lines.length > 0 ? ['', ...lines] : [])]
+function listed(command: Description): string {
+  const usage = usageLines(command)
+    .map((line) => line.replace(/^sepiola /, '  '))
     .join('\n')
-    .concat('\n')
+  const isShort = usage.length < LISTED_COLUMNS && !usage.includes('\n')
+  return isShort ? `${usage.padEnd(LISTED_COLUMNS)} ${command.summary}` : `${usage}\n      ${command.summary}`
 }
 
-const LISTED_COLUMNS = 78
 /**
  * Returns the help for one command, for all commands with the given prefix, or for the whole tool. @throws UsageError if nothing matches.
  */
 export function toolHelp(tool: Tool, words: readonly string[]): string {
-  const found = words.length > 0 ? findCommand(tool, words) : undefined
-  if (found) return commandHelp(tool, found.name)
-  const wanted = Object.keys(tool.usages).filter((name) => `${name} `.startsWith(words.length > 0 ? `${words.join(' ')} ` : ''))
+  const found = findCommand(tool, words)
+  if (found) return commandHelp(found.command)
+  const wanted = tool.commands.filter(({ name }) => `${name} `.startsWith(words.length > 0 ? `${words.join(' ')} ` : ''))
   const instead = wanted.length > 0 ? undefined : longest(words, Object.keys(tool.instead ?? {}))
   if (instead !== undefined) return `${full(tool, instead)}: ${tool.instead?.[instead]}\n`
   if (wanted.length === 0) throw unknownCommand(tool, words)
-  const lines = wanted.map((name) => {
-    const usage = (tool.usages[name] as string).replace(/^sepiola /gm, '  ')
-    const does = tool.does?.[name]
-    if (does === undefined) return usage
-    return usage.length < LISTED_COLUMNS / 2 && !usage.includes('\n')
-      ? `${usage.padEnd(LISTED_COLUMNS / 2)} ${does}`
-      : `${usage}\n      ${does}`
+  const usage = `usage: sepiola ${full(tool, 'COMMAND')}; run 'sepiola help ${full(tool, 'COMMAND')}' for details`
+  return `${layOut([[usage, ...wanted.map(listed)].join('\n'), tool.description, ...(tool.notes ?? [])])}\n`
+}
+
+export interface UsageTables extends Pick<Tool, 'name' | 'aliases' | 'instead'> {
+  readonly usages: Readonly<Record<string, string>>
+  readonly does: Readonly<Record<string, string>>
+  readonly words: Readonly<Record<string, string>>
+  readonly notes?: string
+}
+
+/** Describes a tool whose commands have no declarations. */
+export function fromUsages(tables: UsageTables): Tool & Pick<UsageTables, 'usages'> {
+  const { words, does, notes } = tables
+  const commands = Object.entries(tables.usages).map(([name, usage]): Description => {
+    const at = `${usage} `.replaceAll('\n', ' ').indexOf(` ${name} `)
+    const rest = usage.slice(at + name.length + 2).replaceAll('\n', '\n       ')
+    const rows = [...new Set(usage.match(/--?[A-Za-z][\w-]*|[A-Z][A-Z0-9_-]*(?:=[A-Z]+)?/g))].flatMap((token) => {
+      const text = words[`${name} ${token}`] ?? words[token]
+      return text === undefined ? [] : [[token, text] as const]
+    })
+    return {
+      prefix: usage.slice(0, at),
+      name,
+      summary: does[name] ?? '',
+      arguments: rest ? { [rest]: '' } : {},
+      notes: [{ title: '', rows }],
+    }
   })
-  return `usage: sepiola ${full(tool, 'COMMAND')}; run 'sepiola help ${full(tool, 'COMMAND')}' for details\n${lines.join('\n')}\n${tool.notes ? `\n${tool.notes}\n` : ''}`
+  return { ...tables, commands, notes: notes ? [notes] : [] }
 }

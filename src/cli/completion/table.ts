@@ -2,12 +2,13 @@
 import { backupTool } from '../backup/usage.ts'
 import { cephTool } from '../ceph/tool.ts'
 import { clusterTool } from '../cluster/usage.ts'
+import { usageLines } from '../common/declaration.ts'
 import { ownCommands } from '../common/names.ts'
 import type { Tool } from '../common/tool.ts'
 import { fsTool } from '../fs/usage.ts'
 import { helpFor } from '../help.ts'
 import { radosTool } from '../rados/usage.ts'
-import { rbdTool } from '../rbd/help.ts'
+import { rbdTool } from '../rbd/tool.ts'
 import { radosgwAdminTool, rgwTool } from '../rgw/usage.ts'
 
 /** Subcommands that no Tool lists. */
@@ -21,8 +22,7 @@ const more = [
 
 /** Returns one sorted line per command, such as `osd pool create :--size --rule`. */
 export async function commandTable(): Promise<string> {
-  const of = (tool: Tool): [string, string][] =>
-    Object.entries(tool.usages).map(([name, usage]) => [tool.name === '' ? name : `${tool.name} ${name}`, usage])
+  const of = (tool: Tool): [string, string][] => tool.commands.map((one) => [`${tool.name} ${one.name}`.trim(), usageLines(one).join(' ')])
   // Use only lines that begin with the command or an option. Prose may mention the options of other commands.
   const own = ownCommands.map(async (name): Promise<[string, string]> => {
     const lines = (await helpFor([name])).match(/^ *(usage: )?(sepiola |--).*/gm) ?? []

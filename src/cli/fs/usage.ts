@@ -1,5 +1,5 @@
 // Usage of the `sepiola fs` file commands and their arguments. The commands that manage file systems are monitor commands.
-import type { Tool } from '../common/tool.ts'
+import { fromUsages } from '../common/tool.ts'
 
 const commands: Readonly<Record<string, readonly [args: string, does: string]>> = {
   ls: ['[-l] [-a] [-R] [-r] [-S] [-t] [-H] [-d] PATH...', 'Lists the contents of directories.'],
@@ -37,7 +37,7 @@ const commands: Readonly<Record<string, readonly [args: string, does: string]>> 
   ],
 }
 
-export const fsTool: Tool = {
+export const fsTool = fromUsages({
   name: 'fs',
   usages: Object.fromEntries(Object.entries(commands).map(([name, [args]]) => [name, `sepiola fs ${name} ${args}`.trimEnd()])),
   does: Object.fromEntries(Object.entries(commands).map(([name, [, does]]) => [name, does])),
@@ -92,4 +92,4 @@ export const fsTool: Tool = {
 
 The following 'sepiola fs' commands manage whole file systems, as in Ceph: ls, status [NAME], get NAME, dump, new, set, fail, rm NAME, volume ...,
 add_data_pool and rm_data_pool. For details, run for example 'sepiola help fs volume'.`,
-}
+})

@@ -81,7 +81,7 @@ export async function runRados(argv: readonly string[], cli: CliIo, connect: Con
   if (known && (args.length < known.args[0] || args.length > known.args[1])) {
     const found = findCommand(radosTool, positionals)
     if (!found) throw unknownCommand(radosTool, positionals)
-    throw wrongArguments(radosTool, found.name, args.length < known.args[0] ? 'missing argument' : 'too many arguments')
+    throw wrongArguments(radosTool, found.command, args.length < known.args[0] ? 'missing argument' : 'too many arguments')
   }
   const ofPg = verb === 'ls' ? PGID.exec(values.pgid ?? '')?.[1] : undefined
   const pool = Object.hasOwn(poolVerbs, verb) ? args[0] : (values.pool ?? (ofPg && Number(ofPg)))

@@ -1,5 +1,5 @@
 // Usage of the `sepiola rados` commands and their arguments.
-import type { Tool } from '../common/tool.ts'
+import { fromUsages } from '../common/tool.ts'
 
 /** The commands that require -p POOL, as [arguments, description]. */
 const ofPool: Readonly<Record<string, readonly [args: string, does: string]>> = {
@@ -66,7 +66,7 @@ const usagesOf = (head: string, commands: typeof ofPool): [string, string][] =>
 const noTiers =
   "cache tiering is not supported; to put a pool on fast disks, use a CRUSH rule with a device class ('sepiola osd crush rule create-replicated')"
 
-export const radosTool: Tool = {
+export const radosTool = fromUsages({
   name: 'rados',
   usages: Object.fromEntries([...usagesOf('sepiola rados -p POOL', ofPool), ...usagesOf('sepiola rados', others)]),
   does: Object.fromEntries(Object.entries({ ...ofPool, ...others }).map(([name, [, does]]) => [name, does])),
@@ -136,4 +136,4 @@ export const radosTool: Tool = {
   --snapid ID            read from this self-managed snapshot (created by an application such as RBD)
   --object-locator KEY   place objects by this key instead of by their names
   --striper              use striped objects in the libradosstriper format (stat, get, put, append, truncate, rm, ls and the xattr commands)`,
-}
+})

@@ -3,23 +3,23 @@
 import { type Logger, SepiolaError, textOf, utf8 } from '../../base/mod.ts'
 import { socketPath } from '../../env/node/mod.ts'
 import { ImageExports, imageSpecName, type NbdAddress, type NbdTls, parseImageSpec, parsePskFile, startNbd } from '../../rbd/mod.ts'
-import { parseFlags, wholeNumber } from '../common/globals.ts'
-import { type CliIo, type Connect, UsageError } from '../common/io.ts'
-import { serveUsage } from './usage.ts'
+import { command, type FlagValues } from '../common/declaration.ts'
+import { wholeNumber } from '../common/globals.ts'
+import { type CliIo, UsageError } from '../common/io.ts'
 
-const flags = {
-  all: { type: 'boolean' },
-  port: { type: 'string' },
-  host: { type: 'string' },
-  socket: { type: 'string' },
-  'read-only': { type: 'boolean' },
-  'tls-cert': { type: 'string' },
-  'tls-key': { type: 'string' },
-  'tls-ca': { type: 'string' },
-  'tls-psk': { type: 'string' },
-  tls: { type: 'string' },
-} as const
-type Flags = ReturnType<typeof parseFlags<typeof flags>>['values']
+const FLAGS = {
+  all: { help: 'serve all images, instead of naming them' },
+  port: { value: '10809', help: 'the TCP port to listen on' },
+  host: { value: '127.0.0.1', help: 'the listen address' },
+  socket: { value: 'FILE', help: 'listen on this Unix socket; TCP is then used only if --port or --host is given' },
+  'read-only': { help: 'reject writes' },
+  'tls-cert': { value: 'FILE', help: "the server's certificate file (PEM), with --tls-key" },
+  'tls-key': { value: 'FILE', help: "the server's private key file (PEM)" },
+  'tls-ca': { value: 'FILE', help: 'require client certificates that this CA has signed (PEM); requires --tls-cert' },
+  'tls-psk': { value: 'FILE', help: 'a file of pre-shared keys, one NAME:HEX per line, to use instead of certificates' },
+  tls: { value: 'require|allow', help: 'require (the default) rejects clients that do not use TLS; allow accepts them' },
+}
+type Flags = FlagValues<typeof FLAGS>
 
 const NBD_PORT = 10_809
 /** The maximum number of images that --all lists at start-up. */
@@ -32,37 +32,44 @@ interface ExportSummary {
   readonly read_only: boolean
 }
 
-export async function runServe(argv: readonly string[], io: CliIo, connect: Connect): Promise<number> {
-  const { values, positionals } = parseFlags(argv, flags, { min: 0, max: 1000, usage: serveUsage })
-  if (values.all === true ? positionals.length > 0 : positionals.length === 0)
-    throw new UsageError(`rbd serve requires either image names or --all; usage: ${serveUsage}`)
-  const specs = values.all ? undefined : specsOf(positionals)
-  const listen = addressesOf(values)
-  const tls = await tlsOf(values, io)
-  const rados = await connect()
-  const exports = new ImageExports(rados, { specs, readOnly: values['read-only'] })
-  const { shown, more } = await probeExports(exports, specs === undefined, io)
-  let shutOut: SepiolaError | undefined
-  const ended = new AbortController()
-  const server = await startNbd({
-    env: rados.env,
-    exports,
-    defaultExport: specs?.[0] && imageSpecName(specs[0]),
-    listen,
-    tls,
-    log: loggerOf(io),
-    onShutOut: (error) => {
-      shutOut = error
-      ended.abort()
-    },
-  })
-  print(shown, more, server.addresses, values, io)
-  await aborted(AbortSignal.any([io.signal, ended.signal]))
-  io.err('stopping')
-  await server.stop()
-  if (shutOut) throw shutOut
-  return 0
-}
+export const serve = command({
+  prefix: 'sepiola rbd',
+  name: 'serve',
+  summary: 'Serves images over NBD, for clients such as nbd-client and QEMU.',
+  arguments: { '[POOL/IMAGE[@SNAP]...]': "the images or snapshots to serve, as [POOL/[NAMESPACE/]]IMAGE; the default pool is 'rbd'" },
+  flags: FLAGS,
+  maxArguments: 1000,
+  async run({ args, flags, usage, io, connect }) {
+    if (flags.all === true ? args.length > 0 : args.length === 0)
+      throw new UsageError(`rbd serve requires either image names or --all; usage: ${usage}`)
+    const specs = flags.all ? undefined : specsOf(args)
+    const listen = addressesOf(flags)
+    const tls = await tlsOf(flags, io)
+    const rados = await connect()
+    const exports = new ImageExports(rados, { specs, readOnly: flags['read-only'] })
+    const { shown, more } = await probeExports(exports, specs === undefined, io)
+    let shutOut: SepiolaError | undefined
+    const ended = new AbortController()
+    const server = await startNbd({
+      env: rados.env,
+      exports,
+      defaultExport: specs?.[0] && imageSpecName(specs[0]),
+      listen,
+      tls,
+      log: loggerOf(io),
+      onShutOut: (error) => {
+        shutOut = error
+        ended.abort()
+      },
+    })
+    print(shown, more, server.addresses, flags, io)
+    await aborted(AbortSignal.any([io.signal, ended.signal]))
+    io.err('stopping')
+    await server.stop()
+    if (shutOut) throw shutOut
+    return 0
+  },
+})
 
 function specsOf(positionals: readonly string[]) {
   const specs = positionals.map((text) => {

@@ -3,8 +3,9 @@ import { parseSize } from '../../base/mod.ts'
 import { commandWord } from '../../env/node/mod.ts'
 import { type IoCtx, isCode, type Rados, RadosError } from '../../librados/mod.ts'
 import { type FeatureName, parseFeature } from '../../rbd/mod.ts'
-import { parseFlags } from '../common/globals.ts'
+import type { FlagValues } from '../common/declaration.ts'
 import { UsageError } from '../common/io.ts'
+import type { CREATE_FLAGS, DESTINATION_FLAGS } from './command.ts'
 
 export const DEFAULT_POOL = 'rbd'
 export interface Spec {
@@ -13,31 +14,6 @@ export interface Spec {
   readonly image: string
   readonly snap: string | undefined
 }
-
-type FlagSpec = Record<string, { type: 'string' | 'boolean'; short?: string; multiple?: boolean }>
-const commonFlags = {
-  pool: { type: 'string', short: 'p' },
-  namespace: { type: 'string' },
-  image: { type: 'string' },
-  snap: { type: 'string' },
-  'no-progress': { type: 'boolean' },
-  'pretty-format': { type: 'boolean' },
-} as const
-export const destFlags = { 'dest-pool': { type: 'string' }, 'dest-namespace': { type: 'string' }, dest: { type: 'string' } } as const
-export const createFlags = {
-  order: { type: 'string' },
-  'object-size': { type: 'string' },
-  'stripe-unit': { type: 'string' },
-  'stripe-count': { type: 'string' },
-  'data-pool': { type: 'string' },
-  'image-feature': { type: 'string', multiple: true },
-  'image-shared': { type: 'boolean' },
-  'image-format': { type: 'string' },
-} as const
-
-/** parseFlags with the common flags added. */
-export const parse = <S extends FlagSpec>(argv: readonly string[], flags: S, positionals: { min: number; max: number; usage: string }) =>
-  parseFlags(argv, { ...commonFlags, ...flags }, positionals)
 
 /** Parses [POOL/[NAMESPACE/]]IMAGE[@SNAP]. @throws UsageError. */
 export function parseSpec(
@@ -70,14 +46,10 @@ export function imageSpec(values: SpecValues, positional: string | undefined, sn
   if (snap === 'must' && spec.snap === undefined) throw new UsageError(`missing snapshot name in '${text}': expected IMAGE@SNAP`)
   return spec
 }
-interface DestValues {
-  'dest-pool'?: string | undefined
-  'dest-namespace'?: string | undefined
-  dest?: string | undefined
-}
+
 /** Returns the destination image. Its pool and namespace default to `fallback`. */
 export function destSpec(
-  values: DestValues,
+  values: FlagValues<typeof DESTINATION_FLAGS>,
   positional: string | undefined,
   fallback: { pool?: string | undefined; namespace?: string | undefined },
 ): Spec {
@@ -108,17 +80,7 @@ export const openIo = async (rados: Rados, { pool, namespace }: { pool: string; 
 export const specText = ({ pool, namespace, image, snap }: Spec): string =>
   `${pool}/${namespace ? `${namespace}/` : ''}${image}${snap === undefined ? '' : `@${snap}`}`
 
-interface CreateValues {
-  order?: string | undefined
-  'object-size'?: string | undefined
-  'stripe-unit'?: string | undefined
-  'stripe-count'?: string | undefined
-  'data-pool'?: string | undefined
-  'image-feature'?: string[] | undefined
-  'image-shared'?: boolean | undefined
-  'image-format'?: string | undefined
-}
-export function createOptions(values: CreateValues) {
+export function createOptions(values: FlagValues<typeof CREATE_FLAGS>) {
   const number = (flag: 'order' | 'stripe-count'): number | undefined => {
     const text = values[flag]
     if (text !== undefined && !/^\d+$/.test(text)) throw new UsageError(`invalid value '${text}' for --${flag}: expected an integer`)

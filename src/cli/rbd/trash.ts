@@ -1,9 +1,11 @@
 // The `rbd trash` commands: mv, ls, restore, rm and purge.
+
 import { RBD } from '../../rbd/mod.ts'
-import { type CliIo, type Connect, UsageError } from '../common/io.ts'
+import { HIDDEN_SWITCH, HIDDEN_VALUE } from '../common/declaration.ts'
+import { UsageError } from '../common/io.ts'
 import { json, table, timeText, withProgress } from '../common/text.ts'
-import { imageSpec, openIo, parse, poolSpec } from './spec.ts'
-import { usages } from './usage.ts'
+import { IMAGE, POOL, rbdCommand } from './command.ts'
+import { imageSpec, openIo, poolSpec } from './spec.ts'
 
 /** Parses "now", a duration such as "2 weeks" or "36 hours", or a date. @throws UsageError. */
 function expiry(text: string | undefined, nowMs: number): number {
@@ -20,61 +22,83 @@ function expiry(text: string | undefined, nowMs: number): number {
   return at
 }
 
-export async function trashMove(argv: readonly string[], _io: CliIo, connect: Connect): Promise<number> {
-  const { values, positionals } = parse(argv, { 'expires-at': { type: 'string' } }, { min: 0, max: 1, usage: usages['trash mv'] })
-  const spec = imageSpec(values, positionals[0], 'none')
-  const nowMs = Date.now()
-  const keepMs = expiry(values['expires-at'], nowMs) - nowMs
-  await RBD.trash.move(await openIo(await connect(), spec), spec.image, Math.max(0, keepMs))
-  return 0
-}
+const trashMove = rbdCommand({
+  name: 'trash mv',
+  aliases: ['trash move'],
+  summary: 'Moves an image to the trash.',
+  arguments: { IMAGE },
+  flags: { 'expires-at': { value: "'2 weeks'", help: "protect the image from 'trash purge' until this date, or for this duration" } },
+  async run({ args, flags, connect }) {
+    const spec = imageSpec(flags, args[0], 'none')
+    const nowMs = Date.now()
+    const keepMs = expiry(flags['expires-at'], nowMs) - nowMs
+    await RBD.trash.move(await openIo(await connect(), spec), spec.image, Math.max(0, keepMs))
+    return 0
+  },
+})
 
-export async function trashList(argv: readonly string[], io: CliIo, connect: Connect): Promise<number> {
-  const flags = { all: { type: 'boolean', short: 'a' }, long: { type: 'boolean', short: 'l' } } as const
-  const { values, positionals } = parse(argv, flags, { min: 0, max: 1, usage: usages['trash ls'] })
-  const all = await RBD.trash.list(await openIo(await connect(), poolSpec(values, positionals[0])))
-  const entries = all.filter(({ source }) => values.all || source === 'user')
-  const status = (until: Date): string =>
-    until.getTime() > Date.now() ? `protected until ${timeText(until)}` : `expired at ${timeText(until)}`
-  if (io.format !== 'plain') {
-    json(
-      io,
-      entries.map(({ id, name, source, deleted, deferredUntil }) => ({
+const trashList = rbdCommand({
+  name: 'trash ls',
+  aliases: ['trash list'],
+  summary: 'Lists the images in the trash.',
+  arguments: { '[POOL]': POOL },
+  flags: { long: { short: 'l', help: 'show more details' }, all: { short: 'a', isHidden: true } },
+  async run({ args, flags, io, connect }) {
+    const all = await RBD.trash.list(await openIo(await connect(), poolSpec(flags, args[0])))
+    const entries = all.filter(({ source }) => flags.all || source === 'user')
+    const status = (until: Date): string =>
+      until.getTime() > Date.now() ? `protected until ${timeText(until)}` : `expired at ${timeText(until)}`
+    if (io.format !== 'plain') {
+      json(
+        io,
+        entries.map(({ id, name, source, deleted, deferredUntil }) => ({
+          id,
+          name,
+          ...(flags.long ? { source: source.toUpperCase(), deleted_at: timeText(deleted), status: status(deferredUntil) } : {}),
+        })),
+      )
+    } else if (flags.long) {
+      const rows = entries.map(({ id, name, source, deleted, deferredUntil }) => [
         id,
         name,
-        ...(values.long ? { source: source.toUpperCase(), deleted_at: timeText(deleted), status: status(deferredUntil) } : {}),
-      })),
+        source.toUpperCase(),
+        timeText(deleted),
+        status(deferredUntil),
+      ])
+      if (rows.length > 0) io.out(table(['ID', 'NAME', 'SOURCE', 'DELETED_AT', 'STATUS'], rows))
+    } else io.out(entries.map(({ id, name }) => `${id} ${name}\n`).join(''))
+    return 0
+  },
+})
+
+const trashRestore = rbdCommand({
+  name: 'trash restore',
+  summary: 'Restores an image from the trash.',
+  arguments: { '[POOL/]ID': "the image ID, as shown by 'info' or 'trash ls'" },
+  flags: { image: { value: 'NEW-NAME', help: 'restore the image under this name' }, 'image-id': HIDDEN_VALUE, force: HIDDEN_SWITCH },
+  async run({ args, flags, connect }) {
+    const { pool, namespace, id } = idSpec(flags, args[0])
+    await RBD.trash.restore(await openIo(await connect(), { pool, namespace }), id, flags.image)
+    return 0
+  },
+})
+
+const trashRemove = rbdCommand({
+  name: 'trash rm',
+  aliases: ['trash remove'],
+  summary: 'Permanently removes an image from the trash.',
+  arguments: { '[POOL/]ID': "the image ID, as shown by 'info' or 'trash ls'" },
+  flags: { force: { help: 'remove the image even if it has not expired' }, 'image-id': HIDDEN_VALUE },
+  async run({ args, flags, io, connect }) {
+    const { pool, namespace, id } = idSpec(flags, args[0])
+    const opened = await openIo(await connect(), { pool, namespace })
+    await withProgress(io, 'Removing image', flags['no-progress'] === true, (onProgress) =>
+      RBD.trash.remove(opened, id, { force: flags.force === true, onProgress, signal: io.signal }),
     )
-  } else if (values.long) {
-    const rows = entries.map(({ id, name, source, deleted, deferredUntil }) => [
-      id,
-      name,
-      source.toUpperCase(),
-      timeText(deleted),
-      status(deferredUntil),
-    ])
-    if (rows.length > 0) io.out(table(['ID', 'NAME', 'SOURCE', 'DELETED_AT', 'STATUS'], rows))
-  } else io.out(entries.map(({ id, name }) => `${id} ${name}\n`).join(''))
-  return 0
-}
+    return 0
+  },
+})
 
-const idFlags = { 'image-id': { type: 'string' }, force: { type: 'boolean' } } as const
-
-export async function trashRestore(argv: readonly string[], _io: CliIo, connect: Connect): Promise<number> {
-  const { values, positionals } = parse(argv, idFlags, { min: 0, max: 1, usage: usages['trash restore'] })
-  const { pool, namespace, id } = idSpec(values, positionals[0])
-  await RBD.trash.restore(await openIo(await connect(), { pool, namespace }), id, values.image)
-  return 0
-}
-export async function trashRemove(argv: readonly string[], io: CliIo, connect: Connect): Promise<number> {
-  const { values, positionals } = parse(argv, idFlags, { min: 0, max: 1, usage: usages['trash rm'] })
-  const { pool, namespace, id } = idSpec(values, positionals[0])
-  const opened = await openIo(await connect(), { pool, namespace })
-  await withProgress(io, 'Removing image', values['no-progress'] === true, (onProgress) =>
-    RBD.trash.remove(opened, id, { force: values.force === true, onProgress, signal: io.signal }),
-  )
-  return 0
-}
 function idSpec(
   values: { pool?: string | undefined; namespace?: string | undefined; 'image-id'?: string | undefined },
   positional: string | undefined,
@@ -86,13 +110,22 @@ function idSpec(
   return { ...poolSpec(values, parts.length > 0 ? parts.join('/') : undefined), id }
 }
 
-export async function trashPurge(argv: readonly string[], io: CliIo, connect: Connect): Promise<number> {
-  const { values, positionals } = parse(argv, { 'expired-before': { type: 'string' } }, { min: 0, max: 1, usage: usages['trash purge'] })
-  const before = values['expired-before']
-  const expiredBefore = before === undefined ? undefined : new Date(expiry(before, Date.now()))
-  const pool = await openIo(await connect(), poolSpec(values, positionals[0]))
-  await withProgress(io, 'Removing images', values['no-progress'] === true, () =>
-    RBD.trash.purge(pool, { signal: io.signal, ...(expiredBefore ? { expiredBefore } : {}) }),
-  )
-  return 0
-}
+const trashPurge = rbdCommand({
+  name: 'trash purge',
+  summary: 'Permanently removes all expired images from the trash.',
+  arguments: { '[POOL]': POOL },
+  flags: {
+    'expired-before': { value: 'DATE', help: 'remove the images that expired before this date, such as 2026-01-31 (default: now)' },
+  },
+  async run({ args, flags, io, connect }) {
+    const before = flags['expired-before']
+    const expiredBefore = before === undefined ? undefined : new Date(expiry(before, Date.now()))
+    const pool = await openIo(await connect(), poolSpec(flags, args[0]))
+    await withProgress(io, 'Removing images', flags['no-progress'] === true, () =>
+      RBD.trash.purge(pool, { signal: io.signal, ...(expiredBefore ? { expiredBefore } : {}) }),
+    )
+    return 0
+  },
+})
+
+export const TRASH_COMMANDS = [trashMove, trashList, trashRestore, trashRemove, trashPurge]

@@ -1,6 +1,7 @@
 // The flag parser of the `radosgw-admin` commands. It derives each command's flags from its usage, and also accepts radosgw-admin's other
 // flags.
 import { SepiolaError, UsageError } from '../../base/mod.ts'
+import type { Description } from '../common/declaration.ts'
 import { parseFlags } from '../common/globals.ts'
 import { wrongArguments } from '../common/tool.ts'
 import { type Command, commandArgs, rgwTool } from './usage.ts'
@@ -109,6 +110,7 @@ export function readFlags(name: Command, argv: readonly string[]): ParsedFlags {
   const args = withNegatives(plain)
     .filter((arg) => arg !== '--metadata-key')
     .map((arg) => arg.replace(/^--metadata-key=/, ''))
+  const command = rgwTool.commands.find((one) => one.name === name) as Description
   const ways = commandArgs(name)
   const options: Record<string, { type: 'string' | 'boolean'; multiple?: boolean }> = {
     ...ignoredFlags,
@@ -134,9 +136,9 @@ export function readFlags(name: Command, argv: readonly string[]): ParsedFlags {
   }
   const keyType = values['key-type'] ?? 's3'
   if (keyType !== 's3' && keyType !== 'swift')
-    throw wrongArguments(rgwTool, name, `invalid value '${keyType}' for --key-type: expected s3 or swift`)
+    throw wrongArguments(rgwTool, command, `invalid value '${keyType}' for --key-type: expected s3 or swift`)
   if (keyType === 'swift' && (!values['subuser'] || values['access-key'] !== undefined))
-    throw wrongArguments(rgwTool, name, 'a Swift key requires --subuser and cannot be used with --access-key')
+    throw wrongArguments(rgwTool, command, 'a Swift key requires --subuser and cannot be used with --access-key')
   if (values['system'])
     throw new SepiolaError('EOPNOTSUPP', '--system: system users are not supported because the cluster has a single zone')
   if ((values['ratelimit-scope'] ?? 'bucket') !== 'bucket')
@@ -145,11 +147,11 @@ export function readFlags(name: Command, argv: readonly string[]): ParsedFlags {
   const isGiven = (flag: string): boolean => values[flag] !== undefined && values[flag] !== ''
   const missing = ways.map((way) => flagsOf(requiredPart(way)).filter((flag) => !isGiven(flag)))
   const least = missing.sort((a, b) => a.length - b.length)[0] ?? []
-  if (least.length > 0) throw wrongArguments(rgwTool, name, `--${least[0]} is required`)
+  if (least.length > 0) throw wrongArguments(rgwTool, command, `--${least[0]} is required`)
   const get = (flag: string): string | undefined => (typeof values[flag] === 'string' ? (values[flag] as string) : undefined)
   // Only a command that creates or modifies a user takes both the user and an account.
   for (const [one, other] of [...exclusive, ...(name.startsWith('user ') ? [] : [['uid', 'account-id'] as const])]) {
-    if (isGiven(one) && isGiven(other)) throw wrongArguments(rgwTool, name, `--${one} cannot be used with --${other}`)
+    if (isGiven(one) && isGiven(other)) throw wrongArguments(rgwTool, command, `--${one} cannot be used with --${other}`)
   }
   const numbers = new Map(
     Object.entries(ranges).flatMap(([flag, range]) => (isGiven(flag) ? [[flag, integer(flag, get(flag) as string, range)]] : [])),

@@ -10,7 +10,7 @@ export async function runRgw(argv: readonly string[], io: CliIo, connect: Connec
   if (instead) throw instead
   const found = findCommand(tool, argv)
   if (!found) throw unknownCommand(tool, argv)
-  const given = readFlags(found.name as Command, found.args)
+  const given = readFlags(found.command.name as Command, found.args)
   const [{ createNodeEnv }, { openStore }, { handlers, printAnswer, withStoredNames }] = await Promise.all([
     import('../../env/node/mod.ts'),
     import('../../rgw/mod.ts'),
@@ -20,7 +20,7 @@ export async function runRgw(argv: readonly string[], io: CliIo, connect: Connec
   rados.limitWaits()
   const store = await openStore(createNodeEnv(), rados)
   try {
-    const answer = await handlers[found.name as Command](store, await withStoredNames(store, given), io)
+    const answer = await handlers[found.command.name as Command](store, await withStoredNames(store, given), io)
     if (answer !== undefined) printAnswer(answer, given, io)
   } finally {
     await store.stop()

@@ -1,6 +1,6 @@
 // Usage of the `radosgw-admin` commands and their arguments. flags.ts derives the parser from these texts: a part in brackets is optional,
 // and a flag that is followed by a word in capitals takes a value.
-import type { Tool } from '../common/tool.ts'
+import { fromUsages, type Tool } from '../common/tool.ts'
 import { instead } from './unsupported.ts'
 
 const ofUser = '--uid UID'
@@ -207,7 +207,7 @@ const usage = (name: string): [string, string] => [
     .join('\n'),
 ]
 
-export const rgwTool: Tool = {
+export const rgwTool = fromUsages({
   name: '',
   usages: Object.fromEntries(Object.keys(commands).map(usage)),
   does: Object.fromEntries(Object.entries(commands).map(([name, [, does]]) => [name, does])),
@@ -346,7 +346,7 @@ export const rgwTool: Tool = {
     'METADATA-KEY': 'account:ID, user:UID, bucket:NAME or bucket.instance:NAME:ID',
   },
   notes: "The output is JSON, as in radosgw-admin. 'sepiola COMMAND' and 'sepiola radosgw-admin COMMAND' are equivalent.",
-}
+})
 
 /** The same commands with the `radosgw-admin` prefix. */
 export const radosgwAdminTool: Tool = { ...rgwTool, name: 'radosgw-admin' }

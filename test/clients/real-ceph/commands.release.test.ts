@@ -3,9 +3,10 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, expect, test } from 'vitest'
 import { cephTool } from '../../../src/cli/ceph/tool.ts'
-import { findCommand, type Tool } from '../../../src/cli/common/tool.ts'
+import { usageLines } from '../../../src/cli/common/declaration.ts'
+import { findCommand, namesOf, type Tool } from '../../../src/cli/common/tool.ts'
 import { radosTool } from '../../../src/cli/rados/usage.ts'
-import { rbdTool } from '../../../src/cli/rbd/help.ts'
+import { rbdTool } from '../../../src/cli/rbd/tool.ts'
 import { Rados } from '../../../src/librados/mod.ts'
 import { Image, RBD } from '../../../src/rbd/mod.ts'
 import { describeEachCeph, useCeph } from '../../support/ceph-peer/describe.ts'
@@ -157,8 +158,8 @@ test.each([
   ['rados', radosTool, RADOS_STEPS],
   ['rbd', rbdTool, RBD_STEPS],
 ])('the steps cover every command of %s', (_name, tool: Tool, steps) => {
-  const covered = steps.map(([line]) => findCommand(tool, line.split(' '))?.name)
-  expect(Object.keys(tool.usages).filter((name) => !covered.includes(name))).toEqual([])
+  const covered = steps.map(([line]) => findCommand(tool, line.split(' '))?.command.name)
+  expect(namesOf(tool).filter((name) => !covered.includes(name))).toEqual([])
 })
 
 describeEachCeph('commands', (release) => {
@@ -248,8 +249,9 @@ describeEachCeph('commands', (release) => {
     ]
     for (const line of refused) await runSteps(line.split(' ')[0] as string, [], [[line.replace(/^\S+ /, ''), NOT_ON_CEPH]])
 
-    const usages = Object.entries(cephTool.usages).filter(([name]) => name !== 'ping')
-    for (const [name, usage] of usages) {
+    const commands = cephTool.commands.filter(({ name }) => name !== 'ping')
+    for (const { name, ...description } of commands) {
+      const [usage = ''] = usageLines({ name, ...description })
       const required = usage.slice(usage.indexOf(name) + name.length).replaceAll(/\[[^\]]*\]/g, '')
       const words = `${name} ${required.replaceAll(/\b[A-Z][A-Z_0-9]*/g, (word) => ARGUMENTS[word] ?? '0')}`.trim().split(/ +/)
       const { code, stderr } = await sepiola(words)

@@ -4,11 +4,12 @@ import { isDeepStrictEqual } from 'node:util'
 import { beforeAll, expect, test, vi } from 'vitest'
 import { range, silentLogger } from '../../../src/base/mod.ts'
 import type { CliIo } from '../../../src/cli/common/io.ts'
-import { diskUsage } from '../../../src/cli/rbd/streams.ts'
+import { rbdTool } from '../../../src/cli/rbd/tool.ts'
 import type { IoCtx, Protocol, Rados } from '../../../src/librados/mod.ts'
 import { ImageState } from '../../../src/migrate/clusters/images/state.ts'
 import { type CreateOptions, Image, RBD, startNbd } from '../../../src/rbd/mod.ts'
 import { lookUpTrashed, readHeader, setTrashed, TRASH } from '../../../src/rbd/stored.ts'
+import { sessionOf } from '../../support/cli-session.ts'
 import { withImage } from '../../support/migration-world.ts'
 import { NbdClient } from '../../support/nbd-client.ts'
 import { sampled } from '../../support/size.ts'
@@ -325,7 +326,12 @@ test("the usage of a pool's images skips a partly removed one, with a warning", 
   await removePartly(removed, pool)
   const [out, err] = [vi.fn(), vi.fn()]
   const cli = { format: 'json', signal: new AbortController().signal, out, err } as unknown as CliIo
-  expect(await diskUsage(['--pool', pool.poolName], cli, async () => site.admin)).toBe(0)
+  expect(
+    await rbdTool.run(
+      ['du', '--pool', pool.poolName],
+      sessionOf(cli, async () => site.admin),
+    ),
+  ).toBe(0)
   expect(JSON.parse(out.mock.calls.join(''))).toMatchObject({ images: [{ name: intact }] })
   expect(err).toHaveBeenCalledExactlyOnceWith(expect.stringContaining(`skipping image ${removed}`))
 })

@@ -18,7 +18,8 @@ const isWhole = (name: string): boolean => {
   if (Object.keys(cephTool.usages).some((usage) => usage.startsWith(`${name} `))) return true
   const found = findCommand(cephTool, name.split(' '))
   return (
-    found !== undefined && (found.args.length === 0 || /[[A-Z]/.test((cephTool.usages[found.name] as string).slice(found.name.length + 9)))
+    found !== undefined &&
+    (found.args.length === 0 || /[[A-Z]/.test((cephTool.usages[found.command.name] as string).slice(found.command.name.length + 9)))
   )
 }
 

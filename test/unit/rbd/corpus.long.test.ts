@@ -5,13 +5,14 @@ import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { expect, test, vi } from 'vitest'
 import type { CliIo } from '../../../src/cli/common/io.ts'
-import { runRbd } from '../../../src/cli/rbd/run.ts'
+import { rbdTool } from '../../../src/cli/rbd/tool.ts'
 import type { Rados } from '../../../src/librados/mod.ts'
 import { Image, RBD } from '../../../src/rbd/mod.ts'
 import { joinParent } from '../../../src/rbd/records/children.ts'
 import { encodeParent, encodeSnap, headerEntries, readHeader } from '../../../src/rbd/records/header.ts'
 import { headerObject, objectMapObject, snapshotKey } from '../../../src/rbd/records/names.ts'
 import { loadStates, saveStates } from '../../../src/rbd/records/object-map.ts'
+import { sessionOf } from '../../support/cli-session.ts'
 import { MemoryRados } from '../../support/memory-ioctx.ts'
 
 vi.stubEnv('TZ', 'UTC')
@@ -237,7 +238,12 @@ test('the command line prints what rbd prints', async () => {
       err: () => {},
       progress: () => {},
     } as unknown as CliIo
-    expect(await runRbd(argv, io, async () => rados as unknown as Rados)).toBe(0)
+    expect(
+      await rbdTool.run(
+        argv,
+        sessionOf(io, async () => rados as unknown as Rados),
+      ),
+    ).toBe(0)
     return out
   }
   const infos = (await run('plain', 'info', 'plain')) + (await run('plain', 'info', 'child')) + (await run('plain', 'info', 'full@snap'))
@@ -261,7 +267,10 @@ test('du and diff print what rbd prints', async () => {
   const run = async (...argv: string[]): Promise<string> => {
     let out = ''
     const cli = { format: 'plain', interactive: false, signal: new AbortController().signal, out: (s: string) => (out += s), err: () => {} }
-    await runRbd(argv, cli as unknown as CliIo, async () => rados as unknown as Rados)
+    await rbdTool.run(
+      argv,
+      sessionOf(cli as unknown as CliIo, async () => rados as unknown as Rados),
+    )
     return out
   }
   expect(await run('du', 'full')).toBe(text('cli/du.txt'))

@@ -8,8 +8,7 @@ import {
   osdCommandDescriptions,
   pgCommandDescriptions,
 } from '../../../base/mod.ts'
-import type { Tool } from '../../common/tool.ts'
-import { unknownCommand, wrongArguments } from '../../common/tool.ts'
+import { findCommand, fromUsages, unknownCommand, wrongArguments } from '../../common/tool.ts'
 
 export const isForce = (word: string): boolean => Object.hasOwn(forceCommandDescriptions, word)
 
@@ -37,18 +36,19 @@ const shown = (arg: string): string => {
   const name = arg.replace(/[?*]$/, '').toUpperCase()
   return arg.endsWith('?') ? `[${name}]` : arg.endsWith('*') ? `${name}...` : name
 }
-const toolOf = (name: string, shapes: CommandDescriptions, instead: Readonly<Record<string, string>> = {}): Tool => ({
-  name,
-  usages: Object.fromEntries(
-    Object.entries(shapes).map(([command, [args]]) => [
-      command,
-      ['sepiola', name, command, ...args.split(' ').filter(Boolean).map(shown)].join(' '),
-    ]),
-  ),
-  does: Object.fromEntries(Object.entries(shapes).map(([command, [, does]]) => [command, does])),
-  words,
-  instead,
-})
+const toolOf = (name: string, shapes: CommandDescriptions, instead: Readonly<Record<string, string>> = {}) =>
+  fromUsages({
+    name,
+    usages: Object.fromEntries(
+      Object.entries(shapes).map(([command, [args]]) => [
+        command,
+        ['sepiola', name, command, ...args.split(' ').filter(Boolean).map(shown)].join(' '),
+      ]),
+    ),
+    does: Object.fromEntries(Object.entries(shapes).map(([command, [, does]]) => [command, does])),
+    words,
+    instead,
+  })
 
 const noHeap = "not supported: V8 manages the daemon's memory; use 'ps' to see its memory usage"
 const forAllMds = "not supported for a single MDS; use 'sepiola config set mds OPTION VALUE' to configure all of them"
@@ -98,20 +98,21 @@ export function daemonCommandOf(
 ): { prefix: string } & Record<string, string | string[]> {
   const tool = tellTools[of]
   const shapes = { osd: osdCommandDescriptions, mon: monCommandDescriptions, mds: mdsCommandDescriptions, pg: pgCommandDescriptions }[of]
-  const prefix = Object.keys(shapes).find((shape) => shape === given.slice(0, shape.split(' ').length).join(' '))
-  if (prefix === undefined) throw unknownCommand(tool, given)
+  const found = findCommand(tool, given)
+  if (!found) throw unknownCommand(tool, given)
+  const prefix = found.command.name
   const args = (shapes[prefix] as readonly [string, string])[0].split(' ').filter(Boolean)
   const names = args.map((arg) => arg.replace(/[?*]$/, ''))
   const command: { prefix: string } & Record<string, string | string[]> = { prefix }
   let next = 0
-  for (const word of given.slice(prefix.split(' ').length)) {
+  for (const word of found.args) {
     const named = /^([a-z_]+)=(.*)$/s.exec(word)
     if (named && names.includes(named[1] as string)) {
       command[named[1] as string] = named[2] as string
       continue
     }
     const name = names[next]
-    if (name === undefined) throw wrongArguments(tool, prefix, `unexpected argument '${word}'`)
+    if (name === undefined) throw wrongArguments(tool, found.command, `unexpected argument '${word}'`)
     if (args[next]?.endsWith('*')) command[name] = [...((command[name] as string[] | undefined) ?? []), word]
     else {
       command[name] = word
@@ -121,6 +122,6 @@ export function daemonCommandOf(
   const missing = args.find((arg) => !arg.endsWith('?') && command[arg.replace('*', '')] === undefined)
   // MDS arguments may be omitted, for example Ceph's `scrubops`.
   if (missing !== undefined && of !== 'mds')
-    throw wrongArguments(tool, prefix, `missing argument ${missing.replace('*', '').toUpperCase()}`)
+    throw wrongArguments(tool, found.command, `missing argument ${missing.replace('*', '').toUpperCase()}`)
   return command
 }
