@@ -10,7 +10,6 @@ import { Thrasher } from './faults.ts'
 import { SharedObjects } from './many-writers.ts'
 import { FIXED_OBJECTS, fixedReader, readFixed, snapshotter, writeFixed } from './one-writer.ts'
 import { type Fault, RunStats, sleep } from './run-stats.ts'
-import { S3Work } from './s3.ts'
 import { type ScrubVerdict, scrubAll, waitForClean } from './verify.ts'
 
 export interface ThrashOptions {
@@ -91,6 +90,8 @@ export async function thrash(options: ThrashOptions): Promise<ThrashVerdict> {
     await admin.createPool(run, { pgNum: PG_NUM, size: 3, application: 'rados' })
     const io = await admin.openPool(run)
     await writeFixed(io)
+    // Other commands load this file too, and must not pay for HTTP and TLS.
+    const { S3Work } = await import('./s3.ts')
     const s3 = layout.rgws[0] ? new S3Work(stats, s3Access(dir, layout), run) : undefined
     await s3?.begin()
     const workers: Promise<void>[] = []

@@ -243,6 +243,12 @@ describe('the gateway', () => {
   })
 })
 
+test('only the S3 client signs requests, and only the gateway verifies them', () => {
+  const signs = (file: string): boolean => /AWS4|\bsigningKey\b/.test(read(file))
+  const verifies = (file: string): boolean => file.startsWith('src/rgw/')
+  expect(files.filter((file) => signs(file) && !verifies(file)).sort()).toEqual(['src/s3/client/signer.ts', 'src/s3/signature.ts'])
+})
+
 describe('cycles', () => {
   test('no files import each other in a cycle', () => {
     const simulator = filesIn('test/sim', 'test/support').flatMap(importsOf).filter(isLocal)

@@ -1,68 +1,95 @@
-// An S3 client for the cluster's own gateways, acting as the signed-in S3 user, or as the first S3 user for an administrator. It prefers
-// the gateway that responded last, and fails over to the others.
+// Sends S3 requests to the cluster's own gateways, as the signed-in S3 user, or as the first S3 user for an administrator. It prefers the
+// gateway that responded last, and fails over to the others.
 import { hash, X509Certificate } from 'node:crypto'
-import http, { type IncomingHttpHeaders, type IncomingMessage } from 'node:http'
-import https from 'node:https'
-import { buffer } from 'node:stream/consumers'
+import { STATUS_CODES } from 'node:http'
+import { followingEnv } from '../../../cluster/daemons/following-env.ts'
 import { s3Access } from '../../../cluster/mod.ts'
-import { statusOf } from '../../../src/rgw/common/errors.ts'
-import { parseTrustedXml, type XmlElement } from '../../../src/s3/xml/mod.ts'
+import type { Env } from '../../../src/env/mod.ts'
+import {
+  type S3Request as ClientRequest,
+  httpTransport,
+  NO_PROXIES,
+  presign,
+  S3Client,
+  type S3Credentials,
+  type S3Response,
+  type Transport,
+  type TransportOptions,
+  textIn,
+  UNSIGNED_PAYLOAD,
+} from '../../../src/s3/client/mod.ts'
+import { statusOf } from '../../../src/s3/errors.ts'
+import { parseTrustedXml } from '../../../src/s3/xml/mod.ts'
 import type { ClusterHost } from '../host.ts'
-import { addressOf, type Call, HttpError } from '../http/route.ts'
+import { addressOf, type Call, HttpError, type UserKey } from '../http/route.ts'
 import { READ_MS, WRITE_MS, withTimeout } from '../timeouts.ts'
-import { type S3Head, type Signer, signed } from './signature.ts'
 import { noGateway } from './store.ts'
 
 type Host = Pick<ClusterHost, 'dir' | 'layout' | 'onStop' | 'settings' | 'certificate'>
 type Caller = Pick<Call, 'request' | 'client' | 'userKey'>
-export interface S3Request extends S3Head {
+
+/** A gateway, and the access key that signs the requests to it. */
+interface Access extends UserKey {
+  readonly endpoint: string
+  readonly region: string
+}
+export interface S3Target {
+  readonly bucket: string
+  readonly key?: string
+  readonly version?: string | undefined
+}
+export interface S3Request extends S3Target, Pick<ClientRequest, 'method' | 'query'> {
+  readonly headers?: ClientRequest['headers']
   readonly body?: Uint8Array | string
   readonly waitMs?: number
 }
-interface S3Response {
-  readonly status: number
-  readonly headers: IncomingHttpHeaders
-  readonly body: Buffer
-}
 /** Sends an S3 request. @throws HttpError with the gateway's status and message, or 503 if no gateway responds. */
-export type SendS3 = (request: S3Request) => Promise<S3Response>
+export type SendS3 = (request: S3Request) => Promise<S3Response<Buffer>>
 
-export const field = (element: XmlElement, name: string): string => element.one(name)?.text ?? ''
+const credentialsOf = ({ accessKeyId, secretAccessKey, session }: UserKey): S3Credentials => ({
+  accessKey: accessKeyId,
+  secretKey: secretAccessKey,
+  sessionToken: session?.token,
+})
 
 /** Pins the certificate, because a user-supplied certificate may not cover the address that the gateway listens on. */
-function pinnedTo(ca: string): https.RequestOptions {
-  return {
-    ca,
+const pinnedTo = (ca: string): TransportOptions => ({
+  ca,
+  tls: {
     allowPartialTrustChain: true,
     checkServerIdentity: (_name, peer) =>
       peer.raw.equals(new X509Certificate(ca).raw) ? undefined : new Error("its TLS certificate does not match the cluster's"),
-  }
-}
+  },
+})
 
-export function refusalOf({ method, bucket, key = '' }: S3Request, { status, body }: S3Response): HttpError | undefined {
+export function refusalOf({ method, bucket, key = '' }: S3Request, { status, body }: S3Response<Buffer>): HttpError | undefined {
   const hasError = body.subarray(0, 64).includes('<Error>')
   // Copies and multipart completions can fail with status 200.
   if (status < 300 && (method === 'GET' || !hasError)) return undefined
-  if (!hasError) return new HttpError(status, `s3://${bucket}/${key}: ${http.STATUS_CODES[status]}`)
+  if (!hasError) return new HttpError(status, `s3://${bucket}/${key}: ${STATUS_CODES[status]}`)
   const error = parseTrustedXml(body, 'Error')
   return new HttpError(
-    status < 400 ? (statusOf(field(error, 'Code')) ?? 502) : status,
-    `${field(error, 'Message')} (${field(error, 'Code')})`,
+    status < 400 ? (statusOf(textIn(error, 'Code')) ?? 502) : status,
+    `${textIn(error, 'Message')} (${textIn(error, 'Code')})`,
   )
 }
 
 export class Gateways {
   readonly #host: Host
-  #agent: http.Agent | undefined
+  /** The transports by the certificate that they trust. Requests can still use the certificate from before a renewal. */
+  readonly #transports = new Map<string, Transport>()
+  #env: Env | undefined
   #preferred = ''
 
   constructor(host: Host) {
     this.#host = host
-    host.onStop(() => this.#agent?.destroy())
+    host.onStop(() => {
+      for (const transport of this.#transports.values()) transport.close()
+    })
   }
 
   /** Returns the gateways in the order in which they are tried, each with the caller's key. */
-  #all({ userKey }: Caller): { id: string; host: string; access: Signer }[] {
+  #all({ userKey }: Caller): { id: string; host: string; access: Access }[] {
     const layout = this.#host.layout()
     if (layout.rgws.length === 0) throw noGateway()
     return layout.rgws
@@ -74,7 +101,7 @@ export class Gateways {
   }
 
   /** Returns the access details of the preferred gateway, with the endpoint at which the caller's browser can reach it. */
-  seenBy(caller: Caller): Signer {
+  seenBy(caller: Caller): Access {
     const { host, access } = this.#all(caller)[0]!
     const { s3Url } = this.#host.settings
     if (s3Url) return { ...access, endpoint: new URL(s3Url).origin }
@@ -86,6 +113,20 @@ export class Gateways {
     return { ...access, endpoint: url.origin }
   }
 
+  /** Returns a presigned URL of the preferred gateway. @throws HttpError 400 if the URL would outlast the caller's session. */
+  link(caller: Caller, { version, ...request }: S3Target & Pick<S3Request, 'method'>, seconds: number): string {
+    const access = this.seenBy(caller)
+    const nowMs = Date.now()
+    const minutesLeft = ((access.session?.expiresMs ?? Number.POSITIVE_INFINITY) - nowMs) / 60_000
+    if (seconds > 60 * minutesLeft)
+      throw new HttpError(
+        400,
+        `a link ends with this session, in ${Math.floor(minutesLeft)} minutes; choose a shorter time, or sign in with an access key`,
+      )
+    const { endpoint: url, region } = access
+    return presign({ ...request, query: { versionId: version } }, { url, region, credentials: credentialsOf(access), nowMs, seconds })
+  }
+
   until(signal: AbortSignal, caller: Caller): SendS3 {
     return async (request) => {
       const answer = await this.#askAny(caller, request, signal)
@@ -95,7 +136,7 @@ export class Gateways {
     }
   }
 
-  async #askAny(caller: Caller, request: S3Request, signal: AbortSignal): Promise<S3Response> {
+  async #askAny(caller: Caller, request: S3Request, signal: AbortSignal): Promise<S3Response<Buffer>> {
     const isRead = request.method === 'GET' || request.method === 'HEAD'
     const waitMs = request.waitMs ?? (isRead ? READ_MS : WRITE_MS)
     const silence = `no response for ${waitMs / 1000} s; the gateway is paused or is waiting for inactive PGs`
@@ -110,26 +151,36 @@ export class Gateways {
         // Do not retry a change on another gateway: this gateway could apply it again when it resumes, overwriting newer data.
         if (error instanceof HttpError && !isRead && !request.query?.['partNumber'])
           throw new HttpError(504, `rgw.${id}: ${silence}. The change may still be applied later`)
-        const { code, message } = error as NodeJS.ErrnoException
+        const { code, message } = ((error as Error).cause ?? error) as NodeJS.ErrnoException
         failures.push(`rgw.${id}: ${code === 'ECONNREFUSED' ? 'not running' : message}`)
       }
     }
     throw new HttpError(503, `no S3 gateway is responding (${failures.join('; ')})`)
   }
 
-  async #askOne(caller: Caller, access: Signer, request: S3Request, signal: AbortSignal): Promise<S3Response> {
-    const { method, body } = request
-    const cert = this.#host.certificate?.().cert
-    const protocol = cert ? https : http
-    const agent = (this.#agent ??= new protocol.Agent({ keepAlive: true }))
-    const headers = { ...request.headers, 'x-amz-request-payer': 'requester', ...(body && { 'content-md5': hash('md5', body, 'base64') }) }
-    const head = signed(access, { ...request, headers })
-    // If the gateway trusts the dashboard's address as a proxy, policies see the browser's connection.
-    const forwarded = { 'x-forwarded-for': addressOf(caller), 'x-forwarded-proto': caller.client.secure ? 'https' : 'http' }
-    const options = { path: head.path, headers: { ...head.headers, ...forwarded }, method, agent, signal, ...(cert && pinnedTo(cert)) }
-    const answer = await new Promise<IncomingMessage>((resolve, reject) =>
-      protocol.request(access.endpoint, options, resolve).on('error', reject).end(body),
-    )
-    return { status: answer.statusCode ?? 502, headers: answer.headers, body: await buffer(answer) }
+  /** Sends exactly one request, so that only `#askAny` decides whether it is repeated. */
+  #askOne(caller: Caller, access: Access, request: S3Request, signal: AbortSignal): Promise<S3Response<Buffer>> {
+    const { method, bucket, key, version, query, body } = request
+    const headers = {
+      ...request.headers,
+      // The MD5 protects the body, and costs less than a second hash for the signature.
+      'x-amz-content-sha256': UNSIGNED_PAYLOAD,
+      ...(body && { 'content-md5': hash('md5', body, 'base64') }),
+      // If the gateway trusts the dashboard's address as a proxy, policies see the browser's connection.
+      'x-forwarded-for': addressOf(caller),
+      'x-forwarded-proto': caller.client.secure ? 'https' : 'http',
+    }
+    const endpoint = { url: access.endpoint, region: access.region, requesterPays: true, ...credentialsOf(access) }
+    this.#env ??= followingEnv(this.#host.dir, this.#host.layout)
+    const client = new S3Client(this.#env, endpoint, { transport: this.#transport() })
+    return client.sendUnchecked({ method, bucket, key, query: { ...query, versionId: version }, headers, body, signal })
+  }
+
+  /** The gateways belong to this cluster, so no proxy is used. Each request has its own time limit, which a long copy raises. */
+  #transport(): Transport {
+    const cert = this.#host.certificate?.().cert ?? ''
+    const transport = this.#transports.get(cert) ?? httpTransport({ ...(cert && pinnedTo(cert)), idleTimeoutMs: 0 }, NO_PROXIES)
+    this.#transports.set(cert, transport)
+    return transport
   }
 }

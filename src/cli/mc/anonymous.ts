@@ -1,7 +1,8 @@
 // `mc anonymous` and its older name `mc policy`: grants access without credentials, with the bucket policies that MinIO's client writes.
 import { readFileSync } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
-import { ignoring, type Target } from './client.ts'
+import { ignoring } from '../../s3/client/mod.ts'
+import type { Target } from './client.ts'
 import { bucketCommand, type McCommand, type McCommands, under } from './command.ts'
 
 type OneOrMany = string | readonly string[]

@@ -1,8 +1,8 @@
 // The `mc` commands that create, configure and remove buckets: mb, rb, version and event.
 
-import { textIn } from '../../s3/client/mod.ts'
+import { ignoring, textIn } from '../../s3/client/mod.ts'
 import { contentOf, type XmlElement, xmlDocument } from '../../s3/xml/mod.ts'
-import { ignoring, keyIn, type Target } from './client.ts'
+import { keyIn, type Target } from './client.ts'
 import { ANY, bucketCommand, forEach, type McCommand, type McCommands, wholeBucket } from './command.ts'
 
 const EVENTS = new Map([
@@ -56,7 +56,7 @@ export const bucketCommands: McCommands = {
         const mayExist = key !== '' || flags['ignore-existing']
         // In the region us-east-1, S3 lets an owner create a bucket again. Scripts rely on MinIO's error.
         // A server that names no region is left to refuse the creation itself.
-        const exists = (await client.open('HEAD', { bucket }).catch(ignoring('404', '403')))?.resume().headers['x-amz-bucket-region']
+        const exists = (await client.head({ bucket }, [403, 404]))?.['x-amz-bucket-region']
         if (exists && !mayExist)
           throw new Error(`cannot create the bucket '${text}': you already own it; pass --ignore-existing to accept that`)
         const { region = 'us-east-1' } = flags

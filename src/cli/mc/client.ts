@@ -1,21 +1,37 @@
-// The S3 client of `mc`: signed requests to the server of an alias, and listings.
+// The requests and listings of `mc`. They go directly to the server of an alias, and are repeated as MinIO's client repeats them.
 
-import { createHash } from 'node:crypto'
-import { request as httpRequest, type IncomingMessage } from 'node:http'
-import { request as httpsRequest } from 'node:https'
+import { hash } from 'node:crypto'
 import { buffer } from 'node:stream/consumers'
-import { setTimeout as sleep } from 'node:timers/promises'
-import type { S3Request } from '../../s3/client/mod.ts'
-import { errorFields, Signer, textIn } from '../../s3/client/mod.ts'
+import { unless } from '../../base/mod.ts'
+import { anchor, timeAndRandom } from '../../env/node/mod.ts'
+import {
+  errorOf,
+  type HeaderValues,
+  httpTransport,
+  isTemporaryStatus,
+  NO_PROXIES,
+  type OpenResponse,
+  type RetryPolicy,
+  S3Client,
+  type S3Request,
+  statusOfError,
+  type Transport,
+  textIn,
+} from '../../s3/client/mod.ts'
 import { parseTrustedXml, type XmlElement } from '../../s3/xml/mod.ts'
 import type { Alias } from './aliases.ts'
 
 const IDLE_TIMEOUT_MS = 60_000
 /** Like MinIO's client, a request is tried ten times, because scripts often start before their server listens. */
-const RETRY_DELAYS_MS = [200, 400, 800, 1000, 1000, 1000, 1000, 1000, 1000]
-const TRANSIENT_STATUSES = [408, 429, 500, 502, 503, 504]
-/** A container's name does not resolve before it runs. */
-const TRANSIENT_CAUSES = ['ECONNREFUSED', 'ECONNRESET', 'EPIPE', 'ETIMEDOUT', 'EHOSTUNREACH', 'ENETUNREACH', 'ENOTFOUND', 'EAI_AGAIN']
+const RETRIES: RetryPolicy = {
+  attempts: 10,
+  firstDelayMs: 200,
+  maxDelayMs: 1000,
+  isTemporary: (error) => {
+    const status = statusOfError(error)
+    return status === undefined ? error.retriable : isTemporaryStatus(status)
+  },
+}
 
 /** ALIAS/BUCKET/KEY. The bucket and the key may be empty. */
 export interface Target {
@@ -35,93 +51,61 @@ export interface ListEntry {
   readonly modified?: Date
 }
 
-/** An error response. `code` is S3's error code, or the HTTP status if the response has no body. */
-class ServerError extends Error {
-  readonly code: string
-  readonly status: number
-  constructor(status: number, code: string, message: string) {
-    super(message)
-    this.status = status
-    this.code = code
-  }
-}
-
-const isTransient = (error: Error): boolean =>
-  error instanceof ServerError
-    ? TRANSIENT_STATUSES.includes(error.status)
-    : TRANSIENT_CAUSES.includes((error.cause as NodeJS.ErrnoException | undefined)?.code ?? '')
-
-/** Returns a rejection handler that ignores the errors with these codes. */
-export const ignoring =
-  (...codes: string[]) =>
-  (error: unknown): undefined => {
-    if (!(error instanceof ServerError && codes.includes(error.code))) throw error
-  }
-
 /** Decodes a key in a listing with encoding-type=url. */
 export const keyIn = (element: XmlElement, name = 'Key'): string => decodeURIComponent(textIn(element, name).replaceAll('+', ' '))
 
-function errorOf(status: number, body: Buffer, request: string): ServerError {
-  const fields = errorFields({ status, headers: {}, body })
-  const { code, message } = fields.code ? fields : { code: String(status), message: 'The server sent no details.' }
-  return new ServerError(status, code, `${request} failed with ${code}: ${message}`)
+/** The clients share their connections. There is one transport with the check of certificates, and one without. */
+const transports = new Map<boolean, Transport>()
+function transportFor(isInsecure: boolean): Transport {
+  const options = { tls: { rejectUnauthorized: !isInsecure }, idleTimeoutMs: IDLE_TIMEOUT_MS }
+  const transport = transports.get(isInsecure) ?? httpTransport(options, NO_PROXIES)
+  transports.set(isInsecure, transport)
+  return transport
 }
 
 export class Client {
   readonly alias: Alias
-  readonly #isInsecure: boolean
-  readonly #signer = new Signer()
+  readonly #s3: S3Client
 
   constructor(alias: Alias, isInsecure: boolean) {
     this.alias = alias
-    this.#isInsecure = isInsecure
+    const { url, accessKey, secretKey, sessionToken } = alias
+    const endpoint = { url: new URL(url).origin, accessKey, secretKey, sessionToken }
+    this.#s3 = new S3Client(timeAndRandom, endpoint, { ...RETRIES, transport: transportFor(isInsecure) })
   }
 
-  /** Sends a request, and resolves when the response begins. @throws ServerError, Error. */
-  async open(method: Method, request: Request): Promise<IncomingMessage> {
-    for (const delayMs of RETRY_DELAYS_MS) {
-      try {
-        return await this.openOnce(method, request)
-      } catch (error) {
-        if (!isTransient(error as Error)) throw error
-      }
-      await sleep(delayMs)
-    }
-    return this.openOnce(method, request)
+  /** Sends a request, and resolves when the response begins. @throws RemoteS3Error, S3CredentialsError, S3Outage. */
+  open(method: Method, request: Request): Promise<OpenResponse> {
+    // The delay between two attempts does not keep the program alive.
+    anchor.hold()
+    return this.#s3.retry(() => this.openOnce(method, request)).finally(anchor.release)
   }
 
-  async openOnce(method: Method, given: Request): Promise<IncomingMessage> {
-    const { body = '' } = given
+  /** Any response with a status of 2xx counts, because the health routes and the admin API do not answer as S3 does. */
+  async openOnce(method: Method, given: Request): Promise<OpenResponse> {
     // S3 requires this header for several settings, and for uploads to a bucket with a default retention.
-    const withDigest = { ...given.headers, ...(method === 'PUT' && { 'content-md5': createHash('md5').update(body).digest('base64') }) }
-    const url = new URL(this.alias.url)
-    // Sepiola accepts any region in a signature.
-    const address = { origin: url.origin, host: url.host, region: 'us-east-1', isVirtual: false }
-    const { target, headers } = this.#signer.sign({ ...given, method, headers: withDigest }, address, this.alias, Date.now())
-    const { authorization: _, ...anonymous } = headers
-    const options = {
-      method,
-      path: target,
-      headers: this.alias.accessKey ? headers : anonymous,
-      rejectUnauthorized: !this.#isInsecure,
-      timeout: IDLE_TIMEOUT_MS,
-    }
-    const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      const request = (url.protocol === 'https:' ? httpsRequest : httpRequest)(url, options, resolve)
-      request.on('timeout', () => request.destroy(new Error(`no response for ${IDLE_TIMEOUT_MS / 1000} seconds`)))
-      request.on('error', (cause: NodeJS.ErrnoException) =>
-        reject(new Error(`cannot reach ${url.origin}: ${cause.message || cause.code}`, { cause })),
-      )
-      request.end(body)
-    })
-    const { statusCode = 0 } = response
-    if (statusCode >= 300) throw errorOf(statusCode, await buffer(response), `${method} ${url.origin}${target.split('?')[0]}`)
-    return response
+    const headers = { ...given.headers, ...(method === 'PUT' && { 'content-md5': hash('md5', given.body ?? '', 'base64') }) }
+    const request = { ...given, method, headers }
+    const response = await this.#s3.openUnchecked(request)
+    if (response.status < 300) return response
+    throw errorOf(this.#s3.describe(request), { ...response, body: await buffer(response.body) })
   }
 
-  /** Sends a request. @returns the body of the response. @throws ServerError, Error. */
+  /** Sends a request. @returns the body of the response. */
   async send(method: Method, request: Request): Promise<Buffer> {
-    return buffer(await this.open(method, request))
+    return buffer((await this.open(method, request)).body)
+  }
+
+  /** Sends a request. @returns the headers of the response. */
+  async headersOf(method: Method, request: Request): Promise<HeaderValues> {
+    const response = await this.open(method, request)
+    response.discard()
+    return response.headers
+  }
+
+  /** Describes a bucket or an object. @returns undefined if the response has one of the statuses that count as absence. */
+  head(request: Request, absent: readonly number[] = [404]): Promise<HeaderValues | undefined> {
+    return unless(this.headersOf('HEAD', request), (error) => absent.includes(statusOfError(error) ?? 0))
   }
 
   async document(root: string, request: Request): Promise<XmlElement> {

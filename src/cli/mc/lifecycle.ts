@@ -1,8 +1,8 @@
 // `mc ilm`: lifecycle rules. MinIO's client shows them as JSON with the names of S3's XML, except that lists are called Rules and Tags.
 import { randomBytes } from 'node:crypto'
-import { textIn } from '../../s3/client/mod.ts'
+import { ignoring, textIn } from '../../s3/client/mod.ts'
 import { contentOf, type XmlElement, type XmlNode, xmlDocument } from '../../s3/xml/mod.ts'
-import { ignoring, type Target } from './client.ts'
+import type { Target } from './client.ts'
 import { bucketCommand, inputText, type McCommand, type McCommands, type McFlags, textFlag, textFlags, under } from './command.ts'
 import { parseSize, parseTags } from './values.ts'
 

@@ -1,7 +1,7 @@
 // The `mc` commands that read and remove objects: ls, find, stat, cat and rm.
 
 import { textIn } from '../../s3/client/mod.ts'
-import { ignoring, type ListEntry, type Target } from './client.ts'
+import type { ListEntry, Target } from './client.ts'
 import { ANY, forEach, type McCommands, type McContext } from './command.ts'
 import { sizeText } from './values.ts'
 
@@ -54,8 +54,8 @@ export const objectCommands: McCommands = {
     run: (targets, _flags, { target, print }) =>
       forEach(targets, async (text) => {
         const { client, bucket, key } = target(text, 'bucket')
-        const response = await client.open('HEAD', { bucket, key }).catch(ignoring('404'))
-        if (!response) {
+        const headers = await client.head({ bucket, key })
+        if (!headers) {
           // As in MinIO's client, a name that is not an object is a prefix.
           const entries = key ? await Array.fromAsync(client.list(bucket, key, false)) : []
           if (entries.length === 0) throw new Error(`'${text}' does not exist`)
@@ -63,7 +63,7 @@ export const objectCommands: McCommands = {
             print(`Name      : ${name}\n${modified ? `Size      : ${sizeText(size)}` : 'Type      : folder'}`, { name, size })
           return
         }
-        const { etag, 'content-length': size, 'content-type': type } = response.resume().headers
+        const { etag, 'content-length': size, 'content-type': type } = headers
         if (!key) return print(`Name      : ${bucket}\nType      : folder`, { name: `${bucket}/` })
         const fields = {
           name: key.split('/').at(-1),
@@ -80,7 +80,7 @@ export const objectCommands: McCommands = {
     run: (targets, _flags, { target, write }) =>
       forEach(targets, async (text) => {
         const { client, bucket, key } = target(text, 'key')
-        for await (const chunk of await client.open('GET', { bucket, key })) await write(chunk)
+        for await (const chunk of (await client.open('GET', { bucket, key })).body) await write(chunk)
       }),
   },
   rm: {
@@ -93,7 +93,7 @@ export const objectCommands: McCommands = {
         if (recursive && !force) throw new Error(`removing '${text}' with --recursive cannot be undone: add --force to confirm`)
         const remove = (name: string): Promise<void> => removeObject({ client, alias, bucket, key: name }, { print })
         if (recursive) for await (const entry of client.list(bucket, key, true)) await remove(entry.key)
-        else if (await client.send('HEAD', { bucket, key }).catch(ignoring('404'))) await remove(key)
+        else if (await client.head({ bucket, key })) await remove(key)
         else if (!force) throw new Error(`cannot remove '${text}': it does not exist`)
       }),
   },

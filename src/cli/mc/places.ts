@@ -5,7 +5,8 @@ import { dirname, join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { contentTypeOf } from '../../base/text/content-types.ts'
 import { removeFile, renameOverSync, replaceablePath } from '../../env/node/mod.ts'
-import { ignoring, type ListEntry, type Target } from './client.ts'
+import { ignoring } from '../../s3/client/mod.ts'
+import type { ListEntry, Target } from './client.ts'
 import type { McContext } from './command.ts'
 import { type Content, STORED_HEADER, upload } from './upload.ts'
 
@@ -59,7 +60,7 @@ const localPlace = (path: string): Place => ({
 const bucketPlace = ({ client, alias, bucket, key: path }: Target): Place => ({
   root: `${alias}/${bucket}/`,
   path,
-  isFile: async () => path !== asFolder(path) && (await client.send('HEAD', { bucket, key: path }).catch(ignoring('404'))) !== undefined,
+  isFile: async () => path !== asFolder(path) && (await client.head({ bucket, key: path })) !== undefined,
   // A user who may only upload cannot list.
   isFolder: async () => (await client.prefixFor(bucket, path).catch(ignoring('AccessDenied'))) === asFolder(path),
   files: async () =>
@@ -67,9 +68,8 @@ const bucketPlace = ({ client, alias, bucket, key: path }: Target): Place => ({
       .filter(({ key }) => !key.endsWith('/'))
       .map((entry) => ({ ...entry, key: entry.key.slice(asFolder(path).length) })),
   async read(key) {
-    const data = await client.open('GET', { bucket, key })
-    const headers = Object.entries(data.headers).filter(([name]) => STORED_HEADER.test(name))
-    return { data, headers: Object.fromEntries(headers) as Content['headers'] }
+    const { headers, body } = await client.open('GET', { bucket, key })
+    return { data: body, headers: Object.fromEntries(Object.entries(headers).filter(([name]) => STORED_HEADER.test(name))) }
   },
   write: (key, content) => upload({ client, alias, bucket, key }, content),
 })

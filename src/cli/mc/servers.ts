@@ -1,9 +1,10 @@
 // The `mc` commands that name servers and wait for them: alias, config host, ready, ping and admin info.
 import { setTimeout as sleep } from 'node:timers/promises'
+import { ignoring } from '../../s3/client/mod.ts'
 import { wholeNumber } from '../common/globals.ts'
 import { AdminApi } from './admin/api.ts'
 import { originOf } from './aliases.ts'
-import { Client, ignoring } from './client.ts'
+import { Client } from './client.ts'
 import { ANY, keysFrom, type McCommand, type McCommands, type McContext, textFlag } from './command.ts'
 
 const RETRY_MS = 500
@@ -53,7 +54,7 @@ const list: McCommand = {
 function probe(name: string, route: string, { target, isInsecure }: McContext): Promise<Error | undefined> {
   const client = new Client({ ...target(name).client.alias, accessKey: '' }, isInsecure)
   return client.openOnce('GET', { bucket: 'minio', key: `health/${route}` }).then(
-    (response) => void response.resume(),
+    (response) => void response.discard(),
     (error: Error) => error,
   )
 }

@@ -38,8 +38,8 @@ export async function upload({ client, bucket, key }: Target, { data, headers }:
       if (!uploadId && body.length < PART_BYTES) return void (await client.send('PUT', { bucket, key, headers, body }))
       uploadId ??= textIn(await post('InitiateMultipartUploadResult', { headers, query: { uploads: '' } }), 'UploadId')
       const PartNumber = Part.length + 1
-      const response = await client.open('PUT', { bucket, key, query: { uploadId, partNumber: String(PartNumber) }, body })
-      Part.push({ PartNumber, ETag: response.resume().headers.etag })
+      const stored = await client.headersOf('PUT', { bucket, key, query: { uploadId, partNumber: String(PartNumber) }, body })
+      Part.push({ PartNumber, ETag: stored['etag'] })
     }
     await post('CompleteMultipartUploadResult', { query: { uploadId }, body: xmlDocument('CompleteMultipartUpload', { Part }) })
   } catch (error) {

@@ -93,6 +93,9 @@ const random: Random = {
   below: (boundExclusive) => (boundExclusive < 2 ? 0 : randomInt(boundExclusive)),
 }
 
+/** The part of the real Env that a client with connections of its own needs. */
+export const timeAndRandom: Pick<Env, 'clock' | 'timers' | 'random'> = { clock, timers, random }
+
 const machine = (): Record<string, string> => ({
   hostname: hostname(),
   arch: hardware() || arch(),

@@ -52,6 +52,8 @@ export { type Call, mountVfsPoint, type VfsCalls, type VfsPoint } from './vfs.ts
 /** @internal */
 export { spaceOf } from './disk/space.ts'
 /** @internal */
+export { timeAndRandom } from './env.ts'
+/** @internal */
 export { fileError } from './errors.ts'
 /** @internal */
 export { linkFolder } from './files.ts'

@@ -1,8 +1,7 @@
 // Writes one version to a remote S3 server, with the original's part sizes, so that it gets the same ETag.
 import { createHash, hash } from 'node:crypto'
-import { isInterruption, logFailure, processLog } from '../../base/mod.ts'
 import { type Lock, REDIRECT, standardHeaders } from '../../rgw/for-migration.ts'
-import { evenPartSizes, type S3Request, sendParts, textIn } from '../../s3/client/mod.ts'
+import { type CreatingRequest, type S3Client, type S3Request, sendVersion, textIn } from '../../s3/client/mod.ts'
 import { parseTrustedXml } from '../../s3/xml/mod.ts'
 import { unquoted } from './listing.ts'
 import { type BucketReader, SSE } from './reader.ts'
@@ -50,49 +49,33 @@ interface Upload {
   create(sendOnce: () => Promise<Assigned>): Promise<Assigned>
 }
 
-/** Returns a PUT of bytes [from, to) with their MD5, so that the target refuses damaged data. Unless it is the ETag, the bytes are read twice. */
-async function putOfRange(upload: Upload, from: number, to: number, request: Pick<S3Request, 'query' | 'headers'>): Promise<S3Request> {
-  const { job, source, target, version, description } = upload
+/** Returns the bytes [from, to) with their MD5, so that the target refuses damaged data. Unless it is the ETag, the bytes are read twice. */
+async function payloadOf({ source, version, description }: Upload, from: number, to: number): Promise<Pick<S3Request, 'body' | 'headers'>> {
   const md5 = createHash('md5')
   const isKnown = description.isEtagOfData && !description.parts && to - from === version.size
   if (!isKnown) for await (const chunk of source.read(version, from, to, { isPaced: false })) md5.update(chunk)
-  const headers = { ...request.headers, 'content-md5': (isKnown ? Buffer.from(version.etag, 'hex') : md5.digest()).toString('base64') }
-  const body = { length: to - from, open: () => source.read(version, from, to) }
-  return { ...request, method: 'PUT', bucket: target.bucket, key: version.key, headers, body, signal: job.signal }
+  return {
+    headers: { 'content-md5': (isKnown ? Buffer.from(version.etag, 'hex') : md5.digest()).toString('base64') },
+    body: { length: to - from, open: () => source.read(version, from, to) },
+  }
 }
 
-export async function uploadVersion(upload: Upload): Promise<Assigned> {
+async function createOnce(client: S3Client, request: CreatingRequest): Promise<Assigned> {
+  const { headers, body } = await client.sendOnce(request)
+  const result = request.method === 'POST' && parseTrustedXml(Buffer.from(body.toString().trimStart()), 'CompleteMultipartUploadResult')
+  return { targetId: headers['x-amz-version-id'] || 'null', targetEtag: unquoted(result ? textIn(result, 'ETag') : headers['etag']) }
+}
+
+/** If a failed multipart upload cannot be aborted, the next run finds it in the ledger. */
+export function uploadVersion(upload: Upload): Promise<Assigned> {
   const { job, target, version, description } = upload
-  const { client, bucket } = target
-  const { key, size } = version
-  const headers = headersOf(description, job.env.clock.now())
-  const sizes = description.parts?.map((part) => part.size) ?? evenPartSizes(size)
-  if (!sizes) {
-    const request = await putOfRange(upload, 0, size, { headers })
-    return upload.create(async () => {
-      const { headers: answer } = await client.sendOnce(request)
-      return { targetId: answer['x-amz-version-id'] || 'null', targetEtag: unquoted(answer['etag']) }
-    })
-  }
-  const common = { bucket, key, signal: job.signal }
-  const begun = await client.document('InitiateMultipartUploadResult', { ...common, method: 'POST', query: { uploads: '' }, headers })
-  const uploadId = textIn(begun, 'UploadId')
-  try {
-    await upload.onUploadId(uploadId)
-    const body = await sendParts(sizes, async (partNumber, from, to) =>
-      client.send(await putOfRange(upload, from, to, { query: { uploadId, partNumber } })),
-    )
-    return await upload.create(async () => {
-      const done = await client.sendOnce({ ...common, method: 'POST', query: { uploadId }, body })
-      const result = parseTrustedXml(Buffer.from(done.body.toString().trimStart()), 'CompleteMultipartUploadResult')
-      return { targetId: done.headers['x-amz-version-id'] || 'null', targetEtag: unquoted(textIn(result, 'ETag')) }
-    })
-  } catch (error) {
-    // If this fails too, the next run finds the upload in the ledger.
-    if (!job.signal.aborted)
-      await client
-        .send({ ...common, method: 'DELETE', query: { uploadId } })
-        .catch(logFailure(processLog, 'cannot abort a multipart upload', isInterruption))
-    throw error
-  }
+  return sendVersion(target.client, {
+    target: { bucket: target.bucket, key: version.key, signal: job.signal },
+    headers: headersOf(description, job.env.clock.now()),
+    size: version.size,
+    partSizes: description.parts?.map((part) => part.size),
+    payload: (from, to) => payloadOf(upload, from, to),
+    onUploadId: (uploadId) => upload.onUploadId(uploadId),
+    create: (request) => upload.create(() => createOnce(target.client, request)),
+  })
 }

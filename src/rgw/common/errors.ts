@@ -2,7 +2,7 @@
 import { FormatTooOld, SepiolaError } from '../../base/mod.ts'
 import { S3Error } from '../../s3/errors.ts'
 
-export { messageOf, type S3Code, S3Error, statusOf } from '../../s3/errors.ts'
+export { messageOf, type S3Code, S3Error } from '../../s3/errors.ts'
 
 const LACKS_CAPABILITY = "The gateway's key for the storage cluster lacks a capability. The gateway's log has the details."
 const FULL =

@@ -100,6 +100,10 @@ export function localS3(store: Store, monitors: Pick<RgwRados, 'monCommand'>, ow
     )
   }
 
-  const client = new S3Client(env, { url: 'http://cluster', accessKey: '', secretKey: '', region }, { transport: { exchange, close() {} } })
+  const client = new S3Client(
+    env,
+    { url: 'http://cluster', accessKey: 'local', secretKey: '', region },
+    { transport: { exchange, close() {} } },
+  )
   return { client, keys, stop: () => logs.stop() }
 }

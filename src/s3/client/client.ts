@@ -1,15 +1,15 @@
-// S3Client: sends signed requests to a remote S3 server, and repeats a request after a temporary failure.
+// S3Client: sends signed requests to an S3 server, and repeats a request after a temporary failure.
 import { SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { sleep } from '../../env/mod.ts'
 import type { XmlElement } from '../xml/mod.ts'
-import { Addresses } from './addresses.ts'
+import { type Address, Addresses } from './addresses.ts'
 import { collect, faultOfBody, faultOfHead, isAboutData, isTranscoded, parseDocument, rootOf } from './answers.ts'
 import { Credentials } from './credentials.ts'
 import { errorFields, errorOf, isRefusal, S3CredentialsError, wrongAnswer } from './errors.ts'
 import { httpTransport } from './http-transport.ts'
 import { Signer } from './signer.ts'
-import type { OpenResponse, S3Endpoint, S3Request, S3Response, Transport } from './types.ts'
+import type { OpenResponse, S3Credentials, S3Endpoint, S3Request, S3Response, Transport } from './types.ts'
 
 /** The largest response that `send` holds in memory. */
 const RESPONSE_BYTES_MAX = 256 * 2 ** 20
@@ -18,12 +18,23 @@ const ERROR_BYTES_MAX = 2 ** 20
 const CORRECTIONS_MAX = 3
 /** A timeout takes minutes, so it is repeated less often than other failures. */
 const TIMEOUTS_MAX = 2
-const RETRY_DELAY_MS = { first: 100, max: 10_000 }
 
-export interface S3ClientOptions {
-  /** How often a request is sent before a temporary failure is thrown. Default 10, which spans about 30 seconds. */
-  readonly attempts?: number
-  /** Default: HTTP or HTTPS. */
+type ClientEnv = Pick<Env, 'clock' | 'timers' | 'random'>
+
+export interface RetryPolicy {
+  /** How often a request is sent before a temporary failure is thrown. */
+  readonly attempts: number
+  /** The delay after the first failure. Each further delay is twice as long. */
+  readonly firstDelayMs: number
+  readonly maxDelayMs: number
+  isTemporary(error: SepiolaError): boolean
+}
+
+/** These attempts span about 30 seconds. */
+const DEFAULT_RETRIES: RetryPolicy = { attempts: 10, firstDelayMs: 100, maxDelayMs: 10_000, isTemporary: (error) => error.retriable }
+
+export interface S3ClientOptions extends Partial<RetryPolicy> {
+  /** Default: HTTP or HTTPS, through the proxies that the environment names. */
   readonly transport?: Transport
 }
 
@@ -38,23 +49,23 @@ function getInsteadOf({ expectsAbsence: _, ...head }: S3Request): S3Request {
 /** Every method throws RemoteS3Error, S3CredentialsError or S3Outage. */
 export class S3Client {
   readonly origin: string
-  readonly #env: Pick<Env, 'clock' | 'timers' | 'random'>
+  readonly #env: ClientEnv
   readonly #addresses: Addresses
   readonly #credentials: Credentials
   readonly #signer = new Signer()
   readonly #requesterPays: boolean
   readonly #transport: Transport
-  readonly #attempts: number
+  readonly #retries: RetryPolicy
 
   /** @throws SepiolaError EINVAL. */
-  constructor(env: Pick<Env, 'clock' | 'timers' | 'random'>, endpoint: S3Endpoint, options: S3ClientOptions = {}) {
+  constructor(env: ClientEnv, endpoint: S3Endpoint, { transport, ...retries }: S3ClientOptions = {}) {
     this.#env = env
     this.#addresses = new Addresses(endpoint)
     this.origin = this.#addresses.origin
     this.#credentials = new Credentials(env.clock, endpoint)
     this.#requesterPays = endpoint.requesterPays === true
-    this.#transport = options.transport ?? httpTransport(endpoint)
-    this.#attempts = options.attempts ?? 10
+    this.#transport = transport ?? httpTransport(endpoint)
+    this.#retries = { ...DEFAULT_RETRIES, ...retries }
   }
 
   /** Returns the region for which the requests to a bucket are signed. After a first request, it is also the region of a new bucket. */
@@ -82,6 +93,20 @@ export class S3Client {
     return response
   }
 
+  /**
+   * Sends exactly one request, and returns the response whatever its status and content are. Unlike `sendOnce`, it follows no redirect and
+   * asks no further questions. It is for a caller that judges the response itself.
+   * @throws S3Outage if no response arrives.
+   */
+  async openUnchecked(request: S3Request): Promise<OpenResponse> {
+    return this.#transmit(request, this.#addresses.of(request.bucket), await this.#credentials.get())
+  }
+
+  /** Like `openUnchecked`, but resolves with the whole response. */
+  async sendUnchecked(request: S3Request): Promise<S3Response<Buffer>> {
+    return collect(await this.openUnchecked(request), RESPONSE_BYTES_MAX)
+  }
+
   /** Sends a request, and parses the response as an XML document with this root element. */
   document(root: string, request: S3Request): Promise<XmlElement> {
     return this.retry(() => this.documentOnce([root], request), request.signal)
@@ -95,19 +120,20 @@ export class S3Client {
   }
 
   /**
-   * Repeats an action after retriable errors, with growing delays.
+   * Repeats an action after temporary errors, with growing delays.
    * @param findResult is called before each repetition. It returns a result if the failed action has taken effect after all.
    */
   async retry<T>(action: () => Promise<T>, signal?: AbortSignal, findResult?: () => Promise<T | undefined>): Promise<T> {
+    const { attempts, firstDelayMs, maxDelayMs, isTemporary } = this.#retries
     for (let attempt = 1, timeouts = 0; ; attempt++) {
       signal?.throwIfAborted()
       try {
         return await action()
       } catch (error) {
-        if (!(error instanceof SepiolaError && error.retriable) || attempt >= this.#attempts) throw error
+        if (!(error instanceof SepiolaError && isTemporary(error)) || attempt >= attempts) throw error
         if ((error.cause as { code?: unknown } | undefined)?.code === 'ETIMEDOUT' && ++timeouts === TIMEOUTS_MAX) throw error
       }
-      const delayMs = Math.min(RETRY_DELAY_MS.first * 2 ** (attempt - 1), RETRY_DELAY_MS.max)
+      const delayMs = Math.min(firstDelayMs * 2 ** (attempt - 1), maxDelayMs)
       await sleep(this.#env.timers, delayMs * (0.75 + this.#env.random.float() / 2), signal)
       const result = await findResult?.()
       if (result !== undefined) return result
@@ -146,12 +172,11 @@ export class S3Client {
   }
 
   /** Sends a request, and repeats it immediately if a refusal has led to another address or to new credentials. */
-  async #deliver(given: S3Request): Promise<OpenResponse> {
-    const request = this.#requesterPays ? { ...given, headers: { ...given.headers, 'x-amz-request-payer': 'requester' } } : given
+  async #deliver(request: S3Request): Promise<OpenResponse> {
     for (let corrections = 0; ; corrections++) {
       const credentials = await this.#credentials.get()
       const address = this.#addresses.of(request.bucket)
-      const response = await this.#transport.exchange(this.#signer.sign(request, address, credentials, this.#env.clock.now()))
+      const response = await this.#transmit(request, address, credentials)
       if (isSuccess(response)) return response
       const failure = await collect(response, ERROR_BYTES_MAX, true)
       const fields = errorFields(failure)
@@ -167,6 +192,11 @@ export class S3Client {
       }
       if (!(mayCorrect && error instanceof S3CredentialsError && (await this.#credentials.replace(credentials)))) throw error
     }
+  }
+
+  #transmit(given: S3Request, address: Address, credentials: S3Credentials): Promise<OpenResponse> {
+    const request = this.#requesterPays ? { ...given, headers: { ...given.headers, 'x-amz-request-payer': 'requester' } } : given
+    return this.#transport.exchange(this.#signer.sign(request, address, credentials, this.#env.clock.now()))
   }
 
   /** The response to a HEAD has no error document, so a GET must name the error. Resolves if the GET finds the object. */

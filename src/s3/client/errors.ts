@@ -16,6 +16,8 @@ const GARAGE = { wrongSignature: 'Forbidden: Invalid signature', unknownKey: 'Fo
 
 export const textIn = (element: XmlElement, name: string): string => element.one(name)?.text ?? ''
 
+export const isTemporaryStatus = (status: number): boolean => RETRIABLE_STATUSES.includes(status)
+
 export const isRegion = (text: string): boolean => /^[\w-]{1,64}$/.test(text)
 
 /** What an error response says. A field that it lacks is ''. */
@@ -56,7 +58,7 @@ export class RemoteS3Error extends SepiolaError {
   readonly headers: HeaderValues
 
   constructor(request: string, { status, headers }: S3Response<unknown>, fields: ErrorFields) {
-    const retriable = RETRIABLE_STATUSES.includes(status) || RETRIABLE_CODES.includes(fields.code)
+    const retriable = isTemporaryStatus(status) || RETRIABLE_CODES.includes(fields.code)
     const code = status === 404 && ABSENT_OBJECT.includes(fields.code) ? 'ENOENT' : (CODES[status] ?? 'EIO')
     super(code, failedWith(request, fields), { retriable })
     this.status = status
@@ -77,7 +79,7 @@ export class S3SignatureError extends S3CredentialsError {}
 
 /** No valid S3 response has arrived. A request that changes something may or may not have taken effect. */
 export class S3Outage extends SepiolaError {
-  /** The response, if it was an error without an S3 error document. */
+  /** The response, if it was a redirect, or an error without an S3 error document. */
   readonly response: S3Response<Buffer> | undefined
 
   constructor(message: string, more: { cause?: unknown; retriable?: boolean; response?: S3Response<Buffer> } = {}) {
@@ -99,13 +101,19 @@ function destinationOf({ headers }: S3Response<unknown>, { endpoint, region }: E
 export function errorOf(request: string, response: S3Response<Buffer>, fields = errorFields(response)): SepiolaError {
   const { status } = response
   if (status < 400 && status >= 300)
-    return wrongAnswer(request, `was redirected with status ${status} to ${destinationOf(response, fields)}`)
+    return wrongAnswer(request, `was redirected with status ${status} to ${destinationOf(response, fields)}`, { response })
   if (fields.code === '') return wrongAnswer(request, `returned status ${status} without an S3 error document`, { response })
   if (fields.code === 'SignatureDoesNotMatch' || fields.message.startsWith(GARAGE.wrongSignature))
     return new S3SignatureError(failedWith(request, fields))
   if (ABOUT_CREDENTIALS.includes(fields.code) || fields.message.startsWith(GARAGE.unknownKey))
     return new S3CredentialsError(failedWith(request, fields))
   return new RemoteS3Error(request, response, fields)
+}
+
+/** Returns the HTTP status of the response that has caused an error, or undefined if the error has none. */
+export function statusOfError(error: unknown): number | undefined {
+  if (error instanceof S3Outage) return error.response?.status
+  return error instanceof RemoteS3Error ? error.status : undefined
 }
 
 /** Whether the server has refused this request, and would refuse it again. */

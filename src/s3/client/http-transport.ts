@@ -2,6 +2,7 @@
 import { isUtf8 } from 'node:buffer'
 import { once } from 'node:events'
 import * as http from 'node:http'
+import type { AgentOptions } from 'node:https'
 import { isBytes, reportedElsewhere, SepiolaError } from '../../base/mod.ts'
 import { S3Outage } from './errors.ts'
 import { hostOf, httpsAgent, libraryOf, proxyFor, proxyHeaders, proxyRefusal, serverNameOf, type Variables } from './proxies.ts'
@@ -11,7 +12,8 @@ const IDLE_TIMEOUT_MS = 120_000
 /** Node represents each byte of a header as one character. */
 const isAscii = (text: string): boolean => !/[^ -~\t]/.test(text)
 const toWire = (text: string): string => (isAscii(text) ? text : Buffer.from(text).toString('latin1'))
-function fromWire(text: string): string {
+/** Returns the text of a header that Node has received. */
+export function fromWire(text: string): string {
   if (isAscii(text)) return text
   const bytes = Buffer.from(text, 'latin1')
   return isUtf8(bytes) ? bytes.toString() : text
@@ -83,11 +85,24 @@ function explain({ name }: Route, cause: unknown, signal: AbortSignal | undefine
   return new S3Outage(`the connection to ${name} failed: ${message || code}${advice}`, { cause, retriable })
 }
 
+export interface TransportOptions extends Pick<S3Endpoint, 'ca'> {
+  /** Further settings for the check of the server's certificate. */
+  readonly tls?: Pick<AgentOptions, 'rejectUnauthorized' | 'allowPartialTrustChain' | 'checkServerIdentity'>
+  /** The time without data after which a request fails, or 0 for no limit. Default: two minutes. */
+  readonly idleTimeoutMs?: number
+}
+
+/** With these variables, a transport connects to its servers directly. */
+export const NO_PROXIES: Variables = {}
+
 /** @param variables name the proxies. */
-export function httpTransport({ ca }: Pick<S3Endpoint, 'ca'>, variables: Variables = process.env): Transport {
+export function httpTransport(
+  { ca, tls, idleTimeoutMs = IDLE_TIMEOUT_MS }: TransportOptions,
+  variables: Variables = process.env,
+): Transport {
   const plain = new http.Agent({ keepAlive: true })
-  const secure = httpsAgent({ keepAlive: true, ...(ca !== undefined && { ca }) }, variables)
-  const toProxy = httpsAgent({ keepAlive: true }, {})
+  const secure = httpsAgent({ keepAlive: true, ...tls, ...(ca !== undefined && { ca }) }, variables)
+  const toProxy = httpsAgent({ keepAlive: true }, NO_PROXIES)
   const routes = new Map<string, Route>()
 
   async function* bodyOf(route: Route, response: http.IncomingMessage, signal: AbortSignal | undefined): AsyncGenerator<Uint8Array> {
@@ -109,7 +124,7 @@ export function httpTransport({ ca }: Pick<S3Endpoint, 'ca'>, variables: Variabl
       for (const name in given) headers[name] = toWire(given[name] as string)
       const way = isForwarded ? { path: origin + target, servername: serverNameOf(peer) } : { path: target }
       const agent = peer.protocol === 'http:' ? plain : isForwarded ? toProxy : secure
-      const options = Object.assign(way, { host: hostOf(peer), port: peer.port, method, headers, agent, timeout: IDLE_TIMEOUT_MS })
+      const options = Object.assign(way, { host: hostOf(peer), port: peer.port, method, headers, agent, timeout: idleTimeoutMs })
       const request = libraryOf(peer).request(options, (response) => {
         if (response.statusCode === 407) return void request.destroy(proxyRefusal(407))
         // The reader of the body receives the error.
@@ -120,7 +135,7 @@ export function httpTransport({ ca }: Pick<S3Endpoint, 'ca'>, variables: Variabl
         resolve({ status: response.statusCode ?? 0, headers: headersOf(response), body: bodyOf(route, response, signal), discard })
       })
       if (signal) destroyOnAbort(request, signal)
-      request.on('timeout', () => request.destroy(new SepiolaError('ETIMEDOUT', `no data for ${IDLE_TIMEOUT_MS / 1000} seconds`)))
+      request.on('timeout', () => request.destroy(new SepiolaError('ETIMEDOUT', `no data for ${idleTimeoutMs / 1000} seconds`)))
       request.on('error', (cause) => reject(explain(route, cause, signal)))
       // Node reports neither a response nor an error for status 101.
       request.on('upgrade', (_response, socket) => {

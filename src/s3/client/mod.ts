@@ -1,21 +1,24 @@
-// The client for remote S3 servers, which replication, migration and backup use.
+// The S3 client. Replication, migration, backup, the dashboard, `mc` and `thrash` all send their requests with it.
 export { bucketInHost, parseEndpointUrl } from './addresses.ts'
-export { S3Client } from './client.ts'
+export { type RetryPolicy, S3Client } from './client.ts'
 export { createBucket } from './create-bucket.ts'
 export {
-  errorFields,
+  errorOf,
   ignoring,
   isRefusal,
+  isTemporaryStatus,
   isUnanswered,
   RemoteS3Error,
   S3CredentialsError,
   S3Outage,
   S3SignatureError,
+  statusOfError,
   textIn,
   wrongAnswer,
 } from './errors.ts'
+export { fromWire, httpTransport, NO_PROXIES, type TransportOptions } from './http-transport.ts'
 export { type ListedEntry, listObjects, listPages } from './listing.ts'
-export { evenPartSizes, sendParts } from './parts.ts'
 export { readSetting, UNSUPPORTED } from './settings.ts'
-export { Signer } from './signer.ts'
+export { pathOf, presign, UNSIGNED_PAYLOAD } from './signer.ts'
 export type * from './types.ts'
+export { type CreatingRequest, sendVersion } from './upload.ts'

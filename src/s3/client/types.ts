@@ -1,6 +1,7 @@
 // The types of the outbound S3 client: requests, responses, and the transport that carries them.
 
 export interface S3Credentials {
+  /** Requests are not signed if this is empty. */
   readonly accessKey: string
   readonly secretKey: string
   readonly sessionToken?: string | undefined
@@ -41,7 +42,7 @@ export interface S3Request {
   /** A parameter without a value is ''. An undefined parameter is not sent. */
   readonly query?: Readonly<Record<string, string | undefined>>
   readonly headers?: HeaderValues
-  /** The signature covers text and bytes, but not a stream. */
+  /** The signature covers text and bytes, unless the headers have their own x-amz-content-sha256. It never covers a stream. */
   readonly body?: string | Uint8Array | StreamedBody
   /** For a HEAD of an object that probably does not exist. A GET is sent first, so that one request proves the absence. */
   readonly expectsAbsence?: boolean

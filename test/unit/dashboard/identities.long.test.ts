@@ -2,10 +2,11 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { Safety } from '../../../cluster/safety/types.ts'
 import type { AccessAnswer, AccessQuestion, CheckedAction } from '../../../dashboard/contract/identities.ts'
-import { type S3Head, signed } from '../../../dashboard/server/s3/signature.ts'
 import { Cluster } from '../../../src/entry/library.ts'
 import { identityOperations } from '../../../src/rgw/api/minio/identities.ts'
 import { openStore, type Store } from '../../../src/rgw/mod.ts'
+import type { S3Request } from '../../../src/s3/client/mod.ts'
+import { Signer } from '../../../src/s3/client/signer.ts'
 import { type ApiCaller, apiCaller } from '../../support/dashboard.ts'
 
 const secretKey = 'the same secret'
@@ -24,11 +25,12 @@ async function ok<T>(sent: Promise<Response>): Promise<T> {
   return text && JSON.parse(text)
 }
 
-type Request = Omit<S3Head, 'bucket'> & { readonly body?: string }
+type Request = Omit<S3Request, 'bucket' | 'body'> & { readonly body?: string }
 function s3(accessKeyId: string, bucket: string, { body, ...head }: Request): Promise<Response> {
   const { endpoint, region } = cluster.s3
-  const { path, headers } = signed({ endpoint, region, accessKeyId, secretAccessKey: secretKey }, { ...head, bucket })
-  return fetch(endpoint + path, { method: head.method, body, headers: accessKeyId ? headers : {} })
+  const address = { origin: endpoint, host: new URL(endpoint).host, region, isVirtual: false }
+  const { target, headers } = new Signer().sign({ ...head, bucket, body }, address, { accessKey: accessKeyId, secretKey }, Date.now())
+  return fetch(endpoint + target, { method: head.method, body, headers: accessKeyId ? headers : {} })
 }
 
 const policyOf = (...Statement: object[]) => ({ Version: '2012-10-17', Statement })

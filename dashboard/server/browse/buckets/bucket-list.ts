@@ -2,10 +2,11 @@
 import { ownerOf, splitBucketName } from '../../../../src/rgw/access/accounts.ts'
 import type { Store } from '../../../../src/rgw/mod.ts'
 import { bucketNames } from '../../../../src/rgw/service/admin/mod.ts'
+import { textIn } from '../../../../src/s3/client/mod.ts'
 import { parseTrustedXml } from '../../../../src/s3/xml/mod.ts'
 import { type BucketEntry, type BucketUsage, PAGE_ENTRIES, type Page, type Versioning } from '../../../contract/browse.ts'
 import { HttpError } from '../../http/route.ts'
-import { field, type SendS3 } from '../../s3/gateways.ts'
+import type { SendS3 } from '../../s3/gateways.ts'
 
 interface BucketQuery {
   readonly search: string
@@ -69,7 +70,7 @@ export async function usageOf(ask: SendS3, bucket: string): Promise<BucketUsage>
 async function listed(ask: SendS3): Promise<BucketEntry[]> {
   const result = parseTrustedXml((await ask({ method: 'GET', bucket: '' })).body, 'ListAllMyBucketsResult')
   const buckets = result.one('Buckets')?.all('Bucket') ?? []
-  return buckets.map((one) => ({ name: field(one, 'Name'), createdMs: Date.parse(field(one, 'CreationDate')) }))
+  return buckets.map((one) => ({ name: textIn(one, 'Name'), createdMs: Date.parse(textIn(one, 'CreationDate')) }))
 }
 
 /** Stops when it has found more buckets than a page holds. */

@@ -1,11 +1,12 @@
 // Copies or moves one object inside the gateway, with its metadata, tags, storage class and encryption.
 //
 // Each step is conditional: the copy on the source's ETag and on a free target, and the deletion on the source being what was copied.
-import type { IncomingHttpHeaders } from 'node:http'
+
 import { rethrowUnless, unless } from '../../../../src/base/mod.ts'
+import { type HeaderValues, pathOf } from '../../../../src/s3/client/mod.ts'
 import { canonicalQuery } from '../../../../src/s3/signature.ts'
 import { HttpError } from '../../http/route.ts'
-import { pathOf, type S3Target } from '../../s3/signature.ts'
+import type { S3Target } from '../../s3/gateways.ts'
 import { WRITE_MS } from '../../timeouts.ts'
 import { headOf, statOf, tagsOf } from './keys.ts'
 import { conditionOf, type Part, partBytesFor, putInParts, type Senders } from './multipart.ts'
@@ -24,8 +25,8 @@ export interface Transfer {
   onCopied(bytes: number): void
 }
 
-const matching = (headers: IncomingHttpHeaders, names: RegExp): Record<string, string> =>
-  Object.fromEntries(Object.entries(headers).flatMap(([name, value]) => (names.test(name) ? [[name, String(value)]] : [])))
+const matching = (headers: HeaderValues, names: RegExp): Record<string, string> =>
+  Object.fromEntries(Object.entries(headers).filter(([name]) => names.test(name)))
 const waitFor = (bytes: number): number => WRITE_MS + Math.ceil(bytes / SLOWEST_BYTES_PER_MS)
 const hasStatus = (status: number) => (error: unknown) => error instanceof HttpError && error.status === status
 /** The limit of CopyObject is an option of the gateway. */
@@ -33,7 +34,7 @@ const isTooLarge = (error: unknown): boolean => error instanceof HttpError && er
 
 const onConflict = (message: string) => (error: unknown) => Promise.reject(hasStatus(412)(error) ? new HttpError(412, message) : error)
 
-async function copy(senders: Senders, { source, target, mayReplace, onCopied }: Transfer, head: IncomingHttpHeaders): Promise<void> {
+async function copy(senders: Senders, { source, target, mayReplace, onCopied }: Transfer, head: HeaderValues): Promise<void> {
   const { size, etag } = statOf(head)
   const from = { 'x-amz-copy-source': pathOf(source), 'x-amz-copy-source-if-match': etag }
   const repeated = matching(head, REPEATED)

@@ -1,10 +1,9 @@
 // Operations on S3 objects: details, downloads, uploads and the deletion of a whole folder.
-import type { IncomingHttpHeaders } from 'node:http'
+import { type HeaderValues, textIn } from '../../../../src/s3/client/mod.ts'
 import { parseTrustedXml, xmlDocument } from '../../../../src/s3/xml/mod.ts'
 import type { KeyDetails, Pair } from '../../../contract/browse.ts'
 import { HttpError } from '../../http/route.ts'
-import { field, type SendS3 } from '../../s3/gateways.ts'
-import type { S3Target } from '../../s3/signature.ts'
+import type { S3Target, SendS3 } from '../../s3/gateways.ts'
 import { WRITE_MS } from '../../timeouts.ts'
 import type { Content } from '../download.ts'
 import type { Upload } from '../upload.ts'
@@ -14,13 +13,13 @@ import { conditionOf, partBytesFor, putInParts, type Senders } from './multipart
 const METADATA =
   /^(cache-control|expires|content-(disposition|encoding|language)|x-amz-(meta-|storage-class|server-side-|object-lock-|expiration|restore|website-))/
 
-/** Decodes a non-ASCII header value. User metadata is an RFC 2047 encoded word; other headers are raw bytes. */
+/** Decodes the RFC 2047 encoded word in which S3 returns user metadata that is not ASCII. */
 function headerText(value: string): string {
   const word = /^=\?UTF-8\?B\?([^?]*)\?=$/.exec(value)?.[1]
-  return (word ? Buffer.from(word, 'base64') : Buffer.from(value, 'latin1')).toString()
+  return word ? Buffer.from(word, 'base64').toString() : value
 }
 
-export async function headOf(ask: SendS3, target: S3Target): Promise<IncomingHttpHeaders> {
+export async function headOf(ask: SendS3, target: S3Target): Promise<HeaderValues> {
   const { headers } = await ask({ method: 'HEAD', ...target }).catch(async (error: HttpError) => {
     // A HEAD response has no error body, so a GET fetches the cause.
     if (error.status < 500) await ask({ method: 'GET', ...target, headers: { range: 'bytes=0-0' } })
@@ -29,7 +28,7 @@ export async function headOf(ask: SendS3, target: S3Target): Promise<IncomingHtt
   return headers
 }
 
-export const statOf = (headers: IncomingHttpHeaders) => ({
+export const statOf = (headers: HeaderValues) => ({
   size: Number(headers['content-length']),
   modifiedMs: Date.parse(headers['last-modified'] ?? ''),
   etag: headers.etag ?? '',
@@ -38,7 +37,7 @@ export const statOf = (headers: IncomingHttpHeaders) => ({
 export async function tagsOf(ask: SendS3, target: S3Target): Promise<Pair[]> {
   const { body } = await ask({ method: 'GET', ...target, query: { tagging: '' } })
   const tags = parseTrustedXml(body, 'Tagging').must('TagSet').all('Tag')
-  return tags.map((tag) => [field(tag, 'Key'), field(tag, 'Value')])
+  return tags.map((tag) => [textIn(tag, 'Key'), textIn(tag, 'Value')])
 }
 
 export async function keyDetails(ask: SendS3, target: S3Target): Promise<KeyDetails> {
@@ -46,7 +45,7 @@ export async function keyDetails(ask: SendS3, target: S3Target): Promise<KeyDeta
   return {
     ...statOf(headers),
     type: headerText(headers['content-type'] ?? ''),
-    metadata: Object.entries(headers).flatMap(([name, value]): Pair[] => (METADATA.test(name) ? [[name, headerText(String(value))]] : [])),
+    metadata: Object.entries(headers).flatMap(([name, value]): Pair[] => (METADATA.test(name) ? [[name, headerText(value)]] : [])),
     tags: headers['x-amz-tagging-count'] ? await tagsOf(ask, target) : [],
   }
 }
@@ -84,6 +83,6 @@ export async function removeFolder(ask: SendS3, bucket: string, prefix: string):
     const [refused] = parseTrustedXml((await ask({ method: 'POST', bucket, query: { delete: '' }, body })).body, 'DeleteResult').all(
       'Error',
     )
-    if (refused) throw new HttpError(409, `cannot delete ${field(refused, 'Key')}: ${field(refused, 'Message')}`)
+    if (refused) throw new HttpError(409, `cannot delete ${textIn(refused, 'Key')}: ${textIn(refused, 'Message')}`)
   }
 }

@@ -1,20 +1,26 @@
 // S3 listings: a folder of a bucket, and the versions of a key.
+
+import { textIn } from '../../../../src/s3/client/mod.ts'
 import { parseTrustedXml, type XmlElement } from '../../../../src/s3/xml/mod.ts'
 import { type Entry, type KeyVersion, PAGE_ENTRIES, type Page } from '../../../contract/browse.ts'
-import { field, type SendS3 } from '../../s3/gateways.ts'
+import type { SendS3 } from '../../s3/gateways.ts'
 
 /** The largest page that S3 returns. */
 const LONG_PAGE_ENTRIES = 1000
 
 const paged = (isLong: boolean) => ({ 'encoding-type': 'url', 'max-keys': String(isLong ? LONG_PAGE_ENTRIES : PAGE_ENTRIES) })
-const keyIn = (element: XmlElement, name: string): string => decodeURIComponent(field(element, name).replaceAll('+', ' '))
-const isSo = (element: XmlElement, name: string): boolean => field(element, name) === 'true'
-const modified = (element: XmlElement): number => Date.parse(field(element, 'LastModified'))
+const keyIn = (element: XmlElement, name: string): string => decodeURIComponent(textIn(element, name).replaceAll('+', ' '))
+const isSo = (element: XmlElement, name: string): boolean => textIn(element, name) === 'true'
+const modified = (element: XmlElement): number => Date.parse(textIn(element, 'LastModified'))
 
 export async function keysBelow(ask: SendS3, bucket: string, prefix: string, cursor: string, delimiter?: '/', isLong = false) {
   const query = { ...paged(isLong), 'list-type': '2', prefix, delimiter, 'continuation-token': cursor || undefined }
   const result = parseTrustedXml((await ask({ method: 'GET', bucket, query })).body, 'ListBucketResult')
-  return { result, keys: result.all('Contents').map((one) => keyIn(one, 'Key')), next: field(result, 'NextContinuationToken') || undefined }
+  return {
+    result,
+    keys: result.all('Contents').map((one) => keyIn(one, 'Key')),
+    next: textIn(result, 'NextContinuationToken') || undefined,
+  }
 }
 
 export interface ListedObject {
@@ -31,7 +37,7 @@ export async function* objectsBelow(ask: SendS3, bucket: string, prefix: string)
     cursor = next
     const objects = result
       .all('Contents')
-      .map((one) => ({ key: keyIn(one, 'Key'), size: Number(field(one, 'Size')), etag: field(one, 'ETag'), modifiedMs: modified(one) }))
+      .map((one) => ({ key: keyIn(one, 'Key'), size: Number(textIn(one, 'Size')), etag: textIn(one, 'ETag'), modifiedMs: modified(one) }))
     // A substring would keep the whole response in memory.
     yield* structuredClone(objects)
   }
@@ -43,7 +49,7 @@ async function versionsBelow(ask: SendS3, bucket: string, prefix: string, cursor
   const query = { ...paged(isLong), versions: '', prefix, delimiter: '/', 'key-marker': key, 'version-id-marker': version || undefined }
   const { body } = await ask({ method: 'GET', bucket, query })
   const result = parseTrustedXml(body, 'ListVersionsResult')
-  const next = isSo(result, 'IsTruncated') ? `${field(result, 'NextVersionIdMarker')}/${keyIn(result, 'NextKeyMarker')}` : undefined
+  const next = isSo(result, 'IsTruncated') ? `${textIn(result, 'NextVersionIdMarker')}/${keyIn(result, 'NextKeyMarker')}` : undefined
   return { body, result, next }
 }
 
@@ -65,7 +71,7 @@ export async function listFolder(ask: SendS3, { bucket, prefix, search, cursor, 
   const entries = [
     ...result.all('CommonPrefixes').map((one): Entry => ({ kind: 'folder', name: keyIn(one, 'Prefix').slice(prefix.length) })),
     ...[...result.all('Contents'), ...latest('Version')].map(
-      (one): Entry => ({ kind: 'file', ...common(one), size: Number(field(one, 'Size')) }),
+      (one): Entry => ({ kind: 'file', ...common(one), size: Number(textIn(one, 'Size')) }),
     ),
     ...latest('DeleteMarker').map((one): Entry => ({ kind: 'deleted', ...common(one) })),
   ]
@@ -81,10 +87,10 @@ export async function listVersions(ask: SendS3, bucket: string, key: string, cur
       .all(kind)
       .filter((one) => keyIn(one, 'Key') === key)
       .map((one) => ({
-        id: field(one, 'VersionId'),
+        id: textIn(one, 'VersionId'),
         isLatest: isSo(one, 'IsLatest'),
         isMarker: kind === 'DeleteMarker',
-        size: Number(field(one, 'Size')),
+        size: Number(textIn(one, 'Size')),
         modifiedMs: modified(one),
       })),
   )

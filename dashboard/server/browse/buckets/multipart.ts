@@ -1,8 +1,8 @@
 // Writes an object as a multipart upload, which is aborted if it fails or is cancelled.
 import { isInterruption, logFailure, processLog } from '../../../../src/base/mod.ts'
+import { textIn } from '../../../../src/s3/client/mod.ts'
 import { parseTrustedXml, xmlDocument } from '../../../../src/s3/xml/mod.ts'
-import { field, type S3Request, type SendS3 } from '../../s3/gateways.ts'
-import type { S3Target } from '../../s3/signature.ts'
+import type { S3Request, S3Target, SendS3 } from '../../s3/gateways.ts'
 
 const PART_BYTES_MIN = 8 << 20
 const PARTS_MAX = 10_000
@@ -30,13 +30,13 @@ export async function putInParts(
 ): Promise<void> {
   // Must not be cancelled: without the upload ID, the multipart upload could not be aborted.
   const begun = await askAfterwards({ method: 'POST', ...target, query: { uploads: '' }, headers })
-  const query = { uploadId: field(parseTrustedXml(begun.body, 'InitiateMultipartUploadResult'), 'UploadId') }
+  const query = { uploadId: textIn(parseTrustedXml(begun.body, 'InitiateMultipartUploadResult'), 'UploadId') }
   try {
     const stored = []
     for await (const part of parts) {
       const partNumber: string = String(stored.length + 1)
       const answer = await ask({ method: 'PUT', ...target, query: { ...query, partNumber }, ...part })
-      stored.push({ PartNumber: partNumber, ETag: answer.headers.etag ?? field(parseTrustedXml(answer.body, 'CopyPartResult'), 'ETag') })
+      stored.push({ PartNumber: partNumber, ETag: answer.headers.etag ?? textIn(parseTrustedXml(answer.body, 'CopyPartResult'), 'ETag') })
     }
     const body = xmlDocument('CompleteMultipartUpload', { Part: stored })
     await ask({ method: 'POST', ...target, query, headers: conditionOf(mayReplace), body })

@@ -1,12 +1,13 @@
 // The routes of the bucket browser.
+
+import { fromWire, pathOf, textIn } from '../../../../src/s3/client/mod.ts'
 import { parseTrustedXml, xmlDocument } from '../../../../src/s3/xml/mod.ts'
 import { type DocumentName, LINK_SECONDS_MAX, type Pair, type PresignedLink } from '../../../contract/browse.ts'
 import type { ClusterHost } from '../../host.ts'
 import { type Call, HttpError, jsonBody, type Routes } from '../../http/route.ts'
 import { bucketOf, count, nonEmpty, optional } from '../../parameters.ts'
-import { field, Gateways, type S3Request } from '../../s3/gateways.ts'
+import { Gateways, type S3Request } from '../../s3/gateways.ts'
 import { userOf } from '../../s3/sign-in.ts'
-import { pathOf, presigned } from '../../s3/signature.ts'
 import { withStore } from '../../s3/store.ts'
 import { download } from '../download.ts'
 import { uploadOf } from '../upload.ts'
@@ -51,7 +52,7 @@ export function bucketRoutes(host: ClusterHost): Routes {
     'DELETE buckets/bucket': (call) => change(call, { method: 'DELETE', bucket: bucketOf(call) }),
     'GET buckets/versioning': async (call) => {
       const { body } = await s3(call)({ method: 'GET', bucket: bucketOf(call), query: { versioning: '' } })
-      return field(parseTrustedXml(body, 'VersioningConfiguration'), 'Status') || 'Off'
+      return textIn(parseTrustedXml(body, 'VersioningConfiguration'), 'Status') || 'Off'
     },
     'PUT buckets/versioning': (call) => {
       const body = xmlDocument('VersioningConfiguration', { Status: nonEmpty(call, 'status') })
@@ -83,7 +84,7 @@ export function bucketRoutes(host: ClusterHost): Routes {
     'GET buckets/details': (call) => keyDetails(s3(call), targetOf(call)),
     'GET buckets/content': async (call) => download(call, await keyContent(s3(call), targetOf(call))),
     'PUT buckets/content': (call) => {
-      const type = call.request.headers['content-type'] || 'application/octet-stream'
+      const type = fromWire(call.request.headers['content-type'] || 'application/octet-stream')
       return putKey(senders(call), targetOf(call), type, uploadOf(call))
     },
     'DELETE buckets/content': (call) => change(call, { method: 'DELETE', ...targetOf(call) }),
@@ -108,7 +109,7 @@ export function bucketRoutes(host: ClusterHost): Routes {
         throw new HttpError(400, `invalid lifetime of ${seconds} s for a presigned URL: expected one second to seven days`)
       // Selects a gateway that is running. A key that may not list the bucket can still have access to the object.
       await s3(call)({ method: 'HEAD', bucket: bucketOf(call) }).catch((error: HttpError) => error.status === 403 || Promise.reject(error))
-      return { url: presigned(gateways.seenBy(call), { method, ...targetOf(call) }, seconds), expiresMs: Date.now() + seconds * 1000 }
+      return { url: gateways.link(call, { method, ...targetOf(call) }, seconds), expiresMs: Date.now() + seconds * 1000 }
     },
   }
 }

@@ -1,6 +1,6 @@
 // `mc admin policy`: named policies, and the users and groups that have them. `add` and `set` are the forms of older clients.
 import { readFileSync } from 'node:fs'
-import { ignoring } from '../client.ts'
+import { ignoring } from '../../../s3/client/mod.ts'
 import { ANY, type McCommand, type McCommands, textFlag } from '../command.ts'
 import { adminCommand } from './api.ts'
 

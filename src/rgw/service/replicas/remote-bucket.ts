@@ -18,7 +18,7 @@ import { type DestinationReader, md5Header, type Stored } from './outgoing.ts'
 /** A listing by prefix continues with the longer keys, so a large page would mostly be wasted. */
 const PAGE = 50
 
-type Query = Record<string, string>
+type Query = NonNullable<S3Request['query']>
 
 export class RemoteBucket implements DestinationReader {
   readonly client: S3Client
@@ -31,6 +31,11 @@ export class RemoteBucket implements DestinationReader {
     this.client = client
     this.#destination = destination
     this.#signal = signal
+  }
+
+  /** Returns what all requests about a key have in common. */
+  target(key: string): Pick<S3Request, 'bucket' | 'key' | 'headers' | 'signal'> {
+    return { bucket: this.#destination.bucket, key, headers: ownerHeader(this.#destination), signal: this.#signal }
   }
 
   /** Most changes have an empty response, so only a header tells their success from a proxy's empty page. */
@@ -106,7 +111,7 @@ export class RemoteBucket implements DestinationReader {
   }
 
   #request(method: S3Request['method'], key: string, query: Query, given: HeaderValues = {}, body: S3Request['body'] = ''): S3Request {
-    const headers = { ...given, ...ownerHeader(this.#destination) }
-    return { method, bucket: this.#destination.bucket, key, query, headers, body, signal: this.#signal }
+    const target = this.target(key)
+    return { ...target, method, query, headers: { ...given, ...target.headers }, body }
   }
 }

@@ -1,9 +1,6 @@
-// Sends versions to any S3 server with ordinary requests. The server assigns new version IDs. A multipart object is sent in its original
-// parts, so that it keeps its ETag.
+// Sends versions to any S3 server with ordinary requests. The server assigns new version IDs.
 
-import { isInterruption, logFailure, processLog } from '../../../base/mod.ts'
-import { evenPartSizes, type HeaderValues, ignoring, sendParts, textIn } from '../../../s3/client/mod.ts'
-import { parseTrustedXml } from '../../http/xml/mod.ts'
+import { type CreatingRequest, type HeaderValues, ignoring, sendVersion } from '../../../s3/client/mod.ts'
 import type { Lock } from '../../storage/buckets/locks.ts'
 import { headersOf, type Outgoing, payloadOf, type Sender, SSE } from './outgoing.ts'
 import { Refusal } from './refusals.ts'
@@ -49,16 +46,18 @@ export class S3Sender implements Sender {
       ...(mode && { 'x-amz-object-lock-mode': mode, 'x-amz-object-lock-retain-until-date': until }),
       ...(hold && { 'x-amz-object-lock-legal-hold': hold }),
     }
-    const sizes = opened.parts.length > 0 ? opened.parts.map((part) => part.size ?? 0) : evenPartSizes(opened.head.size)
-    if (sizes) return this.#upload(outgoing, headers, sizes)
-    const payload = await payloadOf(opened.head.size, () => outgoing.read(0, opened.head.size))
-    const response = await this.reader.send('PUT', key, {}, { ...headers, ...payload.headers }, payload.body)
-    const versionId = idIn(outgoing, response.headers)
-    if (isDowngraded(headers, response.headers)) {
-      await this.reader.send('DELETE', key, { versionId }).catch(ignoring('AccessDenied'))
-      throw downgrade()
-    }
-    return versionId
+    return sendVersion(this.reader.client, {
+      target: this.reader.target(key),
+      headers,
+      size: opened.head.size,
+      partSizes: opened.parts.length > 0 ? opened.parts.map((part) => part.size ?? 0) : undefined,
+      payload: (from, to) => payloadOf(to - from, () => outgoing.read(from, to)),
+      checkPart(begun, part) {
+        // MinIO confirms the encryption only for the parts.
+        if (isDowngraded(headers, begun) && isDowngraded(headers, part)) throw downgrade()
+      },
+      create: (request) => this.#create(outgoing, request),
+    })
   }
 
   async findCopy({ key, opened, state }: Outgoing): Promise<string | undefined> {
@@ -89,26 +88,16 @@ export class S3Sender implements Sender {
     await this.reader.send('DELETE', key, { versionId }, this.#replicaHeaders()).catch(ignoring('NoSuchKey', 'NoSuchVersion'))
   }
 
-  async #upload(outgoing: Outgoing, headers: HeaderValues, sizes: readonly number[]): Promise<string> {
+  /** @returns the ID of the new version. */
+  async #create(outgoing: Outgoing, { method, query = {}, headers: asked = {}, body }: CreatingRequest): Promise<string> {
     const { key } = outgoing
-    const created = await this.reader.send('POST', key, { uploads: '' }, headers)
-    const uploadId = textIn(parseTrustedXml(created.body, 'InitiateMultipartUploadResult'), 'UploadId')
-    try {
-      const body = await sendParts(sizes, async (partNumber, from, to) => {
-        const payload = await payloadOf(to - from, () => outgoing.read(from, to))
-        const stored = await this.reader.send('PUT', key, { uploadId, partNumber }, payload.headers, payload.body)
-        // MinIO confirms the encryption only for the parts.
-        if (isDowngraded(headers, created.headers) && isDowngraded(headers, stored.headers)) throw downgrade()
-        return stored
-      })
-      return idIn(outgoing, (await this.reader.send('POST', key, { uploadId }, this.#replicaHeaders(), body)).headers)
-    } catch (error) {
-      // If this fails too, the destination's lifecycle rules remove the upload.
-      await this.reader
-        .send('DELETE', key, { uploadId })
-        .catch(logFailure(processLog, 'cannot abort the upload of a replica', isInterruption))
-      throw error
+    const { headers } = await this.reader.send(method, key, query, { ...asked, ...this.#replicaHeaders() }, body)
+    const versionId = idIn(outgoing, headers)
+    if (isDowngraded(asked, headers)) {
+      await this.reader.send('DELETE', key, { versionId }).catch(ignoring('AccessDenied'))
+      throw downgrade()
     }
+    return versionId
   }
 
   /** S3 refuses a retention that has already ended. */
