@@ -78,6 +78,7 @@ const bench: Group = {
 
 const tool: Group = {
   tasks: {
+    campaign: onBuild('searches for failures with new seeds, for an hour', 'test/campaign/main.ts'),
     fuzz: task('fuzzes every parser', 'node test/fuzz/main.ts'),
     mutants: task('inserts known bugs, and checks that the simulator finds them', 'node test/sim/mutants/main.ts'),
     powercut: onBuild('cuts the power of real clusters, and checks every acknowledged write', 'test/powercut/main.ts'),

@@ -1,4 +1,4 @@
-# Runs the short run of the tests on each pull request. Only Linux must pass. See CONTRIBUTING.md.
+# Runs the short and the long run of the tests on each pull request. Only Linux must pass. See CONTRIBUTING.md.
 name: Test
 on: pull_request
 permissions:
@@ -19,6 +19,22 @@ jobs:
       - run: npm ci
       - run: npm run check
       - run: npm test
+
+  long:
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3]
+    runs-on: ubuntu-24.04
+    # The tests use Debian's packages, and mount file systems.
+    container: { image: 'node:24-bookworm', options: --privileged --init }
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+        # The tests of upgrades build the previous release.
+        with: { persist-credentials: false, fetch-depth: 0 }
+      - run: git config --global --add safe.directory "$PWD"
+      - run: .ci/run --shard ${{ matrix.shard }}/3
 
   other-systems:
     strategy:

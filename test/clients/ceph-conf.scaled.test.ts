@@ -10,7 +10,7 @@ import { nodeSystem } from '../../src/datadir/ceph-conf/system.ts'
 import { SimRandom } from '../../src/env/sim/random.ts'
 import { formatKey } from '../../src/msg/mod.ts'
 import { CephPrograms, lacks } from '../support/ceph-programs.ts'
-import { sized } from '../support/size.ts'
+import { seedsFor } from '../support/seeds.ts'
 
 const NAME = 'client.a.b'
 /** Options of type string. A value refers only to options before its own, so that there are no loops. */
@@ -44,7 +44,7 @@ describe.skipIf(await lacks('ceph-conf', 'ceph-authtool'))("Ceph's programs read
   writeFileSync(conf, '')
 
   test('options from generated files', async () => {
-    for (let seed = 1; seed <= sized({ long: 25, release: 300 }); seed++) {
+    for (const seed of seedsFor({ long: 25, release: 300 })) {
       const path = join(dir, seed % 2 === 0 ? 'site.conf' : 'settings')
       const text = generateConf(new SimRandom(seed))
       writeFileSync(path, text)

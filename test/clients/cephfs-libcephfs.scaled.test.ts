@@ -1,5 +1,4 @@
 // Ceph's libcephfs on Sepiola's file system: fixed scenarios, and random steps and histories of snapshots beside Sepiola's own client.
-// SEPIOLA_TEST_STEPS, SEPIOLA_TEST_HISTORIES and SEPIOLA_TEST_SEED choose the random runs.
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { answeredWithin } from '../support/answered.ts'
@@ -8,13 +7,15 @@ import { CephPrograms, PYTHON } from '../support/ceph-programs.ts'
 import { commandsInside } from '../support/commands-inside.ts'
 import { libcephfsActor, sepiolaActor } from '../support/file-actors.ts'
 import { run, UpCluster } from '../support/program.ts'
+import { seedsFor } from '../support/seeds.ts'
 import { SharedTree } from '../support/shared-tree.ts'
 import { sized } from '../support/size.ts'
-import { runHistories, seedsToRun } from '../support/snapshot-histories/run.ts'
+import { runHistories } from '../support/snapshot-histories/run.ts'
 
-const STEPS = Number(process.env['SEPIOLA_TEST_STEPS'] ?? sized({ long: 600, release: 10_000 }))
-const SEED = Number(process.env['SEPIOLA_TEST_SEED'] ?? 1)
-const HISTORIES = seedsToRun(sized({ long: 6, release: 2000 }))
+const STEPS = sized({ long: 600, release: 1500, campaign: 10_000 })
+const SEED = seedsFor({ long: 1 })[0] as number
+/** The MDS fails in another way for each 50 seeds, and the first 150 have every way. */
+const HISTORIES = seedsFor({ long: 6, release: 150, campaign: 2000 })
 const TAKEOVER_EVERY = Math.min(500, Math.ceil(STEPS / 3))
 /** libcephfs breaks a connection on one of this many socket operations. */
 const FAILURE_EVERY = 400

@@ -26,7 +26,7 @@ The command needs Linux and a C compiler. It exits with code 1 if any data was l
                      name changed, just after a large object was acknowledged, or just before its data is synced (default: 10,
                      or 0 with --failed-sync)
   --random N         cuts per cluster at random moments (default: 10, or 0 with --failed-sync)
-  --doors LIST       the interfaces to write through: ${apiNames.join(',')} (default: all)
+  --apis LIST        the interfaces to write through: ${apiNames.join(',')} (default: all)
                      ${largeApis.join(', ')} write, edit and remove objects of 1 to 16 MiB, with direct I/O on ext4 and XFS
   --seconds N        the duration of the load (default: 8)
   --sync-ms N        a delay added to every sync, in milliseconds (default: 0.5)
@@ -83,7 +83,7 @@ export function parseOptions(argv: readonly string[]): Options | 'help' {
       previous: flag,
       aimed: text,
       random: text,
-      doors: text,
+      apis: text,
       seconds: { ...text, default: '8' },
       'sync-ms': { ...text, default: '0.5' },
       seed: { ...text, default: '1' },
@@ -103,10 +103,10 @@ export function parseOptions(argv: readonly string[]): Options | 'help' {
   const isServer = values.server || values.previous || targets !== undefined
   if (isServer && values.mons !== undefined) throw new TypeError('--mons cannot be used with a server, which has one monitor')
   const offered: readonly string[] = isServer ? serverApis : apiNames
-  const apis = values.doors?.split(',') ?? (targets ? FAILED_SYNC_APIS : offered)
+  const apis = values.apis?.split(',') ?? (targets ? FAILED_SYNC_APIS : offered)
   const standardCuts = targets ? '0' : '10'
   for (const api of apis) {
-    if (!offered.includes(api)) throw new TypeError(`invalid value '${api}' for --doors: expected one of ${offered.join(', ')}`)
+    if (!offered.includes(api)) throw new TypeError(`invalid value '${api}' for --apis: expected one of ${offered.join(', ')}`)
   }
   const names = nameRules.find((rule) => rule === values.names)
   if (!names) throw new TypeError(`--names takes ${nameRules.join(' or ')}, not '${values.names}'`)

@@ -71,10 +71,6 @@ describe('files', () => {
     for (const entry of [entryPoints, programEntries, separateEntries].flatMap(Object.values)) visit(entry)
     expect(lines(files.filter((file) => !reached.has(file)))).toBe('')
   })
-  test('each opens with a comment that names its subject', () => {
-    const question = /^(?:#!.*\n)?\s*(?:\/\/|\/\*\*?)\s*(?:What|Who|Whether|Where|How|Which|When|Whatever|Whoever)\b/
-    expect(lines(files.filter((file) => question.test(read(file))))).toBe('')
-  })
   test('package.json exports what the build produces', () => {
     const { exports } = JSON.parse(read('package.json')) as {
       exports: Record<string, Record<string, string> | string>

@@ -1,33 +1,36 @@
-// `npm test`, `npm run test:long` and `npm run test:release`: runs the Vitest projects of one run, and ends with a summary.
-import { appendFileSync } from 'node:fs'
-import { relative } from 'node:path'
+// `npm test`, `npm run test:long` and `npm run test:release`: runs the planned files in one pool of workers, and ends with a summary.
+import { resolve } from 'node:path'
 import { parseArgs } from 'node:util'
-import { createVitest, type TestSpecification, type Vitest } from 'vitest/node'
-import { parseSize, type Size } from '../support/size.ts'
-import { rotatedBy } from './order.ts'
-import { Scratch } from './scratch.ts'
+import { BaseSequencer, createVitest, type TestSpecification } from 'vitest/node'
+import { parseSize, reaches, type Size } from '../support/size.ts'
+import { readDurations, recordDurations } from './durations.ts'
+import { testFiles } from './places.ts'
+import { shardsOf, type Unit, unitsOf } from './plan.ts'
+import { RUN_SETTINGS, workerSettings } from './settings.ts'
 import { Summary } from './summary.ts'
+import { type Surroundings, VARIANTS } from './variants.ts'
 
 const USAGE = `usage: npm test | npm run test:long | npm run test:release [-- OPTIONS]
 
-  PART...          run only the files whose paths contain one of these texts
-  --seconds N      stop after this time, and name the files that did not finish (Linux only)
-  --first N        take the files in the order of their names, beginning with number N and wrapping around
-  --failures FILE  append the reasons why the run failed to this file`
+  PART...        run only the files and variants whose names contain one of these texts
+  --through RUN  add the later runs up to 'long' or 'release'; each file runs once, at its largest size
+  --shard K/N    run part K of N parts that take about the same time
+  --record       save the durations in test/runner/durations.json, which orders later runs`
 
-/** The time that interrupted tests get for their hooks. */
-const GRACE_MS = 30_000
+const files = testFiles(process.cwd())
 
-function refuse(reason: string): never {
-  console.error(`${reason}\n\n${USAGE}`)
-  process.exit(2)
+function shardOf(units: readonly Unit[], text: string): Unit[] {
+  const [part = 0, count = 0] = /^\d{1,3}\/\d{1,3}$/.test(text) ? text.split('/').map(Number) : []
+  const shard = shardsOf(units, readDurations(), Math.max(count, 1))[part - 1]
+  if (!shard || part > count) throw new Error(`'${text}' is not a shard; write 2/4 for the second of four parts`)
+  return shard
 }
 
-function readArguments(): { run: Size; filters: string[]; seconds?: number; first?: number; failures?: string } {
+function readArguments(): { run: Size; units: Unit[]; record: boolean } {
   const options = {
-    seconds: { type: 'string' },
-    first: { type: 'string' },
-    failures: { type: 'string' },
+    through: { type: 'string' },
+    shard: { type: 'string', default: '1/1' },
+    record: { type: 'boolean', default: false },
     help: { type: 'boolean' },
   } as const
   const { values, positionals } = parseArgs({ options, allowPositionals: true })
@@ -35,52 +38,79 @@ function readArguments(): { run: Size; filters: string[]; seconds?: number; firs
     console.log(USAGE)
     process.exit(0)
   }
-  const [seconds, first] = [values.seconds, values.first].map((text) => {
-    if (text !== undefined && !/^\d{1,6}$/.test(text)) throw new Error(`'${text}' is not a whole number below 1,000,000`)
-    return text === undefined ? undefined : Number(text)
-  })
-  if (seconds !== undefined && process.platform !== 'linux') throw new Error('--seconds needs Linux')
-  return { run: parseSize(positionals[0] ?? ''), filters: positionals.slice(1), seconds, first, failures: values.failures }
+  const [name = '', ...parts] = positionals
+  const first = parseSize(name)
+  const run = parseSize(values.through ?? first)
+  if (!reaches(run, first)) throw new Error(`the ${run} run is not later than the ${first} run`)
+  const all = unitsOf(first, run, files, VARIANTS)
+  const unmatched = parts.find((part) => !all.some(({ name }) => name.includes(part)))
+  if (unmatched !== undefined) throw new Error(`no file of the ${run} run matches '${unmatched}'; 'npx vitest run FILE' runs any file`)
+  const chosen = all.filter(({ name }) => parts.length === 0 || parts.some((part) => name.includes(part)))
+  return { run, units: shardOf(chosen, values.shard), record: values.record }
 }
 
-async function runWithin(seconds: number, vitest: Vitest, files: TestSpecification[], summary: Summary): Promise<void> {
-  if (seconds === 0) return summary.runOutOfTime()
-  const scratch = new Scratch()
-  let timer = setTimeout(() => {
-    summary.addUnhandled(vitest.state.getUnhandledErrors())
-    summary.runOutOfTime()
-    console.log('\nThe time is over. The running tests are interrupted, and their errors from here on do not count.')
-    timer = setTimeout(() => scratch.killProcesses(), GRACE_MS)
-    void vitest.cancelCurrentRun('keyboard-input')
-  }, seconds * 1000)
-  process.once('exit', () => scratch.remove())
-  await vitest.runTestSpecifications(files).finally(() => clearTimeout(timer))
-}
-
-const { run, filters, seconds, first, failures } = await Promise.resolve()
+const { run, units, record } = await Promise.resolve()
   .then(readArguments)
-  .catch((error: Error) => refuse(error.message))
-process.env['SEPIOLA_TEST_SIZE'] = run
-const summary = new Summary()
+  .catch((error: Error) => {
+    console.error(`${error.message}\n\n${USAGE}`)
+    process.exit(2)
+  })
+
+/** The surroundings of the variants. Each is closed after its last file, so that its daemons do not idle through the rest of the run. */
+const surroundings = new Map<Unit, Surroundings>()
+const closings: Promise<void>[] = []
+
+function close(unit: Unit): void {
+  const closing = surroundings.get(unit)?.close?.()
+  surroundings.delete(unit)
+  if (closing) closings.push(closing.catch((error) => summary.fail(unit.name, error)))
+}
+
+const summary = new Summary(close)
+
+for (const unit of units) {
+  if (unit.variant?.isMissing) summary.skip(unit.name, 'a program is missing')
+  else if (unit.variant)
+    await unit.variant.open().then(
+      (opened) => surroundings.set(unit, opened),
+      (error) => summary.fail(unit.name, error),
+    )
+}
+
+class InPlannedOrder extends BaseSequencer {
+  override sort = async (planned: TestSpecification[]): Promise<TestSpecification[]> => planned
+}
+
+// A worker ends whenever the next file is of another project, so all files outside the variants share one project.
+const projects = [
+  { test: { ...workerSettings(run, { SEPIOLA_TEST_SIZE: run }), name: run } },
+  ...[...surroundings].map(([{ name }, { variables }]) => ({
+    test: { ...workerSettings(run, { SEPIOLA_TEST_SIZE: 'short', ...variables }), name },
+  })),
+]
 const vitest = await createVitest('test', {
+  ...RUN_SETTINGS,
+  config: false,
   watch: false,
-  project: [run],
+  projects,
   reporters: [run === 'short' ? 'dot' : 'default', summary],
-  ...(first !== undefined && { sequence: { sequencer: rotatedBy(first) } }),
+  sequence: { sequencer: InPlannedOrder },
 })
 await vitest.standalone()
-const files = await vitest.globTestSpecifications(filters)
-const paths = files.map(({ moduleId }) => relative(process.cwd(), moduleId).replaceAll('\\', '/'))
-for (const filter of ['', ...filters].reverse())
-  if ((await vitest.globTestSpecifications([filter])).length === 0)
-    refuse(`no file of the ${run} run matches '${filter}'; 'npx vitest run FILE' runs a file of any run`)
-for (const path of paths) summary.expectFile(path)
 
-if (seconds === undefined) await vitest.runTestSpecifications(files)
-else await runWithin(seconds, vitest, files, summary)
-summary.addUnhandled(vitest.state.getUnhandledErrors())
-await vitest.close()
-if (failures !== undefined) appendFileSync(failures, summary.failures.map((failure) => `${failure}\n`).join(''))
+const ready = units.filter((unit) => !unit.variant || surroundings.has(unit))
+for (const unit of ready) summary.expect(unit)
+await vitest.runTestSpecifications(
+  ready.flatMap(({ files, variant }) => {
+    const project = vitest.getProjectByName(variant?.name ?? run)
+    return files.map((file) => project.createSpecification(resolve(file).replaceAll('\\', '/')))
+  }),
+)
+for (const error of vitest.state.getUnhandledErrors()) summary.fail('an error outside the tests', error)
+for (const unit of ready) close(unit)
+await Promise.all([vitest.close(), ...closings])
+
+if (record) recordDurations(summary.measured, [...files, ...VARIANTS.map(({ name }) => name)])
 process.stdout.write(`\n== Summary of the ${run} run, after ${process.uptime().toFixed(0)} s\n${summary}\n`, () =>
   process.exit(summary.failures.length === 0 ? 0 : 1),
 )

@@ -10,16 +10,18 @@ test.each([
   ['test/unit/a.long.test.ts', ['long']],
   ['test/cluster/a.test.ts', ['long']],
   ['test/clients/a.release.test.ts', ['release']],
-  ['test/unit/a.scaled.test.ts', ['short', 'long', 'release']],
-  ['test/unit/a.long.scaled.test.ts', ['long', 'release']],
-  ['test/cluster/a.scaled.test.ts', ['long', 'release']],
+  ['test/clients/a.release.scaled.test.ts', ['release', 'campaign']],
+  ['test/unit/a.scaled.test.ts', ['short', 'long', 'release', 'campaign']],
+  ['test/unit/a.long.scaled.test.ts', ['long', 'release', 'campaign']],
+  ['test/cluster/a.scaled.test.ts', ['long', 'release', 'campaign']],
 ])('%s belongs to %j', (file, runs) => expect(runsOf(file)).toEqual(runs))
 
 test('every test file has a known suffix', () => {
-  expect(testFiles().filter((file) => !/^[\w-]+(\.release|(\.long)?(\.scaled)?)\.test\.ts$/.test(basename(file)))).toEqual([])
+  expect(testFiles().filter((file) => !/^[\w-]+(\.release|\.long)?(\.scaled)?\.test\.ts$/.test(basename(file)))).toEqual([])
 })
 
-test('a file that depends on the size is named *.scaled.test.ts, so that its full size runs', () => {
-  const usesSize = (file: string): boolean => /from '[./]*support\/size\.ts'/.test(readFileSync(join(root, file), 'utf8'))
-  expect(testFiles().filter((file) => usesSize(file) && !runsOf(file).includes('release'))).toEqual([])
+test('a file that depends on the size or on seeds is named *.scaled.test.ts, so that the larger runs and campaigns include it', () => {
+  const usesSize = (file: string): boolean =>
+    /\b(sized|atLeast|sampled|seedsFor)\b.*support\/(size|seeds)\.ts'/.test(readFileSync(join(root, file), 'utf8'))
+  expect(testFiles().filter((file) => usesSize(file) && !file.includes('.scaled.'))).toEqual([])
 })

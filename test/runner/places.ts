@@ -5,21 +5,18 @@ import { SIZES, type Size } from '../support/size.ts'
 
 export const root = join(import.meta.dirname, '..', '..')
 
-export const testFiles = (): string[] =>
-  readdirSync(join(root, 'test'), { recursive: true, encoding: 'utf8' })
+export const testFiles = (folder = root): string[] =>
+  readdirSync(join(folder, 'test'), { recursive: true, encoding: 'utf8' })
     .map((file) => `test/${file.replaceAll('\\', '/')}`)
     .filter((file) => file.endsWith('.test.ts'))
     .sort()
 
-/** The tests in these folders start the built program. */
-export const usesBuild = (file: string): boolean => /^test\/(smoke|cluster|clients|samples|browser)\//.test(file)
-
-function firstRunOf(file: string): Size {
+export function firstRunOf(file: string): Size {
   if (file.includes('.release.')) return 'release'
-  return file.includes('.long.') || (usesBuild(file) && !file.startsWith('test/smoke/')) ? 'long' : 'short'
+  return file.includes('.long.') || /^test\/(cluster|clients|samples|browser)\//.test(file) ? 'long' : 'short'
 }
 
-/** Returns the runs that include a file. Every later run repeats a scaled file, at its own size. */
+/** Returns the runs that include a file. Every later run includes a scaled file too, at its own size. */
 export function runsOf(file: string): Size[] {
   const first = firstRunOf(file)
   return file.includes('.scaled.') ? SIZES.slice(SIZES.indexOf(first)) : [first]

@@ -1,9 +1,10 @@
 // A job (one seed of one workload) and its outcome: the types that the runs, the campaign and the command line share.
-import type { workloadNames } from '../../src/lab-contract/seeds.ts'
+import { workloadNames } from '../../src/lab-contract/seeds.ts'
 
 /** These workloads need Node's own modules, so the laboratory cannot run them. */
 export const nodeWorkloads = ['backup', 'loans', 'migration', 'server', 'unreadable'] as const
-export type WorkloadName = (typeof workloadNames)[number] | (typeof nodeWorkloads)[number]
+export const allWorkloads = [...workloadNames, ...nodeWorkloads] as const
+export type WorkloadName = (typeof allWorkloads)[number]
 
 /** The client in ceph-client, which imitates Ceph's own, or Sepiola's librados. */
 export type CephClientKind = 'independent' | 'librados'

@@ -17,18 +17,17 @@
 import { writeFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
 import { runCampaign, type WorkerReply } from './campaign.ts'
-import { type Job, nodeWorkloads, type Outcome, type WorkloadName } from './job.ts'
+import { allWorkloads, type Job, nodeWorkloads, type Outcome, type WorkloadName } from './job.ts'
 import { regressions } from './regressions.ts'
-import { laboratoryLine, mixed, workloadNames as ofLaboratory, replayOf, runJob } from './workloads.ts'
+import { laboratoryLine, mixed, replayOf, runJob } from './workloads.ts'
 
-const workloadNames: readonly WorkloadName[] = [...ofLaboratory, ...nodeWorkloads]
 /** The laboratory shares the mixture, and cannot run a server. */
 const ofAll = (seed: number): WorkloadName => (seed % 20 === 12 ? 'server' : seed % 20 === 2 ? 'loans' : mixed(seed))
 /** The workload of a seed, for each value of --workload. */
 const selections = new Map<string, (seed: number) => WorkloadName>([
-  ...workloadNames.map((name) => [name, () => name] as const),
+  ...allWorkloads.map((name) => [name, () => name] as const),
   ['all', ofAll],
-  ['each', (seed) => workloadNames[seed % workloadNames.length] as WorkloadName],
+  ['each', (seed) => allWorkloads[seed % allWorkloads.length] as WorkloadName],
 ])
 const USAGE = `usage: npm run sim -- --seed N | --seeds COUNT [--from FIRST] [--workers W] [--workload ${[...selections.keys()].join('|')}] [--out FILE] [--twice-every N] [--seconds-max S] [--until-failure]\n`
 /** The interval between the seeds that run twice to check determinism. */

@@ -144,7 +144,12 @@ async function images(seed: number, options: RunOptions & { log?: LogSink }): Pr
 }
 async function fileSystem(seed: number, options: RunOptions & { log?: LogSink }): Promise<RunSummary> {
   const r = await runFileSystemSeed(seed, options)
-  return { ...r, summary: `${r.takeOvers} failovers`, faults: r.faultCounts, operations: { takeOvers: r.takeOvers } }
+  return {
+    ...r,
+    summary: `${r.takeOvers} failovers`,
+    faults: r.faultCounts,
+    operations: { takeOvers: r.takeOvers, successors: r.holders - 1 },
+  }
 }
 async function smallDisks(seed: number, options: RunOptions & { log?: LogSink }): Promise<RunSummary> {
   const r = await runSpaceSeed(seed, options)

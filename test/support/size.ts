@@ -1,8 +1,11 @@
 // The size at which tests run, from SEPIOLA_TEST_SIZE. Each run sets the variable to its own name.
-// A test file that depends on the size is named `*.scaled.test.ts`, so that the later runs repeat it.
+// A test file that depends on the size is named `*.scaled.test.ts`. It runs only at the largest size that was asked for, so each size must
+// cover what the smaller sizes cover.
 
-export const SIZES = ['short', 'long', 'release'] as const
+export const SIZES = ['short', 'long', 'release', 'campaign'] as const
 export type Size = (typeof SIZES)[number]
+/** A value for some sizes. A size without a value has the value of the next smaller size. */
+export type BySize<T> = { readonly [name in Size]?: T }
 
 export function parseSize(text: string): Size {
   const found = SIZES.find((name) => name === text)
@@ -12,14 +15,19 @@ export function parseSize(text: string): Size {
 
 export const size = parseSize(process.env['SEPIOLA_TEST_SIZE'] || 'short')
 
-/** Guard a test with `if (atLeast(...))` instead of skipping it, because a skipped test is reported as a gap of this machine. */
-export const atLeast = (least: Size): boolean => SIZES.indexOf(size) >= SIZES.indexOf(least)
+export const reaches = (given: Size, least: Size): boolean => SIZES.indexOf(given) >= SIZES.indexOf(least)
 
-/** Returns the value of the largest listed size that this run reaches, or else the value of the smallest listed size. */
-export function sized<T>(values: { readonly [name in Size]?: T }): T {
-  const listed = SIZES.filter((name) => name in values)
-  return values[listed.findLast(atLeast) ?? listed[0]!] as T
+/** Guard a test with `if (atLeast(...))` instead of skipping it, because a skipped test is reported as a gap of this machine. */
+export const atLeast = (least: Size): boolean => reaches(size, least)
+
+/** Returns the value of the largest listed size that `given` reaches. */
+export function valueAt<T>(given: Size, values: BySize<T>): T | undefined {
+  const found = SIZES.findLast((name) => name in values && reaches(given, name))
+  return found && values[found]
 }
+
+/** Returns the value for this run. If the run is smaller than all listed sizes, it is the value of the smallest. */
+export const sized = <T>(values: BySize<T>): T => (valueAt(size, values) ?? values[SIZES.find((name) => name in values)!]) as T
 
 /** Arguments of `sepiola up` for client tests in which no OSD fails. One replica is a third of the work. */
 export const SOUND_OSDS = ['--osds', sized({ short: '1', release: '3' })]

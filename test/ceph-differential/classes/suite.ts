@@ -1,5 +1,4 @@
-// The tests that compare object classes with those of a running Ceph. SEPIOLA_TEST_CLASSES=NAME,NAME selects classes, and
-// SEPIOLA_TEST_SEEDS=FIRST-LAST selects histories.
+// The tests that compare object classes with those of a running Ceph. SEPIOLA_TEST_CLASSES=NAME,NAME selects classes.
 // Sepiola runs each history first, because its replies show which outputs would overflow and abort Ceph's OSD. A wrong length of an output
 // can therefore appear as a crash of Ceph. The pool is replicated and has no snapshots.
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
@@ -7,6 +6,7 @@ import { Cluster } from '../../../cluster/mod.ts'
 import { SimRandom } from '../../../src/env/sim/random.ts'
 import { type ConnectOptions, Rados } from '../../../src/librados/mod.ts'
 import type { CephPeer, CephRelease } from '../../support/ceph-peer/mod.ts'
+import { hasUsualSeeds, seedsFor } from '../../support/seeds.ts'
 import { atLeast } from '../../support/size.ts'
 import { connectRaw, type RawClient } from './client.ts'
 import { type Comparison, compareClass } from './compare.ts'
@@ -18,14 +18,10 @@ import type { ClassGenerator } from './types.ts'
 const TIMEOUT_MS = 900_000
 /** The long run takes this fraction of the release run's histories. */
 const LONG_RUN_SHARE = 0.04
-const { SEPIOLA_TEST_CLASSES: chosenClasses, SEPIOLA_TEST_SEEDS: chosenSeeds } = process.env
-const isFullSize = atLeast('release') && chosenSeeds === undefined
+const { SEPIOLA_TEST_CLASSES: chosenClasses } = process.env
+const isFullSize = atLeast('release') && hasUsualSeeds
 
-function seedsOf({ histories }: ClassGenerator): number[] {
-  const usual = [1, atLeast('release') ? histories : Math.ceil(histories * LONG_RUN_SHARE)]
-  const [first = 1, last = first] = chosenSeeds?.split('-').map(Number) ?? usual
-  return Array.from({ length: last + 1 - first }, (_, i) => first + i)
-}
+const seedsOf = ({ histories }: ClassGenerator): number[] => seedsFor({ long: Math.ceil(histories * LONG_RUN_SHARE), release: histories })
 
 async function connectToNewPool(options: ConnectOptions): Promise<RawClient[]> {
   await using rados = await Rados.connect({ ...options, protocol: 'ceph' })

@@ -7,7 +7,7 @@ import { compileCrushMap, decodeCrushMap, decompileCrushMap, encodeCrushMap, sho
 import { SimRandom } from '../../../src/env/sim/mod.ts'
 import { cephRelease } from '../../support/ceph-peer/mod.ts'
 import { run } from '../../support/program.ts'
-import { sized } from '../../support/size.ts'
+import { seedsFor } from '../../support/seeds.ts'
 
 const release = cephRelease(20)
 const dir = mkdtempSync(join(tmpdir(), 'sepiola-msr-'))
@@ -58,7 +58,7 @@ function generatedMap(random: SimRandom): { text: string; devices: number } {
 }
 
 test.skipIf(release.isMissing)('MSR rules choose the same devices as in Ceph, in the text form and in the binary form', async () => {
-  for (let seed = 1; seed <= sized({ long: 6, release: 60 }); seed++) {
+  for (const seed of seedsFor({ long: 6, release: 60 })) {
     const random = new SimRandom(seed, 'msr')
     const { text, devices } = generatedMap(random)
     writeFileSync(join(dir, 'map.txt'), text)

@@ -8,13 +8,9 @@ import { drawHistory, type History, OPERATIONS_PER_HISTORY } from '../../ceph-di
 import { runHistories, type Transcript } from '../../ceph-differential/run.ts'
 import { describeEachCeph, useCeph } from '../../support/ceph-peer/describe.ts'
 import type { CephCommand } from '../../support/ceph-peer/mod.ts'
-import { atLeast, sized } from '../../support/size.ts'
+import { seedsFor } from '../../support/seeds.ts'
+import { atLeast } from '../../support/size.ts'
 
-/** SEPIOLA_TEST_SEEDS=FIRST-LAST runs other histories. */
-function historiesOf(seeds: string): History[] {
-  const [first = 1, last = first] = (process.env['SEPIOLA_TEST_SEEDS'] ?? seeds).split('-').map(Number)
-  return Array.from({ length: last + 1 - first }, (_, i) => drawHistory(first + i))
-}
 const TIMEOUT_MS = 900_000
 const set = (name: string): CephCommand => ({ prefix: 'osd pool set', pool: 'data', var: name, val: 'true' })
 const REPLICATED = [{ prefix: 'osd pool create', pool: 'data', pg_num: 1 }]
@@ -67,5 +63,5 @@ function compareIn(pool: string, osds: number, commands: readonly CephCommand[],
   })
 }
 
-compareIn('a replicated pool', 1, REPLICATED, historiesOf(sized({ long: '1-40', release: '1-260' })))
-if (atLeast('release')) compareIn('an erasure-coded pool', 3, ERASURE_CODED, historiesOf('1-100'))
+compareIn('a replicated pool', 1, REPLICATED, seedsFor({ long: 40, campaign: 260 }).map(drawHistory))
+if (atLeast('release')) compareIn('an erasure-coded pool', 3, ERASURE_CODED, seedsFor({ release: 40, campaign: 100 }).map(drawHistory))

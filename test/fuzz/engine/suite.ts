@@ -1,13 +1,14 @@
-// The fuzzer as tests: for each target of a group, one round with a fixed seed, and every input that was a finding.
+// The fuzzer as tests: for each target of a group, one round with one seed, and every input that was a finding.
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
+import { seedsFor } from '../../support/seeds.ts'
 import { sized } from '../../support/size.ts'
 import { targets } from '../targets.ts'
 import { describeFinding } from './findings.ts'
 import { type Round, type RoundResult, Supervisor } from './supervisor.ts'
 
-const SEED = 1
+const SEED = seedsFor({ long: 1 })[0] as number
 /** The supervisor's watchdog detects hangs. */
 const TIMEOUT = { timeout: 900_000 }
 /** A target gets its inputs divided by the first number. If they all have the same outcome, the next number applies. */

@@ -79,7 +79,7 @@ async function hunt(first: number, seeds: number, { workload = 'objects', where,
 /** Runs a test file instead of a campaign. Its randomised tests use the seeds up to `last`. */
 function huntByTests(file: string, last: number): Detection | undefined {
   const args = [join(root, 'node_modules/vitest/vitest.mjs'), 'run', file, '--bail=1', '--reporter=dot']
-  const env = { ...process.env, NO_COLOR: '1', SEPIOLA_SEEDS: String(last) }
+  const env = { ...process.env, NO_COLOR: '1', SEPIOLA_TEST_SEEDS: `1-${last}` }
   const { status, stderr } = spawnSync(process.execPath, args, { cwd: folder, env, encoding: 'utf8' })
   if (status === 0) return undefined
   const [, name = '', error = stderr] = /FAIL .*?> (.*)\n(.*)/.exec(stderr) ?? []

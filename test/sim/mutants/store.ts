@@ -4,7 +4,7 @@ import { type Mutant, where } from './plant.ts'
 
 const onBlocks = where({ where: ({ store }) => store === 'block' })
 const inTakeOvers = where({ where: ({ theme }) => theme === 'takeOvers' })
-const inLives = where({ tests: 'test/unit/store/crash-cycles.long.test.ts' })
+const inLives = where({ tests: 'test/unit/store/crash-cycles.long.scaled.test.ts' })
 const inShrinks = where({ tests: 'test/unit/store/shrink.test.ts' })
 const inReplays = where({ tests: 'test/unit/store/replay.test.ts' })
 const inUpgrades = where({ tests: 'test/unit/store/upgrade.long.test.ts' })

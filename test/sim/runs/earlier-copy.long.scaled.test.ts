@@ -3,11 +3,11 @@ import { expect, test } from 'vitest'
 import { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { fromUtf8 } from '../../../src/base/mod.ts'
 import { SimRandom, type SimStorage } from '../../../src/env/sim/mod.ts'
-import { atLeast } from '../../support/size.ts'
+import { seedsFor } from '../../support/seeds.ts'
 import { boot, step } from '../scenario.ts'
 
 const OSD = 'osd.0'
-const seeds = Array.from({ length: atLeast('release') ? 20 : 2 }, (_, n) => n + 1)
+const seeds = seedsFor({ long: 2, release: 20 })
 
 test.each(seeds)('an earlier copy of the only OSD is reported, and a crash is not (seed %i)', async (seed) => {
   const options = { osd_pool_default_size: 1, osd_pool_default_min_size: 1 }

@@ -14,14 +14,14 @@ import { servedOperations } from '../../../src/rgw/api/iam/mod.ts'
 import { adminOperations } from '../../../src/rgw/api/minio/mod.ts'
 import { resources } from '../../../src/rgw/api/radosgw/mod.ts'
 import { type Rgw, startRgw } from '../../../src/rgw/mod.ts'
-import { sized } from '../../support/size.ts'
+import { seedsFor } from '../../support/seeds.ts'
 import { credentials, type Fixture } from '../../unit/rgw/harness.ts'
 import { headersOf, type SignedRequestArgs } from '../../unit/rgw/wire.ts'
 
 const LIMIT_MS = 30_000
 const STRIPE = 64 << 10
 const SERVER = { rgw_stall_timeout_ms: 20_000 }
-const SEEDS = Array.from({ length: sized({ long: 2, release: 40 }) }, (_, n) => n + 1)
+const SEEDS = seedsFor({ long: 2, release: 40 })
 const signal = new AbortController().signal
 
 interface Answer {

@@ -1,5 +1,5 @@
 // Runs histories in concurrent batches on one file system, and shrinks the failing histories.
-// SEPIOLA_TEST_SEED replays one history, SEPIOLA_TEST_HISTORIES sets their number, and SEPIOLA_TEST_SHRINK the number of failures to shrink.
+// SEPIOLA_TEST_SHRINK sets the number of failures to shrink.
 import { answeredWithin } from '../answered.ts'
 import type { FileActor } from '../file-calls.ts'
 import { generateHistory } from './generate.ts'
@@ -28,14 +28,8 @@ const FAILOVERS: readonly Failover[] = ['after', 'during', 'closed', ...Array<Fa
 /** A client that waits for a lost message waits forever, so each stage of a batch has a limit. */
 const STAGE_MS_MAX = 200_000
 const HUNG = 'a call received no answer'
-const { SEPIOLA_TEST_SEED, SEPIOLA_TEST_HISTORIES, SEPIOLA_TEST_SHRINK = '1' } = process.env
+const { SEPIOLA_TEST_SHRINK = '1' } = process.env
 let directories = 0
-
-/** Returns the seeds that the environment selects, or else the first `count`. */
-export function seedsToRun(count: number): number[] {
-  const length = Number(SEPIOLA_TEST_HISTORIES ?? (SEPIOLA_TEST_SEED ? 1 : count))
-  return Array.from({ length }, (_, index) => Number(SEPIOLA_TEST_SEED ?? 0) + index)
-}
 
 /** Returns the first error of each history. */
 async function runBatch(site: Site, histories: readonly (readonly Step[])[], failover: Failover): Promise<(string | undefined)[]> {
@@ -109,12 +103,12 @@ export async function runHistories(site: Site, seeds: readonly number[]): Promis
       await site.replaceClients()
       errors = await runBatch(site, histories, failover)
     }
-    if (errors.includes(HUNG)) throw new Error(`SEPIOLA_TEST_SEED=${batch[errors.indexOf(HUNG)]}: ${HUNG}`)
+    if (errors.includes(HUNG)) throw new Error(`SEPIOLA_TEST_SEEDS=${batch[errors.indexOf(HUNG)]}: ${HUNG}`)
     if (batch.length === BATCH && !errors.includes(undefined)) throw new Error(`all histories from seed ${batch[0]} fail: ${errors[0]}`)
     for (const [index, error] of errors.entries()) {
       if (error === undefined) continue
       const shrunk = reports.length < Number(SEPIOLA_TEST_SHRINK) && (await explain(site, { steps: histories[index]!, error }, failover))
-      reports.push(`SEPIOLA_TEST_SEED=${batch[index]}: ${error}${shrunk ? `\n${shrunk}` : ''}`)
+      reports.push(`SEPIOLA_TEST_SEEDS=${batch[index]}: ${error}${shrunk ? `\n${shrunk}` : ''}`)
     }
   }
   return reports

@@ -1,15 +1,15 @@
 // The snapshots of plain pools in a backup: random histories, interrupted restores, and restores that cannot bring every state.
 import { describe, expect, test } from 'vitest'
 import { poolsKind } from '../../../src/backup/pools/mod.ts'
-import { range } from '../../../src/base/mod.ts'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
 import { PoolHistory, SNAPSHOT_MODES } from '../../support/pool-history.ts'
-import { atLeast, sized } from '../../support/size.ts'
+import { seedsFor } from '../../support/seeds.ts'
+import { atLeast } from '../../support/size.ts'
 import { type Files, simulated } from './clusters.ts'
 import { chunksRead, restoreDamaged } from './damaged-chunks.ts'
 
 const kinds = [poolsKind]
-const seeds = [...range(1, 1 + Number(process.env.SEPIOLA_SEEDS ?? sized({ short: 1, long: 6 })))]
+const seeds = seedsFor({ short: 1, long: 6, campaign: 40 })
 
 describe.each(SNAPSHOT_MODES)('%s snapshots', (mode) => {
   async function start(seed: number) {

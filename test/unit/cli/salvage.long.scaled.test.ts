@@ -12,7 +12,7 @@ import { createNodeEnv } from '../../../src/env/node/mod.ts'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
 import { runCommandInside } from '../../support/run-command.ts'
 import { damageSector } from '../../support/sector-damage.ts'
-import { sized } from '../../support/size.ts'
+import { seedsFor } from '../../support/seeds.ts'
 
 const root = fs.mkdtempSync(join(tmpdir(), 'sepiola-salvage-test-'))
 afterAll(() => fs.rmSync(root, { recursive: true }))
@@ -217,7 +217,7 @@ describe('one OSD', () => {
   })
 
   test('whatever happens to the files, no wrong file is called complete', async () => {
-    for (let seed = 0; seed < sized({ long: 1, release: 40 }); seed++) {
+    for (const seed of seedsFor({ long: 1, release: 40 })) {
       const [copy, dice] = [copyOf(dir), new SimRandom(seed)]
       await removeRecords(copy, /^Mwhoami/)
       fs.rmSync(join(copy, 'osd.0/db/recovery'), { recursive: true })

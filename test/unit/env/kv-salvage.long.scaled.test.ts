@@ -10,7 +10,7 @@ import { findDataBlocks } from '../../../src/env/node/leveldb/salvage/find-block
 import { blocksOfTable, entriesOfBlock, isBlockIntact } from '../../../src/env/node/leveldb/table.ts'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
 import { damageSector } from '../../support/sector-damage.ts'
-import { sized } from '../../support/size.ts'
+import { seedsFor } from '../../support/seeds.ts'
 
 const root = fs.mkdtempSync(join(tmpdir(), 'sepiola-kv-salvage-'))
 afterAll(() => fs.rmSync(root, { recursive: true }))
@@ -129,7 +129,7 @@ test('the batches after a gap in a log are kept', async () => {
 })
 
 test('any damage to several files ends with a store that opens, invents no record, and is reported', async () => {
-  for (let seed = 0; seed < sized({ long: 20, release: 400 }); seed++) {
+  for (const seed of seedsFor({ long: 20, campaign: 400 })) {
     const random = new SimRandom(seed)
     const path = copy(true)
     const files = fs.readdirSync(path, { recursive: true, encoding: 'utf8' }).filter((name) => name !== 'recovery')

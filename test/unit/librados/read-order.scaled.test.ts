@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { OpFlag } from '../../../proto/mod.ts'
 import { fromUtf8, utf8 } from '../../../src/base/mod.ts'
-import { sized } from '../../support/size.ts'
+import { seedsFor } from '../../support/seeds.ts'
 import { Rng } from '../paxos/cluster.ts'
 import { FakeCluster, flush, payloadOf, type SentFrame } from './fake-cluster.ts'
 
@@ -37,7 +37,7 @@ test('a read that is given up no longer holds writes back, and a write that is g
 
 test('with lost requests, lost replies and restarts, each read returns the last write that was called before it', async () => {
   let resent = 0
-  for (let seed = 1; seed <= sized({ short: 100, long: 2000 }); seed++) {
+  for (const seed of seedsFor({ short: 100, long: 2000 })) {
     const random = new Rng(seed)
     const cluster = new FakeCluster()
     const objects = new Map<string, string>()

@@ -3,10 +3,11 @@ import { expect, onTestFinished, test } from 'vitest'
 import { FileSystem } from '../../../src/cephfs/mod.ts'
 import { actorOf } from '../../support/file-calls.ts'
 import { MdsHarness } from '../../support/mds-harness.ts'
-import { sized } from '../../support/size.ts'
-import { runHistories, seedsToRun } from '../../support/snapshot-histories/run.ts'
+import { seedsFor } from '../../support/seeds.ts'
+import { runHistories } from '../../support/snapshot-histories/run.ts'
 
-const seeds = seedsToRun(sized({ short: 5, long: 15, release: 2000 }))
+/** The MDS fails in another way for each 50 seeds, and the first 200 have every way. */
+const seeds = seedsFor({ short: 5, long: 15, release: 200, campaign: 2000 })
 /** The MDS trims the old versions of removed snapshots on its ticks. */
 const TICK_MS = 20
 

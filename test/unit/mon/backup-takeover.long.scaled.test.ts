@@ -1,10 +1,9 @@
-// Backup schedules on three production monitors in simulation, with jobs that keep the contract of a job's process. SEPIOLA_SEEDS sets the
-// number of seeds.
+// Backup schedules on three production monitors in simulation, with jobs that keep the contract of a job's process.
 import { expect, test } from 'vitest'
 import { fromUtf8 } from '../../../src/base/mod.ts'
 import type { TimerHandle } from '../../../src/env/mod.ts'
 import type { BackupProgram, Job, Outcome, RunningJob, ScheduleChange } from '../../../src/mon/types.ts'
-import { sized } from '../../support/size.ts'
+import { seedsFor } from '../../support/seeds.ts'
 import { names, SimMonitors } from './sim-monitors.ts'
 
 const SETTINGS = {
@@ -76,7 +75,7 @@ async function boot(seed: number, declared?: () => BackupProgram['declared']) {
   return { cluster, world, jobs, overlaps, script, change, warnings, until }
 }
 
-const seeds = Array.from({ length: Number(process.env['SEPIOLA_SEEDS'] ?? sized({ long: 12, release: 100 })) }, (_, i) => i + 1)
+const seeds = seedsFor({ long: 12, campaign: 100 })
 test.each(seeds)('jobs never overlap under crashes, partitions, pauses and clock jumps, and go on afterwards (seed %i)', async (seed) => {
   const { cluster, world, jobs, overlaps, script, change, warnings, until } = await boot(seed)
   const { random } = world

@@ -5,7 +5,7 @@ import { basename, join } from 'node:path'
 import protobuf from 'protobufjs'
 import { describe, expect, test } from 'vitest'
 import { pb } from '../../../proto/mod.ts'
-import { sized } from '../../support/size.ts'
+import { seedsFor } from '../../support/seeds.ts'
 
 const proto = join(import.meta.dirname, '../../../proto')
 const root = new protobuf.Root()
@@ -83,7 +83,7 @@ describe('the generated codecs', () => {
     expect(types.length).toBeGreaterThan(200)
     for (const [i, type] of types.entries()) {
       const codec = codecs[type.name] as AnyCodec
-      for (let seed = 0; seed < sized({ short: 3, long: 20 }); seed++) {
+      for (const seed of seedsFor({ short: 3, long: 20 })) {
         const message = messageOf(type, random(1000 * i + seed))
         const expected = type.encode(message).finish()
         expect(hex(codec.encode(message)), `${type.name} ${seed}`).toBe(hex(expected))

@@ -20,7 +20,7 @@ import { type Connection, type Env, LocalNetwork, type Network } from '../../../
 import { acceptFromThread, connectingToMainThread } from '../../../src/env/node/mod.ts'
 import { SimRandom, SimWorld } from '../../../src/env/sim/mod.ts'
 import { createMessenger, type Dispatcher, type Message, type Messenger, type Session } from '../../../src/msg/mod.ts'
-import { sized } from '../../support/size.ts'
+import { seedsFor } from '../../support/seeds.ts'
 import { until, wiredEnv } from './memory-network.ts'
 
 const secret = new Uint8Array(32).fill(7)
@@ -106,7 +106,7 @@ function onTwoThreads(): Pair & { endThread(): void } {
 }
 
 test('on one thread, every message arrives once, in order and unshared, under simulated schedules', async () => {
-  for (let seed = 1; seed <= sized({ short: 10, long: 60 }); seed++) {
+  for (const seed of seedsFor({ short: 10, long: 60 })) {
     const world = new SimWorld({ seed })
     const { server, client } = onOneThread(world.process('all'))
     await world.run(echoUnderFaults(server, client, new SimRandom(seed)))

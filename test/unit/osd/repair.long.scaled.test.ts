@@ -14,7 +14,7 @@ import { mkfsBlockStore, openBlockStore } from '../../../src/store/mod.ts'
 import { contentsOf } from '../../support/folder-contents.ts'
 import { runCommandInside } from '../../support/run-command.ts'
 import { damageSector } from '../../support/sector-damage.ts'
-import { sized } from '../../support/size.ts'
+import { seedsFor } from '../../support/seeds.ts'
 
 const root = fs.mkdtempSync(join(tmpdir(), 'sepiola-osd-repair-'))
 afterAll(() => fs.rmSync(root, { recursive: true }))
@@ -280,7 +280,7 @@ test('the earlier records of replaced and deleted objects are not served', async
 })
 
 test('after damage to a table, each outdated object that is served has been named', async () => {
-  for (let seed = 0; seed < sized({ long: 2, release: 40 }); seed++) {
+  for (const seed of seedsFor({ long: 2, release: 40 })) {
     const random = new SimRandom(seed)
     const { output, outdated } = await afterRepair(() => {
       dropRecovery()

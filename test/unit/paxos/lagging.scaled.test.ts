@@ -1,6 +1,6 @@
 // A monitor that lags catches up from its leader, also when the leader has only just learned the values from another monitor.
 import { expect, test } from 'vitest'
-import { sized } from '../../support/size.ts'
+import { seedsFor } from '../../support/seeds.ts'
 import { PaxosCluster } from './cluster.ts'
 
 /** Ranks 0 and 1 miss some values that only rank 2 still has when they return. Rank 0 leads, and rank 1 may be further behind. */
@@ -34,7 +34,7 @@ function expectCaughtUp(cluster: PaxosCluster, seed: number): void {
   ).toEqual(Array(3).fill([newest, true]))
 }
 
-const seeds = Array.from({ length: sized({ short: 20, long: 400 }) }, (_, n) => n + 1)
+const seeds = seedsFor({ short: 20, long: 400 })
 
 test('it has all values and serves reads under the first leader that stands', () => {
   for (const seed of seeds) {

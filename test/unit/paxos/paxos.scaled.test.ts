@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { sized } from '../../support/size.ts'
+import { seedsFor } from '../../support/seeds.ts'
 import { PaxosCluster } from './cluster.ts'
 
 /** Random faults, then everything heals and must converge on one history that holds all that was acknowledged. */
@@ -85,9 +85,9 @@ function changingRun(seed: number): PaxosCluster {
 it('monitors that are added and removed under random faults agree, lose nothing, and never answer stale reads', {
   timeout: 600_000,
 }, () => {
-  const seeds = sized({ short: 12, long: 150 })
+  const seeds = seedsFor({ short: 12, long: 150 })
   let changes = 0
-  for (let seed = 1; seed <= seeds; seed++) {
+  for (const seed of seeds) {
     try {
       const cluster = changingRun(seed)
       const leader = cluster.mons[cluster.leader() ?? -1]
@@ -98,5 +98,5 @@ it('monitors that are added and removed under random faults agree, lose nothing,
       throw new Error(`seed ${seed}: ${(error as Error).message}`, { cause: error })
     }
   }
-  expect(changes).toBeGreaterThan(3 * seeds)
+  expect(changes).toBeGreaterThan(3 * seeds.length)
 })

@@ -16,7 +16,7 @@ import {
   readSuspects,
 } from '../../../src/store/mod.ts'
 import { damageRun, RUN_FAULTS } from '../../support/bad-sectors.ts'
-import { sized } from '../../support/size.ts'
+import { seedsFor } from '../../support/seeds.ts'
 
 const path = '/osd'
 const FILE = `${path}/block`
@@ -26,7 +26,7 @@ const LOG = { from: logPlace(LOG_BYTES).from / BLOCK, to: logPlace(LOG_BYTES).to
 const SMALL_STORE_BYTES = 3 << 19
 const cid = '1.0'
 const oid = (name: string): ObjectKey => ({ hash: 1, namespace: '', name, snap: 0 })
-const SEEDS = sized({ long: 2, release: 20 })
+const SEEDS = seedsFor({ long: 2, release: 20 })
 
 interface Stored {
   readonly storage: SimStorage
@@ -106,7 +106,7 @@ async function unreadableIn(store: BlockStore, { objects }: Stored): Promise<str
 }
 
 test.each(RUN_FAULTS)('a run of sectors costs only the objects with data in it: %s', async (fault) => {
-  for (let seed = 1; seed <= SEEDS; seed++) {
+  for (const seed of SEEDS) {
     const stored = await fill(seed)
     const other = await fill(seed + 1000)
     const blocks = stored.storage.inode(FILE).size / BLOCK
@@ -148,7 +148,7 @@ test("another store's block file is refused, and stays unchanged", async () => {
 })
 
 test('a block file that is too short names the objects that it has cut off, also after it has grown again', async () => {
-  for (let seed = 1; seed <= SEEDS; seed++) {
+  for (const seed of SEEDS) {
     const stored = await fill(seed)
     const last = Math.max(...[...stored.objects.values()].flatMap(({ blocks }) => blocks))
     for (const end of [last + 1, last + 0.5, last, last - 32, LOG.to, LOG.from + 1, LOG.from, 20])

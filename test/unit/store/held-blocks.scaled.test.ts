@@ -5,7 +5,7 @@ import { hashPieces, wholeBlocks } from '../../../src/base/mod.ts'
 import { SimRandom, SimWorld } from '../../../src/env/sim/mod.ts'
 import { type BlockStore, fsckBlockStore, type HeldBlocks, mkfsBlockStore, openBlockStore, type StoreOp } from '../../../src/store/mod.ts'
 import { stamped } from '../../support/bytes.ts'
-import { sized } from '../../support/size.ts'
+import { seedsFor } from '../../support/seeds.ts'
 
 const [BLOCK, MIB] = [4096, 1 << 20]
 const [PATH, CID] = ['/osd', '1.0']
@@ -14,7 +14,7 @@ const LOG_BYTES = 128 << 10
 const EMPTY_FILE_BYTES = MIB + LOG_BYTES
 const OBJECTS = 6
 const NOTHING = Buffer.alloc(0)
-const SEEDS = Array.from({ length: sized({ short: 1, long: 8, release: 100 }) }, (_, n) => n + 1)
+const SEEDS = seedsFor({ short: 1, long: 8, release: 100 })
 
 const at = (n: number) => ({ cid: CID, oid: { hash: n, namespace: '', name: `o${n}`, snap: 0 } })
 const spaceOf = (all: readonly Buffer[]): number => all.reduce((sum, { length }) => sum + wholeBlocks(length), 0)

@@ -6,6 +6,7 @@ import type { Env } from '../../../src/env/mod.ts'
 import { atEveryWritePoint, SimWorld } from '../../../src/env/sim/mod.ts'
 import { fsckBlockStore, mkfsBlockStore, type ObjectKey, openBlockStore, type StoreOp, type StoreTunables } from '../../../src/store/mod.ts'
 import { applyToModel, dice, dumpModel, dumpStore, type Model, randomOp, staged } from '../../contract/store-model.ts'
+import { seedsFor } from '../../support/seeds.ts'
 import { sized } from '../../support/size.ts'
 
 const path = '/osd'
@@ -303,7 +304,7 @@ describe('a sync that fails, and leaves its data readable but not durable', () =
   }
   for (const [name, workload] of Object.entries(workloads))
     it(`loses nothing at any sync of ${name}`, async () => {
-      for (let seed = 1; seed <= sized({ long: 1, release: 12 }); seed++) {
+      for (const seed of seedsFor({ long: 1, release: 12 })) {
         const { script, sizeBytes } = workload(seed)
         let nth = 1
         while (await failSync(script, seed, nth, sizeBytes)) nth++

@@ -16,7 +16,7 @@ import { checksumIn, SEAL_BYTES, seal } from '../../../src/store/block/seal.ts'
 import { encodeTotals } from '../../../src/store/block/state.ts'
 import { type BlockStore, fsckBlockStore, mkfsBlockStore, openBlockStore, REPAIRED_LOSS, type StoreOp } from '../../../src/store/mod.ts'
 import { type Dice, dice, randomOp, staged } from '../../contract/store-model.ts'
-import { sized } from '../../support/size.ts'
+import { seedsFor } from '../../support/seeds.ts'
 import { watched, withKv } from '../../support/store-scans.ts'
 
 const path = '/osd'
@@ -71,7 +71,7 @@ describe('after random transactions, loans, shrinking and crashes', () => {
     if (d.below(3) === 0) await store.close()
   }
 
-  const seeds = Array.from({ length: sized({ short: 3, long: 8, release: 300 }) }, (_, i) => i + 1)
+  const seeds = seedsFor({ short: 3, long: 8, campaign: 300 })
   test.each(seeds)('the summary has the state that a scan finds, with seed %i', async (seed) => {
     const d = dice(seed)
     const world = new SimWorld({ seed })

@@ -7,10 +7,10 @@ import { SimWorld } from '../../../../src/env/sim/mod.ts'
 import { Credentials } from '../../../sim/ceph-client/wire/cephx.ts'
 import { out } from '../../../sim/ceph-client/wire/encoding.ts'
 import { Tag } from '../../../sim/ceph-client/wire/frames.ts'
-import { sized } from '../../../support/size.ts'
+import { seedsFor } from '../../../support/seeds.ts'
 import { KIND, losslessWorld } from './lossless-world.ts'
 
-const SEEDS = sized({ short: 3, long: 60 })
+const SEEDS = seedsFor({ short: 3, long: 60 })
 const MESSAGES = 120
 const SIZES = [0, 0, 1, 50, 300, 40_000]
 
@@ -19,9 +19,9 @@ const segmentsOf = (tid: number) =>
   [1, 6, 20].map((step) => Buffer.alloc(SIZES[Math.floor(tid / step) % SIZES.length]!, tid + step)) as [Buffer, Buffer, Buffer]
 const isIntact = (tid: number, segments: readonly Uint8Array[]): boolean => segmentsOf(tid).every((meant, i) => meant.equals(segments[i]!))
 
-test(`every message arrives once and in order, through resets, partitions, damage and expired tickets: ${SEEDS} seeds`, async () => {
+test(`every message arrives once and in order, through resets, partitions, damage and expired tickets: ${SEEDS.length} seeds`, async () => {
   let reconnections = 0
-  for (let seed = 1; seed <= SEEDS; seed++) {
+  for (const seed of SEEDS) {
     const { world, served, client, pass } = await losslessWorld({ seed, ticketMs: 1500, network: { resetChance: 0.01 } })
     const { state, link } = client('a', seed % 2 === 0)
     await world.run(() => state.handshakes > 0)
@@ -60,7 +60,7 @@ test(`every message arrives once and in order, through resets, partitions, damag
     expect(session.isConnected).toBe(events.length % 2 === 0)
     reconnections += state.handshakes - 1
   }
-  expect(reconnections).toBeGreaterThan(3 * SEEDS)
+  expect(reconnections).toBeGreaterThan(3 * SEEDS.length)
 })
 
 async function connected(options: Record<string, unknown> = {}) {

@@ -5,12 +5,11 @@ import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { Cluster, type ClusterState } from '../../../../cluster/mod.ts'
 import { SimRandom } from '../../../../src/env/sim/mod.ts'
-import { sized } from '../../../support/size.ts'
+import { hasUsualSeeds, seedsFor } from '../../../support/seeds.ts'
+import { atLeast, sized } from '../../../support/size.ts'
 import { type Action, changesOfData, changesOfSettings, disturbances, outages } from './actions.ts'
 import { World } from './world.ts'
 
-/** SEPIOLA_TEST_SEEDS=4,5,6 runs other seeds, with more rounds. Multiples of 3 use stores on disk. */
-const givenSeeds = process.env['SEPIOLA_TEST_SEEDS']?.split(',').map(Number)
 const all = { ...changesOfData, ...changesOfSettings, ...disturbances, ...outages }
 const run = (world: World, name: string, n = 0): Promise<unknown> => (all[name] as Action)(world, n)
 
@@ -26,11 +25,11 @@ describe('one action, then a restore', () => {
     ['want a standby'],
     ['describe an application'],
   ]
-  /** SEPIOLA_TEST_SEEDS also adds every other action, each by itself. */
-  const sequences = [...SUBTLE, ...(givenSeeds ? Object.keys(all).map((name) => [name]) : [])]
+  /** A campaign adds every other action, each by itself. */
+  const sequences = [...SUBTLE, ...(atLeast('campaign') ? Object.keys(all).map((name) => [name]) : [])]
 
   test('leaves no trace', async () => {
-    await using world = await World.start({ osds: givenSeeds ? 2 : 1 })
+    await using world = await World.start({ osds: atLeast('campaign') ? 2 : 1 })
     for (const name of ['write an object', 'describe an application']) await run(world, name, 4)
     await world.cluster.waitForClean()
     const expected = await world.look()
@@ -103,8 +102,9 @@ test('after a reset of stores on disk, an IoCtx does not reach another pool that
   await old.writeFull('x', Buffer.from('usable again'))
 })
 
-const seeds = givenSeeds ?? [1, 3]
-const ROUNDS = givenSeeds ? 8 : sized({ long: 2, release: 4 })
+/** Multiples of 3 use stores on disk. */
+const seeds = hasUsualSeeds ? [1, 3] : seedsFor({ campaign: 6 })
+const ROUNDS = sized({ long: 2, release: 4, campaign: 8 })
 
 test.each(seeds)('random actions and faults leave no trace after a reset or a restore, seed %i', async (seed) => {
   const random = new SimRandom(seed)

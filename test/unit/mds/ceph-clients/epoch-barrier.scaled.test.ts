@@ -12,7 +12,7 @@ import { CephRados } from '../../../sim/ceph-client/rados.ts'
 import { firstObject } from '../../../sim/cephfs-client/caps.ts'
 import { CephFiles } from '../../../sim/cephfs-client/client.ts'
 import type { CachedInode } from '../../../sim/cephfs-client/inode.ts'
-import { sized } from '../../../support/size.ts'
+import { seedsFor } from '../../../support/seeds.ts'
 
 const ROOT = 1
 const POOL = 'cephfs.cephfs.data'
@@ -139,7 +139,7 @@ class Scenario {
   }
 }
 
-const seeds = Array.from({ length: sized({ short: 1, release: 25 }) }, (_, at) => at + 1)
+const seeds = seedsFor({ short: 1, release: 25 })
 
 test.for(seeds.flatMap((seed) => HANDOVERS.map((handover) => ({ handover, seed }))))(
   'a cancelled write does not follow the next user of the file: $handover, seed $seed',

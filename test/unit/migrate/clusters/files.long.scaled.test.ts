@@ -7,6 +7,7 @@ import { SimRandom } from '../../../../src/env/sim/mod.ts'
 import { changeRandomly, describeExactly } from '../../../support/file-history.ts'
 import { linkFilesInto } from '../../../support/linked-files.ts'
 import { command } from '../../../support/migration-world.ts'
+import { seedsFor } from '../../../support/seeds.ts'
 import { atLeast } from '../../../support/size.ts'
 import { CLEAN, migrate, type Site, startSite } from './harness.ts'
 
@@ -16,7 +17,7 @@ async function describe({ rados }: Site): Promise<unknown> {
   return await describeExactly(fs)
 }
 
-test.each([...range(1, 1 + Number(process.env.SEPIOLA_SEEDS ?? 2))])('seed %i: a history arrives exactly', async (seed) => {
+test.each(seedsFor({ long: 2, campaign: 20 }))('seed %i: a history arrives exactly', async (seed) => {
   const [source, target] = [await startSite({ mds: 1 }), await startSite({ mds: 1 })]
   const random = new SimRandom(seed, 'history')
   for (const _ of range(0, 2)) {

@@ -1,7 +1,7 @@
 // Commands that count the quorum, in simulation, while mon.c is outside it.
 import { describe, expect, test } from 'vitest'
 import { errno } from '../../../../src/base/mod.ts'
-import { sized } from '../../../support/size.ts'
+import { seedsFor } from '../../../support/seeds.ts'
 import { hosts, started } from '../sim-monitors.ts'
 
 const commands = [
@@ -12,7 +12,7 @@ const commands = [
   { prefix: 'mon ok-to-add-offline' },
   { prefix: 'mon ok-to-stop', ids: ['b'] },
 ]
-const seeds = Array.from({ length: sized({ short: 1, long: 5 }) }, (_, n) => n + 1)
+const seeds = seedsFor({ short: 1, long: 5 })
 
 /** Starts three monitors and a client of mon.a or mon.b, injects the fault, and waits for a quorum without mon.c. */
 async function withoutThirdMonitor(seed: number, fault: 'pause' | 'kill') {

@@ -2,10 +2,10 @@
 import { expect, test } from 'vitest'
 import { fromUtf8, utf8 } from '../../../../src/base/mod.ts'
 import { MonStore, storePath } from '../../../../src/mon/store/store.ts'
-import { sized } from '../../../support/size.ts'
+import { seedsFor } from '../../../support/seeds.ts'
 import { hosts, names, type SimMonitors, started } from '../sim-monitors.ts'
 
-const seeds = Array.from({ length: sized({ short: 2, long: 20, release: 300 }) }, (_, i) => i + 1)
+const seeds = seedsFor({ short: 2, long: 20, campaign: 300 })
 const INCONSISTENT = 'MON_STORE_INCONSISTENT'
 
 async function ask({ world, monitors }: SimMonitors, args: object, name = 'a'): Promise<{ rc: number; outs: string; text: string }> {

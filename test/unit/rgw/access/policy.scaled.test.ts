@@ -7,7 +7,7 @@ import { Pattern } from '../../../../src/rgw/access/policies/pattern.ts'
 import type { Requester } from '../../../../src/rgw/access/policies/policy.ts'
 import { type AccessQuery, mismatch, type Policy } from '../../../../src/rgw/access/policies/policy.ts'
 import { isPublicPolicy } from '../../../../src/rgw/access/policies/public.ts'
-import { sized } from '../../../support/size.ts'
+import { seedsFor } from '../../../support/seeds.ts'
 
 const named = (uid: string | undefined, more: Partial<Requester> = {}): Requester => ({ uid, admin: false, policies: [], ...more })
 /** A variable of a policy. */
@@ -142,8 +142,8 @@ test('a policy is public when it lets in people whom nothing names', () => {
 
 describe('whatever policies say', () => {
   test('patterns match as the same pattern of a regular expression', () => {
-    const seeds = sized({ short: 1000, long: 6000 })
-    for (let seed = 1; seed <= seeds; seed++) {
+    const seeds = seedsFor({ short: 1000, long: 6000 })
+    for (const seed of seeds) {
       const random = new SimRandom(seed, 'patterns')
       const text = (letters: string, max: number): string =>
         Array.from({ length: random.below(max) }, () => random.pick([...letters])).join('')
@@ -155,9 +155,9 @@ describe('whatever policies say', () => {
 
   test('a denial wins, in any order; more denials refuse more, and more permissions allow more', () => {
     const actions = ['s3:GetObject', 's3:PutObject', 's3:ListBucket', 's3:GetBucketAcl', 's3:PutObjectAcl', 's3:DeleteBucket']
-    const seeds = sized({ short: 200, long: 2000 })
+    const seeds = seedsFor({ short: 200, long: 2000 })
     let allowed = 0
-    for (let seed = 1; seed <= seeds; seed++) {
+    for (const seed of seeds) {
       const random = new SimRandom(seed, 'policies')
       const rule = (Effect = random.pick(['Allow', 'Deny', 'Allow'])): object => ({
         Effect,
@@ -222,7 +222,7 @@ describe('whatever policies say', () => {
         if (!denied && !acl?.length && !who.admin) expect(before, label).toBe(false)
       }
     }
-    expect(allowed).toBeGreaterThan(0.1 * seeds)
-    expect(allowed).toBeLessThan(0.9 * seeds)
+    expect(allowed).toBeGreaterThan(0.1 * seeds.length)
+    expect(allowed).toBeLessThan(0.9 * seeds.length)
   })
 })

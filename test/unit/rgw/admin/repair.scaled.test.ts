@@ -11,7 +11,7 @@ import type { Bucket } from '../../../../src/rgw/storage/buckets/layout.ts'
 import { allVersions } from '../../../../src/rgw/storage/buckets/list-versions.ts'
 import { lossOf, lossRecords, versionOfLoss } from '../../../../src/rgw/storage/buckets/losses.ts'
 import { extentsOf } from '../../../../src/rgw/storage/buckets/stripes/extents.ts'
-import { sized } from '../../../support/size.ts'
+import { seedsFor } from '../../../support/seeds.ts'
 import { DATA, type Gateway, Gateways, INDEX, listed, putText, simulate } from '../bucket/gateways.ts'
 import { HOUR, put, readWhole, STRIPE, uploadOf } from '../crashes.ts'
 
@@ -25,7 +25,7 @@ interface Written {
 }
 type Report = ReturnType<Findings['toJSON']>
 
-const SEEDS = Array.from({ length: sized({ short: 8, long: 40 }) }, (_, seed) => seed)
+const SEEDS = seedsFor({ short: 8, long: 40 })
 const KEYS = ['a', 'a/b', '_c', '__ver_d', 'e_f']
 const versionsIn = ({ context, index }: Store, bucket: Bucket) => Array.fromAsync(allVersions(context, index, bucket))
 

@@ -9,10 +9,10 @@ import { isCode } from '../../../../src/rgw/common/errors.ts'
 import { readEntry } from '../../../../src/rgw/storage/buckets/index.ts'
 import { S3Ledger } from '../../../sim/clients/s3-ledger.ts'
 import { checkListing, LISTED, LISTED_KEYS, listedRequest } from '../../../sim/clients/s3-listings.ts'
-import { sized } from '../../../support/size.ts'
+import { seedsFor } from '../../../support/seeds.ts'
 import { copyToCeph, DATA, type Gateway, Gateways, INDEX, listed, STALE_MS, simulate } from './gateways.ts'
 
-const SEEDS = Number(process.env['SEPIOLA_INDEX_SEEDS'] ?? sized({ short: 3, long: 30, release: 1000 }))
+const SEEDS = seedsFor({ short: 3, long: 30, campaign: 1000 })
 const PHASES = 4
 
 async function run(gateways: Gateways, seed: number): Promise<void> {
@@ -82,6 +82,6 @@ async function run(gateways: Gateways, seed: number): Promise<void> {
   expect([gateways.rados.names(DATA), gateways.rados.names(INDEX)]).toEqual([[], []])
 }
 
-test.each([...range(0, SEEDS)])('listings agree with writes and reads, and a deleted bucket leaves nothing (seed %i)', (seed) =>
+test.each(SEEDS)('listings agree with writes and reads, and a deleted bucket leaves nothing (seed %i)', (seed) =>
   simulate((gateways) => run(gateways, seed), new Gateways(seed)),
 )

@@ -8,7 +8,7 @@ import type { Store } from '../../../../src/rgw/service/store.ts'
 import { readChanges } from '../../../../src/rgw/storage/buckets/bucket-changes.ts'
 import { type Bucket, encodeRecord, pendingName, userBuckets } from '../../../../src/rgw/storage/buckets/layout.ts'
 import { Leftovers } from '../../../../src/rgw/storage/buckets/leftovers.ts'
-import { sized } from '../../../support/size.ts'
+import { seedsFor } from '../../../support/seeds.ts'
 import { DATA, type Gateway, Gateways, putText, STALE_MS, simulate } from './gateways.ts'
 
 const OWNERS = ['o', 'tenant$p']
@@ -77,7 +77,7 @@ test.for(Object.entries(changes))('the lists and the limit are exact after a kil
 })
 
 test('the lists are exact after concurrent changes by gateways that are killed or slow', async () => {
-  for (let seed = 1; seed <= sized({ short: 30, long: 150, release: 2000 }); seed++) {
+  for (const seed of seedsFor({ short: 30, long: 150, campaign: 2000 })) {
     await simulate(async (gateways) => {
       const { world } = gateways
       const { random } = world

@@ -12,11 +12,11 @@ import { allVersions } from '../../../../src/rgw/storage/buckets/list-versions.t
 import { NO_SUMS, writeSealed } from '../../../../src/rgw/storage/buckets/sums.ts'
 import { readTotals } from '../../../../src/rgw/storage/buckets/totals.ts'
 import { KeyNotes } from '../../../../src/rgw/workers/replication/notes.ts'
-import { sized } from '../../../support/size.ts'
+import { seedsFor } from '../../../support/seeds.ts'
 import { replay, stepsOf } from '../checked-rados.ts'
 import { copyToCeph, type Gateway, Gateways, loadRelease, putText, STALE_MS, simulate } from './gateways.ts'
 
-const SEEDS = sized({ short: 3, long: 24, release: 300 })
+const SEEDS = seedsFor({ short: 3, long: 24, campaign: 300 })
 const NOTHING_COUNTED = { read: { rows: 0, heads: 0 } }
 const own = { metadata: {}, owner: 'o' }
 
@@ -103,7 +103,7 @@ async function run(gateways: Gateways, seed: number): Promise<void> {
   }
 }
 
-test.each([...range(0, SEEDS)])('the totals equal a listing after kills, lost replies and writes of older gateways (seed %i)', (seed) =>
+test.each(SEEDS)('the totals equal a listing after kills, lost replies and writes of older gateways (seed %i)', (seed) =>
   simulate((gateways) => run(gateways, seed), new Gateways(seed)),
 )
 

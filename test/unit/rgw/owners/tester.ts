@@ -4,30 +4,10 @@ import { accountIdOf, bucketArn, type Membership, ownerOf, storedBucketName } fr
 import type { Store } from '../../../../src/rgw/service/store.ts'
 import type { Bucket } from '../../../../src/rgw/storage/buckets/layout.ts'
 import { settingOf, withSetting } from '../../../../src/rgw/storage/buckets/settings.ts'
+import { ACCOUNT, type Kind, kindNamed } from './kinds.ts'
 
-const [ACCOUNT, HOST] = ['900000000001', '900000000002']
-const TENANT = 'acme'
+const HOST = '900000000002'
 const EVERYTHING = { Effect: 'Allow', Action: ['s3:*', 'sns:*', 'iam:PassRole'], Resource: '*' }
-
-interface Kind extends Membership {
-  readonly tenant?: string
-  readonly admin?: boolean
-  readonly accountRoot?: boolean
-  /** Its buckets pass to another account as it creates them, with a policy that allows it everything. */
-  readonly isGuest?: boolean
-}
-
-export const KINDS = {
-  'an admin': { admin: true },
-  'a standalone user': {},
-  "an account's root": { accountId: ACCOUNT, accountRoot: true },
-  "an account's IAM user": { accountId: ACCOUNT },
-  'a user in a tenant': { tenant: TENANT },
-  'an IAM user of a user in a tenant': { tenant: TENANT, rootUid: `${TENANT}$parent` },
-  'the root of an account in a tenant': { tenant: TENANT, accountId: ACCOUNT, accountRoot: true },
-  'a caller from another account': { accountId: ACCOUNT, isGuest: true },
-} satisfies Record<string, Kind>
-export type KindName = keyof typeof KINDS
 
 class Tester {
   readonly #kind: Kind
@@ -103,12 +83,8 @@ function withGrant(bucket: Bucket): Bucket {
   return withSetting(bucket, 'policy', Buffer.from(JSON.stringify({ ...policy, Statement: [...others, grant] })))
 }
 
-/** An admin, except while every-owner.scaled.test.ts loads or runs a suite for another kind. */
-export let tester = new Tester(KINDS['an admin'])
-
-export function actAs(kind: KindName): void {
-  tester = new Tester(KINDS[kind])
-}
+/** An admin, unless a variant of the run names another kind (test/runner/variants.ts). */
+export const tester = new Tester(kindNamed(process.env['SEPIOLA_TEST_OWNER'] || 'an admin'))
 
 /** Declares a test only for some testers. If a feature does not apply to the others, add a test of their refusal. */
 export const testIf = (applies: boolean): ((name: string, body: () => Promise<void>) => void) => (applies ? test : () => {})

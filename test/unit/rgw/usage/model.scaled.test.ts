@@ -7,12 +7,11 @@ import type { Bucket } from '../../../../src/rgw/storage/buckets/layout.ts'
 import { listUploads } from '../../../../src/rgw/storage/buckets/list.ts'
 import { allVersions } from '../../../../src/rgw/storage/buckets/list-versions.ts'
 import { unseal } from '../../../../src/rgw/storage/buckets/sums.ts'
-import { atLeast } from '../../../support/size.ts'
+import { seedsFor } from '../../../support/seeds.ts'
 import { testRados } from '../cluster-rados.ts'
 import { options, uploadOf } from '../crashes.ts'
 import { openTestStore } from '../harness.ts'
 
-const seeds = (short: number, long: number): number[] => Array.from({ length: atLeast('long') ? long : short }, (_, n) => n + 1)
 const own = { metadata: {}, owner: 'o' }
 const NAMES = ['one', 'two']
 const OF_BUCKET = { enabled: true, maxSize: 3000, maxObjects: 5 }
@@ -117,28 +116,31 @@ async function world(seed: number) {
   return { random, clock, gateway, observer, contents, burst, expectExact, changeVersioning }
 }
 
-test.each(seeds(2, 25))('one gateway never exceeds a quota, and accepts all that fits, even during recounts (seed %i)', async (seed) => {
-  const { random, clock, gateway, observer, burst, expectExact, changeVersioning } = await world(seed)
-  const { store } = await gateway()
-  const outcomes = new Set<string>()
-  for (let round = 0; round < 10; round++) {
-    await changeVersioning(store)
-    const running = await burst(store, 16, round % 3 > 0)
-    if (random.chance(0.5)) {
-      // Another gateway deletes nothing, which makes this one count again among its own operations.
-      await observer.objects.remove(await observer.buckets.get(random.pick(NAMES)), 'none', undefined, { versionId: 'null' })
-      clock.ms += 5000
-      running.push(...(await burst(store, 8, true)))
+test.each(seedsFor({ short: 2, long: 25 }))(
+  'one gateway never exceeds a quota, and accepts all that fits, even during recounts (seed %i)',
+  async (seed) => {
+    const { random, clock, gateway, observer, burst, expectExact, changeVersioning } = await world(seed)
+    const { store } = await gateway()
+    const outcomes = new Set<string>()
+    for (let round = 0; round < 10; round++) {
+      await changeVersioning(store)
+      const running = await burst(store, 16, round % 3 > 0)
+      if (random.chance(0.5)) {
+        // Another gateway deletes nothing, which makes this one count again among its own operations.
+        await observer.objects.remove(await observer.buckets.get(random.pick(NAMES)), 'none', undefined, { versionId: 'null' })
+        clock.ms += 5000
+        running.push(...(await burst(store, 8, true)))
+      }
+      for (const outcome of await Promise.all(running)) outcomes.add(outcome)
+      const free = await expectExact(store)
+      expect(Math.min(free.bytes, free.objects)).toBeGreaterThanOrEqual(0)
     }
-    for (const outcome of await Promise.all(running)) outcomes.add(outcome)
-    const free = await expectExact(store)
-    expect(Math.min(free.bytes, free.objects)).toBeGreaterThanOrEqual(0)
-  }
-  expect([...outcomes]).toEqual(expect.arrayContaining(['accepted', 'QuotaExceeded']))
-  await Promise.all([store.stop(), observer.stop()])
-})
+    expect([...outcomes]).toEqual(expect.arrayContaining(['accepted', 'QuotaExceeded']))
+    await Promise.all([store.stop(), observer.stop()])
+  },
+)
 
-test.each(seeds(1, 15))(
+test.each(seedsFor({ short: 1, long: 15 }))(
   "a gateway is exact 5 seconds after another's last write, and at its start after a crash (seed %i)",
   async (seed) => {
     const { random, clock, gateway, observer, burst, expectExact, changeVersioning } = await world(seed)
