@@ -35,10 +35,7 @@ const handlers: Record<string, () => Promise<Handler>> = {
       runBackup(argv, globals, io, sepiolaOnly(connect, 'backup', "use 'sepiola migrate' to copy data"))
   },
   cluster: async () => (await import('./cluster/run.ts')).runCluster,
-  rados: async () => {
-    const { runRados } = await import('./rados/run.ts')
-    return (argv, _globals, io, connect) => runRados(argv, io, connect)
-  },
+  rados: async () => declared((await import('./rados/tool.ts')).radosTool),
   rbd: async () => declared((await import('./rbd/tool.ts')).rbdTool),
   fs: async () => (await import('./fs/run.ts')).runFs,
   'radosgw-admin': async () => {

@@ -86,7 +86,7 @@ const tools: Readonly<Record<ToolName, () => Promise<Tool>>> = {
   backup: async () => (await import('./backup/usage.ts')).backupTool,
   cluster: async () => clusterTool,
   fs: async () => (await import('./fs/usage.ts')).fsTool,
-  rados: async () => (await import('./rados/usage.ts')).radosTool,
+  rados: async () => (await import('./rados/tool.ts')).radosTool,
   rbd: async () => (await import('./rbd/tool.ts')).rbdTool,
   'radosgw-admin': async () => (await import('./rgw/usage.ts')).radosgwAdminTool,
 }

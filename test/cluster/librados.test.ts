@@ -6,8 +6,9 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { Cluster } from '../../cluster/mod.ts'
 import type { CliIo } from '../../src/cli/common/io.ts'
-import { runRados } from '../../src/cli/rados/run.ts'
+import { radosTool } from '../../src/cli/rados/tool.ts'
 import type { Rados } from '../../src/librados/mod.ts'
+import { sessionOf } from '../support/cli-session.ts'
 
 const GREETER = `export default {
   greeter: {
@@ -48,7 +49,12 @@ async function run(line: string, input = ''): Promise<string> {
     signal: new AbortController().signal,
     format: 'plain',
   } as unknown as CliIo
-  expect(await runRados(line.split(' '), cli, async () => rados)).toBe(0)
+  expect(
+    await radosTool.run(
+      line.split(' '),
+      sessionOf(cli, async () => rados),
+    ),
+  ).toBe(0)
   return out
 }
 const get = async (line: string): Promise<string> => {

@@ -1,8 +1,19 @@
 // Tool: a set of commands under one name, such as `rbd`. This file finds and runs the command that was typed, lists the commands in the help,
 // suggests commands for a mistyped one, and names alternatives for unsupported Ceph commands.
+import { parseArgs } from 'node:util'
 import { nearestNames, SepiolaError } from '../../base/mod.ts'
 import { commandHelp, layOut } from './command-help.ts'
-import { type Command, type Description, type Session, usageLines, usageOf } from './declaration.ts'
+import {
+  type Command,
+  type Description,
+  type Flags,
+  ownFlags,
+  parseCommandLine,
+  parserOptions,
+  type Session,
+  usageLines,
+  usageOf,
+} from './declaration.ts'
 import { UsageError } from './io.ts'
 
 export interface Tool<C extends Description = Description> extends Pick<Description, 'description' | 'notes'> {
@@ -55,6 +66,29 @@ function findByName<C extends Description>(tool: Tool<C>, words: readonly string
 /** Returns the command that the words begin with, and its arguments. */
 export const findCommand = <C extends Description>(tool: Tool<C>, words: readonly string[]): FoundCommand<C> | undefined =>
   findByName(tool, words) ?? findByName(tool, withoutAlias(tool, words))
+
+/** Returns the flags of all commands of a tool. */
+export const allFlags = ({ commands }: Tool): Flags => Object.assign({}, ...commands.flatMap((one) => [one.sharedFlags, ownFlags(one)]))
+
+/**
+ * Finds the command in a command line whose flags may stand before or between the words of the name. `given` has the long names of the flags.
+ * @throws UsageError; SepiolaError EOPNOTSUPP.
+ */
+export function findAmongFlags<C extends Description>(
+  tool: Tool<C>,
+  argv: readonly string[],
+): FoundCommand<C> & { readonly given: readonly string[] } {
+  const sharedFlags = allFlags(tool)
+  const { tokens, positionals, values } = parseArgs({ args: [...argv], options: parserOptions(sharedFlags), strict: false, tokens: true })
+  const found = findCommand(tool, positionals)
+  if (!found) {
+    // The value of an unknown flag looks like an unknown command, so report such a flag first.
+    parseCommandLine({ name: `${tool.name} COMMAND`, summary: '', arguments: { '[ARGUMENT...]': '' }, sharedFlags }, argv)
+    throw unknownCommand(tool, positionals)
+  }
+  const name = tokens.filter(({ kind }) => kind === 'positional').slice(0, positionals.length - found.args.length)
+  return { command: found.command, args: argv.filter((_, at) => !name.some(({ index }) => index === at)), given: Object.keys(values) }
+}
 
 /** Returns the error for an unsupported Ceph command, even if a shorter prefix of it is a supported command. */
 export function unsupportedCommand(tool: Tool, words: readonly string[]): SepiolaError | undefined {

@@ -7,7 +7,7 @@ import { ownCommands } from '../common/names.ts'
 import type { Tool } from '../common/tool.ts'
 import { fsTool } from '../fs/usage.ts'
 import { helpFor } from '../help.ts'
-import { radosTool } from '../rados/usage.ts'
+import { radosTool } from '../rados/tool.ts'
 import { rbdTool } from '../rbd/tool.ts'
 import { radosgwAdminTool, rgwTool } from '../rgw/usage.ts'
 

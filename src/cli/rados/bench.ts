@@ -1,9 +1,11 @@
-// `sepiola rados bench`: generates the same load and prints the same summary as `rados bench`.
 import { forEachLimit, range, releaseBuffer } from '../../base/mod.ts'
 import type { Clock, Env } from '../../env/mod.ts'
 import { type IoCtx, RadosError } from '../../librados/mod.ts'
-import type { CliIo } from '../common/io.ts'
+import type { CommandLine } from '../common/declaration.ts'
+import { wholeNumber } from '../common/globals.ts'
+import { type CliIo, UsageError } from '../common/io.ts'
 import { json } from '../common/text.ts'
+import { OBJECTS_MAX, poolCommand } from './command.ts'
 
 export interface BenchOptions {
   readonly seconds: number
@@ -170,3 +172,44 @@ export async function benchCleanup(io: IoCtx, prefix = DATA_PREFIX): Promise<num
   await Promise.all(inFlight)
   return removed
 }
+
+const BENCH_FLAGS = {
+  'block-size': { short: 'b', value: 'BYTES', help: 'the size of each operation in bytes (default: 4194304)' },
+  concurrent: { short: 't', value: 'OPS', help: 'the number of concurrent operations (default: 16)' },
+  'max-objects': { value: 'N', help: 'the maximum number of objects to write' },
+  'no-cleanup': { help: 'keep the written objects for later seq and rand benchmarks' },
+}
+
+/** @throws UsageError. */
+function benchOptions({ args: [duration, mode], flags }: CommandLine<typeof BENCH_FLAGS>): BenchOptions {
+  const seconds = wholeNumber('bench', duration, 0, 1, 86_400)
+  if (mode !== 'write' && mode !== 'seq' && mode !== 'rand')
+    throw new UsageError('rados bench requires a mode: bench SECONDS write|seq|rand')
+  return {
+    seconds,
+    mode,
+    blockBytes: wholeNumber('-b', flags['block-size'], 4 << 20, 1, 64 << 20),
+    inFlight: wholeNumber('-t', flags.concurrent, 16, 1, 4096),
+    maxObjects: wholeNumber('--max-objects', flags['max-objects'], 0, 0, 2 ** 32),
+    cleanup: !flags['no-cleanup'],
+  }
+}
+
+export const BENCH_COMMANDS = [
+  poolCommand({
+    name: 'bench',
+    summary: 'Benchmarks writes, or sequential or random reads. For reads, first run a write benchmark with --no-cleanup.',
+    arguments: { SECONDS: 'the duration of the benchmark', 'write|seq|rand': 'write objects, or read them in order or at random' },
+    maxArguments: OBJECTS_MAX,
+    flags: BENCH_FLAGS,
+    check: benchOptions,
+    run: async (call) => runBench(call.pool, benchOptions(call), (await call.connect()).env, call.io),
+  }),
+  poolCommand({
+    name: 'cleanup',
+    summary: 'Removes the objects that a benchmark left behind.',
+    maxArguments: OBJECTS_MAX,
+    flags: { prefix: { value: 'P', help: 'remove the objects whose names begin with this prefix' } },
+    run: async ({ pool, flags, io }) => io.out(`Removed ${await benchCleanup(pool, flags.prefix)} objects\n`),
+  }),
+]

@@ -1,9 +1,6 @@
-// `sepiola rados list-inconsistent-pg|-obj|-snapset`: prints the errors that scrubs have found, in the format of `rados`.
-import type { Rados } from '../../librados/mod.ts'
-import { type CliIo, UsageError } from '../common/io.ts'
+import { sepiolaOnly } from '../common/sepiola-only.ts'
 import { json } from '../common/text.ts'
-
-export type InconsistentVerb = (rados: Rados, args: readonly string[], cli: CliIo) => Promise<void>
+import { POOL, radosCommand } from './command.ts'
 
 interface InconsistencyReport {
   readonly epoch: number
@@ -17,36 +14,39 @@ interface InconsistencyReport {
   }[]
 }
 
-function one(args: readonly string[], verb: string, what: string): string {
-  const [word, ...rest] = args
-  if (word === undefined || rest.length > 0) throw new UsageError(`rados ${verb} requires exactly one argument: ${what}`)
-  return word
-}
-
-const ofPg =
-  (verb: string): InconsistentVerb =>
-  async (rados, args, cli) => {
-    const { json } = await rados.tellPg(one(args, verb, 'PGID'), { prefix: verb }, { signal: cli.signal })
-    if (cli.format !== 'plain') {
-      cli.out(`${JSON.stringify(json, undefined, cli.format === 'json' ? 0 : 4)}\n`)
-      return
-    }
-    for (const { object, name, nspace, snap, errors, shards = [] } of (json as InconsistencyReport).inconsistents) {
-      const id = object ?? { name, nspace, snap }
-      cli.out(`${id.nspace ? `${id.nspace}/` : ''}${id.name} ${id.snap}: ${errors.join(', ')}\n`)
-      for (const { osd, shard, errors: wrong } of shards) {
-        if (wrong.length > 0) cli.out(`  osd.${osd}${shard === undefined ? '' : ` shard ${shard}`}: ${wrong.join(', ')}\n`)
+/** Declares a command that the PG's primary answers under the same name. */
+const reportCommand = (prefix: string, summary: string) =>
+  radosCommand({
+    name: prefix,
+    summary,
+    arguments: { PGID: 'a placement group ID, such as 3.1f' },
+    async run({ args: [pgid = ''], io, connect }) {
+      const rados = await sepiolaOnly(connect, `rados ${prefix}`, "use Ceph's 'rados' program instead")()
+      const { json } = await rados.tellPg(pgid, { prefix }, { signal: io.signal })
+      if (io.format !== 'plain') {
+        io.out(`${JSON.stringify(json, undefined, io.format === 'json' ? 0 : 4)}\n`)
+        return
       }
-    }
-  }
+      for (const { object, name, nspace, snap, errors, shards = [] } of (json as InconsistencyReport).inconsistents) {
+        const id = object ?? { name, nspace, snap }
+        io.out(`${id.nspace ? `${id.nspace}/` : ''}${id.name} ${id.snap}: ${errors.join(', ')}\n`)
+        for (const { osd, shard, errors: wrong } of shards) {
+          if (wrong.length > 0) io.out(`  osd.${osd}${shard === undefined ? '' : ` shard ${shard}`}: ${wrong.join(', ')}\n`)
+        }
+      }
+    },
+  })
 
-const listPgs: InconsistentVerb = async (rados, args, cli) => {
-  const pgs = await rados.inconsistentPgs(one(args, 'list-inconsistent-pg', 'POOL'), { signal: cli.signal })
-  json(cli, pgs)
-}
-
-export const inconsistentVerbs: Readonly<Record<string, InconsistentVerb>> = {
-  'list-inconsistent-pg': listPgs,
-  'list-inconsistent-obj': ofPg('list-inconsistent-obj'),
-  'list-inconsistent-snapset': ofPg('list-inconsistent-snapset'),
-}
+export const INCONSISTENCY_COMMANDS = [
+  radosCommand({
+    name: 'list-inconsistent-pg',
+    summary: 'Lists the PGs in which a scrub has found errors.',
+    arguments: { POOL },
+    run: async ({ args: [pool = ''], io, connect }) => json(io, await (await connect()).inconsistentPgs(pool, { signal: io.signal })),
+  }),
+  reportCommand(
+    'list-inconsistent-obj',
+    'Lists the inconsistent objects that the last scrub of a PG found, with the errors of each replica.',
+  ),
+  reportCommand('list-inconsistent-snapset', 'Lists the objects whose stored snapshot versions (clones) do not match their metadata.'),
+]

@@ -1,14 +1,13 @@
-// `rados df|cppool|purge`: the commands that act on whole pools.
 import { forEachLimit } from '../../base/mod.ts'
 import { isCode, type Rados, RadosError, type RadosIoCtx } from '../../librados/mod.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
 import { bytesText, json } from '../common/text.ts'
-import type { Args, Flags, Verb } from './verb.ts'
+import { OBJECTS_MAX, POOL, poolCommand, radosCommand } from './command.ts'
 
 const CONCURRENCY = 16
 
 /** Prints the usage of one pool or of all pools. The totals are always those of the cluster. */
-export async function df(rados: Rados, name: string | undefined, cli: CliIo): Promise<void> {
+async function df(rados: Rados, name: string | undefined, cli: CliIo): Promise<void> {
   const { pools: all, objects, totalBytes, usedBytes, availBytes } = await rados.stats()
   const pools = name === undefined ? all : all.filter((pool) => pool.name === name)
   if (name !== undefined && pools.length === 0) throw new RadosError('ENOENT', `pool '${name}' does not exist`)
@@ -50,7 +49,7 @@ export async function df(rados: Rados, name: string | undefined, cli: CliIo): Pr
 }
 
 /** Copies the objects of all namespaces. The OSDs copy the data directly. */
-async function copyPool(io: RadosIoCtx, [from = '', to = '']: Args, cli: CliIo): Promise<void> {
+async function copyPool(io: RadosIoCtx, from: string, to: string, cli: CliIo): Promise<void> {
   const source = (await io.client.openPool(from)) as RadosIoCtx
   const target = (await io.client.openPool(to)) as RadosIoCtx
   if (source.poolId === target.poolId) throw new UsageError('rados cppool: the source and the target are the same pool')
@@ -64,12 +63,7 @@ async function copyPool(io: RadosIoCtx, [from = '', to = '']: Args, cli: CliIo):
   cli.err(`copied ${copied} objects`)
 }
 
-async function purge(io: RadosIoCtx, [pool = '']: Args, cli: CliIo, flags: Flags): Promise<void> {
-  if (flags['yes-i-really-really-mean-it'] !== true) {
-    throw new UsageError(
-      `WARNING: this will PERMANENTLY DESTROY all objects in pool ${pool}. To confirm, repeat the command with --yes-i-really-really-mean-it`,
-    )
-  }
+async function purge(io: RadosIoCtx, pool: string, cli: CliIo): Promise<void> {
   const target = ((await io.client.openPool(pool)) as RadosIoCtx).withFullTry()
   await forEachLimit(target.list({ allNamespaces: true, signal: cli.signal }), CONCURRENCY, async ({ oid, namespace, locatorKey = '' }) => {
     await target
@@ -83,8 +77,42 @@ async function purge(io: RadosIoCtx, [pool = '']: Args, cli: CliIo, flags: Flags
   cli.out(`successfully purged pool ${pool}\n`)
 }
 
-/** These commands take their pools as arguments, so they can use the IoCtx of any pool. */
-export const poolVerbs: Readonly<Record<string, Verb>> = {
-  cppool: { args: [2, 2], run: copyPool },
-  purge: { args: [1, 1], run: purge },
-}
+export const POOL_COMMANDS = [
+  radosCommand({
+    name: 'lspools',
+    summary: 'Lists the pools.',
+    maxArguments: OBJECTS_MAX,
+    async run({ io, connect }) {
+      for (const { name } of (await connect()).listPools()) io.out(`${name}\n`)
+    },
+  }),
+  radosCommand({
+    name: 'df',
+    summary: 'Shows the space usage and I/O statistics of each pool.',
+    maxArguments: OBJECTS_MAX,
+    run: async ({ flags, io, connect }) => df(await connect(), flags.pool, io),
+  }),
+  poolCommand({
+    name: 'cppool',
+    summary: 'Copies all objects from the first pool to the second. The OSDs transfer the data directly.',
+    arguments: { POOL: 'the pool to copy from', 'TARGET-POOL': 'the pool to copy to' },
+    prefix: 'sepiola rados',
+    poolOf: ({ args }) => args[0],
+    run: ({ pool, args: [from = '', to = ''], io }) => copyPool(pool, from, to, io),
+  }),
+  poolCommand({
+    name: 'purge',
+    summary: 'Removes all objects from a pool.',
+    arguments: { POOL },
+    prefix: 'sepiola rados',
+    poolOf: ({ args }) => args[0],
+    flags: { 'yes-i-really-really-mean-it': { isRequired: true, help: 'confirm that the objects will be deleted permanently' } },
+    check({ args: [pool], flags }) {
+      if (!flags['yes-i-really-really-mean-it'])
+        throw new UsageError(
+          `WARNING: this will PERMANENTLY DESTROY all objects in pool ${pool}. To confirm, repeat the command with --yes-i-really-really-mean-it`,
+        )
+    },
+    run: ({ pool, args: [name = ''], io }) => purge(pool, name, io),
+  }),
+]

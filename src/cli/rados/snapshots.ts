@@ -1,9 +1,8 @@
-// `rados lssnap|mksnap|rmsnap|rollback|listsnaps`: the commands for pool snapshots and an object's clones.
 import { type IoCtx, RadosError, type RadosIoCtx } from '../../librados/mod.ts'
 import { wholeNumber } from '../common/globals.ts'
 import type { CliIo } from '../common/io.ts'
 import { json } from '../common/text.ts'
-import type { Args, Verb } from './verb.ts'
+import { OBJ, poolCommand } from './command.ts'
 
 const twoDigits = (n: number): string => String(n).padStart(2, '0')
 
@@ -45,29 +44,49 @@ function listPoolSnaps(io: RadosIoCtx, cli: CliIo): void {
 }
 
 /** Accepts the name of a pool snapshot or the ID of a self-managed snapshot. */
-async function rollback(io: RadosIoCtx, [oid = '', snap = '']: Args, cli: CliIo): Promise<void> {
+async function rollback(io: RadosIoCtx, oid: string, snap: string, cli: CliIo): Promise<void> {
   const isPools = io.snapList().some(({ name }) => name === snap)
   if (!isPools && !/^\d+$/.test(snap)) throw new RadosError('ENOENT', `pool ${io.poolName} has no snapshot '${snap}'`)
   await (isPools ? io.snapRollback(oid, snap) : io.rollback(oid, wholeNumber('rollback', snap, 0, 1, Number.MAX_SAFE_INTEGER)))
   if (isPools) cli.out(`rolled back pool ${io.poolName} to snapshot ${snap}\n`)
 }
 
-export const snapshotVerbs: Readonly<Record<string, Verb>> = {
-  listsnaps: { args: [1, 1], run: (io, [oid = ''], cli) => listSnaps(io, oid, cli) },
-  lssnap: { args: [0, 0], run: async (io, _args, cli) => listPoolSnaps(io, cli) },
-  mksnap: {
-    args: [1, 1],
-    run: async (io, [name = ''], cli) => {
-      await io.snapCreate(name)
-      cli.out(`created pool ${io.poolName} snap ${name}\n`)
+const SNAP = 'the snapshot name'
+
+export const SNAPSHOT_COMMANDS = [
+  poolCommand({
+    name: 'listsnaps',
+    summary: 'Lists the old versions (clones) of an object, with their snapshots and the bytes that each shares with the next.',
+    arguments: { OBJ },
+    run: ({ pool, args: [oid = ''], io }) => listSnaps(pool, oid, io),
+  }),
+  poolCommand({
+    name: 'mksnap',
+    summary: 'Creates a pool snapshot.',
+    arguments: { SNAP },
+    async run({ pool, args: [name = ''], io }) {
+      await pool.snapCreate(name)
+      io.out(`created pool ${pool.poolName} snap ${name}\n`)
     },
-  },
-  rmsnap: {
-    args: [1, 1],
-    run: async (io, [name = ''], cli) => {
-      await io.snapRemove(name)
-      cli.out(`removed pool ${io.poolName} snap ${name}\n`)
+  }),
+  poolCommand({
+    name: 'rmsnap',
+    summary: 'Removes a pool snapshot.',
+    arguments: { SNAP },
+    async run({ pool, args: [name = ''], io }) {
+      await pool.snapRemove(name)
+      io.out(`removed pool ${pool.poolName} snap ${name}\n`)
     },
-  },
-  rollback: { args: [2, 2], run: rollback },
-}
+  }),
+  poolCommand({
+    name: 'lssnap',
+    summary: 'Lists the pool snapshots.',
+    run: async ({ pool, io }) => listPoolSnaps(pool, io),
+  }),
+  poolCommand({
+    name: 'rollback',
+    summary: 'Rolls an object back to a snapshot.',
+    arguments: { OBJ, SNAP: 'the name of a pool snapshot, or the ID of a self-managed snapshot' },
+    run: ({ pool, args: [oid = '', snap = ''], io }) => rollback(pool, oid, snap, io),
+  }),
+]

@@ -1,55 +1,91 @@
-// `rados --striper`: the commands for large objects that are striped across many RADOS objects.
 import { stamp } from '../../base/mod.ts'
 import { striped } from '../../librados/mod.ts'
 import { wholeNumber } from '../common/globals.ts'
 import { json } from '../common/text.ts'
-import { textFlag, type Verb } from './verb.ts'
+import { FILE, NAME, OBJ, OBJECTS_MAX, OFFSET_FLAGS, offsetOf, poolCommand, SIZE, VALUE } from './command.ts'
 
-export const striperVerbs: Readonly<Record<string, Verb>> = {
-  stat: {
-    args: [1, 1],
-    run: async (io, [name = ''], cli) => {
-      const { size, mtime } = await striped(io).stat(name)
-      if (cli.format === 'plain') cli.out(`${io.poolName}/${name} mtime ${stamp(mtime.getTime())}, size ${size}\n`)
-      else json(cli, { name, size, mtime: stamp(mtime.getTime()) })
+const stripedCommand: typeof poolCommand = (declaration) => poolCommand({ prefix: 'sepiola rados -p POOL --striper', ...declaration })
+
+export const STRIPER_COMMANDS = [
+  stripedCommand({
+    name: 'stat',
+    summary: 'Shows the size and modification time of a striped object.',
+    arguments: { OBJ },
+    async run({ pool, args: [name = ''], io }) {
+      const { size, mtime } = await striped(pool).stat(name)
+      if (io.format === 'plain') io.out(`${pool.poolName}/${name} mtime ${stamp(mtime.getTime())}, size ${size}\n`)
+      else json(io, { name, size, mtime: stamp(mtime.getTime()) })
     },
-  },
-  put: {
-    args: [2, 2],
-    run: async (io, [name = '', file = ''], cli, flags) => {
-      const offset = wholeNumber('--offset', textFlag(flags, 'offset'), 0, 0, Number.MAX_SAFE_INTEGER)
-      const objects = striped(io)
-      const data = await cli.readFile(file)
-      if (flags['offset'] === undefined) await objects.writeFull(name, data, { signal: cli.signal })
-      else await objects.write(name, data, offset, { signal: cli.signal })
+  }),
+  stripedCommand({
+    name: 'put',
+    summary: 'Writes a file to a striped object.',
+    arguments: { OBJ, FILE },
+    flags: OFFSET_FLAGS,
+    async run({ pool, args: [name = '', file = ''], flags, io }) {
+      const offset = offsetOf(flags)
+      const data = await io.readFile(file)
+      if (offset === undefined) await striped(pool).writeFull(name, data, { signal: io.signal })
+      else await striped(pool).write(name, data, offset, { signal: io.signal })
     },
-  },
-  get: {
-    args: [2, 2],
-    run: async (io, [name = '', file = ''], cli) => cli.writeFile(file, await striped(io).read(name, { signal: cli.signal })),
-  },
-  append: { args: [2, 2], run: async (io, [name = '', file = ''], cli) => void (await striped(io).append(name, await cli.readFile(file))) },
-  truncate: {
-    args: [2, 2],
-    run: (io, [name = '', size]) => striped(io).truncate(name, wholeNumber('truncate', size, 0, 0, Number.MAX_SAFE_INTEGER)),
-  },
-  rm: {
-    args: [1, 1000],
-    run: async (io, names) => {
-      for (const name of names) await striped(io).remove(name)
+  }),
+  stripedCommand({
+    name: 'get',
+    summary: 'Reads a striped object into a file.',
+    arguments: { OBJ, FILE },
+    run: async ({ pool, args: [name = '', file = ''], io }) => io.writeFile(file, await striped(pool).read(name, { signal: io.signal })),
+  }),
+  stripedCommand({
+    name: 'append',
+    summary: 'Appends a file to a striped object.',
+    arguments: { OBJ, FILE },
+    run: async ({ pool, args: [name = '', file = ''], io }) => striped(pool).append(name, await io.readFile(file)),
+  }),
+  stripedCommand({
+    name: 'truncate',
+    summary: 'Truncates or extends a striped object.',
+    arguments: { OBJ, SIZE },
+    run: ({ pool, args: [name = '', size] }) => striped(pool).truncate(name, wholeNumber('truncate', size, 0, 0, Number.MAX_SAFE_INTEGER)),
+  }),
+  stripedCommand({
+    name: 'rm',
+    summary: 'Removes striped objects.',
+    arguments: { 'OBJ...': OBJ },
+    maxArguments: OBJECTS_MAX,
+    async run({ pool, args }) {
+      for (const name of args) await striped(pool).remove(name)
     },
-  },
-  ls: {
-    args: [0, 0],
-    run: async (io, _args, cli) => {
-      for await (const name of striped(io).list({ signal: cli.signal })) cli.out(`${name}\n`)
+  }),
+  stripedCommand({
+    name: 'ls',
+    summary: 'Lists the striped objects.',
+    async run({ pool, io }) {
+      for await (const name of striped(pool).list({ signal: io.signal })) io.out(`${name}\n`)
     },
-  },
-  listxattr: {
-    args: [1, 1],
-    run: async (io, [name = ''], cli) => cli.out([...(await striped(io).getXattrs(name)).keys()].map((key) => `${key}\n`).join('')),
-  },
-  getxattr: { args: [2, 2], run: async (io, [name = '', key = ''], cli) => cli.out(await striped(io).getXattr(name, key)) },
-  setxattr: { args: [3, 3], run: (io, [name = '', key = '', value = '']) => striped(io).setXattr(name, key, value) },
-  rmxattr: { args: [2, 2], run: (io, [name = '', key = '']) => striped(io).rmXattr(name, key) },
-}
+  }),
+  stripedCommand({
+    name: 'listxattr',
+    summary: 'Lists the extended attributes of a striped object.',
+    arguments: { OBJ },
+    run: async ({ pool, args: [name = ''], io }) =>
+      io.out([...(await striped(pool).getXattrs(name)).keys()].map((key) => `${key}\n`).join('')),
+  }),
+  stripedCommand({
+    name: 'getxattr',
+    summary: 'Prints an extended attribute of a striped object.',
+    arguments: { OBJ, NAME },
+    run: async ({ pool, args: [name = '', key = ''], io }) => io.out(await striped(pool).getXattr(name, key)),
+  }),
+  stripedCommand({
+    name: 'setxattr',
+    summary: 'Sets an extended attribute of a striped object.',
+    arguments: { OBJ, NAME, VALUE },
+    run: ({ pool, args: [name = '', key = '', value = ''] }) => striped(pool).setXattr(name, key, value),
+  }),
+  stripedCommand({
+    name: 'rmxattr',
+    summary: 'Removes an extended attribute of a striped object.',
+    arguments: { OBJ, NAME },
+    run: ({ pool, args: [name = '', key = ''] }) => striped(pool).rmXattr(name, key),
+  }),
+]

@@ -10,7 +10,7 @@ import { UsageError } from '../../../src/cli/common/io.ts'
 import { findCommand, type Tool, toolHelp, unknownCommand } from '../../../src/cli/common/tool.ts'
 import { fsTool } from '../../../src/cli/fs/usage.ts'
 import { helpFor } from '../../../src/cli/help.ts'
-import { radosTool } from '../../../src/cli/rados/usage.ts'
+import { radosTool } from '../../../src/cli/rados/tool.ts'
 import { rbdTool } from '../../../src/cli/rbd/tool.ts'
 import { radosgwAdminTool, rgwTool } from '../../../src/cli/rgw/usage.ts'
 
@@ -75,7 +75,7 @@ test('a command has other names', () => {
 
 test('help shows one command, with a word on each of its arguments', async () => {
   expect(await helpFor(words('rados stat'))).toBe(
-    'usage: sepiola rados -p POOL stat OBJ...\n\nShows the size and modification time of objects.\n\n  -p    the pool to use\n  POOL  the pool name\n  OBJ   the object name\n',
+    'usage: sepiola rados -p POOL stat OBJ...\n\nShows the size and modification time of objects.\n\n  OBJ  the object name\n',
   )
   expect(await helpFor(words('osd pool create x --size'))).toMatch(/^usage: sepiola osd pool create POOL \[PG_NUM\]/)
   expect(await helpFor(words('osd pool'))).toMatch(/\n {2}osd pool create POOL/)

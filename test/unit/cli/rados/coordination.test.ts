@@ -2,8 +2,10 @@
 import { beforeAll, describe, expect, test } from 'vitest'
 import { fromUtf8, utf8 } from '../../../../src/base/mod.ts'
 import type { CliIo } from '../../../../src/cli/common/io.ts'
-import { coordinationVerbs } from '../../../../src/cli/rados/coordination.ts'
+import { radosTool } from '../../../../src/cli/rados/tool.ts'
+import type { Rados } from '../../../../src/librados/mod.ts'
 import type { RadosIoCtx } from '../../../../src/librados/types.ts'
+import { sessionOf } from '../../../support/cli-session.ts'
 import { TestCluster } from '../../osd/harness.ts'
 
 let cluster: TestCluster
@@ -33,8 +35,12 @@ class Terminal {
     signal: this.stop.signal,
     format: 'plain',
   } as unknown as CliIo
-  run(on: RadosIoCtx, verb: string, args: string[], flags: Record<string, string> = {}): Promise<void> {
-    return coordinationVerbs[verb]?.run(on, args, this.cli, flags) as Promise<void>
+  run(on: RadosIoCtx, verb: string, args: string[], flags: Record<string, string> = {}): Promise<number> {
+    const argv = ['-p', on.poolName, verb, ...args, ...Object.entries(flags).map(([name, value]) => `--${name}=${value}`)]
+    return radosTool.run(
+      argv,
+      sessionOf(this.cli, async () => ({ openPool: async () => on }) as unknown as Rados),
+    )
   }
 }
 const printed = async (verb: string, args: string[], flags: Record<string, string> = {}, on = io): Promise<string> => {
