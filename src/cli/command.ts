@@ -21,13 +21,13 @@ const declared =
 const isOfPg = (words: readonly string[]): boolean => words.length > 1 && /^\d+\.[0-9a-f]+(s\d+)?$/.test(words[0] ?? '')
 
 const handlers: Record<string, () => Promise<Handler>> = {
-  up: async () => (await import('./lifecycle/up.ts')).runUp,
-  server: async () => (await import('./server/run.ts')).runServer,
+  up: async () => declared((await import('./lifecycle/up.ts')).up),
+  server: async () => declared((await import('./server/run.ts')).server),
   service: async () => (await import('./service/run.ts')).runService,
-  down: async () => (await import('./lifecycle/up.ts')).runDown,
-  join: async () => (await import('./lifecycle/join.ts')).runJoin,
-  leave: async () => (await import('./lifecycle/join.ts')).runLeave,
-  dashboard: async () => (await import('./lifecycle/dashboard.ts')).runDashboard,
+  down: async () => declared((await import('./lifecycle/up.ts')).down),
+  join: async () => declared((await import('./lifecycle/join.ts')).join),
+  leave: async () => declared((await import('./lifecycle/join.ts')).leaveCommand),
+  dashboard: async () => declared((await import('./lifecycle/dashboard.ts')).dashboard),
   doctor: async () => (await import('./doctor/run.ts')).runDoctor,
   backup: async () => {
     const { runBackup } = await import('./backup/run.ts')
@@ -49,7 +49,7 @@ const handlers: Record<string, () => Promise<Handler>> = {
   },
   completion: async () => (await import('./completion/run.ts')).runCompletion,
   lab: async () => declared((await import('./lab.ts')).lab),
-  test: async () => (await import('./lifecycle/test.ts')).runTest,
+  test: async () => declared((await import('./lifecycle/test.ts')).test),
   thrash: async () => (await import('./thrash.ts')).runThrash,
   locate: async () => (await import('./locate.ts')).runLocate,
   damage: async () => (await import('./damage.ts')).runDamage,

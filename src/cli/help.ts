@@ -4,7 +4,6 @@ import { clusterTool } from './cluster/usage.ts'
 import { commandHelp } from './common/command-help.ts'
 import type { OwnCommand, ToolName } from './common/names.ts'
 import { findCommand, type Tool, toolHelp } from './common/tool.ts'
-import { upHelp } from './lifecycle/up-help.ts'
 
 export const helpText = `usage: sepiola [--dir DIR | --mon HOST:PORT,... --keyring FILE [--tls-ca FILE]] [--name client.admin] [--format plain|json] COMMAND
 
@@ -91,14 +90,14 @@ const tools: Readonly<Record<ToolName, () => Promise<Tool>>> = {
   'radosgw-admin': async () => (await import('./rgw/usage.ts')).radosgwAdminTool,
 }
 const own: Readonly<Record<OwnCommand, () => Promise<string>>> = {
-  up: async () => upHelp,
-  server: async () => (await import('./server/help.ts')).serverHelp,
+  up: async () => commandHelp((await import('./lifecycle/up.ts')).up),
+  server: async () => commandHelp((await import('./server/arguments.ts')).SERVER_SYNTAX),
   service: async () => (await import('./service/help.ts')).serviceHelp,
   completion: async () => (await import('./completion/usage.ts')).completionHelp,
-  down: async () => "usage: sepiola down [--dir D]\n\nStops all daemons of the data directory D cleanly. Run 'sepiola up' to restart them.",
-  join: async () => (await import('./lifecycle/join.ts')).joinHelp,
-  leave: async () => (await import('./lifecycle/join.ts')).leaveHelp,
-  dashboard: async () => (await import('./lifecycle/dashboard.ts')).dashboardHelp,
+  down: async () => commandHelp((await import('./lifecycle/up.ts')).down),
+  join: async () => commandHelp((await import('./lifecycle/join.ts')).join),
+  leave: async () => commandHelp((await import('./lifecycle/join.ts')).leaveCommand),
+  dashboard: async () => commandHelp((await import('./lifecycle/dashboard.ts')).dashboard),
   doctor: async () => (await import('./doctor/help.ts')).doctorHelp,
   tell: async () =>
     Object.values((await import('./ceph/tell/usage.ts')).tellTools)
@@ -106,7 +105,7 @@ const own: Readonly<Record<OwnCommand, () => Promise<string>>> = {
       .map((tool) => toolHelp(tool, []))
       .join('\n'),
   lab: async () => commandHelp((await import('./lab.ts')).lab),
-  test: async () => (await import('./lifecycle/test.ts')).testHelp,
+  test: async () => commandHelp((await import('./lifecycle/test.ts')).test),
   thrash: async () => (await import('./thrash.ts')).thrashHelp,
   locate: async () => (await import('./locate.ts')).locateHelp,
   damage: async () => (await import('./damage.ts')).damageHelp,

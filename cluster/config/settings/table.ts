@@ -145,8 +145,8 @@ export const SETTINGS: SettingsTable = {
       name: 'memory',
       value: 'SIZE',
       group: 'daemons',
-      help: "the memory that this machine's daemons use together, such as 600M or 2G; it is saved, and 'none' removes it\n(default: 80% of a container's memory limit)",
-      commands: { up: '', join: '', server: '' },
+      help: "the memory that this machine's daemons use together; it is saved, and 'none' removes it\n(default: 80% of a container's memory limit)",
+      commands: { up: '; for example, 600M', join: '; for example, 600M', server: '; for example, 250M or 2G' },
     },
     variable: { prefix: 'MINIO_', names: ['MEMLIMIT'], help: 'the default of --memory' },
   },
@@ -233,7 +233,7 @@ export const SETTINGS: SettingsTable = {
       negation: "reject Ceph's own clients",
     },
   },
-  // Several flags make up one choice of TLS, so src/cli/lifecycle/tls-flags.ts reads them.
+  // Several flags make up one choice of TLS, so src/cli/settings/tls-flags.ts reads them.
   tls: { type: 'boolean|object', scope: 'machine' },
   s3Tls: { type: 'boolean|object', scope: 'cluster' },
 

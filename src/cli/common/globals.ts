@@ -167,6 +167,9 @@ function wordsOf(found: GlobalFlagValues, rest: readonly string[]): string[] {
   return [...(found['status'] ? ['status'] : rest), ...files]
 }
 
+/** Describes --dir in the help of a command. */
+export const DIR_FLAG = { value: 'D', isGlobal: true, help: 'the data directory (default: $SEPIOLA_DIR, or ./sepiola-data)' } as const
+
 export const defaultDir = (environment: NodeJS.ProcessEnv): string => environment['SEPIOLA_DIR'] || './sepiola-data'
 
 function globalsOf(found: GlobalFlagValues, help: boolean, environment: NodeJS.ProcessEnv): Globals {

@@ -1,38 +1,27 @@
 // `sepiola dashboard`: prints the dashboard's URL and password. This file also defines the dashboard flags, which `up` accepts too.
 import { resolve } from 'node:path'
 import { checkDashboard, type DashboardAccess, type DashboardOptions, findDashboard } from '../../../cluster/mod.ts'
-import { type Globals, parseFlags, wholeNumber } from '../common/globals.ts'
-import { type CliIo, UsageError } from '../common/io.ts'
+import { command, type FlagValues, inGroup } from '../common/declaration.ts'
+import { DIR_FLAG, wholeNumber } from '../common/globals.ts'
+import { UsageError } from '../common/io.ts'
 
-const usage = 'sepiola dashboard [--dir D] [DASHBOARD OPTIONS]'
+export const DASHBOARD_TITLE = 'Dashboard options (saved across restarts)'
 
-export const dashboardFlagsHelp = `Dashboard options (saved across restarts):
-  --dashboard-port P         the port (default: 9283, or a free port if 9283 is in use or the monitors do not use port 6789)
-  --dashboard-host ADDRESS   the listen address (default: 127.0.0.1); 0.0.0.0 allows access from the network
-  --dashboard-tls on|off     serve HTTPS with the certificate of the S3 endpoint (default: off)
-  --dashboard-password TEXT  the password, at least 8 characters long (default: a random password)
-  --dashboard-origin URL     an additional URL of the dashboard, such as that of a proxy; can be repeated; '' clears the list`
-
-export const dashboardHelp = `usage: ${usage}
-
-Prints the URL and password of the web dashboard, which shows the cluster live and can inject faults. Prometheus metrics are at /metrics on the same URL.
-Starts the dashboard if it is not running. Restarts it if you pass a dashboard option.
-
-${dashboardFlagsHelp}`
-
-export const dashboardFlags = {
-  'dashboard-port': { type: 'string' },
-  'dashboard-host': { type: 'string' },
-  'dashboard-password': { type: 'string' },
-  'dashboard-tls': { type: 'string' },
-  'dashboard-origin': { type: 'string', multiple: true },
-} as const
-
-type Values = { [Flag in `dashboard-${'port' | 'host' | 'password' | 'tls'}`]?: string } & { 'dashboard-origin'?: string[] }
+export const DASHBOARD_FLAGS = inGroup(DASHBOARD_TITLE, {
+  'dashboard-port': { value: 'P', help: 'the port (default: 9283, or a free port if 9283 is in use or the monitors do not use port 6789)' },
+  'dashboard-host': { value: 'ADDRESS', help: 'the listen address (default: 127.0.0.1); 0.0.0.0 allows access from the network' },
+  'dashboard-tls': { value: 'on|off', help: 'serve HTTPS with the certificate of the S3 endpoint (default: off)' },
+  'dashboard-password': { value: 'TEXT', help: 'the password, at least 8 characters long (default: a random password)' },
+  'dashboard-origin': {
+    value: 'URL',
+    isRepeatable: true,
+    help: "an additional URL of the dashboard, such as that of a proxy; can be repeated; '' clears the list",
+  },
+})
 
 /** Returns undefined if no dashboard flag is given. @throws UsageError. */
-export function dashboardOptions(values: Values): DashboardOptions | undefined {
-  if (!Object.keys(dashboardFlags).some((flag) => flag in values)) return undefined
+export function dashboardOptions(values: FlagValues<typeof DASHBOARD_FLAGS>): DashboardOptions | undefined {
+  if (!Object.keys(DASHBOARD_FLAGS).some((flag) => flag in values)) return undefined
   const { 'dashboard-port': port, 'dashboard-tls': tls } = values
   if (tls !== undefined && tls !== 'on' && tls !== 'off')
     throw new UsageError(`invalid value '${tls}' for --dashboard-tls: expected on or off`)
@@ -53,12 +42,17 @@ export function dashboardOptions(values: Values): DashboardOptions | undefined {
 
 export const dashboardLines = ({ url, password }: DashboardAccess): string[] => [`dashboard   ${url}`, `password    ${password}`]
 
-export async function runDashboard(argv: readonly string[], globals: Globals, io: CliIo): Promise<number> {
-  const { values } = parseFlags(argv, dashboardFlags, { min: 0, max: 0, usage: `${usage}; 'sepiola help dashboard' lists the options` })
-  if (globals.mon !== undefined)
-    throw new UsageError("the dashboard command cannot be used with --mon or --conf; select the cluster's data directory with --dir")
-  const access = await findDashboard(resolve(globals.dir), dashboardOptions(values))
-  const indent = globals.format === 'json-pretty' ? 2 : 0
-  io.out(`${globals.format === 'plain' ? dashboardLines(access).join('\n') : JSON.stringify(access, undefined, indent)}\n`)
-  return 0
-}
+export const dashboard = command({
+  name: 'dashboard',
+  summary: `Prints the URL and password of the web dashboard, which shows the cluster live and can inject faults. Prometheus metrics are at /metrics on the same URL.
+Starts the dashboard if it is not running. Restarts it if you pass a dashboard option.`,
+  flags: { dir: DIR_FLAG, ...DASHBOARD_FLAGS },
+  async run({ flags, globals, io }) {
+    if (globals.mon !== undefined)
+      throw new UsageError("the dashboard command cannot be used with --mon or --conf; select the cluster's data directory with --dir")
+    const access = await findDashboard(resolve(globals.dir), dashboardOptions(flags))
+    const indent = globals.format === 'json-pretty' ? 2 : 0
+    io.out(`${globals.format === 'plain' ? dashboardLines(access).join('\n') : JSON.stringify(access, undefined, indent)}\n`)
+    return 0
+  },
+})

@@ -3,56 +3,12 @@ import { resolve } from 'node:path'
 import { hasCluster, type Invitation, joinCluster, leave, readToken } from '../../../cluster/mod.ts'
 import { parseMonHosts, SepiolaError, textOf } from '../../base/mod.ts'
 import { keyringNamedIn } from '../common/conf.ts'
-import { type Globals, parseFlags } from '../common/globals.ts'
+import { command, HIDDEN_SWITCH, inGroup } from '../common/declaration.ts'
+import { DIR_FLAG, type Globals } from '../common/globals.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
-import { asUsage, checkUsage, machineFlags, machineOptions, progressLine, serve, toggleFlag } from './up.ts'
-
-const joinUsage = 'sepiola join (--token TOKEN | --token-file FILE | --mon HOST:PORT,... --keyring FILE) [--dir D] [OPTIONS]'
-
-export const joinHelp = `usage: ${joinUsage}
-
-Adds this machine to a cluster on another machine, and starts daemons for it. Prepare that machine with 'sepiola cluster open' or --host.
-By default the machine runs three OSDs. If you pass any of --disk, --osds, --mons, --mds and --rgw, it runs only the daemons that you specify.
-To restart the daemons later, run the command again with the same data directory. That needs no token.
-The same command without flags finishes a join that was interrupted.
-
-Credentials:
-  --token TOKEN              a join token from 'sepiola cluster open' or 'sepiola machine token create' (default: $SEPIOLA_TOKEN)
-  --token-file FILE          read the token from a file; - means standard input
-  --keyring FILE             a copy of the first machine's keyring, instead of a token; requires --mon; it is saved in the data directory
-  --mon HOST:PORT,...        the monitor addresses; overrides the addresses in a token
-
-Daemons:
-  --dir D                    this machine's data directory (default: $SEPIOLA_DIR, or ./sepiola-data)
-  --osds N                   the number of OSDs on this machine
-  --disk PATH                run one OSD on the disk that is mounted at PATH; can be repeated; a disk from another machine keeps its data
-  --mons N                   the number of monitors on this machine
-  --mds N                    the number of metadata servers on this machine
-  --rgw N                    the number of S3 gateways on this machine
-  --memory SIZE              the memory that this machine's daemons use together, such as 600M; it is saved, and 'none' removes it
-                             (default: 80% of a container's memory limit)
-  --option NAME=VALUE        set a configuration option; can be repeated
-  --detach                   run the daemons in the background and exit
-  --restart                  restart daemons that crash; cannot be used with --detach
-
-Network:
-  --host ADDRESS             the listen address of the daemons (default: the address from which this machine reaches the monitors)
-  --machine NAME             the machine's host name in the CRUSH map (default: its hostname, with a number added if that name is taken)
-  --port-base P              the first port of the daemons (default: 6789)
-  --s3-port P                the port of the first S3 gateway (default: 9000)
-  --s3-host ADDRESS          the listen address of the S3 gateways (default: the value of --host)
-  --tls-cert F --tls-key F   this machine's certificate and key, if the cluster uses your own certificates (default: the monitors sign one)
-
-If a default port is in use, a free port is chosen. 'sepiola machine ls' shows what would stop if each machine failed.`
-
-export const leaveHelp = `usage: sepiola leave [--dir D]
-
-Removes this machine from its cluster permanently. The command waits until the other machines hold all data, stops the local daemons, removes
-the machine from the monitors' records, and deletes Sepiola's files from the data directory D.
-Other files in D are kept. If a daemon's directory contains other files, move them away first.
-To remove a machine that has failed, run 'sepiola machine rm NAME' on another machine.`
-
-const flags = { ...machineFlags, token: { type: 'string' }, 'token-file': { type: 'string' } } as const
+import { settingFlags } from '../settings/flags.ts'
+import { flagOptions, toggleFlag } from '../settings/read.ts'
+import { asUsage, checkServeFlags, checkUsage, progressLine, SERVE_FLAGS, serve } from './up.ts'
 
 /** Returns a read error instead of throwing it, because a machine that has already joined needs no token. */
 async function tokenOf(
@@ -76,35 +32,81 @@ function invitationBy(token: string | Error | undefined, { mon, keyring, name, t
   return { keyring, name, monHosts, caFile: tlsCa }
 }
 
-export async function runJoin(argv: readonly string[], flagged: Globals, io: CliIo): Promise<number> {
-  const { conf, name } = flagged
-  const globals = { ...flagged, keyring: flagged.keyring ?? (conf === undefined ? undefined : await keyringNamedIn(conf, name)) }
-  const { values } = parseFlags(argv, flags, { min: 0, max: 0, usage: `${joinUsage}; 'sepiola help join' lists the options` })
-  const given = machineOptions(values, 0)
-  const { 'tls-cert': cert, 'tls-key': key } = values
-  if ((cert === undefined) !== (key === undefined)) throw new UsageError('--tls-cert and --tls-key must be used together')
-  // The monitors provide the cluster's CA.
-  const tls = cert !== undefined && key !== undefined ? { cert, key, ca: cert } : toggleFlag(values, 'tls')
-  const dir = resolve(globals.dir)
-  const token = await tokenOf(values, globals, io)
-  const isNew = !hasCluster(dir)
-  await checkUsage(given)
-  await asUsage(() => parseMonHosts(globals.mon?.split(',') ?? []))
-  if (isNew && typeof token === 'string') await asUsage(() => readToken(token))
-  const counts = [given.mons, given.osds, given.disks?.length, given.mds, given.rgw]
-  const osds = isNew && counts.every((count) => count === undefined) ? 3 : given.osds
-  if (isNew && !osds && !counts.some(Boolean))
-    throw new UsageError('a machine must join with at least one daemon; pass --disk, or set --osds, --mons, --mds or --rgw to 1 or more')
-  const invitation = (saved?: Invitation): Invitation =>
-    saved && typeof token !== 'string' && globals.keyring === undefined ? saved : invitationBy(token, globals)
-  const own = { osds, tls, invitation, token: typeof token === 'string' ? token : undefined }
-  return serve((more) => joinCluster({ ...given, ...own, ...more }), values, globals, io)
-}
+const TITLES = { daemons: 'Daemons', network: 'Network', s3: 'S3' }
 
-export async function runLeave(argv: readonly string[], globals: Globals, io: CliIo): Promise<number> {
-  parseFlags(argv, {}, { min: 0, max: 0, usage: 'sepiola leave [--dir D]' })
-  const progress = progressLine(io)
-  const name = await leave(resolve(globals.dir), { signal: io.signal, onProgress: progress.show }).finally(progress.clear)
-  io.err(`${name} has left the cluster`)
-  return 0
-}
+export const join = command({
+  name: 'join',
+  summary:
+    "Adds this machine to a cluster on another machine, and starts daemons for it. Prepare that machine with 'sepiola cluster open' or --host.",
+  description: `By default the machine runs three OSDs. If you pass any of --disk, --osds, --mons, --mds and --rgw, it runs only the daemons that you specify.
+To restart the daemons later, run the command again with the same data directory. That needs no token.
+The same command without flags finishes a join that was interrupted.`,
+  flags: {
+    dir: DIR_FLAG,
+    ...inGroup('Credentials (a new machine needs --token, --token-file or --keyring)', {
+      token: {
+        value: 'TOKEN',
+        variable: 'SEPIOLA_TOKEN',
+        help: "a join token from 'sepiola cluster open' or 'sepiola machine token create'",
+      },
+      'token-file': { value: 'FILE', help: 'read the token from a file; - means standard input' },
+      keyring: {
+        value: 'FILE',
+        isGlobal: true,
+        help: "a copy of the first machine's keyring, instead of a token; requires --mon; it is saved in the data directory",
+      },
+      mon: { value: 'HOST:PORT,...', isGlobal: true, help: 'the monitor addresses; overrides the addresses in a token' },
+    }),
+    ...settingFlags('join', TITLES),
+    ...inGroup(TITLES.daemons, SERVE_FLAGS),
+    ...inGroup(TITLES.network, {
+      'tls-cert': {
+        value: 'F',
+        help: "this machine's certificate, if the cluster uses your own certificates (default: the monitors sign one)",
+      },
+      'tls-key': { value: 'F', help: 'the key of that certificate' },
+    }),
+    tls: HIDDEN_SWITCH,
+    'no-tls': HIDDEN_SWITCH,
+  },
+  notes: ["If a default port is in use, a free port is chosen. 'sepiola machine ls' shows what would stop if each machine failed."],
+  async run({ flags, globals: flagged, io }) {
+    const { conf, name } = flagged
+    const globals = { ...flagged, keyring: flagged.keyring ?? (conf === undefined ? undefined : await keyringNamedIn(conf, name)) }
+    checkServeFlags(flags)
+    const given = flagOptions('join', flags, { isJoined: true })
+    const { 'tls-cert': cert, 'tls-key': key } = flags
+    if ((cert === undefined) !== (key === undefined)) throw new UsageError('--tls-cert and --tls-key must be used together')
+    // The monitors provide the cluster's CA.
+    const tls = cert !== undefined && key !== undefined ? { cert, key, ca: cert } : toggleFlag(flags, 'tls')
+    const dir = resolve(globals.dir)
+    const token = await tokenOf(flags, globals, io)
+    const isNew = !hasCluster(dir)
+    await checkUsage(given)
+    await asUsage(() => parseMonHosts(globals.mon?.split(',') ?? []))
+    if (isNew && typeof token === 'string') await asUsage(() => readToken(token))
+    const counts = [given.mons, given.osds, given.disks?.length, given.mds, given.rgw]
+    const osds = isNew && counts.every((count) => count === undefined) ? 3 : given.osds
+    if (isNew && !osds && !counts.some(Boolean))
+      throw new UsageError('a machine must join with at least one daemon; pass --disk, or set --osds, --mons, --mds or --rgw to 1 or more')
+    const invitation = (saved?: Invitation): Invitation =>
+      saved && typeof token !== 'string' && globals.keyring === undefined ? saved : invitationBy(token, globals)
+    const own = { osds, tls, invitation, token: typeof token === 'string' ? token : undefined }
+    return serve((more) => joinCluster({ ...given, ...own, ...more }), flags, globals, io)
+  },
+})
+
+export const leaveCommand = command({
+  name: 'leave',
+  summary: `Removes this machine from its cluster permanently. The command waits until the other machines hold all data, stops the local daemons, removes
+the machine from the monitors' records, and deletes Sepiola's files from the data directory D.
+Other files in D are kept. If a daemon's directory contains other files, move them away first.
+To remove a machine that has failed, run 'sepiola machine rm NAME' on another machine.`,
+  flags: { dir: DIR_FLAG },
+  async run({ globals, io }) {
+    const progress = progressLine(io)
+    const name = await leave(resolve(globals.dir), { signal: io.signal, onProgress: progress.show }).finally(progress.clear)
+    io.err(`${name} has left the cluster`)
+    return 0
+  },
+})

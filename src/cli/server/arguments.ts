@@ -1,30 +1,80 @@
-// The command line of `sepiola server`: MinIO's flags, and the flags of `up` that apply to a server.
-import { parseFlags } from '../common/globals.ts'
+// The command line and the variables of `sepiola server`: MinIO's, and those that the table of settings gives to a server.
+import {
+  type CommandLine,
+  type HelpTable,
+  HIDDEN_SWITCH,
+  inGroup,
+  type NoFlags,
+  parseCommandLine,
+  type Syntax,
+  usageOf,
+} from '../common/declaration.ts'
 import { UsageError } from '../common/io.ts'
-import { machineFlags, withBareValues } from '../lifecycle/up.ts'
-import { serverUsage } from './help.ts'
+import { settingFlags, variableRows, withBareValues } from '../settings/flags.ts'
 import type { Variable } from './variables.ts'
 
-const { osds, mds, memory, option, host, machine, tls } = machineFlags
-const flags = {
-  address: { type: 'string' },
-  'console-address': { type: 'string' },
-  'certs-dir': { type: 'string', short: 'S' },
-  setup: { type: 'string' },
-  quiet: { type: 'boolean' },
-  json: { type: 'boolean' },
-  anonymous: { type: 'boolean' },
-  's3-any-credentials': { type: 'string' },
-  osds,
-  mds,
-  memory,
-  option,
-  host,
-  machine,
-  tls,
-  'no-tls': machineFlags['no-tls'],
-  'port-base': machineFlags['port-base'],
+const FURTHER = 'Further options'
+
+const FLAGS = {
+  ...inGroup("MinIO's options", {
+    address: { value: '[HOST]:PORT', help: 'the S3 endpoint (default: :9000, which listens on all addresses)' },
+    'console-address': { value: '[HOST]:PORT', help: 'the dashboard, where the root user signs in (default: a free port on 127.0.0.1)' },
+    'certs-dir': {
+      value: 'DIR',
+      short: 'S',
+      help: 'serve HTTPS if this folder contains public.crt and private.key, which are reloaded when they change\n(default: ~/.minio/certs)',
+    },
+    quiet: { help: 'print only warnings and errors' },
+    json: { help: 'print the endpoints and the warnings as JSON' },
+    anonymous: { help: "do not print the root user's name; its password is never printed" },
+  }),
+  ...settingFlags('server', { daemons: FURTHER, network: FURTHER, s3: FURTHER }),
+  tls: { group: FURTHER, label: '--tls, --no-tls', help: 'enable or disable TLS between daemons (default: enabled with --host)' },
+  'no-tls': HIDDEN_SWITCH,
 } as const
+
+/** The variables that are written out here are not plain values. settings.ts reads them. */
+const VARIABLES: HelpTable['rows'] = [
+  [
+    'MINIO_ROOT_USER, MINIO_ROOT_PASSWORD',
+    `the root user's access key and secret key; a change revokes the previous key
+The names MINIO_ACCESS_KEY and MINIO_SECRET_KEY work too. With the suffix _FILE, each names a file to read.
+A new DIR defaults to minioadmin:minioadmin, and then listens only on loopback unless it runs in the image.`,
+  ],
+  ['MINIO_DEFAULT_BUCKETS', 'buckets to create, as NAME[:download|upload|public],...; the suffix grants anonymous access to a new bucket'],
+  ...variableRows('MINIO_'),
+  [
+    'MINIO_NOTIFY_WEBHOOK_ENABLE[_ID], MINIO_NOTIFY_WEBHOOK_ENDPOINT[_ID], MINIO_NOTIFY_WEBHOOK_AUTH_TOKEN[_ID]',
+    'the notification target arn:minio:sqs::ID:webhook; the default ID is _',
+  ],
+  ['MINIO_BROWSER', 'off disables the dashboard'],
+  ['MINIO_BROWSER_REDIRECT_URL', 'the public URL of the dashboard behind a proxy, which may have a path prefix'],
+  ['MINIO_BROWSER_REDIRECT', 'off stops sending browsers from the S3 endpoint to the dashboard'],
+  [
+    'MINIO_IDENTITY_OPENID_CONFIG_URL, _CLIENT_ID, _CLIENT_SECRET',
+    `single sign-on with this OpenID Connect provider; a suffix such as _GOOGLE defines a further provider
+The other settings are _CLAIM_NAME, _CLAIM_PREFIX, _CLAIM_USERINFO, _ROLE_POLICY, _SCOPES, _DISPLAY_NAME,
+_REDIRECT_URI, _REDIRECT_URI_DYNAMIC, _ENABLE and _KEY_DAYS.`,
+  ],
+  [
+    'MINIO_KMS_SECRET_KEY',
+    `NAME:KEY, with 32 bytes in base64: a key outside DIR, without which encrypted objects cannot be read
+With the suffix _FILE, it names a file to read.`,
+  ],
+  ['MINIO_VOLUMES, MINIO_ADDRESS, MINIO_CONSOLE_ADDRESS', 'the defaults of DIR, --address and --console-address'],
+  ['MINIO_CONFIG_ENV_FILE', 'a file of NAME=VALUE lines, which override the environment'],
+  ['SEPIOLA_KMS_LOST_KEY', 'the NAME of a lost MINIO_KMS_SECRET_KEY, to start without its objects'],
+  ['SEPIOLA_GATEWAY_THREADS', 'the number of threads that serve S3, from 1 to 8 (default: up to one for each core, added under load)'],
+  ...variableRows('SEPIOLA_'),
+  ['SEPIOLA_CONSOLE_FAULTS', 'on offers fault injection in the dashboard'],
+  [
+    'SEPIOLA_BACKUP_TARGET, SEPIOLA_BACKUP_PASSPHRASE_FILE, SEPIOLA_BACKUP_EVERY',
+    `back up to this folder or S3 URL at this interval, such as 6h; both paths must be outside DIR
+The other options of 'sepiola backup schedule set' are SEPIOLA_BACKUP_AT, _KEEP_LAST, _KEEP_DAILY,
+_KEEP_WEEKLY, _KEEP_MONTHLY, _VERIFY_EVERY, _CREDENTIALS_FILE, _PROFILE, _REGION, _CA,
+_VIRTUAL_HOSTED and _REQUESTER_PAYS.`,
+  ],
+]
 
 const UNSUPPORTED: ReadonlyMap<string, string> = new Map([
   ['--config', 'use flags and variables instead'],
@@ -37,24 +87,43 @@ const UNSUPPORTED: ReadonlyMap<string, string> = new Map([
 /** Node's parser takes quadratic time in the number of arguments. */
 const ARGUMENTS_MAX = 1000
 
-export type ServerArguments = ReturnType<typeof parseFlags<typeof flags>>
-
 /** @throws UsageError. */
-export function parseServerArguments(argv: readonly string[]): ServerArguments {
+function fromMinioSyntax(argv: readonly string[]): string[] {
   if (argv.length > ARGUMENTS_MAX) throw new UsageError(`too many arguments: 'sepiola server' accepts at most ${ARGUMENTS_MAX}`)
   // Go programs also accept long flags with one dash.
   const words = argv.map((word) => (/^-[a-z][a-z-]+(=|$)/.test(word) ? `-${word}` : word))
   for (const [flag = ''] of words.map((word) => word.split('='))) {
     if (UNSUPPORTED.has(flag)) throw new UsageError(`${flag} is not supported: ${UNSUPPORTED.get(flag)}`)
   }
-  const usage = `${serverUsage}; 'sepiola help server' lists the options`
-  return parseFlags(withBareValues(words), flags, { min: 0, max: Number.POSITIVE_INFINITY, usage })
+  return withBareValues(words)
 }
+
+export const SERVER_SYNTAX: Syntax<typeof FLAGS, NoFlags> = {
+  name: 'server',
+  summary: "Runs a durable S3 server in one process. It accepts the command line and the variables of 'minio server'.",
+  description: `The data is stored in DIR/.sepiola, which is an ordinary cluster with one monitor and one OSD. Other commands reach it with --dir DIR.
+Each empty folder in DIR becomes a bucket. A DIR that contains other files, such as MinIO's data, is refused and left unchanged.`,
+  arguments: { DIR: '' },
+  // MINIO_VOLUMES may supply DIR, and `folderOf` explains why there can be only one.
+  minArguments: 0,
+  maxArguments: Number.POSITIVE_INFINITY,
+  flags: FLAGS,
+  notes: [
+    { title: 'Variables (each also works with the prefix SEPIOLA_, which takes precedence)', rows: VARIABLES },
+    'Any other MINIO_ variable has no effect and causes a warning. A variable that disables the root user or encrypts\nall objects is refused.',
+  ],
+  prepare: fromMinioSyntax,
+}
+
+export type ServerArguments = CommandLine<typeof FLAGS>
+
+/** @throws UsageError. */
+export const parseServerArguments = (argv: readonly string[]): ServerArguments => parseCommandLine(SERVER_SYNTAX, argv)
 
 /** Returns the only DIR. @throws UsageError for none, and for MinIO's lists of drives and nodes. */
 export function folderOf(volumes: readonly string[]): string {
   const [first = ''] = volumes
-  if (first === '') throw new UsageError(`missing argument; usage: ${serverUsage}`)
+  if (first === '') throw new UsageError(`missing argument; usage: ${usageOf(SERVER_SYNTAX)}`)
   if (volumes.length > 1 || /\{\w+\.\.\.\w+\}|^https?:\/\//.test(first))
     throw new UsageError(
       `cannot serve '${volumes.join(' ')}': give one local folder. Versioning and object locks need no second drive. Add disks with 'sepiola cluster add-osd', and machines with 'sepiola cluster open'`,

@@ -3,7 +3,8 @@
 import { trimTrailing } from '../../base/mod.ts'
 import type { OpenIdProvider } from '../../rgw/access/openid.ts'
 import { UsageError } from '../common/io.ts'
-import { type Variables, wordsOf } from './variables.ts'
+import { wordsOf } from '../settings/read.ts'
+import type { Variables } from './variables.ts'
 
 const START = 'IDENTITY_OPENID_'
 

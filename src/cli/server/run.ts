@@ -9,13 +9,14 @@ import { commandWord } from '../../env/node/mod.ts'
 import { roleArnOf } from '../../rgw/access/openid.ts'
 import { webhookArn } from '../../rgw/workers/events/webhooks.ts'
 import { trustAuthorities } from '../common/authorities.ts'
+import { command } from '../common/declaration.ts'
 import type { Globals } from '../common/globals.ts'
 import type { CliIo } from '../common/io.ts'
 import { assertNotRootToStart } from '../common/owner.ts'
 import { inspectMachines } from '../lifecycle/machines.ts'
 import { invitationLines } from '../lifecycle/ready.ts'
 import { asUsage, checkUsage } from '../lifecycle/up.ts'
-import { parseServerArguments } from './arguments.ts'
+import { SERVER_SYNTAX, type ServerArguments } from './arguments.ts'
 import { type ServerSettings, serverSettings } from './settings.ts'
 
 type Report = (level: 'warning' | 'error', message: string) => void
@@ -73,17 +74,16 @@ function withOwnFlags(error: unknown): never {
   throw new SepiolaError(error.code, message, { cause: error })
 }
 
-export const runServer = (argv: readonly string[], globals: Globals, io: CliIo): Promise<number> => serveFolder(argv, globals, io)
+export const server = command({ ...SERVER_SYNTAX, run: (call) => serveFolder(call, call.globals, call.io) })
 
 /** @param onReady replaces the summary and the join token, which a service must keep out of its journal. */
 export async function serveFolder(
-  argv: readonly string[],
+  parsed: ServerArguments,
   globals: Globals,
   io: CliIo,
   onReady?: (cluster: Cluster) => Promise<void>,
 ): Promise<number> {
-  const parsed = parseServerArguments(argv)
-  const { quiet, json = globals.format !== 'plain', anonymous, host } = parsed.values
+  const { quiet, json = globals.format !== 'plain', anonymous } = parsed.flags
   const report: Report = (level, message) => io.err(json ? JSON.stringify({ level, message }) : `${level}: ${message}`)
   const warn = (message: string): void => report('warning', message)
   const settings = serverSettings(parsed, process.env)
@@ -97,9 +97,9 @@ export async function serveFolder(
   setProcessLog(options.log)
   Object.assign(process.env, settings.keyVariables)
   declareServerBackups(settings.backups)
-  await using server = await startServer(options, { authorities, gatewayThreads: settings.gatewayThreads }).catch(withOwnFlags)
-  const { cluster } = server
-  const { invitation, notes } = await inspectMachines(cluster, host !== undefined && !onReady, undefined)
+  await using running = await startServer(options, { authorities, gatewayThreads: settings.gatewayThreads }).catch(withOwnFlags)
+  const { cluster } = running
+  const { invitation, notes } = await inspectMachines(cluster, options.host !== undefined && !onReady, undefined)
   for (const note of [...cluster.notes, ...notes]) warn(note)
   if (onReady) await onReady(cluster)
   else if (!quiet) {
@@ -108,6 +108,6 @@ export async function serveFolder(
     const text = ['Sepiola Object Storage Server', ...lines, '', ...invitationLines(invitation)].join('\n')
     io.out(json ? `${JSON.stringify({ ...summary, join: invitation })}\n` : text)
   }
-  await server.supervise(io.signal)
+  await running.supervise(io.signal)
   return 0
 }

@@ -11,12 +11,12 @@ import { isInImage } from '../../datadir/server-folder.ts'
 import { checkKey } from '../../rgw/mod.ts'
 import { externalKey } from '../../rgw/storage/keys/external-key.ts'
 import { UsageError } from '../common/io.ts'
-import { anyCredentialsChoice, machineOptions, memoryLimit, toggleFlag } from '../lifecycle/up.ts'
+import { OFF, ON, serverOptions, toggleFlag, wordsOf } from '../settings/read.ts'
 import { DEFAULT_ADDRESS, folderOf, type ListenAddress, listenAddress, type ServerArguments } from './arguments.ts'
 import { serverBackups } from './backups.ts'
 import { surveyServerFolder } from './folder.ts'
 import { openIdProviders } from './openid.ts'
-import { OFF, ON, type Variable, Variables, wordsOf } from './variables.ts'
+import { Variables } from './variables.ts'
 
 export interface ServerSettings {
   /** The absolute path of DIR. */
@@ -168,17 +168,17 @@ function checkUnused(variables: Variables, warnings: string[]): void {
 }
 
 /** @throws UsageError, or SepiolaError if DIR cannot be used. */
-export function serverSettings({ values, positionals }: ServerArguments, environment: NodeJS.ProcessEnv): ServerSettings {
+export function serverSettings({ flags, args }: ServerArguments, environment: NodeJS.ProcessEnv): ServerSettings {
   const variables = new Variables(environment)
-  const setting = (flag: 'address' | 'console-address' | 'memory' | 'setup' | 's3-any-credentials', name: string): Variable | undefined => {
+  const addressOf = (flag: 'address' | 'console-address', name: string): ListenAddress | undefined => {
     const variable = variables.find(name)
-    return values[flag] === undefined ? variable : { name: `--${flag}`, value: values[flag] }
+    const given = flags[flag] === undefined ? variable : { name: `--${flag}`, value: flags[flag] }
+    return given && listenAddress(given)
   }
-  const [s3Address = DEFAULT_ADDRESS, consoleAddress] = [setting('address', 'ADDRESS'), setting('console-address', 'CONSOLE_ADDRESS')].map(
-    (one) => one && listenAddress(one),
-  )
+  const s3Address = addressOf('address', 'ADDRESS') ?? DEFAULT_ADDRESS
+  const consoleAddress = addressOf('console-address', 'CONSOLE_ADDRESS')
   const volumes = variables.find('VOLUMES')?.value.trim().split(/\s+/) ?? []
-  const folder = resolve(folderOf(positionals.length > 0 ? positionals : volumes))
+  const folder = resolve(folderOf(args.length > 0 ? args : volumes))
   const survey = surveyServerFolder(folder)
   const warnings = [...survey.warnings]
   const before = hasCluster(survey.dataDir) ? readLayout(survey.dataDir) : undefined
@@ -190,42 +190,33 @@ export function serverSettings({ values, positionals }: ServerArguments, environ
   const inImage = isInImage(environment)
   const given = givenKey(variables)
   const key = given ?? { accessKey: before?.s3.accessKeyId ?? DEFAULT_KEY, secretKey: before?.s3.secretAccessKey ?? DEFAULT_KEY }
-  const anyCredentials = anyCredentialsChoice(setting('s3-any-credentials', 'ANY_CREDENTIALS'), environment) ?? false
+  const plain = serverOptions(flags, variables, environment)
+  const anyCredentials = plain.s3AnyCredentials
   const needsKey = isDefaultKey(key) && !given && !inImage && anyCredentials !== 'everywhere'
   if (needsKey) assertOnlyLoopback([s3Address, consoleAddress])
   const anyHost = needsKey || anyCredentials === true ? LOOPBACK : ALL_ADDRESSES
   if (isDefaultKey(key)) warnings.push(defaultKeyWarning(needsKey))
   else if (!given) warnings.push('MINIO_ROOT_USER and MINIO_ROOT_PASSWORD are not set, so the previous root credentials stay valid')
 
-  const certs = resolve(values['certs-dir'] ?? join(homedir(), '.minio', 'certs'))
-  const s3Tls = certificateIn(certs, values['certs-dir'] !== undefined, warnings)
+  const certs = resolve(flags['certs-dir'] ?? join(homedir(), '.minio', 'certs'))
+  const s3Tls = certificateIn(certs, flags['certs-dir'] !== undefined, warnings)
   const adminUid = before ? adminUidOf(before.s3) : SERVER_ROOT_UID
   const dashboard = consoleOptions(variables, consoleAddress, anyHost, { rootUser: adminUid, tls: s3Tls !== false })
   const { buckets, publicBuckets } = defaultBuckets(variables)
-  const machine = machineOptions(values, 1)
-  const memory = setting('memory', 'MEMLIMIT')
   const options = {
-    ...machine,
-    memoryBytes: memory && memoryLimit(memory.name, memory.value),
-    ...(before ? {} : { osds: machine.osds ?? 1 }),
+    ...(before ? {} : { osds: 1 }),
+    ...plain,
     ...(before && hasJoined(before) ? {} : ({ adminUid, store: 'block' } as const)),
     ...key,
     dir: survey.dataDir,
-    tls: toggleFlag(values, 'tls'),
+    tls: toggleFlag(flags, 'tls'),
     revokesOldKey: true,
     s3Host: s3Address.host ?? anyHost,
     s3Port: s3Address.port,
     s3Tls,
-    s3Region: variables.find('SITE_REGION', 'REGION_NAME', 'REGION')?.value ?? 'us-east-1',
-    s3Domains: wordsOf(variables.find('DOMAIN')),
-    s3Url: variables.find('SERVER_URL')?.value ?? '',
-    trustedProxies: wordsOf(variables.find('TRUSTED_PROXIES')),
-    s3CorsOrigins: wordsOf(variables.find('API_CORS_ALLOW_ORIGIN') ?? { value: '*' }).map((origin) => origin.replace(/\/$/, '')),
-    s3AnyCredentials: anyCredentials,
     s3Webhooks: webhooks(variables, warnings),
     buckets: [...survey.buckets, ...buckets],
     publicBuckets,
-    setup: setting('setup', 'SETUP_FILE')?.value ?? '',
     openId: openIdProviders(variables, warnings),
     dashboard,
   } as const

@@ -4,22 +4,16 @@ import { readFileSync, statSync } from 'node:fs'
 import { textOf } from '../../base/mod.ts'
 import { UsageError } from '../common/io.ts'
 import { secretPath } from '../common/secret-path.ts'
+import { parseSwitch } from '../settings/read.ts'
 
 const PREFIXES = ['SEPIOLA_', 'MINIO_'] as const
 const FILE_MAX_BYTES = 64 << 10
-
-/** The spellings of the two values of a switch. */
-export const ON = /^(on|true|t|yes|1|enabled)$/i
-export const OFF = /^(off|false|f|no|0|disabled)$/i
 
 /** A variable that is set, with its full name. */
 export interface Variable {
   readonly name: string
   readonly value: string
 }
-
-export const wordsOf = (variable: Pick<Variable, 'value'> | undefined): string[] =>
-  variable?.value.split(/[\s,;]+/).filter((word) => word !== '') ?? []
 
 function readSmallFile({ name }: Variable, path: string): string {
   try {
@@ -82,10 +76,7 @@ export class Variables {
   /** Returns the value of a variable that is on or off. */
   isOn(name: string): boolean | undefined {
     const found = this.find(name)
-    if (!found) return undefined
-    if (ON.test(found.value)) return true
-    if (OFF.test(found.value)) return false
-    throw new UsageError(`invalid value '${found.value}' for ${found.name}: expected on or off`)
+    return found && parseSwitch(found)
   }
 
   /** Returns the text after `start` in each name that begins with it. */

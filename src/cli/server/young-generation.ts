@@ -5,16 +5,16 @@ import { resolve } from 'node:path'
 import { serverSemiSpaceMib } from '../../../cluster/internal.ts'
 import { hasCluster, readLayout } from '../../../cluster/mod.ts'
 import { canResizeSemiSpace, restartWithSemiSpace } from '../../env/node/process/memory-settings.ts'
-import { memoryLimit } from '../lifecycle/up.ts'
+import { serverOptions } from '../settings/read.ts'
 import { folderOf, parseServerArguments, type ServerArguments } from './arguments.ts'
 import { surveyServerFolder } from './folder.ts'
 import { Variables } from './variables.ts'
 
 /** Returns the limit that is given or saved. */
-function limitOf({ values, positionals }: ServerArguments, variables: Variables): number | undefined {
-  const given = values.memory === undefined ? variables.find('MEMLIMIT') : { name: '--memory', value: values.memory }
-  if (given) return memoryLimit(given.name, given.value)
-  const volumes = positionals.length > 0 ? positionals : (variables.find('VOLUMES')?.value.trim().split(/\s+/) ?? [])
+function limitOf({ flags, args }: ServerArguments, variables: Variables): number | undefined {
+  const { memoryBytes } = serverOptions(flags, variables, process.env)
+  if (memoryBytes !== undefined) return memoryBytes
+  const volumes = args.length > 0 ? args : (variables.find('VOLUMES')?.value.trim().split(/\s+/) ?? [])
   const { dataDir } = surveyServerFolder(resolve(folderOf(volumes)))
   return hasCluster(dataDir) ? readLayout(dataDir).memoryBytes : undefined
 }

@@ -4,8 +4,8 @@ import { dataDirectoryIn } from '../../datadir/server-folder.ts'
 import { type ServiceManager, thisManager } from '../../env/node/service-manager.ts'
 import { type Globals, parseFlags, wholeNumber } from '../common/globals.ts'
 import { UsageError } from '../common/io.ts'
-import { machineOptions } from '../lifecycle/up.ts'
 import { folderOf, parseServerArguments } from '../server/arguments.ts'
+import { flagOptions } from '../settings/read.ts'
 import { serviceUsage } from './help.ts'
 
 const text = { type: 'string' } as const
@@ -36,9 +36,9 @@ export interface ServiceArguments {
 function serverOf([verb, ...argv]: readonly string[]): ServiceArguments['server'] {
   if (verb !== 'server')
     throw new UsageError("only 'server DIR' may follow --; for a cluster of 'sepiola up' or 'sepiola join', pass --dir instead")
-  const { values, positionals } = parseServerArguments(argv)
-  machineOptions(values, 1) // A unit with an invalid value would fail at every start.
-  const folder = resolve(folderOf(positionals))
+  const { flags: values, args } = parseServerArguments(argv)
+  flagOptions('server', values) // A unit with an invalid value would fail at every start.
+  const folder = resolve(folderOf(args))
   const certs = values['certs-dir'] && resolve(values['certs-dir'])
   const words = Object.entries({ ...values, 'certs-dir': certs }).flatMap(([flag, value]) =>
     [value ?? []].flat().map((one) => (one === true ? `--${flag}` : `--${flag}=${one}`)),

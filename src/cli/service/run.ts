@@ -11,6 +11,7 @@ import { takeNotifier } from '../../env/node/service-manager.ts'
 import type { Globals } from '../common/globals.ts'
 import type { CliIo } from '../common/io.ts'
 import { assertNotRootToStart } from '../common/owner.ts'
+import { parseServerArguments } from '../server/arguments.ts'
 import { parseServiceArguments, type ServiceArguments } from './arguments.ts'
 import { START_SECONDS } from './definition.ts'
 import { installService, printService, uninstallService } from './install.ts'
@@ -46,7 +47,7 @@ async function serve({ dir, waitSeconds, variables, server }: ServiceArguments, 
     return notify('READY=1', `STATUS=${readyText(cluster)}`)
   }
   if (server) {
-    await (await import('../server/run.ts')).serveFolder(server.argv, globals, io, onReady)
+    await (await import('../server/run.ts')).serveFolder(parseServerArguments(server.argv), globals, io, onReady)
     return
   }
   const dashboard = existsSync(paths.dashboard(dir))

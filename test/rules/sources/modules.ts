@@ -183,6 +183,10 @@ export const modules: Readonly<Record<string, Module>> = {
       'machines/monitor-key.ts',
       'machines/recover-monitor.ts',
       'machines/replace-osd.ts',
+      // The flags and variables of the commands that start daemons.
+      'config/settings/row.ts',
+      'config/settings/table.ts',
+      'config/settings/values.ts',
       // The dashboard and `sepiola doctor`.
       'config/ports.ts',
       'safety/survey.ts',

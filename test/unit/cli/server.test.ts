@@ -3,8 +3,8 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import { parseServerArguments } from '../../../src/cli/server/arguments.ts'
-import { serverHelp } from '../../../src/cli/server/help.ts'
+import { commandHelp } from '../../../src/cli/common/command-help.ts'
+import { parseServerArguments, SERVER_SYNTAX } from '../../../src/cli/server/arguments.ts'
 import { serverSettings } from '../../../src/cli/server/settings.ts'
 import { treeOf, writeDeep } from '../../support/directory-fixtures.ts'
 
@@ -107,7 +107,7 @@ test('warns about each variable without effect, and never shows its value', () =
 })
 
 test('looks up every variable that the help names', () => {
-  for (const name of new Set(serverHelp.match(/MINIO_[A-Z_]+/g))) {
+  for (const name of new Set(commandHelp(SERVER_SYNTAX).match(/MINIO_[A-Z_]+/g))) {
     const value = /FILE$/.test(name)
       ? at('config.env')
       : /ADDRESS$/.test(name)

@@ -1,10 +1,10 @@
 // A machine's memory limit: how it is checked and saved, and how it is divided.
 import { afterEach, expect, test, vi } from 'vitest'
+import { parseMemoryLimit } from '../../../cluster/config/settings/values.ts'
 import { adoptContainerLimit, ignoreContainerLimit } from '../../../cluster/memory/container.ts'
 import { memoryNotes, withMemoryLimit } from '../../../cluster/memory/limit.ts'
 import { leastMemoryBytes, MIB, memoryPlanOf, serverSemiSpaceMib } from '../../../cluster/memory/plan.ts'
 import { Options } from '../../../src/base/mod.ts'
-import { memoryLimit } from '../../../src/cli/lifecycle/up.ts'
 import { type ClusterLayout, daemonsOf } from '../../../src/datadir/layout.ts'
 
 const ids = (count: number) => Array.from({ length: count }, (_, id) => ({ id }))
@@ -13,9 +13,9 @@ const machine = (mons: number, osds: number, mdss: number, rgws: number): Cluste
 const server = machine(1, 1, 0, 1)
 
 test('a limit may have a fraction, or the unit of a container manifest', () => {
-  const sizes = ['1.2G', '512Mi', '2GiB', 'none'].map((text) => memoryLimit('--memory', text))
+  const sizes = ['1.2G', '512Mi', '2GiB', 'none'].map((text) => parseMemoryLimit({ name: '--memory', value: text }))
   expect(sizes).toEqual([1_288_490_188, 512 * MIB, 2048 * MIB, Number.POSITIVE_INFINITY])
-  expect(() => memoryLimit('--memory', '512i')).toThrow("invalid value '512i' for --memory")
+  expect(() => parseMemoryLimit({ name: '--memory', value: '512i' })).toThrow("invalid value '512i' for --memory")
 })
 
 test('a limit is saved, kept by a start without one, and removed by Infinity', () => {
