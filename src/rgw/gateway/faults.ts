@@ -2,7 +2,7 @@
 import { checkFaultNames, isBytes, misspelledKey, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { sleep } from '../../env/mod.ts'
-import { operationNames } from '../api/s3/operation-names.ts'
+import { operationNames } from '../api/s3/mod.ts'
 import { messageOf } from '../common/errors.ts'
 import { threads } from '../common/threads/mod.ts'
 import type { S3Response } from '../http/response.ts'

@@ -8,8 +8,7 @@ import { isForMinioAdmin, isWatch, mayBeForMinioAdmin } from '../api/minio/paths
 import { type Form, readForm } from '../api/post/form.ts'
 import { formUpload, isForm } from '../api/post/upload.ts'
 import { mayBeForAdminApi } from '../api/radosgw/paths.ts'
-import { route } from '../api/s3/mod.ts'
-import { operationName } from '../api/s3/operation-names.ts'
+import { operationName, route } from '../api/s3/mod.ts'
 import { serveWebsite, siteBucketOf } from '../api/s3/website-endpoint.ts'
 import { isForSwift, mayBeForSwift } from '../api/swift/paths.ts'
 import { isBucketName, isContainerName } from '../common/bucket-names.ts'
@@ -24,7 +23,7 @@ import type { Handler, PendingResponse } from '../http/server/handler.ts'
 import { Authenticator, type AuthenticatorOptions, type Sender } from '../service/callers/authenticator.ts'
 import { claimedBucket } from '../service/callers/claimed-bucket.ts'
 import type { KeyHolder } from '../service/callers/key-holder.ts'
-import type { CallAccess, Operation, Route, S3Call } from '../service/calls/call.ts'
+import type { CallAccess, Route, S3Call } from '../service/calls/call.ts'
 import { type CorsCall, corsHeaders, preflight } from '../service/calls/cors.ts'
 import { logCall, logFailure } from '../service/calls/log-record.ts'
 import { isCharged } from '../service/calls/request-payment.ts'
@@ -32,7 +31,7 @@ import { usageNoteOf } from '../service/calls/usage-note.ts'
 import type { FetchJson } from '../storage/identities/provider-keys.ts'
 import { ownerFor } from '../storage/identities/requesters.ts'
 import type { MasterKeys } from '../storage/keys/master-keys.ts'
-import type { FaultPoint } from './faults.ts'
+import type { FaultPoint, FaultyCall } from './faults.ts'
 import { peerOf } from './forwarding.ts'
 
 export interface GatewayOptions extends AuthenticatorOptions {
@@ -52,10 +51,6 @@ export interface GatewayOptions extends AuthenticatorOptions {
 
 /** A request with its operation and its authenticated sender. */
 type RoutedRequest = Route & Sender & Pick<S3Call, 'key' | 'query' | 'body'>
-
-/** The memory that is reserved while a listing page is built: 1,000 of the longest keys, as records and as text. */
-const LISTING_BYTES = 4 << 20
-const isListing = (operation: string): boolean => operation.startsWith('List')
 
 type FormFields = Form['fields']
 const NO_FIELDS: FormFields = new Map()
@@ -98,7 +93,7 @@ export class Gateway implements Handler {
     const owner = ownerFor(asked.user, asked.requester)
     const bucket = owner.tenant === '' && isBucketName(request.bucket) ? request.bucket : await this.#storedName(request.bucket, owner)
     checkKeyLength(asked.key)
-    const response = this.#perform(asked.operation, this.#callOf(request, wire, asked, owner, bucket), wire, protocol)
+    const response = this.#perform(asked, this.#callOf(request, wire, asked, owner, bucket), wire, protocol)
     response.catch(reportedElsewhere)
     return { response, slow: asked.slow }
   }
@@ -177,16 +172,16 @@ export class Gateway implements Handler {
     }
   }
 
-  async #perform(operation: Operation, call: S3Call, wire: WireRequest, protocol: string): Promise<S3Response> {
+  async #perform({ run, reservedBytes }: Route, call: S3Call, wire: WireRequest, protocol: string): Promise<S3Response> {
     const { store, faults } = this.#options
     const { access } = call
     const startedMs = store.context.env.clock.now()
     try {
-      if (isListing(wire.notes.operation)) await call.memory.reserve(LISTING_BYTES)
+      if (reservedBytes > 0) await call.memory.reserve(reservedBytes)
       const answer = faults.isIdle
-        ? decided(call, await operation(call))
-        : await faults.answer({ ...call, operation: operationName(call) }, async () => decided(call, await operation(call)))
-      if (isListing(wire.notes.operation)) call.memory.release(LISTING_BYTES)
+        ? decided(call, await run(call))
+        : await faults.answer(faultyCallOf(call), async () => decided(call, await run(call)))
+      if (reservedBytes > 0) call.memory.release(reservedBytes)
       if (access.bucket && isCharged(call, access.bucket)) wire.addHeaders({ 'x-amz-request-charged': 'requester' })
       logCall(call, protocol, startedMs, answer)
       wire.notes.usage = usageNoteOf(call, wire.notes.operation, answer.status < 400)
@@ -213,10 +208,10 @@ export class Gateway implements Handler {
     const { bucket, key } = request
     const query = new Query(request.query)
     const { user, requester, verified, headers } = await this.#authenticator.ofRequest(request)
-    const { operation, action, slow } = isWatch(method, key, query)
+    const { run, action, slow, reservedBytes } = isWatch(method, key, query)
       ? (await import('../api/minio/watch.ts')).watchRoute(request, wire)
       : route(method, bucket, key, query, headers)
-    return { user, requester, verified, headers, key, query, body, operation, action, slow }
+    return { user, requester, verified, headers, key, query, body, run, action, slow, reservedBytes }
   }
 
   async #readWebsiteRequest(request: ParsedRequest, { body }: WireRequest): Promise<RoutedRequest> {
@@ -226,9 +221,10 @@ export class Gateway implements Handler {
       key: request.key,
       query: new Query(request.query),
       body,
-      operation: serveWebsite,
+      run: serveWebsite,
       action: 's3:GetObject',
       slow: false,
+      reservedBytes: 0,
     }
   }
 
@@ -253,8 +249,8 @@ export class Gateway implements Handler {
       endpointOf(request.headers, wire.peer),
     )
     const query = new Query([])
-    const { operation, ...how } = route('PUT', request.bucket, key, query, headers)
-    return { ...how, ...sender, headers, key, query, body, operation: async (call) => answer(await operation(await withTags(call))) }
+    const { run, ...how } = route('PUT', request.bucket, key, query, headers)
+    return { ...how, ...sender, headers, key, query, body, run: async (call) => answer(await run(await withTags(call))) }
   }
 
   async #corsCall(request: ParsedRequest, fields?: FormFields): Promise<CorsCall> {
@@ -312,6 +308,10 @@ function decided({ access }: S3Call, answer: S3Response): S3Response {
   return answer
 }
 
+function faultyCallOf({ id, method, rawPath, bucket, key, query, headers }: S3Call): FaultyCall {
+  return { id, method, rawPath, bucket, key, operation: operationName(method, bucket, key, query, headers) }
+}
+
 /** Records the operation before authentication, so that rejected requests are counted under their operation too. */
 function note({ notes }: WireRequest, request: ParsedRequest, site: string | undefined): void {
   const { method, bucket, key, headers } = request
@@ -319,7 +319,7 @@ function note({ notes }: WireRequest, request: ParsedRequest, site: string | und
   notes.key = key
   if (method === 'OPTIONS') notes.operation = 'Preflight'
   else if (isServiceCall(request)) notes.operation = 'ServiceCall'
-  else notes.operation = site === undefined ? operationName({ method, bucket, key, headers, query: new Query(request.query) }) : 'Website'
+  else notes.operation = site === undefined ? operationName(method, bucket, key, new Query(request.query), headers) : 'Website'
 }
 
 /** Returns the bucket of a website request. A signed request is never a website request: all its host labels are the bucket name. */

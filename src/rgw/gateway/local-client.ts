@@ -75,8 +75,8 @@ export function localS3(store: Store, monitors: Pick<RgwRados, 'monCommand'>, ow
     const unread = chunksOf(request.body)
     const memory = store.memory.open()
     const perform = async (): Promise<S3Response> => {
-      const { operation, action } = route(method, bucket, key, query, headers)
-      return operation({
+      const { run, action } = route(method, bucket, key, query, headers)
+      return run({
         ...{ method, rawPath, bucket, key, query, headers, signal, memory, store, keys, logs, region, options },
         id: newRequestId(env.random),
         user: { ...anonymous, uid, admin: true },

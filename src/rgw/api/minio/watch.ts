@@ -159,5 +159,10 @@ async function listen(call: S3Call, request: ParsedRequest): Promise<S3Response>
 export function watchRoute(request: ParsedRequest, { isBuffered, notes }: WireRequest): Route {
   notes.operation = 'MinioWatch'
   if (isBuffered) throw new S3Error('NotImplemented', 'Watching events requires an HTTP connection to the gateway.')
-  return { operation: (call) => listen(call, request), action: request.bucket === '' ? LISTEN_TO_ALL : LISTEN_TO_BUCKET, slow: false }
+  return {
+    run: (call) => listen(call, request),
+    action: request.bucket === '' ? LISTEN_TO_ALL : LISTEN_TO_BUCKET,
+    slow: false,
+    reservedBytes: 0,
+  }
 }

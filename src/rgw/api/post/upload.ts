@@ -1,10 +1,12 @@
 // Converts a browser-based POST upload to the equivalent PUT. The fields become headers, and the response is adapted for a browser.
+
 import { trimTrailing } from '../../../base/mod.ts'
 import { S3Error } from '../../common/errors.ts'
 import { checkHeaderText } from '../../common/header-text.ts'
 import type { ParsedRequest, RawBody } from '../../http/request.ts'
 import type { S3Response } from '../../http/response.ts'
 import { parseXml, xmlDocument } from '../../http/xml/mod.ts'
+import { TAGGING } from '../../http/xml/shared-elements.ts'
 import { expectedBucket, precheck } from '../../service/calls/authorize.ts'
 import type { S3Call } from '../../service/calls/call.ts'
 import type { Form } from './form.ts'
@@ -98,7 +100,7 @@ function headersOf(request: ParsedRequest, fields: ReadonlyMap<string, string>):
 async function withTags(call: S3Call, tagging: string | undefined): Promise<S3Call> {
   if (tagging === undefined) return call
   precheck(call, await expectedBucket(call))
-  const tags = parseXml(Buffer.from(tagging, 'utf8'), 'Tagging').must('TagSet').all('Tag')
+  const tags = parseXml(Buffer.from(tagging, 'utf8'), TAGGING).must('TagSet').all('Tag')
   const pairs = tags.map((tag) => [tag.must('Key').text, tag.must('Value').text].map(encodeURIComponent).join('='))
   return { ...call, headers: new Map(call.headers).set('x-amz-tagging', pairs.join('&')) }
 }

@@ -1,21 +1,22 @@
 // GET and PUT of ?acl, of buckets and of objects.
 
 import type { pb } from '../../../../proto/mod.ts'
-import { excerpt } from '../../../s3/xml/element.ts'
+import { excerpt, localName, malformed } from '../../../s3/xml/element.ts'
 import { type Grant, groupUri, ofOwner } from '../../access/acl.ts'
 import { S3Error } from '../../common/errors.ts'
 import { readDocument } from '../../http/verified-body.ts'
-import { escapeXml, parseXml, xmlDocument } from '../../http/xml/mod.ts'
+import { escapeXml, parseXml, type RequestDocument, xmlDocument } from '../../http/xml/mod.ts'
+import { many, required, type Schema, structure, text, texts } from '../../http/xml/schema.ts'
 import { updateBucket } from '../../service/buckets/update.ts'
 import { announce } from '../../service/calls/announce.ts'
 import { concealing, openObject, ownBucket, permitHead } from '../../service/calls/authorize.ts'
-import type { Operation, S3Call } from '../../service/calls/call.ts'
+import type { S3Call } from '../../service/calls/call.ts'
 import { journalOf } from '../../service/calls/journal.ts'
 import { versionOf } from '../../service/calls/version-ids.ts'
 import { checkAcl, grantsOfDocument, grantsOfHeaders } from '../../service/objects/grantees.ts'
 import { accessOf, aclRecord, grantsOf } from '../../storage/buckets/access.ts'
 import type { Bucket, Head } from '../../storage/buckets/layout.ts'
-import { ownerNode } from './operation.ts'
+import { type Operation, ownerNode } from './operation.ts'
 
 const DOCUMENT_MAX_BYTES = 64 << 10
 const XSI = 'xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:type'
@@ -37,20 +38,53 @@ async function aclDocument(call: S3Call, owner: string, grants: readonly Grant[]
   return document.replace('<AccessControlList></AccessControlList>', () => `<AccessControlList>${list.join('')}</AccessControlList>`)
 }
 
-export const getBucketAcl: Operation = async (call) => {
-  const bucket = await ownBucket(call)
-  const grants = accessOf(bucket).ownership === 'BucketOwnerEnforced' ? undefined : grantsOf(bucket.acl)
-  const shown = grants?.filter(({ permission }) => permission !== 'READ_OBJECTS')
-  return { status: 200, body: await aclDocument(call, bucket.owner, shown ?? [ofOwner(bucket.owner)]) }
+export const getBucketAcl: Operation = {
+  name: 'GetBucketAcl',
+  request: 'GET /bucket?acl',
+  action: 's3:GetBucketAcl',
+  async run(call) {
+    const bucket = await ownBucket(call)
+    const grants = accessOf(bucket).ownership === 'BucketOwnerEnforced' ? undefined : grantsOf(bucket.acl)
+    const shown = grants?.filter(({ permission }) => permission !== 'READ_OBJECTS')
+    return { status: 200, body: await aclDocument(call, bucket.owner, shown ?? [ofOwner(bucket.owner)]) }
+  },
 }
 
-export const getObjectAcl: Operation = async (call) => {
-  const bucket = await ownBucket(call)
-  const { head } = await openObject(call, bucket, undefined)
-  const enforced = accessOf(bucket).ownership === 'BucketOwnerEnforced'
-  const owner = enforced ? bucket.owner : head.owner
-  return { status: 200, body: await aclDocument(call, owner, (enforced ? undefined : grantsOf(head.acl)) ?? [ofOwner(owner)]) }
+export const getObjectAcl: Operation = {
+  name: 'GetObjectAcl',
+  request: 'GET /bucket/key?acl',
+  action: 's3:GetObjectAcl',
+  async run(call) {
+    const bucket = await ownBucket(call)
+    const { head } = await openObject(call, bucket, undefined)
+    const enforced = accessOf(bucket).ownership === 'BucketOwnerEnforced'
+    const owner = enforced ? bucket.owner : head.owner
+    return { status: 200, body: await aclDocument(call, owner, (enforced ? undefined : grantsOf(head.acl)) ?? [ofOwner(owner)]) }
+  },
 }
+
+const GRANTEE_TYPES: Readonly<Record<string, string>> = { ID: 'CanonicalUser', URI: 'Group', EmailAddress: 'AmazonCustomerByEmail' }
+const granteeMembers = structure(texts('DisplayName', ...Object.keys(GRANTEE_TYPES)), 'type')
+/** A grantee is identified in exactly one way, which its `xsi:type` names. */
+const granteeSchema: Schema = (element, path) => {
+  granteeMembers(element, path)
+  const [identifier, other] = element.children.filter(({ name, text }) => name !== 'DisplayName' && text.trim() !== '')
+  if (!identifier || other) throw malformed(`${path} must contain exactly one of ID, URI and EmailAddress.`)
+  const type = element.attributes.find(({ name }) => localName(name) === 'type')?.value
+  const expected = GRANTEE_TYPES[identifier.name]
+  if (type !== undefined && type !== expected) throw malformed(`${path} contains ${identifier.name}, so its type must be ${expected}.`)
+}
+const grantList = structure({ Grant: many(structure({ Grantee: required(granteeSchema), Permission: required(text) })) })
+const aclMembers = structure({ Owner: structure(texts('ID', 'DisplayName')), AccessControlList: grantList })
+/** ACLs have an error code of their own. */
+const aclSchema: Schema = (element, path) => {
+  try {
+    aclMembers(element, path)
+  } catch (error) {
+    throw error instanceof S3Error && error.code === 'MalformedXML' ? new S3Error('MalformedACLError', error.message) : error
+  }
+}
+const ACL_DOCUMENT: RequestDocument = { root: 'AccessControlPolicy', schema: aclSchema }
 
 /** Returns the grants in the request. @param owner the owner of the bucket or object. */
 async function givenAcl(call: S3Call, bucket: Bucket, owner: string, body: Uint8Array): Promise<Grant[]> {
@@ -59,7 +93,7 @@ async function givenAcl(call: S3Call, bucket: Bucket, owner: string, body: Uint8
   if (grants && body.byteLength > 0) throw new S3Error('UnexpectedContent')
   if (!grants) {
     if (body.byteLength === 0) throw new S3Error('MissingSecurityHeader', undefined, { MissingHeaderName: 'x-amz-acl' })
-    const document = parseXml(body, 'AccessControlPolicy')
+    const document = parseXml(body, ACL_DOCUMENT)
     const named = document.one('Owner')?.one('ID')?.text.trim()
     if (named && named !== owner)
       throw new S3Error('AccessDenied', `An ACL cannot transfer ownership. Its Owner must be the current owner, not '${excerpt(named)}'.`)
@@ -72,23 +106,33 @@ async function givenAcl(call: S3Call, bucket: Bucket, owner: string, body: Uint8
 const readBody = async (call: S3Call): Promise<Uint8Array> =>
   (await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)).body
 
-export const putBucketAcl: Operation = async (call) => {
-  const bucket = await ownBucket(call)
-  const grants = await givenAcl(call, bucket, bucket.owner, await readBody(call))
-  await updateBucket(call, (current) => {
-    checkAcl(call, current, grants)
-    return { ...current, acl: aclRecord(grants) }
-  })
-  return { status: 200, body: new Uint8Array(0) }
+export const putBucketAcl: Operation = {
+  name: 'PutBucketAcl',
+  request: 'PUT /bucket?acl',
+  action: 's3:PutBucketAcl',
+  async run(call) {
+    const bucket = await ownBucket(call)
+    const grants = await givenAcl(call, bucket, bucket.owner, await readBody(call))
+    await updateBucket(call, (current) => {
+      checkAcl(call, current, grants)
+      return { ...current, acl: aclRecord(grants) }
+    })
+    return { status: 200, body: new Uint8Array(0) }
+  },
 }
 
-export const putObjectAcl: Operation = async (call) => {
-  const bucket = await ownBucket(call)
-  const { head, versionId } = await openObject(call, bucket, undefined)
-  const grants = await givenAcl(call, bucket, head.owner, await readBody(call))
-  await journalOf(call, bucket, 'REST.PUT.ACL')?.({ ...head, versionId })
-  const change = (current: Head): pb.RgwHead.$Properties => ({ ...permitHead(call, bucket, current), acl: aclRecord(grants) })
-  const changed = await concealing(call, bucket, {}, call.store.objects.updateHead(bucket, call.key, change, versionOf(call.query)))
-  await announce(call, bucket, 'ObjectAcl:Put', changed)
-  return { status: 200, body: new Uint8Array(0) }
+export const putObjectAcl: Operation = {
+  name: 'PutObjectAcl',
+  request: 'PUT /bucket/key?acl',
+  action: 's3:PutObjectAcl',
+  async run(call) {
+    const bucket = await ownBucket(call)
+    const { head, versionId } = await openObject(call, bucket, undefined)
+    const grants = await givenAcl(call, bucket, head.owner, await readBody(call))
+    await journalOf(call, bucket, 'REST.PUT.ACL')?.({ ...head, versionId })
+    const change = (current: Head): pb.RgwHead.$Properties => ({ ...permitHead(call, bucket, current), acl: aclRecord(grants) })
+    const changed = await concealing(call, bucket, {}, call.store.objects.updateHead(bucket, call.key, change, versionOf(call.query)))
+    await announce(call, bucket, 'ObjectAcl:Put', changed)
+    return { status: 200, body: new Uint8Array(0) }
+  },
 }

@@ -5,9 +5,11 @@ import { ofOwner } from '../../access/acl.ts'
 import { isBucketName } from '../../common/bucket-names.ts'
 import { S3Error } from '../../common/errors.ts'
 import { readDocument } from '../../http/verified-body.ts'
-import { parseXml, xmlDocument } from '../../http/xml/mod.ts'
+import { parseXml, type RequestDocument, xmlDocument } from '../../http/xml/mod.ts'
+import { structure, text, unsupported } from '../../http/xml/schema.ts'
+import { tagList } from '../../http/xml/shared-elements.ts'
 import { createBucket as create, createAgain, precheckCreation } from '../../service/buckets/create.ts'
-import { type Operation, refuseHeaders, type S3Call } from '../../service/calls/call.ts'
+import { refuseHeaders, type S3Call } from '../../service/calls/call.ts'
 import type { Tag } from '../../service/calls/tagging-header.ts'
 import { grantsOfHeaders } from '../../service/objects/grantees.ts'
 import { newLockSetting } from '../../service/objects/locks.ts'
@@ -16,7 +18,8 @@ import { aclRecord } from '../../storage/buckets/access.ts'
 import type { BucketSettings } from '../../storage/buckets/buckets.ts'
 import { DEFAULT_LOCATION } from '../../storage/buckets/layout.ts'
 import { ownerships } from './access-settings.ts'
-import { bucketTagging, tagsOf } from './tagging.ts'
+import type { Operation } from './operation.ts'
+import { TAGS_SETTING, tagsOf } from './tagging.ts'
 
 /** Reads the ACL and the Object Ownership of the new bucket from the headers. @throws S3Error. */
 async function accessSettings(call: S3Call): Promise<BucketSettings> {
@@ -35,11 +38,16 @@ async function accessSettings(call: S3Call): Promise<BucketSettings> {
   }
 }
 
+const CONFIGURATION: RequestDocument = {
+  root: 'CreateBucketConfiguration',
+  schema: structure({ LocationConstraint: text, Tags: tagList, Location: unsupported, Bucket: unsupported }),
+}
+
 /** Reads the request's document, which is optional. @throws S3Error. */
 async function readConfiguration(call: S3Call): Promise<{ requestTags: Tag[]; locationConstraint?: string | undefined }> {
   const { body } = await readDocument(call.body, call.headers, call.verified, 16_384)
   if (body.byteLength === 0) return { requestTags: [] }
-  const configuration = parseXml(body, 'CreateBucketConfiguration')
+  const configuration = parseXml(body, CONFIGURATION)
   configuration.refuse('Location', 'Bucket')
   return {
     requestTags: configuration.one('Tags') ? checkTags(tagsOf(configuration, 'Tags'), 'Bucket') : [],
@@ -63,7 +71,7 @@ function regionFor({ verified, region }: S3Call, constraint = ''): string {
 async function settingsOf(call: S3Call, tags: readonly Tag[]): Promise<BucketSettings> {
   const access = await accessSettings(call)
   const tagging = xmlDocument('Tagging', { TagSet: { Tag: tags.map(({ name, value }) => ({ Key: name, Value: value })) } })
-  if (tags.length > 0) access.settings?.push({ name: bucketTagging.name, document: Buffer.from(tagging) })
+  if (tags.length > 0) access.settings?.push({ name: TAGS_SETTING, document: Buffer.from(tagging) })
   const locks = call.headers.get('x-amz-bucket-object-lock-enabled')?.toLowerCase() ?? 'false'
   if (locks === 'false') return access
   if (locks !== 'true') throw new S3Error('InvalidArgument', undefined, { ArgumentName: 'x-amz-bucket-object-lock-enabled' })
@@ -71,15 +79,20 @@ async function settingsOf(call: S3Call, tags: readonly Tag[]): Promise<BucketSet
   return { ...access, settings, versioning: 'Enabled', versionedMs: call.store.context.env.clock.now() }
 }
 
-export const createBucket: Operation = async (call) => {
-  precheckCreation(call)
-  const { name } = splitBucketName(call.bucket)
-  // A DNS label cannot start or end with '-'. Existing buckets with such a name remain usable.
-  if (!isBucketName(name) || (/\.-|-\./.test(name) && !(await call.store.buckets.find(call.bucket))))
-    throw new S3Error('InvalidBucketName', undefined, { BucketName: call.bucket })
-  refuseHeaders(call.headers)
-  const asked = await readConfiguration(call)
-  const wanted = { region: regionFor(call, asked.locationConstraint), settings: await settingsOf(call, asked.requestTags), asked }
-  if (!(await create(call, wanted))) await createAgain(call, wanted)
-  return { status: 200, headers: { location: `/${name}` }, body: new Uint8Array(0) }
+export const createBucket: Operation = {
+  name: 'CreateBucket',
+  request: 'PUT /bucket',
+  action: 's3:CreateBucket',
+  async run(call) {
+    precheckCreation(call)
+    const { name } = splitBucketName(call.bucket)
+    // A DNS label cannot start or end with '-'. Existing buckets with such a name remain usable.
+    if (!isBucketName(name) || (/\.-|-\./.test(name) && !(await call.store.buckets.find(call.bucket))))
+      throw new S3Error('InvalidBucketName', undefined, { BucketName: call.bucket })
+    refuseHeaders(call.headers)
+    const asked = await readConfiguration(call)
+    const wanted = { region: regionFor(call, asked.locationConstraint), settings: await settingsOf(call, asked.requestTags), asked }
+    if (!(await create(call, wanted))) await createAgain(call, wanted)
+    return { status: 200, headers: { location: `/${name}` }, body: new Uint8Array(0) }
+  },
 }

@@ -6,11 +6,12 @@ import { isStalled, S3Error, s3ErrorOf } from '../../common/errors.ts'
 import { logRefusal } from '../../common/refusal-log.ts'
 import { KEY_MAX_BYTES } from '../../http/request.ts'
 import { readDocument } from '../../http/verified-body.ts'
-import { parseXml, type XmlNode, xmlDocument } from '../../http/xml/mod.ts'
+import { parseXml, type RequestDocument, type XmlNode, xmlDocument } from '../../http/xml/mod.ts'
+import { boolean, httpTime, integer, many, structure, texts } from '../../http/xml/schema.ts'
 import { actionFor } from '../../service/calls/actions.ts'
 import { announceRemoval } from '../../service/calls/announce.ts'
 import { expectedBucket, permit, precheckObjects } from '../../service/calls/authorize.ts'
-import type { Operation, S3Call } from '../../service/calls/call.ts'
+import type { S3Call } from '../../service/calls/call.ts'
 import { journalRemoval } from '../../service/calls/journal.ts'
 import { failureOf, logTouch } from '../../service/calls/log-touch.ts'
 import { bypassOf } from '../../service/objects/locks.ts'
@@ -18,6 +19,7 @@ import { removalCondition } from '../../service/objects/preconditions.ts'
 import { isForeignId } from '../../storage/buckets/history.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import { metadataToRemove } from '../../workers/events/removals.ts'
+import type { Operation } from './operation.ts'
 
 const KEYS_MAX = 1000
 const DOCUMENT_MAX_BYTES = 4 << 20
@@ -40,52 +42,66 @@ async function checkVersion({ store }: S3Call, bucket: Bucket, id: string): Prom
   })
 }
 
-export const deleteObjects: Operation = async (call) => {
-  const { store } = call
-  const bucket = await expectedBucket(call)
-  precheckObjects(call, bucket, ['s3:DeleteObject', 's3:DeleteObjectVersion'])
-  const { body, verifiedBy } = await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)
-  if (verifiedBy !== 'md5' && verifiedBy !== 'checksum') {
-    throw new S3Error('InvalidRequest', 'Missing required header for this request: Content-MD5 OR x-amz-checksum-*')
-  }
-  const document = parseXml(body, 'Delete')
-  const quiet = document.one('Quiet')?.text.trim() === 'true'
-  const objects = document.all('Object').map((object) => ({
-    key: object.must('Key').text,
-    version: object.one('VersionId')?.text,
-    demands: { etag: object.one('ETag')?.text, modified: object.one('LastModifiedTime')?.text, size: object.one('Size')?.text },
-  }))
-  if (objects.length === 0 || objects.length > KEYS_MAX) throw new S3Error('MalformedXML')
-  const results: XmlNode[] = new Array(objects.length)
-  await forEachLimit(objects.entries(), AT_A_TIME, async ([n, { key, version, demands }]) => {
-    const versionId = version || undefined
-    const target = { key, versionId }
-    const touch = { ...target, operation: 'BATCH.DELETE.OBJECT' }
-    try {
-      permit(withIfMatch(call, demands.etag), bucket, { ...target, action: actionFor('s3:DeleteObject', versionId) })
-      if (key === '' || Buffer.byteLength(key) > KEY_MAX_BYTES) throw new S3Error(key === '' ? 'InvalidArgument' : 'KeyTooLongError')
-      if (versionId !== undefined) await checkVersion(call, bucket, versionId)
-      const metadata = await metadataToRemove(store.objects, bucket, key, versionId)
-      const removed = await store.objects.remove(bucket, key, removalCondition(call, bucket, target, demands), {
-        versionId,
-        owner: call.owner.id,
-        bypass: bypassOf(call, bucket, target),
-      })
-      logTouch(call, bucket, { ...touch, status: 204 })
-      await journalRemoval(call, bucket, 'REST.POST.DELETE_MULTI_OBJECT', key, removed)
-      await announceRemoval(call, bucket, key, versionId, removed, metadata)
-      const marker = removed.marker ? { DeleteMarker: true, DeleteMarkerVersionId: removed.versionId } : {}
-      results[n] = { Deleted: { Key: key, VersionId: versionId, ...marker } }
-    } catch (error) {
-      // Each further key would wait too. A deletion can be repeated, so the whole request fails.
-      if (isStalled(error)) throw error
-      const request = { id: call.id, user: call.access.requester.uid, action: call.access.action, resource: bucketArn(bucket.name, key) }
-      const { code, message } = logRefusal(store.context.log, s3ErrorOf(error), request)
-      logTouch(call, bucket, { ...touch, ...failureOf(error) })
-      results[n] = { Error: { Key: key, VersionId: versionId, Code: code, Message: message } }
+const KEY_LIST: RequestDocument = {
+  root: 'Delete',
+  schema: structure({
+    Quiet: boolean,
+    Object: many(structure({ ...texts('Key', 'VersionId', 'ETag'), LastModifiedTime: httpTime, Size: integer })),
+  }),
+}
+
+export const deleteObjects: Operation = {
+  name: 'DeleteObjects',
+  request: 'POST /bucket?delete',
+  // This action is checked for each key.
+  action: 's3:DeleteObject',
+  async run(call) {
+    const { store } = call
+    const bucket = await expectedBucket(call)
+    precheckObjects(call, bucket, ['s3:DeleteObject', 's3:DeleteObjectVersion'])
+    const { body, verifiedBy } = await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)
+    if (verifiedBy !== 'md5' && verifiedBy !== 'checksum') {
+      throw new S3Error('InvalidRequest', 'Missing required header for this request: Content-MD5 OR x-amz-checksum-*')
     }
-  })
-  const shown = quiet ? results.filter((result) => result['Error'] !== undefined) : results
-  const of = (name: string): XmlNode[] => shown.map((result) => result[name] as XmlNode | undefined).filter((node) => node !== undefined)
-  return { status: 200, body: xmlDocument('DeleteResult', { Deleted: of('Deleted'), Error: of('Error') }) }
+    const document = parseXml(body, KEY_LIST)
+    const quiet = document.one('Quiet')?.text.trim() === 'true'
+    const objects = document.all('Object').map((object) => ({
+      key: object.must('Key').text,
+      version: object.one('VersionId')?.text,
+      demands: { etag: object.one('ETag')?.text, modified: object.one('LastModifiedTime')?.text, size: object.one('Size')?.text },
+    }))
+    if (objects.length === 0 || objects.length > KEYS_MAX) throw new S3Error('MalformedXML')
+    const results: XmlNode[] = new Array(objects.length)
+    await forEachLimit(objects.entries(), AT_A_TIME, async ([n, { key, version, demands }]) => {
+      const versionId = version || undefined
+      const target = { key, versionId }
+      const touch = { ...target, operation: 'BATCH.DELETE.OBJECT' }
+      try {
+        permit(withIfMatch(call, demands.etag), bucket, { ...target, action: actionFor('s3:DeleteObject', versionId) })
+        if (key === '' || Buffer.byteLength(key) > KEY_MAX_BYTES) throw new S3Error(key === '' ? 'InvalidArgument' : 'KeyTooLongError')
+        if (versionId !== undefined) await checkVersion(call, bucket, versionId)
+        const metadata = await metadataToRemove(store.objects, bucket, key, versionId)
+        const removed = await store.objects.remove(bucket, key, removalCondition(call, bucket, target, demands), {
+          versionId,
+          owner: call.owner.id,
+          bypass: bypassOf(call, bucket, target),
+        })
+        logTouch(call, bucket, { ...touch, status: 204 })
+        await journalRemoval(call, bucket, 'REST.POST.DELETE_MULTI_OBJECT', key, removed)
+        await announceRemoval(call, bucket, key, versionId, removed, metadata)
+        const marker = removed.marker ? { DeleteMarker: true, DeleteMarkerVersionId: removed.versionId } : {}
+        results[n] = { Deleted: { Key: key, VersionId: versionId, ...marker } }
+      } catch (error) {
+        // Each further key would wait too. A deletion can be repeated, so the whole request fails.
+        if (isStalled(error)) throw error
+        const request = { id: call.id, user: call.access.requester.uid, action: call.access.action, resource: bucketArn(bucket.name, key) }
+        const { code, message } = logRefusal(store.context.log, s3ErrorOf(error), request)
+        logTouch(call, bucket, { ...touch, ...failureOf(error) })
+        results[n] = { Error: { Key: key, VersionId: versionId, Code: code, Message: message } }
+      }
+    })
+    const shown = quiet ? results.filter((result) => result['Error'] !== undefined) : results
+    const of = (name: string): XmlNode[] => shown.map((result) => result[name] as XmlNode | undefined).filter((node) => node !== undefined)
+    return { status: 200, body: xmlDocument('DeleteResult', { Deleted: of('Deleted'), Error: of('Error') }) }
+  },
 }

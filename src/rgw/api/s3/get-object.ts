@@ -2,11 +2,10 @@
 
 import { type ChecksumAlgorithm, checksumHeader } from '../../common/checksum/mod.ts'
 import { S3Error } from '../../common/errors.ts'
-import type { S3Response } from '../../http/response.ts'
 import { actionFor } from '../../service/calls/actions.ts'
 import { announceRead } from '../../service/calls/announce.ts'
 import { isAllowed, openObject, ownBucket } from '../../service/calls/authorize.ts'
-import type { Operation, S3Call } from '../../service/calls/call.ts'
+import type { S3Call } from '../../service/calls/call.ts'
 import { versionHeaders } from '../../service/calls/version-ids.ts'
 import { checkReadable, classHeaders } from '../../service/objects/archived.ts'
 import { cryptHeaders, storedKey } from '../../service/objects/encryption.ts'
@@ -20,6 +19,7 @@ import { keyStream } from '../../storage/buckets/key-stream.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import type { OpenedObject } from '../../storage/buckets/objects.ts'
 import { statusOf } from '../../workers/replication/states.ts'
+import type { Operation } from './operation.ts'
 
 /** The bytes of one part, by ?partNumber. @throws S3Error InvalidPartNumber. */
 function partSpan({ head, parts }: OpenedObject, number: number): Span {
@@ -86,31 +86,36 @@ function spanFor({ headers }: S3Call, opened: OpenedObject, partNumber: number |
   return spanOf(rangeHolds(headers, opened.head) ? headers.get('range') : undefined, opened.head.size)
 }
 
-export const getObject: Operation = async (call) => {
-  const { headers } = call
-  const partNumber = partNumberOf(call)
-  const bucket = await ownBucket(call)
-  const conditional = headers.has('if-none-match') || headers.has('if-modified-since')
-  if (conditional) {
-    // The response is usually 304, so the data is read only if it is needed.
-    const { head } = await openObject(call, bucket, undefined)
+export const getObject: Operation = {
+  name: 'GetObject',
+  request: 'GET /bucket/key',
+  action: 's3:GetObject',
+  async run(call) {
+    const { headers } = call
+    const partNumber = partNumberOf(call)
+    const bucket = await ownBucket(call)
+    const conditional = headers.has('if-none-match') || headers.has('if-modified-since')
+    if (conditional) {
+      // The response is usually 304, so the data is read only if it is needed.
+      const { head } = await openObject(call, bucket, undefined)
+      if (checkRead(headers, head) === 'not modified') return { status: 304, headers: notModifiedHeaders(head) }
+    }
+    const data = await openData(call, bucket, expectedRangeOf(call))
+    const { opened } = data
+    const { head } = opened
     if (checkRead(headers, head) === 'not modified') return { status: 304, headers: notModifiedHeaders(head) }
-  }
-  const data = await openData(call, bucket, expectedRangeOf(call))
-  const { opened } = data
-  const { head } = opened
-  if (checkRead(headers, head) === 'not modified') return { status: 304, headers: notModifiedHeaders(head) }
-  checkReadable(call, head)
-  const key = await storedKey(call, bucket, opened)
-  const span = spanFor(call, opened, partNumber)
-  const length = span.to - span.from
-  const answer = responseHeaders(call, bucket, opened, span, partNumber)
-  if (call.store.events.hearsReads(bucket)) await announceRead(call, bucket, opened)
-  const status = span.partial ? 206 : 200
-  const small = data.small(span.from, span.to)
-  if (small) return { status, headers: answer, body: key ? keyStream(key, head.tag, span.from)(small) : small }
-  const resume = (offset: number): AsyncIterable<Uint8Array> => data.read(span.from + offset, span.to, key, true)
-  return { status, headers: answer, length, body: data.read(span.from, span.to, key), resume, startsByResuming: true }
+    checkReadable(call, head)
+    const key = await storedKey(call, bucket, opened)
+    const span = spanFor(call, opened, partNumber)
+    const length = span.to - span.from
+    const answer = responseHeaders(call, bucket, opened, span, partNumber)
+    if (call.store.events.hearsReads(bucket)) await announceRead(call, bucket, opened)
+    const status = span.partial ? 206 : 200
+    const small = data.small(span.from, span.to)
+    if (small) return { status, headers: answer, body: key ? keyStream(key, head.tag, span.from)(small) : small }
+    const resume = (offset: number): AsyncIterable<Uint8Array> => data.read(span.from + offset, span.to, key, true)
+    return { status, headers: answer, length, body: data.read(span.from, span.to, key), resume, startsByResuming: true }
+  },
 }
 
 /** Like Ceph, states that a missing key has no delete marker. */
@@ -120,22 +125,32 @@ function withMarkerHeader(error: unknown): never {
 }
 
 /** Responds as a Ceph gateway that creates no torrents. */
-export const getObjectTorrent: Operation = async (call) => {
-  await openObject(call, await ownBucket(call), undefined)
-  throw new S3Error('NoSuchKey', 'The object has no torrent, because this gateway does not create torrents.', { Key: call.key })
+export const getObjectTorrent: Operation = {
+  name: 'GetObjectTorrent',
+  request: 'GET /bucket/key?torrent',
+  action: 's3:GetObjectTorrent',
+  async run(call) {
+    await openObject(call, await ownBucket(call), undefined)
+    throw new S3Error('NoSuchKey', 'The object has no torrent, because this gateway does not create torrents.', { Key: call.key })
+  },
 }
 
-export const headObject: Operation = async (call): Promise<S3Response> => {
-  const { headers } = call
-  const partNumber = partNumberOf(call)
-  const bucket = await ownBucket(call)
-  const opened = await openObject(call, bucket, undefined).catch(withMarkerHeader)
-  const { head } = opened
-  if (checkRead(headers, head) === 'not modified') return { status: 304, headers: notModifiedHeaders(head) }
-  await storedKey(call, bucket, opened)
-  const span = spanFor(call, opened, partNumber)
-  const length = span.to - span.from
-  const answer = responseHeaders(call, bucket, opened, span, partNumber)
-  if (call.store.events.hearsReads(bucket)) await announceRead(call, bucket, opened)
-  return { status: span.partial ? 206 : 200, headers: answer, length }
+export const headObject: Operation = {
+  name: 'HeadObject',
+  request: 'HEAD /bucket/key',
+  action: 's3:GetObject',
+  async run(call) {
+    const { headers } = call
+    const partNumber = partNumberOf(call)
+    const bucket = await ownBucket(call)
+    const opened = await openObject(call, bucket, undefined).catch(withMarkerHeader)
+    const { head } = opened
+    if (checkRead(headers, head) === 'not modified') return { status: 304, headers: notModifiedHeaders(head) }
+    await storedKey(call, bucket, opened)
+    const span = spanFor(call, opened, partNumber)
+    const length = span.to - span.from
+    const answer = responseHeaders(call, bucket, opened, span, partNumber)
+    if (call.store.events.hearsReads(bucket)) await announceRead(call, bucket, opened)
+    return { status: span.partial ? 206 : 200, headers: answer, length }
+  },
 }

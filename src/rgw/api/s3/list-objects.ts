@@ -7,13 +7,13 @@ import { wholeNumber } from '../../http/request.ts'
 import { encodeKey, type S3Response } from '../../http/response.ts'
 import { type XmlNode, xmlDocument, xmlElements } from '../../http/xml/mod.ts'
 import { ownBucket } from '../../service/calls/authorize.ts'
-import type { Operation, S3Call } from '../../service/calls/call.ts'
+import type { S3Call } from '../../service/calls/call.ts'
 import { listRecords, type RecordListing } from '../../storage/buckets/list.ts'
 import { scanEntries } from '../../storage/buckets/scan-entries.ts'
 import { releasePages } from '../../storage/buckets/shards/item.ts'
 import { writeContents } from './list-contents.ts'
 import { listedMetadata } from './list-metadata.ts'
-import { encodingType, ownerNode } from './operation.ts'
+import { encodingType, LISTING_BYTES, type Operation, ownerNode } from './operation.ts'
 import { restoreStatus } from './restore-object.ts'
 
 const MAX_KEYS = 1000
@@ -65,24 +65,30 @@ export function listParameters(call: S3Call): { prefix: string; delimiter: strin
   }
 }
 
-export const listObjectsV1: Operation = async (call) => {
-  const { prefix, delimiter, max, encoding } = listParameters(call)
-  const marker = call.query.get('marker') ?? ''
-  const bucket = await ownBucket(call)
-  const listing = await listRecords(call.store.context, call.store.index, bucket, { prefix, delimiter, after: marker, max })
-  const encode = (text: string): string => encodeKey(text, encoding)
-  const head = {
-    Name: plainBucketName(bucket.name),
-    Prefix: encode(prefix),
-    Marker: encode(marker),
-    // Without a delimiter, clients can use the last key. Some clients still require this element.
-    NextMarker: listing.truncated ? encode(listing.last) : undefined,
-    MaxKeys: max,
-    Delimiter: delimiter === '' ? undefined : encode(delimiter),
-    EncodingType: encoding,
-    IsTruncated: listing.truncated,
-  }
-  return respond(call, listing, head, { encoding, hasOwners: true })
+export const listObjects: Operation = {
+  name: 'ListObjects',
+  request: 'GET /bucket',
+  action: 's3:ListBucket',
+  reservedBytes: LISTING_BYTES,
+  async run(call) {
+    const { prefix, delimiter, max, encoding } = listParameters(call)
+    const marker = call.query.get('marker') ?? ''
+    const bucket = await ownBucket(call)
+    const listing = await listRecords(call.store.context, call.store.index, bucket, { prefix, delimiter, after: marker, max })
+    const encode = (text: string): string => encodeKey(text, encoding)
+    const head = {
+      Name: plainBucketName(bucket.name),
+      Prefix: encode(prefix),
+      Marker: encode(marker),
+      // Without a delimiter, clients can use the last key. Some clients still require this element.
+      NextMarker: listing.truncated ? encode(listing.last) : undefined,
+      MaxKeys: max,
+      Delimiter: delimiter === '' ? undefined : encode(delimiter),
+      EncodingType: encoding,
+      IsTruncated: listing.truncated,
+    }
+    return respond(call, listing, head, { encoding, hasOwners: true })
+  },
 }
 
 // A token is a format version character, followed by the last returned name in Base64.
@@ -94,28 +100,35 @@ export function parseToken(token: string): string {
   return text
 }
 
-export const listObjectsV2: Operation = async (call) => {
-  const { prefix, delimiter, max, encoding } = listParameters(call)
-  const { query } = call
-  const token = query.get('continuation-token')
-  const startAfter = query.get('start-after')
-  const after = token ? parseToken(token) : (startAfter ?? '')
-  const bucket = await ownBucket(call)
-  const listing = await listRecords(call.store.context, call.store.index, bucket, { prefix, delimiter, after, max })
-  const encode = (text: string): string => encodeKey(text, encoding)
-  const more = await listedMetadata(call, bucket, listing.items)
-  const hasOwners = query.get('fetch-owner')?.toLowerCase() === 'true'
-  const head = {
-    Name: plainBucketName(bucket.name),
-    Prefix: encode(prefix),
-    StartAfter: startAfter === undefined ? undefined : encode(startAfter),
-    ContinuationToken: token,
-    NextContinuationToken: listing.truncated ? tokenOf(listing.last) : undefined,
-    KeyCount: listing.items.length + listing.commonPrefixes.length,
-    MaxKeys: max,
-    Delimiter: delimiter === '' ? undefined : encode(delimiter),
-    EncodingType: encoding,
-    IsTruncated: listing.truncated,
-  }
-  return respond(call, listing, head, { encoding, hasOwners, more })
+export const listObjectsV2: Operation = {
+  name: 'ListObjectsV2',
+  request: 'GET /bucket',
+  when: (query) => query.get('list-type') === '2',
+  action: 's3:ListBucket',
+  reservedBytes: LISTING_BYTES,
+  async run(call) {
+    const { prefix, delimiter, max, encoding } = listParameters(call)
+    const { query } = call
+    const token = query.get('continuation-token')
+    const startAfter = query.get('start-after')
+    const after = token ? parseToken(token) : (startAfter ?? '')
+    const bucket = await ownBucket(call)
+    const listing = await listRecords(call.store.context, call.store.index, bucket, { prefix, delimiter, after, max })
+    const encode = (text: string): string => encodeKey(text, encoding)
+    const more = await listedMetadata(call, bucket, listing.items)
+    const hasOwners = query.get('fetch-owner')?.toLowerCase() === 'true'
+    const head = {
+      Name: plainBucketName(bucket.name),
+      Prefix: encode(prefix),
+      StartAfter: startAfter === undefined ? undefined : encode(startAfter),
+      ContinuationToken: token,
+      NextContinuationToken: listing.truncated ? tokenOf(listing.last) : undefined,
+      KeyCount: listing.items.length + listing.commonPrefixes.length,
+      MaxKeys: max,
+      Delimiter: delimiter === '' ? undefined : encode(delimiter),
+      EncodingType: encoding,
+      IsTruncated: listing.truncated,
+    }
+    return respond(call, listing, head, { encoding, hasOwners, more })
+  },
 }

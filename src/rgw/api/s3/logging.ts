@@ -4,11 +4,13 @@ import { assert } from '../../../base/mod.ts'
 import { LOG_SERVICE } from '../../access/principals.ts'
 import { httpTime } from '../../http/response.ts'
 import { readDocument, uploadOfBytes } from '../../http/verified-body.ts'
-import { contentOf, parseTrustedXml, parseXml, type XmlNode, xmlDocument } from '../../http/xml/mod.ts'
+import { contentOf, parseTrustedXml, parseXml, type RequestDocument, type XmlNode, xmlDocument } from '../../http/xml/mod.ts'
+import { choice, empty, integer, many, structure, text, texts, unsupported } from '../../http/xml/schema.ts'
+import { filterRules } from '../../http/xml/shared-elements.ts'
 import { permitLogTarget } from '../../service/buckets/log-target.ts'
 import { updateBucket } from '../../service/buckets/update.ts'
 import { ownBucket } from '../../service/calls/authorize.ts'
-import type { Operation, S3Call } from '../../service/calls/call.ts'
+import type { S3Call } from '../../service/calls/call.ts'
 import { checkBucketOpen } from '../../service/calls/suspension.ts'
 import { newCrypt } from '../../service/objects/encryption.ts'
 import { newTag } from '../../storage/buckets/context.ts'
@@ -17,48 +19,79 @@ import { settingOf, withSetting } from '../../storage/buckets/settings.ts'
 import { serviceCause } from '../../workers/events/record.ts'
 import type { Batch } from '../../workers/logs/batch.ts'
 import { checkTarget, findTarget, LOGGING, logKey, parseTarget, targetOf } from '../../workers/logs/target.ts'
+import type { Operation } from './operation.ts'
 
 const DOCUMENT_MAX_BYTES = 64 << 10
 /** The setting that holds the time of the configuration's last change. */
 const MODIFIED = 'logging-modified'
 
 /** Like Ceph, reports the time of the last change, and the key format even if the client has set none. */
-export const getBucketLogging: Operation = async (call) => {
-  const bucket = await ownBucket(call)
-  const [document, modified] = [LOGGING.name, MODIFIED].map((name) => settingOf(bucket, name))
-  const enabled = document && parseTrustedXml(document, LOGGING.root).one('LoggingEnabled')
-  const TargetObjectKeyFormat = enabled?.one('TargetObjectKeyFormat') ? undefined : { SimplePrefix: '' }
-  const LoggingEnabled = enabled && { ...(contentOf(enabled) as XmlNode), TargetObjectKeyFormat }
-  return {
-    status: 200,
-    headers: { 'last-modified': modified && Buffer.from(modified).toString() },
-    body: xmlDocument(LOGGING.root, { LoggingEnabled }),
-  }
+export const getBucketLogging: Operation = {
+  name: 'GetBucketLogging',
+  request: 'GET /bucket?logging',
+  action: 's3:GetBucketLogging',
+  async run(call) {
+    const bucket = await ownBucket(call)
+    const [document, modified] = [LOGGING.name, MODIFIED].map((name) => settingOf(bucket, name))
+    const enabled = document && parseTrustedXml(document, LOGGING.root).one('LoggingEnabled')
+    const TargetObjectKeyFormat = enabled?.one('TargetObjectKeyFormat') ? undefined : { SimplePrefix: '' }
+    const LoggingEnabled = enabled && { ...(contentOf(enabled) as XmlNode), TargetObjectKeyFormat }
+    return {
+      status: 200,
+      headers: { 'last-modified': modified && Buffer.from(modified).toString() },
+      body: xmlDocument(LOGGING.root, { LoggingEnabled }),
+    }
+  },
 }
 
-export const putBucketLogging: Operation = async (call) => {
-  const { store } = call
-  const source = await ownBucket(call)
-  const { body } = await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)
-  const target = parseTarget(parseXml(body, LOGGING.root))
-  const nowMs = store.context.env.clock.now()
-  if (target) await permitLogTarget(call, source, target)
-  // This request is logged under the new configuration.
-  call.access.bucket = await updateBucket(call, (bucket) => {
-    if (Buffer.from(settingOf(bucket, LOGGING.name) ?? '').equals(body)) return bucket
-    return withSetting(withSetting(bucket, LOGGING.name, target && body), MODIFIED, target && Buffer.from(httpTime(nowMs)))
-  })
-  await call.logs.roll(source.id)
-  if (targetOf(source)?.journal) await call.logs.journal.roll(source)
-  // Records that the previous target refused go to the new one.
-  if (target?.journal) await call.logs.journal.roll(call.access.bucket)
-  return { status: 200 }
+const LOGGING_DOCUMENT: RequestDocument = {
+  root: LOGGING.root,
+  schema: structure({
+    LoggingEnabled: structure({
+      ...texts('TargetBucket', 'TargetPrefix'),
+      TargetGrants: structure({ Grant: many(unsupported) }),
+      TargetObjectKeyFormat: choice({ SimplePrefix: empty, PartitionedPrefix: structure({ PartitionDateSource: text }) }),
+      // Ceph's extensions.
+      LoggingType: text,
+      ObjectRollTime: integer,
+      RecordsBatchSize: integer,
+      Filter: structure({ S3Key: filterRules, S3Metadata: unsupported, S3Tags: unsupported }),
+    }),
+  }),
 }
 
-export const flushBucketLogging: Operation = async (call) => {
-  const bucket = await ownBucket(call)
-  const key = await (targetOf(bucket)?.journal ? call.logs.journal.flush(bucket) : call.logs.flush(bucket.id))
-  return { status: 200, body: xmlDocument('PostBucketLoggingOutput', { FlushedLoggingObject: key }) }
+export const putBucketLogging: Operation = {
+  name: 'PutBucketLogging',
+  request: 'PUT /bucket?logging',
+  action: 's3:PutBucketLogging',
+  async run(call) {
+    const { store } = call
+    const source = await ownBucket(call)
+    const { body } = await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)
+    const target = parseTarget(parseXml(body, LOGGING_DOCUMENT))
+    const nowMs = store.context.env.clock.now()
+    if (target) await permitLogTarget(call, source, target)
+    // This request is logged under the new configuration.
+    call.access.bucket = await updateBucket(call, (bucket) => {
+      if (Buffer.from(settingOf(bucket, LOGGING.name) ?? '').equals(body)) return bucket
+      return withSetting(withSetting(bucket, LOGGING.name, target && body), MODIFIED, target && Buffer.from(httpTime(nowMs)))
+    })
+    await call.logs.roll(source.id)
+    if (targetOf(source)?.journal) await call.logs.journal.roll(source)
+    // Records that the previous target refused go to the new one.
+    if (target?.journal) await call.logs.journal.roll(call.access.bucket)
+    return { status: 200 }
+  },
+}
+
+export const flushBucketLogging: Operation = {
+  request: 'POST /bucket?logging',
+  action: 's3:PutBucketLogging',
+  async run(call) {
+    const bucket = await ownBucket(call)
+    const key = await (targetOf(bucket)?.journal ? call.logs.journal.flush(bucket) : call.logs.flush(bucket.id))
+    return { status: 200, body: xmlDocument('PostBucketLoggingOutput', { FlushedLoggingObject: key }) }
+  },
 }
 
 /**

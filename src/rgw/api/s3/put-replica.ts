@@ -1,12 +1,12 @@
 // PUT /bucket/key?replication: a replica from another Sepiola.
 import { openUpload } from '../../http/verified-body.ts'
 import { expectedBucket, permit, precheckObjects } from '../../service/calls/authorize.ts'
-import { type Operation, refuseHeaders } from '../../service/calls/call.ts'
+import { type OperationHandler, refuseHeaders } from '../../service/calls/call.ts'
 import { journalOf } from '../../service/calls/journal.ts'
 import { actionOf, type ReplicaPermit, storeReplica } from '../../service/replicas/receive.ts'
 import { OBJECT_BYTES_MAX, RECORD_BYTES_MAX, readReplica } from '../../workers/replication/replica-record.ts'
 
-export const putReplica: Operation = async (call) => {
+export const putReplica: OperationHandler = async (call) => {
   const { headers } = call
   refuseHeaders(headers)
   const bucket = await expectedBucket(call)

@@ -3,11 +3,11 @@
 import { type MemoryAccount, memoryExhausted } from '../../common/memory-account.ts'
 import { readDocument } from '../../http/verified-body.ts'
 import { ownBucket } from '../../service/calls/authorize.ts'
-import type { Operation } from '../../service/calls/call.ts'
 import { versionHeaders } from '../../service/calls/version-ids.ts'
 import { checkReadable } from '../../service/objects/archived.ts'
 import { cryptHeaders, storedKey } from '../../service/objects/encryption.ts'
 import { openData } from '../../service/objects/object-data.ts'
+import type { Operation } from './operation.ts'
 import type { ReportMemory } from './select/limits.ts'
 
 /** Large enough for the longest expression with every character escaped. */
@@ -34,25 +34,30 @@ function holdIn(account: MemoryAccount): ReportMemory {
   }
 }
 
-export const selectObjectContent: Operation = async (call) => {
-  const { id, store, signal, memory } = call
-  const { env, log } = store.context
-  const bucket = await ownBucket(call)
-  // All data in the head is read now, because a PUT would replace it immediately.
-  const data = await openData(call, bucket, { offset: 0 })
-  const { opened } = data
-  data.keep()
-  checkReadable(call, opened.head)
-  const { size, crypt } = opened.head
-  const key = await storedKey(call, bucket, opened)
-  const { body } = await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)
-  await memory.reserve(QUERY_BYTES)
-  // Most gateways never see a query, and need not load the engine.
-  const { select } = await import('./select/mod.ts')
-  const read = (from: number, to: number): AsyncIterable<Uint8Array> => data.readPieces(from, to, key)
-  return {
-    status: 200,
-    headers: { 'content-type': 'application/octet-stream', ...versionHeaders(opened.versionId), ...cryptHeaders(crypt) },
-    body: await select(body, { size, read }, { id, env, log, signal, newHold: () => holdIn(memory) }),
-  }
+export const selectObjectContent: Operation = {
+  name: 'SelectObjectContent',
+  request: 'POST /bucket/key?select',
+  action: 's3:GetObject',
+  async run(call) {
+    const { id, store, signal, memory } = call
+    const { env, log } = store.context
+    const bucket = await ownBucket(call)
+    // All data in the head is read now, because a PUT would replace it immediately.
+    const data = await openData(call, bucket, { offset: 0 })
+    const { opened } = data
+    data.keep()
+    checkReadable(call, opened.head)
+    const { size, crypt } = opened.head
+    const key = await storedKey(call, bucket, opened)
+    const { body } = await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)
+    await memory.reserve(QUERY_BYTES)
+    // Most gateways never see a query, and need not load the engine.
+    const { select } = await import('./select/mod.ts')
+    const read = (from: number, to: number): AsyncIterable<Uint8Array> => data.readPieces(from, to, key)
+    return {
+      status: 200,
+      headers: { 'content-type': 'application/octet-stream', ...versionHeaders(opened.versionId), ...cryptHeaders(crypt) },
+      body: await select(body, { size, read }, { id, env, log, signal, newHold: () => holdIn(memory) }),
+    }
+  },
 }

@@ -1,17 +1,34 @@
-// Generic GET, PUT and DELETE operations for bucket sub-resources that consist of one XML document, such as `?cors`.
+// Derives the GET, PUT and DELETE operations of a bucket sub-resource that consists of one XML document, such as `?cors`.
 
 import { type S3Code, S3Error } from '../../common/errors.ts'
 import { readDocument } from '../../http/verified-body.ts'
-import { parseXml } from '../../http/xml/mod.ts'
+import { parseXml, type RequestDocument, type XmlElement } from '../../http/xml/mod.ts'
 import { updateBucket } from '../../service/buckets/update.ts'
 import { ownBucket } from '../../service/calls/authorize.ts'
-import type { Operation, Setting } from '../../service/calls/call.ts'
+import type { OperationHandler } from '../../service/calls/call.ts'
+import type { Bucket } from '../../storage/buckets/layout.ts'
 import { settingOf, withSetting } from '../../storage/buckets/settings.ts'
+import type { Operation } from './operation.ts'
 
 const DOCUMENT_MAX_BYTES = 64 << 10
 
+/** One operation of a setting. Without `run`, it returns, replaces or removes the stored document. */
+type SettingOperation = Required<Pick<Operation, 'name' | 'action'>> & Partial<Pick<Operation, 'run'>>
+
+interface Setting extends RequestDocument {
+  /** The name of the sub-resource, under which the document is also stored. */
+  readonly name: string
+  /** The response if the setting does not exist: an error code or a default document. */
+  readonly absent: S3Code | { readonly document: string }
+  /** Rules beyond the document's schema. @throws S3Error. */
+  readonly check?: (document: XmlElement, bucket: Bucket) => void
+  readonly get: SettingOperation
+  readonly put: SettingOperation
+  readonly delete?: SettingOperation
+}
+
 export const getSetting =
-  ({ name, absent }: Pick<Setting, 'name' | 'absent'>): Operation =>
+  ({ name, absent }: Pick<Setting, 'name' | 'absent'>): OperationHandler =>
   async (call) => {
     const document = settingOf(await ownBucket(call), name)
     if (!document && typeof absent === 'object') return { status: 200, body: absent.document }
@@ -19,12 +36,12 @@ export const getSetting =
     return { status: 200, body: new TextDecoder().decode(document) }
   }
 
-export const putSetting =
-  ({ name, root, check }: Setting): Operation =>
+const putSetting =
+  ({ name, root, schema, check }: Setting): OperationHandler =>
   async (call) => {
     await ownBucket(call)
     const { body } = await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)
-    const document = parseXml(body, root)
+    const document = parseXml(body, { root, schema })
     await updateBucket(call, (bucket) => {
       check?.(document, bucket)
       return withSetting(bucket, name, body)
@@ -32,10 +49,20 @@ export const putSetting =
     return { status: 200 }
   }
 
-export const deleteSetting =
-  ({ name }: Setting): Operation =>
+const deleteSetting =
+  ({ name }: Setting): OperationHandler =>
   async (call) => {
     await ownBucket(call)
     await updateBucket(call, (bucket) => withSetting(bucket, name, undefined))
     return { status: 204 }
   }
+
+export function settingOperations(setting: Setting): Operation[] {
+  const target = `/bucket?${setting.name}` as const
+  const operations: Operation[] = [
+    { request: `GET ${target}`, run: getSetting(setting), ...setting.get },
+    { request: `PUT ${target}`, run: putSetting(setting), ...setting.put },
+  ]
+  if (setting.delete) operations.push({ request: `DELETE ${target}`, run: deleteSetting(setting), ...setting.delete })
+  return operations
+}

@@ -4,25 +4,33 @@ import type { pb } from '../../../../proto/mod.ts'
 import { compareUtf8 } from '../../../base/mod.ts'
 import { readDocument } from '../../http/verified-body.ts'
 import { parseXml, type XmlElement, xmlDocument } from '../../http/xml/mod.ts'
+import { TAGGING } from '../../http/xml/shared-elements.ts'
 import { announce } from '../../service/calls/announce.ts'
 import { concealing, openObject, ownBucket, permitHead } from '../../service/calls/authorize.ts'
-import type { Operation, S3Call, Setting } from '../../service/calls/call.ts'
+import type { S3Call } from '../../service/calls/call.ts'
 import { journalOf, journalRemoval } from '../../service/calls/journal.ts'
 import type { Tag } from '../../service/calls/tagging-header.ts'
 import { versionHeaders, versionOf } from '../../service/calls/version-ids.ts'
 import { checkTags } from '../../service/objects/metadata.ts'
 import type { Head } from '../../storage/buckets/layout.ts'
 import { afterChange } from '../../workers/replication/states.ts'
+import type { Operation } from './operation.ts'
+import { settingOperations } from './settings.ts'
 
 const DOCUMENT_MAX_BYTES = 64 << 10
 
-export const getObjectTagging: Operation = async (call) => {
-  const bucket = await ownBucket(call)
-  const { head, versionId } = await openObject(call, bucket, undefined)
-  const tags = (head.metadata?.tags ?? [])
-    .map(({ name, value }) => ({ Key: name ?? '', Value: value ?? '' }))
-    .sort((a, b) => compareUtf8(a.Key, b.Key))
-  return { status: 200, headers: versionHeaders(versionId), body: xmlDocument('Tagging', { TagSet: { Tag: tags } }) }
+export const getObjectTagging: Operation = {
+  name: 'GetObjectTagging',
+  request: 'GET /bucket/key?tagging',
+  action: 's3:GetObjectTagging',
+  async run(call) {
+    const bucket = await ownBucket(call)
+    const { head, versionId } = await openObject(call, bucket, undefined)
+    const tags = (head.metadata?.tags ?? [])
+      .map(({ name, value }) => ({ Key: name ?? '', Value: value ?? '' }))
+      .sort((a, b) => compareUtf8(a.Key, b.Key))
+    return { status: 200, headers: versionHeaders(versionId), body: xmlDocument('Tagging', { TagSet: { Tag: tags } }) }
+  },
 }
 
 export const tagsOf = (document: XmlElement, list = 'TagSet'): Tag[] =>
@@ -51,20 +59,35 @@ async function setTags(call: S3Call, tags: Tag[], event: 'Put' | 'Delete'): Prom
   return versionHeaders(head.versionId)
 }
 
-export const putObjectTagging: Operation = async (call) => {
-  await ownBucket(call)
-  const { body } = await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)
-  const headers = await setTags(call, checkTags(tagsOf(parseXml(body, 'Tagging'))), 'Put')
-  return { status: 200, headers, body: new Uint8Array(0) }
+export const putObjectTagging: Operation = {
+  name: 'PutObjectTagging',
+  request: 'PUT /bucket/key?tagging',
+  action: 's3:PutObjectTagging',
+  async run(call) {
+    await ownBucket(call)
+    const { body } = await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)
+    const headers = await setTags(call, checkTags(tagsOf(parseXml(body, TAGGING))), 'Put')
+    return { status: 200, headers, body: new Uint8Array(0) }
+  },
 }
 
-export const deleteObjectTagging: Operation = async (call) => {
-  return { status: 204, headers: await setTags(call, [], 'Delete') }
+export const deleteObjectTagging: Operation = {
+  name: 'DeleteObjectTagging',
+  request: 'DELETE /bucket/key?tagging',
+  action: 's3:DeleteObjectTagging',
+  async run(call) {
+    return { status: 204, headers: await setTags(call, [], 'Delete') }
+  },
 }
 
-export const bucketTagging: Setting = {
-  name: 'tagging',
-  root: 'Tagging',
+export const TAGS_SETTING = 'tagging'
+
+export const bucketTagging = settingOperations({
+  name: TAGS_SETTING,
+  ...TAGGING,
   absent: 'NoSuchTagSet',
   check: (document) => void checkTags(tagsOf(document), 'Bucket'),
-}
+  get: { name: 'GetBucketTagging', action: 's3:GetBucketTagging' },
+  put: { name: 'PutBucketTagging', action: 's3:PutBucketTagging' },
+  delete: { name: 'DeleteBucketTagging', action: 's3:PutBucketTagging' },
+})

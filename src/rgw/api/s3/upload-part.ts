@@ -5,11 +5,12 @@ import { S3Error } from '../../common/errors.ts'
 import { isoTime, quoted } from '../../http/response.ts'
 import { openUpload } from '../../http/verified-body.ts'
 import { xmlDocument } from '../../http/xml/mod.ts'
-import { type Operation, refuseHeaders, type S3Call } from '../../service/calls/call.ts'
+import { type OperationHandler, refuseHeaders, type S3Call } from '../../service/calls/call.ts'
 import { openSource, uploadOf, withEitherPlus } from '../../service/objects/copy-source.ts'
 import { cryptHeaders, objectKey } from '../../service/objects/encryption.ts'
 import { existing, uploadIdOf, uploadToWrite } from '../../service/objects/multipart-access.ts'
 import { MAX_PARTS } from '../../storage/buckets/multipart.ts'
+import { hasCopySource, type Operation } from './operation.ts'
 
 function partNumberOf({ query }: S3Call): number {
   const text = query.get('partNumber') ?? ''
@@ -23,32 +24,48 @@ function partNumberOf({ query }: S3Call): number {
   return n
 }
 
-export const uploadPart: Operation = async (call) => {
-  const { store, key, headers, signal } = call
-  refuseHeaders(headers)
-  const number = partNumberOf(call)
-  const uploadId = uploadIdOf(call)
-  const { bucket, upload: found } = await uploadToWrite(call)
-  const { checksumAlgorithm, crypt, pool } = existing(call, found)
-  const cryptKey = await objectKey(call, crypt)
-  const body = openUpload(call.body, headers, call.verified, {
-    maxBytes: call.options.get('rgw_max_put_size_bytes'),
-    algorithm: (checksumAlgorithm || undefined) as ChecksumAlgorithm | undefined,
-  })
-  const { etag, checksum: computed } = await store.multipart.putPart(bucket, key, uploadId, number, body, signal, cryptKey, pool)
-  // Clients repeat the checksums of parts on completion, so they must not receive a checksum that they did not request.
-  const checksum =
-    computed && (checksumAlgorithm || headers.has('x-amz-trailer') || headers.has(checksumHeader(computed.algorithm))) && computed
-  return {
-    status: 200,
-    headers: { etag: quoted(etag), ...cryptHeaders(crypt), ...(checksum ? { [checksumHeader(checksum.algorithm)]: checksum.value } : {}) },
-    body: new Uint8Array(0),
-  }
+export const uploadPart: Operation = {
+  name: 'UploadPart',
+  request: 'PUT /bucket/key?uploadId',
+  action: 's3:PutObject',
+  async run(call) {
+    const { store, key, headers, signal } = call
+    refuseHeaders(headers)
+    const number = partNumberOf(call)
+    const uploadId = uploadIdOf(call)
+    const { bucket, upload: found } = await uploadToWrite(call)
+    const { checksumAlgorithm, crypt, pool } = existing(call, found)
+    const cryptKey = await objectKey(call, crypt)
+    const body = openUpload(call.body, headers, call.verified, {
+      maxBytes: call.options.get('rgw_max_put_size_bytes'),
+      algorithm: (checksumAlgorithm || undefined) as ChecksumAlgorithm | undefined,
+    })
+    const { etag, checksum: computed } = await store.multipart.putPart(bucket, key, uploadId, number, body, signal, cryptKey, pool)
+    // Clients repeat the checksums of parts on completion, so they must not receive a checksum that they did not request.
+    const checksum =
+      computed && (checksumAlgorithm || headers.has('x-amz-trailer') || headers.has(checksumHeader(computed.algorithm))) && computed
+    return {
+      status: 200,
+      headers: {
+        etag: quoted(etag),
+        ...cryptHeaders(crypt),
+        ...(checksum ? { [checksumHeader(checksum.algorithm)]: checksum.value } : {}),
+      },
+      body: new Uint8Array(0),
+    }
+  },
 }
 
-export const uploadPartCopy: Operation = (call) => withEitherPlus(call, copyPart)
+export const uploadPartCopy: Operation = {
+  name: 'UploadPartCopy',
+  request: 'PUT /bucket/key?uploadId',
+  when: hasCopySource,
+  action: 's3:PutObject',
+  slow: true,
+  run: (call) => withEitherPlus(call, copyPart),
+}
 
-const copyPart: Operation = async (call) => {
+const copyPart: OperationHandler = async (call) => {
   const { store, key, headers, signal } = call
   refuseHeaders(headers)
   const number = partNumberOf(call)

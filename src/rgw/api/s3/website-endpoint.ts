@@ -8,7 +8,7 @@ import { Query } from '../../http/request.ts'
 import { encodeKey, protocolOf, type S3Response } from '../../http/response.ts'
 import { escapeXml } from '../../http/xml/mod.ts'
 import { expectedBucket } from '../../service/calls/authorize.ts'
-import type { Operation, S3Call } from '../../service/calls/call.ts'
+import type { OperationHandler, S3Call } from '../../service/calls/call.ts'
 import { REDIRECT } from '../../service/objects/metadata.ts'
 import { getObject, headObject } from './get-object.ts'
 import { type RoutingRule, type Website, websiteOf } from './website.ts'
@@ -29,7 +29,7 @@ function follow({ key, headers, access }: S3Call, { prefix, status, protocol, ho
 async function read(call: S3Call, key: string): Promise<S3Response | S3Error> {
   try {
     // The query belongs to the page, and is not interpreted as S3 parameters.
-    const answer = await (call.method === 'HEAD' ? headObject : getObject)({ ...call, key, query: new Query([]) })
+    const answer = await (call.method === 'HEAD' ? headObject : getObject).run({ ...call, key, query: new Query([]) })
     const elsewhere = answer.headers?.[REDIRECT]
     return elsewhere === undefined ? answer : redirect(301, Buffer.from(String(elsewhere), 'latin1').toString())
   } catch (error) {
@@ -72,7 +72,7 @@ function errorPage({ status, code, message, fields }: S3Error, id: string): S3Re
   }
 }
 
-export const serveWebsite: Operation = async (call) => {
+export const serveWebsite: OperationHandler = async (call) => {
   // Redirects and errors are public. Each object is authorized by its own GET.
   call.access.decided = true
   try {

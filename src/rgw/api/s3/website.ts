@@ -2,9 +2,12 @@
 
 import { S3Error } from '../../common/errors.ts'
 import { parseTrustedXml, type XmlElement } from '../../http/xml/mod.ts'
-import type { Setting } from '../../service/calls/call.ts'
+import { headerText, many, structure, text, texts, urlText } from '../../http/xml/schema.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import { parsedSetting } from '../../storage/buckets/settings.ts'
+import { settingOperations } from './settings.ts'
+
+const WEBSITE = { name: 'website', root: 'WebsiteConfiguration' }
 
 const RULES_MAX = 50
 
@@ -77,9 +80,26 @@ function siteOf(document: XmlElement): Website {
   return { index: suffix, errorKey, rules }
 }
 
-export const website: Setting = {
-  name: 'website',
-  root: 'WebsiteConfiguration',
+export const website = settingOperations({
+  ...WEBSITE,
+  schema: structure({
+    IndexDocument: structure({ Suffix: text }),
+    ErrorDocument: structure({ Key: text }),
+    RedirectAllRequestsTo: structure({ HostName: headerText, Protocol: text }),
+    RoutingRules: structure({
+      RoutingRule: many(
+        structure({
+          Condition: structure(texts('KeyPrefixEquals', 'HttpErrorCodeReturnedEquals')),
+          Redirect: structure({
+            ...texts('Protocol', 'HttpRedirectCode'),
+            HostName: headerText,
+            ReplaceKeyWith: urlText,
+            ReplaceKeyPrefixWith: urlText,
+          }),
+        }),
+      ),
+    }),
+  }),
   absent: 'NoSuchWebsiteConfiguration',
   check: (document) => {
     siteOf(document)
@@ -88,8 +108,11 @@ export const website: Setting = {
         throw invalid('Redirect cannot be empty. Specify a host name, a protocol, a key or a redirect code.')
     }
   },
-}
+  get: { name: 'GetBucketWebsite', action: 's3:GetBucketWebsite' },
+  put: { name: 'PutBucketWebsite', action: 's3:PutBucketWebsite' },
+  delete: { name: 'DeleteBucketWebsite', action: 's3:DeleteBucketWebsite' },
+})
 
-export const websiteOf: (bucket: Bucket) => Website | undefined = parsedSetting(website.name, (bytes) =>
-  siteOf(parseTrustedXml(bytes, website.root)),
+export const websiteOf: (bucket: Bucket) => Website | undefined = parsedSetting(WEBSITE.name, (bytes) =>
+  siteOf(parseTrustedXml(bytes, WEBSITE.root)),
 )

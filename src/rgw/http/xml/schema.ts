@@ -60,6 +60,10 @@ export const text: Schema = (element, path) => {
   if (child) throw malformed(`${path} must contain text, not the element ${excerpt(child.name)}.`)
 }
 
+/** Members that each hold any text. */
+export const texts = (...names: readonly string[]): Record<string, Schema> => Object.fromEntries(names.map((name) => [name, text]))
+export const empty = structure({})
+
 /** @param canonical returns undefined for text that is not of the type. */
 const typed =
   (type: string, canonical: (text: string) => string | undefined): Schema =>

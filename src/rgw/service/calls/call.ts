@@ -5,11 +5,10 @@ import type { Owner } from '../../access/accounts.ts'
 import type { Budget } from '../../access/policies/budget.ts'
 import type { Requester } from '../../access/policies/policy.ts'
 import type { VerifiedSignature } from '../../access/signatures/version-4.ts'
-import { type S3Code, S3Error } from '../../common/errors.ts'
+import { S3Error } from '../../common/errors.ts'
 import type { MemoryAccount } from '../../common/memory-account.ts'
 import type { Peer, Query, RawBody } from '../../http/request.ts'
 import type { S3Response } from '../../http/response.ts'
-import type { DocumentRoot, XmlElement } from '../../http/xml/mod.ts'
 import type { Bucket, Metadata } from '../../storage/buckets/layout.ts'
 import type { User } from '../../storage/identities/users.ts'
 import type { MasterKeys } from '../../storage/keys/master-keys.ts'
@@ -63,7 +62,7 @@ export interface S3Call {
   readonly metadata?: Metadata
 }
 
-export type Operation = (call: S3Call) => Promise<S3Response>
+export type OperationHandler = (call: S3Call) => Promise<S3Response>
 
 /**
  * Rejects headers that the operation would otherwise ignore. @param given.locks the operation supports Object Lock headers. @throws S3Error
@@ -83,22 +82,10 @@ export function refuseHeaders(headers: ReadonlyMap<string, string>, { locks = fa
   }
 }
 
+/** How the gateway serves a request. The members are those of an `Operation` (api/s3/operation.ts). */
 export interface Route {
-  readonly operation: Operation
-  /** The action as policies name it. */
+  readonly run: OperationHandler
   readonly action: string
-  /** Whether the operation may take longer than clients wait for the first byte. */
   readonly slow: boolean
-}
-
-/** A bucket sub-resource that consists of one XML document (api/s3/settings.ts). */
-export interface Setting {
-  /** The name of the sub-resource. */
-  readonly name: string
-  /** The document's root element. */
-  readonly root: DocumentRoot
-  /** The response if the setting does not exist: an error code or a default document. */
-  readonly absent: S3Code | { readonly document: string }
-  /** Rules beyond the document's schema. @throws S3Error. */
-  readonly check?: (document: XmlElement, bucket: Bucket) => void
+  readonly reservedBytes: number
 }

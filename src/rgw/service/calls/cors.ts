@@ -7,7 +7,6 @@ import type { S3Response } from '../../http/response.ts'
 import { parseTrustedXml, type XmlElement } from '../../http/xml/mod.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import { parsedSetting } from '../../storage/buckets/settings.ts'
-import type { Setting } from './call.ts'
 
 interface CorsRule {
   /** Each origin contains at most one '*'. */
@@ -33,7 +32,7 @@ const oneWildcard = (element: string, value: string): string => {
 }
 
 /** @throws S3Error MalformedXML, InvalidRequest. */
-function rulesOf(document: XmlElement): CorsRule[] {
+export function corsRulesOf(document: XmlElement): CorsRule[] {
   const rules = document.all('CORSRule').map((rule): CorsRule => {
     const texts = (name: string): string[] => rule.all(name).map(({ text }) => text.trim())
     const methods = texts('AllowedMethod')
@@ -67,13 +66,8 @@ function rulesOf(document: XmlElement): CorsRule[] {
   return rules
 }
 
-export const corsSetting: Setting = {
-  name: 'cors',
-  root: 'CORSConfiguration',
-  absent: 'NoSuchCORSConfiguration',
-  check: (document) => void rulesOf(document),
-}
-const ownRules = parsedSetting(corsSetting.name, (document) => rulesOf(parseTrustedXml(document, corsSetting.root)))
+export const CORS = { name: 'cors', root: 'CORSConfiguration' }
+const ownRules = parsedSetting(CORS.name, (document) => corsRulesOf(parseTrustedXml(document, CORS.root)))
 const rulesFor = (bucket: Bucket | undefined, origins: readonly string[]): readonly CorsRule[] | undefined =>
   (bucket && ownRules(bucket)) ?? (origins.length > 0 ? [{ ...DEFAULT_RULE, origins }] : undefined)
 

@@ -13,7 +13,7 @@ import type { ObjectCrypt } from '../../storage/buckets/key-stream.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import { parsedSetting } from '../../storage/buckets/settings.ts'
 import { DEFAULT_KEY_ID } from '../../storage/keys/master-keys.ts'
-import type { S3Call, Setting } from '../calls/call.ts'
+import type { S3Call } from '../calls/call.ts'
 
 const HEADER = 'x-amz-server-side-encryption'
 const CUSTOMER = `${HEADER}-customer-`
@@ -54,7 +54,7 @@ interface DefaultEncryption {
 }
 
 /** @throws S3Error MalformedXML. */
-function defaultOf(document: XmlElement): DefaultEncryption {
+export function defaultEncryptionOf(document: XmlElement): DefaultEncryption {
   const rule = document.must('Rule')
   const given = rule.one('ApplyServerSideEncryptionByDefault')
   const mode = MODES.find((one) => one === (given?.must('SSEAlgorithm').text.trim() ?? 'AES256'))
@@ -72,13 +72,10 @@ function defaultOf(document: XmlElement): DefaultEncryption {
   }
 }
 
-export const encryptionSetting: Setting = {
-  name: 'encryption',
-  root: 'ServerSideEncryptionConfiguration',
-  absent: 'ServerSideEncryptionConfigurationNotFoundError',
-  check: (document) => void defaultOf(document),
-}
-const defaultFor = parsedSetting(encryptionSetting.name, (document) => defaultOf(parseTrustedXml(document, encryptionSetting.root)))
+export const DEFAULT_ENCRYPTION = { name: 'encryption', root: 'ServerSideEncryptionConfiguration' }
+const defaultFor = parsedSetting(DEFAULT_ENCRYPTION.name, (document) =>
+  defaultEncryptionOf(parseTrustedXml(document, DEFAULT_ENCRYPTION.root)),
+)
 
 /** Returns the encryption context, which is a Base64-encoded JSON object. */
 function contextOf(headers: ReadonlyMap<string, string>): string {

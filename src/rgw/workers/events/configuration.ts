@@ -1,7 +1,9 @@
 // A bucket's notification configuration, which routes events to topics by event type and key.
 
 import { S3Error } from '../../common/errors.ts'
-import { parseTrustedXml, parseXml, type XmlElement, xmlDocument } from '../../http/xml/mod.ts'
+import { parseTrustedXml, parseXml, type RequestDocument, type XmlElement, xmlDocument } from '../../http/xml/mod.ts'
+import { empty, many, structure, text, texts } from '../../http/xml/schema.ts'
+import { filterRules } from '../../http/xml/shared-elements.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import { parsedSetting } from '../../storage/buckets/settings.ts'
 import { type Filter, filterNode, parseFilter, rulesOf } from './filter.ts'
@@ -46,8 +48,22 @@ export function checkEventName(name: string): string {
   return name
 }
 
+/** S3Metadata and S3Tags are Ceph's extensions. */
+const eventFilter = structure({ S3Key: filterRules, S3Metadata: filterRules, S3Tags: filterRules })
+const eventTarget = (arn: string) => many(structure({ ...texts('Id', arn), Event: many(text), Filter: eventFilter }))
+const CONFIGURATION: RequestDocument = {
+  root: ROOT,
+  schema: structure({
+    TopicConfiguration: eventTarget('Topic'),
+    QueueConfiguration: eventTarget('Queue'),
+    CloudFunctionConfiguration: eventTarget('CloudFunction'),
+    EventBridgeConfiguration: empty,
+  }),
+}
+
 /** @param newId generates an ID for each configuration that has none. @throws S3Error. */
-export const parseNotifications = (body: Uint8Array, newId: () => string): Notification[] => notificationsIn(parseXml(body, ROOT), newId)
+export const parseNotifications = (body: Uint8Array, newId: () => string): Notification[] =>
+  notificationsIn(parseXml(body, CONFIGURATION), newId)
 
 function notificationsIn(document: XmlElement, newId: () => string): Notification[] {
   if (document.one('EventBridgeConfiguration'))

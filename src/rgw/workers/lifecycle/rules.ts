@@ -2,9 +2,9 @@
 
 import { malformed as malformedBecause } from '../../../s3/xml/element.ts'
 import { S3Error } from '../../common/errors.ts'
-import { lifecycleRule } from '../../http/xml/documents.ts'
-import { parseTrustedXml, type XmlElement } from '../../http/xml/mod.ts'
-import { many, parseIsoTime, structure } from '../../http/xml/schema.ts'
+import { parseTrustedXml, type RequestDocument, type XmlElement } from '../../http/xml/mod.ts'
+import { anyTime, boolean, integer, many, parseIsoTime, type Schema, structure, text, texts } from '../../http/xml/schema.ts'
+import { tag } from '../../http/xml/shared-elements.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import { parsedSetting } from '../../storage/buckets/settings.ts'
 
@@ -12,6 +12,26 @@ export const LIFECYCLE_SETTING = 'lifecycle'
 
 /** The setting that stores the value of x-amz-transition-default-minimum-object-size. */
 export const MINIMUM_SETTING = 'lifecycle-minimum'
+
+const noncurrentMembers = { NoncurrentDays: integer, NewerNoncurrentVersions: integer }
+const conditionMembers = { Prefix: text, Tag: many(tag), ObjectSizeGreaterThan: integer, ObjectSizeLessThan: integer }
+const filterMembers = structure({ ...conditionMembers, And: structure(conditionMembers) })
+/** Several conditions mean all of them, with or without And. Conditions beside And are refused, because Ceph's gateway ignores them. */
+const lifecycleFilter: Schema = (element, path) => {
+  filterMembers(element, path)
+  const beside = element.one('And') && element.children.find(({ name }) => name !== 'And')
+  if (beside) throw malformedBecause(`${path} contains ${beside.name} beside And. Move it into And.`)
+}
+const lifecycleRule = structure({
+  ...texts('ID', 'Status', 'Prefix'),
+  Filter: lifecycleFilter,
+  Expiration: structure({ Date: anyTime, Days: integer, ExpiredObjectDeleteMarker: boolean }),
+  Transition: many(structure({ Date: anyTime, Days: integer, StorageClass: text })),
+  NoncurrentVersionExpiration: structure(noncurrentMembers),
+  NoncurrentVersionTransition: many(structure({ ...noncurrentMembers, StorageClass: text })),
+  AbortIncompleteMultipartUpload: structure({ DaysAfterInitiation: integer }),
+})
+export const LIFECYCLE_DOCUMENT: RequestDocument = { root: 'LifecycleConfiguration', schema: structure({ Rule: many(lifecycleRule) }) }
 
 /** A transition after a number of days or on a date. */
 export interface Transition {
@@ -176,7 +196,7 @@ function storedRules(bytes: Uint8Array): StoredRules {
     }
   }
   attempt('*', () => {
-    const document = parseTrustedXml(bytes, 'LifecycleConfiguration')
+    const document = parseTrustedXml(bytes, LIFECYCLE_DOCUMENT.root)
     // An element outside the rules may have been meant to restrict all of them.
     structure({ Rule: many(() => {}) })(document, document.name)
     for (const [n, element] of document.children.entries()) {

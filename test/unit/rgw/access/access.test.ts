@@ -31,8 +31,6 @@ import {
   type S3Client,
 } from '@aws-sdk/client-s3'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
-import { bucketOperations, objectOperations } from '../../../../src/rgw/api/s3/mod.ts'
-import { bucketActions, objectActions } from '../../../../src/rgw/service/calls/actions.ts'
 import { type Fixture, refusal, startFixture } from '../harness.ts'
 import { sendSigned } from '../wire.ts'
 
@@ -86,11 +84,6 @@ const policy = (...rules: Rule[]) =>
     }),
   )
 const user = (uid: string) => ({ AWS: `arn:aws:iam:::user/${uid}` })
-
-test('every operation names its action', () => {
-  expect(Object.keys(bucketOperations).filter((name) => !/^s3:\w+$/.test(bucketActions[name as keyof typeof bucketOperations]))).toEqual([])
-  expect(Object.keys(objectOperations).filter((name) => !/^s3:\w+$/.test(objectActions[name as keyof typeof objectOperations]))).toEqual([])
-})
 
 describe('a bucket that is private', () => {
   test('is open to its owner and to admins, and says nothing of its keys to others', async () => {

@@ -1,4 +1,5 @@
 // Lifecycle rules delete exactly the versions that are due.
+
 import {
   type BucketLifecycleConfiguration,
   CreateBucketCommand,
@@ -18,7 +19,7 @@ import { parseXml } from '../../../../src/rgw/http/xml/mod.ts'
 import { lifecycleProcess } from '../../../../src/rgw/mod.ts'
 import { allVersions } from '../../../../src/rgw/storage/buckets/list-versions.ts'
 import { withSetting } from '../../../../src/rgw/storage/buckets/settings.ts'
-import { rulesOf } from '../../../../src/rgw/workers/lifecycle/rules.ts'
+import { LIFECYCLE_DOCUMENT, rulesOf } from '../../../../src/rgw/workers/lifecycle/rules.ts'
 import { put, type Scene, scene, uploadOf } from '../crashes.ts'
 import { type Fixture, refusal, startFixture } from '../harness.ts'
 import { tester } from '../owners/tester.ts'
@@ -31,7 +32,7 @@ async function withRules(rules: string, versioning?: 'Enabled' | 'Suspended'): P
   const at = await scene(undefined, START)
   if (versioning) await at.store.buckets.setVersioning('b', versioning)
   const document = Buffer.from(`<LifecycleConfiguration>${rules}</LifecycleConfiguration>`)
-  rulesOf(parseXml(document, 'LifecycleConfiguration'))
+  rulesOf(parseXml(document, LIFECYCLE_DOCUMENT))
   at.bucket = await at.store.buckets.update('b', (bucket) => withSetting(bucket, 'lifecycle', document))
   return at
 }

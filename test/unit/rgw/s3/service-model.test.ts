@@ -21,7 +21,7 @@ describe('operations', () => {
         const upload: [string, string][] = asks.some(({ query }) => query === 'uploadId') ? [['uploadId', 'id']] : []
         const chosen = (pairs: [string, string][]): unknown => {
           try {
-            return route(method, bucket, key, new Query(pairs), new Map()).operation
+            return route(method, bucket, key, new Query(pairs), new Map()).run
           } catch (error) {
             if (!(error instanceof S3Error && error.code === 'NotImplemented')) throw error
             return undefined

@@ -1,7 +1,9 @@
 // The XML parser: accepted input, rejected input and limits.
+
 import * as fc from 'fast-check'
 import { XMLParser } from 'fast-xml-parser'
 import { expect, test } from 'vitest'
+import { PART_LIST } from '../../../../src/rgw/api/s3/complete-multipart-upload.ts'
 import { contentOf, parseXml, type XmlElement, xmlDocument } from '../../../../src/rgw/http/xml/mod.ts'
 import { parseTree, xmlLimits } from '../../../../src/s3/xml/parser.ts'
 
@@ -102,5 +104,5 @@ test('a limit stops the parser before the rest of the document is read', () => {
 
 test('the limits leave space for 10,000 parts with checksums', () => {
   const Part = Array.from({ length: 10_000 }, (_, n) => ({ PartNumber: n + 1, ETag: '"a"', ChecksumCRC32: 'a', ChecksumSHA256: '' }))
-  expect(parseXml(Buffer.from(xmlDocument('CompleteMultipartUpload', { Part })), 'CompleteMultipartUpload').children).toHaveLength(10_000)
+  expect(parseXml(Buffer.from(xmlDocument('CompleteMultipartUpload', { Part })), PART_LIST).children).toHaveLength(10_000)
 })

@@ -1,6 +1,8 @@
 // Reads and checks the document of a SelectObjectContent request.
+
 import { type S3Code, S3Error } from '../../../common/errors.ts'
-import { parseXml, type XmlElement } from '../../../http/xml/mod.ts'
+import { parseXml, type RequestDocument, type XmlElement } from '../../../http/xml/mod.ts'
+import { empty, structure, text, texts } from '../../../http/xml/schema.ts'
 import type { CsvDialect, Input, Output } from './formats/types.ts'
 import { DELIMITER_MAX_BYTES, EXPRESSION_MAX_BYTES, excerpt } from './limits.ts'
 
@@ -111,14 +113,35 @@ function rangeOf(range: XmlElement, input: Input, isGzip: boolean): ScanRange {
   return { start, end }
 }
 
+const dialectMembers = texts('RecordDelimiter', 'FieldDelimiter', 'QuoteCharacter', 'QuoteEscapeCharacter')
+/** S3 Select has an error code for nearly every value, so all values are text here. */
+const requestSchema = structure({
+  ...texts('Expression', 'ExpressionType'),
+  RequestProgress: structure(texts('Enabled')),
+  ScanRange: structure(texts('Start', 'End')),
+  InputSerialization: structure({
+    CompressionType: text,
+    CSV: structure({ ...dialectMembers, ...texts('FileHeaderInfo', 'Comments', 'AllowQuotedRecordDelimiter') }),
+    JSON: structure(texts('Type')),
+    Parquet: empty,
+  }),
+  OutputSerialization: structure({
+    CSV: structure({ ...dialectMembers, QuoteFields: text }),
+    JSON: structure(texts('RecordDelimiter')),
+    Parquet: empty,
+  }),
+})
+const REQUEST: RequestDocument = { root: 'SelectObjectContentRequest', schema: requestSchema }
+/** The examples of AWS's reference use the shorter name. */
+const SHORT_REQUEST: RequestDocument = { root: 'SelectRequest', schema: requestSchema }
+
 function documentOf(body: Uint8Array): XmlElement {
   if (body.byteLength === 0) throw new S3Error('EmptyRequestBody', 'The request body cannot be empty.')
   // XML reads a bare CR as LF, and that is how boto3 sends the CR of a delimiter or of a string in the query.
   const text = Buffer.from(body)
     .toString('latin1')
     .replace(/<(?:RecordDelimiter|FieldDelimiter|Expression)>[^<]*/g, (element) => element.replaceAll('\r', '&#13;'))
-  // The examples of AWS's reference use the shorter name.
-  return parseXml(Buffer.from(text, 'latin1'), /<SelectRequest[\s>]/.test(text) ? 'SelectRequest' : 'SelectObjectContentRequest')
+  return parseXml(Buffer.from(text, 'latin1'), /<SelectRequest[\s>]/.test(text) ? SHORT_REQUEST : REQUEST)
 }
 
 /** @throws S3Error. */
