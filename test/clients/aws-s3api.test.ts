@@ -3,9 +3,11 @@ import { spawn } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
+import { S3 } from '@aws-sdk/client-s3'
 import { onTestFinished, test } from 'vitest'
 import { exited, run, UpCluster } from '../support/program.ts'
 import { tour } from '../support/s3-tour.ts'
+import { callsBy } from '../unit/rgw/service-model.ts'
 
 /** The program's own entry point, once for each line of arguments: to load it and its models ninety times would take a minute. */
 const LOOP = `
@@ -27,7 +29,10 @@ test.skipIf(!haveAws)('every operation answers as the program expects (needs aws
     env: { ...process.env, ...cluster.awsEnv(), AWS_PAGER: '' },
     stdio: ['pipe', 'pipe', 'inherit'],
   })
+  const { endpoint, region, accessKeyId, secretAccessKey } = cluster.s3
+  const sdk = new S3({ endpoint, region, credentials: { accessKeyId, secretAccessKey }, forcePathStyle: true })
   onTestFinished(async () => {
+    sdk.destroy()
     aws.kill()
     await exited(aws)
     await cluster.stop()
@@ -52,5 +57,5 @@ test.skipIf(!haveAws)('every operation answers as the program expects (needs aws
     const [code, said] = JSON.parse((await answers.next()).value ?? '[1, "it has ended"]')
     if (code !== 0) throw new Error(`aws ${args.join(' ')}: ${said}`)
     return { ...JSON.parse(said || '{}'), Body: readFileSync(file, 'utf8') }
-  }, 'tour')
+  }, callsBy(sdk))
 })

@@ -1,7 +1,7 @@
 // Derives invalid XML documents from valid ones, guided by the SDK's service model. Nothing here uses the gateway's schemas or parser.
 import * as sdk from '@aws-sdk/client-s3'
 import { XMLParser } from 'fast-xml-parser'
-import type { Fields } from '../../support/s3-tour.ts'
+import type { Fields } from '../../support/s3-operations/row.ts'
 
 /** An element of the model, as it appears in XML. */
 interface Shape {

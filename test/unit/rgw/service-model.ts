@@ -1,6 +1,7 @@
 // S3's service model, read from the schemas that the newest SDK brings, and calls by its names.
 import * as sdk from '@aws-sdk/client-s3'
-import type { Call, Fields } from '../../support/s3-tour.ts'
+import { operationRows } from '../../support/s3-operations/mod.ts'
+import type { Call, Fields } from '../../support/s3-operations/row.ts'
 
 interface Ask {
   /** As the SDK names it. */
@@ -43,35 +44,10 @@ export const operations: readonly Operation[] = Object.values(sdk as unknown as 
     return { name, method, template, asks, elements: leavesOf(input).filter((leaf) => leaf.includes('.')) }
   })
 
-/** Answered 501; docs/s3/operations.md says so. */
-export const notThere = new Set([
-  'CreateBucketMetadataConfiguration',
-  'CreateBucketMetadataTableConfiguration',
-  'CreateSession',
-  'DeleteBucketMetadataConfiguration',
-  'DeleteBucketMetadataTableConfiguration',
-  'DeleteObjectAnnotation',
-  'GetBucketAbac',
-  'GetBucketDefaultStorageClass',
-  'GetBucketMetadataConfiguration',
-  'GetBucketMetadataTableConfiguration',
-  'GetObjectAnnotation',
-  'GetPart',
-  'ListObjectAnnotations',
-  'PutBucketAbac',
-  'PutBucketDefaultStorageClass',
-  'PutObjectAnnotation',
-  'RenameObject',
-  'UpdateBucketMetadataAnnotationTableConfiguration',
-  'UpdateBucketMetadataInventoryTableConfiguration',
-  'UpdateBucketMetadataJournalTableConfiguration',
-  'UpdateObjectEncryption',
-])
 /** Of other endpoints: S3 Express and Object Lambda. */
 export const elsewhere = new Set(['ListDirectoryBuckets', 'WriteGetObjectResponse'])
 
-/** GetObjectTorrent has a route, but never succeeds. */
-export const implemented = operations.filter(({ name }) => !notThere.has(name) && !elsewhere.has(name) && name !== 'GetObjectTorrent')
+export const implemented = operations.filter(({ name }) => name in operationRows)
 
 interface SdkRequest {
   readonly method: string

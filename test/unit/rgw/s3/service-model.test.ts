@@ -4,12 +4,13 @@ import { describe, expect, onTestFinished, test } from 'vitest'
 import { route } from '../../../../src/rgw/api/s3/mod.ts'
 import { S3Error } from '../../../../src/rgw/common/errors.ts'
 import { Query } from '../../../../src/rgw/http/request.ts'
+import { operationRows } from '../../../support/s3-operations/mod.ts'
 import { tour } from '../../../support/s3-tour.ts'
 import { refusal, startFixture } from '../harness.ts'
-import { callsBy, elsewhere, implemented, notThere, operations } from '../service-model.ts'
+import { callsBy, elsewhere, implemented, operations } from '../service-model.ts'
 
 describe('operations', () => {
-  test('are there, or refused by name', () => {
+  test('have a route and a row, or are refused by name', () => {
     const wrong = operations
       .filter(({ name }) => !elsewhere.has(name))
       .filter(({ name, method, template, asks }) => {
@@ -30,7 +31,8 @@ describe('operations', () => {
         const operation = chosen([...own, ...upload])
         // Taken for another one, it would be dropped.
         const isTaken = own.length + upload.length > 0 && operation !== undefined && operation === chosen([])
-        return isTaken || (operation !== undefined) === notThere.has(name)
+        // GetObjectTorrent has a route, but no row, because it never succeeds.
+        return isTaken || (operation !== undefined) !== (name in operationRows || name === 'GetObjectTorrent')
       })
     expect(wrong.map(({ name }) => name)).toEqual([])
   })
@@ -96,6 +98,6 @@ test('every operation refuses a meaningless value in each of its headers and par
     }
     untried.delete(name)
     return callsBy(s3)(name, input)
-  }, 'tour')
+  }, callsBy(s3))
   expect([...untried.keys()]).toEqual([])
 })

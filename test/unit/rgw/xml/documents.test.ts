@@ -1,23 +1,16 @@
 // Every element that S3's service model names in a request's document is kept or refused, never dropped. An element that a newer SDK adds fails here
-// until it has a row.
+// until its operation's row has it.
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { type Call, expectKept, type Fields } from '../../../support/s3-tour.ts'
-import { kept, keptById, refused, StorageClass, Tag } from '../document-samples.ts'
+import { operationRows } from '../../../support/s3-operations/mod.ts'
+import { type Call, type Fields, StorageClass, Tag } from '../../../support/s3-operations/row.ts'
 import { type Fixture, refusal, startFixture } from '../harness.ts'
-import { callsBy, operations } from '../service-model.ts'
+import { callsBy, implemented } from '../service-model.ts'
 
-const ofAcls = /^(Owner\.(ID|DisplayName)|Grants\.(Permission|Grantee\.(Type|DisplayName|EmailAddress|ID|URI)))$/
-/** Elements that no Get operation returns as they were sent. The tests of their operations cover them. */
-const obeyed: Record<string, RegExp> = {
-  CompleteMultipartUpload: /^Parts\.(ETag|PartNumber|Checksum(CRC32C?|CRC64NVME|SHA(1|256|512)|MD5|XXHASH(3|64|128)))$/,
-  CreateBucket: /^(LocationConstraint|Tags\.(Key|Value))$/,
-  DeleteObjects: /^(Quiet|Objects\.(Key|VersionId|ETag|LastModifiedTime|Size))$/,
-  PutBucketAcl: ofAcls,
-  PutObjectAcl: ofAcls,
-  RestoreObject: /^(Days|Description|(GlacierJobParameters\.)?Tier)$/,
-}
-/** Operations that are refused whole, or whose options have tests of their own. */
-const apart = /Abac|DefaultStorageClass|Metadata|Replication|UpdateObjectEncryption|Select/
+const rows = Object.entries(operationRows)
+/** The documents that come back as they were set, by what follows Put and Get. */
+const kept = rows.flatMap(([name, { documents, obeyed }]) => (documents && !obeyed ? [[name.slice('Put'.length), documents] as const] : []))
+const hasIds = ([name]: (typeof kept)[number]): boolean => `List${name}s` in operationRows
+const refused = rows.flatMap(([name, row]) => Object.entries(row.refused ?? {}).map((entry) => [name, ...entry] as const))
 
 let fixture: Fixture
 const call: Call = (operation, input) =>
@@ -30,27 +23,30 @@ beforeAll(async () => {
 })
 afterAll(() => fixture.stop())
 
-const memberOf = (operation: string): string => operations.find(({ name }) => name === operation)?.elements[0]?.split('.')[0] ?? ''
+const memberOf = (operation: string): string => implemented.find(({ name }) => name === operation)?.elements[0]?.split('.')[0] ?? ''
 const has = (value: unknown, [name, ...rest]: readonly string[]): boolean =>
   name === undefined ? value !== undefined : [value ?? []].flat().some((one) => has((one as Fields)[name], rest))
 
-test('each element of the model has a row', () => {
-  const hasRow = (operation: string, path: readonly string[]): boolean =>
-    has({ ...kept, ...keptById }[operation.replace(/^Put/, '')], path) ||
-    refused.some(([name, element]) => name === operation && path.includes(element)) ||
-    obeyed[operation]?.test(path.join('.')) === true
-  const all = operations
-    .filter(({ name }) => !apart.test(name))
-    .flatMap(({ name, elements }) => elements.map((element) => ({ name, element })))
+test("each element of the model is in its operation's row", () => {
+  function hasRow(operation: string, path: readonly string[]): boolean {
+    const { documents, refused = {}, obeyed } = operationRows[operation] ?? {}
+    return path.some((element) => element in refused) || (obeyed ? obeyed.test(path.join('.')) : has(documents, path))
+  }
+  const all = implemented.flatMap(({ name, elements }) => elements.map((element) => ({ name, element })))
   expect(all.length).toBeGreaterThan(150)
   expect(all.filter(({ name, element }) => !hasRow(name, element.split('.').slice(1)))).toEqual([])
 })
 
-test.each(Object.entries(kept))('%s comes back as it was set', async (name, documents) => {
-  for (const document of documents) await expectKept(call, name, memberOf(`Put${name}`), document)
+test.each(kept.filter((one) => !hasIds(one)))('%s comes back as it was set', async (name, documents) => {
+  const member = memberOf(`Put${name}`)
+  for (const document of documents) {
+    await call(`Put${name}`, { [member]: document })
+    const answer = await call(`Get${name}`)
+    expect(answer[member] ?? answer).toMatchObject(document)
+  }
 })
 
-test.each(Object.entries(keptById))('%s comes back as it was set, alone and in a list', async (name, documents) => {
+test.each(kept.filter(hasIds))('%s comes back as it was set, alone and in a list', async (name, documents) => {
   const member = memberOf(`Put${name}`)
   for (const document of documents) {
     await call(`Put${name}`, { Id: 'a', [member]: document })

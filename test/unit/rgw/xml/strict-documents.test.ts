@@ -5,11 +5,11 @@ import * as minio from 'minio'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { lifecycleGet, lifecycleProcess } from '../../../../src/rgw/service/admin/lifecycle.ts'
 import { withSetting } from '../../../../src/rgw/storage/buckets/settings.ts'
-import type { Fields } from '../../../support/s3-tour.ts'
+import { operationRows } from '../../../support/s3-operations/mod.ts'
+import { type Fields, StorageClass } from '../../../support/s3-operations/row.ts'
 import { documentOf, mutantsOf } from '../document-mutants.ts'
-import { kept, keptById, StorageClass, Tag } from '../document-samples.ts'
 import { credentials, type Fixture, startFixture } from '../harness.ts'
-import { callsBy, operations } from '../service-model.ts'
+import { callsBy, implemented } from '../service-model.ts'
 import { askSigned, sendSigned } from '../wire.ts'
 
 let fixture: Fixture
@@ -38,45 +38,11 @@ async function requestOf(operation: string, input: Fields): Promise<{ method: st
   return { ...request, path: `${request.path}?${new URLSearchParams(request.query)}` }
 }
 
-const acl = {
-  Owner: { ID: 'tester', DisplayName: 'Tester' },
-  Grants: [
-    { Permission: 'FULL_CONTROL', Grantee: { Type: 'CanonicalUser', ID: 'tester', DisplayName: 'Tester' } },
-    { Permission: 'WRITE', Grantee: { Type: 'Group', URI: 'http://acs.amazonaws.com/groups/s3/LogDelivery' } },
-  ],
-}
-const csv = { RecordDelimiter: ';', FieldDelimiter: ',', QuoteCharacter: '|', QuoteEscapeCharacter: '|' }
-const query = {
-  Expression: 'SELECT * FROM S3Object',
-  ExpressionType: 'SQL',
-  RequestProgress: { Enabled: true },
-  ScanRange: { Start: 0, End: 1 },
-}
-const samples: Record<string, readonly Fields[]> = {
-  PutBucketAcl: [acl],
-  PutObjectAcl: [acl],
-  CompleteMultipartUpload: [{ Parts: [{ PartNumber: 1, ETag: 'a', ChecksumCRC32: 'AAAAAA==' }] }],
-  CreateBucket: [{ LocationConstraint: 'eu-west-1', Tags: [Tag] }],
-  DeleteObjects: [{ Quiet: true, Objects: [{ Key: 'other', VersionId: 'null', ETag: 'a', LastModifiedTime: new Date(0), Size: 1 }] }],
-  RestoreObject: [{ Days: 1, Description: 'a', Tier: 'Bulk', GlacierJobParameters: { Tier: 'Bulk' } }],
-  SelectObjectContent: [
-    {
-      ...query,
-      InputSerialization: { CSV: { ...csv, FileHeaderInfo: 'USE' } },
-      OutputSerialization: { CSV: { ...csv, QuoteFields: 'ALWAYS' } },
-    },
-    {
-      ...query,
-      InputSerialization: { JSON: { Type: 'LINES' }, CompressionType: 'NONE' },
-      OutputSerialization: { JSON: { RecordDelimiter: ';' } },
-    },
-  ],
-  ...Object.fromEntries(Object.entries({ ...kept, ...keptById }).map(([name, documents]) => [`Put${name}`, documents])),
-}
+const samples = Object.entries(operationRows).flatMap(([name, { documents }]) => (documents ? [[name, documents] as const] : []))
 
-test('every operation that takes a document has a sample, or is not implemented', () => {
-  const absent = /Abac|DefaultStorageClass|Metadata|Replication|UpdateObjectEncryption/
-  expect(operations.filter(({ name, elements }) => elements.length > 0 && !samples[name] && !absent.test(name))).toEqual([])
+test('every operation that takes a document has a sample, except replication, which has tests of its own', () => {
+  const lacking = implemented.filter(({ name, elements }) => elements.length > 0 && !operationRows[name]?.documents)
+  expect(lacking.map(({ name }) => name)).toEqual(['PutBucketReplication'])
 })
 
 /** Values that S3 refuses with a code of their own. */
@@ -87,14 +53,7 @@ const ownCodes: readonly (readonly [mutant: RegExp, code: string])[] = [
   [/^AccessControlPolicy/, 'MalformedACLError'],
 ]
 
-/** These samples are valid documents, but name data that the bucket does not hold. */
-const laterErrors: Record<string, readonly string[]> = {
-  CompleteMultipartUpload: ['InvalidPart'],
-  DeleteObjects: ['NoSuchKey'],
-  SelectObjectContent: ['InvalidObjectState', 'JSONParsingError'],
-}
-
-test.each(Object.entries(samples))('%s refuses every mutant of its document', async (operation, documents) => {
+test.each(samples)('%s refuses every mutant of its document', async (operation, documents) => {
   const { member } = documentOf(operation)
   // Select reads an empty option as its default.
   const tried = new Set(["SelectObjectContentRequest/RequestProgress/Enabled with the value ''"])
@@ -119,7 +78,7 @@ test.each(Object.entries(samples))('%s refuses every mutant of its document', as
       expect.soft((await send(method, path, mutant, askSigned)).code, name).toBe(expected)
     }
     expect(await state()).toBe(before)
-    expect((await send(method, path, body)).code, body).toBeOneOf([undefined, ...(laterErrors[operation] ?? [])])
+    expect((await send(method, path, body)).code, body).toBeOneOf([undefined, ...(operationRows[operation]?.laterErrors ?? [])])
   }
   expect(tried.size).toBeGreaterThan(5)
 })

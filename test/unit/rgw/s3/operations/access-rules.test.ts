@@ -2,12 +2,12 @@
 import { CopyObjectCommand, PutObjectCommand, type S3 } from '@aws-sdk/client-s3'
 import { getSignedUrl } from '@aws-sdk/s3-request-presigner'
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest'
-import type { Call, Fields } from '../../../../support/s3-tour.ts'
+import { Body, type Call, type Fields, inDays, Key } from '../../../../support/s3-operations/row.ts'
 import { type Fields as FormFields, signedForm } from '../../../../support/signed-form.ts'
 import { credentials, type Fixture, startFixture } from '../../harness.ts'
 import { callsBy, implemented } from '../../service-model.ts'
 import { sendSigned } from '../../wire.ts'
-import { anonymousClient, Body, exampleOf, inDays, Key, newUser, outcomeOf } from './examples.ts'
+import { anonymousClient, exampleOf, newUser, outcomeOf } from './examples.ts'
 import { arnOf, createRole, type Statement, sessionWith, setPolicy } from './policies.ts'
 
 let fixture: Fixture

@@ -4,10 +4,12 @@ import { createHash } from 'node:crypto'
 import type { S3 } from '@aws-sdk/client-s3'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { checksumAlgorithms } from '../../../../../src/rgw/common/checksum/mod.ts'
-import { type Fields, withIds } from '../../../../support/s3-tour.ts'
+import { type Example, operationRows } from '../../../../support/s3-operations/mod.ts'
+import { checksumOf } from '../../../../support/s3-operations/objects.ts'
+import { Body, type Fields, inDays, Key, type Preparation, SOURCE } from '../../../../support/s3-operations/row.ts'
 import { type Fixture, startFixture } from '../../harness.ts'
 import { callsBy, implemented } from '../../service-model.ts'
-import { Body, checksumOf, type Example, exampleOf, inDays, Key, newUser, outcomeOf, type Preparation, SOURCE } from './examples.ts'
+import { exampleOf, newUser, outcomeOf } from './examples.ts'
 import { setPolicy } from './policies.ts'
 
 let fixture: Fixture
@@ -338,7 +340,8 @@ const probes: Record<string, Probe> = {
   // Of named configurations, whose pages are long. All listings have one form of token, so a short listing of objects provides it.
   ContinuationToken: async ({ name, owner, run }) => {
     const kind = name.slice('ListBucket'.length, -'Configurations'.length)
-    await owner(`PutBucket${kind}Configuration`, { Id: 'two', [`${kind}Configuration`]: { Id: 'two', ...withIds[kind] } })
+    const [document] = operationRows[`PutBucket${kind}Configuration`]?.documents ?? []
+    await owner(`PutBucket${kind}Configuration`, { Id: 'two', [`${kind}Configuration`]: { ...document, Id: 'two' } })
     for (const key of ['one', 'two']) await owner('PutObject', { Key: key })
     const ContinuationToken = (await owner('ListObjectsV2', { MaxKeys: 1 }))['NextContinuationToken']
     expect(await run({ ContinuationToken })).toMatchObject({ [`${kind}ConfigurationList`]: [{ Id: 'two' }] })

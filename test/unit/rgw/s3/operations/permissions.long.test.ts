@@ -1,9 +1,11 @@
 // Every S3 operation checks each action that AWS lists for it, on the right resource, and ACLs grant only what AWS maps to them.
 import type { S3 } from '@aws-sdk/client-s3'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import type { Example } from '../../../../support/s3-operations/mod.ts'
+import { Key, SOURCE } from '../../../../support/s3-operations/row.ts'
 import { type Fixture, startFixture } from '../../harness.ts'
 import { callsBy } from '../../service-model.ts'
-import { type Example, exampleOf, Key, newUser, outcomeOf, SOURCE } from './examples.ts'
+import { exampleOf, newUser, outcomeOf } from './examples.ts'
 import { arnOf, createRole, type Statement, sessionWith, setPolicy } from './policies.ts'
 import { type Requirement, type Row, resourceOf, rows } from './required-actions.ts'
 

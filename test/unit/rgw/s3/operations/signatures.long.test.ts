@@ -1,9 +1,10 @@
 // A signature covers everything that selects the operation, so a signed request cannot be turned into another request.
 import { createHmac } from 'node:crypto'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { Key } from '../../../../support/s3-operations/row.ts'
 import { credentials, type Fixture, startFixture } from '../../harness.ts'
 import { implemented, operations, type SerializedRequest, serialize } from '../../service-model.ts'
-import { exampleOf, Key } from './examples.ts'
+import { exampleOf } from './examples.ts'
 
 let fixture: Fixture
 beforeAll(async () => {
