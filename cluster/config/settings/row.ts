@@ -35,7 +35,7 @@ export interface SettingFlag<Value> {
 }
 
 /** The variable of a setting. `server` reads it with either prefix, unless the flag is given. An empty variable counts as not set. */
-export interface SettingVariable<Value> {
+interface SettingVariable<Value> {
   /** The prefix that the help shows: MINIO_ if MinIO has the variable. */
   readonly prefix: 'MINIO_' | 'SEPIOLA_'
   /** The name without a prefix, followed by its aliases. */
