@@ -9,7 +9,7 @@ import { fsTool } from '../src/cli/fs/usage.ts'
 import { helpFor, helpText } from '../src/cli/help.ts'
 import { radosTool } from '../src/cli/rados/tool.ts'
 import { rbdTool } from '../src/cli/rbd/tool.ts'
-import { radosgwAdminTool } from '../src/cli/rgw/usage.ts'
+import { radosgwAdminTool } from '../src/cli/rgw/tool.ts'
 import { fenced, writePage } from './generated-pages.ts'
 
 const write = (name: string, lines: readonly string[]): void =>

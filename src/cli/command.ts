@@ -38,10 +38,7 @@ const handlers: Record<string, () => Promise<Handler>> = {
   rados: async () => declared((await import('./rados/tool.ts')).radosTool),
   rbd: async () => declared((await import('./rbd/tool.ts')).rbdTool),
   fs: async () => (await import('./fs/run.ts')).runFs,
-  'radosgw-admin': async () => {
-    const [{ runRgw }, { radosgwAdminTool }] = await Promise.all([import('./rgw/run.ts'), import('./rgw/usage.ts')])
-    return (argv, _globals, io, connect) => runRgw(argv, io, connect, radosgwAdminTool)
-  },
+  'radosgw-admin': async () => declared((await import('./rgw/tool.ts')).radosgwAdminTool),
   rgw: async () => async (argv, globals, io, connect) => {
     if (argv[0] === 'serve') return (await import('./rgw/serve.ts')).runServe(argv.slice(1), io, connect)
     if (argv.length === 0) throw new UsageError("missing command; 'sepiola help rgw' lists the commands")

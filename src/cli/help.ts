@@ -87,7 +87,7 @@ const tools: Readonly<Record<ToolName, () => Promise<Tool>>> = {
   fs: async () => (await import('./fs/usage.ts')).fsTool,
   rados: async () => (await import('./rados/tool.ts')).radosTool,
   rbd: async () => (await import('./rbd/tool.ts')).rbdTool,
-  'radosgw-admin': async () => (await import('./rgw/usage.ts')).radosgwAdminTool,
+  'radosgw-admin': async () => (await import('./rgw/tool.ts')).radosgwAdminTool,
 }
 const own: Readonly<Record<OwnCommand, () => Promise<string>>> = {
   up: async () => commandHelp((await import('./lifecycle/up.ts')).up),
@@ -125,7 +125,7 @@ export async function helpFor(typed: readonly string[]): Promise<string> {
   // `help fs volume` refers to monitor commands.
   const ofMonitors = rest.length > 0 && Object.keys(cephTool.usages).some((name) => `${name} `.startsWith(`${words.join(' ')} `))
   if (tool && !(ofMonitors && !findCommand(tool, rest))) return toolHelp(tool, rest)
-  const { rgwTool, rgwWords } = await import('./rgw/usage.ts')
+  const { rgwTool, rgwWords } = await import('./rgw/tool.ts')
   if (verb === 'rgw' && rest.length > 0 && rest[0] !== 'serve') return toolHelp(rgwTool, rest)
   if (rgwWords.has(verb)) return toolHelp(rgwTool, words)
   const { tellTools } = await import('./ceph/tell/usage.ts')

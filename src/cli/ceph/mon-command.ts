@@ -21,8 +21,8 @@ export async function runMonCommand(argv: readonly string[], globals: Globals, i
   if (instead) throw instead
   const found = findCommand(cephTool, words)
   if (!found) {
-    const { rgwWords } = await import('../rgw/usage.ts')
-    if (rgwWords.has(words[0] ?? '')) return (await import('../rgw/run.ts')).runRgw(argv, io, connect)
+    const { rgwTool, rgwWords } = await import('../rgw/tool.ts')
+    if (rgwWords.has(words[0] ?? '')) return rgwTool.run(argv, { globals, io, connect })
     throw (await import('./unknown-command.ts')).unknownTopLevelCommand(words)
   }
   const parsed = parseCommandLine([...found.command.name.split(' '), ...found.args], [...monCommands, ...managerShapes])

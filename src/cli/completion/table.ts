@@ -9,7 +9,7 @@ import { fsTool } from '../fs/usage.ts'
 import { helpFor } from '../help.ts'
 import { radosTool } from '../rados/tool.ts'
 import { rbdTool } from '../rbd/tool.ts'
-import { radosgwAdminTool, rgwTool } from '../rgw/usage.ts'
+import { radosgwAdminTool, rgwTool } from '../rgw/tool.ts'
 
 /** Subcommands that no Tool lists. */
 const more = [

@@ -4,16 +4,17 @@ import { hash } from 'node:crypto'
 import { describe, expect, test } from 'vitest'
 import { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { Options } from '../../../src/base/mod.ts'
+import type { Description } from '../../../src/cli/common/declaration.ts'
 import type { CliIo } from '../../../src/cli/common/io.ts'
 import { runLocate } from '../../../src/cli/locate.ts'
-import { runRgw } from '../../../src/cli/rgw/run.ts'
-import { type Command, commandArgs, rgwTool } from '../../../src/cli/rgw/usage.ts'
+import { rgwTool } from '../../../src/cli/rgw/tool.ts'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
 import type { Rados } from '../../../src/librados/mod.ts'
 import { servedOperations } from '../../../src/rgw/api/iam/mod.ts'
 import { adminOperations } from '../../../src/rgw/api/minio/mod.ts'
 import { resources } from '../../../src/rgw/api/radosgw/mod.ts'
 import { type Rgw, startRgw } from '../../../src/rgw/mod.ts'
+import { sessionOf } from '../../support/cli-session.ts'
 import { seedsFor } from '../../support/seeds.ts'
 import { credentials, type Fixture } from '../../unit/rgw/harness.ts'
 import { headersOf, type SignedRequestArgs } from '../../unit/rgw/wire.ts'
@@ -256,16 +257,14 @@ test('every radosgw-admin command and `locate` says what it has waited for', asy
   const io = { format: 'json', signal } as CliIo
   const values: Readonly<Record<string, string>> = { N: '1', BOOL: 'true' }
   /** The required arguments of a command's first form. */
-  const wordsOf = (name: string): string[] =>
-    `${name} ${
-      commandArgs(name as Command)[0]
-        ?.replace(/\[(?:[^[\]]|\[[^[\]]*\])*\]/g, '')
-        .split('|')[0]
-    }`
-      .split(' ')
-      .flatMap((word) => (/^[A-Z]/.test(word) ? (values[word] ?? 'x') : word || []))
+  const wordsOf = ({ forms, flags, arguments: args = {} }: Description): string[] => [
+    ...Object.keys(args).flatMap((word) => (word.startsWith('[') ? [] : 'x')),
+    ...Object.entries({ ...forms?.[0], ...flags }).flatMap(([name, { value, isRequired }]) =>
+      isRequired ? [`--${name}`, ...(value ? [values[value] ?? 'x'] : [])] : [],
+    ),
+  ]
   const commands = [
-    ...Object.keys(rgwTool.usages).map((name) => [name, () => runRgw(wordsOf(name), io, connect)] as const),
+    ...rgwTool.commands.map((one) => [one.name, () => one.run(wordsOf(one), sessionOf(io, connect))] as const),
     ...['s3://photos/k', 'rados:default.rgw.meta/x', 'rbd:default.rgw.meta/x', 'cephfs:/x'].map(
       (name) => [name, () => runLocate([name], {} as never, io, connect)] as const,
     ),

@@ -3,9 +3,9 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { cephTool } from '../../../src/cli/ceph/tool.ts'
-import { findCommand, unsupportedCommand } from '../../../src/cli/common/tool.ts'
+import { findCommand, namesOf, unsupportedCommand } from '../../../src/cli/common/tool.ts'
+import { rgwTool, rgwWords } from '../../../src/cli/rgw/tool.ts'
 import { instead } from '../../../src/cli/rgw/unsupported.ts'
-import { rgwTool, rgwWords } from '../../../src/cli/rgw/usage.ts'
 import { run } from './run-offline.ts'
 
 const commands = readFileSync(join(import.meta.dirname, '../../corpus/rgw/radosgw-admin-commands.txt'), 'utf8')
@@ -21,7 +21,7 @@ test('every command that radosgw-admin has is one here, or leads to one', () => 
 })
 
 test('no sentence stands in the way of a command, and each names commands that are there', () => {
-  const usages = Object.keys(rgwTool.usages)
+  const usages = namesOf(rgwTool)
   for (const [name, sentence] of Object.entries(instead)) {
     expect(
       usages.filter((usage) => `${usage} `.startsWith(`${name} `)),
@@ -40,9 +40,7 @@ test('no sentence stands in the way of a command, and each names commands that a
 })
 
 test("none of ceph's words mean something of the gateway's", () => {
-  const first = new Set(
-    [...Object.keys(cephTool.usages), ...Object.keys(cephTool.instead ?? {})].map((name) => name.split(' ')[0] as string),
-  )
+  const first = new Set([...namesOf(cephTool), ...Object.keys(cephTool.instead ?? {})].map((name) => name.split(' ')[0] as string))
   expect([...rgwWords].filter((word) => first.has(word))).toEqual([])
 })
 

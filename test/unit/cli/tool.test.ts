@@ -12,7 +12,7 @@ import { fsTool } from '../../../src/cli/fs/usage.ts'
 import { helpFor } from '../../../src/cli/help.ts'
 import { radosTool } from '../../../src/cli/rados/tool.ts'
 import { rbdTool } from '../../../src/cli/rbd/tool.ts'
-import { radosgwAdminTool, rgwTool } from '../../../src/cli/rgw/usage.ts'
+import { radosgwAdminTool, rgwTool } from '../../../src/cli/rgw/tool.ts'
 
 const words = (line: string): string[] => line.split(' ').filter(Boolean)
 

@@ -1,7 +1,8 @@
 // `sepiola radosgw-admin` in this process, over pools in memory.
 import { expect } from 'vitest'
 import type { CliIo, Connect } from '../../../src/cli/common/io.ts'
-import { runRgw } from '../../../src/cli/rgw/run.ts'
+import { rgwTool } from '../../../src/cli/rgw/tool.ts'
+import { sessionOf } from '../../support/cli-session.ts'
 import type { MemoryRados } from '../../support/memory-ioctx.ts'
 import { testRados } from './cluster-rados.ts'
 
@@ -39,7 +40,7 @@ export function commandLine(rados = testRados()): CommandLine {
       writeFile: () => Promise.reject(new Error('no files')),
     }
     const argv = words.length === 1 ? (words[0] as string).split(' ') : words
-    expect(await runRgw(argv, io, (async () => Object.assign(rados, { limitWaits() {} })) as unknown as Connect)).toBe(0)
+    expect(await rgwTool.run(argv, sessionOf(io, (async () => Object.assign(rados, { limitWaits() {} })) as unknown as Connect))).toBe(0)
     return printed
   }
   const run = async (...words: readonly string[]): Promise<unknown> => {
