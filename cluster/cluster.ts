@@ -4,6 +4,7 @@ import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { performance } from 'node:perf_hooks'
+import { hasCause } from '../src/base/causes.ts'
 import {
   allEnded,
   checkDestructiveOptions,
@@ -30,7 +31,6 @@ import { type ConnectOptions, KeepAlive, type Rados } from '../src/librados/mod.
 import { type ClusterClock, MovableClock } from './clock/clock.ts'
 import { dueWork, LANES } from './clock/due-work.ts'
 import { type ClusterOptions, registerClasses, withoutNulls } from './config/options.ts'
-import { isPortTaken } from './config/ports.ts'
 import { checkClusterOptions } from './config/settings/checks.ts'
 import { checkSetupFile, setupProblems } from './config/setup-file.ts'
 import { Connections } from './connections.ts'
@@ -153,7 +153,7 @@ export class Cluster implements AsyncDisposable {
     } catch (error) {
       // A cluster that starts concurrently may have taken a port that was free when it was chosen.
       const mayRetry = !options.portBase && (options.dir === undefined || !hasCluster(options.dir))
-      if (mayRetry && isPortTaken(error)) return Cluster.#attempt(options)
+      if (mayRetry && hasCause(error, 'port-in-use')) return Cluster.#attempt(options)
       throw error
     }
   }

@@ -1,8 +1,10 @@
 // Finds free TCP ports, and reports the ports that are in use.
+
 import { randomInt } from 'node:crypto'
 import { createServer, type Server } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { SepiolaError } from '../../src/base/mod.ts'
+import { causedBy } from '../../src/base/causes.ts'
+import { type ErrorCode, SepiolaError } from '../../src/base/mod.ts'
 import type { ClusterLayout } from '../../src/datadir/layout.ts'
 import { ownAddressesText } from './addresses.ts'
 
@@ -84,8 +86,9 @@ export async function portsAfter(host: string, port: number, count: number, take
   return servers.every(Boolean) ? next : freePorts(host, count, taken)
 }
 
-/** Whether a daemon failed because its port was in use. It matches the text, which is all that arrives from another process. */
-export const isPortTaken = (error: unknown): boolean => /EADDRINUSE|port \d+ on \S+ is in use/.test(String(error))
+/** Returns an error whose advice ends with the flag that selects another port. */
+export const unusablePort = (code: ErrorCode, advice: string, flag: string): SepiolaError =>
+  causedBy(new SepiolaError(code, `${advice} with ${flag}`), { kind: 'unusable-value', flag })
 
 export const DEFAULT_PORT_BASE = 6789
 
@@ -127,9 +130,9 @@ export async function assertPorts(layout: ClusterLayout, held: readonly number[]
   for (const wanted of requiredPorts(layout)) {
     const { host, port, what, flag } = wanted
     if (port < 1 || port > 65_535)
-      throw new SepiolaError('EINVAL', `port ${port}, needed for ${what}, is out of range: choose a lower port with ${flag}`)
+      throw unusablePort('EINVAL', `port ${port}, needed for ${what}, is out of range: choose a lower port`, flag)
     const other = takers.get(`${host}:${port}`)
-    if (other) throw new SepiolaError('EINVAL', `port ${port} is needed for both ${other.what} and ${what}: choose another with ${flag}`)
+    if (other) throw unusablePort('EINVAL', `port ${port} is needed for both ${other.what} and ${what}: choose another`, flag)
     takers.set(`${host}:${port}`, wanted)
   }
   await Promise.all(
@@ -141,10 +144,7 @@ export async function assertPorts(layout: ClusterLayout, held: readonly number[]
         server = await tryListen(host, port)
       }
       if (!server) {
-        throw new SepiolaError(
-          'EBUSY',
-          `port ${port} on ${host}, needed for ${what}, is in use by another program: choose another with ${flag}`,
-        )
+        throw unusablePort('EBUSY', `port ${port} on ${host}, needed for ${what}, is in use by another program: choose another`, flag)
       }
       await close(server)
     }),

@@ -1,8 +1,11 @@
 // Runs the daemons of a cluster inside this process.
+
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { setImmediate } from 'node:timers'
+import { causesOf } from '../../src/base/causes.ts'
 import { SepiolaError } from '../../src/base/mod.ts'
-import { daemonState, removePidFile, writePidFile } from '../../src/datadir/daemon-state.ts'
+import { daemonState, deadState, removePidFile, writePidFile } from '../../src/datadir/daemon-state.ts'
+import type { Exit } from '../../src/datadir/exit-cause.ts'
 import { BACKUP, type ClusterLayout, type DaemonKind, daemonsOf, parseDaemonId } from '../../src/datadir/layout.ts'
 import { type Env, type Kv, LocalNetwork, type Network } from '../../src/env/mod.ts'
 import type { DiskImage } from '../../src/store/mod.ts'
@@ -56,7 +59,7 @@ export function inlineRunner(
   const gatewayThreads = gatewayThreadsOf(options)
   const daemons = new Map<string, InlineDaemon>()
   /** The exit causes of daemons that failed, by name. */
-  const failed = new Map<string, string>()
+  const failed = new Map<string, Exit>()
   let partition: Partition = []
   const faults = new Map<string, Faults>()
   const stores = new Map<string, Kv>()
@@ -78,7 +81,7 @@ export function inlineRunner(
     notice: noticeOf(options),
     signal,
     onFatal(error, ended): void {
-      failed.set(name, `exited: ${error.message}`)
+      failed.set(name, { text: `exited: ${error.message}`, causes: causesOf(error) })
       daemons.delete(name)
       removePidFile(dir, name)
       void ended.then(share.release)
@@ -121,7 +124,7 @@ export function inlineRunner(
       const hosting = hostingOf(name, share, signal)
       const starting = unlessAborted(name, share.held, signal).then(() => host(hosting))
       const hosted = await starting.catch(async (error: Error) => {
-        failed.set(name, `could not start: ${error.message}`)
+        failed.set(name, { text: `could not start: ${error.message}`, causes: causesOf(error) })
         await share.release()
         throw error
       })
@@ -171,9 +174,9 @@ export function inlineRunner(
     states: () =>
       daemonsOf(layout()).map(({ name }) => {
         const daemon = daemons.get(name)
-        const ended = failed.get(name)
+        const exit = failed.get(name)
         if (daemon) return { name, pid: process.pid, state: daemon.paused ? 'paused' : 'running' }
-        return { name, pid: undefined, ...(ended === undefined ? { state: 'stopped' } : { state: 'dead', ended }) }
+        return exit ? deadState(name, exit) : { name, pid: undefined, state: 'stopped' }
       }),
   }
 }

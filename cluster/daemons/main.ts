@@ -3,7 +3,8 @@
 import { existsSync } from 'node:fs'
 import { clearInterval, setInterval, setTimeout } from 'node:timers'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { hostPort, isError, logUnless, Options, setProcessLog } from '../../src/base/mod.ts'
+import { causesOf } from '../../src/base/causes.ts'
+import { type ErrorCode, hostPort, isError, logUnless, Options, setProcessLog } from '../../src/base/mod.ts'
 import { removeTemporaryCluster } from '../../src/datadir/creation.ts'
 import { daemonState, isAlive, logBytes, removePidFile, writePidFile } from '../../src/datadir/daemon-state.ts'
 import { replaceFile } from '../../src/datadir/files.ts'
@@ -81,8 +82,9 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
   const fail = async (what: string, cause: unknown): Promise<never> => {
     const error = isRunning && isMoved(dir) ? new Error(movedText(dir), { cause }) : cause
     const message = isError(error) ? error.message : String(error)
-    log.error({ daemon: name, err: isError(error) ? (error.stack ?? message) : message }, what)
-    await notifyParent({ error: `${name}: ${message}`, code: (error as { code?: unknown } | undefined)?.code })
+    const causes = causesOf(error)
+    log.error({ daemon: name, err: isError(error) ? (error.stack ?? message) : message, causes }, what)
+    await notifyParent({ error: `${name}: ${message}`, code: (error as { code?: ErrorCode } | undefined)?.code, causes })
     process.exit(1)
   }
   process.on('uncaughtException', (error) => void fail('exiting after an unexpected error', error))

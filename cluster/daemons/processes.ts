@@ -4,9 +4,10 @@ import { closeSync, openSync, writeSync } from 'node:fs'
 import { performance } from 'node:perf_hooks'
 import { setTimeout } from 'node:timers'
 import { fileURLToPath } from 'node:url'
-import { logUnless, Options, processLog, SepiolaError } from '../../src/base/mod.ts'
+import { type Cause, causedBy } from '../../src/base/causes.ts'
+import { type ErrorCode, logUnless, Options, processLog, SepiolaError } from '../../src/base/mod.ts'
 import { daemonState, isAlive, logBytes, processOf, removePidFile, writePidFile } from '../../src/datadir/daemon-state.ts'
-import { describeSignalExit, lastError } from '../../src/datadir/exit-cause.ts'
+import { type Exit, exitBySignal, exitWithError, exitWithoutError, lastError } from '../../src/datadir/exit-cause.ts'
 import { replaceFile, unwritable } from '../../src/datadir/files.ts'
 import { type ClusterLayout, daemonsOf, paths, readLayout } from '../../src/datadir/layout.ts'
 import { rotateLog } from '../../src/env/node/log-rotation.ts'
@@ -46,8 +47,14 @@ function openLog(dir: string, daemon: string): number {
   }
 }
 
+/** After an upgrade or its rollback, the parent and the daemon can be of different releases. An earlier release sends no causes. */
+interface StartFailure {
+  readonly error: string
+  readonly code?: ErrorCode | undefined
+  readonly causes?: readonly Cause[]
+}
 /** The message that a daemon sends to its parent process when it has started or failed. */
-export type DaemonMessage = { readonly ready: true } | { readonly error: string; readonly code?: unknown }
+export type DaemonMessage = { readonly ready: true } | StartFailure
 
 export function notifyParent(message: DaemonMessage): Promise<void> {
   return new Promise((resolve) => {
@@ -96,22 +103,25 @@ export async function spawnDaemon(dir: string, daemon: string, signal?: AbortSig
     note: paths.ended(dir, daemon),
   })
   closeSync(log)
+  const unreportedExit = (code: number | null, killedBy: NodeJS.Signals | null): Exit => {
+    const path = paths.log(dir, daemon)
+    const by = killedBy ?? signalIn(code ?? 0)
+    if (by) return exitBySignal(dir, daemon, by)
+    const logged = lastError(path, logFrom)
+    return logged ? exitWithError(dir, daemon, logged) : exitWithoutError(`exited with code ${code} during startup: see ${path}`)
+  }
   signal?.addEventListener('abort', giveUp)
   await new Promise<void>((resolve, reject) => {
-    let said: { readonly error: string; readonly code?: unknown } | undefined
+    let said: StartFailure | undefined
     child.on('message', (message: DaemonMessage) => {
       if ('ready' in message) resolve()
       else said = message
     })
     child.once('error', (cause) => reject(new SepiolaError('EIO', `${daemon} could not be started: ${cause.message}`, { cause })))
     child.once('exit', (code, signal) => {
-      const path = paths.log(dir, daemon)
-      const by = signal ?? signalIn(code ?? 0)
-      const why = by
-        ? describeSignalExit(dir, daemon, by)
-        : (lastError(path, logFrom) ?? `exited with code ${code} during startup: see ${path}`)
-      const error = new SepiolaError('EIO', said?.error ?? `${daemon}: ${why}`)
-      reject(Object.defineProperty(error, 'daemonCode', { value: said?.code }))
+      const { text, causes } = said ? exitWithError(dir, daemon, { text: said.error, causes: said.causes }) : unreportedExit(code, signal)
+      const error = causedBy(new SepiolaError('EIO', said ? text : `${daemon}: ${text}`), ...causes)
+      reject(said?.code ? causedBy(error, { kind: 'exit-code', code: said.code }) : error)
     })
   }).finally(() => signal?.removeEventListener('abort', giveUp))
   child.removeAllListeners('message')

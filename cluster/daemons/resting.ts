@@ -2,7 +2,7 @@
 // A server rests once no daemon has read or written its store, or answered another process, for a while. A daemon that does either wakes
 // all the others, also on other threads, by their next tick.
 import type { Clock, Env } from '../../src/env/mod.ts'
-import { countUse, readNotice, usesOf } from './server-notice.ts'
+import { countUse, hasNotice, usesOf } from './server-notice.ts'
 
 /** Longer than the monitor waits for an OSD that hangs, so that a hang during a request is noticed as soon as in a busy server. */
 const REST_AFTER_MS = 45_000
@@ -14,7 +14,7 @@ export function restingTest(notice: SharedArrayBuffer, clock: Pick<Clock, 'monot
     const uses = usesOf(notice)
     const nowMs = clock.monotonic()
     // A notice means that a daemon is not working, and its recovery must not be delayed.
-    if (uses !== seen.uses || readNotice(notice) !== undefined) seen = { uses, atMs: nowMs }
+    if (uses !== seen.uses || hasNotice(notice)) seen = { uses, atMs: nowMs }
     return nowMs - seen.atMs >= REST_AFTER_MS
   }
 }

@@ -1,10 +1,14 @@
 // The gateway of a server. It keeps its port whatever the state of the cluster: it repeats a start that has failed, answers 503 with the
 // cause meanwhile, and reports when it is not ready and when it is ready again. A further thread reports nothing, and has started
 // only when it is ready.
+
+import { type Cause, causesOf, type Obstacle, type Outage } from '../../src/base/causes.ts'
+import { describeOutage, namesCommand } from '../../src/base/describe-outage.ts'
 import { isInterruption, type Logger, logFailure, processLog, SERVICE_FAILED, SepiolaError } from '../../src/base/mod.ts'
 import { everyUnlessResting, type TimerHandle, type Timers } from '../../src/env/mod.ts'
 import { commandWord } from '../../src/env/node/mod.ts'
-import { obstacleOfPools, type Rados } from '../../src/librados/mod.ts'
+import type { Rados } from '../../src/librados/mod.ts'
+import { firstObstacle } from '../../src/librados/objecter/obstacles.ts'
 import type { OSDMap } from '../../src/maps/mod.ts'
 import { threads } from '../../src/rgw/common/threads/mod.ts'
 import type { Front, Rgw } from '../../src/rgw/mod.ts'
@@ -31,24 +35,24 @@ const CHECK_MS = 500
 const RETRY_MS = 1000
 /** A cause is reported after this many checks. Every start passes through a state in which the OSD is down. */
 const SETTLED_CHECKS = 4
-const NO_MONITOR = 'no monitor responds'
-const BLOCKLISTED = "the gateway is on the blocklist; run 'sepiola osd blocklist clear'"
+const NO_MONITOR: Outage = { kind: 'no-monitor' }
+const BLOCKLISTED: Outage = { kind: 'gateway-blocklisted' }
 
-function causeOfFailure(error: Error): string {
+function outageOf(error: Error): Outage {
   const code = error instanceof SepiolaError ? error.code : undefined
   if (code === 'ESHUTDOWN') return BLOCKLISTED
-  const advice =
-    code === 'ENOSPC' || code === 'EDQUOT'
-      ? "; 'sepiola health detail' names the full OSD or pool, and 'sepiola osd set-full-ratio' or 'sepiola osd pool set-quota' raises its limit"
-      : ''
-  return `the gateway cannot start: ${error.message}${advice}`
+  return { kind: 'gateway-failed', message: error.message, isFull: code === 'ENOSPC' || code === 'EDQUOT', causes: causesOf(error) }
 }
 
-function obstacleIn(map: OSDMap): string | undefined {
-  const obstacle = obstacleOfPools(map, [...map.pools.values()].filter(isOfGateway))
-  // A new server's OSD enters the map only when it boots.
-  return obstacle !== undefined && map.maxOsd === 0 ? 'the first OSD is down' : obstacle
+function obstacleIn(map: OSDMap): Obstacle | undefined {
+  const obstacle = firstObstacle(map, [...map.pools.values()].filter(isOfGateway))
+  return obstacle && map.maxOsd === 0 ? { kind: 'first-osd-down' } : obstacle
 }
+
+const isOsdDown = ({ kind }: Cause): boolean => kind === 'osd-down' || kind === 'first-osd-down'
+/** A daemon that is absent for no known reason is probably starting, so requests wait for it, up to their limit. */
+const mayEndByItself = (outage: Outage): boolean =>
+  outage.kind === 'gateway-failed' ? outage.causes.some(isOsdDown) : outage.kind === 'no-monitor' || isOsdDown(outage)
 
 export class ServerGateway implements RunningDaemon {
   readonly #host: ServerGatewayHost
@@ -58,10 +62,10 @@ export class ServerGateway implements RunningDaemon {
   #rados: Rados | undefined
   #s3Faults: Parameters<Rgw['setFaults']> | undefined
   /** Why the last start failed. */
-  #failure: string | undefined
+  #failure: Outage | undefined
   /** Ends the current connection. */
-  #giveUp: ((cause: string) => void) | undefined
-  #obstacle: { readonly map: OSDMap; readonly text: string | undefined } | undefined
+  #giveUp: ((cause: Outage) => void) | undefined
+  #obstacle: { readonly map: OSDMap; readonly found: Obstacle | undefined } | undefined
   #failedChecks = 0
   #reported: string | undefined
   #isStopped = false
@@ -119,17 +123,17 @@ export class ServerGateway implements RunningDaemon {
       this.#failure = await this.#serve().catch((error: Error) => {
         // No command repairs this: the server has to be started with another key.
         if (error instanceof SepiolaError && error.code === 'EEXIST') this.#started.reject(error)
-        return causeOfFailure(error)
+        return outageOf(error)
       })
       if (this.#isStopped) return
-      front.gate.detach(this.#cause() ?? this.#failure)
+      front.gate.detach(describeOutage(...this.#outages()))
       await this.#disconnect()
       await new Promise<void>((resolve) => timers.after(RETRY_MS, resolve))
     }
   }
 
   /** Starts a gateway. @returns why its connection has to be replaced. */
-  async #serve(): Promise<string> {
+  async #serve(): Promise<Outage> {
     const keyProblem = this.#keyProblem()
     if (keyProblem) return keyProblem
     const daemon = await this.#host.start((rados) => void (this.#rados = rados))
@@ -142,13 +146,13 @@ export class ServerGateway implements RunningDaemon {
     return new Promise((resolve) => (this.#giveUp = resolve))
   }
 
-  #keyProblem(): string | undefined {
-    const notice = readNotice(this.#host.notice)
-    return notice?.includes(this.#host.entity) ? notice : undefined
+  #keyProblem(): Outage | undefined {
+    return readNotice(this.#host.notice).find((outage) => 'entity' in outage && outage.entity === this.#host.entity)
   }
 
   async #disconnect(): Promise<void> {
-    const [daemon, rados] = [this.#daemon, this.#rados]
+    const daemon = this.#daemon
+    const rados = this.#rados
     this.#daemon = this.#rados = this.#giveUp = this.#host.front.backend = undefined
     // A gateway that has started is registered. The monitors must continue to expect it.
     if (daemon && threads.isFirst) rados?.serviceUpdateStatus(SERVICE_FAILED)
@@ -157,12 +161,14 @@ export class ServerGateway implements RunningDaemon {
     await daemon?.stop().catch(logFailure(processLog, 'cannot stop the gateway', isInterruption))
   }
 
-  #cause(): string | undefined {
+  /** Returns why the gateway cannot serve. The server's notice is more exact than what the gateway sees itself. */
+  #outages(): readonly Outage[] {
     const map = this.#rados?.osdMap
-    if (map && map !== this.#obstacle?.map) this.#obstacle = { map, text: obstacleIn(map) }
-    const seen = this.#failure ?? (map ? this.#obstacle?.text : NO_MONITOR)
-    const isReady = this.#daemon?.inside.rgw?.isReady === true
-    return seen === undefined && isReady ? undefined : (readNotice(this.#host.notice) ?? seen)
+    if (map && map !== this.#obstacle?.map) this.#obstacle = { map, found: obstacleIn(map) }
+    const seen = this.#failure ?? (map ? this.#obstacle?.found : NO_MONITOR)
+    if (!seen && this.#daemon?.inside.rgw?.isReady) return []
+    const notice = readNotice(this.#host.notice)
+    return notice.length > 0 || !seen ? notice : [seen]
   }
 
   /** A new connection is a new instance, which a blocklist entry does not cover, and it has the key's current capabilities. */
@@ -174,20 +180,21 @@ export class ServerGateway implements RunningDaemon {
 
   #check(): void {
     const { front, log, dir } = this.#host
-    const notice = readNotice(this.#host.notice)
     this.#reconnectIfNeeded()
-    const cause = this.#cause()
-    front.cause = cause ?? notice
-    this.#failedChecks = cause === undefined ? 0 : this.#failedChecks + 1
-    if (cause === undefined) {
+    const outages = this.#outages()
+    const known = outages.length > 0 ? outages : readNotice(this.#host.notice)
+    const cause = describeOutage(...known)
+    front.causes = known
+    front.cause = cause || undefined
+    this.#failedChecks = outages.length === 0 ? 0 : this.#failedChecks + 1
+    if (outages.length === 0) {
       if (this.#reported === undefined || !this.#daemon?.inside.rgw?.isReady) return
       this.#reported = undefined
       log.warn({}, 'the server is ready again')
     } else if (this.#failedChecks >= SETTLED_CHECKS) {
-      // A daemon that is absent for no known reason is probably starting, so requests wait for it, up to their limit.
-      if (cause !== NO_MONITOR && !cause.endsWith(' is down')) front.gate.refuse(cause)
+      if (!outages.every(mayEndByItself)) front.gate.refuse(cause)
       if (!threads.isFirst) return
-      const where = cause.includes("'sepiola ") ? ` (add --dir ${commandWord(dir)})` : ''
+      const where = outages.some(namesCommand) ? ` (add --dir ${commandWord(dir)})` : ''
       if (cause !== this.#reported) log.warn({}, `the server is not ready: ${cause}${where}`)
       this.#reported = cause
       this.#started.resolve()

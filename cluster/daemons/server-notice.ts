@@ -1,22 +1,32 @@
 // The notice through which a server tells its gateway why another daemon is not working. It is shared memory, because the gateway may run
 // on another thread and reads it synchronously. The same memory counts the uses of the server (resting.ts).
-const TEXT_BYTES_MAX = 2048
-/** The length of the text, and the number of uses. */
+import type { Outage } from '../../src/base/causes.ts'
+import { jsonOrUndefined } from '../../src/base/mod.ts'
+
+const JSON_BYTES_MAX = 16_384
+/** The length of the JSON, and the number of uses. */
 const HEADER_BYTES = 8
 
-export const newNotice = (): SharedArrayBuffer => new SharedArrayBuffer(HEADER_BYTES + TEXT_BYTES_MAX)
+export const newNotice = (): SharedArrayBuffer => new SharedArrayBuffer(HEADER_BYTES + JSON_BYTES_MAX)
 
-/** @param text undefined removes the notice. A long text is truncated. */
-export function writeNotice(notice: SharedArrayBuffer, text: string | undefined): void {
-  if (text === readNotice(notice)) return
-  const length = new Int32Array(notice, 0, 1)
-  Atomics.store(length, 0, 0)
-  Atomics.store(length, 0, Buffer.from(notice, HEADER_BYTES).write(text ?? ''))
+const lengthIn = (notice: SharedArrayBuffer): Int32Array => new Int32Array(notice, 0, 1)
+const jsonIn = (notice: SharedArrayBuffer): string => Buffer.from(notice, HEADER_BYTES, Atomics.load(lengthIn(notice), 0)).toString()
+
+/** Replaces the notice. The last outages are dropped if they do not fit. */
+export function writeNotice(notice: SharedArrayBuffer, outages: readonly Outage[]): void {
+  const json = outages.length > 0 ? JSON.stringify(outages) : ''
+  if (Buffer.byteLength(json) > JSON_BYTES_MAX) writeNotice(notice, outages.slice(0, -1))
+  else if (json !== jsonIn(notice)) {
+    Atomics.store(lengthIn(notice), 0, 0)
+    Atomics.store(lengthIn(notice), 0, Buffer.from(notice, HEADER_BYTES).write(json))
+  }
 }
 
-export function readNotice(notice: SharedArrayBuffer): string | undefined {
-  return Buffer.from(notice, HEADER_BYTES, Atomics.load(new Int32Array(notice, 0, 1), 0)).toString() || undefined
-}
+export const hasNotice = (notice: SharedArrayBuffer): boolean => Atomics.load(lengthIn(notice), 0) > 0
+
+/** A notice that is being replaced at this moment reads as empty. */
+export const readNotice = (notice: SharedArrayBuffer): readonly Outage[] =>
+  hasNotice(notice) ? ((jsonOrUndefined(jsonIn(notice)) as Outage[] | undefined) ?? []) : []
 
 const usesIn = (notice: SharedArrayBuffer): Int32Array => new Int32Array(notice, 4, 1)
 export const usesOf = (notice: SharedArrayBuffer): number => Atomics.load(usesIn(notice), 0)

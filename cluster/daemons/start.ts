@@ -5,6 +5,7 @@ import { resolve } from 'node:path'
 import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
+import { blame, OWN_DATA } from '../../src/base/causes.ts'
 import { isLoopback, Options, parseMonHosts, SepiolaError, versionMetadata } from '../../src/base/mod.ts'
 import { consoleUrlFor } from '../../src/datadir/console-url.ts'
 import { daemonContents } from '../../src/datadir/contents.ts'
@@ -121,7 +122,7 @@ async function startOne(
   assertPermitted(dataDir, daemonContents[daemon.kind], dir)
   const missing = whyDiskMissing(dir, daemon.name, layout)
   if (missing !== undefined) throw new SepiolaError('EIO', missing)
-  await mkfsIfNew(env, dir, layout, daemon)
+  await mkfsIfNew(env, dir, layout, daemon).catch(blame(OWN_DATA))
   recordHome(dir, daemon.name)
   const report = (text: string): void => log.warn({}, text)
   repairDaemonFiles(dir, daemon, report)

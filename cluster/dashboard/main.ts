@@ -1,6 +1,8 @@
 // The entry point of the dashboard's process. The dashboard is not a cluster daemon: faults do not affect it, so it can always show and
 // clear them.
+
 import { setInterval } from 'node:timers'
+import { causesOf } from '../../src/base/causes.ts'
 import { Options, setProcessLog } from '../../src/base/mod.ts'
 import { isAlive, removePidFile, settledStates, writePidFile } from '../../src/datadir/daemon-state.ts'
 import { DASHBOARD, followLayout, paths, readLayout } from '../../src/datadir/layout.ts'
@@ -58,7 +60,7 @@ export async function dashboardMain(dir: string): Promise<void> {
     await notifyParent({ ready: true })
     if (process.connected) process.disconnect()
   } catch (error) {
-    await notifyParent({ error: (error as Error).message })
+    await notifyParent({ error: (error as Error).message, causes: causesOf(error) })
     process.exit(1)
   }
 }

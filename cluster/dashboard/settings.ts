@@ -10,7 +10,7 @@ import { readSmallFile } from '../../src/datadir/copies/small-files.ts'
 import { type ClusterLayout, paths } from '../../src/datadir/layout.ts'
 import { fileError } from '../../src/env/node/mod.ts'
 import { checkRange, DASHBOARD_OPTIONS, type DashboardOptions, invalid } from '../config/options.ts'
-import { freePorts, isFree, portsOf } from '../config/ports.ts'
+import { freePorts, isFree, portsOf, unusablePort } from '../config/ports.ts'
 import { ANY_ORIGIN } from './starter.ts'
 
 export type DashboardSettings = DashboardOptions & Required<Pick<DashboardOptions, 'host' | 'port' | 'password' | 'origins'>>
@@ -98,7 +98,7 @@ export async function chooseSettings(
   const wanted = asked.port ?? before?.port ?? (layout.mons[0]?.port === CEPH_PORTS.monitor ? CEPH_PORTS.exporter : 0)
   const mayHave = wanted > 0 && !taken.includes(wanted) && ((await isFree(host, wanted)) || wanted === ownPort)
   if (asked.port && !mayHave)
-    throw new SepiolaError('EBUSY', `port ${wanted} on ${host}, needed for the dashboard, is in use: choose another with --dashboard-port`)
+    throw unusablePort('EBUSY', `port ${wanted} on ${host}, needed for the dashboard, is in use: choose another`, '--dashboard-port')
   if (asked.tls && !layout.s3.tls)
     throw invalid("the dashboard uses the S3 endpoint's certificate for HTTPS, so it needs --s3-tls or --s3-tls-cert")
   const url = (asked.url ?? before?.url) || undefined

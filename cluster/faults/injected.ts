@@ -1,5 +1,6 @@
 // Fault injection for one daemon's disk and network, in addition to kill, pause and partition. It wraps an Env whose behaviour follows the
 // current faults, which may change at any time. Without faults, calls pass straight through.
+import { causedBy } from '../../src/base/causes.ts'
 import { checkFaultNames, INJECTED, jsonOrUndefined, SepiolaError, unknownName } from '../../src/base/mod.ts'
 import type { Connection, Disk, DiskFaults, DiskFile, Env, Kv, Network } from '../../src/env/mod.ts'
 import { readRunFile } from '../../src/env/node/mod.ts'
@@ -299,8 +300,10 @@ class FaultyConnection implements Connection {
 const HELD_BYTES_MAX = 4 << 20
 
 function faultyDisk(env: Env, faults: () => DiskFaults): { disk: Disk; kv: Env['kv'] } {
-  const failed = (path: string): SepiolaError => new SepiolaError('EIO', `${path}: disk I/O error ${INJECTED}`)
-  const full = (path: string): SepiolaError => new SepiolaError('ENOSPC', `${path}: no space left on the disk ${INJECTED}`)
+  const failed = (path: string): SepiolaError =>
+    causedBy(new SepiolaError('EIO', `${path}: disk I/O error ${INJECTED}`), { kind: 'injected' })
+  const full = (path: string): SepiolaError =>
+    causedBy(new SepiolaError('ENOSPC', `${path}: no space left on the disk ${INJECTED}`), { kind: 'injected' })
   /** Applies the injected delay and error before a call. */
   async function before<T>(path: string, run: () => Promise<T>): Promise<T> {
     const { diskSlowMs, diskError } = faults()

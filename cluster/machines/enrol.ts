@@ -7,7 +7,7 @@
 
 import { randomBytes, randomUUID } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
-import { isLoopback, logUnless, machineEntity, processLog, SepiolaError, unlessMalformed } from '../../src/base/mod.ts'
+import { isExpected, isLoopback, logUnless, machineEntity, processLog, SepiolaError, unlessMalformed } from '../../src/base/mod.ts'
 import { unlessLost } from '../../src/datadir/bad-sector.ts'
 import { newPrivateKey } from '../../src/datadir/certificates.ts'
 import { beginCreation, clearDirectory } from '../../src/datadir/creation.ts'
@@ -79,7 +79,7 @@ export async function enrol(dir: string, entry: JoinSession, asked: ClusterOptio
     writeFileDurably(paths.joining(dir), JSON.stringify({ formatVersion: 1, uuid, key, request }))
     if (files) writeTlsFiles(dir, files)
     const application = { ...applicationFor(dir, plan, parseKey(key), asked.mons), insists: typeof machine === 'string' }
-    const admission = await entry.session.send<JoinReply>({ prefix: 'machine join' }, application)
+    const admission = await entry.session.send<JoinReply>({ prefix: 'machine join' }, application).catch(explainDenial(entry.caller))
     name = admission.name
     own = { name: machineEntity(name), key: parseKey(key), tls: entry.caller.tls }
     const layout = await storeAdmission(dir, plan, admission)
@@ -94,14 +94,20 @@ export async function enrol(dir: string, entry: JoinSession, asked: ClusterOptio
   } catch (error) {
     const isKnown = own ? !(await withdraw(entry.monHosts, own, name)) : wasBegun
     if (!isKnown) clearDirectory(dir)
-    if (error instanceof SepiolaError && error.code === 'EACCES' && error.message.startsWith('access denied'))
-      throw new SepiolaError(
-        'EACCES',
-        `${entry.caller.name} does not have permission to add machines: use a token, or the keyring of client.admin`,
-      )
     throw error
   }
 }
+
+/** A token and client.admin are meant to add machines, so the monitors' own reason is the better explanation for them. */
+const explainDenial =
+  ({ name }: Caller) =>
+  async (cause: unknown): Promise<never> => {
+    const { tokenEntity } = await import('../../src/mon/mod.ts')
+    if (!isExpected(cause, 'EACCES') || name === 'client.admin' || name.startsWith(tokenEntity(''))) throw cause
+    throw new SepiolaError('EACCES', `${name} does not have permission to add machines: use a token, or the keyring of client.admin`, {
+      cause,
+    })
+  }
 
 const writeKeyring = (path: string, { name, key }: Caller): void =>
   writeFileDurably(path, formatKeyring(new Map([[name, { key, caps: {} }]])))

@@ -1,4 +1,5 @@
 // A monitor session for commands only. It needs no capability to read maps, which a token does not grant.
+import { hasCause } from '../../src/base/causes.ts'
 import { entity, errorCodeOf, fromUtf8, Options, parseMonHosts, SepiolaError, silentLogger, utf8 } from '../../src/base/mod.ts'
 import { ownCredentials } from '../../src/datadir/identity.ts'
 import type { AdminCommand } from '../../src/datadir/keys.ts'
@@ -41,7 +42,7 @@ export async function openSession(monHosts: readonly string[], caller: Caller, t
     await client.start({ timeoutMs, ...limits })
   } catch (cause) {
     await client.stop()
-    const isKey = cause instanceof SepiolaError && cause.code === 'EACCES' && !/TLS|certificate/.test(cause.message)
+    const isKey = cause instanceof SepiolaError && cause.code === 'EACCES' && !hasCause(cause, 'tls')
     throw isKey && caller.refused ? new SepiolaError('EACCES', caller.refused, { cause }) : cause
   }
   client.subscribe('monmap', 0)

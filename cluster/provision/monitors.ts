@@ -6,7 +6,7 @@ import { pb } from '../../proto/mod.ts'
 import { checkOptions, hostPort, isMissingPath, logUnless, processLog, SepiolaError, textOf } from '../../src/base/mod.ts'
 import { writeCephFiles } from '../../src/datadir/ceph-files.ts'
 import { readSmallFile } from '../../src/datadir/copies/small-files.ts'
-import { daemonState, isAlive, REMOVED } from '../../src/datadir/daemon-state.ts'
+import { daemonState, exitedAsRemoved, isAlive } from '../../src/datadir/daemon-state.ts'
 import { writeFileDurably } from '../../src/datadir/files.ts'
 import { assertReplaceable, isOwned, writeDaemonKeyring } from '../../src/datadir/folder-ownership.ts'
 import { type AdminCommand, askMonitors } from '../../src/datadir/keys.ts'
@@ -125,8 +125,9 @@ function follow(dir: string, monmap: MonMapSeed): ClusterLayout {
  * have taken the name, but a monitor that moved may not have reported its new address yet.
  */
 const isIn = ({ mons }: MonMapSeed, dir: string, place: Place): boolean =>
-  mons.some(({ name, addr }) => name === place.id && (hostPort(addr) === hostPort(place) || !exitedAsRemoved(dir, place)))
-const exitedAsRemoved = (dir: string, { id }: Place): boolean => daemonState(dir, `mon.${id}`).ended?.includes(REMOVED) === true
+  mons.some(
+    ({ name, addr }) => name === place.id && (hostPort(addr) === hostPort(place) || !exitedAsRemoved(daemonState(dir, `mon.${name}`))),
+  )
 /** Whether the monitor may still be added, or may still learn that it has been removed. */
 const isUndecided = (dir: string, { id }: Place): boolean =>
   existsSync(paths.mkfs(dir, `mon.${id}`)) || isAlive(daemonState(dir, `mon.${id}`))

@@ -1,4 +1,5 @@
 // Compares the keys of a server's daemons with the monitors' records, which `auth` commands can remove or change.
+import type { KeyProblem } from '../../src/base/causes.ts'
 import { DAEMON_CAPS, isMissingPath, logUnless, OsdCaps, processLog } from '../../src/base/mod.ts'
 import { writeDaemonKeyring } from '../../src/datadir/folder-ownership.ts'
 import { readKey } from '../../src/datadir/identity.ts'
@@ -39,21 +40,21 @@ function hasKey(dir: string, { name }: DaemonId, { entity, key }: AuthRecord): b
  * Copies each changed key into its daemon's keyring. A removed key and changed capabilities are left to the operator.
  * @returns the problem and its repair command, by the name of the daemon.
  */
-export async function checkKeys(dir: string, names: () => string[], command: AdminCommand): Promise<Map<string, string>> {
+export async function checkKeys(dir: string, names: () => string[], command: AdminCommand): Promise<Map<string, KeyProblem>> {
   const { auth_dump: records } = await askMonitors<{ auth_dump: AuthRecord[] }>(command, { prefix: 'auth ls' })
-  const problems = new Map<string, string>()
+  const problems = new Map<string, KeyProblem>()
   for (const daemon of names()
     .map(parseDaemonId)
     .filter(({ kind }) => kind !== 'mon')) {
     const entity = entityOf(daemon.name)
     const record = records.find((one) => one.entity === entity)
+    const report = (kind: KeyProblem['kind'], verb: string): void =>
+      void problems.set(daemon.name, { kind, daemon: daemon.name, entity, repair: authWords(verb, daemon) })
     if (!record) {
-      const words = authWords('get-or-create', daemon)
-      problems.set(daemon.name, `the key ${entity} has been removed; run 'sepiola ${words}'`)
+      report('key-removed', 'get-or-create')
       continue
     }
-    const words = authWords('caps', daemon)
-    if (!hasRights(daemon, record)) problems.set(daemon.name, `the capabilities of ${entity} have been changed; run 'sepiola ${words}'`)
+    if (!hasRights(daemon, record)) report('caps-changed', 'caps')
     if (!hasKey(dir, daemon, record))
       writeDaemonKeyring(dir, daemon.name, new TextDecoder().decode(await command({ prefix: 'auth get', entity })))
   }

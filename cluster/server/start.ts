@@ -1,8 +1,10 @@
 // A server: a durable cluster whose daemons share this process, which exists only to run them. One process starts several times faster
 // than a process for each daemon, and uses less memory. docs/internals/messenger.md describes its threads.
+
 import { availableParallelism } from 'node:os'
 import { setTimeout } from 'node:timers'
-import { isLoopback, type Logger, SepiolaError } from '../../src/base/mod.ts'
+import { findCause } from '../../src/base/causes.ts'
+import { isExpected, isLoopback, type Logger, SepiolaError } from '../../src/base/mod.ts'
 import { daemonState, isAlive } from '../../src/datadir/daemon-state.ts'
 import { daemonsOf, hasCluster, hostOf, parseDaemonId, readLayout } from '../../src/datadir/layout.ts'
 import { disown, own } from '../../src/datadir/owner-process.ts'
@@ -47,7 +49,7 @@ async function startOnFreePorts(options: ClusterOptions & { readonly dir: string
     try {
       return await Cluster.start({ ...options, portBase })
     } catch (error) {
-      const isTaken = error instanceof SepiolaError && error.code === 'EBUSY' && error.message.endsWith('--port-base')
+      const isTaken = isExpected(error, 'EBUSY') && findCause(error, 'unusable-value')?.flag === '--port-base'
       if (
         !isTaken ||
         attempt === PORT_ATTEMPTS ||

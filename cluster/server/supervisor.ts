@@ -1,5 +1,8 @@
 // The supervisor of a running server. It restarts daemons that fail, and tells the gateway why a daemon is not working.
+
 import { setTimeout as sleep } from 'node:timers/promises'
+import { causesOf, type KeyProblem, type Outage } from '../../src/base/causes.ts'
+import { describeOutage } from '../../src/base/describe-outage.ts'
 import { isInterruption, type Logger, logFailure, logUnless, SepiolaError, unless } from '../../src/base/mod.ts'
 import { type DaemonState, settledStates } from '../../src/datadir/daemon-state.ts'
 import { isOsdPresent } from '../../src/datadir/disks.ts'
@@ -25,9 +28,9 @@ export class Supervisor {
   readonly #signal: AbortSignal
   readonly #restarting = new Set<string>()
   /** The last failure of each daemon, and the check that saw it. */
-  readonly #failures = new Map<string, { readonly text: string; readonly check: number }>()
+  readonly #failures = new Map<string, { readonly outage: Outage; readonly check: number }>()
   readonly #reported = new Map<string, string>()
-  #keyProblems = new Map<string, string>()
+  #keyProblems = new Map<string, KeyProblem>()
   #isCheckingKeys = false
   /** The monitor's records at the last complete comparison of the keys. */
   #compared: { readonly records: object; readonly changes: number } | undefined
@@ -59,18 +62,19 @@ export class Supervisor {
 
   #checkDaemons(states: readonly DaemonState[]): void {
     for (const name of this.#failures.keys()) if (!states.some((one) => one.name === name)) this.#failures.delete(name)
-    for (const { name, state, ended } of states) {
+    for (const daemon of states) {
+      const { name, state, ended = '' } = daemon
       if (this.#restarting.has(name)) continue
       if (state === 'dead') {
-        this.#failures.set(name, { text: `${name} ${ended}`, check: this.#check })
+        this.#failures.set(name, { outage: { kind: 'daemon-failed', daemon: name, ended, causes: causesOf(daemon) }, check: this.#check })
         if (!this.#keyProblems.has(name) || this.#check % KEYS_EVERY_CHECKS === 0) void this.#restart(name)
       } else if (this.#check - (this.#failures.get(name)?.check ?? 0) >= STABLE_CHECKS) this.#failures.delete(name)
     }
   }
 
   #publish(): void {
-    const failures = [...this.#failures].flatMap(([name, { text }]) => (this.#keyProblems.has(name) ? [] : text))
-    writeNotice(this.#notice, [...this.#keyProblems.values(), ...failures].join('; ') || undefined)
+    const failures = [...this.#failures].flatMap(([name, { outage }]) => (this.#keyProblems.has(name) ? [] : outage))
+    writeNotice(this.#notice, [...this.#keyProblems.values(), ...failures])
   }
 
   async #restart(daemon: string): Promise<void> {
@@ -112,7 +116,7 @@ export class Supervisor {
     // Without a monitor nothing is known, and a later check tries again.
     const { dir, keyRecords: records } = this.#cluster
     const compared = records && { records, changes: records.entityChanges }
-    const compare = async (command: AdminCommand): Promise<Map<string, string>> => {
+    const compare = async (command: AdminCommand): Promise<Map<string, KeyProblem>> => {
       const found = await checkKeys(dir, this.#wanted, command)
       this.#compared = compared
       return found
@@ -126,7 +130,8 @@ export class Supervisor {
     if (this.#signal.aborted) return
     const before = this.#keyProblems
     this.#keyProblems = problems
-    for (const [daemon, text] of problems) if (before.get(daemon) !== text) this.#log.warn({ daemon }, text)
+    for (const [daemon, problem] of problems)
+      if (before.get(daemon)?.kind !== problem.kind) this.#log.warn({ daemon }, describeOutage(problem))
     // A daemon's sessions keep the capabilities with which they began. The gateway reconnects by itself.
     for (const daemon of this.#wanted())
       if (before.has(daemon) && !problems.has(daemon) && !daemon.startsWith('rgw.') && !this.#restarting.has(daemon))

@@ -1,7 +1,7 @@
 // The restart policy of a service and of `up --restart`. A daemon that has crashed, or has not started yet, is started again and again, with
 // a delay that doubles while it keeps failing. A daemon that was stopped on purpose stays stopped.
 import { allEnded } from '../../src/base/mod.ts'
-import { type DaemonState, isAlive, REMOVED } from '../../src/datadir/daemon-state.ts'
+import { type DaemonState, exitedAsRemoved, isAlive } from '../../src/datadir/daemon-state.ts'
 
 const DELAY_FIRST_MS = 1000
 const DELAY_MAX_MS = 60_000
@@ -37,13 +37,13 @@ export class Restarts {
   /** Starts the daemons that are due. */
   check(states: readonly DaemonState[], nowMs: number): void {
     for (const state of states) {
-      const { name, ended } = state
+      const { name } = state
       const attempts = this.#attempts.get(name)
       if (attempts?.starting) continue
       if (isAlive(state)) {
         this.#unstarted.delete(name)
         if (attempts && nowMs - attempts.lastAtMs >= STABLE_MS) this.#attempts.delete(name)
-      } else if ((state.state === 'dead' || this.#unstarted.has(name)) && !ended?.includes(REMOVED)) {
+      } else if ((state.state === 'dead' || this.#unstarted.has(name)) && !exitedAsRemoved(state)) {
         if (!attempts || nowMs - attempts.lastAtMs >= attempts.delayMs) void this.#restart(state, attempts, nowMs)
       }
     }

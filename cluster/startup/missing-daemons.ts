@@ -1,12 +1,13 @@
 // Error messages and repair advice for daemons that could not start with their cluster.
+
 import { existsSync } from 'node:fs'
-import { type ErrorCode, INJECTED, SepiolaError } from '../../src/base/mod.ts'
-import { REMOVED } from '../../src/datadir/daemon-state.ts'
+import { type Cause, causedBy, causesOf, findCause, hasCause } from '../../src/base/causes.ts'
+import { type ErrorCode, SepiolaError } from '../../src/base/mod.ts'
+import type { DaemonState } from '../../src/datadir/daemon-state.ts'
 import { isOsdPresent, whyDiskMissing } from '../../src/datadir/disks.ts'
 import { hasCluster, parseDaemonId, paths, readLayout } from '../../src/datadir/layout.ts'
 import { startCommand } from '../../src/datadir/running.ts'
 import { isOfServer } from '../../src/datadir/server-folder.ts'
-import { MixedFiles } from '../../src/env/mod.ts'
 import { commandWord } from '../../src/env/node/mod.ts'
 import { mixtureAdvice } from './mixture-advice.ts'
 
@@ -15,6 +16,7 @@ export interface MissingDaemon {
   readonly reason: string
   /** The problem is in the daemon's data, not in the machine that it runs on. */
   readonly isDamaged: boolean
+  readonly causes: readonly Cause[]
 }
 
 /** Error codes that point to the machine. The daemon's data is intact. */
@@ -34,15 +36,22 @@ const HOST_ERROR_CODES: readonly ErrorCode[] = [
   'ESTALE',
 ]
 
-const dataNamed = (dir: string, name: string, reason: string): boolean => reason.includes(paths.data(dir, name))
+function missingDaemon(name: string, reason: string, causes: readonly Cause[], code?: ErrorCode): MissingDaemon {
+  const isOfMachine = (code && HOST_ERROR_CODES.includes(code)) || causes.some(({ kind }) => kind === 'injected')
+  return { name, reason, causes, isDamaged: !isOfMachine && causes.some(({ kind }) => kind === 'own-data') }
+}
 
 /** @param error the rejection of `Runner.start`. */
-export function missingFor(dir: string, name: string, error: Error): MissingDaemon {
+export function failedToStart(name: string, error: Error & { readonly code?: ErrorCode }): MissingDaemon {
   const reason = error.message.startsWith(`${name}: `) ? error.message.slice(name.length + 2) : error.message
-  const { code, daemonCode = code } = error as { code?: ErrorCode; daemonCode?: ErrorCode } // set for a daemon in its own process
-  const isOfMachine = (daemonCode && HOST_ERROR_CODES.includes(daemonCode)) || reason.includes(INJECTED)
-  return { name, reason, isDamaged: !isOfMachine && dataNamed(dir, name, reason) }
+  return missingDaemon(name, reason, causesOf(error), (findCause(error, 'exit-code') ?? error).code)
 }
+
+/** Describes a daemon that had started, and no longer runs. */
+export const endedAfterStart = (state: DaemonState): MissingDaemon =>
+  state.ended === undefined
+    ? missingDaemon(state.name, 'was stopped while the cluster was starting', [{ kind: 'no-error' }])
+    : missingDaemon(state.name, state.ended, causesOf(state))
 
 /** Determines whether advice names shell commands or, for in-process daemons, methods of Cluster. */
 export interface AdviceContext {
@@ -56,42 +65,43 @@ export interface AdviceContext {
  */
 export function describeMissing(
   { dir, isInline }: AdviceContext,
-  { name, reason, isDamaged }: MissingDaemon,
+  { name, reason, isDamaged, causes }: MissingDaemon,
   serves: 'all' | 'some' | 'none',
 ): string {
   const { kind, id } = parseDaemonId(name)
   const data = paths.data(dir, name)
   const command = (words: string): string => `'sepiola ${words} --dir ${commandWord(dir)}'`
-  const isServer = isOfServer(dir)
+  const has = (kind: Cause['kind']): boolean => causes.some((cause) => cause.kind === kind)
+  const namesMethods = isInline && !isOfServer(dir)
   const up = startCommand(dir)
   const start =
-    serves === 'none' || (isServer && isInline && kind === 'rgw')
+    serves === 'none' || (isInline && !namesMethods && kind === 'rgw')
       ? up
-      : isInline && !isServer
+      : namesMethods
         ? `cluster.start('${name}')`
         : command(`cluster start ${name}`)
   const replace = command(`cluster replace-osd ${name}`)
-  const noDisk = hasCluster(dir) && !reason.startsWith(`cannot use ${data}:`) ? whyDiskMissing(dir, name) : undefined
+  const noDisk = hasCluster(dir) && !has('folder-denied') ? whyDiskMissing(dir, name) : undefined
   if (noDisk !== undefined) {
     const found = `mount its disk, then start it with ${start}; if the disk has moved, name its new path with ${serves === 'none' ? command('up --disk PATH') : command('cluster add-osd --disk PATH')}`
-    const failed = (isInline && !isServer) || serves === 'none' ? [] : [`if the disk has failed, mount a new one and run ${replace}`]
+    const failed = namesMethods || serves === 'none' ? [] : [`if the disk has failed, mount a new one and run ${replace}`]
     return [`${name} could not start: ${noDisk}`, found, ...failed].join('\n  ')
   }
-  const where = dataNamed(dir, name, reason) ? '' : ` (its directory is ${data})`
-  const lines = [`${name} ${/^(exited|was) /.test(reason) ? '' : 'could not start: '}${reason}${where}`]
-  if (kind === 'mon' && reason.includes(REMOVED)) return lines.join('')
+  const where = reason.includes(data) ? '' : ` (its directory is ${data})`
+  const lines = [`${name} ${has('no-error') ? '' : 'could not start: '}${reason}${where}`]
+  if (has('monitor-removed')) return lines.join('')
   const isThere = existsSync(data) && (kind !== 'osd' || !hasCluster(dir) || isOsdPresent(dir, name, readLayout(dir)))
-  if (MixedFiles.isIn(reason)) lines.push(...mixtureAdvice(dir, [data]))
+  if (has('mixed-files')) lines.push(...mixtureAdvice(dir, [data]))
   else if (!isDamaged || (kind !== 'mon' && kind !== 'osd')) lines.push(`fix the cause, then start it with ${start}`)
-  else if (reason.includes('objectstore fsck')) lines.push(`then start it with ${start}`)
+  else if (has('repair-advised')) lines.push(`then start it with ${start}`)
   else if (!isThere) lines.push(`restore its directory, then start it with ${start}`)
   else lines.push(`to repair it, run 'sepiola objectstore fsck --repair ${commandWord(data)}', then start it with ${start}`)
   if (isDamaged && kind === 'osd' && serves === 'all') {
     const purge = `${command(`osd purge ${id} --yes-i-really-mean-it`)}, then cluster.addOsd()`
-    lines.push(`if that does not help, replace it: run ${isInline && !isServer ? purge : replace}`)
+    lines.push(`if that does not help, replace it: run ${namesMethods ? purge : replace}`)
   }
   if (isDamaged && kind === 'mon' && serves !== 'none') {
-    const rebuild = isInline && !isServer ? `cluster.rebuildMonitor('${name}')` : command(`cluster rebuild ${name}`)
+    const rebuild = namesMethods ? `cluster.rebuildMonitor('${name}')` : command(`cluster rebuild ${name}`)
     lines.push(`if that does not help, rebuild it from the other monitors with ${rebuild}`)
   }
   return lines.join('\n  ')
@@ -103,8 +113,8 @@ export function describeMissing(
  */
 export function withAdvice(context: AdviceContext, name: string, error: Error, faults: readonly string[]): Error {
   const { code } = error as { code?: ErrorCode }
-  if (!code || (code !== 'EIO' && code !== 'ETIMEDOUT' && !MixedFiles.isIn(error.message))) return error
-  const [, ...advice] = describeMissing(context, missingFor(context.dir, name, error), 'some').split('\n')
+  if (!code || (code !== 'EIO' && code !== 'ETIMEDOUT' && !hasCause(error, 'mixed-files'))) return error
+  const [, ...advice] = describeMissing(context, failedToStart(name, error), 'some').split('\n')
   return new SepiolaError(code, [error.message, ...faults.map((line) => `  ${line}`), ...advice].join('\n'), { cause: error })
 }
 
@@ -127,5 +137,6 @@ export function cannotServe(context: AdviceContext, missing: readonly MissingDae
   const last = `to recover data, start the other daemons one by one with 'sepiola cluster start ID --dir ${commandWord(context.dir)}'`
   // Without a quorum no data can be recovered, so this hint is for missing OSDs only.
   const rest = missing.some(({ name }) => name.startsWith('osd.')) ? [last] : []
-  return new SepiolaError('EIO', [`${what} without ${namesOf(missing)}, so all daemons have been stopped`, ...each, ...rest].join('\n'))
+  const lines = [`${what} without ${namesOf(missing)}, so all daemons have been stopped`, ...each, ...rest]
+  return causedBy(new SepiolaError('EIO', lines.join('\n')), ...missing.flatMap(({ causes }) => causes))
 }

@@ -20,7 +20,7 @@ import { changeSharedS3 } from '../machines/shared-s3.ts'
 import { awaitMonitor, makeMonitor, settleMonitors } from '../provision/monitors.ts'
 import type { PreparedCluster } from '../provision/prepare.ts'
 import { applyChanges, makeFileSystem } from './apply-changes.ts'
-import { cannotServe, type MissingDaemon, missingFor } from './missing-daemons.ts'
+import { cannotServe, endedAfterStart, failedToStart, type MissingDaemon } from './missing-daemons.ts'
 import { Patience, STUCK_MS } from './patience.ts'
 import { isHealthy } from './readiness.ts'
 import { allActive, allClean, type ClusterStatus, describe, isHeldBack, progressOf } from './status.ts'
@@ -90,7 +90,7 @@ export class MultiHostStartup {
     try {
       await this.#cluster.start(name)
     } catch (error) {
-      this.#missing.set(name, missingFor(this.#cluster.dir, name, error as Error))
+      this.#missing.set(name, failedToStart(name, error as Error))
     }
     this.#tried.add(name)
     this.#patience.note(name)
@@ -222,9 +222,9 @@ export class MultiHostStartup {
   async #pendingDaemons({ command }: Session): Promise<string[]> {
     const rows = await askMonitors<MachineRow[]>(command, { prefix: 'machine ls' })
     const down = rows.flatMap((row) => row.down)
-    for (const { name, pid, ended } of this.#cluster.states()) {
-      if (pid === undefined && this.#tried.has(name) && !this.#missing.has(name))
-        this.#missing.set(name, missingFor(this.#cluster.dir, name, new Error(ended ?? 'was stopped while the cluster was starting')))
+    for (const state of this.#cluster.states()) {
+      const { name, pid } = state
+      if (pid === undefined && this.#tried.has(name) && !this.#missing.has(name)) this.#missing.set(name, endedAfterStart(state))
     }
     const names = daemonsOf(this.#cluster.layout).map(({ name }) => name)
     return names.filter((name) => !this.#missing.has(name) && (!this.#tried.has(name) || down.includes(name)))

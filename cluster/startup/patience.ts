@@ -1,5 +1,7 @@
 // Patience: decides when a start has waited long enough. A slow machine is not a failure, so only time without progress counts.
+
 import { performance } from 'node:perf_hooks'
+import { findCause } from '../../src/base/causes.ts'
 import { SepiolaError } from '../../src/base/mod.ts'
 
 const IDLE_MS = 60_000
@@ -55,8 +57,7 @@ export async function despiteTimeouts<T>(step: () => Promise<T>, mayRepeat: () =
     try {
       return await step()
     } catch (error) {
-      // `daemonCode` is set for a daemon in its own process.
-      const code = error instanceof SepiolaError ? ((error as { daemonCode?: unknown }).daemonCode ?? error.code) : undefined
+      const code = error instanceof SepiolaError ? (findCause(error, 'exit-code') ?? error).code : undefined
       if (code !== 'ETIMEDOUT' || !mayRepeat()) throw error
     }
   }

@@ -4,6 +4,7 @@
 import { join } from 'node:path'
 import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { causedBy } from '../../src/base/causes.ts'
 import { isInterruption, logFailure, processLog, SepiolaError } from '../../src/base/mod.ts'
 import { isOsdPresent } from '../../src/datadir/disks.ts'
 import { type AdminCommand, askMonitors, ensureKey, offerKey } from '../../src/datadir/keys.ts'
@@ -18,7 +19,7 @@ import { awaitMonitor, makeMonitor, settleMonitors } from '../provision/monitors
 import type { PreparedCluster } from '../provision/prepare.ts'
 import { recreateFileSystems } from '../provision/recreate-file-systems.ts'
 import { applyChanges, makeFileSystem } from './apply-changes.ts'
-import { cannotServe, describeMissing, type MissingDaemon, missingFor } from './missing-daemons.ts'
+import { cannotServe, describeMissing, endedAfterStart, failedToStart, type MissingDaemon } from './missing-daemons.ts'
 import { despiteTimeouts, Patience, STUCK_MS } from './patience.ts'
 import { isServing, type PgView, type Readiness, readinessOf } from './readiness.ts'
 import { allActive, allClean, type ClusterStatus, describe, isHeldBack, progressOf } from './status.ts'
@@ -123,10 +124,10 @@ class Startup {
 
   /** Returns the daemons that should be running and are not. A daemon that failed earlier may have been repaired and started since. */
   #absent(): MissingDaemon[] {
-    const { dir } = this.#cluster
-    return this.#cluster.states().flatMap(({ name, pid, ended }) => {
+    return this.#cluster.states().flatMap((state) => {
+      const { name, pid } = state
       if (pid !== undefined) return []
-      if (this.#ready.has(name)) return [missingFor(dir, name, new Error(ended ?? 'was stopped while the cluster was starting'))]
+      if (this.#ready.has(name)) return [endedAfterStart(state)]
       return this.#missing.get(name) ?? []
     })
   }
@@ -140,7 +141,8 @@ class Startup {
       if (this.#options.signal?.aborted) throw new SepiolaError('ECANCELED', 'interrupted before the cluster was healthy')
       this.#patience.tick()
       const absent = this.#absent()
-      if (!this.#prepared.before && absent[0]) throw new SepiolaError('EIO', `${absent[0].name} ${absent[0].reason}`)
+      if (!this.#prepared.before && absent[0])
+        throw causedBy(new SepiolaError('EIO', `${absent[0].name} ${absent[0].reason}`), ...absent[0].causes)
       if (this.#quorumBy !== undefined && performance.now() >= this.#quorumBy) this.#assertQuorum(absent)
       if (this.#isServer) this.#assertStore(absent)
     }
@@ -210,7 +212,7 @@ class Startup {
       this.#patience.note(name)
     } catch (error) {
       if (!this.#prepared.before || this.#isOver) throw withDaemonName(name, error)
-      this.#missing.set(name, missingFor(dir, name, error as Error))
+      this.#missing.set(name, failedToStart(name, error as Error))
       // Otherwise the other OSDs would wait for it until the heartbeat grace period expires.
       if (name.startsWith('osd.'))
         await command({ prefix: 'osd down', ids: [name.slice(4)] }).catch(
@@ -312,7 +314,9 @@ class Startup {
 
 /** Prefixes an error with the daemon's name. Errors from daemons in their own processes already contain it. */
 const withDaemonName = (name: string, error: unknown): unknown =>
-  error instanceof SepiolaError && !error.message.includes(name) ? new SepiolaError(error.code, `${name}: ${error.message}`) : error
+  error instanceof SepiolaError && !error.message.includes(name)
+    ? new SepiolaError(error.code, `${name}: ${error.message}`, { cause: error })
+    : error
 
 async function pgViews(command: AdminCommand): Promise<readonly PgView[]> {
   const { pg_map } = await askMonitors<{ pg_map: { pg_stats: PgView[] } }>(command, { prefix: 'pg dump', dumpcontents: ['pgs_brief'] })

@@ -1,5 +1,6 @@
 // The result of the latest backup to each repository, and the schedules. The monitors store both, so the dashboard can show them without
 // the passphrase.
+import { lacksCommand } from '../base/earlier-texts.ts'
 import { errorCodeOf, fromUtf8, isoStamp, jsonOrUndefined, SepiolaError } from '../base/mod.ts'
 import { shellWord } from '../base/text/shell-word.ts'
 import type { Rados } from '../librados/mod.ts'
@@ -77,7 +78,7 @@ export async function scheduleRows(rados: Pick<Rados, 'monCommand'>): Promise<Sc
 /** @throws SepiolaError. */
 export async function changeSchedule(rados: Pick<Rados, 'monCommand'>, change: ScheduleChange): Promise<void> {
   const { rc, outs } = await rados.monCommand({ prefix: 'backup-schedule update', change: JSON.stringify(change) })
-  if (outs.startsWith('command not known'))
+  if (lacksCommand(outs))
     throw new SepiolaError('EOPNOTSUPP', 'the monitors run an earlier release, which has no backup schedules; upgrade them first')
   if (rc < 0) throw new SepiolaError(errorCodeOf(rc), errorCodeOf(rc) === 'EACCES' ? `${outs}; backup schedules need the admin key` : outs)
 }

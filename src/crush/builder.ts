@@ -1,5 +1,6 @@
 // CRUSH map editing, as performed by `ceph osd crush ...`. Each function modifies the given map in place (clone it first), propagates
 // weights up to the roots, and rebuilds the shadow trees. A function that throws before its first change leaves the map intact.
+import { refusedFor } from '../base/causes.ts'
 import { checkOptions, unknownName } from '../base/mod.ts'
 import { makeBucket } from './bucket.ts'
 import { populateClasses, rebuildClasses } from './classes.ts'
@@ -62,7 +63,7 @@ const locationEntries = (location: CrushLocation): [string, string][] =>
 
 function requireType(map: CrushMap, name: string): number {
   const type = map.typeId(name)
-  if (type === undefined) throw new CrushError(`CRUSH type '${name}' does not exist`, { code: 'ENOENT' })
+  if (type === undefined) throw refusedFor('no-such-crush-type', new CrushError(`CRUSH type '${name}' does not exist`, { code: 'ENOENT' }))
   return type
 }
 function requireName(name: string): void {

@@ -7,7 +7,7 @@ import { commandWord, spaceOf } from '../env/node/mod.ts'
 import { isStarting } from './daemon-state.ts'
 import { clientCredentials, readKey } from './identity.ts'
 import { followLayout, hasCluster, paths, readLayout } from './layout.ts'
-import { assertRunning, downMonitors } from './running.ts'
+import { assertRunning, describeDown, downMonitors } from './running.ts'
 import { dataDirectoryIn } from './server-folder.ts'
 import { clientTls } from './tls.ts'
 
@@ -69,10 +69,10 @@ export function withDownMonitors(folder: string, error: SepiolaError): SepiolaEr
     const full = error.code === 'ETIMEDOUT' ? fullDiskNote(dir) : undefined
     return full === undefined ? error : new SepiolaError('ETIMEDOUT', `${error.message}; ${full}`, { cause: error })
   }
-  const name = down[0]?.split(' ')[0]
+  const name = down[0]?.name
   return new SepiolaError(
     'ETIMEDOUT',
-    `${error.message} (${down.join('; ')}). Start a monitor with 'sepiola cluster start ${name} --dir ${commandWord(dir)}'`,
+    `${error.message} (${describeDown(...down)}). Start a monitor with 'sepiola cluster start ${name} --dir ${commandWord(dir)}'`,
     {
       cause: error,
     },

@@ -1,7 +1,9 @@
 // Creation and removal of a data directory. It checks whether a directory may hold a new cluster, and cleans up after a failed creation,
 // when a machine leaves, and when a temporary cluster stops. Only Sepiola's own files are removed (contents.ts, folder-ownership.ts).
+
 import { existsSync } from 'node:fs'
 import { basename, join } from 'node:path'
+import { causedBy } from '../base/causes.ts'
 import { isMissingPath, logUnless, processLog, SepiolaError } from '../base/mod.ts'
 import { commandWord, entriesOf, mayBeLockFile, removeContents, removeEmptyFolder, removeFile, surveyFolder } from '../env/node/mod.ts'
 import { hasUserSettings } from './ceph-files.ts'
@@ -43,7 +45,11 @@ export function assertMayCreateIn(dir: string): void {
     const advice = hasData
       ? `It has an OSD's data, so its cluster.json is lost: put that file back, or copy the objects out with 'sepiola salvage ${commandWord(dir)} OUT'.`
       : 'Choose an empty or new directory with --dir.'
-    throw new SepiolaError('EEXIST', `${dir} is not empty and holds no Sepiola cluster: it contains ${listOf(dir, others)}. ${advice}`)
+    const error = new SepiolaError(
+      'EEXIST',
+      `${dir} is not empty and holds no Sepiola cluster: it contains ${listOf(dir, others)}. ${advice}`,
+    )
+    throw hasData ? error : causedBy(error, { kind: 'unusable-value', flag: '--dir' })
   }
   assertReplaceable(dir, daemons)
 }

@@ -1,6 +1,8 @@
 // The process state of a directory's daemons: running, starting, paused, stopped or dead. Each daemon writes run/NAME.json, and counts as
 // running for as long as it holds the lock named in that file.
+
 import { existsSync, statSync } from 'node:fs'
+import { causedBy, hasCause } from '../base/causes.ts'
 import { jsonOrUndefined, logUnless, processLog, SepiolaError } from '../base/mod.ts'
 import {
   isRunning,
@@ -13,7 +15,7 @@ import {
   stateOf,
   thisProcess,
 } from '../env/node/mod.ts'
-import { exitCauseOf } from './exit-cause.ts'
+import { type Exit, exitOf } from './exit-cause.ts'
 import { replaceFile } from './files.ts'
 import { BACKUP, DASHBOARD, paths } from './layout.ts'
 
@@ -105,8 +107,15 @@ export function daemonState(dir: string, name: string): DaemonState {
   if (state) return { name, pid: file.pid, state: unlessPaused(state === 'paused') }
   // It may have stopped gracefully or restarted since the file was read.
   if (JSON.stringify(readPidFile(dir, name)) !== JSON.stringify(file)) return daemonState(dir, name)
-  return { name, pid: undefined, state: 'dead', ended: exitCauseOf(dir, name, file.ready, file.logFrom) }
+  return deadState(name, exitOf(dir, name, file.ready, file.logFrom))
 }
+
+/** The state has the causes of the exit attached. */
+export const deadState = (name: string, { text, causes }: Exit): DaemonState =>
+  causedBy({ name, pid: undefined, state: 'dead', ended: text }, ...causes)
+
+/** Whether a monitor exited because it had been removed from the cluster. It can never start again. */
+export const exitedAsRemoved = (state: DaemonState): boolean => hasCause(state, 'monitor-removed')
 
 export const isAlive = (state: DaemonState): boolean => state.pid !== undefined || state.isElsewhere === true
 
@@ -132,6 +141,3 @@ export function settledStates(dir: string, read: () => DaemonState[]): DaemonSta
     return logUnless(error, processLog, 'cannot read the states of the daemons')
   }
 }
-
-/** Part of the error with which a removed monitor exits (see src/mon). */
-export const REMOVED = 'has been removed from the cluster'

@@ -4,6 +4,7 @@ import { lstatSync } from 'node:fs'
 import { join } from 'node:path'
 import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { findCause } from '../base/causes.ts'
 import { logUnless, processLog, SepiolaError } from '../base/mod.ts'
 import type { Disk } from '../env/mod.ts'
 import { removeEmptyFolder } from '../env/node/mod.ts'
@@ -89,7 +90,7 @@ export async function lockDirectory(disk: Disk, dir: string, patienceMs = 0, sig
     } catch (cause) {
       if ((cause as { code?: unknown }).code !== 'EBUSY') throw unwritable(dir, cause)
       if (performance.now() >= until) {
-        const who = /by (.*)/.exec((cause as Error).message)?.[1] ?? 'another process'
+        const who = findCause(cause, 'locked')?.holder ?? 'another process'
         const text = `${who} is currently starting or changing the cluster in ${dir}: wait for it to finish, or stop it`
         throw new SepiolaError('EBUSY', text, { cause })
       }

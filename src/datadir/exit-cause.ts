@@ -1,14 +1,28 @@
 // Determines why a daemon exited abnormally: from the signal that killed it, which its log does not show, or from the last error in its
 // log.
+
 import { closeSync, fstatSync, openSync, readFileSync, readSync } from 'node:fs'
+import type { Cause } from '../base/causes.ts'
+import { causesInExit } from '../base/earlier-texts.ts'
 import { isMissingPath, logUnless, processLog, unlessMalformed } from '../base/mod.ts'
 import { signalIn } from '../env/node/mod.ts'
 import { paths } from './layout.ts'
 
 const LOG_TAIL_BYTES = 64 << 10
 
+/** Why a daemon's process ended. */
+export interface Exit {
+  readonly text: string
+  readonly causes: readonly Cause[]
+}
+/** Only the line with which a daemon of this release exits has causes. */
+export interface ReportedError {
+  readonly text: string
+  readonly causes?: readonly Cause[] | undefined
+}
+
 /** Returns the last error in a log, searching from the given offset. */
-export function lastError(path: string, from = 0): string | undefined {
+export function lastError(path: string, from = 0): ReportedError | undefined {
   let fd: number
   try {
     fd = openSync(path, 'r')
@@ -34,22 +48,35 @@ export function lastError(path: string, from = 0): string | undefined {
     closeSync(fd)
   }
 }
-function errorIn(line: string): string | undefined {
-  if (!line.startsWith('{')) return /\b(error|fatal|cannot|bad option)\b/i.test(line) ? line.trim() : undefined
+function errorIn(line: string): ReportedError | undefined {
+  if (!line.startsWith('{')) return /\b(error|fatal|cannot|bad option)\b/i.test(line) ? { text: line.trim() } : undefined
   return unlessMalformed(() => {
-    const { level, err, error, msg } = JSON.parse(line) as { level: number; err?: string; error?: string; msg?: string }
+    const fields = JSON.parse(line) as { level: number; err?: string; error?: string; msg?: string; causes?: unknown }
+    const { level, err, error, msg, causes } = fields
     if (level < 50) return undefined
-    return (err ?? error ?? msg ?? '').split('\n', 1)[0]?.replace(/^(?:\w*Error): /, '')
+    const [first = ''] = (err ?? error ?? msg ?? '').split('\n', 1)
+    return { text: first.replace(/^(?:\w*Error): /, ''), causes: Array.isArray(causes) ? causes : undefined }
   })
 }
 
+export const exitWithError = (dir: string, daemon: string, { text, causes }: ReportedError): Exit => ({
+  text,
+  causes: causes ?? causesInExit(text, paths.data(dir, daemon)),
+})
+
+export const exitWithoutError = (text: string, ...causes: readonly Cause[]): Exit => ({ text, causes: [{ kind: 'no-error' }, ...causes] })
+
 /** Describes an exit caused by a signal, with the likely cause. */
-export function describeSignalExit(dir: string, daemon: string, signal: string): string {
+export function exitBySignal(dir: string, daemon: string, signal: string): Exit {
   if (signal === 'SIGBUS')
-    return `was killed by SIGBUS: the disk that holds ${paths.data(dir, daemon)} failed during a read (see the system log for details)`
-  if (signal === 'SIGKILL') return "was killed by SIGKILL, either with 'kill -9' or because the system ran out of memory"
+    return exitWithoutError(
+      `was killed by SIGBUS: the disk that holds ${paths.data(dir, daemon)} failed during a read (see the system log for details)`,
+      { kind: 'own-data' },
+    )
+  if (signal === 'SIGKILL') return exitWithoutError("was killed by SIGKILL, either with 'kill -9' or because the system ran out of memory")
   const error = lastError(paths.log(dir, daemon))
-  return `was killed by ${signal}: ${error ?? `see ${paths.log(dir, daemon)}`}`
+  const { text, causes } = exitWithError(dir, daemon, error ?? { text: `see ${paths.log(dir, daemon)}`, causes: [] })
+  return exitWithoutError(`was killed by ${signal}: ${text}`, ...causes)
 }
 
 /**
@@ -57,7 +84,7 @@ export function describeSignalExit(dir: string, daemon: string, signal: string):
  * @param isStarted whether the daemon had become ready.
  * @param logFrom the offset in its log at which its last run begins.
  */
-export function exitCauseOf(dir: string, daemon: string, isStarted: boolean, logFrom?: number): string {
+export function exitOf(dir: string, daemon: string, isStarted: boolean, logFrom?: number): Exit {
   let status = 0
   try {
     status = Number(readFileSync(paths.ended(dir, daemon), 'utf8'))
@@ -66,8 +93,9 @@ export function exitCauseOf(dir: string, daemon: string, isStarted: boolean, log
     logUnless(error, processLog, `cannot read the exit status of ${daemon}`, isMissingPath)
   }
   const signal = signalIn(status)
-  if (signal !== undefined) return describeSignalExit(dir, daemon, signal)
+  if (signal !== undefined) return exitBySignal(dir, daemon, signal)
   const error = lastError(paths.log(dir, daemon), logFrom)
-  if (error === undefined) return 'exited without logging an error, possibly because the machine went down'
-  return `${isStarted ? 'exited' : 'could not start'}: ${error}`
+  if (error === undefined) return exitWithoutError('exited without logging an error, possibly because the machine went down')
+  const { text, causes } = exitWithError(dir, daemon, error)
+  return { text: `${isStarted ? 'exited' : 'could not start'}: ${text}`, causes }
 }

@@ -1,7 +1,9 @@
 // Atomic and durable file writes in a data directory. Under POSIX, a file's content is durable after its own fsync, but its name only after
 // an fsync of its folder.
+
 import { existsSync, mkdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
+import { causedBy } from '../base/causes.ts'
 import { type ErrorCode, SepiolaError } from '../base/mod.ts'
 import {
   fileError,
@@ -26,7 +28,8 @@ export function unwritable(dir: string, cause: unknown): unknown {
   if (code === 'EACCES' || code === 'EPERM' || code === 'EROFS') return fileError(`cannot write to ${dir}`, cause)
   const why = code && reasons[code]
   if (!code || !why) return cause
-  return new SepiolaError(code, `cannot write to ${dir}: ${why}; choose another directory with --dir, or make this one writable`, { cause })
+  const text = `cannot write to ${dir}: ${why}; choose another directory with --dir, or make this one writable`
+  return causedBy(new SepiolaError(code, text, { cause }), { kind: 'unusable-value', flag: '--dir' })
 }
 
 /** Whether a path is a symbolic link to a file with this content. @throws SepiolaError EEXIST for a dangling link, or anything other than a file. */

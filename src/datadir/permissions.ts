@@ -1,6 +1,8 @@
 // Checks that this process may use the files of a data directory. LevelDB opens its tables only when it reads them, and many checks of a
 // folder cannot tell a closed file from a missing file. Without this check, a wrong owner would show late, and look like damage.
+
 import { accessSync, constants } from 'node:fs'
+import { causedBy } from '../base/causes.ts'
 import { isExpected } from '../base/mod.ts'
 import { type FolderContents, fileError, surveyFolder } from '../env/node/mod.ts'
 
@@ -32,6 +34,7 @@ function assertAccess(folder: string, contents: FolderContents, own: string, ofF
     for (const path of folders) accessSync(path, ofFolders)
     for (const path of files) accessSync(path, R_OK)
   } catch (cause) {
-    if (OBSTACLES.includes((cause as NodeJS.ErrnoException).code ?? '')) throw fileError(`cannot use ${folder}`, cause, own)
+    if (OBSTACLES.includes((cause as NodeJS.ErrnoException).code ?? ''))
+      throw causedBy(fileError(`cannot use ${folder}`, cause, own), { kind: 'folder-denied' })
   }
 }

@@ -4,7 +4,7 @@ import { connect } from 'node:net'
 import { dirname } from 'node:path'
 import { logUnless, parseMonHosts, processLog, SepiolaError } from '../base/mod.ts'
 import { commandWord } from '../env/node/mod.ts'
-import { daemonState, isAlive, isStarting, REMOVED } from './daemon-state.ts'
+import { type DaemonState, daemonState, exitedAsRemoved, isAlive, isStarting } from './daemon-state.ts'
 import { assertStatesKnown } from './in-use.ts'
 import { type ClusterLayout, daemonsOf } from './layout.ts'
 import { isOfServer } from './server-folder.ts'
@@ -21,12 +21,12 @@ export function mayAnswer(host: string, port: number): Promise<boolean> {
     socket.once('error', (error: NodeJS.ErrnoException) => done(error.code !== 'ECONNREFUSED')())
   })
 }
-/** Describes each monitor of the directory that is not running, with its exit cause. Omits removed monitors, which cannot start. */
-export const downMonitors = (dir: string, { mons }: ClusterLayout): string[] =>
-  mons
-    .map(({ id }) => daemonState(dir, `mon.${id}`))
-    .filter((state) => !isAlive(state) && !state.ended?.includes(REMOVED))
-    .map(({ name, ended }) => `${name} ${ended ?? 'is stopped'}`)
+/** Returns the monitors of the directory that are not running. Omits removed monitors, which cannot start. */
+export const downMonitors = (dir: string, { mons }: ClusterLayout): DaemonState[] =>
+  mons.map(({ id }) => daemonState(dir, `mon.${id}`)).filter((state) => !isAlive(state) && !exitedAsRemoved(state))
+/** Describes daemons that are not running, each with its exit cause. */
+export const describeDown = (...states: readonly DaemonState[]): string =>
+  states.map(({ name, ended }) => `${name} ${ended ?? 'is stopped'}`).join('; ')
 
 /** Returns the quoted command that starts the server or the cluster of a data directory. */
 export const startCommand = (dir: string): string =>
@@ -59,18 +59,18 @@ export async function assertRunning(dir: string, layout: ClusterLayout): Promise
   await assertStatesKnown(dir, layout)
   if (isKnownToRun(dir, layout)) return // It has started meanwhile.
   const down = downMonitors(dir, layout)
-  const ended = down.find((text) => !text.endsWith(' is stopped'))
+  const dead = down.find(({ ended }) => ended !== undefined)
   if (layout.monHosts.length > layout.mons.length && daemonsOf(layout).some(({ name }) => isAlive(daemonState(dir, name))))
     throw new SepiolaError('ESHUTDOWN', `no monitor is running at ${layout.monHosts.join(', ')}: start the machines that host the monitors`)
-  const name = down[0]?.split(' ')[0] ?? 'mon.ID'
+  const name = down[0]?.name ?? 'mon.ID'
   // Do not suggest `up`, which refuses to start while any daemon is running.
   if (daemonsOf(layout).some(({ name }) => isAlive(daemonState(dir, name))))
     throw new SepiolaError(
       'ESHUTDOWN',
-      `no monitor is running (${down.join('; ')}): start one with 'sepiola cluster start ${name} --dir ${commandWord(dir)}'`,
+      `no monitor is running (${describeDown(...down)}): start one with 'sepiola cluster start ${name} --dir ${commandWord(dir)}'`,
     )
   throw new SepiolaError(
     'ESHUTDOWN',
-    `the cluster in ${dir} is not running${ended ? ` (${ended})` : ''}: start it with ${startCommand(dir)}`,
+    `the cluster in ${dir} is not running${dead ? ` (${describeDown(dead)})` : ''}: start it with ${startCommand(dir)}`,
   )
 }

@@ -1,6 +1,7 @@
 // Name resolution for `locate`. It maps an S3 object, image, file or RADOS object to its RADOS objects, in steps that can be shown and
 // rerun for timing.
 
+import { STALLED } from '../base/log-lines.ts'
 import { isInterruption, logFailure, processLog } from '../base/mod.ts'
 import { unmountOnAbort } from '../cephfs/unmount-on-abort.ts'
 import { absent, obstacleOfPools, type Rados, RadosError } from '../librados/mod.ts'
@@ -103,7 +104,7 @@ async function resolveRados(rados: Rados, { pool, oid }: TargetOf<'rados'>, { na
       osdMap,
       [...osdMap.pools.values()].filter(({ id }) => id === io.poolId),
     )
-    throw why === undefined ? error : new RadosError('ETIMEDOUT', `timed out waiting for the cluster: ${why}`, { cause: error })
+    throw why === undefined ? error : new RadosError('ETIMEDOUT', `${STALLED}: ${why}`, { cause: error })
   })
   const size = stat?.size ?? 0
   const about = { pool, pool_id: io.poolId, namespace, oid }

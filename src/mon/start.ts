@@ -1,4 +1,5 @@
 // Monitor startup. Opens the store, joins the other monitors, and optionally serves the gRPC API.
+import { blame, causedBy, OWN_DATA } from '../base/causes.ts'
 import { checkOptions, EMPTY_BYTES, type EntityName, type Logger, logFailure, type Options } from '../base/mod.ts'
 import { type Endpoint, type Env, Poller } from '../env/mod.ts'
 import { type BackupProgram, BackupRunner } from './backup-runner.ts'
@@ -161,7 +162,7 @@ async function startRun(options: StartMonitorOptions, onOutvoted: () => void): P
     ended ??= error
     if (isStarted) options.onFatal?.(error)
   }
-  const opened = await openMonitorStore(options, onFatal)
+  const opened = await openMonitorStore(options, (error) => onFatal(causedBy(error, OWN_DATA))).catch(blame(OWN_DATA))
   opened.services.scrub.onOutvoted = () => {
     opened.services.scrub.onOutvoted = () => {}
     onOutvoted()

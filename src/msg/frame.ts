@@ -3,6 +3,7 @@
 // Header and data are contiguous on both sides, so one call computes their checksum. XXH64 in WASM takes 0.7 us for 4 KiB, including the
 // copy into WASM memory, whereas `zlib.crc32` takes 1.3 us.
 
+import { causedBy } from '../base/causes.ts'
 import { allocateBytes, type Chunks, chunksLength, EMPTY_BYTES, hashPieces, isShared, pieceSums, SepiolaError, xxh64 } from '../base/mod.ts'
 import { ByteQueue, ownData } from './byte-queue.ts'
 import { LargeData } from './large-data.ts'
@@ -44,7 +45,13 @@ const isCephBanner = (first: Uint8Array): boolean => first[0] === 0x63 && first[
 /** Detects a TLS alert or handshake record, so that a client that connects to a TLS port without TLS gets a clear error. */
 const bannerError = (first: Uint8Array): SepiolaError =>
   (first[0] === 0x15 || first[0] === 0x16) && first[1] === 0x03
-    ? new SepiolaError('EACCES', "the server requires TLS; connect with the cluster's CA certificate (--tls-ca, or the option tls: { ca })")
+    ? causedBy(
+        new SepiolaError(
+          'EACCES',
+          "the server requires TLS; connect with the cluster's CA certificate (--tls-ca, or the option tls: { ca })",
+        ),
+        { kind: 'tls' },
+      )
     : isCephBanner(first)
       ? new BadFrame("the peer is a daemon of Ceph; connect with its ceph.conf (--conf, or the option conf), or choose the protocol 'ceph'")
       : new BadFrame('the peer is not using the Sepiola messenger protocol')

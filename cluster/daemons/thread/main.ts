@@ -1,5 +1,7 @@
 // The code of a gateway's thread. worker.ts starts it.
+
 import type { MessagePort } from 'node:worker_threads'
+import { causesOf } from '../../../src/base/causes.ts'
 import { SepiolaError, setProcessLog, warningsLogger } from '../../../src/base/mod.ts'
 import { followLayout, readLayout } from '../../../src/datadir/layout.ts'
 import { connectingToMainThread, keepCompiledCode, shrinkAtRest, trustCertificates } from '../../../src/env/node/mod.ts'
@@ -62,7 +64,7 @@ export function threadMain(parent: MessagePort, data: ThreadStart): void {
   const answer = (work: Promise<unknown>): Promise<void> =>
     work.then(
       () => post('done'),
-      (error: Error) => post('failed', error instanceof SepiolaError ? error.code : 'EIO', error.message),
+      (error: Error) => post('failed', error instanceof SepiolaError ? error.code : 'EIO', error.message, causesOf(error)),
     )
   const started = start(data, post)
   let last = answer(started).then(keepCompiledCode)

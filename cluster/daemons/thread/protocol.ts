@@ -1,5 +1,7 @@
 // The messages between the main thread and a gateway's thread.
+
 import type { MessagePort } from 'node:worker_threads'
+import type { Cause } from '../../../src/base/causes.ts'
 import type { ErrorCode } from '../../../src/base/mod.ts'
 import type { ClusterLayout } from '../../../src/datadir/layout.ts'
 import type { Membership } from '../../../src/rgw/common/threads/mod.ts'
@@ -51,6 +53,6 @@ export type ThreadCall =
 
 export type ThreadEvent =
   | readonly ['done']
-  | readonly ['failed', code: ErrorCode, message: string]
+  | readonly ['failed', code: ErrorCode, message: string, causes: readonly Cause[]]
   | readonly ['s3Fault', used: S3Fault]
   | readonly ['log', level: 'warn' | 'error', fieldsJson: string, message: string]

@@ -1,5 +1,7 @@
 // One thread of a gateway, as the main thread controls it. main.ts runs on the thread.
+
 import { MessageChannel, Worker } from 'node:worker_threads'
+import { causedBy } from '../../../src/base/causes.ts'
 import { type Logger, SepiolaError } from '../../../src/base/mod.ts'
 import type { LocalNetwork } from '../../../src/env/mod.ts'
 import { acceptFromThread } from '../../../src/env/node/mod.ts'
@@ -37,7 +39,7 @@ export class GatewayWorker {
     this.started = this.#answer()
     worker.on('message', (event: ThreadEvent) => {
       if (event[0] === 'done') this.#calls.shift()?.resolve()
-      else if (event[0] === 'failed') this.#calls.shift()?.reject(new SepiolaError(event[1], event[2]))
+      else if (event[0] === 'failed') this.#calls.shift()?.reject(causedBy(new SepiolaError(event[1], event[2]), ...event[3]))
       else if (event[0] === 's3Fault') onS3Fault(event[1])
       else log[event[1]](JSON.parse(event[2]) as object, event[3])
     })

@@ -1,4 +1,5 @@
 // Timeline events other than epochs. They are derived from two pictures, so buttons, commands and crashes are all detected alike.
+import { READ_ERROR_LOGGED } from '../../../src/base/log-lines.ts'
 import type { Daemon, Picture } from '../../contract/live.ts'
 import type { Change, ClusterEvent, Line } from '../../contract/recording.ts'
 
@@ -89,6 +90,6 @@ export function eventsInLine({ atMs, who: author, text }: Line): ClusterEvent[] 
 
 /** Injected corruption appears in no picture until the replica is read, but the OSD logs the injection. */
 export function damageInLine({ atMs, who, text }: Line): ClusterEvent[] {
-  const detail = who.startsWith('osd.') && /^injected a read error into (.+)$/s.exec(text)?.[1]
+  const detail = who.startsWith('osd.') && text.startsWith(READ_ERROR_LOGGED) && text.slice(READ_ERROR_LOGGED.length)
   return detail ? [{ atMs, kind: 'fault', changes: [{ what: 'damaged', who, detail }] }] : []
 }

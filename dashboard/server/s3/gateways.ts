@@ -19,7 +19,7 @@ import {
   UNSIGNED_PAYLOAD,
 } from '../../../src/s3/client/mod.ts'
 import { statusOf } from '../../../src/s3/errors.ts'
-import { parseTrustedXml } from '../../../src/s3/xml/mod.ts'
+import { parseTrustedXml, type XmlElement } from '../../../src/s3/xml/mod.ts'
 import type { ClusterHost } from '../host.ts'
 import { addressOf, type Call, HttpError, type UserKey } from '../http/route.ts'
 import { READ_MS, WRITE_MS, withTimeout } from '../timeouts.ts'
@@ -62,16 +62,26 @@ const pinnedTo = (ca: string): TransportOptions => ({
   },
 })
 
+/** An error that a gateway has described in a document. */
+export class S3Refusal extends HttpError {
+  readonly s3Code: string
+  /** Whether the document names a limit that the request exceeds. */
+  readonly namesLimit: boolean
+
+  constructor(status: number, document: XmlElement) {
+    const code = textIn(document, 'Code')
+    super(status < 400 ? (statusOf(code) ?? 502) : status, `${textIn(document, 'Message')} (${code})`)
+    this.s3Code = code
+    this.namesLimit = textIn(document, 'MaxSizeAllowed') !== ''
+  }
+}
+
 export function refusalOf({ method, bucket, key = '' }: S3Request, { status, body }: S3Response<Buffer>): HttpError | undefined {
   const hasError = body.subarray(0, 64).includes('<Error>')
   // Copies and multipart completions can fail with status 200.
   if (status < 300 && (method === 'GET' || !hasError)) return undefined
   if (!hasError) return new HttpError(status, `s3://${bucket}/${key}: ${STATUS_CODES[status]}`)
-  const error = parseTrustedXml(body, 'Error')
-  return new HttpError(
-    status < 400 ? (statusOf(textIn(error, 'Code')) ?? 502) : status,
-    `${textIn(error, 'Message')} (${textIn(error, 'Code')})`,
-  )
+  return new S3Refusal(status, parseTrustedXml(body, 'Error'))
 }
 
 export class Gateways {

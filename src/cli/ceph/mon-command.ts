@@ -1,5 +1,6 @@
 // Monitor commands such as `sepiola status` and `sepiola osd tree`. The arguments are parsed into the command that `ceph` would send.
 // Arguments that match no monitor command may be a radosgw-admin command, such as `sepiola user ls`.
+import { lacksCommand } from '../../base/earlier-texts.ts'
 import { errorCodeOf, errorText, fromUtf8, NEWEST_FORMAT } from '../../base/mod.ts'
 import { monCommands, parseCommandLine, verbatimCommands } from '../../mon/mod.ts'
 import { errnoOf } from '../common/exit-code.ts'
@@ -57,7 +58,7 @@ export async function runMonCommand(argv: readonly string[], globals: Globals, i
     await (await import('./unreadable-names.ts')).printUnreadableNames(rados, io)
   if (rc < 0) io.err(`Error ${errorCodeOf(rc)}: ${outs || errorText(rc)}`)
   else if (outs) io.err(outs)
-  if (rc < 0 && outs.startsWith('command not known') && isUpgrading())
+  if (rc < 0 && lacksCommand(outs) && isUpgrading())
     io.err("note: a monitor still runs the previous release; 'sepiola upgrade status' shows the machines to upgrade")
   return rc < 0 ? errnoOf(errorCodeOf(rc)) : 0
 }

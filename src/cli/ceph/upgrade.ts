@@ -1,5 +1,6 @@
 // `status` and `upgrade` through a monitor of an earlier release, which does not know the newest format. The command line then builds the
 // answer from commands that all releases have.
+import { withoutUpgradeSection } from '../../base/earlier-texts.ts'
 import { fromUtf8, NEWEST_FORMAT, negativeErrno, utf8 } from '../../base/mod.ts'
 import type { CommandResult, Rados } from '../../librados/mod.ts'
 import type { MachineRow } from '../../mon/types.ts'
@@ -62,11 +63,12 @@ export async function withUpgradeState(
   if (prefix === 'status') {
     const text = fromUtf8(reply.out)
     if (reply.rc < 0) return reply
-    const parsed = format === 'plain' ? undefined : JSON.parse(text)
-    if (parsed ? parsed.upgrade?.newest_format >= NEWEST_FORMAT : text.includes('\n    waiting:  ')) return reply
+    const asJson = format === 'plain' ? await rados.monCommand({ prefix, format: 'json' }, undefined, { signal }) : reply
+    const parsed = asJson.rc < 0 ? undefined : JSON.parse(fromUtf8(asJson.out))
+    if (parsed?.upgrade?.newest_format >= NEWEST_FORMAT) return reply
     const section = statusSection(await survey(rados, signal))
-    const [others] = text.split('\n  upgrade:\n')
-    const out = parsed ? json({ ...parsed, upgrade: section?.json }) : [others, ...(section?.lines ?? [])].join('\n')
+    const out =
+      format === 'plain' ? [withoutUpgradeSection(text), ...(section?.lines ?? [])].join('\n') : json({ ...parsed, upgrade: section?.json })
     return { ...reply, out: utf8(out) }
   }
   if (!(await isFromEarlierRelease(rados, prefix, reply, signal))) return reply

@@ -1,5 +1,6 @@
 // `rbd pool init|stats` and `rbd namespace ...`.
 
+import { errorCodeOf } from '../../base/mod.ts'
 import { RadosError } from '../../librados/mod.ts'
 import { Image, RBD } from '../../rbd/mod.ts'
 import { UsageError } from '../common/io.ts'
@@ -20,7 +21,7 @@ const poolInit = rbdCommand({
     const sure = flags.force === true ? { yes_i_really_mean_it: true } : {}
     const { rc, outs } = await rados.monCommand({ prefix: 'osd pool application enable', pool: spec.pool, app: 'rbd', ...sure })
     if (rc === 0) return 0
-    const other = /already has an enabled application/.test(outs)
+    const other = errorCodeOf(rc) === 'EPERM'
     throw RadosError.of(rc, other ? `pool '${spec.pool}' is used by another application; use --force to enable RBD on it as well` : outs)
   },
 })

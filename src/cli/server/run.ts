@@ -3,6 +3,8 @@
 import { performance } from 'node:perf_hooks'
 import { declareServerBackups, startServer } from '../../../cluster/internal.ts'
 import { type Cluster, checkDashboard, replaceFile } from '../../../cluster/mod.ts'
+import { findCause } from '../../base/causes.ts'
+import { STALLED, UNREACHABLE } from '../../base/log-lines.ts'
 import { hostPort, type Logger, SepiolaError, setProcessLog, warningsLogger } from '../../base/mod.ts'
 import { isInImage, serverRecordPath } from '../../datadir/server-folder.ts'
 import { commandWord } from '../../env/node/mod.ts'
@@ -22,7 +24,7 @@ import { type ServerSettings, serverSettings } from './settings.ts'
 type Report = (level: 'warning' | 'error', message: string) => void
 
 const OUTAGE_REPEAT_MS = 60_000
-const OUTAGE_ERRORS = ['timed out waiting for the cluster', 'The data cannot be reached']
+const OUTAGE_ERRORS = [STALLED, UNREACHABLE]
 
 /** While the data cannot be reached, every request and every background task fails. Only one such failure is printed each minute. */
 function loggerOf(report: Report): Logger {
@@ -64,13 +66,18 @@ function summaryOf(cluster: Cluster, { folder, options }: ServerSettings, showsU
   }
 }
 
+const OWN_FLAGS: Readonly<Record<string, string>> = {
+  '--s3-port': '--address',
+  '--dashboard-port': '--console-address',
+  '--dir': 'the argument DIR',
+}
+
 /** Rethrows an error whose advice names a flag of `up`, with the server's flag instead. */
 function withOwnFlags(error: unknown): never {
   if (!(error instanceof SepiolaError)) throw error
-  const message = error.message
-    .replace(/--s3-port$/, '--address')
-    .replace(/--dashboard-port$/, '--console-address')
-    .replace('directory with --dir', 'directory')
+  const flag = findCause(error, 'unusable-value')?.flag ?? ''
+  const own = OWN_FLAGS[flag]
+  const message = own === undefined ? error.message : error.message.replace(flag, own)
   throw new SepiolaError(error.code, message, { cause: error })
 }
 

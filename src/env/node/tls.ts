@@ -2,6 +2,7 @@
 
 import { createServer as createTcpServer, isIP, type Socket } from 'node:net'
 import { clearTimeout, setTimeout } from 'node:timers'
+import { causedBy } from '../../base/causes.ts'
 import { SepiolaError } from '../../base/mod.ts'
 import { connectTimeoutError } from '../connect-timeout.ts'
 import type { Connection, Endpoint, Listener, Network } from '../types.ts'
@@ -108,7 +109,10 @@ export function tlsNetwork(settings: TlsSettings): Network {
           clearTimeout(timer)
           socket.destroy()
           const why = distrust(cause)
-          if (why) reject(new SepiolaError('EACCES', `the certificate of ${host}:${port} is not trusted: ${why}`, { cause }))
+          if (why)
+            reject(
+              causedBy(new SepiolaError('EACCES', `the certificate of ${host}:${port} is not trusted: ${why}`, { cause }), { kind: 'tls' }),
+            )
           else if (cause.code === 'ERR_SSL_WRONG_VERSION_NUMBER' || /before secure TLS connection/.test(cause.message))
             reject(
               new SepiolaError('ECONNRESET', `${host}:${port} closed the connection during the TLS handshake: it may not be using TLS`, {

@@ -27,7 +27,7 @@ import type { KeepAlive } from './keep-alive.ts'
 import { MissingPoolError } from './missing-pool.ts'
 import { ObjectOp, type OpReply, OsdQuery, osdInstanceKey, type PendingRequest, type Placement, Placements } from './pending.ts'
 import { ReadOrder } from './read-order.ts'
-import { describeWait, StallLimit, type StallSettings } from './stalls.ts'
+import { StallLimit, type StallSettings, waitOf } from './stalls.ts'
 import { type OpTracing, traceOp } from './trace.ts'
 import { Watches } from './watches.ts'
 
@@ -237,7 +237,7 @@ export class Objecter implements OsdEvents {
 
   /** Returns the oldest operation that a caller waits for. */
   oldestWait(): { readonly id: number; readonly cause: string } | undefined {
-    for (const op of this.#pending.values()) if (!op.isAbandoned) return { id: op.tid, cause: describeWait(this.#map, op) }
+    for (const op of this.#pending.values()) if (!op.isAbandoned) return waitOf(this.#map, op)
     return undefined
   }
   /** Fails the operations that make no progress from now on. A limit of 0 ends that. */

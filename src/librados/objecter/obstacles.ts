@@ -1,20 +1,17 @@
-// Obstacles: what the OSD map shows about why a PG serves no requests, with the command that repairs it.
+// Obstacles: what the OSD map shows about why a PG serves no requests.
+
 import { OpFlag } from '../../../proto/mod.ts'
+import type { Obstacle } from '../../base/causes.ts'
+import { describeOutage } from '../../base/describe-outage.ts'
 import type { PgId } from '../../base/mod.ts'
 import type { OSDMap, Pool } from '../../maps/mod.ts'
 
-const run = (words: string): string => `run 'sepiola ${words}'`
-/** A name that a shell would interpret is replaced by a placeholder, so that the command is safe to paste. */
-const poolWord = ({ name }: Pool): string => (/^[\w.][\w.-]*$/.test(name) ? name : 'POOL')
-
-function flagObstacle(map: OSDMap, flags: number): string | undefined {
+function flagObstacle(map: OSDMap, flags: number): Obstacle | undefined {
   const isPaused = ((flags & OpFlag.write) !== 0 && map.hasFlag('pausewr')) || ((flags & OpFlag.read) !== 0 && map.hasFlag('pauserd'))
-  return isPaused ? `the flag pause is set; ${run('osd unpause')}` : undefined
+  return isPaused ? { kind: 'paused' } : undefined
 }
 
-function downObstacle(map: OSDMap, osd: number): string {
-  return map.hasFlag('noup') ? `osd.${osd} is down, and the flag noup keeps it down; ${run('osd unset noup')}` : `osd.${osd} is down`
-}
+const downObstacle = (map: OSDMap, osd: number): Obstacle => ({ kind: map.hasFlag('noup') ? 'osd-kept-down' : 'osd-down', osd })
 
 /** A new OSD, and an OSD that the monitors have marked out, need no `osd in`. */
 function comesInAtBoot(map: OSDMap, id: number): boolean {
@@ -23,27 +20,23 @@ function comesInAtBoot(map: OSDMap, id: number): boolean {
 }
 
 /** Explains why CRUSH selects too few OSDs for a pool. */
-function placementObstacle(map: OSDMap, pool: Pool, selected: number): string {
+function placementObstacle(map: OSDMap, pool: Pool, selected: number): Obstacle {
   const osds = map.osds.filter(({ exists }) => exists).map(({ id }) => id)
   const out = osds.find((id) => !map.isIn(id) && !comesInAtBoot(map, id))
   const weightless = osds.find((id) => !(map.crush.itemWeight(id) > 0))
   const down = osds.find((id) => !map.isUp(id))
-  if (osds.length === 0) return `the cluster has no OSD; ${run('cluster add-osd')}`
-  if (out !== undefined) return `osd.${out} is out; ${run(`osd in ${out}`)}`
+  if (osds.length === 0) return { kind: 'no-osd' }
+  if (out !== undefined) return { kind: 'osd-out', osd: out }
   if (down !== undefined) return downObstacle(map, down)
-  if (weightless !== undefined && !map.crush.parentOf(weightless))
-    return `osd.${weightless} is not in the CRUSH map; ${run(`osd crush set osd.${weightless} 1 root=default`)}`
-  if (weightless !== undefined) return `osd.${weightless} has the CRUSH weight 0; ${run(`osd crush reweight osd.${weightless} 1`)}`
+  if (weightless !== undefined) return { kind: map.crush.parentOf(weightless) ? 'osd-weightless' : 'osd-not-in-crush', osd: weightless }
   const light = osds.find((id) => map.weight(id) < 0x10000)
-  if (light !== undefined && osds.length >= pool.minSize) return `osd.${light} has been reweighted; ${run(`osd reweight ${light} 1`)}`
-  const set = `osd pool set ${poolWord(pool)}`
-  if (selected === 0)
-    return `the CRUSH rule of pool ${pool.name} selects no OSD; ${run(`${set} crush_rule RULE`)} with another rule, or move the OSDs back with 'sepiola osd crush move'`
-  return `pool ${pool.name} needs ${pool.minSize} OSDs (min_size) but has ${selected}; add OSDs, or ${run(`${set} min_size ${selected}`)}`
+  if (light !== undefined && osds.length >= pool.minSize) return { kind: 'osd-reweighted', osd: light }
+  if (selected === 0) return { kind: 'rule-selects-none', pool: pool.name }
+  return { kind: 'too-few-osds', pool: pool.name, minSize: pool.minSize, selected }
 }
 
 /** Returns why a PG serves no operation with these flags, or undefined if the map shows no reason. */
-export function obstacleOfPg(map: OSDMap, pg: PgId, flags: number): string | undefined {
+export function obstacleOfPg(map: OSDMap, pg: PgId, flags: number): Obstacle | undefined {
   const pool = map.pools.get(pg.pool)
   const paused = flagObstacle(map, flags)
   if (!pool || paused) return paused
@@ -54,7 +47,7 @@ export function obstacleOfPg(map: OSDMap, pg: PgId, flags: number): string | und
 }
 
 /** Returns the first obstacle to reading and writing in these pools. */
-export function obstacleOfPools(map: OSDMap, pools: readonly Pool[]): string | undefined {
+export function firstObstacle(map: OSDMap, pools: readonly Pool[]): Obstacle | undefined {
   for (const { id } of pools) {
     for (const pg of map.pgsOfPool(id)) {
       const obstacle = obstacleOfPg(map, pg, OpFlag.read | OpFlag.write)
@@ -62,4 +55,10 @@ export function obstacleOfPools(map: OSDMap, pools: readonly Pool[]): string | u
     }
   }
   return undefined
+}
+
+/** Describes the first obstacle to reading and writing in these pools, with the command that repairs it. */
+export function obstacleOfPools(map: OSDMap, pools: readonly Pool[]): string | undefined {
+  const obstacle = firstObstacle(map, pools)
+  return obstacle && describeOutage(obstacle)
 }

@@ -5,7 +5,11 @@
 // - After a failure the limit is short for a while, so that a caller's further steps and its cleanup do not each wait the full time.
 // - An operation that was sent may still take effect. It stays pending as "abandoned" until it is answered, and is never sent again.
 //   Later operations on its object are refused meanwhile, so it cannot overwrite a write that this client has seen succeed.
+
 import { OpFlag } from '../../../proto/mod.ts'
+import { causedBy, causesOf, type Obstacle } from '../../base/causes.ts'
+import { describeOutage } from '../../base/describe-outage.ts'
+import { STALLED } from '../../base/log-lines.ts'
 import { pgIdString } from '../../base/mod.ts'
 import type { TimerHandle, Timers } from '../../env/mod.ts'
 import type { OSDMap } from '../../maps/mod.ts'
@@ -27,7 +31,7 @@ export class StalledError extends RadosError {
   /** The cause, with the repair if it is known. It contains no object name. */
   readonly why: string
   constructor(why: string) {
-    super('ETIMEDOUT', `timed out waiting for the cluster: ${why}`)
+    super('ETIMEDOUT', `${STALLED}: ${why}`)
     this.why = why
   }
 }
@@ -48,17 +52,21 @@ export interface StallHost {
   fail(op: PendingRequest, error: RadosError): void
 }
 
-function obstacleOf(map: OSDMap | undefined, op: PendingRequest): string | undefined {
+function obstacleOf(map: OSDMap | undefined, op: PendingRequest): Obstacle | undefined {
   const pg = map && op.pgIn(map)
   return pg && obstacleOfPg(map, pg, op.flags)
 }
 
-/** Says what an operation is waiting for. */
-export function describeWait(map: OSDMap | undefined, op: PendingRequest): string {
+/** Says what an operation is waiting for. The result has the causes attached. */
+export function waitOf(map: OSDMap | undefined, op: PendingRequest): { readonly id: number; readonly cause: string } {
+  const id = op.tid
   const pg = map && op.pgIn(map)
-  if (!pg) return 'an OSD does not respond'
+  if (!pg) return { id, cause: 'an OSD does not respond' }
+  const obstacle = obstacleOf(map, op)
+  if (obstacle) return causedBy({ id, cause: describeOutage(obstacle) }, obstacle)
   const what = `${(op.flags & OpFlag.write) === 0 ? 'read' : 'write'} in PG ${pgIdString(pg)} of pool ${map.pools.get(pg.pool)?.name}`
-  return obstacleOf(map, op) ?? `osd.${map.pgToUpActing(pg).actingPrimary} does not answer a ${what}`
+  const osd = map.pgToUpActing(pg).actingPrimary
+  return causedBy({ id, cause: `osd.${osd} does not answer a ${what}` }, { kind: 'osd-silent', osd })
 }
 
 export class StallLimit {
@@ -93,7 +101,7 @@ export class StallLimit {
     const map = this.#host.map()
     if (map?.epoch !== this.#failedEpoch) this.#failedEpoch = undefined
     const obstacle = this.#failedEpoch === undefined ? undefined : obstacleOf(map, op)
-    return obstacle === undefined ? undefined : new StalledError(this.#settings.knownCause?.() ?? obstacle)
+    return obstacle && causedBy(new StalledError(this.#settings.knownCause?.() ?? describeOutage(obstacle)), obstacle)
   }
 
   answered({ tid, isAbandoned }: PendingRequest): void {
@@ -131,16 +139,20 @@ export class StallLimit {
     })
   }
 
-  #causeOf(op: PendingRequest): string {
+  #errorOf(op: PendingRequest): StalledError {
     const map = this.#host.map()
-    const reported = this.#askedSweeps ? 'no monitor responds' : this.#reported
-    const known = this.#settings.knownCause?.() ?? obstacleOf(map, op)
-    if (known) return known
-    return `${describeWait(map, op)} (${reported || 'its disk may hang, or the PG may be inactive'}); run 'sepiola health detail'`
+    const known = this.#settings.knownCause?.()
+    const obstacle = obstacleOf(map, op)
+    if (obstacle) return causedBy(new StalledError(known ?? describeOutage(obstacle)), obstacle)
+    if (known) return new StalledError(known)
+    const wait = waitOf(map, op)
+    const reported = this.#askedSweeps ? describeOutage({ kind: 'no-monitor' }) : this.#reported
+    const why = `${wait.cause} (${reported || 'its disk may hang, or the PG may be inactive'}); run 'sepiola health detail'`
+    return causedBy(new StalledError(why), { kind: 'stalled' }, ...causesOf(wait))
   }
 
   #giveUp(op: PendingRequest): void {
-    const error = new StalledError(this.#causeOf(op))
+    const error = this.#errorOf(op)
     this.#aftermath = AFTERMATH_SWEEPS
     this.#failedEpoch = this.#host.map()?.epoch
     if (op instanceof ObjectOp && op.session && !op.session.closed) this.#abandon(op, error)

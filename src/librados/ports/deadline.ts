@@ -1,4 +1,5 @@
 // A wait for a monitor that a timeout or a signal can end.
+import { causedBy } from '../../base/causes.ts'
 import { SepiolaError } from '../../base/mod.ts'
 import type { Timers } from '../../env/mod.ts'
 
@@ -23,7 +24,8 @@ export function withDeadline<T>(
   const cleanUp = begin(resolve, reject)
   const onAbort = (): void => reject(signal?.reason)
   signal?.addEventListener('abort', onAbort)
-  const timer = timeoutMs > 0 ? timers.after(timeoutMs, () => reject(new SepiolaError('ETIMEDOUT', describe()))) : undefined
+  const onLate = (): void => reject(causedBy(new SepiolaError('ETIMEDOUT', describe()), { kind: 'no-monitor' }))
+  const timer = timeoutMs > 0 ? timers.after(timeoutMs, onLate) : undefined
   return promise.finally(() => {
     timer?.cancel()
     signal?.removeEventListener('abort', onAbort)

@@ -9,7 +9,9 @@
 //   having lost its promises.
 // - After a recovery from one monitor, every monitor with an earlier membership is dismissed, whether or not the map ever listed it.
 // - A single monitor removes a newly added second monitor that never joins the quorum.
+
 import type { pb } from '../../../proto/mod.ts'
+import { causedBy } from '../../base/causes.ts'
 import { entity, type Logger, type Options, SepiolaError } from '../../base/mod.ts'
 import type { Endpoint, Env } from '../../env/mod.ts'
 import type { Message, Messenger, Session } from '../../msg/mod.ts'
@@ -188,7 +190,8 @@ export class Members {
   }
 
   #removal(): SepiolaError {
-    return new SepiolaError('ENOENT', `mon.${this.#self.name} has been removed from the cluster; its store can no longer be used`)
+    const text = `mon.${this.#self.name} has been removed from the cluster; its store can no longer be used`
+    return causedBy(new SepiolaError('ENOENT', text), { kind: 'monitor-removed' })
   }
 
   // ---- sessions

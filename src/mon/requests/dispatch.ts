@@ -4,6 +4,7 @@
 // command returns its first result (core/cluster/command-results.ts).
 
 import type { MessageName, pb } from '../../../proto/mod.ts'
+import { causedBy, causesOf } from '../../base/causes.ts'
 import {
   EMPTY_BYTES,
   type EntityName,
@@ -34,6 +35,7 @@ import { checkArguments } from '../core/common/command-line.ts'
 import type { Command, CommandRequest, CommandResult, DaemonMessage, DaemonReply, MonContext, MonService } from '../core/common/service.ts'
 import { isToManager, mgrVerdict, permittedRequest } from '../core/manager/access.ts'
 import type { ManagerCommand, ManagerReply, ManagerRequest } from '../core/manager/types.ts'
+import { withCephCode } from './ceph-codes.ts'
 import { decodeMessage, encodeMessage } from './nested-messages.ts'
 import type { Waiter } from './proposals.ts'
 import { QuorumWait } from './quorum-wait.ts'
@@ -410,7 +412,7 @@ export class Dispatch {
       if (command.permission === 'rw' && result.rc === 0)
         context.clog('info', `from='${requester.name}' cmd=${auditedCommand(args)}: dispatch`, 'audit')
       this.#send(requester, result.send ?? [])
-      return result
+      return commandRequest.speaksCeph ? withCephCode(command.prefix, result) : result
     }
     const id = command.permission === 'rw' ? commandId(requester.name, body, command.prefix) : undefined
     const result = id ? this.#host.answers.once(id, run) : run()
@@ -485,7 +487,7 @@ function runCommand(command: Command, request: CommandRequest, context: MonConte
   try {
     return command.run(request, context)
   } catch (error) {
-    if (error instanceof SepiolaError) return { rc: negativeErrno(error.code), outs: error.message, out: '' }
+    if (error instanceof SepiolaError) return causedBy({ rc: negativeErrno(error.code), outs: error.message, out: '' }, ...causesOf(error))
     context.log.error({ command: command.prefix, error: (error as Error).stack ?? String(error) }, 'a command failed')
     return { rc: negativeErrno('EINVAL'), outs: `internal error in '${command.prefix}': ${(error as Error).message}`, out: '' }
   }

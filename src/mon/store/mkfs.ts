@@ -1,8 +1,11 @@
 // Creation (mkfs) and opening of a monitor's data directory.
+
 import { pb } from '../../../proto/mod.ts'
+import { causedBy } from '../../base/causes.ts'
 import {
   assert,
   checkOptions,
+  type ErrorCode,
   fromUtf8,
   type Logger,
   NEWEST_FORMAT,
@@ -154,9 +157,11 @@ export async function openMonitorStore(
 ): Promise<OpenedStore> {
   const { env, dataDir, name } = options
   const way = `run 'sepiola objectstore fsck ${shellWord(dataDir)} --repair' to recover it from its remaining data and the other daemons`
+  const repairable = (code: ErrorCode, problem: string, cause?: unknown): SepiolaError =>
+    causedBy(new SepiolaError(code, `${problem}; ${way}`, { cause }), { kind: 'repair-advised' })
   // Opening a store creates it, and an empty monitor must not take the place of a lost one.
-  if (!(await env.disk.stat(dataDir))) throw new SepiolaError('ENOENT', `the monitor data directory ${dataDir} does not exist; ${way}`)
-  if (!(await env.disk.stat(storePath(dataDir)))) throw new SepiolaError('ENOENT', `the monitor store in ${dataDir} is missing; ${way}`)
+  if (!(await env.disk.stat(dataDir))) throw repairable('ENOENT', `the monitor data directory ${dataDir} does not exist`)
+  if (!(await env.disk.stat(storePath(dataDir)))) throw repairable('ENOENT', `the monitor store in ${dataDir} is missing`)
   const repairs = new StoreRepairs(options.log)
   let opened: MonStore | undefined
   const hooks = {
@@ -166,14 +171,14 @@ export async function openMonitorStore(
   }
   const store = await openWithReserve(env.disk, dataDir, () => MonStore.open(env, storePath(dataDir), onFatal, hooks)).catch((error) => {
     if (!(error instanceof SepiolaError) || error.code !== 'EIO') throw error
-    throw new SepiolaError('EIO', `${error.message}; ${way}`, { cause: error, retriable: false })
+    throw repairable('EIO', error.message, error)
   })
   store.surviveFullDisk(new MonVolume(env, dataDir, storePath(dataDir), options.log, hooks))
   opened = store
   try {
     const read = (key: string): Uint8Array => {
       const bytes = store.get(MON_PREFIX, key)
-      if (!bytes) throw new SepiolaError(key === 'identity' ? 'ENOENT' : 'EIO', `the monitor store in ${dataDir} has no ${key}; ${way}`)
+      if (!bytes) throw repairable(key === 'identity' ? 'ENOENT' : 'EIO', `the monitor store in ${dataDir} has no ${key}`)
       return bytes
     }
     const decoded = <T>(what: string, decode: () => T): T => {
@@ -181,7 +186,7 @@ export async function openMonitorStore(
         return decode()
       } catch (cause) {
         if (cause instanceof SepiolaError && cause.code === 'ENOENT') throw cause
-        throw new SepiolaError('EIO', `the monitor store in ${dataDir} is damaged: its ${what} cannot be read; ${way}`, { cause })
+        throw repairable('EIO', `the monitor store in ${dataDir} is damaged: its ${what} cannot be read`, cause)
       }
     }
     const identity = decoded('identity', () => pb.MonIdentity.decode(read('identity')))

@@ -1,4 +1,5 @@
 // Pending requests to the monitors. Each is resent with the same tid to the current monitor until it is answered or cancelled.
+import { causedBy } from '../../base/causes.ts'
 import { EMPTY_BYTES, errno, errorCodeOf, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import type { Message, Session } from '../types.ts'
@@ -170,7 +171,8 @@ export function watchDeadline(
   what: () => string,
   giveUp: (error: Error) => void,
 ): () => void {
-  const timer = timeoutMs > 0 ? env.timers.after(timeoutMs, () => giveUp(new SepiolaError('ETIMEDOUT', what()))) : undefined
+  const onLate = (): void => giveUp(causedBy(new SepiolaError('ETIMEDOUT', what()), { kind: 'no-monitor' }))
+  const timer = timeoutMs > 0 ? env.timers.after(timeoutMs, onLate) : undefined
   const onAbort = (): void => giveUp(signal?.reason as Error)
   signal?.addEventListener('abort', onAbort, { once: true })
   return () => {

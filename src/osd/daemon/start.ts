@@ -1,6 +1,7 @@
 // OSD startup: opens the store in the data directory, loads the PGs, listens for connections and connects to the monitors.
 
-import { checkOptions, type EntityName, logFailure, SepiolaError } from '../../base/mod.ts'
+import { blame, causedBy, OWN_DATA } from '../../base/causes.ts'
+import { checkOptions, type EntityName, isExpected, logFailure, SepiolaError } from '../../base/mod.ts'
 import { createMessenger, MonClient, randomNonce } from '../../msg/mod.ts'
 import {
   type BlockStoreOptions,
@@ -49,10 +50,11 @@ export async function startOsd(options: StartOsdOptions): Promise<Osd> {
 
 async function startOnce(options: StartOsdOptions): Promise<Osd> {
   const { env, id, dataDir, log, leftLoans = [] } = options
-  const identity = { ...(await readIdentity(env, dataDir, id)), dataDir, disk: options.disk }
+  const identity = { ...(await readIdentity(env, dataDir, id).catch(blame(OWN_DATA))), dataDir, disk: options.disk }
   let running: OsdDaemon | undefined
   const repairs = new StoreRepairs(log)
-  const store = await openStore(options, identity, { onFailure: (error) => running?.fatal(error), onRepair: repairs.add })
+  const onFailure = (error: Error): void => running?.fatal(causedBy(error, OWN_DATA))
+  const store = await openStore(options, identity, { onFailure, onRepair: repairs.add }).catch(blame(OWN_DATA))
   const name = `osd.${id}` as EntityName
   const nonce = randomNonce(env)
   let fatal: Error | undefined
@@ -99,7 +101,7 @@ async function startOnce(options: StartOsdOptions): Promise<Osd> {
     other: createCephListener(options, { id, nonce }, mon, daemon.cephClients.serve),
   })
   try {
-    await daemon.load()
+    await daemon.load().catch((error: Error) => Promise.reject(isExpected(error, 'EIO') ? causedBy(error, OWN_DATA) : error))
     const addr = await messenger.listen({ host: options.host, port: options.port ?? 0 })
     // The client keeps trying if no monitor is reachable. The OSD boots once it connects.
     mon.start().catch((error) => {

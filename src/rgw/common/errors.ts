@@ -1,4 +1,8 @@
 // The gateway's errors: converts the failures of the cluster and of the gateway's own checks into S3's errors.
+
+import { hasCause } from '../../base/causes.ts'
+import { describeOutage } from '../../base/describe-outage.ts'
+import { UNREACHABLE } from '../../base/log-lines.ts'
 import { FormatTooOld, SepiolaError } from '../../base/mod.ts'
 import { S3Error } from '../../s3/errors.ts'
 
@@ -34,7 +38,7 @@ export const lostData = (oid: string): S3Error =>
   new S3Error('InternalError', LOST, {}, { cause: new MissingData(`RADOS object '${oid}' does not exist`) })
 /** Returns the error for a request whose data cannot be reached. */
 export const unreachable = (why: string, cause?: unknown): S3Error =>
-  new S3Error('ServiceUnavailable', `The data cannot be reached: ${why}.`, {}, { cause, headers: { 'retry-after': '5' } })
+  new S3Error('ServiceUnavailable', `${UNREACHABLE}: ${why}.`, {}, { cause, headers: { 'retry-after': '5' } })
 /** Whether an operation failed because it made no progress (`Rados.limitWaits`). */
 export const isStalled = (error: unknown): error is SepiolaError & { readonly why: string } =>
   error instanceof SepiolaError && error.name === 'StalledError'
@@ -61,7 +65,7 @@ export function s3ErrorOf(error: unknown): S3Error {
     return new S3Error('ServiceUnavailable', `The request is refused: ${error.message}.`, {}, { cause: error })
   if (isStalled(error)) return unreachable(error.why, error)
   if (error instanceof SepiolaError) {
-    if (error.code === 'ETIMEDOUT' && error.message.includes('the monitors')) return unreachable('no monitor responds', error)
+    if (error.code === 'ETIMEDOUT' && hasCause(error, 'no-monitor')) return unreachable(describeOutage({ kind: 'no-monitor' }), error)
     if (error.code === 'ENOSPC') return new S3Error('ServiceUnavailable', FULL, {}, { cause: error })
     if (error.code === 'EDQUOT') return new S3Error('ServiceUnavailable', AT_QUOTA, {}, { cause: error })
     if (error.code === 'EROFS')

@@ -1,4 +1,5 @@
 // The limit for admin calls, which applies even if the gateway's operations wait indefinitely. A call that makes progress is never ended.
+import { causedBy, causesOf } from '../../base/causes.ts'
 import type { Timers } from '../../env/mod.ts'
 import type { RgwRados } from './cluster.ts'
 import { unreachable } from './errors.ts'
@@ -8,6 +9,8 @@ const ADMIN_LIMIT_MS = 25_000
 const CHECKS = 25
 /** The maximum number of calls that have been answered with an error but still wait for the cluster. They cannot be cancelled. */
 const OVERDUE_MAX = 64
+
+const errorOf = (wait: { readonly cause: string }): Error => causedBy(unreachable(wait.cause), ...causesOf(wait))
 
 export class StallGuard {
   readonly #timers: Timers
@@ -25,7 +28,7 @@ export class StallGuard {
    */
   run<T>(work: () => Promise<T>, limitMs = ADMIN_LIMIT_MS): Promise<T> {
     let oldest = this.#rados.oldestWait?.()
-    if (oldest && this.#overdue >= OVERDUE_MAX) return Promise.reject(unreachable(oldest.cause))
+    if (oldest && this.#overdue >= OVERDUE_MAX) return Promise.reject(errorOf(oldest))
     return new Promise((resolve, reject) => {
       let idle = 0
       const timer = this.#timers.every(limitMs / CHECKS, () => {
@@ -35,7 +38,7 @@ export class StallGuard {
         if (!now || idle < CHECKS) return
         timer.cancel()
         this.#overdue++
-        reject(unreachable(now.cause))
+        reject(errorOf(now))
       })
       void work()
         .then(resolve, reject)

@@ -1,6 +1,7 @@
 // The front of a gateway: its port, and the answers that need no cluster. It can outlive a connection to the cluster, so a gateway that
 // cannot start still answers with the cause.
 
+import type { Cause } from '../../base/causes.ts'
 import { type Logger, silentLogger } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import type { Tracer } from '../../trace/mod.ts'
@@ -62,6 +63,8 @@ export class Front {
   backend: Backend | undefined
   /** Why the gateway is not ready, if its owner knows. The health routes report it. */
   cause: string | undefined
+  /** @internal The values that `cause` describes. */
+  causes: readonly Cause[] = []
   /** While this is true, `stop` leaves the port open for the next backend. */
   isKept = false
 
@@ -79,7 +82,8 @@ export class Front {
     const cause = () => this.cause ?? this.backend?.rados.oldestWait?.()?.cause
     this.gate = new RequestGate({ before: given.beforeRequest, guard: this.guard, timers: env.timers, cause })
     const monitors = () => this.backend?.rados
-    const info = new OfflineInfo(this.gate, { clock: env.clock, guard: this.guard, domains, region, root, monitors })
+    const causes = () => this.causes
+    const info = new OfflineInfo(this.gate, { clock: env.clock, guard: this.guard, domains, region, root, monitors, causes })
     const health = new HealthRoutes(info, {
       log,
       timers: env.timers,

@@ -1,6 +1,8 @@
 // `mc admin info` while the gateway cannot read its users. The root user's key is known from the configuration, and the monitors know the
 // drives, so the root user still gets an answer. Other keys cannot be checked, and receive the error.
 
+import { type Cause, causesOf, daemonOf } from '../../base/causes.ts'
+import { UNREACHABLE } from '../../base/log-lines.ts'
 import { logUnless, processLog } from '../../base/mod.ts'
 import type { Clock } from '../../env/mod.ts'
 import { parseClaim, SigningKeys, verifySignature } from '../access/signatures/version-4.ts'
@@ -20,6 +22,8 @@ export interface OfflineInfoOptions {
   readonly region: string
   readonly root: InitialUser | undefined
   monitors(): RgwRados | undefined
+  /** Returns what the gateway's owner knows about the outage. */
+  causes(): readonly Cause[]
 }
 
 const PATH = '/minio/admin/v3/info'
@@ -67,18 +71,20 @@ export class OfflineInfo implements Handler {
   }
 
   async #answer(wire: WireRequest, { headers }: ParsedRequest): Promise<S3Response> {
-    const { guard, monitors, region, clock } = this.#options
-    let why: string
+    const { guard, monitors, causes, region, clock } = this.#options
+    let failure: Error | undefined
     try {
       const usual = await guard.run(async () => (await this.#next.handle(wire)).response, LIMIT_MS)
       if (usual.status !== 503 || !monitors()) return usual
-      why = wire.notes.error?.message ?? 'The data cannot be reached.'
+      failure = wire.notes.error
     } catch (error) {
       if (s3ErrorOf(error).status !== 503 || !monitors()) throw error
-      why = s3ErrorOf(error).message
+      failure = s3ErrorOf(error)
     }
     const { infoWithoutUsage } = await import('../api/minio/cluster.ts')
     wire.notes.error = undefined
-    return infoWithoutUsage({ monitors: monitors() ?? {}, headers, region, uptimeMs: clock.monotonic() - this.#startedMs }, why)
+    const blamed = [...causesOf(failure), ...causes()].flatMap((cause) => daemonOf(cause) ?? [])
+    const uptimeMs = clock.monotonic() - this.#startedMs
+    return infoWithoutUsage({ monitors: monitors() ?? {}, headers, region, uptimeMs, blamed }, failure?.message ?? `${UNREACHABLE}.`)
   }
 }

@@ -1,5 +1,7 @@
 // Opens the files of a block store and reads its identity, totals and checkpoint records.
+
 import { pb } from '../../../proto/mod.ts'
+import { causedBy } from '../../base/causes.ts'
 import { SepiolaError } from '../../base/mod.ts'
 import { shellWord } from '../../base/text/shell-word.ts'
 import { type DiskFile, type Env, type Kv, type KvOpenOptions, MixedFiles } from '../../env/mod.ts'
@@ -46,11 +48,11 @@ export async function openFiles(env: Pick<Env, 'disk' | 'kv'>, path: string, opt
   } catch (error) {
     await close()
     const what = `opening the store in ${path}`
+    if (!(error instanceof SepiolaError) || error instanceof MixedFiles) throw error
     // The KV store's errors already have this prefix.
-    if (!(error instanceof SepiolaError) || error instanceof MixedFiles || (error.message.startsWith(what) && error.code !== 'EIO'))
-      throw error
     const text = error.message.startsWith(what) ? error.message : `${what}: ${error.message}`
-    throw new SepiolaError(error.code, error.code === 'EIO' ? `${text}; ${repairAdvice(path)}` : text, { cause: error })
+    if (error.code !== 'EIO') throw new SepiolaError(error.code, text, { cause: error, retriable: error.retriable })
+    throw causedBy(new SepiolaError('EIO', `${text}; ${repairAdvice(path)}`, { cause: error }), { kind: 'repair-advised' })
   }
 }
 

@@ -1,5 +1,6 @@
 // MemoryStore: the in-memory ObjectStore for simulation and temporary clusters. It is deterministic and models crashes: reads see queued
 // transactions immediately, but a crash keeps only the committed ones. Data is kept by reference, so callers must not modify it.
+import { causedBy } from '../../base/causes.ts'
 import { checkOptions, compareUtf8, INJECTED, nameStartsWith, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { Damage } from '../damage.ts'
@@ -257,7 +258,7 @@ export class MemoryStore implements ObjectStore {
 }
 
 function failDisk(): never {
-  throw new SepiolaError('EIO', `disk I/O error ${INJECTED}`)
+  throw causedBy(new SepiolaError('EIO', `disk I/O error ${INJECTED}`), { kind: 'injected' })
 }
 const damaged = (cid: CollectionId, oid: ObjectKey): Damage => new Damage(`object ${describeObject(cid, oid)} is damaged`)
 const never = <T>(): Promise<T> => new Promise<T>(() => {})

@@ -102,6 +102,7 @@ export const modules: Readonly<Record<string, Module>> = {
       'contract/local.ts',
       'call-limits.ts',
       'objecter/cookies.ts',
+      'objecter/obstacles.ts',
       'pool/holes.ts',
       'pool/locks.ts',
       'pool/stream-reader.ts',

@@ -1,6 +1,8 @@
 // The restart policy of a service, on a clock of its own.
+
 import { expect, test } from 'vitest'
 import { Restarts } from '../../../cluster/service/restarts.ts'
+import { causedBy } from '../../../src/base/causes.ts'
 import type { DaemonState } from '../../../src/datadir/daemon-state.ts'
 
 const running: DaemonState = { name: 'osd.0', pid: 1, state: 'running' }
@@ -43,7 +45,7 @@ test('an OSD whose disk is missing at boot starts when the disk appears, and the
 
 test.each([
   ['was stopped on purpose', stopped],
-  ['has been removed', { ...dead, ended: 'exited: mon.b has been removed from the cluster' }],
+  ['has been removed', causedBy({ ...dead }, { kind: 'monitor-removed' })],
 ])('a daemon that %s is not restarted', async (_what, state) => {
   expect((await watch(running, () => state)).starts).toEqual([])
 })

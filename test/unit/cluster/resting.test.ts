@@ -37,7 +37,7 @@ const uses: Record<string, Use> = {
     await world.process('client').network.connect(endpoint)
     await answered.promise
   },
-  'a daemon that is not working': async (_osd, _world, notice) => writeNotice(notice, 'osd.0 is down'),
+  'a daemon that is not working': async (_osd, _world, notice) => writeNotice(notice, [{ kind: 'osd-down', osd: 0 }]),
 }
 
 test.each(Object.entries(uses))('%s ends the rest', async (_name, use) => {

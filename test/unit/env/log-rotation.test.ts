@@ -69,7 +69,7 @@ test("a link's target is never changed, and the log is bounded even if it cannot
 
 test('the cause of an exit is found after the log has been rotated', () => {
   writeSync(fd, '{"level":50,"err":"the disk failed"}\n')
-  expect(lastError(path, 5000)).toBe('the disk failed')
+  expect(lastError(path, 5000)?.text).toBe('the disk failed')
 })
 
 test("a deleted log and LevelDB's own log do not keep growing", () => {

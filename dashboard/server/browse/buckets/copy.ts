@@ -7,6 +7,7 @@ import { type HeaderValues, pathOf } from '../../../../src/s3/client/mod.ts'
 import { canonicalQuery } from '../../../../src/s3/signature.ts'
 import { HttpError } from '../../http/route.ts'
 import type { S3Target } from '../../s3/gateways.ts'
+import { S3Refusal } from '../../s3/gateways.ts'
 import { WRITE_MS } from '../../timeouts.ts'
 import { headOf, statOf, tagsOf } from './keys.ts'
 import { conditionOf, type Part, partBytesFor, putInParts, type Senders } from './multipart.ts'
@@ -30,7 +31,7 @@ const matching = (headers: HeaderValues, names: RegExp): Record<string, string> 
 const waitFor = (bytes: number): number => WRITE_MS + Math.ceil(bytes / SLOWEST_BYTES_PER_MS)
 const hasStatus = (status: number) => (error: unknown) => error instanceof HttpError && error.status === status
 /** The limit of CopyObject is an option of the gateway. */
-const isTooLarge = (error: unknown): boolean => error instanceof HttpError && error.message.includes('copy source is larger than')
+const isTooLarge = (error: unknown): boolean => error instanceof S3Refusal && error.s3Code === 'InvalidRequest' && error.namesLimit
 
 const onConflict = (message: string) => (error: unknown) => Promise.reject(hasStatus(412)(error) ? new HttpError(412, message) : error)
 

@@ -2,7 +2,7 @@
 import { parseTrustedXml, xmlDocument } from '../../../../src/s3/xml/mod.ts'
 import type { DocumentName } from '../../../contract/browse.ts'
 import { HttpError } from '../../http/route.ts'
-import type { SendS3 } from '../../s3/gateways.ts'
+import { S3Refusal, type SendS3 } from '../../s3/gateways.ts'
 import { jsonOfLifecycle, lifecycleOfJson } from './lifecycle-json.ts'
 
 const MINIMUM = 'x-amz-transition-default-minimum-object-size'
@@ -10,7 +10,8 @@ const MINIMUM = 'x-amz-transition-default-minimum-object-size'
 /** Returns undefined if the bucket does not have the setting. */
 const stored = (ask: SendS3, bucket: string, name: DocumentName) =>
   ask({ method: 'GET', bucket, query: { [name]: '' } }).catch((error: Error) => {
-    if (!(error instanceof HttpError && error.status === 404) || error.message.endsWith('(NoSuchBucket)')) throw error
+    if (!(error instanceof HttpError && error.status === 404) || (error instanceof S3Refusal && error.s3Code === 'NoSuchBucket'))
+      throw error
   })
 
 /** @returns the document, or '' if the bucket has none. */

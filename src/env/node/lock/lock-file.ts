@@ -2,6 +2,7 @@
 //
 // The kernel's lock (kernel.ts) decides. The file also names its holder, for messages, for older releases, and so that a process in the holder's own
 // pid namespace can check it cheaply. Where the kernel offers no lock, that name is the lock.
+
 import { isUtf8 } from 'node:buffer'
 import { randomUUID } from 'node:crypto'
 import {
@@ -19,6 +20,7 @@ import {
 } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { causedBy } from '../../../base/causes.ts'
 import { isMissingPath, logUnless, processLog, SepiolaError } from '../../../base/mod.ts'
 import { fileError } from '../errors.ts'
 import { isRunning, type ProcessName, thisProcess } from '../process/identity.ts'
@@ -180,8 +182,10 @@ export async function takeLock(path: string): Promise<HeldLock> {
     }
     if (release) return heldLock(release)
     const holder = lockHolder(path)
-    if (attempt === ATTEMPTS || (holder && holder.pid > 0))
-      throw new SepiolaError('EBUSY', `${dirname(path)} is in use by ${describeHolder(holder)}`, { retriable: false })
+    if (attempt === ATTEMPTS || (holder && holder.pid > 0)) {
+      const who = describeHolder(holder)
+      throw causedBy(new SepiolaError('EBUSY', `${dirname(path)} is in use by ${who}`), { kind: 'locked', holder: who })
+    }
     await sleep(RETRY_MS)
   }
 }

@@ -1,7 +1,9 @@
 // Monitor membership changes: `mon add`, `mon remove`, and a new monitor's join request. Only one monitor changes at a time, and the
 // current quorum must still be a majority afterwards. The exception is a cluster's second monitor, which must send its own request
 // (src/mon/quorum/members.ts).
+
 import type { pb } from '../../../../proto/mod.ts'
+import { refusedFor } from '../../../base/causes.ts'
 import { hostPort, parseMonHosts, SepiolaError, unlessMalformed } from '../../../base/mod.ts'
 import { majorityOf } from '../../../paxos/mod.ts'
 import { committed, textArg } from '../common/command-output.ts'
@@ -57,7 +59,7 @@ function assertMayAdd(context: MonContext, asksItself: boolean): void {
 /** @throws SepiolaError EINVAL, EBUSY. */
 function assertMayRemove(name: string, context: MonContext): void {
   const { mons, quorum } = context
-  if (mons.length === 1) throw invalid(`cannot remove mon.${name}: it is the last monitor`)
+  if (mons.length === 1) throw refusedFor('last-monitor', invalid(`cannot remove mon.${name}: it is the last monitor`))
   const left = quorum.filter((one) => one !== name)
   const needed = majorityOf(mons.length - 1)
   if (left.length >= needed) return

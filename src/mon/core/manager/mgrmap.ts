@@ -1,5 +1,6 @@
 // The MgrMap and `ceph mgr ...`. The map is not stored: the leading monitor is the active manager, and the others in quorum are standbys.
-import { CEPH_RELEASE, stamp } from '../../../base/mod.ts'
+import { refusedFor } from '../../../base/causes.ts'
+import { CEPH_RELEASE, SepiolaError, stamp } from '../../../base/mod.ts'
 import { answer, failure, textArg } from '../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, MonContext } from '../common/service.ts'
 import { ageText, textTable } from '../common/text.ts'
@@ -96,7 +97,8 @@ export class MgrMap {
 
   #disable(request: CommandRequest): CommandResult {
     const name = textArg(request, 'module') ?? ''
-    if (this.#alwaysOn.includes(name)) return failure('EINVAL', `module '${name}' cannot be disabled (always-on)`)
+    if (this.#alwaysOn.includes(name))
+      throw refusedFor('always-on', new SepiolaError('EINVAL', `module '${name}' cannot be disabled (always-on)`))
     if (!Object.hasOwn(this.#services, name)) return { rc: 0, outs: `module '${name}' is already disabled`, out: '' }
     return failure('EOPNOTSUPP', `module '${name}' is part of the dashboard's server; start the cluster with 'sepiola up --no-dashboard'`)
   }

@@ -1,4 +1,5 @@
 // The command `ceph tell osd.N injectdataerr POOL OBJNAME`. It makes this OSD's replica of an object unreadable, like a bad sector.
+import { READ_ERROR_LOGGED } from '../../../base/log-lines.ts'
 import { SepiolaError } from '../../../base/mod.ts'
 import type { CommandArgs } from '../../common/pg-command.ts'
 import type { CommandHost } from './host.ts'
@@ -21,6 +22,6 @@ export async function injectDataError(
   if (!store.injectReadError)
     throw new SepiolaError('EOPNOTSUPP', "cannot inject a read error: this OSD's object store does not support it")
   store.injectReadError(pg.cid, oid)
-  scrubs.clog('info', `injected a read error into ${poolName}/${name}`)
+  scrubs.clog('info', `${READ_ERROR_LOGGED}${poolName}/${name}`)
   return `osd.${whoami} can no longer read its replica of '${name}' in PG ${pg.cid}`
 }

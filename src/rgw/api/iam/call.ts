@@ -1,5 +1,6 @@
 // AWS's query protocol, which IAM, STS and SNS use: reads a call's form parameters, and builds its response or error document.
 
+import { hasCause } from '../../../base/causes.ts'
 import { type ErrorTable, S3Error, s3ErrorOf, translateError } from '../../common/errors.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import type { ParsedRequest } from '../../http/request.ts'
@@ -81,7 +82,7 @@ const codes: ErrorTable = {
 function known(error: unknown): { readonly code: string; readonly status: number; readonly message: string } {
   if (error instanceof ServiceError) return error
   const own = translateError(error, codes)
-  if (own) return own.message.startsWith('the policy is not valid') ? { ...own, code: 'MalformedPolicyDocument' } : own
+  if (own) return hasCause(error, 'invalid-policy') ? { ...own, code: 'MalformedPolicyDocument' } : own
   const { code, status, message } = s3ErrorOf(error)
   return { code: code === 'InvalidAccessKeyId' ? 'InvalidClientTokenId' : code, status, message }
 }

@@ -56,8 +56,10 @@ async function usageOf(call: GatewayCall) {
 
 interface ServerFacts extends Pick<GatewayCall, 'monitors' | 'headers' | 'region'> {
   readonly uptimeMs: number
-  /** Why the data cannot be reached. An OSD that it names is offline, even if the monitors have not noticed that yet. */
+  /** Why the data cannot be reached. */
   readonly error?: string
+  /** The daemons that cause the error. Such an OSD is offline, even if the monitors have not noticed that yet. */
+  readonly blamed?: readonly string[]
 }
 
 interface OsdUsage {
@@ -70,14 +72,14 @@ interface OsdUsage {
   }[]
 }
 /** Returns no drives for a gateway that has no connection to monitors. */
-async function drivesOf({ monitors, error = '' }: ServerFacts) {
+async function drivesOf({ monitors, blamed = [] }: ServerFacts) {
   const result = await monitors.monCommand?.({ prefix: 'osd df', format: 'json' })
   if (result && result.rc !== 0) throw new S3Error('ServiceUnavailable', `The monitors did not report the OSDs: ${result.outs}`)
   const { nodes }: OsdUsage = result ? JSON.parse(fromUtf8(result.out)) : { nodes: [] }
   return nodes.map(({ name, status, kb, kb_used: used, kb_avail: available }, index) => ({
     endpoint: name,
     path: name,
-    state: status === 'up' && !error.includes(`${name} `) ? 'ok' : 'offline',
+    state: status === 'up' && !blamed.includes(name) ? 'ok' : 'offline',
     totalspace: kb * 1024,
     usedspace: used * 1024,
     availspace: available * 1024,

@@ -14,6 +14,7 @@ import { arnOf } from '../../access/principals.ts'
 import { S3Error } from '../../common/errors.ts'
 import { accessUnder, grantsOf } from '../../storage/buckets/access.ts'
 import type { Bucket, Head } from '../../storage/buckets/layout.ts'
+import { invalidPolicy } from '../../storage/identities/records.ts'
 import { anonymous } from '../../storage/identities/users.ts'
 import { checkBucketOpen, checkCallerActive } from '../calls/suspension.ts'
 import type { Store } from '../store.ts'
@@ -105,7 +106,7 @@ function readPolicy(document: Uint8Array, bucket: string): Policy {
   try {
     return parsePolicy(text, { kind: 'bucket', bucket }, 'the policy')
   } catch (error) {
-    if (error instanceof PolicyError) throw new SepiolaError('EINVAL', `the policy is not valid: ${error.message}`)
+    if (error instanceof PolicyError) throw invalidPolicy(error.message)
     throw error
   }
 }

@@ -85,7 +85,9 @@ async function copy(call: S3Call): Promise<CopiedObject> {
   const { head: from, key, versionId: sourceVersionId } = source.opened
   const max = call.options.get('rgw_max_put_size_bytes')
   if (from.size > max) {
-    throw new S3Error('InvalidRequest', `The specified copy source is larger than the maximum allowable size for a copy source: ${max}`)
+    throw new S3Error('InvalidRequest', `The specified copy source is larger than the maximum allowable size for a copy source: ${max}`, {
+      MaxSizeAllowed: String(max),
+    })
   }
   const metadata = metadataOfCopy(request, from)
   permitCopy(call, bucket, source, request, metadata)

@@ -1,5 +1,7 @@
 // The parts that the records of users, roles, groups and policies have in common, and their validation.
+
 import type { pb } from '../../../../proto/mod.ts'
+import { causedBy } from '../../../base/causes.ts'
 import { SepiolaError } from '../../../base/mod.ts'
 import type { Random } from '../../../env/mod.ts'
 import type { Membership } from '../../access/accounts.ts'
@@ -44,14 +46,16 @@ export const POLICIES_MAX = 20_480
 
 export const policySize = (text: string): number => text.replace(/\s/g, '').length
 
+export const invalidPolicy = (why: string): SepiolaError => causedBy(invalid(`the policy is not valid: ${why}`), { kind: 'invalid-policy' })
+
 /** Validates an identity-based policy or a trust policy, and returns it. @throws SepiolaError EINVAL. */
 export function checkPolicy(text: string, kind: 'identity' | 'trust'): string {
-  if (policySize(text) > POLICIES_MAX) throw invalid(`the policy is not valid: it has more than ${POLICIES_MAX} characters`)
+  if (policySize(text) > POLICIES_MAX) throw invalidPolicy(`it has more than ${POLICIES_MAX} characters`)
   try {
     parsePolicy(text, { kind }, '')
     return text
   } catch (error) {
-    if (error instanceof PolicyError) throw invalid(`the policy is not valid: ${error.message}`)
+    if (error instanceof PolicyError) throw invalidPolicy(error.message)
     throw error
   }
 }

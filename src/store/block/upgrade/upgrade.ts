@@ -4,6 +4,7 @@
 //   2. Delete the old log file, which frees space for the new log. Older releases can no longer open the store.
 //   3. Append zeros to the block file.
 //   4. Update the superblock copies one at a time to use those blocks as the log.
+import { causedBy } from '../../../base/causes.ts'
 import { type Logger, SepiolaError } from '../../../base/mod.ts'
 import type { Disk } from '../../../env/mod.ts'
 import { zerosOf } from '../block-file.ts'
@@ -37,7 +38,9 @@ async function moveLog(disk: Disk, files: StoreFiles, checkpoint: { seq: number;
   if (isThere || !checkpoint.oldLogDone) {
     const found = await readOldLog(disk, files, checkpoint.seq, 'rw')
     if (found.missing !== undefined)
-      throw new SepiolaError('EIO', `the log is damaged: ${damagedLog(found)}; run 'sepiola objectstore fsck' on this store`)
+      throw causedBy(new SepiolaError('EIO', `the log is damaged: ${damagedLog(found)}; run 'sepiola objectstore fsck' on this store`), {
+        kind: 'repair-advised',
+      })
     await applyOldLog(files, found)
     await disk.unlink(oldLog)
   }

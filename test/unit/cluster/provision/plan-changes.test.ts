@@ -10,7 +10,7 @@ import { useS3Tls } from '../../../../cluster/config/s3-settings.ts'
 import { checkChoices, checkSettings } from '../../../../cluster/config/settings/checks.ts'
 import { planChanges } from '../../../../cluster/provision/plan-changes.ts'
 import { s3Access } from '../../../../cluster/s3.ts'
-import { describeSignalExit } from '../../../../src/datadir/exit-cause.ts'
+import { exitBySignal } from '../../../../src/datadir/exit-cause.ts'
 import { type ClusterLayout, paths } from '../../../../src/datadir/layout.ts'
 import { signalIn } from '../../../../src/env/node/mod.ts'
 import { makeCertificates } from '../../../support/certificates.ts'
@@ -180,7 +180,7 @@ describe('the S3 endpoint', () => {
 test('a signal is named with what it means', () => {
   expect(signalIn(128 + 7)).toBe('SIGBUS')
   expect([signalIn(0), signalIn(1)]).toEqual([undefined, undefined])
-  expect(describeSignalExit('/d', 'osd.1', 'SIGBUS')).toContain('/d/osd.1')
+  expect(exitBySignal('/d', 'osd.1', 'SIGBUS').text).toContain('/d/osd.1')
 })
 
 test('an IPv6 gateway is a URL', () => {

@@ -1,8 +1,8 @@
 // Gives the reply to a monitor command the return code and the JSON shape that Ceph's clients expect.
 import { cephDaemonVersion, crc32c, fromUtf8, utf8 } from '../../../../base/mod.ts'
 import type { CommandArguments } from '../../../../ceph/mod.ts'
+import { cephCode } from '../../../requests/ceph-codes.ts'
 import type { Reply } from '../../../requests/local-requests.ts'
-import { cephCode } from './codes.ts'
 import { addNeutralKeys, hasNeutralKeys } from './neutral.ts'
 import { STRUCTURES } from './structures.ts'
 

@@ -1,4 +1,5 @@
 // `ceph mds ...`: commands that show, fail and repair MDS daemons.
+import { refusedFor } from '../../../../base/causes.ts'
 import type { FSMap, MdsInfo, MdsMap } from '../../../../maps/mod.ts'
 import { answer, committed, textArg } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, MonContext } from '../../common/service.ts'
@@ -107,7 +108,11 @@ function repaired(fsmap: FsMapService, request: CommandRequest, context: MonCont
   fsMapOf(fsmap)
   const word = text(request, 'role')
   const role = roleOf(fsmap.pending, word)
-  if (!role) throw invalid(`invalid MDS role '${word}': expected RANK or FILESYSTEM:RANK of an existing file system, such as cephfs:0`)
+  if (!role)
+    throw refusedFor(
+      'invalid-role',
+      invalid(`invalid MDS role '${word}': expected RANK or FILESYSTEM:RANK of an existing file system, such as cephfs:0`),
+    )
   const { fs, rank } = role
   requireFsAccess(request, fs.name)
   if (!fs.damaged.includes(rank)) return committed(`nothing to do: rank is not damaged`)

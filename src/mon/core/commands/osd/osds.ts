@@ -1,4 +1,5 @@
 // `ceph osd ls|dump|map|out|in|down|new|purge|...`: commands that show and modify the OSDs in the OSDMap.
+import { refusedFor } from '../../../../base/causes.ts'
 import { jsonOrUndefined, pgIdString, SepiolaError } from '../../../../base/mod.ts'
 import { LUMINOUS, OSD_IN, type OSDMap, OsdState, removeItem } from '../../../../maps/mod.ts'
 import { answer, committed, textArg } from '../../common/command-output.ts'
@@ -276,7 +277,7 @@ class OsdCommands {
     if (wanted !== undefined) id = osdIdOf(wanted)
     else while (this.#pending.osd(id)) id++
     const known = this.#pending.osd(id)
-    if (known && known.uuid !== '') throw new SepiolaError('EEXIST', `osd.${id} already exists`)
+    if (known && known.uuid !== '') throw refusedFor('osd-exists', new SepiolaError('EEXIST', `osd.${id} already exists`))
     if (known) this.#pending.editOsd(id, { uuid, state: known.state & ~OsdState.destroyed })
     else this.#pending.createOsd(id, { uuid })
     return { ...answer(request, { osdid: id }, String(id)), afterCommit: true }

@@ -1,5 +1,6 @@
 // `ceph osd erasure-code-profile ...` and `osd crush rule create-erasure`. A profile defines how a pool splits objects into shards, and a
 // rule places the shards.
+import { refusedFor } from '../../../../base/causes.ts'
 import { SepiolaError } from '../../../../base/mod.ts'
 import { addSimpleRule, CrushError, type OSDMap, type Pool, PoolType } from '../../../../maps/mod.ts'
 import { answer, committed, listArg, textArg } from '../../common/command-output.ts'
@@ -66,7 +67,7 @@ function stripeUnit(profile: Profile): number {
 /** @throws SepiolaError ENOENT. */
 function profileOf(pending: PendingMap, name: string, context: MonContext): Profile {
   const found = pending.erasureProfile(name) ?? (name === DEFAULT_PROFILE ? defaultsOf(context) : undefined)
-  if (!found) throw missing(`unknown erasure code profile '${name}'`)
+  if (!found) throw refusedFor('no-such-profile', missing(`unknown erasure code profile '${name}'`))
   return found
 }
 

@@ -1,4 +1,5 @@
 // `ceph osd pool ...`: commands that create, list, modify and remove pools.
+import { refusedFor } from '../../../../base/causes.ts'
 import { misspelledKey, requireFormat, SepiolaError } from '../../../../base/mod.ts'
 import { PoolFlag, PoolType } from '../../../../maps/mod.ts'
 import { answer, committed, failure, textArg } from '../../common/command-output.ts'
@@ -158,7 +159,8 @@ class PoolCommands {
     const first = numbers[0] ?? String(withinBounds(options, defaultPgNum(pending, request, context)))
     const pgNum = parseIntegerArg('pg_num', first, { min: 1, max: PG_NUM_MAX })
     const pgpNum = numbers[1] === undefined ? pgNum : parseIntegerArg('pgp_num', numbers[1], { min: 1 })
-    if (pgpNum > pgNum) throw invalid(`invalid pgp_num ${pgpNum}: it must not be greater than pg_num (${pgNum})`)
+    if (pgpNum > pgNum)
+      throw refusedFor('pgp-num-too-large', invalid(`invalid pgp_num ${pgpNum}: it must not be greater than pg_num (${pgNum})`))
     checkBounds(options, pgNum)
     const known = pending.poolByName(name)
     if (known) return committed(`pool '${name}' already exists`)
@@ -254,7 +256,7 @@ class PoolCommands {
     }
     if (!Object.hasOwn(values, variable)) checkApplicable(pool, variable)
     if (!Object.hasOwn(values, variable) && POOL_OPTIONS.includes(variable))
-      throw invalid(`option '${variable}' is not set on pool '${pool.name}'`)
+      throw refusedFor('unset-variable', invalid(`option '${variable}' is not set on pool '${pool.name}'`))
     if (!Object.hasOwn(values, variable)) throw invalid(`invalid variable '${variable}': use one of ${Object.keys(values).join(', ')}, all`)
     const value = values[variable]
     return answer(request, { pool: pool.name, pool_id: pool.id, [variable]: value }, `${variable}: ${value}`)
@@ -302,7 +304,8 @@ class PoolCommands {
     if (STORED_OPTIONS.includes(variable)) return { options: withStoredOption(pool, variable, value) }
     switch (variable) {
       case 'size': {
-        if (pool.type === PoolType.erasure) throw new SepiolaError('EPERM', 'can not change the size of an erasure-coded pool')
+        if (pool.type === PoolType.erasure)
+          throw refusedFor('erasure-coded-size', new SepiolaError('EPERM', 'can not change the size of an erasure-coded pool'))
         if ((pool.flags & PoolFlag.nosizechange) !== 0)
           throw new SepiolaError('EPERM', 'pool size change is disabled; you must unset nosizechange flag for the pool first')
         const size = parseIntegerArg('pool size', value, { min: 1, max: SIZE_MAX })

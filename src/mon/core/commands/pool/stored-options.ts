@@ -1,4 +1,5 @@
 // The pool settings that Sepiola stores and reports, but does not act on. They tune features of Ceph that change no result of an operation.
+import { refusedFor } from '../../../../base/causes.ts'
 import type { Pool } from '../../../../maps/mod.ts'
 import { invalid, parseBooleanArg, parseFloatArg, parseIntegerArg } from '../args.ts'
 import { parseBytes } from './autoscale-options.ts'
@@ -67,7 +68,8 @@ const OF_ERASURE_CODES = ['erasure_code_profile', 'allow_ec_overwrites', 'allow_
 
 /** @throws SepiolaError EINVAL for a variable that only another kind of pool has. */
 export function checkApplicable(pool: Pick<Pool, 'name' | 'erasureProfile'>, name: string): void {
-  if (OF_CACHE_TIERS.test(name)) throw invalid(`variable '${name}' is not applicable: cache tiers are not supported`)
+  if (OF_CACHE_TIERS.test(name))
+    throw refusedFor('inapplicable-variable', invalid(`variable '${name}' is not applicable: cache tiers are not supported`))
   if (OF_ERASURE_CODES.includes(name) && pool.erasureProfile === '')
-    throw invalid(`variable '${name}' is not applicable: pool '${pool.name}' is not erasure-coded`)
+    throw refusedFor('inapplicable-variable', invalid(`variable '${name}' is not applicable: pool '${pool.name}' is not erasure-coded`))
 }
