@@ -6,3 +6,6 @@ export const UNREACHABLE = 'The data cannot be reached'
 
 /** The beginning of the cluster log's entry for an injected read error. The object's name follows. */
 export const READ_ERROR_LOGGED = 'injected a read error into '
+
+/** The beginning of the line with which `up` and `join` report that the daemons run. The images of earlier releases print the same. */
+export const DAEMONS_RUN = 'running; press Ctrl-C'

@@ -15,6 +15,7 @@ import {
   processRunner,
   readLayout,
 } from '../../../cluster/mod.ts'
+import { DAEMONS_RUN } from '../../base/log-lines.ts'
 import { isInterruption, logFailure, processLog } from '../../base/mod.ts'
 import type { DaemonState } from '../../datadir/daemon-state.ts'
 import { markSupervised } from '../../datadir/owner-process.ts'
@@ -130,7 +131,7 @@ export async function serve(start: StartFunction, values: ServeOptions, globals:
     await cluster.disconnect()
     return 0
   }
-  io.err(`running; press Ctrl-C to stop ${isAmongOthers(dir, cluster.layout) ? "this machine's daemons" : 'the cluster'}`)
+  io.err(`${DAEMONS_RUN} to stop ${isAmongOthers(dir, cluster.layout) ? "this machine's daemons" : 'the cluster'}`)
   await runUntilSignal(cluster, io, values.restart === true)
   return 0
 }
