@@ -1,8 +1,6 @@
-// Compiles assembly/*.ts (AssemblyScript) and writes it to src/base/generated/wasm.ts as base64, together with the binary from the
-// xxhash-wasm package. With --check, fails if that file is stale.
+// Compiles assembly/*.ts (AssemblyScript) and writes it to src/base/generated/wasm.ts as base64. With --check, fails if that file is stale.
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { basename, dirname, join } from 'node:path'
-import { fileURLToPath } from 'node:url'
+import { basename, join } from 'node:path'
 import asc from 'assemblyscript/asc'
 
 const root = join(import.meta.dirname, '..')
@@ -31,12 +29,6 @@ for (const file of sources) {
   const name = basename(file, '.ts').replace(/-(.)/g, (_, letter: string) => letter.toUpperCase())
   lines.push(`export const ${name}Wasm =`, `  '${Buffer.from(binary).toString('base64')}'`)
 }
-const xxhash = join(dirname(fileURLToPath(import.meta.resolve('xxhash-wasm'))), '..', 'workerd', 'xxhash.wasm')
-lines.push(
-  '/** From the package xxhash-wasm, (c) Michael Jungo, MIT licence. */',
-  'export const xxhashWasm =',
-  `  '${readFileSync(xxhash, 'base64')}'`,
-)
 const text = `${lines.join('\n')}\n`
 if (process.argv.includes('--check')) {
   if (text !== readFileSync(out, 'utf8')) throw new Error('src/base/generated/wasm.ts is stale: run npm run gen')

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve, sep } from 'node:path'
 import { dist, manifest, root } from './manifest.ts'
 
-/** The bundlers do not see this file, because scripts/gen-wasm.ts copies it into a generated source file. */
+/** The bundlers do not see this file, because a plugin of externals.ts embeds its bytes. */
 const XXHASH = 'node_modules/xxhash-wasm/workerd/xxhash.wasm'
 
 interface Package {

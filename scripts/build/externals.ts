@@ -1,5 +1,6 @@
 // Rolldown plugins for the modules that are not bundled: Node's own modules, and the package's dependencies.
 import type { Plugin } from 'rolldown'
+import { xxhashBinary } from '../../src/base/checksums/xxhash-binary.ts'
 import { manifest } from './manifest.ts'
 
 /** By convention, this prefix marks a module that has no file. */
@@ -49,4 +50,13 @@ export const dependencies: Plugin = {
     },
   },
   load: { filter: { id: /^\0require:/ }, handler: (id) => `module.exports = require('${id.split(':')[1]}')` },
+}
+
+/** Embeds the WebAssembly of xxhash-wasm. Every client needs it, and a client's bundle must work without node_modules. */
+export const embeddedXxhash: Plugin = {
+  name: 'embedded-xxhash',
+  load: {
+    filter: { id: /[\\/]xxhash-binary\.ts$/ },
+    handler: () => `export const xxhashBinary = () => Buffer.from('${Buffer.from(xxhashBinary()).toString('base64')}', 'base64')`,
+  },
 }

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import type { InputOptions, OutputChunk, Plugin } from 'rolldown'
 import { bundle } from './bundle.ts'
 import { writeEntries } from './entries.ts'
-import { builtins, dependencies } from './externals.ts'
+import { builtins, dependencies, embeddedXxhash } from './externals.ts'
 import { dist, entryPoints, programEntries, separateEntries } from './manifest.ts'
 
 /** The loader's scripts cannot call `import()`, so the file that imports a user's modules remains an ES module. */
@@ -22,7 +22,10 @@ const chunks: InputOptions = {
 export async function buildProgram(): Promise<OutputChunk[]> {
   const { loader, importer } = separateEntries
   const [modules, ...others] = await Promise.all([
-    bundle(chunks, { dir: join(dist, 'chunks'), sourcemap: true, minifyInternalExports: false }),
+    bundle(
+      { ...chunks, plugins: [chunks.plugins, embeddedXxhash] },
+      { dir: join(dist, 'chunks'), sourcemap: true, minifyInternalExports: false },
+    ),
     bundle(chunks, {
       dir: join(dist, 'scripts'),
       sourcemap: true,

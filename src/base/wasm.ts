@@ -14,9 +14,12 @@ declare global {
   }
 }
 
-function moduleOf(base64: string): WebAssembly.Module {
+/** A module's bytes, or their base64 text. */
+type Binary = Uint8Array | string
+
+function moduleOf(binary: Binary): WebAssembly.Module {
   try {
-    return new WebAssembly.Module(Buffer.from(base64, 'base64'))
+    return new WebAssembly.Module(typeof binary === 'string' ? Buffer.from(binary, 'base64') : binary)
   } catch (cause) {
     if (!('WebAssembly' in globalThis))
       throw new SepiolaError('EOPNOTSUPP', 'Sepiola needs WebAssembly, which is disabled: start the runtime without --jitless', { cause })
@@ -30,8 +33,8 @@ function moduleOf(base64: string): WebAssembly.Module {
 }
 
 /** @returns a factory for instances, each with its own memory. @throws SepiolaError EOPNOTSUPP if this machine cannot run the module. */
-export function compile<Exports>(base64: string): () => Exports {
-  const module = moduleOf(base64)
+export function compile<Exports>(binary: Binary): () => Exports {
+  const module = moduleOf(binary)
   return () => new WebAssembly.Instance(module).exports as Exports
 }
-export const instantiate = <Exports>(base64: string): Exports => compile<Exports>(base64)()
+export const instantiate = <Exports>(binary: Binary): Exports => compile<Exports>(binary)()

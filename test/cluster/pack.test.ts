@@ -63,7 +63,7 @@ test('every library in the source maps is declared, with its version and the tex
   const sources: string[] = globSync(installed('dist/**/*.map')).flatMap((map) => readJson(map).sources)
   const folders = sources.flatMap((source) => /node_modules\/(?:.*\/node_modules\/)?(?:@[^/]+\/)?[^/]+/.exec(source) ?? [])
   const nameOf = ({ name, version }: Record<string, string>): string => `${name} ${version}`
-  // The WebAssembly of xxhash-wasm is part of a generated source file.
+  // The WebAssembly of xxhash-wasm is embedded in the chunks for bundlers.
   const bundled = [...new Set(folders), 'node_modules/xxhash-wasm'].map((folder) => nameOf(readJson(join(root, folder, 'package.json'))))
   const declared = readJson(installed('dist/bundled.cdx.json')).components.map(nameOf)
   expect(declared.toSorted()).toEqual(bundled.sort())

@@ -44,7 +44,10 @@ const pureNode: Readonly<Record<string, readonly string[]>> = {
 
 /** The files and folders that may import each package. */
 const packages: Readonly<Record<string, readonly string[]>> = {
+  level: ['src/env/node/level.ts'],
   'classic-level': ['src/env/node/'],
+  'xxhash-wasm': ['src/base/checksums/xxhash-binary.ts'],
+  protobufjs: ['src/mon/grpc/messages.ts'],
   '@opentelemetry/exporter-trace-otlp-proto': ['src/env/node/otlp.ts'],
   '@opentelemetry/resources': ['src/env/node/otlp.ts'],
   '@aws-sdk/credential-provider-http': ['src/s3/client/aws-profiles.ts'],

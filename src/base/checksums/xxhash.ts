@@ -1,9 +1,8 @@
-// xxHash (XXH64, XXH32), using the WebAssembly of the xxhash-wasm package. The package's own JavaScript compiles it asynchronously, which
-// would prevent loading with require().
+// xxHash (XXH64, XXH32), using the WebAssembly of the xxhash-wasm package.
 
-import { xxhashWasm } from '../generated/wasm.ts'
 import { arenaOf } from '../memory/arenas.ts'
 import { instantiate } from '../wasm.ts'
+import { xxhashBinary } from './xxhash-binary.ts'
 
 interface Exports {
   readonly mem: { readonly buffer: ArrayBuffer; grow(pages: number): void }
@@ -13,7 +12,7 @@ interface Exports {
   update64(state: number, from: number, length: number): void
   digest64(state: number): bigint
 }
-const { mem, xxh32: hash32, xxh64: hash64, init64, update64, digest64 } = instantiate<Exports>(xxhashWasm)
+const { mem, xxh32: hash32, xxh64: hash64, init64, update64, digest64 } = instantiate<Exports>(xxhashBinary())
 const STATE_BYTES = 88
 const PAGE_BYTES = 65_536
 /** The size of each copy for XXH64. It stays in the CPU cache and bounds the WebAssembly memory, which never shrinks. */

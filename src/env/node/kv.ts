@@ -9,9 +9,9 @@ import { KV_FILE } from '../kv/files.ts'
 import { guardVoucher, VOUCHER_KEY } from '../kv/voucher.ts'
 import { type LogEngine, OrderedWrites } from '../kv/writes.ts'
 import type { Kv, KvOp, KvOpenOptions, KvProvider, KvRange } from '../types.ts'
-import { loadClassicLevel } from './classic-level.ts'
 import { nodeDisk } from './disk/disk.ts'
 import { syncFile } from './files.ts'
+import { loadLevel } from './level.ts'
 import { guard, kvError } from './leveldb/errors.ts'
 import { logName, logNumbers } from './leveldb/names.ts'
 import { applyChanges } from './leveldb/protection/changes.ts'
@@ -202,14 +202,14 @@ async function repair(folder: StoreFolder, { onDamage, onRepair }: KvOpenOptions
 async function openDb(path: string, what: string, options: KvOpenOptions): Promise<[Db, Inspection, hasVoucher: boolean]> {
   // RocksDB, which Ceph uses, names its other files as LevelDB does.
   if (existsSync(`${path}/IDENTITY`)) throw new SepiolaError('EINVAL', `${what}: it is a RocksDB database, which Sepiola did not create`)
-  const { ClassicLevel } = await loadClassicLevel()
+  const Level = await loadLevel()
   const folder = new StoreFolder(path)
   const [found, damage] = await repair(folder, options).catch((cause) => {
     throw cause instanceof SepiolaError && cause.code === 'EIO'
       ? new SepiolaError('EIO', `${what}: ${cause.message}`, { cause, retriable: false })
       : kvError(what, cause)
   })
-  const db: Db = new ClassicLevel(path, { keyEncoding: 'view', valueEncoding: 'view', writeBufferSize: 4 << 20, cacheSize: 8 << 20 })
+  const db: Db = new Level(path, { keyEncoding: 'view', valueEncoding: 'view', writeBufferSize: 4 << 20, cacheSize: 8 << 20 })
   const hasPoint = await guard(
     what,
     openLevelDb(folder, () => guard(what, db.open())),

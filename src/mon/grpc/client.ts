@@ -1,9 +1,9 @@
-// A small client for the monitors' gRPC API. It also serves as an example of how to sign calls.
-import type { pb } from '../../../proto/mod.ts'
-import { pb as codecs } from '../../../proto/mod.ts'
+// A small client for the monitors' gRPC API. It also serves as an example of how to sign calls: a request is encoded first, and its bytes
+// are signed. It uses the generated codecs, so its tests compare those with the server's protobufjs.
+import { pb } from '../../../proto/mod.ts'
 import type { EntityName } from '../../base/mod.ts'
 import type { Endpoint, Env } from '../../env/mod.ts'
-import { keepalive, MESSAGE_BYTES_MAX, monApi } from './service.ts'
+import { bufferOf, keepalive, MESSAGE_BYTES_MAX, pathOf, plainBytes } from './service.ts'
 import { HEADERS, sign } from './signature.ts'
 
 export interface MonApiClientOptions {
@@ -44,32 +44,23 @@ export async function createMonApiClient(options: MonApiClientOptions): Promise<
     for (const key of ['entity', 'timestamp', 'nonce', 'signature'] as const) metadata.set(HEADERS[key], call[key])
     return metadata
   }
-  const unary = <R>(
-    m: { path: string; requestSerialize(b: Uint8Array): Buffer; responseDeserialize(b: Buffer): R },
-    body: Uint8Array,
-  ): Promise<R> =>
+  const unary = <R>(path: string, body: Uint8Array, reply: { decode(bytes: Uint8Array): R }): Promise<R> =>
     new Promise((resolve, reject) => {
       const deadline = env.clock.now() + (options.timeoutMs ?? 30_000)
-      client.makeUnaryRequest(
-        m.path,
-        m.requestSerialize,
-        m.responseDeserialize,
-        body,
-        signed(m.path, body),
-        { deadline },
-        (error, value) => {
-          if (error) reject(error)
-          else resolve(value as R)
-        },
-      )
+      const decode = (bytes: Buffer): R => reply.decode(plainBytes(bytes))
+      client.makeUnaryRequest(path, bufferOf, decode, body, signed(path, body), { deadline }, (error, value) => {
+        if (error) reject(error)
+        else resolve(value as R)
+      })
     })
   return {
-    command: (args, data) => unary(monApi.command, codecs.CommandRequest.encode({ cmd: JSON.stringify(args), data })),
-    status: () => unary(monApi.status, codecs.StatusRequest.encode({})),
+    command: (args, data) => unary(pathOf('Command'), pb.CommandRequest.encode({ cmd: JSON.stringify(args), data }), pb.CommandReply),
+    status: () => unary(pathOf('Status'), pb.StatusRequest.encode({}), pb.StatusReply),
     async *subscribeMaps(what, signal) {
-      const { path, requestSerialize, responseDeserialize } = monApi.subscribeMaps
-      const body = codecs.SubscribeRequest.encode({ what: [...what] })
-      const call = client.makeServerStreamRequest(path, requestSerialize, responseDeserialize, body, signed(path, body))
+      const path = pathOf('SubscribeMaps')
+      const body = pb.SubscribeRequest.encode({ what: [...what] })
+      const decode = (bytes: Buffer): pb.MapUpdate => pb.MapUpdate.decode(plainBytes(bytes))
+      const call = client.makeServerStreamRequest(path, bufferOf, decode, body, signed(path, body))
       const stop = (): void => call.cancel()
       signal?.addEventListener('abort', stop, { once: true })
       try {

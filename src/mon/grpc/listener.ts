@@ -1,5 +1,5 @@
-// The TCP listener for a monitor's gRPC API. The gRPC library is loaded when the first client connects. Most monitors never have a gRPC
-// client, and the library costs as much startup time and memory as the messenger.
+// The TCP listener for a monitor's gRPC API. grpc-js and protobufjs are loaded when the first client connects. Most monitors never have
+// a gRPC client, and the libraries cost as much startup time and memory as the messenger.
 
 import { createServer, type Socket } from 'node:net'
 import { logFailure, processLog, SepiolaError } from '../../base/mod.ts'

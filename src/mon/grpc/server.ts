@@ -8,8 +8,9 @@ import { type Chunks, type EntityName, fromUtf8, type Logger, parseCommandJson, 
 import type { Env } from '../../env/mod.ts'
 import { decodeEncoded, type EncodedMessage, formsOf, isFormOf, type Session } from '../../msg/mod.ts'
 import { mayRead, parseMonCaps, topicService } from '../core/auth/caps.ts'
+import { monApi, type RawRequest } from './messages.ts'
 import { RequestReader } from './request-reader.ts'
-import { keepalive, MESSAGE_BYTES_MAX, monApi, type RawRequest } from './service.ts'
+import { keepalive, MESSAGE_BYTES_MAX } from './service.ts'
 import { HEADERS, SignatureChecker } from './signature.ts'
 
 type Caps = Readonly<Record<string, string>>

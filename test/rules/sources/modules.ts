@@ -33,7 +33,7 @@ const FRONT_END = [...SERVICES, 'src/locate', 'src/backup', 'src/migrate', 'src/
 /** The modules by folder, from the lowest layer to the highest. */
 export const modules: Readonly<Record<string, Module>> = {
   'src/base': { imports: [], publicFiles: 'all' },
-  proto: { imports: ['src/base'] },
+  proto: { imports: ['src/base'], publicFiles: ['generated/api.js'] },
   'src/env': {
     imports: ['src/base'],
     publicFiles: [
@@ -220,6 +220,7 @@ export const moduleOf = (file: string): string => file.split('/', /^(src|test)\/
 
 /** The folders that may use Node's I/O, timers and process directly. */
 const shells: readonly (readonly [prefix: string, reason: string])[] = [
+  ['src/base/checksums/xxhash-binary.ts', 'the WebAssembly file of a dependency'],
   ['src/env/node/', 'the real environment'],
   ['src/datadir/', 'the files of a data directory'],
   ['cluster/', 'starts and stops processes'],

@@ -5,6 +5,7 @@ import { basename, join } from 'node:path'
 import protobuf from 'protobufjs'
 import { describe, expect, test } from 'vitest'
 import { pb } from '../../../proto/mod.ts'
+import { monApi } from '../../../src/mon/grpc/messages.ts'
 import { seedsFor } from '../../support/seeds.ts'
 
 const proto = join(import.meta.dirname, '../../../proto')
@@ -151,4 +152,13 @@ describe('the generated codecs', () => {
     expect(pb.ObjectId.decode(pb.ObjectId.encode({ name: 'c' })).name).toBe('c')
     expect(hex(first)).toBe(before)
   })
+})
+
+test('the gRPC server, which uses protobufjs, sends maps as the generated codecs would', () => {
+  const pick = random(7)
+  for (let round = 0; round < 50; round++) {
+    const update = pb.MapUpdate.decode(pb.MapUpdate.encode(messageOf(root.lookupType('MapUpdate'), pick)))
+    const sent = pb.MapUpdate.decode(monApi.subscribeMaps.responseSerialize(update))
+    expect(hex(pb.MapUpdate.encode(sent))).toBe(hex(pb.MapUpdate.encode(update)))
+  }
 })

@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { logUnless, reportedElsewhere } from '../../../base/expected-errors.ts'
 import { processLog } from '../../../base/log.ts'
-import { loadClassicLevel } from '../classic-level.ts'
+import { loadLevel } from '../level.ts'
 import { removeEmptyFolder, removeFile } from '../removal.ts'
 import { thisSystem } from '../system.ts'
 
@@ -16,12 +16,12 @@ const storesOpenHere = new Set<string>()
 async function probeLock(store: string): Promise<boolean> {
   const lock = resolve(store, 'LOCK')
   if (thisSystem === 'windows' || !existsSync(lock)) return false
-  const { ClassicLevel } = await loadClassicLevel()
+  const Level = await loadLevel()
   let probe: string | undefined
   try {
     probe = mkdtempSync(join(tmpdir(), 'sepiola-probe-'))
     symlinkSync(lock, join(probe, 'LOCK'))
-    await new ClassicLevel(probe, { createIfMissing: false }).open()
+    await new Level(probe, { createIfMissing: false }).open()
     return false
   } catch (error) {
     const { cause } = error as { cause?: { code?: string } }

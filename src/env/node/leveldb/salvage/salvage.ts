@@ -11,8 +11,8 @@ import { SepiolaError } from '../../../../base/mod.ts'
 import { isRecoveryFile, KV_FILE, RECOVERY_FOLDER, SALVAGE_FOLDER } from '../../../kv/files.ts'
 import { MixedFiles } from '../../../kv/mixed-files.ts'
 import type { KvOpenOptions } from '../../../types.ts'
-import { loadClassicLevel } from '../../classic-level.ts'
 import { isPresent, syncFile, syncFolder } from '../../files.ts'
+import { loadLevel } from '../../level.ts'
 import { entriesOf, removeContents, removeEmptyFolder, removeFile, renameOverSync } from '../../removal.ts'
 import { codeOf } from '../../system.ts'
 import { guard, kvError } from '../errors.ts'
@@ -79,8 +79,8 @@ async function rebuild(from: string, path: string, originals: string): Promise<v
   const earlier = readAround(`${from}/${REPORT}`)?.bytes
   writeFileSync(marker, earlier ? `${earlier}\n` : '', { mode: 0o600 })
   const survey = surveyStore(new StoreFolder(from))
-  const { ClassicLevel } = await loadClassicLevel()
-  const db = new ClassicLevel<Uint8Array, Uint8Array>(path, { keyEncoding: 'view', valueEncoding: 'view' })
+  const Level = await loadLevel()
+  const db = new Level<Uint8Array, Uint8Array>(path, { keyEncoding: 'view', valueEncoding: 'view' })
   await db.open()
   const counts = { kept: 0, outdated: 0 }
   try {
