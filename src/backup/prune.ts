@@ -1,5 +1,5 @@
 // `backup prune`: removes the backups that no retention rule keeps, and the chunks that no remaining backup needs.
-// Release 9d14cb47 prunes only a manifest's first copy. Such a backup is listed as damaged until it is pruned again.
+// Release 0.1.2 prunes only a manifest's first copy. Such a backup is listed as damaged until it is pruned again.
 import { isoStamp, SepiolaError } from '../base/mod.ts'
 import { contradiction, isFull } from './errors.ts'
 import { type Pack, slotsOf } from './repository/chunk-index.ts'

@@ -21,7 +21,7 @@ export interface CephAccess {
 
 const BEGIN = '# Sepiola rewrites this section at every start.'
 const END = '# Add your settings below this line. They are kept, and they override the settings above.'
-/** The lines that enclose Sepiola's section of ceph.conf: the current pair, and the pair that release 18c0c630 wrote. */
+/** The lines that enclose Sepiola's section of ceph.conf: the current pair, and the pair that release 0.1.1 wrote. */
 const MARKERS = [
   [BEGIN, END],
   ['# Sepiola writes this part anew at every start.', '# Lines below this one are yours: they stay, and they win.'],

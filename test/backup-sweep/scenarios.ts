@@ -13,7 +13,7 @@ type Files = Map<string, Uint8Array>
 
 /** The commands under test. Each rejects if the command fails with an error. */
 export interface Subject {
-  /** Release 9d14cb47 sends DELETEs for missing files even if all answers are right, so they do not count against it. */
+  /** Release 0.1.2 sends DELETEs for missing files even if all answers are right, so they do not count against it. */
   readonly deletesBlindly?: boolean
   /** Replaces about half of the cluster's data. */
   change(): Promise<void>

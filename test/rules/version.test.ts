@@ -1,8 +1,9 @@
 // The version in package.json is repeated in a few files, which a release must change together. So is the base image's.
-import { readFileSync } from 'node:fs'
+import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { parse } from 'yaml'
+import { files } from './sources/reader.ts'
 
 const read = (path: string): string => readFileSync(join(import.meta.dirname, '../..', path), 'utf8')
 
@@ -12,6 +13,20 @@ test("the lock file, the Helm chart and the manual have the package's version", 
   expect(parse(read('deploy/helm/sepiola/Chart.yaml'))).toMatchObject({ version, appVersion: version })
   const tarballs = read('docs/start/install.md').match(/sepiola-\d[\w.-]*/g)
   expect([...new Set(tarballs)]).toEqual([`sepiola-${version}.tgz`])
+})
+
+test('the manual and the sources name a release by its version, and only one table has its commit', () => {
+  const row = /^\| \d+\.\d+\.\d+ \| (\w+) \|/gm
+  const commits = [...read('docs/reference/compatibility.md').matchAll(row)].map((match) => match[1] as string)
+  expect(commits.length).toBeGreaterThanOrEqual(4)
+  // The benchmark's flag takes a commit.
+  const prose = (path: string): string =>
+    read(path)
+      .replace(row, '')
+      .replace(/--release \w+|CHANGELOG\.md#[\w-]+/g, '')
+  const pages = globSync('{README,docs/**/*,proto/*}.md', { cwd: join(import.meta.dirname, '../..') })
+  const namesCommit = (text: string): boolean => commits.some((commit) => text.includes(commit))
+  expect([...pages, ...files].filter((path) => namesCommit(prose(path)))).toEqual([])
 })
 
 test('the image is built on the base image that Dependabot watches', () => {

@@ -7,7 +7,7 @@ import { Cluster } from '../../../cluster/mod.ts'
 import { hasUserSettings, writeCephFiles } from '../../../src/datadir/ceph-files.ts'
 import { paths } from '../../../src/datadir/layout.ts'
 
-test("the section that release 18c0c630 wrote is replaced, and the user's lines are kept", async () => {
+test("the section that release 0.1.1 wrote is replaced, and the user's lines are kept", async () => {
   const dir = mkdtempSync(join(tmpdir(), 'sepiola-test-'))
   onTestFinished(() => rmSync(dir, { recursive: true, force: true }))
   await using cluster = await Cluster.start({ dir, mons: 1, osds: 1, rgw: 0 })

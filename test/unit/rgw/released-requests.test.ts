@@ -1,4 +1,4 @@
-// Requests that release 18c0c630 accepted, that AWS would refuse or limit, and whose meaning is clear.
+// Requests that release 0.1.1 accepted, that AWS would refuse or limit, and whose meaning is clear.
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { signedForm } from '../../support/signed-form.ts'
 import { credentials, type Fixture, refusal, startFixture } from './harness.ts'

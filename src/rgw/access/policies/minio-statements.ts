@@ -1,7 +1,7 @@
 // The stored form of statements that were written for MinIO. Their Sid marks them, and minio-meaning.ts gives them MinIO's meaning.
 //
 // A gateway of format 3 ignores the mark, and reads them as IAM does. For its sake a statement that covers more in MinIO is followed by a
-// wider twin, which later gateways skip. Release 9d14cb47 stored twins but no marks, so a twin also identifies a policy of that release.
+// wider twin, which later gateways skip. Release 0.1.2 stored twins but no marks, so a twin also identifies a policy of that release.
 import { isObject, isShallow } from '../../common/json.ts'
 import { knownActions } from './known-actions.ts'
 import { LISTEN_TO_BUCKET } from './minio-actions.ts'

@@ -2,7 +2,7 @@
 // as long as the cached record, so a change reaches other gateways within 5 seconds.
 //
 // A group or a policy cannot be deleted while it is in use. If it is missing, it may have been lost, and its holder is denied everything.
-// Release 9d14cb47 could delete a group with members. That looks the same, and the upgrade notes give the remedy.
+// Release 0.1.2 could delete a group with members. That looks the same, and the upgrade notes give the remedy.
 import { shellWord } from '../../../base/text/shell-word.ts'
 import { type Membership, type Owner, ownerOf, scopeOf, tenantOf, userName } from '../../access/accounts.ts'
 import { lossPolicy } from '../../access/policies/built-in.ts'

@@ -45,7 +45,7 @@ describe('stored policies', () => {
 
   test.for([
     ['this release', policyFromMinio(textOf(uploads)), 'ok'],
-    ['release 9d14cb47', textOf(uploads, twin), 'ok'],
+    ['release 0.1.2', textOf(uploads, twin), 'ok'],
     ['IAM', textOf(uploads), 'AccessDenied'],
     ['IAM, with an edited twin', textOf(uploads, { ...twin, Resource: ['arn:aws:s3:::other/*'] }), 'AccessDenied'],
   ] as const)('an upload with tags and the copy of a tagged object under a policy of %s', async ([, document, expected]) => {
@@ -57,7 +57,7 @@ describe('stored policies', () => {
     expect(await s3(keys, 'PUT /data/doc?tagging', {}, '<Tagging><TagSet/></Tagging>')).toBe('AccessDenied')
   })
 
-  test('a gateway of format 3 finds what release 9d14cb47 stored, apart from the Sid', () => {
+  test('a gateway of format 3 finds what release 0.1.2 stored, apart from the Sid', () => {
     expect(JSON.parse(policyFromMinio(textOf(uploads))).Statement).toEqual([{ ...uploads, Sid: 'FromMinio1' }, twin])
     const except = { Effect: 'Allow', NotAction: ['s3:DeleteObject'], Resource: ['*'] }
     expect(JSON.parse(policyFromMinio(textOf(except))).Statement[0].NotAction).toEqual(['s3:DeleteObject', 's3:DeleteObjectVersion'])

@@ -103,7 +103,7 @@ async function gatewayOf(folder: string): Promise<typeof startRgw> {
 }
 
 if (atLeast('long'))
-  test('the same search finds the three escalations of release 9d14cb47', async ({ skip }) => {
+  test('the same search finds the three escalations of release 0.1.2', async ({ skip }) => {
     // This module requires the built program, which the short run can do without.
     const { previousRelease } = await import('../../../support/previous-release.ts')
     const { folder, whyNot } = await previousRelease('9d14cb47')

@@ -1,4 +1,4 @@
-// Samples of the ways in which a caller of release 9d14cb47 could gain rights. chains.scaled.test.ts searches for all of them.
+// Samples of the ways in which a caller of release 0.1.2 could gain rights. chains.scaled.test.ts searches for all of them.
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { changeCaps } from '../../../../src/rgw/mod.ts'
 import { addAccount, addUser, setPolicy } from '../accounts/harness.ts'
