@@ -3,7 +3,7 @@
 import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type StartedTestContainer, Wait, type WaitStrategy } from 'testcontainers'
-import { DAEMONS_RUN } from '../../src/base/log-lines.ts'
+import { DAEMONS_RUN_LINE } from '../../src/base/log-lines.ts'
 import { checkOptions, SepiolaError } from '../../src/base/mod.ts'
 import { byDeadline } from '../provision/deadline.ts'
 
@@ -36,7 +36,7 @@ export async function waitUntil(goal: string, options: { timeoutMs?: number }, o
 
 /** Waits until `up` or `join` reports that the daemons run. If it fails instead, the error has its last messages. */
 export function untilRunning(): WaitStrategy {
-  const strategy = Wait.forLogMessage(DAEMONS_RUN)
+  const strategy = Wait.forLogMessage(DAEMONS_RUN_LINE)
   const wait = strategy.waitUntilReady.bind(strategy)
   strategy.waitUntilReady = (container, ...rest) =>
     wait(container, ...rest).catch(async (cause: Error) => {

@@ -7,5 +7,9 @@ export const UNREACHABLE = 'The data cannot be reached'
 /** The beginning of the cluster log's entry for an injected read error. The object's name follows. */
 export const READ_ERROR_LOGGED = 'injected a read error into '
 
-/** The beginning of the line with which `up` and `join` report that the daemons run. The images of earlier releases print the same. */
-export const DAEMONS_RUN = 'running; press Ctrl-C'
+/**
+ * The beginning of the line with which `up` and `join` report that the daemons run, and its pattern. A program waits for it in a container,
+ * whose image may be of any release, so it is an interface and must not change.
+ */
+export const DAEMONS_RUN = 'running; '
+export const DAEMONS_RUN_LINE = /^running; /m

@@ -131,7 +131,7 @@ export async function serve(start: StartFunction, values: ServeOptions, globals:
     await cluster.disconnect()
     return 0
   }
-  io.err(`${DAEMONS_RUN} to stop ${isAmongOthers(dir, cluster.layout) ? "this machine's daemons" : 'the cluster'}`)
+  io.err(`${DAEMONS_RUN}press Ctrl-C to stop ${isAmongOthers(dir, cluster.layout) ? "this machine's daemons" : 'the cluster'}`)
   await runUntilSignal(cluster, io, values.restart === true)
   return 0
 }
