@@ -4,13 +4,20 @@ import { RUN_BYTES_MAX } from '../damage/kinds.ts'
 import { describeTrial, type Trial } from '../damage/plan.ts'
 import { sweep } from '../damage/sweep.ts'
 import { hasProgram, program } from '../support/program.ts'
-import { sized } from '../support/size.ts'
+import { seedsFor } from '../support/seeds.ts'
+import { atLeast, sized } from '../support/size.ts'
 
 const canSweep = process.platform === 'linux' && (await hasProgram('cc'))
-const TRIALS = sized({ long: 12, release: 100 })
+const ENDINGS = sized<('killed' | 'stopped')[]>({ long: ['killed'], release: ['killed', 'stopped'] })
+const SEED = seedsFor({ long: 1 })[0] as number
+/** The number of trials that are drawn from the whole plan, after the required trials. */
+const DRAWN = sized({ long: 0, campaign: 100 })
+const TIMEOUT_MS = sized({ long: 900_000, release: 3_600_000 })
 
-/** The first two trials damage leased blocks: one with a read error, and one with wrong bytes. Each further test selects one trial. */
-const REQUIRED: readonly ((trial: Trial) => unknown)[] = [
+type Requirement = (trial: Trial) => unknown
+
+/** The first two trials damage leased blocks: one with a read error, and one with wrong bytes. */
+const ALWAYS: readonly Requirement[] = [
   ({ isLeased, how }) => isLeased && how === 'unreadable',
   ({ isLeased, how }) => isLeased && how !== 'unreadable',
   ({ kind, how }) => kind.endsWith('/db/N.log') && how === 'misplaced',
@@ -19,22 +26,39 @@ const REQUIRED: readonly ((trial: Trial) => unknown)[] = [
   ({ kind, how }) => kind.endsWith('block data') && how === 'truncated',
   ({ kind, how }) => kind.endsWith('block superblock') && how === 'truncated',
 ]
-const sample = (trials: Trial[]): Trial[] =>
-  [...new Set([...REQUIRED.map((test) => trials.find(test) as Trial), ...trials])].slice(0, TRIALS)
+const MAIN_KINDS = ['osd.0/block log', 'osd.0/block data', 'osd.0/db/N.log', 'mon.a/store.db/N.ldb'].map((kind) => `.sepiola/${kind}`)
 
-test.skipIf(!canSweep).for(['stopped', 'killed'] as const)(
+/** Requires every kind of file and every fault of the sweep's table, and stale and misplaced sectors in the main kinds of file. */
+function ofTable(trials: readonly Trial[]): Requirement[] {
+  const table = trials.filter(({ isOfTable }) => isOfTable)
+  const each = (key: 'kind' | 'how'): Requirement[] =>
+    [...new Set(table.map((trial) => trial[key]))].map((value) => (trial) => trial.isOfTable && trial[key] === value)
+  const shifted = MAIN_KINDS.flatMap((kind) =>
+    ['stale', 'misplaced'].map((how) => (trial: Trial) => trial.kind === kind && trial.how === how),
+  )
+  return [...shifted, ...each('kind'), ...each('how')]
+}
+
+/** Takes a trial for each requirement that the earlier trials do not meet. */
+function sample(trials: Trial[]): Trial[] {
+  const chosen: Trial[] = []
+  for (const requirement of [...ALWAYS, ...(atLeast('release') ? ofTable(trials) : [])])
+    if (!chosen.some(requirement)) chosen.push(trials.find(requirement) ?? expect.fail(`the plan has no trial for ${requirement}`))
+  return [...new Set([...chosen, ...trials.slice(0, DRAWN)])]
+}
+
+test.skipIf(!canSweep).for(ENDINGS)(
   'damage to a server that was %s costs only the objects that it touched',
-  { timeout: 60_000 + TRIALS * 90_000 },
+  { timeout: TIMEOUT_MS },
   async (ending, { signal }) => {
     const results = await sweep({
       program,
       ending,
       signal,
-      seed: 1,
+      seed: SEED,
       sectors: 50,
       select: (trials, random) => sample(random.shuffle(trials)),
     })
-    expect(results).toHaveLength(TRIALS)
     expect(results.slice(0, 2).map(({ lost }) => lost)).toEqual([1, 1])
     expect(results.flatMap((result) => result.problems.map((problem) => `${describeTrial(result)}: ${problem}`))).toEqual([])
   },

@@ -6,9 +6,11 @@ import { cutAll } from '../powercut/campaign.ts'
 import { type ApiName, largeApis, serverApis, smallApis } from '../powercut/content.ts'
 import { NothingToAimAt } from '../powercut/moments.ts'
 import { canRecord, directBytesOf, makeWorkFolder, type Recording, record } from '../powercut/recording.ts'
+import { seedsFor } from '../support/seeds.ts'
 import { atLeast } from '../support/size.ts'
 
 const SECONDS_MAX = 64
+const SEED = seedsFor({ long: 1 })[0] as number
 const TIMEOUT_MS = 1_800_000
 const isRecordable = await canRecord()
 
@@ -25,7 +27,7 @@ async function expectNoLoss(
     await check?.(recording)
     // Each cut starts and verifies a whole cluster. Two cuts include at least one that is aimed.
     const numbers = atLeast('release') ? undefined : new Set([2, aimed + 1])
-    const cuts = await cutAll(recording, { aimed, random: 1, seed: 1, names: 'ordered', numbers, keep: false, onCut: () => {} })
+    const cuts = await cutAll(recording, { aimed, random: 1, seed: SEED, names: 'ordered', numbers, keep: false, onCut: () => {} })
     expect(cuts).toHaveLength(numbers?.size ?? aimed + 1)
     const lost = cuts.filter(({ result }) => result.problems.length > 0)
     expect(lost.map(({ seconds, why, result }) => ({ seconds, why, problems: result.problems }))).toEqual([])
@@ -49,16 +51,17 @@ test.runIf(isRecordable)(
   TIMEOUT_MS,
 )
 
-test.runIf(isRecordable)(
-  'a power cut loses no large object, written with direct I/O where the file system has it',
-  () =>
-    expectNoLoss(1, largeApis, 4, 4, async (recording) => {
-      const direct = await openDirect(`${recording.folder}/options.json`)
-      await direct?.close()
-      if (direct) expect(directBytesOf(recording)).toBeGreaterThan(16 << 20)
-    }),
-  TIMEOUT_MS,
-)
+if (atLeast('release'))
+  test.runIf(isRecordable)(
+    'a power cut loses no large object, written with direct I/O where the file system has it',
+    () =>
+      expectNoLoss(1, largeApis, 4, 4, async (recording) => {
+        const direct = await openDirect(`${recording.folder}/options.json`)
+        await direct?.close()
+        if (direct) expect(directBytesOf(recording)).toBeGreaterThan(16 << 20)
+      }),
+    TIMEOUT_MS,
+  )
 
 test.runIf(isRecordable)(
   'a power cut of a server loses nothing that was acknowledged',

@@ -1,14 +1,15 @@
 // `sepiola thrash` on a cluster with TLS. The release run covers all kinds of faults, which takes about a minute. The long run covers a
-// random subset. SEPIOLA_THRASH_SECONDS overrides the duration, and SEPIOLA_THRASH_SEED replays the choices of a run.
+// subset, which the seed chooses.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { Rados } from '../../src/librados/mod.ts'
 import { sepiola, UpCluster } from '../support/program.ts'
+import { seedsFor } from '../support/seeds.ts'
 import { sized } from '../support/size.ts'
 
-const seconds = Number(process.env['SEPIOLA_THRASH_SECONDS'] ?? sized({ long: 20, release: 60 }))
-const seed = process.env['SEPIOLA_THRASH_SEED'] ?? String(1 + Math.floor(Math.random() * 1e9))
+const seconds = sized({ long: 20, release: 60, campaign: 300 })
+const seed = String(seedsFor({ long: 1 })[0])
 
 let cluster: UpCluster
 beforeAll(async () => {

@@ -25,6 +25,7 @@ if (previous.whyNot) console.warn(`the tests of upgrades are skipped: ${previous
 const programs = { old: join(previous.folder, 'dist/sepiola.js'), new: program }
 type Release = keyof typeof programs
 const MACHINES = ['a', 'b', 'c']
+const ROLLED_BACK = sized<readonly string[]>({ long: ['c'], release: MACHINES })
 const PREVIOUS_FORMAT = NEWEST_FORMAT - 1
 const OUTDATED = new RegExp(`supports only format ${PREVIOUS_FORMAT}, but the cluster has been finalized at format ${NEWEST_FORMAT}`)
 
@@ -164,13 +165,15 @@ describe.skipIf(previous.whyNot)('a cluster of the previous release', () => {
   test('rolls back with all data and users', async () => {
     expect(outputOf(await admin('status'))).toContain("not finalized; run 'sepiola upgrade finalize'")
     outputOf(await admin('account', 'create', '--account-name', 'acme'))
-    for (const machine of MACHINES) await restart(machine, 'old')
+    for (const machine of ROLLED_BACK) await restart(machine, 'old')
     await must(iam('c', 'GetUser', { UserName: 'new' }))
-    expect(await survey()).toMatchObject({ format: PREVIOUS_FORMAT, releases: [{ format: PREVIOUS_FORMAT }] })
+    const { format, releases } = await survey()
+    expect(format).toBe(PREVIOUS_FORMAT)
+    expect(releases).toContainEqual(expect.objectContaining({ format: PREVIOUS_FORMAT, daemons: 4 * ROLLED_BACK.length }))
   })
 
   test('is upgraded again, and then protects hard-linked files in old and new snapshots', async () => {
-    for (const machine of MACHINES) await restart(machine, 'new')
+    for (const machine of ROLLED_BACK) await restart(machine, 'new')
     await snapshots.check()
     await snapshots.snapshotAndChange('upgraded')
     await snapshots.check()

@@ -22,6 +22,6 @@ test('every test file has a known suffix', () => {
 
 test('a file that depends on the size or on seeds is named *.scaled.test.ts, so that the larger runs and campaigns include it', () => {
   const usesSize = (file: string): boolean =>
-    /\b(sized|atLeast|sampled|seedsFor)\b.*support\/(size|seeds)\.ts'/.test(readFileSync(join(root, file), 'utf8'))
-  expect(testFiles().filter((file) => usesSize(file) && !file.includes('.scaled.'))).toEqual([])
+    /^import .*\b(sized|atLeast|sampled|seedsFor|describeEachCeph)\b/m.test(readFileSync(join(root, file), 'utf8'))
+  expect(testFiles().filter((file) => usesSize(file) && !/\.(scaled|release)\./.test(file))).toEqual([])
 })

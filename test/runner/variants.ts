@@ -1,7 +1,7 @@
 // A variant runs some of the gateway's test files in other surroundings: for another kind of owner, or with their objects on a real cluster.
 // It passes the surroundings in environment variables. The long and release runs have selections, and a campaign has all files.
 import { join } from 'node:path'
-import { CEPH_RELEASES, type CephRelease } from '../support/ceph-peer/releases.ts'
+import { CEPH_RELEASES, type CephRelease, NEWEST_CEPH } from '../support/ceph-peer/releases.ts'
 import { useReservedPorts } from '../support/ports.ts'
 import type { BySize } from '../support/size.ts'
 import { KINDS, type KindName, kindNamed } from '../unit/rgw/owners/kinds.ts'
@@ -71,10 +71,9 @@ function onCluster(conf: string, stop: () => Promise<void>): Surroundings {
 }
 
 function onCeph(release: CephRelease): Variant {
-  const isNewest = release === (CEPH_RELEASES.findLast(({ isMissing }) => !isMissing) ?? CEPH_RELEASES.at(-1))
   return {
     name: `on Ceph ${release.major}`,
-    files: { [isNewest ? 'long' : 'release']: STORAGE_SELECTION, campaign: STORAGE_FILES },
+    files: { [release === NEWEST_CEPH ? 'long' : 'release']: STORAGE_SELECTION, campaign: STORAGE_FILES },
     isMissing: release.isMissing,
     async open() {
       await useReservedPorts()

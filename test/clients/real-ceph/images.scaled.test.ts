@@ -7,7 +7,7 @@ import { SimRandom } from '../../../src/env/sim/mod.ts'
 import { type IoCtx, Rados } from '../../../src/librados/mod.ts'
 import { Image, RBD } from '../../../src/rbd/mod.ts'
 import { useHostOfCeph } from '../../support/ceph-host.ts'
-import { describeNewestCeph, useCeph } from '../../support/ceph-peer/describe.ts'
+import { describeEachCeph, useCeph } from '../../support/ceph-peer/describe.ts'
 import { lacks } from '../../support/ceph-programs.ts'
 import { deadOwner, resizeAcross, snapshotsAcross, takeTurns } from '../../support/image-clients.ts'
 import { ImageModel } from '../../support/image-model.ts'
@@ -21,7 +21,7 @@ import { sized } from '../../support/size.ts'
 const lacksQemu = await lacks('qemu-img', 'qemu-io')
 const BLOCK = 4096
 
-describeNewestCeph('images', (release) => {
+describeEachCeph('images', (release) => {
   const ceph = useCeph(release, { osds: 2, store: 'bluestore', pools: ['rbd', 'data'], settings: { osd_client_watch_timeout: 15 } })
   const host = useHostOfCeph(ceph)
   const theirs = (line: string): Promise<string> => ceph().ok('rbd', ...line.split(' '))

@@ -44,3 +44,6 @@ export function cephRelease(major: number): CephRelease {
 
 /** The oldest and the newest supported release, installed or not. */
 export const CEPH_RELEASES: readonly CephRelease[] = [16, 20].map(cephRelease)
+
+/** The newest installed release, or a missing release if none is installed. */
+export const NEWEST_CEPH = (CEPH_RELEASES.findLast(({ isMissing }) => !isMissing) ?? CEPH_RELEASES.at(-1)) as CephRelease

@@ -1,11 +1,17 @@
 // A migration between two clusters: each kind of data arrives, catches up, and survives a kill after any write.
+// The kills are spread evenly over a run's writes, and the seed shifts them.
 import { describe, expect, test } from 'vitest'
 import { range } from '../../../../src/base/mod.ts'
-import { atLeast } from '../../../support/size.ts'
+import { SimRandom } from '../../../../src/env/sim/mod.ts'
+import { seedsFor } from '../../../support/seeds.ts'
+import { sized } from '../../../support/size.ts'
 import { CLEAN, type DataKind, kinds, migrate, startSite, versionsIn } from './harness.ts'
 
 const SLOW = { timeout: 3_600_000 }
 const TARGETS_PER_SOURCE = 12
+const KILLS = sized({ long: 2, release: 12, campaign: 60 })
+const SHIFT = new SimRandom(seedsFor({ long: 1 })[0] as number).below(1000) / 1000
+const SESSION_TIMEOUT_MS = 60_000
 
 describe.each(Object.entries<DataKind>(kinds))('%s', (_name, kind) => {
   test('a run copies everything without changing the source, a later run only the changes, and a dry run nothing', SLOW, async () => {
@@ -35,7 +41,7 @@ describe.each(Object.entries<DataKind>(kinds))('%s', (_name, kind) => {
       runs.push(await migrate(model, reference, { mode: 'copy-only' }))
     }
     const most = Math.max(...runs.map(({ writes }) => writes))
-    const count = Math.min(most, Number(process.env['SEPIOLA_KILLS'] ?? (atLeast('release') ? most : 3)))
+    const count = Math.min(most, KILLS)
     for (let first = 0; first < count; first += TARGETS_PER_SOURCE) {
       const source = await startSite(kind.options)
       const targets = []
@@ -45,8 +51,10 @@ describe.each(Object.entries<DataKind>(kinds))('%s', (_name, kind) => {
         const expected = await kind.describe(source)
         const { writes, totals } = runs[round] as (typeof runs)[number]
         for (const { n, target } of targets) {
-          const killAt = Math.ceil(((n + 0.5) * writes) / count)
+          const killAt = 1 + Math.floor(((n + SHIFT) * writes) / count)
           const killed = await migrate(source, target, { killAt, mode: 'copy-only' })
+          // The killed run holds its files until its session has timed out.
+          if (kind.options.mds) await target.cluster.clock.advance(SESSION_TIMEOUT_MS + 1000)
           const resumed = await migrate(source, target)
           expect(resumed, `round ${round}, write ${killAt}`).toMatchObject(CLEAN)
           expect(await kind.describe(target), `round ${round}, write ${killAt}`).toEqual(expected)

@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { RadosError } from '../../../../src/librados/mod.ts'
 import { type Store, startRgw } from '../../../../src/rgw/mod.ts'
-import { atLeast } from '../../../support/size.ts'
+import { atLeast, sized } from '../../../support/size.ts'
 import { Bench, type Snapshot } from './bench.ts'
 import { almighty, callerUsers, type Kind, kinds } from './callers.ts'
 import { callsOf, harmless, operationsOf } from './calls.ts'
@@ -15,12 +15,16 @@ import { type Outcome, type Plan, Search } from './search.ts'
 import { buildWorld } from './world.ts'
 
 const ALL = Number.POSITIVE_INFINITY
-/** The third calls take too long for any of the runs, which therefore make a sample of them. */
+/** The second and third calls take too long for the runs, which therefore make a sample of them. SEPIOLA_ALL_CHAINS=1 makes all calls. */
 const makesAllCalls = process.env['SEPIOLA_ALL_CHAINS'] === '1'
-const plan: Plan =
-  makesAllCalls || atLeast('release')
-    ? { calls: [ALL, ALL, makesAllCalls ? ALL : 1000], isThorough: true }
-    : { calls: atLeast('long') ? [ALL, 100, 50] : [ALL, 20, 10] }
+const plan: Plan = makesAllCalls
+  ? { calls: [ALL, ALL, ALL], isThorough: true }
+  : sized({
+      short: { calls: [ALL, 20, 10] },
+      long: { calls: [ALL, 50, 25] },
+      release: { calls: [ALL, 300, 100], isThorough: true },
+      campaign: { calls: [ALL, ALL, 1000], isThorough: true },
+    })
 const callers = Object.entries(kinds).filter((_, n) => makesAllCalls || atLeast('long') || n % 11 === 0)
 const SEARCH_TIMEOUT_MS = 3_600_000
 
@@ -102,7 +106,7 @@ async function gatewayOf(folder: string): Promise<typeof startRgw> {
   return (await load('rgw.js')).startRgw
 }
 
-if (atLeast('long'))
+if (atLeast('release'))
   test('the same search finds the three escalations of release 0.1.2', async ({ skip }) => {
     // This module requires the built program, which the short run can do without.
     const { previousRelease } = await import('../../../support/previous-release.ts')
