@@ -7,7 +7,9 @@ import { dist, root } from './build/manifest.ts'
 import { buildPage } from './build/page.ts'
 import { buildProgram } from './build/program.ts'
 import { buildTypes } from './build/types.ts'
+import { generateCodecs } from './gen-proto.ts'
 
+await generateCodecs()
 const withTypes = !process.argv.includes('--no-types')
 const sources = `${hashSources(root)}${withTypes ? '' : ' without types'}`
 if (!isFresh(dist, sources)) {

@@ -1,6 +1,7 @@
 // `npm run GROUP -- [NAME] [ARGUMENTS]`: runs tasks of scripts/tasks.ts. A group that runs all its tasks continues after a failure.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { generateCodecs } from './gen-proto.ts'
 import { GROUPS, type Task } from './tasks.ts'
 
 const [groupName = '', ...args] = process.argv.slice(2)
@@ -58,4 +59,5 @@ async function main(): Promise<number> {
   return 2
 }
 
+await generateCodecs()
 process.exitCode = await main()

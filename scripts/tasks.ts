@@ -16,7 +16,6 @@ const task = (about: string, ...commands: string[]): Task => ({ about, commands 
 const onBuild = (about: string, file: string): Task => task(about, 'npm run --silent build', `node ${file}`)
 
 const generators = {
-  proto: task('the codecs of proto/*.proto', 'node scripts/gen-proto.ts'),
   wasm: task('the WebAssembly of assembly/', 'node scripts/gen-wasm.ts'),
   options: task('the reference of options', 'node scripts/gen-options.ts'),
   commands: task('the reference of commands', 'node scripts/gen-commands.ts'),
