@@ -10,7 +10,6 @@ import { commandWord } from '../../src/env/node/mod.ts'
 import type { Rados } from '../../src/librados/mod.ts'
 import { firstObstacle } from '../../src/librados/objecter/obstacles.ts'
 import type { OSDMap } from '../../src/maps/mod.ts'
-import { threads } from '../../src/rgw/common/threads/mod.ts'
 import type { Front, Rgw } from '../../src/rgw/mod.ts'
 import { isOfGateway } from './availability.ts'
 import type { RunningDaemon } from './running-daemon.ts'
@@ -140,7 +139,7 @@ export class ServerGateway implements RunningDaemon {
     this.#daemon = daemon
     this.#failure = undefined
     if (this.#s3Faults) daemon.setS3Faults?.(...this.#s3Faults)
-    if (threads.isFirst) this.#started.resolve()
+    if (this.#host.front.threads.isFirst) this.#started.resolve()
     await daemon.inside.rgw?.whenReady()
     this.#started.resolve()
     return new Promise((resolve) => (this.#giveUp = resolve))
@@ -155,7 +154,7 @@ export class ServerGateway implements RunningDaemon {
     const rados = this.#rados
     this.#daemon = this.#rados = this.#giveUp = this.#host.front.backend = undefined
     // A gateway that has started is registered. The monitors must continue to expect it.
-    if (daemon && threads.isFirst) rados?.serviceUpdateStatus(SERVICE_FAILED)
+    if (daemon && this.#host.front.threads.isFirst) rados?.serviceUpdateStatus(SERVICE_FAILED)
     // The operations in flight fail first, so that nothing waits for them.
     await rados?.close()
     await daemon?.stop().catch(logFailure(processLog, 'cannot stop the gateway', isInterruption))
@@ -193,7 +192,7 @@ export class ServerGateway implements RunningDaemon {
       log.warn({}, 'the server is ready again')
     } else if (this.#failedChecks >= SETTLED_CHECKS) {
       if (!outages.every(mayEndByItself)) front.gate.refuse(cause)
-      if (!threads.isFirst) return
+      if (!front.threads.isFirst) return
       const where = outages.some(namesCommand) ? ` (add --dir ${commandWord(dir)})` : ''
       if (cause !== this.#reported) log.warn({}, `the server is not ready: ${cause}${where}`)
       this.#reported = cause

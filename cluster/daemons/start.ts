@@ -42,9 +42,11 @@ export interface InlineParts extends Pick<RgwOptions, 'onEvent' | 'beforeRequest
   /** Set if the daemon belongs to a server (server-notice.ts). */
   readonly notice?: SharedArrayBuffer | undefined
   readonly memory?: MemoryPlan
-  /** Set for a gateway's threads after the first. They neither listen nor represent the gateway. */
-  readonly isFurtherThread?: boolean
+  readonly threads?: RgwOptions['threads']
 }
+
+/** A gateway's threads after the first neither listen nor represent the gateway. */
+const isFurtherThread = (parts: InlineParts | undefined): boolean => parts?.threads?.isFirst === false
 
 interface StartParts extends InlineParts {
   readonly options?: Options
@@ -97,7 +99,7 @@ export async function startDaemon(...given: Parameters<typeof startOne>): Promis
   // Several machines may have the same hostname.
   const env = layout.machine ? { ...base, machine: { ...base.machine, hostname: layout.machine.name } } : base
   const daemon = await startOne(env, dir, layout, ...rest)
-  const tracksMonitors = hasJoined(layout) && layout.mons.length === 0 && !rest[2]?.isFurtherThread
+  const tracksMonitors = hasJoined(layout) && layout.mons.length === 0 && !isFurtherThread(rest[2])
   return tracksMonitors ? stoppingFirst(trackMonitorsAsClient(env, dir, layout), daemon) : daemon
 }
 
@@ -241,7 +243,7 @@ function blockFilesOf(dir: string, first: ClusterLayout): { get(osd: number): st
 
 async function runGateway(context: StartContext): Promise<RunningDaemon> {
   const { env, dir, layout, daemon, onFatal, parts, memory, options, log } = context
-  const { notice, onConnected, isFurtherThread, onEvent, beforeRequest, whilePaused, givenUp, front } = parts
+  const { notice, onConnected, threads, onEvent, beforeRequest, whilePaused, givenUp, front } = parts
   const self = layout.rgws.find((r) => r.id === daemon.id)
   if (!self) throw new SepiolaError('ENOENT', `${daemon.name} does not exist in this cluster`)
   const { gatewayOptionsOf } = await import('../config/settings/saved.ts')
@@ -252,7 +254,7 @@ async function runGateway(context: StartContext): Promise<RunningDaemon> {
     secretKey: layout.s3.secretAccessKey,
   }
   const limits = { memoryBytesMax: memory.gatewayBytes, uploadBytesMax: memory.uploadBytes }
-  const port = isFurtherThread ? ('none' as const) : self.port
+  const port = isFurtherThread(parts) ? ('none' as const) : self.port
   const ofFront = {
     ...gatewayOptionsOf(layout.s3),
     env,
@@ -263,6 +265,7 @@ async function runGateway(context: StartContext): Promise<RunningDaemon> {
     initialUser,
     limits,
     whilePaused,
+    threads,
   }
   const name = `client.rgw.${daemon.id}`
   if (notice && !parts.front) {
@@ -306,7 +309,7 @@ async function runGateway(context: StartContext): Promise<RunningDaemon> {
     givenUp,
     front,
   })
-  if (!isFurtherThread) registerGateway(context, rados, rgw, self)
+  if (!isFurtherThread(parts)) registerGateway(context, rados, rgw, self)
   return {
     inside: { rgw },
     async stop(): Promise<void> {
@@ -321,7 +324,7 @@ async function runGateway(context: StartContext): Promise<RunningDaemon> {
 
 async function endpointSettings({ dir, layout, log, parts }: StartContext) {
   const { consoleHosts, redirectsBrowsers } = layout.s3
-  const certificates = layout.s3.tls && !parts.isFurtherThread ? await import('../../src/datadir/s3-certificate.ts') : undefined
+  const certificates = layout.s3.tls && !isFurtherThread(parts) ? await import('../../src/datadir/s3-certificate.ts') : undefined
   const renewedTls = certificates?.followS3Certificate(dir, layout, log)
   const consoleUrl = redirectsBrowsers && !hasJoined(layout) ? (opened: URL) => consoleUrlFor(dir, opened) : undefined
   return { tls: renewedTls?.(), renewedTls, consoleHosts, consoleUrl } satisfies Partial<RgwOptions>

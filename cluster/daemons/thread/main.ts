@@ -5,7 +5,7 @@ import { causesOf } from '../../../src/base/causes.ts'
 import { SepiolaError, setProcessLog, warningsLogger } from '../../../src/base/mod.ts'
 import { followLayout, readLayout } from '../../../src/datadir/layout.ts'
 import { connectingToMainThread, keepCompiledCode, shrinkAtRest, trustCertificates } from '../../../src/env/node/mod.ts'
-import { threads } from '../../../src/rgw/common/threads/mod.ts'
+import { JoinedThreads } from '../../../src/rgw/common/threads/joined.ts'
 import { limitBuffers } from '../../memory/tune.ts'
 import { followingEnv } from '../following-env.ts'
 import { type HostedDaemon, hostDaemon } from '../hosted.ts'
@@ -16,7 +16,7 @@ type Post = (...event: ThreadEvent) => void
 
 async function start(given: ThreadStart, post: Post): Promise<HostedDaemon> {
   const { name, dir, faults, partition, notice, authorities, bridge, memory, settings, membership } = given
-  if (membership) threads.join(membership)
+  const threads = membership && new JoinedThreads(membership)
   // A server reports only warnings and errors.
   const log = warningsLogger((level, fields, message) => post('log', level, JSON.stringify(fields), message))
   setProcessLog(log.child({ daemon: name }))
@@ -42,7 +42,7 @@ async function start(given: ThreadStart, post: Post): Promise<HostedDaemon> {
       },
       onS3Fault: (used) => post('s3Fault', used),
     },
-    { memory, isFurtherThread: !threads.isFirst },
+    { memory, threads },
   )
 }
 

@@ -1,10 +1,10 @@
 // S3 fault injection: makes matching requests fail, stall or lose their connection, as requests to AWS sometimes do.
+
 import { checkFaultNames, isBytes, misspelledKey, SepiolaError } from '../../base/mod.ts'
-import type { Env } from '../../env/mod.ts'
-import { sleep } from '../../env/mod.ts'
+import { type Env, sleep } from '../../env/mod.ts'
 import { operationNames } from '../api/s3/mod.ts'
 import { messageOf } from '../common/errors.ts'
-import { threads } from '../common/threads/mod.ts'
+import type { OnFirst, Threads } from '../common/threads/mod.ts'
 import type { S3Response } from '../http/response.ts'
 import { xmlDocument } from '../http/xml/mod.ts'
 
@@ -151,8 +151,18 @@ export class FaultPoint {
   #active: readonly ActiveFault[] = []
   #serials = 0
   #onUse: (fault: S3Fault) => void = () => {}
+  readonly #take: OnFirst<[operation: string, target: string], Pick<ActiveFault, 'fault' | 'serial'> | undefined>
+  readonly #giveBack: OnFirst<[serial: number], void>
 
-  constructor(timers: Env['timers']) {
+  constructor(timers: Env['timers'], threads: Threads) {
+    this.#take = threads.onFirst('take fault', (operation: string, target: string) => {
+      const met = this.#find(operation, target)
+      if (met) met.left--
+      return met && { fault: met.fault, serial: met.serial }
+    })
+    this.#giveBack = threads.onFirst('return fault', (serial: number) => {
+      for (const one of this.#active) if (one.serial === serial) one.left++
+    })
     this.#timers = timers
   }
   get isIdle(): boolean {
@@ -173,14 +183,6 @@ export class FaultPoint {
   #find(operation: string, target: string): ActiveFault | undefined {
     return this.#active.find((one) => one.left > 0 && one.operation(operation) && one.target(target))
   }
-  readonly #take = threads.onFirst('take fault', (operation: string, target: string) => {
-    const met = this.#find(operation, target)
-    if (met) met.left--
-    return met && { fault: met.fault, serial: met.serial }
-  })
-  readonly #giveBack = threads.onFirst('return fault', (serial: number) => {
-    for (const one of this.#active) if (one.serial === serial) one.left++
-  })
 
   /** Runs a request, applying the first fault that matches it. */
   async answer(call: FaultyCall, work: () => Promise<S3Response>): Promise<S3Response> {

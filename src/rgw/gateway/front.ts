@@ -8,7 +8,7 @@ import type { Tracer } from '../../trace/mod.ts'
 import type { RgwRados } from '../common/cluster.ts'
 import { MemoryBudget } from '../common/memory-budget.ts'
 import { StallGuard } from '../common/stall-guard.ts'
-import { threads } from '../common/threads/mod.ts'
+import { type Threads, threadsOf } from '../common/threads/mod.ts'
 import { RgwCounters } from '../http/server/counters.ts'
 import type { Handler } from '../http/server/handler.ts'
 import { defaultHttpLimits, type HttpLimits } from '../http/server/limits.ts'
@@ -37,6 +37,8 @@ export interface FrontOptions extends ProxySettings {
   /** Returns a promise while the gateway is paused. Every request waits for it, even if it needs no cluster. */
   readonly whilePaused?: (() => Promise<void> | undefined) | undefined
   readonly limits?: Partial<StoreLimits & HttpLimits> | undefined
+  /** Default: a single thread. */
+  readonly threads?: Threads | undefined
 }
 
 /** The parts of a gateway that belong to its connection to the cluster. */
@@ -53,7 +55,8 @@ const pausable = (next: Handler, { whilePaused }: FrontOptions): Handler =>
 
 export class Front {
   readonly limits: StoreLimits & HttpLimits
-  readonly counters = new RgwCounters()
+  readonly threads: Threads
+  readonly counters: RgwCounters
   readonly memory: MemoryBudget
   readonly guard: StallGuard
   readonly gate: RequestGate
@@ -72,6 +75,9 @@ export class Front {
     const { env, host, tls, renewedTls, region = 'us-east-1', log = silentLogger, initialUser: root } = given
     const front = this
     const domains = [...(given.domains ?? []), 'localhost']
+    const threads = threadsOf(given)
+    this.threads = threads
+    this.counters = new RgwCounters(threads)
     this.limits = { ...defaultLimits, ...defaultHttpLimits, ...given.limits }
     this.memory = new MemoryBudget(
       env,
@@ -83,7 +89,7 @@ export class Front {
     this.gate = new RequestGate({ before: given.beforeRequest, guard: this.guard, timers: env.timers, cause })
     const monitors = () => this.backend?.rados
     const causes = () => this.causes
-    const info = new OfflineInfo(this.gate, { clock: env.clock, guard: this.guard, domains, region, root, monitors, causes })
+    const info = new OfflineInfo(this.gate, { clock: env.clock, threads, guard: this.guard, domains, region, root, monitors, causes })
     const health = new HealthRoutes(info, {
       log,
       timers: env.timers,
@@ -97,7 +103,17 @@ export class Front {
     this.handler = pausable(behindProxies(withConsoleRedirect(health, domains, given.consoleUrl), given, domains), given)
     const { limits, counters, memory, handler: gateway } = this
     this.server = new HttpServer({
-      ...{ env, gateway, host, port: given.port === 'none' ? 0 : given.port, tls, renewedTls, log, limits, counters, memory },
+      env,
+      gateway,
+      host,
+      port: given.port === 'none' ? 0 : given.port,
+      tls,
+      renewedTls,
+      log,
+      limits,
+      counters,
+      memory,
+      threads,
       get tracer() {
         return front.backend?.tracer
       },

@@ -9,6 +9,7 @@ import { deliverLog } from '../api/s3/logging.ts'
 import { route } from '../api/s3/mod.ts'
 import { S3Error, s3ErrorOf } from '../common/errors.ts'
 import type { RgwRados } from '../common/rados.ts'
+import { threadsOf } from '../common/threads/mod.ts'
 import { Vault } from '../http/client/vault.ts'
 import { newRequestId, Query } from '../http/request.ts'
 import type { S3Response } from '../http/response.ts'
@@ -62,7 +63,7 @@ export interface LocalS3 {
 export function localS3(store: Store, monitors: Pick<RgwRados, 'monCommand'>, owner = NOBODY): LocalS3 {
   const uid = owner.id
   const { env, options } = store.context
-  const keys = new MasterKeys(env.random, monitors, new Vault(options))
+  const keys = new MasterKeys(env.random, monitors, new Vault(options), threadsOf(store.context))
   const logs = new LogBatcher(store.context, (batch) => deliverLog({ store, keys, region }, batch))
 
   async function exchange(request: SignedRequest): Promise<OpenResponse> {

@@ -9,7 +9,7 @@ import { parseClaim, SigningKeys, verifySignature } from '../access/signatures/v
 import type { RgwRados } from '../common/cluster.ts'
 import { s3ErrorOf } from '../common/errors.ts'
 import type { StallGuard } from '../common/stall-guard.ts'
-import { threads } from '../common/threads/mod.ts'
+import type { Threads } from '../common/threads/mod.ts'
 import { bucketOfHost, type ParsedRequest, parseRequest, type WireRequest } from '../http/request.ts'
 import type { S3Response } from '../http/response.ts'
 import type { Handler, PendingResponse } from '../http/server/handler.ts'
@@ -17,6 +17,7 @@ import type { InitialUser } from './initial-records.ts'
 
 export interface OfflineInfoOptions {
   readonly clock: Clock
+  readonly threads: Threads
   readonly guard: StallGuard
   readonly domains: readonly string[]
   readonly region: string
@@ -38,7 +39,7 @@ export class OfflineInfo implements Handler {
   constructor(next: Handler, options: OfflineInfoOptions) {
     this.#next = next
     this.#options = options
-    this.#startedMs = threads.shared?.startedMs ?? options.clock.monotonic()
+    this.#startedMs = options.threads.shared?.startedMs ?? options.clock.monotonic()
   }
 
   handle(wire: WireRequest): Promise<PendingResponse> {

@@ -10,14 +10,13 @@ import {
   SepiolaError,
   silentLogger,
 } from '../../base/mod.ts'
-import type { Env } from '../../env/mod.ts'
-import { sleep } from '../../env/mod.ts'
+import { type Env, sleep } from '../../env/mod.ts'
 import type { Tracer } from '../../trace/mod.ts'
 import { checkOpenIdProviders, type OpenIdProvider } from '../access/openid.ts'
 import { deliverLog } from '../api/s3/logging.ts'
 import { isStalled } from '../common/errors.ts'
 import { ensurePools, type RgwRados } from '../common/rados.ts'
-import { threads } from '../common/threads/mod.ts'
+import { type Threads, threadsOf } from '../common/threads/mod.ts'
 import { fetchProviderJson as fetchJson } from '../http/client/provider-json.ts'
 import { Vault } from '../http/client/vault.ts'
 import type { RgwCounters } from '../http/server/counters.ts'
@@ -97,6 +96,8 @@ export interface RgwOptions extends InitialRecords, ProxySettings {
   readonly limits?: Partial<StoreLimits & HttpLimits> | undefined
   /** @internal Whether no other program can be reading the pools now. Garbage then does not wait, unless `limits.gcWaitMs` is given. */
   readonly isOnlyReader?: (() => Promise<boolean>) | undefined
+  /** @internal The threads of the gateway, unless `front` has them. Default: a single thread. */
+  readonly threads?: Threads | undefined
   /** @internal A front that is already listening. Its owner reports a failed start. */
   readonly front?: Front | undefined
 }
@@ -168,6 +169,7 @@ function checkRgwOptions(given: RgwOptions): void {
     whilePaused: 'function',
     limits: 'object',
     isOnlyReader: 'function',
+    threads: 'object',
     front: 'object',
   })
   checkOverrides(given.limits, { ...defaultLimits, ...defaultHttpLimits }, 'limit')
@@ -188,7 +190,7 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
   const { env, rados, host, region = 'us-east-1', log = silentLogger, tls, tracer } = given
   const options = given.options ?? new Options()
   const front = given.front ?? (await Front.open(given))
-  const { limits, counters, memory, gate, guard, server, port, handler: gateway } = front
+  const { limits, counters, memory, gate, guard, server, port, threads, handler: gateway } = front
   let readyStore = (): Store | undefined => undefined
   front.backend = { rados, tracer, check: given.availability, readyStore: () => readyStore() }
   const limitWaits = (): void => rados.limitWaits?.(options.get('rgw_stall_timeout_ms'), () => front.cause)
@@ -199,8 +201,8 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
   try {
     given.givenUp?.throwIfAborted()
     const parts = {
-      context: { env, pools: await ensurePools(rados), options, log, limits },
-      faults: new FaultPoint(env.timers),
+      context: { env, pools: await ensurePools(rados), options, log, limits, threads },
+      faults: new FaultPoint(env.timers, threads),
       region,
       memory,
       gate,
@@ -289,6 +291,7 @@ class GatewayInstance {
   /** @param isFirst whether the zone record, the initial users and their buckets may need to be created. */
   constructor(given: RgwOptions, { context, faults, region, memory, gate, guard }: InstanceParts, isFirst: boolean) {
     const { env, options, log } = context
+    const threads = threadsOf(context)
     const roster = new Roster({ ...context, env: given.env }, { name: given.name ?? '' })
     const store: Store = new Store(
       { ...context, roster, onMissingData: (bucket, key) => noteFailedRead(bucket, key) },
@@ -302,9 +305,9 @@ class GatewayInstance {
     )
     const failedReads = new FailedReads(store)
     const noteFailedRead = threads.toFirst('failed read', (bucket: string, key: string) => failedReads.note(bucket, key))
-    const keys = new MasterKeys(env.random, given.rados, new Vault(options))
+    const keys = new MasterKeys(env.random, given.rados, new Vault(options), threads)
     this.#logs = new LogBatcher(context, (batch) => deliverLog({ store, keys, region }, batch))
-    const logs = sharedLogs(this.#logs)
+    const logs = sharedLogs(threads, this.#logs)
     this.store = store
     this.#leftovers = new Leftovers(store)
     this.ready = this.#untilClusterResponds(gate, async () => {
@@ -336,7 +339,7 @@ class GatewayInstance {
   #startWorkers({ rados, onEvent, isOnlyReader, limits }: RgwOptions, keys: MasterKeys, region: string): Promise<void> {
     const { store } = this
     this.#leftovers.start()
-    if (!threads.isFirst) return Promise.resolve()
+    if (!threadsOf(store.context).isFirst) return Promise.resolve()
     store.gc.start()
     if (isOnlyReader && limits?.gcWaitMs === undefined) store.gc.collectUnread(isOnlyReader)
     store.lifecycle.start()

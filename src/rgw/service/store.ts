@@ -8,6 +8,7 @@ import { ByteBudget } from '../common/byte-budget.ts'
 import { isCode } from '../common/errors.ts'
 import { MemoryBudget } from '../common/memory-budget.ts'
 import { gatewayApplication } from '../common/pool-names.ts'
+import { threadsOf } from '../common/threads/mod.ts'
 import { push } from '../http/client/push.ts'
 import { Buckets } from '../storage/buckets/buckets.ts'
 import type { StoreContext } from '../storage/buckets/context.ts'
@@ -80,6 +81,7 @@ export class Store {
     } = {},
   ) {
     const { region = 'us-east-1', send = push, memory = new MemoryBudget(context.env, context.limits.memoryBytesMax) } = given
+    const threads = threadsOf(context)
     const budget = new ByteBudget(context.limits.uploadBytesMax)
     const slow = new SlowUploads(context.env.timers, context.limits.heldBytesMax, memory)
     this.context = context
@@ -105,7 +107,7 @@ export class Store {
     this.imports = new Imports(context, { buckets: this.buckets, objects: this.objects, versions, gc, budget, slow })
     this.classes = new StorageClasses(context)
     this.transitions = new Transitions(context, { objects: this.objects, versions, gc, budget, slow })
-    this.users = new UserStore(context.env, context.pools)
+    this.users = new UserStore(context.env, context.pools, threads)
     this.events = new Events(context, send, this.users, given.webhooks)
     const { objects, multipart, classes, transitions, events } = this
     // A user of an earlier release may have a uid that looks like an account ID.
@@ -124,13 +126,13 @@ export class Store {
     })
     this.expirer = new Expirer(context, { buckets: this.buckets, objects, ...reports })
     this.accounts = this.users.accounts
-    this.roles = new Roles(context.env, context.pools, this.accounts)
+    this.roles = new Roles(context.env, context.pools, threads, this.accounts)
     const forgetPolicies = (): void => {
       this.users.forget()
       this.roles.forget()
     }
-    this.groups = new Groups(context.env, context.pools, this.accounts, forgetPolicies)
-    this.policies = new ManagedPolicies(context.env, context.pools, this.accounts, forgetPolicies)
+    this.groups = new Groups(context.env, context.pools, threads, this.accounts, forgetPolicies)
+    this.policies = new ManagedPolicies(context.env, context.pools, threads, this.accounts, forgetPolicies)
     this.requesters = new Requesters(this.users, this.groups, this.policies)
     this.sessions = new Sessions(context.env, context.pools)
     this.providers = new Providers(context.env, context.pools)

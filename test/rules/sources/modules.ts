@@ -151,6 +151,7 @@ export const modules: Readonly<Record<string, Module>> = {
       'storage/keys/external-key.ts',
       'common/budget-table.ts',
       'common/threads/demand.ts',
+      'common/threads/joined.ts',
       'common/threads/mod.ts',
       'common/threads/tally.ts',
       'storage/keys/master-keys.ts',

@@ -4,8 +4,8 @@
 import { reportedElsewhere } from '../../../base/mod.ts'
 import { S3Error } from '../../common/errors.ts'
 import type { MemoryAccount } from '../../common/memory-account.ts'
-import { threads } from '../../common/threads/mod.ts'
-import { type Tally, takePlace } from '../../common/threads/tally.ts'
+import { SINGLE_THREAD, type Threads } from '../../common/threads/mod.ts'
+import { privateTally, takePlace } from '../../common/threads/tally.ts'
 import { argon2idKey, pbkdf2Key } from './thread-pool-keys.ts'
 
 export type Derivation = 'argon2id' | 'pbkdf2'
@@ -18,6 +18,8 @@ export interface KeyOwner {
   readonly signal: AbortSignal
   /** Absent in a client, which has no budget. */
   readonly memory?: Pick<MemoryAccount, 'reserve' | 'release'>
+  /** Absent in a client. */
+  readonly threads?: Threads
 }
 
 const ARGON2 = { passes: 1, memoryKiB: 64 << 10, lanes: 4 }
@@ -26,8 +28,8 @@ const PBKDF2_ITERATIONS = 8192
 const WAITING_MAX = 64
 export const WAITING_PER_USER_MAX = 16
 
-/** The running and waiting derivations, in all and by user. */
-let derivations: Tally | undefined
+/** The running and waiting derivations, in all and by user. The threads of a gateway count them in their shared memory instead. */
+const derivations = privateTally()
 let last: Promise<unknown> = Promise.resolve()
 
 /** Argon2id for runtimes that lack it. It yields to the event loop every few milliseconds. */
@@ -37,10 +39,10 @@ export async function portableArgon2id(secret: string, salt: Uint8Array): Promis
 }
 
 /** @throws S3Error SlowDown. */
-export async function deriveKey(derivation: Derivation, { secret, uid, signal, memory }: KeyOwner, salt: Uint8Array): Promise<Uint8Array> {
+export async function deriveKey(derivation: Derivation, owner: KeyOwner, salt: Uint8Array): Promise<Uint8Array> {
+  const { secret, uid, signal, memory, threads = SINGLE_THREAD } = owner
   if (derivation === 'pbkdf2') return pbkdf2Key(secret, salt, PBKDF2_ITERATIONS)
-  derivations ??= threads.tally('derivations')
-  const release = takePlace(derivations, WAITING_MAX, uid, WAITING_PER_USER_MAX)
+  const release = takePlace(threads.shared ? threads.tally('derivations') : derivations, WAITING_MAX, uid, WAITING_PER_USER_MAX)
   if (!release) throw new S3Error('SlowDown', 'Too many encrypted admin requests are in progress. Try again shortly.')
   const derive = async (): Promise<Uint8Array> => {
     signal.throwIfAborted()

@@ -5,6 +5,7 @@ import { type ErrorTable, S3Error, s3ErrorOf, translateError } from '../../commo
 import { logRefusal } from '../../common/refusal-log.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import type { StallGuard } from '../../common/stall-guard.ts'
+import { threadsOf } from '../../common/threads/mod.ts'
 import { type ParsedRequest, Query, type WireRequest } from '../../http/request.ts'
 import type { S3Response } from '../../http/response.ts'
 import { readDocument } from '../../http/verified-body.ts'
@@ -61,7 +62,13 @@ async function serve(context: AdminContext, authenticator: Authenticator, reques
   })
   const { body } = await readDocument(wire.body, headers, verified, BODY_MAX_BYTES)
   const { id, peer, signal } = wire
-  const sender = { user, requester, accessKey, keyOwner: { secret, uid: user.uid, signal, memory: wire.memory }, peer }
+  const sender = {
+    user,
+    requester,
+    accessKey,
+    keyOwner: { secret, uid: user.uid, signal, memory: wire.memory, threads: threadsOf(store.context) },
+    peer,
+  }
   const asS3 = (bucket: string): S3Call => ({
     ...{ id, method: 'GET', rawPath: request.rawPath, bucket, key: '', query: new Query([]), headers, body: wire.body, signal },
     ...{ user, owner: ownerFor(user, requester), verified, access: { requester, action: '', peer, decided: false } },

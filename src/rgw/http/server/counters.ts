@@ -3,7 +3,7 @@
 
 import { setTimeout } from 'node:timers'
 import { perfLatency, RGW_LATENCY_BOUNDS, type RgwPerfDump } from '../../../base/mod.ts'
-import { threads } from '../../common/threads/mod.ts'
+import type { Threads } from '../../common/threads/mod.ts'
 
 export interface RequestSample {
   readonly operation: string
@@ -36,13 +36,18 @@ function addTo(sums: Sums, added: Sums): Sums {
 export class RgwCounters {
   readonly #operations = new Map<string, Sums>()
   #active = 0
-  onChange: (() => void) | undefined = threads.isFirst ? undefined : () => this.#reportSoon()
+  onChange: (() => void) | undefined
   #timer: unknown
-  readonly #report = threads.toFirst('counters', (active: number, operations: ReadonlyMap<string, Sums>) => {
-    this.#active += active
-    for (const [name, added] of operations) this.#operations.set(name, addTo(this.#operations.get(name) ?? nothing(), added))
-    this.onChange?.()
-  })
+  readonly #report: (active: number, operations: ReadonlyMap<string, Sums>) => void
+
+  constructor(threads: Threads) {
+    this.onChange = threads.isFirst ? undefined : () => this.#reportSoon()
+    this.#report = threads.toFirst('counters', (active: number, operations: ReadonlyMap<string, Sums>) => {
+      this.#active += active
+      for (const [name, added] of operations) this.#operations.set(name, addTo(this.#operations.get(name) ?? nothing(), added))
+      this.onChange?.()
+    })
+  }
 
   #reportSoon(): void {
     this.#timer ??= setTimeout(() => {

@@ -13,7 +13,7 @@ import { admitClient } from '../../../env/node/descriptors.ts'
 import { isCode, S3Error, s3ErrorOf } from '../../common/errors.ts'
 import { MINIMUM_BYTES } from '../../common/memory-account.ts'
 import type { MemoryBudget } from '../../common/memory-budget.ts'
-import { threads } from '../../common/threads/mod.ts'
+import type { OnOthers, Tally, Threads } from '../../common/threads/mod.ts'
 import type { RequestNotes, WireRequest } from '../request.ts'
 import type { S3Response } from '../response.ts'
 import { type ConnectionHost, type Exchange, HttpConnection } from './connection.ts'
@@ -39,6 +39,7 @@ export interface HttpServerOptions extends Observers {
   readonly log: Logger
   readonly limits: HttpLimits
   readonly memory: MemoryBudget
+  readonly threads: Threads
 }
 
 export class HttpServer implements ConnectionHost {
@@ -56,24 +57,29 @@ export class HttpServer implements ConnectionHost {
   #handshakes: { readonly cert: string; readonly server: Server } | undefined
   #requests = 0
   /** The requests of all threads: in all, receiving a body, and waiting for their client to read. */
-  readonly #allRequests = threads.tally('requests')
-  readonly #bodies = threads.tally('bodies')
-  readonly #slowDownloads = threads.tally('downloads')
+  readonly #allRequests: Tally
+  readonly #bodies: Tally
+  readonly #slowDownloads: Tally
   readonly #stopped = Promise.withResolvers<void>()
-  readonly #othersStopped = threads.onOthers('stopped', () => this.#stopped.promise)
+  readonly #othersStopped: OnOthers<[]>
   #stopping = false
   #onIdle: (() => void) | undefined
 
   constructor(options: HttpServerOptions) {
+    const { threads } = options
+    this.#allRequests = threads.tally('requests')
+    this.#bodies = threads.tally('bodies')
+    this.#slowDownloads = threads.tally('downloads')
+    this.#othersStopped = threads.onOthers('stopped', () => this.#stopped.promise)
     this.#options = options
-    this.#spread = new Spread({ timers: options.env.timers, log: options.log, accept: (...given) => this.#accept(...given) })
+    this.#spread = new Spread({ threads, timers: options.env.timers, log: options.log, accept: (...given) => this.#accept(...given) })
     this.env = options.env
     this.limits = options.limits
     this.memory = options.memory
   }
 
   #newServer(): Server {
-    const { tls, renewedTls } = this.#options
+    const { tls, renewedTls, threads } = this.#options
     const server =
       tls && !threads.shared
         ? this.#newTlsServer(tls, renewedTls).on('connection', (socket) => this.#admits(socket) && this.#keep(socket))
@@ -84,7 +90,8 @@ export class HttpServer implements ConnectionHost {
     return this.env.isBackground ? server.unref() : server
   }
   #newTlsServer(pair: KeyPair, renewed?: () => KeyPair): Server {
-    const ticketKeys = threads.shared && Buffer.from(threads.shared.ticketKeys)
+    const { shared } = this.#options.threads
+    const ticketKeys = shared && Buffer.from(shared.ticketKeys)
     return withRenewal(createTlsServer({ ...pair, noDelay: true, ALPNProtocols: ['http/1.1'], ticketKeys }), renewed)
       .on('secureConnection', (socket) => this.#connect(() => socket))
       .on('tlsClientError', (_error, socket: Socket) => socket.destroy())
@@ -224,7 +231,7 @@ export class HttpServer implements ConnectionHost {
     }
     this.#requests++
     this.#allRequests.add(1)
-    const movable = threads.shared && this.#connections.get(connection)
+    const movable = this.#options.threads.shared && this.#connections.get(connection)
     if (movable) this.#spread.beforeRequest(movable, exchange)
     try {
       if (this.#stopping) throw new S3Error('ServiceUnavailable')

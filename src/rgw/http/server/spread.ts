@@ -1,13 +1,13 @@
 // Spreads a gateway's connections over its threads. Only the first thread listens, so the port is as exclusive as any other. A connection
 // goes to the thread that has the fewest active connections, and can move again between two requests, to a thread that is in demand.
+
 import type { Socket } from 'node:net'
-import type { Logger } from '../../../base/mod.ts'
-import { ChurnMap } from '../../../base/mod.ts'
+import { ChurnMap, type Logger } from '../../../base/mod.ts'
 import type { TimerHandle, Timers } from '../../../env/mod.ts'
 import type { KeyPair } from '../../../env/node/certificate-renewal.ts'
 import { detachHandle, type SocketHandle, socketOf } from '../../../env/node/socket-transfer.ts'
 import { Demand } from '../../common/threads/demand.ts'
-import { threads } from '../../common/threads/mod.ts'
+import type { Tally, Threads } from '../../common/threads/mod.ts'
 import type { RequestNotes } from '../request.ts'
 import type { Exchange } from './connection.ts'
 
@@ -17,6 +17,7 @@ const TLS_EXCESS_MAX = 3
 const ACTIVE_MS = 1000
 
 interface SpreadHost {
+  readonly threads: Threads
   readonly timers: Timers
   readonly log: Logger
   /** Serves a paused socket. @param pair the certificate for its handshake. @param hasMoved another thread has served it before. */
@@ -25,17 +26,23 @@ interface SpreadHost {
 
 export class Spread {
   /** In all, and by thread. A connection that is on its way counts for its receiver. */
-  readonly #connections = threads.tally('connections')
+  readonly #connections: Tally
   /** The same for active connections. An idle connection in a client's pool must not push busy connections off its thread. */
-  readonly #load = threads.tally('active')
+  readonly #load: Tally
   /** This thread's active connections, each with the periods that it has left. */
   readonly #active = new ChurnMap<Socket, number>()
   #timer: TimerHandle | undefined
   readonly #host: SpreadHost
-  readonly demand = threads.shared && new Demand(threads.shared)
+  readonly demand: Demand | undefined
   #reconnecting: Socket | undefined
+  readonly #threads: Threads
 
   constructor(host: SpreadHost) {
+    const { threads } = host
+    this.#threads = threads
+    this.#connections = threads.tally('connections')
+    this.#load = threads.tally('active')
+    this.demand = threads.shared && new Demand(threads.shared)
     this.#host = host
     threads.define('connection', (handle: SocketHandle, pair: KeyPair | undefined, hasMoved: boolean) => {
       host.accept(socketOf(handle), pair, hasMoved)
@@ -47,24 +54,24 @@ export class Spread {
     return this.#connections.get()
   }
 
-  count(change: number, thread = threads.index): void {
+  count(change: number, thread = this.#threads.index): void {
     this.#connections.add(change)
     this.#connections.add(change, String(thread))
   }
-  #countInTransit(change: number, thread = threads.index): void {
+  #countInTransit(change: number, thread = this.#threads.index): void {
     this.count(change, thread)
     this.#load.add(change, String(thread))
   }
 
   /** Counts a connection as active, from the end of its handshake. */
   activate(socket: Socket, periods = 2): void {
-    if (!threads.shared || socket.destroyed) return
-    if (this.#active.get(socket) === undefined) this.#load.add(1, String(threads.index))
+    if (!this.#threads.shared || socket.destroyed) return
+    if (this.#active.get(socket) === undefined) this.#load.add(1, String(this.#threads.index))
     this.#active.set(socket, periods)
     this.#timer ??= this.#host.timers.every(ACTIVE_MS, () => this.#age())
   }
   deactivate(socket: Socket): void {
-    if (this.#active.delete(socket)) this.#load.add(-1, String(threads.index))
+    if (this.#active.delete(socket)) this.#load.add(-1, String(this.#threads.index))
     if (this.#active.size > 0) return
     this.#timer?.cancel()
     this.#timer = undefined
@@ -79,7 +86,7 @@ export class Spread {
   /** Gives a new connection to a thread. */
   assign(socket: Socket, pair: KeyPair | undefined): void {
     const thread = this.#emptiest()
-    if (thread === threads.index) this.#host.accept(socket, pair)
+    if (thread === this.#threads.index) this.#host.accept(socket, pair)
     else this.#send(socket, thread, pair)
   }
 
@@ -88,7 +95,7 @@ export class Spread {
     this.activate(socket, Number.POSITIVE_INFINITY)
     if (head.length !== 0) this.demand?.begin(head.length === 'chunked' ? Number.POSITIVE_INFINITY : head.length)
     if (!connection.peer.secure || this.#reconnecting?.destroyed === false) return
-    if (this.#of(threads.index) - this.#of(this.#emptiest()) <= TLS_EXCESS_MAX) return
+    if (this.#of(this.#threads.index) - this.#of(this.#emptiest()) <= TLS_EXCESS_MAX) return
     this.#reconnecting = socket
     reply.closes = true
   }
@@ -96,10 +103,10 @@ export class Spread {
   afterRequest(socket: Socket, { connection, body }: Exchange, { operation, sentBytes = 0 }: RequestNotes): void {
     this.activate(socket)
     this.demand?.note(Math.max(body.receivedBytes, sentBytes), operation === 'PutObject')
-    if (connection.peer.secure || this.#place() === threads.index) return
+    if (connection.peer.secure || this.#place() === this.#threads.index) return
     this.#host.timers.soon(() => {
       const thread = this.#place()
-      if (thread !== threads.index && connection.isIdle && socket.writable && socket.writableLength === 0)
+      if (thread !== this.#threads.index && connection.isIdle && socket.writable && socket.writableLength === 0)
         this.#send(socket, thread, undefined, true)
     })
   }
@@ -107,7 +114,7 @@ export class Spread {
   #of(thread: number): number {
     return this.#load.get(String(thread))
   }
-  #emptiest(among = threads.running): number {
+  #emptiest(among = this.#threads.running): number {
     const open = (thread: number): number => this.#connections.get(String(thread))
     let best = 0
     for (let thread = 1; thread < among; thread++) if ((this.#of(thread) - this.#of(best) || open(thread) - open(best)) < 0) best = thread
@@ -115,9 +122,9 @@ export class Spread {
   }
   /** Returns the thread that should have one of this thread's connections. */
   #place(): number {
-    const wanted = Math.min(threads.running, this.demand?.threads ?? 1)
+    const wanted = Math.min(this.#threads.running, this.demand?.threads ?? 1)
     const emptiest = this.#emptiest(wanted)
-    return threads.index >= wanted || this.#of(threads.index) - this.#of(emptiest) > 1 ? emptiest : threads.index
+    return this.#threads.index >= wanted || this.#of(this.#threads.index) - this.#of(emptiest) > 1 ? emptiest : this.#threads.index
   }
 
   #send(socket: Socket, thread: number, pair: KeyPair | undefined, hasMoved = false): void {
@@ -125,7 +132,7 @@ export class Spread {
     this.deactivate(socket)
     this.#countInTransit(1, thread)
     try {
-      threads.linkTo(thread).tell('connection', [handle, pair, hasMoved], handle)
+      this.#threads.tell(thread, 'connection', [handle, pair, hasMoved], handle)
     } catch (error) {
       this.#countInTransit(-1, thread)
       handle.close()

@@ -11,6 +11,7 @@ import { isContainerName } from '../../common/bucket-names.ts'
 import { isCode, S3Error } from '../../common/errors.ts'
 import { BUCKET_NAMES } from '../../common/lost-records.ts'
 import { EVEN_IF_FULL, objectExists, optionsToReplace } from '../../common/rados.ts'
+import { threadsOf } from '../../common/threads/mod.ts'
 import type { LoggedChange, OwnedName } from './bucket-changes.ts'
 import { TtlCache } from './cache.ts'
 import { newTag, type StoreContext } from './context.ts'
@@ -44,7 +45,7 @@ export class Buckets {
     this.#isAccount = isAccount
     this.#context = context
     this.#index = index
-    this.#cache = new TtlCache(context.env.clock, 'buckets', BUCKET_TTL_MS)
+    this.#cache = new TtlCache(context.env.clock, threadsOf(context), 'buckets', BUCKET_TTL_MS)
     this.#owned = new OwnedBuckets(context)
   }
 

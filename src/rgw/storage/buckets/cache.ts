@@ -4,7 +4,7 @@
 
 import { reportedElsewhere } from '../../../base/mod.ts'
 import type { Clock } from '../../../env/mod.ts'
-import { type Tally, type TallyName, threads } from '../../common/threads/mod.ts'
+import type { Tally, TallyName, Threads } from '../../common/threads/mod.ts'
 
 interface Entry<T> {
   readonly at: number
@@ -22,7 +22,7 @@ export class TtlCache<T> {
   readonly #entries = new Map<string, Entry<T>>()
   #sweptAt = 0
 
-  constructor(clock: Clock, name: TallyName, ttlMs = 5000, max = 10_000) {
+  constructor(clock: Clock, threads: Threads, name: TallyName, ttlMs = 5000, max = 10_000) {
     this.#clock = clock
     this.#generations = threads.shared && threads.tally(name)
     this.#ttlMs = ttlMs

@@ -1,9 +1,11 @@
 // The context that all parts of the bucket layer share: pools, clock, randomness and limits.
+
 import { isInterruption, type Logger, logFailure, type Options } from '../../../base/mod.ts'
 import type { Env } from '../../../env/mod.ts'
 import type { S3Endpoint, Transport } from '../../../s3/client/mod.ts'
 import { toHex } from '../../common/hex.ts'
 import type { Pools } from '../../common/rados.ts'
+import type { Threads } from '../../common/threads/mod.ts'
 import type { Roster } from './roster.ts'
 
 export interface StoreContext {
@@ -17,6 +19,8 @@ export interface StoreContext {
   readonly limits: StoreLimits
   /** Without it, every lease lasts until it expires. */
   readonly roster?: Roster | undefined
+  /** @internal The threads of the gateway that the store belongs to. Default: a single thread. */
+  readonly threads?: Threads | undefined
   /** @internal Called when a read misses a head, a stripe or the master key of an object. */
   readonly onMissingData?: ((bucket: string, key: string) => void) | undefined
   /** Carries the requests to replication targets. Default: HTTP or HTTPS. */

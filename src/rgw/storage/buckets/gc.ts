@@ -3,11 +3,12 @@
 // A log entry is written before its stripes are written, or before the head that refers to them is replaced, so no data is ever leaked.
 // When an entry is due, the collector claims it, checks whether the stripes are in use, and removes them if they are not. An unnecessary
 // entry is therefore harmless. Entries are omap keys of the form TIME_TAG in a few log objects.
+
 import { pb } from '../../../../proto/mod.ts'
 import { isInterruption, logFailure, logUnless, reportedElsewhere } from '../../../base/mod.ts'
 import { isCode, S3Error } from '../../common/errors.ts'
 import { EVEN_IF_FULL, type WriteOp } from '../../common/rados.ts'
-import { threads } from '../../common/threads/mod.ts'
+import { threadsOf } from '../../common/threads/mod.ts'
 import { newTag, type StoreContext } from './context.ts'
 import { collectEarly, type GcLogEntry } from './gc-early.ts'
 import { referringHead, removeVersionHead } from './gc-heads.ts'
@@ -99,15 +100,16 @@ export class GarbageCollector {
   #unread: UnreadGarbage | undefined
   #stopped = false
   #leases = 0
-  readonly #noteGarbage = threads.toFirst('garbage', () => {
-    this.deferrals++
-    this.pressure.noteGarbage()
-    this.#unread?.noteGarbage()
-  })
+  readonly #noteGarbage: () => void
 
   constructor(context: StoreContext) {
+    this.#noteGarbage = threadsOf(context).toFirst('garbage', () => {
+      this.deferrals++
+      this.pressure.noteGarbage()
+      this.#unread?.noteGarbage()
+    })
     this.#context = context
-    this.readers = new Readers(context.env.timers)
+    this.readers = new Readers(context.env.timers, threadsOf(context))
     this.pressure = new SpacePressure(context, () => collectEarly(context, this))
   }
 

@@ -1,5 +1,5 @@
 // Batches the completions of one bucket, and writes them to its shards. A pending entry is removed once its change is durable there.
-import { threads } from '../../common/threads/mod.ts'
+import { threadsOf } from '../../common/threads/mod.ts'
 import type { StoreContext } from './context.ts'
 import { type PendingEntry, type PendingWriter, Progress } from './index-pending.ts'
 import type { Bucket } from './layout.ts'
@@ -27,7 +27,7 @@ export class EntryWriter {
 
   constructor(context: StoreContext, bucketId: string, shards: Shards, pendings: Pick<PendingWriter, 'end' | 'giveUp' | 'begun'>) {
     this.#context = context
-    this.#progress = new Progress(bucketId)
+    this.#progress = new Progress(threadsOf(context), bucketId)
     this.#shards = shards
     this.#pendings = pendings
   }
@@ -73,7 +73,7 @@ export class EntryWriter {
       if (change.version > (newest.get(change.key)?.version ?? -1)) newest.set(change.key, change)
     }
     try {
-      await threads.inTurn(() => this.#shards.apply(bucket, [...newest.values()]), `index of ${bucket.id}`)
+      await threadsOf(this.#context).inTurn(() => this.#shards.apply(bucket, [...newest.values()]), `index of ${bucket.id}`)
       for (const { pending } of batch) this.#pendings.end(pending.key, pending.tag)
     } catch (error) {
       for (const { pending } of batch) this.#pendings.giveUp(pending.key, pending.tag, error)

@@ -8,7 +8,7 @@
 import { pb } from '../../../../proto/mod.ts'
 import { isCode, S3Error } from '../../common/errors.ts'
 import { EVEN_IF_FULL } from '../../common/rados.ts'
-import { threads } from '../../common/threads/mod.ts'
+import { type Tally, type Threads, threadsOf } from '../../common/threads/mod.ts'
 import { newTag, type StoreContext } from './context.ts'
 import {
   CLOSED_XATTR,
@@ -100,9 +100,10 @@ export class Progress {
   #done = 0
   #waiting: { until: number; resolve: () => void }[] = []
   /** The unfinished items of all threads, by bucket ID. */
-  readonly #unindexed = threads.shared && threads.tally('unindexed')
+  readonly #unindexed: Tally | undefined
   readonly #bucketId: string
-  constructor(bucketId: string) {
+  constructor(threads: Threads, bucketId: string) {
+    this.#unindexed = threads.shared && threads.tally('unindexed')
     this.#bucketId = bucketId
   }
   get awaited(): boolean {
@@ -158,7 +159,7 @@ export class PendingWriter {
     this.#context = context
     this.#bucketId = bucketId
     this.#known = known
-    this.#ends = new Progress(bucketId)
+    this.#ends = new Progress(threadsOf(context), bucketId)
   }
 
   get busy(): boolean {

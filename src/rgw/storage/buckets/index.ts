@@ -11,7 +11,7 @@ import type { pb } from '../../../../proto/mod.ts'
 import { SepiolaError } from '../../../base/mod.ts'
 import { isCode, S3Error } from '../../common/errors.ts'
 import { EVEN_IF_FULL } from '../../common/rados.ts'
-import { threads } from '../../common/threads/mod.ts'
+import { type OnOthers, type Tally, threadsOf } from '../../common/threads/mod.ts'
 import type { StoreContext } from './context.ts'
 import { EntryWriter } from './index-entries.ts'
 import { type AheadOfEntry, type PendingEntry, PendingWriter, type Probe, pendingEntries, VERSION_KIND } from './index-pending.ts'
@@ -50,12 +50,9 @@ export class BucketIndex {
   readonly #onRefused: (error: unknown) => void
   readonly #open = new Map<string, OpenIndex>()
   readonly #recovery: SessionRecovery
-  readonly #unindexed = threads.tally('unindexed')
-  readonly #flushOthers = threads.onOthers('flush index', (id: string, endsSession: boolean) => this.#flush(id, endsSession))
-  readonly #throwIfOthersGaveUp = threads.onOthers('given up', (id: string, key: string, tag: string) => {
-    const error = this.#open.get(id)?.pendings.whyGivenUp(key, tag)
-    if (error) throw error
-  })
+  readonly #unindexed: Tally
+  readonly #flushOthers: OnOthers<[id: string, endsSession: boolean]>
+  readonly #throwIfOthersGaveUp: OnOthers<[id: string, key: string, tag: string]>
   #isStopped = false
 
   /**
@@ -67,6 +64,13 @@ export class BucketIndex {
     onLost: (bucket: Bucket, key: string, tag: string) => Promise<void>,
     onRefused: (error: unknown) => void,
   ) {
+    const threads = threadsOf(context)
+    this.#unindexed = threads.tally('unindexed')
+    this.#flushOthers = threads.onOthers('flush index', (id: string, endsSession: boolean) => this.#flush(id, endsSession))
+    this.#throwIfOthersGaveUp = threads.onOthers('given up', (id: string, key: string, tag: string) => {
+      const error = this.#open.get(id)?.pendings.whyGivenUp(key, tag)
+      if (error) throw error
+    })
     this.#onRefused = onRefused
     this.#context = context
     this.#onLost = onLost

@@ -1,8 +1,9 @@
 // Cleans up after other gateways. It completes their interrupted bucket changes, and releases everything that a gateway which is gone
 // still holds (roster.ts): the stripes of its uploads, its pending index entries and its writer sessions.
+
 import { forEachLimit } from '../../../base/mod.ts'
 import { isCode } from '../../common/errors.ts'
-import { threads } from '../../common/threads/mod.ts'
+import { threadsOf } from '../../common/threads/mod.ts'
 import { endChange, readChanges } from './bucket-changes.ts'
 import type { Buckets } from './buckets.ts'
 import { findGone, hasLapsed, isGone, type StoreContext, waitAtMost } from './context.ts'
@@ -101,7 +102,7 @@ export class Leftovers {
     const { context, gc } = this.#parts
     await context.roster?.refresh()
     // The gateway is ready, and its new threads can no longer be taken for its predecessor's.
-    threads.allowGrowth()
+    threadsOf(context).allowGrowth()
     const gone = [...(context.roster?.gone ?? [])]
     if (gone.length === 0) return
     context.log.info({ gateways: gone }, 'releasing the leases of gateways that have exited')

@@ -3,7 +3,7 @@
 
 import { pb } from '../../../../proto/mod.ts'
 import { ownCopy } from '../../../base/mod.ts'
-import { threads } from '../../common/threads/mod.ts'
+import type { Threads } from '../../common/threads/mod.ts'
 import { type Bucket, decodeRecord, encodeBucket } from './layout.ts'
 
 export type PortableBucket = Bucket | string
@@ -12,7 +12,7 @@ const RECEIVED_MAX = 100
 const sent = new WeakMap<Bucket, string>()
 const received = new Map<string, Bucket>()
 
-export function portable(bucket: Bucket): PortableBucket {
+export function portable(threads: Threads, bucket: Bucket): PortableBucket {
   if (!threads.shared) return bucket
   if (!sent.has(bucket)) sent.set(bucket, Buffer.from(encodeBucket(bucket)).toString('latin1'))
   return sent.get(bucket) as string
@@ -25,13 +25,13 @@ export function fromPortable(given: PortableBucket): Bucket {
   return received.get(given) as Bucket
 }
 
-/** Like `threads.onFirst`, for a procedure whose first parameter is a bucket. */
-export function bucketOnFirst<A extends unknown[], R>(name: string, procedure: (bucket: Bucket, ...args: A) => R) {
+/** Like `Threads.onFirst`, for a procedure whose first parameter is a bucket. */
+export function bucketOnFirst<A extends unknown[], R>(threads: Threads, name: string, procedure: (bucket: Bucket, ...args: A) => R) {
   const call = threads.onFirst(name, (bucket: PortableBucket, ...args: A) => procedure(fromPortable(bucket), ...args))
-  return (bucket: Bucket, ...args: A) => call(threads.isFirst ? bucket : portable(bucket), ...args)
+  return (bucket: Bucket, ...args: A) => call(threads.isFirst ? bucket : portable(threads, bucket), ...args)
 }
-/** The same for `threads.toFirst`. */
-export function bucketToFirst<A extends unknown[]>(name: string, procedure: (bucket: Bucket, ...args: A) => void) {
+/** The same for `Threads.toFirst`. */
+export function bucketToFirst<A extends unknown[]>(threads: Threads, name: string, procedure: (bucket: Bucket, ...args: A) => void) {
   const call = threads.toFirst(name, (bucket: PortableBucket, ...args: A) => procedure(fromPortable(bucket), ...args))
-  return (bucket: Bucket, ...args: A) => call(threads.isFirst ? bucket : portable(bucket), ...args)
+  return (bucket: Bucket, ...args: A) => call(threads.isFirst ? bucket : portable(threads, bucket), ...args)
 }

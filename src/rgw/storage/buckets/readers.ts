@@ -2,11 +2,11 @@
 //
 // A reader takes a hold on a key before it reads the head, and so before it can know of any data. The hold covers all data of the key, until
 // the reader narrows it to the object that it has found. All code in a gateway that reads the data of an object needs a hold.
+
 import type { pb } from '../../../../proto/mod.ts'
 import { ChurnSet } from '../../../base/mod.ts'
-import type { Timers } from '../../../env/mod.ts'
-import { sleep } from '../../../env/mod.ts'
-import { threads } from '../../common/threads/mod.ts'
+import { sleep, type Timers } from '../../../env/mod.ts'
+import type { OnOthers, Threads } from '../../common/threads/mod.ts'
 import { type OpenedObject, removablePieces } from './heads.ts'
 import type { Piece } from './layout.ts'
 
@@ -61,11 +61,12 @@ export class ReadHold implements Disposable {
 export class Readers {
   readonly #timers: Timers
   readonly #holds = new ChurnSet<ReadHold>()
-  readonly #askOthers = threads.onOthers('is read', (bucketId: string, key: string, tags: ReadonlySet<string>) =>
-    this.#isReadHere(bucketId, key, tags),
-  )
+  readonly #askOthers: OnOthers<[bucketId: string, key: string, tags: ReadonlySet<string>]>
 
-  constructor(timers: Timers) {
+  constructor(timers: Timers, threads: Threads) {
+    this.#askOthers = threads.onOthers('is read', (bucketId: string, key: string, tags: ReadonlySet<string>) =>
+      this.#isReadHere(bucketId, key, tags),
+    )
     this.#timers = timers
   }
 

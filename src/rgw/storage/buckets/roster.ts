@@ -3,12 +3,13 @@
 // A lease protects unfinished work, because its gateway may only be slow. A gateway is gone if its process has exited, or if a successor has
 // taken its name. It is then blocklisted, so that none of its requests can still take effect, and its leases no longer count.
 // Each thread of a gateway has its own connection, and so its own entry.
+
 import { pb } from '../../../../proto/mod.ts'
 import type { Logger } from '../../../base/mod.ts'
 import type { Env } from '../../../env/mod.ts'
 import { isCode } from '../../common/errors.ts'
 import { allEntries, EVEN_IF_FULL, type Pools } from '../../common/rados.ts'
-import { threads } from '../../common/threads/mod.ts'
+import { type Threads, threadsOf } from '../../common/threads/mod.ts'
 import { decodeRecord, encodeRecord } from './layout.ts'
 
 const ROSTER = 'gateways'
@@ -21,6 +22,8 @@ interface RosterContext {
   readonly env: Pick<Env, 'clock' | 'processes'>
   readonly pools: Pick<Pools, 'gc' | 'monitors'>
   readonly log: Logger
+  /** @internal */
+  readonly threads?: Threads | undefined
 }
 
 export class Roster {
@@ -38,8 +41,9 @@ export class Roster {
 
   /** @param gateway absent for a command. No other running gateway may have the same name, unless it is empty. */
   constructor(context: RosterContext, gateway?: { readonly name: string }) {
+    const { isFirst, index } = threadsOf(context)
     this.#context = context
-    this.#name = (gateway?.name ?? '') + (threads.isFirst ? '' : THREAD_INFIX + threads.index)
+    this.#name = (gateway?.name ?? '') + (isFirst ? '' : THREAD_INFIX + index)
     this.self = (gateway && context.pools.monitors.addr) ?? ''
   }
 
@@ -74,7 +78,7 @@ export class Roster {
 
   /** A first thread that has only reconnected does not succeed the other threads. */
   #succeeds(name: string): boolean {
-    return name !== '' && (name === this.#name || (!threads.mayGrow && name.startsWith(this.#name + THREAD_INFIX)))
+    return name !== '' && (name === this.#name || (!threadsOf(this.#context).mayGrow && name.startsWith(this.#name + THREAD_INFIX)))
   }
 
   async #fence(addr: string): Promise<void> {

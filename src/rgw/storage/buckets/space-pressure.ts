@@ -1,7 +1,8 @@
 // Collects garbage early while the cluster is short of space. Deleted data normally waits half an hour for readers that have not finished, but
 // a user who deletes objects from a full cluster needs the space now. A download of a deleted or replaced object may then fail.
+
 import { isCode } from '../../common/errors.ts'
-import { threads } from '../../common/threads/mod.ts'
+import { threadsOf } from '../../common/threads/mod.ts'
 import type { StoreContext } from './context.ts'
 
 /** For this long after a refused write, new garbage is collected early too. */
@@ -21,8 +22,13 @@ export class SpacePressure {
   #timer: { cancel(): void } | undefined
   #running: Promise<void> | undefined
   #isStopped = false
+  readonly #noteRefusal: () => void
 
   constructor(context: StoreContext, collect: () => Promise<{ readonly left: number }>) {
+    this.#noteRefusal = threadsOf(context).toFirst('no space', () => {
+      this.#refusedMs = this.#context.env.clock.monotonic()
+      this.noteGarbage()
+    })
     this.#context = context
     this.#collect = collect
   }
@@ -31,10 +37,6 @@ export class SpacePressure {
   noteError(error: unknown): void {
     if (isRefusedForSpace(error)) this.#noteRefusal()
   }
-  readonly #noteRefusal = threads.toFirst('no space', () => {
-    this.#refusedMs = this.#context.env.clock.monotonic()
-    this.noteGarbage()
-  })
 
   /** Whether garbage is collected even if it is being read. */
   get isActive(): boolean {

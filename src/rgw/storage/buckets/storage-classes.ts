@@ -1,10 +1,12 @@
 // Storage classes. Each class has a data pool. Heads always stay in the default pool, where keys are looked up.
 // AWS's classes always exist, and their pools are created on first use. Each piece records its pool, so the pool of a class can change at
 // any time.
+
 import { pb } from '../../../../proto/mod.ts'
 import { fromUtf8, SepiolaError } from '../../../base/mod.ts'
 import { isCode, S3Error } from '../../common/errors.ts'
 import { isMetadataPool } from '../../common/rados.ts'
+import { threadsOf } from '../../common/threads/mod.ts'
 import { TtlCache } from './cache.ts'
 import type { StoreContext } from './context.ts'
 import { type Bucket, decodeRecord, encodeRecord } from './layout.ts'
@@ -46,9 +48,9 @@ export class StorageClasses {
   readonly #pools: StoreContext['pools']
   readonly #cache: TtlCache<Placement>
 
-  constructor({ env, pools }: StoreContext) {
-    this.#pools = pools
-    this.#cache = new TtlCache(env.clock, 'classes')
+  constructor(context: StoreContext) {
+    this.#pools = context.pools
+    this.#cache = new TtlCache(context.env.clock, threadsOf(context), 'classes')
   }
 
   /** The pool of each class, by name. */

@@ -9,7 +9,7 @@ import { sleep } from '../../../env/mod.ts'
 import { isAbsentObject } from '../../../librados/pool/holes.ts'
 import { isCode, S3Error } from '../../common/errors.ts'
 import { EVEN_IF_FULL, type IoCtx } from '../../common/rados.ts'
-import { threads } from '../../common/threads/mod.ts'
+import { threadsOf } from '../../common/threads/mod.ts'
 import { endChange, logChange, type OwnedName, readChanges } from './bucket-changes.ts'
 import type { StoreContext } from './context.ts'
 import { type Bucket, decodeRecord, encodeRecord, userBuckets } from './layout.ts'
@@ -160,7 +160,7 @@ export class OwnedBuckets {
     const before = this.#changes.get(owner) ?? Promise.resolve()
     const change = before
       .catch(reportedElsewhere)
-      .then(() => threads.inTurn(() => this.#write(bucket, value), userBuckets(owner)))
+      .then(() => threadsOf(this.#context).inTurn(() => this.#write(bucket, value), userBuckets(owner)))
       .finally(() => {
         if (this.#changes.get(owner) === change) this.#changes.delete(owner)
       })

@@ -5,11 +5,12 @@
 //
 // A crash leaves a pending entry. The gateway that finds it logs the corresponding head, and the collector removes that head if no history
 // refers to it (gc.ts). A gateway serialises its changes to each key, so conflicts arise only between gateways.
+
 import { pb } from '../../../../proto/mod.ts'
 import { isInterruption, logFailure, reportedElsewhere } from '../../../base/mod.ts'
 import { sleep } from '../../../env/mod.ts'
 import { lostData, S3Error } from '../../common/errors.ts'
-import { threads } from '../../common/threads/mod.ts'
+import { threadsOf } from '../../common/threads/mod.ts'
 import { logFailedRepair, newTag, type StoreContext } from './context.ts'
 import type { GarbageCollector } from './gc.ts'
 import { type OpenedObject, openHead, removablePieces, tagValue } from './heads.ts'
@@ -329,7 +330,7 @@ export class Versions {
 
   #serialized<T>(name: string, act: () => Promise<T>): Promise<T> {
     const before = this.#lastChanges.get(name) ?? Promise.resolve()
-    const turn = before.catch(reportedElsewhere).then(() => threads.inTurn(act, name))
+    const turn = before.catch(reportedElsewhere).then(() => threadsOf(this.#context).inTurn(act, name))
     const end = turn.finally(() => {
       if (this.#lastChanges.get(name) === end) this.#lastChanges.delete(name)
     })

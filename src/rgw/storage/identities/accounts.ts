@@ -1,9 +1,11 @@
 // Accounts, as Ceph's "User Accounts" describes them. An account owns the buckets and objects that its users and roles create.
+
 import { pb } from '../../../../proto/mod.ts'
 import { checkOptions, SepiolaError } from '../../../base/mod.ts'
 import type { Env } from '../../../env/mod.ts'
 import { accountIdOf, isAccountId, isTenant } from '../../access/accounts.ts'
 import type { Pools } from '../../common/rados.ts'
+import type { Threads } from '../../common/threads/mod.ts'
 import { TtlCache } from '../buckets/cache.ts'
 import { decodeRecord, encodeRecord } from '../buckets/layout.ts'
 import { type Quota, quotaOf, quotaRecord } from './quota.ts'
@@ -75,12 +77,12 @@ export class Accounts {
   readonly #cache: TtlCache<Account | undefined>
   readonly #gate: Pools['format']
 
-  constructor(env: Pick<Env, 'clock' | 'random'>, pools: Pick<Pools, 'users' | 'format'>, onChange?: () => void) {
+  constructor(env: Pick<Env, 'clock' | 'random'>, pools: Pick<Pools, 'users' | 'format'>, threads: Threads, onChange?: () => void) {
     this.#gate = pools.format
     this.#env = env
     this.#users = pools.users
-    this.#cache = new TtlCache(env.clock, 'accounts')
-    this.#table = new Table(pools.users.withNamespace('iam'), format, () => {
+    this.#cache = new TtlCache(env.clock, threads, 'accounts')
+    this.#table = new Table(threads, pools.users.withNamespace('iam'), format, () => {
       this.#cache.clear()
       onChange?.()
     })

@@ -5,6 +5,7 @@ import type { Env } from '../../../env/mod.ts'
 import { arnAccount, type Membership, scopeOf } from '../../access/accounts.ts'
 import { managedPolicy } from '../../access/policies/built-in.ts'
 import type { Pools } from '../../common/rados.ts'
+import type { Threads } from '../../common/threads/mod.ts'
 import { decodeRecord, encodeRecord } from '../buckets/layout.ts'
 import type { Accounts } from './accounts.ts'
 import { documentFeatures } from './format-3.ts'
@@ -62,11 +63,17 @@ export class ManagedPolicies {
   readonly #gate: Pools['format']
   readonly #table: Table<ManagedPolicy>
 
-  constructor(env: Pick<Env, 'clock' | 'random'>, pools: Pick<Pools, 'iam' | 'format'>, accounts: Accounts, onChange: () => void) {
+  constructor(
+    env: Pick<Env, 'clock' | 'random'>,
+    pools: Pick<Pools, 'iam' | 'format'>,
+    threads: Threads,
+    accounts: Accounts,
+    onChange: () => void,
+  ) {
     this.#gate = pools.format
     this.#env = env
     this.#accounts = accounts
-    this.#table = new Table(pools.iam, format, onChange)
+    this.#table = new Table(threads, pools.iam, format, onChange)
   }
 
   /** @throws SepiolaError EEXIST, EINVAL, EDQUOT. */

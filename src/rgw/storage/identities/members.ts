@@ -4,10 +4,12 @@
 // exist is ignored, and gives way to a new user that needs its name or its place.
 //
 // A rename also changes the entry first. Until the record follows, a note keeps the former name, so that the user is still found by it.
+
 import { pb } from '../../../../proto/mod.ts'
 import { fromUtf8, SepiolaError, unless } from '../../../base/mod.ts'
 import { accountOf, scopeOf, tenantOf, userName } from '../../access/accounts.ts'
 import { allEntries, EVEN_IF_FULL, type IoCtx, type Pools, type WriteOp } from '../../common/rados.ts'
+import type { Threads } from '../../common/threads/mod.ts'
 import { decodeRecord, encodeRecord } from '../buckets/layout.ts'
 import type { Accounts } from './accounts.ts'
 import { checkName, invalid } from './records.ts'
@@ -38,9 +40,9 @@ export class Members {
   readonly #accounts: Accounts
   readonly #find: (uid: string) => Promise<User | undefined>
 
-  constructor(pools: Pick<Pools, 'users'>, accounts: Accounts, find: (uid: string) => Promise<User | undefined>) {
+  constructor(pools: Pick<Pools, 'users'>, threads: Threads, accounts: Accounts, find: (uid: string) => Promise<User | undefined>) {
     this.#pool = pools.users.withNamespace('iam')
-    this.#table = new Table(this.#pool, format)
+    this.#table = new Table(threads, this.#pool, format)
     this.#accounts = accounts
     this.#find = find
   }

@@ -1,4 +1,5 @@
 // IAM roles, stored by name. A role has a trust policy, which controls who can assume it, and permission policies.
+
 import { pb } from '../../../../proto/mod.ts'
 import { SepiolaError } from '../../../base/mod.ts'
 import type { Env } from '../../../env/mod.ts'
@@ -8,6 +9,7 @@ import type { Policy } from '../../access/policies/policy.ts'
 import { roleArn } from '../../access/principals.ts'
 import { isCode } from '../../common/errors.ts'
 import { EVEN_IF_FULL, type IoCtx, optionsToReplace, type Pools } from '../../common/rados.ts'
+import type { Threads } from '../../common/threads/mod.ts'
 import { TtlCache } from '../buckets/cache.ts'
 import { ACCOUNTS_VERSION, decodeRecord, encodeRecord } from '../buckets/layout.ts'
 import type { Accounts } from './accounts.ts'
@@ -75,12 +77,12 @@ export class Roles {
   readonly #gate: Pools['format']
   readonly #trusts = new WeakMap<Role, Policy>()
 
-  constructor(env: Pick<Env, 'clock' | 'random'>, pools: Pick<Pools, 'roles' | 'format'>, accounts: Accounts) {
+  constructor(env: Pick<Env, 'clock' | 'random'>, pools: Pick<Pools, 'roles' | 'format'>, threads: Threads, accounts: Accounts) {
     this.#gate = pools.format
     this.#accounts = accounts
     this.#env = env
     this.#pool = pools.roles
-    this.#cache = new TtlCache(env.clock, 'roles')
+    this.#cache = new TtlCache(env.clock, threads, 'roles')
   }
 
   #poolOf(scope: string): IoCtx {

@@ -6,7 +6,7 @@ import { fromUtf8, reportedElsewhere, SepiolaError } from '../../../base/mod.ts'
 import { isAbsentObject } from '../../../librados/pool/holes.ts'
 import { isCode } from '../../common/errors.ts'
 import { EVEN_IF_FULL, type IoCtx, optionsToReplace } from '../../common/rados.ts'
-import { threads } from '../../common/threads/mod.ts'
+import type { Threads } from '../../common/threads/mod.ts'
 import { decodeRecord, encodeRecord } from '../buckets/layout.ts'
 
 export interface TableFormat<T> {
@@ -37,8 +37,10 @@ export class Table<T extends { readonly id: string }> {
   readonly #onChange: () => void
   /** The latest change. This gateway serialises its own changes to avoid conflicts. */
   #last: Promise<unknown> = Promise.resolve()
+  readonly #threads: Threads
 
-  constructor(pool: IoCtx, format: TableFormat<T>, onChange: () => void = () => {}) {
+  constructor(threads: Threads, pool: IoCtx, format: TableFormat<T>, onChange: () => void = () => {}) {
+    this.#threads = threads
     this.#pool = pool
     this.#format = format
     this.#onChange = onChange
@@ -132,7 +134,7 @@ export class Table<T extends { readonly id: string }> {
   /** Applies the change that `plan` returns. `plan` runs again if the table has changed since it started, and must not change the table. */
   change(scope: string, plan: (count: number) => Promise<TableChange<T>>): Promise<TableChange<T>> {
     const result = this.#last
-      .then(() => threads.inTurn(() => this.#apply(scope, plan), `table of ${this.#format.noun}`))
+      .then(() => this.#threads.inTurn(() => this.#apply(scope, plan), `table of ${this.#format.noun}`))
       .finally(this.#onChange)
     this.#last = result.catch(reportedElsewhere)
     return result

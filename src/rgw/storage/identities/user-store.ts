@@ -1,4 +1,5 @@
 // The gateway's users. The meta pool stores a record for each user ID. key-claims.ts maps access keys to user IDs.
+
 import {
   checkOptions,
   forEachLimit,
@@ -17,6 +18,7 @@ import { accountOf, scopeOf, tenantOf, userName } from '../../access/accounts.ts
 import { isCode } from '../../common/errors.ts'
 import { FormatGate } from '../../common/format-gate.ts'
 import { EVEN_IF_FULL, ensurePools, optionsToReplace, type Pools, type RgwRados } from '../../common/rados.ts'
+import { SINGLE_THREAD, type Threads } from '../../common/threads/mod.ts'
 import { TtlCache } from '../buckets/cache.ts'
 import { userBuckets } from '../buckets/layout.ts'
 import { listOwned } from '../buckets/user-buckets.ts'
@@ -67,14 +69,21 @@ export class UserStore {
   readonly #byUid: TtlCache<User | undefined>
   readonly #load = (uid: string): Promise<User | undefined> => this.find(uid)
 
-  constructor(env: Pick<Env, 'clock' | 'random'>, pools: Pick<Pools, 'users' | 'keys'> & Partial<Pick<Pools, 'format'>>) {
+  constructor(env: Pick<Env, 'clock' | 'random'>, pools: Pick<Pools, 'users' | 'keys'> & Partial<Pick<Pools, 'format'>>)
+  /** @internal */
+  constructor(env: Pick<Env, 'clock' | 'random'>, pools: Pools, threads: Threads)
+  constructor(
+    env: Pick<Env, 'clock' | 'random'>,
+    pools: Pick<Pools, 'users' | 'keys'> & Partial<Pick<Pools, 'format'>>,
+    threads = SINGLE_THREAD,
+  ) {
     this.#gate = pools.format ?? new FormatGate()
     this.#env = env
     this.#pools = pools
-    this.#byKey = new TtlCache(env.clock, 'keys')
-    this.#byUid = new TtlCache(env.clock, 'users')
-    this.accounts = new Accounts(env, { users: pools.users, format: this.#gate }, () => this.forget())
-    this.#members = new Members(pools, this.accounts, (uid) => this.find(uid))
+    this.#byKey = new TtlCache(env.clock, threads, 'keys')
+    this.#byUid = new TtlCache(env.clock, threads, 'users')
+    this.accounts = new Accounts(env, { users: pools.users, format: this.#gate }, threads, () => this.forget())
+    this.#members = new Members(pools, threads, this.accounts, (uid) => this.find(uid))
     this.#claims = new KeyClaims(pools.keys, this.#load)
   }
 

@@ -10,7 +10,7 @@ import { FormatGate } from '../../common/format-gate.ts'
 import type { KeyService, SealedKey } from '../../common/key-service.ts'
 import type { RgwRados } from '../../common/rados.ts'
 import { remembered } from '../../common/remembered.ts'
-import { threads } from '../../common/threads/mod.ts'
+import type { Threads } from '../../common/threads/mod.ts'
 import { externalKey, masterKeyOf, storedMasterKey, unwrapWith, wrapperOf } from './external-key.ts'
 import { sealKey, unsealKey } from './sealing.ts'
 
@@ -57,8 +57,10 @@ export class MasterKeys {
   readonly #keys = new Map<string, Promise<Uint8Array>>()
   /** The names of the keys that seal new objects. They change when the cluster can wrap keys. */
   readonly #current = new Map<string, Promise<string>>()
+  readonly #threads: Threads
 
-  constructor(random: Env['random'], rados: Pick<RgwRados, 'monCommand'>, vault: KeyService) {
+  constructor(random: Env['random'], rados: Pick<RgwRados, 'monCommand'>, vault: KeyService, threads: Threads) {
+    this.#threads = threads
     this.#vault = vault
     this.#random = random
     this.#rados = rados
@@ -68,7 +70,7 @@ export class MasterKeys {
   async create(id: string, context: string): Promise<SealedKey> {
     if (this.#vault.isNamed && id !== '' && id !== DEFAULT_KEY_ID) return this.#vault.create(id, context)
     const master = await remembered(this.#current, `${canWrapKeys(this.#rados)} ${id}`, () =>
-      threads.exclusively(() => this.#currentOf(id), 'master key'),
+      this.#threads.exclusively(() => this.#currentOf(id), 'master key'),
     )
     const key = this.#random.bytes(32)
     return { key, sealed: sealKey(this.#random, await this.#master(master), key, context), master, vault: false }

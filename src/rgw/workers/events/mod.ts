@@ -8,7 +8,7 @@ import { plainBucketName } from '../../access/accounts.ts'
 import { parsePolicy } from '../../access/policies/parse-policy.ts'
 import { PolicyError } from '../../access/policies/policy-error.ts'
 import { EVEN_IF_FULL } from '../../common/rados.ts'
-import { threads } from '../../common/threads/mod.ts'
+import { type OnFirst, threadsOf } from '../../common/threads/mod.ts'
 import type { StoreContext } from '../../storage/buckets/context.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import type { UserStore } from '../../storage/identities/user-store.ts'
@@ -40,7 +40,7 @@ const seconds = (text: string | undefined): number | undefined => (Number(text) 
 
 export class Events {
   readonly topics: Topics
-  readonly watchers = new Watchers()
+  readonly watchers: Watchers
   readonly webhooks: readonly Webhook[]
   readonly #context: StoreContext
   readonly #push: Push
@@ -48,11 +48,15 @@ export class Events {
   readonly #queues = new Map<string, EventQueue>()
   #listener: S3EventListener | undefined
   #timer: { cancel(): void } | undefined
-  readonly #lastMicros = threads.shared?.sequencer ?? new BigInt64Array(1)
+  readonly #lastMicros: BigInt64Array
   /** The first thread has the queues, so the threads do not compete for their leases. */
-  readonly #enqueue = threads.onFirst('queue event', (topic: string, event: QueuedEvent) => this.#queueOf(topic).add(event))
+  readonly #enqueue: OnFirst<[topic: string, event: QueuedEvent], Promise<void>>
 
   constructor(context: StoreContext, push: Push, users: Pick<UserStore, 'byUid'>, webhooks: readonly Webhook[] = []) {
+    const threads = threadsOf(context)
+    this.watchers = new Watchers(threads)
+    this.#lastMicros = threads.shared?.sequencer ?? new BigInt64Array(1)
+    this.#enqueue = threads.onFirst('queue event', (topic: string, event: QueuedEvent) => this.#queueOf(topic).add(event))
     this.webhooks = webhooks
     this.#users = users
     this.#context = context

@@ -1,7 +1,9 @@
 // Notification topics. Each topic has a record, stored by name, and a queue object for its undelivered events.
+
 import { pb } from '../../../../proto/mod.ts'
 import { SepiolaError } from '../../../base/mod.ts'
 import { isCode } from '../../common/errors.ts'
+import { threadsOf } from '../../common/threads/mod.ts'
 import { TtlCache } from '../../storage/buckets/cache.ts'
 import type { StoreContext } from '../../storage/buckets/context.ts'
 import { decodeRecord, encodeRecord } from '../../storage/buckets/layout.ts'
@@ -84,7 +86,7 @@ export class Topics {
 
   constructor(context: StoreContext) {
     this.#context = context
-    this.#cache = new TtlCache(context.env.clock, 'topics')
+    this.#cache = new TtlCache(context.env.clock, threadsOf(context), 'topics')
   }
 
   /** Returns a topic. The result is cached for 5 seconds. */

@@ -1,7 +1,7 @@
 // The clients that watch events on an open connection to this gateway, as `mc watch` does. Their events are not stored.
 
 import { S3Error } from '../../common/errors.ts'
-import { threads } from '../../common/threads/mod.ts'
+import type { OnOthers, Tally, Threads } from '../../common/threads/mod.ts'
 import { takePlace } from '../../common/threads/tally.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import { fromPortable, type PortableBucket, portable } from '../../storage/buckets/portable.ts'
@@ -29,13 +29,19 @@ export const WATCHERS_PER_USER_MAX = 32
 type PortableEvent = Omit<WatchedEvent, 'bucket'> & { readonly bucket: PortableBucket }
 
 /** Keeps only what a record shows. A cause is usually a whole call, and a change a whole head. */
-function portableEvent({ cause, bucket, name, change, at }: WatchedEvent): PortableEvent {
+function portableEvent(threads: Threads, { cause, bucket, name, change, at }: WatchedEvent): PortableEvent {
   const { id, region, user, access, headers, verified } = cause
   const { key, size, etag, versionId, metadata } = change
   return {
-    ...{ bucket: portable(bucket), name, at, change: { key, size, etag, versionId, metadata } },
+    bucket: portable(threads, bucket),
+    name,
+    at,
+    change: { key, size, etag, versionId, metadata },
     cause: {
-      ...{ id, region, user: { uid: user.uid }, access: { peer: { address: access.peer.address } } },
+      id,
+      region,
+      user: { uid: user.uid },
+      access: { peer: { address: access.peer.address } },
       headers: new Map([['user-agent', headers?.get('user-agent') ?? '']]),
       ...(verified && { verified: { claim: { accessKey: verified.claim.accessKey } } }),
     },
@@ -45,11 +51,16 @@ function portableEvent({ cause, bucket, name, change, at }: WatchedEvent): Porta
 export class Watchers {
   /** This thread's watchers, each with the function that frees its place. */
   readonly #own = new Map<Watcher, () => void>()
-  readonly #all = threads.tally('watchers')
-  readonly #offerToOthers = threads.onOthers('event', (event: PortableEvent) =>
-    this.#offer({ ...event, bucket: fromPortable(event.bucket) }),
-  )
+  readonly #all: Tally
+  readonly #offerToOthers: OnOthers<[event: PortableEvent]>
   #isClosed = false
+  readonly #threads: Threads
+
+  constructor(threads: Threads) {
+    this.#threads = threads
+    this.#all = threads.tally('watchers')
+    this.#offerToOthers = threads.onOthers('event', (event: PortableEvent) => this.#offer({ ...event, bucket: fromPortable(event.bucket) }))
+  }
 
   get isEmpty(): boolean {
     return this.#all.get() === 0
@@ -69,7 +80,7 @@ export class Watchers {
   /** Resolves once the watchers of all threads have the event, so that the event of a later request cannot overtake it. */
   async offer(event: WatchedEvent): Promise<void> {
     this.#offer(event)
-    if (this.#all.get() > this.#own.size) await this.#offerToOthers(portableEvent(event))
+    if (this.#all.get() > this.#own.size) await this.#offerToOthers(portableEvent(this.#threads, event))
   }
   #offer(event: WatchedEvent): void {
     for (const watcher of this.#own.keys()) watcher.offer(event)

@@ -2,6 +2,7 @@
 // their keys. The replicator (service/replicas) delivers them.
 
 import type { pb } from '../../../../proto/mod.ts'
+import { threadsOf } from '../../common/threads/mod.ts'
 import type { StoreContext } from '../../storage/buckets/context.ts'
 import type { Version } from '../../storage/buckets/history.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
@@ -21,10 +22,15 @@ export interface WorkListener {
 export class Replication implements ReplicationHooks {
   listener: WorkListener | undefined
   readonly #context: StoreContext
-  readonly #queued = bucketToFirst('replica queued', (bucket, arn: string, shard: number) => this.listener?.queued(bucket, arn, shard))
-  readonly #scanStarted = bucketToFirst('scan started', (bucket) => this.listener?.scanStarted(bucket))
+  readonly #queued: WorkListener['queued']
+  readonly #scanStarted: WorkListener['scanStarted']
 
   constructor(context: StoreContext) {
+    const threads = threadsOf(context)
+    this.#queued = bucketToFirst(threads, 'replica queued', (bucket, arn: string, shard: number) =>
+      this.listener?.queued(bucket, arn, shard),
+    )
+    this.#scanStarted = bucketToFirst(threads, 'scan started', (bucket) => this.listener?.scanStarted(bucket))
     this.#context = context
   }
 

@@ -3,12 +3,13 @@
 // A request only adds to counters in memory. The first request after a write starts a timer for the next write, so an idle gateway does
 // nothing. A write compares and replaces whole records, so the figures of several gateways add up. A gateway that is killed loses the
 // figures that it has not written. No request is counted twice.
+
 import { pb } from '../../../../proto/mod.ts'
 import { compareUtf8, forEachLimit } from '../../../base/mod.ts'
 import { sleep } from '../../../env/mod.ts'
 import { isCode } from '../../common/errors.ts'
 import { EVEN_IF_FULL } from '../../common/rados.ts'
-import { threads } from '../../common/threads/mod.ts'
+import { type OnOthers, threadsOf } from '../../common/threads/mod.ts'
 import type { UsageNote } from '../../http/request.ts'
 import type { StoreContext } from '../../storage/buckets/context.ts'
 import { decodeRecord, encodeRecord } from '../../storage/buckets/layout.ts'
@@ -89,9 +90,10 @@ export class UsageLog {
   /** A write that has been queued, and has not taken the unwritten figures yet. */
   #next: Promise<void> | undefined
   #isStopped = false
-  readonly #flushOthers = threads.onOthers('flush usage', () => this.flush())
+  readonly #flushOthers: OnOthers<[]>
 
   constructor(context: StoreContext) {
+    this.#flushOthers = threadsOf(context).onOthers('flush usage', () => this.flush())
     this.#context = context
   }
 

@@ -1,6 +1,7 @@
 // Usage figures and quotas: what a bucket or an owner stores, the usage log, and the enforcement of quotas.
 
 import { forEachLimit, SepiolaError } from '../../../base/mod.ts'
+import { threadsOf } from '../../common/threads/mod.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import type { Sums } from '../../storage/buckets/sums.ts'
 import { type Quota, quotaRecord } from '../../storage/identities/quota.ts'
@@ -37,7 +38,7 @@ export class Usage {
     this.#given = given
     this.log = new UsageLog(given.context)
     this.quotas = new Quotas(given)
-    this.rates = new RateLimits(given.context.env.clock)
+    this.rates = new RateLimits(given.context.env.clock, threadsOf(given.context))
   }
 
   /** Returns what a bucket stores, as quotas count it. */

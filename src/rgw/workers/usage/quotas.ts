@@ -1,8 +1,9 @@
 // Enforces quotas: keeps a meter for each bucket that a quota applies to, and gives each operation its gauge. A bucket without a quota has
 // no meter, and its operations cost no additional RADOS operation.
+
 import { forEachLimit } from '../../../base/mod.ts'
 import { S3Error } from '../../common/errors.ts'
-import { threads } from '../../common/threads/mod.ts'
+import { type Tally, threadsOf } from '../../common/threads/mod.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import type { Commit, Gauge } from '../../storage/buckets/metering.ts'
 import type { Quota } from '../../storage/identities/quota.ts'
@@ -78,12 +79,16 @@ export class Quotas {
   readonly #owners = new Map<string, OwnerMeters>()
   #sweepsAt = METERS_KEPT
   /** Tells all threads which buckets have meters. */
-  readonly #metered = threads.tally('meters')
-  readonly #resetOnFirst = threads.onFirst('reset meter', (id: string) => this.#meters.get(id)?.reset())
+  readonly #metered: Tally
+  readonly #resetOnFirst: ResetMeter
   readonly #resetMeter: ResetMeter = (id) => this.#metered.get(id) > 0 && this.#resetOnFirst(id)
-  readonly #remoteGauge = remoteGauges((bucket) => this.gaugeOf(bucket))
+  readonly #remoteGauge: (bucket: Bucket) => Gauge
 
   constructor(given: QuotaParts) {
+    const threads = threadsOf(given.context)
+    this.#metered = threads.tally('meters')
+    this.#resetOnFirst = threads.onFirst('reset meter', (id: string) => this.#meters.get(id)?.reset())
+    this.#remoteGauge = remoteGauges(threads, (bucket) => this.gaugeOf(bucket))
     this.#given = { ...given, stopped: this.#stopping.signal }
   }
 
@@ -91,7 +96,7 @@ export class Quotas {
     const owner = await this.#given.ownerOf(bucket.owner)
     const [ofBucket, ofOwner] = [bucketQuotaOf(bucket, owner), inForce(owner?.quota)]
     if (!isLimiting(ofBucket) && !isLimiting(ofOwner)) return new OpenGauge(this.#resetMeter, bucket.id)
-    if (!threads.isFirst) return this.#remoteGauge(bucket)
+    if (!threadsOf(this.#given.context).isFirst) return this.#remoteGauge(bucket)
     const meter = this.#meterOf(bucket)
     return new BucketGauge(this.#given, bucket, meter, this.#allowanceOf(bucket, meter, ofBucket, ofOwner))
   }

@@ -2,9 +2,10 @@
 //
 // An allowance refills continuously. Bytes are counted when a request has ended, so a large transfer completes and delays later requests,
 // by at most a minute. The gateway's first thread keeps the allowances.
+
 import type { Clock } from '../../../env/mod.ts'
 import { S3Error } from '../../common/errors.ts'
-import { threads } from '../../common/threads/mod.ts'
+import type { Threads } from '../../common/threads/mod.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import { parsedSetting, withSetting } from '../../storage/buckets/settings.ts'
 
@@ -33,8 +34,14 @@ export class RateLimits {
   readonly #clock: Clock
   /** By bucket ID. */
   readonly #spent = new Map<string, Spent>()
+  readonly #threads: Threads
+  readonly #admit: (id: string, limit: RateLimit, method: string, action: string) => Promise<void>
+  readonly #spend: (id: string, limit: RateLimit, name: RateName, bytes: number) => void
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, threads: Threads) {
+    this.#threads = threads
+    this.#admit = threads.onFirst('admit', this.#admitHere.bind(this))
+    this.#spend = threads.toFirst('spend', this.#spendHere.bind(this))
     this.#clock = clock
   }
 
@@ -55,10 +62,10 @@ export class RateLimits {
     const limit = rateLimitOf(bucket)
     return limit.enabled ? this.#admit(bucket.id, limit, method, action) : undefined
   }
-  readonly #admit = threads.onFirst('admit', async (id: string, limit: RateLimit, method: string, action: string) => {
+  async #admitHere(id: string, limit: RateLimit, method: string, action: string): Promise<void> {
     const kind = isRead(method) ? 'read' : 'write'
     // The bytes of a request that has ended may still be on their way.
-    if (limit[`max_${kind}_bytes`] > 0) await threads.settle()
+    if (limit[`max_${kind}_bytes`] > 0) await this.#threads.settle()
     const amounts = this.#amounts(id, limit)
     const counted: RateName[] = [`max_${kind}_ops`]
     if (method === 'GET' && action.startsWith('s3:ListBucket')) counted.push('max_list_ops')
@@ -68,7 +75,7 @@ export class RateLimits {
     )
     if (exceeded) throw new S3Error('SlowDown', `The bucket has reached its rate limit: ${exceeded} is ${limit[exceeded]} per minute.`)
     for (const name of counted) amounts.set(name, (amounts.get(name) ?? 0) + 1)
-  })
+  }
 
   /** Returns the function that counts the bytes of a request, or undefined if the bucket has no rate limit. */
   meterOf(bucket: Bucket, method: string): ((sentBytes: number, receivedBytes: number) => void) | undefined {
@@ -79,8 +86,8 @@ export class RateLimits {
       this.#spend(bucket.id, limit, name, bytes)
     }
   }
-  readonly #spend = threads.toFirst('spend', (id: string, limit: RateLimit, name: RateName, bytes: number) => {
+  #spendHere(id: string, limit: RateLimit, name: RateName, bytes: number): void {
     const amounts = this.#amounts(id, limit)
     amounts.set(name, (amounts.get(name) ?? 0) + bytes)
-  })
+  }
 }
