@@ -34,29 +34,29 @@ export async function waitForClean(cluster: WatchedCluster, timeoutMs: number): 
   )
 }
 
-/**
- * @param known the states that the caller has seen. Any other state is reported in the first round.
- * @param onRound receives all states after the changes of each round.
- */
+/** Returns a function that selects the daemons whose state has changed since its last call, or differs from `known` at first. */
+export function changeFinder(known: readonly DaemonState[]): (states: readonly DaemonState[]) => DaemonState[] {
+  const seen = new Map(known.map(({ name, state }) => [name, state]))
+  return (states) => {
+    const changed = states.filter(({ name, state }) => seen.get(name) !== state)
+    for (const { name, state } of changed) seen.set(name, state)
+    return changed
+  }
+}
+
 export async function watchDaemons(
   cluster: WatchedCluster,
   signal: AbortSignal,
   onChange: (daemon: DaemonState) => Promise<void>,
-  known: readonly DaemonState[] = cluster.daemons(),
-  onRound?: (states: readonly DaemonState[]) => void,
 ): Promise<boolean> {
-  const seen = new Map(known.map((d) => [d.name, d.state]))
+  const changed = changeFinder(cluster.daemons())
   while (!signal.aborted) {
     await unless(sleep(1000, undefined, { signal }), 'AbortError')
     if (signal.aborted) break
     const states = settledStates(cluster.dir, () => cluster.daemons())
     if (!states) continue
     if (states.every((d) => d.state === 'stopped')) return true
-    for (const daemon of states) {
-      if (seen.get(daemon.name) !== daemon.state) await onChange(daemon)
-      seen.set(daemon.name, daemon.state)
-    }
-    onRound?.(states)
+    for (const daemon of changed(states)) await onChange(daemon)
   }
   return false
 }

@@ -24,7 +24,7 @@ import { withGatewayThreads } from '../daemons/thread/protocol.ts'
 import { canUseThreads, memoryPlanOf } from '../memory/plan.ts'
 import { limitBuffers, tuneHeap } from '../memory/tune.ts'
 import { serveCommands } from './commands.ts'
-import { Supervisor } from './supervisor.ts'
+import { superviseServer } from './supervise.ts'
 
 export interface Server extends AsyncDisposable {
   readonly cluster: Cluster
@@ -119,7 +119,7 @@ export async function startServer(
   shrinkAtRest()
   return {
     cluster,
-    supervise: (signal) => new Supervisor(cluster, log, notice, signal).run(),
+    supervise: (signal) => superviseServer(cluster, log, notice, signal),
     async [Symbol.asyncDispose](): Promise<void> {
       await Promise.all([reserves, commands.close()])
       await cluster.stop()

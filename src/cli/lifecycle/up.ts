@@ -2,7 +2,14 @@
 
 import { resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { assertNotInUseElsewhere, assertRunFilesKept, Restarts, stopDirectory, watchDaemons } from '../../../cluster/internal.ts'
+import {
+  assertNotInUseElsewhere,
+  assertRunFilesKept,
+  changeFinder,
+  processRestarts,
+  Supervisor,
+  stopDirectory,
+} from '../../../cluster/internal.ts'
 import {
   Cluster,
   type ClusterOptions,
@@ -170,19 +177,29 @@ const DOWN_EXITS_MS = 1000
  * set.
  */
 async function runUntilSignal(cluster: Cluster, io: CliIo, restart: boolean): Promise<void> {
-  const onChange = async ({ name, state, ended }: DaemonState): Promise<void> => {
-    if (state !== 'dead') return io.err(`${name} is ${state}`)
+  const onChange = ({ name, state, ended }: DaemonState): void => {
+    if (state !== 'dead') return void io.err(`${name} is ${state}`)
     const what = `${name} ${ended ?? 'has died'}`
     if (!restart) io.err(`${what}; restart it with 'sepiola cluster start ${name}'`)
     cluster.log(what).catch(logFailure(processLog, 'cannot write to the cluster log', isInterruption)) // the cluster log is unavailable without a quorum
   }
   // A daemon may have died between its start and this moment.
-  const known = cluster.daemons().filter(({ state }) => state !== 'dead')
-  const restarts = restart ? new Restarts({ start: (name) => cluster.start(name), report: (text) => io.err(text) }, []) : undefined
-  const areStopped = await watchDaemons(cluster, io.signal, onChange, known, (states) => restarts?.check(states, performance.now()))
-  await restarts?.settle()
-  if (areStopped) {
-    const isThere = hasCluster(cluster.dir)
+  const changed = changeFinder(cluster.daemons().filter(({ state }) => state !== 'dead'))
+  const supervisor = new Supervisor({
+    dir: cluster.dir,
+    states: () => cluster.daemons(),
+    restarts: restart
+      ? processRestarts(
+          (name) => cluster.start(name),
+          (text) => io.err(text),
+        )
+      : undefined,
+    onRound: (states) => changed(states).forEach(onChange),
+  })
+  const end = await supervisor.run(io.signal)
+  await supervisor.settle()
+  if (end !== 'aborted') {
+    const isThere = end === 'stopped' && hasCluster(cluster.dir)
     io.err(
       isThere
         ? 'all daemons have been stopped'

@@ -1,26 +1,33 @@
-// The restart policy of a service, on a clock of its own.
+// The supervisor's restarts, on a clock of its own.
 
 import { expect, test } from 'vitest'
-import { Restarts } from '../../../cluster/service/restarts.ts'
-import { causedBy } from '../../../src/base/causes.ts'
-import type { DaemonState } from '../../../src/datadir/daemon-state.ts'
+import { processRestarts, type RestartPolicy, Supervisor } from '../../../../cluster/daemons/supervisor.ts'
+import { causedBy } from '../../../../src/base/causes.ts'
+import type { DaemonState } from '../../../../src/datadir/daemon-state.ts'
 
 const running: DaemonState = { name: 'osd.0', pid: 1, state: 'running' }
 const stopped: DaemonState = { name: 'osd.0', pid: undefined, state: 'stopped' }
 const dead: DaemonState = { ...stopped, state: 'dead', ended: 'was killed' }
 
 /** Checks once per second for 300 s. @returns the seconds at which a start was attempted, and the reports. */
-async function watch(first: DaemonState, stateAt: (second: number) => DaemonState, startsAt = (_second: number) => true) {
-  const [starts, reports]: [number[], string[]] = [[], []]
+async function watch(
+  first: DaemonState,
+  stateAt: (second: number) => DaemonState,
+  startsAt = (_second: number) => true,
+  policy: Partial<RestartPolicy> = {},
+) {
+  const starts: number[] = []
+  const reports: string[] = []
   let second = 0
   const start = async (): Promise<void> => {
     starts.push(second)
     if (!startsAt(second)) throw new Error('its disk is not mounted')
   }
-  const restarts = new Restarts({ start, report: (text) => void reports.push(text) }, [first])
+  const restarts = { ...processRestarts(start, (text) => void reports.push(text)), ...policy }
+  const supervisor = new Supervisor({ dir: '', states: () => [], restarts, unstarted: first.pid ? [] : [first.name] })
   for (; second < 300; second++) {
-    restarts.check([stateAt(second)], second * 1000)
-    await Promise.resolve()
+    supervisor.restartFailed([stateAt(second)], second * 1000)
+    await supervisor.settle()
   }
   return { starts, reports }
 }
@@ -48,4 +55,12 @@ test.each([
   ['has been removed', causedBy({ ...dead }, { kind: 'monitor-removed' })],
 ])('a daemon that %s is not restarted', async (_what, state) => {
   expect((await watch(running, () => state)).starts).toEqual([])
+})
+
+const OF_SERVER = { delay: { firstMs: 0, maxMs: 0 }, failsSilently: false }
+
+test("a server's daemon is tried in every round, unless it is held back or has been stopped since", async () => {
+  const never = () => false
+  expect((await watch(running, (second) => (second < 4 ? dead : stopped), never, OF_SERVER)).starts).toEqual([0, 1, 2, 3])
+  expect((await watch(running, () => dead, never, { ...OF_SERVER, holdsBack: () => true })).starts).toEqual([])
 })
