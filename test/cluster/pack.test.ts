@@ -55,7 +55,7 @@ test('no install script compiles', () => {
     packages: Record<string, { hasInstallScript?: boolean }>
   }
   // The first finds its prebuilt binary, the second compares version numbers.
-  const harmless = ['node_modules/classic-level', 'node_modules/protobufjs']
+  const harmless = ['node_modules/classic-level', 'node_modules/@grpc/proto-loader/node_modules/protobufjs']
   expect(Object.keys(packages).filter((name) => packages[name]?.hasInstallScript && !harmless.includes(name))).toEqual([])
 })
 

@@ -1,5 +1,6 @@
 // What the dashboard, `mc` and `thrash` need from the shared client: which requests are repeated, and that no proxy receives them.
 import { createServer, type RequestListener } from 'node:http'
+import { createServer as createTlsServer } from 'node:https'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
@@ -9,6 +10,7 @@ import { S3Work } from '../../../../cluster/thrash/s3.ts'
 import type { Call } from '../../../../dashboard/server/http/route.ts'
 import { Gateways, type S3Request, type SendS3 } from '../../../../dashboard/server/s3/gateways.ts'
 import type { ClusterLayout } from '../../../../src/datadir/layout.ts'
+import { makeCertificates } from '../../../support/certificates.ts'
 import { ownMc } from '../../../support/mc.ts'
 import { listen } from './harness.ts'
 
@@ -30,18 +32,24 @@ async function serve(respond: RequestListener) {
 const answering = (status: number, body = '') => serve((_request, response) => response.writeHead(status).end(body))
 const errorDocument = (code: string): string => `<Error><Code>${code}</Code><Message>refused</Message></Error>`
 
-const layoutOf = (...gateways: { port: number }[]) =>
+const layoutOf = (gateways: { port: number }[], tls?: 'given') =>
   ({
     rgws: gateways.map(({ port }, n) => ({ id: `${n}`, host: '127.0.0.1', port })),
-    s3: { region: 'us-east-1', accessKeyId: 'KEY', secretAccessKey: 'secret' },
+    s3: { region: 'us-east-1', accessKeyId: 'KEY', secretAccessKey: 'secret', tls },
   }) as unknown as ClusterLayout
 
-function dashboardOf(...gateways: { port: number }[]): SendS3 {
-  const host = { dir: DIR, layout: () => layoutOf(...gateways), onStop: (stop: () => void) => onTestFinished(stop) }
+/** @param cert the cluster's certificate, if its gateways use TLS. */
+function dashboardOf(gateways: { port: number }[], cert?: string): SendS3 {
+  const host = {
+    dir: DIR,
+    layout: () => layoutOf(gateways, cert ? 'given' : undefined),
+    certificate: cert ? () => ({ cert }) : undefined,
+    onStop: (stop: () => void) => onTestFinished(stop),
+  }
   const caller = { client: { address: '127.0.0.1', secure: false } } as Call
   return new Gateways(host as unknown as ConstructorParameters<typeof Gateways>[0]).until(new AbortController().signal, caller)
 }
-const thrashOf = (gateway: { port: number }, stats = new RunStats()) => new S3Work(stats, s3Access(DIR, layoutOf(gateway)), 'b')
+const thrashOf = (gateway: { port: number }, stats = new RunStats()) => new S3Work(stats, s3Access(DIR, layoutOf([gateway])), 'b')
 const mcOf = ({ host }: { host: string }) => ownMc(['cat', 's/b/k'], { MC_CONFIG_DIR: DIR, MC_HOST_s: `http://KEY:secret@${host}` })
 
 test.each(['PUT', 'POST', 'DELETE'] as const)(
@@ -49,7 +57,7 @@ test.each(['PUT', 'POST', 'DELETE'] as const)(
   async (method) => {
     const silent = await serve(() => {})
     const other = await answering(200)
-    await expect(dashboardOf(silent, other)({ method, bucket: 'b', key: 'k', waitMs: 20 })).rejects.toMatchObject({ status: 504 })
+    await expect(dashboardOf([silent, other])({ method, bucket: 'b', key: 'k', waitMs: 20 })).rejects.toMatchObject({ status: 504 })
     expect(other.methods).toEqual([])
   },
 )
@@ -59,7 +67,7 @@ test.each<Pick<S3Request, 'method' | 'query'>>([{ method: 'GET' }, { method: 'PU
   async (request) => {
     const broken = await serve(({ socket }) => socket.destroy())
     const other = await answering(200)
-    expect((await dashboardOf(broken, other)({ ...request, bucket: 'b', key: 'k' })).status).toBe(200)
+    expect((await dashboardOf([broken, other])({ ...request, bucket: 'b', key: 'k' })).status).toBe(200)
     expect([broken.methods, other.methods]).toEqual([[request.method], [request.method]])
   },
 )
@@ -67,8 +75,18 @@ test.each<Pick<S3Request, 'method' | 'query'>>([{ method: 'GET' }, { method: 'PU
 test("the dashboard reports a gateway's error without another request", async () => {
   const busy = await answering(503, errorDocument('SlowDown'))
   const other = await answering(200)
-  await expect(dashboardOf(busy, other)({ method: 'PUT', bucket: 'b', key: 'k' })).rejects.toMatchObject({ status: 503 })
+  await expect(dashboardOf([busy, other])({ method: 'PUT', bucket: 'b', key: 'k' })).rejects.toMatchObject({ status: 503 })
   expect([busy.methods, other.methods]).toEqual([['PUT'], []])
+})
+
+test("the dashboard accepts only the cluster's certificate, whichever names it has", async () => {
+  const own = makeCertificates('own', ['s3.example.com'])
+  const foreign = makeCertificates('foreign', ['127.0.0.1'])
+  await using gateway = await listen(createTlsServer(own, (_request, response) => response.end()))
+  await using stranger = await listen(createTlsServer(foreign, (_request, response) => response.end()))
+  const request = { method: 'HEAD', bucket: 'b' } as const
+  expect((await dashboardOf([gateway], own.cert)(request)).status).toBe(200)
+  await expect(dashboardOf([stranger], own.cert)(request)).rejects.toMatchObject({ status: 503 })
 })
 
 test.each([
@@ -94,7 +112,7 @@ test('the dashboard, mc and thrash do not use the proxy that the environment nam
   const gateway = await answering(200)
   for (const name of ['http_proxy', 'https_proxy']) vi.stubEnv(name, `http://${proxy.host}`)
   for (const name of ['no_proxy', 'NO_PROXY']) vi.stubEnv(name, '')
-  await dashboardOf(gateway)({ method: 'HEAD', bucket: 'b' })
+  await dashboardOf([gateway])({ method: 'HEAD', bucket: 'b' })
   await mcOf(gateway)
   await thrashOf(gateway).begin()
   expect([gateway.methods, proxy.methods]).toEqual([['HEAD', 'GET', 'PUT'], []])
