@@ -1,7 +1,7 @@
 // Generates the command reference in docs/reference/commands from the program's help. With --check, fails if it is stale.
 import { backupTool } from '../src/cli/backup/usage.ts'
 import { cephTool } from '../src/cli/ceph/tool.ts'
-import { clusterTool } from '../src/cli/cluster/usage.ts'
+import { clusterTool } from '../src/cli/cluster/tool.ts'
 import { layOut } from '../src/cli/common/command-help.ts'
 import { ownCommands } from '../src/cli/common/names.ts'
 import { namesOf, type Tool, toolHelp } from '../src/cli/common/tool.ts'

@@ -34,7 +34,7 @@ const handlers: Record<string, () => Promise<Handler>> = {
     return (argv, globals, io, connect) =>
       runBackup(argv, globals, io, sepiolaOnly(connect, 'backup', "use 'sepiola migrate' to copy data"))
   },
-  cluster: async () => (await import('./cluster/run.ts')).runCluster,
+  cluster: async () => declared((await import('./cluster/tool.ts')).clusterTool),
   rados: async () => declared((await import('./rados/tool.ts')).radosTool),
   rbd: async () => declared((await import('./rbd/tool.ts')).rbdTool),
   fs: async () => (await import('./fs/run.ts')).runFs,

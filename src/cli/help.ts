@@ -1,6 +1,5 @@
 // `sepiola --help` and `sepiola help COMMAND`: the general help text, and the help for each command.
 import { cephTool } from './ceph/tool.ts'
-import { clusterTool } from './cluster/usage.ts'
 import { commandHelp } from './common/command-help.ts'
 import type { OwnCommand, ToolName } from './common/names.ts'
 import { findCommand, type Tool, toolHelp } from './common/tool.ts'
@@ -83,7 +82,7 @@ The exit code is 0 on success and 2 for a usage error. If a ceph, rbd or radosgw
 
 const tools: Readonly<Record<ToolName, () => Promise<Tool>>> = {
   backup: async () => (await import('./backup/usage.ts')).backupTool,
-  cluster: async () => clusterTool,
+  cluster: async () => (await import('./cluster/tool.ts')).clusterTool,
   fs: async () => (await import('./fs/usage.ts')).fsTool,
   rados: async () => (await import('./rados/tool.ts')).radosTool,
   rbd: async () => (await import('./rbd/tool.ts')).rbdTool,

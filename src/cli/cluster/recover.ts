@@ -1,41 +1,43 @@
 // `sepiola cluster recover-monitor` and `fetch-admin-key`: the commands for a cluster that has lost machines.
-import { fetchAdminKey } from '../../../cluster/machines/monitor-key.ts'
-import { recoverMonitor } from '../../../cluster/machines/recover-monitor.ts'
-import { endAbandoned, type Runner, readLayout } from '../../../cluster/mod.ts'
-import { parseFlags, wholeNumber } from '../common/globals.ts'
-import type { CliIo } from '../common/io.ts'
+
+import { endAbandoned, readLayout } from '../../../cluster/mod.ts'
+import { wholeNumber } from '../common/globals.ts'
 import { progressLine } from '../lifecycle/up.ts'
-import { clusterTool } from './usage.ts'
+import { clusterCommand, knownDaemon } from './command.ts'
 
-const flags = { 'yes-i-really-mean-it': { type: 'boolean' }, 'lost-osds': { type: 'string' }, wait: { type: 'string' } } as const
-
-/** @param known checks a daemon's name. */
-export async function runRecoverMonitor(
-  argv: readonly string[],
-  dir: string,
-  io: CliIo,
-  runner: Runner,
-  known: (text: string) => string,
-): Promise<number> {
-  const { values, positionals } = parseFlags(argv, flags, { min: 1, max: 1, usage: clusterTool.usages['recover-monitor'] as string })
-  const lostOsds = (values['lost-osds']?.split(',') ?? []).map((id) =>
-    wholeNumber('--lost-osds', id.replace(/^osd\./, ''), 0, 0, 1_000_000),
-  )
-  const waitMs = wholeNumber('--wait', values.wait, 30, 1, 3600) * 1000
-  const monitor = known(positionals[0] as string)
-  const progress = progressLine(io)
-  await endAbandoned(dir, readLayout(dir))
-  const request = { monitor, isConfirmed: values['yes-i-really-mean-it'] === true, lostOsds, waitMs, signal: io.signal }
-  await recoverMonitor(dir, runner, { ...request, onProgress: progress.show, onWarning: io.err }).finally(progress.clear)
-  if (io.format !== 'plain') io.out(`${JSON.stringify({ id: monitor })}\n`)
-  io.err(`recovered the cluster; ${monitor} is now its only monitor, so add two more`)
-  return 0
-}
-
-export async function runFetchAdminKey(argv: readonly string[], dir: string, io: CliIo): Promise<number> {
-  parseFlags(argv, {}, { min: 0, max: 0, usage: 'sepiola cluster fetch-admin-key' })
-  const keyring = await fetchAdminKey(dir)
-  if (io.format !== 'plain') io.out(`${JSON.stringify({ keyring })}\n`)
-  io.err(`wrote the key of client.admin to ${keyring}`)
-  return 0
-}
+export const RECOVERY_COMMANDS = [
+  clusterCommand({
+    name: 'recover-monitor',
+    summary: 'Makes a surviving monitor the only monitor, after a majority of the monitors has been lost permanently.',
+    arguments: { ID: 'a monitor of this machine, such as mon.a' },
+    flags: {
+      'lost-osds': { value: 'IDS', help: 'the OSDs that are lost too, such as 1,2; the recovery needs the maps of all other OSDs' },
+      wait: { value: 'SECONDS', help: 'how long to wait for the other OSDs (default: 30)' },
+      'yes-i-really-mean-it': { help: 'confirm the operation' },
+    },
+    async run({ args, flags, io, dir, runner }) {
+      const lostOsds = (flags['lost-osds']?.split(',') ?? []).map((id) =>
+        wholeNumber('--lost-osds', id.replace(/^osd\./, ''), 0, 0, 1_000_000),
+      )
+      const waitMs = wholeNumber('--wait', flags.wait, 30, 1, 3600) * 1000
+      const monitor = knownDaemon(dir, args[0])
+      const progress = progressLine(io)
+      await endAbandoned(dir, readLayout(dir))
+      const request = { monitor, isConfirmed: flags['yes-i-really-mean-it'] === true, lostOsds, waitMs, signal: io.signal }
+      const { recoverMonitor } = await import('../../../cluster/machines/recover-monitor.ts')
+      await recoverMonitor(dir, runner(), { ...request, onProgress: progress.show, onWarning: io.err }).finally(progress.clear)
+      if (io.format !== 'plain') io.out(`${JSON.stringify({ id: monitor })}\n`)
+      io.err(`recovered the cluster; ${monitor} is now its only monitor, so add two more`)
+    },
+  }),
+  clusterCommand({
+    name: 'fetch-admin-key',
+    summary: "Writes the key of client.admin to this machine's keyring. The machine must have a monitor.",
+    async run({ io, dir }) {
+      const { fetchAdminKey } = await import('../../../cluster/machines/monitor-key.ts')
+      const keyring = await fetchAdminKey(dir)
+      if (io.format !== 'plain') io.out(`${JSON.stringify({ keyring })}\n`)
+      io.err(`wrote the key of client.admin to ${keyring}`)
+    },
+  }),
+]

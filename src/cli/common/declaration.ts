@@ -138,7 +138,7 @@ const hasGroups = (description: Description): boolean => shownFlags(ownFlags(des
 
 function flagUsage([name, { value, short, label, isRequired, isRepeatable }]: [string, ShownFlag]): string {
   const text = label ?? (value !== undefined ? `--${name} ${value}` : short === undefined ? `--${name}` : `-${short}`)
-  return `${isRequired ? text : `[${text}]`}${isRepeatable ? '...' : ''}`
+  return `${isRequired ? text : `[${text}]`}${isRepeatable && label === undefined ? '...' : ''}`
 }
 
 /** Returns one line for each form of a command. */

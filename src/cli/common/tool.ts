@@ -26,7 +26,7 @@ export interface Tool<C extends Description = Description> extends Pick<Descript
   readonly instead?: Readonly<Record<string, string>>
 }
 
-export interface RunnableTool extends Tool<Command> {
+export interface RunnableTool<C extends Description = Command> extends Tool<C> {
   /** Runs the words after the tool's name. @returns the exit code. */
   run(argv: readonly string[], session: Session): Promise<number>
 }
@@ -35,6 +35,16 @@ export interface FoundCommand<C> {
   readonly command: C
   readonly args: readonly string[]
 }
+
+/** Declares a tool whose command lines begin with the name of a command, unless `find` locates the name in another way. */
+export const tool = (declaration: Tool<Command>, find: typeof findCommand<Command> = findCommand): RunnableTool => ({
+  ...declaration,
+  async run(argv, session) {
+    const found = find(declaration, argv)
+    if (!found) throw unknownCommand(declaration, argv)
+    return found.command.run(found.args, session)
+  },
+})
 
 const isFlag = (word: string): boolean => word.startsWith('-')
 const full = ({ name }: Tool, words: string): string => (name === '' ? words : `${name} ${words}`)

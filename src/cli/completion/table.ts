@@ -1,7 +1,7 @@
 // The table of commands and options for completion. It is derived from the help texts, so every documented command is completed.
 import { backupTool } from '../backup/usage.ts'
 import { cephTool } from '../ceph/tool.ts'
-import { clusterTool } from '../cluster/usage.ts'
+import { clusterTool } from '../cluster/tool.ts'
 import { usageLines } from '../common/declaration.ts'
 import { ownCommands } from '../common/names.ts'
 import type { Tool } from '../common/tool.ts'

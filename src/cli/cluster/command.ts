@@ -1,0 +1,54 @@
+// Declares a `cluster` command, which acts on the daemons of a data directory.
+import { resolve } from 'node:path'
+import { assertNotInUseElsewhere, assertStatesKnown } from '../../../cluster/internal.ts'
+import { daemonsOf, hasCluster, parseDaemonId, type Runner, readLayout } from '../../../cluster/mod.ts'
+import { directoryRunner } from '../../../cluster/server/remote.ts'
+import { SepiolaError } from '../../base/mod.ts'
+import { paths } from '../../datadir/layout.ts'
+import { type Command, type CommandLine, command, type Declaration, type Flags, type NoFlags, type Session } from '../common/declaration.ts'
+import { UsageError } from '../common/io.ts'
+import { assertNotRootFor } from '../common/owner.ts'
+
+export const ID = 'a daemon name, such as mon.a, osd.0, mds.a or rgw.a'
+
+export interface ClusterSession extends Session {
+  /** The absolute path of the data directory. */
+  readonly dir: string
+  /** Returns what controls the daemons. */
+  runner(): Runner
+}
+export type ClusterCall<F extends Flags = NoFlags> = CommandLine<F> & ClusterSession
+
+interface ClusterDeclaration<F extends Flags> extends Declaration<F, NoFlags, ClusterSession, void> {
+  /** What the command does to the daemons, if it writes no files. Root may then run it in the directory of another user. */
+  readonly only?: 'lists' | 'signals'
+}
+
+export const clusterCommand = <const F extends Flags = NoFlags>({ run, only, ...syntax }: ClusterDeclaration<F>): Command =>
+  command<F>({
+    prefix: 'sepiola cluster',
+    ...syntax,
+    async run(call) {
+      const { globals, io } = call
+      const dir = resolve(globals.dir)
+      if (!io.runner && hasCluster(dir)) {
+        await (only === 'lists' ? assertStatesKnown : assertNotInUseElsewhere)(dir, readLayout(dir))
+        if (!only) assertNotRootFor(paths.layout(dir))
+      }
+      await run({ ...call, dir, runner: () => io.runner ?? directoryRunner(dir) })
+      return 0
+    },
+  })
+
+/** Returns the name of a daemon of the cluster. @throws UsageError; SepiolaError ENOENT. */
+export function knownDaemon(dir: string, text = ''): string {
+  let name: string
+  try {
+    name = parseDaemonId(text).name
+  } catch (error) {
+    throw new UsageError((error as Error).message)
+  }
+  const all = daemonsOf(readLayout(dir)).map((d) => d.name)
+  if (!all.includes(name)) throw new SepiolaError('ENOENT', `daemon ${name} does not exist; this cluster has ${all.join(', ')}`)
+  return name
+}

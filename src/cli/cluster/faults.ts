@@ -1,0 +1,137 @@
+import { faultRows } from '../../../cluster/internal.ts'
+import { checkS3Faults, type Faults, faultTexts, type S3Fault, withFault, withoutFault } from '../../../cluster/mod.ts'
+import { type FlagValues, inGroup } from '../common/declaration.ts'
+import { wholeNumber } from '../common/globals.ts'
+import { UsageError } from '../common/io.ts'
+import { type ClusterCall, clusterCommand, ID, knownDaemon } from './command.ts'
+
+const FAULTS = {
+  title: 'Faults (FAULT)',
+  rows: [
+    ['disk-error', 'Every disk call fails with EIO. An OSD or monitor then exits.'],
+    ['disk-full', 'The disk has no free space. An OSD then reports that it is full.'],
+    ['disk-slow MS', 'Every disk call is delayed.'],
+    ['net-delay MS', 'Every message is delayed.'],
+    ['net-drop', 'All messages to and from the daemon are dropped. Connections stay open.'],
+    ['clear [FAULT]', 'Removes all faults from the daemon, or only the given fault.'],
+  ],
+} as const
+
+const S3_FAULT_FLAGS = inGroup(
+  "S3 faults need one or more of these options, and apply to requests that match a pattern such as 'PutObject photos/*', 'List*' or '* photos/cat.jpg'",
+  {
+    status: { value: 'CODE', help: 'respond with this HTTP status, such as 503' },
+    code: { value: 'NAME', help: 'use this S3 error code in the response, such as SlowDown' },
+    cut: { help: 'close the connection without a response' },
+    half: { help: 'close the connection in the middle of the body' },
+    delay: { value: 'MS', help: 'delay the request' },
+    after: { help: 'apply the fault after the operation has been carried out' },
+    times: { value: 'N', help: 'apply the fault to the next N matching requests only' },
+  },
+)
+
+/** @throws UsageError. */
+function s3FaultOf(on: string | undefined, flags: FlagValues<typeof S3_FAULT_FLAGS>): S3Fault {
+  const number = (flag: 'status' | 'delay' | 'times'): number | undefined =>
+    flags[flag] === undefined ? undefined : wholeNumber(`--${flag}`, flags[flag], 0, 1, 1_000_000)
+  const { code, cut, half, after } = flags
+  return {
+    on: on ?? '',
+    status: number('status'),
+    code,
+    cut: cut === true,
+    half: half === true,
+    after: after === true,
+    delayMs: number('delay'),
+    times: number('times'),
+  }
+}
+
+async function inject({ args: [id, fault, value], flags, usage, io, dir, runner }: ClusterCall<typeof S3_FAULT_FLAGS>): Promise<void> {
+  const [flag] = Object.keys(flags)
+  if (fault !== 's3' && flag !== undefined) throw new UsageError(`--${flag} applies only to S3 faults; usage: ${usage}`)
+  const name = knownDaemon(dir, id)
+  if (fault === undefined) throw new UsageError(`missing fault name; usage: ${usage}`)
+  let faults: Faults
+  try {
+    const before = runner().faults()[name] ?? {}
+    if (fault === 's3') faults = { ...before, s3: [...(before.s3 ?? []), s3FaultOf(value, flags)] }
+    else if (fault === 'clear' || fault === 'none') faults = value === undefined ? {} : withoutFault(before, value)
+    else faults = withFault(before, fault, value)
+    await checkS3Faults(name, faults)
+  } catch (error) {
+    throw new UsageError(`${(error as Error).message}; usage: ${usage}`)
+  }
+  await runner().inject(name, faults)
+  io.err(
+    faultTexts(faults).length === 0 ? `${name} has no injected faults` : `faults injected into ${name}: ${faultTexts(faults).join(', ')}`,
+  )
+}
+
+export const FAULT_COMMANDS = [
+  clusterCommand({
+    name: 'partition',
+    summary: 'Partitions the network so that the groups of daemons cannot reach each other.',
+    arguments: { GROUP: 'a comma-separated list of daemons, such as osd.0,osd.1', 'GROUP...': '' },
+    maxArguments: 64,
+    async run({ args, io, dir, runner }) {
+      const groups = args.map((group) =>
+        group
+          .split(',')
+          .filter(Boolean)
+          .map((text) => knownDaemon(dir, text)),
+      )
+      const all = groups.flat()
+      if (new Set(all).size !== all.length)
+        throw new UsageError(
+          `${all.find((name, i) => all.indexOf(name) !== i)} is listed more than once; a daemon cannot be in more than one group`,
+        )
+      await runner().partition(groups)
+      io.err(`partitioned the network: ${groups.map((g) => g.join('+')).join(' | ')}`)
+    },
+  }),
+  clusterCommand({
+    name: 'heal',
+    summary: "Removes the network partition that 'cluster partition' created.",
+    async run({ io, runner }) {
+      await runner().partition([])
+      io.err('removed the network partition')
+    },
+  }),
+  clusterCommand({
+    name: 'inject',
+    summary: 'Injects a disk or network fault into a daemon. The fault lasts until you clear it.',
+    arguments: {
+      ID,
+      FAULT: 'disk-error, disk-full, disk-slow MS, net-delay MS, net-drop, or clear',
+      '[MS]': 'the delay in milliseconds that is added to each disk call or message',
+    },
+    // With the FAULT s3, this command serves every gateway.
+    flags: S3_FAULT_FLAGS,
+    notes: [FAULTS],
+    run: inject,
+  }),
+  clusterCommand({
+    name: 'inject rgw.a s3',
+    summary: 'Makes an S3 gateway fail or delay the matching requests.',
+    arguments: { "'OPERATION BUCKET/KEY'": 'an S3 operation name, such as PutObject, and the buckets and keys to match; * is a wildcard' },
+    minArguments: 0,
+    flags: S3_FAULT_FLAGS,
+    run: (call) => inject({ ...call, args: ['rgw.a', 's3', ...call.args] }),
+  }),
+  clusterCommand({
+    name: 'inject ls',
+    summary: 'Lists the active faults.',
+    only: 'lists',
+    async run({ globals, io, runner }) {
+      const all = faultRows(runner())
+      if (globals.format !== 'plain') io.out(`${JSON.stringify(all, undefined, globals.format === 'json-pretty' ? 2 : 0)}\n`)
+      else
+        io.out(
+          all.length === 0
+            ? 'no faults are injected\n'
+            : `${all.map((row) => `${row.id.padEnd(8)} ${row.faults.join(', ')}`).join('\n')}\n`,
+        )
+    },
+  }),
+]
