@@ -1,5 +1,5 @@
 // Generates the command reference in docs/reference/commands from the program's help. With --check, fails if it is stale.
-import { backupTool } from '../src/cli/backup/usage.ts'
+import { backupTool } from '../src/cli/backup/tool.ts'
 import { cephTool } from '../src/cli/ceph/tool.ts'
 import { clusterTool } from '../src/cli/cluster/tool.ts'
 import { layOut } from '../src/cli/common/command-help.ts'

@@ -29,11 +29,7 @@ const handlers: Record<string, () => Promise<Handler>> = {
   leave: async () => declared((await import('./lifecycle/join.ts')).leaveCommand),
   dashboard: async () => declared((await import('./lifecycle/dashboard.ts')).dashboard),
   doctor: async () => (await import('./doctor/run.ts')).runDoctor,
-  backup: async () => {
-    const { runBackup } = await import('./backup/run.ts')
-    return (argv, globals, io, connect) =>
-      runBackup(argv, globals, io, sepiolaOnly(connect, 'backup', "use 'sepiola migrate' to copy data"))
-  },
+  backup: async () => declared((await import('./backup/tool.ts')).backupTool),
   cluster: async () => declared((await import('./cluster/tool.ts')).clusterTool),
   rados: async () => declared((await import('./rados/tool.ts')).radosTool),
   rbd: async () => declared((await import('./rbd/tool.ts')).rbdTool),
@@ -50,7 +46,7 @@ const handlers: Record<string, () => Promise<Handler>> = {
   thrash: async () => (await import('./thrash.ts')).runThrash,
   locate: async () => (await import('./locate.ts')).runLocate,
   damage: async () => (await import('./damage.ts')).runDamage,
-  migrate: async () => (await import('./migrate/run.ts')).runMigrate,
+  migrate: async () => declared((await import('./migrate/run.ts')).migrateCommand),
   objectstore: async () => {
     const { runObjectstore } = await import('./objectstore.ts')
     return (argv, _globals, io) => runObjectstore(argv, io)

@@ -81,7 +81,7 @@ The exit code is 0 on success and 2 for a usage error. If a ceph, rbd or radosgw
 `
 
 const tools: Readonly<Record<ToolName, () => Promise<Tool>>> = {
-  backup: async () => (await import('./backup/usage.ts')).backupTool,
+  backup: async () => (await import('./backup/tool.ts')).backupTool,
   cluster: async () => (await import('./cluster/tool.ts')).clusterTool,
   fs: async () => (await import('./fs/usage.ts')).fsTool,
   rados: async () => (await import('./rados/tool.ts')).radosTool,
@@ -108,7 +108,7 @@ const own: Readonly<Record<OwnCommand, () => Promise<string>>> = {
   thrash: async () => (await import('./thrash.ts')).thrashHelp,
   locate: async () => (await import('./locate.ts')).locateHelp,
   damage: async () => (await import('./damage.ts')).damageHelp,
-  migrate: async () => (await import('./migrate/help.ts')).migrateHelp,
+  migrate: async () => commandHelp((await import('./migrate/run.ts')).migrateCommand),
   rgw: async () => (await import('./rgw/serve-help.ts')).rgwHelp,
   salvage: async () => (await import('./salvage/help.ts')).salvageHelp,
   objectstore: async () => (await import('./objectstore.ts')).objectstoreHelp,

@@ -10,7 +10,7 @@ import { isUrl, s3PlaceOf, TARGET_FORMS } from '../../mon/core/backups/settings.
 import type { ScheduleSettings } from '../../mon/types.ts'
 import { bucketInHost, S3Client } from '../../s3/client/mod.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
-import { type RemoteFlags, remoteFlags, remoteServer } from '../common/remote-server.ts'
+import { REMOTE_FLAGS, type RemoteFlags, remoteServer } from '../common/remote-server.ts'
 import { secretPath } from '../common/secret-path.ts'
 import { passphraseIn } from './places.ts'
 
@@ -19,7 +19,13 @@ const HEAP_GROWING_PERCENT = 50
 const YOUNG_GENERATION_BYTES = 24 << 20
 const GRACE_MS = 3000
 
-export const repositoryFlags = { 'passphrase-file': { type: 'string' }, ...remoteFlags } as const
+export const REPOSITORY_FLAGS = {
+  'passphrase-file': {
+    value: 'FILE',
+    help: 'a file whose first line is the passphrase (default: SEPIOLA_BACKUP_PASSPHRASE, or SEPIOLA_BACKUP_PASSPHRASE_FILE)',
+  },
+  ...REMOTE_FLAGS,
+}
 export type RepositoryFlags = RemoteFlags & { readonly 'passphrase-file'?: string | undefined }
 
 /** Returns the flags that stand for a schedule's settings. AWS's packages find its credentials file through a variable, which this sets. */
@@ -60,7 +66,7 @@ function cutoffAfter(interrupt: AbortSignal): () => AbortSignal {
 async function targetOf(env: Env, text: string, flags: RepositoryFlags, io: CliIo): Promise<{ target: Target; client?: S3Client }> {
   if (!isUrl(text)) {
     if (text === '') throw new UsageError('TARGET is empty: expected a folder or a URL')
-    const remote = Object.keys(remoteFlags).find((name) => flags[name as keyof RemoteFlags] !== undefined)
+    const remote = Object.keys(REMOTE_FLAGS).find((name) => flags[name as keyof RemoteFlags] !== undefined)
     if (remote) throw new UsageError(`--${remote} can be used only with an S3 target`)
     return { target: folderTarget(env.disk, resolve(text), dirname(resolve(text))) }
   }

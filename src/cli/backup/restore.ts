@@ -1,12 +1,14 @@
 // `sepiola backup restore`: restores a backup or a part of it, or repairs the damaged items of a running cluster.
+
 import { allKinds, type Repository, type RootUser, repairFromBackups, restoreBackup } from '../../backup/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
 import { adminUidOf, readLayout } from '../../datadir/layout.ts'
+import { inGroup, type Session } from '../common/declaration.ts'
 import { PARTIAL } from '../common/exit-code.ts'
 import { UsageError } from '../common/io.ts'
 import { bytesText, counted, printable } from '../common/text.ts'
-import { type Call, lines, parse, partFlags, print, reporter, SWITCH, selectionOf, TEXT } from './call.ts'
-import { withRepository } from './repository.ts'
+import { BACKUP, backupCommand, DRY_RUN, lines, PART_FLAGS, PART_TITLE, print, reporter, selectionOf, TARGET } from './command.ts'
+import { REPOSITORY_FLAGS, withRepository } from './repository.ts'
 
 /** Returns the root user if the data directory is that of the connected cluster, and `sepiola server` has run it. */
 function rootUserIn(dir: string, fsid: string): RootUser | undefined {
@@ -22,7 +24,7 @@ function rootUserIn(dir: string, fsid: string): RootUser | undefined {
 }
 
 async function repair(
-  { io, connect }: Call,
+  { io, connect }: Pick<Session, 'io' | 'connect'>,
   repository: Repository,
   choices: { id: string | undefined; allowOlder: boolean; dryRun: boolean },
 ) {
@@ -55,41 +57,61 @@ async function repair(
   return left.length + warnings.length > 0 ? PARTIAL : 0
 }
 
-export async function restore(call: Call): Promise<number> {
-  const { io, connect, globals } = call
-  const flags = { ...partFlags, users: SWITCH, as: TEXT, damaged: SWITCH, 'allow-older': SWITCH, 'dry-run': SWITCH }
-  const { values, target } = parse(call, flags)
-  const selection = selectionOf(values)
-  const [dryRun, allowOlder] = [values['dry-run'] === true, values['allow-older'] === true]
-  if (allowOlder && !values.damaged) throw new UsageError('--allow-older requires --damaged')
-  if (values.damaged && selection) throw new UsageError('--damaged repairs all damaged items, and cannot be limited to a part')
-  if (values.damaged)
-    return withRepository(target, values, io, (repository) => repair(call, repository, { id: values.backup, allowOlder, dryRun }))
+export const restore = backupCommand({
+  name: 'restore',
+  summary:
+    'Restores a backup, or one part of it, into a running cluster. Only --damaged overwrites anything. Run it again if it is interrupted. It continues past damage in the backup, names the items that it could not restore, and then exits with 3.',
+  arguments: { TARGET },
+  flags: {
+    backup: BACKUP,
+    ...PART_FLAGS,
+    ...inGroup(PART_TITLE, {
+      users: { help: 'only the S3 users with their keys, groups, roles and policies, and the keys of clients' },
+      damaged: { help: "replace the items that 'sepiola damage ls' lists, each from the latest backup that has its current state" },
+      'allow-older': {
+        help: 'if no backup has the current state of a damaged item, replace the item with an earlier state; requires --damaged',
+      },
+    }),
+    as: { value: 'NAME', help: 'restore the part under this name; with --key or --prefix, the name of the bucket' },
+    'dry-run': DRY_RUN,
+    ...REPOSITORY_FLAGS,
+  },
+  async run({ args: [target = ''], flags, globals, io, connect }) {
+    const selection = selectionOf(flags)
+    const dryRun = flags['dry-run'] === true
+    const allowOlder = flags['allow-older'] === true
+    if (allowOlder && !flags.damaged) throw new UsageError('--allow-older requires --damaged')
+    if (flags.damaged && selection) throw new UsageError('--damaged repairs all damaged items, and cannot be limited to a part')
+    if (flags.damaged)
+      return withRepository(target, flags, io, (repository) =>
+        repair({ io, connect }, repository, { id: flags.backup, allowOlder, dryRun }),
+      )
 
-  const { onNote, warn, show } = reporter(io)
-  const { id, steps, lost } = await withRepository(target, values, io, async (repository) => {
-    const rados = await connect()
-    return restoreBackup(repository, rados, {
-      kinds: allKinds,
-      id: values.backup,
-      selection,
-      rootUser: rootUserIn(globals.dir, rados.fsid),
-      dryRun,
-      signal: io.signal,
-      onNote,
-      onLost: ({ name, reason }) => warn(name, reason),
-      onProgress: ({ step, bytes }) => show(() => `read ${bytesText(bytes)}: ${step}`),
+    const { onNote, warn, show } = reporter(io)
+    const { id, steps, lost } = await withRepository(target, flags, io, async (repository) => {
+      const rados = await connect()
+      return restoreBackup(repository, rados, {
+        kinds: allKinds,
+        id: flags.backup,
+        selection,
+        rootUser: rootUserIn(globals.dir, rados.fsid),
+        dryRun,
+        signal: io.signal,
+        onNote,
+        onLost: ({ name, reason }) => warn(name, reason),
+        onProgress: ({ step, bytes }) => show(() => `read ${bytesText(bytes)}: ${step}`),
+      })
     })
-  })
-  const isPartial = lost.length > 0
-  print(
-    io,
-    { id, dry_run: dryRun, restored: steps, complete: !isPartial, not_restored: lost },
-    lines([
-      `${dryRun ? 'would restore' : 'restored'}${isPartial ? ' in part' : ''} from backup ${id}:`,
-      ...steps.map((step) => `  ${printable(step)}`),
-      ...(isPartial ? [`INCOMPLETE: the warnings name ${counted(lost.length, 'item')}; an earlier backup may have intact copies`] : []),
-    ]),
-  )
-  return isPartial ? PARTIAL : 0
-}
+    const isPartial = lost.length > 0
+    print(
+      io,
+      { id, dry_run: dryRun, restored: steps, complete: !isPartial, not_restored: lost },
+      lines([
+        `${dryRun ? 'would restore' : 'restored'}${isPartial ? ' in part' : ''} from backup ${id}:`,
+        ...steps.map((step) => `  ${printable(step)}`),
+        ...(isPartial ? [`INCOMPLETE: the warnings name ${counted(lost.length, 'item')}; an earlier backup may have intact copies`] : []),
+      ]),
+    )
+    return isPartial ? PARTIAL : 0
+  },
+})

@@ -1,29 +1,46 @@
 // `sepiola backup schedule set|ls|run|rm`, and `sepiola backup status`. The monitors store the schedules (src/mon/core/backups).
+
 import { accessSync, constants, existsSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { backupOverview, changeSchedule, scheduleRows, statusesAt } from '../../backup/status.ts'
 import type { BackupStatus } from '../../backup/status-type.ts'
 import { readLayout } from '../../datadir/layout.ts'
 import type { Rados } from '../../librados/mod.ts'
-import {
-  checkSettings,
-  FILE_SETTINGS,
-  isUrl,
-  KEEP_RULES,
-  SERVER_SCHEDULE,
-  SETTING_NAMES,
-  SWITCH_SETTINGS,
-} from '../../mon/core/backups/settings.ts'
+import { checkSettings, FILE_SETTINGS, isUrl, KEEP_RULES, SERVER_SCHEDULE, SWITCH_SETTINGS } from '../../mon/core/backups/settings.ts'
 import type { ScheduleRow, ScheduleSettings, SettingName } from '../../mon/types.ts'
-import { parseFlags } from '../common/globals.ts'
+import type { CommandLine, Flag, Session } from '../common/declaration.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
+import { REMOTE_FLAGS } from '../common/remote-server.ts'
 import { counted, printable, table } from '../common/text.ts'
-import { type Call, lines, parse, print, TEXT } from './call.ts'
+import { backupCommand, KEEP_FLAGS, lines, print } from './command.ts'
 import { checkPlaces } from './places.ts'
 import { checkRepository, missingRepository, scheduleFlags } from './repository.ts'
 
 /** The releases of earlier formats have no schedules. */
 const SCHEDULES_FORMAT = 4
+
+const NAME = 'the name of the schedule'
+const SCHEDULE_FLAGS = {
+  'passphrase-file': {
+    value: 'FILE',
+    isRequired: true,
+    help: 'a file outside the data directory whose first line is the passphrase; only its path is stored',
+  },
+  every: { value: 'INTERVAL', help: 'the interval between backups, from 1s to 366d, such as 30m, 6h or 1w (default with --at: 1d)' },
+  at: { value: 'HH:MM', help: 'the time of day in UTC (default: the first backup starts now)' },
+  ...KEEP_FLAGS,
+  'verify-every': { value: 'INTERVAL', help: 'the interval between verifications of the whole repository (default: never)' },
+  machine: {
+    value: 'NAME',
+    help: 'the machine that runs the jobs; it needs a monitor (default: this machine for a folder, and any for S3)',
+  },
+  'credentials-file': {
+    value: 'FILE',
+    help: "the key of an S3 target, in the format of AWS's credentials file (default: the daemons' environment)",
+  },
+  ...REMOTE_FLAGS,
+  profile: { value: 'NAME', help: 'the profile in the credentials file (default: default)' },
+} as const satisfies Record<Exclude<SettingName, 'target'> | 'machine', Flag>
 
 const flagOf = (name: SettingName): string => (name === 'target' ? 'TARGET' : `--${name}`)
 const timeText = (stamp: string): string => stamp.replace(/\.\d+/, '')
@@ -53,56 +70,62 @@ async function checkTarget(settings: ScheduleSettings, rados: Rados, io: CliIo):
   }
 }
 
-async function set(call: Call): Promise<number> {
-  const { io, globals, connect } = call
-  const flags = Object.fromEntries(
-    [...SETTING_NAMES.filter((name) => name !== 'target' && !SWITCH_SETTINGS.includes(name)), 'machine'].map((name) => [name, TEXT]),
-  )
-  const { values, positionals } = parse(call, flags, 2)
-  const [name, target] = positionals as [string, string]
-  const given: Record<string, string | undefined> = { ...(values as object), target }
-  for (const setting of SWITCH_SETTINGS) given[setting] &&= 'on'
-  for (const setting of isUrl(target) ? FILE_SETTINGS : [...FILE_SETTINGS, 'target']) given[setting] &&= resolve(given[setting])
-  const settings = checkSettings(given, flagOf)
-  const rados = await connect()
-  const isLocal = globals.mon === undefined
-  const own = isLocal ? readLayout(globals.dir).machine?.name : undefined
-  const machine = given['machine'] ?? (isUrl(target) ? undefined : own)
-  if (isLocal && (own === undefined || (machine ?? own) === own)) {
-    checkPlaces(settings, globals.dir, flagOf)
-    await checkTarget(settings, rados, io)
-  } else io.err("note: the files and the target were not checked from here; 'sepiola backup status' shows the result of the first backup")
-  await changeSchedule(rados, { op: 'set', name, settings, machine })
-  if (isUrl(target) && settings['credentials-file'] === undefined)
-    io.err("note: without --credentials-file, the jobs find the target's key in the daemons' environment, and not in this shell's")
-  if (rados.osdMap.format < SCHEDULES_FORMAT)
-    io.err('note: the upgrade is not finalized, and the previous release runs no schedules; after a rollback, create the backups yourself')
-  const row = (await scheduleRows(rados)).find((one) => one.name === name)
-  print(
-    io,
-    row,
-    `schedule '${name}' backs up to ${settings.target} ${whenText(settings)}${row ? `; the next backup is due at ${timeText(row.next)}` : ''}\n`,
-  )
-  return 0
-}
+const set = backupCommand({
+  name: 'schedule set',
+  summary:
+    'Stores a schedule in the cluster, or replaces all of its settings. The cluster then backs up, prunes and verifies by itself. It needs the admin key.',
+  arguments: { NAME, TARGET: 'a folder outside the data directory, or http[s]://HOST[:PORT]/BUCKET[/FOLDER]' },
+  flags: SCHEDULE_FLAGS,
+  async run({ args: [name = '', target = ''], flags, globals, io, connect }) {
+    const given: Record<string, string | undefined> = { ...(flags as object), target }
+    for (const setting of SWITCH_SETTINGS) given[setting] &&= 'on'
+    for (const setting of isUrl(target) ? FILE_SETTINGS : [...FILE_SETTINGS, 'target']) given[setting] &&= resolve(given[setting])
+    const settings = checkSettings(given, flagOf)
+    const rados = await connect()
+    const isLocal = globals.mon === undefined
+    const own = isLocal ? readLayout(globals.dir).machine?.name : undefined
+    const machine = given['machine'] ?? (isUrl(target) ? undefined : own)
+    if (isLocal && (own === undefined || (machine ?? own) === own)) {
+      checkPlaces(settings, globals.dir, flagOf)
+      await checkTarget(settings, rados, io)
+    } else io.err("note: the files and the target were not checked from here; 'sepiola backup status' shows the result of the first backup")
+    await changeSchedule(rados, { op: 'set', name, settings, machine })
+    if (isUrl(target) && settings['credentials-file'] === undefined)
+      io.err("note: without --credentials-file, the jobs find the target's key in the daemons' environment, and not in this shell's")
+    if (rados.osdMap.format < SCHEDULES_FORMAT)
+      io.err(
+        'note: the upgrade is not finalized, and the previous release runs no schedules; after a rollback, create the backups yourself',
+      )
+    const row = (await scheduleRows(rados)).find((one) => one.name === name)
+    print(
+      io,
+      row,
+      `schedule '${name}' backs up to ${settings.target} ${whenText(settings)}${row ? `; the next backup is due at ${timeText(row.next)}` : ''}\n`,
+    )
+    return 0
+  },
+})
 
-async function ls({ args, usage, io, connect }: Call): Promise<number> {
-  parseFlags(args, {}, { min: 0, max: 0, usage })
-  const schedules = await scheduleRows(await connect())
-  const rows = schedules.map((row) => {
-    const { name, settings, machine = '-' } = row
-    const keep = KEEP_RULES.flatMap((rule) => (settings[`keep-${rule}`] ? `${rule} ${settings[`keep-${rule}`]}` : [])).join(', ')
-    const verify = settings['verify-every'] ? `every ${settings['verify-every']}` : 'never'
-    return [name, printable(settings.target), machine, whenText(settings), keep || 'all', verify, nextText(row)]
-  })
-  print(io, schedules, table(['NAME', 'TARGET', 'MACHINE', 'BACKUP', 'KEEP', 'VERIFY', 'NEXT'], rows) + lines(problemLines(schedules)))
-  return 0
-}
+const ls = backupCommand({
+  name: 'schedule ls',
+  aliases: ['schedule list'],
+  summary: 'Lists the schedules and their problems.',
+  async run({ io, connect }) {
+    const schedules = await scheduleRows(await connect())
+    const rows = schedules.map((row) => {
+      const { name, settings, machine = '-' } = row
+      const keep = KEEP_RULES.flatMap((rule) => (settings[`keep-${rule}`] ? `${rule} ${settings[`keep-${rule}`]}` : [])).join(', ')
+      const verify = settings['verify-every'] ? `every ${settings['verify-every']}` : 'never'
+      return [name, printable(settings.target), machine, whenText(settings), keep || 'all', verify, nextText(row)]
+    })
+    print(io, schedules, table(['NAME', 'TARGET', 'MACHINE', 'BACKUP', 'KEEP', 'VERIFY', 'NEXT'], rows) + lines(problemLines(schedules)))
+    return 0
+  },
+})
 
 const byName =
   (op: 'run' | 'rm', done: (name: string) => string) =>
-  async ({ args, usage, io, connect }: Call): Promise<number> => {
-    const [name] = parseFlags(args, {}, { min: 1, max: 1, usage }).positionals as [string]
+  async ({ args: [name = ''], io, connect }: CommandLine & Session): Promise<number> => {
     await changeSchedule(await connect(), { op, name })
     print(io, { name }, `${done(name)}\n`)
     if (op === 'rm' && name === SERVER_SCHEDULE)
@@ -117,25 +140,38 @@ function attemptText({ state, error, latest }: BackupStatus): string {
   return latest.lacking ? `incomplete: lacks the current state of ${items}` : `ok, with a warning: holds the last good copy of ${items}`
 }
 
-async function status({ args, usage, io, connect }: Call): Promise<number> {
-  parseFlags(args, {}, { min: 0, max: 0, usage })
-  const statuses = await backupOverview(await connect())
-  const schedules = statuses.flatMap(({ schedule }) => schedule ?? [])
-  const hasSchedules = schedules.length > 0
-  const rows = statuses.map((one) => {
-    const { target, latest, schedule } = one
-    const planned = schedule ? [`${schedule.name}, ${whenText(schedule.settings)}`, nextText(schedule)] : ['-', '-']
-    return [printable(target || 'unknown'), latest?.id ?? 'none', ...(hasSchedules ? planned : []), attemptText(one)]
-  })
-  const headers = ['TARGET', 'LATEST BACKUP', ...(hasSchedules ? ['SCHEDULE', 'NEXT'] : []), 'LATEST ATTEMPT']
-  print(io, statuses, table(headers, rows) + lines(problemLines(schedules)))
-  return 0
-}
+const status = backupCommand({
+  name: 'status',
+  summary: 'Shows the latest backup of this cluster to each target, its schedule, and any problems. It needs no passphrase.',
+  async run({ io, connect }) {
+    const statuses = await backupOverview(await connect())
+    const schedules = statuses.flatMap(({ schedule }) => schedule ?? [])
+    const hasSchedules = schedules.length > 0
+    const rows = statuses.map((one) => {
+      const { target, latest, schedule } = one
+      const planned = schedule ? [`${schedule.name}, ${whenText(schedule.settings)}`, nextText(schedule)] : ['-', '-']
+      return [printable(target || 'unknown'), latest?.id ?? 'none', ...(hasSchedules ? planned : []), attemptText(one)]
+    })
+    const headers = ['TARGET', 'LATEST BACKUP', ...(hasSchedules ? ['SCHEDULE', 'NEXT'] : []), 'LATEST ATTEMPT']
+    print(io, statuses, table(headers, rows) + lines(problemLines(schedules)))
+    return 0
+  },
+})
 
-export const scheduleCommands = {
+export const SCHEDULE_COMMANDS = [
   status,
-  'schedule set': set,
-  'schedule ls': ls,
-  'schedule run': byName('run', (name) => `schedule '${name}' is due now; 'sepiola backup status' shows the result`),
-  'schedule rm': byName('rm', (name) => `removed schedule '${name}'; its backups stay in the target`),
-}
+  set,
+  ls,
+  backupCommand({
+    name: 'schedule run',
+    summary: 'Makes a backup due now, and repeats a verification that has failed or found damage. It does not wait.',
+    arguments: { NAME },
+    run: byName('run', (name) => `schedule '${name}' is due now; 'sepiola backup status' shows the result`),
+  }),
+  backupCommand({
+    name: 'schedule rm',
+    summary: 'Removes a schedule and ends its running job. Its backups stay.',
+    arguments: { NAME },
+    run: byName('rm', (name) => `removed schedule '${name}'; its backups stay in the target`),
+  }),
+]

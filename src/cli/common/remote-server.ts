@@ -1,18 +1,21 @@
 // The flags that describe a remote S3 server. Its key is never a flag, so that it does not appear in a command line.
+
 import { resolveEndpoint } from '../../s3/client/endpoint.ts'
 import type { S3Endpoint } from '../../s3/client/mod.ts'
+import type { FlagValues } from './declaration.ts'
 import type { CliIo } from './io.ts'
 
-export const remoteFlags = {
-  region: { type: 'string' },
-  ca: { type: 'string' },
-  profile: { type: 'string' },
-  'virtual-hosted': { type: 'boolean' },
-  'requester-pays': { type: 'boolean' },
-} as const
-export type RemoteFlags = {
-  readonly [flag in keyof typeof remoteFlags]?: ((typeof remoteFlags)[flag]['type'] extends 'string' ? string : boolean) | undefined
-} & {
+export const REMOTE_FLAGS = {
+  profile: {
+    value: 'NAME',
+    help: "the profile in AWS's config and credentials files (default: the key in the variables, or else AWS_PROFILE)",
+  },
+  region: { value: 'REGION', help: "the S3 server's region (default: AWS_REGION, unless the server asks for another)" },
+  ca: { value: 'FILE', help: 'the CA certificate of the S3 server, in PEM format (default: AWS_CA_BUNDLE)' },
+  'virtual-hosted': { help: 'send the requests to BUCKET.HOST' },
+  'requester-pays': { help: 'accept the charges of Requester Pays buckets' },
+}
+export type RemoteFlags = { readonly [flag in keyof typeof REMOTE_FLAGS]?: FlagValues<typeof REMOTE_FLAGS>[flag] | undefined } & {
   /** Only a backup schedule has this setting. */
   readonly 'credentials-file'?: string | undefined
 }

@@ -1,5 +1,5 @@
 // The table of commands and options for completion. It is derived from the help texts, so every documented command is completed.
-import { backupTool } from '../backup/usage.ts'
+import { backupTool } from '../backup/tool.ts'
 import { cephTool } from '../ceph/tool.ts'
 import { clusterTool } from '../cluster/tool.ts'
 import { usageLines } from '../common/declaration.ts'

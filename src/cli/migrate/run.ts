@@ -1,13 +1,15 @@
 // `sepiola migrate`: reads the flags and the server's key, runs the migration, and prints what it left behind and its totals.
+
 import { hasCluster, readLayout } from '../../datadir/layout.ts'
 import { createNodeEnv } from '../../env/node/mod.ts'
 import { type LeftBehind, type Migration, migrate, parseLocations, Report, readIdentities, type Totals } from '../../migrate/mod.ts'
+import { command } from '../common/declaration.ts'
 import { PARTIAL } from '../common/exit-code.ts'
 import type { Globals } from '../common/globals.ts'
 import { type CliIo, type Connect, UsageError } from '../common/io.ts'
 import { remoteServer } from '../common/remote-server.ts'
 import { bytesText, counted } from '../common/text.ts'
-import { type Arguments, limitMemory, parseArguments } from './arguments.ts'
+import { type Arguments, checkArguments, limitMemory, MIGRATE_FLAGS } from './arguments.ts'
 import { printLine, showProgress } from './output.ts'
 
 function summaryOf(totals: Totals, mode: Migration['mode']): string[] {
@@ -84,8 +86,27 @@ async function migrateBuckets(given: Arguments, { dir, mon }: Globals, io: CliIo
   return report.totals.leftBehind > 0 ? PARTIAL : 0
 }
 
-export async function runMigrate(argv: readonly string[], globals: Globals, io: CliIo, connect: Connect): Promise<number> {
-  const given = parseArguments(argv, io)
-  if (given.isBetweenClusters) return (await import('./clusters.ts')).migrateClusters(given, globals, io)
-  return migrateBuckets(given, globals, io, connect)
-}
+export const migrateCommand = command({
+  name: 'migrate',
+  summary: `Copies a cluster to another cluster, or buckets from or to an S3 server. It never changes FROM, and at TO it replaces and deletes only
+what it created. Run it again to resume, or to catch up with changes.`,
+  description: `Between two clusters, it copies pools, images, buckets, files, client keys and config-key entries. FROM and TO are each:
+  DIR                the data directory of a Sepiola cluster
+  FILE               the ceph.conf of a Ceph or Sepiola cluster
+
+With an S3 server, it copies buckets with their versions and settings. The other side is this cluster. Only FROM can have a prefix.
+  http[s]://HOST[:PORT][/BUCKET[/PREFIX]]   an S3 server, such as MinIO or radosgw
+  s3://[BUCKET[/PREFIX]]                    the buckets of this cluster
+
+The server's key is read from AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN, or else from AWS's profiles and roles.`,
+  arguments: { FROM: 'the source', TO: 'the destination' },
+  flags: MIGRATE_FLAGS,
+  notes: [
+    'The exit code is 0 if everything was migrated, 3 if the listed items differ or were left behind, and 1 if the migration stopped early.',
+  ],
+  async run({ globals, io, connect, ...line }) {
+    const given = checkArguments(line, io)
+    if (given.isBetweenClusters) return (await import('./clusters.ts')).migrateClusters(given, globals, io)
+    return migrateBuckets(given, globals, io, connect)
+  },
+})
