@@ -33,7 +33,7 @@ const handlers: Record<string, () => Promise<Handler>> = {
   cluster: async () => declared((await import('./cluster/tool.ts')).clusterTool),
   rados: async () => declared((await import('./rados/tool.ts')).radosTool),
   rbd: async () => declared((await import('./rbd/tool.ts')).rbdTool),
-  fs: async () => (await import('./fs/run.ts')).runFs,
+  fs: async () => declared((await import('./fs/tool.ts')).fsTool),
   'radosgw-admin': async () => declared((await import('./rgw/tool.ts')).radosgwAdminTool),
   rgw: async () => async (argv, globals, io, connect) => {
     if (argv[0] === 'serve') return (await import('./rgw/serve.ts')).runServe(argv.slice(1), io, connect)

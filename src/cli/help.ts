@@ -83,7 +83,7 @@ The exit code is 0 on success and 2 for a usage error. If a ceph, rbd or radosgw
 const tools: Readonly<Record<ToolName, () => Promise<Tool>>> = {
   backup: async () => (await import('./backup/tool.ts')).backupTool,
   cluster: async () => (await import('./cluster/tool.ts')).clusterTool,
-  fs: async () => (await import('./fs/usage.ts')).fsTool,
+  fs: async () => (await import('./fs/tool.ts')).fsTool,
   rados: async () => (await import('./rados/tool.ts')).radosTool,
   rbd: async () => (await import('./rbd/tool.ts')).rbdTool,
   'radosgw-admin': async () => (await import('./rgw/tool.ts')).radosgwAdminTool,

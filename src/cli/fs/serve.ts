@@ -3,34 +3,17 @@
 import { randomBytes } from 'node:crypto'
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
-import { hasCluster } from '../../../cluster/mod.ts'
 import { type Logger, randomSecret, SepiolaError, textOf } from '../../base/mod.ts'
 import type { FileSystem } from '../../cephfs/mod.ts'
-import { fingerprintOf, generateHostKey, serveSftp } from '../../cephfs/sftp/mod.ts'
 import { hasCopy, writeCopy } from '../../datadir/copies/copy-file.ts'
 import { readSmallFile } from '../../datadir/copies/small-files.ts'
+import { hasCluster } from '../../datadir/layout.ts'
 import type { Timers } from '../../env/mod.ts'
-import { type Globals, parseFlags, wholeNumber } from '../common/globals.ts'
-import { type CliIo, type Connect, UsageError } from '../common/io.ts'
+import { command } from '../common/declaration.ts'
+import { wholeNumber } from '../common/globals.ts'
+import { type CliIo, UsageError } from '../common/io.ts'
+import { MOUNT_FLAGS } from './command.ts'
 import { remotePath } from './files.ts'
-import { mount } from './mount.ts'
-import { fsTool } from './usage.ts'
-
-const flags = {
-  sftp: { type: 'boolean' },
-  host: { type: 'string' },
-  port: { type: 'string' },
-  fs: { type: 'string' },
-  root: { type: 'string' },
-  'read-only': { type: 'boolean' },
-  user: { type: 'string' },
-  'password-file': { type: 'string' },
-  'authorized-keys': { type: 'string' },
-  'host-key': { type: 'string' },
-  umask: { type: 'string' },
-  'max-connections': { type: 'string' },
-  'idle-timeout': { type: 'string' },
-} as const
 
 /** The interval between checks of whether the file system has evicted this client. */
 const EVICTION_CHECK_MS = 5000
@@ -63,81 +46,104 @@ const readText = async (file: string): Promise<string> => {
   }
 }
 
-export async function runServe(argv: readonly string[], globals: Globals, io: CliIo, connect: Connect): Promise<number> {
-  const { values } = parseFlags(argv, flags, { min: 0, max: 0, usage: fsTool.usages['serve'] as string })
-  if (!values.sftp) throw new UsageError(`fs serve requires --sftp; run 'sepiola help fs serve' for details`)
-  const umaskText = values.umask ?? '022'
-  if (!/^[0-7]{1,4}$/.test(umaskText))
-    throw new UsageError(`invalid value '${umaskText}' for --umask: expected an octal number such as 022`)
-  const user = values.user ?? 'sepiola'
-  if (!/^[\w.@-]{1,64}$/.test(user))
-    throw new UsageError(`invalid value '${user}' for --user: use 1 to 64 letters, digits, '_', '.', '@' or '-'`)
-  const port = wholeNumber('--port', values.port, 2022, 0, 65_535)
-  const connectionsMax = wholeNumber('--max-connections', values['max-connections'], 64, 1, 10_000)
-  const idleMs = wholeNumber('--idle-timeout', values['idle-timeout'], 0, 0, 86_400) * 1000
-  const root = remotePath(values.root ?? '/')
-  const keysFile = values['authorized-keys'] === undefined ? undefined : resolve(values['authorized-keys'])
+export const serve = command({
+  prefix: 'sepiola fs',
+  name: 'serve',
+  summary: 'Serves the file system over SFTP, for clients such as sftp, sshfs and rclone.',
+  flags: {
+    sftp: { isRequired: true, help: 'use SFTP, which is the only supported protocol' },
+    host: { value: '127.0.0.1', help: 'the listen address' },
+    port: { value: '2022', help: 'the TCP port to listen on' },
+    fs: MOUNT_FLAGS.fs,
+    root: { value: '/', help: "the directory of the cluster's file system that clients see as /" },
+    'read-only': { help: 'reject all changes' },
+    user: { value: 'sepiola', help: 'the user name that clients log in with' },
+    'password-file': {
+      value: 'FILE',
+      help: 'a file whose first line is the password; without this flag or --authorized-keys, a password is generated and printed',
+    },
+    'authorized-keys': { value: 'FILE', help: "a file of public keys in OpenSSH's authorized_keys format" },
+    'host-key': { value: 'FILE', help: "the server's private key file; created if it does not exist" },
+    umask: { value: '022', help: 'the permission bits to clear on new files' },
+    'max-connections': { value: '64', help: 'the maximum number of concurrent connections' },
+    'idle-timeout': { value: 'SECONDS', help: 'disconnect a client that has been idle for this many seconds (default: never)' },
+  },
+  async run({ flags, globals, io, connect }) {
+    const umaskText = flags.umask ?? '022'
+    if (!/^[0-7]{1,4}$/.test(umaskText))
+      throw new UsageError(`invalid value '${umaskText}' for --umask: expected an octal number such as 022`)
+    const user = flags.user ?? 'sepiola'
+    if (!/^[\w.@-]{1,64}$/.test(user))
+      throw new UsageError(`invalid value '${user}' for --user: use 1 to 64 letters, digits, '_', '.', '@' or '-'`)
+    const port = wholeNumber('--port', flags.port, 2022, 0, 65_535)
+    const connectionsMax = wholeNumber('--max-connections', flags['max-connections'], 64, 1, 10_000)
+    const idleMs = wholeNumber('--idle-timeout', flags['idle-timeout'], 0, 0, 86_400) * 1000
+    const root = remotePath(flags.root ?? '/')
+    const keysFile = flags['authorized-keys'] === undefined ? undefined : resolve(flags['authorized-keys'])
 
-  const dir = resolve(globals.dir)
-  const home = globals.mon === undefined || hasCluster(dir) ? join(dir, 'sftp') : undefined
-  if (home !== undefined && !hasCluster(dir))
-    throw new SepiolaError('ENOENT', `no cluster found in ${dir}; check --dir, or create a cluster with 'sepiola up'`)
-  const hostKeyFile = values['host-key'] ?? (home && join(home, 'host_ed25519'))
-  if (hostKeyFile === undefined)
-    throw new UsageError('--mon requires --host-key FILE when there is no local data directory; the file is created if it does not exist')
-  const hostKey = await loadOrCreateSecret(hostKeyFile, generateHostKey)
-  try {
-    fingerprintOf(hostKey)
-  } catch (error) {
-    throw new SepiolaError(
-      'EINVAL',
-      `cannot use ${hostKeyFile}: ${(error as Error).message}. Pass another file with --host-key, or delete this file to generate a new key`,
-    )
-  }
-  let password: string | undefined
-  if (values['password-file'] !== undefined) {
-    password = (await readText(values['password-file'])).split(/\r?\n/, 1)[0]
-    if (!password) throw new SepiolaError('EINVAL', `${values['password-file']} contains no password; put the password on the first line`)
-  } else if (keysFile === undefined) {
-    const fresh = (): string => randomSecret({ bytes: randomBytes }, 30)
-    password = home === undefined ? fresh() : (await loadOrCreateSecret(join(home, 'password'), () => `${fresh()}\n`)).trimEnd()
-  }
-  const printed = password !== undefined && values['password-file'] === undefined ? password : undefined
-
-  const rados = await connect()
-  const files = await mount(connect, { fs: values.fs, root, signal: io.signal })
-  try {
-    const server = await serveSftp({
-      env: rados.env,
-      log: logTo(io),
-      files,
-      host: values.host ?? '127.0.0.1',
-      port,
-      hostKey,
-      user,
-      password,
-      authorizedKeys: keysFile === undefined ? undefined : { file: keysFile, read: () => readText(keysFile) },
-      readOnly: values['read-only'] === true,
-      umask: Number.parseInt(umaskText, 8),
-      connectionsMax,
-      idleMs,
-    })
+    const dir = resolve(globals.dir)
+    const home = globals.mon === undefined || hasCluster(dir) ? join(dir, 'sftp') : undefined
+    if (home !== undefined && !hasCluster(dir))
+      throw new SepiolaError('ENOENT', `no cluster found in ${dir}; check --dir, or create a cluster with 'sepiola up'`)
+    const hostKeyFile = flags['host-key'] ?? (home && join(home, 'host_ed25519'))
+    if (hostKeyFile === undefined)
+      throw new UsageError('--mon requires --host-key FILE when there is no local data directory; the file is created if it does not exist')
+    const { fingerprintOf, generateHostKey, serveSftp } = await import('../../cephfs/sftp/mod.ts')
+    const { mount } = await import('./mount.ts')
+    const hostKey = await loadOrCreateSecret(hostKeyFile, generateHostKey)
     try {
-      printServerDetails(io, { ...server.endpoint, fingerprint: server.fingerprint, user, password: printed, keysFile, root })
-      const shutOut = await untilAbortedOrEvicted(files, rados.env.timers, io.signal)
-      if (shutOut) {
-        io.err(`sepiola: the file system evicted this SFTP server (${shutOut.message}); restart the server`)
-        return 1
-      }
-      io.err('stopping')
-    } finally {
-      await server.close()
+      fingerprintOf(hostKey)
+    } catch (error) {
+      throw new SepiolaError(
+        'EINVAL',
+        `cannot use ${hostKeyFile}: ${(error as Error).message}. Pass another file with --host-key, or delete this file to generate a new key`,
+      )
     }
-  } finally {
-    await files.unmount()
-  }
-  return 0
-}
+    let password: string | undefined
+    if (flags['password-file'] !== undefined) {
+      password = (await readText(flags['password-file'])).split(/\r?\n/, 1)[0]
+      if (!password) throw new SepiolaError('EINVAL', `${flags['password-file']} contains no password; put the password on the first line`)
+    } else if (keysFile === undefined) {
+      const fresh = (): string => randomSecret({ bytes: randomBytes }, 30)
+      password = home === undefined ? fresh() : (await loadOrCreateSecret(join(home, 'password'), () => `${fresh()}\n`)).trimEnd()
+    }
+    const printed = password !== undefined && flags['password-file'] === undefined ? password : undefined
+
+    const rados = await connect()
+    const files = await mount(connect, { fs: flags.fs, root, signal: io.signal })
+    try {
+      const server = await serveSftp({
+        env: rados.env,
+        log: logTo(io),
+        files,
+        host: flags.host ?? '127.0.0.1',
+        port,
+        hostKey,
+        user,
+        password,
+        authorizedKeys: keysFile === undefined ? undefined : { file: keysFile, read: () => readText(keysFile) },
+        readOnly: flags['read-only'] === true,
+        umask: Number.parseInt(umaskText, 8),
+        connectionsMax,
+        idleMs,
+      })
+      try {
+        printServerDetails(io, { ...server.endpoint, fingerprint: server.fingerprint, user, password: printed, keysFile, root })
+        const shutOut = await untilAbortedOrEvicted(files, rados.env.timers, io.signal)
+        if (shutOut) {
+          io.err(`sepiola: the file system evicted this SFTP server (${shutOut.message}); restart the server`)
+          return 1
+        }
+        io.err('stopping')
+      } finally {
+        await server.close()
+      }
+    } finally {
+      await files.unmount()
+    }
+    return 0
+  },
+})
 
 /** @returns the error if this client was evicted. All of its calls fail after that. */
 function untilAbortedOrEvicted(files: Pick<FileSystem, 'stat'>, timers: Timers, signal: AbortSignal): Promise<Error | undefined> {

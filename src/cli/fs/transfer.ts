@@ -1,4 +1,5 @@
 // `fs put`, `fs get`, `fs cat` and `fs cp`: copy data between local files and the file system, several chunks at a time.
+
 import * as local from 'node:fs/promises'
 import { basename as localBasename, join as localJoin, resolve as localResolve } from 'node:path'
 import {
@@ -16,8 +17,9 @@ import {
 import type { OpenFile } from '../../cephfs/sftp/files.ts'
 import { localName, unlinkFile } from '../../env/node/mod.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
-import { type CommandContext, destinationOf } from './commands.ts'
-import { basename, type Entry, join, type ShellFiles } from './files.ts'
+import { fileCommand, PATH } from './command.ts'
+import { DEST, destinationOf, RECURSIVE } from './commands.ts'
+import { basename, type Entry, join, remotePath, type ShellFiles } from './files.ts'
 import { humanSize } from './print.ts'
 
 const PIECE_BYTES = 4 << 20
@@ -187,30 +189,41 @@ async function putStandardInput(files: ShellFiles, io: CliIo, target: string): P
   })
 }
 
+const LOCAL = 'a local path; - means standard input or output'
+const PRESERVE = { short: 'p', help: 'preserve permissions and timestamps' }
+const IGNORED_FORCE = { short: 'f', isHidden: true } as const
+
 /** `put LOCAL... [PATH]`: copies into PATH if it is a directory, otherwise to PATH itself. `-` means standard input. */
-export async function put({ files, io, paths, flags }: CommandContext, remotePath: (text: string) => string): Promise<void> {
-  const many = paths.length > 2
-  const destination = remotePath(paths.length === 1 ? '/' : (paths.at(-1) as string))
-  const sources = paths.length === 1 ? paths : paths.slice(0, -1)
-  const job: Job = { from: localSide, to: files, preserve: flags['preserve'] === true, progress: new Progress(io), signal: io.signal }
-  try {
-    for (const source of sources) {
-      if (source === '-') {
-        if (paths.length === 1 || (await isDirectory(files, destination)))
-          throw new UsageError("put: when reading standard input, specify the destination file, such as 'put - /file.txt'")
-        await putStandardInput(files, io, destination)
-        continue
+const put = fileCommand({
+  name: 'put',
+  summary: 'Uploads local files to the file system.',
+  arguments: { 'LOCAL...': LOCAL, '[PATH]': PATH },
+  paths: 'none',
+  flags: { recursive: RECURSIVE, preserve: PRESERVE, force: IGNORED_FORCE },
+  async run({ files, io, args: paths, flags }) {
+    const many = paths.length > 2
+    const destination = remotePath(paths.length === 1 ? '/' : (paths.at(-1) as string))
+    const sources = paths.length === 1 ? paths : paths.slice(0, -1)
+    const job: Job = { from: localSide, to: files, preserve: flags.preserve === true, progress: new Progress(io), signal: io.signal }
+    try {
+      for (const source of sources) {
+        if (source === '-') {
+          if (paths.length === 1 || (await isDirectory(files, destination)))
+            throw new UsageError("put: when reading standard input, specify the destination file, such as 'put - /file.txt'")
+          await putStandardInput(files, io, destination)
+          continue
+        }
+        const name = localBasename(localResolve(source))
+        const intoIt = await isDirectory(files, destination)
+        if (!intoIt && many)
+          throw new SepiolaError('ENOTDIR', `${destination} is not a directory; with several sources, the destination must be a directory`)
+        await transfer(job, source, intoIt ? join(destination, name) : destination, flags.recursive === true, [localJoin, join])
       }
-      const name = localBasename(localResolve(source))
-      const intoIt = await isDirectory(files, destination)
-      if (!intoIt && many)
-        throw new SepiolaError('ENOTDIR', `${destination} is not a directory; with several sources, the destination must be a directory`)
-      await transfer(job, source, intoIt ? join(destination, name) : destination, flags['recursive'] === true, [localJoin, join])
+    } finally {
+      job.progress.done()
     }
-  } finally {
-    job.progress.done()
-  }
-}
+  },
+})
 
 /** @throws SepiolaError EILSEQ for a name with other bytes, which Node would store as a different name. */
 function checkedUtf8(name: string): string {
@@ -223,39 +236,52 @@ const intoLocal = (folder: string, name: string): string => localJoin(folder, lo
  * `get PATH... [LOCAL]`: copies into LOCAL (default: the working directory) if it is a directory, otherwise to LOCAL itself. `-` means
  * standard output.
  */
-export async function get({ files, io, paths, flags }: CommandContext, remotePath: (text: string) => string): Promise<void> {
-  const destination = paths.length === 1 ? '.' : (paths.at(-1) as string)
-  const sources = (paths.length === 1 ? paths : paths.slice(0, -1)).map(remotePath)
-  if (destination === '-') return catPaths(files, io, sources)
-  const job: Job = { from: files, to: localSide, preserve: flags['preserve'] === true, progress: new Progress(io), signal: io.signal }
-  try {
-    for (const source of sources) {
-      const intoIt = await isDirectory(localSide, destination)
-      if (!intoIt && sources.length > 1)
-        throw new SepiolaError('ENOTDIR', `${destination} is not a directory; with several sources, the destination must be a directory`)
-      const target = intoIt && source !== '/' ? intoLocal(destination, basename(source)) : destination
-      await transfer(job, source, target, flags['recursive'] === true, [join, intoLocal])
+const get = fileCommand({
+  name: 'get',
+  summary: 'Downloads files from the file system.',
+  arguments: { 'PATH...': PATH, '[LOCAL]': LOCAL },
+  paths: 'none',
+  flags: { recursive: RECURSIVE, preserve: PRESERVE, force: IGNORED_FORCE },
+  async run({ files, io, args: paths, flags }) {
+    const destination = paths.length === 1 ? '.' : (paths.at(-1) as string)
+    const sources = (paths.length === 1 ? paths : paths.slice(0, -1)).map(remotePath)
+    if (destination === '-') return catPaths(files, io, sources)
+    const job: Job = { from: files, to: localSide, preserve: flags.preserve === true, progress: new Progress(io), signal: io.signal }
+    try {
+      for (const source of sources) {
+        const intoIt = await isDirectory(localSide, destination)
+        if (!intoIt && sources.length > 1)
+          throw new SepiolaError('ENOTDIR', `${destination} is not a directory; with several sources, the destination must be a directory`)
+        const target = intoIt && source !== '/' ? intoLocal(destination, basename(source)) : destination
+        await transfer(job, source, target, flags.recursive === true, [join, intoLocal])
+      }
+    } finally {
+      job.progress.done()
     }
-  } finally {
-    job.progress.done()
-  }
-}
+  },
+})
 
-export async function cp({ files, io, paths, flags }: CommandContext): Promise<void> {
-  const destination = paths.at(-1) as string
-  const sources = paths.slice(0, -1)
-  const job: Job = { from: files, to: files, preserve: flags['preserve'] === true, progress: new Progress(io), signal: io.signal }
-  try {
-    for (const source of sources) {
-      const target = await destinationOf(files, source, destination, sources.length > 1)
-      if (target === source || source === '/' || target.startsWith(`${source}/`))
-        throw new SepiolaError('EINVAL', `cannot copy ${source} into itself`)
-      await transfer(job, source, target, flags['recursive'] === true, [join, join])
+const cp = fileCommand({
+  name: 'cp',
+  summary: 'Copies files within the file system.',
+  arguments: { 'PATH...': PATH, DEST },
+  flags: { recursive: RECURSIVE, preserve: PRESERVE },
+  async run({ files, io, args: paths, flags }) {
+    const destination = paths.at(-1) as string
+    const sources = paths.slice(0, -1)
+    const job: Job = { from: files, to: files, preserve: flags.preserve === true, progress: new Progress(io), signal: io.signal }
+    try {
+      for (const source of sources) {
+        const target = await destinationOf(files, source, destination, sources.length > 1)
+        if (target === source || source === '/' || target.startsWith(`${source}/`))
+          throw new SepiolaError('EINVAL', `cannot copy ${source} into itself`)
+        await transfer(job, source, target, flags.recursive === true, [join, join])
+      }
+    } finally {
+      job.progress.done()
     }
-  } finally {
-    job.progress.done()
-  }
-}
+  },
+})
 
 async function catPaths(files: ShellFiles, io: CliIo, paths: readonly string[]): Promise<void> {
   for (const path of paths) {
@@ -288,7 +314,12 @@ async function catPaths(files: ShellFiles, io: CliIo, paths: readonly string[]):
     })
   }
 }
-export const cat = ({ files, io, paths }: CommandContext): Promise<void> => catPaths(files, io, paths)
+const cat = fileCommand({
+  name: 'cat',
+  summary: 'Writes files to standard output.',
+  arguments: { 'PATH...': PATH },
+  run: ({ files, io, args }) => catPaths(files, io, args),
+})
 
 /** @throws SepiolaError EILSEQ for a name that is not valid UTF-8, which Node reads as a different name. */
 async function localEntries(path: string): Promise<Entry[]> {
@@ -314,3 +345,5 @@ const localSide: Side = {
   utimes: (path, atime, mtime) => local.utimes(path, atime, mtime),
   lutimes: (path, atime, mtime) => local.lutimes(path, atime, mtime),
 }
+
+export const TRANSFER_COMMANDS = [cat, put, get, cp]

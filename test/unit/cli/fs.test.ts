@@ -18,10 +18,12 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import { FileSystem } from '../../../src/cephfs/mod.ts'
 import { type CliIo, UsageError } from '../../../src/cli/common/io.ts'
+import { findAmongFlags } from '../../../src/cli/common/tool.ts'
 import type { ShellFiles } from '../../../src/cli/fs/files.ts'
 import { remotePath } from '../../../src/cli/fs/files.ts'
 import { humanSize } from '../../../src/cli/fs/print.ts'
-import { isFileCommand, parseFileCommand, runFileCommand } from '../../../src/cli/fs/run.ts'
+import { fsTool, isFileCommand } from '../../../src/cli/fs/tool.ts'
+import { sessionOf } from '../../support/cli-session.ts'
 import { MdsHarness } from '../../support/mds-harness.ts'
 import { rootedShellFiles } from '../../support/rooted-files.ts'
 
@@ -63,7 +65,8 @@ async function fs(argv: string[], options: Options = {}): Promise<string> {
       printed.push(data)
     },
   }
-  await runFileCommand(parseFileCommand(argv), options.files ?? rootedShellFiles(root), io)
+  const { command, args } = findAmongFlags(fsTool, argv)
+  await command.run(args, { ...sessionOf(io), withFiles: (_flags, action) => action(options.files ?? rootedShellFiles(root)) })
   return Buffer.concat(printed).toString()
 }
 const progress: string[] = []

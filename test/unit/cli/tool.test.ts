@@ -8,7 +8,7 @@ import { unknownTopLevelCommand } from '../../../src/cli/ceph/unknown-command.ts
 import { clusterTool } from '../../../src/cli/cluster/tool.ts'
 import { UsageError } from '../../../src/cli/common/io.ts'
 import { findCommand, type Tool, toolHelp, unknownCommand } from '../../../src/cli/common/tool.ts'
-import { fsTool } from '../../../src/cli/fs/usage.ts'
+import { fsTool } from '../../../src/cli/fs/tool.ts'
 import { helpFor } from '../../../src/cli/help.ts'
 import { radosTool } from '../../../src/cli/rados/tool.ts'
 import { rbdTool } from '../../../src/cli/rbd/tool.ts'

@@ -2,7 +2,7 @@
 import { errorCodeOf, fromUtf8, SepiolaError } from '../../../base/mod.ts'
 import type { TellResult } from '../../../librados/mod.ts'
 import { errnoOf } from '../../common/exit-code.ts'
-import { type Globals, parseFlags } from '../../common/globals.ts'
+import type { Globals } from '../../common/globals.ts'
 import { type CliIo, type Connect, UsageError } from '../../common/io.ts'
 import { findCommand } from '../../common/tool.ts'
 import { runMonCommand } from '../mon-command.ts'
@@ -11,7 +11,7 @@ import { daemonCommandOf, tellTools } from './usage.ts'
 
 const tellUsage = "sepiola tell mon.X|osd.N|mds.ID COMMAND ...; 'sepiola help tell osd.N' lists an OSD's commands"
 
-async function send(who: string, words: readonly string[], io: CliIo, connect: Connect): Promise<number> {
+export async function tellMdsDaemon(who: string, words: readonly string[], io: CliIo, connect: Connect): Promise<number> {
   const command = daemonCommandOf('mds', words) as Record<string, string>
   const { currentFsMap, tellMds } = await import('../../../cephfs/mod.ts')
   if (who === '*') {
@@ -38,7 +38,7 @@ async function send(who: string, words: readonly string[], io: CliIo, connect: C
 }
 
 export async function runTell(argv: readonly string[], globals: Globals, io: CliIo, connect: Connect): Promise<number> {
-  // parseFlags is not used because the arguments of `injectargs` look like flags.
+  // The words are not parsed, because the arguments of `injectargs` look like flags.
   const [who = '', ...words] = argv.filter((word) => word !== '--')
   if (who === '' || words.length === 0) throw new UsageError(`tell: missing argument; usage: ${tellUsage}`)
   if (who.startsWith('osd.')) return (await import('./daemons.ts')).runTellOsd(who.slice(4), words, io, connect)
@@ -52,7 +52,7 @@ export async function runTell(argv: readonly string[], globals: Globals, io: Cli
     return runMonCommand(words, globals, io, connect)
   }
   if (!who.startsWith('mds.')) throw new UsageError(`tell: invalid target '${who}': expected mon.X, osd.N or mds.ID`)
-  return send(who.slice(4), words, io, connect)
+  return tellMdsDaemon(who.slice(4), words, io, connect)
 }
 
 /** `sepiola ping mon.a`. A monitor replies even when it is not in a quorum. */
@@ -61,10 +61,4 @@ export async function runPing(argv: readonly string[], _globals: Globals, io: Cl
   if (!who.startsWith('mon.') || more.length > 0)
     throw new UsageError("ping expects one monitor name: 'sepiola ping mon.a', or mon.* for all monitors")
   return (await import('./daemons.ts')).runTellMon(who.slice(4), ['mon_status'], io, connect)
-}
-
-/** Sends a command such as `fs scrub start /` to rank 0 of the file system given by --fs (default: the first file system). */
-export async function tellRank(argv: readonly string[], io: CliIo, connect: Connect): Promise<number> {
-  const { values, positionals } = parseFlags(argv, { fs: { type: 'string' } }, { min: 2, max: 4, usage: tellUsage })
-  return send(values.fs === undefined ? '0' : `${values.fs}:0`, positionals, io, connect)
 }
