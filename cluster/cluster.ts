@@ -25,7 +25,6 @@ import type { AdminCommand } from '../src/datadir/keys.ts'
 import { type ClusterLayout, daemonsOf, followLayout, hasCluster, parseDaemonId } from '../src/datadir/layout.ts'
 import { disown, own } from '../src/datadir/owner-process.ts'
 import { freeSpaceToStart } from '../src/datadir/reserves.ts'
-import { daemonTls } from '../src/datadir/tls.ts'
 import { anchor, createNodeEnv, keepCompiledCode } from '../src/env/node/mod.ts'
 import { type ConnectOptions, KeepAlive, type Rados } from '../src/librados/mod.ts'
 import { type ClusterClock, MovableClock } from './clock/clock.ts'
@@ -34,11 +33,9 @@ import { type ClusterOptions, registerClasses, withoutNulls } from './config/opt
 import { checkClusterOptions } from './config/settings/checks.ts'
 import { checkSetupFile, setupProblems } from './config/setup-file.ts'
 import { Connections } from './connections.ts'
-import { followingEnv } from './daemons/following-env.ts'
 import { type InlineListeners, inlineRunner, isInlineRunner } from './daemons/inline-runner.ts'
 import { processRunner } from './daemons/process-runner.ts'
 import { type Runner, stopAll } from './daemons/runner.ts'
-import { noticeOf } from './daemons/server-notice.ts'
 import { checkDashboard, chooseSettings, type DashboardAccess, discardDamagedSettings } from './dashboard/settings.ts'
 import { launchDashboard, type RunningDashboard } from './dashboard/start.ts'
 import { type Variables, variablesOf } from './environment.ts'
@@ -48,6 +45,7 @@ import type { Partition } from './faults/partitions.ts'
 import { checkS3Faults } from './faults/s3-faults.ts'
 import { ClusterKeepAlive } from './keep-alive.ts'
 import { addOsd, addServer } from './machines/add-daemon.ts'
+import { DEFAULT_PROFILE, type Profile } from './profile.ts'
 import { awaitMonitor } from './provision/monitors.ts'
 import type { OsdPlace } from './provision/osds.ts'
 import { type PreparedCluster, prepare, rollBackStart } from './provision/prepare.ts'
@@ -78,6 +76,7 @@ export class Cluster implements AsyncDisposable {
   readonly #layout: () => ClusterLayout
   /** Whether the daemons run inside this process or in their own processes. */
   readonly mode: 'inline' | 'processes'
+  readonly #profile: Profile
   readonly #runner: Runner
   readonly #temporary: boolean
   readonly #keepAlive: ClusterKeepAlive
@@ -95,16 +94,16 @@ export class Cluster implements AsyncDisposable {
   /** Notices from `Cluster.start`, one sentence each, such as an option that could not be applied. */
   readonly notes: readonly string[]
 
-  private constructor(dir: string, { layout, notes }: PreparedCluster, options: ClusterOptions) {
+  private constructor(dir: string, { layout, notes }: PreparedCluster, options: ClusterOptions, profile: Profile) {
     this.dir = dir
+    this.#profile = profile
     this.#layout = followLayout(dir, layout)
     this.notes = notes
     this.mode = options.mode ?? 'inline'
     this.#temporary = options.dir === undefined
     const log = options.log ?? silentLogger
     const keepAlive = new ClusterKeepAlive(options)
-    const ofEnv = { logger: log, isBackground: !keepAlive.isPermanent }
-    const env = noticeOf(options) ? followingEnv(dir, this.#layout, ofEnv) : createNodeEnv({ ...ofEnv, tls: daemonTls(dir, layout) })
+    const env = profile.createEnv(dir, this.#layout, { logger: log, isBackground: !keepAlive.isPermanent })
     const clock = this.mode === 'inline' ? new MovableClock(env, options.now ?? (() => Date.now()), () => dueWork(this.#runner)) : undefined
     this.#keepAlive = keepAlive
     this.#clock = clock
@@ -117,10 +116,10 @@ export class Cluster implements AsyncDisposable {
       },
     }
     this.#runner = clock
-      ? inlineRunner((kind) => clock.lane(env, LANES[kind]), dir, this.#layout, listeners, options)
+      ? inlineRunner((kind) => clock.lane(env, LANES[kind]), dir, this.#layout, listeners, profile)
       : processRunner(dir, this.#layout)
     const host = { dir, layout: this.#layout, signal: this.#shutdown.signal, clock }
-    this.#connections = new Connections({ ...host, keepAlive, isServer: noticeOf(options) !== undefined })
+    this.#connections = new Connections({ ...host, keepAlive, adminKeptMs: profile.adminKeptMs })
     this.#snapshots = new SnapshotManager({
       ...host,
       env,
@@ -146,14 +145,18 @@ export class Cluster implements AsyncDisposable {
    * already running), EEXIST (`dir` contains other files), EACCES or similar (`dir` is not writable), EIO (required daemons could not
    * start), ETIMEDOUT.
    */
-  static async start(given: ClusterOptions = {}): Promise<Cluster> {
+  static start(given: ClusterOptions = {}): Promise<Cluster> {
+    return Cluster.startAs(DEFAULT_PROFILE, given)
+  }
+  /** @internal */
+  static async startAs(profile: Profile, given: ClusterOptions): Promise<Cluster> {
     const options = withoutNulls(checkClusterOptions(given ?? {}))
     try {
-      return await Cluster.#attempt(options)
+      return await Cluster.#attempt(options, profile)
     } catch (error) {
       // A cluster that starts concurrently may have taken a port that was free when it was chosen.
       const mayRetry = !options.portBase && (options.dir === undefined || !hasCluster(options.dir))
-      if (mayRetry && hasCause(error, 'port-in-use')) return Cluster.#attempt(options)
+      if (mayRetry && hasCause(error, 'port-in-use')) return Cluster.#attempt(options, profile)
       throw error
     }
   }
@@ -169,7 +172,7 @@ export class Cluster implements AsyncDisposable {
     const { stack = '' } = new Error()
     return import('./simulation/simulate.ts').then(({ simulate }) => simulate(stack, options, body))
   }
-  static async #attempt(options: ClusterOptions): Promise<Cluster> {
+  static async #attempt(options: ClusterOptions, profile: Profile): Promise<Cluster> {
     const startedAt = performance.now()
     checkDashboard(options.dashboard)
     await registerClasses(options)
@@ -191,14 +194,14 @@ export class Cluster implements AsyncDisposable {
       await checkSetupFile(dir, options)
       origin = options.from === undefined ? undefined : await makeFromState(env, dir, options.from, options)
       prepared = await prepare(env, dir, options)
-      cluster = new Cluster(dir, prepared, options)
+      cluster = new Cluster(dir, prepared, options, profile)
       if (origin?.osds && isInlineRunner(cluster.#runner)) cluster.#runner.startFrom(origin.osds)
       if (origin && cluster.#clock) cluster.#clock.offsetMs = origin.source.head.clockOffsetMs
       dashboard = cluster.#startDashboard(options, startup.promise)
       // Explicit dashboard settings may be rejected. Find that out before starting any daemon.
       if (options.dashboard !== true) await dashboard
       const starting = cluster.#startingCluster()
-      const result = await startCluster(starting, prepared, options, () => {
+      const result = await startCluster(starting, prepared, options, profile.choosePolicy, () => {
         ran = true
       })
       await dashboard
@@ -229,9 +232,9 @@ export class Cluster implements AsyncDisposable {
     }
   }
 
-  /** A server prints its gateway's warnings itself. Without data, the gateway applies the file when the cluster has recovered. */
+  /** Without data, the gateway applies the file when the cluster has recovered. */
   async #awaitSetup(options: ClusterOptions, { status, missing }: StartupResult): Promise<void> {
-    if (noticeOf(options) || !status || !allActive(status) || missing.some(({ name }) => name.startsWith('rgw.'))) return
+    if (!this.#profile.awaitsSetup || !status || !allActive(status) || missing.some(({ name }) => name.startsWith('rgw.'))) return
     for (const problem of await setupProblems(this.dir, this.layout, options)) (options.onWarning ?? emitWarning)(problem)
   }
 
@@ -241,7 +244,7 @@ export class Cluster implements AsyncDisposable {
     if (!dashboard) return
     const served = { dir: this.dir, runner: this.#runner, layout: this.#layout, log, started }
     try {
-      if (noticeOf(options)) discardDamagedSettings(this.dir, onWarning)
+      if (this.#profile.discardsDamagedSettings) discardDamagedSettings(this.dir, onWarning)
       this.#dashboard = await launchDashboard(served, await chooseSettings(this.dir, this.layout, dashboard === true ? {} : dashboard))
     } catch (error) {
       if (dashboard !== true) throw error

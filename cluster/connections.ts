@@ -16,10 +16,10 @@ import type { ClusterKeepAlive } from './keep-alive.ts'
 import type { ClusterStatus } from './startup/status.ts'
 
 const FLUSH_MS_MAX = 15_000
-const ADMIN_KEPT_MS = 10_000
 
 interface ConnectionsHost {
-  readonly isServer?: boolean
+  /** The time after which the unused internal connection is closed. By default it stays open. */
+  readonly adminKeptMs?: number | undefined
   readonly dir: string
   layout(): ClusterLayout
   readonly signal?: AbortSignal | undefined
@@ -80,13 +80,12 @@ export class Connections {
       return out
     } finally {
       this.#commandsRunning--
-      if (this.#host.isServer) this.#closeAdminWhenUnused()
+      if (this.#host.adminKeptMs !== undefined) this.#closeAdminAfter(this.#host.adminKeptMs)
     }
   }
-  /** An open connection is pinged, and keeps the service secrets rotating, so an idle server has none. */
-  #closeAdminWhenUnused(): void {
+  #closeAdminAfter(unusedMs: number): void {
     clearTimeout(this.#adminUnused)
-    this.#adminUnused = setTimeout(() => this.#commandsRunning === 0 && void this.closeAdmin(), ADMIN_KEPT_MS).unref()
+    this.#adminUnused = setTimeout(() => this.#commandsRunning === 0 && void this.closeAdmin(), unusedMs).unref()
   }
   status(): Promise<ClusterStatus> {
     return askMonitors(this.command, { prefix: 'status' })

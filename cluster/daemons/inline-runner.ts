@@ -17,9 +17,8 @@ import { InlineLock, type LockShare } from './inline-lock.ts'
 import { stopDaemon } from './processes.ts'
 import type { Runner } from './runner.ts'
 import type { DaemonInternals } from './running-daemon.ts'
-import { noticeOf } from './server-notice.ts'
 import type { InlineParts } from './start.ts'
-import { gatewayThreadsOf } from './thread/protocol.ts'
+import type { ThreadSettings } from './thread/protocol.ts'
 
 interface InlineDaemon {
   readonly hosted: HostedDaemon
@@ -30,6 +29,13 @@ interface InlineDaemon {
 /** Callbacks through which in-process daemons notify the program that started them. */
 export interface InlineListeners extends Pick<InlineParts, 'onEvent' | 'beforeRequest'> {
   onFatal(name: string, error: Error): void
+}
+
+export interface InlineSettings {
+  /** A server's notice (server-notice.ts). */
+  readonly notice?: SharedArrayBuffer | undefined
+  /** If set, each gateway runs on threads of its own, without the listeners and with the machine's clock. */
+  readonly gatewayThreads?: ThreadSettings | undefined
 }
 
 export interface InlineRunner extends Runner {
@@ -48,15 +54,13 @@ function sharedNetwork(network: Network): LocalNetwork {
   return new LocalNetwork(network, (callback) => void setImmediate(inOwnContext, callback))
 }
 
-/** @param options the cluster's options. A server's may run each gateway on threads of its own, without the listeners and with the machine's clock. */
 export function inlineRunner(
   envOf: (kind: DaemonKind) => Env,
   dir: string,
   layout: () => ClusterLayout,
   listeners: InlineListeners,
-  options: object,
+  { notice, gatewayThreads }: InlineSettings,
 ): InlineRunner {
-  const gatewayThreads = gatewayThreadsOf(options)
   const daemons = new Map<string, InlineDaemon>()
   /** The exit causes of daemons that failed, by name. */
   const failed = new Map<string, Exit>()
@@ -78,7 +82,7 @@ export function inlineRunner(
     layout,
     faults: faults.get(name) ?? {},
     partition,
-    notice: noticeOf(options),
+    notice,
     signal,
     onFatal(error, ended): void {
       failed.set(name, { text: `exited: ${error.message}`, causes: causesOf(error) })

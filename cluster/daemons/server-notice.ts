@@ -35,9 +35,3 @@ export function countUse(notice: SharedArrayBuffer): () => void {
   const uses = usesIn(notice)
   return () => void Atomics.add(uses, 0, 1)
 }
-
-const NOTICE = Symbol('server notice')
-/** Adds a cluster option that users cannot set: the cluster is a server, which stays up even if it cannot serve. */
-export const asServer = <T extends object>(options: T, notice: SharedArrayBuffer): T => ({ ...options, [NOTICE]: notice })
-/** Returns undefined unless the options are those of a server. */
-export const noticeOf = (options: object): SharedArrayBuffer | undefined => (options as { [NOTICE]?: SharedArrayBuffer })[NOTICE]

@@ -17,13 +17,15 @@ import { canTransferSockets } from '../../src/env/node/socket-transfer.ts'
 import { Cluster } from '../cluster.ts'
 import type { ClusterOptions } from '../config/options.ts'
 import { DEFAULT_PORT_BASE, freePorts } from '../config/ports.ts'
+import { followingEnv } from '../daemons/following-env.ts'
 import { stopDaemon } from '../daemons/processes.ts'
 import { logUnhandledRejections } from '../daemons/rejections.ts'
-import { asServer, newNotice } from '../daemons/server-notice.ts'
-import { withGatewayThreads } from '../daemons/thread/protocol.ts'
+import { newNotice } from '../daemons/server-notice.ts'
 import { canUseThreads, memoryPlanOf } from '../memory/plan.ts'
 import { limitBuffers, tuneHeap } from '../memory/tune.ts'
+import type { Profile } from '../profile.ts'
 import { serveCommands } from './commands.ts'
+import { serverPolicy } from './start-policy.ts'
 import { superviseServer } from './supervise.ts'
 
 export interface Server extends AsyncDisposable {
@@ -37,6 +39,16 @@ const TUNE_AFTER_MS = 1500
 
 const PORT_ATTEMPTS = 3
 
+const SERVER_PROFILE: Profile = {
+  choosePolicy: serverPolicy,
+  createEnv: followingEnv,
+  // A server prints its gateway's warnings itself.
+  awaitsSetup: false,
+  discardsDamagedSettings: true,
+  // An open connection is pinged, and keeps the service secrets rotating, so an idle server has none.
+  adminKeptMs: 10_000,
+}
+
 /** A server on loopback takes free ports, so that several can run. When it leaves loopback, it takes the ports that a firewall allows. */
 function defaultPortBase({ dir, host = '127.0.0.1' }: ClusterOptions & { readonly dir: string }): number {
   const isFixed = hasCluster(dir) ? !isLoopback(host) && isLoopback(hostOf(readLayout(dir))) : !isLoopback(host) || isInImage(process.env)
@@ -44,10 +56,10 @@ function defaultPortBase({ dir, host = '127.0.0.1' }: ClusterOptions & { readonl
 }
 
 /** The user did not choose the daemons' ports, so they move if another program has taken one. Other machines depend on them, though. */
-async function startOnFreePorts(options: ClusterOptions & { readonly dir: string }): Promise<Cluster> {
+async function startOnFreePorts(profile: Profile, options: ClusterOptions & { readonly dir: string }): Promise<Cluster> {
   for (let attempt = 0, portBase = options.portBase ?? defaultPortBase(options); ; attempt++) {
     try {
-      return await Cluster.start({ ...options, portBase })
+      return await Cluster.startAs(profile, { ...options, portBase })
     } catch (error) {
       const isTaken = isExpected(error, 'EBUSY') && findCause(error, 'unusable-value')?.flag === '--port-base'
       if (
@@ -77,11 +89,11 @@ export async function startServer(
   postponeKeepingCode()
   logUnhandledRejections(log)
   const notice = newNotice()
-  const inline = asServer({ ...options, mode: 'inline', keepAlive: true } as const, notice)
   const hasThreads = canUseThreads()
   const cores = hasThreads && canTransferSockets() ? (gatewayThreads ?? availableParallelism()) : 1
   const threadSettings = { authorities, cores, startsAll: gatewayThreads !== undefined }
-  const cluster = await startOnFreePorts(hasThreads ? withGatewayThreads(inline, threadSettings) : inline)
+  const profile = { ...SERVER_PROFILE, notice, gatewayThreads: hasThreads ? threadSettings : undefined }
+  const cluster = await startOnFreePorts(profile, { ...options, mode: 'inline', keepAlive: true })
   const gateways = cluster.daemons().filter(({ name }) => name.startsWith('rgw.'))
   if (!gateways.some(isAlive) && cluster.startedHealth !== 'NO_QUORUM') {
     await cluster.stop()

@@ -16,6 +16,7 @@ import type { Connections } from '../connections.ts'
 import { type InlineRunner, isInlineRunner } from '../daemons/inline-runner.ts'
 import { type Runner, stopDaemons } from '../daemons/runner.ts'
 import { withDirectoryLock } from '../provision/osds.ts'
+import { clusterPolicy } from '../startup/policies.ts'
 import { startCluster } from '../startup/startup.ts'
 import { upgradeClusterImages } from '../startup/upgrade-images.ts'
 import { CapturedState, ClusterState, contentsOf } from '../state-file/cluster-state.ts'
@@ -193,7 +194,7 @@ export class SnapshotManager {
       options: {},
       notes: [],
     }
-    await startCluster(cluster, prepared, signal ? { signal } : {}, () => {})
+    await startCluster(cluster, prepared, signal ? { signal } : {}, clusterPolicy, () => {})
     await upgradeClusterImages(dir, layout(), (warning) => this.#host.env.log.warn({}, warning))
     writeCephFiles(dir, layout())
     await connections.followMaps()

@@ -1,10 +1,12 @@
 // Applies changed start options at the monitors when an existing cluster starts.
 
+import { isOsdPresent } from '../../src/datadir/disks.ts'
 import { removeDaemonFolder } from '../../src/datadir/folder-ownership.ts'
 import { type AdminCommand, askMonitors, entityOf } from '../../src/datadir/keys.ts'
-import type { ClusterLayout } from '../../src/datadir/layout.ts'
+import { type ClusterLayout, parseDaemonId } from '../../src/datadir/layout.ts'
 import { commandWord } from '../../src/env/node/mod.ts'
 import { invalid } from '../config/options.ts'
+import { awaitMonitor, makeMonitor } from '../provision/monitors.ts'
 import { forgetPurged } from '../provision/osds.ts'
 import type { PreparedCluster } from '../provision/prepare.ts'
 import { FILE_SYSTEM, makeFirstFileSystem } from '../provision/servers.ts'
@@ -23,6 +25,26 @@ export async function applyChanges(directory: Directory, { gone, options }: Prep
   await forgetPurged(directory.dir, directory.layout, command)
   await removeDaemons(directory, gone, command)
   for (const [name, value] of Object.entries(options)) await command({ prefix: 'config set', who: 'global', name, value: String(value) })
+}
+
+/** Adds the monitors that the options ask for, one after another. */
+export async function addMonitors(
+  directory: Directory,
+  { leastMons = 0 }: PreparedCluster,
+  command: AdminCommand,
+  start: (name: string) => Promise<void>,
+): Promise<void> {
+  while (directory.layout.mons.length < leastMons) {
+    const name = await makeMonitor(directory.dir, command)
+    await start(name)
+    await awaitMonitor(command, parseDaemonId(name).id)
+  }
+}
+
+/** The monitors share a key, and an OSD whose disk is missing cannot start anyway. */
+export function needsKey({ dir, layout }: Directory, name: string): boolean {
+  const { kind } = parseDaemonId(name)
+  return kind !== 'mon' && (kind !== 'osd' || isOsdPresent(dir, name, layout))
 }
 
 /** Creates the first file system. It runs at every start, so that an interrupted creation is completed. */

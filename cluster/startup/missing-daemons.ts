@@ -131,6 +131,9 @@ export function addedButStopped(context: AdviceContext, name: string, error: Err
 
 export const namesOf = (missing: readonly MissingDaemon[]): string => new Intl.ListFormat('en').format(missing.map(({ name }) => name))
 
+export const NO_QUORUM = 'the monitors have no quorum'
+export const NO_DATA = 'the cluster cannot serve any data'
+
 /** Returns the error for a startup that is aborted because too many daemons are missing. */
 export function cannotServe(context: AdviceContext, missing: readonly MissingDaemon[], what: string): SepiolaError {
   const each = missing.map((one) => describeMissing(context, one, 'none'))

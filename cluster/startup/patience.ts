@@ -1,9 +1,17 @@
 // Patience: decides when a start has waited long enough. A slow machine is not a failure, so only time without progress counts.
 
 import { performance } from 'node:perf_hooks'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { findCause } from '../../src/base/causes.ts'
 import { SepiolaError } from '../../src/base/mod.ts'
 
+export const POLL_MS = 100
+const FAST_POLLS = 25
+/** The delay between status polls. The first polls are fast because most startups finish within a few of them. */
+export const pause = (polls: number): Promise<void> => sleep(polls < FAST_POLLS ? 4 : 25)
+
+/** The time for which a status must stay unchanged before a start stops waiting for HEALTH_OK. */
+export const SETTLED_MS = 2000
 const IDLE_MS = 60_000
 /** The time without progress after which a cluster that keeps running anyway is reported as started. */
 export const STUCK_MS = 3000

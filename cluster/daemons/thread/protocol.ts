@@ -19,15 +19,6 @@ export interface ThreadSettings {
   readonly startsAll: boolean
 }
 
-const GATEWAY_THREADS = Symbol('gateway threads')
-/** Adds a cluster option that users cannot set: the gateways run on threads of their own. */
-export const withGatewayThreads = <T extends object>(options: T, settings: ThreadSettings): T => ({
-  ...options,
-  [GATEWAY_THREADS]: settings,
-})
-export const gatewayThreadsOf = (options: object): ThreadSettings | undefined =>
-  (options as { [GATEWAY_THREADS]?: ThreadSettings })[GATEWAY_THREADS]
-
 /** The thread's `workerData`. */
 export interface ThreadStart extends Pick<ThreadSettings, 'authorities'> {
   readonly name: string

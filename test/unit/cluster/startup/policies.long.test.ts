@@ -1,7 +1,8 @@
 // How each kind of start ends in each kind of trouble.
 import { expect, test } from 'vitest'
 import type { ClusterOptions } from '../../../../cluster/config/options.ts'
-import { asServer, newNotice } from '../../../../cluster/daemons/server-notice.ts'
+import { serverPolicy } from '../../../../cluster/server/start-policy.ts'
+import { clusterPolicy } from '../../../../cluster/startup/policies.ts'
 import { startCluster } from '../../../../cluster/startup/startup.ts'
 import type { SepiolaError } from '../../../../src/base/mod.ts'
 import { FakeCluster, skipSleeps, type Troubles } from './fake-cluster.ts'
@@ -29,7 +30,7 @@ async function run(kind: Kind, given: Case): Promise<{ readonly outcome: string;
     hasRun = true
     cluster.steps.push('ran')
   }
-  const outcome = await startCluster(cluster, prepared, kind.includes('server') ? asServer(options, newNotice()) : options, ran).then(
+  const outcome = await startCluster(cluster, prepared, options, kind.includes('server') ? serverPolicy : clusterPolicy, ran).then(
     ({ status, missing }) => {
       const without = missing.map(({ name }) => `-${name}`).sort()
       return [status ? 'up' : 'waiting', ...without, ...(hasWarned ? ['warned'] : [])].join(' ')
