@@ -1,5 +1,15 @@
 // SimCluster: a complete cluster in a simulated world. The production monitors, OSDs and clients each run in their own simulated process.
-import { type EntityName, errno, isInterruption, logFailure, logUnless, Options, processLog, utf8 } from '../../src/base/mod.ts'
+import {
+  AssertionFailed,
+  type EntityName,
+  errno,
+  isInterruption,
+  logFailure,
+  logUnless,
+  Options,
+  processLog,
+  utf8,
+} from '../../src/base/mod.ts'
 import type { Endpoint, Env } from '../../src/env/mod.ts'
 import { type KillOptions, type LogSink, type ProcessOptions, SimRandom, SimStorage, SimWorld } from '../../src/env/sim/mod.ts'
 import { type Anchor, type ConnectOptions, Rados } from '../../src/librados/mod.ts'
@@ -253,7 +263,9 @@ export class SimCluster {
     const onFatal = (error: Error): void => {
       if (over) return
       over = true
-      if (this.failing.has(process) || process === this.rotten) this.expectedDeaths++
+      // A bad disk may end a daemon, but never through an assertion.
+      const hasBadDisk = this.failing.has(process) || process === this.rotten
+      if (hasBadDisk && !(error instanceof AssertionFailed)) this.expectedDeaths++
       else this.violation(`${process} exited unexpectedly: ${error.stack ?? error.message}`)
       world.scheduler.soon(undefined, () => world.kill(process, { powerLoss: false }))
     }

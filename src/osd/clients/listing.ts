@@ -159,7 +159,7 @@ async function recordOf(pg: Pg, oid: ObjectKey): Promise<ObjectInfo | undefined>
     const state = pg.objects.get(oid)
     await new Promise<void>((resolve) => state.acquire(true, resolve))
     if (interval !== pg.interval) throw error
-    await repairHeadAndClones(pg, oid).finally(() => interval === pg.interval && state.release(true))
+    await repairHeadAndClones(pg, oid, interval).finally(() => interval === pg.interval && state.release(true))
     return pg.readObjectInfo(oid)
   }
 }

@@ -93,6 +93,7 @@ export class CopyFetcher {
     // The next piece is fetched while the previous one is being written.
     const keepAside = async (): Promise<void> => {
       await spooling
+      if (isStale()) throw new StepFailed(-errno.EAGAIN)
       spooling = this.#whileWanted(spool.add(omap), isStale)
       spooling.catch(reportedElsewhere)
       omap = []

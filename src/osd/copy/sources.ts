@@ -3,6 +3,7 @@
 import { OpCode, type pb } from '../../../proto/mod.ts'
 import { errno } from '../../base/mod.ts'
 import type { ClientOp } from '../common/client-op.ts'
+import type { PgInterval } from '../common/interval.ts'
 import type { ObjectState } from '../common/object-table.ts'
 import type { PgOsd, RunningPg } from '../common/running-pg.ts'
 import type { CopiedObject } from '../ops/copy-source.ts'
@@ -33,7 +34,7 @@ export async function fetchSources(
   pg: CopyingPg,
   op: ClientOp,
   state: ObjectState,
-  interval: object,
+  interval: PgInterval,
 ): Promise<CopiedSources | number | undefined> {
   const steps = copiesFrom(op.steps)
   if (steps.length > SOURCES_MAX) return -errno.EINVAL
@@ -47,7 +48,7 @@ export async function fetchSources(
     for (const step of steps) {
       const version = Number(step.version ?? 0)
       const bytesMax = options.get('osd_max_object_size_bytes')
-      if (!isStale()) copied.set(step, await copies.bring(sourceOf(step), version, bytesMax, isStale, () => new Spool(pg, op)))
+      if (!isStale()) copied.set(step, await copies.bring(sourceOf(step), version, bytesMax, isStale, () => new Spool(pg, op, interval)))
     }
   } catch (error) {
     if (!(error instanceof StepFailed)) throw error

@@ -4,6 +4,7 @@
 import { errno } from '../../base/mod.ts'
 import { type Change, pairsToPb } from '../../store/mod.ts'
 import type { ClientOp } from '../common/client-op.ts'
+import type { PgInterval } from '../common/interval.ts'
 import type { PgOsd, RunningPg } from '../common/running-pg.ts'
 import { type ObjectKey, osdOf } from '../core/mod.ts'
 import type { SpacePolicy } from '../disk/disk-space.ts'
@@ -27,21 +28,28 @@ export interface SpoolHost extends Pick<RunningPg, 'core'> {
      * Stores a piece on the members outside recovery. Resolves when it is durable on all of them. Never resolves if the interval ends
      * first.
      */
-    keepAside(members: readonly number[], oid: ObjectKey, piece: { first?: boolean; removed?: boolean; omap?: object[] }): Promise<void>
+    keepAside(
+      members: readonly number[],
+      oid: ObjectKey,
+      piece: { first?: boolean; removed?: boolean; omap?: object[] },
+      interval: PgInterval,
+    ): Promise<void>
   }
 }
 
 export class Spool implements SpooledOmap {
   readonly #pg: SpoolHost
   readonly #op: ClientOp
+  readonly #interval: PgInterval
   readonly #oid: ObjectKey
   readonly #members: readonly number[]
   #begun = false
 
   /** The caller must hold the lock of the operation's object. */
-  constructor(pg: SpoolHost, op: ClientOp) {
+  constructor(pg: SpoolHost, op: ClientOp, interval: PgInterval) {
     this.#pg = pg
     this.#op = op
+    this.#interval = interval
     this.#oid = { ...op.oid, snap: SPOOL_SNAP }
     this.#members = this.#applying()
   }
@@ -67,11 +75,11 @@ export class Spool implements SpooledOmap {
     for (const member of this.#members) this.#pg.host.disk.sending(osdOf(member), bytes)
     const first = !this.#begun
     this.#begun = true
-    await this.#pg.recovery.keepAside(this.#members, this.#oid, { first, omap: pairsToPb(pairs) })
+    await this.#pg.recovery.keepAside(this.#members, this.#oid, { first, omap: pairsToPb(pairs) }, this.#interval)
   }
   /** Discards the spool. */
   async drop(): Promise<void> {
-    if (this.#begun) await this.#pg.recovery.keepAside(this.#members, tempOf(this.#oid), { removed: true })
+    if (this.#begun) await this.#pg.recovery.keepAside(this.#members, tempOf(this.#oid), { removed: true }, this.#interval)
   }
 
   /** The temporary object, which serves reads until the omap is moved into place. */

@@ -1,6 +1,8 @@
 // Comparison of the shards of one object. Object infos and attributes are compared as for replicas. Data is checked with digests that
 // satisfy the erasure code (digest.ts). With k + 2 shards, the digests identify a bad shard. With k + 1, they only show that some shard is
 // bad. The object is then read and checked against the whole-object digest in its object info, if there is one.
+
+import type { PgInterval } from '../common/interval.ts'
 import {
   badMembers,
   compareCopies,
@@ -59,6 +61,7 @@ export async function compareShards(
   oid: ObjectKey,
   copies: ReadonlyMap<number, ScrubCopy | undefined>,
   logged: LoggedObject | undefined,
+  interval: PgInterval,
 ): Promise<ObjectVerdict | undefined> {
   const { code, layout } = shards
   // Every shard has different data, so the data digests are checked with the erasure code below.
@@ -78,7 +81,7 @@ export async function compareShards(
     if (digest !== undefined) digests.set(shard, digest)
   }
   const info = found ? found.info : infoOf([...copies.values()][0])
-  const wrong = wrongShards(code, digests) ?? (info && (await wrongByRecord(core, shards, oid, info, good, digests)))
+  const wrong = wrongShards(code, digests) ?? (info && (await wrongByRecord(core, shards, oid, info, good, digests, interval)))
   if (!found && wrong?.length === 0) return undefined
   const wrongMembers = wrong?.map((shard) => good.get(shard)) ?? []
   const verdicts = found?.shards ?? [...copies.keys()].map((member) => ({ member, errors: [] }))
@@ -109,6 +112,7 @@ async function wrongByRecord(
   { version, size, dataDigest }: ObjectInfo,
   good: ReadonlyMap<number, number>,
   digests: Digests,
+  interval: PgInterval,
 ): Promise<number[] | undefined> {
   if (dataDigest === undefined) return undefined
   const wanted = Array.from({ length: code.k }, (_, shard) => shard)
@@ -118,7 +122,7 @@ async function wrongByRecord(
     const digest = new Digest()
     for (let at = 0; at < size; at += step) {
       const piece = new Uint8Array(Math.min(step, size - at))
-      const chunks = await reads.pieces(oid, version, layout.shardSize(at), layout.shardSize(piece.length), wanted, without)
+      const chunks = await reads.pieces(oid, version, layout.shardSize(at), layout.shardSize(piece.length), wanted, interval, without)
       layout.join(chunks, at, piece, at)
       digest.update(piece)
     }

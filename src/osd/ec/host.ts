@@ -4,8 +4,8 @@ import type { PgOsd, RunningPg } from '../common/running-pg.ts'
 import type { ObjectKey } from '../core/mod.ts'
 import type { ClogLevel } from '../stats/cluster-log.ts'
 
-export interface ShardsHost extends Pick<RunningPg, 'cid' | 'core' | 'interval' | 'queue' | 'readObjectInfo' | 'run'> {
-  readonly host: Pick<PgOsd, 'env' | 'store' | 'log' | 'tracer' | 'send' | 'fatal'> & {
+export interface ShardsHost extends Pick<RunningPg, 'cid' | 'core' | 'interval' | 'readObjectInfo'> {
+  readonly host: Pick<PgOsd, 'env' | 'store' | 'log' | 'tracer' | 'fatal'> & {
     readonly scrubs: {
       /** The number of bad replicas on this OSD that have been repaired. */
       repaired: number

@@ -4,6 +4,7 @@
 import type { MessageBody } from '../../../proto/mod.ts'
 import { type Eversion, errno, SepiolaError } from '../../base/mod.ts'
 import { pairsFromPb, pairsToPb } from '../../store/mod.ts'
+import type { PgInterval } from '../common/interval.ts'
 import { type ObjectKey, objectFromPb, osdOf, sameVersion, shardOf, versionFromPb } from '../core/mod.ts'
 import type { ErasureCode } from './codec/reed-solomon.ts'
 import type { ShardsHost } from './host.ts'
@@ -20,6 +21,7 @@ interface PendingRead {
   readonly upFrom: number
   readonly answered: (piece: ShardPiece) => void
 }
+type OnDamaged = (member: number, oid: ObjectKey, version: Eversion, interval: PgInterval) => void
 
 const NO_DATA = new Uint8Array(0)
 const failed = (result: number): ShardPiece => ({ result, data: NO_DATA, attrs: [] })
@@ -36,11 +38,11 @@ export class ShardReads {
   readonly #layout: Layout
   readonly #code: ErasureCode
   /** Called for a shard that is damaged or has the wrong version. */
-  readonly #damaged: (member: number, oid: ObjectKey, version: Eversion) => void
+  readonly #damaged: OnDamaged
   readonly #pending = new Map<number, PendingRead>()
   #tid = 0
 
-  constructor(pg: ShardsHost, layout: Layout, code: ErasureCode, damaged: (member: number, oid: ObjectKey, version: Eversion) => void) {
+  constructor(pg: ShardsHost, layout: Layout, code: ErasureCode, damaged: OnDamaged) {
     this.#pg = pg
     this.#layout = layout
     this.#code = code
@@ -72,7 +74,7 @@ export class ShardReads {
   }
 
   /** Reads a range of the object, at the version in the local object info. @throws SepiolaError ENOENT, EIO. */
-  async read(oid: ObjectKey, offset: number, length: number, traceparent = ''): Promise<Uint8Array> {
+  async read(oid: ObjectKey, offset: number, length: number, interval: PgInterval, traceparent = ''): Promise<Uint8Array> {
     const info = await this.#pg.readObjectInfo(oid)
     if (!info) throw new SepiolaError('ENOENT', 'the object does not exist')
     const end = Math.min(offset + length, info.size)
@@ -83,7 +85,7 @@ export class ShardReads {
     const lowest = last - first === 1 ? Math.floor((offset - first * width) / unit) : 0
     const highest = last - first === 1 ? Math.floor((end - 1 - first * width) / unit) : k - 1
     const wanted = Array.from({ length: highest - lowest + 1 }, (_, i) => lowest + i)
-    const chunks = await this.pieces(oid, info.version, first * unit, (last - first) * unit, wanted, undefined, traceparent)
+    const chunks = await this.pieces(oid, info.version, first * unit, (last - first) * unit, wanted, interval, undefined, traceparent)
     const out = new Uint8Array(end - offset)
     this.#layout.join(chunks, first * width, out, offset)
     return out
@@ -96,6 +98,7 @@ export class ShardReads {
     offset: number,
     length: number,
     wanted: readonly number[],
+    interval: PgInterval,
     without: ReadonlySet<number> = new Set(),
     traceparent = '',
   ): Promise<Map<number, Uint8Array>> {
@@ -103,6 +106,7 @@ export class ShardReads {
     const have = new Map<number, Uint8Array>()
     const failures = new Map<number, number>()
     for (;;) {
+      if (interval !== this.#pg.interval) throw new SepiolaError('EIO', 'the interval ended while shards were being read')
       const sources = this.sources(oid, version, bad)
       const direct = wanted.every((shard) => have.has(shard) || sources.has(shard))
       const others = [...sources.keys()].filter((shard) => !have.has(shard)).sort((a, b) => a - b)
@@ -110,13 +114,13 @@ export class ShardReads {
       if (ask.length === 0) {
         if (!direct && have.size < this.#code.k && [...failures.values()].includes(-errno.EIO)) throw new DamagedShards()
         const chunks = this.#code.decode(have, wanted)
-        for (const member of failures.keys()) this.#damaged(member, oid, version)
+        for (const member of failures.keys()) this.#damaged(member, oid, version, interval)
         return chunks
       }
       await Promise.all(
         ask.map(async (shard) => {
           const member = sources.get(shard) as number
-          const { result, data } = await this.ask(member, oid, version, offset, length, false, traceparent)
+          const { result, data } = await this.ask(member, oid, version, offset, length, false, interval, traceparent)
           if (result === 0) {
             have.set(shard, padded(data, length))
             return
@@ -136,14 +140,15 @@ export class ShardReads {
     offset: number,
     length: number,
     attrs: boolean,
+    interval: PgInterval,
     traceparent = '',
   ): Promise<ShardPiece> {
-    const { core, host } = this.#pg
+    const { core } = this.#pg
     if (member === core.whoami) return this.#own(oid, version, offset, length, attrs, traceparent)
     const tid = ++this.#tid
     return new Promise((answered) => {
       this.#pending.set(tid, { member, upFrom: core.map.osd(member)?.upFrom ?? 0, answered })
-      host.send(member, 'EcRead', { epoch: core.map.epoch, pg: core.pg, tid, oid, version, offset, length, attrs, traceparent })
+      interval.send(member, 'EcRead', { epoch: core.map.epoch, pg: core.pg, tid, oid, version, offset, length, attrs, traceparent })
     })
   }
   onReadReply(body: MessageBody<'EcReadReply'>, data: Uint8Array): void {
@@ -181,7 +186,7 @@ export class ShardReads {
       ({ result, data, attrs }) => {
         if (interval !== pg.interval) return
         const reply = { epoch: core.map.epoch, pg: core.pg, tid: body.tid, result, attrs: pairsToPb(attrs) }
-        host.send(from, 'EcReadReply', reply, data.length > 0 ? [data] : [])
+        interval.send(from, 'EcReadReply', reply, data.length > 0 ? [data] : [])
       },
       (error) => {
         if (interval === pg.interval) host.fatal(error)

@@ -9,6 +9,7 @@ import { type Eversion, SepiolaError, ZERO_VERSION } from '../../base/mod.ts'
 import type { TimerHandle } from '../../env/mod.ts'
 import { type Change, changesToPb, toStoreOps } from '../../store/mod.ts'
 import type { StoreOp } from '../../store/types.ts'
+import type { PgInterval } from '../common/interval.ts'
 import type { WritePlan } from '../common/write-plan.ts'
 import {
   hasRollbackObject,
@@ -52,7 +53,7 @@ export class PgShards {
   readonly layout: Layout
   readonly reads: ShardReads
   /** The reader for operations. Data comes from all shards, and metadata from the local shard. */
-  readonly reader: ObjectReader
+  readonly #reader: Omit<ObjectReader, 'read'>
   readonly #pg: ShardsHost
   readonly code: ErasureCode
   #settling: TimerHandle | undefined
@@ -61,11 +62,12 @@ export class PgShards {
     this.#pg = pg
     this.layout = new Layout(shape.dataChunks, shape.stripeWidth)
     this.code = new ErasureCode(shape.dataChunks, shape.codingChunks)
-    this.reads = new ShardReads(pg, this.layout, this.code, (member, oid, version) => this.#damaged(member, oid, version))
+    this.reads = new ShardReads(pg, this.layout, this.code, (member, oid, version, interval) =>
+      this.#damaged(member, oid, version, interval),
+    )
     const { store } = pg.host
-    this.reader = {
+    this.#reader = {
       noOmap: true,
-      read: (_cid, oid, offset, length) => this.reads.read(oid, offset, length),
       extents: async (_cid, _oid, offset, length) => (length > 0 ? [{ offset, length }] : []),
       getAttr: (cid, oid, name) => store.getAttr(cid, oid, name),
       getAttrs: (cid, oid) => store.getAttrs(cid, oid),
@@ -74,10 +76,9 @@ export class PgShards {
       omapRange: (cid, oid, range) => store.omapRange(cid, oid, range),
     }
   }
-  /** Returns a reader whose shard reads belong to the given trace, if any. */
-  readerIn(traceparent: string | undefined): ObjectReader {
-    if (!traceparent) return this.reader
-    return { ...this.reader, read: (_cid, oid, offset, length) => this.reads.read(oid, offset, length, traceparent) }
+  /** Returns a reader whose shard reads belong to the interval, and to the trace if there is one. */
+  readerIn(interval: PgInterval, traceparent: string | undefined): ObjectReader {
+    return { ...this.#reader, read: (_cid, oid, offset, length) => this.reads.read(oid, offset, length, interval, traceparent) }
   }
 
   reset(): void {
@@ -87,7 +88,7 @@ export class PgShards {
   }
 
   /** Adds a damaged shard to the missing set, so that recovery rebuilds it. */
-  #damaged(member: number, oid: ObjectKey, version: Eversion): void {
+  #damaged(member: number, oid: ObjectKey, version: Eversion, interval: PgInterval): void {
     const pg = this.#pg
     const { core, host } = pg
     // Keep a shard that cannot be rebuilt from the others, because it may be readable next time.
@@ -104,7 +105,7 @@ export class PgShards {
     } else core.peerMissing.get(member)?.set(item)
     core.clean = false
     const { scrub } = core.info.history
-    pg.run(core.noteScrub({ ...scrub, repaired: scrub.repaired + 1 }))
+    interval.run(core.noteScrub({ ...scrub, repaired: scrub.repaired + 1 }))
     pg.recovery.kick()
   }
   /** Waits for recovery if any shard of the object is missing. Returns whether it waited, in which case a failed read is worth retrying. */
@@ -117,21 +118,21 @@ export class PgShards {
 
   // --- writes ---
   /** Computes each shard's data changes for an operation. The read-modify-encode cycle happens before the write is submitted. */
-  async prepare(oid: ObjectKey, context: ObjectContext, outcome: OpOutcome, traceparent = ''): Promise<Change[][]> {
+  async prepare(oid: ObjectKey, context: ObjectContext, outcome: OpOutcome, interval: PgInterval, traceparent = ''): Promise<Change[][]> {
     if (!outcome.exists) return []
     const edits = new StripeEdits(this.layout, context.exists ? { oid, size: context.info?.size ?? 0 } : undefined)
     for (const change of outcome.changes) {
       if (change.op === 'clone' && change.oid) edits.replace(change.oid, (await this.#pg.readObjectInfo(change.oid))?.size ?? 0)
       else if (!change.oid) edits.apply(change)
     }
-    return edits.finish(this.code, (base, offset, length) => this.reads.read(base, offset, length, traceparent))
+    return edits.finish(this.code, (base, offset, length) => this.reads.read(base, offset, length, interval, traceparent))
   }
 
   /** Like `prepare`, but first rebuilds any shard that the reads found damaged. */
-  async prepared(oid: ObjectKey, context: ObjectContext, outcome: OpOutcome, interval: object, traceparent = ''): Promise<Change[][]> {
+  async prepared(oid: ObjectKey, context: ObjectContext, outcome: OpOutcome, interval: PgInterval, traceparent = ''): Promise<Change[][]> {
     for (;;) {
       try {
-        const data = await this.prepare(oid, context, outcome, traceparent)
+        const data = await this.prepare(oid, context, outcome, interval, traceparent)
         if (interval === this.#pg.interval) await this.repaired(oid)
         return data
       } catch (error) {
@@ -184,20 +185,20 @@ export class PgShards {
     const { interval } = pg
     this.#settling = pg.host.env.timers.after(SETTLE_MS, () => {
       this.#settling = undefined
-      if (interval === pg.interval && pg.writes.inFlight.size === 0) this.rollForward(pg.core.info.lastUpdate)
+      if (interval === pg.interval && pg.writes.inFlight.size === 0) this.rollForward(pg.core.info.lastUpdate, interval)
     })
   }
-  rollForward(to: Eversion): void {
-    const { core, host } = this.#pg
+  rollForward(to: Eversion, interval: PgInterval): void {
+    const { core } = this.#pg
     for (const member of core.actingBackfill) {
-      if (member !== core.whoami) host.send(member, 'EcRollForward', { epoch: core.map.epoch, pg: core.pg, to })
+      if (member !== core.whoami) interval.send(member, 'EcRollForward', { epoch: core.map.epoch, pg: core.pg, to })
     }
-    this.#roll(to)
+    this.#roll(to, interval)
   }
-  #roll(to: Eversion): void {
+  #roll(to: Eversion, interval: PgInterval): void {
     const pg = this.#pg
     const ops = this.#rolled(to)
-    pg.queue([...ops, ...persistOps(pg.core, pg.core.map.epoch, false)])
+    interval.queue([...ops, ...persistOps(pg.core, pg.core.map.epoch, false)])
   }
 
   // --- messages ---
@@ -213,6 +214,6 @@ export class PgShards {
   onRollForward(from: number, body: MessageBody<'EcRollForward'>): void {
     const { core } = this.#pg
     if (this.#isOld(body.epoch) || core.phase !== 'replica' || from !== core.now.actingPrimary) return
-    this.#roll(versionFromPb(body.to))
+    this.#roll(versionFromPb(body.to), this.#pg.interval)
   }
 }

@@ -3,6 +3,7 @@
 import { OpCode } from '../../../proto/mod.ts'
 import { ZERO_VERSION } from '../../base/mod.ts'
 import type { ClientOp } from '../common/client-op.ts'
+import type { PgInterval } from '../common/interval.ts'
 import type { RunningPg } from '../common/running-pg.ts'
 import type { WritePlan } from '../common/write-plan.ts'
 import { LogOp } from '../core/mod.ts'
@@ -20,10 +21,10 @@ export const mayDiscard = ({ core, host }: Pick<RunningPg, 'core' | 'host'>, { s
   core.isEverywhere(oid)
 
 /** Plans the removal, and schedules a recount of the PG, because the object's size is unknown. */
-export function planDiscard(pg: Pick<RunningPg, 'core' | 'host' | 'persist'>, { oid, reqid }: ClientOp): WritePlan {
+export function planDiscard(pg: Pick<RunningPg, 'core' | 'host'>, { oid, reqid }: ClientOp, interval: PgInterval): WritePlan {
   const { core, host } = pg
   core.info.statsInvalid = true
-  pg.persist()
+  interval.persist()
   const stamp = { reqid, userVersion: core.info.lastUserVersion + 1, mtimeMs: host.env.clock.now(), returnCode: 0 }
   const entry = { op: LogOp.delete, oid, version: core.nextVersion(), priorVersion: ZERO_VERSION, ...stamp }
   return {

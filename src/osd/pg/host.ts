@@ -1,6 +1,6 @@
 // The parts of the OSD that a PG uses.
 import type { MessageBody, MessageName, pb } from '../../../proto/mod.ts'
-import type { PgId } from '../../base/mod.ts'
+import type { Chunks, PgId } from '../../base/mod.ts'
 import type { EncodedMessage } from '../../msg/types.ts'
 import type { ClientOp } from '../common/client-op.ts'
 import type { PgOsd } from '../common/running-pg.ts'
@@ -34,6 +34,8 @@ export interface PgHost extends PgOsd {
   look(): void
   readonly scrubs: OsdScrubs
   readonly copies: CopyFetcher
+  /** Sends without checking the interval. A PG's components send through their `PgInterval`. */
+  send<N extends MessageName>(member: number, type: N, body: MessageBody<N> | object, data?: Chunks): void
   readonly outbox: {
     sendAll(osds: readonly number[], message: EncodedMessage): void
     reply(member: number, about: pb.RepOpReply.$Properties, withOthers: boolean): void

@@ -2,6 +2,7 @@
 // clients keep writing. Changes to objects already scanned are added to the totals, and changes to later objects are seen by the scan. The
 // result is logged so that every member receives it.
 
+import type { PgInterval } from '../common/interval.ts'
 import type { RunningPg } from '../common/running-pg.ts'
 import { countsOf, planCounted } from '../common/write-plan.ts'
 import { compareObjects, type ObjectKey } from '../core/mod.ts'
@@ -71,7 +72,7 @@ export class ObjectCounter {
     else if (compareObjects(this.#window[at] as ObjectKey, oid) !== 0) this.#window.splice(at, 0, oid)
   }
 
-  async #run(interval: object): Promise<void> {
+  async #run(interval: PgInterval): Promise<void> {
     const pg = this.#pg
     let after: ObjectKey | undefined
     for (let end = false; !end; ) {
@@ -94,10 +95,10 @@ export class ObjectCounter {
     if (!core.mayOrder) return
     const { objects, bytes } = core.info
     const plan = planCounted(core, this.#objects - objects, this.#bytes - bytes, host.env.clock.now())
-    pg.writes.submit(pg.objects.get(plan.oid), plan, () => pg.publish())
+    pg.writes.submit(interval, pg.objects.get(plan.oid), plan, () => pg.publish())
   }
 
-  async #count(oid: ObjectKey, interval: object): Promise<void> {
+  async #count(oid: ObjectKey, interval: PgInterval): Promise<void> {
     const pg = this.#pg
     const state = pg.objects.get(oid)
     await new Promise<void>((resolve) => state.acquire(false, resolve))

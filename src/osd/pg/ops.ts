@@ -18,6 +18,7 @@ import type { TimerHandle } from '../../env/mod.ts'
 import type { Change } from '../../store/mod.ts'
 import type { StoreOp } from '../../store/types.ts'
 import type { ClientOp } from '../common/client-op.ts'
+import type { PgInterval } from '../common/interval.ts'
 import type { ObjectState } from '../common/object-table.ts'
 import { planUnchanged, planWatchers, planWrite, type WritePlan, type WriteStamp } from '../common/write-plan.ts'
 import { type CopiedSources, type CopyingPg, copiesFrom, fetchSources } from '../copy/sources.ts'
@@ -149,21 +150,21 @@ export class PgOps {
     else state.acquire(op.isWrite, run, op.dialect !== undefined)
   }
   /** Runs an operation. An attempt that throws must have had no effect, because it is retried after a read repair. */
-  #run(op: ClientOp, state: ObjectState, interval: object): void {
+  #run(op: ClientOp, state: ObjectState, interval: PgInterval): void {
     this.#pg.host.stopwatch.of(op)?.('started')
     const attempt = (): MaybePromise<void> => (op.isWrite ? this.#runWrite(op, state, interval) : this.#runRead(op, state, interval))
     const failed = (error: unknown): void => this.#failed(op, state, interval, error)
     try {
       const done = attempt()
-      if (done) done.catch((error) => repairAndRetry(this.#pg, op, error, attempt)).catch(failed)
+      if (done) done.catch((error) => repairAndRetry(this.#pg, op, interval, error, attempt)).catch(failed)
     } catch (error) {
-      repairAndRetry(this.#pg, op, error, attempt).catch(failed)
+      repairAndRetry(this.#pg, op, interval, error, attempt).catch(failed)
     }
   }
-  #failed(op: ClientOp, state: ObjectState, interval: object, error: unknown): void {
+  #failed(op: ClientOp, state: ObjectState, interval: PgInterval, error: unknown): void {
     if (interval !== this.#pg.interval) return
     if (isDamage(error) && mayDiscard(this.#pg, op)) {
-      this.#discard(op, state)
+      this.#discard(op, state, interval)
       return
     }
     state.context = undefined
@@ -175,12 +176,14 @@ export class PgOps {
     }
     this.#pg.host.log.error({ pg: this.#pg.cid, object: op.oid.name, error: String(error) }, 'operation failed')
     state.release(op.isWrite)
-    this.answer(op, rval, undefined, [])
+    this.answer(op, interval, rval, undefined, [])
   }
-  #discard(op: ClientOp, state: ObjectState): void {
-    if (!this.#refuseFenced(op)) {
-      const plan = planDiscard(this.#pg, op)
-      this.#pg.writes.submit(state, plan, () => this.answerVersion(op, 0, plan.entry.version, plan.entry.userVersion, []))
+  #discard(op: ClientOp, state: ObjectState, interval: PgInterval): void {
+    if (!this.#refuseFenced(op, interval)) {
+      const plan = planDiscard(this.#pg, op, interval)
+      this.#pg.writes.submit(interval, state, plan, () =>
+        this.answerVersion(op, interval, 0, plan.entry.version, plan.entry.userVersion, []),
+      )
     }
     state.release(true)
   }
@@ -189,18 +192,18 @@ export class PgOps {
   #isOfAnother({ locator }: ClientOp, { info }: ObjectContext): boolean {
     return info !== undefined && (info.locator ?? '') !== locator
   }
-  #isAnother(op: ClientOp, context: ObjectContext): boolean {
+  #isAnother(op: ClientOp, interval: PgInterval, context: ObjectContext): boolean {
     if (!this.#isOfAnother(op, context)) return false
-    this.answer(op, -errno.EINVAL, undefined, [])
+    this.answer(op, interval, -errno.EINVAL, undefined, [])
     return true
   }
 
-  #runRead(op: ClientOp, state: ObjectState, interval: object): MaybePromise<void> {
+  #runRead(op: ClientOp, state: ObjectState, interval: PgInterval): MaybePromise<void> {
     const pg = this.#pg
     if (op.snap !== 0 || pg.core.missing.has(op.oid)) return this.#fetchAndRead(op, state, interval)
     return whenReady(pg.contextOf(state), (context) => this.#read(op, state, interval, op.oid, context))
   }
-  async #fetchAndRead(op: ClientOp, state: ObjectState, interval: object): Promise<void> {
+  async #fetchAndRead(op: ClientOp, state: ObjectState, interval: PgInterval): Promise<void> {
     const pg = this.#pg
     if (pg.core.missing.has(op.oid)) await pg.recovery.recovered(op.oid)
     if (interval !== pg.interval) return
@@ -209,10 +212,10 @@ export class PgOps {
     const found = op.snap === 0 || this.#isOfAnother(op, head) ? undefined : await objectAtSnapshot(pg, op, head, interval)
     await this.#read(op, state, interval, found?.oid ?? op.oid, found?.context ?? head)
   }
-  #read(op: ClientOp, state: ObjectState, interval: object, oid: ObjectKey, context: ObjectContext): MaybePromise<void> {
+  #read(op: ClientOp, state: ObjectState, interval: PgInterval, oid: ObjectKey, context: ObjectContext): MaybePromise<void> {
     const pg = this.#pg
     if (interval !== pg.interval) return
-    if (oid === op.oid && this.#isAnother(op, context)) {
+    if (oid === op.oid && this.#isAnother(op, interval, context)) {
       state.release(false)
       return
     }
@@ -224,7 +227,7 @@ export class PgOps {
   async #readLarge(
     op: ClientOp,
     state: ObjectState,
-    interval: object,
+    interval: PgInterval,
     oid: ObjectKey,
     context: ObjectContext,
     bytes: number,
@@ -237,15 +240,15 @@ export class PgOps {
       answers.leave(bytes)
     }
   }
-  #readAndAnswer(op: ClientOp, state: ObjectState, interval: object, oid: ObjectKey, context: ObjectContext): MaybePromise<void> {
-    return whenReady(runOp(this.#pg, op, oid, context), (outcome) => {
-      if (interval === this.#pg.interval) this.#answerRead(op, state, context, outcome)
+  #readAndAnswer(op: ClientOp, state: ObjectState, interval: PgInterval, oid: ObjectKey, context: ObjectContext): MaybePromise<void> {
+    return whenReady(runOp(this.#pg, op, interval, oid, context), (outcome) => {
+      if (interval === this.#pg.interval) this.#answerRead(op, state, interval, context, outcome)
     })
   }
-  #answerRead(op: ClientOp, state: ObjectState, context: ObjectContext, outcome: OpOutcome): void {
+  #answerRead(op: ClientOp, state: ObjectState, interval: PgInterval, context: ObjectContext, outcome: OpOutcome): void {
     const pg = this.#pg
     state.release(false)
-    if (this.#refuseFenced(op)) return
+    if (this.#refuseFenced(op, interval)) return
     if (!pg.core.isReadable()) {
       // The read lease expired during the read, so another primary may have accepted writes since.
       this.#waiting.push(op)
@@ -256,19 +259,19 @@ export class PgOps {
     pg.counters.readBytes += lentBytesOf(outcome.results)
     for (const { data } of outcome.results) for (const chunk of data) pg.counters.readBytes += chunk.length
     if (outcome.rval >= 0 && op.snap === 0 && pg.watches.carryOut(op, context, outcome.watchEffects, outcome.results)) return
-    this.answer(op, outcome.rval, context.info, outcome.results)
+    this.answer(op, interval, outcome.rval, context.info, outcome.results)
   }
 
-  #runWrite(op: ClientOp, state: ObjectState, interval: object): MaybePromise<void> {
+  #runWrite(op: ClientOp, state: ObjectState, interval: PgInterval): MaybePromise<void> {
     const pg = this.#pg
-    if (this.#refuseFenced(op)) {
+    if (this.#refuseFenced(op, interval)) {
       state.release(true)
       return
     }
     const logged = pg.core.log.findRequest(op.reqid)
     if (logged) {
       // Reply before releasing the lock, because the next operation may complete synchronously.
-      this.#answerLogged(op, logged)
+      this.#answerLogged(op, interval, logged)
       state.release(true)
       return
     }
@@ -277,7 +280,7 @@ export class PgOps {
       : this.#fetchAndChange(op, state, interval)
   }
   /** Recovers or fetches what the write needs before running it: the object, the source of a copy, or the clone for a rollback. */
-  async #fetchAndChange(op: ClientOp, state: ObjectState, interval: object): Promise<void> {
+  async #fetchAndChange(op: ClientOp, state: ObjectState, interval: PgInterval): Promise<void> {
     const pg = this.#pg
     if (!pg.core.isEverywhere(op.oid)) {
       await pg.recovery.recovered(op.oid)
@@ -285,14 +288,14 @@ export class PgOps {
     }
     const context = await pg.contextOf(state)
     if (interval !== pg.interval) return
-    if (this.#isAnother(op, context)) {
+    if (this.#isAnother(op, interval, context)) {
       state.release(true)
       return
     }
     const copied = copiesFrom(op.steps).length > 0 ? await fetchSources(pg, op, state, interval) : undefined
     if (interval !== pg.interval) return
     if (typeof copied === 'number') {
-      if (!op.dialect) return this.#leaveUnchanged(op, state, context, { rval: copied, results: [] })
+      if (!op.dialect) return this.#leaveUnchanged(op, state, interval, context, { rval: copied, results: [] })
       op.dialect.sourceFailed(copied)
       return this.#change(op, state, interval, context)
     }
@@ -303,26 +306,33 @@ export class PgOps {
     await this.#change(op, state, interval, context, copied)
   }
 
-  #change(op: ClientOp, state: ObjectState, interval: object, context: ObjectContext, copied?: CopiedSources): MaybePromise<void> {
+  #change(op: ClientOp, state: ObjectState, interval: PgInterval, context: ObjectContext, copied?: CopiedSources): MaybePromise<void> {
     const pg = this.#pg
     if (interval !== pg.interval) return
-    if (this.#isAnother(op, context)) {
+    if (this.#isAnother(op, interval, context)) {
       state.release(true)
       return
     }
-    return whenReady(runOp(pg, op, op.oid, context, copied), (outcome) => {
+    return whenReady(runOp(pg, op, interval, op.oid, context, copied), (outcome) => {
       if (interval !== pg.interval) return
-      if (!pg.shards || outcome.rval < 0 || outcome.changes.length === 0) return this.#order(op, state, context, outcome)
+      if (!pg.shards || outcome.rval < 0 || outcome.changes.length === 0) return this.#order(op, state, interval, context, outcome)
       return pg.shards.prepared(op.oid, context, outcome, interval, op.span?.traceparent).then((shardData) => {
-        if (interval === pg.interval) return this.#order(op, state, context, outcome, shardData)
+        if (interval === pg.interval) return this.#order(op, state, interval, context, outcome, shardData)
       })
     })
   }
   /** Plans and submits a write within one event-loop turn. */
-  #order(op: ClientOp, state: ObjectState, context: ObjectContext, ran: OpOutcome, shardData?: ShardData): MaybePromise<void> {
+  #order(
+    op: ClientOp,
+    state: ObjectState,
+    interval: PgInterval,
+    context: ObjectContext,
+    ran: OpOutcome,
+    shardData?: ShardData,
+  ): MaybePromise<void> {
     const pg = this.#pg
     const { core } = pg
-    if (this.#refuseFenced(op)) {
+    if (this.#refuseFenced(op, interval)) {
       state.release(true)
       return
     }
@@ -332,33 +342,29 @@ export class PgOps {
     const changes = outcome.changes.length > 0
     if (outcome.rval < 0 || !(changes || outcome.watchersChanged)) {
       if (outcome.rval >= 0) pg.watches.carryOut(op, context, outcome.watchEffects, outcome.results)
-      this.#leaveUnchanged(op, state, context, outcome)
+      this.#leaveUnchanged(op, state, interval, context, outcome)
       return
     }
-    if (changes && pg.host.disk.detachedFile !== undefined) return this.#refuse(op, state, context, 'EROFS')
+    if (changes && pg.host.disk.detachedFile !== undefined) return this.#refuse(op, state, interval, context, 'EROFS')
     const bytes = transactionBytes(outcome.changes as readonly Change[] as readonly StoreOp[])
     const delay = pg.host.holds.delay(core.pg.pool) ?? pg.host.disk.delay(op.need, bytes, core.actingBackfill.map(osdOf), pg.host.whoami)
-    if (delay) return this.#orderAfter(delay, op, state, context, ran, shardData)
+    if (delay) return delay.then(() => (interval === pg.interval ? this.#order(op, state, interval, context, ran, shardData) : undefined))
     const spaceError = pg.refusal(op.need, bytes)
     if (spaceError) {
       if (dialect?.putOffForRoom()) this.#dropFrom(op, state)
-      else this.#refuse(op, state, context, spaceError)
+      else this.#refuse(op, state, interval, context, spaceError)
       return
     }
     const plan = this.#plan(op, context, outcome, snapContext)
-    if (typeof plan === 'string') this.#refuse(op, state, context, plan)
-    else if (op.steps.some(isStagedWrite) && !this.#claimStaged(op, plan)) this.#refuse(op, state, context, 'ESTALE')
-    else this.#submit(op, state, plan, outcome, bytes, shardData)
+    if (typeof plan === 'string') this.#refuse(op, state, interval, context, plan)
+    else if (op.steps.some(isStagedWrite) && !this.#claimStaged(op, plan)) this.#refuse(op, state, interval, context, 'ESTALE')
+    else this.#submit(op, state, interval, plan, outcome, bytes, shardData)
   }
   /** Staged data is only on this OSD's disk, so it is of no use to a PG with other members. */
   #claimStaged({ lender }: ClientOp, { changes }: WritePlan): boolean {
     return this.#pg.core.actingBackfill.length === 1 && lender?.claim(changes) === true
   }
 
-  #orderAfter(delay: Promise<void>, op: ClientOp, state: ObjectState, context: ObjectContext, ran: OpOutcome, shardData?: ShardData) {
-    const { interval } = this.#pg
-    return delay.then(() => (interval === this.#pg.interval ? this.#order(op, state, context, ran, shardData) : undefined))
-  }
   #plan(op: ClientOp, context: ObjectContext, outcome: OpOutcome, snapContext: SnapContext): WritePlan | ErrorCode {
     const head = { oid: op.oid, context, version: this.#pg.core.nextVersion(), locator: op.locator }
     const { info } = context
@@ -369,9 +375,16 @@ export class PgOps {
     return plan === 'E2BIG' ? plan : (op.dialect?.planRefusal(plan) ?? plan)
   }
   /** Submits a write and releases the object's lock. The reply is sent when the write is durable on every member. */
-  #submit(op: ClientOp, state: ObjectState, plan: WritePlan, outcome: OpOutcome, bytes: number, shardData?: ShardData): void {
+  #submit(
+    op: ClientOp,
+    state: ObjectState,
+    interval: PgInterval,
+    plan: WritePlan,
+    outcome: OpOutcome,
+    bytes: number,
+    shardData?: ShardData,
+  ): void {
     const pg = this.#pg
-    const { interval } = pg
     pg.counters.writes++
     pg.counters.writeBytes += op.data.length + lentBytesOf(outcome.results)
     const { version, userVersion } = plan.entry
@@ -381,11 +394,11 @@ export class PgOps {
     pg.host.disk.ordered(bytes)
     const answer = (): void => {
       if (interval === pg.interval) this.#endOrdered(bytes)
-      this.answerVersion(op, 0, version, userVersion, outcome.results)
+      this.answerVersion(op, interval, 0, version, userVersion, outcome.results)
       // Every member has received the data, so no session will resend it.
       if (isLetGo) releaseReceived(op.data)
     }
-    pg.writes.submit(state, plan, answer, shardData, op.span?.traceparent, letGo)
+    pg.writes.submit(interval, state, plan, answer, shardData, op.span?.traceparent, letGo)
     pg.watches.carryOut(op, plan.context, outcome.watchEffects, outcome.results)
     state.release(true)
   }
@@ -406,11 +419,11 @@ export class PgOps {
     for (const op of all.slice(all.indexOf(first))) if (op.session === first.session && keyOf(op.oid) === key) this.abandon(op)
     state.release(true)
   }
-  #refuse(op: ClientOp, state: ObjectState, context: ObjectContext, why: ErrorCode): void {
-    if (op.dialect) this.#leaveUnchanged(op, state, context, { rval: -errno[why], results: [] })
+  #refuse(op: ClientOp, state: ObjectState, interval: PgInterval, context: ObjectContext, why: ErrorCode): void {
+    if (op.dialect) this.#leaveUnchanged(op, state, interval, context, { rval: -errno[why], results: [] })
     else {
       state.release(true)
-      this.answer(op, -errno[why], undefined, [])
+      this.answer(op, interval, -errno[why], undefined, [])
     }
   }
   /**
@@ -418,12 +431,18 @@ export class PgOps {
    * Ceph clients the result is also logged. They resend a write together with later writes that may have been applied, and the resent write
    * must not succeed then.
    */
-  #leaveUnchanged(op: ClientOp, state: ObjectState, context: ObjectContext, { rval, results }: Pick<OpOutcome, 'rval' | 'results'>): void {
+  #leaveUnchanged(
+    op: ClientOp,
+    state: ObjectState,
+    interval: PgInterval,
+    context: ObjectContext,
+    { rval, results }: Pick<OpOutcome, 'rval' | 'results'>,
+  ): void {
     const { writes, core } = this.#pg
-    const answer = (): void => this.answer(op, rval, context.info, results)
+    const answer = (): void => this.answer(op, interval, rval, context.info, results)
     if (op.dialect) {
       const head = { oid: op.oid, context, version: core.nextVersion() }
-      writes.submit(state, planUnchanged(head, rval, this.#stamp(op, context, results)), answer)
+      writes.submit(interval, state, planUnchanged(head, rval, this.#stamp(op, context, results)), answer)
     } else writes.inFlight.afterAllOf(state, answer)
     state.release(true)
   }
@@ -438,15 +457,15 @@ export class PgOps {
    * that submits a write. A client that was served under a map with the blocklist entry therefore knows that no later write of the
    * blocklisted instance can take effect.
    */
-  #refuseFenced(op: ClientOp): boolean {
+  #refuseFenced(op: ClientOp, interval: PgInterval): boolean {
     if (!this.#pg.host.map.isBlocklisted(op.caller.instance)) return false
-    this.answer(op, -errno.ESHUTDOWN, undefined, [])
+    this.answer(op, interval, -errno.ESHUTDOWN, undefined, [])
     return true
   }
 
-  #answerLogged(op: ClientOp, entry: LogDup): void {
+  #answerLogged(op: ClientOp, interval: PgInterval, entry: LogDup): void {
     const results = (entry.outputs && op.dialect?.resultsOf(entry.outputs)) ?? []
-    const answer = (): void => this.answerVersion(op, entry.returnCode, entry.version, entry.userVersion, results)
+    const answer = (): void => this.answerVersion(op, interval, entry.returnCode, entry.version, entry.userVersion, results)
     this.#pg.writes.inFlight.after(entry.version, answer)
   }
   /** Drops an operation without a reply, because another attempt of the same request replaces it. */
@@ -455,11 +474,18 @@ export class PgOps {
     op.span?.set({ 'rados.result': 'dropped' }).end()
     op.done()
   }
-  answer(op: ClientOp, rval: number, info: ObjectInfo | undefined, results: readonly OpResultData[]): void {
-    this.answerVersion(op, rval, info?.version ?? ZERO_VERSION, info?.userVersion ?? 0, results)
+  answer(op: ClientOp, interval: PgInterval, rval: number, info: ObjectInfo | undefined, results: readonly OpResultData[]): void {
+    this.answerVersion(op, interval, rval, info?.version ?? ZERO_VERSION, info?.userVersion ?? 0, results)
   }
-  answerVersion(op: ClientOp, rval: number, version: Eversion, userVersion: number, results: readonly OpResultData[]): void {
-    if (!this.#all.delete(op)) return
+  answerVersion(
+    op: ClientOp,
+    interval: PgInterval,
+    rval: number,
+    version: Eversion,
+    userVersion: number,
+    results: readonly OpResultData[],
+  ): void {
+    if (!interval.permits('a reply to a client') || !this.#all.delete(op)) return
     // Send first, because `done` may admit an operation that completes synchronously.
     this.#send(op, rval, version, userVersion, results)
     op.done()

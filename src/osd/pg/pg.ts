@@ -7,6 +7,7 @@
 import { eversionString, intervalsHave, type MaybePromise, pgIdString, whenReady } from '../../base/mod.ts'
 import { PoolFlag } from '../../maps/mod.ts'
 import type { StoreOp, WireBytes } from '../../store/types.ts'
+import { PgInterval } from '../common/interval.ts'
 import { type ObjectState, ObjectTable } from '../common/object-table.ts'
 import {
   decodeObjectInfo,
@@ -64,8 +65,8 @@ export class Pg {
   /** The number of PGs that have been merged into this one. */
   merges = 0
   objects: ObjectTable
-  /** A token that is replaced in each interval. Work started under an earlier token must stop. */
-  interval: object = {}
+  /** The current interval. Work that began in an earlier interval must stop. */
+  interval: PgInterval
   removed = false
   /** The map epoch of the PG record on disk. */
   persistedEpoch = 0
@@ -85,6 +86,7 @@ export class Pg {
     this.objects = new ObjectTable(host.cachedObjectsPerPg)
     this.#store = new StoreQueue(host)
     this.cid = pgIdString(core.pg)
+    this.interval = new PgInterval(this, core.intervalSince)
     const pool = core.map.pools.get(core.pg.pool)
     if (core.pg.shard !== undefined && pool?.dataChunks && pool.codingChunks && pool.stripeWidth) {
       const { dataChunks, codingChunks, stripeWidth } = pool
@@ -164,6 +166,7 @@ export class Pg {
           this.persist(effect.remove, [], effect.restore)
           break
         case 'send':
+          // The interval may have ended by then. The message has the epoch of this step, so its receiver ignores it in that case.
           this.whenDurable(() => {
             if (!this.removed) host.send(effect.to, effect.type, effect.body)
           })
@@ -178,7 +181,7 @@ export class Pg {
           host.wantPgTemp(core.pg, osdsOf(core, effect.osds))
           break
         case 'rollForward':
-          this.shards?.rollForward(effect.to)
+          this.shards?.rollForward(effect.to, this.interval)
           break
         case 'newInterval':
           this.#onNewInterval()
@@ -221,7 +224,7 @@ export class Pg {
 
   /** Cancels all work started in this interval. */
   #cancelWork(): void {
-    this.interval = {}
+    this.interval = new PgInterval(this, this.core.intervalSince)
     this.counter.reset()
     this.recovery.reset()
     this.shards?.reset()
@@ -249,6 +252,7 @@ export class Pg {
   stop(): void {
     this.removed = true
     this.#cancelWork()
+    this.writes.inFlight.reset()
     this.#store.close()
   }
 

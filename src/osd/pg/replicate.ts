@@ -15,7 +15,7 @@ import type { PgShards } from '../ec/shards.ts'
 import type { PgHost } from './host.ts'
 
 /** The parts of a PG that replication uses, on the primary or on another member. */
-export interface ReplicatingPg extends Pick<RunningPg, 'cid' | 'core' | 'interval' | 'queue'> {
+export interface ReplicatingPg extends Pick<RunningPg, 'cid' | 'core' | 'interval'> {
   readonly host: PgHost
   /** Set in an erasure-coded pool. */
   readonly shards: PgShards | undefined
@@ -26,7 +26,7 @@ export interface ReplicatingPg extends Pick<RunningPg, 'cid' | 'core' | 'interva
  * same one.
  */
 export function sendWrite(
-  { cid, core, host, shards }: ReplicatingPg,
+  { cid, core, host, interval, shards }: ReplicatingPg,
   plan: WritePlan,
   shardData: readonly (readonly Change[])[],
   head: pb.RepOp,
@@ -38,7 +38,7 @@ export function sendWrite(
       const outgoing = shards.outgoing(plan, shardData, member, core.appliesTo(member, oid))
       host.disk.sending(osdOf(member), transactionBytes(outgoing.changes as readonly StoreOp[]))
       const { fields, data } = shards.repOp(outgoing)
-      host.send(member, 'RepOp', { ...head, ...fields }, data)
+      interval.send(member, 'RepOp', { ...head, ...fields }, data)
     }
     return
   }
@@ -55,7 +55,7 @@ export function sendWrite(
       continue
     }
     if (lacking) for (const one of [...before, entry]) lacking.addNextEvent(one)
-    host.send(osd, 'RepOp', { ...head, entry, before, changes: [], logOnly: !!lacking })
+    interval.send(osd, 'RepOp', { ...head, entry, before, changes: [], logOnly: !!lacking })
   }
   if (applying.length === 0) return
   const encoded = changesToPb(changes)
@@ -103,10 +103,11 @@ export function applyReplicatedWrite(
     span?.end()
     if (interval !== pg.interval) return
     mark?.('commit_sent')
-    host.outbox.reply(from, { epoch: core.map.epoch, pg: core.pg, version: entry.version }, replyWithOthers)
+    if (interval.permits('RepOpReply'))
+      host.outbox.reply(from, { epoch: core.map.epoch, pg: core.pg, version: entry.version }, replyWithOthers)
   }
   // A member does not forward the data, so only the store refers to it.
   const letGo = !shards && data.length >= POOLED_BYTES_MIN ? () => releaseReceived(data) : undefined
   const wireBytes = shards ? undefined : { header, ops: changes.length, cid, oid: entry.oid }
-  pg.queue(addPersistOps(ops, core, core.map.epoch, aside), reply, letGo, wireBytes)
+  interval.queue(addPersistOps(ops, core, core.map.epoch, aside), reply, letGo, wireBytes)
 }

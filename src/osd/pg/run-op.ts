@@ -1,6 +1,7 @@
 // Runs a client operation in a PG, with this OSD's limits, the caller's identity and the current time.
 import { type MaybePromise, whenReady } from '../../base/mod.ts'
 import type { ClientOp } from '../common/client-op.ts'
+import type { PgInterval } from '../common/interval.ts'
 import type { RunningPg } from '../common/running-pg.ts'
 import type { CopiedSources } from '../copy/sources.ts'
 import type { ObjectContext, ObjectKey } from '../core/mod.ts'
@@ -18,7 +19,14 @@ export interface OpPg extends Pick<RunningPg, 'cid' | 'host'> {
 }
 
 /** Returns the outcome synchronously unless a step waits for the store. */
-export function runOp(pg: OpPg, op: ClientOp, oid: ObjectKey, context: ObjectContext, copied?: CopiedSources): MaybePromise<OpOutcome> {
+export function runOp(
+  pg: OpPg,
+  op: ClientOp,
+  interval: PgInterval,
+  oid: ObjectKey,
+  context: ObjectContext,
+  copied?: CopiedSources,
+): MaybePromise<OpOutcome> {
   const { options, env, store } = pg.host
   const limits = {
     isRemovedSnap: pg.isRemovedSnap,
@@ -27,7 +35,16 @@ export function runOp(pg: OpPg, op: ClientOp, oid: ObjectKey, context: ObjectCon
     writeBytesMax: options.get('osd_max_write_size_bytes'),
   }
   const origin = { caller: op.caller, nowMs: env.clock.now(), random: env.random, copied, runner: op.dialect, lender: op.lender }
-  const outcome = runSteps(pg.shards?.readerIn(op.span?.traceparent) ?? store, pg.cid, oid, context, op.steps, op.data, limits, origin)
+  const outcome = runSteps(
+    pg.shards?.readerIn(interval, op.span?.traceparent) ?? store,
+    pg.cid,
+    oid,
+    context,
+    op.steps,
+    op.data,
+    limits,
+    origin,
+  )
   // A write with an explicit mtime always changes at least the mtime.
   return op.isWrite && op.mtimeMs > 0 ? whenReady(outcome, withTime) : outcome
 }

@@ -1,13 +1,18 @@
 // The adapter between a PG and its watches. It also lets the OSD change an object's watcher list on its own behalf.
 import { SepiolaError } from '../../base/mod.ts'
+import type { ClientOp } from '../common/client-op.ts'
+import type { PgInterval } from '../common/interval.ts'
 import type { RunningPg } from '../common/running-pg.ts'
 import { planWatchers } from '../common/write-plan.ts'
-import type { ObjectKey, WatchRecord } from '../core/mod.ts'
+import type { ObjectInfo, ObjectKey, WatchRecord } from '../core/mod.ts'
+import type { OpResultData } from '../ops/result.ts'
 import { NO_WATCHERS } from '../ops/watch.ts'
 import type { WatchHost } from './watches.ts'
 
 interface WatchedPg extends Pick<RunningPg, 'contextOf' | 'core' | 'host' | 'interval' | 'objects' | 'writes'> {
-  readonly ops: Pick<WatchHost, 'answer' | 'abandon'>
+  readonly ops: Pick<WatchHost, 'abandon'> & {
+    answer(op: ClientOp, interval: PgInterval, rval: number, info: ObjectInfo | undefined, results: readonly OpResultData[]): void
+  }
   readonly recovery: { recovered(oid: ObjectKey): Promise<void> }
 }
 
@@ -21,7 +26,7 @@ export const watchHost = (pg: WatchedPg): WatchHost => ({
   get intervalSince() {
     return pg.core.intervalSince
   },
-  answer: (op, rval, info, results) => pg.ops.answer(op, rval, info, results),
+  answer: (op, rval, info, results) => pg.ops.answer(op, pg.interval, rval, info, results),
   abandon: (op) => pg.ops.abandon(op),
   changeWatchers: (oid, change) => changeWatchers(pg, oid, change),
 })
@@ -41,7 +46,7 @@ function changeWatchers(pg: WatchedPg, oid: ObjectKey, change: ChangeWatchers): 
     const next = exists && info ? change(info.watchers ?? NO_WATCHERS) : undefined
     const plan = next && info && planWatchers({ oid, context: { exists, info }, version: core.nextVersion() }, next, undefined)
     if (plan === 'E2BIG') throw new SepiolaError('E2BIG', 'the object info is too large')
-    if (plan) pg.writes.submit(state, plan, () => {})
+    if (plan) pg.writes.submit(interval, state, plan, () => {})
   }
   return new Promise((resolve, reject) => {
     state.acquire(true, () => {

@@ -3,6 +3,7 @@
 import { type MessageBody, pb } from '../../../proto/mod.ts'
 import { assert, type Eversion, type Intervals, unionOf } from '../../base/mod.ts'
 import { type Change, toStoreOps } from '../../store/mod.ts'
+import type { PgInterval } from '../common/interval.ts'
 import type { ObjectState, ObjectTable } from '../common/object-table.ts'
 import type { WritePlan } from '../common/write-plan.ts'
 import { LogOp, minVersion, type ObjectKey, osdOf, versionFromPb } from '../core/mod.ts'
@@ -56,6 +57,7 @@ export class PgWrites {
    * when the write is durable on all members. `letGo` is passed to the store.
    */
   submit(
+    interval: PgInterval,
     state: ObjectState,
     plan: WritePlan,
     then: () => void,
@@ -65,6 +67,7 @@ export class PgWrites {
   ): void {
     const pg = this.#pg
     const { core, shards } = pg
+    if (!interval.permits('a write')) return
     assert(core.mayOrder, 'a write was submitted to a PG that cannot accept writes')
     const { oid, before, entry, changes, purged = NOTHING } = plan
     if (purged.length > 0) core.info.purgedSnaps = unionOf(core.info.purgedSnaps, purged)
@@ -98,13 +101,12 @@ export class PgWrites {
     if (shards) head.committedTo = committedTo
     const wireBytes = sendWrite(pg, plan, shardData, head)
 
-    const { interval } = pg
     const span = pg.host.tracer.follow('internal', traceparent)?.describe('commit', { 'rados.pg': pg.cid, 'rados.osd': pg.host.whoami })
     const durable = (): void => {
       span?.end()
       if (interval === pg.interval) this.inFlight.committed(version, core.whoami)
     }
-    pg.queue(addPersistOps(ownOps, core, core.map.epoch, isBookkeeping(entry)), durable, letGo, wireBytes)
+    interval.queue(addPersistOps(ownOps, core, core.map.epoch, isBookkeeping(entry)), durable, letGo, wireBytes)
   }
 
   /** Informs the tasks that walk the PG's objects while writes continue. */

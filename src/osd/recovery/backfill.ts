@@ -5,6 +5,7 @@
 // The cursor never falls between an object and its clones, so no write is partly applied on a target.
 import type { MessageBody } from '../../../proto/mod.ts'
 import { compareEversion, ZERO_VERSION } from '../../base/mod.ts'
+import type { PgInterval } from '../common/interval.ts'
 import { cloneKey, compareObjects, isBackfilled, keyOf, type ObjectKey, objectFromPb, versionFromPb } from '../core/mod.ts'
 import { runWithRepair } from '../scrub/read-repair.ts'
 import type { ObjectCopier } from './copier.ts'
@@ -65,7 +66,7 @@ export class Backfill {
       () => {
         if (interval !== pg.interval) return
         this.#run = undefined
-        pg.run(pg.core.recoveryAdvanced())
+        interval.run(pg.core.recoveryAdvanced())
         pg.publish()
         this.#ended()
       },
@@ -94,7 +95,7 @@ export class Backfill {
   }
 
   /** Processes windows until the target is complete or the run is stopped. */
-  async #work(run: Run, interval: object): Promise<void> {
+  async #work(run: Run, interval: PgInterval): Promise<void> {
     const pg = this.#pg
     const { core } = pg
     const { target } = run
@@ -120,8 +121,8 @@ export class Backfill {
       run.window = [...all.values()].sort(compareObjects)
       await this.#processWindow(run, theirs, interval)
       if (interval !== pg.interval) return
-      if (run.window.length > 0) this.#advance(target, core.backfillStarted.get(target))
-      else if (end !== 'max') this.#advance(target, end)
+      if (run.window.length > 0) this.#advance(target, core.backfillStarted.get(target), interval)
+      else if (end !== 'max') this.#advance(target, end, interval)
       else return this.#complete(target, interval)
     }
   }
@@ -131,12 +132,12 @@ export class Backfill {
     target: number,
     after: ObjectKey | undefined,
     bound: ObjectKey | undefined,
-    interval: object,
+    interval: PgInterval,
   ): Promise<{ theirs: Map<string, ScanEntry[]>; last: ObjectKey | undefined }> {
-    const { core, host } = this.#pg
+    const { core } = this.#pg
     const scanned = this.#exchange.expect<MessageBody<'PgScanReply'>>(`scan ${target}`, interval)
     const range = { after: after ?? null, fromStart: !after, until: bound ?? null, toEnd: !bound, max: SCAN_MAX * 2 }
-    host.send(target, 'PgScan', { epoch: core.map.epoch, pg: core.pg, ...range })
+    interval.send(target, 'PgScan', { epoch: core.map.epoch, pg: core.pg, ...range })
     const reply = await scanned
     const theirs = new Map<string, ScanEntry[]>()
     let last: ObjectKey | undefined
@@ -151,14 +152,14 @@ export class Backfill {
     return { theirs, last }
   }
 
-  #advance(target: number, cursor: ObjectKey | 'min' | 'max' | undefined): void {
-    const { core, host } = this.#pg
+  #advance(target: number, cursor: ObjectKey | 'min' | 'max' | undefined, interval: PgInterval): void {
+    const { core } = this.#pg
     const info = core.peerInfo.get(target)
     if (!info || cursor === undefined || typeof cursor === 'string' || isBackfilled(cursor, info.lastBackfill)) return
     core.backfillAdvanced(target, cursor)
     const { objects, bytes } = core.info
     const { backfilledObjects } = info
-    host.send(target, 'PgBackfillProgress', {
+    interval.send(target, 'PgBackfillProgress', {
       epoch: core.map.epoch,
       pg: core.pg,
       lastBackfill: cursor,
@@ -168,18 +169,18 @@ export class Backfill {
     })
   }
   /** From now on the target applies every write. The backfill is complete when the target acknowledges this. */
-  async #complete(target: number, interval: object): Promise<void> {
-    const { core, host } = this.#pg
+  async #complete(target: number, interval: PgInterval): Promise<void> {
+    const { core } = this.#pg
     core.backfillStarted.set(target, 'max')
     const acknowledged = this.#exchange.expect(`progress ${target}`, interval)
     const { objects, bytes } = core.info
-    host.send(target, 'PgBackfillProgress', { epoch: core.map.epoch, pg: core.pg, complete: true, objects, bytes })
+    interval.send(target, 'PgBackfillProgress', { epoch: core.map.epoch, pg: core.pg, complete: true, objects, bytes })
     await acknowledged
     if (interval === this.#pg.interval) core.backfillAdvanced(target, 'max')
   }
 
   /** Processes the window in order, a few objects at a time. Each object is locked against writes while it is compared and sent. */
-  async #processWindow(run: Run, theirs: ReadonlyMap<string, readonly ScanEntry[]>, interval: object): Promise<void> {
+  async #processWindow(run: Run, theirs: ReadonlyMap<string, readonly ScanEntry[]>, interval: PgInterval): Promise<void> {
     const pg = this.#pg
     const { target } = run
     const running = new Set<Promise<void>>()
@@ -213,7 +214,7 @@ export class Backfill {
       }
       const started = pg.core.backfillStarted.get(target) ?? 'min'
       if (!isBackfilled(first, started)) pg.core.backfillStarted.set(target, first)
-      const one = runWithRepair(pg, first, () => this.#backfillObject(target, first, theirs.get(keyOf(first)) ?? [], interval))
+      const one = runWithRepair(pg, first, interval, () => this.#backfillObject(target, first, theirs.get(keyOf(first)) ?? [], interval))
         .then(() => {
           if (interval !== pg.interval) return
           state.release(true)
@@ -242,7 +243,7 @@ export class Backfill {
    * Backfills a locked head and its clones. Sends every object that differs on the target, and removes those on the target that should not
    * exist.
    */
-  async #backfillObject(target: number, head: ObjectKey, theirs: readonly ScanEntry[], interval: object): Promise<void> {
+  async #backfillObject(target: number, head: ObjectKey, theirs: readonly ScanEntry[], interval: PgInterval): Promise<void> {
     const pg = this.#pg
     // An object in the primary's missing set must be recovered first, or it would be treated as deleted.
     const whole = (oid: ObjectKey): Promise<void> | undefined => (pg.core.missing.has(oid) ? pg.recovery.recovered(oid) : undefined)
@@ -271,7 +272,7 @@ export class Backfill {
   // --- as the target ---
   onProgress(from: number, body: MessageBody<'PgBackfillProgress'>): void {
     const pg = this.#pg
-    const { core, host } = pg
+    const { core } = pg
     if (core.isPrimary) {
       if (body.reply) this.#exchange.deliver(`progress ${from}`, body)
       return
@@ -284,12 +285,12 @@ export class Backfill {
     core.info.bytes = body.bytes
     core.info.backfilledObjects = body.backfilledObjects
     if (cursor === 'max' && core.missing.size === 0) core.info.lastComplete = core.info.lastUpdate
-    pg.persist()
     const { interval } = pg
+    interval.persist()
     if (!body.complete) return
     pg.whenDurable(() => {
       if (interval === pg.interval)
-        host.send(from, 'PgBackfillProgress', { epoch: core.map.epoch, pg: core.pg, reply: true, complete: true })
+        interval.send(from, 'PgBackfillProgress', { epoch: core.map.epoch, pg: core.pg, reply: true, complete: true })
     })
   }
 }

@@ -1,4 +1,6 @@
 // The replies that recovery is waiting for, keyed by kind, OSD and object. A new interval drops them all.
+
+import type { PgInterval } from '../common/interval.ts'
 import type { RecoveryHost } from './host.ts'
 
 export class PendingReplies {
@@ -12,7 +14,7 @@ export class PendingReplies {
     this.#replies.clear()
   }
   /** Returns a promise for a reply. It never resolves if `interval` ends first. */
-  expect<T>(key: string, interval: object): Promise<T> {
+  expect<T>(key: string, interval: PgInterval): Promise<T> {
     return new Promise((resolve) => {
       if (interval === this.#pg.interval) this.#replies.set(key, resolve as (reply: never) => void)
     })

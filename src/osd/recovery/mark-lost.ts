@@ -2,6 +2,7 @@
 // version or is deleted. Both actions are logged, replicated writes, so a replica that returns later follows them. An unfound object's lock
 // is not needed, because every operation on it is waiting for its recovery.
 import { compareEversion, SepiolaError, ZERO_VERSION } from '../../base/mod.ts'
+import type { PgInterval } from '../common/interval.ts'
 import { planTrim, type WritePlan } from '../common/write-plan.ts'
 import {
   cloneKey,
@@ -41,7 +42,7 @@ export async function markUnfoundLost(
   if (items.length === 0) return 0
   if (mightHaveUnfound(core).some(({ status }) => status !== 'already probed'))
     throw new SepiolaError('EINVAL', `pg has ${items.length} unfound objects but we haven't probed all sources, not marking lost`)
-  if (!core.isWriteable) throw new SepiolaError('EAGAIN', 'the PG cannot accept writes now; try again when it is active')
+  if (!core.mayOrder) throw new SepiolaError('EAGAIN', 'the PG cannot accept writes now; try again when it is active')
   const { interval } = pg
   const lost = new UnfoundResolver(pg, exchange, interval, settled)
   const clones = await clonesByHead(pg)
@@ -51,7 +52,7 @@ export async function markUnfoundLost(
   for (const item of items.filter(({ oid }) => oid.snap === 0)) await lost.head(item, mode, clones.get(keyOf(item.oid)) ?? [])
   for (const item of items.filter(({ oid }) => oid.snap !== 0)) await lost.clone(item, mode)
   await lost.durable()
-  if (interval === pg.interval) pg.persist()
+  if (interval === pg.interval) interval.persist()
   return items.length
 }
 
@@ -76,11 +77,11 @@ async function clonesByHead(pg: RecoveryHost): Promise<Map<string, ObjectKey[]>>
 class UnfoundResolver {
   readonly #pg: RecoveryHost
   readonly #exchange: PendingReplies
-  readonly #interval: object
+  readonly #interval: PgInterval
   readonly #settled: (oid: ObjectKey) => void
   readonly #writes: Promise<void>[] = []
 
-  constructor(pg: RecoveryHost, exchange: PendingReplies, interval: object, settled: (oid: ObjectKey) => void) {
+  constructor(pg: RecoveryHost, exchange: PendingReplies, interval: PgInterval, settled: (oid: ObjectKey) => void) {
     this.#pg = pg
     this.#exchange = exchange
     this.#interval = interval
@@ -88,7 +89,7 @@ class UnfoundResolver {
   }
   check(): void {
     const { core, interval } = this.#pg
-    if (interval !== this.#interval || !core.isWriteable)
+    if (interval !== this.#interval || !core.mayOrder)
       throw new SepiolaError('EAGAIN', 'the PG changed state while the command was running; try again')
   }
   async durable(): Promise<void> {
@@ -152,7 +153,7 @@ class UnfoundResolver {
     return { op, oid, version: core.nextVersion(), priorVersion, reqid: undefined, userVersion, mtimeMs, returnCode: 0 }
   }
   #submit(plan: WritePlan): void {
-    this.#writes.push(new Promise((resolve) => this.#pg.writes.submit(this.#pg.objects.get(plan.oid), plan, resolve)))
+    this.#writes.push(new Promise((resolve) => this.#pg.writes.submit(this.#interval, this.#pg.objects.get(plan.oid), plan, resolve)))
   }
   #forgetMissing(oid: ObjectKey): void {
     const { core } = this.#pg

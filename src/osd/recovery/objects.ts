@@ -3,6 +3,7 @@
 // allows.
 // A write cannot bypass the recovery of its object: the push would then need the object's lock, which the writer holds.
 import { ZERO_VERSION } from '../../base/mod.ts'
+import type { PgInterval } from '../common/interval.ts'
 import { keyOf, type ObjectKey } from '../core/mod.ts'
 import { isDamage } from '../scrub/read-repair.ts'
 import type { ObjectCopier } from './copier.ts'
@@ -147,7 +148,7 @@ export class ObjectRecovery {
           pg.countRecovered({ objects: 1 })
         } else this.#notFound(oid)
         if (!pg.core.needsRecovery) pg.publish()
-        pg.run(pg.core.recoveryAdvanced())
+        interval.run(pg.core.recoveryAdvanced())
         this.#advanced()
       },
       (error) => {
@@ -171,7 +172,7 @@ export class ObjectRecovery {
   }
 
   /** Returns false if no source has the object. */
-  async #recoverObject(oid: ObjectKey, interval: object): Promise<boolean> {
+  async #recoverObject(oid: ObjectKey, interval: PgInterval): Promise<boolean> {
     const pg = this.#pg
     const { core } = pg
     const item = core.missing.get(oid)
@@ -193,7 +194,7 @@ export class ObjectRecovery {
       // The local replica is damaged and must be recovered from another OSD first.
       core.missing.set(unreadable(oid, need))
       pg.objects.forget(oid)
-      pg.persist()
+      interval.persist()
       return core.sourcesOf(oid, need).length > 0 ? this.#recoverObject(oid, interval) : false
     }
     if (interval !== pg.interval) return false

@@ -4,6 +4,7 @@ import { type MessageBody, pb } from '../../../proto/mod.ts'
 import { compareEversion, type Eversion } from '../../base/mod.ts'
 import { pairsFromPb, pairsToPb, toStoreOps } from '../../store/mod.ts'
 import type { StagedData, StoreOp } from '../../store/types.ts'
+import type { PgInterval } from '../common/interval.ts'
 import { decodeObjectInfo, OBJECT_INFO_ATTR, type ObjectKey, sameVersion, versionFromPb } from '../core/mod.ts'
 import { PG_META, persistOps, tempKey, tempOf } from '../disk/pg-store.ts'
 import { indexed } from '../disk/snap-index.ts'
@@ -98,23 +99,36 @@ export async function readPiece(pg: RecoveryHost, oid: ObjectKey, need: Eversion
  * Applies a piece to the store. `then` runs when it is durable, and never runs if the interval ends first. The last piece moves the object
  * into place. A piece that would fill the disk waits for free space.
  */
-export function applyPiece(pg: RecoveryHost, body: MessageBody<'PgPush'>, data: Uint8Array, oid: ObjectKey, then: () => void): void {
-  const { interval } = pg
+export function applyPiece(
+  pg: RecoveryHost,
+  body: MessageBody<'PgPush'>,
+  data: Uint8Array,
+  oid: ObjectKey,
+  interval: PgInterval,
+  then: () => void,
+): void {
   const omapBytes = (body.omap ?? []).reduce((sum, { key, value }) => sum + (key?.length ?? 0) + (value?.length ?? 0), 0)
-  const take = (): void => takePiece(pg, body, data, oid, then)
+  const take = (): void => takePiece(pg, body, data, oid, interval, then)
   pg.host.disk.whenTakes(data.length + omapBytes, take, () => interval === pg.interval)
 }
-function takePiece(pg: RecoveryHost, body: MessageBody<'PgPush'>, data: Uint8Array, oid: ObjectKey, then: () => void): void {
-  const { host, interval } = pg
+function takePiece(
+  pg: RecoveryHost,
+  body: MessageBody<'PgPush'>,
+  data: Uint8Array,
+  oid: ObjectKey,
+  interval: PgInterval,
+  then: () => void,
+): void {
+  const { host } = pg
   if (data.length < STAGED_BYTES_MIN && !(data.length > 0 && host.env.rare('recovery.stage'))) {
-    putPiece(pg, body, data, undefined, oid, then)
+    putPiece(pg, body, data, undefined, oid, interval, then)
     return
   }
   const arrived = host.disk.staging(data.length)
   host.store.stage([data]).then(
     (staged) => {
       arrived()
-      if (interval === pg.interval) putPiece(pg, body, data, staged, oid, then)
+      if (interval === pg.interval) putPiece(pg, body, data, staged, oid, interval, then)
       else staged?.release()
     },
     (error) => {
@@ -129,6 +143,7 @@ function putPiece(
   data: Uint8Array,
   staged: StagedData | undefined,
   oid: ObjectKey,
+  interval: PgInterval,
   then: () => void,
 ): void {
   const { cid, core } = pg
@@ -166,7 +181,7 @@ function putPiece(
     if (item && compareEversion(item.need, versionFromPb(body.version)) <= 0) core.objectRecovered(core.whoami, oid)
     ops.push(...persistOps(core, core.map.epoch, false))
   }
-  pg.queue(ops, then)
+  interval.queue(ops, then)
 }
 
 /** Returns the operations that remove partly received objects. A later transfer starts from the beginning. */

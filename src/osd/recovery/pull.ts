@@ -1,6 +1,7 @@
 // Pulling: the primary fetches an object piece by piece from a member or a stray that has it.
 import type { MessageBody } from '../../../proto/mod.ts'
 import { chunksLength, type Eversion, errno } from '../../base/mod.ts'
+import type { PgInterval } from '../common/interval.ts'
 import { keyOf, type MissingItem, type ObjectKey, objectFromPb, sameVersion, versionFromPb } from '../core/mod.ts'
 import { isDamage } from '../scrub/read-repair.ts'
 import type { PendingReplies } from './exchange.ts'
@@ -13,7 +14,7 @@ export async function pullObject(
   exchange: PendingReplies,
   oid: ObjectKey,
   need: Eversion,
-  interval: object,
+  interval: PgInterval,
 ): Promise<boolean> {
   const { core } = pg
   const tried = new Set<number>()
@@ -37,13 +38,13 @@ async function tryUnreadable(
   exchange: PendingReplies,
   oid: ObjectKey,
   need: Eversion,
-  interval: object,
+  interval: PgInterval,
 ): Promise<boolean> {
   const { core } = pg
   if (isUnreadable(core.missing.get(oid)) && (await canRead(pg, oid, need))) {
     if (interval !== pg.interval || !isUnreadable(core.missing.get(oid))) return false
     core.objectRecovered(core.whoami, oid)
-    pg.persist()
+    interval.persist()
     return true
   }
   for (const [osd, missing] of core.peerMissing) {
@@ -81,21 +82,21 @@ export async function pullFrom(
   source: number,
   oid: ObjectKey,
   need: Eversion,
-  interval: object,
+  interval: PgInterval,
   old: boolean,
 ): Promise<boolean> {
   const { core, host } = pg
   const cursor = fromStart()
   for (;;) {
     const reply = exchange.expect<{ body: MessageBody<'PgPush'>; data: Uint8Array }>(`push ${source} ${keyOf(oid)}`, interval)
-    host.send(source, 'PgPull', { epoch: core.map.epoch, pg: core.pg, oid, need, old, ...cursor })
+    interval.send(source, 'PgPull', { epoch: core.map.epoch, pg: core.pg, oid, need, old, ...cursor })
     const { body, data } = await reply
     if (interval !== pg.interval) return false
     if (body.result < 0) {
       host.log.warn({ pg: pg.cid, object: oid.name, from: source, result: body.result }, 'cannot fetch an object from another OSD')
       return false
     }
-    await new Promise<void>((resolve) => applyPiece(pg, body, data, oid, resolve))
+    await new Promise<void>((resolve) => applyPiece(pg, body, data, oid, interval, resolve))
     if (interval !== pg.interval) return false
     pg.countRecovered({ bytes: data.length, keys: body.omap.length })
     if (body.last || body.removed) return true
@@ -116,13 +117,13 @@ export function onPull(pg: RecoveryHost, from: number, body: MessageBody<'PgPull
   readPiece(pg, oid, need, cursor, body.old).then(
     (piece) => {
       if (interval !== pg.interval) return
-      if (piece) host.send(from, 'PgPush', { ...head, ...piece.body }, piece.data)
-      else host.send(from, 'PgPush', { ...head, result: -errno.ENOENT })
+      if (piece) interval.send(from, 'PgPush', { ...head, ...piece.body }, piece.data)
+      else interval.send(from, 'PgPush', { ...head, result: -errno.ENOENT })
     },
     (error) => {
       if (interval !== pg.interval) return
       host.log.error({ pg: pg.cid, object: oid.name, error: String(error) }, 'cannot read the local replica of an object')
-      host.send(from, 'PgPush', { ...head, result: -errno.EIO })
+      interval.send(from, 'PgPush', { ...head, result: -errno.EIO })
     },
   )
 }

@@ -3,6 +3,7 @@
 import type { MessageBody } from '../../../proto/mod.ts'
 import type { Eversion } from '../../base/mod.ts'
 import { chunksLength } from '../../base/mod.ts'
+import type { PgInterval } from '../common/interval.ts'
 import { keyOf, type ObjectKey, versionFromPb } from '../core/mod.ts'
 import type { PendingReplies } from './exchange.ts'
 import type { RecoveryHost } from './host.ts'
@@ -15,10 +16,10 @@ export async function pushObject(
   members: readonly number[],
   oid: ObjectKey,
   need: Eversion,
-  interval: object,
+  interval: PgInterval,
   backfill: boolean,
 ): Promise<boolean> {
-  const { core, host } = pg
+  const { core } = pg
   const cursor = fromStart()
   for (;;) {
     const current = await pg.readObjectInfo(oid)
@@ -28,7 +29,7 @@ export async function pushObject(
     if (interval !== pg.interval) return false
     const replies = members.map((osd) => exchange.expect<MessageBody<'PgPushReply'>>(`reply ${osd} ${keyOf(oid)}`, interval))
     const body = { epoch: core.map.epoch, pg: core.pg, oid, version, backfill, ...(piece?.body ?? { removed: true }) }
-    for (const osd of members) host.send(osd, 'PgPush', body, piece?.data ?? [])
+    for (const osd of members) interval.send(osd, 'PgPush', body, piece?.data ?? [])
     await Promise.all(replies)
     if (interval !== pg.interval) return false
     if (!piece) return true
@@ -42,11 +43,10 @@ export async function pushObject(
 
 /** On a member: applies a piece and replies when it is durable. */
 export function onPush(pg: RecoveryHost, from: number, body: MessageBody<'PgPush'>, data: Uint8Array, oid: ObjectKey): void {
-  const { core, host } = pg
-  const { interval } = pg
-  applyPiece(pg, body, data, oid, () => {
+  const { core, interval } = pg
+  applyPiece(pg, body, data, oid, interval, () => {
     if (interval !== pg.interval) return
-    host.send(from, 'PgPushReply', {
+    interval.send(from, 'PgPushReply', {
       epoch: core.map.epoch,
       pg: core.pg,
       oid,

@@ -4,6 +4,7 @@
 // cancels all work in progress.
 import type { MessageBody } from '../../../proto/mod.ts'
 import { EMPTY_BYTES } from '../../base/mod.ts'
+import type { PgInterval } from '../common/interval.ts'
 import { keyOf, leftoversToAsk, type ObjectKey, objectFromPb, unfoundItems, versionFromPb } from '../core/mod.ts'
 import { Backfill } from './backfill.ts'
 import type { ObjectCopier } from './copier.ts'
@@ -75,14 +76,15 @@ export class Recovery {
     members: readonly number[],
     oid: ObjectKey,
     piece: { first?: boolean; removed?: boolean; omap?: object[] },
+    interval: PgInterval,
   ): Promise<void> {
     const pg = this.#pg
-    const { interval, core, host } = pg
+    const { core } = pg
     const whole = { first: false, last: false, removed: false, offset: 0, size: 0, attrs: [], omapHeader: EMPTY_BYTES, omap: [], ...piece }
     const body = { epoch: core.map.epoch, pg: core.pg, oid, version: core.info.lastUpdate, ...whole }
     const replies = members.map((osd) => this.#exchange.expect(`reply ${osd} ${keyOf(oid)}`, interval))
-    for (const osd of members) host.send(osd, 'PgPush', body)
-    await new Promise<void>((resolve) => applyPiece(pg, body as unknown as MessageBody<'PgPush'>, EMPTY_BYTES, oid, resolve))
+    for (const osd of members) interval.send(osd, 'PgPush', body)
+    await new Promise<void>((resolve) => applyPiece(pg, body as unknown as MessageBody<'PgPush'>, EMPTY_BYTES, oid, interval, resolve))
     await Promise.all(replies)
   }
   /** Accounts for a submitted write. */
@@ -95,11 +97,11 @@ export class Recovery {
    * cursor.
    */
   search(): void {
-    const { core, host } = this.#pg
+    const { core, interval } = this.#pg
     const unfound = unfoundItems(core)
     if (unfound.length === 0) return
-    this.#pg.run(core.searchStrays())
-    for (const [osd, named] of leftoversToAsk(core, unfound)) host.send(osd, 'PgScan', { epoch: core.map.epoch, pg: core.pg, named })
+    interval.run(core.searchStrays())
+    for (const [osd, named] of leftoversToAsk(core, unfound)) interval.send(osd, 'PgScan', { epoch: core.map.epoch, pg: core.pg, named })
   }
 
   /** Starts the work that is allowed, requests reservations for the rest, and stops work that is no longer allowed. */
@@ -157,7 +159,7 @@ export class Recovery {
   async markUnfoundLost(mode: LostMode): Promise<number> {
     const lost = await markUnfoundLost(this.#pg, this.#exchange, mode, (oid) => this.#objects.settled(oid))
     if (lost === 0) return 0
-    this.#pg.run(this.#pg.core.recoveryAdvanced())
+    this.#pg.interval.run(this.#pg.core.recoveryAdvanced())
     this.#pg.publish()
     this.kick()
     return lost

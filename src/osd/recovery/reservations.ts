@@ -161,8 +161,8 @@ export class Reservations {
   }
 
   #send(osd: number, kind: number, { seq, priority, kind: work }: { seq: number; priority: number; kind: WorkKind }): void {
-    const { core, host } = this.#pg
-    host.send(osd, 'BackfillReserve', { epoch: core.map.epoch, pg: core.pg, kind, seq, priority, recovery: work === 'recovery' })
+    const { core, interval } = this.#pg
+    interval.send(osd, 'BackfillReserve', { epoch: core.map.epoch, pg: core.pg, kind, seq, priority, recovery: work === 'recovery' })
   }
 
   onMessage(from: number, body: MessageBody<'BackfillReserve'>): void {

@@ -61,7 +61,7 @@ export function onScan(pg: RecoveryHost, from: number, body: MessageBody<'PgScan
       }
       items.push(await scanned(pg, oid))
     }
-    if (interval === pg.interval) host.send(from, 'PgScanReply', { epoch: core.map.epoch, pg: core.pg, items, end, result: 0 })
+    if (interval === pg.interval) interval.send(from, 'PgScanReply', { epoch: core.map.epoch, pg: core.pg, items, end, result: 0 })
   }
   scan().catch((error) => {
     if (interval === pg.interval) host.fatal(error)
@@ -74,7 +74,7 @@ export function onNamedScan(pg: RecoveryHost, from: number, { named }: MessageBo
   Promise.all(named.map((one) => scanned(pg, objectFromPb(one)))).then(
     (items) => {
       if (interval === pg.interval)
-        host.send(from, 'PgScanReply', { epoch: core.map.epoch, pg: core.pg, items, named: true, end: true, result: 0 })
+        interval.send(from, 'PgScanReply', { epoch: core.map.epoch, pg: core.pg, items, named: true, end: true, result: 0 })
     },
     (error) => {
       if (interval === pg.interval) host.fatal(error)

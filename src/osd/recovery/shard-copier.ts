@@ -2,6 +2,7 @@
 import type { MessageBody } from '../../../proto/mod.ts'
 import { type Eversion, SepiolaError } from '../../base/mod.ts'
 import { pairsToPb } from '../../store/mod.ts'
+import type { PgInterval } from '../common/interval.ts'
 import { decodeObjectInfo, keyOf, OBJECT_INFO_ATTR, type ObjectKey, shardOf } from '../core/mod.ts'
 import { DamagedShards } from '../ec/reads.ts'
 import type { PgShards } from '../ec/shards.ts'
@@ -47,20 +48,20 @@ export class ShardCopier implements ObjectCopier {
     offset: number,
     length: number,
     members: readonly number[],
+    interval: PgInterval,
   ): Promise<Map<number, Uint8Array> | undefined> {
     const wanted = [...new Set(members.map(shardOf))]
     if (length === 0) return new Map(wanted.map((shard) => [shard, NO_BYTES]))
-    const { interval } = this.#pg
     try {
-      return await this.#shards.reads.pieces(oid, version, offset, length, wanted, new Set(members))
+      return await this.#shards.reads.pieces(oid, version, offset, length, wanted, interval, new Set(members))
     } catch (error) {
-      if (error instanceof DamagedShards && interval === this.#pg.interval) this.#pg.unreadable.addUnrecoverable(oid)
+      if (error instanceof DamagedShards && interval === this.#pg.interval) this.#pg.unreadable.addUnrecoverable(oid, interval)
       if (error instanceof SepiolaError && error.code === 'EIO') return undefined
       throw error
     }
   }
 
-  async obtain(oid: ObjectKey, need: Eversion, interval: object): Promise<boolean> {
+  async obtain(oid: ObjectKey, need: Eversion, interval: PgInterval): Promise<boolean> {
     const pg = this.#pg
     const { core } = pg
     const { reads, layout } = this.#shards
@@ -68,7 +69,7 @@ export class ShardCopier implements ObjectCopier {
     for (;;) {
       const source = [...reads.sources(oid, need, bad).values()][0]
       if (source === undefined) return false
-      const { result, attrs } = await reads.ask(source, oid, need, 0, 0, true)
+      const { result, attrs } = await reads.ask(source, oid, need, 0, 0, true, interval)
       if (interval !== pg.interval) return false
       const record = attrs.find(([name]) => name === OBJECT_INFO_ATTR)?.[1]
       if (result < 0 || !record) {
@@ -78,10 +79,10 @@ export class ShardCopier implements ObjectCopier {
       const size = layout.shardSize(decodeObjectInfo(record).size)
       for (let offset = 0; ; ) {
         const length = Math.min(PIECE_BYTES_MAX, size - offset)
-        const data = (await this.#pieces(oid, need, offset, length, [core.whoami]))?.get(shardOf(core.whoami))
+        const data = (await this.#pieces(oid, need, offset, length, [core.whoami], interval))?.get(shardOf(core.whoami))
         if (interval !== pg.interval || !data) return false
         const body = { ...pieceBody(offset, length, size, pairsToPb(attrs)), version: need, removed: false } as MessageBody<'PgPush'>
-        await new Promise<void>((resolve) => applyPiece(pg, body, data, oid, resolve))
+        await new Promise<void>((resolve) => applyPiece(pg, body, data, oid, interval, resolve))
         if (interval !== pg.interval) return false
         pg.countRecovered({ bytes: data.length })
         offset += length
@@ -90,7 +91,7 @@ export class ShardCopier implements ObjectCopier {
     }
   }
 
-  async give(members: readonly number[], oid: ObjectKey, need: Eversion, interval: object, backfill: boolean): Promise<boolean> {
+  async give(members: readonly number[], oid: ObjectKey, need: Eversion, interval: PgInterval, backfill: boolean): Promise<boolean> {
     const pg = this.#pg
     const { core, host, cid } = pg
     const current = await pg.readObjectInfo(oid)
@@ -100,7 +101,7 @@ export class ShardCopier implements ObjectCopier {
     const attrs = current ? pairsToPb(await host.store.getAttrs(cid, oid)) : []
     for (let offset = 0; ; ) {
       const length = Math.min(PIECE_BYTES_MAX, size - offset)
-      const pieces = await this.#pieces(oid, version, offset, length, members)
+      const pieces = await this.#pieces(oid, version, offset, length, members, interval)
       if (interval !== pg.interval) return false
       if (!pieces) {
         if (!backfill) return false
@@ -111,7 +112,7 @@ export class ShardCopier implements ObjectCopier {
       const replies = members.map((member) => this.#exchange.expect<MessageBody<'PgPushReply'>>(`reply ${member} ${keyOf(oid)}`, interval))
       const head = { epoch: core.map.epoch, pg: core.pg, oid, version, backfill }
       const body = { ...head, ...(current ? pieceBody(offset, length, size, attrs) : { removed: true }) }
-      for (const member of members) host.send(member, 'PgPush', body, length > 0 ? [pieces.get(shardOf(member)) as Uint8Array] : [])
+      for (const member of members) interval.send(member, 'PgPush', body, length > 0 ? [pieces.get(shardOf(member)) as Uint8Array] : [])
       await Promise.all(replies)
       if (interval !== pg.interval) return false
       pg.countRecovered({ bytes: length * members.length })

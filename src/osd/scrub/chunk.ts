@@ -1,6 +1,7 @@
 // The comparison of one scrub chunk. Each object's replicas are compared with each other and with the logs, and totals are collected for
 // the check of the PG's counts.
 import { compareEversion, type Eversion, ZERO_VERSION } from '../../base/mod.ts'
+import type { PgInterval } from '../common/interval.ts'
 import {
   compareStored,
   infoOf,
@@ -44,7 +45,7 @@ export const assumed = (oid: ObjectKey, copies: Iterable<ScrubCopy>, removed: bo
 })
 export const membersOf = ({ core }: RepairHost): number[] => [core.whoami, ...core.now.acting.filter((member) => member !== core.whoami)]
 
-export async function compareChunk(pg: RepairHost, { copies: found, logged }: ScrubMaps): Promise<ComparedChunk> {
+export async function compareChunk(pg: RepairHost, { copies: found, logged }: ScrubMaps, interval: PgInterval): Promise<ComparedChunk> {
   const members = membersOf(pg)
   const oids = new Map<string, ObjectKey>()
   for (const [key, copies] of found) for (const { oid } of copies.values()) oids.set(key, oid)
@@ -62,11 +63,11 @@ export async function compareChunk(pg: RepairHost, { copies: found, logged }: Sc
   // Process heads first, because their snapsets show which clones should exist.
   for (const [key, oid] of [...oids].sort(([, a], [, b]) => Number(a.snap !== 0) - Number(b.snap !== 0))) {
     const copies = found.get(key) ?? new Map<number, ScrubCopy>()
-    let verdict = await compareObject(pg, oid, members, copies, logged.get(key))
+    let verdict = await compareObject(pg, oid, members, copies, logged.get(key), interval)
     if (verdict?.doubtful && oid.snap !== 0) {
       const head = heads.get(keyOf({ ...oid, snap: 0 }))
       const named = head?.snapshots?.clones.some(({ id }) => id === oid.snap) ?? false
-      if (head) verdict = await compareObject(pg, oid, members, copies, assumed(oid, copies.values(), !named))
+      if (head) verdict = await compareObject(pg, oid, members, copies, assumed(oid, copies.values(), !named), interval)
     }
     if (verdict) verdicts.push(verdict)
     if (verdict?.removed) continue

@@ -1,6 +1,7 @@
 // The exchange of scrub maps. The primary requests the maps of a chunk or of single objects, and each member builds them from its own
 // store.
 import type { MessageBody, pb } from '../../../proto/mod.ts'
+import type { PgInterval } from '../common/interval.ts'
 import type { RunningPg } from '../common/running-pg.ts'
 import {
   keyOf,
@@ -60,9 +61,9 @@ export class ScrubExchange {
   }
 
   /** Collects the scrub maps of all acting members. Returns undefined if preempted. Never resolves if the interval ends first. */
-  async ask({ range, objects, deep }: ScrubMapQuery, stop?: Preemption): Promise<ScrubMaps | undefined> {
+  async ask({ range, objects, deep }: ScrubMapQuery, interval: PgInterval, stop?: Preemption): Promise<ScrubMaps | undefined> {
     const pg = this.#pg
-    const { core, host, cid, interval } = pg
+    const { core, host, cid } = pg
     const tid = ++this.#tid
     const strideBytes = host.options.get('osd_deep_scrub_stride_bytes')
     const wanted = (): boolean => interval === pg.interval && !stop?.preempted
@@ -70,7 +71,7 @@ export class ScrubExchange {
     const fields = { after: range.after ?? null, until: range.until ?? null, deep, stride: strideBytes, objects: [...(objects ?? [])] }
     const theirs = others.map(async (osd) => {
       const reply = new Promise<MemberScrubMap>((resolve) => this.#awaited.set(`${tid} ${osd}`, resolve))
-      host.send(osd, 'ScrubMapRequest', { epoch: core.map.epoch, pg: core.pg, tid, ...fields })
+      interval.send(osd, 'ScrubMapRequest', { epoch: core.map.epoch, pg: core.pg, tid, ...fields })
       return { osd, ...(await reply) }
     })
     const own = async (): Promise<MemberScrubMap & { osd: number }> => {
@@ -117,7 +118,7 @@ export class ScrubExchange {
       (found) => {
         if (!found || !wanted()) return
         const logged = loggedOf(core.log, range, single ? objects : undefined)
-        host.send(from, 'ScrubMap', { epoch: core.map.epoch, pg: core.pg, tid: body.tid, objects: found, logged, result: 0 })
+        interval.send(from, 'ScrubMap', { epoch: core.map.epoch, pg: core.pg, tid: body.tid, objects: found, logged, result: 0 })
       },
       (error) => {
         if (interval === pg.interval) host.fatal(error)

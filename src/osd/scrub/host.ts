@@ -1,6 +1,7 @@
 // The parts of a PG that scrub and read repair use.
 
 import type { ClientOp } from '../common/client-op.ts'
+import type { PgInterval } from '../common/interval.ts'
 import type { PgOsd, RunningPg } from '../common/running-pg.ts'
 import type { ObjectKey, ObjectVerdict } from '../core/mod.ts'
 import type { PgShards } from '../ec/shards.ts'
@@ -11,18 +12,7 @@ import type { OsdScrubs } from './osd-scrubs.ts'
 export interface RepairHost
   extends Pick<
     RunningPg,
-    | 'cid'
-    | 'contextOf'
-    | 'core'
-    | 'interval'
-    | 'objects'
-    | 'persist'
-    | 'publish'
-    | 'readObjectInfo'
-    | 'removed'
-    | 'run'
-    | 'whenDurable'
-    | 'writes'
+    'cid' | 'contextOf' | 'core' | 'interval' | 'objects' | 'publish' | 'readObjectInfo' | 'removed' | 'whenDurable' | 'writes'
   > {
   readonly host: PgOsd & { readonly scrubs: OsdScrubs }
   /** Set in an erasure-coded pool. */
@@ -31,13 +21,14 @@ export interface RepairHost
   /** The list of objects that have no intact replica (unreadable.ts). */
   readonly unreadable: {
     readonly overflows: number
-    add(verdict: ObjectVerdict): Promise<void>
-    addUnrecoverable(oid: ObjectKey): void
-    remove(oid: ObjectKey): void
+    add(verdict: ObjectVerdict, interval: PgInterval): Promise<void>
+    addUnrecoverable(oid: ObjectKey, interval: PgInterval): void
+    remove(oid: ObjectKey, interval: PgInterval): void
     noteScrub(
       verdicts: readonly ObjectVerdict[],
       isScrubbed: (oid: ObjectKey) => boolean,
       objects: readonly { readonly oid: ObjectKey }[],
+      interval: PgInterval,
     ): Promise<ObjectVerdict[]>
   }
   readonly recovery: {

@@ -1,12 +1,13 @@
 // The repair of bad replicas. The object is added to the missing set of each affected member, and ordinary recovery then copies the
 // authoritative replica. Leftovers of a deleted object are removed on the primary first, and recovery propagates the deletion.
 import { ZERO_VERSION } from '../../base/mod.ts'
+import type { PgInterval } from '../common/interval.ts'
 import { badMembers, infoOf, type ObjectKey, type ObjectVerdict } from '../core/mod.ts'
 import type { RepairHost } from './host.ts'
 
 /** Resolves when all members are repaired. Never resolves if the interval ends first. */
-export async function repairReplicas(pg: RepairHost, verdicts: readonly ObjectVerdict[]): Promise<void> {
-  const { core, host, interval } = pg
+export async function repairReplicas(pg: RepairHost, verdicts: readonly ObjectVerdict[], interval: PgInterval): Promise<void> {
+  const { core, host } = pg
   const wanted = verdicts.filter((verdict) => (verdict.info || verdict.removed) && badMembers(verdict).length > 0)
   if (wanted.length === 0) return
   const leftOver: ObjectKey[] = []
@@ -24,12 +25,12 @@ export async function repairReplicas(pg: RepairHost, verdicts: readonly ObjectVe
     pg.objects.forget(oid)
   }
   core.clean = false
-  pg.persist(leftOver)
+  interval.persist(leftOver)
   pg.publish()
   await Promise.all(wanted.map(({ oid }) => pg.recovery.recovered(oid)))
   if (interval !== pg.interval) return
   const { scrub } = core.info.history
-  pg.run(core.noteScrub({ ...scrub, repaired: scrub.repaired + wanted.length }))
+  interval.run(core.noteScrub({ ...scrub, repaired: scrub.repaired + wanted.length }))
   pg.trimmer.retry()
 }
 
@@ -37,7 +38,7 @@ export async function repairReplicas(pg: RepairHost, verdicts: readonly ObjectVe
  * Marks objects as unfound if no member has their logged version. They stay unfound until an OSD that has them returns or an operator marks
  * them lost.
  */
-export function noteLost(pg: RepairHost, verdicts: readonly ObjectVerdict[]): void {
+export function noteLost(pg: RepairHost, verdicts: readonly ObjectVerdict[], interval: PgInterval): void {
   const { core } = pg
   const lost = verdicts.flatMap(({ oid, shards, lost: need }) => (need ? [{ oid, shards, need }] : []))
   if (lost.length === 0) return
@@ -49,7 +50,7 @@ export function noteLost(pg: RepairHost, verdicts: readonly ObjectVerdict[]): vo
     pg.objects.forget(oid)
   }
   core.clean = false
-  pg.persist()
+  interval.persist()
   pg.publish()
   pg.recovery.kick()
 }

@@ -74,7 +74,7 @@ export class ScrubReservations {
     }
   }
   #send(osd: number, kind: number): void {
-    const { core, host } = this.#pg
-    host.send(osd, 'ScrubReserve', { epoch: core.map.epoch, pg: core.pg, kind })
+    const { core, interval } = this.#pg
+    interval.send(osd, 'ScrubReserve', { epoch: core.map.epoch, pg: core.pg, kind })
   }
 }

@@ -1,5 +1,7 @@
 // The resolution of ambiguous objects at the end of a repair, based on the PG's counts. Each object is locked, scanned again and repaired
 // according to its current state.
+
+import type { PgInterval } from '../common/interval.ts'
 import { type ObjectVerdict, resolveByCounts } from '../core/mod.ts'
 import { assumed, membersOf } from './chunk.ts'
 import { compareObject } from './compare-object.ts'
@@ -20,8 +22,8 @@ export async function resolveAmbiguous(
   pg: RepairHost,
   doubts: readonly ObjectVerdict[],
   left: { objects: number; bytes: number },
+  interval: PgInterval,
 ): Promise<Resolution> {
-  const { interval } = pg
   const answer = resolveByCounts(
     doubts.map((verdict) => {
       const without = verdict.shards.filter(({ copy }) => !copy).length
@@ -32,21 +34,23 @@ export async function resolveAmbiguous(
   const settled = new Set<ObjectVerdict>()
   let untouched = answer !== undefined
   for (const doubt of answer ? doubts : []) {
+    if (interval !== pg.interval) break
     const { oid } = doubt
     const locks = new SharedLocks([pg.objects.get(oid)])
     try {
       await locks.held
+      if (interval !== pg.interval) break
       const look = async (): Promise<ObjectVerdict | undefined> => {
-        const maps = await pg.scrubber.exchange.ask({ range: { after: undefined, until: undefined }, objects: [oid], deep: true })
+        const maps = await pg.scrubber.exchange.ask({ range: { after: undefined, until: undefined }, objects: [oid], deep: true }, interval)
         const copies = maps?.copies.values().next().value ?? new Map()
         const logged = maps?.logged.values().next().value
         if (logged) untouched = false
-        return compareObject(pg, oid, membersOf(pg), copies, logged ?? assumed(oid, copies.values(), answer === 'removed'))
+        return compareObject(pg, oid, membersOf(pg), copies, logged ?? assumed(oid, copies.values(), answer === 'removed'), interval)
       }
       const verdict = await look()
       if (interval !== pg.interval) break
       if (verdict) {
-        await repairReplicas(pg, [verdict])
+        await repairReplicas(pg, [verdict], interval)
         if (interval !== pg.interval || (await look())) continue
       }
       settled.add(doubt)

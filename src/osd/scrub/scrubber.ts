@@ -3,6 +3,7 @@
 // the chunk again.
 
 import type { ClientOp } from '../common/client-op.ts'
+import type { PgInterval } from '../common/interval.ts'
 import { planPurged } from '../common/write-plan.ts'
 import {
   type BackfillCursor,
@@ -129,7 +130,8 @@ export class Scrubber {
     }
     const nowMs = host.env.clock.now()
     // Initialise the scrub times of a PG that was created without them.
-    if (core.phase === 'active' && this.#history.lastScrubMs === 0) pg.run(core.noteScrub({ ...this.#history, ...scrubTimesFrom(nowMs) }))
+    if (core.phase === 'active' && this.#history.lastScrubMs === 0)
+      pg.interval.run(core.noteScrub({ ...this.#history, ...scrubTimesFrom(nowMs) }))
     if (!mayBegin(pg) || host.env.clock.monotonic() < this.#notBeforeMs) return
     const wish = this.#request ?? this.#due()
     if (wish) this.#reserve(wish)
@@ -246,7 +248,7 @@ export class Scrubber {
   }
 
   // --- the run ---
-  async #run(job: Job, interval: object): Promise<void> {
+  async #run(job: Job, interval: PgInterval): Promise<void> {
     const pg = this.#pg
     const { host, cid } = pg
     host.scrubs.clog('debug', `${cid} ${job.kind} starts`)
@@ -265,7 +267,7 @@ export class Scrubber {
   }
 
   /** Scrubs the next chunk. Returns false if there are no more objects. */
-  async #chunk(job: Job, interval: object): Promise<boolean> {
+  async #chunk(job: Job, interval: PgInterval): Promise<boolean> {
     const pg = this.#pg
     const { host, cid } = pg
     const { options, store } = host
@@ -282,7 +284,7 @@ export class Scrubber {
       try {
         await Promise.race([locks.held, gate.preemption])
         if (interval !== pg.interval) return false
-        const maps = gate.preempted ? undefined : await this.#gather(job, gate)
+        const maps = gate.preempted ? undefined : await this.#gather(job, gate, interval)
         if (interval !== pg.interval) return false
         if (maps) {
           await this.#compare(job, gate, maps, interval)
@@ -303,16 +305,16 @@ export class Scrubber {
   }
 
   /** Collects the scrub maps of the chunk. Returns undefined if the chunk was preempted. */
-  async #gather(job: Job, gate: ScrubGate): Promise<ScrubMaps | undefined> {
-    const maps = await this.exchange.ask({ range: gate.range, deep: job.deep }, gate)
+  async #gather(job: Job, gate: ScrubGate, interval: PgInterval): Promise<ScrubMaps | undefined> {
+    const maps = await this.exchange.ask({ range: gate.range, deep: job.deep }, interval, gate)
     if (maps) gate.keep()
     return maps
   }
 
-  async #compare(job: Job, gate: ScrubGate, maps: ScrubMaps, interval: object): Promise<void> {
+  async #compare(job: Job, gate: ScrubGate, maps: ScrubMaps, interval: PgInterval): Promise<void> {
     const pg = this.#pg
     const { core, host, cid } = pg
-    let { verdicts, objects, doubts, omapBytes, omapKeys, largeOmaps } = await compareChunk(pg, maps)
+    let { verdicts, objects, doubts, omapBytes, omapKeys, largeOmaps } = await compareChunk(pg, maps, interval)
     if (interval !== pg.interval) return
     for (const verdict of verdicts) {
       const { shallow, deep } = countErrors(verdict)
@@ -324,18 +326,18 @@ export class Scrubber {
     if (job.kind === 'repair') {
       const repairable = verdicts.filter((verdict) => badMembers(verdict).length > 0 && !(verdict.contested && job.auto))
       if (repairable.length > 0) {
-        await repairReplicas(pg, repairable)
+        await repairReplicas(pg, repairable, interval)
         if (interval !== pg.interval) return
-        const again = await this.#gather(job, gate)
+        const again = await this.#gather(job, gate, interval)
         if (interval !== pg.interval || !again) return
         const before = verdicts.reduce((sum, verdict) => sum + sumOf(countErrors(verdict)), 0)
-        ;({ verdicts, objects, doubts, omapBytes, omapKeys, largeOmaps } = await compareChunk(pg, again))
+        ;({ verdicts, objects, doubts, omapBytes, omapKeys, largeOmaps } = await compareChunk(pg, again, interval))
         if (interval !== pg.interval) return
         job.fixed += Math.max(0, before - verdicts.reduce((sum, verdict) => sum + sumOf(countErrors(verdict)), 0))
       }
-      noteLost(pg, verdicts)
+      noteLost(pg, verdicts, interval)
     }
-    const unlisted = await pg.unreadable.noteScrub(verdicts, (oid) => job.deep && isInRange(oid, gate.range), objects)
+    const unlisted = await pg.unreadable.noteScrub(verdicts, (oid) => job.deep && isInRange(oid, gate.range), objects, interval)
     if (interval !== pg.interval) return
     for (const { shallow, deep } of unlisted.map(countErrors)) {
       job.shallow += shallow
@@ -360,13 +362,13 @@ export class Scrubber {
     pg.publish()
   }
   /** Resolves ambiguous objects from the PG's counts, after all unambiguous objects have been counted. */
-  async #resolveAmbiguous(job: Job): Promise<void> {
+  async #resolveAmbiguous(job: Job, interval: PgInterval): Promise<void> {
     const { core } = this.#pg
     const { info } = core
     if (job.doubts.length === 0) return
     const known = job.kind === 'repair' && !job.uncertain && !info.statsInvalid
     const left = { objects: info.objects - job.objects, bytes: info.bytes - job.bytes }
-    const { settled, counts } = await resolveAmbiguous(this.#pg, known ? job.doubts : [], left)
+    const { settled, counts } = await resolveAmbiguous(this.#pg, known ? job.doubts : [], left, interval)
     for (const verdict of settled) {
       const { shallow, deep } = countErrors(verdict)
       job.shallow -= shallow
@@ -383,11 +385,11 @@ export class Scrubber {
     for (const line of lines) if (job.lines++ < LOG_LINES_MAX) this.#pg.host.scrubs.clog('error', line)
   }
 
-  async #finish(job: Job, interval: object): Promise<void> {
+  async #finish(job: Job, interval: PgInterval): Promise<void> {
     const pg = this.#pg
     const { core, host, cid } = pg
     const { info } = core
-    await this.#resolveAmbiguous(job)
+    await this.#resolveAmbiguous(job, interval)
     if (interval !== pg.interval) return
     // After a split, the counts are estimates until the recount has finished.
     if (!job.uncertain && !info.statsInvalid && (job.objects !== info.objects || job.bytes !== info.bytes)) {
@@ -398,7 +400,7 @@ export class Scrubber {
         job.fixed++
         const plan = planPurged(core, [], host.env.clock.now())
         const counts = { objects: job.objects - info.objects, bytes: job.bytes - info.bytes }
-        await new Promise<void>((resolve) => pg.writes.submit(pg.objects.get(plan.oid), { ...plan, ...counts }, resolve))
+        await new Promise<void>((resolve) => pg.writes.submit(interval, pg.objects.get(plan.oid), { ...plan, ...counts }, resolve))
         if (interval !== pg.interval) return
       } else job.shallow++
     }
@@ -413,7 +415,7 @@ export class Scrubber {
     this.#failedRepair = job.kind === 'repair' && left > 0
     const nowMs = host.env.clock.now()
     const before = this.#history
-    pg.run(
+    interval.run(
       core.noteScrub(
         {
           ...before,

@@ -3,6 +3,7 @@
 // in each new interval, so a crash between a write and its check leaves no stale entry.
 // An object in LOSS_NAMESPACE stands for data that a client has found missing. It is listed for as long as it exists.
 import { LOSS_NAMESPACE, SepiolaError } from '../../base/mod.ts'
+import type { PgInterval } from '../common/interval.ts'
 import type { WritePlan } from '../common/write-plan.ts'
 import {
   cloneKey,
@@ -75,14 +76,14 @@ export class UnreadableObjects {
   }
 
   /** Records that a read found no intact replica. Resolves when the entry is durable on this OSD. */
-  async add(verdict: ObjectVerdict): Promise<void> {
-    if (!this.has(verdict.oid)) await this.#record([verdict], [], false)
+  async add(verdict: ObjectVerdict, interval: PgInterval): Promise<void> {
+    if (!this.has(verdict.oid)) await this.#record([verdict], [], false, interval)
     await new Promise<void>((resolve) => this.#pg.whenDurable(resolve))
   }
   /** Records that damage keeps a shard from being rebuilt. The object is checked once recovery has succeeded. */
-  addUnrecoverable(oid: ObjectKey): void {
+  addUnrecoverable(oid: ObjectKey, interval: PgInterval): void {
     if (this.has(oid)) return
-    this.#change([withoutErrors(oid)], [])
+    this.#change([withoutErrors(oid)], [], interval)
     this.#due?.set(keyOf(oid), oid)
   }
   /** Lists an object if it turns out to be unreadable. Resolves when it has been checked, in this or a later interval. */
@@ -97,8 +98,8 @@ export class UnreadableObjects {
     if (this.#suspects.size > 0) this.#pg.host.env.timers.soon(() => this.tick())
   }
   /** Records that an object has an intact replica, or no longer exists. */
-  remove(oid: ObjectKey): void {
-    if (this.has(oid)) this.#change([], [oid])
+  remove(oid: ObjectKey, interval: PgInterval): void {
+    if (this.has(oid)) this.#change([], [oid], interval)
   }
   /**
    * Records the result of a scrub of one chunk. @param isScrubbed whether the scrub has read all of an object.
@@ -108,6 +109,7 @@ export class UnreadableObjects {
     verdicts: readonly ObjectVerdict[],
     isScrubbed: (oid: ObjectKey) => boolean,
     objects: readonly { readonly oid: ObjectKey }[],
+    interval: PgInterval,
   ): Promise<ObjectVerdict[]> {
     for (const { oid } of objects) if (isLoss(oid) && !this.has(oid)) this.#dueNow().set(keyOf(oid), oid)
     // An ambiguous object may be the remains of a deletion, which the end of a repair decides.
@@ -116,6 +118,7 @@ export class UnreadableObjects {
       [...unreadable],
       this.#history.unreadable.map(({ oid }) => oid).filter((oid) => isScrubbed(oid) && !isLoss(oid)),
       true,
+      interval,
     )
     return verdicts.filter((verdict) => !unreadable.has(verdict) || !this.has(verdict.oid))
   }
@@ -124,8 +127,7 @@ export class UnreadableObjects {
     return !removed && shards.filter(({ errors }) => errors.length === 0).length < (this.#pg.core.dataChunks ?? 1)
   }
   /** @param intact the objects to drop, unless they have a verdict. @param isScrub whether the errors count as scrub errors. */
-  async #record(verdicts: readonly ObjectVerdict[], intact: readonly ObjectKey[], isScrub: boolean): Promise<void> {
-    const { interval } = this.#pg
+  async #record(verdicts: readonly ObjectVerdict[], intact: readonly ObjectKey[], isScrub: boolean, interval: PgInterval): Promise<void> {
     const entries: UnreadableObject[] = []
     for (const verdict of verdicts) {
       const { oid } = verdict
@@ -136,7 +138,7 @@ export class UnreadableObjects {
       if (interval !== this.#pg.interval) return
       entries.push({ oid, ...range, shallowErrors: shallow, deepErrors: deep })
     }
-    this.#change(entries, intact)
+    this.#change(entries, intact, interval)
   }
   /** Returns the range if only data is damaged. The ranges of shards do not correspond to ranges of the object. */
   async #rangeOf({ oid, shards }: ObjectVerdict): Promise<{ offset: number; length: number } | undefined> {
@@ -145,7 +147,7 @@ export class UnreadableObjects {
     if (this.#pg.shards || errors.join() !== 'read_error' || copy?.omapDigest === undefined) return undefined
     return damagedRange((offset, length) => host.store.read(cid, oid, offset, length), copy.size)
   }
-  #change(entries: readonly UnreadableObject[], intact: readonly ObjectKey[]): void {
+  #change(entries: readonly UnreadableObject[], intact: readonly ObjectKey[], interval: PgInterval): void {
     if (entries.length + intact.length === 0) return
     const history = this.#history
     for (const oid of [...entries.map((entry) => entry.oid), ...intact]) this.#deleted.delete(keyOf(oid))
@@ -164,7 +166,7 @@ export class UnreadableObjects {
       return was !== undefined && keyOf(was.oid) === keyOf(entry.oid) && isSame(was, entry)
     }
     if (kept.length === history.unreadable.length && kept.every(isKnown) && (history.unreadableOverflow || !isOver)) return
-    this.#pg.run(this.#pg.core.noteScrub({ ...withUnreadable(history, kept), unreadableOverflow: history.unreadableOverflow || isOver }))
+    interval.run(this.#pg.core.noteScrub({ ...withUnreadable(history, kept), unreadableOverflow: history.unreadableOverflow || isOver }))
   }
 
   /** Schedules a check of the listed objects that a submitted write changes. */
@@ -193,7 +195,7 @@ export class UnreadableObjects {
     const due = this.#dueNow()
     if (due.size === 0) return
     this.#isChecking = true
-    this.#checkAll(due).then(
+    this.#checkAll(due, interval).then(
       () => {
         if (interval === pg.interval) this.#isChecking = false
       },
@@ -205,9 +207,9 @@ export class UnreadableObjects {
       },
     )
   }
-  async #checkAll(due: Map<string, ObjectKey>): Promise<void> {
+  async #checkAll(due: Map<string, ObjectKey>, interval: PgInterval): Promise<void> {
     const pg = this.#pg
-    const { core, interval } = pg
+    const { core } = pg
     const { clock, timers } = pg.host.env
     for (const [key, atMs] of this.#checkedMs) if (clock.monotonic() - atMs >= CHECK_PERIOD_MS) this.#checkedMs.delete(key)
     for (const [key, oid] of due) {
@@ -224,7 +226,7 @@ export class UnreadableObjects {
             resolve(true)
           })
         })
-        if (isHeld && interval === pg.interval && due.delete(key)) await this.#check(oid)
+        if (isHeld && interval === pg.interval && due.delete(key)) await this.#check(oid, interval)
       } finally {
         if (interval === pg.interval) lock.release()
       }
@@ -232,12 +234,11 @@ export class UnreadableObjects {
     }
   }
   /** Checks a listed object whose lock is held. If a head has become readable, a clone may have inherited its damaged blocks. */
-  async #check(oid: ObjectKey): Promise<void> {
+  async #check(oid: ObjectKey, interval: PgInterval): Promise<void> {
     const pg = this.#pg
-    const { interval } = pg
     const bad: ObjectVerdict[] = []
     const compare = async (one: ObjectKey) => {
-      const { verdict, copies } = await compareStoredObject(pg, one)
+      const { verdict, copies } = await compareStoredObject(pg, one, interval)
       if (verdict && this.#isUnreadable(verdict)) bad.push(verdict)
       return verdict ? verdict.info : infoOf(copies?.get(pg.core.whoami))
     }
@@ -247,8 +248,8 @@ export class UnreadableObjects {
       if (interval === pg.interval && !pg.core.missing.has(key)) await compare(key)
     }
     if (interval !== pg.interval) return
-    if (bad.length === 0 && isLoss(oid) && info && !info.whiteout) this.#change([withoutErrors(oid)], [])
-    else await this.#record(bad, [oid], false)
+    if (bad.length === 0 && isLoss(oid) && info && !info.whiteout) this.#change([withoutErrors(oid)], [], interval)
+    else await this.#record(bad, [oid], false, interval)
     const suspect = interval === pg.interval && this.#suspects.get(keyOf(oid))
     if (suspect && this.#suspects.delete(keyOf(oid))) pg.whenDurable(suspect.checked.resolve)
   }

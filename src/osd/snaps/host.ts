@@ -9,14 +9,14 @@ export interface ClonesHost extends Pick<RunningPg, 'core' | 'interval' | 'readO
   isRemovedSnap(snap: number): boolean
 }
 
-export interface ReindexHost extends Pick<RunningPg, 'cid' | 'core' | 'host' | 'persist' | 'queue' | 'removed' | 'whenDurable'> {
+export interface ReindexHost extends Pick<RunningPg, 'cid' | 'core' | 'host' | 'interval' | 'removed' | 'whenDurable'> {
   reindexing: boolean
   /** The number of PGs that have been merged into this one. */
   readonly merges: number
   readonly trimmer: { kick(): void }
 }
 
-export interface TrimHost extends RepairHost, Pick<RunningPg, 'queue'> {
+export interface TrimHost extends RepairHost {
   /** `snapTrims` limits the number of PGs that trim concurrently. */
   readonly host: RepairHost['host'] & { readonly snapTrims: Throttle }
 }

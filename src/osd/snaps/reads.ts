@@ -2,6 +2,7 @@
 import { OpCode } from '../../../proto/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
 import type { ClientOp } from '../common/client-op.ts'
+import type { PgInterval } from '../common/interval.ts'
 import { atSnapshot, cloneKey, NO_SNAPSHOTS, type ObjectContext, type ObjectKey } from '../core/mod.ts'
 import type { ClonesHost } from './host.ts'
 
@@ -10,7 +11,7 @@ export async function objectAtSnapshot(
   pg: ClonesHost,
   op: ClientOp,
   head: ObjectContext,
-  interval: object,
+  interval: PgInterval,
 ): Promise<{ oid: ObjectKey; context: ObjectContext }> {
   // The head holds the list of an object's snapshots.
   if (op.steps.every(({ code }) => code === OpCode.listSnaps)) return { oid: op.oid, context: head }
@@ -26,7 +27,7 @@ export async function objectAtSnapshot(
 }
 
 /** A rollback copies from its clone on every member, so all members must have the clone. */
-export async function recoverRollbackSource(pg: ClonesHost, op: ClientOp, context: ObjectContext, interval: object): Promise<void> {
+export async function recoverRollbackSource(pg: ClonesHost, op: ClientOp, context: ObjectContext, interval: PgInterval): Promise<void> {
   for (const { code, snap } of op.steps) {
     if (code !== OpCode.rollback) continue
     const found = atSnapshot(context.info?.snapshots ?? NO_SNAPSHOTS, context.exists, Number(snap ?? 0))

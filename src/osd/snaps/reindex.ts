@@ -1,5 +1,6 @@
 // The rebuild of the snapshot index after a split or merge, when the index may lack clones. The clones' object infos are read page by page,
-// concurrently with other work. The trimmer removes any extra entries. Trimming is suspended until the rebuild has finished.
+// concurrently with other work. The trimmer removes any extra entries. Trimming is suspended until the rebuild has finished. It
+// concerns only this OSD's replica, so it continues in later intervals.
 
 import { logFailure } from '../../base/mod.ts'
 import { toStoreOps } from '../../store/mod.ts'
@@ -39,7 +40,7 @@ async function reindex(pg: ReindexHost): Promise<void> {
         .catch(logFailure(host.log, 'cannot index the snapshots of a clone', 'ENOENT', 'ESHUTDOWN'))
       if (pg.removed) return
       // An unreadable object info is repaired by the next read of the object, and the clone is indexed then.
-      if (record) pg.queue(toStoreOps(cid, oid, [indexed(oid, decodeObjectInfo(record).snaps ?? [])]))
+      if (record) pg.interval.queue(toStoreOps(cid, oid, [indexed(oid, decodeObjectInfo(record).snaps ?? [])]))
     }
     end = page.end
     after = page.objects.at(-1) ?? after
@@ -48,6 +49,6 @@ async function reindex(pg: ReindexHost): Promise<void> {
   }
   if (merges !== pg.merges) return
   core.snapIndexStale = false
-  pg.persist()
+  pg.interval.persist()
   pg.trimmer.kick()
 }

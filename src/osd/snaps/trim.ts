@@ -6,6 +6,7 @@
 // recovery or backfill.
 // A purge stays valid even if its log entry is later lost, because the trims before it were durable on all members.
 import { differenceOf, type Intervals, intersectionOf, intervalsHave, logFailure, sizeOfIntervals, unionOf } from '../../base/mod.ts'
+import type { PgInterval } from '../common/interval.ts'
 import { planPurged, planTrim } from '../common/write-plan.ts'
 import { cloneKey, keyOf, NO_SNAPSHOTS, type ObjectInfo, type ObjectKey } from '../core/mod.ts'
 import { clonesOf, unindexedKeys } from '../disk/snap-index.ts'
@@ -113,7 +114,7 @@ export class SnapTrimmer {
     pg.publish()
   }
 
-  async #run(interval: object): Promise<void> {
+  async #run(interval: PgInterval): Promise<void> {
     const pg = this.#pg
     while (interval === pg.interval && this.#mayRun) {
       const todo = this.#todo
@@ -122,7 +123,7 @@ export class SnapTrimmer {
       if (found.length === 0) {
         // The remaining clones belong to objects that cannot be trimmed now.
         if (this.#stuck.size > 0) return
-        await this.#purge(todo)
+        await this.#purge(todo, interval)
       } else await Promise.all(found.map((one) => this.#trim(one, interval)))
     }
   }
@@ -149,7 +150,7 @@ export class SnapTrimmer {
     return this.#stuck.size * STUCK_CLONES_MAX
   }
 
-  async #trim(found: TrimTarget, interval: object): Promise<void> {
+  async #trim(found: TrimTarget, interval: PgInterval): Promise<void> {
     const pg = this.#pg
     const { head } = found
     try {
@@ -158,7 +159,7 @@ export class SnapTrimmer {
       if (interval !== pg.interval || !isDamage(error)) throw error
       const state = pg.objects.get(head)
       await new Promise<void>((resolve) => state.acquire(true, resolve))
-      const repaired = await repairHeadAndClones(pg, head).catch(
+      const repaired = await repairHeadAndClones(pg, head, interval).catch(
         logFailure(pg.host.log, 'cannot repair an object', isDamage, () => interval !== pg.interval),
       )
       if (interval !== pg.interval) return
@@ -172,7 +173,7 @@ export class SnapTrimmer {
     }
   }
 
-  async #trimObject({ head, keys }: TrimTarget, interval: object): Promise<void> {
+  async #trimObject({ head, keys }: TrimTarget, interval: PgInterval): Promise<void> {
     const pg = this.#pg
     const state = pg.objects.get(head)
     await new Promise<void>((resolve) => state.acquire(true, resolve))
@@ -191,19 +192,19 @@ export class SnapTrimmer {
       if (interval !== pg.interval || !this.#mayRun) return
       const plan = planTrim({ oid: head, context, version: pg.core.nextVersion() }, isRemoved, ({ id }) => infos.get(id))
       if (plan) {
-        durable = new Promise<void>((resolve) => pg.writes.submit(state, plan, resolve))
-      } else pg.queue([unindexedKeys(pg.cid, keys)])
+        durable = new Promise<void>((resolve) => pg.writes.submit(interval, state, plan, resolve))
+      } else interval.queue([unindexedKeys(pg.cid, keys)])
     } finally {
       if (interval === pg.interval) state.release(true)
     }
     await durable
   }
 
-  async #purge(snaps: Intervals): Promise<void> {
+  async #purge(snaps: Intervals, interval: PgInterval): Promise<void> {
     const pg = this.#pg
     this.#purging = snaps
     const plan = planPurged(pg.core, snaps, pg.host.env.clock.now())
-    await new Promise<void>((resolve) => pg.writes.submit(pg.objects.get(plan.oid), plan, resolve))
+    await new Promise<void>((resolve) => pg.writes.submit(interval, pg.objects.get(plan.oid), plan, resolve))
     this.#purging = []
     pg.publish()
   }

@@ -16,8 +16,8 @@ const bugs: readonly Mutant[] = [
   inTakeOvers(
     'a replica replies before the sync',
     'src/osd/pg/replicate.ts',
-    '  pg.queue(addPersistOps(ops, core, core.map.epoch, aside), reply,',
-    '  reply()\n  pg.queue(addPersistOps(ops, core, core.map.epoch, aside), undefined,',
+    '  interval.queue(addPersistOps(ops, core, core.map.epoch, aside), reply,',
+    '  reply()\n  interval.queue(addPersistOps(ops, core, core.map.epoch, aside), undefined,',
   ),
   onBlocks(
     'peering, recovery and scrub read objects without applying deferred writes',
