@@ -15,6 +15,8 @@ export interface Env {
    * `env/node`. In simulation the seed determines the sites and rates. It may change timing and code paths, but never a guarantee.
    */
   rare(site: string): boolean
+  /** @internal Set in simulation. Whether to check the invariants that are too costly for production. */
+  readonly runsCostlyChecks?: boolean
   /** If true, the Env's sockets do not keep the program alive, and any other socket that a daemon opens must not either. */
   readonly isBackground?: boolean
   /** @internal Set in a server. Whether nothing has used it for a while, so that its daemons may look for work less often. */

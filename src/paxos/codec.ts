@@ -57,6 +57,7 @@ export function decodePaxos(w: pb.MonPaxos): PaxosMessage | undefined {
   const ack: GrantAck = { round: w.round, stamp: w.stamp }
   const { epoch, pn, version, quorum, valuesFrom, cookie, chunk } = w
   const values = w.values.map(ownCopy)
+  if (!Number.isSafeInteger(pn)) return undefined
   if (![w.echo, w.stamp, w.guardRemainingMs].every(Number.isFinite) || w.guardRemainingMs < 0) return undefined
   switch (op) {
     case 'probe':

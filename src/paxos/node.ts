@@ -173,10 +173,22 @@ export class PaxosNode {
   step(event: PaxosEvent, now: number): Effect[] {
     this.#now = Math.max(this.#now, now)
     this.#effects = []
+    const { epoch } = this
     this.#handle(event)
+    this.#assertInvariants(epoch)
     const effects = this.#effects
     this.#effects = []
     return effects
+  }
+
+  /** The invariants that hold after every step. They take constant time. */
+  #assertInvariants(epochBefore: number): void {
+    assert(this.epoch >= epochBefore, 'the election epoch does not fall')
+    this.#paxos.assertRole(this.#role)
+    if (this.#role !== 'leader' && this.#role !== 'peon') return
+    assert(!this.#elector.isElecting, 'a term has an even epoch')
+    assert(this.#quorum.length >= majorityOf(this.config.count), 'a quorum is a majority')
+    assert(this.#mayVote(), 'a monitor that has lost its promises is in no quorum')
   }
 
   #handle(event: PaxosEvent): void {

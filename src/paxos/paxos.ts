@@ -6,6 +6,7 @@
 import { assert, equalBytes } from '../base/mod.ts'
 import { guardUntil, LeaderLease, type LeaseMemory, leaseRenewMs, PeonLease } from './lease.ts'
 import type { PaxosDeadline, PaxosHost } from './paxos-host.ts'
+import { majorityOf } from './quorum.ts'
 import {
   type GuardReport,
   type PaxosConfig,
@@ -13,6 +14,7 @@ import {
   type PaxosStorage,
   type PendingValue,
   type PersistedState,
+  type Role,
   type Send,
   SHARE_BYTES_MAX,
   type Versions,
@@ -66,6 +68,12 @@ export class Paxos {
     this.first = state.firstCommitted
     this.last = state.lastCommitted
     this.pending = state.pending
+  }
+
+  /** Checks that the state belongs to the monitor's role. */
+  assertRole(role: Role): void {
+    assert((this.#leading !== undefined) === (role === 'leader'), 'only the elected leader proposes and grants leases')
+    assert((this.#following !== undefined) === (role === 'peon'), 'only a peon accepts values and holds a lease')
   }
 
   get have(): Versions {
@@ -122,11 +130,16 @@ export class Paxos {
     return this.pending?.version === this.last + 1 ? this.pending : undefined
   }
 
+  #promise(pn: number): void {
+    assert(pn >= this.acceptedPn, 'a promise is never withdrawn: the accepted proposal number does not fall')
+    this.acceptedPn = pn
+  }
+
   #takePn(atLeastPn: number): number {
     const base = Math.max(this.acceptedPn, this.lastPn, atLeastPn)
     const pn = (Math.floor(base / 100) + 1) * 100 + this.#config.rank
     this.lastPn = pn
-    this.acceptedPn = pn
+    this.#promise(pn)
     return pn
   }
 
@@ -244,6 +257,7 @@ export class Paxos {
   propose(value: Uint8Array): void {
     const leading = this.#leading
     assert(leading && !leading.collecting && !leading.proposing, 'values are proposed by an active leader, one at a time')
+    assert(this.acceptedPn === this.lastPn, 'a leader proposes under the number that it has collected promises for')
     const version = this.last + 1
     const token = ++this.#token
     leading.proposing = { version, value, accepted: new Set(), token, waitsForGuard: false }
@@ -303,6 +317,8 @@ export class Paxos {
       this.#scheduleRenewal()
       return
     }
+    assert(proposing.accepted.size >= majorityOf(this.#config.count), 'a value is committed only after a majority has accepted it')
+    assert(proposing.accepted.has(this.#config.rank), "a value is committed only after it is on the leader's disk")
     assert(proposing.version === this.last + 1, 'versions are committed without a gap')
     leading.proposing = undefined
     leading.recovering = false
@@ -371,7 +387,7 @@ export class Paxos {
     following.updating = true
     following.lease.granted(m)
     const isPromise = m.pn > this.acceptedPn
-    if (isPromise) this.acceptedPn = m.pn
+    if (isPromise) this.#promise(m.pn)
     const reply: PaxosMessage = {
       op: 'last',
       epoch: this.#host.epoch,
@@ -395,7 +411,7 @@ export class Paxos {
     following.updating = true
     following.lease.granted(m)
     this.#wasReadable = false
-    this.acceptedPn = m.pn
+    this.#promise(m.pn)
     this.pending = { pn: m.pn, version: m.version, value: m.value }
     const accept: PaxosMessage = {
       op: 'accept',

@@ -406,6 +406,7 @@ export class SimWorld {
         },
       },
       loadPerCpu: () => machine.loadPerCpu,
+      runsCostlyChecks: true,
       rare: (site) => {
         if (this.#rareSites === 0 || !life.alive || !rarely.chance(this.#rareRate(site))) return false
         this.rareCounts[site] = (this.rareCounts[site] ?? 0) + 1

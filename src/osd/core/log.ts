@@ -2,7 +2,7 @@
 // Ceph's PGLog). In a replicated pool, a divergent change is never undone in place. The object is removed and recovered at the version that
 // both logs share.
 // An erasure-coded shard cannot roll back an entry that it received through a merge of logs. That object is removed and rebuilt.
-import { assert, compareEversion, type Eversion, ZERO_VERSION } from '../../base/mod.ts'
+import { assert, compareEversion, type Eversion, SepiolaError, ZERO_VERSION } from '../../base/mod.ts'
 import { type LogDup, LogDups } from './log-dups.ts'
 import { hasRollbackObject, rollbackObjectOf } from './members.ts'
 import type { MissingSet } from './missing.ts'
@@ -49,6 +49,16 @@ const received = (entry: LogEntry): LogEntry => {
   return rest
 }
 
+/** Whether the versions of the entries increase strictly, begin after `tail` and do not pass `head`. */
+export function areInOrder(tail: Eversion, head: Eversion, entries: readonly LogEntry[]): boolean {
+  let last = tail
+  for (const { version } of entries) {
+    if (compareEversion(version, last) <= 0 || compareEversion(version, head) > 0) return false
+    last = version
+  }
+  return true
+}
+
 export class PgLog {
   /** All entries up to this version have been trimmed. */
   tail: Eversion = ZERO_VERSION
@@ -66,6 +76,15 @@ export class PgLog {
   #added: LogEntry[] = []
   #isReordered = false
   #isTrimmed = false
+
+  /** A costly check, for simulation. */
+  assertInvariants(): void {
+    const entries = this.#entries.slice(this.#start)
+    assert(compareEversion(this.tail, this.head) <= 0, 'the tail of a PG log does not pass its head')
+    assert(areInOrder(this.tail, this.head, entries), 'the entries of a PG log are in order between its tail and its head')
+    for (const { reqid } of entries)
+      assert(!reqid || !this.#requesters || this.#requesters.suspect(reqid), 'a resent request finds its entry in the PG log')
+  }
 
   get size(): number {
     return this.#entries.length - this.#start
@@ -99,13 +118,14 @@ export class PgLog {
     return this.#dups.list
   }
 
-  /** Creates a log from disk or from a peer. None of it is dirty. */
+  /** Creates a log from disk or from a peer. None of it is dirty. @throws SepiolaError EINVAL if the versions are out of order. */
   static from(tail: Eversion, head: Eversion, entries: readonly LogEntry[], dups: readonly LogDup[] = []): PgLog {
+    if (compareEversion(tail, head) > 0 || !areInOrder(tail, head, entries))
+      throw new SepiolaError('EINVAL', 'the versions of a PG log are out of order')
     const log = new PgLog()
     log.tail = tail
     log.head = tail
     for (const entry of entries) log.append(entry)
-    assert(compareEversion(log.head, head) <= 0, 'a PG log has entries beyond its head')
     log.head = head
     log.#added = []
     log.#dups.replace(dups)
@@ -113,7 +133,7 @@ export class PgLog {
   }
 
   append(entry: LogEntry): void {
-    assert(compareEversion(entry.version, this.head) > 0, 'a PG log entry is not newer than the head')
+    assert(compareEversion(entry.version, this.head) > 0, 'a PG log grows only by entries that are newer than its head')
     this.#entries.push(entry)
     this.#byObject = undefined
     if (entry.reqid) this.#requesters?.add(entry.reqid)
@@ -272,7 +292,7 @@ export class PgLog {
       if (older.length > 0) this.#prepend(older, other.tail)
     }
     if (this.#dups.merge(other.dups ?? [], this.tail)) this.#reordered()
-    assert(compareEversion(other.tail, this.head) <= 0, 'the authoritative log does not overlap the local log')
+    assert(compareEversion(other.tail, this.head) <= 0, 'only logs that overlap are merged')
     const shared = lastShared(this, other)
     const divergent = this.#rewind(shared)
     const fresh = other.entries.filter((e) => compareEversion(e.version, shared) > 0)

@@ -1,6 +1,6 @@
 // The peering state of a PG on its primary or another member: which objects each replica has, which members log writes, and which read
 // leases hold. The peering decisions are in pg.ts.
-import { compareEversion, type Eversion, type PgId, sameList } from '../../base/mod.ts'
+import { assert, compareEversion, type Eversion, type PgId, sameList } from '../../base/mod.ts'
 import { isMergeMember } from '../../maps/mod.ts'
 import type { AcknowledgedWrites } from './choose-acting.ts'
 import type { PgCoreOptions, Phase } from './events.ts'
@@ -79,6 +79,32 @@ export class PgState {
     this.#dupsTracked = options.dupsTracked ?? (() => DUPS_TRACKED)
     this.leaseGiven = options.leaseHorizon
     this.now = options.map.pgToUpActing(options.pg)
+  }
+
+  /** A costly check, for simulation. The invariants hold between any two events. */
+  assertInvariants(): void {
+    const { info, log, phase } = this
+    log.assertInvariants()
+    assert(sameVersion(info.lastUpdate, log.head), 'last_update is the head of the PG log')
+    assert(sameVersion(info.logTail, log.tail), 'log_tail is the tail of the PG log')
+    assert(this.intervalSince <= this.map.epoch, 'an interval begins in a map that the PG has seen')
+    assert(phase === 'reset' || this.isPrimary === (phase !== 'stray' && phase !== 'replica'), 'the primary peers, and no other OSD does')
+    assert(phase === 'active' || !this.clean, 'only an active PG is clean')
+    if (phase === 'activating' || phase === 'active') this.#assertActivated()
+  }
+  #assertActivated(): void {
+    const { actingBackfill, whoami } = this
+    assert((this.map.osd(whoami)?.upThru ?? 0) >= this.intervalSince, 'a primary activates only after the map has recorded its up_thru')
+    assert(this.blockedBy.length === 0, 'a primary activates only after it has heard from every past interval that may have written')
+    for (const osd of [...this.now.acting, ...this.backfillTargets])
+      assert(actingBackfill.includes(osd), 'the acting set and the backfill targets log every write')
+    for (const osd of actingBackfill.filter((member) => member !== whoami)) {
+      const peer = this.peerInfo.get(osd)
+      assert(peer && sameVersion(peer.lastUpdate, this.log.head), "every activated member is sent the primary's whole log")
+      assert(this.peerMissing.has(osd), 'the primary knows which objects each activated member lacks')
+      assert(peer.lastBackfill === 'max' || this.backfillTargets.has(osd), 'an incomplete member is a backfill target')
+    }
+    assert(!this.clean || (!this.needsRecovery && this.backfillTargets.size === 0), 'a clean PG has every object on every member')
   }
 
   get isPrimary(): boolean {

@@ -146,6 +146,7 @@ export class Pg {
   step(event: PgEvent): void {
     if (this.removed) return
     this.run(this.core.step(event))
+    if (this.host.env.runsCostlyChecks && event.type !== 'retry') this.core.assertInvariants()
     if (event.type === 'activate' || event.type === 'retry') this.trimmer.kick()
     if (event.type === 'retry') {
       this.counter.kick()

@@ -2,13 +2,13 @@
 // the same message. In an erasure-coded pool each receives its own shard. A member only logs the write if the object is missing there or is
 // beyond its backfill cursor.
 import type { MessageBody, pb } from '../../../proto/mod.ts'
-import { compareEversion, isIntervals, POOLED_BYTES_MIN, releaseReceived, unionOf } from '../../base/mod.ts'
+import { compareEversion, isIntervals, POOLED_BYTES_MIN, releaseReceived, SepiolaError, unionOf, ZERO_VERSION } from '../../base/mod.ts'
 import { encodeMessage } from '../../msg/mod.ts'
 import { type Change, changesFromPb, changesToPb, toStoreOps } from '../../store/mod.ts'
 import type { StoreOp, WireBytes } from '../../store/types.ts'
 import type { RunningPg } from '../common/running-pg.ts'
 import type { WritePlan } from '../common/write-plan.ts'
-import { entryFromPb, type LogEntry, LogOp, osdOf, versionFromPb } from '../core/mod.ts'
+import { areInOrder, entryFromPb, type LogEntry, LogOp, osdOf, versionFromPb } from '../core/mod.ts'
 import { transactionBytes } from '../disk/disk-space.ts'
 import { addPersistOps } from '../disk/pg-store.ts'
 import type { PgShards } from '../ec/shards.ts'
@@ -67,23 +67,33 @@ export function sendWrite(
   return { header: message.header, ops: changes.length, cid, oid }
 }
 
+/** The log entries and the changes of a RepOp message. */
+type ReceivedWrite = Pick<WritePlan, 'before' | 'entry' | 'changes'>
+
+/** @throws SepiolaError EINVAL if the write is malformed. */
+export function decodeWrite(body: MessageBody<'RepOp'>, data: Uint8Array): ReceivedWrite {
+  const entry = entryFromPb(body.entry)
+  const before = body.before.map(entryFromPb)
+  if (entry.version.epoch > body.epoch || (before.length > 0 && !areInOrder(ZERO_VERSION, entry.version, [...before, entry])))
+    throw new SepiolaError('EINVAL', 'the versions of a replicated write are out of order')
+  return { before, entry, changes: changesFromPb(body.changes, data) }
+}
+
 /** On a member: applies a write from the primary. */
 export function applyReplicatedWrite(
   pg: ReplicatingPg,
   from: number,
   body: MessageBody<'RepOp'>,
+  { before, entry, changes }: ReceivedWrite,
   header: Uint8Array,
   data: Uint8Array,
 ): void {
   const { core, host, cid, shards } = pg
   if (body.epoch < core.intervalSince || core.phase !== 'replica' || from !== core.now.actingPrimary) return
-  const entry = entryFromPb(body.entry)
-  if (compareEversion(entry.version, core.log.head) <= 0) return
+  if (compareEversion((before[0] ?? entry).version, core.log.head) <= 0) return
   const mark = host.stopwatch.of(entry)
   const span = host.tracer.follow('server', body.traceparent)
   span?.describe(shards ? 'shard write' : 'replica write', { 'rados.pg': cid, 'rados.osd': host.whoami })
-  const changes = changesFromPb(body.changes, data)
-  const before = body.before.map(entryFromPb)
   const log = (one: LogEntry): void => {
     core.logWrite(one, body.objects, body.bytes)
     // An unfound object that is deleted by mark_unfound_lost is no longer missing.

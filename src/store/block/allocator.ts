@@ -56,6 +56,25 @@ export class Allocator {
     if (log.count > 0) this.#take([], log.start, log.count)
   }
 
+  /** A costly check, for simulation. */
+  assertInvariants(): void {
+    let used = FIRST_DATA_BLOCK
+    for (const [group, free] of this.#groupFree.entries()) {
+      let count = 0
+      for (let at = (group * GROUP_BLOCKS) / 32; at < ((group + 1) * GROUP_BLOCKS) / 32; at++) {
+        const word = this.#used[at] as number
+        assert(word === 0 || 32 * at + 32 - Math.clz32(word) <= this.#highWater, 'no block above the high-water mark is in use')
+        count += bitsIn(word)
+      }
+      assert(free === GROUP_BLOCKS - count - (group === 0 ? FIRST_DATA_BLOCK : 0), "a group's count of free blocks matches the bitmap")
+      used += count
+    }
+    assert(used === this.usedBlocks, 'the count of free blocks matches the bitmap')
+    assert(this.#highWater <= this.totalBlocks, 'no block is allocated beyond the end of the store')
+    const { start, count } = this.#log
+    for (let block = start; block < start + count; block++) assert(this.isUsed(block), 'the blocks of the log are never free')
+  }
+
   get freeBlocks(): number {
     return this.#free
   }
@@ -207,7 +226,10 @@ export class Allocator {
   }
 
   #mark(block: number): void {
-    this.#used[block >>> 5] = (this.#used[block >>> 5] as number) | (1 << (block & 31))
+    const word = this.#used[block >>> 5] as number
+    const bit = 1 << (block & 31)
+    assert((word & bit) === 0, 'a block is allocated only while it is free')
+    this.#used[block >>> 5] = word | bit
     this.#groupFree[(block / GROUP_BLOCKS) | 0] = (this.#groupFree[(block / GROUP_BLOCKS) | 0] as number) - 1
     this.#free--
   }

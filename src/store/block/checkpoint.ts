@@ -100,7 +100,7 @@ export interface CheckpointHooks {
 export class Checkpoints {
   readonly #state: StoreState
   readonly #log: Log
-  readonly #env: Pick<Env, 'timers' | 'rare'>
+  readonly #env: Pick<Env, 'timers' | 'rare' | 'runsCostlyChecks'>
   readonly #applyAll: () => void
   readonly #hooks: CheckpointHooks
   #seq: number
@@ -110,7 +110,14 @@ export class Checkpoints {
   #next: Promise<void> | undefined
 
   /** @param applyAll applies all logged transactions. */
-  constructor(state: StoreState, log: Log, env: Pick<Env, 'timers' | 'rare'>, seq: number, applyAll: () => void, hooks: CheckpointHooks) {
+  constructor(
+    state: StoreState,
+    log: Log,
+    env: Pick<Env, 'timers' | 'rare' | 'runsCostlyChecks'>,
+    seq: number,
+    applyAll: () => void,
+    hooks: CheckpointHooks,
+  ) {
     this.#hooks = hooks
     this.#state = state
     this.#log = log
@@ -157,6 +164,7 @@ export class Checkpoints {
       if (!this.#log.isNeeded || this.#log.failure) return
       const cut = this.#log.cut()
       await writeCheckpoint(this.#state, this.#seq, cut, () => new Promise((resolve) => this.#env.timers.soon(resolve)))
+      if (this.#env.runsCostlyChecks) this.#state.allocator.assertInvariants()
       this.#seq = cut.seq
       this.#log.checkpointed(cut.seq)
       this.#hooks.afterCheckpoint()

@@ -179,6 +179,8 @@ export async function readLog(state: StoreState, checkpoint: pb.StoreCheckpoint,
 /** @returns the errors of the ops that could not be replayed because a record is damaged or missing. @throws SepiolaError EIO, ENOSPC. */
 export async function replay(state: StoreState, frames: readonly ReadFrame[]): Promise<string[]> {
   const { allocator } = state
+  const outside = frames.flatMap(({ placed, spilled }) => numbersOf([...placed, ...spilled])).find((block) => !allocator.isValid(block))
+  if (outside !== undefined) throw new SepiolaError('EIO', `the store's log refers to block ${outside}, which is outside the store`)
   // Claim the directly written blocks first, so that no logged block is allocated there. Such a block is already in use only if the
   // checkpoint that freed it was lost.
   const inUse = new Set<number>()

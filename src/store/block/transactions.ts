@@ -55,7 +55,7 @@ export class Transactions {
   #onProgress: (() => void) | undefined
 
   /** @param seq the sequence number of the state's checkpoint. */
-  constructor(state: StoreState, env: Pick<Env, 'timers' | 'rare'>, seq: number, options: TransactionsOptions) {
+  constructor(state: StoreState, env: Pick<Env, 'timers' | 'rare' | 'runsCostlyChecks'>, seq: number, options: TransactionsOptions) {
     this.#state = state
     this.#options = options
     this.#log = new Log(state, env, seq, options.onFailure)

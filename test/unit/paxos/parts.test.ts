@@ -134,6 +134,7 @@ describe('messages', () => {
   it('that make no sense are not taken', () => {
     expect(decodePaxos(pb.MonPaxos.decode(new Uint8Array(0)))).toBeUndefined()
     expect(decodePaxos(pb.MonPaxos.decode(new Uint8Array([8, 99])))).toBeUndefined()
+    expect(decodePaxos({ ...pb.MonPaxos.decode(new Uint8Array([8, 13])), pn: 2 ** 60 })).toBeUndefined()
     const bytes = pb.MonPaxos.encode({ op: 13, stamp: Number.NaN } as pb.MonPaxos)
     expect(decodePaxos(pb.MonPaxos.decode(bytes))).toBeUndefined()
   })

@@ -97,6 +97,7 @@ describe('Allocator', () => {
         expect(got).toBe(count)
         expect(allocator.freeBlocks).toBe(total - FIRST_DATA_BLOCK - used.size)
       }
+      allocator.assertInvariants()
       const rest = allocator.freeBlocks
       expect(allocator.allocate(rest + 1)).toBeUndefined()
       expect(rest === 0 || allocator.allocate(rest)).toBeTruthy()

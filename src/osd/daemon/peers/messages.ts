@@ -5,6 +5,7 @@ import { errno, type PgId, pgIdString, SepiolaError } from '../../../base/mod.ts
 import type { OSDMap } from '../../../maps/mod.ts'
 import type { Message } from '../../../msg/types.ts'
 import {
+  areInOrder,
   dupFromPb,
   entryFromPb,
   historyFromPb,
@@ -20,7 +21,7 @@ import {
   versionFromPb,
 } from '../../core/mod.ts'
 import type { Pg } from '../../pg/pg.ts'
-import { applyReplicatedWrite } from '../../pg/replicate.ts'
+import { applyReplicatedWrite, decodeWrite } from '../../pg/replicate.ts'
 import { loggedFromPb } from '../../scrub/exchange.ts'
 import { copyFromPb } from '../../scrub/map.ts'
 
@@ -48,8 +49,10 @@ export function peerMessage(host: PeerHost, fromOsd: number, message: Message): 
     if (pg) run(pg)
   }
   switch (type) {
-    case 'RepOp':
-      return withPg((pg) => applyReplicatedWrite(pg, from, body, message.header, data))
+    case 'RepOp': {
+      const write = decodeWrite(body, data)
+      return withPg((pg) => applyReplicatedWrite(pg, from, body, write, message.header, data))
+    }
     case 'EcRead':
       return () => {
         const pg = host.pgs.get(cid)
@@ -134,6 +137,8 @@ export function peerMessage(host: PeerHost, fromOsd: number, message: Message): 
         dups: body.dups.map(dupFromPb),
       }
       const { epoch, activate, leaseStamp, leaseMs } = body
+      if (Math.max(log.tail.epoch, log.head.epoch) > epoch || !areInOrder(log.tail, log.head, log.entries))
+        throw new SepiolaError('EINVAL', `the versions in the log of PG ${cid} are out of order`)
       const deliver = withPg((pg) => pg.step({ type: 'log', from, epoch, info, log, missing, past, activate, leaseStamp, leaseMs }))
       return () => {
         if (host.pgs.has(cid) || !activate || !host.map.pools.has(pgid.pool)) deliver()
