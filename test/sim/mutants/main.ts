@@ -90,7 +90,8 @@ async function tryOne(mutant: Mutant): Promise<string> {
   const startedMs = performance.now()
   const sources = planted(original, mutant)
   for (const [file, source] of sources) writeFileSync(join(folder, file), source)
-  const found = await hunt(from, Number(values.seeds), mutant).finally(() => {
+  const first = mutant.seed ?? from
+  const found = await hunt(first, Number(values.seeds), mutant).finally(() => {
     for (const file of sources.keys()) writeFileSync(join(folder, file), original(file))
   })
   const line = (result: string, what = ''): string =>
@@ -100,9 +101,13 @@ async function tryOne(mutant: Mutant): Promise<string> {
     return line(`MISSED in ${values.seeds}`)
   }
   if (/ReferenceError|SyntaxError/.test(found.what)) throw new Error(`mutant '${mutant.name}' is not valid code: ${found.what}`)
+  if (mutant.failsWith && !found.what.includes(mutant.failsWith)) {
+    missed++
+    return line(`seed ${found.seed} FAILS ELSEWHERE`, found.what)
+  }
   // A seed that also fails without the bug has not detected it.
   const anyway = await hunt(found.seed, 1, { workload: mutant.workload, tests: mutant.tests })
-  if (!anyway) return line(String(found.seed - from + 1), found.what)
+  if (!anyway) return line(String(found.seed - first + 1), found.what)
   missed++
   return line(`seed ${found.seed} ALSO FAILS WITHOUT THE BUG`, anyway.what)
 }

@@ -12,6 +12,7 @@
 import { backupMutants } from './backup.ts'
 import { cephMutants } from './ceph.ts'
 import { cephFilesMutants } from './ceph-files.ts'
+import { intervalsMutants } from './intervals.ts'
 import { loansMutants } from './loans.ts'
 import { membershipMutants } from './membership.ts'
 import { type Edit, type Mutant, where } from './plant.ts'
@@ -175,8 +176,8 @@ export const mutants: readonly Mutant[] = [
   inTakeOvers(
     'a replica applies what its primary ordered in an earlier interval',
     'src/osd/pg/replicate.ts',
-    "if (body.epoch < core.intervalSince || core.phase !== 'replica' || from !== core.now.actingPrimary) return\n  const entry",
-    "if (core.phase === 'reset' || from === host.whoami) return\n  const entry",
+    "if (body.epoch < core.intervalSince || core.phase !== 'replica' || from !== core.now.actingPrimary) return\n  if (compare",
+    "if (core.phase === 'reset' || from === host.whoami) return\n  if (compare",
   ),
   mutant(
     'a read does not wait for an object to be recovered',
@@ -484,4 +485,5 @@ export const mutants: readonly Mutant[] = [
   ...backupMutants,
   ...statesMutants,
   ...loansMutants,
+  ...intervalsMutants,
 ]

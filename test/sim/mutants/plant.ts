@@ -18,11 +18,15 @@ export interface Mutant extends Edit {
   readonly where?: (plan: Plan) => boolean
   /** A file of simulated tests that must detect the bug, instead of a campaign. */
   readonly tests?: string
+  /** A seed that has found the bug. The search begins there, and continues if the seed's behaviour has changed. */
+  readonly seed?: number
+  /** The assertion that must detect the bug. Any other failure counts as a miss. */
+  readonly failsWith?: string
 }
 
 type MutantFactory = (name: string, file: string, find: string, put: string, also?: Edit) => Mutant
 export const where =
-  (kind: Pick<Mutant, 'workload' | 'where' | 'tests'>): MutantFactory =>
+  (kind: Pick<Mutant, 'workload' | 'where' | 'tests' | 'seed' | 'failsWith'>): MutantFactory =>
   (name, file, find, put, also) => ({ name, file, find, put, ...(also ? { also } : {}), ...kind })
 
 /** Returns the mutated sources by file. @throws Error if a text to replace does not occur exactly once, so the mutant must be updated. */
