@@ -1,9 +1,8 @@
-// `mc anonymous` and its older name `mc policy`: grants access without credentials, with the bucket policies that MinIO's client writes.
 import { readFileSync } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
 import { ignoring } from '../../s3/client/mod.ts'
 import type { Target } from './client.ts'
-import { bucketCommand, type McCommand, type McCommands, under } from './command.ts'
+import { bucketCommand, type McCommand, mcCommand, words } from './command.ts'
 
 type OneOrMany = string | readonly string[]
 interface Statement {
@@ -85,18 +84,22 @@ async function permissionOf(target: Target): Promise<string> {
   return has.size > 1 ? 'public' : ([...has][0] ?? 'private')
 }
 
-const get: McCommand = {
-  usage: 'ALIAS/BUCKET[/PREFIX]',
-  count: [1, 1],
+const get = mcCommand({
+  name: 'anonymous get',
+  aliases: ['policy get'],
+  summary: 'Shows the anonymous access to a bucket or prefix.',
+  arguments: words('ALIAS/BUCKET[/PREFIX]'),
   async run([text], _flags, { target, print }) {
     const permission = await permissionOf(target(text, 'bucket'))
     print(`Access permission for \`${text}\` is \`${permission}\``, { bucket: text, permission })
   },
-}
+})
 
-const set: McCommand = {
-  usage: 'private|download|upload|public ALIAS/BUCKET[/PREFIX]',
-  count: [2, 2],
+const set = mcCommand({
+  name: 'anonymous set',
+  aliases: ['policy set'],
+  summary: 'Sets the anonymous access to a bucket or prefix.',
+  arguments: words('private|download|upload|public', 'ALIAS/BUCKET[/PREFIX]'),
   async run([permission, text = ''], _flags, { target, print }) {
     const wanted = PERMISSIONS.get(permission)
     if (!wanted) throw new Error(`invalid permission '${permission}': expected private, download, upload or public`)
@@ -113,29 +116,37 @@ const set: McCommand = {
     else await client.send('DELETE', { bucket, query })
     print(`Access permission for \`${text}\` is set to \`${await permissionOf(found)}\``)
   },
-}
+})
 
-const setJson: McCommand = {
-  usage: 'FILE ALIAS/BUCKET',
-  count: [2, 2],
+const setJson = mcCommand({
+  name: 'anonymous set-json',
+  aliases: ['policy set-json'],
+  summary: 'Sets the policy of a bucket.',
+  arguments: words('FILE', 'ALIAS/BUCKET'),
   async run([file, text = ''], _flags, { target, print }) {
     const { client, bucket } = target(text, 'bucket')
     await client.send('PUT', { bucket, query, body: readFileSync(file) })
     print(`Access permission for \`${text}\` is set from \`${file}\``)
   },
-}
+})
 
-const getJson = bucketCommand('', async ({ client, bucket }, { print }) => {
-  const text = (await client.send('GET', { bucket, query }).catch(ignoring('NoSuchBucketPolicy')))?.toString() ?? '{}'
-  print(text, { anonymous: JSON.parse(text) })
+const getJson = bucketCommand({
+  name: 'anonymous get-json',
+  aliases: ['policy get-json'],
+  summary: 'Prints the policy of a bucket.',
+  run: async ({ client, bucket }, { print }) => {
+    const text = (await client.send('GET', { bucket, query }).catch(ignoring('NoSuchBucketPolicy')))?.toString() ?? '{}'
+    print(text, { anonymous: JSON.parse(text) })
+  },
 })
 
 /** The oldest form has no verb, as in `mc policy download ALIAS/BUCKET`. */
-const setTo = (permission: string): McCommand => ({ ...get, run: ([text], flags, context) => set.run([permission, text], flags, context) })
+const setTo = (permission: string): McCommand => ({
+  ...get,
+  name: `policy ${permission}`,
+  aliases: [],
+  summary: `Sets the anonymous access to '${permission}'.`,
+  run: (argv, context) => set.run([permission, ...argv], context),
+})
 
-const commands = { set, 'set-json': setJson, get, 'get-json': getJson }
-
-export const anonymousCommands: McCommands = {
-  ...under('anonymous', commands),
-  ...under('policy', { ...commands, ...Object.fromEntries(PERMISSIONS.keys().map((name) => [name, setTo(name)])) }),
-}
+export const ANONYMOUS_COMMANDS = [set, setJson, get, getJson, ...[...PERMISSIONS.keys()].map(setTo)]

@@ -3,7 +3,7 @@
 import { ignoring, textIn } from '../../s3/client/mod.ts'
 import { contentOf, type XmlElement, xmlDocument } from '../../s3/xml/mod.ts'
 import { keyIn, type Target } from './client.ts'
-import { ANY, bucketCommand, forEach, type McCommand, type McCommands, wholeBucket } from './command.ts'
+import { bucketCommand, forEach, type McCommand, mcCommand, wholeBucket, words } from './command.ts'
 
 const EVENTS = new Map([
   ['put', 's3:ObjectCreated:*'],
@@ -14,14 +14,16 @@ const EVENTS = new Map([
 const setVersioning = ({ client, bucket }: Target, Status: string): Promise<unknown> =>
   client.send('PUT', { bucket, query: { versioning: '' }, body: xmlDocument('VersioningConfiguration', { Status }) })
 
-const versioning = (status: 'Enabled' | 'Suspended'): McCommand => ({
-  usage: 'ALIAS/BUCKET',
-  count: [1, 1],
-  async run([text], _flags, context) {
-    await setVersioning(wholeBucket(text, context), status)
-    context.print(`${text} versioning is ${status.toLowerCase()}`)
-  },
-})
+const versioning = (verb: string, status: 'Enabled' | 'Suspended'): McCommand =>
+  mcCommand({
+    name: `version ${verb}`,
+    summary: `Sets the versioning of a bucket to ${status}.`,
+    arguments: words('ALIAS/BUCKET'),
+    async run([text], _flags, context) {
+      await setVersioning(wholeBucket(text, context), status)
+      context.print(`${text} versioning is ${status.toLowerCase()}`)
+    },
+  })
 
 async function removeAllVersions({ client, bucket }: Target): Promise<void> {
   for (;;) {
@@ -39,15 +41,16 @@ function filterOf(rule: XmlElement, name: string): string {
   return found ? textIn(found, 'Value') : ''
 }
 
-export const bucketCommands: McCommands = {
-  mb: {
-    usage: 'ALIAS/BUCKET[/FOLDER]... [--ignore-existing] [--region R] [--with-lock] [--with-versioning]',
-    count: [1, ANY],
+export const BUCKET_COMMANDS = [
+  mcCommand({
+    name: 'mb',
+    summary: 'Creates buckets or folders.',
+    arguments: words('ALIAS/BUCKET[/FOLDER]...'),
     flags: {
-      'ignore-existing': { type: 'boolean', short: 'p' },
-      region: { type: 'string' },
-      'with-lock': { type: 'boolean', short: 'l' },
-      'with-versioning': { type: 'boolean' },
+      'ignore-existing': { short: 'p', help: 'succeed if the bucket exists' },
+      region: { value: 'R', help: 'the region (default: us-east-1)' },
+      'with-lock': { short: 'l', help: 'enable object locks' },
+      'with-versioning': { help: 'enable versioning' },
     },
     run: (targets, flags, { target, print }) =>
       forEach(targets, async (text) => {
@@ -67,11 +70,12 @@ export const bucketCommands: McCommands = {
         if (key) await client.send('PUT', { bucket, key: key.endsWith('/') ? key : `${key}/` })
         print(`Bucket created successfully \`${text}\`.`)
       }),
-  },
-  rb: {
-    usage: 'ALIAS/BUCKET... [--force]',
-    count: [1, ANY],
-    flags: { force: { type: 'boolean' } },
+  }),
+  mcCommand({
+    name: 'rb',
+    summary: 'Removes buckets.',
+    arguments: words('ALIAS/BUCKET...'),
+    flags: { force: { help: 'remove their objects too' } },
     run: (targets, { force }, context) =>
       forEach(targets, async (text) => {
         const found = wholeBucket(text, context)
@@ -79,16 +83,21 @@ export const bucketCommands: McCommands = {
         if (force) await removeAllVersions(found).catch(missing)
         if (await found.client.send('DELETE', { bucket: found.bucket }).catch(missing)) context.print(`Removed \`${text}\` successfully.`)
       }),
-  },
-  'version enable': versioning('Enabled'),
-  'version suspend': versioning('Suspended'),
-  'version info': bucketCommand('', async ({ client, alias, bucket }, { print }) => {
-    const status = textIn(await client.document('VersioningConfiguration', { bucket, query: { versioning: '' } }), 'Status')
-    print(`${alias}/${bucket} ${status ? `versioning is ${status.toLowerCase()}` : 'is un-versioned'}`, { versioning: { status } })
   }),
-  'event list': {
-    usage: 'ALIAS/BUCKET [ARN]',
-    count: [1, 2],
+  versioning('enable', 'Enabled'),
+  versioning('suspend', 'Suspended'),
+  bucketCommand({
+    name: 'version info',
+    summary: 'Shows whether a bucket has versioning.',
+    run: async ({ client, alias, bucket }, { print }) => {
+      const status = textIn(await client.document('VersioningConfiguration', { bucket, query: { versioning: '' } }), 'Status')
+      print(`${alias}/${bucket} ${status ? `versioning is ${status.toLowerCase()}` : 'is un-versioned'}`, { versioning: { status } })
+    },
+  }),
+  mcCommand({
+    name: 'event list',
+    summary: 'Lists the notification rules of a bucket.',
+    arguments: words('ALIAS/BUCKET', '[ARN]'),
     async run([text, wanted], _flags, context) {
       const { client, bucket } = wholeBucket(text, context)
       for (const rule of (await client.document('NotificationConfiguration', { bucket, query: { notification: '' } })).children) {
@@ -98,15 +107,16 @@ export const bucketCommands: McCommands = {
         if (!wanted || arn === wanted) context.print(`${arn}   ${event}   Filter: ${filter}`, { arn, event, prefix, suffix })
       }
     },
-  },
-  'event add': {
-    usage: 'ALIAS/BUCKET ARN [--event put,delete,get] [--prefix P] [--suffix S] [--ignore-existing]',
-    count: [2, 2],
+  }),
+  mcCommand({
+    name: 'event add',
+    summary: 'Adds a notification rule.',
+    arguments: words('ALIAS/BUCKET', 'ARN'),
     flags: {
-      event: { type: 'string' },
-      prefix: { type: 'string' },
-      suffix: { type: 'string' },
-      'ignore-existing': { type: 'boolean', short: 'p' },
+      event: { value: 'put,delete,get', help: 'the events to send' },
+      prefix: { value: 'P', help: 'only keys with this prefix' },
+      suffix: { value: 'S', help: 'only keys with this suffix' },
+      'ignore-existing': { short: 'p', help: 'succeed if the rule exists' },
     },
     async run([text, arn = ''], { event = 'put,delete,get', prefix = '', suffix = '', 'ignore-existing': mayExist }, context) {
       const { client, bucket } = wholeBucket(text, context)
@@ -133,5 +143,5 @@ export const bucketCommands: McCommands = {
       if (!exists) await client.send('PUT', { bucket, query, body: xmlDocument('NotificationConfiguration', { '': rules }) })
       context.print(`Successfully added ${arn}`)
     },
-  },
-}
+  }),
+]

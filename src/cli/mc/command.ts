@@ -1,4 +1,5 @@
-// The shape of an `mc` command, and the context in which it runs.
+// Declares an `mc` command, and describes the context in which it runs.
+import { type Command, command, type Description, type Flags, HIDDEN_SWITCH } from '../common/declaration.ts'
 import type { Aliases } from './aliases.ts'
 import type { Target } from './client.ts'
 
@@ -15,26 +16,46 @@ export interface McContext {
 
 export type McFlags = Readonly<Record<string, string | boolean | undefined>>
 
-export interface McCommand {
-  /** The arguments, as the help shows them. */
-  readonly usage: string
-  readonly count: readonly [min: number, max: number]
-  readonly flags?: Readonly<Record<string, { readonly type: 'string' | 'boolean'; readonly short?: string }>>
+/** This mc never prints colours or progress and uses no pager, so the last three change nothing. */
+export const GLOBAL_FLAGS = {
+  'config-dir': { short: 'C', value: 'DIR', help: 'the folder of the aliases and certificates' },
+  insecure: { help: "do not verify the server's certificate" },
+  json: { help: 'print JSON' },
+  quiet: { short: 'q', help: 'accepted and ignored' },
+  'no-color': HIDDEN_SWITCH,
+  'disable-pager': HIDDEN_SWITCH,
+}
+
+/** The context depends on the global flags, so it is created after they have been parsed. */
+interface McSession {
+  contextOf(flags: McFlags): McContext
+}
+export type McCommand = Command<McSession>
+
+export interface McDeclaration extends Description {
+  check?(line: { readonly flags: McFlags }): void
   /** @throws Error, whose message is shown to the user. */
   run(args: readonly [string, ...string[]], flags: McFlags, context: McContext): Promise<void>
 }
-export type McCommands = Readonly<Record<string, McCommand>>
+
+export const mcCommand = ({ run, check, ...description }: McDeclaration): McCommand =>
+  command<Flags, Flags, McSession>({
+    prefix: 'mc',
+    sharedFlags: GLOBAL_FLAGS,
+    ...description,
+    // No flag of mc is repeatable.
+    check: ({ flags }) => check?.({ flags: flags as McFlags }),
+    async run({ args, flags, contextOf }) {
+      await run(args as [string], flags as McFlags, contextOf(flags as McFlags))
+      return 0
+    },
+  })
+
+/** Declares arguments whose names explain them. */
+export const words = (...names: string[]): Record<string, string> => Object.fromEntries(names.map((name) => [name, '']))
 
 export const ANY = Number.POSITIVE_INFINITY
 const INPUT_BYTES_MAX = 4 << 20
-
-/** Puts the words of a group before the name of each command. */
-export const under = (group: string, commands: McCommands): McCommands =>
-  Object.fromEntries(Object.entries(commands).map(([verb, command]) => [`${group} ${verb}`, command]))
-
-/** Declares flags that have a value. */
-export const textFlags = (...names: string[]): NonNullable<McCommand['flags']> =>
-  Object.fromEntries(names.map((name) => [name, { type: 'string' }]))
 
 /** Returns the value of the first of these flags that is given. */
 export const textFlag = (flags: McFlags, ...names: string[]): string | undefined =>
@@ -46,17 +67,17 @@ export function wholeBucket(text: string, { target }: McContext): Target {
   return found
 }
 
-/** Returns a command whose only argument is a bucket. */
-export const bucketCommand = (
-  usage: string,
-  run: (target: Target, context: McContext, flags: McFlags) => Promise<void>,
-  flags: McCommand['flags'] = {},
-): McCommand => ({
-  usage: `ALIAS/BUCKET ${usage}`,
-  count: [1, 1],
-  flags,
-  run: ([text], given, context) => run(wholeBucket(text, context), context, given),
-})
+interface BucketDeclaration extends Omit<McDeclaration, 'run'> {
+  run(target: Target, context: McContext, flags: McFlags): Promise<void>
+}
+
+/** Declares a command whose only argument is a bucket. */
+export const bucketCommand = ({ run, ...syntax }: BucketDeclaration): McCommand =>
+  mcCommand({
+    ...syntax,
+    arguments: words('ALIAS/BUCKET'),
+    run: ([text], flags, context) => run(wholeBucket(text, context), context, flags),
+  })
 
 /** Reads standard input to its end, or until it has a number of lines. */
 export async function inputText({ input }: McContext, lines = ANY): Promise<string> {

@@ -1,12 +1,13 @@
-// The `mc` commands that copy to, from and between buckets: cp, mirror and pipe.
 import { basename, resolve } from 'node:path'
-import { ANY, forEach, type McCommands, type McContext, type McFlags, textFlag, textFlags } from './command.ts'
+import { forEach, type McContext, type McFlags, mcCommand, textFlag, words } from './command.ts'
 import { removeObject } from './objects.ts'
 import { asFolder, type Place, placeOf, typeHeader } from './places.ts'
 import { type Content, STORED_HEADER, upload } from './upload.ts'
 
-const METADATA = '[--attr NAME=VALUE;...] [--tags KEY=VALUE&...]'
-const metadataFlags = textFlags('attr', 'tags')
+const METADATA_FLAGS = {
+  attr: { value: 'NAME=VALUE;...', help: 'the headers and metadata of the objects' },
+  tags: { value: 'KEY=VALUE&...', help: 'the tags of the objects' },
+}
 
 function headersOf(flags: McFlags): Content['headers'] {
   const attributes = (textFlag(flags, 'attr') ?? '').split(';').filter(Boolean)
@@ -37,11 +38,12 @@ function copier(from: Place, to: Place, flags: McFlags, { print }: McContext): (
   }
 }
 
-export const copyCommands: McCommands = {
-  cp: {
-    usage: `SOURCE... TARGET [--recursive] ${METADATA}`,
-    count: [2, ANY],
-    flags: { recursive: { type: 'boolean', short: 'r' }, ...metadataFlags },
+export const COPY_COMMANDS = [
+  mcCommand({
+    name: 'cp',
+    summary: 'Copies files and objects.',
+    arguments: words('SOURCE...', 'TARGET'),
+    flags: { recursive: { short: 'r', help: 'include everything below the folder or prefix' }, ...METADATA_FLAGS },
     async run(args, flags, context) {
       const to = placeOf(args.at(-1) as string, context)
       const isIntoFolder = flags['recursive'] || args.length > 2 || to.path.endsWith('/') || (await to.isFolder())
@@ -56,11 +58,16 @@ export const copyCommands: McCommands = {
         for (const { key } of await from.files()) await copy(asFolder(from.path) + key, source.endsWith('/') ? key : `${name}/${key}`)
       })
     },
-  },
-  mirror: {
-    usage: 'SOURCE TARGET [--overwrite] [--remove] [--attr NAME=VALUE;...]',
-    count: [2, 2],
-    flags: { overwrite: { type: 'boolean' }, remove: { type: 'boolean' }, ...textFlags('attr') },
+  }),
+  mcCommand({
+    name: 'mirror',
+    summary: 'Copies the files and objects that the target lacks.',
+    arguments: words('SOURCE', 'TARGET'),
+    flags: {
+      overwrite: { help: 'replace those that differ' },
+      remove: { help: 'remove the objects that the source lacks' },
+      attr: METADATA_FLAGS.attr,
+    },
     async run([source, text = ''], flags, context) {
       const [from, to] = [placeOf(source, context), placeOf(text, context)]
       const copy = copier(from, to, flags, context)
@@ -77,14 +84,15 @@ export const copyCommands: McCommands = {
       }
       if (flags['remove']) for (const key of stored.keys()) await removeObject(context.target(asFolder(text) + key), context)
     },
-  },
-  pipe: {
-    usage: `ALIAS/BUCKET/KEY ${METADATA}`,
-    count: [1, 1],
-    flags: metadataFlags,
+  }),
+  mcCommand({
+    name: 'pipe',
+    summary: 'Uploads standard input.',
+    arguments: words('ALIAS/BUCKET/KEY'),
+    flags: METADATA_FLAGS,
     async run([text], flags, { target, input, print }) {
       await upload(target(text, 'key'), { data: input(), headers: { ...typeHeader(text), ...headersOf(flags) } })
       print(`Standard input -> \`${text}\``, { target: text })
     },
-  },
-}
+  }),
+]

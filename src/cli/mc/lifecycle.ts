@@ -1,9 +1,11 @@
 // `mc ilm`: lifecycle rules. MinIO's client shows them as JSON with the names of S3's XML, except that lists are called Rules and Tags.
+
 import { randomBytes } from 'node:crypto'
 import { ignoring, textIn } from '../../s3/client/mod.ts'
 import { contentOf, type XmlElement, type XmlNode, xmlDocument } from '../../s3/xml/mod.ts'
+import { HIDDEN_VALUE } from '../common/declaration.ts'
 import type { Target } from './client.ts'
-import { bucketCommand, inputText, type McCommand, type McCommands, type McFlags, textFlag, textFlags, under } from './command.ts'
+import { bucketCommand, inputText, type McCommand, type McFlags, mcCommand, textFlag, words } from './command.ts'
 import { parseSize, parseTags } from './values.ts'
 
 const ROOT = 'LifecycleConfiguration'
@@ -11,25 +13,37 @@ const query = { lifecycle: '' }
 
 /** The flags of `add` that have a value, each with its names in older clients. */
 const FLAGS = {
-  id: [],
-  prefix: [],
-  tags: [],
-  'size-gt': [],
-  'size-lt': [],
-  'expire-days': ['expiry-days'],
-  'transition-days': [],
-  'transition-tier': ['storage-class', 'tier'],
-  'noncurrent-expire-days': ['noncurrentversion-expiration-days'],
-  'noncurrent-expire-newer': ['newer-noncurrentversions-expiration'],
-  'noncurrent-transition-days': ['noncurrentversion-transition-days'],
-  'noncurrent-transition-tier': ['noncurrentversion-transition-storage-class', 'noncurrentversion-tier'],
+  id: { value: 'ID', help: 'the ID of the rule (default: a random ID)', older: [] },
+  prefix: { value: 'PREFIX', help: 'only keys with this prefix', older: [] },
+  tags: { value: 'KEY=VALUE&...', help: 'only objects with these tags', older: [] },
+  'size-gt': { value: 'SIZE', help: 'only larger objects', older: [] },
+  'size-lt': { value: 'SIZE', help: 'only smaller objects', older: [] },
+  'expire-days': { value: 'N', help: 'expire objects after this many days', older: ['expiry-days'] },
+  'transition-days': { value: 'N', help: 'move objects after this many days', older: [] },
+  'transition-tier': { value: 'CLASS', help: 'the storage class to move them to', older: ['storage-class', 'tier'] },
+  'noncurrent-expire-days': {
+    value: 'N',
+    help: 'remove noncurrent versions after this many days',
+    older: ['noncurrentversion-expiration-days'],
+  },
+  'noncurrent-expire-newer': { value: 'N', help: 'keep this many noncurrent versions', older: ['newer-noncurrentversions-expiration'] },
+  'noncurrent-transition-days': {
+    value: 'N',
+    help: 'move noncurrent versions after this many days',
+    older: ['noncurrentversion-transition-days'],
+  },
+  'noncurrent-transition-tier': {
+    value: 'CLASS',
+    help: 'the storage class to move those to',
+    older: ['noncurrentversion-transition-storage-class', 'noncurrentversion-tier'],
+  },
 } as const
 
 /** Returns undefined if no field has a value. */
 const ifAny = (node: XmlNode): XmlNode | undefined => (Object.values(node).some((value) => value !== undefined) ? node : undefined)
 
 function ruleOf(flags: McFlags, key: string): XmlNode {
-  const given = (name: keyof typeof FLAGS): string | undefined => textFlag(flags, name, ...FLAGS[name]) || undefined
+  const given = (name: keyof typeof FLAGS): string | undefined => textFlag(flags, name, ...FLAGS[name].older) || undefined
   const [ObjectSizeGreaterThan, ObjectSizeLessThan] = [given('size-gt'), given('size-lt')].map((text) => text && parseSize(text))
   const filter = {
     Prefix: given('prefix') ?? (key || undefined),
@@ -84,20 +98,28 @@ const without = (rules: readonly XmlElement[], id: unknown): XmlNode[] =>
 const save = ({ client, bucket }: Target, Rule: readonly XmlNode[]): Promise<unknown> =>
   Rule.length > 0 ? client.send('PUT', { bucket, query, body: xmlDocument(ROOT, { Rule }) }) : client.send('DELETE', { bucket, query })
 
-const show = (format: (Rules: unknown[]) => string): McCommand =>
-  bucketCommand('', async (target, { print }) => {
-    const Rules = (await storedRules(target)).map(jsonOf)
-    print(format(Rules), { target: `${target.alias}/${target.bucket}`, config: { Rules } })
+const show = (verb: string, summary: string, format: (Rules: unknown[]) => string): McCommand =>
+  bucketCommand({
+    name: `ilm rule ${verb}`,
+    aliases: [`ilm ${verb}`],
+    summary,
+    run: async (target, { print }) => {
+      const Rules = (await storedRules(target)).map(jsonOf)
+      print(format(Rules), { target: `${target.alias}/${target.bucket}`, config: { Rules } })
+    },
   })
 
-const commands: McCommands = {
-  add: {
-    usage: `ALIAS/BUCKET[/PREFIX] [--expire-delete-marker] [--${Object.keys(FLAGS).join('|--')} VALUE]...`,
-    count: [1, 1],
+export const LIFECYCLE_COMMANDS = [
+  mcCommand({
+    name: 'ilm rule add',
+    aliases: ['ilm add'],
+    summary: 'Adds or replaces a lifecycle rule.',
+    arguments: words('ALIAS/BUCKET[/PREFIX]'),
     flags: {
-      ...textFlags(...Object.entries(FLAGS).flat(2)),
-      'expire-delete-marker': { type: 'boolean' },
-      'expired-object-delete-marker': { type: 'boolean' },
+      ...FLAGS,
+      ...Object.fromEntries(Object.values(FLAGS).flatMap(({ older }) => older.map((name) => [name, HIDDEN_VALUE]))),
+      'expire-delete-marker': { help: 'remove delete markers that hide no version' },
+      'expired-object-delete-marker': { isHidden: true },
     },
     async run([text], flags, context) {
       const target = context.target(text, 'bucket')
@@ -106,11 +128,18 @@ const commands: McCommands = {
       await save(target, [...without(stored, rule['ID']), rule])
       context.print(`Lifecycle configuration rule added with ID \`${rule['ID']}\` to ${text}.`, { id: rule['ID'] })
     },
-  },
-  list: show((Rules) => Rules.map((rule) => JSON.stringify(rule)).join('\n')),
-  remove: bucketCommand(
-    '--id ID | --all --force',
-    async (target, { print }, { id, all, force }) => {
+  }),
+  show('list', 'Lists the lifecycle rules of a bucket.', (Rules) => Rules.map((rule) => JSON.stringify(rule)).join('\n')),
+  bucketCommand({
+    name: 'ilm rule remove',
+    aliases: ['ilm remove'],
+    summary: 'Removes one lifecycle rule, or all of them.',
+    flags: {
+      id: { value: 'ID', help: 'the rule to remove' },
+      all: { help: 'remove all rules; requires --force' },
+      force: { help: 'confirm --all' },
+    },
+    run: async (target, { print }, { id, all, force }) => {
       if (all ? id || !force : !id) throw new Error('name the rule with --id, or remove every rule with --all --force')
       const stored = await storedRules(target)
       const kept = all ? [] : without(stored, id)
@@ -118,18 +147,20 @@ const commands: McCommands = {
       await save(target, kept)
       print(`Removed ${all ? 'all rules' : `the rule \`${id}\``} from ${target.alias}/${target.bucket}.`)
     },
-    { id: { type: 'string' }, all: { type: 'boolean' }, force: { type: 'boolean' } },
-  ),
-  export: show((Rules) => JSON.stringify({ Rules })),
-  import: bucketCommand('<FILE.json', async (target, context) => {
-    const { Rule } = (xmlOf(JSON.parse(await inputText(context))) ?? {}) as { Rule?: XmlNode[] }
-    if (!Array.isArray(Rule) || Rule.length === 0) throw new Error('standard input has no lifecycle rules: expected {"Rules": [...]}')
-    await save(
-      target,
-      Rule.map((rule) => (rule['Prefix'] === undefined ? { ...rule, Filter: rule['Filter'] ?? {} } : rule)),
-    )
-    context.print(`Lifecycle configuration imported successfully to \`${target.alias}/${target.bucket}\`.`)
   }),
-}
-
-export const lifecycleCommands: McCommands = { ...under('ilm rule', commands), ...under('ilm', commands) }
+  show('export', 'Prints the lifecycle rules of a bucket as one JSON document.', (Rules) => JSON.stringify({ Rules })),
+  bucketCommand({
+    name: 'ilm rule import',
+    aliases: ['ilm import'],
+    summary: 'Replaces the lifecycle rules of a bucket with the JSON document on standard input.',
+    run: async (target, context) => {
+      const { Rule } = (xmlOf(JSON.parse(await inputText(context))) ?? {}) as { Rule?: XmlNode[] }
+      if (!Array.isArray(Rule) || Rule.length === 0) throw new Error('standard input has no lifecycle rules: expected {"Rules": [...]}')
+      await save(
+        target,
+        Rule.map((rule) => (rule['Prefix'] === undefined ? { ...rule, Filter: rule['Filter'] ?? {} } : rule)),
+      )
+      context.print(`Lifecycle configuration imported successfully to \`${target.alias}/${target.bucket}\`.`)
+    },
+  }),
+]

@@ -2,7 +2,7 @@
 
 import { textIn } from '../../s3/client/mod.ts'
 import type { ListEntry, Target } from './client.ts'
-import { ANY, forEach, type McCommands, type McContext } from './command.ts'
+import { forEach, type McContext, mcCommand, words } from './command.ts'
 import { sizeText } from './values.ts'
 
 const dateText = (date: Date): string => `${date.toISOString().slice(0, 19).replace('T', ' ')} UTC`
@@ -17,11 +17,12 @@ export async function removeObject({ client, alias, bucket, key }: Target, { pri
   print(`Removed \`${alias}/${bucket}/${key}\`.`, { key: `${alias}/${bucket}/${key}` })
 }
 
-export const objectCommands: McCommands = {
-  ls: {
-    usage: 'ALIAS[/BUCKET[/PREFIX]]... [--recursive]',
-    count: [1, ANY],
-    flags: { recursive: { type: 'boolean', short: 'r' } },
+export const OBJECT_COMMANDS = [
+  mcCommand({
+    name: 'ls',
+    summary: 'Lists buckets or objects.',
+    arguments: words('ALIAS[/BUCKET[/PREFIX]]...'),
+    flags: { recursive: { short: 'r', help: 'include everything below the folder or prefix' } },
     run: (targets, { recursive }, { target, print }) =>
       forEach(targets, async (text) => {
         const { client, bucket, key } = target(text, recursive ? 'bucket' : undefined)
@@ -34,10 +35,11 @@ export const objectCommands: McCommands = {
         for await (const entry of client.list(bucket, prefix, recursive === true))
           print(...row({ ...entry, key: entry.key.slice(prefix.lastIndexOf('/') + 1) || '/' }))
       }),
-  },
-  find: {
-    usage: 'ALIAS/BUCKET[/PREFIX]',
-    count: [1, 1],
+  }),
+  mcCommand({
+    name: 'find',
+    summary: 'Prints the names of all objects below a prefix.',
+    arguments: words('ALIAS/BUCKET[/PREFIX]'),
     async run([text], _flags, { target, print }) {
       const { client, alias, bucket, key: prefix } = target(text, 'bucket')
       let isFound = prefix === ''
@@ -47,10 +49,11 @@ export const objectCommands: McCommands = {
       }
       if (!isFound) throw new Error(`'${text}' does not exist`)
     },
-  },
-  stat: {
-    usage: 'ALIAS/BUCKET[/KEY]...',
-    count: [1, ANY],
+  }),
+  mcCommand({
+    name: 'stat',
+    summary: 'Shows the size and type of objects.',
+    arguments: words('ALIAS/BUCKET[/KEY]...'),
     run: (targets, _flags, { target, print }) =>
       forEach(targets, async (text) => {
         const { client, bucket, key } = target(text, 'bucket')
@@ -73,20 +76,25 @@ export const objectCommands: McCommands = {
         }
         print(`Name      : ${key}\nSize      : ${sizeText(fields.size)}\nETag      : ${etag}\nType      : ${type}`, fields)
       }),
-  },
-  cat: {
-    usage: 'ALIAS/BUCKET/KEY...',
-    count: [1, ANY],
+  }),
+  mcCommand({
+    name: 'cat',
+    summary: 'Writes objects to standard output.',
+    arguments: words('ALIAS/BUCKET/KEY...'),
     run: (targets, _flags, { target, write }) =>
       forEach(targets, async (text) => {
         const { client, bucket, key } = target(text, 'key')
         for await (const chunk of (await client.open('GET', { bucket, key })).body) await write(chunk)
       }),
-  },
-  rm: {
-    usage: 'ALIAS/BUCKET/KEY... | --recursive --force ALIAS/BUCKET[/PREFIX]...',
-    count: [1, ANY],
-    flags: { recursive: { type: 'boolean', short: 'r' }, force: { type: 'boolean' } },
+  }),
+  mcCommand({
+    name: 'rm',
+    summary: 'Removes objects.',
+    arguments: words('ALIAS/BUCKET/KEY...'),
+    flags: {
+      recursive: { short: 'r', help: 'remove everything below ALIAS/BUCKET[/PREFIX]; requires --force' },
+      force: { help: 'ignore objects that do not exist' },
+    },
     run: (targets, { recursive, force }, { target, print }) =>
       forEach(targets, async (text) => {
         const { client, alias, bucket, key } = target(text, recursive ? 'bucket' : 'key')
@@ -96,5 +104,5 @@ export const objectCommands: McCommands = {
         else if (await client.head({ bucket, key })) await remove(key)
         else if (!force) throw new Error(`cannot remove '${text}': it does not exist`)
       }),
-  },
-}
+  }),
+]

@@ -1,24 +1,26 @@
 // The image's `mc`: the commands of MinIO's client that compose files use to wait for a server and to set it up. It refuses any other
 // command or flag by name.
+
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import type { Writable } from 'node:stream'
 import { version } from '../../base/version.ts'
 import { trustAuthorities } from '../common/authorities.ts'
-import { parseFlags } from '../common/globals.ts'
-import { keyCommands } from './admin/keys.ts'
-import { policyCommands } from './admin/policies.ts'
-import { userCommands } from './admin/users.ts'
+import { commandHelp, flagRows, layOut } from '../common/command-help.ts'
+import { usageLines } from '../common/declaration.ts'
+import { KEY_COMMANDS } from './admin/keys.ts'
+import { POLICY_COMMANDS } from './admin/policies.ts'
+import { USER_COMMANDS } from './admin/users.ts'
 import { Aliases } from './aliases.ts'
-import { anonymousCommands } from './anonymous.ts'
-import { bucketCommands } from './buckets.ts'
+import { ANONYMOUS_COMMANDS } from './anonymous.ts'
+import { BUCKET_COMMANDS } from './buckets.ts'
 import { Client } from './client.ts'
-import type { McCommands, McContext, McFlags } from './command.ts'
-import { copyCommands } from './copy.ts'
-import { lifecycleCommands } from './lifecycle.ts'
-import { objectCommands } from './objects.ts'
-import { serverCommands } from './servers.ts'
-import { settingCommands } from './settings.ts'
+import { GLOBAL_FLAGS, type McCommand, type McContext, type McFlags } from './command.ts'
+import { COPY_COMMANDS } from './copy.ts'
+import { LIFECYCLE_COMMANDS } from './lifecycle.ts'
+import { OBJECT_COMMANDS } from './objects.ts'
+import { SERVER_COMMANDS } from './servers.ts'
+import { SETTING_COMMANDS } from './settings.ts'
 
 interface Streams {
   readonly stdin: AsyncIterable<Uint8Array>
@@ -26,40 +28,38 @@ interface Streams {
   readonly stderr: Writable
 }
 
-const commands: McCommands = {
-  ...serverCommands,
-  ...bucketCommands,
-  ...anonymousCommands,
-  ...objectCommands,
-  ...copyCommands,
-  ...lifecycleCommands,
-  ...settingCommands,
-  ...userCommands,
-  ...keyCommands,
-  ...policyCommands,
-}
+const COMMANDS = [
+  ...SERVER_COMMANDS,
+  ...BUCKET_COMMANDS,
+  ...ANONYMOUS_COMMANDS,
+  ...OBJECT_COMMANDS,
+  ...COPY_COMMANDS,
+  ...LIFECYCLE_COMMANDS,
+  ...SETTING_COMMANDS,
+  ...USER_COMMANDS,
+  ...KEY_COMMANDS,
+  ...POLICY_COMMANDS,
+]
 
-/** This mc never prints colours or progress and uses no pager, so the last three change nothing. */
-const globalFlags = {
-  'config-dir': { type: 'string', short: 'C' },
-  insecure: { type: 'boolean' },
-  json: { type: 'boolean' },
-  quiet: { type: 'boolean', short: 'q' },
-  'no-color': { type: 'boolean' },
-  'disable-pager': { type: 'boolean' },
-} as const
+const BY_NAME = new Map(COMMANDS.flatMap((command) => [command.name, ...(command.aliases ?? [])].map((name) => [name, command])))
 /** The short forms of the last word of a command. */
 const ABBREVIATIONS = new Map(Object.entries({ s: 'set', ls: 'list', rm: 'remove' }))
 
+const listed = (command: McCommand): string[] => [
+  ...usageLines(command).map((line) => `  ${line}`),
+  `      ${[command.summary, ...(command.aliases ?? []).map((alias) => `Also 'mc ${alias}'.`)].join(' ')}`,
+]
+
 const helpText = (): string =>
-  [
-    "usage: mc [--config-dir DIR] [--insecure] [--json] [--quiet] COMMAND\n\nThis is Sepiola's replacement for MinIO's client. It has only these commands:",
-    ...Object.entries(commands).map(([name, { usage }]) => `  mc ${name} ${usage}`.trimEnd()),
-    "\nThe variable MC_HOST_NAME=http://ACCESS:SECRET@HOST:PORT defines the alias NAME. The alias 'local' is the server in this container.",
-  ].join('\n')
+  layOut([
+    'usage: mc [OPTIONS] COMMAND',
+    ["This is Sepiola's replacement for MinIO's client. It has only these commands:", ...COMMANDS.flatMap(listed)].join('\n'),
+    { title: 'Options', rows: flagRows(GLOBAL_FLAGS) },
+    "The variable MC_HOST_NAME=http://ACCESS:SECRET@HOST:PORT defines the alias NAME. The alias 'local' is the server in this container.",
+  ])
 
 /** Splits a command line into the command's name and the rest. Flags may stand between the words of the name. @throws Error. */
-function findCommand(argv: readonly string[]): { name: string; rest: string[] } {
+function findCommand(argv: readonly string[]): { command: McCommand; rest: string[] } {
   const flags: string[] = []
   let name = ''
   for (const [n, word] of argv.entries()) {
@@ -68,12 +68,20 @@ function findCommand(argv: readonly string[]): { name: string; rest: string[] } 
       continue
     }
     name = name ? `${name} ${ABBREVIATIONS.get(word) ?? word}` : word
-    if (Object.hasOwn(commands, name)) return { name, rest: [...flags, ...argv.slice(n + 1)] }
-    if (!Object.keys(commands).some((known) => known.startsWith(`${name} `))) break
+    const command = BY_NAME.get(name)
+    if (command) return { command, rest: [...flags, ...argv.slice(n + 1)] }
+    if (!BY_NAME.keys().some((known) => known.startsWith(`${name} `))) break
   }
   throw new Error(
     `'${`mc ${name}`.trim()}' is not supported by Sepiola's mc: 'mc --help' lists its commands, and MinIO's own mc has the others`,
   )
+}
+
+/** Returns the help of the command that the words name, or else the list of commands. */
+function helpFor(argv: readonly string[]): string {
+  const typed = `${argv.filter((word) => !word.startsWith('-')).join(' ')} `
+  const command = BY_NAME.entries().find(([name]) => typed.startsWith(`${name} `))?.[1]
+  return command ? commandHelp(command) : `${helpText()}\n`
 }
 
 function contextOf(flags: McFlags, environment: NodeJS.ProcessEnv, streams: Streams): McContext {
@@ -104,14 +112,11 @@ function contextOf(flags: McFlags, environment: NodeJS.ProcessEnv, streams: Stre
 export async function runMc(argv: readonly string[], environment: NodeJS.ProcessEnv, streams: Streams): Promise<number> {
   const { stdout, stderr } = streams
   try {
-    if (argv.length === 0 || argv.includes('--help') || argv.includes('-h')) stdout.write(`${helpText()}\n`)
+    if (argv.length === 0 || argv.includes('--help') || argv.includes('-h')) stdout.write(helpFor(argv))
     else if (argv[0] === '--version' || argv[0] === '-v') stdout.write(`mc version ${version} (Sepiola)\n`)
     else {
-      const { name, rest } = findCommand(argv)
-      const { usage, count, flags, run } = commands[name] as McCommands[string]
-      const limits = { min: count[0], max: count[1], usage: `mc ${name} ${usage}` }
-      const { values, positionals } = parseFlags(rest, { ...globalFlags, ...flags }, limits)
-      await run(positionals as [string], values, contextOf(values, environment, streams))
+      const { command, rest } = findCommand(argv)
+      await command.run(rest, { contextOf: (flags) => contextOf(flags, environment, streams) })
     }
     return 0
   } catch (error) {

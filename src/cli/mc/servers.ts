@@ -1,19 +1,23 @@
-// The `mc` commands that name servers and wait for them: alias, config host, ready, ping and admin info.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ignoring } from '../../s3/client/mod.ts'
 import { wholeNumber } from '../common/globals.ts'
 import { AdminApi } from './admin/api.ts'
 import { originOf } from './aliases.ts'
 import { Client } from './client.ts'
-import { ANY, keysFrom, type McCommand, type McCommands, type McContext, textFlag } from './command.ts'
+import { ANY, keysFrom, type McContext, mcCommand, textFlag, words } from './command.ts'
 
 const RETRY_MS = 500
 const PING_MS = 1000
 
-const set: McCommand = {
-  usage: 'ALIAS URL [ACCESS [SECRET]] [--api s3v4] [--path auto|on]',
-  count: [2, 4],
-  flags: { api: { type: 'string' }, path: { type: 'string' } },
+const set = mcCommand({
+  name: 'alias set',
+  aliases: ['config host add'],
+  summary: 'Names a server. Keys that are not arguments are read from standard input.',
+  arguments: words('ALIAS', 'URL', '[ACCESS]', '[SECRET]'),
+  flags: {
+    api: { value: 's3v4', help: 'the signature version; this skips the check of the keys' },
+    path: { value: 'auto|on', help: 'whether the bucket is a part of the path' },
+  },
   async run([name, url = '', ...keys], { api, path = 'auto' }, context) {
     const { aliases, isInsecure, print } = context
     if (!/^[a-zA-Z][\w-]*$/.test(name)) throw new Error(`invalid alias '${name}': use a letter, followed by letters, digits, '-' or '_'`)
@@ -25,30 +29,34 @@ const set: McCommand = {
     aliases.save(name, alias)
     print(`Added \`${name}\` successfully.`)
   },
-}
+})
 
 const noAlias = (name: string): Error => new Error(`the alias '${name}' does not exist; 'mc alias list' lists the aliases`)
 
-const remove: McCommand = {
-  usage: 'ALIAS',
-  count: [1, 1],
+const remove = mcCommand({
+  name: 'alias remove',
+  aliases: ['config host remove'],
+  summary: 'Removes an alias.',
+  arguments: words('ALIAS'),
   async run([name], _flags, { aliases, print }) {
     if (!aliases.stored().has(name)) throw noAlias(name)
     aliases.save(name, undefined)
     print(`Removed \`${name}\` successfully.`)
   },
-}
+})
 
-const list: McCommand = {
-  usage: '[ALIAS]',
-  count: [0, 1],
+const list = mcCommand({
+  name: 'alias list',
+  aliases: ['config host list'],
+  summary: 'Lists the aliases.',
+  arguments: words('[ALIAS]'),
   async run([wanted], _flags, { aliases, print }) {
     const shown = [...aliases.stored()].filter(([name]) => !wanted || name === wanted)
     if (wanted && shown.length === 0) throw noAlias(wanted)
     for (const [name, { url, accessKey }] of shown)
       print(`${name}\n  URL       : ${url}\n  AccessKey : ${accessKey}`, { alias: name, URL: url, accessKey })
   },
-}
+})
 
 /** Asks a health route once. @returns the error, if there is one. */
 function probe(name: string, route: string, { target, isInsecure }: McContext): Promise<Error | undefined> {
@@ -59,17 +67,15 @@ function probe(name: string, route: string, { target, isInsecure }: McContext): 
   )
 }
 
-export const serverCommands: McCommands = {
-  'alias set': set,
-  'alias remove': remove,
-  'alias list': list,
-  'config host add': set,
-  'config host remove': remove,
-  'config host list': list,
-  ready: {
-    usage: 'ALIAS [--cluster-read]',
-    count: [1, 1],
-    flags: { 'cluster-read': { type: 'boolean' } },
+export const SERVER_COMMANDS = [
+  set,
+  remove,
+  list,
+  mcCommand({
+    name: 'ready',
+    summary: 'Waits until a server is ready.',
+    arguments: words('ALIAS'),
+    flags: { 'cluster-read': { help: 'wait only until it serves reads' } },
     async run([name], flags, context) {
       for (let last = ''; ; await sleep(RETRY_MS)) {
         const error = await probe(name, flags['cluster-read'] ? 'cluster/read' : 'cluster', context)
@@ -78,11 +84,15 @@ export const serverCommands: McCommands = {
         last = error.message
       }
     },
-  },
-  ping: {
-    usage: 'ALIAS [--count N] [--exit]',
-    count: [1, 1],
-    flags: { count: { type: 'string', short: 'c' }, exit: { type: 'boolean', short: 'x' } },
+  }),
+  mcCommand({
+    name: 'ping',
+    summary: 'Asks a server once a second whether it is alive.',
+    arguments: words('ALIAS'),
+    flags: {
+      count: { short: 'c', value: 'N', help: 'stop after this many requests' },
+      exit: { short: 'x', help: 'stop at the first success' },
+    },
     async run([name], flags, context) {
       const count = wholeNumber('--count', textFlag(flags, 'count'), ANY, 1, Number.MAX_SAFE_INTEGER)
       for (let n = 1; ; n++) {
@@ -93,13 +103,14 @@ export const serverCommands: McCommands = {
         await sleep(PING_MS)
       }
     },
-  },
-  'admin info': {
-    usage: 'ALIAS',
-    count: [1, 1],
+  }),
+  mcCommand({
+    name: 'admin info',
+    summary: 'Shows the state of a server.',
+    arguments: words('ALIAS'),
     async run([alias], _flags, { target, print }) {
       const info = await new AdminApi(target(alias).client).read<{ mode: string }>('info')
       print(`The cluster '${alias}' is ${info.mode}`, { info })
     },
-  },
-}
+  }),
+]

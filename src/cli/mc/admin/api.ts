@@ -1,8 +1,9 @@
 // The calls of MinIO's admin API, whose bodies are JSON. Bodies that may contain secrets are encrypted with the caller's secret key.
+
 import { randomBytes } from 'node:crypto'
 import { decryptBody, encryptBody, PBKDF2_AES } from '../../../rgw/api/minio/encrypted-body.ts'
 import type { Client, Method } from '../client.ts'
-import type { McCommand, McContext, McFlags } from '../command.ts'
+import { type McCommand, type McContext, type McDeclaration, type McFlags, mcCommand, words } from '../command.ts'
 
 type Query = Record<string, string | undefined>
 
@@ -30,15 +31,14 @@ export class AdminApi {
   }
 }
 
-/** Returns a command whose first argument is an alias. `usage` and `count` describe the other arguments. */
-export const adminCommand = (
-  usage: string,
-  [min, max]: McCommand['count'],
-  run: (api: AdminApi, args: readonly string[], context: McContext, flags: McFlags) => Promise<void>,
-  flags: McCommand['flags'] = {},
-): McCommand => ({
-  usage: `ALIAS ${usage}`,
-  count: [min + 1, max + 1],
-  flags,
-  run: ([alias, ...args], given, context) => run(new AdminApi(context.target(alias).client), args, context, given),
-})
+interface AdminDeclaration extends Omit<McDeclaration, 'run'> {
+  run(api: AdminApi, args: readonly string[], context: McContext, flags: McFlags): Promise<void>
+}
+
+/** Declares a command whose first argument is an alias. `arguments` describes the others. */
+export const adminCommand = ({ run, ...syntax }: AdminDeclaration): McCommand =>
+  mcCommand({
+    ...syntax,
+    arguments: { ...words('ALIAS'), ...syntax.arguments },
+    run: ([alias, ...args], flags, context) => run(new AdminApi(context.target(alias).client), args, context, flags),
+  })
