@@ -1,97 +1,31 @@
 // The command dispatcher. Each command is loaded on demand to keep start-up fast.
+
 import { SepiolaError } from '../base/errors.ts'
 import { holdsCluster } from '../datadir/server-folder.ts'
 import type { Rados } from '../librados/mod.ts'
 import { connector } from './common/connect.ts'
-import type { Command } from './common/declaration.ts'
-import { errnoOf, FAILED, failedCode, WRONG_USAGE } from './common/exit-code.ts'
+import { errnoOf, FAILED, WRONG_USAGE } from './common/exit-code.ts'
 import { noteFullDisk } from './common/full-disk.ts'
-import { type Globals, globalFlags, takeGlobals } from './common/globals.ts'
+import { type Globals, globalFlags } from './common/globals.ts'
 import { type CliIo, type Connect, UsageError } from './common/io.ts'
 import { sepiolaOnly } from './common/sepiola-only.ts'
+import { acceptsHelpWord, failedCode, OWN_NAMES, takeGlobals, topLevelOf } from './top-level.ts'
 
 type Handler = (argv: string[], globals: Globals, io: CliIo, connect: Connect) => Promise<number>
-
-const declared =
-  ({ run }: Pick<Command, 'run'>): Handler =>
-  (argv, globals, io, connect) =>
-    run(argv, { globals, io, connect })
 
 /** `pg PGID COMMAND` goes to the PG's primary. All other `pg` commands go to the monitors. */
 const isOfPg = (words: readonly string[]): boolean => words.length > 1 && /^\d+\.[0-9a-f]+(s\d+)?$/.test(words[0] ?? '')
 
-const handlers: Record<string, () => Promise<Handler>> = {
-  up: async () => declared((await import('./lifecycle/up.ts')).up),
-  server: async () => declared((await import('./server/run.ts')).server),
-  service: async () => (await import('./service/run.ts')).runService,
-  down: async () => declared((await import('./lifecycle/up.ts')).down),
-  join: async () => declared((await import('./lifecycle/join.ts')).join),
-  leave: async () => declared((await import('./lifecycle/join.ts')).leaveCommand),
-  dashboard: async () => declared((await import('./lifecycle/dashboard.ts')).dashboard),
-  doctor: async () => (await import('./doctor/run.ts')).runDoctor,
-  backup: async () => declared((await import('./backup/tool.ts')).backupTool),
-  cluster: async () => declared((await import('./cluster/tool.ts')).clusterTool),
-  rados: async () => declared((await import('./rados/tool.ts')).radosTool),
-  rbd: async () => declared((await import('./rbd/tool.ts')).rbdTool),
-  fs: async () => declared((await import('./fs/tool.ts')).fsTool),
-  'radosgw-admin': async () => declared((await import('./rgw/tool.ts')).radosgwAdminTool),
-  rgw: async () => async (argv, globals, io, connect) => {
-    if (argv[0] === 'serve') return (await import('./rgw/serve.ts')).runServe(argv.slice(1), io, connect)
-    if (argv.length === 0) throw new UsageError("missing command; 'sepiola help rgw' lists the commands")
-    return run(['radosgw-admin', ...argv], globals, io, connect)
-  },
-  completion: async () => (await import('./completion/run.ts')).runCompletion,
-  lab: async () => declared((await import('./lab.ts')).lab),
-  test: async () => declared((await import('./lifecycle/test.ts')).test),
-  thrash: async () => (await import('./thrash.ts')).runThrash,
-  locate: async () => (await import('./locate.ts')).runLocate,
-  damage: async () => (await import('./damage.ts')).runDamage,
-  migrate: async () => declared((await import('./migrate/run.ts')).migrateCommand),
-  objectstore: async () => {
-    const { runObjectstore } = await import('./objectstore.ts')
-    return (argv, _globals, io) => runObjectstore(argv, io)
-  },
-  salvage: async () => {
-    const { runSalvage } = await import('./salvage/run.ts')
-    return (argv, _globals, io) => runSalvage(argv, io)
-  },
-  crushtool: async () => {
-    const { runCrushtool } = await import('./crushtool.ts')
-    return (argv, _globals, io) => runCrushtool(argv, io)
-  },
-  // `daemon NAME` runs a daemon. With more arguments it is an alias of `tell` (see daemonCommand).
-  daemon:
-    async () =>
-    async ([name = ''], { dir }, io) => {
-      if (name === 'sweeper') return (await import('../../cluster/daemons/sweeper.ts')).sweeperMain(dir).then(() => 0)
-      if (name === 'dashboard') await (await import('../../cluster/dashboard/main.ts')).dashboardMain(dir)
-      else if (name === 'backup') {
-        const [{ backupMain }, { runJob }] = await Promise.all([import('../../cluster/daemons/backup-main.ts'), import('./backup/job.ts')])
-        await backupMain(dir, (job, context) => runJob(job, context, io))
-      } else await (await import('../../cluster/daemons/main.ts')).daemonMain(dir, name)
-      return new Promise<number>(() => {})
-    },
+/** `daemon NAME` runs a daemon. With more arguments it is an alias of `tell` (see daemonCommand). */
+async function runDaemon(name: string, dir: string, io: CliIo): Promise<number> {
+  if (name === 'sweeper') return (await import('../../cluster/daemons/sweeper.ts')).sweeperMain(dir).then(() => 0)
+  if (name === 'dashboard') await (await import('../../cluster/dashboard/main.ts')).dashboardMain(dir)
+  else if (name === 'backup') {
+    const [{ backupMain }, { runJob }] = await Promise.all([import('../../cluster/daemons/backup-main.ts'), import('./backup/job.ts')])
+    await backupMain(dir, (job, context) => runJob(job, context, io))
+  } else await (await import('../../cluster/daemons/main.ts')).daemonMain(dir, name)
+  return new Promise<number>(() => {})
 }
-
-const startDaemons: ReadonlySet<string> = new Set(['up', 'join', 'test', 'thrash'])
-/** Commands whose daemons are the purpose of their container, unlike those of `test`. */
-const followContainer: ReadonlySet<string> = new Set(['up', 'join', 'server', 'service', 'cluster'])
-/** Commands that manage Sepiola's own daemons and files. */
-const localCommands: ReadonlySet<string> = new Set([
-  ...startDaemons,
-  'down',
-  'leave',
-  'server',
-  'cluster',
-  'dashboard',
-  'doctor',
-  'lab',
-  'objectstore',
-  'salvage',
-  'crushtool',
-])
-/** Commands that accept `help` and `--version` after their name, as Ceph's separate programs do. */
-const tools: ReadonlySet<string> = new Set(['backup', 'rados', 'rbd', 'radosgw-admin', 'user', 'bucket', 'object', 'cluster', 'fs'])
 
 /** The answers of Ceph's daemons to a key that lacks a capability. */
 const BARE_DENIAL = /Operation not permitted|Permission denied|access denied/
@@ -118,8 +52,8 @@ export async function main(
     words = rest
     io = makeIo(given.format)
     const [verb] = rest
-    // Only RADOS names may contain arbitrary bytes.
-    if (!(verb === 'rados' ? Object.values(given) : argv).join().isWellFormed()) {
+    const own = topLevelOf(rest)
+    if (!(own?.acceptsBytes ? Object.values(given) : argv).join().isWellFormed()) {
       io.err("an argument is not valid UTF-8; only 'sepiola rados' accepts such names")
       return WRONG_USAGE
     }
@@ -131,15 +65,16 @@ export async function main(
       return 0
     }
     if (verb === undefined && !given.watch) {
-      io.err((await import('./help.ts')).helpText)
+      io.err((await import('./help.ts')).generalHelp())
       return WRONG_USAGE
     }
     if (verb?.startsWith('-')) throw await unknownOption(verb)
-    if (given.protocol === 'ceph' && localCommands.has(verb ?? '')) throw new UsageError(`'${verb}' cannot be used with --protocol ceph`)
-    if (startDaemons.has(verb ?? '')) (await import('../env/node/runtime.ts')).assertRunsDaemons()
-    if (io.ownsProcess && followContainer.has(verb ?? '')) (await import('../../cluster/internal.ts')).adoptContainerLimit()
-    if (io.ownsProcess && verb === 'server') (await import('./server/young-generation.ts')).sizeYoungGeneration(rest.slice(1))
-    const globals = given.conf === undefined ? given : await (await import('./common/conf.ts')).withConf(given, verb)
+    if (given.protocol === 'ceph' && own?.isLocal) throw new UsageError(`'${verb}' cannot be used with --protocol ceph`)
+    if (own?.startsDaemons) (await import('../env/node/runtime.ts')).assertRunsDaemons()
+    if (io.ownsProcess && own?.followsContainer) (await import('../../cluster/internal.ts')).adoptContainerLimit()
+    if (io.ownsProcess) await own?.prepareProcess?.(rest.slice(1))
+    const globals =
+      given.conf === undefined ? given : await (await import('./common/conf.ts')).withConf(given, own?.actsOnDirectory ? verb : undefined)
     return await runWithConnection(rest, globals, io, connection)
   } catch (error) {
     const status = await explain(error, io, (code) => failedCode(words, code, !connection.isPending))
@@ -153,7 +88,7 @@ export async function main(
 function asksForVersion([verb = '', ...args]: readonly string[], { help, mon, conf, dir }: Globals): boolean {
   // As in Ceph, `version` asks the monitors if there are any.
   if (verb === 'version') return args.length === 0 && (help || (mon === undefined && conf === undefined && !holdsCluster(dir)))
-  const flag = tools.has(verb) && args.length === 1 ? args[0] : verb
+  const flag = acceptsHelpWord(verb) && args.length === 1 ? args[0] : verb
   return flag === '--version' || flag === '-v'
 }
 
@@ -161,7 +96,7 @@ function asksForVersion([verb = '', ...args]: readonly string[], { help, mon, co
 function helpTopic(words: readonly string[], { help }: Globals): readonly string[] | undefined {
   const [verb = '', ...args] = words
   if (verb === 'help') return args
-  if (tools.has(verb) && args[0] === 'help') return [verb, ...args.slice(1)]
+  if (acceptsHelpWord(verb) && args[0] === 'help') return [verb, ...args.slice(1)]
   return help ? words : undefined
 }
 
@@ -180,7 +115,7 @@ async function runWithConnection(words: readonly string[], globals: Globals, io:
     if (!isDiskWatched) void noteFullDisk(globals.dir, io, over.signal)
     isDiskWatched = true
   }
-  if (words[0] === 'up' || words[0] === 'cluster') watchDisk()
+  if (topLevelOf(words)?.watchesDisk) watchDisk()
   const found: Connect = async () => {
     connection.isPending = true
     watchDisk()
@@ -223,16 +158,15 @@ async function watch(rados: Rados, words: readonly string[], { dir, mon }: Globa
 async function run(words: readonly string[], globals: Globals, io: CliIo, connect: Connect): Promise<number> {
   const [verb = '', ...args] = words
   if (globals.watch) return (await import('./ceph/watch.ts')).runWatch(globals, io, connect)
-  // Ceph's commands that begin like those of another tool go to the monitors.
-  const isOfMonitors = /^(service (dump|perf|status)|rbd task)$/.test(`${verb} ${args[0]}`)
-  const load = Object.hasOwn(handlers, verb) && !isOfMonitors ? handlers[verb] : undefined
   const toDaemon = daemonCommand(verb, args)
   if (toDaemon)
     return (await import('./common/in-out-files.ts')).withOutput(args, io, async (rest, to) =>
       (await toDaemon())(rest, globals, to, sepiolaOnly(connect, `${verb} ${args[0]}`, "use Ceph's 'ceph' program instead")),
     )
-  if (load) return (await load())(args, globals, io, connect)
-  return (await import('./ceph/mon-command.ts')).runMonCommand(words, globals, io, connect)
+  if (verb === 'daemon') return runDaemon(args[0] ?? '', globals.dir, io)
+  const own = topLevelOf(words)
+  if (own) return (await own.load()).run(args, { globals, io, connect })
+  return (await import('./ceph/mon-command.ts')).runMonCommand(words, globals, io, connect, OWN_NAMES)
 }
 
 /** Returns the handler of a command that looks like a monitor command but goes directly to a daemon. */

@@ -1,4 +1,5 @@
 // `sepiola crushtool ...`: compiles, decompiles and tests CRUSH maps, with the options and output format of Ceph's crushtool.
+
 import { textOf, utf8 } from '../base/mod.ts'
 import {
   type CrushMap,
@@ -14,33 +15,9 @@ import {
   StatisticsCollector,
   type TestOptions,
 } from '../crush/mod.ts'
+import { command, type FlagValues, HIDDEN_SWITCH, inGroup, joinValues } from './common/declaration.ts'
+import { wholeNumber } from './common/globals.ts'
 import { type CliIo, UsageError } from './common/io.ts'
-
-const crushtoolUsage = `usage: sepiola crushtool -c TEXT [-o BIN]
-       sepiola crushtool -d BIN [-o TEXT]
-       sepiola crushtool -i MAP --test [OPTIONS]`
-export const crushtoolHelp = `${crushtoolUsage}
-
-Compiles, decompiles and tests CRUSH maps, like Ceph's crushtool. A file name of - means standard input or output.
-
-  -c TEXT                compile a map from Ceph's text format
-  -d BIN                 decompile a binary map
-  -i MAP                 read a map in the text or binary format
-  -o FILE                write the resulting map to this file
-  --test                 map a range of input values with the rules of the map
-
-Options for --test:
-  --show-mappings        print the OSDs that each input maps to
-  --show-bad-mappings    print the inputs that map to too few OSDs
-  --show-statistics      print how many inputs map to each number of OSDs
-  --show-utilization     print how many inputs map to each OSD
-  --rule R               test only the rule with this ID (default: all rules)
-  --num-rep N            the number of replicas
-  --min-rep N --max-rep N
-                         a range of replica counts
-  --min-x A --max-x B    the range of input values (default: 0 to 1023)
-  --x X                  a single input value
-  --weight OSD W         override the weight of an OSD, from 0 (out) to 1 (in); can be repeated`
 
 type Io = Pick<CliIo, 'out' | 'err' | 'readFile' | 'writeFile'> & { readonly signal?: AbortSignal }
 
@@ -59,94 +36,110 @@ interface Request {
   readonly weights: Map<number, number>
 }
 
-const shows = new Set(['--show-mappings', '--show-bad-mappings', '--show-statistics', '--show-utilization', '--show-utilization-all'])
+const TEST_FLAGS = inGroup('Options for --test', {
+  'show-mappings': { help: 'print the OSDs that each input maps to' },
+  'show-bad-mappings': { help: 'print the inputs that map to too few OSDs' },
+  'show-statistics': { help: 'print how many inputs map to each number of OSDs' },
+  'show-utilization': { help: 'print how many inputs map to each OSD' },
+  'show-utilization-all': HIDDEN_SWITCH,
+  rule: { value: 'R', help: 'test only the rule with this ID (default: all rules)' },
+  'num-rep': { value: 'N', help: 'the number of replicas' },
+  'min-rep': { value: 'N', help: 'the start of a range of replica counts' },
+  'max-rep': { value: 'N', help: 'the end of that range' },
+  'min-x': { value: 'A', help: 'the first input value (default: 0)' },
+  'max-x': { value: 'B', help: 'the last input value (default: 1023)' },
+  x: { value: 'X', help: 'a single input value' },
+  weight: { value: 'OSD W', isRepeatable: true, help: 'override the weight of an OSD, from 0 (out) to 1 (in); can be repeated' },
+})
+const FLAGS = {
+  compile: { short: 'c', value: 'TEXT', help: "compile a map from Ceph's text format" },
+  decompile: { short: 'd', value: 'BIN', help: 'decompile a binary map' },
+  infn: { short: 'i', value: 'MAP', help: 'read a map in the text or binary format' },
+  outfn: { short: 'o', value: 'FILE', help: 'write the resulting map to this file' },
+  test: { help: 'map a range of input values with the rules of the map' },
+  ...TEST_FLAGS,
+} as const
+
+const ID_MAX = 0x7fffffff
 /** The approximate size of each write to standard output. */
 const PIECE_CHARS = 1 << 16
 
-/** @returns the exit code. @throws UsageError, CrushError. */
-export async function runCrushtool(argv: readonly string[], io: Io): Promise<number> {
-  const request = parse(argv)
-  const { compile, decompile, input, output } = request
-  if ([compile, decompile, input].filter((path) => path !== undefined).length !== 1)
-    throw new UsageError(`crushtool requires exactly one of -c, -d and -i\n${crushtoolUsage}`)
-  if (compile !== undefined) {
-    const map = compileCrushMap(textOf(await io.readFile(compile)))
-    if (output === undefined) io.out("crushtool successfully built or modified map.  Use '-o <file>' to write it out.\n")
-    else await io.writeFile(output, encodeCrushMap(map))
-    if (!request.test) return 0
-    return test(map, request, io)
-  }
-  const map = await load(io, (decompile ?? input) as string)
-  if (decompile !== undefined) {
-    const text = decompileCrushMap(map)
-    if (output === undefined) io.out(text)
-    else await io.writeFile(output, utf8(text))
+export const crushtool = command({
+  name: 'crushtool',
+  summary: "Compiles, decompiles and tests CRUSH maps, like Ceph's crushtool. A file name of - means standard input or output.",
+  description: 'It requires exactly one of -c, -d and -i.',
+  flags: FLAGS,
+  prepare: withPlainFlags,
+  async run({ flags, usage, io }) {
+    const request = requestOf(flags)
+    const { compile, decompile, input, output } = request
+    if ([compile, decompile, input].filter((path) => path !== undefined).length !== 1)
+      throw new UsageError(`crushtool requires exactly one of -c, -d and -i; usage: ${usage}`)
+    if (compile !== undefined) {
+      const map = compileCrushMap(textOf(await io.readFile(compile)))
+      if (output === undefined) io.out("crushtool successfully built or modified map.  Use '-o <file>' to write it out.\n")
+      else await io.writeFile(output, encodeCrushMap(map))
+      if (!request.test) return 0
+      return test(map, request, io)
+    }
+    const map = await load(io, (decompile ?? input) as string)
+    if (decompile !== undefined) {
+      const text = decompileCrushMap(map)
+      if (output === undefined) io.out(text)
+      else await io.writeFile(output, utf8(text))
+      return 0
+    }
+    if (output !== undefined) await io.writeFile(output, encodeCrushMap(map))
+    if (request.test) return test(map, request, io)
+    if (output === undefined) throw new UsageError(`crushtool -i requires --test or -o; usage: ${usage}`)
     return 0
-  }
-  if (output !== undefined) await io.writeFile(output, encodeCrushMap(map))
-  if (request.test) return test(map, request, io)
-  if (output === undefined) throw new UsageError(`crushtool -i requires --test or -o\n${crushtoolUsage}`)
-  return 0
-}
+  },
+})
 
 async function load(io: Io, path: string): Promise<CrushMap> {
   const bytes = await io.readFile(path)
   return looksLikeCrushMap(bytes) ? decodeCrushMap(bytes) : compileCrushMap(textOf(bytes))
 }
 
-function parse(argv: readonly string[]): Request {
+/** Gives each flag one value. A flag that sets both ends of a range becomes two flags, so that a later flag overrides an earlier one. */
+function withPlainFlags(argv: readonly string[]): string[] {
+  const words = joinValues(FLAGS, argv)
+  return words.flatMap((word, at) => {
+    if (words[at - 1]?.startsWith('--weight=')) return `--weight=${word}`
+    const end = word.startsWith('--num-rep=') ? 'rep' : word.startsWith('--x=') ? 'x' : undefined
+    const value = word.slice(word.indexOf('='))
+    return end === undefined ? word : [`--min-${end}${value}`, `--max-${end}${value}`]
+  })
+}
+
+/** @param words pairs of an OSD and its weight. */
+function weightsOf(words: readonly string[] = []): Map<number, number> {
+  const weights = new Map<number, number>()
+  for (let at = 0; at < words.length; at += 2) {
+    const word = words[at + 1] ?? ''
+    if (word === '' || !Number.isFinite(Number(word)))
+      throw new UsageError(`invalid weight '${word}' for --weight: expected an OSD ID followed by a number`)
+    weights.set(wholeNumber('--weight', words[at], 0, 0, ID_MAX), Number(word))
+  }
+  return weights
+}
+
+function requestOf(flags: FlagValues<typeof FLAGS>): Request {
+  const whole = (name: 'rule' | `${'min' | 'max'}-${'rep' | 'x'}`, max: number): number | undefined =>
+    flags[name] === undefined ? undefined : wholeNumber(`--${name}`, flags[name], 0, 0, max)
   const request: Request = {
-    compile: undefined,
-    decompile: undefined,
-    input: undefined,
-    output: undefined,
-    test: false,
-    show: new Set(),
-    rule: undefined,
-    minRep: undefined,
-    maxRep: undefined,
-    minX: 0,
-    maxX: 1023,
-    weights: new Map(),
-  }
-  const words = argv.flatMap((word) =>
-    /^--[a-z-]+=/.test(word) ? [word.slice(0, word.indexOf('=')), word.slice(word.indexOf('=') + 1)] : [word],
-  )
-  let at = 0
-  const value = (flag: string): string => {
-    const word = words[at++]
-    if (word === undefined) throw new UsageError(`${flag} requires a value\n${crushtoolUsage}`)
-    return word
-  }
-  const whole = (flag: string, max: number): number => {
-    const word = value(flag)
-    if (!/^\d+$/.test(word) || Number(word) > max)
-      throw new UsageError(`invalid value '${word}' for ${flag}: expected an integer from 0 to ${max}`)
-    return Number(word)
-  }
-  while (at < words.length) {
-    const flag = words[at++] as string
-    if (flag === '-c' || flag === '--compile') request.compile = value(flag)
-    else if (flag === '-d' || flag === '--decompile') request.decompile = value(flag)
-    else if (flag === '-i' || flag === '--infn') request.input = value(flag)
-    else if (flag === '-o' || flag === '--outfn') request.output = value(flag)
-    else if (flag === '--test') request.test = true
-    else if (shows.has(flag)) request.show.add(flag.slice('--show-'.length))
-    else if (flag === '--rule') request.rule = whole(flag, 255)
-    else if (flag === '--num-rep') request.minRep = request.maxRep = whole(flag, MAX_RESULT)
-    else if (flag === '--min-rep') request.minRep = whole(flag, MAX_RESULT)
-    else if (flag === '--max-rep') request.maxRep = whole(flag, MAX_RESULT)
-    else if (flag === '--x') request.minX = request.maxX = whole(flag, 0x7fffffff)
-    else if (flag === '--min-x') request.minX = whole(flag, 0x7fffffff)
-    else if (flag === '--max-x') request.maxX = whole(flag, 0x7fffffff)
-    else if (flag === '--weight') {
-      const osd = whole(flag, 0x7fffffff)
-      const word = value(flag)
-      const weight = Number(word)
-      if (word === '' || !Number.isFinite(weight))
-        throw new UsageError(`invalid weight '${word}' for --weight: expected an OSD ID followed by a number`)
-      request.weights.set(osd, weight)
-    } else throw new UsageError(`unknown option '${flag}'; 'sepiola help crushtool' lists the options\n${crushtoolUsage}`)
+    compile: flags.compile,
+    decompile: flags.decompile,
+    input: flags.infn,
+    output: flags.outfn,
+    test: flags.test === true,
+    show: new Set(Object.keys(flags).flatMap((name) => (name.startsWith('show-') ? name.slice('show-'.length) : []))),
+    rule: whole('rule', 255),
+    minRep: whole('min-rep', MAX_RESULT),
+    maxRep: whole('max-rep', MAX_RESULT),
+    minX: whole('min-x', ID_MAX) ?? 0,
+    maxX: whole('max-x', ID_MAX) ?? 1023,
+    weights: weightsOf(flags.weight),
   }
   if (request.maxX < request.minX) throw new UsageError(`--max-x ${request.maxX} must not be less than --min-x ${request.minX}`)
   if ((request.minRep ?? 1) < 1 || (request.maxRep ?? MAX_RESULT) < (request.minRep ?? 1))

@@ -2,8 +2,8 @@
 import type { Runner } from '../../cluster/mod.ts'
 import { SepiolaError } from '../base/mod.ts'
 import { main } from './command.ts'
-import { takeGlobals } from './common/globals.ts'
 import type { CliIo } from './common/io.ts'
+import { takeGlobals } from './top-level.ts'
 
 const CONNECT_SECONDS = 5
 

@@ -6,41 +6,13 @@ import { ITEM_NONE } from '../crush/mod.ts'
 import type { IoCtx, ObjectPlacement, Rados } from '../librados/mod.ts'
 import { knownUnreadable } from '../librados/unreadable.ts'
 import { damageText, type LocateResult, listDamage, locate, type ObjectRange, parseTarget } from '../locate/mod.ts'
-import { type Globals, parseFlags } from './common/globals.ts'
-import type { CliIo, Connect } from './common/io.ts'
-
-const locateUsage = 'sepiola locate NAME [--trace] [--all] [--fs NAME] [-N NAMESPACE]'
-export const locateHelp = `usage: ${locateUsage}
-
-Shows where data is stored: the indexes and headers that lead to it, its RADOS objects and their extents, their PGs, and each replica.
-It also names the known damage in them.
-On Ceph, it shows the OSDs of each PG but not the state of their replicas.
-
-NAME has one of these forms:
-  s3://BUCKET/KEY[?versionId=ID][+OFFSET]
-  rbd:[POOL/]IMAGE[@SNAP][+OFFSET]
-  cephfs:/PATH[+OFFSET]
-  rados:POOL/OBJECT
-+OFFSET selects the RADOS object that holds that byte, and accepts units such as 4M and 1G. An existing name that itself ends in such a suffix
-takes precedence.
-
-  --trace         also read the objects, and show the time that each step takes
-  --all           show all RADOS objects instead of only the first few
-  --fs NAME       the file system of a cephfs: name (default: the first file system)
-  -N NAMESPACE    the namespace of a rados: name`
+import { command } from './common/declaration.ts'
 
 const DEFAULT_OBJECTS_SHOWN = 8
 /** Longer than the limit for OSDs, whose error is more exact. */
 const MDS_LIMIT_MS = 25_000
 /** The maximum number of bytes that a trace reads from one object. */
 const TRACE_BYTES_MAX = 4 << 20
-
-const flags = {
-  trace: { type: 'boolean' },
-  all: { type: 'boolean' },
-  fs: { type: 'string' },
-  namespace: { type: 'string', short: 'N' },
-} as const
 
 interface Hop {
   readonly what: string
@@ -51,35 +23,54 @@ interface PlacedRange extends ObjectRange {
   readonly readMs?: number
 }
 
-export async function runLocate(argv: readonly string[], _globals: Globals, io: CliIo, connect: Connect): Promise<number> {
-  const { values, positionals } = parseFlags(argv, flags, { min: 1, max: 1, usage: locateUsage })
-  const text = positionals[0] as string
-  parseTarget(text)
-  const rados = await connect()
-  rados.limitWaits()
-  const options = {
-    fs: values.fs,
-    namespace: values.namespace ?? '',
-    shown: values.all ? Number.MAX_SAFE_INTEGER : DEFAULT_OBJECTS_SHOWN,
-  }
-  const lookup = (signal: AbortSignal) => locate(rados, text, { ...options, signal })
-  const found = await (text.startsWith('cephfs:') ? unlessMdsIsSilent(rados, io.signal, lookup) : lookup(io.signal))
-  try {
-    const hops = values.trace ? await trace(rados, found) : undefined
-    const ranges = values.all ? found.objects : found.objects.slice(0, DEFAULT_OBJECTS_SHOWN)
-    const shown: PlacedRange[] = []
-    for (const range of ranges) shown.push(await describeRange(rados, range, values.trace ?? false, io.signal))
-    const damage = await damageOf(rados, found, found.target.kind === 'rados', io.signal)
-    io.out(
-      io.format === 'plain'
-        ? plain(rados, found, shown, hops) + damage.map((line, i) => `${i === 0 ? '\n' : ''}damaged: ${line}\n`).join('')
-        : `${JSON.stringify({ ...json(rados, found, shown, hops), ...(damage.length > 0 ? { damage } : {}) }, undefined, io.format === 'json' ? 0 : 2)}\n`,
-    )
-    return 0
-  } finally {
-    await found.close?.()
-  }
-}
+export const locateCommand = command({
+  name: 'locate',
+  summary: `Shows where data is stored: the indexes and headers that lead to it, its RADOS objects and their extents, their PGs, and each replica.
+It also names the known damage in them.
+On Ceph, it shows the OSDs of each PG but not the state of their replicas.`,
+  description: `NAME has one of these forms:
+  s3://BUCKET/KEY[?versionId=ID][+OFFSET]
+  rbd:[POOL/]IMAGE[@SNAP][+OFFSET]
+  cephfs:/PATH[+OFFSET]
+  rados:POOL/OBJECT
++OFFSET selects the RADOS object that holds that byte, and accepts units such as 4M and 1G. An existing name that itself ends in such a suffix
+takes precedence.`,
+  arguments: { NAME: 'the data to locate' },
+  flags: {
+    trace: { help: 'also read the objects, and show the time that each step takes' },
+    all: { help: 'show all RADOS objects instead of only the first few' },
+    fs: { value: 'NAME', help: 'the file system of a cephfs: name (default: the first file system)' },
+    namespace: { short: 'N', value: 'NAMESPACE', help: 'the namespace of a rados: name' },
+  },
+  async run({ args, flags, io, connect }) {
+    const text = args[0] as string
+    parseTarget(text)
+    const rados = await connect()
+    rados.limitWaits()
+    const options = {
+      fs: flags.fs,
+      namespace: flags.namespace ?? '',
+      shown: flags.all ? Number.MAX_SAFE_INTEGER : DEFAULT_OBJECTS_SHOWN,
+    }
+    const lookup = (signal: AbortSignal) => locate(rados, text, { ...options, signal })
+    const found = await (text.startsWith('cephfs:') ? unlessMdsIsSilent(rados, io.signal, lookup) : lookup(io.signal))
+    try {
+      const hops = flags.trace ? await trace(rados, found) : undefined
+      const ranges = flags.all ? found.objects : found.objects.slice(0, DEFAULT_OBJECTS_SHOWN)
+      const shown: PlacedRange[] = []
+      for (const range of ranges) shown.push(await describeRange(rados, range, flags.trace ?? false, io.signal))
+      const damage = await damageOf(rados, found, found.target.kind === 'rados', io.signal)
+      io.out(
+        io.format === 'plain'
+          ? plain(rados, found, shown, hops) + damage.map((line, i) => `${i === 0 ? '\n' : ''}damaged: ${line}\n`).join('')
+          : `${JSON.stringify({ ...json(rados, found, shown, hops), ...(damage.length > 0 ? { damage } : {}) }, undefined, io.format === 'json' ? 0 : 2)}\n`,
+      )
+      return 0
+    } finally {
+      await found.close?.()
+    }
+  },
+})
 
 /** Describes the known damage in the objects that were found. @param isRados whether to name the S3 object, file or image that is affected. */
 async function damageOf(rados: Rados, { name, objects }: LocateResult, isRados: boolean, signal: AbortSignal): Promise<string[]> {

@@ -1,96 +1,104 @@
 // `sepiola objectstore ...`: checks, lists, exports and expands the store of a stopped OSD.
+
 import { isMonitorPath } from '../../cluster/provision/repair-monitor.ts'
 import { parseSize, SepiolaError } from '../base/mod.ts'
 import { type BlockStore, expandBlockStore, type ObjectKey, openBlockStore } from '../store/mod.ts'
+import { type Command, command, joinValues } from './common/declaration.ts'
 import { type CliIo, UsageError } from './common/io.ts'
+import { findWithOwnFlags, tool } from './common/tool.ts'
 import { jsonText, permittedFolder, reportingRepairs, runFsckCommand } from './fsck.ts'
 
-const objectstoreUsage = `usage: sepiola objectstore fsck DATA-DIR [--repair]
-       sepiola objectstore list DATA-DIR [COLLECTION]
-       sepiola objectstore export DATA-DIR [COLLECTION [NAME]] [-o FILE]
-       sepiola objectstore expand DATA-DIR [--size SIZE]`
-export const objectstoreHelp = `${objectstoreUsage}
-
-Inspects or expands the store of a stopped OSD. DATA-DIR is the OSD's own directory, or its disk. fsck also accepts a monitor's directory,
-a whole data directory, and the folder of a server.
-
-  fsck        check all metadata and data
-  list        list the objects, optionally of one collection (a PG ID, or meta)
-  export      print objects as JSON lines, with values in base64
-  expand      raise the OSD's capacity to what its file system now offers
-  --repair    let fsck make the store usable again; it keeps every readable record and the damaged files, and counts and lists the losses
-  -o FILE     let export write the data of the object NAME to a file
-  --size SIZE let expand raise the capacity to this size instead, such as 500G
-
-The exit code of fsck is 1 if any error remains, such as an object with damaged data. Otherwise it is 3 if a repair has lost objects or records,
-or may have, and 0 if nothing is lost. With --format json, the field 'lost' has the counts 'objects', 'records' and 'damagedObjects'.
-A repair is first tried on a copy of the metadata in TMPDIR. If it cannot succeed, it leaves the store unchanged.`
-
 type Io = Pick<CliIo, 'out' | 'err' | 'writeFile' | 'format'>
-const pageObjects = 256
+const PAGE_OBJECTS = 256
 
-/** @returns the exit code. @throws UsageError, SepiolaError. */
-export async function runObjectstore(argv: readonly string[], io: Io): Promise<number> {
-  const { words, repair, output, size } = parse(argv)
-  const [verb, given, collection, name, ...more] = words
-  const takes: Record<string, number> = { fsck: 2, list: 3, export: 4, expand: 2 }
-  if (
-    verb === undefined ||
-    !Object.hasOwn(takes, verb) ||
-    given === undefined ||
-    more.length > 0 ||
-    words.length > (takes[verb] as number)
-  ) {
-    throw new UsageError(`objectstore requires a subcommand (fsck, list, export or expand) and a data directory\n${objectstoreUsage}`)
-  }
-  if (verb !== 'fsck' && repair) throw new UsageError('--repair can be used only with fsck')
-  if (output !== undefined && (verb !== 'export' || name === undefined))
-    throw new UsageError('-o can be used only when exporting a single object')
-  if (verb !== 'expand' && size !== undefined) throw new UsageError('--size can be used only with expand')
-  if (verb === 'fsck') return runFsckCommand(given, repair, io)
+const DATA_DIR = "the OSD's own directory, or its disk"
+const COLLECTION = 'a PG ID, or meta (default: all collections)'
+
+/** Returns the folder of an OSD's store, and the environment in which to open it. @throws SepiolaError. */
+async function storeAt(given: string, io: Io) {
   const path = permittedFolder(given)
   const env = reportingRepairs((what) => io.err(`warning: the store repaired ${what}`))
   if (await isMonitorPath(env, path))
     throw new SepiolaError('EINVAL', `${path} is a monitor's directory and contains no objects; only fsck can be used on it`)
-  if (verb === 'expand') {
-    const { fromBytes, toBytes } = await expandBlockStore(env, path, size)
-    const text = toBytes > fromBytes ? `expanded from ${fromBytes} to ${toBytes} bytes` : `the capacity remains ${fromBytes} bytes`
-    io.out(io.format === 'plain' ? `${text}\n` : jsonText({ from_bytes: fromBytes, to_bytes: toBytes }, io))
-    return 0
-  }
+  return { env, path }
+}
+
+/** Opens a store while the action runs. The action receives the given collection, or else all of them. */
+async function withStore(
+  [given = '', collection]: readonly string[],
+  io: Io,
+  action: (store: BlockStore, collections: readonly string[]) => Promise<void>,
+): Promise<number> {
+  const { env, path } = await storeAt(given, io)
   const store = await openBlockStore(env, path)
   try {
-    const collections = collection === undefined ? await store.listCollections() : [collection]
-    if (verb === 'list') await list(store, collections, io)
-    else if (output !== undefined) await exportData(store, collection as string, name as string, output, io)
-    else await exportObjects(store, collections, name, io)
+    await action(store, collection === undefined ? await store.listCollections() : [collection])
   } finally {
     await store.close()
   }
   return 0
 }
 
-function parse(argv: readonly string[]): { words: string[]; repair: boolean; output: string | undefined; size: number | undefined } {
-  const words: string[] = []
-  let repair = false
-  let output: string | undefined
-  let size: number | undefined
-  for (let i = 0; i < argv.length; i++) {
-    const word = argv[i] as string
-    if (word === '--repair') repair = true
-    else if (word === '--size') size = parseSize(word, argv[++i] ?? '', 'B')
-    else if (word === '-o' || word === '--file') {
-      output = argv[++i]
-      if (output === undefined) throw new UsageError(`${word} requires a file name`)
-    } else if (word.startsWith('-') && word !== '-') throw new UsageError(`unknown option '${word}'\n${objectstoreUsage}`)
-    else words.push(word)
-  }
-  return { words, repair, output, size }
-}
+const storeCommand: typeof command = (declaration) =>
+  command({ prefix: 'sepiola objectstore', prepare: (argv) => joinValues(declaration.flags ?? {}, argv), ...declaration })
+
+const COMMANDS: readonly Command[] = [
+  storeCommand({
+    name: 'fsck',
+    summary:
+      "Checks all metadata and data in the store of a stopped OSD. It also accepts a monitor's directory, a whole data directory, and the folder of a server.",
+    arguments: { 'DATA-DIR': DATA_DIR },
+    flags: {
+      repair: {
+        help: 'make the store usable again; it keeps every readable record and the damaged files, and counts and lists the losses',
+      },
+    },
+    notes: [
+      `The exit code of fsck is 1 if any error remains, such as an object with damaged data. Otherwise it is 3 if a repair has lost objects or records,
+or may have, and 0 if nothing is lost. With --format json, the field 'lost' has the counts 'objects', 'records' and 'damagedObjects'.
+A repair is first tried on a copy of the metadata in TMPDIR. If it cannot succeed, it leaves the store unchanged.`,
+    ],
+    run: ({ args: [given = ''], flags, io }) => runFsckCommand(given, flags.repair === true, io),
+  }),
+  storeCommand({
+    name: 'list',
+    summary: 'Lists the objects in the store of a stopped OSD.',
+    arguments: { 'DATA-DIR': DATA_DIR, '[COLLECTION]': COLLECTION },
+    run: ({ args, io }) => withStore(args, io, (store, collections) => list(store, collections, io)),
+  }),
+  storeCommand({
+    name: 'export',
+    summary: 'Prints the objects in the store of a stopped OSD as JSON lines, with values in base64.',
+    arguments: { 'DATA-DIR': DATA_DIR, '[COLLECTION]': COLLECTION, '[NAME]': 'export only this object' },
+    flags: { file: { short: 'o', value: 'FILE', help: 'write the data of the object NAME to this file' } },
+    async run({ args, flags: { file }, io }) {
+      const [, collection = '', name] = args
+      if (file === undefined) return withStore(args, io, (store, collections) => exportObjects(store, collections, name, io))
+      if (name === undefined) throw new UsageError('-o can be used only when exporting a single object')
+      return withStore(args, io, (store) => exportData(store, collection, name, file, io))
+    },
+  }),
+  storeCommand({
+    name: 'expand',
+    summary: 'Raises the capacity of a stopped OSD to what its file system now offers.',
+    arguments: { 'DATA-DIR': DATA_DIR },
+    flags: { size: { value: 'SIZE', help: 'raise the capacity to this size instead, such as 500G' } },
+    async run({ args: [given = ''], flags, io }) {
+      const size = flags.size === undefined ? undefined : parseSize('--size', flags.size, 'B')
+      const { env, path } = await storeAt(given, io)
+      const { fromBytes, toBytes } = await expandBlockStore(env, path, size)
+      const text = toBytes > fromBytes ? `expanded from ${fromBytes} to ${toBytes} bytes` : `the capacity remains ${fromBytes} bytes`
+      io.out(io.format === 'plain' ? `${text}\n` : jsonText({ from_bytes: fromBytes, to_bytes: toBytes }, io))
+      return 0
+    },
+  }),
+]
+
+export const objectstoreTool = tool({ name: 'objectstore', isSmall: true, commands: COMMANDS }, findWithOwnFlags)
 
 async function* objectsOf(store: BlockStore, cid: string): AsyncGenerator<ObjectKey> {
   for (let after: ObjectKey | undefined; ; ) {
-    const { objects, end } = await store.listObjects(cid, { after, max: pageObjects })
+    const { objects, end } = await store.listObjects(cid, { after, max: PAGE_OBJECTS })
     yield* objects
     if (end) return
     after = objects[objects.length - 1]

@@ -1,5 +1,6 @@
 // `sepiola thrash`: injects faults into a cluster's daemons under a verified workload, and prints the result. The exit code is 1 on any
 // violation.
+
 import { randomInt } from 'node:crypto'
 import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -8,78 +9,70 @@ import { removeTemporaryCluster } from '../../cluster/internal.ts'
 import { assertRunning, Cluster, hasCluster, readLayout, type ThrashVerdict, thrash } from '../../cluster/mod.ts'
 import { SepiolaError } from '../base/mod.ts'
 import { removeEmptyFolder } from '../env/node/mod.ts'
-import { type Globals, parseFlags } from './common/globals.ts'
-import { type CliIo, UsageError } from './common/io.ts'
+import { command } from './common/declaration.ts'
+import { UsageError } from './common/io.ts'
 
-const thrashUsage = 'sepiola thrash [--minutes 5] [--seed S] [--own] [--json]'
-export const thrashHelp = `usage: ${thrashUsage}
-
-Injects random faults into a running cluster while librados and S3 clients use it, and verifies every result that the clients receive.
+export const thrashCommand = command({
+  name: 'thrash',
+  summary: `Injects random faults into a running cluster while librados and S3 clients use it, and verifies every result that the clients receive.
 The faults are killed and paused daemons, network partitions, full and slow disks, and corrupted bytes on one OSD's disk.
 At the end, thrash removes the faults, waits until all PGs are clean, runs a deep scrub, reads all data back and prints a report.
-The exit code is 1 if it finds a consistency violation.
-
-  --minutes N    the duration of the run (default: 5)
-  --seed S       the seed for the random choices (default: a random seed)
-  --own          use a temporary cluster, which is removed after a successful run; this is the default if ./sepiola-data has no cluster
-  --json         print the report as JSON`
-
-const flags = {
-  minutes: { type: 'string' },
-  seed: { type: 'string' },
-  own: { type: 'boolean' },
-  json: { type: 'boolean' },
-} as const
-
-export async function runThrash(argv: readonly string[], globals: Globals, io: CliIo): Promise<number> {
-  const { values } = parseFlags(argv, flags, { min: 0, max: 0, usage: thrashUsage })
-  const minutes = Number(values.minutes ?? '5')
-  if (!(minutes > 0 && minutes <= 10_000))
-    throw new UsageError(`invalid value '${values.minutes}' for --minutes: expected a number greater than 0 and at most 10000`)
-  const seed = values.seed === undefined ? randomInt(1, 2 ** 31) : Number(values.seed)
-  if (!Number.isSafeInteger(seed) || seed < 0)
-    throw new UsageError(`invalid value '${values.seed}' for --seed: expected a non-negative integer`)
-  const isJson = values.json === true || globals.format !== 'plain'
-  const onProgress = (text: string): void => {
-    if (!isJson || io.interactive) io.err(text)
-  }
-  const options = { seconds: minutes * 60, seed, onProgress, signal: io.signal }
-  const own = values.own === true || !hasCluster(globals.dir)
-  if (own && values.own !== true && globals.dir !== './sepiola-data')
-    throw new SepiolaError(
-      'ENOENT',
-      `no cluster found in ${globals.dir}; start one with 'sepiola up', or pass --own to use a temporary cluster`,
-    )
-  let verdict: ThrashVerdict
-  if (own) {
-    const parent = mkdtempSync(join(tmpdir(), 'sepiola-thrash-'))
-    const dir = join(parent, 'cluster')
-    let keep = true
-    try {
-      onProgress(`starting a temporary cluster in ${dir}`)
-      const cluster = await Cluster.start({ mode: 'processes', dir, mons: 3, osds: 3, rgw: 1 })
-      try {
-        verdict = await thrash({ dir, layout: cluster.layout, ...options })
-        keep = !verdict.ok
-      } finally {
-        await cluster.stop()
-      }
-    } finally {
-      if (keep) io.err(`the logs and data have been kept in ${dir}`)
-      else {
-        removeTemporaryCluster(dir)
-        removeEmptyFolder(parent)
-      }
+The exit code is 1 if it finds a consistency violation.`,
+  flags: {
+    minutes: { value: 'N', help: 'the duration of the run (default: 5)' },
+    seed: { value: 'S', help: 'the seed for the random choices (default: a random seed)' },
+    own: { help: 'use a temporary cluster, which is removed after a successful run; this is the default if ./sepiola-data has no cluster' },
+    json: { help: 'print the report as JSON' },
+  },
+  async run({ flags, globals, io }) {
+    const minutes = Number(flags.minutes ?? '5')
+    if (!(minutes > 0 && minutes <= 10_000))
+      throw new UsageError(`invalid value '${flags.minutes}' for --minutes: expected a number greater than 0 and at most 10000`)
+    const seed = flags.seed === undefined ? randomInt(1, 2 ** 31) : Number(flags.seed)
+    if (!Number.isSafeInteger(seed) || seed < 0)
+      throw new UsageError(`invalid value '${flags.seed}' for --seed: expected a non-negative integer`)
+    const isJson = flags.json === true || globals.format !== 'plain'
+    const onProgress = (text: string): void => {
+      if (!isJson || io.interactive) io.err(text)
     }
-  } else {
-    const dir = resolve(globals.dir)
-    const layout = readLayout(dir)
-    await assertRunning(dir, layout)
-    verdict = await thrash({ dir, layout, ...options })
-  }
-  io.out(isJson ? `${JSON.stringify(verdict, undefined, globals.format === 'json-pretty' ? 4 : 0)}\n` : `${report(verdict)}\n`)
-  return verdict.ok ? 0 : 1
-}
+    const options = { seconds: minutes * 60, seed, onProgress, signal: io.signal }
+    const own = flags.own === true || !hasCluster(globals.dir)
+    if (own && flags.own !== true && globals.dir !== './sepiola-data')
+      throw new SepiolaError(
+        'ENOENT',
+        `no cluster found in ${globals.dir}; start one with 'sepiola up', or pass --own to use a temporary cluster`,
+      )
+    let verdict: ThrashVerdict
+    if (own) {
+      const parent = mkdtempSync(join(tmpdir(), 'sepiola-thrash-'))
+      const dir = join(parent, 'cluster')
+      let keep = true
+      try {
+        onProgress(`starting a temporary cluster in ${dir}`)
+        const cluster = await Cluster.start({ mode: 'processes', dir, mons: 3, osds: 3, rgw: 1 })
+        try {
+          verdict = await thrash({ dir, layout: cluster.layout, ...options })
+          keep = !verdict.ok
+        } finally {
+          await cluster.stop()
+        }
+      } finally {
+        if (keep) io.err(`the logs and data have been kept in ${dir}`)
+        else {
+          removeTemporaryCluster(dir)
+          removeEmptyFolder(parent)
+        }
+      }
+    } else {
+      const dir = resolve(globals.dir)
+      const layout = readLayout(dir)
+      await assertRunning(dir, layout)
+      verdict = await thrash({ dir, layout, ...options })
+    }
+    io.out(isJson ? `${JSON.stringify(verdict, undefined, globals.format === 'json-pretty' ? 4 : 0)}\n` : `${report(verdict)}\n`)
+    return verdict.ok ? 0 : 1
+  },
+})
 
 function report(v: ThrashVerdict): string {
   const stall = (protocol: 'rados' | 's3'): string => {

@@ -6,6 +6,7 @@ import { findCommand } from '../../src/cli/common/tool.ts'
 import { commandTable } from '../../src/cli/completion/table.ts'
 import { helpFor } from '../../src/cli/help.ts'
 import { rgwTool } from '../../src/cli/rgw/tool.ts'
+import { loadAll } from '../../src/cli/top-level.ts'
 import { runtimeMembers } from '../api/runtime-members.ts'
 import { loadDeclarations, recordedLines, releases, typeBreaks } from '../api/type-breaks.ts'
 import { root } from '../support/program.ts'
@@ -39,7 +40,11 @@ describe.each(releases)('a program written for %s', (release) => {
   })
 
   test('finds every command and flag', async () => {
-    const table = new Map((await commandTable()).split('\n').map((line) => line.split(' :') as [string, string]))
+    const table = new Map(
+      commandTable(await loadAll())
+        .split('\n')
+        .map((line) => line.split(' :') as [string, string]),
+    )
     const missing: string[] = []
     for (const line of recordedLines(release, 'commands')) {
       const [command = '', flags = ''] = line.split(' :')

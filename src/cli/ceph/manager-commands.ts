@@ -1,5 +1,8 @@
 // The manager's commands on the command line: their usage, the descriptions of their arguments, and their shapes for the parser.
+
 import { type Argument, argumentsOf, managerCommands } from '../../mgr/mod.ts'
+import type { Description, Flag } from '../common/declaration.ts'
+import { argumentsWithHelp, explained, type Glossary } from './describe.ts'
 import { flagOf } from './known-flags.ts'
 
 /** `sepiola rbd` has the schedule commands, with the arguments of Ceph's `rbd` program. */
@@ -16,16 +19,10 @@ export const managerShapes = offered.map((command) => ({
 const UNSUPPORTED = ['normalization', 'casesensitive']
 const POSITIONAL = ['bucket', 'task_id']
 
-function shown(argument: Argument): string[] {
-  const { name, isOptional } = argument
-  const [flag, placeholder] = [flagOf(name), name.toUpperCase()]
-  if (UNSUPPORTED.includes(name)) return []
-  if (isFlag(argument)) return [`[${flag}]`]
-  if (name === 'earmark' && !isOptional) return [`${flag} ${placeholder}`]
-  return [!isOptional ? placeholder : POSITIONAL.includes(name) ? `[${placeholder}]` : `[${flag} ${placeholder}]`]
-}
+const isPositional = (argument: Argument): boolean =>
+  !isFlag(argument) && (argument.isOptional ? POSITIONAL.includes(argument.name) : argument.name !== 'earmark')
 
-const words: Readonly<Record<string, string>> = {
+export const MANAGER_GLOSSARY: Glossary = {
   ACCESS_LEVEL: 'r or rw (default: rw)',
   AUTH_ID: "the client's name, without 'client.'",
   CLONE_NAME: 'the name of the clone',
@@ -72,10 +69,27 @@ const words: Readonly<Record<string, string>> = {
   'fs subvolume rm --force': 'succeed if there is nothing to remove, and also remove a failed or cancelled clone',
 }
 
-export const managerHelp = {
-  commands: offered.map((command) => ({
-    ...command,
-    usage: ['sepiola', command.prefix, ...argumentsOf(command).flatMap(shown)].join(' '),
-  })),
-  words,
+function flagFor(argument: Argument, prefix: string, glossary: Glossary): [string, Flag] {
+  const flag = flagOf(argument.name)
+  const value = isFlag(argument) ? undefined : argument.name.toUpperCase()
+  const help = [flag, ...(value ? [value] : [])].flatMap((word) => explained(glossary, prefix, word) ?? []).join(': ')
+  return [flag.slice('--'.length), { value, isRequired: value !== undefined && !argument.isOptional, help }]
 }
+
+/** The details are computed on demand, because every monitor command loads this list. */
+export const describeManagerCommands = (glossary: Glossary): Description[] =>
+  offered.map((command) => {
+    const { prefix } = command
+    const shown = (): Argument[] => argumentsOf(command).filter(({ name }) => !UNSUPPORTED.includes(name))
+    const wordOf = ({ name, isOptional }: Argument): string => (isOptional ? `[${name.toUpperCase()}]` : name.toUpperCase())
+    return {
+      name: prefix,
+      summary: command.description,
+      get arguments() {
+        return argumentsWithHelp(glossary, prefix, shown().filter(isPositional).map(wordOf))
+      },
+      get flags() {
+        return Object.fromEntries(shown().flatMap((one) => (isPositional(one) ? [] : [flagFor(one, prefix, glossary)])))
+      },
+    }
+  })

@@ -16,7 +16,14 @@ import { cephTool } from './tool.ts'
 const SHOWS_UPGRADE = ['status', 'upgrade status', 'upgrade finalize']
 const PRINTS_SECRETS = /^(auth|config-key|fs (subvolume )?authorize|machine token)\b/
 
-export async function runMonCommand(argv: readonly string[], globals: Globals, io: CliIo, connect: Connect): Promise<number> {
+/** @param ownNames the names of Sepiola's own commands, which may be suggested for an unknown command. */
+export async function runMonCommand(
+  argv: readonly string[],
+  globals: Globals,
+  io: CliIo,
+  connect: Connect,
+  ownNames: readonly string[] = [],
+): Promise<number> {
   const { words, input, output } = takeFiles(argv)
   const instead = unsupportedCommand(cephTool, words)
   if (instead) throw instead
@@ -24,7 +31,7 @@ export async function runMonCommand(argv: readonly string[], globals: Globals, i
   if (!found) {
     const { rgwTool, rgwWords } = await import('../rgw/tool.ts')
     if (rgwWords.has(words[0] ?? '')) return rgwTool.run(argv, { globals, io, connect })
-    throw (await import('./unknown-command.ts')).unknownTopLevelCommand(words)
+    throw (await import('./unknown-command.ts')).unknownTopLevelCommand(words, ownNames)
   }
   const parsed = parseCommandLine([...found.command.name.split(' '), ...found.args], [...monCommands, ...managerShapes])
   if ('error' in parsed) throw new UsageError(parsed.error)

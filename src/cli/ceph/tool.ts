@@ -1,8 +1,11 @@
 // Usage of the `ceph` commands: the monitors' own command descriptions, a description of each argument, and alternatives for unsupported
 // commands.
+
 import { monCommands, unsupportedCommandHints } from '../../mon/mod.ts'
-import { fromUsages } from '../common/tool.ts'
-import { managerHelp } from './manager-commands.ts'
+import type { Description } from '../common/declaration.ts'
+import type { Tool } from '../common/tool.ts'
+import { argumentsWithHelp, type Glossary } from './describe.ts'
+import { describeManagerCommands, MANAGER_GLOSSARY } from './manager-commands.ts'
 
 const shown = (argument: string): string => {
   const name = argument.replace(/[?*]$/, '').toUpperCase()
@@ -15,7 +18,8 @@ const forCommands = (commands: readonly string[], argument: string, text: string
 const commandsOf = (prefix: string, verbs: string): string[] => verbs.split(' ').map((verb) => `${prefix} ${verb}`)
 
 /** Descriptions by argument name. A key that includes the command overrides the general description. */
-const words: Readonly<Record<string, string>> = {
+const GLOSSARY: Glossary = {
+  ...MANAGER_GLOSSARY,
   ADDR: "a client address as shown by 'osd blocklist ls', such as 10.0.0.7:0/4123",
   ANCESTOR: 'limit the change to items below this CRUSH bucket',
   APP: 'the application: cephfs, rbd, rgw or a custom name',
@@ -175,33 +179,34 @@ const words: Readonly<Record<string, string>> = {
   'pg ls-by-primary ARGS': 'filters: a pool ID, or PG states',
 }
 
-/** Commands that go directly to a daemon (tell/daemons.ts). */
-const toDaemons: Readonly<Record<string, readonly [usage: string, does: string]>> = {
-  'config show': ['sepiola config show DAEMON [OPTION]', 'show the running configuration of a daemon'],
-  'config show-with-defaults': [
-    'sepiola config show-with-defaults DAEMON [OPTION]',
-    'show the running configuration of a daemon, including default values',
-  ],
-  'pg force-recovery': ['sepiola pg force-recovery PGID...', 'recover these placement groups first'],
-  'pg force-create': ['sepiola pg force-create PGID...', 'create placement groups again after all of their replicas have been lost'],
-  'pg force-backfill': ['sepiola pg force-backfill PGID...', 'backfill these placement groups first'],
-  'pg cancel-force-recovery': ['sepiola pg cancel-force-recovery PGID...', 'restore the normal recovery priority of placement groups'],
-  'pg cancel-force-backfill': ['sepiola pg cancel-force-backfill PGID...', 'restore the normal backfill priority of placement groups'],
-  ping: ['sepiola ping MONITOR', 'check that a monitor responds, and show its status'],
-}
+/** Commands that go directly to a daemon (tell/daemons.ts), in the form of the monitors' table. */
+const TO_DAEMONS = [
+  { prefix: 'config show', args: ['daemon', 'option?'], description: 'show the running configuration of a daemon' },
+  {
+    prefix: 'config show-with-defaults',
+    args: ['daemon', 'option?'],
+    description: 'show the running configuration of a daemon, including default values',
+  },
+  { prefix: 'pg force-recovery', args: ['pgid...'], description: 'recover these placement groups first' },
+  { prefix: 'pg force-create', args: ['pgid...'], description: 'create placement groups again after all of their replicas have been lost' },
+  { prefix: 'pg force-backfill', args: ['pgid...'], description: 'backfill these placement groups first' },
+  { prefix: 'pg cancel-force-recovery', args: ['pgid...'], description: 'restore the normal recovery priority of placement groups' },
+  { prefix: 'pg cancel-force-backfill', args: ['pgid...'], description: 'restore the normal backfill priority of placement groups' },
+  { prefix: 'ping', args: ['monitor'], description: 'check that a monitor responds, and show its status' },
+]
 
-export const cephTool = fromUsages({
-  name: '',
-  usages: Object.fromEntries([
-    ...monCommands.map(({ prefix, args }) => [prefix, ['sepiola', prefix, ...args.map(shown)].join(' ')]),
-    ...managerHelp.commands.map(({ prefix, usage }) => [prefix, usage]),
-    ...Object.entries(toDaemons).map(([name, [usage]]) => [name, usage]),
-  ]),
-  does: Object.fromEntries([
-    ...[...monCommands, ...managerHelp.commands].map(({ prefix, description }) => [prefix, description]),
-    ...Object.entries(toDaemons).map(([name, [, does]]) => [name, does]),
-  ]),
-  aliases: { 'osd blacklist': 'osd blocklist' },
-  words: { ...managerHelp.words, ...words },
-  instead: unsupportedCommandHints,
+/** The arguments are computed on demand, because every monitor command loads this list. */
+const describe = ({ prefix, args, description }: { prefix: string; args: readonly string[]; description: string }): Description => ({
+  name: prefix,
+  summary: description,
+  get arguments() {
+    return argumentsWithHelp(GLOSSARY, prefix, args.map(shown))
+  },
 })
+
+export const cephTool: Tool = {
+  name: '',
+  commands: [...monCommands.map(describe), ...describeManagerCommands(GLOSSARY), ...TO_DAEMONS.map(describe)],
+  aliases: { 'osd blacklist': 'osd blocklist' },
+  instead: unsupportedCommandHints,
+}

@@ -1,6 +1,5 @@
 // The error for an unknown top-level command. It suggests the most similar monitor commands and Sepiola commands.
 import { UsageError } from '../common/io.ts'
-import { ownCommands, toolNames } from '../common/names.ts'
 import { unknownCommand } from '../common/tool.ts'
 import { cephTool } from './tool.ts'
 
@@ -10,13 +9,10 @@ const ADVICE: ReadonlyMap<string, string> = new Map([
   ['restart', "use 'sepiola down' and then 'sepiola up'"],
 ])
 
-/** @param more additional command names to consider as suggestions. */
-export function unknownTopLevelCommand(words: readonly string[], more: readonly string[] = []): Error {
+/** @param own the names of the commands that do not go to the monitors. */
+export function unknownTopLevelCommand(words: readonly string[], own: readonly string[]): Error {
   const advice = ADVICE.get(words[0] ?? '')
   if (advice) return new UsageError(`unknown command '${words[0]}'; ${advice}`)
-  const names = [
-    ...more,
-    ...[...toolNames, ...ownCommands, 'user', 'bucket', 'object', 'daemon', 'help'].filter((name) => name !== words[0]),
-  ]
+  const names = own.filter((name) => name !== words[0])
   return unknownCommand({ ...cephTool, commands: [...cephTool.commands, ...names.map((name) => ({ name, summary: '' }))] }, words)
 }

@@ -5,7 +5,7 @@ import { wholeNumber } from '../common/globals.ts'
 import { UsageError } from '../common/io.ts'
 import { type ClusterCall, clusterCommand, ID, knownDaemon } from './command.ts'
 
-const FAULTS = {
+export const FAULTS = {
   title: 'Faults (FAULT)',
   rows: [
     ['disk-error', 'Every disk call fails with EIO. An OSD or monitor then exits.'],

@@ -16,9 +16,9 @@ export const flagRows = (flags: Flags, group?: string): Rows =>
     ])
 
 /** Joins paragraphs and lists with empty lines. The descriptions of all lists begin in the same column. */
-export function layOut(parts: readonly (string | HelpTable | undefined)[]): string {
+export function layOut(parts: readonly (string | HelpTable | undefined)[], labelColumns = LABEL_COLUMNS): string {
   const labels = parts.flatMap((part) => (typeof part === 'object' ? part.rows.map(([label]) => label.length) : []))
-  const width = Math.max(0, ...labels.map((length) => Math.min(length, LABEL_COLUMNS)))
+  const width = Math.max(0, ...labels.map((length) => Math.min(length, labelColumns)))
   const newLine = `\n${' '.repeat(width + 4)}`
   const rowText = ([label, help]: Rows[number]): string =>
     `  ${label.length > width ? label + newLine : label.padEnd(width + 2)}${help.replaceAll('\n', newLine)}`

@@ -6,9 +6,6 @@ import type { Endpoint } from '../../env/mod.ts'
 import type { Globals } from './globals.ts'
 import { UsageError } from './io.ts'
 
-/** The commands that act on the daemons of the data directory, and not through the monitors. */
-const DIRECTORY_COMMANDS: ReadonlySet<string> = new Set(['up', 'down', 'leave', 'cluster', 'thrash'])
-
 /** A file can outlive its cluster, so the same address counts too. Without an fsid, the file may use another name for the host. */
 function describes({ fsid, monitors, monHosts }: CephClientConf, layout: ClusterLayout): boolean {
   const own = parseMonHosts(layout.monHosts)
@@ -16,15 +13,15 @@ function describes({ fsid, monitors, monHosts }: CephClientConf, layout: Cluster
   return fsid === layout.fsid || [...monitors, ...parseMonHosts(monHosts)].some(isOwn)
 }
 
-/** Adds the file's monitors to the global flags of the command `verb`. @throws UsageError. */
-export async function withConf(globals: Globals, verb = ''): Promise<Globals> {
+/** Adds the file's monitors to the global flags. @param verb the command, if it acts on the daemons of the data directory. @throws UsageError. */
+export async function withConf(globals: Globals, verb?: string): Promise<Globals> {
   const { conf, name, mon, dir } = globals
   if (conf === undefined) return globals
   const found = await readCephConf(conf, name, { hasKey: true, hasMonitors: mon !== undefined }).catch((error: unknown) => {
     throw error instanceof SepiolaError ? new UsageError(`--conf: ${error.message}`) : error
   })
   if (mon !== undefined) return globals
-  if (DIRECTORY_COMMANDS.has(verb) && hasCluster(dir) && !describes(found, readLayout(dir)))
+  if (verb !== undefined && hasCluster(dir) && !describes(found, readLayout(dir)))
     throw new UsageError(`'${verb}' acts on the cluster in ${dir}, but --conf ${conf} names another cluster; omit --conf`)
   return { ...globals, mon: found.monHosts.join(','), isMonFromConf: true }
 }

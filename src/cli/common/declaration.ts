@@ -1,6 +1,8 @@
 // The declaration of a command: its name, arguments, flags and code. The parser and the usage line are derived from it here, and the help
 // in command-help.ts. Completion and the reference read it too. docs/internals/add-a-command.md has an example.
-import { type Globals, parseFlags } from './globals.ts'
+import { parseArgs } from 'node:util'
+import { nearestNames } from '../../base/text/suggestions.ts'
+import type { Globals } from './globals.ts'
 import { type CliIo, type Connect, UsageError } from './io.ts'
 
 interface FlagSyntax {
@@ -173,6 +175,36 @@ export const parserOptions = (flags: Flags) =>
       }),
   )
 
+/** Joins each flag with its value, so that the value may begin with a dash, as in programs that use getopt. For use in `prepare`. */
+export function joinValues(flags: Flags, argv: readonly string[]): string[] {
+  const words: string[] = []
+  for (let at = 0; at < argv.length; at++) {
+    const word = argv[at] as string
+    const [name, flag] = Object.entries(flags).find(([name, { short }]) => word === `--${name}` || (short && word === `-${short}`)) ?? []
+    words.push(flag?.value !== undefined && at + 1 < argv.length ? `--${name}=${argv[++at]}` : word)
+  }
+  return words
+}
+
+/** Calls `parseArgs`, and rewords its errors. @throws UsageError. */
+function parseFlags(argv: readonly string[], options: ReturnType<typeof parserOptions>, usage: string) {
+  try {
+    return parseArgs({ args: [...argv], options, allowPositionals: true, strict: true })
+  } catch (cause) {
+    const said = (cause as Error).message.replace(/\. To specify.*$/s, '')
+    const ambiguous = /^Option '(?:-\w, )?(-[\w-]+)(?: [^']*)?' argument is ambiguous/.exec(said)?.[1]
+    if (ambiguous) throw new UsageError(`${ambiguous} requires a value; if the value begins with a dash, write ${ambiguous}=-VALUE`)
+    const unknown = /^Unknown option '(--[\w-]+)'/.exec(said)?.[1]
+    const [near] = unknown
+      ? nearestNames(
+          [unknown],
+          Object.keys(options).map((name) => `--${name}`),
+        )
+      : []
+    throw new UsageError(near ? `${said}; did you mean '${near}'?` : `${said}; usage: ${usage}`)
+  }
+}
+
 /** Parses the words after a command's name. @throws UsageError. */
 export function parseCommandLine<F extends Flags, Shared extends Flags = NoFlags>(
   syntax: Syntax<F, Shared>,
@@ -184,7 +216,9 @@ export function parseCommandLine<F extends Flags, Shared extends Flags = NoFlags
   const min = syntax.minArguments ?? words.filter((word) => !word.startsWith('[')).length
   const max = syntax.maxArguments ?? (words.some((word) => word.includes('...')) ? Number.POSITIVE_INFINITY : words.length)
   const options = parserOptions({ ...ignored, ...syntax.sharedFlags, ...ownFlags(syntax) })
-  const { values, positionals } = parseFlags(syntax.prepare?.(argv) ?? argv, options, { min, max, usage })
+  const { values, positionals } = parseFlags(syntax.prepare?.(argv) ?? argv, options, usage)
+  if (positionals.length < min) throw new UsageError(`missing argument; usage: ${usage}`)
+  if (positionals.length > max) throw new UsageError(`unexpected argument '${positionals[max]}'; usage: ${usage}`)
   const line = { args: positionals, flags: values as FlagValues<F & Shared>, usage }
   syntax.check?.(line)
   const missingOf = (form: Flags): string[] =>

@@ -1,6 +1,3 @@
-// Global flags, which every command accepts and which locate the cluster, and helpers for parsing a command's own flags.
-import { parseArgs } from 'node:util'
-import { nearestNames } from '../../base/text/suggestions.ts'
 import { dataDirectoryIn, orImageServer } from '../../datadir/server-folder.ts'
 import { UsageError } from './io.ts'
 
@@ -89,21 +86,25 @@ const earlySwitches: ReadonlyMap<string, (found: GlobalFlagValues) => void> = ne
   ['--verbose', (found: GlobalFlagValues) => void (found['verbose'] = 'yes')],
   ['--concise', (found: GlobalFlagValues) => void delete found['verbose']],
 ])
-/** Ceph's other programs. A flag directly after one of these names also counts as being before the command. */
-const programs: ReadonlySet<string> = new Set(['rados', 'rbd', 'radosgw-admin'])
 
-/** The commands that work on Ceph. They accept --conf and --id anywhere, as Ceph's programs do. */
-const clientCommands: ReadonlySet<string> = new Set(['rados', 'rbd', 'rgw', 'locate'])
-/** The commands that do not connect through --conf, and refuse it after their name. All others accept it anywhere. */
-const WITHOUT_CONF =
-  /^(up|down|join|leave|cluster|thrash|server|migrate|mc|lab|dashboard|objectstore|salvage|crushtool|completion) |^service (?!dump|perf|status)/
+/** What a command's first word changes about the global flags. */
+export interface GlobalFlagRules {
+  /** It is one of Ceph's other programs. A flag directly after its name also counts as being before the command. */
+  readonly isCephProgram?: boolean
+  /** It works on Ceph, and accepts -c and --id anywhere, as Ceph's programs do. */
+  readonly isCephClient?: boolean
+  /** It does not connect through --conf, and refuses that flag after its name. All other commands accept it anywhere. */
+  readonly refusesConf?: boolean
+  /** Its arguments include another program's command line, so none of them is a global flag. */
+  readonly runsProgram?: boolean
+}
 
 /** The early flags that are also global after the command, each with its condition. */
-const lateFlags = new Map<string, (command: readonly string[], next: string) => boolean>([
-  ['--conf', ([verb, noun]) => !WITHOUT_CONF.test(`${verb} ${noun}`)],
-  ['-c', ([verb = '']) => clientCommands.has(verb)],
-  ['--id', ([verb = '']) => clientCommands.has(verb)],
-  ['-f', (_command, next) => /^(plain|json|json-pretty)$/.test(next)],
+const lateFlags = new Map<string, (rules: GlobalFlagRules, next: string) => boolean | undefined>([
+  ['--conf', ({ refusesConf }) => !refusesConf],
+  ['-c', ({ isCephClient }) => isCephClient],
+  ['--id', ({ isCephClient }) => isCephClient],
+  ['-f', (_rules, next) => /^(plain|json|json-pretty)$/.test(next)],
 ])
 
 /** All flags that are accepted before a command. Used for "did you mean" suggestions. */
@@ -113,20 +114,24 @@ export const globalFlags: readonly string[] = [...valueFlags.keys(), ...earlyVal
  * Extracts the global flags from a command line and keeps the order of the rest.
  * @throws UsageError.
  */
-export function takeGlobals(argv: readonly string[], environment: NodeJS.ProcessEnv): { globals: Globals; rest: string[] } {
+export function splitGlobals(
+  argv: readonly string[],
+  environment: NodeJS.ProcessEnv,
+  rulesOf: (command: readonly string[]) => GlobalFlagRules,
+): { globals: Globals; rest: string[] } {
   const rest: string[] = []
   const found: GlobalFlagValues = {}
   let help = false
   for (let i = 0; i < argv.length; i++) {
     const word = argv[i] as string
-    // The arguments after `test` include another program's command line.
-    if (word === '--' || rest[0] === 'test') {
+    const rules = rulesOf(rest)
+    if (word === '--' || rules.runsProgram) {
       rest.push(...argv.slice(i))
       break
     }
     const [flag, inline] = splitFlag(word)
-    const handler = valueFlagAt(flag, rest, argv[i + 1])
-    const setSwitch = isEarly(word, rest) ? earlySwitches.get(word) : undefined
+    const handler = valueFlagAt(flag, rest, rules, argv[i + 1])
+    const setSwitch = isEarly(word, rest, rules) ? earlySwitches.get(word) : undefined
     if (handler) storeValue(handler, flag, inline ?? argv[++i], found)
     else if (setSwitch) setSwitch(found)
     else if (word === '--help' || (word === '-h' && rest.length === 0)) help = true
@@ -141,17 +146,18 @@ function splitFlag(word: string): [flag: string, value?: string] {
   return at < 0 ? [word] : [word.slice(0, at), word.slice(at + 1)]
 }
 
-const isProgram = (command: readonly string[]): boolean => command.length === 1 && programs.has(command[0] as string)
+const isProgram = (command: readonly string[], { isCephProgram = false }: GlobalFlagRules): boolean => command.length === 1 && isCephProgram
 /** Whether a flag that follows these words counts as being before the command. */
-const isEarly = (flag: string, command: readonly string[]): boolean => command.length === 0 || (isProgram(command) && flag !== '-s')
+const isEarly = (flag: string, command: readonly string[], rules: GlobalFlagRules): boolean =>
+  command.length === 0 || (isProgram(command, rules) && flag !== '-s')
 
 /** Returns the handler of a flag that is global and takes a value at this position: after the words of `command`, and before `next`. */
-function valueFlagAt(flag: string, command: readonly string[], next = ''): FlagHandler | undefined {
+function valueFlagAt(flag: string, command: readonly string[], rules: GlobalFlagRules, next = ''): FlagHandler | undefined {
   // `fs mkdir -m MODE`, as in mkdir(1). A monitor address is never a bare number.
   if (flag === '-m' && command[0] === 'fs' && command.includes('mkdir') && /^\d+$/.test(next)) return undefined
   // In these programs -i is the client ID. In `ceph` it is an input file.
-  if (flag === '-i' && isProgram(command)) return 'id'
-  if (isEarly(flag, command) || lateFlags.get(flag)?.(command, next)) return valueFlags.get(flag) ?? earlyValueFlags.get(flag)
+  if (flag === '-i' && isProgram(command, rules)) return 'id'
+  if (isEarly(flag, command, rules) || lateFlags.get(flag)?.(rules, next)) return valueFlags.get(flag) ?? earlyValueFlags.get(flag)
   return valueFlags.get(flag)
 }
 
@@ -196,38 +202,6 @@ function globalsOf(found: GlobalFlagValues, help: boolean, environment: NodeJS.P
     verbose: found['verbose'] !== undefined,
     watch: watched ? { channel: found['channel'] ?? 'cluster', level: found['level'] ?? 'info' } : undefined,
   }
-}
-
-type FlagSpec = Record<string, { type: 'string' | 'boolean'; short?: string }>
-
-/** Wraps parseArgs from node:util, checks the number of positional arguments, and reports problems as UsageError. */
-export function parseFlags<S extends FlagSpec>(
-  argv: readonly string[],
-  options: S,
-  positionals: { min: number; max: number; usage: string },
-) {
-  let parsed: ReturnType<typeof parseArgs<{ args: string[]; options: S; allowPositionals: true; strict: true }>>
-  try {
-    parsed = parseArgs({ args: [...argv], options, allowPositionals: true, strict: true })
-  } catch (cause) {
-    const said = (cause as Error).message.replace(/\. To specify.*$/s, '')
-    const ambiguous = /^Option '(?:-\w, )?(-[\w-]+)(?: [^']*)?' argument is ambiguous/.exec(said)?.[1]
-    if (ambiguous) throw new UsageError(`${ambiguous} requires a value; if the value begins with a dash, write ${ambiguous}=-VALUE`)
-    const unknown = /^Unknown option '(--[\w-]+)'/.exec(said)?.[1]
-    const [near] = unknown
-      ? nearestNames(
-          [unknown],
-          Object.keys(options).map((name) => `--${name}`),
-        )
-      : []
-    throw new UsageError(near ? `${said}; did you mean '${near}'?` : `${said}; usage: ${positionals.usage}`)
-  }
-  const count = parsed.positionals.length
-  if (count < positionals.min || count > positionals.max) {
-    const extra = parsed.positionals[positionals.max]
-    throw new UsageError(`${count < positionals.min ? 'missing argument' : `unexpected argument '${extra}'`}; usage: ${positionals.usage}`)
-  }
-  return parsed
 }
 
 /** Parses a flag's value as an integer within a range. @throws UsageError. */

@@ -16,10 +16,12 @@ import {
 } from './declaration.ts'
 import { UsageError } from './io.ts'
 
-export interface Tool<C extends Description = Description> extends Pick<Description, 'description' | 'notes'> {
+export interface Tool<C extends Description = Description> extends Pick<Description, 'notes'> {
   /** The words before the names of its commands, such as "rbd". It is empty for the `ceph` commands. */
   readonly name: string
   readonly commands: readonly C[]
+  /** Whether it has so few commands that its help includes the whole help of each. */
+  readonly isSmall?: boolean
   /** Aliases of the first words of commands, such as { 'osd blacklist': 'osd blocklist' }. A command declares its own aliases. */
   readonly aliases?: Readonly<Record<string, string>>
   /** The message for each unsupported Ceph command or command prefix. It suggests an alternative. */
@@ -100,6 +102,15 @@ export function findAmongFlags<C extends Description>(
   return { command: found.command, args: argv.filter((_, at) => !name.some(({ index }) => index === at)), given: Object.keys(values) }
 }
 
+/** Like findAmongFlags, but refuses the flags of the tool's other commands by name. */
+export function findWithOwnFlags<C extends Description>(tool: Tool<C>, argv: readonly string[]): FoundCommand<C> {
+  const found = findAmongFlags(tool, argv)
+  const foreign = found.given.find((name) => Object.hasOwn(allFlags(tool), name) && !Object.hasOwn(ownFlags(found.command), name))
+  if (foreign === undefined) return found
+  const others = tool.commands.filter((one) => Object.hasOwn(ownFlags(one), foreign)).map(({ name }) => name)
+  throw new UsageError(`--${foreign} cannot be used with '${full(tool, found.command.name)}', only with ${others.join(', ')}`)
+}
+
 /** Returns the error for an unsupported Ceph command, even if a shorter prefix of it is a supported command. */
 export function unsupportedCommand(tool: Tool, words: readonly string[]): SepiolaError | undefined {
   const name = longest(words, Object.keys(tool.instead ?? {}))
@@ -158,39 +169,14 @@ function listed(command: Description): string {
  */
 export function toolHelp(tool: Tool, words: readonly string[]): string {
   const found = findCommand(tool, words)
-  if (found) return commandHelp(found.command)
-  const wanted = tool.commands.filter(({ name }) => `${name} `.startsWith(words.length > 0 ? `${words.join(' ')} ` : ''))
+  if (found && !tool.isSmall) return commandHelp(found.command)
+  const wanted = found
+    ? [found.command]
+    : tool.commands.filter(({ name }) => `${name} `.startsWith(words.length > 0 ? `${words.join(' ')} ` : ''))
   const instead = wanted.length > 0 ? undefined : longest(words, Object.keys(tool.instead ?? {}))
   if (instead !== undefined) return `${full(tool, instead)}: ${tool.instead?.[instead]}\n`
   if (wanted.length === 0) throw unknownCommand(tool, words)
+  if (tool.isSmall) return `${layOut([...wanted.map((one) => commandHelp(one).trimEnd()), ...(tool.notes ?? [])])}\n`
   const usage = `usage: sepiola ${full(tool, 'COMMAND')}; run 'sepiola help ${full(tool, 'COMMAND')}' for details`
-  return `${layOut([[usage, ...wanted.map(listed)].join('\n'), tool.description, ...(tool.notes ?? [])])}\n`
-}
-
-export interface UsageTables extends Pick<Tool, 'name' | 'aliases' | 'instead'> {
-  readonly usages: Readonly<Record<string, string>>
-  readonly does: Readonly<Record<string, string>>
-  readonly words: Readonly<Record<string, string>>
-  readonly notes?: string
-}
-
-/** Describes a tool whose commands have no declarations. */
-export function fromUsages(tables: UsageTables): Tool & Pick<UsageTables, 'usages'> {
-  const { words, does, notes } = tables
-  const commands = Object.entries(tables.usages).map(([name, usage]): Description => {
-    const at = `${usage} `.replaceAll('\n', ' ').indexOf(` ${name} `)
-    const rest = usage.slice(at + name.length + 2).replaceAll('\n', '\n       ')
-    const rows = [...new Set(usage.match(/--?[A-Za-z][\w-]*|[A-Z][A-Z0-9_-]*(?:=[A-Z]+)?/g))].flatMap((token) => {
-      const text = words[`${name} ${token}`] ?? words[token]
-      return text === undefined ? [] : [[token, text] as const]
-    })
-    return {
-      prefix: usage.slice(0, at),
-      name,
-      summary: does[name] ?? '',
-      arguments: rest ? { [rest]: '' } : {},
-      notes: [{ title: '', rows }],
-    }
-  })
-  return { ...tables, commands, notes: notes ? [notes] : [] }
+  return `${layOut([[usage, ...wanted.map(listed)].join('\n'), ...(tool.notes ?? [])])}\n`
 }

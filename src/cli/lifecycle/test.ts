@@ -62,7 +62,7 @@ export const test: Command = command({
   description: `COMMAND finds the cluster through the environment variables AWS_ENDPOINT_URL, AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION, SEPIOLA_DIR
 and CEPH_CONF. It can send a POST request to $SEPIOLA_CONTROL/reset to empty the cluster.
 COMMAND does not run in a shell. To use pipes or variables, run sh -c '...'.`,
-  arguments: { '-- COMMAND': '', '[ARGUMENT...]': '' },
+  arguments: { '-- COMMAND': 'the program to run', '[ARGUMENT...]': 'its arguments' },
   minArguments: 0,
   flags: FLAGS,
   notes: [

@@ -140,7 +140,7 @@ const info = rbdCommand({
   name: 'info',
   summary: 'Shows the size, features and parent of an image.',
   arguments: { 'IMAGE[@SNAP]': IMAGE },
-  flags: { 'image-id': { value: 'ID', help: 'select the image by ID instead of by name' } },
+  flags: { 'image-id': { value: 'ID', help: "select the image by its ID, as shown by 'info' or 'trash ls', instead of by name" } },
   async run({ args, flags, io, connect }) {
     const id = flags['image-id']
     const spec = id === undefined ? imageSpec(flags, args[0], 'maybe') : { ...poolSpec(flags, undefined), image: id, snap: flags.snap }

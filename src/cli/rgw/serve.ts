@@ -1,28 +1,37 @@
 // `sepiola rgw serve`: runs an S3 gateway until Ctrl-C.
+
 import { once } from 'node:events'
 import { createSecureContext } from 'node:tls'
 import { type Logger, Options, textOf } from '../../base/mod.ts'
 import { whyS3NamesInvalid } from '../../datadir/s3-names.ts'
 import { followConfig } from '../../msg/monclient/follow-config.ts'
 import { checkKey, isBucketName, type Rgw, type RgwOptions, startRgw } from '../../rgw/mod.ts'
-import { parseFlags, wholeNumber } from '../common/globals.ts'
-import { type CliIo, type Connect, UsageError } from '../common/io.ts'
-import { serveUsage } from './serve-help.ts'
+import { command, type FlagValues, inGroup } from '../common/declaration.ts'
+import { wholeNumber } from '../common/globals.ts'
+import { type CliIo, UsageError } from '../common/io.ts'
+import type { RunnableTool } from '../common/tool.ts'
 
-const flags = {
-  host: { type: 'string' },
-  port: { type: 'string' },
-  'tls-cert': { type: 'string' },
-  'tls-key': { type: 'string' },
-  'access-key': { type: 'string' },
-  'secret-key': { type: 'string' },
-  'secret-key-file': { type: 'string' },
-  bucket: { type: 'string' },
-  domain: { type: 'string' },
-  region: { type: 'string' },
-  option: { type: 'string', multiple: true },
-} as const
-type Flags = ReturnType<typeof parseFlags<typeof flags>>['values']
+const FLAGS = inGroup('Options', {
+  host: { value: 'ADDRESS', help: 'the listen address (default: 127.0.0.1); 0.0.0.0 allows access from the network' },
+  port: { value: 'P', help: 'the port (default: 9000); 0 chooses a free port' },
+  'tls-cert': { value: 'F', help: 'serve HTTPS with this certificate; requires --tls-key' },
+  'tls-key': { value: 'F', help: 'the key of that certificate' },
+  'access-key': {
+    value: 'A',
+    help: "give this key to the user 'admin', which is created if it does not exist and can access every bucket\nIf another user has this access key, that user keeps it and receives the secret key.",
+  },
+  'secret-key-file': { value: 'F', help: 'a file with its secret key; - means standard input' },
+  'secret-key': { value: 'S', help: 'its secret key; other users of this machine can see arguments' },
+  bucket: { value: 'NAME,...', help: 'create these buckets for that user if they do not exist' },
+  domain: { value: 'NAME,...', help: 'domains for virtual-hosted-style requests to BUCKET.NAME; BUCKET.localhost always works' },
+  region: { value: 'REGION', help: 'the region that the gateway reports (default: us-east-1)' },
+  option: {
+    value: 'NAME=VALUE',
+    isRepeatable: true,
+    help: "set one of the gateway's options, whose names begin with rgw_; can be repeated\nIt overrides 'sepiola config set'. The rgw_ options in Ceph's configuration are for radosgw, and do not apply.",
+  },
+})
+type Flags = FlagValues<typeof FLAGS>
 
 const DEFAULT_PORT = 9000
 
@@ -105,30 +114,54 @@ export async function serve(rgw: Rgw, hasFirstUser: boolean, io: CliIo): Promise
   io.err('stopping')
 }
 
-export async function runServe(argv: readonly string[], io: CliIo, connect: Connect): Promise<number> {
-  const { values } = parseFlags(argv, flags, { min: 0, max: 0, usage: `${serveUsage}; 'sepiola help rgw' lists the options` })
-  const empty = Object.entries(values).find(([, value]) => value === '')
-  if (empty) throw new UsageError(`--${empty[0]} requires a value`)
-  const domains = values.domain?.split(',')
-  const why = whyS3NamesInvalid(values.region, domains)
-  if (why) throw new UsageError(why)
-  const settings = {
-    host: values.host ?? '127.0.0.1',
-    port: wholeNumber('--port', values.port, DEFAULT_PORT, 0, 65_535),
-    tls: await tlsOf(values, io),
-    region: values.region,
-    domains: domains?.map((name) => name.toLowerCase()),
-    options: optionsOf(values.option ?? []),
-    log: loggerOf(io),
-    ...(await firstUserOf(values, io)),
-  }
-  const rados = await connect()
-  if (rados.protocol === 'sepiola') followConfig(rados.monClient, settings.options, settings.log)
-  const rgw = await startRgw({ ...settings, env: rados.env, rados, givenUp: io.signal })
-  try {
-    await serve(rgw, settings.initialUser !== undefined, io)
-  } finally {
-    await rgw.stop()
-  }
-  return 0
+const serveCommand = command({
+  prefix: 'sepiola rgw',
+  name: 'serve',
+  summary: `Runs an S3 gateway in the foreground until Ctrl-C, on Ceph or on Sepiola. On Ceph, it creates and uses only pools of its own,
+named sepiola.rgw.*, and shares no users or buckets with radosgw. Several gateways can serve one cluster.`,
+  flags: {
+    conf: { value: 'FILE', isGlobal: true, help: 'the ceph.conf of the cluster' },
+    id: { value: 'NAME', isGlobal: true, help: "the client name, without 'client.'" },
+    ...FLAGS,
+  },
+  async run({ flags, io, connect }) {
+    const empty = Object.entries(flags).find(([, value]) => value === '')
+    if (empty) throw new UsageError(`--${empty[0]} requires a value`)
+    const domains = flags.domain?.split(',')
+    const why = whyS3NamesInvalid(flags.region, domains)
+    if (why) throw new UsageError(why)
+    const settings = {
+      host: flags.host ?? '127.0.0.1',
+      port: wholeNumber('--port', flags.port, DEFAULT_PORT, 0, 65_535),
+      tls: await tlsOf(flags, io),
+      region: flags.region,
+      domains: domains?.map((name) => name.toLowerCase()),
+      options: optionsOf(flags.option ?? []),
+      log: loggerOf(io),
+      ...(await firstUserOf(flags, io)),
+    }
+    const rados = await connect()
+    if (rados.protocol === 'sepiola') followConfig(rados.monClient, settings.options, settings.log)
+    const rgw = await startRgw({ ...settings, env: rados.env, rados, givenUp: io.signal })
+    try {
+      await serve(rgw, settings.initialUser !== undefined, io)
+    } finally {
+      await rgw.stop()
+    }
+    return 0
+  },
+})
+
+export const gatewayTool: RunnableTool = {
+  name: 'rgw',
+  isSmall: true,
+  commands: [serveCommand],
+  notes: [
+    "'sepiola rgw COMMAND [--conf FILE] [--id NAME]' manages the gateway's users and buckets, as in 'sepiola rgw user create'.\n'sepiola help radosgw-admin' lists these commands.",
+  ],
+  async run(argv, session) {
+    if (argv[0] === serveCommand.name) return serveCommand.run(argv.slice(1), session)
+    if (argv.length === 0) throw new UsageError("missing command; 'sepiola help rgw' lists the commands")
+    return (await import('./tool.ts')).radosgwAdminTool.run(argv, session)
+  },
 }

@@ -1,4 +1,5 @@
 // `sepiola salvage DIR OUT`: writes the buckets of a stopped server or cluster as plain files, and lists what it could not read.
+
 import { hash } from 'node:crypto'
 import { existsSync, readFileSync, realpathSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -14,12 +15,12 @@ import { isStoreOpen } from '../../env/node/mod.ts'
 import type { Pool } from '../../maps/mod.ts'
 import { Catalog } from '../../osd/mod.ts'
 import { gatewayApplication, splitBucketName } from '../../rgw/stored-format.ts'
+import { type CommandLine, command, joinValues } from '../common/declaration.ts'
 import { PARTIAL } from '../common/exit-code.ts'
 import { assertEmptyFolder } from '../common/file-tree.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
 import { Buckets, type LostVersion, type ReadableVersion } from './buckets.ts'
 import { Content, type Keys } from './content.ts'
-import { salvageUsage } from './help.ts'
 import { ALL_LIST, EXTRAS, Output, PROBLEM_LIST } from './output.ts'
 import { Sources } from './sources.ts'
 
@@ -37,24 +38,27 @@ interface Outcome {
   readonly holes?: readonly (readonly number[])[]
 }
 
-function parse(argv: readonly string[]): { given: string; out: string; ofClients: Map<string, Uint8Array> } {
-  const words: string[] = []
+const FLAGS = {
+  'client-key': {
+    value: 'FILE',
+    isRepeatable: true,
+    help: 'decrypt the objects that a client has encrypted with this key (SSE-C); FILE has 32 bytes, or their base64',
+  },
+} as const
+
+function requestOf({ args: [given, out], flags, usage }: CommandLine<typeof FLAGS>): {
+  given: string
+  out: string
+  ofClients: Map<string, Uint8Array>
+} {
   const ofClients = new Map<string, Uint8Array>()
-  for (let i = 0; i < argv.length; i++) {
-    const word = argv[i] as string
-    if (word === '--client-key') {
-      const file = argv[++i]
-      if (file === undefined) throw new UsageError('--client-key requires a file name')
-      const bytes = readFileSync(file)
-      const key = bytes.length === KEY_BYTES ? bytes : Buffer.from(bytes.toString(), 'base64')
-      if (key.length !== KEY_BYTES) throw new UsageError(`${file} is not a key: expected ${KEY_BYTES} bytes, or their base64`)
-      ofClients.set(hash('md5', key, 'base64'), key)
-    } else if (word.startsWith('-')) throw new UsageError(`unknown option '${word}'\n${salvageUsage}`)
-    else words.push(word)
+  for (const file of flags['client-key'] ?? []) {
+    const bytes = readFileSync(file)
+    const key = bytes.length === KEY_BYTES ? bytes : Buffer.from(bytes.toString(), 'base64')
+    if (key.length !== KEY_BYTES) throw new UsageError(`${file} is not a key: expected ${KEY_BYTES} bytes, or their base64`)
+    ofClients.set(hash('md5', key, 'base64'), key)
   }
-  const [given, out] = words
-  if (!given || !out || words.length > 2)
-    throw new UsageError(`salvage requires the folder to read and the folder to write\n${salvageUsage}`)
+  if (!given || !out) throw new UsageError(`salvage requires the folder to read and the folder to write; usage: ${usage}`)
   return { given, out, ofClients }
 }
 
@@ -144,14 +148,39 @@ function detailsOf({ head: { size, etag, mtimeMs, metadata } }: ReadableVersion)
 }
 
 /** @returns the exit code. @throws UsageError, SepiolaError. */
-export async function runSalvage(argv: readonly string[], io: CliIo): Promise<number> {
-  const request = parse(argv)
-  return salvage(request, io).catch((cause: NodeJS.ErrnoException) => {
-    if (cause.code !== 'ENOSPC' && cause.code !== 'EDQUOT') throw cause
-    const needs = `${request.out} must hold all objects, and ${tmpdir()} a copy of the metadata`
-    throw new SepiolaError(cause.code, `a file system is full: ${needs}; choose another folder, or set TMPDIR`, { cause })
-  })
-}
+export const salvageCommand = command({
+  name: 'salvage',
+  summary: `Writes the S3 buckets of a stopped server or cluster as plain files. DIR is the server's folder, a data directory or the path of one disk.
+It is never changed, and may be damaged or read-only.
+OUT must be empty or new. A copy of the metadata is kept in the temporary folder (TMPDIR) meanwhile.`,
+  arguments: { DIR: 'the folder to read', OUT: 'the folder to write' },
+  flags: FLAGS,
+  notes: [
+    {
+      title: 'OUT receives these files',
+      rows: [
+        ['BUCKET/KEY', "the current version of each complete object; a tenant's bucket is named BUCKET@TENANT"],
+        ['_salvage/versions/BUCKET/KEY@VERSION', 'the older versions'],
+        ['_salvage/unverified/BUCKET/KEY', 'objects that may be outdated or deleted'],
+        ['_salvage/partial/BUCKET/KEY', 'objects with unreadable ranges, which are filled with zeros'],
+        ['_salvage/objects.jsonl', "each object's key, version, status, metadata and file, as one JSON line"],
+        ['_salvage/problems.jsonl', 'the lines of the objects that are not complete, and the damage that was found'],
+      ],
+    },
+    `A name that cannot be a file name, or that is taken, gets a suffix that begins with a tilde. Only encrypted objects need more than the OSDs:
+their keys are in master-keys.json or in a monitor's store. Users, policies, unfinished uploads, images and CephFS are not written.`,
+    'The exit code is 0 if everything was written, 3 if something is missing or doubtful, and 1 if the command stopped early.',
+  ],
+  prepare: (argv) => joinValues(FLAGS, argv),
+  async run({ io, ...line }) {
+    const request = requestOf(line)
+    return salvage(request, io).catch((cause: NodeJS.ErrnoException) => {
+      if (cause.code !== 'ENOSPC' && cause.code !== 'EDQUOT') throw cause
+      const needs = `${request.out} must hold all objects, and ${tmpdir()} a copy of the metadata`
+      throw new SepiolaError(cause.code, `a file system is full: ${needs}; choose another folder, or set TMPDIR`, { cause })
+    })
+  },
+})
 
 /** Returns the folders of the daemons of a data directory, or the folder of the OSD on a disk. */
 function storesIn(dir: string): { osds: string[]; monitors: string[] } {
@@ -171,7 +200,7 @@ function whyIncomplete({ map }: Catalog, sources: Sources, pools: readonly strin
   return `${unknown} only ${sources.osds.length} of ${map.osds.length} OSDs were read: they lack whatever only the others stored in ${pools.join(', ')}, such as writes made while they were down`
 }
 
-async function salvage({ given, out, ofClients }: ReturnType<typeof parse>, io: CliIo): Promise<number> {
+async function salvage({ given, out, ofClients }: ReturnType<typeof requestOf>, io: CliIo): Promise<number> {
   const dir = dataDirectoryIn(given)
   assertReadable(dir, { files: { test: (name) => name === 'master-keys.json' } }, dir)
   const { osds, monitors } = storesIn(dir)

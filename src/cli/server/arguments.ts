@@ -103,7 +103,7 @@ export const SERVER_SYNTAX: Syntax<typeof FLAGS, NoFlags> = {
   summary: "Runs a durable S3 server in one process. It accepts the command line and the variables of 'minio server'.",
   description: `The data is stored in DIR/.sepiola, which is an ordinary cluster with one monitor and one OSD. Other commands reach it with --dir DIR.
 Each empty folder in DIR becomes a bucket. A DIR that contains other files, such as MinIO's data, is refused and left unchanged.`,
-  arguments: { DIR: '' },
+  arguments: { DIR: 'the folder that holds the data' },
   // MINIO_VOLUMES may supply DIR, and `folderOf` explains why there can be only one.
   minArguments: 0,
   maxArguments: Number.POSITIVE_INFINITY,

@@ -1,5 +1,6 @@
-// `sepiola service`: the dispatcher, and `service run`, the main process of the service. Its output goes to the journal, so it prints no
+// `sepiola service`: its commands, and `service run`, the main process of the service. Its output goes to the journal, so it prints no
 // keys, passwords or tokens.
+
 import { existsSync } from 'node:fs'
 import { Cluster, daemonsOf, isAlive, readLayout } from '../../../cluster/mod.ts'
 import { awaitAddressesAndDisks, BoundedLog, supervise } from '../../../cluster/service/mod.ts'
@@ -8,11 +9,13 @@ import { paths } from '../../datadir/layout.ts'
 import { markSupervised } from '../../datadir/owner-process.ts'
 import { assertRunsDaemons, commandWord, createPrivateFiles } from '../../env/node/mod.ts'
 import { takeNotifier } from '../../env/node/service-manager.ts'
+import { command } from '../common/declaration.ts'
 import type { Globals } from '../common/globals.ts'
 import type { CliIo } from '../common/io.ts'
 import { assertNotRootToStart } from '../common/owner.ts'
+import { findWithOwnFlags, tool } from '../common/tool.ts'
 import { parseServerArguments } from '../server/arguments.ts'
-import { parseServiceArguments, type ServiceArguments } from './arguments.ts'
+import { SERVICE_FLAGS, type ServiceArguments, serviceArguments, withSeparator } from './arguments.ts'
 import { START_SECONDS } from './definition.ts'
 import { installService, printService, uninstallService } from './install.ts'
 
@@ -80,17 +83,70 @@ function assertServerExists(dir: string, folder: string): void {
   }
 }
 
-export async function runService(argv: readonly string[], globals: Globals, io: CliIo): Promise<number> {
-  const given = parseServiceArguments(argv, globals)
-  if (given.server && given.verb !== 'uninstall') assertServerExists(given.dir, given.server.folder)
-  if (given.verb === 'install') installService(given, io)
-  else if (given.verb === 'print') printService(given, io)
-  else if (given.verb === 'uninstall') uninstallService(given, io)
-  else {
-    await serve(given, globals, io).catch((error: Error) => {
-      // A service that is stopped during its start has not failed.
-      if (!io.signal.aborted) throw error
-    })
-  }
-  return 0
+interface ServiceDeclaration {
+  readonly name: string
+  readonly summary: string
+  readonly flags: readonly (keyof typeof SERVICE_FLAGS)[]
+  run(given: ServiceArguments, io: CliIo, globals: Globals): unknown
 }
+
+const serviceCommand = ({ name, summary, flags, run }: ServiceDeclaration) =>
+  command({
+    prefix: 'sepiola service',
+    name,
+    summary,
+    arguments: { '[-- server DIR [SERVER OPTIONS]]': '' },
+    maxArguments: Number.POSITIVE_INFINITY,
+    flags: Object.fromEntries(flags.map((flag) => [flag, SERVICE_FLAGS[flag]])) as typeof SERVICE_FLAGS,
+    prepare: withSeparator,
+    async run({ globals, io, ...line }) {
+      const given = serviceArguments(line, globals)
+      if (given.server && name !== 'uninstall') assertServerExists(given.dir, given.server.folder)
+      await run(given, io, globals)
+      return 0
+    },
+  })
+
+export const serviceTool = tool(
+  {
+    name: 'service',
+    isSmall: true,
+    commands: [
+      serviceCommand({
+        name: 'install',
+        summary: 'Writes the unit, and prints the commands that enable it. A file that this command did not write is never replaced.',
+        flags: ['dir', 'user', 'unit', 'manager', 'unit-dir', 'wait', 'variables'],
+        run: installService,
+      }),
+      serviceCommand({
+        name: 'print',
+        summary: 'Prints the unit.',
+        flags: ['dir', 'user', 'unit', 'manager', 'wait', 'variables'],
+        run: printService,
+      }),
+      serviceCommand({
+        name: 'uninstall',
+        summary: 'Removes the unit; the data stays. With --dir, it does so only if the unit runs that directory.',
+        flags: ['dir', 'unit', 'manager', 'unit-dir'],
+        run: uninstallService,
+      }),
+      serviceCommand({
+        name: 'run',
+        summary: 'Waits for the addresses and disks, starts the daemons, and restarts failed daemons. This is the command in the unit.',
+        flags: ['dir', 'wait', 'variables'],
+        run: (given, io, globals) =>
+          serve(given, globals, io).catch((error: Error) => {
+            // A service that is stopped during its start has not failed.
+            if (!io.signal.aborted) throw error
+          }),
+      }),
+    ],
+    notes: [
+      `These commands run the cluster in a data directory as a systemd or launchd service, which starts at boot.
+Create the cluster first, with 'sepiola up', 'sepiola join' or 'sepiola server'. The service starts it with its saved settings.
+For a server, put its command line after -- instead.`,
+      "The monitor commands 'service dump' and 'service perf' are unrelated: they report on the S3 gateways.",
+    ],
+  },
+  findWithOwnFlags,
+)

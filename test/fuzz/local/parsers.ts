@@ -20,11 +20,14 @@ import {
   textOf,
 } from '../../../src/base/mod.ts'
 import { parseAuthorizedKeys } from '../../../src/cephfs/sftp/keys.ts'
+import { type NoFlags, parseCommandLine } from '../../../src/cli/common/declaration.ts'
+import { findWithOwnFlags } from '../../../src/cli/common/tool.ts'
 import { parseHostVariable } from '../../../src/cli/mc/aliases.ts'
 import { parseServerArguments } from '../../../src/cli/server/arguments.ts'
 import { serverSettings } from '../../../src/cli/server/settings.ts'
 import { parseVariableFile } from '../../../src/cli/server/variables.ts'
-import { parseServiceArguments } from '../../../src/cli/service/arguments.ts'
+import { serviceArguments } from '../../../src/cli/service/arguments.ts'
+import { serviceTool } from '../../../src/cli/service/run.ts'
 import { parseMonList } from '../../../src/datadir/ceph-conf/addresses.ts'
 import { parseConfFile } from '../../../src/datadir/ceph-conf/syntax.ts'
 import { mayRun, parseMonCaps, reviewMonCaps } from '../../../src/mon/core/auth/caps.ts'
@@ -188,7 +191,10 @@ export const serverInput = textTarget({
     '/data -address=:9000 --console-address [::1]:1 -S certs --s3-any-credentials',
   ],
   service: [
-    orUsage((text) => parseServiceArguments(text.split(' '), { dir: 'data', mon: undefined })),
+    orUsage((text) => {
+      const { command, args } = findWithOwnFlags(serviceTool, text.split(' '))
+      return serviceArguments(parseCommandLine<NoFlags>(command, args), { dir: 'data', mon: undefined })
+    }),
     'install --user a --unit b.c --manager launchd --wait 5 --variables f -- server /data --option a=b -S certs',
   ],
   variables: [orUsage((text) => parseVariableFile(text, 'file')), '# a comment\nexport A="b c"\nD=e#f\n'],

@@ -6,7 +6,7 @@ import { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { Options } from '../../../src/base/mod.ts'
 import type { Description } from '../../../src/cli/common/declaration.ts'
 import type { CliIo } from '../../../src/cli/common/io.ts'
-import { runLocate } from '../../../src/cli/locate.ts'
+import { locateCommand } from '../../../src/cli/locate.ts'
 import { rgwTool } from '../../../src/cli/rgw/tool.ts'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
 import type { Rados } from '../../../src/librados/mod.ts'
@@ -266,7 +266,7 @@ test('every radosgw-admin command and `locate` says what it has waited for', asy
   const commands = [
     ...rgwTool.commands.map((one) => [one.name, () => one.run(wordsOf(one), sessionOf(io, connect))] as const),
     ...['s3://photos/k', 'rados:default.rgw.meta/x', 'rbd:default.rgw.meta/x', 'cephfs:/x'].map(
-      (name) => [name, () => runLocate([name], {} as never, io, connect)] as const,
+      (name) => [name, () => locateCommand.run([name], sessionOf(io, connect))] as const,
     ),
   ]
   const unclear: unknown[] = []

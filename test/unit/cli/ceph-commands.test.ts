@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest'
 import type { SepiolaError } from '../../../src/base/mod.ts'
 import { tellTools } from '../../../src/cli/ceph/tell/usage.ts'
 import { cephTool } from '../../../src/cli/ceph/tool.ts'
-import { findCommand, unsupportedCommand } from '../../../src/cli/common/tool.ts'
+import { findCommand, namesOf, unsupportedCommand } from '../../../src/cli/common/tool.ts'
 import { unsupportedCommandHints } from '../../../src/mon/core/commands/unsupported.ts'
 import { run } from './run-offline.ts'
 
@@ -15,12 +15,9 @@ const lines = (file: string): string[] => readFileSync(join(corpus, file), 'utf8
 /** What takes no arguments here would call the rest of a longer command one. */
 const isWhole = (name: string): boolean => {
   // `osd blocklist [range] add|rm`
-  if (Object.keys(cephTool.usages).some((usage) => usage.startsWith(`${name} `))) return true
+  if (namesOf(cephTool).some((usage) => usage.startsWith(`${name} `))) return true
   const found = findCommand(cephTool, name.split(' '))
-  return (
-    found !== undefined &&
-    (found.args.length === 0 || /[[A-Z]/.test((cephTool.usages[found.command.name] as string).slice(found.command.name.length + 9)))
-  )
+  return found !== undefined && (found.args.length === 0 || Object.keys({ ...found.command.arguments, ...found.command.flags }).length > 0)
 }
 
 test('every command that ceph 16 lists is one here, or leads to one', () => {
@@ -34,7 +31,7 @@ test('every command that ceph 16 lists is one here, or leads to one', () => {
 
 test('no hint hides a command, and every hint names a next step', () => {
   for (const [name, sentence] of Object.entries(unsupportedCommandHints)) {
-    expect(Object.keys(cephTool.usages), name).not.toContain(name)
+    expect(namesOf(cephTool), name).not.toContain(name)
     expect(sentence, name).toMatch(/^(CRUSH|[a-z'])/)
     expect(sentence.length, name).toBeLessThan(140)
     for (const [, command] of sentence.matchAll(/'sepiola ([a-z][\w -]*?)(?: (?:--|[A-Z]|\d)[^']*)?'/g)) {
@@ -97,6 +94,6 @@ test('what an OSD of Ceph answers, one here answers or says why not', () => {
     'status',
     'version',
   ]
-  for (const name of typed) expect(Object.keys(tellTools.osd.usages)).toContain(name)
+  for (const name of typed) expect(namesOf(tellTools.osd)).toContain(name)
   expect((unsupportedCommand(tellTools.osd, ['heap', 'stats']) as SepiolaError).code).toBe('EOPNOTSUPP')
 })

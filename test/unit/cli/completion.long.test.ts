@@ -4,11 +4,18 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import { ownCommands } from '../../../src/cli/common/names.ts'
-import { completionScript } from '../../../src/cli/completion/run.ts'
+import { completionCommand } from '../../../src/cli/completion/run.ts'
+import { loadAll, TOP_LEVEL } from '../../../src/cli/top-level.ts'
+import { sessionOf } from '../../support/cli-session.ts'
 
 const home = mkdtempSync(join(tmpdir(), 'sepiola-completion-'))
 afterAll(() => rmSync(home, { recursive: true }))
+
+async function completionScript(...shell: string[]): Promise<string> {
+  let script = ''
+  await completionCommand(loadAll).run(shell, sessionOf({ out: (text) => void (script += text) }))
+  return script
+}
 
 /** What is typed behind `sepiola `, and what is offered. */
 const cases: Readonly<Record<string, string>> = {
@@ -56,6 +63,6 @@ test.for(Object.entries(shells))('%s completes each word from those before it', 
 
 test('every command of its own is known, and an unknown shell is wrong usage', async () => {
   const script = await completionScript()
-  expect(ownCommands.filter((name) => !script.includes(`\n${name} :`))).toEqual([])
+  expect(TOP_LEVEL.filter(({ name }) => !script.includes(`\n${name} :`))).toEqual([])
   await expect(completionScript('csh')).rejects.toThrow("unsupported shell 'csh'")
 })

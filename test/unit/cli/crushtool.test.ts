@@ -2,8 +2,9 @@ import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import { describe, expect, test } from 'vitest'
 import { UsageError } from '../../../src/cli/common/io.ts'
-import { runCrushtool } from '../../../src/cli/crushtool.ts'
+import { crushtool } from '../../../src/cli/crushtool.ts'
 import { CrushError } from '../../../src/crush/mod.ts'
+import { sessionOf } from '../../support/cli-session.ts'
 
 const corpus = (name: string): Buffer => readFileSync(new URL(`../../corpus/crush/${name}`, import.meta.url))
 
@@ -20,7 +21,7 @@ function harness(files: Record<string, Uint8Array>) {
     },
     writeFile: async (path: string, data: Uint8Array): Promise<void> => void (written[path] = data),
   }
-  return { run: (...argv: string[]) => runCrushtool(argv, io), written, printed: () => printed }
+  return { run: (...argv: string[]) => crushtool.run(argv, sessionOf(io)), written, printed: () => printed }
 }
 const map = '02-racks-hosts'
 const files = { bin: corpus(`${map}.bin`), txt: corpus(`${map}.txt`) }

@@ -6,9 +6,8 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { Cluster } from '../../../cluster/mod.ts'
 import { main } from '../../../src/cli/command.ts'
 import { credentialsOf, withConf } from '../../../src/cli/common/conf.ts'
-import { failedCode } from '../../../src/cli/common/exit-code.ts'
-import { takeGlobals } from '../../../src/cli/common/globals.ts'
 import { type CliIo, UsageError } from '../../../src/cli/common/io.ts'
+import { failedCode, takeGlobals } from '../../../src/cli/top-level.ts'
 import { runCommandInside } from '../../support/run-command.ts'
 
 let dir: string

@@ -1,8 +1,8 @@
 // The arguments of `sepiola rgw`.
 import { expect, test } from 'vitest'
-import { takeGlobals } from '../../../src/cli/common/globals.ts'
 import type { CliIo } from '../../../src/cli/common/io.ts'
 import { serve } from '../../../src/cli/rgw/serve.ts'
+import { takeGlobals } from '../../../src/cli/top-level.ts'
 import type { Rgw } from '../../../src/rgw/mod.ts'
 import { runCommandInside } from '../../support/run-command.ts'
 

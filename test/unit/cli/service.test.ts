@@ -21,7 +21,7 @@ const dir = dataDirectory('data')
 const service = (verb: string, ...args: string[]) => runCommandInside(['service', verb, '--manager', 'systemd', '--dir', dir, ...args])
 
 test.each([
-  ['service', /missing argument/],
+  ['service', /missing command/],
   ['service start', /unknown command 'service start'/],
   ['service run --user me', /--user cannot be used with 'service run'/],
   ['service print --unit-dir x', /--unit-dir cannot be used with 'service print'/],

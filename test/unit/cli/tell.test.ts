@@ -7,6 +7,7 @@ import { runTell } from '../../../src/cli/ceph/tell/run.ts'
 import { daemonCommandOf, tellTools } from '../../../src/cli/ceph/tell/usage.ts'
 import type { Globals } from '../../../src/cli/common/globals.ts'
 import { type CliIo, UsageError } from '../../../src/cli/common/io.ts'
+import { namesOf } from '../../../src/cli/common/tool.ts'
 import { type Rados, RadosError } from '../../../src/librados/mod.ts'
 import type { FSMap } from '../../../src/maps/mod.ts'
 import { type DaemonState, daemonCommandReply } from '../../../src/mds/daemon-commands.ts'
@@ -106,6 +107,6 @@ describe('tell', () => {
     expect(ask('session ls', { ...me, serves: true })).toBeUndefined()
     expect(ask('status', me, 'allow rw')?.[0]).toBe(-13)
     // What can be typed is there.
-    expect(ask('help')?.[2]).toEqual(Object.keys(tellTools.mds.usages).sort())
+    expect(ask('help')?.[2]).toEqual(namesOf(tellTools.mds).sort())
   })
 })

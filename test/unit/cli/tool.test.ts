@@ -1,18 +1,17 @@
-// Mistyped commands get suggestions, and the help describes every argument.
+// Mistyped commands get suggestions, and the help shows the command that is asked for.
+
 import { describe, expect, test } from 'vitest'
 import { SepiolaError } from '../../../src/base/errors.ts'
 import { nearestNames } from '../../../src/base/text/suggestions.ts'
-import { tellTools } from '../../../src/cli/ceph/tell/usage.ts'
 import { cephTool } from '../../../src/cli/ceph/tool.ts'
 import { unknownTopLevelCommand } from '../../../src/cli/ceph/unknown-command.ts'
-import { clusterTool } from '../../../src/cli/cluster/tool.ts'
 import { UsageError } from '../../../src/cli/common/io.ts'
 import { findCommand, type Tool, toolHelp, unknownCommand } from '../../../src/cli/common/tool.ts'
-import { fsTool } from '../../../src/cli/fs/tool.ts'
 import { helpFor } from '../../../src/cli/help.ts'
 import { radosTool } from '../../../src/cli/rados/tool.ts'
 import { rbdTool } from '../../../src/cli/rbd/tool.ts'
 import { radosgwAdminTool, rgwTool } from '../../../src/cli/rgw/tool.ts'
+import { OWN_NAMES } from '../../../src/cli/top-level.ts'
 
 const words = (line: string): string[] => line.split(' ').filter(Boolean)
 
@@ -52,8 +51,8 @@ describe('one line, and no list, for what is no command', () => {
     expect(error.message).not.toContain('\n')
   })
   test('the programs themselves are near, too', () => {
-    expect(unknownTopLevelCommand(['radso', '-p', 'x', 'ls']).message).toContain("'rados'")
-    expect(unknownTopLevelCommand(['clutser', 'ls']).message).toContain("'cluster'")
+    expect(unknownTopLevelCommand(['radso', '-p', 'x', 'ls'], OWN_NAMES).message).toContain("'rados'")
+    expect(unknownTopLevelCommand(['clutser', 'ls'], OWN_NAMES).message).toContain("'cluster'")
   })
   test('what only Ceph has leads to what does the same', () => {
     const tool: Tool = { name: 'rbd', commands: [{ name: 'serve', summary: '' }], instead: { map: "'rbd serve' does that" } }
@@ -80,11 +79,3 @@ test('help shows one command, with a word on each of its arguments', async () =>
   expect(await helpFor(words('osd pool create x --size'))).toMatch(/^usage: sepiola osd pool create POOL \[PG_NUM\]/)
   expect(await helpFor(words('osd pool'))).toMatch(/\n {2}osd pool create POOL/)
 })
-
-/** Placeholders that explain themselves or the flag before them. */
-test.each([cephTool, radosTool, rbdTool, rgwTool, clusterTool, fsTool, ...Object.values(tellTools)])(
-  'every command of "$name" says what it does and what it takes',
-  (tool) => {
-    for (const { name, summary } of tool.commands) expect(summary, name).toBeTruthy()
-  },
-)

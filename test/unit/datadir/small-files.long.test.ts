@@ -17,12 +17,13 @@ import { tmpdir } from 'node:os'
 import { basename, join, relative } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
 import { Cluster } from '../../../cluster/mod.ts'
-import { runObjectstore } from '../../../src/cli/objectstore.ts'
+import { objectstoreTool } from '../../../src/cli/objectstore.ts'
 import { copyPathOf, keptPathOf } from '../../../src/datadir/copies/names.ts'
 import { readSmallFile, SMALL_FILES } from '../../../src/datadir/copies/small-files.ts'
 import { hasCluster, paths, readLayout, writeLayout } from '../../../src/datadir/layout.ts'
 import { protectFiles, repairFiles } from '../../../src/datadir/repair-files.ts'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
+import { sessionOf } from '../../support/cli-session.ts'
 
 const parent = mkdtempSync(join(tmpdir(), 'sepiola-test-'))
 const dir = join(parent, 'cluster')
@@ -182,7 +183,7 @@ test('fsck reports a damaged file of an OSD or a monitor, and repairs it if aske
     DAMAGE['zeros']?.(path)
     let out = ''
     const io = { out: (text: string) => (out += text), err() {}, writeFile: async () => {}, format: 'plain' } as const
-    const fsck = (...flags: string[]): Promise<number> => runObjectstore(['fsck', join(path, '..'), ...flags], io)
+    const fsck = (...flags: string[]): Promise<number> => objectstoreTool.run(['fsck', join(path, '..'), ...flags], sessionOf(io))
     expect([await fsck(), await fsck('--repair'), await fsck()]).toEqual([1, 0, 0])
     expect(out).toContain(`file: ${path} was damaged`)
     expect(readFileSync(path)).toEqual(originals.get(path))

@@ -4,9 +4,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { CliIo } from '../../../src/cli/common/io.ts'
-import { runObjectstore } from '../../../src/cli/objectstore.ts'
+import { objectstoreTool } from '../../../src/cli/objectstore.ts'
 import { createNodeEnv } from '../../../src/env/node/mod.ts'
 import { mkfsBlockStore, openBlockStore } from '../../../src/store/mod.ts'
+import { sessionOf } from '../../support/cli-session.ts'
 
 let root = ''
 let dir = ''
@@ -42,7 +43,7 @@ async function run(
     writeFile: async (path: string, data: Uint8Array) => void files.set(path, data),
     format,
   }
-  return { code: await runObjectstore(argv, io), out, files }
+  return { code: await objectstoreTool.run(argv, sessionOf(io)), out, files }
 }
 
 describe('objectstore', () => {
@@ -55,7 +56,7 @@ describe('objectstore', () => {
   it('expands a store, and never shrinks it', async () => {
     expect((await run(['expand', dir, '--size', '65M'])).out).toBe(`expanded from ${64 << 20} to ${65 << 20} bytes\n`)
     for (const size of ['64M', '9T']) await expect(run(['expand', dir, '--size', size])).rejects.toThrow(/expected from 68157440 to/)
-    await expect(run(['expand', dir, '--size'])).rejects.toThrow(/expected a size/)
+    await expect(run(['expand', dir, '--size'])).rejects.toThrow(/--size.* missing/)
     await expect(run(['list', dir, '--size', '1G'])).rejects.toThrow(/only with expand/)
     const { from_bytes: from, to_bytes: to } = JSON.parse((await run(['expand', dir], 'json')).out)
     expect([from, to > from]).toEqual([65 << 20, true])

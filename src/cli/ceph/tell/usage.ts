@@ -1,5 +1,6 @@
 // Usage of the commands that go to a daemon (`ceph tell`, `ceph daemon`) or to a PG (`ceph pg PGID`), with alternatives for the Ceph
 // commands that are not supported.
+
 import {
   type CommandDescriptions,
   forceCommandDescriptions,
@@ -8,11 +9,12 @@ import {
   osdCommandDescriptions,
   pgCommandDescriptions,
 } from '../../../base/mod.ts'
-import { findCommand, fromUsages, unknownCommand, wrongArguments } from '../../common/tool.ts'
+import { findCommand, type Tool, unknownCommand, wrongArguments } from '../../common/tool.ts'
+import { argumentsWithHelp, type Glossary } from '../describe.ts'
 
 export const isForce = (word: string): boolean => Object.hasOwn(forceCommandDescriptions, word)
 
-const words: Readonly<Record<string, string>> = {
+const GLOSSARY: Glossary = {
   VAR: 'the name of a configuration option',
   VAL: 'the new value',
   INJECTED_ARGS: 'options and their values, such as --osd-max-backfills 3',
@@ -36,19 +38,16 @@ const shown = (arg: string): string => {
   const name = arg.replace(/[?*]$/, '').toUpperCase()
   return arg.endsWith('?') ? `[${name}]` : arg.endsWith('*') ? `${name}...` : name
 }
-const toolOf = (name: string, shapes: CommandDescriptions, instead: Readonly<Record<string, string>> = {}) =>
-  fromUsages({
-    name,
-    usages: Object.fromEntries(
-      Object.entries(shapes).map(([command, [args]]) => [
-        command,
-        ['sepiola', name, command, ...args.split(' ').filter(Boolean).map(shown)].join(' '),
-      ]),
-    ),
-    does: Object.fromEntries(Object.entries(shapes).map(([command, [, does]]) => [command, does])),
-    words,
-    instead,
-  })
+const toolOf = (name: string, shapes: CommandDescriptions, instead: Readonly<Record<string, string>> = {}): Tool => ({
+  name,
+  commands: Object.entries(shapes).map(([command, [args, summary]]) => ({
+    prefix: `sepiola ${name}`,
+    name: command,
+    summary,
+    arguments: argumentsWithHelp(GLOSSARY, command, args.split(' ').filter(Boolean).map(shown)),
+  })),
+  instead,
+})
 
 const noHeap = "not supported: V8 manages the daemon's memory; use 'ps' to see its memory usage"
 const forAllMds = "not supported for a single MDS; use 'sepiola config set mds OPTION VALUE' to configure all of them"
