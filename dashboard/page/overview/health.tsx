@@ -1,11 +1,10 @@
 // The health card: each check's summary from the monitors, its explanation, and the suggested commands.
 import type { HealthCheck, Picture } from '../../contract/live.ts'
-import { Action, Badge, Card, CommandLine, hasFaults, language } from '../kit/mod.ts'
+import { Action, Badge, Card, CommandLine, hasFaults, href, language } from '../kit/mod.ts'
 import { HealthBadge } from '../live/status.tsx'
 import { isPast } from '../live/store.ts'
 import { healthOf, healthTones } from '../live/tones.ts'
 import { advices, problemOf } from './advice.ts'
-import { Hints } from './hints.tsx'
 import { type Remedy, remediesOf, reviveAll } from './remedies.ts'
 import { text } from './texts.ts'
 
@@ -37,6 +36,40 @@ function Check({ check, picture }: { check: HealthCheck; picture: Picture }) {
           <pre lang="en">{check.detail.join('\n')}</pre>
         </details>
       )}
+    </div>
+  )
+}
+
+/** Suggestions for a new user, shown while the cluster is healthy. */
+function Hints({ picture }: { picture: Picture }) {
+  const canSpareOne = picture.pools.every(({ size, minSize }) => size > minSize)
+  const osds = picture.daemons.filter(({ kind }) => kind === 'osd')
+  // Health is updated some time after a kill, and a second click must not kill another OSD.
+  const victim = canSpareOne && osds.every(({ state }) => state === 'running') && osds.at(-1)?.name
+  const hint = (view: keyof typeof text.hints) => (
+    <li>
+      <a href={href(view)}>{text.hints[view][0]}</a>
+      {text.hints[view][1]}
+    </li>
+  )
+  return (
+    <div class="overview-hints">
+      <h3>{text.tryThis}</h3>
+      <p class="muted">
+        {text.primer} {picture.pools.length > 0 && (picture.pools.every(({ size }) => size > 1) ? text.redundant : text.notRedundant)}
+      </p>
+      <ol>
+        {hint('faults')}
+        {victim && (
+          <li>
+            {text.killHint}
+            <Action label={text.kill(victim)} tone="danger" words={['cluster', 'kill', victim]} />
+          </li>
+        )}
+        {hint('timeline')}
+        {hint('follow')}
+        {hint('lab')}
+      </ol>
     </div>
   )
 }

@@ -1,17 +1,15 @@
 // The routes for access keys. An administrator manages the keys for a bucket, which belong to the bucket's owner. An S3 user manages their
 // own service accounts, unless they signed in with a service account or a subuser's key, which must not widen its own access.
-
 import { splitBucketName } from '../../../src/rgw/access/accounts.ts'
 import { type AccessKey, isBucketName, type Store, type User } from '../../../src/rgw/mod.ts'
 import { type Administration, asCaller, asOperator } from '../../../src/rgw/service/identities/administration.ts'
 import type { Caller } from '../../../src/rgw/service/identities/caller.ts'
 import { isPermitted, ownKeysNeed, permit } from '../../../src/rgw/service/identities/permissions/minio.ts'
 import { rightsEndMs } from '../../../src/rgw/service/sign-on/validity.ts'
-import { type KeyEntry, type KeyList, keyAccesses, type NewKey } from '../../contract/access-keys.ts'
+import { type KeyAccess, type KeyEntry, type KeyList, keyAccesses, type NewKey } from '../../contract/access-keys.ts'
 import type { ClusterHost } from '../host.ts'
 import { type Call, HttpError, type Routes } from '../http/route.ts'
 import { bucketOf, nonEmpty } from '../parameters.ts'
-import { policyFor } from './bucket-key.ts'
 import { Gateways } from './gateways.ts'
 import { userOf } from './sign-in.ts'
 import { withStore } from './store.ts'
@@ -28,6 +26,39 @@ interface Keyring {
   readonly endMs?: number | undefined
   /** @throws HttpError 403. */
   administer(action: KeyChange): Administration
+}
+
+const READ_ACTIONS = [
+  'GetBucketLocation',
+  'ListBucket',
+  'ListBucketVersions',
+  'GetObject',
+  'GetObjectVersion',
+  'GetObjectAttributes',
+  'GetObjectVersionAttributes',
+  'GetObjectTagging',
+  'GetObjectVersionTagging',
+  'GetBucketVersioning',
+]
+/** Without DeleteObjectVersion, the key cannot destroy the history of a versioned bucket. */
+const WRITE_ACTIONS = [
+  'PutObject',
+  'DeleteObject',
+  'PutObjectTagging',
+  'DeleteObjectTagging',
+  'AbortMultipartUpload',
+  'ListMultipartUploadParts',
+  'ListBucketMultipartUploads',
+]
+
+/**
+ * The policy of a key for one bucket. It covers the bucket's objects, and none of its settings.
+ * @param bucket must be a valid S3 bucket name, which cannot contain a wildcard or a variable.
+ */
+function policyFor(bucket: string, access: KeyAccess): string {
+  const Action = (access === 'read-only' ? READ_ACTIONS : [...READ_ACTIONS, ...WRITE_ACTIONS]).map((name) => `s3:${name}`)
+  const arn = `arn:aws:s3:::${bucket}`
+  return JSON.stringify({ Version: '2012-10-17', Statement: [{ Effect: 'Allow', Action, Resource: [arn, `${arn}/*`] }] })
 }
 
 function entryOf({ accessKey, subuser, service, inactive }: AccessKey): KeyEntry {

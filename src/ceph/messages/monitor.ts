@@ -7,6 +7,7 @@ import {
   list,
   map,
   optional,
+  raw,
   s32,
   s64,
   section,
@@ -21,7 +22,6 @@ import {
   uuid,
   withDefault,
 } from '../encoding/mod.ts'
-import { poolStats } from './pool-stats.ts'
 
 const kind = <C>(type: number, version: number, compat: number, front: C) => ({ type, version, compat, front })
 /** The first fields of messages to and from the monitors' services. */
@@ -58,6 +58,54 @@ export const POOL_OP_REPLY = kind(48, 1, 1, struct({ ...ofCluster, result: s32, 
 export const STATFS = kind(13, 2, 1, struct({ ...ofCluster, pool: optional(s64) }))
 export const STATFS_REPLY = kind(14, 1, 1, struct({ fsid: uuid, version: u64, kib: u64, kibUsed: u64, kibAvailable: u64, objects: u64 }))
 export const GET_POOL_STATS = kind(58, 1, 1, struct({ ...ofCluster, pools: list(str) }))
+
+const objectSums = section(20, 14, {
+  bytes: u64,
+  objects: u64,
+  clones: u64,
+  copies: u64,
+  missingOnPrimary: u64,
+  degraded: u64,
+  unfound: u64,
+  reads: u64,
+  readKib: u64,
+  writes: u64,
+  writeKib: u64,
+  ofScrubAndRecovery: raw(10 * 8),
+  misplaced: u64,
+  ofCacheTiers: raw(9 * 8),
+  missing: u64,
+  legacySnapSets: u64,
+  largeOmaps: u64,
+  manifests: u64,
+  omapBytes: u64,
+  omapKeys: u64,
+  repaired: u64,
+})
+
+/** Totals over all replicas. */
+const storeSums = section(1, 1, {
+  total: u64,
+  available: u64,
+  reserved: u64,
+  allocated: u64,
+  stored: u64,
+  ofCompression: raw(3 * 8),
+  omapAllocated: u64,
+  metadata: u64,
+})
+
+/** The statistics of a pool (pool_stat_t). */
+const poolStats = section(7, 5, {
+  objects: section(2, 2, { sums: objectSums, categories: u32 }),
+  logSize: u64,
+  logSizeOnDisk: u64,
+  up: s32,
+  acting: s32,
+  store: storeSums,
+  stores: s32,
+})
+
 export const GET_POOL_STATS_REPLY = kind(59, 2, 1, struct({ ...ofCluster, pools: map(str, poolStats), hasStoreStats: bool }))
 
 const logEntry = section(5, 5, { kind: u32, id: str, rank: entity, addrs, stamp: time, seq: u64, level: u16, text: str, channel: str })

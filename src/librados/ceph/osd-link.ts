@@ -2,17 +2,50 @@
 // handshake, and has to be sent again after a backoff.
 import { type Chunks, ChurnMap, type SepiolaError } from '../../base/mod.ts'
 import { type ClientTerms, type DialledSession, dial } from '../../ceph/client.ts'
-import { decode, encode } from '../../ceph/encoding/mod.ts'
+import { decode, encode, type Value } from '../../ceph/encoding/mod.ts'
 import { BackoffKind, type CephMessage, type CephSessionHandler, type MessageKind, OSD_BACKOFF, osdBackoff } from '../../ceph/mod.ts'
 import type { Env, TimerHandle } from '../../env/mod.ts'
-import type { MapAddr } from '../../maps/mod.ts'
-import { Backoffs, covers, type Destination } from './backoffs.ts'
+import { type MapAddr, reversed } from '../../maps/mod.ts'
 
 /** The delay before a failed connection is reported, so that a dead OSD is not dialled in a tight loop. */
 const REDIAL_MS = 200
 const TICK_MS = 5000
 /** The number of ticks without any sign of life after which the connection is replaced. */
 const SILENT_TICKS_MAX = 6
+
+type Backoff = Value<typeof osdBackoff>
+/** The destination of a request. */
+interface Destination {
+  readonly pg: { readonly pool: number; readonly seed: number }
+  readonly shard: number
+  readonly hash: number
+}
+
+/** Compares hashes only. A request that is held back unnecessarily is sent with the others, so the order is kept. */
+function covers({ target, begin, end }: Backoff, { pg, shard, hash }: Destination): boolean {
+  if (target.pg.pool !== pg.pool || target.pg.seed !== pg.seed || target.shard !== shard) return false
+  const position = reversed(hash)
+  return (begin.pool < pg.pool || reversed(begin.hash) <= position) && (end.isEnd || end.pool > pg.pool || position <= reversed(end.hash))
+}
+
+/** An OSD that cannot serve a PG or an object yet drops the requests for it, and later asks the client to send them again. */
+class Backoffs {
+  readonly #byId = new Map<number, Backoff>()
+
+  add(backoff: Backoff): void {
+    this.#byId.set(backoff.id, backoff)
+  }
+  /** @returns the backoff, if it was in force. */
+  remove(id: number): Backoff | undefined {
+    const backoff = this.#byId.get(id)
+    this.#byId.delete(id)
+    return backoff
+  }
+  holdBack(destination: Destination): boolean {
+    for (const backoff of this.#byId.values()) if (covers(backoff, destination)) return true
+    return false
+  }
+}
 
 export interface LinkRequest {
   readonly kind: MessageKind

@@ -1,5 +1,6 @@
 // A migration between two clusters, each of which is Sepiola or Ceph. It names what cannot move, copies each part, and compares both sides.
 import { setMaxListeners } from 'node:events'
+import { survey } from '../../backup/shared.ts'
 import { isInterruption, logFailure, processLog, SepiolaError } from '../../base/mod.ts'
 import { absent, isCode, type Rados } from '../../librados/mod.ts'
 import { knownUnreadable } from '../../librados/unreadable.ts'
@@ -13,7 +14,6 @@ import { imageParts } from './images/mod.ts'
 import { type Job, type Side, withClients } from './job.ts'
 import { LEDGER_POOL, Ledger } from './ledger.ts'
 import { lockTarget } from './lock.ts'
-import { reportOmissions } from './omissions.ts'
 import { poolParts } from './pools/mod.ts'
 import { TargetPools } from './pools/targets.ts'
 import type { ClusterReport } from './report.ts'
@@ -112,5 +112,17 @@ export async function migrateCluster(given: ClusterMigration): Promise<void> {
     })
   } finally {
     from.rados.refuseUnfound([])
+  }
+}
+
+/**
+ * Names what the source holds beside the things that the parts of a migration walk.
+ * Only users' data counts as left behind. The cluster's own set-up gets a note, which does not change the exit code.
+ */
+async function reportOmissions({ from, selection, report }: Job): Promise<void> {
+  report.step('examining the source')
+  for await (const { subject, advice, isData } of survey(from, 'migration', (part) => (part ? selection.all(part) : selection.isWhole))) {
+    if (isData) report.leave('object', subject, advice)
+    else report.note(`not copied: ${subject}; ${advice}`)
   }
 }

@@ -1,12 +1,13 @@
 // The migration of one bucket: settings that protect, passes over the versions, and then the remaining settings.
 import type { Quota } from '../../rgw/for-migration.ts'
+import { isRefusal, textIn } from '../../s3/client/mod.ts'
 import { Refusal } from '../report.ts'
 import { Access } from './access.ts'
 import { type Cluster, ClusterTarget, type Owners } from './cluster-target.ts'
 import { Ledger, originOf } from './ledger.ts'
 import { minioQuota } from './minio.ts'
 import { Pass, type Sides } from './pass.ts'
-import { BucketReader } from './reader.ts'
+import { BucketReader, documentIn } from './reader.ts'
 import { RemoteTarget } from './remote-target.ts'
 import { FIRST_SETTINGS, LAST_SETTINGS } from './setting-kinds.ts'
 import { Settings } from './settings.ts'
@@ -14,7 +15,6 @@ import type { Target } from './target.ts'
 import { excessOf } from './totals.ts'
 import type { BucketQuotas, Job, Mode, S3Bucket } from './types.ts'
 import { uncopiedOfBucket } from './uncopied.ts'
-import { reportUploads } from './uploads.ts'
 
 export interface BucketPlan {
   readonly from: S3Bucket
@@ -146,4 +146,32 @@ export async function pushBucket(job: Job, { store }: Cluster, client: S3Bucket[
   const settings = await copyBucket(job, source, target, ledger, plan, shape.lost)
   for (const [name, reason] of uncopiedOfBucket(record)) settings?.leave(name, reason)
   return async () => settings?.copy(LAST_SETTINGS)
+}
+
+/**
+ * Reports the incomplete multipart uploads of a source, which a migration cannot copy. It reports as many as one page lists.
+ * @returns whether there are any.
+ */
+async function reportUploads(job: Job, source: BucketReader, prefix: string): Promise<boolean> {
+  const unreadable = (error: unknown): undefined => {
+    if (!isRefusal(error)) throw error
+    job.report.note('incomplete multipart uploads are not listed, because the key may not list them')
+  }
+  const page = documentIn(await source.setting('uploads').catch(unreadable), 'ListMultipartUploadsResult')
+  let hasAny = false
+  const leave = (name: string, reason: string): void => {
+    hasAny = true
+    job.report.leave({ kind: 'upload', name, reason })
+  }
+  for (const upload of page?.all('Upload') ?? []) {
+    const [key, uploadId] = [textIn(upload, 'Key'), textIn(upload, 'UploadId')]
+    if (!key.startsWith(prefix)) continue
+    // MinIO also lists the uploads of other buckets.
+    const request = { method: 'GET', bucket: source.bucket, key, query: { uploadId, 'max-parts': '1' }, signal: job.signal } as const
+    const isGone = (error: unknown): boolean => isRefusal(error) && error.s3Code === 'NoSuchUpload'
+    const isElsewhere = source.server === 'MinIO' && (await source.client.send(request).then(() => false, isGone))
+    if (!isElsewhere) leave(`${source.bucket}/${key}`, 'this multipart upload is not complete')
+  }
+  if (page && textIn(page, 'IsTruncated') === 'true') leave(source.bucket, 'it has further incomplete multipart uploads')
+  return hasAny
 }

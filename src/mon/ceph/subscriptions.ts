@@ -2,15 +2,88 @@
 // Ceph's format.
 import { type MessageName, pb } from '../../../proto/mod.ts'
 import type { Value } from '../../ceph/encoding/mod.ts'
-import { CONFIG, cephMonMap, LOG, LOG_ACK, MON_MAP, type MON_SUBSCRIBE, OSD_MAP, osdMapMessage, SUBSCRIBE_ONCE } from '../../ceph/mod.ts'
+import {
+  CONFIG,
+  cephFsMap,
+  cephFsMapUser,
+  cephMdsMap,
+  cephMonMap,
+  FS_MAP,
+  FS_MAP_USER,
+  LOG,
+  LOG_ACK,
+  MDS_MAP,
+  MON_MAP,
+  type MON_SUBSCRIBE,
+  OSD_MAP,
+  osdMapMessage,
+  SUBSCRIBE_ONCE,
+} from '../../ceph/mod.ts'
 import { FSMap, MonMap } from '../../maps/mod.ts'
 import type { Services } from '../core/services.ts'
 import { levelNumber, logForClient } from './cluster-log.ts'
-import { FsSubscriptions, isFsTopic } from './fs-subscriptions.ts'
 import type { Link } from './link.ts'
 import type { RecentMaps } from './recent-maps.ts'
 
 const LOG_TOPIC = 'log-'
+
+const FS_TOPIC = /^(?:fsmap|fsmap\.user|mdsmap|mdsmap\.-?\d{1,10})$/
+const FS_TOPICS_MAX = 16
+
+interface FsSubscription {
+  readonly start: number
+  readonly onetime: boolean
+}
+
+const isFsTopic = (topic: string): boolean => FS_TOPIC.test(topic)
+
+/**
+ * One Ceph client's subscriptions to the file system maps: `mdsmap`, `mdsmap.FSCID`, `fsmap.user` and `fsmap`. All are views of the FSMap.
+ * The client receives the newest epoch and may skip earlier ones. It cannot skip up:reconnect, because a rank stays in that state until
+ * each client with a session has answered or has been evicted.
+ */
+class FsSubscriptions {
+  readonly #link: Link
+  readonly #topics = new Map<string, FsSubscription>()
+
+  constructor(link: Link) {
+    this.#link = link
+  }
+
+  /** A subscription beyond the limit replaces the oldest. */
+  add(topic: string, subscription: FsSubscription): void {
+    this.#topics.delete(topic)
+    const [oldest] = this.#topics.keys()
+    if (oldest && this.#topics.size >= FS_TOPICS_MAX) this.#topics.delete(oldest)
+    this.#topics.set(topic, subscription)
+  }
+
+  publish(whole: FSMap): void {
+    const map = this.#visiblePart(whole)
+    for (const [topic, { start, onetime }] of this.#topics) {
+      if (map.epoch < start) continue
+      if (onetime) this.#topics.delete(topic)
+      else this.#topics.set(topic, { start: map.epoch + 1, onetime })
+      this.#send(topic, map)
+    }
+  }
+
+  /** A client that may not read the map receives an empty one. It then fails with ENOENT, where silence would make it wait forever. */
+  #visiblePart(map: FSMap): FSMap {
+    return this.#link.mayRead('mds') ? map : new FSMap({ ...map, filesystems: [], daemons: [] })
+  }
+
+  #send(topic: string, map: FSMap): void {
+    const { epoch, fsid } = map
+    if (topic === 'fsmap') this.#link.toClient(FS_MAP, 0, { epoch, map: cephFsMap(map) })
+    else if (topic === 'fsmap.user') this.#link.toClient(FS_MAP_USER, 0, { epoch, map: cephFsMapUser(map) })
+    else {
+      const [, fscid] = topic.split('.')
+      const fs = fscid === undefined ? map.filesystems[0] : map.fs(Number(fscid))
+      this.#link.toClient(MDS_MAP, 0, { fsid, epoch, map: cephMdsMap(map, fs), name: fs?.name })
+    }
+  }
+}
 
 export class CephSubscriptions {
   readonly #link: Link

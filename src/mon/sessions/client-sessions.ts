@@ -1,16 +1,14 @@
 // The monitor's table of client and daemon sessions. Wraps each session in a Requester, which receives the replies.
 import type { pb } from '../../../proto/mod.ts'
-import { EMPTY_BYTES, type EntityName, SepiolaError } from '../../base/mod.ts'
-import type { Env } from '../../env/mod.ts'
+import { EMPTY_BYTES, type EntityName, parseEntity, SepiolaError } from '../../base/mod.ts'
+import type { Env, TimerHandle, Timers } from '../../env/mod.ts'
 import { ANY_HOST, instanceString } from '../../maps/mod.ts'
-import type { AuthServer, Message } from '../../msg/mod.ts'
+import { type AuthServer, isFormOf, type Message } from '../../msg/mod.ts'
 import { mayRead, maySeeFileSystem, parseMonCaps, topicService } from '../core/auth/caps.ts'
 import type { MonContext } from '../core/common/service.ts'
 import type { Request, Requester } from '../requests/dispatch.ts'
 import { decodeMessage } from '../requests/nested-messages.ts'
-import { AuthSessions } from './auth-sessions.ts'
 import type { ClientSession } from './client-session.ts'
-import { OtherPrograms } from './other-programs.ts'
 import type { Subscriptions } from './subscriptions.ts'
 
 const CLIENT_SESSIONS_MAX = 10_000
@@ -25,6 +23,100 @@ export interface ClientSessionsHost extends Pick<AuthServer, 'lookupKey'> {
   changedMonMap(): pb.MonMap.$Properties | undefined
   /** Returns undefined while this monitor cannot serve reads. */
   readable(): MonContext | undefined
+}
+
+type Lookup = AuthServer['lookupKey']
+/** The delay before a session is closed. A reply that passes through a peon arrives shortly after the commit. */
+const CLOSE_DELAY_MS = 500
+
+/**
+ * Key tracking for client sessions. When an entity is removed or its key is replaced, its sessions are closed as soon as that is committed.
+ * When an entity authenticates with its pending key, that key is promoted. Capabilities are looked up for each request. A closing session
+ * can send no further requests, but it still receives replies in flight. A client that rotates its own key therefore receives the new key,
+ * and other holders of the old key do not.
+ */
+class AuthSessions {
+  readonly #lookup: Lookup
+  readonly #onPendingUsed: (name: EntityName) => void
+  readonly #timers: Timers
+  readonly #end: (session: ClientSession) => void
+  readonly #sessions = new Set<ClientSession>()
+  readonly #ending = new Map<ClientSession, TimerHandle>()
+
+  constructor(timers: Timers, lookup: Lookup, onPendingUsed: (name: EntityName) => void, end: (session: ClientSession) => void) {
+    this.#timers = timers
+    this.#lookup = lookup
+    this.#end = end
+    this.#onPendingUsed = onPendingUsed
+  }
+
+  opened(session: ClientSession): void {
+    if (!session.peerSecret) return
+    this.#sessions.add(session)
+    const pending = this.#lookup(session.peer)?.pendingSecret
+    if (isFormOf(pending, session.peerSecret)) this.#onPendingUsed(session.peer)
+  }
+  closed(session: ClientSession): void {
+    this.#sessions.delete(session)
+    this.#ending.get(session)?.cancel()
+    this.#ending.delete(session)
+  }
+  /** Returns true if the session is about to be closed, so that its messages must be ignored. */
+  isEnding(session: ClientSession): boolean {
+    return this.#ending.has(session)
+  }
+  /** Rechecks every session after keys may have changed. */
+  refresh(): void {
+    for (const session of [...this.#sessions]) {
+      const shown = session.peerSecret as Uint8Array
+      const known = this.#lookup(session.peer)
+      if (isFormOf(known?.secret, shown) || isFormOf(known?.pendingSecret, shown)) continue
+      this.#sessions.delete(session)
+      const end = (): void => {
+        this.#ending.delete(session)
+        this.#end(session)
+      }
+      this.#ending.set(session, this.#timers.after(CLOSE_DELAY_MS, end))
+    }
+  }
+}
+
+const RECONNECT_MS = 20_000
+
+/**
+ * Tracks the clients of a monitor that run in other processes. A server's gateway frees deleted data early only while there are none. A
+ * client that has lost its session may be about to reconnect, so it counts for a little longer, unless its process has exited. For the same
+ * reason, a monitor that has just started does not know its clients yet.
+ */
+class OtherPrograms {
+  readonly #env: Pick<Env, 'clock' | 'processes'>
+  /** For each process whose session has ended, the time until which it counts. The name of an unknown process is empty. */
+  readonly #lost = new Map<string, number>()
+
+  constructor(env: Pick<Env, 'clock' | 'processes'>) {
+    this.#env = env
+    this.#lost.set('', env.clock.monotonic() + RECONNECT_MS)
+  }
+
+  ended(session: ClientSession): void {
+    if (!this.#isOther(session) || session.peerEnded) return
+    const nowMs = this.#env.clock.monotonic()
+    for (const [process, untilMs] of this.#lost) if (untilMs <= nowMs) this.#lost.delete(process)
+    this.#lost.set(session.peerProcess ?? '', nowMs + RECONNECT_MS)
+  }
+
+  /** @param sessions the monitor's present sessions. */
+  mayExist(sessions: Iterable<ClientSession>): boolean {
+    const { clock, processes } = this.#env
+    const counts = ([process, untilMs]: [string, number]): boolean =>
+      untilMs > clock.monotonic() && (process === '' || !processes?.isGone(process))
+    return [...sessions].some((session) => this.#isOther(session)) || this.#lost.entries().some(counts)
+  }
+
+  #isOther({ peer, peerProcess }: ClientSession): boolean {
+    const type = parseEntity(peer)?.type
+    return type !== 'osd' && type !== 'mds' && !(peerProcess && peerProcess === this.#env.processes?.self)
+  }
 }
 
 export class ClientSessions {

@@ -1,14 +1,15 @@
 // The plan of one logged, replicated transaction on an object and its clones: log entries, changes, the new object info and the change in
 // the PG's counts. The primary builds the plan, and it is applied atomically.
-import { assert, type Eversion, type Intervals, ZERO_VERSION } from '../../base/mod.ts'
-import type { Change } from '../../store/mod.ts'
-import { MAX_ATTR_VALUE_BYTES } from '../../store/mod.ts'
+import { assert, chunksLength, type Eversion, type Intervals, ZERO_VERSION } from '../../base/mod.ts'
+import { type Change, MAX_ATTR_VALUE_BYTES } from '../../store/mod.ts'
 import {
   type Clone,
   cloneBefore,
   clonedBytes,
   cloneKey,
   coarsened,
+  Digest,
+  digestOf,
   encodeObjectInfo,
   type LogEntry,
   LogOp,
@@ -28,7 +29,6 @@ import {
 import { PG_META } from '../disk/pg-store.ts'
 import { indexed, unindexed } from '../disk/snap-index.ts'
 import type { OpOutcome } from '../ops/mod.ts'
-import { digestAfter } from './data-digest.ts'
 
 export interface WritePlan {
   readonly oid: ObjectKey
@@ -272,4 +272,22 @@ export function planCounted(core: PgCore, objects: number, bytes: number, mtimeM
 export function planPurged(core: PgCore, purged: Intervals, mtimeMs: number): WritePlan {
   const entry = { ...logged(LogOp.purged, PG_META, core.nextVersion(), ZERO_VERSION), userVersion: core.info.lastUserVersion, mtimeMs }
   return { oid: PG_META, before: [], entry, changes: [], context: { exists: false, info: undefined }, objects: 0, bytes: 0, purged }
+}
+
+/**
+ * Returns the digest of the head's data after the changes, or undefined if it cannot be computed without reading. The object info stores
+ * it, and deep scrubs verify it.
+ */
+function digestAfter(changes: readonly Change[], size: number, before: ObjectInfo | undefined): number | undefined {
+  const ofData = changes.filter(({ op }) => op === 'write' || op === 'zero' || op === 'truncate' || op === 'remove' || op === 'clone')
+  if (ofData.length === 0) return before?.size === size ? before.dataDigest : undefined
+  const last = ofData.at(-1)
+  // The digest is known only if the last data change overwrites the whole object.
+  if (last?.op !== 'write' || last.offset !== 0 || last.oid) return undefined
+  if (chunksLength(last.data) !== size) return undefined
+  const [only] = last.data
+  if (only && last.data.length === 1) return digestOf(only)
+  const digest = new Digest()
+  for (const chunk of last.data) digest.update(chunk)
+  return digest.value
 }

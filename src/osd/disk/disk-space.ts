@@ -11,9 +11,8 @@
 // The same free bytes can be counted twice in two ways. OSDs on one file system therefore each count an equal share of it. Primaries that
 // write to the same OSD each leave space for the others' writes, and send one write at a time when space is nearly exhausted.
 import { chunksLength } from '../../base/mod.ts'
-import { type OSDMap, PoolFlag } from '../../maps/mod.ts'
+import { type OSDMap, OsdState, PoolFlag } from '../../maps/mod.ts'
 import type { StoreOp, StoreSpace, Transaction } from '../../store/types.ts'
-import { RefusedWrites } from './refused-writes.ts'
 
 /**
  * How an operation is treated on a full disk. `'room'` is an ordinary write and is rejected. `frees` only removes data and is always
@@ -118,6 +117,35 @@ export const withoutFreeSpace = ({ shared: _, ...space }: StoreSpace): StoreSpac
   availBytes: 0,
   cleanupBytes: space.cleanupBytes ?? space.availBytes,
 })
+
+/** The time after the last refusal for which the refusals are reported. */
+const REFUSALS_REPORTED_MS = 5 * 60_000
+const SHORT_OF_SPACE = OsdState.nearfull | OsdState.backfillfull | OsdState.full
+
+/**
+ * Counts the writes that this OSD has recently refused for lack of space. An upload that fills the disk is refused and then removed, so the
+ * disk is full only for a moment, and the map shows no more than `nearfull`. The count lets the health checks report such refusals.
+ */
+class RefusedWrites {
+  #count = 0
+  #lastMs = 0
+  /** The full ratio under which the writes were refused. */
+  #fullRatio = 0
+
+  note(nowMs: number, map: OSDMap): void {
+    this.#count++
+    this.#lastMs = nowMs
+    this.#fullRatio = map.fullRatio
+  }
+
+  /** Returns the number of recent refusals. They are forgotten when no OSD is nearly full any more, or when the full ratio is raised. */
+  count(nowMs: number, map: OSDMap, usedRatio: number): number {
+    if (this.#count === 0) return 0
+    const isShort = usedRatio >= map.nearfullRatio || map.osds.some(({ up, state }) => up && (state & SHORT_OF_SPACE) !== 0)
+    if (!isShort || map.fullRatio > this.#fullRatio || nowMs - this.#lastMs > REFUSALS_REPORTED_MS) this.#count = 0
+    return this.#count
+  }
+}
 
 export class DiskSpace {
   readonly refused = new RefusedWrites()

@@ -1,16 +1,18 @@
 // Image creation. The steps are: reserve the name, add it to the directory, register a clone with its parent, and finally write the header.
 // A crash leaves a name without a header, which `rbd rm NAME` removes.
-
-import { checkOptions, logFailure, nameBytes, type OptionTypes } from '../../base/mod.ts'
+import { checkOptions, equalBytes, logFailure, nameBytes, type OptionTypes, utf8 } from '../../base/mod.ts'
 import { ImageFeature, OBJECT_MAP_OBJECTS_MAX, ObjectStates } from '../../ceph/encoding/mod.ts'
-import { objectCount } from '../../librados/mod.ts'
+import { absent, isCode, objectCount } from '../../librados/mod.ts'
 import { type IoCtx, RadosError } from '../../librados/types.ts'
 import { addToDirectory, checkImageName, releaseName, removeFromDirectory, takeName } from '../records/directory.ts'
 import { checkFeatureSet, DEFAULT_FEATURES, type FeatureName, featureBits } from '../records/features.ts'
 import { headerEntries, ORDER_MAX, ORDER_MIN, type ParentRecord } from '../records/header.ts'
-import { headerObject, METADATA_PREFIX, objectMapObject, objectPrefix } from '../records/names.ts'
+import { headerObject, INFO, METADATA_PREFIX, objectMapObject, objectPrefix } from '../records/names.ts'
 import { saveStates } from '../records/object-map.ts'
-import { preparePools } from './validate.ts'
+
+const VALIDATED = utf8('overwrite validated')
+/** librbd's record of a pool that has self-managed snapshots and may still lack overwrites. */
+const HALF_VALIDATED = utf8('validate')
 
 /** The layout and features of a new image. */
 export interface CreateOptions {
@@ -140,4 +142,36 @@ export async function createImage(
     await releaseName(io, name).catch(leftBehind)
     throw error
   }
+}
+
+/**
+ * Checks that a pool can hold image data. The result is recorded in `rbd_info`, and librbd skips its own check if it finds that record.
+ * @throws RadosError EINVAL if the pool has pool snapshots or cannot overwrite objects.
+ */
+async function validateDataPool(io: IoCtx): Promise<void> {
+  const root = io.withNamespace('')
+  const record = await absent(root.read(INFO))
+  if (record && equalBytes(record, VALIDATED)) return
+  const refuse =
+    (code: 'EINVAL' | 'EOPNOTSUPP', problem: string) =>
+    (cause: unknown): never => {
+      throw isCode(cause, code) ? new RadosError('EINVAL', `pool ${io.poolName} cannot hold image data: ${problem}`, { cause }) : cause
+    }
+  // After its first self-managed snapshot, a pool refuses pool snapshots, which would break the snapshots of images.
+  const snap = await root.createSelfManagedSnap().catch(refuse('EINVAL', 'it uses pool snapshots; choose another pool'))
+  await root.removeSelfManagedSnap(snap)
+  await absent(
+    root.operate(INFO, (op) => op.create({ exclusive: true }).write(HALF_VALIDATED, 0)),
+    'EEXIST',
+  )
+  await root.write(INFO, VALIDATED, 0).catch(refuse('EOPNOTSUPP', 'it is erasure-coded without overwrites; set allow_ec_overwrites on it'))
+}
+
+/**
+ * Prepares the pools of a new image. Sepiola's own protocol skips the check of the data pool, because earlier releases created images in
+ * pools that would fail it.
+ */
+async function preparePools(io: IoCtx, dataIo: IoCtx): Promise<void> {
+  if (io.client.protocol === 'ceph') await validateDataPool(dataIo)
+  else if ((await absent(io.read(INFO))) === undefined) await io.writeFull(INFO, VALIDATED)
 }

@@ -1,6 +1,5 @@
 // The front of a gateway: its port, and the answers that need no cluster. It can outlive a connection to the cluster, so a gateway that
 // cannot start still answers with the cause.
-
 import type { Cause } from '../../base/causes.ts'
 import { type Logger, silentLogger } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
@@ -9,18 +8,49 @@ import type { RgwRados } from '../common/cluster.ts'
 import { MemoryBudget } from '../common/memory-budget.ts'
 import { StallGuard } from '../common/stall-guard.ts'
 import { type Threads, threadsOf } from '../common/threads/mod.ts'
+import { claimsSignature, parseRequest, type WireRequest } from '../http/request.ts'
+import { endpointOf, type S3Response } from '../http/response.ts'
 import { RgwCounters } from '../http/server/counters.ts'
 import type { Handler } from '../http/server/handler.ts'
 import { defaultHttpLimits, type HttpLimits } from '../http/server/limits.ts'
 import { HttpServer } from '../http/server/server.ts'
 import type { Store } from '../service/store.ts'
 import { defaultLimits, type StoreLimits } from '../storage/buckets/context.ts'
-import { type ConsoleLocator, withConsoleRedirect } from './console-redirect.ts'
 import { behindProxies, type ProxySettings } from './forwarding.ts'
 import { type AvailabilityCheck, HealthRoutes } from './health.ts'
 import type { InitialUser } from './initial-records.ts'
 import { OfflineInfo } from './offline-info.ts'
 import { RequestGate } from './request-gate.ts'
+
+/** Returns the console's URL for a browser that has opened this URL, or undefined if that browser cannot reach the console. */
+type ConsoleLocator = (opened: URL) => string | undefined
+
+const CONSOLE_UNREACHABLE =
+  'This is the S3 endpoint of Sepiola. Its console has no address that this browser can reach.\n' +
+  'To open the console from here, start the server with --console-address :9001. Behind a proxy, set MINIO_BROWSER_REDIRECT_URL to a separate URL for the console.\n'
+
+function redirection(wire: WireRequest, domains: readonly string[], locate: ConsoleLocator): S3Response | undefined {
+  const request = parseRequest(wire, domains)
+  const { bucket, headers } = request
+  const isBrowser = headers.get('user-agent')?.startsWith('Mozilla/') && headers.get('accept')?.includes('text/html')
+  const opened = URL.parse(`${endpointOf(headers, wire.peer)}/`)
+  if (!isBrowser || bucket !== '' || claimsSignature(request) || !opened) return undefined
+  wire.notes.operation = 'Console'
+  const location = locate(opened)
+  if (location !== undefined) return { status: 307, headers: { location, 'cache-control': 'no-store' } }
+  return { status: 200, headers: { 'content-type': 'text/plain; charset=utf-8', 'cache-control': 'no-store' }, body: CONSOLE_UNREACHABLE }
+}
+
+/** Sends a browser that opens the S3 endpoint to the console, as MinIO does. It needs no cluster, so it works while S3 does not. */
+function withConsoleRedirect(next: Handler, domains: readonly string[], locate: ConsoleLocator | undefined): Handler {
+  if (!locate) return next
+  return {
+    handle(wire) {
+      const response = wire.url === '/' && wire.method === 'GET' ? redirection(wire, domains, locate) : undefined
+      return response ? Promise.resolve({ response: Promise.resolve(response), slow: false }) : next.handle(wire)
+    },
+  }
+}
 
 export interface FrontOptions extends ProxySettings {
   readonly env: Pick<Env, 'clock' | 'timers' | 'random' | 'isBackground'>

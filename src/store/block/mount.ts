@@ -4,18 +4,19 @@ import type { pb } from '../../../proto/mod.ts'
 import type { Logger } from '../../base/mod.ts'
 import type { Disk } from '../../env/mod.ts'
 import { Damage, lostCollection, UNRECORDED_LOSS } from '../damage.ts'
+import { decodeSuspects, encodeSuspects, SUSPECTS, SUSPECTS_MAX } from '../suspects.ts'
+import type { ObjectKey } from '../types.ts'
 import { zerosOf } from './block-file.ts'
 import { deleteRanges, kvOp, rangesOfCheckpoint, writeCheckpoint } from './checkpoint.ts'
 import { readCheckpoint, type StoreFiles } from './files.ts'
 import { damagedLog, type Sequence } from './frame.ts'
-import { collectionKey, metaKey } from './keys.ts'
+import { collectionKey, metaKey, ONODE_PREFIX, parseOnodeKey } from './keys.ts'
 import { FILES as fileNames, type StoreTunables } from './layout.ts'
 import { type LoadResult, loadState } from './load.ts'
 import { LOST_CHECKPOINT } from './markers.ts'
 import { findMixture } from './mixture.ts'
 import { encodeCollection, wholePart } from './parts.ts'
 import { type LogContents, type ReadFrame, readLog, replay } from './replay.ts'
-import { noteShortFile } from './short-file.ts'
 import type { StoreState } from './state.ts'
 import { writeCopies } from './superblock-copies.ts'
 import { upgrade } from './upgrade/upgrade.ts'
@@ -133,4 +134,50 @@ export async function mountState(disk: Disk, opened: StoreFiles, tunables: Store
   if (frames.length > 0) log.info({ frames: frames.length, seq: lastSeq }, 'replayed the log')
   repairs.push(...(await rewriteBadSectors(state, opened.path, found)))
   return { state, seq: lastSeq, replayedFrom: checkpoint.seq, flaws, repairs }
+}
+
+/** A block that only the log holds has not been written to its place yet, so that place may be beyond the end. */
+const isCutOff = (state: StoreState, block: number): boolean => block >= state.file.blocks && !state.deferred(block)
+
+function countCutOff(state: StoreState): number {
+  const { allocator, file, open } = state
+  const freed = new Set(open.freed)
+  let count = 0
+  for (let block = file.blocks; block < allocator.highWater; block++)
+    if (allocator.isValid(block) && allocator.isUsed(block) && !freed.has(block) && isCutOff(state, block)) count++
+  return count
+}
+
+function earlierSuspects({ view }: StoreState): ObjectKey[] {
+  try {
+    return decodeSuspects(Buffer.from(view.get(metaKey(SUSPECTS)) ?? []).toString())
+  } catch (error) {
+    if (!(error instanceof Damage)) throw error
+    return []
+  }
+}
+
+/**
+ * Notices a block file that ends before blocks that are in use, as after an interrupted copy. The file's length is the only cheap evidence,
+ * and it disappears when the file grows again. The affected objects are therefore recorded before the mount writes to the file.
+ * Adds the objects that have lost data to the store's suspects. Call it after the replay. It reads no record if the file is long enough.
+ */
+async function noteShortFile(state: StoreState): Promise<void> {
+  const { cache, file, log, view } = state
+  const blocks = countCutOff(state)
+  if (blocks === 0) return
+  log.error({ fileBlocks: file.blocks, blocks }, 'the block file ends before blocks that are in use, so their data is lost')
+  const suspects = new Map(earlierSuspects(state).map((oid) => [JSON.stringify(oid), oid]))
+  cache.makeRecords()
+  for await (const { key } of view.under(ONODE_PREFIX)) {
+    if (suspects.size >= SUSPECTS_MAX) break
+    const { onode } = cache.slot(key)
+    const oid = parseOnodeKey(key)?.oid
+    if (oid && onode?.map.slice(0, onode.mapped).some((block) => block !== 0 && isCutOff(state, block)))
+      suspects.set(JSON.stringify(oid), oid)
+  }
+  const value = Buffer.from(encodeSuspects([...suspects.values()]))
+  await view.kv.batch([kvOp(metaKey(SUSPECTS), value)], { sync: true })
+  // The replay may have left another value in memory, which the next checkpoint would write.
+  view.put(metaKey(SUSPECTS), value)
 }

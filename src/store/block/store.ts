@@ -39,7 +39,6 @@ import { HEADROOM_BYTES } from './block-file.ts'
 import { objectName } from './cache.ts'
 import { Census } from './census.ts'
 import { Copier } from './copier.ts'
-import { checkingFiles } from './detached.ts'
 import type { Execution } from './execution.ts'
 import { openFiles, type StoreFiles } from './files.ts'
 import { FreeSpace } from './free-space.ts'
@@ -525,4 +524,30 @@ function metaBytes(op: StoreOp): number {
   else if (op.op === 'omapRm') for (const key of op.keys) bytes += key.length + 32
   else if (op.op === 'rmAttrs') for (const name of op.names) bytes += name.length + 32
   return bytes
+}
+
+async function detachedFile({ path, blockFile, kv }: StoreFiles): Promise<string | undefined> {
+  if (await blockFile.isDetached?.()) return `${path}/${FILES.block}`
+  return (await kv.isDetached?.()) ? `${path}/${FILES.kv}` : undefined
+}
+
+/**
+ * Adds to each measurement of the store whether its files are still in place. A store whose files were removed stays readable while it is
+ * open, so the measurement must not fail just because the folder is gone.
+ */
+function checkingFiles(opened: StoreFiles, measure: () => Promise<StoreSpace>): () => Promise<StoreSpace> {
+  // A simulated disk cannot lose an open file.
+  if (!opened.blockFile.isDetached) return measure
+  let last: StoreSpace | undefined
+  return async () => {
+    let failure: unknown
+    try {
+      last = await measure()
+    } catch (error) {
+      failure = error
+    }
+    const file = await detachedFile(opened)
+    if (!last || (failure !== undefined && file === undefined)) throw failure
+    return file === undefined ? last : { ...last, detachedFile: file }
+  }
 }

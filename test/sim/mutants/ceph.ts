@@ -51,11 +51,11 @@ export const cephMutants: readonly Mutant[] = [
   ),
   inListedSplits(
     'Ceph: a split PG continues a listing at a position of its child',
-    'src/osd/ceph/listing.ts',
+    'src/osd/ceph/pg-ops.ts',
     'ancestorOf(from.hash, pool.pgNum) !== seed && !isFirst',
     'false',
   ),
-  mutant('Ceph: a listing skips the object between two pages', 'src/osd/ceph/listing.ts', 'snap: BEFORE_HEAD', 'snap: 0'),
+  mutant('Ceph: a listing skips the object between two pages', 'src/osd/ceph/pg-ops.ts', 'snap: BEFORE_HEAD', 'snap: 0'),
   onSmallDisks('Ceph: a write that should wait for free space is refused', 'src/osd/pg/ops.ts', 'dialect?.putOffForRoom()', 'false'),
   mutant(
     'Ceph: the next monitor assigns a different global id',

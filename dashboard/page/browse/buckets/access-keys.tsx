@@ -1,6 +1,7 @@
 // Access keys: the section of a bucket that creates a key for it, and the view that lists an S3 user's keys.
 import { useState } from 'preact/hooks'
 import { type KeyAccess, type KeyEntry, type KeyList, keyAccesses, type NewKey } from '../../../contract/access-keys.ts'
+import { shellLine, shellWord } from '../../../contract/commands.ts'
 import {
   Badge,
   Card,
@@ -21,7 +22,6 @@ import {
 import { changed, changes } from '../item.ts'
 import { Section } from '../layout.tsx'
 import { Name } from '../parts/name.tsx'
-import { clientNames, clientSettings } from './client-settings.ts'
 import { settingsText as text } from './settings-texts.ts'
 
 const useKeys = (bucket?: string) => useFetched((signal) => get<KeyList>('s3/keys', { bucket }, signal), [bucket], changes.value)
@@ -46,6 +46,39 @@ const Copyable = ({ value }: { value: string }) => (
     <CopyButton text={value} />
   </>
 )
+
+const clientNames = ['Shell', 'mc', 'rclone', 'JavaScript'] as const
+
+/** The settings with which common S3 clients use a new key. */
+function clientSettings(client: (typeof clientNames)[number], { accessKey, secretKey, endpoint, region, bucket }: NewKey): string {
+  switch (client) {
+    case 'Shell':
+      return Object.entries({ ENDPOINT_URL: endpoint, REGION: region, ACCESS_KEY_ID: accessKey, SECRET_ACCESS_KEY: secretKey })
+        .map(([name, value]) => `export AWS_${name}=${shellWord(value)}\n`)
+        .join('')
+    case 'mc':
+      return `${shellLine(['mc', 'alias', 'set', 'sepiola', endpoint, accessKey, secretKey, '--api', 'S3v4'])}\nmc ls sepiola/${bucket}\n`
+    case 'rclone': {
+      // The key may not create buckets, which rclone otherwise tries before an upload.
+      const settings = {
+        type: 's3',
+        provider: 'Ceph',
+        endpoint,
+        region,
+        access_key_id: accessKey,
+        secret_access_key: secretKey,
+        no_check_bucket: true,
+      }
+      return `[sepiola]\n${Object.entries(settings)
+        .map(([name, value]) => `${name} = ${value}\n`)
+        .join('')}`
+    }
+    case 'JavaScript': {
+      const credentials = { accessKeyId: accessKey, secretAccessKey: secretKey }
+      return `new S3Client(${JSON.stringify({ endpoint, region, forcePathStyle: true, credentials }, null, 2)})\n`
+    }
+  }
+}
 
 function Created({ created }: { created: NewKey }) {
   const [client, setClient] = useState<(typeof clientNames)[number]>('Shell')

@@ -1,17 +1,34 @@
 // The bucket browser: the list of buckets, or one folder of a bucket. #/buckets?bucket=B&prefix=P&key=K&version=V
-import type { BucketEntry, Versioning } from '../../../contract/browse.ts'
-import { Action, Card, get, go, href, Loaded, route, session, useFetched } from '../../kit/mod.ts'
+
+import { useEffect, useState } from 'preact/hooks'
+import type { BucketEntry, BucketUsage, Versioning } from '../../../contract/browse.ts'
+import {
+  Action,
+  Badge,
+  Card,
+  type Column,
+  formatBytes,
+  formatDate,
+  formatNumber,
+  get,
+  go,
+  href,
+  Loaded,
+  route,
+  session,
+  Table,
+  useFetched,
+} from '../../kit/mod.ts'
 import { Quota } from '../../manage/quota.tsx'
 import { changed, changes, useBrowseQuery } from '../item.ts'
 import { Browser, type Crumb, Section } from '../layout.tsx'
 import { Searchable } from '../parts/listing.tsx'
-import { Name } from '../parts/name.tsx'
+import { EntryLink, Name } from '../parts/name.tsx'
 import { Paged } from '../parts/paged.tsx'
 import { Prompt } from '../parts/prompt.tsx'
 import { text } from '../texts.ts'
 import type { Destination } from '../uploads/queue.ts'
 import { KeysSection } from './access-keys.tsx'
-import { BucketTable, VersioningBadge } from './bucket-table.tsx'
 import { Contents } from './contents.tsx'
 import { DocumentSection } from './documents.tsx'
 import { KeyPanel } from './key.tsx'
@@ -22,6 +39,56 @@ import { BatchCard } from './selection/progress.tsx'
 import { s3Text } from './texts.ts'
 
 const isAdministrator = (): boolean => !session.value?.s3User
+
+/** A browser allows only six connections to the server in total. */
+const CONCURRENT_REQUESTS = 2
+
+const VersioningBadge = ({ of }: { of: Versioning }) => <Badge tone={of === 'Enabled' ? 'ok' : 'neutral'}>{s3Text.versionings[of]}</Badge>
+
+function useUsages(buckets: readonly BucketEntry[]): ReadonlyMap<string, BucketUsage | Error> {
+  const [usages, setUsages] = useState(new Map<string, BucketUsage | Error>())
+  useEffect(() => {
+    const shown = new AbortController()
+    const waiting = buckets.values()
+    async function fetchUsages(): Promise<void> {
+      for (const { name } of waiting) {
+        const usage = await get<BucketUsage>('browse/buckets/usage', { bucket: name }, shown.signal).catch((error: Error) => error)
+        if (shown.signal.aborted) return
+        setUsages((known) => new Map(known).set(name, usage))
+      }
+    }
+    for (let lane = 0; lane < CONCURRENT_REQUESTS; lane++) void fetchUsages()
+    return () => shown.abort()
+  }, [buckets])
+  return usages
+}
+
+/** One page of buckets. Their sizes arrive separately, so that a slow or unreadable bucket does not delay the list. */
+function BucketTable({ buckets, empty }: { buckets: readonly BucketEntry[]; empty: string }) {
+  const usages = useUsages(buckets)
+  function figure(name: string, format: (usage: BucketUsage) => string) {
+    const usage = usages.get(name)
+    if (usage instanceof Error) return <small title={usage.message}>{s3Text.unknown}</small>
+    return usage ? format(usage) : '…'
+  }
+  const details: Column<BucketEntry>[] = [
+    { title: text.owner, isMinor: true, cell: ({ owner = '' }) => <Name of={owner} /> },
+    { title: s3Text.versioning, isMinor: true, cell: ({ versioning = 'Off' }) => <VersioningBadge of={versioning} /> },
+  ]
+  const columns: Column<BucketEntry>[] = [
+    { title: text.name, cell: ({ name }) => <EntryLink kind="folder" name={name} to={href('buckets', { bucket: name })} /> },
+    ...(session.value?.s3User ? [] : details),
+    { title: s3Text.objects, isNumber: true, cell: ({ name }) => figure(name, ({ objects }) => formatNumber(objects)) },
+    { title: text.size, isNumber: true, cell: ({ name }) => figure(name, ({ size }) => formatBytes(size)) },
+    { title: s3Text.created, isNumber: true, isMinor: true, cell: ({ createdMs }) => <span class="muted">{formatDate(createdMs)}</span> },
+  ]
+  return (
+    <>
+      <Table label={text.contents} columns={columns} rows={buckets} rowKey={({ name }) => name} empty={empty} />
+      {buckets.length > 0 && <small>{s3Text.usageHint}</small>}
+    </>
+  )
+}
 
 function AllBuckets() {
   const name = { label: text.name, hint: s3Text.nameRule, pattern: '[a-z0-9][a-z0-9.\\-]{1,61}[a-z0-9]' }

@@ -26,7 +26,52 @@ import type { CachedFile } from './cached-file.ts'
 import { ALIGNED_BUFFERS, ALIGNED_BYTES, DIRECT_UNIT, type DirectFile, withAlignedBuffer } from './direct-file.ts'
 import { isMemoryFree } from './free-memory.ts'
 import { GroupLock } from './group-lock.ts'
-import { WriteQueue } from './write-queue.ts'
+
+const RUNNING_WRITES_MAX = 2
+
+interface WaitingWrite extends PromiseWithResolvers<void> {
+  readonly offset: number
+  end: number
+  chunks: Chunks
+}
+
+/**
+ * A queue that merges waiting writes if they are adjacent. ext4 and XFS run the direct writes that extend a file one at a time, so only
+ * larger writes can keep the disk busy.
+ */
+class WriteQueue {
+  readonly #write: (offset: number, chunks: Chunks) => Promise<void>
+  readonly #mergedBytesMax: number
+  readonly #waiting: WaitingWrite[] = []
+  #running = 0
+
+  constructor(write: (offset: number, chunks: Chunks) => Promise<void>, mergedBytesMax: number) {
+    this.#write = write
+    this.#mergedBytesMax = mergedBytesMax
+  }
+
+  /** Merged writes succeed or fail together. */
+  add(offset: number, chunks: Chunks): Promise<void> {
+    const end = offset + chunksLength(chunks)
+    const last = this.#waiting.at(-1)
+    if (last?.end === offset && end - last.offset <= this.#mergedBytesMax) {
+      last.end = end
+      last.chunks = [...last.chunks, ...chunks]
+      return last.promise
+    }
+    const write = { offset, end, chunks, ...Promise.withResolvers<void>() }
+    this.#waiting.push(write)
+    if (this.#running < RUNNING_WRITES_MAX) void this.#run()
+    return write.promise
+  }
+
+  async #run(): Promise<void> {
+    this.#running++
+    for (let next = this.#waiting.shift(); next; next = this.#waiting.shift())
+      await this.#write(next.offset, next.chunks).then(next.resolve, next.reject)
+    this.#running--
+  }
+}
 
 export class StreamingFile implements DiskFile {
   readonly #cached: CachedFile

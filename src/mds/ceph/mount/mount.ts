@@ -1,5 +1,5 @@
 // The session of one of Ceph's file system clients. Its messages are translated into those of the core, and back.
-import { pb, SessionOp } from '../../../../proto/mod.ts'
+import { LockRule, pb, SessionOp } from '../../../../proto/mod.ts'
 import { negativeErrno, requireFormat, SepiolaError } from '../../../base/mod.ts'
 import { AddrKind, BadEncoding, decode, encode, type Input, u32, u64, type Value, Writer } from '../../../ceph/encoding/mod.ts'
 import {
@@ -14,6 +14,7 @@ import {
   CLIENT_REQUEST,
   CLIENT_SESSION,
   CLIENT_SNAP,
+  inodeLocks,
   type LosslessCephHandler,
   type LosslessCephSession,
   ReclaimFlag,
@@ -24,12 +25,20 @@ import {
 } from '../../../ceph/mod.ts'
 import { instanceString, parseInstance } from '../../../maps/mod.ts'
 import type { ClientGate, ClientLink } from '../../client-link.ts'
-import type { CephCaps, CephQuota, CephReply, CephSessionMessage, CephSplit } from '../../core/runtime/ceph-messages.ts'
+import type {
+  CapsMessage,
+  CephCaps,
+  CephQuota,
+  CephReply,
+  CephSessionMessage,
+  CephSplit,
+  LockMessage,
+  RequestMessage,
+} from '../../core/runtime/ceph-messages.ts'
 import type { ClientMessage, Connection, OutMessage } from '../../core/runtime/effects.ts'
 import { type BarrierHost, BarrierQueue } from './barrier-queue.ts'
 import { coreRelease, coreUpdate, encodeBarrier, encodeCaps, encodeSnapFlushAck } from './cap-messages.ts'
-import { sessionForm, wireRealms, wireTime } from './conversions.ts'
-import { Reconnect } from './reconnect.ts'
+import { coreCaps, coreLock, coreWanted, sessionForm, wireRealms, wireTime } from './conversions.ts'
 import { RequestTable } from './request-table.ts'
 
 /** The features of the releases up to Mimic, and the later features that Sepiola supports. */
@@ -48,6 +57,47 @@ const CLIENT_LIBRARY = 'libceph-common'
 
 export interface MountHost extends ClientGate, BarrierHost {
   readonly rados: BarrierHost['rados'] & { readonly osdMap: { readonly format: number } }
+}
+
+/** The first version whose last byte says whether further parts follow. */
+const RECONNECT_IN_PARTS_FROM = 5
+const RECONNECT_OLDEST_VERSION = 3
+
+/**
+ * The reconnect of one of Ceph's clients after a failover. The client first resends its unsafe requests and some flushes, and then reports
+ * its caps. The core expects all three in one message.
+ */
+class Reconnect {
+  readonly #unsafe: RequestMessage[] = []
+  /** The resent flushes by inode, which are passed on with the inode's cap. */
+  readonly #flushes = new Map<number, CapsMessage[]>()
+
+  /** The client does not know the events of its requests, but their order is sufficient. */
+  addUnsafe(msg: RequestMessage): void {
+    this.#unsafe.push(Object.assign(msg, { event: this.#unsafe.length + 1 }))
+  }
+  addFlush(flush: CapsMessage): void {
+    const earlier = this.#flushes.get(flush.ino)
+    if (earlier) earlier.push(flush)
+    else this.#flushes.set(flush.ino, [flush])
+  }
+
+  /** Converts one part of the reconnect. @throws BadEncoding. */
+  part({ version, data }: CephMessage): pb.ClientReconnect {
+    if (version < RECONNECT_OLDEST_VERSION) throw new BadEncoding(`the reconnect has version ${version}, which is older than Ceph 14`)
+    const wire = decode(CLIENT_RECONNECT.data, data)
+    const locks: LockMessage[] = []
+    const caps = wire.caps.map(([ino, { capId, path, pathBase, wanted, issued, locks: encoded }]) => {
+      const { fcntl, flock } = encoded.length > 0 ? decode(inodeLocks, encoded) : inodeLocks.absent
+      for (const lock of fcntl) locks.push({ ...coreLock(lock, LockRule.fcntl), ino })
+      for (const lock of flock) locks.push({ ...coreLock(lock, LockRule.flock), ino })
+      const flushes = this.#flushes.get(ino) ?? []
+      this.#flushes.delete(ino)
+      return { ino, capId, path, pathBase, wanted: coreWanted(wanted), issued: coreCaps(issued), flushes }
+    })
+    const last = version < RECONNECT_IN_PARTS_FROM || wire.realms.at(-1) !== 1
+    return Object.assign(new pb.ClientReconnect(), { caps, locks, last, unsafe: last ? this.#unsafe.splice(0) : [] })
+  }
 }
 
 export class Mount implements LosslessCephHandler, ClientLink {

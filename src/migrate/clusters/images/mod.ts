@@ -2,9 +2,9 @@
 // each before its parent.
 import { ImageIds } from '../../../backup/shared.ts'
 import { forEachLimit } from '../../../base/mod.ts'
-import { absent } from '../../../librados/mod.ts'
-import { RBD } from '../../../rbd/mod.ts'
-import { headerObject, lookUpId, lookUpName } from '../../../rbd/stored.ts'
+import { absent, type IoCtx } from '../../../librados/mod.ts'
+import { createImage, RBD } from '../../../rbd/mod.ts'
+import { cloneFormatOf, featureNames, headerObject, joinParent, leaveParent, lookUpId, lookUpName, OpFeature } from '../../../rbd/stored.ts'
 import { Refusal } from '../../report.ts'
 import { attempt, check, type Job, type Part } from '../job.ts'
 import type { Table } from '../ledger.ts'
@@ -12,9 +12,8 @@ import { roleOf } from '../pools/roles.ts'
 import type { TargetPools } from '../pools/targets.ts'
 import { EXTRA, MISSING, NAME_TAKEN } from '../report.ts'
 import { type Counterpart, findCounterpart, imageDifference } from './compare.ts'
-import { ImageCopy, type ImageEntry } from './copy.ts'
-import { createCounterpart } from './create.ts'
-import { type Inventory, isSelected, type SourceImage, snapshotsOf, takeInventory } from './inventory.ts'
+import { ImageCopy, type ImageEntry, temporaryNameOf } from './copy.ts'
+import { type Inventory, isSelected, overlapsOf, type SourceImage, snapshotsOf, takeInventory } from './inventory.ts'
 import { ImageSettings } from './settings.ts'
 import { ImageState, isAbsent, sizeIn } from './state.ts'
 import { ImageUpdate, tidySnapshots } from './update.ts'
@@ -216,4 +215,50 @@ export async function imageParts(job: Job, targets: TargetPools): Promise<Part[]
   const { selection } = job
   if (!selection.all('images') && selection.named('image').length + selection.named('pool').length === 0) return []
   return [new ImagesMigration(job, targets, await takeInventory(job))]
+}
+
+/**
+ * Creates the counterpart of an image under a temporary name. It has the source's ID if that is free. A clone is attached to the copy of
+ * its parent.
+ * @param parent the copy of the source's parent. @returns the new image's ID.
+ */
+async function createCounterpart(
+  job: Job,
+  source: SourceImage,
+  io: IoCtx,
+  dataPool: string | undefined,
+  parent: ImageCopy | undefined,
+  ids: ImageIds,
+): Promise<string> {
+  const { header, label } = source
+  const { order, stripeUnit, stripeCount } = header
+  const options = { order, stripeUnit, stripeCount, features: featureNames(header.features), dataPool }
+  const { size } = snapshotsOf(header)[0] ?? header
+  const name = temporaryNameOf(job, source.key)
+  // An interrupted run may have created the image without recording it.
+  await absent(RBD.remove(io, name))
+
+  const id = await ids.ifFree(io, dataPool, header.id)
+  const overlaps = overlapsOf(header)
+  if (!header.parent || overlaps.every((overlap) => overlap === undefined)) return createImage(io, name, size, options, { id })
+  const snapId = parent?.entry.snaps[header.parent.snapId]
+  const snap = (await parent?.header())?.snaps.find((one) => one.id === snapId && one.namespace === 'user')
+  if (!parent || !snap) {
+    job.report.leave(
+      'attribute',
+      `parent of ${label}`,
+      "the target lacks the parent's snapshot, so the clone gets its own copy of that data",
+    )
+    return createImage(io, name, size, options, { id })
+  }
+  const { poolId, namespace } = parent.io
+  const spec = { poolId, namespace, imageId: parent.entry.id, snapId: snap.id, headOverlap: overlaps[0] ?? 0 }
+  const format = snap.protection === 'protected' && namespace === io.namespace ? cloneFormatOf(header) : 2
+  return createImage(io, name, size, options, {
+    id,
+    parent: spec,
+    opFeatures: format === 2 ? OpFeature['clone-child'] : 0,
+    register: (own) => joinParent(io, spec, own, format),
+    unregister: (own) => leaveParent(io, spec, own, format),
+  })
 }

@@ -1,12 +1,14 @@
 // Finds the pool of a collection that has lost both its name and its PG record. A pool is ruled out if it still has the PG, if the hashes do
 // not fit its PGs, if it is newer than the objects, or if it does not hold objects with such names. The collection is placed only if
 // exactly one pool remains, because a wrong pool would show the objects to other users.
+
+import { applicationMetadata } from '../../../base/mod.ts'
 import { ancestorOf, type OSDMap, type Pool, PoolType, pgBits } from '../../../maps/mod.ts'
 import { isLostCollection } from '../../../store/mod.ts'
 import type { ObjectStore } from '../../../store/types.ts'
+import type { ObjectKey } from '../../core/mod.ts'
 import { isMember } from '../../disk/pg-store.ts'
 import { infoIn, objectsIn, type PgRemains, UNPLACED, unplacedIn } from '../../disk/survivors.ts'
-import { kindsOfObject, kindsOfPool, type PoolKind } from './pool-kinds.ts'
 
 /** This many different hashes agree in a bit by chance less than once in a million times. */
 const CONVINCING_HASHES = 21
@@ -30,6 +32,53 @@ const isResized = (pool: Pool): boolean => pool.pgNumEpoch > 0
 /** Whether a collection shows that the store has not lost its PG. A start without a repair creates blank PGs, which show nothing. */
 const standsFor = ({ cid, stored }: PgRemains, pool: Pool): boolean =>
   isLostCollection(cid) ? !isResized(pool) : typeof stored === 'string' || stored.info.blankSince === 0
+
+type PoolKind = 'root' | 'meta' | 'log' | 'index' | 'uploads' | 's3 data' | 'images' | 'fs metadata' | 'fs data' | 'other'
+
+const GATEWAY_POOLS: ReadonlyMap<string, PoolKind> = new Map([
+  ['.rgw.root', 'root'],
+  ['default.rgw.meta', 'meta'],
+  ['default.rgw.log', 'log'],
+  ['default.rgw.buckets.index', 'index'],
+  ['default.rgw.buckets.non-ec', 'uploads'],
+])
+/** By the part of a namespace before its first dot. */
+const NAMESPACES: ReadonlyMap<string, readonly PoolKind[]> = new Map([
+  ...['root', 'users', 'roles', 'oidc', 'iam'].map((name): [string, PoolKind[]] => [name, ['meta']]),
+  ...['gc', 'notifications', 'usage', 'lc', 'repairs', 'journal'].map((name): [string, PoolKind[]] => [name, ['log']]),
+  ['replication', ['meta', 'log']],
+])
+const IN_ROOT = ['zone_info.default', 'storage_classes', 'session_key']
+const OF_INODE = /^([0-9a-f]{1,16})\.[0-9a-f]{8}$/
+/** Inode numbers with fewer digits belong to the file system's own structures. */
+const FILE_INODE_DIGITS = 11
+
+function kindsOfPool({ name, application }: Pool): PoolKind[] {
+  const ofGateway = GATEWAY_POOLS.get(name)
+  if (ofGateway) return [ofGateway]
+  const kinds: PoolKind[] = []
+  if ('rgw' in application) kinds.push('s3 data')
+  if ('rbd' in application) kinds.push('images')
+  if ('cephfs' in application) kinds.push('metadata' in applicationMetadata(application['cephfs'] ?? '') ? 'fs metadata' : 'fs data')
+  // A pool without a tag can hold images, or the data of a storage class.
+  return kinds.length > 0 ? kinds : ['other', 'images', 's3 data']
+}
+
+/**
+ * Tells from an object's name and attributes which kinds of pool hold such objects. It mirrors the naming of the gateway, RBD and CephFS,
+ * which the OSD does not import.
+ */
+function kindsOfObject({ namespace, name }: ObjectKey, attrs: ReadonlyMap<string, unknown>, size: number): readonly PoolKind[] {
+  if (name.startsWith('rbd_')) return ['images']
+  const inode = OF_INODE.exec(name)?.[1]
+  if (inode !== undefined) return inode.length < FILE_INODE_DIGITS ? ['fs metadata'] : size > 0 ? ['fs data'] : ['fs metadata', 'fs data']
+  if (namespace !== '') return NAMESPACES.get(namespace.split('.', 1)[0] as string) ?? ['other']
+  if (name.startsWith('.dir.') || name.startsWith('.ver.')) return ['index']
+  if (attrs.has('user.rgw.upload')) return ['uploads']
+  if (name.startsWith('default.') && name.includes('_')) return ['s3 data']
+  if (name.startsWith('mds')) return ['fs metadata']
+  return IN_ROOT.includes(name) ? ['root'] : ['other']
+}
 
 /** @returns undefined if the collection has no object of any pool. */
 async function examine(store: ObjectStore, cid: string, map: OSDMap, remains: readonly PgRemains[]): Promise<Nameless | undefined> {

@@ -1,24 +1,25 @@
 // STS operations, which issue temporary credentials for the caller or for a role that the caller can assume.
-
-import { accountIdOf, arnAccount, scopeOf, WEB_IDENTITY } from '../../access/accounts.ts'
+import { accountIdOf, accountOf, arnAccount, scopeOf, WEB_IDENTITY } from '../../access/accounts.ts'
 import { claimKeys, sessionClaims } from '../../access/policies/condition-keys.ts'
-import { userIdOf } from '../../access/policies/global-keys.ts'
+import { tagValues, userIdOf } from '../../access/policies/global-keys.ts'
+import type { Keys } from '../../access/policies/pattern.ts'
 import type { Requester } from '../../access/policies/policy.ts'
-import { arnOf, ownerIdOf, sessionArn } from '../../access/principals.ts'
+import { arnOf, ownerIdOf, roleArn, sessionArn, type Tag } from '../../access/principals.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import type { XmlNode } from '../../http/xml/mod.ts'
 import { asCaller } from '../../service/identities/administration.ts'
 import { policyFromMinio } from '../../service/identities/minio-dialect.ts'
+import { noSuchRole, permitRole } from '../../service/identities/permissions/trust.ts'
 import { signIn } from '../../service/sign-on/sign-in.ts'
 import { providerArn, providerName } from '../../storage/identities/providers.ts'
 import { checkPolicy } from '../../storage/identities/records.ts'
 import type { Role } from '../../storage/identities/roles.ts'
 import type { Session } from '../../storage/identities/sessions.ts'
 import { uniqueIdOf } from '../../storage/identities/users.ts'
+import { questionOf } from './authorize.ts'
 import type { ServiceCall, ServiceOperations } from './call.ts'
 import { type SessionTags, tagsOfRequest } from './session-tags.ts'
 import { signOnTokenOf } from './sign-on-token.ts'
-import { roleScopeIn, trustingRole } from './trust.ts'
 import { webIdentityOf } from './web-identity.ts'
 
 /** The maximum length of a session policy, and of a session's claims. Both are sent in the session token with every request. */
@@ -120,6 +121,38 @@ async function signOn(unsigned: ServiceCall): Promise<XmlNode> {
 /** For calls that need no permission, or that `trustingRole` decides. */
 const nothing = async (): Promise<[]> => []
 const ownCredentials = [['sts:GetSessionToken', { arn: '*' }]] as const
+
+/** Returns the namespace of the role in the parameter RoleArn. An ARN that names no account refers to the shared namespace. */
+async function roleScopeIn({ input, store }: ServiceCall): Promise<string> {
+  return (await store.accounts.brief(input.required('RoleArn').split(':')[4] ?? ''))?.id ?? ''
+}
+
+/**
+ * Returns the requested role if the caller can assume it with these session tags. @param claims of a web identity, as condition keys.
+ * @throws ServiceError AccessDenied.
+ */
+async function trustingRole(
+  call: ServiceCall,
+  action: string,
+  tags: readonly Tag[],
+  claims?: ReadonlyMap<string, readonly string[]>,
+): Promise<Role> {
+  const arn = call.input.required('RoleArn')
+  const name = arn.slice(arn.lastIndexOf('/') + 1)
+  const role = /^[\w+=,.@-]{1,64}$/.test(name) ? await call.store.roles.brief(name, await roleScopeIn(call)) : undefined
+  if (!role || roleArn(role.name, role.path) !== arn.replace(/^arn:aws[a-z-]*:iam::[^:]*:/, 'arn:aws:iam:::'))
+    throw noSuchRole(call, action, arn)
+  const [account, scope] = [arnAccount(role), scopeOf(role)]
+  const synonym = scope === '' ? roleArn(role.name, role.path) : undefined
+  const target = { arn: roleArn(role.name, role.path, account), alias: roleArn(role.name, '/', scope), synonym, tags: role.tags }
+  const asked = questionOf(call, [action, { ...target, owner: accountOf(role) }])
+  const keys: Keys = (key) => {
+    if (key === 'aws:tagkeys') return tags.map((tag) => tag.name)
+    return key.startsWith('aws:requesttag/') ? tagValues(tags, key) : (asked.keys(key) ?? claims?.get(key))
+  }
+  for (const one of tags.length > 0 ? [action, 'sts:TagSession'] : [action]) permitRole(call, role, arn, { ...asked, action: one, keys })
+  return role
+}
 
 export const stsOperations: ServiceOperations = {
   AssumeRole: {

@@ -2,15 +2,15 @@
 import { compareUtf8, forEachLimit } from '../../../base/mod.ts'
 import { quoted, type S3Response } from '../../http/response.ts'
 import { isAllowed } from '../../service/calls/authorize.ts'
+import { checkedVersion } from '../../service/calls/version-ids.ts'
 import type { Bucket, Head } from '../../storage/buckets/layout.ts'
 import { listObjects } from '../../storage/buckets/list.ts'
-import type { ListedVersion } from '../../storage/buckets/list-versions.ts'
+import { type ListedVersion, listVersions, type VersionQuery } from '../../storage/buckets/list-versions.ts'
 import { aclHeaders } from './acl.ts'
 import { MARKER_TYPE } from './archive.ts'
 import { asS3, enter, type SwiftCall, type SwiftOperation } from './call.ts'
-import { hasCode } from './errors.ts'
+import { hasCode, notImplemented, SwiftError } from './errors.ts'
 import { listedTime, timestamp } from './formats.ts'
-import { walkVersions } from './list-versions.ts'
 import { LISTED_BYTES, type ListingQuery, listingQuery, listingResponse, pageOf, type Row } from './listing.ts'
 import { contentTypeOf } from './metadata.ts'
 import { itemHeaders } from './metadata-items.ts'
@@ -98,6 +98,34 @@ export const headContainer: SwiftOperation = async (call) => ({
   status: 204,
   headers: await headersOf(call, await enter(call, 's3:ListBucket')),
 })
+
+const VERSIONS_AT_A_TIME = 1000
+
+/**
+ * GET of a versioned container with ?versions: every version and delete marker, by name and then newest first.
+ * Yields folders without a version. @throws SwiftError.
+ */
+async function* walkVersions(
+  { store, signal, query: given }: SwiftCall,
+  bucket: Bucket,
+  query: ListingQuery,
+): AsyncGenerator<{ name: string; entry?: ListedVersion['entry']; version?: ListedVersion }> {
+  if (query.reverse || given.has('path')) throw notImplemented('The versions parameter together with reverse or path')
+  const afterId = checkedVersion(given.get('version_marker') || undefined)
+  if (afterId !== undefined && query.after === '') throw new SwiftError(400, 'The version_marker parameter requires marker.')
+  await store.objects.checkVersionId(bucket, afterId)
+  for (let next: VersionQuery = { ...query, afterId, max: Math.min(query.limit, VERSIONS_AT_A_TIME) }; ; ) {
+    signal.throwIfAborted()
+    const { versions, commonPrefixes, truncated, last } = await listVersions(store.context, store.index, bucket, next)
+    const found = [
+      ...versions.map((version) => ({ name: version.key, entry: version.entry, version })),
+      ...commonPrefixes.map((name) => ({ name })),
+    ]
+    yield* found.sort((a, b) => compareUtf8(a.name, b.name))
+    if (!truncated) return
+    next = { ...next, after: last.key, afterId: last.id }
+  }
+}
 
 export const getContainer: SwiftOperation = async (call) => {
   const path = call.query.get('path')

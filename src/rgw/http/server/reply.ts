@@ -2,9 +2,8 @@
 import { STATUS_CODES } from 'node:http'
 import type { Socket } from 'node:net'
 import { writeDirectly } from '../../../env/node/descriptors.ts'
-import { headerValue } from '../../common/header-text.ts'
+import { headerValue, isHeaderName } from '../../common/header-text.ts'
 import { httpTime, type S3Response } from '../response.ts'
-import { lineStart } from './header-names.ts'
 import type { RequestHead } from './request-head.ts'
 
 type Headers = NonNullable<S3Response['headers']>
@@ -23,6 +22,32 @@ function dateLine(): string {
   const second = Math.floor(Date.now() / 1000)
   if (second !== date.second) date = { second, line: `Date: ${httpTime(second * 1000)}\r\n` }
   return date.line
+}
+
+const IRREGULAR_NAMES = { etag: 'ETag', 'content-md5': 'Content-MD5', 'www-authenticate': 'WWW-Authenticate' }
+/** Users choose the names of metadata, so the cache is bounded. */
+const CACHED_NAMES_MAX = 512
+const CACHED_NAME_LENGTH_MAX = 64
+const lineStarts = new Map<string, string>()
+
+/**
+ * The spelling of response headers. HTTP ignores case, but some clients search for the exact letters that AWS or Swift sends: `ETag`,
+ * `Content-Length`, `X-Auth-Token`, and AWS's own headers in lower case.
+ */
+function spell(name: string): string {
+  if (name.startsWith('x-amz')) return name
+  if (Object.hasOwn(IRREGULAR_NAMES, name)) return IRREGULAR_NAMES[name as keyof typeof IRREGULAR_NAMES]
+  return name.replace(/(?<![^-])[a-z]/g, (letter) => letter.toUpperCase()).replace(/^X-Rgw-/, 'X-RGW-')
+}
+
+/** Returns the start of a header's line, such as 'ETag: ', or undefined if HTTP cannot carry the name. */
+function lineStart(name: string): string | undefined {
+  const cached = lineStarts.get(name)
+  if (cached !== undefined || !isHeaderName(name)) return cached
+  const start = `${spell(name)}: `
+  if (lineStarts.size === CACHED_NAMES_MAX) lineStarts.clear()
+  if (name.length <= CACHED_NAME_LENGTH_MAX) lineStarts.set(name, start)
+  return start
 }
 
 function linesOf(headers: Headers): string {

@@ -1,11 +1,13 @@
 // Admin commands for users: subusers, capabilities and attached policies, as in radosgw-admin.
-import { checkOptions, SepiolaError } from '../../../base/mod.ts'
+
+import type { pb } from '../../../../proto/mod.ts'
+import { checkOptions, forEachLimit, SepiolaError } from '../../../base/mod.ts'
+import { ownerOf } from '../../access/accounts.ts'
 import { managedPolicy, subuserPermissions } from '../../access/policies/built-in.ts'
 import { invalid, type NameValue } from '../../storage/identities/records.ts'
 import { type AccessKey, afterCheck, type User, type UserCheck } from '../../storage/identities/users.ts'
 import type { Store } from '../store.ts'
 import { AdminError } from './errors.ts'
-import { removeTempUrlKeys } from './temp-url-keys.ts'
 
 const capTypes =
   'users buckets metadata usage zone info bilog mdlog datalog roles user-policy oidc-provider amz-cache user-info-without-keys accounts ratelimit'.split(
@@ -64,6 +66,25 @@ export interface SubuserChange {
   readonly key?: Pick<Partial<AccessKey>, 'accessKey' | 'secretKey'> | undefined
   readonly swiftKey?: Pick<Partial<AccessKey>, 'secretKey'> | undefined
 }
+
+const BUCKETS_AT_A_TIME = 8
+
+/**
+ * Removes the TempURL keys of a former subuser. Such a key names its setter, and would otherwise give the rights of a new subuser with that
+ * name to everybody who knows the key.
+ * Runs before the subuser is created, so that no earlier removal or rename has to find the keys.
+ */
+async function removeTempUrlKeys({ users, buckets }: Store, user: User, subuser: string): Promise<void> {
+  const isStale = ({ setter }: pb.RgwSwiftItem.$Properties): boolean => setter === `${user.uid}:${subuser}`
+  if (user.swiftMetadata.some(isStale))
+    await users.update(user.uid, (current) => ({ ...current, swiftMetadata: current.swiftMetadata.filter((item) => !isStale(item)) }))
+  await forEachLimit(await buckets.list(ownerOf(user)), BUCKETS_AT_A_TIME, async ({ name }) => {
+    buckets.forget(name)
+    if (!(await buckets.find(name))?.swiftMetadata.some(isStale)) return
+    await buckets.update(name, (current) => ({ ...current, swiftMetadata: current.swiftMetadata.filter((item) => !isStale(item)) }))
+  })
+}
+
 /** Creates or modifies a subuser, in one write with its key. @throws SepiolaError ENOENT, EINVAL. */
 export async function setSubuser(
   store: Store,

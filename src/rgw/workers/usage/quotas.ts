@@ -1,16 +1,15 @@
 // Enforces quotas: keeps a meter for each bucket that a quota applies to, and gives each operation its gauge. A bucket without a quota has
 // no meter, and its operations cost no additional RADOS operation.
-
 import { forEachLimit } from '../../../base/mod.ts'
 import { S3Error } from '../../common/errors.ts'
-import { type Tally, threadsOf } from '../../common/threads/mod.ts'
+import { type Tally, type Threads, threadsOf } from '../../common/threads/mod.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
-import type { Commit, Gauge } from '../../storage/buckets/metering.ts'
+import type { Commit, Gauge, GaugeOf } from '../../storage/buckets/metering.ts'
+import { bucketOnFirst, fromPortable, type PortableBucket, portable } from '../../storage/buckets/portable.ts'
 import type { Quota } from '../../storage/identities/quota.ts'
 import { type Allowance, BucketGauge, type GaugeParts } from './gauge.ts'
 import { bucketQuotaOf, excessOf, inForce, isLimiting, type OwnerQuotas } from './limits.ts'
 import { Meter, type MeterParts, TRUSTED_MS } from './meter.ts'
-import { remoteGauges } from './remote-gauge.ts'
 import { NOTHING, plus, type Totals } from './totals.ts'
 
 export interface QuotaParts extends GaugeParts {
@@ -70,6 +69,32 @@ class OpenGauge implements Gauge {
   abort<T>(_key: string, _uploadId: string, commit: Commit<T>): Promise<T> {
     return this.#run(commit)
   }
+}
+
+type Change = Exclude<keyof Gauge, 'isMetered' | 'expect'>
+
+/**
+ * The gauges of a gateway's further threads. The first thread has all meters. It locks, measures and reserves as for its own operations,
+ * and the calling thread commits.
+ * @param gaugeOf is called on the first thread.
+ */
+function remoteGauges(threads: Threads, gaugeOf: GaugeOf): (bucket: Bucket) => Gauge {
+  const expect = bucketOnFirst(threads, 'expect growth', async (bucket, ...args: Parameters<Gauge['expect']>) =>
+    (await gaugeOf(bucket)).expect(...args),
+  )
+  const metered = threads.aroundOnFirst('metered change', async (commit, bucket: PortableBucket, change: Change, ...args: unknown[]) => {
+    const gauge = await gaugeOf(fromPortable(bucket))
+    await Reflect.apply(gauge[change], gauge, [...args, commit])
+  })
+  return (bucket) => ({
+    isMetered: true,
+    expect: (...args) => expect(bucket, ...args),
+    put: (key, size, commit) => metered(commit, portable(threads, bucket), 'put', key, size),
+    putPart: (key, size, part, commit) => metered(commit, portable(threads, bucket), 'putPart', key, size, part),
+    complete: (key, size, uploadId, commit) => metered(commit, portable(threads, bucket), 'complete', key, size, uploadId),
+    remove: (key, versionId, commit) => metered(commit, portable(threads, bucket), 'remove', key, versionId),
+    abort: (key, uploadId, commit) => metered(commit, portable(threads, bucket), 'abort', key, uploadId),
+  })
 }
 
 export class Quotas {

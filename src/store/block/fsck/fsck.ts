@@ -1,10 +1,9 @@
 // fsck: the offline check of a block store. It reads everything and reports all damage, and changes nothing unless asked to repair. Changes
 // that are only in the log are overlaid in memory, as a mount would apply them.
-
 import { pb } from '../../../../proto/mod.ts'
 import { checkOptions, type Logger, logFailure, SepiolaError, silentLogger, xxh32 } from '../../../base/mod.ts'
 import type { Disk, Env, KvOp } from '../../../env/mod.ts'
-import { MISSING_OBJECTS } from '../../damage.ts'
+import { lostCollection, MISSING_OBJECTS } from '../../damage.ts'
 import { describeObject, reverseBits } from '../../order.ts'
 import type { ObjectKey } from '../../types.ts'
 import { Allocator } from '../allocator.ts'
@@ -16,6 +15,7 @@ import {
   type BinaryKey,
   CHECKPOINT_KEY,
   COLLECTION_PREFIX,
+  collectionKey,
   fromKeyBytes,
   GARBAGE_PREFIX,
   META_PREFIX,
@@ -35,13 +35,12 @@ import {
 import { BLOCK_BYTES, FILES, FIRST_DATA_BLOCK } from '../layout.ts'
 import { LOST_CHECKPOINT, readMarkers } from '../markers.ts'
 import { decodeOnode, loadShards, type Onode } from '../onode.ts'
-import { decodeCollection, type PartRange, rangesOf } from '../parts.ts'
+import { decodeCollection, encodeCollection, type PartRange, rangesOf, replaced, wholePart } from '../parts.ts'
 import { printable } from '../seal.ts'
 import { encodeTotals, type StoreTotals } from '../state.ts'
 import { logRun, totalBlocks } from '../superblock.ts'
 import { writeCopies } from '../superblock-copies.ts'
 import { type DataDamage, damageOf } from './data.ts'
-import { lostCollectionOp } from './homeless.ts'
 import { emptyOverlay, type LogOverlay, overlayLog } from './log.ts'
 import { type FsckError, type FsckKind, type FsckReport, lossNote } from './report.ts'
 import { type RepairEnv, restoreStore } from './restore.ts'
@@ -124,7 +123,7 @@ class Fsck {
   /** The earlier records of objects, which have returned and claim blocks or an ID that another object has now. */
   readonly #superseded = new Set<BinaryKey>()
   /** The parts that have objects outside any collection. */
-  readonly #homeless = new Set<number>()
+  readonly #lostParts = new Set<number>()
   /** The collection that owns each range, by part ID. An empty name means a removed collection. */
   readonly #parts = new Map<number, (PartRange & { readonly cid: string })[]>()
   #collections = 0
@@ -183,11 +182,11 @@ class Fsck {
     await this.#shardRecords()
     await this.#omapRecords()
     this.#summary()
-    const homes = [...this.#homeless].map((id) => lostCollectionOp(id, this.#parts.get(id) ?? [], () => ++this.#maxId))
+    const lostCollections = [...this.#lostParts].map((id) => lostCollectionOp(id, this.#parts.get(id) ?? [], () => ++this.#maxId))
     const totals = await this.#totals()
     const missingEarlier = this.#repair ? Number(Buffer.from(this.#overlay.view.get(metaKey(MISSING_OBJECTS)) ?? []).toString()) : 0
     if (this.#missingObjects > 0) totals.push(kvOp(metaKey(MISSING_OBJECTS), Buffer.from(String(missingEarlier + this.#missingObjects))))
-    if (this.#repair) await this.#write([...this.#orphans.map((key) => kvOp(key, undefined)), ...homes, ...totals])
+    if (this.#repair) await this.#write([...this.#orphans.map((key) => kvOp(key, undefined)), ...lostCollections, ...totals])
     const counts = { collections: this.#collections, objects: this.#objects, bytes: this.#bytes, blocks: this.#blocks }
     const report = { errors: this.#errors, ...counts, omapKeys: this.#omapKeys, logFrames: this.#overlay.frames }
     const outdated = [...this.#onodes.values()].filter(({ key }) => this.#outdated.has(key))
@@ -305,8 +304,8 @@ class Fsck {
       const name = this.#name(key)
       const parsed = parseOnodeKey(key)
       if (!parsed) this.#error('onode', `the key ${printable(key)} is not a valid object key`)
-      else if (this.#owner(parsed) === undefined && !this.#homeless.has(parsed.collection)) {
-        this.#homeless.add(parsed.collection)
+      else if (this.#owner(parsed) === undefined && !this.#lostParts.has(parsed.collection)) {
+        this.#lostParts.add(parsed.collection)
         this.#maxId = Math.max(this.#maxId, parsed.collection)
         this.#error('collection', `collection ${parsed.collection} has objects but no record`, undefined, this.#repair)
       }
@@ -471,4 +470,16 @@ class Fsck {
     const totals = { ...found, nextId: Math.max(this.#maxId + 1, recorded?.nextId ?? 1) }
     return [kvOp(STATS_KEY, encodeTotals(totals))]
   }
+}
+
+/**
+ * Returns the record of a collection for the objects of a part whose own record is lost. After a split, other collections may still own
+ * ranges of the part.
+ * @param owned those ranges. @param newId returns an unused ID.
+ */
+function lostCollectionOp(id: number, owned: readonly PartRange[], newId: () => number): KvOp {
+  let parts = wholePart(id)
+  for (const { from, to } of owned) parts = replaced(parts, from, to, [{ from, to, id: newId() }])
+  const cid = lostCollection(owned.length === 0 ? id : newId())
+  return kvOp(collectionKey(cid), encodeCollection({ cid, parts }))
 }

@@ -14,7 +14,6 @@ import { parseSelectRequest, type SelectRequest } from './request.ts'
 import { type Source, scan } from './scan.ts'
 import { Query } from './sql/query.ts'
 import { parseStatement } from './sql/statement.ts'
-import { TimeSlices } from './time-slices.ts'
 import type { Struct, Value } from './values/value.ts'
 
 /** The number of characters at which buffered rows are sent. */
@@ -34,6 +33,34 @@ export interface SelectCall {
 /** @param document the request's body. @throws S3Error. */
 export const select = (document: Uint8Array, source: Source, call: SelectCall): Promise<AsyncIterable<Uint8Array>> =>
   new Selection(parseSelectRequest(document), source, call).start()
+
+const SLICE_MS = 4
+
+const lastInLine = new WeakMap<Env['timers'], Promise<void>>()
+
+/**
+ * Time slices for queries, which share the gateway's thread. Each turn of the event loop lets one queued query run for a few milliseconds.
+ */
+class TimeSlices {
+  readonly #env: Pick<Env, 'clock' | 'timers'>
+  #endMs = Number.NEGATIVE_INFINITY
+
+  constructor(env: Pick<Env, 'clock' | 'timers'>) {
+    this.#env = env
+  }
+
+  get isOver(): boolean {
+    return this.#env.clock.monotonic() >= this.#endMs
+  }
+
+  async next(): Promise<void> {
+    const { clock, timers } = this.#env
+    const turn = Promise.resolve(lastInLine.get(timers)).then(() => new Promise<void>((resolve) => timers.soon(resolve)))
+    lastInLine.set(timers, turn)
+    await turn
+    this.#endMs = clock.monotonic() + SLICE_MS
+  }
+}
 
 class Selection {
   readonly #call: SelectCall
