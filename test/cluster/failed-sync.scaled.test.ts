@@ -1,10 +1,10 @@
 // A sync of a real server fails, the server takes more writes, and then the power is cut. The release run tries every file with each error.
 import { rmSync } from 'node:fs'
 import { expect, onTestFinished, test } from 'vitest'
-import { cutAll } from '../powercut/campaign.ts'
 import { allFailedSyncs, FAILED_SYNC_APIS, type FailedSync } from '../powercut/failed-syncs.ts'
 import { Kind } from '../powercut/journal.ts'
 import { canRecord, makeWorkFolder, record } from '../powercut/recording.ts'
+import { cutAll } from '../powercut/series.ts'
 import { atLeast } from '../support/size.ts'
 
 const isRecordable = await canRecord()

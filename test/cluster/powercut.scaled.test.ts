@@ -2,10 +2,10 @@
 import { rmSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { openDirect } from '../../src/env/node/disk/direct-file.ts'
-import { cutAll } from '../powercut/campaign.ts'
 import { type ApiName, largeApis, serverApis, smallApis } from '../powercut/content.ts'
 import { NothingToAimAt } from '../powercut/moments.ts'
 import { canRecord, directBytesOf, makeWorkFolder, type Recording, record } from '../powercut/recording.ts'
+import { cutAll } from '../powercut/series.ts'
 import { seedsFor } from '../support/seeds.ts'
 import { atLeast } from '../support/size.ts'
 

@@ -3,12 +3,12 @@ import { mkdirSync, readdirSync, rmSync } from 'node:fs'
 import { createServer, type Server } from 'node:net'
 import { join } from 'node:path'
 import { previousRelease } from '../support/previous-release.ts'
-import { type Cut, cutAll } from './campaign.ts'
 import { isLarge } from './content.ts'
 import type { FailedSync } from './failed-syncs.ts'
 import { NothingToAimAt } from './moments.ts'
 import { HELP, type Options, parseOptions } from './options.ts'
 import { canRecord, directBytesOf, makeWorkFolder, type Recording, readRecording, record } from './recording.ts'
+import { type Cut, cutAll } from './series.ts'
 
 const PROBLEMS_SHOWN = 12
 const say = (text: string): void => void process.stderr.write(`${text}\n`)

@@ -1,4 +1,4 @@
-// A job (one seed of one workload) and its outcome: the types that the runs, the campaign and the command line share.
+// A job (one seed of one workload) and its outcome: the types that the runs, the batch and the command line share.
 import { workloadNames } from '../../src/lab-contract/seeds.ts'
 
 /** These workloads need Node's own modules, so the laboratory cannot run them. */

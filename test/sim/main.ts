@@ -1,8 +1,8 @@
 // The simulator's command line, `npm run sim -- OPTIONS`. It exits with status 1 if a run failed.
 //
 // --seed N           Replay one run and print its trace hash.
-// --seeds COUNT      Run a campaign and print a summary. `--from FIRST` sets the first seed, `--workers W` the number of processes.
-// --regressions      Run the seeds of regressions.ts as a campaign.
+// --seeds COUNT      Run a batch of seeds and print a summary. `--from FIRST` sets the first seed, `--workers W` the number of processes.
+// --regressions      Run the seeds of regressions.ts as a batch.
 // --workload NAME    objects (the default), rbd, cephfs, s3, poolsnaps and others, `all` for a mixture of the main workloads, or
 //                    `each` for every workload in turn. The ceph-* workloads add clients of Ceph's protocol.
 // --pg-num           Raise and lower pg_num in every run.
@@ -13,10 +13,10 @@
 // --until-failure    Stop after the first failure.
 // --verbose          Print every log line of a single run.
 //
-// Ctrl-C stops a campaign and prints the summary of the seeds that have run.
+// Ctrl-C stops a batch and prints the summary of the seeds that have run.
 import { writeFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
-import { runCampaign, type WorkerReply } from './campaign.ts'
+import { runBatch, type WorkerReply } from './batch.ts'
 import { allWorkloads, type Job, nodeWorkloads, type Outcome, type WorkloadName } from './job.ts'
 import { regressions } from './regressions.ts'
 import { laboratoryLine, mixed, replayOf, runJob } from './workloads.ts'
@@ -80,7 +80,7 @@ const jobOf = (seed: number): Job => ({
   ...(values.plain ? { plain: true } : {}),
   ...(values['pg-num'] ? { pgNum: true } : {}),
 })
-function campaignJobs(): Job[] {
+function batchJobs(): Job[] {
   if (values.regressions) return [...regressions]
   const count = wholeNumber(values.seeds, '--seeds')
   const from = wholeNumber(values.from, '--from')
@@ -99,7 +99,7 @@ function print(outcome: Outcome, job: Job): void {
 }
 
 if (values.worker) {
-  // Ctrl-C reaches the whole process group. The campaign stops its workers itself.
+  // Ctrl-C reaches the whole process group. The batch stops its workers itself.
   process.on('SIGINT', () => {})
   process.on('message', async (job: Job) => {
     const outcome = await runJob(job)
@@ -114,7 +114,7 @@ if (values.worker) {
       interrupted = true
     })
   }
-  const summary = await runCampaign(campaignJobs(), {
+  const summary = await runBatch(batchJobs(), {
     workers: Math.max(1, wholeNumber(values.workers, '--workers')),
     resultMsMax: 1000 * wholeNumber(values['seconds-max'], '--seconds-max'),
     onOutcome: (outcome, job) => {

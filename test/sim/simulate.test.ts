@@ -1,4 +1,4 @@
-// Cluster.simulate as a user's test calls it, with AWS's SDK. SEPIOLA_SEEDS=200 turns the tests that have a seed count into a campaign.
+// Cluster.simulate as a user's test calls it, with AWS's SDK. SEPIOLA_SEEDS=200 runs each test that has a seed count with 200 seeds.
 import { createReadStream, readFileSync } from 'node:fs'
 import { GetObjectCommand, PutObjectCommand, S3 } from '@aws-sdk/client-s3'
 import { Upload } from '@aws-sdk/lib-storage'
@@ -11,7 +11,7 @@ const Bucket = 'bucket'
 const small = { mons: 1, osds: 1, store: 'memory', buckets: [Bucket] } as const
 const quiet = { ...small, faults: 'none' } as const
 const bare = { ...quiet, rgw: 0, buckets: [] } as const
-const CAMPAIGN = { timeout: 3_600_000 }
+const MANY_SEEDS = { timeout: 3_600_000 }
 
 const textAt = async (s3: S3, Key: string): Promise<string | undefined> => (await s3.getObject({ Bucket, Key })).Body?.transformToString()
 const failureOf = (options: SeedsOptions, body: (sim: Simulation) => unknown): Promise<SimulationFailure> =>
@@ -39,7 +39,7 @@ afterEach(() => {
 })
 
 describe('a correct program passes under the usual faults', () => {
-  test('with S3, and a seed runs identically under fake timers of another year', CAMPAIGN, async () => {
+  test('with S3, and a seed runs identically under fake timers of another year', MANY_SEEDS, async () => {
     const runs = await Cluster.simulate({ seeds: 2, buckets: [Bucket] }, writeAndRead)
     expect(runs.flatMap(({ faults }) => faults).length).toBeGreaterThan(0)
     expect(new Set(runs.map(({ traceHash }) => traceHash)).size).toBe(runs.length)
@@ -47,7 +47,7 @@ describe('a correct program passes under the usual faults', () => {
     expect(await Cluster.simulate({ seeds: 2, buckets: [Bucket] }, writeAndRead)).toEqual(runs)
   })
 
-  test('with librados, an image and the file system', CAMPAIGN, async () => {
+  test('with librados, an image and the file system', MANY_SEEDS, async () => {
     const runs = await Cluster.simulate({ seeds: 1, mds: 1, rgw: 0, intensity: 2 }, async (sim) => {
       const [rados, one, other] = await Promise.all([sim.connect(), sim.mount(), sim.mount()])
       await rados.createPool('data', { pgNum: 2 })

@@ -31,7 +31,7 @@ const MIGRATION_RUN = './runs/migration.ts'
 const SERVER_RUN = './runs/server/run.ts'
 const UNREADABLE_RUN = './runs/unreadable.ts'
 
-/** The workload of each seed in a mixed campaign. Most seeds run `objects`, because everything else is built on objects. */
+/** The workload of each seed in a mixed batch. Most seeds run `objects`, because everything else is built on objects. */
 const mixture: readonly (WorkloadName | undefined)[] = [undefined, 'erasure', undefined, 'rbd', undefined, 'poolsnaps', undefined, 'cephfs']
 const withCeph: readonly WorkloadName[] = ['ceph-erasure', 'ceph-poolsnaps', 'ceph-erasure', 'ceph-space', 'ceph-garbage']
 export function mixed(seed: number): WorkloadName {

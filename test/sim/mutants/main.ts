@@ -1,6 +1,6 @@
 // Mutation testing of the simulator:
 // `npm run tool -- mutants [--only PATTERN] [--skip COUNT] [--seeds 500] [--from 1] [--workers 1] [--list] [--out FILE]`.
-// It plants each bug of mutants.ts in a copy of the sources, runs a campaign until a seed fails, and prints how many seeds that took. It
+// It plants each bug of mutants.ts in a copy of the sources, runs seeds until one fails, and prints how many seeds that took. It
 // exits with status 1 if a bug was not found within `--seeds` seeds.
 import { execFileSync, spawnSync } from 'node:child_process'
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
-import { runCampaign } from '../campaign.ts'
+import { runBatch } from '../batch.ts'
 import type { Job, Outcome } from '../job.ts'
 import { planOf } from '../scenario.ts'
 import { mutants } from './mutants.ts'
@@ -46,8 +46,8 @@ function original(file: string): string {
   return known
 }
 
-/** A campaign draws these choices from the seed, but they do not affect the runs in which a bug can show. */
-const AS_IN_A_CAMPAIGN = { snapshots: true, coordination: false, plain: false, changePgNum: false }
+/** A batch draws these choices from the seed, but they do not affect the runs in which a bug can show. */
+const AS_IN_A_BATCH = { snapshots: true, coordination: false, plain: false, changePgNum: false }
 /** The wall-clock time limit of a seed, because a bug may make a run endless. */
 const SEED_MS_MAX = 600_000
 const from = Number(values.from)
@@ -57,14 +57,14 @@ interface Detection {
   readonly what: string
 }
 type Kind = Pick<Mutant, 'workload' | 'where' | 'tests'>
-/** Returns the first failure of a campaign, or undefined. Seeds in which the bug cannot show are skipped, but still counted. */
+/** Returns the first failure of a batch, or undefined. Seeds in which the bug cannot show are skipped, but still counted. */
 async function hunt(first: number, seeds: number, { workload = 'objects', where, tests }: Kind): Promise<Detection | undefined> {
   if (tests) return huntByTests(tests, first + seeds - 1)
   const jobs = Array.from({ length: seeds }, (_, i): Job => ({ workload, seed: first + i })).filter(
-    ({ seed }) => !where || where(planOf(seed, new SimRandom(seed, 'plan'), AS_IN_A_CAMPAIGN)),
+    ({ seed }) => !where || where(planOf(seed, new SimRandom(seed, 'plan'), AS_IN_A_BATCH)),
   )
   let failed: Outcome | undefined
-  await runCampaign(jobs, {
+  await runBatch(jobs, {
     workers: Number(values.workers),
     resultMsMax: SEED_MS_MAX,
     workerModule: join(folder, 'test/sim/main.ts'),
@@ -76,7 +76,7 @@ async function hunt(first: number, seeds: number, { workload = 'objects', where,
   return failed && { seed: failed.seed, what: failed.report.split('\n')[0]?.slice(0, 160) ?? '' }
 }
 
-/** Runs a test file instead of a campaign. Its randomised tests use the seeds up to `last`. */
+/** Runs a test file instead of a batch. Its randomised tests use the seeds up to `last`. */
 function huntByTests(file: string, last: number): Detection | undefined {
   const args = [join(root, 'node_modules/vitest/vitest.mjs'), 'run', file, '--bail=1', '--reporter=dot']
   const env = { ...process.env, NO_COLOR: '1', SEPIOLA_TEST_SEEDS: `1-${last}` }

@@ -1,5 +1,5 @@
-// The mutants: realistic bugs that are planted one at a time. Each replaces text that occurs exactly once in a source file. The campaign
-// must detect every mutant. A missed mutant shows a gap in the simulator.
+// The mutants: realistic bugs that are planted one at a time. Each replaces text that occurs exactly once in a source file. The simulator
+// must detect every mutant. A missed mutant shows a gap in its checks.
 //
 // Five obvious candidates are left out, because they have no observable effect:
 // - The blocklist is not checked again when a write is ordered, or a primary goes active before its own commit. In both cases the

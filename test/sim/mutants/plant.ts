@@ -16,7 +16,7 @@ export interface Mutant extends Edit {
   readonly workload?: WorkloadName
   /** Selects the runs in which the bug is likely to show. Other runs are skipped to save time. */
   readonly where?: (plan: Plan) => boolean
-  /** A file of simulated tests that must detect the bug, instead of a campaign. */
+  /** A file of simulated tests that must detect the bug, instead of a batch of seeds. */
   readonly tests?: string
   /** A seed that has found the bug. The search begins there, and continues if the seed's behaviour has changed. */
   readonly seed?: number

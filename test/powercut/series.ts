@@ -1,4 +1,4 @@
-// Cuts the power of a recorded cluster at one moment after the other.
+// A series of cuts: cuts the power of a recorded cluster at one moment after the other.
 import { type ChildProcess, fork } from 'node:child_process'
 import { cpSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -23,7 +23,7 @@ export interface Cut extends Moment {
   /** What it left, where something was lost and that is to be kept. */
   readonly kept: string | undefined
 }
-export interface CampaignOptions {
+export interface SeriesOptions {
   readonly aimed: number
   readonly random: number
   readonly seed: number
@@ -78,7 +78,7 @@ class Checker {
 
 function chooseMoments(
   { root, notes, acknowledged, apis, mons, moments }: Recording,
-  { aimed, random: others, seed }: CampaignOptions,
+  { aimed, random: others, seed }: SeriesOptions,
 ): Moment[] {
   // The cuts begin when every interface has something to lose.
   const first = Math.max(...apis.map((name) => acknowledged.find(({ api }) => api === name)?.at ?? 0))
@@ -108,7 +108,7 @@ const forgottenMetadata = (disk: Disk): string[] =>
     .map((file) => `${file} is still in use, although a failed sync has left a part of it unwritten`)
 
 /** The next directory is rebuilt while a cluster runs on the last one. */
-export async function cutAll(recording: Recording, options: CampaignOptions): Promise<Cut[]> {
+export async function cutAll(recording: Recording, options: SeriesOptions): Promise<Cut[]> {
   const { folder, root, notes, apis, acknowledged } = recording
   const disk = new Disk(root, notes, options.names)
   const checker = new Checker()

@@ -1,9 +1,9 @@
-// Campaigns: a worker that exits or hangs fails only its own seed, and the campaign continues.
+// Batches of seeds: a worker that exits or hangs fails only its own seed, and the batch continues.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { runCampaign } from './campaign.ts'
+import { runBatch } from './batch.ts'
 import type { Job } from './job.ts'
 
 /** Seed 2 exits its process, seed 4 never replies, and seed 5 reports a failure. */
@@ -17,12 +17,12 @@ process.on('message', ({ seed, workload }) => {
 })`
 
 test('a worker that exits or hangs fails its seed and is replaced', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'sepiola-campaign-'))
+  const folder = mkdtempSync(join(tmpdir(), 'sepiola-batch-'))
   try {
     const workerModule = join(folder, 'worker.mjs')
     writeFileSync(workerModule, WORKER)
     const jobs: Job[] = [1, 2, 3, 4, 5, 6].map((seed) => ({ workload: 'objects', seed, ...(seed === 6 ? { twice: true } : {}) }))
-    const summary = await runCampaign(jobs, { workers: 2, resultMsMax: 5000, workerModule })
+    const summary = await runBatch(jobs, { workers: 2, resultMsMax: 5000, workerModule })
     expect(summary.ok).toBe(false)
     expect(summary.green).toEqual({ objects: 3 })
     expect(summary.failures.map(({ job }) => job.seed).sort()).toEqual([2, 4, 5])

@@ -1,4 +1,4 @@
-// A campaign runs many seeds on several worker processes and summarises the outcomes. A worker that exits or times out fails its seed and
+// A batch of seeds runs on several worker processes, and its outcomes are summarised. A worker that exits or times out fails its seed and
 // is replaced. A worker that uses too much memory is replaced between two seeds.
 import { type ChildProcess, fork } from 'node:child_process'
 import type { Counts, Job, Outcome } from './job.ts'
@@ -7,13 +7,13 @@ import { merged, replayOf } from './workloads.ts'
 const RESULT_MS_MAX = 180_000
 const WORKER_BYTES_MAX = 1 << 30
 
-export interface CampaignOptions {
+export interface BatchOptions {
   readonly workers: number
   /** The wall-clock time limit of a seed. */
   readonly resultMsMax?: number
   /** Called when a seed finishes. */
   readonly onOutcome?: (outcome: Outcome, job: Job) => void
-  /** Called between seeds. Returning true stops the campaign early. */
+  /** Called between seeds. Returning true stops the batch early. */
   readonly enough?: () => boolean
   readonly workerModule: string
 }
@@ -23,7 +23,7 @@ export interface WorkerReply {
 }
 
 /** Runs all jobs. They start in the order of the list, but may finish in any order. */
-export async function runCampaign(jobs: readonly Job[], options: CampaignOptions): Promise<Summary> {
+export async function runBatch(jobs: readonly Job[], options: BatchOptions): Promise<Summary> {
   const summary = new Summary()
   let next = 0
   const lane = async (): Promise<void> => {
@@ -98,7 +98,7 @@ interface JobDuration {
   readonly ms: number
 }
 
-/** The totals of a campaign. */
+/** The totals of a batch. */
 export class Summary {
   readonly startedMs: number = performance.now()
   endedMs = 0
