@@ -521,7 +521,7 @@ export class Cluster implements AsyncDisposable {
     await this.#snapshots.idle
     await allEnded(this.#starting)
     await stopAll(this.layout, this.#runner)
-    KeepAlive.letGoOf(this.layout.fsid)
+    KeepAlive.detachFromCluster(this.layout.fsid)
     if (this.mode === 'processes') disown(this.dir)
     if (this.#temporary) removeTemporaryCluster(this.dir)
     cancelRemovalAtExit(this.dir)

@@ -6,9 +6,9 @@ import { type ClusterStatus, hasState } from './status.ts'
  * - healthy: HEALTH_OK, apart from warnings about backups, and all PGs have recovered.
  * - changing: a running daemon or a PG is still in transition.
  * - serving: waiting will not improve anything, but data is served.
- * - useless: waiting will not improve anything, and no data is served.
+ * - unavailable: waiting will not improve anything, and no data is served.
  */
-export type Readiness = 'healthy' | 'changing' | 'serving' | 'useless'
+export type Readiness = 'healthy' | 'changing' | 'serving' | 'unavailable'
 
 export interface PgView {
   readonly state: string
@@ -59,7 +59,7 @@ export function readinessOf(
   const { osdmap, quorum_names: quorum } = status
   const isPlaced = ids('mon').every((id) => quorum.includes(id)) && osdmap.num_up_osds >= ids('osd').length
   if (!isPlaced || pgs?.some(isInTransition)) return 'changing'
-  if (pgs && !isServing(status)) return 'useless'
+  if (pgs && !isServing(status)) return 'unavailable'
   // A metadata server waits indefinitely for inactive PGs, so do not wait for it in that case.
   const isHeldUp = pgs?.some(({ state }) => !hasState(state, 'active')) ?? false
   if (!isHeldUp && !areServersPlaced(status, ids('mds'))) return 'changing'

@@ -151,7 +151,7 @@ async function watch(rados: Rados, words: readonly string[], { dir, mon }: Globa
     import('./common/watchdog.ts'),
     mon === undefined ? import('../datadir/access.ts') : undefined,
   ])
-  const presence = directory?.followFate(dir) ?? (async () => 'there' as const)
+  const presence = directory?.presenceCheck(dir) ?? (async () => 'there' as const)
   return runWatchdog({ rados, dir, presence }, io, words.includes('serve') ? SERVER_LIMITS : COMMAND_LIMITS, over)
 }
 

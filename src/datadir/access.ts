@@ -82,7 +82,7 @@ export function withDownMonitors(folder: string, error: SepiolaError): SepiolaEr
 /**
  * Returns a function with which a connected client checks whether the directory's cluster is still running, was stopped, or was removed.
  */
-export function followFate(folder: string): () => Promise<'there' | 'removed' | { readonly stopped: string }> {
+export function presenceCheck(folder: string): () => Promise<'there' | 'removed' | { readonly stopped: string }> {
   const dir = resolve(folder)
   const first = readLayout(dir)
   const layout = followLayout(dir, first)

@@ -442,7 +442,7 @@ export class Rados implements RadosClient, AsyncDisposable {
     if (this.#monitors instanceof NativeMonitors) this.#monitors.registration.end()
     await this.#objecter.leave()
     await Promise.all([this.#osds.close(), this.#monitors.stop(), this.#tracer.close()])
-    this.awaited.letGo()
+    this.awaited.detach()
   }
   [Symbol.asyncDispose](): Promise<void> {
     return this.close()

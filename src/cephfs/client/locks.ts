@@ -86,7 +86,7 @@ export class HandleLocks {
     const after = (): void => {
       const before = this.#rangesOf(rule)
       this.#keep(rule, (type === 'unlock' ? withoutRange : withRange)(before, { type: wanted.type, start, end: wanted.end }))
-      if (signal?.aborted && type !== 'unlock') this.#giveBack(rule, wanted, before)
+      if (signal?.aborted && type !== 'unlock') this.#undoGrant(rule, wanted, before)
     }
     this.#requested.add(wanted)
     try {
@@ -103,7 +103,7 @@ export class HandleLocks {
     }
   }
   /** Undoes what a request has gained after its call was aborted, except in the ranges that the handle is requesting again. */
-  #giveBack(rule: number, granted: LockedRange, before: readonly LockedRange[]): void {
+  #undoGrant(rule: number, granted: LockedRange, before: readonly LockedRange[]): void {
     const unlocked: LockedRange = { type: LockType.unlock, start: granted.start, end: granted.end }
     const clipped = before.map(({ type, start, end }) => ({ type, start: Math.max(start, granted.start), end: Math.min(end, granted.end) }))
     const earlier = clipped.filter(({ start, end }) => start < end).reduce<LockedRange[]>(withRange, [unlocked])

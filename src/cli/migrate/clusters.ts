@@ -1,7 +1,7 @@
 // `sepiola migrate` between two clusters: connects to both, runs the migration, and prints its findings and totals.
 import { existsSync, statSync } from 'node:fs'
 import { SepiolaError } from '../../base/mod.ts'
-import { followFate } from '../../datadir/access.ts'
+import { presenceCheck } from '../../datadir/access.ts'
 import { hasCluster } from '../../datadir/layout.ts'
 import { dataDirectoryIn } from '../../datadir/server-folder.ts'
 import { Rados } from '../../librados/mod.ts'
@@ -99,7 +99,7 @@ async function connect(path: string, name: string | undefined, { connectTimeoutM
 async function watch(path: string, rados: Rados, io: CliIo, over: AbortSignal): Promise<void> {
   const dir = dataDirectoryIn(path)
   // The migration handles an interrupt itself.
-  await runWatchdog({ rados, dir, presence: followFate(dir) }, { err: (text) => io.err(text), signal: over }, COMMAND_LIMITS, over)
+  await runWatchdog({ rados, dir, presence: presenceCheck(dir) }, { err: (text) => io.err(text), signal: over }, COMMAND_LIMITS, over)
 }
 
 /** Parses [FS=]DIR. */

@@ -12,7 +12,7 @@ interface Borrower {
   readonly files: BlockFiles
   has(osd: number): boolean
   holds(loan: Loan): boolean
-  giveBack(loan: Loan): void
+  returnLoan(loan: Loan): void
 }
 
 export class Loan implements Lease {
@@ -101,6 +101,6 @@ export class Loan implements Lease {
   }
 
   release(): void {
-    this.#borrower.giveBack(this)
+    this.#borrower.returnLoan(this)
   }
 }

@@ -78,7 +78,7 @@ export class LocalOsds {
     return this.#held.has(loan)
   }
 
-  giveBack(loan: Loan): void {
+  returnLoan(loan: Loan): void {
     if (this.#held.delete(loan) && this.#returned.push(loan) === 1)
       this.#timers.after(RETURN_MS, () => this.#send('returned', this.#returned.splice(0)))
   }

@@ -23,8 +23,8 @@ export class KeepAlive {
     this.#fsid = fsid
   }
   /** Releases the connections to a cluster that this process has stopped. Their pending calls will never complete. */
-  static letGoOf(fsid: string): void {
-    for (const awaited of holding) if (awaited.#fsid() === fsid) awaited.letGo()
+  static detachFromCluster(fsid: string): void {
+    for (const awaited of holding) if (awaited.#fsid() === fsid) awaited.detach()
   }
   begin(): void {
     this.#anchor?.onCall?.()
@@ -49,8 +49,17 @@ export class KeepAlive {
   forget(): void {
     holding.delete(this)
   }
-  letGo(): void {
+  /** Releases the anchor permanently, so that pending and later calls no longer keep the process alive. */
+  detach(): void {
     if (holding.delete(this)) this.#anchor?.release()
     this.#anchor = undefined
+  }
+  /** @deprecated Use `detachFromCluster`. */
+  static letGoOf(fsid: string): void {
+    KeepAlive.detachFromCluster(fsid)
+  }
+  /** @deprecated Use `detach`. */
+  letGo(): void {
+    this.detach()
   }
 }

@@ -8,7 +8,7 @@ import { authorize, authorizedList, deauthorize, evict } from './access.ts'
 import { beginClone, cancelClone, cloneStatus } from './clones.ts'
 import type { Jobs } from './jobs.ts'
 import { createSubvolume, removeAccessList, removeSubvolume } from './lifecycle.ts'
-import { ownNamespace } from './namesakes.ts'
+import { ownNamespace } from './name-collisions.ts'
 import {
   checkedName,
   groupNamed,

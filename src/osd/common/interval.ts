@@ -18,7 +18,7 @@ interface IntervalOwner {
     send<N extends MessageName>(member: number, type: N, body: MessageBody<N> | object, data?: Chunks): void
     fatal(error: unknown): void
   }
-  queue(ops: readonly StoreOp[], then?: () => void, letGo?: () => void, wireBytes?: WireBytes): void
+  queue(ops: readonly StoreOp[], then?: () => void, releaseBuffers?: () => void, wireBytes?: WireBytes): void
   persist(remove?: readonly ObjectKey[]): void
   run(effects: readonly Effect[]): void
 }
@@ -48,8 +48,8 @@ export class PgInterval {
     if (this.permits(type)) this.#pg.host.send(member, type, body, data)
   }
   /** Queues a transaction. `then` runs once it is durable. The other arguments are passed to the store's `queueTransaction`. */
-  queue(ops: readonly StoreOp[], then?: () => void, letGo?: () => void, wireBytes?: WireBytes): void {
-    if (this.permits('a transaction')) this.#pg.queue(ops, then, letGo, wireBytes)
+  queue(ops: readonly StoreOp[], then?: () => void, releaseBuffers?: () => void, wireBytes?: WireBytes): void {
+    if (this.permits('a transaction')) this.#pg.queue(ops, then, releaseBuffers, wireBytes)
   }
   /** Writes the PG record, and removes the given objects in the same transaction. */
   persist(remove?: readonly ObjectKey[]): void {

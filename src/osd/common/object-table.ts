@@ -134,7 +134,7 @@ export class ObjectTable {
     if (state) state.context = undefined
   }
   /** Evicts an object that was just created or deleted. Most such objects are not accessed again soon and would only displace others. */
-  letGo(state: ObjectState): void {
+  evictIfIdle(state: ObjectState): void {
     const key = keyOf(state.oid)
     if (state.idle && this.#states.get(key) === state) this.#states.delete(key)
   }

@@ -29,13 +29,13 @@ export class StoreQueue {
   }
 
   /** Queues a transaction. `then` runs once it is durable. The other arguments are passed to the store's `queueTransaction`. */
-  queue(ops: readonly StoreOp[], then?: () => void, letGo?: () => void, wireBytes?: WireBytes): void {
+  queue(ops: readonly StoreOp[], then?: () => void, releaseBuffers?: () => void, wireBytes?: WireBytes): void {
     const { env, store, disk, commits } = this.#host
     const seq = ++this.#queued
     if (disk.note(ops)) this.#host.look()
     if (then) this.#waiting.push({ after: seq, run: then })
     const queuedMs = env.clock.monotonic()
-    store.queueTransaction(ops, letGo, wireBytes).then(
+    store.queueTransaction(ops, releaseBuffers, wireBytes).then(
       () => {
         commits.note(queuedMs, env.clock.monotonic())
         if (env.rare('osd.commit heard late')) env.timers.after(RARE_LATE_MS, () => this.#isDurable(seq))

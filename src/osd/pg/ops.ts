@@ -388,17 +388,17 @@ export class PgOps {
     pg.counters.writes++
     pg.counters.writeBytes += op.data.length + lentBytesOf(outcome.results)
     const { version, userVersion } = plan.entry
-    let isLetGo = false
-    const letGo = !pg.shards && isLargeWrite(op) ? () => void (isLetGo = true) : undefined
+    let isReleasedByStore = false
+    const releaseBuffers = !pg.shards && isLargeWrite(op) ? () => void (isReleasedByStore = true) : undefined
     this.#orderedBytes += bytes
     pg.host.disk.ordered(bytes)
     const answer = (): void => {
       if (interval === pg.interval) this.#endOrdered(bytes)
       this.answerVersion(op, interval, 0, version, userVersion, outcome.results)
       // Every member has received the data, so no session will resend it.
-      if (isLetGo) releaseReceived(op.data)
+      if (isReleasedByStore) releaseReceived(op.data)
     }
-    pg.writes.submit(interval, state, plan, answer, shardData, op.span?.traceparent, letGo)
+    pg.writes.submit(interval, state, plan, answer, shardData, op.span?.traceparent, releaseBuffers)
     pg.watches.carryOut(op, plan.context, outcome.watchEffects, outcome.results)
     state.release(true)
   }

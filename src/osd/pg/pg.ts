@@ -104,8 +104,8 @@ export class Pg {
 
   // --- the store ---
   /** Queues a transaction. `then` runs once it is durable. The other arguments are passed to the store's `queueTransaction`. */
-  queue(ops: readonly StoreOp[], then?: () => void, letGo?: () => void, wireBytes?: WireBytes): void {
-    this.#store.queue(ops, then, letGo, wireBytes)
+  queue(ops: readonly StoreOp[], then?: () => void, releaseBuffers?: () => void, wireBytes?: WireBytes): void {
+    this.#store.queue(ops, then, releaseBuffers, wireBytes)
   }
   /** Runs `run` once everything queued so far is durable, after all previously registered callbacks. */
   whenDurable(run: () => void): void {

@@ -117,7 +117,7 @@ export function applyReplicatedWrite(
       host.outbox.reply(from, { epoch: core.map.epoch, pg: core.pg, version: entry.version }, replyWithOthers)
   }
   // A member does not forward the data, so only the store refers to it.
-  const letGo = !shards && data.length >= POOLED_BYTES_MIN ? () => releaseReceived(data) : undefined
+  const releaseBuffers = !shards && data.length >= POOLED_BYTES_MIN ? () => releaseReceived(data) : undefined
   const wireBytes = shards ? undefined : { header, ops: changes.length, cid, oid: entry.oid }
-  interval.queue(addPersistOps(ops, core, core.map.epoch, aside), reply, letGo, wireBytes)
+  interval.queue(addPersistOps(ops, core, core.map.epoch, aside), reply, releaseBuffers, wireBytes)
 }

@@ -32,7 +32,7 @@ export class PgWrites {
     this.#pg = pg
     this.inFlight = new InFlightWrites(
       () => pg.shards?.settle(),
-      (state) => pg.objects.letGo(state),
+      (state) => pg.objects.evictIfIdle(state),
     )
   }
 
@@ -54,7 +54,7 @@ export class PgWrites {
 
   /**
    * Submits a write. The log entries, the local transaction and the replica messages are all issued in this event-loop turn. `then` runs
-   * when the write is durable on all members. `letGo` is passed to the store.
+   * when the write is durable on all members. `releaseBuffers` is passed to the store.
    */
   submit(
     interval: PgInterval,
@@ -63,7 +63,7 @@ export class PgWrites {
     then: () => void,
     shardData: readonly (readonly Change[])[] = [],
     traceparent = '',
-    letGo?: () => void,
+    releaseBuffers?: () => void,
   ): void {
     const pg = this.#pg
     const { core, shards } = pg
@@ -106,7 +106,7 @@ export class PgWrites {
       span?.end()
       if (interval === pg.interval) this.inFlight.committed(version, core.whoami)
     }
-    interval.queue(addPersistOps(ownOps, core, core.map.epoch, isBookkeeping(entry)), durable, letGo, wireBytes)
+    interval.queue(addPersistOps(ownOps, core, core.map.epoch, isBookkeeping(entry)), durable, releaseBuffers, wireBytes)
   }
 
   /** Informs the tasks that walk the PG's objects while writes continue. */

@@ -152,7 +152,7 @@ export class FaultPoint {
   #serials = 0
   #onUse: (fault: S3Fault) => void = () => {}
   readonly #take: OnFirst<[operation: string, target: string], Pick<ActiveFault, 'fault' | 'serial'> | undefined>
-  readonly #giveBack: OnFirst<[serial: number], void>
+  readonly #returnUnused: OnFirst<[serial: number], void>
 
   constructor(timers: Env['timers'], threads: Threads) {
     this.#take = threads.onFirst('take fault', (operation: string, target: string) => {
@@ -160,7 +160,7 @@ export class FaultPoint {
       if (met) met.left--
       return met && { fault: met.fault, serial: met.serial }
     })
-    this.#giveBack = threads.onFirst('return fault', (serial: number) => {
+    this.#returnUnused = threads.onFirst('return fault', (serial: number) => {
       for (const one of this.#active) if (one.serial === serial) one.left++
     })
     this.#timers = timers
@@ -195,7 +195,7 @@ export class FaultPoint {
       try {
         done = await work()
       } catch (error) {
-        await this.#giveBack(serial) // the request failed without the fault
+        await this.#returnUnused(serial) // the request failed without the fault
         throw error
       }
     }

@@ -178,7 +178,7 @@ describe('what waiting will still bring', () => {
     ['PGs have too few copies, and serve', ['active+undersized', 'active+undersized'], [pg('active+undersized', 0)], 'serving'],
     ['one still peers', ['active+undersized', 'peering'], [pg('active+undersized', 0), pg('peering', 0)], 'changing'],
     ['one was on the missing OSD alone', ['active+clean', 'unknown'], [pg('active+clean', 0), pg('unknown')], 'serving'],
-    ['none has enough copies', ['undersized+peered'], [pg('undersized+peered', 0)], 'useless'],
+    ['none has enough copies', ['undersized+peered'], [pg('undersized+peered', 0)], 'unavailable'],
   ] as const)('an OSD is missing: %s', (_what, states, views, expected) => {
     expect(readinessOf(status({ osdmap: oneUp, pgmap: pgs(...states) }), without, allClean, views)).toBe(expected)
   })
