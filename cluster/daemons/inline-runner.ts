@@ -1,24 +1,61 @@
 // Runs the daemons of a cluster inside this process.
-
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { setImmediate } from 'node:timers'
 import { causesOf } from '../../src/base/causes.ts'
-import { SepiolaError } from '../../src/base/mod.ts'
+import { logFailure, processLog, reportedElsewhere, SepiolaError } from '../../src/base/mod.ts'
 import { daemonState, deadState, removePidFile, writePidFile } from '../../src/datadir/daemon-state.ts'
 import type { Exit } from '../../src/datadir/exit-cause.ts'
-import { BACKUP, type ClusterLayout, type DaemonKind, daemonsOf, parseDaemonId } from '../../src/datadir/layout.ts'
+import { BACKUP, type ClusterLayout, type DaemonKind, daemonsOf, parseDaemonId, paths } from '../../src/datadir/layout.ts'
 import { type Env, type Kv, LocalNetwork, type Network } from '../../src/env/mod.ts'
+import { type HeldLock, takeLock } from '../../src/env/node/mod.ts'
 import type { DiskImage } from '../../src/store/mod.ts'
 import { type Faults, faultTexts } from '../faults/injected.ts'
 import type { Partition } from '../faults/partitions.ts'
 import { remainingFaults, stored, usesWith } from '../faults/s3-faults.ts'
 import { type HostedDaemon, type Hosting, hostDaemon, unlessAborted } from './hosted.ts'
-import { InlineLock, type LockShare } from './inline-lock.ts'
 import { stopDaemon } from './processes.ts'
 import type { Runner } from './runner.ts'
 import type { DaemonInternals } from './running-daemon.ts'
 import type { InlineParts } from './start.ts'
 import type { ThreadSettings } from './thread/protocol.ts'
+
+/** One daemon's share of the lock. */
+interface LockShare {
+  /** @throws SepiolaError EBUSY if another program runs daemons of the directory. The share must be released even then. */
+  readonly held: Promise<unknown>
+  release(): Promise<void>
+}
+
+/**
+ * The lock that shows other processes that the daemons inside this process are running. They share one lock, held from the first start to
+ * the last stop.
+ */
+class InlineLock {
+  readonly #dir: string
+  readonly #shares = new Set<LockShare>()
+  #lock: Promise<HeldLock> | undefined
+  #released: Promise<unknown> = Promise.resolve()
+
+  constructor(dir: string) {
+    this.#dir = dir
+  }
+
+  share(): LockShare {
+    this.#lock ??= this.#released.then(() => takeLock(paths.inlineLock(this.#dir)))
+    const held = this.#lock
+    const release = async (): Promise<void> => {
+      if (!this.#shares.delete(share) || this.#shares.size > 0) return
+      this.#lock = undefined
+      this.#released = held
+        .then((lock) => lock.release(), reportedElsewhere)
+        .catch(logFailure(processLog, 'cannot release the lock of the daemons'))
+      await this.#released
+    }
+    const share = { held, release }
+    this.#shares.add(share)
+    return share
+  }
+}
 
 interface InlineDaemon {
   readonly hosted: HostedDaemon
