@@ -2,7 +2,7 @@
 
 import { closeSync, openSync, writeSync } from 'node:fs'
 import { performance } from 'node:perf_hooks'
-import { setTimeout } from 'node:timers'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { type Cause, causedBy } from '../../src/base/causes.ts'
 import { type ErrorCode, logUnless, Options, processLog, SepiolaError } from '../../src/base/mod.ts'
@@ -170,7 +170,7 @@ async function exitsWithin(name: ProcessName, timeoutMs: number): Promise<boolea
   const deadline = performance.now() + timeoutMs
   while (!hasExited(name)) {
     if (performance.now() > deadline) return false
-    await new Promise((resolve) => setTimeout(resolve, 5))
+    await sleep(5)
   }
   return true
 }

@@ -1,4 +1,4 @@
-// Tells the daemons of a server when it is resting, so that they look for work less often (`everyUnlessResting` in src/env/ticks.ts).
+// Tells the daemons of a server when it is resting, so that they look for work less often (`everyUnlessResting` in src/env/scheduling/ticks.ts).
 // A server rests once no daemon has read or written its store, or answered another process, for a while. A daemon that does either wakes
 // all the others, also on other threads, by their next tick.
 import type { Clock, Env } from '../../src/env/mod.ts'

@@ -5,7 +5,7 @@
 import { type Cause, causesOf, type Obstacle, type Outage } from '../../src/base/causes.ts'
 import { describeOutage, namesCommand } from '../../src/base/describe-outage.ts'
 import { isInterruption, type Logger, logFailure, processLog, SERVICE_FAILED, SepiolaError } from '../../src/base/mod.ts'
-import { everyUnlessResting, type TimerHandle, type Timers } from '../../src/env/mod.ts'
+import { everyUnlessResting, sleep, type TimerHandle, type Timers } from '../../src/env/mod.ts'
 import { commandWord } from '../../src/env/node/mod.ts'
 import type { Rados } from '../../src/librados/mod.ts'
 import { firstObstacle } from '../../src/librados/objecter/obstacles.ts'
@@ -127,7 +127,7 @@ export class ServerGateway implements RunningDaemon {
       if (this.#isStopped) return
       front.gate.detach(describeOutage(...this.#outages()))
       await this.#disconnect()
-      await new Promise<void>((resolve) => timers.after(RETRY_MS, resolve))
+      await sleep(timers, RETRY_MS)
     }
   }
 

@@ -2,7 +2,7 @@
 // current faults, which may change at any time. Without faults, calls pass straight through.
 import { causedBy } from '../../src/base/causes.ts'
 import { checkFaultNames, INJECTED, jsonOrUndefined, SepiolaError, unknownName } from '../../src/base/mod.ts'
-import type { Connection, Disk, DiskFaults, DiskFile, Env, Kv, Network } from '../../src/env/mod.ts'
+import { type Connection, type Disk, type DiskFaults, type DiskFile, type Env, type Kv, type Network, sleep } from '../../src/env/mod.ts'
 import { readRunFile } from '../../src/env/node/mod.ts'
 import type { S3Fault } from '../../src/rgw/mod.ts'
 import { isStoredFault, s3FaultText } from './s3-faults.ts'
@@ -117,7 +117,7 @@ export function injectable(env: Env, daemon = ''): FaultControl {
       const until = env.clock.monotonic() + (options?.timeoutMs ?? 10_000)
       while (faults.netDrop) {
         if (env.clock.monotonic() >= until) throw new SepiolaError('ETIMEDOUT', `connecting to ${to.host}:${to.port} timed out`)
-        await new Promise<void>((resolve) => env.timers.after(50, resolve))
+        await sleep(env.timers, 50)
       }
       return wrap(await env.network.connect(to, options))
     },
@@ -307,7 +307,7 @@ function faultyDisk(env: Env, faults: () => DiskFaults): { disk: Disk; kv: Env['
   /** Applies the injected delay and error before a call. */
   async function before<T>(path: string, run: () => Promise<T>): Promise<T> {
     const { diskSlowMs, diskError } = faults()
-    if (diskSlowMs) await new Promise<void>((resolve) => env.timers.after(diskSlowMs, resolve))
+    if (diskSlowMs) await sleep(env.timers, diskSlowMs)
     if (diskError) throw failed(path)
     return run()
   }

@@ -5,6 +5,7 @@
 import { closeSync, existsSync, openSync, readSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
 import { setImmediate } from 'node:timers'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { logFailure, processLog } from '../../src/base/mod.ts'
 import { daemonState, isAlive } from '../../src/datadir/daemon-state.ts'
 import { type ClusterLayout, daemonsOf, paths } from '../../src/datadir/layout.ts'
@@ -12,7 +13,7 @@ import type { Runner } from '../daemons/runner.ts'
 import type { Faults } from '../faults/injected.ts'
 import { FIXED_MARK } from './one-writer.ts'
 import { SeededRandom } from './random.ts'
-import { type RunStats, sleep } from './run-stats.ts'
+import type { RunStats } from './run-stats.ts'
 
 const SCAN_BYTES_MAX = 512 << 20
 const SCAN_PIECE = 1 << 20

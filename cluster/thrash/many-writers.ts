@@ -1,11 +1,12 @@
 // A workload in which several clients write to the same few objects. Each write is one compound operation on the content, an attribute and
 // an omap key. Each read fetches all three, which must agree, and every object's history must be linearizable. Each round uses new objects,
 // so that histories stay short enough to check.
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { IoCtx } from '../../src/librados/mod.ts'
 import { RadosError } from '../../src/librados/mod.ts'
 import { checkObjectHistory, describeHistory, type ObjectInput, type ObjectOutput, type Operation } from './linearizability.ts'
 import { SeededRandom } from './random.ts'
-import { type RunStats, sleep } from './run-stats.ts'
+import type { RunStats } from './run-stats.ts'
 
 type History = Operation<ObjectInput, ObjectOutput>[]
 

@@ -1,8 +1,9 @@
 // Workloads with one writer per object, so that the expected content is known exactly. Fixed objects never change, and are read repeatedly
 // while their replicas are corrupted on disk. Other objects have snapshots, which must never change.
+import { setTimeout as sleep } from 'node:timers/promises'
 import { type IoCtx, RadosError } from '../../src/librados/mod.ts'
 import { SeededRandom } from './random.ts'
-import { type RunStats, sleep } from './run-stats.ts'
+import type { RunStats } from './run-stats.ts'
 
 const TIMEOUT_MS = 90_000
 export const FIXED_OBJECTS = 24

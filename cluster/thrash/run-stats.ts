@@ -1,5 +1,4 @@
 // The statistics of a thrash run, over all its workers: operations, the longest client stall, and violations.
-import { setTimeout } from 'node:timers'
 export type Protocol = 'rados' | 's3'
 
 export interface Fault {
@@ -56,5 +55,3 @@ export class RunStats {
     }
   }
 }
-
-export const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms))

@@ -1,6 +1,7 @@
 // `sepiola thrash`, the counterpart of teuthology's thrashosds. It kills, pauses, partitions and slows real daemons, and fills and corrupts
 // their disks, while clients verify every response. It then heals the cluster, waits until it is clean, deep-scrubs it, reads everything
 // back and returns a verdict.
+import { setTimeout as sleep } from 'node:timers/promises'
 import { checkOptions, logFailure, processLog, SepiolaError } from '../../src/base/mod.ts'
 import { type ClusterLayout, isAmongOthers } from '../../src/datadir/layout.ts'
 import { Rados } from '../../src/librados/mod.ts'
@@ -9,7 +10,7 @@ import { s3Access } from '../s3.ts'
 import { Thrasher } from './faults.ts'
 import { SharedObjects } from './many-writers.ts'
 import { FIXED_OBJECTS, fixedReader, readFixed, snapshotter, writeFixed } from './one-writer.ts'
-import { type Fault, RunStats, sleep } from './run-stats.ts'
+import { type Fault, RunStats } from './run-stats.ts'
 import { type ScrubVerdict, scrubAll, waitForClean } from './verify.ts'
 
 export interface ThrashOptions {

@@ -1,13 +1,15 @@
 // The S3 workload of a thrash run. Each client puts, reads, overwrites and deletes objects with known hashes under its own prefix. At the
 // end everything is listed and read back.
+
 import { randomBytes } from 'node:crypto'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { isInterruption, logUnless, processLog } from '../../src/base/mod.ts'
 import { timeAndRandom } from '../../src/env/node/mod.ts'
 import { httpTransport, NO_PROXIES, S3Client, type S3Request, type S3Response } from '../../src/s3/client/mod.ts'
 import { sha256Hex } from '../../src/s3/signature.ts'
 import type { S3Access } from '../s3.ts'
 import { SeededRandom } from './random.ts'
-import { type RunStats, sleep } from './run-stats.ts'
+import type { RunStats } from './run-stats.ts'
 
 const RETRY_MS = 60_000
 const REQUEST_TIMEOUT_MS = 45_000

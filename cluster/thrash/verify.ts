@@ -1,6 +1,7 @@
 // Verification after the faults: waits until every PG is clean, deep-scrubs all replicas, repairs any damage, and scrubs again.
+import { setTimeout as sleep } from 'node:timers/promises'
 import { type Rados, RadosError } from '../../src/librados/mod.ts'
-import { type RunStats, sleep } from './run-stats.ts'
+import type { RunStats } from './run-stats.ts'
 
 const POLL_MS = 500
 

@@ -1,6 +1,7 @@
 // `backup restore --damaged`: replaces the items on the cluster's damage list with their copies from the backups, while the cluster
 // serves. A copy that is not known to be current is used only with the user's consent.
 import { forEachLimit, isError, SepiolaError } from '../base/mod.ts'
+import { sleep } from '../env/mod.ts'
 import { isCode, type Rados } from '../librados/mod.ts'
 import { damagedPgs } from '../librados/unreadable.ts'
 import { type DamagedObject, type DamageEntry, type DamageList, listDamage } from '../locate/mod.ts'
@@ -102,7 +103,7 @@ async function afterClearing(rados: Rados, isRepaired: (entry: DamageEntry) => b
     const expected = others.reduce((sum, { objects }) => sum + objects.length, 0)
     if (reported < least) [least, advancedMs] = [reported, clock.monotonic()]
     if ((others.length === list.damage.length && reported <= expected) || clock.monotonic() - advancedMs >= CLEARING_MS) return list
-    await rados.awaited.during(new Promise<void>((resolve) => timers.after(POLL_MS, resolve)))
+    await rados.awaited.during(sleep(timers, POLL_MS))
   }
 }
 

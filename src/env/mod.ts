@@ -8,7 +8,7 @@ export { MixedFiles } from './kv/mixed-files.ts'
 export { NeedsRepair, needsRepair } from './kv/needs-repair.ts'
 export { LocalNetwork } from './local/network.ts'
 /** @internal */
-export { sleep } from './sleep.ts'
+export { sleep } from './scheduling/sleep.ts'
 /** @internal */
-export { delayToNextTick, everyUnlessResting, Poller, roundsUnlessResting } from './ticks.ts'
+export { delayToNextTick, everyUnlessResting, Poller, roundsUnlessResting } from './scheduling/ticks.ts'
 export type * from './types.ts'

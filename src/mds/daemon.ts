@@ -2,7 +2,7 @@
 // rank when the FSMap assigns one. When the map drops it, it stops and a new incarnation starts.
 import { type MessageBody, type MessageName, SessionOp } from '../../proto/mod.ts'
 import { everyByOption, type Logger, type Options, SepiolaError, versionMetadata } from '../base/mod.ts'
-import type { Env, TimerHandle } from '../env/mod.ts'
+import { type Env, sleep, type TimerHandle } from '../env/mod.ts'
 import type { Rados } from '../librados/mod.ts'
 import { FSMap } from '../maps/mod.ts'
 import type { Addr, Dispatcher, Message, Session } from '../msg/mod.ts'
@@ -143,9 +143,6 @@ export class MdsDaemon implements ClientGate, Dispatcher, RankHost {
       ...core.waits.health(),
       ...(core.damages.size > 0 ? [`MDS_DAMAGE: ${core.damages.size} metadata damage detected: ${[...core.damages.keys()][0]}`] : []),
     ]
-  }
-  #after(ms: number): Promise<void> {
-    return new Promise((resolve) => this.env.timers.after(ms, resolve))
   }
   onMessageOfMonitor(message: Message): void {
     if (message.type !== 'MdsBeaconReply') return
@@ -352,12 +349,12 @@ export class MdsDaemon implements ClientGate, Dispatcher, RankHost {
     for (const timer of this.#timers) timer.cancel()
     // Unresponsive OSDs must not block the shutdown. In that case the monitors fence the writes still in flight.
     const written = (this.#rank?.stop(true) ?? Promise.resolve()).then(() => true)
-    if (await Promise.race([written, this.#after(STOP_WAIT_MS).then(() => false)])) {
+    if (await Promise.race([written, sleep(this.env.timers, STOP_WAIT_MS).then(() => false)])) {
       const known = new Promise<void>((resolve) => {
         this.#onStopKnown = resolve
       })
       this.#beacon(true)
-      await Promise.race([known, this.#after(STOP_KNOWN_WAIT_MS)])
+      await Promise.race([known, sleep(this.env.timers, STOP_KNOWN_WAIT_MS)])
     }
     this.#state = 'stopped'
   }

@@ -1,7 +1,7 @@
 // The journal in the metadata pool. It is replayed at takeover, appended to while the MDS is active, and trimmed after write-back.
 import type { pb } from '../../proto/mod.ts'
 import { joinChunks, type Logger } from '../base/mod.ts'
-import type { Env } from '../env/mod.ts'
+import { type Env, sleep } from '../env/mod.ts'
 import { absent, type IoCtx, RadosError } from '../librados/mod.ts'
 import {
   decodeFrame,
@@ -215,7 +215,7 @@ export class Journaler {
           full = true
           this.#options.onFull(true)
         }
-        await new Promise<void>((resolve) => this.#env.timers.after(RETRY_MS, resolve))
+        await sleep(this.#env.timers, RETRY_MS)
       }
     }
   }

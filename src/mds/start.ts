@@ -1,7 +1,7 @@
 // Starts a metadata server. It is a standby until the monitors assign it a rank. If they replace it, it respawns as a standby on the same
 // port.
 import { checkOptions, type EntityName, entity, hostPort, type Logger, type Options, SepiolaError } from '../base/mod.ts'
-import type { Endpoint, Env } from '../env/mod.ts'
+import { type Endpoint, type Env, sleep } from '../env/mod.ts'
 import { Rados } from '../librados/mod.ts'
 import { type Addr, createMessenger, type Messenger, MonClient, randomNonce } from '../msg/mod.ts'
 import { createCephListener } from './ceph/listener.ts'
@@ -203,7 +203,7 @@ class Runner implements Mds {
           return
         }
         log.warn({ mds: this.name, err: String(error) }, 'cannot connect to the cluster; retrying')
-        await new Promise<void>((resolve) => env.timers.after(CONNECT_RETRY_MS, resolve))
+        await sleep(env.timers, CONNECT_RETRY_MS)
       }
     }
   }
@@ -216,14 +216,14 @@ class Runner implements Mds {
   #respawn(): void {
     this.#ending = this.#ending.then(async () => {
       await this.#close()
-      await new Promise<void>((resolve) => this.#start.env.timers.after(RESPAWN_MS, resolve))
+      await sleep(this.#start.env.timers, RESPAWN_MS)
       while (!this.#stopped) {
         try {
           await this.listen()
           return
         } catch (error) {
           this.#start.log.warn({ mds: this.name, err: String(error) }, 'cannot listen after a respawn; retrying')
-          await new Promise<void>((resolve) => this.#start.env.timers.after(CONNECT_RETRY_MS, resolve))
+          await sleep(this.#start.env.timers, CONNECT_RETRY_MS)
         }
       }
     })

@@ -1,7 +1,7 @@
 // The MDS's RADOS I/O: omap reads and writes in the metadata pool, and jobs on file data.
 import { VOUCHER_XATTR } from '../../proto/mod.ts'
 import { allEnded, forEachLimit, type Logger, range } from '../base/mod.ts'
-import type { Env } from '../env/mod.ts'
+import { type Env, sleep } from '../env/mod.ts'
 import { absent, firstPartialObject, type IoCtx, isCode, objectBytes, objectToFile, type Rados, RadosError } from '../librados/mod.ts'
 import type { MdsMap } from '../maps/mod.ts'
 import type { Layout } from './core/format/records.ts'
@@ -123,7 +123,7 @@ export class Storage {
         const code = error instanceof RadosError ? error.code : ''
         if (this.#stopped || !['ENOSPC', 'EDQUOT', 'EAGAIN', 'ETIMEDOUT'].includes(code)) throw error
         this.#log.warn({ err: String(error) }, 'cannot write metadata; retrying')
-        await new Promise<void>((resolve) => this.#env.timers.after(RETRY_MS, resolve))
+        await sleep(this.#env.timers, RETRY_MS)
       }
     }
   }
@@ -152,7 +152,7 @@ export class Storage {
       case 'blocklist':
         return this.#rados.blocklistAdd(job.addr)
       case 'process':
-        await new Promise<void>((resolve) => this.#env.timers.after(PROCESS_ENDS_MS, resolve))
+        await sleep(this.#env.timers, PROCESS_ENDS_MS)
         return this.#env.processes?.isGone(job.name) ? 1 : 0
       case 'createSnap':
         return this.#snapIds.allocate()

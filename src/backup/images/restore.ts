@@ -1,6 +1,7 @@
 // Restores block images. An image is built under a temporary name, from its oldest snapshot to its head, and is renamed when complete.
 // Damage in the repository costs only the bytes that need it, which the report and the image's metadata name.
 import { equalBytes, forEachLimit, SepiolaError } from '../../base/mod.ts'
+import { sleep } from '../../env/mod.ts'
 import type { IoCtx } from '../../librados/types.ts'
 import { type CreateOptions, createImage, Image, type ImageSpec, imageSpecName, parseImageSpec, RBD } from '../../rbd/mod.ts'
 import { cloneWithId, dateEntries, finishRename, INFO, setSnapLimit, snapEntry } from '../../rbd/stored.ts'
@@ -39,7 +40,7 @@ async function removeUnfinished({ rados, signal }: RestoreContext, io: IoCtx, na
     } catch (error) {
       if (!hasCode(error, 'EBUSY') || seconds === BUSY_SECONDS_MAX) throw error
     }
-    await rados.awaited.during(new Promise<void>((resolve) => rados.env.timers.after(1000, resolve)))
+    await rados.awaited.during(sleep(rados.env.timers, 1000))
     signal.throwIfAborted()
   }
 }

@@ -4,6 +4,7 @@
 //
 // An OSD of format 2 holds no writes. With such an OSD, a cut counts only if no PG took a write until the records were listed.
 import { allEnded, forEachLimit, range, SepiolaError } from '../../base/mod.ts'
+import { sleep } from '../../env/mod.ts'
 import { isCode, type Rados, type RadosIoCtx } from '../../librados/mod.ts'
 import { holdSnapshotName, type OSDMap, type Pool, releaseSnapshotName, WRITE_HOLD_MS_MAX } from '../../maps/mod.ts'
 
@@ -70,7 +71,7 @@ export async function takeCut<T>(request: CutRequest<T>): Promise<{ cut: Cut; li
   const { rados, prefix, signal } = request
   let reason = ''
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
-    if (attempt > 0) await rados.awaited.during(new Promise<void>((resolve) => rados.env.timers.after(RETRY_MS, resolve)))
+    if (attempt > 0) await rados.awaited.during(sleep(rados.env.timers, RETRY_MS))
     signal.throwIfAborted()
     await removeCuts(rados, prefix)
     const outcome = await tryCut(request, Math.min(FIRST_HOLD_MS * (1 + (attempt >> 1)), WRITE_HOLD_MS_MAX)).catch((error) => {

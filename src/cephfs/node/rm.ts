@@ -1,6 +1,7 @@
 // fs.rm for files and trees, with the errors of node:fs. The entries of a directory are removed in parallel.
 
 import { forEachLimit, trimTrailing } from '../../base/mod.ts'
+import { sleep } from '../../env/mod.ts'
 import type { ClusterPort } from '../client/cluster-port.ts'
 import type { RmOptions } from './args.ts'
 import type { BasicCalls } from './call-types.ts'
@@ -36,7 +37,7 @@ export async function rm(fs: BasicCalls, { env, awaited }: ClusterPort, path: st
       if (!RETRIED.includes(codeOf(error)) || retries >= options.maxRetries) throw error
       retries++
       awaited?.begin()
-      await new Promise<void>((resolve) => env.timers.after(retries * options.retryDelay, resolve))
+      await sleep(env.timers, retries * options.retryDelay)
       awaited?.end()
     }
   }

@@ -2,7 +2,7 @@
 // a collection resumes the poll.
 import { PerformanceObserver, performance } from 'node:perf_hooks'
 import { clearInterval, setInterval, setTimeout } from 'node:timers'
-import { delayToNextTick } from '../ticks.ts'
+import { delayToNextTick } from '../scheduling/ticks.ts'
 import { thisRuntime } from './runtime.ts'
 
 /** The poll pauses after this long without a change. */

@@ -16,6 +16,7 @@ import {
   logFailure,
   releaseBuffer,
 } from '../../base/mod.ts'
+import { sleep } from '../../env/mod.ts'
 import { type LimitedWait, limitedCall } from '../call-limits.ts'
 import { asChunks, byteCount } from '../objecter/ops.ts'
 import { CALL_OPTIONS, type CallOptions, type ErrorCode, type IoCtx, type Payload, RadosError, type ReadRange } from '../types.ts'
@@ -186,7 +187,7 @@ export class StripedObjects {
       } catch (error) {
         if (!isCode(error, 'EBUSY') || tries === LOCK_TRIES_MAX) throw error
         const { awaited, env } = this.io.client
-        const pause = new Promise<void>((resolve) => env.timers.after(LOCK_RETRY_MS, resolve))
+        const pause = sleep(env.timers, LOCK_RETRY_MS)
         await (awaited?.during(pause) ?? pause)
       }
     }

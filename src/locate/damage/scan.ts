@@ -1,6 +1,7 @@
 // Deep-scrubs every PG and waits for the results, so that the lists of unreadable objects are complete. It waits for as long as a scrub makes
 // progress.
 import { forEachLimit, type PgId, pgIdString, SepiolaError } from '../../base/mod.ts'
+import { sleep } from '../../env/mod.ts'
 import type { Rados } from '../../librados/mod.ts'
 import { damageOfPg, isDenied } from '../../librados/unreadable.ts'
 
@@ -62,7 +63,7 @@ async function scanPgs(rados: Rados, pgs: readonly PgId[], { signal, onProgress 
       }
       if (state && state.scrub.objects !== objects) [objects, advancedMs] = [state.scrub.objects, env.clock.monotonic()]
       if (!state?.scrub.possible && blockedMs >= BLOCKED_MS) return false
-      await new Promise<void>((resolve) => env.timers.after(pollMs, resolve))
+      await sleep(env.timers, pollMs)
       if (!state?.scrub.possible) blockedMs += env.clock.monotonic() - askedMs
     }
     return false

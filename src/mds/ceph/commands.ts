@@ -23,7 +23,7 @@ import {
   parseCommand,
   type Signature,
 } from '../../ceph/mod.ts'
-import type { Env } from '../../env/mod.ts'
+import { type Env, sleep } from '../../env/mod.ts'
 import type { ClientGate } from '../client-link.ts'
 import { type NativeSession, parseFilters, sessionJson } from './session-list.ts'
 
@@ -117,7 +117,7 @@ export class CephCommands {
     for (let polls = 0; polls < EVICTION_POLLS_MAX; polls++) {
       const { json, ...listed } = await this.#native(peer, { prefix: 'session ls' })
       if (listed.result !== 0 || !(json as NativeSession[]).some(({ id }) => ids.has(id))) return listed
-      await new Promise<void>((resolve) => this.#daemon.env.timers.after(EVICTION_POLL_MS, resolve))
+      await sleep(this.#daemon.env.timers, EVICTION_POLL_MS)
     }
     throw new SepiolaError('ETIMEDOUT', "the clients have not been evicted yet; check the monitors with 'ceph status'")
   }

@@ -2,6 +2,7 @@
 import { isInterruption, logUnless, SepiolaError } from '../../base/mod.ts'
 import { FileSystem } from '../../cephfs/mod.ts'
 import { unmountOnAbort } from '../../cephfs/unmount-on-abort.ts'
+import { sleep } from '../../env/mod.ts'
 import type { Rados } from '../../librados/mod.ts'
 import type { MdsMap } from '../../maps/mod.ts'
 import type { Context } from '../context.ts'
@@ -27,7 +28,7 @@ export async function untilActive(context: Context, map: MdsMap, signal: AbortSi
     if (!fsMap()?.fs(map.fscid)) throw new SepiolaError('ENOENT', `FS '${map.name}' not found`)
     if (env.clock.monotonic() > deadlineMs)
       throw new SepiolaError('ETIMEDOUT', `file system '${map.name}' has no active metadata server; check it with 'fs status'`)
-    await new Promise<void>((resolve) => env.timers.after(POLL_MS, resolve))
+    await sleep(env.timers, POLL_MS)
   }
 }
 

@@ -1,6 +1,7 @@
 // Evicts sessions at the metadata server of a file system.
 import { errorCodeOf, fromUtf8, SepiolaError } from '../../base/mod.ts'
 import { tellMds } from '../../cephfs/mod.ts'
+import { sleep } from '../../env/mod.ts'
 import type { Rados } from '../../librados/mod.ts'
 
 const POLL_MS = 50
@@ -31,7 +32,7 @@ export async function evictSessions(
   for (let polls = 0; left.length > 0; polls++) {
     if (polls === POLLS_MAX) throw new SepiolaError('ETIMEDOUT', `the clients of '${fs}' have not been evicted yet; check the monitors`)
     for (const { id } of left) await tell({ prefix: 'session evict', id })
-    await new Promise<void>((resolve) => rados.env.timers.after(POLL_MS, resolve))
+    await sleep(rados.env.timers, POLL_MS)
     const ids = new Set(left.map(({ id }) => id))
     left = (await list()).filter(({ id }) => ids.has(id))
   }

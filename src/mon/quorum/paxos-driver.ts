@@ -1,6 +1,6 @@
 // The driver for the Paxos core. Applies its effects: messages, writes and a single timer. A message that carries a promise is sent only
 // after the promise is durable.
-import type { Env, TimerHandle } from '../../env/mod.ts'
+import { type Env, sleep, type TimerHandle } from '../../env/mod.ts'
 import { type Effect, type PaxosConfig, type PaxosEvent, type PaxosMessage, PaxosNode } from '../../paxos/mod.ts'
 import type { MonStore } from '../store/store.ts'
 
@@ -87,7 +87,7 @@ export class PaxosDriver {
   async #persist(effect: Extract<Effect, { kind: 'persist' }>): Promise<void> {
     const numbering = this.#numbering
     await this.#store.persist(effect.write, effect.sync)
-    if (this.#env.rare('paxos.durable heard late')) await new Promise<void>((resolve) => this.#env.timers.after(RARE_LATE_MS, resolve))
+    if (this.#env.rare('paxos.durable heard late')) await sleep(this.#env.timers, RARE_LATE_MS)
     if (this.#stopped || numbering !== this.#numbering) return
     for (const { to, message } of effect.whenDurable) this.#send(to, message)
     if (effect.token !== undefined) this.step({ type: 'persisted', token: effect.token })

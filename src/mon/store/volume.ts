@@ -1,7 +1,7 @@
 // The volume that holds a monitor's store. Keeps a reserve file on it, and reopens LevelDB after a write has failed on a full file system,
 // or for the repair of its files.
 import { type Logger, logFailure } from '../../base/mod.ts'
-import { type Env, everyUnlessResting, type Kv, type KvOpenOptions, type TimerHandle } from '../../env/mod.ts'
+import { type Env, everyUnlessResting, type Kv, type KvOpenOptions, sleep, type TimerHandle } from '../../env/mod.ts'
 import { isOutOfSpace, MON_RESERVE_BYTES, openWithReserve, releaseReserve, SpaceReserve } from '../../store/mod.ts'
 
 const RELEASE_BYTES = 256 << 10
@@ -16,8 +16,7 @@ export class MonVolume {
   readonly #hooks: KvOpenOptions
   readonly #reserve: SpaceReserve
   readonly #timer: TimerHandle
-  #endPause: (() => void) | undefined
-  #isClosed = false
+  readonly #closing = new AbortController()
   #freeBytes = Number.POSITIVE_INFINITY
 
   constructor(env: Env, directory: string, storePath: string, log: Logger, hooks: KvOpenOptions) {
@@ -41,7 +40,7 @@ export class MonVolume {
     return this.#freeBytes
   }
   get isClosed(): boolean {
-    return this.#isClosed
+    return this.#closing.signal.aborted
   }
 
   /** Opens LevelDB as soon as there is space. @throws `cause` if the volume is closed first. */
@@ -50,13 +49,8 @@ export class MonVolume {
     const isFull = isOutOfSpace(cause)
     if (isFull) this.#log.warn({ path: this.#storePath }, 'the file system of the monitor store is full: changes wait until there is space')
     for (let mustPause = isFull && (await releaseReserve(disk, this.#directory, RELEASE_BYTES)) === 0; ; mustPause = true) {
-      if (mustPause && !this.#isClosed) {
-        await new Promise<void>((resolve) => {
-          this.#endPause = resolve
-          timers.after(RETRY_MS, resolve)
-        })
-      }
-      if (this.#isClosed) throw cause
+      if (mustPause && !this.isClosed) await sleep(timers, RETRY_MS, this.#closing.signal)
+      if (this.isClosed) throw cause
       try {
         return await openWithReserve(disk, this.#directory, () => kv.open(this.#storePath, this.#hooks))
       } catch (error) {
@@ -66,9 +60,8 @@ export class MonVolume {
   }
 
   async close(): Promise<void> {
-    this.#isClosed = true
+    this.#closing.abort()
     this.#timer.cancel()
-    this.#endPause?.()
     await this.#reserve.close()
   }
 }

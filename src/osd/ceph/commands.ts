@@ -13,6 +13,7 @@ import {
 } from '../../base/mod.ts'
 import { encode } from '../../ceph/encoding/mod.ts'
 import { COMMAND_REPLY, type CommandArguments, DESCRIBE, describeCommands, parseCommand, type Signature } from '../../ceph/mod.ts'
+import { sleep } from '../../env/mod.ts'
 import type { CommandOutcome } from '../common/pg-command.ts'
 import type { CephClient } from './session.ts'
 
@@ -67,7 +68,7 @@ async function execute(client: CephClient, parts: readonly string[]): Promise<Co
 
 export async function serveCommand(client: CephClient, tid: number, parts: readonly string[]): Promise<void> {
   const { result, text, retarget, output } = await execute(client, parts)
-  if (retarget) await new Promise<void>((resolve) => client.host.env.timers.after(RETARGET_DELAY_MS, resolve))
+  if (retarget) await sleep(client.host.env.timers, RETARGET_DELAY_MS)
   const front = encode(COMMAND_REPLY.front, { result: retarget ? -errno.EAGAIN : result, text })
   client.wire.send(COMMAND_REPLY, tid, front, output === undefined ? [] : [utf8(output)])
 }

@@ -5,7 +5,7 @@
 //   active --stop()--> stopping --the map shows the OSD as down, or timeout--> stopped
 import type { MessageBody } from '../../../proto/mod.ts'
 import { isInterruption, type Logger, logFailure, logUnless, type Options, utf8, versionMetadata } from '../../base/mod.ts'
-import type { Env } from '../../env/mod.ts'
+import { type Env, sleep } from '../../env/mod.ts'
 import type { OSDMap } from '../../maps/mod.ts'
 import type { Addr } from '../../msg/types.ts'
 import type { DiskSpace } from '../disk/disk-space.ts'
@@ -123,7 +123,7 @@ export class Boot {
   async leave(): Promise<void> {
     const { env, log, serial, whoami: osd, epoch } = this.#host
     const raising = serial.raise()?.catch(logFailure(log, "cannot store the store's serial number", isInterruption, 'ENOSPC'))
-    if (raising) await Promise.race([raising, new Promise<void>((resolve) => env.timers.after(MARK_DOWN_WAIT_MS, resolve))])
+    if (raising) await Promise.race([raising, sleep(env.timers, MARK_DOWN_WAIT_MS)])
     const down = new Promise<void>((resolve) => {
       this.#onDown = resolve
       env.timers.after(MARK_DOWN_WAIT_MS, resolve)

@@ -5,7 +5,7 @@
 // - An OSD that has maps of the earlier monitors with epochs that the recovered monitor has reused stops. Its PGs' history cannot be trusted.
 import type { pb } from '../../../proto/mod.ts'
 import { isInterruption, logFailure, SepiolaError } from '../../base/mod.ts'
-import type { Env } from '../../env/mod.ts'
+import { type Env, sleep } from '../../env/mod.ts'
 import type { MapStore } from '../disk/map-store.ts'
 import type { MonLink } from './mon-link.ts'
 
@@ -70,7 +70,7 @@ export class MonitorRecovery {
     while (this.#isCollecting && this.#host.isRunning) {
       // If the monitor is unreachable or a map is damaged, the recovery keeps waiting for this OSD.
       await this.#send(mon).catch(logFailure(this.#host.env.log, 'cannot offer the OSD maps to the monitor; retrying', isInterruption))
-      await new Promise<void>((resolve) => this.#host.env.timers.after(OFFER_EVERY_MS, resolve))
+      await sleep(this.#host.env.timers, OFFER_EVERY_MS)
     }
     this.#isOffering = false
   }

@@ -3,6 +3,8 @@
 // - The file system can fill up under writes that were already admitted, for example because another program took the space. The store
 //   cannot skip a transaction, and waiting would block the deletions queued after it. The new instance rejects writes until there is space.
 // - LevelDB's files can be repaired only while the store is closed.
+
+import { sleep } from '../../env/mod.ts'
 import { isOutOfSpace, isResolvedByReopening } from '../../store/mod.ts'
 import type { Osd, StartOsdOptions } from './start-options.ts'
 
@@ -14,9 +16,8 @@ export async function startRestarting(options: StartOsdOptions, start: (options:
   let { secret, monHosts } = options
   let current: Osd
   let restarting: Promise<void> | undefined
-  let isStopping = false
+  const stopping = new AbortController()
   let lastRestartMs = Number.NEGATIVE_INFINITY
-  let endPause: (() => void) | undefined
 
   const startInstance = async (port: number): Promise<Osd> => {
     // A failure during startup is handled after startup has finished.
@@ -32,13 +33,9 @@ export async function startRestarting(options: StartOsdOptions, start: (options:
   }
   const onFatal = (error: Error): void => {
     if (!isResolvedByReopening(error)) options.onFatal?.(error)
-    else if (!isStopping) restarting = restart(error).catch((cause) => options.onFatal?.(cause as Error))
+    else if (!stopping.signal.aborted) restarting = restart(error).catch((cause) => options.onFatal?.(cause as Error))
   }
-  const pause = (): Promise<void> =>
-    new Promise((resolve) => {
-      endPause = resolve
-      env.timers.after(isStopping ? 0 : Math.max(0, lastRestartMs + RETRY_MS - env.clock.monotonic()), resolve)
-    })
+  const pause = (): Promise<void> => sleep(env.timers, Math.max(0, lastRestartMs + RETRY_MS - env.clock.monotonic()), stopping.signal)
   const restart = async (cause: Error): Promise<void> => {
     const why = isOutOfSpace(cause)
       ? 'the file system is full; the OSD is restarting and will reject writes until space is available'
@@ -46,7 +43,7 @@ export async function startRestarting(options: StartOsdOptions, start: (options:
     log.warn({ path: options.dataDir }, why)
     monHosts = current.monClient.monHosts
     await current.stop()
-    for (await pause(); !isStopping; await pause()) {
+    for (await pause(); !stopping.signal.aborted; await pause()) {
       lastRestartMs = env.clock.monotonic()
       try {
         current = await startInstance(current.addr.port)
@@ -65,7 +62,7 @@ export async function startRestarting(options: StartOsdOptions, start: (options:
       return current.addr
     },
     get state() {
-      return restarting && !isStopping ? 'preboot' : current.state
+      return restarting && !stopping.signal.aborted ? 'preboot' : current.state
     },
     get daemon() {
       return current.daemon
@@ -82,8 +79,7 @@ export async function startRestarting(options: StartOsdOptions, start: (options:
       current.useSecret(newSecret)
     },
     async stop() {
-      isStopping = true
-      endPause?.()
+      stopping.abort()
       await restarting
       if (restarting) return
       // The final checkpoint may fail for lack of space. Every acknowledged write is already in the log.

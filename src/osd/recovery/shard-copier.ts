@@ -1,6 +1,7 @@
 // Recovery in an erasure-coded PG. A member's shard is rebuilt piece by piece from k other shards.
 import type { MessageBody } from '../../../proto/mod.ts'
 import { type Eversion, SepiolaError } from '../../base/mod.ts'
+import { sleep } from '../../env/mod.ts'
 import { pairsToPb } from '../../store/mod.ts'
 import type { PgInterval } from '../common/interval.ts'
 import { decodeObjectInfo, keyOf, OBJECT_INFO_ATTR, type ObjectKey, shardOf } from '../core/mod.ts'
@@ -105,7 +106,7 @@ export class ShardCopier implements ObjectCopier {
       if (interval !== pg.interval) return false
       if (!pieces) {
         if (!backfill) return false
-        await new Promise<void>((resolve) => host.env.timers.after(RETRY_MS, resolve))
+        await sleep(host.env.timers, RETRY_MS)
         if (interval !== pg.interval) return false
         continue
       }

@@ -3,6 +3,7 @@
 // intact replica is listed as unreadable before the operation fails.
 import { OpCode } from '../../../proto/mod.ts'
 import { compareEversion, type MaybePromise, ZERO_VERSION } from '../../base/mod.ts'
+import { sleep } from '../../env/mod.ts'
 import type { ClientOp } from '../common/client-op.ts'
 import type { PgInterval } from '../common/interval.ts'
 import { atSnapshot, cloneKey, infoOf, NO_SNAPSHOTS, type ObjectKey, type ScrubCopy, shardName, soid } from '../core/mod.ts'
@@ -54,7 +55,7 @@ async function repairObject(pg: RepairHost, oid: ObjectKey, interval: PgInterval
     if (interval !== pg.interval) return false
     if (!pg.shards && (await fromStrays(pg, oid, copies, interval))) return true
     if (interval !== pg.interval || allHoldersQueried(pg, oid)) return false
-    await new Promise<void>((resolve) => void host.env.timers.after(RETRY_MS, resolve))
+    await sleep(host.env.timers, RETRY_MS)
   }
 }
 
@@ -164,7 +165,7 @@ export async function runWithRepair(pg: RepairHost, head: ObjectKey, interval: P
       return false
     })
     if (interval !== pg.interval) return
-    if (!repaired) await new Promise<void>((resolve) => void host.env.timers.after(RETRY_MS, resolve))
+    if (!repaired) await sleep(host.env.timers, RETRY_MS)
     if (interval !== pg.interval) return
   }
 }

@@ -2,6 +2,7 @@
 // collects a scrub map from every member and compares the maps. A repair recovers bad replicas from the authoritative one and then checks
 // the chunk again.
 
+import { sleep } from '../../env/mod.ts'
 import type { ClientOp } from '../common/client-op.ts'
 import type { PgInterval } from '../common/interval.ts'
 import { planPurged } from '../common/write-plan.ts'
@@ -256,14 +257,15 @@ export class Scrubber {
       const more = await this.#chunk(job, interval)
       if (interval !== pg.interval) return
       if (!more) break
-      await this.#sleep(host.options.get('osd_scrub_sleep_ms'))
+      await this.#giveWay(host.options.get('osd_scrub_sleep_ms'))
       if (interval !== pg.interval) return
     }
     await this.#finish(job, interval)
   }
-  #sleep(ms: number): Promise<void> {
+  /** Lets other work run, for at least one turn of the event loop. */
+  #giveWay(ms: number): Promise<void> {
     const { timers } = this.#pg.host.env
-    return new Promise((resolve) => (ms > 0 ? void timers.after(ms, resolve) : timers.soon(resolve)))
+    return ms > 0 ? sleep(timers, ms) : new Promise((resolve) => timers.soon(resolve))
   }
 
   /** Scrubs the next chunk. Returns false if there are no more objects. */
@@ -299,7 +301,7 @@ export class Scrubber {
         }
       }
       size = Math.max(options.get('osd_scrub_chunk_min'), size >> 1)
-      await this.#sleep(PREEMPTED_PAUSE_MS)
+      await this.#giveWay(PREEMPTED_PAUSE_MS)
       if (interval !== pg.interval) return false
     }
   }

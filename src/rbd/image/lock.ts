@@ -3,6 +3,7 @@
 // An owner that no longer watches the header is considered dead. It is blocklisted, and then its lock is broken.
 
 import { logFailure, negativeErrno, reportedElsewhere } from '../../base/mod.ts'
+import { sleep } from '../../env/mod.ts'
 import { absent, isCode } from '../../librados/mod.ts'
 import { cookieText } from '../../librados/objecter/cookies.ts'
 import { type IoCtx, type Locker, RadosError } from '../../librados/types.ts'
@@ -42,7 +43,8 @@ export class ExclusiveLock {
   /** The lock is not reacquired before this time, unless another client has acquired it meanwhile. */
   #yieldUntil = Number.NEGATIVE_INFINITY
   /** Ends the pause between two attempts. */
-  #wake: (() => void) | undefined
+  /** Ends the current pause. */
+  #alarm: AbortController | undefined
   #transition: Promise<void> | undefined
   #unused: (() => void) | undefined
   /** Tries to acquire the lock immediately. Set while this client waits for the owner to release it. */
@@ -110,7 +112,7 @@ export class ExclusiveLock {
    */
   async acquiredByAnother(): Promise<void> {
     this.#yieldUntil = Number.NEGATIVE_INFINITY
-    this.#wake?.()
+    this.#alarm?.abort()
     if (this.#tenure && !(await this.#isHeldBy({ ...ownInstance(this.#host.io.client), cookie: `auto ${this.#heldCookie}` })))
       this.request(false)
   }
@@ -162,14 +164,8 @@ export class ExclusiveLock {
   }
 
   #pause(ms: number): Promise<void> {
-    return new Promise((resolve) => {
-      const timer = this.#host.io.client.env.timers.after(ms, () => this.#wake?.())
-      this.#wake = () => {
-        this.#wake = undefined
-        timer.cancel()
-        resolve()
-      }
-    })
+    this.#alarm = new AbortController()
+    return sleep(this.#host.io.client.env.timers, ms, this.#alarm.signal)
   }
 
   /** @returns false if nothing needs the lock any longer. */
@@ -267,7 +263,7 @@ export class ExclusiveLock {
     this.#tryNow = async () => {
       // The next attempt reports any error.
       locked = locked.then((done) => done || this.#tryLock(cookie)).catch((error) => this.#logFailure('acquire')(error) ?? false)
-      if (await locked) this.#wake?.()
+      if (await locked) this.#alarm?.abort()
     }
     const asked = peers.notify('requestLock', { from: peers.self }).then(({ acks }) => {
       if (!decodeAnswers(acks).includes(negativeErrno('EROFS'))) return paused
@@ -276,7 +272,7 @@ export class ExclusiveLock {
     try {
       await Promise.race([paused, asked]).finally(() => {
         this.#tryNow = undefined
-        this.#wake?.()
+        this.#alarm?.abort()
       })
     } catch (error) {
       if (!(await locked)) throw error

@@ -2,7 +2,7 @@
 // transactions immediately, but a crash keeps only the committed ones. Data is kept by reference, so callers must not modify it.
 import { causedBy } from '../../base/causes.ts'
 import { checkOptions, compareUtf8, INJECTED, nameStartsWith, SepiolaError } from '../../base/mod.ts'
-import type { Env } from '../../env/mod.ts'
+import { type Env, sleep } from '../../env/mod.ts'
 import { Damage } from '../damage.ts'
 import { checkTransaction, describeObject, omapBounds } from '../order.ts'
 import { ReadErrors } from '../read-errors.ts'
@@ -239,7 +239,7 @@ export class MemoryStore implements ObjectStore {
     const faults = env?.diskFaults?.()
     const answer = this.#answer(faults?.diskError ? failDisk : read)
     const slowMs = faults?.diskSlowMs
-    return slowMs ? answer.finally(() => new Promise<void>((resolve) => env?.timers.after(slowMs, resolve))) : answer
+    return slowMs && env ? answer.finally(() => sleep(env.timers, slowMs)) : answer
   }
   #checkDisk(): void {
     if (this.#options.env?.diskFaults?.().diskError) failDisk()

@@ -2,6 +2,7 @@
 //
 // The new PG treats every OSD as a former member. Peering therefore finds any replica that is left, and the PG is empty only if there is none.
 import { type PgId, pgIdString, SepiolaError } from '../../../base/mod.ts'
+import { sleep } from '../../../env/mod.ts'
 import type { Pool } from '../../../maps/mod.ts'
 import type { CommandReply } from '../../common/pg-command.ts'
 import { createdInfo, memberOf, type PastInterval } from '../../core/mod.ts'
@@ -25,7 +26,7 @@ export async function untilCreated(host: CommandHost, pg: PgId): Promise<void> {
         `cannot query pg ${name}: no OSD has reported a replica to its primary, osd.${host.whoami}. ${advice}`,
       )
     }
-    await new Promise<void>((resolve) => host.env.timers.after(CREATION_POLL_MS, resolve))
+    await sleep(host.env.timers, CREATION_POLL_MS)
   }
 }
 

@@ -1,5 +1,5 @@
 // Pacer: runs one background task of the store at a time, after a delay and with pauses, and stops it when the store closes.
-import type { Env, TimerHandle } from '../../../env/mod.ts'
+import { type Env, sleep } from '../../../env/mod.ts'
 
 export type PacerEnv = Pick<Env, 'clock' | 'timers'>
 
@@ -9,7 +9,7 @@ const PAUSE_FACTOR = 2
 export class Pacer {
   readonly #env: PacerEnv
   #task: Promise<void> | undefined
-  #sleep: { readonly timer: TimerHandle; readonly wake: () => void } | undefined
+  #alarm: AbortController | undefined
   #awakeMs = 0
   /** The time for which the current task has worked before its last pause. */
   workedMs = 0
@@ -42,15 +42,15 @@ export class Pacer {
   }
 
   async #wait(ms: number): Promise<void> {
-    await new Promise<void>((wake) => (this.#sleep = { timer: this.#env.timers.after(ms, wake), wake }))
-    this.#sleep = undefined
+    this.#alarm = new AbortController()
+    await sleep(this.#env.timers, ms, this.#alarm.signal)
+    this.#alarm = undefined
     this.#awakeMs = this.#env.clock.monotonic()
   }
 
   /** Ends the current delay or pause. */
   wake(): void {
-    this.#sleep?.timer.cancel()
-    this.#sleep?.wake()
+    this.#alarm?.abort()
   }
 
   /** Resolves when the task has finished its current step. */

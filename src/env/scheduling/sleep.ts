@@ -1,5 +1,5 @@
 // A wait on the timers of an Env.
-import type { Timers } from './types.ts'
+import type { Timers } from '../types.ts'
 
 /** Resolves after the delay, or as soon as the signal aborts. */
 export function sleep(timers: Timers, ms: number, signal?: AbortSignal): Promise<void> {

@@ -1,6 +1,6 @@
 // Periodic timers that cost an idle process little. Each wake-up of a sleeping thread takes more CPU time than most callbacks do, so the
 // timers of a thread share their wake-ups, and a poll runs only while there is work.
-import type { Env, TimerHandle, Timers } from './types.ts'
+import type { Env, TimerHandle, Timers } from '../types.ts'
 
 const GRID_MS = 1000
 /** A period may be this much shorter, so that its end approaches the grid. */
