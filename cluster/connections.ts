@@ -1,15 +1,14 @@
 // A program's client.admin connections to its cluster: an internal connection for monitor commands, and the connections returned by
 // `Cluster.connect`.
 import { clearTimeout, setTimeout } from 'node:timers'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { isInterruption, logFailure, processLog, reportedElsewhere, SepiolaError } from '../src/base/mod.ts'
 import { cephAccess } from '../src/datadir/ceph-files.ts'
 import { clientCredentials } from '../src/datadir/identity.ts'
 import { type AdminCommand, askMonitors } from '../src/datadir/keys.ts'
 import type { ClusterLayout } from '../src/datadir/layout.ts'
 import { clientTls } from '../src/datadir/tls.ts'
-import type { Env } from '../src/env/mod.ts'
-import { anchor, createNodeEnv } from '../src/env/node/mod.ts'
+import { type Env, withDeadline } from '../src/env/mod.ts'
+import { anchor, createNodeEnv, referencedTimers } from '../src/env/node/mod.ts'
 import { type Protocol, Rados, RadosError } from '../src/librados/mod.ts'
 import type { MovableClock } from './clock/clock.ts'
 import type { ClusterKeepAlive } from './keep-alive.ts'
@@ -107,19 +106,17 @@ export class Connections {
   /** Flushes the caches of all mounts and open images, and then calls `take`. @throws SepiolaError ETIMEDOUT. */
   async withCachesFlushed<T>(take: () => Promise<T>): Promise<T> {
     const caches = this.#open().flatMap((rados) => [...rados.caches])
-    const over = new AbortController()
-    const late = sleep(FLUSH_MS_MAX, undefined, { signal: over.signal }).then(() => {
+    const late = (): never => {
       throw new SepiolaError(
         'ETIMEDOUT',
         'timed out flushing the changes of a mounted file system or an open image: check that all daemons are running',
       )
+    }
+    const flushed = Promise.all(caches.map((cache) => cache.flush()))
+    await withDeadline(referencedTimers, { ms: FLUSH_MS_MAX, late }, flushed).catch((error: unknown) => {
+      for (const cache of caches) void cache.resume?.()
+      throw error
     })
-    await Promise.race([Promise.all(caches.map((cache) => cache.flush())), late])
-      .catch((error: unknown) => {
-        for (const cache of caches) void cache.resume?.()
-        throw error
-      })
-      .finally(() => over.abort())
     return take().finally(() => Promise.all(caches.map((cache) => cache.resume?.())))
   }
   dropCaches(): void {

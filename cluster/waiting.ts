@@ -4,7 +4,9 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError, unless } from '../src/base/mod.ts'
 import { type DaemonState, settledStates } from '../src/datadir/daemon-state.ts'
 import { hasOtherMachines } from '../src/datadir/other-machines.ts'
-import { byDeadline } from './provision/deadline.ts'
+import { withDeadline } from '../src/env/mod.ts'
+import { referencedTimers } from '../src/env/node/mod.ts'
+import { queryTimeoutMs } from './provision/deadline.ts'
 import { allClean, type ClusterStatus, describe } from './startup/status.ts'
 
 interface WatchedCluster {
@@ -18,7 +20,7 @@ export async function waitForClean(cluster: WatchedCluster, timeoutMs: number): 
   let last: ClusterStatus | undefined
   let running = 0
   while (performance.now() < deadline) {
-    const status = await byDeadline(deadline, cluster.status(), undefined)
+    const status = await withDeadline(referencedTimers, { ms: queryTimeoutMs(deadline) }, cluster.status())
     if (!status) break
     last = status
     running = cluster.daemons().filter((d) => d.name.startsWith('osd.') && d.pid !== undefined && d.state !== 'paused').length

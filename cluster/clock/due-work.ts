@@ -1,6 +1,7 @@
 // Waits for the daemons' background work after the clock has moved.
-import { setTimeout as sleep } from 'node:timers/promises'
 import type { DaemonKind } from '../../src/datadir/layout.ts'
+import { withDeadline } from '../../src/env/mod.ts'
+import { referencedTimers } from '../../src/env/node/mod.ts'
 import { isInlineRunner } from '../daemons/inline-runner.ts'
 import { isFullyRunning, type Runner } from '../daemons/runner.ts'
 import type { Lane } from './clock.ts'
@@ -16,8 +17,5 @@ export async function dueWork(runner: Runner): Promise<void> {
   if (!isInlineRunner(runner)) return
   const runs = [...runner.insides().values()].flatMap(({ rgw }) => rgw?.store.lifecycle.running ?? [])
   if (runs.length === 0) return
-  const over = new AbortController()
-  const late = sleep(isFullyRunning(runner) ? WORK_MS_MAX : DEGRADED_WORK_MS_MAX, undefined, { signal: over.signal })
-  await Promise.race([Promise.all(runs), late])
-  over.abort()
+  await withDeadline(referencedTimers, { ms: isFullyRunning(runner) ? WORK_MS_MAX : DEGRADED_WORK_MS_MAX }, Promise.all(runs))
 }

@@ -5,7 +5,9 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { type StartedTestContainer, Wait, type WaitStrategy } from 'testcontainers'
 import { DAEMONS_RUN_LINE } from '../../src/base/log-lines.ts'
 import { checkOptions, SepiolaError } from '../../src/base/mod.ts'
-import { byDeadline } from '../provision/deadline.ts'
+import { withDeadline } from '../../src/env/mod.ts'
+import { referencedTimers } from '../../src/env/node/mod.ts'
+import { queryTimeoutMs } from '../provision/deadline.ts'
 
 const POLL_MS = 250
 const WRONG_USAGE = 2
@@ -28,7 +30,8 @@ export async function waitUntil(goal: string, options: { timeoutMs?: number }, o
   checkOptions(options, { timeoutMs: 'number' })
   const { timeoutMs = 60_000 } = options
   for (const deadline = performance.now() + timeoutMs; ; await sleep(POLL_MS)) {
-    const last = await byDeadline(deadline, obstacle(), 'no reply from the container').catch((error: Error) => error.message)
+    const limit = { ms: queryTimeoutMs(deadline), late: () => 'no reply from the container' }
+    const last = await withDeadline(referencedTimers, limit, obstacle()).catch((error: Error) => error.message)
     if (last === undefined) return
     if (performance.now() >= deadline) throw new SepiolaError('ETIMEDOUT', `${goal} after ${timeoutMs} ms: ${last}`)
   }

@@ -8,7 +8,7 @@ import { readSmallFile } from '../../src/datadir/copies/small-files.ts'
 import { writeFileDurably } from '../../src/datadir/files.ts'
 import { paths, readLayout } from '../../src/datadir/layout.ts'
 import { clientTls, noteAuthority } from '../../src/datadir/tls.ts'
-import type { Endpoint } from '../../src/env/mod.ts'
+import { type Endpoint, withDeadline } from '../../src/env/mod.ts'
 import { createNodeEnv } from '../../src/env/node/mod.ts'
 import { createMessenger, formatKeyring, parseKeyring } from '../../src/msg/mod.ts'
 import { monitorsKey } from '../provision/monitors.ts'
@@ -46,13 +46,14 @@ export async function askWithMonitorKey(dir: string, monHost: string, args: obje
         reject(new SepiolaError(why === 'auth' ? 'EACCES' : 'ECONNRESET', `the connection to ${monHost} failed: ${error?.message ?? why}`)),
     },
   })
-  const timer = env.timers.after(TIMEOUT_MS, () => reject(new SepiolaError('ETIMEDOUT', `the monitor at ${monHost} did not answer`)))
+  const late = (): never => {
+    throw new SepiolaError('ETIMEDOUT', `the monitor at ${monHost} did not answer`)
+  }
   try {
     const addr = parseMonHosts([monHost])[0] as Endpoint
     messenger.connect({ addr, peerType: 'mon', policy: 'lossy' }).send('MonCommand', { tid: 1, cmd: JSON.stringify(args), tell })
-    return await promise
+    return await withDeadline(env.timers, { ms: TIMEOUT_MS, late }, promise)
   } finally {
-    timer.cancel()
     await messenger.close()
   }
 }

@@ -11,12 +11,13 @@ import { writeFileDurably } from '../../src/datadir/files.ts'
 import { assertReplaceable, isOwned, writeDaemonKeyring } from '../../src/datadir/folder-ownership.ts'
 import { type AdminCommand, askMonitors } from '../../src/datadir/keys.ts'
 import { type ClusterLayout, parseDaemonId, paths, readLayout, writeLayout } from '../../src/datadir/layout.ts'
-import { entriesOf } from '../../src/env/node/mod.ts'
+import { withDeadline } from '../../src/env/mod.ts'
+import { entriesOf, referencedTimers } from '../../src/env/node/mod.ts'
 import type { MonMapSeed } from '../../src/mon/mod.ts'
 import { formatKeyring, MON_KEY, parseKeyring } from '../../src/msg/mod.ts'
 import { isFree, portsAfter, portsOf } from '../config/ports.ts'
 import { requestMkfs } from '../daemons/mkfs.ts'
-import { byDeadline } from './deadline.ts'
+import { queryTimeoutMs } from './deadline.ts'
 
 type Place = ClusterLayout['mons'][number]
 
@@ -103,7 +104,7 @@ export async function awaitMonitor(command: AdminCommand, id: string, options: {
   const { timeoutMs = 60_000 } = options
   const deadline = performance.now() + timeoutMs
   for (; performance.now() < deadline; await sleep(POLL_MS))
-    if ((await byDeadline(deadline, quorumOf(command), undefined))?.includes(id)) return
+    if ((await withDeadline(referencedTimers, { ms: queryTimeoutMs(deadline) }, quorumOf(command)))?.includes(id)) return
   throw new SepiolaError('ETIMEDOUT', `mon.${id} did not join the quorum within ${timeoutMs / 1000} s: see its log for the reason`)
 }
 

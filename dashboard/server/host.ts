@@ -7,7 +7,7 @@ import { isInterruption, type Logger, logFailure, reportedElsewhere } from '../.
 import { followS3Certificate } from '../../src/datadir/s3-certificate.ts'
 import type { Rados } from '../../src/librados/mod.ts'
 import type { CommandOutcome, CommandRequest } from '../contract/commands.ts'
-import { GRACE_MS, withTimeout } from './timeouts.ts'
+import { answerWithin, GRACE_MS } from './timeouts.ts'
 
 /** The command line, as the dashboard's buttons run it. An entry point supplies it (src/entry/dashboard.ts). */
 export interface CommandRunner {
@@ -89,7 +89,7 @@ export class ClusterHost implements ServedCluster {
   /** Sends a monitor command and returns its JSON output. @throws RadosError, HttpError 504. */
   async ask<T>(command: Readonly<Record<string, unknown>>, timeoutMs = MONITORS_MS): Promise<T> {
     const rados = await this.rados()
-    const { rc, outs, out } = await withTimeout(
+    const { rc, outs, out } = await answerWithin(
       timeoutMs,
       'the monitors are not responding; they may have lost quorum',
       undefined,
@@ -119,7 +119,7 @@ export class ClusterHost implements ServedCluster {
         .map(async (release) => release())
         .map((done) => done.catch(logFailure(this.log, 'a cleanup of the dashboard failed', isInterruption))),
     )
-    await withTimeout(GRACE_MS, 'stopping the dashboard while calls are still waiting for the cluster', undefined, () => released).catch(
+    await answerWithin(GRACE_MS, 'stopping the dashboard while calls are still waiting for the cluster', undefined, () => released).catch(
       (error: Error) => this.log.info({}, error.message),
     )
     await this.#shared?.then(({ rados }) => rados.close(), reportedElsewhere).catch(logFailure(this.log, 'cannot close the connection'))

@@ -1,5 +1,7 @@
 // Timeouts for requests to a cluster that may be unavailable. The error names the component that did not respond.
-import { clearTimeout, setTimeout } from 'node:timers'
+
+import { withDeadline } from '../../src/env/mod.ts'
+import { referencedTimers } from '../../src/env/node/mod.ts'
 import { HttpError } from './http/route.ts'
 
 export const READ_MS = 10_000
@@ -9,7 +11,7 @@ export const WRITE_MS = 50_000
 export const GRACE_MS = 2000
 
 /** Runs `work` with a signal that aborts on timeout. @throws HttpError 504 with the message `silence`, or the abort reason of `signal`. */
-export async function withTimeout<T>(
+export async function answerWithin<T>(
   ms: number,
   silence: string,
   signal: AbortSignal | undefined,
@@ -17,14 +19,14 @@ export async function withTimeout<T>(
 ): Promise<T> {
   signal?.throwIfAborted()
   const wait = new AbortController()
-  const ended = new Promise<never>((_resolve, reject) => wait.signal.addEventListener('abort', () => reject(wait.signal.reason)))
-  const timer = setTimeout(() => wait.abort(new HttpError(504, silence)), ms)
-  const giveUp = (): void => wait.abort(signal?.reason)
-  signal?.addEventListener('abort', giveUp)
+  const late = (): never => {
+    wait.abort(new HttpError(504, silence))
+    throw wait.signal.reason
+  }
   try {
-    return await Promise.race([ended, work(wait.signal)])
-  } finally {
-    clearTimeout(timer)
-    signal?.removeEventListener('abort', giveUp)
+    return await withDeadline(referencedTimers, { ms, signal, late }, work(wait.signal))
+  } catch (error) {
+    if (signal?.aborted) wait.abort(signal.reason)
+    throw error
   }
 }

@@ -8,6 +8,8 @@ export { MixedFiles } from './kv/mixed-files.ts'
 export { NeedsRepair, needsRepair } from './kv/needs-repair.ts'
 export { LocalNetwork } from './local/network.ts'
 /** @internal */
+export { type Deadline, withDeadline } from './scheduling/deadline.ts'
+/** @internal */
 export { sleep } from './scheduling/sleep.ts'
 /** @internal */
 export { delayToNextTick, everyUnlessResting, Poller, roundsUnlessResting } from './scheduling/ticks.ts'

@@ -1,7 +1,7 @@
 // The options `signal` and `timeoutMs` of a call that waits for more than one request. The caller's wait ends wherever the call has got to.
 // The call receives both limits as one signal, and stops at its next check.
 import { isInterruption, limitedItems, logFailure, untilAborted } from '../base/mod.ts'
-import type { TimerHandle } from '../env/mod.ts'
+import { type TimerHandle, withDeadline } from '../env/mod.ts'
 import { type CallOptions, type RadosClient, RadosError } from './types.ts'
 
 /** How long an aborted call may take to clean up before its caller stops waiting. */
@@ -58,13 +58,10 @@ class CallLimit<O extends CallOptions> {
   /** Resolves with the signal's reason when the work has ended or has had its time to clean up. */
   async #cleanedUp(work: Promise<unknown>): Promise<unknown> {
     const { env, awaited } = this.#wait.client
-    const { promise, resolve } = Promise.withResolvers<void>()
-    const timer = env.timers.after(CLEANUP_MS, resolve)
-    void work
-      .catch(logFailure(env.log, 'an aborted call failed to clean up', isInterruption, (error) => error === this.options.signal?.reason))
-      .then(() => resolve())
-    await (awaited?.during(promise) ?? promise)
-    timer.cancel()
+    const isReason = (error: unknown): boolean => error === this.options.signal?.reason
+    const ended = work.catch(logFailure(env.log, 'an aborted call failed to clean up', isInterruption, isReason))
+    const wait = withDeadline(env.timers, { ms: CLEANUP_MS }, ended)
+    await (awaited?.during(wait) ?? wait)
     return this.options.signal?.reason
   }
 }

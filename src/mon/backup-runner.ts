@@ -1,7 +1,7 @@
 // Starts the backup jobs that the leader gives to this monitor, and reports their outcomes (core/backups/service.ts).
 // Each poll compares the committed run with the job that it holds, so a lost reply or a restart needs no handling of its own.
 import type { Logger } from '../base/mod.ts'
-import { type Env, Poller } from '../env/mod.ts'
+import { type Env, Poller, withDeadline } from '../env/mod.ts'
 import type { Run } from './core/backups/schedule.ts'
 import { type BackupService, JOB_LEASE_MS } from './core/backups/service.ts'
 import { SERVER_SCHEDULE } from './core/backups/settings.ts'
@@ -79,10 +79,7 @@ export class BackupRunner {
     held.job.stop()
     const outcome = await held.job.outcome
     if (!this.#host.isReadable() || this.#host.service.committed.run?.id !== held.run) return
-    await new Promise<void>((resolve) => {
-      const timer = this.#host.env.timers.after(LAST_REPORT_MS, resolve)
-      void this.#update({ op: 'end', run: held.run, outcome }).then(() => resolve(timer.cancel()))
-    })
+    await withDeadline(this.#host.env.timers, { ms: LAST_REPORT_MS }, this.#update({ op: 'end', run: held.run, outcome }))
   }
 
   abandon(): void {

@@ -2,7 +2,7 @@
 // - No operation waits for the collector.
 // - Spans are dropped if the queue is full or the collector rejects them. This is logged at most once a minute.
 import type { Logger } from '../base/mod.ts'
-import type { Env, SpanRecord, TimerHandle } from '../env/mod.ts'
+import { type Env, type SpanRecord, type TimerHandle, withDeadline } from '../env/mod.ts'
 
 export const QUEUED_MAX = 4096
 const BATCH_MAX = 512
@@ -48,10 +48,7 @@ export class SpanQueue {
     const drain = async (): Promise<void> => {
       while (!this.isIdle) await this.#sendBatch()
     }
-    await new Promise<void>((resolve) => {
-      const limit = this.#env.timers.after(CLOSE_MS, resolve)
-      void drain().then(() => resolve(limit.cancel()))
-    })
+    await withDeadline(this.#env.timers, { ms: CLOSE_MS }, drain())
     this.clear()
   }
 

@@ -1,7 +1,7 @@
 // Reads an upload's body in pieces, within a memory limit that all uploads share.
 import { isInterruption, logFailure, processLog } from '../../../src/base/mod.ts'
 import { type Call, HttpError } from '../http/route.ts'
-import { WRITE_MS, withTimeout } from '../timeouts.ts'
+import { answerWithin, WRITE_MS } from '../timeouts.ts'
 
 const HELD_BYTES_MAX = 256 << 20
 let heldBytes = 0
@@ -27,7 +27,7 @@ export function uploadOf({ request, query, signal }: Call): Upload {
     const piece = Buffer.allocUnsafe(length)
     for (let filled = 0; filled < length; ) {
       if (rest.length === 0) {
-        const next = await withTimeout(WRITE_MS, 'the upload timed out: the browser stopped sending data', signal, () => chunks.next())
+        const next = await answerWithin(WRITE_MS, 'the upload timed out: the browser stopped sending data', signal, () => chunks.next())
         if (next.done) throw new HttpError(400, 'the upload was interrupted')
         rest = next.value
       }

@@ -5,7 +5,7 @@ import { type CommandRequest, shellLine } from '../../contract/commands.ts'
 import { checkFaultsOffered } from '../faults/offered.ts'
 import type { ClusterHost } from '../host.ts'
 import { type Call, HttpError, jsonBody, type Routes } from '../http/route.ts'
-import { WRITE_MS, withTimeout } from '../timeouts.ts'
+import { answerWithin, WRITE_MS } from '../timeouts.ts'
 
 const RUNNING_MAX = 32
 const NO_MDS = 'the command has not finished, and continues in the background; the metadata server may not be responding'
@@ -45,7 +45,7 @@ export function routes(host: ClusterHost): Routes {
       running.add(ran)
       const ended = ran.finally(() => running.delete(ran))
       // A command limits its own waits for monitors and OSDs, but not those for a metadata server.
-      const outcome = await (request.words[0] === 'fs' ? withTimeout(WRITE_MS, NO_MDS, undefined, () => ended) : ended)
+      const outcome = await (request.words[0] === 'fs' ? answerWithin(WRITE_MS, NO_MDS, undefined, () => ended) : ended)
       if (!isQuestion && outcome.code === 0) host.changed(request.words)
       return outcome
     },

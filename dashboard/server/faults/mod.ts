@@ -5,7 +5,7 @@ import { absent, type Rados } from '../../../src/librados/mod.ts'
 import type { PlacedObject } from '../../contract/faults.ts'
 import type { ClusterHost } from '../host.ts'
 import type { Routes } from '../http/route.ts'
-import { READ_MS, withTimeout } from '../timeouts.ts'
+import { answerWithin, READ_MS } from '../timeouts.ts'
 import { checkFaultsOffered } from './offered.ts'
 
 const LOOKED_AT_MAX = 200
@@ -27,6 +27,6 @@ async function objectsOf(rados: Rados, pool: string, signal: AbortSignal): Promi
 export const routes = (host: ClusterHost): Routes => ({
   'GET objects': ({ query, signal }) => {
     checkFaultsOffered(host)
-    return withTimeout(READ_MS, TIMEOUT_MESSAGE, signal, async (wait) => objectsOf(await host.rados(), query.get('pool') ?? '', wait))
+    return answerWithin(READ_MS, TIMEOUT_MESSAGE, signal, async (wait) => objectsOf(await host.rados(), query.get('pool') ?? '', wait))
   },
 })

@@ -3,8 +3,9 @@
 // - A write never modifies the user's object. It goes to a probe: an object in a separate namespace whose name hashes to the same PG.
 // - The probe is deleted after the write, without a timeout, so a delayed write leaves nothing behind either.
 // - A PG's probe always has the same name, so the next timing deletes a probe left by a killed server.
-import { setTimeout as delay } from 'node:timers/promises'
 import { isInterruption, logFailure, logUnless, pgIdString, processLog, reportedElsewhere, SepiolaError } from '../../../src/base/mod.ts'
+import { withDeadline } from '../../../src/env/mod.ts'
+import { timeAndRandom } from '../../../src/env/node/mod.ts'
 import { absent, isCode, type Rados } from '../../../src/librados/mod.ts'
 import { parseInstance } from '../../../src/maps/mod.ts'
 import type { OpEvent } from '../../../src/osd/mod.ts'
@@ -48,7 +49,7 @@ export class Timings {
       )
       .finally(() => this.#removals--)
     const { totalMs, stages } = await written
-    const isRemoved = await Promise.race([removed, delay(timeoutMs, false, { ref: false })])
+    const isRemoved = await withDeadline(timeAndRandom.timers, { ms: timeoutMs, late: () => false }, removed)
     return { kind: 'write', totalMs, stages, probe: { oid, isRemoved } }
   }
 }

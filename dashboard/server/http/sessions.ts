@@ -5,8 +5,9 @@
 import { randomBytes } from 'node:crypto'
 import type { ServerResponse } from 'node:http'
 import { clearInterval, setInterval } from 'node:timers'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { isInterruption, logUnless, processLog, randomSecret } from '../../../src/base/mod.ts'
+import { withDeadline } from '../../../src/env/mod.ts'
+import { timeAndRandom } from '../../../src/env/node/mod.ts'
 import { TOKEN_HEADER, TOKEN_PARAMETER } from '../../contract/session.ts'
 import type { Call, UserKey } from './route.ts'
 import { isSameSecret } from './secrets.ts'
@@ -97,7 +98,7 @@ export class Sessions {
         session.checking = undefined
         if (!isValid) this.#end(session)
       })
-    session.checking = Promise.race([checked, sleep(CHECK_WAIT_MS, undefined, { ref: false })])
+    session.checking = withDeadline(timeAndRandom.timers, { ms: CHECK_WAIT_MS }, checked)
     return session.checking
   }
 

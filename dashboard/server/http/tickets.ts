@@ -4,7 +4,8 @@
 
 import { randomUUID } from 'node:crypto'
 import { setTimeout } from 'node:timers'
-import { setTimeout as sleep } from 'node:timers/promises'
+import { withDeadline } from '../../../src/env/mod.ts'
+import { timeAndRandom } from '../../../src/env/node/mod.ts'
 import { ACCEPTS_TICKET, type Ticket } from '../../contract/tickets.ts'
 import { type Call, HttpError, type Route, type Routes, required, sendJson } from './route.ts'
 
@@ -18,8 +19,9 @@ export function withTickets(routes: Routes): Routes {
   const results = new Map<string, Promise<unknown>>()
 
   async function answer({ response }: Call, ticket: string, patienceMs: number): Promise<unknown> {
-    if (!results.has(ticket)) throw new HttpError(404, 'the command has finished, but its result is no longer available')
-    const result = await Promise.race([results.get(ticket), sleep(patienceMs, PENDING, { ref: false })])
+    const running = results.get(ticket)
+    if (!running) throw new HttpError(404, 'the command has finished, but its result is no longer available')
+    const result = await withDeadline(timeAndRandom.timers, { ms: patienceMs, late: () => PENDING }, running)
     if (result === PENDING) return sendJson(response, 202, { ticket } satisfies Ticket)
     results.delete(ticket)
     return result

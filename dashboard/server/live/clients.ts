@@ -17,7 +17,7 @@ import {
   ROWS_MAX,
 } from '../../contract/clients.ts'
 import type { Picture } from '../../contract/live.ts'
-import { withTimeout } from '../timeouts.ts'
+import { answerWithin } from '../timeouts.ts'
 import { ask } from './monitors.ts'
 
 const TIMEOUT_MS = 3000
@@ -29,7 +29,7 @@ async function listing<Row>(
 ): Promise<Listing<Row>> {
   const problems: string[] = []
   const answers = sources.map((source) =>
-    withTimeout(TIMEOUT_MS, `no response within ${TIMEOUT_MS / 1000} s`, undefined, (signal) => rowsOf(source, signal)).catch(
+    answerWithin(TIMEOUT_MS, `no response within ${TIMEOUT_MS / 1000} s`, undefined, (signal) => rowsOf(source, signal)).catch(
       (error: Error) => {
         problems.push(`${source}: ${error.message}`)
         return []

@@ -1,7 +1,8 @@
 // Polls the counters of all OSDs that are up. Each OSD has at most one pending request and a round has a short deadline, so a paused OSD
 // blocks no other.
-import { setTimeout as sleep } from 'node:timers/promises'
 import { isInterruption, logFailure, type OsdPerfDump, processLog } from '../../../src/base/mod.ts'
+import { withDeadline } from '../../../src/env/mod.ts'
+import { timeAndRandom } from '../../../src/env/node/mod.ts'
 import type { Rados } from '../../../src/librados/mod.ts'
 import type { Reading, Span } from './rates.ts'
 
@@ -39,7 +40,7 @@ export class Counters {
       } else if (!asked.isOpen) await read(rados, id, addr?.nonce ?? 0, asked)
     })
     this.#lastRoundMs = nowMs
-    await Promise.race([Promise.all(answers), sleep(ROUND_MS, undefined, { ref: false })])
+    await withDeadline(timeAndRandom.timers, { ms: ROUND_MS }, Promise.all(answers))
     return [...this.#osds].flatMap(([osd, asked]) => takeSpan(osd, asked) ?? [])
   }
 }

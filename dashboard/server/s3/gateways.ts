@@ -22,7 +22,7 @@ import { statusOf } from '../../../src/s3/errors.ts'
 import { parseTrustedXml, type XmlElement } from '../../../src/s3/xml/mod.ts'
 import type { ClusterHost } from '../host.ts'
 import { addressOf, type Call, HttpError, type UserKey } from '../http/route.ts'
-import { READ_MS, WRITE_MS, withTimeout } from '../timeouts.ts'
+import { answerWithin, READ_MS, WRITE_MS } from '../timeouts.ts'
 import { noGateway } from './store.ts'
 
 type Host = Pick<ClusterHost, 'dir' | 'layout' | 'onStop' | 'settings' | 'certificate'>
@@ -153,7 +153,7 @@ export class Gateways {
     const failures: string[] = []
     for (const { id, access } of this.#all(caller)) {
       try {
-        const answer = await withTimeout(waitMs, silence, signal, (wait) => this.#askOne(caller, access, request, wait))
+        const answer = await answerWithin(waitMs, silence, signal, (wait) => this.#askOne(caller, access, request, wait))
         this.#preferred = id
         return answer
       } catch (error) {

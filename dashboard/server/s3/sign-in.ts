@@ -6,7 +6,7 @@ import type { ClusterHost } from '../host.ts'
 import { HttpError, type UserKey } from '../http/route.ts'
 import { isSameSecret } from '../http/secrets.ts'
 import type { Identity } from '../http/sessions.ts'
-import { READ_MS, withTimeout } from '../timeouts.ts'
+import { answerWithin, READ_MS } from '../timeouts.ts'
 import { withStore } from './store.ts'
 
 const ACCESS_KEY_MAX = 128
@@ -46,7 +46,7 @@ function withAdvice(error: unknown): never {
 /** @throws HttpError 401, 503, 504. */
 export async function identityOf(host: ClusterHost, typed: UserKey): Promise<Identity> {
   if (host.layout().rgws.length === 0) throw wrongKey()
-  await withTimeout(READ_MS, 'the cluster is still starting; try again in a moment', host.signal, async () => host.started)
+  await answerWithin(READ_MS, 'the cluster is still starting; try again in a moment', host.signal, async () => host.started)
   const { user, isOwnKey, secret } = await withStore(host, (store) => userOf(store, typed)).catch(withAdvice)
   const key = { ...typed, secretAccessKey: secret }
   const { uid, displayName } = user

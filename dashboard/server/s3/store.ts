@@ -5,7 +5,7 @@ import { openStore } from '../../../src/rgw/mod.ts'
 import { Store } from '../../../src/rgw/service/store.ts'
 import type { ClusterHost } from '../host.ts'
 import { HttpError } from '../http/route.ts'
-import { READ_MS, withTimeout } from '../timeouts.ts'
+import { answerWithin, READ_MS } from '../timeouts.ts'
 
 /** The maximum number of pieces of work that wait for the cluster. They cannot be cancelled. */
 const PENDING_MAX = 64
@@ -37,7 +37,7 @@ export async function withStore<T>(host: ClusterHost, work: (store: Store) => Pr
     const store = new Store(connection.context, { signOn: { providers, rootKey } })
     return work(store).finally(() => store.stop())
   }
-  return withTimeout(READ_MS, SILENT, host.signal, () => {
+  return answerWithin(READ_MS, SILENT, host.signal, () => {
     connection.pending++
     return run().finally(() => connection.pending--)
   }).catch((error: unknown) => {

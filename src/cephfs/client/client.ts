@@ -1,6 +1,7 @@
 // The CephFS client below the node:fs interface. It assembles the parts of a mount and implements getattr and setattr. It throws Errno, to
 // which the node:fs layer adds the name of the call.
 import { Cap, MdsOp, type pb, ROOT_INO, SetattrMask } from '../../../proto/mod.ts'
+import { withDeadline } from '../../env/mod.ts'
 import { InodeCache } from './caps/inode-cache.ts'
 import { CapReleases } from './caps/releases.ts'
 import { CapTable } from './caps/table.ts'
@@ -194,16 +195,11 @@ export class FsClient {
   /** Waits for `run` for at most `timeoutMs`, and keeps the process alive meanwhile. */
   async within(timeoutMs: number, run: () => Promise<unknown>): Promise<void> {
     if (timeoutMs === 0) return
-    let timer: { cancel(): void } | undefined
-    const limit = new Promise<void>((resolve) => {
-      timer = this.port.env.timers.after(timeoutMs, resolve)
-    })
     this.port.awaited?.begin()
     try {
-      await Promise.race([run(), limit])
+      await withDeadline(this.port.env.timers, { ms: timeoutMs }, run())
     } finally {
       this.port.awaited?.end()
-      timer?.cancel()
     }
   }
 }

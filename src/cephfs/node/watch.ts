@@ -1,6 +1,7 @@
 // fs.watch, implemented by comparing periodic scans. A scan is served from the cache while the client holds caps on the watched inodes. It
 // reaches the MDS only after another client's change has revoked them.
 
+import { withDeadline } from '../../env/mod.ts'
 import type { FsClient } from '../client/client.ts'
 import { abortError, throwIfAborted } from '../client/errors.ts'
 import type { Inode } from '../client/inode.ts'
@@ -155,30 +156,15 @@ function ignoring(ignore: WatchOptions['ignore'] | null): (filename: string) => 
   return (filename) => all.some((is) => is(filename))
 }
 
-function pause(client: FsClient, ms: number, signal: AbortSignal | undefined): Promise<void> {
-  return new Promise((resolve, reject) => {
-    if (signal?.aborted) {
-      reject(abortError(signal.reason))
-      return
-    }
-    const onDead = (error: Error): void => {
-      settle()
-      reject(error)
-    }
-    const onAbort = (): void => {
-      settle()
-      reject(abortError(signal?.reason))
-    }
-    const timer = client.port.env.timers.after(ms, () => {
-      settle()
-      resolve()
-    })
-    const settle = (): void => {
-      timer.cancel()
-      signal?.removeEventListener('abort', onAbort)
-      client.onDead.delete(onDead)
-    }
-    signal?.addEventListener('abort', onAbort, { once: true })
-    client.onDead.add(onDead)
-  })
+/** @throws AbortError, or the error that ends the client. */
+async function pause(client: FsClient, ms: number, signal: AbortSignal | undefined): Promise<void> {
+  const death = Promise.withResolvers<never>()
+  client.onDead.add(death.reject)
+  try {
+    await withDeadline(client.port.env.timers, { ms, signal }, death.promise)
+  } catch (error) {
+    throw signal?.aborted && error === signal.reason ? abortError(error) : error
+  } finally {
+    client.onDead.delete(death.reject)
+  }
 }

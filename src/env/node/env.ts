@@ -73,6 +73,14 @@ const timers: Timers = {
   soon: (callback) => void setImmediate(callback),
 }
 
+/** Timers that keep the process alive, for a deadline in code that has no Env. */
+export const referencedTimers: Pick<Timers, 'after'> = {
+  after(delayMs, callback) {
+    const timer = setTimeout(callback, Math.min(delayMs, DELAY_MS_MAX))
+    return { cancel: () => clearTimeout(timer) }
+  },
+}
+
 /** Small requests are served from a pool, because each call to the system's generator costs several microseconds regardless of length. */
 const drawn = new Uint8Array(4096)
 let drawnAt = drawn.length

@@ -3,10 +3,10 @@ import { type Chunks, errno, isInterruption, logFailure, SepiolaError } from '..
 import { type DialledSession, monMapTable } from '../../ceph/client.ts'
 import { AddrKind, decode, encode, type Input, msOf } from '../../ceph/encoding/mod.ts'
 import * as ceph from '../../ceph/mod.ts'
-import type { Endpoint } from '../../env/mod.ts'
+import { type Endpoint, withDeadline } from '../../env/mod.ts'
 import { ANY_HOST, type OSDMap } from '../../maps/mod.ts'
+import { monitorDeadline } from '../../msg/monclient/deadline.ts'
 import { limitedCall } from '../call-limits.ts'
-import { withDeadline } from '../ports/deadline.ts'
 import type { MonitorEvents, MonitorPort } from '../ports/monitors.ts'
 import type { ClientInstance } from '../ports/ports.ts'
 import { noMonitor, tellResultOf } from '../ports/tell-result.ts'
@@ -65,7 +65,7 @@ export class CephMonitors implements MonitorPort, CommandHost {
   start({ signal, timeoutMs }: Parameters<MonitorPort['start']>[0]): Promise<void> {
     const { timers } = this.#instance.env
     const describe = (): string => this.#timeoutMessage('timed out connecting to the monitors')
-    return withDeadline<void>(timers, { signal, timeoutMs, describe }, (resolve, reject) => {
+    return this.#exchange<void>(timeoutMs, signal, describe, (resolve, reject) => {
       this.#failStart = reject
       this.session.search()
       void this.#mapAtLeast(1).then(() => resolve(), reject)
@@ -155,7 +155,7 @@ export class CephMonitors implements MonitorPort, CommandHost {
     if (!at) throw noMonitor(monitor, [...this.#monitors.keys()])
     const front = encode(ceph.COMMAND.front, { fsid: this.#fsid, parts: [commandText(command)] })
     const describe = (): string => `timed out after ${timeoutMs} ms waiting for a reply from mon.${monitor}`
-    const reply = await withDeadline<ceph.CephMessage>(this.#instance.env.timers, { signal, timeoutMs, describe }, (resolve, reject) => {
+    const reply = await this.#exchange<ceph.CephMessage>(timeoutMs, signal, describe, (resolve, reject) => {
       let close = this.session.dialAside(at, {
         onFailure: reject,
         onOpen(session) {
@@ -180,16 +180,29 @@ export class CephMonitors implements MonitorPort, CommandHost {
 
   #request(kind: ceph.MessageKind, front: (tid: number) => Uint8Array, call: CallOptions, data?: Chunks): Promise<ceph.CephMessage> {
     if (this.#stopped) return Promise.reject(this.#stopped)
-    const { env, options } = this.#instance
-    const { signal, timeoutMs = options.get('rados_mon_op_timeout_ms') } = call
+    const { signal, timeoutMs = this.#instance.options.get('rados_mon_op_timeout_ms') } = call
     const describe = (): string => this.#timeoutMessage(`timed out after ${timeoutMs} ms waiting for a reply from the monitors`)
-    return withDeadline(env.timers, { signal, timeoutMs, describe }, (resolve, reject) => {
+    return this.#exchange(timeoutMs, signal, describe, (resolve, reject) => {
       const tid = ++this.#lastTid
       const request = { send: (session: DialledSession) => session.send(kind, tid, front(tid), data), resolve, reject }
       this.#requests.set(tid, request)
       if (this.session.current) request.send(this.session.current)
       return () => this.#requests.delete(tid)
     })
+  }
+  /** @param begin starts the exchange, and returns the function that cleans up after it, however it ends. */
+  #exchange<T>(
+    timeoutMs: number,
+    signal: AbortSignal | undefined,
+    describe: () => string,
+    begin: (resolve: (value: T) => void, reject: (reason: unknown) => void) => () => void,
+  ): Promise<T> {
+    if (signal?.aborted) return Promise.reject(signal.reason)
+    if (!(timeoutMs >= 0))
+      return Promise.reject(new RangeError(`invalid timeout ${timeoutMs}: expected a non-negative number of milliseconds`))
+    const { promise, resolve, reject } = Promise.withResolvers<T>()
+    const cleanUp = begin(resolve, reject)
+    return withDeadline(this.#instance.env.timers, monitorDeadline(timeoutMs, signal, describe), promise).finally(cleanUp)
   }
   #timeoutMessage(what: string): string {
     const { lastError } = this.session

@@ -1,10 +1,10 @@
 // The monitor port on Sepiola's own protocol. It also offers what only that protocol has: the FSMap and the service registration.
 import type { MessageBody } from '../../../proto/mod.ts'
 import { reportedElsewhere } from '../../base/mod.ts'
-import type { Env } from '../../env/mod.ts'
+import { type Env, withDeadline } from '../../env/mod.ts'
 import { ANY_HOST, FSMap, instanceString, OSDMap } from '../../maps/mod.ts'
 import { MonClient, type MonClientApi, type MonClientOptions } from '../../msg/mod.ts'
-import { withDeadline } from '../ports/deadline.ts'
+import { monitorDeadline } from '../../msg/monclient/deadline.ts'
 import type { MonitorEvents, MonitorPort } from '../ports/monitors.ts'
 import type { ClientInstance } from '../ports/ports.ts'
 import type { CallOptions, CommandResult, TellResult } from '../types.ts'
@@ -67,11 +67,7 @@ export class NativeMonitors implements MonitorPort {
     if (!this.#map) this.wantMap(0)
     const leftMs = timeoutMs > 0 ? Math.max(1, sinceMs + timeoutMs - this.#env.clock.monotonic()) : 0
     const describe = (): string => 'timed out waiting for the first OSD map from the monitors'
-    const deadline = { signal, timeoutMs: leftMs, describe }
-    await withDeadline<void>(this.#env.timers, deadline, (resolve, reject) => {
-      this.#firstMap.promise.then(resolve, reject)
-      return () => {}
-    })
+    await withDeadline(this.#env.timers, monitorDeadline(leftMs, signal, describe), this.#firstMap.promise)
   }
   wantMap(epoch: number): void {
     // Until the first map after a restore, the caller's epoch is from the abandoned history, and the cluster may never reach it.

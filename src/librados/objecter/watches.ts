@@ -17,7 +17,7 @@ import {
   unknownName,
   utf8,
 } from '../../base/mod.ts'
-import type { Env, TimerHandle } from '../../env/mod.ts'
+import { type Env, type TimerHandle, withDeadline } from '../../env/mod.ts'
 import type { OsdSession, WatchEvent } from '../ports/osds.ts'
 import type { ObjectTarget, OpRequest } from '../ports/requests.ts'
 import { type CallOptions, type NotifyAnswer, type NotifyResult, RadosError, type Watch, type WatchHandlers } from '../types.ts'
@@ -213,15 +213,9 @@ export class Watches {
       watch.error = error
       return this.unwatch(watch)
     })
-    let timer: TimerHandle | undefined
-    const late = new Promise<void>((resolve) => {
-      timer = this.#host.env.timers.after(withinMs, resolve)
-    })
-    await Promise.race([
-      Promise.all(left.map((one) => one.catch(logFailure(this.#host.env.log, 'cannot remove a watch', isInterruption, 'ENOENT')))),
-      late,
-    ])
-    timer?.cancel()
+    const { log, timers } = this.#host.env
+    const removed = Promise.all(left.map((one) => one.catch(logFailure(log, 'cannot remove a watch', isInterruption, 'ENOENT'))))
+    await withDeadline(timers, { ms: withinMs }, removed)
   }
   close(error: RadosError): void {
     for (const watch of [...this.#byCookie.values()]) {

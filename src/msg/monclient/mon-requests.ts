@@ -1,9 +1,9 @@
 // Pending requests to the monitors. Each is resent with the same tid to the current monitor until it is answered or cancelled.
-import { causedBy } from '../../base/causes.ts'
 import { EMPTY_BYTES, errno, errorCodeOf, SepiolaError } from '../../base/mod.ts'
-import type { Env } from '../../env/mod.ts'
+import { type Env, withDeadline } from '../../env/mod.ts'
 import type { Message, Session } from '../types.ts'
 import type { CommandReply } from './api.ts'
+import { monitorDeadline } from './deadline.ts'
 
 /** A request that a responsive monitor leaves unanswered for this long is sent to another monitor. */
 const REQUEST_STALL_MS = 10_000
@@ -93,39 +93,25 @@ export class MonRequests {
     options: { signal?: AbortSignal; timeoutMs?: number },
     answered: (message: Message, resolve: (value: T) => void, reject: (error: Error) => void) => 'done' | 'again',
   ): Promise<T> {
-    return new Promise<T>((resolve, reject) => {
-      if (this.#closed) throw shutDown()
-      options.signal?.throwIfAborted()
-      const settle = (): void => {
-        release()
+    const { signal, timeoutMs = this.#timeoutMs() } = options
+    if (this.#closed) return Promise.reject(shutDown())
+    if (signal?.aborted) return Promise.reject(signal.reason)
+    const reply = new Promise<T>((resolve, reject) => {
+      const succeed = (value: T): void => {
         this.#pending.delete(tid)
+        resolve(value)
       }
       const fail = (error: Error): void => {
-        settle()
+        this.#pending.delete(tid)
         reject(error)
       }
-      const timeoutMs = options.timeoutMs ?? this.#timeoutMs()
-      const lateness = (): string => (type === 'MonCommand' && request.sentAt !== undefined ? `${NO_REPLY}; ${STILL_RUNNING}` : NO_REPLY)
-      const release = watchDeadline(this.#env, options.signal, timeoutMs, lateness, fail)
-      const request: MonRequest = {
-        type,
-        body,
-        data,
-        sentAt: undefined,
-        fail,
-        answered: (message) =>
-          answered(
-            message,
-            (value) => {
-              settle()
-              resolve(value)
-            },
-            fail,
-          ),
-      }
+      const request: MonRequest = { type, body, data, sentAt: undefined, fail, answered: (message) => answered(message, succeed, fail) }
       this.#pending.set(tid, request)
       this.#send(request)
     })
+    const lateness = (): string =>
+      type === 'MonCommand' && this.#pending.get(tid)?.sentAt !== undefined ? `${NO_REPLY}; ${STILL_RUNNING}` : NO_REPLY
+    return withDeadline(this.#env.timers, monitorDeadline(timeoutMs, signal, lateness), reply).finally(() => this.#pending.delete(tid))
   }
 
   #send(request: MonRequest): void {
@@ -162,21 +148,3 @@ export class MonRequests {
 }
 
 export const shutDown = (): SepiolaError => new SepiolaError('ESHUTDOWN', 'the connection to the monitors has been closed')
-
-/** Calls `giveUp` when the signal aborts or `timeoutMs` elapses (0 means no timeout). Returns a function that cancels both. */
-export function watchDeadline(
-  env: Env,
-  signal: AbortSignal | undefined,
-  timeoutMs: number,
-  what: () => string,
-  giveUp: (error: Error) => void,
-): () => void {
-  const onLate = (): void => giveUp(causedBy(new SepiolaError('ETIMEDOUT', what()), { kind: 'no-monitor' }))
-  const timer = timeoutMs > 0 ? env.timers.after(timeoutMs, onLate) : undefined
-  const onAbort = (): void => giveUp(signal?.reason as Error)
-  signal?.addEventListener('abort', onAbort, { once: true })
-  return () => {
-    timer?.cancel()
-    signal?.removeEventListener('abort', onAbort)
-  }
-}

@@ -2,12 +2,13 @@
 // or stops responding. After a failover it resumes its subscriptions, and resends kept reports and unanswered commands (with the same tid).
 import type { MessageBody, MessageName, pb } from '../../../proto/mod.ts'
 import { checkOptions, EMPTY_BYTES, type EntityName, errno, type Logger, type Options, SepiolaError } from '../../base/mod.ts'
-import type { Endpoint, Env, TimerHandle } from '../../env/mod.ts'
+import { type Endpoint, type Env, type TimerHandle, withDeadline } from '../../env/mod.ts'
 import { createMessenger, randomNonce } from '../messenger.ts'
 import type { AuthServer, Credential, Message, Messenger, Session } from '../types.ts'
 import type { CommandReply, MonClientApi, MonClientOptions } from './api.ts'
+import { monitorDeadline } from './deadline.ts'
 import { Hunt, hostKey } from './hunt.ts'
-import { MonRequests, shutDown, watchDeadline } from './mon-requests.ts'
+import { MonRequests, shutDown } from './mon-requests.ts'
 import { TicketCache } from './ticket-cache.ts'
 
 /** The interval between liveness checks of the monitor. */
@@ -155,31 +156,17 @@ export class MonClient implements MonClientApi {
     if (this.#active) return
     if (this.#hosts.length === 0) throw new SepiolaError('EINVAL', 'cannot connect to the cluster: no monitor addresses are configured')
     options.signal?.throwIfAborted()
-    await new Promise<void>((resolve, reject) => {
-      const waiter = { resolve, reject }
-      this.#startWaiters.push(waiter)
-      const giveUp = (error: Error): void => {
-        this.#startWaiters = this.#startWaiters.filter((w) => w !== waiter)
-        reject(error)
-      }
-      const release = watchDeadline(
-        this.#env,
-        options.signal,
-        options.timeoutMs ?? 0,
-        () => `timed out connecting to the monitors${this.#hunt.lastError ? ` (${this.#hunt.lastError.message})` : ''}`,
-        giveUp,
-      )
-      waiter.resolve = () => {
-        release()
-        resolve()
-      }
-      waiter.reject = (error) => {
-        release()
-        reject(error)
-      }
-      this.#started = true
-      this.#hunt.start(undefined)
-    })
+    const waiter = Promise.withResolvers<void>()
+    const describe = (): string => `timed out connecting to the monitors${this.#hunt.lastError ? ` (${this.#hunt.lastError.message})` : ''}`
+    const connected = withDeadline(this.#env.timers, monitorDeadline(options.timeoutMs ?? 0, options.signal, describe), waiter.promise)
+    this.#startWaiters.push(waiter)
+    this.#started = true
+    this.#hunt.start(undefined)
+    try {
+      await connected
+    } finally {
+      this.#startWaiters = this.#startWaiters.filter((other) => other !== waiter)
+    }
   }
 
   async stop(): Promise<void> {

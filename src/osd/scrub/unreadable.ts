@@ -3,6 +3,7 @@
 // in each new interval, so a crash between a write and its check leaves no stale entry.
 // An object in LOSS_NAMESPACE stands for data that a client has found missing. It is listed for as long as it exists.
 import { LOSS_NAMESPACE, SepiolaError } from '../../base/mod.ts'
+import { withDeadline } from '../../env/mod.ts'
 import type { PgInterval } from '../common/interval.ts'
 import type { WritePlan } from '../common/write-plan.ts'
 import {
@@ -219,13 +220,8 @@ export class UnreadableObjects {
       const lock = new SharedLocks([head])
       try {
         // A backfill keeps the lock of a damaged object, which must not hold up the other checks.
-        const isHeld = await new Promise<boolean>((resolve) => {
-          const timer = timers.after(CHECK_PERIOD_MS, () => resolve(false))
-          void lock.held.then(() => {
-            timer.cancel()
-            resolve(true)
-          })
-        })
+        const held = lock.held.then(() => true)
+        const isHeld = await withDeadline(timers, { ms: CHECK_PERIOD_MS }, held)
         if (isHeld && interval === pg.interval && due.delete(key)) await this.#check(oid, interval)
       } finally {
         if (interval === pg.interval) lock.release()

@@ -3,7 +3,7 @@
 // A bucket named minio keeps its objects: signed and virtual-hosted requests, and public objects at these paths, go to S3.
 
 import { isInterruption, type Logger, logFailure, logUnless } from '../../base/mod.ts'
-import type { Timers } from '../../env/mod.ts'
+import { type Timers, withDeadline } from '../../env/mod.ts'
 import { isClientError, isCode } from '../common/errors.ts'
 import type { Pools } from '../common/rados.ts'
 import { claimsSignature, parseRequest, type WireRequest } from '../http/request.ts'
@@ -121,17 +121,13 @@ export class HealthRoutes implements Handler {
   async #hasBucket(): Promise<boolean> {
     const store = this.#options.readyStore()
     if (!store) return false
-    this.#lookingUp ??= new Promise((resolve) => {
-      const timer = this.#options.timers.after(LOOKUP_TIMEOUT_MS, () => resolve(false))
-      void store.buckets
-        .find('minio')
-        .catch(logFailure(this.#options.log, 'cannot look for a bucket named minio', isInterruption))
-        .then((bucket) => {
-          timer.cancel()
-          this.#lookingUp = undefined
-          resolve(bucket !== undefined)
-        })
-    })
+    const { log, timers } = this.#options
+    const lookUp = async (): Promise<boolean> => {
+      const bucket = await store.buckets.find('minio').catch(logFailure(log, 'cannot look for a bucket named minio', isInterruption))
+      this.#lookingUp = undefined
+      return bucket !== undefined
+    }
+    this.#lookingUp ??= withDeadline(timers, { ms: LOOKUP_TIMEOUT_MS, late: () => false }, lookUp())
     return this.#lookingUp
   }
 

@@ -10,7 +10,7 @@ import {
   SepiolaError,
   silentLogger,
 } from '../../base/mod.ts'
-import { type Env, sleep } from '../../env/mod.ts'
+import { type Env, sleep, withDeadline } from '../../env/mod.ts'
 import type { Tracer } from '../../trace/mod.ts'
 import { checkOpenIdProviders, type OpenIdProvider } from '../access/openid.ts'
 import { deliverLog } from '../api/s3/logging.ts'
@@ -211,7 +211,7 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
     let instance = new GatewayInstance(given, parts, threads.isFirst)
     gate.open(instance.ready)
     readyStore = () => (instance.isReady ? instance.store : undefined)
-    await Promise.race([instance.ready, sleep(env.timers, STARTUP_WAIT_MS)])
+    await withDeadline(env.timers, { ms: STARTUP_WAIT_MS }, instance.ready)
     const shown = host.includes(':') ? `[${host}]` : host
     log.info({ host, port, region }, 'S3 gateway is listening')
     return {
@@ -243,7 +243,7 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
         unwatch()
         instance.giveUp()
         await front.stop(STOP_GRACE_MS)
-        await Promise.race([instance.stop(), sleep(env.timers, STOP_GRACE_MS)])
+        await withDeadline(env.timers, { ms: STOP_GRACE_MS }, instance.stop())
       },
       async abandon(): Promise<void> {
         instance.giveUp()

@@ -62,7 +62,10 @@ export const modules: Readonly<Record<string, Module>> = {
   'src/crush': { imports: ['src/base'] },
   'src/maps': { imports: ['src/base', 'src/crush', 'proto'] },
   'src/paxos': { imports: ['src/base', 'proto'] },
-  'src/msg': { imports: COMMON, publicFiles: ['types.ts', 'frame.ts', 'monclient/follow-config.ts', 'monclient/ticket-cache.ts'] },
+  'src/msg': {
+    imports: COMMON,
+    publicFiles: ['types.ts', 'frame.ts', 'monclient/deadline.ts', 'monclient/follow-config.ts', 'monclient/ticket-cache.ts'],
+  },
   'src/ceph': {
     imports: [...COMMON, ...MAPS, 'src/msg'],
     publicFiles: ['client.ts', 'encoding/mod.ts', 'messenger/frames.ts', 'messenger/crc-mode.ts'],

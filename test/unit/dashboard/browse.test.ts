@@ -6,7 +6,7 @@ import { resolve } from '../../../dashboard/page/browse/files/paths.ts'
 import { decode, encodingOf, hexLines } from '../../../dashboard/page/browse/preview/decode.ts'
 import { attachment, rangeOf } from '../../../dashboard/server/browse/download.ts'
 import { shownValue } from '../../../dashboard/server/browse/values.ts'
-import { withTimeout } from '../../../dashboard/server/timeouts.ts'
+import { answerWithin } from '../../../dashboard/server/timeouts.ts'
 
 const WESTERN = 'name;city\nJosé Müller;Köln\nZoë;São Paulo\n'
 
@@ -56,6 +56,6 @@ test('a typed path is resolved from its folder', () => {
 test('work that gets no answer is given up with its cause', async () => {
   let given: AbortSignal | undefined
   const work = (signal: AbortSignal) => new Promise(() => (given = signal))
-  await expect(withTimeout(1, 'no response', undefined, work)).rejects.toMatchObject({ status: 504, message: 'no response' })
+  await expect(answerWithin(1, 'no response', undefined, work)).rejects.toMatchObject({ status: 504, message: 'no response' })
   expect(given?.aborted).toBe(true)
 })

@@ -10,7 +10,7 @@ import { currentFsMap, FileSystem } from '../../../../src/cephfs/mod.ts'
 import type { Rados } from '../../../../src/librados/mod.ts'
 import type { ClusterHost } from '../../host.ts'
 import { HttpError } from '../../http/route.ts'
-import { READ_MS, withTimeout } from '../../timeouts.ts'
+import { answerWithin, READ_MS } from '../../timeouts.ts'
 
 const IDLE_MS = 5000
 const INODES_MAX = 4096
@@ -51,7 +51,10 @@ export class Mounts {
 
   async use<T>(work: (fs: FileSystem) => Promise<T>): Promise<T> {
     const host = this.#host
-    const mount = (this.#current ??= { ready: withTimeout(READ_MS, TIMEOUT_MESSAGE, host.signal, (wait) => mountOn(host, wait)), users: 0 })
+    const mount = (this.#current ??= {
+      ready: answerWithin(READ_MS, TIMEOUT_MESSAGE, host.signal, (wait) => mountOn(host, wait)),
+      users: 0,
+    })
     this.#all.add(mount)
     clearTimeout(mount.idle)
     mount.users++

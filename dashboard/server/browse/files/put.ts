@@ -4,7 +4,7 @@ import { posix } from 'node:path'
 import { logFailure, processLog } from '../../../../src/base/mod.ts'
 import type { FileSystem, Stats } from '../../../../src/cephfs/mod.ts'
 import { HttpError } from '../../http/route.ts'
-import { READ_MS, WRITE_MS, withTimeout } from '../../timeouts.ts'
+import { answerWithin, READ_MS, WRITE_MS } from '../../timeouts.ts'
 import { alreadyExists, type Upload } from '../upload.ts'
 import { unlessMissing } from './listing.ts'
 import { TIMEOUT_MESSAGE } from './mounts.ts'
@@ -23,7 +23,7 @@ export async function putFile(fs: FileSystem, given: string, upload: Upload): Pr
   // A step that has started is never cancelled, so the cleanup always runs after it.
   const step = <T>(work: () => Promise<T>): Promise<T> => {
     upload.signal.throwIfAborted()
-    return withTimeout(WRITE_MS, TIMEOUT_MESSAGE, undefined, work)
+    return answerWithin(WRITE_MS, TIMEOUT_MESSAGE, undefined, work)
   }
   const path = (await step(() => fs.realpath(given).catch(unlessMissing))) ?? given
   const folder = posix.dirname(path)
@@ -50,7 +50,7 @@ export async function putFile(fs: FileSystem, given: string, upload: Upload): Pr
     })
   } catch (error) {
     const leftBehind = logFailure(processLog, 'cannot remove the file of a failed upload', 'ENOENT')
-    await withTimeout(READ_MS, TIMEOUT_MESSAGE, undefined, () =>
+    await answerWithin(READ_MS, TIMEOUT_MESSAGE, undefined, () =>
       Promise.all([file.close().catch(leftBehind), fs.unlink(hidden).catch(leftBehind)]),
     ).catch(leftBehind)
     throw error

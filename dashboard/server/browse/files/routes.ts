@@ -4,7 +4,7 @@ import type { FileSystem } from '../../../../src/cephfs/mod.ts'
 import type { ClusterHost } from '../../host.ts'
 import { type Call, HttpError, type Routes } from '../../http/route.ts'
 import { count, nonEmpty, optional } from '../../parameters.ts'
-import { READ_MS, WRITE_MS, withTimeout } from '../../timeouts.ts'
+import { answerWithin, READ_MS, WRITE_MS } from '../../timeouts.ts'
 import { download } from '../download.ts'
 import { uploadOf } from '../upload.ts'
 import { fileDetails, listDirectory, unlessMissing } from './listing.ts'
@@ -19,15 +19,15 @@ function pathOf(call: Call): string {
 }
 
 async function sendFile(call: Call, fs: FileSystem, path: string): Promise<void> {
-  const file = await withTimeout(READ_MS, TIMEOUT_MESSAGE, undefined, () => fs.open(path, 'r'))
+  const file = await answerWithin(READ_MS, TIMEOUT_MESSAGE, undefined, () => fs.open(path, 'r'))
   const read = async (position: number, length: number): Promise<Uint8Array> => {
-    const { buffer, bytesRead } = await withTimeout(WRITE_MS, TIMEOUT_MESSAGE, undefined, () =>
+    const { buffer, bytesRead } = await answerWithin(WRITE_MS, TIMEOUT_MESSAGE, undefined, () =>
       file.read(Buffer.allocUnsafe(length), 0, length, position),
     )
     return buffer.subarray(0, bytesRead)
   }
   try {
-    const stats = await withTimeout(READ_MS, TIMEOUT_MESSAGE, undefined, () => file.stat())
+    const stats = await answerWithin(READ_MS, TIMEOUT_MESSAGE, undefined, () => file.stat())
     if (!stats.isFile()) throw new HttpError(400, `cannot download ${path}: it is not a regular file`)
     await download(call, { name: path, size: stats.size, etag: `"${stats.ino}-${stats.size}-${stats.mtimeMs}"`, read })
   } finally {
@@ -40,7 +40,7 @@ export function fileRoutes(host: ClusterHost): Routes {
   const mounts = new Mounts(host)
   // Not cancelled with the request, because the mount must detect a call that times out.
   const look = <T>(work: (fs: FileSystem) => Promise<T>): Promise<T> =>
-    mounts.use((fs) => withTimeout(READ_MS, TIMEOUT_MESSAGE, undefined, () => work(fs)))
+    mounts.use((fs) => answerWithin(READ_MS, TIMEOUT_MESSAGE, undefined, () => work(fs)))
   return {
     'GET files/list': (call) => look((fs) => listDirectory(fs, pathOf(call), optional(call, 'search'), count(call, 'cursor'))),
     'GET files/exists': (call) => look(async (fs) => (await fs.lstat(pathOf(call)).catch(unlessMissing)) !== undefined),

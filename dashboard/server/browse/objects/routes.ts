@@ -7,7 +7,7 @@ import { nameFromUrl, OBJECT_UPLOAD_BYTES_MAX, type PoolEntry } from '../../../c
 import type { ClusterHost } from '../../host.ts'
 import { type Call, HttpError, type Routes } from '../../http/route.ts'
 import { count, nonEmpty, optional } from '../../parameters.ts'
-import { READ_MS, WRITE_MS, withTimeout } from '../../timeouts.ts'
+import { answerWithin, READ_MS, WRITE_MS } from '../../timeouts.ts'
 import { download } from '../download.ts'
 import { alreadyExists, uploadOf } from '../upload.ts'
 import { objectDetails, omapPage } from './details.ts'
@@ -33,7 +33,7 @@ async function poolEntry(io: RadosIoCtx): Promise<PoolEntry> {
 
 export function objectRoutes(host: ClusterHost): Routes {
   const inPool = <T>(call: Call, work: (io: RadosIoCtx, signal: AbortSignal) => Promise<T>, ms = READ_MS): Promise<T> =>
-    withTimeout(ms, TIMEOUT_MESSAGE, call.signal, async (signal) => {
+    answerWithin(ms, TIMEOUT_MESSAGE, call.signal, async (signal) => {
       const io = await (await host.rados()).openPool(nonEmpty(call, 'pool'), { namespace: nameOf(call, 'namespace') })
       return work(io.withLocatorKey(nameOf(call, 'locator')).withSnap(count(call, 'snap')), signal)
     })
@@ -44,7 +44,7 @@ export function objectRoutes(host: ClusterHost): Routes {
     'GET objects/pools': async (call): Promise<PoolEntry[]> => {
       const rados = await host.rados()
       // Without a quorum, use the cached map.
-      await withTimeout(
+      await answerWithin(
         SHORT_TIMEOUT_MS,
         TIMEOUT_MESSAGE,
         call.signal,

@@ -5,7 +5,7 @@
 // Caps are valid for a limited time after the last renewal that the MDS acknowledged. A partitioned client therefore stops using its cache
 // before another client may change the cached state.
 import { type MessageBody, type MessageName, type pb, SessionOp } from '../../../../proto/mod.ts'
-import type { TimerHandle } from '../../../env/mod.ts'
+import { type TimerHandle, withDeadline } from '../../../env/mod.ts'
 import type { FSMap, MdsInfo } from '../../../maps/mod.ts'
 import type { Message, Messenger, Session } from '../../../msg/mod.ts'
 import type { ClusterPort } from '../cluster-port.ts'
@@ -486,14 +486,9 @@ export class MdsSession {
     if (this.#state === 'opening') this.#session?.send('ClientSession', { op: SessionOp.requestClose })
     if (this.#state === 'open') {
       this.#state = 'closing'
-      await new Promise<void>((resolve) => {
-        const timer = this.#port.env.timers.after(timeoutMs, resolve)
-        this.#onClosed = () => {
-          timer.cancel()
-          resolve()
-        }
-        this.#session?.send('ClientSession', { op: SessionOp.requestClose, seq: this.#lease.last })
-      })
+      const closed = new Promise<void>((resolve) => (this.#onClosed = resolve))
+      this.#session?.send('ClientSession', { op: SessionOp.requestClose, seq: this.#lease.last })
+      await withDeadline(this.#port.env.timers, { ms: timeoutMs }, closed)
     }
     this.#die(new Errno('ESHUTDOWN', 'the file system has been unmounted'))
     await this.#messenger.close()

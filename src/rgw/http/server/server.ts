@@ -7,7 +7,7 @@
 import { type AddressInfo, createServer, type OnReadOpts, type Server, Socket } from 'node:net'
 import { createServer as createTlsServer } from 'node:tls'
 import { EMPTY_BYTES, isBytes, isError, type Logger, otherLoopback, releaseBuffer, SepiolaError, utf8 } from '../../../base/mod.ts'
-import type { Env } from '../../../env/mod.ts'
+import { type Env, withDeadline } from '../../../env/mod.ts'
 import { type KeyPair, withRenewal } from '../../../env/node/certificate-renewal.ts'
 import { admitClient } from '../../../env/node/descriptors.ts'
 import { isCode, S3Error, s3ErrorOf } from '../../common/errors.ts'
@@ -179,13 +179,8 @@ export class HttpServer implements ConnectionHost {
     const closed = Promise.all(this.#servers.map((server) => new Promise((resolve) => server.close(resolve))))
     for (const connection of this.#connections.keys()) if (connection.isIdle) connection.cut()
     if (this.#requests > 0 && graceMs > 0) {
-      await new Promise<void>((resolve) => {
-        const timer = this.#options.env.timers.after(graceMs, resolve)
-        this.#onIdle = () => {
-          timer.cancel()
-          resolve()
-        }
-      })
+      const idle = new Promise<void>((resolve) => (this.#onIdle = resolve))
+      await withDeadline(this.#options.env.timers, { ms: graceMs }, idle)
     }
     for (const connection of this.#connections.keys()) connection.cut()
     for (const socket of this.#sockets) socket.destroy()
@@ -325,9 +320,7 @@ export class HttpServer implements ConnectionHost {
   async #answerSlowly(pending: Promise<S3Response>, exchange: Exchange, wire: WireRequest): Promise<void> {
     const { env, limits } = this
     const { reply } = exchange
-    const late = Promise.withResolvers<undefined>()
-    const timer = env.timers.after(limits.patienceMs, () => late.resolve(undefined))
-    const early = await Promise.race([pending, late.promise]).finally(() => timer.cancel())
+    const early = await withDeadline(env.timers, { ms: limits.patienceMs }, pending)
     if (early) return this.#send(early, exchange, wire.notes)
     reply.begin(200, XML, undefined)
     reply.write(utf8('<?xml version="1.0" encoding="UTF-8"?>\n'))

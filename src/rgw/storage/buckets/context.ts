@@ -1,7 +1,7 @@
 // The context that all parts of the bucket layer share: pools, clock, randomness and limits.
 
 import { isInterruption, type Logger, logFailure, type Options } from '../../../base/mod.ts'
-import type { Env } from '../../../env/mod.ts'
+import { type Env, withDeadline } from '../../../env/mod.ts'
 import type { S3Endpoint, Transport } from '../../../s3/client/mod.ts'
 import { toHex } from '../../common/hex.ts'
 import type { Pools } from '../../common/rados.ts'
@@ -86,13 +86,6 @@ export const isGone = ({ roster }: StoreContext, gateway: string): boolean => ro
 export const hasLapsed = (context: StoreContext, gateway: string, atMs: number): boolean =>
   isGone(context, gateway) || context.env.clock.now() - atMs >= context.limits.pendingStaleMs
 
-/** Waits for work, but at most for this long. The work continues. */
-export function waitAtMost(timers: Env['timers'], ms: number, work: Promise<unknown>): Promise<unknown> {
-  const late = Promise.withResolvers<void>()
-  const timer = timers.after(ms, late.resolve)
-  return Promise.race([work, late.promise]).finally(() => timer.cancel())
-}
-
 /** Returns the rejection handler for a repair of the index that no request waits for. A later listing repeats the repair. */
 export const logFailedRepair = ({ log }: StoreContext): ((error: unknown) => void) =>
   logFailure(log, 'cannot repair a bucket index', 'ENOENT', 'NoSuchBucket', isInterruption)
@@ -100,7 +93,7 @@ export const logFailedRepair = ({ log }: StoreContext): ((error: unknown) => voi
 /** Looks for gateways that are gone, on behalf of a request. If that fails or is slow, their leases still count. */
 export async function findGone({ env, log, roster }: StoreContext): Promise<void> {
   if (roster)
-    await waitAtMost(env.timers, FIND_GONE_MS, roster.refresh()).catch(
+    await withDeadline(env.timers, { ms: FIND_GONE_MS }, roster.refresh()).catch(
       logFailure(log, 'cannot look for gateways that are gone', isInterruption),
     )
 }

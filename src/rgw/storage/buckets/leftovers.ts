@@ -2,11 +2,12 @@
 // still holds (roster.ts): the stripes of its uploads, its pending index entries and its writer sessions.
 
 import { forEachLimit } from '../../../base/mod.ts'
+import { withDeadline } from '../../../env/mod.ts'
 import { isCode } from '../../common/errors.ts'
 import { threadsOf } from '../../common/threads/mod.ts'
 import { endChange, readChanges } from './bucket-changes.ts'
 import type { Buckets } from './buckets.ts'
-import { findGone, hasLapsed, isGone, type StoreContext, waitAtMost } from './context.ts'
+import { findGone, hasLapsed, isGone, type StoreContext } from './context.ts'
 import type { GarbageCollector } from './gc.ts'
 import { type BucketIndex, pendingEntries } from './index.ts'
 import type { Bucket } from './layout.ts'
@@ -48,7 +49,8 @@ export class Leftovers {
     const listsExact = Promise.withResolvers<void>()
     const changes = this.#attempt(() => this.#completeChanges())
     const audit = this.#attempt(() => new ListAudit(context, buckets, this.#stopping.signal).run(listsExact.resolve))
-    buckets.repaired = waitAtMost(context.env.timers, START_WAIT_MS, Promise.all([changes, Promise.race([listsExact.promise, audit])]))
+    const repaired = Promise.all([changes, Promise.race([listsExact.promise, audit])])
+    buckets.repaired = withDeadline(context.env.timers, { ms: START_WAIT_MS }, repaired)
     this.#continueAfter(Promise.all([changes, audit, this.#attempt(() => this.#release())]))
   }
 
@@ -60,7 +62,7 @@ export class Leftovers {
       await this.#running
       if (await holdsNothing()) await this.#parts.context.roster?.leave()
     }
-    return waitAtMost(this.#parts.context.env.timers, STOP_WAIT_MS, this.#attempt(leave))
+    return withDeadline(this.#parts.context.env.timers, { ms: STOP_WAIT_MS }, this.#attempt(leave))
   }
 
   #continueAfter(work: Promise<unknown>): void {
