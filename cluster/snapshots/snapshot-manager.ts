@@ -1,7 +1,7 @@
 // SnapshotManager: takes and restores snapshots of a cluster, in place if possible (in-place.ts), and otherwise with its daemons stopped
 // (offline.ts).
 
-import { reportedElsewhere, SepiolaError } from '../../src/base/mod.ts'
+import { SepiolaError } from '../../src/base/mod.ts'
 import { writeCephFiles } from '../../src/datadir/ceph-files.ts'
 import { isAlive } from '../../src/datadir/daemon-state.ts'
 import { replaceFile } from '../../src/datadir/files.ts'
@@ -9,7 +9,7 @@ import { assertStoresClosed } from '../../src/datadir/in-use.ts'
 import { type ClusterLayout, daemonsOf, isAmongOthers, paths } from '../../src/datadir/layout.ts'
 import { commitRestore, discardRestore } from '../../src/datadir/restore-staging.ts'
 import { noteAuthority } from '../../src/datadir/tls.ts'
-import type { Env } from '../../src/env/mod.ts'
+import { type Env, Lock } from '../../src/env/mod.ts'
 import { removeFile } from '../../src/env/node/mod.ts'
 import type { MovableClock } from '../clock/clock.ts'
 import type { Connections } from '../connections.ts'
@@ -67,7 +67,7 @@ export class SnapshotManager {
   #first: StateSource | undefined
   /** The daemons and options that a reset to empty stores returns to. */
   #firstLayout: ClusterLayout | undefined
-  #last: Promise<unknown> = Promise.resolve()
+  readonly #lock = new Lock()
 
   constructor(host: SnapshotHost) {
     this.#host = host
@@ -84,19 +84,17 @@ export class SnapshotManager {
   }
   /** Resolves when no snapshot or restore is in progress. */
   get idle(): Promise<unknown> {
-    return this.#last
+    return this.#lock.idle
   }
 
   #serialized<T>(work: () => Promise<T>): Promise<T> {
-    const done = this.#last.then(async () => {
+    return this.#lock.run(async () => {
       if (this.#host.signal?.aborted) throw new SepiolaError('ESHUTDOWN', 'the cluster has been stopped')
       if (isAmongOthers(this.#host.dir, this.#host.layout()))
         throw new SepiolaError('EINVAL', 'snapshot, restore and reset are not supported for a cluster with daemons on other machines')
       await this.#host.clock?.moving
       return work()
     })
-    this.#last = done.catch(reportedElsewhere)
-    return done
   }
 
   snapshot(): Promise<ClusterState> {

@@ -1,5 +1,6 @@
 // LabMachine: serves the requests of src/lab-contract/types.ts by running the production daemons on the simulator. It needs no DOM.
-import { reportedElsewhere } from '../../src/base/mod.ts'
+
+import { Lock } from '../../src/env/mod.ts'
 import {
   type LabFrame,
   type Laboratory,
@@ -22,7 +23,7 @@ export class LabMachine implements Laboratory {
   readonly #onProgress: ((progress: LabProgress) => void) | undefined
   readonly #stepsKept: number
   #experiment: Experiment | undefined
-  #queue: Promise<unknown> = Promise.resolve()
+  readonly #lock = new Lock()
   #showsRoutine = false
   #inspected: number | undefined
   /** Requests are numbered so that an interruption applies to all earlier requests. */
@@ -38,7 +39,7 @@ export class LabMachine implements Laboratory {
 
   handle(request: LabRequest): Promise<LabFrame> {
     const number = ++this.#requests
-    return this.#inTurn(async () => {
+    return this.#lock.run(async () => {
       this.#serving = number
       this.#stepsSinceRequest = 0
       if (request.kind === 'open') await this.#open(request.run)
@@ -53,16 +54,10 @@ export class LabMachine implements Laboratory {
   }
   close(): Promise<void> {
     this.interrupt()
-    return this.#inTurn(() => this.#replace(undefined))
+    return this.#lock.run(() => this.#replace(undefined))
   }
 
   readonly #isInterrupted = (): boolean => this.#serving <= this.#interruptedUpTo
-
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const result = this.#queue.then(work)
-    this.#queue = result.catch(reportedElsewhere)
-    return result
-  }
 
   async #open(run: LabRun): Promise<void> {
     const onStep = ({ step, timeMs }: Step): void => {

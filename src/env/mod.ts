@@ -10,6 +10,8 @@ export { LocalNetwork } from './local/network.ts'
 /** @internal */
 export { type Deadline, withDeadline } from './scheduling/deadline.ts'
 /** @internal */
+export { Lock, NamedLocks } from './scheduling/lock.ts'
+/** @internal */
 export { sleep } from './scheduling/sleep.ts'
 /** @internal */
 export { delayToNextTick, everyUnlessResting, Poller, roundsUnlessResting } from './scheduling/ticks.ts'

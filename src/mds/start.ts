@@ -1,7 +1,7 @@
 // Starts a metadata server. It is a standby until the monitors assign it a rank. If they replace it, it respawns as a standby on the same
 // port.
 import { checkOptions, type EntityName, entity, hostPort, type Logger, type Options, SepiolaError } from '../base/mod.ts'
-import { type Endpoint, type Env, sleep } from '../env/mod.ts'
+import { type Endpoint, type Env, Lock, sleep } from '../env/mod.ts'
 import { Rados } from '../librados/mod.ts'
 import { type Addr, createMessenger, type Messenger, MonClient, randomNonce } from '../msg/mod.ts'
 import { createCephListener } from './ceph/listener.ts'
@@ -81,7 +81,9 @@ class Runner implements Mds {
   #messenger: Messenger | undefined
   #mon: MonClient | undefined
   #stopped = false
-  #ending: Promise<void> = Promise.resolve()
+  readonly #respawns = new Lock()
+  /** The latest respawn. */
+  #respawned: Promise<void> | undefined
 
   constructor(start: StartMdsOptions, name: string, self: EntityName) {
     this.#start = start
@@ -214,7 +216,7 @@ class Runner implements Mds {
     this.#start.onFatal?.(error)
   }
   #respawn(): void {
-    this.#ending = this.#ending.then(async () => {
+    this.#respawned = this.#respawns.run(async () => {
       await this.#close()
       await sleep(this.#start.env.timers, RESPAWN_MS)
       while (!this.#stopped) {
@@ -241,6 +243,6 @@ class Runner implements Mds {
     this.#stopped = true
     await this.#instance?.daemon.stop()
     await this.#close()
-    await this.#ending
+    await this.#respawned
   }
 }

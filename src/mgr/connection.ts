@@ -3,11 +3,11 @@
 // Its address is recorded before it is used. The next connection, of this manager or its successor, first blocklists a recorded address.
 // A manager that was cut off or paused can therefore not write after its successor has started, and its locks and watches do not delay it.
 import { SepiolaError } from '../base/mod.ts'
+import { Lock } from '../env/mod.ts'
 import { Rados } from '../librados/mod.ts'
 import type { ManagerHost } from '../mon/types.ts'
 import type { Monitor } from './monitor.ts'
 import { hasCode } from './results.ts'
-import { Lock } from './scheduling.ts'
 
 const RECORD = 'connection'
 

@@ -1,21 +1,9 @@
 // The two ways in which the manager orders its work: a lock, and a background loop.
-import { reportedElsewhere } from '../base/mod.ts'
 import type { TimerHandle } from '../env/mod.ts'
 import type { ManagerHost } from '../mon/types.ts'
 
 /** The delay after a failed round. */
 const RETRY_MS = 5000
-
-/** Runs actions one at a time, in the order of the calls. */
-export class Lock {
-  #last: Promise<unknown> = Promise.resolve()
-
-  run<T>(action: () => Promise<T>): Promise<T> {
-    const result = this.#last.then(action)
-    this.#last = result.catch(reportedElsewhere)
-    return result
-  }
-}
 
 /** Runs one round of background work at a time. */
 export class Worker {

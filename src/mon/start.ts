@@ -1,7 +1,7 @@
 // Monitor startup. Opens the store, joins the other monitors, and optionally serves the gRPC API.
 import { blame, causedBy, OWN_DATA } from '../base/causes.ts'
 import { checkOptions, EMPTY_BYTES, type EntityName, type Logger, logFailure, type Options } from '../base/mod.ts'
-import { type Endpoint, type Env, Poller } from '../env/mod.ts'
+import { type Endpoint, type Env, Lock, Poller } from '../env/mod.ts'
 import { type BackupProgram, BackupRunner } from './backup-runner.ts'
 import type { MonPlace } from './core/cluster/mon-addresses.ts'
 import type { Certify } from './core/machines/types.ts'
@@ -95,7 +95,7 @@ export async function startMonitor(options: StartMonitorOptions): Promise<Monito
   })
   let run: Run
   let isStopped = false
-  let restarted = Promise.resolve()
+  const restarts = new Lock()
   const copyStoreAgain = async (): Promise<void> => {
     const { env, name, dataDir, log } = options
     log.error({}, `the other monitors contradict the store of mon.${name}, so it discards the store and copies theirs`)
@@ -105,7 +105,7 @@ export async function startMonitor(options: StartMonitorOptions): Promise<Monito
     if (!isStopped) run = await startRun(options, onOutvoted)
   }
   const onOutvoted = (): void => {
-    restarted = restarted.then(() => (isStopped ? undefined : copyStoreAgain())).catch((error) => options.onFatal?.(error))
+    void restarts.run(() => (isStopped ? undefined : copyStoreAgain().catch((error) => options.onFatal?.(error))))
   }
   run = await startRun(options, onOutvoted)
   return {
@@ -129,7 +129,7 @@ export async function startMonitor(options: StartMonitorOptions): Promise<Monito
     command: (args, data = EMPTY_BYTES) => run.daemon.handleCommand('client.admin' as EntityName, { mon: 'allow *' }, args, data),
     async stop(): Promise<void> {
       isStopped = true
-      await restarted
+      await restarts.idle
       await run.stop()
     },
     abandon(): Promise<void> {

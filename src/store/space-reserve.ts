@@ -6,8 +6,8 @@
 // - A running daemon releases at most three quarters of it, and only as needed, since the other program may take what is released. The
 //   rest is for opening LevelDB, which first writes its log into a table.
 // - It grows back as soon as there is space, before the block file may grow again.
-import { isError, reportedElsewhere, SepiolaError, unless } from '../base/mod.ts'
-import type { Disk, DiskFile, Env } from '../env/mod.ts'
+import { isError, SepiolaError, unless } from '../base/mod.ts'
+import { type Disk, type DiskFile, type Env, Lock } from '../env/mod.ts'
 
 const RESERVE_FILE = 'reserve'
 export const MON_RESERVE_BYTES = 4 << 20
@@ -76,7 +76,7 @@ export async function openWithReserve<T>(disk: Disk, directory: string, open: ()
 export class SpaceReserve {
   readonly #env: Pick<Env, 'disk' | 'random'>
   readonly #directory: string
-  #adjusting: Promise<unknown> = Promise.resolve()
+  readonly #lock = new Lock()
   #isClosed = false
 
   constructor(env: Pick<Env, 'disk' | 'random'>, directory: string) {
@@ -90,16 +90,12 @@ export class SpaceReserve {
    * @returns the file system's space afterwards.
    */
   adjust(targetBytes: number, comingBytes = 0): ReturnType<Disk['space']> {
-    const adjusted = this.#adjusting.then(() => this.#adjust(targetBytes, comingBytes))
-    this.#adjusting = adjusted.catch(reportedElsewhere)
-    return adjusted
+    return this.#lock.run(() => this.#adjust(targetBytes, comingBytes))
   }
 
   /** Releases the part of the reserve beyond `targetBytes`. */
   async trim(targetBytes: number): Promise<void> {
-    const trimmed = this.#adjusting.then(() => releaseReserve(this.#env.disk, this.#directory, Number.POSITIVE_INFINITY, targetBytes))
-    this.#adjusting = trimmed.catch(reportedElsewhere)
-    await trimmed
+    await this.#lock.run(() => releaseReserve(this.#env.disk, this.#directory, Number.POSITIVE_INFINITY, targetBytes))
   }
 
   /** Creates the reserve on a file system with ample space, where `adjust` leaves it alone. */
@@ -111,7 +107,7 @@ export class SpaceReserve {
   /** Resolves when the file is no longer being changed. */
   async close(): Promise<void> {
     this.#isClosed = true
-    await this.#adjusting
+    await this.#lock.idle
   }
 
   async #adjust(targetBytes: number, comingBytes: number): ReturnType<Disk['space']> {

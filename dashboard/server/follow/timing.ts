@@ -3,8 +3,8 @@
 // - A write never modifies the user's object. It goes to a probe: an object in a separate namespace whose name hashes to the same PG.
 // - The probe is deleted after the write, without a timeout, so a delayed write leaves nothing behind either.
 // - A PG's probe always has the same name, so the next timing deletes a probe left by a killed server.
-import { isInterruption, logFailure, logUnless, pgIdString, processLog, reportedElsewhere, SepiolaError } from '../../../src/base/mod.ts'
-import { withDeadline } from '../../../src/env/mod.ts'
+import { isInterruption, logFailure, logUnless, pgIdString, processLog, SepiolaError } from '../../../src/base/mod.ts'
+import { Lock, withDeadline } from '../../../src/env/mod.ts'
 import { timeAndRandom } from '../../../src/env/node/mod.ts'
 import { absent, isCode, type Rados } from '../../../src/librados/mod.ts'
 import { parseInstance } from '../../../src/maps/mod.ts'
@@ -19,7 +19,7 @@ const BYTES_SHOWN = 16
 
 export class Timings {
   /** An OSD has only one stopwatch, so timings are serialised. */
-  #last: Promise<unknown> = Promise.resolve()
+  readonly #stopwatch = new Lock()
   #waiting = 0
   #removals = 0
 
@@ -27,9 +27,8 @@ export class Timings {
   async take(rados: Rados, kind: Timing['kind'], spot: ObjectPosition, timeoutMs: number): Promise<Timing> {
     if (this.#waiting >= WAITING_MAX) throw new SepiolaError('EBUSY', 'too many timing measurements are in progress; try again later')
     this.#waiting++
-    const timing = this.#last.then(() => (kind === 'read' ? read(rados, spot, timeoutMs) : this.#write(rados, spot, timeoutMs)))
-    this.#last = timing.catch(reportedElsewhere).then(() => this.#waiting--)
-    return timing
+    const timing = this.#stopwatch.run(() => (kind === 'read' ? read(rados, spot, timeoutMs) : this.#write(rados, spot, timeoutMs)))
+    return timing.finally(() => this.#waiting--)
   }
 
   async #write(rados: Rados, spot: ObjectPosition, timeoutMs: number): Promise<Timing> {

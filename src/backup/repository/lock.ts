@@ -1,7 +1,7 @@
 // The lock that lets one command at a time change a repository. A command writes a lock file, and then gives way if it sees another.
 // That needs no atomic operation from the target. The lock of a process that has exited, or that has not renewed it, is removed.
 import { fromUtf8, isoStamp, jsonOrUndefined, logFailure, processLog, SepiolaError, utf8 } from '../../base/mod.ts'
-import type { Env } from '../../env/mod.ts'
+import { type Env, Lock } from '../../env/mod.ts'
 import { absent, contradiction, isFull } from '../errors.ts'
 import type { Target } from '../targets/types.ts'
 import { hex } from './keys.ts'
@@ -89,10 +89,10 @@ export async function lockRepository(env: Env, target: LockPlace, command: strin
   }
 
   // A lock that has been removed or has lapsed is not renewed. After a failed renewal, `check` fails in time.
-  let renewal = Promise.resolve()
+  const renewals = new Lock()
   const timer = env.timers.every(RENEW_MS, () => {
-    renewal = renewal
-      .then(async () => (isFresh() && (await isPresent()) ? write() : undefined))
+    renewals
+      .run(async () => (isFresh() && (await isPresent()) ? write() : undefined))
       .catch(logFailure(processLog, 'cannot renew the lock of the repository'))
   })
   return {
@@ -102,7 +102,7 @@ export async function lockRepository(env: Env, target: LockPlace, command: strin
     },
     async release() {
       timer.cancel()
-      await renewal
+      await renewals.idle
       await target.remove(path).catch(logFailure(processLog, 'cannot remove the lock of the repository', 'ENOENT'))
     },
   }

@@ -1,8 +1,8 @@
 // A repository in a folder. A file counts as missing or damaged only while the rest of the repository is still readable.
 import { posix } from 'node:path'
-import { logFailure, mapAhead, processLog, reportedElsewhere, SepiolaError } from '../../base/mod.ts'
+import { logFailure, mapAhead, processLog, SepiolaError } from '../../base/mod.ts'
 import { isBadSector } from '../../datadir/bad-sector.ts'
-import type { Disk } from '../../env/mod.ts'
+import { type Disk, Lock } from '../../env/mod.ts'
 import { absent, damaged, hasCode } from '../errors.ts'
 import type { Target, TargetFile } from './types.ts'
 
@@ -12,7 +12,8 @@ export function folderTarget(disk: Disk, root: string, parent = posix.dirname(ro
   const created = new Set<string>()
   /** The first key file that has been read. */
   let witness: string | undefined
-  let lastTurn: Promise<void> = Promise.resolve()
+  /** Names are added one at a time, so that a failed sync concerns only the name whose writer sees the failure. */
+  const naming = new Lock()
 
   async function read(path: string, range?: { offset: number; length: number }): Promise<Uint8Array> {
     const file = await disk.open(pathOf(path), 'r')
@@ -48,13 +49,6 @@ export function folderTarget(disk: Disk, root: string, parent = posix.dirname(ro
     })
   }
 
-  /** Adds names one at a time, so that a failed sync concerns only the name whose writer sees the failure. */
-  function inTurn(action: () => Promise<void>): Promise<void> {
-    const result = lastTurn.then(action)
-    lastTurn = result.catch(reportedElsewhere)
-    return result
-  }
-
   async function createIfMissing(folder: string, above: string): Promise<void> {
     if (await disk.stat(folder)) return
     await disk.mkdir(folder)
@@ -88,7 +82,7 @@ export function folderTarget(disk: Disk, root: string, parent = posix.dirname(ro
     async write(path, data) {
       const folder = posix.dirname(pathOf(path))
       const temporary = `${pathOf(path)}.tmp`
-      await inTurn(() => createFolder(folder))
+      await naming.run(() => createFolder(folder))
       const file = await disk.open(temporary, 'create')
       try {
         await file.truncate(0)
@@ -100,7 +94,7 @@ export function folderTarget(disk: Disk, root: string, parent = posix.dirname(ro
       } finally {
         await file.close()
       }
-      await inTurn(async () => {
+      await naming.run(async () => {
         const isNew = !(await disk.stat(pathOf(path)))
         await disk.rename(temporary, pathOf(path))
         // The earlier content of a replaced file is valid too, so it does no harm if it returns.

@@ -2,7 +2,6 @@
 // because a writer has exclusive access.
 // A small write is in RADOS when it returns. A buffered write is in RADOS when the file is synced or closed.
 import { Cap, MdsOp } from '../../../proto/mod.ts'
-import { reportedElsewhere } from '../../base/mod.ts'
 import type { InodeCache } from './caps/inode-cache.ts'
 import type { CapTable } from './caps/table.ts'
 import type { CapUpdates } from './caps/updates.ts'
@@ -141,9 +140,7 @@ export function writeData(
   if (data.byteLength === 0) return Promise.resolve(0)
   if (position !== 'end') return writeAt(client, inode, () => position, data, signal)
   // A client's appends are serialised, so that each starts where the previous append ended.
-  const turn = inode.appendTail.then(() => writeAt(client, inode, () => inode.size, data, signal))
-  inode.appendTail = turn.catch(reportedElsewhere)
-  return turn
+  return inode.appends.run(() => writeAt(client, inode, () => inode.size, data, signal))
 }
 
 async function writeAt(client: DataHost, inode: Inode, where: () => number, data: Uint8Array, signal?: AbortSignal): Promise<number> {

@@ -2,6 +2,7 @@
 
 import { Cap, type pb } from '../../../proto/mod.ts'
 import { ownCopy } from '../../base/mod.ts'
+import { Lock } from '../../env/mod.ts'
 import type { SnapContext } from '../../librados/types.ts'
 import { constants } from './constants.ts'
 import type { PageCache } from './data/pages.ts'
@@ -146,7 +147,7 @@ export class Inode {
   /** Incremented whenever the data may have changed, so that the result of a read in flight is not cached. */
   dataVersion = 0
   /** Serialises this client's appends. */
-  appendTail: Promise<unknown> = Promise.resolve()
+  readonly appends = new Lock()
 
   constructor(ino: number, snapid: number) {
     this.ino = ino

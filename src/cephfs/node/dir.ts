@@ -1,6 +1,6 @@
 // Dir, the equivalent of fs.Dir: reads a directory entry by entry.
 
-import { reportedElsewhere } from '../../base/mod.ts'
+import { Lock } from '../../env/mod.ts'
 import type { Entry } from '../client/names.ts'
 import { type BufferEncodingOption, encodeName, validateFunction } from './args.ts'
 import { codedError } from './errors.ts'
@@ -21,7 +21,7 @@ export class Dir implements AsyncIterable<Dirent> {
   #at = 0
   #closed = false
   /** Serialises calls of read(). */
-  #tail: Promise<unknown> = Promise.resolve()
+  readonly #reads = new Lock()
 
   /** @internal Use `FileSystem.opendir`. */
   constructor(path: string, pages: AsyncGenerator<DirEntry[]>, encoding: BufferEncodingOption | null | undefined) {
@@ -41,9 +41,7 @@ export class Dir implements AsyncIterable<Dirent> {
   }
   #read(): Promise<Dirent | null> {
     if (this.#closed) return Promise.reject(dirClosed())
-    const turn = this.#tail.then(() => this.#next())
-    this.#tail = turn.catch(reportedElsewhere)
-    return turn
+    return this.#reads.run(() => this.#next())
   }
   async #next(): Promise<Dirent | null> {
     while (this.#at >= this.#page.length) {
@@ -65,14 +63,14 @@ export class Dir implements AsyncIterable<Dirent> {
   async #close(): Promise<void> {
     if (this.#closed) throw dirClosed()
     this.#closed = true
-    await this.#tail
+    await this.#reads.idle
     await this.#pages.return(undefined)
   }
   /** Closes the directory. This can be synchronous because an open directory holds no state in the cluster. */
   closeSync(): void {
     if (this.#closed) throw dirClosed()
     this.#closed = true
-    void this.#tail.then(() => this.#pages.return(undefined))
+    void this.#reads.idle.then(() => this.#pages.return(undefined))
   }
   async *entries(): AsyncGenerator<Dirent, undefined, undefined> {
     try {

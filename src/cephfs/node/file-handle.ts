@@ -3,7 +3,8 @@
 import { Buffer } from 'node:buffer'
 import { EventEmitter } from 'node:events'
 import type { ReadableStream } from 'node:stream/web'
-import { checkOptions, reportedElsewhere } from '../../base/mod.ts'
+import { checkOptions } from '../../base/mod.ts'
+import { Lock } from '../../env/mod.ts'
 import type { FsClient, SetattrChange } from '../client/client.ts'
 import { constants } from '../client/constants.ts'
 import type { ReadCursor } from '../client/data/read-ahead.ts'
@@ -61,7 +62,7 @@ export class FileHandle extends EventEmitter implements AsyncDisposable {
   #position = 0
   readonly #cursor: ReadCursor = { next: 0, ahead: [] }
   /** Serialises the calls that use the file position. */
-  #tail: Promise<unknown> = Promise.resolve()
+  readonly #positionLock = new Lock()
   #busy = 0
   #idle: (() => void) | undefined
   #closing: Promise<void> | undefined
@@ -143,7 +144,7 @@ export class FileHandle extends EventEmitter implements AsyncDisposable {
     const read = (at: number): Promise<number> =>
       this.#io(syscall, () => readData(this.#client, this.#inode, at, into, this.#cursor, signal), signal)
     if (position >= 0) return read(position)
-    return this.#inTurn(async () => {
+    return this.#positionLock.run(async () => {
       const bytes = await read(this.#position)
       this.#position += bytes
       return bytes
@@ -237,7 +238,7 @@ export class FileHandle extends EventEmitter implements AsyncDisposable {
         return bytes
       })
     if (position >= 0) return write(append ? 'end' : position)
-    return this.#inTurn(async () => {
+    return this.#positionLock.run(async () => {
       const bytes = await write(append ? 'end' : this.#position)
       this.#position = append ? this.#inode.size : this.#position + bytes
       return bytes
@@ -460,10 +461,5 @@ export class FileHandle extends EventEmitter implements AsyncDisposable {
       if (signal?.aborted) throw abortError(signal.reason)
       throw publicError(error, { syscall })
     }
-  }
-  #inTurn<T>(run: () => Promise<T>): Promise<T> {
-    const turn = this.#tail.then(run)
-    this.#tail = turn.catch(reportedElsewhere)
-    return turn
   }
 }

@@ -3,7 +3,8 @@
 // LevelDB writes a sequence of logs. A synced batch makes only its own log durable, because a full log is closed without a sync
 // (google/leveldb issue 193). If a new log has begun since the last sync, the older logs and the directory are therefore synced too before
 // the batch counts as durable. A power loss between these steps is repaired when the store is opened (recovery.ts).
-import { reportedElsewhere } from '../../base/expected-errors.ts'
+
+import { Lock } from '../scheduling/lock.ts'
 import type { KvOp } from '../types.ts'
 
 /** An ordered store that behaves like LevelDB. */
@@ -41,7 +42,7 @@ export function uncoveredIn(key: Uint8Array): number | undefined {
 /** Serialises writes in call order. After a failure all later writes are rejected, because they would follow a gap in the log. */
 export class OrderedWrites {
   readonly #engine: LogEngine
-  #last: Promise<void> = Promise.resolve()
+  readonly #lock = new Lock()
   /** The log that was active at the last sync. Older logs are durable. */
   #log: number | undefined
   /** The number of operations written since the last sync. */
@@ -89,7 +90,7 @@ export class OrderedWrites {
   }
 
   #inTurn(write: () => Promise<void>): Promise<void> {
-    const done = this.#last.then(async () => {
+    return this.#lock.run(async () => {
       if (this.#failure !== undefined) throw this.#failure
       try {
         await write()
@@ -98,7 +99,5 @@ export class OrderedWrites {
         throw error
       }
     })
-    this.#last = done.catch(reportedElsewhere)
-    return done
   }
 }

@@ -4,6 +4,7 @@ import { mkdtempSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { logUnless } from '../../base/expected-errors.ts'
 import { processLog } from '../../base/log.ts'
+import { Lock } from '../scheduling/lock.ts'
 import { removeEmptyFolder } from './removal.ts'
 import { runtimeWords } from './runtime.ts'
 import { thisSystem } from './system.ts'
@@ -63,7 +64,7 @@ const NOTIFY_TIMEOUT_MS = 10_000
 export function takeNotifier(onFailure: (why: string) => void): (...assignments: string[]) => Promise<void> {
   const env = { ...process.env }
   delete process.env['NOTIFY_SOCKET']
-  let last = Promise.resolve()
+  const sending = new Lock()
   const send = (assignments: string[]): Promise<void> =>
     new Promise((resolve) => {
       execFile('systemd-notify', assignments, { env, timeout: NOTIFY_TIMEOUT_MS }, (error) => {
@@ -71,5 +72,5 @@ export function takeNotifier(onFailure: (why: string) => void): (...assignments:
         resolve()
       })
     })
-  return (...assignments) => (env['NOTIFY_SOCKET'] ? (last = last.then(() => send(assignments))) : last)
+  return (...assignments) => (env['NOTIFY_SOCKET'] ? sending.run(() => send(assignments)) : Promise.resolve())
 }

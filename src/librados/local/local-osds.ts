@@ -1,6 +1,6 @@
 // A client's access to the OSDs of its own machine. It renews the client's loans, and returns them in batches.
-import { ChurnSet, reportedElsewhere } from '../../base/mod.ts'
-import type { Env, TimerHandle } from '../../env/mod.ts'
+import { ChurnSet } from '../../base/mod.ts'
+import { type Env, Lock, type TimerHandle } from '../../env/mod.ts'
 import { type OSDMap, PoolType } from '../../maps/mod.ts'
 import type { LoanUpdate } from '../ports/osds.ts'
 import { type BlockFilePaths, BlockFiles } from './block-files.ts'
@@ -29,7 +29,7 @@ export class LocalOsds {
   readonly #returned: Loan[] = []
   #renewal: TimerHandle | undefined
   #known: { readonly map: OSDMap; readonly localOsds: number } | undefined
-  #turn: Promise<unknown> = Promise.resolve()
+  readonly #lock = new Lock()
 
   constructor(env: Env, link: OsdLink, settings: LocalSettings) {
     this.files = new BlockFiles(env, settings.blockFiles)
@@ -61,9 +61,7 @@ export class LocalOsds {
 
   /** Runs one piece of work at a time, because each holds a whole object in memory. */
   inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const done = this.#turn.then(work)
-    this.#turn = done.catch(reportedElsewhere)
-    return done
+    return this.#lock.run(work)
   }
 
   /** Takes over a loan from an OSD's reply. */

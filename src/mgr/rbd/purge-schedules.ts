@@ -2,11 +2,12 @@
 //
 // Each record holds the time of its last run, so a purge that falls due during a change of leader or an outage is made up for.
 import { isoStamp, SepiolaError } from '../../base/mod.ts'
+import { Lock } from '../../env/mod.ts'
 import type { Rados } from '../../librados/mod.ts'
 import { RBD } from '../../rbd/mod.ts'
 import type { Call, Context } from '../context.ts'
 import { hasCode, json } from '../results.ts'
-import { Lock, Worker } from '../scheduling.ts'
+import { Worker } from '../scheduling.ts'
 import { isSameEntry, nextDueMs, parseEntry, type ScheduleEntry } from './schedule-times.ts'
 import { checkScope } from './scope.ts'
 

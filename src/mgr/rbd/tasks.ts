@@ -1,10 +1,11 @@
 // The queue of RBD tasks. A task is recorded before it is acknowledged, and is retried until it succeeds, its image is gone, or it is
 // cancelled.
 import { isoStamp, SepiolaError } from '../../base/mod.ts'
+import { Lock } from '../../env/mod.ts'
 import { imageSpecName, parseImageSpec } from '../../rbd/mod.ts'
 import type { Call, Context } from '../context.ts'
 import { hasCode, json } from '../results.ts'
-import { Lock, Worker } from '../scheduling.ts'
+import { Worker } from '../scheduling.ts'
 import { randomUuid } from '../uuid.ts'
 import { checkScope } from './scope.ts'
 import { type ActionName, type TaskAction, taskActions } from './task-actions.ts'

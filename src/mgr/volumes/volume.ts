@@ -2,10 +2,10 @@
 import { SepiolaError, unless } from '../../base/mod.ts'
 import { FileSystem } from '../../cephfs/mod.ts'
 import { type SnapshotTree, snapshotTree } from '../../cephfs/node/snapshot-tree.ts'
+import { Lock } from '../../env/mod.ts'
 import type { Rados } from '../../librados/mod.ts'
 import type { MdsMap } from '../../maps/mod.ts'
 import { hasCode, NO_SPACE } from '../results.ts'
-import { Lock } from '../scheduling.ts'
 import { randomUuid } from '../uuid.ts'
 import { TEMPORARY_FILE, TRASH } from './paths.ts'
 

@@ -3,7 +3,8 @@
 // A source's stamp is recorded only for content that was read in one state. Otherwise a snapshot that was taken during the read could later
 // be mistaken for the copy.
 import { hash } from 'node:crypto'
-import { fromUtf8, range, reportedElsewhere, SepiolaError } from '../../base/mod.ts'
+import { fromUtf8, range, SepiolaError } from '../../base/mod.ts'
+import { Lock } from '../../env/mod.ts'
 import { absent, type IoCtx } from '../../librados/mod.ts'
 
 export const LEDGER_POOL = 'sepiola.migrate'
@@ -14,15 +15,14 @@ export const digestOf = (value: unknown): string => hash('sha256', JSON.stringif
 /** Returns a function that passes its argument to `run`. While one call of `run` is in flight, the arguments are collected for the next. */
 function batched<T, R>(run: (items: T[]) => Promise<R>): (item: T) => Promise<R> {
   let next: { items: T[]; result: Promise<R> } | undefined
-  let previous: Promise<unknown> = Promise.resolve()
+  const lock = new Lock()
   return (item) => {
     if (!next) {
       const items: T[] = []
-      const result = previous.then(() => {
+      const result = lock.run(() => {
         next = undefined
         return run(items)
       })
-      previous = result.catch(reportedElsewhere)
       next = { items, result }
     }
     next.items.push(item)

@@ -4,6 +4,7 @@
 // said that the original is gone. A server that lists in another order therefore costs requests, but no data. Memory holds a few pages and
 // the versions in flight. Keys are processed concurrently, and the versions of one key in turn.
 import { compareUtf8, SepiolaError } from '../../base/mod.ts'
+import { Lock } from '../../env/mod.ts'
 import { ByteBudget } from '../../rgw/for-migration.ts'
 import { S3CredentialsError, S3SignatureError } from '../../s3/client/mod.ts'
 import { Refusal, reasonOf } from '../report.ts'
@@ -23,8 +24,8 @@ const REASONS_MAX = 10_000
 /** The state of the key that the listings have reached. */
 interface Lane {
   readonly key: string
-  /** The last of the key's tasks. */
-  tail: Promise<void> | undefined
+  /** Orders the key's tasks. Undefined until it has one. */
+  tasks: Lock | undefined
   /** The oldest version so far that both sides have. */
   newerId?: string | undefined
   isAtTarget: boolean
@@ -92,7 +93,7 @@ export class Pass {
       const { key } = (order > 0 ? copy : original) as Version
       if (lane?.key !== key) {
         await this.#end(lane)
-        lane = { key, tail: undefined, isAtTarget: false, isCovered: false, order: new KeyOrder(), missing: [], runs: [] }
+        lane = { key, tasks: undefined, isAtTarget: false, isCovered: false, order: new KeyOrder(), missing: [], runs: [] }
       }
       lane.isAtTarget ||= copy?.key === key
       lane.order.add(order > 0 ? undefined : original, order < 0 ? undefined : copy)
@@ -109,13 +110,15 @@ export class Pass {
   /** Queues a task after the key's earlier tasks. Resolves when the queue has space for it. */
   async #queue(lane: Lane, task: () => Promise<void>): Promise<void> {
     await this.#slots.take(1)
-    const start = (): Promise<void> | undefined => (this.#failure ? undefined : task())
-    lane.tail = (lane.tail ?? Promise.resolve())
-      .then(start)
-      .catch((error: unknown) => {
+    lane.tasks ??= new Lock()
+    void lane.tasks.run(async () => {
+      try {
+        if (!this.#failure) await task()
+      } catch (error) {
         this.#failure ??= { error }
-      })
-      .then(() => this.#slots.give(1))
+      }
+      this.#slots.give(1)
+    })
   }
 
   /** Runs an action on one version. If only this version is affected by its failure, the pass continues. */
@@ -152,7 +155,7 @@ export class Pass {
 
   async #atSource(lane: Lane, version: Version, listed: Copy | undefined): Promise<void> {
     const isListed = listed !== undefined && isSameVersion(version, listed)
-    if (isListed && !lane.tail && !this.#rechecks) return this.#onBothSides(lane, version, listed)
+    if (isListed && !lane.tasks && !this.#rechecks) return this.#onBothSides(lane, version, listed)
     const mustLook = !isListed && (lane.isAtTarget || this.#mode === 'compare' || compareUtf8(version.key, this.#passedKey) < 0)
     const settle = async (): Promise<void> => {
       const copy = mustLook ? await this.#sides.target.find(version) : listed
@@ -233,7 +236,7 @@ export class Pass {
   async #end(lane: Lane | undefined): Promise<void> {
     const misplaced = this.#failure ? undefined : lane?.order.misplaced()
     if (misplaced) this.#differs(misplaced, 'the target lists it below an older version')
-    if (lane?.tail && this.#sides.target.appendsOnly) await this.#queue(lane, () => this.#append(lane))
+    if (lane?.tasks && this.#sides.target.appendsOnly) await this.#queue(lane, () => this.#append(lane))
   }
 
   /** Copies a key's missing versions oldest first. Each earlier run of them is listed again. */

@@ -1,5 +1,7 @@
 // Records the loss behind a read that has missed a head, a stripe or a master key, which raises the health error (losses.ts).
 // The OSDs report only the data that they have and cannot read.
+
+import { Lock } from '../../env/mod.ts'
 import type { Store } from '../service/store.ts'
 
 /** A key is examined once in this time, however often clients retry. */
@@ -11,7 +13,7 @@ export class FailedReads {
   readonly #store: Store
   readonly #seen = new Set<string>()
   #sinceMs = Number.NEGATIVE_INFINITY
-  #examining: Promise<void> = Promise.resolve()
+  readonly #examinations = new Lock()
   #waiting = 0
 
   constructor(store: Store) {
@@ -30,8 +32,8 @@ export class FailedReads {
     if (this.#seen.has(id) || Math.max(this.#seen.size, this.#waiting) >= KEYS_MAX) return
     this.#seen.add(id)
     this.#waiting++
-    this.#examining = this.#examining
-      .then(async () => (await import('../service/admin/data-check.ts')).recordLosses(this.#store, bucket, key))
+    void this.#examinations
+      .run(async () => (await import('../service/admin/data-check.ts')).recordLosses(this.#store, bucket, key))
       .catch((error: unknown) => log.warn({ bucket, key, err: String(error) }, 'cannot record the loss of an object'))
       .then(() => void this.#waiting--)
   }

@@ -3,8 +3,9 @@ import { existsSync, mkdtempSync, realpathSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { logUnless, reportedElsewhere } from '../../../base/expected-errors.ts'
+import { logUnless } from '../../../base/expected-errors.ts'
 import { processLog } from '../../../base/log.ts'
+import { Lock } from '../../scheduling/lock.ts'
 import { loadLevel } from '../level.ts'
 import { removeEmptyFolder, removeFile } from '../removal.ts'
 import { thisSystem } from '../system.ts'
@@ -40,12 +41,7 @@ const PROBES = 6
 const PROBE_EVERY_MS = 40
 
 /** Probes run one after the other, and never while this process opens the store: the end of a probe would release that lock. */
-let lastTurn: Promise<unknown> = Promise.resolve()
-function inTurn<T>(work: () => Promise<T>): Promise<T> {
-  const done = lastTurn.then(work)
-  lastTurn = done.catch(reportedElsewhere)
-  return done
-}
+const probes = new Lock()
 
 /** @param ifFree called with the store's real path, before any other probe runs. */
 async function staysOpen(store: string, ifFree: (realPath: string) => void): Promise<boolean> {
@@ -55,7 +51,7 @@ async function staysOpen(store: string, ifFree: (realPath: string) => void): Pro
     ifFree(realPath)
     return false
   }
-  for (let left = PROBES; await inTurn(isOpen); await sleep(PROBE_EVERY_MS)) if (--left === 0) return true
+  for (let left = PROBES; await probes.run(isOpen); await sleep(PROBE_EVERY_MS)) if (--left === 0) return true
   return false
 }
 

@@ -1,7 +1,7 @@
 // Key derivation for the encrypted bodies of MinIO's admin API. An Argon2id derivation needs 64 MiB, so a process runs one at a time,
 // charges it to the memory budget, and limits the number that wait.
 
-import { reportedElsewhere } from '../../../base/mod.ts'
+import { Lock } from '../../../env/mod.ts'
 import { S3Error } from '../../common/errors.ts'
 import type { MemoryAccount } from '../../common/memory-account.ts'
 import { SINGLE_THREAD, type Threads } from '../../common/threads/mod.ts'
@@ -30,7 +30,7 @@ export const WAITING_PER_USER_MAX = 16
 
 /** The running and waiting derivations, in all and by user. The threads of a gateway count them in their shared memory instead. */
 const derivations = privateTally()
-let last: Promise<unknown> = Promise.resolve()
+const deriving = new Lock()
 
 /** Argon2id for runtimes that lack it. It yields to the event loop every few milliseconds. */
 export async function portableArgon2id(secret: string, salt: Uint8Array): Promise<Uint8Array> {
@@ -53,7 +53,5 @@ export async function deriveKey(derivation: Derivation, owner: KeyOwner, salt: U
       memory?.release(ARGON2_BYTES)
     }
   }
-  const key = last.then(() => threads.exclusively(derive, 'argon2id'))
-  last = key.catch(reportedElsewhere)
-  return key.finally(release)
+  return deriving.run(() => threads.exclusively(derive, 'argon2id')).finally(release)
 }

@@ -1,5 +1,6 @@
 // One of several threads of a gateway. Its tallies are in shared memory, and its calls pass through a message port to each other thread.
-import { reportedElsewhere } from '../../../base/mod.ts'
+
+import { NamedLocks } from '../../../env/mod.ts'
 import { Link, type Port, type Procedure } from './link.ts'
 import { type Around, asStep, type OnFirst, type OnOthers, type SharedState, type Step, type Threads } from './mod.ts'
 import { MAY_GROW, sharedTally, type Tally, type TallyName } from './tally.ts'
@@ -18,7 +19,7 @@ export class JoinedThreads implements Threads {
   readonly settle: OnOthers<[]>
   readonly exclusively: Around<[name: string]>
   readonly #procedures = new Map<string, Procedure>()
-  readonly #locks = new Map<string, Promise<unknown>>()
+  readonly #locks = new NamedLocks()
   readonly #links: readonly (Link | undefined)[]
   readonly #threads: Tally
   readonly #turns: Tally
@@ -32,7 +33,7 @@ export class JoinedThreads implements Threads {
     this.#threads = this.tally('threads')
     this.#turns = this.tally('turns')
     this.settle = this.onOthers('settle', () => {})
-    this.exclusively = this.aroundOnFirst('lock', (step, name: string) => this.#locked(name, step))
+    this.exclusively = this.aroundOnFirst('lock', (step, name: string) => this.#locks.run(name, step))
   }
 
   get running(): number {
@@ -94,12 +95,5 @@ export class JoinedThreads implements Threads {
 
   inTurn<T>(act: () => Promise<T>, name: string): Promise<T> {
     return (this.#turns.add(1, name) === 0 ? act() : this.exclusively(act, name)).finally(() => this.#turns.add(-1, name))
-  }
-
-  #locked(name: string, step: Step): Promise<void> {
-    const turn = Promise.resolve(this.#locks.get(name)).then(step)
-    const end: Promise<unknown> = turn.catch(reportedElsewhere).then(() => this.#locks.get(name) === end && this.#locks.delete(name))
-    this.#locks.set(name, end)
-    return turn
   }
 }

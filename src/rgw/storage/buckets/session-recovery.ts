@@ -2,6 +2,7 @@
 // a pass lists the data pool and reads every head of the bucket. A gateway runs one pass at a time, for all buckets that are waiting.
 import { pb } from '../../../../proto/mod.ts'
 import { allEnded, forEachLimit } from '../../../base/mod.ts'
+import { Lock } from '../../../env/mod.ts'
 import { isCode } from '../../common/errors.ts'
 import { EVEN_IF_FULL, type WriteOp } from '../../common/rados.ts'
 import type { StoreContext } from './context.ts'
@@ -84,7 +85,7 @@ export class SessionRecovery {
   /** The recoveries that wait or run, by bucket ID. */
   readonly #unfinished = new Map<string, Promise<void>>()
   readonly #waiting: Recovery[] = []
-  #passes: Promise<void> = Promise.resolve()
+  readonly #passes = new Lock()
   #isStopped = false
 
   /** @param refresh writes the index entry of a key from its head. */
@@ -98,7 +99,7 @@ export class SessionRecovery {
     const unfinished = this.#unfinished.get(bucket.id)
     if (unfinished) return unfinished
     const recovery = new Recovery(this.#context, bucket, sessions)
-    if (this.#waiting.push(recovery) === 1) this.#passes = this.#passes.then(() => this.#pass(this.#waiting.splice(0)))
+    if (this.#waiting.push(recovery) === 1) void this.#passes.run(() => this.#pass(this.#waiting.splice(0)))
     const ended = recovery.ended.finally(() => this.#unfinished.delete(bucket.id))
     this.#unfinished.set(bucket.id, ended)
     return ended

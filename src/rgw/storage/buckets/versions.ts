@@ -8,7 +8,7 @@
 
 import { pb } from '../../../../proto/mod.ts'
 import { isInterruption, logFailure, reportedElsewhere } from '../../../base/mod.ts'
-import { sleep } from '../../../env/mod.ts'
+import { NamedLocks, sleep } from '../../../env/mod.ts'
 import { lostData, S3Error } from '../../common/errors.ts'
 import { threadsOf } from '../../common/threads/mod.ts'
 import { logFailedRepair, newTag, type StoreContext } from './context.ts'
@@ -83,8 +83,8 @@ export class Versions {
   readonly #index: BucketIndex
   readonly #gc: GarbageCollector
   readonly #replication: ReplicationHooks
-  /** The latest change in progress for each key. */
-  readonly #lastChanges = new Map<string, Promise<unknown>>()
+  /** Orders the changes of each key. */
+  readonly #changes = new NamedLocks()
 
   constructor(context: StoreContext, index: BucketIndex, gc: GarbageCollector, replication: ReplicationHooks) {
     this.#replication = replication
@@ -329,14 +329,7 @@ export class Versions {
   }
 
   #serialized<T>(name: string, act: () => Promise<T>): Promise<T> {
-    const before = this.#lastChanges.get(name) ?? Promise.resolve()
-    const turn = before.catch(reportedElsewhere).then(() => threadsOf(this.#context).inTurn(act, name))
-    const end = turn.finally(() => {
-      if (this.#lastChanges.get(name) === end) this.#lastChanges.delete(name)
-    })
-    end.catch(reportedElsewhere)
-    this.#lastChanges.set(name, end)
-    return turn
+    return this.#changes.run(name, () => threadsOf(this.#context).inTurn(act, name))
   }
 
   /**

@@ -2,7 +2,8 @@
 // the object's version, so a rename, the check of a limit and the check of a name are atomic across gateways.
 
 import { pb } from '../../../../proto/mod.ts'
-import { fromUtf8, reportedElsewhere, SepiolaError } from '../../../base/mod.ts'
+import { fromUtf8, SepiolaError } from '../../../base/mod.ts'
+import { Lock } from '../../../env/mod.ts'
 import { isAbsentObject } from '../../../librados/pool/holes.ts'
 import { isCode } from '../../common/errors.ts'
 import { EVEN_IF_FULL, type IoCtx, optionsToReplace } from '../../common/rados.ts'
@@ -35,8 +36,8 @@ export class Table<T extends { readonly id: string }> {
   readonly #pool: IoCtx
   readonly #format: TableFormat<T>
   readonly #onChange: () => void
-  /** The latest change. This gateway serialises its own changes to avoid conflicts. */
-  #last: Promise<unknown> = Promise.resolve()
+  /** This gateway serialises its own changes to avoid conflicts. */
+  readonly #changes = new Lock()
   readonly #threads: Threads
 
   constructor(threads: Threads, pool: IoCtx, format: TableFormat<T>, onChange: () => void = () => {}) {
@@ -133,11 +134,8 @@ export class Table<T extends { readonly id: string }> {
 
   /** Applies the change that `plan` returns. `plan` runs again if the table has changed since it started, and must not change the table. */
   change(scope: string, plan: (count: number) => Promise<TableChange<T>>): Promise<TableChange<T>> {
-    const result = this.#last
-      .then(() => this.#threads.inTurn(() => this.#apply(scope, plan), `table of ${this.#format.noun}`))
-      .finally(this.#onChange)
-    this.#last = result.catch(reportedElsewhere)
-    return result
+    const apply = (): Promise<TableChange<T>> => this.#apply(scope, plan)
+    return this.#changes.run(() => this.#threads.inTurn(apply, `table of ${this.#format.noun}`).finally(this.#onChange))
   }
   async #apply(scope: string, plan: (count: number) => Promise<TableChange<T>>): Promise<TableChange<T>> {
     const { nameOf, noun, encode } = this.#format

@@ -6,7 +6,7 @@
 
 import { pb } from '../../../../proto/mod.ts'
 import { compareUtf8, forEachLimit } from '../../../base/mod.ts'
-import { sleep } from '../../../env/mod.ts'
+import { Lock, sleep } from '../../../env/mod.ts'
 import { isCode } from '../../common/errors.ts'
 import { EVEN_IF_FULL } from '../../common/rados.ts'
 import { type OnOthers, threadsOf } from '../../common/threads/mod.ts'
@@ -86,7 +86,7 @@ export class UsageLog {
   #records = 0
   #dropped = 0
   #timer: { cancel(): void } | undefined
-  #writing: Promise<void> = Promise.resolve()
+  readonly #writes = new Lock()
   /** A write that has been queued, and has not taken the unwritten figures yet. */
   #next: Promise<void> | undefined
   #isStopped = false
@@ -126,8 +126,7 @@ export class UsageLog {
 
   /** Writes the figures of all requests that have been counted. A failure is logged, and the figures are lost. */
   flush(): Promise<void> {
-    this.#next ??= this.#writing.then(() => this.#writeAll())
-    this.#writing = this.#next
+    this.#next ??= this.#writes.run(() => this.#writeAll())
     return this.#next
   }
 

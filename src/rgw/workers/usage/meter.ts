@@ -6,7 +6,8 @@
 // A count may or may not include a commit that overlaps it, so only the growth of such a commit is added. The total may then be too high,
 // and the bucket is counted again before a request is refused.
 
-import { allEnded, reportedElsewhere } from '../../../base/mod.ts'
+import { reportedElsewhere } from '../../../base/mod.ts'
+import { NamedLocks } from '../../../env/mod.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import { measureBucket, type Readers } from './sources.ts'
 import { growthOf, NOTHING, plus, type Totals } from './totals.ts'
@@ -30,7 +31,7 @@ export class Meter {
   bucket: Bucket
   usedMs = 0
   readonly #given: MeterParts
-  readonly #locks = new Map<string, Promise<unknown>>()
+  readonly #locks = new NamedLocks()
   #total = NOTHING
   /** During a count, the growth of the commits that have ended since it began. */
   #grown: Totals | undefined
@@ -54,13 +55,7 @@ export class Meter {
 
   /** Runs `act` after all earlier calls for the same key or upload have finished. */
   locked<T>(name: string, act: () => Promise<T>): Promise<T> {
-    const turn = (this.#locks.get(name) ?? Promise.resolve()).then(act)
-    const release = (): void => {
-      if (this.#locks.get(name) === end) this.#locks.delete(name)
-    }
-    const end = turn.then(release, release)
-    this.#locks.set(name, end)
-    return turn
+    return this.#locks.run(name, act)
   }
 
   /** Call it before a commit. @returns the function that reports each difference that the commit has made. */
@@ -119,7 +114,7 @@ export class Meter {
       // A pending operation of another gateway may commit after the count, and its gateway may crash before it writes the index.
       this.#isStale = isChanged && hasPending
       // New checks wait meanwhile, so that only deletions can overlap this count.
-      if (isLastResort) await allEnded(this.#locks.values())
+      if (isLastResort) await this.#locks.idle
       await this.#count()
       this.#restsUntilMs = clock.monotonic() + REST_FACTOR * (clock.monotonic() - startedMs)
     } catch (error) {

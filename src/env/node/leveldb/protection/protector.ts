@@ -5,8 +5,9 @@ import { closeSync, mkdirSync, openSync } from 'node:fs'
 import { performance } from 'node:perf_hooks'
 import { clearTimeout, setTimeout } from 'node:timers'
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { logUnless, processLog, reportedElsewhere } from '../../../../base/mod.ts'
+import { logUnless, processLog } from '../../../../base/mod.ts'
 import { NeedsRepair } from '../../../kv/needs-repair.ts'
+import { Lock } from '../../../scheduling/lock.ts'
 import type { KvOpenOptions } from '../../../types.ts'
 import { PathCheck } from '../../disk/detached.ts'
 import { nodeDisk } from '../../disk/disk.ts'
@@ -62,7 +63,7 @@ export class Protector {
   #ticks = 0
   /** Copying logs and moving the point each run one at a time. Suspending waits for both. */
   #copying: Promise<void> = Promise.resolve()
-  #moving: Promise<void> = Promise.resolve()
+  readonly #moves = new Lock()
   #ticking: Promise<void> | undefined
   #damage: NeedsRepair | undefined
 
@@ -192,7 +193,7 @@ export class Protector {
     if (this.#damage && !this.#suspension) await this.#copy(this.#folder.liveNumbers(logName))
     await this.#move()
     await this.#attempt(async () => this.#copies.trim())
-    await this.#moving
+    await this.#moves.idle
     this.#copies.close()
   }
 
@@ -228,8 +229,8 @@ export class Protector {
     if (this.#suspension) return
     if (!this.#hasWarned) this.#options.onUnprotected?.(cause.message)
     this.#hasWarned = true
-    this.#suspension = Promise.all([this.#copying, this.#moving]).then(() => this.#dropPoint())
-    this.#moving = this.#suspension.catch(reportedElsewhere)
+    const copying = this.#copying
+    this.#suspension = this.#moves.run(() => copying.then(() => this.#dropPoint()))
     this.wake()
   }
   /** Waits until a suspended store has no point. A removal that has failed is tried again. */
@@ -306,8 +307,7 @@ export class Protector {
   }
 
   #inTurn(work: () => Promise<void>): Promise<void> {
-    this.#moving = this.#moving.then(() => this.#attempt(work))
-    return this.#moving
+    return this.#moves.run(() => this.#attempt(work))
   }
   async #attempt(work: () => Promise<void>): Promise<void> {
     try {
