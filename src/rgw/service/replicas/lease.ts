@@ -1,9 +1,9 @@
 // A lease on one part of a bucket's queues, so that one gateway works on it at a time. The holder renews it while it works, and its signal
-// aborts if a renewal is late. Like event delivery, it relies on gateway clocks that agree within a few seconds.
+// aborts if a renewal is late.
 
 import { isInterruption, logFailure, logUnless } from '../../../base/mod.ts'
 import { isCode } from '../../common/errors.ts'
-import { EVEN_IF_FULL } from '../../common/rados.ts'
+import { OmapLease } from '../../common/omap-lease.ts'
 import { newTag, type StoreContext } from '../../storage/buckets/context.ts'
 import type { BucketQueues } from '../../workers/replication/queue.ts'
 
@@ -15,35 +15,25 @@ export async function withLease<T>(
 ): Promise<T | 'taken'> {
   const { clock, timers } = context.env
   const leaseMs = context.limits.eventLeaseMs
-  const [oid, key, self] = [queues.oid(shard), `l${name}`, newTag(context)]
-  let held = Buffer.from((await queues.read(shard, key)) ?? '').toString()
-  if (Number.parseInt(held, 10) > clock.now()) return 'taken'
-
+  const settings = { pool: queues.pool, oid: queues.oid(shard), key: `l${name}`, holder: newTag(context), durationMs: leaseMs }
+  const lease = new OmapLease(clock, settings)
   const ended = new AbortController()
   const end = (): void => ended.abort(new Error('the lease on the replication queue has ended'))
   let expiry: { cancel(): void } | undefined
   const renew = async (): Promise<void> => {
-    const next = `${Math.floor(clock.now()) + leaseMs} ${self}`
     // The work stops a third of the lease before another gateway can take over.
     const limit = timers.after((leaseMs * 2) / 3, end)
     try {
-      await queues.pool.operate(
-        oid,
-        (op) =>
-          op
-            .assertExists()
-            .omapCmp(key, 'eq', held)
-            .omapSet([[key, next]]),
-        EVEN_IF_FULL,
-      )
+      await lease.extend()
     } catch (error) {
       limit.cancel()
       throw error
     }
     expiry?.cancel()
-    ;[held, expiry] = [next, limit]
+    expiry = limit
   }
   try {
+    if (!(await lease.isAvailable())) return 'taken'
     await renew()
   } catch (error) {
     if (isCode(error, 'ECANCELED', 'ENOENT')) return 'taken'
@@ -68,9 +58,6 @@ export async function withLease<T>(
     renewals.cancel()
     await renewing
     expiry?.cancel()
-    // The lease expires anyway.
-    await queues.pool
-      .operate(oid, (op) => op.omapCmp(key, 'eq', held).omapRmKeys([key]), EVEN_IF_FULL)
-      .catch(logFailure(context.log, 'cannot release a replication lease', 'ENOENT', isInterruption))
+    await lease.release().catch(logFailure(context.log, 'cannot release a replication lease', 'ENOENT', isInterruption))
   }
 }

@@ -8,12 +8,12 @@ import { pb } from '../../../../proto/mod.ts'
 import { forEachLimit, isInterruption, logFailure } from '../../../base/mod.ts'
 import { sleep } from '../../../env/mod.ts'
 import { isCode } from '../../common/errors.ts'
+import { OmapLease } from '../../common/omap-lease.ts'
 import { EVEN_IF_FULL } from '../../common/rados.ts'
 import { newTag, type StoreContext } from '../../storage/buckets/context.ts'
 import { decodeRecord, encodeRecord } from '../../storage/buckets/layout.ts'
 import { queueName } from './topics.ts'
 
-const LEASE = 'lease'
 const PAGE = 200
 const AT_A_TIME = 16
 const RETRY_MIN_MS = 100
@@ -50,12 +50,10 @@ export class EventQueue {
   readonly #context: StoreContext
   readonly #oid: string
   readonly #deliveryOf: () => Promise<Delivery | undefined>
-  /** This gateway's ID in the lease. */
-  readonly #self: string
+  readonly #lease: OmapLease
   readonly #stopping = new AbortController()
   #running: Promise<void> | undefined
   #wanted = false
-  #held = ''
   #leaseUntil = 0
   #renewing: Promise<boolean> | undefined
   readonly #refusals = new Map<string, number>()
@@ -65,7 +63,9 @@ export class EventQueue {
     this.#context = context
     this.#oid = queueName(topic)
     this.#deliveryOf = deliveryOf
-    this.#self = newTag(context)
+    const { env, pools, limits } = context
+    const settings = { pool: pools.events, oid: this.#oid, key: 'lease', holder: newTag(context), durationMs: limits.eventLeaseMs }
+    this.#lease = new OmapLease(env.clock, settings)
   }
 
   /** Queues an event. Durable once resolved. Does nothing if the topic no longer exists. */
@@ -116,8 +116,8 @@ export class EventQueue {
         retryMs = Math.min(retryMs * 2, RETRY_MAX_MS)
       }
     }
-    // The lease expires anyway.
-    await this.#release().catch(logFailure(this.#context.log, 'cannot release the lease of an event queue', 'ENOENT', isInterruption))
+    this.#leaseUntil = 0
+    await this.#lease.release().catch(logFailure(this.#context.log, 'cannot release the lease of an event queue', 'ENOENT', isInterruption))
   }
   #pause(ms: number): Promise<void> {
     return sleep(this.#context.env.timers, ms, this.#stopping.signal)
@@ -192,41 +192,22 @@ export class EventQueue {
   /** Acquires or renews the delivery lease. @returns false if another gateway holds it. */
   async #hold(): Promise<boolean> {
     if (this.#lasts) return true
-    this.#renewing ??= this.#lease().finally(() => {
+    this.#renewing ??= this.#renew().finally(() => {
       this.#renewing = undefined
     })
     return this.#renewing
   }
-  async #lease(): Promise<boolean> {
-    const { env, pools, limits } = this.#context
+  async #renew(): Promise<boolean> {
+    const { env, limits } = this.#context
     const begun = env.clock.monotonic()
-    const there = (await pools.events.omapGetByKeys(this.#oid, [LEASE])).get(LEASE) ?? new Uint8Array(0)
-    const [until = '0', holder = ''] = new TextDecoder().decode(there).split(' ')
-    if (holder !== this.#self && Number(until) > env.clock.now()) return false
-    const lease = `${env.clock.now() + limits.eventLeaseMs} ${this.#self}`
+    if (!(await this.#lease.isAvailable())) return false
     try {
-      await pools.events.operate(
-        this.#oid,
-        (op) =>
-          op
-            .assertExists()
-            .omapCmp(LEASE, 'eq', there)
-            .omapSet([[LEASE, lease]]),
-        EVEN_IF_FULL,
-      )
+      await this.#lease.extend()
     } catch (error) {
       if (isCode(error, 'ECANCELED')) return false
       throw error
     }
-    this.#held = lease
     this.#leaseUntil = begun + limits.eventLeaseMs
     return true
-  }
-  async #release(): Promise<void> {
-    if (this.#held === '') return
-    const lease = this.#held
-    this.#held = ''
-    this.#leaseUntil = 0
-    await this.#context.pools.events.operate(this.#oid, (op) => op.assertExists().omapCmp(LEASE, 'eq', lease).omapRmKeys([LEASE]))
   }
 }
