@@ -5,7 +5,7 @@ import { SepiolaError, unless } from '../src/base/mod.ts'
 import { type DaemonState, settledStates } from '../src/datadir/daemon-state.ts'
 import { hasOtherMachines } from '../src/datadir/other-machines.ts'
 import { withDeadline } from '../src/env/mod.ts'
-import { referencedTimers } from '../src/env/node/mod.ts'
+import { referencedTimers } from '../src/env/node/timers.ts'
 import { queryTimeoutMs } from './provision/deadline.ts'
 import { allClean, type ClusterStatus, describe } from './startup/status.ts'
 

@@ -1,7 +1,7 @@
 // Waits for the daemons' background work after the clock has moved.
 import type { DaemonKind } from '../../src/datadir/layout.ts'
 import { withDeadline } from '../../src/env/mod.ts'
-import { referencedTimers } from '../../src/env/node/mod.ts'
+import { referencedTimers } from '../../src/env/node/timers.ts'
 import { isInlineRunner } from '../daemons/inline-runner.ts'
 import { isFullyRunning, type Runner } from '../daemons/runner.ts'
 import type { Lane } from './clock.ts'

@@ -6,7 +6,7 @@ import { type StartedTestContainer, Wait, type WaitStrategy } from 'testcontaine
 import { DAEMONS_RUN_LINE } from '../../src/base/log-lines.ts'
 import { checkOptions, SepiolaError } from '../../src/base/mod.ts'
 import { withDeadline } from '../../src/env/mod.ts'
-import { referencedTimers } from '../../src/env/node/mod.ts'
+import { referencedTimers } from '../../src/env/node/timers.ts'
 import { queryTimeoutMs } from '../provision/deadline.ts'
 
 const POLL_MS = 250

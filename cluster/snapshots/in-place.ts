@@ -13,7 +13,7 @@ import { replaceFile } from '../../src/datadir/files.ts'
 import { type AdminCommand, askMonitors } from '../../src/datadir/keys.ts'
 import { type ClusterLayout, daemonsOf, paths } from '../../src/datadir/layout.ts'
 import { type Env, withDeadline } from '../../src/env/mod.ts'
-import { timeAndRandom } from '../../src/env/node/mod.ts'
+import { timers } from '../../src/env/node/timers.ts'
 import type { OsdContents } from '../../src/osd/mod.ts'
 import type { InlineRunner } from '../daemons/inline-runner.ts'
 import { isFullyRunning } from '../daemons/runner.ts'
@@ -131,7 +131,7 @@ export class InPlaceSnapshots {
           daemon.store.index.flush().catch(logFailure(processLog, 'cannot flush the bucket indexes', isInterruption)),
         ),
       )
-      await withDeadline(timeAndRandom.timers, { ms: QUIESCE_WITHIN_MS }, flushed)
+      await withDeadline(timers, { ms: QUIESCE_WITHIN_MS }, flushed)
       // All three conditions must hold in the turn in which the snapshot is taken.
       const isStill = (): boolean => this.#isQuiescent() && this.#areServersDone && this.#known?.version === this.#version
       await until(() => this.#settingsNow().then(isStill), isIdle ? ACTIVE_WITHIN_MS : QUIESCE_WITHIN_MS)

@@ -1,7 +1,7 @@
 // Timeouts for requests to a cluster that may be unavailable. The error names the component that did not respond.
 
 import { withDeadline } from '../../src/env/mod.ts'
-import { referencedTimers } from '../../src/env/node/mod.ts'
+import { referencedTimers } from '../../src/env/node/timers.ts'
 import { HttpError } from './http/route.ts'
 
 export const READ_MS = 10_000

@@ -1,7 +1,7 @@
 // One-off requests. Sends a single request to one daemon on a new connection, for administrative commands that have no existing session.
 import type { MessageName } from '../../proto/mod.ts'
 import { SepiolaError } from '../base/mod.ts'
-import type { Endpoint, Timers } from '../env/mod.ts'
+import { type Endpoint, type Timers, withDeadline } from '../env/mod.ts'
 import type { Dispatcher, Message, Messenger } from './types.ts'
 
 /** The options of `requestOnce`. `question` is the message to send. */
@@ -38,15 +38,13 @@ export async function requestOnce<T>(
     onReset: (_session, reason) => ended(reason),
     onRefused: () => ended('connection refused'),
   })
-  const timer = timers.after(timeoutMs, () => reject(new SepiolaError('ETIMEDOUT', `timed out waiting for a reply from ${who}`)))
-  const onAbort = (): void => reject(signal?.reason)
-  signal?.addEventListener('abort', onAbort, { once: true })
+  const late = (): never => {
+    throw new SepiolaError('ETIMEDOUT', `timed out waiting for a reply from ${who}`)
+  }
   try {
     messenger.connect({ addr, peerType, policy: 'lossless' }).send(question.type, question.body)
-    return await promise
+    return await withDeadline(timers, { ms: timeoutMs, signal, late }, promise)
   } finally {
-    timer.cancel()
-    signal?.removeEventListener('abort', onAbort)
     await messenger.close()
   }
 }

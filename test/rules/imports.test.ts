@@ -151,7 +151,7 @@ describe('modules', () => {
       if (i.from.startsWith('src/cephfs/node/vfs')) return !i.dynamic && !i.typeOnly
       return !(
         isShell(i.from) &&
-        ['src/env/node/descriptors.ts', 'src/env/node/certificate-renewal.ts', 'src/env/node/socket-transfer.ts'].includes(to)
+        ['descriptors', 'certificate-renewal', 'socket-transfer', 'timers'].some((name) => to === `src/env/node/${name}.ts`)
       )
     })
     expect(lines(problems.map((i) => `${i.from} may not import ${target(i)}`))).toBe('')

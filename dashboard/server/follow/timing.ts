@@ -5,7 +5,7 @@
 // - A PG's probe always has the same name, so the next timing deletes a probe left by a killed server.
 import { isInterruption, logFailure, logUnless, pgIdString, processLog, SepiolaError } from '../../../src/base/mod.ts'
 import { Lock, withDeadline } from '../../../src/env/mod.ts'
-import { timeAndRandom } from '../../../src/env/node/mod.ts'
+import { timers } from '../../../src/env/node/timers.ts'
 import { absent, isCode, type Rados } from '../../../src/librados/mod.ts'
 import { parseInstance } from '../../../src/maps/mod.ts'
 import type { OpEvent } from '../../../src/osd/mod.ts'
@@ -48,7 +48,7 @@ export class Timings {
       )
       .finally(() => this.#removals--)
     const { totalMs, stages } = await written
-    const isRemoved = await withDeadline(timeAndRandom.timers, { ms: timeoutMs, late: () => false }, removed)
+    const isRemoved = await withDeadline(timers, { ms: timeoutMs, late: () => false }, removed)
     return { kind: 'write', totalMs, stages, probe: { oid, isRemoved } }
   }
 }

@@ -7,7 +7,7 @@ import type { ServerResponse } from 'node:http'
 import { clearInterval, setInterval } from 'node:timers'
 import { isInterruption, logUnless, processLog, randomSecret } from '../../../src/base/mod.ts'
 import { withDeadline } from '../../../src/env/mod.ts'
-import { timeAndRandom } from '../../../src/env/node/mod.ts'
+import { timers } from '../../../src/env/node/timers.ts'
 import { TOKEN_HEADER, TOKEN_PARAMETER } from '../../contract/session.ts'
 import type { Call, UserKey } from './route.ts'
 import { isSameSecret } from './secrets.ts'
@@ -98,7 +98,7 @@ export class Sessions {
         session.checking = undefined
         if (!isValid) this.#end(session)
       })
-    session.checking = withDeadline(timeAndRandom.timers, { ms: CHECK_WAIT_MS }, checked)
+    session.checking = withDeadline(timers, { ms: CHECK_WAIT_MS }, checked)
     return session.checking
   }
 

@@ -5,7 +5,7 @@
 import { randomUUID } from 'node:crypto'
 import { setTimeout } from 'node:timers'
 import { withDeadline } from '../../../src/env/mod.ts'
-import { timeAndRandom } from '../../../src/env/node/mod.ts'
+import { timers } from '../../../src/env/node/timers.ts'
 import { ACCEPTS_TICKET, type Ticket } from '../../contract/tickets.ts'
 import { type Call, HttpError, type Route, type Routes, required, sendJson } from './route.ts'
 
@@ -21,7 +21,7 @@ export function withTickets(routes: Routes): Routes {
   async function answer({ response }: Call, ticket: string, patienceMs: number): Promise<unknown> {
     const running = results.get(ticket)
     if (!running) throw new HttpError(404, 'the command has finished, but its result is no longer available')
-    const result = await withDeadline(timeAndRandom.timers, { ms: patienceMs, late: () => PENDING }, running)
+    const result = await withDeadline(timers, { ms: patienceMs, late: () => PENDING }, running)
     if (result === PENDING) return sendJson(response, 202, { ticket } satisfies Ticket)
     results.delete(ticket)
     return result

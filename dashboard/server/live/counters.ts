@@ -2,7 +2,7 @@
 // blocks no other.
 import { isInterruption, logFailure, type OsdPerfDump, processLog } from '../../../src/base/mod.ts'
 import { withDeadline } from '../../../src/env/mod.ts'
-import { timeAndRandom } from '../../../src/env/node/mod.ts'
+import { timers } from '../../../src/env/node/timers.ts'
 import type { Rados } from '../../../src/librados/mod.ts'
 import type { Reading, Span } from './rates.ts'
 
@@ -40,7 +40,7 @@ export class Counters {
       } else if (!asked.isOpen) await read(rados, id, addr?.nonce ?? 0, asked)
     })
     this.#lastRoundMs = nowMs
-    await withDeadline(timeAndRandom.timers, { ms: ROUND_MS }, Promise.all(answers))
+    await withDeadline(timers, { ms: ROUND_MS }, Promise.all(answers))
     return [...this.#osds].flatMap(([osd, asked]) => takeSpan(osd, asked) ?? [])
   }
 }

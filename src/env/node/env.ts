@@ -14,15 +14,15 @@ import {
   totalmem,
 } from 'node:os'
 import { performance } from 'node:perf_hooks'
-import { clearTimeout, setImmediate, setInterval, setTimeout } from 'node:timers'
+import { setInterval } from 'node:timers'
 import type { Logger } from '../../base/mod.ts'
 import { checkOptions, silentLogger } from '../../base/mod.ts'
-import { delayToNextTick } from '../scheduling/ticks.ts'
-import type { Clock, Env, LoadPerCpu, Random, Timers } from '../types.ts'
+import type { Clock, Env, LoadPerCpu, Random } from '../types.ts'
 import { nodeDisk } from './disk/disk.ts'
 import { nodeKv } from './kv.ts'
 import { inBackground, nodeNetwork } from './network.ts'
 import { nodeProcesses } from './processes.ts'
+import { DELAY_MS_MAX, timers } from './timers.ts'
 import { type TlsSettings, tlsNetwork } from './tls.ts'
 import { nodeTracing } from './tracing.ts'
 
@@ -40,46 +40,6 @@ export const anchor = {
 }
 
 const clock: Clock = { now: () => Date.now(), monotonic: () => performance.now() }
-
-/** Node treats a longer delay as 1 ms. */
-const DELAY_MS_MAX = 2 ** 31 - 1
-
-/**
- * Node has a list of timers for each delay. When the last timer of a list is cleared, Node keeps the list until that timer was due, unless
- * the timer is ref'd. The long delays that the movable clock computes are all different, so their lists would pile up.
- */
-const LIST_KEPT_MS_MAX = 60_000
-
-/** Timers are unref'd. A daemon's process is kept alive by its sockets or its entry point. */
-const timers: Timers = {
-  after(delayMs, callback) {
-    if (delayMs > DELAY_MS_MAX) {
-      let rest = timers.after(DELAY_MS_MAX, () => {
-        rest = timers.after(delayMs - DELAY_MS_MAX, callback)
-      })
-      return { cancel: () => rest.cancel() }
-    }
-    const timer = setTimeout(callback, delayMs).unref()
-    return { cancel: () => clearTimeout(delayMs > LIST_KEPT_MS_MAX ? timer.ref() : timer) }
-  },
-  every(intervalMs, callback) {
-    const again = (): void => {
-      next = timers.after(Math.ceil(delayToNextTick(performance.now(), intervalMs)), again)
-      callback()
-    }
-    let next = timers.after(intervalMs, again)
-    return { cancel: () => next.cancel() }
-  },
-  soon: (callback) => void setImmediate(callback),
-}
-
-/** Timers that keep the process alive, for a deadline in code that has no Env. */
-export const referencedTimers: Pick<Timers, 'after'> = {
-  after(delayMs, callback) {
-    const timer = setTimeout(callback, Math.min(delayMs, DELAY_MS_MAX))
-    return { cancel: () => clearTimeout(timer) }
-  },
-}
 
 /** Small requests are served from a pool, because each call to the system's generator costs several microseconds regardless of length. */
 const drawn = new Uint8Array(4096)

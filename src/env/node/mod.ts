@@ -52,7 +52,7 @@ export { type Call, mountVfsPoint, type VfsCalls, type VfsPoint } from './vfs.ts
 /** @internal */
 export { spaceOf } from './disk/space.ts'
 /** @internal */
-export { referencedTimers, timeAndRandom } from './env.ts'
+export { timeAndRandom } from './env.ts'
 /** @internal */
 export { fileError } from './errors.ts'
 /** @internal */

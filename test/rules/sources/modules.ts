@@ -47,6 +47,7 @@ export const modules: Readonly<Record<string, Module>> = {
       'node/import-module.ts',
       'node/log-rotation.ts',
       'node/logger.ts',
+      'node/timers.ts',
       'node/trial.ts',
       'node/machine-facts.ts',
       'node/modes.ts',
