@@ -14,5 +14,7 @@ export { Lock, NamedLocks } from './scheduling/lock.ts'
 /** @internal */
 export { sleep } from './scheduling/sleep.ts'
 /** @internal */
-export { delayToNextTick, everyUnlessResting, Poller, roundsUnlessResting } from './scheduling/ticks.ts'
+export { delayToNextTick, everyUnlessResting, roundsUnlessResting } from './scheduling/ticks.ts'
+/** @internal */
+export { Worker } from './scheduling/worker.ts'
 export type * from './types.ts'

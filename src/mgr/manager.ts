@@ -1,6 +1,7 @@
 // The manager of one term. It checks the arguments of a command, passes the command to its module, and closes the connection when idle.
 // A module is loaded by its first command, or at the start if it has records of unfinished work.
 import { SepiolaError } from '../base/mod.ts'
+import type { Worker } from '../env/mod.ts'
 import type { ActiveManager, ManagerHost, ManagerReply, ManagerRequest } from '../mon/types.ts'
 import { Arguments } from './arguments.ts'
 import { managerCommands } from './commands.ts'
@@ -8,7 +9,7 @@ import { Connection } from './connection.ts'
 import type { Context, Module } from './context.ts'
 import { Monitor } from './monitor.ts'
 import { codeOf, failure, success } from './results.ts'
-import { Worker } from './scheduling.ts'
+import { retryingWorker } from './worker.ts'
 
 /** The connection is closed after one to two of these intervals without a command. */
 const IDLE_MS = 15_000
@@ -39,7 +40,7 @@ export class Manager implements ActiveManager {
     const monitor = new Monitor(host)
     const stopped = this.#stopping.signal
     this.#context = { ...host, monitor, connection: new Connection(host, monitor, stopped), stopped }
-    this.#housekeeping = new Worker(host, "the manager's housekeeping", () => this.#keepHouse())
+    this.#housekeeping = retryingWorker(host, "the manager's housekeeping", () => this.#keepHouse())
   }
 
   static start(host: ManagerHost): Manager {
@@ -67,7 +68,7 @@ export class Manager implements ActiveManager {
 
   async stop(): Promise<void> {
     this.#stopping.abort(new SepiolaError('ESHUTDOWN', 'the manager has stopped'))
-    this.#housekeeping.stop()
+    void this.#housekeeping.stop()
     for (const module of this.#modules) module.stop?.()
     await this.#context.connection.abandon()
   }

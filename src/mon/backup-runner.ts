@@ -1,7 +1,7 @@
 // Starts the backup jobs that the leader gives to this monitor, and reports their outcomes (core/backups/service.ts).
 // Each poll compares the committed run with the job that it holds, so a lost reply or a restart needs no handling of its own.
 import type { Logger } from '../base/mod.ts'
-import { type Env, Poller, withDeadline } from '../env/mod.ts'
+import { type Env, Worker, withDeadline } from '../env/mod.ts'
 import type { Run } from './core/backups/schedule.ts'
 import { type BackupService, JOB_LEASE_MS } from './core/backups/service.ts'
 import { SERVER_SCHEDULE } from './core/backups/settings.ts'
@@ -47,7 +47,7 @@ export interface BackupRunnerHost {
 export class BackupRunner {
   readonly #host: BackupRunnerHost
   readonly #program: BackupProgram
-  readonly #poller: Poller
+  readonly #poller: Worker
   /** It is stored before its first job starts, so that no job runs with the variables of the previous start. */
   #declared: BackupProgram['declared']
   #held: { readonly run: string; job?: RunningJob; outcome?: Outcome } | undefined
@@ -59,21 +59,22 @@ export class BackupRunner {
     this.#host = host
     this.#program = program
     this.#declared = program.declared
-    const hasWork = (): boolean => this.#declared !== undefined || this.#isJobRunning || host.service.committed.run?.monitor === host.name
-    this.#poller = new Poller(host.env.timers, POLL_MS, hasWork, () => this.#poll())
+    this.#poller = new Worker(host.env, () => this.#poll())
     this.wake()
   }
 
   /** Call it after each commit. */
   wake(): void {
-    this.#poller.wake()
+    this.#poller.repeat(POLL_MS, { hasWork: this.#hasWork })
   }
+  readonly #hasWork = (): boolean =>
+    this.#declared !== undefined || this.#isJobRunning || this.#host.service.committed.run?.monitor === this.#host.name
   get #isJobRunning(): boolean {
     return this.#held?.job !== undefined && this.#held.outcome === undefined
   }
 
   async stop(): Promise<void> {
-    this.#poller.stop()
+    void this.#poller.stop()
     const held = this.#held
     if (!held?.job) return
     held.job.stop()
@@ -83,7 +84,7 @@ export class BackupRunner {
   }
 
   abandon(): void {
-    this.#poller.stop()
+    void this.#poller.stop()
     this.#held?.job?.kill()
   }
 

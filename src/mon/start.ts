@@ -1,7 +1,7 @@
 // Monitor startup. Opens the store, joins the other monitors, and optionally serves the gRPC API.
 import { blame, causedBy, OWN_DATA } from '../base/causes.ts'
 import { checkOptions, EMPTY_BYTES, type EntityName, type Logger, logFailure, type Options } from '../base/mod.ts'
-import { type Endpoint, type Env, Lock, Poller } from '../env/mod.ts'
+import { type Endpoint, type Env, Lock, Worker } from '../env/mod.ts'
 import { type BackupProgram, BackupRunner } from './backup-runner.ts'
 import type { MonPlace } from './core/cluster/mon-addresses.ts'
 import type { Certify } from './core/machines/types.ts'
@@ -192,11 +192,12 @@ async function startRun(options: StartMonitorOptions, onOutvoted: () => void): P
   if (options.postJson) {
     const sender = new WebhookSender(env, running.services.webhook, options.postJson)
     const hasEvents = (): boolean => running.isLeader && running.services.webhook.due(Number.POSITIVE_INFINITY) !== undefined
-    const poller = new Poller(env.timers, WEBHOOK_POLL_MS, hasEvents, () => void (running.isReadable && sender.poll()))
-    running.onProgress(() => poller.wake())
-    poller.wake()
+    const poller = new Worker(env, () => void (running.isReadable && sender.poll()))
+    const poll = (): void => poller.repeat(WEBHOOK_POLL_MS, { hasWork: hasEvents })
+    running.onProgress(poll)
+    poll()
     stopWebhook = () => {
-      poller.stop()
+      void poller.stop()
       sender.abort()
     }
   }

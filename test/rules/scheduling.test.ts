@@ -7,6 +7,8 @@ interface Pattern {
   readonly what: RegExp
   /** Code that it must find. */
   readonly samples: readonly string[]
+  /** The files that it applies to. Default: all. */
+  readonly within?: RegExp
   /** The other files that may match, each with its reason. */
   readonly exceptions: Readonly<Record<string, string>>
 }
@@ -44,6 +46,13 @@ const patterns: Readonly<Record<string, Pattern>> = {
       'src/rbd/image/lock.ts': 'each attempt receives the result of the previous attempt',
     },
   },
+  Worker: {
+    what: /^(?=[\s\S]*(timers\.(after|every)|everyUnlessResting)\()[\s\S]*(#|let |const )(isStopped|stopped|stopping) = /,
+    // The daemons' protocols and the gateway's connections have timers of their own.
+    within: /^src\/(rgw\/(storage|workers|service)|mgr|backup|migrate)\//,
+    samples: ['#isStopped = false\nstart() { this.#timer = env.timers.every(PERIOD_MS, round) }'],
+    exceptions: {},
+  },
   OmapLease: {
     what: /`\$\{[^`\n]*\.now\(\)[^`\n]*\} \$\{/,
     // biome-ignore lint/suspicious/noTemplateCurlyInString: the sample is source code.
@@ -57,8 +66,8 @@ const sources = files
   .filter((file) => !file.startsWith('src/env/scheduling/') && !file.startsWith('dashboard/page/'))
   .map((file) => ({ file, code: blank(read(file), false) }))
 
-describe.each(Object.entries(patterns))('%s', (tool, { what, samples, exceptions }) => {
-  const found = sources.filter(({ code }) => what.test(code)).map(({ file }) => file)
+describe.each(Object.entries(patterns))('%s', (tool, { what, within, samples, exceptions }) => {
+  const found = sources.filter(({ file, code }) => within?.test(file) !== false && what.test(code)).map(({ file }) => file)
   test('the pattern finds a hand-written copy', () => {
     expect(samples.filter((sample) => !what.test(sample))).toEqual([])
   })

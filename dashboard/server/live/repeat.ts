@@ -1,6 +1,7 @@
 // Runs a task periodically, never concurrently with itself. Its timers do not keep the process alive.
-import { clearTimeout, setTimeout } from 'node:timers'
-import { setTimeout as sleep } from 'node:timers/promises'
+
+import { sleep, Worker } from '../../../src/env/mod.ts'
+import { timers } from '../../../src/env/node/timers.ts'
 import type { ClusterHost } from '../host.ts'
 
 type Host = Pick<ClusterHost, 'signal' | 'log'>
@@ -23,18 +24,18 @@ export async function guarded(work: () => Promise<void> | void, { signal, log }:
 
 /** Repeats `work` until the server stops. @returns a function that triggers the next run early. */
 export function repeat(work: () => Promise<void> | void, pace: () => Pace, host: Host): () => void {
-  let woken = Promise.withResolvers<void>()
-  async function run(): Promise<void> {
-    while (!host.signal.aborted) {
-      woken = Promise.withResolvers()
-      const beganMs = performance.now()
-      await guarded(work, host)
-      const { everyMs, restMs } = pace()
-      const timer = setTimeout(woken.resolve, Math.max(0, beganMs + everyMs - performance.now())).unref()
-      await Promise.all([woken.promise, sleep(restMs, undefined, { ref: false })])
-      clearTimeout(timer)
-    }
-  }
-  queueMicrotask(run)
-  return () => woken.resolve()
+  const worker = new Worker({ timers }, async () => {
+    if (host.signal.aborted) return undefined
+    const beganMs = performance.now()
+    await guarded(work, host)
+    const { everyMs, restMs } = pace()
+    await sleep(timers, restMs)
+    return Math.max(0, beganMs + everyMs - performance.now())
+  })
+  let hasBegun = false
+  queueMicrotask(() => {
+    hasBegun = true
+    worker.wake()
+  })
+  return () => void (hasBegun && worker.wake())
 }

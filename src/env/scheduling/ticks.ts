@@ -1,6 +1,6 @@
 // Periodic timers that cost an idle process little. Each wake-up of a sleeping thread takes more CPU time than most callbacks do, so the
-// timers of a thread share their wake-ups, and a poll runs only while there is work.
-import type { Env, TimerHandle, Timers } from '../types.ts'
+// timers of a thread share their wake-ups, and those that only look for work slow down while a server rests.
+import type { Env, TimerHandle } from '../types.ts'
 
 const GRID_MS = 1000
 /** A period may be this much shorter, so that its end approaches the grid. */
@@ -40,35 +40,4 @@ export function roundsUnlessResting(intervalMs: number, isResting: Env['isRestin
 export function everyUnlessResting(env: Pick<Env, 'timers' | 'isResting'>, intervalMs: number, callback: () => void): TimerHandle {
   const isDue = roundsUnlessResting(intervalMs, env.isResting)
   return env.timers.every(intervalMs, () => isDue() && callback())
-}
-
-/** Polls at an interval for as long as there is work. */
-export class Poller {
-  readonly #timers: Timers
-  readonly #intervalMs: number
-  readonly #hasWork: () => boolean
-  readonly #poll: () => void
-  #timer: TimerHandle | undefined
-  #isStopped = false
-
-  constructor(timers: Timers, intervalMs: number, hasWork: () => boolean, poll: () => void) {
-    this.#timers = timers
-    this.#intervalMs = intervalMs
-    this.#hasWork = hasWork
-    this.#poll = poll
-  }
-
-  /** Call it whenever work may have arisen. */
-  wake(): void {
-    if (this.#timer || this.#isStopped || !this.#hasWork()) return
-    this.#timer = this.#timers.every(this.#intervalMs, () => (this.#hasWork() ? this.#poll() : this.#pause()))
-  }
-  stop(): void {
-    this.#isStopped = true
-    this.#pause()
-  }
-  #pause(): void {
-    this.#timer?.cancel()
-    this.#timer = undefined
-  }
 }

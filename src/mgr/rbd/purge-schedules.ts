@@ -2,12 +2,12 @@
 //
 // Each record holds the time of its last run, so a purge that falls due during a change of leader or an outage is made up for.
 import { isoStamp, SepiolaError } from '../../base/mod.ts'
-import { Lock } from '../../env/mod.ts'
+import { Lock, type Worker } from '../../env/mod.ts'
 import type { Rados } from '../../librados/mod.ts'
 import { RBD } from '../../rbd/mod.ts'
 import type { Call, Context } from '../context.ts'
 import { hasCode, json } from '../results.ts'
-import { Worker } from '../scheduling.ts'
+import { retryingWorker } from '../worker.ts'
 import { isSameEntry, nextDueMs, parseEntry, type ScheduleEntry } from './schedule-times.ts'
 import { checkScope } from './scope.ts'
 
@@ -43,7 +43,7 @@ export class PurgeSchedules {
 
   constructor(context: Context) {
     this.#context = context
-    this.#worker = new Worker(context, 'a scheduled purge of the RBD trash', () => this.#round())
+    this.#worker = retryingWorker(context, 'a scheduled purge of the RBD trash', () => this.#round())
   }
 
   async resume(): Promise<void> {
@@ -61,7 +61,7 @@ export class PurgeSchedules {
     this.#worker.wake()
   }
   stop(): void {
-    this.#worker.stop()
+    void this.#worker.stop()
   }
 
   async add(call: Call): Promise<undefined> {

@@ -1,12 +1,12 @@
 // The queue of RBD tasks. A task is recorded before it is acknowledged, and is retried until it succeeds, its image is gone, or it is
 // cancelled.
 import { isoStamp, SepiolaError } from '../../base/mod.ts'
-import { Lock } from '../../env/mod.ts'
+import { Lock, type Worker } from '../../env/mod.ts'
 import { imageSpecName, parseImageSpec } from '../../rbd/mod.ts'
 import type { Call, Context } from '../context.ts'
 import { hasCode, json } from '../results.ts'
-import { Worker } from '../scheduling.ts'
 import { randomUuid } from '../uuid.ts'
+import { retryingWorker } from '../worker.ts'
 import { checkScope } from './scope.ts'
 import { type ActionName, type TaskAction, taskActions } from './task-actions.ts'
 
@@ -65,7 +65,7 @@ export class Tasks {
 
   constructor(context: Context) {
     this.#context = context
-    this.#worker = new Worker(context, 'a round of RBD tasks', () => this.#round())
+    this.#worker = retryingWorker(context, 'a round of RBD tasks', () => this.#round())
   }
 
   get isBusy(): boolean {
@@ -78,7 +78,7 @@ export class Tasks {
     this.#worker.wake()
   }
   stop(): void {
-    this.#worker.stop()
+    void this.#worker.stop()
   }
 
   #enqueue(record: TaskRecord): Task {

@@ -1,6 +1,8 @@
 // The background work in one file system: copying clones and purging the trash. Both find their work in the file system itself.
+
+import type { Worker } from '../../env/mod.ts'
 import type { Context } from '../context.ts'
-import { Worker } from '../scheduling.ts'
+import { retryingWorker } from '../worker.ts'
 import { type CloneLink, cloneLinks, runClone } from './clones.ts'
 import { purgeTrash } from './purge.ts'
 import type { Volume } from './volume.ts'
@@ -21,8 +23,10 @@ export class Jobs {
   constructor(context: Context, withVolume: WithVolume) {
     this.#context = context
     this.#withVolume = withVolume
-    this.#purger = new Worker(context, 'purging removed subvolumes', () => withVolume(purgeTrash).then(() => undefined))
-    this.#scanner = new Worker(context, 'looking for clones', () => withVolume((volume) => this.#startCopies(volume)).then(() => undefined))
+    this.#purger = retryingWorker(context, 'purging removed subvolumes', () => withVolume(purgeTrash).then(() => undefined))
+    this.#scanner = retryingWorker(context, 'looking for clones', () =>
+      withVolume((volume) => this.#startCopies(volume)).then(() => undefined),
+    )
   }
 
   get isBusy(): boolean {
@@ -39,7 +43,7 @@ export class Jobs {
     this.#copies.get(base)?.cancelled.abort()
   }
   stop(): void {
-    for (const worker of [this.#purger, this.#scanner, ...this.#copies.values().map((copy) => copy.worker)]) worker.stop()
+    for (const worker of [this.#purger, this.#scanner, ...this.#copies.values().map((copy) => copy.worker)]) void worker.stop()
   }
 
   async #startCopies(volume: Volume): Promise<void> {
@@ -53,7 +57,7 @@ export class Jobs {
 
   #startCopy(link: CloneLink): void {
     const cancelled = new AbortController()
-    const worker = new Worker(this.#context, `cloning into ${link.target}`, async () => {
+    const worker = retryingWorker(this.#context, `cloning into ${link.target}`, async () => {
       // A cancellation removes the link, and a new clone of the same name needs a new copy.
       if (!cancelled.signal.aborted) await this.#withVolume((volume) => runClone(volume, link, cancelled.signal))
       this.#copies.delete(link.target)

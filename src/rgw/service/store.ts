@@ -174,13 +174,9 @@ export class Store {
     }
   }
 
-  /** Stops background work, and flushes pending index updates. */
+  /** Stops background work, and flushes pending index updates. A worker stops before those to which it can give work. */
   async stop(): Promise<void> {
-    await this.lifecycle.stop()
-    await this.expirer.stop()
-    await this.usage.stop()
-    await this.events.stop()
-    await this.gc.stop()
-    await this.index.stop()
+    const workers = [this.lifecycle, this.expirer, this.usage, this.events, this.gc, this.index]
+    for (const worker of workers) await worker.stop()
   }
 }

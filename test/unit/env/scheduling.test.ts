@@ -1,6 +1,6 @@
 // The tools for waiting and for ordering work, on virtual time.
 import { expect, test } from 'vitest'
-import { type Deadline, Lock, NamedLocks, sleep, withDeadline } from '../../../src/env/mod.ts'
+import { type Deadline, Lock, NamedLocks, sleep, Worker, withDeadline } from '../../../src/env/mod.ts'
 import { SimWorld } from '../../../src/env/sim/mod.ts'
 
 function setUp() {
@@ -58,4 +58,45 @@ test('a lock runs its actions in order, also after a failure, and different name
   expect(locks.size).toBe(2)
   await world.run(locks.idle)
   expect([locks.size, ...ended]).toEqual([0, 'other', 'slow', 'fast'])
+})
+
+test.each<{ name: string; ask: (worker: Worker) => void; results?: (number | 'fail')[]; again?: boolean; starts: number[] }>([
+  { name: 'a wake', ask: (worker) => worker.wake(), starts: [0] },
+  { name: 'a wake during a round', ask: (worker) => worker.wake(), again: true, starts: [0, 30] },
+  { name: 'two delays', ask: (worker) => worker.wakeAfter(50), again: true, starts: [50] },
+  { name: 'the delay that a round returns', ask: (worker) => worker.wake(), results: [100], starts: [0, 130] },
+  { name: 'a failed round', ask: (worker) => worker.wake(), results: ['fail'], starts: [0, 100] },
+  { name: 'a repetition that is faster than its rounds', ask: (worker) => worker.repeat(20), again: true, starts: [20, 60, 100, 140, 180] },
+])('a worker runs one round at a time after $name, and none after its stop', async ({ ask, results = [], again, starts }) => {
+  const { world, env } = setUp()
+  const zeroMs = env.clock.monotonic()
+  const started: number[] = []
+  let ended = 0
+  const round = async (): Promise<number | undefined> => {
+    started.push(Math.round(env.clock.monotonic() - zeroMs))
+    await sleep(env.timers, 30)
+    const result = results[ended++]
+    return result === 'fail' ? fail('failed') : result
+  }
+  const worker = new Worker(env, round, () => 70)
+  ask(worker)
+  if (again) ask(worker)
+  await world.run(190)
+  await world.run(worker.stop())
+  expect([ended, worker.isIdle]).toEqual([starts.length, true])
+  ask(worker)
+  await world.run(1000)
+  expect(started).toEqual(starts)
+})
+
+test('a delay that is asked for during a round begins at the end of the round', async () => {
+  const { world, env } = setUp()
+  let rounds = 0
+  const worker = new Worker(env, () => sleep(env.timers, 30).then(() => void rounds++))
+  worker.wake()
+  worker.wakeAfter(10)
+  await world.run(worker.finished())
+  expect([rounds, worker.isIdle]).toEqual([1, false])
+  await world.run(1000)
+  expect([rounds, worker.isIdle]).toEqual([2, true])
 })

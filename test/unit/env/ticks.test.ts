@@ -1,7 +1,7 @@
 // Periodic timers share their wake-ups, and polls run only while there is work.
 import assert from 'node:assert'
 import { expect, test } from 'vitest'
-import { delayToNextTick, Poller } from '../../../src/env/mod.ts'
+import { delayToNextTick, Worker } from '../../../src/env/mod.ts'
 import { SimRandom, SimWorld } from '../../../src/env/sim/mod.ts'
 
 test('periodic timers meet on the grid from any start, and no period is late or much too short', () => {
@@ -25,11 +25,11 @@ test('a poller has no timer without work, and none after it has stopped', async 
   let work = 0
   let looks = 0
   const hasWork = (): boolean => ++looks > 0 && work > 0
-  const poller = new Poller(world.process('poller').timers, 100, hasWork, () => work--)
+  const poller = new Worker(world.process('poller'), () => void work--)
   const wakeWith = async (given: number): Promise<[number, number]> => {
     work = given
     looks = 0
-    poller.wake()
+    poller.repeat(100, { hasWork })
     await world.run(10_000)
     return [work, looks]
   }
@@ -38,6 +38,6 @@ test('a poller has no timer without work, and none after it has stopped', async 
     [0, 5],
     [0, 3],
   ])
-  poller.stop()
+  await poller.stop()
   expect(await wakeWith(3)).toEqual([3, 0])
 })

@@ -1,6 +1,6 @@
 // Starts replication in a gateway. The replicator's code is loaded only when a bucket has replication queues.
 
-import { everyUnlessResting } from '../../../env/mod.ts'
+import { Worker } from '../../../env/mod.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import { registeredBuckets } from '../../workers/replication/queue.ts'
 import type { ReplicatorServices } from './outgoing.ts'
@@ -13,27 +13,24 @@ export function startReplicator(
 ): { stop(): Promise<void> } {
   const { context, replication } = services.store
   let loaded: Promise<Replicator> | undefined
-  let sweeping: Promise<unknown> | undefined
-  let isStopped = false
   const warn = (error: unknown): void => context.log.warn({ err: String(error) }, 'cannot look for versions to replicate; retrying')
   const use = async (act: (replicator: Replicator) => unknown): Promise<unknown> =>
-    isStopped || act(await (loaded ??= load().then((module) => new module.Replicator(services))))
+    sweeper.isStopped || act(await (loaded ??= load().then((module) => new module.Replicator(services))))
   replication.listener = {
     queued: (bucket: Bucket, arn, shard) => void use((replicator) => replicator.queued(bucket, arn, shard)).catch(warn),
     scanStarted: (bucket) => void use((replicator) => replicator.scanStarted(bucket)).catch(warn),
   }
-  const timer = everyUnlessResting(context.env, context.limits.replicationSweepMs, () => {
-    sweeping ??= registeredBuckets(context)
-      .then((registered) => registered.length > 0 && use((replicator) => replicator.sweep(registered)))
-      .catch(warn)
-      .finally(() => (sweeping = undefined))
-  })
+  const sweep = async (): Promise<void> => {
+    const registered = await registeredBuckets(context)
+    if (registered.length > 0) await use((replicator) => replicator.sweep(registered))
+  }
+  const sweeper = new Worker(context.env, sweep, warn)
+  sweeper.repeat(context.limits.replicationSweepMs, { slowsWhileResting: true })
   return {
     async stop(): Promise<void> {
-      isStopped = true
-      timer.cancel()
+      const swept = sweeper.stop()
       await (await loaded)?.stop()
-      await sweeping
+      await swept
     },
   }
 }

@@ -2,7 +2,7 @@
 // they would keep the cluster's health in error for that long, although the user has already done what it asks for.
 // The loss records (losses.ts) of replaced or deleted objects are removed for the same reason.
 import { forEachLimit } from '../../../base/mod.ts'
-import { everyUnlessResting } from '../../../env/mod.ts'
+import { Worker } from '../../../env/mod.ts'
 import type { Rados } from '../../../librados/mod.ts'
 import { damagedPgs, unreadableObjects } from '../../../librados/unreadable.ts'
 import { isCode } from '../../common/errors.ts'
@@ -24,9 +24,7 @@ export class DamagedGarbage {
   readonly #context: StoreContext
   readonly #gc: GarbageCollector
   readonly #rados: Pick<Rados, 'monCommand' | 'tellPg'>
-  readonly #stopped = new AbortController()
-  readonly #timer: { cancel(): void }
-  #isRunning = false
+  readonly #worker: Worker
   /** The damaged PGs and the number of deferrals as the last round saw them, and the rounds since they changed. */
   #seen = ''
   #quietRounds = 0
@@ -42,25 +40,15 @@ export class DamagedGarbage {
     this.#context = context
     this.#gc = gc
     this.#rados = rados
-    this.#timer = everyUnlessResting(context.env, PERIOD_MS, () => void this.#round())
+    const failed = (error: unknown): void => context.log.debug({ err: String(error) }, 'cannot collect damaged garbage')
+    this.#worker = new Worker(context.env, () => this.#collect(this.#worker.signal), failed)
+    this.#worker.repeat(PERIOD_MS, { slowsWhileResting: true })
   }
-  /** A round that is interrupted leaves its log entry to the ordinary collection. */
+  /** Does not wait for the cluster. A round that is interrupted leaves its log entry to the ordinary collection. */
   stop(): void {
-    this.#timer.cancel()
-    this.#stopped.abort()
+    void this.#worker.stop()
   }
 
-  async #round(): Promise<void> {
-    if (this.#isRunning) return
-    this.#isRunning = true
-    try {
-      await this.#collect(this.#stopped.signal)
-    } catch (error) {
-      this.#context.log.debug({ err: String(error) }, 'cannot collect damaged garbage')
-    } finally {
-      this.#isRunning = false
-    }
-  }
   async #collect(signal: AbortSignal): Promise<void> {
     const pgs = (await damagedPgs(this.#rados, signal)).pgs.filter(({ unreadable }) => unreadable > 0)
     if (pgs.length === 0) return

@@ -8,7 +8,7 @@
 // This only brings removals forward. The log is unchanged, so whatever stays or is interrupted is removed when it is due (gc.ts).
 import type { pb } from '../../../../proto/mod.ts'
 import { forEachLimit, isInterruption, logFailure } from '../../../base/mod.ts'
-import type { TimerHandle } from '../../../env/mod.ts'
+import { Worker } from '../../../env/mod.ts'
 import type { StoreContext } from './context.ts'
 import { ABANDONED, type GarbageLog, type GcLogEntry, isReferred, pendingChanges } from './gc-early.ts'
 import { persists, type Readers } from './readers.ts'
@@ -33,43 +33,29 @@ export class UnreadGarbage {
   readonly #readers: Readers
   readonly #isOnlyReader: () => Promise<boolean>
   #pauseMs = PAUSE_MS_MIN
-  #mayHaveGarbage = false
-  #timer: TimerHandle | undefined
-  #running: Promise<void> | undefined
-  #isStopped = false
+  readonly #worker: Worker
 
   constructor(context: StoreContext, gc: GarbageLog, readers: Readers, isOnlyReader: () => Promise<boolean>) {
     this.#context = context
     this.#gc = gc
     this.#readers = readers
     this.#isOnlyReader = isOnlyReader
+    this.#worker = new Worker(context.env, () => this.#run())
   }
 
   noteGarbage(): void {
-    this.#mayHaveGarbage = true
     this.#pauseMs = PAUSE_MS_MIN
-    this.#schedule()
+    this.#worker.wakeAfter(this.#pauseMs)
   }
 
-  async stop(): Promise<void> {
-    this.#isStopped = true
-    this.#timer?.cancel()
-    await this.#running
+  stop(): Promise<void> {
+    return this.#worker.stop()
   }
 
-  #schedule(): void {
-    if (this.#isStopped || this.#timer || !this.#mayHaveGarbage) return
-    this.#timer = this.#context.env.timers.after(this.#pauseMs, () => {
-      this.#running = this.#run()
-    })
-  }
-
-  async #run(): Promise<void> {
-    this.#mayHaveGarbage = false
+  /** @returns the pause before the next round, if garbage remains. */
+  async #run(): Promise<number | undefined> {
     this.#pauseMs = Math.min(2 * this.#pauseMs, PAUSE_MS_MAX)
-    if (!(await this.#round().catch(this.#failed))) this.#mayHaveGarbage = true
-    this.#timer = undefined
-    this.#schedule()
+    return (await this.#round().catch(this.#failed)) ? undefined : this.#pauseMs
   }
   /** Damaged records are reported by the health checks. */
   readonly #failed = (error: unknown): undefined =>

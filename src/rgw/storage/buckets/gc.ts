@@ -5,6 +5,7 @@
 // entry is therefore harmless. Entries are omap keys of the form TIME_TAG in a few log objects.
 import { pb } from '../../../../proto/mod.ts'
 import { isInterruption, logFailure, logUnless, reportedElsewhere } from '../../../base/mod.ts'
+import { Worker } from '../../../env/mod.ts'
 import { isCode, S3Error } from '../../common/errors.ts'
 import { EVEN_IF_FULL, objectExists, type WriteOp } from '../../common/rados.ts'
 import { threadsOf } from '../../common/threads/mod.ts'
@@ -107,10 +108,10 @@ export class GarbageCollector {
   deferrals = 0
   readonly #context: StoreContext
   readonly #writers = new Map(shardNames.map((name) => [name, undefined as SharedWriter | undefined]))
-  #timer: { cancel(): void } | undefined
+  readonly #worker: Worker
+  /** The current call of `process`, which administrators can make too. */
   #running: Promise<void> | undefined
   #unread: UnreadGarbage | undefined
-  #stopped = false
   #leases = 0
   readonly #noteGarbage: () => void
 
@@ -123,23 +124,21 @@ export class GarbageCollector {
     this.#context = context
     this.readers = new Readers(context.env.timers, threadsOf(context))
     this.pressure = new SpacePressure(context, () => collectEarly(context, this))
+    const failed = logFailure(context.log, 'cannot collect garbage', isInterruption)
+    this.#worker = new Worker(context.env, async () => void (await this.process()), failed)
   }
 
   start(): void {
-    const period = this.#context.limits.gcPeriodMs
-    const failed = logFailure(this.#context.log, 'cannot collect garbage', isInterruption)
-    this.#timer = this.#context.env.timers.every(period, () => void this.process().catch(failed))
+    this.#worker.repeat(this.#context.limits.gcPeriodMs)
   }
   /** @internal From now on, removes garbage before it is due if nobody reads it. That includes what an earlier process has left. */
   collectUnread(isOnlyReader: () => Promise<boolean>): void {
-    if (this.#stopped) return
+    if (this.#worker.isStopped) return
     this.#unread ??= new UnreadGarbage(this.#context, this, this.readers, isOnlyReader)
     this.#unread.noteGarbage()
   }
   async stop(): Promise<void> {
-    this.#stopped = true
-    this.#timer?.cancel()
-    await Promise.all([this.pressure.stop(), this.#unread?.stop()])
+    await Promise.all([this.#worker.stop(), this.pressure.stop(), this.#unread?.stop()])
     await this.#running?.catch(reportedElsewhere)
   }
 
@@ -268,7 +267,7 @@ export class GarbageCollector {
     for (const shard of shardNames) {
       try {
         for await (const [name, value] of this.#context.pools.gc.omapEntries(shard, { pageSize: 100 })) {
-          if (this.#stopped) return
+          if (this.#worker.isStopped) return
           yield { shard, name, value, dueMs: dueOf(name), entry: decodeEntry(value) }
         }
       } catch (error) {
@@ -286,7 +285,7 @@ export class GarbageCollector {
     const { gc } = this.#context.pools
     let removed = 0
     let after: string | undefined
-    while (!this.#stopped) {
+    while (!this.#worker.isStopped) {
       let page: Awaited<ReturnType<typeof gc.omapGet>>
       try {
         page = await gc.omapGet(shard, { after, max: 100 })
@@ -295,7 +294,7 @@ export class GarbageCollector {
         throw error
       }
       for (const [name, value] of page.entries) {
-        if (dueOf(name) > nowMs || this.#stopped) return removed
+        if (dueOf(name) > nowMs || this.#worker.isStopped) return removed
         after = name
         const entry = decodeEntry(value)
         if (entry.garbage && (await this.readers.isRead(entry))) continue

@@ -2,7 +2,7 @@
 // still holds (roster.ts): the stripes of its uploads, its pending index entries and its writer sessions.
 
 import { forEachLimit } from '../../../base/mod.ts'
-import { withDeadline } from '../../../env/mod.ts'
+import { Worker, withDeadline } from '../../../env/mod.ts'
 import { isCode } from '../../common/errors.ts'
 import { threadsOf } from '../../common/threads/mod.ts'
 import { endChange, readChanges } from './bucket-changes.ts'
@@ -33,46 +33,49 @@ const AT_A_TIME = 8
 
 export class Leftovers {
   readonly #parts: LeftoverParts
-  readonly #stopping = new AbortController()
-  #timer: { cancel(): void } | undefined
-  #running: Promise<unknown> | undefined
+  readonly #worker: Worker
+  #hasStarted = false
   #failures = 0
   #lastWarning = ''
 
   constructor(parts: LeftoverParts) {
     this.#parts = parts
+    this.#worker = new Worker(parts.context.env, () => this.#round())
   }
 
   start(): void {
-    if (this.#running || this.#stopping.signal.aborted) return
-    const { context, buckets } = this.#parts
-    const listsExact = Promise.withResolvers<void>()
-    const changes = this.#attempt(() => this.#completeChanges())
-    const audit = this.#attempt(() => new ListAudit(context, buckets, this.#stopping.signal).run(listsExact.resolve))
-    const repaired = Promise.all([changes, Promise.race([listsExact.promise, audit])])
-    buckets.repaired = withDeadline(context.env.timers, { ms: START_WAIT_MS }, repaired)
-    this.#continueAfter(Promise.all([changes, audit, this.#attempt(() => this.#release())]))
+    if (!this.#hasStarted) this.#worker.wake()
   }
 
   /** @param holdsNothing is asked when the work has ended. If it returns true, the gateway leaves the roster. */
   stop(holdsNothing: () => Promise<boolean>): Promise<unknown> {
-    this.#stopping.abort()
-    this.#timer?.cancel()
+    const stopped = this.#worker.stop()
     const leave = async (): Promise<void> => {
-      await this.#running
+      await stopped
       if (await holdsNothing()) await this.#parts.context.roster?.leave()
     }
     return withDeadline(this.#parts.context.env.timers, { ms: STOP_WAIT_MS }, this.#attempt(leave))
   }
 
-  #continueAfter(work: Promise<unknown>): void {
-    const round = async (): Promise<void> => {
+  /** @returns the delay before the next round. */
+  async #round(): Promise<number> {
+    if (this.#hasStarted) {
       await this.#attempt(() => this.#completeChanges())
       await this.#attempt(() => this.#release())
-    }
-    this.#running = work.then(() => {
-      if (!this.#stopping.signal.aborted) this.#timer = this.#parts.context.env.timers.after(ROUND_MS, () => this.#continueAfter(round()))
-    })
+    } else await this.#firstRound()
+    return ROUND_MS
+  }
+
+  /** It also audits the lists of buckets, and listings wait for its repairs. */
+  #firstRound(): Promise<unknown> {
+    this.#hasStarted = true
+    const { context, buckets } = this.#parts
+    const listsExact = Promise.withResolvers<void>()
+    const changes = this.#attempt(() => this.#completeChanges())
+    const audit = this.#attempt(() => new ListAudit(context, buckets, this.#worker.signal).run(listsExact.resolve))
+    const repaired = Promise.all([changes, Promise.race([listsExact.promise, audit])])
+    buckets.repaired = withDeadline(context.env.timers, { ms: START_WAIT_MS }, repaired)
+    return Promise.all([changes, audit, this.#attempt(() => this.#release())])
   }
 
   /** @returns whether the work succeeded. */
@@ -82,7 +85,7 @@ export class Leftovers {
       return true
     } catch (error) {
       const err = String(error)
-      if (err !== this.#lastWarning && !this.#stopping.signal.aborted)
+      if (err !== this.#lastWarning && !this.#worker.isStopped)
         this.#parts.context.log.warn({ err }, 'cannot clean up after gateways that have exited')
       this.#lastWarning = err
       return false
@@ -111,7 +114,7 @@ export class Leftovers {
     const isFreed = await this.#forEach(gc.entries(), async (logged) => isGone(context, logged.entry.gateway) && gc.take(logged))
     await this.#completeChanges()
     const isIndexed = await this.#releaseIndexes()
-    if (this.#stopping.signal.aborted || (!(isFreed && isIndexed) && ++this.#failures < ATTEMPTS)) return
+    if (this.#worker.isStopped || (!(isFreed && isIndexed) && ++this.#failures < ATTEMPTS)) return
     this.#failures = 0
     await context.roster?.forget(gone)
   }
@@ -146,7 +149,7 @@ export class Leftovers {
   async #forEach<T>(items: Iterable<T> | AsyncIterable<T>, act: (item: T) => Promise<unknown>): Promise<boolean> {
     let isComplete = true
     await forEachLimit(items, AT_A_TIME, async (item) => {
-      this.#stopping.signal.throwIfAborted()
+      this.#worker.signal.throwIfAborted()
       if (!(await this.#attempt(() => act(item)))) isComplete = false
     })
     return isComplete

@@ -1,6 +1,7 @@
 // Collects garbage early while the cluster is short of space. Deleted data normally waits half an hour for readers that have not finished, but
 // a user who deletes objects from a full cluster needs the space now. A download of a deleted or replaced object may then fail.
 
+import { Worker } from '../../../env/mod.ts'
 import { isCode } from '../../common/errors.ts'
 import { threadsOf } from '../../common/threads/mod.ts'
 import type { StoreContext } from './context.ts'
@@ -19,9 +20,7 @@ export class SpacePressure {
   readonly #collect: () => Promise<{ readonly left: number }>
   #refusedMs = Number.NEGATIVE_INFINITY
   #roundsLeft = 0
-  #timer: { cancel(): void } | undefined
-  #running: Promise<void> | undefined
-  #isStopped = false
+  readonly #worker: Worker
   readonly #noteRefusal: () => void
 
   constructor(context: StoreContext, collect: () => Promise<{ readonly left: number }>) {
@@ -31,6 +30,7 @@ export class SpacePressure {
     })
     this.#context = context
     this.#collect = collect
+    this.#worker = new Worker(context.env, () => this.#round())
   }
 
   /** Records a failed write. Errors other than a lack of space are ignored. */
@@ -46,27 +46,15 @@ export class SpacePressure {
   noteGarbage(): void {
     if (!this.isActive) return
     this.#roundsLeft = ROUNDS
-    this.#schedule()
+    this.#worker.wakeAfter(FIRST_DELAY_MS)
   }
 
-  async stop(): Promise<void> {
-    this.#isStopped = true
-    this.#timer?.cancel()
-    await this.#running
+  stop(): Promise<void> {
+    return this.#worker.stop()
   }
 
-  #schedule(): void {
-    if (this.#isStopped || this.#timer || this.#running || this.#roundsLeft === 0) return
-    this.#timer = this.#context.env.timers.after(FIRST_DELAY_MS * 2 ** (ROUNDS - this.#roundsLeft), () => {
-      this.#timer = undefined
-      this.#running = this.#round().finally(() => {
-        this.#running = undefined
-        this.#schedule()
-      })
-    })
-  }
-
-  async #round(): Promise<void> {
+  /** @returns the delay before the next round, if any is left. */
+  async #round(): Promise<number | undefined> {
     this.#roundsLeft--
     try {
       const { left } = await this.#collect()
@@ -74,5 +62,6 @@ export class SpacePressure {
     } catch (error) {
       this.#context.log.warn({ err: String(error) }, 'early garbage collection failed')
     }
+    return this.#roundsLeft === 0 ? undefined : FIRST_DELAY_MS * 2 ** (ROUNDS - this.#roundsLeft)
   }
 }

@@ -4,6 +4,7 @@
 // event. The client's retry produces one, even if the change has already been made.
 
 import { isInterruption, logFailure, SepiolaError } from '../../../base/mod.ts'
+import { Worker } from '../../../env/mod.ts'
 import { plainBucketName } from '../../access/accounts.ts'
 import { parsePolicy } from '../../access/policies/parse-policy.ts'
 import { PolicyError } from '../../access/policies/policy-error.ts'
@@ -47,7 +48,7 @@ export class Events {
   readonly #users: Pick<UserStore, 'byUid'>
   readonly #queues = new Map<string, EventQueue>()
   #listener: S3EventListener | undefined
-  #timer: { cancel(): void } | undefined
+  readonly #scanner: Worker
   readonly #lastMicros: BigInt64Array
   /** The first thread has the queues, so the threads do not compete for their leases. */
   readonly #enqueue: OnFirst<[topic: string, event: QueuedEvent], Promise<void>>
@@ -62,6 +63,7 @@ export class Events {
     this.#context = context
     this.#push = push
     this.topics = new Topics(context)
+    this.#scanner = new Worker(context.env, () => this.#scan(), logFailure(context.log, 'cannot scan the event queues', isInterruption))
   }
 
   /** Starts delivering queued events, regardless of which gateway queued them. */
@@ -73,16 +75,17 @@ export class Events {
     }
     for (const { id } of this.webhooks)
       await this.#context.pools.events.operate(queueName(webhookQueue(id)), (op) => op.create(), EVEN_IF_FULL)
-    const look = async (): Promise<void> => {
-      for (const { id } of this.webhooks) this.#queueOf(webhookQueue(id)).deliver()
-      for (const { name } of await this.topics.all()) this.#queueOf(name).deliver()
-    }
-    const failed = logFailure(this.#context.log, 'cannot scan the event queues', isInterruption)
-    this.#timer = this.#context.env.timers.every(LOOK_EVERY_MS, () => void look().catch(failed))
-    look().catch(failed) // the next scan retries
+    this.#scanner.repeat(LOOK_EVERY_MS)
+    this.#scanner.wake()
+  }
+  async #scan(): Promise<void> {
+    for (const { id } of this.webhooks) this.#queueOf(webhookQueue(id)).deliver()
+    const topics = await this.topics.all()
+    if (!this.#scanner.isStopped) for (const { name } of topics) this.#queueOf(name).deliver()
   }
   async stop(): Promise<void> {
-    this.#timer?.cancel()
+    // A scan only reads, so a stop need not wait for it.
+    void this.#scanner.stop()
     await Promise.all([...this.#queues.values()].map((queue) => queue.stop()))
   }
 

@@ -6,7 +6,7 @@
 
 import { pb } from '../../../../proto/mod.ts'
 import { forEachLimit, isInterruption, logFailure } from '../../../base/mod.ts'
-import { sleep } from '../../../env/mod.ts'
+import { sleep, Worker } from '../../../env/mod.ts'
 import { isCode } from '../../common/errors.ts'
 import { OmapLease } from '../../common/omap-lease.ts'
 import { EVEN_IF_FULL } from '../../common/rados.ts'
@@ -51,8 +51,8 @@ export class EventQueue {
   readonly #oid: string
   readonly #deliveryOf: () => Promise<Delivery | undefined>
   readonly #lease: OmapLease
-  readonly #stopping = new AbortController()
-  #running: Promise<void> | undefined
+  readonly #worker: Worker
+  /** Whether the queue may have events. The lease is kept for as long as it does. */
   #wanted = false
   #leaseUntil = 0
   #renewing: Promise<boolean> | undefined
@@ -66,6 +66,7 @@ export class EventQueue {
     const { env, pools, limits } = context
     const settings = { pool: pools.events, oid: this.#oid, key: 'lease', holder: newTag(context), durationMs: limits.eventLeaseMs }
     this.#lease = new OmapLease(env.clock, settings)
+    this.#worker = new Worker(env, () => this.#run())
   }
 
   /** Queues an event. Durable once resolved. Does nothing if the topic no longer exists. */
@@ -83,19 +84,15 @@ export class EventQueue {
   /** Ensures that this gateway or another one delivers the queued events. */
   deliver(): void {
     this.#wanted = true
-    this.#running ??= this.#run().finally(() => {
-      this.#running = undefined
-      if (this.#wanted && !this.#stopping.signal.aborted) this.deliver()
-    })
+    this.#worker.wake()
   }
 
-  async stop(): Promise<void> {
-    this.#stopping.abort()
-    await this.#running
+  stop(): Promise<void> {
+    return this.#worker.stop()
   }
 
   async #run(): Promise<void> {
-    const { signal } = this.#stopping
+    const { signal } = this.#worker
     let retryMs = RETRY_MIN_MS
     while (this.#wanted && !signal.aborted) {
       this.#wanted = false
@@ -120,7 +117,7 @@ export class EventQueue {
     await this.#lease.release().catch(logFailure(this.#context.log, 'cannot release the lease of an event queue', 'ENOENT', isInterruption))
   }
   #pause(ms: number): Promise<void> {
-    return sleep(this.#context.env.timers, ms, this.#stopping.signal)
+    return sleep(this.#context.env.timers, ms, this.#worker.signal)
   }
 
   /**
@@ -162,7 +159,7 @@ export class EventQueue {
 
   /** @returns whether the event can be removed from the queue. */
   async #take({ name, event }: StoredEvent, delivery: Delivery): Promise<boolean> {
-    const { signal } = this.#stopping
+    const { signal } = this.#worker
     const { env, log } = this.#context
     if (signal.aborted || !(await this.#hold())) return false
     const isOld = delivery.maxAgeMs !== undefined && env.clock.now() - event.queuedMs > delivery.maxAgeMs

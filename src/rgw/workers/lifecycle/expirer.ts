@@ -3,6 +3,7 @@
 // several gateways can work concurrently.
 // A crash between a write and its hint leaves an unacknowledged object that Swift hides but never deletes.
 import { forEachLimit } from '../../../base/mod.ts'
+import { Worker } from '../../../env/mod.ts'
 import { isCode, S3Error } from '../../common/errors.ts'
 import { EVEN_IF_FULL } from '../../common/rados.ts'
 import type { Buckets } from '../../storage/buckets/buckets.ts'
@@ -25,13 +26,12 @@ type Hint = readonly [bucketId: string, bucketName: string, key: string]
 export class Expirer {
   readonly #context: StoreContext
   readonly #parts: ReportServices & { readonly buckets: Buckets; readonly objects: S3Objects }
-  #timer: { cancel(): void } | undefined
-  #running: Promise<void> | undefined
-  #isStopped = false
+  readonly #worker: Worker
 
   constructor(context: StoreContext, parts: ReportServices & { readonly buckets: Buckets; readonly objects: S3Objects }) {
     this.#context = context
     this.#parts = parts
+    this.#worker = new Worker(context.env, () => this.#round())
   }
 
   get #pool(): StoreContext['pools']['gc'] {
@@ -46,26 +46,24 @@ export class Expirer {
   }
 
   start(): void {
-    const { env, options, log } = this.#context
-    if (this.#isStopped) return
-    this.#timer?.cancel()
-    this.#timer = env.timers.after(1000 * options.get('rgw_objexp_gc_interval'), () => {
-      this.#running = this.process()
-        .catch((error: unknown) => log.warn({ err: String(error) }, 'cannot delete expired Swift objects'))
-        .finally(() => this.start())
-    })
+    this.#worker.wakeAfter(this.#intervalMs)
   }
-  async stop(): Promise<void> {
-    this.#isStopped = true
-    this.#timer?.cancel()
-    await this.#running
+  stop(): Promise<void> {
+    return this.#worker.stop()
+  }
+  get #intervalMs(): number {
+    return 1000 * this.#context.options.get('rgw_objexp_gc_interval')
+  }
+  async #round(): Promise<number> {
+    await this.process().catch((error: unknown) => this.#context.log.warn({ err: String(error) }, 'cannot delete expired Swift objects'))
+    return this.#intervalMs
   }
 
   /** Deletes the objects that are due. A hint that fails is kept for the next run. @throws any error from reading the hints. */
   async process(): Promise<void> {
     const nowMs = this.#context.env.clock.now()
     const buckets = new Map<string, Promise<Bucket | undefined>>()
-    for (let due = await this.#due(nowMs); due.length > 0 && !this.#isStopped; due = await this.#due(nowMs, due.at(-1)?.[0])) {
+    for (let due = await this.#due(nowMs); due.length > 0 && !this.#worker.isStopped; due = await this.#due(nowMs, due.at(-1)?.[0])) {
       const done: string[] = []
       await forEachLimit(due, CONCURRENCY, async ([name, text]) => {
         try {

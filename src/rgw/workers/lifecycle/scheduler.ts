@@ -2,7 +2,7 @@
 // ID in the omap of the `lc` object in the log pool. Only the first gateway to do so performs the run.
 
 import { forEachLimit } from '../../../base/mod.ts'
-import { everyUnlessResting } from '../../../env/mod.ts'
+import { Worker } from '../../../env/mod.ts'
 import { isCode } from '../../common/errors.ts'
 import { EVEN_IF_FULL } from '../../common/rados.ts'
 import type { Buckets } from '../../storage/buckets/buckets.ts'
@@ -25,46 +25,44 @@ export class Lifecycle {
   readonly #context: StoreContext
   readonly #buckets: Buckets
   readonly #parts: LifecycleServices
-  readonly #stopping = new AbortController()
-  #timer: { cancel(): void } | undefined
-  #running: Promise<void> | undefined
+  readonly #worker: Worker
+  #startedMs = 0
+  /** The beginning of the period of the latest run. */
+  #doneMs = 0
 
   constructor(context: StoreContext, buckets: Buckets, parts: LifecycleServices) {
     this.#context = context
     this.#buckets = buckets
     this.#parts = parts
+    const failed = (error: unknown): void => context.log.warn({ err: String(error) }, 'cannot list the buckets that have lifecycle rules')
+    this.#worker = new Worker(context.env, () => this.#runIfDue(), failed)
   }
 
   start(): void {
-    const { env, options, log } = this.#context
-    const startedMs = env.clock.monotonic()
-    let doneMs = 0
-    this.#timer = everyUnlessResting(env, TICK_MS, () => {
-      const shortMs = options.get('rgw_lc_debug_interval') * 1000
-      const everyMs = shortMs > 0 ? shortMs / RUNS_A_SHORT_DAY : DAY_MS
-      const beginMs = Math.floor(env.clock.now() / everyMs) * everyMs
-      if (this.#running || beginMs === doneMs || (shortMs <= 0 && env.clock.monotonic() - startedMs < FIRST_RUN_MS)) return
-      doneMs = beginMs
-      this.#running = this.#runAll(beginMs)
-        .catch((error: unknown) => log.warn({ err: String(error) }, 'cannot list the buckets that have lifecycle rules'))
-        .finally(() => {
-          this.#running = undefined
-        })
-    })
+    this.#startedMs = this.#context.env.clock.monotonic()
+    this.#worker.repeat(TICK_MS, { slowsWhileResting: true })
   }
   /** The run in progress, if any. */
   get running(): Promise<void> | undefined {
-    return this.#running
+    return this.#worker.running
   }
-  async stop(): Promise<void> {
-    this.#stopping.abort()
-    this.#timer?.cancel()
-    await this.#running
+  stop(): Promise<void> {
+    return this.#worker.stop()
+  }
+
+  #runIfDue(): Promise<void> | undefined {
+    const { env, options } = this.#context
+    const shortMs = options.get('rgw_lc_debug_interval') * 1000
+    const everyMs = shortMs > 0 ? shortMs / RUNS_A_SHORT_DAY : DAY_MS
+    const beginMs = Math.floor(env.clock.now() / everyMs) * everyMs
+    if (beginMs === this.#doneMs || (shortMs <= 0 && env.clock.monotonic() - this.#startedMs < FIRST_RUN_MS)) return undefined
+    this.#doneMs = beginMs
+    return this.#runAll(beginMs)
   }
 
   /** Applies a bucket's lifecycle rules as of `nowMs`. @throws any error from the cluster. */
   process(bucket: Bucket, nowMs: number): Promise<LifecycleCounts> {
-    return new LifecycleRun(this.#context, this.#parts, bucket, nowMs).run(this.#stopping.signal)
+    return new LifecycleRun(this.#context, this.#parts, bucket, nowMs).run(this.#worker.signal)
   }
 
   /** Buckets with enabled or invalid rules, sorted by name. */
@@ -79,7 +77,7 @@ export class Lifecycle {
 
   async #runAll(beginMs: number): Promise<void> {
     for (const { id, name } of await this.bucketsWithRules()) {
-      if (this.#stopping.signal.aborted) return
+      if (this.#worker.isStopped) return
       try {
         // The bucket is read again, because its rules may have changed while earlier buckets were processed.
         if (await this.#claim(id, beginMs)) await this.process(await this.#buckets.get(name), this.#context.env.clock.now())

@@ -6,7 +6,7 @@
 
 import { pb } from '../../../../proto/mod.ts'
 import { compareUtf8, forEachLimit } from '../../../base/mod.ts'
-import { Lock, sleep } from '../../../env/mod.ts'
+import { Lock, sleep, Worker } from '../../../env/mod.ts'
 import { isCode } from '../../common/errors.ts'
 import { EVEN_IF_FULL } from '../../common/rados.ts'
 import { type OnOthers, threadsOf } from '../../common/threads/mod.ts'
@@ -85,22 +85,23 @@ export class UsageLog {
   #hours = new Map<number, ByOwner>()
   #records = 0
   #dropped = 0
-  #timer: { cancel(): void } | undefined
+  /** Flushes the figures some time after the first request that they count. */
+  readonly #flusher: Worker
   readonly #writes = new Lock()
   /** A write that has been queued, and has not taken the unwritten figures yet. */
   #next: Promise<void> | undefined
-  #isStopped = false
   readonly #flushOthers: OnOthers<[]>
 
   constructor(context: StoreContext) {
     this.#flushOthers = threadsOf(context).onOthers('flush usage', () => this.flush())
     this.#context = context
+    this.#flusher = new Worker(context.env, () => void this.flush())
   }
 
   /** Counts a finished request. */
   add({ owner, bucket, operation }: UsageNote, isSuccess: boolean, bytesSent: number, bytesReceived: number): void {
     const { env, options } = this.#context
-    if (this.#isStopped || !options.get('rgw_enable_usage_log')) return
+    if (!options.get('rgw_enable_usage_log') || this.#flusher.isStopped) return
     const hour = Math.floor(env.clock.now() / HOUR_MS)
     const operations = this.#hours.get(hour)?.get(owner)?.get(bucket) ?? this.#newRecord(hour, owner, bucket)
     if (!operations) return
@@ -112,13 +113,13 @@ export class UsageLog {
   }
 
   #newRecord(hour: number, owner: string, bucket: string): ByOperation | undefined {
-    const { env, options } = this.#context
+    const { options } = this.#context
     if (this.#records >= 2 * RECORDS_PER_WRITE) {
       this.#dropped++
       return undefined
     }
-    if (++this.#records === RECORDS_PER_WRITE) void this.flush()
-    else this.#timer ??= env.timers.after(1000 * options.get('rgw_usage_log_tick_interval'), () => void this.flush())
+    if (++this.#records === RECORDS_PER_WRITE) this.#flusher.wake()
+    else if (!this.#next) this.#flusher.wakeAfter(1000 * options.get('rgw_usage_log_tick_interval'))
     const owners = entryIn(this.#hours, hour, (): ByOwner => new Map())
     const buckets = entryIn(owners, owner, () => new Map<string, ByOperation>())
     return entryIn(buckets, bucket, (): ByOperation => new Map())
@@ -137,8 +138,7 @@ export class UsageLog {
       for (const [owner, buckets] of owners)
         for (const [bucket, added] of buckets) entryIn(byOwner, owner, () => []).push([hourPrefix(hour) + bucket, added])
     if (this.#dropped > 0) log.warn({ requests: this.#dropped }, 'requests are missing from the usage log because its writes were too slow')
-    this.#timer?.cancel()
-    this.#timer = this.#next = undefined
+    this.#next = undefined
     this.#hours = new Map()
     this.#records = this.#dropped = 0
     await forEachLimit([...byOwner], OWNERS_AT_A_TIME, async ([owner, records]) => {
@@ -221,7 +221,7 @@ export class UsageLog {
 
   /** Writes the remaining figures. Later requests are not counted. */
   stop(): Promise<void> {
-    this.#isStopped = true
+    void this.#flusher.stop()
     return this.flush()
   }
 }

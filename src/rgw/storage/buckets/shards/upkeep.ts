@@ -1,6 +1,7 @@
 // The background work on one bucket's shards: it splits large shards, sweeps old tombstones, merges small shards, and converts the hashed
 // range. None of this changes what a listing returns, so any of it may be skipped, repeated or interrupted.
 import { decodeNameAt, EMPTY_BYTES, equalBytes, forEachPair } from '../../../../base/mod.ts'
+import { Worker } from '../../../../env/mod.ts'
 import { isCode } from '../../../common/errors.ts'
 import { indexObjectName, sortable } from '../layout.ts'
 import { type Directory, includes, isFrozen, positionAfter, type Shard } from './directory.ts'
@@ -73,19 +74,22 @@ export class Upkeep {
   readonly #editor: ShardEditor
   /** The tasks that are waiting, by name. */
   readonly #tasks = new Map<string, () => Promise<void>>()
-  #running: Promise<void> | undefined
+  /** Runs the tasks. */
+  readonly #worker: Worker
+  /** Queues a sweep when tombstones are old enough. */
+  readonly #sweeper: Worker
   readonly #rewrites = new Map<string, Promise<void>>()
-  #timer: { cancel(): void } | undefined
   #nextConversionMs = Number.NEGATIVE_INFINITY
-  #isStopped = false
 
   constructor(directory: Directory, editor: ShardEditor) {
     this.#editor = editor
     this.#directory = directory
+    this.#worker = new Worker(directory.context.env, () => this.#run())
+    this.#sweeper = new Worker(directory.context.env, () => void this.tidy())
   }
 
   get busy(): boolean {
-    return this.#running !== undefined
+    return !this.#worker.isIdle
   }
 
   /** The number of rows is not stored. Instead, each write may start a count, with a probability that grows with its size. */
@@ -100,13 +104,9 @@ export class Upkeep {
   }
 
   noteTombstones(hasDirectory: boolean): void {
-    const { env, limits } = this.#directory.context
+    const { limits } = this.#directory.context
     const delayMs = hasDirectory ? limits.pendingStaleMs : FORMAT_2_SWEEP_LINGERS * limits.completeLingerMs
-    if (this.#isStopped || delayMs >= 2 ** 31) return
-    this.#timer ??= env.timers.after(delayMs, () => {
-      this.#timer = undefined
-      void this.tidy()
-    })
+    if (delayMs < 2 ** 31) this.#sweeper.wakeAfter(delayMs)
   }
 
   /** Sweeps all shards, and merges the shards that have become small. */
@@ -123,7 +123,7 @@ export class Upkeep {
     const directory = this.#directory
     const small = directory.context.limits.shardEntriesMax * MERGE_FRACTION
     let [hasMore, hasShrunk] = [false, false]
-    for (let low: string | undefined = ''; low !== undefined && !this.#isStopped; ) {
+    for (let low: string | undefined = ''; low !== undefined && !this.#worker.isStopped; ) {
       const list = await directory.get()
       const at = positionAfter(list, low)
       const [before, shard] = [list.shards[at - 1], list.shards[at] as Shard]
@@ -146,7 +146,7 @@ export class Upkeep {
     if (env.clock.monotonic() < this.#nextConversionMs) return
     this.#nextConversionMs = env.clock.monotonic() + limits.pendingStaleMs
     this.#queue('convert', async () => {
-      for (let list = await this.#directory.reload(); list.version !== undefined && !this.#isStopped; ) {
+      for (let list = await this.#directory.reload(); list.version !== undefined && !this.#worker.isStopped; ) {
         const last = list.shards.at(-1) as Shard
         if (last.step === 0) {
           await removeRetired(this.#directory)
@@ -176,9 +176,9 @@ export class Upkeep {
   }
 
   #queue(name: string, task: () => Promise<void>): void {
-    if (this.#isStopped) return
+    if (this.#worker.isStopped) return
     this.#tasks.set(name, task)
-    this.#running ??= this.#run()
+    this.#worker.wake()
   }
   async #run(): Promise<void> {
     for (const [name, task] of this.#tasks) {
@@ -190,18 +190,15 @@ export class Upkeep {
         context.log.warn({ bucket: bucketId, err: String(error) }, 'cannot reorganise the bucket index; it remains usable')
       })
     }
-    this.#running = undefined
   }
 
-  async idle(): Promise<void> {
-    await this.#running
+  idle(): Promise<void> {
+    return this.#worker.finished()
   }
 
   /** Finishes the rewrite in progress, and starts no other. */
   async stop(): Promise<void> {
-    this.#isStopped = true
-    this.#timer?.cancel()
     this.#tasks.clear()
-    await this.#running
+    await Promise.all([this.#sweeper.stop(), this.#worker.stop()])
   }
 }
