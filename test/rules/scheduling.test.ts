@@ -51,7 +51,10 @@ const patterns: Readonly<Record<string, Pattern>> = {
     // The daemons' protocols and the gateway's connections have timers of their own.
     within: /^src\/(rgw\/(storage|workers|service)|mgr|backup|migrate)\//,
     samples: ['#isStopped = false\nstart() { this.#timer = env.timers.every(PERIOD_MS, round) }'],
-    exceptions: {},
+    exceptions: {
+      'src/rgw/storage/buckets/index-pending.ts': 'timers of the protocol of the bucket index, on the path of each PUT',
+      'src/rgw/workers/logs/journal.ts': 'a timer for each bucket that has records, and no loop',
+    },
   },
   OmapLease: {
     what: /`\$\{[^`\n]*\.now\(\)[^`\n]*\} \$\{/,
