@@ -24,12 +24,12 @@ export class NamedLocks {
   readonly #last = new Map<string, Promise<unknown>>()
 
   run<T>(name: string, action: () => T | Promise<T>): Promise<T> {
-    const result = (this.#last.get(name) ?? FREE).then(action)
+    const result = (this.#last.get(name) ?? FREE).catch(reportedElsewhere).then(action)
     const release = (): void => {
-      if (this.#last.get(name) === end) this.#last.delete(name)
+      if (this.#last.get(name) === result) this.#last.delete(name)
     }
-    const end = result.then(release, release)
-    this.#last.set(name, end)
+    result.then(release, release)
+    this.#last.set(name, result)
     return result
   }
 
