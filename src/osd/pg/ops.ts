@@ -20,12 +20,13 @@ import type { StoreOp } from '../../store/types.ts'
 import type { ClientOp } from '../common/client-op.ts'
 import type { PgInterval } from '../common/interval.ts'
 import type { ObjectState } from '../common/object-table.ts'
+import type { RunningPg } from '../common/running-pg.ts'
 import { planUnchanged, planWatchers, planWrite, type WritePlan, type WriteStamp } from '../common/write-plan.ts'
 import { type CopiedSources, type CopyingPg, copiesFrom, fetchSources } from '../copy/sources.ts'
 import { keyOf, type LogDup, type ObjectContext, type ObjectInfo, type ObjectKey, osdOf, type SnapContext } from '../core/mod.ts'
 import { transactionBytes } from '../disk/disk-space.ts'
 import type { PgShards } from '../ec/shards.ts'
-import type { OpOutcome } from '../ops/mod.ts'
+import { type OpOutcome, runSteps } from '../ops/mod.ts'
 import type { OpResultData } from '../ops/result.ts'
 import type { RepairHost } from '../scrub/host.ts'
 import { isDamage, repairAndRetry } from '../scrub/read-repair.ts'
@@ -35,9 +36,11 @@ import { objectAtSnapshot, recoverRollbackSource } from '../snaps/reads.ts'
 import { bytesToRead, LARGE_BYTES } from '../throttling/large-reads.ts'
 import { mayDiscard, planDiscard } from './discard.ts'
 import type { PgHost } from './host.ts'
-import { type OpPg, runOp } from './run-op.ts'
 import type { PgWatches } from './watches.ts'
 import type { PgWrites } from './writes.ts'
+
+/** The fraction of a frame that step outputs may use. The rest is left for the encoding overhead. */
+const REPLY_FRACTION = 0.9
 
 /** The changes to each shard of an erasure-coded object. */
 type ShardData = readonly (readonly Change[])[]
@@ -538,3 +541,48 @@ export class PgOps {
 const isLargeWrite = ({ data, steps }: ClientOp): boolean =>
   data.length >= POOLED_BYTES_MIN &&
   steps.every(({ code, dataLen }) => !dataLen || code === OpCode.write || code === OpCode.writeFull || code === OpCode.append)
+
+/** The PG that an operation runs in. */
+interface OpPg extends Pick<RunningPg, 'cid' | 'host'> {
+  /** Set in an erasure-coded pool. */
+  readonly shards: PgShards | undefined
+  isRemovedSnap(snap: number): boolean
+}
+
+/**
+ * Runs a client operation in a PG, with this OSD's limits, the caller's identity and the current time.
+ * Returns the outcome synchronously unless a step waits for the store.
+ */
+function runOp(
+  pg: OpPg,
+  op: ClientOp,
+  interval: PgInterval,
+  oid: ObjectKey,
+  context: ObjectContext,
+  copied?: CopiedSources,
+): MaybePromise<OpOutcome> {
+  const { options, env, store } = pg.host
+  const limits = {
+    isRemovedSnap: pg.isRemovedSnap,
+    objectBytesMax: options.get('osd_max_object_size_bytes'),
+    answerBytesMax: options.get('ms_max_frame_bytes') * REPLY_FRACTION,
+    writeBytesMax: options.get('osd_max_write_size_bytes'),
+  }
+  const origin = { caller: op.caller, nowMs: env.clock.now(), random: env.random, copied, runner: op.dialect, lender: op.lender }
+  const outcome = runSteps(
+    pg.shards?.readerIn(interval, op.span?.traceparent) ?? store,
+    pg.cid,
+    oid,
+    context,
+    op.steps,
+    op.data,
+    limits,
+    origin,
+  )
+  // A write with an explicit mtime always changes at least the mtime.
+  return op.isWrite && op.mtimeMs > 0 ? whenReady(outcome, withTime) : outcome
+}
+function withTime(outcome: OpOutcome): OpOutcome {
+  if (outcome.rval >= 0 && outcome.exists && outcome.changes.length === 0) outcome.changes.push({ op: 'touch' })
+  return outcome
+}

@@ -9,6 +9,7 @@ import { PoolFlag } from '../../maps/mod.ts'
 import type { StoreOp, WireBytes } from '../../store/types.ts'
 import { PgInterval } from '../common/interval.ts'
 import { type ObjectState, ObjectTable } from '../common/object-table.ts'
+import type { RunningPg } from '../common/running-pg.ts'
 import {
   decodeObjectInfo,
   type Effect,
@@ -33,7 +34,6 @@ import { UnreadableObjects } from '../scrub/unreadable.ts'
 import { reindexSnapshots } from '../snaps/reindex.ts'
 import { SnapTrimmer } from '../snaps/trim.ts'
 import type { PgHost } from './host.ts'
-import { reportMergeReadiness } from './merge-ready.ts'
 import { ObjectCounter } from './object-count.ts'
 import { PgOps } from './ops.ts'
 import { watchHost } from './watch-host.ts'
@@ -285,4 +285,32 @@ export class Pg {
   /** Whether a snapshot is known to be removed, whether or not trimming has finished. */
   readonly isRemovedSnap = (snap: number): boolean =>
     intervalsHave(this.host.map.pools.get(this.core.pg.pool)?.removedSnaps ?? [], snap) || intervalsHave(this.core.info.purgedSnaps, snap)
+}
+
+interface MergingPg extends Pick<RunningPg, 'core' | 'removed'> {
+  readonly host: PgHost
+  readonly writes: PgWrites
+}
+
+/**
+ * Reports to the monitors that a PG has stopped for a merge, with its last update. The report is repeated until a new map ends the premerge
+ * state.
+ * `soon` is set if the PG has just become active and may become clean shortly.
+ */
+function reportMergeReadiness(pg: MergingPg, soon: boolean): void {
+  const { core, host } = pg
+  if (pg.removed || !core.premerge || !core.isPrimary || core.phase !== 'active') return
+  // All earlier read leases must have expired before the merged PG accepts writes.
+  const waits = pg.writes.inFlight.size > 0 || host.env.clock.monotonic() < core.priorReadableUntil
+  if (core.clean ? waits : soon) return
+  const { epoch } = core.map
+  const body = {
+    osd: host.whoami,
+    epoch,
+    pg: core.pg,
+    ready: core.clean,
+    interval: core.intervalSince,
+    acting: osdsOf(core, core.now.acting),
+  }
+  host.report('OsdPgReadyToMerge', { ...body, version: core.info.lastUpdate })
 }
