@@ -3,7 +3,7 @@
 import type { InProcessRequest, InProcessResponse } from './gateway/in-process.ts'
 import type { BulkOptions } from './service/admin/buckets.ts'
 import type { S3ObjectExtent, S3ObjectLocation } from './service/admin/locate.ts'
-import type { GcResult } from './storage/buckets/gc-early.ts'
+import type { GcResult } from './storage/buckets/gc/early.ts'
 
 /** @deprecated Use `BulkOptions`. */
 export type Work = BulkOptions

@@ -49,7 +49,7 @@ export {
   zoneList,
 } from './service/admin/zone.ts'
 export type { Store } from './service/store.ts'
-export { collectEarly, type GcResult } from './storage/buckets/gc-early.ts'
+export { collectEarly, type GcResult } from './storage/buckets/gc/early.ts'
 export { providerJson } from './storage/identities/providers.ts'
 export { checkPolicy } from './storage/identities/records.ts'
 export { checkSessionLength, type Role, roleJson } from './storage/identities/roles.ts'

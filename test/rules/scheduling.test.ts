@@ -52,7 +52,7 @@ const patterns: Readonly<Record<string, Pattern>> = {
     within: /^src\/(rgw\/(storage|workers|service)|mgr|backup|migrate)\//,
     samples: ['#isStopped = false\nstart() { this.#timer = env.timers.every(PERIOD_MS, round) }'],
     exceptions: {
-      'src/rgw/storage/buckets/index-pending.ts': 'timers of the protocol of the bucket index, on the path of each PUT',
+      'src/rgw/storage/buckets/index/pending.ts': 'timers of the protocol of the bucket index, on the path of each PUT',
       'src/rgw/workers/logs/journal.ts': 'a timer for each bucket that has records, and no loop',
     },
   },

@@ -4,7 +4,7 @@ import { range } from '../../../src/base/mod.ts'
 import type { SimRandom } from '../../../src/env/sim/mod.ts'
 import { uploadOfBytes } from '../../../src/rgw/http/verified-body.ts'
 import type { Store } from '../../../src/rgw/service/store.ts'
-import { listObjects } from '../../../src/rgw/storage/buckets/list.ts'
+import { listObjects } from '../../../src/rgw/storage/buckets/index/list.ts'
 import { readData } from './s3-gateway.ts'
 import { dataOf, EXPIRING_BYTES, etagOf, type S3Ledger } from './s3-ledger.ts'
 

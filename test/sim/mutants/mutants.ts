@@ -451,13 +451,13 @@ export const mutants: readonly Mutant[] = [
   ),
   ofGateways(
     'a frozen index shard accepts writes while it is copied',
-    'src/rgw/storage/buckets/shards/rewrite.ts',
+    'src/rgw/storage/buckets/index/shards/rewrite.ts',
     'for (const shard of sources) await freeze(directory, shard, isUrgent)',
     'void [freeze, isUrgent]',
   ),
   ofGateways(
     'a listing trusts an index shard that has been replaced',
-    'src/rgw/storage/buckets/shards/read.ts',
+    'src/rgw/storage/buckets/index/shards/read.ts',
     'if (!includes(list, shard)) continue',
     'void includes',
   ),
@@ -469,7 +469,7 @@ export const mutants: readonly Mutant[] = [
   ),
   ofGateways(
     'a transition assigns its stripes to the object that replaced the original',
-    'src/rgw/storage/buckets/transitions.ts',
+    'src/rgw/storage/buckets/objects/transitions.ts',
     'tagValue(current) !== tagValue(head)',
     'false',
   ),

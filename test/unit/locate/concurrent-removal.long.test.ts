@@ -4,7 +4,7 @@ import { RadosPoolIoCtx } from '../../../src/librados/pool/rados-ioctx.ts'
 import { listDamage } from '../../../src/locate/mod.ts'
 import { collectEarly, openStore } from '../../../src/rgw/mod.ts'
 import { damageInBucket } from '../../../src/rgw/service/admin/damage.ts'
-import { DamagedGarbage } from '../../../src/rgw/storage/buckets/gc-damaged.ts'
+import { DamagedGarbage } from '../../../src/rgw/storage/buckets/gc/damaged.ts'
 import { simulated } from '../backup/clusters.ts'
 
 const DATA = 'default.rgw.buckets.data'

@@ -3,7 +3,7 @@
 import { S3Error } from '../../common/errors.ts'
 import { httpTime } from '../../http/response.ts'
 import { existing, uploadIdOf, uploadToManage } from '../../service/objects/multipart-access.ts'
-import { wasIssued } from '../../storage/buckets/upload-ids.ts'
+import { wasIssued } from '../../storage/buckets/objects/upload-ids.ts'
 import type { Operation } from './operation.ts'
 
 const INITIATED = 'x-amz-if-match-initiated-time'

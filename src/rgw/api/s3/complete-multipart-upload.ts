@@ -14,7 +14,7 @@ import { checkGivenKey, cryptHeaders, objectKey } from '../../service/objects/en
 import { expirationHeader } from '../../service/objects/expiration.ts'
 import { uploadIdOf, uploadToWrite } from '../../service/objects/multipart-access.ts'
 import { writeCondition } from '../../service/objects/preconditions.ts'
-import { type CompletePart, MAX_PARTS } from '../../storage/buckets/multipart.ts'
+import { type CompletePart, MAX_PARTS } from '../../storage/buckets/objects/multipart.ts'
 import type { Operation } from './operation.ts'
 
 const DOCUMENT_MAX_BYTES = 4 << 20

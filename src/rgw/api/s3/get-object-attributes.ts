@@ -8,7 +8,7 @@ import { type XmlNode, xmlDocument } from '../../http/xml/mod.ts'
 import { openObject, ownBucket, permit, readAction } from '../../service/calls/authorize.ts'
 import { versionHeaders, versionOf } from '../../service/calls/version-ids.ts'
 import { storedKey } from '../../service/objects/encryption.ts'
-import type { OpenedObject } from '../../storage/buckets/objects.ts'
+import type { OpenedObject } from '../../storage/buckets/objects/objects.ts'
 import { classOf } from '../../storage/buckets/storage-classes.ts'
 import type { Operation } from './operation.ts'
 

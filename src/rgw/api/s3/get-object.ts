@@ -15,9 +15,9 @@ import { applyOverrides, objectHeaders } from '../../service/objects/metadata.ts
 import { openData } from '../../service/objects/object-data.ts'
 import { checkRead, notModifiedHeaders, rangeHolds } from '../../service/objects/preconditions.ts'
 import { expectedRangeOf, type Span, spanOf } from '../../service/objects/ranges.ts'
-import { keyStream } from '../../storage/buckets/key-stream.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
-import type { OpenedObject } from '../../storage/buckets/objects.ts'
+import { keyStream } from '../../storage/buckets/objects/key-stream.ts'
+import type { OpenedObject } from '../../storage/buckets/objects/objects.ts'
 import { statusOf } from '../../workers/replication/states.ts'
 import type { Operation } from './operation.ts'
 

@@ -3,8 +3,8 @@
 import { allocateBytes, decodeNameAt, markExclusive, utf8 } from '../../../base/mod.ts'
 import { encodeKey } from '../../http/response.ts'
 import { escapeXml, xmlElements } from '../../http/xml/mod.ts'
+import type { ScannedEntry } from '../../storage/buckets/index/scan-entries.ts'
 import type { DirEntry } from '../../storage/buckets/layout.ts'
-import type { ScannedEntry } from '../../storage/buckets/scan-entries.ts'
 import { STANDARD } from '../../storage/buckets/storage-classes.ts'
 
 /** All texts are markup. */

@@ -9,7 +9,7 @@ import { type OperationHandler, refuseHeaders, type S3Call } from '../../service
 import { openSource, uploadOf, withEitherPlus } from '../../service/objects/copy-source.ts'
 import { cryptHeaders, objectKey } from '../../service/objects/encryption.ts'
 import { existing, uploadIdOf, uploadToWrite } from '../../service/objects/multipart-access.ts'
-import { MAX_PARTS } from '../../storage/buckets/multipart.ts'
+import { MAX_PARTS } from '../../storage/buckets/objects/multipart.ts'
 import { hasCopySource, type Operation } from './operation.ts'
 
 function partNumberOf({ query }: S3Call): number {

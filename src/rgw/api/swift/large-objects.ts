@@ -4,7 +4,7 @@
 import { hash } from 'node:crypto'
 import { HEAD_MAX_BYTES } from '../../service/objects/object-data.ts'
 import { spanOf } from '../../service/objects/ranges.ts'
-import { listObjects } from '../../storage/buckets/list.ts'
+import { listObjects } from '../../storage/buckets/index/list.ts'
 import { bodyOf, readText } from './bodies.ts'
 import { at, decodePath, enter, type SwiftCall } from './call.ts'
 import { type Content, open, type StoredContent } from './content.ts'

@@ -1,7 +1,7 @@
 // Container usage: the object and byte counts that Swift sends with every listing. They cover only current versions.
 import type { Store } from '../../service/store.ts'
+import { readTotals } from '../../storage/buckets/index/totals.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
-import { readTotals } from '../../storage/buckets/totals.ts'
 
 export interface Usage {
   readonly objects: number

@@ -3,9 +3,9 @@ import { pb } from '../../../../proto/mod.ts'
 import { compareUtf8 } from '../../../base/mod.ts'
 import { isCode } from '../../common/errors.ts'
 import { hasLapsed } from '../../storage/buckets/context.ts'
-import { pendingEntries } from '../../storage/buckets/index.ts'
+import { pendingEntries } from '../../storage/buckets/index/index.ts'
+import { readFirst } from '../../storage/buckets/index/shards/read.ts'
 import { type Bucket, type DirEntry, decodeRecord } from '../../storage/buckets/layout.ts'
-import { readFirst } from '../../storage/buckets/shards/read.ts'
 import type { Store } from '../store.ts'
 
 export interface NamedVersion {

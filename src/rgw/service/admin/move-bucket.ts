@@ -1,16 +1,16 @@
 // `bucket move`: moves the data of a bucket's STANDARD objects to another pool while the bucket is in use.
 //
 // The bucket's record names the pool first, so that new data goes there. Passes over all versions then move what is elsewhere, each object
-// by a transition (buckets/transitions.ts). The move has no state of its own: running it again skips the objects that have been moved.
+// by a transition (objects/transitions.ts). The move has no state of its own: running it again skips the objects that have been moved.
 import { forEachLimit, SepiolaError } from '../../../base/mod.ts'
 import { sleep } from '../../../env/mod.ts'
 import { isCode, S3Error } from '../../common/errors.ts'
 import { BUCKET_TTL_MS } from '../../storage/buckets/buckets.ts'
 import type { Bucket, Piece } from '../../storage/buckets/layout.ts'
-import { allVersions, type ListedVersion } from '../../storage/buckets/list-versions.ts'
-import { MAX_PARTS } from '../../storage/buckets/multipart.ts'
+import { MAX_PARTS } from '../../storage/buckets/objects/multipart.ts'
 import { withSetting } from '../../storage/buckets/settings.ts'
 import { DATA_POOL_SETTING, dataPoolOf } from '../../storage/buckets/storage-classes.ts'
+import { allVersions, type ListedVersion } from '../../storage/buckets/versions/list.ts'
 import type { Store } from '../store.ts'
 import { inBucket } from './open-store.ts'
 import { prepareTarget } from './target-pool.ts'

@@ -1,7 +1,7 @@
 // Publishes the events of a call to the topics of its bucket's notifications.
 
 import type { Bucket } from '../../storage/buckets/layout.ts'
-import type { OpenedObject } from '../../storage/buckets/objects.ts'
+import type { OpenedObject } from '../../storage/buckets/objects/objects.ts'
 import type { KeyChange } from '../../workers/events/record.ts'
 import type { S3Call } from './call.ts'
 

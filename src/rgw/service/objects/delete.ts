@@ -1,6 +1,6 @@
 // Deletes an object or one of its versions.
 
-import type { RemoveResult } from '../../storage/buckets/versions.ts'
+import type { RemoveResult } from '../../storage/buckets/versions/writes.ts'
 import { metadataToRemove } from '../../workers/events/removals.ts'
 import { announceRemoval } from '../calls/announce.ts'
 import { ownBucket } from '../calls/authorize.ts'

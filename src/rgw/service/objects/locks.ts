@@ -5,7 +5,7 @@ import { parseTrustedXml, type XmlElement, xmlDocument } from '../../http/xml/mo
 import { parseIsoTime } from '../../http/xml/schema.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import { LOCK_SETTING, type Lock, RETAIN_UNTIL_MS_MAX } from '../../storage/buckets/locks.ts'
-import type { OpenedObject } from '../../storage/buckets/objects.ts'
+import type { OpenedObject } from '../../storage/buckets/objects/objects.ts'
 import { settingOf } from '../../storage/buckets/settings.ts'
 import { type AccessScope, isAllowed } from '../calls/authorize.ts'
 import type { S3Call } from '../calls/call.ts'

@@ -5,10 +5,10 @@
 // has been replaced, and never returns other data.
 import { EMPTY_BYTES, markExclusive, releaseBuffer } from '../../../base/mod.ts'
 import { MINIMUM_BYTES, type Reclaimable } from '../../common/memory-account.ts'
+import type { ReadHold } from '../../storage/buckets/gc/readers.ts'
 import type { OpenedObject, ReadRange } from '../../storage/buckets/heads.ts'
-import { decrypted } from '../../storage/buckets/key-stream.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
-import type { ReadHold } from '../../storage/buckets/readers.ts'
+import { decrypted } from '../../storage/buckets/objects/key-stream.ts'
 import { UNLEASED_BYTES } from '../../storage/buckets/stripes/extents.ts'
 import { type AccessScope, openObject } from '../calls/authorize.ts'
 import type { S3Call } from '../calls/call.ts'

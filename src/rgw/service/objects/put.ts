@@ -2,7 +2,7 @@
 
 import { openUpload } from '../../http/verified-body.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
-import type { StoredHead } from '../../storage/buckets/versions.ts'
+import type { StoredHead } from '../../storage/buckets/versions/writes.ts'
 import { announce } from '../calls/announce.ts'
 import { ownBucket } from '../calls/authorize.ts'
 import { refuseHeaders, type S3Call } from '../calls/call.ts'

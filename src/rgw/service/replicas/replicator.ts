@@ -2,7 +2,7 @@
 
 import { forEachLimit, range } from '../../../base/mod.ts'
 import { objectExists } from '../../common/rados.ts'
-import { pendingEntries } from '../../storage/buckets/index.ts'
+import { pendingEntries } from '../../storage/buckets/index/index.ts'
 import { type Bucket, pendingName } from '../../storage/buckets/layout.ts'
 import type { WorkListener } from '../../workers/replication/mod.ts'
 import { SHARDS } from '../../workers/replication/queue.ts'

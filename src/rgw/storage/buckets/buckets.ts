@@ -16,11 +16,11 @@ import type { LoggedChange, OwnedName } from './bucket-changes.ts'
 import { TtlCache } from './cache.ts'
 import { newTag, type StoreContext } from './context.ts'
 import { bucketFeatures } from './format-3.ts'
-import type { BucketIndex } from './index.ts'
+import type { BucketIndex } from './index/index.ts'
+import { removeIndex } from './index/remove.ts'
+import { readSessions } from './index/sessions.ts'
+import { type AbortUpload, beginConversion, createIndex, newIndexFields } from './index/shards/lifetime.ts'
 import { type Bucket, CLOSED_XATTR, decodeRecord, encodeBucket, indexObjectName, ownedBy, pendingName } from './layout.ts'
-import { removeIndex } from './remove-index.ts'
-import { readSessions } from './sessions.ts'
-import { type AbortUpload, beginConversion, createIndex, newIndexFields } from './shards/lifetime.ts'
 import { type BucketRange, listOwned, OwnedBuckets, readRecord, type UserBucket } from './user-buckets.ts'
 
 /** The initial settings of a new bucket. */
@@ -107,7 +107,7 @@ export class Buckets {
     }
   }
 
-  /** Lets the index of a bucket from before format 3 be converted, which then happens in the background (shards/upkeep.ts). */
+  /** Lets the index of a bucket from before format 3 be converted, which then happens in the background (index/shards/upkeep.ts). */
   async #convert(bucket: Bucket, version: number): Promise<void> {
     await beginConversion(this.#context, bucket.id)
     await this.#replaceUnlessChanged({ ...bucket, ranged: true }, version)

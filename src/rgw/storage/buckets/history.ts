@@ -9,7 +9,8 @@
 //
 // A key without a history has at most the pre-versioning object. Enabling versioning therefore needs no migration, and unversioned buckets
 // have no histories. Version IDs sort newest first, so a listing can start at any version without reading the earlier ones.
-// An imported version (imports.ts) has such an ID too, but clients see its foreign ID, under which the history holds a copy of its record.
+// An imported version (objects/imports.ts) has such an ID too, but clients see its foreign ID, under which the history holds a copy of its
+// record.
 
 import { pb } from '../../../../proto/mod.ts'
 import { unless } from '../../../base/mod.ts'

@@ -8,12 +8,12 @@ import { threadsOf } from '../../common/threads/mod.ts'
 import { endChange, readChanges } from './bucket-changes.ts'
 import type { Buckets } from './buckets.ts'
 import { findGone, hasLapsed, isGone, type StoreContext } from './context.ts'
-import type { GarbageCollector } from './gc.ts'
-import { type BucketIndex, pendingEntries } from './index.ts'
+import type { GarbageCollector } from './gc/collector.ts'
+import { type BucketIndex, pendingEntries } from './index/index.ts'
+import { readSessions } from './index/sessions.ts'
 import type { Bucket } from './layout.ts'
 import { ListAudit } from './list-audit.ts'
-import type { Multipart } from './multipart.ts'
-import { readSessions } from './sessions.ts'
+import type { Multipart } from './objects/multipart.ts'
 
 interface LeftoverParts {
   readonly context: StoreContext

@@ -6,8 +6,8 @@ import { allEntries, EVEN_IF_FULL, objectExists } from '../../common/rados.ts'
 import { readChanges } from './bucket-changes.ts'
 import type { Buckets } from './buckets.ts'
 import type { StoreContext } from './context.ts'
+import { createIndex } from './index/shards/lifetime.ts'
 import { BUCKET_CHANGES, pendingName, userBuckets } from './layout.ts'
-import { createIndex } from './shards/lifetime.ts'
 
 /** The cluster's format at the start of the latest complete audit. */
 const AUDITED_XATTR = 'user.rgw.audited'

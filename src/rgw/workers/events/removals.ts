@@ -2,7 +2,7 @@
 
 import { S3Error } from '../../common/errors.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
-import type { S3Objects } from '../../storage/buckets/objects.ts'
+import type { S3Objects } from '../../storage/buckets/objects/objects.ts'
 import { notificationsOf } from './configuration.ts'
 import { needsMetadata } from './filter.ts'
 import type { KeyChange } from './record.ts'

@@ -1,7 +1,8 @@
 // Computes the lifecycle actions that are due for one version. As in AWS, permanent deletion takes precedence over a transition, and a
 // transition takes precedence over creating a delete marker.
-import type { ListedVersion } from '../../storage/buckets/list-versions.ts'
+
 import { classOf, isArchive, mayMove } from '../../storage/buckets/storage-classes.ts'
+import type { ListedVersion } from '../../storage/buckets/versions/list.ts'
 import { appliesTo, dueMs, expiryOf, type LifecycleRule } from './rules.ts'
 
 const SMALL_BYTES = 128 << 10

@@ -9,7 +9,7 @@ import { EVEN_IF_FULL } from '../../common/rados.ts'
 import type { Buckets } from '../../storage/buckets/buckets.ts'
 import { newTag, type StoreContext } from '../../storage/buckets/context.ts'
 import type { Bucket, Head } from '../../storage/buckets/layout.ts'
-import type { S3Objects } from '../../storage/buckets/objects.ts'
+import type { S3Objects } from '../../storage/buckets/objects/objects.ts'
 import { metadataToRemove } from '../events/removals.ts'
 import { EXPIRED, MARKED, type ReportServices, report } from './report.ts'
 

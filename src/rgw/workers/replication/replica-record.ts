@@ -5,7 +5,7 @@ import { isChecksumValue, parseAlgorithm } from '../../common/checksum/mod.ts'
 import { S3Error } from '../../common/errors.ts'
 import { decodeRecord, encodeRecord } from '../../storage/buckets/layout.ts'
 import { RETAIN_UNTIL_MS_MAX } from '../../storage/buckets/locks.ts'
-import { MAX_PARTS } from '../../storage/buckets/multipart.ts'
+import { MAX_PARTS } from '../../storage/buckets/objects/multipart.ts'
 
 export const RECORD_BYTES_MAX = 2 << 20
 export const OBJECT_BYTES_MAX = 5 * 2 ** 40

@@ -4,7 +4,7 @@ import type { SimRandom } from '../../../../src/env/sim/mod.ts'
 import type { IoCtx } from '../../../../src/librados/mod.ts'
 import { uploadOfBytes } from '../../../../src/rgw/http/verified-body.ts'
 import type { Store } from '../../../../src/rgw/service/store.ts'
-import { allVersions } from '../../../../src/rgw/storage/buckets/list-versions.ts'
+import { allVersions } from '../../../../src/rgw/storage/buckets/versions/list.ts'
 import { COLD, KEPT, PLAIN, readData, STRIPE_BYTES } from '../../clients/s3-gateway.ts'
 import { checked, dataOf, type Item, type Timeline } from './timeline.ts'
 

@@ -8,7 +8,7 @@ import { uploadOfBytes } from '../../../../src/rgw/http/verified-body.ts'
 import { Store } from '../../../../src/rgw/service/store.ts'
 import { defaultLimits } from '../../../../src/rgw/storage/buckets/context.ts'
 import type { Bucket } from '../../../../src/rgw/storage/buckets/layout.ts'
-import { allVersions } from '../../../../src/rgw/storage/buckets/list-versions.ts'
+import { allVersions } from '../../../../src/rgw/storage/buckets/versions/list.ts'
 import { readData, STRIPE_BYTES } from '../../clients/s3-gateway.ts'
 import { reportFailure } from '../../scenario.ts'
 

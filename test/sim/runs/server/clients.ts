@@ -1,6 +1,6 @@
 // The S3 clients of the `server` workload. Each key and each bucket has one client, so the model needs no order between clients.
 import type { SimRandom } from '../../../../src/env/sim/mod.ts'
-import { MIN_PART_SIZE } from '../../../../src/rgw/storage/buckets/multipart.ts'
+import { MIN_PART_SIZE } from '../../../../src/rgw/storage/buckets/objects/multipart.ts'
 import { bytesOf, type Content, RECORD_BYTES } from './contents.ts'
 import { describe, isOk, type Model, PLAIN, VERSIONED } from './model.ts'
 import { type Answer, elements, type SimServer } from './server.ts'

@@ -4,7 +4,7 @@
 // After a restart, no interrupted upload may hold space. After everything has been deleted, the space must be usable again.
 import { SimCluster } from '../../../../cluster/simulation/sim-cluster.ts'
 import { type LogSink, SimRandom, SimStorage, SimVolume } from '../../../../src/env/sim/mod.ts'
-import { collectEarly } from '../../../../src/rgw/storage/buckets/gc-early.ts'
+import { collectEarly } from '../../../../src/rgw/storage/buckets/gc/early.ts'
 import { loansOf } from '../../../support/local-osds.ts'
 import type { Counts } from '../../job.ts'
 import { reportFailure, runScenario, step, type Verdict } from '../../scenario.ts'

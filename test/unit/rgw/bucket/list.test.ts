@@ -10,8 +10,8 @@ import {
 } from '@aws-sdk/client-s3'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { compareUtf8 } from '../../../../src/base/mod.ts'
+import { listObjects } from '../../../../src/rgw/storage/buckets/index/list.ts'
 import { headName } from '../../../../src/rgw/storage/buckets/layout.ts'
-import { listObjects } from '../../../../src/rgw/storage/buckets/list.ts'
 import { type Fixture, refusal, startFixture } from '../harness.ts'
 
 let fixture: Fixture

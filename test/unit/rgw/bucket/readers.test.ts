@@ -5,7 +5,7 @@ import { afterEach, expect, test, vi } from 'vitest'
 import { onlyReaderCheck } from '../../../../cluster/daemons/only-reader.ts'
 import { createNodeEnv } from '../../../../src/env/node/mod.ts'
 import type { Rados } from '../../../../src/librados/mod.ts'
-import { GarbageCollector } from '../../../../src/rgw/storage/buckets/gc.ts'
+import { GarbageCollector } from '../../../../src/rgw/storage/buckets/gc/collector.ts'
 import { contentOf } from '../../../endurance/content.ts'
 import { type Fixture, startFixture } from '../harness.ts'
 
@@ -88,9 +88,9 @@ test('only code that runs under a hold reads the data of objects', () => {
     'service/replicas/rechecks.ts': 'service/replicas/rechecks.ts',
     'service/replicas/source.ts': 'service/replicas/delivery.ts',
     'storage/buckets/heads.ts': 'service/objects/object-data.ts',
-    'storage/buckets/multipart.ts': 'storage/buckets/multipart.ts',
+    'storage/buckets/objects/multipart.ts': 'storage/buckets/objects/multipart.ts',
+    'storage/buckets/objects/transitions.ts': 'workers/lifecycle/run.ts',
     'storage/buckets/stripes/extents.ts': 'service/objects/object-data.ts',
-    'storage/buckets/transitions.ts': 'workers/lifecycle/run.ts',
   }
   const files = globSync('**/*.ts', { cwd: root }).map((file) => file.replaceAll('\\', '/'))
   expect(files.filter(reads).sort()).toEqual(Object.keys(holderOf))

@@ -4,7 +4,7 @@ import { expect, test, vi } from 'vitest'
 import { RadosError } from '../../../../src/librados/mod.ts'
 import type { Bucket } from '../../../../src/rgw/storage/buckets/layout.ts'
 import { Leftovers } from '../../../../src/rgw/storage/buckets/leftovers.ts'
-import { allVersions } from '../../../../src/rgw/storage/buckets/list-versions.ts'
+import { allVersions } from '../../../../src/rgw/storage/buckets/versions/list.ts'
 import { copyToCeph, DATA, type Gateway, type Gateways, INDEX, listed, putText, STALE_MS, simulate } from './gateways.ts'
 
 /** Returns a gateway that has a session in a bucket with the keys a and b, and a second gateway. */

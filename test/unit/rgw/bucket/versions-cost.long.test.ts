@@ -3,10 +3,10 @@
 import { expect, test } from 'vitest'
 import { pb } from '../../../../proto/mod.ts'
 import { versionId } from '../../../../src/rgw/storage/buckets/history.ts'
+import { listObjects } from '../../../../src/rgw/storage/buckets/index/list.ts'
 import { encodeRecord, historyName } from '../../../../src/rgw/storage/buckets/layout.ts'
-import { listObjects } from '../../../../src/rgw/storage/buckets/list.ts'
-import { listVersions, type VersionQuery } from '../../../../src/rgw/storage/buckets/list-versions.ts'
 import { withSetting } from '../../../../src/rgw/storage/buckets/settings.ts'
+import { listVersions, type VersionQuery } from '../../../../src/rgw/storage/buckets/versions/list.ts'
 import { isOnCluster } from '../cluster-rados.ts'
 import { put, type Scene, scene, uploadOf } from '../crashes.ts'
 

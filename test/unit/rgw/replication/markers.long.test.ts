@@ -2,7 +2,7 @@
 import type { S3 } from '@aws-sdk/client-s3'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { NEWEST_FORMAT } from '../../../../src/base/mod.ts'
-import { isComplete, readWholeHistory } from '../../../../src/rgw/storage/buckets/history-records.ts'
+import { isComplete, readWholeHistory } from '../../../../src/rgw/storage/buckets/versions/history-records.ts'
 import { httpTransport } from '../../../../src/s3/client/http-transport.ts'
 import type { S3Endpoint, Transport } from '../../../../src/s3/client/mod.ts'
 import { answer } from '../../../support/wrong-answers.ts'

@@ -5,10 +5,10 @@ import { allocateBytes, fromUtf8, markExclusive } from '../../../../src/base/mod
 import { writeContents } from '../../../../src/rgw/api/s3/list-contents.ts'
 import { encodeKey, isoTime } from '../../../../src/rgw/http/response.ts'
 import { xmlElements } from '../../../../src/rgw/http/xml/mod.ts'
+import { decodeEntry } from '../../../../src/rgw/storage/buckets/index/list.ts'
+import { scanEntries } from '../../../../src/rgw/storage/buckets/index/scan-entries.ts'
+import { IndexItem, releasePages } from '../../../../src/rgw/storage/buckets/index/shards/item.ts'
 import { type DirEntry, encodeRecord } from '../../../../src/rgw/storage/buckets/layout.ts'
-import { decodeEntry } from '../../../../src/rgw/storage/buckets/list.ts'
-import { scanEntries } from '../../../../src/rgw/storage/buckets/scan-entries.ts'
-import { IndexItem, releasePages } from '../../../../src/rgw/storage/buckets/shards/item.ts'
 import { dice } from '../../../contract/store-model.ts'
 
 const ownerOf = ({ owner }: DirEntry): string => xmlElements({ Owner: owner })

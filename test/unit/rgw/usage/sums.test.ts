@@ -1,7 +1,7 @@
 // The sums rely on how a cluster sets modification times, so this test also runs on Ceph.
 import { expect, test } from 'vitest'
+import { readTotals } from '../../../../src/rgw/storage/buckets/index/totals.ts'
 import { entryKey } from '../../../../src/rgw/storage/buckets/layout.ts'
-import { readTotals } from '../../../../src/rgw/storage/buckets/totals.ts'
 import { testRados } from '../cluster-rados.ts'
 import { uploadOf } from '../crashes.ts'
 import { openTestStore } from '../harness.ts'

@@ -1,0 +1,273 @@
+// Bucket listings. A listing merges the index with the keys that have pending entries, which it resolves by reading their heads. It
+// applies prefix, delimiter and marker as S3 defines them. Keys are sorted by their UTF-8 bytes.
+// Pending entries are read as a packed page, which the OSD caches. A plain read would skip every removed entry until LevelDB compacts it.
+
+import { pb } from '../../../../../proto/mod.ts'
+import { compareUtf8, unpackPairs } from '../../../../base/mod.ts'
+import { isCode } from '../../../common/errors.ts'
+import { logFailedRepair, type StoreContext } from '../context.ts'
+import { type Bucket, type DirEntry, decodeRecord, encodeRecord, pendingName, SESSION_PREFIX, splitTagged } from '../layout.ts'
+import { type BucketIndex, pendingEntries, readEntry } from './index.ts'
+import { decodePending } from './pending.ts'
+import { decodeSession, needsRecovery } from './sessions.ts'
+import { Directory } from './shards/directory.ts'
+import { IndexItem } from './shards/item.ts'
+import { readPage } from './shards/read.ts'
+
+export interface ListQuery {
+  readonly prefix: string
+  readonly delimiter: string
+  /** Lists only keys after this marker. A common prefix is skipped if the marker equals it or starts with it. */
+  readonly after: string
+  readonly max: number
+  /** Lists what the index has, even if lost records may have left it incomplete. */
+  readonly acceptsGaps?: boolean | undefined
+}
+interface ListedPage {
+  readonly commonPrefixes: readonly string[]
+  readonly truncated: boolean
+  /** The last key or common prefix in the page. */
+  readonly last: string
+}
+export interface Listing extends ListedPage {
+  readonly entries: readonly { readonly key: string; readonly entry: DirEntry }[]
+}
+/** A listing whose entries are not decoded. */
+export interface RecordListing extends ListedPage {
+  readonly items: readonly IndexItem[]
+}
+
+const HEADS_AT_A_TIME = 32
+const PAGE_MAX = 1000
+const LAST_CHARACTER = '\u{10ffff}'
+
+/** The size of a read that seeks past a common prefix. */
+const SEEK_SIZE = 4
+
+/** Returns some records after a key, in order, and the position after which more may follow. */
+type Source = (after: string, max: number) => Promise<{ items: IndexItem[]; next: string | undefined }>
+
+/** Walks one source, page by page. */
+class Cursor {
+  readonly #load: Source
+  #items: IndexItem[] = []
+  #at = 0
+  #next: string | undefined
+  #skipped: string | undefined
+  /** The number of skipped keys at the end of the page. */
+  #passed = 0
+  #size: number
+
+  constructor(after: string, size: number, load: Source) {
+    this.#next = after
+    this.#size = size
+    this.#load = load
+  }
+  get item(): IndexItem | undefined {
+    return this.#items[this.#at]
+  }
+  get needsLoad(): boolean {
+    return this.#at >= this.#items.length && this.#next !== undefined
+  }
+  next(): void {
+    this.#at++
+  }
+  /** Skips the keys that start with the prefix. */
+  skip(prefix: string): void {
+    this.#skipped = prefix
+    const from = this.#at
+    while (this.item?.key.startsWith(prefix)) this.#at++
+    if (!this.needsLoad) return
+    this.#passed = this.#at - from
+    const past = prefix + LAST_CHARACTER
+    if (compareUtf8(past, this.#next as string) > 0) this.#next = past
+  }
+  /** @param wanted the number of keys that fill the listing, if none is skipped. */
+  async load(wanted: number): Promise<void> {
+    while (this.needsLoad) {
+      // While one common prefix fills a whole read, the reads stay small. They grow when they hold several prefixes or keys.
+      const isSeeking = this.#passed > 0 && this.#passed >= Math.min(this.#items.length, 16 * SEEK_SIZE)
+      if (isSeeking) this.#size = SEEK_SIZE
+      const { items, next } = await this.#load(
+        this.#next as string,
+        this.#skipped === undefined ? Math.min(this.#size, wanted) : this.#size,
+      )
+      this.#size = Math.min(PAGE_MAX, 4 * this.#size)
+      this.#items = items
+      this.#at = 0
+      this.#passed = 0
+      this.#next = next
+      // A key may continue with the highest code point, and thus sort after the skip marker.
+      if (this.#skipped !== undefined) this.skip(this.#skipped)
+    }
+  }
+}
+
+/** Returns the common prefix that a key is rolled up into, or undefined if the key itself is listed. */
+export function folderOf({ prefix, delimiter }: Pick<ListQuery, 'prefix' | 'delimiter'>, key: string): string | undefined {
+  const at = delimiter === '' ? -1 : key.indexOf(delimiter, prefix.length)
+  return at < 0 ? undefined : key.slice(0, at + delimiter.length)
+}
+
+/** Merges the sources into one page. */
+async function page(query: ListQuery, sources: readonly Source[], nameOf: (key: string) => string = (key) => key): Promise<RecordListing> {
+  const { prefix, max } = query
+  const items: IndexItem[] = []
+  const commonPrefixes: string[] = []
+  let last = ''
+  if (max === 0) return { items, commonPrefixes, truncated: false, last }
+  const groupOf = (key: string): string | undefined => folderOf(query, nameOf(key))
+  const cursors = sources.map((source) => new Cursor(query.after, query.delimiter === '' ? PAGE_MAX : 16 * SEEK_SIZE, source))
+  const shown = query.after.startsWith(prefix) ? groupOf(query.after) : undefined
+  if (shown !== undefined) for (const cursor of cursors) cursor.skip(shown)
+  for (;;) {
+    if (cursors.some((cursor) => cursor.needsLoad))
+      await Promise.all(cursors.map((cursor) => cursor.load(max + 1 - items.length - commonPrefixes.length)))
+    let least: Cursor | undefined
+    for (const cursor of cursors) {
+      const key = cursor.item?.key
+      if (key !== undefined && (!least || compareUtf8(key, least.item?.key as string) < 0)) least = cursor
+    }
+    const item = least?.item
+    if (!least || !item) return { items, commonPrefixes, truncated: false, last }
+    if (items.length + commonPrefixes.length === max) return { items, commonPrefixes, truncated: true, last }
+    const group = groupOf(item.key)
+    if (group === undefined) {
+      items.push(item)
+      last = item.key
+      least.next()
+    } else {
+      commonPrefixes.push(group)
+      last = group
+      for (const cursor of cursors) cursor.skip(group)
+    }
+  }
+}
+
+export const decodeEntry = ({ value }: IndexItem): DirEntry => decodeRecord(pb.RgwDirEntry, value, 'an index entry')
+const decoded = ({ items, ...rest }: RecordListing): Listing => ({
+  ...rest,
+  entries: items.map((item) => ({ key: item.key, entry: decodeEntry(item) })),
+})
+
+/**
+ * Lists one page of objects. It is not a point-in-time snapshot, but it reflects every write and deletion that was acknowledged before the
+ * call.
+ */
+export const listObjects = (context: StoreContext, index: BucketIndex, bucket: Bucket, query: ListQuery): Promise<Listing> =>
+  listRecords(context, index, bucket, query).then(decoded)
+/** Like `listObjects`, but includes keys whose newest version is a delete marker. */
+export const listAllKeys = (context: StoreContext, index: BucketIndex, bucket: Bucket, query: ListQuery): Promise<Listing> =>
+  listRecords(context, index, bucket, query, bucket.versioning === '' ? ['k'] : ['k', 'o']).then(decoded)
+
+/** Like `listObjects`, but does not decode the entries. @throws UnrepairedLoss. */
+export function listRecords(
+  context: StoreContext,
+  index: BucketIndex,
+  bucket: Bucket,
+  query: ListQuery,
+  kinds: readonly ('k' | 'o')[] = ['k'],
+): Promise<RecordListing> {
+  const read = (): Promise<RecordListing> => readRecords(context, index, bucket, query, kinds)
+  return query.acceptsGaps ? read() : context.pools.lostRecords.complete(bucket.id, read)
+}
+async function readRecords(
+  context: StoreContext,
+  index: BucketIndex,
+  bucket: Bucket,
+  query: ListQuery,
+  kinds: readonly ('k' | 'o')[],
+): Promise<RecordListing> {
+  await index.catchUp(bucket)
+  // Pending keys are read before the shards, so that a change that completes between the two reads is found in the shards.
+  const open = await openKeys(context, index, bucket, query)
+  const directory = index.directoryOf(bucket)
+  const sources = kinds.map(
+    (kind): Source =>
+      async (after, max) => {
+        const { items, next } = await readPage(directory, { kind, prefix: query.prefix, after, max })
+        return { items: open.size === 0 ? items : items.filter(({ key }) => !open.has(key)), next }
+      },
+  )
+  if (open.size > 0) sources.push(headSource(context, index, bucket, [...open].sort(compareUtf8), kinds.includes('o')))
+  return page(query, sources)
+}
+
+/**
+ * Returns the keys in the query's range that have a pending entry. What exited gateways have left is repaired in the background.
+ * @param minAgeMs skips younger entries.
+ */
+export async function openKeys(
+  context: StoreContext,
+  index: BucketIndex,
+  bucket: Bucket,
+  { prefix, after }: Pick<ListQuery, 'prefix' | 'after'>,
+  minAgeMs = 0,
+): Promise<Set<string>> {
+  const open = new Set<string>()
+  try {
+    // An OSD caches packed pages. Any other read would step over every removed entry that its store has not compacted yet.
+    const [pending, sessions] = await context.pools.index.operateRead(pendingName(bucket.id), (op) =>
+      op
+        .omapGetPacked({ prefix: `p${prefix}`, after: `p${after}`, max: PAGE_MAX })
+        .omapGetPacked({ prefix: SESSION_PREFIX, max: PAGE_MAX }),
+    )
+    const abandoned = unpackPairs(sessions.bytes)
+      .map(decodeSession)
+      .filter((session) => needsRecovery(context, session))
+    if (abandoned.length > 0) index.recover(bucket, abandoned).catch(logFailedRepair(context))
+    const first = unpackPairs(pending.bytes)
+    const last = pending.more ? first.at(-1)?.[0].slice(1) : undefined
+    const rest = last === undefined ? [] : await Array.fromAsync(pendingEntries(context, bucket.id, { prefix, after: last }))
+    for (const { key, tag, startedMs } of [...first.map(decodePending), ...rest]) {
+      const ageMs = Math.max(0, context.env.clock.now() - startedMs)
+      if (ageMs >= minAgeMs && compareUtf8(key, after) > 0 && key.startsWith(prefix)) open.add(key)
+      if (ageMs >= context.limits.pendingStaleMs) {
+        index.reconcile(bucket, key, tag, { abandoned: true }).catch(logFailedRepair(context))
+      }
+    }
+  } catch (error) {
+    if (!isCode(error, 'ENOENT')) throw error
+  }
+  return open
+}
+
+/** Resolves sorted keys from their heads, as far as the listing needs them. */
+function headSource(context: StoreContext, index: BucketIndex, bucket: Bucket, keys: readonly string[], markers: boolean): Source {
+  const resolve = async (key: string): Promise<IndexItem[]> => {
+    const { entry, head } = (await readEntry(context, bucket, key)) ?? {}
+    if (head) await index.confirm(bucket, key, head)
+    return entry && (markers || !entry.marker) ? [new IndexItem(key, encodeRecord(pb.RgwDirEntry, entry))] : []
+  }
+  let at = 0
+  return async (after, max) => {
+    while (at < keys.length && compareUtf8(keys[at] as string, after) <= 0) at++
+    const some = keys.slice(at, at + Math.min(max, HEADS_AT_A_TIME))
+    return { items: (await Promise.all(some.map(resolve))).flat(), next: at + some.length < keys.length ? some.at(-1) : undefined }
+  }
+}
+
+export interface OpenUpload {
+  readonly key: string
+  readonly uploadId: string
+  readonly upload: pb.RgwUpload
+}
+
+/** Lists multipart uploads in progress, sorted by key and upload ID. `after` is a key, or a key followed by NUL and an upload ID. */
+export async function listUploads(
+  context: StoreContext,
+  bucket: Bucket,
+  query: ListQuery,
+): Promise<{ uploads: OpenUpload[]; commonPrefixes: readonly string[]; truncated: boolean; last: string }> {
+  const directory = new Directory(context, bucket.id)
+  const { items, ...rest } = await page(
+    query,
+    [(after, max) => readPage(directory, { kind: 'm', prefix: query.prefix, after, max })],
+    (name) => splitTagged(`m${name}`).key,
+  )
+  const uploads = items.map(({ key, value }) => {
+    const { key: name, tag } = splitTagged(`m${key}`)
+    return { key: name, uploadId: tag, upload: decodeRecord(pb.RgwUpload, value, 'an upload') }
+  })
+  return { ...rest, uploads }
+}

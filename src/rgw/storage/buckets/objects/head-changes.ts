@@ -1,0 +1,254 @@
+// Changes the head of a key and keeps the index in step. Each change writes a pending entry, changes the head under a guard, and completes the entry.
+
+import { pb } from '../../../../../proto/mod.ts'
+import { reportedElsewhere } from '../../../../base/mod.ts'
+import { sleep } from '../../../../env/mod.ts'
+import { isCode, S3Error } from '../../../common/errors.ts'
+import { EVEN_IF_FULL, type WriteOp } from '../../../common/rados.ts'
+import { logFailedRepair, newTag, type StoreContext } from '../context.ts'
+import type { GarbageCollector } from '../gc/collector.ts'
+import { type OpenedObject, removablePieces, tagValue } from '../heads.ts'
+import type { BucketIndex, PendingEntry } from '../index/index.ts'
+import { VersioningStartedError } from '../index/pending.ts'
+import { type Bucket, encodeRecord, entryOf, HEAD_XATTR, type Head, headName, TAG_XATTR, withFields } from '../layout.ts'
+import type { Lock } from '../locks.ts'
+import { isRefusedForSpace } from '../space-pressure.ts'
+import type { HeadData } from '../stripes/destination.ts'
+import type { Insertion, RemoveOptions, RemoveResult, StoredHead, Versions } from '../versions/writes.ts'
+import { type ExpectedHead, HeadWriter } from './head-writer.ts'
+
+/** Called with the head that a change would replace. Throws S3Error to refuse the change. */
+export type HeadCondition = (current: Head | undefined) => void
+
+interface Given {
+  readonly index: BucketIndex
+  readonly gc: GarbageCollector
+  readonly versions: Versions
+  /** Reads a bucket's current record, bypassing the cache. */
+  readonly reread: (bucket: Bucket) => Promise<Bucket>
+  /** Reads the current head, if there is one. */
+  readonly find: (bucket: Bucket, key: string) => Promise<OpenedObject | undefined>
+  /** Reads the head of the newest or the given version. @throws S3Error NoSuchKey, NoSuchVersion. */
+  readonly open: (bucket: Bucket, key: string, versionId: string | undefined) => Promise<OpenedObject>
+}
+
+const ATTEMPTS = 20
+
+export class HeadChanges {
+  readonly #context: StoreContext
+  readonly #writer: HeadWriter
+  readonly #index: BucketIndex
+  readonly #given: Given
+
+  constructor(context: StoreContext, given: Given) {
+    this.#context = context
+    this.#writer = new HeadWriter(context)
+    this.#index = given.index
+    this.#given = given
+  }
+
+  /** Writes a pending entry for a key. Also returns the bucket, which is read again if its versioning or replication has changed. */
+  async prepare(
+    bucket: Bucket,
+    key: string,
+    tag: string,
+    kind: 'put' | 'delete',
+    early = this.#index.prepare(bucket, key, tag, kind),
+  ): Promise<{ bucket: Bucket; pending: PendingEntry }> {
+    try {
+      return { bucket, pending: await early }
+    } catch (error) {
+      if (!(error instanceof VersioningStartedError)) throw error
+      const now = await this.#given.reread(bucket)
+      const isSame = now.versioning === bucket.versioning && now.replicationEpoch === bucket.replicationEpoch
+      if (isSame) throw new S3Error('OperationAborted')
+      return this.prepare(now, key, tag, kind)
+    }
+  }
+
+  /** Writes a head without stripes while its pending entry is in flight. @returns undefined if the current head has stripes. */
+  async putAhead(
+    bucket: Bucket,
+    key: string,
+    entry: Promise<PendingEntry>,
+    record: pb.RgwHead.$Properties,
+    data: HeadData,
+  ): Promise<StoredHead | undefined> {
+    const head = Object.assign(record, { mtimeMs: this.#context.env.clock.now() }) as Head
+    const writing = this.#writer.write(headName(bucket.id, key), head, data, { kind: 'no tails' })
+    writing.catch(reportedElsewhere)
+    // If the entry fails, the session writes it later, and a listing repairs it.
+    const pending = await entry
+    try {
+      const version = await writing
+      if (version === undefined) return undefined
+      await this.#index.commit(bucket, pending, { kind: 'put', version, entry: entryOf(head) })
+      return head
+    } catch (error) {
+      if (isRefusedForSpace(error)) {
+        this.#given.gc.pressure.noteError(error)
+        this.#index.complete(bucket, pending, { kind: 'unchanged' })
+      } else this.#settle(bucket, pending)
+      throw error
+    }
+  }
+
+  /**
+   * Replaces a key's head, logs the stripes that become unreferenced, and completes the index entry.
+   * After a thrown error the outcome is unknown. If `refused` is set, the head was not replaced.
+   */
+  async replace(
+    bucket: Bucket,
+    key: string,
+    first: PendingEntry,
+    record: pb.RgwHead.$Properties,
+    data: HeadData,
+    options: { condition?: HeadCondition | undefined; blind: boolean; uploadId?: string; lock?: Lock | undefined; imported?: Insertion },
+  ): Promise<{ head: StoredHead; refused?: unknown }> {
+    let pending = first
+    const head = withFields(record, { mtimeMs: record.mtimeMs ?? this.#context.env.clock.now() }) as Head
+    if (bucket.versioning !== '') {
+      const { refused, versionId } = await this.#given.versions.put(bucket, key, pending, head, data, options)
+      return { head: { ...head, versionId }, refused }
+    }
+    let expected: ExpectedHead | undefined = options.blind ? { kind: 'no tails' } : options.imported && { kind: 'absent' }
+    try {
+      for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+        if (!expected) {
+          const current = await this.#given.find(bucket, key)
+          try {
+            options.condition?.(current?.head)
+          } catch (refused) {
+            this.#index.complete(bucket, pending, { kind: 'unchanged' })
+            return { head, refused }
+          }
+          if (current) await this.#deferTails(bucket, key, current)
+          expected = current ? { kind: 'tag', tag: tagValue(current.head) } : { kind: 'absent' }
+        }
+        if (this.#index.isAging(pending)) pending = await this.#renew(bucket, pending, 'put')
+        const version = await this.#writer.write(headName(bucket.id, key), head, data, expected)
+        if (version !== undefined) {
+          await this.#index.commit(bucket, pending, { kind: 'put', version, entry: entryOf(head) })
+          return { head }
+        }
+        // The head changed concurrently, so it must be read again.
+        expected = undefined
+        if (attempt > 2) await sleep(this.#context.env.timers, this.#context.env.random.below(5 * attempt))
+      }
+    } catch (error) {
+      if (isRefusedForSpace(error)) {
+        this.#given.gc.pressure.noteError(error)
+        this.#index.complete(bucket, pending, { kind: 'unchanged' })
+        return { head, refused: error }
+      }
+      this.#settle(bucket, pending)
+      throw error
+    }
+    this.#index.complete(bucket, pending, { kind: 'unchanged' })
+    return { head, refused: new S3Error('OperationAborted') }
+  }
+
+  /** Replaces a pending entry by a new one. */
+  async #renew(bucket: Bucket, old: PendingEntry, kind: 'put' | 'delete'): Promise<PendingEntry> {
+    const fresh = await this.#index.prepare(bucket, old.key, newTag(this.#context), kind)
+    this.#index.complete(bucket, old, { kind: 'unchanged' })
+    return fresh
+  }
+
+  /** After a lost reply, rebuilds the index entry from the head. */
+  #settle(bucket: Bucket, pending: PendingEntry): void {
+    this.#index.reconcile(bucket, pending.key, pending.tag).catch(logFailedRepair(this.#context))
+  }
+
+  async #deferTails(bucket: Bucket, key: string, current: OpenedObject): Promise<void> {
+    const [{ head }, pieces] = [current, removablePieces(current)]
+    if (pieces.length === 0) return
+    await this.#given.gc.defer({ bucketId: bucket.id, key, headTag: head.tag, uploadId: head.uploadId || undefined }, pieces)
+  }
+
+  /** Removes an object or a version, or adds a delete marker. @throws what `condition` throws. */
+  async remove(given: Bucket, key: string, condition: HeadCondition | undefined, options: RemoveOptions): Promise<RemoveResult> {
+    const { bucket, pending } = await this.prepare(given, key, newTag(this.#context), 'delete')
+    if (bucket.versioning !== '') return this.#given.versions.remove(bucket, key, pending, { ...options, condition })
+    // In an unversioned bucket, the only version of a key has the ID `null`.
+    if ((options.versionId ?? 'null') === 'null') await this.#removeOnly(bucket, key, pending, condition)
+    else this.#index.complete(bucket, pending, { kind: 'unchanged' })
+    return {}
+  }
+
+  async #removeOnly(bucket: Bucket, key: string, first: PendingEntry, condition: HeadCondition | undefined): Promise<void> {
+    let pending = first
+    const name = headName(bucket.id, key)
+    let expected: string | undefined
+    try {
+      for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+        if (attempt > 0 || condition) {
+          const current = await this.#given.find(bucket, key)
+          try {
+            condition?.(current?.head)
+          } catch (refused) {
+            this.#index.complete(bucket, pending, { kind: 'unchanged' })
+            throw Object.assign(new ConditionRefusal(), { refused })
+          }
+          if (!current) return this.#index.complete(bucket, pending, { kind: 'unchanged' })
+          await this.#deferTails(bucket, key, current)
+          expected = tagValue(current.head)
+        }
+        if (this.#index.isAging(pending)) pending = await this.#renew(bucket, pending, 'delete')
+        const outcome = await this.#writer.remove(name, expected)
+        if (outcome) return await this.#index.commit(bucket, pending, outcome)
+        if (attempt > 2) await sleep(this.#context.env.timers, this.#context.env.random.below(5 * attempt))
+      }
+    } catch (error) {
+      if (error instanceof ConditionRefusal) throw error.refused
+      this.#settle(bucket, pending)
+      throw error
+    }
+    this.#index.complete(bucket, pending, { kind: 'unchanged' })
+    throw new S3Error('OperationAborted')
+  }
+
+  /** Rewrites a head's attributes. @throws S3Error NoSuchKey, NoSuchVersion, and any error from `change`. */
+  async update(given: Bucket, key: string, change: (head: Head) => pb.RgwHead.$Properties, versionId?: string): Promise<StoredHead> {
+    // A full cluster admits this as it does a deletion: it adds no data, and an ACL or a tag may have to change to revoke access.
+    const { bucket, pending } = await this.prepare(given, key, newTag(this.#context), 'delete')
+    for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+      let head: Head
+      let current: OpenedObject
+      try {
+        current = await this.#given.open(bucket, key, versionId)
+        head = change(current.head) as Head
+      } catch (error) {
+        this.#index.complete(bucket, pending, { kind: 'unchanged' })
+        throw error
+      }
+      try {
+        const rewrite = (op: WriteOp): void => {
+          op.assertExists().assertVersion(current.version)
+          // Ceph's erasure-coded pools may not allow truncation.
+          if (head.headSize === 0 && current.head.headSize > 0) op.writeFull([])
+          op.setXattr(HEAD_XATTR, encodeRecord(pb.RgwHead, head)).setXattr(TAG_XATTR, tagValue(head))
+        }
+        const written = await this.#context.pools.data.operate(current.oid, rewrite, EVEN_IF_FULL)
+        // A history does not include metadata, so the index of a versioned bucket does not change.
+        const isIndexed = bucket.versioning === ''
+        await this.#index.commit(
+          bucket,
+          pending,
+          isIndexed ? { kind: 'put', version: written.version, entry: entryOf(head) } : { kind: 'unchanged' },
+        )
+        return { ...head, versionId: current.versionId, replication: current.replication }
+      } catch (error) {
+        if (isCode(error, 'ERANGE', 'EOVERFLOW', 'ENOENT')) continue
+        this.#settle(bucket, pending)
+        throw error
+      }
+    }
+    this.#index.complete(bucket, pending, { kind: 'unchanged' })
+    throw new S3Error('OperationAborted')
+  }
+}
+
+class ConditionRefusal extends Error {
+  refused: unknown
+}

@@ -1,0 +1,65 @@
+// Encryption of object data with AES-256 in counter mode. The ciphertext is as long as the plaintext, so sizes, ranges and stripes do not
+// change. Each PUT or part derives its own key from its unique tag, so no key stream is ever reused.
+
+import { createCipheriv, createHmac } from 'node:crypto'
+import type { pb } from '../../../../../proto/mod.ts'
+import { markExclusive } from '../../../../base/mod.ts'
+import type { OpenedObject } from '../heads.ts'
+import type { Piece } from '../layout.ts'
+
+const BLOCK = 16
+
+/** An object's encryption key, and the encryption record for its head. */
+export interface ObjectCrypt {
+  readonly key: Uint8Array
+  readonly record: pb.RgwCrypt.$Properties
+}
+
+/** Returns a function that encrypts or decrypts the data of a tag chunk by chunk, starting at `offset`. */
+export function keyStream(objectKey: Uint8Array, tag: string, offset = 0): (chunk: Uint8Array) => Uint8Array {
+  const key = createHmac('sha256', objectKey).update(`data ${tag}`).digest()
+  const counter = Buffer.alloc(BLOCK)
+  counter.writeBigUInt64BE(BigInt(Math.floor(offset / BLOCK)), 8)
+  const cipher = createCipheriv('aes-256-ctr', key, counter)
+  cipher.update(Buffer.alloc(offset % BLOCK))
+  return (chunk) => cipher.update(chunk)
+}
+
+/** A range of an object's bytes that has its own key stream. */
+interface Run {
+  readonly size: number
+  readonly tag: string
+}
+const runsOf = ({ head, parts }: OpenedObject): readonly Run[] =>
+  head.parts === 0 ? [{ size: head.size, tag: head.tag }] : runsOfPieces(parts)
+export const runsOfPieces = (pieces: readonly Piece[]): Run[] => pieces.map(({ size, tag }) => ({ size: size ?? 0, tag: tag ?? '' }))
+
+/** Decrypts an object's bytes, which start at `from`. @param used called with each encrypted chunk once it is no longer needed. */
+export async function* decrypted(
+  chunks: AsyncIterable<Uint8Array>,
+  object: OpenedObject | readonly Run[],
+  from: number,
+  objectKey: Uint8Array,
+  used?: (chunk: Uint8Array) => void,
+): AsyncGenerator<Uint8Array> {
+  const runs = 'head' in object ? runsOf(object) : object
+  let [run, before, at] = [0, 0, from]
+  let decrypt: ((chunk: Uint8Array) => Uint8Array) | undefined
+  for await (const chunk of chunks) {
+    const plain: Uint8Array[] = []
+    for (let done = 0; done < chunk.byteLength; ) {
+      while (at >= before + (runs[run]?.size ?? Number.POSITIVE_INFINITY)) {
+        before += runs[run++]?.size ?? 0
+        decrypt = undefined
+      }
+      const { size, tag } = runs[run] ?? { size: Number.POSITIVE_INFINITY, tag: '' }
+      decrypt ??= keyStream(objectKey, tag, at - before)
+      const part = chunk.subarray(done, done + before + size - at)
+      plain.push(markExclusive(decrypt(part)))
+      done += part.byteLength
+      at += part.byteLength
+    }
+    used?.(chunk)
+    while (plain.length > 0) yield plain.shift() as Uint8Array
+  }
+}

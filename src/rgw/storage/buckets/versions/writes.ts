@@ -1,0 +1,402 @@
+// Writes to versioned buckets. Each operation commits with one change of its key's history (../history.ts):
+//
+//   PUT      pending entry -> write the version's head -> add the version to the history -> index
+//   DELETE   pending entry -> log any version to be removed for the collector -> add a delete marker or remove the version -> index
+//
+// A crash leaves a pending entry. The gateway that finds it logs the corresponding head, and the collector removes that head if no history
+// refers to it (gc/collector.ts). A gateway serialises its changes to each key, so conflicts arise only between gateways.
+
+import { pb } from '../../../../../proto/mod.ts'
+import { isInterruption, logFailure, reportedElsewhere } from '../../../../base/mod.ts'
+import { NamedLocks, sleep } from '../../../../env/mod.ts'
+import { lostData, S3Error } from '../../../common/errors.ts'
+import { threadsOf } from '../../../common/threads/mod.ts'
+import { logFailedRepair, newTag, type StoreContext } from '../context.ts'
+import type { GarbageCollector } from '../gc/collector.ts'
+import { type OpenedObject, openHead, removablePieces, tagValue } from '../heads.ts'
+import {
+  changeHistory,
+  clientVersionId,
+  firstHistory,
+  HISTORY_BASE,
+  type History,
+  type HistoryChange,
+  type HistoryQuery,
+  headOf,
+  historyEntry,
+  readHistory,
+  tagOf,
+  type Version,
+} from '../history.ts'
+import { type BucketIndex, type Outcome, type PendingEntry, pendingEntries } from '../index/index.ts'
+import { VERSION_KIND } from '../index/pending.ts'
+import { isAbandoned, readSessions } from '../index/sessions.ts'
+import { type Bucket, encodeRecord, entryOf, HEAD_XATTR, type Head, headName, TAG_XATTR, versionHeadName } from '../layout.ts'
+import { checkRemoval, type Lock } from '../locks.ts'
+import { isRefusedForSpace } from '../space-pressure.ts'
+import type { HeadData } from '../stripes/destination.ts'
+
+const ATTEMPTS = 50
+
+/** `seen` is a recent read of the key's history. `bypass` bypasses governance mode. `head` belongs to the version that is added. */
+type HistoryLookup = HistoryQuery & { readonly seen?: Promise<History>; readonly bypass?: boolean; readonly head?: Head }
+type Condition = ((current: Head | undefined) => void) | undefined
+
+/** Adds an imported version to a history (objects/imports.ts). `decide` throws to refuse it. */
+export type Insertion = HistoryQuery & { readonly decide: (now: History) => HistoryChange }
+
+/** Connects the changes of versions to replication. */
+export interface ReplicationHooks {
+  /** Returns the state of a new version, or undefined if no rule selects it. @param head undefined for a delete marker. */
+  initialState(bucket: Bucket, key: string, head: Head | undefined): pb.RgwReplication.$Properties | undefined
+  /** Returns the notes that make the destinations remove a delete marker too. */
+  removalNotes(bucket: Bucket, key: string, marker: Version): HistoryChange['notes']
+  /** Queues a key for the pending destinations of a version, or for all destinations. Durable once resolved. */
+  enqueue(bucket: Bucket, key: string, version?: Version): Promise<void>
+}
+
+/** A head that has been written, with its version ID if the bucket is versioned. */
+export type StoredHead = Head & Pick<OpenedObject, 'versionId' | 'replication'>
+
+/** The result of a DELETE: the delete marker that it created, or the version that it removed. */
+export interface RemoveResult {
+  readonly versionId?: string | undefined
+  readonly marker?: boolean | undefined
+}
+
+export interface RemoveOptions {
+  readonly versionId?: string | undefined
+  /** The owner of a new delete marker. Default: the bucket owner. */
+  readonly owner?: string | undefined
+  /** Whether the object has expired. Its delete marker is not replicated. */
+  readonly isExpiry?: boolean | undefined
+  /** Whether the removal of a delete marker stays in this bucket, and is not replicated. */
+  readonly isLocal?: boolean | undefined
+  /** Whether to bypass governance mode. */
+  readonly bypass?: boolean | undefined
+  /** Called with the version that `versionId` names and the key's newest versions. Throws S3Error to prevent the removal. */
+  readonly check?: ((version: Version | undefined, newest: readonly Version[]) => void) | undefined
+}
+
+export class Versions {
+  readonly #context: StoreContext
+  readonly #index: BucketIndex
+  readonly #gc: GarbageCollector
+  readonly #replication: ReplicationHooks
+  /** Orders the changes of each key. */
+  readonly #changes = new NamedLocks()
+
+  constructor(context: StoreContext, index: BucketIndex, gc: GarbageCollector, replication: ReplicationHooks) {
+    this.#replication = replication
+    this.#context = context
+    this.#index = index
+    this.#gc = gc
+  }
+
+  /**
+   * Writes a version's head and makes it the newest version. After a thrown error the outcome is unknown. If `refused` is set, nothing
+   * changed.
+   */
+  async put(
+    bucket: Bucket,
+    key: string,
+    pending: PendingEntry,
+    head: Head,
+    data: HeadData,
+    options: { condition?: Condition; uploadId?: string | undefined; lock?: Lock | undefined; imported?: Insertion },
+  ): Promise<{ refused?: unknown; versionId?: string }> {
+    const { condition, uploadId = '', lock, imported } = options
+    const query = { uploadId, id: imported?.id, olderThan: imported?.olderThan }
+    const oid = versionHeadName(bucket.id, key, head.tag)
+    const isNull = bucket.versioning !== 'Enabled'
+    // The history is read concurrently with the write to save time. A later change of it is detected.
+    const seen = this.#look(bucket, key, query)
+    seen.catch(reportedElsewhere)
+    let isWritten = false
+    try {
+      await this.#context.pools.data.operate(oid, (op) =>
+        op
+          .create({ exclusive: true })
+          .writeFull(data)
+          .setXattr(HEAD_XATTR, encodeRecord(pb.RgwHead, head))
+          .setXattr(TAG_XATTR, tagValue(head)),
+      )
+      isWritten = true
+      const made = await this.#change(bucket, key, pending, { seen, head, ...query }, async (now) => {
+        if (imported) return imported.decide(now)
+        const uploaded = await this.#uploadedHead(bucket, key, now, uploadId)
+        if (uploaded) condition?.(uploaded)
+        else if (condition) condition(await this.#currentHead(bucket, key, now))
+        const version = { isNull, uploadId, entry: entryOf(head), lock }
+        return { add: { tag: head.tag, version }, remove: isNull ? now.nullVersion : undefined }
+      })
+      return { versionId: made?.added && clientVersionId(made.added) }
+    } catch (error) {
+      this.#gc.pressure.noteError(error)
+      if (!isWritten && isRefusedForSpace(error)) {
+        this.#index.complete(bucket, pending, { kind: 'unchanged' })
+        return { refused: error }
+      }
+      if (!(error instanceof ChangeRefusal)) throw error
+      await this.#context.pools.data
+        .remove(oid)
+        .catch(logFailure(this.#context.log, 'cannot remove the head of a refused version', 'ENOENT', isInterruption))
+      return { refused: error.refused }
+    }
+  }
+
+  async #uploadedHead(bucket: Bucket, key: string, now: History, uploadId: string): Promise<Head | undefined> {
+    if (uploadId === '') return undefined
+    const recent = now.newest.find((version) => version.uploadId === uploadId)
+    const version = recent ?? (now.uploaded && (await readHistory(this.#context, bucket.id, key, { id: now.uploaded }, 1))?.named)
+    return version ? (await openHead(this.#context, headOf(bucket.id, key, version), key))?.head : undefined
+  }
+  /** Returns the head of the version that an upload created, if it still exists. */
+  async completed(bucket: Bucket, key: string, uploadId: string): Promise<StoredHead | undefined> {
+    const now = (await readHistory(this.#context, bucket.id, key, { uploadId }, 1)) ?? (await firstHistory(this.#context, bucket.id, key))
+    const head = await this.#uploadedHead(bucket, key, now, uploadId)
+    return head && { ...head, versionId: now.uploaded }
+  }
+
+  async #currentHead(bucket: Bucket, key: string, { newest: [version] }: History): Promise<Head | undefined> {
+    return version && !version.marker ? (await openHead(this.#context, headOf(bucket.id, key, version), key))?.head : undefined
+  }
+
+  /**
+   * Without `versionId`, adds a delete marker as the newest version. With `versionId`, removes that version if it exists.
+   * @throws S3Error, and any error from `condition`, which receives the head of the current or the named version.
+   */
+  async remove(
+    bucket: Bucket,
+    key: string,
+    pending: PendingEntry,
+    { versionId, owner = bucket.owner, condition, check, bypass = false, isExpiry, isLocal }: RemoveOptions & { condition?: Condition },
+  ): Promise<RemoveResult> {
+    const isNull = bucket.versioning !== 'Enabled'
+    let removed: Version | undefined
+    try {
+      const query = { id: versionId === 'null' ? undefined : versionId, bypass }
+      const made = await this.#change(bucket, key, pending, query, async (now) => {
+        if (versionId === undefined) {
+          condition?.(await this.#currentHead(bucket, key, now))
+          const entry = { mtimeMs: this.#context.env.clock.now(), owner }
+          const replication = isExpiry && this.#context.pools.format.isOpen ? { expiry: true } : undefined
+          return {
+            add: { tag: pending.tag, version: { isNull, marker: true, entry, replication } },
+            remove: isNull ? now.nullVersion : undefined,
+          }
+        }
+        removed = versionId === 'null' ? now.nullVersion : now.named
+        check?.(removed, now.newest)
+        condition?.(removed && (await this.#currentHead(bucket, key, { ...now, newest: [removed] })))
+        const notes = removed?.marker && !isLocal ? this.#replication.removalNotes(bucket, key, removed) : undefined
+        return removed && { remove: removed, notes }
+      })
+      if (versionId === undefined) return { versionId: made?.added && clientVersionId(made.added), marker: true }
+      return { versionId, marker: removed?.marker }
+    } catch (error) {
+      throw error instanceof ChangeRefusal ? error.refused : error
+    }
+  }
+
+  /** Applies a change that needs no new head. @throws any error from `decide`. */
+  async change(bucket: Bucket, key: string, pending: PendingEntry, query: HistoryQuery, decide: Insertion['decide']): Promise<void> {
+    try {
+      await this.#change(bucket, key, pending, query, async (now) => decide(now))
+    } catch (error) {
+      throw error instanceof ChangeRefusal ? error.refused : error
+    }
+  }
+
+  /** Updates a version's record in the history. @returns false if the version does not exist. */
+  async amend(bucket: Bucket, key: string, versionId: string, change: (version: Version) => Version): Promise<boolean> {
+    // A full cluster admits this as it does a deletion: it adds no version, and a lock must be lifted before its version can be deleted.
+    const pending = await this.#index.prepare(bucket, key, newTag(this.#context), 'delete', false)
+    try {
+      const made = await this.#change(bucket, key, pending, { id: versionId === 'null' ? undefined : versionId }, async (now) => {
+        const version = versionId === 'null' ? now.nullVersion : now.named
+        return version && { replace: change(version) }
+      })
+      return made !== undefined
+    } catch (error) {
+      throw error instanceof ChangeRefusal ? error.refused : error
+    }
+  }
+
+  /**
+   * Applies the change that `decide` returns, retrying after conflicts, and completes the pending entry. @throws ChangeRefusal with any
+   * error from `decide`.
+   */
+  async #change(
+    bucket: Bucket,
+    key: string,
+    pending: PendingEntry,
+    query: HistoryLookup,
+    decide: (now: History) => Promise<HistoryChange | undefined>,
+  ): Promise<{ added: Version | undefined } | undefined> {
+    try {
+      const made = await this.#serialized(`${bucket.id}_${key}`, () => this.#tryChange(bucket, key, query, decide))
+      // The pending entry stays until the key is queued, so that a crash in between is found.
+      if (made?.changed?.replication) await this.#replication.enqueue(bucket, key, made.changed)
+      if (made?.hasNotes) await this.#replication.enqueue(bucket, key)
+      await this.#index.commit(bucket, pending, made?.outcome ?? { kind: 'unchanged' })
+      return made
+    } catch (error) {
+      if (error instanceof ChangeRefusal) this.#index.complete(bucket, pending, { kind: 'unchanged' })
+      else this.#index.reconcile(bucket, key, pending.tag).catch(logFailedRepair(this.#context))
+      throw error
+    }
+  }
+
+  async #tryChange(
+    bucket: Bucket,
+    key: string,
+    { seen, bypass = false, head, ...query }: HistoryLookup,
+    decide: (now: History) => Promise<HistoryChange | undefined>,
+  ): Promise<{ added: Version | undefined; changed: Version | undefined; hasNotes: boolean; outcome: Outcome } | undefined> {
+    const deferred = new Set<string>()
+    for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+      const now = await ((attempt === 0 && seen) || this.#look(bucket, key, query))
+      let change: HistoryChange | undefined
+      try {
+        change = await decide(now)
+        checkRemoval(change?.remove?.lock, this.#context.env.clock.now(), bypass)
+      } catch (refused) {
+        throw new ChangeRefusal(refused)
+      }
+      if (!change) return undefined
+      if (change.add) change.add.version.replication ??= this.#replication.initialState(bucket, key, head)
+      if (change.remove && !deferred.has(change.remove.id)) await this.#defer(bucket, key, change.remove)
+      if (change.remove) deferred.add(change.remove.id)
+      const made = await changeHistory(this.#context, bucket.id, key, now, change)
+      if (made) {
+        const version = HISTORY_BASE + made.version
+        const entry = historyEntry(made)
+        const changed = made.added ?? change.replace
+        const outcome: Outcome = entry ? { kind: 'put', version, entry } : { kind: 'delete', version }
+        return { added: made.added, changed, hasNotes: Boolean(change.notes?.length), outcome }
+      }
+      if (attempt > 2) await sleep(this.#context.env.timers, this.#context.env.random.below(5 * attempt))
+    }
+    throw new ChangeRefusal(new S3Error('OperationAborted'))
+  }
+
+  async #look(bucket: Bucket, key: string, query: HistoryQuery): Promise<History> {
+    return (await readHistory(this.#context, bucket.id, key, query)) ?? (await this.#begin(bucket, key, query))
+  }
+
+  /** Returns the content of a key's first history, after waiting for unversioned writes to the key to finish. */
+  async #begin(bucket: Bucket, key: string, { id, olderThan }: HistoryQuery): Promise<History> {
+    while (await this.#isUnversionedWritePending(bucket, key)) {
+      await this.#index.flush(bucket)
+      await sleep(this.#context.env.timers, this.#context.limits.completeLingerMs)
+    }
+    const now = await firstHistory(this.#context, bucket.id, key)
+    return { ...now, named: now.newest.find((version) => version.id === id), newer: olderThan === 'null' ? now.nullVersion : undefined }
+  }
+
+  async #isUnversionedWritePending(bucket: Bucket, key: string): Promise<boolean> {
+    const { env, limits } = this.#context
+    if (env.clock.now() - bucket.versionedMs > 2 * limits.pendingStaleMs) return false
+    // A session is read first, because it is closed only after its pending entries have been written.
+    if ((await readSessions(this.#context, bucket.id)).some((session) => !isAbandoned(this.#context, session))) return true
+    for await (const { op, startedMs } of pendingEntries(this.#context, bucket.id, { prefix: `${key}\u0000`, after: '' })) {
+      if (op !== VERSION_KIND && env.clock.now() - startedMs < limits.pendingStaleMs) return true
+    }
+    return false
+  }
+
+  /**
+   * Logs a version's data for garbage collection before the history drops it. Delete markers are logged too, so that an empty history is
+   * removed.
+   */
+  async #defer(bucket: Bucket, key: string, version: Version): Promise<void> {
+    const opened = version.marker ? undefined : await openHead(this.#context, headOf(bucket.id, key, version), key)
+    await this.#gc.deferVersion(
+      { bucketId: bucket.id, key, headTag: tagOf(version), uploadId: version.uploadId },
+      opened ? removablePieces(opened) : [],
+    )
+  }
+
+  /** For an operation with an unknown outcome, logs its head so that the collector removes it unless the history refers to it, and queues its key for replication. */
+  async deferLost(bucket: Bucket, key: string, tag: string): Promise<void> {
+    await this.#replication.enqueue(bucket, key)
+    const opened = await openHead(this.#context, versionHeadName(bucket.id, key, tag), key)
+    if (opened) {
+      const { uploadId } = opened.head
+      await this.#gc.deferVersion({ bucketId: bucket.id, key, headTag: tag, uploadId }, opened.pieces)
+    }
+  }
+
+  #serialized<T>(name: string, act: () => Promise<T>): Promise<T> {
+    return this.#changes.run(name, () => threadsOf(this.#context).inTurn(act, name))
+  }
+
+  /**
+   * Reads the head of the newest or the given version. Returns undefined if there is no such version.
+   * @throws S3Error NoSuchKey or MethodNotAllowed for a delete marker.
+   */
+  async open(
+    bucket: Bucket,
+    key: string,
+    want: Parameters<typeof openHead>[3],
+    signal: AbortSignal | undefined,
+    versionId: string | undefined,
+  ): Promise<OpenedObject | undefined> {
+    const byId = versionId !== undefined && versionId !== 'null'
+    let headless: string | undefined
+    for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+      const history = await readHistory(this.#context, bucket.id, key, { id: byId ? versionId : undefined }, 1)
+      if (!history) {
+        const opened = byId ? undefined : await openHead(this.#context, headName(bucket.id, key), key, want, signal)
+        return opened && { ...opened, versionId: 'null' }
+      }
+      const version = requestedVersion(history, versionId)
+      if (!version) return undefined
+      if (version.marker) throw markerError(version, key, versionId)
+      const opened = await openHead(this.#context, headOf(bucket.id, key, version), key, want, signal)
+      if (opened)
+        return { ...opened, versionId: clientVersionId(version), lock: version.lock ?? undefined, replication: version.replication }
+      // A head is removed only after its history has dropped it. The next read of the history shows whether that has happened.
+      if (headless === version.id) {
+        this.#context.onMissingData?.(bucket.name, key)
+        throw lostData(headOf(bucket.id, key, version))
+      }
+      headless = version.id
+    }
+    throw new S3Error('SlowDown')
+  }
+}
+
+/** The null version has an ID in the history too, but a request can name it only as 'null'. */
+function requestedVersion({ newest, named, nullVersion }: History, versionId: string | undefined): Version | undefined {
+  if (versionId === undefined) return newest[0]
+  if (versionId === 'null') return nullVersion
+  return named?.isNull ? undefined : named
+}
+
+class ChangeRefusal extends Error {
+  readonly refused: unknown
+  constructor(refused: unknown) {
+    super('refused')
+    this.refused = refused
+  }
+}
+
+/**
+ * The error for reading a delete marker: NoSuchKey if the request names only the key, and MethodNotAllowed if it names the marker's
+ * version.
+ */
+function markerError(version: Version, key: string, versionId: string | undefined): S3Error {
+  const headers = { 'x-amz-delete-marker': 'true', 'x-amz-version-id': clientVersionId(version) }
+  if (versionId === undefined) return new S3Error('NoSuchKey', undefined, { Key: key }, { headers })
+  const lastModified = new Date(version.entry?.mtimeMs ?? 0).toUTCString()
+  return new S3Error(
+    'MethodNotAllowed',
+    undefined,
+    { Method: 'GET', ResourceType: 'DeleteMarker' },
+    {
+      headers: { ...headers, allow: 'DELETE', 'last-modified': lastModified },
+    },
+  )
+}
