@@ -10,7 +10,7 @@ const ADAPTER = 'src/base/earlier-texts.ts'
 const ALLOWED: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   'The text comes from Node, V8, the operating system, LevelDB, Vault or another S3 server.': {
     'cluster/daemons/backup-jobs.ts': 1,
-    'src/cli/common/globals.ts': 3,
+    'src/cli/common/declaration.ts': 3,
     'src/datadir/exit-cause.ts': 1,
     'src/env/node/descriptors.ts': 1,
     'src/env/node/disk/arena-allowance.ts': 1,
@@ -34,7 +34,6 @@ const ALLOWED: Readonly<Record<string, Readonly<Record<string, number>>>> = {
     'dashboard/lab/lessons/tutor.ts': 1,
     'src/cephfs/client/session/session.ts': 1,
     'src/cli/ceph/mon-command.ts': 1,
-    'src/cli/command.ts': 1,
     'src/cli/service/unit-file.ts': 1,
     'src/mds/ceph/mount/mount.ts': 1,
     'src/mon/core/recovery/service.ts': 1,
