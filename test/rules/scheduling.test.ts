@@ -38,7 +38,7 @@ const patterns: Readonly<Record<string, Pattern>> = {
     what: /(#\w+|let \w+)(: Promise<\w+>)? = Promise\.resolve\(\)|\?\? Promise\.resolve\(\)\)?\s+\.then|(?<![\w#.])([\w#.]+) = \3\s*\.then\(|= \w+\.catch\(reportedElsewhere\)/,
     samples: ['#last: Promise<unknown> = Promise.resolve()', 'last = last.then(send)', 'this.tail = turn.catch(reportedElsewhere)'],
     exceptions: {
-      'cluster/daemons/inline-lock.ts': 'it waits for one release, and queues nothing',
+      'cluster/daemons/inline-runner.ts': 'it waits for one release, and queues nothing',
       'src/backup/restore.ts': 'a failed save must fail the later saves and the step',
       'src/env/node/leveldb/protection/protector.ts': 'it remembers the latest copy, and queues nothing behind it',
       'src/migrate/clusters/pools/self-managed.ts': 'each step receives the result of the previous step',
