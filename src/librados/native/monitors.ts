@@ -8,13 +8,44 @@ import { monitorDeadline } from '../../msg/monclient/deadline.ts'
 import type { MonitorEvents, MonitorPort } from '../ports/monitors.ts'
 import type { ClientInstance } from '../ports/ports.ts'
 import type { CallOptions, CommandResult, TellResult } from '../types.ts'
-import { FsMapSubscription } from './fs-map.ts'
 import { Registration } from './registration.ts'
 import { tellMon } from './tell-mon.ts'
 
 const FIRST_MAP_WAIT_MS = 500
 
 export type NativeAccess = Pick<MonClientOptions, 'monHosts' | 'secret'>
+
+/** The subscription to the map of file systems and MDSs. It is active while it has listeners. */
+class FsMapSubscription {
+  readonly #monitors: MonClientApi
+  readonly #listeners = new Set<(map: FSMap) => void>()
+  #map: FSMap | undefined
+
+  constructor(monitors: MonClientApi) {
+    this.#monitors = monitors
+  }
+
+  /** @returns a function that removes the listener. */
+  subscribe(listener: (map: FSMap) => void): () => void {
+    this.#listeners.add(listener)
+    if (this.#map) listener(this.#map)
+    if (this.#listeners.size === 1) this.#monitors.subscribe('fsmap', this.#map ? this.#map.epoch + 1 : 0)
+    return () => {
+      if (this.#listeners.delete(listener) && this.#listeners.size === 0) this.#monitors.unsubscribe('fsmap')
+    }
+  }
+
+  take(map: FSMap): void {
+    if (this.#map && map.epoch <= this.#map.epoch) return
+    this.#map = map
+    for (const listener of [...this.#listeners]) listener(map)
+  }
+
+  /** Discards the current map after a restore, because the next map may have a lower epoch. */
+  reset(): void {
+    this.#map = undefined
+  }
+}
 
 export class NativeMonitors implements MonitorPort {
   readonly host = ANY_HOST

@@ -2,13 +2,12 @@
 // are forwarded to the leader, run between Paxos rounds, and are answered after their commit. A request that cannot run yet waits.
 // A request interrupted by a leader change is dispatched again under the next leader. If its change was committed in the meantime, a
 // command returns its first result (core/cluster/command-results.ts).
-
 import type { MessageName, pb } from '../../../proto/mod.ts'
 import { causedBy, causesOf } from '../../base/causes.ts'
 import {
   EMPTY_BYTES,
   type EntityName,
-  type errno,
+  errno,
   type Logger,
   negativeErrno,
   OsdCaps,
@@ -38,7 +37,6 @@ import type { ManagerCommand, ManagerReply, ManagerRequest } from '../core/manag
 import { withCephCode } from './ceph-codes.ts'
 import { decodeMessage, encodeMessage } from './nested-messages.ts'
 import type { Waiter } from './proposals.ts'
-import { QuorumWait } from './quorum-wait.ts'
 import { type SessionTable, tellCommands } from './tell-commands.ts'
 import { IgnoredArguments, misleadingArgument } from './unknown-arguments.ts'
 import { WaitingRequests } from './waiting-requests.ts'
@@ -109,6 +107,34 @@ const OSD_SELF_REPORTS: ReadonlySet<string> = new Set([
   'PgStats',
 ])
 const OPEN_TO_ALL: ReadonlySet<string> = new Set(['ClusterLog'])
+
+/** The number of lease periods for which a request waits. */
+const QUORUM_WAIT_LEASES = 5
+
+/**
+ * Postpones a refusal that may be caused by a late monitor. A monitor that is busy during an election misses the quorum, and rejoins it a
+ * moment later. Without the wait, a command such as `mon remove` would be refused although every monitor is running.
+ */
+class QuorumWait {
+  readonly #deadRanks: () => readonly number[]
+  /** When each request was first postponed. */
+  readonly #since = new WeakMap<object, number>()
+
+  /** @param deadRanks returns the monitors that are known not to be running. No request waits for them. */
+  constructor(deadRanks: () => readonly number[]) {
+    this.#deadRanks = deadRanks
+  }
+
+  /** Returns true if the result must be discarded, and the request must run again later. */
+  postpones(request: object, command: Command, { rc }: CommandResult, { mons, quorum, monotonicMs, options }: MonContext): boolean {
+    if (!command.countsQuorum || rc !== -errno.EBUSY) return false
+    const dead = this.#deadRanks()
+    if (mons.every(({ name, rank }) => quorum.includes(name) || dead.includes(rank))) return false
+    const since = this.#since.get(request) ?? monotonicMs
+    this.#since.set(request, since)
+    return monotonicMs - since < QUORUM_WAIT_LEASES * options.get('mon_lease_ms')
+  }
+}
 
 export class Dispatch {
   readonly #host: DispatchHost

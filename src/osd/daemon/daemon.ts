@@ -1,6 +1,5 @@
 // The OSD daemon. It follows the OSDMap, hosts its PGs, dispatches messages to them and reports to the monitors. A message from a later
 // epoch waits until that map has arrived.
-
 import type { MessageBody, MessageName } from '../../../proto/mod.ts'
 import {
   assert,
@@ -48,7 +47,6 @@ import { Throttle } from '../throttling/throttle.ts'
 import { Boot, type BootHost } from './boot.ts'
 import { outcomeOf, runCommand } from './commands/run.ts'
 import { dumpOsd, type OsdDump } from './dump.ts'
-import { MapWaiters } from './map-waiters.ts'
 import type { MonLink } from './mon-link.ts'
 import { FailureDetector, type FailureDetectorHost } from './peers/failure-detector.ts'
 import { confirmLeases, keepLeases, leasesConfirmed } from './peers/leases.ts'
@@ -72,6 +70,45 @@ const PERSIST_EVERY_EPOCHS = 50
 const SHORTAGE_KEY = 'space_shortage'
 
 const CLIENT_MESSAGES: ReadonlySet<string> = new Set<MessageName>(['OsdOp', 'PgList', 'CopyQuery', 'OsdCommand'])
+
+const MAP_WAITERS_MAX = 100_000
+
+/** A client message, which holds throttle capacity until `done` is called. */
+interface ClientMessage {
+  readonly session: object
+  readonly done: () => void
+}
+
+/** The queue of messages that require a later map. They are processed in order of arrival once the map is available. */
+class MapWaiters {
+  /** Whether a map of at least this epoch is in use. */
+  readonly #isHere: (epoch: number) => boolean
+  #waiting: { readonly epoch: number; readonly run: () => void; readonly sent: ClientMessage | undefined }[] = []
+
+  constructor(isHere: (epoch: number) => boolean) {
+    this.#isHere = isHere
+  }
+
+  /** Runs `run` immediately, or when a map of at least this epoch is in use. */
+  at(epoch: number, run: () => void, sent?: ClientMessage): void {
+    if (this.#isHere(epoch)) run()
+    else if (this.#waiting.length < MAP_WAITERS_MAX) this.#waiting.push({ epoch, run, sent })
+  }
+  /** Runs the waiters that a new map satisfies. */
+  flush(): void {
+    const waiting = this.#waiting
+    this.#waiting = []
+    for (const { epoch, run, sent } of waiting) this.at(epoch, run, sent)
+  }
+  /** Drops the messages of a closed session, because the maps that they require may never arrive. */
+  forget(session: object): void {
+    for (const { sent } of this.#waiting) if (sent?.session === session) sent.done()
+    this.#waiting = this.#waiting.filter(({ sent }) => sent?.session !== session)
+  }
+  clear(): void {
+    this.#waiting = []
+  }
+}
 
 export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetectorHost, ReportsHost, Dispatcher {
   readonly env: Env

@@ -1,8 +1,8 @@
 // The scrubber of a PG, on its primary. It obtains reservations and then processes the objects in chunks. For each chunk it blocks writes,
 // collects a scrub map from every member and compares the maps. A repair recovers bad replicas from the authoritative one and then checks
 // the chunk again.
-
 import { sleep } from '../../env/mod.ts'
+import { PoolFlag, scrubIntervalMs } from '../../maps/mod.ts'
 import type { ClientOp } from '../common/client-op.ts'
 import type { PgInterval } from '../common/interval.ts'
 import { planPurged } from '../common/write-plan.ts'
@@ -17,6 +17,7 @@ import {
   type ObjectVerdict,
   type ScrubHistory,
   type SnapsetVerdict,
+  scrubDue,
   scrubErrors,
   scrubTimesFrom,
 } from '../core/mod.ts'
@@ -29,7 +30,6 @@ import { noteLost, repairReplicas } from './repair.ts'
 import { largeOmapLine, type ScrubReport, snapsetLines, verdictLines } from './report.ts'
 import { ScrubReservations } from './reservations.ts'
 import { resolveAmbiguous } from './resolve-ambiguous.ts'
-import { dueNow, mayBegin } from './schedule.ts'
 
 export type ScrubKind = 'scrub' | 'deep-scrub' | 'repair'
 interface ScrubRequest {
@@ -450,3 +450,38 @@ export class Scrubber {
 }
 
 const sumOf = ({ shallow, deep }: { shallow: number; deep: number }): number => shallow + deep
+
+/** A scrub requires the primary of a clean PG, so that it compares all replicas that exist. */
+function mayBegin({ core, host, removed }: ScrubHost): boolean {
+  return !removed && core.isPrimary && core.isReadable() && core.clean && !core.needsRecovery && host.map.pools.has(core.pg.pool)
+}
+
+/**
+ * Returns the scheduled scrub that is due, based on the pool's or the OSD's intervals, the map and pool flags, the load and any running
+ * recovery.
+ */
+function dueNow({ core, host, cid }: ScrubHost): 'scrub' | 'deep' | undefined {
+  const { options, map } = host
+  if (host.scrubs.recovering && !options.get('osd_scrub_during_recovery')) return undefined
+  const pool = map.pools.get(core.pg.pool)
+  const flags = pool?.flags ?? 0
+  return scrubDue(
+    cid,
+    core.info.history.scrub,
+    {
+      minMs: scrubIntervalMs(pool, 'scrub_min_interval', options.get('osd_scrub_min_interval_ms')),
+      maxMs: scrubIntervalMs(pool, 'scrub_max_interval', options.get('osd_scrub_max_interval_ms')),
+      deepMs: scrubIntervalMs(pool, 'deep_scrub_interval', options.get('osd_deep_scrub_interval_ms')),
+      randomizeRatio: options.get('osd_scrub_interval_randomize_ratio'),
+      deepRandomizeRatio: options.get('osd_deep_scrub_randomize_ratio'),
+    },
+    {
+      noscrub: map.hasFlag('noscrub') || (flags & PoolFlag.noscrub) !== 0,
+      nodeepScrub: map.hasFlag('nodeep-scrub') || (flags & PoolFlag.nodeepScrub) !== 0,
+      get loaded() {
+        return host.scrubs.loaded
+      },
+    },
+    host.env.clock.now(),
+  )
+}

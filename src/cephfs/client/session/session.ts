@@ -11,7 +11,6 @@ import type { Message, Messenger, Session } from '../../../msg/mod.ts'
 import type { ClusterPort } from '../cluster-port.ts'
 import { codeOf, Errno, throwIfAborted } from '../errors.ts'
 import { CapLease } from './cap-lease.ts'
-import { sendReconnect } from './reconnect.ts'
 import type { PendingRequest, Reply, Request, SessionHandlers } from './types.ts'
 import { UnsafeChanges, type Voucher } from './unsafe.ts'
 import { describeMdsWait, processMetadata, WaitReporter } from './wait-reporter.ts'
@@ -23,6 +22,8 @@ const RETRY_MS = 100
 const RENEW_MS_MAX = 3000
 const DEFAULT_TIMEOUT_MS = 60_000
 const REJECTIONS = ['ENOENT', 'ENOMEM', 'ESHUTDOWN'] as const
+/** The maximum number of caps per message. */
+const RECONNECT_CAPS_MAX = 1000
 
 type State = 'waiting' | 'opening' | 'open' | 'reconnecting' | 'closing' | 'dead'
 
@@ -492,5 +493,19 @@ export class MdsSession {
     }
     this.#die(new Errno('ESHUTDOWN', 'the file system has been unmounted'))
     await this.#messenger.close()
+  }
+}
+
+/** Sends the reconnect messages, which report a client's caps, locks and unsafe requests to a new MDS. */
+function sendReconnect(
+  session: Session,
+  client: { readonly radosAddr: string; readonly clientId: number },
+  { caps, locks }: ReturnType<SessionHandlers['reconnectState']>,
+  unsafe: ReturnType<UnsafeChanges['reconnect']>,
+): void {
+  for (let at = 0; ; at += RECONNECT_CAPS_MAX) {
+    const last = at + RECONNECT_CAPS_MAX >= caps.length
+    session.send('ClientReconnect', { caps: caps.slice(at, at + RECONNECT_CAPS_MAX), ...(last ? { locks, unsafe } : {}), ...client, last })
+    if (last) return
   }
 }

@@ -3,7 +3,6 @@
 // A request only adds to counters in memory. The first request after a write starts a timer for the next write, so an idle gateway does
 // nothing. A write compares and replaces whole records, so the figures of several gateways add up. A gateway that is killed loses the
 // figures that it has not written. No request is counted twice.
-
 import { pb } from '../../../../proto/mod.ts'
 import { compareUtf8, forEachLimit } from '../../../base/mod.ts'
 import { Lock, sleep, Worker } from '../../../env/mod.ts'
@@ -13,7 +12,6 @@ import { type OnOthers, threadsOf } from '../../common/threads/mod.ts'
 import type { UsageNote } from '../../http/request.ts'
 import type { StoreContext } from '../../storage/buckets/context.ts'
 import { decodeRecord, encodeRecord } from '../../storage/buckets/layout.ts'
-import { categoryOf } from './categories.ts'
 
 export interface UsageFigures {
   ops: number
@@ -69,6 +67,47 @@ function decode(bytes: Uint8Array | undefined): Map<string, UsageFigures> {
     categories.map(({ name, ops, successfulOps, bytesSent, bytesReceived }) => [name, { ops, successfulOps, bytesSent, bytesReceived }]),
   )
 }
+
+/** The categories of the usage log, which are the names that Ceph's gateway gives its operations. */
+const CATEGORIES: Readonly<Record<string, string>> = {
+  ListObjects: 'list_bucket',
+  ListObjectsV2: 'list_bucket',
+  ListObjectVersions: 'list_bucket',
+  HeadBucket: 'stat_bucket',
+  HeadObject: 'get_obj',
+  Website: 'get_obj',
+  SelectObjectContent: 'get_obj',
+  UploadPart: 'put_obj',
+  UploadPartCopy: 'put_obj',
+  DeleteObjects: 'multi_object_delete',
+  CreateMultipartUpload: 'init_multipart',
+  CompleteMultipartUpload: 'complete_multipart',
+  AbortMultipartUpload: 'abort_multipart',
+  ListParts: 'list_multipart',
+  ListMultipartUploads: 'list_bucket_multiparts',
+  GetBucketAcl: 'get_acls',
+  GetObjectAcl: 'get_acls',
+  PutBucketAcl: 'put_acls',
+  PutObjectAcl: 'put_acls',
+  GetBucketCors: 'get_cors',
+  PutBucketCors: 'put_cors',
+  DeleteBucketCors: 'delete_cors',
+  GetBucketLifecycleConfiguration: 'get_lifecycle',
+  PutBucketLifecycleConfiguration: 'put_lifecycle',
+  DeleteBucketLifecycle: 'delete_lifecycle',
+  GetObjectAttributes: 'get_obj_attrs',
+  GetUsage: 'get_self_usage',
+  '': 'other',
+}
+
+/** @param operation AWS's name of an operation. Unless Ceph has another name, PutObjectTagging becomes `put_obj_tags`, and so on. */
+const categoryOf = (operation: string): string =>
+  CATEGORIES[operation] ??
+  operation
+    .replace(/(?<=.)[A-Z]/g, '_$&')
+    .toLowerCase()
+    .replace('_object', '_obj')
+    .replace('_tagging', '_tags')
 
 function merged(stored: Uint8Array | undefined, added: ByOperation): Uint8Array {
   const categories = decode(stored)
