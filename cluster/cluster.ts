@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { performance } from 'node:perf_hooks'
 import { hasCause } from '../src/base/causes.ts'
+import type { AdminCommand } from '../src/base/commands/ask.ts'
 import {
   allEnded,
   checkDestructiveOptions,
@@ -21,7 +22,6 @@ import { type CephAccess, cephAccess, writeCephFiles } from '../src/datadir/ceph
 import { abandonCreation, removeTemporaryCluster } from '../src/datadir/creation.ts'
 import { type DaemonState, isAlive } from '../src/datadir/daemon-state.ts'
 import { type DirectoryLock, lockDirectory } from '../src/datadir/directory-lock.ts'
-import type { AdminCommand } from '../src/datadir/keys.ts'
 import { type ClusterLayout, daemonsOf, followLayout, hasCluster, parseDaemonId } from '../src/datadir/layout.ts'
 import { disown, own } from '../src/datadir/owner-process.ts'
 import { freeSpaceToStart } from '../src/datadir/reserves.ts'

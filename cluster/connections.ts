@@ -1,16 +1,16 @@
 // A program's client.admin connections to its cluster: an internal connection for monitor commands, and the connections returned by
 // `Cluster.connect`.
 import { clearTimeout, setTimeout } from 'node:timers'
+import { type AdminCommand, ask, execute } from '../src/base/commands/ask.ts'
 import { isInterruption, logFailure, processLog, reportedElsewhere, SepiolaError } from '../src/base/mod.ts'
 import { cephAccess } from '../src/datadir/ceph-files.ts'
 import { clientCredentials } from '../src/datadir/identity.ts'
-import { type AdminCommand, askMonitors } from '../src/datadir/keys.ts'
 import type { ClusterLayout } from '../src/datadir/layout.ts'
 import { clientTls } from '../src/datadir/tls.ts'
 import { type Env, withDeadline } from '../src/env/mod.ts'
 import { anchor, createNodeEnv } from '../src/env/node/mod.ts'
 import { referencedTimers } from '../src/env/node/timers.ts'
-import { type Protocol, Rados, RadosError } from '../src/librados/mod.ts'
+import { type Protocol, Rados } from '../src/librados/mod.ts'
 import type { MovableClock } from './clock/clock.ts'
 import type { ClusterKeepAlive } from './keep-alive.ts'
 import type { ClusterStatus } from './startup/status.ts'
@@ -75,9 +75,7 @@ export class Connections {
     })
     this.#commandsRunning++
     try {
-      const { rc, outs, out } = await (await this.#admin).monCommand(args, data)
-      if (rc < 0) throw RadosError.of(rc, `${String(args['prefix'])}: ${outs}`)
-      return out
+      return await execute(await this.#admin, args, { input: data, explain: ({ prefix, outs }) => `${prefix}: ${outs}` })
     } finally {
       this.#commandsRunning--
       if (this.#host.adminKeptMs !== undefined) this.#closeAdminAfter(this.#host.adminKeptMs)
@@ -88,7 +86,7 @@ export class Connections {
     this.#adminUnused = setTimeout(() => this.#commandsRunning === 0 && void this.closeAdmin(), unusedMs).unref()
   }
   status(): Promise<ClusterStatus> {
-    return askMonitors(this.command, { prefix: 'status' })
+    return ask(this.command, { prefix: 'status' })
   }
   async closeAdmin(): Promise<void> {
     const admin = this.#admin

@@ -1,7 +1,8 @@
 // The availability of a gateway's pools, for its health routes. The OSD map shows whether each PG has enough OSDs. A read from each
 // primary shows whether the map is current, because a failed OSD stays in it until the monitors notice. The monitors' health
 // checks show whether objects are damaged or writes are refused.
-import { fromUtf8, isInterruption, logFailure, processLog, SepiolaError } from '../../src/base/mod.ts'
+import { ask } from '../../src/base/commands/ask.ts'
+import { isInterruption, logFailure, processLog, SepiolaError } from '../../src/base/mod.ts'
 import type { ClusterLayout } from '../../src/datadir/layout.ts'
 import type { Rados } from '../../src/librados/mod.ts'
 import { OsdState, type Pool, PoolFlag } from '../../src/maps/mod.ts'
@@ -34,8 +35,7 @@ async function readFromPrimaries(rados: Rados, pools: readonly Pool[], signal: A
 
 /** A PG that is only being moved to this machine has all its replicas elsewhere, and does not count. */
 async function hasRejoined(rados: Rados, { mons, osds }: ClusterLayout, signal: AbortSignal): Promise<boolean> {
-  const { rc, out } = await rados.monCommand({ prefix: 'quorum_status', format: 'json' }, undefined, { signal })
-  const quorum = rc < 0 ? [] : (JSON.parse(fromUtf8(out)) as { quorum_names: string[] }).quorum_names
+  const quorum = (await ask(rados, { prefix: 'quorum_status' }, { signal, tolerate: 'all' }))?.quorum_names ?? []
   if (quorum.length === 0 || !mons.every(({ id }) => quorum.includes(id))) return false
   const map = rados.osdMap
   const local = osds.map(({ id }) => id).filter((id) => map.isIn(id))
@@ -52,13 +52,11 @@ const HEALTH_TIMEOUT_MS = 1000
 
 /** Returns the codes of the health checks that are raised and not muted, or undefined if the monitors do not answer. */
 async function raisedChecks(rados: Rados, signal: AbortSignal): Promise<string[] | undefined> {
-  const command = { prefix: 'health', format: 'json' }
-  const reply = await rados
-    .monCommand(command, undefined, { signal, timeoutMs: HEALTH_TIMEOUT_MS })
-    .catch(logFailure(processLog, 'cannot read the health checks', isInterruption, () => signal.aborted))
-  if (!reply || reply.rc < 0) return undefined
-  const { checks } = JSON.parse(fromUtf8(reply.out)) as { checks: Record<string, { muted: boolean }> }
-  return Object.keys(checks).filter((code) => !checks[code]?.muted)
+  const health = await ask(rados, { prefix: 'health' }, { signal, timeoutMs: HEALTH_TIMEOUT_MS, tolerate: 'all' }).catch(
+    logFailure(processLog, 'cannot read the health checks', isInterruption, () => signal.aborted),
+  )
+  if (!health) return undefined
+  return Object.keys(health.checks).filter((code) => !health.checks[code]?.muted)
 }
 
 export function availabilityCheck(rados: Rados, layout: () => ClusterLayout): Check {

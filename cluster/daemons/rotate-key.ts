@@ -3,12 +3,13 @@
 // accept.
 
 import { setTimeout as sleep } from 'node:timers/promises'
+import { type AdminCommand, ask } from '../../src/base/commands/ask.ts'
 import { SepiolaError } from '../../src/base/mod.ts'
 import { writeCephFiles } from '../../src/datadir/ceph-files.ts'
 import { daemonState } from '../../src/datadir/daemon-state.ts'
 import { writeFileDurably } from '../../src/datadir/files.ts'
 import { writeDaemonKeyring } from '../../src/datadir/folder-ownership.ts'
-import { type AdminCommand, entityOf } from '../../src/datadir/keys.ts'
+import { entityOf } from '../../src/datadir/keys.ts'
 import { daemonsOf, parseDaemonId, paths, readLayout } from '../../src/datadir/layout.ts'
 import { noteAuthority } from '../../src/datadir/tls.ts'
 import { signalDaemon } from './processes.ts'
@@ -41,15 +42,14 @@ export async function rotateKey(dir: string, daemon: string, command: AdminComma
       "cannot rotate a monitor's key: all monitors share one key, which cannot be replaced while they are running",
     )
   const entity = entityOf(daemon)
-  const answer = async (args: Readonly<Record<string, unknown>>): Promise<string> => new TextDecoder().decode(await command(args))
-  writeDaemonKeyring(dir, daemon, await answer({ prefix: 'auth get-or-create-pending', entity }))
+  writeDaemonKeyring(dir, daemon, new TextDecoder().decode(await command({ prefix: 'auth get-or-create-pending', entity })))
   const { state, pid } = daemonState(dir, daemon)
   // SIGHUP would stop a program that runs the daemons inside its own process.
   const isShared = sharedPid(daemonsOf(readLayout(dir)).map(({ name }) => daemonState(dir, name))) === pid
   if (state !== 'running' || (isShared && pid !== undefined)) return false
   signalDaemon(dir, daemon, 'SIGHUP')
   for (const until = performance.now() + USED_MS_MAX; performance.now() < until; await sleep(100)) {
-    const [shown] = JSON.parse(await answer({ prefix: 'auth get', entity, format: 'json' })) as { pending_key?: string }[]
+    const [shown] = await ask(command, { prefix: 'auth get', entity })
     if (shown?.pending_key === undefined) return true
   }
   throw new SepiolaError(

@@ -1,8 +1,8 @@
 // Adds a daemon to a running cluster. The first machine creates it as client.admin. A machine that has joined requests it from the
 // monitors.
+import type { AdminCommand } from '../../src/base/commands/ask.ts'
 import { SepiolaError } from '../../src/base/mod.ts'
 import { readDiskRecords } from '../../src/datadir/disk-records.ts'
-import type { AdminCommand } from '../../src/datadir/keys.ts'
 import { type ClusterLayout, daemonsOf, hasJoined, type JoinedLayout, readLayout } from '../../src/datadir/layout.ts'
 import { checkJoined } from '../config/machine-settings.ts'
 import { invalid } from '../config/options.ts'

@@ -1,13 +1,13 @@
 // Brings a disk into a running cluster. A disk with an OSD of the cluster rejoins with its data, and any other usable disk gets a new OSD.
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { type AdminCommand, ask } from '../../src/base/commands/ask.ts'
 import { fromUtf8, SepiolaError, utf8 } from '../../src/base/mod.ts'
 import { daemonState, isAlive } from '../../src/datadir/daemon-state.ts'
 import { assertLinkable, type DiskContents, linkDisk } from '../../src/datadir/disks.ts'
 import { writeFileDurably } from '../../src/datadir/files.ts'
 import { writeDaemonKeyring, writeMark } from '../../src/datadir/folder-ownership.ts'
 import { crushLocation, readKey } from '../../src/datadir/identity.ts'
-import { type AdminCommand, askMonitors } from '../../src/datadir/keys.ts'
 import { type ClusterLayout, hasJoined, hostOf, paths, readLayout, writeLayout } from '../../src/datadir/layout.ts'
 import { commandWord, isStoreOpen } from '../../src/env/node/mod.ts'
 import type { OsdChange } from '../../src/mon/types.ts'
@@ -26,7 +26,7 @@ export async function changeOsd(layout: ClusterLayout, change: OsdChange, comman
 /** Whether the OSD on a disk is in the OSD map. Otherwise it has been purged or replaced, and its data is of no use to the cluster. */
 export async function isInCluster({ identity }: DiskContents, command: AdminCommand): Promise<boolean> {
   if (!identity) return false
-  const { osds } = await askMonitors<{ osds: { osd: number; uuid: string }[] }>(command, { prefix: 'osd dump' })
+  const { osds } = await ask(command, { prefix: 'osd dump' })
   return osds.some(({ osd, uuid }) => osd === identity.whoami && uuid === identity.osd_fsid)
 }
 

@@ -1,8 +1,8 @@
 // The announcement with which the first machine reports its daemons to the monitors, along with the settings that joining machines need.
 
+import type { AdminCommand } from '../../src/base/commands/ask.ts'
 import { fromUtf8, utf8 } from '../../src/base/mod.ts'
 import { crushLocation } from '../../src/datadir/identity.ts'
-import type { AdminCommand } from '../../src/datadir/keys.ts'
 import { type ClusterLayout, hostOf, readLayout, type S3Settings, writeLayout } from '../../src/datadir/layout.ts'
 import { daemonTls, ownAuthority } from '../../src/datadir/tls.ts'
 import type { Announcement, SharedTlsSettings } from '../../src/mon/types.ts'

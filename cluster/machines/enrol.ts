@@ -79,7 +79,7 @@ export async function enrol(dir: string, entry: JoinSession, asked: ClusterOptio
     writeFileDurably(paths.joining(dir), JSON.stringify({ formatVersion: 1, uuid, key, request }))
     if (files) writeTlsFiles(dir, files)
     const application = { ...applicationFor(dir, plan, parseKey(key), asked.mons), insists: typeof machine === 'string' }
-    const admission = await entry.session.send<JoinReply>({ prefix: 'machine join' }, application).catch(explainDenial(entry.caller))
+    const admission = await entry.session.send({ prefix: 'machine join' }, application).catch(explainDenial(entry.caller))
     name = admission.name
     own = { name: machineEntity(name), key: parseKey(key), tls: entry.caller.tls }
     const layout = await storeAdmission(dir, plan, admission)

@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { ask } from '../../src/base/commands/ask.ts'
 import { checkDestructiveOptions, fromUtf8, hostPort, SepiolaError } from '../../src/base/mod.ts'
 import { directoryContents } from '../../src/datadir/contents.ts'
 import { abandonCreation, clearDirectory } from '../../src/datadir/creation.ts'
@@ -11,11 +12,9 @@ import { whyDiskMissing } from '../../src/datadir/disks.ts'
 import { assertReplaceable } from '../../src/datadir/folder-ownership.ts'
 import { crushLocation } from '../../src/datadir/identity.ts'
 import { assertRunFilesKept } from '../../src/datadir/in-use.ts'
-import { askMonitors } from '../../src/datadir/keys.ts'
 import { type ClusterLayout, DASHBOARD, daemonsOf, hasJoined, isAmongOthers, paths, readLayout } from '../../src/datadir/layout.ts'
 import { mayAnswer } from '../../src/datadir/running.ts'
 import { surveyFolder } from '../../src/env/node/mod.ts'
-import type { MachineRow } from '../../src/mon/types.ts'
 import { processRunner } from '../daemons/process-runner.ts'
 import { stopAll } from '../daemons/runner.ts'
 import { withDirectoryLock } from '../provision/osds.ts'
@@ -32,7 +31,7 @@ const codeOf = (error: unknown): unknown => (error as { code?: unknown }).code
 
 /** A copy of a data directory has the identity of its original, which must not be drained in its place. @throws SepiolaError EBUSY. */
 async function assertNoCopy(dir: string, { command }: Session, { mons, osds }: ClusterLayout, machine: string): Promise<void> {
-  const row = (await askMonitors<MachineRow[]>(command, { prefix: 'machine ls' })).find(({ name }) => name === machine)
+  const row = (await ask(command, { prefix: 'machine ls' })).find(({ name }) => name === machine)
   const places = [...mons.map((mon) => ({ ...mon, name: `mon.${mon.id}` })), ...osds.map((osd) => ({ ...osd, name: `osd.${osd.id}` }))]
   for (const { name, host, port } of places) {
     if (!row?.daemons.includes(name) || row.down.includes(name) || isAlive(daemonState(dir, name))) continue
@@ -57,7 +56,7 @@ function falseLogs(dir: string, layout: ClusterLayout): string[] {
 
 async function untilDrained({ command }: Session, { osds }: ClusterLayout, { signal, onProgress }: LeaveOptions): Promise<void> {
   for (; osds.length > 0; await sleep(POLL_MS, undefined, { signal })) {
-    const { pgmap } = await askMonitors<{ pgmap: { pgs_by_state: { state_name: string; count: number }[] } }>(command, { prefix: 'status' })
+    const { pgmap } = await ask(command, { prefix: 'status' })
     const unclean = pgmap.pgs_by_state.filter(({ state_name }) => !state_name.split('+').includes('clean'))
     onProgress?.(`moving data off this machine: ${unclean.map(({ count, state_name }) => `${count} PGs ${state_name}`).join(', ')}`)
     if (unclean.length > 0) continue

@@ -178,7 +178,7 @@ export async function updateMembership(
     )
   }
   const application = { ...applicationFor(dir, plan, ownCredentials(dir, before).key), isStarting }
-  const admission = await session.send<JoinReply>({ prefix: 'machine update', name: before.machine.name }, application)
+  const admission = await session.send({ prefix: 'machine update', name: before.machine.name }, application)
   const layout = await storeAdmission(dir, plan, admission, wanted.disk)
   // If the cluster has no CA, each machine creates its own for S3.
   if (layout.s3.tls === 'own') await useS3Tls(dir, { ...layout, s3: before.s3.tls ? layout.s3 : { ...layout.s3, tls: undefined } }, true)

@@ -1,6 +1,8 @@
 // Recovery of a cluster whose monitors have lost their majority permanently, from one surviving monitor in this data directory. The
 // operation can be repeated: after an interruption, it continues where it was.
 import { setTimeout as sleep } from 'node:timers/promises'
+import { ask, execute } from '../../src/base/commands/ask.ts'
+import type { MonStatus } from '../../src/base/commands/replies.ts'
 import { hostPort, isInterruption, SepiolaError, unless } from '../../src/base/mod.ts'
 import { writeCephFiles } from '../../src/datadir/ceph-files.ts'
 import { isAlive } from '../../src/datadir/daemon-state.ts'
@@ -8,10 +10,9 @@ import { type ClusterLayout, daemonsOf, isAmongOthers, paths, readLayout, writeL
 import { recordOtherMachines } from '../../src/datadir/other-machines.ts'
 import { createNodeEnv } from '../../src/env/node/mod.ts'
 import { readMonitorMap, recoverMonitorStore } from '../../src/mon/store/recover.ts'
-import type { RecoveryStatus } from '../../src/mon/types.ts'
 import type { Runner } from '../daemons/runner.ts'
 import { withDirectoryLock } from '../provision/osds.ts'
-import { askWithMonitorKey } from './monitor-key.ts'
+import { monitorAt } from './monitor-key.ts'
 
 export interface RecoveryRequest {
   /** The survivor, such as mon.a. */
@@ -29,18 +30,7 @@ export interface RecoveryRequest {
 
 const POLL_MS = 200
 
-interface MonStatus {
-  readonly name: string
-  readonly quorum: readonly number[]
-  readonly monmap: {
-    readonly fsid: string
-    readonly is_recovering?: boolean
-    readonly mons: readonly { readonly name: string; readonly addr: string }[]
-  }
-}
-
-const statusAt = async (dir: string, host: string): Promise<MonStatus> =>
-  JSON.parse(await askWithMonitorKey(dir, host, { prefix: 'mon_status' }, true))
+const statusAt = (dir: string, host: string): Promise<MonStatus> => ask(monitorAt(dir, host, true), { prefix: 'mon_status' })
 
 async function membersAt(dir: string, host: string): ReturnType<typeof readMonitorMap> {
   const { monmap } = await statusAt(dir, host)
@@ -123,7 +113,7 @@ async function startStopped(dir: string, runner: Runner, kinds: readonly string[
 async function collectMaps(dir: string, host: string, { lostOsds, waitMs, signal, onProgress }: RecoveryRequest): Promise<void> {
   let seen = { text: '', sinceMs: 0 }
   for (; ; await sleep(POLL_MS, undefined, { signal })) {
-    const status: RecoveryStatus = JSON.parse(await askWithMonitorKey(dir, host, { prefix: 'mon recovery status', format: 'json' }))
+    const status = await ask(monitorAt(dir, host), { prefix: 'mon recovery status' })
     if (status.state !== 'collecting') return
     const awaited = status.waiting_for.filter((id) => !lostOsds.includes(id))
     const names = awaited.map((id) => `osd.${id}`).join(', ')
@@ -132,7 +122,7 @@ async function collectMaps(dir: string, host: string, { lostOsds, waitMs, signal
     onProgress(text)
     if (awaited.length === 0) {
       // A map that has just arrived may name more OSDs.
-      await askWithMonitorKey(dir, host, { prefix: 'mon recovery finish', ids: lostOsds.map(String) }).catch((error: SepiolaError) => {
+      await execute(monitorAt(dir, host), { prefix: 'mon recovery finish', ids: lostOsds.map(String) }).catch((error: SepiolaError) => {
         if (error.code !== 'EBUSY') throw error
       })
     } else if (performance.now() - seen.sinceMs > waitMs)

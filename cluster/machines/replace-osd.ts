@@ -6,6 +6,8 @@
 // the monitors have agreed.
 import { existsSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { type AdminCommand, ask } from '../../src/base/commands/ask.ts'
+import type { Status } from '../../src/base/commands/replies.ts'
 import { SepiolaError } from '../../src/base/mod.ts'
 import { isAlive } from '../../src/datadir/daemon-state.ts'
 import { isSameFile, linkedDisk } from '../../src/datadir/disk-links.ts'
@@ -13,7 +15,6 @@ import { readDiskRecords, recordReplacement } from '../../src/datadir/disk-recor
 import { assertLinkable, diskOf, formatDisk, isOsdPresent } from '../../src/datadir/disks.ts'
 import { assertReplaceable, emptyDaemonFolder, writeDaemonKeyring } from '../../src/datadir/folder-ownership.ts'
 import { assertStoresClosed } from '../../src/datadir/in-use.ts'
-import { type AdminCommand, askMonitors } from '../../src/datadir/keys.ts'
 import { type ClusterLayout, daemonsOf, paths, readLayout, writeLayout } from '../../src/datadir/layout.ts'
 import { commandWord } from '../../src/env/node/mod.ts'
 import { requestMkfs } from '../daemons/mkfs.ts'
@@ -90,17 +91,13 @@ async function whenDecided<T>(
   }
 }
 
-interface Status {
-  readonly osdmap: { readonly epoch: number }
-  readonly pgmap: { readonly pgs_by_state: readonly { readonly state_name: string }[] }
-}
 const PEERING = ['creating', 'unknown', 'peering', 'activating']
 /** A stale PG has no running OSD, so it keeps its last state. */
 const isPeering = (states: readonly string[]): boolean => !states.includes('stale') && states.some((state) => PEERING.includes(state))
 
 /** `ok-to-stop` counts a PG that is peering as unavailable. @throws SepiolaError EBUSY, or EAGAIN if peering may change the answer. */
 async function assertOkToStop(name: string, command: AdminCommand): Promise<void> {
-  const status = (): Promise<Status> => askMonitors(command, { prefix: 'status' })
+  const status = (): Promise<Status> => ask(command, { prefix: 'status' })
   const before = await status()
   await command({ prefix: 'osd ok-to-stop', ids: [name] }).catch(async (cause: Error) => {
     if (codeOf(cause) !== 'EBUSY') throw cause

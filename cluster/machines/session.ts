@@ -1,8 +1,9 @@
 // A monitor session for commands only. It needs no capability to read maps, which a token does not grant.
 import { hasCause } from '../../src/base/causes.ts'
-import { entity, errorCodeOf, fromUtf8, Options, parseMonHosts, SepiolaError, silentLogger, utf8 } from '../../src/base/mod.ts'
+import { type AdminCommand, adminCommand, ask } from '../../src/base/commands/ask.ts'
+import type { JoinReply, JoinRequest } from '../../src/base/commands/machine-types.ts'
+import { entity, Options, parseMonHosts, SepiolaError, silentLogger, utf8 } from '../../src/base/mod.ts'
 import { ownCredentials } from '../../src/datadir/identity.ts'
-import type { AdminCommand } from '../../src/datadir/keys.ts'
 import { type ClusterLayout, hasJoined } from '../../src/datadir/layout.ts'
 import { clientTls } from '../../src/datadir/tls.ts'
 import { createNodeEnv } from '../../src/env/node/mod.ts'
@@ -17,8 +18,8 @@ export interface Caller {
 }
 export interface Session extends AsyncDisposable {
   readonly command: AdminCommand
-  /** Runs a command with JSON input and parses its JSON output. */
-  send<T>(args: Readonly<Record<string, unknown>>, data: object): Promise<T>
+  /** Applies for a machine's daemons, and returns the monitors' admission. */
+  send(command: { readonly prefix: 'machine join' | 'machine update'; readonly name?: string }, request: JoinRequest): Promise<JoinReply>
 }
 
 /** @throws SepiolaError ETIMEDOUT (no quorum), EACCES. */
@@ -33,11 +34,10 @@ export async function openSession(monHosts: readonly string[], caller: Caller, t
     services: [],
   })
   const limits = signal ? { signal } : {}
-  const ask = async (args: Readonly<Record<string, unknown>>, data?: Uint8Array): Promise<Uint8Array> => {
-    const { rc, outs, out } = await client.command(args, data, limits)
-    if (rc < 0) throw new SepiolaError(errorCodeOf(rc), outs)
-    return out
-  }
+  const command = adminCommand(
+    { monCommand: (args, input) => client.command(args, input, limits) },
+    { explain: ({ code, outs }) => new SepiolaError(code, outs) },
+  )
   try {
     await client.start({ timeoutMs, ...limits })
   } catch (cause) {
@@ -47,8 +47,8 @@ export async function openSession(monHosts: readonly string[], caller: Caller, t
   }
   client.subscribe('monmap', 0)
   return {
-    command: ask,
-    send: async (args, data) => JSON.parse(fromUtf8(await ask(args, utf8(JSON.stringify(data))))),
+    command,
+    send: (args, request) => ask(command, args, { input: utf8(JSON.stringify(request)) }),
     [Symbol.asyncDispose]: () => client.stop(),
   }
 }

@@ -3,7 +3,6 @@
 import { SepiolaError } from '../../src/base/mod.ts'
 import { ownCredentials } from '../../src/datadir/identity.ts'
 import { type JoinedLayout, readLayout, type S3Settings } from '../../src/datadir/layout.ts'
-import type { JoinReply } from '../../src/mon/types.ts'
 import type { ClusterOptions } from '../config/options.ts'
 import { s3SettingsOf, sharedNames } from '../config/s3-settings.ts'
 import { applicationFor, updateMembership } from './membership.ts'
@@ -17,7 +16,7 @@ export async function changeSharedS3(dir: string, asked: ClusterOptions, session
   const layout = readLayout(dir) as JoinedLayout
   const application = applicationFor(dir, layout, ownCredentials(dir, layout).key)
   const update = async (more: object): Promise<S3Settings> => {
-    const reply = await session.send<JoinReply>({ prefix: 'machine update', name: layout.machine.name }, { ...application, ...more })
+    const reply = await session.send({ prefix: 'machine update', name: layout.machine.name }, { ...application, ...more })
     return reply.charter.s3 as S3Settings
   }
   const before = await update({})

@@ -1,10 +1,11 @@
 // Restores client.admin after an `auth` command has removed, replaced or restricted it. Without that key a server can neither start nor
 // accept a command. The manager's key is derived from the monitors' own key, so no command can take it away.
+import { execute } from '../../src/base/commands/ask.ts'
 import { fromUtf8, MANAGER_ENTITY } from '../../src/base/mod.ts'
 import { writeFileDurably } from '../../src/datadir/files.ts'
 import { type ClusterLayout, paths } from '../../src/datadir/layout.ts'
 import { clientTls, noteAuthority } from '../../src/datadir/tls.ts'
-import { Rados, RadosError } from '../../src/librados/mod.ts'
+import { Rados } from '../../src/librados/mod.ts'
 import { monitorsKey } from './monitors.ts'
 
 const entity = 'client.admin'
@@ -16,9 +17,12 @@ export async function restoreAdminKey(dir: string, layout: ClusterLayout): Promi
   const { key } = managerIdentity(monitorsKey(dir))
   await using rados = await Rados.connect({ monHosts: layout.monHosts, name: MANAGER_ENTITY, key, tls: clientTls(dir, layout) })
   // This fails if the key has been removed, and the next command then creates it.
-  await rados.monCommand({ prefix: 'auth caps', entity, caps })
-  const { rc, outs, out } = await rados.monCommand({ prefix: 'auth get-or-create', entity, caps })
-  if (rc < 0) throw RadosError.of(rc, `cannot restore the key ${entity}: ${outs}`)
+  await execute(rados, { prefix: 'auth caps', entity, caps }, { tolerate: 'all' })
+  const out = await execute(
+    rados,
+    { prefix: 'auth get-or-create', entity, caps },
+    { explain: ({ outs }) => `cannot restore the key ${entity}: ${outs}` },
+  )
   writeFileDurably(paths.keyring(dir), fromUtf8(out))
   noteAuthority(dir, layout)
 }

@@ -3,13 +3,13 @@
 import { existsSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { pb } from '../../proto/mod.ts'
+import { type AdminCommand, ask } from '../../src/base/commands/ask.ts'
 import { checkOptions, hostPort, isMissingPath, logUnless, processLog, SepiolaError, textOf } from '../../src/base/mod.ts'
 import { writeCephFiles } from '../../src/datadir/ceph-files.ts'
 import { readSmallFile } from '../../src/datadir/copies/small-files.ts'
 import { daemonState, exitedAsRemoved, isAlive } from '../../src/datadir/daemon-state.ts'
 import { writeFileDurably } from '../../src/datadir/files.ts'
 import { assertReplaceable, isOwned, writeDaemonKeyring } from '../../src/datadir/folder-ownership.ts'
-import { type AdminCommand, askMonitors } from '../../src/datadir/keys.ts'
 import { type ClusterLayout, parseDaemonId, paths, readLayout, writeLayout } from '../../src/datadir/layout.ts'
 import { withDeadline } from '../../src/env/mod.ts'
 import { entriesOf } from '../../src/env/node/mod.ts'
@@ -66,7 +66,7 @@ function freeMonitorName({ mons }: MonMapSeed, taken: readonly string[] = []): s
 
 /** Checks in advance that a monitor may join, because the leader would otherwise keep it waiting. @throws the monitors' error. */
 export async function assertMonitorMayJoin(command: AdminCommand): Promise<void> {
-  const { num_mons } = await askMonitors<{ num_mons: number }>(command, { prefix: 'mon stat' })
+  const { num_mons } = await ask(command, { prefix: 'mon stat' })
   if (num_mons > 1) await command({ prefix: 'mon ok-to-add-offline' })
 }
 
@@ -96,8 +96,7 @@ export function requestMonitorStore(dir: string, id: string, monmap: MonMapSeed,
   requestMkfs(dir, name, writeFileDurably, { monmap, keyring, hasForgotten: monmap.mons.some((mon) => mon.name === id) })
 }
 
-const quorumOf = async (command: AdminCommand): Promise<string[]> =>
-  (await askMonitors<{ quorum_names: string[] }>(command, { prefix: 'quorum_status' })).quorum_names
+const quorumOf = async (command: AdminCommand): Promise<readonly string[]> => (await ask(command, { prefix: 'quorum_status' })).quorum_names
 
 /** Resolves when the monitor is in the quorum. @throws SepiolaError ETIMEDOUT. */
 export async function awaitMonitor(command: AdminCommand, id: string, options: { timeoutMs?: number } = {}): Promise<void> {

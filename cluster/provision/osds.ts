@@ -1,6 +1,7 @@
 // Adds and removes OSDs in a running cluster. A new OSD gets its id and key from the monitors. Purged OSDs are dropped from cluster.json.
 import { randomUUID } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { type AdminCommand, ask } from '../../src/base/commands/ask.ts'
 import { checkOptions, isInterruption, logFailure, machineEntity, processLog, SepiolaError } from '../../src/base/mod.ts'
 import { daemonState, isAlive } from '../../src/datadir/daemon-state.ts'
 import { lockDirectory } from '../../src/datadir/directory-lock.ts'
@@ -8,10 +9,9 @@ import { assertLinkable, formatDisk, inspectDisk, unlinkUnusedDisks } from '../.
 import { assertReplaceable, emptyDaemonFolder, writeDaemonKeyring } from '../../src/datadir/folder-ownership.ts'
 import { crushLocation } from '../../src/datadir/identity.ts'
 import { assertStoresClosed } from '../../src/datadir/in-use.ts'
-import { type AdminCommand, askMonitors, requestKey } from '../../src/datadir/keys.ts'
+import { requestKey } from '../../src/datadir/keys.ts'
 import { type ClusterLayout, hostOf, isAmongOthers, readLayout, writeLayout } from '../../src/datadir/layout.ts'
 import { createNodeEnv } from '../../src/env/node/mod.ts'
-import type { MachineRow } from '../../src/mon/types.ts'
 import { nextOsdPort } from '../config/ports.ts'
 import { LEVELS, locationFrom } from '../config/topology.ts'
 import { requestMkfs } from '../daemons/mkfs.ts'
@@ -82,7 +82,7 @@ export async function makeOsd(dir: string, place: OsdPlace, command: AdminComman
   if (before.osds.length >= OSDS_MAX)
     throw new SepiolaError('ENOSPC', `cannot add an OSD: this cluster already has the maximum of ${OSDS_MAX}`)
   // Checked before the monitors create an OSD that would never start.
-  const expected = nextOsdNames(await askMonitors<number[]>(command, { prefix: 'osd ls' }), 1)
+  const expected = nextOsdNames(await ask(command, { prefix: 'osd ls' }), 1)
   assertReplaceable(dir, expected)
   await assertStoresClosed(dir, expected)
   if (place.disk !== undefined) assertLinkable(dir, expected[0] as string, inspectDisk(dir, place.disk))
@@ -111,9 +111,7 @@ const FIRST_REPORT_MS = 10_000
 /** Waits briefly for a new OSD's first report of its space, which `osd pool set-replicas` needs. The OSD runs regardless, so this never fails. */
 export async function awaitFirstReport(command: AdminCommand, name: string): Promise<void> {
   for (const until = performance.now() + FIRST_REPORT_MS; performance.now() < until; await sleep(100)) {
-    const disks = await askMonitors<{ osd: number; used_bytes: number | null }[]>(command, { prefix: 'disk ls' }).catch(
-      logFailure(processLog, 'cannot list the disks', isInterruption),
-    )
+    const disks = await ask(command, { prefix: 'disk ls' }).catch(logFailure(processLog, 'cannot list the disks', isInterruption))
     if (!disks?.some(({ osd, used_bytes }) => `osd.${osd}` === name && used_bytes === null)) return
   }
 }
@@ -124,12 +122,10 @@ export async function awaitFirstReport(command: AdminCommand, name: string): Pro
  * @throws SepiolaError EBUSY if a purged OSD is still running.
  */
 export async function forgetPurged(dir: string, layout: ClusterLayout, command: AdminCommand): Promise<ClusterLayout> {
-  const { auth_dump: entities } = JSON.parse(text(await command({ prefix: 'auth ls', format: 'json' }))) as {
-    auth_dump: { entity: string }[]
-  }
+  const { auth_dump: entities = [] } = await ask(command, { prefix: 'auth ls' })
   const known = new Set(entities.map(({ entity }) => entity))
   // Only machines that have joined have a key of their own.
-  const machines = isAmongOthers(dir, layout) ? await askMonitors<MachineRow[]>(command, { prefix: 'machine ls' }) : []
+  const machines = isAmongOthers(dir, layout) ? await ask(command, { prefix: 'machine ls' }) : []
   const elsewhere = machines.flatMap(({ name, daemons }) => (known.has(machineEntity(name)) ? daemons : []))
   // An OSD that has lost only its key still has its data, and works again with a new key.
   const mapped = layout.osds.every(({ id }) => known.has(`osd.${id}`)) ? [] : await mappedOsds(command)
@@ -150,6 +146,6 @@ export async function forgetPurged(dir: string, layout: ClusterLayout, command: 
 
 /** Returns the UUIDs of the OSDs in the map that have not been destroyed. */
 async function mappedOsds(command: AdminCommand): Promise<string[]> {
-  const { osds } = await askMonitors<{ osds: { uuid: string; state: string[] }[] }>(command, { prefix: 'osd dump' })
+  const { osds } = await ask(command, { prefix: 'osd dump' })
   return osds.filter(({ state }) => !state.includes('destroyed')).map(({ uuid }) => uuid)
 }

@@ -1,9 +1,9 @@
 // Rebuilds a monitor whose store cannot be repaired. It starts empty, copies the store from the other monitors, and only then joins the
 // quorum.
+import type { AdminCommand } from '../../src/base/commands/ask.ts'
 import { SepiolaError } from '../../src/base/mod.ts'
 import { daemonState, isAlive } from '../../src/datadir/daemon-state.ts'
 import { assertStoresClosed } from '../../src/datadir/in-use.ts'
-import type { AdminCommand } from '../../src/datadir/keys.ts'
 import { parseDaemonId, paths, readLayout } from '../../src/datadir/layout.ts'
 import { commandWord } from '../../src/env/node/mod.ts'
 import { fetchMonMap, monitorsKey, requestMonitorStore } from './monitors.ts'

@@ -1,27 +1,12 @@
 // Re-creates the file systems when a cluster with the memory store restarts. The OSDs have lost their data, but the monitors store theirs
 // on disk, so pools, keys and settings remain.
-import { type AdminCommand, askMonitors } from '../../src/datadir/keys.ts'
+import { type AdminCommand, ask } from '../../src/base/commands/ask.ts'
 
 export const MEMORY_STORE_NOTE = 'this cluster uses the memory store, so it has restarted without its data; its pools and settings are kept'
 
-interface FileSystems {
-  readonly filesystems: readonly {
-    readonly mdsmap: {
-      readonly fs_name: string
-      readonly metadata_pool: number
-      readonly data_pools: readonly number[]
-      readonly flags_state: { readonly joinable: boolean }
-      readonly max_file_size: number
-      readonly session_timeout: number
-      readonly session_autoclose: number
-      readonly standby_count_wanted: number
-    }
-  }[]
-}
-
 /** Must run before the metadata servers start. */
 export async function recreateFileSystems(command: AdminCommand): Promise<void> {
-  const { filesystems } = await askMonitors<FileSystems>(command, { prefix: 'fs dump' })
+  const { filesystems } = await ask(command, { prefix: 'fs dump' })
   for (const { mdsmap } of filesystems) {
     const { fs_name, metadata_pool, data_pools, flags_state, max_file_size, session_timeout, session_autoclose, standby_count_wanted } =
       mdsmap
@@ -30,7 +15,7 @@ export async function recreateFileSystems(command: AdminCommand): Promise<void> 
     await command({ prefix: 'fs rm', fs_name, sure: '--yes-i-really-mean-it' })
     await command({ prefix: 'fs new', fs_name, metadata: String(metadata_pool), data: String(first), force: true })
     for (const pool of more) await command({ prefix: 'fs add_data_pool', fs_name, pool: String(pool) })
-    const settings = { max_file_size, session_timeout, session_autoclose, standby_count_wanted, joinable: flags_state.joinable }
+    const settings = { max_file_size, session_timeout, session_autoclose, standby_count_wanted, joinable: flags_state?.joinable ?? true }
     for (const [name, val] of Object.entries(settings)) await command({ prefix: 'fs set', fs_name, var: name, val: String(val) })
   }
 }

@@ -1,7 +1,8 @@
 // Adds a monitor, a metadata server or a gateway to a running cluster.
 
+import { type AdminCommand, ask } from '../../src/base/commands/ask.ts'
 import { assertReplaceable, emptyDaemonFolder } from '../../src/datadir/folder-ownership.ts'
-import { type AdminCommand, askMonitors, ensureKey } from '../../src/datadir/keys.ts'
+import { ensureKey } from '../../src/datadir/keys.ts'
 import { readLayout, writeLayout } from '../../src/datadir/layout.ts'
 import { makeMonitor } from './monitors.ts'
 import { resize } from './plan-changes.ts'
@@ -11,7 +12,7 @@ export const FILE_SYSTEM = 'cephfs'
 
 /** Creates the file system, unless the cluster has ever had one. */
 export async function makeFirstFileSystem(command: AdminCommand): Promise<void> {
-  const { next_fscid } = await askMonitors<{ next_fscid: number }>(command, { prefix: 'fs dump' })
+  const { next_fscid } = await ask(command, { prefix: 'fs dump' })
   if (next_fscid === 1) await command({ prefix: 'fs volume create', name: FILE_SYSTEM })
 }
 

@@ -1,18 +1,14 @@
 // Compares the keys of a server's daemons with the monitors' records, which `auth` commands can remove or change.
 import type { KeyProblem } from '../../src/base/causes.ts'
+import { type AdminCommand, ask } from '../../src/base/commands/ask.ts'
+import type { AuthRecord } from '../../src/base/commands/replies.ts'
 import { DAEMON_CAPS, isMissingPath, logUnless, OsdCaps, processLog } from '../../src/base/mod.ts'
 import { writeDaemonKeyring } from '../../src/datadir/folder-ownership.ts'
 import { readKey } from '../../src/datadir/identity.ts'
-import { type AdminCommand, askMonitors, entityOf } from '../../src/datadir/keys.ts'
+import { entityOf } from '../../src/datadir/keys.ts'
 import { type DaemonId, parseDaemonId, paths } from '../../src/datadir/layout.ts'
 import { commandWord } from '../../src/env/node/mod.ts'
 import { parseKey } from '../../src/msg/mod.ts'
-
-interface AuthRecord {
-  readonly entity: string
-  readonly key: string
-  readonly caps: Readonly<Record<string, string>>
-}
 
 /** The words of an `auth` command that gives a daemon its usual capabilities, which are constants. */
 function authWords(verb: string, { kind, name }: DaemonId): string {
@@ -41,7 +37,7 @@ function hasKey(dir: string, { name }: DaemonId, { entity, key }: AuthRecord): b
  * @returns the problem and its repair command, by the name of the daemon.
  */
 export async function checkKeys(dir: string, names: () => string[], command: AdminCommand): Promise<Map<string, KeyProblem>> {
-  const { auth_dump: records } = await askMonitors<{ auth_dump: AuthRecord[] }>(command, { prefix: 'auth ls' })
+  const { auth_dump: records = [] } = await ask(command, { prefix: 'auth ls' })
   const problems = new Map<string, KeyProblem>()
   for (const daemon of names()
     .map(parseDaemonId)

@@ -1,9 +1,9 @@
 // Opens a running server to other machines. Its monitors, OSDs and metadata servers restart on the new address. Its gateways keep running, so
 // their requests wait. Writing cluster.json commits the change: after a crash, the next start completes it.
+import type { AdminCommand } from '../../src/base/commands/ask.ts'
 import { SepiolaError } from '../../src/base/mod.ts'
 import { writeCephFiles } from '../../src/datadir/ceph-files.ts'
 import { daemonState, isAlive } from '../../src/datadir/daemon-state.ts'
-import type { AdminCommand } from '../../src/datadir/keys.ts'
 import { BACKUP, type ClusterLayout, daemonsOf, hostOf, isAmongOthers, writeLayout } from '../../src/datadir/layout.ts'
 import { noteAuthority } from '../../src/datadir/tls.ts'
 import type { Cluster } from '../cluster.ts'

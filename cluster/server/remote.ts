@@ -1,7 +1,7 @@
 // Controls the daemons of a data directory from another process: through its server if one is running (commands.ts), otherwise by signals.
+import { ask } from '../../src/base/commands/ask.ts'
 import { SepiolaError } from '../../src/base/mod.ts'
 import { daemonState } from '../../src/datadir/daemon-state.ts'
-import { askMonitors } from '../../src/datadir/keys.ts'
 import { readLayout } from '../../src/datadir/layout.ts'
 import { controlUrlOf } from '../../src/datadir/owner-process.ts'
 import { portsOf } from '../config/ports.ts'
@@ -42,6 +42,6 @@ export async function requestOpen(dir: string, request: OpenRequest, signal: Abo
   await opening
   const layout = readLayout(dir)
   await using session = await openSession(layout.monHosts, ownCaller(dir, layout), QUORUM_MS, signal)
-  const { token, expires } = await askMonitors<{ token: string; expires: string }>(session.command, { prefix: 'machine token create' })
+  const { token, expires } = await ask(session.command, { prefix: 'machine token create' })
   return { layout, ports: portsOf({ ...layout, rgws: [] }), join: { token, expires } }
 }

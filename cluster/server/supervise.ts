@@ -1,11 +1,11 @@
 // What a server adds to the supervisor: it compares the daemons' keys with the monitors', and tells the gateway why a daemon is not working.
 
 import { causesOf, type KeyProblem, type Outage } from '../../src/base/causes.ts'
+import type { AdminCommand } from '../../src/base/commands/ask.ts'
 import { describeOutage } from '../../src/base/describe-outage.ts'
 import { isInterruption, type Logger, logFailure, logUnless, SepiolaError } from '../../src/base/mod.ts'
 import type { DaemonState } from '../../src/datadir/daemon-state.ts'
 import { isOsdPresent } from '../../src/datadir/disks.ts'
-import type { AdminCommand } from '../../src/datadir/keys.ts'
 import { movedText } from '../../src/datadir/owner-process.ts'
 import type { Cluster } from '../cluster.ts'
 import { restingTest } from '../daemons/resting.ts'

@@ -1,4 +1,5 @@
 // One run of a user's simulation: it boots a cluster from a seed, provides the test's `Simulation` handle, and ends the run.
+import { type AdminCommand, ask, execute } from '../../src/base/commands/ask.ts'
 import {
   checkOptions,
   isAbortSignal,
@@ -12,7 +13,7 @@ import {
 } from '../../src/base/mod.ts'
 import { FileSystem } from '../../src/cephfs/mod.ts'
 import { SimRandom } from '../../src/env/sim/mod.ts'
-import { type Anchor, type ConnectOptions, type Rados, RadosError } from '../../src/librados/mod.ts'
+import type { Anchor, ConnectOptions, Rados } from '../../src/librados/mod.ts'
 import { allClean, type ClusterStatus } from '../startup/status.ts'
 import { Driver, lengthOf } from './driver.ts'
 import { type FailureDetails, failureOf } from './failure.ts'
@@ -152,13 +153,10 @@ export class Run {
     this.end()
   }
 
-  async #command(args: Readonly<Record<string, unknown>>): Promise<Uint8Array> {
-    const { rc, outs, out } = await (this.#admin as Rados).monCommand(args, undefined, { timeoutMs: 0 })
-    if (rc < 0) throw RadosError.of(rc, `${String(args['prefix'])}: ${outs}`)
-    return out
-  }
-  async #status(): Promise<ClusterStatus> {
-    return JSON.parse(new TextDecoder().decode(await this.#command({ prefix: 'status', format: 'json' }))) as ClusterStatus
+  readonly #command: AdminCommand = (args) =>
+    execute(this.#admin as Rados, args, { timeoutMs: 0, explain: ({ prefix, outs }) => `${prefix}: ${outs}` })
+  #status(): Promise<ClusterStatus> {
+    return ask(this.#command, { prefix: 'status' })
   }
   async #untilClean(): Promise<void> {
     const { world, osdIds } = this.#cluster

@@ -8,9 +8,9 @@
 // If anything else differs, or the cluster does not quiesce, the caller falls back to restarting all daemons.
 import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep, setImmediate as turn } from 'node:timers/promises'
+import { type AdminCommand, ask } from '../../src/base/commands/ask.ts'
 import { isInterruption, logFailure, processLog } from '../../src/base/mod.ts'
 import { replaceFile } from '../../src/datadir/files.ts'
-import { type AdminCommand, askMonitors } from '../../src/datadir/keys.ts'
 import { type ClusterLayout, daemonsOf, paths } from '../../src/datadir/layout.ts'
 import { type Env, withDeadline } from '../../src/env/mod.ts'
 import { timers } from '../../src/env/node/timers.ts'
@@ -193,7 +193,7 @@ export class InPlaceSnapshots {
     await Promise.all(names.map((name) => runner.start(name)))
     const isUp = ({ daemon }: { daemon: { state: string } }): boolean => SERVING.includes(daemon.state)
     const isServed = async (): Promise<boolean> => {
-      const { checks } = await askMonitors<{ checks: object }>(command, { prefix: 'health' })
+      const { checks } = await ask(command, { prefix: 'health' })
       return !Object.keys(checks).some((code) => code === 'FS_DEGRADED' || code === 'MDS_ALL_DOWN')
     }
     return until(async () => this.#all('mds').every(isUp) && (await isServed()), ACTIVE_WITHIN_MS)

@@ -1,6 +1,6 @@
 // The monitor state that a test may have changed, excluding values that change on their own. An in-place restore compares it with the
 // snapshot's.
-import { type AdminCommand, askMonitors } from '../../src/datadir/keys.ts'
+import { type AdminCommand, ask } from '../../src/base/commands/ask.ts'
 import { CONNECTION_KEY } from '../../src/mgr/mod.ts'
 
 export interface MonitorSettings {
@@ -14,15 +14,6 @@ export interface MonitorSettings {
   readonly isManagerConnected: boolean
   /** Everything except the pools, serialised. */
   readonly text: string
-}
-
-interface OsdDump {
-  readonly pools: readonly { readonly pool: number; readonly pool_name: string }[]
-  readonly blocklist: Readonly<Record<string, string>>
-}
-interface FsDump {
-  readonly filesystems: readonly { readonly mdsmap: { readonly metadata_pool: number; readonly standby_count_wanted: number } }[]
-  readonly standbys: readonly unknown[]
 }
 
 /**
@@ -47,12 +38,12 @@ const textOf = (value: unknown): string => JSON.stringify(value, settingIn)
 /** @param ownServers addresses of metadata servers of this cluster. The monitors blocklist each after it has been replaced, which affects no other client. */
 export async function settingsOf(command: AdminCommand, ownServers: ReadonlySet<string>): Promise<MonitorSettings> {
   const [{ pools, ...map }, files, { mutes }, { mons }, keys, ...others] = await Promise.all([
-    askMonitors<OsdDump>(command, { prefix: 'osd dump' }),
-    askMonitors<FsDump>(command, { prefix: 'fs dump' }),
-    askMonitors<{ mutes: unknown }>(command, { prefix: 'health' }),
-    askMonitors<{ mons: unknown }>(command, { prefix: 'mon dump' }),
-    askMonitors<object>(command, { prefix: 'config-key dump' }),
-    ...['osd crush dump', 'auth ls', 'config dump'].map((prefix) => askMonitors(command, { prefix })),
+    ask(command, { prefix: 'osd dump' }),
+    ask(command, { prefix: 'fs dump' }),
+    ask(command, { prefix: 'health' }),
+    ask(command, { prefix: 'mon dump' }),
+    ask(command, { prefix: 'config-key dump' }),
+    ...(['osd crush dump', 'auth ls', 'config dump'] as const).map((prefix) => ask(command, { prefix })),
   ])
   const blocked = Object.entries(map.blocklist).filter(([addr]) => !ownServers.has(addr))
   return {

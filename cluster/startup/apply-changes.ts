@@ -1,8 +1,9 @@
 // Applies changed start options at the monitors when an existing cluster starts.
 
+import { type AdminCommand, ask } from '../../src/base/commands/ask.ts'
 import { isOsdPresent } from '../../src/datadir/disks.ts'
 import { removeDaemonFolder } from '../../src/datadir/folder-ownership.ts'
-import { type AdminCommand, askMonitors, entityOf } from '../../src/datadir/keys.ts'
+import { entityOf } from '../../src/datadir/keys.ts'
 import { type ClusterLayout, parseDaemonId } from '../../src/datadir/layout.ts'
 import { commandWord } from '../../src/env/node/mod.ts'
 import { invalid } from '../config/options.ts'
@@ -15,9 +16,6 @@ interface Directory {
   readonly dir: string
   /** The current contents of cluster.json. */
   readonly layout: ClusterLayout
-}
-interface FsDump {
-  readonly filesystems: readonly { readonly mdsmap: { readonly max_mds: number } }[]
 }
 
 /** @throws SepiolaError EINVAL, EBUSY. */
@@ -58,7 +56,7 @@ export async function makeFileSystem({ mdss }: ClusterLayout, command: AdminComm
  */
 async function removeDaemons({ dir, layout }: Directory, gone: readonly string[], command: AdminCommand): Promise<void> {
   if (gone.some((name) => name.startsWith('mds.'))) {
-    const { filesystems } = await askMonitors<FsDump>(command, { prefix: 'fs dump' })
+    const { filesystems } = await ask(command, { prefix: 'fs dump' })
     const ranks = filesystems.reduce((sum, { mdsmap }) => sum + mdsmap.max_mds, 0)
     if (ranks > layout.mdss.length) {
       throw invalid(

@@ -2,10 +2,10 @@
 // missing quorum is not a failure. The daemons wait for it indefinitely.
 
 import { setTimeout as sleep } from 'node:timers/promises'
+import { ask } from '../../src/base/commands/ask.ts'
 import { SepiolaError } from '../../src/base/mod.ts'
-import { askMonitors, ensureKey } from '../../src/datadir/keys.ts'
+import { ensureKey } from '../../src/datadir/keys.ts'
 import { daemonsOf, hasJoined } from '../../src/datadir/layout.ts'
-import type { MachineRow } from '../../src/mon/types.ts'
 import { noteCurrentKeys } from '../config/applied-keys.ts'
 import { changesS3 } from '../config/machine-settings.ts'
 import { announce } from '../machines/announce.ts'
@@ -96,11 +96,11 @@ async function findQuorum(start: Start): Promise<MachineQuorum | string> {
 
 /** A monitor that is being recovered accepts no changes until this machine's OSDs have sent it their maps. */
 async function unlessRecovering(start: Start, session: Session): Promise<MachineQuorum | string> {
-  const { is_recovering } = await askMonitors<{ is_recovering?: boolean }>(session.command, { prefix: 'mon dump' }).catch(async (error) => {
+  const { is_recovering } = await ask(session.command, { prefix: 'mon dump' }).catch(async (error) => {
     await session[Symbol.asyncDispose]()
     throw error
   })
-  if (!is_recovering) return { ...session, status: () => askMonitors(session.command, { prefix: 'status' }) }
+  if (!is_recovering) return { ...session, status: () => ask(session.command, { prefix: 'status' }) }
   await session[Symbol.asyncDispose]()
   const why = 'the cluster is being recovered from one monitor'
   if (!hasChanges(start)) return why
@@ -165,7 +165,7 @@ function untilJoined(start: Start, session: Session, alwaysStaysUp: boolean): (s
 
 /** Returns this machine's running daemons that are not yet ready, up or in the quorum. */
 async function pendingDaemons(start: Start, { command }: Session): Promise<string[]> {
-  const rows = await askMonitors<MachineRow[]>(command, { prefix: 'machine ls' })
+  const rows = await ask(command, { prefix: 'machine ls' })
   const down = rows.flatMap((row) => row.down)
   const missing = [...start.failed.keys(), ...start.absent().map(({ name }) => name)]
   const names = daemonsOf(start.cluster.layout).map(({ name }) => name)

@@ -1,9 +1,12 @@
 // The policies for starting a new cluster and an existing cluster, and the choice among them and multi-host.ts. A server's policy is in
 // cluster/server.
+
 import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { ask } from '../../src/base/commands/ask.ts'
+import { pgTablesOf } from '../../src/base/commands/replies.ts'
 import { SepiolaError } from '../../src/base/mod.ts'
-import { askMonitors, offerKey } from '../../src/datadir/keys.ts'
+import { offerKey } from '../../src/datadir/keys.ts'
 import { daemonsOf, isAmongOthers } from '../../src/datadir/layout.ts'
 import { announce } from '../machines/announce.ts'
 import { settleMonitors } from '../provision/monitors.ts'
@@ -83,7 +86,7 @@ async function makeFirstPools(start: Start, osds: readonly Promise<void>[]): Pro
   const { cluster, patience, command } = start
   await Promise.all(osds)
   for (let polls = 0; !patience.isOver && !start.isOver; polls++) {
-    const { num_up_osds: up } = await askMonitors<{ num_up_osds: number }>(command, { prefix: 'osd stat' })
+    const { num_up_osds: up } = await ask(command, { prefix: 'osd stat' })
     if (up >= cluster.layout.osds.length) break
     patience.note(`${up} up`)
     await pause(polls)
@@ -132,6 +135,5 @@ export const untilSettled =
   }
 
 async function pgViews({ command }: Start): Promise<readonly PgView[]> {
-  const { pg_map } = await askMonitors<{ pg_map: { pg_stats: PgView[] } }>(command, { prefix: 'pg dump', dumpcontents: ['pgs_brief'] })
-  return pg_map.pg_stats
+  return pgTablesOf(await ask(command, { prefix: 'pg dump', dumpcontents: ['pgs_brief'] })).pg_stats
 }

@@ -1,7 +1,7 @@
 // The inputs, the policy and the result of a cluster's startup.
 
+import type { AdminCommand } from '../../src/base/commands/ask.ts'
 import type { DaemonState } from '../../src/datadir/daemon-state.ts'
-import type { AdminCommand } from '../../src/datadir/keys.ts'
 import type { ClusterLayout } from '../../src/datadir/layout.ts'
 import type { ClusterOptions } from '../config/options.ts'
 import type { PreparedCluster } from '../provision/prepare.ts'

@@ -1,28 +1,14 @@
 // Verification after the faults: waits until every PG is clean, deep-scrubs all replicas, repairs any damage, and scrubs again.
 import { setTimeout as sleep } from 'node:timers/promises'
+import { ask, execute } from '../../src/base/commands/ask.ts'
+import { type PgStat, pgTablesOf } from '../../src/base/commands/replies.ts'
 import { type Rados, RadosError } from '../../src/librados/mod.ts'
 import type { RunStats } from './run-stats.ts'
 
 const POLL_MS = 500
 
-interface PgRow {
-  readonly pgid: string
-  readonly state: string
-  readonly last_deep_scrub_stamp: string
-  readonly stat_sum: { readonly num_scrub_errors: number; readonly num_objects_repaired: number }
-}
-
-async function ask(rados: Rados, args: Readonly<Record<string, unknown>>): Promise<unknown> {
-  const { rc, outs, out } = await rados.monCommand({ format: 'json', ...args })
-  if (rc < 0) throw RadosError.of(rc, outs)
-  const answer = new TextDecoder().decode(out)
-  return answer === '' ? undefined : JSON.parse(answer)
-}
-async function pgsOf(rados: Rados): Promise<readonly PgRow[]> {
-  const dump = (await ask(rados, { prefix: 'pg dump' })) as { pg_map?: { pg_stats: PgRow[] }; pg_stats?: PgRow[] }
-  return dump.pg_map?.pg_stats ?? dump.pg_stats ?? []
-}
-const isClean = ({ state }: PgRow): boolean => /(^|\+)active\+clean(\+|$)/.test(state)
+const pgsOf = async (rados: Rados): Promise<readonly PgStat[]> => pgTablesOf(await ask(rados, { prefix: 'pg dump' })).pg_stats
+const isClean = ({ state }: PgStat): boolean => /(^|\+)active\+clean(\+|$)/.test(state)
 
 /** @returns the elapsed seconds, or undefined after a timeout, which is a violation. */
 export async function waitForClean(stats: RunStats, rados: Rados, osds: number, timeoutMs: number): Promise<number | undefined> {
@@ -30,7 +16,7 @@ export async function waitForClean(stats: RunStats, rados: Rados, osds: number, 
   let last = ''
   while (performance.now() - begun < timeoutMs) {
     try {
-      const status = (await ask(rados, { prefix: 'status' })) as { osdmap: { num_up_osds: number; num_in_osds: number } }
+      const status = await ask(rados, { prefix: 'status' })
       const pgs = await pgsOf(rados)
       const dirty = pgs.filter((pg) => !isClean(pg))
       last = `${status.osdmap.num_up_osds} of ${osds} OSDs up; ${dirty.length} of ${pgs.length} PGs: ${[...new Set(dirty.map(({ state }) => state))].join(', ')}`
@@ -47,7 +33,7 @@ export async function waitForClean(stats: RunStats, rados: Rados, osds: number, 
 }
 
 /** Deep-scrubs every PG. @returns the PGs with errors, or undefined after a timeout. */
-async function deepScrub(stats: RunStats, rados: Rados, timeoutMs: number): Promise<readonly PgRow[] | undefined> {
+async function deepScrub(stats: RunStats, rados: Rados, timeoutMs: number): Promise<readonly PgStat[] | undefined> {
   const before = new Map((await pgsOf(rados)).map((pg) => [pg.pgid, pg.last_deep_scrub_stamp]))
   const begun = performance.now()
   for (let asked = Number.NEGATIVE_INFINITY; performance.now() - begun < timeoutMs; await sleep(POLL_MS)) {
@@ -57,7 +43,7 @@ async function deepScrub(stats: RunStats, rados: Rados, timeoutMs: number): Prom
     // Repeat the request, because it is lost if the primary changes.
     if (performance.now() - asked < 15_000) continue
     asked = performance.now()
-    for (const { pgid } of waiting) await rados.monCommand({ prefix: 'pg deep-scrub', pgid })
+    for (const { pgid } of waiting) await execute(rados, { prefix: 'pg deep-scrub', pgid }, { tolerate: 'all' })
   }
   stats.violation(`not every PG was deep-scrubbed within ${timeoutMs / 1000} s`)
   return undefined
@@ -82,9 +68,9 @@ export async function scrubAll(stats: RunStats, rados: Rados, damaged: number, t
       `deep scrub found errors although no disk was damaged: ${found.map((pg) => `${pg.pgid} ${pg.stat_sum.num_scrub_errors}`).join(', ')}`,
     )
   if (found.length === 0) return { pgs, inconsistent: 0, inconsistentAfterRepair: 0 }
-  for (const { pgid } of found) await rados.monCommand({ prefix: 'pg repair', pgid })
+  for (const { pgid } of found) await execute(rados, { prefix: 'pg repair', pgid }, { tolerate: 'all' })
   const begun = performance.now()
-  let left: readonly PgRow[] = found
+  let left: readonly PgStat[] = found
   while (left.length > 0 && performance.now() - begun < timeoutMs) {
     await sleep(POLL_MS)
     const names = new Set(found.map(({ pgid }) => pgid))

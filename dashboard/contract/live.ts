@@ -43,7 +43,7 @@ export interface MonitorOutage {
   readonly cause: string
 }
 
-export type Severity = 'HEALTH_WARN' | 'HEALTH_ERR'
+type Severity = 'HEALTH_WARN' | 'HEALTH_ERR'
 export interface Health {
   readonly status: 'HEALTH_OK' | Severity | 'unknown'
   readonly checks: readonly HealthCheck[]

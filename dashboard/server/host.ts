@@ -3,6 +3,7 @@
 import { followingEnv } from '../../cluster/daemons/following-env.ts'
 import type { DashboardServerOptions, ServedCluster } from '../../cluster/dashboard/starter.ts'
 import { type ClusterLayout, paths, type Runner, readKey } from '../../cluster/mod.ts'
+import type { Monitors } from '../../src/base/commands/ask.ts'
 import { isInterruption, type Logger, logFailure, reportedElsewhere } from '../../src/base/mod.ts'
 import { followS3Certificate } from '../../src/datadir/s3-certificate.ts'
 import type { Rados } from '../../src/librados/mod.ts'
@@ -86,17 +87,12 @@ export class ClusterHost implements ServedCluster {
     return this.#shared
   }
 
-  /** Sends a monitor command and returns its JSON output. @throws RadosError, HttpError 504. */
-  async ask<T>(command: Readonly<Record<string, unknown>>, timeoutMs = MONITORS_MS): Promise<T> {
+  /** Lets `ask` use the shared connection. @throws HttpError 504. */
+  readonly monCommand: Monitors['monCommand'] = async (args, input, { timeoutMs = MONITORS_MS }) => {
     const rados = await this.rados()
-    const { rc, outs, out } = await answerWithin(
-      timeoutMs,
-      'the monitors are not responding; they may have lost quorum',
-      undefined,
-      (signal) => rados.monCommand({ ...command, format: 'json' }, undefined, { signal }),
+    return answerWithin(timeoutMs, 'the monitors are not responding; they may have lost quorum', undefined, (signal) =>
+      rados.monCommand(args, input, { signal }),
     )
-    if (rc < 0) throw (await import('../../src/librados/mod.ts')).RadosError.of(rc, outs)
-    return JSON.parse(new TextDecoder().decode(out) || 'null') as T
   }
 
   /** Notifies listeners that a dashboard action has changed the cluster. @param words the action's command. */

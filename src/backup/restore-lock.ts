@@ -5,7 +5,7 @@ import { shellWord } from '../base/text/shell-word.ts'
 import type { Env } from '../env/mod.ts'
 import type { Rados } from '../librados/mod.ts'
 import { type LockPlace, lockRepository, type RepositoryLock } from './repository/lock.ts'
-import { configKey } from './status.ts'
+import { configKey, configKeysUnder } from './status.ts'
 
 const PREFIX = 'backup/'
 
@@ -14,8 +14,8 @@ export function lockRestores(env: Env, rados: Rados): Promise<RepositoryLock> {
   const place: LockPlace = {
     location: 'the cluster',
     async list(folder) {
-      const [keys, prefix] = [JSON.parse(await configKey(rados, 'ls')) as string[], `${PREFIX}${folder}/`]
-      return keys.filter((key) => key.startsWith(prefix)).map((key) => ({ name: key.slice(prefix.length) }))
+      const prefix = `${PREFIX}${folder}/`
+      return (await configKeysUnder(rados, prefix)).map((key) => ({ name: key.slice(prefix.length) }))
     },
     read: async (path) => utf8(await configKey(rados, 'get', PREFIX + path)),
     write: async (path, data) => void (await configKey(rados, 'set', PREFIX + path, fromUtf8(data))),

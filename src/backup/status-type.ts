@@ -1,5 +1,5 @@
 // The output of `backup status`. The dashboard's page imports this type, so this file imports only types that import nothing.
-import type { ScheduleRow } from '../mon/core/backups/types.ts'
+import type { ScheduleRow } from '../base/commands/backup-types.ts'
 
 /** Times are in ISO 8601. */
 export interface BackupStatus {

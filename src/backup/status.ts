@@ -1,7 +1,8 @@
 // The result of the latest backup to each repository, and the schedules. The monitors store both, so the dashboard can show them without
 // the passphrase.
+import { ask, execute, type Refusal } from '../base/commands/ask.ts'
 import { lacksCommand } from '../base/earlier-texts.ts'
-import { errorCodeOf, fromUtf8, isoStamp, jsonOrUndefined, SepiolaError } from '../base/mod.ts'
+import { fromUtf8, isoStamp, jsonOrUndefined, SepiolaError } from '../base/mod.ts'
 import { shellWord } from '../base/text/shell-word.ts'
 import type { Rados } from '../librados/mod.ts'
 import { s3PlaceOf } from '../mon/core/backups/settings.ts'
@@ -11,11 +12,19 @@ import type { BackupStatus } from './status-type.ts'
 
 const PREFIX = 'backup/status/'
 
+const explainKey =
+  (key = '') =>
+  ({ prefix, code, outs }: Refusal): Error =>
+    new SepiolaError(code, `'${prefix} ${key}' failed: ${outs}; backups need the admin key`)
+
 /** Runs a `config-key` command. @returns its output. @throws SepiolaError. */
 export async function configKey(rados: Pick<Rados, 'monCommand'>, verb: string, key?: string, val?: string): Promise<string> {
-  const { rc, outs, out } = await rados.monCommand({ prefix: `config-key ${verb}`, key, val })
-  if (rc < 0) throw new SepiolaError(errorCodeOf(rc), `'config-key ${verb} ${key ?? ''}' failed: ${outs}; backups need the admin key`)
-  return fromUtf8(out)
+  return fromUtf8(await execute(rados, { prefix: `config-key ${verb}`, key, val }, { explain: explainKey(key) }))
+}
+
+/** Returns the names of the config keys that begin with a prefix. @throws SepiolaError. */
+export async function configKeysUnder(rados: Pick<Rados, 'monCommand'>, prefix: string): Promise<string[]> {
+  return (await ask(rados, { prefix: 'config-key ls' }, { explain: explainKey() })).filter((key) => key.startsWith(prefix))
 }
 
 /** Returns undefined for a damaged record. An administrator can set the key to anything. */
@@ -51,7 +60,7 @@ export async function recordFailure(rados: Rados, target: string, error: Error):
 export const failureOf = (error: unknown) => ({ state: 'failed', error: String((error as Error).message).slice(0, 1000) }) as const
 
 export async function backupStatuses(rados: Pick<Rados, 'monCommand'>): Promise<BackupStatus[]> {
-  const keys = (JSON.parse(await configKey(rados, 'ls')) as string[]).filter((key) => key.startsWith(PREFIX))
+  const keys = await configKeysUnder(rados, PREFIX)
   const records = await Promise.all(keys.map(async (key) => [key, await absent(configKey(rados, 'get', key))] as const))
   return records.flatMap(([key, text]) => (text === undefined ? [] : (parseStatus(text) ?? damagedStatus(key))))
 }
@@ -70,17 +79,17 @@ export async function statusesAt(rados: Pick<Rados, 'monCommand'>, location: str
 
 /** The monitors of an earlier release reject the commands for schedules with EINVAL. */
 export async function scheduleRows(rados: Pick<Rados, 'monCommand'>): Promise<ScheduleRow[]> {
-  const { rc, outs, out } = await rados.monCommand({ prefix: 'backup-schedule dump' })
-  if (rc < 0 && errorCodeOf(rc) !== 'EINVAL') throw new SepiolaError(errorCodeOf(rc), `cannot read the backup schedules: ${outs}`)
-  return rc < 0 ? [] : JSON.parse(fromUtf8(out))
+  const explain = ({ code, outs }: Refusal): Error => new SepiolaError(code, `cannot read the backup schedules: ${outs}`)
+  return (await ask(rados, { prefix: 'backup-schedule dump' }, { tolerate: ['EINVAL'], explain })) ?? []
 }
 
 /** @throws SepiolaError. */
 export async function changeSchedule(rados: Pick<Rados, 'monCommand'>, change: ScheduleChange): Promise<void> {
-  const { rc, outs } = await rados.monCommand({ prefix: 'backup-schedule update', change: JSON.stringify(change) })
-  if (lacksCommand(outs))
-    throw new SepiolaError('EOPNOTSUPP', 'the monitors run an earlier release, which has no backup schedules; upgrade them first')
-  if (rc < 0) throw new SepiolaError(errorCodeOf(rc), errorCodeOf(rc) === 'EACCES' ? `${outs}; backup schedules need the admin key` : outs)
+  const explain = ({ code, outs }: Refusal): Error =>
+    lacksCommand(outs)
+      ? new SepiolaError('EOPNOTSUPP', 'the monitors run an earlier release, which has no backup schedules; upgrade them first')
+      : new SepiolaError(code, code === 'EACCES' ? `${outs}; backup schedules need the admin key` : outs)
+  await execute(rados, { prefix: 'backup-schedule update', change: JSON.stringify(change) }, { explain })
 }
 
 /** Returns the status of each repository and of each schedule. A schedule shares the row of its repository. */

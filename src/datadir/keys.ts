@@ -1,5 +1,6 @@
 // The keys of a cluster's daemons, with their capabilities and keyring files.
 import { readFileSync } from 'node:fs'
+import type { AdminCommand } from '../base/commands/ask.ts'
 import { DAEMON_CAPS, isMissingPath, logUnless, processLog } from '../base/mod.ts'
 import type { Env } from '../env/mod.ts'
 import { cephKeyOf, generateKey, type KeyringEntry } from '../msg/mod.ts'
@@ -9,11 +10,6 @@ import { ensureDaemonFolder } from './folder-ownership.ts'
 import { readKey } from './identity.ts'
 import { type ClusterLayout, daemonsOf, parseDaemonId, paths } from './layout.ts'
 import { assertPermitted } from './permissions.ts'
-
-export type AdminCommand = (args: Readonly<Record<string, unknown>>, data?: Uint8Array) => Promise<Uint8Array>
-/** Runs a monitor command and parses its JSON output. */
-export const askMonitors = async <T>(command: AdminCommand, args: Readonly<Record<string, unknown>>): Promise<T> =>
-  JSON.parse(new TextDecoder().decode(await command({ ...args, format: 'json' }))) as T
 
 /** Returns the entity whose key a daemon uses. All monitors share one key. */
 export function entityOf(daemon: string): string {

@@ -1,9 +1,9 @@
 // Rados: a connection to a cluster. It follows the cluster maps, opens pools, and sends administrative commands to the monitors.
 
+import { ask, execute, type Monitors } from '../base/commands/ask.ts'
 import {
   checkOptions,
   entity,
-  fromUtf8,
   type Logger,
   type Options,
   type PgId,
@@ -219,7 +219,7 @@ export class Rados implements RadosClient, AsyncDisposable {
   async blocklistAdd(addr: string, seconds?: number, call: CallOptions = {}): Promise<number> {
     if (!parseInstance(addr)) throw new RadosError('EINVAL', `invalid instance address ${JSON.stringify(addr)}: expected HOST:0/NONCE`)
     const expire = seconds === undefined ? {} : { expire: seconds }
-    await this.#mustCommand({ prefix: 'osd blocklist add', addr, ...expire }, call).catch((cause: unknown) => {
+    await execute(this.#monitorsFor(call), { prefix: 'osd blocklist add', addr, ...expire }).catch((cause: unknown) => {
       if (!(cause instanceof RadosError) || cause.code !== 'EACCES') throw cause
       const advice = `${this.name} needs a mon capability such as 'profile rbd'`
       throw new RadosError('EACCES', `cannot blocklist the client at ${addr}: ${cause.message}; ${advice}`, { cause })
@@ -228,7 +228,7 @@ export class Rados implements RadosClient, AsyncDisposable {
   }
   /** Removes a client instance from the blocklist. Succeeds even if the instance is not listed. */
   async blocklistRm(addr: string, call: CallOptions = {}): Promise<void> {
-    await this.#mustCommand({ prefix: 'osd blocklist rm', addr }, call)
+    await execute(this.#monitorsFor(call), { prefix: 'osd blocklist rm', addr })
     await this.newestMap(call)
   }
 
@@ -272,27 +272,27 @@ export class Rados implements RadosClient, AsyncDisposable {
     if (pgNum !== undefined) args['pg_num'] = pgNum
     if (rule !== undefined) args['rule'] = rule
     if (size !== undefined) args['size'] = size
-    await this.#mustCommand(args, call)
+    await execute(this.#monitorsFor(call), args)
     if (minSize !== undefined) await this.setPool(name, 'min_size', minSize, call)
-    if (application !== undefined) await this.#mustCommand({ prefix: 'osd pool application enable', pool: name, app: application }, call)
+    if (application !== undefined)
+      await execute(this.#monitorsFor(call), { prefix: 'osd pool application enable', pool: name, app: application })
     await this.newestMap(call)
   }
   /** Deletes a pool and all its objects permanently. */
   async deletePool(name: string, call: CallOptions = {}): Promise<void> {
     refuseRestraints(call)
-    await this.#mustCommand({ prefix: 'osd pool rm', pool: name, pool2: name, yes_i_really_really_mean_it: true }, call)
+    await execute(this.#monitorsFor(call), { prefix: 'osd pool rm', pool: name, pool2: name, yes_i_really_really_mean_it: true })
     await this.newestMap(call)
   }
   /** Returns a pool setting (`ceph osd pool get`). For `crush_rule`, that is the rule's name. */
   getPool(name: string, variable: 'crush_rule', call?: CallOptions): Promise<string>
   getPool(name: string, variable: PoolVariable, call?: CallOptions): Promise<number>
   async getPool(name: string, variable: PoolVariable, call: CallOptions = {}): Promise<number | string> {
-    const { out } = await this.#mustCommand({ prefix: 'osd pool get', pool: name, var: variable, format: 'json' }, call)
-    return (JSON.parse(new TextDecoder().decode(out)) as Record<PoolVariable, number | string>)[variable]
+    return (await ask(this.#monitorsFor(call), { prefix: 'osd pool get', pool: name, var: variable }))[variable] as number | string
   }
   /** Changes a pool setting (`ceph osd pool set`). */
   async setPool(name: string, variable: PoolVariable, value: number | string, call: CallOptions = {}): Promise<void> {
-    await this.#mustCommand({ prefix: 'osd pool set', pool: name, var: variable, val: String(value) }, call)
+    await execute(this.#monitorsFor(call), { prefix: 'osd pool set', pool: name, var: variable, val: String(value) })
     await this.newestMap(call)
   }
 
@@ -307,28 +307,24 @@ export class Rados implements RadosClient, AsyncDisposable {
     checkOptions(call, CALL_OPTIONS)
     return this.awaited.during(this.#monitors.command(args, data, call).catch(rethrow))
   }
-  async #mustCommand(args: Readonly<Record<string, unknown>>, call: CallOptions): Promise<CommandResult> {
-    const result = await this.#command(args, undefined, call)
-    if (result.rc < 0)
-      throw RadosError.of(result.rc, result.outs || `the monitor command '${String(args['prefix'])}' failed with error code ${result.rc}`)
-    return result
+  #monitorsFor(call: CallOptions): Monitors {
+    return { monCommand: (args) => this.#command(args, undefined, call) }
   }
 
   /** Returns the space usage and I/O statistics of the cluster and its pools. */
   async stats(call: CallOptions = {}): Promise<ClusterStats> {
-    const ask = async (args: object): Promise<unknown> =>
-      JSON.parse(fromUtf8((await this.#mustCommand({ ...args, format: 'json' }, call)).out))
-    return clusterStats(
-      ...(await Promise.all([ask({ prefix: 'df', detail: 'detail' }), ask({ prefix: 'pg dump', dumpcontents: ['pools'] })])),
-    )
+    return clusterStats(this.#monitorsFor(call))
   }
   /**
    * Lists the PGs in which scrubs have found errors (rados_inconsistent_pg_list). For details, use `tellPg(PGID, { prefix:
    * 'list-inconsistent-obj' })`.
    */
   async inconsistentPgs(pool: string, call: CallOptions = {}): Promise<string[]> {
-    const args = { prefix: 'pg ls-by-pool', poolstr: pool, states: ['inconsistent'], format: 'json' }
-    const { pg_stats: stats = [] } = JSON.parse(fromUtf8((await this.#mustCommand(args, call)).out)) as { pg_stats?: { pgid: string }[] }
+    const { pg_stats: stats = [] } = await ask(this.#monitorsFor(call), {
+      prefix: 'pg ls-by-pool',
+      poolstr: pool,
+      states: ['inconsistent'],
+    })
     return stats.map(({ pgid }) => pgid)
   }
   /**
@@ -354,7 +350,7 @@ export class Rados implements RadosClient, AsyncDisposable {
   }
   /** Returns the status of the monitor that this connection uses, in the format of Ceph's mon_status (rados_ping_monitor). */
   async pingMonitor(call: CallOptions = {}): Promise<Readonly<Record<string, unknown>>> {
-    return JSON.parse(fromUtf8((await this.#mustCommand({ prefix: 'mon_status', format: 'json' }, call)).out))
+    return ask(this.#monitorsFor(call), { prefix: 'mon_status' })
   }
 
   /**

@@ -1,8 +1,9 @@
 // Lists the RADOS objects that cannot be read. The monitors know which PGs have such objects, and each PG's primary knows their names.
-import { forEachLimit, fromUtf8, pgIdString, SepiolaError } from '../base/mod.ts'
+import { ask } from '../base/commands/ask.ts'
+import type { DamagedPgs } from '../base/commands/replies.ts'
+import { forEachLimit, pgIdString, SepiolaError } from '../base/mod.ts'
 import type { Rados } from './client.ts'
 import { isCode } from './pool/errors.ts'
-import { RadosError } from './types.ts'
 
 export interface UnreadableObject {
   readonly pgid: string
@@ -24,12 +25,6 @@ export interface PgDamage {
   readonly last_deep_scrub_ms: number
   readonly scrub: { readonly pending: boolean; readonly possible: boolean; readonly objects: number }
 }
-/** The reply to `pg ls-unreadable`. */
-export interface DamagedPgs {
-  readonly pgs: readonly { readonly pgid: string; readonly unreadable: number; readonly unfound: number; readonly revision: number }[]
-  /** The number of PGs that have not reported to the monitors yet. */
-  readonly num_unknown: number
-}
 export interface UnreadableObjects {
   readonly objects: readonly UnreadableObject[]
   readonly more: boolean
@@ -41,13 +36,12 @@ const TIMEOUT_MS = 10_000
 const PGS_AT_A_TIME = 64
 
 /** @throws RadosError ETIMEDOUT, EACCES, or EINVAL if the monitors run an earlier release. */
-export async function damagedPgs(rados: Pick<Rados, 'monCommand'>, signal: AbortSignal): Promise<DamagedPgs> {
-  const { rc, out, outs } = await rados.monCommand({ prefix: 'pg ls-unreadable', format: 'json' }, undefined, {
-    signal,
-    timeoutMs: TIMEOUT_MS,
-  })
-  if (rc < 0) throw RadosError.of(rc, `cannot list the PGs that have unreadable objects: ${outs}`)
-  return JSON.parse(fromUtf8(out)) as DamagedPgs
+export function damagedPgs(rados: Pick<Rados, 'monCommand'>, signal: AbortSignal): Promise<DamagedPgs> {
+  return ask(
+    rados,
+    { prefix: 'pg ls-unreadable' },
+    { signal, timeoutMs: TIMEOUT_MS, explain: ({ outs }) => `cannot list the PGs that have unreadable objects: ${outs}` },
+  )
 }
 
 /** A key without any OSD capabilities gets EPERM, and a key with too few gets EACCES. */

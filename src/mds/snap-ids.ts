@@ -1,6 +1,7 @@
 // The file system's snapshot ids in its data pools. An id comes from the first data pool, and the monitors reserve it in the others.
 // Those pools may also have ids of their own, such as the snapshots of images, so only reserved ids are ever removed from them.
 // A pool that has left the file system reserves no further ids, so its clones of later snapshots are freed only if it is added again.
+import { execute } from '../base/commands/ask.ts'
 import { differenceOf, type Intervals, intersectionOf, type Logger, unionOf } from '../base/mod.ts'
 import { type IoCtx, type Rados, RadosError } from '../librados/mod.ts'
 import { type MdsMap, type Pool, PoolFlag } from '../maps/mod.ts'
@@ -58,8 +59,7 @@ export class SnapIds {
     const ids = intersectionOf(reservedSnaps?.ids ?? [], unused)
     for (let i = 0; i < ids.length; i += 2) {
       const command = { prefix: 'osd pool selfmanaged-snap rm', pool: name, pool_id: id, snapid: ids[i], count: ids[i + 1] }
-      const { rc, outs } = await this.#rados.monCommand(command)
-      if (rc < 0) throw RadosError.of(rc, `pool ${name}: ${outs}`)
+      await execute(this.#rados, command, { explain: ({ outs }) => `pool ${name}: ${outs}` })
     }
   }
 }

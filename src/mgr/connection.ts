@@ -62,7 +62,7 @@ export class Connection {
   /** Blocklists the recorded connection of an earlier manager. */
   async #fence(): Promise<void> {
     const earlier = (await this.#monitor.records(RECORD)).get('')
-    if (typeof earlier === 'string') await this.#monitor.run({ prefix: 'osd blocklist add', addr: earlier })
+    if (typeof earlier === 'string') await this.#monitor.command({ prefix: 'osd blocklist add', addr: earlier })
   }
 
   async #connect(): Promise<Open> {

@@ -1,4 +1,5 @@
 // Read-only commands that present what the monitors know: `osd status`, `service status`, `progress json`, `crash ls` and `device ls`.
+import { ask } from '../base/commands/ask.ts'
 import { bytesText, textTable } from '../mon/core/common/text.ts'
 import type { Arguments } from './arguments.ts'
 import type { reportRows } from './commands.ts'
@@ -8,10 +9,10 @@ import { json, type Output, reworded } from './results.ts'
 async function osdStatus({ monitor, osdRates }: Context, args: Arguments): Promise<string> {
   const bucket = args.optional('bucket')
   const [{ osds }, { nodes, stray }, metadata, wanted] = await Promise.all([
-    monitor.ask<{ osds: { osd: number; state: string[] }[] }>({ prefix: 'osd dump' }),
-    monitor.ask<Record<'nodes' | 'stray', { id: number; kb_used: number; kb_avail: number }[]>>({ prefix: 'osd df' }),
-    monitor.ask<{ id: number; hostname?: string }[]>({ prefix: 'osd metadata' }),
-    bucket && reworded(monitor.ask<number[]>({ prefix: 'osd ls-tree', name: bucket }), 'ENOENT', `Bucket '${bucket}' not found`),
+    ask(monitor.command, { prefix: 'osd dump' }),
+    ask(monitor.command, { prefix: 'osd df' }),
+    ask(monitor.command, { prefix: 'osd metadata' }),
+    bucket && reworded(ask(monitor.command, { prefix: 'osd ls-tree', name: bucket }), 'ENOENT', `Bucket '${bucket}' not found`),
   ])
   const space = new Map([...nodes, ...stray].map((node) => [node.id, node]))
   const hosts = new Map(metadata.map(({ id, hostname }) => [id, hostname]))
@@ -57,7 +58,7 @@ const noCrashes = (_context: Context, args: Arguments): Output =>
 const reports: Record<keyof typeof reportRows, (context: Context, args: Arguments) => Output | Promise<Output>> = {
   'osd status': osdStatus,
   'service status': ({ serviceStatus }) => json(serviceStatus()),
-  'progress json': async ({ monitor }) => json(await monitor.ask({ prefix: 'progress' })),
+  'progress json': async ({ monitor }) => json(await ask(monitor.command, { prefix: 'progress' })),
   'crash ls': noCrashes,
   'crash ls-new': noCrashes,
   'device ls': (_context, args) => emptyList(args, "OSDs do not identify physical devices; 'sepiola osd metadata' shows their disks"),

@@ -1,11 +1,12 @@
 // Starts the backup jobs that the leader gives to this monitor, and reports their outcomes (core/backups/service.ts).
 // Each poll compares the committed run with the job that it holds, so a lost reply or a restart needs no handling of its own.
+import { execute, type Monitors } from '../base/commands/ask.ts'
+import type { Job, Outcome, ScheduleChange, ScheduleSettings } from '../base/commands/backup-types.ts'
 import type { Logger } from '../base/mod.ts'
 import { type Env, Worker, withDeadline } from '../env/mod.ts'
 import type { Run } from './core/backups/schedule.ts'
 import { type BackupService, JOB_LEASE_MS } from './core/backups/service.ts'
 import { SERVER_SCHEDULE } from './core/backups/settings.ts'
-import type { Job, Outcome, ScheduleChange, ScheduleSettings } from './core/backups/types.ts'
 import type { Reply } from './requests/local-requests.ts'
 
 const POLL_MS = 250
@@ -133,8 +134,9 @@ export class BackupRunner {
 
   async #update(change: ScheduleChange): Promise<void> {
     const { env, log } = this.#host
-    const error = await this.#host.command({ prefix: 'backup-schedule update', change: JSON.stringify(change) }).then(
-      ({ rc, outs }) => (rc < 0 ? outs : undefined),
+    const monitors: Monitors = { monCommand: (args) => this.#host.command(args) }
+    const error = await execute(monitors, { prefix: 'backup-schedule update', change: JSON.stringify(change) }).then(
+      () => undefined,
       ({ message }: Error) => message,
     )
     if (error === undefined && change.op === 'declare') this.#declared = undefined

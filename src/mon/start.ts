@@ -1,10 +1,10 @@
 // Monitor startup. Opens the store, joins the other monitors, and optionally serves the gRPC API.
 import { blame, causedBy, OWN_DATA } from '../base/causes.ts'
+import type { Certify } from '../base/commands/machine-types.ts'
 import { checkOptions, EMPTY_BYTES, type EntityName, type Logger, logFailure, type Options } from '../base/mod.ts'
 import { type Endpoint, type Env, Lock, Worker } from '../env/mod.ts'
 import { type BackupProgram, BackupRunner } from './backup-runner.ts'
 import type { MonPlace } from './core/cluster/mon-addresses.ts'
-import type { Certify } from './core/machines/types.ts'
 import { createGrpcServer, type GrpcServer } from './grpc/mod.ts'
 import { managerIdentity } from './manager/runner.ts'
 import type { ManagerProgram } from './manager/types.ts'

@@ -1,5 +1,5 @@
 // The disks view: each OSD's disk with its machine and use, and the commands for an OSD that is down.
-import type { DiskRow } from '../../../src/mon/core/machines/disk-row.ts'
+import type { DiskRow } from '../../../src/base/commands/machine-types.ts'
 import { ask, Badge, Card, type Column, CommandLine, formatBytes, isServer, Loaded, Meter, session, Table, useFetched } from '../kit/mod.ts'
 import { latest } from '../live/store.ts'
 import { text } from './texts.ts'

@@ -2,6 +2,7 @@
 // own account, and only if it could read all of that itself.
 import { isIP } from 'node:net'
 import { s3Access } from '../../../cluster/mod.ts'
+import { ask } from '../../../src/base/commands/ask.ts'
 import { Options } from '../../../src/base/mod.ts'
 import {
   Account,
@@ -44,7 +45,7 @@ async function questionOf(call: Call): Promise<AccessQuestion> {
 /** Options such as rgw_ignore_public_acls change decisions, and the dashboard's store has only their defaults. */
 async function gatewaySettings(host: ClusterHost): Promise<GatewaySettings> {
   const layout = host.layout()
-  const central = await host.ask<Record<string, { value: string }>>({ prefix: 'config get', who: `client.rgw.${layout.rgws[0]?.id}` })
+  const central = await ask(host, { prefix: 'config get', who: `client.rgw.${layout.rgws[0]?.id}` })
   const options = new Options(layout.options)
   const values = Object.fromEntries(Object.entries(central).map(([name, { value }]) => [name, value]))
   options.configure(values, (name, why) => host.log.warn({ name, why }, 'the access check ignores an option'))

@@ -1,6 +1,7 @@
 // Lists a cluster's clients by querying each monitor, metadata server and image. A source that times out is reported and does not block the
 // others.
 
+import { ask } from '../../../src/base/commands/ask.ts'
 import { forEachLimit, fromUtf8 } from '../../../src/base/mod.ts'
 import { tellMds } from '../../../src/cephfs/mod.ts'
 import { absent, type Rados } from '../../../src/librados/mod.ts'
@@ -18,7 +19,7 @@ import {
 } from '../../contract/clients.ts'
 import type { Picture } from '../../contract/live.ts'
 import { answerWithin } from '../timeouts.ts'
-import { ask } from './monitors.ts'
+import { monitorsOf } from './monitors.ts'
 
 const TIMEOUT_MS = 3000
 const IMAGES_AT_A_TIME = 8
@@ -84,11 +85,8 @@ async function imageUsers(rados: Rados, pool: string, budget: { images: number }
   return users.sort((a, b) => a.image.localeCompare(b.image))
 }
 
-interface ServicesJson {
-  services: Record<string, { daemons: Record<string, string | { start_stamp: string; addr: string; metadata: Record<string, string> }> }>
-}
 async function gateways(rados: Rados): Promise<Gateway[]> {
-  const { services } = await ask<ServicesJson>(rados, 'service dump')
+  const { services } = await ask(monitorsOf(rados), { prefix: 'service dump' })
   return Object.entries(services).flatMap(([service, { daemons }]) =>
     Object.entries(daemons).flatMap(([key, daemon]) => {
       if (typeof daemon === 'string') return []

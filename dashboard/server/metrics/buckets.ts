@@ -24,7 +24,7 @@ export class BucketMetrics {
   async scrape(scrape: Scrape, host: ClusterHost): Promise<void> {
     if (host.layout().rgws.length === 0) return
     const [options, nowMs] = await Promise.all([
-      scrape.monitors<Record<'name' | 'value', string>[]>('config dump'),
+      scrape.ask({ prefix: 'config dump' }),
       scrape.from('buckets', () => this.#round ?? withStore(host, (store) => this.measure(store))),
     ])
     const hasNames = options?.some(({ name, value }) => name === 'metrics_bucket_names' && parseOption(name, value)) ?? false

@@ -1,19 +1,6 @@
 // Metrics of file systems and their metadata servers.
 import { fromUtf8, type MdsPerfDump } from '../../../src/base/mod.ts'
-import { hostOf, type Metadata, metadataLabels, type Scrape } from './scrape.ts'
-
-interface MdsInfo {
-  readonly name: string
-  readonly rank: number
-  readonly addr: string
-}
-interface FsDump {
-  readonly standbys: readonly MdsInfo[]
-  readonly filesystems: readonly {
-    readonly id: number
-    readonly mdsmap: { fs_name: string; metadata_pool: number; data_pools: number[]; info: Record<string, MdsInfo> }
-  }[]
-}
+import { hostOf, metadataLabels, type Scrape } from './scrape.ts'
 
 async function scrapeMds(scrape: Scrape, name: string): Promise<void> {
   const { tellMds } = await import('../../../src/cephfs/mod.ts')
@@ -33,10 +20,7 @@ async function scrapeMds(scrape: Scrape, name: string): Promise<void> {
 }
 
 export async function scrapeFileSystems(scrape: Scrape): Promise<void> {
-  const [dump, metadata] = await Promise.all([
-    scrape.monitors<FsDump>('fs dump'),
-    scrape.monitors<(Metadata & { name: string })[]>('mds metadata'),
-  ])
+  const [dump, metadata] = await Promise.all([scrape.ask({ prefix: 'fs dump' }), scrape.ask({ prefix: 'mds metadata' })])
   if (!dump || !metadata) return
   const { out } = scrape
   const daemons = dump.standbys.map((one) => ({ ...one, fs_id: -1 }))

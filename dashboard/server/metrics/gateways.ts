@@ -1,12 +1,7 @@
 // Metrics of the S3 gateways, from the counters that they report to the monitors.
 import { RGW_LATENCY_BOUNDS, type RgwOperationCounters, type RgwPerfDump } from '../../../src/base/mod.ts'
 import type { Exposition, Labels } from './exposition.ts'
-import { type Metadata, metadataLabels, type Scrape } from './scrape.ts'
-
-interface ServiceDump {
-  /** `daemons` also contains a `summary` key with a string value. */
-  readonly services: { readonly rgw?: { readonly daemons: Readonly<Record<string, { metadata?: Metadata & { id?: string } }>> } }
-}
+import { metadataLabels, type Scrape } from './scrape.ts'
 
 /** Ceph's groups of operations. */
 const GROUPS = {
@@ -63,16 +58,16 @@ function putOperation(out: Exposition, labels: Labels, counted: RgwOperationCoun
 }
 
 export async function scrapeGateways(scrape: Scrape): Promise<void> {
-  const [dump, counters] = await Promise.all([
-    scrape.monitors<ServiceDump>('service dump'),
-    scrape.monitors<Record<string, RgwPerfDump>>('service perf'),
-  ])
+  const [dump, counters] = await Promise.all([scrape.ask({ prefix: 'service dump' }), scrape.ask({ prefix: 'service perf' })])
   const { out } = scrape
-  for (const { metadata } of Object.values(dump?.services.rgw?.daemons ?? {})) {
-    if (metadata?.id === undefined) continue
-    const [instance_id, ceph_daemon] = [metadata.id, `rgw.${metadata.id}`]
+  for (const daemon of Object.values(dump?.services.rgw?.daemons ?? {})) {
+    if (typeof daemon === 'string') continue
+    const { metadata } = daemon
+    const instance_id = metadata.id
+    if (instance_id === undefined) continue
+    const ceph_daemon = `rgw.${instance_id}`
     out.gauge('ceph_rgw_metadata', 'S3 gateway metadata', { ...metadataLabels(ceph_daemon, metadata), instance_id }, 1)
-    const counted = counters?.[ceph_daemon] ?? (counters && { qactive: 0, operations: {} })
+    const counted = (counters?.[ceph_daemon] as RgwPerfDump | undefined) ?? (counters && { qactive: 0, operations: {} })
     if (!counted) continue
     // Any client can register as a gateway, so malformed counters must fail only this source.
     await scrape.from(ceph_daemon, async () => {

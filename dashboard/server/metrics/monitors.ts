@@ -1,16 +1,6 @@
 // Metrics of health and of the monitors' quorum.
 import type { Exposition } from './exposition.ts'
-import { hostOf, type Metadata, metadataLabels, type Scrape } from './scrape.ts'
-
-interface Health {
-  readonly status: string
-  readonly checks: Readonly<Record<string, { readonly severity: string; readonly summary: { readonly count: number } }>>
-}
-interface Quorum {
-  readonly quorum_names: readonly string[]
-  readonly election_epoch: number
-  readonly monmap: { readonly mons: readonly { readonly name: string; readonly rank: number; readonly public_addr: string }[] }
-}
+import { hostOf, metadataLabels, type Scrape } from './scrape.ts'
 
 const STATUSES = ['HEALTH_OK', 'HEALTH_WARN', 'HEALTH_ERR']
 const putStatus = (out: Exposition, status: string): void =>
@@ -20,7 +10,7 @@ const putMember = (out: Exposition, name: string, isIn: boolean): void =>
 
 /** @param seen the severity of each code that any scrape has seen. A code that has cleared is exported as 0. */
 export async function scrapeHealth(scrape: Scrape, seen: Map<string, string>): Promise<void> {
-  const health = await scrape.monitors<Health>('health')
+  const health = await scrape.ask({ prefix: 'health' })
   if (!health) return
   const { out } = scrape
   const { status, checks } = health
@@ -46,10 +36,7 @@ async function askEach(scrape: Scrape, names: readonly string[]): Promise<void> 
 }
 
 export async function scrapeQuorum(scrape: Scrape, names: readonly string[]): Promise<void> {
-  const [quorum, metadata] = await Promise.all([
-    scrape.monitors<Quorum>('quorum_status'),
-    scrape.monitors<(Metadata & { name: string })[]>('mon metadata'),
-  ])
+  const [quorum, metadata] = await Promise.all([scrape.ask({ prefix: 'quorum_status' }), scrape.ask({ prefix: 'mon metadata' })])
   if (!quorum || !metadata) return askEach(scrape, names)
   const { out } = scrape
   out.gauge('sepiola_mon_election_epoch', 'Monitor election epoch', {}, quorum.election_epoch)

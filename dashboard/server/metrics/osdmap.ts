@@ -1,12 +1,5 @@
 // Metrics of the OSDMap: OSDs, pools and flags.
-import { hostOf, type Metadata, metadataLabels, type Scrape } from './scrape.ts'
-
-interface OsdDump {
-  readonly epoch: number
-  readonly flags_set: readonly string[]
-  readonly blocklist: object
-  readonly osds: readonly { osd: number; up: number; in: number; weight: number; public_addr: string }[]
-}
+import { hostOf, metadataLabels, type Scrape } from './scrape.ts'
 
 const FLAGS = ['noup', 'nodown', 'noout', 'noin', 'nobackfill', 'norebalance', 'norecover', 'noscrub', 'nodeep-scrub']
 
@@ -20,9 +13,9 @@ async function scrapePools(scrape: Scrape): Promise<void> {
 
 export async function scrapeOsdMap(scrape: Scrape): Promise<void> {
   const [dump, tree, metadata] = await Promise.all([
-    scrape.monitors<OsdDump>('osd dump'),
-    scrape.monitors<{ nodes: { id: number; device_class?: string }[] }>('osd tree'),
-    scrape.monitors<(Metadata & { id: number; osd_objectstore?: string })[]>('osd metadata'),
+    scrape.ask({ prefix: 'osd dump' }),
+    scrape.ask({ prefix: 'osd tree' }),
+    scrape.ask({ prefix: 'osd metadata' }),
     scrapePools(scrape),
   ])
   if (!dump || !tree || !metadata) return

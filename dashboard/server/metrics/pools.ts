@@ -1,16 +1,8 @@
 // Capacity and PG metrics, as last reported by the OSDs to the monitors.
+import { pgTablesOf } from '../../../src/base/commands/replies.ts'
 import type { Scrape } from './scrape.ts'
 
 type Numbers = Readonly<Record<string, number>>
-interface Df {
-  readonly stats: Numbers
-  readonly stats_by_class: Readonly<Record<string, Numbers>>
-  readonly pools: readonly { readonly id: number; readonly stats: Numbers }[]
-}
-interface PgMap {
-  readonly pg_stats_sum: { readonly stat_sum: Numbers }
-  readonly pg_stats: readonly { readonly pgid: string; readonly state: string }[]
-}
 
 const OF_CLUSTER = {
   total_bytes: 'Total capacity of all OSDs in bytes',
@@ -36,30 +28,32 @@ const PG_STATES =
   forced_backfill forced_recovery incomplete inconsistent laggy peered peering premerge recovering recovery_toofull recovery_unfound recovery_wait
   remapped repair scrubbing snaptrim snaptrim_error snaptrim_wait stale undersized unknown wait`.split(/\s+/)
 
+const valueIn = (stats: Partial<Numbers>, name: string): number => stats[name] ?? 0
+
 export async function scrapeSpace(scrape: Scrape): Promise<void> {
-  const df = await scrape.monitors<Df>('df', { detail: 'detail' })
+  const df = await scrape.ask({ prefix: 'df', detail: 'detail' })
   if (!df) return
   const { out } = scrape
   for (const [name, help] of Object.entries(OF_CLUSTER)) {
-    out.gauge(`ceph_cluster_${name}`, help, {}, df.stats[name] ?? 0)
+    out.gauge(`ceph_cluster_${name}`, help, {}, valueIn(df.stats, name))
     for (const [device_class, stats] of Object.entries(df.stats_by_class))
-      out.gauge(`ceph_cluster_by_class_${name}`, help, { device_class }, stats[name] ?? 0)
+      out.gauge(`ceph_cluster_by_class_${name}`, help, { device_class }, valueIn(stats, name))
   }
   for (const [name, help] of Object.entries(OF_POOLS)) {
-    for (const { id, stats } of df.pools) out.gauge(`ceph_pool_${name}`, help, { pool_id: id }, stats[name] ?? 0)
+    for (const { id, stats } of df.pools) out.gauge(`ceph_pool_${name}`, help, { pool_id: id }, valueIn(stats, name))
   }
 }
 
 export async function scrapePgs(scrape: Scrape): Promise<void> {
   const [dump, rates] = await Promise.all([
-    scrape.monitors<{ pg_map: PgMap }>('pg dump', { dumpcontents: ['sum', 'pgs_brief'] }),
-    scrape.monitors<{ pool_id: number; recovery_rate: Numbers }[]>('osd pool stats'),
+    scrape.ask({ prefix: 'pg dump', dumpcontents: ['sum', 'pgs_brief'] }),
+    scrape.ask({ prefix: 'osd pool stats' }),
   ])
   if (!dump || !rates) return
   const { out } = scrape
-  const { pg_stats, pg_stats_sum } = dump.pg_map
-  for (const kind of ['degraded', 'misplaced', 'unfound']) {
-    out.gauge(`ceph_num_objects_${kind}`, `Objects that are ${kind}`, {}, pg_stats_sum.stat_sum[`num_objects_${kind}`] ?? 0)
+  const { pg_stats, pg_stats_sum } = pgTablesOf(dump)
+  for (const kind of ['degraded', 'misplaced', 'unfound'] as const) {
+    out.gauge(`ceph_num_objects_${kind}`, `Objects that are ${kind}`, {}, pg_stats_sum.stat_sum[`num_objects_${kind}`])
   }
   for (const { pool_id, recovery_rate } of rates) {
     const pgs = pg_stats.filter(({ pgid }) => pgid.startsWith(`${pool_id}.`)).map(({ state }) => state.split('+'))

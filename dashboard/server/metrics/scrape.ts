@@ -1,5 +1,7 @@
 // Scrape: queries monitors and daemons with a timeout, and records which sources did not respond.
 import { clearTimeout, setTimeout } from 'node:timers'
+import { ask } from '../../../src/base/commands/ask.ts'
+import type { Metadata, Question, ReplyTo } from '../../../src/base/commands/replies.ts'
 import { isInterruption, logUnless, processLog } from '../../../src/base/mod.ts'
 import type { Rados } from '../../../src/librados/mod.ts'
 import type { ClusterHost } from '../host.ts'
@@ -8,11 +10,6 @@ import { Exposition } from './exposition.ts'
 /** No part sends more than three consecutive queries, so a scrape finishes well within Prometheus' 10 s timeout. */
 const TIMEOUT_MS = 2000
 
-/** The metadata that a daemon reports about itself. */
-export interface Metadata {
-  readonly hostname?: string
-  readonly ceph_version?: string
-}
 export const metadataLabels = (daemon: string, said: Metadata | undefined) => ({
   ceph_daemon: daemon,
   hostname: said?.hostname,
@@ -23,10 +20,10 @@ export const hostOf = (addr: string): string => addr.replace(/:\d+(\/\d+)?$/, ''
 
 export class Scrape {
   readonly out = new Exposition()
-  readonly #host: Pick<ClusterHost, 'rados' | 'ask'>
+  readonly #host: Pick<ClusterHost, 'rados' | 'monCommand'>
   readonly #silent = new Set<string>()
 
-  constructor(host: Pick<ClusterHost, 'rados' | 'ask'>) {
+  constructor(host: Pick<ClusterHost, 'rados' | 'monCommand'>) {
     this.#host = host
   }
 
@@ -55,7 +52,7 @@ export class Scrape {
     return answer
   }
 
-  monitors<T>(prefix: string, args: object = {}): Promise<T | undefined> {
-    return this.from('monitors', () => this.#host.ask<T>({ prefix, ...args }, TIMEOUT_MS))
+  ask<const C extends Question>(command: C): Promise<ReplyTo<C> | undefined> {
+    return this.from('monitors', () => ask(this.#host, command, { timeoutMs: TIMEOUT_MS }))
   }
 }

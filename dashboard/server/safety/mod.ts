@@ -5,5 +5,5 @@ import type { Routes } from '../http/route.ts'
 import { mapAt } from '../live/monitors.ts'
 
 export const routes = (host: ClusterHost): Routes => ({
-  'GET summary': () => surveySafety({ ask: (command) => host.ask(command), mapAt: async (epoch) => mapAt(await host.rados(), epoch) }),
+  'GET summary': () => surveySafety(host, async (epoch) => mapAt(await host.rados(), epoch)),
 })

@@ -1,8 +1,9 @@
 // The data pools that were added to a file system. Layouts name them, so a restore of the whole cluster creates them before the files.
 import { pb } from '../../../proto/mod.ts'
+import { execute } from '../../base/commands/ask.ts'
 import { compareUtf8, utf8 } from '../../base/mod.ts'
 import { hasCode } from '../errors.ts'
-import { command } from '../pools/monitors.ts'
+import { monitorsOf } from '../pools/monitors.ts'
 import { decodeValue } from '../pools/records.ts'
 import { restorePool, restoreQuotas, settingsOf } from '../pools/settings.ts'
 import type { CaptureContext, Gap, RestoreContext } from '../section.ts'
@@ -25,7 +26,7 @@ export async function withDataPools(context: RestoreContext, fs: string, restore
     for await (const { value } of section.records(undefined, onGap)) pools.push(decodeValue(pb.BackupPool, value))
   for (const saved of pools) {
     await restorePool(context, saved, saved.name)
-    await command(context, { prefix: 'fs add_data_pool', fs_name: fs, pool: saved.name }).catch((error: unknown) => {
+    await execute(monitorsOf(context), { prefix: 'fs add_data_pool', fs_name: fs, pool: saved.name }).catch((error: unknown) => {
       if (!hasCode(error, 'EINVAL', 'EOPNOTSUPP')) throw error
       context.note(error.message)
     })

@@ -1,6 +1,7 @@
 // Restores file systems, directories and files. A tree is built in a hidden directory beside its destination, and is moved when complete.
 import { hash } from 'node:crypto'
-import { errorCodeOf, forEachLimit, SepiolaError } from '../../base/mod.ts'
+import { execute, type Refusal } from '../../base/commands/ask.ts'
+import { forEachLimit, SepiolaError } from '../../base/mod.ts'
 import { currentFsMap, type FileSystem } from '../../cephfs/mod.ts'
 import { absent, isDamage, unlessDamaged } from '../errors.ts'
 import { RESTORE_PREFIX, type RestoreContext, type RestoreStep } from '../section.ts'
@@ -124,8 +125,8 @@ function stepFor(context: RestoreContext, { state, snapshots, to, isFileAlone }:
     conflicts: async () => (await hasFileSystem()) && withFileSystem(rados, to.fs, signal, isTaken),
     async run(isResumed) {
       if (!(await hasFileSystem())) {
-        const { rc, outs } = await rados.monCommand({ prefix: 'fs volume create', name: to.fs })
-        if (rc < 0) throw new SepiolaError(errorCodeOf(rc), `cannot create file system ${to.fs}: ${outs}`)
+        const explain = ({ code, outs }: Refusal): Error => new SepiolaError(code, `cannot create file system ${to.fs}: ${outs}`)
+        await execute(rados, { prefix: 'fs volume create', name: to.fs }, { explain })
       }
       const restoreFiles = () => withFileSystem(rados, to.fs, signal, (fs) => restore(fs, isResumed))
       await (context.selection ? restoreFiles() : withDataPools(context, to.fs, () => withSavedSettings(context, to.fs, restoreFiles)))

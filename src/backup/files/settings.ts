@@ -1,9 +1,10 @@
 // The values of `fs set`, which a backup and a migration copy. `joinable` is left out, because it is a state of the running cluster.
+import { execute } from '../../base/commands/ask.ts'
 import { utf8 } from '../../base/mod.ts'
 import { currentFsMap } from '../../cephfs/mod.ts'
 import type { MdsMap } from '../../maps/mod.ts'
 import { hasCode, isDamage } from '../errors.ts'
-import { type Connection, command } from '../pools/monitors.ts'
+import { type Connection, monitorsOf } from '../pools/monitors.ts'
 import { jsonIn, jsonRecord } from '../records.ts'
 import type { CaptureContext, ReadContext } from '../section.ts'
 
@@ -40,7 +41,7 @@ export async function withFsSettings(
 ): Promise<void> {
   const map = (await currentFsMap(connection.rados)).fsByName(fs)
   const set = (name: string, val: string) =>
-    command(connection, { prefix: 'fs set', fs_name: fs, var: name, val }).catch((error: unknown) => {
+    execute(monitorsOf(connection), { prefix: 'fs set', fs_name: fs, var: name, val }).catch((error: unknown) => {
       if (!hasCode(error, 'EINVAL', 'EOPNOTSUPP', 'EACCES', 'EPERM')) throw error
       onRefusal(name, error.message)
     })

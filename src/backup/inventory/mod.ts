@@ -1,7 +1,8 @@
 // The inventory's part in a backup: it names what the other kinds of data leave out, and holds the users' `config-key` entries.
+import { execute } from '../../base/commands/ask.ts'
 import { compareUtf8, equalBytes, fromUtf8, utf8 } from '../../base/mod.ts'
 import { clusterKindOf } from '../../rgw/stored-format.ts'
-import { command } from '../pools/monitors.ts'
+import { monitorsOf } from '../pools/monitors.ts'
 import type { DataKind, RestoreContext, RestoreStep, SectionReader } from '../section.ts'
 import { configKeyValue } from './config-keys.ts'
 import { configKeysOf } from './monitor-state.ts'
@@ -23,7 +24,7 @@ const configKeysStep = (context: RestoreContext, section: SectionReader): Restor
     for await (const { key: name, value } of section.records(undefined, onGap)) {
       const key = fromUtf8(name)
       const existing = await configKeyValue(context, key)
-      if (!existing) await command(context, { prefix: 'config-key set', key }, value)
+      if (!existing) await execute(monitorsOf(context), { prefix: 'config-key set', key }, { input: value })
       else if (!equalBytes(existing, value)) context.note(`config-key '${key}' exists and keeps its value, which differs from the backup`)
     }
   },

@@ -1,9 +1,11 @@
 // Detects what the monitors hold beyond the set-up that every new cluster has. Sepiola and Ceph answer these commands alike.
+import { ask } from '../../base/commands/ask.ts'
 import { type Pool, PoolFlag, PoolType } from '../../maps/mod.ts'
 import { isClient } from '../pools/client-keys.ts'
+import { monitorsOf } from '../pools/monitors.ts'
 import { scheduleRows } from '../status.ts'
 import { type KindId, kindOfConfigKey } from './kinds.ts'
-import { ask, type Detector, type Source } from './source.ts'
+import type { Detector, Source } from './source.ts'
 
 /** A cluster derives the first option from its machines. `rbd config pool` sets the second, only to notify the clients. */
 const OWN_OPTIONS = ['osd_pool_default_size', 'rbd_config_pool_override_update_timestamp']
@@ -16,16 +18,13 @@ export const poolsOf = ({ rados }: Source): Pool[] => [...rados.osdMap.pools.val
 
 /** Values are not shown, because they can be secrets. */
 export async function* options(source: Source): AsyncGenerator<string> {
-  for (const { section, name } of await ask<{ section: string; name: string }[]>(source, 'config dump'))
+  for (const { section, name } of await ask(monitorsOf(source), { prefix: 'config dump' }))
     if (!OWN_OPTIONS.includes(name)) yield `${section}/${name}`
 }
 
 /** The rule of an erasure-coded pool is created again from the pool's profile. */
 export async function* crush(source: Source): AsyncGenerator<string> {
-  const { rules, buckets } = await ask<{
-    rules: { rule_id: number; rule_name: string }[]
-    buckets: { name: string; type_name: string }[]
-  }>(source, 'osd crush dump')
+  const { rules, buckets } = await ask(monitorsOf(source), { prefix: 'osd crush dump' })
   const derived = poolsOf(source).flatMap(({ type, crushRule }) => (type === PoolType.erasure ? crushRule : []))
   for (const { rule_id: id, rule_name: name } of rules) if (name !== DEFAULT_RULE && !derived.includes(id)) yield `rule ${name}`
   // A name with a tilde is the shadow of a bucket for one device class.
@@ -34,11 +33,11 @@ export async function* crush(source: Source): AsyncGenerator<string> {
 
 export async function* profiles(source: Source): AsyncGenerator<string> {
   const used = ['default', ...poolsOf(source).map(({ erasureProfile }) => erasureProfile)]
-  yield* (await ask<string[]>(source, 'osd erasure-code-profile ls')).filter((name) => !used.includes(name))
+  yield* (await ask(monitorsOf(source), { prefix: 'osd erasure-code-profile ls' })).filter((name) => !used.includes(name))
 }
 
 export async function* flags(source: Source): AsyncGenerator<string> {
-  const map = await ask<{ flags_set: string[] } & Record<keyof typeof DEFAULTS, number | string>>(source, 'osd dump')
+  const map = await ask(monitorsOf(source), { prefix: 'osd dump' })
   yield* map.flags_set.filter((flag) => !PERMANENT_FLAGS.includes(flag))
   for (const [name, usual] of Object.entries(DEFAULTS)) {
     const value = map[name as keyof typeof DEFAULTS]
@@ -49,8 +48,8 @@ export async function* flags(source: Source): AsyncGenerator<string> {
 }
 
 export async function* health(source: Source): AsyncGenerator<string> {
-  for (const { code } of (await ask<{ mutes: { code: string }[] }>(source, 'health')).mutes) yield `mute ${code}`
-  const webhook = source.kind === 'sepiola' ? await ask<{ origin: string | null }>(source, 'health webhook show') : undefined
+  for (const { code } of (await ask(monitorsOf(source), { prefix: 'health' })).mutes) yield `mute ${code}`
+  const webhook = source.kind === 'sepiola' ? await ask(monitorsOf(source), { prefix: 'health webhook show' }) : undefined
   if (webhook?.origin) yield `webhook ${webhook.origin}`
 }
 
@@ -59,12 +58,12 @@ export async function* schedules({ kind, rados }: Source): AsyncGenerator<string
 }
 
 export async function* pendingKeys(source: Source): AsyncGenerator<string> {
-  const { auth_dump: all = [] } = await ask<{ auth_dump?: { entity: string; pending_key?: string }[] }>(source, 'auth ls')
+  const { auth_dump: all = [] } = await ask(monitorsOf(source), { prefix: 'auth ls' })
   for (const { entity, pending_key: key } of all) if (key && isClient(entity)) yield entity
 }
 
 export const configKeysOf = async (source: Pick<Source, 'rados' | 'signal'>, id: KindId): Promise<string[]> =>
-  (await ask<string[]>(source, 'config-key ls')).filter((key) => kindOfConfigKey(key) === id)
+  (await ask(monitorsOf(source), { prefix: 'config-key ls' })).filter((key) => kindOfConfigKey(key) === id)
 
 export const configKeys = (id: KindId): Detector =>
   async function* (source) {

@@ -1,14 +1,16 @@
 // Detects what the pools of the gateway, of file systems and of images hold beside the data that is copied.
+import { ask } from '../../base/commands/ask.ts'
 import { LOSS_NAMESPACE } from '../../base/mod.ts'
 import { absent, type IoCtx, type ListedObject } from '../../librados/mod.ts'
 import { type Pool, PoolType } from '../../maps/mod.ts'
 import { RBD } from '../../rbd/mod.ts'
 import { gatewayPoolName, gatewayPoolNames } from '../../rgw/stored-format.ts'
+import { monitorsOf } from '../pools/monitors.ts'
 import { isPlainObject } from '../pools/owners.ts'
 import { usersSnapshotsOf } from '../pools/snapshots.ts'
 import { INVENTORY, namesIn } from './kinds.ts'
 import { hasOwnSettings, poolsOf } from './monitor-state.ts'
-import { ask, type Detector, type Source } from './source.ts'
+import type { Detector, Source } from './source.ts'
 
 /** The dashboard writes these objects to time a request, and removes them. */
 const PROBE_NAMESPACE = 'sepiola-dashboard-probe'
@@ -21,7 +23,7 @@ const isFilePool = ({ application }: Pool): boolean => Object.hasOwn(application
 const hasEntry = async (io: IoCtx, oid: string, prefix: string): Promise<boolean> =>
   ((await absent(io.omapGet(oid, { prefix, max: 1 })))?.entries.length ?? 0) > 0
 
-const fileSystemsOf = (source: Source) => ask<{ metadata_pool: string; data_pools: string[] }[]>(source, 'fs ls')
+const fileSystemsOf = (source: Source) => ask(monitorsOf(source), { prefix: 'fs ls' })
 
 export const gatewayPools: Detector = (source) =>
   poolsOf(source).flatMap((pool) => (isGatewayPool(source, pool) && hasOwnSettings(pool) ? pool.name : []))

@@ -1,7 +1,6 @@
 // The cluster that a survey examines, and the form of a detector.
 import type { Rados } from '../../librados/mod.ts'
 import type { ClusterKind } from '../../rgw/stored-format.ts'
-import { command } from '../pools/monitors.ts'
 import type { KindId } from './kinds.ts'
 
 export interface Source {
@@ -14,6 +13,3 @@ export interface Source {
 export type Detector = (source: Source) => AsyncIterable<Found> | Iterable<Found>
 /** A detector that meets a thing of another kind in passing names that kind too. */
 export type Found = string | readonly [KindId, string]
-
-export const ask = async <T>(source: Pick<Source, 'rados' | 'signal'>, prefix: string): Promise<T> =>
-  JSON.parse(await command(source, { prefix, format: 'json' }))

@@ -1,9 +1,10 @@
 // A pool's settings in a backup, and the creation of a pool from them in a cluster that may have other machines and disks.
 import { pb } from '../../../proto/mod.ts'
+import { execute } from '../../base/commands/ask.ts'
 import { equalBytes } from '../../base/mod.ts'
 import { isCode, type RadosIoCtx } from '../../librados/mod.ts'
 import { type OSDMap, type Pool, PoolFlag, PoolType, type Rule, RuleOp } from '../../maps/mod.ts'
-import { type Connection, command } from './monitors.ts'
+import { type Connection, monitorsOf } from './monitors.ts'
 import { RECORD_VERSION } from './records.ts'
 
 /** The flags that a backup keeps, by their names in `osd pool set`. */
@@ -74,7 +75,8 @@ function fitProfile(map: OSDMap, saved: Readonly<Record<string, string>>): Recor
 /** Creates a profile and its rule. The profile keeps its name unless it was changed, or the name is taken. */
 async function erasureArgs(context: Connection, saved: pb.BackupPool, profile: Readonly<Record<string, string>>): Promise<object> {
   const words = Object.entries(profile).map(([key, value]) => `${key}=${value}`)
-  const set = (name: string) => command(context, { prefix: 'osd erasure-code-profile set', name, profile: words }).then(() => name)
+  const set = (name: string) =>
+    execute(monitorsOf(context), { prefix: 'osd erasure-code-profile set', name, profile: words }).then(() => name)
   const described = ['restored', 'k', 'm', 'crush-failure-domain', 'plugin', 'stripe_unit'].flatMap((key, n) =>
     n === 0 ? key : (profile[key] ?? []),
   )
@@ -83,7 +85,7 @@ async function erasureArgs(context: Connection, saved: pb.BackupPool, profile: R
     keepsName && isCode(error, 'EPERM') ? set(described.join('-')) : Promise.reject(error),
   )
   const rule = `erasure-${name}`
-  await command(context, { prefix: 'osd crush rule create-erasure', name: rule, profile: name })
+  await execute(monitorsOf(context), { prefix: 'osd crush rule create-erasure', name: rule, profile: name })
   return { pool_type: 'erasure', erasure_code_profile: name, rule }
 }
 
@@ -113,7 +115,7 @@ export async function createPoolLike(
     await context.rados.waitForLatestOsdMap()
     await fill(await context.rados.openPool(pool))
   }
-  await command(context, { prefix: 'osd pool rename', srcpool: pool, destpool: name })
+  await execute(monitorsOf(context), { prefix: 'osd pool rename', srcpool: pool, destpool: name })
   await context.rados.waitForLatestOsdMap()
 }
 
@@ -148,7 +150,7 @@ async function create(context: Connection, saved: pb.BackupPool, pool: string): 
   // A smaller cluster may not allow as many PGs.
   for (let pgNum = saved.pgNum; ; pgNum >>= 1) {
     try {
-      await command(context, { prefix: 'osd pool create', pool, pg_num: pgNum, ...shape })
+      await execute(monitorsOf(context), { prefix: 'osd pool create', pool, pg_num: pgNum, ...shape })
       await rados.waitForLatestOsdMap()
       return rados.osdMap.poolByName(pool) as Pool
     } catch (error) {
@@ -166,7 +168,7 @@ async function configure(
   const { name: pool } = created
   const map = context.rados.osdMap
   const set = (name: string, value: string | number) =>
-    command(context, { prefix: 'osd pool set', pool, var: name, val: String(value), ...SURE }).catch((error: unknown) => {
+    execute(monitorsOf(context), { prefix: 'osd pool set', pool, var: name, val: String(value), ...SURE }).catch((error: unknown) => {
       if (!onRefused || !isCode(error, 'EINVAL', 'EPERM', 'ERANGE', 'EOPNOTSUPP')) throw error
       onRefused(name, error)
     })
@@ -187,9 +189,9 @@ async function configure(
 
 export async function enableApplications(context: Connection, pool: string, applications: Pool['application']): Promise<void> {
   for (const [app, metadata] of Object.entries(applications)) {
-    await command(context, { prefix: 'osd pool application enable', pool, app, ...SURE })
+    await execute(monitorsOf(context), { prefix: 'osd pool application enable', pool, app, ...SURE })
     for (const [key, value] of Object.entries(JSON.parse(metadata || '{}') as object))
-      await command(context, { prefix: 'osd pool application set', pool, app, key, value })
+      await execute(monitorsOf(context), { prefix: 'osd pool application set', pool, app, key, value })
   }
 }
 
@@ -201,5 +203,5 @@ export async function restoreQuotas(context: Connection, saved: pb.BackupPool, p
     ['max_objects', 'quotaMaxObjects'],
   ] as const)
     if (saved[name] > 0 && now?.[name] === 0)
-      await command(context, { prefix: 'osd pool set-quota', pool, field, val: String(saved[name]) })
+      await execute(monitorsOf(context), { prefix: 'osd pool set-quota', pool, field, val: String(saved[name]) })
 }

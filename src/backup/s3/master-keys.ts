@@ -2,9 +2,10 @@
 // and those of the target cluster exist side by side. The entry without the random part names the key for new objects.
 
 import { pb } from '../../../proto/mod.ts'
+import { ask, execute } from '../../base/commands/ask.ts'
 import { compareUtf8, EMPTY_BYTES, fromUtf8, SepiolaError, utf8 } from '../../base/mod.ts'
 import { wrapperOf } from '../../rgw/stored-format.ts'
-import { type Connection, command } from '../pools/monitors.ts'
+import { type Connection, monitorsOf } from '../pools/monitors.ts'
 import { decodeValue, RECORD_VERSION } from '../pools/records.ts'
 import type { BackupRecord, CaptureContext, Gap, ReadContext, RestoreContext } from '../section.ts'
 
@@ -15,7 +16,7 @@ const PREFIX = 'rgw/keys/'
 export const isMasterKey = (name: string): boolean => name.includes('/', PREFIX.length)
 
 export const masterKeysOf = async (context: Pick<Connection, 'rados' | 'signal'>): Promise<Map<string, string>> =>
-  new Map(Object.entries(JSON.parse(await command(context, { prefix: 'config-key dump', key: PREFIX }))))
+  new Map(Object.entries(await ask(monitorsOf(context), { prefix: 'config-key dump', key: PREFIX })))
 
 /** Returns what the user must know after a master key has been copied to another cluster. */
 export function notesOnMasterKey(stored: string): string[] {
@@ -50,7 +51,7 @@ export async function restoreMasterKeys(context: RestoreContext): Promise<void> 
     if (existing.get(key) === val) continue
     if (existing.has(key))
       throw new SepiolaError('EEXIST', `the cluster has a different master key with the name '${key}'; restore into another cluster`)
-    await command(context, { prefix: 'config-key set', key, val })
+    await execute(monitorsOf(context), { prefix: 'config-key set', key, val })
     for (const note of notesOnMasterKey(val)) notes.add(note)
   }
   for (const note of notes) context.note(note)

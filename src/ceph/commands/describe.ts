@@ -1,4 +1,5 @@
 // The reply to `get_command_descriptions`, which the `ceph` tool uses to validate and name the arguments of a command.
+import type { CommandParameter, Replies } from '../../base/commands/replies.ts'
 
 export interface Signature {
   readonly prefix: string
@@ -16,7 +17,7 @@ export const DESCRIBE = 'get_command_descriptions'
 const OF_MANAGER = 8
 const HIDDEN = 32
 
-function describeArgument(argument: string): object {
+function describeArgument(argument: string): CommandParameter {
   const [head = '', type = 'String'] = argument.split(':')
   const name = head.replace(/[?*]$/, '')
   return {
@@ -34,7 +35,7 @@ export function describeCommands(signatures: readonly Signature[]): string {
     return [
       `cmd${String(i).padStart(3, '0')}`,
       { sig, help: description, module: words[0], perm: permission, flags: (isHidden ? HIDDEN : 0) | (isOfManager ? OF_MANAGER : 0) },
-    ]
+    ] as const
   })
-  return JSON.stringify(Object.fromEntries(described))
+  return JSON.stringify(Object.fromEntries(described) satisfies Replies['get_command_descriptions'])
 }

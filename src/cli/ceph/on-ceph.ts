@@ -1,26 +1,10 @@
 // Monitor commands through Ceph's protocol. Sepiola's parser knows only Sepiola's arguments, and a Ceph monitor ignores an argument that it
 // does not know. So a command is checked against the cluster's own description of it, and only commands that change nothing are sent.
-import { fromUtf8 } from '../../base/mod.ts'
+import { ask } from '../../base/commands/ask.ts'
+import type { CommandDescription, CommandParameter } from '../../base/commands/replies.ts'
 import { type Rados, RadosError } from '../../librados/mod.ts'
 
 type CommandArguments = Readonly<Record<string, unknown>> & { readonly prefix: string }
-
-interface Parameter {
-  readonly name: string
-  readonly type: string
-  /** Ceph 16 writes booleans as strings. */
-  readonly req?: boolean | string
-  /** 'N' for a list. */
-  readonly n?: string
-  /** MIN or MIN|MAX. */
-  readonly range?: string
-  /** The choices, separated by '|'. */
-  readonly strings?: string
-}
-export interface CommandDescription {
-  readonly sig: readonly (string | Parameter)[]
-  readonly perm: string
-}
 
 const isInRange = (n: number, range = ''): boolean => {
   const [min = Number.NEGATIVE_INFINITY, max = Number.POSITIVE_INFINITY] = range === '' ? [] : range.split('|').map(Number)
@@ -28,7 +12,7 @@ const isInRange = (n: number, range = ''): boolean => {
 }
 
 /** Converts a value to the JSON type of its parameter. Returns undefined if it is invalid, or of a type that is not checked here. */
-function typedValue({ type, range, strings }: Parameter, value: unknown): unknown {
+function typedValue({ type, range, strings }: CommandParameter, value: unknown): unknown {
   const text = String(value)
   if (type === 'CephBool') return text === 'true' || text === 'false' ? text === 'true' : undefined
   if (typeof value === 'boolean') return undefined
@@ -78,7 +62,11 @@ export function commandForCeph(args: CommandArguments, all: readonly CommandDesc
 }
 
 export async function describedCommands(rados: Rados, signal: AbortSignal): Promise<CommandDescription[]> {
-  const { rc, outs, out } = await rados.monCommand({ prefix: 'get_command_descriptions' }, undefined, { signal })
-  if (rc < 0) throw RadosError.of(rc, `cannot list the monitor's commands: ${outs}`)
-  return Object.values(JSON.parse(fromUtf8(out)) as Record<string, CommandDescription>)
+  return Object.values(
+    await ask(
+      rados,
+      { prefix: 'get_command_descriptions' },
+      { signal, explain: ({ outs }) => `cannot list the monitor's commands: ${outs}` },
+    ),
+  )
 }

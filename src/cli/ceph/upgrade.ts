@@ -1,43 +1,35 @@
 // `status` and `upgrade` through a monitor of an earlier release, which does not know the newest format. The command line then builds the
 // answer from commands that all releases have.
+import { ask } from '../../base/commands/ask.ts'
+import type { Status, UpgradeSurvey } from '../../base/commands/replies.ts'
 import { withoutUpgradeSection } from '../../base/earlier-texts.ts'
 import { fromUtf8, NEWEST_FORMAT, negativeErrno, utf8 } from '../../base/mod.ts'
 import type { CommandResult, Rados } from '../../librados/mod.ts'
-import type { MachineRow } from '../../mon/types.ts'
-import { type DaemonSighting, finalizeRefusal, statusSection, surveyOf, surveyText, type UpgradeSurvey } from '../../mon/upgrade.ts'
+import { type DaemonSighting, finalizeRefusal, statusSection, surveyOf, surveyText } from '../../mon/upgrade.ts'
 import type { Globals } from '../common/globals.ts'
 
-type Metadata = Readonly<Record<string, unknown>>
-interface Status {
-  readonly quorum_names: readonly string[]
-  readonly servicemap: { readonly services: { readonly rgw?: { readonly daemons: Record<string, { readonly metadata?: Metadata }> } } }
-}
-
 async function survey(rados: Rados, signal: AbortSignal): Promise<UpgradeSurvey> {
-  const ask = async <T>(prefix: string, otherwise: T): Promise<T> => {
-    const { rc, out } = await rados.monCommand({ prefix, format: 'json' }, undefined, { signal })
-    return rc < 0 ? otherwise : (JSON.parse(fromUtf8(out)) as T)
-  }
-  const [status, machines, mons, osds, mdss] = await Promise.all([
-    ask<Status>('status', { quorum_names: [], servicemap: { services: {} } }),
-    ask<MachineRow[]>('machine ls', []),
-    ask<Metadata[]>('mon metadata', []),
-    ask<Metadata[]>('osd metadata', []),
-    ask<Metadata[]>('mds metadata', []),
+  const options = { signal, tolerate: 'all' } as const
+  const [status, machines = [], mons = [], osds = [], mdss = []] = await Promise.all([
+    ask(rados, { prefix: 'status' }, options),
+    ask(rados, { prefix: 'machine ls' }, options),
+    ask(rados, { prefix: 'mon metadata' }, options),
+    ask(rados, { prefix: 'osd metadata' }, options),
+    ask(rados, { prefix: 'mds metadata' }, options),
   ])
   const daemons = new Map<string, DaemonSighting>()
-  const add = (name: string, isRunning: boolean, metadata: Metadata | undefined): unknown =>
+  const add = (name: string, isRunning: boolean, metadata: DaemonSighting['metadata']): unknown =>
     daemons.set(name, { name, machine: machines.find((row) => row.daemons.includes(name))?.name, isRunning, metadata })
   for (const mon of mons) {
-    const isRunning = status.quorum_names.includes(String(mon['name']))
-    add(`mon.${mon['name']}`, isRunning, isRunning ? mon : undefined)
+    const isRunning = status?.quorum_names.includes(mon.name) ?? false
+    add(`mon.${mon.name}`, isRunning, isRunning ? mon : undefined)
   }
-  for (const osd of osds) if (osd['ceph_version']) add(`osd.${osd['id']}`, rados.osdMap.isUp(Number(osd['id'])), osd)
+  for (const osd of osds) if (osd.ceph_version) add(`osd.${osd.id}`, rados.osdMap.isUp(osd.id), osd)
   const servers = machines.flatMap((row) => row.daemons).filter((name) => name.startsWith('mds.') || name.startsWith('rgw.'))
   for (const name of servers.sort()) add(name, false, undefined)
-  for (const mds of mdss) add(`mds.${mds['name']}`, true, mds)
-  for (const { metadata } of Object.values(status.servicemap.services.rgw?.daemons ?? {}))
-    if (metadata) add(`rgw.${metadata['id']}`, true, metadata)
+  for (const mds of mdss) add(`mds.${mds.name}`, true, mds)
+  for (const daemon of Object.values(status?.servicemap.services['rgw']?.daemons ?? {}))
+    if (typeof daemon !== 'string') add(`rgw.${daemon.metadata['id']}`, true, daemon.metadata)
   return surveyOf(rados.osdMap.format, [...daemons.values()])
 }
 
@@ -48,8 +40,8 @@ async function isFromEarlierRelease(rados: Rados, prefix: string, { rc }: Comman
     await rados.waitForLatestOsdMap()
     return rados.osdMap.format < NEWEST_FORMAT
   }
-  const { rc: again, out } = await rados.monCommand({ prefix, format: 'json' }, undefined, { signal })
-  return again !== 0 || (JSON.parse(fromUtf8(out)) as UpgradeSurvey).newest_format < NEWEST_FORMAT
+  const again = await ask(rados, { prefix: 'upgrade status' }, { signal, tolerate: 'all' })
+  return !again || again.newest_format < NEWEST_FORMAT
 }
 
 /** Completes or replaces a reply if it comes from a monitor of the previous release. */
@@ -63,9 +55,8 @@ export async function withUpgradeState(
   if (prefix === 'status') {
     const text = fromUtf8(reply.out)
     if (reply.rc < 0) return reply
-    const asJson = format === 'plain' ? await rados.monCommand({ prefix, format: 'json' }, undefined, { signal }) : reply
-    const parsed = asJson.rc < 0 ? undefined : JSON.parse(fromUtf8(asJson.out))
-    if (parsed?.upgrade?.newest_format >= NEWEST_FORMAT) return reply
+    const parsed: Status | undefined = format === 'plain' ? await ask(rados, { prefix }, { signal, tolerate: 'all' }) : JSON.parse(text)
+    if ((parsed?.upgrade?.newest_format ?? 0) >= NEWEST_FORMAT) return reply
     const section = statusSection(await survey(rados, signal))
     const out =
       format === 'plain' ? [withoutUpgradeSection(text), ...(section?.lines ?? [])].join('\n') : json({ ...parsed, upgrade: section?.json })

@@ -1,5 +1,7 @@
 // `sepiola -w`: prints the status, then follows the cluster log and recovery progress until Ctrl-C.
-import { fromUtf8, isInterruption, logFailure, processLog, stamp } from '../../base/mod.ts'
+import { ask } from '../../base/commands/ask.ts'
+import type { Status } from '../../base/commands/replies.ts'
+import { isInterruption, logFailure, processLog, stamp } from '../../base/mod.ts'
 import type { Rados } from '../../librados/mod.ts'
 import type { Globals } from '../common/globals.ts'
 import type { CliIo, Connect } from '../common/io.ts'
@@ -35,8 +37,7 @@ function watchProgress(rados: Rados, io: CliIo): NodeJS.Timeout {
   let shown = ''
   let asking = false
   const look = async (): Promise<void> => {
-    const { out } = await rados.monCommand({ prefix: 'status', format: 'json' })
-    const lines = recoveryLines(JSON.parse(fromUtf8(out)) as StatusJson)
+    const lines = recoveryLines(await ask(rados, { prefix: 'status' }))
     const text = lines.join('\n')
     if (text === shown) return
     shown = text
@@ -53,13 +54,10 @@ function watchProgress(rados: Rados, io: CliIo): NodeJS.Timeout {
   }, PROGRESS_EVERY_MS)
 }
 
-interface StatusJson {
-  readonly progress_events?: Readonly<Record<string, { readonly message: string; readonly progress: number }>>
-  readonly pgmap?: Readonly<Record<string, unknown>>
-}
-function recoveryLines({ progress_events = {}, pgmap = {} }: StatusJson): string[] {
-  const whole = (name: string): number => Number(pgmap[name] ?? 0)
-  const ratio = (name: string, word: string): string => (whole(name) > 0 ? `; ${(100 * whole(name)).toFixed(3)}% ${word}` : '')
+function recoveryLines({ progress_events = {}, pgmap }: Status): string[] {
+  const whole = (name: keyof Status['pgmap']): number => Number(pgmap[name] ?? 0)
+  const ratio = (name: keyof Status['pgmap'], word: string): string =>
+    whole(name) > 0 ? `; ${(100 * whole(name)).toFixed(3)}% ${word}` : ''
   const rate = `${(whole('recovering_bytes_per_sec') / 2 ** 20).toFixed(1)} MiB/s, ${whole('recovering_objects_per_sec')} objects/s`
   const shares = `${ratio('degraded_ratio', 'degraded')}${ratio('misplaced_ratio', 'misplaced')}`
   return Object.values(progress_events).map(({ message }) => `${message.replace(/\n\s*/g, ' ')}; ${rate}${shares}`)

@@ -1,8 +1,8 @@
 // `sepiola health webhook test`: queues a test event, and waits for the outcome of its delivery.
 import { setTimeout as sleep } from 'node:timers/promises'
-import { fromUtf8, SepiolaError } from '../../base/mod.ts'
-import { type Rados, RadosError } from '../../librados/mod.ts'
-import type { WebhookStatus } from '../../mon/types.ts'
+import { ask } from '../../base/commands/ask.ts'
+import { SepiolaError } from '../../base/mod.ts'
+import type { Rados } from '../../librados/mod.ts'
 import type { CliIo } from '../common/io.ts'
 
 const POLL_MS = 100
@@ -11,14 +11,9 @@ const PATIENCE_MS = 120_000
 /** @throws SepiolaError ENOENT if no webhook is set, EIO if the delivery fails, ETIMEDOUT. */
 export async function testWebhook(rados: Rados, io: CliIo): Promise<number> {
   const { signal } = io
-  const ask = async <T>(verb: string): Promise<T> => {
-    const { rc, outs, out } = await rados.monCommand({ prefix: `health webhook ${verb}`, format: 'json' }, undefined, { signal })
-    if (rc < 0) throw RadosError.of(rc, outs)
-    return JSON.parse(fromUtf8(out)) as T
-  }
-  const { id } = await ask<{ id: number }>('test')
+  const { id } = await ask(rados, { prefix: 'health webhook test' }, { signal })
   for (const until = performance.now() + PATIENCE_MS; performance.now() < until; await sleep(POLL_MS, undefined, { signal })) {
-    const { origin, queued, next_id, last_error } = await ask<WebhookStatus>('show')
+    const { origin, queued, next_id, last_error } = await ask(rados, { prefix: 'health webhook show' }, { signal })
     if (origin === null) throw new SepiolaError('ENOENT', 'the health webhook was removed during the test')
     if (next_id - queued > id) {
       io.out(`${io.format === 'plain' ? `${origin} accepted test event ${id}` : JSON.stringify({ id, origin })}\n`)

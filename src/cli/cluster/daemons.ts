@@ -1,5 +1,6 @@
 // `sepiola cluster add-osd|replace-osd|add-mon|add-mds|add-rgw|rebuild|rotate-key`: the commands that create daemons, or replace their disks
 // or keys.
+
 import { addAbortListener } from 'node:events'
 import { addedButStopped } from '../../../cluster/internal.ts'
 import {
@@ -13,21 +14,13 @@ import {
   rotateKey,
 } from '../../../cluster/mod.ts'
 import { awaitFirstReport } from '../../../cluster/provision/osds.ts'
-import { Rados, RadosError } from '../../librados/mod.ts'
+import { adminCommand } from '../../base/commands/ask.ts'
+import { Rados } from '../../librados/mod.ts'
 import { connector } from '../common/connect.ts'
 import type { Globals } from '../common/globals.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
 import { progressLine } from '../lifecycle/up.ts'
 import { type ClusterSession, clusterCommand, ID, knownDaemon } from './command.ts'
-
-/** Returns a function that sends a monitor command and resolves with its output. */
-const commandOf =
-  (rados: Rados) =>
-  async (args: Readonly<Record<string, unknown>>, data?: Uint8Array): Promise<Uint8Array> => {
-    const { rc, outs, out } = await rados.monCommand(args, data)
-    if (rc < 0) throw RadosError.of(rc, outs)
-    return out
-  }
 
 const firstDiskNote = (dir: string): string =>
   `note: the monitor and the keys exist only in ${dir}, so the loss of that disk stops the cluster, even with two copies. Keep a copy of the keys on another disk, as docs/operations/disks.md describes`
@@ -88,11 +81,11 @@ export const DAEMON_COMMANDS = [
       await add(
         call,
         async (rados) => {
-          const { name, layout } = await addOsd(dir, place, commandOf(rados), io.err)
+          const { name, layout } = await addOsd(dir, place, adminCommand(rados), io.err)
           if (place.disk !== undefined && layout.osds.length === 2 && !isAmongOthers(dir, layout)) io.err(firstDiskNote(dir))
           return name
         },
-        (rados, name) => awaitFirstReport(commandOf(rados), name),
+        (rados, name) => awaitFirstReport(adminCommand(rados), name),
       )
     },
   }),
@@ -133,20 +126,20 @@ export const DAEMON_COMMANDS = [
         throw new UsageError(`invalid monitor name '${id}': use 1 to 64 letters, digits, '-' or '_'`)
       await add(
         call,
-        (rados) => addServer(dir, 'mon', commandOf(rados), id?.replace(/^mon\./, '')),
-        (rados, name) => awaitMonitor(commandOf(rados), parseDaemonId(name).id),
+        (rados) => addServer(dir, 'mon', adminCommand(rados), id?.replace(/^mon\./, '')),
+        (rados, name) => awaitMonitor(adminCommand(rados), parseDaemonId(name).id),
       )
     },
   }),
   clusterCommand({
     name: 'add-mds',
     summary: 'Creates and starts a metadata server. Adding the first one also creates the file system.',
-    run: (call) => add(call, (rados) => addServer(call.dir, 'mds', commandOf(rados))),
+    run: (call) => add(call, (rados) => addServer(call.dir, 'mds', adminCommand(rados))),
   }),
   clusterCommand({
     name: 'add-rgw',
     summary: 'Creates and starts an S3 gateway.',
-    run: (call) => add(call, (rados) => addServer(call.dir, 'rgw', commandOf(rados))),
+    run: (call) => add(call, (rados) => addServer(call.dir, 'rgw', adminCommand(rados))),
   }),
   clusterCommand({
     name: 'rebuild',
@@ -156,7 +149,7 @@ export const DAEMON_COMMANDS = [
       const name = knownDaemon(dir, args[0])
       const { connect, close } = ownConnector(globals, io)
       try {
-        await rebuildMonitor(dir, name, commandOf(await connect()))
+        await rebuildMonitor(dir, name, adminCommand(await connect()))
       } finally {
         await close()
       }
@@ -174,7 +167,7 @@ export const DAEMON_COMMANDS = [
       const { connect, close } = ownConnector(globals, io)
       try {
         const rados = await connect()
-        const command = commandOf(rados)
+        const command = adminCommand(rados)
         if (isAdmin) {
           await rotateAdminKey(dir, command, () => Rados.connect({ dir }))
           io.err(`replaced the key of client.admin; the new key is in ${dir}/keyring`)

@@ -1,5 +1,7 @@
 // The report for a bug report. It is built from an allow-list: numbers, switches, and words that Sepiola itself defines. No message, name,
 // path, address or variable is copied, because any of them can hold a secret.
+import { ask } from '../../base/commands/ask.ts'
+import type { Replies, ReplyTo } from '../../base/commands/replies.ts'
 import { isoStamp, logFailure, NEWEST_FORMAT, type OptionName, optionSpecs, processLog, version } from '../../base/mod.ts'
 import { isInImage, isOfServer } from '../../datadir/server-folder.ts'
 import { machineFacts } from '../../env/node/machine-facts.ts'
@@ -41,37 +43,27 @@ function ofFolder({ dir, cluster }: Folder): object | undefined {
   }
 }
 
-interface StatusJson {
-  readonly osdmap: Readonly<Record<'num_osds' | 'num_up_osds' | 'num_in_osds', number>>
-  readonly pgmap: Readonly<Record<'num_pools' | 'num_objects' | 'bytes_used' | 'bytes_total', number>> & {
-    readonly pgs_by_state: readonly { state_name: string; count: number }[]
-  }
-}
-interface UpgradeJson {
-  readonly format: number
-  readonly releases: readonly { version: string; format: number; daemons: number }[]
-}
 const numbers = <K extends string>(from: Readonly<Record<K, unknown>>, ...keys: K[]): object =>
   Object.fromEntries(keys.map((key) => [key, Number(from[key])]))
 
 /** A part that the monitors do not deliver is null. */
-async function ofCluster({ ask }: Monitors): Promise<object> {
-  const part = <T>(prefix: string, pick: (reply: T) => object): Promise<object | null> =>
-    ask<T>({ prefix })
+async function ofCluster({ command }: Monitors): Promise<object> {
+  const part = <P extends keyof Replies>(prefix: P, pick: (reply: ReplyTo<{ prefix: P }>) => object): Promise<object | null> =>
+    ask(command, { prefix })
       .then(pick)
       .catch(logFailure(processLog, `cannot add '${prefix}' to the report`))
       .then((picked) => picked ?? null)
   const [status, upgrade, options] = await Promise.all([
-    part<StatusJson>('status', ({ osdmap, pgmap }) => ({
+    part('status', ({ osdmap, pgmap }) => ({
       ...numbers(osdmap, 'num_osds', 'num_up_osds', 'num_in_osds'),
       ...numbers(pgmap, 'num_pools', 'num_objects', 'bytes_used', 'bytes_total'),
       pgs: pgmap.pgs_by_state.map((one) => ({ state: only(PG_STATE, one.state_name), ...numbers(one, 'count') })),
     })),
-    part<UpgradeJson>('upgrade status', (reply) => ({
+    part('upgrade status', (reply) => ({
       ...numbers(reply, 'format'),
       releases: reply.releases.map((one) => ({ version: only(VERSION, one.version), ...numbers(one, 'format', 'daemons') })),
     })),
-    part<{ name: string; value: string }[]>('config dump', (rows) => optionsOf(rows.map(({ name, value }) => [name, value]))),
+    part('config dump', (rows) => optionsOf(rows.map(({ name, value }) => [name, value]))),
   ])
   return { status, upgrade, options }
 }

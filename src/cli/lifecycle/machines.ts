@@ -3,15 +3,12 @@
 import { readFileSync, statSync } from 'node:fs'
 import { unfinishedJoinNotes } from '../../../cluster/machines/unfinished-join.ts'
 import { type Cluster, hasAdminKey, isAmongOthers, replaceFile } from '../../../cluster/mod.ts'
-import { fromUtf8, SepiolaError } from '../../base/mod.ts'
+import { ask } from '../../base/commands/ask.ts'
+import type { JoinToken } from '../../base/commands/replies.ts'
+import { SepiolaError } from '../../base/mod.ts'
 import { replaceablePath } from '../../env/node/mod.ts'
-import { RadosError } from '../../librados/mod.ts'
 import type { MachineRow } from '../../mon/types.ts'
 
-export interface JoinToken {
-  readonly token: string
-  readonly expires: string
-}
 export interface MachinesReport {
   readonly invitation?: JoinToken | undefined
   readonly notes: readonly string[]
@@ -65,14 +62,9 @@ export async function inspectMachines(cluster: Cluster, wantsToken: boolean, tok
   if (!invites && !isAmong) return { notes: [] }
   try {
     await using rados = await cluster.connect()
-    const ask = async <T>(prefix: string): Promise<T> => {
-      const { rc, outs, out } = await rados.monCommand({ prefix, format: 'json' })
-      if (rc < 0) throw RadosError.of(rc, outs)
-      return JSON.parse(fromUtf8(out)) as T
-    }
-    const notes = isAmong ? [...unfinishedJoinNotes(dir), ...adviceOn(await ask<MachineRow[]>('machine ls'))] : []
+    const notes = isAmong ? [...unfinishedJoinNotes(dir), ...adviceOn(await ask(rados, { prefix: 'machine ls' }))] : []
     if (!invites) return { notes }
-    const { token, expires } = await ask<JoinToken>('machine token create')
+    const { token, expires } = await ask(rados, { prefix: 'machine token create' })
     if (tokenFile === undefined) return { invitation: { token, expires }, notes }
     replaceFile(replaceablePath(tokenFile), `${token}\n`)
     return { notes: [...notes, `wrote a token for 'sepiola join' to ${tokenFile}; it expires at ${expires}`] }

@@ -9,12 +9,12 @@ import {
   isAlive,
   speaksCeph,
 } from '../../../cluster/mod.ts'
+import type { JoinToken } from '../../base/commands/replies.ts'
 import { hostPort } from '../../base/mod.ts'
 import { commandWord, setVariables } from '../../env/node/mod.ts'
 import type { Globals } from '../common/globals.ts'
 import type { CliIo } from '../common/io.ts'
 import { dashboardLines } from './dashboard.ts'
-import type { JoinToken } from './machines.ts'
 
 type Daemons = ReturnType<Cluster['daemons']>
 /** A line that does not apply to the cluster is false or undefined. */

@@ -1,7 +1,6 @@
 // `rbd pool init|stats` and `rbd namespace ...`.
 
-import { errorCodeOf } from '../../base/mod.ts'
-import { RadosError } from '../../librados/mod.ts'
+import { execute, type Refusal } from '../../base/commands/ask.ts'
 import { Image, RBD } from '../../rbd/mod.ts'
 import { UsageError } from '../common/io.ts'
 import { bytesText, json, table } from '../common/text.ts'
@@ -19,10 +18,10 @@ const poolInit = rbdCommand({
     const rados = await connect()
     await openIo(rados, spec)
     const sure = flags.force === true ? { yes_i_really_mean_it: true } : {}
-    const { rc, outs } = await rados.monCommand({ prefix: 'osd pool application enable', pool: spec.pool, app: 'rbd', ...sure })
-    if (rc === 0) return 0
-    const other = errorCodeOf(rc) === 'EPERM'
-    throw RadosError.of(rc, other ? `pool '${spec.pool}' is used by another application; use --force to enable RBD on it as well` : outs)
+    const explain = ({ code, outs }: Refusal): string =>
+      code === 'EPERM' ? `pool '${spec.pool}' is used by another application; use --force to enable RBD on it as well` : outs
+    await execute(rados, { prefix: 'osd pool application enable', pool: spec.pool, app: 'rbd', ...sure }, { explain })
+    return 0
   },
 })
 

@@ -1,8 +1,7 @@
 // The `rbd trash purge schedule` commands. The manager keeps and runs the schedules.
 
-import { fromUtf8 } from '../../base/mod.ts'
-import { RadosError } from '../../librados/mod.ts'
-import type { CliIo, Connect } from '../common/io.ts'
+import { ask, execute } from '../../base/commands/ask.ts'
+import type { PurgeInterval } from '../../base/commands/replies.ts'
 import { json, table } from '../common/text.ts'
 import { rbdCommand } from './command.ts'
 import { DEFAULT_POOL } from './spec.ts'
@@ -18,20 +17,9 @@ interface Level {
   readonly pool?: string | undefined
   readonly namespace?: string | undefined
 }
-interface Entry {
-  readonly interval: string
-  readonly start_time: string | null
-}
 
 const levelSpec = ({ pool, namespace }: Level): string =>
   namespace !== undefined ? `${pool ?? DEFAULT_POOL}/${namespace}/` : pool === undefined ? '' : `${pool}/`
-
-async function ask(connect: Connect, { signal }: CliIo, verb: string, level: Level, more: object = {}): Promise<string> {
-  const args = { prefix: `rbd trash purge schedule ${verb}`, level_spec: levelSpec(level), ...more }
-  const { rc, outs, out } = await (await connect()).monCommand(args, undefined, { signal })
-  if (rc < 0) throw RadosError.of(rc, outs)
-  return fromUtf8(out)
-}
 
 const scheduleAdd = rbdCommand({
   name: 'trash purge schedule add',
@@ -40,7 +28,8 @@ const scheduleAdd = rbdCommand({
   minArguments: 1,
   flags: LEVEL_FLAGS,
   async run({ args, flags, io, connect }) {
-    await ask(connect, io, 'add', flags, { interval: args[0], start_time: args[1] })
+    const command = { prefix: 'rbd trash purge schedule add', level_spec: levelSpec(flags), interval: args[0], start_time: args[1] }
+    await execute(await connect(), command, { signal: io.signal })
     return 0
   },
 })
@@ -52,14 +41,16 @@ const scheduleRemove = rbdCommand({
   arguments: { '[INTERVAL]': INTERVAL, '[START]': START },
   flags: LEVEL_FLAGS,
   async run({ args, flags, io, connect }) {
-    await ask(connect, io, 'remove', flags, { interval: args[0], start_time: args[1] })
+    const command = { prefix: 'rbd trash purge schedule remove', level_spec: levelSpec(flags), interval: args[0], start_time: args[1] }
+    await execute(await connect(), command, { signal: io.signal })
     return 0
   },
 })
 
-const entriesText = (entries: readonly Entry[]): string =>
+const entriesText = (entries: readonly PurgeInterval[]): string =>
   entries.map(({ interval, start_time }) => `every ${interval}${start_time ? ` starting at ${start_time}` : ''}`).join(', ')
-const entriesJson = (entries: readonly Entry[]): object[] => entries.map((entry) => ({ ...entry, start_time: entry.start_time ?? '' }))
+const entriesJson = (entries: readonly PurgeInterval[]): object[] =>
+  entries.map((entry) => ({ ...entry, start_time: entry.start_time ?? '' }))
 
 const scheduleList = rbdCommand({
   name: 'trash purge schedule ls',
@@ -67,7 +58,9 @@ const scheduleList = rbdCommand({
   summary: 'Lists the purge schedule that applies to a pool or namespace.',
   flags: { ...LEVEL_FLAGS, recursive: { short: 'R', help: 'also list the schedules of the pools and namespaces below' } },
   async run({ flags, io, connect }) {
-    const all = Object.values(JSON.parse(await ask(connect, io, 'list', flags)) as Record<string, { name: string; schedule: Entry[] }>)
+    const all = Object.values(
+      await ask(await connect(), { prefix: 'rbd trash purge schedule list', level_spec: levelSpec(flags) }, { signal: io.signal }),
+    )
     if (!flags.recursive) {
       const entries = all.find(({ name }) => levelSpec(flags).startsWith(name))?.schedule ?? []
       if (io.format !== 'plain') json(io, entriesJson(entries))
@@ -99,9 +92,11 @@ const scheduleStatus = rbdCommand({
   summary: 'Shows the time of the next purges.',
   flags: LEVEL_FLAGS,
   async run({ flags, io, connect }) {
-    const { scheduled } = JSON.parse(await ask(connect, io, 'status', flags)) as {
-      scheduled: Record<'pool_name' | 'namespace' | 'schedule_time', string>[]
-    }
+    const { scheduled } = await ask(
+      await connect(),
+      { prefix: 'rbd trash purge schedule status', level_spec: levelSpec(flags) },
+      { signal: io.signal },
+    )
     const rows = scheduled.map(({ pool_name: pool, namespace, schedule_time }) => ({ pool, namespace, schedule_time }))
     if (io.format !== 'plain') json(io, { scheduled: rows })
     else if (rows.length > 0) io.out(table(['POOL', 'NAMESPACE', 'SCHEDULE TIME'], rows.map(Object.values)))

@@ -1,6 +1,7 @@
 // `ceph tell mon.X`: sends a command to a specific monitor, regardless of the monitor that this client is connected to.
 import type { pb } from '../../../proto/mod.ts'
-import { entity, fromUtf8, type Options, parseMonHosts, silentLogger } from '../../base/mod.ts'
+import { ask } from '../../base/commands/ask.ts'
+import { entity, type Options, parseMonHosts, silentLogger } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { createMessenger, type MonClientApi, randomNonce, requestOnce } from '../../msg/mod.ts'
 import { noMonitor, tellResultOf } from '../ports/tell-result.ts'
@@ -11,9 +12,6 @@ interface Connection {
   readonly monitors: MonClientApi
   readonly options: Options
 }
-interface MonDump {
-  readonly mons: readonly { readonly name: string; readonly public_addr: string }[]
-}
 
 /** @throws RadosError ENOENT (no such monitor), or the error that the monitor returned. */
 export async function tellMon(
@@ -23,8 +21,7 @@ export async function tellMon(
   call: CallOptions & { timeoutMs: number },
 ): Promise<TellResult> {
   const { env, monitors, options } = connection
-  const { out } = await monitors.command({ prefix: 'mon dump', format: 'json' }, undefined, call)
-  const { mons } = JSON.parse(fromUtf8(out)) as MonDump
+  const { mons } = await ask({ monCommand: (args) => monitors.command(args, undefined, call) }, { prefix: 'mon dump' })
   const [addr] = parseMonHosts(mons.filter((mon) => mon.name === name).map((mon) => mon.public_addr.replace(/\/\d+$/, '')))
   if (!addr)
     throw noMonitor(

@@ -1,5 +1,6 @@
 // The implementation of IoCtx: the object operations of one pool and namespace. rados-ioctx.ts adds the rest of librados.
 import { OpFlag } from '../../../proto/mod.ts'
+import { type AdminCommand, adminCommand, ask, execute } from '../../base/commands/ask.ts'
 import {
   checkDestructiveOptions,
   checkOptions,
@@ -426,21 +427,26 @@ export class PoolIoCtx implements IoCtx {
     const call = { signal, timeoutMs: limitMs === 0 ? 0 : limitMs + (timeoutMs ?? 0) }
     return this.objecter.watches.notify(this.#head(oid), asChunks(payload), timeoutMs, call)
   }
-  protected async poolCommand(args: Readonly<Record<string, unknown>> & { prefix: string }, options: CallOptions): Promise<Uint8Array> {
-    const { rc, outs, out } = await this.client.monCommand({ ...args, pool: this.poolName, format: 'json' }, undefined, options)
-    if (rc < 0)
-      throw RadosError.of(rc, outs || `the monitor command '${args.prefix}' failed for pool ${this.poolName} with error code ${rc}`)
-    // With the latest map, this client's later writes are processed only by OSDs that know of the change.
-    await this.client.newestMap(options)
-    return out
+  /** The monitors, for commands that change this pool. */
+  protected poolCommand(options: CallOptions): AdminCommand {
+    const { client, poolName: pool } = this
+    const command = adminCommand(
+      { monCommand: (args) => client.monCommand({ ...args, pool, format: 'json' }, undefined, options) },
+      { explain: ({ prefix, rc, outs }) => outs || `the monitor command '${prefix}' failed for pool ${pool} with error code ${rc}` },
+    )
+    return async (args) => {
+      const out = await command(args)
+      // With the latest map, this client's later writes are processed only by OSDs that know of the change.
+      await client.newestMap(options)
+      return out
+    }
   }
   async createSelfManagedSnap(options: CallOptions = {}): Promise<number> {
-    const out = await this.poolCommand({ prefix: 'osd pool selfmanaged-snap create' }, options)
-    return (JSON.parse(new TextDecoder().decode(out)) as { snapid: number }).snapid
+    return (await ask(this.poolCommand(options), { prefix: 'osd pool selfmanaged-snap create' })).snapid
   }
   async removeSelfManagedSnap(snap: number, options: CallOptions = {}): Promise<void> {
     if (!Number.isSafeInteger(snap) || snap < 1) throw new RadosError('EINVAL', `invalid snapshot ID ${snap}: expected a positive integer`)
-    await this.poolCommand({ prefix: 'osd pool selfmanaged-snap rm', snapid: snap }, options)
+    await execute(this.poolCommand(options), { prefix: 'osd pool selfmanaged-snap rm', snapid: snap })
   }
 
   async #lock(type: 'exclusive' | 'shared', oid: string, name: string, options: LockOptions & CallOptions): Promise<void> {

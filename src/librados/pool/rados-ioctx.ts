@@ -1,7 +1,8 @@
 // The implementation of RadosIoCtx: the librados operations that only applications use, such as pool snapshots, sliced listings and
 // statistics.
 
-import { applicationMetadata, checkDestructiveOptions, checkOptions, fromUtf8 } from '../../base/mod.ts'
+import { ask, execute } from '../../base/commands/ask.ts'
+import { applicationMetadata, checkDestructiveOptions, checkOptions } from '../../base/mod.ts'
 import { hasEnded } from '../objecter/watches.ts'
 import {
   type AllocHint,
@@ -66,12 +67,12 @@ export class RadosPoolIoCtx extends PoolIoCtx implements RadosIoCtx {
 
   // --- pool snapshots ---
   async snapCreate(name: string, options: CallOptions = {}): Promise<number> {
-    const { snapid, created } = JSON.parse(fromUtf8(await this.poolCommand({ prefix: 'osd pool mksnap', snap: name }, options)))
+    const { snapid, created } = await ask(this.poolCommand(options), { prefix: 'osd pool mksnap', snap: name })
     if (!created) throw new RadosError('EEXIST', `snapshot '${name}' already exists in pool ${this.poolName}`)
     return snapid
   }
   async snapRemove(name: string, options: CallOptions = {}): Promise<void> {
-    const { removed } = JSON.parse(fromUtf8(await this.poolCommand({ prefix: 'osd pool rmsnap', snap: name }, options)))
+    const { removed } = await ask(this.poolCommand(options), { prefix: 'osd pool rmsnap', snap: name })
     if (!removed) throw noSnap(this.poolName, name)
   }
   async snapRollback(oid: string, name: string, options: CallOptions = {}): Promise<WriteResult> {
@@ -94,7 +95,7 @@ export class RadosPoolIoCtx extends PoolIoCtx implements RadosIoCtx {
 
   // --- application metadata ---
   async applicationEnable(app: string, options: CallOptions = {}): Promise<void> {
-    await this.poolCommand({ prefix: 'osd pool application enable', app }, options)
+    await execute(this.poolCommand(options), { prefix: 'osd pool application enable', app })
   }
   #applications(): Readonly<Record<string, string>> {
     return this.objecter.map?.pools.get(this.poolId)?.application ?? {}
@@ -108,10 +109,10 @@ export class RadosPoolIoCtx extends PoolIoCtx implements RadosIoCtx {
     return new Map(Object.entries(applicationMetadata(applications[app] as string)))
   }
   async applicationMetadataSet(app: string, key: string, value: string, options: CallOptions = {}): Promise<void> {
-    await this.poolCommand({ prefix: 'osd pool application set', app, key, value }, options)
+    await execute(this.poolCommand(options), { prefix: 'osd pool application set', app, key, value })
   }
   async applicationMetadataRemove(app: string, key: string, options: CallOptions = {}): Promise<void> {
-    await this.poolCommand({ prefix: 'osd pool application rm', app, key }, options)
+    await execute(this.poolCommand(options), { prefix: 'osd pool application rm', app, key })
   }
 
   flush(): Promise<void> {

@@ -1,6 +1,7 @@
 // Schedules for purging the RBD trash. A schedule belongs to a level: the cluster, a pool or a namespace. The most specific one applies.
 //
 // Each record holds the time of its last run, so a purge that falls due during a change of leader or an outage is made up for.
+import type { Replies } from '../../base/commands/replies.ts'
 import { isoStamp, SepiolaError } from '../../base/mod.ts'
 import { Lock, type Worker } from '../../env/mod.ts'
 import type { Rados } from '../../librados/mod.ts'
@@ -86,9 +87,9 @@ export class PurgeSchedules {
       const [id = '', ...namespace] = level.split('/')
       const pool = pools.get(Number(id))
       if (level !== '' && !pool) return []
-      return [[level, { name: pool && level !== '' ? [pool.name, ...namespace, ''].join('/') : '', schedule: entries }]]
+      return [[level, { name: pool && level !== '' ? [pool.name, ...namespace, ''].join('/') : '', schedule: entries }] as const]
     })
-    return json(Object.fromEntries(rows))
+    return json(Object.fromEntries(rows) satisfies Replies['rbd trash purge schedule list'])
   }
 
   async status(call: Call): Promise<string> {
@@ -100,7 +101,8 @@ export class PurgeSchedules {
       const time = isoStamp(nextDueMs(schedule.entries, schedule.sinceMs)).slice(0, 19).replace('T', ' ')
       return [{ namespace, pool_id: String(poolId), pool_name: poolName, schedule_time: time }]
     })
-    return json({ scheduled: scheduled.sort((a, b) => Date.parse(a.schedule_time) - Date.parse(b.schedule_time)) })
+    scheduled.sort((a, b) => Date.parse(a.schedule_time) - Date.parse(b.schedule_time))
+    return json({ scheduled } satisfies Replies['rbd trash purge schedule status'])
   }
 
   /** Converts a level's name, which is '', 'POOL/' or 'POOL/NAMESPACE/', to its id. */

@@ -2,6 +2,7 @@
 //
 // The client's record is written before its key is created and removed after its key, so a key that the manager made is always recognised as
 // its own. Every step can be repeated, so a command that was interrupted is completed by running it again.
+import { ask } from '../../base/commands/ask.ts'
 import { jsonOrUndefined, parseEntity, SepiolaError, unless, unlessMalformed } from '../../base/mod.ts'
 import type { Call } from '../context.ts'
 import type { Monitor } from '../monitor.ts'
@@ -68,7 +69,7 @@ const placeOf = async ({ volume, path }: Subvolume): Promise<Place> => ({
 })
 
 async function entityOf(monitor: Monitor, id: string): Promise<{ key: string; caps: Caps } | undefined> {
-  return (await unless(monitor.ask<{ key: string; caps: Caps }[]>({ prefix: 'auth get', entity: `client.${id}` }), 'ENOENT'))?.[0]
+  return (await unless(ask(monitor.command, { prefix: 'auth get', entity: `client.${id}` }), 'ENOENT'))?.[0]
 }
 
 /** @returns the client's key if a tenant is named, as in Ceph. The key of an adopted client is shown only to callers who may read keys. */
@@ -96,7 +97,7 @@ export async function authorize(monitor: Monitor, subvolume: Subvolume, call: Ca
   await noteClient(true)
   await volume.sync()
   const caps = Object.entries(withAccess(existing?.caps ?? {}, place, level)).flat()
-  await monitor.run({ prefix: existing ? 'auth caps' : 'auth add', entity: `client.${id}`, caps })
+  await monitor.command({ prefix: existing ? 'auth caps' : 'auth add', entity: `client.${id}`, caps })
   await writeList(subvolume, { ...(await readList(subvolume)), [id]: { access_level: level, dirty: false } })
   await noteClient(false)
   return tenant === null || (record.adopted && !call.mayReadKeys) ? '' : ((await entityOf(monitor, id))?.key ?? '')
@@ -113,8 +114,8 @@ export async function deauthorize(monitor: Monitor, subvolume: Subvolume, call: 
     const caps = Object.entries(withoutAccess(existing.caps, await placeOf(subvolume))).flat()
     const entity = `client.${id}`
     // The manager removes only the keys that it has created.
-    if (caps.length === 0 && !known.adopted) await monitor.run({ prefix: 'auth rm', entity })
-    else await monitor.run({ prefix: 'auth caps', entity, caps: caps.length > 0 ? caps : ['mon', 'allow r'] })
+    if (caps.length === 0 && !known.adopted) await monitor.command({ prefix: 'auth rm', entity })
+    else await monitor.command({ prefix: 'auth caps', entity, caps: caps.length > 0 ? caps : ['mon', 'allow r'] })
   }
   await writeList(subvolume, without(await readList(subvolume), id))
   if (await isKeyShared(subvolume, id)) return

@@ -1,4 +1,5 @@
 // The commands for subvolumes, their groups, snapshots and clones. Each runs under the volume's lock.
+import { ask } from '../../base/commands/ask.ts'
 import { SepiolaError, unless } from '../../base/mod.ts'
 import { bytesText } from '../../mon/core/common/text.ts'
 import type { volumeRows } from '../commands.ts'
@@ -77,7 +78,7 @@ const on =
 
 async function volumeInfo({ volume, args, monitor, fsMap }: VolumeCall): Promise<string> {
   const size = (bytes: number): string | number => (args.flag('human_readable') ? bytesText(bytes).replace(/ |iB|B/g, '') : bytes)
-  const { pools } = await monitor.ask<{ pools: { id: number; name: string; stats: { bytes_used: number; max_avail: number } }[] }>({
+  const { pools } = await ask(monitor.command, {
     prefix: 'df',
   })
   const usage = (ids: readonly number[]): object[] =>

@@ -1,5 +1,6 @@
 // Migrates the keys and capabilities of clients (`ceph auth`). Each cluster keeps its own administrator and daemons.
-import { command, isClient } from '../../backup/shared.ts'
+import { isClient, monitorsOf } from '../../backup/shared.ts'
+import { ask, execute } from '../../base/commands/ask.ts'
 import { utf8 } from '../../base/mod.ts'
 import { shellWord } from '../../base/text/shell-word.ts'
 import { absent, isCode } from '../../librados/mod.ts'
@@ -28,23 +29,19 @@ const keyringOf = (entity: string, credentials: Credentials): string =>
   ].join('\n')
 
 async function clientsOf(side: Side): Promise<string[]> {
-  // A Ceph cluster without any key omits the list.
-  const all: { entity: string }[] = JSON.parse(await command(side, { prefix: 'auth ls', format: 'json' })).auth_dump ?? []
+  const { auth_dump: all = [] } = await ask(monitorsOf(side), { prefix: 'auth ls' })
   const clients = all.filter(({ entity }) => isClient(entity) && !OF_CEPH_SERVICES.some((prefix) => `${entity}.`.startsWith(prefix)))
   return clients.map(({ entity }) => entity)
 }
 
 async function credentialsOf(side: Side, entity: string): Promise<Credentials | undefined> {
-  const text = await absent(command(side, { prefix: 'auth get', entity, format: 'json' }))
-  return text && JSON.parse(text)[0]
+  return (await absent(ask(monitorsOf(side), { prefix: 'auth get', entity })))?.[0]
 }
 
 /** Ceph imports a key of a type that it does not allow, but the client cannot authenticate. A release without this list knows only aes. */
 async function keyTypesOf(side: Side): Promise<string[]> {
   if (side.kind === 'sepiola') return ['aes', 'aes256k']
-  const allowed: { name: string }[] | undefined = JSON.parse(
-    await command(side, { prefix: 'mon dump', format: 'json' }),
-  ).auth_allowed_ciphers
+  const { auth_allowed_ciphers: allowed } = await ask(monitorsOf(side), { prefix: 'mon dump' })
   return allowed?.map(({ name }) => name) ?? ['aes']
 }
 
@@ -59,7 +56,7 @@ function adviceFor(entity: string, type: string, allowed: readonly string[]): st
 export function clientKeysPart(job: Job): Part {
   const { to } = job
   let types: Promise<string[]> | undefined
-  const remove = (entity: string) => command(to, { prefix: 'auth rm', entity })
+  const remove = (entity: string) => execute(monitorsOf(to), { prefix: 'auth rm', entity })
   return monitorEntriesPart<Credentials>(job, {
     kind: 'client-key',
     plural: 'client keys',
@@ -74,7 +71,7 @@ export function clientKeysPart(job: Job): Part {
     },
     async write(entity, credentials) {
       try {
-        await command(to, { prefix: 'auth import' }, utf8(keyringOf(entity, credentials)))
+        await execute(monitorsOf(to), { prefix: 'auth import' }, { input: utf8(keyringOf(entity, credentials)) })
         const stored = await credentialsOf(to, entity)
         if (stored && stateOf(stored) !== stateOf(credentials)) throw new Refusal('the target would give it other capabilities')
       } catch (error) {

@@ -1,6 +1,7 @@
 // Migrates the entries that users keep in the monitors' `config-key` store.
 import { hash } from 'node:crypto'
-import { command, configKeysOf, configKeyValue } from '../../backup/shared.ts'
+import { configKeysOf, configKeyValue, monitorsOf } from '../../backup/shared.ts'
+import { execute } from '../../base/commands/ask.ts'
 import type { Job, Part } from './job.ts'
 import { monitorEntriesPart } from './monitor-entries.ts'
 
@@ -13,6 +14,6 @@ export const configKeysPart = (job: Job): Part =>
     read: configKeyValue,
     stateOf: (value) => hash('sha256', value, 'hex'),
     differenceOf: () => 'its value differs',
-    write: (key, value) => command(job.to, { prefix: 'config-key set', key }, value),
-    remove: (key) => command(job.to, { prefix: 'config-key rm', key }),
+    write: (key, value) => execute(monitorsOf(job.to), { prefix: 'config-key set', key }, { input: value }),
+    remove: (key) => execute(monitorsOf(job.to), { prefix: 'config-key rm', key }),
   })

@@ -1,6 +1,7 @@
 // Checks the listings of the source's pools against its statistics. The copy and the comparison both rely on listings, so neither would
 // notice an object that a listing omits.
-import { ask } from '../../backup/shared.ts'
+import { monitorsOf } from '../../backup/shared.ts'
+import { ask } from '../../base/commands/ask.ts'
 import { forEachLimit, range, SepiolaError } from '../../base/mod.ts'
 import type { Pool } from '../../maps/mod.ts'
 import type { Job } from './job.ts'
@@ -29,7 +30,7 @@ export async function checkTotals(job: Job): Promise<void> {
   report.step("checking the source's totals")
   try {
     // Unlike `pg dump`, this command does not wait for Ceph's manager.
-    const { pools } = await ask<{ pools: { id: number; stats: { objects: number } }[] }>(from, 'df')
+    const { pools } = await ask(monitorsOf(from), { prefix: 'df' })
     for (const { id, stats } of pools) {
       const [pool, reported] = [from.rados.osdMap.pools.get(id), stats.objects]
       if (!pool || !isChecked(job, pool)) continue

@@ -1,5 +1,6 @@
 // The service registry. Services are refreshed, ticked and polled for pending changes in this order.
 
+import type { Certify } from '../../base/commands/machine-types.ts'
 import { REPLICATION_REPORT_KEY, UNNAMED_FORMAT } from '../../base/mod.ts'
 import type { Entity, KeyringCodec } from './auth/entities.ts'
 import { type AuthService, createAuthService } from './auth/service.ts'
@@ -21,7 +22,6 @@ import { checkGateways } from './health/gateway-check.ts'
 import { checkReplication } from './health/replication-check.ts'
 import { WebhookService } from './health/webhook.ts'
 import { createMachineService, type MachineService } from './machines/service.ts'
-import type { Certify } from './machines/types.ts'
 import type { ManagerDescription } from './manager/types.ts'
 import { createMapServices, type MapServices } from './map-services.ts'
 import { RecoveryService } from './recovery/service.ts'

@@ -2,6 +2,7 @@
 
 import { pb } from '../../../proto/mod.ts'
 import { causedBy } from '../../base/causes.ts'
+import type { Certify } from '../../base/commands/machine-types.ts'
 import {
   assert,
   checkOptions,
@@ -20,7 +21,6 @@ import { cephKeyOf, formatKey, formatKeyring, type KeyringEntry, MON_KEY, parseK
 import { openWithReserve, StoreRepairs, warnOfNoProtection } from '../../store/mod.ts'
 import { newSeat } from '../core/cluster/membership.ts'
 import { applicablePlaces, type MonPlace } from '../core/cluster/mon-addresses.ts'
-import type { Certify } from '../core/machines/types.ts'
 import type { ManagerDescription } from '../core/manager/types.ts'
 import { createServices, type Services } from '../core/services.ts'
 import { MON_PREFIX, SEALED_FORMAT } from './records.ts'

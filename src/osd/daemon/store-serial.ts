@@ -1,7 +1,9 @@
 // Detects that the store has been replaced with an earlier copy of itself, where no other replica could reveal that. The store holds a serial
 // number, which rises after writes to pools with one replica. The monitors keep the highest number that they were told, and are told only
 // durable numbers, so a crash never looks like a loss.
-import { fromUtf8, type Logger, negativeErrno, SepiolaError } from '../../base/mod.ts'
+import { ask } from '../../base/commands/ask.ts'
+import type { Logger } from '../../base/mod.ts'
+import { RadosError } from '../../base/rados-error.ts'
 import type { Env } from '../../env/mod.ts'
 import type { OSDMap } from '../../maps/mod.ts'
 import type { ObjectStore } from '../../store/types.ts'
@@ -65,12 +67,14 @@ export class StoreSerial {
   }
   async #compare(mon: MonLink): Promise<void> {
     const { whoami, log, lostRecords } = this.#host
-    const reply = await mon.command?.({ prefix: 'osd metadata', id: whoami, format: 'json' })
-    if (reply?.rc === negativeErrno('EAGAIN')) throw new SepiolaError('EAGAIN', reply.outs)
+    const monCommand = mon.command?.bind(mon)
     // The monitors do not know an OSD that boots for the first time.
-    if (reply && reply.rc < 0 && reply.rc !== negativeErrno('ENOENT'))
-      log.warn({ error: reply.outs }, 'cannot check whether the store is an earlier copy')
-    const known = reply?.rc === 0 ? Number(JSON.parse(fromUtf8(reply.out)).osd_store_serial ?? 0) : 0
+    const asking = monCommand && ask({ monCommand }, { prefix: 'osd metadata', id: whoami }, { tolerate: ['ENOENT'] })
+    const metadata = await asking?.catch((error: unknown) => {
+      if (!(error instanceof RadosError) || error.code === 'EAGAIN') throw error
+      return void log.warn({ error: error.message }, 'cannot check whether the store is an earlier copy')
+    })
+    const known = Number(metadata?.osd_store_serial ?? 0)
     if (known > this.#durable) {
       await lostRecords.reverted(
         'its store is an earlier copy, which lacks later writes; if you have a newer copy, stop the OSD and put it back, which raises this warning once more',

@@ -1,10 +1,11 @@
 // Creates and adopts the gateway's pools on real Ceph. The gateway writes only to pools that have its own application tag and no other.
 // It tags a pool that it did not create only if the pool is empty and no zone of radosgw refers to it.
+import { execute } from '../../base/commands/ask.ts'
 import { SepiolaError } from '../../base/mod.ts'
 import { shellWord } from '../../base/text/shell-word.ts'
 import type { IoCtx } from '../../librados/mod.ts'
 import { PoolFlag, PoolType } from '../../maps/mod.ts'
-import { mustCommand, type PoolFacts, type RgwRados } from './cluster.ts'
+import { monitorsFor, type PoolFacts, type RgwRados } from './cluster.ts'
 import { isCode } from './errors.ts'
 import { gatewayApplication, gatewayPoolNames, isOwnNameOnCeph, type PoolRole } from './pool-names.ts'
 
@@ -87,7 +88,12 @@ export class CephPools {
       throw new SepiolaError(cause.code, `the S3 gateway cannot create pool '${name}': ${cause.message}; ${advice}`, { cause })
     }
     for (const [setting, value] of Object.entries(settings))
-      await mustCommand(this.#rados, { prefix: 'osd pool set', pool: name, var: setting, val: String(value) }, `configure pool '${name}'`)
+      await execute(monitorsFor(this.#rados, `configure pool '${name}'`), {
+        prefix: 'osd pool set',
+        pool: name,
+        var: setting,
+        val: String(value),
+      })
   }
 
   async #adopt(pool: IoCtx): Promise<void> {
@@ -97,7 +103,7 @@ export class CephPools {
     await this.#rados.waitForLatestOsdMap?.()
     if (this.#isTagged(name)) return
     if (objection) throw objection
-    await mustCommand(this.#rados, { prefix: 'osd pool application enable', pool: name, app: APPLICATION }, `tag pool '${name}'`)
+    await execute(monitorsFor(this.#rados, `tag pool '${name}'`), { prefix: 'osd pool application enable', pool: name, app: APPLICATION })
     await this.#rados.waitForLatestOsdMap?.()
   }
 

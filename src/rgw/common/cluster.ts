@@ -1,5 +1,6 @@
 // The gateway's view of a RADOS connection, and of the kind of cluster that it reaches.
-import { type FormatSource, fromUtf8, negativeErrno, SepiolaError, UNNAMED_FORMAT } from '../../base/mod.ts'
+import { type AdminCommand, adminCommand, ask, type Monitors } from '../../base/commands/ask.ts'
+import { type FormatSource, SepiolaError, UNNAMED_FORMAT } from '../../base/mod.ts'
 import type { CommandResult, CreatePoolOptions, IoCtx, Rados } from '../../librados/mod.ts'
 
 /** A pool in the OSD map. */
@@ -44,24 +45,25 @@ export interface RgwRados {
 
 export type ClusterKind = 'sepiola' | 'ceph'
 
-/** Sends a monitor command that must succeed. @param purpose completes "cannot ...". @throws SepiolaError EACCES, EIO. */
-export async function mustCommand(
-  rados: Pick<RgwRados, 'monCommand'>,
-  args: Readonly<Record<string, unknown>>,
-  purpose: string,
-): Promise<string> {
-  if (!rados.monCommand) throw new SepiolaError('EOPNOTSUPP', `cannot ${purpose}: the connection has no monCommand method`)
-  const { rc, outs, out } = await rados.monCommand(args)
-  if (rc === negativeErrno('EACCES'))
-    throw new SepiolaError('EACCES', `cannot ${purpose}: the client's mon capabilities do not allow '${args['prefix']}'`)
-  if (rc < 0) throw new SepiolaError('EIO', `cannot ${purpose}: ${outs || `'${args['prefix']}' failed with error code ${rc}`}`)
-  return fromUtf8(out)
+/** A connection that a program passes to the gateway may have no access to the monitors. */
+export const hasMonitors = <T extends Pick<RgwRados, 'monCommand'>>(rados: T): rados is T & Monitors => rados.monCommand !== undefined
+
+/** Returns the monitors for one purpose, which completes "cannot ...". Their commands throw SepiolaError EACCES or EIO. */
+export function monitorsFor(rados: Pick<RgwRados, 'monCommand'>, purpose: string): AdminCommand {
+  if (!hasMonitors(rados)) throw new SepiolaError('EOPNOTSUPP', `cannot ${purpose}: the connection has no monCommand method`)
+  return adminCommand(rados, {
+    explain: ({ prefix, code, rc, outs }) =>
+      code === 'EACCES'
+        ? new SepiolaError('EACCES', `cannot ${purpose}: the client's mon capabilities do not allow '${prefix}'`)
+        : new SepiolaError('EIO', `cannot ${purpose}: ${outs || `'${prefix}' failed with error code ${rc}`}`),
+  })
 }
 
 /** Returns whether the daemons are Sepiola's or Ceph's. Both speak Ceph's protocol, but Sepiola's monitors name it in their version. */
 export async function clusterKindOf(rados: Pick<RgwRados, 'protocol' | 'monCommand'>): Promise<ClusterKind> {
   if (rados.protocol !== 'ceph') return 'sepiola'
-  return (await mustCommand(rados, { prefix: 'version', format: 'json' }, 'identify the cluster')).includes('sepiola') ? 'sepiola' : 'ceph'
+  const { version } = await ask(monitorsFor(rados, 'identify the cluster'), { prefix: 'version' })
+  return version.includes('sepiola') ? 'sepiola' : 'ceph'
 }
 
 /** Returns the source of the cluster's format, or undefined if there is no limit: no release with an older format can reach Ceph. */
@@ -71,8 +73,8 @@ export async function formatSourceOf(rados: RgwRados, kind: ClusterKind): Promis
   // Ceph's encoding of the OSD map has no field for the format.
   const osdMap = { format: UNNAMED_FORMAT }
   const waitForLatestOsdMap = async (): Promise<void> => {
-    const reply = await rados.monCommand?.({ prefix: 'upgrade status', format: 'json' })
-    if (reply?.rc === 0) osdMap.format = (JSON.parse(fromUtf8(reply.out)) as { format: number }).format
+    const status = hasMonitors(rados) && (await ask(rados, { prefix: 'upgrade status' }, { tolerate: 'all' }))
+    if (status) osdMap.format = status.format
   }
   await waitForLatestOsdMap()
   return { osdMap, waitForLatestOsdMap }

@@ -1,6 +1,7 @@
 // A monitor command is sent to Ceph only if it changes nothing and fits Ceph's description of it.
 import { expect, test } from 'vitest'
-import { type CommandDescription, commandForCeph } from '../../../src/cli/ceph/on-ceph.ts'
+import type { CommandDescription } from '../../../src/base/commands/replies.ts'
+import { commandForCeph } from '../../../src/cli/ceph/on-ceph.ts'
 
 const DESCRIPTIONS: readonly CommandDescription[] = [
   { sig: ['osd', 'out', { name: 'ids', type: 'CephString', n: 'N' }], perm: 'rw' },

@@ -2,10 +2,10 @@
 import { expect, test } from 'vitest'
 import { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { pb } from '../../../proto/mod.ts'
+import type { WebhookStatus } from '../../../src/base/commands/replies.ts'
 import { fromUtf8, utf8 } from '../../../src/base/mod.ts'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
 import { mayRun, parseMonCaps } from '../../../src/mon/core/auth/caps.ts'
-import type { WebhookStatus } from '../../../src/mon/types.ts'
 import { seedsFor } from '../../support/seeds.ts'
 
 const SECRET_URL = 'https://hooks.example/PATHSECRET?QUERYSECRET'

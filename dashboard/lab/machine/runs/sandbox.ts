@@ -1,6 +1,7 @@
 // Sandbox: an interactive cluster with monitors, OSDs on memory stores, one service, two clients and an administrator. It runs indefinitely.
 
 import { SimCluster, split } from '../../../../cluster/simulation/sim-cluster.ts'
+import { execute } from '../../../../src/base/commands/ask.ts'
 import { type LabAction, type LabShape, labClients } from '../../../../src/lab-contract/types.ts'
 import type { Rados } from '../../../../src/librados/mod.ts'
 import type { OperationStart } from '../watch/operations.ts'
@@ -124,8 +125,7 @@ export class Sandbox implements Simulation {
     void this.#follow({ client, kind, object, pg, value }, work)
   }
   async #command(args: Record<string, unknown>, input?: Uint8Array): Promise<void> {
-    const { rc, outs } = await this.#admin.monCommand(args, input)
-    if (rc < 0) throw new Error(outs)
+    await execute(this.#admin, args, { input, explain: ({ outs }) => new Error(outs) })
   }
   #administer(words: string, work: Promise<void>): void {
     void this.#follow({ client: ADMIN, kind: 'command', object: words, pg: undefined, value: undefined }, work)

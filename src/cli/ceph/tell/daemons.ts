@@ -1,6 +1,7 @@
 // `sepiola tell osd.N|mon.X COMMAND`, `sepiola config show DAEMON` and `sepiola pg PGID COMMAND`. These commands are sent directly to a
 // daemon.
-import { fromUtf8, SepiolaError } from '../../../base/mod.ts'
+import { ask } from '../../../base/commands/ask.ts'
+import { SepiolaError } from '../../../base/mod.ts'
 import type { Rados, TellResult } from '../../../librados/mod.ts'
 import { errnoOf } from '../../common/exit-code.ts'
 import type { CliIo, Connect } from '../../common/io.ts'
@@ -62,8 +63,8 @@ export async function runTellMon(id: string, words: readonly string[], io: CliIo
   )
 }
 export async function monitorNames(rados: Rados, io: CliIo): Promise<string[]> {
-  const { out } = await rados.monCommand({ prefix: 'mon dump', format: 'json' }, undefined, { signal: io.signal })
-  return (JSON.parse(fromUtf8(out)) as { mons: { name: string }[] }).mons.map(({ name }) => name)
+  const { mons } = await ask(rados, { prefix: 'mon dump' }, { signal: io.signal })
+  return mons.map(({ name }) => name)
 }
 
 type ConfigDiff = Readonly<Record<string, Readonly<Record<string, unknown>>>>

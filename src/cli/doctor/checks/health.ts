@@ -1,15 +1,10 @@
 // Reports the cluster's own health checks, including the muted ones.
+import { ask } from '../../../base/commands/ask.ts'
 import { error, type Finding, ok, orElse, warning } from '../finding.ts'
 import type { Monitors } from '../monitors.ts'
 
-interface HealthCheck {
-  readonly severity: string
-  readonly summary: { readonly message: string; readonly count: number }
-  readonly muted: boolean
-}
-
 export async function checkHealth(monitors: Monitors): Promise<Finding[]> {
-  const { checks } = await monitors.ask<{ checks: Record<string, HealthCheck> }>({ prefix: 'health' })
+  const { checks } = await ask(monitors.command, { prefix: 'health' })
   const problems = Object.entries(checks).map(([code, { severity, summary, muted }]) =>
     (severity === 'HEALTH_WARN' ? warning : error)(
       code,

@@ -1,7 +1,8 @@
 // Checks what the cluster survives: the copies of its least protected data, and the places of its monitors.
 import { surveySafety } from '../../../../cluster/safety/survey.ts'
 import type { Copies } from '../../../../cluster/safety/types.ts'
-import type { MachineRow } from '../../../mon/core/machines/types.ts'
+import { ask } from '../../../base/commands/ask.ts'
+import type { MachineRow } from '../../../base/commands/machine-types.ts'
 import { counted } from '../../common/text.ts'
 import { error, type Finding, ok, warning } from '../finding.ts'
 import type { Monitors } from '../monitors.ts'
@@ -62,12 +63,12 @@ export function ofMonitors(all: readonly string[], inQuorum: readonly string[], 
 }
 
 export async function checkRedundancy(monitors: Monitors): Promise<Finding[]> {
-  const { ask, newestMap } = monitors
+  const { command, newestMap } = monitors
   const [{ copies }, { pools }, { monmap, quorum_names }, machines] = await Promise.all([
-    surveySafety({ ask, mapAt: newestMap }),
+    surveySafety(command, newestMap),
     newestMap(),
     monitors.quorum(),
-    ask<Machine[]>({ prefix: 'machine ls' }),
+    ask(command, { prefix: 'machine ls' }),
   ])
   const names = monmap.mons.map(({ name }) => name)
   const ofQuorum = ofMonitors(names, quorum_names, machines)

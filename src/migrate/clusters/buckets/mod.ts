@@ -1,7 +1,8 @@
 // Migrates the data of Sepiola's S3 gateway: master keys, identities and buckets.
 
 import { hasCode } from '../../../backup/mod.ts'
-import { command, isMasterKey, masterKeysOf, notesOnMasterKey } from '../../../backup/shared.ts'
+import { isMasterKey, masterKeysOf, monitorsOf, notesOnMasterKey } from '../../../backup/shared.ts'
+import { execute } from '../../../base/commands/ask.ts'
 import { SepiolaError } from '../../../base/mod.ts'
 import { PoolType } from '../../../maps/mod.ts'
 import type { Store } from '../../../rgw/service/store.ts'
@@ -101,7 +102,7 @@ class BucketsMigration implements Part {
     return this.#forMasterKeys((key, val, isTaken) =>
       attempt(job, 's3-record', `master key ${key}`, async () => {
         if (isTaken) throw new Refusal(NAME_TAKEN)
-        if (job.writes) await command(job.to, { prefix: 'config-key set', key, val })
+        if (job.writes) await execute(monitorsOf(job.to), { prefix: 'config-key set', key, val })
         for (const note of notesOnMasterKey(val)) job.report.note(note)
         job.report.totals.copied['s3-record']++
       }),

@@ -1,6 +1,7 @@
 // The pools of the target cluster. A missing pool is created with the source's settings. A pool that exists keeps its own.
 import { pb } from '../../../../proto/mod.ts'
-import { command, createPoolLike, describeRedundancy, enableApplications, settingsOf } from '../../../backup/shared.ts'
+import { createPoolLike, describeRedundancy, enableApplications, monitorsOf, settingsOf } from '../../../backup/shared.ts'
+import { ask, execute } from '../../../base/commands/ask.ts'
 import { isCode, type RadosIoCtx } from '../../../librados/mod.ts'
 import type { Pool } from '../../../maps/mod.ts'
 import { gatewayApplication } from '../../../rgw/stored-format.ts'
@@ -97,9 +98,7 @@ export class TargetPools {
   async #optionsOf({ id, options }: Pool): Promise<Record<string, string>> {
     const { from } = this.#job
     if (from.rados.protocol !== 'ceph') return options
-    const pools: { pool: number; options?: object; flags_names?: string }[] = JSON.parse(
-      await command(from, { prefix: 'osd dump', format: 'json' }),
-    ).pools
+    const { pools } = await ask(monitorsOf(from), { prefix: 'osd dump' })
     const { options: dumped = {}, flags_names: flags = '' } = pools.find(({ pool }) => pool === id) ?? {}
     const entries = Object.entries(dumped).map(([name, value]) => [name, String(value)])
     return { ...options, ...Object.fromEntries(entries), ...(flags.split(',').includes('bulk') && { bulk: 'true' }) }
@@ -141,7 +140,7 @@ export class TargetPools {
       for (const [field, property] of QUOTAS) {
         const [wanted, present, last] = [source[property], target[property], entry[field] ?? 0]
         if (wanted === last || (present !== last && present !== wanted)) continue
-        await command(to, { prefix: 'osd pool set-quota', pool: name, field, val: String(wanted) })
+        await execute(monitorsOf(to), { prefix: 'osd pool set-quota', pool: name, field, val: String(wanted) })
         applied[field] = wanted
         await this.#table.set(name, applied)
       }

@@ -1,5 +1,6 @@
 // `ceph auth ...`: commands that show, create, change and remove entities.
 import { reviewMgrCaps } from '../../../base/caps/mgr.ts'
+import type { Replies } from '../../../base/commands/replies.ts'
 import {
   type CapReview,
   CEPH_KEY_TYPES,
@@ -129,7 +130,7 @@ export function authCommands(table: EntityTable, codec: KeyringCodec): Command[]
     const known = current(name)
     if (!known) return missing(name)
     const entity = shownTo(request, known)
-    return answer(request, [json(name, entity)], keyring(name, entity), `exported keyring for ${name}`)
+    return answer(request, [json(name, entity)] satisfies Replies['auth get'], keyring(name, entity), `exported keyring for ${name}`)
   }
   const getKey = (request: CommandRequest): CommandResult => {
     const name = entityArg(request)
@@ -255,7 +256,7 @@ export function authCommands(table: EntityTable, codec: KeyringCodec): Command[]
     const all = allShownTo(request).sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0))
     return answer(
       request,
-      { auth_dump: all.map(([name, entity]) => json(name, entity)) },
+      { auth_dump: all.map(([name, entity]) => json(name, entity)) } satisfies Replies['auth ls'],
       () =>
         all
           .map(([name, { key, caps }]) =>

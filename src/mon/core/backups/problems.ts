@@ -1,8 +1,8 @@
 // The problems of backup schedules, and their health checks. They follow from the stored records and the clock, so they need no running job.
+import type { ProblemKind, ScheduleRow } from '../../../base/commands/backup-types.ts'
 import { isoStamp } from '../../../base/mod.ts'
 import { type Check, check, plural } from '../health/result.ts'
 import { isLate, type Run, type Schedule, tasksOf } from './schedule.ts'
-import type { ProblemKind, ScheduleRow } from './types.ts'
 
 const CHECKS: Readonly<Record<ProblemKind, readonly [code: string, summary: string]>> = {
   late: ['BACKUP_LATE', 'late'],

@@ -1,7 +1,7 @@
 // Schedule: the stored record of one backup schedule, and the pure functions that decide when its jobs are due.
 // Times come from the leader's wall clock, so that they survive a restart. However many runs were missed, a job is due once.
+import type { JobKind, Outcome, ScheduledBackup, ScheduleSettings } from '../../../base/commands/backup-types.ts'
 import { DAY_MS, everyMs, intervalMs, KEEP_RULES, targetKey, timeOfDayMs } from './settings.ts'
-import type { JobKind, Outcome, ScheduledBackup, ScheduleSettings } from './types.ts'
 
 const RETRY_FIRST_MS = 10_000
 const RETRY_MAX_MS = 3_600_000

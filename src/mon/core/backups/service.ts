@@ -2,6 +2,15 @@
 // (src/mon/backup-runner.ts). A job ends itself when its monitor has been outside the quorum for JOB_LEASE_MS, and the leader waits longer
 // than that before it gives the job to another monitor. Two jobs therefore never overlap.
 //   backups/state  JSON: the schedules, and the current run
+import type {
+  JobKind,
+  Outcome,
+  ScheduleChange,
+  ScheduledBackup,
+  ScheduleRow,
+  ScheduleSettings,
+} from '../../../base/commands/backup-types.ts'
+import type { Replies } from '../../../base/commands/replies.ts'
 import { fromUtf8, isoStamp, jsonOrUndefined, SepiolaError, UsageError, unlessMalformed, utf8 } from '../../../base/mod.ts'
 import { committed, textArg } from '../common/command-output.ts'
 import type { Command, CommandResult, MonContext, MonService, StoreReader, StoreWrite } from '../common/service.ts'
@@ -10,7 +19,6 @@ import type { MachineRecord } from '../machines/records.ts'
 import { problemsOf } from './problems.ts'
 import { configured, dueJobs, ended, hurried, type Run, type Schedule, withinReach } from './schedule.ts'
 import { checkSettings, isUrl, SERVER_SCHEDULE, targetKey } from './settings.ts'
-import type { JobKind, Outcome, ScheduleChange, ScheduledBackup, ScheduleRow, ScheduleSettings } from './types.ts'
 
 export const JOB_LEASE_MS = 20_000
 const TAKEOVER_MS = 2 * JOB_LEASE_MS
@@ -71,7 +79,7 @@ export class BackupService implements MonService {
       description: "internal, used by 'sepiola backup schedule ls': show the backup schedules as JSON",
       args: [],
       permission: 'r',
-      run: (_request, context) => ({ rc: 0, outs: '', out: JSON.stringify(this.rows(context)) }),
+      run: (_request, context) => ({ rc: 0, outs: '', out: JSON.stringify(this.rows(context) satisfies Replies['backup-schedule dump']) }),
     },
     {
       prefix: 'backup-schedule update',

@@ -1,8 +1,8 @@
 // The settings of a backup schedule. The command line, the server's variables and the monitors all check them here.
 
+import type { ScheduleSettings, SettingName } from '../../../base/commands/backup-types.ts'
 import { UsageError } from '../../../base/errors.ts'
 import { unlessMalformed } from '../../../base/expected-errors.ts'
-import type { ScheduleSettings, SettingName } from './types.ts'
 
 /** The name of the schedule that a server's variables define. */
 export const SERVER_SCHEDULE = 'server'

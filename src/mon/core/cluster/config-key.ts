@@ -1,5 +1,4 @@
-// `ceph config-key`: a general-purpose key/value store in the monitors, for programs and administrators. The monitors do not interpret the
-// values. Configuration options are in config.ts.
+import type { Replies } from '../../../base/commands/replies.ts'
 import { fromUtf8, ownCopy, utf8 } from '../../../base/mod.ts'
 import { answer, committed, failure, textArg } from '../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, MonService, StoreReader, StoreWrite } from '../common/service.ts'
@@ -58,11 +57,11 @@ export function createConfigKeyService(): ConfigKeyService {
   // The output is JSON regardless of the requested format, as in Ceph.
   const asJson = (request: CommandRequest, value: unknown): CommandResult =>
     answer(request, value, () => JSON.stringify(value, undefined, 4))
-  const list = (request: CommandRequest): CommandResult => asJson(request, [...values.keys()].sort())
+  const list = (request: CommandRequest): CommandResult => asJson(request, [...values.keys()].sort() satisfies Replies['config-key ls'])
   const dump = (request: CommandRequest): CommandResult => {
     const wanted = nameOf(request)
     const shown = [...values].filter(([key]) => key.startsWith(wanted)).sort(([a], [b]) => (a < b ? -1 : 1))
-    return asJson(request, Object.fromEntries(shown.map(([key, value]) => [key, printed(value)])))
+    return asJson(request, Object.fromEntries(shown.map(([key, value]) => [key, printed(value)])) satisfies Replies['config-key dump'])
   }
 
   const command = (prefix: string, args: string[], permission: 'r' | 'rw', description: string, run: Command['run']): Command => ({

@@ -1,5 +1,4 @@
-// The central configuration service. Stores options by section (global, a daemon type such as osd, or one entity), validates them against
-// the option table, and pushes them to daemons. The most specific section takes precedence.
+import type { Replies } from '../../../base/commands/replies.ts'
 import {
   fromUtf8,
   logUnless,
@@ -188,7 +187,7 @@ export function createConfigService(
     )
   const dump = (request: CommandRequest): CommandResult => {
     const rows = [...values].map(([at, value]) => ({ ...splitKey(at), value })).map((v) => row(v.section, v.name, v.value))
-    return answer(request, rows, () => asTable(rows))
+    return answer(request, rows satisfies Replies['config dump'], () => asTable(rows))
   }
   const get = (request: CommandRequest): CommandResult => {
     const who = textArg(request, 'who') ?? ''
@@ -204,7 +203,7 @@ export function createConfigService(
     }
     const sectionOf = (option: string): string => sectionsOf(who).findLast((s) => values.has(key(s, option))) ?? 'global'
     const rows = Object.entries(merged).map(([option, value]) => row(sectionOf(option), option, value))
-    return answer(request, Object.fromEntries(rows.map((r) => [r.name, r])), () => asTable(rows))
+    return answer(request, Object.fromEntries(rows.map((r) => [r.name, r])) satisfies Replies['config get'], () => asTable(rows))
   }
   const log = (request: CommandRequest): CommandResult => {
     const num = countArg(request, 'num') ?? 10

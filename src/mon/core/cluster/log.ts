@@ -1,5 +1,6 @@
 // The cluster log (`ceph -w`, `ceph log last`). Puts entries from monitors and daemons in one global order, and stores the latest ones.
 import { pb } from '../../../../proto/mod.ts'
+import type { Replies } from '../../../base/commands/replies.ts'
 import { fromUtf8, stamp, utf8 } from '../../../base/mod.ts'
 import { answer, committed, countArg, failure, listArg, textArg } from '../common/command-output.ts'
 import type {
@@ -81,17 +82,16 @@ export function createLogService(): LogService {
           lines.unshift(line)
       }
     }
-    return answer(
-      request,
-      lines.map((l) => ({
-        name: l.name,
-        stamp: stamp(l.stampMs),
-        seq: l.seq,
-        channel: l.channel,
-        priority: short[l.level],
-        message: l.text,
-      })),
-      () => lines.map((l) => `${stamp(l.stampMs)} ${l.name} ${l.seq} : ${l.channel} ${short[l.level]} ${l.text}`).join('\n'),
+    const json = lines.map((l) => ({
+      name: l.name,
+      stamp: stamp(l.stampMs),
+      seq: l.seq,
+      channel: l.channel,
+      priority: short[l.level],
+      message: l.text,
+    }))
+    return answer(request, json satisfies Replies['log last'], () =>
+      lines.map((l) => `${stamp(l.stampMs)} ${l.name} ${l.seq} : ${l.channel} ${short[l.level]} ${l.text}`).join('\n'),
     )
   }
   const log = (request: CommandRequest, context: MonContext): CommandResult => {

@@ -1,5 +1,6 @@
 // The monmap service: the monitors' names and addresses, and the commands about them and their quorum.
 import { pb } from '../../../../proto/mod.ts'
+import type { Replies } from '../../../base/commands/replies.ts'
 import { stamp, version } from '../../../base/mod.ts'
 import { answer } from '../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, MonContext, MonService, StoreReader, StoreWrite } from '../common/service.ts'
@@ -38,7 +39,7 @@ export function createMonMapService(seed: MonMapRecord, places: readonly SeatedP
   let pending: MonMapRecord | undefined
   let raw: Uint8Array | undefined
 
-  const json = (context: MonContext): object => ({
+  const json = (context: MonContext) => ({
     epoch: map.epoch,
     fsid: map.fsid,
     modified: stamp(map.modifiedMs),
@@ -48,8 +49,8 @@ export function createMonMapService(seed: MonMapRecord, places: readonly SeatedP
     election_strategy: 1,
     ...(isCollectingMaps(map) ? { is_recovering: true } : {}),
     mons: [...map.mons].map((m) => ({
-      rank: m.rank,
-      name: m.name,
+      rank: m.rank ?? 0,
+      name: m.name ?? '',
       addr: `${m.addr?.host}:${m.addr?.port}/${m.addr?.nonce ?? 0}`,
       public_addr: `${m.addr?.host}:${m.addr?.port}/${m.addr?.nonce ?? 0}`,
       public_addrs: { addrvec: [{ type: 'v2', addr: `${m.addr?.host}:${m.addr?.port}`, nonce: m.addr?.nonce ?? 0 }] },
@@ -66,7 +67,7 @@ export function createMonMapService(seed: MonMapRecord, places: readonly SeatedP
   const stat = (request: CommandRequest, context: MonContext): CommandResult => {
     const quorum = context.quorum.map((name) => ({ rank: context.mons.find((m) => m.name === name)?.rank ?? -1, name }))
     const json = { epoch: map.epoch, min_mon_release_name: 'pacific', num_mons: map.mons.length, leader: context.leader ?? '', quorum }
-    return answer(request, json, () => {
+    return answer(request, json satisfies Replies['mon stat'], () => {
       const at = context.mons.map((m) => `${m.name}=${m.addr}`).join(',')
       const leader = context.mons.find((m) => m.name === context.leader)
       return `e${map.epoch}: ${map.mons.length} mons at {${at}}, election epoch ${context.electionEpoch}, leader ${leader?.rank ?? -1} ${leader?.name ?? ''}, quorum ${ranks(context).join(',')} ${context.quorum.join(',')}`
@@ -81,7 +82,7 @@ export function createMonMapService(seed: MonMapRecord, places: readonly SeatedP
       quorum_age: ageSeconds(context),
       monmap: json(context),
     }
-    return answer(request, status, () => JSON.stringify(status))
+    return answer(request, status satisfies Replies['quorum_status'], () => JSON.stringify(status))
   }
   const monStatus = (request: CommandRequest, context: MonContext): CommandResult => {
     const status = {
@@ -96,12 +97,12 @@ export function createMonMapService(seed: MonMapRecord, places: readonly SeatedP
       sync_provider: [],
       monmap: json(context),
     }
-    return answer(request, status, () => JSON.stringify(status))
+    return answer(request, status satisfies Replies['mon_status'], () => JSON.stringify(status))
   }
   const dump = (request: CommandRequest, context: MonContext): CommandResult =>
     answer(
       request,
-      json(context),
+      json(context) satisfies Replies['mon dump'],
       () =>
         [
           `epoch ${map.epoch}`,
@@ -169,7 +170,8 @@ export function createMonMapService(seed: MonMapRecord, places: readonly SeatedP
       description: "show the monitor's version",
       args: [],
       permission: 'r',
-      run: (request) => answer(request, { version: `sepiola version ${version}` }, `sepiola version ${version}`),
+      run: (request) =>
+        answer(request, { version: `sepiola version ${version}` } satisfies Replies['version'], `sepiola version ${version}`),
     },
     {
       prefix: 'time-sync-status',

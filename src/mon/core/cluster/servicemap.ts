@@ -1,6 +1,7 @@
 // The ServiceMap: the services that run on top of the cluster, such as gateways and programs that register through librados. Every monitor
 // in quorum receives each beacon and keeps it in memory. A service that stops sending beacons is removed.
 import { pb } from '../../../../proto/mod.ts'
+import type { Replies } from '../../../base/commands/replies.ts'
 import { fromUtf8, isDrawnGlobalId, jsonOrUndefined, stamp, utf8 } from '../../../base/mod.ts'
 import { answer } from '../common/command-output.ts'
 import type { Command, DaemonMessage, MonContext, MonService } from '../common/service.ts'
@@ -32,14 +33,15 @@ export class ServiceMapService implements MonService {
       description: 'list the gateways and other services that have registered with the monitors',
       args: [],
       permission: 'r',
-      run: (request) => answer(request, this.json(), () => JSON.stringify(this.json(), undefined, 4)),
+      run: (request) => answer(request, this.json() satisfies Replies['service dump'], () => JSON.stringify(this.json(), undefined, 4)),
     },
     {
       prefix: 'service perf',
       description: 'dump the counters that gateways have reported',
       args: [],
       permission: 'r',
-      run: (request) => answer(request, this.#counters(), () => JSON.stringify(this.#counters(), undefined, 4)),
+      run: (request) =>
+        answer(request, this.#counters() satisfies Replies['service perf'], () => JSON.stringify(this.#counters(), undefined, 4)),
     },
   ]
   onBeacon: (beacon: pb.ServiceBeacon, from: string) => void = () => {}
@@ -119,7 +121,7 @@ export class ServiceMapService implements MonService {
    * Keyed by "SERVICE.DAEMON". Any client can send a beacon, so counters that are invalid JSON or too deeply nested to serialise are
    * omitted.
    */
-  #counters(): object {
+  #counters() {
     const all = [...this.#services.values()].flatMap((daemons) => [...daemons.values()])
     const rows = all.flatMap(({ beacon: { service, daemon, counters } }) => {
       const parsed = jsonOrUndefined(counters)
@@ -127,7 +129,7 @@ export class ServiceMapService implements MonService {
     })
     return Object.fromEntries(rows)
   }
-  json(): object {
+  json() {
     const services = [...this.#services]
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .map(([service, daemons]) => {

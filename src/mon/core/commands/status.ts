@@ -1,5 +1,6 @@
 // `ceph status` and `ceph df`: cluster summaries.
 
+import type { Replies } from '../../../base/commands/replies.ts'
 import { devicesOf, type OSDMap, type Pool } from '../../../maps/mod.ts'
 import type { ServiceMapService } from '../cluster/servicemap.ts'
 import { answer, failure, textArg, wantsJson } from '../common/command-output.ts'
@@ -58,7 +59,7 @@ export function countStates(groups: readonly StateGroup[]): [state: string, coun
 const ratio = (part: number, whole: number): number => (whole > 0 ? part / whole : 0)
 
 /** The part that `status`, `pg stat` and `pg dump summary` share. */
-export function pgSummaryJson(map: OSDMap | undefined, pgmap: PgMapService): object {
+export function pgSummaryJson(map: OSDMap | undefined, pgmap: PgMapService) {
   const groups = pgmap.groups()
   const sums = pgmap.sum()
   const space = spaceOf(map, pgmap)
@@ -79,14 +80,14 @@ export function pgSummaryJson(map: OSDMap | undefined, pgmap: PgMapService): obj
     ...ioJson(pgmap.rates()),
   }
 }
-function recoveryJson({ degraded, misplaced, unfound, copies, objects }: Sums): object {
+function recoveryJson({ degraded, misplaced, unfound, copies, objects }: Sums) {
   return {
     ...(degraded > 0 ? { degraded_objects: degraded, degraded_total: copies, degraded_ratio: ratio(degraded, copies) } : {}),
     ...(misplaced > 0 ? { misplaced_objects: misplaced, misplaced_total: copies, misplaced_ratio: ratio(misplaced, copies) } : {}),
     ...(unfound > 0 ? { unfound_objects: unfound, unfound_total: objects, unfound_ratio: ratio(unfound, objects) } : {}),
   }
 }
-export function ioJson(io: Io): object {
+export function ioJson(io: Io) {
   const recovering = Math.round(io.recovered)
   return {
     ...(recovering > 0 || io.recoveredBytes >= 1
@@ -141,7 +142,7 @@ function osdSummaryText(map: OSDMap | undefined, osdmap: OsdMapService, nowMs: n
   return `${osds.length} osds: ${up} up${since(osdmap.stamps.upMs)}, ${inside} in${since(osdmap.stamps.inMs)}${tail}`
 }
 
-function statusJson({ osdmap, pgmap, fsmap, health, servicemap, upgrades, mgrmap }: StatusSources, context: MonContext): object {
+function statusJson({ osdmap, pgmap, fsmap, health, servicemap, upgrades, mgrmap }: StatusSources, context: MonContext) {
   const { map, stamps } = osdmap
   const osds = map?.osds ?? []
   const ranks = context.quorum.map((name) => context.mons.find((mon) => mon.name === name)?.rank ?? -1)
@@ -299,7 +300,7 @@ function df(sources: StatusSources, request: CommandRequest): CommandResult {
     return failure('EINVAL', `invalid argument '${wanted}' for df: expected 'detail'`)
   const detail = wanted !== undefined
   const { total, classes, pools, osds } = dfRows(sources)
-  const raw = (space: Space): object => ({
+  const raw = (space: Space) => ({
     total_bytes: space.totalBytes,
     total_avail_bytes: space.availBytes,
     total_used_bytes: space.usedBytes,
@@ -339,7 +340,7 @@ function df(sources: StatusSources, request: CommandRequest): CommandResult {
       },
     })),
   }
-  return answer(request, json, () => {
+  return answer(request, json satisfies Replies['df'], () => {
     const rawRow = (name: string, s: Space): string[] => [
       name,
       bytesText(s.totalBytes),
@@ -389,7 +390,9 @@ export function statusCommands(sources: StatusSources): Command[] {
       run: (request, context) => {
         const { map } = sources.fsmap
         const shown = { ...sources, fsmap: { map: map && visiblePart(map, request.maySeeFs) } }
-        return answer(request, wantsJson(request) && statusJson(shown, context), () => statusText(shown, context, request.speaksCeph))
+        return answer(request, wantsJson(request) && (statusJson(shown, context) satisfies Replies['status']), () =>
+          statusText(shown, context, request.speaksCeph),
+        )
       },
     },
     {
@@ -407,7 +410,7 @@ export function statusCommands(sources: StatusSources): Command[] {
       run: (request) => {
         const { events } = sources.pgmap.progress
         const json = { events: events.map((event) => ({ id: event.id, message: event.message, progress: event.progress })), completed: [] }
-        return answer(request, json, () => events.flatMap(progressLines).join('\n') || 'Nothing in progress')
+        return answer(request, json satisfies Replies['progress'], () => events.flatMap(progressLines).join('\n') || 'Nothing in progress')
       },
     },
   ]

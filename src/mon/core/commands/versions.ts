@@ -1,5 +1,6 @@
 // `ceph versions`, `node ls`, `count-metadata`, `mon metadata`: all daemons with their hosts and versions.
 
+import type { Replies } from '../../../base/commands/replies.ts'
 import { FEATURES } from '../../../ceph/mod.ts'
 import type { Metadata, MonMetaService } from '../cluster/mon-metadata.ts'
 import type { ServiceMapService } from '../cluster/servicemap.ts'
@@ -77,9 +78,9 @@ export function versionCommands({ monmeta, osdmap, fsmap, servicemap }: Sources)
   }
 
   const monMetadata = (request: CommandRequest, context: MonContext): CommandResult => {
-    const show = ({ name, addr }: MonContext['mons'][number]): object => ({ name, addrs: addr, ...monmeta.metadata(name) })
+    const show = ({ name, addr }: MonContext['mons'][number]) => ({ name, addrs: addr, ...monmeta.metadata(name) })
     const id = textArg(request, 'id')
-    if (id === undefined) return pretty(request, context.mons.map(show))
+    if (id === undefined) return pretty(request, context.mons.map(show) satisfies Replies['mon metadata'])
     const mon = context.mons.find(({ name }) => name === id.replace(/^mon\./, ''))
     if (!mon) throw missing(`monitor '${id}' does not exist`)
     return pretty(request, show(mon))

@@ -12,7 +12,7 @@ const addrvec = ({ addr }: MdsInfo): object => ({
 })
 const isLaggy = (mds: MdsInfo): boolean => mds.laggySinceMs > 0
 
-const mdsJson = (mds: MdsInfo): object => ({
+const mdsJson = (mds: MdsInfo) => ({
   gid: mds.gid,
   name: mds.name,
   rank: mds.rank,
@@ -35,7 +35,7 @@ function ranksIn(map: FSMap, fs: MdsMap): number[] {
   return [...new Set([...held, ...fs.failed, ...fs.damaged])].sort((a, b) => a - b)
 }
 
-export function fsJson(map: FSMap, fs: MdsMap): object {
+export function fsJson(map: FSMap, fs: MdsMap) {
   const holders = map.holders(fs.fscid)
   return {
     mdsmap: {
@@ -78,7 +78,7 @@ export function fsJson(map: FSMap, fs: MdsMap): object {
     id: fs.fscid,
   }
 }
-export const fsMapJson = (map: FSMap): object => ({
+export const fsMapJson = (map: FSMap) => ({
   epoch: map.epoch,
   btime: stamp(map.modifiedMs),
   next_fscid: map.nextFscid,
@@ -156,7 +156,7 @@ export function fsSummaryText(map: FSMap): string {
 }
 
 /** The `fsmap` of `status --format json`. */
-export function fsSummaryJson(map: FSMap | undefined): object {
+export function fsSummaryJson(map: FSMap | undefined) {
   if (!map) return { epoch: 0, by_rank: [], 'up:standby': 0 }
   const [only] = map.filesystems
   const by_rank = map.filesystems.flatMap((fs) =>

@@ -1,4 +1,4 @@
-// The health service. Computes checks from the maps on demand, stores mutes, and writes each health change to the cluster log.
+import type { Replies } from '../../../base/commands/replies.ts'
 import { fromUtf8, stamp, utf8 } from '../../../base/mod.ts'
 import { answer, committed, durationMs, failure, textArg } from '../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, MonContext, MonService, StoreReader, StoreWrite } from '../common/service.ts'
@@ -126,7 +126,9 @@ export class HealthService implements MonService {
     if (wanted !== undefined && wanted !== 'detail' && wanted !== 'true')
       return failure('EINVAL', `invalid argument '${wanted}' for health: expected 'detail'`)
     const health = this.health(context)
-    return answer(request, healthJson(health, wanted !== undefined), () => healthText(health, wanted !== undefined))
+    return answer(request, healthJson(health, wanted !== undefined) satisfies Replies['health'], () =>
+      healthText(health, wanted !== undefined),
+    )
   }
   #mute(request: CommandRequest, context: MonContext): CommandResult {
     const code = textArg(request, 'code') ?? ''
@@ -162,16 +164,19 @@ function logChanges(before: ReadonlyMap<string, Check>, now: ReadonlyMap<string,
   if (before.size > 0 && now.size === 0 && status === 'HEALTH_OK') clog('info', 'Cluster is now healthy')
 }
 
-export function healthJson(health: Health, detail: boolean): object {
-  const checks = health.checks.map(({ code, severity, summary, count, detail: lines, muted }) => [
-    code,
-    {
-      severity,
-      summary: { message: summary, count },
-      ...(detail ? { detail: lines.map((message) => ({ message })) } : {}),
-      muted,
-    },
-  ])
+export function healthJson(health: Health, detail: boolean) {
+  const checks = health.checks.map(
+    ({ code, severity, summary, count, detail: lines, muted }) =>
+      [
+        code,
+        {
+          severity,
+          summary: { message: summary, count },
+          ...(detail ? { detail: lines.map((message) => ({ message })) } : {}),
+          muted,
+        },
+      ] as const,
+  )
   const mutes = health.mutes.map(({ code, untilMs, sticky, summary, count }) => ({
     code,
     ...(untilMs > 0 ? { ttl: stamp(untilMs) } : {}),
@@ -179,7 +184,7 @@ export function healthJson(health: Health, detail: boolean): object {
     summary,
     count,
   }))
-  return { status: health.status, checks: Object.fromEntries(checks) as object, mutes }
+  return { status: health.status, checks: Object.fromEntries(checks), mutes }
 }
 
 function healthText(health: Health, detail: boolean): string {

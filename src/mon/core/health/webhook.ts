@@ -2,23 +2,12 @@
 // where it stopped. Events are delivered in order and at least once (src/mon/webhook-sender.ts). No command returns the URL's path or the token.
 //   webhook/state  pb.HealthWebhookState      webhook/event_N  the JSON body of the event with id N
 import { pb } from '../../../../proto/mod.ts'
+import type { Replies, WebhookStatus } from '../../../base/commands/replies.ts'
 import { fromUtf8, SepiolaError, utf8 } from '../../../base/mod.ts'
 import { answer, committed, textArg } from '../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, MonContext, MonService, StoreReader, StoreWrite } from '../common/service.ts'
 import type { Health, HealthService } from './service.ts'
 
-/** The output of `health webhook show`. */
-export interface WebhookStatus {
-  /** The scheme, host and port of the URL, or null if no webhook is set. */
-  readonly origin: string | null
-  readonly has_token: boolean
-  /** The queued events have the ids from `next_id - queued`. */
-  readonly queued: number
-  readonly next_id: number
-  readonly dropped: number
-  /** Why the last attempt failed, or null if it succeeded. */
-  readonly last_error: string | null
-}
 export interface Delivery {
   readonly id: number
   readonly url: string
@@ -180,7 +169,7 @@ export class WebhookService implements MonService {
     const health = this.#health.health(context)
     const id = this.#enqueue('test', health, { previous_status: health.status, raised: [], cleared: [] }, context)
     this.#failure = undefined
-    return { ...answer(request, { id }, `queued test event ${id}`), afterCommit: true }
+    return { ...answer(request, { id } satisfies Replies['health webhook test'], `queued test event ${id}`), afterCommit: true }
   }
 
   #show(request: CommandRequest): CommandResult {
@@ -190,7 +179,7 @@ export class WebhookService implements MonService {
     const why = (origin && this.#failure?.why) ?? null
     const status: WebhookStatus = { origin, has_token: token !== '', queued, next_id: nextId, dropped, last_error: why }
     const text = `${origin}${token && ' with a token'}: ${queued} events queued, ${dropped} dropped${why ? `; the last attempt failed: ${why}` : ''}`
-    return answer(request, status, origin ? text : 'no health webhook is set')
+    return answer(request, status satisfies Replies['health webhook show'], origin ? text : 'no health webhook is set')
   }
 
   // ---- the store

@@ -4,6 +4,16 @@
 // - A machine receives only the keys of its own daemons. The monitors' key is sent only by `join`, to a machine that runs a monitor.
 // - A machine that is admitted but never confirms that it has saved the reply (`update`) is removed again.
 
+import {
+  type Announcement,
+  DAEMON_KINDS,
+  type DaemonKind,
+  isMachineName,
+  type JoinReply,
+  type JoinRequest,
+  type SharedSettings,
+} from '../../../base/commands/machine-types.ts'
+import type { Replies } from '../../../base/commands/replies.ts'
 import { DAEMON_CAPS, equalBytes, fromUtf8, machineEntity, requireFormat, SepiolaError, unlessMalformed, utf8 } from '../../../base/mod.ts'
 import type { Entity } from '../auth/entities.ts'
 import { invalid, mapOf, missing, text } from '../commands/args.ts'
@@ -15,15 +25,6 @@ import { osdsOf } from './overview.ts'
 import type { MachineRecord } from './records.ts'
 import { spreadReplicas } from './replica-placement.ts'
 import { kindsOf } from './tokens.ts'
-import {
-  type Announcement,
-  DAEMON_KINDS,
-  type DaemonKind,
-  isMachineName,
-  type JoinReply,
-  type JoinRequest,
-  type SharedSettings,
-} from './types.ts'
 
 const MACHINES_MAX = 1000
 export const OSDS_MAX = 100
@@ -253,7 +254,7 @@ function admit(
     charter: requested.rgw > 0 ? charter : { ...charter, s3: undefined },
     certificate,
   }
-  return committed('', JSON.stringify(admission))
+  return committed('', JSON.stringify(admission satisfies Replies['machine join'] & Replies['machine update']))
 }
 
 export const serverEntities = ({ mdss, rgws }: MachineRecord): string[] => [

@@ -1,4 +1,5 @@
 // The services that the machine service depends on. Its changes to several services are committed atomically, in one Paxos value.
+import type { Certify } from '../../../base/commands/machine-types.ts'
 import { EMPTY_BYTES, errorCodeOf, fromUtf8, hostPort, SepiolaError } from '../../../base/mod.ts'
 import type { Entity, KeyringCodec } from '../auth/entities.ts'
 import type { AuthService } from '../auth/service.ts'
@@ -7,7 +8,6 @@ import type { Command, CommandRequest, MonContext } from '../common/service.ts'
 import type { OsdMapService } from '../osdmap/service.ts'
 import type { PgMapService } from '../pgmap/service.ts'
 import type { Records } from './records.ts'
-import type { Certify } from './types.ts'
 
 export interface MachineDependencies {
   readonly records: Records

@@ -6,6 +6,8 @@
 // - Repeating a change has no further effect.
 //
 // A replacement does not use `safe-to-destroy`, which requires the full redundancy that three OSDs with three replicas cannot regain.
+import type { DiskRow, OsdChange } from '../../../base/commands/machine-types.ts'
+import type { Replies } from '../../../base/commands/replies.ts'
 import { DAEMON_CAPS, equalBytes, SepiolaError } from '../../../base/mod.ts'
 import type { Entity } from '../auth/entities.ts'
 import { invalid, mapOf, missing, text } from '../commands/args.ts'
@@ -14,10 +16,8 @@ import type { CommandRequest, CommandResult, MonContext } from '../common/servic
 import { bytesText, weightText } from '../common/text.ts'
 import { dataOf, isUuid, kindNotAllowed, OSDS_MAX } from './admission.ts'
 import { type MachineDependencies, run } from './dependencies.ts'
-import type { DiskRow } from './disk-row.ts'
 import { osdsOf } from './overview.ts'
 import type { MachineRecord } from './records.ts'
-import type { OsdChange } from './types.ts'
 
 /** Stands in a machine's record for an OSD that it has lost. The machine may still list the uuid, which must not create a new OSD. */
 const GONE = -1
@@ -57,7 +57,9 @@ export function listDisks(parts: MachineDependencies, request: CommandRequest, {
     weightText(row.crush_weight * 0x10000),
     row.path.replace(/\p{Cc}/gu, '?') || '-',
   ]
-  return answer(request, rows, () => table(['OSD', 'MACHINE', 'STATE', 'CAPACITY', 'USED', 'USE', 'WEIGHT', 'PATH'], rows.map(cells)))
+  return answer(request, rows satisfies Replies['disk ls'], () =>
+    table(['OSD', 'MACHINE', 'STATE', 'CAPACITY', 'USED', 'USE', 'WEIGHT', 'PATH'], rows.map(cells)),
+  )
 }
 
 /**

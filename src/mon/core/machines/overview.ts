@@ -1,11 +1,12 @@
 // `machine ls`: lists the cluster's machines, their daemons, and the impact of losing each machine.
+import type { MachineRow } from '../../../base/commands/machine-types.ts'
+import type { Replies } from '../../../base/commands/replies.ts'
 import { mapOf } from '../commands/args.ts'
 import { answer, table } from '../common/command-output.ts'
 import type { CommandRequest, CommandResult, MonContext } from '../common/service.ts'
 import type { MachineDependencies } from './dependencies.ts'
 import type { GatewayWatch } from './gateways.ts'
 import type { MachineRecord } from './records.ts'
-import type { MachineRow } from './types.ts'
 
 /** Returns the machine's OSDs in the map. OSDs that the first machine created since it started are found through its CRUSH host. */
 export function osdsOf({ osdmap: { pending }, records }: MachineDependencies, { name, osds }: MachineRecord): number[] {
@@ -54,7 +55,7 @@ export function listMachines(
   })
   const daemonsText = ({ daemons, down }: MachineRow): string =>
     daemons.map((name) => (down.includes(name) ? `${name}(down)` : name)).join(' ')
-  return answer(request, rows, () =>
+  return answer(request, rows satisfies Replies['machine ls'], () =>
     table(
       ['NAME', 'ADDRESS', 'WITHOUT IT', 'DAEMONS'],
       rows.map((row) => [row.name, row.address, withoutText(row), daemonsText(row)]),

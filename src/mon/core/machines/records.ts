@@ -1,8 +1,8 @@
 // The records of the machine service: JSON values by key, committed and pending.
 //   machine/NAME  MachineRecord      token/ID  TokenRecord      charter  CharterRecord      spread  SpreadRecord      removed  RemovedRecord
+import type { DaemonKind, Daemons, SharedSettings } from '../../../base/commands/machine-types.ts'
 import { fromUtf8, utf8 } from '../../../base/mod.ts'
 import type { StoreReader, StoreWrite } from '../common/service.ts'
-import type { DaemonKind, Daemons, SharedSettings } from './types.ts'
 
 export type GatewayState = 'up' | 'down'
 export interface MachineRecord extends Daemons {

@@ -1,11 +1,12 @@
 // `machine token ...`: join tokens. A token is a key that can only run `machine join`, until it expires or is revoked.
+import { DAEMON_KINDS, type DaemonKind } from '../../../base/commands/machine-types.ts'
+import type { Replies } from '../../../base/commands/replies.ts'
 import { isLoopback, SepiolaError, stamp, utf8 } from '../../../base/mod.ts'
 import { invalid, missing, text } from '../commands/args.ts'
 import { answer, committed, durationMs, table, textArg } from '../common/command-output.ts'
 import type { CommandRequest, CommandResult, MonContext } from '../common/service.ts'
 import { type MachineDependencies, monHostsOf, run } from './dependencies.ts'
 import { formatToken, parseToken, tokenEntity } from './token-text.ts'
-import { DAEMON_KINDS, type DaemonKind } from './types.ts'
 
 const TOKENS_MAX = 1000
 const LIFETIME_MS_MAX = 366 * 86_400_000
@@ -36,7 +37,8 @@ export function createToken(parts: MachineDependencies, request: CommandRequest,
   records.set(`token/${id}`, { id, expiresMs, kinds })
   const pin = records.get('charter')?.charter.tls?.pin
   const token = formatToken({ id, key, expiresMs, cluster: context.fsid.slice(0, 8), pin, monHosts: monHostsOf(parts) })
-  const { out } = answer(request, { id, token, expires: stamp(expiresMs), kinds }, token)
+  const json = { id, token, expires: stamp(expiresMs), kinds }
+  const { out } = answer(request, json satisfies Replies['machine token create'], token)
   const advice = parts.monmap.map.mons.every(({ addr }) => isLoopback(addr?.host ?? ''))
     ? "warning: other machines cannot use it, because the monitors listen on loopback. Run 'sepiola cluster open ADDRESS' for a server, or restart 'sepiola up' with --host ADDRESS"
     : 'on the new machine, run: sepiola join --token TOKEN'

@@ -74,7 +74,7 @@ const ownOptions = ({ options }: Pool): [string, string][] =>
   Object.entries(options).filter(([key]) => key !== 'pg_autoscale_mode' && key !== 'bulk')
 export const optionValue = (stored: string): string | number => (Number.isNaN(Number(stored)) ? stored : Number(stored))
 
-export function poolJson(pool: Pool): object {
+export function poolJson(pool: Pool) {
   return {
     pool: pool.id,
     pool_name: pool.name,
@@ -189,7 +189,7 @@ const blank = (addr: MapAddr | undefined): string => (addr ? addrString(addr) : 
 function addrvec(addr: MapAddr | undefined): object {
   return { addrvec: addr ? [{ type: 'v2', addr: `${addr.host}:${addr.port}`, nonce: addr.nonce }] : [] }
 }
-function osdJson(osd: OsdInfo): object {
+function osdJson(osd: OsdInfo) {
   return {
     osd: osd.id,
     uuid: osd.uuid,
@@ -229,7 +229,7 @@ function osdXinfoJson(osd: OsdInfo): object {
 
 const byId = (map: OSDMap): Pool[] => [...map.pools.values()].sort((a, b) => a.id - b.id)
 
-export function mapJson(map: OSDMap, stamps: Stamps): object {
+export function mapJson(map: OSDMap, stamps: Stamps) {
   const flags = mapFlagNames(map.flags)
   return {
     epoch: map.epoch,

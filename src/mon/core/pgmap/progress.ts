@@ -150,7 +150,7 @@ export function progressLines({ message, progress, elapsedMs, remainingMs }: Pro
   return [`${message} (${ageText(elapsedMs)})`, `  ${bar}${rest}`]
 }
 /** Returns the events by id, as in Ceph's status output. */
-export const progressJson = (events: readonly ProgressEvent[]): object =>
+export const progressJson = (events: readonly ProgressEvent[]) =>
   Object.fromEntries(
     events.map((event) => [event.id, { message: progressLines(event).join('\n    '), progress: event.progress, add_to_ceph_s: true }]),
   )

@@ -2,6 +2,7 @@
 // monitors committed, and two different maps must never have the same epoch. The monitor therefore changes no map until it has collected the
 // missing maps from the OSDs. It then commits one map of its own, by which an OSD can tell later whether its maps belong to this history.
 import { type MessageBody, pb } from '../../../../proto/mod.ts'
+import type { RecoveryStatus, Replies } from '../../../base/commands/replies.ts'
 import { SepiolaError } from '../../../base/mod.ts'
 import { OSDMap, OsdState } from '../../../maps/mod.ts'
 import { isCollectingMaps, type MonMapService, monMapWrites } from '../cluster/monmap.ts'
@@ -9,14 +10,6 @@ import { answer, committed, listArg } from '../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, DaemonMessage, MonContext, MonService, StoreWrite } from '../common/service.ts'
 import type { FsMapService } from '../fsmap/service.ts'
 import type { OsdMapService } from '../osdmap/service.ts'
-
-/** The output of `mon recovery status`. */
-export interface RecoveryStatus {
-  readonly state: 'none' | 'collecting' | 'finished'
-  readonly osdmap_epoch: number
-  /** The OSDs that have not reported, or have maps that the monitor still lacks. */
-  readonly waiting_for: readonly number[]
-}
 
 const MAPS_PENDING_MAX = 200
 const namesOf = (osds: readonly number[]): string => osds.map((id) => `osd.${id}`).join(', ')
@@ -82,7 +75,7 @@ export class RecoveryService implements MonService {
       collecting: `collecting OSD maps, now at epoch ${status.osdmap_epoch}; waiting for ${namesOf(status.waiting_for) || 'no OSD'}`,
       finished: 'the recovery from one monitor has finished',
     }
-    return answer(request, status, texts[state])
+    return answer(request, status satisfies Replies['mon recovery status'], texts[state])
   }
 
   #finishWithout(request: CommandRequest, context: MonContext): CommandResult {

@@ -1,7 +1,4 @@
-// `upgrade status` and `upgrade finalize`. Finalizing raises the format in the OSD map once every daemon is known to support it.
-//
-// An OSD's release is recorded at each boot, by every release, so it is known while the OSD is down. Other daemons must be running, because
-// a record of theirs could date from before a rollback.
+import type { Replies, UpgradeSurvey } from '../../../base/commands/replies.ts'
 import { NEWEST_FORMAT, SepiolaError } from '../../../base/mod.ts'
 import { type OSDMap, OsdState } from '../../../maps/mod.ts'
 import type { MonMetaService } from '../cluster/mon-metadata.ts'
@@ -10,7 +7,7 @@ import { answer, failure } from '../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, MonContext } from '../common/service.ts'
 import type { FsMapService } from '../fsmap/service.ts'
 import type { OsdMapService } from '../osdmap/service.ts'
-import { type DaemonSighting, finalizeRefusal, statusSection, surveyOf, surveyText, type UpgradeSurvey } from './survey.ts'
+import { type DaemonSighting, finalizeRefusal, statusSection, surveyOf, surveyText } from './survey.ts'
 
 interface Sources {
   readonly monmeta: MonMetaService
@@ -35,7 +32,7 @@ export class Upgrades {
       permission: 'r',
       run: (request, context) => {
         const survey = this.survey(context)
-        return answer(request, survey, () => surveyText(survey))
+        return answer(request, survey satisfies Replies['upgrade status'], () => surveyText(survey))
       },
     },
     {

@@ -1,5 +1,6 @@
 // The state of an upgrade: the release of every daemon, and what prevents finalizing. The monitors compute it for `upgrade status`, and so
 // does the command line if the monitor that it reaches is too old to know that command.
+import type { DaemonRelease, UpgradeSurvey } from '../../../base/commands/replies.ts'
 import { NEWEST_FORMAT, supportedFormat } from '../../../base/mod.ts'
 import { table } from '../common/command-output.ts'
 
@@ -9,25 +10,6 @@ export interface DaemonSighting {
   readonly isRunning: boolean
   /** Undefined if the daemon's current release is unknown. */
   readonly metadata: Readonly<Record<string, unknown>> | undefined
-}
-interface DaemonRelease {
-  readonly name: string
-  readonly machine: string | null
-  readonly running: boolean
-  readonly version: string | null
-  readonly format: number | null
-}
-/** The JSON output of `upgrade status`. */
-export interface UpgradeSurvey {
-  readonly format: number
-  readonly newest_format: number
-  readonly finalized: boolean
-  /** True if the daemons run more than one release. */
-  readonly mixed: boolean
-  readonly releases: readonly { readonly version: string; readonly format: number; readonly daemons: number }[]
-  /** The daemons that prevent finalizing. */
-  readonly blocked_by: readonly string[]
-  readonly daemons: readonly DaemonRelease[]
 }
 
 const NAMES_MAX = 10

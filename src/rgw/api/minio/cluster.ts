@@ -1,9 +1,11 @@
 // `mc admin info`, `mc quota`, and the usage that `mc stat` shows for a bucket. Figures cover the buckets of the caller's account, and each
 // OSD is shown as a drive.
 
-import { fromUtf8, version } from '../../../base/mod.ts'
+import { ask } from '../../../base/commands/ask.ts'
+import { version } from '../../../base/mod.ts'
 import { splitBucketName } from '../../access/accounts.ts'
 import { isContainerName } from '../../common/bucket-names.ts'
+import { hasMonitors } from '../../common/cluster.ts'
 import { isCode, S3Error, s3ErrorOf } from '../../common/errors.ts'
 import type { S3Response } from '../../http/response.ts'
 import { changeBucketQuota } from '../../service/admin/quotas.ts'
@@ -62,20 +64,14 @@ interface ServerFacts extends Pick<GatewayCall, 'monitors' | 'headers' | 'region
   readonly blamed?: readonly string[]
 }
 
-interface OsdUsage {
-  readonly nodes: readonly {
-    readonly name: string
-    readonly status: string
-    readonly kb: number
-    readonly kb_used: number
-    readonly kb_avail: number
-  }[]
-}
 /** Returns no drives for a gateway that has no connection to monitors. */
 async function drivesOf({ monitors, blamed = [] }: ServerFacts) {
-  const result = await monitors.monCommand?.({ prefix: 'osd df', format: 'json' })
-  if (result && result.rc !== 0) throw new S3Error('ServiceUnavailable', `The monitors did not report the OSDs: ${result.outs}`)
-  const { nodes }: OsdUsage = result ? JSON.parse(fromUtf8(result.out)) : { nodes: [] }
+  if (!hasMonitors(monitors)) return []
+  const { nodes } = await ask(
+    monitors,
+    { prefix: 'osd df' },
+    { explain: ({ outs }) => new S3Error('ServiceUnavailable', `The monitors did not report the OSDs: ${outs}`) },
+  )
   return nodes.map(({ name, status, kb, kb_used: used, kb_avail: available }, index) => ({
     endpoint: name,
     path: name,

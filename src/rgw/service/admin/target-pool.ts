@@ -1,12 +1,12 @@
 // Checks and prepares the pool to which a bucket is about to move. A pool that cannot take writes would stall every upload to the bucket.
-import { type ErrorCode, fromUtf8, SepiolaError } from '../../../base/mod.ts'
+import { ask, execute, type Refusal } from '../../../base/commands/ask.ts'
+import { type ErrorCode, SepiolaError } from '../../../base/mod.ts'
 import { sleep } from '../../../env/mod.ts'
+import { hasMonitors } from '../../common/cluster.ts'
 import { isCode } from '../../common/errors.ts'
 import { isMetadataPool } from '../../common/rados.ts'
 import type { StoreContext } from '../../storage/buckets/context.ts'
 
-const EPERM = 1
-const ENOENT = 2
 /** How long the PGs of a new pool may take to become active. */
 const ACTIVE_WAIT_MS = 20_000
 const POLL_MS = 250
@@ -16,12 +16,11 @@ const refusal = (code: ErrorCode, pool: string, why: string): SepiolaError =>
 
 /** Returns the state of a PG that is not active or lacks an OSD, if the pool has one. */
 async function unfitState({ pools }: StoreContext, pool: string): Promise<string | undefined> {
-  const result = await pools.monitors.monCommand?.({ prefix: 'pg ls-by-pool', poolstr: pool, format: 'json' })
-  if (!result) return undefined
-  // Ceph's manager learns of a new pool later than the monitors, and omits an empty list.
-  if (result.rc === -ENOENT) return 'unknown'
-  if (result.rc < 0) throw refusal('EIO', pool, result.outs)
-  const { pg_stats: pgs = [] } = JSON.parse(fromUtf8(result.out)) as { pg_stats?: readonly { state: string }[] }
+  if (!hasMonitors(pools.monitors)) return undefined
+  const explain = ({ outs }: Refusal): Error => refusal('EIO', pool, outs)
+  // Ceph's manager learns of a new pool later than the monitors.
+  const reply = await ask(pools.monitors, { prefix: 'pg ls-by-pool', poolstr: pool }, { tolerate: ['ENOENT'], explain })
+  const pgs = reply?.pg_stats ?? []
   if (pgs.length === 0) return 'unknown'
   return pgs.map(({ state }) => state).find((state) => !state.split('+').includes('active') || state.includes('undersized'))
 }
@@ -41,7 +40,8 @@ export async function prepareTarget(context: StoreContext, pool: string, signal:
     signal?.throwIfAborted()
   }
   if (pools.kind === 'ceph') return void (await pools.ensure(pool))
-  const result = await pools.monitors.monCommand?.({ prefix: 'osd pool application enable', pool, app: 'rgw' })
-  if (result?.rc === -EPERM) throw refusal('EINVAL', pool, 'another application uses it; choose another pool')
-  if (result && result.rc < 0) throw refusal('EIO', pool, result.outs)
+  if (!hasMonitors(pools.monitors)) return
+  const explain = ({ code, outs }: Refusal): Error =>
+    code === 'EPERM' ? refusal('EINVAL', pool, 'another application uses it; choose another pool') : refusal('EIO', pool, outs)
+  await execute(pools.monitors, { prefix: 'osd pool application enable', pool, app: 'rgw' }, { explain })
 }

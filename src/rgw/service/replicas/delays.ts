@@ -1,6 +1,8 @@
 // Collects the destinations that an error has delayed for some time, during one sweep, and reports them for the health check.
 
+import { execute } from '../../../base/commands/ask.ts'
 import { decodeReplicationReport, encodeReplicationReport, REPLICATION_REPORT_KEY, REPLICATION_REPORT_MS } from '../../../base/mod.ts'
+import { hasMonitors } from '../../common/cluster.ts'
 import type { StoreContext } from '../../storage/buckets/context.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import { readConfigKey } from '../../storage/keys/master-keys.ts'
@@ -51,7 +53,11 @@ export class Delays {
     if (isFresh && subjectsOf(lines) === subjectsOf(stored.lines)) return
     const change =
       lines.length > 0 ? { prefix: 'config-key set', val: encodeReplicationReport({ atMs, lines }) } : { prefix: 'config-key rm' }
-    const reply = await pools.monitors.monCommand?.({ ...change, key })
-    if (reply?.rc) throw new Error(`cannot report delayed replication to the monitors: ${reply.outs}`)
+    if (!hasMonitors(pools.monitors)) return
+    await execute(
+      pools.monitors,
+      { ...change, key },
+      { explain: ({ outs }) => new Error(`cannot report delayed replication to the monitors: ${outs}`) },
+    )
   }
 }

@@ -2,9 +2,10 @@
 // decrypt the data. A master key is created on first use and is never changed or deleted, because each object refers to the key that sealed
 // its own. If Vault is configured, it holds the keys that clients name.
 
-import { negativeErrno, SepiolaError } from '../../../base/mod.ts'
+import { execute, type Monitors, type Refusal } from '../../../base/commands/ask.ts'
+import { SepiolaError } from '../../../base/mod.ts'
 import type { Env } from '../../../env/mod.ts'
-import type { CommandResult } from '../../../librados/mod.ts'
+import { hasMonitors } from '../../common/cluster.ts'
 import { isCode, MissingData, S3Error } from '../../common/errors.ts'
 import { FormatGate } from '../../common/format-gate.ts'
 import type { KeyService, SealedKey } from '../../common/key-service.ts'
@@ -18,7 +19,6 @@ const PREFIX = 'rgw/keys/'
 /** Holds a wrapped value once an external key is in use, so that a process without that key creates no unwrapped master key. */
 const EXTERNAL_MARK = `${PREFIX}.external`
 const NO_MARK = 'none'
-const ENOENT = -2
 
 /** The key for aws:kms requests that name no key. The monitors store it, like an AWS managed key. */
 export const DEFAULT_KEY_ID = 'alias/aws/s3'
@@ -120,31 +120,24 @@ export class MasterKeys {
 }
 
 async function setConfigKey(rados: Pick<RgwRados, 'monCommand'>, key: string, val: string): Promise<void> {
-  const { rc, outs } = await command(rados, { prefix: 'config-key set', key, val })
-  if (rc !== 0) throw refused(outs)
+  await execute(monitorsOf(rados), { prefix: 'config-key set', key, val }, { explain })
 }
 
 /** Reads an entry of the monitors' config-key store, such as a master key. Returns undefined if it does not exist. */
 export async function readConfigKey(rados: Pick<RgwRados, 'monCommand'>, key: string): Promise<string | undefined> {
-  const { rc, outs, out } = await command(rados, { prefix: 'config-key get', key })
-  if (rc === ENOENT) return undefined
-  if (rc !== 0) throw refused(outs)
-  return new TextDecoder().decode(out)
-}
-async function command(rados: Pick<RgwRados, 'monCommand'>, args: Readonly<Record<string, unknown>>): Promise<CommandResult> {
-  if (!rados.monCommand)
-    throw new SepiolaError(
-      'EOPNOTSUPP',
-      "server-side encryption requires access to the monitors, but the gateway's connection has no monCommand method",
-    )
-  const result = await rados.monCommand(args)
-  if (result.rc === negativeErrno('EACCES'))
-    throw new SepiolaError(
-      'EACCES',
-      `server-side encryption requires a mon capability for '${args['prefix']}' with the key prefix ${PREFIX}`,
-    )
-  return result
+  const out = await execute(monitorsOf(rados), { prefix: 'config-key get', key }, { tolerate: ['ENOENT'], explain })
+  return out && new TextDecoder().decode(out)
 }
 
-const refused = (outs: string): S3Error =>
-  new S3Error('ServiceUnavailable', 'The encryption keys could not be retrieved from the monitors.', {}, { cause: new Error(outs) })
+function monitorsOf(rados: Pick<RgwRados, 'monCommand'>): Monitors {
+  if (hasMonitors(rados)) return rados
+  throw new SepiolaError(
+    'EOPNOTSUPP',
+    "server-side encryption requires access to the monitors, but the gateway's connection has no monCommand method",
+  )
+}
+
+const explain = ({ prefix, code, outs }: Refusal): Error =>
+  code === 'EACCES'
+    ? new SepiolaError('EACCES', `server-side encryption requires a mon capability for '${prefix}' with the key prefix ${PREFIX}`)
+    : new S3Error('ServiceUnavailable', 'The encryption keys could not be retrieved from the monitors.', {}, { cause: new Error(outs) })

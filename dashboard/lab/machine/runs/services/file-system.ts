@@ -1,4 +1,5 @@
 // The file system service: each client mounts CephFS, and each name is a path with an optional offset, such as /notes.txt+9M.
+import { execute } from '../../../../../src/base/commands/ask.ts'
 import { constants, FileSystem } from '../../../../../src/cephfs/mod.ts'
 import type { Service } from './types.ts'
 import { offsetOf, READ_BYTES, textOf } from './values.ts'
@@ -16,8 +17,11 @@ export const fileSystemService: Service = {
   async create(admin, pgNum) {
     await admin.createPool(METADATA_POOL, { pgNum: 1 })
     await admin.createPool(DATA_POOL, { pgNum })
-    const { rc, outs } = await admin.monCommand({ prefix: 'fs new', fs_name: 'cephfs', metadata: METADATA_POOL, data: DATA_POOL })
-    if (rc < 0) throw new Error(outs)
+    await execute(
+      admin,
+      { prefix: 'fs new', fs_name: 'cephfs', metadata: METADATA_POOL, data: DATA_POOL },
+      { explain: ({ outs }) => new Error(outs) },
+    )
   },
   async open(rados) {
     const fs = await FileSystem.mount(rados)

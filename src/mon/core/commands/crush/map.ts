@@ -1,4 +1,4 @@
-// `ceph osd getcrushmap`, `setcrushmap` and `osd crush tree|dump|ls`: the CRUSH map as a whole.
+import type { Replies } from '../../../../base/commands/replies.ts'
 import { SepiolaError, textOf } from '../../../../base/mod.ts'
 import {
   bucketAlgName,
@@ -136,7 +136,7 @@ class MapCommands extends CrushCommands {
         ]),
       ),
     }
-    return answer(request, json, () => JSON.stringify(json, undefined, 4))
+    return answer(request, json satisfies Replies['osd crush dump'], () => JSON.stringify(json, undefined, 4))
   }
   ls(request: CommandRequest): CommandResult {
     const node = text(request, 'node')

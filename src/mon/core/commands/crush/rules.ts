@@ -19,7 +19,7 @@ const STEP_NAMES: Readonly<Record<number, string>> = {
   [RuleOp.setChooseleafTries]: 'set_chooseleaf_tries',
 }
 
-const ruleJson = (crush: CrushMap, rule: Rule, id: number): object => ({
+const ruleJson = (crush: CrushMap, rule: Rule, id: number) => ({
   rule_id: id,
   rule_name: crush.ruleNames.get(id) ?? '',
   ruleset: rule.ruleset,
@@ -33,7 +33,7 @@ const ruleJson = (crush: CrushMap, rule: Rule, id: number): object => ({
     return op === RuleOp.emit || op === RuleOp.noop ? { op: named } : { op: named, num: arg1 }
   }),
 })
-export const rulesJson = (crush: CrushMap): object[] => crush.rules.flatMap((rule, id) => (rule ? [ruleJson(crush, rule, id)] : []))
+export const rulesJson = (crush: CrushMap) => crush.rules.flatMap((rule, id) => (rule ? [ruleJson(crush, rule, id)] : []))
 
 export function crushRuleCommands(osdmap: OsdMapService): Command[] {
   const crush = new RuleCommands(osdmap)

@@ -1,4 +1,4 @@
-// `ceph fs ...`: commands that create, show, modify and remove file systems.
+import type { Replies } from '../../../../base/commands/replies.ts'
 import { SepiolaError } from '../../../../base/mod.ts'
 import { type FSMap, type MdsMap, PoolFlag, PoolType } from '../../../../maps/mod.ts'
 import { answer, committed, failure, textArg } from '../../common/command-output.ts'
@@ -204,7 +204,7 @@ class FsCommands {
       data_pool_ids: fs.dataPools,
       data_pools: fs.dataPools.map((id) => this.#poolName(id)),
     }))
-    return answer(request, rows, () =>
+    return answer(request, rows satisfies Replies['fs ls'], () =>
       rows.length === 0
         ? 'No filesystems enabled'
         : rows.map((r) => `name: ${r.name}, metadata pool: ${r.metadata_pool}, data pools: [${r.data_pools.join(' ')} ]`).join('\n'),
@@ -219,7 +219,7 @@ class FsCommands {
   }
   dump(request: CommandRequest): CommandResult {
     const map = fsMapOf(this.#fsmap, request)
-    return answer(request, fsMapJson(map), () => fsMapText(map), `dumped fsmap epoch ${map.epoch}`)
+    return answer(request, fsMapJson(map) satisfies Replies['fs dump'], () => fsMapText(map), `dumped fsmap epoch ${map.epoch}`)
   }
   status(request: CommandRequest): CommandResult {
     const map = fsMapOf(this.#fsmap, request)

@@ -1,5 +1,6 @@
 // `ceph mds ...`: commands that show, fail and repair MDS daemons.
 import { refusedFor } from '../../../../base/causes.ts'
+import type { Replies } from '../../../../base/commands/replies.ts'
 import type { FSMap, MdsInfo, MdsMap } from '../../../../maps/mod.ts'
 import { answer, committed, textArg } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, MonContext } from '../../common/service.ts'
@@ -77,10 +78,10 @@ function daemonOf(map: RankLookup & { daemons: readonly MdsInfo[] }, word: strin
 function metadata(fsmap: FsMapService, request: CommandRequest): CommandResult {
   const map = fsMapOf(fsmap, request)
   const who = textArg(request, 'who')
-  const show = (mds: MdsInfo): object => ({ name: mds.name, ...fsmap.metadata(mds.name) })
+  const show = (mds: MdsInfo) => ({ name: mds.name, ...fsmap.metadata(mds.name) })
   if (who === undefined) {
     const all = map.daemons.map(show)
-    return answer(request, all, JSON.stringify(all, undefined, 4))
+    return answer(request, all satisfies Replies['mds metadata'], JSON.stringify(all, undefined, 4))
   }
   const mds = daemonOf(map, who)
   if (!mds) throw missing(`MDS named '${who}' does not exist, or is not up`)

@@ -1,5 +1,6 @@
 // `ceph osd ls|dump|map|out|in|down|new|purge|...`: commands that show and modify the OSDs in the OSDMap.
 import { refusedFor } from '../../../../base/causes.ts'
+import type { Replies } from '../../../../base/commands/replies.ts'
 import { jsonOrUndefined, pgIdString, SepiolaError } from '../../../../base/mod.ts'
 import { LUMINOUS, OSD_IN, type OSDMap, OsdState, removeItem } from '../../../../maps/mod.ts'
 import { answer, committed, textArg } from '../../common/command-output.ts'
@@ -149,16 +150,20 @@ class OsdCommands {
     }
     const since = (ms: number): string => (ms > 0 ? ` (since ${ageText(context.nowMs - ms)})` : '')
     const tail = remapped > 0 ? `; ${remapped} remapped pgs` : ''
-    return answer(request, json, `${map.osds.length} osds: ${up} up${since(upMs)}, ${inside} in${since(inMs)}; epoch: e${map.epoch}${tail}`)
+    return answer(
+      request,
+      json satisfies Replies['osd stat'],
+      `${map.osds.length} osds: ${up} up${since(upMs)}, ${inside} in${since(inMs)}; epoch: e${map.epoch}${tail}`,
+    )
   }
   dump(request: CommandRequest, context: MonContext): CommandResult {
     const map = this.#mapAt(request)
     const json = { ...mapJson(map, this.#osdmap.stamps), erasure_code_profiles: profilesJson(map, context) }
-    return answer(request, json, () => mapText(map))
+    return answer(request, json satisfies Replies['osd dump'], () => mapText(map))
   }
   list(request: CommandRequest): CommandResult {
     const ids = this.#mapAt(request).osds.map(({ id }) => id)
-    return answer(request, ids, ids.join('\n'))
+    return answer(request, ids satisfies Replies['osd ls'], ids.join('\n'))
   }
   info(request: CommandRequest): CommandResult {
     const map = this.#map
@@ -362,7 +367,7 @@ class OsdCommands {
     return answer(request, json, JSON.stringify(json, undefined, 4))
   }
   metadata(request: CommandRequest): CommandResult {
-    const one = (id: number): object => {
+    const one = (id: number) => {
       const osd = this.#map.osd(id)
       const serial = osd ? this.#osdmap.serials.of(osd) : 0
       return {
@@ -376,7 +381,7 @@ class OsdCommands {
       }
     }
     const json = textArg(request, 'id') === undefined ? this.#map.osds.map(({ id }) => one(id)) : one(this.#osdArg(request))
-    return answer(request, json, JSON.stringify(json, undefined, 4))
+    return answer(request, json satisfies Replies['osd metadata'], JSON.stringify(json, undefined, 4))
   }
 
   #ratio(request: CommandRequest, which: 'full' | 'backfillfull' | 'nearfull'): CommandResult {

@@ -1,5 +1,6 @@
 // `ceph osd tree` and `ceph osd df`: OSDs shown by their position in the CRUSH hierarchy.
 
+import type { Replies } from '../../../../base/commands/replies.ts'
 import type { OSDMap } from '../../../../maps/mod.ts'
 import { ITEM_NONE, OsdState } from '../../../../maps/mod.ts'
 import { answer, listArg, textArg } from '../../common/command-output.ts'
@@ -73,7 +74,7 @@ export function treeCommands(osdmap: OsdMapService, pgmap: PgMapService): Comman
       run: (request) => {
         const map = mapOf(osdmap)
         const ids = [...map.crush.devicesUnder(bucketArg(map, request, 'name'))].sort((a, b) => a - b)
-        return answer(request, ids, () => ids.join('\n'))
+        return answer(request, ids satisfies Replies['osd ls-tree'], () => ids.join('\n'))
       },
     },
     {
@@ -105,7 +106,7 @@ function tree(map: OSDMap, request: CommandRequest, top?: number): CommandResult
   const status = (id: number): string => (map.exists(id) ? statusOf(map, id) : 'DNE')
   const affinity = (id: number): number => (map.osd(id)?.primaryAffinity ?? 0x10000) / 0x10000
 
-  const osdNode = (id: number, depth: number, weight: number): object => {
+  const osdNode = (id: number, depth: number, weight: number) => {
     const cls = map.crush.deviceClass(id)
     return {
       id,
@@ -129,7 +130,8 @@ function tree(map: OSDMap, request: CommandRequest, top?: number): CommandResult
     const pool_weights = depth > 0 ? { pool_weights: {} } : {}
     return { id, name: name(map, id), type: typeName(map, id), type_id: map.crush.itemType(id), ...pool_weights, children: shownChildren }
   })
-  return answer(request, { nodes, stray: stray.map((id) => osdNode(id, 0, 0)) }, () => {
+  const json = { nodes, stray: stray.map((id) => osdNode(id, 0, 0)) }
+  return answer(request, json satisfies Replies['osd tree'], () => {
     const osdCells = (id: number): string[] => [status(id), weightText(map.weight(id)), weightText(map.osd(id)?.primaryAffinity ?? 0)]
     const rows = items.map(({ id, depth, weight }) => [
       String(id),
@@ -222,7 +224,7 @@ function df(map: OSDMap, pgmap: PgMapService, request: CommandRequest): CommandR
   const deviation = Math.sqrt(variance)
 
   const kib = (bytes: number): number => Math.floor(bytes / 1024)
-  const useJson = (use: DiskUsage): object => ({
+  const useJson = (use: DiskUsage) => ({
     kb: kib(use.kb),
     kb_used: kib(use.used),
     kb_used_data: kib(use.data),
@@ -261,7 +263,7 @@ function df(map: OSDMap, pgmap: PgMapService, request: CommandRequest): CommandR
       dev: deviation,
     },
   }
-  return answer(request, json, () => {
+  return answer(request, json satisfies Replies['osd df'], () => {
     const cells = (use: DiskUsage): string[] => [
       ...[use.kb, use.used, use.data, use.omap, use.meta, use.avail].map(bytesText),
       share(use).toFixed(2),

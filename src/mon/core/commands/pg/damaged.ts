@@ -1,4 +1,4 @@
-// `pg ls-unreadable`: lists the PGs that have unreadable or unfound objects. Their primaries have the objects' names.
+import type { Replies } from '../../../../base/commands/replies.ts'
 import { answer } from '../../common/command-output.ts'
 import type { Command } from '../../common/service.ts'
 import { textTable } from '../../common/text.ts'
@@ -26,7 +26,7 @@ export const unreadablePgsCommand = (pgmap: PgMapService): Command => ({
     }))
     const silent = pgmap.groups().reduce((sum, { states, count }) => sum + (states.has('unknown') ? count : 0), 0)
     const rows = pgs.map(({ pgid, unreadable, unfound }) => [pgid, String(unreadable), String(unfound)])
-    return answer(request, { pgs, num_unknown: silent }, () =>
+    return answer(request, { pgs, num_unknown: silent } satisfies Replies['pg ls-unreadable'], () =>
       textTable([{ head: 'PG' }, { head: 'UNREADABLE' }, { head: 'UNFOUND' }], rows),
     )
   },

@@ -9,7 +9,7 @@ const kib = (bytes: number): number => Math.floor(bytes / 1024)
 const total = <T>(items: readonly T[], of: (item: T) => number | null | undefined): number =>
   items.reduce((sum, item) => sum + (of(item) ?? 0), 0)
 
-function statSumJson(sums: Sums): object {
+function statSumJson(sums: Sums) {
   return {
     num_bytes: sums.bytes,
     num_objects: sums.objects,
@@ -36,7 +36,7 @@ function statSumJson(sums: Sums): object {
 }
 
 /** The sums over the PGs of a pool, or of the cluster. */
-export const pgSumJson = (sums: Sums, { up, acting }: { up: number; acting: number }): object => ({
+export const pgSumJson = (sums: Sums, { up, acting }: { up: number; acting: number }) => ({
   stat_sum: statSumJson(sums),
   log_size: sums.logSize,
   ondisk_log_size: sums.logSize,
@@ -45,7 +45,7 @@ export const pgSumJson = (sums: Sums, { up, acting }: { up: number; acting: numb
 })
 
 /** The sums over OSDs. @param space their space, in which a shared disk counts once. */
-export function osdSumJson(stats: readonly OsdReport[], space: Pick<OsdReport, 'totalBytes' | 'usedBytes' | 'availBytes'>): object {
+export function osdSumJson(stats: readonly OsdReport[], space: Pick<OsdReport, 'totalBytes' | 'usedBytes' | 'availBytes'>) {
   const sum = (of: (stat: OsdReport) => number): number => total(stats, of)
   const [data, omap, meta] = [sum((osd) => osd.dataBytes), sum((osd) => osd.omapBytes), sum((osd) => osd.metaBytes)]
   return {
@@ -75,7 +75,7 @@ export function osdSumJson(stats: readonly OsdReport[], space: Pick<OsdReport, '
     alerts: [],
   }
 }
-export const osdStatJson = (stat: OsdReport, upFrom: number): object => ({
+export const osdStatJson = (stat: OsdReport, upFrom: number) => ({
   osd: stat.osd,
   ...osdSumJson([stat], stat),
   up_from: upFrom,
@@ -86,7 +86,7 @@ export const osdStatJson = (stat: OsdReport, upFrom: number): object => ({
 export const versionOf = (view: PgView): string =>
   eversionString({ epoch: view.report?.version?.epoch ?? 0, version: view.report?.version?.version ?? 0 })
 
-export function briefJson({ id, state, placed }: PgView): object {
+export function briefJson({ id, state, placed }: PgView) {
   return { pgid: id, state, up: placed.up, acting: placed.acting, up_primary: placed.upPrimary, acting_primary: placed.actingPrimary }
 }
 export function scrubTimes(report: PgView['report']): [lastScrub: string, atMs: string, lastDeepScrub: string, deepAtMs: string] {
@@ -94,12 +94,12 @@ export function scrubTimes(report: PgView['report']): [lastScrub: string, atMs: 
   const version = (v: typeof lastScrub): string => eversionString({ epoch: v?.epoch ?? 0, version: v?.version ?? 0 })
   return [version(lastScrub), stamp(lastScrubMs ?? 0), version(lastDeepScrub), stamp(lastDeepScrubMs ?? 0)]
 }
-function scrubJson(report: PgView['report']): object {
+function scrubJson(report: PgView['report']) {
   const [last_scrub, last_scrub_stamp, last_deep_scrub, last_deep_scrub_stamp] = scrubTimes(report)
   const last_clean_scrub_stamp = stamp(report?.scrub?.lastCleanScrubMs ?? 0)
   return { last_scrub, last_scrub_stamp, last_deep_scrub, last_deep_scrub_stamp, last_clean_scrub_stamp }
 }
-export function pgJson(view: PgView): object {
+export function pgJson(view: PgView) {
   const { id, state, placed, report } = view
   const logStart = eversionString({ epoch: report?.logStart?.epoch ?? 0, version: report?.logStart?.version ?? 0 })
   const at = (ms: number | undefined): string => stamp(ms ?? 0)

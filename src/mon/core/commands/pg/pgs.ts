@@ -1,4 +1,4 @@
-// `ceph pg ...`: commands that show the last reported state and the current mapping of PGs.
+import type { Replies } from '../../../../base/commands/replies.ts'
 import { pgIdString, stamp } from '../../../../base/mod.ts'
 import type { OSDMap } from '../../../../maps/mod.ts'
 import { answer, listArg, textArg } from '../../common/command-output.ts'
@@ -110,7 +110,7 @@ class PgCommands {
       ...(has('osds') ? { osd_stats: osds.map((stat) => osdStatJson(stat, map.osd(stat.osd)?.upFrom ?? 0)) } : {}),
     }
     const json = { pg_ready: true, pg_map: { ...head, ...part } }
-    return answer(request, json, () => {
+    return answer(request, json satisfies Replies['pg dump'], () => {
       const tables = [
         has('pgs') ? pgTable(views) : what.includes('pgs_brief') ? briefTable(views) : '',
         has('pools') ? this.#poolTable() : '',
@@ -148,7 +148,7 @@ class PgCommands {
       rows,
     )
   }
-  #poolStats(): object[] {
+  #poolStats() {
     const pools = [...this.#map.pools.values()].sort((a, b) => a.id - b.id)
     return pools.map(({ id, pgNum }) => ({ poolid: id, num_pg: pgNum, ...pgSumJson(this.#pgmap.poolSum(id), this.#pgmap.members(id)) }))
   }
@@ -178,7 +178,8 @@ class PgCommands {
     // "active+clean" requires both states, as in Ceph.
     const wanted = states.flatMap((state) => state.split('+'))
     const views = this.#pgmap.views().filter((view) => which(view) && wanted.every((word) => view.states.has(word)))
-    return answer(request, { pg_ready: true, pg_stats: views.map(pgJson) }, () => `${lsTable(views)}\n\n${OMAP_NOTE}`)
+    const json = { pg_ready: true, pg_stats: views.map(pgJson) }
+    return answer(request, json satisfies Replies['pg ls-by-pool'], () => `${lsTable(views)}\n\n${OMAP_NOTE}`)
   }
   #poolId(word: string): number {
     const pool = this.#map.poolByName(word) ?? (/^\d+$/.test(word) ? this.#map.pools.get(Number(word)) : undefined)

@@ -1,6 +1,7 @@
 // `ceph osd erasure-code-profile ...` and `osd crush rule create-erasure`. A profile defines how a pool splits objects into shards, and a
 // rule places the shards.
 import { refusedFor } from '../../../../base/causes.ts'
+import type { Replies } from '../../../../base/commands/replies.ts'
 import { SepiolaError } from '../../../../base/mod.ts'
 import { addSimpleRule, CrushError, type OSDMap, type Pool, PoolType } from '../../../../maps/mod.ts'
 import { answer, committed, listArg, textArg } from '../../common/command-output.ts'
@@ -176,7 +177,7 @@ export function erasureCommands(osdmap: OsdMapService): Command[] {
       run(request) {
         mapOf(osdmap)
         const names = namesIn(osdmap.pending)
-        return answer(request, names, names.join('\n'))
+        return answer(request, names satisfies Replies['osd erasure-code-profile ls'], names.join('\n'))
       },
     },
     {

@@ -1,5 +1,6 @@
 // `ceph osd pool ...`: commands that create, list, modify and remove pools.
 import { refusedFor } from '../../../../base/causes.ts'
+import type { Replies } from '../../../../base/commands/replies.ts'
 import { misspelledKey, requireFormat, SepiolaError } from '../../../../base/mod.ts'
 import { PoolFlag, PoolType } from '../../../../maps/mod.ts'
 import { answer, committed, failure, textArg } from '../../common/command-output.ts'
@@ -259,7 +260,11 @@ class PoolCommands {
       throw refusedFor('unset-variable', invalid(`option '${variable}' is not set on pool '${pool.name}'`))
     if (!Object.hasOwn(values, variable)) throw invalid(`invalid variable '${variable}': use one of ${Object.keys(values).join(', ')}, all`)
     const value = values[variable]
-    return answer(request, { pool: pool.name, pool_id: pool.id, [variable]: value }, `${variable}: ${value}`)
+    return answer(
+      request,
+      { pool: pool.name, pool_id: pool.id, [variable]: value } satisfies Replies['osd pool get'],
+      `${variable}: ${value}`,
+    )
   }
   #values(pool: Fields): Record<string, number | string | boolean> {
     const flag = (bit: number): boolean => (pool.flags & bit) !== 0
@@ -453,11 +458,11 @@ class PoolCommands {
       })
     const json = rows.map(({ pool, io, recovery }) => {
       const all = ioJson(io) as Record<string, number>
-      const pick = (recovering: boolean): object =>
+      const pick = (recovering: boolean): Record<string, number> =>
         Object.fromEntries(Object.entries(all).filter(([key]) => key.startsWith('recovering') === recovering))
       return { pool_name: pool.name, pool_id: pool.id, recovery, recovery_rate: pick(true), client_io_rate: pick(false) }
     })
-    return answer(request, json, () =>
+    return answer(request, json satisfies Replies['osd pool stats'], () =>
       rows
         .map(({ pool, io, sums }) => {
           const lines = [

@@ -1,7 +1,4 @@
-// Pool snapshot commands, modelled on Ceph's pool operations. Snapshot ids are allocated per pool. A removed snapshot stays in the map
-// until every PG of the pool has reported that it is trimmed.
-// A pool has either named pool snapshots, which cover every write, or self-managed snapshots, which clients pass with each write. The first
-// snapshot sets the mode permanently.
+import type { Replies } from '../../../../base/commands/replies.ts'
 import { differenceOf, SepiolaError, sizeOfIntervals, unionOf } from '../../../../base/mod.ts'
 import { type MdsMap, type Pool, PoolFlag } from '../../../../maps/mod.ts'
 import { answer, textArg } from '../../common/command-output.ts'
@@ -63,7 +60,7 @@ export function snapCommands(osdmap: OsdMapService, fsmap: Pick<FsMapService, 'u
         const isShared = fs?.dataPools[0] === pool.id && osdmap.pending.base.format >= 4
         const snapid = isShared ? allocateInDataPools(osdmap.pending, fs) : pool.snapSeq + 1
         osdmap.pending.editPool(pool.id, { snapSeq: snapid, flags: pool.flags | PoolFlag.selfmanagedSnaps })
-        return { ...answer(request, { snapid }, String(snapid)), afterCommit: true }
+        return { ...answer(request, { snapid } satisfies Replies['osd pool selfmanaged-snap create'], String(snapid)), afterCommit: true }
       },
     },
     {
@@ -109,13 +106,16 @@ export function snapCommands(osdmap: OsdMapService, fsmap: Pick<FsMapService, 'u
           throw invalid(`invalid snapshot name '${name.slice(0, 40)}': use at most ${NAME_CHARS_MAX} characters, and no control characters`)
         const known = pool.poolSnaps.find((snap) => snap.name === name)
         if (known)
-          return { ...answer(request, { snapid: known.id, created: false }, ''), outs: `pool ${pool.name} snap ${name} already exists` }
+          return {
+            ...answer(request, { snapid: known.id, created: false } satisfies Replies['osd pool mksnap'], ''),
+            outs: `pool ${pool.name} snap ${name} already exists`,
+          }
         if (pool.poolSnaps.length >= POOL_SNAPS_MAX)
           throw invalid(`pool ${pool.name} has reached the limit of ${POOL_SNAPS_MAX} snapshots; remove one with 'osd pool rmsnap'`)
         const snapSeq = pool.snapSeq + 1
         const poolSnaps = [...pool.poolSnaps, { id: snapSeq, name, stampMs: nowMs }]
         osdmap.pending.editPool(pool.id, { snapSeq, poolSnaps, flags: pool.flags | PoolFlag.poolSnaps })
-        const made = answer(request, { snapid: snapSeq, created: true }, '')
+        const made = answer(request, { snapid: snapSeq, created: true } satisfies Replies['osd pool mksnap'], '')
         return { ...made, outs: `created pool ${pool.name} snap ${name}`, afterCommit: true }
       },
     },
@@ -129,10 +129,14 @@ export function snapCommands(osdmap: OsdMapService, fsmap: Pick<FsMapService, 'u
         const name = textArg(request, 'snap')
         mustBePoolManaged(pool)
         const snap = pool.poolSnaps.find((other) => other.name === name)
-        if (!snap) return { ...answer(request, { removed: false }, ''), outs: `pool ${pool.name} snap ${name} does not exist` }
+        if (!snap)
+          return {
+            ...answer(request, { removed: false } satisfies Replies['osd pool rmsnap'], ''),
+            outs: `pool ${pool.name} snap ${name} does not exist`,
+          }
         const poolSnaps = pool.poolSnaps.filter((other) => other !== snap)
         osdmap.pending.editPool(pool.id, { poolSnaps, removedSnaps: unionOf(pool.removedSnaps, [snap.id, 1]) })
-        const gone = answer(request, { removed: true }, '')
+        const gone = answer(request, { removed: true } satisfies Replies['osd pool rmsnap'], '')
         return { ...gone, outs: `removed pool ${pool.name} snap ${name}`, afterCommit: true }
       },
     },
