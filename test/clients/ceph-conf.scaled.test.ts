@@ -44,7 +44,7 @@ describe.skipIf(await lacks('ceph-conf', 'ceph-authtool'))("Ceph's programs read
   writeFileSync(conf, '')
 
   test('options from generated files', async () => {
-    for (const seed of seedsFor({ long: 25, release: 300 })) {
+    for (const seed of seedsFor({ long: 25, campaign: 300 })) {
       const path = join(dir, seed % 2 === 0 ? 'site.conf' : 'settings')
       const text = generateConf(new SimRandom(seed))
       writeFileSync(path, text)

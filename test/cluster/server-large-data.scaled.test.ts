@@ -25,7 +25,7 @@ const MIB = 1 << 20
 const STALLING_BYTES = 16 * MIB - 3
 /** The limits of staging, of a slot, of a stripe and of a head. */
 const EDGES = [MIB / 2, MIB + 1, 4 * MIB - 1, 16 * MIB + 1]
-const ROUNDS = sized({ long: 1, release: 6 })
+const ROUNDS = sized({ long: 1, release: 2, campaign: 6 })
 const VARIABLES = {
   MINIO_BROWSER: 'off',
   MINIO_DEFAULT_BUCKETS: 'data',

@@ -58,7 +58,7 @@ function generatedMap(random: SimRandom): { text: string; devices: number } {
 }
 
 test.skipIf(release.isMissing)('MSR rules choose the same devices as in Ceph, in the text form and in the binary form', async () => {
-  for (const seed of seedsFor({ long: 6, release: 60 })) {
+  for (const seed of seedsFor({ long: 6, campaign: 60 })) {
     const random = new SimRandom(seed, 'msr')
     const { text, devices } = generatedMap(random)
     writeFileSync(join(dir, 'map.txt'), text)

@@ -15,6 +15,7 @@ import { expectBytes } from '../../support/image-turns.ts'
 import { Librbd } from '../../support/librbd.ts'
 import { MIB, ServeProcess } from '../../support/nbd-serve.ts'
 import { run } from '../../support/program.ts'
+import { seedsFor } from '../../support/seeds.ts'
 import { defineSharedImages } from '../../support/shared-images.ts'
 import { sized } from '../../support/size.ts'
 
@@ -45,13 +46,13 @@ describeEachCeph('images', (release) => {
 
   describe.skipIf(lacksQemu)('shared with librbd', () => defineSharedImages('ceph', () => ({ host: host(), rados })))
 
-  test.each(sized({ long: [1], release: [1, 2, 3, 4] }))(
+  test.each(seedsFor({ long: 1, campaign: 4 }))(
     'random operations agree with the model, and librbd reads the same (seed %i)',
     async (seed) => {
       await using user = await connectAs(`client.model-${seed}`, 'profile rbd pool=rbd')
       const model = new ImageModel(await user.openPool('rbd'), new SimRandom(seed, 'images'), { prefix: `model-${seed}-` })
       try {
-        while (model.steps < sized({ long: 200, release: 1000 })) await model.step()
+        while (model.steps < sized({ long: 200, campaign: 1000 })) await model.step()
         await model.checkAll()
       } catch (cause) {
         throw new Error(`step ${model.steps}: ${(cause as Error).message}\n${model.log.join('\n')}`, { cause })

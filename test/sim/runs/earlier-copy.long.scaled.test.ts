@@ -7,7 +7,7 @@ import { seedsFor } from '../../support/seeds.ts'
 import { boot, step } from '../scenario.ts'
 
 const OSD = 'osd.0'
-const seeds = seedsFor({ long: 2, release: 20 })
+const seeds = seedsFor({ long: 2, campaign: 20 })
 
 test.each(seeds)('an earlier copy of the only OSD is reported, and a crash is not (seed %i)', async (seed) => {
   const options = { osd_pool_default_size: 1, osd_pool_default_min_size: 1 }

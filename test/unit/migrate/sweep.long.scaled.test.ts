@@ -6,7 +6,7 @@ import { sweep, WrongAnswers } from '../../support/wrong-answers.ts'
 import { blockOf, policyOf, run, SERVER, Site, type Sites, startSites, stopSites } from './harness.ts'
 
 /** One fault in this many is tried. It shares no factor with the number of faults for a request. */
-const STRIDE = sized({ long: 47, release: 1 })
+const STRIDE = sized({ long: 47, release: 7, campaign: 1 })
 const BUCKET = 'swept'
 const PATHS = ['', 'acl', 'denied', 'gone', 'plain']
 const DENY = { Effect: 'Deny', Resource: `arn:aws:s3:::${BUCKET}/denied`, Condition: { StringNotEquals: { 'aws:userid': 'tester' } } }

@@ -26,7 +26,7 @@ const LOG = { from: logPlace(LOG_BYTES).from / BLOCK, to: logPlace(LOG_BYTES).to
 const SMALL_STORE_BYTES = 3 << 19
 const cid = '1.0'
 const oid = (name: string): ObjectKey => ({ hash: 1, namespace: '', name, snap: 0 })
-const SEEDS = seedsFor({ long: 2, release: 20 })
+const SEEDS = seedsFor({ long: 2, campaign: 20 })
 
 interface Stored {
   readonly storage: SimStorage

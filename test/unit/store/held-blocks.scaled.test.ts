@@ -14,7 +14,7 @@ const LOG_BYTES = 128 << 10
 const EMPTY_FILE_BYTES = MIB + LOG_BYTES
 const OBJECTS = 6
 const NOTHING = Buffer.alloc(0)
-const SEEDS = seedsFor({ short: 1, long: 8, release: 100 })
+const SEEDS = seedsFor({ short: 1, long: 8, campaign: 100 })
 
 const at = (n: number) => ({ cid: CID, oid: { hash: n, namespace: '', name: `o${n}`, snap: 0 } })
 const spaceOf = (all: readonly Buffer[]): number => all.reduce((sum, { length }) => sum + wholeBlocks(length), 0)

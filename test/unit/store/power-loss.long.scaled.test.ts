@@ -304,7 +304,7 @@ describe('a sync that fails, and leaves its data readable but not durable', () =
   }
   for (const [name, workload] of Object.entries(workloads))
     it(`loses nothing at any sync of ${name}`, async () => {
-      for (const seed of seedsFor({ long: 1, release: 12 })) {
+      for (const seed of seedsFor({ long: 1, campaign: 12 })) {
         const { script, sizeBytes } = workload(seed)
         let nth = 1
         while (await failSync(script, seed, nth, sizeBytes)) nth++

@@ -9,7 +9,7 @@ import { SimRandom } from '../../../../src/env/sim/mod.ts'
 import { MdsHarness } from '../../../support/mds-harness.ts'
 import { sized } from '../../../support/size.ts'
 
-const STEPS = sized({ short: 400, long: 2000, release: 10_000 })
+const STEPS = sized({ short: 400, long: 2000, campaign: 10_000 })
 const [NEW, PATHS] = ['/new', ['/a', '/b']]
 /** Times in seconds, long before and long after any write. */
 const SET_TIMES = [1000, 4_000_000_000]

@@ -139,7 +139,7 @@ class Scenario {
   }
 }
 
-const seeds = seedsFor({ short: 1, release: 25 })
+const seeds = seedsFor({ short: 1, long: 3, campaign: 25 })
 
 test.for(seeds.flatMap((seed) => HANDOVERS.map((handover) => ({ handover, seed }))))(
   'a cancelled write does not follow the next user of the file: $handover, seed $seed',
