@@ -1,7 +1,8 @@
 // Generates the command reference in docs/reference/commands from the program's help. With --check, fails if it is stale.
+
 import { cephTool } from '../src/cli/ceph/tool.ts'
-import { layOut } from '../src/cli/common/command-help.ts'
-import { namesOf, type Tool, toolHelp } from '../src/cli/common/tool.ts'
+import { layOut, toolHelp } from '../src/cli/common/command-help.ts'
+import { namesOf, type Tool } from '../src/cli/common/tool.ts'
 import { generalHelp, helpFor } from '../src/cli/help.ts'
 import { TOP_LEVEL } from '../src/cli/top-level.ts'
 import { fenced, writePage } from './generated-pages.ts'

@@ -1,8 +1,9 @@
 // `sepiola --help` and `sepiola help COMMAND`: the general help, and the search for the command whose help is requested.
+
 import { cephTool } from './ceph/tool.ts'
-import { commandHelp, layOut } from './common/command-help.ts'
+import { commandHelp, layOut, toolHelp } from './common/command-help.ts'
 import type { HelpTable } from './common/declaration.ts'
-import { findCommand, namesOf, toolHelp } from './common/tool.ts'
+import { findCommand, namesOf } from './common/tool.ts'
 import { TOP_LEVEL, type TopLevelCommand, topLevelNamed } from './top-level.ts'
 
 const INTRODUCTION = `usage: sepiola [--dir DIR | --mon HOST:PORT,... --keyring FILE [--tls-ca FILE]] [--name client.admin] [--format plain|json] COMMAND

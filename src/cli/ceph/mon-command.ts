@@ -1,5 +1,6 @@
 // Monitor commands such as `sepiola status` and `sepiola osd tree`. The arguments are parsed into the command that `ceph` would send.
 // Arguments that match no monitor command may be a radosgw-admin command, such as `sepiola user ls`.
+
 import { lacksCommand } from '../../base/earlier-texts.ts'
 import { errorCodeOf, errorText, fromUtf8, NEWEST_FORMAT } from '../../base/mod.ts'
 import { monCommands, parseCommandLine, verbatimCommands } from '../../mon/mod.ts'
@@ -8,10 +9,9 @@ import type { Globals } from '../common/globals.ts'
 import { takeFiles } from '../common/in-out-files.ts'
 import { type CliIo, type Connect, UsageError } from '../common/io.ts'
 import { findCommand, unsupportedCommand } from '../common/tool.ts'
+import { cephCommands, managerShapes } from './commands.ts'
 import { checkFlags } from './known-flags.ts'
-import { managerShapes } from './manager-commands.ts'
 import { commandForCeph, describedCommands } from './on-ceph.ts'
-import { cephTool } from './tool.ts'
 
 const SHOWS_UPGRADE = ['status', 'upgrade status', 'upgrade finalize']
 const PRINTS_SECRETS = /^(auth|config-key|fs (subvolume )?authorize|machine token)\b/
@@ -25,9 +25,9 @@ export async function runMonCommand(
   ownNames: readonly string[] = [],
 ): Promise<number> {
   const { words, input, output } = takeFiles(argv)
-  const instead = unsupportedCommand(cephTool, words)
+  const instead = unsupportedCommand(cephCommands, words)
   if (instead) throw instead
-  const found = findCommand(cephTool, words)
+  const found = findCommand(cephCommands, words)
   if (!found) {
     const { rgwTool, rgwWords } = await import('../rgw/tool.ts')
     if (rgwWords.has(words[0] ?? '')) return rgwTool.run(argv, { globals, io, connect })

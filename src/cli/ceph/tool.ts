@@ -1,11 +1,11 @@
-// Usage of the `ceph` commands: the monitors' own command descriptions, a description of each argument, and alternatives for unsupported
-// commands.
+// Describes the `ceph` commands for the help: the monitors' own descriptions, and an explanation of each argument.
 
-import { monCommands, unsupportedCommandHints } from '../../mon/mod.ts'
+import { monCommands } from '../../mon/mod.ts'
 import type { Description } from '../common/declaration.ts'
 import type { Tool } from '../common/tool.ts'
+import { cephCommands, TO_DAEMONS } from './commands.ts'
 import { argumentsWithHelp, type Glossary } from './describe.ts'
-import { describeManagerCommands, MANAGER_GLOSSARY } from './manager-commands.ts'
+import { describeManagerCommands, MANAGER_GLOSSARY } from './manager-help.ts'
 
 const shown = (argument: string): string => {
   const name = argument.replace(/[?*]$/, '').toUpperCase()
@@ -179,34 +179,13 @@ const GLOSSARY: Glossary = {
   'pg ls-by-primary ARGS': 'filters: a pool ID, or PG states',
 }
 
-/** Commands that go directly to a daemon (tell/daemons.ts), in the form of the monitors' table. */
-const TO_DAEMONS = [
-  { prefix: 'config show', args: ['daemon', 'option?'], description: 'show the running configuration of a daemon' },
-  {
-    prefix: 'config show-with-defaults',
-    args: ['daemon', 'option?'],
-    description: 'show the running configuration of a daemon, including default values',
-  },
-  { prefix: 'pg force-recovery', args: ['pgid...'], description: 'recover these placement groups first' },
-  { prefix: 'pg force-create', args: ['pgid...'], description: 'create placement groups again after all of their replicas have been lost' },
-  { prefix: 'pg force-backfill', args: ['pgid...'], description: 'backfill these placement groups first' },
-  { prefix: 'pg cancel-force-recovery', args: ['pgid...'], description: 'restore the normal recovery priority of placement groups' },
-  { prefix: 'pg cancel-force-backfill', args: ['pgid...'], description: 'restore the normal backfill priority of placement groups' },
-  { prefix: 'ping', args: ['monitor'], description: 'check that a monitor responds, and show its status' },
-]
-
-/** The arguments are computed on demand, because every monitor command loads this list. */
 const describe = ({ prefix, args, description }: { prefix: string; args: readonly string[]; description: string }): Description => ({
   name: prefix,
   summary: description,
-  get arguments() {
-    return argumentsWithHelp(GLOSSARY, prefix, args.map(shown))
-  },
+  arguments: argumentsWithHelp(GLOSSARY, prefix, args.map(shown)),
 })
 
 export const cephTool: Tool = {
-  name: '',
+  ...cephCommands,
   commands: [...monCommands.map(describe), ...describeManagerCommands(GLOSSARY), ...TO_DAEMONS.map(describe)],
-  aliases: { 'osd blacklist': 'osd blocklist' },
-  instead: unsupportedCommandHints,
 }

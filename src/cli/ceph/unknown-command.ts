@@ -1,7 +1,7 @@
 // The error for an unknown top-level command. It suggests the most similar monitor commands and Sepiola commands.
 import { UsageError } from '../common/io.ts'
 import { unknownCommand } from '../common/tool.ts'
-import { cephTool } from './tool.ts'
+import { cephCommands } from './commands.ts'
 
 const ADVICE: ReadonlyMap<string, string> = new Map([
   ['start', "use 'sepiola up' for a cluster, 'sepiola server DIR' for an S3 server, or 'sepiola cluster start NAME' for one daemon"],
@@ -14,5 +14,5 @@ export function unknownTopLevelCommand(words: readonly string[], own: readonly s
   const advice = ADVICE.get(words[0] ?? '')
   if (advice) return new UsageError(`unknown command '${words[0]}'; ${advice}`)
   const names = own.filter((name) => name !== words[0])
-  return unknownCommand({ ...cephTool, commands: [...cephTool.commands, ...names.map((name) => ({ name, summary: '' }))] }, words)
+  return unknownCommand({ ...cephCommands, commands: [...cephCommands.commands, ...names.map((name) => ({ name, summary: '' }))] }, words)
 }

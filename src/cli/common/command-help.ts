@@ -1,19 +1,12 @@
-// Lays out the help of one command from its declaration: the usage, the summary, and a line for each argument and flag.
-import { type Description, type Flags, type HelpTable, ownFlags, shownFlags, usageLines } from './declaration.ts'
+// Lays out the help of a command or a tool from the declarations: the usage, the summary, and a line for each argument and flag.
+
+import { type Description, flagRows, type HelpTable, ownFlags, shownFlags, usageLines } from './declaration.ts'
+import { findCommand, full, longest, type Tool, unknownCommand } from './tool.ts'
 
 /** A longer label has a line of its own. */
 const LABEL_COLUMNS = 25
 
 type Rows = HelpTable['rows']
-
-/** Returns a row for each flag of a group, or for each flag without a group. */
-export const flagRows = (flags: Flags, group?: string): Rows =>
-  shownFlags(flags)
-    .filter(([, flag]) => flag.group === group)
-    .map(([name, { label, short, value, help, variable }]) => [
-      label ?? `${short === undefined ? '' : `-${short}, `}--${name}${value === undefined ? '' : ` ${value}`}`,
-      variable === undefined ? help : `${help}\n(default: $${variable})`,
-    ])
 
 /** Joins paragraphs and lists with empty lines. The descriptions of all lists begin in the same column. */
 export function layOut(parts: readonly (string | HelpTable | undefined)[], labelColumns = LABEL_COLUMNS): string {
@@ -46,4 +39,32 @@ export function commandHelp(command: Description): string {
     ...(command.notes ?? []),
   ])
   return `${text}\n`
+}
+
+/** A longer usage has its summary on the next line. */
+const LISTED_COLUMNS = 39
+
+function listed(command: Description): string {
+  const usage = usageLines(command)
+    .map((line) => line.replace(/^sepiola /, '  '))
+    .join('\n')
+  const isShort = usage.length < LISTED_COLUMNS && !usage.includes('\n')
+  return isShort ? `${usage.padEnd(LISTED_COLUMNS)} ${command.summary}` : `${usage}\n      ${command.summary}`
+}
+
+/**
+ * Returns the help for one command, for all commands with the given prefix, or for the whole tool. @throws UsageError if nothing matches.
+ */
+export function toolHelp(tool: Tool, words: readonly string[]): string {
+  const found = findCommand(tool, words)
+  if (found && !tool.isSmall) return commandHelp(found.command)
+  const wanted = found
+    ? [found.command]
+    : tool.commands.filter(({ name }) => `${name} `.startsWith(words.length > 0 ? `${words.join(' ')} ` : ''))
+  const instead = wanted.length > 0 ? undefined : longest(words, Object.keys(tool.instead ?? {}))
+  if (instead !== undefined) return `${full(tool, instead)}: ${tool.instead?.[instead]}\n`
+  if (wanted.length === 0) throw unknownCommand(tool, words)
+  if (tool.isSmall) return `${layOut([...wanted.map((one) => commandHelp(one).trimEnd()), ...(tool.notes ?? [])])}\n`
+  const usage = `usage: sepiola ${full(tool, 'COMMAND')}; run 'sepiola help ${full(tool, 'COMMAND')}' for details`
+  return `${layOut([[usage, ...wanted.map(listed)].join('\n'), ...(tool.notes ?? [])])}\n`
 }

@@ -136,6 +136,15 @@ export const ownFlags = ({ forms = [], flags }: Description): Flags => Object.as
 export const shownFlags = (flags: Flags = {}): [string, ShownFlag][] =>
   Object.entries(flags).filter((entry): entry is [string, ShownFlag] => !('isHidden' in entry[1]))
 
+/** Returns a row for each flag of a group, or for each flag without a group. */
+export const flagRows = (flags: Flags, group?: string): HelpTable['rows'] =>
+  shownFlags(flags)
+    .filter(([, flag]) => flag.group === group)
+    .map(([name, { label, short, value, help, variable }]) => [
+      label ?? `${short === undefined ? '' : `-${short}, `}--${name}${value === undefined ? '' : ` ${value}`}`,
+      variable === undefined ? help : `${help}\n(default: $${variable})`,
+    ])
+
 const hasGroups = (description: Description): boolean => shownFlags(ownFlags(description)).some(([, { group }]) => group !== undefined)
 
 function flagUsage([name, { value, short, label, isRequired, isRepeatable }]: [string, ShownFlag]): string {

@@ -1,8 +1,7 @@
-// Tool: a set of commands under one name, such as `rbd`. This file finds and runs the command that was typed, lists the commands in the help,
+// Tool: a set of commands under one name, such as `rbd`. This file finds and runs the command that was typed,
 // suggests commands for a mistyped one, and names alternatives for unsupported Ceph commands.
 import { parseArgs } from 'node:util'
 import { nearestNames, SepiolaError } from '../../base/mod.ts'
-import { commandHelp, layOut } from './command-help.ts'
 import {
   type Command,
   type Description,
@@ -11,7 +10,6 @@ import {
   parseCommandLine,
   parserOptions,
   type Session,
-  usageLines,
   usageOf,
 } from './declaration.ts'
 import { UsageError } from './io.ts'
@@ -49,7 +47,8 @@ export const tool = (declaration: Tool<Command>, find: typeof findCommand<Comman
 })
 
 const isFlag = (word: string): boolean => word.startsWith('-')
-const full = ({ name }: Tool, words: string): string => (name === '' ? words : `${name} ${words}`)
+/** Puts the name of the tool before the words. */
+export const full = ({ name }: Tool, words: string): string => (name === '' ? words : `${name} ${words}`)
 export const namesOf = ({ commands }: Tool): string[] => commands.map(({ name }) => name)
 const aliasesOf = ({ commands, aliases }: Tool): Record<string, string> => ({
   ...Object.fromEntries(commands.flatMap(({ name, aliases = [] }) => aliases.map((alias) => [alias, name]))),
@@ -57,9 +56,10 @@ const aliasesOf = ({ commands, aliases }: Tool): Record<string, string> => ({
 })
 
 /** Returns the longest name that is a prefix of the words. */
-function longest(words: readonly string[], names: readonly string[]): string | undefined {
+export function longest(words: readonly string[], names: readonly string[]): string | undefined {
+  const [first = ''] = words
   const begins = (name: string): boolean => name.split(' ').every((word, i) => words[i] === word)
-  return names.filter(begins).sort((a, b) => b.split(' ').length - a.split(' ').length)[0]
+  return names.filter((name) => name.startsWith(first) && begins(name)).sort((a, b) => b.split(' ').length - a.split(' ').length)[0]
 }
 
 /** Replaces an alias at the start of the words. */
@@ -152,31 +152,3 @@ function longestGroup(words: readonly string[], names: readonly string[]): numbe
 /** Returns a usage error that consists of the problem and the command's usage. */
 export const wrongArguments = (tool: Tool, command: Description, what: string): UsageError =>
   new UsageError(`${full(tool, command.name)}: ${what}; usage: ${usageOf(command)}`)
-
-/** A longer usage has its summary on the next line. */
-const LISTED_COLUMNS = 39
-
-function listed(command: Description): string {
-  const usage = usageLines(command)
-    .map((line) => line.replace(/^sepiola /, '  '))
-    .join('\n')
-  const isShort = usage.length < LISTED_COLUMNS && !usage.includes('\n')
-  return isShort ? `${usage.padEnd(LISTED_COLUMNS)} ${command.summary}` : `${usage}\n      ${command.summary}`
-}
-
-/**
- * Returns the help for one command, for all commands with the given prefix, or for the whole tool. @throws UsageError if nothing matches.
- */
-export function toolHelp(tool: Tool, words: readonly string[]): string {
-  const found = findCommand(tool, words)
-  if (found && !tool.isSmall) return commandHelp(found.command)
-  const wanted = found
-    ? [found.command]
-    : tool.commands.filter(({ name }) => `${name} `.startsWith(words.length > 0 ? `${words.join(' ')} ` : ''))
-  const instead = wanted.length > 0 ? undefined : longest(words, Object.keys(tool.instead ?? {}))
-  if (instead !== undefined) return `${full(tool, instead)}: ${tool.instead?.[instead]}\n`
-  if (wanted.length === 0) throw unknownCommand(tool, words)
-  if (tool.isSmall) return `${layOut([...wanted.map((one) => commandHelp(one).trimEnd()), ...(tool.notes ?? [])])}\n`
-  const usage = `usage: sepiola ${full(tool, 'COMMAND')}; run 'sepiola help ${full(tool, 'COMMAND')}' for details`
-  return `${layOut([[usage, ...wanted.map(listed)].join('\n'), ...(tool.notes ?? [])])}\n`
-}

@@ -2,8 +2,7 @@
 // `fs ls`, `fs get` and `fs rm` exist in both sets; without an argument that begins with '/', they are monitor commands.
 import { SepiolaError } from '../../base/mod.ts'
 import { unmountOnAbort } from '../../cephfs/unmount-on-abort.ts'
-import { flagRows } from '../common/command-help.ts'
-import { type Command, command, type Session } from '../common/declaration.ts'
+import { type Command, command, flagRows, type Session } from '../common/declaration.ts'
 import { sepiolaOnly } from '../common/sepiola-only.ts'
 import { findAmongFlags, namesOf, type RunnableTool, unknownCommand } from '../common/tool.ts'
 import { ATTRIBUTE_COMMANDS } from './attributes.ts'
@@ -67,11 +66,11 @@ const mounting =
   }
 
 async function runOnMonitors(words: readonly string[], { globals, io, connect }: Session): Promise<number> {
-  const { cephTool } = await import('../ceph/tool.ts')
-  if (namesOf(cephTool).some((name) => `${name} `.startsWith(`fs ${words[1]} `)))
+  const { cephCommands } = await import('../ceph/commands.ts')
+  if (namesOf(cephCommands).some((name) => `${name} `.startsWith(`fs ${words[1]} `)))
     return (await import('../ceph/mon-command.ts')).runMonCommand(words, globals, io, connect)
   const files = fsTool.commands.map(({ name, summary }) => ({ name: `fs ${name}`, summary }))
-  throw unknownCommand({ ...cephTool, commands: [...cephTool.commands, ...files] }, words)
+  throw unknownCommand({ ...cephCommands, commands: [...cephCommands.commands, ...files] }, words)
 }
 
 export const fsTool: RunnableTool<Command<FileSession>> = {

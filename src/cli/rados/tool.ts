@@ -1,6 +1,6 @@
 // `sepiola rados`: the list of its commands, and alternatives for those of Ceph's `rados` that are not supported. The output matches that of
 // `rados`. As there, flags may stand anywhere, and a command ignores the flags of the others.
-import { flagRows } from '../common/command-help.ts'
+import { flagRows } from '../common/declaration.ts'
 import { UsageError } from '../common/io.ts'
 import { allFlags, findAmongFlags, findCommand, namesOf, type RunnableTool } from '../common/tool.ts'
 import { BENCH_COMMANDS } from './bench.ts'

@@ -1,5 +1,5 @@
 // `sepiola rbd`: the list of its commands, and alternatives for those of Ceph's `rbd` that are not supported. The output matches that of `rbd`.
-import { flagRows } from '../common/command-help.ts'
+import { flagRows } from '../common/declaration.ts'
 import type { CliIo } from '../common/io.ts'
 import { findCommand, type RunnableTool, unknownCommand } from '../common/tool.ts'
 import { bench } from './bench.ts'

@@ -2,7 +2,7 @@
 import type { Flag } from '../common/declaration.ts'
 
 export type Range = readonly [min: number, max: number]
-export type AdminFlag = Flag & {
+type AdminFlag = Flag & {
   /** The value is an integer in this range. */
   readonly range?: Range
   /** The value is true or false. */

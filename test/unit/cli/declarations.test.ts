@@ -85,6 +85,7 @@ test('no command has a parser or a usage text of its own', () => {
   // The daemons' commands have Ceph's tables, and `test` only looks for the start of the other program's command line.
   expect(offenders.map((file) => file.replaceAll('\\', '/')).sort()).toEqual([
     'ceph/tell/daemons.ts',
+    'common/command-help.ts',
     'common/declaration.ts',
     'common/tool.ts',
     'help.ts',

@@ -5,8 +5,8 @@ import { errnoOf } from '../../common/exit-code.ts'
 import type { Globals } from '../../common/globals.ts'
 import { type CliIo, type Connect, UsageError } from '../../common/io.ts'
 import { findCommand } from '../../common/tool.ts'
+import { cephCommands } from '../commands.ts'
 import { runMonCommand } from '../mon-command.ts'
-import { cephTool } from '../tool.ts'
 import { daemonCommandOf, tellTools } from './usage.ts'
 
 const tellUsage = "sepiola tell mon.X|osd.N|mds.ID COMMAND ...; 'sepiola help tell osd.N' lists an OSD's commands"
@@ -45,7 +45,7 @@ export async function runTell(argv: readonly string[], globals: Globals, io: Cli
   if (who.startsWith('mon.')) {
     const { monitorNames, runTellMon } = await import('./daemons.ts')
     const id = who.slice(4)
-    if (findCommand(tellTools.mon, words) || !findCommand(cephTool, words)) return runTellMon(id, words, io, connect)
+    if (findCommand(tellTools.mon, words) || !findCommand(cephCommands, words)) return runTellMon(id, words, io, connect)
     // Any monitor can answer an ordinary monitor command, such as `tell mon.a health`.
     const names = id === '*' ? [] : await monitorNames(await connect(), io)
     if (id !== '*' && !names.includes(id)) throw (await import('../../../librados/mod.ts')).noMonitor(id, names)

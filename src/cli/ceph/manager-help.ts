@@ -1,19 +1,10 @@
-// The manager's commands on the command line: their usage, the descriptions of their arguments, and their shapes for the parser.
+// Describes the manager's commands and their arguments for the help.
 
-import { type Argument, argumentsOf, managerCommands } from '../../mgr/mod.ts'
+import { type Argument, argumentsOf } from '../../mgr/mod.ts'
 import type { Description, Flag } from '../common/declaration.ts'
+import { isFlag, OFFERED } from './commands.ts'
 import { argumentsWithHelp, explained, type Glossary } from './describe.ts'
 import { flagOf } from './known-flags.ts'
-
-/** `sepiola rbd` has the schedule commands, with the arguments of Ceph's `rbd` program. */
-const offered = managerCommands.filter(({ prefix }) => !prefix.startsWith('rbd trash'))
-const isFlag = ({ type }: Argument): boolean => type === 'Bool'
-
-/** A flag takes no value, so the parser must not know it as an argument. The manager refuses unknown flags. */
-export const managerShapes = offered.map((command) => ({
-  prefix: command.prefix,
-  args: argumentsOf(command).flatMap((one) => (isFlag(one) ? [] : `${one.name}${one.isOptional ? '?' : ''}`)),
-}))
 
 /** These exist only so that Ceph's clients get a clear refusal. */
 const UNSUPPORTED = ['normalization', 'casesensitive']
@@ -64,7 +55,7 @@ export const MANAGER_GLOSSARY: Glossary = {
       [`${kind} create MODE`, 'the permissions of the directory, in octal (default: 755)'],
     ]),
   ),
-  ...Object.fromEntries(offered.map(({ prefix }) => [`${prefix} --force`, 'succeed if there is nothing to remove'])),
+  ...Object.fromEntries(OFFERED.map(({ prefix }) => [`${prefix} --force`, 'succeed if there is nothing to remove'])),
   'fs clone cancel --force': 'succeed if the clone has already finished',
   'fs subvolume rm --force': 'succeed if there is nothing to remove, and also remove a failed or cancelled clone',
 }
@@ -76,20 +67,15 @@ function flagFor(argument: Argument, prefix: string, glossary: Glossary): [strin
   return [flag.slice('--'.length), { value, isRequired: value !== undefined && !argument.isOptional, help }]
 }
 
-/** The details are computed on demand, because every monitor command loads this list. */
 export const describeManagerCommands = (glossary: Glossary): Description[] =>
-  offered.map((command) => {
+  OFFERED.map((command) => {
     const { prefix } = command
-    const shown = (): Argument[] => argumentsOf(command).filter(({ name }) => !UNSUPPORTED.includes(name))
+    const shown = argumentsOf(command).filter(({ name }) => !UNSUPPORTED.includes(name))
     const wordOf = ({ name, isOptional }: Argument): string => (isOptional ? `[${name.toUpperCase()}]` : name.toUpperCase())
     return {
       name: prefix,
       summary: command.description,
-      get arguments() {
-        return argumentsWithHelp(glossary, prefix, shown().filter(isPositional).map(wordOf))
-      },
-      get flags() {
-        return Object.fromEntries(shown().flatMap((one) => (isPositional(one) ? [] : [flagFor(one, prefix, glossary)])))
-      },
+      arguments: argumentsWithHelp(glossary, prefix, shown.filter(isPositional).map(wordOf)),
+      flags: Object.fromEntries(shown.flatMap((one) => (isPositional(one) ? [] : [flagFor(one, prefix, glossary)]))),
     }
   })
