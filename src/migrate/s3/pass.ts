@@ -110,15 +110,11 @@ export class Pass {
   /** Queues a task after the key's earlier tasks. Resolves when the queue has space for it. */
   async #queue(lane: Lane, task: () => Promise<void>): Promise<void> {
     await this.#slots.take(1)
+    const noteFailure = (error: unknown): void => {
+      this.#failure ??= { error }
+    }
     lane.tasks ??= new Lock()
-    void lane.tasks.run(async () => {
-      try {
-        if (!this.#failure) await task()
-      } catch (error) {
-        this.#failure ??= { error }
-      }
-      this.#slots.give(1)
-    })
+    void lane.tasks.run(() => (this.#failure ? undefined : task().catch(noteFailure))).then(() => this.#slots.give(1))
   }
 
   /** Runs an action on one version. If only this version is affected by its failure, the pass continues. */
