@@ -174,8 +174,9 @@ export class Store {
     }
   }
 
-  /** Stops background work, and flushes pending index updates. A worker stops before those to which it can give work. */
+  /** Stops background work, and flushes pending index updates. */
   async stop(): Promise<void> {
+    // A worker stops before those to which it can give work.
     const workers = [this.lifecycle, this.expirer, this.usage, this.events, this.gc, this.index]
     for (const worker of workers) await worker.stop()
   }
