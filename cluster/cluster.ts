@@ -1,5 +1,4 @@
 // Cluster: runs a complete cluster inside a program or a test run, with its daemons in this process or in child processes.
-
 import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
@@ -50,7 +49,6 @@ import { awaitMonitor } from './provision/monitors.ts'
 import type { OsdPlace } from './provision/osds.ts'
 import { type PreparedCluster, prepare, rollBackStart } from './provision/prepare.ts'
 import { rebuildMonitor } from './provision/rebuild-monitor.ts'
-import { cancelRemovalAtExit, removeAtExit } from './remove-at-exit.ts'
 import { type S3Access, s3Access } from './s3.ts'
 import type { SeedsOptions, SimulatedRun, Simulation, SimulationOptions } from './simulation/types.ts'
 import { SnapshotManager } from './snapshots/snapshot-manager.ts'
@@ -63,6 +61,21 @@ import { upgradeClusterImages } from './startup/upgrade-images.ts'
 import { emitWarning, warnAboutStartup } from './startup/warnings.ts'
 import type { ClusterState } from './state-file/cluster-state.ts'
 import { waitForClean, watchDaemons } from './waiting.ts'
+
+const removedAtExit = new Set<string>()
+let isExitHookRegistered = false
+
+/** Removes the temporary directory of an in-process cluster if the program exits without stopping it. No other process would. */
+function removeAtExit(dir: string): void {
+  removedAtExit.add(dir)
+  if (isExitHookRegistered) return
+  isExitHookRegistered = true
+  process.once('exit', () => {
+    for (const left of removedAtExit) removeTemporaryCluster(left)
+  })
+}
+
+const cancelRemovalAtExit = (dir: string): void => void removedAtExit.delete(dir)
 
 /**
  * A running cluster. Create it with `Cluster.start`.

@@ -1,20 +1,18 @@
 // Migrates the data of Sepiola's S3 gateway: master keys, identities and buckets.
-
 import { hasCode } from '../../../backup/mod.ts'
 import { isMasterKey, masterKeysOf, monitorsOf, notesOnMasterKey } from '../../../backup/shared.ts'
 import { execute } from '../../../base/commands/ask.ts'
-import { SepiolaError } from '../../../base/mod.ts'
+import { Options, SepiolaError, silentLogger } from '../../../base/mod.ts'
 import { PoolType } from '../../../maps/mod.ts'
-import type { Store } from '../../../rgw/service/store.ts'
-import { type Bucket, gatewayPoolNames } from '../../../rgw/stored-format.ts'
+import { Store } from '../../../rgw/service/store.ts'
+import { type Bucket, defaultLimits, ensurePools, gatewayApplication, gatewayPoolNames } from '../../../rgw/stored-format.ts'
 import { Refusal } from '../../report.ts'
-import { attempt, check, type Job, type Part } from '../job.ts'
+import { attempt, check, type Job, type Part, type Side } from '../job.ts'
 import { roleOf } from '../pools/roles.ts'
 import type { TargetPools } from '../pools/targets.ts'
 import { EXTRA, MISSING, NAME_TAKEN } from '../report.ts'
 import { type BucketContext, bucketDifference, copyBucket, dropBucket, readBucket, surveyBucket } from './bucket.ts'
 import { GatewayRecords } from './records.ts'
-import { hasGateway, storeOn } from './stores.ts'
 
 const ALL = 'the S3 users and buckets'
 
@@ -36,6 +34,20 @@ async function bucketsOf(job: Job, store: Store): Promise<{ buckets: Bucket[]; i
     }
   }
   return { buckets: [...buckets.values()], isWhole }
+}
+
+/** Whether a gateway has created all its pools, so that opening the store changes nothing. */
+function hasGateway({ rados, kind }: Side): boolean {
+  return Object.values(gatewayPoolNames(kind)).every((name) => {
+    const pool = rados.osdMap.poolByName(name)
+    return pool !== undefined && (kind === 'sepiola' || Object.hasOwn(pool.application, gatewayApplication(kind)))
+  })
+}
+
+/** Creates the gateway's pools if they are missing. Listings through this store never repair the index. */
+async function storeOn({ rados }: Side): Promise<Store> {
+  const limits = { ...defaultLimits, pendingStaleMs: Number.POSITIVE_INFINITY }
+  return new Store({ env: rados.env, pools: await ensurePools(rados), options: new Options(), log: silentLogger, limits })
 }
 
 class BucketsMigration implements Part {
