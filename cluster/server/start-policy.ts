@@ -4,8 +4,8 @@ import { SepiolaError } from '../../src/base/mod.ts'
 import { isAmongOthers } from '../../src/datadir/layout.ts'
 import { restoreAdminKey } from '../provision/admin-key.ts'
 import { makeFileSystem } from '../startup/apply-changes.ts'
+import { retryOnTimeout } from '../startup/deadline.ts'
 import { cannotServe, NO_DATA } from '../startup/missing-daemons.ts'
-import { despiteTimeouts } from '../startup/patience.ts'
 import { announceMachine, existingCluster, newCluster, untilSettled } from '../startup/policies.ts'
 import type { PolicyChoice, Start, StartPolicy } from '../startup/types.ts'
 
@@ -47,7 +47,7 @@ async function ensureAdminKey({ cluster, command, failed, mayRepeat, warn }: Sta
     await command({ prefix: 'auth get', entity: 'client.admin' })
   } catch (error) {
     if (!(error instanceof SepiolaError && error.code === 'EACCES')) throw error
-    await despiteTimeouts(() => restoreAdminKey(cluster.dir, cluster.layout), mayRepeat)
+    await retryOnTimeout(() => restoreAdminKey(cluster.dir, cluster.layout), mayRepeat)
     warn('the key client.admin had been removed or changed, and has been restored because the server needs it')
   }
 }

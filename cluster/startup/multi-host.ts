@@ -16,8 +16,8 @@ import { openSession, ownCaller, type Session } from '../machines/session.ts'
 import { changeSharedS3 } from '../machines/shared-s3.ts'
 import { settleMonitors } from '../provision/monitors.ts'
 import { addMonitors, applyChanges, makeFileSystem, needsKey } from './apply-changes.ts'
+import { POLL_MS, SETTLED_MS, STUCK_MS } from './deadline.ts'
 import { cannotServe, NO_QUORUM } from './missing-daemons.ts'
-import { POLL_MS, SETTLED_MS, STUCK_MS } from './patience.ts'
 import { isHealthy } from './readiness.ts'
 import { allActive, allClean, type ClusterStatus, describe, isHeldBack, progressOf } from './status.ts'
 import type { Quorum, Start, StartPolicy } from './types.ts'
@@ -84,7 +84,7 @@ async function findQuorum(start: Start): Promise<MachineQuorum | string> {
       if ((error as SepiolaError).code !== 'ETIMEDOUT') throw error
     }
     if (monHosts.length > failures.length || hasChanges(start)) waitMs = QUORUM_MS
-    if (performance.now() >= began + waitMs || start.patience.isOver) break
+    if (performance.now() >= began + waitMs || start.deadline.isOver) break
   }
   const why = `${NO_QUORUM}${failures.length > 0 ? ` (${failures.join('; ')})` : ''}`
   if (!hasChanges(start)) return why
@@ -131,7 +131,7 @@ async function syncWithMonitors(start: Start, session: Session): Promise<void> {
  * take hours.
  */
 function untilJoined(start: Start, session: Session, alwaysStaysUp: boolean): (status: ClusterStatus) => Promise<boolean> {
-  const { cluster, patience, options } = start
+  const { cluster, deadline, options } = start
   let placedAt: number | undefined
   let held = { text: '', since: 0 }
   const whileJoining = async (status: ClusterStatus): Promise<boolean> => {
@@ -143,11 +143,11 @@ function untilJoined(start: Start, session: Session, alwaysStaysUp: boolean): (s
       if (hasJoined(layout) && layout.osds.length > 0) await updateMembership(dir, layout, {}, session)
       return false
     }
-    patience.note(`${late.join()} ${progressOf(status)}`)
+    deadline.note(`${late.join()} ${progressOf(status)}`)
     // The monitors have to keep running, so that they accept the command that lets the daemons join.
     if (alwaysStaysUp || (options.timeoutMs === undefined && isHeldBack(status)))
-      return patience.idleMs > STUCK_MS && late.every((name) => start.hasTried(name))
-    if (patience.isOver)
+      return deadline.idleMs > STUCK_MS && late.every((name) => start.hasTried(name))
+    if (deadline.isOver)
       throw new SepiolaError('ETIMEDOUT', `timed out waiting for ${late.join(', ')} to join the cluster: ${describe(status)}`)
     return false
   }

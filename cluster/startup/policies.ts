@@ -12,8 +12,8 @@ import { announce } from '../machines/announce.ts'
 import { settleMonitors } from '../provision/monitors.ts'
 import { recreateFileSystems } from '../provision/recreate-file-systems.ts'
 import { applyChanges, makeFileSystem } from './apply-changes.ts'
+import { POLL_MS, pause, SETTLED_MS, STUCK_MS } from './deadline.ts'
 import { cannotServe, type MissingDaemon, NO_DATA, NO_QUORUM } from './missing-daemons.ts'
-import { POLL_MS, pause, SETTLED_MS, STUCK_MS } from './patience.ts'
 import { isServing, type PgView, type Readiness, readinessOf } from './readiness.ts'
 import { type ClusterStatus, isHeldBack, progressOf } from './status.ts'
 import type { PolicyChoice, Quorum, Start, StartPolicy } from './types.ts'
@@ -83,12 +83,12 @@ const ownQuorum = ({ cluster }: Start): Quorum => ({
 
 /** The first pools, including a gateway's (daemons/start.ts), are created when all OSDs are up, so that their PGs peer only once. */
 async function makeFirstPools(start: Start, osds: readonly Promise<void>[]): Promise<void> {
-  const { cluster, patience, command } = start
+  const { cluster, deadline, command } = start
   await Promise.all(osds)
-  for (let polls = 0; !patience.isOver && !start.isOver; polls++) {
+  for (let polls = 0; !deadline.isOver && !start.isOver; polls++) {
     const { num_up_osds: up } = await ask(command, { prefix: 'osd stat' })
     if (up >= cluster.layout.osds.length) break
-    patience.note(`${up} up`)
+    deadline.note(`${up} up`)
     await pause(polls)
   }
   await makeFileSystem(cluster.layout, command)
@@ -117,10 +117,10 @@ interface Tolerance {
 export const untilSettled =
   (start: Start, { withoutData, whenStuck }: Tolerance): StartPolicy['judge'] =>
   (_quorum, isRecovered) => {
-    const { cluster, patience } = start
+    const { cluster, deadline } = start
     let held: { readonly readiness: Readiness; readonly since: number } | undefined
     return async (status) => {
-      patience.note(progressOf(status))
+      deadline.note(progressOf(status))
       const absent = start.absent()
       const running = daemonsOf(cluster.layout).filter(({ name }) => !absent.some((one) => one.name === name))
       const readiness = readinessOf(status, running, isRecovered, absent.length > 0 ? await pgViews(start) : undefined)
@@ -130,7 +130,7 @@ export const untilSettled =
         if (readiness === 'serving' || withoutData) return true
         throw cannotServe(cluster, absent, NO_DATA)
       }
-      return patience.idleMs > STUCK_MS && whenStuck(status, absent)
+      return deadline.idleMs > STUCK_MS && whenStuck(status, absent)
     }
   }
 

@@ -14,8 +14,8 @@ import { addOsdAtStart } from '../machines/add-daemon.ts'
 import { LAST_QUERY_MS } from '../provision/deadline.ts'
 import type { PreparedCluster } from '../provision/prepare.ts'
 import { addMonitors, needsKey } from './apply-changes.ts'
+import { POLL_MS, pause, retryOnTimeout, StartDeadline } from './deadline.ts'
 import { describeMissing, endedAfterStart, failedToStart, type MissingDaemon } from './missing-daemons.ts'
-import { despiteTimeouts, Patience, POLL_MS, pause } from './patience.ts'
 import { allActive, allClean, type ClusterStatus, describe } from './status.ts'
 import type { PolicyChoice, PolicyMaker, Quorum, Start, StartingCluster, StartPolicy, StartupResult } from './types.ts'
 import { emitWarning } from './warnings.ts'
@@ -45,7 +45,7 @@ class Startup implements Start {
   readonly cluster: StartingCluster
   readonly prepared: PreparedCluster
   readonly options: ClusterOptions
-  readonly patience: Patience
+  readonly deadline: StartDeadline
   readonly warn: (text: string) => void
   readonly failed = new Map<string, MissingDaemon>()
   isOver = false
@@ -58,7 +58,7 @@ class Startup implements Start {
     this.cluster = cluster
     this.prepared = prepared
     this.options = options
-    this.patience = new Patience(options.timeoutMs)
+    this.deadline = new StartDeadline(options.timeoutMs)
     this.warn = options.onWarning ?? emitWarning
     this.#policy = makePolicy(this)
   }
@@ -111,7 +111,7 @@ class Startup implements Start {
       if (!this.#hasSettled && performance.now() > lateAt)
         throw new SepiolaError('ETIMEDOUT', `timed out waiting for HEALTH_OK: the daemons did not start or reply within ${timeoutMs} ms`)
       if (signal?.aborted) throw interrupted()
-      this.patience.tick()
+      this.deadline.tick()
       const absent = this.absent()
       const [first] = absent
       if (first && this.#policy.needsEveryDaemon) throw causedBy(new SepiolaError('EIO', `${first.name} ${first.reason}`), ...first.causes)
@@ -136,12 +136,12 @@ class Startup implements Start {
     if (this.isOver || !needsQuorum) return false
     // A monitor that is still opening its store cannot show progress.
     const isOpening = this.cluster.layout.mons.some(({ id }) => !this.hasTried(`mon.${id}`))
-    return !timesOut || (isOpening && this.options.timeoutMs === undefined) || !this.patience.isOver
+    return !timesOut || (isOpening && this.options.timeoutMs === undefined) || !this.deadline.isOver
   }
 
   readonly command: AdminCommand = async (args, data) => {
-    const reply = await despiteTimeouts(() => this.cluster.command(args, data), this.mayRepeat)
-    this.patience.note(String(args['prefix']))
+    const reply = await retryOnTimeout(() => this.cluster.command(args, data), this.mayRepeat)
+    this.deadline.note(String(args['prefix']))
     return reply
   }
 
@@ -154,7 +154,7 @@ class Startup implements Start {
     this.failed.delete(name)
     try {
       if (needsQuorum && needsKey(cluster, name)) await ensureKey(cluster.dir, name, this.command)
-      await despiteTimeouts(() => cluster.start(name), this.mayRepeat)
+      await retryOnTimeout(() => cluster.start(name), this.mayRepeat)
       this.#ready.add(name)
     } catch (error) {
       if (needsEveryDaemon || this.isOver) throw withDaemonName(name, error)
@@ -163,7 +163,7 @@ class Startup implements Start {
       if (needsQuorum && kind === 'osd')
         await cluster.command({ prefix: 'osd down', ids: [id] }).catch(logFailure(processLog, `cannot mark ${name} down`, isInterruption))
     }
-    this.patience.note(name)
+    this.deadline.note(name)
   }
 
   #startEach(kind: DaemonKind): Promise<void>[] {
@@ -200,9 +200,9 @@ class Startup implements Start {
     const { timesOut, pollMs, judge, acceptsAtTimeout } = this.#policy
     const isStarted = judge(quorum, isRecovered)
     let last: ClusterStatus | undefined
-    for (let polls = 0; !this.isOver && !(timesOut && this.patience.isOver); polls++) {
+    for (let polls = 0; !this.isOver && !(timesOut && this.deadline.isOver); polls++) {
       this.options.signal?.throwIfAborted()
-      last = await despiteTimeouts(() => quorum.status(), this.mayRepeat)
+      last = await retryOnTimeout(() => quorum.status(), this.mayRepeat)
       if (await isStarted(last)) return last
       this.options.onProgress?.(describe(last))
       await (pollMs === undefined ? pause(polls) : sleep(pollMs))

@@ -5,8 +5,8 @@ import type { DaemonState } from '../../src/datadir/daemon-state.ts'
 import type { ClusterLayout } from '../../src/datadir/layout.ts'
 import type { ClusterOptions } from '../config/options.ts'
 import type { PreparedCluster } from '../provision/prepare.ts'
+import type { StartDeadline } from './deadline.ts'
 import type { AdviceContext, MissingDaemon } from './missing-daemons.ts'
-import type { Patience } from './patience.ts'
 import type { ClusterStatus } from './status.ts'
 
 /** The cluster that is being started. */
@@ -25,7 +25,7 @@ export interface Start {
   readonly cluster: StartingCluster
   readonly prepared: PreparedCluster
   readonly options: ClusterOptions
-  readonly patience: Patience
+  readonly deadline: StartDeadline
   /** The daemons that could not start, by name. */
   readonly failed: ReadonlyMap<string, MissingDaemon>
   readonly isOver: boolean
@@ -55,7 +55,7 @@ export interface StartPolicy {
   readonly needsEveryDaemon: boolean
   /** Whether a failure before the cluster has run undoes the changes of cluster.json. If false, they stay once `applyChanges` has ended. */
   readonly rollsBack: boolean
-  /** Whether the start fails when its patience is over. */
+  /** Whether the start fails when its deadline has passed. */
   readonly timesOut: boolean
   /** A fixed delay between two polls of the status. */
   readonly pollMs?: number

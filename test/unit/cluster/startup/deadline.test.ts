@@ -1,15 +1,15 @@
 // A start waits for as long as it makes progress.
 import { expect, test } from 'vitest'
-import { despiteTimeouts, Patience } from '../../../../cluster/startup/patience.ts'
+import { retryOnTimeout, StartDeadline } from '../../../../cluster/startup/deadline.ts'
 import { SepiolaError } from '../../../../src/base/mod.ts'
 
-/** Returns the second at which the patience ends, or undefined if it lasts for ten minutes. */
+/** Returns the second at which the deadline passes, or undefined if it does not within ten minutes. */
 function endOf(timeoutMs: number | undefined, stateAt: (second: number) => string, stepMs = 1000): number | undefined {
   let nowMs = 0
-  const patience = new Patience(timeoutMs, () => nowMs)
+  const deadline = new StartDeadline(timeoutMs, () => nowMs)
   for (; nowMs < 600_000; nowMs += stepMs) {
-    patience.note(stateAt(nowMs / 1000))
-    if (patience.isOver) return nowMs / 1000
+    deadline.note(stateAt(nowMs / 1000))
+    if (deadline.isOver) return nowMs / 1000
   }
   return undefined
 }
@@ -29,6 +29,6 @@ test('the time for which the process is suspended does not count', () => {
 test('a step is repeated after a timeout, but not after another error', async () => {
   const errors = [new SepiolaError('ETIMEDOUT', 'late'), new SepiolaError('ETIMEDOUT', 'late'), new SepiolaError('EIO', 'damaged')]
   const step = (): Promise<never> => Promise.reject(errors.shift())
-  await expect(despiteTimeouts(step, () => false)).rejects.toThrow('late')
-  await expect(despiteTimeouts(step, () => true)).rejects.toThrow('damaged')
+  await expect(retryOnTimeout(step, () => false)).rejects.toThrow('late')
+  await expect(retryOnTimeout(step, () => true)).rejects.toThrow('damaged')
 })

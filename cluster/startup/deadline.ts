@@ -1,4 +1,4 @@
-// Patience: decides when a start has waited long enough. A slow machine is not a failure, so only time without progress counts.
+// StartDeadline: decides when a start has waited long enough. A slow machine is not a failure, so only time without progress counts.
 
 import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -20,9 +20,9 @@ const GAP_MS_MAX = 1000
 /** The number of recent states that are remembered. A cluster that alternates between them makes no progress. */
 const STATES_MAX = 1000
 
-export class Patience {
+export class StartDeadline {
   readonly #now: () => number
-  readonly #deadline: number | undefined
+  readonly #endMs: number | undefined
   readonly #seen = new Set<string>()
   #checkedAt: number
   #idleMs = 0
@@ -31,7 +31,7 @@ export class Patience {
   constructor(timeoutMs: number | undefined, now = (): number => performance.now()) {
     this.#now = now
     this.#checkedAt = now()
-    this.#deadline = timeoutMs === undefined ? undefined : now() + timeoutMs
+    this.#endMs = timeoutMs === undefined ? undefined : now() + timeoutMs
   }
 
   /** Records the state of the start. A state that has not been seen before is progress. */
@@ -55,12 +55,12 @@ export class Patience {
     return this.#idleMs
   }
   get isOver(): boolean {
-    return this.#deadline === undefined ? this.idleMs >= IDLE_MS : this.#now() >= this.#deadline
+    return this.#endMs === undefined ? this.idleMs >= IDLE_MS : this.#now() >= this.#endMs
   }
 }
 
 /** Repeats a step of the start after each timeout, for as long as `mayRepeat` allows. */
-export async function despiteTimeouts<T>(step: () => Promise<T>, mayRepeat: () => boolean): Promise<T> {
+export async function retryOnTimeout<T>(step: () => Promise<T>, mayRepeat: () => boolean): Promise<T> {
   for (;;) {
     try {
       return await step()
