@@ -54,11 +54,11 @@ export class OmapLease {
   }
 
   /** Does nothing if the lease was not acquired. After a failure, the lease expires anyway. @throws like `extend`. */
-  async release(): Promise<void> {
+  async release(options?: typeof EVEN_IF_FULL): Promise<void> {
     const { pool, oid, key } = this.#settings
     const value = this.#lastWritten
     if (value === undefined) return
     this.#lastWritten = undefined
-    await pool.operate(oid, (op) => op.omapCmp(key, 'eq', value).omapRmKeys([key]), EVEN_IF_FULL)
+    await pool.operate(oid, (op) => op.assertExists().omapCmp(key, 'eq', value).omapRmKeys([key]), options)
   }
 }

@@ -4,6 +4,7 @@
 import { isInterruption, logFailure, logUnless } from '../../../base/mod.ts'
 import { isCode } from '../../common/errors.ts'
 import { OmapLease } from '../../common/omap-lease.ts'
+import { EVEN_IF_FULL } from '../../common/rados.ts'
 import { newTag, type StoreContext } from '../../storage/buckets/context.ts'
 import type { BucketQueues } from '../../workers/replication/queue.ts'
 
@@ -58,6 +59,6 @@ export async function withLease<T>(
     renewals.cancel()
     await renewing
     expiry?.cancel()
-    await lease.release().catch(logFailure(context.log, 'cannot release a replication lease', 'ENOENT', isInterruption))
+    await lease.release(EVEN_IF_FULL).catch(logFailure(context.log, 'cannot release a replication lease', 'ENOENT', isInterruption))
   }
 }
