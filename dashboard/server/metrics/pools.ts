@@ -51,7 +51,7 @@ export async function scrapePgs(scrape: Scrape): Promise<void> {
   ])
   if (!dump || !rates) return
   const { out } = scrape
-  const { pg_stats, pg_stats_sum } = pgTablesOf(dump)
+  const { pg_stats = [], pg_stats_sum } = pgTablesOf(dump)
   for (const kind of ['degraded', 'misplaced', 'unfound'] as const) {
     out.gauge(`ceph_num_objects_${kind}`, `Objects that are ${kind}`, {}, pg_stats_sum.stat_sum[`num_objects_${kind}`])
   }

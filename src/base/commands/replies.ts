@@ -32,10 +32,8 @@ export interface Replies {
   'machine token create': JoinToken
   /** For a `JoinRequest` as input. */
   'machine update': JoinReply
-  /** For a command without `who`. */
   'mds metadata': readonly (Metadata & { readonly name: string })[]
   'mon dump': MonDump
-  /** For a command without `id`. */
   'mon metadata': readonly (Metadata & { readonly name: string })[]
   'mon recovery status': RecoveryStatus
   'mon stat': Numbers<'num_mons'>
@@ -75,13 +73,15 @@ export interface Replies {
 /** A command that has JSON output, with Ceph's argument names. */
 export type Question = Readonly<Record<string, unknown>> & { readonly prefix: keyof Replies }
 
-/** The output of a command. For two commands, it also depends on an argument. */
-export type ReplyTo<C extends Question> = C extends { readonly prefix: 'osd metadata' }
-  ? 'id' extends keyof C
-    ? OsdMetadata
-    : readonly OsdMetadata[]
+/** The output of a command. For some commands, it also depends on an argument. */
+export type ReplyTo<C extends Question> = C['prefix'] extends `${string} metadata`
+  ? [keyof C & ('id' | 'who')] extends [never]
+    ? Extract<Replies[C['prefix']], readonly unknown[]>
+    : Extract<Replies[C['prefix']], readonly unknown[]>[number]
   : C extends { readonly prefix: 'pg dump' }
-    ? PgDump<PgTables<C extends { readonly dumpcontents: readonly (infer Section)[] } ? Section : 'sum' | 'pgs' | 'pools' | 'osds'>>
+    ? PgDump<
+        C extends { readonly dumpcontents: readonly (infer Section)[] } ? NamedTables<Section> : PgTables<'sum' | 'pgs' | 'pools' | 'osds'>
+      >
     : Replies[C['prefix']]
 
 // ---- status and health
@@ -322,7 +322,9 @@ type PgTables<Section> = ('sum' extends Section ? { readonly pg_stats_sum: { rea
   ('pgs_brief' extends Section ? { readonly pg_stats: readonly PgBrief[] } : unknown) &
   ('pools' extends Section ? { readonly pool_stats: readonly { readonly poolid: number; readonly stat_sum: StatSum }[] } : unknown) &
   ('osds' extends Section ? { readonly osd_stats: readonly Numbers<'osd' | 'kb' | 'kb_used'>[] } : unknown)
-/** If the command names sections, Ceph returns their tables without `pg_map` around them, and without an epoch. */
+/** If `sum` is among the sections, Ceph ignores the others. */
+type NamedTables<Section> = 'sum' extends Section ? PgTables<'sum'> & Partial<PgTables<Section>> : PgTables<Section>
+/** If the command names sections other than `sum`, Ceph returns their tables without `pg_map` around them, and without an epoch. */
 type PgDump<Tables> = { readonly pg_map: Tables & Numbers<'last_osdmap_epoch'> } | (Tables & { readonly pg_map?: never })
 
 /** Returns the tables of `pg dump` from either form of its output. */
