@@ -77,7 +77,7 @@ export type Question = Readonly<Record<string, unknown>> & { readonly prefix: ke
 export type ReplyTo<C extends Question> = C['prefix'] extends `${string} metadata`
   ? [keyof C & ('id' | 'who')] extends [never]
     ? Extract<Replies[C['prefix']], readonly unknown[]>
-    : Extract<Replies[C['prefix']], readonly unknown[]>[number]
+    : Omit<Extract<Replies[C['prefix']], readonly unknown[]>[number], 'name'>
   : C extends { readonly prefix: 'pg dump' }
     ? PgDump<
         C extends { readonly dumpcontents: readonly (infer Section)[] } ? NamedTables<Section> : PgTables<'sum' | 'pgs' | 'pools' | 'osds'>
