@@ -11,7 +11,7 @@ const TIMEOUT_MS: Record<Size, number> = { short: 240_000, long: 600_000, releas
 /** The settings of a whole run. */
 export const RUN_SETTINGS = {
   // There are more workers than two cores, because many files wait for daemons, timers and disks.
-  maxWorkers: 3,
+  maxWorkers: 4,
   // AWS's SDK gives this advice for every empty object.
   onConsoleLog: (text) => !text.startsWith('Are you using a Stream of unknown length'),
   slowTestThreshold: 10_000,
