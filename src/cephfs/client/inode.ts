@@ -146,7 +146,7 @@ export class Inode {
   pages: PageCache | undefined
   /** Incremented whenever the data may have changed, so that the result of a read in flight is not cached. */
   dataVersion = 0
-  /** Serialises this client's appends. */
+  /** @internal Serialises this client's appends. */
   readonly appends = new Lock()
 
   constructor(ino: number, snapid: number) {
