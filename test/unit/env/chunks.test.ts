@@ -97,6 +97,19 @@ describe('the code cache', () => {
     }
   })
 
+  test('stays usable while another process replaces it', () => {
+    const one = answering('one.js', 1)
+    const two = answering('two.js', 2)
+    for (const path of [one, two]) run(path)
+    const cache = new CodeCache()
+    cache.open(file())
+    run(answering('one.js', 111))
+    const { ino } = statSync(file())
+    expect((linker(cache)(two)['answer'] as () => unknown)()).toBe(2)
+    cache.close()
+    expect(statSync(file()).ino).toBe(ino)
+  })
+
   test('is done without where it cannot be written', () => {
     const cache = new CodeCache()
     cache.open(join(dir, 'gone', 'cache'))
