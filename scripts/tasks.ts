@@ -50,6 +50,7 @@ const bench: Group = {
   tasks: {
     compare: onBuild("a server or a cluster, alone or beside its peers; see 'npm run bench -- compare --help'", 'test/bench/main.ts'),
     start: onBuild("a server's start", 'test/bench/server-start.ts'),
+    commands: onBuild('the start of short commands, beside the previous release', 'test/bench/commands.ts'),
     restart: onBuild('the start of a server with a million objects, beside the previous release', 'test/bench/restart.ts'),
     idle: onBuild('a server without requests, beside the previous release', 'test/bench/idle.ts'),
     fixtures: onBuild("an embedded cluster's start, reset and snapshots", 'test/bench/fixtures/main.ts'),

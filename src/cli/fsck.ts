@@ -14,7 +14,7 @@ import { dataDirectoryIn } from '../datadir/server-folder.ts'
 import { daemonsWithStores } from '../datadir/stored-daemons.ts'
 import type { Env } from '../env/mod.ts'
 import { createNodeEnv } from '../env/node/mod.ts'
-import { fsckOsd, hasLoss, isFatal, type Losses } from '../osd/mod.ts'
+import type { Losses } from '../osd/mod.ts'
 import type { CliIo } from './common/io.ts'
 import { assertNotRootFor } from './common/owner.ts'
 
@@ -83,6 +83,7 @@ async function rehearseOsd(path: string): Promise<Problem | undefined> {
       logUnless(error, processLog, `cannot read ${path}/osd.json`, isMissingPath, 'EIO')
     }
     if (identity) writeFileSync(join(copy, 'osd.json'), identity)
+    const { fsckOsd, isFatal } = await import('../osd/mod.ts')
     const fatal = (await fsckOsd(env, copy, true, { skipsData: true })).errors.find(isFatal)
     return (
       fatal && { ...fatal, detail: `${fatal.detail.replaceAll(copy, () => path)}; the repair cannot succeed, so it has changed nothing` }
@@ -110,6 +111,7 @@ async function checkStore(given: string, repair: boolean): Promise<StoreResult> 
     const found = { errors: [fatal], collections: 0, objects: 0, bytes: 0, blocks: 0, omapKeys: 0, logFrames: 0 }
     return { found, summary: '', isLoss: false }
   }
+  const { fsckOsd, hasLoss } = await import('../osd/mod.ts')
   checkFiles()
   const found = await fsckOsd(env, path, repair)
   const { collections, objects, bytes, omapKeys, blocks } = found

@@ -1,10 +1,12 @@
 // `sepiola --help` and `sepiola help COMMAND`: the general help, and the search for the command whose help is requested.
 
-import { cephTool } from './ceph/tool.ts'
 import { commandHelp, layOut, toolHelp } from './common/command-help.ts'
 import type { HelpTable } from './common/declaration.ts'
 import { findCommand, namesOf } from './common/tool.ts'
 import { TOP_LEVEL, type TopLevelCommand, topLevelNamed } from './top-level.ts'
+
+/** It loads the monitors' code, which the help of Sepiola's own commands does not need. */
+const loadCephTool = async () => (await import('./ceph/tool.ts')).cephTool
 
 const INTRODUCTION = `usage: sepiola [--dir DIR | --mon HOST:PORT,... --keyring FILE [--tls-ca FILE]] [--name client.admin] [--format plain|json] COMMAND
 
@@ -68,7 +70,7 @@ async function daemonHelp([verb, target = '', ...rest]: readonly string[]): Prom
   const kind = verb === 'tell' || verb === 'daemon' ? /^(osd|mon|mds)(\.|$)/.exec(target)?.[1] : undefined
   if (kind) return toolHelp(tellTools[kind as 'osd'], rest)
   if (verb === 'tell') return [osd, mon, mds].map((tool) => toolHelp(tool, [])).join('\n')
-  if (verb === 'pg' && target === '') return `${toolHelp(cephTool, [verb])}\n${toolHelp(pg, [])}`
+  if (verb === 'pg' && target === '') return `${toolHelp(await loadCephTool(), [verb])}\n${toolHelp(pg, [])}`
   return verb === 'pg' && /^(PGID|\d+\.[0-9a-f]+)$/.test(target) ? toolHelp(pg, rest) : undefined
 }
 
@@ -83,10 +85,11 @@ export async function helpFor(typed: readonly string[]): Promise<string> {
     if (rest.length === 0 || findCommand(own, rest)) return toolHelp(own, rest)
     if (verb === 'rgw') return toolHelp((await import('./rgw/tool.ts')).rgwTool, rest)
     // `help fs volume` refers to monitor commands.
+    const cephTool = await loadCephTool()
     if (namesOf(cephTool).some((name) => `${name} `.startsWith(`${words.join(' ')} `))) return toolHelp(cephTool, words)
     return toolHelp(own, own.isSmall ? [] : rest)
   }
   const { rgwTool, rgwWords } = await import('./rgw/tool.ts')
   if (rgwWords.has(verb)) return toolHelp(rgwTool, words)
-  return (await daemonHelp(words)) ?? toolHelp(cephTool, words)
+  return (await daemonHelp(words)) ?? toolHelp(await loadCephTool(), words)
 }

@@ -1,25 +1,14 @@
 // `sepiola backup create|list|verify|prune`: the commands that write, list, check and remove the backups of a repository.
 
 import { isAbsolute, relative, resolve } from 'node:path'
-import {
-  allKinds,
-  createBackup,
-  hasCode,
-  type Manifest,
-  pruneBackups,
-  type Repository,
-  type Retention,
-  type Unreadable,
-  unreadableText,
-  verifyBackups,
-} from '../../backup/mod.ts'
+import type { Manifest, Repository, Retention, Unreadable } from '../../backup/mod.ts'
 import { forgetStatus, recordFailure, statusesAt } from '../../backup/status.ts'
 import { isoStamp, logFailure, processLog } from '../../base/mod.ts'
 import { FAILED, PARTIAL } from '../common/exit-code.ts'
 import { UsageError } from '../common/io.ts'
 import { bytesText, counted, table } from '../common/text.ts'
 import { backupCommand, DRY_RUN, KEEP_FLAGS, lines, print, reporter, TARGET } from './command.ts'
-import { missingRepository, REPOSITORY_FLAGS, withRepository } from './repository.ts'
+import { loadBackups, missingRepository, REPOSITORY_FLAGS, withRepository } from './repository.ts'
 
 const RULES = ['last', 'daily', 'weekly', 'monthly'] as const
 
@@ -48,6 +37,7 @@ const create = backupCommand({
     const within = relative(resolve(globals.dir), resolve(target))
     if (!target.includes('://') && !/^\.\.(?:[/\\]|$)/.test(within) && !isAbsolute(within))
       throw new UsageError(`${target} is inside the data directory ${globals.dir}; store backups on another disk or machine`)
+    const { allKinds, createBackup, hasCode, unreadableText } = await loadBackups()
     const { onNote, warn, show } = reporter(io)
     const unreadable: Unreadable[] = []
     const rados = await connect()
@@ -130,6 +120,7 @@ const verify = backupCommand({
   async run({ args: [target = ''], flags, io }) {
     const { show } = reporter(io)
     const onProgress = (bytes: number, total: number): void => show(() => `checked ${bytesText(bytes)} of ${bytesText(total)}`)
+    const { verifyBackups } = await loadBackups()
     const report = await withRepository(target, flags, io, (repository) =>
       verifyBackups(repository, { repair: flags.repair === true, signal: io.signal, onProgress }),
     )
@@ -162,6 +153,7 @@ const prune = backupCommand({
       }),
     )
     const dryRun = flags['dry-run'] === true
+    const { pruneBackups } = await loadBackups()
     const { kept, removed, bytesFreed, bytesRetained, notes } = await withRepository(target, flags, io, (repository) =>
       pruneBackups(repository, { keep, remove: flags.backup, dryRun, signal: io.signal }),
     )

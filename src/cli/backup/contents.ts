@@ -1,21 +1,20 @@
 // `sepiola backup contents` and `sepiola backup extract`: list the items of a backup, or write them as plain files. Neither needs a cluster.
 
 import { resolve } from 'node:path'
-import { allKinds, type Item, visitContents } from '../../backup/mod.ts'
+import type { Item, visitContents } from '../../backup/mod.ts'
 import { isoStamp, SepiolaError } from '../../base/mod.ts'
 import { PARTIAL } from '../common/exit-code.ts'
 import { assertEmptyFolder, FileTree } from '../common/file-tree.ts'
 import type { CliIo } from '../common/io.ts'
 import { bytesText, counted, printable } from '../common/text.ts'
 import { BACKUP, backupCommand, PART_FLAGS, print, reporter, selectionOf, TARGET } from './command.ts'
-import { REPOSITORY_FLAGS, withRepository } from './repository.ts'
+import { loadBackups, REPOSITORY_FLAGS, withRepository } from './repository.ts'
 
 const SIZE_COLUMNS = 14
 
-function optionsOf(io: CliIo, values: Parameters<typeof selectionOf>[0]): Omit<Parameters<typeof visitContents>[1], 'visit'> {
+function optionsOf(io: CliIo, values: Parameters<typeof selectionOf>[0]): Omit<Parameters<typeof visitContents>[1], 'visit' | 'kinds'> {
   const { onNote, warn } = reporter(io)
   return {
-    kinds: allKinds,
     id: values.backup,
     selection: selectionOf(values),
     signal: io.signal,
@@ -40,7 +39,10 @@ export const contents = backupCommand({
       else io.out(`${separator}\n${JSON.stringify({ name, type, size, modified })}`)
       separator = ','
     }
-    const { items, lost } = await withRepository(target, flags, io, (repository) => visitContents(repository, { ...options, visit }))
+    const { allKinds, visitContents } = await loadBackups()
+    const { items, lost } = await withRepository(target, flags, io, (repository) =>
+      visitContents(repository, { ...options, kinds: allKinds, visit }),
+    )
     if (io.format !== 'plain') io.out(items === 0 ? '[]\n' : '\n]\n')
     return lost.length > 0 ? PARTIAL : 0
   },
@@ -72,8 +74,9 @@ export const extract = backupCommand({
       bytes += item.type === 'directory' ? 0 : item.size
       show(() => `wrote ${bytesText(bytes)}`)
     }
+    const { allKinds, visitContents } = await loadBackups()
     const { id, items, lost } = await withRepository(target, flags, io, (repository) =>
-      visitContents(repository, { ...options, visit }).finally(() => tree?.finish()),
+      visitContents(repository, { ...options, kinds: allKinds, visit }).finally(() => tree?.finish()),
     ).catch((cause: NodeJS.ErrnoException) => {
       if (cause.code !== 'ENOSPC' && cause.code !== 'EDQUOT') throw cause
       throw new SepiolaError(cause.code, `the file system of ${out} is full; choose another folder, or extract one part at a time`, {

@@ -1,7 +1,7 @@
 // Opens the repository that a `sepiola backup` command names, with the passphrase and credentials from files and variables.
 import { setMaxListeners } from 'node:events'
 import { dirname, resolve } from 'node:path'
-import { folderTarget, Repository, s3Target, type Target } from '../../backup/mod.ts'
+import type { Repository, Target } from '../../backup/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { countBuffers, limitYoungGeneration } from '../../env/node/heap.ts'
@@ -63,7 +63,11 @@ function cutoffAfter(interrupt: AbortSignal): () => AbortSignal {
   return () => (interrupt.aborted ? abortLater(new AbortController()) : earlier.signal)
 }
 
+/** Help and completion read the declarations of the commands, and must not pay for this large module. */
+export const loadBackups = () => import('../../backup/mod.ts')
+
 async function targetOf(env: Env, text: string, flags: RepositoryFlags, io: CliIo): Promise<{ target: Target; client?: S3Client }> {
+  const { folderTarget, s3Target } = await loadBackups()
   if (!isUrl(text)) {
     if (text === '') throw new UsageError('TARGET is empty: expected a folder or a URL')
     const remote = Object.keys(REMOTE_FLAGS).find((name) => flags[name as keyof RemoteFlags] !== undefined)
@@ -126,6 +130,7 @@ export async function withRepository<T>(
     countBuffers(HEAP_GROWING_PERCENT)
     limitYoungGeneration(YOUNG_GENERATION_BYTES)
   }
+  const { Repository } = await loadBackups()
   const env = creation?.holder ? holding(createNodeEnv(), creation.holder) : createNodeEnv()
   const { target: plain, client } = await targetOf(env, text, flags, io)
   const target = creation?.onProgress ? reporting(plain, creation.onProgress) : plain
@@ -147,6 +152,7 @@ export async function withRepository<T>(
 
 /** Opens the repository, or checks that one could be created. It writes nothing. */
 export async function checkRepository(text: string, flags: RepositoryFlags, io: CliIo, { check }: Creation): Promise<void> {
+  const { Repository } = await loadBackups()
   const env = createNodeEnv()
   const { target, client } = await targetOf(env, text, flags, io)
   try {

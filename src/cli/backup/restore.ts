@@ -1,6 +1,6 @@
 // `sepiola backup restore`: restores a backup or a part of it, or repairs the damaged items of a running cluster.
 
-import { allKinds, type Repository, type RootUser, repairFromBackups, restoreBackup } from '../../backup/mod.ts'
+import type { Repository, RootUser } from '../../backup/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
 import { adminUidOf, readLayout } from '../../datadir/layout.ts'
 import { inGroup, type Session } from '../common/declaration.ts'
@@ -8,7 +8,7 @@ import { PARTIAL } from '../common/exit-code.ts'
 import { UsageError } from '../common/io.ts'
 import { bytesText, counted, printable } from '../common/text.ts'
 import { BACKUP, backupCommand, DRY_RUN, lines, PART_FLAGS, PART_TITLE, print, reporter, selectionOf, TARGET } from './command.ts'
-import { REPOSITORY_FLAGS, withRepository } from './repository.ts'
+import { loadBackups, REPOSITORY_FLAGS, withRepository } from './repository.ts'
 
 /** Returns the root user if the data directory is that of the connected cluster, and `sepiola server` has run it. */
 function rootUserIn(dir: string, fsid: string): RootUser | undefined {
@@ -30,6 +30,7 @@ async function repair(
 ) {
   const { onNote, warn } = reporter(io)
   const verb = choices.dryRun ? 'would repair' : 'repaired'
+  const { allKinds, repairFromBackups } = await loadBackups()
   const { repaired, left, warnings } = await repairFromBackups(repository, await connect(), {
     ...choices,
     kinds: allKinds,
@@ -88,6 +89,7 @@ export const restore = backupCommand({
       )
 
     const { onNote, warn, show } = reporter(io)
+    const { allKinds, restoreBackup } = await loadBackups()
     const { id, steps, lost } = await withRepository(target, flags, io, async (repository) => {
       const rados = await connect()
       return restoreBackup(repository, rados, {

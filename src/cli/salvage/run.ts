@@ -13,7 +13,7 @@ import { dataDirectoryIn } from '../../datadir/server-folder.ts'
 import { daemonsWithStores } from '../../datadir/stored-daemons.ts'
 import { isStoreOpen } from '../../env/node/mod.ts'
 import type { Pool } from '../../maps/mod.ts'
-import { Catalog } from '../../osd/mod.ts'
+import type { Catalog } from '../../osd/mod.ts'
 import { gatewayApplication, splitBucketName } from '../../rgw/stored-format.ts'
 import { type CommandLine, command, joinValues } from '../common/declaration.ts'
 import { PARTIAL } from '../common/exit-code.ts'
@@ -214,6 +214,7 @@ async function salvage({ given, out, ofClients }: ReturnType<typeof requestOf>, 
 
   await using sources = new Sources(monitors)
   for (const folder of osds) await sources.addOsd(folder)
+  const { Catalog } = await import('../../osd/mod.ts')
   const catalog = await Catalog.read(sources.osds, await sources.newStore('catalog'), mayHoldObjects)
   const pools = catalog.incompletePools()
   const hasLosses = !catalog.map || pools.length > 0

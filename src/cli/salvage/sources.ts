@@ -7,7 +7,7 @@ import { assertReadable } from '../../datadir/permissions.ts'
 import { StoreCopies } from '../../datadir/store-copies.ts'
 import type { Kv } from '../../env/mod.ts'
 import { readRecords } from '../../mon/store/records.ts'
-import { openCopy, type StoppedOsd } from '../../osd/mod.ts'
+import type { StoppedOsd } from '../../osd/mod.ts'
 
 export class Sources implements AsyncDisposable {
   readonly osds: StoppedOsd[] = []
@@ -38,6 +38,7 @@ export class Sources implements AsyncDisposable {
     if (!existsSync(block)) return void this.losses.push(`${block} is missing`)
     const copy = await this.#copies.ofOsd(folder)
     const describe = (text: string): string => `${name}: ${this.#copies.describe(text)}`
+    const { openCopy } = await import('../../osd/mod.ts')
     try {
       const osd = await openCopy(this.#copies.env, copy)
       this.#copies.defer(() => osd.store.close())
