@@ -1,10 +1,12 @@
 // A server's gateway whose OSD starts slowly. Requests wait for an OSD that only has to boot, and are refused if a command is needed.
+
 import { expect, test, vi } from 'vitest'
 import { ServerGateway } from '../../../cluster/daemons/server-gateway.ts'
 import { newNotice } from '../../../cluster/daemons/server-notice.ts'
 import { silentLogger } from '../../../src/base/mod.ts'
 import { SimWorld } from '../../../src/env/sim/mod.ts'
 import type { Rados } from '../../../src/librados/mod.ts'
+import { SINGLE_THREAD } from '../../../src/rgw/common/threads/mod.ts'
 import type { Front } from '../../../src/rgw/mod.ts'
 import { MapDriver } from '../mon/core/map-driver.ts'
 
@@ -28,7 +30,7 @@ test.each<[state: string, cause: string, isRefused: boolean, prepare: (driver: M
   prepare(driver)
   const world = new SimWorld({ seed: 1 })
   const refuse = vi.fn()
-  const front = { gate: { refuse } } as unknown as Front
+  const front = { gate: { refuse }, threads: SINGLE_THREAD } as unknown as Front
   const starting = ServerGateway.start({
     dir: '/data',
     timers: world.process('rgw.a').timers,
