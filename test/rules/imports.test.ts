@@ -132,7 +132,13 @@ describe('modules', () => {
       const publicFiles = modules[name]?.publicFiles ?? []
       return publicFiles === 'all' || ['mod.ts', ...publicFiles].includes(file.slice(name.length + 1))
     }
-    expect(lines(betweenModules.filter((i) => !isPublic(target(i))).map((i) => `${i.from}: ${target(i)} is not a public file`))).toBe('')
+    expect(
+      lines(
+        betweenModules
+          .filter((i) => !isPublic(target(i)))
+          .map((i) => `${i.from}: ${target(i)} is not in the \`publicFiles\` of its module (sources/modules.ts)`),
+      ),
+    ).toBe('')
     const used = new Set(betweenModules.map(target))
     const listed = Object.entries(modules).flatMap(([name, { publicFiles = [] }]) =>
       publicFiles === 'all' ? [] : publicFiles.map((file) => `${name}/${file}`),
