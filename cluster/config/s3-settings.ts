@@ -1,4 +1,4 @@
-// The settings of a cluster's S3 endpoint. This module handles those that are not plain values (keys, users and TLS), merges the
+// The settings of a cluster's S3 endpoint. This module handles the settings that are not plain values (keys, users and TLS), merges the
 // options with the saved settings, and generates or installs the certificate.
 
 import { randomBytes, X509Certificate } from 'node:crypto'

@@ -64,7 +64,7 @@ export const COPY_COMMANDS = [
     summary: 'Copies the files and objects that the target lacks.',
     arguments: words('SOURCE', 'TARGET'),
     flags: {
-      overwrite: { help: 'replace those that differ' },
+      overwrite: { help: 'replace the objects and files that differ' },
       remove: { help: 'remove the objects that the source lacks' },
       attr: METADATA_FLAGS.attr,
     },

@@ -1,4 +1,4 @@
-// The command line and the variables of `sepiola server`: MinIO's, and those that the table of settings gives to a server.
+// The command line and the variables of `sepiola server`: MinIO's flags and variables, and the server's rows of the table of settings.
 import {
   type CommandLine,
   type HelpTable,

@@ -1,5 +1,5 @@
 // Periodic timers that cost an idle process little. Each wake-up of a sleeping thread takes more CPU time than most callbacks do, so the
-// timers of a thread share their wake-ups, and those that only look for work slow down while a server rests.
+// timers of a thread share their wake-ups, and the timers that only look for work slow down while a server rests.
 import type { Env, TimerHandle } from '../types.ts'
 
 const GRID_MS = 1000

@@ -39,6 +39,6 @@ export function withCephCode(prefix: string, result: CommandResult): CommandResu
   return given ? { ...result, rc: translate(prefix, result.rc, (reason) => reason === given) } : result
 }
 
-/** Applies the other rows to a reply, and also those that a leader of an earlier release has not applied. */
+/** Applies the other rows to a reply, and also the rows that a leader of an earlier release has not applied. */
 export const cephCode = (prefix: string, rc: number, outs: string): number =>
   translate(prefix, rc, (reason) => reason === undefined || givesReason(outs, reason))

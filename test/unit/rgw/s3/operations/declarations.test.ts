@@ -33,7 +33,7 @@ test('each request has exactly one operation without a condition', () => {
   expect(plain.sort()).toEqual([...new Set(declarations.map(({ request }) => request))].sort())
 })
 
-test('every operation has one row, except those that no SDK can call successfully, which have tests of their own', () => {
+test('every operation has one row, except the operations that no SDK can call successfully, which have tests of their own', () => {
   const withoutRow = [
     'DeleteBucketNotificationConfiguration',
     'GET /?replication',
