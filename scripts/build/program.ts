@@ -2,6 +2,7 @@
 import { join } from 'node:path'
 import type { InputOptions, OutputChunk, Plugin } from 'rolldown'
 import { bundle } from './bundle.ts'
+import { completionTable } from './completion.ts'
 import { writeEntries } from './entries.ts'
 import { builtins, dependencies, embeddedXxhash } from './externals.ts'
 import { dist, entryPoints, programEntries, separateEntries } from './manifest.ts'
@@ -14,7 +15,7 @@ const importModule: Plugin = {
 
 const chunks: InputOptions = {
   input: { ...entryPoints, ...programEntries },
-  plugins: [builtins, dependencies, importModule],
+  plugins: [builtins, dependencies, importModule, completionTable],
   preserveEntrySignatures: 'strict',
   makeAbsoluteExternalsRelative: false,
 }

@@ -42,4 +42,5 @@ try {
 }
 writeFileSync(`${base}.runtime.txt`, `${(await runtimeMembers(root)).join('\n')}\n`)
 const { commandTable } = await import(pathToFileURL(join(root, 'src/cli/completion/table.ts')).href)
-writeFileSync(`${base}.commands.txt`, `${await commandTable()}\n`)
+const { loadAll } = await import(pathToFileURL(join(root, 'src/cli/top-level.ts')).href)
+writeFileSync(`${base}.commands.txt`, `${await commandTable(loadAll)}\n`)

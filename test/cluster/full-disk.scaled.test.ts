@@ -88,7 +88,7 @@ class Objects {
   }
 }
 
-const CYCLES = Number(process.env['SEPIOLA_FILL_CYCLES'] ?? sized({ long: 3, release: 6 }))
+const CYCLES = sized({ long: 3, release: 6, campaign: 20 })
 
 const LAYOUTS: { kind: DiskKind; osds: number; diskMib: number; usableMib: number; isReleaseOnly?: true }[] = [
   { kind: 'tmpfs', osds: 1, diskMib: 100, usableMib: 42, isReleaseOnly: true },

@@ -40,11 +40,7 @@ describe.each(releases)('a program written for %s', (release) => {
   })
 
   test('finds every command and flag', async () => {
-    const table = new Map(
-      commandTable(await loadAll())
-        .split('\n')
-        .map((line) => line.split(' :') as [string, string]),
-    )
+    const table = new Map((await commandTable(loadAll)).split('\n').map((line) => line.split(' :') as [string, string]))
     const missing: string[] = []
     for (const line of recordedLines(release, 'commands')) {
       const [command = '', flags = ''] = line.split(' :')

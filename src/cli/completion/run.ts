@@ -24,7 +24,7 @@ export const completionCommand = (loadAll: () => Promise<readonly (Description |
     async run({ args: [shell = 'bash'], usage, io }) {
       const script = Object.hasOwn(scripts, shell) ? scripts[shell] : undefined
       if (!script) throw new UsageError(`unsupported shell '${shell}'; usage: ${usage}`)
-      io.out(script(commandTable(await loadAll())))
+      io.out(script(await commandTable(loadAll)))
       return 0
     },
   })

@@ -1,4 +1,5 @@
 // The table of commands and options that the completion scripts embed. It is derived from the declarations.
+// The build replaces this file with its result (scripts/build/completion.ts), because a shell asks for it at every start.
 import { cephTool } from '../ceph/tool.ts'
 import { type Description, ownFlags, shownFlags } from '../common/declaration.ts'
 import type { Tool } from '../common/tool.ts'
@@ -20,8 +21,9 @@ function linesOf(name: string, command: Description): string[] {
   return [`${name} :${optionsOf(command).join(' ')}`, ...choices.map((choice) => `${name} ${choice} :`)]
 }
 
-/** Returns one sorted line per command, such as `rbd resize :--size --allow-shrink`. @param own Sepiola's own commands and tools. */
-export function commandTable(own: readonly (Description | Tool)[]): string {
+/** Returns one sorted line per command, such as `rbd resize :--size --allow-shrink`. @param load loads Sepiola's own commands and tools. */
+export async function commandTable(load: () => Promise<readonly (Description | Tool)[]>): Promise<string> {
+  const own = await load()
   const lines = [...own, cephTool, rgwTool].flatMap((one) =>
     'commands' in one ? one.commands.flatMap((command) => linesOf(`${one.name} ${command.name}`.trim(), command)) : linesOf(one.name, one),
   )

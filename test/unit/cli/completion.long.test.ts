@@ -7,6 +7,7 @@ import { afterAll, expect, test } from 'vitest'
 import { completionCommand } from '../../../src/cli/completion/run.ts'
 import { loadAll, TOP_LEVEL } from '../../../src/cli/top-level.ts'
 import { sessionOf } from '../../support/cli-session.ts'
+import { program, run } from '../../support/program.ts'
 
 const home = mkdtempSync(join(tmpdir(), 'sepiola-completion-'))
 afterAll(() => rmSync(home, { recursive: true }))
@@ -52,11 +53,11 @@ const shells: Readonly<Record<string, { program: string[]; file: string; ask(lin
 }
 
 test.for(Object.entries(shells))('%s completes each word from those before it', async ([name, shell], context) => {
-  const [program = '', ...args] = shell.program
+  const [file = '', ...args] = shell.program
   writeFileSync(join(home, shell.file), [await completionScript(name), ...Object.keys(cases).map(shell.ask)].join('\n'))
   const env = { PATH: process.env['PATH'], HOME: home, POWERSHELL_TELEMETRY_OPTOUT: '1', POWERSHELL_UPDATECHECK: 'Off' }
-  const { error, stdout, stderr } = spawnSync(program, [...args, shell.file], { cwd: home, env, encoding: 'utf8' })
-  context.skip(error !== undefined, `it needs ${program}`)
+  const { error, stdout, stderr } = spawnSync(file, [...args, shell.file], { cwd: home, env, encoding: 'utf8' })
+  context.skip(error !== undefined, `it needs ${file}`)
   const offered = stdout.split('\n')
   expect(Object.fromEntries(Object.keys(cases).map((line, n) => [line, offered[n]])), stderr).toEqual(cases)
 })
@@ -65,4 +66,8 @@ test('every command of its own is known, and an unknown shell is wrong usage', a
   const script = await completionScript()
   expect(TOP_LEVEL.filter(({ name }) => !script.includes(`\n${name} :`))).toEqual([])
   await expect(completionScript('csh')).rejects.toThrow("unsupported shell 'csh'")
+})
+
+test('the built program, whose table the build has computed, prints the same script as the sources', async () => {
+  expect(await run(process.execPath, [program, 'completion'])).toMatchObject({ code: 0, stdout: await completionScript() })
 })

@@ -38,7 +38,7 @@ describe('a declaration', () => {
     ['a', '--size is required'],
     ['a --sise 1', "did you mean '--size'?"],
   ])('refuses %s', (line, message) => expect(copy.run(line.split(' '), sessionOf({}))).rejects.toThrow(message))
-  test('yields its help and its completion', () => {
+  test('yields its help and its completion', async () => {
     expect(commandHelp(copy)).toBe(`usage: sepiola copy FROM [TO] --size N [-f] [OPTIONS]
 
 Copies.
@@ -52,7 +52,7 @@ Tags:
   --tag T      a tag
                (default: $TAG)
 `)
-    expect(commandTable([copy]).split('\n')).toContain('copy :--size --force --tag')
+    expect((await commandTable(async () => [copy])).split('\n')).toContain('copy :--size --force --tag')
   })
 })
 
