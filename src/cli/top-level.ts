@@ -68,7 +68,7 @@ export const TOP_LEVEL: readonly TopLevelCommand[] = [
     name: 'down',
     section: 'run',
     overview: "stop the cluster's daemons",
-    load: async () => (await import('./lifecycle/up.ts')).down,
+    load: async () => (await import('./lifecycle/down.ts')).down,
     isLocal: true,
     refusesConf: true,
     actsOnDirectory: true,

@@ -19,7 +19,7 @@ import { Rados } from '../../librados/mod.ts'
 import { connector } from '../common/connect.ts'
 import type { Globals } from '../common/globals.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
-import { progressLine } from '../lifecycle/up.ts'
+import { progressLine } from '../common/progress-line.ts'
 import { type ClusterSession, clusterCommand, ID, knownDaemon } from './command.ts'
 
 const firstDiskNote = (dir: string): string =>

@@ -1,7 +1,7 @@
 // `sepiola cluster open`: opens a running server to other machines, and prints the command that joins one.
 
 import { requestOpen } from '../../../cluster/server/remote.ts'
-import { checkUsage } from '../lifecycle/up.ts'
+import { checkUsage } from '../settings/check.ts'
 import { flagOptions, toggleFlag } from '../settings/read.ts'
 import { clusterCommand } from './command.ts'
 

@@ -2,7 +2,7 @@
 
 import { endAbandoned, readLayout } from '../../../cluster/mod.ts'
 import { wholeNumber } from '../common/globals.ts'
-import { progressLine } from '../lifecycle/up.ts'
+import { progressLine } from '../common/progress-line.ts'
 import { clusterCommand, knownDaemon } from './command.ts'
 
 export const RECOVERY_COMMANDS = [

@@ -6,9 +6,11 @@ import { keyringNamedIn } from '../common/conf.ts'
 import { command, HIDDEN_SWITCH, inGroup } from '../common/declaration.ts'
 import { DIR_FLAG, type Globals } from '../common/globals.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
+import { progressLine } from '../common/progress-line.ts'
+import { asUsage, checkUsage } from '../settings/check.ts'
 import { settingFlags } from '../settings/flags.ts'
 import { flagOptions, toggleFlag } from '../settings/read.ts'
-import { asUsage, checkServeFlags, checkUsage, progressLine, SERVE_FLAGS, serve } from './up.ts'
+import { checkServeFlags, SERVE_FLAGS, serve } from './serve.ts'
 
 /** Returns a read error instead of throwing it, because a machine that has already joined needs no token. */
 async function tokenOf(

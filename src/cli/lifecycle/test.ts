@@ -8,10 +8,10 @@ import { commandHelp } from '../common/command-help.ts'
 import { type Command, command, type FlagValues, parserOptions } from '../common/declaration.ts'
 import { defaultDir } from '../common/globals.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
+import { checkUsage } from '../settings/check.ts'
 import { settingFlags, withBareValues } from '../settings/flags.ts'
 import { flagOptions } from '../settings/read.ts'
 import { dashboardLines } from './dashboard.ts'
-import { checkUsage } from './up.ts'
 
 const TITLES = { daemons: 'Cluster options', network: 'Network options', s3: 'S3 options' }
 

@@ -17,7 +17,7 @@ import type { CliIo } from '../common/io.ts'
 import { assertNotRootToStart } from '../common/owner.ts'
 import { inspectMachines } from '../lifecycle/machines.ts'
 import { invitationLines } from '../lifecycle/ready.ts'
-import { asUsage, checkUsage } from '../lifecycle/up.ts'
+import { asUsage, checkUsage } from '../settings/check.ts'
 import { SERVER_SYNTAX, type ServerArguments } from './arguments.ts'
 import { type ServerSettings, serverSettings } from './settings.ts'
 
