@@ -23,60 +23,79 @@ interface Code {
 type Index = readonly (readonly [chunk: string, sourceSum: number, length: number, codeSum: number])[]
 const HEAD_BYTES = 8
 
-/** A cache file. It stays open, so that its index remains valid if another process replaces the file. */
+interface Place {
+  readonly sourceSum: number
+  readonly position: number
+  readonly length: number
+  readonly codeSum: number
+}
+/** Returns undefined if the file ends earlier. */
+type Read = (position: number, length: number) => Buffer | undefined
+
+function readIndex(read: Read): Map<string, Place> {
+  const places = new Map<string, Place>()
+  const head = read(0, HEAD_BYTES)
+  const index = head && read(HEAD_BYTES, head.readUInt32LE(4))
+  if (!index?.length || crc32(index) !== head?.readUInt32LE(0)) return places
+  let position = HEAD_BYTES + index.length
+  for (const [chunk, sourceSum, length, codeSum] of JSON.parse(index.toString()) as Index) {
+    places.set(chunk, { sourceSum, position, length, codeSum })
+    position += length
+  }
+  return places
+}
+
+/**
+ * A cache file, which another process may replace at any time. It is open only during a read, because a server that holds an unknown
+ * descriptor does not restart with its memory settings (memory-settings.ts).
+ */
 class CacheFile {
   readonly path: string
-  readonly #places = new Map<string, { sourceSum: number; position: number; length: number; codeSum: number }>()
-  #fd: number | undefined
-  #size = 0
+  #places = new Map<string, Place>()
+  /** Identifies the file that `#places` describes. */
+  #identity = ''
+  #isUnreadable = false
 
   constructor(path: string) {
     this.path = path
-    try {
-      this.#fd = openSync(path, 'r')
-      this.#size = fstatSync(this.#fd).size
-      this.#readIndex()
-    } catch (error) {
-      logUnless(error, processLog, `cannot read ${path}`, 'ENOENT')
-    }
   }
 
   get chunks(): string[] {
-    return [...this.#places.keys()]
+    return this.#reading(() => [...this.#places.keys()]) ?? []
   }
 
   /** Returns undefined if the file lacks the chunk, or if its code is damaged. */
   codeOf(chunk: string): Code | undefined {
-    const place = this.#places.get(chunk)
-    try {
-      const bytes = place && this.#read(place.position, place.length)
+    return this.#reading((read) => {
+      const place = this.#places.get(chunk)
+      const bytes = place && read(place.position, place.length)
       return bytes && crc32(bytes) === place.codeSum ? { sourceSum: place.sourceSum, bytes } : undefined
+    })
+  }
+
+  /** Calls `work` with a current index. Returns undefined if the file cannot be read, and then does not try again. */
+  #reading<T>(work: (read: Read) => T): T | undefined {
+    if (this.#isUnreadable) return undefined
+    try {
+      const fd = openSync(this.path, 'r')
+      try {
+        const { ino, size, mtimeMs } = fstatSync(fd)
+        const read: Read = (position, length) => {
+          if (position + length > size) return undefined
+          const bytes = Buffer.allocUnsafeSlow(length)
+          return readSync(fd, bytes, 0, length, position) === length ? bytes : undefined
+        }
+        const identity = `${ino} ${size} ${mtimeMs}`
+        if (identity !== this.#identity) this.#places = readIndex(read)
+        this.#identity = identity
+        return work(read)
+      } finally {
+        closeSync(fd)
+      }
     } catch (error) {
-      logUnless(error, processLog, `cannot read ${this.path}`)
-      return undefined
+      this.#isUnreadable = true
+      return logUnless(error, processLog, `cannot read ${this.path}`, 'ENOENT')
     }
-  }
-
-  close(): void {
-    if (this.#fd !== undefined) closeSync(this.#fd)
-  }
-
-  #readIndex(): void {
-    const head = this.#read(0, HEAD_BYTES)
-    const index = head && this.#read(HEAD_BYTES, head.readUInt32LE(4))
-    if (!index?.length || crc32(index) !== head?.readUInt32LE(0)) return
-    let position = HEAD_BYTES + index.length
-    for (const [chunk, sourceSum, length, codeSum] of JSON.parse(index.toString()) as Index) {
-      this.#places.set(chunk, { sourceSum, position, length, codeSum })
-      position += length
-    }
-  }
-
-  /** Returns undefined if the file ends earlier. */
-  #read(position: number, length: number): Buffer | undefined {
-    if (this.#fd === undefined || position + length > this.#size) return undefined
-    const bytes = Buffer.allocUnsafeSlow(length)
-    return readSync(this.#fd, bytes, 0, length, position) === length ? bytes : undefined
   }
 }
 
@@ -130,10 +149,7 @@ export class CodeCache {
   close(): void {
     const file = this.#file
     if (!file) return
-    const codes = this.#hasMissed ? this.#codesToKeep(file) : undefined
-    // Windows cannot replace an open file.
-    file.close()
-    if (codes) writeCodes(file.path, codes)
+    if (this.#hasMissed) writeCodes(file.path, this.#codesToKeep(file))
     this.#file = undefined
     this.#compiled.clear()
   }
