@@ -76,6 +76,8 @@ export function tuneYoungGeneration(): void {
  */
 export function limitYoungGeneration(maxBytes: number): void {
   if (!hasKnownFlags()) return
+  // The factor applies to all threads, so a thread that starts later must begin at its full size.
+  setFlagsFromString(`--min-semi-space-size=${Math.ceil(maxBytes / 2 ** 21)}`)
   let factor = 2
   pollWhileBusy(50, () => {
     const bytes = getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space')?.space_size ?? 0
