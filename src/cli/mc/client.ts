@@ -1,10 +1,12 @@
 // The requests and listings of `mc`. They go directly to the server of an alias, and are repeated as MinIO's client repeats them.
 
 import { hash } from 'node:crypto'
+import { STATUS_CODES } from 'node:http'
 import { buffer } from 'node:stream/consumers'
 import { unless } from '../../base/mod.ts'
 import { anchor, timeAndRandom } from '../../env/node/mod.ts'
 import {
+  errorFields,
   errorOf,
   type HeaderValues,
   httpTransport,
@@ -22,6 +24,8 @@ import { parseTrustedXml, type XmlElement } from '../../s3/xml/mod.ts'
 import type { Alias } from './aliases.ts'
 
 const IDLE_TIMEOUT_MS = 60_000
+/** The codes of Node's HTTP parser begin with HPE_. */
+const isNotHttp = ({ cause }: Error): boolean => (cause as NodeJS.ErrnoException | undefined)?.code?.startsWith('HPE_') === true
 /** Like MinIO's client, a request is tried ten times, because scripts often start before their server listens. */
 const RETRIES: RetryPolicy = {
   attempts: 10,
@@ -29,7 +33,7 @@ const RETRIES: RetryPolicy = {
   maxDelayMs: 1000,
   isTemporary: (error) => {
     const status = statusOfError(error)
-    return status === undefined ? error.retriable : isTemporaryStatus(status)
+    return status === undefined ? error.retriable && !isNotHttp(error) : isTemporaryStatus(status)
   },
 }
 
@@ -88,7 +92,11 @@ export class Client {
     const request = { ...given, method, headers }
     const response = await this.#s3.openUnchecked(request)
     if (response.status < 300) return response
-    throw errorOf(this.#s3.describe(request), { ...response, body: await buffer(response.body) })
+    const failure = { ...response, body: await buffer(response.body) }
+    const fields = errorFields(failure)
+    // The response to a HEAD never has an error document.
+    const ofStatus = method === 'HEAD' && !fields.code && { code: String(failure.status), message: STATUS_CODES[failure.status] ?? '' }
+    throw errorOf(this.#s3.describe(request), failure, { ...fields, ...ofStatus })
   }
 
   /** Sends a request. @returns the body of the response. */

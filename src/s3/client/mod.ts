@@ -3,6 +3,7 @@ export { bucketInHost, parseEndpointUrl } from './addresses.ts'
 export { type RetryPolicy, S3Client } from './client.ts'
 export { createBucket } from './create-bucket.ts'
 export {
+  errorFields,
   errorOf,
   ignoring,
   isRefusal,

@@ -6,7 +6,7 @@ import { once } from 'node:events'
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { createServer as createPlainServer } from 'node:http'
 import { createServer } from 'node:https'
-import type { AddressInfo } from 'node:net'
+import { type AddressInfo, createServer as createTcpServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
@@ -124,6 +124,22 @@ test('a request is repeated after a refused connection and after status 503, but
   onTestFinished(() => void unsubscribe('http.client.request.error', listen))
   const cat = async (): Promise<number> => (await mc('cat s/b/k', { MC_HOST_s: `http://127.0.0.1:${port}` })).code
   expect([await cat(), await cat(), statuses]).toEqual([0, 1, [200]])
+})
+
+test.each(['stat s/photos/key', 'rm s/photos/key', 'cp s/photos/key copy'])('mc %s reports a denied HEAD as a denial', async (line) => {
+  const { stderr } = await mc(line, { MC_HOST_s: rgw.endpoint.replace('//', `//${accessKeyId}:wrong-secret@`) })
+  expect(stderr).toMatch(/HEAD \S+ failed with 403: Forbidden\n$/)
+})
+
+test('a request is not repeated if the server does not speak HTTP', async () => {
+  let connections = 0
+  await using server = createTcpServer((socket) => {
+    connections++
+    socket.on('error', () => {}).once('data', () => socket.end('SSH-2.0-x\r\n'))
+  })
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  const { code } = await mc('ls s', { MC_HOST_s: `http://127.0.0.1:${(server.address() as AddressInfo).port}` })
+  expect([code, connections]).toEqual([1, 1])
 })
 
 test('an object of several parts is uploaded, copied and downloaded intact', async () => {
