@@ -74,7 +74,7 @@ export const crushtool = command({
     const request = requestOf(flags)
     const { compile, decompile, input, output } = request
     if ([compile, decompile, input].filter((path) => path !== undefined).length !== 1)
-      throw new UsageError(`crushtool requires exactly one of -c, -d and -i; usage: ${usage}`)
+      throw new UsageError(`crushtool requires exactly one of -c (--compile), -d (--decompile) and -i (--infn); usage: ${usage}`)
     if (compile !== undefined) {
       const map = compileCrushMap(textOf(await io.readFile(compile)))
       if (output === undefined) io.out("crushtool successfully built or modified map.  Use '-o <file>' to write it out.\n")

@@ -17,6 +17,8 @@ export const FAULTS = {
   ],
 } as const
 
+const FAULT = 'disk-error, disk-full, disk-slow MS, net-delay MS, net-drop, or clear'
+
 const S3_FAULT_FLAGS = inGroup(
   "S3 faults need one or more of these options, and apply to requests that match a pattern such as 'PutObject photos/*', 'List*' or '* photos/cat.jpg'",
   {
@@ -51,7 +53,7 @@ async function inject({ args: [id, fault, value], flags, usage, io, dir, runner 
   const [flag] = Object.keys(flags)
   if (fault !== 's3' && flag !== undefined) throw new UsageError(`--${flag} applies only to S3 faults; usage: ${usage}`)
   const name = knownDaemon(dir, id)
-  if (fault === undefined) throw new UsageError(`missing fault name; usage: ${usage}`)
+  if (fault === undefined) throw new UsageError(`missing fault name: expected ${FAULT}; usage: ${usage}`)
   let faults: Faults
   try {
     const before = runner().faults()[name] ?? {}
@@ -103,9 +105,10 @@ export const FAULT_COMMANDS = [
     summary: 'Injects a disk or network fault into a daemon. The fault lasts until you clear it.',
     arguments: {
       ID,
-      FAULT: 'disk-error, disk-full, disk-slow MS, net-delay MS, net-drop, or clear',
+      FAULT,
       '[MS]': 'the delay in milliseconds that is added to each disk call or message',
     },
+    minArguments: 1,
     // With the FAULT s3, this command serves every gateway.
     flags: S3_FAULT_FLAGS,
     notes: [FAULTS],

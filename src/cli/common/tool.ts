@@ -6,6 +6,7 @@ import {
   type Command,
   type Description,
   type Flags,
+  inGroup,
   ownFlags,
   parseCommandLine,
   parserOptions,
@@ -95,7 +96,9 @@ export function findAmongFlags<C extends Description>(
   const found = findCommand(tool, positionals)
   if (!found) {
     // The value of an unknown flag looks like an unknown command, so report such a flag first.
-    parseCommandLine({ name: `${tool.name} COMMAND`, summary: '', arguments: { '[ARGUMENT...]': '' }, sharedFlags }, argv)
+    const optional = Object.entries(sharedFlags).map(([name, flag]) => [name, { ...flag, isRequired: false }])
+    const flags = inGroup('Options', Object.fromEntries(optional) as Flags)
+    parseCommandLine({ name: tool.name, summary: '', arguments: { COMMAND: '', '[ARGUMENT...]': '' }, minArguments: 0, flags }, argv)
     throw unknownCommand(tool, positionals)
   }
   const name = tokens.filter(({ kind }) => kind === 'positional').slice(0, positionals.length - found.args.length)

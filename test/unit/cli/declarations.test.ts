@@ -6,6 +6,7 @@ import { tellTools } from '../../../src/cli/ceph/tell/usage.ts'
 import { cephTool } from '../../../src/cli/ceph/tool.ts'
 import { commandHelp } from '../../../src/cli/common/command-help.ts'
 import { command, HIDDEN_SWITCH, inGroup, ownFlags, shownFlags } from '../../../src/cli/common/declaration.ts'
+import { findAmongFlags, type Tool } from '../../../src/cli/common/tool.ts'
 import { commandTable } from '../../../src/cli/completion/table.ts'
 import { loadAll, TOP_LEVEL } from '../../../src/cli/top-level.ts'
 import { sessionOf } from '../../support/cli-session.ts'
@@ -91,4 +92,9 @@ test('no command has a parser or a usage text of its own', () => {
     'help.ts',
     'lifecycle/test.ts',
   ])
+})
+
+test.each(['rados', 'fs'])('an unknown flag in place of a command of %s points to the help', (name) => {
+  const tool = own.find((one) => one.name === name) as Tool
+  expect(() => findAmongFlags(tool, ['-z'])).toThrow(`'sepiola help ${name}' lists the options`)
 })
