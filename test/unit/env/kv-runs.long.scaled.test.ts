@@ -117,7 +117,9 @@ const bytesOf = (path: string): Buffer => (fs.existsSync(path) ? fs.readFileSync
 function elsewhere(file: Buffer, { offset }: Run, random: SimRandom): Buffer {
   const places = Array.from({ length: Math.ceil(file.length / LOG_BLOCK) }, (_, block) => block * LOG_BLOCK + (offset % LOG_BLOCK))
   const others = places.filter((at) => at !== offset && at < file.length)
-  return file.subarray(others.length > 0 ? random.pick(others) : PAGE * random.below(Math.ceil(file.length / PAGE) || 1))
+  if (others.length > 0) return file.subarray(random.pick(others))
+  const page = PAGE * random.below(Math.ceil(file.length / PAGE) || 1)
+  return file.subarray(page === offset ? page + SECTOR : page)
 }
 /** Prefers a file of the same format. */
 function anotherFile(path: string, { name }: Run, random: SimRandom): Buffer {
@@ -261,6 +263,13 @@ describe.each(STATES)('a store that is %s', (state) => {
       if (!hasSums) fs.rmSync(join(path, 'recovery/000000.parity'), { force: true })
       expect(await readBack(path, scene.store.model)).toEqual({ isWhole: true, repairs: [`the log ${join(path, log)}`] })
     }
+  })
+
+  test('is refused if its log and the copy have both been emptied', async () => {
+    const scene = sceneOf('emptied')
+    const log = namesOf(scene, 'log').at(-1) as string
+    const runs = [log, `recovery/${log}`].map((name) => ({ name, offset: 0, length: sizeOf(scene, name) }))
+    expect(await outcomeOf(scene, 'truncated', runs)).toBe('refused')
   })
 
   test('is whole, or is refused and unchanged, after a run of 256 sectors, also across a file and what protects it', async () => {

@@ -79,9 +79,14 @@ function mergeFiles(liveFile: FileContent | undefined, copyFile: FileContent | u
   const { chain, isAmbiguous } = merge(vouched ? extend(NO_CHAIN, vouched.subarray(0, sum.length)) : NO_CHAIN, live, copy)
   const { length } = chain.bytes
   const isSumMet = sum !== undefined && matchesSum(chain.bytes, sum)
-  // Two intact files that agree outvote a sum, which may be the misplaced page.
+  // Two intact files that agree outvote a sum, which may be the misplaced page. Empty files do not, because an interrupted copy of a
+  // folder or a repair of the file system can empty both.
   const isUnanimous = (): boolean =>
-    liveFile !== undefined && copyFile !== undefined && endsAt(copy, extend(NO_CHAIN, copy).bytes.length) && agree(live, chain.bytes)
+    length > 0 &&
+    liveFile !== undefined &&
+    copyFile !== undefined &&
+    endsAt(copy, extend(NO_CHAIN, copy).bytes.length) &&
+    agree(live, chain.bytes)
   // Only durable batches are copied, so even a copy that a power cut has torn shows how long the log was.
   const isShort = copy.length > length && copy.length !== SPREAD_BYTES && !(isSumMet && live.length === length)
   const hasLoss = (isAmbiguous && !(isSumMet && length === sum.length)) || isShort || (sum !== undefined && !isSumMet && !isUnanimous())
