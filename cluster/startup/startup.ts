@@ -146,6 +146,8 @@ class Startup implements Start {
   }
 
   async startDaemon(name: string): Promise<void> {
+    // The steps go on after `#watch` has ended the start. They must not create the folders that a rollback has removed.
+    if (this.isOver) throw interrupted()
     const { cluster } = this
     const { needsQuorum, needsEveryDaemon } = this.#policy
     const { kind, id } = parseDaemonId(name)

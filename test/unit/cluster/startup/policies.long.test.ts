@@ -1,4 +1,5 @@
 // How each kind of start ends in each kind of trouble.
+import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import type { ClusterOptions } from '../../../../cluster/config/options.ts'
 import { serverPolicy } from '../../../../cluster/server/start-policy.ts'
@@ -133,4 +134,10 @@ test.each<[Kind, Case, string]>([
 ])('the steps of a %s with %j', async (kind, given, expected) => {
   const { steps } = await run(kind, given)
   expect([...new Set(steps)].filter((step) => MILESTONES.includes(step)).join(', ')).toBe(expected)
+})
+
+test('a start that is interrupted before its quorum starts no further daemon', async () => {
+  const { steps } = await run('existing cluster', { options: { signal: AbortSignal.abort() } })
+  await sleep(60_000)
+  expect(steps.filter((step) => /^(osd|mds|rgw)\./.test(step))).toEqual([])
 })
