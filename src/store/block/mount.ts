@@ -139,7 +139,8 @@ export async function mountState(disk: Disk, opened: StoreFiles, tunables: Store
 /** A block that only the log holds has not been written to its place yet, so that place may be beyond the end. */
 const isCutOff = (state: StoreState, block: number): boolean => block >= state.file.blocks && !state.deferred(block)
 
-function countCutOff(state: StoreState): number {
+/** Counts the blocks in use that lie beyond the end of the file. Call it after the replay. */
+export function countCutOff(state: StoreState): number {
   const { allocator, file, open } = state
   const freed = new Set(open.freed)
   let count = 0

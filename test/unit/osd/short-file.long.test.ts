@@ -51,3 +51,16 @@ test('with three replicas, the others repair the objects', async () => {
   await cluster.stopDaemon('osd.0')
   expect(await damagedObjects(cluster)).toBe(0)
 })
+
+test.each([
+  ['at its start', 0],
+  ['before its log', logPlace().from],
+  ['within its log', logPlace().from + 8192],
+])('the repair of a file that is cut %s admits once that logged objects may be lost', async (_, size) => {
+  await using cluster = await Cluster.start({ mons: 1, osds: 1, mds: 0, rgw: 0, store: 'block' })
+  await cutShort(cluster, 4, 1 << 20)
+  truncateSync(join(cluster.dir, 'osd.0/block'), size)
+  const repair = () => fsckOsd(createNodeEnv(), join(cluster.dir, 'osd.0'), true)
+  expect((await repair()).isLossListIncomplete).toBe(true)
+  expect((await repair()).errors.filter(({ kind }) => kind === 'log')).toEqual([])
+})

@@ -1,6 +1,7 @@
 // The log phase of fsck. It overlays the log's contents on the KV store in memory, as a mount would. A repair also writes a checkpoint.
 import { SepiolaError, silentLogger } from '../../../base/mod.ts'
 import type { Disk } from '../../../env/mod.ts'
+import { zerosOf } from '../block-file.ts'
 import { rangesOfCheckpoint } from '../checkpoint.ts'
 import type { BlocksByNumber } from '../deferred-blocks.ts'
 import { readCheckpoint, type StoreFiles } from '../files.ts'
@@ -10,9 +11,10 @@ import { type KeyRange, KvView } from '../kv-view.ts'
 import { DEFAULT_TUNABLES } from '../layout.ts'
 import { loadState } from '../load.ts'
 import { acceptMixture, findMixture } from '../mixture.ts'
-import { checkpointReplayed } from '../mount.ts'
+import { checkpointReplayed, countCutOff } from '../mount.ts'
 import { readLog, replay } from '../replay.ts'
 import { encodeTotals } from '../state.ts'
+import { logRun } from '../superblock.ts'
 import { applyOldLog, OLD_LOG_NAME, readOldLog } from '../upgrade/old-log.ts'
 
 export interface LogOverlay {
@@ -48,9 +50,14 @@ export async function overlayLog(disk: Disk, files: StoreFiles, repair: boolean)
     ...(mixture ? [mixture.message] : gapIn(log)),
     ...(await replay(state, log.frames)).map((why) => `cannot replay a logged change: ${why}`),
   ]
+  // A young file also ends within its log, but then it has no data beyond that.
+  const { start, count } = logRun(files.superblock)
+  const isCut = state.file.blocks < start + count && countCutOff(state) > 0
+  if (isCut) lost.push('the block file ends before the end of its write-ahead log, so the last writes may be lost')
   if (repair) {
+    if (isCut) await state.file.write(start + count - 1, 1, zerosOf(1))
     await checkpointReplayed(state, checkpoint, log)
-    if (mixture) await acceptMixture(state, log)
+    if (mixture || isCut) await acceptMixture(state, log)
     return { ...emptyOverlay(files), lost, summaryError }
   }
   state.cache.makeRecords()
