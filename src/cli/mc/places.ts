@@ -1,6 +1,6 @@
 // The two ends of a copy: local files and a bucket. Both name their files with paths, in which a folder ends with a slash.
 import { randomUUID } from 'node:crypto'
-import { createReadStream, createWriteStream, mkdirSync, readdirSync, statSync } from 'node:fs'
+import { createReadStream, createWriteStream, mkdirSync, openSync, readdirSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { contentTypeOf } from '../../base/text/content-types.ts'
@@ -36,7 +36,8 @@ async function download(path: string, { data }: Content): Promise<void> {
   const final = replaceablePath(path)
   const partial = join(dirname(final), `.${randomUUID()}.part`)
   try {
-    await pipeline(data, createWriteStream(partial, { flags: 'wx', mode: statsOf(final)?.mode }))
+    // The stream's own asynchronous open could create the file after a failed download has removed it.
+    await pipeline(data, createWriteStream(partial, { fd: openSync(partial, 'wx', statsOf(final)?.mode) }))
     renameOverSync(partial, final)
   } finally {
     removeFile(partial)
