@@ -2,15 +2,17 @@
 import { version } from '../../src/base/mod.ts'
 
 export async function postJson(url: string, token: string, body: string, signal: AbortSignal): Promise<number> {
-  const { request } = await (url.startsWith('https:') ? import('node:https') : import('node:http'))
+  const { Routes, targetOf } = await import('../../src/env/node/http/routes.ts')
+  const routes = new Routes()
+  const address = new URL(url)
   const headers = {
     'content-type': 'application/json',
     'content-length': Buffer.byteLength(body),
     'user-agent': `sepiola/${version}`,
     ...(token === '' ? {} : { authorization: `Bearer ${token}` }),
   }
-  return new Promise((resolve, reject) => {
-    const sent = request(url, { method: 'POST', headers, signal, agent: false }, (reply) => {
+  return new Promise<number>((resolve, reject) => {
+    const sent = routes.to(address.origin).request({ ...targetOf(address), method: 'POST', headers, signal }, (reply) => {
       resolve(reply.statusCode ?? 0)
       reply.destroy()
     })
@@ -19,5 +21,7 @@ export async function postJson(url: string, token: string, body: string, signal:
       socket.destroy()
     })
     sent.on('error', reject).end(body)
-  })
+    // A request that waits for its tunnel ends only when the tunnel does.
+    signal.addEventListener('abort', () => routes.close(), { once: true })
+  }).finally(() => routes.close())
 }

@@ -157,7 +157,9 @@ describe('modules', () => {
       if (i.from.startsWith('src/cephfs/node/vfs')) return !i.dynamic && !i.typeOnly
       return !(
         isShell(i.from) &&
-        ['descriptors', 'certificate-renewal', 'socket-transfer', 'timers'].some((name) => to === `src/env/node/${name}.ts`)
+        ['descriptors', 'certificate-renewal', 'socket-transfer', 'timers', 'http/proxies', 'http/routes'].some(
+          (name) => to === `src/env/node/${name}.ts`,
+        )
       )
     })
     expect(lines(problems.map((i) => `${i.from} may not import ${target(i)}`))).toBe('')

@@ -5,10 +5,10 @@ import { STATUS_CODES } from 'node:http'
 import { followingEnv } from '../../../cluster/daemons/following-env.ts'
 import { s3Access } from '../../../cluster/mod.ts'
 import type { Env } from '../../../src/env/mod.ts'
+import { NO_PROXIES } from '../../../src/env/node/http/proxies.ts'
 import {
   type S3Request as ClientRequest,
   httpTransport,
-  NO_PROXIES,
   presign,
   S3Client,
   type S3Credentials,

@@ -7,6 +7,8 @@ import { hash, randomBytes } from 'node:crypto'
 import * as openid from 'openid-client'
 import { FormatTooOld } from '../../../src/base/mod.ts'
 import { claimNameOf, type OpenIdProvider } from '../../../src/rgw/access/openid.ts'
+import { ConnectionError } from '../../../src/rgw/http/client/exchange.ts'
+import { boundedFetch } from '../../../src/rgw/http/client/json.ts'
 import { asOperator } from '../../../src/rgw/service/identities/administration.ts'
 import { signIn, type VerifiedClaims } from '../../../src/rgw/service/sign-on/sign-in.ts'
 import { CALLBACK_PATH, type SignOnAttempt } from '../../contract/session.ts'
@@ -31,10 +33,13 @@ function text(fields: Fields, name: string): string {
 
 function causeOf(error: Error & { error?: string; error_description?: string; code?: string; syscall?: string }): string {
   if (error.error) return [error.error, error.error_description].filter(Boolean).join(': ')
+  if (error instanceof ConnectionError) return error.message
   if (error.cause instanceof Error) return causeOf(error.cause)
   if (error.cause instanceof Response) return `${error.message} (status ${error.cause.status})`
   return (error.syscall || !error.message ? error.code : error.message) ?? error.message
 }
+
+const fetchFromProvider: openid.CustomFetch = (url, init) => boundedFetch(url, init as RequestInit, TIMEOUT_S * 1000)
 
 const discovered = new WeakMap<OpenIdProvider, { readonly at: number; readonly metadata: Promise<openid.ServerMetadata> }>()
 const extensionsOf = ({ configUrl }: OpenIdProvider) => (configUrl.startsWith('http:') ? [openid.allowInsecureRequests] : [])
@@ -43,7 +48,7 @@ const extensionsOf = ({ configUrl }: OpenIdProvider) => (configUrl.startsWith('h
 function metadataOf(provider: OpenIdProvider): Promise<openid.ServerMetadata> {
   const known = discovered.get(provider)
   if (known && performance.now() - known.at < DISCOVERY_KEPT_MS) return known.metadata
-  const options = { timeout: TIMEOUT_S, execute: extensionsOf(provider) }
+  const options = { timeout: TIMEOUT_S, execute: extensionsOf(provider), [openid.customFetch]: fetchFromProvider }
   const metadata = openid.discovery(new URL(provider.configUrl), provider.clientId, undefined, undefined, options).then(
     (found) => found.serverMetadata() as openid.ServerMetadata,
     (error: Error) => {
@@ -58,6 +63,7 @@ function metadataOf(provider: OpenIdProvider): Promise<openid.ServerMetadata> {
 async function configurationOf(provider: OpenIdProvider, authentication?: openid.ClientAuth): Promise<openid.Configuration> {
   const configuration = new openid.Configuration(await metadataOf(provider), provider.clientId, undefined, authentication)
   configuration.timeout = TIMEOUT_S
+  configuration[openid.customFetch] = fetchFromProvider
   for (const extend of [...extensionsOf(provider), openid.enableNonRepudiationChecks]) extend(configuration)
   return configuration
 }

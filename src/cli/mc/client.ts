@@ -11,7 +11,6 @@ import {
   type HeaderValues,
   httpTransport,
   isTemporaryStatus,
-  NO_PROXIES,
   type OpenResponse,
   type RetryPolicy,
   S3Client,
@@ -62,7 +61,7 @@ export const keyIn = (element: XmlElement, name = 'Key'): string => decodeURICom
 const transports = new Map<boolean, Transport>()
 function transportFor(isInsecure: boolean): Transport {
   const options = { tls: { rejectUnauthorized: !isInsecure }, idleTimeoutMs: IDLE_TIMEOUT_MS }
-  const transport = transports.get(isInsecure) ?? httpTransport(options, NO_PROXIES)
+  const transport = transports.get(isInsecure) ?? httpTransport(options)
   transports.set(isInsecure, transport)
   return transport
 }

@@ -1,9 +1,12 @@
-// Sends spans to a collector by OTLP over HTTP. OpenTelemetry's exporter reads the variables for headers, compression and certificates itself.
+// Sends spans to a collector by OTLP over HTTP. OpenTelemetry's exporter reads the variables for headers and compression itself.
+import { readFileSync } from 'node:fs'
+import type { Agent } from 'node:http'
 import { hostname } from 'node:os'
 import { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-proto'
 import { detectResources, envDetector, type Resource, resourceFromAttributes } from '@opentelemetry/resources'
 import { version } from '../../base/mod.ts'
 import type { SpanRecord } from '../types.ts'
+import { Routes } from './http/routes.ts'
 
 type ExportedSpan = Parameters<OTLPTraceExporter['export']>[0][number]
 
@@ -48,6 +51,16 @@ function exported(span: SpanRecord, resource: Resource): ExportedSpan {
   }
 }
 
+/** Replaces the exporter's own agent, which has another rule for proxies, and so must read OpenTelemetry's variables for certificates. */
+function agentFor({ origin }: URL): Agent {
+  const read = (name: string): string | undefined => {
+    const path = process.env[`OTEL_EXPORTER_OTLP_TRACES_${name}`] || process.env[`OTEL_EXPORTER_OTLP_${name}`]
+    return path ? readFileSync(path, 'utf8') : undefined
+  }
+  return new Routes({ keepAlive: true, ca: read('CERTIFICATE'), cert: read('CLIENT_CERTIFICATE'), key: read('CLIENT_KEY') }).to(origin)
+    .agent
+}
+
 /** The last exporter is cached, with its connections. */
 let last: { readonly url: string; readonly exporter: OTLPTraceExporter } | undefined
 function exporterTo(url: string): OTLPTraceExporter {
@@ -55,11 +68,12 @@ function exporterTo(url: string): OTLPTraceExporter {
   const hasTimeout = process.env['OTEL_EXPORTER_OTLP_TRACES_TIMEOUT'] || process.env['OTEL_EXPORTER_OTLP_TIMEOUT']
   // Each daemon of an inline cluster has at most one batch in flight.
   const settings = { url, concurrencyLimit: Number.POSITIVE_INFINITY, ...(hasTimeout ? {} : { timeoutMillis: TIMEOUT_MS }) }
-  last = { url, exporter: new OTLPTraceExporter(settings) }
+  const agent = agentFor(new URL(url))
+  last = { url, exporter: new OTLPTraceExporter({ ...settings, httpAgentOptions: () => agent }) }
   return last.exporter
 }
 
-export function sendSpans(url: string, source: string, spans: readonly SpanRecord[]): Promise<void> {
+export async function sendSpans(url: string, source: string, spans: readonly SpanRecord[]): Promise<void> {
   const resource = resourceOf(source)
   const batch = spans.map((span) => exported(span, resource))
   return new Promise((resolve, reject) => exporterTo(url).export(batch, ({ error }) => (error ? reject(error) : resolve())))

@@ -5,8 +5,8 @@ import { fromIni } from '@aws-sdk/credential-provider-ini'
 import { fromTokenFile } from '@aws-sdk/credential-provider-web-identity'
 import { parseKnownFiles } from '@smithy/core/config'
 import { fromInstanceMetadata } from '@smithy/credential-provider-imds'
+import { Routes } from '../../env/node/http/routes.ts'
 import { S3CredentialsError } from './errors.ts'
-import { httpsAgent } from './proxies.ts'
 import type { S3Credentials } from './types.ts'
 
 /** A profile with none of these has only other settings. */
@@ -55,8 +55,9 @@ export function credentialSource(
   const [description, create] = providerOf(profile) ?? []
   if (!create) return undefined
   return async () => {
-    const agent = httpsAgent(server.ca === undefined ? {} : { ca: [...getCACertificates(), server.ca].join('\n') }, process.env)
-    const clientConfig = { requestHandler: { ...TIMEOUTS, httpsAgent: agent }, region: server.region ?? 'us-east-1' }
+    const routes = new Routes(server.ca === undefined ? {} : { ca: [...getCACertificates(), server.ca].join('\n') })
+    const { httpAgent, httpsAgent } = routes
+    const clientConfig = { requestHandler: { ...TIMEOUTS, httpAgent, httpsAgent }, region: server.region ?? 'us-east-1' }
     try {
       // A provider remembers its result, so each call creates a new provider.
       const found = await create({ profile: profile.name, ...profile.files, clientConfig })()
@@ -65,7 +66,7 @@ export function credentialSource(
     } catch (cause) {
       throw new S3CredentialsError(`cannot get credentials from ${description}: ${(cause as Error).message.trim()}`, cause)
     } finally {
-      agent.destroy()
+      routes.close()
     }
   }
 }

@@ -3,9 +3,9 @@
 import { readFile } from 'node:fs/promises'
 import { isIP } from 'node:net'
 import { UsageError } from '../../base/mod.ts'
+import { hostOf, proxyFor } from '../../env/node/http/proxies.ts'
 import { bucketInHost, parseEndpointUrl } from './addresses.ts'
 import { isRegion } from './errors.ts'
-import { hostOf, proxyFor } from './proxies.ts'
 import type { S3Credentials, S3Endpoint } from './types.ts'
 
 export interface EndpointOptions extends Pick<S3Endpoint, 'region' | 'virtualHosted' | 'requesterPays'> {

@@ -1,11 +1,12 @@
 // The S3 client's transport over HTTP or HTTPS, with connections that are kept open.
 import { isUtf8 } from 'node:buffer'
 import { once } from 'node:events'
-import * as http from 'node:http'
+import type * as http from 'node:http'
 import type { AgentOptions } from 'node:https'
 import { isBytes, reportedElsewhere, SepiolaError } from '../../base/mod.ts'
+import type { Variables } from '../../env/node/http/proxies.ts'
+import { ProxyRefusal, type Route, Routes } from '../../env/node/http/routes.ts'
 import { S3Outage } from './errors.ts'
-import { hostOf, httpsAgent, libraryOf, proxyFor, proxyHeaders, proxyRefusal, serverNameOf, type Variables } from './proxies.ts'
 import type { HeaderValues, OpenResponse, S3Endpoint, SignedRequest, Transport } from './types.ts'
 
 const IDLE_TIMEOUT_MS = 120_000
@@ -56,32 +57,15 @@ function destroyOnAbort(request: http.ClientRequest, signal: AbortSignal): void 
   request.on('close', () => requests.delete(request) && requests.size === 0 && signal.removeEventListener('abort', destroyRequests))
 }
 
-const ROUTES_MAX = 1000
-
-/** The way to an origin. */
-interface Route {
-  /** The server, or the proxy that receives its plain HTTP requests. */
-  readonly peer: URL
-  readonly isForwarded: boolean
-  /** Names the connection in a message. */
-  readonly name: string
-}
-
-function routeTo(origin: string, variables: Variables): Route {
-  const url = new URL(origin)
-  const proxy = proxyFor(url, variables)
-  const forwarder = url.protocol === 'http:' ? proxy : undefined
-  return { peer: forwarder ?? url, isForwarded: forwarder !== undefined, name: proxy ? `${origin} through ${proxy.origin}` : origin }
-}
-
-function explain({ name }: Route, cause: unknown, signal: AbortSignal | undefined): unknown {
+function explain({ url, proxy }: Route, cause: unknown, signal: AbortSignal | undefined): unknown {
   if (signal?.aborted) return signal.reason
   const { code = '', message } = cause as NodeJS.ErrnoException
   // A certificate that is not trusted, or HTTPS to a plain port, fails in the same way each time.
-  const retriable = cause instanceof S3Outage ? cause.retriable : !/CERT|TLS|SSL|EPROTO|UNABLE_TO/.test(code)
+  const retriable = cause instanceof ProxyRefusal ? cause.retriable : !/CERT|TLS|SSL|EPROTO|UNABLE_TO/.test(code)
   const advice = /SELF_SIGNED|UNABLE_TO/.test(code)
     ? "; pass the certificate of the server's CA, or name its file in NODE_EXTRA_CA_CERTS"
     : ''
+  const name = proxy ? `${url.origin} through ${proxy.origin}` : url.origin
   return new S3Outage(`the connection to ${name} failed: ${message || code}${advice}`, { cause, retriable })
 }
 
@@ -92,18 +76,19 @@ export interface TransportOptions extends Pick<S3Endpoint, 'ca'> {
   readonly idleTimeoutMs?: number
 }
 
-/** With these variables, a transport connects to its servers directly. */
-export const NO_PROXIES: Variables = {}
-
 /** @param variables name the proxies. */
 export function httpTransport(
   { ca, tls, idleTimeoutMs = IDLE_TIMEOUT_MS }: TransportOptions,
   variables: Variables = process.env,
 ): Transport {
-  const plain = new http.Agent({ keepAlive: true })
-  const secure = httpsAgent({ keepAlive: true, ...tls, ...(ca !== undefined && { ca }) }, variables)
-  const toProxy = httpsAgent({ keepAlive: true }, NO_PROXIES)
-  const routes = new Map<string, Route>()
+  const routes = new Routes({ keepAlive: true, ...tls, ...(ca !== undefined && { ca }) }, variables)
+  function routeTo(origin: string): Route {
+    try {
+      return routes.to(origin)
+    } catch (cause) {
+      throw new S3Outage((cause as Error).message, { cause, retriable: false })
+    }
+  }
 
   async function* bodyOf(route: Route, response: http.IncomingMessage, signal: AbortSignal | undefined): AsyncGenerator<Uint8Array> {
     try {
@@ -116,17 +101,11 @@ export function httpTransport(
   const exchange = ({ origin, method, target, headers: given, body, signal }: SignedRequest): Promise<OpenResponse> =>
     new Promise((resolve, reject) => {
       signal?.throwIfAborted()
-      if (routes.size === ROUTES_MAX) routes.clear()
-      const route = routes.get(origin) ?? routeTo(origin, variables)
-      routes.set(origin, route)
-      const { peer, isForwarded } = route
-      const headers = isForwarded ? proxyHeaders(peer) : {}
+      const route = routeTo(origin)
+      const headers: Record<string, string> = {}
       for (const name in given) headers[name] = toWire(given[name] as string)
-      const way = isForwarded ? { path: origin + target, servername: serverNameOf(peer) } : { path: target }
-      const agent = peer.protocol === 'http:' ? plain : isForwarded ? toProxy : secure
-      const options = Object.assign(way, { host: hostOf(peer), port: peer.port, method, headers, agent, timeout: idleTimeoutMs })
-      const request = libraryOf(peer).request(options, (response) => {
-        if (response.statusCode === 407) return void request.destroy(proxyRefusal(407))
+      const request = route.request({ path: target, method, headers, timeout: idleTimeoutMs }, (response) => {
+        if (response.statusCode === 407) return void request.destroy(new ProxyRefusal(407))
         // The reader of the body receives the error.
         response.on('error', () => {})
         // A server can refuse a request before its body has been sent.
@@ -146,5 +125,5 @@ export function httpTransport(
       else void writeBody(request, body, reject)
     })
 
-  return { exchange, close: () => [plain, secure, toProxy].forEach((agent) => void agent.destroy()) }
+  return { exchange, close: () => routes.close() }
 }

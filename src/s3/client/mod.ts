@@ -1,4 +1,5 @@
 // The S3 client. Replication, migration, backup, the dashboard, `mc` and `thrash` all send their requests with it.
+
 export { bucketInHost, parseEndpointUrl } from './addresses.ts'
 export { type RetryPolicy, S3Client } from './client.ts'
 export { createBucket } from './create-bucket.ts'
@@ -17,7 +18,7 @@ export {
   textIn,
   wrongAnswer,
 } from './errors.ts'
-export { fromWire, httpTransport, NO_PROXIES, type TransportOptions } from './http-transport.ts'
+export { fromWire, httpTransport, type TransportOptions } from './http-transport.ts'
 export { type ListedEntry, listObjects, listPages } from './listing.ts'
 export { readSetting, UNSUPPORTED } from './settings.ts'
 export { pathOf, presign, UNSIGNED_PAYLOAD } from './signer.ts'

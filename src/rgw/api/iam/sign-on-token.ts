@@ -4,7 +4,6 @@ import { isObject } from '../../common/json.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import { requestJson } from '../../http/client/json.ts'
 import type { VerifiedClaims } from '../../service/sign-on/sign-in.ts'
-import { reasonOf } from '../../storage/identities/provider-keys.ts'
 import type { ServiceCall } from './call.ts'
 import { decodeToken, invalidToken, verifyToken } from './web-identity.ts'
 
@@ -28,7 +27,7 @@ async function userInfoOf(endpoint: unknown, accessToken: string | undefined, su
   const failed = (why: string): ServiceError => new ServiceError('IDPCommunicationError', `The user's claims could not be fetched: ${why}`)
   if (typeof endpoint !== 'string') throw failed('the identity provider has no UserInfo endpoint')
   const { status, json } = await requestJson(endpoint, { headers: { authorization: `Bearer ${accessToken}` } }).catch((error: Error) => {
-    throw failed(reasonOf(error))
+    throw failed(error.message)
   })
   if (status !== 200 || !isObject(json)) throw failed(`the UserInfo endpoint returned status ${status} without claims`)
   if (json['sub'] !== subject) throw invalidToken('WebIdentityAccessToken belongs to another user')

@@ -1,12 +1,16 @@
 // Delivers an event to a topic's push endpoint with an HTTP POST.
-import { type LookupAddress, lookup } from 'node:dns'
-import { request } from 'node:http'
-import { request as tlsRequest } from 'node:https'
+import dns, { type LookupAddress } from 'node:dns'
 import { BlockList, isIP, type LookupFunction } from 'node:net'
-import { clearTimeout, setTimeout } from 'node:timers'
+import { finished } from 'node:stream/promises'
+import { withDeadline } from '../../../env/mod.ts'
+import { hostOf } from '../../../env/node/http/proxies.ts'
+import { timers } from '../../../env/node/timers.ts'
+import { exchange, lazyRoutes } from './exchange.ts'
 
 /** The timeout must be less than two thirds of the delivery lease (workers/events/queue.ts). */
 const TIMEOUT_MS = 8000
+/** The part of the timeout that the check of a name behind a proxy may take. */
+const LOOKUP_MS = 2000
 
 /** Link-local addresses, where cloud metadata services expose credentials. A topic's owner must not be able to send the gateway there. */
 function linkLocal(): BlockList {
@@ -22,13 +26,23 @@ export function isForbiddenAddress(address: string): boolean {
 }
 
 const guardedLookup: LookupFunction = (name, options, done) => {
-  lookup(name, { ...options, all: true }, (error, addresses: LookupAddress[]) => {
+  dns.lookup(name, { ...options, all: true }, (error, addresses: LookupAddress[]) => {
     const allowed = (addresses ?? []).filter(({ address }) => !isForbiddenAddress(address))
     const [first] = allowed
     if (error || !first) done(error ?? new Error(`cannot deliver events to ${name}: it resolves only to link-local addresses`), '')
     else if (options.all) done(null, allowed)
     else done(null, first.address, first.family)
   })
+}
+
+const guardedRoutes = lazyRoutes({ lookup: guardedLookup })
+
+/** A proxy resolves the name itself. A name that only the proxy can resolve is normal in a network without external DNS. */
+async function checkProxiedName(name: string): Promise<void> {
+  const found = new Promise<LookupAddress[]>((resolve) => dns.lookup(name, { all: true }, (_error, addresses = []) => resolve(addresses)))
+  const addresses = (await withDeadline(timers, { ms: LOOKUP_MS }, found)) ?? []
+  if (addresses.some(({ address }) => isForbiddenAddress(address)))
+    throw new Error(`cannot deliver events to ${name}: it resolves to a link-local address`)
 }
 
 export interface PushOptions {
@@ -39,35 +53,17 @@ export interface PushOptions {
 }
 
 /** Resolves once the receiver has responded with a 2xx status. */
-export function push(endpoint: string, body: string, { verifyTls, signal, authorization }: PushOptions): Promise<void> {
+export async function push(endpoint: string, body: string, { verifyTls, signal, authorization }: PushOptions): Promise<void> {
   const url = new URL(endpoint)
-  return new Promise((resolve, reject) => {
-    const host = url.hostname.replace(/^\[(.*)\]$/, '$1')
-    if (isForbiddenAddress(host)) return reject(new Error(`cannot deliver events to ${host}: link-local addresses are not allowed`))
-    const headers = {
-      'content-type': 'application/json',
-      'content-length': Buffer.byteLength(body),
-      ...(authorization && { authorization }),
-    }
-    const settings = { method: 'POST', headers, lookup: guardedLookup, signal }
-    const sent = url.protocol === 'https:' ? tlsRequest(url, { ...settings, rejectUnauthorized: verifyTls }) : request(url, settings)
-    sent.on('response', (response) => {
-      response.resume()
-      const { statusCode = 0 } = response
-      response.on('error', reject)
-      response.on('end', () =>
-        statusCode >= 200 && statusCode < 300 ? resolve() : reject(new Error(`${url.host} returned status ${statusCode}`)),
-      )
-    })
-    // For the whole exchange, because a receiver may send its response without end.
-    const timer = setTimeout(() => sent.destroy(new Error(`${url.host} did not respond within ${TIMEOUT_MS} ms`)), TIMEOUT_MS).unref()
-    sent.on('close', () => clearTimeout(timer))
-    // Without this listener, Node reports neither a response nor an error.
-    sent.on('upgrade', ({ statusCode }, socket) => {
-      socket.destroy()
-      reject(new Error(`${url.host} returned status ${statusCode}`))
-    })
-    sent.on('error', reject)
-    sent.end(body)
+  const host = hostOf(url)
+  if (isForbiddenAddress(host)) throw new Error(`cannot deliver events to ${host}: link-local addresses are not allowed`)
+  const route = guardedRoutes().to(url.origin)
+  if (route.proxy) await checkProxiedName(host)
+  const headers = { 'content-type': 'application/json', ...(authorization && { authorization }) }
+  const timeoutMs = TIMEOUT_MS - (route.proxy ? LOOKUP_MS : 0)
+  await exchange(route, url, { method: 'POST', headers, body, timeoutMs, signal, rejectUnauthorized: verifyTls }, async (response) => {
+    await finished(response.resume())
+    const { statusCode = 0 } = response
+    if (statusCode < 200 || statusCode >= 300) throw new Error(`${url.host} returned status ${statusCode}`)
   })
 }

@@ -3,7 +3,6 @@
 // - Keys are fetched again after 10 minutes, and when a token names a key that is not known.
 // - Unknown keys and failures cause at most one fetch in 5 seconds, so unsigned requests cannot flood a provider.
 // - While a provider is unreachable, its keys stay valid for 24 hours.
-import { isError } from '../../../base/mod.ts'
 import type { Clock } from '../../../env/mod.ts'
 import { ServiceError } from '../../common/service-error.ts'
 
@@ -53,13 +52,6 @@ async function fetchKeys(issuer: Issuer, fetchJson: FetchJson): Promise<Publishe
   return { configuration, keys: keys.filter((key) => typeof key === 'object' && key !== null) }
 }
 
-/** `fetch` gives its reason in the cause. The message of a system error is omitted, because it has an address of the gateway's network. */
-export function reasonOf(error: Error): string {
-  if (!(error instanceof TypeError && isError(error.cause))) return error.message
-  const { syscall, code, message } = error.cause as Error & { readonly syscall?: string; readonly code?: string }
-  return (syscall || !message ? code : message) ?? error.message
-}
-
 export class ProviderKeys {
   readonly #clock: Clock
   readonly #entries = new Map<string, Entry>()
@@ -98,7 +90,7 @@ export class ProviderKeys {
       entry.fetchedAt = this.#clock.monotonic()
       entry.failure = undefined
     } catch (error) {
-      entry.failure = reasonOf(error as Error)
+      entry.failure = (error as Error).message
     }
     if (isEarly || entry.failure !== undefined) entry.pausedUntil = this.#clock.monotonic() + PAUSE_MS
     entry.fetching = undefined

@@ -94,11 +94,11 @@ test.each<[string, (response: ServerResponse) => unknown, RegExp]>([
   ['an empty body', (response) => response.end(), /the response from http\S+ is not JSON$/],
   ['another document', (response) => response.end('null'), /jwks_uri/],
   ['an error', (response) => response.writeHead(404).end('{"keys":[]}'), /returned status 404$/],
-  ['a redirect', (response) => response.writeHead(302, { location: '/keys' }).end(), /unexpected redirect/],
+  ['a redirect', (response) => response.writeHead(302, { location: '/keys' }).end(), /status 302, and redirects are not followed$/],
   ['too much', (response) => response.end(' '.repeat(300_000)), /is larger than/],
-  ['a closed connection', (response) => response.destroy(), /other side closed/],
+  ['a closed connection', (response) => response.destroy(), /hang up$/],
   ['a reset', (response) => response.socket?.resetAndDestroy(), /: ECONNRESET$/],
-  ['half a body', (response) => response.write('{"keys":[', () => response.destroy()), /other side closed/],
+  ['half a body', (response) => response.write('{"keys":[', () => response.destroy()), /was cut off$/],
 ])('%s from a provider admits nobody, discards no key, and is explained', async (_, answer, explanation) => {
   for (const path of ['/.well-known/openid-configuration', '/keys']) {
     const { provider, arn, attempt } = await register()

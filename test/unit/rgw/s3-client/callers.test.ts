@@ -1,4 +1,4 @@
-// What the dashboard, `mc` and `thrash` need from the shared client: which requests are repeated, and that no proxy receives them.
+// What the dashboard, `mc` and `thrash` need from the shared client: which requests are repeated, and that no proxy receives those to the cluster's own gateways.
 import { createServer, type RequestListener } from 'node:http'
 import { createServer as createTlsServer } from 'node:https'
 import { tmpdir } from 'node:os'
@@ -107,13 +107,12 @@ test('mc repeats a request while the server is busy, but not after a refusal wit
   expect(server.methods).toEqual(['GET', 'GET'])
 })
 
-test('the dashboard, mc and thrash do not use the proxy that the environment names', async () => {
+test('the dashboard and thrash do not use the proxy that the environment names', async () => {
   const proxy = await answering(200)
   const gateway = await answering(200)
   for (const name of ['http_proxy', 'https_proxy']) vi.stubEnv(name, `http://${proxy.host}`)
   for (const name of ['no_proxy', 'NO_PROXY']) vi.stubEnv(name, '')
   await dashboardOf([gateway])({ method: 'HEAD', bucket: 'b' })
-  await mcOf(gateway)
   await thrashOf(gateway).begin()
-  expect([gateway.methods, proxy.methods]).toEqual([['HEAD', 'GET', 'PUT'], []])
+  expect([gateway.methods, proxy.methods]).toEqual([['HEAD', 'PUT'], []])
 })

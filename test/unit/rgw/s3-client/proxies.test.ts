@@ -3,8 +3,8 @@ import { createServer, type IncomingMessage, type RequestListener } from 'node:h
 import { createServer as createSecureServer } from 'node:https'
 import { connect, type Socket } from 'node:net'
 import { expect, test } from 'vitest'
+import { proxyFor, type Variables } from '../../../../src/env/node/http/proxies.ts'
 import { httpTransport } from '../../../../src/s3/client/http-transport.ts'
-import { proxyFor, type Variables } from '../../../../src/s3/client/proxies.ts'
 import { makeCertificates } from '../../../support/certificates.ts'
 import { clientOver, listen, OBJECT } from './harness.ts'
 
@@ -34,9 +34,13 @@ test.each([
   ['https://10.1.2.3', '2.3,10.0.0.0/16,10.0.0.0/99,10.0.0.0/,::/0', false],
   ['https://[::1]', '::1', true],
   ['https://[::1]:9000', '[::1]:9000', true],
-  ['https://localhost', '', false],
 ])("%s is exempted by NO_PROXY='%s': %s", (url, list, isExempt) => {
   expect(proxyFor(new URL(url), { HTTPS_PROXY: 'proxy:3128', NO_PROXY: list })?.origin).toBe(isExempt ? undefined : 'http://proxy:3128')
+})
+
+test.each(['localhost', 'app.localhost', '127.0.0.2', '[::1]'])('%s is reached through a proxy only if that is on this machine', (host) => {
+  const through = (proxy: string) => proxyFor(new URL(`http://${host}:9000`), { HTTP_PROXY: proxy })?.host
+  expect(['proxy:3128', 'socks5://127.0.0.1', 'localhost:3128'].map(through)).toEqual([undefined, undefined, 'localhost:3128'])
 })
 
 test('a proxy that cannot be used is an error without its password', () => {
