@@ -12,8 +12,8 @@ const thumbprint = new X509Certificate(ca).fingerprint.replaceAll(':', '')
 test.each([
   ['a change of protocol', 'HTTP/1.1 101 x\r\nConnection: upgrade\r\nUpgrade: x\r\n\r\n', /returned status 101/],
   ['an interim response only', 'HTTP/1.1 100 x\r\n\r\n', /hang up/],
-  ['a truncated body', 'HTTP/1.1 200 x\r\nContent-Length: 9\r\n\r\n{', /aborted/],
-  ['a malformed chunk', 'HTTP/1.1 200 x\r\nTransfer-Encoding: chunked\r\n\r\nz\r\n', /Parse Error|aborted/],
+  ['a truncated body', 'HTTP/1.1 200 x\r\nContent-Length: 9\r\n\r\n{', /was cut off/],
+  ['a malformed chunk', 'HTTP/1.1 200 x\r\nTransfer-Encoding: chunked\r\n\r\nz\r\n', /Parse Error|was cut off/],
 ])('%s is an error', async (_name, response, message) => {
   await using server = createServer({ cert: `${cert}${ca}`, key }, (socket) =>
     socket.on('error', () => {}).once('data', () => socket.end(response)),
