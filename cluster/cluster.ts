@@ -1,4 +1,5 @@
 // Cluster: runs a complete cluster inside a program or a test run, with its daemons in this process or in child processes.
+
 import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
@@ -29,6 +30,7 @@ import { type ConnectOptions, KeepAlive, type Rados } from '../src/librados/mod.
 import { type ClusterClock, MovableClock } from './clock/clock.ts'
 import { dueWork, LANES } from './clock/due-work.ts'
 import { type ClusterOptions, registerClasses, withoutNulls } from './config/options.ts'
+import { secretWarnings } from './config/placeholders.ts'
 import { checkClusterOptions } from './config/settings/checks.ts'
 import { checkSetupFile, setupProblems } from './config/setup-file.ts'
 import { Connections } from './connections.ts'
@@ -207,6 +209,7 @@ export class Cluster implements AsyncDisposable {
       await checkSetupFile(dir, options)
       origin = options.from === undefined ? undefined : await makeFromState(env, dir, options.from, options)
       prepared = await prepare(env, dir, options)
+      for (const warning of secretWarnings(prepared.layout, options)) (options.onWarning ?? emitWarning)(warning)
       cluster = new Cluster(dir, prepared, options, profile)
       if (origin?.osds && isInlineRunner(cluster.#runner)) cluster.#runner.startFrom(origin.osds)
       if (origin && cluster.#clock) cluster.#clock.offsetMs = origin.source.head.clockOffsetMs

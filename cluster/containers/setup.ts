@@ -2,6 +2,7 @@
 import type { GenericContainer } from 'testcontainers'
 
 const FOLDER = '/opt/sepiola-setup'
+const escaped = (key: string, value: unknown): unknown => (key === 'secretKey' && value ? String(value).split('$').join('$$') : value)
 
 /** @throws SepiolaError EINVAL. */
 export async function withSetupFile(container: GenericContainer, path: string | undefined): Promise<GenericContainer> {
@@ -14,6 +15,6 @@ export async function withSetupFile(container: GenericContainer, path: string | 
   const target = `${FOLDER}/setup.json`
   return container
     .withCopyDirectoriesToContainer(seeds)
-    .withCopyContentToContainer([{ content: JSON.stringify({ ...setup, buckets }), target, mode: 0o644 }])
+    .withCopyContentToContainer([{ content: JSON.stringify({ ...setup, buckets }, escaped), target, mode: 0o644 }])
     .withEnvironment({ SEPIOLA_SETUP_FILE: target })
 }

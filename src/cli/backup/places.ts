@@ -1,7 +1,7 @@
 // Checks the files and the folder of a backup schedule, on the machine that runs it.
 import { accessSync, constants, existsSync, readFileSync, realpathSync, statSync } from 'node:fs'
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path'
-import { textOf } from '../../base/mod.ts'
+import { placeholderWarnings, textOf } from '../../base/mod.ts'
 import { daemonsOf, hasCluster, paths, readLayout } from '../../datadir/layout.ts'
 import { isOfServer } from '../../datadir/server-folder.ts'
 import { FILE_SETTINGS, isUrl } from '../../mon/core/backups/settings.ts'
@@ -44,8 +44,8 @@ export function passphraseIn(content: Uint8Array, file: string): string {
   return passphrase
 }
 
-/** It does not touch the target, whose disk or server may be missing for a while. @throws UsageError. */
-export function checkPlaces(settings: ScheduleSettings, dataDir: string, label: (name: SettingName) => string): void {
+/** It does not touch the target, whose disk or server may be missing for a while. @returns warnings. @throws UsageError. */
+export function checkPlaces(settings: ScheduleSettings, dataDir: string, label: (name: SettingName) => string): string[] {
   const folder = isUrl(settings.target) ? undefined : settings.target
   const data = folder && dataFolderAround(folder, dataDir)
   if (data) throw new UsageError(`${folder} is inside the data directory ${data}; store backups on another disk or machine`)
@@ -59,5 +59,6 @@ export function checkPlaces(settings: ScheduleSettings, dataDir: string, label: 
       )
     checkFile(path, label(name))
   }
-  passphraseIn(readFileSync(settings['passphrase-file']), settings['passphrase-file'])
+  const file = settings['passphrase-file']
+  return placeholderWarnings({ [`the backup passphrase in ${file}`]: passphraseIn(readFileSync(file), file) })
 }

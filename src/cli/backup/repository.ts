@@ -1,4 +1,5 @@
 // Opens the repository that a `sepiola backup` command names, with the passphrase and credentials from files and variables.
+
 import { setMaxListeners } from 'node:events'
 import { dirname, resolve } from 'node:path'
 import type { Repository, Target } from '../../backup/mod.ts'
@@ -10,6 +11,7 @@ import { isUrl, s3PlaceOf, TARGET_FORMS } from '../../mon/core/backups/settings.
 import type { ScheduleSettings } from '../../mon/types.ts'
 import { bucketInHost, S3Client } from '../../s3/client/mod.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
+import { warnOfPlaceholders } from '../common/placeholders.ts'
 import { REMOTE_FLAGS, type RemoteFlags, remoteServer } from '../common/remote-server.ts'
 import { secretPath } from '../common/secret-path.ts'
 import { passphraseIn } from './places.ts'
@@ -136,6 +138,7 @@ export async function withRepository<T>(
   const target = creation?.onProgress ? reporting(plain, creation.onProgress) : plain
   try {
     const passphrase = await passphraseOf(flags['passphrase-file'], io)
+    if (creation) warnOfPlaceholders(io, { 'the passphrase': passphrase })
     if (!creation || (await Repository.exists(target))) return await action(await Repository.open(env, target, passphrase))
     await creation.check(target.location)
     const repository = await Repository.create(env, target, passphrase)

@@ -86,7 +86,7 @@ const set = backupCommand({
     const own = isLocal ? readLayout(globals.dir).machine?.name : undefined
     const machine = given['machine'] ?? (isUrl(target) ? undefined : own)
     if (isLocal && (own === undefined || (machine ?? own) === own)) {
-      checkPlaces(settings, globals.dir, flagOf)
+      for (const warning of checkPlaces(settings, globals.dir, flagOf)) io.err(`warning: ${warning}`)
       await checkTarget(settings, rados, io)
     } else io.err("note: the files and the target were not checked from here; 'sepiola backup status' shows the result of the first backup")
     await changeSchedule(rados, { op: 'set', name, settings, machine })

@@ -8,6 +8,7 @@ import { errnoOf } from '../common/exit-code.ts'
 import type { Globals } from '../common/globals.ts'
 import { takeFiles } from '../common/in-out-files.ts'
 import { type CliIo, type Connect, UsageError } from '../common/io.ts'
+import { warnOfPlaceholders } from '../common/placeholders.ts'
 import { findCommand, unsupportedCommand } from '../common/tool.ts'
 import { cephCommands, managerShapes } from './commands.ts'
 import { checkFlags } from './known-flags.ts'
@@ -38,6 +39,8 @@ export async function runMonCommand(
   if (parsed.args['block'] === true) throw new UsageError("--block is not supported; run 'sepiola -w' to see when the scrub finishes")
   checkFlags(parsed.args)
   const data = input === undefined ? undefined : await io.readFile(input)
+  if (found.command.name === 'health webhook set')
+    warnOfPlaceholders(io, { 'a part of the URL': String(parsed.args['url']), 'the token': data && Buffer.from(data).toString().trim() })
   if (globals.verbose) io.err(`Submitting command: ${JSON.stringify({ ...parsed.args, format: globals.format })}`)
   const rados = await connect()
   const isOwnProtocol = rados.protocol !== 'ceph'

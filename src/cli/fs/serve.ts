@@ -12,6 +12,7 @@ import type { Timers } from '../../env/mod.ts'
 import { command } from '../common/declaration.ts'
 import { wholeNumber } from '../common/globals.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
+import { warnOfPlaceholders } from '../common/placeholders.ts'
 import { MOUNT_FLAGS } from './command.ts'
 import { remotePath } from './files.ts'
 
@@ -103,6 +104,7 @@ export const serve = command({
     if (flags['password-file'] !== undefined) {
       password = (await readText(flags['password-file'])).split(/\r?\n/, 1)[0]
       if (!password) throw new SepiolaError('EINVAL', `${flags['password-file']} contains no password; put the password on the first line`)
+      warnOfPlaceholders(io, { 'the password': password })
     } else if (keysFile === undefined) {
       const fresh = (): string => randomSecret({ bytes: randomBytes }, 30)
       password = home === undefined ? fresh() : (await loadOrCreateSecret(join(home, 'password'), () => `${fresh()}\n`)).trimEnd()

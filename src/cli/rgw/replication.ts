@@ -14,6 +14,7 @@ import {
 } from '../../rgw/service/admin/mod.ts'
 import { required } from '../common/declaration.ts'
 import type { CliIo } from '../common/io.ts'
+import { warnOfPlaceholders } from '../common/placeholders.ts'
 import { adminCommand } from './command.ts'
 import { BUCKET, MAX_ENTRIES, withNote } from './flags.ts'
 import type { ParsedFlags } from './parser.ts'
@@ -26,7 +27,9 @@ async function settingsOf(given: ParsedFlags, io: CliIo): Promise<TargetSettings
   if (secretKey !== undefined && secretFile !== undefined) throw new UsageError('--secret-key cannot be used with --secret-key-file')
   const read = async (path: string | undefined): Promise<string | undefined> =>
     path === undefined ? undefined : textOf(await io.readFile(path)).trim()
-  return { endpoint, accessKey, secretKey: secretKey ?? (await read(secretFile)), region, type, ca: await read(caFile) }
+  const ofFile = await read(secretFile)
+  warnOfPlaceholders(io, { 'the secret key': ofFile })
+  return { endpoint, accessKey, secretKey: secretKey ?? ofFile, region, type, ca: await read(caFile) }
 }
 
 const TARGET = { value: 'NAME', help: 'the name of the target; a rule names its buckets as arn:aws:s3:::NAME/BUCKET' }

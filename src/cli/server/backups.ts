@@ -26,7 +26,7 @@ export function scheduleIn(variables: Variables): ScheduleSettings | undefined {
 /** @throws UsageError. */
 export function serverBackups(variables: Variables, dataDir: string, warnings: string[]): ServerBackups {
   const settings = scheduleIn(variables)
-  if (settings) checkPlaces(settings, dataDir, variableOf)
+  if (settings) warnings.push(...checkPlaces(settings, dataDir, variableOf))
   // The backup commands in the server's container read SEPIOLA_BACKUP_PASSPHRASE.
   const known = [...SETTING_NAMES.map(suffixOf), 'PASSPHRASE']
   for (const suffix of variables.suffixesOf(START).filter((one) => !known.includes(one)))

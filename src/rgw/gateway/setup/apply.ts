@@ -7,12 +7,13 @@ import { ownerFor } from '../../storage/identities/requesters.ts'
 import { obstacleToSetup } from '../initial-records.ts'
 import { localS3 } from '../local-client.ts'
 import { applyBucket } from './buckets.ts'
-import { readSetupFile, type Setup } from './file.ts'
+import { readSetupFile, type Setup, textsIn } from './file.ts'
 import { IdentitySetup } from './identities.ts'
+import { withdrawPlaceholders } from './secrets.ts'
 
 type Monitors = Pick<RgwRados, 'monCommand'>
 
-async function apply(store: Store, monitors: Monitors, rootKey: string, setup: Setup): Promise<string[]> {
+async function apply(store: Store, monitors: Monitors, rootKey: string, path: string): Promise<string[]> {
   const problems: string[] = []
   async function each<T extends { readonly name: string }>(
     kind: string,
@@ -27,7 +28,13 @@ async function apply(store: Store, monitors: Monitors, rootKey: string, setup: S
     }
   }
   const { root, membership } = await rootAccountOf(store, rootKey)
-  const identities = new IdentitySetup(store, root, membership)
+  let setup: Setup
+  try {
+    setup = readSetupFile(path, problems)
+  } catch (error) {
+    return [(error as Error).message, ...(await withdrawPlaceholders(store, membership, textsIn(path)))]
+  }
+  const identities = new IdentitySetup(store, root, membership, (secret) => textsIn(path).has(secret), problems)
   await each('policy', setup.policies, (policy) => identities.policy(policy))
   await each('group', setup.groups, (group) => identities.group(group))
   await each('user', setup.users, (user) => identities.user(user))
@@ -42,7 +49,7 @@ export async function applySetupFile(store: Store, monitors: Monitors, rootKey: 
   try {
     const obstacle = await obstacleToSetup(store)
     if (obstacle) return [`the setup file has not been applied, because ${obstacle}`]
-    return await apply(store, monitors, rootKey, readSetupFile(path))
+    return await apply(store, monitors, rootKey, path)
   } catch (error) {
     if (isStalled(error)) throw error
     return [(error as Error).message]

@@ -1,9 +1,9 @@
 // Reads and checks a setup file (docs/s3/setup-file.md). The result contains the secrets and policies that the file refers to, and is itself
 // a valid setup file.
-import { readFileSync, statSync } from 'node:fs'
+import { existsSync, readFileSync, statSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
-import { LineCounter, parseDocument } from 'yaml'
-import { parseSize, SepiolaError, textOf, unlessMalformed } from '../../../base/mod.ts'
+import { LineCounter, parseDocument, visit } from 'yaml'
+import { parseSize, placeholderWarnings, SepiolaError, textOf, unlessMalformed } from '../../../base/mod.ts'
 import { parsePolicy } from '../../access/policies/parse-policy.ts'
 import { isBucketName } from '../../common/bucket-names.ts'
 import { isObject } from '../../common/json.ts'
@@ -11,6 +11,8 @@ import { policyFromMinio } from '../../service/identities/minio-dialect.ts'
 import { checkName } from '../../storage/identities/records.ts'
 import { checkKey } from '../../storage/identities/users.ts'
 import { checkUnique, count, FieldError, fail, flag, list, oneOf, optional, type Reader, record, refined, text } from './fields.ts'
+import { interpolate } from './interpolation.ts'
+import { placeholderInFile, SECRET_FORMS } from './secrets.ts'
 
 const FILE_MAX_BYTES = 4 << 20
 const SECRET_MIN = 8
@@ -31,13 +33,28 @@ function readDocument(path: string): unknown {
   return read ? read[0] : fail('an alias has no anchor, or there are too many aliases; put a text that begins with * in quotes')
 }
 
+/** Returns the texts in a file as they are written, even if the file is invalid. */
+export function textsIn(path: string): Set<string> {
+  const texts = new Set<string>()
+  if (existsSync(path)) visit(parseDocument(readText(path)), { Scalar: (_key, { value }) => void texts.add(String(value)) })
+  return texts
+}
+
+function writtenSecret(given: unknown): string {
+  const { value, written } = interpolate(text(given))
+  const form = placeholderInFile(written)
+  return form ? fail(`${form} is a placeholder, not a secret; ${SECRET_FORMS}`) : value
+}
+
 /** Returns the readers of values that can name other files. */
-function referenceReaders(folder: string) {
+function referenceReaders(folder: string, warnings: string[]) {
   const path = refined(text, (name) => (name === '' ? fail('the path is empty') : resolve(folder, name)))
   const ofFile = refined(record({ file: path }), ({ file }) => file)
   const ofVariable = refined(record({ env: text }), ({ env }) => process.env[env] || fail(`the variable ${env} is not set`))
   const secret: Reader<string> = (value) => {
-    const secretKey = !isObject(value) ? text(value) : 'env' in value ? ofVariable(value) : readText(ofFile(value)).trim()
+    if (isObject(value) && !('env' in value || 'file' in value)) fail(`expected a secret; ${SECRET_FORMS}`)
+    const secretKey = !isObject(value) ? writtenSecret(value) : 'env' in value ? ofVariable(value) : readText(ofFile(value)).trim()
+    if (!String(value).includes('$$')) warnings.push(...placeholderWarnings({ 'a secret that the setup file refers to': secretKey }))
     if (secretKey.length < SECRET_MIN) fail(`a secret key must have at least ${SECRET_MIN} characters`)
     return checkKey({ accessKey: 'any', secretKey }).secretKey
   }
@@ -105,9 +122,9 @@ function setupReader(references: References) {
 export type Setup = ReturnType<ReturnType<typeof setupReader>>
 
 /** @throws SepiolaError EINVAL. */
-export function readSetupFile(path: string): Setup {
+export function readSetupFile(path: string, warnings: string[] = []): Setup {
   try {
-    const setup = setupReader(referenceReaders(dirname(path)))(readDocument(path) ?? {})
+    const setup = setupReader(referenceReaders(dirname(path), warnings))(readDocument(path) ?? {})
     for (const [kind, entries] of Object.entries(setup))
       checkUnique(
         `entry of ${kind}`,

@@ -10,6 +10,7 @@ import { defaultDocument, policyArn, withDocument } from '../../storage/identiti
 import type { AccessKey, User } from '../../storage/identities/users.ts'
 import { fail } from './fields.ts'
 import type { Setup } from './file.ts'
+import { placeholderInFile } from './secrets.ts'
 
 const union = (present: readonly string[] = [], added: readonly string[]): string[] => [...new Set([...present, ...added])]
 const hasAll = (present: readonly string[] = [], wanted: readonly string[]): boolean => wanted.every((one) => present.includes(one))
@@ -24,7 +25,12 @@ export class IdentitySetup {
   readonly #scope: string
   #arns: Promise<Map<string, string>> | undefined
 
-  constructor(store: Store, root: User, account: Membership) {
+  readonly #isWritten: (text: string) => boolean
+  readonly #warnings: string[]
+
+  constructor(store: Store, root: User, account: Membership, isWritten: (text: string) => boolean, warnings: string[]) {
+    this.#isWritten = isWritten
+    this.#warnings = warnings
     this.#store = store
     this.#admin = asOperator(store)
     this.#root = root
@@ -105,7 +111,13 @@ export class IdentitySetup {
 
   /** The key keeps its status, its expiry, and a policy that the file does not replace. */
   async #changeKey(uid: string, found: AccessKey, wanted: AccessKey): Promise<void> {
-    const { accessKey, secretKey } = wanted
+    const { accessKey } = wanted
+    const old = found.secretKey
+    const keepsDollars =
+      old !== wanted.secretKey && old.split('$$').join('$') === wanted.secretKey && !placeholderInFile(old) && this.#isWritten(old)
+    if (keepsDollars)
+      this.#warnings.push(`the access key '${accessKey}' keeps its secret with $$, which an earlier release stored; write $$$$ in the file`)
+    const secretKey = keepsDollars ? old : wanted.secretKey
     if (!found.service !== !wanted.service) fail(`the access key '${accessKey}' already exists, and is of another kind`)
     const policy = wanted.service?.policy ?? found.service?.policy
     if (found.secretKey === secretKey && found.service?.policy === policy) return
