@@ -22,6 +22,7 @@ export { decrypted, keyStream, runsOfPieces } from './storage/buckets/objects/ke
 export { dataPoolOf } from './storage/buckets/storage-classes.ts'
 export { extentsOf } from './storage/buckets/stripes/extents.ts'
 export { readWholeHistory, replaceHistory } from './storage/buckets/versions/history-records.ts'
+export { DECLARED_NAMESPACE } from './storage/declared.ts'
 export { uniqueIdOf, withoutGranted } from './storage/identities/users.ts'
 export { masterKeyOf, wrapperOf } from './storage/keys/external-key.ts'
 export { unsealKey } from './storage/keys/sealing.ts'

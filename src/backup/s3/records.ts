@@ -3,7 +3,7 @@
 import { pb } from '../../../proto/mod.ts'
 import { compareBytes, equalBytes, fromUtf8, joinChunks, mapAheadAndDrain, SepiolaError } from '../../base/mod.ts'
 import { absent, type IoCtx, isCode } from '../../librados/mod.ts'
-import { decodeRecord, encodeRecord, type Pools, queueName, userBuckets } from '../../rgw/stored-format.ts'
+import { DECLARED_NAMESPACE, decodeRecord, encodeRecord, type Pools, queueName, userBuckets } from '../../rgw/stored-format.ts'
 import { isUnreadable, lostIfDamaged } from '../errors.ts'
 import type { Entry } from '../pools/attributes.ts'
 import type { ObjectContent } from '../pools/batches.ts'
@@ -38,7 +38,7 @@ export async function listRecords(pools: Pools, signal: AbortSignal): Promise<{ 
   for await (const { oid, namespace } of pools.users.list({ allNamespaces: true, signal })) {
     const isBucketList = namespace === pools.users.namespace && oid.endsWith(userBuckets(''))
     if (namespace === pools.buckets.namespace) buckets.push(oid)
-    else if (!isBucketList && namespace !== RESTORES_NAMESPACE) keys.push(joinKey('meta', namespace, oid))
+    else if (!isBucketList && ![RESTORES_NAMESPACE, DECLARED_NAMESPACE].includes(namespace)) keys.push(joinKey('meta', namespace, oid))
   }
   return { buckets: buckets.sort(), keys: keys.sort(compareBytes) }
 }

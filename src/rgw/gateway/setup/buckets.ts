@@ -67,7 +67,7 @@ export async function applyBucket(store: Store, client: S3Client, owner: Owner, 
   const { quota, seed } = declared
   if (quota && !(bucket.quota?.enabled && bucket.quota.maxSize === quota))
     await changeBucketQuota(store, name, { enabled: true, maxSize: quota })
-  if (seed) await seedBucket(client, name, seed, store.context.log)
+  if (seed) await seedBucket(client, name, seed, store.context)
   // After the correction of a prefix, the rule for the wrong prefix would keep deleting objects unnoticed.
   const former = activeRules(bucket).find(({ id }) => id.startsWith('setup:') && !declared.lifecycle.some((rule) => rule.id === id))
   if (former)

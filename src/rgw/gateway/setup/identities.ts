@@ -6,8 +6,9 @@ import { type Administration, asOperator } from '../../service/identities/admini
 import { policyFromMinio } from '../../service/identities/minio-dialect.ts'
 import { policyArnsOf } from '../../service/identities/root-account.ts'
 import type { Store } from '../../service/store.ts'
+import { Declared } from '../../storage/declared.ts'
 import { defaultDocument, policyArn, withDocument } from '../../storage/identities/managed-policies.ts'
-import type { AccessKey, User } from '../../storage/identities/users.ts'
+import { type AccessKey, type User, uniqueIdOf } from '../../storage/identities/users.ts'
 import { fail } from './fields.ts'
 import type { Setup } from './file.ts'
 import { placeholderInFile } from './secrets.ts'
@@ -71,7 +72,7 @@ export class IdentitySetup {
   async group({ name, policies }: Setup['groups'][number]): Promise<void> {
     const attached = union([], await this.#arnsOf(policies))
     const found = this.#own(await this.#store.groups.find(this.#scope, name))
-    if (!found) await this.#admin.createGroup({ name, attached, ...this.#account })
+    if (!found) await this.#noteCreated((await this.#admin.createGroup({ name, attached, ...this.#account })).id)
     else if (!hasAll(found.attached, attached))
       await this.#admin.updateGroup(found, (group) => ({ ...group, attached: union(group.attached, attached) }))
   }
@@ -103,10 +104,16 @@ export class IdentitySetup {
     return this.#own(await this.#store.groups.find(this.#scope, name))?.id ?? fail(`the group '${name}' does not exist`)
   }
 
-  #createUser(name: string): Promise<User> {
+  #noteCreated(id: string): Promise<void> {
+    return new Declared(this.#store.context.pools).addIdentity(id)
+  }
+
+  async #createUser(name: string): Promise<User> {
     const tenant = tenantOf(this.#root.uid)
     const uid = this.#scope === '' ? name : `${tenant && `${tenant}$`}${this.#scope}-${name}`
-    return this.#admin.createUser({ uid, displayName: name, keyless: true, ...this.#account })
+    const user = await this.#admin.createUser({ uid, displayName: name, keyless: true, ...this.#account })
+    await this.#noteCreated(uniqueIdOf(user))
+    return user
   }
 
   /** The key keeps its status, its expiry, and a policy that the file does not replace. */

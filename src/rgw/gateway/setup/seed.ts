@@ -1,9 +1,11 @@
 // Uploads the files of a folder that a bucket lacks. An existing object is never replaced.
 import { createReadStream, readdirSync, realpathSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { compareUtf8, forEachLimit, isSystemEntry, type Logger } from '../../../base/mod.ts'
+import { compareUtf8, forEachLimit, isSystemEntry } from '../../../base/mod.ts'
 import { contentTypeOf } from '../../../base/text/content-types.ts'
 import { ignoring, type S3Client, textIn } from '../../../s3/client/mod.ts'
+import type { StoreContext } from '../../storage/buckets/context.ts'
+import { Declared } from '../../storage/declared.ts'
 import { fail } from './fields.ts'
 
 const FILES_MAX = 100_000
@@ -48,19 +50,22 @@ async function* missingOf(client: S3Client, bucket: string, files: readonly Seed
   }
 }
 
-async function upload(client: S3Client, bucket: string, { key, path, size }: SeedFile): Promise<void> {
+async function upload(client: S3Client, bucket: string, { key, path, size }: SeedFile, declared: Declared): Promise<void> {
   const headers = { 'content-type': contentTypeOf(key), 'if-none-match': '*' }
   async function* open(): AsyncGenerator<Uint8Array> {
     yield* createReadStream(path)
   }
-  await client.sendOnce({ method: 'PUT', bucket, key, headers, body: { length: size, open } }).catch(ignoring('PreconditionFailed'))
+  const stored = await client
+    .sendOnce({ method: 'PUT', bucket, key, headers, body: { length: size, open } })
+    .catch(ignoring('PreconditionFailed'))
+  if (stored) await declared.addSeed(bucket, key, stored.headers['etag'] ?? '')
 }
 
-export async function seedBucket(client: S3Client, bucket: string, folder: string, log: Logger): Promise<void> {
+export async function seedBucket(client: S3Client, bucket: string, folder: string, { log, pools }: StoreContext): Promise<void> {
   const files: SeedFile[] = []
   for (const file of filesIn(folder, '', []))
     if (files.push(file) > FILES_MAX) fail(`${folder} has more than ${FILES_MAX} files; upload them with an S3 client instead`)
   const missing = await Array.fromAsync(missingOf(client, bucket, files))
   if (missing.length >= ANNOUNCED_FILES) log.warn({ bucket }, `S3 requests wait until ${missing.length} seed files have been uploaded`)
-  await forEachLimit(missing, CONCURRENT_UPLOADS, (file) => upload(client, bucket, file))
+  await forEachLimit(missing, CONCURRENT_UPLOADS, (file) => upload(client, bucket, file, new Declared(pools)))
 }
