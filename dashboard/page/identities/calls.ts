@@ -12,6 +12,9 @@ export interface UserInfo {
   readonly memberOf?: readonly string[]
   /** The person behind a user that single sign-on has created. */
   readonly signOnName?: string
+  /** For such a user, the policies of the latest sign-in, and those that administrators have attached. */
+  readonly granted?: readonly string[]
+  readonly attached?: readonly string[]
 }
 
 const changes = signal(0)

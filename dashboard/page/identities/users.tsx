@@ -25,7 +25,35 @@ function NewUser({ taken }: { taken: readonly string[] }) {
   )
 }
 
-function User({ name, info: { status, policyName, memberOf = [], signOnName } }: { name: string; info: UserInfo }) {
+/** Detaching removes an administrator's attachment first, so a policy that is in both lists has its button in the other list. */
+function GrantedPolicies({ user, granted, attached }: { user: string; granted: readonly string[]; attached: readonly string[] }) {
+  const removal = (policy: string) =>
+    !attached.includes(policy) && (
+      <Change
+        needs={ATTACHMENT}
+        title={text.related.policies.remove}
+        class="small"
+        warning={text.askUngrant(policy)}
+        steps={() => [attachment(false, policy, 'user', user)]}
+      />
+    )
+  return (
+    <Card title={text.granted}>
+      <Table
+        label={text.granted}
+        rows={granted}
+        rowKey={(policy) => policy}
+        empty={text.noneGranted}
+        columns={[
+          { title: text.name, cell: (policy) => <NameLink kind="policies" name={policy} /> },
+          ...(may(ATTACHMENT) ? [{ title: text.actions, cell: removal }] : []),
+        ]}
+      />
+    </Card>
+  )
+}
+
+function User({ name, info: { status, policyName, memberOf = [], signOnName, granted, attached } }: { name: string; info: UserInfo }) {
   const isEnabled = status === 'enabled'
   const label = labelOf(name, signOnName)
   const turn = isEnabled ? 'disable' : 'enable'
@@ -60,7 +88,8 @@ function User({ name, info: { status, policyName, memberOf = [], signOnName } }:
         {may('GetUser') && may('GetPolicy') && <a href={href('access', { who: name })}>{text.checkAccess}</a>}
         <small>{text.delay}</small>
       </Card>
-      <AttachedPolicies of="user" name={name} policies={namesIn(policyName)} />
+      {granted && <GrantedPolicies user={name} granted={granted} attached={attached ?? []} />}
+      <AttachedPolicies of="user" name={name} policies={attached ?? namesIn(policyName)} />
       <Related kind="groups" names={memberOf} needs={MEMBERSHIP} step={(isAdded, group) => membership(isAdded, group, name)} />
     </SelectionCards>
   )

@@ -2,17 +2,20 @@
 import { pb } from '../../../proto/mod.ts'
 import { SERVER_ROOT_UID } from '../../datadir/layout.ts'
 import { absent, type IoCtx } from '../../librados/mod.ts'
-import { decodeRecord, uniqueIdOf, withoutGranted } from '../../rgw/stored-format.ts'
+import { decodeRecord, listsOfRecord, recordOfLists, uniqueIdOf } from '../../rgw/stored-format.ts'
 import type { RestoreContext } from '../section.ts'
 
 const decode = (bytes: Uint8Array): pb.RgwUser => decodeRecord(pb.RgwUser, bytes, 'a user')
 const idOf = (user: pb.RgwUser): string => uniqueIdOf({ ...user, uniqueId: user.uniqueId || undefined })
 
-/** Whether two records stand for the same person: they have one origin, are both administrators, or share an access key and its secret. */
+/** The ID of a user of single sign-on is derived from its subject, so two such records with one ID stand for the same person. */
+const areSignedOn = (a: pb.RgwUser, b: pb.RgwUser): boolean => Boolean(a.signOn && b.signOn)
+
+/** Whether two records with one ID stand for the same person: they have one origin or subject, are both administrators, or share a key. */
 export function isSameUser(existing: Uint8Array, saved: Uint8Array): boolean {
   const [a, b] = [decode(existing), decode(saved)]
   const sharesKey = a.keys.some((one) => b.keys.some((other) => one.accessKey === other.accessKey && one.secretKey === other.secretKey))
-  return idOf(a) === idOf(b) || (a.admin && b.admin) || sharesKey
+  return idOf(a) === idOf(b) || (a.admin && b.admin) || areSignedOn(a, b) || sharesKey
 }
 
 /** Identifies an item in one of a user's lists. */
@@ -25,6 +28,8 @@ export const hasSameOrigin = (a: Uint8Array, b: Uint8Array): boolean => idOf(dec
 /** Whether the saved user's keys would gain rights if they were added to the existing user. */
 export function hasMoreRights(existing: Uint8Array, saved: Uint8Array): boolean {
   const [a, b] = [decode(existing), decode(saved)]
+  // Such a user's keys follow its latest sign-in, and the merge adds the restrictions that it lacks.
+  if (areSignedOn(a, b)) return false
   if (b.suspended && !a.suspended) return true
   if (a.boundary !== '' && b.boundary !== '' && a.boundary !== b.boundary) return true
   const grantsOf = ({ admin, accountId, accountRoot, policies, attached, groups, caps }: pb.RgwUser): string[] =>
@@ -38,7 +43,7 @@ export function hasMoreRights(existing: Uint8Array, saved: Uint8Array): boolean 
 export function mergedUser(bytes: Uint8Array, savedBytes: Uint8Array): Uint8Array {
   const [existing, saved] = [decode(bytes), decode(savedBytes)]
   // Only the latest sign-in grants policies. Those of an earlier sign-in would look like an administrator's, and never end.
-  if (existing.signOn) saved.attached = withoutGranted(saved.attached, saved.signOn?.policies ?? [])
+  const [ownLists, savedLists] = [listsOfRecord(existing), listsOfRecord(saved)]
   const merged: Record<string, unknown> = { ...existing, v: Math.max(existing.v, saved.v), compat: Math.max(existing.compat, saved.compat) }
   for (const [field, value] of Object.entries(saved)) {
     const own = merged[field]
@@ -46,7 +51,10 @@ export function mergedUser(bytes: Uint8Array, savedBytes: Uint8Array): Uint8Arra
       merged[field] = [...own, ...value.filter((item) => !own.some((other) => nameOf(other) === nameOf(item)))]
     else if (typeof value === 'object' || field === 'boundary') merged[field] = own || value
   }
-  return pb.RgwUser.encode(merged)
+  if (!existing.signOn) return pb.RgwUser.encode(merged)
+  const attached = [...new Set([...ownLists.attached, ...savedLists.attached])]
+  const lists = recordOfLists(attached, { ...existing.signOn, policies: ownLists.granted })
+  return pb.RgwUser.encode({ ...merged, ...lists, suspended: existing.suspended || saved.suspended })
 }
 
 const isUnrestricted = ({ subuser, service }: pb.RgwAccessKey.$Properties): boolean => !service && !subuser

@@ -7,4 +7,6 @@ export const gated: Readonly<Record<string, string>> = {}
 /** The previous release ignores these, or drops them when it rewrites a record. The key says why that is safe. */
 export const ignorable: Readonly<Record<string, string>> = {
   'The previous release drops the sum with each checkpoint, so the next mount rebuilds the summary.': 'StoreStats.summary_sum',
+  "The previous release reads the union of a user's attached and granted policies. Its own records are read as it reads them.":
+    'RgwSignOn.attached RgwSignOn.is_apart',
 }

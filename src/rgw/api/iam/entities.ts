@@ -4,6 +4,7 @@ import { accountOf, arnAccount, type Membership, membershipFor, scopeOf, userNam
 import { ServiceError } from '../../common/service-error.ts'
 import { asCaller } from '../../service/identities/administration.ts'
 import { refusalToReach } from '../../service/identities/guard.ts'
+import type { PolicyLists } from '../../storage/identities/attachments.ts'
 import type { Group } from '../../storage/identities/groups.ts'
 import type { NameValue } from '../../storage/identities/records.ts'
 import type { Role } from '../../storage/identities/roles.ts'
@@ -20,9 +21,8 @@ export interface Entity extends Membership {
   readonly boundary?: string | undefined
 }
 /** A user, role or group. */
-export interface Identity extends Entity {
+export interface Identity extends Entity, PolicyLists {
   readonly policies: readonly NameValue[]
-  readonly attached: readonly string[]
 }
 /** A user with its IAM name. */
 export type IamUser = User & { readonly name: string }

@@ -3,6 +3,7 @@
 import { ServiceError } from '../../common/service-error.ts'
 import type { XmlNode } from '../../http/xml/mod.ts'
 import { asCaller } from '../../service/identities/administration.ts'
+import { policiesOf } from '../../storage/identities/attachments.ts'
 import type { ManagedPolicy, PolicyVersion } from '../../storage/identities/managed-policies.ts'
 import { VERSIONS_MAX } from '../../storage/identities/managed-policies.ts'
 import { POLICIES_MAX, policySize } from '../../storage/identities/records.ts'
@@ -29,8 +30,8 @@ async function holdersIn(call: ServiceCall): Promise<Holder[]> {
 /** @param usage a value of PolicyUsageFilter. By default, both kinds of use count. */
 const usersOf = (holders: readonly Holder[], arn: string, usage?: string): Holder[] =>
   holders.filter(
-    ({ attached, boundary }) =>
-      (usage !== 'PermissionsBoundary' && attached.includes(arn)) || (usage !== 'PermissionsPolicy' && boundary === arn),
+    (holder) =>
+      (usage !== 'PermissionsBoundary' && policiesOf(holder).includes(arn)) || (usage !== 'PermissionsPolicy' && holder.boundary === arn),
   )
 
 const policyNode = (policy: CataloguePolicy, holders: readonly Holder[]): XmlNode => ({

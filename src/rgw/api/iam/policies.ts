@@ -1,6 +1,7 @@
 // IAM's operations on the inline policies, attached policies and permissions boundaries of users, roles and groups.
 
 import type { XmlNode } from '../../http/xml/mod.ts'
+import { detached, policiesOf } from '../../storage/identities/attachments.ts'
 import { checkPolicy, type NameValue, POLICIES_MAX, policySize } from '../../storage/identities/records.ts'
 import type { ServiceOperations } from './call.ts'
 import { GROUP, type IdentityType, onExisting, ROLE, USER } from './entities.ts'
@@ -84,9 +85,9 @@ function operationsOf(of: IdentityType): ServiceOperations {
       needs,
       async run(call) {
         const arn = call.input.required('PolicyArn')
-        await of.update(call, ({ attached }) => {
-          if (!attached.includes(arn)) throw noSuchEntity('policy', arn)
-          return { attached: attached.filter((one) => one !== arn) }
+        await of.update(call, (holder) => {
+          if (!policiesOf(holder).includes(arn)) throw noSuchEntity('policy', arn)
+          return detached(holder, arn)
         })
         return undefined
       },
@@ -95,7 +96,7 @@ function operationsOf(of: IdentityType): ServiceOperations {
       takes: [field, 'PathPrefix', ...PAGING],
       needs,
       async run(call) {
-        const below = (await of.read(call)).attached.filter((arn) => isBelow(call, pathAndName(arn)))
+        const below = policiesOf(await of.read(call)).filter((arn) => isBelow(call, pathAndName(arn)))
         return page(call, 'AttachedPolicies', below, String, (arn) => ({ PolicyName: pathAndName(arn).name, PolicyArn: arn }))
       },
     },

@@ -11,6 +11,7 @@ import type { S3Response } from '../../http/response.ts'
 import { asCaller } from '../../service/identities/administration.ts'
 import { mergedPolicy, policyFromMinio } from '../../service/identities/minio-dialect.ts'
 import { iamKeyActions, isPermitted, type KeyAction, type Need, permit } from '../../service/identities/permissions/minio.ts'
+import { policiesOf } from '../../storage/identities/attachments.ts'
 import { checkPolicy } from '../../storage/identities/records.ts'
 import type { AccessKey, ServiceAccount, User } from '../../storage/identities/users.ts'
 import { Account, noSuch } from './account.ts'
@@ -165,7 +166,7 @@ function summariesOf(account: Account, user: User | undefined): object[] | null 
 async function documentsOf({ store }: AdminCall, user: User): Promise<string[]> {
   const holders = [user, ...(await store.groups.ofUser(user)).filter(({ disabled }) => !disabled)]
   const isAll = user.admin || user.accountRoot
-  const arns = new Set([...(isAll ? ['arn:minio:iam:::policy/consoleAdmin'] : []), ...holders.flatMap(({ attached }) => attached)])
+  const arns = new Set([...(isAll ? ['arn:minio:iam:::policy/consoleAdmin'] : []), ...holders.flatMap(policiesOf)])
   const attached = await Promise.all([...arns].map((arn) => store.policies.documentOf(scopeOf(user), arn)))
   return [...attached.flatMap((document) => document ?? []), ...holders.flatMap(({ policies }) => policies.map(({ value }) => value))]
 }

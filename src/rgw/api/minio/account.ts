@@ -1,11 +1,13 @@
 // The caller's account as MinIO's clients see it: users, groups and policies by name. Entities of other accounts are reported as missing,
 // even if they share the namespace.
+
 import { accountOf, arnAccount, type Membership, membershipFor, scopeOf, userName } from '../../access/accounts.ts'
 import { builtInPolicies, MINIO_POLICY } from '../../access/policies/built-in.ts'
 import { quote } from '../../access/policies/policy-error.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import { type IamEquivalent, rootUsersOf } from '../../service/identities/permissions/minio.ts'
 import type { Store } from '../../service/store.ts'
+import { policyName } from '../../storage/identities/attachments.ts'
 import type { Group } from '../../storage/identities/groups.ts'
 import { defaultDocument, type ManagedPolicy, policyArn } from '../../storage/identities/managed-policies.ts'
 import type { User } from '../../storage/identities/users.ts'
@@ -20,7 +22,6 @@ export interface NamedPolicy {
   readonly stored?: ManagedPolicy
 }
 
-export const policyName = (arn: string): string => arn.slice(arn.lastIndexOf('/') + 1)
 const named = (stored: ManagedPolicy): NamedPolicy => ({
   name: stored.name,
   arn: policyArn(stored),

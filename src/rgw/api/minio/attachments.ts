@@ -4,9 +4,10 @@ import { userName } from '../../access/accounts.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import { asCaller } from '../../service/identities/administration.ts'
 import { permit } from '../../service/identities/permissions/minio.ts'
+import { detached, policiesOf, policyName } from '../../storage/identities/attachments.ts'
 import type { Group } from '../../storage/identities/groups.ts'
 import type { User } from '../../storage/identities/users.ts'
-import { Account, noSuch, policyName } from './account.ts'
+import { Account, noSuch } from './account.ts'
 import {
   type AdminCall,
   type AdminOperation,
@@ -40,25 +41,28 @@ async function changePolicies(call: AdminCall, { kind, name }: Subject, verb: Ve
   if (!holder) throw noSuch(kind, name)
   const wanted: string[] = []
   for (const one of new Set(names)) {
-    const arn = holder.attached.find((attached) => policyName(attached) === one) ?? (await account.findPolicy(one))?.arn
+    const arn = policiesOf(holder).find((held) => policyName(held) === one) ?? (await account.findPolicy(one))?.arn
     if (!arn) throw noSuch('Policy', one)
     wanted.push(arn)
   }
   let changed: string[] = []
   const change = <T extends User | Group>(current: T): T => {
     const added = verb === 'Detach' ? [] : wanted.filter((arn) => !current.attached.includes(arn))
-    const removed = verb === 'Attach' ? [] : current.attached.filter((arn) => wanted.includes(arn) === (verb === 'Detach'))
+    // Set replaces only what administrators have attached.
+    const removable = { Attach: [], Detach: policiesOf(current), Set: current.attached }[verb]
+    const removed = removable.filter((arn) => wanted.includes(arn) === (verb === 'Detach'))
     const equivalents = (iamVerb: string, arns: readonly string[]) =>
       arns.map((policyArn) => ({
         ...account.iam(`${iamVerb}${kind}Policy`, kind === 'User' ? 'user' : 'group', name, holder.path),
         policyArn,
       }))
     permit(call, { ...associationNeed, iam: [...equivalents('Attach', added), ...equivalents('Detach', removed)] })
-    const attached = [...current.attached.filter((arn) => !removed.includes(arn)), ...added]
+    const rest = removed.reduce(detached<T>, current)
+    const attached = [...rest.attached, ...added]
     if (added.length > 0 && attached.length > ATTACHED_MAX)
       throw invalidArgument(`A user or group can have at most ${ATTACHED_MAX} policies.`)
     changed = [...added, ...removed].map(policyName)
-    return { ...current, attached }
+    return { ...rest, attached }
   }
   await ('uid' in holder ? asCaller(call).updateUser(holder.uid, change) : asCaller(call).updateGroup(holder, change))
   return changed

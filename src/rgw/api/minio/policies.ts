@@ -7,8 +7,8 @@ import { strictText } from '../../http/request.ts'
 import { asCaller } from '../../service/identities/administration.ts'
 import { policyForMinio, policyFromMinio } from '../../service/identities/minio-dialect.ts'
 import { permit } from '../../service/identities/permissions/minio.ts'
+import { type PolicyLists, policiesOf, withReplacedPolicy } from '../../storage/identities/attachments.ts'
 import { policyArn, withDocument } from '../../storage/identities/managed-policies.ts'
-import type { User } from '../../storage/identities/users.ts'
 import { Account, type NamedPolicy, noSuch, notAllowed } from './account.ts'
 import { type AdminCall, type AdminOperations, done, json, oneOf, optional, required, timeText } from './call.ts'
 
@@ -24,24 +24,20 @@ async function permitFor(call: AdminCall, action: string, iamAction: (isStored: 
 /** As in MinIO, a policy with the name of a built-in policy replaces it for the users and groups that have it. */
 async function create(call: AdminCall, name: string, document: string, builtIn: string | undefined): Promise<void> {
   const [account, admin] = [new Account(call), asCaller(call)]
-  const having = <T extends Attaching>(holders: readonly T[]): T[] => holders.filter(({ attached }) => attached.includes(builtIn ?? ''))
+  const having = <T extends PolicyLists>(holders: readonly T[]): T[] => holders.filter((one) => policiesOf(one).includes(builtIn ?? ''))
   const [users, groups] = builtIn ? [having(await account.users()), having(await account.groups())] : [[], []]
   for (const user of users) admin.checkUser(user)
   for (const group of groups) await admin.checkGroup(group)
   const created = policyArn(await admin.createPolicy({ name, document, ...account.membership }))
-  const replace = <T extends Attaching>(holder: T): T => ({
-    ...holder,
-    attached: [...new Set(holder.attached.map((arn) => (arn === builtIn ? created : arn)))],
-  })
+  const replace = <T extends PolicyLists>(holder: T): T => withReplacedPolicy(holder, builtIn ?? '', created)
   for (const { uid } of users) await admin.updateUser(uid, replace)
   for (const group of groups) await admin.updateGroup(group, replace)
 }
-type Attaching = Pick<User, 'attached'>
 
 /** Returns a user, group or role that refers to a policy. In the shared namespace it can belong to another account. */
 async function holderOf({ store }: AdminCall, scope: string, arn: string): Promise<string | undefined> {
-  const uses = (holder: { readonly attached: readonly string[]; readonly boundary?: string | undefined }): boolean =>
-    holder.attached.includes(arn) || holder.boundary === arn
+  const uses = (holder: PolicyLists & { readonly boundary?: string | undefined }): boolean =>
+    policiesOf(holder).includes(arn) || holder.boundary === arn
   const user = (await store.users.inScope(scope)).find(uses)
   if (user) return `user ${quote(userName(user))}`
   const group = (await store.groups.list(scope)).find(uses)

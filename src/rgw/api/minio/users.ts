@@ -6,10 +6,11 @@ import { isCode } from '../../common/errors.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import { asCaller } from '../../service/identities/administration.ts'
 import { permit } from '../../service/identities/permissions/minio.ts'
+import { type PolicyLists, policiesOf, policyName } from '../../storage/identities/attachments.ts'
 import type { Group } from '../../storage/identities/groups.ts'
 import { newEntityId } from '../../storage/identities/records.ts'
 import type { User } from '../../storage/identities/users.ts'
-import { Account, noSuch, notAllowed, policyName } from './account.ts'
+import { Account, noSuch, notAllowed } from './account.ts'
 import {
   type AdminCall,
   type AdminOperations,
@@ -42,7 +43,7 @@ export const notAvailable = (name: string): string =>
   `The name ${quote(name)} is not available. It is also an access key, and must be unique among all accounts of this server. ` +
   `Choose another one, such as ${quote(`myteam-${name}`)}.`
 
-export const policyNames = ({ attached }: { readonly attached: readonly string[] }): string[] => attached.map(policyName).sort()
+export const policyNames = (holder: PolicyLists): string[] => policiesOf(holder).map(policyName).sort()
 
 function infoOf(user: User, groups: readonly Group[]): object {
   const memberOf = groups.filter(({ id }) => user.groups?.includes(id)).map(({ name }) => name)
@@ -108,8 +109,10 @@ export const userOperations: AdminOperations = {
       const account = new Account(call)
       permit(call, { action: 'ListUsers', iam: [account.iam('ListUsers', 'user')] })
       const groups = await account.groups()
-      // MinIO's clients do not expect this field, so only the dashboard gets it.
-      const person = ({ signOn, displayName }: User) => signOn && !call.keyOwner && { signOnName: displayName }
+      // MinIO's clients do not expect these fields, so only the dashboard gets them.
+      const person = ({ signOn, displayName, attached }: User) =>
+        signOn &&
+        !call.keyOwner && { signOnName: displayName, granted: signOn.policies.map(policyName), attached: attached.map(policyName).sort() }
       return encrypted(
         call,
         Object.fromEntries((await account.users()).map((user) => [userName(user), { ...infoOf(user, groups), ...person(user) }])),

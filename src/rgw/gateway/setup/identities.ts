@@ -7,6 +7,7 @@ import { policyFromMinio } from '../../service/identities/minio-dialect.ts'
 import { policyArnsOf } from '../../service/identities/root-account.ts'
 import type { Store } from '../../service/store.ts'
 import { Declared } from '../../storage/declared.ts'
+import { type PolicyLists, policiesOf, withReplacedPolicy } from '../../storage/identities/attachments.ts'
 import { defaultDocument, policyArn, withDocument } from '../../storage/identities/managed-policies.ts'
 import { type AccessKey, type User, uniqueIdOf } from '../../storage/identities/users.ts'
 import { fail } from './fields.ts'
@@ -60,11 +61,8 @@ export class IdentitySetup {
   /** As in MinIO, a policy with the name of a built-in policy replaces it for the users and groups that have it. */
   async #replace(builtIn: string, own: string): Promise<void> {
     const owner = accountOf(this.#account) ?? ''
-    const hasIt = (holder: Membership & Pick<User, 'attached'>): boolean => accountOf(holder) === owner && holder.attached.includes(builtIn)
-    const replaced = <T extends Pick<User, 'attached'>>(holder: T): T => ({
-      ...holder,
-      attached: union(holder.attached, [own]).filter((arn) => arn !== builtIn),
-    })
+    const hasIt = (holder: Membership & PolicyLists): boolean => accountOf(holder) === owner && policiesOf(holder).includes(builtIn)
+    const replaced = <T extends PolicyLists>(holder: T): T => withReplacedPolicy(holder, builtIn, own)
     for (const { uid } of (await this.#store.users.membersOf(owner)).filter(hasIt)) await this.#admin.updateUser(uid, replaced)
     for (const group of (await this.#store.groups.list(this.#scope)).filter(hasIt)) await this.#admin.updateGroup(group, replaced)
   }

@@ -1,7 +1,9 @@
 // Admin commands that create, modify, rename and remove users, together with what a standalone user owns.
+
 import { checkOptions, SepiolaError } from '../../../base/mod.ts'
 import { ownerOf } from '../../access/accounts.ts'
 import { managedPolicy } from '../../access/policies/built-in.ts'
+import { policiesOf } from '../../storage/identities/attachments.ts'
 import { parseOpMask } from '../../storage/identities/op-mask.ts'
 import { checkPath, invalid } from '../../storage/identities/records.ts'
 import { checkProfile, type User, type UserChange, type UserCheck } from '../../storage/identities/users.ts'
@@ -86,7 +88,7 @@ async function checkCanJoin(store: Store, user: User): Promise<void> {
   if (user.rootUid !== undefined) throw invalid(`cannot ${what}: it already belongs to user '${user.rootUid}'`)
   const [group] = [...(await store.groups.ofUser(user)).map(({ name }) => name), ...(user.groups ?? [])]
   if (group) throw invalid(`cannot ${what}: it is in group '${group}'; remove it from the group first`)
-  const policy = [...user.attached, user.boundary ?? []].flat().find((arn) => managedPolicy(arn) === undefined)
+  const policy = [...policiesOf(user), user.boundary ?? []].flat().find((arn) => managedPolicy(arn) === undefined)
   if (policy) throw invalid(`cannot ${what}: it uses the policy '${policy}', which the account lacks; detach the policy first`)
   await checkHasNoIdentities(store, user.uid, what)
 }

@@ -4,6 +4,7 @@ import type { pb } from '../../../../proto/mod.ts'
 import { checkOptions, forEachLimit, SepiolaError } from '../../../base/mod.ts'
 import { ownerOf } from '../../access/accounts.ts'
 import { managedPolicy, subuserPermissions } from '../../access/policies/built-in.ts'
+import { detached, policiesOf, policyName } from '../../storage/identities/attachments.ts'
 import { invalid, type NameValue } from '../../storage/identities/records.ts'
 import { type AccessKey, afterCheck, type User, type UserCheck } from '../../storage/identities/users.ts'
 import type { Store } from '../store.ts'
@@ -137,16 +138,15 @@ interface AttachedPolicyHolder {
 }
 /** Returns a copy of a user or role with an AWS managed policy attached or detached. @throws SepiolaError ENOENT. */
 export function attach<T extends AttachedPolicyHolder>(holder: T, arn: string, add: boolean): T {
-  if (add ? managedPolicy(arn) === undefined : !holder.attached.includes(arn))
+  if (add ? managedPolicy(arn) === undefined : !policiesOf(holder).includes(arn))
     throw new SepiolaError('ENOENT', `policy '${arn}' ${add ? 'does not exist' : 'is not attached'}`)
-  const others = holder.attached.filter((one) => one !== arn)
-  return { ...holder, attached: add ? [...others, arn] : others }
+  return add ? { ...holder, attached: [...holder.attached.filter((one) => one !== arn), arn] } : detached(holder, arn)
 }
 /** Returns the change that attaches a built-in policy, or a customer-managed policy of the namespace `scope`. @throws SepiolaError ENOENT. */
 export async function attaching(store: Store, scope: string, arn: string): Promise<<T extends AttachedPolicyHolder>(holder: T) => T> {
   if ((await store.policies.documentOf(scope, arn)) === undefined) throw new SepiolaError('ENOENT', `policy '${arn}' does not exist`)
   return (holder) => ({ ...holder, attached: [...holder.attached.filter((one) => one !== arn), arn] })
 }
-export const attachedJson = ({ attached }: AttachedPolicyHolder): object => ({
-  AttachedPolicies: attached.map((arn) => ({ PolicyName: arn.split('/').at(-1), PolicyArn: arn })),
+export const attachedJson = (holder: AttachedPolicyHolder): object => ({
+  AttachedPolicies: policiesOf(holder).map((arn) => ({ PolicyName: policyName(arn), PolicyArn: arn })),
 })

@@ -1,7 +1,9 @@
 // The account of the gateway's initial user. The setup file and single sign-on create their users in it, and name its policies.
+
 import { SepiolaError } from '../../../base/mod.ts'
 import { accountOf, type Membership, membershipFor, scopeOf } from '../../access/accounts.ts'
 import { builtInPolicies, MINIO_POLICY } from '../../access/policies/built-in.ts'
+import { policyName } from '../../storage/identities/attachments.ts'
 import { policyArn } from '../../storage/identities/managed-policies.ts'
 import type { User } from '../../storage/identities/users.ts'
 import type { Store } from '../store.ts'
@@ -17,5 +19,5 @@ export async function rootAccountOf(store: Store, rootKey: string): Promise<{ re
 export async function policyArnsOf(store: Store, account: Membership): Promise<Map<string, string>> {
   const own = (await store.policies.list(scopeOf(account))).filter((policy) => accountOf(policy) === accountOf(account))
   const arns = [...builtInPolicies.keys().filter((arn) => arn.startsWith(MINIO_POLICY)), ...own.map(policyArn)]
-  return new Map(arns.map((arn) => [arn.slice(arn.lastIndexOf('/') + 1), arn]))
+  return new Map(arns.map((arn) => [policyName(arn), arn]))
 }

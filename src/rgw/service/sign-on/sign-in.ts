@@ -2,13 +2,13 @@
 // holds the policies and claims of its latest sign-in. Its access keys are service accounts of that user, so they follow its rights.
 import { hash } from 'node:crypto'
 import { unless } from '../../../base/mod.ts'
-import { type Membership, scopeOf, tenantOf } from '../../access/accounts.ts'
+import { type Membership, tenantOf } from '../../access/accounts.ts'
 import { claimNameOf, fingerprintOf, type OpenIdProvider } from '../../access/openid.ts'
 import { jwtClaims } from '../../access/policies/condition-keys.ts'
 import { quote } from '../../access/policies/policy-error.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import type { Session } from '../../storage/identities/sessions.ts'
-import { type SignOn, type User, uniqueIdOf, withoutGranted } from '../../storage/identities/users.ts'
+import { type SignOn, type User, uniqueIdOf } from '../../storage/identities/users.ts'
 import { checkCallerActive } from '../calls/suspension.ts'
 import { asOperator } from '../identities/administration.ts'
 import { policyArnsOf, rootAccountOf } from '../identities/root-account.ts'
@@ -88,27 +88,21 @@ export async function signIn(store: Store, provider: OpenIdProvider, claims: Ver
   const mayWithdraw = isKnown && claimTexts(claims['aud']).includes(provider.clientId)
   if (signOn.policies.length === 0 && !mayWithdraw) throw noPolicy(provider, claims)
   if (!isKnown) await unless(admin.createUser({ uid, displayName: name, keyless: true, signOn, ...membership }), 'EEXIST')
-  const user = await admin.updateUser(uid, async (before) => afterSignIn(before, signOn, await lostPolicies(store, before)))
+  const user = await admin.updateUser(uid, async (before) => afterSignIn(before, signOn))
   if (signOn.policies.length === 0) throw noPolicy(provider, claims)
   await checkCallerActive(store.users, user, await store.requesters.ofUser(user))
   const session: Omit<Session, 'expiresMs'> = { uid, userId: uniqueIdOf(user), signOn: { grant: grantOf(signOn), claims: signOn.claims } }
   return { user, session }
 }
 
-async function lostPolicies({ policies }: Store, user: User): Promise<string[]> {
-  const documents = await Promise.all(user.attached.map((arn) => policies.documentOf(scopeOf(user), arn)))
-  return user.attached.filter((_, n) => documents[n] === undefined)
-}
-
-/** Replaces the policies of the previous sign-in. Policies that an administrator has attached stay, and so do lost policies. */
-function afterSignIn(user: User, signOn: SignOn, lost: readonly string[]): User {
+/** Replaces the policies and claims of the previous sign-in. */
+function afterSignIn(user: User, signOn: SignOn): User {
   const before = user.signOn
   if (!before) throw refused(`The user ${user.uid} was not created by single sign-on. An administrator must remove it first.`)
   if (signOn.issuedMs < before.issuedMs) {
     if (grantOf(signOn) === grantOf(before)) return user
     throw refused("A newer token has changed this user's policies. Get a new token from the identity provider.")
   }
-  const attached = [...new Set([...withoutGranted(user.attached, before.policies), ...signOn.policies, ...lost])]
   // In an account, the display name is the IAM name, which a user must not be able to choose.
-  return { ...user, signOn, attached, displayName: user.accountId === undefined ? signOnName(signOn) : user.displayName }
+  return { ...user, signOn, displayName: user.accountId === undefined ? signOnName(signOn) : user.displayName }
 }

@@ -8,6 +8,7 @@ import type { Pools } from '../../common/rados.ts'
 import type { Threads } from '../../common/threads/mod.ts'
 import { decodeRecord, encodeRecord } from '../buckets/layout.ts'
 import type { Accounts } from './accounts.ts'
+import { policyName } from './attachments.ts'
 import { documentFeatures } from './format-3.ts'
 import { checkName, checkPath, checkPolicy, invalid, membershipOf, type NameValue, namedOf, newEntityId } from './records.ts'
 import { Table, type TableFormat } from './table.ts'
@@ -105,7 +106,7 @@ export class ManagedPolicies {
   }
   /** Finds a customer-managed policy of the namespace by its exact ARN. */
   async byArn(scope: string, arn: string): Promise<ManagedPolicy | undefined> {
-    const policy = await this.find(scope, arn.slice(arn.lastIndexOf('/') + 1))
+    const policy = await this.find(scope, policyName(arn))
     return policy && policyArn(policy) === arn ? policy : undefined
   }
   /** Returns the document of a built-in policy, or of a customer-managed policy of the namespace. */

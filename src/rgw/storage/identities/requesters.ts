@@ -9,6 +9,7 @@ import { lossPolicy } from '../../access/policies/built-in.ts'
 import { parseStoredPolicy } from '../../access/policies/parse-policy.ts'
 import type { Policy, Requester } from '../../access/policies/policy.ts'
 import { remembered } from '../../common/remembered.ts'
+import { type PolicyLists, policiesOf, policyName } from './attachments.ts'
 import { type Groups, lostGroups } from './groups.ts'
 import type { ManagedPolicies } from './managed-policies.ts'
 import { opMaskPolicies } from './op-mask.ts'
@@ -19,9 +20,8 @@ import { anonymous, type User } from './users.ts'
 
 export const anonymousRequester: Requester = { uid: undefined, admin: false, policies: [] }
 
-interface PolicyHolder extends Membership {
+interface PolicyHolder extends Membership, PolicyLists {
   readonly policies: readonly NameValue[]
-  readonly attached: readonly string[]
   readonly boundary?: string | undefined
 }
 type Permissions = Pick<Requester, 'policies' | 'boundary'>
@@ -89,7 +89,7 @@ export class Requesters {
   async #permissions(holder: PolicyHolder, whose: string): Promise<Permissions> {
     const scope = scopeOf(holder)
     const inline = holder.policies.map(({ name, value }) => parseStoredPolicy(value, 'identity', `policy ${name} of ${whose}`))
-    const attached = holder.attached.map((arn) => this.managed(scope, arn, `policy ${arn.slice(arn.lastIndexOf('/') + 1)} of ${whose}`))
+    const attached = policiesOf(holder).map((arn) => this.managed(scope, arn, `policy ${policyName(arn)} of ${whose}`))
     const policies = [...inline, ...(await Promise.all(attached))]
     return {
       policies,

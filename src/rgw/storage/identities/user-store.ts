@@ -182,7 +182,7 @@ export class UserStore {
       ...(options.deniedOps?.length ? { deniedOps: options.deniedOps } : {}),
       ...(options.placement ? { placement: options.placement } : {}),
       ...(options.placementTags ? { placementTags: options.placementTags } : {}),
-      ...(options.signOn ? { signOn: options.signOn, attached: options.signOn.policies } : {}),
+      ...(options.signOn ? { signOn: options.signOn } : {}),
       ...(options.boundary ? { boundary: options.boundary } : {}),
     }
     await this.#gate.admit(userFeatures, user)

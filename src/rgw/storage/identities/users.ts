@@ -3,6 +3,7 @@
 import { pb } from '../../../../proto/mod.ts'
 import { isTenant, type Membership } from '../../access/accounts.ts'
 import { ACCOUNTS_VERSION, decodeRecord, encodeRecord, SIGN_ON_VERSION } from '../buckets/layout.ts'
+import { listsOfRecord, recordOfLists } from './attachments.ts'
 import { type Quota, quotaOf, quotaRecord } from './quota.ts'
 import { invalid, membershipOf, type NameValue, namedOf } from './records.ts'
 
@@ -125,15 +126,10 @@ function decodeKey({ accessKey, secretKey, subuser, inactive, createdMs, service
   const limits = { policy: service.policy || undefined, expiresMs: service.expiresMs || undefined }
   return { ...key, service: { name: service.name ?? '', description: service.description ?? '', ...limits } }
 }
-/** Removes the policies that a sign-in has granted. They are compared by name, because an account's policy can replace a built-in policy. */
-export function withoutGranted(attached: readonly string[], granted: readonly string[]): string[] {
-  const names = granted.map((arn) => arn.slice(arn.lastIndexOf('/')))
-  return attached.filter((arn) => !names.some((name) => arn.endsWith(name)))
-}
-function decodeSignOn({ settings, policies, claims, issuedMs, confirmedMs }: pb.RgwSignOn.$Properties): SignOn {
+function decodeSignOn({ settings, claims, issuedMs, confirmedMs }: pb.RgwSignOn.$Properties, policies: readonly string[]): SignOn {
   const byName = [...Map.groupBy(namedOf(claims ?? []), ({ name }) => name)].map(([name, pairs]) => [name, pairs.map(({ value }) => value)])
   const times = { issuedMs: issuedMs ?? 0, confirmedMs: confirmedMs ?? 0 }
-  return { settings: settings ?? '', policies: policies ?? [], claims: Object.fromEntries(byName), ...times }
+  return { settings: settings ?? '', policies, claims: Object.fromEntries(byName), ...times }
 }
 const signOnRecord = ({ policies, claims, ...rest }: SignOn): pb.RgwSignOn.$Properties => ({
   ...rest,
@@ -144,7 +140,8 @@ export function decodeUser(bytes: Uint8Array): User {
   const record = decodeRecord(pb.RgwUser, bytes, 'a user')
   const keys = record.keys.map(decodeKey)
   const [policies, caps, subusers] = [record.policies, record.caps, record.subusers].map(namedOf) as [NameValue[], NameValue[], NameValue[]]
-  const { uid, displayName, email, suspended, admin, createdMs, attached, accountRoot, groups, boundary } = record
+  const { uid, displayName, email, suspended, admin, createdMs, accountRoot, groups, boundary } = record
+  const { attached, granted } = listsOfRecord(record)
   const maxBuckets = record.noNewBuckets ? -1 : record.maxBuckets
   const basics = { uid, displayName, email, suspended, maxBuckets, admin, keys, createdMs, policies, attached, caps, subusers }
   return {
@@ -161,7 +158,7 @@ export function decodeUser(bytes: Uint8Array): User {
     ...(record.deniedOps.length > 0 ? { deniedOps: record.deniedOps } : {}),
     ...(record.placement ? { placement: record.placement } : {}),
     ...(record.placementTags.length > 0 ? { placementTags: record.placementTags } : {}),
-    ...(record.signOn ? { signOn: decodeSignOn(record.signOn) } : {}),
+    ...(record.signOn ? { signOn: decodeSignOn(record.signOn, granted) } : {}),
     ...(record.quota ? { quota: quotaOf(record.quota) } : {}),
     ...(record.bucketQuota ? { bucketQuota: quotaOf(record.bucketQuota) } : {}),
   }
@@ -179,7 +176,6 @@ export function encodeUser(user: User): Uint8Array {
     ...user,
     keys: [...keys],
     policies: [...policies],
-    attached: [...attached],
     caps: [...caps],
     subusers: [...subusers],
     swiftKeys: [...user.swiftKeys],
@@ -190,7 +186,7 @@ export function encodeUser(user: User): Uint8Array {
     placementTags: [...(user.placementTags ?? [])],
     maxBuckets: Math.max(0, user.maxBuckets),
     noNewBuckets: user.maxBuckets < 0,
-    signOn: user.signOn && signOnRecord(user.signOn),
+    ...recordOfLists(attached, user.signOn && signOnRecord(user.signOn)),
     quota: quotaRecord(user.quota),
     bucketQuota: quotaRecord(user.bucketQuota),
   }
