@@ -35,7 +35,7 @@ export class Api {
     'GET session': async (call) => this.#stateOf(await this.#sessions.admit(call)),
     'POST session': async (call) => {
       const body = await jsonBody(call, SIGN_IN_BYTES_MAX)
-      const identity = await this.#attempts.limit(call, () => this.#identify(body))
+      const identity = await this.#attempts.limit(call, () => this.#identify(call, body))
       return { token: this.#sessions.open(call, identity), ...this.#stateOf(identity) }
     },
     'DELETE session': (call) => this.#sessions.close(call),
@@ -72,9 +72,9 @@ export class Api {
   }
 
   /** Text that is copied from a terminal often includes surrounding spaces. @throws HttpError 400, 401. */
-  async #identify(fields: Readonly<Record<string, unknown>>): Promise<Identity> {
+  async #identify(call: Call, fields: Readonly<Record<string, unknown>>): Promise<Identity> {
     const { password, accessKey, secretKey, provider } = fields
-    if (provider !== undefined) return (await import('./s3/openid.ts')).finishSignOn(this.#host, fields)
+    if (provider !== undefined) return (await import('./s3/openid.ts')).finishSignOn(this.#host, call, fields)
     if (typeof password === 'string') {
       if (!isSameSecret(password.trim(), this.#password.trim())) throw new HttpError(401, 'wrong password')
       return {}

@@ -10,10 +10,11 @@ import { claimNameOf, type OpenIdProvider } from '../../../src/rgw/access/openid
 import { ConnectionError } from '../../../src/rgw/http/client/exchange.ts'
 import { boundedFetch } from '../../../src/rgw/http/client/json.ts'
 import { asOperator } from '../../../src/rgw/service/identities/administration.ts'
-import { signIn, type VerifiedClaims } from '../../../src/rgw/service/sign-on/sign-in.ts'
+import type { VerifiedClaims } from '../../../src/rgw/service/sign-on/claims.ts'
+import { signIn } from '../../../src/rgw/service/sign-on/sign-in.ts'
 import { CALLBACK_PATH, type SignOnAttempt } from '../../contract/session.ts'
 import type { ClusterHost } from '../host.ts'
-import { HttpError } from '../http/route.ts'
+import { type Call, HttpError } from '../http/route.ts'
 import type { Identity } from '../http/sessions.ts'
 import { identityOf } from './sign-in.ts'
 import { withStore } from './store.ts'
@@ -120,7 +121,7 @@ function claimsOf(provider: OpenIdProvider, callback: URL, secret: string): Prom
 }
 
 /** @throws HttpError 400, 401, 403, 404, 502. */
-export async function finishSignOn(host: ClusterHost, fields: Fields): Promise<Identity> {
+export async function finishSignOn(host: ClusterHost, call: Call, fields: Fields): Promise<Identity> {
   const { provider, redirectUri } = providerOf(host, fields)
   const callback = new URL(`?${text(fields, 'response')}`, redirectUri)
   const claims = await claimsOf(provider, callback, text(fields, 'secret')).catch((error: Error) => {
@@ -130,9 +131,13 @@ export async function finishSignOn(host: ClusterHost, fields: Fields): Promise<I
     throw new HttpError(status, `the identity provider did not confirm the sign-in: ${causeOf(error)}`)
   })
   await host.started
-  const { accessKey, secretKey, token, expiresMs } = await withStore(host, async (store) =>
-    asOperator(store).openSession((await signIn(store, provider, claims)).session, SESSION_S),
-  ).catch((error: Error & { status?: number }) => {
+  const headers = new Map(Object.entries(call.request.headers).map(([name, value]) => [name, String(value)]))
+  const sender = { id: '', peer: call.client, headers, region: host.layout().s3.region }
+  const request = { ...sender, provider, claims, hasOwnScopes: true, wish: { seconds: SESSION_S, isDefault: true } }
+  const { accessKey, secretKey, token, expiresMs } = await withStore(host, async (store) => {
+    const { session, seconds } = await signIn(store, request)
+    return asOperator(store).openSession(session, seconds)
+  }).catch((error: Error & { status?: number }) => {
     throw error.status === 403 || error instanceof FormatTooOld ? new HttpError(403, error.message) : error
   })
   return identityOf(host, { accessKeyId: accessKey, secretAccessKey: secretKey, session: { token, expiresMs } })

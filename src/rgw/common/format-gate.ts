@@ -3,11 +3,15 @@
 import { type FormatSource, NEWEST_FORMAT, requireFormat, requireLatestFormat } from '../../base/mod.ts'
 
 const FORMAT = 3
-/** The features that need format 4. All others need format 3. */
+/** The features that need format 4 or 5. All others need format 3. */
 export const OF_FORMAT_4 = { jwtKey: 'a policy with a jwt: key', signOn: 'single sign-on' } as const
-const formatOf = (feature: string): number => (Object.values<string>(OF_FORMAT_4).includes(feature) ? 4 : FORMAT)
+export const OF_FORMAT_5 = {
+  signInRule: 'a policy with sts:DurationSeconds, or with an sts: statement that has no Resource',
+} as const
+const isAmong = (features: Readonly<Record<string, string>>, feature: string): boolean => Object.values(features).includes(feature)
+const formatOf = (feature: string): number => (isAmong(OF_FORMAT_5, feature) ? 5 : isAmong(OF_FORMAT_4, feature) ? 4 : FORMAT)
 
-/** Returns the names of a record's features that need format 3 or 4, such as 'a bucket quota'. Other entries are ignored. */
+/** Returns the names of a record's features that need format 3 or later, such as 'a bucket quota'. Other entries are ignored. */
 export type FeaturesOf<T> = (record: T) => readonly unknown[]
 
 export class FormatGate {

@@ -150,6 +150,7 @@ export const modules: Readonly<Record<string, Module>> = {
       'service/identities/administration.ts',
       'service/identities/caller.ts',
       'service/identities/permissions/minio.ts',
+      'service/sign-on/claims.ts',
       'service/sign-on/sign-in.ts',
       'service/sign-on/validity.ts',
       'service/store.ts',

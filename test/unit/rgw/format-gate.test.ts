@@ -139,3 +139,15 @@ test.each<[string, () => Promise<unknown>]>([
   osdMap.format = 4
   expect(await attempt(use)).toBe('ok')
 })
+
+const briefly = { Effect: 'Deny', Action: 'sts:AssumeRoleWithWebIdentity' }
+const limit = { ...briefly, Resource: '*', Condition: { NumericGreaterThan: { 'sts:DurationSeconds': '900' } } }
+test.each<[string, () => Promise<unknown>]>([
+  ['a Deny for sign-ins without a Resource', () => call(fixture, 'CreatePolicy', { PolicyName: 'never', PolicyDocument: policy(briefly) })],
+  ['sts:DurationSeconds', () => call(fixture, 'CreatePolicy', { PolicyName: 'briefly', PolicyDocument: policy(limit) })],
+])('%s needs format 5', async (_feature, use) => {
+  osdMap.format = 4
+  expect(await attempt(use)).toContain('needs format 5')
+  osdMap.format = 5
+  expect(await attempt(use)).toBe('ok')
+})

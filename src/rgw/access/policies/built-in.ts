@@ -44,6 +44,10 @@ export const lossPolicy = (name: string, remedy: string): Policy => ({
   loss: `${name} no longer exists, and may have denied the action; ${remedy}`,
 })
 
+export const LEFT_BEHIND_SID = 'LeftBehindByMigration'
+/** Takes the name of a policy that a migration could not copy, which may have had a Deny, so that a claim with that name is not skipped. */
+export const LEFT_BEHIND_POLICY = documentOf([{ Sid: LEFT_BEHIND_SID, Effect: 'Deny', Action: ['*'], Resource: ['*'] }])
+
 const reads = ['s3:Get*', 's3:List*']
 const writes = knownActions.filter((action) => /^s3:(?:Put|Delete|Create|Abort|Restore|TagResource|Bypass)/.test(action))
 /** With these actions a subuser that may only write could open existing objects to everyone, and then read them. */

@@ -66,6 +66,8 @@ const conditionKeys: ReadonlyMap<string, KeyActions> = new Map([
   ['iam:permissionsboundary', onBoundedEntity],
   ...each('sts:externalid sts:transitivetagkeys', ['sts:AssumeRole', 'sts:TagSession']),
   ['sts:rolesessionname', assumingRole],
+  // MinIO's key for the life of the requested credentials.
+  ['sts:durationseconds', ['sts:AssumeRoleWithWebIdentity']],
 
   ...each('s3:authtype s3:signatureversion s3:signatureage s3:tlsversion s3:resourceaccount s3:x-amz-content-sha256', knownActions),
   // Ceph's key for the tags of the object, or of the bucket if the action is not about an existing object.

@@ -64,6 +64,7 @@ export const evaluatedActions: Readonly<Record<'bucket' | 'identity' | 'trust' |
     ...iamActions,
     ...snsActions,
     'sts:AssumeRole',
+    'sts:AssumeRoleWithWebIdentity',
     'sts:TagSession',
     'sts:GetSessionToken',
   ],

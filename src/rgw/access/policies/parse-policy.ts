@@ -191,9 +191,11 @@ function elementsOf(value: unknown, index: number, of: PolicyKind) {
     throw new PolicyError(principal ? 'Policy document should not specify a principal.' : 'Missing required field Principal')
   if (principal?.not && effect === 'Allow') throw new PolicyError('NotPrincipal can be used only with the effect Deny')
   if (!action) throw new PolicyError('Missing required field Action')
-  // MinIO's admin: and kms: actions have no resource.
-  const isForServer = of.kind === 'identity' && !action.not && texts(action.value, 'action').every((one) => /^(?:admin|kms):/i.test(one))
-  if (!resource === (of.kind !== 'trust') && !isForServer)
+  const namesOnlyActions = (pattern: RegExp): boolean =>
+    of.kind === 'identity' && !action.not && texts(action.value, 'action').every((one) => pattern.test(one))
+  // MinIO's admin: and kms: actions have no resource, and neither has a sign-in.
+  const isForServer = namesOnlyActions(/^(?:admin|kms):/i)
+  if (!resource === (of.kind !== 'trust') && !isForServer && !namesOnlyActions(/^sts:(?:AssumeRoleWithWebIdentity|\*)$/i))
     throw new PolicyError(resource ? 'Has prohibited field Resource' : 'Missing required field Resource')
   return { source: value, sid, effect, principal, action, resource, isForServer } as const
 }

@@ -3,7 +3,7 @@ import { type OpenIdProvider, roleArnOf } from '../../access/openid.ts'
 import { isObject } from '../../common/json.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import { requestJson } from '../../http/client/json.ts'
-import type { VerifiedClaims } from '../../service/sign-on/sign-in.ts'
+import type { VerifiedClaims } from '../../service/sign-on/claims.ts'
 import type { ServiceCall } from './call.ts'
 import { decodeToken, invalidToken, verifyToken } from './web-identity.ts'
 

@@ -10,6 +10,7 @@ import type { XmlNode } from '../../http/xml/mod.ts'
 import { asCaller } from '../../service/identities/administration.ts'
 import { policyFromMinio } from '../../service/identities/minio-dialect.ts'
 import { noSuchRole, permitRole } from '../../service/identities/permissions/trust.ts'
+import { SIGN_IN_ACTION } from '../../service/sign-on/denial.ts'
 import { signIn } from '../../service/sign-on/sign-in.ts'
 import { providerArn, providerName } from '../../storage/identities/providers.ts'
 import { checkPolicy } from '../../storage/identities/records.ts'
@@ -53,6 +54,8 @@ async function policiesIn({ input, store }: ServiceCall, scope: string, stored =
 const packedLength = (input: ServiceCall['input']): number => (input.text('Policy') ?? '').length + input.policyArns.join('').length
 const packedSize = ({ input }: ServiceCall): number | undefined => Math.ceil((packedLength(input) * 100) / PACKED_MAX) || undefined
 
+const secondsIn = ({ input }: ServiceCall, role: Role): number => input.integer('DurationSeconds') ?? Math.min(ROLE_S, role.maxSessionS)
+
 /** @throws ServiceError, SepiolaError. */
 async function openRoleSession(
   call: ServiceCall,
@@ -62,7 +65,7 @@ async function openRoleSession(
 ): Promise<XmlNode> {
   const { input, requester } = call
   const name = input.required('RoleSessionName')
-  const seconds = input.integer('DurationSeconds') ?? Math.min(ROLE_S, role.maxSessionS)
+  const seconds = secondsIn(call, role)
   if (seconds > role.maxSessionS)
     throw new ServiceError('ValidationError', 'The requested DurationSeconds exceeds the MaxSessionDuration set for this role.')
   if (requester.role && seconds > CHAINED_MAX_S)
@@ -106,12 +109,16 @@ async function assumeNoRole(call: ServiceCall): Promise<XmlNode> {
 async function signOn(unsigned: ServiceCall): Promise<XmlNode> {
   const { input, store } = unsigned
   const { provider, claims, subject, audience, issuer } = await signOnTokenOf(unsigned)
-  const { user, session } = await signIn(store, provider, claims)
-  const requester = await store.requesters.ofUser(user)
-  const call: ServiceCall = { ...unsigned, user, requester, grant: { by: 'self', action: 'sts:AssumeRoleWithWebIdentity' } }
-  const limited = { ...session, ...(await policiesIn(call, scopeOf(user), ofMinio)) }
+  const asked = input.integer('DurationSeconds')
+  const { user, requester, session, seconds } = await signIn(store, {
+    ...unsigned,
+    ...{ provider, claims, hasOwnScopes: false },
+    wish: { seconds: asked ?? ROLE_S, isDefault: asked === undefined, name: input.text('RoleSessionName') },
+    limitsFor: (holder) => policiesIn(unsigned, scopeOf(holder), ofMinio),
+  })
+  const call: ServiceCall = { ...unsigned, user, requester, grant: { by: 'self', action: SIGN_IN_ACTION } }
   return {
-    Credentials: await credentialsNode(call, limited, Math.min(input.integer('DurationSeconds') ?? ROLE_S, SELF_S)),
+    Credentials: await credentialsNode(call, session, seconds),
     AssumedRoleUser: { AssumedRoleId: user.uid, Arn: arnOf(requester) ?? '' },
     PackedPolicySize: packedSize(call),
     ...{ SubjectFromWebIdentityToken: subject, Audience: audience, Provider: issuer },
@@ -147,6 +154,7 @@ async function trustingRole(
   const target = { arn: roleArn(role.name, role.path, account), alias: roleArn(role.name, '/', scope), synonym, tags: role.tags }
   const asked = questionOf(call, [action, { ...target, owner: accountOf(role) }])
   const keys: Keys = (key) => {
+    if (key === 'sts:durationseconds') return action === SIGN_IN_ACTION ? [String(secondsIn(call, role))] : undefined
     if (key === 'aws:tagkeys') return tags.map((tag) => tag.name)
     return key.startsWith('aws:requesttag/') ? tagValues(tags, key) : (asked.keys(key) ?? claims?.get(key))
   }

@@ -119,7 +119,9 @@ export class IdentityProvider {
       const wrong = this.wrongAnswers[request.url ?? '']
       if (wrong) return wrong(request, response)
       const keys = [null, { ...this.#pair.publicKey.export({ format: 'jwk' }), kid: `key-${this.#generation}` }]
-      response.writeHead(this.isDown ? 503 : 200).end(JSON.stringify(request.url === '/keys' ? { keys } : { jwks_uri: `${this.url}/keys` }))
+      response
+        .writeHead(this.isDown ? 503 : 200)
+        .end(JSON.stringify(request.url === '/keys' ? { keys } : { issuer: this.url, jwks_uri: `${this.url}/keys` }))
     }
     this.#server = tls ? createTlsServer(tls, answer) : createServer(answer)
     this.url = tls ? 'https://' : 'http://'

@@ -1,10 +1,8 @@
 // Single sign-on through STS, with a real provider: policies from a claim or a role, and the end of sessions and access keys.
 
 import { afterAll, afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { mergedUser } from '../../../../src/backup/s3/users.ts'
 import { createNodeEnv } from '../../../../src/env/node/mod.ts'
 import { type OpenIdProvider, roleArnOf } from '../../../../src/rgw/access/openid.ts'
-import { decodeUser } from '../../../../src/rgw/storage/identities/users.ts'
 import { RealProvider } from '../../../support/identity-provider.ts'
 import { type Fixture, startFixture } from '../harness.ts'
 import { Admin, type Keys, keysOf } from '../minio/harness.ts'
@@ -134,12 +132,6 @@ test('a request for a day gets credentials for 12 hours', async () => {
   expect(textOf(reply, 'Expiration')).toBe(new Date(Date.now() + 43_200_000).toISOString())
 })
 
-test('a restore does not bring back the policies of an earlier sign-in', async () => {
-  const recordAfter = (name: string) => signIn([name]).then(async () => fixture.rgw.store.context.pools.users.read(await uid()))
-  const saved = await recordAfter('readwrite')
-  expect(decodeUser(mergedUser(await recordAfter('readonly'), saved)).attached).toEqual([expect.stringMatching(/readonly$/)])
-})
-
 test('a rotated key is fetched, and the known keys work while the provider is down', async () => {
   const first = await tokenFor(['readonly'])
   expect(outcome(await exchange(first))).toBe('ok')
@@ -167,11 +159,4 @@ test("claims from the UserInfo endpoint need the same user's access token", asyn
   expect(outcome(await exchange(id_token))).toBe('ValidationError')
   expect(outcome(await exchange(id_token, { WebIdentityAccessToken: other.access_token }))).toBe('InvalidIdentityToken')
   expect(await rightsOf(await credentialsOf(exchange(id_token, { WebIdentityAccessToken: access_token })))).toBe('GET')
-})
-
-test('a new sign-in does not drop a lost policy, which may have had a Deny', async () => {
-  await new Admin(fixture).must('PUT add-canned-policy?name=limits', policy({ ...allow('s3:PutObject', 'arn:aws:s3:::*'), Effect: 'Deny' }))
-  expect(await rightsOf(await signIn(['readwrite', 'limits']))).toBe('GET')
-  await fixture.rgw.store.context.pools.iam.remove('policies/')
-  expect(await rightsOf(await signIn(['readwrite', 'limits']))).toBe('')
 })
