@@ -1,18 +1,20 @@
 // Creates exported policies, groups, users and keys in this cluster. Nothing that exists is changed: a difference is reported instead.
 //
 // A user never has more rights than at the source. It stays suspended until it is complete, and also if one of its policies, which might
-// deny something, cannot be created.
+// deny something, cannot be created. A claim of single sign-on can name any policy, so such a policy gets a stand-in that denies everything.
 import {
   type AccessKey,
   builtInPolicies,
   checkPolicy,
   defaultDocument,
+  LEFT_BEHIND_POLICY,
   MINIO_POLICY,
   policyArn,
   policyForMinio,
   policyFromMinio,
   type Store,
   type User,
+  withDocument,
 } from '../../rgw/for-migration.ts'
 import { Refusal, reasonOf } from '../report.ts'
 import { ADDRESS_NOTE, hasAddressCondition } from '../s3/access.ts'
@@ -22,6 +24,8 @@ import type { ExportedGroup, ExportedUser, Identities } from './types.ts'
 /** The tag of a user that is being created. The next run completes such a user. */
 const INCOMPLETE = { name: 'sepiola:migration', value: 'incomplete' }
 const CREATE = { role: 'sepiola role create', topic: 'aws sns create-topic' }
+const STAND_IN_NOTE =
+  "a policy that was left behind has a stand-in, which denies everything and refuses single sign-on; replace it with 'mc admin policy create'"
 const DIFFERS = 'it exists here with other settings, and was not changed'
 
 /** JSON in which lists are sets, as in MinIO's policies, and empty values are absent. */
@@ -81,9 +85,10 @@ export class IdentityImport {
       ...serviceAccounts.map(({ key }) => key.service?.policy),
     ]
     if ([...policies.values(), ...inline].some(hasAddressCondition)) report.note(ADDRESS_NOTE)
-    const used = new Set([...groups, ...users].flatMap(({ policyNames }) => policyNames))
-    for (const [name, text] of policies)
-      if (used.has(name) || !builtInPolicies.has(MINIO_POLICY + name)) await this.#attempt(`policy ${name}`, () => this.#policy(name, text))
+    for (const [name, text] of policies) {
+      await this.#attempt(`policy ${name}`, () => this.#policy(name, text))
+      if (!this.#policyArns.has(name)) await this.#attempt(`stand-in for policy ${name}`, () => this.#standIn(name))
+    }
     // MinIO ignores an attached policy that has been removed.
     const existing = <T extends ExportedGroup | ExportedUser>(one: T): T => ({
       ...one,
@@ -115,12 +120,25 @@ export class IdentityImport {
     return created
   }
 
+  /** A stand-in is not counted as an identity, because the policy is still missing. */
+  async #standIn(name: string): Promise<void> {
+    if (this.#job.mode !== 'copy') return
+    const { policies } = this.#store
+    const found = await policies.find('', name)
+    if (found && defaultDocument(found) !== LEFT_BEHIND_POLICY) return
+    if (!found) await policies.create({ name, document: LEFT_BEHIND_POLICY, rootUid: await this.#root.uid() })
+    this.#job.report.note(STAND_IN_NOTE)
+  }
+
   async #policy(name: string, text: string): Promise<void> {
     if (isBuiltIn(name, text)) return void this.#policyArns.set(name, MINIO_POLICY + name)
     const [document, rootUid] = [policyFromMinio(text), await this.#root.uid()]
     const found = await this.#store.policies.find('', name)
     const isSame = found?.name === name && found.rootUid === rootUid && asWritten(defaultDocument(found)) === asWritten(document)
-    if (found && !isSame) throw new Refusal(DIFFERS)
+    const isStandIn = found?.rootUid === rootUid && defaultDocument(found) === LEFT_BEHIND_POLICY
+    const nowMs = this.#store.context.env.clock.now()
+    if (isStandIn) await this.#create(() => this.#store.policies.update('', name, (policy) => withDocument(policy, document, nowMs)))
+    else if (found && !isSame) throw new Refusal(DIFFERS)
     if (!found) await this.#create(() => this.#store.policies.create({ name, document, rootUid }))
     this.#policyArns.set(name, policyArn(found ?? { name, rootUid, path: '/' }))
   }

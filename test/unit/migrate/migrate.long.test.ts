@@ -1,9 +1,11 @@
 // Migrations between two gateways in memory: convergence under interruptions, and what a migration must leave alone.
+
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { pb } from '../../../proto/mod.ts'
 import { SepiolaError } from '../../../src/base/mod.ts'
 import { parseLocations, Report, readIdentities } from '../../../src/migrate/mod.ts'
 import { pacer } from '../../../src/migrate/pace.ts'
+import { defaultDocument, LEFT_BEHIND_POLICY } from '../../../src/rgw/for-migration.ts'
 import { encodeRecord } from '../../../src/rgw/storage/buckets/layout.ts'
 import { minioExport, minioTables, radosgwListings, radosgwUser, textsOf } from '../../support/identity-exports.ts'
 import { fail } from '../../support/memory-state.ts'
@@ -324,6 +326,12 @@ test('an identity never has more rights than at the source, and an existing one 
   const suspended = await Promise.all(['alice', 'bob', 'carol'].map(async (uid) => (await users.info(uid)).suspended))
   expect([suspended, await users.info('tester')]).toEqual([[false, true, true], tester])
   expect(await pull(minio, 'copy')).toMatchObject({ identities: 0, left })
+  // A claim can name any policy: one that was left behind denies everything, and a changed built-in policy is copied.
+  const documentOf = async (name: string) => defaultDocument(await sites.here.rgw.store.policies.info('', name))
+  expect(await documentOf('fence')).toBe(LEFT_BEHIND_POLICY)
+  const { viewer } = minioTables.policies
+  await pull(minioExport(textsOf({ users: {}, policies: { fence: viewer, readwrite: viewer } })), 'copy')
+  for (const name of ['fence', 'readwrite']) expect(await documentOf(name)).toBe(await documentOf('viewer'))
   const radosgw = Buffer.from(`${JSON.stringify(radosgwUser)}\n${JSON.stringify({ user_id: 'member', account_id: 'RGW1' })}`)
   for (const identities of [1, 0])
     expect(await pull(radosgw, 'copy')).toMatchObject({ identities, left: [expect.stringContaining('account')] })
