@@ -7,14 +7,13 @@ type Query = AdminRequest['query']
 export type Status = 'enabled' | 'disabled'
 export interface UserInfo {
   readonly status: Status
-  /** Separated by commas. */
-  readonly policyName?: string
+  /** The policies that administrators have attached. */
+  readonly attached: readonly string[]
   readonly memberOf?: readonly string[]
   /** The person behind a user that single sign-on has created. */
   readonly signOnName?: string
-  /** For such a user, the policies of the latest sign-in, and those that administrators have attached. */
+  /** For such a user, the policies of the latest sign-in. */
   readonly granted?: readonly string[]
-  readonly attached?: readonly string[]
 }
 
 const changes = signal(0)
@@ -53,8 +52,6 @@ export function useLabels(kind: Kind): FetchState<Map<string, string>> {
   }
   return useFetched(load, [kind], changes.value)
 }
-
-export const namesIn = (list = ''): string[] => list.split(',').filter(Boolean)
 
 /** A change, with the arguments of the equivalent `mc` command. */
 export interface Step {

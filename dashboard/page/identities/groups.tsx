@@ -1,7 +1,7 @@
 // The groups view: each group with its members and policies. #/groups?name=NAME
 import { Card, go, Loaded } from '../kit/mod.ts'
 import { SelectionCards } from '../manage/selection.tsx'
-import { change, membership, namesIn, type Status, step, useRead } from './calls.ts'
+import { change, membership, type Status, step, useRead } from './calls.ts'
 import { AttachedPolicies, Change, chosenName, MEMBERSHIP, NameList, Related, State } from './parts.tsx'
 import { text } from './texts.ts'
 
@@ -9,10 +9,10 @@ interface GroupInfo {
   readonly name: string
   readonly status: Status
   readonly members: readonly string[]
-  readonly policy: string
+  readonly attached: readonly string[]
 }
 
-function GroupCards({ name, status, members, policy }: GroupInfo) {
+function GroupCards({ name, status, members, attached }: GroupInfo) {
   const isEnabled = status === 'enabled'
   const turn = isEnabled ? 'disable' : 'enable'
   return (
@@ -35,7 +35,7 @@ function GroupCards({ name, status, members, policy }: GroupInfo) {
         </div>
         <small>{text.delay}</small>
       </Card>
-      <AttachedPolicies of="group" name={name} policies={namesIn(policy)} />
+      <AttachedPolicies of="group" name={name} policies={attached} />
       <Related kind="users" names={members} needs={MEMBERSHIP} step={(isAdded, user) => membership(isAdded, name, user)} />
     </SelectionCards>
   )

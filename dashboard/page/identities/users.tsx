@@ -1,7 +1,7 @@
 // The users of `mc admin user`, with their policies, groups and service accounts. #/users?name=NAME
 import { Card, go, href, Loaded, may, Table } from '../kit/mod.ts'
 import { SelectionCards } from '../manage/selection.tsx'
-import { attachment, change, labelOf, membership, namesIn, type Status, step, type UserInfo, useLabels, useRead } from './calls.ts'
+import { attachment, change, labelOf, membership, type Status, step, type UserInfo, useLabels, useRead } from './calls.ts'
 import { ATTACHMENT, AttachedPolicies, Change, choiceOf, chosenName, MEMBERSHIP, NameLink, NameLinks, Related, State } from './parts.tsx'
 import { ServiceAccounts } from './service-accounts.tsx'
 import { text } from './texts.ts'
@@ -53,7 +53,7 @@ function GrantedPolicies({ user, granted, attached }: { user: string; granted: r
   )
 }
 
-function User({ name, info: { status, policyName, memberOf = [], signOnName, granted, attached } }: { name: string; info: UserInfo }) {
+function User({ name, info: { status, memberOf = [], signOnName, granted, attached } }: { name: string; info: UserInfo }) {
   const isEnabled = status === 'enabled'
   const label = labelOf(name, signOnName)
   const turn = isEnabled ? 'disable' : 'enable'
@@ -88,8 +88,8 @@ function User({ name, info: { status, policyName, memberOf = [], signOnName, gra
         {may('GetUser') && may('GetPolicy') && <a href={href('access', { who: name })}>{text.checkAccess}</a>}
         <small>{text.delay}</small>
       </Card>
-      {granted && <GrantedPolicies user={name} granted={granted} attached={attached ?? []} />}
-      <AttachedPolicies of="user" name={name} policies={attached ?? namesIn(policyName)} />
+      {granted && <GrantedPolicies user={name} granted={granted} attached={attached} />}
+      <AttachedPolicies of="user" name={name} policies={attached} />
       <Related kind="groups" names={memberOf} needs={MEMBERSHIP} step={(isAdded, group) => membership(isAdded, group, name)} />
     </SelectionCards>
   )
@@ -120,7 +120,9 @@ export function AccountUsers() {
                 { title: text.state, cell: ({ info }) => <State isEnabled={info.status === 'enabled'} /> },
                 {
                   title: text.related.policies.title,
-                  cell: ({ info }) => <NameLinks kind="policies" names={namesIn(info.policyName)} />,
+                  cell: ({ info }) => (
+                    <NameLinks kind="policies" names={[...new Set([...info.attached, ...(info.granted ?? [])])].sort()} />
+                  ),
                   isMinor: true,
                 },
                 {

@@ -18,7 +18,11 @@ function providerOf(variables: Variables, suffix: string): OpenIdProvider[] {
     clientId: text('CLIENT_ID') ?? '',
     clientSecret: variables.secret(name('CLIENT_SECRET'))?.value,
     claimName: (text('CLAIM_PREFIX') ?? '') + (text('CLAIM_NAME') ?? 'policy'),
-    rolePolicies: list('ROLE_POLICY'),
+    rolePolicies: text('ROLE_POLICY')
+      ? text('ROLE_POLICY')
+          ?.split(',')
+          .flatMap((policy) => policy.trim() || [])
+      : undefined,
     usesUserInfo: variables.isOn(name('CLAIM_USERINFO')),
     scopes: list('SCOPES'),
     displayName: text('DISPLAY_NAME') ?? (suffix.slice(1) || undefined),

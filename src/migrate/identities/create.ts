@@ -134,7 +134,7 @@ export class IdentityImport {
     if (isBuiltIn(name, text)) return void this.#policyArns.set(name, MINIO_POLICY + name)
     const [document, rootUid] = [policyFromMinio(text), await this.#root.uid()]
     const found = await this.#store.policies.find('', name)
-    const isSame = found?.name === name && found.rootUid === rootUid && asWritten(defaultDocument(found)) === asWritten(document)
+    const isSame = found?.rootUid === rootUid && asWritten(defaultDocument(found)) === asWritten(document)
     const isStandIn = found?.rootUid === rootUid && defaultDocument(found) === LEFT_BEHIND_POLICY
     const nowMs = this.#store.context.env.clock.now()
     if (isStandIn) await this.#create(() => this.#store.policies.update('', name, (policy) => withDocument(policy, document, nowMs)))

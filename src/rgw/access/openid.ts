@@ -41,11 +41,14 @@ export const keyLifetimeMs = ({ keyDays = KEY_DAYS.default }: OpenIdProvider): n
 export const roleArnOf = ({ clientId }: OpenIdProvider, region = ''): string =>
   `arn:minio:iam:${region}::role/${hash('sha1', clientId, 'base64url')}`
 
+/** Release 0.2.0 also separated a role's policies by spaces and semicolons, which a name can now contain. */
+export const wordsInRole = (entry: string): string[] => entry.split(/[\s;]+/).filter(Boolean)
+
 /** Identifies the settings that decide who gets which policies. Rights that were granted under other settings are void. */
 export const fingerprintOf = (provider: OpenIdProvider): string =>
   hash(
     'sha256',
-    JSON.stringify([provider.configUrl, provider.clientId, provider.rolePolicies?.toSorted() ?? claimNameOf(provider)]),
+    JSON.stringify([provider.configUrl, provider.clientId, provider.rolePolicies?.flatMap(wordsInRole).sort() ?? claimNameOf(provider)]),
     'base64url',
   )
 

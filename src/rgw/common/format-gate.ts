@@ -7,6 +7,7 @@ const FORMAT = 3
 export const OF_FORMAT_4 = { jwtKey: 'a policy with a jwt: key', signOn: 'single sign-on' } as const
 export const OF_FORMAT_5 = {
   signInRule: 'a policy with sts:DurationSeconds, or with an sts: statement that has no Resource',
+  policyName: 'a policy name that IAM does not allow, or that differs from another only in case',
 } as const
 const isAmong = (features: Readonly<Record<string, string>>, feature: string): boolean => Object.values(features).includes(feature)
 const formatOf = (feature: string): number => (isAmong(OF_FORMAT_5, feature) ? 5 : isAmong(OF_FORMAT_4, feature) ? 4 : FORMAT)

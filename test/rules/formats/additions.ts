@@ -2,7 +2,9 @@
 // A name is a whole group, such as a new message, or GROUP.MEMBER. Empty both tables when a release is made.
 
 /** Written or sent only after `sepiola upgrade finalize`. The key is the file that checks the format. */
-export const gated: Readonly<Record<string, string>> = {}
+export const gated: Readonly<Record<string, string>> = {
+  'src/rgw/storage/identities/managed-policies.ts': 'RgwManagedPolicy.is_namesake',
+}
 
 /** The previous release ignores these, or drops them when it rewrites a record. The key says why that is safe. */
 export const ignorable: Readonly<Record<string, string>> = {

@@ -7,8 +7,10 @@ import { parseLocations, Report, readIdentities } from '../../../src/migrate/mod
 import { pacer } from '../../../src/migrate/pace.ts'
 import { defaultDocument, LEFT_BEHIND_POLICY } from '../../../src/rgw/for-migration.ts'
 import { encodeRecord } from '../../../src/rgw/storage/buckets/layout.ts'
+import { policyName } from '../../../src/rgw/storage/identities/policy-names.ts'
 import { minioExport, minioTables, radosgwListings, radosgwUser, textsOf } from '../../support/identity-exports.ts'
 import { fail } from '../../support/memory-state.ts'
+import { POLICY_NAMES } from '../../support/policy-names.ts'
 import { answer, errorDocument } from '../../support/wrong-answers.ts'
 import { type Intercept, run, SERVER, Site, type Sites } from './harness.ts'
 
@@ -332,6 +334,13 @@ test('an identity never has more rights than at the source, and an existing one 
   const { viewer } = minioTables.policies
   await pull(minioExport(textsOf({ users: {}, policies: { fence: viewer, readwrite: viewer } })), 'copy')
   for (const name of ['fence', 'readwrite']) expect(await documentOf(name)).toBe(await documentOf('viewer'))
+  sites.here.rados.osdMap.format = 5
+  const oddPolicies = Object.fromEntries(POLICY_NAMES.map((name) => [name, viewer]))
+  const mapped = POLICY_NAMES.filter((name) => !name.includes(','))
+  const odd = { policies: oddPolicies, users: { dora: minioTables.users.alice }, user_mappings: { dora: { policy: mapped.join() } } }
+  for (const identities of [POLICY_NAMES.length + 1, 0])
+    expect(await pull(minioExport(textsOf(odd)), 'copy')).toMatchObject({ identities, left: [] })
+  expect((await users.info('dora')).attached.map(policyName)).toEqual(mapped)
   const radosgw = Buffer.from(`${JSON.stringify(radosgwUser)}\n${JSON.stringify({ user_id: 'member', account_id: 'RGW1' })}`)
   for (const identities of [1, 0])
     expect(await pull(radosgw, 'copy')).toMatchObject({ identities, left: [expect.stringContaining('account')] })

@@ -145,6 +145,8 @@ const limit = { ...briefly, Resource: '*', Condition: { NumericGreaterThan: { 's
 test.each<[string, () => Promise<unknown>]>([
   ['a Deny for sign-ins without a Resource', () => call(fixture, 'CreatePolicy', { PolicyName: 'never', PolicyDocument: policy(briefly) })],
   ['sts:DurationSeconds', () => call(fixture, 'CreatePolicy', { PolicyName: 'briefly', PolicyDocument: policy(limit) })],
+  ['a policy name with a slash', () => fixture.rgw.store.policies.create({ name: 'a/b', document: policy(allow('s3:*')) })],
+  ['a policy name in another case', () => fixture.rgw.store.policies.create({ name: 'NEVER', document: policy(allow('s3:*')) })],
 ])('%s needs format 5', async (_feature, use) => {
   osdMap.format = 4
   expect(await attempt(use)).toContain('needs format 5')

@@ -80,7 +80,7 @@ export const managedPolicyOperations: ServiceOperations = {
     needs: async (call, action) => creating(call, action, identityTarget(POLICY, newPolicy(call))),
     async run(call) {
       const content = { document: documentIn(call), description: call.input.text('Description') ?? '', tags: withNewTags(call) }
-      const policy = await asCaller(call).createPolicy({ ...newPolicy(call), ...content })
+      const policy = await asCaller(call).createPolicy({ ...newPolicy(call), ...content, ignoresCase: true })
       return { Policy: { ...policyNode(customerManaged(policy), []), Tags: tagsNode(policy.tags) } }
     },
   },

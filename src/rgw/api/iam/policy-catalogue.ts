@@ -5,6 +5,7 @@ import { builtInPolicies } from '../../access/policies/built-in.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import { asCaller } from '../../service/identities/administration.ts'
 import { type ManagedPolicy, policyArn } from '../../storage/identities/managed-policies.ts'
+import { nameInArn, policyName } from '../../storage/identities/policy-names.ts'
 import type { ServiceCall } from './call.ts'
 import { type EntityType, identityTarget, inReach, membershipIn, scopeIn } from './entities.ts'
 
@@ -18,8 +19,7 @@ const BUILT_IN_MS = Date.UTC(2012, 9, 17)
 
 /** Splits the resource of a policy's ARN. */
 export function pathAndName(arn: string): { readonly path: string; readonly name: string } {
-  const last = arn.lastIndexOf('/')
-  return { path: arn.slice(arn.indexOf('/'), last + 1), name: arn.slice(last + 1) }
+  return { path: arn.slice(arn.indexOf('/'), arn.lastIndexOf('/') + 1), name: policyName(arn) }
 }
 
 function builtIn(arn: string, document: string): CataloguePolicy {
@@ -70,7 +70,8 @@ export const POLICY: EntityType<PolicyChange, CataloguePolicy> = {
   async target(call) {
     const arn = call.input.required('PolicyArn')
     const policy = await findPolicy(call, arn)
-    return policy?.isBuiltIn ? { arn } : identityTarget(POLICY, policy ?? { ...pathAndName(arn), ...membershipIn(call) })
+    const entity = policy ?? { ...pathAndName(arn), ...membershipIn(call) }
+    return policy?.isBuiltIn ? { arn } : identityTarget(POLICY, { ...entity, name: nameInArn(entity.name) })
   },
   read: (call) => readPolicy(call, call.input.required('PolicyArn')),
   async update(call, change) {

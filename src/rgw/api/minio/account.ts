@@ -7,9 +7,9 @@ import { quote } from '../../access/policies/policy-error.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import { type IamEquivalent, rootUsersOf } from '../../service/identities/permissions/minio.ts'
 import type { Store } from '../../service/store.ts'
-import { policyName } from '../../storage/identities/attachments.ts'
 import type { Group } from '../../storage/identities/groups.ts'
 import { defaultDocument, type ManagedPolicy, policyArn } from '../../storage/identities/managed-policies.ts'
+import { nameInArn, policyName } from '../../storage/identities/policy-names.ts'
 import type { User } from '../../storage/identities/users.ts'
 import type { AdminCall } from './call.ts'
 
@@ -59,7 +59,7 @@ export class Account {
 
   /** Returns the IAM request for an entity, which need not exist. Without a name, it is a request for a list. */
   iam(action: string, kind: 'user' | 'group' | 'policy', name = '', path = '/'): IamEquivalent {
-    const arn = (account: string, at: string): string => `arn:aws:iam::${account}:${kind}${at}${name}`
+    const arn = (account: string, at: string): string => `arn:aws:iam::${account}:${kind}${at}${kind === 'policy' ? nameInArn(name) : name}`
     const account = arnAccount(this.membership)
     return { action: `iam:${action}`, resource: arn(account, path), synonym: arn(this.scope, path), alias: arn(account, '/') }
   }
@@ -109,7 +109,7 @@ export class Account {
   /** The account's own policy replaces a built-in policy of the same name. */
   async findPolicy(name: string): Promise<NamedPolicy | undefined> {
     const stored = await this.#store.policies.find(this.scope, name)
-    return stored?.name === name && this.has(stored) ? named(stored) : builtIn.find((policy) => policy.name === name)
+    return stored && this.has(stored) ? named(stored) : builtIn.find((policy) => policy.name === name)
   }
   /** Omits AWS's built-in policies, although they can be attached by name. */
   async policies(): Promise<NamedPolicy[]> {

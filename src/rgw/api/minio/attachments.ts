@@ -4,8 +4,9 @@ import { userName } from '../../access/accounts.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import { asCaller } from '../../service/identities/administration.ts'
 import { permit } from '../../service/identities/permissions/minio.ts'
-import { detached, policiesOf, policyName } from '../../storage/identities/attachments.ts'
+import { detached, policiesOf } from '../../storage/identities/attachments.ts'
 import type { Group } from '../../storage/identities/groups.ts'
+import { policyName } from '../../storage/identities/policy-names.ts'
 import type { User } from '../../storage/identities/users.ts'
 import { Account, noSuch } from './account.ts'
 import {
@@ -122,7 +123,8 @@ export const attachmentOperations: AdminOperations = {
     async run(call) {
       permit(call, associationNeed)
       const kind = oneOf('isGroup', required(call, 'isGroup'), ['true', 'false']) === 'true' ? 'Group' : 'User'
-      const names = optional(call, 'policyName').split(',')
+      const list = optional(call, 'policyName')
+      const names = list.includes(',') && (await new Account(call).findPolicy(list)) ? [list] : list.split(',')
       await changePolicies(call, { kind, name: required(call, 'userOrGroup') }, 'Set', names.map((name) => name.trim()).filter(Boolean))
       return done()
     },

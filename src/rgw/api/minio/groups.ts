@@ -23,7 +23,7 @@ import {
   required,
   timeText,
 } from './call.ts'
-import { policyNames } from './users.ts'
+import { forDashboard, policyNames } from './users.ts'
 
 const membersOf = async (account: Account, { id }: Group): Promise<User[]> =>
   (await account.users()).filter(({ groups }) => groups?.includes(id))
@@ -116,6 +116,7 @@ export const groupOperations: AdminOperations = {
         status: group.disabled ? 'disabled' : 'enabled',
         members: (await membersOf(new Account(call), group)).map(userName),
         policy: policyNames(group).join(','),
+        ...forDashboard(call, group),
         updatedAt: timeText(group.createdMs),
       })
     },

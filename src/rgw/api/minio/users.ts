@@ -6,8 +6,9 @@ import { isCode } from '../../common/errors.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import { asCaller } from '../../service/identities/administration.ts'
 import { permit } from '../../service/identities/permissions/minio.ts'
-import { type PolicyLists, policiesOf, policyName } from '../../storage/identities/attachments.ts'
+import { type PolicyLists, policiesOf } from '../../storage/identities/attachments.ts'
 import type { Group } from '../../storage/identities/groups.ts'
+import { policyName } from '../../storage/identities/policy-names.ts'
 import { newEntityId } from '../../storage/identities/records.ts'
 import type { User } from '../../storage/identities/users.ts'
 import { Account, noSuch, notAllowed } from './account.ts'
@@ -44,6 +45,10 @@ export const notAvailable = (name: string): string =>
   `Choose another one, such as ${quote(`myteam-${name}`)}.`
 
 export const policyNames = (holder: PolicyLists): string[] => policiesOf(holder).map(policyName).sort()
+
+/** MinIO's clients expect no further fields. The dashboard gets a list, because a name can contain a comma. */
+export const forDashboard = ({ keyOwner }: AdminCall, { attached }: PolicyLists) =>
+  !keyOwner && { attached: attached.map(policyName).sort() }
 
 function infoOf(user: User, groups: readonly Group[]): object {
   const memberOf = groups.filter(({ id }) => user.groups?.includes(id)).map(({ name }) => name)
@@ -109,14 +114,9 @@ export const userOperations: AdminOperations = {
       const account = new Account(call)
       permit(call, { action: 'ListUsers', iam: [account.iam('ListUsers', 'user')] })
       const groups = await account.groups()
-      // MinIO's clients do not expect these fields, so only the dashboard gets them.
-      const person = ({ signOn, displayName, attached }: User) =>
-        signOn &&
-        !call.keyOwner && { signOnName: displayName, granted: signOn.policies.map(policyName), attached: attached.map(policyName).sort() }
-      return encrypted(
-        call,
-        Object.fromEntries((await account.users()).map((user) => [userName(user), { ...infoOf(user, groups), ...person(user) }])),
-      )
+      const person = ({ signOn, displayName }: User) => signOn && { signOnName: displayName, granted: signOn.policies.map(policyName) }
+      const entryOf = (user: User) => ({ ...infoOf(user, groups), ...forDashboard(call, user), ...(!call.keyOwner && person(user)) })
+      return encrypted(call, Object.fromEntries((await account.users()).map((user) => [userName(user), entryOf(user)])))
     },
   },
   'GET user-info': {

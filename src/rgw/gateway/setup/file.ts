@@ -8,6 +8,7 @@ import { parsePolicy } from '../../access/policies/parse-policy.ts'
 import { isBucketName } from '../../common/bucket-names.ts'
 import { isObject } from '../../common/json.ts'
 import { policyFromMinio } from '../../service/identities/minio-dialect.ts'
+import { checkPolicyName } from '../../storage/identities/policy-names.ts'
 import { checkName } from '../../storage/identities/records.ts'
 import { checkKey } from '../../storage/identities/users.ts'
 import { checkUnique, count, FieldError, fail, flag, list, oneOf, optional, type Reader, record, refined, text } from './fields.ts'
@@ -101,7 +102,8 @@ function bucketReader({ policy, seed }: References) {
 
 function setupReader(references: References) {
   const { secret } = references
-  const name = (noun: string): Reader<string> => refined(text, (given) => checkName(noun, given, 128))
+  const name = (noun: string): Reader<string> =>
+    refined(text, (given) => (noun === 'policy' ? checkPolicyName(given) : checkName(noun, given, 128)))
   const accessKey = refined(text, (key) =>
     /^[\w.+@-]{3,64}$/.test(key) ? key : fail('expected 3 to 64 letters, digits or characters from . _ + @ -'),
   )

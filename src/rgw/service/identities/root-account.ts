@@ -3,8 +3,8 @@
 import { SepiolaError } from '../../../base/mod.ts'
 import { accountOf, type Membership, membershipFor, scopeOf } from '../../access/accounts.ts'
 import { builtInPolicies, MINIO_POLICY } from '../../access/policies/built-in.ts'
-import { policyName } from '../../storage/identities/attachments.ts'
 import { policyArn } from '../../storage/identities/managed-policies.ts'
+import { policyName } from '../../storage/identities/policy-names.ts'
 import type { User } from '../../storage/identities/users.ts'
 import type { Store } from '../store.ts'
 

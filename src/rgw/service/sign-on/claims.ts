@@ -2,6 +2,7 @@
 import { claimNameOf, type OpenIdProvider } from '../../access/openid.ts'
 import { jwtClaims } from '../../access/policies/condition-keys.ts'
 import { quote } from '../../access/policies/policy-error.ts'
+import { isObject } from '../../common/json.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import type { SignOn } from '../../storage/identities/users.ts'
 
@@ -23,18 +24,27 @@ export function keptClaims(claims: VerifiedClaims): SignOn['claims'] {
   throw refused(`The user's claims exceed the limit of ${CLAIMS_MAX_BYTES} bytes. Make the identity provider send fewer groups.`)
 }
 
-/** Returns the value of the claim that names the policies, or undefined if the token lacks it. */
-export const policyClaimOf = (provider: OpenIdProvider, claims: VerifiedClaims): unknown => claims[claimNameOf(provider)]
+/** Returns the value of the claim that names the policies, or undefined. A name such as realm_access.roles can also be a path. */
+export function policyClaimOf(provider: OpenIdProvider, claims: VerifiedClaims): unknown {
+  const member = (parent: unknown, name: string): unknown => (isObject(parent) && Object.hasOwn(parent, name) ? parent[name] : undefined)
+  const name = claimNameOf(provider)
+  return member(claims, name) ?? name.split('.').reduce<unknown>(member, claims) ?? undefined
+}
 
-export function policyNamesOf(provider: OpenIdProvider, claims: VerifiedClaims): readonly string[] {
-  return (
-    provider.rolePolicies ??
-    claimTexts(policyClaimOf(provider, claims)).flatMap((text) => text.split(',').flatMap((name) => name.trim() || []))
-  )
+/**
+ * Returns the existing policies that the claim names. As in MinIO, a text is a list of names with commas, but it can also be one name, as
+ * LDAP's are. Keycloak begins a group's path with a slash, which the policy's name can omit. A part of a path never matches,
+ * because whoever manages one subtree could then name any policy.
+ */
+export function policiesInClaim(provider: OpenIdProvider, claims: VerifiedClaims, exists: (name: string) => boolean): string[] {
+  const claim = policyClaimOf(provider, claims)
+  const partsOf = (text: string): string[] => (Array.isArray(claim) && text.startsWith('/') ? [] : text.split(','))
+  const names = claimTexts(claim).flatMap((text) => [text, ...partsOf(text)].map((name) => name.trim()))
+  return [...new Set(names)].flatMap((name) => [name, name.replace(/^\//, '')].find(exists) ?? [])
 }
 
 export function noPolicy(provider: OpenIdProvider, claims: VerifiedClaims): ServiceError {
-  const [claim, names] = [quote(claimNameOf(provider)), policyNamesOf(provider, claims)]
+  const [claim, names] = [quote(claimNameOf(provider)), claimTexts(policyClaimOf(provider, claims))]
   const cause =
     names.length > 0
       ? `The claim ${claim} names ${quote(names.join(', '))}, but no such policy exists.`

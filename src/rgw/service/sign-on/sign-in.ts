@@ -6,11 +6,11 @@
 import { hash } from 'node:crypto'
 import { unless } from '../../../base/mod.ts'
 import { type Membership, tenantOf } from '../../access/accounts.ts'
-import { fingerprintOf, type OpenIdProvider } from '../../access/openid.ts'
+import { fingerprintOf, type OpenIdProvider, wordsInRole } from '../../access/openid.ts'
 import { builtInPolicies } from '../../access/policies/built-in.ts'
 import type { Requester } from '../../access/policies/policy.ts'
 import { quote } from '../../access/policies/policy-error.ts'
-import { policyName } from '../../storage/identities/attachments.ts'
+import { policyName } from '../../storage/identities/policy-names.ts'
 import type { Session } from '../../storage/identities/sessions.ts'
 import { anonymous, type SignOn, type User, uniqueIdOf } from '../../storage/identities/users.ts'
 import { checkCallerActive } from '../calls/suspension.ts'
@@ -18,7 +18,7 @@ import { asOperator } from '../identities/administration.ts'
 import type { Caller } from '../identities/caller.ts'
 import { policyArnsOf, rootAccountOf } from '../identities/root-account.ts'
 import type { Store } from '../store.ts'
-import { claimTexts, keptClaims, noPolicy, policyClaimOf, policyNamesOf, refused, type VerifiedClaims } from './claims.ts'
+import { claimTexts, keptClaims, noPolicy, policiesInClaim, policyClaimOf, refused, type VerifiedClaims } from './claims.ts'
 import { permitSignIn, type SessionWish } from './denial.ts'
 import { grantOf } from './validity.ts'
 
@@ -47,7 +47,9 @@ export interface SignedIn {
  */
 async function grantedPolicies(store: Store, account: Membership, { provider, claims }: SignInRequest, known?: User): Promise<string[]> {
   const existing = await policyArnsOf(store, account)
-  const missing = provider.rolePolicies?.find((name) => !existing.has(name))
+  const isList = (entry: string): boolean => !existing.has(entry) && wordsInRole(entry).every((word) => existing.has(word))
+  const ofRole = provider.rolePolicies?.flatMap((entry) => (isList(entry) ? wordsInRole(entry) : entry))
+  const missing = ofRole?.find((name) => !existing.has(name))
   if (missing !== undefined) throw refused(`The provider's role names the policy ${quote(missing)}, which does not exist. Create it first.`)
   const arns = new Map(existing)
   for (const arn of known?.signOn?.policies ?? []) {
@@ -55,7 +57,8 @@ async function grantedPolicies(store: Store, account: Membership, { provider, cl
     // A built-in policy does not stand in for the lost policy that had replaced it.
     if (current === undefined || builtInPolicies.has(current)) arns.set(policyName(arn), arn)
   }
-  return [...new Set(policyNamesOf(provider, claims).flatMap((name) => arns.get(name) ?? []))].sort()
+  const names = ofRole ?? policiesInClaim(provider, claims, (name) => arns.has(name))
+  return [...new Set(names.flatMap((name) => arns.get(name) ?? []))].sort()
 }
 
 /** Returns the name by which people know a user. */

@@ -1,6 +1,7 @@
 // The managed policies of a user, group or role. A user of single sign-on has two lists: `attached`, which only administrators change, and
 // the policies that its latest sign-in has granted. A policy can be in both, and it applies for as long as it is in either.
 import type { pb } from '../../../../proto/mod.ts'
+import { policyName } from './policy-names.ts'
 
 export interface PolicyLists {
   readonly attached: readonly string[]
@@ -9,8 +10,6 @@ export interface PolicyLists {
 
 const union = (...lists: (readonly string[])[]): string[] => [...new Set(lists.flat())]
 const without = (arns: readonly string[], arn: string): string[] => arns.filter((one) => one !== arn)
-
-export const policyName = (arn: string): string => arn.slice(arn.lastIndexOf('/') + 1)
 
 /** Returns the ARNs of all managed policies that a holder has itself, from either source. */
 export const policiesOf = ({ attached, signOn }: PolicyLists): readonly string[] => (signOn ? union(attached, signOn.policies) : attached)
