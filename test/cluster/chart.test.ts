@@ -11,8 +11,8 @@ const helm = (args: readonly string[], values: object) =>
   run(HELM, [...args, CHART, '--values=-'], { cwd: root, input: JSON.stringify(values), env: { KUBECONFIG: '/dev/null' } })
 
 /** Returns the resources by KIND/NAME, and the template of the pods. */
-async function render(values: object) {
-  const { code, stdout, stderr } = await helm(['template', 'sepiola'], values)
+async function render(values: object, ...flags: string[]) {
+  const { code, stdout, stderr } = await helm(['template', 'sepiola', ...flags], values)
   expect(code, stderr).toBe(0)
   const all = parseAllDocuments(stdout).map((document) => document.toJS())
   const resources = Object.fromEntries(all.map((one) => [`${one.kind}/${one.metadata.name}`, one]))
@@ -46,6 +46,17 @@ describe.skipIf(!existsSync(HELM))('the Helm chart', () => {
     expect(pod.spec.affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution).toEqual([
       { topologyKey: 'kubernetes.io/hostname', labelSelector: { matchLabels: pod.metadata.labels } },
     ])
+  })
+
+  test.for([
+    [{}, 'v1', true],
+    [{}, 'security.openshift.io/v1', false],
+    [{ openShift: false }, 'security.openshift.io/v1', true],
+    [{ openShift: true }, 'v1', false],
+  ] as const)('with %j and the API %s, it names the user and the groups: %s', async ([values, api, hasIds]) => {
+    const { securityContext } = (await render(values, '--api-versions', api)).pod.spec
+    expect(['runAsUser', 'runAsGroup', 'fsGroup'].map((name) => name in securityContext)).toEqual([hasIds, hasIds, hasIds])
+    expect(securityContext.runAsNonRoot).toBe(true)
   })
 
   test('passes text and numbers on unchanged', async () => {

@@ -66,6 +66,8 @@ podSecurityContext:
   # Without this, Kubernetes would make the keys readable by the group at every start.
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile: { type: RuntimeDefault }
+# OpenShift assigns the user and the groups itself, so `true` omits their IDs. `auto` asks the cluster.
+openShift: auto
 
 # The DNS domain of Kubernetes. It is part of the monitors' addresses, so it cannot change after the installation.
 clusterDomain: cluster.local

@@ -24,7 +24,12 @@ spec:
       # A Service named sepiola or minio would otherwise add variables with the server's prefixes.
       enableServiceLinks: false
       terminationGracePeriodSeconds: 60
+      {{- $isOpenShift := ternary (.Capabilities.APIVersions.Has "security.openshift.io/v1") .Values.openShift (eq (toString .Values.openShift) "auto") }}
+      {{- if $isOpenShift }}
+      securityContext: {{ toJson (omit .Values.podSecurityContext "runAsUser" "runAsGroup" "fsGroup") }}
+      {{- else }}
       securityContext: {{ toJson .Values.podSecurityContext }}
+      {{- end }}
       {{- range $field, $value := pick .Values "imagePullSecrets" "nodeSelector" "tolerations" }}
       {{- if $value }}
       {{ $field }}: {{ toJson $value }}
