@@ -11,10 +11,11 @@ import { ClusterHost, type CommandRunner } from './host.ts'
 import { sendAsset } from './http/assets.ts'
 import { listen } from './http/listener.ts'
 import { guardHeaders, OwnOrigin } from './http/origin.ts'
-import { type Call, HttpError, refusalOf, sendJson } from './http/route.ts'
+import { type Call, HttpError, type Route, refusalOf, sendJson } from './http/route.ts'
 
 /** The maximum number of pipelined requests per connection. Browsers and Prometheus do not pipeline. */
 const PIPELINED_MAX = 16
+const HEALTH_ROUTE = /^minio\/health\/[a-z]+(\/read)?$/
 
 function clientOf({ socket, headers }: IncomingMessage, proxies: TrustedProxies): Call['client'] {
   // A dual-stack socket reports an IPv4 address with a prefix.
@@ -34,11 +35,17 @@ export async function startDashboard(options: DashboardServerOptions, commands: 
   const api = host && new Api(host, cluster.password)
   const proxies = new TrustedProxies(cluster?.layout().s3.trustedProxies)
   const certificate = options.tls ? host?.certificate : undefined
+  let health: Promise<Route> | undefined
   let calls = 0
   let usedAt = Number.NEGATIVE_INFINITY
 
   function answer(call: Call, path: string): unknown {
     const { headers, method } = call.request
+    // A probe names the server by any host name, and learns no more than from the S3 port.
+    if (host && HEALTH_ROUTE.test(path) && (method === 'GET' || method === 'HEAD')) {
+      health ??= import('./s3/health.ts').then(({ healthRoutes }) => healthRoutes(host))
+      return health.then((serve) => serve(call))
+    }
     origin.checkHost(headers)
     if (!isApiPath(path)) {
       if (method !== 'GET' && method !== 'HEAD') throw new HttpError(404, `route ${method} /${path} does not exist`)

@@ -71,7 +71,11 @@ export async function barriers(page: Page): Promise<string[]> {
   ]
 }
 
-export type ApiCaller = (path: string, init?: Omit<RequestInit, 'headers'> & { headers?: Record<string, string> }) => Promise<Response>
+export interface ApiCaller {
+  (path: string, init?: Omit<RequestInit, 'headers'> & { headers?: Record<string, string> }): Promise<Response>
+  /** The headers that prove the session. */
+  readonly session: Readonly<Record<string, string>>
+}
 
 /** Signs in as the dashboard does. @returns a `fetch` for the paths under api/. */
 export async function apiCaller({ url, ...credentials }: { readonly url: string } & SignInRequest): Promise<ApiCaller> {
@@ -79,5 +83,8 @@ export async function apiCaller({ url, ...credentials }: { readonly url: string 
   if (!response.ok) throw new Error(await response.text())
   const { token } = (await response.json()) as { token: string }
   const [cookie = ''] = (response.headers.get('set-cookie') ?? '').split(';')
-  return (path, init = {}) => fetch(`${url}api/${path}`, { ...init, headers: { cookie, [TOKEN_HEADER]: token, ...init.headers } })
+  const session = { cookie, [TOKEN_HEADER]: token }
+  const call = (...[path, init = {}]: Parameters<ApiCaller>) =>
+    fetch(`${url}api/${path}`, { ...init, headers: { ...session, ...init.headers } })
+  return Object.assign(call, { session })
 }

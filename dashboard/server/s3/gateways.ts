@@ -6,8 +6,10 @@ import { followingEnv } from '../../../cluster/daemons/following-env.ts'
 import { s3Access } from '../../../cluster/mod.ts'
 import type { Env } from '../../../src/env/mod.ts'
 import { NO_PROXIES } from '../../../src/env/node/http/proxies.ts'
+import { CONSOLE_HEADER, describeClient } from '../../../src/rgw/http/console-client.ts'
 import {
   type S3Request as ClientRequest,
+  type HeaderValues,
   httpTransport,
   presign,
   S3Client,
@@ -21,7 +23,7 @@ import {
 import { statusOf } from '../../../src/s3/errors.ts'
 import { parseTrustedXml, type XmlElement } from '../../../src/s3/xml/mod.ts'
 import type { ClusterHost } from '../host.ts'
-import { addressOf, type Call, HttpError, type UserKey } from '../http/route.ts'
+import { type Call, HttpError, type UserKey } from '../http/route.ts'
 import { answerWithin, READ_MS, WRITE_MS } from '../timeouts.ts'
 import { noGateway } from './store.ts'
 
@@ -176,14 +178,32 @@ export class Gateways {
       // The MD5 protects the body, and costs less than a second hash for the signature.
       'x-amz-content-sha256': UNSIGNED_PAYLOAD,
       ...(body && { 'content-md5': hash('md5', body, 'base64') }),
-      // If the gateway trusts the dashboard's address as a proxy, policies see the browser's connection.
-      'x-forwarded-for': addressOf(caller),
-      'x-forwarded-proto': caller.client.secure ? 'https' : 'http',
     }
     const endpoint = { url: access.endpoint, region: access.region, requesterPays: true, ...credentialsOf(access) }
     this.#env ??= followingEnv(this.#host.dir, this.#host.layout)
-    const client = new S3Client(this.#env, endpoint, { transport: this.#transport() })
+    const client = new S3Client(this.#env, endpoint, { transport: this.#transportFor(caller) })
     return client.sendUnchecked({ method, bucket, key, query: { ...query, versionId: version }, headers, body, signal })
+  }
+
+  /** Names the browser's connection after a request has been signed. A signed header could be quoted in an error. */
+  #transportFor({ client }: Caller): Transport {
+    const { exchange, close } = this.#transport()
+    const { secretAccessKey } = this.#host.layout().s3
+    const described = ({ authorization = '' }: HeaderValues) => ({
+      [CONSOLE_HEADER]: describeClient(client, authorization, secretAccessKey),
+    })
+    return { exchange: (sent) => exchange({ ...sent, headers: { ...sent.headers, ...described(sent.headers) } }), close }
+  }
+
+  /** Passes an unsigned request for a health route to the first gateway. @returns its status. @throws S3Outage, HttpError. */
+  async probe(target: string, signal: AbortSignal): Promise<number> {
+    const layout = this.#host.layout()
+    if (layout.rgws.length === 0) throw noGateway()
+    const { endpoint } = s3Access(this.#host.dir, layout)
+    const request = { origin: endpoint, method: 'HEAD', target, headers: {}, body: new Uint8Array(0), signal }
+    const response = await this.#transport().exchange(request)
+    response.discard()
+    return response.status
   }
 
   /** The gateways belong to this cluster, so no proxy is used. Each request has its own time limit, which a long copy raises. */

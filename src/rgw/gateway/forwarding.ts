@@ -2,8 +2,10 @@
 //
 // A signature for another address is accepted only if that address names the same bucket and key. The prefix therefore comes from the
 // configuration and never from a header, with which the holder of a presigned URL could move the signature to another object.
-import type { Options } from '../../base/mod.ts'
-import { forwardedAddress, forwardedHost, parsePublicUrl, TrustedProxies } from '../http/proxies.ts'
+import { isLoopback, type Options } from '../../base/mod.ts'
+import { PROXY_HEADERS } from '../access/signatures/proxied.ts'
+import { CONSOLE_HEADER, describedClient } from '../http/console-client.ts'
+import { forwardedAddress, forwardedHost, namesClient, parsePublicUrl, TrustedProxies } from '../http/proxies.ts'
 import { bucketOfHost, type ParsedRequest, type Peer, parseHeaders, type WireRequest } from '../http/request.ts'
 import type { Handler } from '../http/server/handler.ts'
 
@@ -59,16 +61,28 @@ export function behindProxies(
   return { handle: async (wire) => next.handle(restored(wire)) }
 }
 
-/** Without a list of trusted proxies, Ceph's two options can trust the headers of every connection. */
-export function peerOf({ peer }: WireRequest, { headers }: ParsedRequest, options: Options): Peer {
-  if (peer.isProxy !== undefined) return peer
-  if (!headers.has('x-forwarded-for') && !headers.has('x-forwarded-proto') && !headers.has('forwarded')) return peer
+export interface PeerSettings {
+  readonly options: Options
+  /** The secret key of the initial user, with which the console proves whom it speaks for. */
+  readonly rootSecret: string | undefined
+}
+
+/** Returns the client that policies and logs see. */
+export function peerOf({ peer }: WireRequest, { headers }: ParsedRequest, { options, rootSecret }: PeerSettings): Peer {
+  if (headers.has(CONSOLE_HEADER)) {
+    const client = describedClient(headers, rootSecret)
+    // A browser on the console's machine has sent nothing over a network.
+    const isLocal = !client.isUnlistedProxy && isLoopback(client.address ?? '')
+    return { ...peer, ...client, secure: client.secure || (isLocal && peer.secure) }
+  }
+  if (peer.isProxy !== undefined || !PROXY_HEADERS.some((name) => headers.has(name))) return peer
+  // Without a list of trusted proxies, Ceph's two options can trust the headers of every connection.
   const header = (name: string): string | undefined => headers.get(name)
   const readsAddress = options.get('rgw_remote_addr_param') === 'HTTP_X_FORWARDED_FOR'
   const https = header('x-forwarded-proto') === 'https' || /(^|[;,]\s*)proto="?https\b/i.test(header('forwarded') ?? '')
   return {
     ...peer,
-    address: readsAddress ? forwardedAddress(header, peer.address, () => false) : peer.address,
+    ...(readsAddress ? { address: forwardedAddress(header, peer.address, () => false) } : { isUnlistedProxy: namesClient(header) }),
     secure: peer.secure || (https && options.get('rgw_trust_forwarded_https')),
   }
 }

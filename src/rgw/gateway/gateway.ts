@@ -1,7 +1,7 @@
 // The request pipeline, without sockets: authenticates a request, routes it to an operation, and returns the response or the error
 // document.
 
-import { type Options, reportedElsewhere } from '../../base/mod.ts'
+import { reportedElsewhere } from '../../base/mod.ts'
 import { type Owner, plainBucketName } from '../access/accounts.ts'
 import { errorOf, isServiceCall, paramsOf } from '../api/iam/call.ts'
 import { isForMinioAdmin, isWatch, mayBeForMinioAdmin } from '../api/minio/paths.ts'
@@ -32,13 +32,12 @@ import type { FetchJson } from '../storage/identities/provider-keys.ts'
 import { ownerFor } from '../storage/identities/requesters.ts'
 import type { MasterKeys } from '../storage/keys/master-keys.ts'
 import type { FaultPoint, FaultyCall } from './faults.ts'
-import { peerOf } from './forwarding.ts'
+import { type PeerSettings, peerOf } from './forwarding.ts'
 
-export interface GatewayOptions extends AuthenticatorOptions {
+export interface GatewayOptions extends AuthenticatorOptions, PeerSettings {
   readonly keys: MasterKeys
   readonly logs: S3Call['logs']
   readonly region: string
-  readonly options: Options
   /** Fetches the configuration and keys of an identity provider. */
   readonly fetchJson: FetchJson
   readonly corsOrigins: readonly string[] | undefined
@@ -100,32 +99,32 @@ export class Gateway implements Handler {
 
   /** Serves Swift and the admin APIs, whose paths could also name a bucket. @returns undefined if the request is for that bucket. */
   async #serveAnotherApi(request: ParsedRequest, wire: WireRequest): Promise<PendingResponse | undefined> {
-    const { store, domains, options, guard } = this.#options
+    const { store, domains, guard } = this.#options
     if (mayBeForSwift(request) && (await isForSwift(request, domains, store))) {
       wire.notes.operation = 'Swift'
       const { serveSwift } = await import('../api/swift/mod.ts')
-      return quick(serveSwift(this.#options, request, withPeer(wire, request, options)))
+      return quick(serveSwift(this.#options, request, withPeer(wire, request, this.#options)))
     }
-    if (mayBeForMinioAdmin(request) && (await guard.run(() => isForMinioAdmin(request, domains, store)))) {
+    if (mayBeForMinioAdmin(request) && (await guard.run(() => isForMinioAdmin(this.#options, this.#authenticator, request)))) {
       wire.notes.operation = 'MinioAdmin'
       const { serveMinioAdmin } = await import('../api/minio/mod.ts')
-      return quick(serveMinioAdmin(this.#options, this.#authenticator, request, withPeer(wire, request, options)))
+      return quick(serveMinioAdmin(this.#options, this.#authenticator, request, withPeer(wire, request, this.#options)))
     }
     if (!mayBeForAdminApi(request)) return undefined
     const { isForAdminApi, serveAdminApi } = await import('../api/radosgw/mod.ts')
     if (!(await guard.run(() => isForAdminApi(this.#options, this.#authenticator, request)))) return undefined
     wire.notes.operation = 'AdminOps'
-    return quick(serveAdminApi(this.#options, this.#authenticator, request, withPeer(wire, request, options)))
+    return quick(serveAdminApi(this.#options, this.#authenticator, request, withPeer(wire, request, this.#options)))
   }
 
   /** Logs a request that failed before it had a sender and an operation. */
   #logUnread(request: ParsedRequest, wire: WireRequest, protocol: string, error: unknown, fields: FormFields | undefined): Promise<void> {
-    const { store, logs, options } = this.#options
+    const { store, logs } = this.#options
     const refused = {
       ...request,
       id: wire.id,
       query: new Query(request.query),
-      access: { peer: peerOf(wire, request, options) },
+      access: { peer: peerOf(wire, request, this.#options) },
       store,
       logs,
     }
@@ -148,7 +147,7 @@ export class Gateway implements Handler {
     const { id, method, signal, memory } = wire
     const { rawPath } = request
     const { user, requester, action, verified, headers, key, query, body } = asked
-    const access: CallAccess = { requester, action, peer: peerOf(wire, request, options), decided: false, bucket: undefined }
+    const access: CallAccess = { requester, action, peer: peerOf(wire, request, this.#options), decided: false, bucket: undefined }
     return {
       id,
       method,
@@ -274,7 +273,7 @@ export class Gateway implements Handler {
 
   /** Serves an IAM, STS or SNS call. */
   async #serveCall(request: ParsedRequest, wire: WireRequest): Promise<S3Response> {
-    const { store, fetchJson, region, options } = this.#options
+    const { store, fetchJson, region } = this.#options
     const { id } = wire
     const { STS, serveCall } = await import('../api/iam/mod.ts')
     let sender: KeyHolder & { readonly region?: string }
@@ -286,7 +285,7 @@ export class Gateway implements Handler {
     } catch (error) {
       return errorOf(logRefusal(store.context.log, error, { id, action: request.method, resource: request.rawPath }), STS, id)
     }
-    const context = { peer: peerOf(wire, request, options), headers: request.headers, region: sender.region || region }
+    const context = { peer: peerOf(wire, request, this.#options), headers: request.headers, region: sender.region || region }
     return serveCall({ id, params: paramsOf(request, form), store, fetchJson, user: sender.user, requester: sender.requester, ...context })
   }
 }
@@ -328,7 +327,7 @@ function siteOf(request: ParsedRequest, domains: readonly string[]): string | un
   return siteBucketOf(request.bucket)
 }
 
-const withPeer = (wire: WireRequest, request: ParsedRequest, options: Options): WireRequest => ({
+const withPeer = (wire: WireRequest, request: ParsedRequest, settings: PeerSettings): WireRequest => ({
   ...wire,
-  peer: peerOf(wire, request, options),
+  peer: peerOf(wire, request, settings),
 })

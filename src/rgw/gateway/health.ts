@@ -1,13 +1,12 @@
 // MinIO's health routes (/minio/health/live, ready, cluster and cluster/read), and Sepiola's /minio/health/machine. They need no
 // signature, and respond even while the cluster does not.
-// A bucket named minio keeps its objects: signed and virtual-hosted requests, and public objects at these paths, go to S3.
+// Signed and virtual-hosted requests for these paths go to S3, so the owner of a bucket named minio can reach all its objects.
 
-import { isInterruption, type Logger, logFailure, logUnless } from '../../base/mod.ts'
-import { type Timers, withDeadline } from '../../env/mod.ts'
-import { isClientError, isCode } from '../common/errors.ts'
+import { isInterruption, type Logger, logUnless } from '../../base/mod.ts'
+import type { Timers } from '../../env/mod.ts'
+import { isCode } from '../common/errors.ts'
 import type { Pools } from '../common/rados.ts'
 import { claimsSignature, parseRequest, type WireRequest } from '../http/request.ts'
-import type { S3Response } from '../http/response.ts'
 import type { Handler, PendingResponse } from '../http/server/handler.ts'
 import type { Store } from '../service/store.ts'
 
@@ -45,8 +44,6 @@ type Question = 'none' | 'hasRejoined' | 'health'
 const PREFIX = '/minio/health/'
 const ROUTES = ['health/live', 'health/ready', 'health/cluster', 'health/cluster/read', 'health/machine']
 const CHECK_TIMEOUT_MS = 2000
-/** The time allowed for looking up a bucket named minio. Kubernetes waits one second for a probe. */
-const LOOKUP_TIMEOUT_MS = 500
 const UNAVAILABLE: Availability = { reads: false, writes: false, withoutThisMachine: false }
 
 /** The check for a gateway whose embedder supplies none: one read from each pool that every request needs. */
@@ -61,9 +58,8 @@ async function readEachPool({ buckets, index, data }: Pools, signal: AbortSignal
 export class HealthRoutes implements Handler {
   readonly #next: Handler
   readonly #options: HealthOptions
-  /** Concurrent requests share one check and one lookup, so that probes cannot queue up work in a stalled cluster. */
+  /** Concurrent requests share one check, so that probes cannot queue up work in a stalled cluster. */
   readonly #checking = new Map<Question, Promise<Availability>>()
-  #lookingUp: Promise<boolean> | undefined
 
   constructor(next: Handler, options: HealthOptions) {
     this.#next = next
@@ -77,8 +73,6 @@ export class HealthRoutes implements Handler {
   async #route(wire: WireRequest): Promise<PendingResponse> {
     const request = parseRequest(wire, this.#options.domains)
     if (request.bucket !== 'minio' || !ROUTES.includes(request.key) || claimsSignature(request)) return this.#next.handle(wire)
-    const stored = (await this.#hasBucket()) ? await this.#publicObject(wire) : undefined
-    if (stored) return { response: Promise.resolve(stored), slow: false }
     Object.assign(wire.notes, { operation: 'Health', bucket: '', key: '' })
     const isMaintenance = request.query.some(([name, value]) => name === 'maintenance' && value === 'true')
     const status = await this.#statusOf(request.key, isMaintenance)
@@ -116,27 +110,5 @@ export class HealthRoutes implements Handler {
       })
     this.#checking.set(question, checking)
     return checking
-  }
-
-  async #hasBucket(): Promise<boolean> {
-    const store = this.#options.readyStore()
-    if (!store) return false
-    const { log, timers } = this.#options
-    const lookUp = async (): Promise<boolean> => {
-      const bucket = await store.buckets.find('minio').catch(logFailure(log, 'cannot look for a bucket named minio', isInterruption))
-      this.#lookingUp = undefined
-      return bucket !== undefined
-    }
-    this.#lookingUp ??= withDeadline(timers, { ms: LOOKUP_TIMEOUT_MS, late: () => false }, lookUp())
-    return this.#lookingUp
-  }
-
-  /** Returns undefined if the object does not exist or is not public. */
-  async #publicObject(wire: WireRequest): Promise<S3Response | undefined> {
-    try {
-      return await (await this.#next.handle(wire)).response
-    } catch (error) {
-      return logUnless(error, this.#options.log, 'cannot read the object at the path of a health route', isClientError, isInterruption)
-    }
   }
 }

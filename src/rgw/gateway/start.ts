@@ -259,12 +259,13 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
   }
 }
 
-/** Returns the settings that decide which bucket a request addresses, and which requests count as the initial user's. */
+/** Returns the settings that decide which bucket a request addresses, and for whom it is sent. */
 function requestSettings({ domains, initialUser, unsignedIsInitialUser, anyCredentials }: RgwOptions) {
   return {
     domains: [...new Set([...(domains ?? []), 'localhost'])],
     unsigned: unsignedIsInitialUser ? initialUser?.accessKey : undefined,
     unsignedIn: typeof unsignedIsInitialUser === 'object' ? unsignedIsInitialUser : undefined,
+    rootSecret: initialUser?.secretKey,
     anyCredentialsAs: anyCredentials ? initialUser?.accessKey : undefined,
   }
 }

@@ -1,6 +1,7 @@
 // Reverse proxies: the list of trusted proxies, and the facts that their headers give about the client.
 import { SepiolaError } from '../../base/mod.ts'
 import { type AddressRange, isAddress, isInside, parseAddress, parseRange } from '../access/policies/address.ts'
+import { PROXY_HEADERS } from '../access/signatures/proxied.ts'
 
 type Header = (name: string) => string | undefined
 
@@ -17,18 +18,41 @@ const entriesOf = (value = ''): string[] =>
 /** Some proxies add the client's port. */
 const withoutPort = (entry: string): string => /^\[([^\]]+)\]/.exec(entry)?.[1] ?? /^([\d.]+):\d+$/.exec(entry)?.[1] ?? entry
 
-/** Returns the last address in X-Forwarded-For that is not a proxy's. An entry that is not an address makes the client unknown. */
+/** Returns a parameter of the last element of Forwarded (RFC 7239), without its quotes. */
+const forwardedParameter = (header: Header, name: string): string | undefined =>
+  entriesOf(header('forwarded'))
+    .at(-1)
+    ?.split(';')
+    .map((pair) => pair.trim().replaceAll('"', '').split('='))
+    .find(([key]) => key?.toLowerCase() === name)?.[1]
+
+export const namesClient = (header: Header): boolean => ['x-forwarded-for', 'x-real-ip', 'forwarded'].some(header)
+
+const isSameAddress = (a: string, b: string): boolean => parseAddress(a)?.value === parseAddress(b)?.value
+
+/**
+ * Returns the last address in X-Forwarded-For that is not a proxy's, or undefined if the client is unknown.
+ *
+ * A proxy passes on the headers that it does not set, so a client can write those. Nothing shows which header is the proxy's. The other
+ * headers therefore never supply the address, and they make it unknown if they name another client.
+ */
 export function forwardedAddress(header: Header, peer: string | undefined, isProxy: (address: string) => boolean): string | undefined {
   const hops = entriesOf(header('x-forwarded-for')).map(withoutPort)
-  const client = hops.findLast((address) => !isProxy(address)) ?? hops[0] ?? peer
-  return client !== undefined && isAddress(client) ? client : undefined
+  if (hops.length === 0) return PROXY_HEADERS.some(header) ? undefined : peer
+  const client = hops.findLast((address) => !isProxy(address)) ?? (hops[0] as string)
+  const others = [entriesOf(header('x-real-ip')).at(-1), forwardedParameter(header, 'for')].flatMap((one) => (one ? withoutPort(one) : []))
+  const isDisputed = others.some((other) => isAddress(other) && !isProxy(other) && !isSameAddress(other, client))
+  return isAddress(client) && !isDisputed ? client : undefined
 }
 
 export const forwardedHost = (header: Header): string | undefined => entriesOf(header('x-forwarded-host')).at(-1)
 
 export interface Client {
+  /** Undefined if it is unknown. */
   readonly address: string | undefined
   readonly secure: boolean
+  /** Set if the address is that of a proxy which is not in the list. */
+  readonly isUnlistedProxy?: boolean
 }
 
 export class TrustedProxies {
@@ -51,11 +75,12 @@ export class TrustedProxies {
 
   /** Returns the client of a connection. The headers count only if the connection comes from a trusted proxy. */
   clientOf(connection: Client, header: Header): Client {
-    if (!this.has(connection.address)) return connection
+    if (!this.has(connection.address)) return namesClient(header) ? { ...connection, isUnlistedProxy: true } : connection
     const protocol = entriesOf(header('x-forwarded-proto')).at(-1)
     return {
       address: forwardedAddress(header, connection.address, this.has),
-      secure: protocol === undefined ? connection.secure : protocol.toLowerCase() === 'https',
+      secure:
+        protocol === undefined ? connection.secure && forwardedParameter(header, 'proto') !== 'http' : protocol.toLowerCase() === 'https',
     }
   }
 }

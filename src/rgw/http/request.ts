@@ -47,7 +47,7 @@ export interface RequestNotes {
   usage: UsageNote | undefined
 }
 export interface Peer {
-  /** Undefined if the client has already disconnected. */
+  /** Undefined if the client has already disconnected, or if its proxy has not named it. */
   readonly address: string | undefined
   /** Whether the request arrived over TLS. */
   readonly secure: boolean
@@ -56,6 +56,8 @@ export interface Peer {
   readonly cipher?: string | undefined
   /** Whether the connection comes from a trusted proxy, whose client the other fields then describe. Undefined without a list of proxies. */
   readonly isProxy?: boolean | undefined
+  /** Set if the address is that of a proxy which is not trusted. */
+  readonly isUnlistedProxy?: boolean | undefined
   /** The path prefix under which the client reaches the gateway. */
   readonly prefix?: string | undefined
 }

@@ -140,6 +140,7 @@ export const modules: Readonly<Record<string, Module>> = {
       'gateway/setup/file.ts',
       'http/client/exchange.ts',
       'http/client/json.ts',
+      'http/console-client.ts',
       'http/proxies.ts',
       'service/admin/damage.ts',
       'service/admin/mod.ts',

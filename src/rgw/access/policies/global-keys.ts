@@ -50,7 +50,8 @@ function principalType({ uid, role, provider, service, accountRoot }: Requester)
 const sources = new Map<string, (context: RequestContext) => KeyValues | string | undefined>([
   ['aws:currenttime', ({ nowMs }) => new Date(nowMs).toISOString()],
   ['aws:epochtime', ({ nowMs }) => String(Math.floor(nowMs / 1000))],
-  ['aws:sourceip', ({ peer }) => peer?.address],
+  // No operator for addresses can read 'unknown', so a Deny with that condition applies, and an Allow does not.
+  ['aws:sourceip', ({ peer }) => peer && (peer.address ?? 'unknown')],
   ['aws:securetransport', ({ peer }) => peer && String(peer.secure)],
   ['aws:referer', ({ headers }) => headers?.get('referer')],
   ['aws:useragent', ({ headers }) => headers?.get('user-agent')],

@@ -59,7 +59,8 @@ function* suspicions(head: SignedHead): Generator<Suspicion> {
     yield [{ ...head, method: 'HEAD' }, "It was signed for HEAD but arrived as GET. In nginx, set 'proxy_cache_convert_head off'."]
 }
 
-const PROXY_HEADERS = ['x-forwarded-for', 'x-forwarded-host', 'x-forwarded-proto', 'x-real-ip', 'forwarded', 'via']
+/** The headers that show that a request has passed a proxy. */
+export const PROXY_HEADERS = ['x-forwarded-for', 'x-forwarded-host', 'x-forwarded-proto', 'x-real-ip', 'forwarded', 'via']
 
 /** Returns the likely cause of a wrong signature, if a proxy may have changed the request. */
 export function proxyCause(head: SignedHead, signed: readonly string[], matches: (form: SignedHead) => boolean): string | undefined {

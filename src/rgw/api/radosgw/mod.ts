@@ -1,8 +1,6 @@
 // radosgw's Admin Operations API: authenticates a call, finds its operation, checks the capability, and sends the result or error as JSON.
 
-import { unless } from '../../../base/mod.ts'
-import { storedBucketName } from '../../access/accounts.ts'
-import { type ErrorTable, isClientError, S3Error, s3ErrorOf, translateError } from '../../common/errors.ts'
+import { type ErrorTable, S3Error, s3ErrorOf, translateError } from '../../common/errors.ts'
 import { logRefusal } from '../../common/refusal-log.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import type { StallGuard } from '../../common/stall-guard.ts'
@@ -11,6 +9,8 @@ import { bucketOfHost, type ParsedRequest, type WireRequest } from '../../http/r
 import type { S3Response } from '../../http/response.ts'
 import { AdminError } from '../../service/admin/errors.ts'
 import type { Authenticator, Sender } from '../../service/callers/authenticator.ts'
+import { claimedBucket } from '../../service/callers/claimed-bucket.ts'
+import { isForOwnBucket } from '../../service/callers/system-routes.ts'
 import { permitCapability } from '../../service/identities/permissions/capabilities.ts'
 import { accountOperations } from './accounts.ts'
 import { bucketOperations, rateLimitOperations } from './buckets.ts'
@@ -34,18 +34,15 @@ export const resources: ReadonlyMap<string, AdminOperations> = new Map([
 const selectors = 'key subuser caps quota list policy index object sync'.split(' ')
 const UNSIGNED = 'UNSIGNED-PAYLOAD'
 
-/** A request that an S3 client could have sent is for the bucket named admin, if the gateway or the sender's tenant has one. */
+/** The owner of a bucket named admin can reach all its objects, and everybody can reach those whose keys are no resources of the API. */
 export async function isForAdminApi(
   { store, domains }: AdminContext,
   authenticator: Authenticator,
   request: ParsedRequest,
 ): Promise<boolean> {
   if (bucketOfHost(request.headers.get('host') ?? '', domains) !== undefined) return false
-  if (isAdminResource(request) && isUnlikeS3(request)) return true
-  if (await store.buckets.find('admin')) return false
-  const sender = await unless(authenticator.ofRequest(request), isClientError)
-  const tenant = sender?.requester.owner?.tenant ?? ''
-  return tenant === '' || !(await store.buckets.find(storedBucketName(tenant, 'admin')))
+  if (!isAdminResource(request)) return !(await claimedBucket(store, request))
+  return isUnlikeS3(request) || !(await isForOwnBucket(store, authenticator, request))
 }
 
 /** Without a declared hash, go-ceph signs UNSIGNED-PAYLOAD, and curl and botocore sign the hash of the body. */

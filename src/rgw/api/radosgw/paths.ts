@@ -3,7 +3,8 @@
 import type { ParsedRequest } from '../../http/request.ts'
 
 /** The resources that radosgw has, including resources that this gateway refuses. */
-const RESOURCE = /^(?:(?:user|bucket|usage|account|info|ratelimit|config|log|zone|realm|realm\/period)\/?|metadata(?:\/[\w.]*)?)$/
+const RESOURCE =
+  /^(?:user|bucket|usage|account|info|ratelimit|config|log|zone|realm|realm\/period|metadata|metadata\/(?:\w+|bucket\.instance))\/?$/
 /** Parameters that mean nothing to S3. */
 const parameters = new Set(
   'format uid bucket id name email key list stats subuser access-key account-id max-entries start end remove-all ratelimit-scope'.split(

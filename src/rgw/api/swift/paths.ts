@@ -1,7 +1,6 @@
 // Swift paths: distinguishes Swift requests from requests for S3 buckets named swift, auth and info. This is the only file of the folder
 // that a gateway loads at startup.
-import { isAccountId, type Owner, storedBucketName, tenantOf } from '../../access/accounts.ts'
-import { isContainerName } from '../../common/bucket-names.ts'
+import { isAccountId, type Owner, tenantOf } from '../../access/accounts.ts'
 import { bucketOfHost, type ParsedRequest } from '../../http/request.ts'
 import type { Store } from '../../service/store.ts'
 import { ownerFor } from '../../storage/identities/requesters.ts'
@@ -37,19 +36,14 @@ export const mayBeForSwift = ({ bucket }: ParsedRequest): boolean => bucket === 
 
 const credentials = ['x-auth-token', 'x-storage-token', 'x-auth-user', 'x-storage-user']
 
-/** Whether a request is for Swift, judged by its credentials. A request without credentials is for the S3 bucket, if that exists. */
+/** Whether a request is for Swift, judged by its credentials. Without any, it is for an S3 bucket only if Swift has no answer to it. */
 export async function isForSwift(request: ParsedRequest, domains: readonly string[], store: Store): Promise<boolean> {
-  const { buckets } = store
   const { method, headers, query } = request
   // This is narrower than `claimsSignature`, because a Swift request may carry an Authorization header for a proxy.
   if (headers.get('authorization')?.startsWith('AWS') || query.some(([name]) => /^(x-amz-)?signature$/i.test(name))) return false
   const target = targetOf(request)
   if (target === undefined || bucketOfHost(headers.get('host') ?? '', domains) !== undefined) return false
   if (credentials.some((name) => headers.has(name)) || query.some(([name]) => name === 'temp_url_sig')) return true
-  const isFree = !(await buckets.find(request.bucket))
-  if (typeof target === 'string') return isFree && method === 'GET' && query.length === 0
-  if (isFree || !isContainerName(target.container)) return isFree
-  // The owner of a bucket named swift must not be able to intercept requests for other users' public containers.
-  const { id, tenant } = await ownerOfAccount(store, target.account)
-  return (await buckets.find(storedBucketName(tenant, target.container)))?.owner === id
+  if (typeof target === 'string') return method === 'GET' && query.length === 0
+  return target.account !== '' || !(await store.buckets.find(request.bucket))
 }

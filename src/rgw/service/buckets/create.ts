@@ -10,6 +10,7 @@ import { type Bucket, regionOf } from '../../storage/buckets/layout.ts'
 import { hasObjectLock, LOCK_SETTING } from '../../storage/buckets/locks.ts'
 import { settingOf } from '../../storage/buckets/settings.ts'
 import { DEFAULT_CLASS_SETTING, STANDARD } from '../../storage/buckets/storage-classes.ts'
+import { checkSystemName } from '../callers/system-routes.ts'
 import { notePublicAcl } from '../calls/access-warnings.ts'
 import { type AccessScope, checkNotDenied, isAllowed, permit, permitInitialAcl, precheck } from '../calls/authorize.ts'
 import type { S3Call } from '../calls/call.ts'
@@ -70,6 +71,7 @@ export async function createBucket(call: S3Call, wanted: NewBucket): Promise<boo
   const { store, owner, bucket } = call
   precheckCreation(call)
   const permitted = permitSettings(call, undefined, wanted.settings ?? {}, wanted.asked ?? {})
+  await checkSystemName(call)
   const settings = await initialSettings(call, { ...wanted, settings: permitted })
   try {
     const created = await store.buckets.create(bucket, owner.id, owner.maxBuckets, wanted.region, settings)

@@ -7,10 +7,9 @@ import type { S3Call } from './call.ts'
 
 const PROXY_INTERVAL_MS = 3_600_000
 const BUCKETS_MAX = 10_000
-const FORWARDING_HEADERS = ['x-forwarded-for', 'x-real-ip', 'forwarded']
 
 const publicBuckets = new WeakMap<Store, Set<string>>()
-const proxyWarnedMs = new WeakMap<Store, number>()
+const proxyWarnedMs = new WeakMap<Store, Map<string, number>>()
 
 /** Warns about the first public ACL that this gateway accepts in a bucket, if it has an effect. */
 export function notePublicAcl({ id, store, options }: S3Call, bucket: Bucket, grants: readonly Grant[]): void {
@@ -25,16 +24,21 @@ export function notePublicAcl({ id, store, options }: S3Call, bucket: Bucket, gr
   )
 }
 
-/** Call it when a policy reads aws:SourceIp. It warns once an hour if that is the address of a proxy. */
-export function noteAddressCondition({ id, headers, store, options, access }: S3Call): void {
-  const isTrusted = access.peer.isProxy ?? options.get('rgw_remote_addr_param') === 'HTTP_X_FORWARDED_FOR'
-  if (isTrusted || !FORWARDING_HEADERS.some((name) => headers.has(name))) return
+const ADDRESS_WARNINGS = {
+  unlisted:
+    "a policy compares aws:SourceIp with a proxy's address, which is the same for every client; if this is your proxy, add its address to SEPIOLA_TRUSTED_PROXIES",
+  unknown:
+    "a policy needs aws:SourceIp, but the client's address is unknown; a trusted proxy must set X-Forwarded-For, and X-Real-IP and Forwarded must not name another client",
+}
+
+/** Call it when a policy reads aws:SourceIp. It warns once an hour if that is unknown, or is the address of a proxy. */
+export function noteAddressCondition({ id, store, access: { peer } }: S3Call): void {
+  const kind = peer.address === undefined ? 'unknown' : peer.isUnlistedProxy && 'unlisted'
+  if (!kind) return
   const { env, log } = store.context
   const nowMs = env.clock.monotonic()
-  if (nowMs - (proxyWarnedMs.get(store) ?? Number.NEGATIVE_INFINITY) < PROXY_INTERVAL_MS) return
-  proxyWarnedMs.set(store, nowMs)
-  log.warn(
-    { id, address: access.peer.address },
-    "a policy compares aws:SourceIp with a proxy's address, which is the same for every client; if this is your proxy, add its address to SEPIOLA_TRUSTED_PROXIES",
-  )
+  const warnedMs = proxyWarnedMs.get(store) ?? new Map<string, number>()
+  if (nowMs - (warnedMs.get(kind) ?? Number.NEGATIVE_INFINITY) < PROXY_INTERVAL_MS) return
+  proxyWarnedMs.set(store, warnedMs.set(kind, nowMs))
+  log.warn({ id, address: peer.address }, ADDRESS_WARNINGS[kind])
 }

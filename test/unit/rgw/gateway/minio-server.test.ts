@@ -66,7 +66,7 @@ describe('the health routes', () => {
     expect(await (await fixture.s3.getObject({ Bucket, Key })).Body?.transformToString()).toBe('mine')
     expect(await unsigned()).toBe('')
     await fixture.s3.putObjectAcl({ Bucket, Key, ACL: 'public-read' })
-    expect(await unsigned()).toBe('mine')
+    expect(await unsigned()).toBe('')
     expect([await statusOf('/minio/health/ready'), await statusOf('/minio/health/other')]).toEqual([200, 403])
   })
 })

@@ -1,5 +1,6 @@
 // Requests that a reverse proxy has changed. test/clients/proxies.test.ts uses real proxies.
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { CONSOLE_HEADER, describeClient } from '../../../../src/rgw/http/console-client.ts'
 import { TrustedProxies } from '../../../../src/rgw/http/proxies.ts'
 import { type Fixture, startFixture } from '../harness.ts'
 import { headersOf } from '../wire.ts'
@@ -112,12 +113,52 @@ test.each([
   ['[2001:db8::1]:4711', '2001:db8::1'],
   ['10.0.0.3, 10.0.0.2', '10.0.0.3'],
   ['198.51.100.7, unknown', undefined],
-  ['', '::ffff:10.0.0.1'],
+  ['', undefined],
 ])("the client of X-Forwarded-For '%s' is %s", (list, address) => {
-  const header = (name: string) => (name === 'x-forwarded-for' ? list : 'https, http')
+  const header = (name: string) => ({ 'x-forwarded-for': list, 'x-forwarded-proto': 'https, http' })[name]
   expect(new TrustedProxies(['10.0.0.0/8']).clientOf({ address: '::ffff:10.0.0.1', secure: true }, header)).toEqual({
     address,
     secure: false,
+  })
+})
+
+const [INSIDE, OUTSIDE] = ['127.0.0.2', '203.0.113.9']
+const rule = (Effect: string, Condition?: object) => ({
+  Effect,
+  Principal: '*',
+  Action: 's3:GetObject',
+  Resource: 'arn:aws:s3:::photos/*',
+  Condition,
+})
+const [LOCAL, BLOCKED] = [{ 'aws:SourceIp': '127.0.0.0/8' }, { 'aws:SourceIp': '203.0.113.0/24' }]
+
+describe.each([
+  ['allows local clients', [rule('Allow', { IpAddress: LOCAL })]],
+  ['allows local clients if the key exists', [rule('Allow', { IpAddressIfExists: LOCAL })]],
+  ['allows all but a range', [rule('Allow', { NotIpAddress: BLOCKED })]],
+  ['denies a range', [rule('Allow'), rule('Deny', { IpAddress: BLOCKED })]],
+  ['denies all but local clients', [rule('Allow'), rule('Deny', { NotIpAddress: LOCAL })]],
+])('a policy that %s', (_name, Statement) => {
+  beforeAll(() => gateways.trusting.s3.putBucketPolicy({ Bucket: 'photos', Policy: JSON.stringify({ Version: '2012-10-17', Statement }) }))
+  afterAll(() => gateways.trusting.s3.deleteBucketPolicy({ Bucket: 'photos' }))
+
+  test.each<[Headers, number]>([
+    [{}, 200],
+    [{ 'x-forwarded-for': INSIDE }, 200],
+    [{ 'x-forwarded-for': INSIDE, 'x-real-ip': INSIDE, forwarded: `for="${INSIDE}:4711";proto=https` }, 200],
+    [{ 'x-forwarded-for': OUTSIDE }, 403],
+    [{ 'x-forwarded-for': 'unknown' }, 403],
+    [{ 'x-real-ip': OUTSIDE }, 403],
+    [{ forwarded: `for=${OUTSIDE}` }, 403],
+    [{ 'x-forwarded-proto': 'https' }, 403],
+    [{ via: '1.1 proxy' }, 403],
+    // The client has written the header that names a local address.
+    [{ 'x-real-ip': INSIDE, forwarded: `for=${OUTSIDE}` }, 403],
+    [{ 'x-forwarded-for': INSIDE, 'x-real-ip': OUTSIDE }, 403],
+    [{ 'x-forwarded-for': INSIDE, forwarded: `for=${INSIDE}, For="${OUTSIDE}"` }, 403],
+    [{ 'x-forwarded-for': OUTSIDE, [CONSOLE_HEADER]: describeClient({ address: INSIDE, secure: true }, '', 'a guess') }, 403],
+  ])('answers a trusted proxy that sends %j with %i', async (headers, status) => {
+    expect((await get('trusting', 'inner/photos/a', headers)).status).toBe(status)
   })
 })
 

@@ -128,6 +128,14 @@ describe('public ACLs', () => {
   })
 })
 
+test('an address condition names the missing header of a trusted proxy', async () => {
+  const { s3, warnings } = await start({ rgw_remote_addr_param: 'HTTP_X_FORWARDED_FOR' })
+  const Condition = { IpAddress: { 'aws:SourceIp': '127.0.0.0/8' } }
+  await s3(ROOT, 'PUT /data?policy', {}, textOf(on('Allow', 'GetObject', 'data/*', { ...ANYBODY, Condition })))
+  for (let n = 0; n < 2; n++) await s3(undefined, 'GET /data/doc', { 'x-real-ip': '192.0.2.7' })
+  expect(warnings).toEqual([expect.stringContaining('must set X-Forwarded-For')])
+})
+
 test.for(['REMOTE_ADDR', 'HTTP_X_FORWARDED_FOR'])('an address condition warns once about an untrusted proxy, with %s', async (source) => {
   const { s3, warnings } = await start({ rgw_remote_addr_param: source })
   const forwarded = { 'x-forwarded-for': '192.0.2.7' }

@@ -62,9 +62,10 @@ testIf(tester.tenant === '')('buckets named swift, auth and info work for S3 cli
   for (const bucket of ['swift', 'auth', 'info']) await s3(`PUT ${bucket}`, open)
   for (const path of ['swift/v1/open/a', 'swift/info', 'auth/v1.0']) {
     await s3(`PUT ${path}`, open, 'of S3')
-    expect([await text(s3(`GET ${path}`)), await text(nobody(`GET /${path}`))]).toEqual(['of S3', 'of S3'])
+    expect(await text(s3(`GET ${path}`))).toBe('of S3')
   }
-  expect(await text(nobody('GET /info'))).toContain('<ListBucketResult')
+  expect(await text(nobody('GET /swift/v1/open/a'))).toBe('of S3')
+  expect(await text(nobody('GET /info?list-type=2'))).toContain('<ListBucketResult')
   expect([await text(owner('GET /swift/v1/open/a')), await text(nobody('GET open/a'))]).toEqual(['of Swift', 'of Swift'])
 })
 

@@ -1,0 +1,27 @@
+// The console sends S3 requests for a browser, and names that browser's connection in a header. Otherwise every visitor would look local.
+//
+// The header has a proof, so the console needs no place in the list of trusted proxies. The proof is keyed with the root user's secret key,
+// which the console and all gateways know, and covers the request's signature, so it is of no use for another request.
+import { createHmac } from 'node:crypto'
+import { isAddress } from '../access/policies/address.ts'
+import { equalSignatures } from '../access/signatures/version-4.ts'
+import type { Client } from './proxies.ts'
+
+export const CONSOLE_HEADER = 'x-sepiola-console'
+
+const proofOf = (facts: string, authorization: string, secret: string): string =>
+  createHmac('sha256', secret).update(`${CONSOLE_HEADER}\n${facts}\n${authorization}`).digest('hex')
+
+/** Returns the header's value for a request with this Authorization header. */
+export function describeClient({ address = 'unknown', secure, isUnlistedProxy }: Client, authorization: string, secret: string): string {
+  const facts = `${address} ${secure ? 'https' : 'http'} ${isUnlistedProxy ? 'proxy' : 'client'}`
+  return `${facts} ${proofOf(facts, authorization, secret)}`
+}
+
+/** Reads the header. Without a valid proof, nothing is known about the client. */
+export function describedClient(headers: ReadonlyMap<string, string>, secret: string | undefined): Client {
+  const [address = '', protocol, kind, proof = ''] = headers.get(CONSOLE_HEADER)?.split(' ') ?? []
+  const expected = secret && proofOf(`${address} ${protocol} ${kind}`, headers.get('authorization') ?? '', secret)
+  if (!expected || !equalSignatures(expected, proof)) return { address: undefined, secure: false }
+  return { address: isAddress(address) ? address : undefined, secure: protocol === 'https', isUnlistedProxy: kind === 'proxy' }
+}
