@@ -4,7 +4,7 @@ import { adminUidOf } from '../../src/datadir/layout.ts'
 import type { ClusterInfo, SessionState, SignOnProvider } from '../contract/session.ts'
 import type { ClusterHost } from './host.ts'
 import { Attempts } from './http/attempts.ts'
-import { type Call, HttpError, jsonBody, type Routes } from './http/route.ts'
+import { addressOf, type Call, HttpError, jsonBody, type Routes } from './http/route.ts'
 import { isSameSecret } from './http/secrets.ts'
 import { type Identity, Sessions } from './http/sessions.ts'
 import { apiParts, openParts, type Part, s3UserRoutes } from './routes.ts'
@@ -23,6 +23,12 @@ function dispatch(routes: Routes, name: string, call: Call, path: string): unkno
   return route(call)
 }
 
+/** Names what a sign-in tries to open. It follows the order in which `#identify` reads the fields. */
+function accountOf({ provider, secret, password, accessKey }: Readonly<Record<string, unknown>>): string {
+  if (provider !== undefined) return `tab ${JSON.stringify(secret)}`
+  return typeof password === 'string' || typeof accessKey !== 'string' ? 'password' : `key ${accessKey.trim()}`
+}
+
 export class Api {
   readonly #host: ClusterHost
   readonly #password: string
@@ -35,7 +41,7 @@ export class Api {
     'GET session': async (call) => this.#stateOf(await this.#sessions.admit(call)),
     'POST session': async (call) => {
       const body = await jsonBody(call, SIGN_IN_BYTES_MAX)
-      const identity = await this.#attempts.limit(call, () => this.#identify(call, body))
+      const identity = await this.#attempts.limit(call, accountOf(body), () => this.#identify(call, body))
       return { token: this.#sessions.open(call, identity), ...this.#stateOf(identity) }
     },
     'DELETE session': (call) => this.#sessions.close(call),
@@ -65,10 +71,16 @@ export class Api {
     if (Object.hasOwn(openParts, path)) return dispatch(await this.#routesOf(openParts[path]), path, call, path)
     const identity = await this.#sessions.admit(call)
     if (!identity) throw new HttpError(401, 'authentication required: sign in with the dashboard password or an S3 access key')
-    if (identity.s3User && !s3UserRoutes.has(`${call.request.method} ${path}`))
+    const { s3User } = identity
+    if (s3User && !s3UserRoutes.has(`${call.request.method} ${path}`))
       throw new HttpError(403, `an S3 user cannot call ${call.request.method} /${path}; sign in as an administrator`)
     const [, part = '', ...rest] = path.split('/')
-    return dispatch(await this.#routesOf(own(apiParts, part)), rest.join('/'), { ...call, userKey: identity.s3User?.key }, path)
+    return dispatch(
+      await this.#routesOf(own(apiParts, part)),
+      rest.join('/'),
+      { ...call, userKey: s3User?.key, party: s3User?.party },
+      path,
+    )
   }
 
   /** Text that is copied from a terminal often includes surrounding spaces. @throws HttpError 400, 401. */
@@ -82,7 +94,7 @@ export class Api {
     if (typeof accessKey !== 'string' || typeof secretKey !== 'string')
       throw new HttpError(400, "the request must have the field 'password', or the fields 'accessKey' and 'secretKey'")
     const { identityOf } = await import('./s3/sign-in.ts')
-    return identityOf(this.#host, { accessKeyId: accessKey.trim(), secretAccessKey: secretKey })
+    return identityOf(this.#host, { accessKeyId: accessKey.trim(), secretAccessKey: secretKey }, `visitor ${addressOf(call)}`)
   }
 
   #stateOf(identity: Identity | undefined): SessionState {

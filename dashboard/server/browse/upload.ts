@@ -1,10 +1,12 @@
 // Reads an upload's body in pieces, within a memory limit that all uploads share.
 import { isInterruption, logFailure, processLog } from '../../../src/base/mod.ts'
 import { type Call, HttpError } from '../http/route.ts'
+import { OPERATORS, Shares } from '../http/shares.ts'
 import { answerWithin, WRITE_MS } from '../timeouts.ts'
 
-const HELD_BYTES_MAX = 256 << 20
-let heldBytes = 0
+/** The memory of a user's uploads. */
+const HELD_BYTES_MAX = 128 << 20
+const memory = new Shares(HELD_BYTES_MAX)
 
 export interface Upload {
   readonly size: number
@@ -17,7 +19,7 @@ export interface Upload {
 /** On this status, the dashboard asks the user whether to overwrite. */
 export const alreadyExists = (name: string): HttpError => new HttpError(412, `${name} already exists`)
 
-export function uploadOf({ request, query, signal }: Call): Upload {
+export function uploadOf({ request, query, signal, party = OPERATORS }: Call): Upload {
   const size = Number(request.headers['content-length'])
   if (!Number.isSafeInteger(size)) throw new HttpError(411, 'an upload requires a Content-Length header')
   const chunks: AsyncIterator<Buffer> = request.iterator({ destroyOnReturn: false })
@@ -40,12 +42,11 @@ export function uploadOf({ request, query, signal }: Call): Upload {
 
   async function* pieces(bytes: number): AsyncGenerator<Buffer> {
     const held = Math.min(bytes, size)
-    if (heldBytes + held > HELD_BYTES_MAX) throw new HttpError(503, 'too many concurrent uploads; try again in a moment')
-    heldBytes += held
+    if (!memory.take(party, held)) throw new HttpError(503, 'too many concurrent uploads; try again in a moment')
     try {
       for (let at = 0; at === 0 || at < size; at += bytes) yield await take(Math.min(bytes, size - at))
     } finally {
-      heldBytes -= held
+      memory.giveBack(party, held)
       // A browser reads an error response only after sending the whole body, so discard the rest.
       void chunks.return?.().then(() => request.resume(), logFailure(processLog, 'cannot discard the rest of an upload', isInterruption))
     }

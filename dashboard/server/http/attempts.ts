@@ -1,12 +1,14 @@
-// Attempts: limits the failed sign-in attempts of each client address.
+// Attempts: limits the failed sign-in attempts of each client address for each account. Many people can share an address, so
+// the mistakes of one person must not lock out the others.
+import { hash } from 'node:crypto'
 import { addressOf, type Call, HttpError } from './route.ts'
 
 export const WRONG_MAX = 10
 export const WRONG_WITHIN_MS = 60_000
-const ADDRESSES_MAX = 4096
+const COUNTERS_MAX = 65_536
 
 export class Attempts {
-  /** The times of failed and undecided attempts, by client address. */
+  /** The times of failed and undecided attempts, by the hash of an address and an account. */
   readonly #times = new Map<string, number[]>()
 
   /**
@@ -14,31 +16,31 @@ export class Attempts {
    * cannot exceed the limit.
    * @throws HttpError 429, and any error of `verify`.
    */
-  async limit<T>(call: Call, verify: () => Promise<T>): Promise<T> {
-    const address = addressOf(call)
+  async limit<T>(call: Call, account: string, verify: () => Promise<T>): Promise<T> {
+    const counter = hash('sha256', `${addressOf(call)} ${account}`, 'base64')
     const now = Date.now()
-    const times = (this.#times.get(address) ?? []).filter((at) => now - at < WRONG_WITHIN_MS)
+    const times = (this.#times.get(counter) ?? []).filter((at) => now - at < WRONG_WITHIN_MS)
     if (times.length >= WRONG_MAX) {
       const seconds = Math.ceil((Math.min(...times) + WRONG_WITHIN_MS - now) / 1000)
       call.response.setHeader('retry-after', seconds)
       throw new HttpError(429, `too many failed sign-in attempts; try again in ${seconds} s`)
     }
     const [oldest = ''] = this.#times.keys()
-    if (this.#times.size >= ADDRESSES_MAX) this.#times.delete(oldest)
-    this.#times.set(address, [...times, now])
+    if (this.#times.size >= COUNTERS_MAX) this.#times.delete(oldest)
+    this.#times.set(counter, [...times, now])
     try {
       const verified = await verify()
-      this.#forget(address, now)
+      this.#forget(counter, now)
       return verified
     } catch (error) {
-      if (!(error instanceof HttpError && error.status === 401)) this.#forget(address, now)
+      if (!(error instanceof HttpError && error.status === 401)) this.#forget(counter, now)
       throw error
     }
   }
 
-  #forget(address: string, at: number): void {
-    const times = this.#times.get(address) ?? []
+  #forget(counter: string, at: number): void {
+    const times = this.#times.get(counter) ?? []
     if (times.includes(at)) times.splice(times.indexOf(at), 1)
-    if (times.length === 0) this.#times.delete(address)
+    if (times.length === 0) this.#times.delete(counter)
   }
 }

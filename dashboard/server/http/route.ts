@@ -22,6 +22,8 @@ export interface Call {
   readonly signal: AbortSignal
   /** Set for the session of an S3 user. The route must act with this key, and never as the administrator. */
   readonly userKey?: UserKey | undefined
+  /** Set for the session of an S3 user. It names the user's share of a common limit (shares.ts). */
+  readonly party?: string | undefined
 }
 
 /** The result is sent as JSON, unless the route has started the response itself. Only a read-only route may use GET. */

@@ -13,7 +13,7 @@ import type { Call, UserKey } from './route.ts'
 import { isSameSecret } from './secrets.ts'
 
 export const IDLE_MS = 8 * 3_600_000
-/** The maximum number of sessions of the administrators together, and of the S3 users together. Beyond it, the oldest is closed. */
+/** The maximum number of sessions of the administrators, and of the S3 users. Beyond it, the user with the most sessions loses the oldest. */
 const SESSIONS_MAX = 256
 export const SESSIONS_PER_USER_MAX = 16
 /** The interval at which the access key of a session is checked during a download or an event stream. */
@@ -24,7 +24,7 @@ const CHECK_WAIT_MS = 1000
 /** The person who has signed in. */
 export interface Identity {
   /** Absent for an administrator. */
-  readonly s3User?: { readonly uid: string; readonly name: string; readonly key: UserKey }
+  readonly s3User?: { readonly party: string; readonly name: string; readonly key: UserKey }
   /** Present after a sign-in with an access key. Rejects if the cluster cannot answer. */
   isStillValid?(): Promise<boolean>
 }
@@ -53,11 +53,13 @@ export class Sessions {
 
   /** @returns the token. */
   open(call: Call, identity: Identity): string {
-    const uid = identity.s3User?.uid
-    // An S3 user's sign-ins must not close the session of an administrator.
-    const alike = [...this.#sessions.values()].filter((other) => !other.identity.s3User === (uid === undefined))
-    const own = alike.filter((other) => uid !== undefined && other.identity.s3User?.uid === uid)
-    const [oldest] = own.length >= SESSIONS_PER_USER_MAX ? own : alike.length >= SESSIONS_MAX ? alike : []
+    const party = identity.s3User?.party
+    // An S3 user's sign-ins must not close the session of an administrator, or of a user who has fewer sessions.
+    const alike = [...this.#sessions.values()].filter((other) => !other.identity.s3User === (party === undefined))
+    const byParty = Map.groupBy(alike, (other) => other.identity.s3User?.party)
+    const own = byParty.get(party) ?? []
+    const isAtLimit = alike.length >= SESSIONS_MAX || (party !== undefined && own.length >= SESSIONS_PER_USER_MAX)
+    const [oldest] = isAtLimit ? [...byParty.values()].reduce((most, other) => (other.length > most.length ? other : most), own) : []
     if (oldest) this.#end(oldest)
     const session: Session = { id: secret(), token: secret(), identity, usedAt: Date.now(), responses: new Set() }
     this.#sessions.set(session.id, session)

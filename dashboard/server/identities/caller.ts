@@ -20,10 +20,12 @@ function rethrowForHttp(error: unknown): never {
 }
 
 /** The caller's policies are read for each call, so a revoked permission ends immediately. @throws HttpError. */
-export const withCaller = <T>(host: ClusterHost, call: Call, work: (caller: AdminCall) => T | Promise<T>): Promise<T> =>
-  withStore(host, async (store) => {
+export function withCaller<T>(host: ClusterHost, call: Call, work: (caller: AdminCall) => T | Promise<T>): Promise<T> {
+  async function run(store: Store): Promise<T> {
     const { user, requester } = await (call.userKey ? userOf(store, call.userKey) : rootOf(host, store))
     const { accessKeyId: accessKey } = call.userKey ?? host.layout().s3
     const request = { id: '', headers: new Map(), region: '', query: [], body: new Uint8Array(0), keyOwner: undefined }
     return work({ ...request, user, requester, accessKey, peer: call.client, store, grant: undefined })
-  }).catch(rethrowForHttp)
+  }
+  return withStore(host, run, call.party).catch(rethrowForHttp)
+}

@@ -1,5 +1,6 @@
 // Sign-in with an S3 access key. The gateway's own lookup decides whether the key works.
 
+import { adminUidOf } from '../../../src/datadir/layout.ts'
 import type { Store } from '../../../src/rgw/mod.ts'
 import { holderOf, type KeyHolder } from '../../../src/rgw/service/callers/key-holder.ts'
 import type { ClusterHost } from '../host.ts'
@@ -43,18 +44,20 @@ function withAdvice(error: unknown): never {
   throw new HttpError(error.status, `${error.message}. An administrator can sign in with the password that 'sepiola dashboard' prints`)
 }
 
-/** @throws HttpError 401, 503, 504. */
-export async function identityOf(host: ClusterHost, typed: UserKey): Promise<Identity> {
+/** @param visitor the party of a caller who has not signed in. @throws HttpError 401, 503, 504. */
+export async function identityOf(host: ClusterHost, typed: UserKey, visitor?: string): Promise<Identity> {
   if (host.layout().rgws.length === 0) throw wrongKey()
   await answerWithin(READ_MS, 'the cluster is still starting; try again in a moment', host.signal, async () => host.started)
-  const { user, isOwnKey, secret } = await withStore(host, (store) => userOf(store, typed)).catch(withAdvice)
+  const { user, isOwnKey, secret } = await withStore(host, (store) => userOf(store, typed), visitor).catch(withAdvice)
   const key = { ...typed, secretAccessKey: secret }
   const { uid, displayName } = user
+  // A user can create keys, so they count as one party. The root user's keys are those of different programs and people.
+  const party = uid === adminUidOf(host.layout().s3) ? `key ${key.accessKeyId}` : `user ${uid}`
   async function isStillValid(): Promise<boolean> {
-    const now = await withStore(host, (store) => verified(store, key))
+    const now = await withStore(host, (store) => verified(store, key), party)
     return now?.user.uid === uid && now.isOwnKey === isOwnKey
   }
   return isOwnKey && uid === host.settings.rootUser
     ? { isStillValid }
-    : { isStillValid, s3User: { uid, name: isOwnKey ? displayName : key.accessKeyId, key } }
+    : { isStillValid, s3User: { party, name: isOwnKey ? displayName : key.accessKeyId, key } }
 }

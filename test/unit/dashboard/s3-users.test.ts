@@ -289,13 +289,14 @@ describe('bucket documents', () => {
   })
 })
 
-// Last, because it blocks this address.
+// Last, because it blocks Alice's key.
 test('wrong keys get one answer, and concurrent guesses cannot exceed the limit', async () => {
   const guesses = [keyOf('suspended'), keyOf('unknown'), { accessKey: '', secretKey: '' }, { accessKey: '\0\ud800', secretKey: '' }]
-  while (guesses.length < 2 * WRONG_MAX) guesses.push({ accessKey: 'alice-key', secretKey: `guess-${guesses.length}` })
+  const others = guesses.length
+  while (guesses.length < others + 2 * WRONG_MAX) guesses.push({ accessKey: 'alice-key', secretKey: `guess-${guesses.length}` })
   const responses = await Promise.all(guesses.map(attempt))
   const refused = responses.filter((response) => response.status === 401)
-  expect([refused.length, responses.filter((response) => response.status === 429).length]).toEqual([WRONG_MAX, WRONG_MAX])
+  expect([refused.length, responses.filter((response) => response.status === 429).length]).toEqual([others + WRONG_MAX, WRONG_MAX])
   expect(new Set(await Promise.all(refused.map((response) => response.text()))).size).toBe(1)
   expect((await attempt(keyOf('alice'))).status).toBe(429)
 })

@@ -8,6 +8,7 @@ import { setTimeout } from 'node:timers'
 import { mapAhead } from '../../../../src/base/mod.ts'
 import type { PreparedArchive, Selection } from '../../../contract/browse.ts'
 import { type Call, HttpError } from '../../http/route.ts'
+import { OPERATORS, Shares } from '../../http/shares.ts'
 import type { SendS3 } from '../../s3/gateways.ts'
 import { attachmentHeaders } from '../download.ts'
 import { EntryNames } from '../zip/names.ts'
@@ -18,7 +19,7 @@ import { isFolder, objectsOf, rootsOf } from './selection.ts'
 
 const PIECE_BYTES = 1 << 20
 const READS_AHEAD = 4
-/** The memory of all archives together. A ZIP file ends with a list of its entries, so each name is held until then. */
+/** The memory of a user's archives. A ZIP file ends with a list of its entries, so each name is held until then. */
 const HELD_BYTES_MAX = 128 << 20
 const BYTES_PER_NAME = 400
 const BYTES_PER_CHARACTER = 4
@@ -28,6 +29,7 @@ const KEPT_MS = 60_000
 interface Archive {
   readonly selection: Selection
   readonly accessKeyId: string | undefined
+  readonly party: string
   readonly objects: ListedObject[]
   readonly zip: ZipWriter
   heldBytes: number
@@ -49,11 +51,15 @@ function contentsOf(ask: SendS3, { selection: { bucket }, objects }: Archive): A
 
 export class Archives {
   readonly #prepared = new Map<string, Archive>()
-  #heldBytes = 0
+  readonly #memory = new Shares(HELD_BYTES_MAX)
 
   /** @throws HttpError 413 if the names do not fit in memory. */
-  async prepare(ask: SendS3, { userKey }: Pick<Call, 'userKey'>, selection: Selection): Promise<PreparedArchive> {
-    const archive: Archive = { selection, accessKeyId: userKey?.accessKeyId, objects: [], zip: new ZipWriter(), heldBytes: 0 }
+  async prepare(
+    ask: SendS3,
+    { userKey, party = OPERATORS }: Pick<Call, 'userKey' | 'party'>,
+    selection: Selection,
+  ): Promise<PreparedArchive> {
+    const archive: Archive = { selection, accessKeyId: userKey?.accessKeyId, party, objects: [], zip: new ZipWriter(), heldBytes: 0 }
     await this.#list(ask, archive).catch((error) => {
       this.#release(archive)
       throw error
@@ -97,15 +103,15 @@ export class Archives {
   }
 
   #hold(archive: Archive, bytes: number): void {
+    if (!this.#memory.take(archive.party, bytes)) {
+      const advice = archive.heldBytes + bytes > HELD_BYTES_MAX ? 'select fewer objects' : 'wait until other archives have been downloaded'
+      throw new HttpError(413, `the memory for ZIP archives is full after ${archive.objects.length} objects; ${advice}`)
+    }
     archive.heldBytes += bytes
-    this.#heldBytes += bytes
-    if (this.#heldBytes <= HELD_BYTES_MAX) return
-    const advice = archive.heldBytes < this.#heldBytes ? 'wait until other archives have been downloaded' : 'select fewer objects'
-    throw new HttpError(413, `the memory for ZIP archives is full after ${archive.objects.length} objects; ${advice}`)
   }
 
-  #release({ heldBytes }: Archive): void {
-    this.#heldBytes -= heldBytes
+  #release({ party, heldBytes }: Archive): void {
+    this.#memory.giveBack(party, heldBytes)
   }
 
   readonly #expire = (id: string): void => {

@@ -7,6 +7,7 @@ import { forEachLimit } from '../../../../src/base/mod.ts'
 import { type BatchProgress, NO_PROGRESS, type Selection } from '../../../contract/browse.ts'
 import { eventStream } from '../../http/event-stream.ts'
 import { type Call, HttpError } from '../../http/route.ts'
+import { OPERATORS, Shares } from '../../http/shares.ts'
 import { nonEmpty, optional } from '../../parameters.ts'
 import { transferKey } from './copy.ts'
 import type { Senders } from './multipart.ts'
@@ -75,16 +76,16 @@ async function attempt(step: Step, key: string, progress: BatchProgress): Promis
 }
 
 export class Batches {
-  #running = 0
+  readonly #running = new Shares(BATCHES_MAX)
 
   /** @throws HttpError 400 or 503 before anything has changed. */
   async run(senders: Senders, call: Call, selection: Selection): Promise<void> {
     const step = stepOf(senders, call, selection)
-    if (this.#running >= BATCHES_MAX) throw new HttpError(503, `${BATCHES_MAX} copies, moves or deletions are running; try again later`)
+    const { party = OPERATORS } = call
+    if (!this.#running.take(party, 1)) throw new HttpError(503, 'too many copies, moves or deletions are running; try again later')
     const progress = structuredClone(NO_PROGRESS)
     const stream = eventStream(call)
     const timer = setInterval(() => stream.send('progress', progress), REPORT_EVERY_MS)
-    this.#running++
     try {
       await forEachLimit(objectsOf(senders.ask, selection), OBJECTS_AT_A_TIME, ({ key }) => attempt(step, key, progress))
     } catch (error) {
@@ -92,7 +93,7 @@ export class Batches {
       progress.error = error.message
     } finally {
       clearInterval(timer)
-      this.#running--
+      this.#running.giveBack(party, 1)
     }
     stream.send('progress', { ...progress, isOver: true })
     call.response.end()
