@@ -1,20 +1,12 @@
 // The policies view: each named policy with its document, and the users and groups that have it. #/policies?name=NAME
+import { policyForBucket } from '../../contract/policies.ts'
 import { Badge, Card, Facts, go, Loaded } from '../kit/mod.ts'
 import { SelectionCards } from '../manage/selection.tsx'
 import { change, step, useRead } from './calls.ts'
 import { Change, chosenName, NameLinks, NameList } from './parts.tsx'
 import { text } from './texts.ts'
 
-const SAMPLE = {
-  Version: '2012-10-17',
-  Statement: [
-    {
-      Effect: 'Allow',
-      Action: ['s3:GetBucketLocation', 's3:ListBucket', 's3:GetObject', 's3:PutObject', 's3:DeleteObject'],
-      Resource: ['arn:aws:s3:::BUCKET', 'arn:aws:s3:::BUCKET/*'],
-    },
-  ],
-}
+const SAMPLE = policyForBucket('BUCKET', 'read-write')
 
 const pretty = (document: object): string => JSON.stringify(document, null, 2)
 const documentInput = (document: object) => ({ label: text.document, first: pretty(document), rows: 19 })

@@ -7,6 +7,7 @@ import type { Caller } from '../../../src/rgw/service/identities/caller.ts'
 import { isPermitted, ownKeysNeed, permit } from '../../../src/rgw/service/identities/permissions/minio.ts'
 import { rightsEndMs } from '../../../src/rgw/service/sign-on/validity.ts'
 import { type KeyAccess, type KeyEntry, type KeyList, keyAccesses, type NewKey } from '../../contract/access-keys.ts'
+import { policyForBucket } from '../../contract/policies.ts'
 import type { ClusterHost } from '../host.ts'
 import { type Call, HttpError, type Routes } from '../http/route.ts'
 import { bucketOf, nonEmpty } from '../parameters.ts'
@@ -28,38 +29,7 @@ interface Keyring {
   administer(action: KeyChange): Administration
 }
 
-const READ_ACTIONS = [
-  'GetBucketLocation',
-  'ListBucket',
-  'ListBucketVersions',
-  'GetObject',
-  'GetObjectVersion',
-  'GetObjectAttributes',
-  'GetObjectVersionAttributes',
-  'GetObjectTagging',
-  'GetObjectVersionTagging',
-  'GetBucketVersioning',
-]
-/** Without DeleteObjectVersion, the key cannot destroy the history of a versioned bucket. */
-const WRITE_ACTIONS = [
-  'PutObject',
-  'DeleteObject',
-  'PutObjectTagging',
-  'DeleteObjectTagging',
-  'AbortMultipartUpload',
-  'ListMultipartUploadParts',
-  'ListBucketMultipartUploads',
-]
-
-/**
- * The policy of a key for one bucket. It covers the bucket's objects, and none of its settings.
- * @param bucket must be a valid S3 bucket name, which cannot contain a wildcard or a variable.
- */
-function policyFor(bucket: string, access: KeyAccess): string {
-  const Action = (access === 'read-only' ? READ_ACTIONS : [...READ_ACTIONS, ...WRITE_ACTIONS]).map((name) => `s3:${name}`)
-  const arn = `arn:aws:s3:::${bucket}`
-  return JSON.stringify({ Version: '2012-10-17', Statement: [{ Effect: 'Allow', Action, Resource: [arn, `${arn}/*`] }] })
-}
+const policyFor = (bucket: string, access: KeyAccess): string => JSON.stringify(policyForBucket(bucket, access))
 
 function entryOf({ accessKey, subuser, service, inactive }: AccessKey): KeyEntry {
   const isActive = !inactive && (service?.expiresMs ?? Number.POSITIVE_INFINITY) > Date.now()
@@ -110,7 +80,7 @@ async function keyringOf(store: Store, call: Call): Promise<Keyring> {
 export function routes(host: ClusterHost): Routes {
   const gateways = new Gateways(host)
   const withKeyring = <T>(call: Call, work: (keyring: Keyring) => T | Promise<T>): Promise<T> =>
-    withStore(host, async (store) => work(await keyringOf(store, call)))
+    withStore(host, async (store) => work(await keyringOf(store, call)), call.party)
 
   async function forBucket(call: Call): Promise<NonNullable<AccessKey['service']>> {
     const [bucket, asked] = [call.userKey ? bucketOf(call) : shortName(bucketOf(call)), nonEmpty(call, 'access')]

@@ -71,9 +71,10 @@ export interface PeerSettings {
 export function peerOf({ peer }: WireRequest, { headers }: ParsedRequest, { options, rootSecret }: PeerSettings): Peer {
   if (headers.has(CONSOLE_HEADER)) {
     const client = describedClient(headers, rootSecret)
+    if (!client) return { ...peer, address: undefined, secure: false }
     // A browser on the console's machine has sent nothing over a network.
     const isLocal = !client.isUnlistedProxy && isLoopback(client.address ?? '')
-    return { ...peer, ...client, secure: client.secure || (isLocal && peer.secure) }
+    return { ...peer, ...client, isConsole: true, secure: client.secure || (isLocal && peer.secure) }
   }
   if (peer.isProxy !== undefined || !PROXY_HEADERS.some((name) => headers.has(name))) return peer
   // Without a list of trusted proxies, Ceph's two options can trust the headers of every connection.

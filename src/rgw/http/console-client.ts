@@ -18,10 +18,10 @@ export function describeClient({ address = 'unknown', secure, isUnlistedProxy }:
   return `${facts} ${proofOf(facts, authorization, secret)}`
 }
 
-/** Reads the header. Without a valid proof, nothing is known about the client. */
-export function describedClient(headers: ReadonlyMap<string, string>, secret: string | undefined): Client {
+/** Reads the header. @returns undefined without a valid proof. */
+export function describedClient(headers: ReadonlyMap<string, string>, secret: string | undefined): Client | undefined {
   const [address = '', protocol, kind, proof = ''] = headers.get(CONSOLE_HEADER)?.split(' ') ?? []
   const expected = secret && proofOf(`${address} ${protocol} ${kind}`, headers.get('authorization') ?? '', secret)
-  if (!expected || !equalSignatures(expected, proof)) return { address: undefined, secure: false }
+  if (!expected || !equalSignatures(expected, proof)) return undefined
   return { address: isAddress(address) ? address : undefined, secure: protocol === 'https', isUnlistedProxy: kind === 'proxy' }
 }

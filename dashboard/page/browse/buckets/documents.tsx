@@ -1,6 +1,7 @@
 // The editors of a bucket's policy and lifecycle rules. The gateway validates a document when it is saved, and its error is shown.
 import { useState } from 'preact/hooks'
 import type { DocumentName } from '../../../contract/browse.ts'
+import { sampleStatements } from '../../../contract/policies.ts'
 import { Action, Badge, Dialog, Field, Loaded } from '../../kit/mod.ts'
 import { changed, useBrowseQuery } from '../item.ts'
 import { Section } from '../layout.tsx'
@@ -24,12 +25,7 @@ function formatOf({ bucket, name }: Props): { list: string; empty: object; templ
     ]
     return { list: 'Rules', empty: {}, templates }
   }
-  const arn = `arn:aws:s3:::${bucket.slice(bucket.indexOf(':') + 1)}`
-  const Resource = [arn, `${arn}/*`]
-  const templates: Templates = [
-    ['publicRead', { Effect: 'Allow', Principal: '*', Action: 's3:GetObject', Resource: `${arn}/*` }],
-    ['userRead', { Effect: 'Allow', Principal: { AWS: 'arn:aws:iam:::user/NAME' }, Action: ['s3:ListBucket', 's3:GetObject'], Resource }],
-  ]
+  const templates = Object.entries(sampleStatements(bucket.slice(bucket.indexOf(':') + 1))) as Templates
   return { list: 'Statement', empty: { Version: '2012-10-17' }, templates }
 }
 

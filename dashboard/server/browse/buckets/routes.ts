@@ -7,13 +7,12 @@ import type { ClusterHost } from '../../host.ts'
 import { type Call, HttpError, jsonBody, type Routes } from '../../http/route.ts'
 import { bucketOf, count, nonEmpty, optional } from '../../parameters.ts'
 import { Gateways, type S3Request } from '../../s3/gateways.ts'
-import { userOf } from '../../s3/sign-in.ts'
 import { withStore } from '../../s3/store.ts'
 import { download } from '../download.ts'
 import { uploadOf } from '../upload.ts'
 import { Archives } from './archives.ts'
 import { Batches } from './batches.ts'
-import { allBuckets, bucketsOfAccount, ownBuckets, usageOf } from './bucket-list.ts'
+import { allBuckets, ownBuckets, usageOf } from './bucket-list.ts'
 import { readDocument, writeDocument } from './documents.ts'
 import { keyContent, keyDetails, putKey, removeFolder } from './keys.ts'
 import { keysBelow, listFolder, listVersions } from './listings.ts'
@@ -41,11 +40,8 @@ export function bucketRoutes(host: ClusterHost): Routes {
     'GET buckets/endpoint': (call) => (host.layout().rgws.length > 0 ? gateways.seenBy(call).endpoint : null),
     'GET buckets/all': (call) => {
       if (host.layout().rgws.length === 0) return { entries: [] }
-      const { userKey } = call
       const query = { search: optional(call, 'search'), after: optional(call, 'cursor') }
-      if (!userKey) return withStore(host, (store) => allBuckets(store, query))
-      const ofAccount = () => withStore(host, async (store) => bucketsOfAccount(store, (await userOf(store, userKey)).user))
-      return ownBuckets(s3(call), ofAccount, query)
+      return call.userKey ? ownBuckets(s3(call), query) : withStore(host, (store) => allBuckets(store, query))
     },
     'GET buckets/usage': (call) => usageOf(s3(call), bucketOf(call)),
     'PUT buckets/bucket': (call) => change(call, { method: 'PUT', bucket: bucketOf(call) }),

@@ -1,0 +1,40 @@
+// The rule that decides which buckets a caller sees, in ListBuckets and in the console.
+//
+// With s3:ListAllMyBuckets, a caller sees all buckets of its account. Without it, as in MinIO, the caller sees those that it can list or
+// locate. AWS refuses that request, and tests of IAM policies rely on the refusal. It therefore remains for the kinds of caller that AWS has.
+import { forEachLimit } from '../../../base/mod.ts'
+import { userName } from '../../access/accounts.ts'
+import { Query } from '../../http/request.ts'
+import { checkNotDenied, isAllowed, permit } from '../calls/authorize.ts'
+import type { S3Call } from '../calls/call.ts'
+
+const AT_A_TIME = 16
+const REVEALING_ACTIONS = ['s3:ListBucket', 's3:GetBucketLocation']
+/** Conditions see a listing of the bucket's top level. */
+const TOP_LEVEL = new Query([
+  ['prefix', ''],
+  ['delimiter', '/'],
+])
+
+/** The name of a user that `mc admin user add` has created is its access key. */
+function isAsInAws({ user, access: { requester, peer } }: S3Call): boolean {
+  if (peer.isConsole || requester.serviceAccount !== undefined) return false
+  return requester.role !== undefined || !(user.signOn || user.keys.some(({ accessKey }) => accessKey === userName(user)))
+}
+
+/** Authorizes ListBuckets. @returns the stored names that the caller may see, or undefined for all. @throws S3Error AccessDenied. */
+export async function visibleBuckets(call: S3Call): Promise<ReadonlySet<string> | undefined> {
+  const { access, store, owner } = call
+  const names = new Set<string>()
+  if (!isAsInAws(call) && !isAllowed(call, undefined, {})) {
+    checkNotDenied(call, undefined, {})
+    await forEachLimit(await store.buckets.list(owner.id), AT_A_TIME, async ({ name }) => {
+      const bucket = await store.buckets.find(name)
+      const listing = { ...call, bucket: name, query: TOP_LEVEL }
+      if (bucket && REVEALING_ACTIONS.some((action) => isAllowed(listing, bucket, { action }))) names.add(name)
+    })
+  }
+  if (names.size === 0) return void permit(call, undefined)
+  access.decided = true
+  return names
+}
