@@ -1,5 +1,5 @@
 // `sepiola rados`: the list of its commands, and alternatives for those of Ceph's `rados` that are not supported. The output matches that of
-// `rados`. As there, flags may stand anywhere, and a command ignores the flags of the others.
+// `rados`. As there, flags may stand anywhere, and a command ignores the flags of the others, except for --dry-run.
 import { flagRows } from '../common/declaration.ts'
 import { UsageError } from '../common/io.ts'
 import { allFlags, findAmongFlags, findCommand, namesOf, type RunnableTool } from '../common/tool.ts'
@@ -57,6 +57,8 @@ export const radosTool: RunnableTool = {
     const selected = isStriped ? findCommand(striperTool, [command.name])?.command : command
     if (!selected)
       throw new UsageError(`rados --striper does not support '${command.name}'; it supports ${namesOf(striperTool).join(', ')}`)
+    if (given.includes('dry-run') && !Object.hasOwn(selected.flags ?? {}, 'dry-run'))
+      throw new UsageError(`--dry-run cannot be used with 'rados ${command.name}', only with import`)
     return selected.run(args, session, allFlags(radosTool))
   },
 }

@@ -8,6 +8,7 @@ import { commandHelp } from '../../../src/cli/common/command-help.ts'
 import { command, HIDDEN_SWITCH, inGroup, ownFlags, shownFlags } from '../../../src/cli/common/declaration.ts'
 import { findAmongFlags, type Tool } from '../../../src/cli/common/tool.ts'
 import { commandTable } from '../../../src/cli/completion/table.ts'
+import { radosTool } from '../../../src/cli/rados/tool.ts'
 import { loadAll, TOP_LEVEL } from '../../../src/cli/top-level.ts'
 import { sessionOf } from '../../support/cli-session.ts'
 
@@ -97,4 +98,8 @@ test('no command has a parser or a usage text of its own', () => {
 test.each(['rados', 'fs'])('an unknown flag in place of a command of %s points to the help', (name) => {
   const tool = own.find((one) => one.name === name) as Tool
   expect(() => findAmongFlags(tool, ['-z'])).toThrow(`'sepiola help ${name}' lists the options`)
+})
+
+test.each(radosTool.commands.map(({ name }) => name).filter((name) => name !== 'import'))('rados %s refuses --dry-run', async (name) => {
+  await expect(radosTool.run([...name.split(' '), '--dry-run'], undefined as never)).rejects.toThrow('only with import')
 })
