@@ -1,6 +1,6 @@
 // The snapshot file format (proto/FORMATS.md). A file is written atomically and read as a stream, so it may be larger than memory.
 import { randomUUID } from 'node:crypto'
-import { createReadStream, createWriteStream, statSync } from 'node:fs'
+import { createReadStream, createWriteStream, openSync, statSync } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
 import { pipeline } from 'node:stream/promises'
@@ -87,7 +87,8 @@ export async function writeRecords(file: string, records: Records, signal?: Abor
   const temporary = `${path}.${randomUUID()}`
   try {
     makeFolderDurably(dirname(path))
-    const out = createWriteStream(temporary, { flags: 'wx', mode: 0o600 })
+    // The stream's own asynchronous open could create the file after a failure has removed it.
+    const out = createWriteStream(temporary, { fd: openSync(temporary, 'wx', 0o600) })
     out.write(`sepiola state ${VERSION}\n`)
     await pipeline(framesOf(records), createGzip({ level: 1, chunkSize: CHUNK_BYTES }), out, signal ? { signal } : {})
     await syncAll([temporary])
