@@ -41,6 +41,8 @@ const SCRIPT = `
   cp ~/seed/a.txt s/one; cp ~/seed/a.txt s/one/x-b.txt; cp ~/seed s/one; cp ~/none s/one; cp ~/seed/a.txt s/none
   cp -r ~/seed s/one/x; cp -r ~/seed/ s/one/y; cp -r ~/seed/. s/one/z/; cp ~/seed/a.txt s/one/x; cp ~/seed/a.txt ~/user.json s/one/both/
   mirror ~/seed s/kept/m; mirror ~/seed s/kept/m; cp ~/user.json s/kept/m/a.txt; mirror ~/seed s/kept/m; mirror --overwrite ~/seed s/kept/m
+  mb s/some; mirror ~/seed s/some --exclude empty --exclude *.tx?; cp ~/keys s/some/x/a.tmp; mirror --remove ~/seed s/some --exclude *.tmp
+  pipe s/some/a.mov <keys; pipe s/some/a.m3u8 <keys; pipe s/some/a.docx <keys; pipe s/some/a.ico <keys
   cat s/one/a.txt; cat s/one/none; stat s/one/a.txt; stat s/one/none; stat s/one/y; stat s/one/y/; stat s/one/a
   anonymous set download s/one; anonymous set none s/one; anonymous set download s/one/y/; anonymous set upload s/one/in
   anonymous set public s/one/y/; anonymous set private s/one/y/; anonymous set public s/two; anonymous set wrong s/two; anonymous set public s/none

@@ -63,6 +63,7 @@ const packages: Readonly<Record<string, readonly string[]>> = {
   ssh2: ['src/cephfs/sftp/'],
   preact: ['dashboard/page/'],
   '@preact/signals': ['dashboard/page/'],
+  mime: ['src/base/text/content-types.ts'],
   'openid-client': ['dashboard/server/s3/openid.ts'],
   yaml: ['src/rgw/gateway/setup/file.ts'],
   re2js: ['src/base/caps/argument-rules.ts', 'src/rgw/workers/events/filter.ts'],

@@ -195,6 +195,9 @@ export function joinValues(flags: Flags, argv: readonly string[]): string[] {
   return words
 }
 
+/** Such a flag is suggested only for another one, because an unknown flag may be a harmless flag of the original program. */
+const DESTRUCTIVE_FLAG = /^--(delete|force|overwrite|purge|remove|yes)/
+
 /** Calls `parseArgs`, and rewords its errors. @throws UsageError. */
 function parseFlags(argv: readonly string[], options: ReturnType<typeof parserOptions>, usage: string) {
   try {
@@ -204,12 +207,9 @@ function parseFlags(argv: readonly string[], options: ReturnType<typeof parserOp
     const ambiguous = /^Option '(?:-\w, )?(-[\w-]+)(?: [^']*)?' argument is ambiguous/.exec(said)?.[1]
     if (ambiguous) throw new UsageError(`${ambiguous} requires a value; if the value begins with a dash, write ${ambiguous}=-VALUE`)
     const unknown = /^Unknown option '(--[\w-]+)'/.exec(said)?.[1]
-    const [near] = unknown
-      ? nearestNames(
-          [unknown],
-          Object.keys(options).map((name) => `--${name}`),
-        )
-      : []
+    const names = Object.keys(options).map((name) => `--${name}`)
+    const candidates = names.filter((name) => !DESTRUCTIVE_FLAG.test(name) || DESTRUCTIVE_FLAG.test(unknown ?? ''))
+    const [near] = unknown ? nearestNames([unknown], candidates) : []
     throw new UsageError(near ? `${said}; did you mean '${near}'?` : `${said}; usage: ${usage}`)
   }
 }

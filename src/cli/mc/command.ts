@@ -14,7 +14,7 @@ export interface McContext {
   write(bytes: Uint8Array): Promise<void>
 }
 
-export type McFlags = Readonly<Record<string, string | boolean | undefined>>
+export type McFlags = Readonly<Record<string, string | readonly string[] | boolean | undefined>>
 
 /** This mc never prints colours or progress and uses no pager, so the last three change nothing. */
 export const GLOBAL_FLAGS = {
@@ -43,7 +43,6 @@ export const mcCommand = ({ run, check, ...description }: McDeclaration): McComm
     prefix: 'mc',
     sharedFlags: GLOBAL_FLAGS,
     ...description,
-    // No flag of mc is repeatable.
     check: ({ flags }) => check?.({ flags: flags as McFlags }),
     async run({ args, flags, contextOf }) {
       await run(args as [string], flags as McFlags, contextOf(flags as McFlags))

@@ -3,11 +3,13 @@ import { forEach, type McContext, type McFlags, mcCommand, textFlag, words } fro
 import { removeObject } from './objects.ts'
 import { asFolder, type Place, placeOf, typeHeader } from './places.ts'
 import { type Content, STORED_HEADER, upload } from './upload.ts'
+import { matchesWildcards } from './wildcards.ts'
 
 const METADATA_FLAGS = {
   attr: { value: 'NAME=VALUE;...', help: 'the headers and metadata of the objects' },
   tags: { value: 'KEY=VALUE&...', help: 'the tags of the objects' },
 }
+const PRESERVE_FLAGS = { preserve: { short: 'a', help: "keep the files' modes, owners and times" } }
 
 function headersOf(flags: McFlags): Content['headers'] {
   const attributes = (textFlag(flags, 'attr') ?? '').split(';').filter(Boolean)
@@ -43,12 +45,12 @@ export const COPY_COMMANDS = [
     name: 'cp',
     summary: 'Copies files and objects.',
     arguments: words('SOURCE...', 'TARGET'),
-    flags: { recursive: { short: 'r', help: 'include everything below the folder or prefix' }, ...METADATA_FLAGS },
+    flags: { recursive: { short: 'r', help: 'include everything below the folder or prefix' }, ...PRESERVE_FLAGS, ...METADATA_FLAGS },
     async run(args, flags, context) {
-      const to = placeOf(args.at(-1) as string, context)
+      const to = placeOf(args.at(-1) as string, context, flags)
       const isIntoFolder = flags['recursive'] || args.length > 2 || to.path.endsWith('/') || (await to.isFolder())
       await forEach(args.slice(0, -1), async (source) => {
-        const from = placeOf(source, context)
+        const from = placeOf(source, context, flags)
         const copy = copier(from, to, flags, context)
         const name = basename(resolve(source))
         if (await from.isFile()) return copy(from.path, isIntoFolder ? name : undefined)
@@ -66,16 +68,21 @@ export const COPY_COMMANDS = [
     flags: {
       overwrite: { help: 'replace the objects and files that differ' },
       remove: { help: 'remove the objects that the source lacks' },
+      exclude: { value: 'PATTERN', isRepeatable: true, help: 'neither copy nor remove the relative paths that match, such as *.tmp' },
+      ...PRESERVE_FLAGS,
       attr: METADATA_FLAGS.attr,
     },
     async run([source, text = ''], flags, context) {
-      const [from, to] = [placeOf(source, context), placeOf(text, context)]
+      const [from, to] = [placeOf(source, context, flags), placeOf(text, context, flags)]
       const copy = copier(from, to, flags, context)
       if (flags['remove'] && !to.root)
         throw new Error(`--remove cannot be used with the local folder '${text}': this mc removes only objects`)
       if (!(await from.isFolder())) throw new Error(`'${source}' is not a folder: copy a file with 'mc cp'`)
-      const stored = new Map((await to.files()).map((entry) => [entry.key, entry]))
-      for (const { key, size, modified } of await from.files()) {
+      const excluded = [flags['exclude'] ?? []].flat().map(String)
+      const filesOf = async (place: Place) =>
+        (await place.files()).filter(({ key }) => !excluded.some((pattern) => matchesWildcards(pattern, key)))
+      const stored = new Map((await filesOf(to)).map((entry) => [entry.key, entry]))
+      for (const { key, size, modified } of await filesOf(from)) {
         const old = stored.get(key)
         stored.delete(key)
         if (old?.size === size && Number(modified) <= Number(old.modified)) continue

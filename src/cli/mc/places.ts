@@ -6,8 +6,9 @@ import { pipeline } from 'node:stream/promises'
 import { contentTypeOf } from '../../base/text/content-types.ts'
 import { removeFile, renameOverSync, replaceablePath } from '../../env/node/mod.ts'
 import { ignoring } from '../../s3/client/mod.ts'
+import { applyAttributes, attributeHeader } from './attributes.ts'
 import type { ListEntry, Target } from './client.ts'
-import type { McContext } from './command.ts'
+import type { McContext, McFlags } from './command.ts'
 import { type Content, STORED_HEADER, upload } from './upload.ts'
 
 export const typeHeader = (path: string): Content['headers'] => ({ 'content-type': contentTypeOf(path) })
@@ -30,7 +31,7 @@ export interface Place {
 const statsOf = (path: string) => statSync(path, { throwIfNoEntry: false })
 
 /** An interrupted download leaves an existing file unchanged. */
-async function download(path: string, { data }: Content): Promise<void> {
+async function download(path: string, { data, headers }: Content, preserves: boolean): Promise<void> {
   if (statsOf(path)?.isFile() === false) return pipeline(data, createWriteStream(path))
   mkdirSync(dirname(path), { recursive: true })
   const final = replaceablePath(path)
@@ -38,13 +39,14 @@ async function download(path: string, { data }: Content): Promise<void> {
   try {
     // The stream's own asynchronous open could create the file after a failed download has removed it.
     await pipeline(data, createWriteStream(partial, { fd: openSync(partial, 'wx', statsOf(final)?.mode) }))
+    if (preserves) applyAttributes(partial, headers)
     renameOverSync(partial, final)
   } finally {
     removeFile(partial)
   }
 }
 
-const localPlace = (path: string): Place => ({
+const localPlace = (path: string, preserves: boolean): Place => ({
   root: '',
   path,
   isFile: async () => statsOf(path)?.isDirectory() === false,
@@ -54,8 +56,8 @@ const localPlace = (path: string): Place => ({
       const stats = statsOf(join(path, key))
       return stats?.isFile() ? { key, size: stats.size, modified: stats.mtime } : []
     }),
-  read: async (file) => ({ data: createReadStream(file), headers: typeHeader(file) }),
-  write: download,
+  read: async (file) => ({ headers: { ...typeHeader(file), ...(preserves && attributeHeader(file)) }, data: createReadStream(file) }),
+  write: (file, content) => download(file, content, preserves),
 })
 
 const bucketPlace = ({ client, alias, bucket, key: path }: Target): Place => ({
@@ -75,7 +77,7 @@ const bucketPlace = ({ client, alias, bucket, key: path }: Target): Place => ({
   write: (key, content) => upload({ client, alias, bucket, key }, content),
 })
 
-export function placeOf(text: string, { aliases, target }: McContext): Place {
+export function placeOf(text: string, { aliases, target }: McContext, flags: McFlags): Place {
   if (text === '') throw new Error('an argument is empty: expected a local path or ALIAS/BUCKET')
-  return aliases.find(text.split('/')[0] as string) ? bucketPlace(target(text, 'bucket')) : localPlace(text)
+  return aliases.find(text.split('/')[0] as string) ? bucketPlace(target(text, 'bucket')) : localPlace(text, flags['preserve'] === true)
 }

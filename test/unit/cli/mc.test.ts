@@ -3,13 +3,14 @@
 import { randomBytes } from 'node:crypto'
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { once } from 'node:events'
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
+import { chmodSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, utimesSync } from 'node:fs'
 import { createServer as createPlainServer } from 'node:http'
 import { createServer } from 'node:https'
 import { type AddressInfo, createServer as createTcpServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
+import { matchesWildcards } from '../../../src/cli/mc/wildcards.ts'
 import { makeCertificates } from '../../support/certificates.ts'
 import { writeDeep } from '../../support/directory-fixtures.ts'
 import { ownMc } from '../../support/mc.ts'
@@ -149,6 +150,40 @@ test('an object of several parts is uploaded, copied and downloaded intact', asy
   await mc(`cp s/custom/large ${folder}`)
   expect(bytes.equals(readFileSync(join(folder, 'large')))).toBe(true)
 })
+
+test('mirror neither copies nor removes what --exclude matches', async () => {
+  for (const name of ['.keep', 'sub/.keep', 'sub/a.tmp', 'clip.MOV', 'mov']) writeDeep(join(folder, 'seed', name), 'a')
+  await mc('pipe s/photos/seed/old.tmp')
+  expect((await mc(`mirror --remove ${folder}/seed s/photos/seed --exclude .keep --exclude *.t?p`)).code).toBe(0)
+  expect((await mc('find s/photos/seed/')).stdout.match(/(?<=seed\/).*/g)).toEqual(['clip.MOV', 'mov', 'old.tmp', 'sub/.keep'])
+  expect((await mc('stat s/photos/seed/clip.MOV')).stdout).toContain('video/quicktime')
+  expect((await mc('stat s/photos/seed/mov')).stdout).toContain('application/octet-stream')
+})
+
+test('wildcards match as a regular expression does', () => {
+  const textsOf = (letters: string, length: number): string[] =>
+    length === 0 ? [''] : ['', ...textsOf(letters, length - 1).flatMap((text) => [...letters].map((letter) => text + letter))]
+  const wrong = textsOf('a/*?', 4).flatMap((pattern) => {
+    const expression = new RegExp(`^${pattern.replaceAll('?', '.').replaceAll('*', '.*')}$`, 'u')
+    return textsOf('a/😀', 4).flatMap((name) => (matchesWildcards(pattern, name) === expression.test(name) ? [] : [[pattern, name]]))
+  })
+  expect(wrong).toEqual([])
+})
+
+test('--preserve carries the permissions and the time through a bucket', async () => {
+  const [source, copy, time] = [join(folder, 'script'), join(folder, 'script-copy'), new Date('2020-01-02T03:04:05Z')]
+  writeDeep(source, 'a')
+  chmodSync(source, 0o4750)
+  utimesSync(source, time, time)
+  await mc(`cp -a ${source} s/photos/script`)
+  await mc(`cp --preserve s/photos/script ${copy}`)
+  expect([statSync(copy).mode & 0o7777, statSync(copy).mtime]).toEqual([0o750, time])
+})
+
+test.each(['--region', '--resolve', '--rewind', '--older-than', '--dry-run', '--summary', '--skip-errors', '--watch', '--newer-than'])(
+  "for MinIO's flag %s, mirror suggests no flag that destroys data",
+  async (flag) => expect((await mc(`mirror ${flag} a s/photos`)).stderr).toMatch(/^(?!.*mean '--(remove|overwrite)).*Unknown option/),
+)
 
 test('a download stays in its folder, and keeps the old file if it breaks off', async () => {
   const kept = join(folder, 'downloads/kept')
