@@ -8,6 +8,7 @@ import { version } from '../../base/version.ts'
 import { trustAuthorities } from '../common/authorities.ts'
 import { commandHelp, layOut } from '../common/command-help.ts'
 import { flagRows, usageLines } from '../common/declaration.ts'
+import { configRefusal } from './admin/config.ts'
 import { KEY_COMMANDS } from './admin/keys.ts'
 import { POLICY_COMMANDS } from './admin/policies.ts'
 import { USER_COMMANDS } from './admin/users.ts'
@@ -72,6 +73,7 @@ function findCommand(argv: readonly string[]): { command: McCommand; rest: strin
     if (command) return { command, rest: [...flags, ...argv.slice(n + 1)] }
     if (!BY_NAME.keys().some((known) => known.startsWith(`${name} `))) break
   }
+  if (name === 'admin config') throw configRefusal(argv)
   throw new Error(
     `'${`mc ${name}`.trim()}' is not supported by Sepiola's mc: 'mc --help' lists its commands, and MinIO's own mc has the others`,
   )

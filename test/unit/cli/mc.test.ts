@@ -46,6 +46,12 @@ test("an alias is stored privately beside 'local', and a variable takes preceden
 })
 
 test.each([
+  ['admin config set s notify_webhook:app endpoint=http://a auth_token=t', "list 'webhooks' of the server's setup file"],
+  ['--quiet admin config set s notify_webhook:app auth_token=t', 'MINIO_NOTIFY_WEBHOOK_ENDPOINT_app, MINIO_NOTIFY_WEBHOOK_AUTH_TOKEN_app'],
+  ['admin config set s identity_openid claim_name=groups', 'MINIO_IDENTITY_OPENID_CLAIM_NAME'],
+  ['admin config set s api cors_allow_origin=*', "MINIO_API_CORS_ALLOW_ORIGIN, or give a bucket the field 'cors'"],
+  ['admin config set s region name=eu', 'MINIO_SITE_REGION'],
+  ['admin config set s compression enable=on', "'sepiola help server' lists"],
   ['ilm tier add s', "'mc ilm tier' is not supported"],
   ['retention set governance 1d s/photos', '--default is missing'],
   ['quota set s/photos --size 1X', 'invalid size'],
