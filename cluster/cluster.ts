@@ -206,7 +206,7 @@ export class Cluster implements AsyncDisposable {
       await freeSpaceToStart(env.disk, dir)
       lock = await lockDirectory(env.disk, dir)
       await checkDirectory(dir, options)
-      await checkSetupFile(dir, options)
+      options = await checkSetupFile(dir, options)
       origin = options.from === undefined ? undefined : await makeFromState(env, dir, options.from, options)
       prepared = await prepare(env, dir, options)
       for (const warning of secretWarnings(prepared.layout, options)) (options.onWarning ?? emitWarning)(warning)

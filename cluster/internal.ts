@@ -3,6 +3,7 @@
 export { removeTemporaryCluster } from '../src/datadir/creation.ts'
 export { assertNotInUseElsewhere, assertRunFilesKept, assertStatesKnown } from '../src/datadir/in-use.ts'
 export { checkClusterOptions } from './config/settings/checks.ts'
+export { withSetupWebhooks } from './config/setup-file.ts'
 export { declareServerBackups, type ServerBackups } from './daemons/backup-jobs.ts'
 export { stopDirectory } from './daemons/stop-directory.ts'
 export { processRestarts, Supervisor } from './daemons/supervisor.ts'

@@ -19,6 +19,7 @@ const generators = {
   wasm: task('the WebAssembly of assembly/', 'node scripts/gen-wasm.ts'),
   options: task('the reference of options', 'node scripts/gen-options.ts'),
   commands: task('the reference of commands', 'node scripts/gen-commands.ts'),
+  'setup-schema': task('the JSON Schema of a setup file', 'node scripts/gen-setup-schema.ts'),
   'ceph-differences': task('the page of differences from Ceph', 'node scripts/gen-ceph-differences.ts'),
 }
 

@@ -100,8 +100,8 @@ export interface ClusterOptions {
   /** S3 users to create at each startup if they are missing, in addition to the admin user. */
   users?: readonly S3User[]
   /**
-   * The path of a YAML or JSON file that declares buckets, users, keys, policies, quotas and lifecycle rules. It is applied at each startup,
-   * and deletes nothing. '' removes the setting.
+   * The path of a YAML or JSON file that declares buckets, users, keys, policies, bucket settings and webhooks. It is applied at each
+   * startup, and deletes no bucket, object or user. '' removes the setting.
    */
   setup?: string
   /** The OpenID Connect providers whose users can sign in to the dashboard and get S3 credentials. */

@@ -2,19 +2,20 @@
 import type { GenericContainer } from 'testcontainers'
 
 const FOLDER = '/opt/sepiola-setup'
-const escaped = (key: string, value: unknown): unknown => (key === 'secretKey' && value ? String(value).split('$').join('$$') : value)
 
 /** @throws SepiolaError EINVAL. */
 export async function withSetupFile(container: GenericContainer, path: string | undefined): Promise<GenericContainer> {
   if (!path) return container
-  const setup = (await import('../../src/rgw/gateway/setup/file.ts')).readSetupFile(path)
+  const { portableSetup, readSetupFile } = await import('../../src/rgw/gateway/setup/file.ts')
+  const setup = readSetupFile(path)
   const seedOf = (bucket: string): string => `${FOLDER}/seeds/${bucket}`
   const buckets = setup.buckets.map((bucket) => ({ ...bucket, seed: bucket.seed && seedOf(bucket.name) }))
   // The daemons do not run as the owner of the copies.
   const seeds = setup.buckets.flatMap(({ name, seed }) => (seed ? [{ source: seed, target: seedOf(name), mode: 0o755 }] : []))
   const target = `${FOLDER}/setup.json`
+  const { text, variables } = portableSetup({ ...setup, buckets })
   return container
     .withCopyDirectoriesToContainer(seeds)
-    .withCopyContentToContainer([{ content: JSON.stringify({ ...setup, buckets }, escaped), target, mode: 0o644 }])
-    .withEnvironment({ SEPIOLA_SETUP_FILE: target })
+    .withCopyContentToContainer([{ content: text, target, mode: 0o644 }])
+    .withEnvironment({ ...variables, SEPIOLA_SETUP_FILE: target })
 }

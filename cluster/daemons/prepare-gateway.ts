@@ -4,6 +4,7 @@ import { type Logger, logUnless, unless } from '../../src/base/mod.ts'
 import { replaceFile } from '../../src/datadir/files.ts'
 import type { ClusterLayout, DaemonId } from '../../src/datadir/layout.ts'
 import type { Rados } from '../../src/librados/mod.ts'
+import { threadsOf } from '../../src/rgw/common/threads/mod.ts'
 import type { Store } from '../../src/rgw/mod.ts'
 import { externalKey } from '../../src/rgw/storage/keys/external-key.ts'
 import { adoptExternalKey, canWrapKeys } from '../../src/rgw/storage/keys/master-keys.ts'
@@ -25,10 +26,11 @@ export async function prepareGateway({ dir, layout, daemon, log }: StartingGatew
     log.warn({}, "single sign-on works only after you run 'sepiola upgrade finalize'")
   // A gateway whose capabilities exclude the master keys encrypts nothing.
   await unless(adoptExternalKey(store.context.env.random, rados, process.env['SEPIOLA_KMS_LOST_KEY']), 'EACCES')
-  const { setupFile, accessKeyId } = layout.s3
-  if (setupFile === undefined || setupGatewayOf(layout) !== daemon.name) return
+  const { setupFile, accessKeyId, publicBuckets = {} } = layout.s3
+  // Further threads are added under load, when the file may already have been edited for the next start.
+  if (setupFile === undefined || setupGatewayOf(layout) !== daemon.name || !threadsOf(store.context).isFirst) return
   const { applySetupFile } = await import('../../src/rgw/gateway/setup/apply.ts')
-  const problems = await applySetupFile(store, rados, accessKeyId, setupFile)
+  const problems = await applySetupFile(store, rados, accessKeyId, setupFile, Object.keys(publicBuckets))
   for (const problem of problems) log.warn({}, problem)
   try {
     replaceFile(setupReportOf(dir), JSON.stringify(problems))

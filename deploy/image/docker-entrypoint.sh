@@ -72,6 +72,6 @@ case "$* " in
   'quota '*--quota[-_]scope* | 'quota '*--bucket*) ;;
   'ready '* | 'alias '* | 'config host '* | 'mb '* | 'rb '* | 'anonymous '* | 'policy '* | 'version '[a-z]* | 'event '* | 'admin '* | 'ilm '* | 'quota '*/* | \
     'tag '* | 'encrypt '* | 'retention '* | 'cors '* | 'ls '* | 'find '* | 'stat '* | 'cat '* | 'cp '* | 'mirror '* | 'pipe '* | 'rm '*) exec mc "$@" ;;
-  'server '* | 'gateway '* | --certs-dir* | '-S '* | '--quiet '* | '--anonymous '* | '--json '*) exec minio "$@" ;;
+  'server '* | 'gateway '* | --certs-dir* | '-S '* | --config-dir* | '-C '* | '--compat '* | '--no-compat '* | '--quiet '* | '--anonymous '* | '--json '*) exec minio "$@" ;;
 esac
 exec sepiola "$@"

@@ -65,6 +65,15 @@ export const TOP_LEVEL: readonly TopLevelCommand[] = [
     prepareProcess: async (args) => (await import('./server/young-generation.ts')).sizeYoungGeneration(args),
   },
   {
+    name: 'setup',
+    section: 'run',
+    label: 'setup check|schema',
+    overview: 'check a setup file and list what it would change, or print its JSON Schema',
+    load: async () => (await import('./setup/tool.ts')).setupTool,
+    isLocal: true,
+    refusesConf: true,
+  },
+  {
     name: 'down',
     section: 'run',
     overview: "stop the cluster's daemons",

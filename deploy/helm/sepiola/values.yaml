@@ -19,7 +19,7 @@ root:
   userKey: rootUser
   passwordKey: rootPassword
 
-# The content of the setup file: buckets, policies, groups and users. It is stored in a Secret, and applied at each start.
+# The content of the setup file: buckets, policies, groups, users and webhooks. It is stored in a Secret, and applied at each start.
 setup: {}
 
 # Each pod's volume. Kubernetes does not allow these values to change after the installation.

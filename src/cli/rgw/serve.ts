@@ -9,7 +9,6 @@ import { checkKey, isBucketName, type Rgw, type RgwOptions, startRgw } from '../
 import { command, type FlagValues, inGroup } from '../common/declaration.ts'
 import { wholeNumber } from '../common/globals.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
-import { warnOfPlaceholders } from '../common/placeholders.ts'
 import type { RunnableTool } from '../common/tool.ts'
 
 const FLAGS = inGroup('Options', {
@@ -68,7 +67,6 @@ async function firstUserOf(values: Flags, io: CliIo): Promise<Pick<RgwOptions, '
   }
   if (secretKey === undefined) throw new UsageError('--access-key requires --secret-key-file or --secret-key')
   checkKey({ accessKey, secretKey })
-  warnOfPlaceholders(io, { 'the secret key': secretKey })
   const invalid = buckets?.find((name) => !isBucketName(name))
   if (invalid !== undefined)
     throw new UsageError(`invalid bucket name '${invalid}' for --bucket: expected 3 to 63 lowercase letters, digits, dots and hyphens`)

@@ -1,33 +1,32 @@
 // The command line and the variables of `sepiola server`: MinIO's flags and variables, and the server's rows of the table of settings.
-import {
-  type CommandLine,
-  type HelpTable,
-  HIDDEN_SWITCH,
-  inGroup,
-  type NoFlags,
-  parseCommandLine,
-  type Syntax,
-  usageOf,
-} from '../common/declaration.ts'
+
+import type { ClusterOptions } from '../../../cluster/mod.ts'
+import { type CommandLine, type HelpTable, HIDDEN_SWITCH, inGroup, parseCommandLine, type Syntax, usageOf } from '../common/declaration.ts'
 import { UsageError } from '../common/io.ts'
 import { settingFlags, variableRows, withBareValues } from '../settings/flags.ts'
-import type { Variable } from './variables.ts'
+import { serverOptions } from '../settings/read.ts'
+import { FLAGS_WITHOUT_EFFECT, fromGoSyntax, refuseUnsafeFlags } from './minio-flags.ts'
+import type { Variable, Variables } from './variables.ts'
 
 const FURTHER = 'Further options'
 
+const MINIO_FLAGS = inGroup("MinIO's options", {
+  address: { value: '[HOST]:PORT', help: 'the S3 endpoint (default: :9000, which listens on all addresses)' },
+  'console-address': { value: '[HOST]:PORT', help: 'the dashboard, where the root user signs in (default: a free port on 127.0.0.1)' },
+  'certs-dir': {
+    value: 'DIR',
+    short: 'S',
+    help: 'serve HTTPS if this folder contains public.crt and private.key, which are reloaded when they change\n(default: ~/.minio/certs)',
+  },
+  'config-dir': { value: 'DIR', short: 'C', help: 'makes DIR/certs the default of --certs-dir' },
+  memlimit: { value: 'SIZE', help: 'the default of --memory' },
+  quiet: { help: 'print only warnings and errors' },
+  json: { help: 'print the endpoints and the warnings as JSON' },
+  anonymous: { help: "do not print the root user's name; its password is never printed" },
+})
+
 const FLAGS = {
-  ...inGroup("MinIO's options", {
-    address: { value: '[HOST]:PORT', help: 'the S3 endpoint (default: :9000, which listens on all addresses)' },
-    'console-address': { value: '[HOST]:PORT', help: 'the dashboard, where the root user signs in (default: a free port on 127.0.0.1)' },
-    'certs-dir': {
-      value: 'DIR',
-      short: 'S',
-      help: 'serve HTTPS if this folder contains public.crt and private.key, which are reloaded when they change\n(default: ~/.minio/certs)',
-    },
-    quiet: { help: 'print only warnings and errors' },
-    json: { help: 'print the endpoints and the warnings as JSON' },
-    anonymous: { help: "do not print the root user's name; its password is never printed" },
-  }),
+  ...MINIO_FLAGS,
   ...settingFlags('server', { daemons: FURTHER, network: FURTHER, s3: FURTHER }),
   tls: { group: FURTHER, label: '--tls, --no-tls', help: 'enable or disable TLS between daemons (default: enabled with --host)' },
   'no-tls': HIDDEN_SWITCH,
@@ -76,29 +75,16 @@ _VIRTUAL_HOSTED and _REQUESTER_PAYS.`,
   ],
 ]
 
-const UNSUPPORTED: ReadonlyMap<string, string> = new Map([
-  ['--config', 'use flags and variables instead'],
-  ['--config-dir', 'use --certs-dir for the certificates'],
-  ['--memlimit', 'use --memory'],
-  ['--ftp', 'objects are served only through S3 and Swift'],
-  ['--sftp', 'objects are served only through S3 and Swift'],
-])
-
 /** Node's parser takes quadratic time in the number of arguments. */
 const ARGUMENTS_MAX = 1000
 
 /** @throws UsageError. */
 function fromMinioSyntax(argv: readonly string[]): string[] {
   if (argv.length > ARGUMENTS_MAX) throw new UsageError(`too many arguments: 'sepiola server' accepts at most ${ARGUMENTS_MAX}`)
-  // Go programs also accept long flags with one dash.
-  const words = argv.map((word) => (/^-[a-z][a-z-]+(=|$)/.test(word) ? `-${word}` : word))
-  for (const [flag = ''] of words.map((word) => word.split('='))) {
-    if (UNSUPPORTED.has(flag)) throw new UsageError(`${flag} is not supported: ${UNSUPPORTED.get(flag)}`)
-  }
-  return withBareValues(words)
+  return withBareValues(fromGoSyntax({ ...MINIO_FLAGS, ...FLAGS_WITHOUT_EFFECT }, argv))
 }
 
-export const SERVER_SYNTAX: Syntax<typeof FLAGS, NoFlags> = {
+export const SERVER_SYNTAX: Syntax<typeof FLAGS> = {
   name: 'server',
   summary: "Runs a durable S3 server in one process. It accepts the command line and the variables of 'minio server'.",
   description: `The data is stored in DIR/.sepiola, which is an ordinary cluster with one monitor and one OSD. Other commands reach it with --dir DIR.
@@ -108,17 +94,24 @@ Each empty folder in DIR becomes a bucket. A DIR that contains other files, such
   minArguments: 0,
   maxArguments: Number.POSITIVE_INFINITY,
   flags: FLAGS,
+  sharedFlags: FLAGS_WITHOUT_EFFECT,
   notes: [
     { title: 'Variables (each also works with the prefix SEPIOLA_, which takes precedence)', rows: VARIABLES },
     'Any other MINIO_ variable has no effect and causes a warning. A variable that disables the root user or encrypts\nall objects is refused.',
+    "MinIO's other flags have no effect and cause a warning, except --config and --interface, which are refused.",
   ],
   prepare: fromMinioSyntax,
+  check: ({ flags }) => refuseUnsafeFlags(flags),
 }
 
 export type ServerArguments = CommandLine<typeof FLAGS>
 
 /** @throws UsageError. */
 export const parseServerArguments = (argv: readonly string[]): ServerArguments => parseCommandLine(SERVER_SYNTAX, argv)
+
+/** Returns the options that the table of settings derives from the flags and variables. @throws UsageError. */
+export const plainOptions = (flags: ServerArguments['flags'], variables: Variables, environment: NodeJS.ProcessEnv): ClusterOptions =>
+  serverOptions({ memory: flags.memlimit || undefined, ...flags }, variables, environment)
 
 /** Returns the only DIR. @throws UsageError for none, and for MinIO's lists of drives and nodes. */
 export function folderOf(volumes: readonly string[]): string {

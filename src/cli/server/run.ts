@@ -57,7 +57,7 @@ function summaryOf(cluster: Cluster, { folder, options }: ServerSettings, showsU
     WebUI: cluster.hasDashboard ? cluster.dashboard.url : undefined,
     RootUser: showsUser ? s3.accessKeyId : undefined,
     Region: s3.region,
-    'SQS ARNs': options.s3Webhooks?.map(({ id }) => webhookArn(id, s3.region)).join(' ') || undefined,
+    'SQS ARNs': s3.webhooks?.map(({ id }) => webhookArn(id, s3.region)).join(' ') || undefined,
     'IAM Roles':
       options.openId?.flatMap((one) => (one.rolePolicies ? roleArnOf(one, s3.region === 'us-east-1' ? '' : s3.region) : [])).join(' ') ||
       undefined,
@@ -102,7 +102,7 @@ export async function serveFolder(
   if (isInImage(process.env)) recordForOtherCommands(settings, report)
   const options = { ...settings.options, log: loggerOf(report), onWarning: warn, signal: io.signal }
   setProcessLog(options.log)
-  Object.assign(process.env, settings.keyVariables)
+  Object.assign(process.env, settings.exported)
   declareServerBackups(settings.backups)
   await using running = await startServer(options, { authorities, gatewayThreads: settings.gatewayThreads }).catch(withOwnFlags)
   const { cluster } = running

@@ -11,10 +11,11 @@ import { isInImage } from '../../datadir/server-folder.ts'
 import { checkKey } from '../../rgw/mod.ts'
 import { externalKey } from '../../rgw/storage/keys/external-key.ts'
 import { UsageError } from '../common/io.ts'
-import { OFF, ON, serverOptions, toggleFlag, wordsOf } from '../settings/read.ts'
-import { DEFAULT_ADDRESS, folderOf, type ListenAddress, listenAddress, type ServerArguments } from './arguments.ts'
+import { OFF, ON, toggleFlag, wordsOf } from '../settings/read.ts'
+import { DEFAULT_ADDRESS, folderOf, type ListenAddress, listenAddress, plainOptions, type ServerArguments } from './arguments.ts'
 import { serverBackups } from './backups.ts'
 import { surveyServerFolder } from './folder.ts'
+import { warningsAboutFlags } from './minio-flags.ts'
 import { openIdProviders } from './openid.ts'
 import { Variables } from './variables.ts'
 
@@ -24,8 +25,8 @@ export interface ServerSettings {
   readonly options: ClusterOptions & { readonly dir: string }
   /** The folder of further CA certificates that webhooks are verified with. */
   readonly authorities: string
-  /** The variables with the external key. The gateway reads them from the environment, even if a file has supplied them. */
-  readonly keyVariables: Readonly<Record<string, string>>
+  /** The variables of the external key and of the setup file. The gateway reads them from the environment, even if a file has supplied them. */
+  readonly exported: Readonly<Record<string, string>>
   readonly gatewayThreads: number | undefined
   readonly backups: ServerBackups
   readonly warnings: readonly string[]
@@ -83,7 +84,7 @@ function defaultBuckets(variables: Variables): Required<Pick<ClusterOptions, 'bu
 }
 
 /** As in MinIO, a target exists only if its ENABLE variable is on. */
-function webhooks(variables: Variables, warnings: string[]): NonNullable<ClusterOptions['s3Webhooks']> {
+export function webhooksIn(variables: Variables, warnings: string[]): NonNullable<ClusterOptions['s3Webhooks']> {
   const suffixes = new Set(['ENABLE', 'ENDPOINT'].flatMap((part) => variables.suffixesOf(`NOTIFY_WEBHOOK_${part}`)))
   return [...suffixes]
     .filter((suffix) => /^(_.+)?$/.test(suffix))
@@ -101,12 +102,14 @@ function webhooks(variables: Variables, warnings: string[]): NonNullable<Cluster
     })
 }
 
+/** A folder with CAs has a purpose even without a certificate. */
 function certificateIn(folder: string, isGiven: boolean, warnings: string[]): ClusterOptions['s3Tls'] {
   const [cert, key] = [join(folder, 'public.crt'), join(folder, 'private.key')]
   const missing = [cert, key].filter((path) => !existsSync(path))
   if (missing.length === 0) return { cert, key }
   if (missing.length === 1) throw new UsageError(`cannot serve HTTPS: ${missing[0]} does not exist; add it, or remove the other file`)
-  if (isGiven) warnings.push(`${folder} contains no public.crt and private.key, so the server uses plain HTTP`)
+  if (isGiven && !existsSync(join(folder, 'CAs')))
+    warnings.push(`${folder} contains no public.crt and private.key, so the server uses plain HTTP`)
   return false
 }
 
@@ -169,10 +172,11 @@ function checkUnused(variables: Variables, warnings: string[]): void {
 
 /** @throws UsageError, or SepiolaError if DIR cannot be used. */
 export function serverSettings({ flags, args }: ServerArguments, environment: NodeJS.ProcessEnv): ServerSettings {
+  const warnings = warningsAboutFlags(flags)
   const variables = new Variables(environment)
   const addressOf = (flag: 'address' | 'console-address', name: string): ListenAddress | undefined => {
     const variable = variables.find(name)
-    const given = flags[flag] === undefined ? variable : { name: `--${flag}`, value: flags[flag] }
+    const given = flags[flag] ? { name: `--${flag}`, value: flags[flag] } : variable
     return given && listenAddress(given)
   }
   const s3Address = addressOf('address', 'ADDRESS') ?? DEFAULT_ADDRESS
@@ -180,7 +184,7 @@ export function serverSettings({ flags, args }: ServerArguments, environment: No
   const volumes = variables.find('VOLUMES')?.value.trim().split(/\s+/) ?? []
   const folder = resolve(folderOf(args.length > 0 ? args : volumes))
   const survey = surveyServerFolder(folder)
-  const warnings = [...survey.warnings]
+  warnings.push(...survey.warnings)
   const before = hasCluster(survey.dataDir) ? readLayout(survey.dataDir) : undefined
   if (before && !hasAdminKey(survey.dataDir, before))
     throw new UsageError(
@@ -190,7 +194,7 @@ export function serverSettings({ flags, args }: ServerArguments, environment: No
   const inImage = isInImage(environment)
   const given = givenKey(variables)
   const key = given ?? { accessKey: before?.s3.accessKeyId ?? DEFAULT_KEY, secretKey: before?.s3.secretAccessKey ?? DEFAULT_KEY }
-  const plain = serverOptions(flags, variables, environment)
+  const plain = plainOptions(flags, variables, environment)
   const anyCredentials = plain.s3AnyCredentials
   const needsKey = isDefaultKey(key) && !given && !inImage && anyCredentials !== 'everywhere'
   if (needsKey) assertOnlyLoopback([s3Address, consoleAddress])
@@ -198,7 +202,10 @@ export function serverSettings({ flags, args }: ServerArguments, environment: No
   if (isDefaultKey(key)) warnings.push(defaultKeyWarning(needsKey))
   else if (!given) warnings.push('MINIO_ROOT_USER and MINIO_ROOT_PASSWORD are not set, so the previous root credentials stay valid')
 
-  const certs = resolve(flags['certs-dir'] ?? join(homedir(), '.minio', 'certs'))
+  const configDir = flags['config-dir']
+  if (configDir && existsSync(join(configDir, 'config.json')))
+    warnings.push(`${join(configDir, 'config.json')} is not read: give its settings with variables, which 'sepiola help server' lists`)
+  const certs = resolve(flags['certs-dir'] ?? join(configDir || join(homedir(), '.minio'), 'certs'))
   const s3Tls = certificateIn(certs, flags['certs-dir'] !== undefined, warnings)
   const adminUid = before ? adminUidOf(before.s3) : SERVER_ROOT_UID
   const dashboard = consoleOptions(variables, consoleAddress, anyHost, { rootUser: adminUid, tls: s3Tls !== false })
@@ -214,15 +221,15 @@ export function serverSettings({ flags, args }: ServerArguments, environment: No
     s3Host: s3Address.host ?? anyHost,
     s3Port: s3Address.port,
     s3Tls,
-    s3Webhooks: webhooks(variables, warnings),
+    s3Webhooks: webhooksIn(variables, warnings),
     buckets: [...survey.buckets, ...buckets],
     publicBuckets,
     openId: openIdProviders(variables, warnings),
     dashboard,
   } as const
   const backups = serverBackups(variables, survey.dataDir, warnings)
-  const keyVariables = externalKeyVariables(variables)
+  const exported = { ...(plain.setup && variables.namedIn(plain.setup)), ...externalKeyVariables(variables) }
   const gatewayThreads = gatewayThreadsIn(variables)
   checkUnused(variables, warnings)
-  return { folder, options, keyVariables, gatewayThreads, authorities: join(certs, 'CAs'), backups, warnings }
+  return { folder, options, exported, gatewayThreads, authorities: join(certs, 'CAs'), backups, warnings }
 }

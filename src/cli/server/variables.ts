@@ -1,7 +1,7 @@
 // The environment variables of `sepiola server`. Each has a MINIO_ and a SEPIOLA_ name. The reader records which variables were used, so
 // that the others can be reported.
-import { readFileSync, statSync } from 'node:fs'
-import { textOf } from '../../base/mod.ts'
+import { existsSync, readFileSync, statSync } from 'node:fs'
+import { SETUP_FILE_MAX_BYTES, textOf } from '../../base/mod.ts'
 import { UsageError } from '../common/io.ts'
 import { secretPath } from '../common/secret-path.ts'
 import { parseSwitch } from '../settings/read.ts'
@@ -15,9 +15,9 @@ export interface Variable {
   readonly value: string
 }
 
-function readSmallFile({ name }: Variable, path: string): string {
+function readSmallFile({ name }: Variable, path: string, maxBytes = FILE_MAX_BYTES): string {
   try {
-    if (statSync(path).size > FILE_MAX_BYTES) throw new Error(`it is larger than ${FILE_MAX_BYTES} bytes`)
+    if (statSync(path).size > maxBytes) throw new Error(`it is larger than ${maxBytes} bytes`)
     return textOf(readFileSync(path))
   } catch (error) {
     throw new UsageError(`cannot read ${path}, which ${name} names: ${(error as Error).message}`)
@@ -91,6 +91,15 @@ export class Variables {
   /** Returns the variables whose full names match. */
   matching(pattern: RegExp): Record<string, string> {
     return Object.fromEntries([...this.#values].filter(([name]) => pattern.test(name)))
+  }
+
+  /** Returns the variables that a setup file refers to, by their full names. It does not load the parser of the file. */
+  namedIn(setupFile: string): Record<string, string> {
+    const isFile = existsSync(setupFile) && statSync(setupFile).isFile()
+    const text = isFile ? readSmallFile({ name: '--setup', value: setupFile }, setupFile, SETUP_FILE_MAX_BYTES) : ''
+    const names = [...text.matchAll(/(?:\$\{|\benv["']?: {1,20}["']?)(\w{1,256})/g)].map(([, name = '']) => name)
+    for (const name of names) this.#used.add(name)
+    return Object.fromEntries(names.flatMap((name) => (this.#values.has(name) ? [[name, this.#values.get(name) as string]] : [])))
   }
 
   /** Returns the variables with this start that were never looked up. */

@@ -5,14 +5,13 @@ import { resolve } from 'node:path'
 import { serverSemiSpaceMib } from '../../../cluster/internal.ts'
 import { hasCluster, readLayout } from '../../../cluster/mod.ts'
 import { canResizeSemiSpace, restartWithSemiSpace } from '../../env/node/process/memory-settings.ts'
-import { serverOptions } from '../settings/read.ts'
-import { folderOf, parseServerArguments, type ServerArguments } from './arguments.ts'
+import { folderOf, parseServerArguments, plainOptions, type ServerArguments } from './arguments.ts'
 import { surveyServerFolder } from './folder.ts'
 import { Variables } from './variables.ts'
 
 /** Returns the limit that is given or saved. */
 function limitOf({ flags, args }: ServerArguments, variables: Variables): number | undefined {
-  const { memoryBytes } = serverOptions(flags, variables, process.env)
+  const { memoryBytes } = plainOptions(flags, variables, process.env)
   if (memoryBytes !== undefined) return memoryBytes
   const volumes = args.length > 0 ? args : (variables.find('VOLUMES')?.value.trim().split(/\s+/) ?? [])
   const { dataDir } = surveyServerFolder(resolve(folderOf(volumes)))

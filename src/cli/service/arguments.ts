@@ -48,10 +48,11 @@ function serverOf([verb, ...argv]: readonly string[]): ServiceArguments['server'
   if (verb !== 'server')
     throw new UsageError("only 'server DIR' may follow --; for a cluster of 'sepiola up' or 'sepiola join', pass --dir instead")
   const { flags: values, args } = parseServerArguments(argv)
-  flagOptions('server', values) // A unit with an invalid value would fail at every start.
+  flagOptions('server', { memory: values.memlimit, ...values }) // A unit with an invalid value would fail at every start.
   const folder = resolve(folderOf(args))
-  const certs = values['certs-dir'] && resolve(values['certs-dir'])
-  const words = Object.entries({ ...values, 'certs-dir': certs }).flatMap(([flag, value]) =>
+  const [configDir, certsDir] = [values['config-dir'], values['certs-dir']].map((path) => path && resolve(path))
+  const certs = certsDir ?? (configDir && resolve(configDir, 'certs'))
+  const words = Object.entries({ ...values, 'config-dir': configDir, 'certs-dir': certsDir }).flatMap(([flag, value]) =>
     [value ?? []].flat().map((one) => (one === true ? `--${flag}` : `--${flag}=${one}`)),
   )
   return { argv: [folder, ...words], folder, certs }

@@ -41,6 +41,7 @@ import { Gateway } from './gateway.ts'
 import type { AvailabilityCheck } from './health.ts'
 import { type InProcessRequest, type InProcessResponse, serveInProcess } from './in-process.ts'
 import { ensureRecords, type InitialRecords } from './initial-records.ts'
+import { gatewaySecretWarnings } from './placeholders.ts'
 
 export interface RgwOptions extends InitialRecords, ProxySettings {
   readonly env: Pick<Env, 'clock' | 'timers' | 'random' | 'isBackground' | 'digests' | 'processes'>
@@ -188,6 +189,8 @@ function checkRgwOptions(given: RgwOptions): void {
 export async function startRgw(given: RgwOptions): Promise<Rgw> {
   checkRgwOptions(given)
   const { env, rados, host, region = 'us-east-1', log = silentLogger, tls, tracer } = given
+  // A cluster prepares its gateways, and its start reports their secrets once.
+  if (!given.prepare) for (const warning of gatewaySecretWarnings(given)) log.warn({}, warning)
   const options = given.options ?? new Options()
   const front = given.front ?? (await Front.open(given))
   const { limits, counters, memory, gate, guard, server, port, threads, handler: gateway } = front

@@ -16,7 +16,16 @@ writeDeep(at('empty'), '\n')
 writeDeep(at('config.env'), '# comment\nMINIO_ROOT_USER=env-file\nexport MINIO_ROOT_PASSWORD="quoted-secret"\n')
 writeDeep(at('hash.env'), 'MINIO_ROOT_PASSWORD=password#tail\\n="x"\r\n')
 writeDeep(at('broken.env'), '\nMINIO_ROOT_PASSWORD secret\n')
-for (const name of ['both/public.crt', 'both/private.key', 'half/public.crt']) writeDeep(at(name))
+for (const name of [
+  'both/public.crt',
+  'both/private.key',
+  'half/public.crt',
+  'trust/CAs/a.crt',
+  'legacy/config.json',
+  'configured/certs/public.crt',
+  'configured/certs/private.key',
+])
+  writeDeep(at(name))
 
 const KEYS = { MINIO_ROOT_USER: 'root', MINIO_ROOT_PASSWORD: 'root-secret' }
 const HOOK = 'MINIO_NOTIFY_WEBHOOK_'
@@ -54,6 +63,11 @@ test.each<[string, Environment, object]>([
   ],
   ['', { [`${HOOK}ENABLE_X`]: 'off', [`${HOOK}ENDPOINT_X`]: 'http://a' }, { s3Webhooks: [] }],
   ['-S @both', {}, { s3Tls: { cert: at('both/public.crt'), key: at('both/private.key') } }],
+  ['--S=@both -C @configured', {}, { s3Tls: { cert: at('both/public.crt') } }],
+  ['-C=@configured', {}, { s3Tls: { cert: at('configured/certs/public.crt') } }],
+  ['--memlimit 2GiB', { MINIO_MEMLIMIT: '1G' }, { memoryBytes: 2 ** 31 }],
+  ['--memory 1G --memlimit 2GiB', {}, { memoryBytes: 2 ** 30 }],
+  ['--address= --console-address=', KEYS, { s3Port: 9000 }],
   ['--s3-any-credentials', KEYS, { s3AnyCredentials: true, s3Host: '127.0.0.1' }],
   ['', { SEPIOLA_ANY_CREDENTIALS: 'everywhere' }, { s3AnyCredentials: 'everywhere', s3Host: '0.0.0.0' }],
 ])('honours %j with %j', (line, environment, options) => {
@@ -82,13 +96,51 @@ test.each<[string, Environment, RegExp]>([
   ['', { MINIO_KMS_SECRET_KEY: 'a:short' }, /invalid key in MINIO_KMS_SECRET_KEY/],
   ['', { [`${SSO}CONFIG_URL_X`]: 'http://a' }, /set MINIO_IDENTITY_OPENID_CLIENT_ID_X/],
   ['second', {}, /give one local folder/],
-  ['--sftp=address=:8022', {}, /--sftp is not supported/],
+  ['--config @config.yaml', {}, /--config is not supported, and cannot be ignored/],
+  ['-interface=eth1', {}, /--interface is not supported, and cannot be ignored/],
+  ['--quiet=perhaps', {}, /expected on or off/],
+  ['-adress :1', {}, /did you mean '--address'/],
 ])('refuses %j with %j', (line, environment, message) => {
   expect(() => settingsOf(line, environment)).toThrow(message)
 })
 
 test.each(['/data{1...4}', 'http://minio1/data'])("refuses MinIO's list of drives %s", (dir) => {
   expect(() => settingsOf('', KEYS, dir)).toThrow(/give one local folder/)
+})
+
+const IGNORED_FLAGS =
+  `ftp=address=:8021 sftp=address=:8022 listeners=2 shutdown-timeout=5s idle-timeout=-1s read-header-timeout=5s conn-user-timeout=1m
+  conn-read-deadline=1m conn-write-deadline=1m dns-cache-ttl=1m max-idle-conns-per-host=9 crossdomain-xml=hush.xml send-buf-size=1 recv-buf-size=1
+  log-dir=hush log-size=1 log-prefix=hush log-compress no-compat`.split(/\s+/)
+
+test.each(IGNORED_FLAGS)("ignores MinIO's --%s with one warning, in each of Go's spellings", (flag) => {
+  const [name] = flag.split('=')
+  for (const line of [`--${flag}`, `-${flag}`, `--${flag.replace('=', ' ')}`, `--${flag} --${flag}`]) {
+    const { options, warnings } = settingsOf(line, KEYS)
+    expect([options, warnings], line).toEqual([settingsOf('', KEYS).options, [expect.stringContaining(`--${name} has no effect`)]])
+    expect(warnings.join()).not.toContain('hush')
+  }
+})
+
+test.each([
+  ['--config-dir @absent', undefined],
+  ['--config-dir @legacy', /config.json is not read/],
+  ['--certs-dir @trust', undefined],
+  ['--certs-dir @absent', /uses plain HTTP/],
+  ['--compat --no-compat=false --quiet=true --interface=', undefined],
+])('%s warns of %s', (line, warning) => {
+  expect(settingsOf(line, KEYS).warnings).toEqual(warning ? [expect.stringMatching(warning)] : [])
+})
+
+test('the variables that the setup file names reach it from a file of variables, and do not count as unused', () => {
+  writeDeep(at('setup.yaml'), `a: \${MINIO_SHOP_SECRET:-x}\nb: { env: OF_FILE }\nc: \${UNSET}`)
+  writeDeep(at('setup.env'), 'OF_FILE=b\nOTHER=c\n')
+  const { exported, warnings } = settingsOf('--setup @setup.yaml', {
+    ...KEYS,
+    MINIO_SHOP_SECRET: 'a',
+    MINIO_CONFIG_ENV_FILE: at('setup.env'),
+  })
+  expect([exported, warnings]).toEqual([{ MINIO_SHOP_SECRET: 'a', OF_FILE: 'b', SEPIOLA_KMS_LOST_KEY: '' }, []])
 })
 
 test('warns about each variable without effect, and never shows its value', () => {

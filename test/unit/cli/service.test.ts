@@ -33,7 +33,7 @@ test.each([
   ['service print --variables f', /applies only to a server/],
   ['service print -- server data --memory lots', /invalid value 'lots' for --memory/],
   ['service print -- up --osds 3', /only 'server DIR' may follow/],
-  ['service print -- server d --ftp', /--ftp is not supported/],
+  ['service print -- server d --config c', /--config is not supported/],
   ['service print --dir a -- server b', /is not the folder of the server/],
   ['service install --unit-dir=', /expected a folder/],
   ['service print --mon a', /cannot be used with --mon/],

@@ -1,30 +1,35 @@
 // Applies a bucket of a setup file. Settings are changed with S3 requests, so that they pass the usual checks, and only if they differ.
-import { fromUtf8 } from '../../../base/mod.ts'
+
+import { pb } from '../../../../proto/mod.ts'
+import { forEachLimit } from '../../../base/mod.ts'
 import type { S3Client } from '../../../s3/client/mod.ts'
-import { type Owner, storedBucketName } from '../../access/accounts.ts'
+import { type Owner, plainBucketName, storedBucketName } from '../../access/accounts.ts'
 import { contentOf, parseTrustedXml, type XmlNode, xmlDocument } from '../../http/xml/mod.ts'
 import { changeBucketQuota } from '../../service/admin/quotas.ts'
 import type { Store } from '../../service/store.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import { hasObjectLock } from '../../storage/buckets/locks.ts'
-import { settingOf } from '../../storage/buckets/settings.ts'
+import { settingOf, withSetting } from '../../storage/buckets/settings.ts'
+import { NOTIFICATION, type Notification, notificationDocument, notificationsOf } from '../../workers/events/configuration.ts'
+import { rulesOf } from '../../workers/events/filter.ts'
+import { webhookOfArn } from '../../workers/events/webhooks.ts'
 import { activeRules, LIFECYCLE_SETTING, MINIMUM_SETTING } from '../../workers/lifecycle/rules.ts'
-import { publicPolicy } from '../initial-records.ts'
+import { accessChanges, type Change, type DeclaredBucket, openingsOf, textOfSetting, warnAboutAccess } from './bucket-access.ts'
+import { ID_START, notificationsFor } from './bucket-fields.ts'
 import { fail } from './fields.ts'
-import type { Setup } from './file.ts'
+import { type Run, the, warnOpen } from './run.ts'
 import { seedBucket } from './seed.ts'
 
-type Declared = Setup['buckets'][number]
-type Change = readonly [subResource: string, body: string, headers?: Record<string, string>]
-
 const LIFECYCLE = 'LifecycleConfiguration'
+const CONCURRENT_READS = 16
 
-function textOfSetting(bucket: Bucket, name: string): string | undefined {
-  const document = settingOf(bucket, name)
-  return document && fromUtf8(document)
-}
-
-const ruleNode = ({ id, prefix, expireDays, noncurrentDays, abortUploadDays }: Declared['lifecycle'][number]): XmlNode => ({
+const ruleNode = ({
+  id,
+  prefix,
+  expireDays,
+  noncurrentDays,
+  abortUploadDays,
+}: NonNullable<DeclaredBucket['lifecycle']>[number]): XmlNode => ({
   ID: id,
   Status: 'Enabled',
   Filter: { Prefix: prefix },
@@ -33,43 +38,133 @@ const ruleNode = ({ id, prefix, expireDays, noncurrentDays, abortUploadDays }: D
   AbortIncompleteMultipartUpload: abortUploadDays && { DaysAfterInitiation: abortUploadDays },
 })
 
-/** A declared rule replaces the rule with its ID. The other rules stay. */
-function* lifecycleChange(bucket: Bucket, { lifecycle }: Declared): Generator<Change> {
-  if (lifecycle.length === 0) return
+/** A declared rule replaces the rule with its ID. The rules that do not come from the file stay. */
+function* lifecycleChange(bucket: Bucket, { lifecycle }: DeclaredBucket, isOfFile: (id: string) => boolean): Generator<Change> {
+  if (!lifecycle) return
   const stored = settingOf(bucket, LIFECYCLE_SETTING)
   const present = stored ? parseTrustedXml(stored, LIFECYCLE).all('Rule') : []
   const rules = new Map(present.map((rule, i) => [rule.one('ID')?.text || i, contentOf(rule)]))
+  const ids = lifecycle.map(({ id }) => id)
+  const former = [...rules.keys()].map(String).filter((id) => isOfFile(id) && !ids.includes(id))
+  if (ids.length + former.length === 0) return
+  for (const id of former) rules.delete(id)
   for (const rule of lifecycle) rules.set(rule.id, ruleNode(rule))
-  const document = xmlDocument(LIFECYCLE, { Rule: [...rules.values()] })
-  const minimum = textOfSetting(bucket, MINIMUM_SETTING)
-  if (document !== textOfSetting(bucket, LIFECYCLE_SETTING))
-    yield ['lifecycle', document, minimum ? { 'x-amz-transition-default-minimum-object-size': minimum } : {}]
+  const body = rules.size > 0 ? xmlDocument(LIFECYCLE, { Rule: [...rules.values()] }) : undefined
+  if (body === textOfSetting(bucket, LIFECYCLE_SETTING)) return
+  const minimum = body && textOfSetting(bucket, MINIMUM_SETTING)
+  const steps = Object.entries({ set: ids, remove: former }).flatMap(([verb, some]) =>
+    some.length > 0 ? `${verb} ${the('lifecycle rule', some)}` : [],
+  )
+  const headers: Record<string, string> = minimum ? { 'x-amz-transition-default-minimum-object-size': minimum } : {}
+  yield { what: steps.join(', and '), subResource: 'lifecycle', body, headers }
 }
 
-function* changesOf(bucket: Bucket, declared: Declared): Generator<Change> {
-  const { name, objectLock, versioning = objectLock || undefined, anonymous } = declared
-  if (objectLock === false && hasObjectLock(bucket)) fail('Object Lock is enabled, and cannot be disabled')
-  if (versioning !== undefined && versioning !== (bucket.versioning === 'Enabled'))
-    yield ['versioning', xmlDocument('VersioningConfiguration', { Status: versioning ? 'Enabled' : 'Suspended' })]
-  if (objectLock && !hasObjectLock(bucket)) yield ['object-lock', xmlDocument('ObjectLockConfiguration', { ObjectLockEnabled: 'Enabled' })]
-  const policy = anonymous ? fromUtf8(publicPolicy(name, anonymous)) : declared.policy && JSON.stringify(declared.policy)
-  if (policy && policy !== textOfSetting(bucket, 'policy')) yield ['policy', policy]
-  yield* lifecycleChange(bucket, declared)
+function* versioningChanges(bucket: Bucket, { objectLock, versioning = objectLock || undefined }: DeclaredBucket): Generator<Change> {
+  if ((objectLock === false || versioning === false) && hasObjectLock(bucket))
+    fail('Object Lock is enabled, so neither it nor versioning can be disabled; declare objectLock: true')
+  if (versioning !== undefined && versioning !== (bucket.versioning === 'Enabled')) {
+    const body = xmlDocument('VersioningConfiguration', { Status: versioning ? 'Enabled' : 'Suspended' })
+    yield { what: `${versioning ? 'enable' : 'suspend'} versioning`, subResource: 'versioning', body }
+  }
+  if (objectLock && !hasObjectLock(bucket)) {
+    const body = xmlDocument('ObjectLockConfiguration', { ObjectLockEnabled: 'Enabled' })
+    yield { what: 'enable Object Lock, which cannot be undone', subResource: 'object-lock', body }
+  }
 }
 
-export async function applyBucket(store: Store, client: S3Client, owner: Owner, declared: Declared): Promise<void> {
+const webhooksOf = (notifications: readonly Notification[]): string[] => [
+  ...new Set(notifications.flatMap(({ topicArn }) => webhookOfArn(topicArn) ?? [])),
+]
+const meaningOf = (one: Notification): string => JSON.stringify([webhookOfArn(one.topicArn), one.events.toSorted(), rulesOf(one)])
+
+/** Writes the record itself. An S3 request would also renew the notifications to topics, with the rights of the root user. */
+async function applyNotifications(run: Run, bucket: Bucket, { notifications }: DeclaredBucket, webhooks: readonly string[]): Promise<void> {
+  const wanted = notificationsFor(notifications ?? [])
+  const meanings = new Set(wanted.map(meaningOf))
+  const othersIn = (current: Bucket): Notification[] =>
+    notificationsOf(current).filter((one) => !notifications || !(one.id.startsWith(ID_START) || meanings.has(meaningOf(one))))
+  const documentFor = (current: Bucket): string | undefined => {
+    const all = [...othersIn(current), ...wanted]
+    return all.length > 0 ? notificationDocument(all) : undefined
+  }
+  const present = notificationsOf(bucket)
+  const isSame =
+    present.length === othersIn(bucket).length + wanted.length &&
+    wanted.every((one) => present.some((other) => other.id === one.id && meaningOf(other) === meaningOf(one)))
+  if (!isSame)
+    await run.change(wanted.length > 0 ? `send events to ${the('webhook', webhooksOf(wanted))}` : 'remove the notifications', () =>
+      run.store.buckets.update(bucket.name, (current) => {
+        const document = documentFor(current)
+        return withSetting(current, NOTIFICATION, document === undefined ? undefined : Buffer.from(document))
+      }),
+    )
+  const receivers = webhooksOf(othersIn(bucket)).filter((id) => webhooks.includes(id))
+  if (receivers.length > 0)
+    warnOpen(run, `it sends events to ${the('webhook', receivers)}`, "declare that, or remove the notification with 'mc event rm'")
+  const missing = webhooksOf(wanted).filter((id) => !webhooks.includes(id))
+  if (missing.length > 0) fail(`no events are sent until you add ${the('webhook', missing)} to the list webhooks`)
+}
+
+export interface BucketServices {
+  readonly client: S3Client
+  readonly owner: Owner
+  /** The IDs of all webhooks. */
+  readonly webhooks: readonly string[]
+}
+
+/** Access comes first, so that no other problem keeps a bucket public. */
+export async function applyBucket(run: Run, { client, owner, webhooks }: BucketServices, declared: DeclaredBucket): Promise<void> {
+  const { store } = run
+  const grants = run.grants.of('bucket', declared.name)
   const name = storedBucketName(owner.tenant, declared.name)
-  if (!(await store.buckets.find(name))) await store.buckets.create(name, owner.id, 0, '', {})
-  const bucket = await store.buckets.get(name)
+  const found = (await store.buckets.find(name)) ?? (await run.change('create it', () => store.buckets.create(name, owner.id, 0, '', {})))
+  const bucket = found ?? (new pb.RgwBucket({ name, owner: owner.id }) as Bucket)
   if (bucket.owner !== owner.id) fail(`it belongs to '${bucket.owner}', not to the root user`)
-  for (const [subResource, body, headers] of changesOf(bucket, declared))
-    await client.sendOnce({ method: 'PUT', bucket: name, query: { [subResource]: '' }, body, headers })
-  const { quota, seed } = declared
-  if (quota && !(bucket.quota?.enabled && bucket.quota.maxSize === quota))
-    await changeBucketQuota(store, name, { enabled: true, maxSize: quota })
-  if (seed) await seedBucket(client, name, seed, store.context)
-  // After the correction of a prefix, the rule for the wrong prefix would keep deleting objects unnoticed.
-  const former = activeRules(bucket).find(({ id }) => id.startsWith('setup:') && !declared.lifecycle.some((rule) => rule.id === id))
-  if (former)
-    fail(`its lifecycle rule '${former.id}' is no longer in the file, but still runs; remove it in the console or with 'mc ilm rule rm'`)
+  async function send(changes: Iterable<Change>): Promise<void> {
+    for (const { what, subResource, body, headers } of changes) {
+      const method = body === undefined ? 'DELETE' : 'PUT'
+      await run.change(what, () => client.sendOnce({ method, bucket: name, query: { [subResource]: '' }, body, headers }))
+    }
+  }
+  warnAboutAccess(run, bucket, declared)
+  await send(accessChanges(bucket, declared))
+  await send(versioningChanges(bucket, declared))
+
+  const { lifecycle, quota, seed } = declared
+  const isOfFile = (id: string): boolean => id.startsWith(ID_START) || grants.former('lifecycle').includes(id)
+  await send(lifecycleChange(bucket, declared, isOfFile))
+  grants.note(
+    'lifecycle',
+    lifecycle?.map(({ id }) => id),
+  )
+  const forgotten = lifecycle
+    ? []
+    : activeRules(bucket)
+        .map(({ id }) => id)
+        .filter(isOfFile)
+  if (forgotten.length > 0)
+    run.warn(`still deletes data by ${the('lifecycle rule', forgotten)}, which the setup file no longer has; add 'lifecycle: none'`)
+
+  if (quota !== undefined && quota !== (bucket.quota?.enabled ? Math.max(0, bucket.quota.maxSize ?? 0) : 0))
+    await run.change(quota > 0 ? `set the quota to ${quota} bytes` : 'remove the quota', () =>
+      changeBucketQuota(
+        store,
+        name,
+        quota > 0 ? { enabled: true, maxSize: quota } : { maxSize: -1, enabled: (bucket.quota?.maxObjects ?? -1) >= 0 },
+      ),
+    )
+  if (seed && !(found && run.mode === 'check a copy')) await seedBucket(run, client, name, seed, found === undefined)
+  await applyNotifications(run, bucket, declared, webhooks)
+}
+
+/** Returns the root user's public buckets, except those with the given names. */
+export async function otherPublicBuckets(store: Store, owner: Owner, known: ReadonlySet<string>): Promise<string[]> {
+  const others = (await store.buckets.list(owner.id)).filter(({ name }) => !known.has(plainBucketName(name)))
+  const names: string[] = []
+  await forEachLimit(others, CONCURRENT_READS, async ({ name }) => {
+    const bucket = await store.buckets.find(name)
+    const openings = bucket && openingsOf(store, bucket)
+    if (openings?.byPolicy || openings?.byAcl) names.push(plainBucketName(name))
+  })
+  return names.sort()
 }

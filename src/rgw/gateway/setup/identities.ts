@@ -1,132 +1,191 @@
-// Applies the policies, groups and users of a setup file to the root user's account. Attachments and memberships are only added.
+// Applies the policies and groups of a setup file to the root user's account, and works out the changes to a list of policies or groups.
 
-import { accountOf, type Membership, scopeOf, tenantOf } from '../../access/accounts.ts'
+import { accountOf, type Membership, scopeOf } from '../../access/accounts.ts'
 import { builtInPolicies, MINIO_POLICY } from '../../access/policies/built-in.ts'
+import { parseStoredPolicy } from '../../access/policies/parse-policy.ts'
 import { type Administration, asOperator } from '../../service/identities/administration.ts'
+import { dependentsOfPolicy } from '../../service/identities/dependents.ts'
 import { policyFromMinio } from '../../service/identities/minio-dialect.ts'
 import { policyArnsOf } from '../../service/identities/root-account.ts'
 import type { Store } from '../../service/store.ts'
 import { Declared } from '../../storage/declared.ts'
 import { type PolicyLists, policiesOf, withReplacedPolicy } from '../../storage/identities/attachments.ts'
+import type { Group } from '../../storage/identities/groups.ts'
 import { defaultDocument, policyArn, withDocument } from '../../storage/identities/managed-policies.ts'
-import { type AccessKey, type User, uniqueIdOf } from '../../storage/identities/users.ts'
+import type { User } from '../../storage/identities/users.ts'
 import { fail } from './fields.ts'
-import type { Setup } from './file.ts'
-import { placeholderInFile } from './secrets.ts'
+import type { Setup } from './format.ts'
+import type { EntryGrants } from './grants.ts'
+import { type Run, the, warnOpen } from './run.ts'
 
 const union = (present: readonly string[] = [], added: readonly string[]): string[] => [...new Set([...present, ...added])]
-const hasAll = (present: readonly string[] = [], wanted: readonly string[]): boolean => wanted.every((one) => present.includes(one))
-const stored = (policy: object): string => policyFromMinio(JSON.stringify(policy))
+export const storedPolicy = (policy: object): string => policyFromMinio(JSON.stringify(policy))
+/** A policy that only denies opens nothing. */
+const allows = (document: string): boolean =>
+  parseStoredPolicy(document, 'identity', '').statements.some(({ effect }) => effect === 'Allow')
 
-/** Apply all policies first, then the groups, and then the users. */
+type Holder = Pick<User, 'attached' | 'policies'>
+
+/** How a list of ARNs or IDs changes. */
+export interface ListChange {
+  /** Imperative phrases. There are none if the list stays as it is. */
+  readonly steps: string[]
+  apply(present: readonly string[] | undefined): string[]
+  /** The items that stay, although the file does not list them. */
+  readonly extra: string[]
+}
+
+interface ListKind {
+  readonly list: 'policies' | 'groups'
+  readonly noun: string
+  readonly verbs: readonly [add: string, remove: string]
+}
+const POLICIES: ListKind = { list: 'policies', noun: 'policy', verbs: ['attach', 'detach'] }
+const GROUPS: ListKind = { list: 'groups', noun: 'group', verbs: ['join', 'leave'] }
+
+function listChange(
+  { list, noun, verbs }: ListKind,
+  idOf: (name: string) => string | undefined,
+  grants: EntryGrants,
+  names: readonly string[] | undefined,
+  present: readonly string[] = [],
+): ListChange {
+  const wanted = (names ?? []).map((name) => idOf(name) ?? fail(`the ${noun} '${name}' does not exist`))
+  const isPresent = (name: string): boolean => present.includes(idOf(name) ?? '')
+  const added = union([], names ?? []).filter((name) => !isPresent(name))
+  const removed = names ? grants.former(list, names).filter((name) => isPresent(name) && !wanted.includes(idOf(name) ?? '')) : []
+  const gone = removed.map(idOf)
+  return {
+    steps: [added, removed].flatMap((some, n) => (some.length > 0 ? `${verbs[n]} ${the(noun, some)}` : [])),
+    apply: (now) => union(now, wanted).filter((id) => !gone.includes(id)),
+    extra: present.filter((id) => !wanted.includes(id) && !gone.includes(id)),
+  }
+}
+
+/** Apply all policies first, then the groups, then the users, and then remove policies. */
 export class IdentitySetup {
-  readonly #store: Store
-  readonly #admin: Administration
-  readonly #root: User
-  readonly #account: Membership
-  readonly #scope: string
-  #arns: Promise<Map<string, string>> | undefined
+  readonly store: Store
+  readonly admin: Administration
+  readonly account: Membership
+  readonly scope: string
+  /** The policies and groups that a check would have created. Their names stand in for their ARNs and IDs. */
+  readonly #planned = { policies: new Set<string>(), groups: new Set<string>() }
+  #policies: Promise<{ readonly arns: Map<string, string>; readonly names: Map<string, string> }> | undefined
+  #groups: Promise<Map<string, Group>> | undefined
 
-  readonly #isWritten: (text: string) => boolean
-  readonly #warnings: string[]
-
-  constructor(store: Store, root: User, account: Membership, isWritten: (text: string) => boolean, warnings: string[]) {
-    this.#isWritten = isWritten
-    this.#warnings = warnings
-    this.#store = store
-    this.#admin = asOperator(store)
-    this.#root = root
-    this.#account = account
-    this.#scope = scopeOf(account)
+  constructor(store: Store, account: Membership) {
+    this.store = store
+    this.admin = asOperator(store)
+    this.account = account
+    this.scope = scopeOf(account)
   }
 
-  #own<T extends Membership>(found: T | undefined): T | undefined {
-    return !found || accountOf(found) === accountOf(this.#account) ? found : fail("the name is in use outside the root user's account")
+  own<T extends Membership>(found: T | undefined): T | undefined {
+    return !found || accountOf(found) === accountOf(this.account) ? found : fail("the name is in use outside the root user's account")
   }
 
-  async #arnsOf(names: readonly string[]): Promise<string[]> {
-    const arns = await (this.#arns ??= policyArnsOf(this.#store, this.#account))
-    return names.map((name) => arns.get(name) ?? fail(`the policy '${name}' does not exist`))
+  noteCreated(id: string): Promise<void> {
+    return new Declared(this.store.context.pools).addIdentity(id)
   }
 
-  async policy({ name, document: given }: Setup['policies'][number]): Promise<void> {
-    const document = stored(given)
-    const found = this.#own(await this.#store.policies.find(this.#scope, name))
-    const arn = policyArn(found ?? (await this.#admin.createPolicy({ name, document, ...this.#account })))
-    if (builtInPolicies.has(MINIO_POLICY + name)) await this.#replace(MINIO_POLICY + name, arn)
+  async policy(run: Run, { name, document: given }: Setup['policies'][number]): Promise<void> {
+    if (given === 'none') return
+    const document = storedPolicy(given)
+    const found = this.own(await this.store.policies.find(this.scope, name))
+    const policy = found ?? (await run.change('create it', () => this.admin.createPolicy({ name, document, ...this.account })))
+    if (!policy) this.#planned.policies.add(name)
+    if (builtInPolicies.has(MINIO_POLICY + name)) await this.#replace(run, MINIO_POLICY + name, policy ? policyArn(policy) : name)
     if (found && defaultDocument(found) !== document)
-      await this.#admin.updatePolicy(found, (policy) => withDocument(policy, document, this.#store.context.env.clock.now()))
+      await run.change('replace the document', () =>
+        this.admin.updatePolicy(found, (now) => withDocument(now, document, this.store.context.env.clock.now())),
+      )
   }
 
   /** As in MinIO, a policy with the name of a built-in policy replaces it for the users and groups that have it. */
-  async #replace(builtIn: string, own: string): Promise<void> {
-    const owner = accountOf(this.#account) ?? ''
+  async #replace(run: Run, builtIn: string, own: string): Promise<void> {
+    const owner = accountOf(this.account) ?? ''
     const hasIt = (holder: Membership & PolicyLists): boolean => accountOf(holder) === owner && policiesOf(holder).includes(builtIn)
     const replaced = <T extends PolicyLists>(holder: T): T => withReplacedPolicy(holder, builtIn, own)
-    for (const { uid } of (await this.#store.users.membersOf(owner)).filter(hasIt)) await this.#admin.updateUser(uid, replaced)
-    for (const group of (await this.#store.groups.list(this.#scope)).filter(hasIt)) await this.#admin.updateGroup(group, replaced)
+    for (const { uid } of (await this.store.users.membersOf(owner)).filter(hasIt))
+      await run.change(`replace the built-in policy of the user '${uid}'`, () => this.admin.updateUser(uid, replaced))
+    for (const group of (await this.store.groups.list(this.scope)).filter(hasIt))
+      await run.change(`replace the built-in policy of the group '${group.name}'`, () => this.admin.updateGroup(group, replaced))
   }
 
-  async group({ name, policies }: Setup['groups'][number]): Promise<void> {
-    const attached = union([], await this.#arnsOf(policies))
-    const found = this.#own(await this.#store.groups.find(this.#scope, name))
-    if (!found) await this.#noteCreated((await this.#admin.createGroup({ name, attached, ...this.#account })).id)
-    else if (!hasAll(found.attached, attached))
-      await this.#admin.updateGroup(found, (group) => ({ ...group, attached: union(group.attached, attached) }))
+  /** A policy that is in use stays, because it may hold a Deny. */
+  async removePolicy(run: Run, { name, document }: Setup['policies'][number]): Promise<void> {
+    const found = document === 'none' ? this.own(await this.store.policies.find(this.scope, name)) : undefined
+    if (!found) return
+    await run.change('remove it, unless it is still attached', () =>
+      this.admin.removePolicy(found, async () => {
+        const { users, roles } = await dependentsOfPolicy(this.store, found)
+        const groups = (await this.store.groups.list(this.scope)).filter(({ attached }) => attached.includes(policyArn(found)))
+        const holders = [...users.map(({ displayName }) => displayName), ...[...groups, ...roles].map((one) => one.name)]
+        if (holders.length > 0) fail(`it is still attached; detach it from ${the('holder', holders)} first`)
+      }),
+    )
   }
 
-  /** Changed secrets come first, so that no other problem keeps an old secret valid. New keys come last, after every declared Deny. */
-  async user({ name, secretKey, policies, groups: groupNames, keys }: Setup['users'][number]): Promise<void> {
-    const found = this.#own(await this.#store.users.byName(this.#scope, name))
-    const services = keys.map(({ policy, ...key }) => ({
-      ...key,
-      service: { name: '', description: '', policy: policy && stored(policy) },
+  #policyNames() {
+    this.#policies ??= policyArnsOf(this.store, this.account).then((arns) => ({
+      arns,
+      names: new Map([...arns].map(([name, arn]) => [arn, name])),
     }))
-    const added: AccessKey[] = []
-    for (const key of [...(secretKey === undefined ? [] : [{ accessKey: name, secretKey }]), ...services]) {
-      const present = found?.keys.find(({ accessKey }) => accessKey === key.accessKey)
-      if (found && present) await this.#changeKey(found.uid, present, key)
-      else added.push(key)
+    return this.#policies
+  }
+
+  async policyChange(grants: EntryGrants, names: readonly string[] | undefined, holder: Holder | undefined): Promise<ListChange> {
+    const { arns } = await this.#policyNames()
+    const arnOf = (name: string): string | undefined => arns.get(name) ?? (this.#planned.policies.has(name) ? name : undefined)
+    return listChange(POLICIES, arnOf, grants, names, holder?.attached)
+  }
+
+  async warnAboutPolicies(run: Run, { policies }: Holder, { extra }: ListChange): Promise<void> {
+    const { names } = await this.#policyNames()
+    const open = policies.filter(({ value }) => allows(value)).map(({ name }) => name)
+    for (const name of extra.map((arn) => names.get(arn) ?? arn)) {
+      const own = await this.store.policies.find(this.scope, name)
+      if (!own || allows(defaultDocument(own))) open.push(name)
     }
-    for (const { accessKey } of added)
-      if (await this.#store.users.byAccessKey(accessKey)) fail(`another user has the access key '${accessKey}'`)
-    const attached = await this.#arnsOf(policies)
-    const groups = await Promise.all(groupNames.map((group) => this.#idOfGroup(group)))
-    const user = found ?? (await this.#createUser(name))
-    if (!hasAll(user.attached, attached) || !hasAll(user.groups, groups))
-      await this.#admin.updateUser(user.uid, (now) => ({ attached: union(now.attached, attached), groups: union(now.groups, groups) }))
-    for (const key of added) await this.#admin.addKey(user.uid, key)
+    if (open.length > 0)
+      warnOpen(run, `it has ${the('policy', open)}`, "declare that in its field policies, or use 'mc admin policy detach'")
   }
 
-  async #idOfGroup(name: string): Promise<string> {
-    return this.#own(await this.#store.groups.find(this.#scope, name))?.id ?? fail(`the group '${name}' does not exist`)
+  /** Returns the groups by their names in lower case. */
+  #groupsByName(): Promise<Map<string, Group>> {
+    this.#groups ??= this.store.groups.list(this.scope).then((groups) => new Map(groups.map((group) => [group.name.toLowerCase(), group])))
+    return this.#groups
   }
 
-  #noteCreated(id: string): Promise<void> {
-    return new Declared(this.#store.context.pools).addIdentity(id)
+  async groupChange(grants: EntryGrants, names: readonly string[] | undefined, user: User | undefined): Promise<ListChange> {
+    const groups = await this.#groupsByName()
+    const idOf = (name: string): string | undefined =>
+      this.own(groups.get(name.toLowerCase()))?.id ?? (this.#planned.groups.has(name.toLowerCase()) ? name : undefined)
+    return listChange(GROUPS, idOf, grants, names, user?.groups)
   }
 
-  async #createUser(name: string): Promise<User> {
-    const tenant = tenantOf(this.#root.uid)
-    const uid = this.#scope === '' ? name : `${tenant && `${tenant}$`}${this.#scope}-${name}`
-    const user = await this.#admin.createUser({ uid, displayName: name, keyless: true, ...this.#account })
-    await this.#noteCreated(uniqueIdOf(user))
-    return user
+  async warnAboutGroups(run: Run, { extra }: ListChange): Promise<void> {
+    if (extra.length === 0) return
+    const names = [...(await this.#groupsByName()).values()].filter(({ id }) => extra.includes(id)).map(({ name }) => name)
+    if (names.length > 0) warnOpen(run, `it is in ${the('group', names)}`, "declare that in its field groups, or use 'mc admin group rm'")
   }
 
-  /** The key keeps its status, its expiry, and a policy that the file does not replace. */
-  async #changeKey(uid: string, found: AccessKey, wanted: AccessKey): Promise<void> {
-    const { accessKey } = wanted
-    const old = found.secretKey
-    const keepsDollars =
-      old !== wanted.secretKey && old.split('$$').join('$') === wanted.secretKey && !placeholderInFile(old) && this.#isWritten(old)
-    if (keepsDollars)
-      this.#warnings.push(`the access key '${accessKey}' keeps its secret with $$, which an earlier release stored; write $$$$ in the file`)
-    const secretKey = keepsDollars ? old : wanted.secretKey
-    if (!found.service !== !wanted.service) fail(`the access key '${accessKey}' already exists, and is of another kind`)
-    const policy = wanted.service?.policy ?? found.service?.policy
-    if (found.secretKey === secretKey && found.service?.policy === policy) return
-    const missing = (): Error => new Error(`the access key '${accessKey}' has just been removed`)
-    await this.#admin.updateKey(uid, accessKey, missing, ({ service }) => ({ secretKey, service: service && { ...service, policy } }))
+  async group(run: Run, { name, policies, enabled }: Setup['groups'][number]): Promise<void> {
+    const grants = run.grants.of('group', name)
+    const found = this.own(await this.store.groups.find(this.scope, name))
+    const change = await this.policyChange(grants, policies, found)
+    const disabled = enabled === undefined ? (found?.disabled ?? false) : !enabled
+    const steps = [...change.steps, ...(disabled === (found?.disabled ?? false) ? [] : [disabled ? 'disable it' : 'enable it'])]
+    if (!found) {
+      const create = async () =>
+        this.noteCreated((await this.admin.createGroup({ name, attached: change.apply([]), disabled, ...this.account })).id)
+      await run.change(['create it', ...steps].join(', '), create)
+      this.#planned.groups.add(name.toLowerCase())
+    } else if (steps.length > 0)
+      await run.change(steps.join(', '), () =>
+        this.admin.updateGroup(found, (now) => ({ ...now, attached: change.apply(now.attached), disabled })),
+      )
+    grants.note('policies', policies)
+    if (found && !disabled) await this.warnAboutPolicies(run, found, change)
   }
 }

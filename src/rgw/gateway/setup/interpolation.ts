@@ -1,6 +1,6 @@
 // Expands ${NAME} in the texts of a setup file, as the section "Interpolation" of the Compose specification says. Two things differ. A
 // variable without a value is an error instead of an empty text. $NAME is not expanded, because passwords and keys contain such texts.
-import { fail } from './fields.ts'
+import { SepiolaError } from '../../../base/mod.ts'
 
 const NESTING_MAX = 16
 const LENGTH_MAX = 1 << 20
@@ -13,6 +13,10 @@ export interface Expansion {
   readonly written: string
 }
 const literal = (text: string): Expansion => ({ value: text, written: text })
+
+function fail(message: string): never {
+  throw new SepiolaError('EINVAL', message)
+}
 
 /** Returns the index of the brace that closes an expression. */
 function endOf(text: string, from: number): number {
@@ -59,3 +63,6 @@ function expand(text: string, isPolicy: boolean, depth: number): Expansion {
 
 /** @throws SepiolaError EINVAL. Its message never quotes a value. */
 export const interpolate = (text: string): Expansion => expand(text, false, 0)
+
+/** Leaves the variables of the policy language as they are, such as ${aws:username} and ${$}. */
+export const interpolateInPolicy = (text: string): string => expand(text, true, 0).value

@@ -4,9 +4,9 @@ import { join } from 'node:path'
 import { compareUtf8, forEachLimit, isSystemEntry } from '../../../base/mod.ts'
 import { contentTypeOf } from '../../../base/text/content-types.ts'
 import { ignoring, type S3Client, textIn } from '../../../s3/client/mod.ts'
-import type { StoreContext } from '../../storage/buckets/context.ts'
 import { Declared } from '../../storage/declared.ts'
 import { fail } from './fields.ts'
+import type { Run } from './run.ts'
 
 const FILES_MAX = 100_000
 const CONCURRENT_UPLOADS = 16
@@ -61,11 +61,16 @@ async function upload(client: S3Client, bucket: string, { key, path, size }: See
   if (stored) await declared.addSeed(bucket, key, stored.headers['etag'] ?? '')
 }
 
-export async function seedBucket(client: S3Client, bucket: string, folder: string, { log, pools }: StoreContext): Promise<void> {
+/** @param isAbsent whether this is a check, and the bucket does not exist yet. */
+export async function seedBucket(run: Run, client: S3Client, bucket: string, folder: string, isAbsent: boolean): Promise<void> {
+  const { log, pools } = run.store.context
   const files: SeedFile[] = []
   for (const file of filesIn(folder, '', []))
     if (files.push(file) > FILES_MAX) fail(`${folder} has more than ${FILES_MAX} files; upload them with an S3 client instead`)
-  const missing = await Array.fromAsync(missingOf(client, bucket, files))
-  if (missing.length >= ANNOUNCED_FILES) log.warn({ bucket }, `S3 requests wait until ${missing.length} seed files have been uploaded`)
-  await forEachLimit(missing, CONCURRENT_UPLOADS, (file) => upload(client, bucket, file, new Declared(pools)))
+  const missing = isAbsent ? files : await Array.fromAsync(missingOf(client, bucket, files))
+  if (missing.length === 0) return
+  await run.change(`upload ${missing.length} seed ${missing.length === 1 ? 'file' : 'files'}`, () => {
+    if (missing.length >= ANNOUNCED_FILES) log.warn({ bucket }, `S3 requests wait until ${missing.length} seed files have been uploaded`)
+    return forEachLimit(missing, CONCURRENT_UPLOADS, (file) => upload(client, bucket, file, new Declared(pools)))
+  })
 }

@@ -8,6 +8,8 @@ export interface Webhook {
   readonly endpoint: string
   /** A bearer token, or a complete Authorization header such as `Basic ...`. */
   readonly authToken?: string | undefined
+  /** @internal Marks a target of the setup file, which the next start replaces. */
+  readonly isFromSetup?: boolean | undefined
 }
 
 const WEBHOOKS_MAX = 100
@@ -28,7 +30,7 @@ export function checkWebhooks(webhooks: readonly Webhook[]): void {
   const invalid = (text: string): SepiolaError => new SepiolaError('EINVAL', text)
   if (webhooks.length > WEBHOOKS_MAX) throw invalid(`cannot use ${webhooks.length} webhook targets: the limit is ${WEBHOOKS_MAX}`)
   for (const [n, webhook] of webhooks.entries()) {
-    checkOptions(webhook, { id: 'string', endpoint: 'string', authToken: 'string' }, 'webhook option')
+    checkOptions(webhook, { id: 'string', endpoint: 'string', authToken: 'string', isFromSetup: 'boolean' }, 'webhook option')
     const { id = '', endpoint = '', authToken = '' } = webhook ?? {}
     if (webhookOfArn(webhookArn(id, '')) !== id) throw invalid(`invalid webhook ID '${id}': use 1 to 64 letters, digits, '_', '.' and '-'`)
     if (webhooks.findIndex((other) => other.id === id) !== n) throw invalid(`two webhook targets have the ID '${id}': rename one of them`)

@@ -1,10 +1,9 @@
-// The setup file: its checks, and what a start changes and keeps.
+// The setup file: what a start changes and keeps.
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { applySetupFile } from '../../../../src/rgw/gateway/setup/apply.ts'
-import { readSetupFile } from '../../../../src/rgw/gateway/setup/file.ts'
 import { writeDeep } from '../../../support/directory-fixtures.ts'
 import { credentials, type Fixture, startFixture } from '../harness.ts'
 import { Admin, keysOf } from '../minio/harness.ts'
@@ -25,7 +24,7 @@ for (const [name, text] of Object.entries({ ...FILES, secret: 'reader-secret\r\n
 symlinkSync('..data/é &.txt', join(folder, 'seed/é &.txt'))
 beforeEach(() => void vi.stubEnv('SHOP_SECRET', 'shop-secret'))
 
-function saved(text: string | Uint8Array): string {
+function saved(text: string): string {
   writeFileSync(join(folder, 'setup.yaml'), text)
   return join(folder, 'setup.yaml')
 }
@@ -41,36 +40,6 @@ users:
     groups: [apps]
     keys: [{ accessKey: reader, secretKey: { file: secret }, policy: { file: read.json } }]
 `
-
-test.each([
-  ['bucket: []', /unknown field 'bucket'.*buckets/],
-  ['buckets: [photos]', /buckets\[0\]: expected the fields name/],
-  ['buckets: [{ name: Photos }]', /buckets\[0\]\.name: a bucket name/],
-  ['buckets: [{ name: abc }, { name: abc }]', /'abc' is declared twice/],
-  ['buckets: [{ name: abc, versioning: yes }]', /versioning: expected true or false/],
-  ['buckets: [{ name: abc, quota: much }]', /quota: invalid value 'much'/],
-  ['buckets: [{ name: abc, seed: absent }]', /seed: ENOENT/],
-  ['buckets: [{ name: abc, lifecycle: [{ prefx: tmp/, expireDays: 1 }] }]', /lifecycle\[0\]: unknown field 'prefx'/],
-  ['buckets: [{ name: abc, lifecycle: [{ prefix: , expireDays: 1 }] }]', /prefix: expected a text/],
-  [`buckets: [{ name: abc, policy: ${policyFor('s3:*')} }]`, /Principal/],
-  [`policies: [{ name: a, document: ${policyFor('s3:Nothing')} }]`, /document: .*s3:Nothing/],
-  ['users: [{ name: abc, secretKey: hush }]', /at least 8 characters/],
-  ['users: [{ name: abc, secretKey: { env: SEPIOLA_UNSET } }]', /SEPIOLA_UNSET is not set/],
-  ['users: [{ name: abc, keys: [{ accessKey: abc, secretKey: hush-hush }] }]', /access key 'abc' is declared twice/],
-  ['users:\n- secretKey: !hush-hush', /line 2 is not valid YAML/],
-  ['users:\n- secretKey: *hush-hush', /alias/],
-  ['users: []\nusers: []', /line 2 .*duplicate key/],
-])('%j is refused without showing a secret', (text, message) => {
-  expect(() => readSetupFile(saved(text))).toThrow(message)
-  expect(() => readSetupFile(saved(text))).not.toThrow(/hush/)
-})
-
-test('files from Windows, and the result itself as JSON, give the same result', () => {
-  const setup = readSetupFile(saved(FULL))
-  const windows = `\ufeff${FULL.replaceAll('\n', '\r\n')}`
-  for (const text of [windows, Buffer.from(windows, 'utf16le'), JSON.stringify(setup, null, '\t')])
-    expect(readSetupFile(saved(text))).toEqual(setup)
-})
 
 describe('applying', () => {
   let fixture: Fixture
@@ -104,15 +73,15 @@ describe('applying', () => {
     for (const writer of [...writers, upload]) expect(writer).not.toHaveBeenCalled()
   })
 
-  test('a changed file replaces values, and deletes nothing', async () => {
+  test('a changed file replaces values, and deletes no data', async () => {
     await fixture.s3.putObject({ Bucket: 'assets', Key: 'index.html', Body: 'edited' })
     const smaller = `
       buckets: [{ name: assets, seed: seed }, { name: uploads, lifecycle: [{ prefix: tmp/, expireDays: 9 }] }]
       users: [{ name: shop, secretKey: rotated-secret, keys: [{ accessKey: reader, secretKey: rotated-secret }] }]`
-    expect(await apply(smaller)).toEqual([expect.stringContaining("rule 'setup:' is no longer in the file")])
-    expect(await apply('')).toEqual([])
+    expect(await apply(smaller)).toEqual([/group 'apps'/, /'assets' is more open/].map((text) => expect.stringMatching(text)))
+    expect(await apply('')).toEqual([/no longer has this user/, /public bucket 'assets'/].map((text) => expect.stringMatching(text)))
     expect((await asset('index.html')).body).toBe('edited')
-    expect(await rules()).toMatchObject([{ Expiration: { Days: 9 } }, { AbortIncompleteMultipartUpload: { DaysAfterInitiation: 1 } }])
+    expect(await rules()).toMatchObject([{ Expiration: { Days: 9 } }])
     expect(await put('shop')).toBe('SignatureDoesNotMatch')
     expect([await put('shop', 'a', 'rotated-secret'), await put('reader', 'a', 'rotated-secret')]).toEqual(['ok', 'AccessDenied'])
     await fixture.rgw.users.modify('shop', { suspended: true })
@@ -122,7 +91,7 @@ describe('applying', () => {
 
   test('a secret changes despite another problem, and a policy replaces the built-in policy of its name', async () => {
     await apply('users: [{ name: app, secretKey: old-secret, policies: [readwrite] }]')
-    expect(await apply('users: [{ name: app, secretKey: app-secret, policies: [typo] }]')).toHaveLength(1)
+    expect(await apply('users: [{ name: app, secretKey: app-secret, policies: [typo] }]')).toContainEqual(expect.stringContaining('typo'))
     expect(await put('app')).toBe('ok')
     await apply('policies: [{ name: readwrite, document: { file: read.json } }]')
     expect(await put('app')).toBe('AccessDenied')
@@ -130,7 +99,7 @@ describe('applying', () => {
 
   test('only the missing files of a seed with several pages are uploaded', async () => {
     for (let n = 0; n < 1010; n++) writeDeep(join(folder, 'many', String(n)), '')
-    const text = 'buckets: [{ name: assets, seed: many }]'
+    const text = FULL.replace('seed: seed', 'seed: many')
     await apply(text)
     for (const Key of ['0', '999']) await fixture.s3.deleteObject({ Bucket: 'assets', Key })
     const upload = vi.spyOn(fixture.rgw.store.objects, 'put')
@@ -145,7 +114,7 @@ describe('applying', () => {
       users: [{ name: zoe, secretKey: other-secret }, { name: TESTKEY, secretKey: other-secret }, { name: new, policies: [typo] }]
       buckets: [{ name: private, anonymous: public }, { name: uploads, versioning: false }, { name: last }]`)
     const causes = [/'zoe'.*outside/, /'TESTKEY'/, /'typo' does not exist/, /belongs to 'zoe'/, /'uploads'.*Object Lock/]
-    expect(problems).toEqual(causes.map((cause) => expect.stringMatching(cause)))
+    expect(problems.filter((text) => text.includes('differs'))).toEqual(causes.map((cause) => expect.stringMatching(cause)))
     expect((await askSigned(fixture, 'GET', '/private?policy', keysOf('zoe'))).code).toBe('NoSuchBucketPolicy')
     expect((await askSigned(fixture, 'GET', '/last')).status).toBe(200)
   })

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as fc from 'fast-check'
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
-import { placeholderIn } from '../../../../src/base/mod.ts'
+import { placeholderIn, warningsLogger } from '../../../../src/base/mod.ts'
 import { Cluster } from '../../../../src/entry/library.ts'
 import { applySetupFile } from '../../../../src/rgw/gateway/setup/apply.ts'
 import { readSetupFile } from '../../../../src/rgw/gateway/setup/file.ts'
@@ -132,7 +132,14 @@ test('every other secret that looks like a placeholder causes a warning, which d
     `backup create ${join(folder, 'backup')} --passphrase-file ${file}`,
   ])
     warnings.push((await runCommandInside(['--dir', cluster.dir, ...line.split(' ')])).stderr)
-  const subjects = ['root user', 'dashboard', "user 'app'", 'URL', 'auth token', 'client secret', 'secret key', 'token', 'passphrase']
+  const subjects = ['root user', "user 'app'", 'URL', 'auth token', 'client secret', 'dashboard', 'secret key', 'token', 'passphrase']
   expect(warnings).toEqual(subjects.map((subject) => expect.stringMatching(new RegExp(`${subject}.* looks like a placeholder`))))
   expect(warnings.join()).not.toContain('HUSH')
+})
+
+test('a gateway without a cluster logs the warning', async () => {
+  const messages: string[] = []
+  const users = [{ uid: 'app', displayName: 'App', accessKey: 'app', secretKey: '$(SECRET)' }]
+  await (await startFixture({ rgw: { users, log: warningsLogger((_level, _fields, message) => messages.push(message)) } })).stop()
+  expect(messages).toEqual([expect.stringMatching(/user 'app' looks like a placeholder/)])
 })

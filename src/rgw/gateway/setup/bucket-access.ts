@@ -1,0 +1,95 @@
+// Applies the fields of a setup file that say who may use a bucket, and warns about access that they do not declare.
+
+import { fromUtf8 } from '../../../base/mod.ts'
+import { isPublicAcl } from '../../access/acl.ts'
+import { listOf } from '../../access/policies/minio-statements.ts'
+import { parseStoredPolicy } from '../../access/policies/parse-policy.ts'
+import { isPublicPolicy } from '../../access/policies/public.ts'
+import { xmlDocument } from '../../http/xml/mod.ts'
+import { CORS } from '../../service/calls/cors.ts'
+import type { Store } from '../../service/store.ts'
+import { accessUnder, BINDS_OWNER, blocks, isBlocked } from '../../storage/buckets/access.ts'
+import type { Bucket } from '../../storage/buckets/layout.ts'
+import { settingOf } from '../../storage/buckets/settings.ts'
+import { publicPolicy } from '../initial-records.ts'
+import { corsDocument } from './bucket-fields.ts'
+import { fail } from './fields.ts'
+import type { Setup } from './format.ts'
+import { quoted, type Run, warnOpen } from './run.ts'
+
+export type DeclaredBucket = Setup['buckets'][number]
+
+/** An S3 request that sets a sub-resource, or deletes it if there is no body. */
+export interface Change {
+  readonly what: string
+  readonly subResource: string
+  readonly body: string | undefined
+  readonly headers?: Record<string, string>
+}
+
+export function textOfSetting(bucket: Bucket, name: string): string | undefined {
+  const document = settingOf(bucket, name)
+  return document && fromUtf8(document)
+}
+
+const parsed = (policy: string) => parseStoredPolicy(policy, 'bucket', 'the bucket policy')
+
+/** The other statements stay, because they may be Denies. */
+function withoutPublicStatements(stored: string): string | undefined {
+  if (!isPublicPolicy(parsed(stored))) return stored
+  const document = JSON.parse(stored) as Record<string, unknown>
+  const isPublic = (statement: unknown): boolean => isPublicPolicy(parsed(JSON.stringify({ ...document, Statement: [statement] })))
+  const Statement = listOf(document['Statement']).filter((statement) => !isPublic(statement))
+  return Statement.length > 0 ? JSON.stringify({ ...document, Statement }) : undefined
+}
+
+function policyAfter(bucket: Bucket, { name, anonymous, policy }: DeclaredBucket): string | undefined {
+  if (policy) return policy === 'none' ? undefined : JSON.stringify(policy)
+  if (anonymous && anonymous !== 'none') return fromUtf8(publicPolicy(name, anonymous))
+  const stored = textOfSetting(bucket, 'policy')
+  return stored && anonymous === 'none' ? withoutPublicStatements(stored) : stored
+}
+
+export function* accessChanges(bucket: Bucket, declared: DeclaredBucket): Generator<Change> {
+  const { anonymous, policy, cors } = declared
+  const body = policyAfter(bucket, declared)
+  if (body !== textOfSetting(bucket, 'policy')) {
+    if (body && isBlocked(bucket, 'BlockPublicPolicy') && isPublicPolicy(parsed(body)))
+      fail("its public access block refuses a public policy; remove the block with 'aws s3api delete-public-access-block'")
+    const what = policy ? `${body ? 'set' : 'remove'} the policy` : `set the anonymous access to ${anonymous}`
+    const staysBinding = !policy && anonymous === 'none' && settingOf(bucket, BINDS_OWNER)
+    yield { what, subResource: 'policy', body, headers: staysBinding ? { 'x-amz-confirm-remove-self-bucket-access': 'true' } : {} }
+  }
+  // Any object may have a public ACL of its own, and this setting closes them all without reading them.
+  if (anonymous === 'none' && !isBlocked(bucket, 'IgnorePublicAcls')) {
+    const settings = Object.fromEntries(blocks.map((name) => [name, name === 'IgnorePublicAcls' || isBlocked(bucket, name)]))
+    yield { what: 'ignore public ACLs', subResource: 'publicAccessBlock', body: xmlDocument('PublicAccessBlockConfiguration', settings) }
+  }
+  const rules = cors?.length ? corsDocument(cors) : undefined
+  if (cors && rules !== textOfSetting(bucket, CORS.name))
+    yield { what: `${rules ? 'set' : 'remove'} the CORS rules`, subResource: CORS.name, body: rules }
+}
+
+/** Returns what makes a bucket public, and which other owners its ACL names. */
+export function openingsOf(store: Store, bucket: Bucket) {
+  const { isPolicyPublic, restrictPublicBuckets, ignorePublicAcls, ownership, acl = [] } = accessUnder(store.context.options, bucket)
+  const grants = ownership === 'BucketOwnerEnforced' ? [] : acl
+  return {
+    byPolicy: isPolicyPublic && !restrictPublicBuckets,
+    byAcl: !ignorePublicAcls && isPublicAcl(grants),
+    grantees: [...new Set(grants.flatMap(({ id }) => (id && id !== bucket.owner ? id : [])))],
+  }
+}
+
+/** @param bucket as it was before the changes. */
+export function warnAboutAccess(run: Run, bucket: Bucket, declared: DeclaredBucket): void {
+  const { anonymous, policy, cors } = declared
+  const { byPolicy, byAcl, grantees } = openingsOf(run.store, bucket)
+  const kept = !policy && (anonymous ?? 'none') === 'none' ? policyAfter(bucket, declared) : undefined
+  if (byPolicy && !anonymous && !policy) warnOpen(run, 'its policy makes it public', "declare that, or add 'anonymous: none'")
+  else if (kept && parsed(kept).statements.some(({ effect }) => effect === 'Allow'))
+    warnOpen(run, 'it has a policy that grants access', "declare the policy, or add 'policy: none'")
+  if (byAcl && anonymous !== 'none') warnOpen(run, 'its ACL makes it public', "set 'anonymous: none', or make the ACL private")
+  if (grantees.length > 0) warnOpen(run, `its ACL grants access to ${quoted(grantees)}`, 'make the ACL private, and use a policy')
+  if (!cors && settingOf(bucket, CORS.name)) warnOpen(run, 'it has CORS rules', "declare them, or add 'cors: none'")
+}
