@@ -54,7 +54,7 @@ export function fromGoSyntax(flags: Flags, argv: readonly string[]): string[] {
     const [start = '', typed = ''] = /^--?([A-Za-z][\w-]*)(?:=|$)/.exec(word) ?? []
     const [name = typed, flag] = Object.entries(flags).find(([long, { short }]) => typed === long || typed === short) ?? []
     const value = start.endsWith('=') ? word.slice(start.length) : undefined
-    if (!flag) words.push(typed.length > 1 ? `--${word.slice(word.startsWith('--') ? 2 : 1)}` : word)
+    if (!flag) words.push(/^-[a-z][a-z-]/.test(start) ? `-${word}` : word)
     else if (flag.value === undefined)
       words.push(...(value === undefined || parseSwitch({ name: `--${name}`, value }) ? [`--${name}`] : []))
     else if (value !== undefined) words.push(`--${name}=${value}`)

@@ -64,6 +64,7 @@ test.each<[string, Environment, object]>([
   ['', { [`${HOOK}ENABLE_X`]: 'off', [`${HOOK}ENDPOINT_X`]: 'http://a' }, { s3Webhooks: [] }],
   ['-S @both', {}, { s3Tls: { cert: at('both/public.crt'), key: at('both/private.key') } }],
   ['--S=@both -C @configured', {}, { s3Tls: { cert: at('both/public.crt') } }],
+  ['-Sabsent', {}, { s3Tls: false }],
   ['-C=@configured', {}, { s3Tls: { cert: at('configured/certs/public.crt') } }],
   ['--memlimit 2GiB', { MINIO_MEMLIMIT: '1G' }, { memoryBytes: 2 ** 31 }],
   ['--memory 1G --memlimit 2GiB', {}, { memoryBytes: 2 ** 30 }],
