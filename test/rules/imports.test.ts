@@ -305,7 +305,7 @@ describe('Node and packages', () => {
           .split('/')
           .slice(0, i.specifier.startsWith('@') ? 2 : 1)
           .join('/')
-        const isBundled = (name === 'ssh2' || /^dashboard\/(page|lab)\//.test(i.from)) && name in manifest.devDependencies
+        const isBundled = (['ssh2', 'mime'].includes(name) || /^dashboard\/(page|lab)\//.test(i.from)) && name in manifest.devDependencies
         if (!declared.includes(name) && !isBundled) return [`${i.from}: ${name} is not a dependency of package.json`]
         return packages[name]?.some((prefix) => i.from.startsWith(prefix)) ? [] : [`${i.from} may not import the package ${name}`]
       })

@@ -1,8 +1,5 @@
 // The content types of files that are uploaded without one, by their extensions.
-import imported from 'mime'
-
-/** The CommonJS files of the build load this ES module with `require`, and then take the whole module for its default export. */
-const mime = (imported as { readonly default?: typeof imported }).default ?? imported
+import mime from 'mime'
 
 /** Browsers and MinIO's client use this type instead of the registered one. */
 const ICON = 'image/x-icon'

@@ -1,5 +1,6 @@
 // --preserve: a file's mode, owner and times, in the metadata field in which MinIO's client keeps them.
-import { chmodSync, chownSync, statSync, utimesSync } from 'node:fs'
+import { chmodSync, statSync, utimesSync } from 'node:fs'
+import { setOwnerIfRoot } from '../../env/node/modes.ts'
 import type { Content } from './upload.ts'
 
 const HEADER = 'x-amz-meta-mc-attrs'
@@ -23,7 +24,7 @@ export function applyAttributes(path: string, headers: Content['headers']): void
     return Number(whole) + Number(nanoseconds) / Number(SECOND_NS)
   }
   const [uid, gid, mode, atime, mtime] = ['uid', 'gid', 'mode', 'atime', 'mtime'].map(numberOf)
-  if (uid !== undefined && gid !== undefined && process.getuid?.() === 0) chownSync(path, uid, gid)
+  if (uid !== undefined && gid !== undefined) setOwnerIfRoot(path, uid, gid)
   if (mode !== undefined) chmodSync(path, mode & 0o777)
   if (mtime !== undefined) utimesSync(path, new Date((atime ?? mtime) * 1000), new Date(mtime * 1000))
 }

@@ -1,5 +1,5 @@
 // Keeps files and folders that hold secrets private to their owner, whatever the umask. Windows ignores modes.
-import { chmodSync, statSync } from 'node:fs'
+import { chmodSync, chownSync, statSync } from 'node:fs'
 import { codeOf, thisSystem } from './system.ts'
 
 /** Removes all access of group and others. A path that is missing, is another user's, or is on a file system without modes stays as it is. */
@@ -22,4 +22,9 @@ export const isOpenToAll = (path: string): boolean => {
 /** For a process that belongs to Sepiola alone: LevelDB creates its files with the umask. */
 export function createPrivateFiles(): void {
   if (thisSystem !== 'windows') process.umask(0o077)
+}
+
+/** Gives a file another owner. Only root can do that, so it does nothing for other users. */
+export function setOwnerIfRoot(path: string, uid: number, gid: number): void {
+  if (process.getuid?.() === 0) chownSync(path, uid, gid)
 }
