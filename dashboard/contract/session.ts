@@ -39,6 +39,11 @@ export type SignInRequest =
   | { readonly accessKey: string; readonly secretKey: string }
   | { readonly provider: string; readonly secret: string; readonly response: string; readonly page: string }
 
+export interface SignedOut {
+  /** The page that the browser must open to sign out at the identity provider too. */
+  readonly url?: string | undefined
+}
+
 export interface SessionState {
   /** False if the server provides only the laboratory. */
   readonly hasCluster: boolean

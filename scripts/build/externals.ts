@@ -31,7 +31,7 @@ export const builtins: Plugin = {
 const isPartOf = (packages: readonly string[], id: string): boolean => packages.some((name) => id === name || id.startsWith(`${name}/`))
 
 /** Whether a dependency consists of ES modules, which any bundler can include. */
-const isImported = (id: string): boolean => isPartOf(['@noble/hashes', 'openid-client', 're2js', 'vitest'], id)
+const isImported = (id: string): boolean => isPartOf(['@noble/hashes', 're2js', 'vitest'], id)
 const installed = Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies })
 export const isRequired = (id: string): boolean => !isImported(id) && isPartOf([...installed, 'ssh2'], id)
 

@@ -64,7 +64,6 @@ const packages: Readonly<Record<string, readonly string[]>> = {
   preact: ['dashboard/page/'],
   '@preact/signals': ['dashboard/page/'],
   mime: ['src/base/text/content-types.ts'],
-  'openid-client': ['dashboard/server/s3/openid.ts'],
   yaml: ['src/rgw/gateway/setup/document.ts'],
   re2js: ['src/base/caps/argument-rules.ts', 'src/rgw/workers/events/filter.ts'],
   chardet: ['dashboard/page/browse/'],

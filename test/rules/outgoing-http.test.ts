@@ -24,7 +24,6 @@ test('nothing calls the global fetch', () => {
 })
 
 test.each([
-  ['openid-client', 'boundedFetch'],
   ['@opentelemetry/exporter-trace-otlp-proto', 'Routes'],
   ['@aws-sdk/credential-provider-web-identity', 'Routes'],
 ])('%s makes its requests with %s', (library, tool) => {

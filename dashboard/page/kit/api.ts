@@ -1,7 +1,14 @@
 // The client of the dashboard's API, and its session. Paths are relative to api/.
 import { signal } from '@preact/signals'
 import type { CommandOutcome } from '../../contract/commands.ts'
-import { type ErrorResponse, type SessionState, type SignInRequest, TOKEN_HEADER, TOKEN_PARAMETER } from '../../contract/session.ts'
+import {
+  type ErrorResponse,
+  type SessionState,
+  type SignedOut,
+  type SignInRequest,
+  TOKEN_HEADER,
+  TOKEN_PARAMETER,
+} from '../../contract/session.ts'
 import { ACCEPTS_TICKET, type Ticket } from '../../contract/tickets.ts'
 import { stored } from './stored.ts'
 import { kitText } from './texts.ts'
@@ -103,7 +110,10 @@ export async function signIn(credentials: SignInRequest): Promise<void> {
 
 export async function signOut(): Promise<void> {
   // Discarding the token makes the session unusable even if this request fails.
-  await request('session', {}, { method: 'DELETE' }).catch((error) => console.debug('cannot end the session', error))
+  const ended = await request('session', {}, { method: 'DELETE' })
+    .then((response): Promise<SignedOut> => response.json())
+    .catch((error) => console.debug('cannot end the session', error))
   token.value = ''
   session.value = signedOut()
+  if (ended?.url) location.assign(ended.url)
 }

@@ -8,7 +8,7 @@ import { clearInterval, setInterval } from 'node:timers'
 import { isInterruption, logUnless, processLog, randomSecret } from '../../../src/base/mod.ts'
 import { withDeadline } from '../../../src/env/mod.ts'
 import { timers } from '../../../src/env/node/timers.ts'
-import { TOKEN_HEADER, TOKEN_PARAMETER } from '../../contract/session.ts'
+import { type SignedOut, TOKEN_HEADER, TOKEN_PARAMETER } from '../../contract/session.ts'
 import type { Call, UserKey } from './route.ts'
 import { isSameSecret } from './secrets.ts'
 
@@ -25,6 +25,8 @@ const CHECK_WAIT_MS = 1000
 export interface Identity {
   /** Absent for an administrator. */
   readonly s3User?: { readonly party: string; readonly name: string; readonly key: UserKey }
+  /** After single sign-on, the page at which the identity provider ends its own session. */
+  readonly signOutUrl?: string | undefined
   /** Present after a sign-in with an access key. Rejects if the cluster cannot answer. */
   isStillValid?(): Promise<boolean>
 }
@@ -84,10 +86,11 @@ export class Sessions {
     return session.identity
   }
 
-  close(call: Call): void {
+  close(call: Call): SignedOut {
     const session = this.#of(call)
     if (session) this.#end(session)
     this.#setCookie(call, '; Max-Age=0')
+    return { url: session?.identity.signOutUrl }
   }
 
   /** Ends the session if its access key no longer works. While the cluster cannot answer, the session continues. */

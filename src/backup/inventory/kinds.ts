@@ -253,7 +253,7 @@ const GATEWAY = {
     configKeys: 'rgw/keys/',
     fields: `RgwPair RgwStorageClass RgwAccessKey RgwServiceAccount RgwQuota RgwUser RgwSwiftItem RgwTableHeader RgwAccount RgwMember RgwGroup
       RgwManagedPolicy RgwPolicyVersion RgwRole RgwOidcProvider RgwSecret RgwUsage RgwUsageCategory RgwTopic RgwReplicationTarget
-      RgwSignOn.* RgwUser.sign_on`,
+      RgwSignOn.* RgwUser.sign_on RgwManagedPolicy.is_namesake`,
     gateway: 'root meta users.uid users.keys roles roles. oidc oidc. iam usage',
   },
   buckets: {

@@ -9,13 +9,13 @@ export interface OpenIdProvider {
   readonly clientId: string
   /** Omit it for a public client. */
   readonly clientSecret?: string | undefined
-  /** The claim that names a user's policies. Default: policy. */
+  /** The claim that names a user's policies, or its path, such as realm_access.roles. Default: policy. */
   readonly claimName?: string | undefined
   /** The policies of every user of this provider. They replace `claimName`. */
   readonly rolePolicies?: readonly string[] | undefined
   /** Also takes claims from the provider's UserInfo endpoint. Default: false. */
   readonly usesUserInfo?: boolean | undefined
-  /** The scopes of a sign-in. Default: openid, and those of profile, email, groups and the claim's name that the provider offers. */
+  /** The scopes of a sign-in. Default: openid, and those that the provider offers of profile, email, groups, the claim's name, and names with minio or sepiola. */
   readonly scopes?: readonly string[] | undefined
   /** The provider's name on the sign-in page. */
   readonly displayName?: string | undefined

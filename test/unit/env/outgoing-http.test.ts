@@ -10,7 +10,7 @@ import { getCACertificates, setDefaultCACertificates } from 'node:tls'
 import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { postJson } from '../../../cluster/daemons/post-json.ts'
 import { sendSpans } from '../../../src/env/node/otlp.ts'
-import { boundedFetch, requestJson } from '../../../src/rgw/http/client/json.ts'
+import { requestJson, requestText } from '../../../src/rgw/http/client/json.ts'
 import { fetchProviderJson } from '../../../src/rgw/http/client/provider-json.ts'
 import { push } from '../../../src/rgw/http/client/push.ts'
 import { httpTransport } from '../../../src/s3/client/http-transport.ts'
@@ -44,9 +44,9 @@ const callers: Record<string, (origin: string) => Promise<unknown>> = {
     const { code, stderr } = await ownMc(['cat', 's/one/k'], variables)
     if (code !== 0) throw new Error(stderr)
   },
-  "Vault and STS's user information": (origin) => requestJson(`${origin}/one/k`, { method: 'POST', body: '{}' }),
+  Vault: (origin) => requestJson(`${origin}/one/k`, { method: 'POST', body: '{}' }),
   "a provider's keys": (origin) => fetchProviderJson(`${origin}/one/k`, []),
-  "the console's sign-in": (origin) => boundedFetch(`${origin}/one/k`, { method: 'POST', body: new URLSearchParams({ a: 'b' }) }),
+  "a provider's tokens and user information": (origin) => requestText(`${origin}/one/k`, { method: 'POST', body: 'a=b' }),
   webhooks: (origin) => pushTo(`${origin}/one/k`),
   'the health webhook': async (origin) => {
     const status = await postJson(`${origin}/one/k`, '', '{}', new AbortController().signal)

@@ -132,13 +132,16 @@ function decode(unread: UnreadParams, name: string, shape: Shape): Value | undef
   return text === undefined ? undefined : decodeScalar(text, name, shape)
 }
 
+const TOKEN_MAX = 200_000
+
 /** Any text that XML can carry, up to AWS's length. */
 const freeText = (shape: Shape): Shape => ({ ...shape, min: Math.min(shape.min ?? 0, 1), pattern: /^[\P{Cc}\t\n\r]*$/u })
 
 /** The shape of a parameter where the gateway accepts more than AWS does. */
 function relaxed(operation: string, name: string, shape: Shape): Shape {
-  // This parameter is MinIO's.
-  if (name === 'WebIdentityAccessToken') return { type: 'string', min: 1, max: 20_000 }
+  // A token with hundreds of groups is longer than AWS allows. The access token is MinIO's parameter.
+  if (name === 'WebIdentityToken') return { ...shape, max: TOKEN_MAX }
+  if (name === 'WebIdentityAccessToken') return { type: 'string', min: 1, max: TOKEN_MAX }
   // The command line and earlier releases create names that IAM would refuse. They must stay reachable.
   const isExisting =
     name === 'AccessKeyId' ||

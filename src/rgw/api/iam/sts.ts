@@ -20,8 +20,8 @@ import { uniqueIdOf } from '../../storage/identities/users.ts'
 import { questionOf } from './authorize.ts'
 import type { ServiceCall, ServiceOperations } from './call.ts'
 import { type SessionTags, tagsOfRequest } from './session-tags.ts'
-import { signOnTokenOf } from './sign-on-token.ts'
-import { webIdentityOf } from './web-identity.ts'
+import { providerByClaim, signOnTokenOf } from './sign-on-token.ts'
+import { notRegistered, registeredProviderOf, webIdentityOf } from './web-identity.ts'
 
 /** The maximum length of a session policy, and of a session's claims. Both are sent in the session token with every request. */
 const PACKED_MAX = 2048
@@ -106,13 +106,13 @@ async function assumeNoRole(call: ServiceCall): Promise<XmlNode> {
 }
 
 /** Issues credentials for a user of single sign-on. @throws ServiceError, SepiolaError. */
-async function signOn(unsigned: ServiceCall): Promise<XmlNode> {
+async function signOn(unsigned: ServiceCall, token: Awaited<ReturnType<typeof signOnTokenOf>>): Promise<XmlNode> {
   const { input, store } = unsigned
-  const { provider, claims, subject, audience, issuer } = await signOnTokenOf(unsigned)
+  const { provider, claims, subject, audience, issuer } = token
   const asked = input.integer('DurationSeconds')
   const { user, requester, session, seconds } = await signIn(store, {
     ...unsigned,
-    ...{ provider, claims, hasOwnScopes: false },
+    ...{ provider, claims },
     wish: { seconds: asked ?? ROLE_S, isDefault: asked === undefined, name: input.text('RoleSessionName') },
     limitsFor: (holder) => policiesIn(unsigned, scopeOf(holder), ofMinio),
   })
@@ -134,6 +134,30 @@ async function roleScopeIn({ input, store }: ServiceCall): Promise<string> {
   return (await store.accounts.brief(input.required('RoleArn').split(':')[4] ?? ''))?.id ?? ''
 }
 
+async function roleIn(call: ServiceCall): Promise<Role | undefined> {
+  const arn = call.input.required('RoleArn')
+  const name = arn.slice(arn.lastIndexOf('/') + 1)
+  return /^[\w+=,.@-]{1,64}$/.test(name) ? call.store.roles.brief(name, await roleScopeIn(call)) : undefined
+}
+
+/**
+ * MinIO ignores a RoleArn that it does not know, and its samples send one of AWS's form. It counts as a placeholder only if neither the
+ * role nor the token's issuer is known to IAM. The token is verified first, so that strangers cannot list roles.
+ */
+async function signOnDespiteArn(call: ServiceCall, scope: string): Promise<XmlNode> {
+  if (!providerByClaim(call)) throw notRegistered(scope)
+  const token = await signOnTokenOf(call).catch((error: unknown) => {
+    if (!(error instanceof ServiceError)) throw error
+    throw new ServiceError(
+      error.code,
+      `For single sign-on: ${error.message} For an IAM role: ${notRegistered(scope).message}`,
+      error.status,
+    )
+  })
+  if (await roleIn(call)) throw notRegistered(scope)
+  return signOn(call, token)
+}
+
 /**
  * Returns the requested role if the caller can assume it with these session tags. @param claims of a web identity, as condition keys.
  * @throws ServiceError AccessDenied.
@@ -145,8 +169,7 @@ async function trustingRole(
   claims?: ReadonlyMap<string, readonly string[]>,
 ): Promise<Role> {
   const arn = call.input.required('RoleArn')
-  const name = arn.slice(arn.lastIndexOf('/') + 1)
-  const role = /^[\w+=,.@-]{1,64}$/.test(name) ? await call.store.roles.brief(name, await roleScopeIn(call)) : undefined
+  const role = await roleIn(call)
   if (!role || roleArn(role.name, role.path) !== arn.replace(/^arn:aws[a-z-]*:iam::[^:]*:/, 'arn:aws:iam:::'))
     throw noSuchRole(call, action, arn)
   const [account, scope] = [arnAccount(role), scopeOf(role)]
@@ -179,10 +202,13 @@ export const stsOperations: ServiceOperations = {
     takes: ['RoleArn', 'RoleSessionName', 'DurationSeconds', 'Policy', 'PolicyArns', 'WebIdentityToken', 'WebIdentityAccessToken'],
     needs: nothing,
     async run(unsigned) {
-      if (lacksRole(unsigned)) return signOn(unsigned)
+      if (lacksRole(unsigned)) return signOn(unsigned, await signOnTokenOf(unsigned))
+      const scope = await roleScopeIn(unsigned)
+      const provider = await registeredProviderOf(unsigned, scope)
+      if (!provider) return signOnDespiteArn(unsigned, scope)
       if (unsigned.input.text('WebIdentityAccessToken') !== undefined)
         throw new ServiceError('ValidationError', 'WebIdentityAccessToken cannot be used with an IAM role. Remove it.')
-      const { provider, subject, audience, claims, tags } = await webIdentityOf(unsigned, await roleScopeIn(unsigned))
+      const { subject, audience, claims, tags } = await webIdentityOf(unsigned, provider)
       const name = providerName(provider.url)
       // Two providers may use the same subject.
       const uid = `${WEB_IDENTITY}${name}/${subject}`

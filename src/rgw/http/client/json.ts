@@ -9,7 +9,7 @@ const BYTES_MAX = 256 << 10
 
 const sharedRoutes = lazyRoutes()
 
-async function readBody(url: string, response: IncomingMessage): Promise<Buffer<ArrayBuffer>> {
+async function readBody(url: string, response: IncomingMessage): Promise<Buffer> {
   const chunks: Uint8Array[] = []
   let size = 0
   try {
@@ -27,11 +27,20 @@ async function readBody(url: string, response: IncomingMessage): Promise<Buffer<
 
 type Sent = Partial<Exchange>
 
-function send(url: string, sent: Sent, routes: Routes): Promise<{ response: IncomingMessage; body: Buffer<ArrayBuffer> }> {
+/** Redirects are not followed. @throws ConnectionError, or Error on a timeout or an oversized response. */
+export async function requestText(
+  url: string,
+  sent: Sent,
+  routes = sharedRoutes(),
+): Promise<{ status: number; type: string; text: string }> {
   const address = new URL(url)
   if (address.protocol !== 'http:' && address.protocol !== 'https:') throw new Error(`${url} is not an HTTP or HTTPS URL`)
   const request = { timeoutMs: TIMEOUT_MS, ...sent, headers: { accept: 'application/json', ...sent.headers } }
-  return exchange(routes.to(address.origin), address, request, async (response) => ({ response, body: await readBody(url, response) }))
+  return exchange(routes.to(address.origin), address, request, async (response) => ({
+    status: response.statusCode ?? 0,
+    type: response.headers['content-type'] ?? '',
+    text: String(await readBody(url, response)),
+  }))
 }
 
 /**
@@ -39,10 +48,9 @@ function send(url: string, sent: Sent, routes: Routes): Promise<{ response: Inco
  * @throws ConnectionError, or Error on a timeout, an oversized response or invalid JSON.
  */
 export async function requestJson(url: string, sent: Sent = {}, routes = sharedRoutes()): Promise<{ status: number; json: unknown }> {
-  const { response, body } = await send(url, sent, routes)
-  const status = response.statusCode ?? 0
-  if (status >= 300 && !response.headers['content-type']?.includes('json')) return { status, json: undefined }
-  const json = jsonOrUndefined(body.toString())
+  const { status, type, text } = await requestText(url, sent, routes)
+  if (status >= 300 && !type.includes('json')) return { status, json: undefined }
+  const json = jsonOrUndefined(text)
   // The parser's message quotes the body, which an anonymous caller must not see.
   if (json === undefined) throw new Error(`the response from ${url} is not JSON`)
   return { status, json }
@@ -54,16 +62,4 @@ export async function fetchJson(url: string, routes?: Routes): Promise<unknown> 
   if (status !== 200)
     throw new Error(`${url} returned status ${status}${status >= 300 && status < 400 ? ', and redirects are not followed' : ''}`)
   return json
-}
-
-/** Replaces `fetch` in a library, with the proxies and limits of `requestJson`. Redirects are not followed. */
-export async function boundedFetch(url: string, init: RequestInit, timeoutMs = TIMEOUT_MS): Promise<Response> {
-  const given = new Request(url, init)
-  const body = given.body ? new Uint8Array(await given.arrayBuffer()) : undefined
-  const sent = { method: given.method, headers: Object.fromEntries(given.headers), body, timeoutMs }
-  const { response, body: received } = await send(url, { ...sent, signal: init.signal ?? undefined }, sharedRoutes())
-  const headers = Object.entries(response.headersDistinct).flatMap(([name, values = []]) =>
-    values.map((value): [string, string] => [name, value]),
-  )
-  return new Response(received.byteLength > 0 ? received : null, { status: response.statusCode ?? 0, headers })
 }

@@ -11,7 +11,7 @@ import { S3Error } from '../../common/errors.ts'
 import { type IssuedSession, isTokenOf } from '../../storage/identities/sessions.ts'
 import { type AccessKey, anonymous, type User, uniqueIdOf } from '../../storage/identities/users.ts'
 import { checkCallerActive } from '../calls/suspension.ts'
-import { checkSignOn, grantOf, rightsEndMs } from '../sign-on/validity.ts'
+import { checkSignOn, grantOf, rightsEndMs, splitClaims } from '../sign-on/validity.ts'
 import type { Store } from '../store.ts'
 
 export interface KeyHolder {
@@ -135,7 +135,8 @@ async function ofSession(store: Store, accessKey: string, text: string): Promise
   const token = factsOf(session)
   if (roleName === undefined) {
     const requester = limitedBy(await creatorOf(store, user, session), await sessionLimit(store, session, scopeOf(user)))
-    const signOn = session.signOn && { jwt: session.signOn.claims, isSignedOn: requester.sessionPolicies === undefined }
+    const jwt = session.signOn && { ...(user.signOn && splitClaims(user.signOn).inRecord), ...session.signOn.claims }
+    const signOn = jwt && { jwt, isSignedOn: requester.sessionPolicies === undefined }
     return { user, secret, requester: { ...requester, ...signOn, token } }
   }
   const role = await store.roles.brief(roleName, scopeOf(session))

@@ -9,8 +9,15 @@ import type { SignOn } from '../../storage/identities/users.ts'
 /** The claims of a token whose signature, issuer, audience and expiry have been verified. */
 export type VerifiedClaims = Readonly<Record<string, unknown>>
 
-/** The session token carries the claims in every request. */
-const CLAIMS_MAX_BYTES = 8 << 10
+/** The scopes that the server has requested for a token, and the others that the provider offers. */
+export interface Scopes {
+  readonly requested: readonly string[]
+  readonly others: readonly string[]
+}
+
+/** The user's record holds the claims. */
+const CLAIMS_MAX_BYTES = 128 << 10
+const LISTED_MAX = 40
 
 export const refused = (message: string): ServiceError => new ServiceError('AccessDenied', message, 403)
 export const claimTexts = (value: unknown): string[] =>
@@ -43,11 +50,47 @@ export function policiesInClaim(provider: OpenIdProvider, claims: VerifiedClaims
   return [...new Set(names)].flatMap((name) => [name, name.replace(/^\//, '')].find(exists) ?? [])
 }
 
-export function noPolicy(provider: OpenIdProvider, claims: VerifiedClaims): ServiceError {
-  const [claim, names] = [quote(claimNameOf(provider)), claimTexts(policyClaimOf(provider, claims))]
-  const cause =
-    names.length > 0
-      ? `The claim ${claim} names ${quote(names.join(', '))}, but no such policy exists.`
-      : `The identity provider sent no policy in the claim ${claim}. It sent the claims ${Object.keys(claims).slice(0, 40).join(', ')}. A claim that is only in UserInfo needs the setting CLAIM_USERINFO.`
+/** Entra ID omits the groups of a user who has more than 200, and says so in another claim. */
+export function isClaimWithheld(provider: OpenIdProvider, claims: VerifiedClaims): boolean {
+  const name = claimNameOf(provider)
+  const isElsewhere = Object.hasOwn(Object(claims['_claim_names']), name) || (name === 'groups' && Boolean(claims['hasgroups']))
+  return isElsewhere && policyClaimOf(provider, claims) === undefined
+}
+
+const listed = (names: readonly string[]): string => names.slice(0, LISTED_MAX).join(', ')
+
+function whyUnnamed(claim: string, value: unknown): string {
+  const texts = claimTexts(value).filter(Boolean)
+  if (texts.length === 0)
+    return [value].flat().some(isObject)
+      ? `The claim ${claim} holds objects instead of names. Make the identity provider send a list of texts, or set CLAIM_NAME to the path of one.`
+      : `The claim ${claim} is empty. Give the user a group or role at the identity provider.`
+  const ofPaths = texts.some((text) => text.includes('/'))
+    ? ' A full group path must match as a whole, with or without its first slash.'
+    : ''
+  return `The claim ${claim} names ${quote(texts.join(', '))}, but no such policy exists. Create a policy with one of these names, in the same case.${ofPaths}`
+}
+
+function whyMissing(claim: string, { usesUserInfo }: OpenIdProvider, claims: VerifiedClaims, scopes: Scopes | undefined): string {
+  const ofScopes = !scopes
+    ? 'request the token with the scope that carries the claim'
+    : `add the claim's scope to SCOPES (requested: ${listed(scopes.requested)}${scopes.others.length > 0 ? `; also offered: ${listed(scopes.others)}` : ''})`
+  const remedies = [
+    'give the user a group or role at the provider',
+    ofScopes,
+    ...(usesUserInfo ? [] : ['set CLAIM_USERINFO=on if the claim is only in UserInfo']),
+    'or set CLAIM_NAME to another claim',
+  ]
+  return `The identity provider sent no policy in the claim ${claim}. It sent the claims ${listed(Object.keys(claims))}. To correct this, ${remedies.join(', ')}.`
+}
+
+/** @param scopes undefined if a client has requested the token. */
+export function noPolicy(provider: OpenIdProvider, claims: VerifiedClaims, scopes: Scopes | undefined): ServiceError {
+  const [claim, value] = [quote(claimNameOf(provider)), policyClaimOf(provider, claims)]
+  const cause = isClaimWithheld(provider, claims)
+    ? `The identity provider has omitted the claim ${claim}, because the user has too many groups. Make it send only the groups that are assigned to the application, or use app roles and CLAIM_NAME=roles.`
+    : value === undefined
+      ? whyMissing(claim, provider, claims, scopes)
+      : whyUnnamed(claim, value)
   return refused(`This user has no policy. ${cause} Ask an administrator for access.`)
 }

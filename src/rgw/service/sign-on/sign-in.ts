@@ -18,17 +18,27 @@ import { asOperator } from '../identities/administration.ts'
 import type { Caller } from '../identities/caller.ts'
 import { policyArnsOf, rootAccountOf } from '../identities/root-account.ts'
 import type { Store } from '../store.ts'
-import { claimTexts, keptClaims, noPolicy, policiesInClaim, policyClaimOf, refused, type VerifiedClaims } from './claims.ts'
+import {
+  claimTexts,
+  isClaimWithheld,
+  keptClaims,
+  noPolicy,
+  policiesInClaim,
+  policyClaimOf,
+  refused,
+  type Scopes,
+  type VerifiedClaims,
+} from './claims.ts'
 import { permitSignIn, type SessionWish } from './denial.ts'
-import { grantOf } from './validity.ts'
+import { grantOf, splitClaims } from './validity.ts'
 
 const NAME_MAX = 256
 
 export interface SignInRequest extends Pick<Caller, 'id' | 'peer' | 'headers' | 'region'> {
   readonly provider: OpenIdProvider
   readonly claims: VerifiedClaims
-  /** The server has chosen the token's scopes, so a missing claim is not a client's omission. */
-  readonly hasOwnScopes: boolean
+  /** Set if the server has requested the token, so that a missing claim is not a client's omission. */
+  readonly scopes?: Scopes
   readonly wish: SessionWish
   /** Returns the session policies. It throws to refuse the sign-in. */
   limitsFor?(user: User): Promise<Pick<Session, 'policies' | 'policyArns'>>
@@ -83,8 +93,9 @@ function afterSignIn(user: User, signOn: SignOn): User {
 }
 
 /** A provider omits a claim whose scope was not requested, and a token for another audience often lacks it too. */
-function provesLackOfPolicies({ provider, claims, hasOwnScopes }: SignInRequest): boolean {
-  return claimTexts(claims['aud']).includes(provider.clientId) && (hasOwnScopes || policyClaimOf(provider, claims) !== undefined)
+function provesLackOfPolicies({ provider, claims, scopes }: SignInRequest): boolean {
+  if (!claimTexts(claims['aud']).includes(provider.clientId) || isClaimWithheld(provider, claims)) return false
+  return scopes !== undefined || policyClaimOf(provider, claims) !== undefined
 }
 
 /** Decides a sign-in for the user as it would be afterwards. @throws ServiceError, S3Error UserSuspended. */
@@ -92,7 +103,7 @@ async function admit(store: Store, request: SignInRequest, user: User, signOn: S
   const requester = { ...(await store.requesters.ofUser(user)), jwt: signOn.claims }
   await checkCallerActive(store.users, user, requester)
   const seconds = permitSignIn({ ...request, store, user, requester, grant: undefined }, request.wish)
-  const identity = { uid: user.uid, userId: uniqueIdOf(user), signOn: { grant: grantOf(signOn), claims: signOn.claims } }
+  const identity = { uid: user.uid, userId: uniqueIdOf(user), signOn: { grant: grantOf(signOn), claims: splitClaims(signOn).inToken } }
   return { user, requester, seconds, session: { ...identity, ...(await request.limitsFor?.(user)) } }
 }
 
@@ -116,7 +127,7 @@ export async function signIn(store: Store, request: SignInRequest): Promise<Sign
   const admin = asOperator(store)
   if (signOn.policies.length === 0) {
     if (known && provesLackOfPolicies(request)) await admin.updateUser(uid, (before) => afterSignIn(before, signOn))
-    throw noPolicy(provider, claims)
+    throw noPolicy(provider, claims, request.scopes)
   }
   if (!known) {
     const fresh = { uid, displayName: name, signOn, ...membership }

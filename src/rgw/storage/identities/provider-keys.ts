@@ -45,10 +45,12 @@ async function fetchKeys(issuer: Issuer, fetchJson: FetchJson): Promise<Publishe
   if (typeof address !== 'string' || !/^https?:\/\//.test(address))
     throw new Error("the identity provider's OpenID configuration has no valid jwks_uri (the URL of its signing keys)")
   if (url.startsWith('https:') && !address.startsWith('https:'))
-    throw new Error("the identity provider's jwks_uri must use HTTPS, because the provider's URL does")
+    throw new Error(
+      "the identity provider's jwks_uri must use HTTPS, because the provider's URL does; if the provider is behind a proxy, set its public URL in its own settings",
+    )
   const keys = ((await fetchJson(address, thumbprints)) as { keys?: unknown } | null)?.keys
   if (!Array.isArray(keys) || keys.length > KEYS_MAX)
-    throw new Error(`the identity provider's jwks_uri did not return a list of at most ${KEYS_MAX} keys`)
+    throw new Error(`the identity provider's jwks_uri did not return a list of at most ${KEYS_MAX} keys; give the provider a signing key`)
   return { configuration, keys: keys.filter((key) => typeof key === 'object' && key !== null) }
 }
 

@@ -124,7 +124,8 @@ describe.each(operations)('$service $name', (operation) => {
       if (max === undefined || type === 'list' || member === 'MaxItems') continue
       // Names that exist already may be longer than AWS allows.
       const isExisting = /^(?:Marker|AccessKeyId|UserName|PolicyName)$/.test(member) && !/^(?:CreateUser$|CreatePolicy$|Put)/.test(name)
-      const tooLong = 'a'.repeat((isExisting || (member === 'UserName' && name !== 'CreateUser') ? 2048 : max) + 1)
+      const limit = member === 'WebIdentityToken' ? 200_000 : isExisting || (member === 'UserName' && name !== 'CreateUser') ? 2048 : max
+      const tooLong = 'a'.repeat(limit + 1)
       replies.set(member, await call(fixture, name, { ...sample, [member]: type === 'integer' ? String(max + 1) : tooLong }))
     }
     expect([...replies].filter(([, reply]) => reply.code !== 'ValidationError').map(([what]) => what)).toEqual([])

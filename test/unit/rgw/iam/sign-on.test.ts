@@ -56,7 +56,7 @@ test.each([
 test.each([
   [undefined, /no policy in the claim .groups.\. It sent the claims .*preferred_username/],
   [['staff'], /names .staff., but no such policy exists/],
-  [['readonly', 'g'.repeat(9000)], /exceed the limit/],
+  [['readonly', 'g'.repeat(135_000)], /exceed the limit/],
 ])('a user with unusable groups is refused, and leaves no record: %#', async (groups, message) => {
   expect(textOf(await exchange(await tokenFor(groups)), 'Message')).toMatch(message)
   expect(await uid()).toBe('')
