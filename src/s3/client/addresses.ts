@@ -6,8 +6,22 @@ import type { S3Endpoint, S3Response } from './types.ts'
 
 export const DEFAULT_REGION = 'us-east-1'
 const AWS_DOMAINS = ['amazonaws.com', 'amazonaws.com.cn']
-/** The other services whose users know a bucket as BUCKET.ENDPOINT, with the number of labels between the bucket and the domain. */
-const HOSTING_DOMAINS = { 'storage.googleapis.com': 0, 'digitaloceanspaces.com': 1, 'aliyuncs.com': 1, 'backblazeb2.com': 2 }
+/** The endpoints of the other services whose users know a bucket as BUCKET.ENDPOINT. A `*` stands for one label, such as a region. */
+const HOSTING_ENDPOINTS = [
+  'storage.googleapis.com',
+  '*.digitaloceanspaces.com',
+  '*.aliyuncs.com',
+  '*.your-objectstorage.com',
+  '*.linodeobjects.com',
+  's3.*.backblazeb2.com',
+  's3.*.scw.cloud',
+  's3.wasabisys.com',
+  's3.*.wasabisys.com',
+  // An account's ID, and then a jurisdiction. The first endpoint that matches counts.
+  '*.eu.r2.cloudflarestorage.com',
+  '*.fedramp.r2.cloudflarestorage.com',
+  '*.r2.cloudflarestorage.com',
+].map((endpoint) => endpoint.split('.'))
 /** The codes with which Alibaba's, Tencent's and Huawei's servers refuse a bucket in the path. */
 const NEEDS_VIRTUAL_HOST = ['SecondLevelDomainForbidden', 'PathStyleDomainForbidden', 'VirtualHostDomainRequired']
 
@@ -46,8 +60,9 @@ function parseAwsHost(hostname: string): AwsHost | undefined {
 
 /** Splits a URL such as https://BUCKET.s3.REGION.amazonaws.com. @returns undefined if the host is not known to name a bucket. */
 export function bucketInHost({ protocol, host, hostname }: URL): { origin: string; bucket: string } | undefined {
-  const hosted = Object.entries(HOSTING_DOMAINS).map(([domain, count]) => labelsBelow(hostname, domain).slice(0, -count || undefined))
-  const bucket = parseAwsHost(hostname)?.bucket ?? hosted.flat().join('.')
+  const labels = hostname.split('.')
+  const endpoint = HOSTING_ENDPOINTS.find((one) => one.every((label, at) => label === '*' || label === labels.at(at - one.length)))
+  const bucket = parseAwsHost(hostname)?.bucket ?? (endpoint ? labels.slice(0, -endpoint.length).join('.') : '')
   // s3.REGION.aliyuncs.com is an endpoint, and no bucket has so short a name.
   return bucket.length < 3 ? undefined : { origin: `${protocol}//${host.slice(bucket.length + 1)}`, bucket }
 }

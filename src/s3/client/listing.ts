@@ -1,9 +1,10 @@
 // Lists a bucket on any S3 server, page by page. A page is used only if it says whether more follows, and if it leads further.
 // Entries come in the server's order, which is not always that of their keys: SeaweedFS sorts each folder by itself.
+import { isIP } from 'node:net'
 import { rethrowUnless, SepiolaError } from '../../base/mod.ts'
 import type { XmlElement } from '../xml/mod.ts'
 import type { S3Client } from './client.ts'
-import { textIn, wrongAnswer } from './errors.ts'
+import { isRefusal, textIn, wrongAnswer } from './errors.ts'
 
 /** AWS returns empty pages while it skips delete markers. */
 const EMPTY_PAGES_MAX = 100_000
@@ -61,6 +62,19 @@ function positionAfter(page: XmlElement, decode: Decode, last: ListedEntry | und
   return token ? { 'continuation-token': token } : { marker: markerIn('NextMarker'), 'start-after': markerIn('NextMarker') }
 }
 
+/** A server answers a listing with NoSuchKey only if it has taken the bucket's name for a key. That must not count as a missing object. */
+function explainHostedBucket({ origin }: S3Client, bucket: string, cause: unknown): unknown {
+  if (!isRefusal(cause) || cause.s3Code !== 'NoSuchKey') return cause
+  const { protocol, host, hostname } = new URL(origin)
+  const [first, ...rest] = host.split('.')
+  const [named, server] = rest.length > 0 && isIP(hostname) === 0 ? [first, rest.join('.')] : ['BUCKET', 'SERVER']
+  return new SepiolaError(
+    'EINVAL',
+    `the host of ${origin} already names a bucket, so '${bucket}' is a folder in it; write the URL as ${protocol}//${server}/${named}/${bucket}, and pass --virtual-hosted if the server requires it`,
+    { cause },
+  )
+}
+
 /** Recognizes a listing that runs in a circle, with constant memory (Brent's algorithm). */
 class Trail {
   #steps = 0
@@ -88,7 +102,7 @@ export async function* listPages(client: S3Client, request: ListRequest): AsyncG
 
   async function read(position: Position): Promise<{ entries: ListedEntry[]; next: Position | undefined }> {
     const get = (): Promise<XmlElement> => client.documentOnce(roots, { method: 'GET', bucket, query: { ...common, ...position }, signal })
-    const first = await get()
+    const first = await get().catch((error: unknown) => Promise.reject(explainHostedBucket(client, bucket, error)))
     const second = request.rereadsShortPages && lengthOf(first) < (request.pageSize ?? 0) ? await get() : first
     const page = lengthOf(first) > lengthOf(second) ? first : second
     if (page.name !== roots[0]) throw new SepiolaError('EOPNOTSUPP', `${client.origin} does not list the versions of ${bucket} as S3 does`)
@@ -127,11 +141,6 @@ export async function* listPages(client: S3Client, request: ListRequest): AsyncG
 }
 
 /** Lists the current objects under a prefix. */
-export async function* listObjects(
-  client: S3Client,
-  bucket: string,
-  prefix: string,
-  signal?: AbortSignal,
-): AsyncGenerator<{ key: string; size: number }> {
+export async function* listObjects(client: S3Client, bucket: string, prefix: string, signal?: AbortSignal): AsyncGenerator<ListedEntry> {
   for await (const page of listPages(client, { bucket, prefix, signal })) yield* page.filter(({ key }) => key.startsWith(prefix))
 }

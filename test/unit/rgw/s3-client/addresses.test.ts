@@ -1,7 +1,7 @@
 // The client for remote S3 servers finds the region and the host of each bucket, and reads objects as they are stored.
 import { expect, test } from 'vitest'
 import { parseLocations } from '../../../../src/migrate/mod.ts'
-import { bucketInHost, createBucket, S3CredentialsError, type SignedRequest } from '../../../../src/s3/client/mod.ts'
+import { bucketInHost, createBucket, listObjects, S3CredentialsError, type SignedRequest } from '../../../../src/s3/client/mod.ts'
 import { answer, errorDocument } from '../../../support/wrong-answers.ts'
 import { OBJECT, scripted } from './harness.ts'
 
@@ -18,6 +18,15 @@ test.each([
   ['https://one.storage.googleapis.com', 'one https://storage.googleapis.com'],
   ['https://one.s3.us-west-004.backblazeb2.com', 'one https://s3.us-west-004.backblazeb2.com'],
   ['https://one.nyc3.digitaloceanspaces.com', 'one https://nyc3.digitaloceanspaces.com'],
+  ['https://one.fsn1.your-objectstorage.com', 'one https://fsn1.your-objectstorage.com'],
+  ['https://one.s3.wasabisys.com', 'one https://s3.wasabisys.com'],
+  ['https://one.two.s3.eu-central-1.wasabisys.com', 'one.two https://s3.eu-central-1.wasabisys.com'],
+  ['https://one.0123abcd.r2.cloudflarestorage.com', 'one https://0123abcd.r2.cloudflarestorage.com'],
+  ['https://one.0123abcd.eu.r2.cloudflarestorage.com', 'one https://0123abcd.eu.r2.cloudflarestorage.com'],
+  ['https://fsn1.your-objectstorage.com', undefined],
+  ['https://s3.eu-central-1.wasabisys.com', undefined],
+  ['https://0123abcd.r2.cloudflarestorage.com', undefined],
+  ['https://0123abcd.eu.r2.cloudflarestorage.com', undefined],
   ['https://s3.eu-west-1.amazonaws.com', undefined],
   ['https://s3.us-west-004.backblazeb2.com', undefined],
   ['https://s3.oss-cn-hangzhou.aliyuncs.com', undefined],
@@ -28,6 +37,14 @@ test.each([
 ])('the host of %s names the bucket and server %s', (url, expected) => {
   const hosted = bucketInHost(new URL(url))
   expect(hosted && `${hosted.bucket} ${hosted.origin}`).toBe(expected)
+})
+
+test('a listing that fails with NoSuchKey says that the host names the bucket, and does not count as absence', async () => {
+  const { client } = scripted(() => answer(404, errorDocument('NoSuchKey')), { url: 'https://one.s3.example.com' })
+  await expect(Array.fromAsync(listObjects(client, 'backups', ''))).rejects.toMatchObject({
+    code: 'EINVAL',
+    message: expect.stringContaining('write the URL as https://s3.example.com/one/backups'),
+  })
 })
 
 test('the path after a virtual host is a prefix', () => {
