@@ -39,8 +39,10 @@ export async function runWatchdog(
       const completed = rados.counters.opsCompleted
       unanswered = completed === answers ? unanswered + 1 : 0
       answers = completed
+      // A command may also wait for something else, such as the target of a backup.
+      const cause = rados.counters.opsInFlight > 0 ? ' while waiting for the cluster' : ''
       if (unanswered >= limits.unanswered || ++interrupted >= limits.interrupted)
-        throw new SepiolaError('ECANCELED', 'interrupted while waiting for the cluster; the operation may or may not have completed')
+        throw new SepiolaError('ECANCELED', `interrupted${cause}; the operation may or may not have completed`)
     }
     const now = await presence()
     if (now === 'removed') throw new SepiolaError('ESHUTDOWN', `the cluster in ${dir} has been removed or moved`)
