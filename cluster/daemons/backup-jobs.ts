@@ -90,10 +90,11 @@ export function startJob(spawn: () => ChildProcess, job: Job, key: Uint8Array, l
   }
 }
 
-const spawnJob = (dir: string): ChildProcess =>
-  startAttached([entryPoint(), 'daemon', BACKUP, '--dir', dir], { ...process.env, ...ofServer?.environment, SEPIOLA_DIR: '' })
+/** Starts a command of `sepiola` with the variables of a job. */
+export const startLikeJob = (words: readonly string[], dir: string): ChildProcess =>
+  startAttached([entryPoint(), ...words, '--dir', dir], { ...process.env, ...ofServer?.environment, SEPIOLA_DIR: '' })
 
 export const backupProgram = (dir: string, log: Logger, timers: Timers): BackupProgram => ({
-  start: (job, key) => startJob(() => spawnJob(dir), job, key, log, timers),
+  start: (job, key) => startJob(() => startLikeJob(['daemon', BACKUP], dir), job, key, log, timers),
   declared: ofServer,
 })

@@ -1,7 +1,8 @@
 // `backup create`: runs each kind of data against the repository, and records checkpoints from which a killed backup resumes.
 import { isInterruption, isoStamp, logFailure, processLog, version } from '../base/mod.ts'
 import type { Rados } from '../librados/mod.ts'
-import { isDamage } from './errors.ts'
+import { isDamage, refusalOf } from './errors.ts'
+import { Checkpoints } from './repository/checkpoints.ts'
 import type { ChunkStore } from './repository/chunk-store.ts'
 import type { RepositoryLock } from './repository/lock.ts'
 import { type Manifest, newBackupId, type Repository } from './repository/repository.ts'
@@ -16,9 +17,8 @@ import {
   type Unreadable,
 } from './section.ts'
 import { failureOf, updateStatus } from './status.ts'
+import { latestOf, originOf, predecessorsOf } from './succession.ts'
 import { UnreadableItems } from './unreadable.ts'
-
-const CHECKPOINT_MS = 30_000
 
 export interface CreateOptions {
   readonly kinds: readonly DataKind[]
@@ -26,6 +26,8 @@ export interface CreateOptions {
   onNote?(text: string): void
   /** Called at the end for each item that the cluster could not read. */
   onUnreadable?(item: Unreadable): void
+  /** Called at the start with the result of `predecessorsOf`. */
+  onPredecessors?(latest: readonly Manifest[]): Promise<void>
   onProgress?(progress: { section: string; bytesRead: number; bytesWritten: number }): void
 }
 
@@ -77,26 +79,28 @@ export const createBackup = (repository: Repository, rados: Rados, options: Crea
   })
 
 async function create(repository: Repository, rados: Rados, lock: RepositoryLock, options: CreateOptions): Promise<Manifest> {
-  const { env, target } = repository
+  const { env } = repository
   const { signal } = options
   const start = { id: newBackupId(env), fsid: rados.fsid, version, startedMs: env.clock.now() }
-  const ofCluster = ({ manifest }: { manifest?: Manifest | undefined }) => (manifest?.fsid === rados.fsid ? [manifest] : [])
-  const interrupted = (await repository.manifests('unfinished')).flatMap(ofCluster)
   const backups = await repository.manifests('backups')
-  const finished = backups.flatMap(ofCluster)
+  const finished = latestOf(backups, rados.fsid)
+  const predecessors = await predecessorsOf(rados, backups)
+  await options.onPredecessors?.(predecessors)
+  const lineage = { ...(predecessors.length > 0 && { follows: predecessors.map(({ id }) => id) }), continues: await originOf(rados) }
+  const checkpoints = await Checkpoints.open(repository, backups, rados.fsid)
   const store = await repository.openChunks()
-  const earlierIn = earlierRecords(store, interrupted.slice(-3).reverse(), finished.at(-1))
+  const earlierIn = earlierRecords(store, checkpoints.resumable, finished)
   const damaged = await UnreadableItems.start(rados, signal)
-  const checkpoints = new Set(interrupted.map(({ id }) => `unfinished/${id}`))
   let unreadable: Manifest['unreadable']
   const roots = new Map<string, ChunkId | undefined>()
   const open = sectionOpener(store)
   const notes = new Set<string>()
-  let [bytesRead, checkpointAt, current] = [0, env.clock.monotonic(), '']
+  let [bytesRead, current] = [0, '']
 
-  const save = async (folder: 'backups' | 'unfinished', sections: Iterable<[string, ChunkId | undefined]>): Promise<Manifest> => {
+  /** Makes the chunks durable, and returns the manifest that may then be written. */
+  const prepare = async (isFinal: boolean, sections: Iterable<[string, ChunkId | undefined]>): Promise<Manifest> => {
     await store.flush()
-    if (folder === 'backups') await store.writeIndex(store.index.packs.filter(({ isIndexed }) => !isIndexed))
+    if (isFinal) await store.writeIndex(store.index.packs.filter(({ isIndexed }) => !isIndexed))
     await lock.check()
     const totals = {
       finishedMs: env.clock.now(),
@@ -105,16 +109,7 @@ async function create(repository: Repository, rados: Rados, lock: RepositoryLock
       notes: [...notes],
       ...(unreadable && { unreadable }),
     }
-    const manifest = { ...start, ...totals, sections: Array.from(sections, ([name, root]) => ({ name, root })) }
-    const written = await repository.writeManifest(folder, manifest)
-    if (folder === 'backups') written.push(...store.newIndexFiles, ...(await repository.restoreManifests(backups)))
-    if (folder === 'backups') await repository.updateCatalog({ written, leaving: [...checkpoints] })
-    else if (!checkpoints.has(`unfinished/${start.id}`)) {
-      checkpoints.add(`unfinished/${start.id}`)
-      await repository.updateCatalog({ written })
-    }
-    checkpointAt = env.clock.monotonic()
-    return manifest
+    return { ...start, ...lineage, ...totals, sections: Array.from(sections, ([name, root]) => ({ name, root })) }
   }
   const showProgress = (): void => options.onProgress?.({ section: current, bytesRead, bytesWritten: store.bytesWritten })
 
@@ -147,8 +142,8 @@ async function create(repository: Repository, rados: Rados, lock: RepositoryLock
           signal.throwIfAborted()
           await tree.add(record)
           showProgress()
-          if (env.clock.monotonic() - checkpointAt >= CHECKPOINT_MS || env.rare('backup.checkpoint'))
-            await save('unfinished', [...roots, [name, await tree.root()]])
+          if (checkpoints.isDue || env.rare('backup.checkpoint'))
+            await checkpoints.save(await prepare(false, [...roots, [name, await tree.root()]]))
         },
       })
       roots.set(name, await tree.root())
@@ -161,8 +156,12 @@ async function create(repository: Repository, rados: Rados, lock: RepositoryLock
     const items = await damaged.finish(context)
     for (const item of items) options.onUnreadable?.(item)
     if (items.length > 0) unreadable = { items: items.length, lacking: items.filter(({ copy }) => copy !== 'current').length }
-    const manifest = await save('backups', roots)
-    for (const path of checkpoints) await target.remove(path)
+    const manifest = await prepare(true, roots)
+    const written = [...(await repository.writeManifest('backups', manifest)), ...store.newIndexFiles]
+    const refusal = await refusalOf(repository.restoreManifests(backups).then((paths) => written.push(...paths)))
+    if (refusal) options.onNote?.(`a damaged copy of an earlier backup's manifest was left as it is: ${refusal.message}`)
+    await repository.updateCatalog({ written, leaving: checkpoints.paths })
+    await checkpoints.remove()
     return manifest
   } finally {
     await store.settle()

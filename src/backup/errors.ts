@@ -13,6 +13,23 @@ export const isDamage = (error: unknown): error is Error => hasCode(error, 'EBAD
 export const contradiction = (target: { readonly location: string }, problem: string): SepiolaError =>
   new SepiolaError('EAGAIN', `${target.location} answers inconsistently: ${problem}; check the storage, and run the command again`)
 
+/** The target does not let this key write or remove a file. A retention rule refuses only until the file is old enough. */
+export class ProtectedError extends SepiolaError {
+  readonly by: 'permission' | 'retention'
+
+  constructor(by: ProtectedError['by'], message: string, cause?: unknown) {
+    super('EACCES', message, { cause })
+    this.by = by
+  }
+}
+
+/** Resolves with the error if the target refuses a change, and with undefined if the change is made. */
+export const refusalOf = (change: Promise<unknown>): Promise<ProtectedError | undefined> =>
+  change.then(
+    () => undefined,
+    (error: unknown) => (error instanceof ProtectedError ? error : Promise.reject(error)),
+  )
+
 export const isFull = (error: unknown): error is Error => hasCode(error, 'ENOSPC', 'EDQUOT')
 
 /** Resolves with undefined if the call fails because the repository is damaged. */

@@ -1,14 +1,16 @@
 // `backup prune`: removes the backups that no retention rule keeps, and the chunks that no remaining backup needs.
 // Release 0.1.2 prunes only a manifest's first copy. Such a backup is listed as damaged until it is pruned again.
 import { isoStamp, SepiolaError } from '../base/mod.ts'
-import { contradiction, isFull } from './errors.ts'
+import { contradiction, isFull, ProtectedError, refusalOf } from './errors.ts'
+import { checkpointPath } from './repository/checkpoints.ts'
 import { type Pack, slotsOf } from './repository/chunk-index.ts'
 import type { ChunkStore } from './repository/chunk-store.ts'
 import type { RepositoryLock } from './repository/lock.ts'
 import { indexPath } from './repository/packs.ts'
 import { Mark, Reachable } from './repository/reachable.ts'
-import { repack } from './repository/repack.ts'
+import { repack, repackProtected } from './repository/repack.ts'
 import { findBackup, type Manifest, type ManifestEntry, type Repository } from './repository/repository.ts'
+import { protectionOf } from './repository/round-trip.ts'
 
 const DAY_MS = 86_400_000
 /** A pack is rewritten if less than this share of it is needed. */
@@ -27,6 +29,8 @@ export type Retention = { readonly [rule in keyof typeof PERIODS]?: number }
 export interface PruneOptions {
   /** Without rules, all backups are kept. */
   readonly keep: Retention
+  /** Limits the rules to this cluster's backups, and keeps all others. */
+  readonly fsid?: string | undefined
   /** The ID of a backup to remove, whatever the rules. */
   readonly remove?: string | undefined
   readonly dryRun?: boolean
@@ -61,35 +65,62 @@ export function expiredBackups(oldestFirst: readonly Manifest[], keep: Retention
 }
 
 export const pruneBackups = (repository: Repository, options: PruneOptions): Promise<PruneReport> =>
-  options.dryRun ? prune(repository, options) : repository.locked('prune', (lock) => prune(repository, options, lock))
+  options.dryRun ? prune(repository, options) : repository.locked('prune', (lock) => prune(repository, options, lock).catch(explain))
+
+function explain(cause: unknown): never {
+  if (!(cause instanceof ProtectedError)) throw cause
+  const remedy =
+    cause.by === 'retention'
+      ? 'prune again when its retention has ended'
+      : "run 'sepiola backup prune' with a key that has it, and give a schedule with this key no KEEP rule"
+  throw new ProtectedError(cause.by, `${cause.message}; ${remedy}`, cause)
+}
 
 /** Changes nothing without a lock. */
-async function prune(repository: Repository, { keep, remove, signal }: PruneOptions, lock?: RepositoryLock): Promise<PruneReport> {
+async function prune(repository: Repository, { keep, fsid, remove, signal }: PruneOptions, lock?: RepositoryLock): Promise<PruneReport> {
   const entries = await repository.manifests('backups')
   const named = remove === undefined ? undefined : findBackup(repository, entries, remove)
   const others = entries.filter((entry) => entry !== named)
   const store = await repository.openChunks()
   await checkNoneHidden(repository, store, entries, signal)
-  const { kept, damaged, unknown, marks } = await choose(repository, store, others, keep, signal)
+  const checkpoints = await repository.checkpoints(entries)
+  const marking = { checkpoints: checkpoints.current, signal }
+  const expire = (backups: readonly Manifest[]) => expiredBackups(backups, keep).filter((one) => one.fsid === (fsid ?? one.fsid))
+  let choice = await choose(store, others, marking, expire)
+  const { damaged, unknown } = choice
   // The chunks of such a backup cannot be told from garbage, and its missing files may come back.
-  if (unknown.length > 0 && (!named || kept.length < others.length))
+  if (unknown.length > 0 && (!named || choice.kept.length < others.length))
     throw new SepiolaError(
       'EBADMSG',
       `nothing was removed, because backup ${unknown[0]} is damaged, and its data cannot be identified; ` +
         `check the connection and run 'sepiola backup verify'; if the damage is real, remove it with '--backup ${unknown[0]}'`,
     )
-  const removed = entries.filter((entry) => !kept.includes(entry))
-  const sparse = unknown.length > 0 ? [] : sparsePacks(store, marks)
-  let left: Pack[] = []
+  const notes = damaged.map((id) => `backup ${id} is damaged, so it does not count for the rules; run 'sepiola backup verify'`)
+  let isProtected = false
   if (lock) {
     await lock.check()
-    await repository.removeBackups(removed)
-    if (sparse.length > 0) left = await free(repository, lock, store, { kept, sparse, marks, signal })
+    const held = await repository.removeBackups(entries.filter((entry) => !choice.kept.includes(entry)))
+    for (const [entry, refusal] of held) {
+      if (refusal.by === 'permission' || entry === named) throw refusal
+      notes.push(`backup ${entry.id} stays until the bucket's retention rule lets a later prune remove it`)
+    }
+    isProtected = held.size > 0
+    if (isProtected)
+      choice = await choose(
+        store,
+        entries.filter((entry) => held.has(entry) || choice.kept.includes(entry)),
+        marking,
+      )
+    await removeCheckpoints(repository, checkpoints.obsolete)
   }
+  const { kept, marks } = choice
+  const removed = entries.filter((entry) => !kept.includes(entry))
+  const sparse = choice.unknown.length > 0 ? [] : sparsePacks(store, marks)
+  const { left = [], why } =
+    lock && sparse.length > 0 ? await free(repository, lock, store, { kept, sparse, marks, marking, isProtected }) : {}
+  if (why && left.length > 0) notes.push(why)
 
   const bytes = sparse.reduce((sum, { pack, spare }) => sum + (left.some(({ name }) => name === pack.name) ? 0 : spare), 0)
-  const notes = damaged.map((id) => `backup ${id} is damaged, so it does not count for the rules; run 'sepiola backup verify'`)
-  if (left.length > 0) notes.push("some damaged packs were left in place; run 'sepiola backup verify --repair'")
   const advice = bytes > 0 ? await repository.target.whyNotFreed?.() : undefined
   return {
     kept: kept.map(({ id }) => id),
@@ -98,6 +129,12 @@ async function prune(repository: Repository, { keep, remove, signal }: PruneOpti
     bytesRetained: advice ? bytes : 0,
     notes: advice ? [...notes, advice] : notes,
   }
+}
+
+async function removeCheckpoints(repository: Repository, oldestFirst: readonly Manifest[]): Promise<void> {
+  const leaving = oldestFirst.map(checkpointPath)
+  if (leaving.length > 0) await repository.updateCatalog({ leaving, mayReplace: true })
+  for (const path of leaving) if (await refusalOf(repository.target.remove(path))) return
 }
 
 /**
@@ -119,18 +156,28 @@ async function checkNoneHidden(repository: Repository, store: ChunkStore, entrie
       )
 }
 
+interface Marking {
+  readonly checkpoints: readonly Manifest[]
+  readonly signal: AbortSignal
+}
+
 /**
  * Applies the rules, and marks the chunks of the kept backups and of the checkpoints. A damaged backup displaces no other backup.
  * `unknown` has the IDs of the damaged backups whose chunks are not all known.
  */
-async function choose(repository: Repository, store: ChunkStore, entries: readonly ManifestEntry[], keep: Retention, signal: AbortSignal) {
+async function choose(
+  store: ChunkStore,
+  entries: readonly ManifestEntry[],
+  { checkpoints, signal }: Marking,
+  expire = (_backups: readonly Manifest[]): Manifest[] => [],
+) {
   const reachable = new Reachable(store, signal)
   const kept = new Set<ManifestEntry>()
   const [damaged, unknown] = [[] as string[], [] as string[]]
   for (let count = -1; count < damaged.length; ) {
     count = damaged.length
     const counting = entries.flatMap(({ id, manifest }) => (manifest && !damaged.includes(id) ? manifest : []))
-    const expired = new Set(expiredBackups(counting, keep))
+    const expired = new Set(expire(counting))
     for (const entry of entries) {
       if (kept.has(entry) || (entry.manifest && expired.has(entry.manifest))) continue
       kept.add(entry)
@@ -139,7 +186,7 @@ async function choose(repository: Repository, store: ChunkStore, entries: readon
       if (!found?.isKnown) unknown.push(entry.id)
     }
   }
-  for (const { manifest } of await repository.manifests('unfinished')) if (manifest) await reachable.follow(manifest)
+  for (const checkpoint of checkpoints) await reachable.follow(checkpoint)
   return { kept: entries.filter((entry) => kept.has(entry)), damaged, unknown, marks: reachable.marks }
 }
 
@@ -156,23 +203,43 @@ interface Freeing {
   readonly kept: readonly ManifestEntry[]
   readonly sparse: ReturnType<typeof sparsePacks>
   readonly marks: Uint8Array
-  readonly signal: AbortSignal
+  readonly marking: Marking
+  /** Whether the target is already known to protect its newer files. */
+  readonly isProtected: boolean
 }
 
-/** @returns the packs that damage has kept in place. */
-async function free(repository: Repository, lock: RepositoryLock, store: ChunkStore, { kept, sparse, marks, signal }: Freeing) {
+/** @returns the packs that stay in place, and a note on them. */
+async function free(
+  repository: Repository,
+  lock: RepositoryLock,
+  store: ChunkStore,
+  freeing: Freeing,
+): Promise<{ left?: Pack[]; why?: string }> {
+  const { kept, sparse, marks, marking } = freeing
+  const { signal } = marking
   // A second listing must agree before any data is removed.
   const hidden = (await repository.manifests('backups')).find(({ id }) => !kept.some((entry) => entry.id === id))
   if (hidden) throw contradiction(repository.target, `only one of two listings has backup ${hidden.id}, so no data was removed`)
+  const protection = freeing.isProtected ? undefined : await protectionOf(repository)
+  if (protection?.by === 'permission') throw protection
+  const repacking = { packs: sparse.map(({ pack }) => pack), marks, signal }
+  if (freeing.isProtected || protection) {
+    const left = await repackProtected(repository, store, lock, repacking)
+    return { left, why: "some unused data stays until the bucket's retention rule lets a later prune remove it" }
+  }
+  const why = "some damaged packs were left in place; run 'sepiola backup verify --repair'"
   try {
-    return await repack(repository, store, lock, { packs: sparse.map(({ pack }) => pack), marks, signal })
+    return { left: await repack(repository, store, lock, repacking), why }
   } catch (error) {
     if (!isFull(error)) throw error
     const reopened = await repository.openChunks()
-    const { marks: again, unknown } = await choose(repository, reopened, kept, {}, signal)
+    const { marks: again, unknown } = await choose(reopened, kept, marking)
     if (unknown.length > 0) throw error
     // The emptiest packs free the space for the copies of the others.
     const packs = sparsePacks(reopened, again).sort((a, b) => a.used - b.used)
-    return repack(repository, reopened, lock, { packs: packs.map(({ pack }) => pack), marks: again, isTight: true, signal })
+    return {
+      left: await repack(repository, reopened, lock, { packs: packs.map(({ pack }) => pack), marks: again, isTight: true, signal }),
+      why,
+    }
   }
 }

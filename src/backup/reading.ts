@@ -5,6 +5,7 @@ import { Reachable } from './repository/reachable.ts'
 import { findBackup, type Manifest, type ManifestEntry, type Repository } from './repository/repository.ts'
 import { sectionOpener } from './repository/tree.ts'
 import type { ChunkReader, DataKind, Lost, ReadContext, Selection } from './section.ts'
+import { latestOfEach } from './succession.ts'
 import { lackingIn } from './unreadable.ts'
 
 const NAMES_SHOWN = 5
@@ -23,21 +24,30 @@ export const someOf = (names: readonly string[]): string =>
   names.slice(0, NAMES_SHOWN).join(', ') + (names.length > NAMES_SHOWN ? ` and ${names.length - NAMES_SHOWN} more` : '')
 
 /** Returns the backups of which the latest is the default. If clusters share the repository, the latest of all may be any cluster's. */
-function candidatesOf(backups: ManifestEntry[], fsid: string | undefined): ManifestEntry[] {
-  const latest = new Map(backups.flatMap(({ manifest }) => (manifest ? [[manifest.fsid, manifest.id] as const] : [])))
-  if (latest.size <= 1) return backups
-  if (fsid !== undefined && latest.has(fsid)) return backups.filter(({ manifest }) => !manifest || manifest.fsid === fsid)
-  const choices = Array.from(latest, ([cluster, id]) => `${id} (cluster ${cluster})`).reverse()
-  throw new SepiolaError(
-    'EINVAL',
-    `the backups are of ${latest.size} clusters; choose one with --backup. The latest are ${someOf(choices)}`,
-  )
+function candidatesOf(backups: readonly ManifestEntry[], preferred: string | undefined): ManifestEntry[] {
+  const latest = latestOfEach(backups)
+  if (preferred === undefined && latest.length > 1) {
+    const choices = latest.map(({ id, fsid }) => `${id} (cluster ${fsid})`)
+    throw new SepiolaError(
+      'EINVAL',
+      `the backups are of ${latest.length} clusters; choose one with --backup. The latest are ${someOf(choices)}`,
+    )
+  }
+  const fsid = preferred ?? latest[0]?.fsid
+  return backups.filter(({ manifest }) => !manifest || manifest.fsid === fsid)
 }
 
-/** @param fsid the cluster whose latest backup is the default if clusters share the repository. @throws SepiolaError EBADMSG, EINVAL, ENOENT. */
-export async function chooseBackup(repository: Repository, id: string | undefined, fsid?: string): Promise<Manifest> {
+/**
+ * @param prefer may name the cluster whose latest backup is the default if clusters share the repository.
+ * @throws SepiolaError EBADMSG, EINVAL, ENOENT.
+ */
+export async function chooseBackup(
+  repository: Repository,
+  id: string | undefined,
+  prefer?: (backups: readonly ManifestEntry[]) => Promise<string | undefined>,
+): Promise<Manifest> {
   const backups = await repository.manifests('backups')
-  const { manifest, damage } = findBackup(repository, id === undefined ? candidatesOf(backups, fsid) : backups, id)
+  const { manifest, damage } = findBackup(repository, id === undefined ? candidatesOf(backups, await prefer?.(backups)) : backups, id)
   if (!manifest) throw new SepiolaError('EBADMSG', `${damage}; choose another backup with --backup`)
   return manifest
 }

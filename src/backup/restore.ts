@@ -6,14 +6,16 @@ import type { Rados } from '../librados/mod.ts'
 import { absent, isDamage, lostIfDamaged } from './errors.ts'
 import { chooseBackup, describeSelection, type ReadOptions, readContext, reportLacking, reportMissing, someOf } from './reading.ts'
 import type { RepositoryLock } from './repository/lock.ts'
-import type { Repository } from './repository/repository.ts'
+import type { ManifestEntry, Repository } from './repository/repository.ts'
 import { lockRestores } from './restore-lock.ts'
-import type { ChunkId, DataKind, Lost, RestoreContext, RestoreStep, RootUser, Selection } from './section.ts'
-import { configKey } from './status.ts'
+import type { ChunkId, Conflict, DataKind, Lost, RestoreContext, RestoreStep, RootUser, Selection } from './section.ts'
+import { configKey, waitingSchedules } from './status.ts'
+import { latestOf, predecessorsOf, settleOrigin } from './succession.ts'
 
 export interface RestoreOptions extends ReadOptions {
   readonly kinds: readonly DataKind[]
   readonly rootUser?: RootUser | undefined
+  readonly setsAside?: boolean | undefined
   /** Checks and lists the steps, and looks for missing packs. It changes nothing. */
   readonly dryRun?: boolean
   onProgress?(progress: { step: string; bytes: number }): void
@@ -63,11 +65,33 @@ export async function restoreBackup(repository: Repository, rados: Rados, option
   return restore(repository, rados, options, lock).finally(() => lock?.release())
 }
 
+/**
+ * A whole restore is for the cluster that this cluster replaces. A part comes from this cluster's own backups, unless it is waiting for
+ * that restore.
+ */
+async function defaultCluster(
+  rados: Rados,
+  backups: readonly ManifestEntry[],
+  selection: Selection | undefined,
+): Promise<string | undefined> {
+  if (selection) return latestOf(backups, rados.fsid) && (await waitingSchedules(rados)).length === 0 ? rados.fsid : undefined
+  const [only, other] = await predecessorsOf(rados, backups)
+  return other ? undefined : only?.fsid
+}
+
+function refusal(conflicts: ReadonlyMap<string, Conflict>): SepiolaError {
+  const [first] = conflicts.values()
+  const isSpecial = typeof first === 'object' && conflicts.values().every((conflict) => conflict !== true)
+  const remedy = isSpecial ? first.remedy : 'restore into a new cluster, or restore one part under another name with --as'
+  return new SepiolaError('EEXIST', `nothing was restored, because the cluster already has ${someOf([...conflicts.keys()])}; ${remedy}`)
+}
+
 /** Changes nothing without a lock. */
 async function restore(repository: Repository, rados: Rados, options: RestoreOptions, lock?: RepositoryLock): Promise<RestoreReport> {
   const { selection } = options
-  const manifest = await chooseBackup(repository, options.id, selection && rados.fsid)
+  const manifest = await chooseBackup(repository, options.id, (backups) => defaultCluster(rados, backups, selection))
   const { id } = manifest
+  const isForeign = manifest.fsid !== rados.fsid
   const progress = { step: '', bytes: 0 }
   let saveLosses: (() => Promise<unknown>) | undefined
   let saving: Promise<unknown> = Promise.resolve()
@@ -90,7 +114,7 @@ async function restore(repository: Repository, rados: Rados, options: RestoreOpt
     progress.bytes += bytes
     options.onProgress?.(progress)
   })
-  const context: RestoreContext = { ...reading, rados, rootUser: options.rootUser }
+  const context: RestoreContext = { ...reading, rados, rootUser: options.rootUser, isForeign, setsAside: options.setsAside }
   const steps: RestoreStep[] = []
   for (const kind of options.kinds) for (const step of await kind.plan(context)) steps.push(step)
   await reportLacking(context, options.kinds)
@@ -100,18 +124,15 @@ async function restore(repository: Repository, rados: Rados, options: RestoreOpt
   const record = progressRecord(rados, id, selection)
   const { furthest, running, lost: lostEarlier = [] } = await record.get()
   const begun = new Set(steps.slice(0, steps.findIndex(({ name }) => name === furthest) + 1))
-  const conflicts: string[] = []
+  const conflicts = new Map<string, Conflict>()
   // A finished step runs again if its result has been removed since.
   const remaining: RestoreStep[] = []
   for (const step of steps) {
-    if (step.name === running || step.name === furthest || !(await step.conflicts())) remaining.push(step)
-    else if (!begun.has(step)) conflicts.push(step.name)
+    const conflict = step.name !== running && step.name !== furthest && (await step.conflicts())
+    if (!conflict) remaining.push(step)
+    else if (!begun.has(step)) conflicts.set(step.name, conflict)
   }
-  if (conflicts.length > 0)
-    throw new SepiolaError(
-      'EEXIST',
-      `nothing was restored, because the cluster already has ${someOf(conflicts)}; restore into a new cluster, or restore one part under another name with --as`,
-    )
+  if (conflicts.size > 0) throw refusal(conflicts)
   if (begun.size > 0) context.note(`continuing a restore that was interrupted at ${running}`)
   for (const text of manifest.notes) context.note(`when the backup was created: ${text}`)
   // A finished step does not run again, but its result is still partial.
@@ -131,6 +152,8 @@ async function restore(repository: Repository, rados: Rados, options: RestoreOpt
         .catch(lostIfDamaged(context, step.name))
         .finally(() => saving)
     }
+    for (const step of steps) await step.finish?.()
+    if (!selection && isForeign) await settleOrigin(rados, latestOf(await repository.manifests('backups'), manifest.fsid)?.id)
     await record.clear()
   } else await reportMissing(context, store, manifest, options.kinds)
   const done = (lock ? steps : remaining).filter((step) => !lost.has(step.name) && !step.isLost?.()).map(({ name }) => name)

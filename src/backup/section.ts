@@ -138,6 +138,10 @@ export interface RootUser {
 export interface RestoreContext extends ReadContext {
   readonly rados: Rados
   readonly rootUser?: RootUser | undefined
+  /** Whether another cluster has made the backup. */
+  readonly isForeign?: boolean
+  /** Whether a bucket with data of clients is renamed to make room for the restored bucket. Otherwise it is a conflict. */
+  readonly setsAside?: boolean | undefined
 }
 
 /** An S3 object, a file, an image or a RADOS object in a backup. */
@@ -165,17 +169,22 @@ export interface Repair {
   run(): Promise<void>
 }
 
+/** Whether a step would overwrite something, and what the user can do about it if there is a special way. */
+export type Conflict = boolean | { readonly remedy: string }
+
 /** A step of a restore. The steps that have begun and finished are recorded in the cluster, so a killed restore can be repeated. */
 export interface RestoreStep {
   /** A unique name for messages, such as "bucket photos". */
   readonly name: string
   /** Whether the step would overwrite something. If any new step would, the restore is refused before it changes anything. */
-  conflicts(): Promise<boolean>
+  conflicts(): Promise<Conflict>
   /**
    * Restores every intact item, and reports the others as lost. If it throws EBADMSG instead, the whole step counts as lost.
    * @param isResumed whether an earlier restore of this backup was interrupted in this step.
    */
   run(isResumed: boolean): Promise<void>
+  /** Runs after all steps, even if an interrupted restore has finished this step. */
+  finish?(): Promise<void>
   /** Whether the step has run, and has lost its only item. */
   isLost?(): boolean
 }

@@ -10,6 +10,8 @@ export interface BackupStatus {
   readonly state: 'ok' | 'unfinished' | 'failed' | 'none'
   readonly attempted: string
   readonly error?: string | undefined
+  /** What the last verification found, if it found damage. */
+  readonly damage?: string | undefined
   /** The schedule that backs up to this target. */
   readonly schedule?: ScheduleRow | undefined
   /** The latest finished backup. */

@@ -49,6 +49,12 @@ export async function updateStatus(rados: Rados, change: BackupStatus): Promise<
   await configKey(rados, 'set', key, JSON.stringify({ ...parseStatus(await absent(configKey(rados, 'get', key))), ...change }))
 }
 
+/** Records the result of a verification, if the cluster has backed up to the repository. */
+export async function recordDamage(rados: Rados, repository: string, damage: string | undefined): Promise<void> {
+  const status = parseStatus(await absent(configKey(rados, 'get', PREFIX + repository)))
+  if (status && status.damage !== damage) await updateStatus(rados, { ...status, damage })
+}
+
 export const forgetStatus = (rados: Rados, { repository }: BackupStatus): Promise<unknown> => configKey(rados, 'rm', PREFIX + repository)
 
 /** Records an attempt that failed before it had opened and locked its repository, if the cluster has used the target before. */
@@ -81,6 +87,11 @@ export async function statusesAt(rados: Pick<Rados, 'monCommand'>, location: str
 export async function scheduleRows(rados: Pick<Rados, 'monCommand'>): Promise<ScheduleRow[]> {
   const explain = ({ code, outs }: Refusal): Error => new SepiolaError(code, `cannot read the backup schedules: ${outs}`)
   return (await ask(rados, { prefix: 'backup-schedule dump' }, { tolerate: ['EINVAL'], explain })) ?? []
+}
+
+/** Returns the schedules whose targets hold the backups of a store that this store may be meant to replace. */
+export async function waitingSchedules(rados: Pick<Rados, 'monCommand'>): Promise<ScheduleRow[]> {
+  return (await scheduleRows(rados)).filter(({ problems }) => problems.some(({ kind }) => kind === 'unrestored'))
 }
 
 /** @throws SepiolaError. */

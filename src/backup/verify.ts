@@ -1,6 +1,6 @@
 // `backup verify`: reads every file of a repository, and names the damaged files and the backups that they affect.
 import { mapAhead, SepiolaError } from '../base/mod.ts'
-import { damaged, isFull } from './errors.ts'
+import { damaged, isFull, ProtectedError } from './errors.ts'
 import { type Pack, slotsOf } from './repository/chunk-index.ts'
 import type { ChunkStore } from './repository/chunk-store.ts'
 import type { RepositoryLock } from './repository/lock.ts'
@@ -8,7 +8,7 @@ import { packPath } from './repository/packs.ts'
 import { Reachable } from './repository/reachable.ts'
 import { repack } from './repository/repack.ts'
 import type { Repository } from './repository/repository.ts'
-import { checkRoundTrip } from './repository/round-trip.ts'
+import { checkRoundTrip, protectionOf } from './repository/round-trip.ts'
 
 export interface VerifyOptions {
   /** Restores what has a second copy, and removes the other damaged chunks, so that the next backup stores them again. */
@@ -23,6 +23,15 @@ export interface VerifyReport {
   readonly problems: readonly string[]
   /** `damaged` lists the sections that cannot be restored in full. */
   readonly backups: readonly { readonly id: string; readonly damaged: readonly string[] }[]
+}
+
+const NAMED_PROBLEMS_MAX = 3
+
+/** Returns the first problems as one text, or undefined if there are none. */
+export function damageIn({ problems, backups }: Pick<VerifyReport, 'problems' | 'backups'>): string | undefined {
+  const found = [...problems, ...backups.flatMap(({ id, damaged }) => (damaged.length > 0 ? `backup ${id} is damaged` : []))]
+  const more = found.length > NAMED_PROBLEMS_MAX ? `; and ${found.length - NAMED_PROBLEMS_MAX} more` : ''
+  return found.length > 0 ? found.slice(0, NAMED_PROBLEMS_MAX).join('; ') + more : undefined
 }
 
 export const verifyBackups = (repository: Repository, options: VerifyOptions): Promise<VerifyReport> =>
@@ -48,7 +57,13 @@ async function checkPacks(store: ChunkStore, totalBytes: number, { signal, onPro
   return problems
 }
 
-function noSpace({ target }: Repository, cause: Error): SepiolaError {
+function explained({ target }: Repository, cause: unknown): unknown {
+  if (cause instanceof ProtectedError) {
+    const remedy = cause.by === 'retention' ? 'suspend the rule during the repair' : 'run it with a key that has this permission'
+    const message = `a repair must replace files in ${target.location}: ${cause.message}; ${remedy}, or start a repository in a new folder`
+    return new ProtectedError(cause.by, message, cause)
+  }
+  if (!isFull(cause)) return cause
   const advice = "free some space or raise its quota, and repeat the command; 'sepiola backup verify' lists the damage"
   return new SepiolaError('ENOSPC', `${target.location} has too little free space for a repair; ${advice}: ${cause.message}`, { cause })
 }
@@ -68,13 +83,15 @@ async function verify(repository: Repository, options: VerifyOptions, repairLock
   const repair = async (lock: RepositoryLock): Promise<void> => {
     const packs = store.index.packs.filter(({ name }) => problems.has(packPath(name)))
     const largest = packs.reduce((size, { sizeNow = 0 }) => Math.max(size, sizeNow), 0)
+    const protection = problems.size > 0 ? await protectionOf(repository) : undefined
+    if (protection) throw protection
     if (largest > 0 || store.unusable.length > 0) await checkRoundTrip(repository, largest)
     if (problems.size > 0) await repack(repository, store, lock, { packs, marks: reachable.marks, isRepair: true, signal })
     await lock.check()
     for (const path of store.unusable) await repository.target.remove(path)
-    await repository.updateCatalog({ written: await repository.restoreManifests(entries) })
+    await repository.updateCatalog({ written: await repository.restoreManifests(entries), mayReplace: true })
   }
-  if (repairLock) await repair(repairLock).catch((error: unknown) => Promise.reject(isFull(error) ? noSpace(repository, error) : error))
+  if (repairLock) await repair(repairLock).catch((error: unknown) => Promise.reject(explained(repository, error)))
   const faults = entries.flatMap((entry) => [...entry.faults.values()])
   return { bytes, problems: [...repository.keyDamage, catalog.damage ?? [], ...faults, ...problems.values()].flat(), backups }
 }

@@ -1,12 +1,16 @@
 // `sepiola backup` with a repository in real MinIO, Garage and SeaweedFS.
 import { randomBytes } from 'node:crypto'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { S3 } from '@aws-sdk/client-s3'
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
 import { garage } from '../bench/sides/garage.ts'
 import { minio } from '../bench/sides/minio.ts'
 import { seaweedfs } from '../bench/sides/seaweedfs.ts'
+import { findProgram } from '../bench/sides/single-server.ts'
 import { UsageError } from '../bench/usage-error.ts'
-import { type S3Keys, UpCluster } from '../support/program.ts'
+import { run, type S3Keys, UpCluster } from '../support/program.ts'
 import { runCommandInside } from '../support/run-command.ts'
 
 const PEERS = { minio, garage, seaweedfs }
@@ -77,3 +81,47 @@ for (const name of ['minio', 'garage', 'seaweedfs'] as const)
     await backUp()
     expect(await prune()).toMatchObject({ bytes_freed: 0, notes: [expect.stringContaining('has versioning')] })
   })
+
+test.skipIf(!isInstalled('minio'))('in MinIO, backups survive a key that cannot delete, Object Lock and delete markers', async () => {
+  const peer = await minio().start()
+  onTestFinished(() => peer.end())
+  const home = mkdtempSync(join(tmpdir(), 'sepiola-protected-'))
+  onTestFinished(() => rmSync(home, { recursive: true }))
+  const root = peer.s3 as S3Keys
+  async function mc(...words: string[]): Promise<void> {
+    const host = root.endpoint.replace('//', `//${root.accessKeyId}:${root.secretAccessKey}@`)
+    const { code, stderr } = await run(findProgram('minio-client', 'mc'), words, { env: { HOME: home, MC_HOST_peer: host } })
+    expect(code, stderr).toBe(0)
+  }
+  const useKey = ({ accessKeyId, secretAccessKey }: Pick<S3Keys, 'accessKeyId' | 'secretAccessKey'>): void => {
+    vi.stubEnv('AWS_ACCESS_KEY_ID', accessKeyId)
+    vi.stubEnv('AWS_SECRET_ACCESS_KEY', secretAccessKey)
+  }
+  const Statement = [{ Effect: 'Allow', Action: ['s3:ListBucket', 's3:GetObject', 's3:PutObject'], Resource: ['arn:aws:s3:::*'] }]
+  writeFileSync(join(home, 'policy.json'), JSON.stringify({ Version: '2012-10-17', Statement }))
+  await mc('mb', '--with-lock', 'peer/locked')
+  await mc('retention', 'set', '--default', 'compliance', '1d', 'peer/locked')
+  await mc('admin', 'user', 'add', 'peer', 'adder', 'adder-secret')
+  await mc('admin', 'policy', 'create', 'peer', 'adding', join(home, 'policy.json'))
+  await mc('admin', 'policy', 'attach', 'peer', 'adding', '--user', 'adder')
+  vi.stubEnv('SEPIOLA_BACKUP_PASSPHRASE', 'passphrase')
+  const [s3, target] = [clientOf(cluster.s3), `${root.endpoint}/locked/site`]
+  const prune = () => cluster.run('backup', 'prune', target, '--keep-last', '1')
+
+  useKey({ accessKeyId: 'adder', secretAccessKey: 'adder-secret' })
+  for (const Body of ['first', 'second', 'third']) {
+    await s3.putObject({ Bucket: 'data', Key: 'protected', Body })
+    await cluster.ok('backup', 'create', target)
+  }
+  expect(await prune()).toMatchObject({ code: 1, stderr: expect.stringContaining('s3:DeleteObject') })
+  expect(await cluster.ok('backup', 'verify', target)).toContain('no damage found')
+  useKey(root)
+  expect(await prune()).toMatchObject({ code: 0, stdout: expect.stringContaining('kept 1 of 3') })
+
+  await mc('rm', '--recursive', '--force', 'peer/locked/site')
+  expect(await cluster.run('backup', 'create', target)).toMatchObject({ code: 1, stderr: expect.stringContaining('have been deleted') })
+  const [, time = ''] = /--as-of (\S+)/.exec((await cluster.run('backup', 'list', target)).stderr) ?? []
+  expect(await cluster.ok('backup', 'verify', target, '--as-of', time)).toContain('no damage found')
+  await cluster.ok('backup', 'restore', target, '--as-of', time, '--bucket', 'data', '--as', 'undeleted')
+  expect(await (await s3.getObject({ Bucket: 'undeleted', Key: 'protected' })).Body?.transformToString()).toBe('third')
+})

@@ -7,18 +7,19 @@ import { text } from './texts.ts'
 const REFRESH_MS = 5000
 const WORDS = ['backup', 'status']
 
-function State({ row: { state, attempted, error, latest } }: { row: BackupStatus }) {
+function State({ row: { state, attempted, error, latest, damage } }: { row: BackupStatus }) {
   const tone = ({ ok: 'ok', unfinished: 'accent', failed: 'error', none: 'accent' } as const)[state]
   const { unreadable, lacking } = latest ?? {}
   const notes = [
     state !== 'ok' && [attempted && formatDate(attempted), error].filter(Boolean).join(': '),
     unreadable && text.unreadable(unreadable),
     lacking && text.lacking(lacking),
+    damage,
   ]
   return (
     <>
-      <Badge tone={state === 'ok' && unreadable ? 'warn' : tone}>
-        {state === 'ok' && lacking ? text.problems.incomplete : text.states[state]}
+      <Badge tone={state === 'ok' && (unreadable || damage) ? 'warn' : tone}>
+        {state === 'ok' && (lacking || damage) ? text.problems[damage ? 'damaged' : 'incomplete'] : text.states[state]}
       </Badge>{' '}
       <small class="name">{notes.filter(Boolean).join('; ')}</small>
     </>

@@ -187,6 +187,11 @@ export const advices = {
     en: 'The latest backup lacks the current state of some unreadable items. Restore, overwrite or delete them. The next backup is then complete.',
     zh: '最近一次备份缺少部分无法读取的数据的当前状态。请恢复、覆盖或删除这些数据，下一次备份即会完整。',
   },
+  backupUnrestored: {
+    codes: ['BACKUP_UNRESTORED'],
+    en: 'The backup target holds the backups of another store. If this store replaces it, restore them with the command in the details.',
+    zh: '备份目标中存有另一个存储的备份。如果此存储用于替代它，请使用详情中的命令进行恢复。',
+  },
   backupDamaged: {
     codes: ['BACKUP_DAMAGED'],
     en: 'The verification found damage in a backup repository. Repair the repository, and run the schedule again.',

@@ -2,7 +2,7 @@
 import { backupOverview } from '../../../src/backup/status.ts'
 import type { Scrape } from './scrape.ts'
 
-const PROBLEMS = ['late', 'failed', 'incomplete', 'damaged'] as const
+const PROBLEMS = ['late', 'failed', 'incomplete', 'damaged', 'unrestored'] as const
 const secondsOf = (stamp: string | undefined): number => (stamp ? Date.parse(stamp) / 1000 : 0)
 
 export async function scrapeBackups(scrape: Scrape): Promise<void> {

@@ -1,44 +1,47 @@
-// Catalog: a file that names the manifests and index files. It is read by name, so it reveals a listing that is incomplete, and a manifest
+// Catalog: the list of the manifests and index files. It is read by name, so it reveals a listing that is incomplete, and a manifest
 // that has been lost. A path enters it after its file is written, and a manifest leaves it before its files are removed.
 // A repository of an earlier release gets its catalog with its next change. Until then, a listing that always omits a backup can go
 // unnoticed.
-import { fromUtf8, utf8 } from '../../base/mod.ts'
-import { absent, damaged, isFull, unlessDamaged } from '../errors.ts'
+import { isFull } from '../errors.ts'
 import type { Target } from '../targets/types.ts'
+import { CatalogFiles } from './catalog-files.ts'
 import type { Keys } from './keys.ts'
 import { isRandomName } from './packs.ts'
 import { confirmMissing, isRemoved } from './reads.ts'
 
-const PATH = 'catalog'
 const FOLDERS = ['backups', 'copies', 'unfinished', 'index'] as const
 export type CatalogFolder = (typeof FOLDERS)[number]
 
 const isBackupId = (name: string): boolean => /^\d{8}-\d{6}-[0-9a-f]{4}$/.test(name)
 
+export interface CatalogChange {
+  /** The paths of the files that the command removes. */
+  readonly leaving?: readonly string[]
+  /** The paths that have just been written, which a wrong listing could omit. */
+  readonly written?: readonly string[]
+  /** Whether the command may overwrite and remove the catalog's files, which `create` does not. */
+  readonly mayReplace?: boolean
+}
+
 export class Catalog {
-  /** False if the file is damaged or missing. Earlier releases do not write it. */
+  /** False if the list is damaged or missing. Earlier releases do not write it. */
   readonly exists: boolean
   readonly damage: string | undefined
   readonly #target: Target
-  readonly #keys: Keys
+  readonly #files: CatalogFiles
   readonly #paths: readonly string[]
 
-  private constructor(target: Target, keys: Keys, content: Uint8Array | undefined, isDamaged: boolean) {
+  private constructor(target: Target, files: CatalogFiles) {
     this.#target = target
-    this.#keys = keys
-    this.#paths = content ? JSON.parse(fromUtf8(content)) : []
-    this.exists = content !== undefined
-    this.damage = isDamaged ? damaged(PATH, 'its checksum does not match').message : undefined
+    this.#files = files
+    this.#paths = files.paths ?? []
+    this.exists = files.paths !== undefined
+    this.damage = files.damage
   }
 
   static async read(target: Target, keys: Keys): Promise<Catalog> {
-    const read = async (): Promise<Catalog> => {
-      const file = await unlessDamaged(absent(target.read(PATH)).then((bytes) => bytes ?? 'missing'))
-      const content = file === 'missing' ? undefined : file && keys.open(PATH, file)
-      return new Catalog(target, keys, content, file !== 'missing' && !content)
-    }
-    const first = await read()
-    return first.exists ? first : read()
+    const first = await CatalogFiles.read(target, keys)
+    return new Catalog(target, first.paths && !first.damage ? first : await CatalogFiles.read(target, keys))
   }
 
   /**
@@ -58,24 +61,20 @@ export class Catalog {
     return { sizes, missing }
   }
 
-  /**
-   * Records the files that exist now. A lost manifest stays in the catalog until its backup is removed. Call it under the lock.
-   * @param leaving the paths of the files that the command removes.
-   * @param written the paths that have just been written, which a wrong listing could omit.
-   */
-  async update({ leaving = [], written = [] }: { leaving?: readonly string[]; written?: readonly string[] }): Promise<void> {
+  /** Records the files that exist now. A lost manifest stays in the catalog until its backup is removed. Call it under the lock. */
+  async update({ leaving = [], written = [], mayReplace = false }: CatalogChange): Promise<void> {
     const paths = new Set(written)
     for (const folder of FOLDERS) {
       const { sizes, missing } = await this.list(folder, written)
       for (const name of [...sizes.keys(), ...(folder === 'backups' || folder === 'copies' ? missing : [])]) paths.add(`${folder}/${name}`)
     }
     for (const path of leaving) paths.delete(path)
-    const text = JSON.stringify([...paths].sort())
-    if (this.exists && text === JSON.stringify(this.#paths)) return
-    await this.#target.write(PATH, this.#keys.seal(PATH, utf8(text))).catch(async (error: unknown) => {
+    const sorted = [...paths].sort()
+    if (this.exists && !this.damage && sorted.join() === this.#paths.join()) return
+    await this.#files.write(sorted, mayReplace).catch(async (error: unknown) => {
       // A full target must not prevent a prune, and the old catalog would report the removed backups as lost.
       if (!isFull(error)) throw error
-      if (this.exists && leaving.length > 0) await this.#target.remove(PATH)
+      if (this.exists && mayReplace && leaving.length > 0) await this.#files.discard()
     })
   }
 }

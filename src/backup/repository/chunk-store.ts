@@ -173,6 +173,12 @@ export class ChunkStore {
     return { intact, hasDirectory }
   }
 
+  /** Whether a pack's chunks can be found without an index file. A missing pack has none to lose. */
+  async canDoWithoutIndex(pack: Pack): Promise<boolean> {
+    if (pack.sizeNow !== pack.size) return pack.sizeNow === undefined
+    return (await readPackDirectory(this.#rangeReader(pack.name), this.#keys, pack)) !== undefined
+  }
+
   /** Lists these packs in new index files. */
   async writeIndex(packs: readonly Pack[]): Promise<void> {
     for (let from = 0, to = 0, chunks = 0; to < packs.length; ) {

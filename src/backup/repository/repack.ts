@@ -1,6 +1,7 @@
 // Replaces packs by new packs that hold only some of their chunks. The new packs are durable before anything is removed, so a crash at
 // any point loses nothing. A damaged chunk is replaced by its other copy, and the two copies stay in different packs.
 import { forEachLimit, mapAhead } from '../../base/mod.ts'
+import { refusalOf } from '../errors.ts'
 import { type Pack, slotsOf } from './chunk-index.ts'
 import type { ChunkStore } from './chunk-store.ts'
 import type { RepositoryLock } from './lock.ts'
@@ -83,6 +84,45 @@ export async function repack(repository: Repository, store: ChunkStore, lock: Re
     await remove(oldIndex)
     await remove(unneeded)
   }
-  await repository.updateCatalog({ written: store.newIndexFiles, leaving: oldIndex })
+  await repository.updateCatalog({ written: store.newIndexFiles, leaving: oldIndex, mayReplace: true })
   return repacking.packs.filter((pack) => !replaced.has(pack))
+}
+
+/**
+ * Repacks in a target that protects its newer files. An index file that stayed would report a removed pack as missing, so a pack goes only
+ * after the index files that list it. Those are newer than the pack, so their removal also shows that a copy will not be in vain.
+ * @returns the packs that stay in place.
+ */
+export async function repackProtected(
+  repository: Repository,
+  store: ChunkStore,
+  lock: RepositoryLock,
+  repacking: Repacking,
+): Promise<Pack[]> {
+  const isRemoved = async (path: string): Promise<boolean> => {
+    await lock.check()
+    return !(await refusalOf(repository.target.remove(path)))
+  }
+  const wanted = new Set(repacking.packs)
+  const byName = new Map(store.index.packs.map((pack) => [pack.name, pack]))
+  const indexed = new Set<Pack>()
+  const leaving: string[] = []
+  for (const [file, names] of store.indexFiles) {
+    const packs = names.map((name) => byName.get(name) as Pack)
+    let mayGo = packs.some((pack) => wanted.has(pack))
+    for (const pack of packs) mayGo &&= await store.canDoWithoutIndex(pack)
+    if (mayGo && (await isRemoved(indexPath(file)))) leaving.push(indexPath(file))
+    else for (const pack of packs) indexed.add(pack)
+  }
+  const gone = new Set<Pack>()
+  let mayCopy = true
+  for (const pack of repacking.packs.filter((one) => !indexed.has(one))) {
+    const isUsed = slotsOf(pack).some((slot) => repacking.marks[slot] !== Mark.unused)
+    if (isUsed && (!mayCopy || (await copyKept(store, { ...repacking, packs: [pack] })).length === 0)) continue
+    if (pack.sizeNow === undefined || (await isRemoved(packPath(pack.name)))) gone.add(pack)
+    else if (isUsed) mayCopy = false
+  }
+  await store.writeIndex(store.index.packs.filter((pack) => !gone.has(pack) && !indexed.has(pack)))
+  await repository.updateCatalog({ written: store.newIndexFiles, leaving, mayReplace: true })
+  return repacking.packs.filter((pack) => !gone.has(pack))
 }

@@ -2,10 +2,11 @@
 // The manifest is stored twice, and the catalog names both files.
 import { fromUtf8, isoStamp, isSystemEntry, mapAhead, SepiolaError, utf8 } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
-import { absent, damaged, hasCode, isDamage } from '../errors.ts'
+import { absent, damaged, hasCode, isDamage, type ProtectedError, refusalOf } from '../errors.ts'
 import type { ChunkId } from '../section.ts'
 import type { Target } from '../targets/types.ts'
-import { Catalog } from './catalog.ts'
+import { Catalog, type CatalogChange } from './catalog.ts'
+import { AMENDMENTS } from './catalog-files.ts'
 import { ChunkStore } from './chunk-store.ts'
 import { hex, Keys, newKeyFile, parseKeyFile } from './keys.ts'
 import { lockRepository, type RepositoryLock } from './lock.ts'
@@ -13,7 +14,7 @@ import { readChecked, settled } from './reads.ts'
 
 /** Nothing can be decrypted without the key file, so it is stored twice. */
 const KEY_FILES = ['sepiola-backup.json', 'sepiola-backup.copy.json'] as const
-const FOLDERS = ['packs', 'index', 'backups', 'copies', 'unfinished']
+const FOLDERS = ['packs', 'index', 'backups', 'copies', 'unfinished', AMENDMENTS]
 /** The names that an otherwise empty target may contain. */
 const HARMLESS = /^(?:locks(?:\/.*)?|sepiola-backup\.json\.tmp)$/
 
@@ -30,11 +31,15 @@ export interface Manifest {
   readonly notes: readonly string[]
   /** The number of items that the cluster could not read, and the number of those whose current state the backup lacks. */
   readonly unreadable?: { readonly items: number; readonly lacking: number } | undefined
+  /** The latest backups of the clusters that this cluster may be meant to replace, if there are any (succession.ts). */
+  readonly follows?: readonly string[] | undefined
+  /** The latest backups of the clusters that have been restored into this cluster. */
+  readonly continues?: readonly string[] | undefined
   /** A section without records has no root. */
   readonly sections: readonly { readonly name: string; readonly root?: ChunkId | undefined }[]
 }
 
-/** 'unfinished' holds the latest checkpoint of an interrupted backup. */
+/** 'unfinished' holds the checkpoints of backups that are running or were interrupted. */
 export type ManifestFolder = 'backups' | 'unfinished'
 /** The folders that hold the copies of a manifest, in the order in which they are written. */
 const COPIES = { backups: ['backups', 'copies'], unfinished: ['unfinished'] } as const
@@ -119,6 +124,11 @@ export class Repository {
     return false
   }
 
+  /** Call it if the repository does not exist. If the target still has its deleted files, returns how to read them. */
+  static async whyHidden(target: Target): Promise<string | undefined> {
+    return target.whyHidden?.(KEY_FILES[0])
+  }
+
   /** @throws SepiolaError ENOTEMPTY. */
   static async checkEmpty(target: Target): Promise<void> {
     const foreign = (await target.list('')).find(({ name }) => !HARMLESS.test(name) && !name.split('/').some(isSystemEntry))
@@ -160,7 +170,11 @@ export class Repository {
       refusal ??= error
     }
     const [first, second] = valid
-    if (!first) throw refusal ?? new SepiolaError('ENOENT', `no backups found in ${target.location}: it has no ${KEY_FILES[0]}`)
+    if (!first) {
+      if (refusal) throw refusal
+      const why = (await Repository.whyHidden(target)) ?? `it has no ${KEY_FILES[0]}`
+      throw new SepiolaError('ENOENT', `no backups found in ${target.location}: ${why}`)
+    }
     const unlock = ({ file }: ValidKeyFile): Keys => new Keys(env.random, file, passphrase, target.location)
     if (!second || second.file.id === first.file.id) return new Repository(env, target, unlock(first), first.bytes, problems)
     const { own, keys } = await ownKeyFile(target, valid, unlock)
@@ -175,10 +189,10 @@ export class Repository {
     try {
       // The command relies on the files that it finds, such as the packs of a killed backup.
       await this.target.syncNames?.(FOLDERS)
-      for (const name of this.#keyDamage.keys()) await this.target.write(name, this.#keyFile)
+      for (const name of this.#keyDamage.keys()) await refusalOf(this.target.write(name, this.#keyFile))
       for (const folder of FOLDERS)
         for (const { name } of await this.target.list(folder))
-          if (/^[0-9a-f-]{20,32}(?:\.tmp){1,2}$/.test(name)) await this.target.remove(`${folder}/${name}`)
+          if (/^[0-9a-f-]{20,32}(?:\.tmp){1,2}$/.test(name)) await refusalOf(this.target.remove(`${folder}/${name}`))
       return await action(lock)
     } finally {
       await lock.release()
@@ -195,7 +209,7 @@ export class Repository {
   }
 
   /** Call it under the lock. */
-  async updateCatalog(change: Parameters<Catalog['update']>[0]): Promise<void> {
+  async updateCatalog(change: CatalogChange): Promise<void> {
     await settled(async () => (await this.catalog()).update(change))
   }
 
@@ -219,6 +233,17 @@ export class Repository {
     )
   }
 
+  /**
+   * Returns the checkpoints, oldest first. A checkpoint is obsolete if its cluster has finished that backup or a later one. It is left over
+   * from a command that could not remove it.
+   */
+  async checkpoints(backups: readonly ManifestEntry[]): Promise<{ current: Manifest[]; obsolete: Manifest[] }> {
+    const finishedMs = new Map(backups.flatMap(({ manifest }) => (manifest ? [[manifest.fsid, manifest.startedMs]] : [])))
+    const all = (await this.manifests('unfinished')).flatMap(({ manifest }) => manifest ?? [])
+    const isObsolete = ({ fsid, startedMs }: Manifest): boolean => startedMs <= (finishedMs.get(fsid) ?? -1)
+    return { current: all.filter((one) => !isObsolete(one)), obsolete: all.filter(isObsolete) }
+  }
+
   /** Call it under the lock, and then update the catalog. @returns the paths. */
   async writeManifest(folder: ManifestFolder, manifest: Manifest, paths = pathsOf(folder, manifest.id)): Promise<string[]> {
     for (const path of paths) await this.target.write(path, this.keys.seal(path, utf8(JSON.stringify(manifest))))
@@ -235,10 +260,22 @@ export class Repository {
     return written
   }
 
-  /** Call it under the lock. The first copy is removed last, because earlier releases know no other. */
-  async removeBackups(backups: readonly ManifestEntry[]): Promise<void> {
-    await this.updateCatalog({ leaving: backups.flatMap(({ id }) => pathsOf('backups', id)) })
-    for (const { files } of backups) for (const path of files.toReversed()) await this.target.remove(path)
+  /**
+   * Call it under the lock. The first copy is removed last, because earlier releases know no other.
+   * @returns the backups that the target has refused to remove.
+   */
+  async removeBackups(backups: readonly ManifestEntry[]): Promise<Map<ManifestEntry, ProtectedError>> {
+    await this.updateCatalog({ leaving: backups.flatMap(({ id }) => pathsOf('backups', id)), mayReplace: true })
+    const remove = async ({ files }: ManifestEntry): Promise<void> => {
+      for (const path of files.toReversed()) await this.target.remove(path)
+    }
+    const held = new Map<ManifestEntry, ProtectedError>()
+    for (const backup of backups) {
+      const refusal = await refusalOf(remove(backup))
+      if (refusal) held.set(backup, refusal)
+    }
+    if (held.size > 0) await this.updateCatalog({ written: Array.from(held.keys(), ({ files }) => files[0] as string) })
+    return held
   }
 
   async #readManifest(

@@ -8,13 +8,15 @@ import { isBucketName } from '../../rgw/mod.ts'
 import { openUnchecked } from '../../rgw/service/admin/open-store.ts'
 import type { Store } from '../../rgw/service/store.ts'
 import { decodeRecord, splitBucketName } from '../../rgw/stored-format.ts'
-import { ifReadable, isUnreadable, lostIfDamaged } from '../errors.ts'
+import { ifReadable, isUnreadable, lostIfDamaged, unlessDamaged } from '../errors.ts'
 import { storeOn } from '../gateway-store.ts'
 import { isGatewayPool } from '../pools/owners.ts'
 import { decodeValue, RECORD_VERSION } from '../pools/records.ts'
 import { restoreQuotas, settingsOf } from '../pools/settings.ts'
+import { someOf } from '../reading.ts'
+import type { Manifest } from '../repository/repository.ts'
 import type { CaptureContext, DataKind, ReadContext, RestoreContext, RestoreStep, SectionReader } from '../section.ts'
-import { BUCKET_SECTION, bucketOf, recordPrefix, selectedBuckets, selectsItem, storedName } from './bucket-section.ts'
+import { BUCKET_SECTION, bucketOf, recordPrefix, savedBucket, selectedBuckets, selectsItem, storedName } from './bucket-section.ts'
 import { BucketCapture, keepEarlierKeys } from './capture-bucket.ts'
 import { s3Contents } from './contents.ts'
 import { type Cut, removeCuts, takeCut } from './cut.ts'
@@ -24,6 +26,7 @@ import { captureRecords, hasUserConflict, listRecords, restoreRecords } from './
 import { findS3Repair } from './repair.ts'
 import { BucketRestore } from './restore-bucket.ts'
 import { restoreKeys } from './restore-keys.ts'
+import { StandIns } from './stand-ins.ts'
 
 const POOLS = 's3/pools'
 const FORMAT = 's3/format'
@@ -97,17 +100,36 @@ async function capture(context: CaptureContext): Promise<void> {
   }
 }
 
-function bucketStep(context: RestoreContext, pools: TargetPools, section: SectionReader, name: string): RestoreStep {
+/** @param standIns undefined if the bucket is restored under another name, which must be free. */
+function bucketStep(context: RestoreContext, pools: TargetPools, section: SectionReader, name: string, standIns?: StandIns): RestoreStep {
   const { rados, selection } = context
   return {
     name: `bucket ${name}`,
-    conflicts: async () => (await absent(rados.openPool(META_POOL, { namespace: 'root' }).then((io) => io.stat(name)))) !== undefined,
+    async conflicts() {
+      if (!(await absent(rados.openPool(META_POOL, { namespace: 'root' }).then((io) => io.stat(name))))) return false
+      const saved = standIns && (await unlessDamaged(savedBucket(context, section)))
+      if (!saved) return true
+      const store = storeOn(rados, await openPools(rados))
+      try {
+        const existing = await store.buckets.find(name)
+        return existing !== undefined && (await standIns.conflictWith(store, existing, saved.bucket))
+      } finally {
+        await store.stop()
+      }
+    },
     run: (isResumed) =>
       pools.withStore(async (store) => {
         if (selection) await restoreMasterKeys(context)
-        await new BucketRestore(context, section, { store, name, poolFor: pools.open }).run(isResumed)
+        await new BucketRestore(context, section, { store, name, standIns, poolFor: pools.open }).run(isResumed)
       }),
   }
+}
+
+/** Returns the steps that restore buckets under their own names. */
+function bucketSteps(context: RestoreContext, pools: TargetPools, sections: readonly SectionReader[]): RestoreStep[] {
+  const standIns = new StandIns(context)
+  const finish = () => standIns.finish(sections.map(bucketOf))
+  return sections.map((section, n) => ({ ...bucketStep(context, pools, section, bucketOf(section), standIns), ...(n === 0 && { finish }) }))
 }
 
 /** Adds the selected keys to the bucket, or creates the bucket with only these keys. */
@@ -137,7 +159,8 @@ async function planBucket(context: RestoreContext, pools: TargetPools): Promise<
     throw new SepiolaError('EINVAL', `invalid bucket name '${as}': expected a valid S3 bucket name${tenant && ` after '${tenant}/'`}`)
   const [section] = selectedBuckets(context)
   if (!section) return []
-  if (key === undefined && prefix === undefined) return [bucketStep(context, pools, section, target)]
+  if (key === undefined && prefix === undefined)
+    return as === undefined ? bucketSteps(context, pools, [section]) : [bucketStep(context, pools, section, target)]
   let hasGap = false
   const { done } = await section.records(recordPrefix(context.selection), () => void (hasGap = true)).next()
   return done && !hasGap ? [] : [keysStep(context, pools, section, target)]
@@ -157,7 +180,7 @@ async function planUsers(context: RestoreContext, pools: TargetPools): Promise<R
     async run() {
       await pools.withEach(({ name }) => pools.open(name))
       await restoreMasterKeys(context)
-      await pools.withStore((store) => restoreRecords(context, store.context.pools))
+      await pools.withStore((store) => restoreRecords(context, store))
     },
   }
 }
@@ -173,13 +196,18 @@ async function plan(context: RestoreContext): Promise<RestoreStep[]> {
     conflicts: async () => false,
     run: () => pools.withEach((pool) => restoreQuotas(context, pool, pool.name)),
   }
-  const buckets = selectedBuckets(context).map((section) => bucketStep(context, pools, section, bucketOf(section)))
-  return [await planUsers(context, pools), ...buckets, quotas]
+  return [await planUsers(context, pools), ...bucketSteps(context, pools, selectedBuckets(context)), quotas]
 }
 
 async function sectionsOf(context: ReadContext): Promise<string[]> {
   const names = (context.selection?.type === 'users' ? context.sections('s3/') : []).map(({ name }) => name)
   return [...names.filter((name) => !name.startsWith(BUCKET_SECTION)), ...selectedBuckets(context).map(({ name }) => name)]
+}
+
+/** Names the first buckets of a backup, by which a user can recognize its store. */
+export function describeBuckets({ sections }: Manifest): string {
+  const names = sections.flatMap(({ name }) => (name.startsWith(BUCKET_SECTION) ? name.slice(BUCKET_SECTION.length) : []))
+  return names.length === 0 ? 'no bucket' : `the bucket${names.length === 1 ? '' : 's'} ${someOf(names)}`
 }
 
 export const s3Kind: DataKind = {

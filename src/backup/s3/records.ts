@@ -3,7 +3,8 @@
 import { pb } from '../../../proto/mod.ts'
 import { compareBytes, equalBytes, fromUtf8, joinChunks, mapAheadAndDrain, SepiolaError } from '../../base/mod.ts'
 import { absent, type IoCtx, isCode } from '../../librados/mod.ts'
-import { DECLARED_NAMESPACE, decodeRecord, encodeRecord, type Pools, queueName, userBuckets } from '../../rgw/stored-format.ts'
+import type { Store } from '../../rgw/service/store.ts'
+import { DECLARED_NAMESPACE, Declared, decodeRecord, encodeRecord, type Pools, queueName, userBuckets } from '../../rgw/stored-format.ts'
 import { isUnreadable, lostIfDamaged } from '../errors.ts'
 import type { Entry } from '../pools/attributes.ts'
 import type { ObjectContent } from '../pools/batches.ts'
@@ -11,8 +12,9 @@ import { createObject } from '../pools/create-object.ts'
 import { contentOf, ObjectCopier } from '../pools/objects.ts'
 import { decodeValue, joinKey, splitKey } from '../pools/records.ts'
 import type { CaptureContext, Gap, RestoreContext } from '../section.ts'
+import { Counterparts } from './counterparts.ts'
 import { RESTORES_NAMESPACE } from './restore-bucket.ts'
-import { isSameUser, mergeUser, withoutRootKeys } from './users.ts'
+import { isDeclaredAs, isSameUser, mergeUser, withGroupIds, withoutRootKeys } from './users.ts'
 
 /** The record keys are POOL, NAMESPACE, NAME, where POOL is root, meta or log. */
 const SECTION = 's3/records'
@@ -84,10 +86,11 @@ async function dataOf(content: ObjectContent): Promise<Uint8Array> {
 /** Whether a user of the backup has the ID of an unrelated user of the cluster, who would receive its buckets. */
 export async function hasUserConflict(context: RestoreContext, pools: Pools): Promise<boolean> {
   let found = false
+  const declared = context.isForeign ? await new Declared(pools).identities() : undefined
   for await (const { io, oid, name, content } of savedRecords(context, pools, joinKey('meta', pools.users.namespace))) {
     const existing = await absent(io.read(oid))
     const saved = existing && (await dataOf(content()).catch(lostIfDamaged(context, name)))
-    if (!saved || isSameUser(existing, saved)) continue
+    if (!saved || isSameUser(existing, saved) || isDeclaredAs(existing, saved, declared)) continue
     context.note(`the cluster has another S3 user with the ID '${oid}'; rename it with 'sepiola user rename'`)
     found = true
   }
@@ -99,17 +102,18 @@ interface SavedRecord extends ReturnType<typeof placeOf> {
   content(): ObjectContent
 }
 
-async function restoreUser(context: RestoreContext, { io, oid, content }: SavedRecord): Promise<void> {
-  const data = await withoutRootKeys(context, io, oid, await dataOf(content()))
+async function restoreUser(context: RestoreContext, { io, oid, content }: SavedRecord, counterparts?: Counterparts): Promise<void> {
+  const data = withGroupIds(await withoutRootKeys(context, io, oid, await dataOf(content())), counterparts?.groupIds)
   async function* whole() {
     yield { offset: 0, data }
   }
-  if (!(await createObject(context, io, oid, { ...content(), size: data.length, data: whole() }))) await mergeUser(context, io, oid, data)
+  if (!(await createObject(context, io, oid, { ...content(), size: data.length, data: whole() })))
+    await mergeUser(context, io, oid, data, counterparts?.declared)
 }
 
-async function restoreRecord(context: RestoreContext, pools: Pools, record: SavedRecord): Promise<void> {
+async function restoreRecord(context: RestoreContext, pools: Pools, record: SavedRecord, counterparts?: Counterparts): Promise<void> {
   const { role, io, oid, name: what, content } = record
-  if (isIn(io, pools.users)) return restoreUser(context, record)
+  if (isIn(io, pools.users)) return restoreUser(context, record, counterparts)
   // Every visible topic has a queue.
   if (isIn(io, pools.events)) {
     for await (const { omap } of content().attributes) for (const [name] of omap) await io.operate(queueName(name), (op) => op.create())
@@ -121,12 +125,27 @@ async function restoreRecord(context: RestoreContext, pools: Pools, record: Save
   for await (const { omap } of content().attributes) {
     const kept = await addEntries(io, oid, omap, isIn(io, pools.iam))
     for (const name of isIn(io, pools.usage) ? [] : kept)
-      context.note(`'${name}' in ${what} exists and differs from the backup; it was kept`)
+      if (!counterparts?.has(oid, `n${name}`)) context.note(`'${name}' in ${what} exists and differs from the backup; it was kept`)
   }
 }
 
-export async function restoreRecords(context: RestoreContext, pools: Pools): Promise<void> {
-  const restore = (record: SavedRecord) => restoreRecord(context, pools, record).catch(lostIfDamaged(context, record.name))
+async function findCounterparts(context: RestoreContext, store: Store): Promise<Counterparts> {
+  const { pools } = store.context
+  const counterparts = await Counterparts.open(store)
+  for await (const { oid, name, content } of savedRecords(context, pools, joinKey('meta', pools.iam.namespace))) {
+    const match = async (): Promise<void> => {
+      for await (const { omap } of content().attributes) await counterparts.match(oid, omap)
+    }
+    if (await absent(pools.iam.stat(oid))) await match().catch(lostIfDamaged(context, name))
+  }
+  return counterparts
+}
+
+export async function restoreRecords(context: RestoreContext, store: Store): Promise<void> {
+  const { pools } = store.context
+  // Within one cluster, a group that was created again under the same name is another group.
+  const counterparts = context.isForeign ? await findCounterparts(context, store) : undefined
+  const restore = (record: SavedRecord) => restoreRecord(context, pools, record, counterparts).catch(lostIfDamaged(context, record.name))
   for await (const _ of mapAheadAndDrain(savedRecords(context, pools), AT_A_TIME, restore)) context.signal.throwIfAborted()
 }
 

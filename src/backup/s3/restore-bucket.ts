@@ -1,12 +1,11 @@
 // Restores one bucket. Its objects are written under a new bucket ID, which no client can reach, and its record is created last. A marker
 // (BucketRestore) holds the ID and the progress meanwhile, so a killed restore continues, and the next restore removes an abandoned one.
 import { pb } from '../../../proto/mod.ts'
-import { compareBytes, forEachLimit, fromUtf8, mapAheadAndDrain, requireLatestFormat, SepiolaError, utf8 } from '../../base/mod.ts'
+import { compareBytes, forEachLimit, mapAheadAndDrain, requireLatestFormat, SepiolaError } from '../../base/mod.ts'
 import { absent, type IoCtx, isCode } from '../../librados/mod.ts'
 import type { Store } from '../../rgw/service/store.ts'
 import {
   type Bucket,
-  bucketArn,
   createIndex,
   dataPoolOf,
   decodeRecord,
@@ -20,7 +19,6 @@ import {
   newIndexFields,
   newTag,
   pendingName,
-  plainBucketName,
 } from '../../rgw/stored-format.ts'
 import { isDamage } from '../errors.ts'
 import { type Attributes, type Entry, readAttributes } from '../pools/attributes.ts'
@@ -30,15 +28,21 @@ import { decodeValue, joinKey, RECORD_VERSION, splitKey } from '../pools/records
 import type { BackupRecord, Gap, RestoreContext, SectionReader } from '../section.ts'
 import { BUCKET_KEY, bucketOf, HOLE, isHole, lostInGap, ONLY_VERSION, recordPrefix, savedBucket } from './bucket-section.ts'
 import { KeyParts } from './key-parts.ts'
+import { withRenamedPolicy } from './renamed-policy.ts'
+import type { StandIns } from './stand-ins.ts'
 
 export const RESTORES_NAMESPACE = 'restores'
 const OBJECTS_AT_A_TIME = 32
+/** A client can create the bucket again just after its stand-in has been renamed. */
+const PUBLISH_ATTEMPTS = 3
 /** The progress is saved after this many records or bytes. */
 const BATCH = { records: 500, bytes: 256 << 20 }
 
 export interface BucketTarget {
   readonly store: Store
   readonly name: string
+  /** Set if the bucket replaces any bucket that has its name. */
+  readonly standIns?: StandIns | undefined
   /** Returns the pool for stripes that were in the named pool, and creates it if necessary. */
   poolFor(name: string): Promise<IoCtx>
 }
@@ -73,17 +77,6 @@ function headIn({ xattrs }: Attributes): Head | undefined {
 }
 /** Returns Swift's expiry time if the page has a head with one, and otherwise 0. */
 export const expiryOf = (page: Attributes): number => headIn(page)?.metadata?.deleteAtMs ?? 0
-
-/** Makes a bucket policy apply to the bucket's new name. */
-function renamedPolicy(document: Uint8Array, from: string, to: string): Uint8Array {
-  const arnsOf = (stored: string): string[] => [bucketArn(stored), bucketArn(plainBucketName(stored))]
-  const renamed = (_name: string, value: unknown): unknown => {
-    if (typeof value !== 'string') return value
-    const at = arnsOf(from).findIndex((arn) => value === arn || value === `${arn}*` || value.startsWith(`${arn}/`))
-    return at < 0 ? value : arnsOf(to)[at] + value.slice(arnsOf(from)[at]?.length)
-  }
-  return utf8(JSON.stringify(JSON.parse(fromUtf8(document)), renamed))
-}
 
 export class BucketRestore {
   readonly #context: RestoreContext
@@ -142,9 +135,7 @@ export class BucketRestore {
 
   #adapted(original: Bucket, source: string, id: string): Bucket {
     const { name } = this.#target
-    const settings = original.settings.flatMap((setting) => {
-      if (setting.name === 'policy' && setting.document && name !== source)
-        return { ...setting, document: renamedPolicy(setting.document, source, name) }
+    const settings = withRenamedPolicy(original, source, name).settings.flatMap((setting) => {
       if (setting.name !== 'replication') return setting
       this.#context.note(`bucket '${name}' does not replicate until you set its replication configuration again`)
       return []
@@ -315,13 +306,18 @@ export class BucketRestore {
   }
 
   async #publish(bucket: Bucket): Promise<Bucket> {
-    const { store, name } = this.#target
-    try {
-      await store.context.pools.buckets.operate(name, (op) => op.create({ exclusive: true }).writeFull(encodeBucket(bucket)))
-      return bucket
-    } catch (error) {
-      if (!isCode(error, 'EEXIST')) throw error
-      throw new SepiolaError('EEXIST', `bucket '${name}' was created during the restore; rename or remove it, and repeat the restore`)
+    const { store, name, standIns } = this.#target
+    for (let attempt = 1; ; attempt++) {
+      const existing = standIns && (await this.#stored(name))
+      if (existing) await standIns.setAside(store, existing)
+      try {
+        await store.context.pools.buckets.operate(name, (op) => op.create({ exclusive: true }).writeFull(encodeBucket(bucket)))
+        return bucket
+      } catch (error) {
+        if (!isCode(error, 'EEXIST')) throw error
+        if (!standIns || attempt === PUBLISH_ATTEMPTS)
+          throw new SepiolaError('EEXIST', `bucket '${name}' was created during the restore; rename or remove it, and repeat the restore`)
+      }
     }
   }
 }

@@ -4,6 +4,7 @@ import { SERVER_ROOT_UID } from '../../datadir/layout.ts'
 import { absent, type IoCtx } from '../../librados/mod.ts'
 import { decodeRecord, listsOfRecord, recordOfLists, uniqueIdOf } from '../../rgw/stored-format.ts'
 import type { RestoreContext } from '../section.ts'
+import { haveSameAccount } from './counterparts.ts'
 
 const decode = (bytes: Uint8Array): pb.RgwUser => decodeRecord(pb.RgwUser, bytes, 'a user')
 const idOf = (user: pb.RgwUser): string => uniqueIdOf({ ...user, uniqueId: user.uniqueId || undefined })
@@ -16,6 +17,20 @@ export function isSameUser(existing: Uint8Array, saved: Uint8Array): boolean {
   const [a, b] = [decode(existing), decode(saved)]
   const sharesKey = a.keys.some((one) => b.keys.some((other) => one.accessKey === other.accessKey && one.secretKey === other.secretKey))
   return idOf(a) === idOf(b) || (a.admin && b.admin) || areSignedOn(a, b) || sharesKey
+}
+
+/** Whether the setup file has created the existing user in the place of the saved user. @param declared the IDs of the users that it has created. */
+export function isDeclaredAs(existing: Uint8Array, saved: Uint8Array, declared: ReadonlySet<string> | undefined): boolean {
+  const [a, b] = [decode(existing), decode(saved)]
+  return declared?.has(idOf(a)) === true && haveSameAccount(a, b)
+}
+
+/** Replaces the IDs of a saved user's groups. */
+export function withGroupIds(bytes: Uint8Array, ids: ReadonlyMap<string, string> | undefined): Uint8Array {
+  const user = decode(bytes)
+  return user.groups.some((id) => ids?.has(id))
+    ? pb.RgwUser.encode({ ...user, groups: user.groups.map((id) => ids?.get(id) ?? id) })
+    : bytes
 }
 
 /** Identifies an item in one of a user's lists. */
@@ -57,6 +72,24 @@ export function mergedUser(bytes: Uint8Array, savedBytes: Uint8Array): Uint8Arra
   return pb.RgwUser.encode({ ...merged, ...lists, suspended: existing.suspended || saved.suspended })
 }
 
+/**
+ * Returns the saved user, with what the configuration of the new server adds: its secrets, and further keys, policies and groups. The user
+ * keeps the ID of the backup, to which its topics and replication targets refer.
+ */
+function continuedUser(bytes: Uint8Array, savedBytes: Uint8Array): Uint8Array {
+  const [merged, saved] = [decode(mergedUser(bytes, savedBytes)), decode(savedBytes)]
+  const keys = merged.keys.map((key) => {
+    const earlier = saved.keys.find(({ accessKey }) => accessKey === key.accessKey)
+    if (!earlier || !earlier.service !== !key.service) return key
+    const service = key.service && { ...earlier.service, policy: key.service.policy || earlier.service?.policy }
+    return { ...earlier, secretKey: key.secretKey, inactive: earlier.inactive || key.inactive, service }
+  })
+  const { createdMs, displayName, email, path, maxBuckets, noNewBuckets, placement } = saved
+  const profile = { uniqueId: saved.uniqueId, createdMs, displayName, email, path, maxBuckets, noNewBuckets, placement }
+  // A suspended root user would lock the operator out of the new server.
+  return pb.RgwUser.encode({ ...merged, ...profile, keys, suspended: merged.suspended || (saved.suspended && !merged.admin) })
+}
+
 const isUnrestricted = ({ subuser, service }: pb.RgwAccessKey.$Properties): boolean => !service && !subuser
 
 /** Returns the record to merge into an existing user. The root user of a server receives no unrestricted key. */
@@ -87,9 +120,18 @@ export async function withoutRootKeys(context: RestoreContext, io: IoCtx, uid: s
  * Gives a user that was created again the items that it had in the backup. A user of the same origin is left alone, so that a key which
  * was revoked after the backup stays revoked.
  */
-export async function mergeUser(context: RestoreContext, io: IoCtx, uid: string, savedBytes: Uint8Array): Promise<void> {
+export async function mergeUser(
+  context: RestoreContext,
+  io: IoCtx,
+  uid: string,
+  savedBytes: Uint8Array,
+  declared?: ReadonlySet<string>,
+): Promise<void> {
   const [{ version }, bytes] = await io.operateRead(uid, (op) => op.stat().read())
   if (hasSameOrigin(bytes, savedBytes)) return
+  const isRoot = context.isForeign && !context.selection && uid === context.rootUser?.uid && decode(savedBytes).admin
+  if (isRoot || isDeclaredAs(bytes, savedBytes, declared))
+    return void (await io.operate(uid, (op) => op.assertVersion(version).writeFull(continuedUser(bytes, savedBytes))))
   if (!isSameUser(bytes, savedBytes)) return context.note(`S3 user '${uid}' was created during the restore, and was kept`)
   if (hasMoreRights(bytes, savedBytes))
     return context.note(`S3 user '${uid}' exists with more rights than in the backup, so it did not receive the keys from the backup`)

@@ -53,7 +53,7 @@ export type ScheduleChange =
   | { readonly op: 'begin'; readonly run: string }
   | { readonly op: 'end'; readonly run: string; readonly outcome: Outcome }
 
-export type ProblemKind = 'late' | 'failed' | 'incomplete' | 'damaged'
+export type ProblemKind = 'late' | 'failed' | 'incomplete' | 'damaged' | 'unrestored'
 
 /** A row of `backup schedule ls`. Times are in ISO 8601. */
 export interface ScheduleRow {

@@ -2,13 +2,15 @@
 
 import { isAbsolute, relative, resolve } from 'node:path'
 import type { Manifest, Repository, Retention, Unreadable } from '../../backup/mod.ts'
-import { forgetStatus, recordFailure, statusesAt } from '../../backup/status.ts'
+import { forgetStatus, recordDamage, recordFailure, statusesAt } from '../../backup/status.ts'
 import { isoStamp, logFailure, processLog } from '../../base/mod.ts'
+import { holdsCluster } from '../../datadir/server-folder.ts'
 import { FAILED, PARTIAL } from '../common/exit-code.ts'
 import { UsageError } from '../common/io.ts'
 import { bytesText, counted, table } from '../common/text.ts'
 import { backupCommand, DRY_RUN, KEEP_FLAGS, lines, print, reporter, TARGET } from './command.ts'
-import { loadBackups, missingRepository, REPOSITORY_FLAGS, withRepository } from './repository.ts'
+import { otherStoreMessages } from './other-stores.ts'
+import { loadBackups, missingRepository, READING_FLAGS, REPOSITORY_FLAGS, withRepository } from './repository.ts'
 
 const RULES = ['last', 'daily', 'weekly', 'monthly'] as const
 
@@ -46,6 +48,9 @@ const create = backupCommand({
         kinds: allKinds,
         signal: io.signal,
         onNote,
+        async onPredecessors(latest) {
+          for (const message of await otherStoreMessages(latest, { target, flags, dir: globals.dir })) io.err(`note: ${message}`)
+        },
         onUnreadable(item) {
           unreadable.push(item)
           warn(item.name, unreadableText(item))
@@ -86,7 +91,7 @@ const list = backupCommand({
   aliases: ['ls'],
   summary: 'Lists the backups, oldest first.',
   arguments: { TARGET },
-  flags: REPOSITORY_FLAGS,
+  flags: READING_FLAGS,
   async run({ args: [target = ''], flags, io }) {
     const entries = await withRepository(target, flags, io, (repository) => repository.manifests('backups'))
     const rows = entries.map(({ id, manifest }) =>
@@ -115,15 +120,16 @@ const verify = backupCommand({
   arguments: { TARGET },
   flags: {
     repair: { help: 'restore damaged records from their second copy, and remove damaged data, so that the next backup stores it again' },
-    ...REPOSITORY_FLAGS,
+    ...READING_FLAGS,
   },
-  async run({ args: [target = ''], flags, io }) {
+  async run({ args: [target = ''], flags, globals, io, connect }) {
     const { show } = reporter(io)
     const onProgress = (bytes: number, total: number): void => show(() => `checked ${bytesText(bytes)} of ${bytesText(total)}`)
-    const { verifyBackups } = await loadBackups()
-    const report = await withRepository(target, flags, io, (repository) =>
-      verifyBackups(repository, { repair: flags.repair === true, signal: io.signal, onProgress }),
-    )
+    const { damageIn, verifyBackups } = await loadBackups()
+    const { repositoryId, ...report } = await withRepository(target, flags, io, async (repository) => ({
+      repositoryId: repository.keys.repositoryId,
+      ...(await verifyBackups(repository, { repair: flags.repair === true, signal: io.signal, onProgress })),
+    }))
     const { bytes, problems, backups } = report
     const areWhole = backups.every(({ damaged }) => damaged.length === 0)
     const ok = problems.length === 0 && areWhole
@@ -134,6 +140,13 @@ const verify = backupCommand({
     const verdicts = backups.map(({ id, damaged }) => `backup ${id}: ${damaged.length === 0 ? 'ok' : `DAMAGED: ${damaged.join(', ')}`}`)
     const intact = `no damage found in ${bytesText(bytes)}${backups.length === 0 ? ', but the repository contains no finished backup' : ''}`
     print(io, { ok, ...report }, lines([...problems, ...verdicts, ok ? intact : advice]))
+    // The command needs no cluster. If there is one, its `backup status` shows the result.
+    if (flags['as-of'] === undefined && (globals.mon !== undefined || holdsCluster(globals.dir))) {
+      const damage = damageIn(flags.repair ? { backups, problems: [] } : report)
+      await connect()
+        .then((rados) => recordDamage(rados, repositoryId, damage))
+        .catch(({ message }: Error) => damage && io.err(`note: 'sepiola backup status' will not show this damage: ${message}`))
+    }
     return ok ? 0 : FAILED
   },
 })

@@ -8,7 +8,7 @@ import { assertEmptyFolder, FileTree } from '../common/file-tree.ts'
 import type { CliIo } from '../common/io.ts'
 import { bytesText, counted, printable } from '../common/text.ts'
 import { BACKUP, backupCommand, PART_FLAGS, print, reporter, selectionOf, TARGET } from './command.ts'
-import { loadBackups, REPOSITORY_FLAGS, withRepository } from './repository.ts'
+import { loadBackups, READING_FLAGS, withRepository } from './repository.ts'
 
 const SIZE_COLUMNS = 14
 
@@ -28,7 +28,7 @@ export const contents = backupCommand({
   name: 'contents',
   summary: 'Lists the objects, versions, files and images in a backup.',
   arguments: { TARGET },
-  flags: { backup: BACKUP, ...PART_FLAGS, ...REPOSITORY_FLAGS },
+  flags: { backup: BACKUP, ...PART_FLAGS, ...READING_FLAGS },
   async run({ args: [target = ''], flags, io }) {
     const options = optionsOf(io, flags)
     let separator = '['
@@ -60,7 +60,7 @@ export const extract = backupCommand({
   name: 'extract',
   summary: 'Writes a backup, or one part of it, as plain files. The exit code is 3 if some items are missing.',
   arguments: { TARGET, FOLDER: 'a new or empty folder' },
-  flags: { backup: BACKUP, ...PART_FLAGS, ...REPOSITORY_FLAGS },
+  flags: { backup: BACKUP, ...PART_FLAGS, ...READING_FLAGS },
   async run({ args: [target = '', out = ''], flags, io }) {
     const options = optionsOf(io, flags)
     assertEmptyFolder(out)

@@ -1,26 +1,27 @@
 // The jobs of a backup schedule: a backup, a prune or a verification. Each runs in a process of its own (cluster/daemons/backup-main.ts).
 import type { JobContext } from '../../../cluster/daemons/backup-main.ts'
-import { allKinds, createBackup, pruneBackups, type Repository, unreadableText, verifyBackups } from '../../backup/mod.ts'
-import { statusesAt } from '../../backup/status.ts'
+import { allKinds, createBackup, damageIn, pruneBackups, type Repository, unreadableText, verifyBackups } from '../../backup/mod.ts'
+import { recordDamage, statusesAt } from '../../backup/status.ts'
 import { SepiolaError } from '../../base/mod.ts'
 import { KEEP_RULES } from '../../mon/core/backups/settings.ts'
 import type { Job, Outcome } from '../../mon/types.ts'
 import type { CliIo } from '../common/io.ts'
 import { counted, printable } from '../common/text.ts'
+import { recordOtherStores } from './other-stores.ts'
 import { checkPlaces } from './places.ts'
 import { missingRepository, scheduleFlags, withRepository } from './repository.ts'
 
 const NAMED_ITEMS_MAX = 20
-const NAMED_PROBLEMS_MAX = 3
 
 type Work = (repository: Repository, job: Job, context: JobContext) => Promise<Outcome>
 
-const backup: Work = async (repository, _job, { rados, signal, warn, onProgress }) => {
+const backup: Work = async (repository, { schedule: name, settings }, { rados, dir, signal, warn, onProgress }) => {
   let named = 0
   const { id, unreadable: { items = 0, lacking = 0 } = {} } = await createBackup(repository, rados, {
     kinds: allKinds,
     signal,
     onProgress,
+    onPredecessors: async (latest) => void (await recordOtherStores(rados, { name, settings }, dir, latest)),
     onUnreadable(item) {
       if (named++ < NAMED_ITEMS_MAX) warn(`${printable(item.name)}: ${printable(unreadableText(item))}`)
     },
@@ -45,16 +46,15 @@ const prune: Work = async (repository, { settings, latest }, { rados, signal, wa
   const keep = Object.fromEntries(
     KEEP_RULES.flatMap((rule) => (settings[`keep-${rule}`] ? [[rule, Number(settings[`keep-${rule}`])]] : [])),
   )
-  for (const note of (await pruneBackups(repository, { keep, signal })).notes) warn(note)
+  for (const note of (await pruneBackups(repository, { keep, fsid: rados.fsid, signal })).notes) warn(note)
   return { state: 'ok' }
 }
 
-const verify: Work = async (repository, _job, { signal }) => {
+const verify: Work = async (repository, _job, { rados, signal }) => {
   // Without the lock, the files that a prune removes meanwhile would count as damage.
-  const { problems, backups } = await repository.locked('verify', () => verifyBackups(repository, { signal }))
-  const found = [...problems, ...backups.flatMap(({ id, damaged }) => (damaged.length > 0 ? `backup ${id} is damaged` : []))]
-  const more = found.length > NAMED_PROBLEMS_MAX ? `; and ${found.length - NAMED_PROBLEMS_MAX} more` : ''
-  return { state: 'ok', damage: found.length > 0 ? found.slice(0, NAMED_PROBLEMS_MAX).join('; ') + more : undefined }
+  const damage = damageIn(await repository.locked('verify', () => verifyBackups(repository, { signal })))
+  await recordDamage(rados, repository.keys.repositoryId, damage)
+  return { state: 'ok', damage }
 }
 
 export async function runJob(job: Job, context: JobContext, io: CliIo): Promise<Outcome> {

@@ -2,7 +2,7 @@
 
 import { setMaxListeners } from 'node:events'
 import { dirname, resolve } from 'node:path'
-import type { Repository, Target } from '../../backup/mod.ts'
+import type { ManifestEntry, Repository, Target } from '../../backup/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { countBuffers, limitYoungGeneration } from '../../env/node/heap.ts'
@@ -26,9 +26,19 @@ export const REPOSITORY_FLAGS = {
     value: 'FILE',
     help: 'a file whose first line is the passphrase (default: SEPIOLA_BACKUP_PASSPHRASE, or SEPIOLA_BACKUP_PASSPHRASE_FILE)',
   },
+  'credentials-file': { value: 'FILE', help: "the key of an S3 target, in the format of AWS's credentials file" },
   ...REMOTE_FLAGS,
 }
-export type RepositoryFlags = RemoteFlags & { readonly 'passphrase-file'?: string | undefined }
+/** The flags of the commands that only read a repository. */
+export const READING_FLAGS = {
+  ...REPOSITORY_FLAGS,
+  'as-of': { value: 'TIME', help: 'read a bucket with versioning as it was at this time, such as 2027-01-31T02:30:00Z' },
+}
+export type RepositoryFlags = RemoteFlags & {
+  readonly 'passphrase-file'?: string | undefined
+  readonly 'as-of'?: string | undefined
+  readonly 'new-repository'?: boolean | undefined
+}
 
 /** Returns the flags that stand for a schedule's settings. AWS's packages find its credentials file through a variable, which this sets. */
 export function scheduleFlags(settings: ScheduleSettings): RepositoryFlags {
@@ -68,11 +78,32 @@ function cutoffAfter(interrupt: AbortSignal): () => AbortSignal {
 /** Help and completion read the declarations of the commands, and must not pay for this large module. */
 export const loadBackups = () => import('../../backup/mod.ts')
 
+/** A time without a zone is in UTC, as are the times of backups. @throws UsageError. */
+function timeOf(text: string): number {
+  const iso = text.replace(' ', 'T')
+  const hasZone = iso.length <= 10 || /(?:Z|[+-]\d\d:\d\d)$/.test(iso)
+  const ms = /^\d{4}-\d\d-\d\d(?:T|$)/.test(iso) ? Date.parse(hasZone ? iso : `${iso}Z`) : Number.NaN
+  if (Number.isNaN(ms)) throw new UsageError(`invalid value '${text}' for --as-of: expected a time such as 2027-01-31T02:30:00Z`)
+  return ms
+}
+
+/** A new key file would hide the deleted one, and the command would look like a success. @throws SepiolaError ENOENT. */
+async function checkNotDeleted(target: Target): Promise<void> {
+  const why = await (await loadBackups()).Repository.whyHidden(target)
+  if (why)
+    throw new SepiolaError(
+      'ENOENT',
+      `the backups in ${target.location} have been deleted, but ${why}. For new backups, choose another folder, or run 'sepiola backup create --new-repository'`,
+    )
+}
+
 async function targetOf(env: Env, text: string, flags: RepositoryFlags, io: CliIo): Promise<{ target: Target; client?: S3Client }> {
   const { folderTarget, s3Target } = await loadBackups()
   if (!isUrl(text)) {
     if (text === '') throw new UsageError('TARGET is empty: expected a folder or a URL')
-    const remote = Object.keys(REMOTE_FLAGS).find((name) => flags[name as keyof RemoteFlags] !== undefined)
+    const remote = Object.keys(READING_FLAGS).find(
+      (name) => name !== 'passphrase-file' && flags[name as keyof RepositoryFlags] !== undefined,
+    )
     if (remote) throw new UsageError(`--${remote} can be used only with an S3 target`)
     return { target: folderTarget(env.disk, resolve(text), dirname(resolve(text))) }
   }
@@ -80,8 +111,9 @@ async function targetOf(env: Env, text: string, flags: RepositoryFlags, io: CliI
   if (url) url.pathname = `${bucketInHost(url)?.bucket ?? ''}${url.pathname}`
   const place = url && s3PlaceOf(url.href)
   if (!place) throw new UsageError(`invalid TARGET: expected ${TARGET_FORMS}`)
+  const asOfMs = flags['as-of'] === undefined ? undefined : timeOf(flags['as-of'])
   const client = new S3Client(env, await remoteServer(place.origin, flags, io))
-  return { target: s3Target(client, place.bucket, place.folder, cutoffAfter(io.signal)), client }
+  return { target: s3Target(client, place.bucket, place.folder, { cutoff: cutoffAfter(io.signal), asOfMs }), client }
 }
 
 /** Returns an Env whose locks name the holder, and which takes every other lock of that holder for abandoned. */
@@ -140,6 +172,7 @@ export async function withRepository<T>(
     const passphrase = await passphraseOf(flags['passphrase-file'], io)
     if (creation) warnOfPlaceholders(io, { 'the passphrase': passphrase })
     if (!creation || (await Repository.exists(target))) return await action(await Repository.open(env, target, passphrase))
+    if (!flags['new-repository']) await checkNotDeleted(target)
     await creation.check(target.location)
     const repository = await Repository.create(env, target, passphrase)
     io.err(`created a new repository in ${target.location}; keep the passphrase safe, because nothing can be restored without it`)
@@ -149,18 +182,31 @@ export async function withRepository<T>(
     throw error
   } finally {
     if (io.interactive) io.progress('')
+    for (const note of target.notes?.() ?? []) io.err(`note: ${note}`)
     client?.close()
   }
 }
 
-/** Opens the repository, or checks that one could be created. It writes nothing. */
-export async function checkRepository(text: string, flags: RepositoryFlags, io: CliIo, { check }: Creation): Promise<void> {
+/**
+ * Opens the repository. It writes nothing.
+ * @param creation if it is given and there is no repository, the function checks that one could be created.
+ * @returns the backups, or undefined if there is no repository.
+ */
+export async function checkRepository(
+  text: string,
+  flags: RepositoryFlags,
+  io: CliIo,
+  creation?: Creation,
+): Promise<ManifestEntry[] | undefined> {
   const { Repository } = await loadBackups()
   const env = createNodeEnv()
   const { target, client } = await targetOf(env, text, flags, io)
   try {
-    if (await Repository.exists(target)) await Repository.open(env, target, await passphraseOf(flags['passphrase-file'], io))
-    else await check(target.location).then(() => Repository.checkEmpty(target))
+    if (await Repository.exists(target))
+      return await (await Repository.open(env, target, await passphraseOf(flags['passphrase-file'], io))).manifests('backups')
+    await checkNotDeleted(target)
+    await creation?.check(target.location).then(() => Repository.checkEmpty(target))
+    return undefined
   } finally {
     client?.close()
   }

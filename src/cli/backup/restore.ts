@@ -1,6 +1,7 @@
 // `sepiola backup restore`: restores a backup or a part of it, or repairs the damaged items of a running cluster.
 
 import type { Repository, RootUser } from '../../backup/mod.ts'
+import { changeSchedule, waitingSchedules } from '../../backup/status.ts'
 import { SepiolaError } from '../../base/mod.ts'
 import { adminUidOf, readLayout } from '../../datadir/layout.ts'
 import { inGroup, type Session } from '../common/declaration.ts'
@@ -8,7 +9,7 @@ import { PARTIAL } from '../common/exit-code.ts'
 import { UsageError } from '../common/io.ts'
 import { bytesText, counted, printable } from '../common/text.ts'
 import { BACKUP, backupCommand, DRY_RUN, lines, PART_FLAGS, PART_TITLE, print, reporter, selectionOf, TARGET } from './command.ts'
-import { loadBackups, REPOSITORY_FLAGS, withRepository } from './repository.ts'
+import { loadBackups, READING_FLAGS, withRepository } from './repository.ts'
 
 /** Returns the root user if the data directory is that of the connected cluster, and `sepiola server` has run it. */
 function rootUserIn(dir: string, fsid: string): RootUser | undefined {
@@ -61,7 +62,7 @@ async function repair(
 export const restore = backupCommand({
   name: 'restore',
   summary:
-    'Restores a backup, or one part of it, into a running cluster. Only --damaged overwrites anything. Run it again if it is interrupted. It continues past damage in the backup, names the items that it could not restore, and then exits with 3.',
+    'Restores a backup, or one part of it, into a running cluster. It replaces a new bucket that no client has written to, and only --damaged overwrites any data. Run it again if it is interrupted. It continues past damage in the backup, names the items that it could not restore, and then exits with 3.',
   arguments: { TARGET },
   flags: {
     backup: BACKUP,
@@ -74,8 +75,9 @@ export const restore = backupCommand({
       },
     }),
     as: { value: 'NAME', help: 'restore the part under this name; with --key or --prefix, the name of the bucket' },
+    'set-aside': { help: 'if clients have written to a new bucket with the name of a restored bucket, rename it and keep it' },
     'dry-run': DRY_RUN,
-    ...REPOSITORY_FLAGS,
+    ...READING_FLAGS,
   },
   async run({ args: [target = ''], flags, globals, io, connect }) {
     const selection = selectionOf(flags)
@@ -83,6 +85,11 @@ export const restore = backupCommand({
     const allowOlder = flags['allow-older'] === true
     if (allowOlder && !flags.damaged) throw new UsageError('--allow-older requires --damaged')
     if (flags.damaged && selection) throw new UsageError('--damaged repairs all damaged items, and cannot be limited to a part')
+    if (
+      flags['set-aside'] &&
+      (flags.damaged || (selection && (selection.type !== 'bucket' || (flags.as ?? flags.key ?? flags.prefix) !== undefined)))
+    )
+      throw new UsageError('--set-aside applies only to a whole restore, and to a whole --bucket without --as')
     if (flags.damaged)
       return withRepository(target, flags, io, (repository) =>
         repair({ io, connect }, repository, { id: flags.backup, allowOlder, dryRun }),
@@ -92,17 +99,22 @@ export const restore = backupCommand({
     const { allKinds, restoreBackup } = await loadBackups()
     const { id, steps, lost } = await withRepository(target, flags, io, async (repository) => {
       const rados = await connect()
-      return restoreBackup(repository, rados, {
+      const waiting = selection || dryRun ? [] : await waitingSchedules(rados)
+      const report = await restoreBackup(repository, rados, {
         kinds: allKinds,
         id: flags.backup,
         selection,
         rootUser: rootUserIn(globals.dir, rados.fsid),
+        setsAside: flags['set-aside'],
         dryRun,
         signal: io.signal,
         onNote,
         onLost: ({ name, reason }) => warn(name, reason),
         onProgress: ({ step, bytes }) => show(() => `read ${bytesText(bytes)}: ${step}`),
       })
+      // Until their next backup, this cluster's latest backup is one without the restored data.
+      for (const { name } of waiting) await changeSchedule(rados, { op: 'run', name })
+      return report
     })
     const isPartial = lost.length > 0
     print(

@@ -2,8 +2,11 @@
 
 import { accessSync, constants, existsSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
+import type { ManifestEntry } from '../../backup/mod.ts'
 import { backupOverview, changeSchedule, scheduleRows, statusesAt } from '../../backup/status.ts'
 import type { BackupStatus } from '../../backup/status-type.ts'
+import { predecessorsOf, settleOrigin } from '../../backup/succession.ts'
+import { SepiolaError } from '../../base/mod.ts'
 import { readLayout } from '../../datadir/layout.ts'
 import type { Rados } from '../../librados/mod.ts'
 import { checkSettings, FILE_SETTINGS, isUrl, KEEP_RULES, SERVER_SCHEDULE, SWITCH_SETTINGS } from '../../mon/core/backups/settings.ts'
@@ -13,6 +16,7 @@ import { type CliIo, UsageError } from '../common/io.ts'
 import { REMOTE_FLAGS } from '../common/remote-server.ts'
 import { counted, printable, table } from '../common/text.ts'
 import { backupCommand, KEEP_FLAGS, lines, print } from './command.ts'
+import { recordOtherStores } from './other-stores.ts'
 import { checkPlaces } from './places.ts'
 import { checkRepository, missingRepository, scheduleFlags } from './repository.ts'
 
@@ -55,19 +59,20 @@ const problemLines = (rows: readonly ScheduleRow[]): string[] =>
   )
 
 /** Tries what the first job will do, except that it creates nothing: the daemons may run as another user. */
-async function checkTarget(settings: ScheduleSettings, rados: Rados, io: CliIo): Promise<void> {
-  await checkRepository(settings.target, scheduleFlags(settings), io, {
+async function checkTarget(settings: ScheduleSettings, rados: Rados, io: CliIo): Promise<ManifestEntry[]> {
+  const backups = await checkRepository(settings.target, scheduleFlags(settings), io, {
     async check(location) {
       if ((await statusesAt(rados, location)).length > 0) throw missingRepository(location)
     },
   })
-  if (isUrl(settings.target)) return
+  if (isUrl(settings.target)) return backups ?? []
   const folder = existsSync(settings.target) ? settings.target : dirname(settings.target)
   try {
     accessSync(folder, constants.W_OK)
   } catch (error) {
     throw new UsageError(`cannot write to ${folder}: ${(error as Error).message}; create that folder, or mount its disk`)
   }
+  return backups ?? []
 }
 
 const set = backupCommand({
@@ -85,11 +90,14 @@ const set = backupCommand({
     const isLocal = globals.mon === undefined
     const own = isLocal ? readLayout(globals.dir).machine?.name : undefined
     const machine = given['machine'] ?? (isUrl(target) ? undefined : own)
+    let backups: ManifestEntry[] = []
     if (isLocal && (own === undefined || (machine ?? own) === own)) {
       for (const warning of checkPlaces(settings, globals.dir, flagOf)) io.err(`warning: ${warning}`)
-      await checkTarget(settings, rados, io)
+      backups = await checkTarget(settings, rados, io)
     } else io.err("note: the files and the target were not checked from here; 'sepiola backup status' shows the result of the first backup")
     await changeSchedule(rados, { op: 'set', name, settings, machine })
+    for (const message of await recordOtherStores(rados, { name, settings }, globals.dir, await predecessorsOf(rados, backups)))
+      io.err(`warning: ${message}`)
     if (isUrl(target) && settings['credentials-file'] === undefined)
       io.err("note: without --credentials-file, the jobs find the target's key in the daemons' environment, and not in this shell's")
     if (rados.osdMap.format < SCHEDULES_FORMAT)
@@ -123,6 +131,30 @@ const ls = backupCommand({
   },
 })
 
+const check = backupCommand({
+  name: 'schedule check',
+  summary:
+    "Opens a schedule's target from this machine, and says whether it holds the backups of a store that this store may be meant to replace.",
+  arguments: { NAME },
+  flags: { shared: { help: 'state that this store replaces no other, and shares its targets on purpose; this ends the warning' } },
+  async run({ args: [name = ''], flags, globals, io, connect }) {
+    const rados = await connect()
+    const row = (await scheduleRows(rados)).find((one) => one.name === name)
+    if (!row) throw new SepiolaError('ENOENT', `backup schedule '${name}' does not exist; 'sepiola backup schedule ls' lists the schedules`)
+    const { target } = row.settings
+    if (flags.shared) {
+      await settleOrigin(rados)
+      print(io, { name, other_stores: [] }, `this store keeps its backups in ${printable(target)} beside those of other stores\n`)
+      return 0
+    }
+    const backups = (await checkRepository(target, scheduleFlags(row.settings), io)) ?? []
+    const messages = await recordOtherStores(rados, row, globals.dir, await predecessorsOf(rados, backups))
+    const usual = `${printable(target)} holds ${counted(backups.length, 'backup')}, and none is waiting for a restore`
+    print(io, { name, other_stores: messages }, lines(messages.length > 0 ? messages : [usual]))
+    return 0
+  },
+})
+
 const byName =
   (op: 'run' | 'rm', done: (name: string) => string) =>
   async ({ args: [name = ''], io, connect }: CommandLine & Session): Promise<number> => {
@@ -133,8 +165,9 @@ const byName =
     return 0
   }
 
-function attemptText({ state, error, latest }: BackupStatus): string {
+function attemptText({ state, error, latest, damage }: BackupStatus): string {
   if (error) return `${state}: ${printable(error)}`
+  if (damage) return `DAMAGED: ${printable(damage)}`
   if (state !== 'ok' || !latest?.unreadable) return state
   const items = counted(latest.lacking || latest.unreadable, 'unreadable item')
   return latest.lacking ? `incomplete: lacks the current state of ${items}` : `ok, with a warning: holds the last good copy of ${items}`
@@ -162,6 +195,7 @@ export const SCHEDULE_COMMANDS = [
   status,
   set,
   ls,
+  check,
   backupCommand({
     name: 'schedule run',
     summary: 'Makes a backup due now, and repeats a verification that has failed or found damage. It does not wait.',

@@ -16,7 +16,7 @@ export const REMOTE_FLAGS = {
   'requester-pays': { help: 'accept the charges of Requester Pays buckets' },
 }
 export type RemoteFlags = { readonly [flag in keyof typeof REMOTE_FLAGS]?: FlagValues<typeof REMOTE_FLAGS>[flag] | undefined } & {
-  /** Only a backup schedule has this setting. */
+  /** Only the backup commands have this flag. */
   readonly 'credentials-file'?: string | undefined
 }
 

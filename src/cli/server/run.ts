@@ -115,6 +115,12 @@ export async function serveFolder(
     const text = ['Sepiola Object Storage Server', ...lines, '', ...invitationLines(invitation)].join('\n')
     io.out(json ? `${JSON.stringify({ ...summary, join: invitation })}\n` : text)
   }
-  await running.supervise(io.signal)
+  const ended = new AbortController()
+  const { settings: schedule } = settings.backups
+  if (schedule) {
+    const { warnAboutLostStore } = await import('./lost-store.ts')
+    void warnAboutLostStore(cluster, schedule, warn, AbortSignal.any([io.signal, ended.signal]))
+  }
+  await running.supervise(io.signal).finally(() => ended.abort())
   return 0
 }

@@ -2,7 +2,7 @@
 // tell these users, groups and objects, which only stand in for those of the backup, from what clients have created.
 //
 // An entry is written after its item, so a crash makes the item look like a client's, which a restore never discards.
-import { fromUtf8, unless, utf8 } from '../../base/mod.ts'
+import { fromUtf8, utf8 } from '../../base/mod.ts'
 import { allEntries, type IoCtx, type Pools } from '../common/rados.ts'
 
 /** In the meta pool. */
@@ -32,8 +32,5 @@ export class Declared {
   /** Returns the ETags by key, without quotes. */
   async seeds(bucket: string): Promise<Map<string, string>> {
     return new Map((await allEntries(this.#pool, seedsOf(bucket))).map(([key, etag]) => [key, fromUtf8(etag)]))
-  }
-  async forgetSeeds(bucket: string): Promise<void> {
-    await unless(this.#pool.remove(seedsOf(bucket)), 'ENOENT')
   }
 }

@@ -1,6 +1,5 @@
 // Lists a bucket on any S3 server, page by page. A page is used only if it says whether more follows, and if it leads further.
 // Entries come in the server's order, which is not always that of their keys: SeaweedFS sorts each folder by itself.
-import { isIP } from 'node:net'
 import { rethrowUnless, SepiolaError } from '../../base/mod.ts'
 import type { XmlElement } from '../xml/mod.ts'
 import type { S3Client } from './client.ts'
@@ -67,7 +66,7 @@ function explainHostedBucket({ origin }: S3Client, bucket: string, cause: unknow
   if (!isRefusal(cause) || cause.s3Code !== 'NoSuchKey') return cause
   const { protocol, host, hostname } = new URL(origin)
   const [first, ...rest] = host.split('.')
-  const [named, server] = rest.length > 0 && isIP(hostname) === 0 ? [first, rest.join('.')] : ['BUCKET', 'SERVER']
+  const [named, server] = rest.length > 0 && /[a-z]/.test(hostname) ? [first, rest.join('.')] : ['BUCKET', 'SERVER']
   return new SepiolaError(
     'EINVAL',
     `the host of ${origin} already names a bucket, so '${bucket}' is a folder in it; write the URL as ${protocol}//${server}/${named}/${bucket}, and pass --virtual-hosted if the server requires it`,

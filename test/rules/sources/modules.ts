@@ -85,6 +85,7 @@ export const modules: Readonly<Record<string, Module>> = {
       'types.ts',
       'upgrade.ts',
       'ceph/commands/signatures.ts',
+      'core/backups/other-stores.ts',
       'core/backups/settings.ts',
       'core/common/text.ts',
       'requests/nested-messages.ts',
@@ -177,7 +178,10 @@ export const modules: Readonly<Record<string, Module>> = {
   },
   'src/mgr': { imports: [...COMMON, 'src/librados', 'src/maps', 'src/mon', 'src/rbd', 'src/cephfs'] },
   'src/locate': { imports: SERVICES },
-  'src/backup': { imports: [...SERVICES, 'src/locate'], publicFiles: ['recency.ts', 'shared.ts', 'status.ts', 'status-type.ts'] },
+  'src/backup': {
+    imports: [...SERVICES, 'src/locate'],
+    publicFiles: ['recency.ts', 'shared.ts', 'status.ts', 'status-type.ts', 'succession.ts'],
+  },
   'src/migrate': { imports: [...SERVICES, 'src/backup'], publicFiles: ['clusters/mod.ts'] },
   'src/lab-contract': { imports: [], publicFiles: 'all' },
   cluster: {

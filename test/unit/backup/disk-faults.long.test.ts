@@ -97,7 +97,9 @@ test('a lost write or removal of any file costs no data, and makes neither a pru
     for (const id of removed) backups.delete(id)
   }
   const earlier = history.filter(([path, bytes]) => !path.startsWith('locks/') && files.get(path) !== bytes)
-  expect(new Set(earlier.map(([path]) => path.split('/')[0]))).toEqual(new Set(['catalog', 'packs', 'index', 'backups', 'copies']))
+  expect(new Set(earlier.map(([path]) => path.split('/')[0]))).toEqual(
+    new Set(['catalog', 'catalogs', 'packs', 'index', 'backups', 'copies']),
+  )
   for (const [path, bytes] of earlier) {
     const stale = new Map(files).set(path, bytes)
     // A removed backup that has returned is damaged, and the prune then asks for a decision.

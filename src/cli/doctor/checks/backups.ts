@@ -12,14 +12,31 @@ import { fileSystemsOf } from './file-systems.ts'
 
 const SCHEDULE =
   "Run 'sepiola backup schedule set nightly TARGET --passphrase-file FILE --at 02:30', or set a server's SEPIOLA_BACKUP_ variables."
-const CODES = { late: 'BACKUP_LATE', failed: 'BACKUP_FAILED', incomplete: 'BACKUP_INCOMPLETE', damaged: 'BACKUP_DAMAGED' } as const
+const CODES = {
+  late: 'BACKUP_LATE',
+  failed: 'BACKUP_FAILED',
+  incomplete: 'BACKUP_INCOMPLETE',
+  damaged: 'BACKUP_DAMAGED',
+  unrestored: 'BACKUP_UNRESTORED',
+} as const
 
-function problemsOf({ target, state, error: why, latest, schedule }: BackupStatus): Finding[] {
+function problemsOf({ target, state, error: why, latest, damage, schedule }: BackupStatus): Finding[] {
   if (schedule && schedule.problems.length > 0)
     return schedule.problems.map(({ kind, message }) =>
-      error(CODES[kind], `Schedule '${schedule.name}': ${message}.`, "Fix this cause. 'sepiola backup status' shows the next result."),
+      // That message ends with a command.
+      kind === 'unrestored'
+        ? error(CODES[kind], `Schedule '${schedule.name}' has found backups that are not restored.`, message)
+        : error(CODES[kind], `Schedule '${schedule.name}': ${message}.`, "Fix this cause. 'sepiola backup status' shows the next result."),
     )
   if (state === 'failed') return [error(CODES.failed, `The last backup to ${target} failed: ${why}.`, 'Fix this cause, and back up again.')]
+  if (damage)
+    return [
+      error(
+        CODES.damaged,
+        `The backups in ${target} are damaged: ${damage}.`,
+        "Run 'sepiola backup verify --repair', back up, and verify again.",
+      ),
+    ]
   if (latest?.lacking)
     return [
       error(

@@ -9,6 +9,7 @@ const CHECKS: Readonly<Record<ProblemKind, readonly [code: string, summary: stri
   failed: ['BACKUP_FAILED', 'failing'],
   incomplete: ['BACKUP_INCOMPLETE', 'with an incomplete backup'],
   damaged: ['BACKUP_DAMAGED', 'with a damaged repository'],
+  unrestored: ['BACKUP_UNRESTORED', 'with the backups of another store'],
 }
 
 export interface Circumstances {
@@ -17,6 +18,8 @@ export interface Circumstances {
   readonly run: Run | undefined
   /** Whether a monitor that may run the schedule is in the quorum. */
   readonly hasMonitor: boolean
+  /** A message for each store whose backups are in the target, and which this store may be meant to replace. */
+  readonly otherStores: readonly string[]
 }
 
 const timeText = (ms: number): string => isoStamp(ms).replace(/\.\d+/, '')
@@ -50,6 +53,7 @@ export function problemsOf(schedule: Schedule, circumstances: Circumstances): Sc
       'damaged',
       `the verification found damage: ${damage}. Run 'sepiola backup verify --repair' on ${settings.target}, and then ${again}`,
     )
+  for (const message of circumstances.otherStores) add('unrestored', message)
   return problems
 }
 

@@ -16,6 +16,7 @@ import { committed, textArg } from '../common/command-output.ts'
 import type { Command, CommandResult, MonContext, MonService, StoreReader, StoreWrite } from '../common/service.ts'
 import { plural } from '../health/result.ts'
 import type { MachineRecord } from '../machines/records.ts'
+import { otherStoreMessages } from './other-stores.ts'
 import { problemsOf } from './problems.ts'
 import { configured, dueJobs, ended, hurried, type Run, type Schedule, withinReach } from './schedule.ts'
 import { checkSettings, isUrl, SERVER_SCHEDULE, targetKey } from './settings.ts'
@@ -142,7 +143,12 @@ export class BackupService implements MonService {
         verified: tasks.verify?.success && isoStamp(tasks.verify.success.finishedMs),
         problems: isSuspended(schedule, context)
           ? [{ kind: 'late', message: SUSPENDED }]
-          : problemsOf(schedule, { nowMs: context.nowMs, run, hasMonitor: this.#monitorFor(schedule, context) !== undefined }),
+          : problemsOf(schedule, {
+              nowMs: context.nowMs,
+              run,
+              hasMonitor: this.#monitorFor(schedule, context) !== undefined,
+              otherStores: otherStoreMessages(schedule, (key) => this.#others.configKey(key)),
+            }),
       }
     })
   }

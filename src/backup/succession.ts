@@ -1,0 +1,46 @@
+// Succession: a new cluster that finds the backups of other clusters in its repository may be the replacement of one of them. Until that is
+// settled, its own backups must not be taken for the latest. A whole restore settles it, and so does the user's word that the clusters
+// share the repository. So does a further backup of the other cluster, which shows that it still exists.
+import { jsonOrUndefined } from '../base/mod.ts'
+import type { Rados } from '../librados/mod.ts'
+import { ORIGIN_KEY } from '../mon/core/backups/other-stores.ts'
+import { absent } from './errors.ts'
+import type { Manifest, ManifestEntry } from './repository/repository.ts'
+import { configKey } from './status.ts'
+
+type Monitors = Pick<Rados, 'monCommand'>
+
+/** @returns the IDs of the backups that this cluster continues, or undefined while its origin is not settled. */
+export async function originOf(rados: Monitors): Promise<string[] | undefined> {
+  const text = await absent(configKey(rados, 'get', ORIGIN_KEY))
+  // An administrator can set the key to anything.
+  return text === undefined ? undefined : [jsonOrUndefined(text)].flat().filter((id) => typeof id === 'string')
+}
+
+/** @param continued the ID of the latest backup of the cluster that this cluster replaces, if it replaces one. */
+export async function settleOrigin(rados: Monitors, continued?: string): Promise<void> {
+  const ids = new Set([...((await originOf(rados)) ?? []), ...(continued === undefined ? [] : [continued])])
+  await configKey(rados, 'set', ORIGIN_KEY, JSON.stringify([...ids]))
+}
+
+export const latestOf = (oldestFirst: readonly ManifestEntry[], fsid: string): Manifest | undefined =>
+  oldestFirst.findLast(({ manifest }) => manifest?.fsid === fsid)?.manifest
+
+/**
+ * Returns the latest backup of each cluster, unless another cluster continues it. The newest come first, but those of clusters that were
+ * themselves waiting for a restore come last.
+ */
+export function latestOfEach(oldestFirst: readonly ManifestEntry[]): Manifest[] {
+  const manifests = oldestFirst.flatMap(({ manifest }) => manifest ?? [])
+  const continued = new Set(manifests.flatMap(({ continues = [] }) => continues))
+  const latest = [...new Map(manifests.map((manifest) => [manifest.fsid, manifest])).values()]
+  const rank = ({ follows }: Manifest): number => Number(follows !== undefined)
+  return latest.filter(({ id }) => !continued.has(id)).sort((a, b) => rank(a) - rank(b) || b.startedMs - a.startedMs)
+}
+
+/** Returns the latest backups of the clusters that this cluster may be meant to replace, the most likely first. */
+export async function predecessorsOf(rados: Monitors & Pick<Rados, 'fsid'>, oldestFirst: readonly ManifestEntry[]): Promise<Manifest[]> {
+  const own = latestOf(oldestFirst, rados.fsid)
+  const found = latestOfEach(oldestFirst).filter(({ id, fsid }) => fsid !== rados.fsid && (!own || own.follows?.includes(id)))
+  return found.length === 0 || (await originOf(rados)) ? [] : found
+}

@@ -1,0 +1,63 @@
+// A server that has lost its folder starts again with its old backup schedule. This looks into the schedule's target after the start, and
+// warns if it holds the backups of another store. A process of its own reads the target, as for the schedule's jobs.
+import { once } from 'node:events'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { isDeepStrictEqual } from 'node:util'
+import { startLikeJob } from '../../../cluster/internal.ts'
+import type { Cluster } from '../../../cluster/mod.ts'
+import { scheduleRows, waitingSchedules } from '../../backup/status.ts'
+import { untilAborted } from '../../base/abort.ts'
+import type { Rados } from '../../librados/mod.ts'
+import { SERVER_SCHEDULE } from '../../mon/core/backups/settings.ts'
+import type { ScheduleRow, ScheduleSettings } from '../../mon/types.ts'
+
+const POLL_MS = 100
+/** The monitor logs why it cannot store the schedule. */
+const POLLS_MAX = 300
+
+/** The monitor stores the schedule shortly after its start. */
+async function storedSchedule(rados: Rados, settings: ScheduleSettings, signal: AbortSignal): Promise<ScheduleRow | undefined> {
+  for (let poll = 0; poll < POLLS_MAX; poll++) {
+    const row = (await scheduleRows(rados)).find(({ name }) => name === SERVER_SCHEDULE)
+    if (isDeepStrictEqual(row?.settings, settings)) return row
+    await sleep(POLL_MS, undefined, { signal })
+  }
+  return undefined
+}
+
+async function checkTarget(dir: string, signal: AbortSignal): Promise<void> {
+  const child = startLikeJob(['backup', 'schedule', 'check', SERVER_SCHEDULE], dir)
+  let errors = ''
+  child.stderr?.on('data', (text) => (errors += text))
+  const [code] = await once(child, 'close', { signal }).finally(() => child.kill('SIGKILL'))
+  if (code !== 0) throw new Error(errors.trim().replace(/^sepiola: /, ''))
+}
+
+async function messagesOf(cluster: Cluster, settings: ScheduleSettings, signal: AbortSignal): Promise<string[]> {
+  await using rados = await cluster.connect()
+  const messages = async (): Promise<string[]> => {
+    const row = (await waitingSchedules(rados)).find(({ name }) => name === SERVER_SCHEDULE)
+    return row?.problems.flatMap(({ kind, message }) => (kind === 'unrestored' ? message : [])) ?? []
+  }
+  const find = async (): Promise<string[]> => {
+    const row = await storedSchedule(rados, settings, signal)
+    // Each backup looks for other stores.
+    if (row && !row.latest) await checkTarget(cluster.dir, signal)
+    return messages()
+  }
+  return await untilAborted(signal, find())
+}
+
+/** It never rejects. */
+export async function warnAboutLostStore(
+  cluster: Cluster,
+  settings: ScheduleSettings,
+  warn: (message: string) => void,
+  signal: AbortSignal,
+): Promise<void> {
+  try {
+    for (const message of await messagesOf(cluster, settings, signal)) warn(message)
+  } catch (error) {
+    if (!signal.aborted) warn(`cannot look for earlier backups in ${settings.target}: ${(error as Error).message}`)
+  }
+}
