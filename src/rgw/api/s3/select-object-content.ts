@@ -6,7 +6,7 @@ import { ownBucket } from '../../service/calls/authorize.ts'
 import { versionHeaders } from '../../service/calls/version-ids.ts'
 import { checkReadable } from '../../service/objects/archived.ts'
 import { cryptHeaders, storedKey } from '../../service/objects/encryption.ts'
-import { openData } from '../../service/objects/object-data.ts'
+import { ALL_DATA, openData } from '../../service/objects/object-data.ts'
 import type { Operation } from './operation.ts'
 import type { ReportMemory } from './select/limits.ts'
 
@@ -43,7 +43,7 @@ export const selectObjectContent: Operation = {
     const { env, log } = store.context
     const bucket = await ownBucket(call)
     // All data in the head is read now, because a PUT would replace it immediately.
-    const data = await openData(call, bucket, { offset: 0 })
+    const data = await openData(call, bucket, ALL_DATA)
     const { opened } = data
     data.keep()
     checkReadable(call, opened.head)

@@ -4,7 +4,7 @@ import { hash } from 'node:crypto'
 import { S3Error } from '../../common/errors.ts'
 import { checkReadable } from '../../service/objects/archived.ts'
 import { storedKey } from '../../service/objects/encryption.ts'
-import { type ExpectedRange, openData } from '../../service/objects/object-data.ts'
+import { type ExpectedRange, NO_DATA, openData } from '../../service/objects/object-data.ts'
 import type { Head } from '../../storage/buckets/layout.ts'
 import { hasExpired } from '../../workers/lifecycle/expirer.ts'
 import { asS3, enter, type SwiftCall } from './call.ts'
@@ -26,7 +26,7 @@ export interface StoredContent extends Content {
 }
 
 /** @param want bytes to read along with the head. @param rereads `read` will be called more than once. @throws S3Error. */
-export async function open(call: SwiftCall, want?: ExpectedRange, rereads = false): Promise<StoredContent> {
+export async function open(call: SwiftCall, want: ExpectedRange = NO_DATA, rereads = false): Promise<StoredContent> {
   const bucket = await enter(call, 's3:GetObject')
   const s3 = asS3(call, 's3:GetObject')
   const data = await openData(s3, bucket, want)

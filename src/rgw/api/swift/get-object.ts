@@ -1,12 +1,13 @@
 // GET and HEAD of a Swift object: preconditions, single and multiple ranges, and raw manifests.
 
 import { quoted, type S3Response } from '../../http/response.ts'
+import { NO_DATA } from '../../service/objects/object-data.ts'
 import { checkRead, rangeHolds } from '../../service/objects/preconditions.ts'
 import { expectedRangeOf, parseRange, spanOf } from '../../service/objects/ranges.ts'
 import type { SwiftCall, SwiftOperation } from './call.ts'
 import { bytesContent, type Content, jsonContent, open, type StoredContent } from './content.ts'
 import { SwiftError } from './errors.ts'
-import { isStatic, largeContent, staticSegments } from './large-objects.ts'
+import { isStatic, largeContent, orManifest, staticSegments } from './large-objects.ts'
 import { metadataHeaders } from './metadata.ts'
 import { tempUrlHeaders } from './temp-url.ts'
 import { versionHeader } from './write.ts'
@@ -80,7 +81,7 @@ async function viewOf(call: SwiftCall, stored: StoredContent): Promise<[Content,
 
 export const getObject: SwiftOperation = async (call) => {
   const range = call.headers.get('range')
-  const stored = await open(call, call.method === 'HEAD' ? undefined : expectedRangeOf(call), range?.includes(','))
+  const stored = await open(call, orManifest(call.method === 'HEAD' ? NO_DATA : expectedRangeOf(call)), range?.includes(','))
   const [content, own] = await viewOf(call, stored)
   const all = { ...metadataHeaders(call, stored.head), ...own, ...versionHeader(stored), 'accept-ranges': 'bytes' }
   const headers = call.tempUrlCovers ? tempUrlHeaders(call, all) : all

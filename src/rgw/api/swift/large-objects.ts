@@ -2,7 +2,7 @@
 // reader's permissions, and must be unchanged since it was listed.
 
 import { hash } from 'node:crypto'
-import { HEAD_MAX_BYTES } from '../../service/objects/object-data.ts'
+import { ALL_DATA, type ExpectedRange, HEAD_MAX_BYTES } from '../../service/objects/object-data.ts'
 import { spanOf } from '../../service/objects/ranges.ts'
 import { listObjects } from '../../storage/buckets/index/list.ts'
 import { bodyOf, readText } from './bodies.ts'
@@ -37,7 +37,13 @@ export const totalOf = (segments: readonly Segment[]): Omit<Content, 'read'> => 
   etag: hash('md5', segments.map((one) => (one.range ? `${one.hash}:${one.range};` : one.hash)).join('')),
 })
 
-export const isStatic = ({ head }: StoredContent): boolean => Boolean(head.metadata?.large?.etag)
+export const isStatic = ({ head }: Pick<StoredContent, 'head'>): boolean => Boolean(head.metadata?.large?.etag)
+
+/** The bytes to open for `largeContent`: the given range, or the whole manifest if the object turns out to be a static large object. */
+export const orManifest = (range: ExpectedRange): ExpectedRange => ({
+  ...range,
+  of: (head) => (isStatic({ head }) ? ALL_DATA : range.of?.(head)),
+})
 
 export async function staticSegments({ memory }: SwiftCall, manifest: StoredContent): Promise<Segment[]> {
   // The list stays in memory until the request ends.

@@ -14,7 +14,7 @@ import { failureOf, logTouch } from '../calls/log-touch.ts'
 import { checkedVersion } from '../calls/version-ids.ts'
 import { checkReadable } from './archived.ts'
 import { COPY_SOURCE, storedKey } from './encryption.ts'
-import { type ObjectData, openData } from './object-data.ts'
+import { ALL_DATA, type ObjectData, openData } from './object-data.ts'
 import { checkCopySource } from './preconditions.ts'
 
 const VERSION_MARK = '?versionId='
@@ -75,7 +75,7 @@ export async function openSource(call: S3Call): Promise<CopySource> {
 
 async function readSource(call: S3Call, bucket: Bucket, key: string, versionId: string | undefined): Promise<CopySource> {
   const asked = { key, action: readAction(versionId), versionId }
-  const data = await openData(call, bucket, { offset: 0 }, asked).catch((error: unknown) => {
+  const data = await openData(call, bucket, ALL_DATA, asked).catch((error: unknown) => {
     if (!(error instanceof S3Error && error.code === 'MethodNotAllowed')) throw error
     throw new S3Error('InvalidRequest', 'The source of a copy request may not specifically refer to a delete marker by version id.')
   })

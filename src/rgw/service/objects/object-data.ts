@@ -3,11 +3,13 @@
 // A PUT replaces an object's head immediately, whereas its stripes stay readable. The data in the head is therefore read or leased in
 // the same operation as the metadata. It is read again later only if memory is short or the lease is lost. That read fails if the object
 // has been replaced, and never returns other data.
+//
+// If a head shows that the caller needs other bytes than expected, the object is opened again, and the caller sees only that second head.
 import { EMPTY_BYTES, markExclusive, releaseBuffer } from '../../../base/mod.ts'
 import { MINIMUM_BYTES, type Reclaimable } from '../../common/memory-account.ts'
 import type { ReadHold } from '../../storage/buckets/gc/readers.ts'
 import type { OpenedObject, ReadRange } from '../../storage/buckets/heads.ts'
-import type { Bucket } from '../../storage/buckets/layout.ts'
+import type { Bucket, Head } from '../../storage/buckets/layout.ts'
 import { decrypted } from '../../storage/buckets/objects/key-stream.ts'
 import { UNLEASED_BYTES } from '../../storage/buckets/stripes/extents.ts'
 import { type AccessScope, openObject } from '../calls/authorize.ts'
@@ -16,6 +18,8 @@ import type { S3Call } from '../calls/call.ts'
 /** How long a request waits for the memory to read a head in one piece. */
 const HEAD_TIMEOUT_MS = 2000
 const SMALL_BYTES = 512 << 10
+/** How often a head is read for its data. Each further read is needed only if a larger object has just replaced it. */
+const HEAD_READS_MAX = 4
 /** The memory that the manifest of a multipart object uses for each part. */
 const PART_BYTES = 200
 /** A head has at most this many bytes, whatever the stripe size was when it was written. */
@@ -25,40 +29,63 @@ export const HEAD_MAX_BYTES = 64 << 20
 export interface ExpectedRange {
   readonly offset: number
   readonly length?: number | undefined
+  /** The bytes that the caller will read of a given object, if they depend on that object. The other fields are then only a guess. */
+  readonly of?: ((head: Head) => ExpectedRange | undefined) | undefined
 }
+export const ALL_DATA: ExpectedRange = { offset: 0 }
+export const NO_DATA: ExpectedRange = { offset: 0, length: 0 }
 
-/** @param wanted undefined: the caller will probably read no data. @throws S3Error NoSuchKey, AccessDenied. */
-export async function openData(call: S3Call, bucket: Bucket, wanted: ExpectedRange | undefined, asked?: AccessScope): Promise<ObjectData> {
+/** @throws S3Error NoSuchKey, AccessDenied. */
+export async function openData(call: S3Call, bucket: Bucket, wanted: ExpectedRange, asked?: AccessScope): Promise<ObjectData> {
   const hold = call.store.gc.readers.hold(bucket.id, asked?.key ?? call.key)
   call.memory.own(hold)
-  const opened = await (wanted ? openWithData(call, bucket, wanted, asked) : openObject(call, bucket, undefined, asked))
+  let range = wanted
+  let opened = await openWithData(call, bucket, range, asked)
+  for (let needed = wanted.of?.(opened.head); needed && !covers(range, needed, opened.head); needed = wanted.of?.(opened.head)) {
+    // A second miss means that the object is being replaced. All of its head covers every range, which ends the loop.
+    range = range === wanted ? needed : ALL_DATA
+    dropData(call, opened)
+    if (opened.lease) call.memory.end(opened.lease)
+    opened = await openWithData(call, bucket, range, asked)
+  }
   hold.narrowTo(opened)
   if (opened.parts.length > 0) await call.memory.reserve(PART_BYTES * opened.parts.length)
   return new ObjectData(call, bucket, opened, hold)
 }
 
+/** Whether a range includes all needed bytes that are stored in the head. */
+function covers(range: ExpectedRange, needed: ExpectedRange, { headSize }: Head): boolean {
+  const endOf = ({ offset, length = headSize }: ExpectedRange): number => Math.min(offset + length, headSize)
+  return needed.offset >= endOf(needed) || (range.offset <= needed.offset && endOf(range) >= endOf(needed))
+}
+
+function dropData({ memory }: S3Call, opened: OpenedObject): OpenedObject {
+  memory.release(opened.data.byteLength)
+  releaseBuffer(opened.data)
+  return { ...opened, data: EMPTY_BYTES }
+}
+
 async function openWithData(call: S3Call, bucket: Bucket, wanted: ExpectedRange, asked?: AccessScope): Promise<OpenedObject> {
   const { memory, options } = call
   const { offset, length = HEAD_MAX_BYTES } = wanted
+  if (length === 0) return openObject(call, bucket, undefined, asked)
   const { leasing } = call.store.context.pools.data
   const lease = leasing ? { length, owner: memory } : undefined
   // The size is not known yet. Unless memory is plentiful, the first attempt is for a small object.
   const whole = Math.min(length, leasing === 'local' ? UNLEASED_BYTES : options.get('rgw_obj_stripe_size_bytes'))
-  const guess = memory.budget.isPlentiful(whole) ? whole : Math.min(whole, Math.max(MINIMUM_BYTES, memory.budget.spare(SMALL_BYTES)))
+  let guess = memory.budget.isPlentiful(whole) ? whole : Math.min(whole, Math.max(MINIMUM_BYTES, memory.budget.spare(SMALL_BYTES)))
   memory.charge(guess)
-  let opened = await openCharged(call, bucket, { offset, length: guess, lease }, asked)
-  const inHead = Math.min(length, opened.head.headSize - offset)
-  // A remote lease is lost if its object gets another primary OSD, so memory is safer.
-  if (inHead > guess && (!opened.lease || (leasing === 'remote' && memory.budget.isPlentiful(inHead)))) {
-    memory.release(opened.data.byteLength)
-    releaseBuffer(opened.data)
-    opened = { ...opened, data: EMPTY_BYTES }
-    if (await memory.tryReserve(inHead, HEAD_TIMEOUT_MS)) {
-      if (opened.lease) memory.end(opened.lease)
-      opened = await openCharged(call, bucket, { offset, length: inHead, lease }, asked)
-    }
+  for (let reads = 1; ; reads++) {
+    const opened = await openCharged(call, bucket, { offset, length: guess, lease }, asked)
+    const inHead = Math.min(length, opened.head.headSize - offset)
+    if (inHead <= guess || reads === HEAD_READS_MAX) return opened
+    // A remote lease is lost if its object gets another primary OSD, so memory is safer.
+    if (opened.lease && !(leasing === 'remote' && memory.budget.isPlentiful(inHead))) return opened
+    const withoutData = dropData(call, opened)
+    if (!(await memory.tryReserve(inHead, HEAD_TIMEOUT_MS))) return withoutData
+    if (opened.lease) memory.end(opened.lease)
+    guess = inHead
   }
-  return opened
 }
 
 /** The caller has charged `length` bytes. On return, only the data that was read remains charged. */

@@ -1,7 +1,8 @@
 // The Range header of a read.
 import { S3Error } from '../../common/errors.ts'
+import { MINIMUM_BYTES } from '../../common/memory-account.ts'
 import type { S3Call } from '../calls/call.ts'
-import { type ExpectedRange, HEAD_MAX_BYTES } from './object-data.ts'
+import { ALL_DATA, type ExpectedRange, HEAD_MAX_BYTES, NO_DATA } from './object-data.ts'
 
 /** Parses a Range header with a single range. Returns undefined for a header that S3 ignores. */
 export function parseRange(text: string | undefined): { first: number | undefined; last: number | undefined } | undefined {
@@ -34,8 +35,11 @@ export function spanOf(text: string | undefined, size: number): Span {
 /** The bytes to read along with the metadata, before the object's size is known. */
 export function expectedRangeOf({ headers }: Pick<S3Call, 'headers'>): ExpectedRange {
   const range = headers.has('if-range') ? undefined : parseRange(headers.get('range'))
-  if (!range) return { offset: 0 }
-  // A suffix, or a range beyond every head.
-  if (range.first === undefined || range.first >= HEAD_MAX_BYTES) return { offset: 0, length: 0 }
-  return { offset: range.first, length: range.last === undefined ? undefined : range.last + 1 - range.first }
+  if (!range) return ALL_DATA
+  const { first, last } = range
+  // The start of a suffix depends on the object's size. The guess covers a small object, or the manifest of a multipart object.
+  if (first === undefined)
+    return { offset: 0, length: MINIMUM_BYTES, of: ({ size }) => ({ offset: Math.max(0, size - (last ?? 0)), length: last }) }
+  if (first >= HEAD_MAX_BYTES) return NO_DATA
+  return { offset: first, length: last === undefined ? undefined : last + 1 - first }
 }

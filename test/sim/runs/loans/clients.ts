@@ -98,10 +98,18 @@ export class Clients {
     const [oldest, deaths] = [key.acknowledged, this.osdDeaths]
     const from = isRanged ? this.#random.below(STAGED_BYTES_MIN / 2) : 0
     const to = isRanged ? from + 1 + this.#random.below(1 << 20) : undefined
-    const answer = await this.request('GET', `/${BUCKET}/${n}`, undefined, to ? { range: `bytes=${from}-${to - 1}` } : {})
+    const suffix = to && to % 3 === 0 ? to - from : undefined
+    const range = suffix ? `bytes=-${suffix}` : to && `bytes=${from}-${to - 1}`
+    const answer = await this.request('GET', `/${BUCKET}/${n}`, undefined, range ? { range } : {})
     const { status, body, cut } = answer
+    const wanted = (data: Buffer): Buffer => (suffix ? data.subarray(-suffix) : data.subarray(from, to))
     const matches = (data: Buffer | undefined): boolean =>
-      data ? status < 300 && data.subarray(from, cut ? from + body.length : to).equals(body) : status === 404
+      data
+        ? status < 300 &&
+          wanted(data)
+            .subarray(0, cut ? body.length : undefined)
+            .equals(body)
+        : status === 404
     const found = key.history.findLastIndex(matches)
     assert(found >= oldest, `a read of key ${n} from ${from} got ${describe(answer)}, with ${found < 0 ? 'wrong' : 'stale'} content`)
     assert(!cut || (this.osdDeaths > deaths && key.history.length - 1 > oldest), `a download of key ${n} was cut off`)
