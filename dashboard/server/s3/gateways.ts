@@ -2,6 +2,7 @@
 // gateway that responded last, and fails over to the others.
 import { hash, X509Certificate } from 'node:crypto'
 import { STATUS_CODES } from 'node:http'
+import { buffer } from 'node:stream/consumers'
 import { followingEnv } from '../../../cluster/daemons/following-env.ts'
 import { s3Access } from '../../../cluster/mod.ts'
 import type { Env } from '../../../src/env/mod.ts'
@@ -11,6 +12,7 @@ import {
   type S3Request as ClientRequest,
   type HeaderValues,
   httpTransport,
+  type OpenResponse,
   presign,
   S3Client,
   type S3Credentials,
@@ -47,6 +49,11 @@ export interface S3Request extends S3Target, Pick<ClientRequest, 'method' | 'que
 }
 /** Sends an S3 request. @throws HttpError with the gateway's status and message, or 503 if no gateway responds. */
 export type SendS3 = (request: S3Request) => Promise<S3Response<Buffer>>
+/** As `SendS3`, for a GET whose body is read as it arrives. The response ends with the call at the latest. */
+export type OpenS3 = (request: S3Request) => Promise<OpenResponse>
+
+/** Takes a response from a gateway, within the request's time limit. */
+type Receive<T> = (client: S3Client, request: ClientRequest) => Promise<T>
 
 const credentialsOf = ({ accessKeyId, secretAccessKey, session }: UserKey): S3Credentials => ({
   accessKey: accessKeyId,
@@ -141,21 +148,32 @@ export class Gateways {
 
   until(signal: AbortSignal, caller: Caller): SendS3 {
     return async (request) => {
-      const answer = await this.#askAny(caller, request, signal)
+      const answer = await this.#askAny(caller, request, signal, (client, signed) => client.sendUnchecked(signed))
       const refusal = refusalOf(request, answer)
       if (refusal) throw refusal
       return answer
     }
   }
 
-  async #askAny(caller: Caller, request: S3Request, signal: AbortSignal): Promise<S3Response<Buffer>> {
+  openUntil(signal: AbortSignal, caller: Caller): OpenS3 {
+    return async (request) => {
+      const answer = await this.#askAny(caller, request, signal, async (client, signed) => {
+        const response = await client.openUnchecked({ ...signed, signal: AbortSignal.any([signal, signed.signal ?? signal]) })
+        return { response, refusal: response.status >= 300 && refusalOf(request, { ...response, body: await buffer(response.body) }) }
+      })
+      if (answer.refusal) throw answer.refusal
+      return answer.response
+    }
+  }
+
+  async #askAny<T>(caller: Caller, request: S3Request, signal: AbortSignal, receive: Receive<T>): Promise<T> {
     const isRead = request.method === 'GET' || request.method === 'HEAD'
     const waitMs = request.waitMs ?? (isRead ? READ_MS : WRITE_MS)
     const silence = `no response for ${waitMs / 1000} s; the gateway is paused or is waiting for inactive PGs`
     const failures: string[] = []
     for (const { id, access } of this.#all(caller)) {
       try {
-        const answer = await answerWithin(waitMs, silence, signal, (wait) => this.#askOne(caller, access, request, wait))
+        const answer = await answerWithin(waitMs, silence, signal, (wait) => this.#askOne(caller, access, request, wait, receive))
         this.#preferred = id
         return answer
       } catch (error) {
@@ -171,7 +189,7 @@ export class Gateways {
   }
 
   /** Sends exactly one request, so that only `#askAny` decides whether it is repeated. */
-  #askOne(caller: Caller, access: Access, request: S3Request, signal: AbortSignal): Promise<S3Response<Buffer>> {
+  #askOne<T>(caller: Caller, access: Access, request: S3Request, signal: AbortSignal, receive: Receive<T>): Promise<T> {
     const { method, bucket, key, version, query, body } = request
     const headers = {
       ...request.headers,
@@ -182,7 +200,7 @@ export class Gateways {
     const endpoint = { url: access.endpoint, region: access.region, requesterPays: true, ...credentialsOf(access) }
     this.#env ??= followingEnv(this.#host.dir, this.#host.layout)
     const client = new S3Client(this.#env, endpoint, { transport: this.#transportFor(caller) })
-    return client.sendUnchecked({ method, bucket, key, query: { ...query, versionId: version }, headers, body, signal })
+    return receive(client, { method, bucket, key, query: { ...query, versionId: version }, headers, body, signal })
   }
 
   /** Names the browser's connection after a request has been signed. A signed header could be quoted in an error. */

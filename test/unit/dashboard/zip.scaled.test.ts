@@ -5,6 +5,7 @@ import { describe, expect, test, vi } from 'vitest'
 import { Archives } from '../../../dashboard/server/browse/buckets/archives.ts'
 import { EntryNames } from '../../../dashboard/server/browse/zip/names.ts'
 import { ZipWriter } from '../../../dashboard/server/browse/zip/writer.ts'
+import type { OpenS3 } from '../../../dashboard/server/s3/gateways.ts'
 import { sized } from '../../support/size.ts'
 import { hasZipReaders, unzipped, ZEROS } from '../../support/zip.ts'
 
@@ -57,16 +58,29 @@ describe('the archive of a large object', () => {
   const selection = { bucket: 'b', prefix: '', names: ['large'] }
   const gateway = () =>
     vi.fn(async () => ({ status: 200, headers: { 'content-length': String(2 ** 30), 'last-modified': '2020-01-01' }, body: ZEROS }))
+  /** Opens the object, and calls `onPiece` for each MiB that is read. */
+  const opener =
+    (onPiece: () => void = () => {}): OpenS3 =>
+    async () => {
+      async function* body() {
+        for (;;) {
+          onPiece()
+          yield ZEROS
+        }
+      }
+      return { status: 200, headers: { 'content-length': String(2 ** 30) }, body: body(), discard() {} }
+    }
 
   test('reads only a few pieces ahead of a browser that has paused', async () => {
     const [archives, ask] = [new Archives(), gateway()]
     const { id } = await archives.prepare(ask, {}, selection)
     const response = Object.assign(new PassThrough(), { writeHead() {} }) as unknown as ServerResponse
-    const sent = archives.send(ask, { response }, id)
+    const onPiece = vi.fn()
+    const sent = archives.send(opener(onPiece), { response }, id)
     await expect.poll(() => response.writableNeedDrain).toBe(true)
     response.destroy()
     await expect(sent).rejects.toThrow()
-    expect(ask.mock.calls.length).toBeLessThan(10)
+    expect(onPiece.mock.calls.length).toBeLessThan(10)
   })
 
   test('is refused while other archives hold the memory, until one of them ends', async () => {
@@ -75,7 +89,7 @@ describe('the archive of a large object', () => {
     const [first] = await Promise.all(Array.from({ length: 31 }, prepare))
     await expect(prepare()).rejects.toThrow('wait until other archives')
     const response = Object.assign(new PassThrough().destroy(), { writeHead() {} }) as unknown as ServerResponse
-    await expect(archives.send(ask, { response }, first!.id)).rejects.toThrow()
+    await expect(archives.send(opener(), { response }, first!.id)).rejects.toThrow()
     await expect(prepare()).resolves.toHaveProperty('id')
   })
 })

@@ -1,7 +1,7 @@
 // Archives: downloads of a selection as one ZIP file.
 //
 // A first call lists the objects, while the page can still show an error. A second call, which the browser makes as a download, streams
-// them. If an object cannot be read or has changed, the response ends before its announced length, and the download fails.
+// them. If an object cannot be read, or changes before its turn, the response ends before its announced length, and the download fails.
 import { randomUUID } from 'node:crypto'
 import { pipeline } from 'node:stream/promises'
 import { setTimeout } from 'node:timers'
@@ -9,12 +9,13 @@ import { mapAhead } from '../../../../src/base/mod.ts'
 import type { PreparedArchive, Selection } from '../../../contract/browse.ts'
 import { type Call, HttpError } from '../../http/route.ts'
 import { OPERATORS, Shares } from '../../http/shares.ts'
-import type { SendS3 } from '../../s3/gateways.ts'
+import type { OpenS3, SendS3 } from '../../s3/gateways.ts'
 import { attachmentHeaders } from '../download.ts'
 import { EntryNames } from '../zip/names.ts'
 import { ZipWriter } from '../zip/writer.ts'
-import { headOf, readRange, statOf } from './keys.ts'
+import { headOf, statOf } from './keys.ts'
 import type { ListedObject } from './listings.ts'
+import { ObjectReader } from './object-reader.ts'
 import { isFolder, objectsOf, rootsOf } from './selection.ts'
 
 const PIECE_BYTES = 1 << 20
@@ -40,13 +41,14 @@ function fileNameOf(selection: Selection): string {
   return `${(second === undefined ? first : selection.prefix).split('/').findLast((part) => part !== '') ?? selection.bucket}.zip`
 }
 
-function contentsOf(ask: SendS3, { selection: { bucket }, objects }: Archive): AsyncIterator<Uint8Array> {
+function contentsOf(open: OpenS3, { selection: { bucket }, objects }: Archive): AsyncIterator<Uint8Array> {
   function* pieces() {
-    for (const object of objects) for (let offset = 0; offset < object.size; offset += PIECE_BYTES) yield { ...object, offset }
+    for (const { key, etag, size } of objects) {
+      const reader = new ObjectReader(open, { bucket, key }, etag)
+      for (let offset = 0; offset < size; offset += PIECE_BYTES) yield { reader, offset, length: Math.min(PIECE_BYTES, size - offset) }
+    }
   }
-  return mapAhead(pieces(), READS_AHEAD, ({ key, etag, size, offset }) =>
-    readRange(ask, { bucket, key }, etag, offset, Math.min(PIECE_BYTES, size - offset)),
-  )
+  return mapAhead(pieces(), READS_AHEAD, ({ reader, offset, length }) => reader.read(offset, length))
 }
 
 export class Archives {
@@ -70,14 +72,14 @@ export class Archives {
     return { id }
   }
 
-  async send(ask: SendS3, { response, userKey }: Pick<Call, 'response' | 'userKey'>, id: string): Promise<void> {
+  async send(open: OpenS3, { response, userKey }: Pick<Call, 'response' | 'userKey'>, id: string): Promise<void> {
     const archive = this.#prepared.get(id)
     if (!archive || archive.accessKeyId !== userKey?.accessKeyId)
       throw new HttpError(404, 'this archive has expired or was already downloaded; start the download again')
     this.#prepared.delete(id)
     try {
       response.writeHead(200, attachmentHeaders(fileNameOf(archive.selection), 'application/zip', archive.zip.length))
-      await pipeline(archive.zip.bytes(contentsOf(ask, archive)), response)
+      await pipeline(archive.zip.bytes(contentsOf(open, archive)), response)
     } finally {
       this.#release(archive)
     }

@@ -1,14 +1,16 @@
 // Operations on S3 objects: details, downloads, uploads and the deletion of a whole folder.
+import type { IncomingHttpHeaders } from 'node:http'
 import { type HeaderValues, textIn } from '../../../../src/s3/client/mod.ts'
 import { parseTrustedXml, xmlDocument } from '../../../../src/s3/xml/mod.ts'
 import type { KeyDetails, Pair } from '../../../contract/browse.ts'
 import { HttpError } from '../../http/route.ts'
-import type { S3Target, SendS3 } from '../../s3/gateways.ts'
+import type { OpenS3, S3Target, SendS3 } from '../../s3/gateways.ts'
 import { WRITE_MS } from '../../timeouts.ts'
 import type { Content } from '../download.ts'
 import type { Upload } from '../upload.ts'
 import { keysBelow } from './listings.ts'
 import { conditionOf, partBytesFor, putInParts, type Senders } from './multipart.ts'
+import { ObjectReader, spanOf } from './object-reader.ts'
 
 const METADATA =
   /^(cache-control|expires|content-(disposition|encoding|language)|x-amz-(meta-|storage-class|server-side-|object-lock-|expiration|restore|website-))/
@@ -50,16 +52,17 @@ export async function keyDetails(ask: SendS3, target: S3Target): Promise<KeyDeta
   }
 }
 
-export async function readRange(ask: SendS3, target: S3Target, etag: string, offset: number, length: number): Promise<Buffer> {
-  const headers = { 'if-match': etag, range: `bytes=${offset}-${offset + length - 1}` }
-  return (await ask({ method: 'GET', ...target, waitMs: WRITE_MS, headers })).body
-}
-
-/** Reads each piece with a separate request, so that a download survives a gateway failure or a paused browser. */
-export async function keyContent(ask: SendS3, target: S3Target & { key: string }): Promise<Content> {
-  const { headers } = await ask({ method: 'HEAD', ...target })
-  const { size, etag } = statOf(headers)
-  return { name: target.key, size, etag, read: (offset, length) => readRange(ask, target, etag, offset, length) }
+/** Opens the range that the browser asks for. The size and the ETag come with the data, so all three belong to one version. */
+export async function keyContent(open: OpenS3, target: S3Target & { key: string }, asked: IncomingHttpHeaders): Promise<Content> {
+  const request = { method: 'GET', ...target, waitMs: WRITE_MS } as const
+  const headers = Object.fromEntries(['range', 'if-range'].flatMap((name) => (asked[name] ? [[name, String(asked[name])]] : [])))
+  // `download` refuses a range that is outside the object, and needs the size for that.
+  const response = await open({ ...request, headers }).catch((error: HttpError) =>
+    error.status === 416 ? open(request) : Promise.reject(error),
+  )
+  const etag = response.headers.etag ?? ''
+  const reader = new ObjectReader(open, target, etag, response)
+  return { name: target.key, size: spanOf(response.headers).size, etag, read: (offset, length) => reader.read(offset, length) }
 }
 
 export async function putKey(senders: Senders, target: S3Target, type: string, { size, mayReplace, pieces }: Upload): Promise<void> {

@@ -26,6 +26,7 @@ const isPair = (pair: unknown): pair is Pair => Array.isArray(pair) && pair.leng
 export function bucketRoutes(host: ClusterHost): Routes {
   const gateways = new Gateways(host)
   const s3 = (call: Call) => gateways.until(call.signal, call)
+  const opener = (call: Call) => gateways.openUntil(call.signal, call)
   const senders = (call: Call) => ({ ask: s3(call), askAfterwards: gateways.until(host.signal, call) })
   const [archives, batches] = [new Archives(), new Batches()]
   const change = async (call: Call, request: S3Request): Promise<void> => void (await s3(call)(request))
@@ -70,7 +71,7 @@ export function bucketRoutes(host: ClusterHost): Routes {
       }),
     'DELETE buckets/folder': (call) => removeFolder(s3(call), bucketOf(call), nonEmpty(call, 'prefix')),
     'POST buckets/archive': async (call) => archives.prepare(s3(call), call, await selectionOf(call)),
-    'GET buckets/archive': (call) => archives.send(s3(call), call, nonEmpty(call, 'id')),
+    'GET buckets/archive': (call) => archives.send(opener(call), call, nonEmpty(call, 'id')),
     'POST buckets/batch': async (call) => batches.run(senders(call), call, await selectionOf(call)),
 
     'GET buckets/exists': async (call) => {
@@ -78,7 +79,7 @@ export function bucketRoutes(host: ClusterHost): Routes {
       return (await keysBelow(s3(call), bucket, key, '', '/')).keys.includes(key)
     },
     'GET buckets/details': (call) => keyDetails(s3(call), targetOf(call)),
-    'GET buckets/content': async (call) => download(call, await keyContent(s3(call), targetOf(call))),
+    'GET buckets/content': async (call) => download(call, await keyContent(opener(call), targetOf(call), call.request.headers)),
     'PUT buckets/content': (call) => {
       const type = fromWire(call.request.headers['content-type'] || 'application/octet-stream')
       return putKey(senders(call), targetOf(call), type, uploadOf(call))
