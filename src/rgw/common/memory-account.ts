@@ -43,6 +43,8 @@ export const memoryExhausted = (): S3Error =>
 export class MemoryAccount implements Disposable {
   readonly budget: AccountBudget
   bytes = 0
+  /** Who sent the request, if that is known. The senders take turns in the budget's queue. */
+  sender: string | undefined
   /** Set when the client has disconnected. The request then leaves the queue. */
   isAbandoned = false
   #isClosed = false

@@ -4,6 +4,7 @@
 // - A transfer never waits for memory. It may hold as much as is still free, and always a minimum, so it continues in smaller pieces.
 // - Work that cannot be split, such as a listing, waits in a queue for as long as the queue moves. The minimums of many transfers can
 //   fill the budget, so this work has a minimum too: on each thread, one overdue request at a time overdraws the budget.
+// - The senders take turns in the queue, so a request does not wait for all that another sender has queued.
 // - Requests that wait while they hold memory could block each other, so they may pass the queue.
 // - When memory is short, stalled clients give theirs up: a download drops what it can read again, and an upload writes out what it has.
 //   A client whose memory cannot be freed in this way is evicted, but only while other requests are waiting.
@@ -34,6 +35,8 @@ const QUEUE_TIMEOUT_MS = 30_000
 interface Waiter {
   readonly bytes: number
   readonly ticket: number
+  /** The queue is sorted by rounds, and a sender has one request in each. */
+  readonly round: number
   readonly sinceMs: number
   /** Undefined if the request cannot proceed without the memory. */
   readonly timeoutMs: number | undefined
@@ -133,11 +136,20 @@ export class MemoryBudget implements AccountBudget {
         if (isGranted) account.charge(wanted)
         resolve(isGranted)
       }
-      this.#queue.push({ bytes, ticket: this.#table.nextTicket(), sinceMs: this.now(), timeoutMs, account, resolve: granted })
+      this.#insert({ bytes, sinceMs: this.now(), timeoutMs, account, resolve: granted })
       this.#queuedBytes += bytes
       this.#advance()
       this.reclaim()
     })
+  }
+
+  /** A request that passes another takes that request's ticket, so that it also passes the later requests of the other threads. */
+  #insert(waiter: Omit<Waiter, 'ticket' | 'round'>): void {
+    const queue = this.#queue
+    const previous = queue.findLast(({ account }) => account.sender === waiter.account.sender) ?? queue[0]
+    const round = (previous?.round ?? 0) + 1
+    const at = queue.findLastIndex((other) => other.round <= round) + 1
+    queue.splice(at, 0, { ...waiter, round, ticket: queue[at]?.ticket ?? this.#table.nextTicket() })
   }
 
   /** Reclaims memory from the stalled clients of every thread until half of the budget is free. */

@@ -92,7 +92,9 @@ export class Gateway implements Handler {
     const owner = ownerFor(asked.user, asked.requester)
     const bucket = owner.tenant === '' && isBucketName(request.bucket) ? request.bucket : await this.#storedName(request.bucket, owner)
     checkKeyLength(asked.key)
-    const response = this.#perform(asked, this.#callOf(request, wire, asked, owner, bucket), wire, protocol)
+    const call = this.#callOf(request, wire, asked, owner, bucket)
+    wire.identify?.(asked.requester.uid, call.access.peer.address)
+    const response = this.#perform(asked, call, wire, protocol)
     response.catch(reportedElsewhere)
     return { response, slow: asked.slow }
   }
@@ -282,6 +284,7 @@ export class Gateway implements Handler {
       const { text, hash } = await readParams(wire.body)
       form = text
       sender = await this.#authenticator.ofServiceCall(request, hash)
+      wire.identify?.(sender.requester.uid, peerOf(wire, request, options).address)
     } catch (error) {
       return errorOf(logRefusal(store.context.log, error, { id, action: request.method, resource: request.rawPath }), STS, id)
     }

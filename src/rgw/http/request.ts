@@ -29,6 +29,8 @@ export interface WireRequest extends Pick<SignedHead, 'signedAs'> {
   /** Adds headers to the response, even if it is an error. */
   addHeaders(headers: Readonly<Record<string, string>>): void
   readonly peer: Peer
+  /** @internal Counts the request against the share of a user or, without one, of an address. @throws S3Error SlowDown. */
+  identify?(uid: string | undefined, address: string | undefined): void
   readonly notes: RequestNotes
   /** Whether the client receives the response only when it is complete. */
   readonly isBuffered?: boolean

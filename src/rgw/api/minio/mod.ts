@@ -51,6 +51,7 @@ function operationOf({ method, key, query }: ParsedRequest): AdminOperation<Gate
 async function serve(context: AdminContext, authenticator: Authenticator, request: ParsedRequest, wire: WireRequest): Promise<S3Response> {
   const { store, region, monitors, startedMs } = context
   const { user, requester, verified, headers } = await authenticator.ofRequest(request)
+  wire.identify?.(requester.uid, wire.peer.address)
   // Only this form of signature covers the query and the body.
   if (!headers.get('authorization')?.startsWith('AWS4-'))
     throw new S3Error('AccessDenied', 'An admin request must have a Signature Version 4 in its Authorization header.')

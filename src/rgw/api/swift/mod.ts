@@ -75,7 +75,7 @@ async function loggerOf(call: SwiftCall, notes: RequestNotes): Promise<(outcome:
   }
 }
 
-async function perform(notes: RequestNotes, call: SwiftCall): Promise<S3Response> {
+async function perform(wire: WireRequest, call: SwiftCall): Promise<S3Response> {
   const routes = routesOf(call)
   const route = routes[call.method]
   if (!route) {
@@ -86,9 +86,10 @@ async function perform(notes: RequestNotes, call: SwiftCall): Promise<S3Response
   const [operation, ...obeyed] = route
   refuseUnsupported(call, obeyed)
   const caller = await callerOf(call)
+  wire.identify?.(caller.requester.uid, call.peer.address)
   await checkCallerActive(call.store.users, caller.user, caller.requester)
   const known = isOwnAccount(caller, call.account) ? { ...call, ...caller } : await inAccount({ ...call, ...caller })
-  const log = await loggerOf(known, notes)
+  const log = await loggerOf(known, wire.notes)
   try {
     const response = await operation(known)
     log(response)
@@ -160,7 +161,7 @@ async function answer({ store, keys, logs, region, options }: Services, request:
     if (method === 'OPTIONS') return preflight(ofPage)
     wire.addHeaders(corsHeaders(ofPage))
   }
-  return perform(wire.notes, query.has('version-id') ? { ...call, versionId: checkedVersion(query.get('version-id')) } : call)
+  return perform(wire, query.has('version-id') ? { ...call, versionId: checkedVersion(query.get('version-id')) } : call)
 }
 
 export async function serveSwift(services: Services, request: ParsedRequest, wire: WireRequest): Promise<S3Response> {

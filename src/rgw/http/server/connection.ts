@@ -16,6 +16,7 @@ import type { MemoryAccount } from '../../common/memory-account.ts'
 import type { MemoryBudget } from '../../common/memory-budget.ts'
 import { newRequestId, type Peer } from '../request.ts'
 import { xmlDocument } from '../xml/mod.ts'
+import { Admission, type Admissions } from './admission.ts'
 import { type BodySource, IncomingBody } from './incoming-body.ts'
 import type { HttpLimits } from './limits.ts'
 import { KEEP_ALIVE_S, Reply } from './reply.ts'
@@ -29,20 +30,20 @@ export interface Exchange {
   readonly reply: Reply
   readonly connection: HttpConnection
   readonly memory: MemoryAccount
+  readonly admission: Admission
 }
 
 export interface ConnectionHost {
   readonly env: Pick<Env, 'timers' | 'random'>
   readonly limits: HttpLimits
   readonly memory: MemoryBudget
+  readonly admissions: Admissions
   /** Resolves when the response has been sent or the connection has been destroyed. */
   serve(exchange: Exchange): Promise<void>
   /** Reports an internal error that closed one connection. */
   connectionFailed(error: unknown): void
   /** The number of body bytes that may be read ahead. With 0, the socket is read only while an operation waits for the body. */
   share(): number
-  /** Adjusts the number of bodies that are being received. */
-  countBody(change: 1 | -1): void
 }
 
 /** One second longer than the advertised timeout, so that the client closes the connection first. */
@@ -66,8 +67,6 @@ export class HttpConnection implements RequestSink, BodySource {
   readonly #gone = new AbortController()
   #state: 'idle' | 'serving' | 'draining' | 'sending' | 'closing' = 'idle'
   #exchange: Exchange | undefined
-  /** Whether the host counts the body. */
-  #receives = false
   #drainLeft = 0
   /** The timeout for receiving a request head or draining a body. */
   #deadline: TimerHandle | undefined
@@ -200,7 +199,8 @@ export class HttpConnection implements RequestSink, BodySource {
     this.#endDeadline()
     const reply = new Reply(this.#socket, head, newRequestId(this.#host.env.random))
     const memory = this.#host.memory.open()
-    const exchange = { head, body: new IncomingBody(this, memory), reply, connection: this, memory }
+    const admission = new Admission(this.#host.admissions, memory, head.length !== 0)
+    const exchange = { head, body: new IncomingBody(this, memory), reply, connection: this, memory, admission }
     this.#exchange = exchange
     this.#state = 'serving'
     void this.#serve(exchange)
@@ -255,17 +255,14 @@ export class HttpConnection implements RequestSink, BodySource {
 
   bodyWanted(): void {
     if (this.#state !== 'serving') return
+    if (this.#reader.isInBody) this.#exchange?.admission.beginBody(this.peer.address)
     if (this.#exchange?.head.expectsContinue && this.#exchange.reply.status === 0) this.#socket.write('HTTP/1.1 100 Continue\r\n\r\n')
-    if (!this.#reader.isInBody) return
-    this.#receives = true
-    this.#host.countBody(1)
   }
   bodyTaken(): void {
     if (this.#isPaused) this.#pace()
   }
   #stopReceiving(): void {
-    if (this.#receives) this.#host.countBody(-1)
-    this.#receives = false
+    this.#exchange?.admission.endBody()
   }
 
   // --- between requests ---

@@ -9,7 +9,7 @@ import type { RawBody } from '../request.ts'
 export interface BodySource {
   readonly timers: Timers
   readonly idleMs: number
-  /** Called on the first read. */
+  /** Called on the first read. @throws S3Error if the body is refused. */
   bodyWanted(): void
   /** Called when buffered data has been consumed, or when an operation starts waiting for more. */
   bodyTaken(): void
@@ -74,8 +74,8 @@ export class IncomingBody implements RawBody {
 
   async next(): Promise<Uint8Array | undefined> {
     if (!this.isWanted) {
-      this.isWanted = true
       this.#source.bodyWanted()
+      this.isWanted = true
     }
     for (;;) {
       const chunk = this.#waiting.shift()

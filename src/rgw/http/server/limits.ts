@@ -1,4 +1,4 @@
-// The limits that the HTTP server imposes on clients.
+// The limits that the HTTP server imposes on clients. Senders with few requests may exceed the limits on requests and connections a little (admission.ts).
 
 export interface HttpLimits {
   readonly maxHeaderBytes: number

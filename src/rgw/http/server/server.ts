@@ -16,6 +16,7 @@ import type { MemoryBudget } from '../../common/memory-budget.ts'
 import type { OnOthers, Tally, Threads } from '../../common/threads/mod.ts'
 import type { RequestNotes, WireRequest } from '../request.ts'
 import type { S3Response } from '../response.ts'
+import { Admissions, hasPlace } from './admission.ts'
 import { type ConnectionHost, type Exchange, HttpConnection } from './connection.ts'
 import { Download } from './download.ts'
 import { errorResponse, type Handler } from './handler.ts'
@@ -46,6 +47,7 @@ export class HttpServer implements ConnectionHost {
   readonly env: HttpServerOptions['env']
   readonly limits: HttpLimits
   readonly memory: MemoryBudget
+  readonly admissions: Admissions
   readonly #options: HttpServerOptions
   /** The listeners: the configured address, and the loopback address of the other IP version. */
   readonly #servers: Server[] = []
@@ -56,10 +58,8 @@ export class HttpServer implements ConnectionHost {
   /** The TLS server for the connections that are assigned to this thread. It does not listen. */
   #handshakes: { readonly cert: string; readonly server: Server } | undefined
   #requests = 0
-  /** The requests of all threads: in all, receiving a body, and waiting for their client to read. */
-  readonly #allRequests: Tally
-  readonly #bodies: Tally
-  readonly #slowDownloads: Tally
+  /** The connections of all threads, by address. */
+  readonly #peers: Tally
   readonly #stopped = Promise.withResolvers<void>()
   readonly #othersStopped: OnOthers<[]>
   #stopping = false
@@ -67,9 +67,8 @@ export class HttpServer implements ConnectionHost {
 
   constructor(options: HttpServerOptions) {
     const { threads } = options
-    this.#allRequests = threads.tally('requests')
-    this.#bodies = threads.tally('bodies')
-    this.#slowDownloads = threads.tally('downloads')
+    this.admissions = new Admissions(options.limits, threads)
+    this.#peers = threads.tally('peers')
     this.#othersStopped = threads.onOthers('stopped', () => this.#stopped.promise)
     this.#options = options
     this.#spread = new Spread({ threads, timers: options.env.timers, log: options.log, accept: (...given) => this.#accept(...given) })
@@ -98,7 +97,8 @@ export class HttpServer implements ConnectionHost {
   }
 
   #admits(socket: Socket): boolean {
-    if (this.#spread.total >= this.limits.maxConnections) socket.destroy()
+    const ofAddress = (): number => this.#peers.get(socket.remoteAddress ?? '')
+    if (!hasPlace(this.limits.maxConnections, this.#spread.total, ofAddress, false)) socket.destroy()
     return !socket.destroyed && admitClient(socket, this.#options.log)
   }
   #accept(socket: Socket, pair: KeyPair | undefined, hasMoved?: boolean): void {
@@ -112,12 +112,15 @@ export class HttpServer implements ConnectionHost {
   #keep(socket: Socket): Socket {
     this.#sockets.add(socket)
     this.#spread.count(1)
+    const address = socket.remoteAddress ?? ''
+    this.#peers.add(1, address)
     if (this.env.isBackground) socket.unref()
     return socket
       .on('error', () => {})
       .on('close', () => {
         this.#sockets.delete(socket)
         this.#spread.count(-1)
+        this.#peers.add(-1, address)
       })
   }
   #connect(open: (onread: OnReadOpts) => Socket, hasMoved?: boolean): void {
@@ -192,15 +195,12 @@ export class HttpServer implements ConnectionHost {
 
   share(): number {
     const { maxBytes, freeBytes } = this.memory
-    const share = Math.floor(Math.min(AHEAD_MAX_BYTES, (AHEAD_SHARE * maxBytes) / this.#bodies.get(), freeBytes / 16))
+    const share = Math.floor(Math.min(AHEAD_MAX_BYTES, (AHEAD_SHARE * maxBytes) / this.admissions.bodies.get(), freeBytes / 16))
     // A single read may bring this much.
     return share < MINIMUM_BYTES ? 0 : share
   }
   connectionFailed(error: unknown): void {
     this.#options.log.error({ err: isError(error) ? error.stack : String(error) }, 'connection failed')
-  }
-  countBody(change: number): void {
-    this.#bodies.add(change)
   }
 
   serve(exchange: Exchange): Promise<void> {
@@ -209,8 +209,7 @@ export class HttpServer implements ConnectionHost {
   }
 
   async #serve(exchange: Exchange, observation: Observation): Promise<void> {
-    const { head, body, reply, connection, memory } = exchange
-    const { limits } = this
+    const { head, body, reply, connection, memory, admission } = exchange
     const { notes } = observation
     const wire: WireRequest = {
       id: reply.id,
@@ -223,16 +222,14 @@ export class HttpServer implements ConnectionHost {
       signal: connection.gone,
       addHeaders: (headers) => reply.addHeaders(headers),
       peer: connection.peer,
+      identify: (uid, address) => admission.identify(uid, address),
     }
     this.#requests++
-    this.#allRequests.add(1)
     const movable = this.#options.threads.shared && this.#connections.get(connection)
     if (movable) this.#spread.beforeRequest(movable, exchange)
     try {
+      admission.begin()
       if (this.#stopping) throw new S3Error('ServiceUnavailable')
-      const tooMany = this.#bodies.get() >= limits.maxBodies && head.length !== 0
-      const atWork = this.#allRequests.get() - this.#bodies.get() - this.#slowDownloads.get()
-      if (tooMany || atWork > limits.maxRequests) throw new S3Error('SlowDown')
       const { slow, response } = await this.#options.gateway.handle(wire)
       const sending = slow ? this.#answerSlowly(response, exchange, wire) : this.#send(await response, exchange, notes)
       if (sending) await sending
@@ -240,7 +237,7 @@ export class HttpServer implements ConnectionHost {
       await this.#fail(error, exchange, wire)
     } finally {
       if (--this.#requests === 0) this.#onIdle?.()
-      this.#allRequests.add(-1)
+      admission.end()
       observation.end()
       if (movable) this.#spread.afterRequest(movable, exchange, notes)
     }
@@ -288,18 +285,18 @@ export class HttpServer implements ConnectionHost {
   }
 
   async #stream(answer: S3Response, body: AsyncIterable<Uint8Array>, exchange: Exchange, notes: RequestNotes): Promise<void> {
-    const { reply, connection } = exchange
+    const { reply, connection, admission } = exchange
     this.#spread.demand?.begin(answer.length ?? 0)
     const download = new Download(body, answer, exchange.memory)
     const half = answer.cut ? Math.floor((answer.length ?? 0) / 2) : Number.POSITIVE_INFINITY
     try {
-      if (this.#slowDownloads.get() >= this.limits.maxSlowDownloads) throw new S3Error('SlowDown')
+      admission.beginDownload(connection.peer.address)
       // A failure of the first read still gets its own status.
       let hasMore = await download.fill()
       reply.begin(answer.status, answer.headers, answer.length)
       while (hasMore && download.sentBytes < half) {
-        this.#slowDownloads.add(1)
-        await download.send(reply, connection, half - download.sentBytes).finally(() => this.#slowDownloads.add(-1))
+        admission.countDownload(1)
+        await download.send(reply, connection, half - download.sentBytes).finally(() => admission.countDownload(-1))
         if (answer.status < 400) notes.sentBytes = download.sentBytes
         if (connection.gone.aborted) return
         hasMore = await download.fill()
