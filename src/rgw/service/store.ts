@@ -101,8 +101,12 @@ export class Store {
       this.buckets.forget(bucket.name)
       return this.buckets.get(bucket.name)
     }
+    const latest = async (bucket: Bucket): Promise<Bucket> => {
+      const found = await this.buckets.find(bucket.name)
+      return found?.id === bucket.id ? found : bucket
+    }
     const gaugeOf = (bucket: Bucket) => this.usage.quotas.gaugeOf(bucket)
-    this.objects = new S3Objects(context, { index, gc, budget, slow, versions, reread, gaugeOf })
+    this.objects = new S3Objects(context, { index, gc, budget, slow, versions, reread, latest, gaugeOf })
     this.multipart = new Multipart(context, this.index, this.gc, this.objects, budget, slow)
     this.imports = new Imports(context, { buckets: this.buckets, objects: this.objects, versions, gc, budget, slow })
     this.classes = new StorageClasses(context)

@@ -9,7 +9,7 @@ import { escapeXml, parseXml, type RequestDocument, xmlDocument } from '../../ht
 import { many, required, type Schema, structure, text, texts } from '../../http/xml/schema.ts'
 import { updateBucket } from '../../service/buckets/update.ts'
 import { announce } from '../../service/calls/announce.ts'
-import { concealing, openObject, ownBucket, permitHead } from '../../service/calls/authorize.ts'
+import { bucketNow, concealing, openObject, ownBucket, permitHead } from '../../service/calls/authorize.ts'
 import type { S3Call } from '../../service/calls/call.ts'
 import { journalOf } from '../../service/calls/journal.ts'
 import { versionOf } from '../../service/calls/version-ids.ts'
@@ -126,9 +126,11 @@ export const putObjectAcl: Operation = {
   request: 'PUT /bucket/key?acl',
   action: 's3:PutObjectAcl',
   async run(call) {
-    const bucket = await ownBucket(call)
-    const { head, versionId } = await openObject(call, bucket, undefined)
-    const grants = await givenAcl(call, bucket, head.owner, await readBody(call))
+    const seen = await ownBucket(call)
+    const { head, versionId } = await openObject(call, seen, undefined)
+    const body = await readBody(call)
+    const bucket = await bucketNow(call, seen)
+    const grants = await givenAcl(call, bucket, head.owner, body)
     await journalOf(call, bucket, 'REST.PUT.ACL')?.({ ...head, versionId })
     const change = (current: Head): pb.RgwHead.$Properties => ({ ...permitHead(call, bucket, current), acl: aclRecord(grants) })
     const changed = await concealing(call, bucket, {}, call.store.objects.updateHead(bucket, call.key, change, versionOf(call.query)))

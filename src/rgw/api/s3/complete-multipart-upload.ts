@@ -8,10 +8,12 @@ import { headerChecksum, readDocument } from '../../http/verified-body.ts'
 import { parseXml, type RequestDocument, type XmlElement, xmlDocument } from '../../http/xml/mod.ts'
 import { integer, many, structure, texts } from '../../http/xml/schema.ts'
 import { announce } from '../../service/calls/announce.ts'
+import { bucketNow } from '../../service/calls/authorize.ts'
 import { journalOf } from '../../service/calls/journal.ts'
 import { newVersionHeaders } from '../../service/calls/version-ids.ts'
 import { checkGivenKey, cryptHeaders, objectKey } from '../../service/objects/encryption.ts'
 import { expirationHeader } from '../../service/objects/expiration.ts'
+import { completedLock } from '../../service/objects/locks.ts'
 import { uploadIdOf, uploadToWrite } from '../../service/objects/multipart-access.ts'
 import { writeCondition } from '../../service/objects/preconditions.ts'
 import { type CompletePart, MAX_PARTS } from '../../storage/buckets/objects/multipart.ts'
@@ -48,7 +50,7 @@ export const completeMultipartUpload: Operation = {
   slow: true,
   async run(call) {
     const { store, key, headers } = call
-    const { bucket } = await uploadToWrite(call)
+    const { bucket: seen } = await uploadToWrite(call)
     // The checksum headers describe the object, not this document.
     const own = new Map([...headers].filter(([name]) => !name.startsWith('x-amz-checksum-')))
     const { body } = await readDocument(call.body, own, call.verified, DOCUMENT_MAX_BYTES)
@@ -57,12 +59,15 @@ export const completeMultipartUpload: Operation = {
     const size = headers.get('x-amz-mp-object-size')
     if (size !== undefined && !/^\d{1,15}$/.test(size))
       throw new S3Error('InvalidRequest', 'The x-amz-mp-object-size header is not a non-negative integer.')
+    const bucket = await bucketNow(call, seen)
+    if (bucket !== seen) await uploadToWrite(call)
     const head = await store.multipart.complete(bucket, key, uploadIdOf(call), parts, {
       condition: writeCondition(call, bucket),
       beforeCommit: journalOf(call, bucket, 'REST.POST.UPLOAD'),
       checksum: headerChecksum(headers),
       checksumType: headers.get('x-amz-checksum-type')?.toUpperCase(),
       size: size === undefined ? undefined : Number(size),
+      lock: (upload) => completedLock(call, bucket, upload),
       check: ({ crypt }) => checkGivenKey(call, crypt),
       cryptKey: ({ crypt }) => objectKey(call, crypt),
     })

@@ -10,7 +10,7 @@ import { parseXml, type RequestDocument, type XmlNode, xmlDocument } from '../..
 import { boolean, httpTime, integer, many, structure, texts } from '../../http/xml/schema.ts'
 import { actionFor } from '../../service/calls/actions.ts'
 import { announceRemoval } from '../../service/calls/announce.ts'
-import { expectedBucket, permit, precheckObjects } from '../../service/calls/authorize.ts'
+import { bucketNow, expectedBucket, permit, precheckObjects } from '../../service/calls/authorize.ts'
 import type { S3Call } from '../../service/calls/call.ts'
 import { journalRemoval } from '../../service/calls/journal.ts'
 import { failureOf, logTouch } from '../../service/calls/log-touch.ts'
@@ -57,8 +57,8 @@ export const deleteObjects: Operation = {
   action: 's3:DeleteObject',
   async run(call) {
     const { store } = call
-    const bucket = await expectedBucket(call)
-    precheckObjects(call, bucket, ['s3:DeleteObject', 's3:DeleteObjectVersion'])
+    const seen = await expectedBucket(call)
+    precheckObjects(call, seen, ['s3:DeleteObject', 's3:DeleteObjectVersion'])
     const { body, verifiedBy } = await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)
     if (verifiedBy !== 'md5' && verifiedBy !== 'checksum') {
       throw new S3Error('InvalidRequest', 'Missing required header for this request: Content-MD5 OR x-amz-checksum-*')
@@ -71,6 +71,7 @@ export const deleteObjects: Operation = {
       demands: { etag: object.one('ETag')?.text, modified: object.one('LastModifiedTime')?.text, size: object.one('Size')?.text },
     }))
     if (objects.length === 0 || objects.length > KEYS_MAX) throw new S3Error('MalformedXML')
+    const bucket = await bucketNow(call, seen)
     const results: XmlNode[] = new Array(objects.length)
     await forEachLimit(objects.entries(), AT_A_TIME, async ([n, { key, version, demands }]) => {
       const versionId = version || undefined

@@ -6,7 +6,7 @@ import { readDocument } from '../../http/verified-body.ts'
 import { parseXml, type RequestDocument, type XmlNode } from '../../http/xml/mod.ts'
 import { integer, oneOf, structure, text, unsupported } from '../../http/xml/schema.ts'
 import { announce } from '../../service/calls/announce.ts'
-import { openObject, ownBucket } from '../../service/calls/authorize.ts'
+import { bucketNow, openObject, ownBucket, permitHead } from '../../service/calls/authorize.ts'
 import type { S3Call } from '../../service/calls/call.ts'
 import { isRestored } from '../../service/objects/archived.ts'
 import type { DirEntry } from '../../storage/buckets/layout.ts'
@@ -43,8 +43,8 @@ export const restoreObject: Operation = {
   action: 's3:RestoreObject',
   async run(call) {
     const { store, options } = call
-    const bucket = await ownBucket(call)
-    const opened = await openObject(call, bucket, undefined)
+    const seen = await ownBucket(call)
+    const opened = await openObject(call, seen, undefined)
     const document = parseXml((await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)).body, RESTORE_REQUEST)
     const days = Number(document.must('Days').text)
     if (days < 1 || days > DAYS_MAX)
@@ -53,6 +53,8 @@ export const restoreObject: Operation = {
       throw new S3Error('InvalidObjectState', "Restore is not allowed for the object's current storage class", {
         StorageClass: classOf(opened.head),
       })
+    const bucket = await bucketNow(call, seen)
+    permitHead(call, bucket, opened.head)
     const untilMs = dueMs(store.context.env.clock.now(), days, options.get('rgw_lc_debug_interval'))
     const restored = await store.transitions.restore(bucket, opened, untilMs)
     for (const event of ['Post', 'Completed']) await announce(call, bucket, `ObjectRestore:${event}`, restored)

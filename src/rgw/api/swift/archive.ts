@@ -11,7 +11,7 @@ import { asS3, at, bare, containerOf, enter, type SwiftCall } from './call.ts'
 import { open } from './content.ts'
 import { hasCode, SwiftError } from './errors.ts'
 import { logged } from './touches.ts'
-import { copyStored, putBody, sameStorage, writingCall } from './write.ts'
+import { copyStored, putBody, sameStorage, untilSourceIsStable, writingCall } from './write.ts'
 
 /** The content type of the empty object that records a deletion. */
 export const MARKER_TYPE = 'application/x-deleted;swift_versions_deleted=1'
@@ -61,9 +61,11 @@ export async function archiveCurrent(call: SwiftCall): Promise<void> {
   if ((await containerOf(call)).swiftArchive === '') return
   const writing = await writingCall(call, {})
   const bucket = await ownBucket(writing)
-  const head = await currentOf(call, bucket)
-  writeCondition(writing, bucket)?.(head)
-  if (head) await copyToArchive(call, bucket, head)
+  await untilSourceIsStable(async () => {
+    const head = await currentOf(call, bucket)
+    writeCondition(writing, bucket)?.(head)
+    if (head) await copyToArchive(call, bucket, head)
+  })
 }
 
 /** Returns the names of the object's newest archived versions, newest first. */

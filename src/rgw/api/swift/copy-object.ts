@@ -1,21 +1,27 @@
 // Swift copies (COPY, and PUT with X-Copy-From), implemented with S3's CopyObject. The copy of a large object is a plain object, unless the
 // client requests the manifest.
 import { httpTime, type S3Response } from '../../http/response.ts'
+import { NO_DATA } from '../../service/objects/object-data.ts'
 import { archiveCurrent } from './archive.ts'
 import { at, decodePath, inAccount, isTrue, type SwiftCall, type SwiftOperation } from './call.ts'
 import { open } from './content.ts'
 import { notImplemented, SwiftError } from './errors.ts'
-import { largeContent } from './large-objects.ts'
+import { largeContent, orManifest } from './large-objects.ts'
 import { contentTypeOf, metadataOf } from './metadata.ts'
 import { announcedMd5, checkEtag, created, putContent } from './put-object.ts'
 import { logged } from './touches.ts'
-import { copyStored, pathOf, sameStorage } from './write.ts'
+import { copyStored, pathOf, sameStorage, untilSourceIsStable } from './write.ts'
 
 async function copy(source: SwiftCall, target: SwiftCall): Promise<S3Response> {
   const { headers } = target
   if (headers.has('range')) throw notImplemented('The Range header in a copy request')
   if (await target.body.next()) throw new SwiftError(400, 'A copy request must not have a body.')
-  const stored = await open(source)
+  return untilSourceIsStable(() => copyOnce(source, target))
+}
+
+async function copyOnce(source: SwiftCall, target: SwiftCall): Promise<S3Response> {
+  const { headers } = target
+  const stored = await open(source, orManifest(NO_DATA))
   const { head } = stored
   const joined = await largeContent(source, stored)
   const kept = isTrue(headers.get('x-fresh-metadata')) ? { contentType: contentTypeOf(head.metadata) } : head.metadata

@@ -10,10 +10,9 @@ import type { Content } from './content.ts'
 import { metadataOf } from './metadata.ts'
 import { putBody, versionHeader, type Written } from './write.ts'
 
-async function put(call: SwiftCall, metadata: Metadata, headers: Fields): Promise<Written> {
-  await archiveCurrent(call)
-  return putBody(call, metadata, headers)
-}
+/** The object to archive is the one that the commit replaces. Another client may have written it while the body was arriving. */
+const put = (call: SwiftCall, metadata: Metadata, headers: Fields): Promise<Written> =>
+  putBody(call, metadata, headers, () => archiveCurrent(call))
 
 /** Writes bytes that are not the request's body. */
 export const putContent = (call: SwiftCall, metadata: Metadata, { size, read }: Content, headers: Fields = {}): Promise<Written> =>

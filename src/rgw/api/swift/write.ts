@@ -10,7 +10,10 @@ import { accessOf } from '../../storage/buckets/access.ts'
 import type { Head, Metadata } from '../../storage/buckets/layout.ts'
 import { classOf } from '../../storage/buckets/storage-classes.ts'
 import { asS3, bucketNameOf, containerOf, encodePath, type Fields, type SwiftCall } from './call.ts'
+import { hasCode, SwiftError } from './errors.ts'
 import { scheduleExpiry } from './expiry.ts'
+
+const COPY_ATTEMPTS = 10
 
 export interface Written {
   readonly etag: string
@@ -43,14 +46,27 @@ export async function writingCall(call: SwiftCall, metadata: Metadata, more: Fie
   return { ...asS3(call, 's3:PutObject', { headers }), metadata }
 }
 
-/** Writes the call's body. */
-export async function putBody(call: SwiftCall, metadata: Metadata, headers: Fields): Promise<Written> {
-  const written = await putObject(await writingCall(call, metadata, headers))
+/** Writes the call's body. @param whenReceived as for S3's `putObject`. */
+export async function putBody(call: SwiftCall, metadata: Metadata, headers: Fields, whenReceived?: () => Promise<void>): Promise<Written> {
+  const written = await putObject(await writingCall(call, metadata, headers), whenReceived)
   await scheduleExpiry(call, metadata)
   return writtenOf(written)
 }
 
-/** Copies an object's stored bytes if its ETag still matches `head`. */
+class SourceReplaced extends SwiftError {}
+
+/** Repeats a step that reads a head and then calls `copyStored`, while other clients replace or delete the source in between. */
+export async function untilSourceIsStable<T>(step: () => Promise<T>): Promise<T> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await step()
+    } catch (error) {
+      if (!(error instanceof SourceReplaced) || attempt === COPY_ATTEMPTS) throw error
+    }
+  }
+}
+
+/** Copies an object's stored bytes if its ETag still matches `head`. @throws SwiftError 409 otherwise. */
 export async function copyStored(
   source: SwiftCall,
   head: Head,
@@ -66,7 +82,14 @@ export async function copyStored(
     'x-amz-copy-source-if-match': head.etag,
     'x-amz-metadata-directive': 'REPLACE',
   }
-  const written = await copyObject(await writingCall(target, metadata, { ...headers, ...more }))
+  const written = await copyObject(await writingCall(target, metadata, { ...headers, ...more })).catch(async (error: unknown) => {
+    // The conditions on the target fail with the same codes.
+    if (source.versionId !== undefined || !(hasCode(error, 'PreconditionFailed') || hasCode(error, 'NoSuchKey'))) throw error
+    const now = await source.store.objects.peek(await containerOf(source), source.object, source.signal)
+    throw now?.etag === head.etag
+      ? error
+      : new SourceReplaced(409, `The object ${pathOf(source)} changed while it was being copied. Try again.`)
+  })
   await scheduleExpiry(target, metadata)
   return writtenOf(written)
 }

@@ -1,6 +1,7 @@
 // Authorizes S3 calls. `ownBucket` loads the bucket's record and checks the call's action. An action that the object's ACL or tags can affect is checked
 // once the head has been read (`openObject`, `permitHead`). A call that ends without a decision fails (gateway.ts).
 
+import { equalBytes } from '../../../base/mod.ts'
 import { excerpt } from '../../../s3/xml/element.ts'
 import { isIdOf, resourceNames } from '../../access/accounts.ts'
 import { aclRuleOf } from '../../access/acl.ts'
@@ -13,7 +14,7 @@ import { S3Error } from '../../common/errors.ts'
 import { Query } from '../../http/request.ts'
 import { accessUnder, grantsOf } from '../../storage/buckets/access.ts'
 import type { ReadRange } from '../../storage/buckets/heads.ts'
-import type { Bucket, Head } from '../../storage/buckets/layout.ts'
+import { type Bucket, encodeBucket, type Head } from '../../storage/buckets/layout.ts'
 import type { OpenedObject } from '../../storage/buckets/objects/objects.ts'
 import { actionFor } from './actions.ts'
 import type { S3Call } from './call.ts'
@@ -149,6 +150,17 @@ export async function ownBucket(call: S3Call): Promise<Bucket> {
  * AccessDenied.
  */
 export const expectedBucket = (call: S3Call): Promise<Bucket> => bucketOf(call, call.bucket, 'x-amz-expected-bucket-owner')
+/**
+ * Returns the call's bucket after the call has waited for its client. That is `seen` itself unless the record has changed. The operation must
+ * otherwise authorize the call again. @throws S3Error NoSuchBucket, AccessDenied.
+ */
+export async function bucketNow(call: S3Call, seen: Bucket, latest?: Bucket): Promise<Bucket> {
+  const found = latest ?? (await call.store.objects.latest(seen))
+  if (found === seen || equalBytes(encodeBucket(found), encodeBucket(seen))) return seen
+  const now = await expectedBucket(call)
+  if (now.id !== seen.id) throw new S3Error('NoSuchBucket', undefined, { BucketName: seen.name })
+  return now
+}
 /** The bucket that a copy reads. */
 export const sourceBucket = async (call: S3Call, name: string, asked: AccessScope): Promise<Bucket> =>
   bucketOf(call, await call.store.buckets.resolve(name, call.owner.tenant), 'x-amz-source-expected-bucket-owner', asked)

@@ -10,13 +10,12 @@ import { actionFor } from '../calls/actions.ts'
 import { announce } from '../calls/announce.ts'
 import { checkNotDenied, expectedBucket, permit, precheck } from '../calls/authorize.ts'
 import { refuseHeaders, type S3Call } from '../calls/call.ts'
-import { journalOf } from '../calls/journal.ts'
 import { type CopySource, openSource, uploadOf, withEitherPlus } from './copy-source.ts'
-import { newCrypt } from './encryption.ts'
 import { metadataOf } from './metadata.ts'
-import { newObject, tagsOfMetadata } from './new-object.ts'
+import { tagsOfMetadata } from './new-object.ts'
 import { writeCondition } from './preconditions.ts'
 import type { WrittenObject } from './put.ts'
+import { decideWrite } from './write-decision.ts'
 
 export interface CopiedObject extends WrittenObject {
   /** The version that was read, if the source's bucket has versions. */
@@ -91,21 +90,15 @@ async function copy(call: S3Call): Promise<CopiedObject> {
   }
   const metadata = metadataOfCopy(request, from)
   permitCopy(call, bucket, source, request, metadata)
-  const options: PutOptions = {
-    metadata,
-    ...(await newObject(call, bucket, metadata)),
-    crypt: await newCrypt(call, bucket),
-    condition,
-    beforeCommit: journalOf(call, bucket, 'REST.PUT.OBJECT'),
-    signal: call.signal,
-  }
+  const decision = await decideWrite(call, bucket, metadata, { condition })
+  const { options } = decision
   // In a versioned bucket, copying a named version creates a new version and replaces nothing.
   const inPlace = source.bucket.id === bucket.id && key === call.key && (source.versionId === undefined || bucket.versioning === '')
   if (inPlace) checkChanges(call, request, from, options)
   const write = inPlace && bucket.versioning === '' ? replaceSource : writeCopy
   const head = await write(call, bucket, source, request.algorithm ?? algorithmOf(from), options)
-  await announce(call, bucket, 'ObjectCreated:Copy', head)
-  return { bucket, head, sourceVersionId }
+  await announce(call, decision.bucket, 'ObjectCreated:Copy', head)
+  return { bucket: decision.bucket, head, sourceVersionId }
 }
 
 /** @throws S3Error AccessDenied. */

@@ -106,6 +106,22 @@ export async function newCrypt({ headers, keys }: Pick<S3Call, 'headers' | 'keys
   return { key, record: { mode, keyId, ...sealed, context, bucketKey } }
 }
 
+/**
+ * Checks that data which has been stored under an earlier record of the bucket is encrypted as the bucket now demands. The data cannot be
+ * encrypted afterwards, so the error is one after which clients repeat a request. @throws S3Error SlowDown, AccessDenied.
+ */
+export function checkCryptCurrent({ headers }: Pick<S3Call, 'headers'>, bucket: Bucket, crypt: ObjectCrypt | undefined): void {
+  const standard = defaultFor(bucket)
+  if (crypt?.record.mode === 'SSE-C') {
+    checkCustomerKeyAllowed(headers, standard)
+    return
+  }
+  const mode = requestedMode(headers) ?? standard?.mode
+  const keyId = mode === 'aws:kms' ? kmsSettings(headers, standard).keyId : ''
+  if (!mode || (crypt?.record.mode === mode && crypt.record.keyId === keyId)) return
+  throw new S3Error('SlowDown', "The bucket's default encryption changed during the upload, so nothing was stored. Send the object again.")
+}
+
 function checkCustomerKeyAllowed(headers: ReadonlyMap<string, string>, standard: DefaultEncryption | undefined): void {
   if (headers.has(HEADER))
     throw invalid('Server Side Encryption with Customer provided key is incompatible with the encryption method specified', HEADER)

@@ -1,5 +1,6 @@
 // Object Lock in calls: the lock of a new object, the headers that report a lock, and the bypass of a retention.
 
+import type { pb } from '../../../../proto/mod.ts'
 import { S3Error } from '../../common/errors.ts'
 import { parseTrustedXml, type XmlElement, xmlDocument } from '../../http/xml/mod.ts'
 import { parseIsoTime } from '../../http/xml/schema.ts'
@@ -75,6 +76,20 @@ export function newLock({ headers, store }: Pick<S3Call, 'headers' | 'store'>, b
   const usual = defaultOf(parseTrustedXml(document, 'ObjectLockConfiguration'))
   if (usual) return { mode: usual.mode, retainUntilMs: nowMs + usual.days * DAY_MS, ...held }
   return hold === undefined ? undefined : held
+}
+
+export const hasRetentionHeaders = (headers: S3Call['headers']): boolean =>
+  headers.has('x-amz-object-lock-mode') || headers.has('x-amz-object-lock-retain-until-date')
+
+/**
+ * Returns the lock of the version that completes an upload. Unless the upload named a retention, the bucket's default counts from now. The
+ * retention is never weakened, because an upload of an earlier release does not record whether it named one.
+ */
+export function completedLock({ store }: S3Call, bucket: Bucket, { lock, policyHeaders }: pb.RgwUpload): Lock | undefined {
+  const isNamed = hasRetentionHeaders(new Map(policyHeaders.map(({ name }) => [name ?? '', ''])))
+  const usual = isNamed ? undefined : newLock({ store, headers: new Map() }, bucket)
+  if (!usual || (lock?.mode === 'COMPLIANCE' && usual.mode !== lock.mode)) return lock ?? undefined
+  return { ...lock, mode: usual.mode, retainUntilMs: Math.max(lock?.retainUntilMs ?? 0, usual.retainUntilMs ?? 0) }
 }
 
 /** The headers of GET and HEAD. Each needs the action that reads the same setting. */

@@ -12,7 +12,7 @@ import { type AccessScope, checkNotDenied, permit, permitInitialAcl } from '../c
 import type { S3Call } from '../calls/call.ts'
 import type { Tag } from '../calls/tagging-header.ts'
 import { checkAcl, grantsOfHeaders } from './grantees.ts'
-import { newLock } from './locks.ts'
+import { hasRetentionHeaders, newLock } from './locks.ts'
 
 export interface NewObject {
   readonly owner: string
@@ -40,8 +40,7 @@ export async function newObject(call: S3Call, bucket: Bucket, metadata: Metadata
   const { headers } = call
   const asked = { requestTags: tagsOfMetadata(metadata), relation: 'creator' } as const
   if (asked.requestTags.length > 0) permit(call, bucket, { ...asked, action: 's3:PutObjectTagging', inMinio: AS_UPLOAD })
-  if (headers.has('x-amz-object-lock-mode') || headers.has('x-amz-object-lock-retain-until-date'))
-    permit(call, bucket, { ...asked, action: 's3:PutObjectRetention', inMinio: AS_RETAINED_UPLOAD })
+  if (hasRetentionHeaders(headers)) permit(call, bucket, { ...asked, action: 's3:PutObjectRetention', inMinio: AS_RETAINED_UPLOAD })
   if (headers.has('x-amz-object-lock-legal-hold')) permit(call, bucket, { ...asked, action: 's3:PutObjectLegalHold' })
   const { owner, acl } = await ownerAndAcl(call, bucket, asked)
   const lock = newLock(call, bucket)

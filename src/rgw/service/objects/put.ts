@@ -6,19 +6,17 @@ import type { StoredHead } from '../../storage/buckets/versions/writes.ts'
 import { announce } from '../calls/announce.ts'
 import { ownBucket } from '../calls/authorize.ts'
 import { refuseHeaders, type S3Call } from '../calls/call.ts'
-import { journalOf } from '../calls/journal.ts'
-import { newCrypt } from './encryption.ts'
 import { metadataOf } from './metadata.ts'
-import { newObject } from './new-object.ts'
 import { writeCondition } from './preconditions.ts'
+import { decideWrite } from './write-decision.ts'
 
 export interface WrittenObject {
   readonly bucket: Bucket
   readonly head: StoredHead
 }
 
-/** @throws S3Error. */
-export async function putObject(call: S3Call): Promise<WrittenObject> {
+/** @param whenReceived runs once the body has arrived and the write is allowed. The PUT fails if it rejects. @throws S3Error. */
+export async function putObject(call: S3Call, whenReceived?: () => Promise<void>): Promise<WrittenObject> {
   const { store, headers, signal } = call
   refuseHeaders(headers, { locks: true })
   const metadata = call.metadata ?? metadataOf(headers)
@@ -26,25 +24,13 @@ export async function putObject(call: S3Call): Promise<WrittenObject> {
   const upload = openUpload(call.body, headers, call.verified, { maxBytes })
   const bucket = await ownBucket(call)
   const condition = writeCondition(call, bucket)
-  const { owner, acl, lock, placement } = await newObject(call, bucket, metadata)
-  const crypt = await newCrypt(call, bucket)
+  const decision = await decideWrite(call, bucket, metadata, { condition, whenReceived })
   if (condition) {
     // A precondition that already fails is rejected before the body is transferred. The write checks it again atomically.
     const current = await store.objects.peek(bucket, call.key, signal)
     condition(current)
   }
-  const beforeCommit = journalOf(call, bucket, 'REST.PUT.OBJECT')
-  const head = await store.objects.put(bucket, call.key, upload, {
-    metadata,
-    owner,
-    acl,
-    lock,
-    placement,
-    crypt,
-    condition,
-    beforeCommit,
-    signal,
-  })
-  await announce(call, bucket, call.method === 'POST' ? 'ObjectCreated:Post' : 'ObjectCreated:Put', head)
-  return { bucket, head }
+  const head = await store.objects.put(bucket, call.key, upload, decision.options)
+  await announce(call, decision.bucket, call.method === 'POST' ? 'ObjectCreated:Post' : 'ObjectCreated:Put', head)
+  return { bucket: decision.bucket, head }
 }

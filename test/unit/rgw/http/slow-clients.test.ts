@@ -106,7 +106,7 @@ test('a slow download completes, and blocks no other client', async () => {
   for (const { answer } of slow) expect((await answer).endsWith(data.toString('latin1', data.byteLength - 1000))).toBe(true)
 })
 
-test('a slow upload does not look abandoned to the index', async () => {
+test('an upload has no pending entry while its body arrives', async () => {
   let now = 1e12
   const store = await openTestStore(new MemoryRados(), { now: () => now })
   const bucket = await store.buckets.create('b', 'o', 0)
@@ -128,7 +128,7 @@ test('a slow upload does not look abandoned to the index', async () => {
     digest: () => ({ md5: 'x', checksum: undefined }),
   }
   await store.objects.put(bucket, 'k', upload, { metadata: {}, owner: 'o' })
-  expect(seen).toEqual([['k'], [], [], []])
+  expect(seen).toEqual([[], [], [], []])
   expect(await pending()).toEqual([])
   const query = { prefix: '', delimiter: '', after: '', max: 10 }
   expect((await listObjects(store.context, store.index, bucket, query)).entries.map(({ key }) => key)).toEqual(['k'])

@@ -60,6 +60,8 @@ export class HeadChanges {
     } catch (error) {
       if (!(error instanceof VersioningStartedError)) throw error
       const now = await this.#given.reread(bucket)
+      // The bucket was deleted, and another has its name.
+      if (now.id !== bucket.id) throw new S3Error('NoSuchBucket', undefined, { BucketName: bucket.name })
       const isSame = now.versioning === bucket.versioning && now.replicationEpoch === bucket.replicationEpoch
       if (isSame) throw new S3Error('OperationAborted')
       return this.prepare(now, key, tag, kind)

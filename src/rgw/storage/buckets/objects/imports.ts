@@ -206,8 +206,9 @@ export class Imports {
         parts: parts?.length,
         manifestSize: manifest?.byteLength,
       }
-      await gauge.put(key, size, async () => {
-        const { bucket: now, pending } = await objects.heads.prepare(bucket, key, tag, 'put')
+      const latest = await objects.latest(bucket)
+      await (await objects.gaugeOf(latest)).put(key, size, async () => {
+        const { bucket: now, pending } = await objects.heads.prepare(latest, key, tag, 'put')
         mayBeStored = true
         const { refused } = await objects.heads.replace(now, key, pending, head, manifest ? [manifest] : writer.head, {
           blind: false,

@@ -199,7 +199,8 @@ export class Multipart {
     }
     try {
       const commit = (): Promise<void> => this.#setPart(bucket, key, uploadId, part)
-      await (await this.#objects.gaugeOf(bucket)).putPart(key, writer.size, { uploadId, number }, commit)
+      const quotas = await this.#objects.gaugeOf(await this.#objects.latest(bucket))
+      await quotas.putPart(key, writer.size, { uploadId, number }, commit)
     } catch (error) {
       if (intent && (error instanceof S3Error || isRefusedForSpace(error))) await this.#gc.discard(bucket.id, piece, intent)
       throw error
@@ -250,6 +251,8 @@ export class Multipart {
       checksum?: GivenChecksum | undefined
       readonly checksumType?: string | undefined
       readonly size?: number | undefined
+      /** Returns the lock of the new version, given the lock with which the upload began. Default: that lock. */
+      readonly lock?: ((upload: pb.RgwUpload) => Lock | undefined) | undefined
       /** Called first. Throws S3Error if the upload must not be completed. */
       readonly check?: ((upload: pb.RgwUpload) => Promise<void>) | undefined
       /** Returns the key of an encrypted object. It is needed only if the checksum cannot be derived from those of the parts. */
@@ -303,13 +306,16 @@ export class Multipart {
     }
     await options.beforeCommit?.(head)
     const gauge = await this.#objects.gaugeOf(bucket)
-    return await gauge.complete(key, size, uploadId, () => this.#commit(bucket, key, upload, { head, manifest, parts }, options.condition))
+    const lock = options.lock ? options.lock(upload) : upload.lock
+    return await gauge.complete(key, size, uploadId, () =>
+      this.#commit(bucket, key, { uploadId, lock }, { head, manifest, parts }, options.condition),
+    )
   }
 
   async #commit(
     bucket: Bucket,
     key: string,
-    { uploadId, lock }: pb.RgwUpload,
+    { uploadId, lock }: { uploadId: string; lock: Lock | null | undefined },
     { head, manifest, parts }: { head: pb.RgwHead.$Properties; manifest: Uint8Array; parts: readonly pb.RgwPart[] },
     condition: PutOptions['condition'],
   ): Promise<StoredHead> {

@@ -25,6 +25,8 @@ export type { OpenedObject, PutOptions }
 export class S3Objects {
   /** Returns the quotas for an operation on a bucket. */
   readonly gaugeOf: GaugeOf
+  /** Returns the cached record of a bucket that a request has found earlier, or the given record if that bucket no longer has its name. */
+  readonly latest: (bucket: Bucket) => Promise<Bucket>
   /** Commits objects whose data is stored already. */
   readonly heads: HeadChanges
   readonly #context: StoreContext
@@ -43,6 +45,7 @@ export class S3Objects {
       readonly slow: SlowUploads
       readonly versions: Versions
       readonly reread: (bucket: Bucket) => Promise<Bucket>
+      readonly latest: (bucket: Bucket) => Promise<Bucket>
       readonly gaugeOf: GaugeOf
     },
   ) {
@@ -51,6 +54,7 @@ export class S3Objects {
     this.#versions = given.versions
     this.#reread = given.reread
     this.gaugeOf = given.gaugeOf
+    this.latest = given.latest
     this.heads = new HeadChanges(context, {
       ...given,
       find: (bucket, key) => this.#openMaybe(bucket, key),

@@ -1,12 +1,15 @@
 // Stores an object in three stages. `receive` writes everything but the head. `commit` replaces the head, which makes the object visible.
 // After a failure of either, `abandon` removes what no head can refer to.
+//
+// The client sets the pace of `receive`, so that stage holds nothing for which another request could wait: the key's pending entry and its
+// lock belong to the commit. The commit also follows the bucket's latest record, and not the record with which the PUT began.
 
 import type { pb } from '../../../../../proto/mod.ts'
 import type { ByteBudget } from '../../../common/byte-budget.ts'
 import { S3Error } from '../../../common/errors.ts'
 import type { Upload } from '../../../common/upload.ts'
 import { newTag, type StoreContext } from '../context.ts'
-import type { GarbageCollector } from '../gc/collector.ts'
+import type { GarbageCollector, Intent } from '../gc/collector.ts'
 import type { BucketIndex } from '../index/index.ts'
 import { type Bucket, type Metadata, type Piece, withFields } from '../layout.ts'
 import type { Lock } from '../locks.ts'
@@ -17,7 +20,6 @@ import { StripeWriter } from '../stripes/writer.ts'
 import type { StoredHead } from '../versions/writes.ts'
 import type { HeadChanges, HeadCondition } from './head-changes.ts'
 import { keyStream, type ObjectCrypt } from './key-stream.ts'
-import { PutClaims } from './put-claims.ts'
 
 export interface PutOptions {
   readonly metadata: Metadata
@@ -31,8 +33,12 @@ export interface PutOptions {
   readonly condition?: HeadCondition | undefined
   /** Called when the data is complete. The PUT fails if it rejects. */
   readonly beforeCommit?: ((head: pb.RgwHead.$Properties) => Promise<void>) | undefined
+  /** Called before `beforeCommit` with the bucket's latest record. The result replaces these options. The PUT fails if it rejects. */
+  readonly atCommit?: ((latest: Bucket) => Promise<CommitOptions>) | undefined
   readonly signal?: AbortSignal | undefined
 }
+/** The options on which the stored data does not depend. */
+type CommitOptions = Pick<PutOptions, 'owner' | 'acl' | 'lock' | 'beforeCommit'>
 
 /** The parts of the store that a PUT uses. */
 export interface PutParts {
@@ -43,6 +49,7 @@ export interface PutParts {
   readonly budget: ByteBudget
   readonly slow: SlowUploads
   readonly gaugeOf: GaugeOf
+  readonly latest: (bucket: Bucket) => Promise<Bucket>
 }
 
 /** Durable and visible once resolved. @throws S3Error. */
@@ -52,12 +59,14 @@ export async function putObject(parts: PutParts, bucket: Bucket, key: string, up
   const fits = gauge.isMetered ? await gauge.expect(key, upload.mayBeShorter ? 0 : upload.size) : Number.POSITIVE_INFINITY
   using put = new Put(parts, bucket, key, tag, upload, options)
   try {
-    const head = await put.receive(gauge, fits)
-    // The quotas may have changed during a long upload.
-    const now = put.claims.hasEntry ? gauge : await parts.gaugeOf(bucket)
-    const stored = await now.put(key, put.writer.size, () => put.commit(head))
-    put.claims.releaseIntent()
-    put.writer.isStored = true
+    await put.receive(gauge, fits)
+    const latest = await parts.latest(bucket)
+    const decided = options.atCommit ? await options.atCommit(latest) : options
+    const head = put.head(decided)
+    if (decided.beforeCommit) await decided.beforeCommit(head)
+    const quotas = await parts.gaugeOf(latest)
+    const stored = await quotas.put(key, put.writer.size, () => put.commit(latest, head, decided.lock, quotas.isMetered))
+    put.release()
     return stored
   } catch (error) {
     await put.abandon(error)
@@ -66,7 +75,6 @@ export async function putObject(parts: PutParts, bucket: Bucket, key: string, up
 }
 
 class Put implements Disposable {
-  readonly claims: PutClaims
   readonly writer: StripeWriter
   readonly #parts: PutParts
   readonly #bucket: Bucket
@@ -76,7 +84,11 @@ class Put implements Disposable {
   readonly #options: PutOptions
   readonly #placement: Placement | undefined
   readonly #stripeSize: number
+  /** The entry in the garbage collection log that keeps the stripes from leaking after a crash. */
+  #intent: Intent | undefined
   #isReceived = false
+  /** While this is set, a head may refer to the stripes, and only the garbage collector can decide whether to remove them. */
+  #mayBeStored = false
 
   constructor(parts: PutParts, bucket: Bucket, key: string, tag: string, upload: Upload, options: PutOptions) {
     const stripeSize = parts.context.options.get('rgw_obj_stripe_size_bytes')
@@ -89,7 +101,6 @@ class Put implements Disposable {
     this.#options = options
     this.#placement = placement
     this.#stripeSize = stripeSize
-    this.claims = new PutClaims(parts, bucket, key, tag)
     this.writer = new StripeWriter(parts.context, {
       bucketId: bucket.id,
       tag,
@@ -100,7 +111,9 @@ class Put implements Disposable {
       budget: parts.budget,
       slow: parts.slow,
       signal: options.signal,
-      beforeStripes: () => this.claims.intend(this.#announcedStripes()),
+      beforeStripes: async () => {
+        this.#intent = await parts.gc.intend({ bucketId: bucket.id, key, headTag: tag }, this.#announcedStripes())
+      },
     })
   }
 
@@ -108,60 +121,60 @@ class Put implements Disposable {
     this.writer[Symbol.dispose]()
   }
 
-  /** Reads the body and writes its stripes. @param fitting the size up to which the quotas need no further check. @returns the head to commit. */
-  async receive(gauge: Gauge, fitting: number): Promise<pb.RgwHead.$Properties> {
-    const { claims, writer } = this
-    const { env, limits } = this.#parts.context
-    const { crypt, condition, beforeCommit, signal } = this.#options
+  /** Reads the body and writes its stripes. @param fitting the size up to which the quotas need no further check. */
+  async receive(gauge: Gauge, fitting: number): Promise<void> {
+    const { writer } = this
+    const { crypt } = this.#options
     const upload = this.#upload
-    // A small body arrives quickly, so the pending entry is written concurrently.
-    if (this.#isSmall && !gauge.isMetered) claims.beginEntry(this.#placement || condition ? 'put' : 'small')
-    const slowAfterMs = env.clock.now() + limits.pendingStaleMs / 4
     const encrypt = crypt && keyStream(crypt.key, this.#tag)
     let fits = fitting
     await writer.receive(upload, encrypt, async () => {
       if (writer.size > fits) fits = await gauge.expect(this.#key, writer.size)
-      if (claims.hasStripes) await claims.renewIntent()
-      // A slow upload must not appear abandoned. Its pending entry is removed now and written again by the commit.
-      if (claims.hasEntry && env.clock.now() > slowAfterMs) await claims.withdrawEntry()
+      if (this.#intent) await this.#parts.gc.renew(this.#intent)
     })
     if (writer.size !== upload.size && !upload.mayBeShorter) throw new S3Error('IncompleteBody')
     await writer.finish()
-    const head = this.#head()
-    if (beforeCommit) await beforeCommit(head)
-    if (claims.hasStripes) await claims.renewIntent()
-    signal?.throwIfAborted()
     this.#isReceived = true
-    return head
   }
 
   /** Replaces the key's head. @throws S3Error if it was not replaced. After any other error the outcome may be unknown. */
-  async commit(head: pb.RgwHead.$Properties): Promise<StoredHead> {
-    const { claims, writer } = this
-    const { heads, index } = this.#parts
-    const { condition, lock } = this.#options
-    const entry = claims.takeEntry()
+  async commit(latest: Bucket, head: pb.RgwHead.$Properties, lock: Lock | undefined, isMetered: boolean): Promise<StoredHead> {
+    const { writer } = this
+    const { heads, index, gc } = this.#parts
+    const { condition, signal } = this.#options
+    if (this.#intent) await gc.renew(this.#intent)
+    signal?.throwIfAborted()
     // Within a writer session, a head without stripes need not wait for its pending entry.
-    const ahead = entry && !claims.hasStripes ? index.runAhead(this.#bucket, this.#tag) : undefined
-    const written = entry && ahead && (await heads.putAhead(this.#bucket, this.#key, entry, withFields(head, ahead), writer.head))
+    const mayRunAhead = this.#isSmall && !this.#intent && !this.#placement && !condition && !isMetered
+    const entry = index.prepare(latest, this.#key, this.#tag, mayRunAhead ? 'small' : 'put')
+    const ahead = mayRunAhead ? index.runAhead(latest, this.#tag) : undefined
+    const written = ahead && (await heads.putAhead(latest, this.#key, entry, withFields(head, ahead), writer.head))
     if (written) return written
-    const { bucket, pending } = await heads.prepare(this.#bucket, this.#key, this.#tag, 'put', entry)
+    const { bucket, pending } = await heads.prepare(latest, this.#key, this.#tag, 'put', entry)
     // A small object probably replaces none with stripes, so the old head is read only if the write's guard fails.
     const blind = this.#isSmall && !condition && !ahead
-    claims.mayBeStored = true
+    this.#mayBeStored = true
     const { head: stored, refused } = await heads.replace(bucket, this.#key, pending, head, writer.head, { condition, lock, blind })
     if (refused === undefined) return stored
-    claims.mayBeStored = false
+    this.#mayBeStored = false
     throw refused
   }
 
-  /** Never rejects. */
+  /** Call this once the head has been stored. */
+  release(): void {
+    if (this.#intent) this.#parts.gc.release(this.#intent)
+    this.writer.isStored = true
+  }
+
+  /** Never rejects: what is left behind expires. */
   async abandon(error: unknown): Promise<void> {
-    if (this.#isReceived) return this.claims.withdraw(this.#announcedStripes())
-    this.#parts.gc.pressure.noteError(error)
-    // A write that is still in flight would bring a removed stripe back.
-    await this.writer.settle()
-    await this.claims.withdraw(this.#stripes(this.writer.size))
+    const { gc } = this.#parts
+    if (!this.#isReceived) {
+      gc.pressure.noteError(error)
+      // A write that is still in flight would bring a removed stripe back.
+      await this.writer.settle()
+    }
+    if (this.#intent && !this.#mayBeStored) await gc.discard(this.#bucket.id, this.#stripes(this.writer.size), this.#intent)
   }
 
   get #isSmall(): boolean {
@@ -176,9 +189,9 @@ class Put implements Disposable {
     return this.#stripes(Math.max(0, this.#upload.size - this.writer.headSize))
   }
 
-  #head(): pb.RgwHead.$Properties {
+  head({ owner, acl }: CommitOptions): pb.RgwHead.$Properties {
     const { size, headSize } = this.writer
-    const { owner, acl, metadata, crypt } = this.#options
+    const { metadata, crypt } = this.#options
     const { md5, checksum } = this.#upload.digest()
     return {
       tag: this.#tag,
