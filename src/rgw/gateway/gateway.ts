@@ -284,7 +284,7 @@ export class Gateway implements Handler {
       const { text, hash } = await readParams(wire.body)
       form = text
       sender = await this.#authenticator.ofServiceCall(request, hash)
-      wire.identify?.(sender.requester.uid, peerOf(wire, request, options).address)
+      wire.identify?.(sender.requester.uid, peerOf(wire, request, this.#options).address)
     } catch (error) {
       return errorOf(logRefusal(store.context.log, error, { id, action: request.method, resource: request.rawPath }), STS, id)
     }

@@ -28,7 +28,7 @@ export async function startLocalSite(...clients: RgwOptions['rados'][]): Promise
       host: '127.0.0.1',
       port: 0,
       options: new Options({ rgw_obj_stripe_size_bytes: STRIPE_BYTES }),
-      limits: { completeLingerMs: 2, writerSessionMs: 10 },
+      limits: { completeLingerMs: 2, writerSessionMs: 10, shardEntriesMax: 8 },
       initialUser: { uid: 'racer', displayName: 'Racer', accessKey: credentials.accessKeyId, secretKey: credentials.secretAccessKey },
     })
     await rgw.whenReady()

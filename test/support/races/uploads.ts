@@ -168,6 +168,16 @@ export const MEANWHILE: Record<string, Meanwhile> = {
     check: async (scene, answer) =>
       assert.match(String((await isStored(scene, answer)).headers['x-amz-replication-status']), /PENDING|COMPLETED/),
   },
+  'the index grows, which splits a small shard': {
+    async during({ second, bucket }) {
+      for (let n = 0; n < 12; n++) await second.must(`PUT /${bucket}/${n}`)
+      await second.must(`GET /${bucket}`)
+    },
+    async check(scene, answer) {
+      await isStored(scene, answer)
+      assert.equal(elementOf(await scene.second.must(`GET /${scene.bucket}?marker=9`), 'Key'), 'key')
+    },
+  },
   'the bucket is deleted': { during: removeBucket, check: isRefused(404) },
   'another user creates a bucket of that name': {
     async during(scene) {
