@@ -3,6 +3,7 @@
 import { pb } from '../../../../proto/mod.ts'
 import { checkOptions, forEachLimit, unless } from '../../../base/mod.ts'
 import { newTag } from '../../storage/buckets/context.ts'
+import { persists } from '../../storage/buckets/gc/readers.ts'
 import { countHistory } from '../../storage/buckets/history.ts'
 import { readEntry } from '../../storage/buckets/index/index.ts'
 import { restoreIndex } from '../../storage/buckets/index/shards/lifetime.ts'
@@ -117,11 +118,15 @@ async function recount(store: Store, bucket: Bucket, keys: Iterable<string>, fin
 /** Finds uploads that are in the index but have no record, which can happen after a crash. */
 async function danglingUploads(store: Store, bucket: Bucket, fix: boolean, findings: Findings): Promise<string[]> {
   const found: string[] = []
-  for await (const { key, uploadId } of uploadsOf(store, bucket)) {
+  const { env, limits } = store.context
+  for await (const { key, uploadId, upload } of uploadsOf(store, bucket)) {
     const exists = await findings.attempt(key, () => store.multipart.has(bucket, key, uploadId), uploadName(bucket.id, key, uploadId))
     if (exists !== false) continue
+    // An upload that is being created gets its record just after its index entry.
+    const isNew = env.clock.now() - upload.startedMs < limits.pendingStaleMs
+    if (isNew && !(await persists(env.timers, async () => !(await store.multipart.has(bucket, key, uploadId))))) continue
     found.push(`_multipart_${key}.${uploadId}.meta`)
-    if (fix) await store.multipart.abort(bucket, key, uploadId)
+    if (fix) await store.multipart.abortIfOpen(bucket, key, uploadId)
   }
   return found
 }

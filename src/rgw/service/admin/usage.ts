@@ -4,7 +4,7 @@ import { forEachLimit, logUnless, rethrowUnless } from '../../../base/mod.ts'
 import { absent } from '../../../librados/mod.ts'
 import { splitBucketName } from '../../access/accounts.ts'
 import { isCode } from '../../common/errors.ts'
-import { listUploads } from '../../storage/buckets/index/list.ts'
+import { listUploads, type OpenUpload } from '../../storage/buckets/index/list.ts'
 import { readTotals } from '../../storage/buckets/index/totals.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import { LOCK_SETTING } from '../../storage/buckets/locks.ts'
@@ -50,7 +50,7 @@ export const tallyOf = ({ objects, markers, size, roundedSize }: Sums): Tally =>
 export const objectsOf = ({ context, index }: Store, bucket: Bucket, after = ''): AsyncGenerator<ListedVersion> =>
   allVersions(context, index, bucket, { after })
 
-export async function* uploadsOf({ context }: Store, bucket: Bucket): AsyncGenerator<{ readonly key: string; readonly uploadId: string }> {
+export async function* uploadsOf({ context }: Store, bucket: Bucket): AsyncGenerator<OpenUpload> {
   for (let after = ''; ; ) {
     const { uploads, truncated } = await listUploads(context, bucket, { prefix: '', delimiter: '', after, max: 1000 })
     yield* uploads
