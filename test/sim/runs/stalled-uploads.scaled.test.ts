@@ -35,7 +35,8 @@ class Run {
 
   async run(): Promise<void> {
     await this.#random.pick(this.#all).store.buckets.create(BUCKET, 'o', 0)
-    const steps = [
+    // A step returns true after a change that the other gateway may not see at once.
+    const steps: ((gateway: Gateway) => Promise<true | undefined>)[] = [
       this.#stall,
       this.#stall,
       this.#resume,

@@ -44,7 +44,7 @@ export async function startLocalSite(...clients: RgwOptions['rados'][]): Promise
     second,
     swift: await first.signInToSwift(),
     stripeBytes: STRIPE_BYTES,
-    applyLifecycle: async (bucket) => lifecycle.process(await buckets.get(bucket)),
+    applyLifecycle: async (bucket) => lifecycle.process(await buckets.get(bucket), Date.now()),
     // Only the reader's own gateway knows of the read. The other one keeps the data because it is not due.
     collectGarbage: () => gateways[1].store.gc.process().then(() => gateways[0].store.gc.process(Date.now() + YEAR_MS)),
     [Symbol.asyncDispose]: async () => void (await Promise.all(started.map((rgw) => rgw.stop()))),

@@ -1,7 +1,8 @@
 // The kinds of object that are stored in different ways, and the changes that another client can make to one of them.
+import assert from 'node:assert/strict'
 import { hash } from 'node:crypto'
 import { MIN_PART_SIZE } from '../../../src/rgw/storage/buckets/objects/multipart.ts'
-import { newBucket, type Site } from './site.ts'
+import { elementOf, newBucket, type Site } from './site.ts'
 
 const LINE_BYTES = 1000
 const SMALL_BYTES = 100_000
@@ -75,10 +76,12 @@ const overwrite = (stored: Stored): Promise<unknown> => stored.site.second.must(
 const remove = ({ site, path }: Stored): Promise<unknown> => site.second.must(`DELETE ${path}`)
 const removeVersion = ({ site, path, versionId }: Stored): Promise<unknown> => site.second.must(`DELETE ${path}?versionId=${versionId}`)
 
-async function applyRule({ site, bucket }: Stored, action: string): Promise<void> {
+/** @param listed the storage class that the object has afterwards, or undefined if it is gone. */
+async function applyRule({ site, bucket }: Stored, action: string, listed: string | undefined): Promise<void> {
   const body = `<LifecycleConfiguration><Rule><Status>Enabled</Status><Filter><Prefix>key</Prefix></Filter>${action}</Rule></LifecycleConfiguration>`
   await site.second.must(`PUT /${bucket}?lifecycle`, { body, headers: { 'content-md5': hash('md5', body, 'base64') } })
   await site.applyLifecycle(bucket)
+  assert.equal(elementOf(await site.second.must(`GET /${bucket}?prefix=key`), 'StorageClass'), listed)
 }
 const PAST = '<Date>2020-01-01T00:00:00Z</Date>'
 
@@ -110,8 +113,10 @@ export const CHANGES: Record<string, Change> = {
     isVersioned: true,
     make: (stored) => stored.site.second.setVersioning(stored.bucket, 'Suspended').then(() => overwrite(stored)),
   },
-  'an expiry': { make: (stored) => applyRule(stored, `<Expiration>${PAST}</Expiration>`) },
-  'a transition': { make: (stored) => applyRule(stored, `<Transition>${PAST}<StorageClass>STANDARD_IA</StorageClass></Transition>`) },
+  'an expiry': { make: (stored) => applyRule(stored, `<Expiration>${PAST}</Expiration>`, undefined) },
+  'a transition': {
+    make: (stored) => applyRule(stored, `<Transition>${PAST}<StorageClass>STANDARD_IA</StorageClass></Transition>`, 'STANDARD_IA'),
+  },
   'an overwrite and garbage collection': { make: (stored) => overwrite(stored).then(() => stored.site.collectGarbage()) },
   'a stalled upload': {
     async make(stored) {

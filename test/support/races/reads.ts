@@ -168,7 +168,7 @@ export const READS: Record<string, Read> = {
 export const canRead = (read: Read, kind: Kind): boolean => !kind.isSwiftOnly || read.swift === 'object'
 
 /** Describes the data of a successful read. */
-export const describeData = (data: Buffer): string => `${data.length} bytes with the hash ${hash('sha1', data)}`
+const describeData = (data: Buffer): string => `${data.length} bytes with the hash ${hash('sha1', data)}`
 export const expectedOf = (read: Read, stored: Stored): string => describeData(read.expected?.(stored) ?? stored.data)
 
 /** Reads a response to its end. @returns a description of its data, or its error status. */
