@@ -3,13 +3,15 @@ import assert from 'node:assert/strict'
 import { Options } from '../../../src/base/mod.ts'
 import { createNodeEnv } from '../../../src/env/node/mod.ts'
 import { type Rgw, type RgwOptions, startRgw } from '../../../src/rgw/mod.ts'
+import { defaultLimits } from '../../../src/rgw/storage/buckets/context.ts'
 import { credentials } from '../../unit/rgw/harness.ts'
 import { CHANGES, type Change, KINDS, type Kind, store } from './objects.ts'
 import { canRead, expectedOf, outcomeOf, READS, type Read } from './reads.ts'
 import { Client, type Site } from './site.ts'
 
 const STRIPE_BYTES = 192 << 10
-const YEAR_MS = 365 * 86_400_000
+/** By then all garbage is due, but the lease of a copy on its new stripes has not expired. */
+const LATER_MS = (defaultLimits.gcWaitMs + defaultLimits.intentLeaseMs) / 2
 
 export interface LocalSite extends Site, AsyncDisposable {
   readonly gateways: readonly [Rgw, Rgw]
@@ -46,7 +48,7 @@ export async function startLocalSite(...clients: RgwOptions['rados'][]): Promise
     stripeBytes: STRIPE_BYTES,
     applyLifecycle: async (bucket) => lifecycle.process(await buckets.get(bucket), Date.now()),
     // Only the reader's own gateway knows of the read. The other one keeps the data because it is not due.
-    collectGarbage: () => gateways[1].store.gc.process().then(() => gateways[0].store.gc.process(Date.now() + YEAR_MS)),
+    collectGarbage: () => gateways[1].store.gc.process().then(() => gateways[0].store.gc.process(Date.now() + LATER_MS)),
     [Symbol.asyncDispose]: async () => void (await Promise.all(started.map((rgw) => rgw.stop()))),
   }
 }
