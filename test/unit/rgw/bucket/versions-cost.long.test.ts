@@ -34,6 +34,8 @@ test('in a bucket that has never kept versions, PUT, GET and DELETE are the oper
   await store.users.byUid(bucket.owner)
   // So is the directory of the index, until a shard is replaced.
   await store.index.shardObjects(bucket)
+  // A request has read the bucket's record before it writes, and the commit finds it in the cache.
+  await store.buckets.get(bucket.name)
   const shard = ['read .dir.ID.TAG', 'write .dir.ID.TAG']
   const [pending, end] = ['write .dir.ID.pending', 'write .dir.ID.pending']
   // On Ceph, no guard accepts both a new key and an overwrite, and the gateway guesses wrongly for both PUTs (head-writer.ts).
