@@ -8,6 +8,8 @@ import { apiCaller, barriers, hasChromium, launchBrowser, MARKUP, type Visit, vi
 import { sepiolaOk } from '../support/program.ts'
 import { type RunningServer, runServer } from '../support/server.ts'
 
+/** A policy name that IAM would refuse, with the character that separates names in MinIO's lists. */
+const VIEWING = 'Büro/viewing, all'
 const secretKey = 'the same secret'
 const PHONE = { width: 360, height: 740 }
 
@@ -91,12 +93,12 @@ describe.skipIf(!hasChromium)("a server's console", () => {
     const document = (Action: string) =>
       JSON.stringify({ Version: '2012-10-17', Statement: [{ Effect: 'Allow', Action, Resource: ['arn:aws:s3:::photos/*'] }] })
     await show('policies')
-    expect(await submit(card('All policies'), 'New policy', { Name: 'viewing', Document: document('s3:Fly') })).toContain('s3:Fly')
-    expect(await submit(card('All policies'), 'New policy', { Name: 'viewing' })).toBe('')
-    expect(await submit(card('viewing'), 'Edit policy', { Document: document('s3:GetObject') })).toBe('')
+    expect(await submit(card('All policies'), 'New policy', { Name: VIEWING, Document: document('s3:Fly') })).toContain('s3:Fly')
+    expect(await submit(card('All policies'), 'New policy', { Name: VIEWING })).toBe('')
+    expect(await submit(card(VIEWING), 'Edit policy', { Document: document('s3:GetObject') })).toBe('')
     await show('groups')
     expect(await submit(card('All groups'), 'New group', { Name: 'family' })).toBe('')
-    expect(await submit(card('Policies'), 'Attach a policy', {}, 'viewing')).toBe('')
+    expect(await submit(card('Policies'), 'Attach a policy', {}, VIEWING)).toBe('')
     await show('users')
     expect(await submit(card('Users of this account'), 'New user', { Name: 'ada', 'Secret key': secretKey }, 'writeonly')).toBe('')
     expect(await submit(card('Groups'), 'Add to a group', {}, 'family')).toBe('')
@@ -107,7 +109,7 @@ describe.skipIf(!hasChromium)("a server's console", () => {
     await page.getByLabel('Object key').fill(MARKUP)
     await page.keyboard.press('Enter')
     await card('Answer')
-      .filter({ hasText: /Allowed.*policy viewing of group family.*photos\/\*/s })
+      .filter({ hasText: /Allowed.*policy Büro\/viewing, all of group family.*photos\/\*/s })
       .waitFor()
     await isAccessible()
   })
@@ -154,8 +156,8 @@ describe.skipIf(!hasChromium)("a server's console", () => {
     expect(await menu()).toEqual(['Buckets', 'Access keys', 'Users', 'Groups', 'Policies', 'Access check'])
     await isAccessible()
     expect(await submit(card('ada'), 'Delete')).toBe('')
-    await tab.show('policies', { name: 'viewing' })
-    expect(await submit(card('viewing'), 'Delete')).toContain('is in use')
+    await tab.show('policies', { name: VIEWING })
+    expect(await submit(card(VIEWING), 'Delete')).toContain('is in use')
     await isAccessible()
     await card('Attached to').getByRole('link', { name: 'family' }).press('Enter')
     expect(await submit(card('family'), 'Delete')).toBe('')

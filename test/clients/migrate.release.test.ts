@@ -203,9 +203,9 @@ describe.skipIf(!hasMinio)('MinIO', () => {
     for (const commands of [
       [
         ...['alice', 'bob', 'carol', 'dave'].map((name) => `admin user add m ${name} ${name}-secret`),
-        'admin policy create m viewer viewer.json',
+        'admin policy create m Büro/viewer viewer.json',
       ],
-      ['admin group add m writers bob', 'admin policy attach m viewer --user alice', 'admin policy attach m readwrite --user carol'],
+      ['admin group add m writers bob', 'admin policy attach m Büro/viewer --user alice', 'admin policy attach m readwrite --user carol'],
       [
         'admin policy attach m writeonly --group writers',
         account('alice', 'app'),
