@@ -41,3 +41,12 @@ test('each stop of the cluster is told once and waited out; its removal ends the
     'ESHUTDOWN at 5',
   ])
 })
+test.each([
+  [1, 'interrupted while waiting for the cluster;'],
+  [0, 'interrupted;'],
+])('with %i operations in flight, the error begins with "%s"', async (opsInFlight, start) => {
+  const counters = { opsCompleted: 0, opsInFlight } as RadosCounters
+  const watched = { rados: { counters }, dir: 'D', presence: async () => 'there' as const }
+  const io = { signal: AbortSignal.abort(), err() {} }
+  await expect(runWatchdog(watched, io, COMMAND_LIMITS, new AbortController().signal, async () => {})).rejects.toThrow(start)
+})
