@@ -32,7 +32,7 @@ test.skipIf(previous.whyNot)("an administrator's Deny outlasts claims, releases 
   async function restart(file: string, dir: string, ...policies: object[]): Promise<void> {
     await server?.stop()
     const setup = {
-      buckets: dir === 'data' ? [{ name: 'files' }] : [],
+      buckets: [{ name: 'files' }],
       policies: [{ name: 'fence', document: onUpload('Deny', 'fenced') }, ...policies],
     }
     writeFileSync(at('setup.json'), JSON.stringify(setup))

@@ -330,7 +330,7 @@ test('every key of the reference that no test above or below fills is refused, i
     ...Object.values<Caller>(callers).map((one) => one.values()),
     ...probes.map((one) => one.values),
   ]
-  // sign-on-rights.test.ts fills sts:DurationSeconds.
+  // sign-on-rights.scaled.test.ts fills sts:DurationSeconds.
   const filled = new Set(['s3:tlsversion', 'sts:durationseconds', ...tables.flatMap((values) => Object.keys(values))])
   const ofServices = await Promise.all(['s3', 'iam', 'sts', 'sns'].map((service) => iamConditionKeysForService(service)))
   const all = [

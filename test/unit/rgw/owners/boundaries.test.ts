@@ -162,7 +162,7 @@ describe('a bucket with a namesake outside its tenant', () => {
   test.each(['minio/admin/v3/info', 'admin/user'])('can have the object %s, whose path an admin API uses too', async (path) => {
     const member = await addUser(fixture, `for-${path.split('/')[0]}`, { rootUid: 'green$ann' })
     await setPolicy(fixture, `for-${path.split('/')[0]}`, allow('s3:*'))
-    await must(put(member, `/${path.split('/')[0]}`))
+    await must(put(green, `/${path.split('/')[0]}`))
     await must(put(member, `/${path}`, 'stored'))
     expect((await send(fixture, member, 'GET', `/${path}`)).body).toBe('stored')
   })
