@@ -29,6 +29,7 @@ const SETUP = {
     { name: 'shop', secretKey: 'shop-secret', groups: ['apps'] },
     { name: 'fired', secretKey: 'fired-secret', groups: ['apps'] },
     { name: 'keyless', groups: ['apps'] },
+    { name: 'demoted', secretKey: 'demoted-secret', groups: ['apps'] },
   ],
 }
 const keyOf = (name: string): Key => ({ accessKeyId: name, secretAccessKey: `${name}-secret` })
@@ -148,6 +149,8 @@ test('the printed command brings everything back, and the empty server displaces
   }
 
   rmSync(at('data'), { recursive: true })
+  const narrowed = SETUP.users.map((user) => (user.name === 'demoted' ? { ...user, groups: [] } : user))
+  writeFileSync(at('setup.json'), JSON.stringify({ ...SETUP, users: narrowed }))
   const strict = { ...variables, SEPIOLA_BACKUP_KEEP_LAST: '1' }
   const backups = (): string[] => readdirSync(at('backups', 'backups')).sort()
   {
@@ -166,6 +169,7 @@ test('the printed command brings everything back, and the empty server displaces
     const { code, stderr } = await paste(command)
     expect(code, stderr).toBe(0)
     expect(stderr).not.toContain('differs from the backup')
+    expect(stderr).toContain('if the setup file has changed since the backup, restart the server')
     expect(await stateOf(server)).toEqual(before)
     expect(await textOf(clientOf(server, session), 'uploads', 'order')).toBe('final')
     const restored = await nextBackup(empty)
@@ -175,6 +179,7 @@ test('the printed command brings everything back, and the empty server displaces
   }
   await using server = await runServer(at('data'), strict)
   expect(await stateOf(server)).toEqual(before)
+  await expect(textOf(clientOf(server, keyOf('demoted')), 'uploads', 'order')).rejects.toMatchObject({ name: 'AccessDenied' })
   expect(server.errors()).not.toMatch(/another store|differs|cannot/)
 })
 

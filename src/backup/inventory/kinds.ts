@@ -67,7 +67,11 @@ const MONITORS = {
     fields: 'BucketRestore.* RgwMigration.* RgwMigratedSetting.* RgwPushedVersion.*',
     gateway: 'restores migrate',
   },
-  declared: { what: 'the record of what a setup file has created', ...rebuilt('the target has its own'), gateway: 'declared' },
+  declared: {
+    what: 'the record of what a setup file has created',
+    ...rebuilt('the target has its own, which receives the lists of the source'),
+    gateway: 'declared',
+  },
   options: { what: 'config options', ...leftOut("set them again with 'config set'"), services: 'config', configKeys: 'config/' },
   crush: {
     what: 'CRUSH rules and buckets',

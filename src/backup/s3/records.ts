@@ -4,7 +4,16 @@ import { pb } from '../../../proto/mod.ts'
 import { compareBytes, equalBytes, fromUtf8, joinChunks, mapAheadAndDrain, SepiolaError } from '../../base/mod.ts'
 import { absent, type IoCtx, isCode } from '../../librados/mod.ts'
 import type { Store } from '../../rgw/service/store.ts'
-import { DECLARED_NAMESPACE, Declared, decodeRecord, encodeRecord, type Pools, queueName, userBuckets } from '../../rgw/stored-format.ts'
+import {
+  DECLARED_LISTS,
+  DECLARED_NAMESPACE,
+  Declared,
+  decodeRecord,
+  encodeRecord,
+  type Pools,
+  queueName,
+  userBuckets,
+} from '../../rgw/stored-format.ts'
 import { isUnreadable, lostIfDamaged } from '../errors.ts'
 import type { Entry } from '../pools/attributes.ts'
 import type { ObjectContent } from '../pools/batches.ts'
@@ -39,8 +48,9 @@ export async function listRecords(pools: Pools, signal: AbortSignal): Promise<{ 
   for await (const { oid, namespace } of pools.root.list({ allNamespaces: true, signal })) keys.push(joinKey('root', namespace, oid))
   for await (const { oid, namespace } of pools.users.list({ allNamespaces: true, signal })) {
     const isBucketList = namespace === pools.users.namespace && oid.endsWith(userBuckets(''))
+    const isOfThisStore = namespace === RESTORES_NAMESPACE || (namespace === DECLARED_NAMESPACE && oid !== DECLARED_LISTS)
     if (namespace === pools.buckets.namespace) buckets.push(oid)
-    else if (!isBucketList && ![RESTORES_NAMESPACE, DECLARED_NAMESPACE].includes(namespace)) keys.push(joinKey('meta', namespace, oid))
+    else if (!isBucketList && !isOfThisStore) keys.push(joinKey('meta', namespace, oid))
   }
   return { buckets: buckets.sort(), keys: keys.sort(compareBytes) }
 }
@@ -114,6 +124,8 @@ async function restoreUser(context: RestoreContext, { io, oid, content }: SavedR
 async function restoreRecord(context: RestoreContext, pools: Pools, record: SavedRecord, counterparts?: Counterparts): Promise<void> {
   const { role, io, oid, name: what, content } = record
   if (isIn(io, pools.users)) return restoreUser(context, record, counterparts)
+  if (role === 'meta' && io.namespace === DECLARED_NAMESPACE)
+    return context.isForeign ? new Declared(pools).addLists(await dataOf(content())) : undefined
   // Every visible topic has a queue.
   if (isIn(io, pools.events)) {
     for await (const { omap } of content().attributes) for (const [name] of omap) await io.operate(queueName(name), (op) => op.create())
@@ -145,6 +157,8 @@ export async function restoreRecords(context: RestoreContext, store: Store): Pro
   const { pools } = store.context
   // Within one cluster, a group that was created again under the same name is another group.
   const counterparts = context.isForeign ? await findCounterparts(context, store) : undefined
+  if (context.isForeign && (await new Declared(pools).hasLists()))
+    context.note('if the setup file has changed since the backup, restart the server; until then, access is as it was in the backup')
   const restore = (record: SavedRecord) => restoreRecord(context, pools, record, counterparts).catch(lostIfDamaged(context, record.name))
   for await (const _ of mapAheadAndDrain(savedRecords(context, pools), AT_A_TIME, restore)) context.signal.throwIfAborted()
 }

@@ -2,10 +2,7 @@
 // that has become shorter withdraws only these items, and never what an administrator has added. Without the record, nothing is withdrawn.
 import { fromUtf8, unless } from '../../../base/mod.ts'
 import { type IoCtx, optionsToReplace, type Pools } from '../../common/rados.ts'
-import { DECLARED_NAMESPACE } from '../../storage/declared.ts'
-
-/** A JSON object that has the lists of each entry under KIND/NAME. */
-const RECORD = 'lists'
+import { DECLARED_LISTS, DECLARED_NAMESPACE } from '../../storage/declared.ts'
 
 type Kind = 'user' | 'group' | 'bucket'
 type ListName = 'secretKey' | 'policies' | 'groups' | 'keys' | 'lifecycle'
@@ -38,7 +35,7 @@ export class Grants {
   static async read({ users }: Pick<Pools, 'users'>, onDamage: () => void): Promise<Grants> {
     const pool = users.withNamespace(DECLARED_NAMESPACE)
     const found = await unless(
-      unless(pool.read(RECORD), 'ENOENT').then((bytes) => ({ bytes })),
+      unless(pool.read(DECLARED_LISTS), 'ENOENT').then((bytes) => ({ bytes })),
       'EIO',
     )
     if (!found) onDamage()
@@ -68,6 +65,6 @@ export class Grants {
     const text = JSON.stringify(Object.fromEntries(this.#after))
     if (text === this.#stored) return
     const record = Buffer.from(text)
-    await this.#pool.operate(RECORD, (op) => op.writeFull(record), optionsToReplace(record, Buffer.from(this.#stored ?? '')))
+    await this.#pool.operate(DECLARED_LISTS, (op) => op.writeFull(record), optionsToReplace(record, Buffer.from(this.#stored ?? '')))
   }
 }
