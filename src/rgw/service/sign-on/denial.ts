@@ -1,11 +1,13 @@
 // Applies a user's Deny statements to a sign-in. As in MinIO, a sign-in needs no Allow, and a Deny can limit the life of its session with
 // the condition key sts:DurationSeconds.
+
 import { LEFT_BEHIND_SID } from '../../access/policies/built-in.ts'
 import { globalKey } from '../../access/policies/global-keys.ts'
 import { EVERY_BUCKET } from '../../access/policies/minio-actions.ts'
 import { type Json, matchesAny, textsOf } from '../../access/policies/minio-statements.ts'
 import type { Policy, Statement } from '../../access/policies/policy.ts'
 import { ownDenial, type Refusal } from '../../access/refusals.ts'
+import { ServiceError } from '../../common/service-error.ts'
 import { type Caller, contextOf, reportRefusal } from '../identities/caller.ts'
 import { refused } from './claims.ts'
 
@@ -62,12 +64,27 @@ function remedyOf({ by }: Refusal, longest: number | undefined): string {
   return "Ask an administrator to check this user's policies."
 }
 
+/** A Deny refuses the sign-in whatever its duration. */
+export class SignInBarred extends ServiceError {
+  /** Whether that statement also denies actions of other services. */
+  readonly isGeneral: boolean
+
+  constructor(message: string, { by }: Refusal) {
+    super('AccessDenied', message, 403)
+    const actions = textsOf((by?.statement.source as Json | undefined)?.['Action'])
+    this.isGeneral = actions.length === 0 || !actions.every((action) => /^sts:/i.test(action))
+  }
+}
+
 /** Returns the life of the session in seconds. @param caller with the rights that the sign-in would give. @throws ServiceError AccessDenied. */
 export function permitSignIn(caller: Caller, wish: SessionWish): number {
   const denialFor = denialOf(caller, wish)
   const refusal = denialFor(wish.seconds)
   const longest = refusal ? longestAllowed(denialFor, wish.seconds) : wish.seconds
   if (refusal && (longest === undefined || !wish.isDefault))
-    throw reportRefusal(caller, SIGN_IN_ACTION, '*', refusal, (message) => refused(`${message}. ${remedyOf(refusal, longest)}`))
+    throw reportRefusal(caller, SIGN_IN_ACTION, '*', refusal, (said) => {
+      const message = `${said}. ${remedyOf(refusal, longest)}`
+      return longest === undefined ? new SignInBarred(message, refusal) : refused(message)
+    })
   return Math.min(longest ?? 0, SESSION_S.max)
 }

@@ -1,8 +1,8 @@
 // A sign-in through an identity provider, for the dashboard and for STS. Each subject has an ordinary user in the root user's account, which
 // holds the policies and claims of its latest sign-in. Its access keys are service accounts of that user, so they follow its rights.
 //
-// Every check comes before the write, so a refused sign-in changes nothing. The one exception is the provider's own statement that a known
-// user has no policy left, which ends that user's rights.
+// Every check comes before the write, so a refused sign-in changes nothing. The one exception is the provider's own statement that it has
+// shut a known user out: it names no policy, or it has taken rights away and a Deny bars the sign-in. That ends the user's rights.
 import { hash } from 'node:crypto'
 import { unless } from '../../../base/mod.ts'
 import { type Membership, tenantOf } from '../../access/accounts.ts'
@@ -29,7 +29,7 @@ import {
   type Scopes,
   type VerifiedClaims,
 } from './claims.ts'
-import { permitSignIn, type SessionWish } from './denial.ts'
+import { permitSignIn, type SessionWish, SignInBarred } from './denial.ts'
 import { grantOf, splitClaims } from './validity.ts'
 
 const NAME_MAX = 256
@@ -93,9 +93,15 @@ function afterSignIn(user: User, signOn: SignOn): User {
 }
 
 /** A provider omits a claim whose scope was not requested, and a token for another audience often lacks it too. */
-function provesLackOfPolicies({ provider, claims, scopes }: SignInRequest): boolean {
+function provesPolicies({ provider, claims, scopes }: SignInRequest): boolean {
   if (!claimTexts(claims['aud']).includes(provider.clientId) || isClaimWithheld(provider, claims)) return false
   return scopes !== undefined || policyClaimOf(provider, claims) !== undefined
+}
+
+/** Whether a refused token shows that the provider has suspended its user. The rights of the previous sign-in must not outlast that. */
+function isSuspension(error: unknown, { policies: before }: SignOn, { policies: now }: SignOn): boolean {
+  if (!(error instanceof SignInBarred)) return false
+  return before.some((arn) => !now.includes(arn)) || (error.isGeneral && now.length > before.length)
 }
 
 /** Decides a sign-in for the user as it would be afterwards. @throws ServiceError, S3Error UserSuspended. */
@@ -125,8 +131,11 @@ export async function signIn(store: Store, request: SignInRequest): Promise<Sign
     confirmedMs: nowMs,
   }
   const admin = asOperator(store)
+  async function endRights(): Promise<void> {
+    if (provesPolicies(request)) await admin.updateUser(uid, (before) => afterSignIn(before, { ...signOn, policies: [] }))
+  }
   if (signOn.policies.length === 0) {
-    if (known && provesLackOfPolicies(request)) await admin.updateUser(uid, (before) => afterSignIn(before, signOn))
+    if (known) await endRights()
     throw noPolicy(provider, claims, request.scopes)
   }
   if (!known) {
@@ -135,9 +144,14 @@ export async function signIn(store: Store, request: SignInRequest): Promise<Sign
     await unless(admin.createUser({ ...fresh, keyless: true }), 'EEXIST')
   }
   let signedIn: SignedIn | undefined
-  await admin.updateUser(uid, async (before) => {
-    signedIn = await admit(store, request, afterSignIn(before, signOn), signOn)
-    return signedIn.user
-  })
+  try {
+    await admin.updateUser(uid, async (before) => {
+      signedIn = await admit(store, request, afterSignIn(before, signOn), signOn)
+      return signedIn.user
+    })
+  } catch (error) {
+    if (known?.signOn && isSuspension(error, known.signOn, signOn)) await endRights()
+    throw error
+  }
   return signedIn as SignedIn
 }

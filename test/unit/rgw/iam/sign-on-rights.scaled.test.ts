@@ -88,6 +88,7 @@ test.each(seedsFor({ short: 8, long: 40, release: 200 }))('sign-ins and administ
       const isAccepted = named.length > 0 && isEnabled && !isMalformed && !rights(named).has('closed')
       expect(reply.status === 200, reply.body).toBe(isAccepted)
       if (isAccepted || (claim && named.length === 0)) granted = new Set(named)
+      else if (claim && isEnabled && rights(named).has('closed') && [...granted].some((name) => !named.includes(name))) granted = new Set()
       else expect(await record()).toEqual(before)
       if (isAccepted) [session, ofSession] = [await credentialsOf(Promise.resolve(reply)), text(named)]
     },
@@ -149,6 +150,21 @@ test.each(seedsFor({ short: 8, long: 40, release: 200 }))('sign-ins and administ
     const forSession = allowed.map((one) => one && ofSession === text(granted))
     expect(seen, history.join(', ')).toEqual({ key: allowed, session: forSession, inMinio: listed, inIam: listed })
   }
+})
+
+test.each([
+  [['suspended'], 403],
+  [['readwrite', 'suspended'], 403],
+  [['closed'], 403],
+  [['readwrite', 'closed'], 200],
+])("after a refused sign-in with the claim %j, the user's session and key get %i", async (claim, status) => {
+  await addPolicy('suspended', policy(deny('*', { Resource: '*' })))
+  await addPolicy('closed', policy(deny(SIGN_IN)))
+  const session = await credentialsOf(exchange(['readwrite']))
+  await new Admin(fixture, session as Keys).addKey(KEY.accessKey)
+  expect(outcome(await exchange(claim))).toBe('AccessDenied')
+  const works = async (signer: object) => (await send(fixture, signer, 'PUT', '/files/a')).status === 200
+  expect([await works(session), await works(KEY)]).toEqual([status === 200, status === 200])
 })
 
 const longerThan = (seconds: number) => ({ Condition: { NumericGreaterThan: { 'sts:DurationSeconds': String(seconds) } } })
