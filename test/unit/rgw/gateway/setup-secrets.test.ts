@@ -31,6 +31,7 @@ const PLACEHOLDERS = [
   ...['env:SHOP_SECRET', 'ENV[SHOP_SECRET]', 'process.env.SECRET', 'os.environ/SECRET', 'file:/run/secrets/shop', 'op://vault/shop/key'],
   ...['{{ shop_secret }}', '{{ .Values.secret | quote }}', '<secret>', '<your secret here>', '<%= secret %>', '{SHOP_SECRET}'],
   ...['#{ShopSecret}#', '((shop-secret))', '__SHOP_SECRET__', '@SHOP_SECRET@'],
+  ...['$SHOP-secret', 'prefix$shop_secret', "<%= ENV['X'] %>", '`cat /run/secrets/shop`', 'ENC[AES256_GCM,data:abc,type:str]'],
 ]
 
 test.each([
