@@ -3,7 +3,7 @@
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { S3 } from '@aws-sdk/client-s3'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import type { NewKey } from '../../../dashboard/contract/access-keys.ts'
 import type { BucketEntry, Page } from '../../../dashboard/contract/browse.ts'
 import { policyForBucket, sampleStatements } from '../../../dashboard/contract/policies.ts'
@@ -34,6 +34,8 @@ const VERSIONING = '<VersioningConfiguration><Status>Enabled</Status></Versionin
 /** The caller is eve. */
 const TASKS = {
   listTop: listing(''),
+  listTopWithoutPrefix: { method: 'GET', query: { delimiter: '/' } },
+  listAllWithoutPrefix: { method: 'GET' },
   listOwn: listing('eve/'),
   listOthers: listing('ann/'),
   listAll: { method: 'GET', query: { prefix: '' } },
@@ -55,7 +57,8 @@ const TASKS = {
 /** `see` is the bucket's entry in the list of buckets. */
 type Right = keyof typeof TASKS | 'see'
 
-const LIST: Right[] = ['listTop', 'listOwn', 'listOthers', 'listAll']
+const TOP: Right[] = ['listTop', 'listTopWithoutPrefix']
+const LIST: Right[] = [...TOP, 'listAllWithoutPrefix', 'listOwn', 'listOthers', 'listAll']
 const READ: Right[] = ['readOwn', 'readOthers']
 const WRITE: Right[] = ['writeOwn', 'writeOthers', 'deleteOwn', 'deleteOthers']
 const READ_ONLY: Right[] = ['see', ...LIST, 'listVersions', ...READ]
@@ -220,8 +223,8 @@ test.for([
 })
 
 test.for<[string, Right[]]>([
-  ['eve', ['see', 'listTop', 'listOwn', 'readOwn', 'writeOwn', 'deleteOwn', 'abortOwn']],
-  ...['*', '', 'an?'].map((name): [string, Right[]] => [name, ['see', 'listTop']]),
+  ['eve', ['see', ...TOP, 'listOwn', 'readOwn', 'writeOwn', 'deleteOwn', 'abortOwn']],
+  ...['*', '', 'an?'].map((name): [string, Right[]] => [name, ['see', ...TOP]]),
 ])("the folder of the user '%s'", async ([name, allowed]) => {
   await expectRights(await holders['single sign-on'](manual.home, name), 'homes', allowed)
 })
@@ -241,6 +244,14 @@ test('an IAM user who may list a bucket sees it in the console, and is refused t
   const caller = await withKey({ accessKey: field('AccessKeyId'), secretKey: field('SecretAccessKey') })
   expect(await rightsOf(caller, 'photos')).toEqual({ s3: LIST, console: ['see', 'listTop', 'listOwn', 'listOthers'] })
   expect(await rightsOf(caller, 'other')).toEqual({ s3: [], console: [] })
+})
+
+test('a public bucket appears only to a user with a grant of its own', async () => {
+  const [lister, stranger] = [await holders['a user'](manual.lister), await holders['a user'](manual.reports)]
+  await setBucketPolicy('photos', JSON.parse(Buffer.from(publicPolicy('photos', 'download')).toString()))
+  onTestFinished(async () => void (await root.deleteBucketPolicy({ Bucket: 'photos' })))
+  await expectRights(lister, 'photos', READ_ONLY)
+  await expectRights(stranger, 'photos', [...LIST, ...READ])
 })
 
 test("the role's trust policy admits a standalone user, but no user without a policy", async () => {
