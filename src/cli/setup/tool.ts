@@ -18,7 +18,7 @@ The command needs the variables that the file refers to. It never prints a secre
           dir: { value: 'DIR', isGlobal: true, help: "the server's folder or a data directory (default: $SEPIOLA_DIR, or ./sepiola-data)" },
           format: { value: 'json', isGlobal: true, help: 'print the changes, problems and warnings as JSON' },
         },
-        notes: ['The exit code is 1 if the file is invalid or an entry cannot be applied. Changes and warnings leave it at 0.'],
+        notes: ['The exit code is 1 if the file is invalid or conflicts with the store. Changes and warnings leave it at 0.'],
         run: async (call) => (await import('./check.ts')).checkSetup(call.args[0], call),
       }),
       command({

@@ -5,6 +5,7 @@ import { isCode, S3Error, UnrepairedLoss } from '../common/errors.ts'
 import type { Store } from '../service/store.ts'
 import { ownerFor } from '../storage/identities/requesters.ts'
 import type { UserStore } from '../storage/identities/user-store.ts'
+import { createDeclaredBucket } from './declared-bucket.ts'
 
 export interface InitialUser {
   readonly uid: string
@@ -101,7 +102,8 @@ export function publicPolicy(bucket: string, access: PublicAccess): Uint8Array {
 }
 
 /** Creates the initial buckets. An existing bucket is left unchanged. */
-async function ensureBuckets({ buckets, users, requesters, context }: Store, given: InitialRecords): Promise<void> {
+async function ensureBuckets(store: Store, given: InitialRecords): Promise<void> {
+  const { buckets, users, requesters, context } = store
   const { buckets: names = [], initialUser } = given
   const accessTo = new Map(Object.entries(given.publicBuckets ?? {}))
   const user = names.length > 0 && initialUser ? await users.byAccessKey(initialUser.accessKey) : undefined
@@ -110,9 +112,9 @@ async function ensureBuckets({ buckets, users, requesters, context }: Store, giv
   for (const name of names) {
     const stored = storedBucketName(owner.tenant, name)
     const access = accessTo.get(name)
-    const settings = access ? { settings: [{ name: 'policy', document: publicPolicy(name, access) }] } : {}
+    const settings = access ? [{ name: 'policy', document: publicPolicy(name, access) }] : []
     try {
-      if (!(await buckets.find(stored))) await buckets.create(stored, owner.id, 0, '', settings)
+      if (!(await buckets.find(stored))) await createDeclaredBucket(store, stored, owner.id, settings)
     } catch (error) {
       if (!(error instanceof S3Error || error instanceof UnrepairedLoss)) throw error
       if (error.code !== 'BucketAlreadyOwnedByYou')

@@ -1,5 +1,6 @@
-// The record of what a setup file has created. After a lost disk, a server applies its file before the restore. The restore then needs to
-// tell these users, groups and objects, which only stand in for those of the backup, from what clients have created.
+// The record of what a server's configuration has created. After a lost disk, a server applies it before the restore. The restore then
+// needs to tell these users, groups, buckets and objects, which only stand in for those of the backup, from what clients have
+// created.
 //
 // An entry is written after its item, so a crash makes the item look like a client's, which a restore never discards.
 import { fromUtf8, unless, utf8 } from '../../base/mod.ts'
@@ -7,7 +8,7 @@ import { allEntries, type IoCtx, type Pools } from '../common/rados.ts'
 
 /** In the meta pool. */
 export const DECLARED_NAMESPACE = 'declared'
-/** The omap keys are the unique IDs of users and the IDs of groups. */
+/** The omap keys are the unique IDs of users, and the IDs of groups and buckets. */
 const IDENTITIES = 'identities'
 /** A JSON object that has the lists of each entry of the file under KIND/NAME (gateway/setup/grants.ts). Only this record is backed up. */
 export const DECLARED_LISTS = 'lists'

@@ -71,7 +71,7 @@ test('the check gives the same result whether the store runs or not, and changes
       'bucket fresh: create it',
     ],
     problems: [],
-    warnings: [expect.stringMatching(/'logs' is more open/)],
+    warnings: [/'logs' is more open/, /'apps' .* no longer has this group/].map((text) => expect.stringMatching(text)),
   })
   await cluster.stop()
   const before = treeOf(at('data'))

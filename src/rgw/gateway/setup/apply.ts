@@ -1,5 +1,6 @@
 // Applies a setup file, or lists what applying it would change. An entry that fails does not stop the others or the gateway, because stored
 // data must stay reachable.
+import { storedBucketName } from '../../access/accounts.ts'
 import { isStalled } from '../../common/errors.ts'
 import type { RgwRados } from '../../common/rados.ts'
 import { rootAccountOf } from '../../service/identities/root-account.ts'
@@ -60,6 +61,16 @@ export async function runSetup(target: SetupTarget, file: SetupFile, mode: Mode)
       )
   }
 
+  async function saveGrants(): Promise<void> {
+    if (mode === 'apply')
+      await attempt(
+        () => 'cannot record what the setup file has declared',
+        () => grants.save(),
+      )
+  }
+  grants.announce(setup)
+  await saveGrants()
+
   const { root, membership } = await rootAccountOf(store, rootKey)
   const identities = new IdentitySetup(store, membership)
   let texts: Set<string> | undefined
@@ -74,17 +85,16 @@ export async function runSetup(target: SetupTarget, file: SetupFile, mode: Mode)
 
   const failure = (): string => 'cannot compare the rest of the store with the setup file'
   await attempt(failure, () => users.warnAboutFormer(grants, setup, (name) => runFor('user', name)))
+  await attempt(failure, () => identities.warnAboutFormer(grants, setup, runFor))
   await attempt(failure, async () => {
+    for (const name of grants.formerEntries('bucket', setup.buckets))
+      if (!(await store.buckets.find(storedBucketName(owner.tenant, name)))) grants.forget('bucket', name)
     const names = await otherPublicBuckets(store, owner, new Set([...setup.buckets.map(({ name }) => name), ...target.publicBuckets]))
     const remedy = "declare each with its access, or with 'anonymous: none'"
     if (names.length > 0)
       warnings.push(`the store is more open than the setup file says: the file lacks ${the('public bucket', names)}; ${remedy}`)
   })
-  if (mode === 'apply')
-    await attempt(
-      () => 'cannot record what the setup file has declared',
-      () => grants.save(),
-    )
+  await saveGrants()
   return { changes, problems, warnings }
 }
 

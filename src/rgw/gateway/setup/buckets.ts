@@ -14,6 +14,7 @@ import { NOTIFICATION, type Notification, notificationDocument, notificationsOf 
 import { rulesOf } from '../../workers/events/filter.ts'
 import { webhookOfArn } from '../../workers/events/webhooks.ts'
 import { activeRules, LIFECYCLE_SETTING, MINIMUM_SETTING } from '../../workers/lifecycle/rules.ts'
+import { createDeclaredBucket } from '../declared-bucket.ts'
 import { accessChanges, type Change, type DeclaredBucket, openingsOf, textOfSetting, warnAboutAccess } from './bucket-access.ts'
 import { ID_START, notificationsFor } from './bucket-fields.ts'
 import { fail } from './fields.ts'
@@ -117,7 +118,7 @@ export async function applyBucket(run: Run, { client, owner, webhooks }: BucketS
   const { store } = run
   const grants = run.grants.of('bucket', declared.name)
   const name = storedBucketName(owner.tenant, declared.name)
-  const found = (await store.buckets.find(name)) ?? (await run.change('create it', () => store.buckets.create(name, owner.id, 0, '', {})))
+  const found = (await store.buckets.find(name)) ?? (await run.change('create it', () => createDeclaredBucket(store, name, owner.id)))
   const bucket = found ?? (new pb.RgwBucket({ name, owner: owner.id }) as Bucket)
   if (bucket.owner !== owner.id) fail(`it belongs to '${bucket.owner}', not to the root user`)
   async function send(changes: Iterable<Change>): Promise<void> {

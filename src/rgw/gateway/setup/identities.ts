@@ -15,7 +15,7 @@ import { defaultDocument, policyArn, withDocument } from '../../storage/identiti
 import type { User } from '../../storage/identities/users.ts'
 import { fail } from './fields.ts'
 import type { Setup } from './format.ts'
-import type { EntryGrants } from './grants.ts'
+import type { EntryGrants, Grants } from './grants.ts'
 import { type Run, the, warnOpen } from './run.ts'
 
 const union = (present: readonly string[] = [], added: readonly string[]): string[] => [...new Set([...present, ...added])]
@@ -112,10 +112,15 @@ export class IdentitySetup {
       await run.change(`replace the built-in policy of the group '${group.name}'`, () => this.admin.updateGroup(group, replaced))
   }
 
-  /** A policy that is in use stays, because it may hold a Deny. */
+  /** A policy that is attached stays, because it may hold a Deny. For that reason, users whose claim has named it must sign in again. */
   async removePolicy(run: Run, { name, document }: Setup['policies'][number]): Promise<void> {
     const found = document === 'none' ? this.own(await this.store.policies.find(this.scope, name)) : undefined
     if (!found) return
+    const arn = policyArn(found)
+    const endRights = (user: User): User => (user.signOn ? { ...user, signOn: { ...user.signOn, policies: [] } } : user)
+    for (const { uid, signOn } of (await dependentsOfPolicy(this.store, found)).users)
+      if (signOn?.policies.includes(arn))
+        await run.change(`end the rights of '${uid}' until its next sign-in`, () => this.admin.updateUser(uid, endRights))
     await run.change('remove it, unless it is still attached', () =>
       this.admin.removePolicy(found, async () => {
         const { users, roles } = await dependentsOfPolicy(this.store, found)
@@ -124,6 +129,22 @@ export class IdentitySetup {
         if (holders.length > 0) fail(`it is still attached; detach it from ${the('holder', holders)} first`)
       }),
     )
+  }
+
+  /** Warns about the policies and groups that an earlier file has declared, and that still grant access. */
+  async warnAboutFormer(grants: Grants, setup: Setup, runFor: (kind: string, name: string) => Run): Promise<void> {
+    for (const name of grants.formerEntries('policy', setup.policies)) {
+      const policy = await this.store.policies.find(this.scope, name)
+      if (!policy) grants.forget('policy', name)
+      else if (allows(defaultDocument(policy)))
+        warnOpen(runFor('policy', name), 'the file no longer has this policy, which still applies', "declare it with 'document: none'")
+    }
+    for (const name of grants.formerEntries('group', setup.groups)) {
+      const group = await this.store.groups.find(this.scope, name)
+      if (!group) grants.forget('group', name)
+      else if (!group.disabled && group.attached.length > 0)
+        warnOpen(runFor('group', name), 'the file no longer has this group, whose policies still apply', "declare it with 'policies: []'")
+    }
   }
 
   #policyNames() {

@@ -140,11 +140,17 @@ export class UserSetup {
   async warnAboutFormer(grants: Grants, { users }: Setup, runFor: (name: string) => Run): Promise<void> {
     const { store, scope, account } = this.#identities
     const ofRelease = grants.isNew ? await store.users.membersOf(accountOf(account) ?? '') : []
-    const names = new Set([...grants.users(), ...ofRelease.filter(({ keys }) => keys.some(hasPlaceholder)).map(userName)])
+    const names = new Set([
+      ...grants.formerEntries('user', users),
+      ...ofRelease.filter(({ keys }) => keys.some(hasPlaceholder)).map(userName),
+    ])
     for (const { name } of users) names.delete(name)
     for (const name of names) {
       const user = await store.users.byName(scope, name)
-      if (!user) continue
+      if (!user) {
+        grants.forget('user', name)
+        continue
+      }
       grants.of('user', name)
       if (user.suspended || user.keys.every(({ inactive }) => inactive)) continue
       const what = `the file no longer has this user, whose keys still work${user.keys.some(hasPlaceholder) ? ' and have a placeholder as a secret' : ''}`

@@ -78,8 +78,10 @@ describe('applying', () => {
     const smaller = `
       buckets: [{ name: assets, seed: seed }, { name: uploads, lifecycle: [{ prefix: tmp/, expireDays: 9 }] }]
       users: [{ name: shop, secretKey: rotated-secret, keys: [{ accessKey: reader, secretKey: rotated-secret }] }]`
-    expect(await apply(smaller)).toEqual([/group 'apps'/, /'assets' is more open/].map((text) => expect.stringMatching(text)))
-    expect(await apply('')).toEqual([/no longer has this user/, /public bucket 'assets'/].map((text) => expect.stringMatching(text)))
+    const former = [/'writer' .* no longer has this policy/, /'apps' .* no longer has this group/]
+    const like = (...texts: RegExp[]) => texts.map((text) => expect.stringMatching(text))
+    expect(await apply(smaller)).toEqual(like(/in the group 'apps'/, /'assets' is more open/, ...former))
+    expect(await apply('')).toEqual(like(/no longer has this user/, ...former, /public bucket 'assets'/))
     expect((await asset('index.html')).body).toBe('edited')
     expect(await rules()).toMatchObject([{ Expiration: { Days: 9 } }])
     expect(await put('shop')).toBe('SignatureDoesNotMatch')

@@ -7,6 +7,7 @@ import { runSetup } from '../../../../src/rgw/gateway/setup/apply.ts'
 import { loadSetupFile } from '../../../../src/rgw/gateway/setup/file.ts'
 import { setupSchema } from '../../../../src/rgw/gateway/setup/format.ts'
 import type { Mode } from '../../../../src/rgw/gateway/setup/run.ts'
+import { policyArn } from '../../../../src/rgw/storage/identities/managed-policies.ts'
 import { credentials, type Fixture, startFixture } from '../harness.ts'
 import { Admin, keysOf } from '../minio/harness.ts'
 import { askSigned } from '../wire.ts'
@@ -144,6 +145,7 @@ const SWITCHES: Record<string, Switch> = {
   'policy.document': {
     file: (fields) => ({ policies: 'document' in fields ? [{ name: 'own', ...fields }] : [] }),
     ...{ on: policyOf(READ), off: ['none'], isOn: async () => (await new Admin(fixture).code('GET info-canned-policy?name=own')) === 'ok' },
+    warning: /no longer has this policy/,
   },
 }
 
@@ -223,6 +225,35 @@ test('a user that has left the file causes a warning until it is disabled, unlik
   expect([await start({}), await reads('ann')()]).toEqual([[expect.stringMatching(/'ann'.*no longer has this user/)], true])
   await start({ users: [{ name: 'ann', enabled: false }] })
   expect([await start({}), await reads('ann')()]).toEqual([[], false])
+})
+
+test('a group or a policy that has left the file causes a warning, and its list is remembered', async () => {
+  const users = [{ ...ANN, groups: ['team'] }]
+  await start({ policies: [{ name: 'reader', document: policyOf(READ) }], groups: [{ name: 'team', policies: ['reader'] }], users })
+  expect(await start({ users })).toEqual([
+    expect.stringContaining('no longer has this policy'),
+    expect.stringContaining('no longer has this group'),
+  ])
+  await run({ policies: [{ name: 'reader', document: 'none' }], groups: [{ name: 'team', policies: [] }], users }, 'apply')
+  expect([await start({ users }), await reads('ann')()]).toEqual([[], false])
+})
+
+test('a shorter list withdraws what a start has granted before it was killed', async () => {
+  const stalled = vi.spyOn(fixture.rgw.store.buckets, 'create').mockReturnValue(new Promise(() => {}))
+  void run({ users: [READER], buckets: ['never'] }, 'apply')
+  await vi.waitFor(() => expect(stalled).toHaveBeenCalled())
+  stalled.mockRestore()
+  expect([await start({ users: [{ ...ANN, policies: [] }] }), await reads('ann')()]).toEqual([[], false])
+})
+
+test('a policy from a claim is removed, and its holder loses all rights of that sign-in', async () => {
+  const { store } = fixture.rgw
+  await start({ policies: [{ name: 'limit', document: policyOf(NO_READ) }] })
+  const policies = [policyArn((await store.policies.list(''))[0] ?? expect.unreachable()), 'arn:minio:iam:::policy/readwrite']
+  const signOn = { settings: '', policies, claims: {}, issuedMs: 0, confirmedMs: 0 }
+  await store.users.create({ uid: 'sso-a', displayName: 'A', rootUid: 'tester', keyless: true, signOn })
+  expect((await run({ policies: [{ name: 'limit', document: 'none' }] }, 'apply')).problems).toEqual([])
+  expect([(await store.users.info('sso-a')).signOn?.policies, await store.policies.list('')]).toEqual([[], []])
 })
 
 test('a policy that is attached is not removed', async () => {
