@@ -1,6 +1,6 @@
 // Explains why a bucket has refused a request of a backup command, and what to do about it.
 import { SepiolaError } from '../../base/mod.ts'
-import { isRefusal } from '../../s3/client/mod.ts'
+import { isRefusal, statusOfError } from '../../s3/client/mod.ts'
 import { ProtectedError } from '../errors.ts'
 
 export type Access = 'list' | 'read' | 'write' | 'remove' | 'list versions' | 'read version'
@@ -26,7 +26,12 @@ export const ARCHIVE_REMEDY =
 export const explaining =
   (access: Access) =>
   (cause: unknown): never => {
-    if (!isRefusal(cause)) throw cause
+    const isForbiddenRemoval = access === 'remove' && [403, 405].includes(statusOfError(cause) ?? 0)
+    if (!isRefusal(cause)) {
+      if (!(isForbiddenRemoval && cause instanceof SepiolaError)) throw cause
+      const refusal = `the server or a proxy has refused DELETE with status ${statusOfError(cause)}`
+      throw new ProtectedError('permission', `${refusal}; every proxy must allow it, and the key needs ${PERMISSIONS.remove}`, cause)
+    }
     const { code, s3Code, status } = cause
     const message = cause.message.replace(/\.$/, '')
     if (QUOTA_CODES.includes(s3Code)) throw new SepiolaError('EDQUOT', cause.message, { cause })
@@ -34,7 +39,7 @@ export const explaining =
     const isChange = access === 'write' || access === 'remove'
     if ((isChange && RETENTION_CODES.test(s3Code)) || (access === 'remove' && status === 409))
       throw new ProtectedError('retention', `${message}; a retention rule of the bucket protects the file`, cause)
-    if (s3Code !== 'AccessDenied' && !(access === 'remove' && (status === 403 || status === 405))) throw cause
+    if (s3Code !== 'AccessDenied' && !isForbiddenRemoval) throw cause
     const denial = `${message}; the key needs the permission ${PERMISSIONS[access]}`
     throw isChange ? new ProtectedError('permission', denial, cause) : new SepiolaError(code, denial, { cause })
   }

@@ -12,7 +12,8 @@ import { clientOver } from '../rgw/s3-client/harness.ts'
 import type { Files } from './clusters.ts'
 import { backUp, type Content, env, kindOf, open, passTime, rados, restoreIntact, signal, sizeOf, texts, verify } from './texts.ts'
 
-type Refusal = readonly [status: number, code: string]
+/** Without a code, the answer is a proxy's page. */
+type Refusal = readonly [status: number, code?: string]
 /** `isYoung` tells whether the file exists and is within its retention. */
 type Rule = (request: { method: string; path: string; exists: boolean; isYoung: boolean }) => Refusal | false
 
@@ -31,6 +32,7 @@ const KINDS: [name: string, by: 'nothing' | 'retention' | 'permission', rule: Ru
   ["Alibaba's retention policy", 'retention', retention([409, 'FileImmutable'])],
   ['a key that cannot delete', 'permission', ({ method }) => method === 'DELETE' && DENIED],
   ['a key that can delete only locks', 'permission', ({ method, path }) => method === 'DELETE' && !path.startsWith('locks/') && DENIED],
+  ['a proxy that forbids DELETE', 'permission', ({ method }) => method === 'DELETE' && [405]],
   ['a key that can only add', 'permission', ({ method, exists }) => isChange(method) && exists && DENIED],
 ]
 
@@ -47,7 +49,7 @@ function bucketWith(rule: Rule) {
       const exists = bucket.files.has(path)
       if (method === 'PUT' && exists) overwritten.push(path)
       const refusal = rule({ method, path, exists, isYoung: exists && young.has(path) })
-      if (refusal) return answer(refusal[0], errorDocument(refusal[1]))
+      if (refusal) return answer(refusal[0], refusal[1] ? errorDocument(refusal[1]) : '<html><body>Not allowed</body></html>')
       if (method === 'PUT') young.add(path)
       return inner.exchange(request)
     },
