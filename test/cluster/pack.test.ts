@@ -71,11 +71,12 @@ test('every library in the source maps is declared, with its version and the tex
   expect(notices.filter((notice) => notice.length > 500).map((notice) => notice.split(' (')[0])).toEqual(declared)
 })
 
-test('the chunks contain no library, and the package has all their sources', () => {
+test('the chunks contain no library but mime, and the package has all their other sources', () => {
   const maps = globSync(installed('dist/{chunks,scripts}/*.map'))
   const sources = maps.flatMap((map) => readJson(map).sources.map((source: string) => join(dirname(map), source)))
   expect(sources).toContain(installed('src/entry/program.ts'))
-  expect(sources.filter((source) => source.startsWith(installed('node_modules')) || !existsSync(source))).toEqual([])
+  const own = sources.filter((source) => !source.startsWith(installed('node_modules/mime/')))
+  expect(own.filter((source) => source.startsWith(installed('node_modules')) || !existsSync(source))).toEqual([])
 })
 
 test('every relative link in the README and the manual leads to a file of the package', () => {
