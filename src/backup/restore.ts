@@ -134,6 +134,8 @@ async function restore(repository: Repository, rados: Rados, options: RestoreOpt
   }
   if (conflicts.size > 0) throw refusal(conflicts)
   if (begun.size > 0) context.note(`continuing a restore that was interrupted at ${running}`)
+  for (const newer of selection ? [] : await repository.manifests('backups'))
+    if (newer.damage && newer.id > id) context.note(`the newer backup ${newer.id} cannot be read: ${newer.damage}`)
   for (const text of manifest.notes) context.note(`when the backup was created: ${text}`)
   // A finished step does not run again, but its result is still partial.
   for (const item of lostEarlier) context.lost(item)

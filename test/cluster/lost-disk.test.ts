@@ -82,7 +82,7 @@ const printedCommand = (server: RunningServer): Promise<string> =>
     const line = server
       .errors()
       .split('\n')
-      .find((one) => one.includes('backups of another store'))
+      .find((one) => one.includes('holds the backups of another store'))
     const { message } = JSON.parse(line ?? server.errors())
     return message.slice(message.indexOf('sepiola backup restore'))
   })

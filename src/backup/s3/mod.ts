@@ -107,8 +107,10 @@ function bucketStep(context: RestoreContext, pools: TargetPools, section: Sectio
     name: `bucket ${name}`,
     async conflicts() {
       if (!(await absent(rados.openPool(META_POOL, { namespace: 'root' }).then((io) => io.stat(name))))) return false
-      const saved = standIns && (await unlessDamaged(savedBucket(context, section)))
-      if (!saved) return true
+      if (!standIns) return true
+      // The step reports a damaged record as lost, and changes nothing.
+      const saved = await unlessDamaged(savedBucket(context, section))
+      if (!saved) return false
       const store = storeOn(rados, await openPools(rados))
       try {
         const existing = await store.buckets.find(name)

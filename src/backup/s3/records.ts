@@ -23,7 +23,7 @@ import { decodeValue, joinKey, splitKey } from '../pools/records.ts'
 import type { CaptureContext, Gap, RestoreContext } from '../section.ts'
 import { Counterparts } from './counterparts.ts'
 import { RESTORES_NAMESPACE } from './restore-bucket.ts'
-import { isDeclaredAs, isSameUser, mergeUser, withGroupIds, withoutRootKeys } from './users.ts'
+import { isDeclaredAs, isSameUser, mergeUser, notePlaceholders, withGroupIds, withoutRootKeys } from './users.ts'
 
 /** The record keys are POOL, NAMESPACE, NAME, where POOL is root, meta or log. */
 const SECTION = 's3/records'
@@ -119,6 +119,7 @@ async function restoreUser(context: RestoreContext, { io, oid, content }: SavedR
   }
   if (!(await createObject(context, io, oid, { ...content(), size: data.length, data: whole() })))
     await mergeUser(context, io, oid, data, counterparts?.declared)
+  await notePlaceholders(context, io, oid, data)
 }
 
 async function restoreRecord(context: RestoreContext, pools: Pools, record: SavedRecord, counterparts?: Counterparts): Promise<void> {

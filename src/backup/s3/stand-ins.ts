@@ -1,8 +1,8 @@
 // Stand-ins: the buckets that a new server has created from its configuration, under the names of buckets in the backup. A restored bucket
 // takes the place of its stand-in, which is renamed. It keeps its ID, so a write that is under way still arrives in it.
 //
-// At the end of the restore, a renamed bucket is removed if it holds nothing but seeded files. Otherwise it stays, and the user is told. Its
-// name contains a hash of its ID, so a resumed restore recognizes it without any record.
+// At the end of the restore, a renamed bucket is removed if it holds nothing but seeded files, and has no settings that a client chose.
+// Otherwise it stays, and the user is told. Its name contains a hash of its ID, so a resumed restore recognizes it without any record.
 import { hash } from 'node:crypto'
 import { forEachLimit, trimTrailing } from '../../base/mod.ts'
 import { sleep } from '../../env/mod.ts'
@@ -33,13 +33,21 @@ async function keyOfClient({ context, index }: Store, bucket: Bucket, seeds: Rea
   return (await listUploads(context, bucket, { prefix: '', delimiter: '', after: '', max: 1 })).uploads[0]?.key
 }
 
+/** Whether a client has created the bucket and has changed a setting, which its removal would lose. */
+async function isConfiguredByClient({ context }: Store, bucket: Bucket): Promise<boolean> {
+  const { id, owner, settings, versioning, quota, acl, swiftMetadata, swiftArchive } = bucket
+  const isShared = acl?.grants?.some((grant) => grant.id !== owner)
+  if (!(isShared || versioning || swiftArchive || quota?.enabled || settings.length + swiftMetadata.length > 0)) return false
+  return !(await new Declared(context.pools).identities()).has(id)
+}
+
 const notEmpty = (): never => {
   throw new S3Error('BucketNotEmpty')
 }
 
-/** @returns false if the bucket has anything but its seeds, or if Object Lock protects them. */
+/** @returns false if the bucket has anything but its seeds or has a client's settings, or if Object Lock protects them. */
 async function removeIfUnused(store: Store, bucket: Bucket, seeds: ReadonlyMap<string, string>): Promise<boolean> {
-  if ((await keyOfClient(store, bucket, seeds)) !== undefined) return false
+  if ((await isConfiguredByClient(store, bucket)) || (await keyOfClient(store, bucket, seeds)) !== undefined) return false
   try {
     // A slow upload may still arrive.
     await forEachLimit(allVersions(store.context, store.index, bucket), REMOVALS_AT_A_TIME, async ({ key, id, entry }) => {
@@ -70,6 +78,7 @@ export class StandIns {
     const remedy = 'add --set-aside to the command, which gives each such bucket another name and keeps it'
     if (existing.owner !== saved.owner && !(await store.users.find(existing.owner))?.admin)
       return { remedy: `'${existing.name}' belongs to '${existing.owner}'; ${remedy}` }
+    if (await isConfiguredByClient(store, existing)) return { remedy: `a client has created and configured '${existing.name}'; ${remedy}` }
     const key = await keyOfClient(store, existing, await new Declared(store.context.pools).seeds(existing.name))
     return key !== undefined && { remedy: `clients have written to it, such as ${itemName(existing.name, key)}; ${remedy}` }
   }

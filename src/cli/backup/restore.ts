@@ -75,7 +75,7 @@ export const restore = backupCommand({
       },
     }),
     as: { value: 'NAME', help: 'restore the part under this name; with --key or --prefix, the name of the bucket' },
-    'set-aside': { help: 'if clients have written to a new bucket with the name of a restored bucket, rename it and keep it' },
+    'set-aside': { help: 'if clients have filled or configured a new bucket with the name of a restored bucket, rename it and keep it' },
     'dry-run': DRY_RUN,
     ...READING_FLAGS,
   },

@@ -3,6 +3,7 @@ import type { S3 } from '@aws-sdk/client-s3'
 import { expect, test } from 'vitest'
 import { Repository, restoreBackup } from '../../../src/backup/mod.ts'
 import { s3Kind } from '../../../src/backup/s3/mod.ts'
+import { SepiolaError } from '../../../src/base/mod.ts'
 import { RadosPoolIoCtx } from '../../../src/librados/pool/rados-ioctx.ts'
 import { openStore } from '../../../src/rgw/mod.ts'
 import { Declared } from '../../../src/rgw/stored-format.ts'
@@ -55,6 +56,59 @@ test.each<[string, boolean, (s3: S3) => Promise<unknown>]>([
   const [, aside] = await namesIn(late.s3())
   expect(notes).toContainEqual(expect.stringContaining(`is now in the bucket '${aside}'`))
   expect(await contentsOf(late.s3(), Bucket)).toEqual(expected)
+})
+
+test.each<[string, (s3: S3) => Promise<unknown>]>([
+  ['versioning', (s3) => s3.putBucketVersioning({ Bucket, VersioningConfiguration: { Status: 'Enabled' } })],
+  ['tags', (s3) => s3.putBucketTagging({ Bucket, Tagging: { TagSet: [{ Key: 'team', Value: 'web' }] } })],
+  ['an ACL', (s3) => s3.putBucketAcl({ Bucket, ACL: 'public-read' })],
+])('an empty bucket with %s is replaced only if the configuration has created it', async (_name, configure) => {
+  const { files, expected } = await backupOfMedia()
+  const declared = await simulated({ seed: 2, buckets: [Bucket], mds: 0 })
+  await configure(declared.s3())
+  await restoreInto(declared, files)
+  expect([await namesIn(declared.s3()), await contentsOf(declared.s3(), Bucket)]).toEqual([[Bucket], expected])
+
+  const target = await simulated({ seed: 2, buckets: [], mds: 0 })
+  await target.s3().createBucket({ Bucket })
+  await configure(target.s3())
+  await expect(restoreInto(target, files)).rejects.toThrow("a client has created and configured 'media'; add --set-aside")
+  await restoreInto(target, files, { setsAside: true })
+  expect(await namesIn(target.s3())).toEqual([Bucket, expect.stringContaining('media-before-restore-')])
+  expect(await contentsOf(target.s3(), Bucket)).toEqual(expected)
+})
+
+test("a damaged record of a stand-in's bucket costs only that bucket", async () => {
+  const { files } = await backupOfMedia()
+  const damaging: typeof s3Kind = {
+    ...s3Kind,
+    plan(context) {
+      const fail = () => Promise.reject(new SepiolaError('EBADMSG', 'a pack is damaged'))
+      const sections: typeof context.sections = (prefix) =>
+        context.sections(prefix).map((one) => (one.name.endsWith(`/${Bucket}`) ? Object.assign(one, { get: fail }) : one))
+      return s3Kind.plan({ ...context, sections })
+    },
+  }
+  const target = await seeded(false)
+  const before = await contentsOf(target.s3(), Bucket)
+  const report = await restoreInto(target, files, { kinds: [damaging] })
+  expect(report).toMatchObject({ steps: expect.arrayContaining(['S3 users and settings']), lost: [{ name: 'bucket media' }] })
+  expect(await contentsOf(target.s3(), Bucket)).toEqual(before)
+})
+
+test('the restore names a key whose secret is a placeholder, and a newer backup that is damaged', async () => {
+  const [source, files] = [await simulated({ buckets: [], mds: 0 }), new Map() as Files]
+  const store = await openStore(source.rados.env, source.rados)
+  await store.users.create({ uid: 'shop', displayName: 'Shop', accessKey: 'shop-key', secretKey: `\${SECRET}` })
+  await source.backUp(files)
+  await source.sim.sleep(2000)
+  await source.backUp(files)
+  const [older = '', newer = ''] = [...files.keys()].flatMap((path) => /^backups\/(.*)/.exec(path)?.[1] ?? []).sort()
+  for (const [path, bytes] of files) if (path.endsWith(newer)) files.set(path, bytes.toReversed())
+  const notes: string[] = []
+  await restoreInto(await seeded(false), files, { id: older, onNote: (note: string) => notes.push(note) })
+  expect(notes).toContainEqual(expect.stringContaining(`the newer backup ${newer} cannot be read`))
+  expect(notes).toContainEqual(expect.stringContaining("'shop-key' looks like a placeholder"))
 })
 
 test('a restore that is killed at any write is completed by the next, even if a restart has created the bucket again', {
