@@ -31,7 +31,7 @@ async function expectRepairOf(table: string): Promise<void> {
   await expect.poll(() => server.errors, { timeout: 90_000 }).toMatch(/the store repaired damage/)
   expect(server.errors).toContain(table)
   await expect
-    .poll(async () => (await server.command('log', 'last', '100')).stdout, { timeout: 60_000 })
+    .poll(async () => (await server.command('log', 'last', '100', 'warn')).stdout, { timeout: 60_000, message: server.errors })
     .toContain(`repaired the table ${table}`)
   expect(await readBack(server, objects)).toEqual({ lost: [], wrongBytes: [], wrongListings: [] })
   await expect.poll(async () => (await server.command('health')).stdout, { timeout: 60_000 }).toBe('HEALTH_OK\n')
