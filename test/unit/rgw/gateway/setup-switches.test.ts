@@ -241,7 +241,7 @@ test('a group or a policy that has left the file causes a warning, and its list 
 test('a shorter list withdraws what a start has granted before it was killed', async () => {
   const stalled = vi.spyOn(fixture.rgw.store.buckets, 'create').mockReturnValue(new Promise(() => {}))
   void run({ users: [READER], buckets: ['never'] }, 'apply')
-  await vi.waitFor(() => expect(stalled).toHaveBeenCalled())
+  await expect.poll(() => stalled.mock.calls.length).toBe(1)
   stalled.mockRestore()
   expect([await start({ users: [{ ...ANN, policies: [] }] }), await reads('ann')()]).toEqual([[], false])
 })
