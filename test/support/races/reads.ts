@@ -75,7 +75,8 @@ function byteRangesOf({ headers, body }: Whole): Buffer {
 
 async function inConsole({ site }: Stored, route: string, headers: Record<string, string> = {}): Promise<Begun> {
   const response = await site.console!(`browse/buckets/${route}`, { headers })
-  return { status: response.status, headers: Object.fromEntries(response.headers), body: response.body! }
+  // The iterator locks the stream. Otherwise the collection of the response would cancel it, and it would read as empty.
+  return { status: response.status, headers: Object.fromEntries(response.headers), body: response.body!.values() }
 }
 
 export const READS: Record<string, Read> = {
