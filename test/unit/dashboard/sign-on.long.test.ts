@@ -140,7 +140,8 @@ describe("a provider's tokens and answers", () => {
   test.each<[string, typeof atConsole | typeof throughSts, Script['claims'], boolean]>([
     ["a program's token without the claim", throughSts, { policy: undefined }, true],
     ['a token with withheld groups', atConsole, { policy: undefined, _claim_names: { policy: 'src1' } }, true],
-    ['a denied sign-in', atConsole, { policy: 'closed' }, true],
+    ['a denied sign-in', atConsole, { policy: 'readwrite,closed' }, true],
+    ['a denied sign-in that has lost a policy', atConsole, { policy: 'closed' }, false],
     ["a program's token with an empty claim", throughSts, { policy: [] }, false],
     ['a sign-in at the console without the claim', atConsole, { policy: undefined }, false],
   ])("after %s, the user's other sessions work: %#", async (_name, signIn, claims, isKept) => {
