@@ -38,19 +38,23 @@ function candidatesOf(backups: readonly ManifestEntry[], preferred: string | und
 }
 
 /**
- * @param prefer may name the cluster whose latest backup is the default if clusters share the repository.
+ * @param preferred the cluster whose latest backup is the default if clusters share the repository.
  * @throws SepiolaError EBADMSG, EINVAL, ENOENT.
  */
-export async function chooseBackup(
+export function chooseAmong(
   repository: Repository,
+  backups: readonly ManifestEntry[],
   id: string | undefined,
-  prefer?: (backups: readonly ManifestEntry[]) => Promise<string | undefined>,
-): Promise<Manifest> {
-  const backups = await repository.manifests('backups')
-  const { manifest, damage } = findBackup(repository, id === undefined ? candidatesOf(backups, await prefer?.(backups)) : backups, id)
+  preferred?: string,
+): Manifest {
+  const { manifest, damage } = findBackup(repository, id === undefined ? candidatesOf(backups, preferred) : backups, id)
   if (!manifest) throw new SepiolaError('EBADMSG', `${damage}; choose another backup with --backup`)
   return manifest
 }
+
+/** @throws SepiolaError EBADMSG, EINVAL, ENOENT. */
+export const chooseBackup = async (repository: Repository, id: string | undefined): Promise<Manifest> =>
+  chooseAmong(repository, await repository.manifests('backups'), id)
 
 /** @returns the context, and the items that have been reported to it as lost. */
 export function readContext(store: ChunkReader, manifest: Manifest, options: ReadOptions, onRead?: (bytes: number) => void) {

@@ -4,7 +4,7 @@ import { hash } from 'node:crypto'
 import { isInterruption, logFailure, processLog, SepiolaError } from '../base/mod.ts'
 import type { Rados } from '../librados/mod.ts'
 import { absent, isDamage, lostIfDamaged } from './errors.ts'
-import { chooseBackup, describeSelection, type ReadOptions, readContext, reportLacking, reportMissing, someOf } from './reading.ts'
+import { chooseAmong, describeSelection, type ReadOptions, readContext, reportLacking, reportMissing, someOf } from './reading.ts'
 import type { RepositoryLock } from './repository/lock.ts'
 import type { ManifestEntry, Repository } from './repository/repository.ts'
 import { lockRestores } from './restore-lock.ts'
@@ -89,7 +89,9 @@ function refusal(conflicts: ReadonlyMap<string, Conflict>): SepiolaError {
 /** Changes nothing without a lock. */
 async function restore(repository: Repository, rados: Rados, options: RestoreOptions, lock?: RepositoryLock): Promise<RestoreReport> {
   const { selection } = options
-  const manifest = await chooseBackup(repository, options.id, (backups) => defaultCluster(rados, backups, selection))
+  const backups = await repository.manifests('backups')
+  const preferred = options.id === undefined ? await defaultCluster(rados, backups, selection) : undefined
+  const manifest = chooseAmong(repository, backups, options.id, preferred)
   const { id } = manifest
   const isForeign = manifest.fsid !== rados.fsid
   const progress = { step: '', bytes: 0 }
@@ -134,7 +136,7 @@ async function restore(repository: Repository, rados: Rados, options: RestoreOpt
   }
   if (conflicts.size > 0) throw refusal(conflicts)
   if (begun.size > 0) context.note(`continuing a restore that was interrupted at ${running}`)
-  for (const newer of selection ? [] : await repository.manifests('backups'))
+  for (const newer of selection ? [] : backups)
     if (newer.damage && newer.id > id) context.note(`the newer backup ${newer.id} cannot be read: ${newer.damage}`)
   for (const text of manifest.notes) context.note(`when the backup was created: ${text}`)
   // A finished step does not run again, but its result is still partial.
