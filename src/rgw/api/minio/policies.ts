@@ -7,7 +7,7 @@ import { strictText } from '../../http/request.ts'
 import { asCaller } from '../../service/identities/administration.ts'
 import { policyForMinio, policyFromMinio } from '../../service/identities/minio-dialect.ts'
 import { permit } from '../../service/identities/permissions/minio.ts'
-import { type PolicyLists, policiesOf, withReplacedPolicy } from '../../storage/identities/attachments.ts'
+import { type PolicyLists, policiesOf, usesPolicy, withReplacedPolicy } from '../../storage/identities/attachments.ts'
 import { policyArn, withDocument } from '../../storage/identities/managed-policies.ts'
 import { Account, type NamedPolicy, noSuch, notAllowed } from './account.ts'
 import { type AdminCall, type AdminOperations, done, json, oneOf, optional, required, timeText } from './call.ts'
@@ -36,8 +36,7 @@ async function create(call: AdminCall, name: string, document: string, builtIn: 
 
 /** Returns a user, group or role that refers to a policy. In the shared namespace it can belong to another account. */
 async function holderOf({ store }: AdminCall, scope: string, arn: string): Promise<string | undefined> {
-  const uses = (holder: PolicyLists & { readonly boundary?: string | undefined }): boolean =>
-    policiesOf(holder).includes(arn) || holder.boundary === arn
+  const uses = (holder: PolicyLists): boolean => usesPolicy(holder, arn)
   const user = (await store.users.inScope(scope)).find(uses)
   if (user) return `user ${quote(userName(user))}`
   const group = (await store.groups.list(scope)).find(uses)

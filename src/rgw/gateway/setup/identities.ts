@@ -124,7 +124,7 @@ export class IdentitySetup {
     await run.change('remove it, unless it is still attached', () =>
       this.admin.removePolicy(found, async () => {
         const { users, roles } = await dependentsOfPolicy(this.store, found)
-        const groups = (await this.store.groups.list(this.scope)).filter(({ attached }) => attached.includes(policyArn(found)))
+        const groups = (await this.store.groups.list(this.scope)).filter(({ attached }) => attached.includes(arn))
         const holders = [...users.map(({ displayName }) => displayName), ...[...groups, ...roles].map((one) => one.name)]
         if (holders.length > 0) fail(`it is still attached; detach it from ${the('holder', holders)} first`)
       }),

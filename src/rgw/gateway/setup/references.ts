@@ -108,11 +108,8 @@ export const STATEMENTS_HELP = "The policy in the form of MinIO's Helm chart."
 
 const inline = plain({ type: ['object', 'string'] }, (value) => asPolicy(expanded(isText(value) ? (jsonOrUndefined(value) ?? '') : value)))
 const ofChart = refined(record('chartPolicy', { statements: required(statements, STATEMENTS_HELP) }), (given) => given.statements)
-export const policyInFile = refined(path, (file) => asPolicy(documentIn(file)))
+const policyIn = (file: string): object => asPolicy(documentIn(file))
+export const policyInFile = refined(path, policyIn)
 
 /** A policy as a document, as a JSON text, in the form of MinIO's Helm chart, or in a file. */
-export const policy = either(
-  either(inline, hasKey('statements'), ofChart),
-  hasKey('file'),
-  refined(ofFile, (file) => asPolicy(documentIn(file))),
-)
+export const policy = either(either(inline, hasKey('statements'), ofChart), hasKey('file'), refined(ofFile, policyIn))

@@ -1,7 +1,7 @@
 // Finds the identities whose rights a group, a managed policy or an identity provider decides. A change to it is a change to each of them.
 
 import { scopeOf } from '../../access/accounts.ts'
-import { type PolicyLists, policiesOf } from '../../storage/identities/attachments.ts'
+import { type PolicyLists, usesPolicy } from '../../storage/identities/attachments.ts'
 import type { Group } from '../../storage/identities/groups.ts'
 import { type ManagedPolicy, policyArn } from '../../storage/identities/managed-policies.ts'
 import { providerName } from '../../storage/identities/providers.ts'
@@ -25,7 +25,7 @@ export const hasMembers = async (store: Store, group: Group): Promise<boolean> =
 export async function dependentsOfPolicy(store: Store, policy: ManagedPolicy): Promise<Dependents> {
   const [scope, arn] = [scopeOf(policy), policyArn(policy)]
   const [users, groups, roles] = await Promise.all([store.users.inScope(scope), store.groups.list(scope), store.roles.list('/', scope)])
-  const uses = (holder: PolicyLists & Pick<User, 'boundary'>): boolean => policiesOf(holder).includes(arn) || holder.boundary === arn
+  const uses = (holder: PolicyLists): boolean => usesPolicy(holder, arn)
   const groupIds = groups.filter(uses).map(({ id }) => id)
   return { users: users.filter((user) => uses(user) || user.groups?.some((id) => groupIds.includes(id))), roles: roles.filter(uses) }
 }

@@ -14,6 +14,10 @@ const without = (arns: readonly string[], arn: string): string[] => arns.filter(
 /** Returns the ARNs of all managed policies that a holder has itself, from either source. */
 export const policiesOf = ({ attached, signOn }: PolicyLists): readonly string[] => (signOn ? union(attached, signOn.policies) : attached)
 
+/** Whether a holder has a policy, also as its permissions boundary. */
+export const usesPolicy = (holder: PolicyLists & { readonly boundary?: string | undefined }, arn: string): boolean =>
+  policiesOf(holder).includes(arn) || holder.boundary === arn
+
 /** Removes an administrator's attachment of a policy. If there is none, it removes the provider's grant, which the next sign-in can renew. */
 export function detached<T extends PolicyLists>(holder: T, arn: string): T {
   const { attached, signOn } = holder
