@@ -33,19 +33,12 @@ async function checkTarget(dir: string, signal: AbortSignal): Promise<void> {
   if (code !== 0) throw new Error(errors.trim().replace(/^sepiola: /, ''))
 }
 
-async function messagesOf(cluster: Cluster, settings: ScheduleSettings, signal: AbortSignal): Promise<string[]> {
-  await using rados = await cluster.connect()
-  const messages = async (): Promise<string[]> => {
-    const row = (await waitingSchedules(rados)).find(({ name }) => name === SERVER_SCHEDULE)
-    return row?.problems.flatMap(({ kind, message }) => (kind === 'unrestored' ? message : [])) ?? []
-  }
-  const find = async (): Promise<string[]> => {
-    const row = await storedSchedule(rados, settings, signal)
-    // Each backup looks for other stores.
-    if (row && !row.latest) await checkTarget(cluster.dir, signal)
-    return messages()
-  }
-  return await untilAborted(signal, find())
+async function messagesOf(rados: Rados, dir: string, settings: ScheduleSettings, signal: AbortSignal): Promise<string[]> {
+  const stored = await storedSchedule(rados, settings, signal)
+  // Each backup looks for other stores.
+  if (stored && !stored.latest) await checkTarget(dir, signal)
+  const row = (await waitingSchedules(rados)).find(({ name }) => name === SERVER_SCHEDULE)
+  return row?.problems.flatMap(({ kind, message }) => (kind === 'unrestored' ? message : [])) ?? []
 }
 
 /** It never rejects. */
@@ -56,7 +49,8 @@ export async function warnAboutLostStore(
   signal: AbortSignal,
 ): Promise<void> {
   try {
-    for (const message of await messagesOf(cluster, settings, signal)) warn(message)
+    await using rados = await cluster.connect()
+    for (const message of await untilAborted(signal, messagesOf(rados, cluster.dir, settings, signal))) warn(message)
   } catch (error) {
     if (!signal.aborted) warn(`cannot look for earlier backups in ${settings.target}: ${(error as Error).message}`)
   }
