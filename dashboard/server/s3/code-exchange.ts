@@ -1,7 +1,7 @@
 // Exchanges an authorization code for the provider's tokens (OpenID Connect Core, 3.1.3).
 //
-// The discovery document lists the ways in which the provider takes a client's secret, but not the way for which this client is registered.
-// So each listed way is tried, beginning with the one that has worked before.
+// The discovery document lists the methods by which the provider takes a client's secret, but not the method that this client must use.
+// So each listed method is tried, beginning with the method that last worked.
 import { jsonOrUndefined } from '../../../src/base/mod.ts'
 import type { OpenIdProvider } from '../../../src/rgw/access/openid.ts'
 import { requestText } from '../../../src/rgw/http/client/json.ts'
@@ -23,7 +23,7 @@ interface TokenResponse {
 
 const TIMEOUT_MS = 10_000
 const DESCRIPTION_MAX = 500
-/** The position of the way to try first. */
+/** The position of the method to try first. */
 const preferred = new WeakMap<OpenIdProvider, number>()
 
 /** Returns the code and the description of an OAuth error (RFC 6749, 4.1.2.1 and 5.2). */

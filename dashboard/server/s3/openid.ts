@@ -66,7 +66,7 @@ function checksOf({ clientId }: OpenIdProvider, secret: string) {
 
 /**
  * MinIO requests every scope that the provider offers. Keycloak refuses that if one of them belongs to another client, and others ask the
- * user for consent to each. So only those are requested that are likely to carry the user's name or policies.
+ * user for consent to each. So the server requests only the scopes that are likely to carry the user's name or policies.
  */
 function scopesOf(provider: OpenIdProvider, discovery: Discovery): Scopes {
   const offered = claimTexts(discovery['scopes_supported'] ?? ['profile', 'email'])

@@ -112,7 +112,7 @@ export class CatalogFiles {
     return state
   }
 
-  /** Those that the target protects stay until a later time, and are not read. */
+  /** An amendment that the target protects stays until a later command can remove it, and is not read. */
   async #removeAmendments(): Promise<void> {
     for (const { name } of await this.#target.list(AMENDMENTS)) {
       if (!AMENDMENT_NAME.test(name)) continue

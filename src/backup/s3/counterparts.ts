@@ -45,7 +45,7 @@ export class Counterparts {
     }
   }
 
-  /** The members of the saved group must gain no rights, except those that the setup file gives the group. */
+  /** The members of the saved group may gain only the rights that the setup file gives the group. */
   async #matchGroup(scope: string, bytes: Uint8Array, savedBytes: Uint8Array): Promise<boolean> {
     const existing = decodeRecord(pb.RgwGroup, bytes, 'a group')
     const saved = decodeRecord(pb.RgwGroup, savedBytes, 'a group')

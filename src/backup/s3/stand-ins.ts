@@ -45,7 +45,7 @@ const notEmpty = (): never => {
   throw new S3Error('BucketNotEmpty')
 }
 
-/** @returns false if the bucket has anything but its seeds or has a client's settings, or if Object Lock protects them. */
+/** @returns false if the bucket has a client's data or settings, or if Object Lock protects its seeds. */
 async function removeIfUnused(store: Store, bucket: Bucket, seeds: ReadonlyMap<string, string>): Promise<boolean> {
   if ((await isConfiguredByClient(store, bucket)) || (await keyOfClient(store, bucket, seeds)) !== undefined) return false
   try {

@@ -15,7 +15,7 @@ export interface OpenIdProvider {
   readonly rolePolicies?: readonly string[] | undefined
   /** Also takes claims from the provider's UserInfo endpoint. Default: false. */
   readonly usesUserInfo?: boolean | undefined
-  /** The scopes of a sign-in. Default: openid, and those that the provider offers of profile, email, groups, the claim's name, and names with minio or sepiola. */
+  /** The scopes of a sign-in. Default: openid, plus each offered scope that is profile, email, groups or the claim's name, or that contains minio or sepiola. */
   readonly scopes?: readonly string[] | undefined
   /** The provider's name on the sign-in page. */
   readonly displayName?: string | undefined

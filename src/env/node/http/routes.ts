@@ -149,7 +149,7 @@ export class Routes {
     return route
   }
 
-  /** Ends all connections, also those that wait for a tunnel. */
+  /** Ends all connections, and all attempts to open a tunnel. */
   close(): void {
     this.#closed.abort()
     this.httpAgent.destroy()

@@ -10,7 +10,7 @@ import type { Content } from './content.ts'
 import { metadataOf } from './metadata.ts'
 import { putBody, versionHeader, type Written } from './write.ts'
 
-/** The object to archive is the one that the commit replaces. Another client may have written it while the body was arriving. */
+/** This archives the object that the commit replaces. Another client may have written it while the body was arriving. */
 const put = (call: SwiftCall, metadata: Metadata, headers: Fields): Promise<Written> =>
   putBody(call, metadata, headers, () => archiveCurrent(call))
 

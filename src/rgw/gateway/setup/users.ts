@@ -86,7 +86,7 @@ export class UserSetup {
     this.#warnAboutKeys(run, { ...found, keys: kept }, declared)
   }
 
-  /** Changes and removes the keys that exist. @returns those that remain, as they were. */
+  /** Changes and removes the keys that exist. @returns the remaining keys, as they were before. */
   async #changeKeys(run: Run, { uid, keys: present }: User, declared: DeclaredUser): Promise<AccessKey[]> {
     const { admin } = this.#identities
     const { name, secretKey, keys } = declared

@@ -25,7 +25,7 @@ export function hasPlace(limit: number, total: number, own: () => number, isUser
 export class Admissions {
   readonly limits: HttpLimits
   readonly requests: Tally
-  /** The requests that are receiving a body, and those that wait for their client to read. */
+  /** The requests that are receiving a body, and the requests that wait for their client to read. */
   readonly bodies: Tally
   readonly downloads: Tally
 

@@ -1,6 +1,6 @@
 // The rule that decides which buckets a caller sees, in ListBuckets and in the console.
 //
-// With s3:ListAllMyBuckets, a caller sees all buckets of its account. Without it, as in MinIO, the caller sees those that it can list or
+// With s3:ListAllMyBuckets, a caller sees all buckets of its account. Without it, as in MinIO, the caller sees the buckets that it can list or
 // locate, except through a grant to everybody. AWS refuses that request, and tests of IAM policies rely on the refusal. It therefore remains
 // for the kinds of caller that AWS has.
 import { forEachLimit } from '../../../base/mod.ts'

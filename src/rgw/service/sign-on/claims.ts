@@ -41,7 +41,7 @@ export function policyClaimOf(provider: OpenIdProvider, claims: VerifiedClaims):
 /**
  * Returns the existing policies that the claim names. As in MinIO, a text is a list of names with commas, but it can also be one name, as
  * LDAP's are. Keycloak begins a group's path with a slash, which the policy's name can omit. A part of a path never matches,
- * because whoever manages one subtree could then name any policy.
+ * because the administrator of one subtree could then name any policy.
  */
 export function policiesInClaim(provider: OpenIdProvider, claims: VerifiedClaims, exists: (name: string) => boolean): string[] {
   const claim = policyClaimOf(provider, claims)
