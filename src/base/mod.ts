@@ -48,6 +48,7 @@ export { ARENA_BYTES_MIN, allowArenas, arenaOf, forbidArenas, limitArenas } from
 export * from './memory/buffer-pool.ts'
 export * from './memory/slabs.ts'
 export * from './memory/slots.ts'
+export * from './padding.ts'
 export * from './path-state.ts'
 export * from './realms.ts'
 export * from './replication-report.ts'

@@ -3,15 +3,13 @@
 // or earlier does not pad its reply, so only the outward direction is tested with it.
 import { pb } from '../../proto/mod.ts'
 import { hasCause } from '../base/causes.ts'
-import { EMPTY_BYTES, type EntityName, type PathState, SepiolaError } from '../base/mod.ts'
+import { EMPTY_BYTES, type EntityName, PACKET_PADDING, type PathState, SepiolaError } from '../base/mod.ts'
 import type { Env } from '../env/mod.ts'
 import { FrameType, outFrame } from './frame.ts'
 import { HANDSHAKE_FRAME_BYTES_MAX, HANDSHAKE_VERSION, PADDING_BYTES_MAX } from './handshake.ts'
 import { Link } from './link.ts'
 import type { ProbeTarget } from './types.ts'
 
-/** More than one Ethernet packet can carry. */
-const PACKET_BYTES = 2000
 /** The rate is tested on several connections, because the size of a hello is limited. */
 const BULK_CONNECTIONS = 10
 /** The bytes that a working path carries in each direction within the timeout. */
@@ -31,7 +29,7 @@ export async function probePath(prober: Prober, to: ProbeTarget, timeoutMs: numb
   const exchange = (outBytes: number, inBytes: number): Promise<Outcome> =>
     exchangeHello(env, to, helloOf(prober, outBytes, inBytes), timeoutMs)
   const startMs = env.clock.monotonic()
-  const large = Promise.all([exchange(PACKET_BYTES, 0), exchange(0, PACKET_BYTES)])
+  const large = Promise.all([exchange(PACKET_PADDING.length, 0), exchange(0, PACKET_PADDING.length)])
   const small = await exchange(0, 0)
   const isSmallFast = env.clock.monotonic() - startMs < timeoutMs / 4
   const [outward, inward] = await large

@@ -1,7 +1,7 @@
 // The PaxosMessage codec. Decoding validates the peer's input, so the core sees only well-formed messages.
 
 import type { pb } from '../../proto/mod.ts'
-import { ownCopy } from '../base/mod.ts'
+import { JUMBO_PADDING, ownCopy } from '../base/mod.ts'
 import type { GrantAck, GuardReport, PaxosMessage, Versions } from './types.ts'
 
 // These numbers are part of the wire format. Never reuse one.
@@ -27,9 +27,6 @@ const ops = {
 } as const satisfies Record<PaxosMessage['op'], number>
 const names = new Map<number, PaxosMessage['op']>(Object.entries(ops).map(([name, n]) => [n, name as PaxosMessage['op']]))
 
-/** Larger than a jumbo frame, so that a large ping fills a packet on any network. */
-const PADDING = new Uint8Array(10 << 10)
-
 type Wire = pb.MonPaxos.$Properties
 
 export function encodePaxos(m: PaxosMessage): Wire {
@@ -48,7 +45,7 @@ export function encodePaxos(m: PaxosMessage): Wire {
     wire['pendingVersion'] = m.pending.version
     wire['pendingValue'] = m.pending.value
   }
-  if ('isLarge' in m && m.isLarge) wire['value'] = PADDING
+  if ('isLarge' in m && m.isLarge) wire['value'] = JUMBO_PADDING
   delete wire['isLarge']
   delete wire['have']
   delete wire['guard']

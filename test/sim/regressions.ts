@@ -142,4 +142,14 @@ export const regressions: readonly Regression[] = [
   { workload: 'liveness', seed: 106, found: 'a monitor missed the reports of a quorum member that it could not reach' },
   { workload: 'liveness', seed: 122, found: 'with a wrong MTU on one machine, the healthy end of the first bad link was given up' },
   { workload: 'liveness', seed: 167, found: 'all probes fell between the outages of a link, and a standby MDS flapped in the map' },
+  { workload: 'liveness', seed: 192, found: 'an OSD that received no maps repeated its boot request, and was marked up each time' },
+  { workload: 'liveness', seed: 458, found: 'a wrong MTU stayed unnoticed until data happened to cross the link' },
+  {
+    workload: 'liveness',
+    seed: 577,
+    found: 'all clients were stuck before a machine with a wrong MTU, so no data crossed its other links',
+  },
+  { workload: 'liveness', seed: 622, found: 'a restart brought back an OSD whose links still failed' },
+  { workload: 'liveness', seed: 765, found: 'two machines at the end of a chain had two OSDs of the core marked down, and took writes' },
+  { workload: 'liveness', seed: 787, found: 'a wrong MTU stayed unnoticed until data happened to cross the link' },
 ]

@@ -1,7 +1,7 @@
 // The search for a responsive monitor. Tries a few monitors concurrently, moves on immediately when a connection is refused, and repeats
 // until one responds. If there is a choice, the path to the monitor must also carry large packets. A monitor that fails this test is
 // connected to again, and is then accepted without it, because small commands still work.
-import type { Logger } from '../../base/mod.ts'
+import { JUMBO_PADDING, type Logger } from '../../base/mod.ts'
 import type { Endpoint, Env, TimerHandle } from '../../env/mod.ts'
 import type { Message, Messenger, Session } from '../types.ts'
 
@@ -14,8 +14,7 @@ const SILENT_MS = 1500
 /** The interval between probes of one monitor. A monitor without a quorum may hold a probe until it has a quorum. */
 const PROBE_AGAIN_MS = 2000
 
-/** Larger than a jumbo frame. The monitor sends it back. */
-const PADDING = new Uint8Array(10 << 10)
+/** The time within which a monitor must send the padding back. */
 const PADDING_MS = 700
 
 interface Candidate {
@@ -107,7 +106,7 @@ export class Hunt {
     }
     candidate.test = { held: [], passed }
     candidate.since = this.#env.clock.monotonic()
-    session.send('MonGetVersion', { tid: 0, what: 'monmap' }, [PADDING])
+    session.send('MonGetVersion', { tid: 0, what: 'monmap' }, [JUMBO_PADDING])
   }
   /** Takes a message from a candidate whose path is being tested. @returns false for any other session. */
   hold(session: Session, message: Message): boolean {

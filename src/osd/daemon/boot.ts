@@ -92,7 +92,7 @@ export class Boot {
   /** Called once per second. */
   tick(): void {
     if (this.state === 'preboot') this.check()
-    else if (this.state === 'booting' && ++this.#ticks % RESEND_TICKS === 0) this.#send()
+    else if (this.state === 'booting' && ++this.#ticks % RESEND_TICKS === 0) this.#boot()
     else if (this.state === 'active' && this.#host.withdrawal.isDue()) this.#reportOwnFailure()
   }
   /** Unlike after OsdMarkMeDown, the next primaries wait for this OSD's read leases. */
@@ -106,8 +106,10 @@ export class Boot {
     this.#mon?.getVersion('osdmap').then(
       ({ version }) => {
         if (this.state !== 'booting') return
-        if (version > this.#host.epoch)
-          this.state = 'preboot' // the next map triggers another attempt
+        const { epoch, links } = this.#host
+        if (version <= epoch) links.beforeBoot()
+        // The next map, or the result of a probe, triggers another attempt.
+        if (version > epoch || links.isChecking) this.state = 'preboot'
         else this.#send()
       },
       (error) => {

@@ -105,6 +105,32 @@ describe.each(seeds)('seed %i', (seed) => {
     expect([down(), map().epoch]).toEqual([[0], epoch])
   })
 
+  test('a wrong MTU is found on a link that carries no data', async () => {
+    const { world, down, health, harm, write } = await start(seed)
+    harm('osd.0', ['osd.1'], { mtu: 1200 })
+    await world.run(8000)
+    expect([[0], [1]]).toContainEqual(down())
+    expect(await health()).toContain('the MTU is probably wrong')
+    expect(await write()).toBeLessThan(1000)
+  })
+
+  test.each<[string, Effect]>([
+    ['a cut', CUT],
+    ['a wrong MTU', { mtu: 1200 }],
+  ])('a restart does not bring back the OSD that is down for %s', async (_, effect) => {
+    const { cluster, world, map, down, health, harm, repair, write } = await start(seed)
+    harm('osd.0', ['osd.1'], effect)
+    await write()
+    await world.run(3000)
+    const [{ epoch }, osd] = [map(), `osd.${down()[0]}`]
+    cluster.kill(osd)
+    cluster.start(osd)
+    await world.run(30_000)
+    expect(map().epoch).toBe(epoch)
+    expect(await health()).toContain(`${osd} stays down until the link works`)
+    expect(await repair()).toBeLessThan(20_000)
+  })
+
   test('the OSD that is down takes over when the other end dies', async () => {
     const { cluster, down, write, harm } = await start(seed)
     harm('osd.0', ['osd.1'], CUT)

@@ -26,7 +26,8 @@ export const monOptions = {
     default: 2,
     min: 1,
     max: 1000,
-    description: 'The number of failure reports needed to mark an OSD down. By default, the reports must come from different hosts.',
+    description:
+      'The number of failure reports needed to mark an OSD down. By default, the reports must come from different hosts. If they come from at most half of the other hosts, one more report or 2 more seconds are needed.',
     takesEffect: 'immediately',
   },
   mon_initial_format: {

@@ -35,6 +35,11 @@ const TIB = 2 ** 40
  * Failure reports never reduce the share of OSDs that are up below this ratio, because the reporters themselves are then probably cut off.
  */
 const MIN_UP_RATIO = 0.3
+/**
+ * The extra time for reports that just reach the required number, and come from at most half of the others. The reporters may be cut off
+ * themselves, and the OSDs that would contradict them may need this long to replace a monitor that they have lost through the same fault.
+ */
+const WITNESS_WAIT_MS = 2000
 
 interface Beacon {
   readonly atMs: number
@@ -151,9 +156,12 @@ export class OsdReports {
       this.#boots = [...this.#boots.filter((b) => b.message.body.osd !== id), { message, context }]
       return
     }
+    const isSameInstance = known !== undefined && sameAddr(known.addr, body.addr)
+    // A request that is older than the OSD's last boot has been granted before, and the OSD has not received the maps since.
+    if (isSameInstance && body.epoch < known.upFrom) return
     if (known?.up || this.links.keepsDown(id, body.badLinks, context)) return
     // The same instance is booting again, so it was wrongly marked down.
-    if (known && sameAddr(known.addr, body.addr) && known.deadEpoch < known.downAt)
+    if (isSameInstance && known.deadEpoch < known.downAt)
       this.#laggards.returned(id, context.monotonicMs, context.options.get('osd_heartbeat_grace_ms'))
     this.#markUp(message, known, context)
     this.#recordBeacon(id, context, 0)
@@ -248,7 +256,11 @@ export class OsdReports {
     const wanted = context.options.get('mon_osd_min_down_reporters')
     const { subtreeOf, needed, levelName } = reporterLevel(map, id, context.options.get('mon_osd_reporter_subtree_level'), wanted)
     const graceMs = this.#graceMs(id, context)
-    if (!this.failures.hasEnoughReporters(id, { nowMs: context.monotonicMs, graceMs, needed, subtreeOf })) return
+    const hasReporters = (count: number, forMs: number): boolean =>
+      this.failures.hasEnoughReporters(id, { nowMs: context.monotonicMs, graceMs: forMs, needed: count, subtreeOf })
+    if (!hasReporters(needed, graceMs)) return
+    const mayBeMinority = !hasReporters(needed + 1, graceMs) && countReporters(map, id, subtreeOf, 2 * needed) >= 2 * needed
+    if (mayBeMinority && !hasReporters(needed, graceMs + WITNESS_WAIT_MS)) return
     const counts = pending.osdCounts
     const stillUp = counts.up - 1
     if (stillUp / counts.all < MIN_UP_RATIO && stillUp > 0) return

@@ -1,9 +1,10 @@
 // Finds the bad links between this OSD and its peers. The monitors decide what follows from them (src/mon/core/osdmap/links).
 //
 // - While the OSD is up, a session that falls behind is probed until its link works.
-// - Heartbeats name the links under suspicion, and each receiver probes its own links to both ends. A wrong MTU shows only on the links that
-//   happen to carry data, and the monitors could otherwise not tell which end is at fault.
+// - Heartbeats name the links under suspicion, and each receiver probes its own links to both ends. The monitors could otherwise not tell
+//   which end is at fault.
 // - After the OSD has been marked down, it probes the links to all its peers from both ends, and names the bad links in its boot request.
+//   A restart does not skip these probes.
 import type { MessageBody, pb } from '../../../../proto/mod.ts'
 import { isSlowState } from '../../../base/mod.ts'
 import { sleep } from '../../../env/mod.ts'
@@ -51,9 +52,10 @@ export class LinkWatcher {
   readonly #incoming = new Map<number, Session>()
   /** Set when the OSD starts. */
   prober: Prober | undefined
-  /** The peers that have been probed since this OSD was marked down. Undefined while it is up, and before its first boot. */
+  /** The peers that have been probed since this OSD was marked down. Undefined while it is up, and if it was shut down or known to be dead. */
   #checked: Set<number> | undefined
   #markedDownMs = Number.NEGATIVE_INFINITY
+  #hasBeenUp = false
 
   /** @param onChange is called when `badLinks` or `isChecking` may have changed. */
   constructor(host: LinkWatcherHost, onChange: () => void) {
@@ -154,7 +156,13 @@ export class LinkWatcher {
     }
     this.mapChanged()
   }
+  /** Called with the newest map. An earlier instance that was marked down while it might have been running may have had a bad link. */
+  beforeBoot(): void {
+    const known = this.#host.map.osd(this.#host.whoami)
+    if (!this.#checked && known && !known.up && known.upFrom > 0 && known.deadEpoch < known.downAt) this.markedDown()
+  }
   markedUp(): void {
+    this.#hasBeenUp = true
     this.#checked = undefined
   }
   /** Forgets the links to OSDs that are down. While this OSD is down, it also probes the links to OSDs that have come up. */
@@ -193,7 +201,9 @@ export class LinkWatcher {
       link.probedMs = this.#nowMs
       // The test of the rate would take the bandwidth from the data, so hearsay alone does not justify it.
       const testsRate = !this.#isBusy(osd) && (link.cause !== 'hearsay' || history.failure !== undefined)
-      const extent = { isBothWays: !host.isActive || history.failure?.isInward === true, testsRate, isSettling: !link.isUnknown }
+      // The peers cannot probe back before a map has shown the address of this instance.
+      const isBothWays = (!host.isActive && this.#hasBeenUp) || history.failure?.isInward === true
+      const extent = { isBothWays, testsRate, isSettling: !link.isUnknown }
       // An OSD that was cut off from everything returns at once, so only a failure beside a working link to the monitors must settle.
       const [finding, isPartial] = await Promise.all([prober.probe(osd, extent), prober.reachesMonitors()])
       if (!isCurrent()) return

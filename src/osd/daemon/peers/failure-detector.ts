@@ -1,6 +1,6 @@
 // The failure detector. It monitors the OSDs that share PGs with this one and reports heartbeat failures to the monitors.
 import type { MessageBody, MessageName } from '../../../../proto/mod.ts'
-import type { Options } from '../../../base/mod.ts'
+import { type Chunks, type Options, PACKET_PADDING } from '../../../base/mod.ts'
 import type { Env } from '../../../env/mod.ts'
 import type { OSDMap } from '../../../maps/mod.ts'
 import type { DiskSpace } from '../../disk/disk-space.ts'
@@ -22,7 +22,7 @@ export interface FailureDetectorHost {
   /** @internal */
   readonly links?: { readonly suspects: readonly number[] }
   guard(run: () => void): void
-  send<N extends MessageName>(osd: number, type: N, body: MessageBody<N> | object): void
+  send<N extends MessageName>(osd: number, type: N, body: MessageBody<N> | object, data?: Chunks): void
 }
 
 export class FailureDetector {
@@ -42,8 +42,7 @@ export class FailureDetector {
       every: (ms, callback) => env.timers.every(ms, callback),
       intervalMs: () => options.get('osd_heartbeat_interval_ms'),
       graceMs: () => options.get('osd_heartbeat_grace_ms'),
-      ping: (osd, stamp) =>
-        host.send(osd, 'OsdPing', { epoch: host.epoch, stamp, reply: false, suspects: host.links?.suspects, ...host.disk.report }),
+      ping: (osd, stamp) => this.#ping(osd, stamp),
       report: (osd, failed, silentMs, immediate) => this.#report(osd, failed, silentMs, immediate),
       afterTick,
     })
@@ -83,6 +82,12 @@ export class FailureDetector {
   }
   refused(osd: number): void {
     this.#heartbeats.refused(osd)
+  }
+  /** The padding reveals a wrong MTU on a link that carries no data, for example because the clients are stuck before it. */
+  #ping(osd: number, stamp: number): void {
+    const host = this.#host
+    const body = { epoch: host.epoch, stamp, reply: false, suspects: host.links?.suspects, ...host.disk.report }
+    host.send(osd, 'OsdPing', body, [PACKET_PADDING])
   }
   #report(osd: number, failed: boolean, silentMs: number, immediate: boolean): void {
     const host = this.#host

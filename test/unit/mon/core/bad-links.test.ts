@@ -260,3 +260,28 @@ function connectedGraph(random: SimRandom, osds: readonly number[], count: numbe
 }
 const subsetsOf = (items: readonly number[]): number[][] =>
   Array.from({ length: 2 ** items.length }, (_, bits) => items.filter((_item, n) => (bits >> n) & 1))
+
+describe('failure reports and boot requests', () => {
+  const hosts = ['a', 'b', 'c', 'd', 'e']
+
+  test('reports from half of the other hosts wait for a contradiction, and a third report ends the wait', () => {
+    const driver = clusterOf({ hosts })
+    for (const target of [0, 1]) for (const reporter of [2, 3]) driver.fail(target, reporter, { failedForMs: 2100 })
+    driver.advance(1000)
+    expect(downOf(driver)).toEqual([])
+    driver.fail(0, 4, { failedForMs: 2100 })
+    expect(downOf(driver)).toEqual([0])
+    driver.advance(1000)
+    expect(downOf(driver)).toEqual([0, 1])
+  })
+
+  test('a boot request is granted only once, so an OSD that receives no maps does not flap', () => {
+    const driver = clusterOf()
+    const epoch = (driver.map.osd(0)?.upFrom ?? 0) - 1
+    for (const reporter of [1, 2]) driver.fail(0, reporter)
+    driver.boot(0, { host: 'a', epoch })
+    expect(downOf(driver)).toEqual([0])
+    driver.boot(0, { host: 'a' })
+    expect(downOf(driver)).toEqual([])
+  })
+})
