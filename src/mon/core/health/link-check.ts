@@ -2,7 +2,9 @@
 
 import { describePath, isPathState } from '../../../base/mod.ts'
 import type { OSDMap } from '../../../maps/mod.ts'
+import { hasOsdFlag } from '../osdmap/pending.ts'
 import { type BadLink, isFailing } from '../pgmap/link-table.ts'
+import type { PgMapService } from '../pgmap/service.ts'
 import { type Check, check, DETAIL_MAX, type HealthInputs, plural } from './result.ts'
 
 export function checkOsdLinks({ map, pgmap, context }: HealthInputs): Check | undefined {
@@ -14,9 +16,10 @@ export function checkOsdLinks({ map, pgmap, context }: HealthInputs): Check | un
   const [first] = links
   if (!first) return undefined
   const summary = `${plural(pairs.length, 'bad link')} between OSDs${pairs.length > 1 ? ', such as' : ':'} ${findingOf(map, first)}`
+  const needs = links.some(({ osd }) => map.isUp(osd)) ? poolsThatNeed(map, pgmap) : new Map<number, string>()
   const lines = pairs.slice(0, DETAIL_MAX).map((ends) => {
     const findings = new Set(ends.map((link) => findingOf(map, link)))
-    return `${[...findings].join(', and ')}; ${consequenceOf(map, ends)}`
+    return `${[...findings].join(', and ')}; ${consequenceOf(map, ends, needs)}`
   })
   return check('OSD_NETSPLIT', 'HEALTH_WARN', summary, lines, pairs.length)
 }
@@ -32,8 +35,25 @@ function findingOf(map: OSDMap, { osd, peer, state, isInward, isFlapping }: BadL
   return isInward ? describePath(state, nameOf(peer), nameOf(osd)) : describePath(state, nameOf(osd), nameOf(peer))
 }
 
-function consequenceOf(map: OSDMap, ends: readonly BadLink[]): string {
+/** Returns, for each OSD without which a PG would fall below min_size, the name of such a pool. */
+function poolsThatNeed(map: OSDMap, pgmap: PgMapService): Map<number, string> {
+  const needs = new Map<number, string>()
+  for (const { pg, placed } of pgmap.eachView()) {
+    const pool = map.pools.get(pg.pool)
+    const members = placed.acting.filter((osd) => map.isUp(osd))
+    if (members.length === pool?.minSize) for (const osd of members) needs.set(osd, pool.name)
+  }
+  return needs
+}
+
+function consequenceOf(map: OSDMap, ends: readonly BadLink[], needs: ReadonlyMap<number, string>): string {
   const down = ends.find(({ osd }) => !map.isUp(osd))
   if (down) return `osd.${down.osd} stays down until the link works steadily`
-  return 'either is marked down if a PG needs the link, unless nodown is set or a PG of any pool would fall below min_size'
+  const { osd, peer } = ends[0] as BadLink
+  const obstacles = [osd, peer].flatMap((end) => {
+    if (hasOsdFlag(map, end, 'nodown')) return [`nodown is set for osd.${end}`]
+    return needs.has(end) ? [`pool '${needs.get(end)}' would fall below min_size without osd.${end}`] : []
+  })
+  if (obstacles.length === 2) return `neither is marked down, because ${obstacles.join(', and ')}`
+  return 'either is marked down if a PG needs the link, unless nodown is set or a PG would fall below min_size'
 }

@@ -364,5 +364,5 @@ export const encodeMetadata = (metadata: OsdMetadata): Uint8Array => utf8(JSON.s
 export type OsdFlag = 'noup' | 'nodown' | 'noin' | 'noout'
 
 /** Returns true if the flag is set cluster-wide or on this OSD. */
-export const hasOsdFlag = (pending: PendingMap, osd: number, flag: OsdFlag): boolean =>
-  (pending.flags & MapFlag[flag]) !== 0 || ((pending.osd(osd)?.state ?? 0) & OsdState[flag]) !== 0
+export const hasOsdFlag = (map: PendingMap | OSDMap, osd: number, flag: OsdFlag): boolean =>
+  (map.flags & MapFlag[flag]) !== 0 || ((map.osd(osd)?.state ?? 0) & OsdState[flag]) !== 0

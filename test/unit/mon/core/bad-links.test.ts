@@ -65,8 +65,8 @@ describe('the choice', () => {
     expect(downOf(driver)).toEqual([1, 2])
   })
 
-  test.each<[string, Shape, string?]>([
-    ['min_size', { pools: [[3, 3]] }],
+  test.each<[string, Shape, string, string?]>([
+    ['min_size', { pools: [[3, 3]] }, "pool 'p0' would fall below min_size without osd.0"],
     [
       'a pool with one replica',
       {
@@ -75,14 +75,16 @@ describe('the choice', () => {
           [1, 1],
         ],
       },
+      "pool 'p1' would fall below min_size without osd.0",
     ],
-    ['nodown', {}, 'osd set nodown'],
-  ])('%s keeps both ends up', (_, shape, command) => {
+    ['nodown', {}, 'nodown is set for osd.0, and nodown is set for osd.1', 'osd set nodown'],
+  ])('%s keeps both ends up, and health says so', (_, shape, reason, command) => {
     const driver = clusterOf(shape)
     if (command) driver.run(command)
     cut(driver, [[0, 1]])
     expect(downOf(driver)).toEqual([])
-    expect(detailOf(driver)).toContain('osd.0 (a) cannot connect to osd.1 (b), and osd.1 (b) cannot connect to osd.0 (a); either')
+    expect(detailOf(driver)).toContain('osd.0 (a) cannot connect to osd.1 (b), and osd.1 (b) cannot connect to osd.0 (a); neither')
+    expect(detailOf(driver)).toContain(`neither is marked down, because ${reason}`)
   })
 
   test('a link that no PG uses takes nothing down', () => {
