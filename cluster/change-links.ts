@@ -42,18 +42,22 @@ async function isKnown(dir: string, layout: ClusterLayout, name: string): Promis
  */
 async function checkEnds(dir: string, layout: ClusterLayout, names: readonly string[], isLink: boolean): Promise<void> {
   const local = daemonsOf(layout).map(({ name }) => name)
-  const mayBeRemote = isLink && names.some((name) => local.includes(name)) && isAmongOthers(dir, layout)
+  const mayBeRemote = isLink && names.some((name) => local.includes(name))
   for (const name of new Set(names.filter((one) => !local.includes(one)))) {
     const user = /^(client\.[^\s/,]+)(?:\/\d+)?$/.exec(name)?.[1]
     if (user === undefined && !/^(mon|osd|mds|rgw)\.[\w-]{1,64}$/.test(name))
       throw new SepiolaError('EINVAL', `invalid name '${name}': expected ${ENDS}`)
     if (user === 'client.admin') continue
-    if (user === undefined && (!mayBeRemote || (await isKnown(dir, layout, name)) === false)) {
-      const place = isAmongOthers(dir, layout) && !mayBeRemote ? 'on this machine' : 'in this cluster'
-      throw new SepiolaError('ENOENT', `${name} does not exist ${place}; its daemons are ${local.join(', ')}`)
-    }
-    if (user !== undefined && (await isKnown(dir, layout, user)) === false)
+    const isKnownToMonitors = await isKnown(dir, layout, user ?? name)
+    if (user !== undefined) {
+      if (isKnownToMonitors !== false) continue
       throw new SepiolaError('ENOENT', `the user ${user} does not exist in this cluster: 'sepiola auth ls' lists the users`)
+    }
+    // The directory learns of a new machine a moment after the monitors do.
+    const isRemote = isKnownToMonitors ?? isAmongOthers(dir, layout)
+    if (isRemote && mayBeRemote) continue
+    const place = isRemote ? 'on this machine' : 'in this cluster'
+    throw new SepiolaError('ENOENT', `${name} does not exist ${place}; its daemons are ${local.join(', ')}`)
   }
 }
 

@@ -5,7 +5,9 @@ import { daemonsOf, hasCluster, parseDaemonId, type Runner, readLayout } from '.
 import { directoryRunner } from '../../../cluster/server/remote.ts'
 import { SepiolaError } from '../../base/mod.ts'
 import { paths } from '../../datadir/layout.ts'
+import { connector } from '../common/connect.ts'
 import { type Command, type CommandLine, command, type Declaration, type Flags, type NoFlags, type Session } from '../common/declaration.ts'
+import type { Globals } from '../common/globals.ts'
 import { UsageError } from '../common/io.ts'
 import { assertNotRootFor } from '../common/owner.ts'
 
@@ -16,6 +18,8 @@ export interface ClusterSession extends Session {
   readonly dir: string
   /** Returns what controls the daemons. */
   runner(): Runner
+  /** Connects as the global flags say. These commands change keys and monitors, so it never reaches a Ceph cluster. */
+  ownConnector(): ReturnType<typeof connector>
 }
 export type ClusterCall<F extends Flags = NoFlags> = CommandLine<F> & ClusterSession
 
@@ -35,10 +39,26 @@ export const clusterCommand = <const F extends Flags = NoFlags>({ run, only, ...
         await (only === 'lists' ? assertStatesKnown : assertNotInUseElsewhere)(dir, readLayout(dir))
         if (!only) assertNotRootFor(paths.layout(dir))
       }
-      await run({ ...call, dir, runner: () => io.runner ?? directoryRunner(dir) })
+      let unused = connectionFlags(globals)
+      const ownConnector = (): ReturnType<typeof connector> => {
+        unused = []
+        return connector({ ...globals, protocol: 'sepiola' }, io.signal)
+      }
+      try {
+        await run({ ...call, dir, runner: () => io.runner ?? directoryRunner(dir), ownConnector })
+      } finally {
+        if (unused.length > 0) io.err(`warning: ${unused.join(', ')} had no effect: the command acts through the data directory ${dir}`)
+      }
       return 0
     },
   })
+
+/** Returns the given flags that choose a cluster or a user. */
+const connectionFlags = ({ mon, isMonFromConf, keyring, name }: Globals): string[] => [
+  ...(mon === undefined || isMonFromConf ? [] : ['--mon']),
+  ...(name === 'client.admin' ? [] : ['--name']),
+  ...(keyring === undefined ? [] : ['--keyring']),
+]
 
 /** Rethrows an error, as wrong usage if an argument was invalid. */
 export function asUsage(error: unknown): never {

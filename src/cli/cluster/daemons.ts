@@ -16,9 +16,7 @@ import {
 import { awaitFirstReport } from '../../../cluster/provision/osds.ts'
 import { adminCommand } from '../../base/commands/ask.ts'
 import { Rados } from '../../librados/mod.ts'
-import { connector } from '../common/connect.ts'
-import type { Globals } from '../common/globals.ts'
-import { type CliIo, UsageError } from '../common/io.ts'
+import { UsageError } from '../common/io.ts'
 import { progressLine } from '../common/progress-line.ts'
 import { type ClusterSession, clusterCommand, ID, knownDaemon } from './command.ts'
 
@@ -38,17 +36,13 @@ function oneDisk(paths: readonly string[] = []): string | undefined {
   return paths[0]
 }
 
-/** These commands change keys and monitors, so they must never reach a Ceph cluster. */
-const ownConnector = (globals: Globals, io: CliIo): ReturnType<typeof connector> =>
-  connector({ ...globals, protocol: 'sepiola' }, io.signal)
-
 /** Creates a daemon and starts it. @param make returns the daemon's name. */
 async function add(
-  { globals, io, dir, runner }: ClusterSession,
+  { globals, io, dir, runner, ownConnector }: ClusterSession,
   make: (rados: Rados) => Promise<string>,
   ready?: (rados: Rados, name: string) => Promise<void>,
 ): Promise<void> {
-  const { connect, close } = ownConnector(globals, io)
+  const { connect, close } = ownConnector()
   using _cutOff = io.cutOff && addAbortListener(io.cutOff, close)
   const start = async (rados: Rados): Promise<string> => {
     const made = await make(rados)
@@ -145,9 +139,9 @@ export const DAEMON_COMMANDS = [
     name: 'rebuild',
     summary: 'Rebuilds a damaged monitor from the other monitors.',
     arguments: { ID: 'a monitor name, such as mon.b' },
-    async run({ args, globals, io, dir, runner }) {
+    async run({ args, io, dir, runner, ownConnector }) {
       const name = knownDaemon(dir, args[0])
-      const { connect, close } = ownConnector(globals, io)
+      const { connect, close } = ownConnector()
       try {
         await rebuildMonitor(dir, name, adminCommand(await connect()))
       } finally {
@@ -161,10 +155,10 @@ export const DAEMON_COMMANDS = [
     name: 'rotate-key',
     summary: 'Replaces the key of a daemon without a restart. Use client.admin as the ID to replace the admin key.',
     arguments: { ID },
-    async run({ args, globals, io, dir }) {
+    async run({ args, io, dir, ownConnector }) {
       const isAdmin = args[0] === 'client.admin'
       const name = isAdmin ? 'client.admin' : knownDaemon(dir, args[0])
-      const { connect, close } = ownConnector(globals, io)
+      const { connect, close } = ownConnector()
       try {
         const rados = await connect()
         const command = adminCommand(rados)

@@ -10,5 +10,6 @@ test('heal-link reports only the directions that it has restored', async () => {
   expect(await said('heal-link osd.0 mds.a --one-way')).toMatch(/^nothing changed: .*'sepiola cluster heal-link mds.a osd.0 --one-way'/)
   expect(await said('heal-link osd.0 mds.a')).toBe('restored the link mds.a -> osd.0\n')
   expect(await said('heal-link osd.0 mds.a')).toBe('nothing changed: the link osd.0 <-> mds.a was not cut\n')
+  expect(await said('heal --name client.other --keyring missing')).toContain('warning: --name, --keyring had no effect')
   expect(await said('inject mds.a disk-full')).toContain('no disk of its own')
 })
