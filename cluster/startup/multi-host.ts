@@ -19,7 +19,7 @@ import { addMonitors, applyChanges, makeFileSystem, needsKey } from './apply-cha
 import { POLL_MS, SETTLED_MS, STUCK_MS } from './deadline.ts'
 import { cannotServe, NO_QUORUM } from './missing-daemons.ts'
 import { isHealthy } from './readiness.ts'
-import { allActive, allClean, type ClusterStatus, describe, isHeldBack, progressOf } from './status.ts'
+import { allActive, allClean, type ClusterStatus, describe, hasBadLink, isHeldBack, progressOf } from './status.ts'
 import type { Quorum, Start, StartPolicy } from './types.ts'
 
 /** The time to wait for a quorum when it is likely or required. Otherwise only one attempt is made. */
@@ -144,8 +144,9 @@ function untilJoined(start: Start, session: Session, alwaysStaysUp: boolean): (s
       return false
     }
     deadline.note(`${late.join()} ${progressOf(status)}`)
-    // The monitors have to keep running, so that they accept the command that lets the daemons join.
-    if (alwaysStaysUp || (options.timeoutMs === undefined && isHeldBack(status)))
+    // The monitors have to keep running, so that they accept the command that lets the daemons join. After the repair of a link, the
+    // daemons join by themselves.
+    if (alwaysStaysUp || hasBadLink(status) || (options.timeoutMs === undefined && isHeldBack(status)))
       return deadline.idleMs > STUCK_MS && late.every((name) => start.hasTried(name))
     if (deadline.isOver)
       throw new SepiolaError('ETIMEDOUT', `timed out waiting for ${late.join(', ')} to join the cluster: ${describe(status)}`)

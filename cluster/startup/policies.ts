@@ -15,7 +15,7 @@ import { applyChanges, makeFileSystem } from './apply-changes.ts'
 import { POLL_MS, pause, SETTLED_MS, STUCK_MS } from './deadline.ts'
 import { cannotServe, type MissingDaemon, NO_DATA, NO_QUORUM } from './missing-daemons.ts'
 import { isServing, type PgView, type Readiness, readinessOf } from './readiness.ts'
-import { type ClusterStatus, isHeldBack, progressOf } from './status.ts'
+import { type ClusterStatus, hasBadLink, isHeldBack, progressOf } from './status.ts'
 import type { PolicyChoice, Quorum, Start, StartPolicy } from './types.ts'
 
 /** The time to wait for a quorum when most of the directory's monitors are missing. They may have been removed from the cluster. */
@@ -130,7 +130,7 @@ export const untilSettled =
         if (readiness === 'serving' || withoutData) return true
         throw cannotServe(cluster, absent, NO_DATA)
       }
-      return deadline.idleMs > STUCK_MS && whenStuck(status, absent)
+      return deadline.idleMs > STUCK_MS && (whenStuck(status, absent) || (hasBadLink(status) && isServing(status)))
     }
   }
 

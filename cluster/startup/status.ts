@@ -34,6 +34,9 @@ export const isHeldBack = ({ osdmap, health }: ClusterStatus): boolean =>
   osdmap.num_in_osds === 0 ||
   (osdmap.num_up_osds < osdmap.num_osds && (health.checks['OSDMAP_FLAGS']?.summary.message ?? '').includes('noup'))
 
+/** Whether a link between daemons is broken. The cluster then keeps one of its ends out for as long as the fault lasts. */
+export const hasBadLink = ({ health: { checks } }: ClusterStatus): boolean => 'OSD_NETSPLIT' in checks || 'MON_NETSPLIT' in checks
+
 /** Adds the injected faults, of which the monitors know nothing. */
 export const withFaults = (status: ClusterStatus, rows: NonNullable<ClusterStatus['injected_faults']>): ClusterStatus =>
   rows.length > 0 ? { ...status, injected_faults: rows } : status

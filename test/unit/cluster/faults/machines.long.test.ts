@@ -1,4 +1,4 @@
-// One machine cuts the whole link between one of its daemons and a daemon of another machine.
+// Cut links between the daemons of different machines.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -19,6 +19,8 @@ test('either machine cuts either direction, and a partition refuses the daemon o
   const io = await rados.openPool('data')
   const write = (timeoutMs: number) => io.writeFull('object', Buffer.from('x'), { timeoutMs })
 
+  // The first machine may not have recorded the second machine yet.
+  rmSync(join(first.dir, 'others.json'), { force: true })
   for (const machine of [first, second]) {
     await write(60_000)
     await machine.cutLink('osd.0', 'osd.1', { oneWay: true })
@@ -39,4 +41,25 @@ test('either machine cuts either direction, and a partition refuses the daemon o
   await machines.healLink('one', 'two')
   expect(await machines.status()).not.toHaveProperty('injected_faults')
   await write(60_000)
+})
+
+test('a machine starts while its OSD stays down for a link, and the OSD returns after the repair', { timeout: 180_000 }, async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'sepiola-links-'))
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
+  const options = { osd_link_settle_ms: 1000 }
+  await using first = await Cluster.start({ mons: 1, osds: 1, rgw: 0, dir: join(folder, 'first'), machine: 'first', options })
+  const invitation = () => ({ keyring: join(first.dir, 'keyring'), name: 'client.admin', monHosts: first.monHosts })
+  const dir = join(folder, 'second')
+  {
+    await using _second = await joinCluster({ dir, machine: 'second', osds: 1, portBase: 0, invitation })
+    await using rados = await first.connect()
+    await rados.createPool('data', { pgNum: 2, size: 2 })
+    await first.waitForClean()
+    await first.cutLink('osd.0', 'osd.1')
+    await first.waitForHealth({ with: ['OSD_NETSPLIT', 'OSD_DOWN'] })
+  }
+  await using second = await Cluster.start({ dir })
+  expect((await second.status()).osdmap.num_up_osds).toBe(1)
+  await first.heal()
+  await first.waitForHealth()
 })

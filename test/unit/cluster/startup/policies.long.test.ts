@@ -85,6 +85,11 @@ const CASES: readonly (readonly [string, Case, string])[] = [
     'ETIMEDOUT kept | ETIMEDOUT kept | up | up | ETIMEDOUT kept | up',
   ],
   ['an OSD never boots', { down: ['osd.1'], pgs: 'active+undersized' }, 'ETIMEDOUT kept | up | up | up | ETIMEDOUT kept | up'],
+  [
+    'an OSD stays down for a bad link',
+    { down: ['osd.1'], checks: { OSD_NETSPLIT: '1 bad link' }, pgs: 'active+undersized', options: { timeoutMs: 9000 } },
+    'ETIMEDOUT kept | up | up | up | up | up',
+  ],
   ['the PGs never peer', { pgs: 'peering' }, 'ETIMEDOUT kept | up | up | up | up | up'],
   [
     'the PGs never peer, and there is a timeout',

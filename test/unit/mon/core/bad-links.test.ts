@@ -87,6 +87,14 @@ describe('the choice', () => {
     expect(detailOf(driver)).toContain(`neither is marked down, because ${reason}`)
   })
 
+  test.each([0, 1])('the OSD that is out goes down (osd.%i)', (out) => {
+    const driver = clusterOf({ hosts: ['a', 'b', 'c', 'd'] })
+    driver.run(`osd out ${out}`)
+    driver.report(() => ['active', 'remapped', 'backfilling'])
+    cut(driver, [[0, 1]])
+    expect(downOf(driver)).toEqual([out])
+  })
+
   test('a link that no PG uses takes nothing down', () => {
     const driver = clusterOf({ hosts: ['a', 'a', 'b', 'c'] })
     cut(driver, [[0, 1]])

@@ -195,6 +195,8 @@ export class LinkArbiter {
       cover.length,
       // The OSD that was recalled last has the newest data.
       Math.max(...cover.map((osd) => [...this.#recalled].indexOf(osd))),
+      // An OSD that is out is being drained, and the others can become clean without it.
+      cover.filter((osd) => map.isIn(osd)).length,
       // The services of the host that stays can continue without a failover.
       countOn(monitors),
       countOn(this.#service.mdsHosts()),
