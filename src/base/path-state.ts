@@ -6,7 +6,8 @@ const DESCRIPTIONS = {
   works: (from, to) => `${from} reaches ${to}`,
   refused: (from, to) => `the connections from ${from} to ${to} are refused`,
   unreachable: (from, to) => `${from} cannot connect to ${to}`,
-  'tls-stalls': (from, to) => `the TLS handshake from ${from} to ${to} stalls, so ${MTU}, unless the path is very slow or ${to} hangs`,
+  'tls-stalls': (from, to) =>
+    `the TLS handshake from ${from} to ${to} stalls, so ${MTU}, unless the path is very slow or lossy, or ${to} hangs`,
   silent: (from, to) => `${from} connects to ${to}, but gets no answer`,
   'drops-large': (from, to) => `large packets between ${from} and ${to} are lost in both directions, so ${MTU}`,
   'drops-large-outward': (from, to) => `large packets from ${from} to ${to} are lost, so ${MTU}`,

@@ -35,6 +35,8 @@ describe.skipIf(whyNot)('three machines with a faulty link', () => {
       await expect.poll(async () => (await testbed.osdMap()).osds.filter(({ up }) => !up).length, SLOWLY).toBe(1)
       expect((await testbed.health()).status).toBe('HEALTH_WARN')
       if (link) await expect.poll(async () => testbed.linkIn(await testbed.health()), SLOWLY).toMatch(link)
+      if (fault === 'mtu-machine')
+        await expect.poll(async () => JSON.stringify((await testbed.health()).checks['MON_NETSPLIT'] ?? ''), SLOWLY).toMatch(/MTU/)
     } finally {
       await repair()
     }

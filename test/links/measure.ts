@@ -83,10 +83,16 @@ export async function measure(startSystem: StartSystem, fault: Fault, seconds: n
       asked: queries.length,
       answered: answers.length,
       okWhileStalled: okWhileStalled.length,
-      link: answers.map((health) => testbed.linkIn(health)).findLast(Boolean),
+      link: answers.map((health) => testbed.linkIn(health)).findLast(Boolean) ?? answers.map(otherLinkIn).findLast(Boolean),
       lastChecks: Object.keys(answers.at(-1)?.checks ?? {}),
     },
     secondsToHealthOk,
     loadAverage,
   }
+}
+
+/** The OSDs of a machine that reaches no monitor cannot report their links, and a client's link is not between two OSDs. */
+function otherLinkIn({ checks }: Health): string | undefined {
+  const check = checks['MON_NETSPLIT'] ?? checks['CLIENT_NETSPLIT']
+  return check && JSON.stringify(check)
 }
