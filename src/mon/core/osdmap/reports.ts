@@ -231,6 +231,8 @@ export class OsdReports {
     if (!map?.isUp(reporter) || !pending.osd(reporter)?.up || !target?.up || !pending.osd(body.target)?.up) return
     // Ignore a report about an earlier instance.
     if (!isAddressed(body.targetAddr, target.addr)) return
+    // A repaired link can still deliver a report from before either OSD's last boot. The reporter has forgotten it, and would never cancel it.
+    if (body.epoch < Math.max(target.upFrom, map.osd(reporter)?.upFrom ?? 0)) return
     if (!body.failed) {
       if (this.failures.retract(body.target, reporter)) {
         context.clog('debug', `osd.${body.target} failure report canceled by osd.${reporter}`)

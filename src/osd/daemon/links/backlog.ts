@@ -6,7 +6,10 @@ import type { Session } from '../../../msg/types.ts'
 
 /** A link counts as busy at this share of the rate that a probe demands. The gap keeps a link near the limit from flapping. */
 const BUSY_SHARE = 2 / 3
-/** Progress is credited for at most this many grace periods, because a large message is acknowledged only as a whole. */
+/**
+ * The limit, in grace periods, of the credit for progress and of the debt for a lack of it. A large message is acknowledged only as a whole,
+ * so it must pay for the time before and after its acknowledgement.
+ */
 const CREDIT_GRACES_MAX = 2.5
 /** A long backlog is sampled no further, because only its oldest part counts. */
 const MARKS_MAX = 64
@@ -31,8 +34,9 @@ export class Backlog {
     if (this.lagMs(nowMs) >= graceMs / 2) {
       const bytes = Math.max(acknowledgedBytes - this.#acknowledgedBytes, receivedBytes - this.#receivedBytes)
       const creditMs = (graceMs * bytes) / (BUSY_SHARE * PROBE_BYTES)
-      this.#busyUntilMs = Math.min(nowMs + CREDIT_GRACES_MAX * graceMs, Math.max(this.#busyUntilMs, nowMs) + creditMs)
-    }
+      const limitMs = CREDIT_GRACES_MAX * graceMs
+      this.#busyUntilMs = Math.min(nowMs + limitMs, Math.max(this.#busyUntilMs, nowMs - limitMs) + creditMs)
+    } else this.#busyUntilMs = Math.max(this.#busyUntilMs, nowMs)
     this.#acknowledgedBytes = acknowledgedBytes
     this.#receivedBytes = receivedBytes
     while (this.#marks[0] && this.#marks[0].bytes <= acknowledgedBytes) this.#marks.shift()

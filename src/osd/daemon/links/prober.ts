@@ -23,10 +23,10 @@ export class Prober {
   readonly #host: ProberHost
   readonly #messenger: Messenger
   readonly #mon: MonLink
-  /** The requests to probe back that await an answer, by OSD. */
-  readonly #asked = new Map<number, { readonly stamp: number; readonly resolve: (state: string) => void }>()
-  /** The OSDs for which this OSD is probing. */
-  readonly #serving = new Set<number>()
+  /** The requests to probe back that await an answer. A new map can start a second probe of an OSD before the first has ended. */
+  readonly #asked = new Set<{ readonly osd: number; readonly stamp: number; readonly resolve: (state: string) => void }>()
+  /** The probes that this OSD is making for other OSDs. */
+  readonly #serving = new Map<number, Promise<Finding | undefined>>()
 
   constructor(host: ProberHost, messenger: Messenger, mon: MonLink) {
     this.#host = host
@@ -62,11 +62,11 @@ export class Prober {
   async #askPeer(osd: number, patienceMs: number): Promise<Finding> {
     const { env, epoch } = this.#host
     const { promise, resolve } = Promise.withResolvers<string>()
-    const request = { stamp: env.clock.monotonic(), resolve }
-    this.#asked.set(osd, request)
+    const request = { osd, stamp: env.clock.monotonic(), resolve }
+    this.#asked.add(request)
     this.#host.send(osd, 'OsdPing', { epoch, stamp: request.stamp, wantsProbe: true })
     const state = await withDeadline(env.timers, { ms: ANSWER_TIMEOUTS * this.#timeoutMs }, promise)
-    if (this.#asked.get(osd) === request) this.#asked.delete(osd)
+    this.#asked.delete(request)
     if (state === undefined) return { state: 'silent', isInward: false }
     if (isPathState(state) && state !== 'works') return { state, isInward: true }
     // A peer that has no result, or whose release cannot probe, does not object.
@@ -74,21 +74,19 @@ export class Prober {
   }
   /** Takes the reply to any heartbeat. */
   answered(osd: number, { stamp, pathState }: MessageBody<'OsdPing'>): void {
-    const request = this.#asked.get(osd)
-    if (request?.stamp === stamp) request.resolve(pathState)
+    for (const request of this.#asked) if (request.osd === osd && request.stamp === stamp) request.resolve(pathState)
   }
   /** Probes the link to a peer that has asked for it, and sends the result. */
   serve(osd: number, session: Session, { stamp }: MessageBody<'OsdPing'>): void {
     const host = this.#host
     const answer = (pathState: PathState | undefined): void => session.send('OsdPing', { epoch: host.epoch, stamp, reply: true, pathState })
-    if (host.epoch === 0 || host.map.osd(osd)?.addr?.nonce !== session.peerNonce || this.#serving.has(osd)) {
+    if (host.epoch === 0 || host.map.osd(osd)?.addr?.nonce !== session.peerNonce) {
       answer(undefined)
       return
     }
-    this.#serving.add(osd)
-    this.probe(osd)
-      .then((finding) => answer(finding?.state), logFailure(host.log, 'cannot probe a link', isInterruption))
-      .finally(() => this.#serving.delete(osd))
+    const probe = this.#serving.get(osd) ?? this.probe(osd).finally(() => this.#serving.delete(osd))
+    this.#serving.set(osd, probe)
+    probe.then((finding) => answer(finding?.state), logFailure(host.log, 'cannot probe a link', isInterruption))
   }
 
   /** Resolves to whether a monitor in the quorum answers promptly. */

@@ -285,6 +285,18 @@ describe('failure reports and boot requests', () => {
     expect(downOf(driver)).toEqual([0, 1])
   })
 
+  test.each([0, 1])('a failure report from before the last boot of osd.%i is ignored', (booted) => {
+    const driver = clusterOf()
+    const { epoch } = driver.map
+    driver.run(`osd down ${booted}`)
+    driver.boot(booted, { host: hosts[booted] as string })
+    driver.fail(0, 1, { epoch })
+    driver.fail(0, 2)
+    expect(downOf(driver)).toEqual([])
+    driver.fail(0, 1)
+    expect(downOf(driver)).toEqual([0])
+  })
+
   test('a boot request is granted only once, so an OSD that receives no maps does not flap', () => {
     const driver = clusterOf()
     const epoch = (driver.map.osd(0)?.upFrom ?? 0) - 1
