@@ -14,13 +14,28 @@ const CREDIT_GRACES_MAX = 2.5
 /** A long backlog is sampled no further, because only its oldest part counts. */
 const MARKS_MAX = 64
 
+/** The time that the data in one direction has paid for. */
+class Credit {
+  untilMs = 0
+  #totalBytes = 0
+
+  sample(totalBytes: number, isBehind: boolean, nowMs: number, graceMs: number): void {
+    const earnedMs = (graceMs * Math.max(0, totalBytes - this.#totalBytes)) / (BUSY_SHARE * PROBE_BYTES)
+    const limitMs = CREDIT_GRACES_MAX * graceMs
+    this.#totalBytes = totalBytes
+    // Data that crossed while the session kept up says nothing about a fault that has begun since.
+    if (isBehind) this.untilMs = Math.min(nowMs + limitMs, Math.max(this.untilMs, nowMs - limitMs) + earnedMs)
+    else this.untilMs = Math.max(this.untilMs, nowMs)
+  }
+}
+
 export class Backlog {
   readonly session: Session
   /** The total number of bytes that had been queued at each time, for the totals that are not yet acknowledged. */
   readonly #marks: { readonly atMs: number; readonly bytes: number }[] = []
-  #acknowledgedBytes = 0
-  #receivedBytes = 0
-  #busyUntilMs = 0
+  readonly #outward = new Credit()
+  /** Data in the other direction delays the acknowledgements. */
+  readonly #inward = new Credit()
 
   constructor(session: Session) {
     this.session = session
@@ -29,16 +44,9 @@ export class Backlog {
   /** @param incoming the session that the peer has opened. */
   sample(incoming: Session | undefined, nowMs: number, graceMs: number): void {
     const { acknowledgedBytes = 0, pendingBytes } = this.session
-    const receivedBytes = incoming?.receivedBytes ?? 0
-    // Data that crossed while the session kept up says nothing about a fault that has begun since.
-    if (this.lagMs(nowMs) >= graceMs / 2) {
-      const bytes = Math.max(acknowledgedBytes - this.#acknowledgedBytes, receivedBytes - this.#receivedBytes)
-      const creditMs = (graceMs * bytes) / (BUSY_SHARE * PROBE_BYTES)
-      const limitMs = CREDIT_GRACES_MAX * graceMs
-      this.#busyUntilMs = Math.min(nowMs + limitMs, Math.max(this.#busyUntilMs, nowMs - limitMs) + creditMs)
-    } else this.#busyUntilMs = Math.max(this.#busyUntilMs, nowMs)
-    this.#acknowledgedBytes = acknowledgedBytes
-    this.#receivedBytes = receivedBytes
+    const isBehind = this.lagMs(nowMs) >= graceMs / 2
+    this.#outward.sample(acknowledgedBytes, isBehind, nowMs, graceMs)
+    this.#inward.sample(incoming?.receivedBytes ?? 0, isBehind, nowMs, graceMs)
     while (this.#marks[0] && this.#marks[0].bytes <= acknowledgedBytes) this.#marks.shift()
     if (pendingBytes > 0 && this.#marks.length < MARKS_MAX) this.#marks.push({ atMs: nowMs, bytes: acknowledgedBytes + pendingBytes })
   }
@@ -49,6 +57,6 @@ export class Backlog {
   /** Whether the link has recently moved data at a useful rate, although the session was behind. */
   isBusy(nowMs: number, graceMs: number): boolean {
     // A slower link also earns credit with every sample, but never a reserve.
-    return this.#busyUntilMs - nowMs > graceMs / 4
+    return Math.max(this.#outward.untilMs, this.#inward.untilMs) - nowMs > graceMs / 4
   }
 }
