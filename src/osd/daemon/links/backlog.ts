@@ -6,11 +6,6 @@ import type { Session } from '../../../msg/types.ts'
 
 /** A link counts as busy at this share of the rate that a probe demands. The gap keeps a link near the limit from flapping. */
 const BUSY_SHARE = 2 / 3
-/**
- * The limit, in grace periods, of the credit for progress and of the debt for a lack of it. A large message is acknowledged only as a whole,
- * so it must pay for the time before and after its acknowledgement.
- */
-const CREDIT_GRACES_MAX = 2.5
 /** A long backlog is sampled no further, because only its oldest part counts. */
 const MARKS_MAX = 64
 
@@ -18,10 +13,16 @@ const MARKS_MAX = 64
 class Credit {
   untilMs = 0
   #totalBytes = 0
+  readonly #limitGraces: number
+
+  /** @param limitGraces limits both the credit for progress and the debt for a lack of it, in grace periods. */
+  constructor(limitGraces: number) {
+    this.#limitGraces = limitGraces
+  }
 
   sample(totalBytes: number, isBehind: boolean, nowMs: number, graceMs: number): void {
     const earnedMs = (graceMs * Math.max(0, totalBytes - this.#totalBytes)) / (BUSY_SHARE * PROBE_BYTES)
-    const limitMs = CREDIT_GRACES_MAX * graceMs
+    const limitMs = this.#limitGraces * graceMs
     this.#totalBytes = totalBytes
     // Data that crossed while the session kept up says nothing about a fault that has begun since.
     if (isBehind) this.untilMs = Math.min(nowMs + limitMs, Math.max(this.untilMs, nowMs - limitMs) + earnedMs)
@@ -33,9 +34,10 @@ export class Backlog {
   readonly session: Session
   /** The total number of bytes that had been queued at each time, for the totals that are not yet acknowledged. */
   readonly #marks: { readonly atMs: number; readonly bytes: number }[] = []
-  readonly #outward = new Credit()
-  /** Data in the other direction delays the acknowledgements. */
-  readonly #inward = new Credit()
+  /** A large message is acknowledged only as a whole, so it must pay for a long time before and after its acknowledgement. */
+  readonly #outward = new Credit(2.5)
+  /** Data in the other direction delays the acknowledgements. It is counted as it arrives. */
+  readonly #inward = new Credit(1)
 
   constructor(session: Session) {
     this.session = session

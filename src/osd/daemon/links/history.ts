@@ -39,7 +39,9 @@ export class LinkHistory {
     if (!this.failure) this.#beginFailure(startMs)
     // Random loss sometimes hits only the large packets of a probe, but it does not repeat the pattern.
     const isChance = isMtuState(finding.state) && (this.isFlapping || (before !== 'works' && before !== finding.state))
-    this.failure = isChance ? { ...finding, state: 'slow' } : finding
+    // The data of the previous probe can still fill a slow link.
+    const isClogged = finding.state === 'silent' && this.failure?.state === 'slow'
+    this.failure = isChance || isClogged ? { ...finding, state: 'slow' } : finding
   }
   #beginFailure(startMs: number): void {
     this.isFlapping = this.#needsSettling && !this.#isOver(startMs)
