@@ -190,7 +190,8 @@ describe.skipIf(whyNot)('the image', () => {
       const identity = [`--name=${hostname}`, `--hostname=${hostname}`, `--network-alias=${dnsName}`, `--user=${user}`]
       // The volume stands for the Secret with the token.
       const limits = ['--network=pods', '--cap-drop=all', '--security-opt=no-new-privileges', '--volume=token:/join']
-      await engine.podman('run', '--detach', ...identity, ...limits, IMAGE, ...args)
+      // A join fails while another pod's new monitor is still missing from the quorum. Kubernetes then restarts the container.
+      await engine.podman('run', '--detach', '--restart=on-failure', ...identity, ...limits, IMAGE, ...args)
       if (n === 0) await untilRunning(hostname)
     }
     const names = all.map(({ hostname }) => hostname)
