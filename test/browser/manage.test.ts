@@ -37,6 +37,8 @@ describe.skipIf(!hasChromium)('in chromium', () => {
     await tab.page.locator('dialog:not(:has([role=alert]))').first().waitFor({ state: 'detached' })
     const objections = await dialog.getByRole('alert').allTextContents()
     await tab.page.keyboard.press('Escape')
+    // The browser reports the close in a later task. A form that is opened before then would be closed by it.
+    await dialog.waitFor({ state: 'detached' })
     return objections.join()
   }
 
