@@ -8,7 +8,7 @@ import { ClassicLevel } from 'classic-level'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { type Kv, type KvOpenOptions, MixedFiles, needsRepair } from '../../../src/env/mod.ts'
 import { nodeKv } from '../../../src/env/node/kv.ts'
-import { StoreFolder } from '../../../src/env/node/leveldb/protection/folder.ts'
+import { POINT, StoreFolder } from '../../../src/env/node/leveldb/protection/folder.ts'
 import { encodeLogSums } from '../../../src/env/node/leveldb/protection/log-sums.ts'
 import { decodeParity, encodeParity, rebuildPages } from '../../../src/env/node/leveldb/protection/parity.ts'
 import { encodePoint, type Point, readPoint, writePoint } from '../../../src/env/node/leveldb/protection/point.ts'
@@ -21,13 +21,15 @@ const faults = {
   unreadable: undefined as { ino: number; birthtimeMs: number; offset: number } | undefined,
   hasNoLinks: false,
   isFull: false,
+  /** Whether the syncs of parity files and recovery points take much longer than those of logs. */
+  syncsSlowly: false,
   /** The number of listings of a recovery folder that will fail. */
   failingListings: 0,
   /** The file that cannot be examined. */
   unexaminable: undefined as string | undefined,
 }
-const { readSync, readdirSync, linkSync, writeFileSync, statSync, existsSync } = fs
-const real = { readSync, readdirSync, linkSync, writeFileSync, statSync, existsSync }
+const { readSync, readdirSync, linkSync, writeFileSync, statSync, existsSync, fsync } = fs
+const real = { readSync, readdirSync, linkSync, writeFileSync, statSync, existsSync, fsync }
 const fail = (code: string): never => {
   throw Object.assign(new Error(`${code}: injected`), { code })
 }
@@ -47,6 +49,7 @@ const faulty = {
   existsSync: (path: string) => path !== faults.unexaminable && real.existsSync(path),
   linkSync: (from: string, to: string) => (faults.hasNoLinks ? fail('EPERM') : real.linkSync(from, to)),
   writeFileSync: (...all: Parameters<typeof fs.writeFileSync>) => (faults.isFull ? fail('ENOSPC') : real.writeFileSync(...all)),
+  fsync: (fd: number, done: fs.NoParamCallback) => (faults.syncsSlowly ? setTimeout(real.fsync, 200, fd, done) : real.fsync(fd, done)),
 }
 function install(functions: object): void {
   Object.assign(fs, functions)
@@ -57,12 +60,21 @@ afterAll(() => install(real))
 
 const root = fs.mkdtempSync(join(tmpdir(), 'sepiola-kv-repair-'))
 afterAll(() => fs.rmSync(root, { recursive: true }))
-afterEach(() => Object.assign(faults, { unreadable: undefined, unexaminable: undefined, hasNoLinks: false, isFull: false }))
+const NO_FAULTS = { ...faults }
+afterEach(() => Object.assign(faults, NO_FAULTS))
 let stores = 0
 const newPath = (): string => join(root, String(stores++))
 /** Keeps hard links. The copy of an open store that is idle is what a kill would leave. */
 function copyOf(path: string, copy = newPath()): string {
   execFileSync('cp', ['-a', `${path}/.`, copy])
+  return copy
+}
+/** Nothing of ours runs during the copy, and the recovery folder does not depend on LevelDB's own threads. */
+function copyOfRecovery(path: string): string {
+  const copy = newPath()
+  fs.mkdirSync(copy)
+  copyOf(join(path, 'recovery'), join(copy, 'recovery'))
+  fs.copyFileSync(join(path, 'CURRENT'), join(copy, 'CURRENT'))
   return copy
 }
 
@@ -105,14 +117,24 @@ async function reopened(path: string, options?: KvOpenOptions): Promise<{ conten
 }
 const isSame = (a: Model, b: Model): boolean => a.size === b.size && [...a].every(([key, value]) => b.get(key) === value)
 
-/** Returns an open store with tables that have parity, tables that have none yet, replaced tables and several logs. */
-async function busyStore(seed: number): Promise<{ path: string; kv: Kv; model: Model }> {
-  const [path, random, model] = [newPath(), new SimRandom(seed), new Map() as Model]
+async function closedStore(path: string, model: Model, random = new SimRandom(18)): Promise<void> {
   for (let session = 0; session < 2; session++) {
     const kv = await nodeKv.open(path)
     await change(kv, model, random, 20)
     await kv.close()
   }
+}
+async function changeAsEarlierRelease(path: string, model: Model): Promise<void> {
+  const db = new ClassicLevel(path)
+  await db.put('earlier', 'release')
+  model.set('earlier', Buffer.from('release').toString('hex'))
+  await db.close()
+}
+
+/** Returns an open store with tables that have parity, tables that have none yet, replaced tables and several logs. */
+async function busyStore(seed: number): Promise<{ path: string; kv: Kv; model: Model }> {
+  const [path, random, model] = [newPath(), new SimRandom(seed), new Map() as Model]
+  await closedStore(path, model, random)
   const kv = await nodeKv.open(path)
   await change(kv, model, random, 20)
   return { path, kv, model }
@@ -262,17 +284,34 @@ describe('an open store', () => {
       await kv.deleteRange({ gte: Buffer.from('large'), lt: Buffer.from('largf') })
       if (random.chance(0.3)) await kv.compact?.(ALL)
       await change(kv, model, random, 3)
-      // Nothing of ours runs during the copy, and the recovery folder does not depend on LevelDB's own threads.
-      const copy = newPath()
-      fs.mkdirSync(copy)
-      copyOf(join(path, 'recovery'), join(copy, 'recovery'))
-      fs.copyFileSync(join(path, 'CURRENT'), join(copy, 'CURRENT'))
-      expect(isSame((await reopened(copy)).content, model)).toBe(true)
+      expect(isSame((await reopened(copyOfRecovery(path))).content, model)).toBe(true)
     }
     await kv.close()
     const replaced = filesOf(join(path, 'recovery')).filter((name) => name.endsWith('.ldb') && !fs.existsSync(join(path, name)))
     await reopened(path)
     expect(replaced.filter((name) => fs.existsSync(join(path, 'recovery', name)))).toEqual([])
+  })
+
+  const PASTS: Record<string, (path: string, model: Model) => Promise<unknown>> = {
+    'is new': async () => {},
+    'was closed': closedStore,
+    'has lost its recovery folder': (path, model) =>
+      closedStore(path, model).then(() => fs.rmSync(join(path, 'recovery'), { recursive: true })),
+    'has a damaged recovery point': (path, model) =>
+      closedStore(path, model).then(() => fs.writeFileSync(new StoreFolder(path).kept(POINT), 'damaged')),
+    'was changed by an earlier release': (path, model) => closedStore(path, model).then(() => changeAsEarlierRelease(path, model)),
+  }
+  test.each(Object.entries(PASTS))('that %s protects its first batch, even on a slow disk', async (_, prepare) => {
+    const path = newPath()
+    const model: Model = new Map()
+    await prepare(path, model)
+    faults.syncsSlowly = true
+    const kv = await nodeKv.open(path)
+    await change(kv, model, new SimRandom(17), 1)
+    const copy = copyOfRecovery(path)
+    faults.syncsSlowly = false
+    await kv.close()
+    expect((await reopened(copy)).content).toEqual(model)
   })
 
   test('keeps writing when its copies do not fit, and never returns to a point that lacks those writes', async () => {
@@ -373,13 +412,6 @@ describe('an unlucky sequence', () => {
 })
 
 describe('a store that another program has changed', () => {
-  async function changeAsEarlierRelease(path: string, model: Model): Promise<void> {
-    const db = new ClassicLevel(path)
-    await db.put('earlier', 'release')
-    model.set('earlier', Buffer.from('release').toString('hex'))
-    await db.close()
-  }
-
   test('does not return to a point that an earlier release has left behind, and is protected again once it has been opened', async () => {
     const { path, kv, model } = await busyStore(7)
     await kv.close()

@@ -101,9 +101,9 @@ export class Protector {
       await this.#copies.update(folder.liveNumbers(logName))
     })
     // No batch may follow the point from before the start. Its copies may lack unsynced batches that LevelDB has just moved to a table, and
-    // they have only been read, which after a failed sync does not prove that they are on the disk.
-    const moved = this.#move()
-    if (this.#point) await moved
+    // they have only been read, which after a failed sync does not prove that they are on the disk. A store without a point gets its first
+    // point here, so that its first batch is protected too.
+    await this.#move()
     this.wake()
   }
   #pointAt(version: Version): Point {
