@@ -1,7 +1,7 @@
 // Error messages and repair advice for daemons that could not start with their cluster.
 
 import { existsSync } from 'node:fs'
-import { type Cause, causedBy, causesOf, findCause, hasCause } from '../../src/base/causes.ts'
+import { type Cause, causedBy, causesOf, hasCause, isMachineCode } from '../../src/base/causes.ts'
 import { type ErrorCode, SepiolaError } from '../../src/base/mod.ts'
 import type { DaemonState } from '../../src/datadir/daemon-state.ts'
 import { isOsdPresent, whyDiskMissing } from '../../src/datadir/disks.ts'
@@ -19,32 +19,18 @@ export interface MissingDaemon {
   readonly causes: readonly Cause[]
 }
 
-/** Error codes that point to the machine. The daemon's data is intact. */
-const HOST_ERROR_CODES: readonly ErrorCode[] = [
-  'EACCES',
-  'EPERM',
-  'EBUSY',
-  'EEXIST',
-  'ENOSPC',
-  'EDQUOT',
-  'EROFS',
-  'ENOMEM',
-  'EOPNOTSUPP',
-  'ENOSYS',
-  'EFBIG',
-  'ENOTCONN',
-  'ESTALE',
-]
-
-function missingDaemon(name: string, reason: string, causes: readonly Cause[], code?: ErrorCode): MissingDaemon {
-  const isOfMachine = (code && HOST_ERROR_CODES.includes(code)) || causes.some(({ kind }) => kind === 'injected')
+function missingDaemon(name: string, reason: string, causes: readonly Cause[]): MissingDaemon {
+  // A daemon of an earlier release reports only the code of its error.
+  const isOfMachine = causes.some((cause) =>
+    cause.kind === 'exit-code' ? isMachineCode(cause.code) : cause.kind === 'machine' || cause.kind === 'injected',
+  )
   return { name, reason, causes, isDamaged: !isOfMachine && causes.some(({ kind }) => kind === 'own-data') }
 }
 
 /** @param error the rejection of `Runner.start`. */
-export function failedToStart(name: string, error: Error & { readonly code?: ErrorCode }): MissingDaemon {
+export function failedToStart(name: string, error: Error): MissingDaemon {
   const reason = error.message.startsWith(`${name}: `) ? error.message.slice(name.length + 2) : error.message
-  return missingDaemon(name, reason, causesOf(error), (findCause(error, 'exit-code') ?? error).code)
+  return missingDaemon(name, reason, causesOf(error))
 }
 
 /** Describes a daemon that had started, and no longer runs. */

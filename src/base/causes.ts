@@ -60,6 +60,8 @@ export type Cause =
   | { readonly kind: 'monitor-removed' }
   /** The failure arose in the daemon's own folder. */
   | { readonly kind: 'own-data' }
+  /** The machine refused a call, for example for lack of space or rights. A repair of the daemon's data would not help. */
+  | { readonly kind: 'machine' }
   /** This process may not use the folder. */
   | { readonly kind: 'folder-denied' }
   /** The message already tells the user to check or repair the store. */
@@ -79,6 +81,25 @@ export type Cause =
   | { readonly kind: 'command-refused'; readonly reason: RefusalReason }
 
 export const OWN_DATA: Cause = { kind: 'own-data' }
+
+const MACHINE_CODES: ReadonlySet<unknown> = new Set<ErrorCode>([
+  'EACCES',
+  'EPERM',
+  'EBUSY',
+  'EEXIST',
+  'ENOSPC',
+  'EDQUOT',
+  'EROFS',
+  'ENOMEM',
+  'EOPNOTSUPP',
+  'ENOSYS',
+  'EFBIG',
+  'ENOTCONN',
+  'ENOTDIR',
+  'ESTALE',
+])
+/** Whether an error code points to the machine, and not to damaged data. */
+export const isMachineCode = (code: unknown): boolean => MACHINE_CODES.has(code)
 
 /** Causes are kept beside their objects, because errors and daemon states are released types, which programs print and compare. */
 const attached = new WeakMap<object, readonly Cause[]>()
@@ -105,6 +126,7 @@ export function causesOf(failure: unknown): Cause[] {
     const { code, cause } = link as { readonly code?: unknown; readonly cause?: unknown }
     causes.push(...(attached.get(link) ?? []))
     if (code === 'EADDRINUSE') causes.push({ kind: 'port-in-use' })
+    if (isMachineCode(code)) causes.push({ kind: 'machine' })
     link = cause
   }
   return causes

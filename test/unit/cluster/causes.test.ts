@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import { newNotice, readNotice, writeNotice } from '../../../cluster/daemons/server-notice.ts'
-import { describeMissing, endedAfterStart } from '../../../cluster/startup/missing-daemons.ts'
-import { type Cause, causedBy, causesOf, type Outage, refusedFor } from '../../../src/base/causes.ts'
+import { describeMissing, endedAfterStart, failedToStart } from '../../../cluster/startup/missing-daemons.ts'
+import { type Cause, causedBy, causesOf, type Outage, OWN_DATA, refusedFor } from '../../../src/base/causes.ts'
 import { negativeErrno, SepiolaError } from '../../../src/base/mod.ts'
 import { deadState } from '../../../src/datadir/daemon-state.ts'
 import { exitOf } from '../../../src/datadir/exit-cause.ts'
@@ -42,6 +42,22 @@ test.each<[string, Cause['kind'][]]>([
   expect(causesOf(exitedWith(earlier))).toEqual(causes)
   expect(causesOf(exitedWith({ ...earlier, causes: [] }))).toEqual([])
   expect(adviceFor({ err: 'other words', causes })).toEqual(adviceFor(earlier))
+})
+
+test.each([
+  ['EIO', true],
+  ['EFBIG', false],
+  ['ENOSPC', false],
+  ['EROFS', false],
+  ['EACCES', false],
+  ['ENOTDIR', false],
+] as const)('a store that fails with %s gets the same advice during and after the start (a repair: %s)', (code, isDamaged) => {
+  const cause = new SepiolaError(code, 'cannot write')
+  const wrapped = causedBy(new SepiolaError('EIO', 'the store failed', { cause }), OWN_DATA)
+  const ofEarlierRelease = causedBy(new SepiolaError('EIO', 'cannot write'), OWN_DATA, { kind: 'exit-code', code })
+  for (const error of [causedBy(new SepiolaError(code, 'cannot write'), OWN_DATA), wrapped, ofEarlierRelease])
+    expect(failedToStart('mon.b', error).isDamaged).toBe(isDamaged)
+  expect(adviceFor({ err: wrapped.message, causes: causesOf(wrapped) })[0]?.includes('fix the cause')).toBe(!isDamaged)
 })
 
 test('causes pass through the errors that wrap them, and change neither what is printed nor what is compared', () => {
