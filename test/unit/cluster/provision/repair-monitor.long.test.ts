@@ -2,6 +2,7 @@
 import fs, {
   cpSync,
   existsSync,
+  mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
@@ -244,4 +245,25 @@ test('a lost monitor among others is not rebuilt from the OSDs, but copies their
   await using cluster = await start()
   await expect.poll(async () => (await cluster.status()).quorum_names, { timeout: 60_000 }).toEqual(['a', 'b', 'c'])
   expect(await cli('auth ls')).toContain('client.app')
+})
+
+test('fsck reports no success for a store in which a file has become a folder, or a folder a file, unless the store opens', async () => {
+  for (const name of ['', ...readdirSync(store, { recursive: true, encoding: 'utf8' })]) {
+    remove(dir)
+    cpSync(whole, dir, { recursive: true })
+    const path = join(store, name)
+    const wasFolder = statSync(path).isDirectory()
+    remove(path)
+    if (wasFolder) writeFileSync(path, 'foreign')
+    else mkdirSync(path)
+    const { code } = await fsck('--repair')
+    if (code === 0)
+      await expect(
+        createNodeEnv()
+          .kv.open(store)
+          .then((kv) => kv.close()),
+        name,
+      ).resolves.toBeUndefined()
+    if (wasFolder) expect(readFileSync(path, 'utf8'), name).toBe('foreign')
+  }
 })
