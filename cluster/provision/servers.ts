@@ -1,7 +1,7 @@
 // Adds a monitor, a metadata server or a gateway to a running cluster.
 
 import { type AdminCommand, ask } from '../../src/base/commands/ask.ts'
-import { assertReplaceable, emptyDaemonFolder } from '../../src/datadir/folder-ownership.ts'
+import { assertReplaceable, emptyDaemonFolder, removeDaemonFolder } from '../../src/datadir/folder-ownership.ts'
 import { ensureKey } from '../../src/datadir/keys.ts'
 import { readLayout, writeLayout } from '../../src/datadir/layout.ts'
 import { makeMonitor } from './monitors.ts'
@@ -31,7 +31,10 @@ export async function makeServer(dir: string, kind: 'mon' | 'mds' | 'rgw', comma
   assertReplaceable(dir, [name])
   // An earlier daemon of this name may have left a key that the monitors no longer accept.
   emptyDaemonFolder(dir, name)
-  await ensureKey(dir, name, command)
+  await ensureKey(dir, name, command).catch((error: unknown) => {
+    removeDaemonFolder(dir, name)
+    throw error
+  })
   if (kind === 'mds') await makeFirstFileSystem(command)
   writeLayout(dir, layout)
   return name

@@ -54,10 +54,11 @@ export const clusterCommand = <const F extends Flags = NoFlags>({ run, only, ...
   })
 
 /** Returns the given flags that choose a cluster or a user. */
-const connectionFlags = ({ mon, isMonFromConf, keyring, name }: Globals): string[] => [
+const connectionFlags = ({ mon, isMonFromConf, keyring, name, tlsCa }: Globals): string[] => [
   ...(mon === undefined || isMonFromConf ? [] : ['--mon']),
   ...(name === 'client.admin' ? [] : ['--name']),
   ...(keyring === undefined ? [] : ['--keyring']),
+  ...(tlsCa === undefined ? [] : ['--tls-ca']),
 ]
 
 /** Rethrows an error, as wrong usage if an argument was invalid. */

@@ -36,6 +36,11 @@ function oneDisk(paths: readonly string[] = []): string | undefined {
   return paths[0]
 }
 
+function warnOfMonitorsKey({ globals, io, dir }: ClusterSession): void {
+  if (globals.name !== 'client.admin')
+    io.err(`warning: the rights of ${globals.name} do not limit this command: a monitor joins with the monitors' key from ${dir}`)
+}
+
 /** Creates a daemon and starts it. @param make returns the daemon's name. */
 async function add(
   { globals, io, dir, runner, ownConnector }: ClusterSession,
@@ -118,6 +123,7 @@ export const DAEMON_COMMANDS = [
       const [id] = call.args
       if (id !== undefined && !/^(mon\.)?[\w-]{1,64}$/.test(id))
         throw new UsageError(`invalid monitor name '${id}': use 1 to 64 letters, digits, '-' or '_'`)
+      warnOfMonitorsKey(call)
       await add(
         call,
         (rados) => addServer(dir, 'mon', adminCommand(rados), id?.replace(/^mon\./, '')),
@@ -139,9 +145,11 @@ export const DAEMON_COMMANDS = [
     name: 'rebuild',
     summary: 'Rebuilds a damaged monitor from the other monitors.',
     arguments: { ID: 'a monitor name, such as mon.b' },
-    async run({ args, io, dir, runner, ownConnector }) {
-      const name = knownDaemon(dir, args[0])
+    async run(call) {
+      const { args, io, dir, runner, ownConnector } = call
       const { connect, close } = ownConnector()
+      const name = knownDaemon(dir, args[0])
+      warnOfMonitorsKey(call)
       try {
         await rebuildMonitor(dir, name, adminCommand(await connect()))
       } finally {
@@ -156,9 +164,9 @@ export const DAEMON_COMMANDS = [
     summary: 'Replaces the key of a daemon without a restart. Use client.admin as the ID to replace the admin key.',
     arguments: { ID },
     async run({ args, io, dir, ownConnector }) {
+      const { connect, close } = ownConnector()
       const isAdmin = args[0] === 'client.admin'
       const name = isAdmin ? 'client.admin' : knownDaemon(dir, args[0])
-      const { connect, close } = ownConnector()
       try {
         const rados = await connect()
         const command = adminCommand(rados)
