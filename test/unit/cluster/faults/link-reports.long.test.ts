@@ -1,7 +1,8 @@
 // What the command line says about a change of a link, and about a fault that can have no effect.
-import { readdirSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { Cluster } from '../../../../cluster/mod.ts'
 import { runCommandInside } from '../../../support/run-command.ts'
 
@@ -21,7 +22,9 @@ test('heal-link reports only the directions that it has restored', async () => {
 test('a command that connects is refused for a user without rights and leaves nothing, or warns that it needs none', async () => {
   await using cluster = await Cluster.start({ mode: 'processes', mons: 3, osds: 1, mds: 0, rgw: 0 })
   const run = (line: string, ...flags: string[]) => runCommandInside([...line.split(' '), ...flags, '--dir', cluster.dir])
-  const keyring = join(cluster.dir, 'reader.key')
+  const home = mkdtempSync(join(tmpdir(), 'sepiola-reader-'))
+  onTestFinished(() => rmSync(home, { recursive: true }))
+  const keyring = join(home, 'reader.key')
   writeFileSync(keyring, (await run('auth get-or-create client.reader mon', 'allow r')).stdout)
   const asReader = (line: string) => run(`cluster ${line}`, '--name', 'client.reader', '--keyring', keyring)
   const before = readdirSync(cluster.dir)
