@@ -1,9 +1,10 @@
 // Ceph's libcephfs on Sepiola's file system: fixed scenarios, and random steps and histories of snapshots beside Sepiola's own client.
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { answeredWithin } from '../support/answered.ts'
 import { FILES_CLUSTER_ARGS, lacksPythonCephfs, takeOver } from '../support/ceph-files.ts'
 import { CephPrograms, PYTHON } from '../support/ceph-programs.ts'
+import { clusterReport } from '../support/cluster-report.ts'
 import { commandsInside } from '../support/commands-inside.ts'
 import { libcephfsActor, sepiolaActor } from '../support/file-actors.ts'
 import { run, UpCluster } from '../support/program.ts'
@@ -19,6 +20,8 @@ const HISTORIES = seedsFor({ long: 6, release: 150, campaign: 2000 })
 const TAKEOVER_EVERY = Math.min(500, Math.ceil(STEPS / 3))
 /** libcephfs breaks a connection on one of this many socket operations. */
 const FAILURE_EVERY = 400
+/** Stands for never. libcephfs 16 reads the setting twice, and divides by zero if it becomes 0 in between. */
+const NO_FAILURES = 2_000_000_000
 const STEP_MS_MAX = 120_000
 
 const TOUR = join(import.meta.dirname, 'programs/cephfs-tour.py')
@@ -29,8 +32,17 @@ const limited = (work: Promise<void>): Promise<void> => answeredWithin(STEP_MS_M
 
 describe.skipIf(isMissing)('libcephfs', () => {
   let cluster: UpCluster
-  beforeAll(async () => {
+  const start = async (): Promise<void> => {
     cluster = await UpCluster.start(FILES_CLUSTER_ARGS, commandsInside)
+  }
+  beforeAll(start)
+  // A failed test leaves its clients mounted, and perhaps an MDS that does not answer, so the next test gets a new cluster.
+  afterEach(async ({ task }) => {
+    const [error] = task.result?.errors ?? []
+    if (!error) return
+    error.message += `\n${await clusterReport(cluster.dir)}`
+    await cluster.stop()
+    await start()
   })
   afterAll(() => cluster?.stop())
 
@@ -58,7 +70,7 @@ describe.skipIf(isMissing)('libcephfs', () => {
     } catch (cause) {
       throw new Error(`seed ${SEED} failed after these steps:\n${tree.trail}`, { cause })
     }
-    for (const { configure } of [first, second]) await configure('ms_inject_socket_failures', 0)
+    for (const { configure } of [first, second]) await configure('ms_inject_socket_failures', NO_FAILURES)
     for (const actor of [first, second, own]) await actor[Symbol.asyncDispose]()
     expect(Math.min(tree.counts['read'] ?? 0, tree.counts['write'] ?? 0)).toBeGreaterThan(STEPS / 20)
   })
