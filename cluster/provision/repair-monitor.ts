@@ -35,11 +35,19 @@ function monitorAt(path: string): { dir: string; name: string; layout: ClusterLa
 export const isMonitorPath = async (env: Env, path: string): Promise<boolean> =>
   (await isMonitorFolder(env, path)) || monitorAt(path) !== undefined
 
+export interface MonitorFsckOptions {
+  readonly repair: boolean
+  /** Opening a store rewrites its files. With this option, a repair leaves a store closed if a copy of it is sound. */
+  readonly keepsSoundStoreClosed: boolean
+  /** Is called once it is known that a repair can succeed. */
+  beforeChanges(): void
+}
+
 /**
- * @param beforeChanges is called once it is known that a repair can succeed.
  * @throws SepiolaError EBUSY if the monitor is running, EIO if it cannot be repaired, EINVAL if the store is not its own. Nothing is changed then.
  */
-export async function fsckMonitor(env: Env, path: string, repair: boolean, beforeChanges: () => void): Promise<MonitorCheck> {
+export async function fsckMonitor(env: Env, path: string, options: MonitorFsckOptions): Promise<MonitorCheck> {
+  const { repair, keepsSoundStoreClosed, beforeChanges } = options
   const found = monitorAt(path)
   if (!found) {
     if (repair) await isSoundInRehearsal(path, undefined)
@@ -60,8 +68,8 @@ export async function fsckMonitor(env: Env, path: string, repair: boolean, befor
   if (isMissing && isAlive(daemonState(dir, name))) throw new SepiolaError('EBUSY', `${name} is running: stop it before you repair it`)
   const masterKeys = readMasterKeys(dir, layout.fsid)
   const facts = factsOf(env, dir, layout, name, masterKeys ?? new Map())
-  // Opening a store rewrites its files, so a sound store stays closed. The repair of an OSD that has failed then leaves the whole directory as it was.
-  if (repair && (await isSoundInRehearsal(folder, facts))) return withoutOpening([])
+  const isCopySound = repair && (await isSoundInRehearsal(folder, facts))
+  if (isCopySound && keepsSoundStoreClosed) return withoutOpening([])
   if (isMissing) ensureDaemonFolder(dir, name)
   beforeChanges()
   const result = await checkWithFacts(env, folder, repair, facts)

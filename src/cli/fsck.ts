@@ -91,7 +91,8 @@ async function rehearseOsd(path: string): Promise<Problem | undefined> {
   })
 }
 
-async function checkStore(given: string, repair: boolean): Promise<StoreResult> {
+/** @param hasEarlierFailed the check of another store of the directory has failed, so a sound monitor stays as it is. */
+async function checkStore(given: string, repair: boolean, hasEarlierFailed = false): Promise<StoreResult> {
   const path = permittedFolder(given)
   const ofFiles: Problem[] = []
   const checkFiles = (): void => void ofFiles.push(...checkSmallFiles(path, repair).map((problem) => ({ kind: 'file', ...problem })))
@@ -99,7 +100,8 @@ async function checkStore(given: string, repair: boolean): Promise<StoreResult> 
     ofFiles.push({ kind: 'file', detail: `${what} was damaged or missing, and nothing is lost`, repaired: true }),
   )
   if (await isMonitorPath(env, path)) {
-    const { problems, repaired, losses = [], lostRecords } = await fsckMonitor(env, path, repair, checkFiles)
+    const options = { repair, keepsSoundStoreClosed: hasEarlierFailed, beforeChanges: checkFiles }
+    const { problems, repaired, losses = [], lostRecords } = await fsckMonitor(env, path, options)
     const errors = [...ofFiles, ...problems.map((detail) => ({ kind: 'monitor', detail, repaired }))]
     const isLoss = lostRecords !== undefined
     const lost = { objects: 0, records: lostRecords ?? 0, damagedObjects: 0 }
@@ -156,7 +158,8 @@ async function checkDirectory(dir: string, daemons: readonly string[], repair: b
   const results = new Map<string, StoreResult>()
   for (const name of daemons) {
     if (isPlain) io.out(`${name}:\n`)
-    const result = await checkStore(join(resolve(dir), name), repair).catch((error: unknown) => {
+    const hasEarlierFailed = [...results.values()].some(hasErrorsLeft)
+    const result = await checkStore(join(resolve(dir), name), repair, hasEarlierFailed).catch((error: unknown) => {
       if (!(error instanceof SepiolaError) || !['ENOENT', 'EIO'].includes(error.code)) throw error
       return { found: { errors: [{ kind: 'store', detail: error.message, repaired: false }] }, summary: '', isLoss: false }
     })

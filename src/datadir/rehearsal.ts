@@ -4,23 +4,13 @@ import { existsSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { isExpected, SepiolaError } from '../base/mod.ts'
-import { type Env, RECOVERY_FOLDER } from '../env/mod.ts'
+import type { Env } from '../env/mod.ts'
 import { entriesOf, fileError, isStoreOpen } from '../env/node/mod.ts'
 import { StoreCopies } from './store-copies.ts'
 
-/** A copy of a store gets its own lock file and its own recovery folder. */
-function hasMisplacedEntry(kvFolder: string): boolean {
-  const isFolder = (name: string): boolean | undefined =>
-    existsSync(join(kvFolder, name)) ? statSync(join(kvFolder, name)).isDirectory() : undefined
-  return isFolder('LOCK') === true || isFolder(RECOVERY_FOLDER) === false
-}
-
-/**
- * Opening a store fails immediately and says why if the store is in use, is a RocksDB database, or has a file in place of a folder or the
- * reverse. A copy of the store would not show that.
- */
+/** Opening a store that is in use, or a RocksDB database, fails immediately and says why. A copy of it would not show that. */
 export const isRefusedOutright = async (kvFolder: string): Promise<boolean> =>
-  existsSync(`${kvFolder}/IDENTITY`) || hasMisplacedEntry(kvFolder) || (await isStoreOpen(kvFolder))
+  existsSync(`${kvFolder}/IDENTITY`) || (await isStoreOpen(kvFolder))
 
 /** Runs work on copies, and removes them. Its errors name the originals. @throws SepiolaError ENOSPC if there is no place for the copies. */
 export async function onCopies<T>(work: (copies: StoreCopies) => Promise<T>): Promise<T> {

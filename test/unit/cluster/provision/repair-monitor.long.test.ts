@@ -9,6 +9,7 @@ import fs, {
   renameSync,
   rmSync,
   statSync,
+  symlinkSync,
   truncateSync,
   writeFileSync,
 } from 'node:fs'
@@ -247,23 +248,24 @@ test('a lost monitor among others is not rebuilt from the OSDs, but copies their
   expect(await cli('auth ls')).toContain('client.app')
 })
 
-test('fsck reports no success for a store in which a file has become a folder, or a folder a file, unless the store opens', async () => {
+test.each([
+  ['a folder', (path: string) => mkdirSync(path)],
+  ['a file', (path: string) => writeFileSync(path, 'foreign')],
+  ['a dangling link', (path: string) => symlinkSync(join(parent, 'gone', 'file'), path)],
+])('fsck reports no success for a store in which an entry has become %s, unless the store opens', async (kind, create) => {
   for (const name of ['', ...readdirSync(store, { recursive: true, encoding: 'utf8' })]) {
     remove(dir)
     cpSync(whole, dir, { recursive: true })
     const path = join(store, name)
     const wasFolder = statSync(path).isDirectory()
     remove(path)
-    if (wasFolder) writeFileSync(path, 'foreign')
-    else mkdirSync(path)
+    create(path)
     const { code } = await fsck('--repair')
-    if (code === 0)
-      await expect(
-        createNodeEnv()
-          .kv.open(store)
-          .then((kv) => kv.close()),
-        name,
-      ).resolves.toBeUndefined()
-    if (wasFolder) expect(readFileSync(path, 'utf8'), name).toBe('foreign')
+    if (code === 0) {
+      const opening = createNodeEnv().kv.open(store)
+      await expect(opening, name).resolves.toBeDefined()
+      await (await opening).close()
+    }
+    if (wasFolder && kind === 'a file') expect(readFileSync(path, 'utf8'), name).toBe('foreign')
   }
 })
