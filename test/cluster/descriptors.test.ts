@@ -14,7 +14,15 @@ const LIMIT = 128
 /** Of the reserve of 32. The process may use the others itself. */
 const FREE_MIN = 16
 const hasProc = existsSync('/proc/net/tcp')
-const limited = (...args: string[]): string[] => ['-c', `ulimit -n ${LIMIT}; exec "$@"`, 'sh', process.execPath, program, ...args]
+const limitedTo = (limit: number, ...args: string[]): string[] => [
+  '-c',
+  `ulimit -n ${limit}; exec "$@"`,
+  'sh',
+  process.execPath,
+  program,
+  ...args,
+]
+const limited = (...args: string[]): string[] => limitedTo(LIMIT, ...args)
 
 async function up(...args: string[]): Promise<string> {
   const dir = mkdtempSync(join(tmpdir(), 'sepiola-test-'))
@@ -116,4 +124,27 @@ test.skipIf(!hasProc)('a monitor that is full of clients refuses the next one, c
   const io = await rados.openPool('other')
   await io.writeFull('object', Buffer.from('data'), { timeoutMs: 60_000 })
   expect(Buffer.from(await io.read('object')).toString()).toBe('data')
+})
+
+/** Starts a server, and kills it once its output matches. @returns the output. */
+async function serverOutput(dir: string, limit: number, awaited: RegExp): Promise<string> {
+  const server = spawn('sh', limitedTo(limit, 'server', dir, '--address', '127.0.0.1:0'))
+  let said = ''
+  for (const stream of [server.stdout, server.stderr]) stream.on('data', (chunk) => (said += chunk))
+  try {
+    await expect.poll(() => said, { timeout: 30_000, message: `with a limit of ${limit}` }).toMatch(awaited)
+    return said
+  } finally {
+    server.kill('SIGKILL')
+    await exited(server)
+  }
+}
+
+test.skipIf(!hasProc)('a server with too few descriptors names the limit, and starts once the limit is raised', async () => {
+  const dir = mkdtempSync(join(tmpdir(), 'sepiola-test-'))
+  onTestFinished(() => rmSync(dir, { recursive: true }))
+  await serverOutput(dir, LIMIT, /^API: /m)
+  for (let limit = 28; limit < 60; limit += 2)
+    expect(await serverOutput(dir, limit, /too many (open files|files are open)|^API: /im)).not.toContain('another process')
+  await serverOutput(dir, LIMIT, /^API: /m)
 })

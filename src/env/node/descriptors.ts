@@ -83,14 +83,18 @@ export function admissionFor(socket: Socket): Admission {
 
 let warnedMs = Number.NEGATIVE_INFINITY
 
+/** Logs that new clients are being refused. The rate of this warning is limited. */
+export function warnOfRefusals(log: Logger): void {
+  if (performance.now() - warnedMs < WARN_EVERY_MS) return
+  warnedMs = performance.now()
+  log.warn({ limit: known.limit }, 'refusing new clients: too many open files. Raise the limit (ulimit -n)')
+}
+
 /** Every listener calls this for each accepted socket. @returns false, after closing the socket, if descriptors are running out. */
 export function admitClient(socket: Socket, log?: Logger): boolean {
   if (admissionFor(socket) === 'anyone') return true
   socket.destroy()
-  if (log && performance.now() - warnedMs >= WARN_EVERY_MS) {
-    warnedMs = performance.now()
-    log.warn({ limit: known.limit }, 'refusing new clients: too many open files. Raise the limit (ulimit -n)')
-  }
+  if (log) warnOfRefusals(log)
   return false
 }
 

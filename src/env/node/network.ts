@@ -4,7 +4,7 @@ import { clearTimeout, setTimeout } from 'node:timers'
 import { type Chunks, chunksLength, logFailure, processLog, SepiolaError, sliceChunks } from '../../base/mod.ts'
 import { connectTimeoutError } from '../connect-timeout.ts'
 import type { Connection, Endpoint, Listener, Network } from '../types.ts'
-import { admissionFor, descriptorOf, writeToDescriptor } from './descriptors.ts'
+import { admissionFor, descriptorOf, warnOfRefusals, writeToDescriptor } from './descriptors.ts'
 import { systemError } from './errors.ts'
 
 export const CONNECT_TIMEOUT_MS = 10_000
@@ -155,7 +155,9 @@ export function listenOn(server: Server, at: Endpoint, accept: (socket: Socket) 
   return new Promise((resolve, reject) => {
     const open = new Set<Socket>()
     server.on('connection', (accepted: Socket) => {
-      if (admissionFor(accepted) === 'none') return void accepted.destroy()
+      const admission = admissionFor(accepted)
+      if (admission !== 'anyone') warnOfRefusals(processLog)
+      if (admission === 'none') return void accepted.destroy()
       const socket = accept(accepted)
       open.add(socket)
       socket.once('close', () => open.delete(socket))

@@ -3,10 +3,10 @@
 // Node has no flock call. macOS and the BSDs take the lock in open(2). On Linux the flock program (util-linux, BusyBox) locks a descriptor that it
 // inherits; the lock belongs to the open file, so it stays with this process after the program has exited.
 // Unlike a Unix socket, such a lock can be checked synchronously, allows a long path, and leaves a file that every backup tool can copy.
-import { spawnSync } from 'node:child_process'
+import { type SpawnSyncReturns, spawnSync } from 'node:child_process'
 import { closeSync, constants, existsSync, openSync } from 'node:fs'
 import { delimiter, isAbsolute, join } from 'node:path'
-import { logUnless } from '../../../base/expected-errors.ts'
+import { isExpected, logUnless } from '../../../base/expected-errors.ts'
 import { processLog } from '../../../base/log.ts'
 import { codeOf, thisSystem } from '../system.ts'
 
@@ -30,30 +30,35 @@ function flockProgram(): string | undefined {
   return program.path
 }
 
+/** @throws the system's error if it lacks the processes, memory or descriptors to run the program. */
 function runFlock(flock: string, fd: number, kind: LockKind): 'locked' | 'busy' | 'unsupported' {
+  let result: SpawnSyncReturns<Buffer>
   try {
-    const { status, stderr, error } = spawnSync(flock, ['-n', kind === 'shared' ? '-s' : '-x', '0'], {
-      stdio: [fd, 'ignore', 'pipe'],
-      env: {},
-    })
-    if (status === 0) return 'locked'
-    // A program that could not run for the moment, or was interrupted, proves nothing: the file counts as locked.
-    if (status === null) return !error || ['EAGAIN', 'ENOMEM', 'EMFILE', 'ENFILE'].includes(codeOf(error)) ? 'busy' : 'unsupported'
-    return status === 1 && stderr.length === 0 ? 'busy' : 'unsupported'
+    result = spawnSync(flock, ['-n', kind === 'shared' ? '-s' : '-x', '0'], { stdio: [fd, 'ignore', 'pipe'], env: {} })
   } catch (error) {
     logUnless(error, processLog, `cannot run ${flock}`, 'NotCapable', 'ERR_ACCESS_DENIED')
     return 'unsupported' // The runtime does not allow child processes.
   }
+  const { status, stderr, error } = result
+  if (status === 0) return 'locked'
+  if (isExpected(error, 'EAGAIN', 'ENOMEM', 'EMFILE', 'ENFILE')) throw error
+  // A program that was interrupted proves nothing: the file counts as locked.
+  if (status === null) return error ? 'unsupported' : 'busy'
+  return status === 1 && stderr.length === 0 ? 'busy' : 'unsupported'
 }
 
 function lockOnLinux(path: string, kind: LockKind): LockAttempt {
   const flock = flockProgram()
   if (flock === undefined) return 'unsupported'
   const fd = openSync(path, OPEN_FLAGS[kind], 0o600)
-  const outcome = runFlock(flock, fd, kind)
-  if (outcome === 'locked') return fd
-  closeSync(fd)
-  return outcome
+  let attempt: LockAttempt | undefined
+  try {
+    const outcome = runFlock(flock, fd, kind)
+    attempt = outcome === 'locked' ? fd : outcome
+    return attempt
+  } finally {
+    if (attempt !== fd) closeSync(fd)
+  }
 }
 
 function lockOnBsd(path: string, kind: LockKind): LockAttempt {
@@ -66,7 +71,7 @@ function lockOnBsd(path: string, kind: LockKind): LockAttempt {
   }
 }
 
-/** Opens a file and locks it, without waiting. An exclusive lock creates the file. @throws the system's error if the file cannot be opened. */
+/** Opens a file and locks it, without waiting. An exclusive lock creates the file. @throws the system's error if it cannot try. */
 export function openLocked(path: string, kind: LockKind): LockAttempt {
   if (thisSystem === 'linux') return lockOnLinux(path, kind)
   if (thisSystem === 'windows') return 'unsupported'
