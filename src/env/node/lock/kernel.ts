@@ -3,7 +3,7 @@
 // Node has no flock call. macOS and the BSDs take the lock in open(2). On Linux the flock program (util-linux, BusyBox) locks a descriptor that it
 // inherits; the lock belongs to the open file, so it stays with this process after the program has exited.
 // Unlike a Unix socket, such a lock can be checked synchronously, allows a long path, and leaves a file that every backup tool can copy.
-import { type SpawnSyncReturns, spawnSync } from 'node:child_process'
+import { spawnSync } from 'node:child_process'
 import { closeSync, constants, existsSync, openSync } from 'node:fs'
 import { delimiter, isAbsolute, join } from 'node:path'
 import { isExpected, logUnless } from '../../../base/expected-errors.ts'
@@ -30,35 +30,33 @@ function flockProgram(): string | undefined {
   return program.path
 }
 
-/** @throws the system's error if it lacks the processes, memory or descriptors to run the program. */
-function runFlock(flock: string, fd: number, kind: LockKind): 'locked' | 'busy' | 'unsupported' {
-  let result: SpawnSyncReturns<Buffer>
+/** @returns the system's error if it lacks the processes, memory or descriptors to run the program. */
+function runFlock(flock: string, fd: number, kind: LockKind): 'locked' | 'busy' | 'unsupported' | Error {
   try {
-    result = spawnSync(flock, ['-n', kind === 'shared' ? '-s' : '-x', '0'], { stdio: [fd, 'ignore', 'pipe'], env: {} })
+    const { status, stderr, error } = spawnSync(flock, ['-n', kind === 'shared' ? '-s' : '-x', '0'], {
+      stdio: [fd, 'ignore', 'pipe'],
+      env: {},
+    })
+    if (status === 0) return 'locked'
+    if (error && isExpected(error, 'EAGAIN', 'ENOMEM', 'EMFILE', 'ENFILE')) return error
+    // A program that was interrupted proves nothing: the file counts as locked.
+    if (status === null) return error ? 'unsupported' : 'busy'
+    return status === 1 && stderr.length === 0 ? 'busy' : 'unsupported'
   } catch (error) {
     logUnless(error, processLog, `cannot run ${flock}`, 'NotCapable', 'ERR_ACCESS_DENIED')
     return 'unsupported' // The runtime does not allow child processes.
   }
-  const { status, stderr, error } = result
-  if (status === 0) return 'locked'
-  if (isExpected(error, 'EAGAIN', 'ENOMEM', 'EMFILE', 'ENFILE')) throw error
-  // A program that was interrupted proves nothing: the file counts as locked.
-  if (status === null) return error ? 'unsupported' : 'busy'
-  return status === 1 && stderr.length === 0 ? 'busy' : 'unsupported'
 }
 
 function lockOnLinux(path: string, kind: LockKind): LockAttempt {
   const flock = flockProgram()
   if (flock === undefined) return 'unsupported'
   const fd = openSync(path, OPEN_FLAGS[kind], 0o600)
-  let attempt: LockAttempt | undefined
-  try {
-    const outcome = runFlock(flock, fd, kind)
-    attempt = outcome === 'locked' ? fd : outcome
-    return attempt
-  } finally {
-    if (attempt !== fd) closeSync(fd)
-  }
+  const outcome = runFlock(flock, fd, kind)
+  if (outcome === 'locked') return fd
+  closeSync(fd)
+  if (typeof outcome === 'string') return outcome
+  throw outcome
 }
 
 function lockOnBsd(path: string, kind: LockKind): LockAttempt {
