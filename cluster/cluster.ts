@@ -7,6 +7,7 @@ import { performance } from 'node:perf_hooks'
 import { hasCause } from '../src/base/causes.ts'
 import type { AdminCommand } from '../src/base/commands/ask.ts'
 import {
+  type AbortOptions,
   allEnded,
   checkDestructiveOptions,
   checkOptions,
@@ -27,7 +28,7 @@ import { disown, own } from '../src/datadir/owner-process.ts'
 import { freeSpaceToStart } from '../src/datadir/reserves.ts'
 import { anchor, createNodeEnv, keepCompiledCode } from '../src/env/node/mod.ts'
 import { KeepAlive, type Rados } from '../src/librados/mod.ts'
-import { abortable, cleanUp, killArguments, type SignalOptions } from './abortable.ts'
+import { abortable, cleanUp, killArguments } from './abortable.ts'
 import { cutLink, healLink, type LinkHost, partitionNetwork } from './change-links.ts'
 import { type ClusterClock, MovableClock } from './clock/clock.ts'
 import { dueWork, LANES } from './clock/due-work.ts'
@@ -369,12 +370,12 @@ export class Cluster implements AsyncDisposable {
   }
 
   /** Keeps the program alive until the work has ended, or the signal has aborted. */
-  #call<T>(options: SignalOptions | undefined, work: (signal?: AbortSignal) => Promise<T>): Promise<T> {
+  #call<T>(options: AbortOptions | undefined, work: (signal?: AbortSignal) => Promise<T>): Promise<T> {
     return this.#keepAlive.during(() => abortable(options, work))
   }
 
   /** Returns the cluster status, as `ceph status --format json` does, with the injected faults. */
-  status(options?: SignalOptions): Promise<ClusterStatus> {
+  status(options?: AbortOptions): Promise<ClusterStatus> {
     return abortable(options, async () => withFaults(await this.#connections.status(), faultRows(this.#runner)))
   }
 
@@ -382,7 +383,7 @@ export class Cluster implements AsyncDisposable {
    * Takes a snapshot of the whole cluster: data, pools, users, keys, settings and clock offset. The daemons restart unless the cluster is
    * inline and uses the memory store.
    */
-  snapshot(options?: SignalOptions): Promise<ClusterState> {
+  snapshot(options?: AbortOptions): Promise<ClusterState> {
     return this.#call(options, (signal) => this.#snapshots.snapshot(signal))
   }
 
@@ -392,7 +393,7 @@ export class Cluster implements AsyncDisposable {
    * @param state a snapshot, or the path of a file to which a snapshot was saved.
    * @throws SepiolaError ENOENT, EINVAL or EIO if the file is missing, invalid or damaged. The cluster is unchanged in that case.
    */
-  async restore(state: ClusterState | string, options?: SignalOptions): Promise<void> {
+  async restore(state: ClusterState | string, options?: AbortOptions): Promise<void> {
     const { signal } = checkDestructiveOptions(literalOptions(options), { signal: 'signal' })
     return this.#call({ signal }, () => this.#snapshots.restore(state, undefined, signal))
   }
@@ -401,7 +402,7 @@ export class Cluster implements AsyncDisposable {
    * Resets the cluster to its initial contents. Pools, buckets, files and users are deleted, except for those from the `buckets`, `users`
    * and `from` options. In other respects it behaves like `restore`.
    */
-  async reset(options?: SignalOptions): Promise<void> {
+  async reset(options?: AbortOptions): Promise<void> {
     if (isDaemonName(options)) refuseName('reset', options)
     const given = literalOptions(options)
     refuseKeys(given, ['keep'], 'reset() deletes everything that the cluster did not start with')
@@ -419,13 +420,13 @@ export class Cluster implements AsyncDisposable {
    * SIGTERM.
    * @throws SepiolaError EINVAL (an invalid name or signal), ENOENT (no such daemon), ESHUTDOWN (it is not running).
    */
-  async kill(daemon: string, signal?: NodeJS.Signals | SignalOptions, options?: SignalOptions): Promise<void> {
+  async kill(daemon: string, signal?: NodeJS.Signals | AbortOptions, options?: AbortOptions): Promise<void> {
     const [how, limits] = killArguments(signal, options)
     return this.#call(limits, () => this.#runner.kill(this.#known(daemon), how))
   }
 
   /** Starts a daemon that is not running, and resolves when it is ready. */
-  async start(daemon: string, options?: SignalOptions): Promise<void> {
+  async start(daemon: string, options?: AbortOptions): Promise<void> {
     refuseName('start', options)
     return this.#call(options, async () => {
       const name = this.#known(daemon)
@@ -440,7 +441,7 @@ export class Cluster implements AsyncDisposable {
    * @returns its name, such as 'osd.3'.
    * @throws SepiolaError EINVAL if the CRUSH location is invalid.
    */
-  addOsd(place: OsdPlace = {}, options?: SignalOptions): Promise<string> {
+  addOsd(place: OsdPlace = {}, options?: AbortOptions): Promise<string> {
     return this.#call(options, async (signal) => {
       const known = this.layout.osds.map(({ uuid }) => uuid)
       const { name, layout } = await addOsd(this.dir, place, this.#command, undefined, { signal })
@@ -456,7 +457,7 @@ export class Cluster implements AsyncDisposable {
    * Creates and starts another monitor, metadata server or S3 gateway. Adding the first metadata server also creates the file system.
    * @returns its name, such as 'mon.b'.
    */
-  async addServer(kind: 'mon' | 'mds' | 'rgw', options?: SignalOptions): Promise<string> {
+  async addServer(kind: 'mon' | 'mds' | 'rgw', options?: AbortOptions): Promise<string> {
     refuseName('addServer', options)
     if (!['mon', 'mds', 'rgw'].includes(kind))
       throw new SepiolaError('EINVAL', `invalid kind of server ${JSON.stringify(kind)}: expected mon, mds or rgw`)
@@ -472,7 +473,7 @@ export class Cluster implements AsyncDisposable {
    * Rebuilds a damaged monitor from the other monitors, and starts it.
    * @throws SepiolaError EINVAL (it is not a monitor, or is the only monitor), EBUSY (it is running).
    */
-  async rebuildMonitor(monitor: string, options?: SignalOptions): Promise<void> {
+  async rebuildMonitor(monitor: string, options?: AbortOptions): Promise<void> {
     refuseName('rebuildMonitor', options)
     return this.#call(options, async () => {
       await rebuildMonitor(this.dir, this.#known(monitor), this.#command)
@@ -481,19 +482,19 @@ export class Cluster implements AsyncDisposable {
   }
 
   /** Stops a daemon gracefully. */
-  async stopDaemon(daemon: string, options?: SignalOptions): Promise<void> {
+  async stopDaemon(daemon: string, options?: AbortOptions): Promise<void> {
     refuseName('stopDaemon', options)
     return this.#call(options, () => this.#runner.stop(this.#known(daemon)))
   }
 
   /** Freezes a daemon until `resume` is called. Its connections stay open, but it does not respond. */
-  async pause(daemon: string, options?: SignalOptions): Promise<void> {
+  async pause(daemon: string, options?: AbortOptions): Promise<void> {
     refuseName('pause', options)
     return this.#call(options, () => this.#runner.pause(this.#known(daemon)))
   }
 
   /** Resumes a paused daemon. */
-  async resume(daemon: string, options?: SignalOptions): Promise<void> {
+  async resume(daemon: string, options?: AbortOptions): Promise<void> {
     refuseName('resume', options)
     return this.#call(options, () => this.#runner.resume(this.#known(daemon)))
   }
@@ -506,7 +507,7 @@ export class Cluster implements AsyncDisposable {
    * all others.
    * @throws SepiolaError EINVAL, ENOENT.
    */
-  async partition(groups: readonly (readonly LinkEnd[])[], options?: SignalOptions): Promise<void> {
+  async partition(groups: readonly (readonly LinkEnd[])[], options?: AbortOptions): Promise<void> {
     refuseName('partition', options)
     return this.#call(options, (signal) => partitionNetwork(this.#linkHost(signal), namedGroups(groups, this.#connections.nameOf)))
   }
@@ -534,7 +535,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   /** Removes the network partition, and restores all cut links. */
-  async heal(options?: SignalOptions): Promise<void> {
+  async heal(options?: AbortOptions): Promise<void> {
     refuseName('heal', options)
     return this.#call(options, () => healNetwork(this.#runner))
   }
@@ -544,7 +545,7 @@ export class Cluster implements AsyncDisposable {
    * them. Faults persist when the daemon restarts.
    * @throws SepiolaError EINVAL.
    */
-  async inject(daemon: string, faults: Faults, options?: SignalOptions): Promise<void> {
+  async inject(daemon: string, faults: Faults, options?: AbortOptions): Promise<void> {
     refuseName('inject', options)
     return this.#call(options, async (signal) => {
       checkFaults(faults)
@@ -587,12 +588,12 @@ export class Cluster implements AsyncDisposable {
   }
 
   /** Writes a line to the cluster log. */
-  async log(text: string, options?: SignalOptions): Promise<void> {
+  async log(text: string, options?: AbortOptions): Promise<void> {
     await abortable(options, () => this.#command({ prefix: 'log', logtext: [text] }))
   }
 
   /** Detaches from the cluster. In 'processes' mode the daemons then outlive this program, until `sepiola down` stops them. */
-  disconnect(options?: SignalOptions): Promise<void> {
+  disconnect(options?: AbortOptions): Promise<void> {
     return abortable(options, async () => {
       if (this.mode === 'processes') disown(this.dir)
       await this.#connections.closeAdmin()
@@ -604,7 +605,7 @@ export class Cluster implements AsyncDisposable {
    * Stops all daemons gracefully: gateways and metadata servers first, then OSDs, then monitors. A temporary data directory is deleted. The
    * cluster stops even if the signal has aborted.
    */
-  async stop(options?: SignalOptions): Promise<void> {
+  async stop(options?: AbortOptions): Promise<void> {
     if (isDaemonName(options)) refuseName('stop', options)
     return cleanUp(options, () => this.#keepAlive.during(() => this.#stop()).finally(() => this.#keepAlive.stop()))
   }

@@ -1,5 +1,6 @@
 // Starts and stops clusters and injects faults into them. Programs use `Cluster`; most other exports serve the command line.
 
+export type { AbortOptions } from '../src/base/mod.ts'
 export { type CephAccess, cephTakesPath, speaksCeph } from '../src/datadir/ceph-files.ts'
 export { type DaemonState, daemonState, isAlive } from '../src/datadir/daemon-state.ts'
 export { replaceFile } from '../src/datadir/files.ts'
@@ -21,7 +22,6 @@ export { clientTls } from '../src/datadir/tls.ts'
 export type { ClassMethod, ClassObject, ObjectClass } from '../src/osd/mod.ts'
 export type { OpenIdProvider } from '../src/rgw/access/openid.ts'
 export type { S3Event, S3Fault } from '../src/rgw/mod.ts'
-export type { SignalOptions } from './abortable.ts'
 export type { ClusterClock } from './clock/clock.ts'
 export { Cluster } from './cluster.ts'
 export type { ClusterOptions, DashboardOptions, S3TlsChoice, S3User } from './config/options.ts'

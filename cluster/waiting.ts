@@ -5,15 +5,14 @@ import { describeValue } from '../src/base/check-options.ts'
 import { type AdminCommand, ask } from '../src/base/commands/ask.ts'
 import { HEALTH_CODES, isHealthCode } from '../src/base/commands/health-codes.ts'
 import { pgTablesOf } from '../src/base/commands/replies.ts'
-import { checkFaultNames, checkOptions, literalOptions, nearestKey, SepiolaError } from '../src/base/mod.ts'
+import { type AbortOptions, checkFaultNames, checkOptions, literalOptions, nearestKey, SepiolaError } from '../src/base/mod.ts'
 import { type Timers, withDeadline } from '../src/env/mod.ts'
-import type { SignalOptions } from './abortable.ts'
 import { refuseName } from './faults/misplaced-names.ts'
 import { LAST_QUERY_MS } from './provision/deadline.ts'
 import { allClean, type ClusterStatus, describe, hasState } from './startup/status.ts'
 
 /** The options of `waitForClean`. */
-export interface WaitOptions extends SignalOptions {
+export interface WaitOptions extends AbortOptions {
   /** The timeout in milliseconds. Default: 60,000. */
   readonly timeoutMs?: number | undefined
 }

@@ -10,9 +10,9 @@
 //   at the end:   steps shorter than any grace period, during which a paused or partitioned daemon is detected
 import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep, setImmediate as turn } from 'node:timers/promises'
-import { SepiolaError } from '../../src/base/mod.ts'
+import { type AbortOptions, SepiolaError } from '../../src/base/mod.ts'
 import type { Clock, Env } from '../../src/env/mod.ts'
-import { abortable, type SignalOptions } from '../abortable.ts'
+import { abortable } from '../abortable.ts'
 import { LeapingTimers } from './leaping-timers.ts'
 
 /** The clock of an in-process cluster, available as `cluster.clock`. */
@@ -24,13 +24,13 @@ export interface ClusterClock {
    * amount, but one call runs at most 90 minutes of timers.
    * @throws SepiolaError EINVAL.
    */
-  advance(ms: number, options?: SignalOptions): Promise<void>
+  advance(ms: number, options?: AbortOptions): Promise<void>
   /**
    * Sets the time. A later time has the same effect as `advance`. An earlier time changes only the date, and does not bring back anything
    * that has expired.
    * @throws SepiolaError EINVAL.
    */
-  set(time: Date | number, options?: SignalOptions): Promise<void>
+  set(time: Date | number, options?: AbortOptions): Promise<void>
 }
 
 export type Lane = 'monitor' | 'daemon' | 'client'
@@ -97,7 +97,7 @@ export class MovableClock implements ClusterClock {
     return given + this.#offsetMs
   }
 
-  advance(ms: number, options?: SignalOptions): Promise<void> {
+  advance(ms: number, options?: AbortOptions): Promise<void> {
     return abortable(options, () => this.#advance(ms))
   }
   async #advance(ms: number): Promise<void> {
@@ -108,7 +108,7 @@ export class MovableClock implements ClusterClock {
     await this.#catchUp(ms)
   }
 
-  set(time: Date | number, options?: SignalOptions): Promise<void> {
+  set(time: Date | number, options?: AbortOptions): Promise<void> {
     return abortable(options, () => this.#set(time))
   }
   async #set(time: Date | number): Promise<void> {

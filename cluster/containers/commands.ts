@@ -4,10 +4,10 @@ import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type StartedTestContainer, Wait, type WaitStrategy } from 'testcontainers'
 import { DAEMONS_RUN_LINE } from '../../src/base/log-lines.ts'
-import { SepiolaError, utf8 } from '../../src/base/mod.ts'
+import { type AbortOptions, SepiolaError, utf8 } from '../../src/base/mod.ts'
 import { withDeadline } from '../../src/env/mod.ts'
 import { referencedTimers } from '../../src/env/node/timers.ts'
-import { abortable, type SignalOptions } from '../abortable.ts'
+import { abortable } from '../abortable.ts'
 import { queryTimeoutMs } from '../provision/deadline.ts'
 import { type ClusterStatus, withFaults } from '../startup/status.ts'
 import type { ObservedCluster } from '../waiting.ts'
@@ -84,7 +84,7 @@ export async function waitUntil(
 
 /** Nobody could stop containers whose start ends after the signal has aborted, so they are removed then. */
 export const startUnlessAborted = <T extends { stop(): Promise<unknown> }>(
-  options: SignalOptions | undefined,
+  options: AbortOptions | undefined,
   start: () => Promise<T>,
 ): Promise<T> =>
   abortable(options, async (signal) => {

@@ -2,9 +2,9 @@
 
 import { get } from 'node:http'
 import { GenericContainer, getContainerRuntimeClient, Network, type StartedNetwork, type StartedTestContainer } from 'testcontainers'
-import { allEnded, checkOptions, SepiolaError, unknownName } from '../../src/base/mod.ts'
+import { type AbortOptions, allEnded, checkOptions, SepiolaError, unknownName } from '../../src/base/mod.ts'
 import type { MachineRow } from '../../src/mon/types.ts'
-import { abortable, cleanUp, type SignalOptions } from '../abortable.ts'
+import { abortable, cleanUp } from '../abortable.ts'
 import { freePorts } from '../config/ports.ts'
 import { LINK_OPTIONS, type LinkEnd, type LinkOptions, nameOfEnd } from '../faults/link-ends.ts'
 import { isDaemonName, refuseName } from '../faults/misplaced-names.ts'
@@ -43,7 +43,7 @@ export class SepiolaContainerCluster {
   }
 
   /** Starts the containers, and resolves when any one of them may fail. If the signal aborts, they are removed once they have started. */
-  start(options?: SignalOptions): Promise<StartedSepiolaContainerCluster> {
+  start(options?: AbortOptions): Promise<StartedSepiolaContainerCluster> {
     return startUnlessAborted(options, () => this.#start())
   }
   async #start(): Promise<StartedSepiolaContainerCluster> {
@@ -121,7 +121,7 @@ export class StartedSepiolaContainerCluster implements AsyncDisposable {
   }
 
   /** Kills a container with SIGKILL, and resolves when it has exited. Its data is kept. */
-  async kill(name: MachineName, options?: SignalOptions): Promise<void> {
+  async kill(name: MachineName, options?: AbortOptions): Promise<void> {
     refuseName('kill', options)
     return abortable(options, async () => {
       const handle = await this.#handleOf(name)
@@ -132,7 +132,7 @@ export class StartedSepiolaContainerCluster implements AsyncDisposable {
   }
 
   /** Starts a killed container, and resolves when its gateway responds. That needs a second running container. */
-  async start(name: MachineName, options?: SignalOptions): Promise<void> {
+  async start(name: MachineName, options?: AbortOptions): Promise<void> {
     refuseName('start', options)
     const probe = (): Promise<undefined> =>
       new Promise((resolve, reject) => {
@@ -188,13 +188,13 @@ export class StartedSepiolaContainerCluster implements AsyncDisposable {
     this.#unhealed.delete(name)
   }
   /** Restores all cut links. */
-  async heal(options?: SignalOptions): Promise<void> {
+  async heal(options?: AbortOptions): Promise<void> {
     refuseName('heal', options)
     await abortable(options, () => Promise.all(NAMES.map((name) => this.#heal(name))))
   }
 
   /** Returns the cluster status, as `ceph status --format json` does, with the cut links. */
-  status(options?: SignalOptions): Promise<ClusterStatus> {
+  status(options?: AbortOptions): Promise<ClusterStatus> {
     return abortable(options, () => statusIn(this.#running()))
   }
 
@@ -217,7 +217,7 @@ export class StartedSepiolaContainerCluster implements AsyncDisposable {
   }
 
   /** Removes the containers with their data, and the network. It does so even if the signal has aborted. */
-  async stop(options?: SignalOptions): Promise<void> {
+  async stop(options?: AbortOptions): Promise<void> {
     if (isDaemonName(options) || NAMES.includes(options as never)) refuseName('stop', options)
     return cleanUp(options, () => {
       this.#settings.remove()

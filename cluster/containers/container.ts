@@ -4,9 +4,9 @@
 // have their ports published under the same numbers.
 
 import { AbstractStartedContainer, GenericContainer, type StartedTestContainer } from 'testcontainers'
-import { checkOptions, SepiolaError } from '../../src/base/mod.ts'
+import { type AbortOptions, checkOptions, SepiolaError } from '../../src/base/mod.ts'
 import type { CephAccess } from '../../src/datadir/ceph-files.ts'
-import { abortable, killArguments, type SignalOptions } from '../abortable.ts'
+import { abortable, killArguments } from '../abortable.ts'
 import { freePorts, isFree, portSeries } from '../config/ports.ts'
 import type { Variables } from '../environment.ts'
 import { checkFaults, diskFaultWarning, type Faults, machineFaults } from '../faults/injected.ts'
@@ -53,7 +53,7 @@ export class SepiolaContainer extends GenericContainer {
   }
 
   /** Starts the container, and resolves when the cluster is healthy. If the signal aborts, the container is removed once it has started. */
-  override start(options?: SignalOptions): Promise<StartedSepiolaContainer> {
+  override start(options?: AbortOptions): Promise<StartedSepiolaContainer> {
     return startUnlessAborted(options, () => this.#start())
   }
   async #start(): Promise<StartedSepiolaContainer> {
@@ -105,46 +105,46 @@ export class StartedSepiolaContainer extends AbstractStartedContainer {
 
   /** Runs a `sepiola` command in the container. To pass options, give the words as an array. @returns its standard output. */
   sepiola(...args: string[]): Promise<string>
-  sepiola(args: readonly string[], options?: SignalOptions): Promise<string>
+  sepiola(args: readonly string[], options?: AbortOptions): Promise<string>
   sepiola(...args: unknown[]): Promise<string> {
-    const [words, options] = (Array.isArray(args[0]) ? args : [args]) as [string[], SignalOptions?]
+    const [words, options] = (Array.isArray(args[0]) ? args : [args]) as [string[], AbortOptions?]
     return abortable(options, () => runIn(this, ['sepiola', ...words]))
   }
-  async #change(options: SignalOptions | undefined, ...words: string[]): Promise<void> {
+  async #change(options: AbortOptions | undefined, ...words: string[]): Promise<void> {
     await this.sepiola(['cluster', ...words], options)
   }
 
   /** Returns the cluster status, as `ceph status --format json` does, with the injected faults. */
-  status(options?: SignalOptions): Promise<ClusterStatus> {
+  status(options?: AbortOptions): Promise<ClusterStatus> {
     return abortable(options, () => statusIn([this]))
   }
 
   /** Sends a signal to a daemon. The default, SIGKILL, terminates it immediately. */
-  async kill(daemon: string, signal?: NodeJS.Signals | SignalOptions, options?: SignalOptions): Promise<void> {
+  async kill(daemon: string, signal?: NodeJS.Signals | AbortOptions, options?: AbortOptions): Promise<void> {
     const [how, limits] = killArguments(signal, options)
     return this.#change(limits, 'kill', daemon, `--signal=${how}`)
   }
 
   /** Starts a daemon that is not running, and resolves when it is ready. */
-  async start(daemon: string, options?: SignalOptions): Promise<void> {
+  async start(daemon: string, options?: AbortOptions): Promise<void> {
     refuseName('start', options)
     return this.#change(options, 'start', daemon)
   }
 
   /** Freezes a daemon until `resume` is called. */
-  async pause(daemon: string, options?: SignalOptions): Promise<void> {
+  async pause(daemon: string, options?: AbortOptions): Promise<void> {
     refuseName('pause', options)
     return this.#change(options, 'pause', daemon)
   }
 
   /** Resumes a paused daemon. */
-  async resume(daemon: string, options?: SignalOptions): Promise<void> {
+  async resume(daemon: string, options?: AbortOptions): Promise<void> {
     refuseName('resume', options)
     return this.#change(options, 'resume', daemon)
   }
 
   /** Cuts the network between two or more groups of daemons and clients, replacing any earlier partition. */
-  async partition(groups: readonly (readonly LinkEnd[])[], options?: SignalOptions): Promise<void> {
+  async partition(groups: readonly (readonly LinkEnd[])[], options?: AbortOptions): Promise<void> {
     refuseName('partition', options)
     await this.#change(options, 'partition', ...namedGroups(groups, nameOfEnd).map((group) => group.join()))
   }
@@ -164,13 +164,13 @@ export class StartedSepiolaContainer extends AbstractStartedContainer {
   }
 
   /** Removes the network partition, and restores all cut links. */
-  async heal(options?: SignalOptions): Promise<void> {
+  async heal(options?: AbortOptions): Promise<void> {
     refuseName('heal', options)
     return this.#change(options, 'heal')
   }
 
   /** Injects disk and network faults into a daemon, or S3 errors into a gateway. This replaces the daemon's faults, so `{}` clears them. */
-  async inject(daemon: string, faults: Faults, options?: SignalOptions): Promise<void> {
+  async inject(daemon: string, faults: Faults, options?: AbortOptions): Promise<void> {
     refuseName('inject', options)
     return abortable(options, async () => {
       checkFaults(faults)

@@ -2,7 +2,7 @@
 
 import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { logUnless, processLog, SepiolaError } from '../../src/base/mod.ts'
+import { type AbortOptions, logUnless, processLog, SepiolaError } from '../../src/base/mod.ts'
 import { confirmedFaults, daemonState, isAlive, runsElsewhere } from '../../src/datadir/daemon-state.ts'
 import { prepareForDaemons } from '../../src/datadir/directory-lock.ts'
 import { replaceFile, writeFileDurably } from '../../src/datadir/files.ts'
@@ -11,7 +11,7 @@ import { type ClusterLayout, daemonsOf, paths } from '../../src/datadir/layout.t
 import { controlUrlOf, disown, lostOwner } from '../../src/datadir/owner-process.ts'
 import { freeSpaceToStart } from '../../src/datadir/reserves.ts'
 import { createNodeEnv, removeFile, signalTaken, statusOf } from '../../src/env/node/mod.ts'
-import { abortable, type SignalOptions } from '../abortable.ts'
+import { abortable } from '../abortable.ts'
 import { type Faults, faultTexts, machineFaults, readFaults } from '../faults/injected.ts'
 import { readCuts, readPartition } from '../faults/links.ts'
 import { type FaultReceipt, readFaultFiles } from '../faults/run-files.ts'
@@ -167,7 +167,7 @@ export function processRunner(dir: string, layout: () => ClusterLayout): Runner 
  * Stops daemons whose owning program has exited, so that new daemons can start without waiting for them to notice.
  * @throws SepiolaError EBUSY if they run in another container or on another machine.
  */
-export function endAbandoned(dir: string, layout: ClusterLayout, options?: SignalOptions): Promise<void> {
+export function endAbandoned(dir: string, layout: ClusterLayout, options?: AbortOptions): Promise<void> {
   return abortable(options, async () => {
     await assertNotInUseElsewhere(dir, layout)
     if (!lostOwner(dir)) return

@@ -4,7 +4,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type AdminCommand, ask } from '../../src/base/commands/ask.ts'
-import { SepiolaError } from '../../src/base/mod.ts'
+import { type AbortOptions, SepiolaError } from '../../src/base/mod.ts'
 import { writeCephFiles } from '../../src/datadir/ceph-files.ts'
 import { daemonState } from '../../src/datadir/daemon-state.ts'
 import { writeFileDurably } from '../../src/datadir/files.ts'
@@ -12,7 +12,7 @@ import { writeDaemonKeyring } from '../../src/datadir/folder-ownership.ts'
 import { entityOf } from '../../src/datadir/keys.ts'
 import { daemonsOf, parseDaemonId, paths, readLayout } from '../../src/datadir/layout.ts'
 import { noteAuthority } from '../../src/datadir/tls.ts'
-import { abortable, type SignalOptions } from '../abortable.ts'
+import { abortable } from '../abortable.ts'
 import { signalDaemon } from './processes.ts'
 import { sharedPid } from './runner.ts'
 
@@ -26,7 +26,7 @@ export function rotateAdminKey(
   dir: string,
   command: AdminCommand,
   connect: () => Promise<AsyncDisposable>,
-  options?: SignalOptions,
+  options?: AbortOptions,
 ): Promise<void> {
   return abortable(options, async () => {
     const pending = await command({ prefix: 'auth get-or-create-pending', entity: 'client.admin' })
@@ -43,7 +43,7 @@ export function rotateAdminKey(
  * @throws SepiolaError EINVAL for monitors, which share one permanent key. ETIMEDOUT if a running daemon has not used the new key yet; it
  * will once it reaches the monitors.
  */
-export function rotateKey(dir: string, daemon: string, command: AdminCommand, options?: SignalOptions): Promise<boolean> {
+export function rotateKey(dir: string, daemon: string, command: AdminCommand, options?: AbortOptions): Promise<boolean> {
   return abortable(options, async () => {
     if (parseDaemonId(daemon).kind === 'mon')
       throw new SepiolaError(

@@ -1,8 +1,7 @@
 // The interface for controlling daemons, whether they run inline or as separate processes.
-import { isAbortSignal } from '../../src/base/mod.ts'
+import { type AbortOptions, isAbortSignal } from '../../src/base/mod.ts'
 import type { DaemonState } from '../../src/datadir/daemon-state.ts'
 import { BACKUP, type ClusterLayout, DASHBOARD, daemonsOf } from '../../src/datadir/layout.ts'
-import type { SignalOptions } from '../abortable.ts'
 import { abortable } from '../abortable.ts'
 import { awaitSpaceKnown, type SpaceViews } from '../faults/disk-space.ts'
 import type { Faults } from '../faults/injected.ts'
@@ -79,7 +78,7 @@ export const sharedPid = (states: readonly DaemonState[]): number | undefined =>
 type Stopper = Pick<Runner, 'stop'> & Partial<Runner>
 
 /** Stops the dashboard's process and all daemons. */
-export function stopAll(layout: ClusterLayout, runner: Stopper, options?: SignalOptions): Promise<void> {
+export function stopAll(layout: ClusterLayout, runner: Stopper, options?: AbortOptions): Promise<void> {
   return abortable(options, async () => {
     await runner.stop(DASHBOARD)
     await stopDaemons(layout, runner)

@@ -1,11 +1,11 @@
 // Finds the dashboard of a running cluster, and starts it if necessary.
 
 import { existsSync } from 'node:fs'
-import { SepiolaError } from '../../src/base/mod.ts'
+import { type AbortOptions, SepiolaError } from '../../src/base/mod.ts'
 import { daemonState, isAlive } from '../../src/datadir/daemon-state.ts'
 import { DASHBOARD, daemonsOf, paths, readLayout } from '../../src/datadir/layout.ts'
 import { assertRunning } from '../../src/datadir/running.ts'
-import { abortable, type SignalOptions } from '../abortable.ts'
+import { abortable } from '../abortable.ts'
 import type { DashboardOptions } from '../config/options.ts'
 import { isFree } from '../config/ports.ts'
 import { stopDaemon } from '../daemons/processes.ts'
@@ -28,7 +28,7 @@ async function ofProgram(dir: string, changes: DashboardOptions | undefined): Pr
  * @param changes new settings. They restart the dashboard, which ends all sessions.
  * @throws SepiolaError ENOENT or ESHUTDOWN (the cluster does not exist or is stopped), EINVAL or EBUSY (the settings).
  */
-export function findDashboard(dir: string, changes?: DashboardOptions, options?: SignalOptions): Promise<DashboardAccess> {
+export function findDashboard(dir: string, changes?: DashboardOptions, options?: AbortOptions): Promise<DashboardAccess> {
   return abortable(options, async () => {
     checkDashboard(changes)
     const layout = readLayout(dir)

@@ -6,9 +6,8 @@
 //   client.app/1234     one connection of that user, by the nonce in its address, with its mounts and images
 
 import { describeValue } from '../../src/base/check-options.ts'
-import { SepiolaError } from '../../src/base/mod.ts'
+import { type AbortOptions, SepiolaError } from '../../src/base/mod.ts'
 import type { Rados } from '../../src/librados/mod.ts'
-import type { SignalOptions } from '../abortable.ts'
 
 /**
  * One end of a link: a daemon such as 'osd.0', a librados connection, or a user such as 'client.app', which stands for all of that user's
@@ -17,7 +16,7 @@ import type { SignalOptions } from '../abortable.ts'
 export type LinkEnd = string | Rados
 
 /** The options of `cutLink` and `healLink`. */
-export interface LinkOptions extends SignalOptions {
+export interface LinkOptions extends AbortOptions {
   /** Whether to change only the direction from the first end to the second end. Default: false. */
   readonly oneWay?: boolean | undefined
 }

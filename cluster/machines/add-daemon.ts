@@ -2,10 +2,10 @@
 // monitors.
 
 import type { AdminCommand } from '../../src/base/commands/ask.ts'
-import { SepiolaError } from '../../src/base/mod.ts'
+import { type AbortOptions, SepiolaError } from '../../src/base/mod.ts'
 import { readDiskRecords } from '../../src/datadir/disk-records.ts'
 import { type ClusterLayout, daemonsOf, hasJoined, type JoinedLayout, readLayout } from '../../src/datadir/layout.ts'
-import { abortable, type SignalOptions } from '../abortable.ts'
+import { abortable } from '../abortable.ts'
 import { checkJoined } from '../config/machine-settings.ts'
 import { invalid } from '../config/options.ts'
 import { diskPath } from '../provision/disks.ts'
@@ -65,7 +65,7 @@ export async function addOsdAtStart(dir: string, place: OsdPlace, admin: AdminCo
   }
 }
 
-const whenLocked = <T>(dir: string, options: SignalOptions | undefined, work: () => Promise<T>): Promise<T> =>
+const whenLocked = <T>(dir: string, options: AbortOptions | undefined, work: () => Promise<T>): Promise<T> =>
   abortable(options, (signal) => withDirectoryLock(dir, work, signal))
 
 /**
@@ -77,7 +77,7 @@ export const addOsd = (
   place: OsdPlace,
   command: AdminCommand,
   warn: Warn = (text) => process.emitWarning(text, 'SepiolaWarning'),
-  options?: SignalOptions,
+  options?: AbortOptions,
 ): Promise<{ name: string; layout: ClusterLayout }> =>
   whenLocked(dir, options, async () => ({ name: await createOsd(dir, place, command, warn), layout: readLayout(dir) }))
 
@@ -92,7 +92,7 @@ export const addServer = (
   kind: 'mon' | 'mds' | 'rgw',
   command: AdminCommand,
   id?: string,
-  options?: SignalOptions,
+  options?: AbortOptions,
 ): Promise<string> =>
   whenLocked(dir, options, async () => {
     const layout = readLayout(dir)

@@ -2,12 +2,12 @@
 // quorum.
 
 import type { AdminCommand } from '../../src/base/commands/ask.ts'
-import { SepiolaError } from '../../src/base/mod.ts'
+import { type AbortOptions, SepiolaError } from '../../src/base/mod.ts'
 import { daemonState, isAlive } from '../../src/datadir/daemon-state.ts'
 import { assertStoresClosed } from '../../src/datadir/in-use.ts'
 import { parseDaemonId, paths, readLayout } from '../../src/datadir/layout.ts'
 import { commandWord } from '../../src/env/node/mod.ts'
-import { abortable, type SignalOptions } from '../abortable.ts'
+import { abortable } from '../abortable.ts'
 import { fetchMonMap, monitorsKey, requestMonitorStore } from './monitors.ts'
 
 /**
@@ -15,7 +15,7 @@ import { fetchMonMap, monitorsKey, requestMonitorStore } from './monitors.ts'
  * committed value.
  * @throws SepiolaError EINVAL (it is not a monitor, or is the only monitor), EBUSY (it is running), ENOENT (no monitor has a keyring).
  */
-export function rebuildMonitor(dir: string, daemon: string, command: AdminCommand, options?: SignalOptions): Promise<void> {
+export function rebuildMonitor(dir: string, daemon: string, command: AdminCommand, options?: AbortOptions): Promise<void> {
   return abortable(options, async () => {
     const { kind, name, id } = parseDaemonId(daemon)
     if (kind !== 'mon')

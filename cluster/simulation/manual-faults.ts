@@ -1,9 +1,9 @@
 // The faults that a test injects manually in a simulation. They have the same names as the methods of Cluster.
 
-import { checkOptions, SepiolaError } from '../../src/base/mod.ts'
+import { type AbortOptions, checkOptions, SepiolaError } from '../../src/base/mod.ts'
 import type { Rados } from '../../src/librados/mod.ts'
 import { checkFault } from '../../src/rgw/mod.ts'
-import { abortable, type SignalOptions } from '../abortable.ts'
+import { abortable } from '../abortable.ts'
 import { faultRows } from '../faults/advice.ts'
 import { checkFaults } from '../faults/injected.ts'
 import { LINK_OPTIONS, type LinkEnd, type LinkOptions, nameOfEnd } from '../faults/link-ends.ts'
@@ -62,7 +62,7 @@ export function manualFaults(
   const processOf = (end: LinkEnd): string =>
     check([...connections].find(([, rados]) => rados === end)?.[0] ?? nameOfEnd(end), [...cluster.clients, ADMIN])
   /** Waits until no random fault uses the target, because that fault would undo the change when it ends. */
-  const change = (what: string, thing: string, isFaulty: () => boolean, work: () => void, options?: SignalOptions): Promise<void> =>
+  const change = (what: string, thing: string, isFaulty: () => boolean, work: () => void, options?: AbortOptions): Promise<void> =>
     driver.wait(what, () =>
       abortable(options, async (signal) => {
         if (thing !== NETWORK) check(thing)
@@ -73,7 +73,7 @@ export function manualFaults(
         for (const set of [busy, held]) isFaulty() ? set.add(thing) : set.delete(thing)
       }),
     )
-  const onDaemon = (verb: NamedCall, work: (daemon: string) => void) => async (daemon: string, options?: SignalOptions) => {
+  const onDaemon = (verb: NamedCall, work: (daemon: string) => void) => async (daemon: string, options?: AbortOptions) => {
     refuseName(verb, options)
     return change(
       `${verb} ${daemon}`,
@@ -88,7 +88,7 @@ export function manualFaults(
     const all = [...cluster.daemons, ...cluster.clients, ADMIN]
     world.cutLinks(all.flatMap((from) => all.filter((to) => isBlocked(links, namesOf(from), namesOf(to))).map((to) => [from, to] as const)))
   }
-  const onNetwork = (what: string, next: () => Links, options?: SignalOptions): Promise<void> =>
+  const onNetwork = (what: string, next: () => Links, options?: AbortOptions): Promise<void> =>
     change(
       what,
       NETWORK,

@@ -1,6 +1,7 @@
 // One run of a user's simulation: it boots a cluster from a seed, provides the test's `Simulation` handle, and ends the run.
 import { type AdminCommand, ask, execute } from '../../src/base/commands/ask.ts'
 import {
+  type AbortOptions,
   checkOptions,
   isAbortSignal,
   isInterruption,
@@ -14,7 +15,7 @@ import {
 import { FileSystem } from '../../src/cephfs/mod.ts'
 import { SimRandom } from '../../src/env/sim/mod.ts'
 import type { Anchor, ConnectOptions, Rados } from '../../src/librados/mod.ts'
-import { abortable, type SignalOptions } from '../abortable.ts'
+import { abortable } from '../abortable.ts'
 import { type ClusterStatus, withFaults } from '../startup/status.ts'
 import { type ObservedCluster, WAIT_OPTIONS, waitForClean, waitForHealth } from '../waiting.ts'
 import { Driver, lengthOf } from './driver.ts'
@@ -205,10 +206,10 @@ export class Run {
     })
   }
   /** Runs the world until the work is done, or the signal aborts. */
-  #wait<T>(what: string, options: SignalOptions | undefined, work: (signal?: AbortSignal) => Promise<T>): Promise<T> {
+  #wait<T>(what: string, options: AbortOptions | undefined, work: (signal?: AbortSignal) => Promise<T>): Promise<T> {
     return this.#driver.wait(what, () => abortable(options, work))
   }
-  #until(what: string, options: SignalOptions | undefined, holds: () => boolean): Promise<void> {
+  #until(what: string, options: AbortOptions | undefined, holds: () => boolean): Promise<void> {
     return this.#wait(what, options, (signal) => this.#driver.poll(() => signal?.aborted || holds()))
   }
 
@@ -266,7 +267,7 @@ export class Run {
           .then(() => controller.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError')))
         return controller.signal
       },
-      until: <T>(what: PromiseLike<T> | (() => boolean), options?: SignalOptions) =>
+      until: <T>(what: PromiseLike<T> | (() => boolean), options?: AbortOptions) =>
         typeof what === 'function'
           ? (this.#until('the condition of sim.until', options, () => conditionOf(what())) as Promise<T>)
           : this.#wait('the promise of sim.until', options, () => Promise.resolve(what)),

@@ -1,8 +1,8 @@
 // The options and results of `Cluster.simulate`. This file has only types, so that the simulator is loaded on first use.
+import type { AbortOptions } from '../../src/base/mod.ts'
 import type { FileSystem, MountOptions } from '../../src/cephfs/mod.ts'
 import type { ConnectOptions, Rados } from '../../src/librados/mod.ts'
 import type { S3Fault } from '../../src/rgw/mod.ts'
-import type { SignalOptions } from '../abortable.ts'
 import type { ClusterOptions } from '../config/options.ts'
 import type { LinkEnd, LinkOptions } from '../faults/link-ends.ts'
 import type { S3ClientSettings } from '../s3.ts'
@@ -131,40 +131,40 @@ export interface Simulation extends SimulatedRun, AsyncDisposable {
   /** A seeded replacement for crypto.randomUUID. */
   readonly randomUUID: () => string
   /** Resolves after this much virtual time. */
-  readonly sleep: (ms: number, options?: SignalOptions) => Promise<void>
+  readonly sleep: (ms: number, options?: AbortOptions) => Promise<void>
   /** A replacement for AbortSignal.timeout, on virtual time. */
   readonly timeout: (ms: number) => AbortSignal
   /**
    * Lets virtual time pass until a promise settles or a condition holds. Use it to wait for background work, such as the delivery of an
    * event.
    */
-  readonly until: <T = void>(what: PromiseLike<T> | (() => boolean), options?: SignalOptions) => Promise<T>
+  readonly until: <T = void>(what: PromiseLike<T> | (() => boolean), options?: AbortOptions) => Promise<T>
 
   /**
    * Cuts the power of a daemon's machine. Like the other manual faults, it waits until no random fault affects its target, and then keeps
    * random faults away from it.
    */
-  readonly kill: (daemon: string, options?: SignalOptions) => Promise<void>
+  readonly kill: (daemon: string, options?: AbortOptions) => Promise<void>
   /** Starts a daemon that was killed. */
-  readonly start: (daemon: string, options?: SignalOptions) => Promise<void>
+  readonly start: (daemon: string, options?: AbortOptions) => Promise<void>
   /** Freezes a daemon until `resume` is called. */
-  readonly pause: (daemon: string, options?: SignalOptions) => Promise<void>
+  readonly pause: (daemon: string, options?: AbortOptions) => Promise<void>
   /** Resumes a paused daemon. */
-  readonly resume: (daemon: string, options?: SignalOptions) => Promise<void>
+  readonly resume: (daemon: string, options?: AbortOptions) => Promise<void>
   /** Partitions the network, replacing any earlier partition. The groups may name daemons and the clients created by `connect` or `mount`. */
-  readonly partition: (groups: readonly (readonly LinkEnd[])[], options?: SignalOptions) => Promise<void>
+  readonly partition: (groups: readonly (readonly LinkEnd[])[], options?: AbortOptions) => Promise<void>
   /** Cuts the link between two daemons, or between a daemon and a client. Cuts add up, and persist when a daemon restarts. */
   readonly cutLink: (from: LinkEnd, to: LinkEnd, options?: LinkOptions) => Promise<void>
   /** Restores a link that `cutLink` has cut. */
   readonly healLink: (from: LinkEnd, to: LinkEnd, options?: LinkOptions) => Promise<void>
   /** Removes the network partition, and restores all cut links. */
-  readonly heal: (options?: SignalOptions) => Promise<void>
+  readonly heal: (options?: AbortOptions) => Promise<void>
   /** Replaces the injected S3 faults of the gateway; `{}` clears them. */
-  readonly inject: (gateway: string, faults: { readonly s3?: readonly S3Fault[] }, options?: SignalOptions) => Promise<void>
+  readonly inject: (gateway: string, faults: { readonly s3?: readonly S3Fault[] }, options?: AbortOptions) => Promise<void>
   /** Stops the random faults, and resolves when the active faults have ended. Call it before the final checks of a test. */
-  readonly calm: (options?: SignalOptions) => Promise<void>
+  readonly calm: (options?: AbortOptions) => Promise<void>
   /** Returns the cluster status, as `ceph status --format json` does. */
-  readonly status: (options?: SignalOptions) => Promise<ClusterStatus>
+  readonly status: (options?: AbortOptions) => Promise<ClusterStatus>
   /** Resolves once all running OSDs are up and every PG is active+clean. `timeoutMs` is virtual time, and by default only the run's own limit applies. */
   readonly waitForClean: (options?: WaitOptions) => Promise<void>
   /** Waits for a state of health, as `Cluster.waitForHealth` does. `timeoutMs` is virtual time. */

@@ -1,8 +1,9 @@
 // ClusterState: an in-memory snapshot of a whole cluster.
 
+import type { AbortOptions } from '../../src/base/mod.ts'
 import type { OsdContents } from '../../src/osd/mod.ts'
 import { MemoryDisk } from '../../src/store/mod.ts'
-import { abortable, type SignalOptions } from '../abortable.ts'
+import { abortable } from '../abortable.ts'
 import { checkFile, writeRecords } from './file.ts'
 import { allRecords, openFile, type StateHead, type StateSource } from './head.ts'
 import { diskFiller, imageRecords } from './memory-file.ts'
@@ -68,7 +69,7 @@ export class ClusterState {
    * Loads a snapshot file into memory, so that it can be restored many times.
    * @throws SepiolaError ENOENT, EINVAL (not a snapshot), EIO (damaged).
    */
-  static load(file: string, options?: SignalOptions): Promise<ClusterState> {
+  static load(file: string, options?: AbortOptions): Promise<ClusterState> {
     return abortable(options, async () => {
       const source = await openFile(file)
       return new ClusterState(await CapturedState.of(source).catch((error) => checkFile(file).then(() => Promise.reject(error))))
@@ -79,7 +80,7 @@ export class ClusterState {
    * Saves the snapshot to a file, which can be restored on any machine. The file contains the cluster's keys.
    * @throws SepiolaError EACCES, ENOSPC or similar.
    */
-  save(file: string, options?: SignalOptions): Promise<void> {
+  save(file: string, options?: AbortOptions): Promise<void> {
     return abortable(options, (signal) => writeRecords(file, allRecords(contentsOf(this) as CapturedState), signal))
   }
 }
