@@ -1,6 +1,7 @@
 // The command dispatcher. Each command is loaded on demand to keep start-up fast.
 
 import { SepiolaError } from '../base/errors.ts'
+import { unless } from '../base/expected-errors.ts'
 import { holdsCluster } from '../datadir/server-folder.ts'
 import type { Rados } from '../librados/mod.ts'
 import { connector } from './common/connect.ts'
@@ -198,7 +199,9 @@ async function printVersion(io: CliIo): Promise<number> {
 /** Adds the cause and the remedy to a file system error that no command has explained, if the machine is the cause. */
 async function messageOf(error: NodeJS.ErrnoException): Promise<string> {
   if (error.syscall === undefined || error.path === undefined) return error.message
-  const explanation = (await import('../env/node/mod.ts')).explainObstacle(error.code ?? '', error.path)
+  // A process without free descriptors cannot load the explanations.
+  const nodeEnv = await unless(import('../env/node/mod.ts'), 'EMFILE', 'ENFILE')
+  const explanation = nodeEnv?.explainObstacle(error.code ?? '', error.path)
   return explanation === undefined ? error.message : `${error.message}. ${explanation}`
 }
 

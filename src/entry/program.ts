@@ -3,7 +3,8 @@ import { writeSync } from 'node:fs'
 import { open, readFile, writeFile } from 'node:fs/promises'
 import { addAbortSignal } from 'node:stream'
 import { setTimeout } from 'node:timers'
-import { unless } from '../base/expected-errors.ts'
+import { logFailure, unless } from '../base/expected-errors.ts'
+import { processLog } from '../base/log.ts'
 import { textOrBytes } from '../base/text/byte-names.ts'
 import { type CliIo, FAILED, main } from '../cli/mod.ts'
 import { restartWithMemorySettings } from '../env/node/process/memory-settings.ts'
@@ -71,7 +72,8 @@ const isDaemon = process.argv[2] === 'daemon'
 if (!isDaemon) {
   onInterrupt(() => interrupted.abort())
   // Only long-running commands need this. `server` does it after its startup, which the changed V8 flags would slow down.
-  if (!isServer) setTimeout(async () => (await import('../env/node/mod.ts')).countBuffers(), 500).unref()
+  const tune = async (): Promise<void> => (await import('../env/node/mod.ts')).countBuffers()
+  if (!isServer) setTimeout(() => tune().catch(logFailure(processLog, 'cannot tune the garbage collector')), 500).unref()
 }
 // Keep the process alive until the command finishes. It may be waiting only for unreferenced timers.
 const alive = setInterval(() => {}, 2 ** 30)

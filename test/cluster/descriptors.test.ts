@@ -1,5 +1,6 @@
 // More clients than a process has file descriptors for. The ports are not listed here: the test floods every port on which a process of the
 // cluster listens, as /proc shows them, so a new listener is covered without a change.
+import { spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync } from 'node:fs'
 import { connect, type Socket } from 'node:net'
@@ -147,4 +148,22 @@ test.skipIf(!hasProc)('a server with too few descriptors names the limit, and st
   for (let limit = 28; limit < 60; limit += 2)
     expect(await serverOutput(dir, limit, /too many (open files|files are open)|^API: /im)).not.toContain('another process')
   await serverOutput(dir, LIMIT, /^API: /m)
+})
+
+/** Takes every free descriptor as soon as the process opens a file with the name `exhausting`. */
+const EXHAUST = `
+  import fs from 'node:fs'
+  import { syncBuiltinESMExports } from 'node:module'
+  const { readFile } = fs.promises
+  fs.promises.readFile = async (path, ...rest) => {
+    while (String(path) === 'exhausting') fs.openSync('/dev/null')
+    return readFile(path, ...rest)
+  }
+  syncBuiltinESMExports()`
+
+test.skipIf(!hasProc)('a command that has no descriptor left reports its error without a stack trace', () => {
+  const env = { ...process.env, NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(EXHAUST)}` }
+  const { status, stderr } = spawnSync('sh', limited('crushtool', '-d', 'exhausting'), { env, encoding: 'utf8' })
+  expect(stderr).toMatch(/^sepiola: EMFILE: too many open files[^\n]*\n$/)
+  expect(status).toBe(1)
 })
