@@ -33,7 +33,7 @@ import { Leadership } from './quorum/leadership.ts'
 import { Members } from './quorum/members.ts'
 import { type Changes, PaxosDriver } from './quorum/paxos-driver.ts'
 import { Dispatch } from './requests/dispatch.ts'
-import { forwardedLog, LocalCommands, type Reply, reportRequest } from './requests/local-requests.ts'
+import { type Caller, forwardedLog, LocalCommands, type Reply, reportRequest, trustedCaller } from './requests/local-requests.ts'
 import { encodeMessage } from './requests/nested-messages.ts'
 import { Proposals } from './requests/proposals.ts'
 import { ServiceTicks } from './service-ticks.ts'
@@ -250,25 +250,17 @@ export class MonitorDaemon {
 
   /** Promotes an entity's pending key after the entity has authenticated with it. */
   keyUsed(name: EntityName): void {
-    const self = entity(`mon.${this.name}`)
-    this.handleCommand(self, { mon: 'allow *' }, { prefix: 'auth commit-pending', entity: name }, EMPTY_BYTES).catch(
+    this.handleCommand(trustedCaller(`mon.${this.name}`), { prefix: 'auth commit-pending', entity: name }, EMPTY_BYTES).catch(
       logFailure(this.#log, 'cannot commit a pending key', isInterruption, 'EAGAIN'),
     )
   }
 
-  /** Runs a command as if it had arrived on a session of `who`. Waits while there is no quorum, until the signal aborts. */
-  handleCommand(
-    who: EntityName,
-    caps: Readonly<Record<string, string>>,
-    args: object,
-    data: Uint8Array,
-    host?: string,
-    signal?: AbortSignal,
-  ): Promise<Reply> {
+  /** Runs a command as if it had arrived on a session of the caller. Waits while there is no quorum, until the signal aborts. */
+  handleCommand(caller: Caller, args: object, data: Uint8Array, signal?: AbortSignal): Promise<Reply> {
     const reply = new Promise<Reply>((resolve, reject) => {
       const isWithdrawn = (): boolean => signal?.aborted === true
       if (this.#stopped) reject(new SepiolaError('ESHUTDOWN', `mon.${this.name} is stopped`))
-      else this.#dispatch.handle(this.#localCommands.request({ name: who, caps, host }, args, data, resolve, isWithdrawn))
+      else this.#dispatch.handle(this.#localCommands.request(caller, args, data, resolve, isWithdrawn))
     })
     return untilAborted(signal, reply)
   }

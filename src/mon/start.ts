@@ -1,7 +1,7 @@
 // Monitor startup. Opens the store, joins the other monitors, and optionally serves the gRPC API.
 import { blame, causedBy, OWN_DATA } from '../base/causes.ts'
 import type { Certify } from '../base/commands/machine-types.ts'
-import { checkOptions, EMPTY_BYTES, type EntityName, type Logger, logFailure, type Options } from '../base/mod.ts'
+import { checkOptions, EMPTY_BYTES, type Logger, logFailure, type Options } from '../base/mod.ts'
 import { type Endpoint, type Env, Lock, Worker } from '../env/mod.ts'
 import { type BackupProgram, BackupRunner } from './backup-runner.ts'
 import type { MonPlace } from './core/cluster/mon-addresses.ts'
@@ -10,6 +10,7 @@ import { managerIdentity } from './manager/runner.ts'
 import type { ManagerProgram } from './manager/types.ts'
 import { MonitorDaemon } from './monitor.ts'
 import type { Reply } from './requests/local-requests.ts'
+import { trustedCaller } from './requests/local-requests.ts'
 import { openMonitorStore } from './store/mkfs.ts'
 import { discardReplicatedState } from './store/recover.ts'
 import { type PostJson, WebhookSender } from './webhook-sender.ts'
@@ -126,7 +127,7 @@ export async function startMonitor(options: StartMonitorOptions): Promise<Monito
     get quorum() {
       return run.daemon.quorum
     },
-    command: (args, data = EMPTY_BYTES) => run.daemon.handleCommand('client.admin' as EntityName, { mon: 'allow *' }, args, data),
+    command: (args, data = EMPTY_BYTES) => run.daemon.handleCommand(trustedCaller('client.admin'), args, data),
     async stop(): Promise<void> {
       isStopped = true
       await restarts.idle
@@ -202,7 +203,7 @@ async function startRun(options: StartMonitorOptions, onOutvoted: () => void): P
     }
   }
   if (options.backups) {
-    const command = (args: object) => running.handleCommand(`mon.${name}` as EntityName, { mon: 'allow *' }, args, EMPTY_BYTES)
+    const command = (args: object) => running.handleCommand(trustedCaller(`mon.${name}`), args, EMPTY_BYTES)
     const managerKey = managerIdentity(opened.monSecret).key
     const host = { env, log, name, managerKey, service: running.services.backups, isReadable: () => running.isReadable, command }
     backups = new BackupRunner(host, options.backups)

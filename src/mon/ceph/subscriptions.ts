@@ -120,7 +120,11 @@ export class CephSubscriptions {
       wanted.set(what, { what, start, onetime })
     }
     this.#link.toMonitor('MonSubscribe', { what: [...wanted.values()] })
-    if (wanted.has('fsmap') && !this.#link.mayRead('mds')) this.#link.whenReadable(() => this.#sendFsMaps(this.#services.fsmap.map))
+    if (wanted.has('fsmap')) {
+      this.#link.whenReadable(() => {
+        if (!this.#link.mayRead('mds')) this.#sendFsMaps(this.#services.fsmap.map)
+      })
+    }
     // A client does not start until it receives its configuration, but the configuration has no version until an option is set.
     if (wanted.has('config') && this.#services.config.version === 0) this.#link.whenReadable(() => this.#sendConfig())
   }

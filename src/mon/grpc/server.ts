@@ -8,12 +8,20 @@ import { type Chunks, type EntityName, fromUtf8, type Logger, parseCommandJson, 
 import type { Env } from '../../env/mod.ts'
 import { decodeEncoded, type EncodedMessage, formsOf, isFormOf, type Session } from '../../msg/mod.ts'
 import { mayRead, parseMonCaps, topicService } from '../core/auth/caps.ts'
+import type { Caller, Reply } from '../requests/local-requests.ts'
 import { monApi, type RawRequest } from './messages.ts'
 import { RequestReader } from './request-reader.ts'
 import { keepalive, MESSAGE_BYTES_MAX } from './service.ts'
 import { HEADERS, SignatureChecker } from './signature.ts'
 
 type Caps = Readonly<Record<string, string>>
+
+/** A caller whose signature has been verified with `key`. */
+interface Identity {
+  readonly who: EntityName
+  readonly host: string
+  readonly key: Uint8Array
+}
 
 export interface MonApiHandlers {
   lookupKey(
@@ -22,14 +30,7 @@ export interface MonApiHandlers {
   /** Called when an entity authenticates with its pending key. */
   keyUsed?(name: EntityName): void
   /** Checks the capabilities and runs the command. Waits while there is no quorum. */
-  handleCommand(
-    who: EntityName,
-    caps: Caps,
-    args: object,
-    data: Uint8Array,
-    host?: string,
-    signal?: AbortSignal,
-  ): Promise<{ rc: number; outs: string; out: Uint8Array }>
+  handleCommand(caller: Caller, args: object, data: Uint8Array, signal?: AbortSignal): Promise<Reply>
   /** Calls the listener while this monitor is out of quorum, and another monitor may be able to answer. */
   onCutOff?(listener: () => void): void
   /** Sends all versions from `start`, including future ones. Uses only the session's `peer`, `send`, `pendingBytes` and `closed`. */
@@ -76,7 +77,7 @@ export async function serveMonApi(options: GrpcServerOptions): Promise<MonApiSer
   const identify = (
     path: string,
     call: { metadata: import('@grpc/grpc-js').Metadata; request: RawRequest<unknown>; getPeer(): string },
-  ): { who: EntityName; caps: Caps; host: string; key: Uint8Array } => {
+  ): Identity => {
     const header = (name: string): string => String(call.metadata.get(name)[0] ?? '')
     const signed = {
       entity: header(HEADERS.entity),
@@ -91,15 +92,15 @@ export async function serveMonApi(options: GrpcServerOptions): Promise<MonApiSer
     }
     const known = handlers.lookupKey(checked.name)
     if (isFormOf(known?.pendingSecret, checked.key)) handlers.keyUsed?.(checked.name)
-    return { who: checked.name, caps: known?.caps ?? {}, host: hostOf(call.getPeer()), key: checked.key }
+    return { who: checked.name, host: hostOf(call.getPeer()), key: checked.key }
   }
-  const run = async (
-    who: EntityName,
-    caps: Caps,
-    cmd: string,
-    data: Uint8Array,
-    host: string,
-  ): Promise<{ rc: number; outs: string; out: Uint8Array }> => {
+  const capsOf = (who: EntityName): Caps => handlers.lookupKey(who)?.caps ?? {}
+  const revocation = ({ who, key }: Identity): Partial<ServiceError> | undefined => {
+    const known = handlers.lookupKey(who)
+    if (isFormOf(known?.secret, key) || isFormOf(known?.pendingSecret, key)) return undefined
+    return refuse(grpc.status.UNAUTHENTICATED, `the key of ${who} has been removed or replaced`)
+  }
+  const run = async (identity: Identity, cmd: string, data: Uint8Array): Promise<Reply> => {
     let args: object
     try {
       args = parseCommandJson(cmd)
@@ -108,7 +109,19 @@ export async function serveMonApi(options: GrpcServerOptions): Promise<MonApiSer
     }
     const command = new AbortController()
     commands.add(command)
-    const reply = await handlers.handleCommand(who, caps, args, data, host, command.signal).finally(() => commands.delete(command))
+    const caller: Caller = {
+      name: identity.who,
+      host: identity.host,
+      get caps() {
+        return capsOf(identity.who)
+      },
+      confirmKey() {
+        const revoked = revocation(identity)
+        if (revoked) command.abort(revoked)
+        return !revoked
+      },
+    }
+    const reply = await handlers.handleCommand(caller, args, data, command.signal).finally(() => commands.delete(command))
     // Other protobuf implementations reject a string that is not valid UTF-8.
     return { ...reply, outs: reply.outs.toWellFormed() }
   }
@@ -118,12 +131,9 @@ export async function serveMonApi(options: GrpcServerOptions): Promise<MonApiSer
     return refuse(code, (error as Error).message)
   }
   const unary =
-    <Q, R>(path: string, serve: (who: EntityName, caps: Caps, host: string, request: Q) => Promise<R>) =>
+    <Q, R>(path: string, serve: (identity: Identity, request: Q) => Promise<R>) =>
     (call: ServerUnaryCall<RawRequest<Q>, R>, reply: sendUnaryData<R>): void => {
-      const answer = async (): Promise<R> => {
-        const { who, caps, host } = identify(path, call)
-        return serve(who, caps, host, call.request.decode())
-      }
+      const answer = async (): Promise<R> => serve(identify(path, call), call.request.decode())
       answer().then(
         (value) => reply(null, value),
         (error) => reply(failure(error), null),
@@ -139,9 +149,9 @@ export async function serveMonApi(options: GrpcServerOptions): Promise<MonApiSer
     ...keepalive(options.keepaliveMs),
   })
   server.addService(monApi, {
-    command: unary<pb.CommandRequest, object>(monApi.command.path, (who, caps, host, { cmd, data }) => run(who, caps, cmd, data, host)),
-    status: unary<pb.StatusRequest, object>(monApi.status.path, async (who, caps, host) => {
-      const { rc, outs, out } = await run(who, caps, '{"prefix":"status","format":"json"}', new Uint8Array(0), host)
+    command: unary<pb.CommandRequest, object>(monApi.command.path, (identity, { cmd, data }) => run(identity, cmd, data)),
+    status: unary<pb.StatusRequest, object>(monApi.status.path, async (identity) => {
+      const { rc, outs, out } = await run(identity, '{"prefix":"status","format":"json"}', new Uint8Array(0))
       if (rc !== 0) throw refuse(rc === -13 ? grpc.status.PERMISSION_DENIED : grpc.status.INTERNAL, outs)
       const json = fromUtf8(out)
       const status = JSON.parse(json) as { fsid?: string; health?: { status?: string }; quorum_names?: string[] }
@@ -149,16 +159,16 @@ export async function serveMonApi(options: GrpcServerOptions): Promise<MonApiSer
     }),
     subscribeMaps: (call: ServerWritableStream<RawRequest<pb.SubscribeRequest>, object>) => {
       try {
-        const { who, caps, host, key } = identify(monApi.subscribeMaps.path, call)
+        const identity = identify(monApi.subscribeMaps.path, call)
+        const { who, host } = identity
         const what = call.request.decode().what.map((w) => ({ topic: w.what ?? '', start: w.start ?? 0, onetime: w.onetime ?? false }))
         const unknown = what.find((w) => !TOPICS.has(w.topic))
         if (what.length === 0 || unknown)
           throw refuse(grpc.status.INVALID_ARGUMENT, `invalid or missing topic: expected one or more of ${[...TOPICS].join(', ')}`)
         const refusal = (): Partial<ServiceError> | undefined => {
-          const known = handlers.lookupKey(who)
-          if (!isFormOf(known?.secret, key) && !isFormOf(known?.pendingSecret, key))
-            return refuse(grpc.status.UNAUTHENTICATED, `the key of ${who} has been removed or replaced`)
-          const monCaps = parseMonCaps(known?.caps['mon'])
+          const revoked = revocation(identity)
+          if (revoked) return revoked
+          const monCaps = parseMonCaps(capsOf(who)['mon'])
           if (monCaps && what.every(({ topic }) => mayRead(monCaps, { host }, topicService(topic)))) return undefined
           return refuse(grpc.status.PERMISSION_DENIED, `${who} does not have permission to read the requested maps`)
         }
@@ -169,7 +179,7 @@ export async function serveMonApi(options: GrpcServerOptions): Promise<MonApiSer
             grpc.status.RESOURCE_EXHAUSTED,
             `cannot subscribe: the monitor has reached the limit of ${SUBSCRIBERS_MAX} subscribers; try another monitor`,
           )
-        const subscriber = new Subscriber(who, caps, call, refusal, (gone) => {
+        const subscriber = new Subscriber(who, capsOf(who), call, refusal, (gone) => {
           subscribers.delete(gone)
           handlers.unsubscribe(gone)
         })

@@ -55,6 +55,8 @@ export interface Requester {
   /** True for a daemon that shares this monitor's process. */
   readonly isInProcess?: boolean | undefined
   readonly closed: boolean
+  /** Returns false if the requester's key has been removed or replaced. The requester then ends its command without a reply. */
+  confirmKey?: (() => boolean) | undefined
   send(type: MessageName, body: object, data?: Uint8Array): void
   /** Called after the last reply to a request. */
   done(): void
@@ -151,6 +153,7 @@ export class Dispatch {
   readonly #services: readonly MonService[]
   /** The tests that a command waits for, from its first attempt. */
   readonly #readiness = new WeakMap<Request, (() => boolean)[]>()
+  readonly #admitted = new WeakSet<Request>()
   readonly #waiting = new WaitingRequests<Request>(
     (request) => this.#guarded(request, () => this.#handleNow(request)),
     (run) => this.#host.soon(run),
@@ -389,6 +392,7 @@ export class Dispatch {
     if (typeof args === 'string') return void refuse('EINVAL', args)
     const command = (tell ? this.#own : this.#commands).get(args.prefix)
     const ofManager = command || tell ? undefined : this.#host.managerCommands.find(({ prefix }) => prefix === args.prefix)
+    if (!tell && (command || ofManager) && !this.#admits(request)) return
     if (ofManager) return void this.#managerCommand(request, body, ofManager, args)
     if (!command) {
       refuse('EINVAL', tell ? `unknown command prefix ${args.prefix}` : `command not known: '${args.prefix}'`)
@@ -413,6 +417,19 @@ export class Dispatch {
     const blocked = command.permission === 'rw' && this.#blocks(command.prefix)
     if (blocked) return void refuse('EAGAIN', blocked)
     if (!this.#defers(request, command)) this.#execute(request, body, command, args, caps)
+  }
+
+  /**
+   * Keys and capabilities are replicated state, so a command waits for a lease before they are checked. It is admitted only once, because
+   * it may itself replace the key. A forwarded command has been admitted by its peon.
+   */
+  #admits(request: Request): boolean {
+    const { requester } = request
+    if (!requester.isLocal || this.#admitted.has(request)) return true
+    if (!this.#host.isReadable) this.#wait(request)
+    else if (requester.confirmKey?.() === false) requester.done()
+    else this.#admitted.add(request)
+    return this.#admitted.has(request)
   }
 
   /** Queues or forwards a command that this monitor cannot run now, and returns whether it did. */

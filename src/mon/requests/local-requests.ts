@@ -11,6 +11,12 @@ export interface Reply {
   readonly out: Uint8Array
 }
 
+/** The sender of a command that arrives without a session. Its capabilities are read when the command runs. */
+export type Caller = Pick<Requester, 'name' | 'caps' | 'host' | 'confirmKey'>
+
+/** Returns a caller in the monitor's own process, which may run every command. */
+export const trustedCaller = (name: string): Caller => ({ name: entity(name), caps: { mon: 'allow *' }, host: undefined })
+
 /** Commands that arrive without a session. They are numbered as a client's are, so that a change of leader does not run them twice. */
 export class LocalCommands {
   readonly #session: string
@@ -23,19 +29,16 @@ export class LocalCommands {
   }
 
   /** @param isWithdrawn once it returns true, the command is dropped unless it has already run. */
-  request(
-    from: Pick<Requester, 'name' | 'caps' | 'host'>,
-    args: object,
-    data: Uint8Array,
-    settle: (reply: Reply) => void,
-    isWithdrawn = (): boolean => false,
-  ): Request {
+  request(from: Caller, args: object, data: Uint8Array, settle: (reply: Reply) => void, isWithdrawn = (): boolean => false): Request {
     const cmd = JSON.stringify(args)
     const tid = ++this.#lastTid
     for (const [earlier, wasWithdrawn] of this.#unanswered) if (wasWithdrawn()) this.#unanswered.delete(earlier)
     const [oldestTid = tid] = this.#unanswered.set(tid, isWithdrawn).keys()
     const requester: Requester = {
       ...from,
+      get caps() {
+        return from.caps
+      },
       nonce: 0,
       secret: undefined,
       isLocal: true,
@@ -64,11 +67,9 @@ export function reportRequest(
   const encoded = encodeMessage(type, body)
   const message = decodeMessage(encoded.type, encoded.body, EMPTY_BYTES)
   const requester: Requester = {
-    name: entity(`mon.${mon}`),
-    caps: { mon: 'allow *' },
+    ...trustedCaller(`mon.${mon}`),
     nonce: 0,
     secret: undefined,
-    host: undefined,
     isLocal: true,
     closed: false,
     send,

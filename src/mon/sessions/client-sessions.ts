@@ -169,8 +169,11 @@ export class ClientSessions {
     for (const { what, start, onetime } of body.what.slice(0, 16)) {
       // As in Ceph, a denied subscription is silently ignored (a version query reports the error). Any authenticated client may subscribe
       // to the monmap and the configuration.
-      if (what !== 'monmap' && what !== 'config' && !this.mayRead(session, topicService(what ?? ''))) continue
-      this.#host.subscriptions.subscribe(session, what ?? '', start ?? 0, onetime ?? false, (fsName) => this.#maySeeFs(session, fsName))
+      const isOpen = what === 'monmap' || what === 'config'
+      this.#host.subscriptions.subscribe(session, what ?? '', start ?? 0, onetime ?? false, {
+        isPermitted: () => this.isKeyValid(session) && (isOpen || this.mayRead(session, topicService(what ?? ''))),
+        maySeeFs: (fsName) => this.#maySeeFs(session, fsName),
+      })
     }
     const context = this.#host.readable()
     if (context) this.#host.subscriptions.pushTo(session, context)
@@ -195,6 +198,7 @@ export class ClientSessions {
       get closed() {
         return session.closed
       },
+      confirmKey: () => this.isKeyValid(session),
       send: (type, body, data = EMPTY_BYTES) => {
         session.send(type, body, data.length > 0 ? [data] : undefined)
         if (type !== 'AuthTickets' || this.#ticketHolders.has(session) || session.closed) return

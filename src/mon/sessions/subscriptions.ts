@@ -8,10 +8,14 @@ import type { MonContext, MonService } from '../core/common/service.ts'
 import type { Slices } from '../core/common/sliced.ts'
 import type { ClientSession } from './client-session.ts'
 
-interface Subscription {
+interface SubscriberRights {
+  /** Called once, before the first update. The monitor is then readable, so its keys and capabilities are current. */
+  isPermitted?: (() => boolean) | undefined
+  readonly maySeeFs?: (fsName: string) => boolean
+}
+interface Subscription extends SubscriberRights {
   start: number
   readonly onetime: boolean
-  readonly maySeeFs: ((fsName: string) => boolean) | undefined
 }
 
 const TOPICS_PER_SESSION_MAX = 16
@@ -37,11 +41,11 @@ export class Subscriptions {
     return this.#services.get(topic)
   }
 
-  subscribe(session: ClientSession, topic: string, start: number, onetime: boolean, maySeeFs?: (fsName: string) => boolean): void {
+  subscribe(session: ClientSession, topic: string, start: number, onetime: boolean, rights?: SubscriberRights): void {
     if (!this.#services.has(topic)) return
     let topics = this.#sessions.get(session)
     if (!topics) this.#sessions.set(session, (topics = new Map()))
-    if (topics.size < TOPICS_PER_SESSION_MAX || topics.has(topic)) topics.set(topic, { start, onetime, maySeeFs })
+    if (topics.size < TOPICS_PER_SESSION_MAX || topics.has(topic)) topics.set(topic, { start, onetime, ...rights })
     this.#waiting.add(session)
   }
   /** Gives a session priority, because it has reported something that will change a map. */
@@ -99,6 +103,11 @@ export class Subscriptions {
     subscription: Subscription,
     context: MonContext,
   ): number {
+    if (subscription.isPermitted?.() === false) {
+      topics.delete(topic)
+      return 0
+    }
+    subscription.isPermitted = undefined
     const service = this.#services.get(topic)
     let bytes = 0
     for (let sent = 0; sent < MESSAGES_PER_PUSH_MAX && session.pendingBytes < UNSENT_BYTES_MAX && !session.closed; sent++) {

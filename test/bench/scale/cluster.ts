@@ -1,11 +1,12 @@
 // The control plane of a simulated cluster of any size. Three production monitors run Paxos. Every OSD has its own monitor session, boots,
 // and follows the maps over the production messenger. OSDs run the peering core only for the PGs that a test creates (osd.ts).
-import { type EntityName, entity, fromUtf8, Options, silentLogger, utf8 } from '../../../src/base/mod.ts'
+import { entity, fromUtf8, Options, silentLogger, utf8 } from '../../../src/base/mod.ts'
 import type { Env } from '../../../src/env/mod.ts'
 import { SimWorld } from '../../../src/env/sim/mod.ts'
 import type { OSDMap, Pool } from '../../../src/maps/mod.ts'
 import type { StoreReader } from '../../../src/mon/core/common/service.ts'
 import { MonitorDaemon } from '../../../src/mon/monitor.ts'
+import { trustedCaller } from '../../../src/mon/requests/local-requests.ts'
 import { mkfsMonitor, openMonitorStore } from '../../../src/mon/store/mkfs.ts'
 import { generateKey, MonClient } from '../../../src/msg/mod.ts'
 import { newerMaps } from '../../../src/osd/disk/map-store.ts'
@@ -214,7 +215,7 @@ export class ScaleCluster {
   async order(args: object, input: Uint8Array = new Uint8Array(0)): Promise<string> {
     const { leader } = this
     await new Promise<void>((resolve) => this.#monitors.get(leader)?.env.timers.soon(resolve))
-    const { rc, outs, out } = await leader.handleCommand('client.admin' as EntityName, { mon: 'allow *' }, args, input)
+    const { rc, outs, out } = await leader.handleCommand(trustedCaller('client.admin'), args, input)
     if (rc !== 0) throw new Error(`${JSON.stringify(args)}: ${outs}`)
     return fromUtf8(out)
   }

@@ -30,7 +30,7 @@ function fake(): Fake {
     subscriptions: [],
     gone: [],
     lookupKey: (name) => (caps[name] ? { secret, caps: caps[name] } : undefined),
-    async handleCommand(who, theirCaps, args, data) {
+    async handleCommand({ name: who, caps: theirCaps }, args, data) {
       f.commands.push({ who, caps: theirCaps, args, data })
       if ((args as { prefix: string }).prefix !== 'status') return { rc: -2, outs: 'no such thing', out: data }
       const json = JSON.stringify({ fsid: 'f', health: { status: 'HEALTH_OK' }, quorum_names: ['a', 'b'] })
@@ -63,7 +63,7 @@ describe('the gRPC API', () => {
     handlers.onCutOff = (listener) => {
       cutOff = listener
     }
-    handlers.handleCommand = (_who, _caps, _args, _data, _host, signal) => {
+    handlers.handleCommand = (_caller, _args, _data, signal) => {
       isWaiting = true
       return untilAborted(signal, new Promise(() => {}))
     }
@@ -74,6 +74,20 @@ describe('the gRPC API', () => {
     const unavailable = { reason: { code: 14, details: 'this monitor is out of quorum; try another monitor' } }
     expect(await calls).toMatchObject([unavailable, unavailable])
     await expect.poll(() => handlers.gone).toHaveLength(1)
+  })
+
+  it.each([
+    ['its present capabilities', { secret, caps: { mon: 'allow r' } }, { value: { outs: 'allow r' } }],
+    ['a replaced key', { secret: new Uint8Array(32), caps: {} }, { reason: { code: grpc.status.UNAUTHENTICATED } }],
+  ])('judges a command that has waited for a lease by %s', async (_, changed, outcome) => {
+    const handlers = fake()
+    handlers.handleCommand = (caller, _args, out, signal) => {
+      handlers.lookupKey = () => changed
+      caller.confirmKey?.()
+      return untilAborted(signal, Promise.resolve({ rc: 0, outs: caller.caps['mon'] ?? '', out }))
+    }
+    const c = await client(await serve(handlers))
+    expect(await Promise.allSettled([c.command({ prefix: 'auth ls' })])).toMatchObject([outcome])
   })
 
   it('runs commands and tells the status', async () => {
