@@ -9,6 +9,7 @@ import type { Env } from '../../env/mod.ts'
 import { decodeEncoded, type EncodedMessage, formsOf, isFormOf, type Session } from '../../msg/mod.ts'
 import { mayRead, parseMonCaps, topicService } from '../core/auth/caps.ts'
 import type { Caller, Reply } from '../requests/local-requests.ts'
+import { type LeaseHolder, leaseWait } from './lease-wait.ts'
 import { monApi, type RawRequest } from './messages.ts'
 import { RequestReader } from './request-reader.ts'
 import { keepalive, MESSAGE_BYTES_MAX } from './service.ts'
@@ -23,7 +24,7 @@ interface Identity {
   readonly key: Uint8Array
 }
 
-export interface MonApiHandlers {
+export interface MonApiHandlers extends LeaseHolder {
   lookupKey(
     name: EntityName,
   ): { readonly secret: Uint8Array; readonly pendingSecret?: Uint8Array | undefined; readonly caps: Caps } | undefined
@@ -38,7 +39,7 @@ export interface MonApiHandlers {
   unsubscribe(session: Session): void
 }
 export interface GrpcServerOptions {
-  readonly env: Pick<Env, 'clock' | 'isBackground'>
+  readonly env: Pick<Env, 'clock' | 'timers' | 'isBackground'>
   readonly handlers: MonApiHandlers
   readonly log: Logger
   /** The certificate and key in PEM. Omit them to use plain TCP. */
@@ -64,6 +65,7 @@ export async function serveMonApi(options: GrpcServerOptions): Promise<MonApiSer
     return [secret, pendingSecret].flatMap(formsOf)
   })
   const subscribers = new Set<Subscriber>()
+  const untilLease = leaseWait(handlers, env.timers)
 
   // grpc-js throws for a status text with an unpaired surrogate.
   const refuse = (code: number, message: string): Partial<ServiceError> => ({ code, details: message.toWellFormed(), message })
@@ -74,10 +76,11 @@ export async function serveMonApi(options: GrpcServerOptions): Promise<MonApiSer
     for (const subscriber of [...subscribers]) subscriber.fail(status)
   })
   /** @throws a gRPC status if authentication fails. */
-  const identify = (
+  const identify = async (
     path: string,
     call: { metadata: import('@grpc/grpc-js').Metadata; request: RawRequest<unknown>; getPeer(): string },
-  ): Identity => {
+  ): Promise<Identity> => {
+    await untilLease()
     const header = (name: string): string => String(call.metadata.get(name)[0] ?? '')
     const signed = {
       entity: header(HEADERS.entity),
@@ -133,7 +136,7 @@ export async function serveMonApi(options: GrpcServerOptions): Promise<MonApiSer
   const unary =
     <Q, R>(path: string, serve: (identity: Identity, request: Q) => Promise<R>) =>
     (call: ServerUnaryCall<RawRequest<Q>, R>, reply: sendUnaryData<R>): void => {
-      const answer = async (): Promise<R> => serve(identify(path, call), call.request.decode())
+      const answer = async (): Promise<R> => serve(await identify(path, call), call.request.decode())
       answer().then(
         (value) => reply(null, value),
         (error) => reply(failure(error), null),
@@ -157,9 +160,10 @@ export async function serveMonApi(options: GrpcServerOptions): Promise<MonApiSer
       const status = JSON.parse(json) as { fsid?: string; health?: { status?: string }; quorum_names?: string[] }
       return { fsid: status.fsid ?? '', health: status.health?.status ?? '', quorum: status.quorum_names ?? [], json }
     }),
-    subscribeMaps: (call: ServerWritableStream<RawRequest<pb.SubscribeRequest>, object>) => {
+    subscribeMaps: async (call: ServerWritableStream<RawRequest<pb.SubscribeRequest>, object>) => {
       try {
-        const identity = identify(monApi.subscribeMaps.path, call)
+        const identity = await identify(monApi.subscribeMaps.path, call)
+        if (call.cancelled) return
         const { who, host } = identity
         const what = call.request.decode().what.map((w) => ({ topic: w.what ?? '', start: w.start ?? 0, onetime: w.onetime ?? false }))
         const unknown = what.find((w) => !TOPICS.has(w.topic))

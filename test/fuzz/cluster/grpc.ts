@@ -75,6 +75,8 @@ export const target: Target<Call> = async (harness) => {
   /** Of the last command. A cancelled call leaves it running. */
   let running: Promise<unknown> = Promise.resolve()
   const handlers: MonApiHandlers = {
+    isReadable: true,
+    onProgress: () => {},
     lookupKey: (name) => (Object.hasOwn(CAPS, name) ? { secret: KEY, caps: { mon: CAPS[name]! } } : daemon.lookupKey(name)),
     handleCommand(...args) {
       // Some commands wait for OSDs.

@@ -29,6 +29,8 @@ function fake(): Fake {
     commands: [],
     subscriptions: [],
     gone: [],
+    isReadable: true,
+    onProgress: () => {},
     lookupKey: (name) => (caps[name] ? { secret, caps: caps[name] } : undefined),
     async handleCommand({ name: who, caps: theirCaps }, args, data) {
       f.commands.push({ who, caps: theirCaps, args, data })
@@ -41,7 +43,10 @@ function fake(): Fake {
   }
   return f
 }
-async function serve(handlers: MonApiHandlers, options: { keepaliveMs?: number } = {}): Promise<{ host: string; port: number }> {
+async function serve(
+  handlers: MonApiHandlers,
+  options: { keepaliveMs?: number; env?: typeof env } = {},
+): Promise<{ host: string; port: number }> {
   const server = await createGrpcServer({ env, at: { host: '127.0.0.1', port: 0 }, handlers, log: silentLogger, ...options })
   stops.push(() => server.close())
   return server.endpoint
@@ -88,6 +93,42 @@ describe('the gRPC API', () => {
     }
     const c = await client(await serve(handlers))
     expect(await Promise.allSettled([c.command({ prefix: 'auth ls' })])).toMatchObject([outcome])
+  })
+
+  it('waits for a lease before it judges a new key, and keeps no subscriber that has left meanwhile', async () => {
+    const current = fake()
+    let progress = (): void => {}
+    let hasLease = false
+    let calls = 0
+    const handlers: MonApiHandlers = {
+      ...current,
+      get isReadable() {
+        calls++
+        return hasLease
+      },
+      onProgress(listener) {
+        progress = listener
+      },
+      lookupKey: (name) => (hasLease ? current.lookupKey(name) : undefined),
+    }
+    const c = await client(await serve(handlers, { env: { ...env, timers: { ...env.timers, after: () => ({ cancel() {} }) } } }))
+    const leaving = new AbortController()
+    const left = Array.fromAsync(c.subscribeMaps([{ what: 'config', start: 0 }], leaving.signal)).catch(() => {})
+    await until(() => calls === 1)
+    leaving.abort()
+    await left
+    const status = c.status()
+    void Array.fromAsync(c.subscribeMaps([{ what: 'osdmap', start: 0 }])).catch(() => {})
+    await until(() => calls === 3)
+    hasLease = true
+    progress()
+    expect(await status).toMatchObject({ fsid: 'f' })
+    expect(current.subscriptions.map(({ topic }) => topic)).toEqual(['osdmap'])
+  })
+
+  it('refuses a wrong key although the monitor gets no lease', async () => {
+    const c = await client(await serve({ ...fake(), isReadable: false }), 'client.admin', new Uint8Array(32))
+    await expect(c.status()).rejects.toMatchObject({ code: grpc.status.UNAUTHENTICATED })
   })
 
   it('runs commands and tells the status', async () => {
