@@ -83,7 +83,7 @@ const printedCommand = (server: RunningServer): Promise<string> =>
       .errors()
       .split('\n')
       .find((one) => one.includes('holds the backups of another store'))
-    const { message } = JSON.parse(line ?? server.errors())
+    const { message } = JSON.parse(line ?? expect.unreachable(server.errors()))
     return message.slice(message.indexOf('sepiola backup restore'))
   })
 const paste = (command: string) =>

@@ -1,5 +1,5 @@
 // Delays calls until the monitor holds a lease, because a monitor without a lease may not know a new key or capability yet.
-import type { Timers } from '../../env/mod.ts'
+import { type Timers, withDeadline } from '../../env/mod.ts'
 
 /** After this time, a call is authenticated by what the monitor knows, so a caller without a valid key never waits for a quorum. */
 const WAIT_MS = 1000
@@ -19,10 +19,8 @@ export function leaseWait(monitor: LeaseHolder, timers: Timers): () => Promise<v
   return async () => {
     if (monitor.isReadable) return
     const { promise, resolve } = Promise.withResolvers<void>()
-    const timer = timers.after(WAIT_MS, resolve)
     waiting.add(resolve)
-    await promise
+    await withDeadline(timers, { ms: WAIT_MS }, promise)
     waiting.delete(resolve)
-    timer.cancel()
   }
 }
