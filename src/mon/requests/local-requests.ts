@@ -83,5 +83,6 @@ export function forwardedLog(mon: string, lines: ReturnType<LogService['takeOutg
   if (lines.length === 0) return undefined
   const entries = lines.map(({ name, ...line }) => ({ who: name, ...line }))
   const message = encodeMessage('ClusterLog', { entries, lastSeq: lines.at(-1)?.seq ?? 0 })
-  return { tid: 0, from: `mon.${mon}`, caps: { mon: 'allow *' }, ...message }
+  const { name: from, caps } = trustedCaller(`mon.${mon}`)
+  return { tid: 0, from, caps, ...message }
 }
