@@ -17,6 +17,8 @@ export interface ClusterInfo {
   readonly version: string
   /** The ID of the S3 user with whose key the dashboard browses the buckets. */
   readonly s3Admin: string
+  /** That user's access key, which is its name for `mc`. */
+  readonly s3AdminKey: string
 }
 
 /** The path to which an identity provider sends the browser, as in MinIO's console, and the view that receives its response. */

@@ -61,6 +61,7 @@ export class Api {
       hasFaults: host.settings.faults ?? true,
       version,
       s3Admin: adminUidOf(host.layout().s3),
+      s3AdminKey: host.layout().s3.accessKeyId,
     }
     this.#sessions = new Sessions(this.#facts.fsid)
   }

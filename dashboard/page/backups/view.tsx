@@ -1,6 +1,6 @@
 // The backups view: the latest backup to each target, a later attempt that has not succeeded, and the schedule.
 import type { BackupStatus } from '../../../src/backup/status-type.ts'
-import { ask, Badge, Card, CommandLine, formatBytes, formatDate, formatDuration, Loaded, Table, useFetched } from '../kit/mod.ts'
+import { ask, Badge, Card, Equivalent, formatBytes, formatDate, formatDuration, Loaded, pasteable, Table, useFetched } from '../kit/mod.ts'
 import { latest } from '../live/store.ts'
 import { text } from './texts.ts'
 
@@ -48,14 +48,14 @@ export function BackupsView() {
   const ofLatest = (show: (backup: NonNullable<BackupStatus['latest']>) => string) => (row: BackupStatus) =>
     row.latest ? show(row.latest) : '–'
   return (
-    <Card title={text.title} actions={<CommandLine words={WORDS} />}>
+    <Card title={text.title} actions={<Equivalent to={[{ words: WORDS }]} />}>
       <Loaded from={status}>
         {(rows) => (
           <Table
             label={text.title}
             rows={rows}
             rowKey={({ repository, target }) => repository || target}
-            empty={text.none}
+            empty={pasteable(text.none)}
             columns={[
               { title: text.target, cell: ({ target }) => <span class="name">{target}</span> },
               { title: text.state, cell: (row) => <State row={row} /> },

@@ -2,10 +2,8 @@
 import { signal } from '@preact/signals'
 import { get, type Query, useFetched } from '../kit/mod.ts'
 
-export interface Command {
-  readonly program?: string
-  readonly words: readonly string[]
-}
+export type { Command } from '../../contract/printed-commands.ts'
+
 export interface Item {
   readonly browser: 'buckets' | 'files' | 'objects'
   /** Identifies the item in its browser's routes. */

@@ -2,7 +2,7 @@
 import './clients.css'
 import { useEffect, useState } from 'preact/hooks'
 import type { Clients, Listing } from '../../contract/clients.ts'
-import { Badge, Card, type Column, CommandLine, formatDate, Notice, Table } from '../kit/mod.ts'
+import { Badge, Card, type Column, Equivalent, formatDate, Notice, Table } from '../kit/mod.ts'
 import { listen } from '../live/listen.ts'
 import { Connecting } from '../live/status.tsx'
 import { text } from './texts.ts'
@@ -11,7 +11,7 @@ function Section<Row>(props: { name: keyof Clients; listing: Listing<Row>; comma
   const { title, about } = text.sections[props.name]
   const { rows, problems, isCut } = props.listing
   return (
-    <Card title={title} actions={<CommandLine words={props.command.split(' ')} />}>
+    <Card title={title} actions={<Equivalent to={[{ words: props.command.split(' ') }]} />}>
       <p class="muted">{about}</p>
       {problems.length > 0 && <Notice tone="warn">{[text.incomplete, ...problems].join('\n')}</Notice>}
       {rows.length + problems.length === 0 && <p>{text.none}</p>}

@@ -1,6 +1,20 @@
 // The disks view: each OSD's disk with its machine and use, and the commands for an OSD that is down.
 import type { DiskRow } from '../../../src/base/commands/machine-types.ts'
-import { ask, Badge, Card, type Column, CommandLine, formatBytes, isServer, Loaded, Meter, session, Table, useFetched } from '../kit/mod.ts'
+import {
+  ask,
+  Badge,
+  Card,
+  type Column,
+  CommandLine,
+  Equivalent,
+  formatBytes,
+  isServer,
+  Loaded,
+  Meter,
+  session,
+  Table,
+  useFetched,
+} from '../kit/mod.ts'
 import { latest } from '../live/store.ts'
 import { text } from './texts.ts'
 
@@ -65,7 +79,7 @@ export function DisksView() {
     <Loaded from={disks}>
       {(rows) => (
         <>
-          <Card title={text.title} actions={<CommandLine words={['disk', 'ls']} />}>
+          <Card title={text.title} actions={<Equivalent to={[{ words: ['disk', 'ls'] }]} />}>
             <Table label={text.title} columns={columns()} rows={rows} rowKey={({ osd }) => osd} empty={text.none} />
           </Card>
           {rows.map((row) => !row.up && <DownDisk key={row.osd} row={row} />)}

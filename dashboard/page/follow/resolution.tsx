@@ -1,6 +1,6 @@
 // The first two sections: the metadata records that an interface reads, and the data objects. Any of them can be selected for tracing.
 import type { DataObject, DataPath, ObjectPosition } from '../../contract/follow.ts'
-import { Badge, CommandLine, formatBytes, formatDuration, href } from '../kit/mod.ts'
+import { Badge, Equivalent, formatBytes, formatDuration, href } from '../kit/mod.ts'
 import { PathSection } from './section.tsx'
 import { text } from './texts/resolution.ts'
 
@@ -36,7 +36,7 @@ export const LookupSteps = ({ dataPath, chosen, onChoose }: Choice) => (
         </li>
       ))}
     </ol>
-    <CommandLine words={locateWords(dataPath)} />
+    <Equivalent to={[{ words: locateWords(dataPath) }]} />
   </PathSection>
 )
 

@@ -4,6 +4,7 @@ import { useEffect, useErrorBoundary, useRef } from 'preact/hooks'
 import {
   adminActions,
   Badge,
+  CommandsSwitch,
   checkSession,
   Empty,
   type FetchState,
@@ -68,6 +69,7 @@ function Frame({ name }: { name: string }) {
           <h1 ref={heading} tabIndex={-1}>
             {title}
           </h1>
+          <CommandsSwitch />
           {s3User ? (
             <Badge>
               <span class="name">{s3User.name}</span>

@@ -1,7 +1,9 @@
 // The calls of the identity views. They are the operations of MinIO's admin API, so each button does what its `mc admin` command does.
 import { signal } from '@preact/signals'
 import type { AdminRequest } from '../../contract/identities.ts'
-import { type FetchState, may, post, useFetched } from '../kit/mod.ts'
+import { INPUT_FILE, MC_ALIAS } from '../../contract/printed-commands.ts'
+import { type FetchState, may, post, type Step, useFetched } from '../kit/mod.ts'
+import { text } from './texts.ts'
 
 type Query = AdminRequest['query']
 export type Status = 'enabled' | 'disabled'
@@ -53,20 +55,30 @@ export function useLabels(kind: Kind): FetchState<Map<string, string>> {
   return useFetched(load, [kind], changes.value)
 }
 
-/** A change, with the arguments of the equivalent `mc` command. */
-export interface Step {
-  readonly words: readonly string[]
-  perform(): Promise<unknown>
-}
-export const step = (command: string, names: readonly string[], perform: Step['perform']): Step => ({
-  words: ['admin', ...command.split(' '), 'ALIAS', ...names],
+/** A change, with the equivalent `mc admin` command. @param input the document that the command reads from INPUT_FILE. */
+export const step = (command: string, names: readonly string[], perform: Step['perform'], input?: string): Step => ({
+  program: 'mc',
+  words: ['admin', ...command.split(' '), MC_ALIAS, ...names],
+  input,
   perform,
+})
+
+/** The command asks for the secret key, which thus stays off the screen and out of the shell's history. */
+export const savedUser = (accessKey: string, secretKey: string, status: Status): Step => ({
+  ...step('user add', [accessKey], () => change('PUT add-user', { accessKey }, { secretKey, status })),
+  what: text.steps.user(accessKey),
+})
+
+export const savedPolicy = (name: string, document: string): Step => ({
+  ...step('policy create', [name, INPUT_FILE], () => change('PUT add-canned-policy', { name }, document), document),
+  what: text.steps.policy(name),
 })
 
 export function attachment(isAdded: boolean, policy: string, kind: 'user' | 'group', name: string): Step {
   const verb = isAdded ? 'attach' : 'detach'
   const body = { policies: [policy], [kind]: name }
-  return step(`policy ${verb}`, [policy, `--${kind}`, name], () => change(`POST idp/builtin/policy/${verb}`, {}, body))
+  const perform = () => change(`POST idp/builtin/policy/${verb}`, {}, body)
+  return { ...step(`policy ${verb}`, [policy, `--${kind}`, name], perform), what: text.steps[verb](policy) }
 }
 
 /** Without members, it creates or deletes the group. */

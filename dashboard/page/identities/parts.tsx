@@ -1,8 +1,8 @@
 // The parts that the views of users, groups and policies share.
 import type { ComponentChildren } from 'preact'
-import { Badge, Card, href, Loaded, may, route, Table } from '../kit/mod.ts'
+import { Badge, Card, href, Loaded, may, route, type Step, Table } from '../kit/mod.ts'
 import { FormButton, type FormProps, type Input, type Values } from '../manage/form.tsx'
-import { attachment, type Kind, mayList, type Step, useLabels } from './calls.ts'
+import { attachment, type Kind, mayList, useLabels } from './calls.ts'
 import { text } from './texts.ts'
 
 /** A form that runs its steps in order. It is hidden unless the session has the admin: action in `needs`. */
@@ -11,11 +11,7 @@ export function Change<Name extends string = never>({
   steps,
   ...form
 }: Omit<FormProps<Name>, 'commands'> & { needs: string; steps(values: Values<Name>): readonly Step[] }) {
-  async function perform(values: Values<Name>): Promise<void> {
-    for (const one of steps(values)) await one.perform()
-  }
-  if (!may(needs)) return null
-  return <FormButton {...form} program="mc" commands={(values) => steps(values).map(({ words }) => words)} perform={perform} />
+  return may(needs) ? <FormButton {...form} commands={steps} /> : null
 }
 
 export const chosenName = (): string | null => route.value.params.get('name')

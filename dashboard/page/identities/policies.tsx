@@ -2,7 +2,7 @@
 import { policyForBucket } from '../../contract/policies.ts'
 import { Badge, Card, Facts, go, Loaded } from '../kit/mod.ts'
 import { SelectionCards } from '../manage/selection.tsx'
-import { change, step, useRead } from './calls.ts'
+import { change, savedPolicy, step, useRead } from './calls.ts'
 import { Change, chosenName, NameLinks, NameList } from './parts.tsx'
 import { text } from './texts.ts'
 
@@ -10,8 +10,6 @@ const SAMPLE = policyForBucket('BUCKET', 'read-write')
 
 const pretty = (document: object): string => JSON.stringify(document, null, 2)
 const documentInput = (document: object) => ({ label: text.document, first: pretty(document), rows: 19 })
-const save = (name: string, document: string) =>
-  step('policy create', [name, 'FILE'], () => change('PUT add-canned-policy', { name }, document))
 
 function Holders({ policy }: { policy: string }) {
   const found = useRead<{ policyMappings: Record<'users' | 'groups', string[] | null>[] }>('idp/builtin/policy-entities', { policy })
@@ -45,7 +43,7 @@ const Policy = ({ name }: { name: string }) => (
                 title={text.editPolicy}
                 submit={text.save}
                 inputs={{ document: documentInput(stored) }}
-                steps={({ document }) => [save(name, document)]}
+                steps={({ document }) => [savedPolicy(name, document)]}
               />
               <Change
                 needs="DeletePolicy"
@@ -71,7 +69,7 @@ const newPolicy = (taken: readonly string[]) => (
     submit={text.create}
     class="primary"
     inputs={{ name: { label: text.name, taken }, document: { ...documentInput(SAMPLE), hint: text.sampleHint } }}
-    steps={({ name, document }) => [save(name, document)]}
+    steps={({ name, document }) => [savedPolicy(name, document)]}
     onDone={({ name }) => go('policies', { name })}
   />
 )

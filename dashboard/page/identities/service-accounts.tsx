@@ -1,6 +1,7 @@
 // The service accounts of one user: further keys with that user's permissions, which a policy and an expiry can limit.
 import { useState } from 'preact/hooks'
-import { Badge, Card, CopyButton, Dialog, Facts, formatDate, Loaded, Notice, Table } from '../kit/mod.ts'
+import { INPUT_FILE } from '../../contract/printed-commands.ts'
+import { Badge, Card, CopyButton, Dialog, Facts, formatDate, Loaded, Notice, session, Table } from '../kit/mod.ts'
 import { change, step, useRead } from './calls.ts'
 import { Change, State } from './parts.tsx'
 import { text } from './texts.ts'
@@ -38,11 +39,13 @@ function NewAccount({ user }: { user: string }) {
   const [created, setCreated] = useState<Credentials>()
   function create({ name, days, policy }: Readonly<Record<'name' | 'days' | 'policy', string>>) {
     const expiration = days ? new Date(Date.now() + Math.min(Math.abs(Number(days)), DAYS_MAX) * DAY_MS).toISOString() : undefined
-    const flags = Object.entries({ '--name': name, '--expiry': expiration, '--policy': policy.trim() && 'FILE' })
-    return step('user svcacct add', [user || 'ROOT_USER', ...flags.flatMap(([flag, value]) => (value ? [flag, value] : []))], async () => {
+    const flags = Object.entries({ '--name': name, '--expiry': expiration, '--policy': policy.trim() && INPUT_FILE })
+    const names = [user || (session.value?.cluster?.s3AdminKey ?? ''), ...flags.flatMap(([flag, value]) => (value ? [flag, value] : []))]
+    async function perform(): Promise<void> {
       const fields = { targetUser: user, name, expiration, policy: policyOf(policy) }
       setCreated((await change<{ credentials: Credentials }>('PUT add-service-account', {}, fields)).credentials)
-    })
+    }
+    return step('user svcacct add', names, perform, policy.trim() || undefined)
   }
   return (
     <>
@@ -77,7 +80,12 @@ function Details({ account: { accessKey, accountStatus, impliedPolicy } }: { acc
   const isEnabled = accountStatus === 'on'
   const turn = isEnabled ? 'disable' : 'enable'
   const edit = (policy: string) =>
-    step('user svcacct edit', [accessKey, '--policy', 'FILE'], () => update(accessKey, { newPolicy: policyOf(policy) }))
+    step(
+      'user svcacct edit',
+      [accessKey, '--policy', INPUT_FILE],
+      () => update(accessKey, { newPolicy: policyOf(policy) }),
+      policy.trim() || '{}',
+    )
   return (
     <Loaded from={info}>
       {({ policy }) => (

@@ -1,14 +1,12 @@
 // The users of `mc admin user`, with their policies, groups and service accounts. #/users?name=NAME
 import { Card, go, href, Loaded, may, Table } from '../kit/mod.ts'
 import { SelectionCards } from '../manage/selection.tsx'
-import { attachment, change, labelOf, membership, type Status, step, type UserInfo, useLabels, useRead } from './calls.ts'
+import { attachment, change, labelOf, membership, savedUser, step, type UserInfo, useLabels, useRead } from './calls.ts'
 import { ATTACHMENT, AttachedPolicies, Change, choiceOf, chosenName, MEMBERSHIP, NameLink, NameLinks, Related, State } from './parts.tsx'
 import { ServiceAccounts } from './service-accounts.tsx'
 import { text } from './texts.ts'
 
 const secretInput = () => ({ label: text.secretKey, hint: text.secretHint, isSecret: true })
-const save = (accessKey: string, secretKey: string, status: Status) =>
-  step('user add', [accessKey, 'SECRET'], () => change('PUT add-user', { accessKey }, { secretKey, status }))
 
 function NewUser({ taken }: { taken: readonly string[] }) {
   const policy = { ...choiceOf('policies', useLabels('policies')), hint: text.policyHint, isOptional: true, isShown: () => may(ATTACHMENT) }
@@ -19,7 +17,10 @@ function NewUser({ taken }: { taken: readonly string[] }) {
       submit={text.create}
       class="primary"
       inputs={{ name: { label: text.name, hint: text.userHint, taken }, secret: secretInput(), policy }}
-      steps={({ name, secret, policy }) => [save(name, secret, 'enabled'), ...(policy ? [attachment(true, policy, 'user', name)] : [])]}
+      steps={({ name, secret, policy }) => [
+        savedUser(name, secret, 'enabled'),
+        ...(policy ? [attachment(true, policy, 'user', name)] : []),
+      ]}
       onDone={({ name }) => go('users', { name })}
     />
   )
@@ -68,7 +69,7 @@ function User({ name, info: { status, memberOf = [], signOnName, granted, attach
               title={text.changeSecret}
               warning={text.askSecret}
               inputs={{ secret: secretInput() }}
-              steps={({ secret }) => [save(name, secret, status)]}
+              steps={({ secret }) => [savedUser(name, secret, status)]}
             />
           )}
           <Change

@@ -1,6 +1,7 @@
 // The client of the dashboard's API, and its session. Paths are relative to api/.
 import { signal } from '@preact/signals'
 import type { CommandOutcome } from '../../contract/commands.ts'
+import { withFolder } from '../../contract/printed-commands.ts'
 import {
   type ErrorResponse,
   type SessionState,
@@ -21,7 +22,7 @@ export class ApiError extends Error {
   readonly status: number
   readonly code: string | undefined
   constructor(status: number, { error, code }: ErrorResponse) {
-    super(error)
+    super(pasteable(error))
     this.status = status
     this.code = code
   }
@@ -30,6 +31,8 @@ export class ApiError extends Error {
 const token = stored<string>('token', '')
 /** Undefined until the server has responded. */
 export const session = signal<SessionState>()
+/** Makes the commands that a message quotes work in any directory. */
+export const pasteable = (message: string): string => withFolder(message, session.peek()?.cluster?.dir)
 const signedOut = (): SessionState => ({ hasCluster: true, hasRootUser: session.peek()?.hasRootUser })
 
 export function search(query: Query): string {
@@ -69,7 +72,7 @@ export async function post<T>(path: string, body: object = {}, signal?: AbortSig
 }
 
 function succeeded(outcome: CommandOutcome): CommandOutcome {
-  if (outcome.code !== 0) throw new Error((outcome.err || outcome.out).replace(/^sepiola: /, ''))
+  if (outcome.code !== 0) throw new Error(pasteable((outcome.err || outcome.out).replace(/^sepiola: /, '')))
   return outcome
 }
 

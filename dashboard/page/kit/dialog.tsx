@@ -1,6 +1,7 @@
 // Dialog: a native modal dialog, which traps the focus and restores it on close. It is open while it is rendered.
 import type { ComponentChildren } from 'preact'
 import { useId, useLayoutEffect, useRef } from 'preact/hooks'
+import { CommandsSwitch } from './commands.tsx'
 import { kitText } from './texts.ts'
 
 export function Dialog(props: { title: string; isWide?: boolean; onClose(): void; children: ComponentChildren }) {
@@ -9,7 +10,8 @@ export function Dialog(props: { title: string; isWide?: boolean; onClose(): void
   useLayoutEffect(() => {
     const dialog = ref.current as HTMLDialogElement
     dialog.showModal()
-    dialog.querySelector<HTMLElement>('input, select, textarea')?.focus()
+    const first = dialog.querySelector<HTMLElement>('input, select, textarea') ?? dialog.querySelector<HTMLElement>('.dialog-close')
+    first?.focus()
     return () => dialog.close()
   }, [])
   return (
@@ -21,7 +23,8 @@ export function Dialog(props: { title: string; isWide?: boolean; onClose(): void
     >
       <div class="card-head">
         <h2 id={id}>{props.title}</h2>
-        <button type="button" class="quiet" aria-label={kitText.close} onClick={props.onClose}>
+        <CommandsSwitch />
+        <button type="button" class="quiet dialog-close" aria-label={kitText.close} onClick={props.onClose}>
           ×
         </button>
       </div>

@@ -3,7 +3,7 @@ import './log.css'
 import { computed } from '@preact/signals'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { LEVELS, type Line } from '../../contract/recording.ts'
-import { Badge, Card, CommandLine, Empty, Field, Segmented } from '../kit/mod.ts'
+import { Badge, Card, Empty, Equivalent, Field, Segmented } from '../kit/mod.ts'
 import { Connecting } from '../live/status.tsx'
 import { latest, lines, moment } from '../live/store.ts'
 import { formatMoment } from '../live/time-bar.tsx'
@@ -50,7 +50,7 @@ function Lines({ matches }: { matches(line: Line): boolean }) {
           <input type="checkbox" checked={!held} onChange={() => hold(held ? undefined : lines.value)} />
           {text.follow}
         </label>
-        <CommandLine words={['-w']} />
+        <Equivalent to={[{ words: ['-w'] }]} />
       </div>
     </>
   )

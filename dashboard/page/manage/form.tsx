@@ -1,6 +1,6 @@
-// FormButton: opens a dialog with a few fields, and shows the resulting command as they are filled in.
+// FormButton: opens a dialog with a few fields, whose values become the commands of its button.
 import { useState } from 'preact/hooks'
-import { Action, Dialog, Field } from '../kit/mod.ts'
+import { Action, Dialog, Field, type Step } from '../kit/mod.ts'
 import { text } from './texts.ts'
 
 export type Values<Name extends string> = Readonly<Record<Name, string>>
@@ -31,10 +31,8 @@ export interface FormProps<Name extends string> {
   /** What will be lost. */
   readonly warning?: string
   readonly class?: string
-  commands(values: Values<Name>): readonly (readonly string[])[]
-  /** Default: sepiola. The server cannot run another program's commands, so they need `perform`. */
-  readonly program?: string
-  perform?(values: Values<Name>): Promise<unknown>
+  /** Returns steps, or the words of `sepiola` commands. */
+  commands(values: Values<Name>): readonly (Step | readonly string[])[]
   onDone?(values: Values<Name>): void
 }
 
@@ -68,8 +66,7 @@ function Form<Name extends string>(props: FormProps<Name>) {
   const [values, setValues] = useState(
     () => Object.fromEntries(inputs.map(([name, { first = '' }]) => [name, String(first)])) as Values<Name>,
   )
-  const { perform } = props
-  const [words = [], ...andThen] = props.commands(values)
+  const [first = [], ...andThen] = props.commands(values)
   return (
     <form class="stack">
       {inputs
@@ -84,10 +81,8 @@ function Form<Name extends string>(props: FormProps<Name>) {
         submits
         label={props.submit ?? props.title}
         tone={props.warning ? 'danger' : 'primary'}
-        words={words}
+        {...('words' in first ? first : { words: first })}
         andThen={andThen}
-        program={props.program}
-        perform={perform && (() => perform(values))}
         onDone={() => props.onDone?.(values)}
       />
     </form>

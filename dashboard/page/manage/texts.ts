@@ -107,7 +107,7 @@ export const text = texts(
     removeKey: (key: string) => `Applications that use the key ${key} will lose access.`,
     removeUser: (name: string) => `Applications that authenticate as “${name}” will lose access.`,
     firstUser:
-      'The Buckets view accesses S3 as this user, with the key that “sepiola up” prints. The view stops working if you remove that key or suspend the user.',
+      'The Buckets view accesses S3 as this user, with the key that the cluster was started with. The view stops working if you remove that key or suspend the user.',
     ofGateways:
       'The S3 gateways find this pool by name. If you rename or remove it, they lose the users, buckets or objects that it stores.',
     ofCluster: 'Required by the cluster',
@@ -216,7 +216,7 @@ export const text = texts(
     caps: '权限',
     removeKey: (key) => `使用密钥 ${key} 的程序将被拒绝。`,
     removeUser: (name) => `以“${name}”身份访问的程序将被拒绝。`,
-    firstUser: '存储桶视图以此用户的身份访问，使用“sepiola up”输出的密钥。删除该密钥或停用此用户后，该视图将无法使用。',
+    firstUser: '存储桶视图以此用户的身份访问，使用集群启动时的密钥。删除该密钥或停用此用户后，该视图将无法使用。',
     ofGateways: 'S3 网关按名称查找此存储池。重命名或删除它之后，网关将找不到其中的用户、存储桶或对象。',
     ofCluster: '集群依赖此用户',
   },

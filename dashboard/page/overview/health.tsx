@@ -1,6 +1,6 @@
 // The health card: each check's summary from the monitors, its explanation, and the suggested commands.
 import type { HealthCheck, Picture } from '../../contract/live.ts'
-import { Action, Badge, Card, CommandLine, hasFaults, href, language } from '../kit/mod.ts'
+import { Action, Badge, Card, CommandLine, hasFaults, href, language, pasteable } from '../kit/mod.ts'
 import { HealthBadge } from '../live/status.tsx'
 import { isPast } from '../live/store.ts'
 import { healthOf, healthTones } from '../live/tones.ts'
@@ -26,14 +26,15 @@ function Check({ check, picture }: { check: HealthCheck; picture: Picture }) {
   return (
     <div class={`overview-check stack tight tone-${tone}`}>
       <h3>
-        <Badge tone={tone}>{check.code}</Badge> <span lang="en">{check.summary}</span> {check.isMuted && <Badge>{text.muted}</Badge>}
+        <Badge tone={tone}>{check.code}</Badge> <span lang="en">{pasteable(check.summary)}</span>{' '}
+        {check.isMuted && <Badge>{text.muted}</Badge>}
       </h3>
       {trouble && <p class="muted">{advices[trouble][language.value]}</p>}
       {trouble && <Remedies remedies={remediesOf(trouble, picture, check)} />}
       {check.detail.length > 0 && (
         <details>
           <summary>{text.details}</summary>
-          <pre lang="en">{check.detail.join('\n')}</pre>
+          <pre lang="en">{pasteable(check.detail.join('\n'))}</pre>
         </details>
       )}
     </div>

@@ -1,6 +1,6 @@
 // The details of one PG: its states, its OSDs, scrub findings and actions.
 import { NO_OSD, type Pg, type Pool } from '../../contract/live.ts'
-import { Action, ask, CommandLine, Facts, formatBytes, formatNumber, href, Loaded, Notice, useFetched } from '../kit/mod.ts'
+import { Action, ask, Equivalent, Facts, formatBytes, formatNumber, href, Loaded, Notice, useFetched } from '../kit/mod.ts'
 import { LiveOnly } from '../live/live-only.tsx'
 import { StateBadge } from './legend.tsx'
 import { stateTexts } from './state-texts.ts'
@@ -30,7 +30,7 @@ export function Findings({ pg }: { pg: Pg }) {
           inconsistents.length > 0 && <Notice tone="warn">{inconsistents.slice(0, FINDINGS_MAX).map(findingText).join('\n')}</Notice>
         }
       </Loaded>
-      <CommandLine words={words} />
+      <Equivalent to={[{ words }]} />
     </>
   )
 }

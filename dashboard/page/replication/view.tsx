@@ -1,6 +1,19 @@
 // The replication view: the backlog of each destination, the failed versions, and the registered targets.
 import type { ReplicationStatus } from '../../../src/rgw/service/admin/replication-status.ts'
-import { Action, ask, Badge, Card, CommandLine, formatBytes, formatDuration, formatNumber, Loaded, Table, useFetched } from '../kit/mod.ts'
+import {
+  Action,
+  ask,
+  Badge,
+  Card,
+  Equivalent,
+  formatBytes,
+  formatDuration,
+  formatNumber,
+  Loaded,
+  pasteable,
+  Table,
+  useFetched,
+} from '../kit/mod.ts'
 import { latest } from '../live/store.ts'
 import { text } from './texts.ts'
 
@@ -60,7 +73,7 @@ function Replication() {
   const failing = Map.groupBy(status.value?.filter(({ failed }) => failed > 0) ?? [], ({ bucket }) => bucket)
   return (
     <>
-      <Card title={text.destinations} actions={<CommandLine words={['replication', 'status']} />}>
+      <Card title={text.destinations} actions={<Equivalent to={[{ words: ['replication', 'status'] }]} />}>
         <Loaded from={status}>
           {(rows) => (
             <Table
@@ -88,14 +101,14 @@ function Replication() {
       {[...failing].map(([bucket, rows]) => (
         <Failures key={bucket} bucket={bucket} count={rows.reduce((sum, { failed }) => sum + failed, 0)} onRetry={status.reload} />
       ))}
-      <Card title={text.targets} actions={<CommandLine words={['replication', 'target', 'list']} />}>
+      <Card title={text.targets} actions={<Equivalent to={[{ words: ['replication', 'target', 'list'] }]} />}>
         <Loaded from={targets}>
           {(rows) => (
             <Table
               label={text.targets}
               rows={rows}
               rowKey={(row) => row.name}
-              empty={text.noTargets}
+              empty={pasteable(text.noTargets)}
               columns={[
                 { title: text.name, cell: (row) => name(row.name) },
                 { title: text.endpoint, cell: ({ endpoint }) => name(endpoint) },

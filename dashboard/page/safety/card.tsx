@@ -6,7 +6,20 @@ import type { Safety } from '../../../cluster/safety/types.ts'
 import { recencyOf } from '../../../src/backup/recency.ts'
 import type { BackupStatus } from '../../../src/backup/status-type.ts'
 import type { Picture } from '../../contract/live.ts'
-import { Action, ask, Card, CommandLine, formatBytes, formatDate, formatDuration, get, href, type Tone, useFetched } from '../kit/mod.ts'
+import {
+  Action,
+  ask,
+  Card,
+  CommandLine,
+  formatBytes,
+  formatDate,
+  formatDuration,
+  get,
+  href,
+  pasteable,
+  type Tone,
+  useFetched,
+} from '../kit/mod.ts'
 import { Connecting } from '../live/status.tsx'
 import { isLost, latest } from '../live/store.ts'
 import { text as liveText } from '../live/texts.ts'
@@ -128,7 +141,7 @@ const Item = ({ title, tone, value, notes, next }: Finding & { title: string }) 
       <strong>{value}</strong>
       {notes.filter(Boolean).map((note) => (
         <small key={note} class="name">
-          {note}
+          {pasteable(String(note))}
         </small>
       ))}
       {next}

@@ -36,7 +36,7 @@ const [first, ...updates] = pictures.map((picture, step): Update => {
 
 const session: SessionState = {
   hasCluster: true,
-  cluster: { fsid: FSID, dir: '', isInline: false, isServer: false, hasFaults: true, s3Admin: 'admin', version },
+  cluster: { fsid: FSID, dir: '', isInline: false, isServer: false, hasFaults: true, s3AdminKey: '', s3Admin: 'admin', version },
 }
 let stream: EventStream | undefined
 const server = createServer((request, response) => {

@@ -1,7 +1,18 @@
 // The dialog that creates a presigned URL for a download or an upload.
 import { useState } from 'preact/hooks'
 import { LINK_SECONDS_MAX, type PresignedLink } from '../../../contract/browse.ts'
-import { CommandLine, CopyButton, Dialog, Field, formatDate, formatDuration, Loaded, request, useFetched } from '../../kit/mod.ts'
+import {
+  CommandLine,
+  CopyButton,
+  Dialog,
+  Equivalent,
+  Field,
+  formatDate,
+  formatDuration,
+  Loaded,
+  request,
+  useFetched,
+} from '../../kit/mod.ts'
 import { text } from '../texts.ts'
 import { aws, type Key, s3Url } from './s3.ts'
 import { s3Text } from './texts.ts'
@@ -56,8 +67,8 @@ function LinkForm({ method, target }: Props) {
                 </div>
                 <p class="muted">{s3Text.worksUntil(formatDate(made.expiresMs))}</p>
                 {made.url.includes('X-Amz-Security-Token=') && <p class="muted">{s3Text.showsIdentity}</p>}
-                {isUpload && <CommandLine program="curl" words={['-T', `./${name}`, made.url]} />}
-                {!isUpload && !target.version && <CommandLine {...aws('s3', 'presign', s3Url(target), '--expires-in', String(seconds))} />}
+                {isUpload && <CommandLine program="curl" words={['--globoff', '-T', `./${name}`, made.url]} />}
+                {!isUpload && !target.version && <Equivalent to={[aws('s3', 'presign', s3Url(target), '--expires-in', String(seconds))]} />}
               </>
             )
           }

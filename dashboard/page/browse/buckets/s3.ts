@@ -1,13 +1,11 @@
 // Bucket operations. Each pairs a server call with the equivalent `aws` command.
-import { signal } from '@preact/signals'
 import type { DocumentName, Pair, Versioning } from '../../../contract/browse.ts'
 import { ApiError, type Query, request, session } from '../../kit/mod.ts'
 import { type Command, option } from '../item.ts'
 
 export type Key = { readonly bucket: string; readonly key: string; readonly version?: string }
 
-export const endpoint = signal('')
-export const aws = (...words: string[]): Command => ({ program: 'aws', words: [...words, '--endpoint-url', endpoint.value] })
+export const aws = (...words: string[]): Command => ({ program: 'aws', words })
 export const s3Url = ({ bucket, key }: Key): string => `s3://${bucket}/${key}`
 export const folderOf = (key: string): string => key.slice(0, key.lastIndexOf('/') + 1)
 
@@ -38,7 +36,7 @@ export function setVersioning(bucket: string, status: Versioning) {
 /** An empty text removes the document. */
 export function setDocument(bucket: string, name: DocumentName, document: string) {
   const suffix = name === 'policy' ? 'policy' : 'lifecycle-configuration'
-  const words = document === '' ? [`delete-bucket-${name}`] : [`put-bucket-${suffix}`, `--${suffix}`, `file://${name}.json`]
+  const words = document === '' ? [`delete-bucket-${name}`] : [`put-bucket-${suffix}`, `--${suffix}`, document]
   return change(aws('s3api', ...words, '--bucket', bucket), 'PUT', name, { bucket }, { document })
 }
 

@@ -7,6 +7,7 @@ import {
   Badge,
   Card,
   type Column,
+  endpoint,
   formatBytes,
   formatDate,
   formatNumber,
@@ -14,6 +15,7 @@ import {
   go,
   href,
   Loaded,
+  loadEndpoint,
   route,
   session,
   Table,
@@ -33,7 +35,7 @@ import { Contents } from './contents.tsx'
 import { DocumentSection } from './documents.tsx'
 import { KeyPanel } from './key.tsx'
 import { LinkButton } from './link.tsx'
-import { aws, endpoint, folderOf, isDenied, makeBucket, makeFolder, removeBucket, removeFolder, s3Url, setVersioning } from './s3.ts'
+import { aws, folderOf, isDenied, makeBucket, makeFolder, removeBucket, removeFolder, s3Url, setVersioning } from './s3.ts'
 import { DownloadButton } from './selection/download.tsx'
 import { BatchCard } from './selection/progress.tsx'
 import { s3Text } from './texts.ts'
@@ -226,7 +228,7 @@ function Folder({ bucket, prefix, chosen, version }: { bucket: string; prefix: s
 export function BucketsView() {
   const { bucket, prefix: given = '', key, version } = Object.fromEntries(route.value.params)
   const prefix = folderOf(key ?? given)
-  const gateway = useFetched(async () => (endpoint.value = (await get<string | null>('browse/buckets/endpoint')) ?? ''), [], changes.value)
+  const gateway = useFetched(loadEndpoint, [], changes.value)
   if (gateway.value === '')
     return (
       <Card title={s3Text.noGateway}>

@@ -1,6 +1,6 @@
 // The upload UI: the file and folder pickers, the drop target and the progress card.
 import { useEffect, useRef, useState } from 'preact/hooks'
-import { Badge, Card, CommandLine, formatBytes, Meter, Notice, notify, type Tone } from '../../kit/mod.ts'
+import { Badge, Card, Equivalent, formatBytes, Meter, Notice, notify, type Tone } from '../../kit/mod.ts'
 import { Name } from '../parts/name.tsx'
 import { text } from '../texts.ts'
 import { droppedFiles } from './dropped.ts'
@@ -87,7 +87,7 @@ function row(upload: Upload) {
       </div>
       {state === 'sending' && <Meter value={sent / file.size} label={name} />}
       {state === 'failed' && <Notice tone="error">{upload.failure}</Notice>}
-      <CommandLine {...upload.target.command} />
+      <Equivalent to={[upload.target.command]} />
     </li>
   )
 }
