@@ -6,6 +6,10 @@ export const PAGE_ENTRIES = 100
 export const SELECTED_MAX = 1000
 /** The maximum size of an upload to RADOS. The upload is one atomic write, and OSDs reject larger writes. */
 export const OBJECT_UPLOAD_BYTES_MAX = 90 << 20
+/** The maximum number of parts in an upload, as in S3. */
+const PARTS_MAX = 10_000
+/** A larger upload than this is sent in parts of this size. */
+export const partBytesFor = (size: number): number => Math.max(8 << 20, Math.ceil(size / PARTS_MAX))
 /** The maximum lifetime of a presigned URL in Signature Version 4. */
 export const LINK_SECONDS_MAX = 7 * 86_400
 

@@ -1,7 +1,9 @@
 // Reads an upload's body in pieces, within a memory limit that all uploads share.
 import { isInterruption, logFailure, processLog } from '../../../src/base/mod.ts'
+import { partBytesFor } from '../../contract/browse.ts'
 import { type Call, HttpError } from '../http/route.ts'
 import { OPERATORS, Shares } from '../http/shares.ts'
+import { count, optional } from '../parameters.ts'
 import { answerWithin, WRITE_MS } from '../timeouts.ts'
 
 /** The memory of a user's uploads. */
@@ -19,7 +21,10 @@ export interface Upload {
 /** On this status, the dashboard asks the user whether to overwrite. */
 export const alreadyExists = (name: string): HttpError => new HttpError(412, `${name} already exists`)
 
-export function uploadOf({ request, query, signal, party = OPERATORS }: Call): Upload {
+export const mayReplaceIn = (call: Call): boolean => optional(call, 'replace') === 'true'
+
+export function uploadOf(call: Call): Upload {
+  const { request, signal, party = OPERATORS } = call
   const size = Number(request.headers['content-length'])
   if (!Number.isSafeInteger(size)) throw new HttpError(411, 'an upload requires a Content-Length header')
   const chunks: AsyncIterator<Buffer> = request.iterator({ destroyOnReturn: false })
@@ -51,5 +56,18 @@ export function uploadOf({ request, query, signal, party = OPERATORS }: Call): U
       void chunks.return?.().then(() => request.resume(), logFailure(processLog, 'cannot discard the rest of an upload', isInterruption))
     }
   }
-  return { size, mayReplace: query.get('replace') === 'true', signal, pieces }
+  return { size, mayReplace: mayReplaceIn(call), signal, pieces }
+}
+
+/** Returns the part with the number `index` of a file with `size` bytes. @throws HttpError 400 unless the body has that part's length. */
+export function partOf(call: Call): Upload & { readonly index: number; readonly offset: number } {
+  const index = count(call, 'index')
+  const whole = count(call, 'size')
+  const offset = index * partBytesFor(whole)
+  const length = Math.min(partBytesFor(whole), whole - offset)
+  const upload = uploadOf(call)
+  if (length <= 0) throw new HttpError(400, `invalid index ${index}: a file of ${whole} bytes has no such part`)
+  if (upload.size !== length)
+    throw new HttpError(400, `part ${index} of a file of ${whole} bytes must have ${length} bytes, not ${upload.size}`)
+  return { ...upload, index, offset }
 }

@@ -15,6 +15,8 @@ export const userBrowseRoutes: Readonly<Record<string, string>> = {
   'browse/buckets/exists': 'GET',
   'browse/buckets/details': 'GET',
   'browse/buckets/content': 'GET PUT DELETE',
+  'browse/buckets/upload': 'POST PUT DELETE',
+  'browse/buckets/part': 'PUT',
   'browse/buckets/tags': 'PUT',
   'browse/buckets/versions': 'GET',
   'browse/buckets/restore': 'POST',

@@ -35,7 +35,7 @@ import { Contents } from './contents.tsx'
 import { DocumentSection } from './documents.tsx'
 import { KeyPanel } from './key.tsx'
 import { LinkButton } from './link.tsx'
-import { aws, folderOf, isDenied, makeBucket, makeFolder, removeBucket, removeFolder, s3Url, setVersioning } from './s3.ts'
+import { folderOf, isDenied, makeBucket, makeFolder, removeBucket, removeFolder, s3Url, setVersioning } from './s3.ts'
 import { DownloadButton } from './selection/download.tsx'
 import { BatchCard } from './selection/progress.tsx'
 import { s3Text } from './texts.ts'
@@ -197,10 +197,7 @@ function Folder({ bucket, prefix, chosen, version }: { bucket: string; prefix: s
       ({ 0: part, index }): Crumb => [part.slice(0, -1), href('buckets', { bucket, prefix: prefix.slice(0, index) + part })],
     ),
   ]
-  const destination: Destination = (name) => {
-    const query = { bucket, key: prefix + name }
-    return { browser: 'buckets', query, command: aws('s3', 'cp', `./${name}`, s3Url(query)) }
-  }
+  const destination: Destination = (name) => ({ browser: 'buckets', query: { bucket, key: prefix + name } })
   const create = (name: string) => makeFolder({ bucket, key: `${prefix}${name.replace(/^\/+|(?<!\/)\/+$/g, '')}/` })
   return (
     <Browser

@@ -38,10 +38,7 @@ function Folder({ path, chosen }: { path: string; chosen?: string }) {
   }, [details.value])
   const isWritable = folder && !isInSnapshot(path)
   const hasNoFileSystem = path === '/' && (details.error as { status?: number } | undefined)?.status === 404
-  const destination: Destination = (name) => {
-    const query = { path: resolve(path, name) }
-    return { browser: 'files', query, command: { words: ['fs', 'put', `./${name}`, query.path] } }
-  }
+  const destination: Destination = (name) => ({ browser: 'files', query: { path: resolve(path, name) } })
   const columns = entryColumns(({ kind, name }) => href('files', kind === 'folder' ? { path: resolve(path, name) } : { path, name }))
   return (
     <Browser

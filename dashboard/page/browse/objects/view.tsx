@@ -65,7 +65,7 @@ function Pool({ place, entry }: { place: ObjectLocation; entry: PoolEntry | unde
   if (only !== undefined) crumbs.push([nameFromUrl(only) || radosText.defaultNamespace, href('objects', { pool, only })])
   const destination: Destination = (name) => {
     const query = { pool, namespace: only, object: nameInUrl(name) }
-    return { browser: 'objects', query, command: { words: rados(query, 'put', name, `./${name}`) }, bytesMax: OBJECT_UPLOAD_BYTES_MAX }
+    return { browser: 'objects', query, bytesMax: OBJECT_UPLOAD_BYTES_MAX }
   }
   const linkOf = ({ name, namespace, locator }: ObjectEntry): string =>
     href('objects', {

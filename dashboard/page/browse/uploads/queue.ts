@@ -4,30 +4,28 @@
 //      ^          |
 //      +------ asking      the name exists: overwrite?
 import { signal } from '@preact/signals'
-import { ApiError, apiUrl, formatBytes, notify } from '../../kit/mod.ts'
-import { type Command, changed, exists, type Item } from '../item.ts'
+import { ApiError, notify } from '../../kit/mod.ts'
+import { changed } from '../item.ts'
 import { text } from '../texts.ts'
 import type { PickedFile } from './dropped.ts'
+import { type Progress, type Target, Transfer } from './transfer.ts'
 
 export const UPLOADS_MAX = 10_000
 /** A browser allows only six connections to the server in total. */
 const CONCURRENT_UPLOADS = 2
 const RELOAD_MS = 3000
 
-interface Target extends Item {
-  readonly command: Command
-  readonly bytesMax?: number
-}
 /** Returns the upload target for a file name. */
 export type Destination = (name: string) => Target
 
-export interface Upload extends PickedFile {
+export interface Upload extends PickedFile, Progress {
   readonly id: number
-  readonly target: Target
+  readonly transfer: Transfer
   state: 'waiting' | 'sending' | 'asking' | 'done' | 'failed' | 'cancelled'
-  sent: number
   mayReplace?: boolean
   failure?: string
+  /** Why the uploaded parts could not be removed. */
+  leftover?: string
   attempt?: AbortController
 }
 
@@ -41,42 +39,34 @@ let reloadedAt = 0
 addEventListener('beforeunload', (event) => {
   if (sending > 0) event.preventDefault()
 })
+addEventListener('pagehide', () => uploads.peek().forEach(discard))
 
-/** Uses XMLHttpRequest, because `fetch` does not report upload progress. */
-function put(upload: Upload, signal: AbortSignal): Promise<void> {
-  signal.throwIfAborted()
-  const { browser, query } = upload.target
-  const request = new XMLHttpRequest()
-  request.open('PUT', apiUrl(`browse/${browser}/content`, { ...query, replace: upload.mayReplace }))
-  request.responseType = 'json'
-  request.upload.onprogress = ({ loaded }) => {
-    upload.sent = loaded
-    show()
-  }
-  signal.addEventListener('abort', () => request.abort())
-  request.send(upload.file)
-  return new Promise((resolve, reject) => {
-    request.onloadend = () => {
-      const { status, response } = request
-      if (status === 200) resolve()
-      else reject(new ApiError(status, response ?? { error: status === 0 ? text.brokenOff : `HTTP ${status}` }))
-    }
-  })
+/** Removes the uploaded parts. If that fails, a retry continues after them. */
+async function discard(upload: Upload): Promise<void> {
+  if (!upload.transfer.hasParts) return
+  upload.leftover = await upload.transfer.abort().then(
+    () => undefined,
+    (error: ApiError) => (error.status === 403 ? text.mayNotAbort : text.notAborted(error.message)),
+  )
+  show()
 }
 
 async function send(upload: Upload): Promise<Upload['state']> {
-  const { file, target } = upload
   const { signal } = (upload.attempt = new AbortController())
+  const report = (progress: Progress): void => {
+    Object.assign(upload, progress)
+    show()
+  }
   try {
-    if (target.bytesMax && file.size > target.bytesMax) throw new Error(text.tooLarge(formatBytes(target.bytesMax)))
-    // The server also checks this, but its error arrives only after the whole file has been sent.
-    if (!upload.mayReplace && (await exists(target, signal))) return 'asking'
-    await put(upload, signal)
+    await upload.transfer.send({ mayReplace: upload.mayReplace === true, signal, report })
     return 'done'
   } catch (error) {
-    if (signal.aborted) return 'cancelled'
-    upload.failure = (error as Error).message
-    return error instanceof ApiError && error.status === 412 ? 'asking' : 'failed'
+    const status = error instanceof ApiError ? error.status : undefined
+    // The parts are kept, so that a confirmation does not send them again.
+    if (status === 412) return 'asking'
+    await discard(upload)
+    upload.failure = status === 403 ? `${text.notPermitted} ${(error as Error).message}` : (error as Error).message
+    return signal.aborted ? 'cancelled' : 'failed'
   }
 }
 
@@ -84,7 +74,7 @@ function advance(): void {
   for (const upload of uploads.peek()) {
     if (sending >= CONCURRENT_UPLOADS) break
     if (upload.state !== 'waiting') continue
-    Object.assign(upload, { state: 'sending', sent: 0 })
+    Object.assign(upload, { state: 'sending', sent: 0, isRetrying: false, leftover: undefined })
     sending++
     void send(upload).then((state) => {
       upload.state = state
@@ -101,9 +91,12 @@ function advance(): void {
 export function enqueue(picked: readonly PickedFile[], destination: Destination): void {
   const kept = uploads.peek().filter((upload) => isOpen(upload) || upload.state === 'failed')
   if (kept.length + picked.length > UPLOADS_MAX) return void notify(text.tooMany(UPLOADS_MAX), 'error')
+  for (const upload of uploads.peek()) if (upload.state === 'cancelled') void discard(upload)
   uploads.value = [
     ...kept,
-    ...picked.map((one): Upload => ({ ...one, id: count++, target: destination(one.name), state: 'waiting', sent: 0 })),
+    ...picked.map(
+      (one): Upload => ({ ...one, id: count++, transfer: new Transfer(destination(one.name), one.file), state: 'waiting', sent: 0 }),
+    ),
   ]
   advance()
 }
@@ -120,7 +113,16 @@ export function sendAgain(some: readonly Upload[]): void {
 export function cancel(some: readonly Upload[]): void {
   for (const upload of some.filter(isOpen)) {
     if (upload.state === 'sending') upload.attempt?.abort()
-    else upload.state = 'cancelled'
+    else {
+      upload.state = 'cancelled'
+      void discard(upload)
+    }
   }
   show()
+}
+
+/** Empties the queue, and tries once more to remove the parts that its uploads have left. */
+export function clear(): void {
+  for (const upload of uploads.peek()) void discard(upload)
+  uploads.value = []
 }

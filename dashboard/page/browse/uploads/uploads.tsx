@@ -1,10 +1,10 @@
 // The upload UI: the file and folder pickers, the drop target and the progress card.
 import { useEffect, useRef, useState } from 'preact/hooks'
-import { Badge, Card, Equivalent, formatBytes, Meter, Notice, notify, type Tone } from '../../kit/mod.ts'
+import { Badge, Card, formatBytes, Meter, Notice, notify, type Tone } from '../../kit/mod.ts'
 import { Name } from '../parts/name.tsx'
 import { text } from '../texts.ts'
 import { droppedFiles } from './dropped.ts'
-import { cancel, type Destination, enqueue, isOpen, sendAgain, UPLOADS_MAX, type Upload, uploads } from './queue.ts'
+import { cancel, clear, type Destination, enqueue, isOpen, sendAgain, UPLOADS_MAX, type Upload, uploads } from './queue.ts'
 
 const ROWS_IN_SIGHT = 3
 const ROWS_MAX = 20
@@ -69,7 +69,7 @@ const button = (label: string, onClick: () => void) => (
 )
 
 function row(upload: Upload) {
-  const { id, name, file, state, sent } = upload
+  const { id, name, file, state, sent, isRetrying } = upload
   return (
     <li key={id}>
       <div class="browse-line">
@@ -80,14 +80,14 @@ function row(upload: Upload) {
             {formatBytes(file.size)}
           </small>
         </span>
-        <Badge tone={tones[state]}>{text.states[state]}</Badge>
+        <Badge tone={tones[state]}>{state === 'sending' && isRetrying ? text.retrying : text.states[state]}</Badge>
         {state === 'asking' && button(text.replace, () => sendAgain([upload]))}
         {state === 'failed' && button(text.retry, () => sendAgain([upload]))}
         {isOpen(upload) && button(state === 'asking' ? text.skip : text.cancel, () => cancel([upload]))}
       </div>
       {state === 'sending' && <Meter value={sent / file.size} label={name} />}
       {state === 'failed' && <Notice tone="error">{upload.failure}</Notice>}
-      <Equivalent to={[upload.target.command]} />
+      {upload.leftover && <Notice tone="warn">{upload.leftover}</Notice>}
     </li>
   )
 }
@@ -109,7 +109,7 @@ export function Uploads() {
       {asking.length > 1 && button(text.replaceAll, () => sendAgain(asking))}
       {asking.length > 1 && button(text.skipAll, () => cancel(asking))}
       {failed.length > 1 && button(text.retryAll, () => sendAgain(failed))}
-      {all.some(isOpen) ? button(text.cancelAll, () => cancel(all)) : button(text.close, () => (uploads.value = []))}
+      {all.some(isOpen) ? button(text.cancelAll, () => cancel(all)) : button(text.close, clear)}
     </>
   )
   return (

@@ -5,12 +5,13 @@
 import { rethrowUnless, unless } from '../../../../src/base/mod.ts'
 import { type HeaderValues, pathOf } from '../../../../src/s3/client/mod.ts'
 import { canonicalQuery } from '../../../../src/s3/signature.ts'
+import { partBytesFor } from '../../../contract/browse.ts'
 import { HttpError } from '../../http/route.ts'
 import type { S3Target } from '../../s3/gateways.ts'
 import { S3Refusal } from '../../s3/gateways.ts'
 import { WRITE_MS } from '../../timeouts.ts'
 import { headOf, statOf, tagsOf } from './keys.ts'
-import { conditionOf, type Part, partBytesFor, putInParts, type Senders } from './multipart.ts'
+import { conditionOf, type Part, putInParts, type Senders } from './multipart.ts'
 
 /** The headers that CopyObject takes from the source. */
 const INHERITED = /^(cache-control|expires|content-(type|disposition|encoding|language)|x-amz-meta-)/

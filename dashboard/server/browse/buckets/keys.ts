@@ -2,14 +2,14 @@
 import type { IncomingHttpHeaders } from 'node:http'
 import { type HeaderValues, textIn } from '../../../../src/s3/client/mod.ts'
 import { parseTrustedXml, xmlDocument } from '../../../../src/s3/xml/mod.ts'
-import type { KeyDetails, Pair } from '../../../contract/browse.ts'
+import { type KeyDetails, type Pair, partBytesFor } from '../../../contract/browse.ts'
 import { HttpError } from '../../http/route.ts'
 import type { OpenS3, S3Target, SendS3 } from '../../s3/gateways.ts'
 import { WRITE_MS } from '../../timeouts.ts'
 import type { Content } from '../download.ts'
 import type { Upload } from '../upload.ts'
 import { keysBelow } from './listings.ts'
-import { conditionOf, partBytesFor, putInParts, type Senders } from './multipart.ts'
+import { conditionOf, putInParts, type Senders } from './multipart.ts'
 import { ObjectReader, spanOf } from './object-reader.ts'
 
 const METADATA =

@@ -9,18 +9,21 @@ import { bucketOf, count, nonEmpty, optional } from '../../parameters.ts'
 import { Gateways, type S3Request } from '../../s3/gateways.ts'
 import { withStore } from '../../s3/store.ts'
 import { download } from '../download.ts'
-import { uploadOf } from '../upload.ts'
+import { mayReplaceIn, partOf, uploadOf } from '../upload.ts'
 import { Archives } from './archives.ts'
 import { Batches } from './batches.ts'
 import { allBuckets, ownBuckets, usageOf } from './bucket-list.ts'
 import { readDocument, writeDocument } from './documents.ts'
 import { keyContent, keyDetails, putKey, removeFolder } from './keys.ts'
 import { keysBelow, listFolder, listVersions } from './listings.ts'
+import { abortUpload, beginUpload, completeUpload, putPart } from './multipart.ts'
 import { selectionOf } from './selection.ts'
 
 const COPY_MS = 500_000
 
 const targetOf = (call: Call) => ({ bucket: bucketOf(call), key: nonEmpty(call, 'key'), version: optional(call, 'version') || undefined })
+const begunOf = (call: Call) => ({ target: targetOf(call), uploadId: nonEmpty(call, 'id') })
+const typeOf = ({ request }: Call): string => fromWire(request.headers['content-type'] || 'application/octet-stream')
 const isPair = (pair: unknown): pair is Pair => Array.isArray(pair) && pair.length === 2 && pair.every((part) => typeof part === 'string')
 
 export function bucketRoutes(host: ClusterHost): Routes {
@@ -80,10 +83,20 @@ export function bucketRoutes(host: ClusterHost): Routes {
     },
     'GET buckets/details': (call) => keyDetails(s3(call), targetOf(call)),
     'GET buckets/content': async (call) => download(call, await keyContent(opener(call), targetOf(call), call.request.headers)),
-    'PUT buckets/content': (call) => {
-      const type = fromWire(call.request.headers['content-type'] || 'application/octet-stream')
-      return putKey(senders(call), targetOf(call), type, uploadOf(call))
+    'PUT buckets/content': (call) => putKey(senders(call), targetOf(call), typeOf(call), uploadOf(call)),
+    'POST buckets/upload': (call) => beginUpload(s3(call), targetOf(call), { 'content-type': typeOf(call) }),
+    'PUT buckets/part': async (call) => {
+      const { index, size, pieces } = partOf(call)
+      for await (const body of pieces(size)) return await putPart(s3(call), begunOf(call), index, { body })
     },
+    'PUT buckets/upload': async (call) => {
+      const { parts } = await jsonBody(call)
+      if (!Array.isArray(parts) || !parts.every((etag) => typeof etag === 'string'))
+        throw new HttpError(400, "invalid 'parts': expected the list of the parts' ETags")
+      await completeUpload(s3(call), begunOf(call), parts, mayReplaceIn(call))
+    },
+    // A tab that is being closed does not wait for the response.
+    'DELETE buckets/upload': (call) => abortUpload(senders(call).askAfterwards, begunOf(call)),
     'DELETE buckets/content': (call) => change(call, { method: 'DELETE', ...targetOf(call) }),
     'PUT buckets/tags': async (call) => {
       const { tags } = await jsonBody(call)

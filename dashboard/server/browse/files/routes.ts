@@ -1,4 +1,5 @@
 // The routes of the file browser. Changes other than uploads run as commands.
+import { randomUUID } from 'node:crypto'
 import { isInterruption, logFailure, processLog } from '../../../../src/base/mod.ts'
 import type { FileSystem } from '../../../../src/cephfs/mod.ts'
 import type { ClusterHost } from '../../host.ts'
@@ -6,10 +7,10 @@ import { type Call, HttpError, type Routes } from '../../http/route.ts'
 import { count, nonEmpty, optional } from '../../parameters.ts'
 import { answerWithin, READ_MS, WRITE_MS } from '../../timeouts.ts'
 import { download } from '../download.ts'
-import { uploadOf } from '../upload.ts'
+import { mayReplaceIn, partOf, uploadOf } from '../upload.ts'
 import { fileDetails, listDirectory, unlessMissing } from './listing.ts'
 import { Mounts, TIMEOUT_MESSAGE } from './mounts.ts'
-import { putFile } from './put.ts'
+import { FileUpload, putFile } from './put.ts'
 
 function pathOf(call: Call): string {
   const path = nonEmpty(call, 'path')
@@ -41,11 +42,21 @@ export function fileRoutes(host: ClusterHost): Routes {
   // Not cancelled with the request, because the mount must detect a call that times out.
   const look = <T>(work: (fs: FileSystem) => Promise<T>): Promise<T> =>
     mounts.use((fs) => answerWithin(READ_MS, TIMEOUT_MESSAGE, undefined, () => work(fs)))
+  const inUpload = <T>(call: Call, id: string, work: (upload: FileUpload) => Promise<T>): Promise<T> =>
+    mounts.use(async (fs) => work(await FileUpload.at(fs, pathOf(call), id)))
   return {
     'GET files/list': (call) => look((fs) => listDirectory(fs, pathOf(call), optional(call, 'search'), count(call, 'cursor'))),
     'GET files/exists': (call) => look(async (fs) => (await fs.lstat(pathOf(call)).catch(unlessMissing)) !== undefined),
     'GET files/details': (call) => look((fs) => fileDetails(fs, pathOf(call))),
     'GET files/content': (call) => mounts.use((fs) => sendFile(call, fs, pathOf(call))),
     'PUT files/content': (call) => mounts.use((fs) => putFile(fs, pathOf(call), uploadOf(call))),
+    'POST files/upload': (call) => inUpload(call, randomUUID(), (upload) => upload.begin(mayReplaceIn(call)).then(() => upload.id)),
+    'PUT files/part': (call) => {
+      const part = partOf(call)
+      return inUpload(call, nonEmpty(call, 'id'), (upload) => upload.write(part, part.offset))
+    },
+    'PUT files/upload': (call) =>
+      inUpload(call, nonEmpty(call, 'id'), (upload) => upload.complete(count(call, 'size'), mayReplaceIn(call))),
+    'DELETE files/upload': (call) => inUpload(call, nonEmpty(call, 'id'), (upload) => upload.abort()),
   }
 }
