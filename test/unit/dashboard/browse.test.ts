@@ -4,6 +4,7 @@ import { nameFromUrl, nameInUrl } from '../../../dashboard/contract/browse.ts'
 import { shellWord } from '../../../dashboard/contract/commands.ts'
 import { resolve } from '../../../dashboard/page/browse/files/paths.ts'
 import { decode, encodingOf, hexLines } from '../../../dashboard/page/browse/preview/decode.ts'
+import { contentTypeOf } from '../../../dashboard/page/browse/uploads/content-type.ts'
 import { attachment, rangeOf } from '../../../dashboard/server/browse/download.ts'
 import { shownValue } from '../../../dashboard/server/browse/values.ts'
 import { answerWithin } from '../../../dashboard/server/timeouts.ts'
@@ -19,6 +20,25 @@ test.for([
   ['UTF-8 that is cut within a character', Buffer.from('北京').subarray(0, 5), '北'],
 ] as const)('text in %s is previewed as it was written', ([, bytes, text]) => {
   expect(decode(bytes, encodingOf(bytes, true) ?? 'no text', true)).toBe(text)
+})
+
+test.for([
+  ['UTF-8', 'text/csv', Buffer.from(WESTERN), 'text/csv; charset=utf-8'],
+  ['UTF-8 after much ASCII', 'text/plain', Buffer.from('a'.repeat(1 << 20) + WESTERN), 'text/plain; charset=utf-8'],
+  [
+    'Windows-1252 after much UTF-8',
+    'text/plain',
+    Buffer.concat([Buffer.from('ü'.repeat(1 << 20)), Buffer.from(WESTERN, 'latin1')]),
+    'text/plain',
+  ],
+  ['GBK', 'text/plain', Buffer.from('d0d5c3fb2cb3c7cad0', 'hex'), 'text/plain'],
+  ['UTF-16 that is also valid UTF-8', 'text/plain', Buffer.from('a\ua9c3', 'utf16le'), 'text/plain'],
+  ['UTF-8 that ends within a character', 'text/plain', Buffer.from('北京').subarray(0, 5), 'text/plain'],
+  ['ASCII', 'text/html', Buffer.from('<meta charset="iso-2022-jp">'), 'text/html'],
+  ['a picture', 'image/png', Buffer.from(WESTERN), 'image/png'],
+  ['an unknown type', '', Buffer.from(WESTERN), 'application/octet-stream'],
+] as const)('an upload is labelled as UTF-8 only if it is: %s', async ([, type, bytes, label]) => {
+  expect(await contentTypeOf(new Blob([bytes], { type }), new AbortController().signal)).toBe(label)
 })
 
 test('bytes that are no text are shown in hexadecimal', () => {

@@ -82,13 +82,13 @@ describe('the session of an S3 user', () => {
 
   test("no route that it may call reaches another user's bucket or key", async () => {
     const adminKey = await ok<NewKey>(admin, 'POST /s3/keys?bucket=private&access=read-only')
-    const query = `bucket=private&key=a&prefix=a/&id=a&action=delete&status=Enabled&method=GET&seconds=60&access=read-only&accessKey=${adminKey.accessKey}`
+    const query = `bucket=private&key=a&prefix=a/&id=a&size=1&action=delete&status=Enabled&method=GET&seconds=60&access=read-only&accessKey=${adminKey.accessKey}`
     const others: Record<string, number> = {}
     for (const line of s3UserRoutes) {
       const response = await send(
         alice,
         `${line.replace('api', '')}?${query}${line.endsWith('restore') ? '&version=null' : ''}`,
-        line.startsWith('P') ? { tags: [], document: '', names: 'all' } : undefined,
+        line.endsWith('part') ? 'a' : line.startsWith('P') ? { tags: [], parts: [], document: '', names: 'all' } : undefined,
       )
       const text = await response.text()
       if (response.status !== 403) others[line] = response.status
