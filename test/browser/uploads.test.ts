@@ -58,7 +58,7 @@ describe.skipIf(!hasChromium)('an upload through a proxy', () => {
   })
 
   beforeAll(async () => {
-    const starting = Cluster.start({ osds: 1, mds: 1, store: 'memory', buckets: [Bucket], dashboard: true })
+    const starting = Cluster.start({ osds: 1, mds: 1, store: 'memory', buckets: [Bucket], dashboard: { rootUser: 'admin' } })
     ;[cluster, browser, folder] = await Promise.all([starting, launchBrowser(), mkdtemp(join(tmpdir(), 'sepiola-uploads-'))])
     await writeFile(join(folder, 'large'), large)
     s3 = new S3(cluster.s3)
@@ -66,7 +66,7 @@ describe.skipIf(!hasChromium)('an upload through a proxy', () => {
     fs = await FileSystem.mount(rados)
     await once(proxy.listen(0, '127.0.0.1'), 'listening')
     url = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}/`
-    tab = await visit(browser, { url, password: cluster.dashboard.password })
+    tab = await visit(browser, { url, key: cluster.s3 })
     page = tab.page
   })
   afterEach(async () => {
@@ -160,11 +160,9 @@ describe.skipIf(!hasChromium)('an upload through a proxy', () => {
     await call('PUT add-user', { accessKey: 'guest' }, { secretKey: 'guest-secret', status: 'enabled' })
     await call('POST idp/builtin/policy/attach', {}, { user: 'guest', policies: ['writeonly'] })
     await s3.putObject({ Bucket, Key: 'large', Body: 'kept' })
-    const guest = (await visit(browser, { url: `${url}#/buckets?bucket=${Bucket}` })).page
+    const key = { accessKeyId: 'guest', secretAccessKey: 'guest-secret' }
+    const guest = (await visit(browser, { url: `${url}#/buckets?bucket=${Bucket}`, key })).page
     onTestFinished(() => guest.close())
-    await guest.getByLabel('Access key').fill('guest')
-    await guest.getByLabel('Secret key').fill('guest-secret')
-    await guest.keyboard.press('Enter')
     for (const file of [{ name: 'large', mimeType: 'text/plain', buffer: Buffer.from('small') }, undefined]) {
       await pick(file, guest)
       await reaches('Already exists', guest)

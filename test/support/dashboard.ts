@@ -28,10 +28,10 @@ export interface Visit {
   show(view: string, params?: Record<string, string>): Promise<void>
 }
 
-/** Opens the dashboard, and signs in if there is a password. */
+/** Opens the dashboard, and signs in if there is a password or a key. A key needs a dashboard with a root user. */
 export async function visit(
   browser: Browser,
-  { url, password }: { url: string; password?: string },
+  { url, password, key }: { url: string; password?: string; key?: { accessKeyId: string; secretAccessKey: string } },
   options: BrowserContextOptions = {},
 ): Promise<Visit> {
   const page = await browser.newPage({ viewport: { width: 1440, height: 900 }, locale: 'en-US', ...options })
@@ -46,8 +46,10 @@ export async function visit(
     if (!isInternal && (to.origin !== new URL(url).origin || to.pathname === '/x')) problems.push(`asked for ${to}`)
   })
   await page.goto(url)
-  if (password !== undefined) {
-    await page.locator('input[type=password]').fill(password)
+  if (key) await page.getByLabel('Access key').fill(key.accessKeyId)
+  const secret = key?.secretAccessKey ?? password
+  if (secret !== undefined) {
+    await page.locator('input[type=password]').fill(secret)
     await page.keyboard.press('Enter')
     await page.locator('.frame').waitFor()
   }

@@ -1,6 +1,7 @@
 // Fetches data for a view, and displays its loading and error states.
 import type { ComponentChildren } from 'preact'
 import { useEffect, useMemo, useState } from 'preact/hooks'
+import { ApiError, session } from './api.ts'
 import { Notice } from './components.tsx'
 import { kitText } from './texts.ts'
 
@@ -54,6 +55,15 @@ function Loading() {
 export function Loaded<T>({ from, children }: { from: FetchState<T>; children: (value: T) => ComponentChildren }) {
   if (from.value !== undefined) return <>{children(from.value)}</>
   if (!from.error || from.isLoading) return <Loading />
+  if (from.error instanceof ApiError && from.error.status === 403 && session.value?.s3User)
+    return (
+      <Notice>
+        <details>
+          <summary>{kitText.notPermitted}</summary>
+          {from.error.message}
+        </details>
+      </Notice>
+    )
   return (
     <Notice tone="error">
       {from.error.message}{' '}

@@ -3,6 +3,7 @@
 export const userBrowseRoutes: Readonly<Record<string, string>> = {
   'browse/buckets/endpoint': 'GET',
   'browse/buckets/all': 'GET',
+  'browse/buckets/rights': 'GET',
   'browse/buckets/usage': 'GET',
   'browse/buckets/bucket': 'PUT DELETE',
   'browse/buckets/versioning': 'GET PUT',

@@ -43,7 +43,7 @@ async function questionOf(call: Call): Promise<AccessQuestion> {
 }
 
 /** Options such as rgw_ignore_public_acls change decisions, and the dashboard's store has only their defaults. */
-async function gatewaySettings(host: ClusterHost): Promise<GatewaySettings> {
+export async function gatewaySettings(host: ClusterHost): Promise<GatewaySettings> {
   const layout = host.layout()
   const central = await ask(host, { prefix: 'config get', who: `client.rgw.${layout.rgws[0]?.id}` })
   const options = new Options(layout.options)

@@ -97,6 +97,8 @@ describe('the session of an S3 user', () => {
     expect(others).toEqual({
       'GET api/browse/buckets/endpoint': 200,
       'GET api/browse/buckets/all': 200,
+      // It reports that nothing is allowed.
+      'GET api/browse/buckets/rights': 200,
       'PUT api/browse/buckets/bucket': 409,
       'GET api/browse/buckets/archive': 404,
       // Its stream reports the refusal.

@@ -7,6 +7,7 @@ import { entryColumns, Searchable } from '../parts/listing.tsx'
 import { Paged } from '../parts/paged.tsx'
 import { type Order, Sorted } from '../parts/sorted.tsx'
 import { text } from '../texts.ts'
+import { can } from './rights/rights.tsx'
 import { SelectableTable } from './selection/table.tsx'
 import { s3Text } from './texts.ts'
 
@@ -59,10 +60,12 @@ const Filters = ({ order, setOrder }: { order: Order; setOrder(order: Order): vo
         </option>
       ))}
     </select>
-    <label class="row">
-      <input type="checkbox" checked={showsDeleted.value} onChange={(event) => (showsDeleted.value = event.currentTarget.checked)} />
-      {s3Text.showDeleted}
-    </label>
+    {can('listVersions') && (
+      <label class="row">
+        <input type="checkbox" checked={showsDeleted.value} onChange={(event) => (showsDeleted.value = event.currentTarget.checked)} />
+        {s3Text.showDeleted}
+      </label>
+    )}
   </>
 )
 
@@ -71,7 +74,7 @@ export function Contents({ bucket, prefix, chosen }: { bucket: string; prefix: s
   const linkOf = ({ kind, name }: Entry): string => href('buckets', { bucket, [kind === 'folder' ? 'prefix' : 'key']: prefix + name })
   const columns = useSortable(entryColumns(linkOf), order, setOrder)
   function listing(search: string) {
-    const source = { route: 'buckets/list', query: { bucket, prefix, search, deleted: showsDeleted.value } }
+    const source = { route: 'buckets/list', query: { bucket, prefix, search, deleted: showsDeleted.value && can('listVersions') } }
     const table = (entries: readonly Entry[], hasOtherPages: boolean) => (
       <SelectableTable
         folder={{ bucket, prefix }}

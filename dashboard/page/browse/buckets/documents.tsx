@@ -5,6 +5,7 @@ import { sampleStatements } from '../../../contract/policies.ts'
 import { Action, Badge, Dialog, Field, Loaded } from '../../kit/mod.ts'
 import { changed, useBrowseQuery } from '../item.ts'
 import { Section } from '../layout.tsx'
+import { can } from './rights/rights.tsx'
 import { isDenied, setDocument } from './s3.ts'
 import { settingsText as text } from './settings-texts.ts'
 
@@ -93,9 +94,11 @@ export function DocumentSection(props: Props) {
             <Badge tone={stored ? 'info' : 'neutral'}>
               {stored ? text.counts[name](itemsOf(stored, formatOf(props).list).length) : text.none}
             </Badge>
-            <button type="button" aria-haspopup="dialog" onClick={() => setOpen(true)}>
-              {text.edit[name]}
-            </button>
+            {can(name) && (
+              <button type="button" aria-haspopup="dialog" onClick={() => setOpen(true)}>
+                {text.edit[name]}
+              </button>
+            )}
             {isOpen && (
               <Dialog title={text.edit[name]} isWide onClose={() => setOpen(false)}>
                 <Editor {...props} stored={stored} close={() => setOpen(false)} />

@@ -9,6 +9,7 @@ import { Prompt } from '../parts/prompt.tsx'
 import { Preview } from '../preview/preview.tsx'
 import { text } from '../texts.ts'
 import { LinkButton } from './link.tsx'
+import { can } from './rights/rights.tsx'
 import { type Key, remove, restore, s3Url, setTags } from './s3.ts'
 import { s3Text } from './texts.ts'
 
@@ -20,17 +21,19 @@ function Tags({ target, tags }: { target: Key; tags: readonly Pair[] }) {
       {tags.map(([name, value]) => (
         <div key={name} class="browse-line">
           <Name of={`${name} = ${value}`} />
-          <Prompt label={s3Text.removeTag} class="quiet small" change={() => setTags(target, without(name))} />
+          {can('tag') && <Prompt label={s3Text.removeTag} class="quiet small" change={() => setTags(target, without(name))} />}
         </div>
       ))}
-      <div class="row">
-        <Prompt
-          label={s3Text.setTag}
-          class="small"
-          fields={fields}
-          change={(name, value) => setTags(target, [...without(name), [name, value]])}
-        />
-      </div>
+      {can('tag') && (
+        <div class="row">
+          <Prompt
+            label={s3Text.setTag}
+            class="small"
+            fields={fields}
+            change={(name, value) => setTags(target, [...without(name), [name, value]])}
+          />
+        </div>
+      )}
     </Section>
   )
 }
@@ -51,15 +54,15 @@ function Version({ shown, of, isKeeping }: { shown: Key; of: KeyVersion; isKeepi
       </div>
       <code class="muted">{id}</code>
       {isMarker ? (
-        <div class="row">
-          <Prompt label={s3Text.removeMarker} class="small" change={removal} />
-        </div>
+        <div class="row">{can('deleteVersion') && <Prompt label={s3Text.removeMarker} class="small" change={removal} />}</div>
       ) : (
         <div class="row">
-          <a class="button small" href={apiUrl('browse/buckets/content', target)} download>
-            {text.download}
-          </a>
-          {!isLatest && (
+          {can('readVersion') && (
+            <a class="button small" href={apiUrl('browse/buckets/content', target)} download>
+              {text.download}
+            </a>
+          )}
+          {!isLatest && can('readVersion', 'write') && (
             <Prompt
               label={s3Text.restore}
               class="small"
@@ -67,7 +70,9 @@ function Version({ shown, of, isKeeping }: { shown: Key; of: KeyVersion; isKeepi
               change={() => ({ ...restore(target), after })}
             />
           )}
-          <Prompt label={s3Text.removeVersion} class="small" warning={s3Text.askRemoveVersion(date)} change={removal} />
+          {can('deleteVersion') && (
+            <Prompt label={s3Text.removeVersion} class="small" warning={s3Text.askRemoveVersion(date)} change={removal} />
+          )}
         </div>
       )}
     </li>
@@ -91,7 +96,7 @@ function Details({ target, of }: { target: Key; of: KeyDetails }) {
           ...of.metadata,
         ]}
       />
-      <Tags target={target} tags={of.tags} />
+      {(can('tag') || of.tags.length > 0) && <Tags target={target} tags={of.tags} />}
     </>
   )
 }
@@ -103,14 +108,14 @@ export function KeyPanel({ target, prefix }: { target: Key; prefix: string }) {
   const isKeeping = versioning === 'Enabled'
   const isGone = details.error instanceof ApiError && details.error.status === 404
   const removal = () => ({ ...remove(target), after: () => isKeeping || go('buckets', { bucket, prefix }) })
-  const action = !isGone && !version && (
+  const action = !isGone && !version && can('delete') && (
     <Prompt label={text.delete} class="danger small" warning={isKeeping ? s3Text.askMark(key) : text.askDelete(key)} change={removal} />
   )
   return (
     <ItemPanel action={action} name={key.slice(prefix.length)} back={href('buckets', { bucket, prefix })}>
       {version && <Notice>{s3Text.showsVersion(version)}</Notice>}
       {isGone ? <Notice tone="warn">{s3Text.gone}</Notice> : <Loaded from={details}>{(of) => <Details target={target} of={of} />}</Loaded>}
-      {versioning !== 'Off' && (
+      {versioning !== 'Off' && can('listVersions') && (
         <Section title={s3Text.versions}>
           <Paged<KeyVersion> route="buckets/versions" query={{ bucket, key }}>
             {(versions) => (

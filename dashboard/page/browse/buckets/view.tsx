@@ -35,6 +35,9 @@ import { Contents } from './contents.tsx'
 import { DocumentSection } from './documents.tsx'
 import { KeyPanel } from './key.tsx'
 import { LinkButton } from './link.tsx'
+import { Limits } from './rights/limits.tsx'
+import { can, WithRights } from './rights/rights.tsx'
+import { rightsText } from './rights/texts.ts'
 import { folderOf, isDenied, makeBucket, makeFolder, removeBucket, removeFolder, s3Url, setVersioning } from './s3.ts'
 import { DownloadButton } from './selection/download.tsx'
 import { BatchCard } from './selection/progress.tsx'
@@ -98,7 +101,7 @@ function AllBuckets() {
   return (
     <Browser
       crumbs={[[s3Text.all, href('buckets')]]}
-      tools={<Prompt label={s3Text.create} class="primary" fields={[name]} change={create} />}
+      tools={can('createBucket') && <Prompt label={s3Text.create} class="primary" fields={[name]} change={create} />}
     >
       <p class="muted">
         {isAdministrator() ? s3Text.intro : s3Text.ownIntro} <code>{endpoint.value}</code>
@@ -106,7 +109,9 @@ function AllBuckets() {
       <Searchable>
         {(search) => (
           <Paged<BucketEntry> route="buckets/all" query={{ search }}>
-            {(buckets) => <BucketTable buckets={buckets} empty={search ? text.noMatch : s3Text.noBuckets} />}
+            {(buckets) => (
+              <BucketTable buckets={buckets} empty={search ? text.noMatch : (can('createBucket') ? s3Text : rightsText).noBuckets} />
+            )}
           </Paged>
         )}
       </Searchable>
@@ -126,11 +131,13 @@ function VersioningSection({ bucket }: { bucket: string }) {
             <p class="muted">
               <VersioningBadge of={state} /> {isOn ? s3Text.keepsVersions : s3Text.keepsNone}
             </p>
-            <Action
-              label={isOn ? s3Text.suspend : s3Text.enable}
-              {...setVersioning(bucket, isOn ? 'Suspended' : 'Enabled')}
-              onDone={changed}
-            />
+            {can('versioning') && (
+              <Action
+                label={isOn ? s3Text.suspend : s3Text.enable}
+                {...setVersioning(bucket, isOn ? 'Suspended' : 'Enabled')}
+                onDone={changed}
+              />
+            )}
           </>
         )}
       </Loaded>
@@ -143,8 +150,8 @@ function BucketPanel({ bucket, prefix }: { bucket: string; prefix: string }) {
   const storedName = bucket.replace(':', '/')
   const after = (): void => go('buckets', prefix === '' ? {} : { bucket, prefix: folderOf(prefix.slice(0, -1)) })
   return (
-    <Card title={<Name of={s3Url({ bucket, key: prefix })} />}>
-      {prefix === '' && <KeysSection bucket={bucket} />}
+    <Card class="browse-settings" title={<Name of={s3Url({ bucket, key: prefix })} />}>
+      {prefix === '' && can('listAll') && <KeysSection bucket={bucket} />}
       <VersioningSection bucket={bucket} />
       {prefix === '' && (
         <>
@@ -157,34 +164,38 @@ function BucketPanel({ bucket, prefix }: { bucket: string; prefix: string }) {
           )}
         </>
       )}
-      <Section title={s3Text.link}>
-        <p class="muted">{s3Text.uploadLinkHint}</p>
-        <div class="row">
-          <LinkButton method="PUT" target={{ bucket, key: prefix }} />
-        </div>
-      </Section>
-      <Section>
-        {prefix === '' ? (
+      {can('write') && (
+        <Section title={s3Text.link}>
+          <p class="muted">{s3Text.uploadLinkHint}</p>
           <div class="row">
-            <Prompt label={s3Text.remove} warning={s3Text.askRemove(bucket)} change={() => ({ ...removeBucket(bucket), after })} />
-            {isAdministrator() && (
+            <LinkButton method="PUT" target={{ bucket, key: prefix }} />
+          </div>
+        </Section>
+      )}
+      {(prefix === '' ? can('deleteBucket') : can('list', 'delete')) && (
+        <Section>
+          {prefix === '' ? (
+            <div class="row">
+              <Prompt label={s3Text.remove} warning={s3Text.askRemove(bucket)} change={() => ({ ...removeBucket(bucket), after })} />
+              {isAdministrator() && (
+                <Prompt
+                  label={s3Text.purge}
+                  warning={s3Text.askPurge(bucket)}
+                  change={() => ({ words: ['bucket', 'rm', `--bucket=${storedName}`, '--purge-objects'], after })}
+                />
+              )}
+            </div>
+          ) : (
+            <div class="row">
               <Prompt
-                label={s3Text.purge}
-                warning={s3Text.askPurge(bucket)}
-                change={() => ({ words: ['bucket', 'rm', `--bucket=${storedName}`, '--purge-objects'], after })}
+                label={text.deleteFolder}
+                warning={text.askDeleteFolder(prefix)}
+                change={() => ({ ...removeFolder(bucket, prefix), after })}
               />
-            )}
-          </div>
-        ) : (
-          <div class="row">
-            <Prompt
-              label={text.deleteFolder}
-              warning={text.askDeleteFolder(prefix)}
-              change={() => ({ ...removeFolder(bucket, prefix), after })}
-            />
-          </div>
-        )}
-      </Section>
+            </div>
+          )}
+        </Section>
+      )}
     </Card>
   )
 }
@@ -202,11 +213,11 @@ function Folder({ bucket, prefix, chosen, version }: { bucket: string; prefix: s
   return (
     <Browser
       crumbs={crumbs}
-      destination={destination}
+      destination={can('write') ? destination : undefined}
       tools={
         <>
-          <DownloadButton label={s3Text.downloadAll} selection={{ bucket, prefix, names: 'all' }} />
-          <Prompt label={text.newFolder} fields={[{ label: text.name }]} change={create} />
+          {can('list', 'read') && <DownloadButton label={s3Text.downloadAll} selection={{ bucket, prefix, names: 'all' }} />}
+          {can('list', 'write') && <Prompt label={text.newFolder} fields={[{ label: text.name }]} change={create} />}
         </>
       }
       panel={
@@ -217,7 +228,8 @@ function Folder({ bucket, prefix, chosen, version }: { bucket: string; prefix: s
         )
       }
     >
-      <Contents bucket={bucket} prefix={prefix} chosen={chosen} />
+      <Limits bucket={bucket} prefix={prefix} />
+      {can('list') && <Contents bucket={bucket} prefix={prefix} chosen={chosen} />}
     </Browser>
   )
 }
@@ -236,9 +248,15 @@ export function BucketsView() {
     <>
       <BatchCard />
       <Loaded from={gateway}>
-        {() =>
-          bucket ? <Folder key={`${bucket}/${prefix}`} bucket={bucket} prefix={prefix} chosen={key} version={version} /> : <AllBuckets />
-        }
+        {() => (
+          <WithRights bucket={bucket} prefix={prefix}>
+            {bucket ? (
+              <Folder key={`${bucket}/${prefix}`} bucket={bucket} prefix={prefix} chosen={key} version={version} />
+            ) : (
+              <AllBuckets />
+            )}
+          </WithRights>
+        )}
       </Loaded>
     </>
   )

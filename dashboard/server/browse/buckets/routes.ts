@@ -17,6 +17,7 @@ import { readDocument, writeDocument } from './documents.ts'
 import { keyContent, keyDetails, putKey, removeFolder } from './keys.ts'
 import { keysBelow, listFolder, listVersions } from './listings.ts'
 import { abortUpload, beginUpload, completeUpload, putPart } from './multipart.ts'
+import { rightsOf } from './rights.ts'
 import { selectionOf } from './selection.ts'
 
 const COPY_MS = 500_000
@@ -47,6 +48,7 @@ export function bucketRoutes(host: ClusterHost): Routes {
       const query = { search: optional(call, 'search'), after: optional(call, 'cursor') }
       return call.userKey ? ownBuckets(s3(call), query) : withStore(host, (store) => allBuckets(store, query))
     },
+    'GET buckets/rights': (call) => rightsOf(host, call),
     'GET buckets/usage': (call) => usageOf(s3(call), bucketOf(call)),
     'PUT buckets/bucket': (call) => change(call, { method: 'PUT', bucket: bucketOf(call) }),
     'DELETE buckets/bucket': (call) => change(call, { method: 'DELETE', bucket: bucketOf(call) }),

@@ -34,7 +34,7 @@ export interface SupposedRequest {
   readonly options: Options
 }
 
-function callOf(store: Store, { requester, action, peer, prefix, ...request }: SupposedRequest): S3Call {
+export function supposedCall(store: Store, { requester, action, peer, prefix, ...request }: SupposedRequest): S3Call {
   const { claim, key } = unsigned('')
   const amzDate = formatAmzDate(store.context.env.clock.now())
   const call: Omit<S3Call, 'body' | 'memory' | 'keys' | 'logs' | 'signal'> = {
@@ -94,4 +94,4 @@ async function decideCall(call: S3Call): Promise<Explanation> {
 
 /** @throws S3Error NoSuchBucket. */
 export const explainAccess = (store: Store, request: SupposedRequest): Promise<Explanation> =>
-  decideCall(callOf(store, request)).catch(explainRefusal)
+  decideCall(supposedCall(store, request)).catch(explainRefusal)

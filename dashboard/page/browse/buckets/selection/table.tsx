@@ -5,9 +5,12 @@ import { useRef, useState } from 'preact/hooks'
 import type { Entry, Selection } from '../../../../contract/browse.ts'
 import { type Column, Table } from '../../../kit/mod.ts'
 import { text } from '../../texts.ts'
+import { can } from '../rights/rights.tsx'
 import { BatchButton } from './dialog.tsx'
 import { DownloadButton } from './download.tsx'
 import { selectionText } from './texts.ts'
+
+const NEEDS = { copy: ['read'], move: ['read', 'delete'], delete: ['delete'] } as const
 
 type Names = Selection['names']
 
@@ -50,10 +53,11 @@ function Actions({ selection, offersAll, select }: { selection: Selection; offer
         </button>
       </div>
       <div class="row">
-        <DownloadButton label={text.download} selection={selection} />
-        {(['copy', 'move', 'delete'] as const).map((action) => (
-          <BatchButton key={action} action={action} selection={selection} onStarted={() => select([])} />
-        ))}
+        {can('read') && <DownloadButton label={text.download} selection={selection} />}
+        {(['copy', 'move', 'delete'] as const).map(
+          (action) =>
+            can(...NEEDS[action]) && <BatchButton key={action} action={action} selection={selection} onStarted={() => select([])} />,
+        )}
       </div>
     </fieldset>
   )
@@ -76,7 +80,12 @@ export function SelectableTable(props: {
   return (
     <div class="browse-selectable">
       {names.length > 0 && <Actions selection={selection} offersAll={offersAll && names.length === shown.length} select={select} />}
-      <Table label={text.contents} columns={[checkboxes, ...columns]} rowKey={({ name }) => name} {...table} />
+      <Table
+        label={text.contents}
+        columns={can('read') || can('delete') ? [checkboxes, ...columns] : columns}
+        rowKey={({ name }) => name}
+        {...table}
+      />
     </div>
   )
 }
