@@ -10,6 +10,8 @@ export const userBrowseRoutes: Readonly<Record<string, string>> = {
   'browse/buckets/policy': 'GET PUT',
   'browse/buckets/lifecycle': 'GET PUT',
   'browse/buckets/list': 'GET',
+  'browse/buckets/search': 'GET',
+  'browse/buckets/space': 'GET',
   'browse/buckets/folder': 'DELETE',
   'browse/buckets/archive': 'GET POST',
   'browse/buckets/batch': 'POST',

@@ -40,6 +40,8 @@ export class HttpError extends Error {
   }
 }
 
+export const hasStatus = (status: number) => (error: unknown) => error instanceof HttpError && error.status === status
+
 /** Returns the client's IP address. */
 export const addressOf = ({ client }: Pick<Call, 'client'>): string => client.address ?? 'unknown'
 

@@ -82,7 +82,7 @@ describe('the session of an S3 user', () => {
 
   test("no route that it may call reaches another user's bucket or key", async () => {
     const adminKey = await ok<NewKey>(admin, 'POST /s3/keys?bucket=private&access=read-only')
-    const query = `bucket=private&key=a&prefix=a/&id=a&size=1&action=delete&status=Enabled&method=GET&seconds=60&access=read-only&accessKey=${adminKey.accessKey}`
+    const query = `bucket=private&key=a&prefix=a/&id=a&size=1&search=a&action=delete&status=Enabled&method=GET&seconds=60&access=read-only&accessKey=${adminKey.accessKey}`
     const others: Record<string, number> = {}
     for (const line of s3UserRoutes) {
       const response = await send(
@@ -97,8 +97,10 @@ describe('the session of an S3 user', () => {
     expect(others).toEqual({
       'GET api/browse/buckets/endpoint': 200,
       'GET api/browse/buckets/all': 200,
-      // It reports that nothing is allowed.
+      // These report that nothing is allowed.
       'GET api/browse/buckets/rights': 200,
+      'GET api/browse/buckets/search': 200,
+      'GET api/browse/buckets/space': 200,
       'PUT api/browse/buckets/bucket': 409,
       'GET api/browse/buckets/archive': 404,
       // Its stream reports the refusal.

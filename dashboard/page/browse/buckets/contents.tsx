@@ -9,6 +9,7 @@ import { type Order, Sorted } from '../parts/sorted.tsx'
 import { text } from '../texts.ts'
 import { can } from './rights/rights.tsx'
 import { SelectableTable } from './selection/table.tsx'
+import { DeepSearch } from './survey/search.tsx'
 import { s3Text } from './texts.ts'
 
 /** The order in which S3 lists keys. */
@@ -92,5 +93,13 @@ export function Contents({ bucket, prefix, chosen }: { bucket: string; prefix: s
       </Sorted>
     )
   }
-  return <Searchable filters={<Filters order={order} setOrder={setOrder} />}>{listing}</Searchable>
+  return (
+    <Searchable filters={<Filters order={order} setOrder={setOrder} />}>
+      {(search) => (
+        <DeepSearch bucket={bucket} prefix={prefix} search={search}>
+          {listing(search)}
+        </DeepSearch>
+      )}
+    </Searchable>
+  )
 }

@@ -41,6 +41,7 @@ import { rightsText } from './rights/texts.ts'
 import { folderOf, isDenied, makeBucket, makeFolder, removeBucket, removeFolder, s3Url, setVersioning } from './s3.ts'
 import { DownloadButton } from './selection/download.tsx'
 import { BatchCard } from './selection/progress.tsx'
+import { SpaceButton } from './survey/space.tsx'
 import { s3Text } from './texts.ts'
 
 const isAdministrator = (): boolean => !session.value?.s3User
@@ -216,6 +217,7 @@ function Folder({ bucket, prefix, chosen, version }: { bucket: string; prefix: s
       destination={can('write') ? destination : undefined}
       tools={
         <>
+          {can('list') && <SpaceButton bucket={bucket} prefix={prefix} />}
           {can('list', 'read') && <DownloadButton label={s3Text.downloadAll} selection={{ bucket, prefix, names: 'all' }} />}
           {can('list', 'write') && <Prompt label={text.newFolder} fields={[{ label: text.name }]} change={create} />}
         </>

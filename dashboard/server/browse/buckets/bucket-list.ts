@@ -5,7 +5,7 @@ import { bucketNames } from '../../../../src/rgw/service/admin/mod.ts'
 import { textIn } from '../../../../src/s3/client/mod.ts'
 import { parseTrustedXml } from '../../../../src/s3/xml/mod.ts'
 import { type BucketEntry, type BucketUsage, PAGE_ENTRIES, type Page, type Versioning } from '../../../contract/browse.ts'
-import { HttpError } from '../../http/route.ts'
+import { HttpError, hasStatus } from '../../http/route.ts'
 import type { SendS3 } from '../../s3/gateways.ts'
 
 interface BucketQuery {
@@ -13,8 +13,6 @@ interface BucketQuery {
   /** The last name of the previous page. */
   readonly after: string
 }
-
-const isDenied = (error: unknown): boolean => error instanceof HttpError && error.status === 403
 
 /** Reads the bucket records directly, like `sepiola bucket list`, because S3 lists only the caller's own buckets. */
 export async function allBuckets(store: Store, { search, after }: BucketQuery): Promise<Page<BucketEntry>> {
@@ -34,7 +32,7 @@ export async function allBuckets(store: Store, { search, after }: BucketQuery): 
 
 /** Lists an S3 user's buckets with ListBuckets, which refuses a user that may see no bucket. */
 export async function ownBuckets(ask: SendS3, { search, after }: BucketQuery): Promise<Page<BucketEntry>> {
-  const found = ((await unless(listed(ask), isDenied)) ?? []).filter(({ name }) => name > after && name.startsWith(search))
+  const found = ((await unless(listed(ask), hasStatus(403))) ?? []).filter(({ name }) => name > after && name.startsWith(search))
   return { entries: found.slice(0, PAGE_ENTRIES), next: found.length > PAGE_ENTRIES ? found[PAGE_ENTRIES - 1]?.name : undefined }
 }
 

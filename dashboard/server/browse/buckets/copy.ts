@@ -6,7 +6,7 @@ import { rethrowUnless, unless } from '../../../../src/base/mod.ts'
 import { type HeaderValues, pathOf } from '../../../../src/s3/client/mod.ts'
 import { canonicalQuery } from '../../../../src/s3/signature.ts'
 import { partBytesFor } from '../../../contract/browse.ts'
-import { HttpError } from '../../http/route.ts'
+import { HttpError, hasStatus } from '../../http/route.ts'
 import type { S3Target } from '../../s3/gateways.ts'
 import { S3Refusal } from '../../s3/gateways.ts'
 import { WRITE_MS } from '../../timeouts.ts'
@@ -30,7 +30,6 @@ export interface Transfer {
 const matching = (headers: HeaderValues, names: RegExp): Record<string, string> =>
   Object.fromEntries(Object.entries(headers).filter(([name]) => names.test(name)))
 const waitFor = (bytes: number): number => WRITE_MS + Math.ceil(bytes / SLOWEST_BYTES_PER_MS)
-const hasStatus = (status: number) => (error: unknown) => error instanceof HttpError && error.status === status
 /** The limit of CopyObject is an option of the gateway. */
 const isTooLarge = (error: unknown): boolean => error instanceof S3Refusal && error.s3Code === 'InvalidRequest' && error.namesLimit
 

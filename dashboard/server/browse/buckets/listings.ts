@@ -9,8 +9,8 @@ import type { SendS3 } from '../../s3/gateways.ts'
 const LONG_PAGE_ENTRIES = 1000
 
 const paged = (isLong: boolean) => ({ 'encoding-type': 'url', 'max-keys': String(isLong ? LONG_PAGE_ENTRIES : PAGE_ENTRIES) })
-const keyIn = (element: XmlElement, name: string): string => decodeURIComponent(textIn(element, name).replaceAll('+', ' '))
-const isSo = (element: XmlElement, name: string): boolean => textIn(element, name) === 'true'
+export const keyIn = (element: XmlElement, name: string): string => decodeURIComponent(textIn(element, name).replaceAll('+', ' '))
+export const isSo = (element: XmlElement, name: string): boolean => textIn(element, name) === 'true'
 const modified = (element: XmlElement): number => Date.parse(textIn(element, 'LastModified'))
 
 export async function keysBelow(ask: SendS3, bucket: string, prefix: string, cursor: string, delimiter?: '/', isLong = false) {

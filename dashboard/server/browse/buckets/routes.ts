@@ -18,7 +18,9 @@ import { keyContent, keyDetails, putKey, removeFolder } from './keys.ts'
 import { keysBelow, listFolder, listVersions } from './listings.ts'
 import { abortUpload, beginUpload, completeUpload, putPart } from './multipart.ts'
 import { rightsOf } from './rights.ts'
-import { selectionOf } from './selection.ts'
+import { folderOf, selectionOf } from './selection.ts'
+import { searchBelow } from './survey/search.ts'
+import { sendSpace } from './survey/space.ts'
 
 const COPY_MS = 500_000
 
@@ -74,6 +76,14 @@ export function bucketRoutes(host: ClusterHost): Routes {
         withDeleted: optional(call, 'deleted') === 'true',
         isLong: optional(call, 'long') === 'true',
       }),
+    'GET buckets/search': (call) =>
+      searchBelow(s3(call), {
+        bucket: bucketOf(call),
+        prefix: folderOf(call, 'prefix'),
+        text: nonEmpty(call, 'search'),
+        cursor: optional(call, 'cursor'),
+      }),
+    'GET buckets/space': (call) => sendSpace(s3(call), call, bucketOf(call), folderOf(call, 'prefix')),
     'DELETE buckets/folder': (call) => removeFolder(s3(call), bucketOf(call), nonEmpty(call, 'prefix')),
     'POST buckets/archive': async (call) => archives.prepare(s3(call), call, await selectionOf(call)),
     'GET buckets/archive': (call) => archives.send(opener(call), call, nonEmpty(call, 'id')),
