@@ -5,8 +5,8 @@ import { lacksCommand } from '../base/earlier-texts.ts'
 import { fromUtf8, isoStamp, jsonOrUndefined, SepiolaError } from '../base/mod.ts'
 import { shellWord } from '../base/text/shell-word.ts'
 import type { Rados } from '../librados/mod.ts'
-import { s3PlaceOf } from '../mon/core/backups/settings.ts'
-import type { ScheduleChange, ScheduleRow } from '../mon/types.ts'
+import { locationOf } from '../mon/core/backups/settings.ts'
+import type { BackupAttempt, ScheduleChange, ScheduleRow } from '../mon/types.ts'
 import { absent } from './errors.ts'
 import type { BackupStatus } from './status-type.ts'
 
@@ -89,6 +89,14 @@ export async function scheduleRows(rados: Pick<Rados, 'monCommand'>): Promise<Sc
   return (await ask(rados, { prefix: 'backup-schedule dump' }, { tolerate: ['EINVAL'], explain })) ?? []
 }
 
+/** Returns the history, newest first. @throws SepiolaError EOPNOTSUPP if the monitors run an earlier release. */
+export async function backupHistory(rados: Pick<Rados, 'monCommand'>): Promise<BackupAttempt[]> {
+  const explain = ({ code, outs }: Refusal): Error => new SepiolaError(code, `cannot read the history of the backups: ${outs}`)
+  const reply = await ask(rados, { prefix: 'backup-schedule dump', history: true }, { tolerate: ['EINVAL'], explain })
+  if (reply?.history) return reply.history.toReversed()
+  throw new SepiolaError('EOPNOTSUPP', 'the monitors run an earlier release, which keeps no history of backups; upgrade them first')
+}
+
 /** Returns the schedules whose targets hold the backups of a store that this store may be meant to replace. */
 export async function waitingSchedules(rados: Pick<Rados, 'monCommand'>): Promise<ScheduleRow[]> {
   return (await scheduleRows(rados)).filter(({ problems }) => problems.some(({ kind }) => kind === 'unrestored'))
@@ -108,8 +116,7 @@ export async function backupOverview(rados: Pick<Rados, 'monCommand'>): Promise<
   const [statuses, schedules] = await Promise.all([backupStatuses(rados), scheduleRows(rados)])
   for (const schedule of schedules) {
     const { settings, latest, failure } = schedule
-    const place = s3PlaceOf(settings.target)
-    const target = place ? [place.origin, place.bucket, place.folder].filter(Boolean).join('/') : settings.target
+    const target = locationOf(settings.target)
     const own = statuses.findIndex((one) => one.repository === latest?.repository && !one.schedule)
     const at = own < 0 ? statuses.findIndex((one) => one.target === target && !one.schedule) : own
     const known: BackupStatus = statuses[at] ?? { repository: '', target, state: 'none', attempted: '' }

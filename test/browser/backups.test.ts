@@ -1,5 +1,5 @@
 // The dashboard's view of backups in a real browser, and the same state in Prometheus's metrics.
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
@@ -8,6 +8,8 @@ import { changeSchedule } from '../../src/backup/status.ts'
 import { Rados } from '../../src/librados/mod.ts'
 import { barriers, hasChromium, launchBrowser, MARKUP, visit } from '../support/dashboard.ts'
 import { memoryTarget } from '../support/memory-target.ts'
+import { runCommandInside } from '../support/run-command.ts'
+import { ROOT_KEY, runServer } from '../support/server.ts'
 import { Cluster } from '../support/shipped.ts'
 
 test.skipIf(!hasChromium)(
@@ -28,11 +30,10 @@ test.skipIf(!hasChromium)(
 
     const tab = await visit(browser, cluster.dashboard)
     await tab.show('backups')
-    const row = tab.page.getByRole('row').filter({ hasText: id })
-    expect(await row.textContent()).toContain(MARKUP)
-    const scheduled = tab.page.getByRole('row').filter({ hasText: 'nightly' })
-    await expect.poll(() => scheduled.textContent(), { timeout: 60_000 }).toContain('the backup job failed')
-    expect(await scheduled.textContent()).toContain(MARKUP)
+    const card = await tab.page.getByRole('region', { name: 'memory', exact: true }).textContent()
+    for (const part of [id, MARKUP]) expect(card).toContain(part)
+    const scheduled = tab.page.getByRole('region', { name: settings.target })
+    await expect.poll(() => scheduled.textContent(), { timeout: 60_000 }).toMatch(/failed .*passphrase.*nightly/)
     expect([await barriers(tab.page), tab.problems]).toEqual([[], []])
     const metrics = await (await fetch(new URL('/metrics', cluster.dashboard.url))).text()
     expect(metrics).toMatch(/^sepiola_backup_failed\{.*target="memory"\} 1$/m)
@@ -40,3 +41,56 @@ test.skipIf(!hasChromium)(
     expect(metrics).toContain(`target="memory"} ${startedMs / 1000}\n`)
   },
 )
+
+test.skipIf(!hasChromium)("'Back up now' outlasts its tab and a killed server, and the history names each outcome", async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'sepiola-backups-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const at = (name: string): string => join(folder, name)
+  writeFileSync(at('passphrase'), 'words that nobody guesses')
+  const variables = { SEPIOLA_BACKUP_TARGET: at('disk'), SEPIOLA_BACKUP_PASSPHRASE_FILE: at('passphrase'), SEPIOLA_BACKUP_EVERY: '1w' }
+  const sepiola = (...words: string[]) => runCommandInside([...words, '--dir', at('data')])
+  await using browser = await launchBrowser()
+  const open = async (url: string, width: number) => {
+    const { page, problems } = await visit(browser, { url: `${url}#/backups` }, { viewport: { width, height: 800 } })
+    await page.getByLabel(/Access key|User/).fill(ROOT_KEY.accessKeyId)
+    await page.getByLabel(/Secret key|Password/).fill(ROOT_KEY.secretAccessKey)
+    await page.keyboard.press('Enter')
+    const results = () => page.getByRole('table', { name: 'History' }).locator('td:nth-child(2)').allTextContents()
+    const comesToList = (...patterns: RegExp[]) =>
+      expect.poll(results, { timeout: 90_000 }).toEqual(patterns.map((one) => expect.stringMatching(one)))
+    return { page, problems, comesToList, button: page.getByRole('button', { name: 'Back up now' }) }
+  }
+  const [OK, CRASHED, MISSING] = [/^ok +\d{8}-/, /^failed .*crash/, /^failed .*mount their disk/]
+
+  await using first = await runServer(at('data'), variables)
+  const tab = await open(first.WebUI, 1280)
+  await tab.comesToList(OK)
+  // No backup can finish while the OSD is paused.
+  await sepiola('osd', 'set', 'pause')
+  await tab.button.click()
+  await tab.page.getByText('backing up').waitFor()
+  expect(await tab.button.isDisabled()).toBe(true)
+  await tab.page.close()
+  expect((await sepiola('backup', 'schedule', 'run', 'server')).stdout).toContain('has been backing up since')
+  await sepiola('osd', 'unset', 'pause')
+  await expect.poll(async () => (await sepiola('backup', 'history')).stdout.match(/ ok, backup /g), { timeout: 90_000 }).toHaveLength(2)
+
+  await sepiola('osd', 'set', 'pause')
+  await sepiola('backup', 'schedule', 'run', 'server')
+  await expect.poll(async () => (await sepiola('backup', 'status')).stdout, { timeout: 90_000 }).toContain('unfinished')
+  await first.stop('SIGKILL')
+  renameSync(at('disk'), at('unmounted'))
+  await using second = await runServer(at('data'), variables)
+  await sepiola('osd', 'unset', 'pause')
+  const phone = await open(second.WebUI, 390)
+  await phone.button.click()
+  await phone.comesToList(MISSING, CRASHED, OK, OK)
+  expect(await barriers(phone.page)).toEqual([])
+  renameSync(at('unmounted'), at('disk'))
+  await phone.button.click()
+  await phone.comesToList(OK, MISSING, CRASHED, OK, OK)
+
+  for (const target of ['by-hand', 'passphrase']) await sepiola('backup', 'create', at(target), '--passphrase-file', at('passphrase'))
+  await phone.comesToList(/^failed .*passphrase/, OK, OK, MISSING, CRASHED, OK, OK)
+  expect([...tab.problems, ...phone.problems]).toEqual([])
+})

@@ -1,82 +1,109 @@
-// The backups view: the latest backup to each target, a later attempt that has not succeeded, and the schedule.
+// The backups view: a card for each target with its latest backup and its schedule, and below them the history.
+// The monitors run the jobs and keep all state, so the view only asks, and a closed tab changes nothing.
+import { useEffect } from 'preact/hooks'
 import type { BackupStatus } from '../../../src/backup/status-type.ts'
-import { ask, Badge, Card, Equivalent, formatBytes, formatDate, formatDuration, Loaded, pasteable, Table, useFetched } from '../kit/mod.ts'
+import {
+  Action,
+  ask,
+  Badge,
+  Card,
+  CommandLine,
+  Facts,
+  formatDate,
+  formatDuration,
+  Loaded,
+  Notice,
+  pasteable,
+  useFetched,
+} from '../kit/mod.ts'
 import { latest } from '../live/store.ts'
+import { History } from './history.tsx'
+import { Result } from './result.tsx'
 import { text } from './texts.ts'
 
 const REFRESH_MS = 5000
-const WORDS = ['backup', 'status']
+const BUSY_REFRESH_MS = 1000
 
-function State({ row: { state, attempted, error, latest, damage } }: { row: BackupStatus }) {
-  const tone = ({ ok: 'ok', unfinished: 'accent', failed: 'error', none: 'accent' } as const)[state]
-  const { unreadable, lacking } = latest ?? {}
-  const notes = [
-    state !== 'ok' && [attempted && formatDate(attempted), error].filter(Boolean).join(': '),
-    unreadable && text.unreadable(unreadable),
-    lacking && text.lacking(lacking),
-    damage,
-  ]
+const agoText = (stamp: string): string =>
+  formatDuration(1000 * Math.max(1, Math.round(((latest.value?.atMs ?? Date.now()) - Date.parse(stamp)) / 1000)))
+
+function State({ row: { state, error, latest, damage, schedule } }: { row: BackupStatus }) {
+  const { running, queued } = schedule ?? {}
   return (
     <>
-      <Badge tone={state === 'ok' && (unreadable || damage) ? 'warn' : tone}>
-        {state === 'ok' && (lacking || damage) ? text.problems[damage ? 'damaged' : 'incomplete'] : text.states[state]}
-      </Badge>{' '}
-      <small class="name">{notes.filter(Boolean).join('; ')}</small>
+      {running?.job !== 'backup' && !queued && <Result state={state} error={error} backup={latest} damage={damage} />}{' '}
+      {queued && <Badge tone="accent">{text.queued}</Badge>}{' '}
+      {running && (
+        <>
+          <Badge tone="accent">{text.running[running.job]}</Badge> <small>{text.since(agoText(running.since))}</small>
+        </>
+      )}
     </>
   )
 }
 
-function Schedule({ row: { schedule } }: { row: BackupStatus }) {
-  if (!schedule) return <>–</>
-  const { name, settings, running, next, problems } = schedule
-  const when = `${text.every(settings.every ?? '1d')}${settings.at ? ` (${settings.at} UTC)` : ''}`
+function Target({ row, onStarted }: { row: BackupStatus; onStarted(): void }) {
+  const { target, latest, schedule } = row
+  const { name, settings, running, queued, next, retry, problems = [] } = schedule ?? {}
+  const isBusy = running?.job === 'backup' || queued
+  const when = settings && `${name}, ${text.every(settings.every ?? '1d')}${settings.at ? ` (${settings.at} UTC)` : ''}`
   return (
-    <>
-      <span class="name">{name}</span> <small>{`${when}, ${running ? text.jobs[running.job] : text.next(formatDate(next))}`}</small>
-      {problems.map(({ kind, message }) => (
-        <div key={message}>
-          <Badge tone="warn">{text.problems[kind]}</Badge> <small class="name">{message}</small>
-        </div>
-      ))}
-    </>
+    <Card title={<span class="name">{target || text.unknownTarget}</span>}>
+      <Facts
+        items={[
+          [text.state, <State key="state" row={row} />],
+          [text.latest, latest ? `${formatDate(latest.started)} (${text.ago(agoText(latest.started))}), ${latest.id}` : text.never],
+          [text.schedule, when ?? text.noSchedule],
+          [retry ? text.retry : text.next, next && !isBusy ? formatDate(retry ?? next) : undefined],
+        ]}
+      />
+      {problems
+        // The state already shows the error of a failed backup.
+        .filter(({ kind }) => kind !== 'failed' || !schedule?.failure)
+        .map(({ kind, message }) => (
+          <Notice key={message} tone="warn">
+            <strong>{text.problems[kind]}:</strong> <span class="name">{pasteable(message)}</span>
+          </Notice>
+        ))}
+      {name && (
+        <Action
+          label={text.backUpNow}
+          tone="primary"
+          words={['backup', 'schedule', 'run', name]}
+          disabled={isBusy}
+          doneText={text.started}
+          onDone={onStarted}
+        />
+      )}
+    </Card>
   )
 }
 
 export function BackupsView() {
-  const nowMs = latest.value?.atMs ?? Date.now()
-  const status = useFetched((signal) => ask<BackupStatus[]>(WORDS, signal), [], Math.floor(nowMs / REFRESH_MS))
-  const ofLatest = (show: (backup: NonNullable<BackupStatus['latest']>) => string) => (row: BackupStatus) =>
-    row.latest ? show(row.latest) : '–'
+  const fetched = useFetched((signal) => ask<BackupStatus[]>(['backup', 'status'], signal), [])
+  const { value, isLoading, reload } = fetched
+  useEffect(() => {
+    if (isLoading) return
+    const isBusy = value?.some(({ schedule }) => schedule?.running ?? schedule?.queued)
+    const timer = setTimeout(reload, isBusy ? BUSY_REFRESH_MS : REFRESH_MS)
+    return () => clearTimeout(timer)
+  }, [isLoading])
   return (
-    <Card title={text.title} actions={<Equivalent to={[{ words: WORDS }]} />}>
-      <Loaded from={status}>
-        {(rows) => (
-          <Table
-            label={text.title}
-            rows={rows}
-            rowKey={({ repository, target }) => repository || target}
-            empty={pasteable(text.none)}
-            columns={[
-              { title: text.target, cell: ({ target }) => <span class="name">{target}</span> },
-              { title: text.state, cell: (row) => <State row={row} /> },
-              { title: text.schedule, cell: (row) => <Schedule row={row} /> },
-              { title: text.id, cell: ofLatest(({ id }) => id), isMinor: true },
-              {
-                title: text.age,
-                cell: ofLatest(({ started }) => formatDuration(Math.max(0, nowMs - Date.parse(started)))),
-                isNumber: true,
-              },
-              {
-                title: text.duration,
-                cell: ofLatest(({ started, finished }) => formatDuration(Date.parse(finished) - Date.parse(started))),
-                isNumber: true,
-                isMinor: true,
-              },
-              { title: text.written, cell: ofLatest(({ bytes_written }) => formatBytes(bytes_written)), isNumber: true, isMinor: true },
-            ]}
-          />
-        )}
-      </Loaded>
-    </Card>
+    <Loaded from={fetched}>
+      {(rows) => (
+        <>
+          {!rows.some(({ schedule }) => schedule) && (
+            <Card>
+              <p>{text.none}</p>
+              <CommandLine words={['backup', 'schedule', 'set', 'nightly', 'TARGET', '--passphrase-file', 'FILE', '--at', '02:30']} />
+            </Card>
+          )}
+          {rows.map((row) => (
+            <Target key={row.schedule?.name ?? row.repository} row={row} onStarted={reload} />
+          ))}
+          <History version={rows} />
+        </>
+      )}
+    </Loaded>
   )
 }

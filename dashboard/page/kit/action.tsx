@@ -20,6 +20,8 @@ interface ActionProps extends Step {
   readonly andThen?: readonly (Step | readonly string[])[]
   readonly tone?: 'primary' | 'danger'
   readonly disabled?: boolean
+  /** The notice of success, for a command that only starts the work. */
+  readonly doneText?: string
   /** The button submits its form: Enter activates it, and it runs only if the form is valid. */
   readonly submits?: boolean
   /** The confirmation prompt for an irreversible action. Default: the text for the command's risk, if it has one. */
@@ -65,7 +67,7 @@ export function Action(props: ActionProps) {
     setFailure(undefined)
     try {
       const outcome = await runSteps(steps, made.current)
-      notify(`${label}: ${kitText.done}`)
+      notify(props.doneText ?? `${label}: ${kitText.done}`)
       if (route.peek().view === view) props.onDone?.(outcome)
     } catch (error) {
       const { message } = error as Error

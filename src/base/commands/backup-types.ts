@@ -39,7 +39,12 @@ export interface Job {
 }
 
 export type Outcome =
-  | { readonly state: 'ok'; readonly backup?: ScheduledBackup | undefined; readonly damage?: string | undefined }
+  | {
+      readonly state: 'ok'
+      readonly backup?: ScheduledBackup | undefined
+      readonly bytes_written?: number | undefined
+      readonly damage?: string | undefined
+    }
   | { readonly state: 'failed'; readonly error: string }
   /** The job was ended on purpose, and runs again soon. */
   | { readonly state: 'stopped' }
@@ -52,6 +57,24 @@ export type ScheduleChange =
   | { readonly op: 'rm' | 'run'; readonly name: string }
   | { readonly op: 'begin'; readonly run: string }
   | { readonly op: 'end'; readonly run: string; readonly outcome: Outcome }
+  /** `backup create` adds its start or its outcome to the history. */
+  | { readonly op: 'record'; readonly target: string; readonly started: string; readonly outcome?: Outcome | undefined }
+
+/** A row of `backup history`. Times are in ISO 8601. */
+export interface BackupAttempt extends Omit<Extract<Outcome, { state: 'ok' }>, 'state'> {
+  readonly job: JobKind
+  /** Absent for `backup create`. */
+  readonly schedule?: string | undefined
+  readonly target: string
+  readonly started: string
+  /** When the monitors learned of the outcome. After a crash, that is the next start. */
+  readonly ended?: string | undefined
+  /** 'unfinished' means that `backup create` is running or was killed. */
+  readonly state: Outcome['state'] | 'unfinished'
+  readonly error?: string | undefined
+  /** Set if the entry stands for several failures in a row with the same error. */
+  readonly repeated?: { readonly count: number; readonly since: string } | undefined
+}
 
 export type ProblemKind = 'late' | 'failed' | 'incomplete' | 'damaged' | 'unrestored'
 
@@ -63,6 +86,10 @@ export interface ScheduleRow {
   readonly machine?: string | undefined
   /** When the next backup is or was due. */
   readonly next: string
+  /** When a backup that has failed or was stopped is tried again. */
+  readonly retry?: string | undefined
+  /** Set if a backup is due, and starts as soon as no other job runs. */
+  readonly queued?: true | undefined
   readonly running?: { readonly job: JobKind; readonly monitor: string; readonly since: string } | undefined
   readonly latest?: ScheduledBackup | undefined
   /** Set if the last attempt at a backup failed. */

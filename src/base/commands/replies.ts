@@ -1,7 +1,7 @@
 // The JSON output of the monitor commands that Sepiola's own code reads. `ask` returns these types, and each handler states with
 // `satisfies` that its output has them. A type lists only the fields that are read. A field is optional if Ceph, an earlier release or
 // some form of the command omits it.
-import type { ScheduleRow } from './backup-types.ts'
+import type { BackupAttempt, ScheduleRow } from './backup-types.ts'
 import type { DiskRow, JoinReply, MachineRow } from './machine-types.ts'
 
 type Numbers<K extends string> = Readonly<Record<K, number>>
@@ -82,7 +82,9 @@ export type ReplyTo<C extends Question> = C['prefix'] extends `${string} metadat
     ? PgDump<
         C extends { readonly dumpcontents: readonly (infer Section)[] } ? NamedTables<Section> : PgTables<'sum' | 'pgs' | 'pools' | 'osds'>
       >
-    : Replies[C['prefix']]
+    : C extends { readonly prefix: 'backup-schedule dump'; readonly history: true }
+      ? { readonly history?: readonly BackupAttempt[] }
+      : Replies[C['prefix']]
 
 // ---- status and health
 

@@ -2,13 +2,14 @@
 
 import { isAbsolute, relative, resolve } from 'node:path'
 import type { Manifest, Repository, Retention, Unreadable } from '../../backup/mod.ts'
-import { forgetStatus, recordDamage, recordFailure, statusesAt } from '../../backup/status.ts'
+import { failureOf, forgetStatus, recordDamage, recordFailure, statusesAt } from '../../backup/status.ts'
 import { isoStamp, logFailure, processLog } from '../../base/mod.ts'
 import { holdsCluster } from '../../datadir/server-folder.ts'
 import { FAILED, PARTIAL } from '../common/exit-code.ts'
 import { UsageError } from '../common/io.ts'
 import { bytesText, counted, table } from '../common/text.ts'
 import { backupCommand, DRY_RUN, KEEP_FLAGS, lines, print, reporter, TARGET } from './command.ts'
+import { attemptRecorder, outcomeOf } from './history.ts'
 import { otherStoreMessages } from './other-stores.ts'
 import { loadBackups, missingRepository, READING_FLAGS, REPOSITORY_FLAGS, withRepository } from './repository.ts'
 
@@ -43,8 +44,10 @@ const create = backupCommand({
     const { onNote, warn, show } = reporter(io)
     const unreadable: Unreadable[] = []
     const rados = await connect()
-    const run = (repository: Repository) =>
-      createBackup(repository, rados, {
+    const record = attemptRecorder(rados)
+    const run = async (repository: Repository): Promise<Manifest> => {
+      await record(repository.target.location)
+      const created = await createBackup(repository, rados, {
         kinds: allKinds,
         signal: io.signal,
         onNote,
@@ -58,17 +61,21 @@ const create = backupCommand({
         onProgress: ({ section, bytesRead, bytesWritten }) =>
           show(() => `read ${bytesText(bytesRead)}, wrote ${bytesText(bytesWritten)}: ${section}`),
       })
+      await record(repository.target.location, outcomeOf(repository, created))
+      return created
+    }
     const manifest = await withRepository(target, flags, io, run, {
       async check(location) {
         const earlier = await statusesAt(rados, location)
         if (earlier.some(({ latest }) => latest) && !flags['new-repository']) throw missingRepository(location)
         for (const status of earlier) await forgetStatus(rados, status)
       },
-      // The command that holds the lock reports its own result.
-      onError: async (location, error) =>
-        hasCode(error, 'EBUSY')
-          ? undefined
-          : recordFailure(rados, location, error).catch(logFailure(processLog, 'cannot record the failure of the backup')),
+      async onError(location, error) {
+        await record(location, io.signal.aborted ? { state: 'stopped' } : failureOf(error))
+        // The command that holds the lock reports its own result.
+        if (hasCode(error, 'EBUSY')) return
+        await recordFailure(rados, location, error).catch(logFailure(processLog, 'cannot record the failure of the backup'))
+      },
     })
     const lacking = manifest.unreadable?.lacking ?? 0
     print(

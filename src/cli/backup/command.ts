@@ -68,6 +68,7 @@ export function selectionOf(values: PartValues): Selection | undefined {
 }
 
 export const print = (io: CliIo, value: unknown, text: string): void => (io.format === 'plain' ? io.out(text) : json(io, value))
+export const timeText = (stamp: string): string => stamp.replace(/\.\d+/, '')
 export const lines = (texts: readonly string[]): string => texts.map((text) => `${text}\n`).join('')
 
 /** Returns the callbacks for notes, for problems with single items, and for a progress line that changes at most ten times a second. */

@@ -7,6 +7,7 @@ import { KEEP_RULES } from '../../mon/core/backups/settings.ts'
 import type { Job, Outcome } from '../../mon/types.ts'
 import type { CliIo } from '../common/io.ts'
 import { counted, printable } from '../common/text.ts'
+import { outcomeOf } from './history.ts'
 import { recordOtherStores } from './other-stores.ts'
 import { checkPlaces } from './places.ts'
 import { missingRepository, scheduleFlags, withRepository } from './repository.ts'
@@ -17,7 +18,7 @@ type Work = (repository: Repository, job: Job, context: JobContext) => Promise<O
 
 const backup: Work = async (repository, { schedule: name, settings }, { rados, dir, signal, warn, onProgress }) => {
   let named = 0
-  const { id, unreadable: { items = 0, lacking = 0 } = {} } = await createBackup(repository, rados, {
+  const manifest = await createBackup(repository, rados, {
     kinds: allKinds,
     signal,
     onProgress,
@@ -26,12 +27,13 @@ const backup: Work = async (repository, { schedule: name, settings }, { rados, d
       if (named++ < NAMED_ITEMS_MAX) warn(`${printable(item.name)}: ${printable(unreadableText(item))}`)
     },
   })
+  const { id, unreadable: { items = 0, lacking = 0 } = {} } = manifest
   if (items > 0)
     warn(
       `created backup ${id}, but the cluster could not read ${counted(items, 'item')}, and the backup lacks the current state of ${lacking}; ` +
         "'sepiola damage ls' lists them, and 'sepiola backup restore TARGET --damaged' repairs the cluster from its backups",
     )
-  return { state: 'ok', backup: { id, repository: repository.keys.repositoryId, unreadable: items, lacking } }
+  return outcomeOf(repository, manifest)
 }
 
 const prune: Work = async (repository, { settings, latest }, { rados, signal, warn }) => {

@@ -11,11 +11,12 @@ import { readLayout } from '../../datadir/layout.ts'
 import type { Rados } from '../../librados/mod.ts'
 import { checkSettings, FILE_SETTINGS, isUrl, KEEP_RULES, SERVER_SCHEDULE, SWITCH_SETTINGS } from '../../mon/core/backups/settings.ts'
 import type { ScheduleRow, ScheduleSettings, SettingName } from '../../mon/types.ts'
-import type { CommandLine, Flag, Session } from '../common/declaration.ts'
+import type { Flag } from '../common/declaration.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
 import { REMOTE_FLAGS } from '../common/remote-server.ts'
 import { counted, printable, table } from '../common/text.ts'
-import { backupCommand, KEEP_FLAGS, lines, print } from './command.ts'
+import { backupCommand, KEEP_FLAGS, lines, print, timeText } from './command.ts'
+import { history } from './history.ts'
 import { recordOtherStores } from './other-stores.ts'
 import { checkPlaces } from './places.ts'
 import { checkRepository, missingRepository, scheduleFlags } from './repository.ts'
@@ -47,7 +48,6 @@ const SCHEDULE_FLAGS = {
 } as const satisfies Record<Exclude<SettingName, 'target'> | 'machine', Flag>
 
 const flagOf = (name: SettingName): string => (name === 'target' ? 'TARGET' : `--${name}`)
-const timeText = (stamp: string): string => stamp.replace(/\.\d+/, '')
 
 function whenText({ every = '1d', at }: ScheduleSettings): string {
   return `every ${every}${at === undefined ? '' : ` at ${at} UTC`}`
@@ -155,15 +155,33 @@ const check = backupCommand({
   },
 })
 
-const byName =
-  (op: 'run' | 'rm', done: (name: string) => string) =>
-  async ({ args: [name = ''], io, connect }: CommandLine & Session): Promise<number> => {
-    await changeSchedule(await connect(), { op, name })
-    print(io, { name }, `${done(name)}\n`)
-    if (op === 'rm' && name === SERVER_SCHEDULE)
+const run = backupCommand({
+  name: 'schedule run',
+  summary:
+    'Makes a backup due now, unless the schedule is already making one, and repeats a verification that has failed or found damage. It does not wait.',
+  arguments: { NAME },
+  async run({ args: [name = ''], io, connect }) {
+    const rados = await connect()
+    const running = (await scheduleRows(rados)).find((one) => one.name === name)?.running
+    await changeSchedule(rados, { op: 'run', name })
+    const state = running?.job === 'backup' ? `has been backing up since ${timeText(running.since)}` : 'is due now'
+    print(io, { name }, `schedule '${name}' ${state}; 'sepiola backup history' shows the result\n`)
+    return 0
+  },
+})
+
+const rm = backupCommand({
+  name: 'schedule rm',
+  summary: 'Removes a schedule and ends its running job. Its backups stay.',
+  arguments: { NAME },
+  async run({ args: [name = ''], io, connect }) {
+    await changeSchedule(await connect(), { op: 'rm', name })
+    print(io, { name }, `removed schedule '${name}'; its backups stay in the target\n`)
+    if (name === SERVER_SCHEDULE)
       io.err('note: the server sets it again at its next start, unless you remove its SEPIOLA_BACKUP_ variables')
     return 0
-  }
+  },
+})
 
 function attemptText({ state, error, latest, damage }: BackupStatus): string {
   if (error) return `${state}: ${printable(error)}`
@@ -191,21 +209,4 @@ const status = backupCommand({
   },
 })
 
-export const SCHEDULE_COMMANDS = [
-  status,
-  set,
-  ls,
-  check,
-  backupCommand({
-    name: 'schedule run',
-    summary: 'Makes a backup due now, and repeats a verification that has failed or found damage. It does not wait.',
-    arguments: { NAME },
-    run: byName('run', (name) => `schedule '${name}' is due now; 'sepiola backup status' shows the result`),
-  }),
-  backupCommand({
-    name: 'schedule rm',
-    summary: 'Removes a schedule and ends its running job. Its backups stay.',
-    arguments: { NAME },
-    run: byName('rm', (name) => `removed schedule '${name}'; its backups stay in the target`),
-  }),
-]
+export const SCHEDULE_COMMANDS = [status, history, set, ls, check, run, rm]

@@ -1,8 +1,10 @@
 // The service of backup schedules. The leader gives one due job at a time to a monitor in the quorum, whose runner starts it
 // (src/mon/backup-runner.ts). A job ends itself when its monitor has been outside the quorum for JOB_LEASE_MS, and the leader waits longer
 // than that before it gives the job to another monitor. Two jobs therefore never overlap.
-//   backups/state  JSON: the schedules, and the current run
+//   backups/state    JSON: the schedules, and the current run
+//   backups/history  JSON: the recent outcomes (history.ts)
 import type {
+  BackupAttempt,
   JobKind,
   Outcome,
   ScheduleChange,
@@ -10,16 +12,16 @@ import type {
   ScheduleRow,
   ScheduleSettings,
 } from '../../../base/commands/backup-types.ts'
-import type { Replies } from '../../../base/commands/replies.ts'
 import { fromUtf8, isoStamp, jsonOrUndefined, SepiolaError, UsageError, unlessMalformed, utf8 } from '../../../base/mod.ts'
 import { committed, textArg } from '../common/command-output.ts'
 import type { Command, CommandResult, MonContext, MonService, StoreReader, StoreWrite } from '../common/service.ts'
 import { plural } from '../health/result.ts'
 import type { MachineRecord } from '../machines/records.ts'
+import { withAttempt } from './history.ts'
 import { otherStoreMessages } from './other-stores.ts'
 import { problemsOf } from './problems.ts'
 import { configured, dueJobs, ended, hurried, type Run, type Schedule, withinReach } from './schedule.ts'
-import { checkSettings, isUrl, SERVER_SCHEDULE, targetKey } from './settings.ts'
+import { checkSettings, isUrl, locationOf, SERVER_SCHEDULE, targetKey } from './settings.ts'
 
 export const JOB_LEASE_MS = 20_000
 const TAKEOVER_MS = 2 * JOB_LEASE_MS
@@ -50,7 +52,7 @@ const isSuspended = ({ setMs }: Schedule, { options }: MonContext): boolean => o
 
 function parseChange(text: string | undefined): ScheduleChange {
   const change = jsonOrUndefined(text ?? '') as ScheduleChange | null | undefined
-  if (change && ['set', 'declare', 'rm', 'run', 'begin', 'end'].includes(change.op)) return change
+  if (change && ['set', 'declare', 'rm', 'run', 'begin', 'end', 'record'].includes(change.op)) return change
   throw invalid("invalid change: this command is internal; use 'sepiola backup schedule'")
 }
 
@@ -69,7 +71,16 @@ function parseBackup(given: Partial<ScheduledBackup> | undefined): ScheduledBack
 function parseOutcome(given: Outcome | undefined, kind: JobKind): Outcome {
   if (given?.state === 'stopped') return { state: 'stopped' }
   if (given?.state !== 'ok') return { state: 'failed', error: oneLine(given?.error) }
-  return { state: 'ok', backup: kind === 'backup' ? parseBackup(given.backup) : undefined, damage: given.damage && oneLine(given.damage) }
+  if (kind !== 'backup') return { state: 'ok', damage: given.damage && oneLine(given.damage) }
+  const bytes = given.bytes_written
+  return { state: 'ok', backup: parseBackup(given.backup), bytes_written: Number.isSafeInteger(bytes) ? bytes : undefined }
+}
+
+function parseAttempt({ target, started, outcome }: Extract<ScheduleChange, { op: 'record' }>, nowMs: number): BackupAttempt {
+  const startedMs = typeof started === 'string' ? Date.parse(started) : Number.NaN
+  if (typeof target !== 'string' || Number.isNaN(startedMs)) throw invalid('invalid record of a backup: expected its target and start time')
+  const result = outcome ? { ...parseOutcome(outcome, 'backup'), ended: isoStamp(nowMs) } : ({ state: 'unfinished' } as const)
+  return { job: 'backup', target: oneLine(target), started: isoStamp(startedMs), ...result }
 }
 
 export class BackupService implements MonService {
@@ -77,10 +88,14 @@ export class BackupService implements MonService {
   readonly commands: readonly Command[] = [
     {
       prefix: 'backup-schedule dump',
-      description: "internal, used by 'sepiola backup schedule ls': show the backup schedules as JSON",
-      args: [],
+      description: "internal, used by 'sepiola backup schedule ls' and 'backup history': show the backup schedules or the history as JSON",
+      args: ['history?'],
       permission: 'r',
-      run: (_request, context) => ({ rc: 0, outs: '', out: JSON.stringify(this.rows(context) satisfies Replies['backup-schedule dump']) }),
+      run: ({ args }, context) => ({
+        rc: 0,
+        outs: '',
+        out: JSON.stringify(args['history'] ? { history: this.history } : this.rows(context)),
+      }),
     },
     {
       prefix: 'backup-schedule update',
@@ -94,6 +109,8 @@ export class BackupService implements MonService {
   #stored: Uint8Array | undefined
   #committed: State = { schedules: [] }
   #pending: State | undefined
+  #storedHistory: Uint8Array | undefined
+  #pendingHistory: readonly BackupAttempt[] | undefined
   /** The run whose monitor this leader is waiting for, and since when on the monotonic clock. */
   #silence: { readonly run: string; readonly sinceMs: number } | undefined
 
@@ -104,6 +121,10 @@ export class BackupService implements MonService {
   get committed(): State {
     return this.#committed
   }
+  /** The committed history, from old to new. */
+  get history(): readonly BackupAttempt[] {
+    return this.#storedHistory ? JSON.parse(fromUtf8(this.#storedHistory)).attempts : []
+  }
   get #state(): State {
     return this.#pending ?? this.#committed
   }
@@ -112,18 +133,23 @@ export class BackupService implements MonService {
     const bytes = store.get(PREFIX, 'state')
     if (bytes !== this.#stored) this.#committed = bytes ? JSON.parse(fromUtf8(bytes)) : { schedules: [] }
     this.#stored = bytes
+    this.#storedHistory = store.get(PREFIX, 'history')
   }
   onDeposed(): void {
     this.#pending = undefined
+    this.#pendingHistory = undefined
     this.#silence = undefined
   }
   hasPending(): boolean {
-    return this.#pending !== undefined
+    return this.#pending !== undefined || this.#pendingHistory !== undefined
   }
   takePending(): StoreWrite[] {
-    const value = utf8(JSON.stringify({ ...this.#state, version: VERSION }))
+    const records = { state: this.#pending, history: this.#pendingHistory && { attempts: this.#pendingHistory } }
     this.#pending = undefined
-    return [{ op: 'put', prefix: PREFIX, key: 'state', value }]
+    this.#pendingHistory = undefined
+    return Object.entries(records).flatMap(([key, record]) =>
+      record ? { op: 'put', prefix: PREFIX, key, value: utf8(JSON.stringify({ ...record, version: VERSION })) } : [],
+    )
   }
 
   rows(context: MonContext): ScheduleRow[] {
@@ -132,11 +158,15 @@ export class BackupService implements MonService {
       const schedule = { ...stored, latest: stored.latest && this.#newest(stored.latest) }
       const { name, settings, tasks, latest } = schedule
       const isRunning = run?.schedule === name && !run.isCancelled
+      const mayStart = !(isRunning && run.kind === 'backup') && !isSuspended(schedule, context)
+      const { retryMs } = tasks.backup
       return {
         name,
         settings,
         machine: this.#others.machines().find(({ uuid }) => uuid === schedule.machine)?.name,
         next: isoStamp(tasks.backup.dueMs),
+        retry: mayStart && retryMs !== undefined ? isoStamp(retryMs) : undefined,
+        queued: (mayStart && dueJobs(schedule, context.nowMs).some(({ kind }) => kind === 'backup')) || undefined,
         running: isRunning ? { job: run.kind, monitor: run.monitor, since: isoStamp(run.startedMs) } : undefined,
         latest,
         failure: tasks.backup.failure && { attempted: isoStamp(tasks.backup.failure.atMs), error: tasks.backup.failure.error },
@@ -218,6 +248,14 @@ export class BackupService implements MonService {
     const schedule = run.isCancelled ? undefined : this.#find(run.schedule)
     if (!schedule) return
     this.#store(ended(schedule, run, outcome, nowMs))
+    const attempt = {
+      job: run.kind,
+      schedule: run.schedule,
+      target: locationOf(schedule.settings.target),
+      started: isoStamp(run.startedMs),
+    }
+    // A prune follows every backup, so only its failure is news.
+    if (run.kind !== 'prune' || outcome.state === 'failed') this.#record({ ...attempt, ended: isoStamp(nowMs), ...outcome })
     const log = (level: 'info' | 'warn', text: string): void => clog(level, `backup schedule '${run.schedule}': ${text}`)
     if (outcome.state === 'failed') log('warn', `the ${run.kind} job failed on mon.${run.monitor}: ${outcome.error}`)
     if (outcome.state !== 'ok') return
@@ -248,6 +286,9 @@ export class BackupService implements MonService {
       case 'run':
         if (isSuspended(this.#named(change.name), context)) throw invalid(`schedule '${change.name}': ${SUSPENDED}`)
         this.#store(hurried(this.#named(change.name), context.nowMs))
+        break
+      case 'record':
+        this.#record(parseAttempt(change, context.nowMs))
         break
       case 'begin':
         if (run && run.id === change.run) this.#begin(run, context)
@@ -308,6 +349,9 @@ export class BackupService implements MonService {
       schedules: schedules.filter((one) => one.name !== name),
       run: run?.schedule === name ? { ...run, isCancelled: true } : run,
     }
+  }
+  #record(attempt: BackupAttempt): void {
+    this.#pendingHistory = withAttempt(this.#pendingHistory ?? this.history, attempt)
   }
   #setRun(run: Run | undefined): void {
     this.#pending = { ...this.#state, run }

@@ -38,6 +38,12 @@ export function s3PlaceOf(text: string): { origin: string; bucket: string; folde
     return bucket === undefined ? undefined : { origin: url.origin, bucket, folder: folders.join('/') }
   })
 }
+/** Returns a target as its repository spells it. */
+export function locationOf(target: string): string {
+  if (!isUrl(target)) return target
+  const place = s3PlaceOf(target)
+  return place ? [place.origin, place.bucket, place.folder].filter(Boolean).join('/') : target
+}
 /** Returns the same text for all spellings of a target. */
 export const targetKey = ({ target }: ScheduleSettings): string => (isUrl(target) ? JSON.stringify(s3PlaceOf(target)) : target)
 

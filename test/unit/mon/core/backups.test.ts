@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest'
 import { Options, utf8 } from '../../../../src/base/mod.ts'
 import { mayRun, parseMonCaps } from '../../../../src/mon/core/auth/caps.ts'
+import { HISTORY_MAX } from '../../../../src/mon/core/backups/history.ts'
 import { BackupService } from '../../../../src/mon/core/backups/service.ts'
 import type { MonContext } from '../../../../src/mon/core/common/service.ts'
 import type { MachineRecord } from '../../../../src/mon/core/machines/records.ts'
@@ -20,6 +21,7 @@ const MACHINES = [
 
 function monitors(settings?: Partial<ScheduleSettings>, machines: MachineRecord[] = []) {
   const keys = new Map<string, Uint8Array>()
+  const store = new Map<string, Uint8Array>()
   const service = new BackupService({ machines: () => machines, configKey: (key) => keys.get(key) })
   const now = { nowMs: START, quorum: ['a', 'b'], options: new Options() }
   let runs = 0
@@ -34,11 +36,15 @@ function monitors(settings?: Partial<ScheduleSettings>, machines: MachineRecord[
       randomBytes: () => utf8(`${runs++}`),
     }) as unknown as MonContext
   const commit = (): void => {
-    const [write] = service.hasPending() ? service.takePending() : []
-    if (write?.op === 'put') service.refresh({ get: () => write.value, keys: () => [] })
+    for (const write of service.hasPending() ? service.takePending() : []) if (write.op === 'put') store.set(write.key, write.value)
+    service.refresh({ get: (_prefix, key) => store.get(key), keys: () => [] })
   }
   const change = (one: ScheduleChange): void => {
     service.commands[1]?.run({ args: { prefix: '', change: JSON.stringify(one) }, data: utf8(''), who: '' }, context())
+    commit()
+  }
+  const tick = (): void => {
+    service.tick(context())
     commit()
   }
   /** Advances the clock, and ends each job that is then due. @returns the jobs. */
@@ -46,8 +52,7 @@ function monitors(settings?: Partial<ScheduleSettings>, machines: MachineRecord[
     now.nowMs += ms
     const jobs: string[] = []
     for (;;) {
-      service.tick(context())
-      commit()
+      tick()
       const { run } = service.committed
       if (!run) return jobs
       jobs.push(machines.length > 0 ? `${run.kind} on ${run.monitor}` : run.kind)
@@ -56,7 +61,8 @@ function monitors(settings?: Partial<ScheduleSettings>, machines: MachineRecord[
   }
   const row = () => service.rows(context())[0]
   if (settings) change({ op: 'set', name: 's', settings: { ...BASE, ...settings } })
-  return { now, keys, change, after, row, problems: () => row()?.problems.map(({ kind }) => kind) }
+  const history = () => service.history.map(({ job, state, repeated }) => `${job} ${state}${repeated ? ` x${repeated.count}` : ''}`)
+  return { service, tick, history, now, keys, change, after, row, problems: () => row()?.problems.map(({ kind }) => kind) }
 }
 
 test.each<[Partial<ScheduleSettings>, string]>([
@@ -95,6 +101,51 @@ test('a failed job is retried with a growing delay, and a prune follows only a f
   change({ op: 'run', name: 's' })
   expect([after(0, { backup: FAILED }), after(HOUR, { backup: FAILED })]).toEqual([['backup'], ['backup']])
   expect([after(HOUR), problems()]).toEqual([['backup', 'prune'], []])
+})
+
+test('a request is queued, runs once however often it is made, and does not wait for the delay after a failure', () => {
+  const { service, tick, after, change, row, history } = monitors({ at: '02:30' })
+  const request = () => change({ op: 'run', name: 's' })
+  expect([row()?.queued, request(), request(), row()?.queued]).toEqual([undefined, undefined, undefined, true])
+  tick()
+  const { run } = service.committed
+  request()
+  tick()
+  expect([service.committed.run, row()?.queued, row()?.running?.job]).toEqual([run, undefined, 'backup'])
+  expect([after(0), after(HOUR), row()?.next]).toEqual([['backup'], [], '2030-01-02T02:30:00.000Z'])
+  request()
+  expect([after(0, { backup: FAILED }), row()?.queued, row()?.retry]).toEqual([['backup'], undefined, '2030-01-01T13:00:10.000Z'])
+  request()
+  expect([row()?.queued, after(0), history()]).toEqual([true, ['backup'], ['backup ok', 'backup failed', 'backup ok']])
+})
+
+test('the history has every outcome but a successful prune, counts a repeated failure, and outlasts its schedule', () => {
+  const { service, after, change, history } = monitors({ every: '1d', 'keep-last': '1', 'verify-every': '2d' })
+  for (const _ of [1, 2, 3]) after(HOUR, { backup: FAILED })
+  after(HOUR, { backup: { state: 'failed', error: 'no route' } })
+  after(HOUR, { backup: { state: 'stopped' } })
+  after(HOUR, { prune: FAILED })
+  after(2 * DAY)
+  change({ op: 'rm', name: 's' })
+  expect(history().join(', ')).toBe('backup failed x3, backup failed, backup stopped, backup ok, prune failed, backup ok, verify ok')
+  expect(service.history[0]).toMatchObject({ error: 'no space', schedule: 's', repeated: { since: '2030-01-01T13:00:00.000Z' } })
+})
+
+test('the outcome of a backup by hand replaces its start, and a killed one stays unfinished', () => {
+  const { change, history } = monitors()
+  const record = (day: number, outcome?: Outcome) => change({ op: 'record', target: '/b', started: `2030-01-0${day}`, outcome })
+  for (const [day, outcome] of [[1], [2], [2, finished()], [3], [3, FAILED], [4], [4, FAILED]] as const) record(day, outcome)
+  expect(history()).toEqual(['backup unfinished', 'backup ok', 'backup failed x2'])
+  expect(() => change({ op: 'record', target: '/b', started: 'soon' })).toThrow('invalid record')
+})
+
+test('a full history keeps the successes among many failures, and a rare target beside a frequent one', () => {
+  const { service, after, change, history } = monitors({ every: '1h' })
+  change({ op: 'record', target: '/rare', started: '2020-01-01', outcome: finished() })
+  for (let n = 0; n < 2 * HISTORY_MAX; n++) after(HOUR)
+  for (let n = 0; n < 2 * HISTORY_MAX; n++) after(HOUR, { backup: { state: 'failed', error: `${n}`.repeat(2000) } })
+  expect([history().length, history().filter((one) => one === 'backup ok').length]).toEqual([HISTORY_MAX, HISTORY_MAX / 2])
+  expect([service.history[0]?.target, service.history.at(-1)?.error]).toEqual(['/rare', '199'.repeat(334).slice(0, 1000)])
 })
 
 test('only lacking items make a backup incomplete, and a later backup by hand clears that', () => {
