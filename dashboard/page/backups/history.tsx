@@ -15,11 +15,11 @@ function Attempts({ attempts }: { attempts: readonly BackupAttempt[] }) {
   const columns: Column<BackupAttempt>[] = [
     {
       title: text.job,
-      cell: ({ started, job, target }) => (
+      cell: ({ started, job, schedule, target }) => (
         <>
           {formatDate(started)}
           <br />
-          <small class="name">{hasTargets ? `${text.jobs[job]}, ${target}` : text.jobs[job]}</small>
+          <small class="name">{hasTargets ? `${text.jobs[job]}: ${schedule ?? target}` : text.jobs[job]}</small>
         </>
       ),
     },

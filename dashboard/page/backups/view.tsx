@@ -52,7 +52,16 @@ function Target({ row, onStarted }: { row: BackupStatus; onStarted(): void }) {
       <Facts
         items={[
           [text.state, <State key="state" row={row} />],
-          [text.latest, latest ? `${formatDate(latest.started)} (${text.ago(agoText(latest.started))}), ${latest.id}` : text.never],
+          [
+            text.latest,
+            latest ? (
+              <>
+                {text.ago(agoText(latest.started))} <small>{latest.id}</small>
+              </>
+            ) : (
+              text.never
+            ),
+          ],
           [text.schedule, when ?? text.noSchedule],
           [retry ? text.retry : text.next, next && !isBusy ? formatDate(retry ?? next) : undefined],
         ]}

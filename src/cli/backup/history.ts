@@ -40,7 +40,11 @@ export const history = backupCommand({
   async run({ io, connect }) {
     const attempts = await backupHistory(await connect())
     const rows = attempts.map((one) => [timeText(one.started), one.job, one.schedule ?? '-', printable(one.target), resultText(one)])
-    print(io, attempts, table(['STARTED', 'JOB', 'SCHEDULE', 'TARGET', 'RESULT'], rows))
+    // One long error would otherwise pad every line to its length.
+    const text = table(['STARTED', 'JOB', 'SCHEDULE', 'TARGET', 'RESULT'], rows)
+      .split('\n')
+      .map((line) => line.trimEnd())
+    print(io, attempts, text.join('\n'))
     return 0
   },
 })

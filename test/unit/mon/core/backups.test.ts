@@ -121,14 +121,18 @@ test('a request is queued, runs once however often it is made, and does not wait
 
 test('the history has every outcome but a successful prune, counts a repeated failure, and outlasts its schedule', () => {
   const { service, after, change, history } = monitors({ every: '1d', 'keep-last': '1', 'verify-every': '2d' })
-  for (const _ of [1, 2, 3]) after(HOUR, { backup: FAILED })
+  for (const digit of 'abc') after(HOUR, { backup: { state: 'failed', error: `no space for ${digit.repeat(32)}` } })
   after(HOUR, { backup: { state: 'failed', error: 'no route' } })
   after(HOUR, { backup: { state: 'stopped' } })
   after(HOUR, { prune: FAILED })
   after(2 * DAY)
   change({ op: 'rm', name: 's' })
   expect(history().join(', ')).toBe('backup failed x3, backup failed, backup stopped, backup ok, prune failed, backup ok, verify ok')
-  expect(service.history[0]).toMatchObject({ error: 'no space', schedule: 's', repeated: { since: '2030-01-01T13:00:00.000Z' } })
+  expect(service.history[0]).toMatchObject({
+    error: `no space for ${'c'.repeat(32)}`,
+    schedule: 's',
+    repeated: { since: '2030-01-01T13:00:00.000Z' },
+  })
 })
 
 test('the outcome of a backup by hand replaces its start, and a killed one stays unfinished', () => {
@@ -143,9 +147,9 @@ test('a full history keeps the successes among many failures, and a rare target 
   const { service, after, change, history } = monitors({ every: '1h' })
   change({ op: 'record', target: '/rare', started: '2020-01-01', outcome: finished() })
   for (let n = 0; n < 2 * HISTORY_MAX; n++) after(HOUR)
-  for (let n = 0; n < 2 * HISTORY_MAX; n++) after(HOUR, { backup: { state: 'failed', error: `${n}`.repeat(2000) } })
+  for (let n = 0; n < 2 * HISTORY_MAX; n++) after(HOUR, { backup: { state: 'failed', error: `${n} `.repeat(2000) } })
   expect([history().length, history().filter((one) => one === 'backup ok').length]).toEqual([HISTORY_MAX, HISTORY_MAX / 2])
-  expect([service.history[0]?.target, service.history.at(-1)?.error]).toEqual(['/rare', '199'.repeat(334).slice(0, 1000)])
+  expect([service.history[0]?.target, service.history.at(-1)?.error]).toEqual(['/rare', '199 '.repeat(250)])
 })
 
 test('only lacking items make a backup incomplete, and a later backup by hand clears that', () => {
