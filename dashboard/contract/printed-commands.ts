@@ -1,5 +1,6 @@
 // Turns a command into the line that the console prints. A line works when it is pasted into a POSIX shell in any directory: it names the
 // cluster's folder or the S3 endpoint, and every word is quoted. Only credentials come from the reader's own configuration.
+import { withFlags } from '../../src/base/text/quoted-commands.ts'
 import { clusterCall } from './cluster-calls.ts'
 import { shellLine, shellWord } from './commands.ts'
 import type { ClusterInfo } from './session.ts'
@@ -41,10 +42,6 @@ export function printedCommand({ words, program = 'sepiola', input }: Command, a
   return pipe + shellLine([program, ...targetOf(program, around), ...words])
 }
 
-/** Adds the folder to each `sepiola` command that a message quotes. Daemons write their messages without knowing the reader's directory. */
-export function withFolder(message: string, dir: string | undefined): string {
-  if (!dir) return message
-  const [start = '', ...quoted] = message.split(/(?<=['“])sepiola /)
-  const complete = (rest: string): string => (/^[^'”]*--dir\b/.test(rest) ? rest : `--dir ${shellWord(dir)} ${rest}`)
-  return [start, ...quoted.map(complete)].join('sepiola ')
-}
+/** Adds the folder to each `sepiola` command that a message quotes. */
+export const withFolder = (message: string, dir: string | undefined): string =>
+  dir ? withFlags(message, () => `--dir ${shellWord(dir)}`) : message

@@ -8,6 +8,7 @@ import { join, resolve } from 'node:path'
 import { removeTemporaryCluster } from '../../cluster/internal.ts'
 import { assertRunning, Cluster, hasCluster, readLayout, type ThrashVerdict, thrash } from '../../cluster/mod.ts'
 import { SepiolaError } from '../base/mod.ts'
+import { noCluster } from '../datadir/nearby.ts'
 import { removeEmptyFolder } from '../env/node/mod.ts'
 import { command } from './common/declaration.ts'
 import { UsageError } from './common/io.ts'
@@ -38,10 +39,7 @@ The exit code is 1 if it finds a consistency violation.`,
     const options = { seconds: minutes * 60, seed, onProgress, signal: io.signal }
     const own = flags.own === true || !hasCluster(globals.dir)
     if (own && flags.own !== true && globals.dir !== './sepiola-data')
-      throw new SepiolaError(
-        'ENOENT',
-        `no cluster found in ${globals.dir}; start one with 'sepiola up', or pass --own to use a temporary cluster`,
-      )
+      throw new SepiolaError('ENOENT', `${noCluster(globals.dir).message}; --own uses a temporary cluster instead`)
     let verdict: ThrashVerdict
     if (own) {
       const parent = mkdtempSync(join(tmpdir(), 'sepiola-thrash-'))

@@ -20,9 +20,10 @@
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import { hostPort, isExpected, isMissingPath, logUnless, parseJsonFile, processLog, SepiolaError, textOf } from '../base/mod.ts'
-import { commandWord, fileError, removeFile } from '../env/node/mod.ts'
+import { fileError, removeFile } from '../env/node/mod.ts'
 import { readSmallFile } from './copies/small-files.ts'
 import { replaceFile, syncFolder, writeFileDurably } from './files.ts'
+import { noCluster } from './nearby.ts'
 import { hasOtherMachines, recordedMonHosts } from './other-machines.ts'
 import { holdsCluster } from './server-folder.ts'
 
@@ -241,15 +242,7 @@ export function readLayout(dir: string): ClusterLayout {
   try {
     text = textOf(readSmallFile(paths.layout(dir)))
   } catch (cause) {
-    if ((cause as NodeJS.ErrnoException).code === 'ENOENT') {
-      throw new SepiolaError(
-        'ENOENT',
-        `no cluster in ${dir}: create one with 'sepiola up --dir ${commandWord(dir)}', or choose another directory with --dir`,
-        {
-          cause,
-        },
-      )
-    }
+    if (isExpected(cause, 'ENOENT')) throw noCluster(dir, { cause })
     throw fileError(`cannot read ${paths.layout(dir)}`, cause, dir)
   }
   try {

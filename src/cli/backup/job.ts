@@ -3,6 +3,7 @@ import type { JobContext } from '../../../cluster/daemons/backup-main.ts'
 import { allKinds, createBackup, damageIn, pruneBackups, type Repository, unreadableText, verifyBackups } from '../../backup/mod.ts'
 import { recordDamage, statusesAt } from '../../backup/status.ts'
 import { SepiolaError } from '../../base/mod.ts'
+import { withRepositoryOf } from '../../mon/core/backups/commands.ts'
 import { KEEP_RULES } from '../../mon/core/backups/settings.ts'
 import type { Job, Outcome } from '../../mon/types.ts'
 import type { CliIo } from '../common/io.ts'
@@ -70,5 +71,7 @@ export async function runJob(job: Job, context: JobContext, io: CliIo): Promise<
     async check(location) {
       if (latest || (await statusesAt(rados, location)).length > 0) throw missingRepository(location)
     },
+  }).catch((cause: Error) => {
+    throw new Error(withRepositoryOf(settings, cause.message), { cause })
   })
 }

@@ -1,9 +1,9 @@
 // Tells the user that a target holds the backups of another store, and how to restore them.
-import { dirname, resolve } from 'node:path'
+import { resolve } from 'node:path'
 import type { Manifest } from '../../backup/mod.ts'
 import { configKey } from '../../backup/status.ts'
 import { isoStamp } from '../../base/mod.ts'
-import { isOfServer } from '../../datadir/server-folder.ts'
+import { folderOf } from '../../datadir/nearby.ts'
 import { commandWord } from '../../env/node/mod.ts'
 import type { Rados } from '../../librados/mod.ts'
 import { type OtherStores, otherStoresKey } from '../../mon/core/backups/other-stores.ts'
@@ -20,9 +20,6 @@ interface Places {
   readonly flags: RepositoryFlags
   readonly dir: string
 }
-
-/** Users know a server by its folder. */
-const folderOf = (dir: string): string => (isOfServer(dir) ? dirname(resolve(dir)) : resolve(dir))
 
 function restoreCommand({ target, flags, dir }: Places, id: string): string {
   const given = Object.keys(REPOSITORY_FLAGS).flatMap((name) => {

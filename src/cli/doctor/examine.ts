@@ -1,5 +1,6 @@
 // Runs every check that applies. A check whose subject is out of reach is listed as unchecked, and is never left out.
 import { isExpected } from '../../base/mod.ts'
+import { nearbyAdvice } from '../../datadir/nearby.ts'
 import type { Globals } from '../common/globals.ts'
 import { checkBackups } from './checks/backups.ts'
 import { checkSkew, checkStoredTimes } from './checks/clocks.ts'
@@ -10,6 +11,7 @@ import { checkHealth } from './checks/health.ts'
 import { accessDenied, checkPermissions } from './checks/permissions.ts'
 import { checkPorts } from './checks/ports.ts'
 import { checkRedundancy } from './checks/redundancy.ts'
+import { withPasteableCommands } from './commands.ts'
 import { attempt, error, explained, type Finding, unchecked } from './finding.ts'
 import type { Monitors } from './monitors.ts'
 import { type Folder, readFolder, type Subject } from './subject.ts'
@@ -34,14 +36,21 @@ const OF_MONITORS: Readonly<Record<string, (monitors: Monitors, folder: Folder |
   backups: checkBackups,
 }
 
+const NO_CLUSTER = 'No server or cluster was found.'
+
 /** The subject of a group of checks. Without it, `reason` is the finding of each check, and `problem` is why. */
 type Reached<T> = { readonly value: T } | { readonly value?: undefined; readonly reason: Finding; readonly problem?: CheckedFinding }
 
-async function reachFolder({ mon, dir }: Globals): Promise<Reached<Folder>> {
+async function reachFolder({ mon, dir, isDirGiven }: Globals): Promise<Reached<Folder>> {
   if (mon !== undefined)
     return { reason: unchecked('REMOTE', 'The cluster is remote.', 'Run this command with --dir on each of its machines.') }
   try {
-    return { value: await readFolder(dir) }
+    const folder = await readFolder(dir)
+    // The checks of a new folder would pass, and say nothing about the server that the user means.
+    const nearby = folder.cluster || isDirGiven ? undefined : nearbyAdvice(dir)
+    if (nearby === undefined) return { value: folder }
+    const problem = { check: 'daemons', ...error('NO_CLUSTER', `${folder.dir} holds no server or cluster.`, `Pass ${nearby}.`) }
+    return { reason: unchecked('NO_CLUSTER', NO_CLUSTER, 'Fix the error above.'), problem }
   } catch (thrown) {
     const problem = isExpected(thrown, 'EACCES', 'EPERM')
       ? { check: 'permissions', ...accessDenied(thrown) }
@@ -50,7 +59,9 @@ async function reachFolder({ mon, dir }: Globals): Promise<Reached<Folder>> {
   }
 }
 
-async function reachMonitors(connect: () => Promise<Monitors>, { cluster }: Partial<Folder>): Promise<Reached<Monitors>> {
+async function reachMonitors(connect: () => Promise<Monitors>, folder: Folder | undefined): Promise<Reached<Monitors>> {
+  const cluster = folder?.cluster
+  if (folder && !cluster) return { reason: unchecked('NO_CLUSTER', NO_CLUSTER, 'Run this command again when it is running.') }
   const stopped = { reason: unchecked('NOT_RUNNING', 'The cluster is not running.', 'Start it, and run this command again.') }
   if (cluster && !cluster.isRunning && !cluster.isAmongOthers) return stopped
   try {
@@ -86,11 +97,11 @@ export async function examine(globals: Globals, connect: () => Promise<Monitors>
   const local = await reachFolder(globals)
   const folder = local.value
   const findings = await runAll(OF_FOLDER, local)
-  if (folder && !folder.cluster) return { folder, monitors: undefined, findings }
-  const remote = 'reason' in local && local.problem ? { reason: local.reason } : await reachMonitors(connect, folder ?? {})
+  const remote = 'reason' in local && local.problem ? { reason: local.reason } : await reachMonitors(connect, folder)
+  findings.push(...(await runAll(OF_MONITORS, remote, folder)))
   return {
     folder,
     monitors: 'value' in remote ? remote.value : undefined,
-    findings: [...findings, ...(await runAll(OF_MONITORS, remote, folder))],
+    findings: folder?.cluster || globals.mon !== undefined ? findings.map((one) => withPasteableCommands(one, globals)) : findings,
   }
 }

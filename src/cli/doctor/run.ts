@@ -44,7 +44,7 @@ cluster, or as long as --connect-timeout allows.`,
   },
   notes: [
     `Each finding is ok, a warning, an error, or unchecked if its check could not run. The exit code is 0 if all are ok, and 2 for a usage error.
-Otherwise it is 1 if there is an error, 3 if there is a warning, and 4 if a check could not run.`,
+Otherwise it is 1 if there is an error, 3 if there is a warning, and 4 if a check could not run, as in a folder without a cluster.`,
   ],
   async run({ flags: { report }, globals, io }) {
     if (report === '') throw new UsageError('--report requires a file')

@@ -8,6 +8,7 @@ import type { FileSystem } from '../../cephfs/mod.ts'
 import { hasCopy, writeCopy } from '../../datadir/copies/copy-file.ts'
 import { readSmallFile } from '../../datadir/copies/small-files.ts'
 import { hasCluster } from '../../datadir/layout.ts'
+import { noCluster } from '../../datadir/nearby.ts'
 import type { Timers } from '../../env/mod.ts'
 import { command } from '../common/declaration.ts'
 import { wholeNumber } from '../common/globals.ts'
@@ -84,8 +85,7 @@ export const serve = command({
 
     const dir = resolve(globals.dir)
     const home = globals.mon === undefined || hasCluster(dir) ? join(dir, 'sftp') : undefined
-    if (home !== undefined && !hasCluster(dir))
-      throw new SepiolaError('ENOENT', `no cluster found in ${dir}; check --dir, or create a cluster with 'sepiola up'`)
+    if (home !== undefined && !hasCluster(dir)) throw noCluster(dir)
     const hostKeyFile = flags['host-key'] ?? (home && join(home, 'host_ed25519'))
     if (hostKeyFile === undefined)
       throw new UsageError('--mon requires --host-key FILE when there is no local data directory; the file is created if it does not exist')

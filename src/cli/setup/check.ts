@@ -1,8 +1,10 @@
 // `sepiola setup check`: compares a setup file with a store, and prints what a start would change.
+
 import { resolve } from 'node:path'
 import { withSetupWebhooks } from '../../../cluster/internal.ts'
 import { assertRunning, type ClusterLayout, hasCluster, readLayout } from '../../../cluster/mod.ts'
 import { unless } from '../../base/mod.ts'
+import { nearbyAdvice } from '../../datadir/nearby.ts'
 import { createNodeEnv } from '../../env/node/mod.ts'
 import type { Rados } from '../../librados/mod.ts'
 import { runSetup } from '../../rgw/gateway/setup/apply.ts'
@@ -72,6 +74,8 @@ export async function checkSetup(given: string | undefined, session: Session): P
   const { globals, io } = session
   if (globals.mon !== undefined) throw new UsageError("--mon cannot be used with 'setup check', which needs the data directory; use --dir")
   const layout = hasCluster(globals.dir) ? readLayout(globals.dir) : undefined
+  const nearby = layout ? undefined : nearbyAdvice(globals.dir)
+  if (nearby) io.err(`note: no cluster in ${globals.dir}, so the file is compared with an empty store: pass ${nearby}`)
   const variables = new Variables(process.env)
   const path = given ?? variables.find('SETUP_FILE')?.value ?? layout?.s3.setupFile
   if (path === undefined) throw new UsageError('missing argument: name the setup file to check')

@@ -35,6 +35,9 @@ async function doctor(...args: string[]) {
   const { code, stdout, stderr } = await runCommandInside(['doctor', '--format', 'json', ...args])
   const { findings } = JSON.parse(stdout || expect.fail(stderr)) as { findings: CheckedFinding[] }
   for (const { status, cause, remedy } of findings) expect([cause.length > 0, Boolean(remedy)]).toEqual([true, status !== 'ok'])
+  // test/cluster/printed-commands.test.ts runs these commands.
+  if (!findings.some(({ code }) => code === 'FOLDER_UNUSABLE'))
+    expect(stdout.match(/'sepiola (?!server )[^']*/g)?.filter((command) => !/--dir|--mon/.test(command)) ?? []).toEqual([])
   const of = (check: string): string[] => findings.filter((one) => one.check === check).map(({ status, code }) => `${status} ${code}`)
   return { code, of, findings }
 }
@@ -62,9 +65,13 @@ describe('without a cluster', () => {
     const empty = mkdtempSync(join(parent, 'new-'))
     vi.stubEnv('SEPIOLA_ADDRESS', `127.0.0.1:${await occupy()}`)
     const { of } = await doctor('--dir', join(empty, 'a', 'b'))
-    expect([...of('daemons'), ...of('permissions'), ...of('ports')]).toEqual(['ok NO_CLUSTER', 'ok PERMITTED', 'warning PORT_IN_USE'])
+    expect([...of('daemons'), ...of('permissions'), ...of('ports')]).toEqual([
+      'unchecked NO_CLUSTER',
+      'ok PERMITTED',
+      'warning PORT_IN_USE',
+    ])
     expect(of('file system')).toContain('ok STORE_WORKS')
-    expect([of('health'), readdirSync(empty)]).toEqual([[], []])
+    expect([of('health'), readdirSync(empty)]).toEqual([['unchecked NO_CLUSTER'], []])
   })
 
   test("a folder with MinIO's data, or with a damaged description, is an error", async () => {

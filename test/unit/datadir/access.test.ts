@@ -37,11 +37,16 @@ test('a stopped one is named with what starts it, an absent one with what makes 
     code: 'ESHUTDOWN',
     message: `the cluster in ${dir} is not running: start it with 'sepiola up --dir ${dir}'`,
   })
-  await expect(Rados.connect({ dir: parent, timeoutMs })).rejects.toMatchObject({
-    name: 'RadosError',
-    code: 'ENOENT',
-    message: expect.stringContaining(`no cluster in ${parent}: create one with 'sepiola up --dir ${parent}'`),
-  })
+  const far = join(parent, 'a', 'b')
+  for (const [absent, advice] of [
+    [far, `the folder of a server or cluster with --dir, or create a cluster with 'sepiola up --dir ${far}'`],
+    [parent, `--dir ${dir} for the cluster there`],
+  ] as const)
+    await expect(Rados.connect({ dir: absent, timeoutMs })).rejects.toMatchObject({
+      name: 'RadosError',
+      code: 'ENOENT',
+      message: expect.stringContaining(`no cluster in ${absent}: pass ${advice}`),
+    })
   await expect(Rados.connect({ dir, name: 'client.nobody', timeoutMs })).rejects.toMatchObject({
     code: 'ENOENT',
     message: expect.stringContaining('client.nobody'),

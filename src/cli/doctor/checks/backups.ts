@@ -4,6 +4,7 @@ import { recencyOf } from '../../../backup/recency.ts'
 import { backupOverview } from '../../../backup/status.ts'
 import type { BackupStatus } from '../../../backup/status-type.ts'
 import { isoStamp, unless } from '../../../base/mod.ts'
+import { withRepositoryOf } from '../../../mon/core/backups/commands.ts'
 import { isUrl } from '../../../mon/core/backups/settings.ts'
 import { attempt, error, type Finding, ok, unchecked, warning } from '../finding.ts'
 import type { Monitors } from '../monitors.ts'
@@ -21,6 +22,7 @@ const CODES = {
 } as const
 
 function problemsOf({ target, state, error: why, latest, damage, schedule }: BackupStatus): Finding[] {
+  const complete = (text: string): string => withRepositoryOf(schedule?.settings ?? { target, 'passphrase-file': 'FILE' }, text)
   if (schedule && schedule.problems.length > 0)
     return schedule.problems.map(({ kind, message }) =>
       // That message ends with a command.
@@ -28,13 +30,14 @@ function problemsOf({ target, state, error: why, latest, damage, schedule }: Bac
         ? error(CODES[kind], `Schedule '${schedule.name}' has found backups that are not restored.`, message)
         : error(CODES[kind], `Schedule '${schedule.name}': ${message}.`, "Fix this cause. 'sepiola backup status' shows the next result."),
     )
-  if (state === 'failed') return [error(CODES.failed, `The last backup to ${target} failed: ${why}.`, 'Fix this cause, and back up again.')]
+  if (state === 'failed')
+    return [error(CODES.failed, complete(`The last backup to ${target} failed: ${why}.`), 'Fix this cause, and back up again.')]
   if (damage)
     return [
       error(
         CODES.damaged,
         `The backups in ${target} are damaged: ${damage}.`,
-        "Run 'sepiola backup verify --repair', back up, and verify again.",
+        complete("Run 'sepiola backup verify --repair', back up, and verify again."),
       ),
     ]
   if (latest?.lacking)
@@ -56,7 +59,8 @@ function ofAge(rows: readonly BackupStatus[]): Finding {
   if (due === undefined)
     return warning(isCurrent || newestMs === 0 ? 'NO_SCHEDULE' : 'BACKUP_OLD', `${last}, and none is scheduled.`, SCHEDULE, facts)
   if (isCurrent) return ok('BACKUP_SCHEDULED', `${last}, and the next is due at ${due}.`, facts)
-  return warning('NO_BACKUP_YET', `${last}. The first is due at ${due}.`, "Wait, or start it with 'sepiola backup schedule run NAME'.")
+  const name = rows.find(({ schedule }) => schedule?.next === due)?.schedule?.name
+  return warning('NO_BACKUP_YET', `${last}. The first is due at ${due}.`, `Wait, or start it with 'sepiola backup schedule run ${name}'.`)
 }
 
 function ofPlace({ target, schedule }: BackupStatus, folder: Folder | undefined): Finding[] {

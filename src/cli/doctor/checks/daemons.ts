@@ -6,12 +6,13 @@ import { assertMayCreateIn } from '../../../datadir/creation.ts'
 import type { DaemonState } from '../../../datadir/daemon-state.ts'
 import { whyDiskMissing } from '../../../datadir/disks.ts'
 import { type ClusterLayout, parseDaemonId, paths } from '../../../datadir/layout.ts'
+import { nearbyAdvice } from '../../../datadir/nearby.ts'
 import { startCommand } from '../../../datadir/running.ts'
 import { isOfServer } from '../../../datadir/server-folder.ts'
 import { commandWord } from '../../../env/node/mod.ts'
 import { counted } from '../../common/text.ts'
 import { surveyServerFolder } from '../../server/folder.ts'
-import { error, explained, type Finding, ok, orElse, warning } from '../finding.ts'
+import { error, explained, type Finding, ok, orElse, unchecked, warning } from '../finding.ts'
 import type { Folder } from '../subject.ts'
 
 /** Unlike `existsSync`, this fails for a folder that is closed to this user. */
@@ -23,18 +24,19 @@ function ofEmptyFolder(dir: string): Finding {
     if (!isOfServer(dataDir))
       return warning('CLUSTER_IN_SUBFOLDER', `The cluster is in ${dataDir}, and was not checked.`, `Pass --dir ${commandWord(dataDir)}.`)
     if (existsSync(dataDir)) assertMayCreateIn(dataDir)
-    return ok('NO_CLUSTER', `${dir} holds no server or cluster yet, so only this machine is checked.`)
+    const cause = `${dir} holds no server or cluster, so only this machine is checked.`
+    return unchecked('NO_CLUSTER', cause, `To check one, pass ${nearbyAdvice(dir) ?? 'its folder with --dir'}.`)
   } catch (thrown) {
     return error('FOLDER_UNUSABLE', ...explained(thrown, 'Pass the folder of a server or cluster, or an empty or new folder, with --dir.'))
   }
 }
 
 function ofDaemon(dir: string, { name, state, ended }: DaemonState, isRunning: boolean): Finding[] {
-  const start = isRunning ? `'sepiola cluster start ${name} --dir ${commandWord(dir)}'` : startCommand(dir)
+  const start = isRunning ? `'sepiola cluster start ${name}'` : startCommand(dir)
   if (state === 'dead') return [error('DAEMON_DEAD', `${name} ${ended}.`, `Fix the cause, and run ${start}.`)]
   if (state === 'starting') return [warning('DAEMON_STARTING', `${name} is still starting.`, 'Wait, and read its log if this lasts.')]
   if (state === 'paused') {
-    const remedy = `Run 'sepiola cluster resume ${name} --dir ${commandWord(dir)}', or send SIGCONT to its process.`
+    const remedy = `Run 'sepiola cluster resume ${name}', or send SIGCONT to its process.`
     return [error('DAEMON_PAUSED', `${name} is paused.`, remedy)]
   }
   return state === 'stopped' && isRunning ? [warning('DAEMON_STOPPED', `${name} is stopped.`, `Run ${start}.`)] : []
@@ -55,7 +57,7 @@ export function checkDaemons({ dir, cluster }: Folder): Finding[] {
       return error(
         'DISK_MISSING',
         `${daemon.name} cannot run: ${why}.`,
-        "Mount its disk, or replace it with 'sepiola cluster replace-osd'.",
+        `Mount its disk, or replace it with 'sepiola cluster replace-osd ${daemon.name} --disk PATH'.`,
       )
     const part = missingPart(dir, daemon.name, layout)
     if (part === undefined) return ofDaemon(dir, daemon, isRunning)
@@ -67,7 +69,7 @@ export function checkDaemons({ dir, cluster }: Folder): Finding[] {
       warning(
         'NOT_RUNNING',
         `No daemon of ${dir} is running, so damage inside its stores cannot be seen.`,
-        `Start it with ${startCommand(dir)}. If that fails, follow its message.`,
+        `Start it with ${startCommand(dir)}${isOfServer(dir) ? ', and its usual flags and variables' : ''}. If that fails, follow its message.`,
       ),
     )
   return orElse(problems, ok('RUNNING', `This machine runs ${counted(daemons.length, 'daemon')}, and none is missing.`))

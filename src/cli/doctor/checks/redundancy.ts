@@ -75,6 +75,6 @@ export async function checkRedundancy(monitors: Monitors): Promise<Finding[]> {
   if (pools.size === 0) return [ok('NO_POOLS', 'The cluster has no pools yet.'), ofQuorum]
   if (copies) return [ofCopies(copies, machines), ofQuorum]
   const remedy =
-    "Start the OSDs that are down, run 'sepiola osd in' for each OSD that is out, or repair the damage. 'sepiola health detail' names the cause."
+    "Start the OSDs that are down, run 'sepiola osd in OSD' for each OSD that is out, or repair the damage. 'sepiola health detail' names the cause."
   return [error('DATA_UNAVAILABLE', 'Some data is unavailable, so its copies cannot be counted.', remedy), ofQuorum]
 }

@@ -4,6 +4,7 @@ import type { ProblemKind, ScheduleRow } from '../../../base/commands/backup-typ
 import type { HealthCode } from '../../../base/commands/health-codes.ts'
 import { isoStamp } from '../../../base/mod.ts'
 import { type Check, check, plural } from '../health/result.ts'
+import { withRepositoryOf } from './commands.ts'
 import { isLate, type Run, type Schedule, tasksOf } from './schedule.ts'
 
 const CHECKS: Readonly<Record<ProblemKind, readonly [code: HealthCode, summary: string]>> = {
@@ -27,7 +28,7 @@ export interface Circumstances {
 const timeText = (ms: number): string => isoStamp(ms).replace(/\.\d+/, '')
 
 function whyLate({ tasks }: Schedule, { run, hasMonitor }: Circumstances): string {
-  if (!hasMonitor) return "its machine has no monitor in the quorum; start that machine, or run 'sepiola backup schedule set' with another"
+  if (!hasMonitor) return 'its machine has no monitor in the quorum; start that machine, or set the schedule again with another'
   if (tasks.backup.failure) return "its attempts fail; 'sepiola backup status' shows the error"
   if (!run) return "the cluster was not running; 'sepiola backup status' shows when the backup has been made up"
   const job = `the ${run.kind} job of schedule '${run.schedule}' has been running on mon.${run.monitor} since ${timeText(run.startedMs)}`
@@ -53,7 +54,7 @@ export function problemsOf(schedule: Schedule, circumstances: Circumstances): Sc
   if (damage !== undefined)
     add(
       'damaged',
-      `the verification found damage: ${damage}. Run 'sepiola backup verify --repair' on ${settings.target}, and then ${again}`,
+      `the verification found damage: ${damage}. Run ${withRepositoryOf(settings, "'sepiola backup verify --repair'")}, and then ${again}`,
     )
   for (const message of circumstances.otherStores) add('unrestored', message)
   return problems

@@ -29,7 +29,7 @@ const SCHEDULES_MAX = 16
 const MESSAGE_CHARS_MAX = 1000
 const PREFIX = 'backups'
 const VERSION = 1
-const SUSPENDED = "it does not run, because the cluster was restored from a snapshot; run 'sepiola backup schedule set' again, or remove it"
+const SUSPENDED = "it does not run, because the cluster was restored from a snapshot; set it again with 'backup schedule set', or remove it"
 
 interface State {
   readonly schedules: readonly Schedule[]
