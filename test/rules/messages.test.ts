@@ -38,6 +38,10 @@ const ALLOWED: Readonly<Record<string, Readonly<Record<string, number>>>> = {
     'src/mds/ceph/mount/mount.ts': 1,
     'src/mon/core/recovery/service.ts': 1,
   },
+  'The match decides nothing. It finds the commands that a message quotes, and completes their arguments.': {
+    'src/base/text/quoted-commands.ts': 1,
+    'src/mon/core/backups/commands.ts': 1,
+  },
   'The writer and the reader share one constant.': {
     'dashboard/server/s3/store.ts': 1,
     'src/cli/server/run.ts': 1,

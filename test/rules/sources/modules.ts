@@ -85,6 +85,7 @@ export const modules: Readonly<Record<string, Module>> = {
       'types.ts',
       'upgrade.ts',
       'ceph/commands/signatures.ts',
+      'core/backups/commands.ts',
       'core/backups/other-stores.ts',
       'core/backups/settings.ts',
       'core/common/text.ts',

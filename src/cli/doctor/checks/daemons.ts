@@ -52,17 +52,18 @@ export function checkDaemons({ dir, cluster }: Folder): Finding[] {
   if (!cluster) return [ofEmptyFolder(dir)]
   const { layout, daemons, isRunning } = cluster
   const problems = daemons.flatMap((daemon) => {
-    const why = whyDiskMissing(dir, daemon.name, layout)
+    const { name } = daemon
+    const why = whyDiskMissing(dir, name, layout)
     if (why !== undefined)
       return error(
         'DISK_MISSING',
-        `${daemon.name} cannot run: ${why}.`,
-        `Mount its disk, or replace it with 'sepiola cluster replace-osd ${daemon.name} --disk PATH'.`,
+        `${name} cannot run: ${why}.`,
+        `Mount its disk, or replace it with 'sepiola cluster replace-osd ${name} --disk PATH'.`,
       )
-    const part = missingPart(dir, daemon.name, layout)
+    const part = missingPart(dir, name, layout)
     if (part === undefined) return ofDaemon(dir, daemon, isRunning)
     const remedy = "Put it back before you stop or start anything, or follow the manual's page operations/damaged-disk.md."
-    return error('STORE_MISSING', `${daemon.name} has lost ${part}.`, remedy)
+    return error('STORE_MISSING', `${name} has lost ${part}.`, remedy)
   })
   if (!isRunning)
     problems.unshift(

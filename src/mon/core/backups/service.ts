@@ -12,6 +12,7 @@ import type {
   ScheduleRow,
   ScheduleSettings,
 } from '../../../base/commands/backup-types.ts'
+import type { Replies } from '../../../base/commands/replies.ts'
 import { fromUtf8, isoStamp, jsonOrUndefined, SepiolaError, UsageError, unlessMalformed, utf8 } from '../../../base/mod.ts'
 import { committed, textArg } from '../common/command-output.ts'
 import type { Command, CommandResult, MonContext, MonService, StoreReader, StoreWrite } from '../common/service.ts'
@@ -94,7 +95,7 @@ export class BackupService implements MonService {
       run: ({ args }, context) => ({
         rc: 0,
         outs: '',
-        out: JSON.stringify(args['history'] ? { history: this.history } : this.rows(context)),
+        out: JSON.stringify(args['history'] ? { history: this.history } : (this.rows(context) satisfies Replies['backup-schedule dump'])),
       }),
     },
     {
