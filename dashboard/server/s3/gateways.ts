@@ -1,6 +1,6 @@
 // Sends S3 requests to the cluster's own gateways, as the signed-in S3 user, or as the first S3 user for an administrator. It prefers the
 // gateway that responded last, and fails over to the others.
-import { hash, X509Certificate } from 'node:crypto'
+import { hash } from 'node:crypto'
 import { STATUS_CODES } from 'node:http'
 import { buffer } from 'node:stream/consumers'
 import { followingEnv } from '../../../cluster/daemons/following-env.ts'
@@ -13,12 +13,12 @@ import {
   type HeaderValues,
   httpTransport,
   type OpenResponse,
+  pinnedTo,
   presign,
   S3Client,
   type S3Credentials,
   type S3Response,
   type Transport,
-  type TransportOptions,
   textIn,
   UNSIGNED_PAYLOAD,
 } from '../../../src/s3/client/mod.ts'
@@ -28,6 +28,9 @@ import type { ClusterHost } from '../host.ts'
 import { type Call, HttpError, type UserKey } from '../http/route.ts'
 import { answerWithin, READ_MS, WRITE_MS } from '../timeouts.ts'
 import { noGateway } from './store.ts'
+
+/** These attempts span about six seconds. */
+const CLIENT_ATTEMPTS = 7
 
 type Host = Pick<ClusterHost, 'dir' | 'layout' | 'onStop' | 'settings' | 'certificate'>
 type Caller = Pick<Call, 'request' | 'client' | 'userKey'>
@@ -59,16 +62,6 @@ const credentialsOf = ({ accessKeyId, secretAccessKey, session }: UserKey): S3Cr
   accessKey: accessKeyId,
   secretKey: secretAccessKey,
   sessionToken: session?.token,
-})
-
-/** Pins the certificate, because a user-supplied certificate may not cover the address that the gateway listens on. */
-const pinnedTo = (ca: string): TransportOptions => ({
-  ca,
-  tls: {
-    allowPartialTrustChain: true,
-    checkServerIdentity: (_name, peer) =>
-      peer.raw.equals(new X509Certificate(ca).raw) ? undefined : new Error("its TLS certificate does not match the cluster's"),
-  },
 })
 
 /** An error that a gateway has described in a document. */
@@ -197,10 +190,19 @@ export class Gateways {
       'x-amz-content-sha256': UNSIGNED_PAYLOAD,
       ...(body && { 'content-md5': hash('md5', body, 'base64') }),
     }
+    return receive(this.#clientOf(caller, access), { method, bucket, key, query: { ...query, versionId: version }, headers, body, signal })
+  }
+
+  /** Returns a client of a gateway that responds now. It is for work that repeats its own requests, and it does not fail over. */
+  async clientFor(signal: AbortSignal, caller: Caller, bucket: string): Promise<S3Client> {
+    await this.#askAny(caller, { method: 'HEAD', bucket }, signal, (client, signed) => client.sendUnchecked(signed))
+    return this.#clientOf(caller, this.#all(caller)[0]!.access)
+  }
+
+  #clientOf(caller: Caller, access: Access): S3Client {
     const endpoint = { url: access.endpoint, region: access.region, requesterPays: true, ...credentialsOf(access) }
     this.#env ??= followingEnv(this.#host.dir, this.#host.layout)
-    const client = new S3Client(this.#env, endpoint, { transport: this.#transportFor(caller) })
-    return receive(client, { method, bucket, key, query: { ...query, versionId: version }, headers, body, signal })
+    return new S3Client(this.#env, endpoint, { transport: this.#transportFor(caller), attempts: CLIENT_ATTEMPTS })
   }
 
   /** Names the browser's connection after a request has been signed. A signed header could be quoted in an error. */

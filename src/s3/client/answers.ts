@@ -27,7 +27,11 @@ export function parseDocument(body: Buffer): XmlElement | undefined {
   return unlessMalformed(() => parseTrustedXml(body, rootOf(body)))
 }
 
-export function isAboutData({ method, key, isAdminCall, query = {} }: S3Request): boolean {
+const isCopy = ({ headers }: S3Request): boolean => headers?.['x-amz-copy-source'] !== undefined
+
+export function isAboutData(request: S3Request): boolean {
+  const { method, key, isAdminCall, query = {} } = request
+  if (isCopy(request)) return false
   if (isAdminCall || !key || method === 'POST' || method === 'DELETE' || (method === 'GET' && query['uploadId'] !== undefined)) return false
   return Object.entries(query).every(([name, value]) => value === undefined || DATA_PARAMETERS.includes(name))
 }
@@ -84,7 +88,8 @@ export function faultOfBody(request: S3Request, response: S3Response<Buffer>): s
   const length = announcedLength(request, response)
   if (length >= 0 && body.length !== length) return `returned ${body.length} of ${length} bytes`
   if (!isAboutData(request) && rootOf(body).toLowerCase() === 'html') return 'returned a web page'
-  // The result of CompleteMultipartUpload follows the status much later.
-  if (request.method === 'POST' && request.bucket && !body.toString().trimEnd().endsWith('Result>')) return 'returned no complete result'
+  // The result of CompleteMultipartUpload or of a copy follows the status much later.
+  const hasLateResult = (request.method === 'POST' && request.bucket) || isCopy(request)
+  if (hasLateResult && !body.toString().trimEnd().endsWith('Result>')) return 'returned no complete result'
   return undefined
 }

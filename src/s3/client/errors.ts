@@ -55,6 +55,8 @@ const failedWith = (request: string, { code, message }: ErrorFields): string => 
 export class RemoteS3Error extends SepiolaError {
   readonly status: number
   readonly s3Code: string
+  /** The server's message and code, without the request. */
+  readonly reason: string
   readonly headers: HeaderValues
 
   constructor(request: string, { status, headers }: S3Response<unknown>, fields: ErrorFields) {
@@ -63,6 +65,7 @@ export class RemoteS3Error extends SepiolaError {
     super(code, failedWith(request, fields), { retriable })
     this.status = status
     this.s3Code = fields.code
+    this.reason = `${fields.message} (${fields.code})`.trim()
     this.headers = headers
   }
 }

@@ -1,5 +1,6 @@
 // The S3 client's transport over HTTP or HTTPS, with connections that are kept open.
 import { isUtf8 } from 'node:buffer'
+import { X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
 import type * as http from 'node:http'
 import type { AgentOptions } from 'node:https'
@@ -75,6 +76,16 @@ export interface TransportOptions extends Pick<S3Endpoint, 'ca'> {
   /** The time without data after which a request fails, or 0 for no limit. Default: two minutes. */
   readonly idleTimeoutMs?: number
 }
+
+/** Pins the certificate, because a user-supplied certificate may not cover the address that the gateway listens on. */
+export const pinnedTo = (ca: string): TransportOptions => ({
+  ca,
+  tls: {
+    allowPartialTrustChain: true,
+    checkServerIdentity: (_name, peer) =>
+      peer.raw.equals(new X509Certificate(ca).raw) ? undefined : new Error("its TLS certificate does not match the cluster's"),
+  },
+})
 
 /** @param variables name the proxies. */
 export function httpTransport(

@@ -4,6 +4,7 @@ import { rethrowUnless, SepiolaError } from '../../base/mod.ts'
 import type { XmlElement } from '../xml/mod.ts'
 import type { S3Client } from './client.ts'
 import { isRefusal, textIn, wrongAnswer } from './errors.ts'
+import type { HeaderValues } from './types.ts'
 
 /** AWS returns empty pages while it skips delete markers. */
 const EMPTY_PAGES_MAX = 100_000
@@ -15,10 +16,11 @@ export interface ListRequest {
   /** If false, only the current objects are listed, which every server supports. */
   readonly withVersions?: boolean
   readonly withOwners?: boolean
-  /** The version after which a listing of versions starts. */
-  readonly after?: { readonly key: string; readonly id: string } | undefined
+  /** The version after which a listing of versions starts. Without an ID, it starts after all versions of the key. */
+  readonly after?: { readonly key: string; readonly id?: string } | undefined
   /** Default: the server's, which is usually 1,000. */
-  readonly pageSize?: number
+  readonly pageSize?: number | undefined
+  readonly headers?: HeaderValues
   /** Requests a page twice if it has fewer than `pageSize` entries, and uses the longer answer. */
   readonly rereadsShortPages?: boolean
   readonly signal?: AbortSignal | undefined
@@ -91,7 +93,7 @@ class Trail {
 
 /** @throws SepiolaError EOPNOTSUPP if the server does not list versions as S3 does, and the errors of `S3Client.send`. */
 export async function* listPages(client: S3Client, request: ListRequest): AsyncGenerator<ListedEntry[]> {
-  const { bucket, prefix, withVersions = false, after, signal } = request
+  const { bucket, prefix, withVersions = false, after, headers = {}, signal } = request
   const name = `the listing of ${client.origin}/${bucket}`
   const kind = withVersions ? { versions: '' } : { 'list-type': '2', 'fetch-owner': request.withOwners ? 'true' : undefined }
   const common = { ...kind, prefix, 'encoding-type': 'url', 'max-keys': request.pageSize?.toString() }
@@ -100,7 +102,8 @@ export async function* listPages(client: S3Client, request: ListRequest): AsyncG
   let emptyPages = 0
 
   async function read(position: Position): Promise<{ entries: ListedEntry[]; next: Position | undefined }> {
-    const get = (): Promise<XmlElement> => client.documentOnce(roots, { method: 'GET', bucket, query: { ...common, ...position }, signal })
+    const get = (): Promise<XmlElement> =>
+      client.documentOnce(roots, { method: 'GET', bucket, query: { ...common, ...position }, headers, signal })
     const first = await get().catch((error: unknown) => Promise.reject(explainHostedBucket(client, bucket, error)))
     const second = request.rereadsShortPages && lengthOf(first) < (request.pageSize ?? 0) ? await get() : first
     const page = lengthOf(first) > lengthOf(second) ? first : second

@@ -2,6 +2,7 @@
 
 export { bucketInHost, parseEndpointUrl } from './addresses.ts'
 export { type RetryPolicy, S3Client } from './client.ts'
+export { inheritedHeaders, repeatedHeaders } from './copied-headers.ts'
 export { createBucket } from './create-bucket.ts'
 export {
   errorFields,
@@ -18,9 +19,9 @@ export {
   textIn,
   wrongAnswer,
 } from './errors.ts'
-export { fromWire, httpTransport, type TransportOptions } from './http-transport.ts'
+export { fromWire, httpTransport, pinnedTo } from './http-transport.ts'
 export { type ListedEntry, listObjects, listPages } from './listing.ts'
 export { readSetting, UNSUPPORTED } from './settings.ts'
 export { pathOf, presign, UNSIGNED_PAYLOAD } from './signer.ts'
 export type * from './types.ts'
-export { type CreatingRequest, sendVersion } from './upload.ts'
+export { type CreatingRequest, evenPartSizes, sendVersion } from './upload.ts'

@@ -24,7 +24,7 @@ interface VersionUpload<Result> {
   readonly size: number
   /** The sizes of the original's parts, if it has parts. */
   readonly partSizes: readonly number[] | undefined
-  /** Returns the bytes [from, to), and the headers with their checksum. */
+  /** Returns the bytes [from, to), and the headers with their checksum. For a copy, it returns only the headers that name them. */
   payload(from: number, to: number): Promise<Pick<S3Request, 'body' | 'headers'>>
   /** Is awaited before a multipart upload receives data. */
   onUploadId?(uploadId: string): Promise<void>
@@ -35,7 +35,7 @@ interface VersionUpload<Result> {
 }
 
 /** Returns the sizes of the parts for an object that has none of its own, or undefined if one PUT can carry it. */
-function evenPartSizes(size: number): number[] | undefined {
+export function evenPartSizes(size: number): number[] | undefined {
   if (size <= PUT_BYTES_MAX) return undefined
   return Array.from({ length: Math.ceil(size / PART_BYTES) }, (_, n) => Math.min(PART_BYTES, size - n * PART_BYTES))
 }
@@ -60,7 +60,7 @@ export async function sendVersion<Result>(client: S3Client, upload: VersionUploa
       const { body = '', headers } = await upload.payload(from, from + size)
       const stored = await client.send({ ...withHeaders(headers), method: 'PUT', query: { uploadId, partNumber: `${PartNumber}` }, body })
       upload.checkPart?.(begun.headers, stored.headers)
-      Part.push({ PartNumber, ETag: stored.headers['etag'] ?? '' })
+      Part.push({ PartNumber, ETag: stored.headers['etag'] ?? parseDocument(stored.body)?.one('ETag')?.text ?? '' })
       from += size
     }
     return await upload.create({ ...target, method: 'POST', query: { uploadId }, body: xmlDocument('CompleteMultipartUpload', { Part }) })

@@ -76,7 +76,18 @@ export const modules: Readonly<Record<string, Module>> = {
   'src/store': { imports: COMMON, publicFiles: ['block/seal.ts', 'types.ts'] },
   'src/s3': {
     imports: ['src/base', 'src/env'],
-    publicFiles: ['client/endpoint.ts', 'client/mod.ts', 'errors.ts', 'signature.ts', 'xml/element.ts', 'xml/mod.ts', 'xml/parser.ts'],
+    publicFiles: [
+      'client/endpoint.ts',
+      'client/mod.ts',
+      'errors.ts',
+      'exact-times.ts',
+      'restore/mod.ts',
+      'restore/types.ts',
+      'signature.ts',
+      'xml/element.ts',
+      'xml/mod.ts',
+      'xml/parser.ts',
+    ],
   },
   'src/datadir': { imports: ['src/base', 'src/env', 'src/msg', 'src/store'], publicFiles: 'all' },
   'src/mon': {

@@ -3,7 +3,7 @@
 // Each step is conditional: the copy on the source's ETag and on a free target, and the deletion on the source being what was copied.
 
 import { rethrowUnless, unless } from '../../../../src/base/mod.ts'
-import { type HeaderValues, pathOf } from '../../../../src/s3/client/mod.ts'
+import { type HeaderValues, inheritedHeaders, pathOf, repeatedHeaders } from '../../../../src/s3/client/mod.ts'
 import { canonicalQuery } from '../../../../src/s3/signature.ts'
 import { partBytesFor } from '../../../contract/browse.ts'
 import { HttpError, hasStatus } from '../../http/route.ts'
@@ -13,10 +13,6 @@ import { WRITE_MS } from '../../timeouts.ts'
 import { headOf, statOf, tagsOf } from './keys.ts'
 import { conditionOf, type Part, putInParts, type Senders } from './multipart.ts'
 
-/** The headers that CopyObject takes from the source. */
-const INHERITED = /^(cache-control|expires|content-(type|disposition|encoding|language)|x-amz-meta-)/
-/** The headers that a copy has only if the request repeats them. */
-const REPEATED = /^x-amz-(storage-class|server-side-encryption|website-redirect-location)/
 const SLOWEST_BYTES_PER_MS = 1000
 
 export interface Transfer {
@@ -27,8 +23,6 @@ export interface Transfer {
   onCopied(bytes: number): void
 }
 
-const matching = (headers: HeaderValues, names: RegExp): Record<string, string> =>
-  Object.fromEntries(Object.entries(headers).filter(([name]) => names.test(name)))
 const waitFor = (bytes: number): number => WRITE_MS + Math.ceil(bytes / SLOWEST_BYTES_PER_MS)
 /** The limit of CopyObject is an option of the gateway. */
 const isTooLarge = (error: unknown): boolean => error instanceof S3Refusal && error.s3Code === 'InvalidRequest' && error.namesLimit
@@ -38,7 +32,7 @@ const onConflict = (message: string) => (error: unknown) => Promise.reject(hasSt
 async function copy(senders: Senders, { source, target, mayReplace, onCopied }: Transfer, head: HeaderValues): Promise<void> {
   const { size, etag } = statOf(head)
   const from = { 'x-amz-copy-source': pathOf(source), 'x-amz-copy-source-if-match': etag }
-  const repeated = matching(head, REPEATED)
+  const repeated = repeatedHeaders(head)
   function* parts(): Generator<Part> {
     for (let at = 0; at < size; at += partBytesFor(size)) {
       const length = Math.min(partBytesFor(size), size - at)
@@ -53,7 +47,7 @@ async function copy(senders: Senders, { source, target, mayReplace, onCopied }: 
   } catch (error) {
     rethrowUnless(error, isTooLarge)
     const tagging = canonicalQuery(await tagsOf(senders.ask, source))
-    const headers = { ...matching(head, INHERITED), ...repeated, ...(tagging && { 'x-amz-tagging': tagging }) }
+    const headers = { ...inheritedHeaders(head), ...repeated, ...(tagging && { 'x-amz-tagging': tagging }) }
     await putInParts(senders, { target, headers, mayReplace }, parts())
   }
 }

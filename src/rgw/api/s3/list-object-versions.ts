@@ -1,5 +1,6 @@
 // ListObjectVersions: GET /bucket?versions
 
+import { EXACT_TIMES_HEADER } from '../../../s3/exact-times.ts'
 import { plainBucketName } from '../../access/accounts.ts'
 import { S3Error } from '../../common/errors.ts'
 import { KEY_MAX_BYTES } from '../../http/request.ts'
@@ -16,7 +17,8 @@ import { LISTING_BYTES, type Operation, ownerNode } from './operation.ts'
 import { restoreStatus } from './restore-object.ts'
 
 /** An imported object keeps the milliseconds that its source listed. */
-const listedTime = ({ mtimeMs, origin }: DirEntry): string => (origin ? new Date(mtimeMs).toISOString() : isoTime(mtimeMs))
+const listedTime = ({ mtimeMs, origin }: DirEntry, isExact: boolean): string =>
+  origin || isExact ? new Date(mtimeMs).toISOString() : isoTime(mtimeMs)
 
 export const listObjectVersions: Operation = {
   name: 'ListObjectVersions',
@@ -49,10 +51,11 @@ export const listObjectVersions: Operation = {
       versions.map(({ entry }) => entry.owner),
     )
     const more = await listedMetadata(call, bucket, versions)
+    const isExact = call.headers.get(EXACT_TIMES_HEADER) === 'true'
     const encode = (text: string): string => encodeKey(text, encoding)
     const shown = ({ key, id, latest, marker, entry }: ListedVersion): XmlNode => {
       const owner = ownerNode(entry.owner, owners.get(entry.owner) ?? '')
-      const common = { Key: encode(key), VersionId: id, IsLatest: latest, LastModified: listedTime(entry) }
+      const common = { Key: encode(key), VersionId: id, IsLatest: latest, LastModified: listedTime(entry, isExact) }
       if (marker) return { ...common, Owner: owner }
       return {
         ...common,
