@@ -11,6 +11,7 @@ import { isUrl, s3PlaceOf, TARGET_FORMS } from '../../mon/core/backups/settings.
 import type { ScheduleSettings } from '../../mon/types.ts'
 import { bucketInHost, S3Client } from '../../s3/client/mod.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
+import { pastTimeOf } from '../common/past-time.ts'
 import { warnOfPlaceholders } from '../common/placeholders.ts'
 import { REMOTE_FLAGS, type RemoteFlags, remoteServer } from '../common/remote-server.ts'
 import { secretPath } from '../common/secret-path.ts'
@@ -78,15 +79,6 @@ function cutoffAfter(interrupt: AbortSignal): () => AbortSignal {
 /** Help and completion read the declarations of the commands, and must not pay for this large module. */
 export const loadBackups = () => import('../../backup/mod.ts')
 
-/** A time without a zone is in UTC, as are the times of backups. @throws UsageError. */
-function timeOf(text: string): number {
-  const iso = text.replace(' ', 'T')
-  const hasZone = iso.length <= 10 || /(?:Z|[+-]\d\d:\d\d)$/.test(iso)
-  const ms = /^\d{4}-\d\d-\d\d(?:T|$)/.test(iso) ? Date.parse(hasZone ? iso : `${iso}Z`) : Number.NaN
-  if (Number.isNaN(ms)) throw new UsageError(`invalid value '${text}' for --as-of: expected a time such as 2027-01-31T02:30:00Z`)
-  return ms
-}
-
 /** A new key file would hide the deleted one, and the command would look like a success. @throws SepiolaError ENOENT. */
 async function checkNotDeleted(target: Target): Promise<void> {
   const why = await (await loadBackups()).Repository.whyHidden(target)
@@ -111,7 +103,7 @@ async function targetOf(env: Env, text: string, flags: RepositoryFlags, io: CliI
   if (url) url.pathname = `${bucketInHost(url)?.bucket ?? ''}${url.pathname}`
   const place = url && s3PlaceOf(url.href)
   if (!place) throw new UsageError(`invalid TARGET: expected ${TARGET_FORMS}`)
-  const asOfMs = flags['as-of'] === undefined ? undefined : timeOf(flags['as-of'])
+  const asOfMs = flags['as-of'] === undefined ? undefined : pastTimeOf('as-of', flags['as-of'])
   const client = new S3Client(env, await remoteServer(place.origin, flags, io))
   return { target: s3Target(client, place.bucket, place.folder, { cutoff: cutoffAfter(io.signal), asOfMs }), client }
 }

@@ -5,6 +5,7 @@ import { BUCKET_COMMANDS } from './buckets.ts'
 import { IDENTITY_COMMANDS } from './identity.ts'
 import { OBJECT_COMMANDS } from './objects.ts'
 import { REPLICATION_COMMANDS } from './replication.ts'
+import { RESTORE_COMMAND } from './restore/command.ts'
 import { instead } from './unsupported.ts'
 import { USER_COMMANDS } from './users.ts'
 import { ZONE_COMMANDS } from './zones.ts'
@@ -14,6 +15,7 @@ const COMMANDS = [
   ...ACCOUNT_COMMANDS,
   ...IDENTITY_COMMANDS,
   ...BUCKET_COMMANDS,
+  RESTORE_COMMAND,
   ...OBJECT_COMMANDS,
   ...REPLICATION_COMMANDS,
   ...ZONE_COMMANDS,
@@ -24,7 +26,9 @@ function toolNamed(name: string): RunnableTool {
     name,
     commands: COMMANDS,
     instead,
-    notes: ["The output is JSON, as in radosgw-admin. 'sepiola COMMAND' and 'sepiola radosgw-admin COMMAND' are equivalent."],
+    notes: [
+      "The output is JSON, as in radosgw-admin, except for 'bucket restore'. 'sepiola COMMAND' and 'sepiola radosgw-admin COMMAND' are equivalent.",
+    ],
     async run(argv, session) {
       const found = findCommand(tool, argv)
       const error = unsupportedCommand(tool, argv)
