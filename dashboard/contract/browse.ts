@@ -21,12 +21,14 @@ export interface Page<T> {
 export interface Entry {
   /** The name relative to its folder. A folder in a bucket ends with a slash. */
   readonly name: string
-  readonly kind: 'folder' | 'file' | 'link' | 'deleted'
+  readonly kind: 'folder' | 'file' | 'link' | 'deleted' | 'deletedFolder'
   readonly size?: number | undefined
   readonly modifiedMs?: number | undefined
   /** The target of a symbolic link. */
   readonly target?: string | undefined
 }
+export const isDeleted = ({ kind }: Entry): boolean => kind === 'deleted' || kind === 'deletedFolder'
+export const isFolderEntry = ({ kind }: Entry): boolean => kind === 'folder' || kind === 'deletedFolder'
 export type Pair = readonly [name: string, value: string]
 /** An extended attribute or omap key, with the start of its value. */
 export interface Value {

@@ -23,5 +23,6 @@ export const userBrowseRoutes: Readonly<Record<string, string>> = {
   'browse/buckets/tags': 'PUT',
   'browse/buckets/versions': 'GET',
   'browse/buckets/restore': 'POST',
+  'browse/buckets/past': 'GET POST',
   'browse/buckets/link': 'POST',
 }

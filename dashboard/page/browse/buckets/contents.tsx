@@ -1,12 +1,13 @@
 // Contents: the listing of a bucket's folder, with its search and its order.
 import { signal } from '@preact/signals'
 import { useRef, useState } from 'preact/hooks'
-import type { Entry } from '../../../contract/browse.ts'
+import { type Entry, isFolderEntry } from '../../../contract/browse.ts'
 import { type Column, href } from '../../kit/mod.ts'
 import { entryColumns, Searchable } from '../parts/listing.tsx'
 import { Paged } from '../parts/paged.tsx'
 import { type Order, Sorted } from '../parts/sorted.tsx'
 import { text } from '../texts.ts'
+import { PastButton } from './restore/past.tsx'
 import { can } from './rights/rights.tsx'
 import { SelectableTable } from './selection/table.tsx'
 import { DeepSearch } from './survey/search.tsx'
@@ -72,7 +73,7 @@ const Filters = ({ order, setOrder }: { order: Order; setOrder(order: Order): vo
 
 export function Contents({ bucket, prefix, chosen }: { bucket: string; prefix: string; chosen?: string }) {
   const [order, setOrder] = useState(LISTED)
-  const linkOf = ({ kind, name }: Entry): string => href('buckets', { bucket, [kind === 'folder' ? 'prefix' : 'key']: prefix + name })
+  const linkOf = (entry: Entry): string => href('buckets', { bucket, [isFolderEntry(entry) ? 'prefix' : 'key']: prefix + entry.name })
   const columns = useSortable(entryColumns(linkOf), order, setOrder)
   function listing(search: string) {
     const source = { route: 'buckets/list', query: { bucket, prefix, search, deleted: showsDeleted.value && can('listVersions') } }
@@ -94,7 +95,14 @@ export function Contents({ bucket, prefix, chosen }: { bucket: string; prefix: s
     )
   }
   return (
-    <Searchable filters={<Filters order={order} setOrder={setOrder} />}>
+    <Searchable
+      filters={
+        <>
+          <Filters order={order} setOrder={setOrder} />
+          {can('listVersions') && <PastButton bucket={bucket} prefix={prefix} />}
+        </>
+      }
+    >
       {(search) => (
         <DeepSearch bucket={bucket} prefix={prefix} search={search}>
           {listing(search)}

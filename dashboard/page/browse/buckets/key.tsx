@@ -9,6 +9,7 @@ import { Prompt } from '../parts/prompt.tsx'
 import { Preview } from '../preview/preview.tsx'
 import { text } from '../texts.ts'
 import { LinkButton } from './link.tsx'
+import { PastButton } from './restore/past.tsx'
 import { can } from './rights/rights.tsx'
 import { type Key, remove, restore, s3Url, setTags } from './s3.ts'
 import { s3Text } from './texts.ts'
@@ -117,6 +118,9 @@ export function KeyPanel({ target, prefix }: { target: Key; prefix: string }) {
       {isGone ? <Notice tone="warn">{s3Text.gone}</Notice> : <Loaded from={details}>{(of) => <Details target={target} of={of} />}</Loaded>}
       {versioning !== 'Off' && can('listVersions') && (
         <Section title={s3Text.versions}>
+          <div class="row">
+            <PastButton bucket={bucket} prefix={prefix} chosen={key} />
+          </div>
           <Paged<KeyVersion> route="buckets/versions" query={{ bucket, key }}>
             {(versions) => (
               <ul class="browse-versions" aria-label={s3Text.versions}>

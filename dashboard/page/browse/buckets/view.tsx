@@ -23,7 +23,7 @@ import {
 } from '../../kit/mod.ts'
 import { Quota } from '../../manage/quota.tsx'
 import { changed, changes, useBrowseQuery } from '../item.ts'
-import { Browser, type Crumb, Section } from '../layout.tsx'
+import { Browser, Section } from '../layout.tsx'
 import { Searchable } from '../parts/listing.tsx'
 import { EntryLink, Name } from '../parts/name.tsx'
 import { Paged } from '../parts/paged.tsx'
@@ -32,9 +32,11 @@ import { text } from '../texts.ts'
 import type { Destination } from '../uploads/queue.ts'
 import { KeysSection } from './access-keys.tsx'
 import { Contents } from './contents.tsx'
+import { crumbsOf } from './crumbs.ts'
 import { DocumentSection } from './documents.tsx'
 import { KeyPanel } from './key.tsx'
 import { LinkButton } from './link.tsx'
+import { PastView } from './restore/past.tsx'
 import { Limits } from './rights/limits.tsx'
 import { can, WithRights } from './rights/rights.tsx'
 import { rightsText } from './rights/texts.ts'
@@ -202,18 +204,11 @@ function BucketPanel({ bucket, prefix }: { bucket: string; prefix: string }) {
 }
 
 function Folder({ bucket, prefix, chosen, version }: { bucket: string; prefix: string; chosen?: string; version?: string }) {
-  const crumbs: Crumb[] = [
-    [s3Text.all, href('buckets')],
-    [bucket, href('buckets', { bucket })],
-    ...[...prefix.matchAll(/[^/]*\//gy)].map(
-      ({ 0: part, index }): Crumb => [part.slice(0, -1), href('buckets', { bucket, prefix: prefix.slice(0, index) + part })],
-    ),
-  ]
   const destination: Destination = (name) => ({ browser: 'buckets', query: { bucket, key: prefix + name } })
   const create = (name: string) => makeFolder({ bucket, key: `${prefix}${name.replace(/^\/+|(?<!\/)\/+$/g, '')}/` })
   return (
     <Browser
-      crumbs={crumbs}
+      crumbs={crumbsOf(bucket, prefix)}
       destination={can('write') ? destination : undefined}
       tools={
         <>
@@ -237,7 +232,7 @@ function Folder({ bucket, prefix, chosen, version }: { bucket: string; prefix: s
 }
 
 export function BucketsView() {
-  const { bucket, prefix: given = '', key, version } = Object.fromEntries(route.value.params)
+  const { bucket, prefix: given = '', key, version, at } = Object.fromEntries(route.value.params)
   const prefix = folderOf(key ?? given)
   const gateway = useFetched(loadEndpoint, [], changes.value)
   if (gateway.value === '')
@@ -252,7 +247,9 @@ export function BucketsView() {
       <Loaded from={gateway}>
         {() => (
           <WithRights bucket={bucket} prefix={prefix}>
-            {bucket ? (
+            {bucket && at !== undefined ? (
+              <PastView key={`${bucket}/${key ?? prefix}`} bucket={bucket} prefix={prefix} chosen={key} at={at} />
+            ) : bucket ? (
               <Folder key={`${bucket}/${prefix}`} bucket={bucket} prefix={prefix} chosen={key} version={version} />
             ) : (
               <AllBuckets />

@@ -1,7 +1,7 @@
 // Listing: the table of a folder or a pool, and the search and the columns that all browsers share.
 import type { ComponentChildren } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
-import type { Entry } from '../../../contract/browse.ts'
+import { type Entry, isDeleted } from '../../../contract/browse.ts'
 import { Badge, type Column, formatBytes, formatDate, type Query, Table } from '../../kit/mod.ts'
 import { changed } from '../item.ts'
 import { text } from '../texts.ts'
@@ -28,7 +28,7 @@ export const entryColumns = <T extends Entry>(linkOf: (entry: T) => string): Col
   {
     title: text.size,
     isNumber: true,
-    cell: ({ kind, size }) => (kind === 'deleted' ? <Badge>{text.kinds.deleted}</Badge> : size !== undefined && formatBytes(size)),
+    cell: (entry) => (isDeleted(entry) ? <Badge>{text.kinds.deleted}</Badge> : entry.size !== undefined && formatBytes(entry.size)),
   },
   {
     title: text.modified,

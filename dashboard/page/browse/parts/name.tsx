@@ -27,6 +27,7 @@ const icons: Readonly<Record<Entry['kind'], string>> = {
   file: 'M6 3h8l4 4v14H6zM14 3v4h4',
   link: 'M5 19v-5a5 5 0 0 1 5-5h9M15 5l4 4-4 4',
   deleted: 'M6 3h8l4 4v14H6zM10 11l4 5M14 11l-4 5',
+  deletedFolder: 'M3 5h6l2 3h10v11H3zM10 11l4 5M14 11l-4 5',
 }
 
 export const EntryIcon = ({ kind }: Pick<Entry, 'kind'>) => (

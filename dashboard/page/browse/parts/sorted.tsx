@@ -1,7 +1,7 @@
 // Sorted: a folder in an order that S3 cannot list. It reads the whole folder first, and then shows one page of it at a time.
 import type { ComponentChildren } from 'preact'
 import { useMemo, useState } from 'preact/hooks'
-import { type Entry, PAGE_ENTRIES, type Page } from '../../../contract/browse.ts'
+import { type Entry, isFolderEntry, PAGE_ENTRIES, type Page } from '../../../contract/browse.ts'
 import { formatNumber, get, Loaded, Notice, type Query, useFetched } from '../../kit/mod.ts'
 import { changes } from '../item.ts'
 import { text } from '../texts.ts'
@@ -22,7 +22,7 @@ interface Props {
 function sorted(entries: readonly Entry[], { by, direction }: Order): Entry[] {
   const sign = direction === 'ascending' ? 1 : -1
   const compare = (a: string | number = -1, b: string | number = -1): number => (a < b ? -sign : a > b ? sign : 0)
-  return entries.toSorted((a, b) => Number(b.kind === 'folder') - Number(a.kind === 'folder') || compare(a[by], b[by]))
+  return entries.toSorted((a, b) => Number(isFolderEntry(b)) - Number(isFolderEntry(a)) || compare(a[by], b[by]))
 }
 
 function Pages({ entries, order, children }: Props & { entries: readonly Entry[] }) {

@@ -1,5 +1,6 @@
 // S3 listings: a folder of a bucket, and the versions of a key.
 
+import { compareUtf8 } from '../../../../src/base/mod.ts'
 import { textIn } from '../../../../src/s3/client/mod.ts'
 import { parseTrustedXml, type XmlElement } from '../../../../src/s3/xml/mod.ts'
 import { type Entry, type KeyVersion, PAGE_ENTRIES, type Page } from '../../../contract/browse.ts'
@@ -53,6 +54,22 @@ async function versionsBelow(ask: SendS3, bucket: string, prefix: string, cursor
   return { body, result, next }
 }
 
+/** Returns the folders that contain no current object. @param folders the folders on the page of versions that follows `after`. */
+async function deletedAmong(ask: SendS3, bucket: string, prefix: string, after: string, folders: readonly string[]): Promise<Set<string>> {
+  const deleted = new Set(folders)
+  const last = folders.at(-1)
+  for (let token: string | undefined = ''; last !== undefined && token !== undefined; ) {
+    const position = token ? { 'continuation-token': token } : { 'start-after': after || undefined }
+    const query = { ...paged(folders.length > PAGE_ENTRIES), 'list-type': '2', prefix, delimiter: '/', ...position }
+    const result = parseTrustedXml((await ask({ method: 'GET', bucket, query })).body, 'ListBucketResult')
+    const current = result.all('CommonPrefixes').map((one) => keyIn(one, 'Prefix'))
+    for (const folder of current) deleted.delete(folder)
+    const names = [...current, ...result.all('Contents').map((one) => keyIn(one, 'Key'))]
+    token = names.some((name) => compareUtf8(name, last) >= 0) ? undefined : textIn(result, 'NextContinuationToken') || undefined
+  }
+  return deleted
+}
+
 interface FolderQuery {
   readonly bucket: string
   readonly prefix: string
@@ -68,15 +85,17 @@ export async function listFolder(ask: SendS3, { bucket, prefix, search, cursor, 
     : keysBelow(ask, bucket, prefix + search, cursor, '/', isLong))
   const latest = (name: string): XmlElement[] => result.all(name).filter((one) => isSo(one, 'IsLatest'))
   const common = (one: XmlElement) => ({ name: keyIn(one, 'Key').slice(prefix.length), modifiedMs: modified(one) })
+  const folders = result.all('CommonPrefixes').map((one) => keyIn(one, 'Prefix'))
+  const deleted = await deletedAmong(ask, bucket, prefix + search, cursor.slice(cursor.indexOf('/') + 1), withDeleted ? folders : [])
   const entries = [
-    ...result.all('CommonPrefixes').map((one): Entry => ({ kind: 'folder', name: keyIn(one, 'Prefix').slice(prefix.length) })),
+    ...folders.map((folder): Entry => ({ kind: deleted.has(folder) ? 'deletedFolder' : 'folder', name: folder.slice(prefix.length) })),
     ...[...result.all('Contents'), ...latest('Version')].map(
       (one): Entry => ({ kind: 'file', ...common(one), size: Number(textIn(one, 'Size')) }),
     ),
     ...latest('DeleteMarker').map((one): Entry => ({ kind: 'deleted', ...common(one) })),
   ]
-  // Hide the empty object that only serves as the folder's placeholder.
-  return { entries: entries.filter(({ name, size }) => name !== '' || size !== 0), next }
+  // Hide the empty object that only serves as the folder's placeholder, and its delete marker.
+  return { entries: entries.filter(({ name, size }) => name !== '' || size), next }
 }
 
 /** Newest first. */

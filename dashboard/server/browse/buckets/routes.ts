@@ -17,6 +17,7 @@ import { readDocument, writeDocument } from './documents.ts'
 import { keyContent, keyDetails, putKey, removeFolder } from './keys.ts'
 import { keysBelow, listFolder, listVersions } from './listings.ts'
 import { abortUpload, beginUpload, completeUpload, putPart } from './multipart.ts'
+import { restoreRoutes } from './restores.ts'
 import { rightsOf } from './rights.ts'
 import { folderOf, selectionOf } from './selection.ts'
 import { searchBelow } from './survey/search.ts'
@@ -117,6 +118,7 @@ export function bucketRoutes(host: ClusterHost): Routes {
       await change(call, { method: 'PUT', ...targetOf(call), query: { tagging: '' }, body })
     },
 
+    ...restoreRoutes(gateways),
     'GET buckets/versions': (call) => listVersions(s3(call), bucketOf(call), nonEmpty(call, 'key'), optional(call, 'cursor')),
     'POST buckets/restore': (call) => {
       const { bucket, key } = targetOf(call)

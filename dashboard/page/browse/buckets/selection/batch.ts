@@ -1,8 +1,9 @@
 // The current copy, move or deletion of a selection. It keeps running while other views are shown, and stops with the tab.
 import { signal } from '@preact/signals'
 import { type BatchAction, type BatchProgress, NO_PROGRESS, type Selection } from '../../../../contract/browse.ts'
-import { type Query, request, session } from '../../../kit/mod.ts'
+import { type Query, request, route, session } from '../../../kit/mod.ts'
 import { changed } from '../../item.ts'
+import { eventsOf } from '../../parts/events.ts'
 import { selectionText } from './texts.ts'
 
 export interface Batch extends BatchProgress {
@@ -21,21 +22,18 @@ session.subscribe(() => {
   batch.peek()?.attempt.abort()
   batch.value = undefined
 })
+// A result belongs to the place where it was seen. A batch that ends elsewhere stays until the user moves on.
+route.subscribe(() => {
+  if (!isRunning()) batch.value = undefined
+})
 
 function update(change: Partial<BatchProgress>): void {
   const current = batch.peek()
   if (current && !current.isOver) batch.value = { ...current, ...change }
 }
 
-/** Reads the event stream itself, because EventSource cannot POST, and would repeat the request. */
-async function follow({ body }: Response): Promise<void> {
-  const reader = body!.pipeThrough(new TextDecoderStream()).getReader()
-  let rest = ''
-  for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
-    const lines = (rest + chunk.value).split('\n')
-    rest = lines.pop() ?? ''
-    for (const line of lines) if (line.startsWith('data:')) update(JSON.parse(line.slice('data:'.length)))
-  }
+async function follow(response: Response): Promise<void> {
+  for await (const progress of eventsOf<BatchProgress>(response)) update(progress)
 }
 
 /** Resolves when the server has accepted the batch. */

@@ -9,19 +9,12 @@ import { text } from '../../texts.ts'
 import { folderOf } from '../s3.ts'
 import { startBatch } from './batch.ts'
 import { focusBatchCard } from './progress.tsx'
-import { selectionText } from './texts.ts'
-
-const NAMES_SHOWN = 5
+import { selectionText, summaryOf } from './texts.ts'
 
 interface Props {
   readonly action: BatchAction
   readonly selection: Selection
   onStarted(): void
-}
-
-function summaryOf({ bucket, prefix, names }: Selection): string {
-  if (names === 'all') return selectionText.everythingIn(`${bucket}/${prefix}`)
-  return names.slice(0, NAMES_SHOWN).join(', ') + (names.length > NAMES_SHOWN ? selectionText.andMore(names.length - NAMES_SHOWN) : '')
 }
 
 function Form({ action, selection, onStarted, options, children }: Props & { options?: Query; children: ComponentChildren }) {

@@ -2,9 +2,11 @@
 //
 // Only entries of the shown page count as selected, unless the user has selected the whole folder.
 import { useRef, useState } from 'preact/hooks'
-import type { Entry, Selection } from '../../../../contract/browse.ts'
+import { type Entry, isDeleted, type Selection } from '../../../../contract/browse.ts'
 import { type Column, Table } from '../../../kit/mod.ts'
 import { text } from '../../texts.ts'
+import { RestoreDialog } from '../restore/dialog.tsx'
+import { restoreText } from '../restore/texts.ts'
 import { can } from '../rights/rights.tsx'
 import { BatchButton } from './dialog.tsx'
 import { DownloadButton } from './download.tsx'
@@ -37,8 +39,32 @@ function useCheckboxes(shown: readonly string[], names: readonly string[], selec
   }
 }
 
-function Actions({ selection, offersAll, select }: { selection: Selection; offersAll: boolean; select(names: Names): void }) {
+function RestoreButton({ selection, onRestored }: { selection: Selection; onRestored(): void }) {
+  const [isOpen, setOpen] = useState(false)
+  function close(hasRestored: boolean): void {
+    setOpen(false)
+    if (hasRestored) onRestored()
+  }
+  return (
+    <>
+      <button type="button" class="primary" aria-haspopup="dialog" onClick={() => setOpen(true)}>
+        {restoreText.restoreDeleted}
+      </button>
+      {isOpen && <RestoreDialog scope={selection} onClose={close} />}
+    </>
+  )
+}
+
+/** A restore applies to the deleted entries of the selection, and the other actions to the rest. */
+function Actions(props: { selection: Selection; rows: readonly Entry[]; offersAll: boolean; select(names: Names): void }) {
+  const { selection, rows, offersAll, select } = props
   const { names } = selection
+  function partWhere(deleted: boolean): Selection | undefined {
+    const part = rows.filter((row) => isDeleted(row) === deleted && (names === 'all' || names.includes(row.name))).map(({ name }) => name)
+    if (part.length === 0 && (deleted || names !== 'all')) return undefined
+    return names === 'all' ? selection : { ...selection, names: part }
+  }
+  const [deleted, current] = [partWhere(true), partWhere(false)]
   return (
     <fieldset class="row browse-selection" aria-label={selectionText.selection}>
       <div class="row">
@@ -53,10 +79,12 @@ function Actions({ selection, offersAll, select }: { selection: Selection; offer
         </button>
       </div>
       <div class="row">
-        {can('read') && <DownloadButton label={text.download} selection={selection} />}
+        {deleted && can('read', 'write') && <RestoreButton selection={deleted} onRestored={() => select([])} />}
+        {current && can('read') && <DownloadButton label={text.download} selection={current} />}
         {(['copy', 'move', 'delete'] as const).map(
           (action) =>
-            can(...NEEDS[action]) && <BatchButton key={action} action={action} selection={selection} onStarted={() => select([])} />,
+            current &&
+            can(...NEEDS[action]) && <BatchButton key={action} action={action} selection={current} onStarted={() => select([])} />,
         )}
       </div>
     </fieldset>
@@ -73,13 +101,15 @@ export function SelectableTable(props: {
 }) {
   const { folder, offersAll, columns, ...table } = props
   const [chosen, select] = useState<Names>([])
-  const shown = table.rows.filter(({ kind, name }) => kind !== 'deleted' && name !== '').map(({ name }) => name)
+  const shown = table.rows.filter(({ name }) => name !== '').map(({ name }) => name)
   const names = shown.filter((name) => chosen === 'all' || chosen.includes(name))
   const checkboxes = useCheckboxes(shown, names, select)
   const selection = { ...folder, names: chosen === 'all' ? chosen : names }
   return (
     <div class="browse-selectable">
-      {names.length > 0 && <Actions selection={selection} offersAll={offersAll && names.length === shown.length} select={select} />}
+      {names.length > 0 && (
+        <Actions selection={selection} rows={table.rows} offersAll={offersAll && names.length === shown.length} select={select} />
+      )}
       <Table
         label={text.contents}
         columns={can('read') || can('delete') ? [checkboxes, ...columns] : columns}

@@ -1,5 +1,8 @@
 // Texts of the selection in a bucket, and of the actions on it.
+import type { Selection } from '../../../../contract/browse.ts'
 import { texts } from '../../../kit/mod.ts'
+
+const NAMES_SHOWN = 5
 
 export const selectionText = texts(
   {
@@ -67,3 +70,8 @@ export const selectionText = texts(
     interrupted: '操作已取消或连接已断开。已完成的更改会保留，实际处理的对象可能多于此处的计数。',
   },
 )
+
+export function summaryOf({ bucket, prefix, names }: Selection): string {
+  if (names === 'all') return selectionText.everythingIn(`${bucket}/${prefix}`)
+  return names.slice(0, NAMES_SHOWN).join(', ') + (names.length > NAMES_SHOWN ? selectionText.andMore(names.length - NAMES_SHOWN) : '')
+}
