@@ -41,7 +41,7 @@ export interface Value {
 
 export type Versioning = 'Off' | 'Enabled' | 'Suspended'
 /** A bucket setting that is edited as a JSON document. */
-export type DocumentName = 'policy' | 'lifecycle'
+export type DocumentName = 'policy' | 'lifecycle' | 'cors'
 export interface BucketEntry {
   readonly name: string
   readonly createdMs: number

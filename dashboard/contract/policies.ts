@@ -25,13 +25,26 @@ const WRITE_ACTIONS = [
 ]
 
 /**
- * Returns a policy for the objects of one bucket, and for none of its settings.
- * @param bucket must be a valid S3 bucket name, which cannot contain a wildcard or a variable.
+ * Returns a policy for the objects of one or more buckets, and for none of their settings.
+ * @param buckets must be valid S3 bucket names, which cannot contain a wildcard or a variable.
  */
-export function policyForBucket(bucket: string, access: KeyAccess): object {
+export function policyForBucket(buckets: string | readonly string[], access: KeyAccess): object {
   const Action = (access === 'read-only' ? READ_ACTIONS : [...READ_ACTIONS, ...WRITE_ACTIONS]).map((name) => `s3:${name}`)
+  const Resource = [buckets].flat().flatMap((bucket) => [`arn:aws:s3:::${bucket}`, `arn:aws:s3:::${bucket}/*`])
+  return { Version: '2012-10-17', Statement: [{ Effect: 'Allow', Action, Resource }] }
+}
+
+const PUBLIC_ACTIONS = {
+  read: ['GetObject'],
+  list: ['GetObject', 'ListBucket', 'GetBucketLocation'],
+  write: ['GetObject', 'ListBucket', 'GetBucketLocation', 'PutObject', 'DeleteObject', 'AbortMultipartUpload', 'ListMultipartUploadParts'],
+}
+
+/** Returns the statement that the "Public access" switch adds. */
+export function publicStatement(bucket: string, level: keyof typeof PUBLIC_ACTIONS): object {
   const arn = `arn:aws:s3:::${bucket}`
-  return { Version: '2012-10-17', Statement: [{ Effect: 'Allow', Action, Resource: [arn, `${arn}/*`] }] }
+  const Action = PUBLIC_ACTIONS[level].map((name) => `s3:${name}`)
+  return { Effect: 'Allow', Principal: '*', Action, Resource: level === 'read' ? [`${arn}/*`] : [arn, `${arn}/*`] }
 }
 
 /** Returns the statements that the editor of a bucket's policy can add. */
@@ -39,7 +52,10 @@ export function sampleStatements(bucket: string): Record<'publicRead' | 'userRea
   const arn = `arn:aws:s3:::${bucket}`
   const Principal = { AWS: 'arn:aws:iam:::user/NAME' }
   return {
-    publicRead: { Effect: 'Allow', Principal: '*', Action: 's3:GetObject', Resource: `${arn}/*` },
+    publicRead: publicStatement(bucket, 'read'),
     userRead: { Effect: 'Allow', Principal, Action: ['s3:ListBucket', 's3:GetObject'], Resource: [arn, `${arn}/*`] },
   }
 }
+
+/** Returns the placeholder of a sample that a policy still contains. The gateway would accept it as a name that matches nothing. */
+export const placeholderIn = (document: string): string | undefined => /(?<=:::)BUCKET(?=["/])|(?<=:::user\/)NAME(?=")/.exec(document)?.[0]

@@ -1,4 +1,4 @@
-// The gateway's internals that the dashboard's routes for identities use (dashboard/server/identities).
+// The gateway's internals that the dashboard's routes for identities and for public access use.
 
 export { minioAdminActions } from './access/policies/minio-actions.ts'
 export { Account } from './api/minio/account.ts'
@@ -10,5 +10,8 @@ export { ServiceError } from './common/service-error.ts'
 export { lostKeyReason } from './service/admin/refused-identities.ts'
 export { mayCreateBucket, Reach } from './service/buckets/reach.ts'
 export { explainAccess, explainRefusal, type SupposedRequest, supposedCall } from './service/callers/explain.ts'
+export { anonymousAt, hasAnyAccess, publicAccessOf } from './service/callers/public-access.ts'
+export { BINDS_OWNER, blocks, isBlocked } from './storage/buckets/access.ts'
+export type { Bucket } from './storage/buckets/layout.ts'
 export { ownerFor } from './storage/identities/requesters.ts'
 export { anonymous } from './storage/identities/users.ts'

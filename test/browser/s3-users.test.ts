@@ -1,11 +1,5 @@
 // The dashboard as the console of an S3 service, in a real browser: sign-in with a key, keys for a bucket, documents and quotas.
-import {
-  CreateBucketCommand,
-  GetBucketLifecycleConfigurationCommand,
-  GetObjectCommand,
-  PutObjectCommand,
-  S3Client,
-} from '@aws-sdk/client-s3'
+import { CreateBucketCommand, GetObjectCommand, PutObjectCommand, S3Client } from '@aws-sdk/client-s3'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { barriers, hasChromium, launchBrowser, MARKUP, type Visit, visit } from '../support/dashboard.ts'
@@ -68,7 +62,7 @@ describe.skipIf(!hasChromium)('the console', () => {
     await page.getByRole('row', { name: settings.credentials.accessKeyId }).getByText('Not shown').waitFor()
   })
 
-  test("a policy and lifecycle rules are saved from templates, and a mistake shows the gateway's message", async () => {
+  test("a policy is saved from a template, and a mistake shows the gateway's message", async () => {
     const { page } = root
     await root.show('buckets', { bucket: Bucket })
     await button(page, 'Edit policy').click()
@@ -83,13 +77,6 @@ describe.skipIf(!hasChromium)('the console', () => {
     await button(page, 'Save').click()
     await page.getByText('1 statement').waitFor()
     expect(await (await fetch(`${cluster.s3.endpoint}/${Bucket}/cat.txt`)).text()).toBe('meow')
-
-    await button(page, 'Edit lifecycle rules').click()
-    for (const name of ['Delete old objects', 'Delete old versions', 'Abort incomplete uploads']) await button(page, `+ ${name}`).click()
-    await button(page, 'Save').click()
-    await page.getByText('3 rules').waitFor()
-    const { Rules } = await owner.send(new GetBucketLifecycleConfigurationCommand({ Bucket }))
-    expect(Rules?.[0]).toMatchObject({ Filter: { Prefix: 'tmp/' }, Expiration: { Days: 30 } })
   })
 
   test.for([

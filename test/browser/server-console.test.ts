@@ -94,7 +94,7 @@ describe.skipIf(!hasChromium)("a server's console", () => {
       JSON.stringify({ Version: '2012-10-17', Statement: [{ Effect: 'Allow', Action, Resource: ['arn:aws:s3:::photos/*'] }] })
     await show('policies')
     expect(await submit(card('All policies'), 'New policy', { Name: VIEWING, Document: document('s3:Fly') })).toContain('s3:Fly')
-    expect(await submit(card('All policies'), 'New policy', { Name: VIEWING })).toBe('')
+    expect(await submit(card('All policies'), 'New policy', { Name: VIEWING, Document: document('s3:PutObject') })).toBe('')
     expect(await submit(card(VIEWING), 'Edit policy', { Document: document('s3:GetObject') })).toBe('')
     await show('groups')
     expect(await submit(card('All groups'), 'New group', { Name: 'family' })).toBe('')

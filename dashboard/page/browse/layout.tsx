@@ -16,6 +16,8 @@ export function Browser(props: {
   crumbs: readonly Crumb[]
   /** Absent if uploads are not possible here. */
   destination?: Destination
+  /** Shown after the path. */
+  mark?: ComponentChildren
   tools?: ComponentChildren
   panel?: ComponentChildren
   children: ComponentChildren
@@ -39,6 +41,7 @@ export function Browser(props: {
                   <Name of={name} />
                 </a>
               ))}
+              {props.mark && <span class="browse-mark">{props.mark}</span>}
             </nav>
             <div class="row">
               {props.tools}

@@ -1,4 +1,5 @@
-// The sign-in form, which asks for the dashboard password or for an S3 access key.
+// The sign-in form, which asks for the dashboard password or for an S3 access key. A server asks for a user, and offers the password
+// as a way in while the user records cannot be read.
 
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { type ApiError, CommandLine, Field, href, Notice, Segmented, session, signIn } from '../kit/mod.ts'
@@ -7,7 +8,9 @@ import { SignOn } from './sign-on.tsx'
 import { text } from './texts.ts'
 
 export function SignIn() {
-  const [method, setMethod] = useState<'password' | 'key'>(session.value?.hasRootUser ? 'key' : 'password')
+  const isServer = session.value?.hasRootUser === true
+  const [method, setMethod] = useState<'password' | 'key'>(isServer ? 'key' : 'password')
+  const labels = isServer ? text.server : text
   const hasKey = method === 'key'
   const accessKey = useRef<HTMLInputElement>(null)
   const secret = useRef<HTMLInputElement>(null)
@@ -30,37 +33,45 @@ export function SignIn() {
       </h1>
       <form class="card" onSubmit={submit}>
         <SignOn />
-        <Segmented
-          label={text.signInWith}
-          value={method}
-          choices={(['password', 'key'] as const).map((one) => [one, text.methods[one]])}
-          onChange={choose}
-        />
+        {!isServer && (
+          <Segmented
+            label={text.signInWith}
+            value={method}
+            choices={(['password', 'key'] as const).map((one) => [one, text.methods[one]])}
+            onChange={choose}
+          />
+        )}
         {hasKey && (
-          <Field label={text.accessKey}>
+          <Field label={labels.accessKey}>
             <input ref={accessKey} name="username" autocomplete="username" autocapitalize="off" spellcheck={false} required />
           </Field>
         )}
-        <Field key={method} label={hasKey ? text.secretKey : text.password}>
+        <Field key={method} label={hasKey ? labels.secretKey : labels.password}>
           <input ref={secret} type="password" name="password" autocomplete="current-password" required />
         </Field>
         {error && (
           <Notice tone="error">
-            {{ 401: hasKey ? text.wrongKey : text.wrongPassword, 429: text.tooManyTries }[error.status] ?? error.message}
+            {{ 401: hasKey ? labels.wrongKey : text.wrongPassword, 429: text.tooManyTries }[error.status] ?? error.message}
           </Notice>
         )}
         <button type="submit" class="primary">
           {text.signIn}
         </button>
         {hasKey ? (
-          <p class="muted">{session.value?.hasRootUser ? text.aboutRootKey : text.aboutKey}</p>
+          <p class="muted">{labels.aboutKey}</p>
         ) : (
           <p class="muted">
-            {text.whereIsPassword} <CommandLine words={['dashboard']} />
+            {labels.whereIsPassword} <CommandLine words={isServer ? ['--dir', 'FOLDER', 'dashboard'] : ['dashboard']} />
           </p>
         )}
       </form>
-      <a href={href('lab')}>{text.labIsOpen}</a>
+      {isServer ? (
+        <button type="button" class="quiet small" onClick={() => choose(hasKey ? 'password' : 'key')}>
+          {hasKey ? text.server.usePassword : text.server.useKey}
+        </button>
+      ) : (
+        <a href={href('lab')}>{text.labIsOpen}</a>
+      )}
       <div class="row">
         <Settings />
       </div>

@@ -40,6 +40,9 @@ const lists = {
 export type Kind = keyof typeof lists
 export const mayList = (kind: Kind): boolean => may(lists[kind][1])
 
+export const namesOf = async (kind: 'users' | 'policies', abort: AbortSignal): Promise<string[]> =>
+  Object.keys(await read<object>(lists[kind][0], {}, abort))
+
 /** A user of single sign-on has a digest as its name, and the person's name need not be unique. */
 export const labelOf = (name: string, signOnName?: string): string => (signOnName ? `${signOnName} (${name.slice(0, 12)}…)` : name)
 

@@ -1,5 +1,6 @@
 // The policies view: each named policy with its document, and the users and groups that have it. #/policies?name=NAME
-import { policyForBucket } from '../../contract/policies.ts'
+import { placeholderIn, policyForBucket } from '../../contract/policies.ts'
+import { settingsText } from '../browse/buckets/settings-texts.ts'
 import { Badge, Card, Facts, go, Loaded } from '../kit/mod.ts'
 import { SelectionCards } from '../manage/selection.tsx'
 import { change, savedPolicy, step, useRead } from './calls.ts'
@@ -9,7 +10,11 @@ import { text } from './texts.ts'
 const SAMPLE = policyForBucket('BUCKET', 'read-write')
 
 const pretty = (document: object): string => JSON.stringify(document, null, 2)
-const documentInput = (document: object) => ({ label: text.document, first: pretty(document), rows: 19 })
+function problemWith(document: string): string | undefined {
+  const placeholder = placeholderIn(document)
+  return placeholder && settingsText.replacePlaceholder(placeholder)
+}
+const documentInput = (document: object) => ({ label: text.document, first: pretty(document), rows: 19, problemWith })
 
 function Holders({ policy }: { policy: string }) {
   const found = useRead<{ policyMappings: Record<'users' | 'groups', string[] | null>[] }>('idp/builtin/policy-entities', { policy })

@@ -1,7 +1,7 @@
 // The service accounts of one user: further keys with that user's permissions, which a policy and an expiry can limit.
 import { useState } from 'preact/hooks'
 import { INPUT_FILE } from '../../contract/printed-commands.ts'
-import { Badge, Card, CopyButton, Dialog, Facts, formatDate, Loaded, Notice, session, Table } from '../kit/mod.ts'
+import { Badge, Card, Copyable, Dialog, Facts, formatDate, Loaded, Notice, session, Table } from '../kit/mod.ts'
 import { change, step, useRead } from './calls.ts'
 import { Change, State } from './parts.tsx'
 import { text } from './texts.ts'
@@ -27,13 +27,6 @@ const policyInput = (first = '') => ({ label: text.keyPolicy, hint: text.keyPoli
 /** A policy without statements removes the limit. */
 const policyOf = (typed: string): unknown => JSON.parse(typed.trim() || '{}')
 const update = (accessKey: string, fields: object) => change('POST update-service-account', { accessKey }, fields)
-
-const copyable = (value: string) => (
-  <>
-    <code>{value}</code>
-    <CopyButton text={value} />
-  </>
-)
 
 function NewAccount({ user }: { user: string }) {
   const [created, setCreated] = useState<Credentials>()
@@ -65,8 +58,8 @@ function NewAccount({ user }: { user: string }) {
           <Notice tone="warn">{text.shownOnce}</Notice>
           <Facts
             items={[
-              [text.accessKey, copyable(created.accessKey)],
-              [text.secretKey, copyable(created.secretKey)],
+              [text.accessKey, <Copyable value={created.accessKey} />],
+              [text.secretKey, <Copyable value={created.secretKey} />],
             ]}
           />
         </Dialog>
@@ -111,7 +104,7 @@ function Details({ account: { accessKey, accountStatus, impliedPolicy } }: { acc
               steps={() => [step('user svcacct rm', [accessKey], () => change('DELETE delete-service-account', { accessKey }))]}
             />
           </div>
-          <Facts items={[[text.accessKey, copyable(accessKey)]]} />
+          <Facts items={[[text.accessKey, <Copyable value={accessKey} />]]} />
           <p>{impliedPolicy ? text.inherits : text.limited}</p>
           <pre>{policy}</pre>
         </>

@@ -35,6 +35,18 @@ export const text = texts(
       attach: (name: string) => `Attach the policy “${name}”`,
       detach: (name: string) => `Detach the policy “${name}”`,
     },
+    forBuckets: {
+      title: 'Add a user for buckets',
+      buckets: 'Buckets',
+      about: {
+        'read-only': 'The user can list and download the objects of the chosen buckets.',
+        'read-write':
+          'The user can list, download, upload and delete objects and their old versions, but cannot change a bucket’s settings.',
+      },
+      endpoint: 'S3 endpoint',
+      signsIn: 'These keys also sign in to this console.',
+      noBuckets: 'Create a bucket first.',
+    },
     newUser: 'New user',
     noUsers: 'This account has only its root user. Create a user for each person or application.',
     userHint: 'The name is also the access key: 3 to 64 letters, digits or . _ + @ -',
@@ -134,6 +146,17 @@ export const text = texts(
       policy: (name) => `保存策略“${name}”`,
       attach: (name) => `附加策略“${name}”`,
       detach: (name) => `分离策略“${name}”`,
+    },
+    forBuckets: {
+      title: '为存储桶添加用户',
+      buckets: '存储桶',
+      about: {
+        'read-only': '此用户可以列举和下载所选存储桶中的对象。',
+        'read-write': '此用户可以列举、下载、上传和删除所选存储桶中的对象及其历史版本，但不能更改存储桶的设置。',
+      },
+      endpoint: 'S3 访问地址',
+      signsIn: '这些密钥也可用于登录此控制台。',
+      noBuckets: '请先创建存储桶。',
     },
     newUser: '新建用户',
     noUsers: '此账户目前只有根用户。请为每个人或程序创建一个用户。',

@@ -1,6 +1,7 @@
 // The users of `mc admin user`, with their policies, groups and service accounts. #/users?name=NAME
 import { Card, go, href, Loaded, may, Table } from '../kit/mod.ts'
 import { SelectionCards } from '../manage/selection.tsx'
+import { NewBucketUser } from './bucket-user.tsx'
 import { attachment, change, labelOf, membership, savedUser, step, type UserInfo, useLabels, useRead } from './calls.ts'
 import { ATTACHMENT, AttachedPolicies, Change, choiceOf, chosenName, MEMBERSHIP, NameLink, NameLinks, Related, State } from './parts.tsx'
 import { ServiceAccounts } from './service-accounts.tsx'
@@ -15,7 +16,6 @@ function NewUser({ taken }: { taken: readonly string[] }) {
       needs="CreateUser"
       title={text.newUser}
       submit={text.create}
-      class="primary"
       inputs={{ name: { label: text.name, hint: text.userHint, taken }, secret: secretInput(), policy }}
       steps={({ name, secret, policy }) => [
         savedUser(name, secret, 'enabled'),
@@ -101,10 +101,16 @@ export function AccountUsers() {
   const rows = Object.entries(users.value ?? {})
     .map(([name, info]) => ({ name, info }))
     .sort((a, b) => a.name.localeCompare(b.name))
+  const additions = (
+    <>
+      {users.value && <NewUser taken={rows.map(({ name }) => name)} />}
+      <NewBucketUser />
+    </>
+  )
   const chosen = rows.find(({ name }) => name === chosenName())
   return (
     <>
-      <Card title={text.all.users} actions={users.value && <NewUser taken={rows.map(({ name }) => name)} />}>
+      <Card title={text.all.users} actions={additions}>
         <Loaded from={users}>
           {() => (
             <Table

@@ -30,3 +30,10 @@ export function CopyButton({ text }: { text: string }) {
     </button>
   )
 }
+
+export const Copyable = ({ value }: { value: string }) => (
+  <>
+    <code>{value}</code>
+    <CopyButton text={value} />
+  </>
+)

@@ -45,15 +45,17 @@ function Line({ label, used, max, format }: { label: string; used: number; max: 
   )
 }
 
+/** Returns the commands that set the limits. An empty text means no limit. */
+export function quotaCommands(of: Subject, size: string, objects: string): string[][] {
+  const subject = [`--quota-scope=${'bucket' in of ? 'bucket' : 'user'}`, optionOf(of)]
+  return [
+    ['quota', 'set', ...subject, `--max-size=${size || -1}`, `--max-objects=${objects || -1}`],
+    ['quota', size || objects ? 'enable' : 'disable', ...subject],
+  ]
+}
+
 function Figures({ of }: { of: Subject }) {
   const fetched = useFetched((signal) => load(of, signal), [optionOf(of)])
-  const quota = (verb: string, ...flags: string[]) => [
-    'quota',
-    verb,
-    `--quota-scope=${'bucket' in of ? 'bucket' : 'user'}`,
-    optionOf(of),
-    ...flags,
-  ]
   return (
     <Loaded from={fetched}>
       {({ limits, usage }) => {
@@ -80,10 +82,7 @@ function Figures({ of }: { of: Subject }) {
                     isOptional: true,
                   },
                 }}
-                commands={({ size, objects }) => [
-                  quota('set', `--max-size=${size || -1}`, `--max-objects=${objects || -1}`),
-                  quota(size || objects ? 'enable' : 'disable'),
-                ]}
+                commands={({ size, objects }) => quotaCommands(of, size, objects)}
                 onDone={fetched.reload}
               />
             </div>

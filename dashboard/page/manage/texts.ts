@@ -5,6 +5,7 @@ export const text = texts(
   {
     name: 'Name',
     newName: 'New name',
+    chooseOne: 'Select at least one option.',
     taken: 'This name is already in use.',
     size: 'Size',
     made: 'Created',
@@ -115,6 +116,7 @@ export const text = texts(
   {
     name: '名称',
     newName: '新名称',
+    chooseOne: '请至少选择一项。',
     taken: '此名称已被使用。',
     size: '大小',
     made: '创建时间',

@@ -1,7 +1,7 @@
 // The card above a server's buckets: its health, the copies that exist, and the last scrub and backup, each with the next step.
 import './safety.css'
 import type { ComponentChildren } from 'preact'
-import { useEffect } from 'preact/hooks'
+import { useEffect, useState } from 'preact/hooks'
 import type { Safety } from '../../../cluster/safety/types.ts'
 import { recencyOf } from '../../../src/backup/recency.ts'
 import type { BackupStatus } from '../../../src/backup/status-type.ts'
@@ -34,6 +34,8 @@ interface Finding {
   readonly value: string
   readonly notes: readonly (string | false | undefined)[]
   readonly next?: ComponentChildren
+  /** Something has gone wrong, as opposed to a protection that was never set up. Every error is a fault. */
+  readonly isFault?: boolean
 }
 
 const Steps = ({ title, children }: { title: string; children: ComponentChildren }) => (
@@ -57,6 +59,7 @@ function ofHealth(now: Picture): Finding {
   const { usedBytes, totalBytes } = now.totals
   return {
     tone: healthTones[health],
+    isFault: gravest !== undefined,
     value: liveText.health[health],
     notes: [gravest?.summary, totalBytes > 0 && text.space(formatBytes(usedBytes), formatBytes(totalBytes))],
     next: link('overview', health === 'HEALTH_OK' ? text.details : text.whatToDo),
@@ -77,6 +80,7 @@ function ofCopies({ copies }: Safety, now: Picture): Finding {
   )
   return {
     tone: spareDisks > 0 && !isShort ? 'ok' : 'warn',
+    isFault: isShort,
     value: text.placed(needed > 1 ? text.shards(count, needed) : text.copyCount(count), disks, machines),
     notes: [
       isShort && text.short(wanted),
@@ -134,8 +138,8 @@ function useRefreshed<T>(load: (signal: AbortSignal) => Promise<T>, now: Picture
     value ? describe(value, now) : { tone: error ? 'error' : 'neutral', value: error ? text.unknown : '…', notes: [error?.message] }
 }
 
-const Item = ({ title, tone, value, notes, next }: Finding & { title: string }) => (
-  <div class={`tone-${tone}`}>
+const Item = ({ title, tone, value, notes, next, isFault }: Finding & { title: string }) => (
+  <div class={`tone-${tone} ${isFault || tone === 'error' ? 'safety-fault' : ''}`}>
     <dt>{title}</dt>
     <dd class="stack">
       <strong>{value}</strong>
@@ -162,4 +166,17 @@ function Findings({ now }: { now: Picture }) {
   )
 }
 
-export const SafetyCard = () => <Card title={text.title}>{latest.value ? <Findings now={latest.value} /> : <Connecting />}</Card>
+/** A phone shows the notes of faults at once, and the other notes on request, so that the buckets fit on its first screen. */
+export function SafetyCard() {
+  const [isOpen, setOpen] = useState(false)
+  const toggle = (
+    <button type="button" class="quiet small safety-toggle" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+      {isOpen ? text.less : text.more}
+    </button>
+  )
+  return (
+    <Card title={text.title} class={isOpen ? '' : 'safety-brief'} actions={toggle}>
+      {latest.value ? <Findings now={latest.value} /> : <Connecting />}
+    </Card>
+  )
+}

@@ -6,6 +6,8 @@ const counted = (count: number, one: string, many = `${one}s`): string => `${cou
 export const text = texts(
   {
     title: 'Data safety',
+    more: 'Show more',
+    less: 'Show less',
     health: 'Health',
     copies: 'Copies',
     scrub: 'Last scrub',
@@ -44,6 +46,8 @@ export const text = texts(
   },
   {
     title: '数据安全',
+    more: '展开',
+    less: '收起',
     health: '健康状况',
     copies: '副本',
     scrub: '上次洗刷',

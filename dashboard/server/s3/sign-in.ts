@@ -41,7 +41,7 @@ export async function userOf(store: Store, key: UserKey): Promise<SignedInUser> 
 /** An administrator needs the dashboard most while the users cannot be read. */
 function withAdvice(error: unknown): never {
   if (!(error instanceof HttpError) || error.status < 500) throw error
-  throw new HttpError(error.status, `${error.message}. An administrator can sign in with the password that 'sepiola dashboard' prints`)
+  throw new HttpError(error.status, `${error.message}. An administrator can sign in with the dashboard password`)
 }
 
 /** @param visitor the party of a caller who has not signed in. @throws HttpError 401, 503, 504. */

@@ -6,6 +6,7 @@ import {
   Badge,
   Card,
   type Column,
+  Copyable,
   CopyButton,
   Dialog,
   Facts,
@@ -39,13 +40,6 @@ function useRequest(): { isBusy: boolean; error?: Error; start(work: () => Promi
   }
   return { ...state, start }
 }
-
-const Copyable = ({ value }: { value: string }) => (
-  <>
-    <code>{value}</code>
-    <CopyButton text={value} />
-  </>
-)
 
 const clientNames = ['Shell', 'mc', 'rclone', 'JavaScript'] as const
 

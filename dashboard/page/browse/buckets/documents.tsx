@@ -1,68 +1,67 @@
-// The editors of a bucket's policy and lifecycle rules. The gateway validates a document when it is saved, and its error is shown.
+// The editors of a bucket's policy, lifecycle rules and CORS rules. The gateway validates a document when it is saved, and its error is shown.
 import { useState } from 'preact/hooks'
-import type { DocumentName } from '../../../contract/browse.ts'
-import { sampleStatements } from '../../../contract/policies.ts'
-import { Action, Badge, Dialog, Field, Loaded } from '../../kit/mod.ts'
+import type { DocumentName, Versioning } from '../../../contract/browse.ts'
+import { placeholderIn, sampleStatements } from '../../../contract/policies.ts'
+import { isRule, type Rule } from '../../../contract/rule-forms.ts'
+import { Action, Badge, Dialog, Field, Loaded, Notice } from '../../kit/mod.ts'
 import { changed, useBrowseQuery } from '../item.ts'
-import { Section } from '../layout.tsx'
 import { can } from './rights/rights.tsx'
+import { corsKind } from './rules/cors.ts'
+import { RulesEditor } from './rules/editor.tsx'
+import type { RuleKind } from './rules/kind.ts'
+import { lifecycleKind } from './rules/lifecycle.ts'
+import { rulesText } from './rules/texts.ts'
 import { isDenied, setDocument } from './s3.ts'
+import { Setting } from './setting.tsx'
 import { settingsText as text } from './settings-texts.ts'
 
 interface Props {
   readonly bucket: string
   readonly name: DocumentName
 }
-type Templates = readonly (readonly [label: keyof typeof text.templates, item: object])[]
-
-/** For each document: its list, the document without items, and the items that a button can add. */
-function formatOf({ bucket, name }: Props): { list: string; empty: object; templates: Templates } {
-  if (name === 'lifecycle') {
-    const rule = (action: object) => ({ Status: 'Enabled', Filter: { Prefix: '' }, ...action })
-    const templates: Templates = [
-      ['expire', rule({ Filter: { Prefix: 'tmp/' }, Expiration: { Days: 30 } })],
-      ['oldVersions', rule({ NoncurrentVersionExpiration: { NoncurrentDays: 30 } })],
-      ['uploads', rule({ AbortIncompleteMultipartUpload: { DaysAfterInitiation: 7 } })],
-    ]
-    return { list: 'Rules', empty: {}, templates }
-  }
-  const templates = Object.entries(sampleStatements(bucket.slice(bucket.indexOf(':') + 1))) as Templates
-  return { list: 'Statement', empty: { Version: '2012-10-17' }, templates }
+interface EditorProps extends Props {
+  readonly stored: string
+  close(): void
 }
 
+const kinds: Readonly<Record<Exclude<DocumentName, 'policy'>, RuleKind>> = { lifecycle: lifecycleKind, cors: corsKind }
+
 /** Returns undefined unless the text is a JSON object. */
-function parsed(document: string): Record<string, unknown> | undefined {
+function parsed(document: string): Rule | undefined {
   try {
     const value = JSON.parse(document)
-    return value?.constructor === Object ? value : undefined
+    return isRule(value) ? value : undefined
   } catch (error) {
     if ((error as Error).name !== 'SyntaxError') throw error
     return undefined
   }
 }
-const itemsOf = (document: string, list: string): unknown[] => [parsed(document)?.[list] ?? []].flat()
+const itemsOf = (document: string, name: DocumentName): unknown[] =>
+  [parsed(document)?.[name === 'policy' ? 'Statement' : kinds[name].list] ?? []].flat()
 
-function Editor({ stored, close, ...props }: Props & { stored: string; close(): void }) {
-  const { bucket, name } = props
-  const { list, empty, templates } = formatOf(props)
+function JsonEditor({ bucket, name, stored, close, describe }: EditorProps & { describe?(rule: Rule): string }) {
+  const [original] = useState(stored)
   // Clients often store a policy on one line.
   const [document, setText] = useState(() => (stored.includes('\n') || !parsed(stored) ? stored : JSON.stringify(parsed(stored), null, 2)))
-  const base = document.trim() === '' ? empty : parsed(document)
-  const add = (item: object): void => setText(JSON.stringify({ ...base, [list]: [...itemsOf(document, list), item] }, null, 2))
-  const done = (): void => {
-    close()
-    changed()
-  }
+  const base = document.trim() === '' ? { Version: '2012-10-17' } : parsed(document)
+  const items = itemsOf(document, name)
+  const add = (item: object): void => setText(JSON.stringify({ ...base, Statement: [...items, item] }, null, 2))
+  const samples = sampleStatements(bucket.slice(bucket.indexOf(':') + 1))
+  const sentences = describe ? items.filter(isRule).map(describe) : []
+  const placeholder = name === 'policy' ? placeholderIn(document) : undefined
+  const save = (saved: string) => ({ ...setDocument(bucket, name, saved, original), onDone: close })
   return (
     <form class="stack" onSubmit={(event) => event.preventDefault()}>
-      <div class="row">
-        {templates.map(([label, item]) => (
-          <button key={label} type="button" class="small" disabled={!base} onClick={() => add(item)}>
-            + {text.templates[label]}
-          </button>
-        ))}
-      </div>
-      <Field label={text.json} hint={text.hints[name]}>
+      {name === 'policy' && (
+        <div class="row">
+          {(['publicRead', 'userRead'] as const).map((sample) => (
+            <button key={sample} type="button" class="small" disabled={!base} onClick={() => add(samples[sample])}>
+              + {text.templates[sample]}
+            </button>
+          ))}
+        </div>
+      )}
+      <Field label={text.json} hint={name === 'policy' ? text.policyHint : text.rulesHint}>
         <textarea
           class="mono"
           required
@@ -73,40 +72,59 @@ function Editor({ stored, close, ...props }: Props & { stored: string; close(): 
           onInput={(event) => setText(event.currentTarget.value)}
         />
       </Field>
-      <Action label={text.save} tone="primary" submits {...setDocument(bucket, name, document || '{}')} onDone={done} />
-      {stored !== '' && (
-        <Action label={text.remove} tone="danger" confirm={text.askRemove[name]} {...setDocument(bucket, name, '')} onDone={done} />
-      )}
+      {sentences.length > 0 && <Notice>{sentences.join('\n')}</Notice>}
+      {placeholder && <Notice tone="warn">{text.replacePlaceholder(placeholder)}</Notice>}
+      <div class="row">
+        <Action label={text.save} tone="primary" submits disabled={placeholder !== undefined} {...save(document.trim() || '{}')} />
+        {stored !== '' && <Action label={text.remove} tone="danger" confirm={text.askRemove[name]} {...save('')} />}
+      </div>
     </form>
   )
 }
 
-export function DocumentSection(props: Props) {
-  const { bucket, name } = props
+function Rules({ name, ...props }: EditorProps & { name: keyof typeof kinds }) {
+  const { bucket, stored } = props
+  const kind = kinds[name]
+  const [isJson, setJson] = useState(false)
+  // If the state cannot be read, the sentences warn of a permanent deletion.
+  const keepsVersions = useBrowseQuery<Versioning>('buckets/versioning', { bucket }).value === 'Enabled'
+  const describe = (rule: Rule): string => kind.describe(rule, keepsVersions)
+  const save = (rules: readonly Rule[]) =>
+    setDocument(bucket, name, rules.length > 0 ? JSON.stringify({ ...parsed(stored), [kind.list]: rules }) : '', stored)
+  if (isJson) return <JsonEditor {...props} name={name} describe={describe} />
+  const rules = itemsOf(stored, name) as Rule[]
+  return <RulesEditor kind={kind} none={rulesText.none[name]} rules={rules} describe={describe} save={save} onJson={() => setJson(true)} />
+}
+
+export function DocumentSection({ bucket, name }: Props) {
   const fetched = useBrowseQuery<string>(`buckets/${name}`, { bucket })
   const [isOpen, setOpen] = useState(false)
+  const close = (): void => {
+    setOpen(false)
+    changed()
+  }
   if (isDenied(fetched)) return null
+  const count = itemsOf(fetched.value ?? '', name).length
+  const state = fetched.value !== undefined && (
+    <Badge tone={count > 0 ? 'info' : 'neutral'}>
+      {count === 0 ? text.none : (name === 'policy' ? text.statements : text.rules)(count)}
+    </Badge>
+  )
+  const control = can(name) && (
+    <button type="button" class="small" aria-label={text.edit[name]} aria-haspopup="dialog" onClick={() => setOpen(true)}>
+      {rulesText.edit}
+    </button>
+  )
+  const editor = (stored: string) =>
+    name === 'policy' ? <JsonEditor {...{ bucket, name, stored, close }} /> : <Rules {...{ bucket, name, stored, close }} />
   return (
-    <Section title={text.titles[name]}>
-      <Loaded from={fetched}>
-        {(stored) => (
-          <div class="row">
-            <Badge tone={stored ? 'info' : 'neutral'}>
-              {stored ? text.counts[name](itemsOf(stored, formatOf(props).list).length) : text.none}
-            </Badge>
-            {can(name) && (
-              <button type="button" aria-haspopup="dialog" onClick={() => setOpen(true)}>
-                {text.edit[name]}
-              </button>
-            )}
-            {isOpen && (
-              <Dialog title={text.edit[name]} isWide onClose={() => setOpen(false)}>
-                <Editor {...props} stored={stored} close={() => setOpen(false)} />
-              </Dialog>
-            )}
-          </div>
-        )}
-      </Loaded>
-    </Section>
+    <Setting title={text.titles[name]} state={state} control={control}>
+      {fetched.error && !isOpen && <Loaded from={fetched}>{editor}</Loaded>}
+      {isOpen && (
+        <Dialog title={text.titles[name]} isWide={name === 'policy'} onClose={close}>
+          <Loaded from={fetched}>{editor}</Loaded>
+        </Dialog>
+      )}
+    </Setting>
   )
 }

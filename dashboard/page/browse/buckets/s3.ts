@@ -24,7 +24,6 @@ const change = (command: Command, method: string, route: string, query: Query, b
   perform: () => request(`browse/buckets/${route}`, query, { method, body: JSON.stringify(body) }),
 })
 
-export const makeBucket = (bucket: string) => change(aws('s3', 'mb', `s3://${bucket}`), 'PUT', 'bucket', { bucket })
 export const removeBucket = (bucket: string) => change(aws('s3', 'rb', `s3://${bucket}`), 'DELETE', 'bucket', { bucket })
 export const makeFolder = (folder: Key) => change(aws('s3api', 'put-object', ...keyOptions(folder)), 'PUT', 'content', folder)
 
@@ -33,11 +32,12 @@ export function setVersioning(bucket: string, status: Versioning) {
   return change(command, 'PUT', 'versioning', { bucket, status })
 }
 
-/** An empty text removes the document. */
-export function setDocument(bucket: string, name: DocumentName, document: string) {
-  const suffix = name === 'policy' ? 'policy' : 'lifecycle-configuration'
-  const words = document === '' ? [`delete-bucket-${name}`] : [`put-bucket-${suffix}`, `--${suffix}`, document]
-  return change(aws('s3api', ...words, '--bucket', bucket), 'PUT', name, { bucket }, { document })
+/** An empty text removes the document. @param replaces the text that the user has edited. The change fails if another is stored. */
+export function setDocument(bucket: string, name: DocumentName, document: string, replaces?: string) {
+  const flag = name === 'policy' ? '--policy' : `--${name}-configuration`
+  const put = `put-bucket-${name === 'lifecycle' ? 'lifecycle-configuration' : name}`
+  const words = document === '' ? [`delete-bucket-${name}`, '--bucket', bucket] : [put, '--bucket', bucket, flag, document]
+  return change(aws('s3api', ...words), 'PUT', name, { bucket }, { document, replaces })
 }
 
 export const removeFolder = (bucket: string, prefix: string) =>

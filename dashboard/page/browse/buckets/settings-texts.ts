@@ -1,4 +1,4 @@
-// Texts of a bucket's access keys, policy and lifecycle rules.
+// Texts of a bucket's access keys, and of the editors of its documents.
 import { texts } from '../../kit/mod.ts'
 
 export const settingsText = texts(
@@ -27,28 +27,23 @@ export const settingsText = texts(
     keysEnd: (date: string) => `These keys work until ${date}. Each single sign-on extends that time.`,
     mayNotManage: 'The key that you signed in with cannot manage keys.',
 
-    titles: { policy: 'Bucket policy', lifecycle: 'Lifecycle rules' },
-    edit: { policy: 'Edit policy', lifecycle: 'Edit lifecycle rules' },
-    counts: {
-      policy: (n: number) => `${n} ${n === 1 ? 'statement' : 'statements'}`,
-      lifecycle: (n: number) => `${n} ${n === 1 ? 'rule' : 'rules'}`,
-    },
+    titles: { policy: 'Bucket policy', lifecycle: 'Lifecycle rules', cors: 'CORS rules' },
+    edit: { policy: 'Edit policy', lifecycle: 'Edit lifecycle rules', cors: 'Edit CORS rules' },
+    statements: (n: number) => `${n} ${n === 1 ? 'statement' : 'statements'}`,
+    rules: (n: number) => `${n} ${n === 1 ? 'rule' : 'rules'}`,
     none: 'None',
-    templates: {
-      publicRead: 'Public downloads',
-      userRead: 'Read access for a user',
-      expire: 'Delete old objects',
-      oldVersions: 'Delete old versions',
-      uploads: 'Abort incomplete uploads',
-    },
+    templates: { publicRead: 'Public downloads', userRead: 'Read access for a user' },
     json: 'JSON document',
-    hints: {
-      policy: 'The policy language is that of AWS. The gateway validates the policy before it stores it.',
-      lifecycle: 'The format is that of the AWS CLI. The gateway validates the rules before it stores them.',
-    },
+    policyHint: 'The policy language is that of AWS. The gateway validates the policy before it stores it.',
+    rulesHint: 'The format is that of the AWS CLI. The gateway validates the rules before it stores them.',
+    replacePlaceholder: (word: string) => `Replace ${word} in the policy with a real name.`,
     save: 'Save',
     remove: 'Remove',
-    askRemove: { policy: 'Remove the whole policy, including its Deny statements?', lifecycle: 'Remove all lifecycle rules?' },
+    askRemove: {
+      policy: 'Remove the whole policy, including its Deny statements?',
+      lifecycle: 'Remove all lifecycle rules?',
+      cors: 'Remove all CORS rules?',
+    },
   },
   {
     keys: '访问密钥',
@@ -75,24 +70,22 @@ export const settingsText = texts(
     keysEnd: (date) => `这些密钥的有效期至 ${date}。每次单点登录都会延长该期限。`,
     mayNotManage: '你登录时使用的密钥不能管理密钥。',
 
-    titles: { policy: '存储桶策略', lifecycle: '生命周期规则' },
-    edit: { policy: '编辑策略', lifecycle: '编辑生命周期规则' },
-    counts: { policy: (n) => `${n} 条语句`, lifecycle: (n) => `${n} 条规则` },
+    titles: { policy: '存储桶策略', lifecycle: '生命周期规则', cors: 'CORS 规则' },
+    edit: { policy: '编辑策略', lifecycle: '编辑生命周期规则', cors: '编辑 CORS 规则' },
+    statements: (n) => `${n} 条语句`,
+    rules: (n) => `${n} 条规则`,
     none: '无',
-    templates: {
-      publicRead: '公开下载',
-      userRead: '允许某个用户读取',
-      expire: '删除旧对象',
-      oldVersions: '删除旧版本',
-      uploads: '中止未完成的上传',
-    },
+    templates: { publicRead: '公开下载', userRead: '允许某个用户读取' },
     json: 'JSON 文档',
-    hints: {
-      policy: '策略语言与 AWS 相同。网关会先验证策略，再保存。',
-      lifecycle: '格式与 AWS CLI 相同。网关会先验证规则，再保存。',
-    },
+    policyHint: '策略语言与 AWS 相同。网关会先验证策略，再保存。',
+    rulesHint: '格式与 AWS CLI 相同。网关会先验证规则，再保存。',
+    replacePlaceholder: (word) => `请将策略中的 ${word} 替换为实际名称。`,
     save: '保存',
     remove: '移除',
-    askRemove: { policy: '要移除整个策略（包括其中的 Deny 语句）吗？', lifecycle: '要移除全部生命周期规则吗？' },
+    askRemove: {
+      policy: '要移除整个策略（包括其中的 Deny 语句）吗？',
+      lifecycle: '要移除全部生命周期规则吗？',
+      cors: '要移除全部 CORS 规则吗？',
+    },
   },
 )

@@ -2,6 +2,7 @@
 
 import { useEffect, useState } from 'preact/hooks'
 import type { BucketEntry, BucketUsage, Versioning } from '../../../contract/browse.ts'
+import type { PublicMark } from '../../../contract/public-access.ts'
 import {
   Action,
   Badge,
@@ -36,11 +37,14 @@ import { crumbsOf } from './crumbs.ts'
 import { DocumentSection } from './documents.tsx'
 import { KeyPanel } from './key.tsx'
 import { LinkButton } from './link.tsx'
+import { NewBucket } from './new-bucket.tsx'
+import { Mark, usePublicMarks } from './public/mark.tsx'
+import { PublicSection } from './public/section.tsx'
 import { PastView } from './restore/past.tsx'
 import { Limits } from './rights/limits.tsx'
 import { can, WithRights } from './rights/rights.tsx'
 import { rightsText } from './rights/texts.ts'
-import { folderOf, isDenied, makeBucket, makeFolder, removeBucket, removeFolder, s3Url, setVersioning } from './s3.ts'
+import { folderOf, isDenied, makeFolder, removeBucket, removeFolder, s3Url, setVersioning } from './s3.ts'
 import { DownloadButton } from './selection/download.tsx'
 import { BatchCard } from './selection/progress.tsx'
 import { SpaceButton } from './survey/space.tsx'
@@ -74,6 +78,13 @@ function useUsages(buckets: readonly BucketEntry[]): ReadonlyMap<string, BucketU
 /** One page of buckets. Their sizes arrive separately, so that a slow or unreadable bucket does not delay the list. */
 function BucketTable({ buckets, empty }: { buckets: readonly BucketEntry[]; empty: string }) {
   const usages = useUsages(buckets)
+  const markOf = usePublicMarks(buckets.map(({ name }) => name))
+  const marked = ({ name }: BucketEntry) => (
+    <div class="row">
+      <EntryLink kind="folder" name={name} to={href('buckets', { bucket: name })} />
+      <Mark of={markOf(name)} />
+    </div>
+  )
   function figure(name: string, format: (usage: BucketUsage) => string) {
     const usage = usages.get(name)
     if (usage instanceof Error) return <small title={usage.message}>{s3Text.unknown}</small>
@@ -84,7 +95,7 @@ function BucketTable({ buckets, empty }: { buckets: readonly BucketEntry[]; empt
     { title: s3Text.versioning, isMinor: true, cell: ({ versioning = 'Off' }) => <VersioningBadge of={versioning} /> },
   ]
   const columns: Column<BucketEntry>[] = [
-    { title: text.name, cell: ({ name }) => <EntryLink kind="folder" name={name} to={href('buckets', { bucket: name })} /> },
+    { title: text.name, cell: marked },
     ...(session.value?.s3User ? [] : details),
     { title: s3Text.objects, isNumber: true, cell: ({ name }) => figure(name, ({ objects }) => formatNumber(objects)) },
     { title: text.size, isNumber: true, cell: ({ name }) => figure(name, ({ size }) => formatBytes(size)) },
@@ -99,13 +110,8 @@ function BucketTable({ buckets, empty }: { buckets: readonly BucketEntry[]; empt
 }
 
 function AllBuckets() {
-  const name = { label: text.name, hint: s3Text.nameRule, pattern: '[a-z0-9][a-z0-9.\\-]{1,61}[a-z0-9]' }
-  const create = (bucket: string) => ({ ...makeBucket(bucket), after: () => go('buckets', { bucket }) })
   return (
-    <Browser
-      crumbs={[[s3Text.all, href('buckets')]]}
-      tools={can('createBucket') && <Prompt label={s3Text.create} class="primary" fields={[name]} change={create} />}
-    >
+    <Browser crumbs={[[s3Text.all, href('buckets')]]} tools={can('createBucket') && <NewBucket />}>
       <p class="muted">
         {isAdministrator() ? s3Text.intro : s3Text.ownIntro} <code>{endpoint.value}</code>
       </p>
@@ -148,18 +154,20 @@ function VersioningSection({ bucket }: { bucket: string }) {
   )
 }
 
-function BucketPanel({ bucket, prefix }: { bucket: string; prefix: string }) {
+function BucketPanel({ bucket, prefix, mark }: { bucket: string; prefix: string; mark: PublicMark | undefined }) {
   // Commands name a tenant's bucket TENANT/BUCKET.
   const storedName = bucket.replace(':', '/')
   const after = (): void => go('buckets', prefix === '' ? {} : { bucket, prefix: folderOf(prefix.slice(0, -1)) })
   return (
     <Card class="browse-settings" title={<Name of={s3Url({ bucket, key: prefix })} />}>
+      {prefix === '' && can('policy') && <PublicSection bucket={bucket} mark={mark} />}
       {prefix === '' && can('listAll') && <KeysSection bucket={bucket} />}
       <VersioningSection bucket={bucket} />
       {prefix === '' && (
         <>
-          <DocumentSection bucket={bucket} name="policy" />
           <DocumentSection bucket={bucket} name="lifecycle" />
+          <DocumentSection bucket={bucket} name="cors" />
+          <DocumentSection bucket={bucket} name="policy" />
           {isAdministrator() && (
             <Section title={s3Text.quota}>
               <Quota of={{ bucket: storedName }} />
@@ -204,11 +212,13 @@ function BucketPanel({ bucket, prefix }: { bucket: string; prefix: string }) {
 }
 
 function Folder({ bucket, prefix, chosen, version }: { bucket: string; prefix: string; chosen?: string; version?: string }) {
+  const mark = usePublicMarks([bucket])(bucket)
   const destination: Destination = (name) => ({ browser: 'buckets', query: { bucket, key: prefix + name } })
   const create = (name: string) => makeFolder({ bucket, key: `${prefix}${name.replace(/^\/+|(?<!\/)\/+$/g, '')}/` })
   return (
     <Browser
       crumbs={crumbsOf(bucket, prefix)}
+      mark={<Mark of={mark} />}
       destination={can('write') ? destination : undefined}
       tools={
         <>
@@ -221,7 +231,7 @@ function Folder({ bucket, prefix, chosen, version }: { bucket: string; prefix: s
         chosen ? (
           <KeyPanel key={chosen} target={{ bucket, key: chosen, version }} prefix={prefix} />
         ) : (
-          <BucketPanel bucket={bucket} prefix={prefix} />
+          <BucketPanel bucket={bucket} prefix={prefix} mark={mark} />
         )
       }
     >

@@ -13,10 +13,12 @@ import { mayReplaceIn, partOf, uploadOf } from '../upload.ts'
 import { Archives } from './archives.ts'
 import { Batches } from './batches.ts'
 import { allBuckets, ownBuckets, usageOf } from './bucket-list.ts'
+import { createBucket, setRetention } from './creation.ts'
 import { readDocument, writeDocument } from './documents.ts'
 import { keyContent, keyDetails, putKey, removeFolder } from './keys.ts'
 import { keysBelow, listFolder, listVersions } from './listings.ts'
 import { abortUpload, beginUpload, completeUpload, putPart } from './multipart.ts'
+import { publicAccessRoutes } from './public-access.ts'
 import { restoreRoutes } from './restores.ts'
 import { rightsOf } from './rights.ts'
 import { folderOf, selectionOf } from './selection.ts'
@@ -39,9 +41,10 @@ export function bucketRoutes(host: ClusterHost): Routes {
   const change = async (call: Call, request: S3Request): Promise<void> => void (await s3(call)(request))
   const getDocument = (name: DocumentName) => (call: Call) => readDocument(s3(call), bucketOf(call), name)
   const putDocument = (name: DocumentName) => async (call: Call) => {
-    const { document } = await jsonBody(call)
+    const { document, replaces } = await jsonBody(call)
     if (typeof document !== 'string') throw new HttpError(400, "invalid 'document': expected a string")
-    await writeDocument(s3(call), bucketOf(call), name, document)
+    if (replaces !== undefined && typeof replaces !== 'string') throw new HttpError(400, "invalid 'replaces': expected a string")
+    await writeDocument(s3(call), bucketOf(call), name, document, replaces)
   }
 
   return {
@@ -53,7 +56,8 @@ export function bucketRoutes(host: ClusterHost): Routes {
     },
     'GET buckets/rights': (call) => rightsOf(host, call),
     'GET buckets/usage': (call) => usageOf(s3(call), bucketOf(call)),
-    'PUT buckets/bucket': (call) => change(call, { method: 'PUT', bucket: bucketOf(call) }),
+    'PUT buckets/bucket': (call) => createBucket(s3(call), call),
+    'PUT buckets/retention': (call) => setRetention(s3(call), call),
     'DELETE buckets/bucket': (call) => change(call, { method: 'DELETE', bucket: bucketOf(call) }),
     'GET buckets/versioning': async (call) => {
       const { body } = await s3(call)({ method: 'GET', bucket: bucketOf(call), query: { versioning: '' } })
@@ -67,6 +71,9 @@ export function bucketRoutes(host: ClusterHost): Routes {
     'PUT buckets/policy': putDocument('policy'),
     'GET buckets/lifecycle': getDocument('lifecycle'),
     'PUT buckets/lifecycle': putDocument('lifecycle'),
+    'GET buckets/cors': getDocument('cors'),
+    'PUT buckets/cors': putDocument('cors'),
+    ...publicAccessRoutes(host, s3),
 
     'GET buckets/list': (call) =>
       listFolder(s3(call), {

@@ -24,6 +24,8 @@ export const knownActions: readonly string[] = [
   ...`${objects} ${buckets}`.split(' '),
   ...settings.split(' ').flatMap((name) => [`Get${name}`, `Put${name}`]),
 ].map((name) => `s3:${name}`)
+/** The S3 actions whose resource is an object. */
+export const objectActions: ReadonlySet<string> = new Set(objects.split(' ').map((name) => `s3:${name}`))
 const lower = [...knownActions, LISTEN_TO_BUCKET].map((name) => name.toLowerCase())
 
 /** Whether a lower-case pattern matches at least one S3 action. */

@@ -6,6 +6,7 @@ import { Dialog, Field, Loaded, Notice, type Query } from '../../../kit/mod.ts'
 import { useBrowseQuery } from '../../item.ts'
 import { EntryIcon, Name } from '../../parts/name.tsx'
 import { text } from '../../texts.ts'
+import { Mark, usePublicMarks } from '../public/mark.tsx'
 import { folderOf } from '../s3.ts'
 import { startBatch } from './batch.ts'
 import { focusBatchCard } from './progress.tsx'
@@ -63,6 +64,7 @@ function DestinationField({ path, onChange }: { path: string; onChange(path: str
   const found = useBrowseQuery<Page<Entry>>(parent === '' ? 'buckets/all' : 'buckets/list', query)
   const foldersOf = ({ entries }: Page<Entry>): string[] =>
     entries.map(({ name }) => (parent === '' ? `${name}/` : name)).filter((name) => name.endsWith('/'))
+  const markOf = usePublicMarks(parent === '' ? (found.value?.entries.map(({ name }) => name) ?? []) : [])
   function open(to: string): void {
     onChange(to)
     list.current?.focus()
@@ -84,6 +86,7 @@ function DestinationField({ path, onChange }: { path: string; onChange(path: str
               <button key={name} type="button" class="quiet browse-entry" data-kind="folder" onClick={() => open(parent + name)}>
                 <EntryIcon kind="folder" />
                 <Name of={name} />
+                {parent === '' && <Mark of={markOf(name.slice(0, -1))} />}
               </button>
             ))
           }

@@ -1,0 +1,117 @@
+// The routes of a bucket's "Public" mark and its switch. The gateway's own code decides what anonymous callers can do. The switch reads and
+// writes the policy through S3 with the caller's key, and changes only the statements that admit anonymous callers.
+import { utf8 } from '../../../../src/base/mod.ts'
+import {
+  type AdminCall,
+  anonymousAt,
+  BINDS_OWNER,
+  type Bucket,
+  blocks,
+  hasAnyAccess,
+  isBlocked,
+  isObject,
+  ownerFor,
+  publicAccessOf,
+} from '../../../../src/rgw/for-dashboard.ts'
+import { xmlDocument } from '../../../../src/s3/xml/mod.ts'
+import { PAGE_ENTRIES } from '../../../contract/browse.ts'
+import { publicStatement } from '../../../contract/policies.ts'
+import { type PublicChange, type PublicLevel, type PublicMark, publicLevels } from '../../../contract/public-access.ts'
+import type { ClusterHost } from '../../host.ts'
+import { type Call, HttpError, jsonBody, type Routes, refusalOf } from '../../http/route.ts'
+import { gatewaySettings } from '../../identities/access-check.ts'
+import { withCaller } from '../../identities/caller.ts'
+import { bucketOf, nonEmpty } from '../../parameters.ts'
+import type { SendS3 } from '../../s3/gateways.ts'
+import { readDocument } from './documents.ts'
+
+type Statement = Readonly<Record<string, unknown>>
+
+const bucketNamed = async ({ store, user, requester }: AdminCall, name: string): Promise<Bucket> =>
+  store.buckets.get(await store.buckets.resolve(name, ownerFor(user, requester).tenant))
+
+/** An S3 user gets the mark of each bucket in which it has any right. */
+async function marksOf(host: ClusterHost, call: Call): Promise<PublicMark[]> {
+  const { buckets: names } = await jsonBody(call)
+  if (!Array.isArray(names) || names.length > PAGE_ENTRIES || !names.every((name) => typeof name === 'string'))
+    throw new HttpError(400, `invalid 'buckets': expected a list of at most ${PAGE_ENTRIES} names`)
+  const gateway = await gatewaySettings(host)
+  return withCaller(host, call, async (caller) => {
+    const { store, user, requester } = caller
+    const anyone = await anonymousAt(store, gateway)
+    async function markOf(name: string): Promise<PublicMark> {
+      const bucket = await bucketNamed(caller, name)
+      if (call.userKey && !hasAnyAccess(store, { ...gateway, user, requester }, bucket))
+        throw new HttpError(403, `you have no access to the bucket '${name}'`)
+      return publicAccessOf(store, anyone, bucket)
+    }
+    return Promise.all(names.map((name) => markOf(name).catch((error) => ({ error: refusalOf(error).refusal.error }))))
+  })
+}
+
+/** Returns the bucket as it would be with another document for a setting. An empty text removes the setting. */
+const withSetting = (bucket: Bucket, name: string, text: string): Bucket => ({
+  ...bucket,
+  settings: [...bucket.settings.filter((one) => one.name !== name), ...(text === '' ? [] : [{ name, document: utf8(text) }])],
+})
+const blockDocument = (block: PublicChange['block']): string => xmlDocument('PublicAccessBlockConfiguration', { ...block })
+
+/** Returns the statement for the principals that it names besides everyone, if there are any. */
+function forNamedPrincipals(statement: Statement): Statement[] {
+  const { Principal } = statement
+  const named = Object.entries(isObject(Principal) ? Principal : {})
+    .map(([type, names]) => [type, [names].flat().filter((name) => name !== '*')] as const)
+    .filter(([, names]) => names.length > 0)
+  return named.length > 0 ? [{ ...statement, Principal: Object.fromEntries(named) }] : []
+}
+
+/** @throws HttpError 400. */
+function levelOf(call: Call): PublicLevel {
+  const level = publicLevels.find((one) => one === nonEmpty(call, 'level'))
+  if (!level) throw new HttpError(400, `invalid level '${nonEmpty(call, 'level')}': expected one of ${publicLevels.join(', ')}`)
+  return level
+}
+
+/** @throws HttpError 403 unless the caller may read the policy. */
+async function changeOf(host: ClusterHost, call: Call, ask: SendS3): Promise<PublicChange & { readonly bindsOwner: boolean }> {
+  const name = bucketOf(call)
+  const level = levelOf(call)
+  const [stored, gateway] = await Promise.all([readDocument(ask, name, 'policy'), gatewaySettings(host)])
+  const document = JSON.parse(stored || '{"Version":"2012-10-17"}')
+  const statements: Statement[] = [document.Statement ?? []].flat()
+  const policyOf = (Statement: readonly object[]): string => (Statement.length > 0 ? JSON.stringify({ ...document, Statement }) : '')
+  return withCaller(host, call, async (caller) => {
+    const { store } = caller
+    const [bucket, anyone] = await Promise.all([bucketNamed(caller, name), anonymousAt(store, gateway)])
+    const bare = { ...bucket, acl: undefined, settings: [] }
+    const admitsAnyone = (one: Statement): boolean => hasAnyAccess(store, anyone, withSetting(bare, 'policy', policyOf([one])))
+    const withdrawn = level === 'private' ? statements.filter(admitsAnyone) : []
+    const added = level === 'private' ? [] : [publicStatement(name.slice(name.indexOf(':') + 1), level)]
+    const kept = statements.flatMap((one) => (withdrawn.includes(one) ? forNamedPrincipals(one) : [one]))
+    const policy = withdrawn.length + added.length > 0 ? policyOf([...kept, ...added]) : undefined
+    // This setting disables the public grants of the bucket's ACL and of every object's ACL, without reading the objects.
+    const block =
+      level === 'private' && !isBlocked(bucket, 'IgnorePublicAcls')
+        ? Object.fromEntries(blocks.map((one) => [one, one === 'IgnorePublicAcls' || isBlocked(bucket, one)]))
+        : undefined
+    const changed = withSetting(block ? withSetting(bucket, 'publicAccessBlock', blockDocument(block)) : bucket, 'policy', policy ?? stored)
+    const bindsOwner = bucket.settings.some((one) => one.name === BINDS_OWNER)
+    return { policy, block, withdrawn, bindsOwner, after: await publicAccessOf(store, anyone, changed) }
+  })
+}
+
+/** Each change is computed again when it is made, so it keeps what another client has saved since the preview. */
+export const publicAccessRoutes = (host: ClusterHost, s3: (call: Call) => SendS3): Routes => ({
+  'POST buckets/public-marks': (call) => marksOf(host, call),
+  'GET buckets/public-change': (call) => changeOf(host, call, s3(call)),
+  'PUT buckets/public-policy': async (call) => {
+    const { policy, bindsOwner } = await changeOf(host, call, s3(call))
+    if (policy === undefined) return
+    const headers = bindsOwner ? { 'x-amz-confirm-remove-self-bucket-access': 'true' } : undefined
+    await s3(call)({ method: policy ? 'PUT' : 'DELETE', bucket: bucketOf(call), query: { policy: '' }, body: policy || undefined, headers })
+  },
+  'PUT buckets/public-block': async (call) => {
+    const { block } = await changeOf(host, call, s3(call))
+    if (block) await s3(call)({ method: 'PUT', bucket: bucketOf(call), query: { publicAccessBlock: '' }, body: blockDocument(block) })
+  },
+})
