@@ -14,7 +14,7 @@ export const rulesText = texts(
     askRemove: (sentences: string) => `Delete this rule? ${sentences}`,
     none: {
       lifecycle: 'This bucket has no rules, so nothing is deleted automatically.',
-      cors: 'This bucket has no rules. A rule lets the scripts of another website use the bucket.',
+      cors: 'This bucket has no rules, so the gateway’s default applies. With rules, browsers admit only the websites that the rules name.',
     },
     lifecycle: {
       prefix: 'Only names that start with',
@@ -65,7 +65,10 @@ export const rulesText = texts(
     back: '返回规则列表',
     asJson: '以 JSON 编辑',
     askRemove: (sentences) => `要删除此规则吗？${sentences}`,
-    none: { lifecycle: '此存储桶没有规则，因此不会自动删除任何内容。', cors: '此存储桶没有规则。规则可以让其他网站的脚本使用此存储桶。' },
+    none: {
+      lifecycle: '此存储桶没有规则，因此不会自动删除任何内容。',
+      cors: '此存储桶没有规则，因此使用网关的默认设置。添加规则后，浏览器只允许规则中列出的网站。',
+    },
     lifecycle: {
       prefix: '仅限以此开头的名称',
       prefixHint: '例如 logs/。留空则规则适用于整个存储桶。',
