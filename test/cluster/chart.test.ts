@@ -7,6 +7,7 @@ import { CHART, sampleWith } from '../support/kubernetes/chart.ts'
 import { root, run } from '../support/program.ts'
 
 const HELM = join(root, '.tmp/clients/kubernetes-helm/bin/helm')
+const WITH_OPERATOR = ['--api-versions', 'monitoring.coreos.com/v1']
 const helm = (args: readonly string[], values: object) =>
   run(HELM, [...args, CHART, '--values=-'], { cwd: root, input: JSON.stringify(values), env: { KUBECONFIG: '/dev/null' } })
 
@@ -59,6 +60,37 @@ describe.skipIf(!existsSync(HELM))('the Helm chart', () => {
     expect(securityContext.runAsNonRoot).toBe(true)
   })
 
+  test("mounts a server's existing claim, and creates no other", async () => {
+    const { resources, pod } = await render({ persistence: { existingClaim: '123' } })
+    expect(resources['StatefulSet/sepiola'].spec.volumeClaimTemplates).toBeUndefined()
+    expect(pod.spec.volumes).toContainEqual({ name: 'data', persistentVolumeClaim: { claimName: '123' } })
+    expect(pod.spec.containers[0].volumeMounts).toContainEqual({ name: 'data', mountPath: '/data' })
+  })
+
+  test.for(['server', 'cluster'])("a %s's ServiceMonitor finds only the console, under the job name of the alert rules", async (mode) => {
+    const { resources, pod } = await render({ mode, ...parse(sampleWith('serviceMonitor:')) }, ...WITH_OPERATOR)
+    const { metadata, spec } = resources['ServiceMonitor/sepiola']
+    expect(metadata.labels).toMatchObject({ release: 'kube-prometheus-stack', 'app.kubernetes.io/instance': 'sepiola' })
+    const [endpoint] = spec.endpoints
+    const targets = Object.values(resources)
+      .filter((one) => one.kind === 'Service')
+      .filter((one) => Object.entries(spec.selector.matchLabels).every(([name, value]) => one.metadata.labels[name] === value))
+      .flatMap((one) => one.spec.ports.map((port: object) => ({ ...port, job: one.metadata.labels[spec.jobLabel] })))
+      .filter(({ name }) => name === endpoint.port)
+    expect(targets).toMatchObject([{ job: 'sepiola', targetPort: 'console' }])
+    expect(pod.spec.containers[0].ports).toContainEqual({ name: 'console', containerPort: 9001 })
+    expect(endpoint).toMatchObject({ path: '/metrics', relabelings: [{ targetLabel: 'instance', replacement: 'default/sepiola' }] })
+  })
+
+  test('accepts the values of the previous release, which `helm upgrade --reuse-values` passes without the new defaults', async () => {
+    const { resources } = await render({ serviceMonitor: null, persistence: { existingClaim: null } })
+    expect(resources['StatefulSet/sepiola'].spec.volumeClaimTemplates).toHaveLength(1)
+  })
+
+  test('refuses a ServiceMonitor without the operator', async () => {
+    expect((await helm(['template'], { serviceMonitor: { enabled: true } })).stderr).toContain('needs the Prometheus Operator')
+  })
+
   test('passes text and numbers on unchanged', async () => {
     const text = `no: "a' {{ b }}\n# ü <&>`
     const setup = { buckets: [{ name: '123', quota: 10_000_000_000 }], users: [{ name: 'no', secretKey: text }] }
@@ -93,8 +125,15 @@ describe.skipIf(!existsSync(HELM))('the Helm chart', () => {
     ['existingSecret', { root: { password: 'long enough', existingSecret: 'own' } }],
     ['its own host name', { ingress: { s3: { host: 'a.test' }, console: { host: 'a.test' } } }],
     ['tlsSecret has no effect', { ingress: { s3: { host: 'a.test', tls: false, tlsSecret: 'certificate' } } }],
+    ['mode=cluster', { mode: 'cluster', persistence: { existingClaim: 'own' } }],
+    ['in the claim instead', { persistence: { existingClaim: 'own', size: '1Ti' } }],
+    ['in the claim instead', { persistence: { existingClaim: 'own', storageClass: 'fast' } }],
+    ['existingClaim', { persistence: { existingClaim: 'My Claim' } }],
+    ['interval', { serviceMonitor: { enabled: true, interval: '5s' } }],
+    ['set serviceMonitor.enabled too', { serviceMonitor: { labels: { release: 'own' } } }],
+    ['needs the console', { serviceMonitor: { enabled: true }, extraEnv: [{ name: 'MINIO_BROWSER', value: 'Off' }] }],
     ['release name', {}, 'a'.repeat(39)],
   ])('refuses wrong values with an error that mentions %s', async ([words, values, release = 'sepiola']) => {
-    expect(await helm(['template', release], values)).toMatchObject({ code: 1, stderr: expect.stringContaining(words) })
+    expect(await helm(['template', release, ...WITH_OPERATOR], values)).toMatchObject({ code: 1, stderr: expect.stringContaining(words) })
   })
 })

@@ -79,6 +79,13 @@ describe.skipIf(whyNot).concurrent('Kubernetes', () => {
     await expect(space.helm('install', CLUSTER)).rejects.toThrow('the volumes of sepiola belong to a server')
     await space.helm('install', values)
     expect(await get(`admin:${password}`, 'https://s3.example.test/photos/cat')).toBe('meow')
+
+    await space.sh('helm uninstall sepiola --wait --cascade foreground')
+    await space.helm('install', { ...values, persistence: { existingClaim: 'data-sepiola-0' } })
+    expect(await get(`admin:${password}`, 'https://s3.example.test/photos/cat')).toBe('meow')
+    // Prometheus scrapes a pod at its IP address.
+    const address = await space.sh('kubectl get pod sepiola-0 --output jsonpath={.status.podIP}')
+    expect(await space.sh(`curl -sSf --noproxy '*' http://${address}:9001/metrics`)).toContain('ceph_health_status')
   })
 
   test('a cluster fails no request through its ingress while a pod is deleted and while it is upgraded', async () => {

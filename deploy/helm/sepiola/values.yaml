@@ -27,6 +27,8 @@ persistence:
   size: 10Gi
   # If it is empty, the default class applies.
   storageClass: ""
+  # A claim of your own that replaces the two values above. Only a server can have one. It must be empty, or hold a server's folder.
+  existingClaim: ""
 
 # Each pod's resources. The daemons size their caches to fit the memory limit.
 resources:
@@ -46,6 +48,14 @@ ingress:
   console: { host: "", tls: true, tlsSecret: "", annotations: {} }
 # The addresses or CIDR ranges of the ingress controller. Forwarded headers from other addresses are ignored.
 trustedProxies: []
+
+# A ServiceMonitor, with which the Prometheus Operator scrapes the console's /metrics.
+serviceMonitor:
+  enabled: false
+  # The labels by which your Prometheus selects it, such as `release: kube-prometheus-stack`.
+  labels: {}
+  # At least 10s, such as 30s or 1m. If it is empty, Prometheus's default applies.
+  interval: ""
 
 # Further variables of `sepiola server`, and the volumes that they refer to, in Kubernetes' own notation.
 extraEnv: []

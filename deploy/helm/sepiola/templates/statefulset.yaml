@@ -121,6 +121,9 @@ spec:
             {{- end }}
             {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
       volumes:
+        {{- with .Values.persistence.existingClaim }}
+        - { name: data, persistentVolumeClaim: { claimName: {{ quote . }} } }
+        {{- end }}
         - { name: tmp, emptyDir: {} }
         {{- if .Values.setup }}
         - { name: setup, secret: { secretName: {{ $name }}-setup } }
@@ -129,6 +132,7 @@ spec:
         - { name: scripts, configMap: { name: {{ $name }}-scripts } }
         {{- end }}
         {{- with .Values.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}
+  {{- if not .Values.persistence.existingClaim }}
   volumeClaimTemplates:
     - metadata:
         name: data
@@ -139,3 +143,4 @@ spec:
         {{- end }}
         resources:
           requests: { storage: {{ .Values.persistence.size }} }
+  {{- end }}
