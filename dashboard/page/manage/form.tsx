@@ -162,7 +162,12 @@ export function FormButton<Name extends string = never>(props: FormProps<Name>) 
   }
   return (
     <>
-      <button type="button" class={`${props.class ?? ''} ${props.warning ? 'danger' : ''}`} onClick={() => setOpen(true)}>
+      <button
+        type="button"
+        class={`${props.class ?? ''} ${props.warning ? 'danger' : ''}`}
+        aria-haspopup="dialog"
+        onClick={() => setOpen(true)}
+      >
         {props.label ?? `${props.title}…`}
       </button>
       {isOpen && (

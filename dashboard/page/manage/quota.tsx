@@ -96,7 +96,12 @@ function Figures({ of }: { of: Subject }) {
 /** Loads on request, because computing the usage reads the whole index of each bucket. */
 export function Quota({ of }: { of: Subject }) {
   const [isShown, setShown] = useState(false)
-  if (isShown) return <Figures of={of} />
+  if (isShown)
+    return (
+      <div class="stack tight">
+        <Figures of={of} />
+      </div>
+    )
   return (
     <div class="row">
       <button type="button" onClick={() => setShown(true)}>

@@ -21,8 +21,8 @@ import {
   useFetched,
 } from '../../kit/mod.ts'
 import { changed, changes } from '../item.ts'
-import { Section } from '../layout.tsx'
 import { Name } from '../parts/name.tsx'
+import { Setting } from './setting.tsx'
 import { settingsText as text } from './settings-texts.ts'
 
 const useKeys = (bucket?: string) => useFetched((signal) => get<KeyList>('s3/keys', { bucket }, signal), [bucket], changes.value)
@@ -178,20 +178,20 @@ export function KeysSection({ bucket }: { bucket: string }) {
     changed()
   }
   if (fetched.value?.mayManage === false) return null
+  const control = (
+    <button type="button" aria-haspopup="dialog" onClick={() => setOpen(true)}>
+      {text.create}
+    </button>
+  )
   return (
-    <Section title={text.keys}>
-      <div class="row">
-        <button type="button" aria-haspopup="dialog" onClick={() => setOpen(true)}>
-          {text.create}
-        </button>
-      </div>
+    <Setting title={text.keys} control={control}>
       <Loaded from={fetched}>{(list) => <KeyTable list={list} bucket={bucket} />}</Loaded>
       {isOpen && (
         <Dialog title={text.create} onClose={close}>
           <Creation bucket={bucket} />
         </Dialog>
       )}
-    </Section>
+    </Setting>
   )
 }
 

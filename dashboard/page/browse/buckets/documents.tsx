@@ -111,7 +111,7 @@ export function DocumentSection({ bucket, name }: Props) {
     </Badge>
   )
   const control = can(name) && (
-    <button type="button" class="small" aria-label={text.edit[name]} aria-haspopup="dialog" onClick={() => setOpen(true)}>
+    <button type="button" aria-label={text.edit[name]} aria-haspopup="dialog" onClick={() => setOpen(true)}>
       {rulesText.edit}
     </button>
   )

@@ -36,6 +36,7 @@ function LinkForm({ method, target }: Props) {
   const link = useFetched(sign, [seconds, name])
   return (
     <>
+      {isUpload && <p>{s3Text.uploadLinkHint}</p>}
       {isUpload && (
         <Field label={text.name} hint={s3Text.uploadLinkReplaces}>
           <input autocapitalize="off" value={name} onInput={(event) => setName(event.currentTarget.value)} />

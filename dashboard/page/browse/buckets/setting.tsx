@@ -4,7 +4,7 @@ import { Section } from '../layout.tsx'
 
 export const Setting = (props: { title: string; state?: ComponentChildren; control: ComponentChildren; children?: ComponentChildren }) => (
   <Section>
-    <div class="card-head">
+    <div class="card-head browse-setting">
       <div class="row">
         <h3>{props.title}</h3>
         {props.state}

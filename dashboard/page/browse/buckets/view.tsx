@@ -47,6 +47,7 @@ import { rightsText } from './rights/texts.ts'
 import { folderOf, isDenied, makeFolder, removeBucket, removeFolder, s3Url, setVersioning } from './s3.ts'
 import { DownloadButton } from './selection/download.tsx'
 import { BatchCard } from './selection/progress.tsx'
+import { Setting } from './setting.tsx'
 import { SpaceButton } from './survey/space.tsx'
 import { s3Text } from './texts.ts'
 
@@ -132,25 +133,13 @@ function VersioningSection({ bucket }: { bucket: string }) {
   const versioning = useBrowseQuery<Versioning>('buckets/versioning', { bucket })
   const isOn = versioning.value === 'Enabled'
   if (isDenied(versioning)) return null
+  const control = versioning.value && can('versioning') && (
+    <Action label={isOn ? s3Text.suspend : s3Text.enable} {...setVersioning(bucket, isOn ? 'Suspended' : 'Enabled')} onDone={changed} />
+  )
   return (
-    <Section title={s3Text.versioning}>
-      <Loaded from={versioning}>
-        {(state) => (
-          <>
-            <p class="muted">
-              <VersioningBadge of={state} /> {isOn ? s3Text.keepsVersions : s3Text.keepsNone}
-            </p>
-            {can('versioning') && (
-              <Action
-                label={isOn ? s3Text.suspend : s3Text.enable}
-                {...setVersioning(bucket, isOn ? 'Suspended' : 'Enabled')}
-                onDone={changed}
-              />
-            )}
-          </>
-        )}
-      </Loaded>
-    </Section>
+    <Setting title={s3Text.versioning} state={versioning.value && <VersioningBadge of={versioning.value} />} control={control}>
+      <Loaded from={versioning}>{() => <p class="muted">{isOn ? s3Text.keepsVersions : s3Text.keepsNone}</p>}</Loaded>
+    </Setting>
   )
 }
 
@@ -168,21 +157,10 @@ function BucketPanel({ bucket, prefix, mark }: { bucket: string; prefix: string;
           <DocumentSection bucket={bucket} name="lifecycle" />
           <DocumentSection bucket={bucket} name="cors" />
           <DocumentSection bucket={bucket} name="policy" />
-          {isAdministrator() && (
-            <Section title={s3Text.quota}>
-              <Quota of={{ bucket: storedName }} />
-            </Section>
-          )}
+          {isAdministrator() && <Setting title={s3Text.quota} control={<Quota of={{ bucket: storedName }} />} />}
         </>
       )}
-      {can('write') && (
-        <Section title={s3Text.link}>
-          <p class="muted">{s3Text.uploadLinkHint}</p>
-          <div class="row">
-            <LinkButton method="PUT" target={{ bucket, key: prefix }} />
-          </div>
-        </Section>
-      )}
+      {can('write') && <Setting title={s3Text.link} control={<LinkButton method="PUT" target={{ bucket, key: prefix }} />} />}
       {(prefix === '' ? can('deleteBucket') : can('list', 'delete')) && (
         <Section>
           {prefix === '' ? (
