@@ -14,6 +14,7 @@ export const rightActions = {
   bucket: {
     listAll: 's3:ListBucket',
     deleteBucket: 's3:DeleteBucket',
+    seeVersioning: 's3:GetBucketVersioning',
     versioning: 's3:PutBucketVersioning',
     policy: 's3:PutBucketPolicy',
     lifecycle: 's3:PutLifecycleConfiguration',

@@ -139,6 +139,44 @@ describe.skipIf(!hasChromium)('the bucket browser', () => {
     expect(dialog.message()).toMatch(/^blob:[^?]* undefined undefined$/)
   })
 
+  test('on a phone, the sizes lead to the largest subfolder, and a cancelled measurement shows no size', async () => {
+    await s3.putBucketVersioning({ Bucket: 'sized', VersioningConfiguration: { Status: 'Enabled' } })
+    for (const [Key, size] of [
+      [`${MARKUP}/deep/a`, 4096],
+      [`${MARKUP}/deep/a`, 1024],
+      ['small/a', 3072],
+    ] as const)
+      await s3.putObject({ Bucket: 'sized', Key, Body: Buffer.alloc(size) })
+    await page.setViewportSize({ width: 360, height: 740 })
+    onTestFinished(() => page.setViewportSize({ width: 1440, height: 900 }))
+    await seen.show('buckets', { bucket: 'sized' })
+    await press('See what uses the space', 'main')
+    await eventually(() => page.locator('dialog .browse-entry').allTextContents()).toEqual([`${MARKUP}/`, 'small/'])
+    expect(await barriers(page)).toEqual([])
+    await press(`${MARKUP}/`, 'dialog')
+    await eventually(() => page.locator('dialog dd').allTextContents()).toEqual(['5 KiB', '1 KiB', '4 KiB', '0 B'])
+    await page.route('**/space?*', () => {}, { times: 1 })
+    await press('deep/', 'dialog')
+    await press('Cancel', 'dialog')
+    await page.getByText('The sizes are incomplete: you cancelled').waitFor()
+    expect(await page.locator('dialog dd').count()).toBe(0)
+    await page.getByRole('link', { name: 'Open folder' }).click()
+    await eventually(names).toEqual(['a'])
+  })
+
+  test('a search finds any part of a name in subfolders, says how far it has looked, and continues', async () => {
+    await Promise.all(Array.from({ length: 101 }, (_, n) => put(`find/sub/${100 + n} Report.txt`, 'found')))
+    await show({ prefix: 'find/' })
+    await eventually(names).toEqual(['sub/'])
+    await page.getByRole('searchbox').fill('rePORT')
+    await page.getByLabel('Match any part of a name').check()
+    await page.getByText('Found 100 in the first 100 objects. The search has reached “sub/199 Report.txt”.').waitFor()
+    await press('Continue')
+    await page.getByText('Found 101. All objects were searched (101).').waitFor()
+    await page.getByRole('link', { name: 'sub/200 Report.txt' }).click()
+    await page.locator('pre').getByText('found').waitFor()
+  })
+
   const script = "localStorage.setItem('ran', location.href); fetch('/x')"
   const html = `<!doctype html><script>${script}</script><img src="/x">`
   const svg = `<svg xmlns="http://www.w3.org/2000/svg" width="7" height="7"><script>${script}</script><image href="/x"/></svg>`

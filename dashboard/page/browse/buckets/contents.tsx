@@ -99,7 +99,7 @@ export function Contents({ bucket, prefix, chosen }: { bucket: string; prefix: s
       filters={
         <>
           <Filters order={order} setOrder={setOrder} />
-          {can('listVersions') && <PastButton bucket={bucket} prefix={prefix} />}
+          {can('listVersions', 'seeVersioning') && <PastButton bucket={bucket} prefix={prefix} />}
         </>
       }
     >

@@ -48,7 +48,7 @@ import { folderOf, isDenied, makeFolder, removeBucket, removeFolder, s3Url, setV
 import { DownloadButton } from './selection/download.tsx'
 import { BatchCard } from './selection/progress.tsx'
 import { Setting } from './setting.tsx'
-import { SpaceButton } from './survey/space.tsx'
+import { SpaceSection } from './survey/space.tsx'
 import { s3Text } from './texts.ts'
 
 const isAdministrator = (): boolean => !session.value?.s3User
@@ -150,6 +150,7 @@ function BucketPanel({ bucket, prefix, mark }: { bucket: string; prefix: string;
   return (
     <Card class="browse-settings" title={<Name of={s3Url({ bucket, key: prefix })} />}>
       {prefix === '' && can('policy') && <PublicSection bucket={bucket} mark={mark} />}
+      {can('list') && <SpaceSection bucket={bucket} prefix={prefix} />}
       {prefix === '' && can('listAll') && <KeysSection bucket={bucket} />}
       <VersioningSection bucket={bucket} />
       {prefix === '' && (
@@ -200,7 +201,6 @@ function Folder({ bucket, prefix, chosen, version }: { bucket: string; prefix: s
       destination={can('write') ? destination : undefined}
       tools={
         <>
-          {can('list') && <SpaceButton bucket={bucket} prefix={prefix} />}
           {can('list', 'read') && <DownloadButton label={s3Text.downloadAll} selection={{ bucket, prefix, names: 'all' }} />}
           {can('list', 'write') && <Prompt label={text.newFolder} fields={[{ label: text.name }]} change={create} />}
         </>

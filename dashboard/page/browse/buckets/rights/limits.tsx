@@ -31,7 +31,9 @@ export function Limits({ bucket, prefix }: { bucket: string; prefix: string }) {
   if (denied.length === 0) return null
   return (
     <>
-      <Notice>{isLost ? text.noAccess : text.mayNot(denied.map((right) => text.verbs[right]))}</Notice>
+      <Notice>
+        {isLost ? (folders.length > 0 ? text.onlyFolders : text.noAccess) : text.mayNot(denied.map((right) => text.verbs[right]))}
+      </Notice>
       {folders.length > 0 && (
         <nav class="row" aria-label={text.yourFolders}>
           <strong>{text.yourFolders}</strong>

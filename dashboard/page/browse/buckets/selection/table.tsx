@@ -79,7 +79,7 @@ function Actions(props: { selection: Selection; rows: readonly Entry[]; offersAl
         </button>
       </div>
       <div class="row">
-        {deleted && can('read', 'write') && <RestoreButton selection={deleted} onRestored={() => select([])} />}
+        {deleted && can('read', 'write', 'seeVersioning') && <RestoreButton selection={deleted} onRestored={() => select([])} />}
         {current && can('read') && <DownloadButton label={text.download} selection={current} />}
         {(['copy', 'move', 'delete'] as const).map(
           (action) =>

@@ -75,9 +75,8 @@ export function DeepSearch({ children, ...props }: Props & { children: Component
   return (
     <>
       {isSearching && (
-        <label class="row">
-          <input type="checkbox" checked={isDeep} onChange={(event) => setDeep(event.currentTarget.checked)} />
-          {text.deep}
+        <label>
+          <input type="checkbox" checked={isDeep} onChange={(event) => setDeep(event.currentTarget.checked)} /> {text.deep}
         </label>
       )}
       {isSearching && isDeep ? <Results key={`${changes.value} ${props.search}`} {...props} /> : children}

@@ -1,7 +1,8 @@
-// SpaceButton: measures a folder on request, and shows its largest subfolders, each of which can be measured in turn.
+// SpaceSection: measures a folder on request, and shows its largest subfolders, each of which can be measured in turn.
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { type Amount, bytesOf, type Space, type SpaceReport, spaceKinds } from '../../../../contract/survey.ts'
 import { type Column, Dialog, formatBytes, formatNumber, href, Meter, Notice, request, Table } from '../../../kit/mod.ts'
+import { Section } from '../../layout.tsx'
 import { eventsOf } from '../../parts/events.ts'
 import { EntryIcon, Name } from '../../parts/name.tsx'
 import { text as common } from '../../texts.ts'
@@ -126,19 +127,21 @@ function Measurement({ bucket, prefix, open, onLeave }: Folder & { open(prefix: 
   )
 }
 
-export function SpaceButton({ bucket, prefix }: Folder) {
+export function SpaceSection({ bucket, prefix }: Folder) {
   const [measured, setMeasured] = useState<string>()
   const close = (): void => setMeasured(undefined)
   return (
-    <>
-      <button type="button" aria-haspopup="dialog" onClick={() => setMeasured(prefix)}>
-        {text.space}
-      </button>
+    <Section>
+      <div class="row">
+        <button type="button" aria-haspopup="dialog" onClick={() => setMeasured(prefix)}>
+          {text.measure}
+        </button>
+      </div>
       {measured !== undefined && (
         <Dialog title={text.space} isWide onClose={close}>
           <Measurement key={measured} bucket={bucket} prefix={measured} open={setMeasured} onLeave={close} />
         </Dialog>
       )}
-    </>
+    </Section>
   )
 }
