@@ -116,11 +116,13 @@ export function KeyPanel({ target, prefix }: { target: Key; prefix: string }) {
     <ItemPanel action={action} name={key.slice(prefix.length)} back={href('buckets', { bucket, prefix })}>
       {version && <Notice>{s3Text.showsVersion(version)}</Notice>}
       {isGone ? <Notice tone="warn">{s3Text.gone}</Notice> : <Loaded from={details}>{(of) => <Details target={target} of={of} />}</Loaded>}
-      {versioning !== 'Off' && can('listVersions') && (
+      {(versioning !== 'Off' || !can('seeVersioning')) && can('listVersions') && (
         <Section title={s3Text.versions}>
-          <div class="row">
-            <PastButton bucket={bucket} prefix={prefix} chosen={key} />
-          </div>
+          {can('seeVersioning') && (
+            <div class="row">
+              <PastButton bucket={bucket} prefix={prefix} chosen={key} />
+            </div>
+          )}
           <Paged<KeyVersion> route="buckets/versions" query={{ bucket, key }}>
             {(versions) => (
               <ul class="browse-versions" aria-label={s3Text.versions}>

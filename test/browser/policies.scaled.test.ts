@@ -8,6 +8,7 @@ import { builtInPolicies, MINIO_POLICY } from '../../src/rgw/access/policies/bui
 import { type ApiCaller, apiCaller, barriers, hasChromium, launchBrowser, visit } from '../support/dashboard.ts'
 import { sepiolaOk } from '../support/program.ts'
 import { Cluster } from '../support/shipped.ts'
+import { atLeast } from '../support/size.ts'
 
 const Bucket = 'shared'
 const FOLDER = 'homes/ann/'
@@ -23,10 +24,12 @@ const ownPolicies: Record<string, object[]> = {
   'folder-with-path': [allow(['s3:GetObject', 's3:PutObject'], `/${FOLDER}*`), listing('', 'homes/', `${FOLDER}*`)],
   'drop-box-for-texts': [allow(['s3:PutObject'], `/${FOLDER}*.txt`)],
 }
+/** The long run has one user of each kind. */
+const SAMPLE = ['AmazonS3ReadOnlyAccess', 'consoleAdmin', 'readonly', 'writeonly', 'ann']
 const users = [
   ...[...builtInPolicies.keys()].map((policy) => ({ name: policy.slice(policy.lastIndexOf('/') + 1), policy })),
   ...Object.keys(ownPolicies).map((name) => ({ name, policy: undefined })),
-]
+].filter(({ name }) => atLeast('release') || SAMPLE.includes(name))
 
 type Probe = (s3: S3, VersionId: string) => Promise<unknown>
 const list =
@@ -78,7 +81,7 @@ const pages: [params: Record<string, string>, controls: Record<string, Probe[]>]
       'Share a link': [read],
       Delete: [remove],
       'Set a tag': [(s3) => s3.putObjectTagging({ Bucket, Key, Tagging: { TagSet: [] } })],
-      'Delete version': [listVersions, seeVersioning, (s3, VersionId) => s3.deleteObject({ Bucket, Key: `${FOLDER}spare`, VersionId })],
+      'Delete version': [listVersions, (s3, VersionId) => s3.deleteObject({ Bucket, Key: `${FOLDER}spare`, VersionId })],
     },
   ],
 ]
@@ -167,17 +170,20 @@ describe.skipIf(!hasChromium)('the console', () => {
     expect(problems).toEqual([])
   })
 
-  test.for(Object.keys(ownPolicies))('leads %s from the list of buckets to the folder, where an upload works', async (name) => {
-    const { page } = await signIn(name)
-    await page.getByRole('link', { name: Bucket }).click()
-    await page.getByRole('navigation', { name: 'Your folders' }).getByRole('link', { name: FOLDER }).click()
-    await page
-      .locator('[type=file]')
-      .last()
-      .setInputFiles({ name: `${name}.txt`, mimeType: 'text/plain', buffer: Buffer.from('a') })
-    await page.getByText('1 of 1 uploaded').waitFor()
-    expect(await root.headObject({ Bucket, Key: `${FOLDER}${name}.txt` })).toMatchObject({ ContentLength: 1 })
-  })
+  test.for(users.filter(({ policy }) => !policy))(
+    'leads $name from the list of buckets to the folder, where an upload works',
+    async ({ name }) => {
+      const { page } = await signIn(name)
+      await page.getByRole('link', { name: Bucket }).click()
+      await page.getByRole('navigation', { name: 'Your folders' }).getByRole('link', { name: FOLDER }).click()
+      await page
+        .locator('[type=file]')
+        .last()
+        .setInputFiles({ name: `${name}.txt`, mimeType: 'text/plain', buffer: Buffer.from('a') })
+      await page.getByText('1 of 1 uploaded').waitFor()
+      expect(await root.headObject({ Bucket, Key: `${FOLDER}${name}.txt` })).toMatchObject({ ContentLength: 1 })
+    },
+  )
 
   test('lets a user who may read but not list open an object by its name, on a phone', async () => {
     const { page } = await signIn('readonly')
