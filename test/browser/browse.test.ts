@@ -233,6 +233,23 @@ describe.for(browsers)('the server of $browser', ({ browser, folder, item, make,
   })
 })
 
+describe.for(browsers.slice(0, 2))('an upload in parts to $browser', ({ browser, item, unfinished }) => {
+  test('refuses a part of the wrong length, a foreign ID, and a completion without its parts', async () => {
+    const step = (method: string, route: string, query: Query, body?: string) =>
+      call(`${browser}/${route}`, { ...item('parts'), size: '4', ...query }, { method, body })
+    const id = (await (await step('POST', 'upload', {})).json()) as string
+    const refused = [
+      await step('PUT', 'part', { id, index: '0' }, 'short or long'),
+      await step('PUT', 'part', { id, index: '1' }, 'data'),
+      await step('PUT', 'part', { id: '/../kept', index: '0' }, 'data'),
+      await step('PUT', 'upload', { id }, '{"parts":[]}'),
+    ]
+    for (const { status } of refused) expect([400, 404, 409]).toContain(status)
+    expect((await step('DELETE', 'upload', { id })).status).toBe(200)
+    expect([await unfinished?.(), await (await call(`${browser}/exists`, item('parts'))).json()]).toEqual([0, false])
+  })
+})
+
 test('a presigned link uploads to its very key, and a folder is removed without its neighbours', async () => {
   for (const key of ['up/../.././a/..', 'up/ \r\n', 'upper']) {
     const made = await call('buckets/link', { bucket, key, method: 'PUT', seconds: '60' }, { method: 'POST' })

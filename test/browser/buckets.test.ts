@@ -150,7 +150,7 @@ describe.skipIf(!hasChromium)('the bucket browser', () => {
     await page.setViewportSize({ width: 360, height: 740 })
     onTestFinished(() => page.setViewportSize({ width: 1440, height: 900 }))
     await seen.show('buckets', { bucket: 'sized' })
-    await press('See what uses the space', 'main')
+    await press('Measure', 'main')
     await eventually(() => page.locator('dialog .browse-entry').allTextContents()).toEqual([`${MARKUP}/`, 'small/'])
     expect(await barriers(page)).toEqual([])
     await press(`${MARKUP}/`, 'dialog')

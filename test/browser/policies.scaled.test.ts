@@ -67,7 +67,7 @@ const pages: [params: Record<string, string>, controls: Record<string, Probe[]>]
     {
       Upload: [upload(FOLDER)],
       'Create an upload link': [upload(FOLDER)],
-      'See what uses the space': [list(FOLDER)],
+      Measure: [list(FOLDER)],
       'Download all': [list(FOLDER), read],
       'Delete folder': [list(FOLDER), remove],
       'Show deleted': [listVersions],
@@ -184,6 +184,19 @@ describe.skipIf(!hasChromium)('the console', () => {
       expect(await root.headObject({ Bucket, Key: `${FOLDER}${name}.txt` })).toMatchObject({ ContentLength: 1 })
     },
   )
+
+  test('lists the buckets for a user who may only upload, but not those that are open to everybody', async () => {
+    await root.createBucket({ Bucket: 'open' })
+    const Statement = [{ Effect: 'Allow', Principal: '*', Action: 's3:PutObject', Resource: 'arn:aws:s3:::open/*' }]
+    await root.putBucketPolicy({ Bucket: 'open', Policy: JSON.stringify({ Version: '2012-10-17', Statement }) })
+    async function namesFor(accessKey: string): Promise<string[]> {
+      const api = await apiCaller({ url: cluster.dashboard.url, accessKey, secretKey })
+      const { entries } = (await (await api('browse/buckets/all')).json()) as { entries: { name: string }[] }
+      return entries.map(({ name }) => name)
+    }
+    expect(await namesFor('writeonly')).toEqual(expect.arrayContaining(['open', Bucket]))
+    expect(await namesFor('ann')).toEqual([Bucket])
+  })
 
   test('lets a user who may read but not list open an object by its name, on a phone', async () => {
     const { page } = await signIn('readonly')

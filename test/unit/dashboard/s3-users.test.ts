@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { KeyList, NewKey } from '../../../dashboard/contract/access-keys.ts'
 import type { BucketEntry, Page } from '../../../dashboard/contract/browse.ts'
 import type { CommandOutcome } from '../../../dashboard/contract/commands.ts'
+import type { Rights } from '../../../dashboard/contract/rights.ts'
 import type { ClusterHost } from '../../../dashboard/server/host.ts'
 import { WRONG_MAX } from '../../../dashboard/server/http/attempts.ts'
 import { SESSIONS_PER_USER_MAX } from '../../../dashboard/server/http/sessions.ts'
@@ -115,6 +116,29 @@ describe('the session of an S3 user', () => {
       'GET api/s3/keys': 200,
       'DELETE api/s3/keys': 404,
     })
+  })
+
+  test("its rights name its own folders in a bucket's policy, and nobody else's", async () => {
+    const [owner, guest] = [await newUser('landlord'), await newUser('lodger')]
+    const grant = (uid: string, keys: string, Condition?: object) => ({
+      Effect: 'Allow',
+      Principal: { AWS: `arn:aws:iam:::user/${uid}` },
+      Action: 's3:PutObject',
+      Resource: `arn:aws:s3:::rooms/${keys}`,
+      Condition,
+    })
+    const Statement = [
+      grant('lodger', `all/\${aws:username}*`, { Null: { 's3:if-none-match': 'false' } }),
+      grant('lodger', 'all/*.jpg'),
+      grant('lodger', 'far/*', { IpAddress: { 'aws:SourceIp': '192.0.2.0/24' } }),
+      grant('alice', 'all/secret/*'),
+    ]
+    await ok(owner, 'PUT bucket?bucket=rooms')
+    await ok(owner, 'PUT policy?bucket=rooms', { document: JSON.stringify({ Version: '2012-10-17', Statement }) })
+    expect(await ok<Rights>(guest, 'GET rights?bucket=rooms')).toEqual({ allowed: [], folders: ['all/', 'all/lodger/'] })
+    expect((await ok<Rights>(guest, 'GET rights?bucket=rooms&prefix=all/lodger/')).allowed).toEqual(['write'])
+    expect(await ok<Rights>(guest, 'GET rights?bucket=private')).toEqual({ allowed: [], folders: [] })
+    await ok(owner, 'DELETE bucket?bucket=rooms')
   })
 
   test('it lists its own buckets, and its links are signed with its own key', async () => {

@@ -2,11 +2,11 @@
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { type Amount, bytesOf, type Space, type SpaceReport, spaceKinds } from '../../../../contract/survey.ts'
 import { type Column, Dialog, formatBytes, formatNumber, href, Meter, Notice, request, Table } from '../../../kit/mod.ts'
-import { Section } from '../../layout.tsx'
 import { eventsOf } from '../../parts/events.ts'
 import { EntryIcon, Name } from '../../parts/name.tsx'
 import { text as common } from '../../texts.ts'
 import { folderOf, s3Url } from '../s3.ts'
+import { Setting } from '../setting.tsx'
 import { surveyText as text } from './texts.ts'
 
 interface Folder {
@@ -130,18 +130,18 @@ function Measurement({ bucket, prefix, open, onLeave }: Folder & { open(prefix: 
 export function SpaceSection({ bucket, prefix }: Folder) {
   const [measured, setMeasured] = useState<string>()
   const close = (): void => setMeasured(undefined)
+  const control = (
+    <button type="button" class="small" aria-haspopup="dialog" onClick={() => setMeasured(prefix)}>
+      {text.measure}
+    </button>
+  )
   return (
-    <Section>
-      <div class="row">
-        <button type="button" aria-haspopup="dialog" onClick={() => setMeasured(prefix)}>
-          {text.measure}
-        </button>
-      </div>
+    <Setting title={text.space} control={control}>
       {measured !== undefined && (
         <Dialog title={text.space} isWide onClose={close}>
           <Measurement key={measured} bucket={bucket} prefix={measured} open={setMeasured} onLeave={close} />
         </Dialog>
       )}
-    </Section>
+    </Setting>
   )
 }

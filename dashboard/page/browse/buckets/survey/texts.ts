@@ -3,7 +3,7 @@ import { texts } from '../../../kit/mod.ts'
 
 export const surveyText = texts(
   {
-    measure: 'See what uses the space',
+    measure: 'Measure',
     space: 'Space used',
     total: 'Total',
     kinds: { current: 'Current versions', old: 'Old versions', uploads: 'Incomplete uploads' },
@@ -28,7 +28,7 @@ export const surveyText = texts(
     continue: 'Continue',
   },
   {
-    measure: '查看空间占用',
+    measure: '统计',
     space: '空间占用',
     total: '合计',
     kinds: { current: '当前版本', old: '历史版本', uploads: '未完成的上传' },
