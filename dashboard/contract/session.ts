@@ -7,6 +7,7 @@ export const TOKEN_PARAMETER = '_token'
 /** Information about the cluster for an administrator. */
 export interface ClusterInfo {
   readonly fsid: string
+  /** The value for `--dir`. For a server, it is the folder that `sepiola server` was given. */
   readonly dir: string
   /** The daemons run inside one program, and only that program can inject faults. */
   readonly isInline: boolean

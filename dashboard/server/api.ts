@@ -1,6 +1,8 @@
 // Api: checks the session of an API call and dispatches the call to its route.
+import { dirname } from 'node:path'
 import { version } from '../../src/base/mod.ts'
 import { adminUidOf } from '../../src/datadir/layout.ts'
+import { dataDirectoryIn } from '../../src/datadir/server-folder.ts'
 import type { ClusterInfo, SessionState, SignOnProvider } from '../contract/session.ts'
 import type { ClusterHost } from './host.ts'
 import { Attempts } from './http/attempts.ts'
@@ -55,7 +57,7 @@ export class Api {
     this.#password = password
     this.#facts = {
       fsid: host.layout().fsid,
-      dir: host.dir,
+      dir: dataDirectoryIn(dirname(host.dir)) === host.dir ? dirname(host.dir) : host.dir,
       isInline: host.runner.isInline,
       isServer: host.settings.rootUser !== undefined,
       hasFaults: host.settings.faults ?? true,

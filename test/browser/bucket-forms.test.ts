@@ -111,15 +111,15 @@ describe.skipIf(!hasChromium)("the forms of a server's console", () => {
     await button('Edit lifecycle rules').click()
     await button('Edit').click()
     await field('Delete objects after').fill('1')
-    await dialog().getByText('Permanently deletes objects with the tag “kind” = “draft” 1 day after they were written.').waitFor()
+    await dialog().getByText('Permanently deletes objects with the tag “kind” = “draft”, 1 day after they were written.').waitFor()
     await button('Save rule').click()
     await button('Add a rule').click()
     await field('Delete objects after').fill('30')
-    await dialog().getByText('Permanently deletes all objects in the bucket 30 days after').waitFor()
+    await dialog().getByText('Permanently deletes all objects in the bucket, 30 days after').waitFor()
     await field('Only names').fill(MARKUP)
     await isAccessible()
     await button('Save rule').click()
-    await dialog().getByRole('listitem').getByText(`objects whose names start with “${MARKUP}” 30 days`).waitFor()
+    await dialog().getByRole('listitem').getByText(`objects whose names start with “${MARKUP}”, 30 days`).waitFor()
     expect((await s3.getBucketLifecycleConfiguration({ Bucket })).Rules).toEqual([
       { ...tagged, Expiration: { Days: 1 } },
       { ID: expect.any(String), Status: 'Enabled', Filter: { Prefix: MARKUP }, Expiration: { Days: 30 } },

@@ -11,7 +11,7 @@ function Section<Row>(props: { name: keyof Clients; listing: Listing<Row>; comma
   const { title, about } = text.sections[props.name]
   const { rows, problems, isCut } = props.listing
   return (
-    <Card title={title} actions={<Equivalent to={[{ words: props.command.split(' ') }]} />}>
+    <Card title={title} actions={rows.length > 0 && <Equivalent to={[{ words: props.command.split(' ') }]} />}>
       <p class="muted">{about}</p>
       {problems.length > 0 && <Notice tone="warn">{[text.incomplete, ...problems].join('\n')}</Notice>}
       {rows.length + problems.length === 0 && <p>{text.none}</p>}

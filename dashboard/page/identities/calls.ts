@@ -2,6 +2,7 @@
 import { signal } from '@preact/signals'
 import type { AdminRequest } from '../../contract/identities.ts'
 import { INPUT_FILE, MC_ALIAS } from '../../contract/printed-commands.ts'
+import { operands, option } from '../browse/item.ts'
 import { type FetchState, may, post, type Step, useFetched } from '../kit/mod.ts'
 import { text } from './texts.ts'
 
@@ -58,13 +59,18 @@ export function useLabels(kind: Kind): FetchState<Map<string, string>> {
   return useFetched(load, [kind], changes.value)
 }
 
-/** A change, with the equivalent `mc admin` command. @param input the document that the command reads from INPUT_FILE. */
-export const step = (command: string, names: readonly string[], perform: Step['perform'], input?: string): Step => ({
-  program: 'mc',
-  words: ['admin', ...command.split(' '), MC_ALIAS, ...names],
-  input,
-  perform,
-})
+interface Extras {
+  /** An option with an empty value is omitted. */
+  readonly options?: Readonly<Record<string, string | undefined>>
+  /** The document that the command reads from INPUT_FILE. */
+  readonly input?: string
+}
+
+/** A change, with the equivalent `mc admin` command. */
+export function step(command: string, names: readonly string[], perform: Step['perform'], { options = {}, input }: Extras = {}): Step {
+  const flags = Object.entries(options).flatMap(([name, value]) => option(name, value))
+  return { program: 'mc', words: ['admin', ...command.split(' '), ...flags, ...operands(MC_ALIAS, ...names)], input, perform }
+}
 
 /** The command asks for the secret key, which thus stays off the screen and out of the shell's history. */
 export const savedUser = (accessKey: string, secretKey: string, status: Status): Step => ({
@@ -73,7 +79,7 @@ export const savedUser = (accessKey: string, secretKey: string, status: Status):
 })
 
 export const savedPolicy = (name: string, document: string): Step => ({
-  ...step('policy create', [name, INPUT_FILE], () => change('PUT add-canned-policy', { name }, document), document),
+  ...step('policy create', [name, INPUT_FILE], () => change('PUT add-canned-policy', { name }, document), { input: document }),
   what: text.steps.policy(name),
 })
 
@@ -81,7 +87,7 @@ export function attachment(isAdded: boolean, policy: string, kind: 'user' | 'gro
   const verb = isAdded ? 'attach' : 'detach'
   const body = { policies: [policy], [kind]: name }
   const perform = () => change(`POST idp/builtin/policy/${verb}`, {}, body)
-  return { ...step(`policy ${verb}`, [policy, `--${kind}`, name], perform), what: text.steps[verb](policy) }
+  return { ...step(`policy ${verb}`, [policy], perform, { options: { [kind]: name } }), what: text.steps[verb](policy) }
 }
 
 /** Without members, it creates or deletes the group. */

@@ -32,13 +32,13 @@ function NewAccount({ user }: { user: string }) {
   const [created, setCreated] = useState<Credentials>()
   function create({ name, days, policy }: Readonly<Record<'name' | 'days' | 'policy', string>>) {
     const expiration = days ? new Date(Date.now() + Math.min(Math.abs(Number(days)), DAYS_MAX) * DAY_MS).toISOString() : undefined
-    const flags = Object.entries({ '--name': name, '--expiry': expiration, '--policy': policy.trim() && INPUT_FILE })
-    const names = [user || (session.value?.cluster?.s3AdminKey ?? ''), ...flags.flatMap(([flag, value]) => (value ? [flag, value] : []))]
+    const input = policy.trim() || undefined
+    const options = { name, expiry: expiration, policy: input && INPUT_FILE }
     async function perform(): Promise<void> {
       const fields = { targetUser: user, name, expiration, policy: policyOf(policy) }
       setCreated((await change<{ credentials: Credentials }>('PUT add-service-account', {}, fields)).credentials)
     }
-    return step('user svcacct add', names, perform, policy.trim() || undefined)
+    return step('user svcacct add', [user || (session.value?.cluster?.s3AdminKey ?? '')], perform, { options, input })
   }
   return (
     <>
@@ -73,12 +73,10 @@ function Details({ account: { accessKey, accountStatus, impliedPolicy } }: { acc
   const isEnabled = accountStatus === 'on'
   const turn = isEnabled ? 'disable' : 'enable'
   const edit = (policy: string) =>
-    step(
-      'user svcacct edit',
-      [accessKey, '--policy', INPUT_FILE],
-      () => update(accessKey, { newPolicy: policyOf(policy) }),
-      policy.trim() || '{}',
-    )
+    step('user svcacct edit', [accessKey], () => update(accessKey, { newPolicy: policyOf(policy) }), {
+      options: { policy: INPUT_FILE },
+      input: policy.trim() || '{}',
+    })
   return (
     <Loaded from={info}>
       {({ policy }) => (
