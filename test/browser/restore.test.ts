@@ -125,7 +125,7 @@ describe.skipIf(!hasChromium)('the console', () => {
     await remove('work', [`d/${MARKUP}`, 'd/sub/deep', 'outside'])
     await put('work', ['d/changed', 'd/contested', 'd/young'], 'new')
     await tab.show('buckets', { bucket: 'work', prefix: 'd/', at: `${at}` })
-    await expectRows(MARKUP, 'changed', 'contested', 'sub/')
+    await expectRows('sub/', MARKUP, 'changed', 'contested')
     await isAccessible()
     await press('Restore this state…')
     await expectListed('Will return', MARKUP, 'sub/deep')

@@ -3,7 +3,7 @@
 //
 // The listing's order, newest first, decides between versions with equal times.
 import { type ListedEntry, listPages, type S3Client, textIn, wrongAnswer } from '../client/mod.ts'
-import { EXACT_TIMES_HEADER } from '../exact-times.ts'
+import { EXACT_TIMES_HEADER } from '../extensions.ts'
 import type { Root } from './types.ts'
 
 /** The listing of one key also returns the keys that it is a prefix of, so its pages are short. */

@@ -3,7 +3,7 @@
 // It has no state but the preview's ID, which holds the preview's time and the digest of its plan (plan.ts):
 //   - A key whose latest version is newer than the preview is skipped, unless that version already equals the goal. So a restore that is
 //     repeated after a kill finishes the work, and adds no version twice.
-//   - Each write is conditional on the ETag that was listed, so it never replaces data that has arrived since.
+//   - Each write is conditional on the version that was listed, so it never hides a write that has arrived since.
 //   - If the digest differs, a version has been removed since the preview, and nothing is restored.
 import { createHash } from 'node:crypto'
 import { mapAheadAndDrain, SepiolaError } from '../../base/mod.ts'

@@ -12,6 +12,7 @@ import {
   sendVersion,
   textIn,
 } from '../client/mod.ts'
+import { IF_LATEST_HEADER } from '../extensions.ts'
 import { canonicalQuery, uriEncode } from '../signature.ts'
 import { type BucketAccess, latestOf, objectIn, type Version } from './history.ts'
 
@@ -75,13 +76,13 @@ export async function areEqual(access: KeyAccess, one: Version, other: Version, 
 /** A write has `moved` if another version became the latest first. That can be its own earlier attempt, whose response was lost. */
 type Written = 'written' | 'moved'
 
-/** Sends a conditional request that adds a version. It is repeated only while the key is unchanged, so it never adds two. */
+/** Adds a version on top of `latest`, and never two. The request has S3's own conditions too, for a server without Sepiola's. */
 function addVersion(access: KeyAccess, latest: Version, request: S3Request): Promise<Written> {
   const { client, bucket, key, signal } = access
   const hasMoved = async () => ((await latestOf(access, key))?.id === latest.id ? undefined : 'moved')
   async function attempt(): Promise<Written> {
     try {
-      const { headers } = await client.sendOnce({ ...request, signal })
+      const { headers } = await client.sendOnce({ ...request, headers: { ...request.headers, [IF_LATEST_HEADER]: latest.id }, signal })
       if ((headers['x-amz-version-id'] ?? 'null') !== 'null') return 'written'
       throw new SepiolaError('EINVAL', `the versioning of ${bucket} was suspended during the restore; enable it, and preview again`)
     } catch (error) {

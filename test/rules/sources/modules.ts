@@ -80,7 +80,7 @@ export const modules: Readonly<Record<string, Module>> = {
       'client/endpoint.ts',
       'client/mod.ts',
       'errors.ts',
-      'exact-times.ts',
+      'extensions.ts',
       'restore/mod.ts',
       'restore/types.ts',
       'signature.ts',

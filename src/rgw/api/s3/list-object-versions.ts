@@ -1,6 +1,6 @@
 // ListObjectVersions: GET /bucket?versions
 
-import { EXACT_TIMES_HEADER } from '../../../s3/exact-times.ts'
+import { EXACT_TIMES_HEADER } from '../../../s3/extensions.ts'
 import { plainBucketName } from '../../access/accounts.ts'
 import { S3Error } from '../../common/errors.ts'
 import { KEY_MAX_BYTES } from '../../http/request.ts'

@@ -8,13 +8,14 @@ import type { S3Call } from '../calls/call.ts'
 import { journalRemoval } from '../calls/journal.ts'
 import { versionOf } from '../calls/version-ids.ts'
 import { bypassOf } from './locks.ts'
-import { removalCondition, removalPreconditions } from './preconditions.ts'
+import { removalCondition, removalPreconditions, withLatestVersion } from './preconditions.ts'
 
 /** @throws S3Error. */
 export async function deleteObject(call: S3Call): Promise<RemoveResult> {
   const versionId = versionOf(call.query)
   const bucket = await ownBucket(call)
-  const condition = removalCondition(call, bucket, { key: call.key, versionId }, removalPreconditions(call.headers))
+  const ofObject = removalCondition(call, bucket, { key: call.key, versionId }, removalPreconditions(call.headers))
+  const condition = withLatestVersion(call, bucket, ofObject)
   const metadata = await metadataToRemove(call.store.objects, bucket, call.key, versionId)
   const removed = await call.store.objects.remove(bucket, call.key, condition, {
     versionId,

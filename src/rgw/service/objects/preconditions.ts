@@ -1,8 +1,10 @@
 // Conditional requests (RFC 9110, section 13, as S3 implements it): preconditions on the existing object.
 
+import { IF_LATEST_HEADER } from '../../../s3/extensions.ts'
 import { S3Error } from '../../common/errors.ts'
 import { httpTime, quoted, unquoted } from '../../http/response.ts'
 import type { Bucket, Head } from '../../storage/buckets/layout.ts'
+import type { HeadCondition } from '../../storage/buckets/objects/head-changes.ts'
 import { permit, readAction } from '../calls/authorize.ts'
 import type { S3Call } from '../calls/call.ts'
 
@@ -63,8 +65,22 @@ interface Target {
   readonly versionId?: string | undefined
 }
 
+/** Adds the condition on the key's latest version. A check that only precedes the commit does not know that version. @throws S3Error. */
+export function withLatestVersion({ headers }: S3Call, bucket: Bucket, condition: HeadCondition | undefined): HeadCondition | undefined {
+  const wanted = headers.get(IF_LATEST_HEADER)
+  if (wanted === undefined) return condition
+  if (bucket.versioning === '') throw new S3Error('InvalidRequest', `${IF_LATEST_HEADER} requires a bucket with versioning.`)
+  return (current, latestId = wanted) => {
+    condition?.(current)
+    if (latestId !== wanted) throw failed(IF_LATEST_HEADER)
+  }
+}
+
 /** Returns a check of the object that a write replaces, or undefined if the request has no preconditions. @throws S3Error. */
-export function writeCondition(call: S3Call, bucket: Bucket): ((current: Head | undefined) => void) | undefined {
+export const writeCondition = (call: S3Call, bucket: Bucket): HeadCondition | undefined =>
+  withLatestVersion(call, bucket, etagCondition(call, bucket))
+
+function etagCondition(call: S3Call, bucket: Bucket): HeadCondition | undefined {
   const { headers, key } = call
   const ifMatch = headers.get('if-match')
   const ifNoneMatch = headers.get('if-none-match')

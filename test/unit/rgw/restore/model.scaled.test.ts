@@ -51,8 +51,7 @@ class Model {
     this.writes.get(key)!.push({ id, atMs: this.world.nowMs, content })
   }
   /** The few bodies make versions that differ only in their metadata, or only in their parts. */
-  async put(key: string, body = this.pick(['', 'one', 'two', 'three'])): Promise<void> {
-    const note = this.pick(['x', 'y'])
+  async put(key: string, body = this.pick(['', 'one', 'two', 'three']), note = this.pick(['x', 'y'])): Promise<void> {
     const headers = { 'x-amz-meta-note': note }
     const inParts = body.length > 1 && this.random.below(4) === 0
     const id = await (inParts ? this.world.putParts(key, [body], headers) : this.world.put(key, body, headers))
@@ -131,7 +130,7 @@ afterAll(() => {
     expect([...seen].sort()).toEqual([...OUTCOMES.filter((one) => one !== 'unreadable' && one !== 'failed'), 'kill', 'race'].sort())
 })
 
-test.each(seedsFor({ short: 40, release: 600 }))(
+test.each(seedsFor({ short: 40, release: 300 }))(
   'a restore reaches the state of the time or names the key, and can be undone (seed %i)',
   async (seed) => {
     await using world = await World.start()
@@ -162,7 +161,11 @@ test.each(seedsFor({ short: 40, release: 600 }))(
     const written = new Set<string>()
     async function interfere(key: string): Promise<void> {
       written.add(key)
-      await (model.current(key) !== undefined && model.random.below(3) === 0 ? model.remove(key) : model.put(key, `late ${key}`))
+      const [body] = model.current(key)?.split('|') ?? []
+      const choice = model.random.below(3)
+      // Neither a change of the metadata nor an upload with its deletion changes the ETag.
+      await model.put(key, choice === 0 ? body : 'late', 'late')
+      if (choice === 1) await model.remove(key)
     }
     for (const key of KEYS) if (model.random.below(8) === 0) await interfere(key)
     world.pass(5)

@@ -2,6 +2,7 @@
 import { hash } from 'node:crypto'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import type { HeaderValues } from '../../../../src/s3/client/mod.ts'
+import { IF_LATEST_HEADER } from '../../../../src/s3/extensions.ts'
 import { restore } from '../../../../src/s3/restore/mod.ts'
 import { xmlDocument } from '../../../../src/s3/xml/mod.ts'
 import { bucket, DAY_MS, type Intercept, isWrite, keyOf, requestFor, World } from './harness.ts'
@@ -223,4 +224,24 @@ test('a deleted folder returns with the files of its latest deletion, however lo
   expect((await world.run(requestFor({ deleted: 'latest' }, 'f/'), latest.previewId)).outcomes).toEqual(latest.outcomes)
   expect((await world.previewAndRestore(requestFor({ deleted: 'all' }, 'f/'))).outcomes).toEqual({ 'f/early': 'returned' })
   expect(await world.read('f/kept')).toBe('new|')
+})
+
+test('every kind of write honours the condition on the latest version, and a bucket without versioning refuses it', async () => {
+  const ifLatest = (id: string) => ({ [IF_LATEST_HEADER]: id })
+  const source = { 'x-amz-copy-source': `/${bucket}/source` }
+  await world.put('source', 'data')
+  const stale = await world.put('key', 'one')
+  const writes = [
+    (id: string) => world.send('PUT', 'key', {}, 'two', ifLatest(id)),
+    (id: string) => world.send('DELETE', 'key', {}, '', ifLatest(id)),
+    (id: string) => world.send('PUT', 'key', {}, '', { ...source, ...ifLatest(id) }),
+    (id: string) => world.send('DELETE', 'key', { versionId: stale }, '', ifLatest(id)),
+  ]
+  await world.remove('key')
+  for (const write of writes) {
+    await expect(write(stale)).rejects.toMatchObject({ status: 412 })
+    await write((await world.versionsOf('key'))[0]!)
+  }
+  await using plain = await World.start()
+  await expect(plain.put('key', 'data', ifLatest('null'))).rejects.toMatchObject({ s3Code: 'InvalidRequest' })
 })

@@ -2,8 +2,19 @@
 import './restore.css'
 import { useEffect, useState } from 'preact/hooks'
 import { CHANGES, NAMED_MAX, OUTCOMES, type Outcome, PROBLEMS, type RestoreProgress } from '../../../../contract/restore.ts'
-import { Badge, Dialog, formatBytes, formatDate, formatNumber, Notice, type Query, type Tone } from '../../../kit/mod.ts'
-import { changed } from '../../item.ts'
+import {
+  Badge,
+  Dialog,
+  Equivalent,
+  formatBytes,
+  formatDate,
+  formatNumber,
+  Notice,
+  type Query,
+  session,
+  type Tone,
+} from '../../../kit/mod.ts'
+import { changed, option } from '../../item.ts'
 import { Name } from '../../parts/name.tsx'
 import { text } from '../../texts.ts'
 import { folderOf } from '../s3.ts'
@@ -148,6 +159,14 @@ function nameOf(scope: Scope): string {
   return scope.names === 'all' ? `${scope.bucket}/${scope.prefix}` : summaryOf(scope)
 }
 
+/** Returns the command that previews the same restore, if there is one. It needs the server's folder, which an S3 user lacks. */
+function commandOf(scope: Scope, atMs: number | undefined, { includesUncertain }: Choices): string[] | undefined {
+  if (atMs === undefined || session.value?.s3User || ('names' in scope && scope.names !== 'all')) return undefined
+  const root = 'key' in scope ? option('object', scope.key) : option('prefix', scope.prefix)
+  const words = ['bucket', 'restore', '--bucket', scope.bucket, ...root, '--at', new Date(atMs).toISOString()]
+  return includesUncertain ? [...words, '--include-uncertain'] : words
+}
+
 export function RestoreDialog({ scope, onClose, ...props }: Props) {
   const [atMs, setAtMs] = useState(props.atMs)
   const [choices, choose] = useState<Choices>({ includesUncertain: false, earlier: 0 })
@@ -156,6 +175,7 @@ export function RestoreDialog({ scope, onClose, ...props }: Props) {
   useEffect(() => changed, [])
   const goal = atMs === undefined ? { deleted: choices.earlier > 0 ? 'all' : 'latest' } : { at: atMs }
   const options = { ...goal, uncertain: choices.includesUncertain }
+  const words = commandOf(scope, atMs, choices)
   function undo(undoMs: number): void {
     setAtMs(undoMs)
     choose({ ...choices, earlier: 0 })
@@ -186,6 +206,7 @@ export function RestoreDialog({ scope, onClose, ...props }: Props) {
           onConfirm={(id) => setConfirmed({ id, attempt: 0 })}
         />
       )}
+      {words && !confirmed && <Equivalent to={[{ words }]} />}
     </Dialog>
   )
 }

@@ -24,6 +24,8 @@ interface Place {
   readonly chosen?: string | undefined
 }
 
+/** The field omits zero seconds. Any other spelling would reset it while the user types. */
+const fieldValueOf = (ms: number): string => formatDate(ms).replace(' ', 'T').replace(/:00$/, '')
 const queryOf = ({ bucket, prefix, chosen }: Place) => (chosen ? { bucket, key: chosen } : { bucket, prefix })
 
 /** The control that opens the view. It starts at the present, where the user sees a familiar state. */
@@ -69,7 +71,7 @@ function TimeBar({ place, atMs }: { place: Place; atMs: number | undefined }) {
           type="datetime-local"
           step={1}
           max="9999-12-31T23:59:59"
-          value={atMs === undefined ? '' : formatDate(atMs).replace(' ', 'T')}
+          value={atMs === undefined ? '' : fieldValueOf(atMs)}
           onChange={(event) => pick(event.currentTarget)}
         />
       </Field>
@@ -107,7 +109,7 @@ function PastContents({ place: { bucket, prefix, chosen }, atMs }: { place: Plac
         <Table
           label={text.contents}
           columns={columns}
-          rows={entries}
+          rows={entries.toSorted((a, b) => Number(b.kind === 'folder') - Number(a.kind === 'folder'))}
           rowKey={({ name }) => name}
           empty={search ? text.noMatch : chosen ? restoreText.wasAbsent : restoreText.wasEmpty}
         />

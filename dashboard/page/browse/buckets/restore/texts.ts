@@ -7,7 +7,7 @@ export const restoreText = texts(
     time: 'As it was at',
     present: 'Back to the present',
     invalidTime: (value: string) => `The address has the invalid time “${value}”. Choose a time.`,
-    ago: ['10 minutes ago', '1 hour ago', '1 day ago'],
+    ago: ['10 min ago', '1 hour ago', '1 day ago'],
     wasEmpty: 'This folder was empty or did not exist at that time.',
     wasAbsent: 'This object did not exist at that time.',
     preview: 'Restore this state…',
@@ -17,7 +17,7 @@ export const restoreText = texts(
     comparing: 'Comparing the versions…',
     restoring: 'Restoring… Keep this tab open.',
     nothing: 'There is nothing to restore.',
-    onlyAdds: (size: string) => `The restore copies ${size}. It keeps all current versions, so you can undo it.`,
+    onlyAdds: (size: string) => `All current versions are kept, so you can undo this. Data to copy: ${size}.`,
     planned: { returned: 'Will return', changed: 'Will change back', removed: 'Will disappear' },
     outcomes: {
       returned: 'Returned',
@@ -70,7 +70,7 @@ export const restoreText = texts(
     comparing: '正在比较各版本…',
     restoring: '正在恢复…请保持此标签页打开。',
     nothing: '没有可恢复的内容。',
-    onlyAdds: (size) => `恢复将复制 ${size}。所有当前版本都会保留，因此可以撤销。`,
+    onlyAdds: (size) => `所有当前版本都会保留，因此可以撤销。需复制的数据：${size}。`,
     planned: { returned: '将找回', changed: '将还原', removed: '将消失' },
     outcomes: {
       returned: '已找回',

@@ -1,18 +1,24 @@
 // The current copy, move or deletion of a selection. It keeps running while other views are shown, and stops with the tab.
 import { signal } from '@preact/signals'
 import { type BatchAction, type BatchProgress, NO_PROGRESS, type Selection } from '../../../../contract/browse.ts'
-import { type Query, request, route, session } from '../../../kit/mod.ts'
+import { notify, type Query, request, route, session } from '../../../kit/mod.ts'
 import { changed } from '../../item.ts'
 import { eventsOf } from '../../parts/events.ts'
 import { selectionText } from './texts.ts'
 
 export interface Batch extends BatchProgress {
   readonly action: BatchAction
+  readonly bucket: string
   readonly attempt: AbortController
 }
 
 export const batch = signal<Batch>()
 const isRunning = (): boolean => batch.peek()?.isOver === false
+
+export const stateOf = ({ isOver, error, problems }: Batch) =>
+  !isOver ? 'running' : error || problems.length > 0 ? 'incomplete' : 'complete'
+/** A finished batch is shown only in its own bucket. */
+export const isShown = ({ isOver, bucket }: Batch): boolean => !isOver || route.value.params.get('bucket') === bucket
 
 addEventListener('beforeunload', (event) => {
   if (isRunning()) event.preventDefault()
@@ -21,10 +27,6 @@ addEventListener('beforeunload', (event) => {
 session.subscribe(() => {
   batch.peek()?.attempt.abort()
   batch.value = undefined
-})
-// A result belongs to the place where it was seen. A batch that ends elsewhere stays until the user moves on.
-route.subscribe(() => {
-  if (!isRunning()) batch.value = undefined
 })
 
 function update(change: Partial<BatchProgress>): void {
@@ -41,7 +43,7 @@ export async function startBatch(action: BatchAction, { names, ...folder }: Sele
   if (isRunning()) throw new Error(selectionText.busy)
   const attempt = new AbortController()
   const init = { method: 'POST', body: JSON.stringify({ names }), signal: attempt.signal }
-  batch.value = { ...NO_PROGRESS, action, attempt }
+  batch.value = { ...NO_PROGRESS, action, bucket: folder.bucket, attempt }
   const response = await request('browse/buckets/batch', { ...folder, ...options, action }, init).catch((error) => {
     batch.value = undefined
     throw error
@@ -52,5 +54,8 @@ export async function startBatch(action: BatchAction, { names, ...folder }: Sele
       // This has no effect if the server has reported the end.
       update({ isOver: true, error: selectionText.interrupted })
       changed()
+      const ended = batch.peek()
+      if (ended && !isShown(ended))
+        notify(`${selectionText.actions[action]}: ${selectionText.states[stateOf(ended)]}`, stateOf(ended) === 'complete' ? 'ok' : 'error')
     })
 }

@@ -2,7 +2,7 @@
 import { Badge, Card, formatBytes, formatNumber, Notice } from '../../../kit/mod.ts'
 import { Name } from '../../parts/name.tsx'
 import { text } from '../../texts.ts'
-import { type Batch, batch } from './batch.ts'
+import { type Batch, batch, isShown, stateOf } from './batch.ts'
 import { selectionText } from './texts.ts'
 
 const tones = { running: 'info', complete: 'ok', incomplete: 'warn' } as const
@@ -21,9 +21,9 @@ const countsOf = ({ action, done, bytes, skipped, failed }: Batch): string =>
 export const focusBatchCard = (): void => void requestAnimationFrame(() => document.getElementById('browse-batch')?.focus())
 
 export function BatchCard() {
-  if (!batch.value) return null
+  if (!batch.value || !isShown(batch.value)) return null
   const { action, attempt, isOver, error, problems, skipped, failed } = batch.value
-  const state = !isOver ? 'running' : error || problems.length > 0 ? 'incomplete' : 'complete'
+  const state = stateOf(batch.value)
   const actions = (
     <>
       <output id="browse-batch" class="row muted" tabIndex={-1} aria-busy={!isOver}>

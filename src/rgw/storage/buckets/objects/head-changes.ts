@@ -18,7 +18,7 @@ import type { Insertion, RemoveOptions, RemoveResult, StoredHead, Versions } fro
 import { type ExpectedHead, HeadWriter } from './head-writer.ts'
 
 /** Called with the head that a change would replace. Throws S3Error to refuse the change. */
-export type HeadCondition = (current: Head | undefined) => void
+export type HeadCondition = (current: Head | undefined, latestId?: string) => void
 
 interface Given {
   readonly index: BucketIndex

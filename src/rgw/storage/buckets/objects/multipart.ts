@@ -334,9 +334,9 @@ export class Multipart {
       blind: false,
       uploadId,
       lock: lock ?? undefined,
-      condition: (current) => {
+      condition: (current, latestId) => {
         if (current?.uploadId === uploadId) throw new AlreadyCompleteError()
-        condition?.(current)
+        condition?.(current, latestId)
       },
     })
     if (refused !== undefined && !(refused instanceof AlreadyCompleteError)) throw refused

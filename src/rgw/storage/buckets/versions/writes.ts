@@ -40,7 +40,9 @@ const ATTEMPTS = 50
 
 /** `seen` is a recent read of the key's history. `bypass` bypasses governance mode. `head` belongs to the version that is added. */
 type HistoryLookup = HistoryQuery & { readonly seen?: Promise<History>; readonly bypass?: boolean; readonly head?: Head }
-type Condition = ((current: Head | undefined) => void) | undefined
+/** `latestId` is the ID of the key's latest version or delete marker, or '' if it has none. */
+type Condition = ((current: Head | undefined, latestId?: string) => void) | undefined
+const latestIdOf = ({ newest: [latest] }: History): string => (latest ? clientVersionId(latest) : '')
 
 /** Adds an imported version to a history (objects/imports.ts). `decide` throws to refuse it. */
 export type Insertion = HistoryQuery & { readonly decide: (now: History) => HistoryChange }
@@ -126,7 +128,7 @@ export class Versions {
         if (imported) return imported.decide(now)
         const uploaded = await this.#uploadedHead(bucket, key, now, uploadId)
         if (uploaded) condition?.(uploaded)
-        else if (condition) condition(await this.#currentHead(bucket, key, now))
+        else if (condition) condition(await this.#currentHead(bucket, key, now), latestIdOf(now))
         const version = { isNull, uploadId, entry: entryOf(head), lock }
         return { add: { tag: head.tag, version }, remove: isNull ? now.nullVersion : undefined }
       })
@@ -178,7 +180,7 @@ export class Versions {
       const query = { id: versionId === 'null' ? undefined : versionId, bypass }
       const made = await this.#change(bucket, key, pending, query, async (now) => {
         if (versionId === undefined) {
-          condition?.(await this.#currentHead(bucket, key, now))
+          condition?.(await this.#currentHead(bucket, key, now), latestIdOf(now))
           const entry = { mtimeMs: this.#context.env.clock.now(), owner }
           const replication = isExpiry && this.#context.pools.format.isOpen ? { expiry: true } : undefined
           return {
@@ -188,7 +190,7 @@ export class Versions {
         }
         removed = versionId === 'null' ? now.nullVersion : now.named
         check?.(removed, now.newest)
-        condition?.(removed && (await this.#currentHead(bucket, key, { ...now, newest: [removed] })))
+        condition?.(removed && (await this.#currentHead(bucket, key, { ...now, newest: [removed] })), latestIdOf(now))
         const notes = removed?.marker && !isLocal ? this.#replication.removalNotes(bucket, key, removed) : undefined
         return removed && { remove: removed, notes }
       })
