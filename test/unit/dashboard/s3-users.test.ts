@@ -83,7 +83,7 @@ describe('the session of an S3 user', () => {
 
   test("no route that it may call reaches another user's bucket or key", async () => {
     const adminKey = await ok<NewKey>(admin, 'POST /s3/keys?bucket=private&access=read-only')
-    const query = `bucket=private&key=a&prefix=a/&id=a&size=1&search=a&action=delete&status=Enabled&method=GET&seconds=60&access=read-only&level=write&mode=GOVERNANCE&accessKey=${adminKey.accessKey}`
+    const query = `bucket=private&key=a&prefix=a/&id=a&size=1&search=a&at=1&action=delete&status=Enabled&method=GET&seconds=60&access=read-only&level=write&mode=GOVERNANCE&accessKey=${adminKey.accessKey}`
     const others: Record<string, number> = {}
     for (const line of s3UserRoutes) {
       const response = await send(
@@ -106,8 +106,9 @@ describe('the session of an S3 user', () => {
       // public-access.scaled.test.ts sends valid requests to this route.
       'POST api/browse/buckets/public-marks': 400,
       'GET api/browse/buckets/archive': 404,
-      // Its stream reports the refusal.
+      // Their streams report the refusal.
       'POST api/browse/buckets/batch': 200,
+      'POST api/browse/buckets/past': 200,
       'POST api/browse/buckets/link': 200,
       // identities.long.test.ts sends valid requests to these routes.
       'GET api/identities/actions': 200,

@@ -1,7 +1,6 @@
 // The routes that show a folder as it was, and that preview and restore an earlier state (src/s3/restore), with the caller's own key.
 import { clearInterval, setInterval } from 'node:timers'
 import { SepiolaError } from '../../../../src/base/mod.ts'
-import { timeAndRandom } from '../../../../src/env/node/mod.ts'
 import {
   type BucketAccess,
   type Goal,
@@ -78,7 +77,7 @@ async function stream(access: BucketAccess, call: Call, request: RestoreRequest)
   const events = eventStream(call)
   const report = (): void => events.send('progress', { ...progress, keys: progress.keys.splice(0) })
   const onKey = (result: KeyResult): void => void (++progress.counts[result.outcome] <= NAMED_MAX && progress.keys.push(result))
-  const run = { ...access, clock: timeAndRandom.clock, onKey }
+  const run = { ...access, clock: Date, onKey }
   const timer = setInterval(report, REPORT_EVERY_MS)
   try {
     const confirm = call.query.get('confirm')

@@ -18,7 +18,6 @@ import { changed, option } from '../../item.ts'
 import { Name } from '../../parts/name.tsx'
 import { text } from '../../texts.ts'
 import { folderOf } from '../s3.ts'
-import { selectionText, summaryOf } from '../selection/texts.ts'
 import { type Scope, useRun } from './run.ts'
 import { restoreText } from './texts.ts'
 
@@ -26,6 +25,8 @@ const TONES: Partial<Record<Outcome, Tone>> = { returned: 'ok', changed: 'info',
 
 interface Props {
   readonly scope: Scope
+  /** Describes the scope. */
+  readonly name: string
   /** Without a time, the deleted files of the scope return. */
   readonly atMs?: number
   /** @param hasRestored whether a restore has finished. */
@@ -58,7 +59,7 @@ function Outcomes({ scope, of: { counts, keys }, isPreview }: { scope: Scope; of
                   {(error || gap) && <small>{error ?? (gap && restoreText.gaps[gap])}</small>}
                 </li>
               ))}
-            {counts[outcome] > NAMED_MAX && <li class="muted">{selectionText.andMore(counts[outcome] - NAMED_MAX)}</li>}
+            {counts[outcome] > NAMED_MAX && <li class="muted">{restoreText.more(formatNumber(counts[outcome] - NAMED_MAX))}</li>}
           </ul>
         </details>
       ))}
@@ -154,11 +155,6 @@ function Restore(
   )
 }
 
-function nameOf(scope: Scope): string {
-  if ('key' in scope) return `${scope.bucket}/${scope.key}`
-  return scope.names === 'all' ? `${scope.bucket}/${scope.prefix}` : summaryOf(scope)
-}
-
 /** Returns the command that previews the same restore, if there is one. It needs the server's folder, which an S3 user lacks. */
 function commandOf(scope: Scope, atMs: number | undefined, { includesUncertain }: Choices): string[] | undefined {
   if (atMs === undefined || session.value?.s3User || ('names' in scope && scope.names !== 'all')) return undefined
@@ -167,7 +163,7 @@ function commandOf(scope: Scope, atMs: number | undefined, { includesUncertain }
   return includesUncertain ? [...words, '--include-uncertain'] : words
 }
 
-export function RestoreDialog({ scope, onClose, ...props }: Props) {
+export function RestoreDialog({ scope, name, onClose, ...props }: Props) {
   const [atMs, setAtMs] = useState(props.atMs)
   const [choices, choose] = useState<Choices>({ includesUncertain: false, earlier: 0 })
   const [confirmed, setConfirmed] = useState<{ readonly id: string; readonly attempt: number }>()
@@ -184,7 +180,7 @@ export function RestoreDialog({ scope, onClose, ...props }: Props) {
   return (
     <Dialog title={restoreText.restore} onClose={() => onClose(false)}>
       <strong>
-        <Name of={atMs === undefined ? nameOf(scope) : restoreText.toTime(nameOf(scope), formatDate(atMs))} />
+        <Name of={atMs === undefined ? name : restoreText.toTime(name, formatDate(atMs))} />
       </strong>
       {confirmed ? (
         <Restore

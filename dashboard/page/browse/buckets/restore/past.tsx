@@ -88,7 +88,12 @@ function TimeBar({ place, atMs }: { place: Place; atMs: number | undefined }) {
         </button>
       )}
       {isRestoring && (
-        <RestoreDialog scope={chosen ? { bucket, key: chosen } : { bucket, prefix, names: 'all' }} atMs={atMs} onClose={close} />
+        <RestoreDialog
+          name={`${bucket}/${chosen ?? prefix}`}
+          scope={chosen ? { bucket, key: chosen } : { bucket, prefix, names: 'all' }}
+          atMs={atMs}
+          onClose={close}
+        />
       )}
     </div>
   )

@@ -10,7 +10,7 @@ import { restoreText } from '../restore/texts.ts'
 import { can } from '../rights/rights.tsx'
 import { BatchButton } from './dialog.tsx'
 import { DownloadButton } from './download.tsx'
-import { selectionText } from './texts.ts'
+import { selectionText, summaryOf } from './texts.ts'
 
 const NEEDS = { copy: ['read'], move: ['read', 'delete'], delete: ['delete'] } as const
 
@@ -50,7 +50,7 @@ function RestoreButton({ selection, onRestored }: { selection: Selection; onRest
       <button type="button" class="primary" aria-haspopup="dialog" onClick={() => setOpen(true)}>
         {restoreText.restoreDeleted}
       </button>
-      {isOpen && <RestoreDialog scope={selection} onClose={close} />}
+      {isOpen && <RestoreDialog name={summaryOf(selection)} scope={selection} onClose={close} />}
     </>
   )
 }
