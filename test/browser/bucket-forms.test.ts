@@ -191,6 +191,14 @@ describe.skipIf(!hasChromium)("the forms of a server's console", () => {
     expect((await s3.getBucketVersioning({ Bucket: 'photos' })).Status).toBeUndefined()
   })
 
+  test('the equivalent commands are hidden until one click shows them', async () => {
+    expect(await tab.page.locator('.command').count()).toBe(0)
+    await button('Show shell commands').click()
+    await tab.page.getByText(`aws --endpoint-url ${server.API} s3api put-bucket-versioning --bucket drafts`).waitFor()
+    await isAccessible()
+    await button('Show shell commands').click()
+  })
+
   test("a sample policy is not saved with its placeholder, in a bucket's editor or as a named policy", async () => {
     await button('Edit policy').click()
     await button('+ Read access for a user').click()

@@ -1,4 +1,5 @@
 // The groups view: each group with its members and policies. #/groups?name=NAME
+import { option } from '../browse/item.ts'
 import { Card, go, Loaded } from '../kit/mod.ts'
 import { SelectionCards } from '../manage/selection.tsx'
 import { change, membership, type Status, step, useRead } from './calls.ts'
@@ -52,7 +53,8 @@ const newGroup = (taken: readonly string[]) => (
     submit={text.create}
     class="primary"
     inputs={{ name: { label: text.name, taken } }}
-    steps={({ name }) => [membership(true, name)]}
+    // mc cannot create a group without members.
+    steps={({ name }) => [{ ...membership(true, name), program: 'aws', words: ['iam', 'create-group', ...option('group-name', name)] }]}
     onDone={({ name }) => go('groups', { name })}
   />
 )

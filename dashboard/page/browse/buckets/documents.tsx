@@ -82,7 +82,7 @@ function JsonEditor({ bucket, name, stored, close, describe }: EditorProps & { d
   )
 }
 
-function Rules({ name, ...props }: EditorProps & { name: keyof typeof kinds }) {
+function Rules({ name, isStale, ...props }: EditorProps & { name: keyof typeof kinds; isStale: boolean }) {
   const { bucket, stored } = props
   const kind = kinds[name]
   const [isJson, setJson] = useState(false)
@@ -93,7 +93,7 @@ function Rules({ name, ...props }: EditorProps & { name: keyof typeof kinds }) {
     setDocument(bucket, name, rules.length > 0 ? JSON.stringify({ ...parsed(stored), [kind.list]: rules }) : '', stored)
   if (isJson) return <JsonEditor {...props} name={name} describe={describe} />
   const rules = itemsOf(stored, name) as Rule[]
-  return <RulesEditor kind={kind} none={rulesText.none[name]} rules={rules} describe={describe} save={save} onJson={() => setJson(true)} />
+  return <RulesEditor {...{ kind, rules, isStale, describe, save }} none={rulesText.none[name]} onJson={() => setJson(true)} />
 }
 
 export function DocumentSection({ bucket, name }: Props) {
@@ -116,7 +116,11 @@ export function DocumentSection({ bucket, name }: Props) {
     </button>
   )
   const editor = (stored: string) =>
-    name === 'policy' ? <JsonEditor {...{ bucket, name, stored, close }} /> : <Rules {...{ bucket, name, stored, close }} />
+    name === 'policy' ? (
+      <JsonEditor {...{ bucket, name, stored, close }} />
+    ) : (
+      <Rules {...{ bucket, name, stored, close }} isStale={fetched.isLoading} />
+    )
   return (
     <Setting title={text.titles[name]} state={state} control={control}>
       {fetched.error && !isOpen && <Loaded from={fetched}>{editor}</Loaded>}

@@ -16,7 +16,7 @@ const text = texts(
     days: 'Lock each new version for (days)',
     daysHint: 'If this is empty, only the versions for which a client requests a lock are locked.',
     mode: 'Who can remove a lock early',
-    modes: { GOVERNANCE: 'Users with the bypass permission (governance)', COMPLIANCE: 'Nobody, not even the root user (compliance)' },
+    modes: { GOVERNANCE: 'Privileged users (governance)', COMPLIANCE: 'Nobody, not even root (compliance)' },
     quota: 'Quota',
     quotaHint: 'The maximum size, such as 500M or 10G. If this is empty, there is no limit.',
     steps: {
@@ -55,7 +55,7 @@ type Name = 'bucket' | 'versioning' | 'lock' | 'days' | 'mode' | 'quota'
 function stepsOf({ bucket, versioning, lock, days, mode, quota }: Values<Name>): Step[] {
   const put = (route: string, query: object) => () => request(`browse/buckets/${route}`, { bucket, ...query }, { method: 'PUT' })
   const creation: Step = {
-    ...(lock ? aws('s3api', 'create-bucket', '--bucket', bucket, '--object-lock-enabled-for-bucket') : aws('s3', 'mb', `s3://${bucket}`)),
+    ...aws('s3api', 'create-bucket', '--bucket', bucket, ...(lock ? ['--object-lock-enabled-for-bucket'] : [])),
     what: text.steps.create(bucket),
     isOnce: true,
     perform: () => put('bucket', { lock: lock !== '', isNew: true })().then(changed),
@@ -81,7 +81,7 @@ export const NewBucket = () => (
     class="primary"
     inputs={{
       bucket: { label: text.name, hint: s3Text.nameRule, pattern: '[a-z0-9][a-z0-9.\\-]{1,61}[a-z0-9]' },
-      versioning: { label: text.versioning, hint: text.versioningHint, isFlag: true, isShown: ({ lock }) => !lock },
+      versioning: { label: text.versioning, hint: text.versioningHint, isFlag: true },
       lock: { label: text.lock, hint: text.lockHint, isFlag: true },
       days: { label: text.days, hint: text.daysHint, range: [1, LOCK_DAYS_MAX], isOptional: true, isShown: ({ lock }) => lock !== '' },
       mode: { label: text.mode, first: 'GOVERNANCE', choices: text.modes, isShown: ({ lock, days }) => lock !== '' && days !== '' },

@@ -1,5 +1,6 @@
 // The routes of a bucket's "Public" mark and its switch. The gateway's own code decides what anonymous callers can do. The switch reads and
 // writes the policy through S3 with the caller's key, and changes only the statements that admit anonymous callers.
+import { setImmediate } from 'node:timers/promises'
 import { utf8 } from '../../../../src/base/mod.ts'
 import {
   type AdminCall,
@@ -39,13 +40,20 @@ async function marksOf(host: ClusterHost, call: Call): Promise<PublicMark[]> {
   return withCaller(host, call, async (caller) => {
     const { store, user, requester } = caller
     const anyone = await anonymousAt(store, gateway)
-    async function markOf(name: string): Promise<PublicMark> {
-      const bucket = await bucketNamed(caller, name)
+    async function markOf(bucket: Bucket, name: string): Promise<PublicMark> {
       if (call.userKey && !hasAnyAccess(store, { ...gateway, user, requester }, bucket))
-        throw new HttpError(403, `you have no access to the bucket '${name}'`)
+        return { error: `you have no access to the bucket '${name}'` }
       return publicAccessOf(store, anyone, bucket)
     }
-    return Promise.all(names.map((name) => markOf(name).catch((error) => ({ error: refusalOf(error).refusal.error }))))
+    const unknown = (error: unknown) => ({ error: refusalOf(error).refusal.error })
+    const found = await Promise.all(names.map((name) => bucketNamed(caller, name).catch(unknown)))
+    const marks: PublicMark[] = []
+    for (const [at, bucket] of found.entries()) {
+      marks.push('error' in bucket ? bucket : await markOf(bucket, names[at] ?? '').catch(unknown))
+      // A large policy takes a while, and a server's gateway shares this thread.
+      await setImmediate()
+    }
+    return marks
   })
 }
 

@@ -1,5 +1,5 @@
 // The editor of a bucket's lifecycle rules or CORS rules: a list of sentences, and a form for one rule. Each change is saved at once.
-import { useState } from 'preact/hooks'
+import { useEffect, useRef, useState } from 'preact/hooks'
 import { editedRule, type Rule } from '../../../../contract/rule-forms.ts'
 import { Action, Notice, type Step } from '../../../kit/mod.ts'
 import { Form, type Values } from '../../../manage/form.tsx'
@@ -11,6 +11,8 @@ interface Props {
   readonly kind: RuleKind
   readonly none: string
   readonly rules: readonly Rule[]
+  /** The rules are being read again after a change, so an edit would start from an old document. */
+  readonly isStale: boolean
   describe(rule: Rule): string
   /** Returns the step that replaces `rules`. */
   save(rules: readonly Rule[]): Step
@@ -42,6 +44,11 @@ function RuleForm({ at, onDone, ...props }: Props & { at: number; onDone(): void
 export function RulesEditor(props: Props) {
   const { rules, describe, save } = props
   const [editing, setEditing] = useState<number>()
+  const add = useRef<HTMLButtonElement>(null)
+  // The button that had the focus has been removed.
+  useEffect(() => {
+    if (document.activeElement === document.body) add.current?.focus()
+  }, [props.isStale])
   const toList = (): void => {
     setEditing(undefined)
     changed()
@@ -58,7 +65,7 @@ export function RulesEditor(props: Props) {
       </>
     )
   return (
-    <>
+    <fieldset class="stack" disabled={props.isStale}>
       {rules.length === 0 && <p class="muted">{props.none}</p>}
       {rules.length > 0 && (
         <ul class="browse-versions">
@@ -76,13 +83,13 @@ export function RulesEditor(props: Props) {
         </ul>
       )}
       <div class="row">
-        <button type="button" class="primary" onClick={() => setEditing(rules.length)}>
+        <button ref={add} type="button" class="primary" onClick={() => setEditing(rules.length)}>
           {text.add}
         </button>
         <button type="button" class="quiet" onClick={props.onJson}>
           {text.asJson}
         </button>
       </div>
-    </>
+    </fieldset>
   )
 }
