@@ -55,6 +55,7 @@ const uses: Readonly<Record<string, Use>> = {
 }
 /** "file: use" -> why it is right there. */
 const exceptions: Readonly<Record<string, string>> = {
+  'dashboard/contract/printed-commands.ts: paths of the system': "the path is only printed, in a command for the reader's POSIX shell",
   'src/cli/common/file-tree.ts: syncs and renames': "it recreates a user's symbolic link, whose target is only text to it",
   'src/rbd/nbd/server.ts: Unix sockets': 'its caller names the socket, or the pipe on Windows',
   'src/datadir/ceph-conf/monitors.ts: paths of the system': 'Ceph searches the domains in resolv.conf, and a missing file is skipped',

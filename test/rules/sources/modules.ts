@@ -143,6 +143,7 @@ export const modules: Readonly<Record<string, Module>> = {
     publicFiles: [
       'access/accounts.ts',
       'access/explanation.ts',
+      'access/public-access.ts',
       'access/openid.ts',
       'access/policies/duplicate-keys.ts',
       'api/minio/encrypted-body.ts',
