@@ -28,6 +28,7 @@ import { disown, own } from '../src/datadir/owner-process.ts'
 import { freeSpaceToStart } from '../src/datadir/reserves.ts'
 import { anchor, createNodeEnv, keepCompiledCode } from '../src/env/node/mod.ts'
 import { KeepAlive, type Rados } from '../src/librados/mod.ts'
+import type { RequestRecord } from '../src/rgw/mod.ts'
 import { abortable, cleanUp, killArguments } from './abortable.ts'
 import { cutLink, healLink, type LinkHost, partitionNetwork } from './change-links.ts'
 import { type ClusterClock, MovableClock } from './clock/clock.ts'
@@ -58,6 +59,7 @@ import { awaitMonitor } from './provision/monitors.ts'
 import type { OsdPlace } from './provision/osds.ts'
 import { type PreparedCluster, prepare, rollBackStart } from './provision/prepare.ts'
 import { rebuildMonitor } from './provision/rebuild-monitor.ts'
+import { RecordedRequests } from './recorded-requests.ts'
 import { type S3Access, s3Access } from './s3.ts'
 import type { SeedsOptions, SimulatedRun, Simulation, SimulationOptions } from './simulation/types.ts'
 import { SnapshotManager } from './snapshots/snapshot-manager.ts'
@@ -108,6 +110,7 @@ export class Cluster implements AsyncDisposable {
   readonly #clock: MovableClock | undefined
   readonly #connections: Connections
   readonly #snapshots: SnapshotManager
+  readonly #requests: RecordedRequests
   #dashboard: RunningDashboard | undefined
   /** Aborts daemons that are still starting when the cluster is stopped. */
   readonly #shutdown = new AbortController()
@@ -132,9 +135,11 @@ export class Cluster implements AsyncDisposable {
     const clock = this.mode === 'inline' ? new MovableClock(env, options.now ?? (() => Date.now()), () => dueWork(this.#runner)) : undefined
     this.#keepAlive = keepAlive
     this.#clock = clock
+    this.#requests = new RecordedRequests(options.recordRequests)
     const listeners: InlineListeners = {
       onFatal: (name, error) => log.error({ daemon: name, err: error.message }, 'daemon failed'),
       onEvent: options.onS3Event,
+      onRequest: this.#requests.add,
       beforeRequest: () => {
         keepAlive.touch()
         return clock?.moving
@@ -395,7 +400,7 @@ export class Cluster implements AsyncDisposable {
    */
   async restore(state: ClusterState | string, options?: AbortOptions): Promise<void> {
     const { signal } = checkDestructiveOptions(literalOptions(options), { signal: 'signal' })
-    return this.#call({ signal }, () => this.#snapshots.restore(state, undefined, signal))
+    return this.#call({ signal }, () => this.#snapshots.restore(state, undefined, signal).then(() => this.#requests.clear()))
   }
 
   /**
@@ -407,7 +412,21 @@ export class Cluster implements AsyncDisposable {
     const given = literalOptions(options)
     refuseKeys(given, ['keep'], 'reset() deletes everything that the cluster did not start with')
     const { signal } = checkDestructiveOptions(given, { signal: 'signal' })
-    return this.#call({ signal }, () => this.#snapshots.reset(signal))
+    return this.#call({ signal }, () => this.#snapshots.reset(signal).then(() => this.#requests.clear()))
+  }
+
+  /**
+   * Returns the requests that the S3 gateways have answered since the start, or since the last `reset`, `restore` or `clearRequests`, in the
+   * order of their responses. It needs the option `recordRequests`, which the test fixtures set.
+   * @throws SepiolaError EINVAL without that option, or E2BIG after more than 50,000 requests.
+   */
+  requests(options?: AbortOptions): Promise<RequestRecord[]> {
+    return abortable(options, () => this.#requests.list())
+  }
+
+  /** Empties the list of `requests`, and changes nothing else. */
+  clearRequests(options?: AbortOptions): Promise<void> {
+    return abortable(options, () => this.#requests.clear())
   }
 
   /** Returns the name, pid and state of each daemon. */

@@ -25,6 +25,8 @@ export const CONTROLLED = [
   'waitForClean',
   'waitForHealth',
   'status',
+  'requests',
+  'clearRequests',
 ] as const
 const BODY_BYTES_MAX = 1 << 20
 

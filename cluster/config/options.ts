@@ -16,7 +16,7 @@ import {
 } from '../../src/base/mod.ts'
 import type { ObjectClass } from '../../src/osd/mod.ts'
 import type { OpenIdProvider } from '../../src/rgw/access/openid.ts'
-import type { S3EventListener } from '../../src/rgw/mod.ts'
+import type { RgwOptions, S3EventListener } from '../../src/rgw/mod.ts'
 import type { ClusterState } from '../state-file/cluster-state.ts'
 import type { TlsChoice } from './tls-settings.ts'
 import type { Topology } from './topology.ts'
@@ -103,6 +103,10 @@ export interface ClusterOptions {
   s3AnyCredentials?: boolean | 'everywhere'
   /** Notification targets that receive events in MinIO's format. Bucket notifications name them as arn:minio:sqs::ID:webhook. */
   s3Webhooks?: readonly { readonly id: string; readonly endpoint: string; readonly authToken?: string | undefined }[]
+  /** The receivers of a record of each S3 request, in the format of MinIO's audit log. */
+  s3AuditWebhooks?: RgwOptions['auditWebhooks']
+  /** Whether a gateway's log has a line for every request. Default: only for changes of rights, refusals and errors. */
+  s3LogRequests?: boolean
   /** The anonymous access that buckets of the `buckets` option receive when they are created, as `mc anonymous set` grants it. */
   publicBuckets?: Readonly<Record<string, 'download' | 'upload' | 'public'>>
   /** The names of buckets to create at each startup if they are missing. The admin user owns them. */
@@ -121,6 +125,8 @@ export interface ClusterOptions {
    * requires 'inline' mode. In 'processes' mode, use bucket notifications with a topic.
    */
   onS3Event?: S3EventListener
+  /** Whether `cluster.requests()` can list the S3 requests. It requires 'inline' mode. Default: true for the test fixtures, otherwise false. */
+  recordRequests?: boolean
   /** Serves the web dashboard and /metrics. See `cluster.dashboard` for the URL and password. Default: false. */
   dashboard?: boolean | DashboardOptions
   /** Configuration options for all daemons, by their Ceph names, such as `{ osd_max_backfills: 1 }`. */

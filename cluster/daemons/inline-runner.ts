@@ -64,7 +64,7 @@ interface InlineDaemon {
 }
 
 /** Callbacks through which in-process daemons notify the program that started them. */
-export interface InlineListeners extends Pick<InlineParts, 'onEvent' | 'beforeRequest'> {
+export interface InlineListeners extends Pick<InlineParts, 'onEvent' | 'onRequest' | 'beforeRequest'> {
   onFatal(name: string, error: Error): void
 }
 
@@ -145,11 +145,11 @@ export function inlineRunner(
       stores.set(name, kv)
       return kv
     }
-    const { onEvent, beforeRequest } = listeners
+    const { onEvent, onRequest, beforeRequest } = listeners
     const image = firstData.get(name)?.image
     firstData.delete(name)
     leftLoans[name] ??= []
-    return hostDaemon({ ...env, network, kv: { open } }, hosting, { onEvent, beforeRequest, image, leftLoans: leftLoans[name] })
+    return hostDaemon({ ...env, network, kv: { open } }, hosting, { onEvent, onRequest, beforeRequest, image, leftLoans: leftLoans[name] })
   }
   const setPaused = async (name: string, isPaused: boolean): Promise<void> => {
     const daemon = held(name)

@@ -32,7 +32,7 @@ import type { RunningDaemon } from './running-daemon.ts'
 import { trackMonitorsAsClient, trackMonitorsAsMonitor } from './track-monitors.ts'
 
 /** Additional settings for an in-process daemon. */
-export interface InlineParts extends Pick<RgwOptions, 'onEvent' | 'beforeRequest' | 'givenUp'> {
+export interface InlineParts extends Pick<RgwOptions, 'onEvent' | 'onRequest' | 'beforeRequest' | 'givenUp'> {
   /** The initial data of an OSD with the memory store. */
   readonly image?: DiskImage | undefined
   /** @internal Lets a gateway's transfers outlast a restart of this OSD. */
@@ -246,7 +246,7 @@ function blockFilesOf(dir: string, first: ClusterLayout): { get(osd: number): st
 
 async function runGateway(context: StartContext): Promise<RunningDaemon> {
   const { env, dir, layout, daemon, onFatal, parts, memory, options, log } = context
-  const { notice, onConnected, threads, onEvent, beforeRequest, whilePaused, givenUp, front } = parts
+  const { notice, onConnected, threads, onEvent, onRequest, beforeRequest, whilePaused, givenUp, front } = parts
   const self = layout.rgws.find((r) => r.id === daemon.id)
   if (!self) throw new SepiolaError('ENOENT', `${daemon.name} does not exist in this cluster`)
   const { gatewayOptionsOf } = await import('../config/settings/saved.ts')
@@ -269,6 +269,9 @@ async function runGateway(context: StartContext): Promise<RunningDaemon> {
     limits,
     whilePaused,
     threads,
+    name: daemon.name,
+    isServer: notice !== undefined,
+    onRequest,
   }
   const name = `client.rgw.${daemon.id}`
   if (notice && !parts.front) {
@@ -299,7 +302,6 @@ async function runGateway(context: StartContext): Promise<RunningDaemon> {
   const rgw = await startRgw({
     ...ofFront,
     rados,
-    name: daemon.name,
     options,
     tracer,
     ...computedS3Settings(layout, self.host),

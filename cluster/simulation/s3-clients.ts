@@ -39,6 +39,8 @@ export function sdkSettings(link: S3Link, driver: Driver, random: Random): Simul
           return outcome
         }
         const body = await bytesOf(request.body)
+        // The SDK leaves the length of an empty body to Node's HTTP client.
+        if (body.length === 0 && (request.method === 'PUT' || request.method === 'POST')) headers['content-length'] ??= '0'
         const answer = await link.send({ method: request.method, url: targetOf(request), headers, body, signal }).catch((error: Error) => {
           throw signal?.aborted ? Object.assign(new Error('Request aborted', { cause: error }), { name: 'AbortError' }) : known(error)
         })

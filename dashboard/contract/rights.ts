@@ -19,6 +19,7 @@ export const rightActions = {
     policy: 's3:PutBucketPolicy',
     lifecycle: 's3:PutLifecycleConfiguration',
     cors: 's3:PutBucketCORS',
+    readLogging: 's3:GetBucketLogging',
   },
 } as const
 

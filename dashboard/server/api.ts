@@ -3,6 +3,7 @@ import { dirname } from 'node:path'
 import { version } from '../../src/base/mod.ts'
 import { adminUidOf } from '../../src/datadir/layout.ts'
 import { dataDirectoryIn } from '../../src/datadir/server-folder.ts'
+import type { RequestNotes } from '../../src/rgw/for-request-log.ts'
 import type { ClusterInfo, SessionState, SignOnProvider } from '../contract/session.ts'
 import type { ClusterHost } from './host.ts'
 import { Attempts } from './http/attempts.ts'
@@ -43,7 +44,13 @@ export class Api {
     'GET session': async (call) => this.#stateOf(await this.#sessions.admit(call)),
     'POST session': async (call) => {
       const body = await jsonBody(call, SIGN_IN_BYTES_MAX)
-      const identity = await this.#attempts.limit(call, accountOf(body), () => this.#identify(call, body))
+      const { reported } = await import('./s3/report.ts')
+      const identity = await reported(this.#host, call, async (notes) => {
+        notes.name = 'SignIn'
+        const known = await this.#attempts.limit(call, accountOf(body), () => this.#identify(call, body, notes))
+        Object.assign(notes, known.sender)
+        return known
+      })
       return { token: this.#sessions.open(call, identity), ...this.#stateOf(identity) }
     },
     'DELETE session': (call) => this.#sessions.close(call),
@@ -81,23 +88,27 @@ export class Api {
     return dispatch(
       await this.#routesOf(own(apiParts, part)),
       rest.join('/'),
-      { ...call, userKey: s3User?.key, party: s3User?.party },
+      { ...call, userKey: s3User?.key, party: s3User?.party, sender: identity.sender },
       path,
     )
   }
 
   /** Text that is copied from a terminal often includes surrounding spaces. @throws HttpError 400, 401. */
-  async #identify(call: Call, fields: Readonly<Record<string, unknown>>): Promise<Identity> {
+  async #identify(call: Call, fields: Readonly<Record<string, unknown>>, notes: RequestNotes): Promise<Identity> {
     const { password, accessKey, secretKey, provider } = fields
     if (provider !== undefined) return (await import('./s3/openid.ts')).finishSignOn(this.#host, call, fields)
     if (typeof password === 'string') {
       if (!isSameSecret(password.trim(), this.#password.trim())) throw new HttpError(401, 'wrong password')
-      return {}
+      return { sender: { user: 'client.admin' } }
     }
     if (typeof accessKey !== 'string' || typeof secretKey !== 'string')
       throw new HttpError(400, "the request must have the field 'password', or the fields 'accessKey' and 'secretKey'")
     const { identityOf } = await import('./s3/sign-in.ts')
-    return identityOf(this.#host, { accessKeyId: accessKey.trim(), secretAccessKey: secretKey }, `visitor ${addressOf(call)}`)
+    return identityOf(
+      this.#host,
+      { accessKeyId: accessKey.trim(), secretAccessKey: secretKey },
+      { party: `visitor ${addressOf(call)}`, notes },
+    )
   }
 
   #stateOf(identity: Identity | undefined): SessionState {

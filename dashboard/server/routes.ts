@@ -13,6 +13,7 @@ export const apiParts: Readonly<Record<string, Part>> = {
   commands: () => import('./commands/mod.ts').then(({ routes }) => ({ routes: (host) => withTickets(routes(host)) })),
   live: () => import('./live/mod.ts'),
   follow: () => import('./follow/mod.ts'),
+  activity: () => import('./activity/mod.ts'),
   safety: () => import('./safety/mod.ts'),
   identities: () => import('./identities/mod.ts'),
   s3: () => import('./s3/mod.ts'),
@@ -22,6 +23,7 @@ export const apiParts: Readonly<Record<string, Part>> = {
 export const s3UserRoutes: ReadonlySet<string> = new Set(
   Object.entries({
     ...userBrowseRoutes,
+    'activity/list': 'GET',
     'identities/actions': 'GET',
     'identities/call': 'POST',
     'identities/check': 'POST',

@@ -13,3 +13,6 @@ export const READ_ERROR_LOGGED = 'injected a read error into '
  */
 export const DAEMONS_RUN = 'running; '
 export const DAEMONS_RUN_LINE = /^running; /m
+
+/** The field that marks the record of a request among a gateway's warnings. A server prints such lines in their own format. */
+export const REQUEST_LINE = 'isRequest'

@@ -237,6 +237,20 @@ export const TOP_LEVEL: readonly TopLevelCommand[] = [
     isCephClient: true,
   },
   {
+    name: 'activity',
+    section: 'store',
+    overview: 'list who has deleted or replaced S3 objects, changed settings or rights, or signed in',
+    load: async () => (await import('./requests/activity.ts')).activityCommand,
+    isCephClient: true,
+  },
+  {
+    name: 'trace',
+    section: 'store',
+    overview: 'follow the requests to all S3 gateways, with the cause of each refusal',
+    load: async () => (await import('./requests/trace.ts')).traceCommand,
+    isCephClient: true,
+  },
+  {
     name: 'damage',
     section: 'store',
     label: 'damage ls|scan',

@@ -3,7 +3,7 @@
 export { minioAdminActions } from './access/policies/minio-actions.ts'
 export { Account } from './api/minio/account.ts'
 export { associationNeed } from './api/minio/attachments.ts'
-export type { AdminCall } from './api/minio/call.ts'
+export { type AdminCall, adminOperationName } from './api/minio/call.ts'
 export { identityOperations } from './api/minio/identities.ts'
 export { isObject } from './common/json.ts'
 export { ServiceError } from './common/service-error.ts'

@@ -1,6 +1,7 @@
 // The S3 gateway: `startRgw` serves S3 over a librados connection, `UserStore` manages its users.
 
 export { isBucketName } from './common/bucket-names.ts'
+export type { RequestRecord } from './common/request-record.ts'
 export * from './deprecated.ts'
 export { checkFault, type S3Fault } from './gateway/faults.ts'
 /** @internal */

@@ -44,7 +44,7 @@ const ALLOWED: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   },
   'The writer and the reader share one constant.': {
     'dashboard/server/s3/store.ts': 1,
-    'src/cli/server/run.ts': 1,
+    'src/cli/server/request-output.ts': 1,
   },
   'The match decides nothing. It only keeps a longer message from repeating a name or a phrase, or from naming a temporary path.': {
     'cluster/startup/missing-daemons.ts': 2,

@@ -108,8 +108,9 @@ export class Writer implements WriteOp {
   commit(nowMs: number, context: SnapContext = NO_SNAPS): WriteResult {
     if (this.#pool.hasCephRules && !this.object && !this.#pool.objects.has(this.#key)) return { version: 0 }
     const version = ++this.#pool.version
+    const hasCreated = !this.#pool.hasCephRules && !this.#pool.objects.has(this.#key)
     this.#pool.store(this.#key, this.object && { ...this.object, version, mtimeMs: nowMs }, context)
-    return { version }
+    return Object.defineProperty({ version }, 'hasCreated', { value: hasCreated })
   }
 
   assertExists(): WriteOp {

@@ -6,7 +6,7 @@ import { Daemons } from './peer-daemons.ts'
 import { unusedPort } from './ports.ts'
 import { program, root, type S3Keys } from './program.ts'
 
-const MC = join(root, '.tmp/clients/minio-client/bin/mc')
+export const MC = join(root, '.tmp/clients/minio-client/bin/mc')
 const MINIO = join(root, '.tmp/clients/minio-server/bin/minio')
 export const hasMinio = existsSync(MC) && existsSync(MINIO)
 export const CEPH_PROGRAMS = ['ceph', 'monmaptool', 'ceph-mon', 'ceph-mgr', 'ceph-osd', 'radosgw', 'radosgw-admin']
@@ -19,11 +19,11 @@ export interface Peer {
   stop(): Promise<void>
 }
 
-export const startMinio = (): Promise<Peer> => startLikeMinio(MINIO)
+export const startMinio = (variables = {}): Promise<Peer> => startLikeMinio(variables, MINIO)
 /** `sepiola server` with MinIO's command line and variables. Its folder is `store`. */
-export const startSepiolaServer = (): Promise<Peer> => startLikeMinio(process.execPath, program)
+export const startSepiolaServer = (variables = {}): Promise<Peer> => startLikeMinio(variables, process.execPath, program)
 
-async function startLikeMinio(command: string, ...args: string[]): Promise<Peer> {
+async function startLikeMinio(variables: Record<string, string>, command: string, ...args: string[]): Promise<Peer> {
   const daemons = new Daemons()
   const address = `127.0.0.1:${await unusedPort()}`
   const s3 = { endpoint: `http://${address}`, region: 'us-east-1', accessKeyId: 'peerroot', secretAccessKey: 'peer-secret' }
@@ -32,6 +32,7 @@ async function startLikeMinio(command: string, ...args: string[]): Promise<Peer>
     ...{ MINIO_BROWSER: 'off', MINIO_UPDATE: 'off', MINIO_CALLHOME_ENABLE: 'off' },
     MINIO_KMS_SECRET_KEY: `key:${Buffer.alloc(32, 1).toString('base64')}`,
     MC_HOST_m: `http://${s3.accessKeyId}:${s3.secretAccessKey}@${address}`,
+    ...variables,
   })
   try {
     daemons.start(command, ...args, 'server', 'store', '--address', address)

@@ -27,6 +27,8 @@ export function checkClusterOptions(given: ClusterOptions): ClusterOptions {
 
 /** Validates at run time the choices that TypeScript checks at compile time. @throws SepiolaError EINVAL. */
 export function checkChoices(asked: ClusterOptions): void {
+  if (asked.recordRequests && asked.mode === 'processes')
+    throw invalid("recordRequests cannot be used with mode 'processes': follow the requests with 'sepiola trace' instead")
   if (asked.onS3Event && asked.mode === 'processes')
     throw invalid("onS3Event cannot be used with mode 'processes': send the events to a topic with a push-endpoint instead")
   for (const [name, { choices }] of SETTING_ROWS) {

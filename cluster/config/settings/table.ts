@@ -468,6 +468,20 @@ export const SETTINGS: SettingsTable = {
       unset: false,
     },
   },
+  s3LogRequests: {
+    type: 'boolean',
+    scope: 'cluster',
+    saved: 'logRequests',
+    toSaved: (isOn) => isOn || undefined,
+    gateway: 'logRequests',
+    variable: {
+      prefix: 'SEPIOLA_',
+      names: ['LOG_REQUESTS'],
+      help: 'on logs every request, and not only changes of rights, failed authentications and errors',
+      unset: false,
+      isReadByUp: true,
+    },
+  },
   // A family of variables makes up each of these lists, so src/cli/server reads them.
   s3Webhooks: {
     type: 'array',
@@ -475,6 +489,14 @@ export const SETTINGS: SettingsTable = {
     check: async (webhooks) => (await import('../../../src/rgw/workers/events/webhooks.ts')).checkWebhooks(webhooks),
     saved: 'webhooks',
     gateway: 'webhooks',
+  },
+  s3AuditWebhooks: {
+    type: 'array',
+    scope: 'cluster',
+    check: async (webhooks) => (await import('../../../src/rgw/workers/requests/audit-webhook.ts')).checkAuditWebhooks(webhooks),
+    saved: 'auditWebhooks',
+    toSaved: (webhooks) => (webhooks.length > 0 ? webhooks : undefined),
+    gateway: 'auditWebhooks',
   },
   openId: { type: 'array', scope: 'cluster', check: checkOpenIdProviders, saved: 'openId', gateway: 'openId' },
 
@@ -486,6 +508,7 @@ export const SETTINGS: SettingsTable = {
   dir: { type: 'string', scope: 'start' },
   startsWithoutData: { type: 'boolean', scope: 'start' },
   onS3Event: { type: 'function', scope: 'start' },
+  recordRequests: { type: 'boolean', scope: 'start' },
   now: { type: 'function', scope: 'start' },
   keepAlive: { type: 'boolean', scope: 'start' },
   timeoutMs: { type: 'number', scope: 'start' },

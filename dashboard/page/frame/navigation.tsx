@@ -5,7 +5,7 @@ import { Settings } from './settings.tsx'
 import { text } from './texts.ts'
 import { isOffered, type ViewName, views } from './views.ts'
 
-const STORAGE_VIEWS: readonly ViewName[] = ['buckets', 'users', 'groups', 'policies', 'access', 'backups', 'replication']
+const STORAGE_VIEWS: readonly ViewName[] = ['buckets', 'activity', 'users', 'groups', 'policies', 'access', 'backups', 'replication']
 
 interface LinksProps {
   readonly names: readonly ViewName[]

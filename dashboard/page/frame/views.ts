@@ -79,6 +79,12 @@ export const views: Readonly<Record<ViewName, View>> = {
     audience: 'signed-in',
     load: async () => (await import('../browse/buckets/view.tsx')).BucketsView,
   },
+  activity: {
+    group: 'data',
+    icon: 'M4 12a8 8 0 1 0 3-6.2L4 9M4 4v5h5M12 8v4l3 2',
+    audience: 'signed-in',
+    load: async () => (await import('../activity/view.tsx')).ActivityView,
+  },
   replication: {
     group: 'data',
     icon: 'M4 8h14l-4-4M20 16H6l4 4',

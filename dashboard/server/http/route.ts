@@ -12,6 +12,12 @@ export interface UserKey {
   readonly session?: { readonly token: string; readonly expiresMs: number } | undefined
 }
 
+/** The names under which the request log shows a session. */
+export interface Sender {
+  readonly user: string
+  readonly accessKey?: string | undefined
+}
+
 export interface Call {
   readonly request: IncomingMessage
   readonly response: ServerResponse
@@ -24,6 +30,7 @@ export interface Call {
   readonly userKey?: UserKey | undefined
   /** Set for the session of an S3 user. It names the user's share of a common limit (shares.ts). */
   readonly party?: string | undefined
+  readonly sender?: Sender | undefined
 }
 
 /** The result is sent as JSON, unless the route has started the response itself. Only a read-only route may use GET. */

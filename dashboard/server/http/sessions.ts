@@ -9,7 +9,7 @@ import { isInterruption, logUnless, processLog, randomSecret } from '../../../sr
 import { withDeadline } from '../../../src/env/mod.ts'
 import { timers } from '../../../src/env/node/timers.ts'
 import { type SignedOut, TOKEN_HEADER, TOKEN_PARAMETER } from '../../contract/session.ts'
-import type { Call, UserKey } from './route.ts'
+import type { Call, Sender, UserKey } from './route.ts'
 import { isSameSecret } from './secrets.ts'
 
 export const IDLE_MS = 8 * 3_600_000
@@ -23,6 +23,7 @@ const CHECK_WAIT_MS = 1000
 
 /** The person who has signed in. */
 export interface Identity {
+  readonly sender: Sender
   /** Absent for an administrator. */
   readonly s3User?: { readonly party: string; readonly name: string; readonly key: UserKey }
   /** After single sign-on, the page at which the identity provider ends its own session. */

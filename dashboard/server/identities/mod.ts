@@ -1,11 +1,12 @@
 // The routes for users, groups, policies and service accounts. They run the operations of `mc admin` with those operations' own checks of
 // rights, so a session can do exactly what its key can do with mc.
 import { fromUtf8, isBytes, utf8 } from '../../../src/base/mod.ts'
-import { associationNeed, identityOperations, isObject, minioAdminActions } from '../../../src/rgw/for-dashboard.ts'
+import { adminOperationName, associationNeed, identityOperations, isObject, minioAdminActions } from '../../../src/rgw/for-dashboard.ts'
 import type { Caller } from '../../../src/rgw/service/identities/caller.ts'
 import { isPermitted } from '../../../src/rgw/service/identities/permissions/minio.ts'
 import type { ClusterHost } from '../host.ts'
 import { type Call, HttpError, jsonBody, type Routes } from '../http/route.ts'
+import { reported } from '../s3/report.ts'
 import { checkAccess } from './access-check.ts'
 import { withCaller } from './caller.ts'
 
@@ -22,7 +23,7 @@ async function requestOf(call: Call) {
     if (operation.takes.includes(parameter) && typeof value === 'string' && value.isWellFormed()) return [parameter, value]
     throw new HttpError(400, `invalid parameter '${parameter}': ${name} takes the strings [${operation.takes.join(', ')}]`)
   })
-  return { operation, query, body: utf8(body) }
+  return { name: String(name), operation, query, body: utf8(body) }
 }
 
 const actionsOf = (caller: Caller): string[] =>
@@ -34,8 +35,11 @@ export const routes = (host: ClusterHost): Routes => ({
   'GET actions': (call) => withCaller(host, call, actionsOf),
   'POST check': (call) => checkAccess(host, call),
   'POST call': async (call) => {
-    const { operation, ...request } = await requestOf(call)
-    const { body } = await withCaller(host, call, (caller) => operation.run({ ...caller, ...request }))
+    const { name, operation, ...request } = await requestOf(call)
+    const { body } = await reported(host, call, (notes) => {
+      if (!name.startsWith('GET ')) Object.assign(notes, { name: adminOperationName(name), parameters: request.query })
+      return withCaller(host, call, (caller) => operation.run({ ...caller, ...request, notes }))
+    })
     return isBytes(body) && body.byteLength > 0 ? JSON.parse(fromUtf8(body)) : null
   },
 })

@@ -72,6 +72,13 @@ export async function scrapeGateways(scrape: Scrape): Promise<void> {
     // Any client can register as a gateway, so malformed counters must fail only this source.
     await scrape.from(ceph_daemon, async () => {
       putCephs(out, { instance_id }, counted)
+      for (const [consumer, count] of Object.entries(counted.dropped_records ?? {}))
+        out.counter(
+          'sepiola_request_log_dropped_total',
+          'Records of requests that a consumer has dropped',
+          { ceph_daemon, consumer },
+          count,
+        )
       for (const [operation, one] of Object.entries(counted.operations)) putOperation(out, { ceph_daemon, operation }, one)
     })
   }

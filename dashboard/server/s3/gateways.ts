@@ -7,7 +7,7 @@ import { followingEnv } from '../../../cluster/daemons/following-env.ts'
 import { s3Access } from '../../../cluster/mod.ts'
 import type { Env } from '../../../src/env/mod.ts'
 import { NO_PROXIES } from '../../../src/env/node/http/proxies.ts'
-import { CONSOLE_HEADER, describeClient } from '../../../src/rgw/http/console-client.ts'
+import { CONSOLE_HEADER, type ConsoleReport, describeClient, REPORT_PATH } from '../../../src/rgw/http/console-client.ts'
 import {
   type S3Request as ClientRequest,
   type HeaderValues,
@@ -31,6 +31,8 @@ import { noGateway } from './store.ts'
 
 /** These attempts span about six seconds. */
 const CLIENT_ATTEMPTS = 7
+/** The time that a sign-in or a change waits for each gateway to record it. */
+const REPORT_MS = 2000
 
 type Host = Pick<ClusterHost, 'dir' | 'layout' | 'onStop' | 'settings' | 'certificate'>
 type Caller = Pick<Call, 'request' | 'client' | 'userKey'>
@@ -213,6 +215,28 @@ export class Gateways {
       [CONSOLE_HEADER]: describeClient(client, authorization, secretAccessKey),
     })
     return { exchange: (sent) => exchange({ ...sent, headers: { ...sent.headers, ...described(sent.headers) } }), close }
+  }
+
+  /** Sends a report to the first gateway that accepts it. @throws the last gateway's error. */
+  async report(caller: Caller, report: ConsoleReport): Promise<void> {
+    const body = Buffer.from(JSON.stringify(report))
+    const headers = { [CONSOLE_HEADER]: describeClient(caller.client, hash('sha256', body), this.#host.layout().s3.secretAccessKey) }
+    let failure: unknown
+    for (const { id, access } of this.#all(caller)) {
+      try {
+        const request = { origin: access.endpoint, method: 'POST', target: REPORT_PATH, headers, body }
+        const response = await answerWithin(REPORT_MS, `rgw.${id} is not responding`, undefined, (signal) =>
+          this.#transport().exchange({ ...request, signal }),
+        )
+        response.discard()
+        if (response.status !== 204) throw new Error(`rgw.${id} has answered with status ${response.status}`)
+        this.#preferred = id
+        return
+      } catch (error) {
+        failure = error
+      }
+    }
+    throw failure
   }
 
   /** Passes an unsigned request for a health route to the first gateway. @returns its status. @throws S3Outage, HttpError. */

@@ -1,6 +1,7 @@
 // The routes for access keys. An administrator manages the keys for a bucket, which belong to the bucket's owner. An S3 user manages their
 // own service accounts, unless they signed in with a service account or a subuser's key, which must not widen its own access.
 import { splitBucketName } from '../../../src/rgw/access/accounts.ts'
+import type { RequestNotes } from '../../../src/rgw/for-request-log.ts'
 import { type AccessKey, isBucketName, type Store, type User } from '../../../src/rgw/mod.ts'
 import { type Administration, asCaller, asOperator } from '../../../src/rgw/service/identities/administration.ts'
 import type { Caller } from '../../../src/rgw/service/identities/caller.ts'
@@ -12,6 +13,7 @@ import type { ClusterHost } from '../host.ts'
 import { type Call, HttpError, type Routes } from '../http/route.ts'
 import { bucketOf, nonEmpty } from '../parameters.ts'
 import { Gateways } from './gateways.ts'
+import { reported } from './report.ts'
 import { userOf } from './sign-in.ts'
 import { withStore } from './store.ts'
 
@@ -82,6 +84,13 @@ export function routes(host: ClusterHost): Routes {
   const withKeyring = <T>(call: Call, work: (keyring: Keyring) => T | Promise<T>): Promise<T> =>
     withStore(host, async (store) => work(await keyringOf(store, call)), call.party)
 
+  /** As `withKeyring`, for a change. `work` names the key in the notes. */
+  const changeKeyring = <T>(call: Call, name: string, work: (keyring: Keyring, notes: RequestNotes) => Promise<T>): Promise<T> =>
+    reported(host, call, (notes) => {
+      notes.name = name
+      return withKeyring(call, (keyring) => work(keyring, notes))
+    })
+
   async function forBucket(call: Call): Promise<NonNullable<AccessKey['service']>> {
     const [bucket, asked] = [call.userKey ? bucketOf(call) : shortName(bucketOf(call)), nonEmpty(call, 'access')]
     const access = keyAccesses.find((one) => one === asked)
@@ -98,19 +107,21 @@ export function routes(host: ClusterHost): Routes {
     'POST keys': async (call): Promise<NewKey> => {
       const service = call.userKey && !call.query.has('bucket') && !call.query.has('access') ? ALL_RIGHTS : await forBucket(call)
       const { endpoint, region } = gateways.seenBy(call)
-      return withKeyring(call, async ({ user: { uid, suspended }, administer }) => {
+      return changeKeyring(call, 'AddServiceAccount', async ({ user: { uid, suspended }, administer }, notes) => {
         const admin = administer('CreateServiceAccount')
         if (suspended)
           throw new HttpError(409, `the bucket's owner '${uid}' is suspended, so its keys would not work; enable the user first`)
         // The store appends the new key.
         const { accessKey, secretKey } = (await admin.addKey(uid, { service })).keys.at(-1) as AccessKey
+        notes.parameters = Object.entries({ accessKey, uid, bucket: service.name })
         return { accessKey, secretKey, uid, endpoint, region, bucket: service.name }
       })
     },
 
     'DELETE keys': (call) =>
-      withKeyring(call, async ({ user, keys, administer }) => {
+      changeKeyring(call, 'DeleteServiceAccount', async ({ user, keys, administer }, notes) => {
         const wanted = nonEmpty(call, 'accessKey')
+        notes.parameters = Object.entries({ accessKey: wanted, uid: user.uid })
         const admin = administer('RemoveServiceAccount')
         if (!keys.some(({ accessKey, service }) => accessKey === wanted && service))
           throw new HttpError(404, `user '${user.uid}' has no such service account: '${wanted}'`)

@@ -1,6 +1,8 @@
 // Sign-in with an S3 access key. The gateway's own lookup decides whether the key works.
 
 import { adminUidOf } from '../../../src/datadir/layout.ts'
+import type { RequestNotes } from '../../../src/rgw/for-request-log.ts'
+import { senderName } from '../../../src/rgw/for-request-log.ts'
 import type { Store } from '../../../src/rgw/mod.ts'
 import { holderOf, type KeyHolder } from '../../../src/rgw/service/callers/key-holder.ts'
 import type { ClusterHost } from '../host.ts'
@@ -18,12 +20,21 @@ export interface SignedInUser extends KeyHolder {
 }
 
 /** Returns undefined if the key is unknown, inactive or expired, if the secret is wrong, or if the user is suspended. */
-async function verified(store: Store, { accessKeyId, secretAccessKey, session }: UserKey): Promise<SignedInUser | undefined> {
+async function verified(
+  store: Store,
+  { accessKeyId, secretAccessKey, session }: UserKey,
+  notes?: RequestNotes,
+): Promise<SignedInUser | undefined> {
   if (accessKeyId === '' || accessKeyId.length > ACCESS_KEY_MAX) return undefined
   const holder = await holderOf(store, accessKeyId, session?.token).catch((error: Error) => {
     if (error.name !== 'S3Error') throw error
   })
-  if (!holder || !isSameSecret(holder.secret.trim(), secretAccessKey.trim())) return undefined
+  if (!holder) return undefined
+  if (!isSameSecret(holder.secret.trim(), secretAccessKey.trim())) {
+    // The visitor must not learn that the key exists, but the administrator needs to know which key is being tried.
+    if (notes) notes.failure = { code: 'WrongSecretKey', reason: 'the secret key is wrong' }
+    return undefined
+  }
   if (session) return { ...holder, isOwnKey: holder.requester.isSignedOn === true }
   const key = holder.user.keys.find(({ accessKey }) => accessKey === accessKeyId)
   return { ...holder, isOwnKey: key !== undefined && key.subuser === undefined && key.service === undefined }
@@ -32,8 +43,8 @@ async function verified(store: Store, { accessKeyId, secretAccessKey, session }:
 const wrongKey = (): HttpError => new HttpError(401, 'wrong access key or secret key, or the key is disabled')
 
 /** @throws HttpError 401. */
-export async function userOf(store: Store, key: UserKey): Promise<SignedInUser> {
-  const user = await verified(store, key)
+export async function userOf(store: Store, key: UserKey, notes?: RequestNotes): Promise<SignedInUser> {
+  const user = await verified(store, key, notes)
   if (!user) throw wrongKey()
   return user
 }
@@ -44,11 +55,16 @@ function withAdvice(error: unknown): never {
   throw new HttpError(error.status, `${error.message}. An administrator can sign in with the dashboard password`)
 }
 
-/** @param visitor the party of a caller who has not signed in. @throws HttpError 401, 503, 504. */
-export async function identityOf(host: ClusterHost, typed: UserKey, visitor?: string): Promise<Identity> {
+/** @param visitor describes a caller who has not signed in. @throws HttpError 401, 503, 504. */
+export async function identityOf(host: ClusterHost, typed: UserKey, visitor?: { party: string; notes: RequestNotes }): Promise<Identity> {
+  if (visitor) visitor.notes.accessKey = typed.accessKeyId.slice(0, ACCESS_KEY_MAX) || undefined
   if (host.layout().rgws.length === 0) throw wrongKey()
   await answerWithin(READ_MS, 'the cluster is still starting; try again in a moment', host.signal, async () => host.started)
-  const { user, isOwnKey, secret } = await withStore(host, (store) => userOf(store, typed), visitor).catch(withAdvice)
+  const { user, requester, isOwnKey, secret } = await withStore(
+    host,
+    (store) => userOf(store, typed, visitor?.notes),
+    visitor?.party,
+  ).catch(withAdvice)
   const key = { ...typed, secretAccessKey: secret }
   const { uid, displayName } = user
   // A user can create keys, so they count as one party. The root user's keys are those of different programs and people.
@@ -57,7 +73,8 @@ export async function identityOf(host: ClusterHost, typed: UserKey, visitor?: st
     const now = await withStore(host, (store) => verified(store, key), party)
     return now?.user.uid === uid && now.isOwnKey === isOwnKey
   }
+  const sender = { user: senderName(requester), accessKey: key.accessKeyId }
   return isOwnKey && uid === host.settings.rootUser
-    ? { isStillValid }
-    : { isStillValid, s3User: { party, name: isOwnKey ? displayName : key.accessKeyId, key } }
+    ? { sender, isStillValid }
+    : { sender, isStillValid, s3User: { party, name: isOwnKey ? displayName : key.accessKeyId, key } }
 }

@@ -274,6 +274,12 @@ const GATEWAY = {
       RgwTotals.* ${fieldsOf('RgwBucket', 'id shards pending_beside renamed_to closed replication_epoch ranged')}`,
     gateway: 'index log gc lc repairs sepiola.lost',
   },
+  activity: {
+    what: 'the activity history',
+    ...rebuilt('it describes the source, and the target begins its own'),
+    fields: 'RgwActivity.* RgwActivityEntry.* RgwActivityObject.* RgwActivityIndex.* RgwActivitySpan.*',
+    gateway: 'activity',
+  },
   unlistedKeys: {
     what: "S3 objects that their bucket's index does not list",
     ...leftOut("run 'sepiola bucket check --bucket NAME --check-objects --fix' at the source"),

@@ -81,6 +81,8 @@ export interface RgwPerfDump {
   readonly qactive: number
   /** By AWS operation name. */
   readonly operations: Readonly<Record<string, RgwOperationCounters>>
+  /** The records of requests that were dropped, by their consumer. */
+  readonly dropped_records?: Readonly<Record<string, number>>
 }
 
 /** Selects all counters, the group that the command names, or one counter of that group. @throws SepiolaError ENOENT. */

@@ -1,6 +1,6 @@
 // `sepiola test`: runs a command in any language against a temporary cluster, and removes the cluster when the command exits.
 import { parseArgs } from 'node:util'
-import { removeAfterKill } from '../../../cluster/internal.ts'
+import { removeAfterKill, withRecording } from '../../../cluster/internal.ts'
 import { applyVariables, Cluster, type ClusterOptions, CONTROL_VARIABLE, serveControl } from '../../../cluster/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
 import { runCommand } from '../../env/node/mod.ts'
@@ -79,7 +79,7 @@ could not be run, and 1 if the cluster failed to start.`,
     if (args.length === 0) throw new UsageError(`missing command to run; usage: ${usage}`)
     const options = clusterOptions(flags)
     await checkUsage(options)
-    const cluster = await Cluster.start({ ...options, signal: io.signal, onWarning: io.err })
+    const cluster = await Cluster.start({ ...withRecording(options), signal: io.signal, onWarning: io.err })
     // Daemons that run as processes clean up after themselves.
     const callOff = flags.processes ? undefined : removeAfterKill(cluster.dir)
     try {

@@ -1,6 +1,7 @@
 // Declares a `radosgw-admin` command, which receives the gateway's store. As in `radosgw-admin`, the output is always JSON.
 
 import { createNodeEnv } from '../../env/node/mod.ts'
+import { isRead, kindOfChange } from '../../rgw/for-request-log.ts'
 import { type BulkOptions, openStore, type Store } from '../../rgw/mod.ts'
 import { type Command, command, type Description, type Flags, ownFlags } from '../common/declaration.ts'
 import type { CliIo } from '../common/io.ts'
@@ -22,6 +23,16 @@ function withTenant(description: Description): Description {
   return { ...description, flags: added(flags), ...(forms && { forms: forms.map(added) }) }
 }
 
+const NAMING_FLAGS = ['uid', 'subuser', 'access-key', 'role-name', 'policy-name', 'policy-arn', 'account-id', 'topic']
+
+/** Adds a command to the activity history, unless it only reads. */
+function recordChange({ activity }: Store, operation: string, given: ParsedFlags, sender: { timeMs: number; user: string }): void {
+  if (isRead('command', '', operation)) return
+  const names = Object.fromEntries(NAMING_FLAGS.flatMap((flag) => (given.get(flag) === undefined ? [] : [[flag, given.must(flag)]])))
+  const place = { bucket: given.get('bucket'), key: given.get('object') }
+  activity.add({ ...sender, ...place, api: 'command', operation, kind: kindOfChange('command', operation), names })
+}
+
 export function adminCommand({ run, ...declared }: AdminDeclaration): Command {
   const description = withTenant(declared)
   const own = ownFlags(description)
@@ -36,8 +47,11 @@ export function adminCommand({ run, ...declared }: AdminDeclaration): Command {
       const rados = await connect()
       rados.limitWaits()
       const store = await openStore(createNodeEnv(), rados)
+      const timeMs = store.context.env.clock.now()
       try {
         const answer = await run(store, await withStoredNames(store, given), io)
+        // The console reports the commands that it runs, with their sender.
+        if (!io.runner) recordChange(store, description.name, given, { timeMs, user: rados.name })
         if (answer !== undefined) printAnswer(answer, given, io)
       } finally {
         await store.stop()

@@ -46,6 +46,10 @@ A new DIR defaults to minioadmin:minioadmin, and then listens only on loopback u
     'MINIO_NOTIFY_WEBHOOK_ENABLE[_ID], MINIO_NOTIFY_WEBHOOK_ENDPOINT[_ID], MINIO_NOTIFY_WEBHOOK_AUTH_TOKEN[_ID]',
     'the notification target arn:minio:sqs::ID:webhook; the default ID is _',
   ],
+  [
+    'MINIO_AUDIT_WEBHOOK_ENABLE[_ID], _ENDPOINT[_ID], _AUTH_TOKEN[_ID]',
+    'post a record of each request to this URL; the other settings are _QUEUE_SIZE and _BATCH_SIZE',
+  ],
   ['MINIO_BROWSER', 'off disables the dashboard'],
   ['MINIO_BROWSER_REDIRECT_URL', 'the public URL of the dashboard behind a proxy, which may have a path prefix'],
   ['MINIO_BROWSER_REDIRECT', 'off stops sending browsers from the S3 endpoint to the dashboard'],

@@ -4,10 +4,12 @@ import { performance } from 'node:perf_hooks'
 import { declareServerBackups, startServer } from '../../../cluster/internal.ts'
 import { type Cluster, checkDashboard, replaceFile } from '../../../cluster/mod.ts'
 import { findCause } from '../../base/causes.ts'
-import { STALLED, UNREACHABLE } from '../../base/log-lines.ts'
+import { REQUEST_LINE } from '../../base/log-lines.ts'
 import { hostPort, type Logger, SepiolaError, setProcessLog, warningsLogger } from '../../base/mod.ts'
 import { isInImage, serverRecordPath } from '../../datadir/server-folder.ts'
+import { loggerTo } from '../../env/node/logger.ts'
 import { commandWord } from '../../env/node/mod.ts'
+import { timers } from '../../env/node/timers.ts'
 import { roleArnOf } from '../../rgw/access/openid.ts'
 import { webhookArn } from '../../rgw/workers/events/webhooks.ts'
 import { trustAuthorities } from '../common/authorities.ts'
@@ -19,24 +21,36 @@ import { inspectMachines } from '../lifecycle/machines.ts'
 import { invitationLines } from '../lifecycle/ready.ts'
 import { asUsage, checkUsage } from '../settings/check.ts'
 import { SERVER_SYNTAX, type ServerArguments } from './arguments.ts'
+import { isOutage, type Printer, RequestOutput } from './request-output.ts'
 import { type ServerSettings, serverSettings } from './settings.ts'
 
 type Report = (level: 'warning' | 'error', message: string) => void
 
 const OUTAGE_REPEAT_MS = 60_000
-const OUTAGE_ERRORS = [STALLED, UNREACHABLE]
+const UNREAD_BYTES_MAX = 4 << 20
 
-/** While the data cannot be reached, every request and every background task fails. Only one such failure is printed each minute. */
-function loggerOf(report: Report): Logger {
+/** pino is loaded for the first line, so that it does not delay the start. */
+function printerOf(io: CliIo): Printer {
+  let log: Logger | undefined
+  return {
+    get log() {
+      return (log ??= loggerTo({ write: (line) => io.err(line.trimEnd()) }))
+    },
+    isBehind: () => process.stderr.writableLength > UNREAD_BYTES_MAX,
+  }
+}
+
+/** During an outage, only one failure of a background task is printed each minute. */
+function loggerOf(report: Report, requests: RequestOutput): Logger {
   let quietUntil = 0
   return warningsLogger((level, fields, message) => {
-    const details = JSON.stringify(fields)
-    const { err } = fields as { err?: unknown }
-    if (typeof err === 'string' && OUTAGE_ERRORS.some((text) => err.includes(text))) {
+    const { [REQUEST_LINE]: isRequest, daemon: _name, ...line } = fields as Record<string, unknown>
+    if (isRequest) return requests.print(line, message)
+    if (isOutage(line)) {
       if (performance.now() < quietUntil) return
       quietUntil = performance.now() + OUTAGE_REPEAT_MS
     }
-    report(level === 'warn' ? 'warning' : level, `${message} ${details}`)
+    report(level === 'warn' ? 'warning' : level, `${message} ${JSON.stringify(fields)}`)
   })
 }
 
@@ -100,7 +114,9 @@ export async function serveFolder(
   settings.warnings.forEach(warn)
   const authorities = trustAuthorities(settings.authorities, warn)
   if (isInImage(process.env)) recordForOtherCommands(settings, report)
-  const options = { ...settings.options, log: loggerOf(report), onWarning: warn, signal: io.signal }
+  const requests = new RequestOutput(printerOf(io), timers, !settings.options.s3LogRequests)
+  using _omitted = { [Symbol.dispose]: () => requests.endWindow() }
+  const options = { ...settings.options, log: loggerOf(report, requests), onWarning: warn, signal: io.signal }
   setProcessLog(options.log)
   Object.assign(process.env, settings.exported)
   declareServerBackups(settings.backups)

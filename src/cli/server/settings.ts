@@ -18,6 +18,7 @@ import { surveyServerFolder } from './folder.ts'
 import { warningsAboutFlags } from './minio-flags.ts'
 import { openIdProviders } from './openid.ts'
 import { Variables } from './variables.ts'
+import { auditWebhooksIn, webhooksIn } from './webhooks.ts'
 
 export interface ServerSettings {
   /** The absolute path of DIR. */
@@ -81,25 +82,6 @@ function defaultBuckets(variables: Variables): Required<Pick<ClusterOptions, 'bu
     buckets: pairs.map(([name]) => name),
     publicBuckets: Object.fromEntries(pairs.flatMap(([name, access]) => (access ? [[name, access]] : []))),
   }
-}
-
-/** As in MinIO, a target exists only if its ENABLE variable is on. */
-export function webhooksIn(variables: Variables, warnings: string[]): NonNullable<ClusterOptions['s3Webhooks']> {
-  const suffixes = new Set(['ENABLE', 'ENDPOINT'].flatMap((part) => variables.suffixesOf(`NOTIFY_WEBHOOK_${part}`)))
-  return [...suffixes]
-    .filter((suffix) => /^(_.+)?$/.test(suffix))
-    .flatMap((suffix) => {
-      const name = (part: string): string => `NOTIFY_WEBHOOK_${part}${suffix}`
-      const isOn = variables.isOn(name('ENABLE'))
-      const endpoint = variables.find(name('ENDPOINT'))
-      const authToken = variables.find(name('AUTH_TOKEN'))?.value
-      // Undelivered events are always queued durably, in the cluster.
-      variables.find(name('QUEUE_DIR'), name('COMMENT'))
-      if (isOn === undefined) warnings.push(`${endpoint?.name} has no effect: set MINIO_${name('ENABLE')}=on to enable the target`)
-      if (!isOn) return []
-      if (!endpoint) throw new UsageError(`a webhook target is enabled but has no URL: set MINIO_${name('ENDPOINT')}`)
-      return [{ id: suffix.slice(1) || '_', endpoint: endpoint.value, authToken }]
-    })
 }
 
 /** A folder with CAs has a purpose even without a certificate. */
@@ -222,6 +204,7 @@ export function serverSettings({ flags, args }: ServerArguments, environment: No
     s3Port: s3Address.port,
     s3Tls,
     s3Webhooks: webhooksIn(variables, warnings),
+    s3AuditWebhooks: auditWebhooksIn(variables, warnings),
     buckets: [...survey.buckets, ...buckets],
     publicBuckets,
     openId: openIdProviders(variables, warnings),

@@ -16,8 +16,8 @@ import type { Session } from '../common/declaration.ts'
 import { FAILED } from '../common/exit-code.ts'
 import { UsageError } from '../common/io.ts'
 import { printable } from '../common/text.ts'
-import { webhooksIn } from '../server/settings.ts'
 import { Variables } from '../server/variables.ts'
+import { webhooksIn } from '../server/webhooks.ts'
 import { SCRATCH_ROOT_KEY, withScratchStore } from './scratch.ts'
 
 function webhookChanges(before: readonly Webhook[], after: readonly Webhook[]): string[] {

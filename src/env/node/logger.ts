@@ -19,13 +19,18 @@ export function createPinoLogger(options: { level?: string; file?: string } = {}
 
 /** @param beforeWrite called with the number of bytes that are about to be written. */
 export function createLineLogger(fd: number, level = 'info', beforeWrite?: (bytes: number) => void): Logger {
-  // Only daemons log, so other programs do not load the library.
-  const { pino } = createRequire(import.meta.url)('pino') as typeof import('pino')
-  const known = Object.hasOwn(pino.levels.values, level) || level === 'silent' ? level : 'info'
   const destination = lossyDestination((bytes) => {
     beforeWrite?.(bytes.length)
     return writeSync(fd, bytes)
   })
+  return loggerTo(destination, level)
+}
+
+/** Creates a logger that passes each line to the destination. */
+export function loggerTo(destination: { write(line: string): void }, level = 'info'): Logger {
+  // Only daemons log, so other programs do not load the library.
+  const { pino } = createRequire(import.meta.url)('pino') as typeof import('pino')
+  const known = Object.hasOwn(pino.levels.values, level) || level === 'silent' ? level : 'info'
   return pino({ level: known, base: null, timestamp: pino.stdTimeFunctions.isoTime }, destination)
 }
 

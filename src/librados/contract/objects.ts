@@ -76,6 +76,8 @@ export interface WriteOptions {
 export interface WriteResult {
   /** The object's user version after the write. */
   readonly version: number
+  /** @internal Set if the OSD has reported that the object did not exist before. */
+  readonly hasCreated?: boolean
 }
 
 /**

@@ -100,9 +100,9 @@ export class NativeOsds implements OsdPort, Dispatcher {
   onMessage(session: Session, message: Message): void {
     const events = this.#sessions.get(session)?.events
     if (message.type === 'OsdOpReply') {
-      const { reqid, attempt, result, epoch, retarget, userVersion, results } = message.body
+      const { reqid, attempt, result, epoch, retarget, userVersion, results, created } = message.body
       const data = splitData(results, message.data)
-      if (data) events?.onOperationReply({ tid: reqid?.tid ?? 0, attempt, result, epoch, retarget, userVersion, results, data })
+      if (data) events?.onOperationReply({ tid: reqid?.tid ?? 0, attempt, result, epoch, retarget, userVersion, results, data, created })
       else {
         // A reader would take the missing bytes for the end of the object, or for zeros. As after a bad checksum, the requests are resent.
         session.close()

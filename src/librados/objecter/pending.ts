@@ -5,7 +5,7 @@ import { type MapAddr, type OSDMap, pgKey } from '../../maps/mod.ts'
 import type { Envelope, OperationReply, OsdPort, OsdSession, QueryReply } from '../ports/osds.ts'
 import type { OpRequest } from '../ports/requests.ts'
 
-export interface OpReply extends Pick<OperationReply, 'result' | 'userVersion' | 'epoch' | 'results' | 'data'> {
+export interface OpReply extends Pick<OperationReply, 'result' | 'userVersion' | 'epoch' | 'results' | 'data' | 'created'> {
   /** The session that delivered the reply. */
   readonly session: OsdSession | undefined
   readonly placement: string | undefined
@@ -156,13 +156,14 @@ export class ObjectOp extends PendingRequest {
     this.#request.data.forEach(pinBuffer)
     this.reject(reason)
   }
-  answer({ result, userVersion, epoch, results, data }: OperationReply): void {
+  answer({ result, userVersion, epoch, results, data, created }: OperationReply): void {
     this.resolve({
       result,
       userVersion,
       epoch,
       results,
       data,
+      created,
       session: this.session,
       placement: this.placement?.key,
       attempts: this.attempt,

@@ -202,7 +202,9 @@ export class PoolIoCtx implements IoCtx {
     assertSynchronous(build(steps))
     const staged = steps.staged?.commit(steps.ops, (sent) => this.#submit(oid, sent, OpFlag.write, options))
     const reply = this.#checked(oid, await (staged ?? this.#submit(oid, steps, OpFlag.write, options)))
-    return { version: reply.userVersion }
+    const result = { version: reply.userVersion }
+    // Programs that compare or print the result must not see the internal property.
+    return reply.created ? Object.defineProperty(result, 'hasCreated', { value: true }) : result
   }
 
   async operateRead<R extends readonly unknown[]>(

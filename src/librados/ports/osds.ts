@@ -29,6 +29,8 @@ interface Reply {
 export interface OperationReply extends Reply {
   readonly attempt: number
   readonly userVersion: number
+  /** Whether a write has created the object. Only Sepiola's protocol reports it. */
+  readonly created?: boolean | undefined
   readonly results: MessageBody<'OsdOpReply'>['results']
   /** The data that each step returned. */
   readonly data: Uint8Array[]

@@ -361,7 +361,7 @@ export class PgOps {
     const plan = this.#plan(op, context, outcome, snapContext)
     if (typeof plan === 'string') this.#refuse(op, state, interval, context, plan)
     else if (op.steps.some(isStagedWrite) && !this.#claimStaged(op, plan)) this.#refuse(op, state, interval, context, 'ESTALE')
-    else this.#submit(op, state, interval, plan, outcome, bytes, shardData)
+    else this.#submit(op, state, interval, context, plan, outcome, bytes, shardData)
   }
   /** Staged data is only on this OSD's disk, so it is of no use to a PG with other members. */
   #claimStaged({ lender }: ClientOp, { changes }: WritePlan): boolean {
@@ -382,6 +382,7 @@ export class PgOps {
     op: ClientOp,
     state: ObjectState,
     interval: PgInterval,
+    context: ObjectContext,
     plan: WritePlan,
     outcome: OpOutcome,
     bytes: number,
@@ -391,13 +392,14 @@ export class PgOps {
     pg.counters.writes++
     pg.counters.writeBytes += op.data.length + lentBytesOf(outcome.results)
     const { version, userVersion } = plan.entry
+    const created = !context.exists
     let isReleasedByStore = false
     const releaseBuffers = !pg.shards && isLargeWrite(op) ? () => void (isReleasedByStore = true) : undefined
     this.#orderedBytes += bytes
     pg.host.disk.ordered(bytes)
     const answer = (): void => {
       if (interval === pg.interval) this.#endOrdered(bytes)
-      this.answerVersion(op, interval, 0, version, userVersion, outcome.results)
+      this.answerVersion(op, interval, 0, version, userVersion, outcome.results, created)
       // Every member has received the data, so no session will resend it.
       if (isReleasedByStore) releaseReceived(op.data)
     }
@@ -487,13 +489,14 @@ export class PgOps {
     version: Eversion,
     userVersion: number,
     results: readonly OpResultData[],
+    created = false,
   ): void {
     if (!interval.permits('a reply to a client') || !this.#all.delete(op)) return
     // Send first, because `done` may admit an operation that completes synchronously.
-    this.#send(op, rval, version, userVersion, results)
+    this.#send(op, rval, version, userVersion, results, created)
     op.done()
   }
-  #send(op: ClientOp, rval: number, version: Eversion, userVersion: number, results: readonly OpResultData[]): void {
+  #send(op: ClientOp, rval: number, version: Eversion, userVersion: number, results: readonly OpResultData[], created: boolean): void {
     const { cid, core, host } = this.#pg
     const data: Uint8Array[] = []
     for (const result of results) data.push(...result.data)
@@ -523,6 +526,7 @@ export class PgOps {
       userVersion,
       epoch: host.map.epoch,
       results: results.map((r) => r.result),
+      created,
     }
     op.session.send('OsdOpReply', body, data, sent)
   }

@@ -54,6 +54,12 @@ export interface RequesterIdentity extends Membership {
   readonly token?: TokenInfo | undefined
 }
 
+/** Returns the name under which logs show a requester: that of its user, followed by the subuser or by the role and its session. */
+export function senderName({ uid, name = uid, subuser, role }: RequesterIdentity): string {
+  if (name === undefined) return 'anonymous'
+  return role ? `${name} as ${role.name}/${role.session}` : subuser === undefined ? name : `${name}:${subuser}`
+}
+
 /** The service principal that sends a bucket's events to a topic. */
 export const EVENT_SERVICE = 's3.amazonaws.com'
 /** The service principal that delivers access logs. */

@@ -50,6 +50,8 @@ export interface Pools {
   readonly events: IoCtx
   /** The usage log of each owner (namespace usage). */
   readonly usage: IoCtx
+  /** The activity history (namespace activity). */
+  readonly activity: IoCtx
   readonly index: IoCtx
   readonly data: IoCtx
   readonly nonEc: IoCtx
@@ -141,6 +143,7 @@ export async function ensurePools(rados: RgwRados): Promise<Pools> {
     gc: of('log').withNamespace('gc'),
     events: of('log').withNamespace('notifications'),
     usage: of('log').withNamespace('usage'),
+    activity: of('log').withNamespace('activity'),
     index: of('index'),
     data: of('data'),
     nonEc: of('nonEc'),

@@ -56,7 +56,9 @@ export function behindProxies(
     const url = withoutPrefix(wire.url, prefix)
     const signedAs = hosts.map((one) => ({ host: one, prefix: prefixAt(one) }))
     const client = trustedProxies.length > 0 && { ...proxies.clientOf(wire.peer, header), isProxy }
-    return { ...wire, url, rawHeaders: withHost(wire.rawHeaders, host), signedAs, peer: { ...wire.peer, ...client, prefix } }
+    const peer = { ...wire.peer, ...client, prefix }
+    wire.notes.client = peer
+    return { ...wire, url, rawHeaders: withHost(wire.rawHeaders, host), signedAs, peer }
   }
   return { handle: async (wire) => next.handle(restored(wire)) }
 }

@@ -16,11 +16,13 @@ import { defaultHttpLimits, type HttpLimits } from '../http/server/limits.ts'
 import { HttpServer } from '../http/server/server.ts'
 import type { Store } from '../service/store.ts'
 import { defaultLimits, type StoreLimits } from '../storage/buckets/context.ts'
+import { withConsoleReports } from './console-reports.ts'
 import { behindProxies, type ProxySettings } from './forwarding.ts'
 import { type AvailabilityCheck, HealthRoutes } from './health.ts'
 import type { InitialUser } from './initial-records.ts'
 import { OfflineInfo } from './offline-info.ts'
 import { RequestGate } from './request-gate.ts'
+import { RequestLog, type RequestLogSettings } from './request-log.ts'
 
 /** Returns the console's URL for a browser that has opened this URL, or undefined if that browser cannot reach the console. */
 type ConsoleLocator = (opened: URL) => string | undefined
@@ -52,7 +54,8 @@ function withConsoleRedirect(next: Handler, domains: readonly string[], locate: 
   }
 }
 
-export interface FrontOptions extends ProxySettings {
+export interface FrontOptions extends ProxySettings, RequestLogSettings {
+  readonly name?: string | undefined
   readonly env: Pick<Env, 'clock' | 'timers' | 'random' | 'isBackground'>
   readonly host: string
   readonly port: number | 'none'
@@ -87,6 +90,7 @@ export class Front {
   readonly limits: StoreLimits & HttpLimits
   readonly threads: Threads
   readonly counters: RgwCounters
+  readonly requests: RequestLog
   readonly memory: MemoryBudget
   readonly guard: StallGuard
   readonly gate: RequestGate
@@ -108,6 +112,9 @@ export class Front {
     const threads = threadsOf(given)
     this.threads = threads
     this.counters = new RgwCounters(threads)
+    const stored = () => this.backend?.readyStore()
+    const fsid = () => this.backend?.rados.fsid
+    this.requests = new RequestLog({ env, log, name: given.name || 'rgw', stored, fsid, onDropped: this.counters.dropped }, given)
     this.limits = { ...defaultLimits, ...defaultHttpLimits, ...given.limits }
     this.memory = new MemoryBudget(
       env,
@@ -130,8 +137,9 @@ export class Front {
         return front.backend?.check
       },
     })
-    this.handler = pausable(behindProxies(withConsoleRedirect(health, domains, given.consoleUrl), given, domains), given)
-    const { limits, counters, memory, handler: gateway } = this
+    const routes = behindProxies(withConsoleRedirect(health, domains, given.consoleUrl), given, domains)
+    this.handler = pausable(withConsoleReports(routes, this.requests, root?.secretKey), given)
+    const { limits, counters, requests, memory, handler: gateway } = this
     this.server = new HttpServer({
       env,
       gateway,
@@ -142,6 +150,7 @@ export class Front {
       log,
       limits,
       counters,
+      requests,
       memory,
       threads,
       get tracer() {
@@ -162,5 +171,6 @@ export class Front {
     if (this.isKept) return
     this.gate.refuse('the gateway is stopping')
     await this.server.stop(graceMs)
+    await this.requests.stop(graceMs / 2)
   }
 }

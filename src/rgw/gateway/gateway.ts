@@ -14,9 +14,9 @@ import { isForSwift, mayBeForSwift } from '../api/swift/paths.ts'
 import { isBucketName, isContainerName } from '../common/bucket-names.ts'
 import { S3Error } from '../common/errors.ts'
 import type { RgwRados } from '../common/rados.ts'
-import { logRefusal } from '../common/refusal-log.ts'
 import type { StallGuard } from '../common/stall-guard.ts'
 import { readParams } from '../http/form-body.ts'
+import { noteSender } from '../http/notes.ts'
 import { bucketOfHost, claimsSignature, KEY_MAX_BYTES, type ParsedRequest, parseRequest, Query, type WireRequest } from '../http/request.ts'
 import { endpointOf, type S3Response } from '../http/response.ts'
 import type { Handler, PendingResponse } from '../http/server/handler.ts'
@@ -51,6 +51,9 @@ export interface GatewayOptions extends AuthenticatorOptions, PeerSettings {
 /** A request with its operation and its authenticated sender. */
 type RoutedRequest = Route & Sender & Pick<S3Call, 'key' | 'query' | 'body'>
 
+/** For whom a call acts, in which bucket, and from where. */
+type Placed = Pick<S3Call, 'owner' | 'bucket'> & Pick<CallAccess, 'peer'>
+
 type FormFields = Form['fields']
 const NO_FIELDS: FormFields = new Map()
 
@@ -69,16 +72,18 @@ export class Gateway implements Handler {
     const parsed = parseRequest(wire, domains)
     const site = siteOf(parsed, domains)
     const request = site === undefined ? parsed : { ...parsed, bucket: site }
-    const elsewhere = mayBeForAnotherApi(request) && (await this.#serveAnotherApi(request, wire))
+    const peer = peerOf(wire, request, this.#options)
+    wire.notes.client = peer
+    const elsewhere = mayBeForAnotherApi(request) && (await this.#serveAnotherApi(request, { ...wire, peer }))
     if (elsewhere) return elsewhere
     note(wire, request, site)
-    if (wire.method === 'OPTIONS') return quick(Promise.resolve(await this.#preflight(request, wire)))
+    if (wire.method === 'OPTIONS') return quick(Promise.resolve(preflight(await this.#corsCall(request))))
     // A form names its sender in its body, so its CORS rules are known later.
     const form = site === undefined && isForm(request) ? { fields: NO_FIELDS } : undefined
     if (request.headers.has('origin') && !form) wire.addHeaders(corsHeaders(await this.#corsCall(request)))
     // Otherwise a cache would answer a later cross-origin request with this response.
     else if (this.#options.corsOrigins && !form && !request.headers.has('authorization')) wire.addHeaders({ vary: 'Origin' })
-    if (isServiceCall(request)) return quick(this.#serveCall(request, wire))
+    if (isServiceCall(request)) return quick(this.#serveCall(request, { ...wire, peer }))
 
     const protocol = site === undefined ? 'REST' : 'WEBSITE'
     let asked: RoutedRequest
@@ -86,13 +91,15 @@ export class Gateway implements Handler {
       if (site !== undefined) asked = await this.#readWebsiteRequest(request, wire)
       else asked = await (form ? this.#readForm(request, wire, form) : this.#readRequest(request, wire))
     } catch (error) {
-      await this.#logUnread(request, wire, protocol, error, form?.fields)
+      await this.#logUnread(request, { ...wire, peer }, protocol, error, form?.fields)
       throw error
     }
+    noteSender(wire.notes, asked.requester, asked.verified.claim.accessKey)
+    wire.notes.key = asked.key
     const owner = ownerFor(asked.user, asked.requester)
     const bucket = owner.tenant === '' && isBucketName(request.bucket) ? request.bucket : await this.#storedName(request.bucket, owner)
     checkKeyLength(asked.key)
-    const call = this.#callOf(request, wire, asked, owner, bucket)
+    const call = this.#callOf(request, wire, asked, { owner, bucket, peer })
     wire.identify?.(asked.requester.uid, call.access.peer.address)
     const response = this.#perform(asked, call, wire, protocol)
     response.catch(reportedElsewhere)
@@ -103,20 +110,20 @@ export class Gateway implements Handler {
   async #serveAnotherApi(request: ParsedRequest, wire: WireRequest): Promise<PendingResponse | undefined> {
     const { store, domains, guard } = this.#options
     if (mayBeForSwift(request) && (await isForSwift(request, domains, store))) {
-      wire.notes.operation = 'Swift'
+      Object.assign(wire.notes, { operation: 'Swift', api: 'swift' })
       const { serveSwift } = await import('../api/swift/mod.ts')
-      return quick(serveSwift(this.#options, request, withPeer(wire, request, this.#options)))
+      return quick(serveSwift(this.#options, request, wire))
     }
     if (mayBeForMinioAdmin(request) && (await guard.run(() => isForMinioAdmin(this.#options, this.#authenticator, request)))) {
-      wire.notes.operation = 'MinioAdmin'
+      Object.assign(wire.notes, { operation: 'MinioAdmin', api: 'minio' })
       const { serveMinioAdmin } = await import('../api/minio/mod.ts')
-      return quick(serveMinioAdmin(this.#options, this.#authenticator, request, withPeer(wire, request, this.#options)))
+      return quick(serveMinioAdmin(this.#options, this.#authenticator, request, wire))
     }
     if (!mayBeForAdminApi(request)) return undefined
     const { isForAdminApi, serveAdminApi } = await import('../api/radosgw/mod.ts')
     if (!(await guard.run(() => isForAdminApi(this.#options, this.#authenticator, request)))) return undefined
-    wire.notes.operation = 'AdminOps'
-    return quick(serveAdminApi(this.#options, this.#authenticator, request, withPeer(wire, request, this.#options)))
+    Object.assign(wire.notes, { operation: 'AdminOps', api: 'radosgw' })
+    return quick(serveAdminApi(this.#options, this.#authenticator, request, wire))
   }
 
   /** Logs a request that failed before it had a sender and an operation. */
@@ -124,13 +131,13 @@ export class Gateway implements Handler {
     const { store, logs } = this.#options
     const refused = {
       ...request,
-      id: wire.id,
+      notes: wire.notes,
       query: new Query(request.query),
-      access: { peer: peerOf(wire, request, this.#options) },
+      access: { peer: wire.peer },
       store,
       logs,
     }
-    return logFailure(refused, protocol, store.context.env.clock.now(), error, () => claimedBucket(store, request, fields))
+    return logFailure(refused, protocol, error, () => claimedBucket(store, request, fields))
   }
 
   /** Returns the stored name of the bucket that a request names, or '' if it names none. @throws S3Error InvalidBucketName. */
@@ -144,12 +151,12 @@ export class Gateway implements Handler {
     throw new S3Error('InvalidBucketName', undefined, { BucketName: name })
   }
 
-  #callOf(request: ParsedRequest, wire: WireRequest, asked: RoutedRequest, owner: Owner, bucket: string): S3Call {
+  #callOf(request: ParsedRequest, wire: WireRequest, asked: RoutedRequest, { owner, bucket, peer }: Placed): S3Call {
     const { store, keys, logs, region, options } = this.#options
-    const { id, method, signal, memory } = wire
+    const { id, method, signal, memory, notes } = wire
     const { rawPath } = request
     const { user, requester, action, verified, headers, key, query, body } = asked
-    const access: CallAccess = { requester, action, peer: peerOf(wire, request, this.#options), decided: false, bucket: undefined }
+    const access: CallAccess = { requester, action, peer, decided: false, bucket: undefined }
     return {
       id,
       method,
@@ -170,13 +177,13 @@ export class Gateway implements Handler {
       logs,
       region,
       options,
+      notes,
     }
   }
 
   async #perform({ run, reservedBytes }: Route, call: S3Call, wire: WireRequest, protocol: string): Promise<S3Response> {
     const { store, faults } = this.#options
     const { access } = call
-    const startedMs = store.context.env.clock.now()
     try {
       if (reservedBytes > 0) await call.memory.reserve(reservedBytes)
       const answer = faults.isIdle
@@ -184,23 +191,15 @@ export class Gateway implements Handler {
         : await faults.answer(faultyCallOf(call), async () => decided(call, await run(call)))
       if (reservedBytes > 0) call.memory.release(reservedBytes)
       if (access.bucket && isCharged(call, access.bucket)) wire.addHeaders({ 'x-amz-request-charged': 'requester' })
-      logCall(call, protocol, startedMs, answer)
+      logCall(call, protocol, answer)
       wire.notes.usage = usageNoteOf(call, wire.notes.operation, answer.status < 400)
       return answer
     } catch (error) {
       // The bucket's index no longer exists, so its cached record is stale.
       if (error instanceof S3Error && error.code === 'NoSuchBucket') store.buckets.forget(call.bucket)
       wire.notes.usage = usageNoteOf(call, wire.notes.operation, false)
-      await logFailure(call, protocol, startedMs, error, () => store.buckets.find(call.bucket))
+      await logFailure(call, protocol, error, () => store.buckets.find(call.bucket))
       throw error
-    }
-  }
-
-  async #preflight(request: ParsedRequest, { id }: WireRequest): Promise<S3Response> {
-    try {
-      return preflight(await this.#corsCall(request))
-    } catch (error) {
-      throw logRefusal(this.#options.store.context.log, error, { id, action: request.method, resource: request.rawPath })
     }
   }
 
@@ -276,7 +275,7 @@ export class Gateway implements Handler {
   /** Serves an IAM, STS or SNS call. */
   async #serveCall(request: ParsedRequest, wire: WireRequest): Promise<S3Response> {
     const { store, fetchJson, region } = this.#options
-    const { id } = wire
+    const { id, peer, notes } = wire
     const { STS, serveCall } = await import('../api/iam/mod.ts')
     let sender: KeyHolder & { readonly region?: string }
     let form: string
@@ -284,12 +283,16 @@ export class Gateway implements Handler {
       const { text, hash } = await readParams(wire.body)
       form = text
       sender = await this.#authenticator.ofServiceCall(request, hash)
-      wire.identify?.(sender.requester.uid, peerOf(wire, request, this.#options).address)
+      noteSender(notes, sender.requester)
+      wire.identify?.(sender.requester.uid, peer.address)
     } catch (error) {
-      return errorOf(logRefusal(store.context.log, error, { id, action: request.method, resource: request.rawPath }), STS, id)
+      return errorOf(error, STS, id, notes)
     }
-    const context = { peer: peerOf(wire, request, this.#options), headers: request.headers, region: sender.region || region }
-    return serveCall({ id, params: paramsOf(request, form), store, fetchJson, user: sender.user, requester: sender.requester, ...context })
+    const context = { peer, headers: request.headers, region: sender.region || region }
+    return serveCall(
+      { id, params: paramsOf(request, form), store, fetchJson, user: sender.user, requester: sender.requester, ...context },
+      notes,
+    )
   }
 }
 
@@ -320,8 +323,9 @@ function note({ notes }: WireRequest, request: ParsedRequest, site: string | und
   notes.bucket = bucket
   notes.key = key
   if (method === 'OPTIONS') notes.operation = 'Preflight'
-  else if (isServiceCall(request)) notes.operation = 'ServiceCall'
-  else notes.operation = site === undefined ? operationName(method, bucket, key, new Query(request.query), headers) : 'Website'
+  else if (isServiceCall(request)) Object.assign(notes, { operation: 'ServiceCall', api: 'sts' })
+  else if (site !== undefined) Object.assign(notes, { operation: 'Website', api: 'website' })
+  else notes.operation = operationName(method, bucket, key, new Query(request.query), headers)
 }
 
 /** Returns the bucket of a website request. A signed request is never a website request: all its host labels are the bucket name. */
@@ -329,8 +333,3 @@ function siteOf(request: ParsedRequest, domains: readonly string[]): string | un
   if (claimsSignature(request) || bucketOfHost(request.headers.get('host') ?? '', domains) === undefined) return undefined
   return siteBucketOf(request.bucket)
 }
-
-const withPeer = (wire: WireRequest, request: ParsedRequest, settings: PeerSettings): WireRequest => ({
-  ...wire,
-  peer: peerOf(wire, request, settings),
-})

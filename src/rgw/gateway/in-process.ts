@@ -1,12 +1,13 @@
 // In-process requests: calls the gateway without HTTP, with buffered request and response bodies. Simulations use it, because they have no
 // sockets.
 import { isBytes, isInterruption, logUnless, processLog } from '../../base/mod.ts'
-import type { Random } from '../../env/mod.ts'
+import type { Env } from '../../env/mod.ts'
 import { headerValue, isHeaderName } from '../common/header-text.ts'
-import type { MemoryBudget } from '../common/memory-budget.ts'
+import { newNotes, noteFailure } from '../http/notes.ts'
 import { newRequestId, type WireRequest } from '../http/request.ts'
 import type { S3Response } from '../http/response.ts'
-import { errorResponse, type Handler } from '../http/server/handler.ts'
+import { errorResponse } from '../http/server/handler.ts'
+import type { Front } from './front.ts'
 
 /** The body is passed to the gateway in pieces of this size, as a socket would deliver it. */
 const PIECE_BYTES = 64 << 10
@@ -25,12 +26,12 @@ export interface InProcessResponse {
 }
 
 export async function serveInProcess(
-  gateway: Handler,
-  random: Random,
-  budget: MemoryBudget,
+  { handler: gateway, memory: budget, requests }: Pick<Front, 'handler' | 'memory' | 'requests'>,
+  { clock, random }: Pick<Env, 'clock' | 'random'>,
   request: InProcessRequest,
 ): Promise<InProcessResponse> {
   using memory = budget.open()
+  const startMs = clock.monotonic()
   const id = newRequestId(random)
   const headers: Record<string, string> = { 'x-amz-request-id': id, 'x-amz-id-2': id, server: 'Sepiola' }
   const addHeaders = (more: S3Response['headers'] = {}): void => {
@@ -52,12 +53,13 @@ export async function serveInProcess(
     addHeaders,
     isBuffered: true,
     peer: { address: '127.0.0.1', secure: false },
-    notes: { operation: '', bucket: '', key: '', error: undefined, sentBytes: 0, usage: undefined },
+    notes: newNotes(),
   }
   let answer: S3Response
   try {
     answer = await (await gateway.handle(wire)).response
   } catch (error) {
+    noteFailure(wire.notes, error)
     answer = errorResponse(error, wire)
   }
   const { status, length, cut } = answer
@@ -65,6 +67,8 @@ export async function serveInProcess(
   if (typeof answer.body === 'string') headers['content-type'] ??= 'application/xml'
   const { body, isWhole } = await gather(answer)
   const isHead = request.method === 'HEAD'
+  wire.notes.sentBytes = isHead || status >= 400 ? 0 : body.length
+  requests.add({ ...wire, address: wire.peer.address, status, receivedBytes: request.body.length, tookMs: clock.monotonic() - startMs })
   if (status !== 204 && status !== 304 && (!isHead || length !== undefined)) addHeaders({ 'content-length': length ?? body.length })
   if (isHead) return { status, headers, body: body.subarray(0, 0), cut }
   return { status, headers, body: cut ? body.subarray(0, body.length >> 1) : body, cut: cut ?? (isWhole ? undefined : 'half') }

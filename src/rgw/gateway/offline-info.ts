@@ -84,6 +84,7 @@ export class OfflineInfo implements Handler {
     }
     const { infoWithoutUsage } = await import('../api/minio/cluster.ts')
     wire.notes.error = undefined
+    wire.notes.failure = undefined
     const blamed = [...causesOf(failure), ...causes()].flatMap((cause) => daemonOf(cause) ?? [])
     const uptimeMs = clock.monotonic() - this.#startedMs
     return infoWithoutUsage({ monitors: monitors() ?? {}, headers, region, uptimeMs, blamed }, failure?.message ?? `${UNREACHABLE}.`)

@@ -36,6 +36,7 @@ import type { S3EventListener } from '../workers/events/mod.ts'
 import { checkWebhooks, type Webhook } from '../workers/events/webhooks.ts'
 import { LogBatcher } from '../workers/logs/batcher.ts'
 import { sharedLogs } from '../workers/logs/shared.ts'
+import { checkAuditWebhooks } from '../workers/requests/audit-webhook.ts'
 import { FailedReads } from './failed-reads.ts'
 import { FaultPoint, type S3Fault } from './faults.ts'
 import type { ProxySettings } from './forwarding.ts'
@@ -45,8 +46,9 @@ import type { AvailabilityCheck } from './health.ts'
 import { type InProcessRequest, type InProcessResponse, serveInProcess } from './in-process.ts'
 import { ensureRecords, type InitialRecords } from './initial-records.ts'
 import { gatewaySecretWarnings } from './placeholders.ts'
+import type { RequestLogSettings } from './request-log.ts'
 
-export interface RgwOptions extends InitialRecords, ProxySettings {
+export interface RgwOptions extends InitialRecords, ProxySettings, RequestLogSettings {
   readonly env: Pick<Env, 'clock' | 'timers' | 'random' | 'isBackground' | 'digests' | 'processes'>
   readonly rados: RgwRados
   /**
@@ -168,6 +170,10 @@ function checkRgwOptions(given: RgwOptions): void {
     keepsUsers: 'boolean',
     anyCredentials: 'boolean',
     webhooks: 'array',
+    auditWebhooks: 'array',
+    logRequests: 'boolean',
+    isServer: 'boolean',
+    onRequest: 'function',
     openId: 'array',
     prepare: 'function',
     availability: 'function',
@@ -183,6 +189,7 @@ function checkRgwOptions(given: RgwOptions): void {
   for (const user of [given.initialUser, ...(given.users ?? [])])
     checkOptions(user, { uid: 'string', displayName: 'string', accessKey: 'string', secretKey: 'string' }, 'user option')
   checkWebhooks(given.webhooks ?? [])
+  checkAuditWebhooks(given.auditWebhooks ?? [])
   checkOpenIdProviders(given.openId ?? [])
   if (given.openId?.length && !given.initialUser) throw new SepiolaError('EINVAL', "the option 'openId' requires 'initialUser'")
 }
@@ -200,7 +207,7 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
   if (!given.prepare) for (const warning of gatewaySecretWarnings(given)) log.warn({}, warning)
   const options = given.options ?? new Options()
   const front = given.front ?? (await Front.open(given))
-  const { limits, counters, memory, gate, guard, server, port, threads, handler: gateway } = front
+  const { limits, counters, memory, gate, guard, server, port, threads } = front
   let readyStore = (): Store | undefined => undefined
   front.backend = { rados, tracer, check: given.availability, readyStore: () => readyStore() }
   const limitWaits = (): void => rados.limitWaits?.(options.get('rgw_stall_timeout_ms'), () => front.cause)
@@ -215,6 +222,7 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
       faults: new FaultPoint(env.timers, threads),
       region,
       memory,
+      counters,
       gate,
       guard,
     }
@@ -236,7 +244,7 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
         return instance.store
       },
       counters,
-      answer: (request) => serveInProcess(gateway, env.random, memory, request),
+      answer: (request) => serveInProcess(front, env, request),
       setFaults: (next, onUse) => parts.faults.set(next, onUse),
       get isReady() {
         return instance.isReady
@@ -244,7 +252,7 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
       whenReady: (call) => abortableCall(call, async () => void (await instance.ready)),
       comeToRest(): boolean {
         gate.close()
-        instance.store.events.watchers.close()
+        instance.endStreams()
         if (server.requests === gate.waiting) void instance.stop()
         return instance.hasStopped
       },
@@ -283,7 +291,7 @@ function requestSettings({ domains, initialUser, unsignedIsInitialUser, anyCrede
   }
 }
 
-interface InstanceParts extends Pick<Front, 'memory' | 'gate' | 'guard'> {
+interface InstanceParts extends Pick<Front, 'memory' | 'counters' | 'gate' | 'guard'> {
   readonly context: StoreContext
   readonly faults: FaultPoint
   readonly region: string
@@ -303,7 +311,7 @@ class GatewayInstance {
   #stopping: Promise<void> | undefined
 
   /** @param isFirst whether the zone record, the initial users and their buckets may need to be created. */
-  constructor(given: RgwOptions, { context, faults, region, memory, gate, guard }: InstanceParts, isFirst: boolean) {
+  constructor(given: RgwOptions, { context, faults, region, memory, counters, gate, guard }: InstanceParts, isFirst: boolean) {
     const { env, options, log } = context
     const threads = threadsOf(context)
     const roster = new Roster({ ...context, env: given.env }, { name: given.name ?? '' })
@@ -317,6 +325,7 @@ class GatewayInstance {
         memory,
       },
     )
+    store.activity.onDropped = (entries) => counters.dropped('history', entries)
     const failedReads = new FailedReads(store)
     const noteFailedRead = threads.toFirst('failed read', (bucket: string, key: string) => failedReads.note(bucket, key))
     const keys = new MasterKeys(env.random, given.rados, new Vault(options), threads)
@@ -353,6 +362,7 @@ class GatewayInstance {
   #startWorkers({ rados, onEvent, isOnlyReader, limits }: RgwOptions, keys: MasterKeys, region: string): Promise<void> {
     const { store } = this
     this.#leftovers.start()
+    store.activity.start()
     if (!threadsOf(store.context).isFirst) return Promise.resolve()
     store.gc.start()
     if (isOnlyReader && limits?.gcWaitMs === undefined) store.gc.collectUnread(isOnlyReader)
@@ -365,9 +375,14 @@ class GatewayInstance {
     return store.events.start(onEvent)
   }
 
-  /** Stops waiting for the cluster, and ends the responses that would never end. */
-  giveUp(): void {
+  /** Ends the responses that would never end. */
+  endStreams(): void {
     this.store.events.watchers.close()
+    this.store.live.endFollowers()
+  }
+  /** Stops waiting for the cluster, and ends the streams. */
+  giveUp(): void {
+    this.endStreams()
     this.#isGivenUp = true
   }
   /** Gives up, and stops the background work that the start may still begin. */
@@ -383,7 +398,10 @@ class GatewayInstance {
     this.#stopping = Promise.all([this.store.lifecycle.stop(), this.store.expirer.stop(), this.#replicator?.stop()]).then(async () => {
       await this.#logs.stop()
       const stopped = this.store.stop()
-      await Promise.all([stopped, this.#leftovers.stop(() => stopped.then(() => !this.store.gc.hasLeases))])
+      await Promise.all([
+        stopped,
+        this.#leftovers.stop(() => stopped.then(() => !this.store.gc.hasLeases && !this.store.activity.hasEntries)),
+      ])
       this.hasStopped = true
     })
     // The caller may not await the result.

@@ -5,9 +5,27 @@
 import { createHmac } from 'node:crypto'
 import { isAddress } from '../access/policies/address.ts'
 import { equalSignatures } from '../access/signatures/version-4.ts'
+import type { Failure } from '../common/failure.ts'
 import type { Client } from './proxies.ts'
 
 export const CONSOLE_HEADER = 'x-sepiola-console'
+
+/** The console posts a report to this path. It is no valid key of a bucket, because no bucket's name begins with a dot. */
+export const REPORT_PATH = '/.sepiola/report'
+
+/** A sign-in or a change that the console has performed without a gateway. A gateway adds it to its request log. */
+export interface ConsoleReport {
+  readonly operation: string
+  readonly method: string
+  readonly path: string
+  readonly userAgent?: string | undefined
+  readonly status: number
+  readonly tookMs: number
+  readonly user?: string | undefined
+  readonly accessKey?: string | undefined
+  readonly parameters?: readonly (readonly [string, unknown])[] | undefined
+  readonly failure?: Failure | undefined
+}
 
 const proofOf = (facts: string, authorization: string, secret: string): string =>
   createHmac('sha256', secret).update(`${CONSOLE_HEADER}\n${facts}\n${authorization}`).digest('hex')

@@ -7,6 +7,7 @@ import { S3Error } from '../common/errors.ts'
 import { toHex } from '../common/hex.ts'
 import type { MemoryAccount } from '../common/memory-account.ts'
 import type { DirectReads } from '../common/upload.ts'
+import type { RequestNotes } from './notes.ts'
 
 export const KEY_MAX_BYTES = 1024
 const QUERY_PARAMETERS_MAX = 200
@@ -36,17 +37,6 @@ export interface WireRequest extends Pick<SignedHead, 'signedAs'> {
   readonly isBuffered?: boolean
   /** The time that the signature's date is checked against. Default: the gateway's clock. */
   readonly signersNowMs?: number | undefined
-}
-/** For counters and traces; filled in while the request is served. */
-export interface RequestNotes {
-  /** AWS's operation name, the name of another interface such as Swift, or '' if unknown. */
-  operation: string
-  bucket: string
-  key: string
-  error: S3Error | undefined
-  sentBytes: number
-  /** Set once an operation has run. The HTTP server adds the request to the usage log when the response has been sent. */
-  usage: UsageNote | undefined
 }
 export interface Peer {
   /** Undefined if the client has already disconnected, or if its proxy has not named it. */
@@ -212,15 +202,4 @@ export function wholeNumber(name: string, text: string | undefined, fallback: nu
     })
   }
   return Math.min(n, max)
-}
-
-/** The place of a request in the log. */
-export interface UsageNote {
-  readonly log: { add(note: UsageNote, isSuccess: boolean, bytesSent: number, bytesReceived: number): void }
-  readonly owner: string
-  readonly bucket: string
-  /** AWS's name of the operation. */
-  readonly operation: string
-  /** Counts the transferred bytes against the bucket's rate limit. */
-  readonly meter?: ((sentBytes: number, receivedBytes: number) => void) | undefined
 }

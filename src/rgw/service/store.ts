@@ -31,12 +31,14 @@ import { Roles } from '../storage/identities/roles.ts'
 import { Sessions } from '../storage/identities/sessions.ts'
 import { UserStore } from '../storage/identities/user-store.ts'
 import { isUid } from '../storage/identities/users.ts'
+import { ActivityHistory } from '../workers/activity/history.ts'
 import { Events, type Push } from '../workers/events/mod.ts'
 import type { Webhook } from '../workers/events/webhooks.ts'
 import { Expirer } from '../workers/lifecycle/expirer.ts'
 import type { ReportServices } from '../workers/lifecycle/report.ts'
 import { Lifecycle } from '../workers/lifecycle/scheduler.ts'
 import { Replication } from '../workers/replication/mod.ts'
+import { LiveRequests } from '../workers/requests/live.ts'
 import { Usage } from '../workers/usage/mod.ts'
 
 const ZONE_OBJECT = 'zone_info.default'
@@ -59,6 +61,10 @@ export class Store {
   readonly usage: Usage
   readonly users: UserStore
   readonly events: Events
+  /** @internal */
+  readonly activity: ActivityHistory
+  /** @internal */
+  readonly live: LiveRequests
   readonly accounts: Accounts
   readonly groups: Groups
   readonly policies: ManagedPolicies
@@ -118,7 +124,9 @@ export class Store {
     const ownerOf = (id: string) =>
       isAccountId(id) ? this.accounts.brief(id).then(async (account) => account ?? this.users.byUid(id)) : this.users.byUid(id)
     this.usage = new Usage({ context, buckets: this.buckets, index, objects, multipart, ownerOf })
-    const reports = { events, region, addLogRecord: given.addLogRecord }
+    this.activity = new ActivityHistory(context)
+    this.live = new LiveRequests(context)
+    const reports = { events, activity: this.activity, region, addLogRecord: given.addLogRecord }
     this.lifecycle = new Lifecycle(context, this.buckets, {
       index,
       objects,
@@ -187,7 +195,7 @@ export class Store {
   stop(call?: AbortOptions): Promise<void> {
     return abortableCall(call, async () => {
       // A worker stops before those to which it can give work.
-      const workers = [this.lifecycle, this.expirer, this.usage, this.events, this.gc, this.index]
+      const workers = [this.live, this.lifecycle, this.expirer, this.activity, this.usage, this.events, this.gc, this.index]
       for (const worker of workers) await worker.stop()
     })
   }

@@ -5,6 +5,7 @@
 export const gated: Readonly<Record<string, string>> = {
   'src/librados/native/path-reports.ts': 'ClientPath messageTypes.ClientPath monitorServices.clientpaths',
   'src/mon/monitor.ts': 'MonPaxos.trusts MonPaxos.stalled MonPaxos.handicap MonForward.relay_to MonPaths MonPathFinding',
+  'src/rgw/workers/activity/history.ts': 'RgwActivity RgwActivityEntry RgwActivityObject RgwActivityIndex RgwActivitySpan',
   'src/rgw/storage/identities/managed-policies.ts': 'RgwManagedPolicy.is_namesake',
 }
 
@@ -22,5 +23,6 @@ export const ignorable: Readonly<Record<string, string>> = {
     'MsgrHello.padding MsgrHello.reply_padding_bytes MsgrRefuse.padding',
   'Monitors of the previous release resolve no bad link, and its OSDs answer a request for a probe like any heartbeat.':
     'BadLink OsdBoot.bad_links OsdStat.bad_links OsdPing.wants_probe OsdPing.path_state OsdPing.suspects PgStat.lacking',
+  'Only the activity history reads it, which waits for the upgrade to be finalized.': 'OsdOpReply.created',
   'It serves only injected faults. The previous release cuts no link of a client.': 'MsgrHello.owner_nonce',
 }

@@ -151,6 +151,7 @@ export const modules: Readonly<Record<string, Module>> = {
       'common/service-error.ts',
       'for-dashboard.ts',
       'for-migration.ts',
+      'for-request-log.ts',
       'gateway/placeholders.ts',
       'gateway/setup/apply.ts',
       'gateway/setup/file.ts',
@@ -182,7 +183,9 @@ export const modules: Readonly<Record<string, Module>> = {
       'common/threads/tally.ts',
       'storage/keys/master-keys.ts',
       'stored-format.ts',
+      'workers/activity/events.ts',
       'workers/events/webhooks.ts',
+      'workers/requests/audit-webhook.ts',
     ],
   },
   'src/cephfs': {

@@ -23,7 +23,10 @@ test('when all sessions are taken, a user with one session keeps it', async () =
     const headers: Record<string, string> = {}
     const response = { setHeader: (_name: string, value: string) => (headers['cookie'] = value) }
     const call = { request: { headers }, response, query: new URLSearchParams(), signal: new AbortController().signal } as unknown as Call
-    headers[TOKEN_HEADER] = sessions.open(call, { s3User: { party, name: party, key: { accessKeyId: party, secretAccessKey: '' } } })
+    headers[TOKEN_HEADER] = sessions.open(call, {
+      sender: { user: party },
+      s3User: { party, name: party, key: { accessKeyId: party, secretAccessKey: '' } },
+    })
     return call
   }
   const [modest, greedy] = [open('modest'), open('0')]

@@ -46,7 +46,8 @@ export async function startFixture(
     region,
     log: silentLogger,
     options: new Options(given.options ?? {}),
-    limits: { completeLingerMs: 5, ...given.limits },
+    // Many tests count or fail the gateway's operations, which the live view and the history would disturb at arbitrary times.
+    limits: { completeLingerMs: 5, tracePollMs: 0, activityLingerMs: 3_600_000, ...given.limits },
     initialUser: { uid: 'tester', displayName: 'Tester', ...key },
     ...given.rgw,
   })

@@ -201,6 +201,11 @@ function Folder({ bucket, prefix, chosen, version }: { bucket: string; prefix: s
       destination={can('write') ? destination : undefined}
       tools={
         <>
+          {can('listAll', 'readLogging') && (
+            <a class="button" href={href('activity', { bucket, prefix: chosen ?? (prefix || undefined) })}>
+              {s3Text.activity}
+            </a>
+          )}
           {can('list', 'read') && <DownloadButton label={s3Text.downloadAll} selection={{ bucket, prefix, names: 'all' }} />}
           {can('list', 'write') && <Prompt label={text.newFolder} fields={[{ label: text.name }]} change={create} />}
         </>

@@ -45,6 +45,32 @@ export const rgwOptions = {
     description: "The number of seconds for which a gateway buffers the records of a bucket's access log before it writes them.",
     takesEffect: 'immediately',
   },
+  rgw_activity_history: {
+    type: 'boolean',
+    default: true,
+    description: 'Whether gateways record deletions, replacements, changes of settings and rights, and sign-ins in the activity history.',
+    takesEffect: 'immediately',
+    format: 5,
+  },
+  rgw_activity_retention_days: {
+    type: 'number',
+    default: 90,
+    min: 1,
+    max: 36_500,
+    description: 'The age in days at which an entry leaves the activity history.',
+    takesEffect: 'immediately',
+    format: 5,
+  },
+  rgw_activity_max_bytes: {
+    type: 'number',
+    default: 64 << 20,
+    min: 1 << 20,
+    max: 1 << 30,
+    description:
+      'The size of the activity history. Half of it is for deletions, a quarter for replacements, and the rest for changes, sign-ins and failures.',
+    takesEffect: 'immediately',
+    format: 5,
+  },
   rgw_enable_usage_log: {
     type: 'boolean',
     default: true,

@@ -24,7 +24,7 @@ export const builtInPolicies: ReadonlyMap<string, string> = new Map([
   [`${AWS}IAMFullAccess`, managed('iam:*')],
   [`${AWS}IAMReadOnlyAccess`, managed(['iam:Get*', 'iam:List*'])],
   [`${MINIO_POLICY}consoleAdmin`, ofMinio(onServer(['admin:*']), onBuckets(['s3:*']))],
-  [`${MINIO_POLICY}diagnostics`, ofMinio(onServer(['admin:ServerInfo']))],
+  [`${MINIO_POLICY}diagnostics`, ofMinio(onServer(['admin:ServerInfo', 'admin:ServerTrace']))],
   [`${MINIO_POLICY}readonly`, ofMinio(onBuckets(['s3:GetBucketLocation', 's3:GetObject']))],
   [`${MINIO_POLICY}readwrite`, ofMinio(onBuckets(['s3:*']))],
   [`${MINIO_POLICY}writeonly`, ofMinio(onBuckets(['s3:PutObject']))],

@@ -8,7 +8,7 @@ export const minioAdminActions: readonly string[] = of(
   'CreateUser DeleteUser ListUsers GetUser EnableUser DisableUser AddUserToGroup RemoveUserFromGroup GetGroup ListGroups EnableGroup ' +
     'DisableGroup CreatePolicy DeletePolicy GetPolicy ListUserPolicies AttachUserOrGroupPolicy UpdatePolicyAssociation ' +
     'CreateServiceAccount UpdateServiceAccount RemoveServiceAccount ListServiceAccounts ServerInfo DataUsageInfo SetBucketQuota ' +
-    'GetBucketQuota',
+    'GetBucketQuota ServerTrace',
 )
 
 /** The actions of `mc watch`, for one bucket and for all buckets. */

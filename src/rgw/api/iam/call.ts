@@ -3,6 +3,7 @@
 import { hasCause } from '../../../base/causes.ts'
 import { type ErrorTable, S3Error, s3ErrorOf, translateError } from '../../common/errors.ts'
 import { ServiceError } from '../../common/service-error.ts'
+import { noteFailure, type RequestNotes } from '../../http/notes.ts'
 import type { ParsedRequest } from '../../http/request.ts'
 import type { S3Response } from '../../http/response.ts'
 import { type XmlNode, xmlDocument } from '../../http/xml/mod.ts'
@@ -88,8 +89,9 @@ function known(error: unknown): { readonly code: string; readonly status: number
 }
 
 /** Returns the error response. @throws internal errors of the gateway, so that the HTTP server logs them. */
-export function errorOf(error: unknown, namespace: string, id: string): S3Response {
+export function errorOf(error: unknown, namespace: string, id: string, notes: RequestNotes): S3Response {
   const { code, status, message } = known(error)
+  noteFailure(notes, error, code)
   // A full or busy cluster is not an internal error, and clients can parse the cause only in this service's format.
   if (status >= 500 && status !== 501 && status !== 503 && !(error instanceof ServiceError))
     throw error instanceof S3Error ? error : s3ErrorOf(error)

@@ -2,8 +2,8 @@
 // its permissions, and run it.
 
 import { quote } from '../../access/policies/policy-error.ts'
-import { logRefusal } from '../../common/refusal-log.ts'
 import { ServiceError } from '../../common/service-error.ts'
+import type { RequestNotes } from '../../http/notes.ts'
 import type { S3Response } from '../../http/response.ts'
 import { permitIam } from '../../service/identities/permissions/iam.ts'
 import { accountOperations } from './account.ts'
@@ -46,22 +46,22 @@ export const servedOperations: ReadonlyMap<string, ServedOperation> = new Map([
 ])
 
 /** Serves a call. @throws internal errors of the gateway. */
-export async function serveCall({ params, ...request }: ServiceRequest): Promise<S3Response> {
+export async function serveCall({ params, ...request }: ServiceRequest, notes: RequestNotes): Promise<S3Response> {
   const [named, versioned] = ['Action', 'Version'].map((wanted) => params.find(([key]) => key === wanted))
   const [name, version] = [named?.[1] ?? '', versioned?.[1]]
   const operation = servedOperations.get(name)
   const namespace = namespaceOf(operation?.service ?? 'iam')
+  Object.assign(notes, { api: operation?.service ?? 'iam', name: operation && name, parameters: params })
   try {
     if (!operation || (version !== undefined && version !== serviceModels[operation.service].version))
       throw new ServiceError('InvalidAction', `Could not find operation ${quote(name)} for version ${quote(version ?? '')}`)
     if (request.requester.uid === undefined && name !== 'AssumeRoleWithWebIdentity')
       throw new ServiceError('MissingAuthenticationToken', 'The request is not signed. Sign it with an access key.', 403)
     const rest = params.filter((param) => param !== named && param !== versioned)
-    const call: ServiceCall = { ...request, grant: undefined, input: decodeInput(name, operation.shape, operation.takes, rest) }
+    const call: ServiceCall = { ...request, notes, grant: undefined, input: decodeInput(name, operation.shape, operation.takes, rest) }
     for (const permission of await operation.needs(call, `${operation.service}:${name}`)) permitIam(call, questionOf(call, permission))
     return answerOf(name, namespace, request.id, await operation.run(call))
   } catch (error) {
-    logRefusal(request.store.context.log, error, { id: request.id, user: request.requester.uid ?? 'anonymous', action: name })
-    return errorOf(error, namespace, request.id)
+    return errorOf(error, namespace, request.id, notes)
   }
 }

@@ -5,7 +5,7 @@ import { quote } from '../../access/policies/policy-error.ts'
 import { DEPTH_MAX, isObject, isShallow } from '../../common/json.ts'
 import type { RgwRados } from '../../common/rados.ts'
 import { ServiceError } from '../../common/service-error.ts'
-import { type ParsedRequest, strictText } from '../../http/request.ts'
+import { type ParsedRequest, strictText, type WireRequest } from '../../http/request.ts'
 import type { S3Response } from '../../http/response.ts'
 import type { S3Call } from '../../service/calls/call.ts'
 import type { Caller } from '../../service/identities/caller.ts'
@@ -27,6 +27,7 @@ export interface GatewayCall extends AdminCall {
   readonly startedMs: number
   /** Returns an S3 call of the same sender, with which to ask what it may do in a bucket. */
   asS3(bucket: string): S3Call
+  readonly wire: Pick<WireRequest, 'signal' | 'isBuffered'>
 }
 
 export interface AdminOperation<Call = AdminCall> {
@@ -36,6 +37,16 @@ export interface AdminOperation<Call = AdminCall> {
 }
 /** Operations by method and by the path after /minio/admin/v3/. */
 export type AdminOperations<Call = AdminCall> = Readonly<Record<string, AdminOperation<Call>>>
+
+/** Returns the name of an operation in records: AddUser for 'PUT add-user', and GetUserInfo for 'GET user-info'. */
+export function adminOperationName(request: string): string {
+  const words = request
+    .replace(/^(PUT|POST|DELETE) (idp\/builtin\/)?|^GET (?=list|get)/, '')
+    .replace(/^GET (idp\/builtin\/)?/, 'get-')
+    .split(/[-/]/)
+  // 'policy/attach' names its object first.
+  return (words[0] === 'policy' ? words.reverse() : words).map((word) => word.charAt(0).toUpperCase() + word.slice(1)).join('')
+}
 
 export const invalidArgument = (message: string): ServiceError => new ServiceError('XMinioAdminInvalidArgument', message)
 
@@ -91,8 +102,13 @@ export function parseFields<const S extends Shape>(bytes: Uint8Array, shape: S):
   }
   return Object.fromEntries(given) as Fields<S>
 }
-export const decryptFields = async <const S extends Shape>({ body, keyOwner }: AdminCall, shape: S): Promise<Fields<S>> =>
-  parseFields(keyOwner ? await decryptBody(body, keyOwner) : body, shape)
+/** Adds the fields of a call's body to the parameters that its record can name. */
+export function noteFields<F extends object>({ notes, query }: AdminCall, fields: F): F {
+  if (notes) notes.parameters = [...query, ...Object.entries(fields)]
+  return fields
+}
+export const decryptFields = async <const S extends Shape>(call: AdminCall, shape: S): Promise<Fields<S>> =>
+  noteFields(call, parseFields(call.keyOwner ? await decryptBody(call.body, call.keyOwner) : call.body, shape))
 
 export const timeText = (ms: number): string => new Date(ms).toISOString().replace('.000Z', 'Z')
 

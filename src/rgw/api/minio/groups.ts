@@ -18,6 +18,7 @@ import {
   invalidArgument,
   isEnabling,
   json,
+  noteFields,
   oneOf,
   parseFields,
   required,
@@ -93,7 +94,10 @@ export const groupOperations: AdminOperations = {
   'PUT update-group-members': {
     takes: [],
     async run(call) {
-      const fields = parseFields(call.body, { group: 'string', members: 'strings', groupStatus: 'string', isRemove: 'boolean' })
+      const fields = noteFields(
+        call,
+        parseFields(call.body, { group: 'string', members: 'strings', groupStatus: 'string', isRemove: 'boolean' }),
+      )
       oneOf('groupStatus', fields.groupStatus ?? '', ['', 'enabled'])
       await (fields.isRemove ? removeMembers : addMembers)(call, fields.group ?? '', fields.members ?? [])
       return done()

@@ -2,10 +2,10 @@
 
 import { quote } from '../../access/policies/policy-error.ts'
 import { type ErrorTable, S3Error, s3ErrorOf, translateError } from '../../common/errors.ts'
-import { logRefusal } from '../../common/refusal-log.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import type { StallGuard } from '../../common/stall-guard.ts'
 import { threadsOf } from '../../common/threads/mod.ts'
+import { noteFailure, noteSender } from '../../http/notes.ts'
 import { type ParsedRequest, Query, type WireRequest } from '../../http/request.ts'
 import type { S3Response } from '../../http/response.ts'
 import { readDocument } from '../../http/verified-body.ts'
@@ -17,12 +17,13 @@ import { AdminRefusal } from '../../service/identities/permissions/minio.ts'
 import { ownerFor } from '../../storage/identities/requesters.ts'
 import { notAllowed } from './account.ts'
 import { accountInfoOperations } from './account-info.ts'
-import { type AdminOperation, type GatewayCall, invalidArgument, json } from './call.ts'
+import { type AdminOperation, adminOperationName, type GatewayCall, invalidArgument, json } from './call.ts'
 import { clusterOperations } from './cluster.ts'
 import { identityOperations } from './identities.ts'
+import { traceOperations } from './trace.ts'
 
 export const adminOperations: ReadonlyMap<string, AdminOperation<GatewayCall>> = new Map(
-  [identityOperations, accountInfoOperations, clusterOperations].flatMap(Object.entries),
+  [identityOperations, accountInfoOperations, clusterOperations, traceOperations].flatMap(Object.entries),
 )
 
 const PREFIX = 'admin/v3/'
@@ -32,7 +33,7 @@ type AdminContext = Pick<GatewayCall, 'store' | 'region' | 'monitors' | 'started
   Pick<S3Call, 'keys' | 'logs' | 'options'> & { readonly guard: StallGuard }
 
 function notImplemented(name: string): ServiceError {
-  const advice = "It supports users, groups, policies, access keys, quotas and info. For other tasks, see 'sepiola --help'."
+  const advice = "It supports users, groups, policies, access keys, quotas, info and trace. For other tasks, see 'sepiola --help'."
   return new ServiceError('NotImplemented', `Sepiola does not implement the MinIO admin operation ${quote(name)}. ${advice}`, 501)
 }
 
@@ -50,7 +51,10 @@ function operationOf({ method, key, query }: ParsedRequest): AdminOperation<Gate
 
 async function serve(context: AdminContext, authenticator: Authenticator, request: ParsedRequest, wire: WireRequest): Promise<S3Response> {
   const { store, region, monitors, startedMs } = context
+  const known = `${request.method} ${request.key.slice(PREFIX.length)}`
+  if (adminOperations.has(known)) wire.notes.name = adminOperationName(known)
   const { user, requester, verified, headers } = await authenticator.ofRequest(request)
+  noteSender(wire.notes, requester, verified.claim.accessKey)
   wire.identify?.(requester.uid, wire.peer.address)
   // Only this form of signature covers the query and the body.
   if (!headers.get('authorization')?.startsWith('AWS4-'))
@@ -62,7 +66,8 @@ async function serve(context: AdminContext, authenticator: Authenticator, reques
     throw verified.isUnchecked && error instanceof S3Error ? new S3Error('InvalidAccessKeyId', message) : error
   })
   const { body } = await readDocument(wire.body, headers, verified, BODY_MAX_BYTES)
-  const { id, peer, signal } = wire
+  const { id, peer, signal, notes } = wire
+  notes.parameters = request.query
   const sender = {
     user,
     requester,
@@ -86,6 +91,8 @@ async function serve(context: AdminContext, authenticator: Authenticator, reques
     monitors,
     startedMs,
     asS3,
+    notes,
+    wire,
     grant: undefined,
   }
   const response = await operation.run(call)
@@ -120,8 +127,8 @@ export async function serveMinioAdmin(
   try {
     return await context.guard.run(() => serve(context, authenticator, request, wire))
   } catch (error) {
-    logRefusal(context.store.context.log, error, { id: wire.id, action: request.method, resource: request.rawPath })
     const { code, status, message } = describe(error)
+    noteFailure(wire.notes, error, code)
     if (status === 503) wire.notes.error = s3ErrorOf(error)
     const detail = error instanceof AdminRefusal ? error.detail : undefined
     return json({ Code: code, Message: message, Detail: detail, Resource: request.rawPath, RequestId: wire.id, HostId: wire.id }, status)

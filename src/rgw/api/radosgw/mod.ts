@@ -1,10 +1,10 @@
 // radosgw's Admin Operations API: authenticates a call, finds its operation, checks the capability, and sends the result or error as JSON.
 
 import { type ErrorTable, S3Error, s3ErrorOf, translateError } from '../../common/errors.ts'
-import { logRefusal } from '../../common/refusal-log.ts'
 import { ServiceError } from '../../common/service-error.ts'
 import type { StallGuard } from '../../common/stall-guard.ts'
 import { readParams } from '../../http/form-body.ts'
+import { noteFailure, noteSender } from '../../http/notes.ts'
 import { bucketOfHost, type ParsedRequest, type WireRequest } from '../../http/request.ts'
 import type { S3Response } from '../../http/response.ts'
 import { AdminError } from '../../service/admin/errors.ts'
@@ -86,16 +86,18 @@ async function serve(
   request: ParsedRequest,
   wire: WireRequest,
 ): Promise<unknown> {
-  const { id, peer, signal } = wire
+  const { id, peer, signal, notes } = wire
   const { method, key, headers } = request
   const { text: body, hash } = await readParams(wire.body)
   const { user, requester, verified } = await senderOf(authenticator, request, hash)
+  noteSender(notes, requester, verified.claim.accessKey)
   const params = new Parameters(request.query)
   const [operation, selector] = operationOf(request, params)
   const caller = { id, user, requester, peer, headers, region: verified.claim.scope.region, store, grant: undefined }
   const call: AdminCall = { ...caller, monitors, params, section: key.split('/')[1] ?? '', body, signal }
   // The query is omitted, because it can contain a secret key.
   const action = `${method} /admin/${key}${selector && `?${selector}`}`
+  Object.assign(notes, { name: action, parameters: request.query })
   permitCapability(call, operation.needs, action)
   checkParameters(operation, selector, params, body)
   const result = await operation.run(call)
@@ -139,8 +141,8 @@ export async function serveAdminApi(
   try {
     return json(200, await context.guard.run(() => serve(context, authenticator, request, wire)))
   } catch (error) {
-    logRefusal(context.store.context.log, error, { id: wire.id, action: request.method, resource: request.rawPath })
     const { code, status, message } = describe(error, request)
+    noteFailure(wire.notes, error, code)
     return json(status, { Code: code, Message: message, RequestId: wire.id, HostId: wire.id })
   }
 }

@@ -7,7 +7,7 @@ import { endpointOf, quoted, unquoted } from '../../http/response.ts'
 import { headerChecksum, readDocument } from '../../http/verified-body.ts'
 import { parseXml, type RequestDocument, type XmlElement, xmlDocument } from '../../http/xml/mod.ts'
 import { integer, many, structure, texts } from '../../http/xml/schema.ts'
-import { announce } from '../../service/calls/announce.ts'
+import { announceWrite } from '../../service/calls/announce.ts'
 import { bucketNow } from '../../service/calls/authorize.ts'
 import { journalOf } from '../../service/calls/journal.ts'
 import { newVersionHeaders } from '../../service/calls/version-ids.ts'
@@ -71,7 +71,7 @@ export const completeMultipartUpload: Operation = {
       check: ({ crypt }) => checkGivenKey(call, crypt),
       cryptKey: ({ crypt }) => objectKey(call, crypt),
     })
-    await announce(call, bucket, 'ObjectCreated:CompleteMultipartUpload', head)
+    await announceWrite(call, bucket, 'CompleteMultipartUpload', head)
     const { checksum } = head
     return {
       status: 200,

@@ -1,9 +1,9 @@
 // DeleteObjects: POST /bucket?delete, with up to 1,000 keys.
 
 import { forEachLimit } from '../../../base/mod.ts'
-import { bucketArn } from '../../access/accounts.ts'
 import { isStalled, S3Error, s3ErrorOf } from '../../common/errors.ts'
-import { logRefusal } from '../../common/refusal-log.ts'
+import { failureOf } from '../../common/failure.ts'
+import { noteObject } from '../../http/notes.ts'
 import { KEY_MAX_BYTES } from '../../http/request.ts'
 import { readDocument } from '../../http/verified-body.ts'
 import { parseXml, type RequestDocument, type XmlNode, xmlDocument } from '../../http/xml/mod.ts'
@@ -13,12 +13,13 @@ import { announceRemoval } from '../../service/calls/announce.ts'
 import { bucketNow, expectedBucket, permit, precheckObjects } from '../../service/calls/authorize.ts'
 import type { S3Call } from '../../service/calls/call.ts'
 import { journalRemoval } from '../../service/calls/journal.ts'
-import { failureOf, logTouch } from '../../service/calls/log-touch.ts'
+import { logTouch, outcomeOf } from '../../service/calls/log-touch.ts'
 import { bypassOf } from '../../service/objects/locks.ts'
 import { removalCondition } from '../../service/objects/preconditions.ts'
 import { isForeignId } from '../../storage/buckets/history.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import { metadataToRemove } from '../../workers/events/removals.ts'
+import { clipped } from '../../workers/requests/secrets.ts'
 import type { Operation } from './operation.ts'
 
 const KEYS_MAX = 1000
@@ -95,9 +96,10 @@ export const deleteObjects: Operation = {
       } catch (error) {
         // Each further key would wait too. A deletion can be repeated, so the whole request fails.
         if (isStalled(error)) throw error
-        const request = { id: call.id, user: call.access.requester.uid, action: call.access.action, resource: bucketArn(bucket.name, key) }
-        const { code, message } = logRefusal(store.context.log, s3ErrorOf(error), request)
-        logTouch(call, bucket, { ...touch, ...failureOf(error) })
+        const { code, message } = s3ErrorOf(error)
+        const place = { bucket: bucket.name, bucketId: bucket.id, key: clipped(key), versionId: versionId && clipped(versionId) }
+        noteObject(call.notes, { ...place, error: code, failure: failureOf(error) })
+        logTouch(call, bucket, { ...touch, ...outcomeOf(error) })
         results[n] = { Error: { Key: key, VersionId: versionId, Code: code, Message: message } }
       }
     })

@@ -1,4 +1,5 @@
 // PUT /bucket/key?replication: a replica from another Sepiola.
+import { noteObject } from '../../http/notes.ts'
 import { openUpload } from '../../http/verified-body.ts'
 import { expectedBucket, permit, precheckObjects } from '../../service/calls/authorize.ts'
 import { type OperationHandler, refuseHeaders } from '../../service/calls/call.ts'
@@ -18,5 +19,9 @@ export const putReplica: OperationHandler = async (call) => {
   allow(actionOf(replica))
   await journalOf(call, bucket, replica.marker || replica.removal ? 'REST.DELETE.OBJECT' : 'REST.PUT.OBJECT')?.(replica)
   await storeReplica({ ...call, replica, data, permit: allow, cause: call }, bucket)
+  if (replica.marker || replica.removal) {
+    const effect = replica.removal ? 'marker-deleted' : 'deleted'
+    noteObject(call.notes, { bucket: bucket.name, bucketId: bucket.id, key: call.key, versionId: replica.versionId, effect })
+  }
   return { status: 200, objectBytes: replica.size, headers: { 'x-amz-replication-status': 'REPLICA' }, body: new Uint8Array(0) }
 }

@@ -4,6 +4,7 @@
 //   routing rule for the key -> object or its redirect -> folder of that name -> routing rule for the error -> error document -> default
 //   page
 import { S3Error } from '../../common/errors.ts'
+import { noteFailure } from '../../http/notes.ts'
 import { Query } from '../../http/request.ts'
 import { encodeKey, protocolOf, type S3Response } from '../../http/response.ts'
 import { escapeXml } from '../../http/xml/mod.ts'
@@ -55,6 +56,7 @@ async function page(call: S3Call, { index, errorKey, rules }: Website): Promise<
   if (onError) return follow(call, onError)
   const own = errorKey === undefined ? found : await read(plain, errorKey)
   if (own instanceof S3Error) throw found
+  if (own.status === 200 && call.notes) noteFailure(call.notes, found)
   return own.status === 200 ? { ...own, status: found.status, headers: { ...own.headers, 'x-amz-error-code': found.code } } : own
 }
 
@@ -81,6 +83,7 @@ export const serveWebsite: OperationHandler = async (call) => {
     if (!site) throw new S3Error('NoSuchWebsiteConfiguration', undefined, { BucketName: call.bucket })
     return await page(call, site)
   } catch (error) {
+    if (call.notes) noteFailure(call.notes, error)
     if (error instanceof S3Error && error.status < 500) return errorPage(error, call.id)
     throw error
   }

@@ -6,6 +6,7 @@ import type { Requester } from '../../access/policies/policy.ts'
 import { unsigned } from '../../access/signatures/version-4.ts'
 import { CONTAINER_NAME_MAX_BYTES, isContainerName } from '../../common/bucket-names.ts'
 import { S3Error } from '../../common/errors.ts'
+import type { RequestNotes } from '../../http/notes.ts'
 import { KEY_MAX_BYTES, type Peer, Query, strictText } from '../../http/request.ts'
 import type { S3Response } from '../../http/response.ts'
 import { actionFor } from '../../service/calls/actions.ts'
@@ -33,6 +34,7 @@ export interface SwiftCall
       'id' | 'method' | 'rawPath' | 'query' | 'headers' | 'body' | 'signal' | 'memory' | 'store' | 'keys' | 'logs' | 'region' | 'options'
     > {
   readonly peer: Peer
+  readonly notes: RequestNotes
   /** The owner of the containers in `account`. Undefined if that is the caller's own account; see `inAccount`. */
   readonly accountOwner?: AccountOwner | undefined
   /** The version of the object. Undefined for the current one. */

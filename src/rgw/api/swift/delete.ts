@@ -2,12 +2,14 @@
 
 import { forEachLimit } from '../../../base/mod.ts'
 import { S3Error } from '../../common/errors.ts'
-import { logRefusal } from '../../common/refusal-log.ts'
+import { failureOf } from '../../common/failure.ts'
+import { noteObject } from '../../http/notes.ts'
 import type { S3Response } from '../../http/response.ts'
 import { xmlDocument } from '../../http/xml/mod.ts'
 import { deleteBucket } from '../../service/buckets/delete.ts'
 import { deleteObject } from '../../service/objects/delete.ts'
 import { removalCondition } from '../../service/objects/preconditions.ts'
+import { clipped } from '../../workers/requests/secrets.ts'
 import { deleteArchived } from './archive.ts'
 import { readText } from './bodies.ts'
 import { asS3, at, containerOf, decodePath, encodePath, enter, type SwiftCall, type SwiftOperation } from './call.ts'
@@ -63,8 +65,10 @@ class Deletions {
         await logged(place, `BATCH.DELETE.${place.object === '' ? 'BUCKET' : 'OBJECT'}`, 204, () => remove(place, etag))
         this.#deleted++
       } catch (error) {
-        const { id, store, requester } = this.#call
-        const { status } = refusalOf(logRefusal(store.context.log, error, { id, user: requester.uid, action: 'DELETE', resource: path }))
+        const { status } = refusalOf(error)
+        const [container = '', ...steps] = clipped(path).replace(/^\//, '').split('/')
+        const failure = failureOf(error)
+        if (status !== 404) noteObject(this.#call.notes, { bucket: container, key: steps.join('/'), error: failure.code, failure })
         if (status === 404) this.#missing++
         else this.errors.push([path, `${status} ${phrases[status] ?? 'Bad Request'}`])
       }

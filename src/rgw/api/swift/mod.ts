@@ -2,9 +2,10 @@
 
 import { unless } from '../../../base/mod.ts'
 import { isClientError, type S3Error, s3ErrorOf } from '../../common/errors.ts'
-import { logRefusal } from '../../common/refusal-log.ts'
-import { type ParsedRequest, Query, type RequestNotes, type WireRequest } from '../../http/request.ts'
+import { noteFailure, noteSender } from '../../http/notes.ts'
+import { type ParsedRequest, Query, type WireRequest } from '../../http/request.ts'
 import type { S3Response } from '../../http/response.ts'
+import { reasonPhrase } from '../../http/server/reply.ts'
 import { corsHeaders, preflight } from '../../service/calls/cors.ts'
 import { logCall } from '../../service/calls/log-record.ts'
 import { checkCallerActive } from '../../service/calls/suspension.ts'
@@ -51,6 +52,10 @@ const notAllowed = (allow: string): SwiftError =>
 
 const responseOf = ({ status, message, headers }: SwiftError): S3Response => textResponse(status, 'text/plain', `${message}\n`, headers)
 
+/** Swift's errors have no codes, so the record names their status. */
+const note = ({ notes }: WireRequest, error: unknown): void =>
+  noteFailure(notes, error, error instanceof SwiftError ? reasonPhrase(error.status).replaceAll(' ', '') : undefined)
+
 async function callerOf(call: SwiftCall): Promise<Caller> {
   if (call.query.has('temp_url_sig')) return callerOfTempUrl(call)
   const token = call.headers.get('x-auth-token') ?? call.headers.get('x-storage-token')
@@ -64,13 +69,12 @@ function operationOf({ method, container, object }: SwiftCall): string {
 }
 
 /** Returns a function that records the call's result in its container's access log and in the usage log. */
-async function loggerOf(call: SwiftCall, notes: RequestNotes): Promise<(outcome: S3Response | S3Error) => void> {
-  const { store, container, method, query, headers } = call
-  const startedMs = store.context.env.clock.now()
+async function loggerOf(call: SwiftCall): Promise<(outcome: S3Response | S3Error) => void> {
+  const { store, container, method, query, headers, notes } = call
   const logged = { ...asS3(call, ''), method, query, headers }
   if (container !== '') logged.access.bucket = await store.buckets.find(bucketNameOf(call))
   return (outcome) => {
-    logCall(logged, 'SWIFT', startedMs, outcome)
+    logCall(logged, 'SWIFT', outcome)
     notes.usage = usageNoteOf(logged, operationOf(call), outcome.status < 400)
   }
 }
@@ -86,10 +90,11 @@ async function perform(wire: WireRequest, call: SwiftCall): Promise<S3Response> 
   const [operation, ...obeyed] = route
   refuseUnsupported(call, obeyed)
   const caller = await callerOf(call)
+  noteSender(wire.notes, caller.requester)
   wire.identify?.(caller.requester.uid, call.peer.address)
   await checkCallerActive(call.store.users, caller.user, caller.requester)
   const known = isOwnAccount(caller, call.account) ? { ...call, ...caller } : await inAccount({ ...call, ...caller })
-  const log = await loggerOf(known, wire.notes)
+  const log = await loggerOf(known)
   try {
     const response = await operation(known)
     log(response)
@@ -97,12 +102,7 @@ async function perform(wire: WireRequest, call: SwiftCall): Promise<S3Response> 
   } catch (error) {
     log(error instanceof SwiftError ? { status: error.status } : s3ErrorOf(error))
     if (hasCode(error, 'NoSuchBucket')) call.store.buckets.forget(bucketNameOf(known))
-    logRefusal(call.store.context.log, error, {
-      id: call.id,
-      user: caller.requester.uid ?? 'anonymous',
-      action: call.method,
-      resource: call.rawPath,
-    })
+    note(wire, error)
     if (caller !== anonymousCaller || !hasCode(error, 'AccessDenied')) throw error
     return responseOf(unauthorized('This request requires an X-Auth-Token header.'))
   }
@@ -128,11 +128,12 @@ async function containerForCors(call: SwiftCall): Promise<Bucket | undefined> {
 
 async function answer({ store, keys, logs, region, options }: Services, request: ParsedRequest, wire: WireRequest): Promise<S3Response> {
   const { method, headers, rawPath } = request
-  const { id, body, signal, memory, peer } = wire
+  const { id, body, signal, memory, peer, notes } = wire
   const target = targetOf(request)
   if (typeof target !== 'object') {
     if (method !== 'GET' && method !== 'HEAD') throw notAllowed('GET, HEAD')
-    return target === 'auth' ? signIn(store, headers, peer) : info(options)
+    notes.name = target === 'auth' ? 'SignIn' : 'GetInfo'
+    return target === 'auth' ? signIn(store, headers, wire) : info(options)
   }
   if (target.container !== '') checkNames(target)
   const query = new Query(request.query)
@@ -154,7 +155,9 @@ async function answer({ store, keys, logs, region, options }: Services, request:
     logs,
     region,
     options,
+    notes,
   }
+  Object.assign(notes, { name: operationOf(call) || undefined, bucket: target.container, key: target.object })
   if (headers.has('origin')) {
     const openToAll = options.get('rgw_cors_any_origin') && bringsCredentials(request)
     const ofPage = { method, headers, bucket: await containerForCors(call), defaultOrigins: openToAll ? ['*'] : [] }
@@ -169,7 +172,7 @@ export async function serveSwift(services: Services, request: ParsedRequest, wir
   try {
     return await answer(services, request, wire)
   } catch (error) {
-    logRefusal(services.store.context.log, error, { id: wire.id, action: request.method, resource: request.rawPath })
+    note(wire, error)
     return responseOf(refusalOf(error))
   }
 }

@@ -2,7 +2,7 @@
 // version.
 
 import { S3Error } from '../../common/errors.ts'
-import { announce } from '../../service/calls/announce.ts'
+import { announceWrite } from '../../service/calls/announce.ts'
 import { concealing, ownBucket } from '../../service/calls/authorize.ts'
 import { journalOf } from '../../service/calls/journal.ts'
 import type { Head, Metadata } from '../../storage/buckets/layout.ts'
@@ -37,7 +37,7 @@ export const postObject: SwiftOperation = async (call) => {
     await journalOf(s3, bucket, 'REST.PUT.OBJECT')?.({})
     const changed = await concealing(s3, bucket, {}, objects.updateHead(bucket, call.object, change))
     await scheduleExpiry(call, changed.metadata ?? {})
-    await announce(s3, bucket, 'ObjectCreated:Copy', changed)
+    await announceWrite(s3, bucket, 'Copy', { ...changed, hasReplaced: true })
   } else {
     const { head } = await open(call)
     await copyStored(call, head, call, replaced(call, head), { ...sameStorage(head), 'if-match': head.etag })

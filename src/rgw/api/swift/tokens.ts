@@ -4,7 +4,8 @@
 
 import { hash } from 'node:crypto'
 import { equalSignatures } from '../../access/signatures/version-4.ts'
-import type { Peer } from '../../http/request.ts'
+import { noteSender } from '../../http/notes.ts'
+import type { WireRequest } from '../../http/request.ts'
 import { endpointOf, type S3Response } from '../../http/response.ts'
 import { subuserRequester } from '../../service/callers/key-holder.ts'
 import type { S3Call } from '../../service/calls/call.ts'
@@ -37,14 +38,16 @@ async function tokenFor({ sessions }: Store, name: string, secret: string, expir
 }
 
 /** GET /auth. @throws SwiftError. */
-export async function signIn(store: Store, headers: S3Call['headers'], peer: Peer): Promise<S3Response> {
+export async function signIn(store: Store, headers: S3Call['headers'], { peer, notes }: WireRequest): Promise<S3Response> {
   const name = headers.get('x-auth-user') ?? headers.get('x-storage-user') ?? ''
   const key = headers.get('x-auth-key') ?? headers.get('x-storage-pass') ?? ''
   const found = await findSubuser(store, name)
+  if (found) notes.parameters = [['user', name]]
   if (!found || !equalSignatures(hash('sha256', key), hash('sha256', found.secret)))
     throw unauthorized('Authentication failed. X-Auth-User must be UID:SUBUSER, and X-Auth-Key must be the Swift key of that subuser.')
   const { user, requester } = found.caller
   await checkCallerActive(store.users, user, requester)
+  noteSender(notes, requester)
   if (!/^[\w.:[\]-]{1,261}$/.test(headers.get('host') ?? ''))
     throw new SwiftError(400, 'The Host header is missing or is not a valid host name.')
   const token = await tokenFor(store, name, found.secret, Math.floor(store.context.env.clock.now()) + TOKEN_SECONDS * 1000)

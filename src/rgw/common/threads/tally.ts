@@ -2,7 +2,7 @@
 
 const NAMES = [
   ...(['threads', 'connections', 'requests', 'bodies', 'downloads', 'watchers', 'derivations', 'meters', 'unindexed', 'turns'] as const),
-  ...(['users', 'keys', 'accounts', 'roles', 'buckets', 'classes', 'topics', 'streaks', 'active', 'peers'] as const),
+  ...(['users', 'keys', 'accounts', 'roles', 'buckets', 'classes', 'topics', 'streaks', 'active', 'peers', 'followers'] as const),
 ]
 export type TallyName = (typeof NAMES)[number]
 

@@ -45,6 +45,14 @@ async function checkProxiedName(name: string): Promise<void> {
     throw new Error(`cannot deliver events to ${name}: it resolves to a link-local address`)
 }
 
+export class RefusedPush extends Error {
+  readonly status: number
+  constructor(host: string, status: number) {
+    super(`${host} returned status ${status}`)
+    this.status = status
+  }
+}
+
 export interface PushOptions {
   readonly verifyTls: boolean
   readonly signal: AbortSignal
@@ -64,6 +72,6 @@ export async function push(endpoint: string, body: string, { verifyTls, signal, 
   await exchange(route, url, { method: 'POST', headers, body, timeoutMs, signal, rejectUnauthorized: verifyTls }, async (response) => {
     await finished(response.resume())
     const { statusCode = 0 } = response
-    if (statusCode < 200 || statusCode >= 300) throw new Error(`${url.host} returned status ${statusCode}`)
+    if (statusCode < 200 || statusCode >= 300) throw new RefusedPush(url.host, statusCode)
   })
 }

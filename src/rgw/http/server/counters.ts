@@ -35,6 +35,9 @@ function addTo(sums: Sums, added: Sums): Sums {
 
 export class RgwCounters {
   readonly #operations = new Map<string, Sums>()
+  readonly #dropped: Record<string, number> = { audit_webhook: 0, history: 0 }
+  /** Counts the records that a consumer of the request log has dropped. */
+  readonly dropped: (consumer: string, records: number) => void
   #active = 0
   onChange: (() => void) | undefined
   #timer: unknown
@@ -42,6 +45,10 @@ export class RgwCounters {
 
   constructor(threads: Threads) {
     this.onChange = threads.isFirst ? undefined : () => this.#reportSoon()
+    this.dropped = threads.toFirst('dropped records', (consumer: string, records: number) => {
+      this.#dropped[consumer] = (this.#dropped[consumer] ?? 0) + records
+      this.onChange?.()
+    })
     this.#report = threads.toFirst('counters', (active: number, operations: ReadonlyMap<string, Sums>) => {
       this.#active += active
       for (const [name, added] of operations) this.#operations.set(name, addTo(this.#operations.get(name) ?? nothing(), added))
@@ -78,6 +85,6 @@ export class RgwCounters {
 
   dump(): RgwPerfDump {
     const rows = [...this.#operations].map(([name, { count, sumMs, ...rest }]) => [name, { ...rest, latency: perfLatency(count, sumMs) }])
-    return { qactive: this.#active, operations: Object.fromEntries(rows) }
+    return { qactive: this.#active, operations: Object.fromEntries(rows), dropped_records: { ...this.#dropped } }
   }
 }

@@ -1,7 +1,7 @@
-// Metrics and tracing for one request, from its head until its response has been passed to the socket.
+// The metrics, the trace and the record of one request, from its head until its response has been passed to the socket.
 import type { Env } from '../../../env/mod.ts'
 import type { Span, Tracer } from '../../../trace/mod.ts'
-import type { RequestNotes } from '../request.ts'
+import { type FinishedRequest, newNotes } from '../notes.ts'
 import type { Exchange } from './connection.ts'
 import type { RgwCounters } from './counters.ts'
 import { headerOf } from './request-head.ts'
@@ -13,10 +13,11 @@ export interface Observers {
   readonly env: Pick<Env, 'clock'>
   readonly counters: RgwCounters
   readonly tracer?: Tracer | undefined
+  readonly requests?: { add(request: FinishedRequest): void }
 }
 
 export class Observation {
-  readonly notes: RequestNotes = { operation: '', bucket: '', key: '', error: undefined, sentBytes: 0, usage: undefined }
+  readonly notes = newNotes()
   readonly #observers: Observers
   readonly #exchange: Exchange
   readonly #startMs: number
@@ -38,14 +39,27 @@ export class Observation {
   }
 
   end(): void {
-    const { env, counters } = this.#observers
-    const { head, body, reply } = this.#exchange
+    const { env, counters, requests } = this.#observers
+    const { head, body, reply, connection } = this.#exchange
     const { error, sentBytes, bucket, key, usage } = this.notes
     const { receivedBytes } = body
     const operation = this.notes.operation || 'Other'
     // A gateway failure is counted as a failure even if the status 200 had already been sent.
     const status = reply.isEnded || (error && error.status >= 500) ? (error?.status ?? reply.status) : CUT_OFF
-    counters.ended({ operation, status, tookMs: env.clock.monotonic() - this.#startMs, receivedBytes, sentBytes })
+    const tookMs = env.clock.monotonic() - this.#startMs
+    counters.ended({ operation, status, tookMs, receivedBytes, sentBytes })
+    const { method, url, rawHeaders } = head
+    requests?.add({
+      id: reply.id,
+      method,
+      url,
+      rawHeaders,
+      address: connection.peer.address,
+      notes: this.notes,
+      status,
+      receivedBytes,
+      tookMs,
+    })
     usage?.log.add(usage, status < 400, sentBytes, receivedBytes)
     usage?.meter?.(sentBytes, receivedBytes)
     // The query and the headers are omitted, because they contain signatures and keys.

@@ -8,6 +8,8 @@ import type { RequestHead } from './request-head.ts'
 
 type Headers = NonNullable<S3Response['headers']>
 
+export const reasonPhrase = (status: number): string => STATUS_CODES[status] ?? 'unknown'
+
 export const KEEP_ALIVE_S = 75
 const KEEP_ALIVE = `Connection: keep-alive\r\nKeep-Alive: timeout=${KEEP_ALIVE_S}\r\n\r\n`
 const CLOSE = 'Connection: close\r\n\r\n'
@@ -89,7 +91,7 @@ export class Reply {
   /** @param framing the Content-Length or Transfer-Encoding line. */
   #head(status: number, headers: Headers | undefined, framing: string): string {
     const lines = linesOf(this.#added ? { ...this.#added, ...headers } : (headers ?? {}))
-    const first = `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? 'unknown'}\r\nx-amz-request-id: ${this.id}\r\nx-amz-id-2: ${this.id}\r\n`
+    const first = `HTTP/1.1 ${status} ${reasonPhrase(status)}\r\nx-amz-request-id: ${this.id}\r\nx-amz-id-2: ${this.id}\r\n`
     this.status = status
     return `${first}Server: Sepiola\r\n${lines}${framing}${dateLine()}${this.closes ? CLOSE : KEEP_ALIVE}`
   }

@@ -10,11 +10,12 @@ import { EMPTY_BYTES, isBytes, isError, type Logger, otherLoopback, releaseBuffe
 import { type Env, withDeadline } from '../../../env/mod.ts'
 import { type KeyPair, withRenewal } from '../../../env/node/certificate-renewal.ts'
 import { admitClient } from '../../../env/node/descriptors.ts'
-import { isCode, S3Error, s3ErrorOf } from '../../common/errors.ts'
+import { isClientError, isCode, S3Error, s3ErrorOf } from '../../common/errors.ts'
 import { MINIMUM_BYTES } from '../../common/memory-account.ts'
 import type { MemoryBudget } from '../../common/memory-budget.ts'
 import type { OnOthers, Tally, Threads } from '../../common/threads/mod.ts'
-import type { RequestNotes, WireRequest } from '../request.ts'
+import { noteFailure, type RequestNotes } from '../notes.ts'
+import type { WireRequest } from '../request.ts'
 import type { S3Response } from '../response.ts'
 import { Admissions, hasPlace } from './admission.ts'
 import { type ConnectionHost, type Exchange, HttpConnection } from './connection.ts'
@@ -27,6 +28,7 @@ import { Spread } from './spread.ts'
 /** The read-ahead limits for bodies: a share of the memory budget for all of them, and a maximum size for each. */
 const AHEAD_SHARE = 1 / 4
 const AHEAD_MAX_BYTES = 1 << 20
+const CLIENT_GONE = { code: 'ClientDisconnected', reason: 'The connection was closed before the response was complete.' }
 const XML = { 'content-type': 'application/xml' }
 
 export interface HttpServerOptions extends Observers {
@@ -245,16 +247,10 @@ export class HttpServer implements ConnectionHost {
 
   async #fail(error: unknown, exchange: Exchange, wire: WireRequest): Promise<void> {
     const { reply, connection } = exchange
+    if (connection.gone.aborted && !isClientError(error)) wire.notes.failure ??= CLIENT_GONE
+    noteFailure(wire.notes, error)
     if (connection.gone.aborted) return
-    const known = s3ErrorOf(error)
-    wire.notes.error = known
-    if (known.status >= 500) {
-      const cause = error instanceof S3Error ? error.cause : error
-      const isRefusal = isCode(cause, 'ENOSPC', 'EDQUOT', 'EROFS', 'EPERM', 'EACCES', 'ETIMEDOUT')
-      const err = isError(cause) && !isRefusal ? (cause.stack ?? String(cause)) : String(cause ?? error)
-      // The query string can hold secret keys and tokens.
-      this.#options.log.error({ id: wire.id, method: wire.method, url: wire.url.split('?', 1)[0], code: known.code, err }, 'request failed')
-    }
+    wire.notes.error = s3ErrorOf(error)
     if (reply.status === 0) await this.#send(errorResponse(error, wire), exchange, wire.notes)
     else connection.cut()
   }
@@ -324,6 +320,7 @@ export class HttpServer implements ConnectionHost {
     const beat = env.timers.every(limits.patienceMs / 2, () => reply.write(utf8(' ')))
     try {
       const answer = await pending.catch((error: unknown) => {
+        noteFailure(wire.notes, error)
         wire.notes.error = s3ErrorOf(error)
         return errorResponse(error, wire)
       })

@@ -8,7 +8,7 @@ import type { KeyPair } from '../../../env/node/certificate-renewal.ts'
 import { detachHandle, type SocketHandle, socketOf } from '../../../env/node/socket-transfer.ts'
 import { Demand } from '../../common/threads/demand.ts'
 import type { Tally, Threads } from '../../common/threads/mod.ts'
-import type { RequestNotes } from '../request.ts'
+import type { RequestNotes } from '../notes.ts'
 import type { Exchange } from './connection.ts'
 
 /** A handshake is expensive, so a thread keeps this many more encrypted connections than another. */

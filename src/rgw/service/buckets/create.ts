@@ -75,6 +75,7 @@ export async function createBucket(call: S3Call, wanted: NewBucket): Promise<boo
   const settings = await initialSettings(call, { ...wanted, settings: permitted })
   try {
     const created = await store.buckets.create(bucket, owner.id, owner.maxBuckets, wanted.region, settings)
+    if (call.notes) call.notes.bucketId = created.id
     notePublicAcl(call, created, grantsOf(created.acl) ?? [])
     await store.events.announceBucket(call, created, 'BucketCreated:*')
     return true

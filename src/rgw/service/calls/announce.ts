@@ -1,7 +1,9 @@
-// Publishes the events of a call to the topics of its bucket's notifications.
+// Publishes the events of a call to the topics of its bucket's notifications, and notes the objects that it has removed or replaced.
 
+import { noteObject } from '../../http/notes.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import type { OpenedObject } from '../../storage/buckets/objects/objects.ts'
+import { effectOf, type RemoveResult, type StoredHead } from '../../storage/buckets/versions/writes.ts'
 import type { KeyChange } from '../../workers/events/record.ts'
 import type { S3Call } from './call.ts'
 
@@ -12,6 +14,13 @@ const UNHEARD = Promise.resolve()
 export function announce(call: S3Call, bucket: Bucket, event: string, change: Omit<KeyChange, 'key'> & { key?: string }): Promise<void> {
   const { events } = call.store
   return events.isHeard(bucket) ? events.announce(call, bucket, event, { ...change, key: change.key ?? call.key }) : UNHEARD
+}
+
+/** Publishes the event of a write. @param event the part of its name after `ObjectCreated:`. */
+export function announceWrite(call: S3Call, bucket: Bucket, event: string, head: StoredHead): Promise<void> {
+  const { notes, key } = call
+  if (head.hasReplaced) noteObject(notes, { bucket: bucket.name, bucketId: bucket.id, key, versionId: head.versionId, effect: 'replaced' })
+  return announce(call, bucket, `ObjectCreated:${event}`, head)
 }
 
 /** Publishes MinIO's event for a GET or HEAD. The read succeeds even if the event cannot be stored, as on a full cluster. */
@@ -29,13 +38,16 @@ export const announceRemoval = (
   bucket: Bucket,
   key: string,
   asked: string | undefined,
-  removed: { readonly versionId?: string | undefined; readonly marker?: boolean | undefined },
+  removed: RemoveResult,
   removedMetadata: KeyChange['removedMetadata'],
 ): Promise<void> => {
+  const { versionId } = removed
+  if (!removed.wasAbsent)
+    noteObject(call.notes, { bucket: bucket.name, bucketId: bucket.id, key, versionId, effect: effectOf(removed, asked) })
   const isMarked = removed.marker === true && asked === undefined
   return announce(call, bucket, `ObjectRemoved:${isMarked ? 'DeleteMarkerCreated' : 'Delete'}`, {
     key,
-    versionId: removed.versionId,
+    versionId,
     removedMetadata,
   })
 }

@@ -7,6 +7,7 @@ import type { Requester } from '../../access/policies/policy.ts'
 import type { VerifiedSignature } from '../../access/signatures/version-4.ts'
 import { S3Error } from '../../common/errors.ts'
 import type { MemoryAccount } from '../../common/memory-account.ts'
+import type { RequestNotes } from '../../http/notes.ts'
 import type { Peer, Query, RawBody } from '../../http/request.ts'
 import type { S3Response } from '../../http/response.ts'
 import type { Bucket, Metadata } from '../../storage/buckets/layout.ts'
@@ -60,6 +61,8 @@ export interface S3Call {
   readonly options: Options
   /** Overrides the metadata in the headers for a new object. Swift has metadata that no S3 header carries. */
   readonly metadata?: Metadata
+  /** Undefined if the call belongs to no request. */
+  readonly notes?: RequestNotes | undefined
 }
 
 export type OperationHandler = (call: S3Call) => Promise<S3Response>

@@ -1,4 +1,4 @@
-// The AccessDenied of a call on a bucket. This file alone decides how much of the reason the caller learns. The log has all of it.
+// The AccessDenied of a call on a bucket. This file alone decides how much of the reason the caller learns. The request's record has all of it.
 //
 // As in AWS, the bucket's own account learns the cause. A stranger's message depends only on its request and on its own policies, so that
 // it reveals nothing about the bucket's owner, settings, policy or objects.
@@ -7,7 +7,7 @@ import { findStatement, type Requester } from '../../access/policies/policy.ts'
 import { isRoot } from '../../access/principals.ts'
 import { limitOf, noResourcePolicy, ownDenial, type Refusal, refusalMessage } from '../../access/refusals.ts'
 import { S3Error } from '../../common/errors.ts'
-import { logRefusal } from '../../common/refusal-log.ts'
+import { withRefusal } from '../../common/failure.ts'
 import { isBlocked } from '../../storage/buckets/access.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import type { S3Call } from './call.ts'
@@ -22,17 +22,16 @@ export interface CallRefusal extends Refusal {
   readonly isEvident?: boolean
 }
 
-/** Logs a refusal, and returns its error. @param bucket undefined for an action on the service itself. */
+/** Returns the error of a refusal. @param bucket undefined for an action on the service itself. */
 export function refuse(call: S3Call, bucket: Bucket | undefined, subject: Subject, refusal: CallRefusal): S3Error {
-  const { access, id, store, owner } = call
+  const { access, owner } = call
   const { requester: who } = access
   const [action, resource] = [subject.action ?? access.action, bucketArn(bucket?.name ?? call.bucket, subject.key ?? call.key)]
   const isInformed = who.uid !== undefined && (!bucket || bucket.owner === owner.id || refusal.isEvident)
   const message = isInformed
     ? refusalMessage({ who, action }, `"${resource}"`, causeOf(who, action, refusal))
     : (access.messageForStranger ??= messageForStranger(call))
-  const request = { id, user: who.uid ?? 'anonymous', action, resource, reason: refusal.reason }
-  return logRefusal(store.context.log, new S3Error('AccessDenied', message), request)
+  return withRefusal(new S3Error('AccessDenied', message), { action, resource, reason: refusal.reason })
 }
 
 /** A root user needs no identity-based policy, so what it lacks is a grant on the resource. */

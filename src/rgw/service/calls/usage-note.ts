@@ -1,5 +1,5 @@
 // Assigns a call to an owner and a bucket of the usage log. As in Ceph, the bucket's owner is charged, regardless of who sent the request.
-import type { UsageNote } from '../../http/request.ts'
+import type { UsageNote } from '../../http/notes.ts'
 import type { S3Call } from './call.ts'
 
 /**

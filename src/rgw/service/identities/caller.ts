@@ -3,7 +3,8 @@
 import type { RequestContext } from '../../access/policies/global-keys.ts'
 import type { Requester } from '../../access/policies/policy.ts'
 import { type Refusal, refusalMessage } from '../../access/refusals.ts'
-import { logRefusal } from '../../common/refusal-log.ts'
+import { withRefusal } from '../../common/failure.ts'
+import type { RequestNotes } from '../../http/notes.ts'
 import type { Peer } from '../../http/request.ts'
 import type { User } from '../../storage/identities/users.ts'
 import type { Store } from '../store.ts'
@@ -27,6 +28,7 @@ export interface Caller {
   /** '' if the call has none. */
   readonly region: string
   readonly store: Store
+  readonly notes?: RequestNotes | undefined
   /** Set by a check in the folder permissions. A call without a grant can change nothing. */
   grant: Grant | undefined
 }
@@ -36,16 +38,16 @@ export function contextOf({ requester, peer, headers, region, store }: Caller): 
 }
 
 /**
- * Logs the reason of a refusal, and returns its error. The error's message has only the cause.
+ * Returns the error of a refusal. Its message has only the cause, and the request's record has the full reason.
  * @param resource as the caller named it, if the caller must not learn more.
  */
 export function reportRefusal<E extends Error>(
-  { id, requester: who, store }: Caller,
+  { requester: who }: Caller,
   action: string,
   resource: string,
   { reason, cause }: Refusal,
   errorOf: (message: string) => E,
 ): E {
   const error = errorOf(refusalMessage({ who, action }, resource, cause))
-  return logRefusal(store.context.log, error, { id, user: who.uid, action, resource, reason })
+  return withRefusal(error, { action, resource, reason })
 }

@@ -10,7 +10,7 @@ import type { Bucket } from '../../storage/buckets/layout.ts'
 import type { OpenedObject } from '../../storage/buckets/objects/objects.ts'
 import { readAction, sourceBucket } from '../calls/authorize.ts'
 import type { S3Call } from '../calls/call.ts'
-import { failureOf, logTouch } from '../calls/log-touch.ts'
+import { logTouch, outcomeOf } from '../calls/log-touch.ts'
 import { checkedVersion } from '../calls/version-ids.ts'
 import { checkReadable } from './archived.ts'
 import { COPY_SOURCE, storedKey } from './encryption.ts'
@@ -68,7 +68,7 @@ export async function openSource(call: S3Call): Promise<CopySource> {
     logTouch(call, bucket, { ...touch, status: 200, objectBytes: source.opened.head.size })
     return source
   } catch (error) {
-    logTouch(call, bucket, { ...touch, ...failureOf(error) })
+    logTouch(call, bucket, { ...touch, ...outcomeOf(error) })
     throw error
   }
 }

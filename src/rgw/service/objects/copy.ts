@@ -7,7 +7,7 @@ import type { Bucket, Head, Metadata } from '../../storage/buckets/layout.ts'
 import type { PutOptions } from '../../storage/buckets/objects/objects.ts'
 import type { StoredHead } from '../../storage/buckets/versions/writes.ts'
 import { actionFor } from '../calls/actions.ts'
-import { announce } from '../calls/announce.ts'
+import { announceWrite } from '../calls/announce.ts'
 import { checkNotDenied, expectedBucket, permit, precheck } from '../calls/authorize.ts'
 import { refuseHeaders, type S3Call } from '../calls/call.ts'
 import { type CopySource, openSource, uploadOf, withEitherPlus } from './copy-source.ts'
@@ -97,7 +97,7 @@ async function copy(call: S3Call): Promise<CopiedObject> {
   if (inPlace) checkChanges(call, request, from, options)
   const write = inPlace && bucket.versioning === '' ? replaceSource : writeCopy
   const head = await write(call, bucket, source, request.algorithm ?? algorithmOf(from), options)
-  await announce(call, decision.bucket, 'ObjectCreated:Copy', head)
+  await announceWrite(call, decision.bucket, 'Copy', inPlace ? { ...head, hasReplaced: true } : head)
   return { bucket: decision.bucket, head, sourceVersionId }
 }
 

@@ -3,7 +3,7 @@
 import { openUpload } from '../../http/verified-body.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import type { StoredHead } from '../../storage/buckets/versions/writes.ts'
-import { announce } from '../calls/announce.ts'
+import { announceWrite } from '../calls/announce.ts'
 import { ownBucket } from '../calls/authorize.ts'
 import { refuseHeaders, type S3Call } from '../calls/call.ts'
 import { metadataOf } from './metadata.ts'
@@ -31,6 +31,6 @@ export async function putObject(call: S3Call, whenReceived?: () => Promise<void>
     condition(current)
   }
   const head = await store.objects.put(bucket, call.key, upload, decision.options)
-  await announce(call, decision.bucket, call.method === 'POST' ? 'ObjectCreated:Post' : 'ObjectCreated:Put', head)
+  await announceWrite(call, decision.bucket, call.method === 'POST' ? 'Post' : 'Put', head)
   return { bucket: decision.bucket, head }
 }

@@ -49,6 +49,10 @@ export interface StoreLimits {
   readonly replicationRetryMs: number
   /** The lease of an upload in progress on its stripes. It is renewed after a third of this time. */
   readonly intentLeaseMs: number
+  /** How long an entry of the activity history waits to share a write with others. */
+  readonly activityLingerMs: number
+  /** How long a gateway that serves requests relies on the answer that nobody follows them. 0: the live view omits this gateway. */
+  readonly tracePollMs: number
   /** The maximum number of stripe writes in flight per upload, and of stripes read ahead per download. */
   readonly window: number
   /** The memory budget: the number of bytes that all requests together may hold (common/memory-budget.ts). */
@@ -69,6 +73,8 @@ export const defaultLimits: StoreLimits = {
   replicationSweepMs: 5000,
   replicationRetryMs: 250,
   intentLeaseMs: 60 * 60_000,
+  activityLingerMs: 1000,
+  tracePollMs: 250,
   window: 4,
   memoryBytesMax: 160 << 20,
   uploadBytesMax: 96 << 20,

@@ -21,6 +21,7 @@ interface LeftoverParts {
   readonly index: BucketIndex
   readonly gc: GarbageCollector
   readonly multipart: Multipart
+  readonly activity: { addExits(gateways: readonly string[]): Promise<void> }
 }
 
 const ROUND_MS = 10_000
@@ -111,6 +112,7 @@ export class Leftovers {
     const gone = [...(context.roster?.gone ?? [])]
     if (gone.length === 0) return
     context.log.info({ gateways: gone }, 'releasing the leases of gateways that have exited')
+    await this.#parts.activity.addExits(gone)
     const isFreed = await this.#forEach(gc.entries(), async (logged) => isGone(context, logged.entry.gateway) && gc.take(logged))
     await this.#completeChanges()
     const isIndexed = await this.#releaseIndexes()

@@ -111,8 +111,15 @@ export class Expirer {
     }
     try {
       const removedMetadata = await metadataToRemove(this.#parts.objects, bucket, key)
+      const startedMs = this.#context.env.clock.now()
       const { marker, versionId } = await this.#parts.objects.remove(bucket, key, check, { isExpiry: true })
-      await report(this.#context, this.#parts, bucket, marker ? MARKED : EXPIRED, { key, versionId, removedMetadata })
+      await report(this.#context, this.#parts, bucket, marker ? MARKED : EXPIRED, {
+        key,
+        versionId,
+        removedMetadata,
+        startedMs,
+        effect: 'deleted',
+      })
     } catch (error) {
       if (!(error instanceof S3Error && ['PreconditionFailed', 'NoSuchKey', 'NoSuchBucket'].includes(error.code))) throw error
     }

@@ -16,12 +16,13 @@ import { settingOf } from '../../storage/buckets/settings.ts'
 import { isRefusedForSpace } from '../../storage/buckets/space-pressure.ts'
 import type { StorageClasses } from '../../storage/buckets/storage-classes.ts'
 import { allVersions, type ListedVersion } from '../../storage/buckets/versions/list.ts'
+import { effectOf } from '../../storage/buckets/versions/writes.ts'
 import type { KeyChange } from '../events/record.ts'
 import { metadataToRemove } from '../events/removals.ts'
 import { configurationOf } from '../replication/rules.ts'
 import { isOutstanding } from '../replication/states.ts'
 import { dueOf, type EvaluationContext, type RankedVersion } from './due-actions.ts'
-import { ABORTED, EXPIRED, type LifecycleAction, MARKED, movedTo, type ReportServices, report } from './report.ts'
+import { ABORTED, EXPIRED, type LifecycleAction, MARKED, movedTo, type Removal, type ReportServices, report } from './report.ts'
 import { activeRules, dueMs, hasTags, invalidRules, type LifecycleRule, MINIMUM_SETTING } from './rules.ts'
 
 const CONCURRENCY = 16
@@ -139,14 +140,16 @@ export class LifecycleRun {
     const isReplicated = isCurrent && configurationOf(this.#bucket) !== undefined
     if (isReplicated && isOutstanding(this.#bucket, (await objects.open(this.#bucket, key, undefined, undefined, id)).replication)) return
     const removedMetadata = await metadataToRemove(objects, this.#bucket, key, isCurrent ? undefined : id)
+    const startedMs = this.#context.env.clock.now()
     const removed = isCurrent
       ? await objects.remove(this.#bucket, key, (head) => checkSame(version, head), { isExpiry: true })
       : await objects.remove(this.#bucket, key, undefined, { versionId: id, check, isLocal: true })
     this.#done[isCurrent ? 'objects' : marker ? 'markers' : 'versions']++
-    await this.#report(isCurrent && removed.marker ? MARKED : EXPIRED, { key, versionId: removed.versionId, removedMetadata })
+    const change = { key, versionId: removed.versionId, removedMetadata, startedMs, effect: effectOf(removed, isCurrent ? undefined : id) }
+    await this.#report(isCurrent && removed.marker ? MARKED : EXPIRED, change)
   }
 
-  #report(action: LifecycleAction, change: KeyChange): Promise<void> {
+  #report(action: LifecycleAction, change: KeyChange & Removal): Promise<void> {
     return report(this.#context, this.#parts, this.#bucket, action, change)
   }
 

@@ -9,7 +9,7 @@ import { Lock, sleep, Worker } from '../../../env/mod.ts'
 import { isCode } from '../../common/errors.ts'
 import { EVEN_IF_FULL } from '../../common/rados.ts'
 import { type OnOthers, threadsOf } from '../../common/threads/mod.ts'
-import type { UsageNote } from '../../http/request.ts'
+import type { UsageNote } from '../../http/notes.ts'
 import type { StoreContext } from '../../storage/buckets/context.ts'
 import { decodeRecord, encodeRecord } from '../../storage/buckets/layout.ts'
 

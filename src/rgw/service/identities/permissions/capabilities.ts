@@ -1,6 +1,6 @@
 // The permissions of the Admin Operations API. As in Ceph, a call requires a capability or the admin flag, and no policy grants it.
 // Temporary credentials are always rejected.
-import { logRefusal } from '../../../common/refusal-log.ts'
+import { withRefusal } from '../../../common/failure.ts'
 import { ServiceError } from '../../../common/service-error.ts'
 import type { Caller } from '../caller.ts'
 import { actionOf, lackOf } from '../capabilities.ts'
@@ -15,12 +15,12 @@ export const canUse = (caller: Caller, capability: string): boolean => refusalOf
 
 /** Requires one of the capabilities. @param operation the name of the call in messages. @throws ServiceError AccessDenied. */
 export function permitCapability(caller: Caller, capabilities: readonly string[], operation: string): void {
-  const { id, user, store } = caller
+  const { user } = caller
   const usable = capabilities.find((capability) => canUse(caller, capability))
   if (usable === undefined) {
     const reason = refusalOf(caller, capabilities[0] as string)
     const error = new ServiceError('AccessDenied', `User '${user.uid}' cannot call ${operation}: ${reason}.`, 403)
-    throw logRefusal(store.context.log, error, { id, user: user.uid, action: operation, reason })
+    throw withRefusal(error, { action: operation, reason: reason ?? error.message })
   }
   caller.grant = { by: 'capability', action: actionOf(usable) }
 }

@@ -88,10 +88,16 @@ export async function rootUsersOf({ requester, store: { users } }: Caller): Prom
   return root ? [root] : []
 }
 
+const isOfOperator = async (caller: Caller): Promise<boolean> =>
+  caller.requester.admin || (await rootUsersOf(caller)).some(({ admin }) => admin)
+
+export const mayOperate = async (caller: Caller, action: string): Promise<boolean> =>
+  isPermitted(caller, { action }) && isOfOperator(caller)
+
 /** The cluster and its quotas are the operator's concern. A root user must not be able to lift a quota that an admin has set. */
 export async function permitOperator(caller: Caller, action: string): Promise<void> {
   permit(caller, { action })
-  if (caller.requester.admin || (await rootUsersOf(caller)).some(({ admin }) => admin)) return
+  if (await isOfOperator(caller)) return
   throw new AdminRefusal(caller, action, because('the root user of the account is not an admin of the gateway'))
 }
 

@@ -33,6 +33,8 @@ interface Given {
 }
 
 const ATTEMPTS = 20
+const REPLACED = { hasReplaced: true }
+const ABSENT: RemoveResult = { wasAbsent: true }
 
 export class HeadChanges {
   readonly #context: StoreContext
@@ -82,10 +84,10 @@ export class HeadChanges {
     // If the entry fails, the session writes it later, and a listing repairs it.
     const pending = await entry
     try {
-      const version = await writing
-      if (version === undefined) return undefined
-      await this.#index.commit(bucket, pending, { kind: 'put', version, entry: entryOf(head) })
-      return head
+      const written = await writing
+      if (!written) return undefined
+      await this.#index.commit(bucket, pending, { kind: 'put', version: written.version, entry: entryOf(head) })
+      return written.hasReplaced ? withFields(head, REPLACED) : head
     } catch (error) {
       if (isRefusedForSpace(error)) {
         this.#given.gc.pressure.noteError(error)
@@ -110,8 +112,8 @@ export class HeadChanges {
     let pending = first
     const head = withFields(record, { mtimeMs: record.mtimeMs ?? this.#context.env.clock.now() }) as Head
     if (bucket.versioning !== '') {
-      const { refused, versionId } = await this.#given.versions.put(bucket, key, pending, head, data, options)
-      return { head: { ...head, versionId }, refused }
+      const { refused, versionId, hasReplaced } = await this.#given.versions.put(bucket, key, pending, head, data, options)
+      return { head: { ...head, versionId, hasReplaced }, refused }
     }
     let expected: ExpectedHead | undefined = options.blind ? { kind: 'no tails' } : options.imported && { kind: 'absent' }
     try {
@@ -128,10 +130,10 @@ export class HeadChanges {
           expected = current ? { kind: 'tag', tag: tagValue(current.head) } : { kind: 'absent' }
         }
         if (this.#index.isAging(pending)) pending = await this.#renew(bucket, pending, 'put')
-        const version = await this.#writer.write(headName(bucket.id, key), head, data, expected)
-        if (version !== undefined) {
-          await this.#index.commit(bucket, pending, { kind: 'put', version, entry: entryOf(head) })
-          return { head }
+        const written = await this.#writer.write(headName(bucket.id, key), head, data, expected)
+        if (written) {
+          await this.#index.commit(bucket, pending, { kind: 'put', version: written.version, entry: entryOf(head) })
+          return { head: written.hasReplaced ? withFields(head, REPLACED) : head }
         }
         // The head changed concurrently, so it must be read again.
         expected = undefined
@@ -173,12 +175,12 @@ export class HeadChanges {
     const { bucket, pending } = await this.prepare(given, key, newTag(this.#context), 'delete')
     if (bucket.versioning !== '') return this.#given.versions.remove(bucket, key, pending, { ...options, condition })
     // In an unversioned bucket, the only version of a key has the ID `null`.
-    if ((options.versionId ?? 'null') === 'null') await this.#removeOnly(bucket, key, pending, condition)
-    else this.#index.complete(bucket, pending, { kind: 'unchanged' })
-    return {}
+    if ((options.versionId ?? 'null') === 'null') return this.#removeOnly(bucket, key, pending, condition)
+    this.#index.complete(bucket, pending, { kind: 'unchanged' })
+    return ABSENT
   }
 
-  async #removeOnly(bucket: Bucket, key: string, first: PendingEntry, condition: HeadCondition | undefined): Promise<void> {
+  async #removeOnly(bucket: Bucket, key: string, first: PendingEntry, condition: HeadCondition | undefined): Promise<RemoveResult> {
     let pending = first
     const name = headName(bucket.id, key)
     let expected: string | undefined
@@ -192,13 +194,19 @@ export class HeadChanges {
             this.#index.complete(bucket, pending, { kind: 'unchanged' })
             throw Object.assign(new ConditionRefusal(), { refused })
           }
-          if (!current) return this.#index.complete(bucket, pending, { kind: 'unchanged' })
+          if (!current) {
+            this.#index.complete(bucket, pending, { kind: 'unchanged' })
+            return ABSENT
+          }
           await this.#deferTails(bucket, key, current)
           expected = tagValue(current.head)
         }
         if (this.#index.isAging(pending)) pending = await this.#renew(bucket, pending, 'delete')
         const outcome = await this.#writer.remove(name, expected)
-        if (outcome) return await this.#index.commit(bucket, pending, outcome)
+        if (outcome) {
+          await this.#index.commit(bucket, pending, outcome)
+          return outcome.kind === 'unchanged' ? ABSENT : {}
+        }
         if (attempt > 2) await sleep(this.#context.env.timers, this.#context.env.random.below(5 * attempt))
       }
     } catch (error) {

@@ -11,6 +11,11 @@ import type { HeadData } from '../stripes/destination.ts'
 /** The state that a head must be in to be replaced. */
 export type ExpectedHead = { readonly kind: 'no tails' } | { readonly kind: 'absent' } | { readonly kind: 'tag'; readonly tag: string }
 
+interface WrittenHead {
+  readonly version: number
+  readonly hasReplaced: boolean
+}
+
 /** After this many overwrites in a row, the next PUT is expected to be one too. */
 const OVERWRITES = 8
 
@@ -28,7 +33,7 @@ export class HeadWriter {
   }
 
   /** @returns the new head's version, or undefined if the current head is not in the expected state. */
-  async write(name: string, head: Head, data: HeadData, expected: ExpectedHead): Promise<number | undefined> {
+  async write(name: string, head: Head, data: HeadData, expected: ExpectedHead): Promise<WrittenHead | undefined> {
     const record = encodeRecord(pb.RgwHead, head)
     let isAbsent = expected.kind === 'absent' || (expected.kind === 'no tails' && this.#createsFirst > 0)
     const build = (op: WriteOp): void => {
@@ -43,9 +48,9 @@ export class HeadWriter {
     const deadlineMs = env.clock.now() + limits.pendingStaleMs / 8
     for (let attempt = 0; attempt < 2 && env.clock.now() <= deadlineMs; attempt++) {
       try {
-        const { version } = await this.#context.pools.data.operate(name, build)
+        const { version, hasCreated } = await this.#context.pools.data.operate(name, build)
         if (isAbsent && expected.kind === 'no tails') this.#createsFirst = OVERWRITES
-        return version
+        return { version, hasReplaced: !isAbsent && !hasCreated }
       } catch (error) {
         if (!isCode(error, 'ECANCELED', 'EEXIST', 'ENOENT', 'ENODATA')) throw error
         if (expected.kind !== 'no tails' || !isCode(error, 'EEXIST', 'ENOENT')) return undefined

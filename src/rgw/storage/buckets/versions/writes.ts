@@ -10,6 +10,7 @@ import { pb } from '../../../../../proto/mod.ts'
 import { isInterruption, logFailure, reportedElsewhere } from '../../../../base/mod.ts'
 import { NamedLocks, sleep } from '../../../../env/mod.ts'
 import { lostData, S3Error } from '../../../common/errors.ts'
+import type { TouchedObject } from '../../../common/request-record.ts'
 import { threadsOf } from '../../../common/threads/mod.ts'
 import { logFailedRepair, newTag, type StoreContext } from '../context.ts'
 import type { GarbageCollector } from '../gc/collector.ts'
@@ -58,13 +59,27 @@ export interface ReplicationHooks {
 }
 
 /** A head that has been written, with its version ID if the bucket is versioned. */
-export type StoredHead = Head & Pick<OpenedObject, 'versionId' | 'replication'>
+export type StoredHead = Head &
+  Pick<OpenedObject, 'versionId' | 'replication'> & {
+    /** Whether the key had a current object. It is also set if that is not known, as after an OSD has answered a repeated write. */
+    readonly hasReplaced?: boolean | undefined
+  }
 
 /** The result of a DELETE: the delete marker that it created, or the version that it removed. */
 export interface RemoveResult {
   readonly versionId?: string | undefined
   readonly marker?: boolean | undefined
+  /** Set if the key had no current object, or did not have the named version. */
+  readonly wasAbsent?: true | undefined
 }
+
+/** @param asked the version ID that the DELETE has named. */
+export function effectOf({ versionId, marker }: RemoveResult, asked: string | undefined): TouchedObject['effect'] {
+  if (asked === undefined || versionId === undefined) return 'deleted'
+  return marker ? 'marker-deleted' : 'version-deleted'
+}
+
+const hasCurrent = ({ newest: [version] }: History): boolean => version !== undefined && !version.marker
 
 export interface RemoveOptions {
   readonly versionId?: string | undefined
@@ -106,7 +121,7 @@ export class Versions {
     head: Head,
     data: HeadData,
     options: { condition?: Condition; uploadId?: string | undefined; lock?: Lock | undefined; imported?: Insertion },
-  ): Promise<{ refused?: unknown; versionId?: string }> {
+  ): Promise<{ refused?: unknown; versionId?: string; hasReplaced?: boolean }> {
     const { condition, uploadId = '', lock, imported } = options
     const query = { uploadId, id: imported?.id, olderThan: imported?.olderThan }
     const oid = versionHeadName(bucket.id, key, head.tag)
@@ -115,6 +130,7 @@ export class Versions {
     const seen = this.#look(bucket, key, query)
     seen.catch(reportedElsewhere)
     let isWritten = false
+    let hasReplaced = false
     try {
       await this.#context.pools.data.operate(oid, (op) =>
         op
@@ -126,13 +142,14 @@ export class Versions {
       isWritten = true
       const made = await this.#change(bucket, key, pending, { seen, head, ...query }, async (now) => {
         if (imported) return imported.decide(now)
+        hasReplaced = hasCurrent(now)
         const uploaded = await this.#uploadedHead(bucket, key, now, uploadId)
         if (uploaded) condition?.(uploaded)
         else if (condition) condition(await this.#currentHead(bucket, key, now), latestIdOf(now))
         const version = { isNull, uploadId, entry: entryOf(head), lock }
         return { add: { tag: head.tag, version }, remove: isNull ? now.nullVersion : undefined }
       })
-      return { versionId: made?.added && clientVersionId(made.added) }
+      return { versionId: made?.added && clientVersionId(made.added), hasReplaced }
     } catch (error) {
       this.#gc.pressure.noteError(error)
       if (!isWritten && isRefusedForSpace(error)) {
@@ -176,11 +193,13 @@ export class Versions {
   ): Promise<RemoveResult> {
     const isNull = bucket.versioning !== 'Enabled'
     let removed: Version | undefined
+    let wasPresent = false
     try {
       const query = { id: versionId === 'null' ? undefined : versionId, bypass }
       const made = await this.#change(bucket, key, pending, query, async (now) => {
         if (versionId === undefined) {
           condition?.(await this.#currentHead(bucket, key, now), latestIdOf(now))
+          wasPresent = hasCurrent(now)
           const entry = { mtimeMs: this.#context.env.clock.now(), owner }
           const replication = isExpiry && this.#context.pools.format.isOpen ? { expiry: true } : undefined
           return {
@@ -194,8 +213,9 @@ export class Versions {
         const notes = removed?.marker && !isLocal ? this.#replication.removalNotes(bucket, key, removed) : undefined
         return removed && { remove: removed, notes }
       })
-      if (versionId === undefined) return { versionId: made?.added && clientVersionId(made.added), marker: true }
-      return { versionId, marker: removed?.marker }
+      const wasAbsent = wasPresent || removed ? undefined : true
+      if (versionId === undefined) return { versionId: made?.added && clientVersionId(made.added), marker: true, wasAbsent }
+      return { versionId, marker: removed?.marker, wasAbsent }
     } catch (error) {
       throw error instanceof ChangeRefusal ? error.refused : error
     }
