@@ -155,3 +155,11 @@ groups:
         annotations:
           summary: Versions in the bucket {{ $labels.bucket }} of {{ $labels.instance }} could not be replicated to {{ $labels.destination }}.
           description: The console's page Replication lists them, and can retry them.
+
+      # The output and the live trace drop records by design, so only the lasting records count.
+      - alert: SepiolaRequestLogIncomplete
+        expr: increase(sepiola_request_log_dropped_total{job="sepiola", consumer=~"audit_webhook|history"}[30m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has dropped records of requests that were meant for {{ $labels.consumer }}."
+          description: For audit_webhook, check that the receiver is reachable and fast enough. For history, check the server's health and free space.

@@ -30,6 +30,7 @@ const NEVER = '_x91'
 const answered = (source: string): string => `sepiola_scrape_answered{source="${source}"}`
 const check = (name: string, severity: string): string => `ceph_health_detail{name="${name}",severity="HEALTH_${severity}"}`
 const requests = (status: number): string => `sepiola_s3_requests_total{operation="GetObject",status="${status}"}`
+const dropped = (consumer: string): string => `sepiola_request_log_dropped_total{consumer="${consumer}"}`
 const durations = (operation: string, fastPerMinute: number): Series =>
   Object.fromEntries(
     Object.entries({ 1: fastPerMinute, 5: 100, '+Inf': 100 }).map(([le, perMinute]) => [
@@ -106,6 +107,10 @@ const CASES: Readonly<Record<string, { readonly fires: Series[]; readonly quiet:
   },
   SepiolaReplicationBehind: { fires: [{ [LAG]: rising(60) }], quiet: [{ [LAG]: always(3000) }] },
   SepiolaReplicationFailed: { fires: [{ [UNREPLICATED]: always(1) }], quiet: [{ [UNREPLICATED]: always(0) }] },
+  SepiolaRequestLogIncomplete: {
+    fires: [{ [dropped('audit_webhook')]: briefly(1) }, { [dropped('history')]: briefly(1) }],
+    quiet: [{ [dropped('history')]: '0x30 5x59' }, { [dropped('output')]: rising(9), [dropped('trace')]: rising(9) }],
+  },
 }
 
 function promtoolCase(name: string, changes: Series, firing: readonly string[], job = 'sepiola') {
