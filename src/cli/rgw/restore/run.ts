@@ -1,8 +1,10 @@
 // Runs `sepiola bucket restore`: lists an earlier state, previews its restore, or restores it.
+import { dirname } from 'node:path'
 import { assertRunning, readLayout, s3Access } from '../../../../cluster/mod.ts'
 import { processLog } from '../../../base/mod.ts'
 import { shellWord } from '../../../base/text/shell-word.ts'
 import { followS3Certificate } from '../../../datadir/s3-certificate.ts'
+import { isOfServer } from '../../../datadir/server-folder.ts'
 import { NO_PROXIES } from '../../../env/node/http/proxies.ts'
 import { timeAndRandom } from '../../../env/node/mod.ts'
 import { httpTransport, pinnedTo, S3Client } from '../../../s3/client/mod.ts'
@@ -58,7 +60,8 @@ async function openClient(flags: RestoreFlags, { globals: { dir }, io }: Session
 
 /** Returns this command with other values for some flags. */
 function commandWith(flags: RestoreFlags, { globals }: Session, changed: Readonly<Record<string, string | undefined>>): string {
-  const all = Object.entries({ dir: flags.endpoint === undefined ? globals.dir : undefined, ...flags, ...changed })
+  const folder = isOfServer(globals.dir) ? dirname(globals.dir) : globals.dir
+  const all = Object.entries({ dir: flags.endpoint === undefined ? folder : undefined, ...flags, ...changed })
   const words = all.flatMap(([name, value]) => {
     if (typeof value !== 'string') return value ? [`--${name}`] : []
     return value.startsWith('-') ? [`--${name}=${value}`] : [`--${name}`, value]
