@@ -55,6 +55,7 @@ const pages: [params: Record<string, string>, controls: Record<string, Probe[]>]
       Upload: [upload('')],
       Refresh: [list('')],
       'Suspend versioning': [setVersioning],
+      Activity: [list(''), (s3) => s3.getBucketLogging({ Bucket })],
       'Public access': [setPolicy],
       'Edit policy': [setPolicy],
       'Edit lifecycle rules': [(s3) => s3.deleteBucketLifecycle({ Bucket })],
@@ -155,13 +156,16 @@ describe.skipIf(!hasChromium)('the console', () => {
       await settled()
       expect([params, await errorsOn(page)]).toEqual([params, []])
       const shown = await page.evaluate<string[]>(
-        "[...document.querySelectorAll('main :is(button, label)')].map((one) => one.ariaLabel ?? one.innerText.trim())",
+        "[...document.querySelectorAll('main :is(button, label, a.button)')].map((one) => one.ariaLabel ?? one.innerText.trim())",
       )
       for (const [control, probes] of Object.entries(controls)) {
         const isPossible = (await Promise.all(probes.map(isAllowed))).every(Boolean)
         expect([params, control, shown.includes(control)]).toEqual([params, control, isPossible])
       }
     }
+    await show('activity', { bucket: Bucket })
+    await settled()
+    expect(await errorsOn(page)).toEqual([])
     for (const link of await page.locator('.frame-side nav a').all()) {
       await link.click()
       await settled()
