@@ -144,6 +144,7 @@ describe.skipIf(!hasChromium)("a server's console", () => {
     rmSync(join(folder, 'phrase'))
     await cli('backup', 'schedule', 'run', 'nightly')
     await finding(/Last backup.*failed/)
+    await card('Data safety').getByText('failed').waitFor({ state: 'visible' })
     await isAccessible()
   })
 
