@@ -34,7 +34,7 @@ const judged = [
 /** Calls the route with a command line that runs nothing. */
 async function statusOf(line: string, faults: boolean | undefined): Promise<number> {
   const commands = { hasGlobalOptions: () => false, runCommand: async () => ({ code: 0 }) }
-  const host = { settings: { faults }, commands, onStop() {}, changed() {} } as unknown as ClusterHost
+  const host = { settings: { faults }, layout: () => ({ rgws: [] }), commands, onStop() {}, changed() {} } as unknown as ClusterHost
   const call = { request: Readable.from([Buffer.from(JSON.stringify({ words: line.split(' ') }))]) } as Call
   return Promise.resolve(routes(host)['POST run']!(call)).then(
     () => 200,

@@ -10,7 +10,7 @@ const DATA_OPERATIONS: ReadonlySet<string> = new Set(
 )
 const SIGN_IN = /^(SignIn|AssumeRole|GetSessionToken|GetFederationToken)/
 const READ =
-  /^(Get|List|Head|Stat|Select|Simulate)|(^policy| (get|list|ls|info|stats?|show|test|check|process|radoslist|manifest|status|failures|attached))$/
+  /^(Get|List|Head|Stat|Select|Simulate)|(^policy| (get|list|ls|info|stats?|show|test|check|process|radoslist|manifest|status|failures|attached|history|dump|query))$/
 /** Swift keeps the ACL of a container and the keys for temporary URLs in their metadata. */
 const ACCESS_SETTING = /Acl$|Policy$|PublicAccessBlock$|OwnershipControls$|^Put(Bucket|Account)Metadata$/
 const IDENTITY = /user|group|policy|key|caps|account|role|auth|oidc|link|chown/i
