@@ -14,6 +14,8 @@ export interface PublicAccess {
   readonly readsDetails: boolean
   /** Whether an object's own ACL can open that object. Only reading every object could show whether any ACL does. */
   readonly heedsObjectAcls: boolean
+  /** The cluster's flag that opens the bucket, whatever the bucket's own settings are. */
+  readonly openedBy?: '--s3-anonymous' | '--s3-any-credentials'
 }
 
 export const isPublic = ({ read, list, write, readsDetails }: PublicAccess): boolean =>

@@ -169,3 +169,15 @@ test('an S3 user gets the marks of the buckets that it may use, and an error for
   ])
   expect((await user(`browse/buckets/public-policy?bucket=${open}&level=write`, { method: 'PUT' })).status).toBe(403)
 })
+
+test.for([
+  { options: { s3Anonymous: true }, opened: ['first', 'second'], openedBy: '--s3-anonymous' },
+  { options: { s3Anonymous: ['first'] }, opened: ['first'], openedBy: '--s3-anonymous' },
+  { options: { s3AnyCredentials: true }, opened: ['first', 'second'], openedBy: '--s3-any-credentials' },
+])('the mark shows the buckets that $options opens', async ({ options, opened, openedBy }) => {
+  const names = ['first', 'second']
+  await using open = await Cluster.start({ osds: 1, buckets: names, dashboard: true, ...options })
+  const everything = expect.objectContaining({ read: 'all', list: 'all', write: 'all', openedBy })
+  const nothing = expect.objectContaining({ read: 'none', list: 'none', write: 'none' })
+  expect(await marks(names, await apiCaller(open.dashboard))).toEqual(names.map((name) => (opened.includes(name) ? everything : nothing)))
+})

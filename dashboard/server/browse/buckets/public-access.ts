@@ -43,7 +43,7 @@ async function marksOf(host: ClusterHost, call: Call): Promise<PublicMark[]> {
     async function markOf(bucket: Bucket, name: string): Promise<PublicMark> {
       if (call.userKey && !hasAnyAccess(store, { ...gateway, user, requester }, bucket))
         return { error: `you have no access to the bucket '${name}'` }
-      return publicAccessOf(store, anyone, bucket)
+      return publicAccessOf(store, anyone, bucket, host.layout().s3)
     }
     const unknown = (error: unknown) => ({ error: refusalOf(error).refusal.error })
     const found = await Promise.all(names.map((name) => bucketNamed(caller, name).catch(unknown)))
@@ -104,7 +104,7 @@ async function changeOf(host: ClusterHost, call: Call, ask: SendS3): Promise<Pub
         : undefined
     const changed = withSetting(block ? withSetting(bucket, 'publicAccessBlock', blockDocument(block)) : bucket, 'policy', policy ?? stored)
     const bindsOwner = bucket.settings.some((one) => one.name === BINDS_OWNER)
-    return { policy, block, withdrawn, bindsOwner, after: await publicAccessOf(store, anyone, changed) }
+    return { policy, block, withdrawn, bindsOwner, after: await publicAccessOf(store, anyone, changed, host.layout().s3) }
   })
 }
 

@@ -14,9 +14,18 @@ import { checkPayer, decisionOf } from '../calls/authorize.ts'
 import { checkBucketOpen } from '../calls/suspension.ts'
 import type { Store } from '../store.ts'
 import { type SupposedRequest, supposedCall } from './explain.ts'
+import { holderOf } from './key-holder.ts'
+import { boundTo } from './unsigned-requests.ts'
 
 /** The sender of the supposed requests, and the gateway that receives them. */
 type Sender = Pick<SupposedRequest, 'user' | 'requester' | 'region' | 'options'>
+
+/** The settings with which a gateway runs a stranger's requests as the user of `accessKeyId`. */
+interface OpenSettings {
+  readonly accessKeyId: string
+  readonly anonymous?: boolean | readonly string[] | undefined
+  readonly anyCredentials?: boolean | string | undefined
+}
 
 /** An address that is reserved for documentation, so no policy favours it. */
 const STRANGER = { address: '192.0.2.1', secure: true }
@@ -69,8 +78,7 @@ async function isReachable(store: Store, sender: Sender, bucket: Bucket): Promis
   return true
 }
 
-/** @param sender from `anonymousAt`. */
-export async function publicAccessOf(store: Store, sender: Sender, bucket: Bucket): Promise<PublicAccess> {
+async function accessFor(store: Store, sender: Sender, bucket: Bucket): Promise<PublicAccess> {
   const isOpen = await unless(isReachable(store, sender, bucket), (error) => error instanceof S3Error && error.status === 403)
   const could = (action: string, acl?: Head['acl']): boolean => isOpen === true && couldBeAllowed(store, sender, bucket, action, acl)
   const keys = sampleKeys(bucket)
@@ -88,4 +96,15 @@ export async function publicAccessOf(store: Store, sender: Sender, bucket: Bucke
     readsDetails: DETAILS.some((action) => could(action)),
     heedsObjectAcls: could('s3:GetObjectAcl', aclRecord([{ group: 'AllUsers', permission: 'FULL_CONTROL' }])),
   }
+}
+
+/** @param anyone from `anonymousAt`. */
+export async function publicAccessOf(store: Store, anyone: Sender, bucket: Bucket, settings: OpenSettings): Promise<PublicAccess> {
+  const { anonymous: unsigned, anyCredentials } = settings
+  const isOpenToAll = Boolean(anyCredentials) || unsigned === true
+  if (!isOpenToAll && !(Array.isArray(unsigned) && unsigned.includes(bucket.name))) return accessFor(store, anyone, bucket)
+  const { user, requester } = await holderOf(store, settings.accessKeyId, undefined)
+  const sender = { ...anyone, user, requester: isOpenToAll ? requester : { ...requester, sessionPolicies: [boundTo([bucket.name])] } }
+  const access = await accessFor(store, sender, bucket)
+  return { ...access, openedBy: anyCredentials ? '--s3-any-credentials' : '--s3-anonymous' }
 }

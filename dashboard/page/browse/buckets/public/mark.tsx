@@ -21,7 +21,8 @@ export function usePublicMarks(names: readonly string[]): (name: string) => Publ
 
 export function sentencesOf(access: PublicAccess): string {
   if (!isPublic(access)) return access.heedsObjectAcls ? text.privateButAcls : text.private
-  return RIGHTS.flatMap((right) => (access[right] === 'none' ? [] : text.can[right][access[right]])).join(' ') || text.readsDetails
+  const can = RIGHTS.flatMap((right) => (access[right] === 'none' ? [] : text.can[right][access[right]])).join(' ') || text.readsDetails
+  return access.openedBy ? `${can} ${text.openedBy(access.openedBy)}` : can
 }
 
 function labelOf(access: PublicAccess): string {

@@ -81,6 +81,7 @@ export function PublicSection({ bucket, mark }: { bucket: string; mark: PublicMa
       class="switch"
       aria-label={text.title}
       aria-checked={isPublic(access)}
+      disabled={access.openedBy !== undefined}
       onClick={() => setAsked(isPublic(access) ? 'private' : 'read')}
     />
   )
