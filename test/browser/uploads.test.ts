@@ -35,7 +35,7 @@ describe.skipIf(!hasChromium)('an upload through a proxy', () => {
 
   async function faultFor({ method, url = '', headers }: IncomingMessage): Promise<Fault> {
     const { pathname, searchParams } = new URL(url, 'http://proxy')
-    if (method === 'GET' || !pathname.includes('/browse/')) return undefined
+    if (method === 'GET' || !/\/(upload|part|content)$/.test(pathname)) return undefined
     const step = `${method} ${pathname.split('/').at(-1)} ${searchParams.get('index') ?? ''}`.trim()
     const fault = faults[step]
     delete faults[step]
