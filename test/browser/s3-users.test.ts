@@ -115,7 +115,7 @@ describe.skipIf(!hasChromium)('the console', () => {
     await page.getByText(MARKUP).waitFor()
     await page.getByRole('link', { name: Bucket }).waitFor()
     expect(await page.getByRole('link', { name: 'private' }).count()).toBe(0)
-    expect(await page.locator('.frame-side nav a').allTextContents()).toEqual(['Buckets', 'Access keys'])
+    expect(await page.locator('.frame-side nav a').allTextContents()).toEqual(['Buckets', 'Activity', 'Access keys'])
     await page.getByRole('link', { name: Bucket }).click()
     await button(page, 'Edit policy').waitFor()
     expect(await barriers(page)).toEqual([])

@@ -66,7 +66,17 @@ describe.skipIf(!hasChromium)("a server's console", () => {
   test('it opens on its buckets and a short menu, and admits one copy, no scrub and no backup', async () => {
     await tab.page.getByRole('link', { name: 'photos' }).waitFor()
     for (const text of [/1 copy on 1 disk, 1 machine.*data is lost/, /Last scrubNever/, /Last backupNever/]) await finding(text)
-    expect(await menu()).toEqual(['Buckets', 'Users', 'Groups', 'Policies', 'Access check', 'Backups', 'Replication', 'Cluster'])
+    expect(await menu()).toEqual([
+      'Buckets',
+      'Activity',
+      'Users',
+      'Groups',
+      'Policies',
+      'Access check',
+      'Backups',
+      'Replication',
+      'Cluster',
+    ])
     await isAccessible()
     await tab.page.getByText('Check the data').press('Enter')
     await button('Scrub now').press('Enter')
@@ -154,7 +164,7 @@ describe.skipIf(!hasChromium)("a server's console", () => {
     await signIn('deputy', { viewport: PHONE, colorScheme: 'dark' })
     await tab.show('users', { name: 'ada' })
     for (const title of ['Disable', 'Enable']) expect(await submit(card('ada'), title)).toBe('')
-    expect(await menu()).toEqual(['Buckets', 'Access keys', 'Users', 'Groups', 'Policies', 'Access check'])
+    expect(await menu()).toEqual(['Buckets', 'Activity', 'Access keys', 'Users', 'Groups', 'Policies', 'Access check'])
     await isAccessible()
     expect(await submit(card('ada'), 'Delete')).toBe('')
     await tab.show('policies', { name: VIEWING })
