@@ -56,6 +56,7 @@ const bench: Group = {
     idle: onBuild('a server without requests, beside the previous release', 'test/bench/idle.ts'),
     fixtures: onBuild("an embedded cluster's start, reset and snapshots", 'test/bench/fixtures/main.ts'),
     protection: onBuild('the cost of the protection against bad sectors', 'test/bench/protection.ts'),
+    'request-log': onBuild('the CPU time that the request log adds to small requests', 'test/bench/request-log.ts'),
     large: onBuild('an object of 5 GiB', 'test/bench/large-object.ts'),
     churn: onBuild("a server's disk space while its objects are replaced", 'test/bench/churn.ts'),
     bucket: onBuild('buckets with many keys', 'test/bench/big-bucket.ts'),

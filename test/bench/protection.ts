@@ -1,13 +1,12 @@
 // `npm run bench -- protection [ROUNDS]` measures what the protection against bad sectors costs a server, beside the previous release in
 // the same run. Small objects are the worst case, because they have the most metadata for their size.
-// A shared machine changes its speed by tens of percent within a minute, so the two servers take short turns.
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { previousRelease } from '../support/previous-release.ts'
 import { program } from '../support/program.ts'
-import { cpuOf, quietMachine, sleep } from './cpu.ts'
-import { SingleServer } from './sides/single-server.ts'
-import { prepareLoad } from './works/s3-requests.ts'
+import { quietMachine, sleep } from './cpu.ts'
+import { startPaused, takeTurn } from './sides/paused-build.ts'
+import type { SingleServer } from './sides/single-server.ts'
 
 const ROUNDS = Number(process.argv[2] ?? 5)
 const [WARM_UP_TURNS, TURNS, KEYS_IN_TURN, BYTES] = [20, 80, 1000, 4096]
@@ -29,25 +28,19 @@ class Side {
     this.#server = server
   }
   static async start(path: string): Promise<Side> {
-    const server = await SingleServer.start('sepiola', (own) => {
-      const keys = { MINIO_ROOT_USER: own.s3.accessKeyId, MINIO_ROOT_PASSWORD: own.s3.secretAccessKey }
-      own.spawn(process.execPath, [path, 'server', 'data', '--address', own.address], keys)
-    })
-    await server.pause()
-    return new Side(server)
+    return new Side(await startPaused(path))
   }
 
   async takeTurn(turn: number): Promise<void> {
-    const server = this.#server
-    const load = await prepareLoad(server.s3, 'put', { prefix: `${1000 + turn}/`, keys: KEYS_IN_TURN, bytes: BYTES }, 0)
-    const cpuBefore = cpuOf(server.pid).self
-    await server.resume()
-    const { ops, seconds } = await load()
-    await server.pause()
+    const { ops, seconds, cpuSeconds } = await takeTurn(this.#server, 'put', {
+      prefix: `${1000 + turn}/`,
+      keys: KEYS_IN_TURN,
+      bytes: BYTES,
+    })
     if (turn < WARM_UP_TURNS) return
     this.#total.ops += ops
     this.#total.seconds += seconds
-    this.#total.cpuSeconds += cpuOf(server.pid).self - cpuBefore
+    this.#total.cpuSeconds += cpuSeconds
   }
 
   /** Returns a figure for each row. */
