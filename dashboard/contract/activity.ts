@@ -16,6 +16,8 @@ export type ActivityTopic = keyof typeof activityTopics
 /** Similar events in quick succession, such as the deletions in one folder. The fields of `ActivityEvent` describe the newest. */
 export interface ActivityRow extends ActivityEvent {
   readonly count: number
+  /** Whether the sender is a server's root user, whose ID the owner has not chosen. */
+  readonly isRoot: boolean
   /** The time of the oldest event. */
   readonly firstMs: number
   /** The first few keys. */

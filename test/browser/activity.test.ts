@@ -36,8 +36,9 @@ test.skipIf(!hasChromium)('the deletion of a folder is one row, which leads to i
     .toEqual([1, 1])
   await row.getByText('Details').click()
   expect(await row.innerText()).toSatisfy((text: string) =>
-    ['127.0.0.1', ROOT_KEY.accessKeyId, ...keys].every((part) => text.includes(part)),
+    ['Root user', '127.0.0.1', ROOT_KEY.accessKeyId, ...keys].every((part) => text.includes(part)),
   )
+  await page.getByText('Changed the versioning of work (status: Enabled)').waitFor()
   expect(await barriers(page)).toEqual([])
 
   await row.getByRole('link', { name: 'Restore to before this' }).click()

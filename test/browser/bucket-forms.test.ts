@@ -142,6 +142,12 @@ describe.skipIf(!hasChromium)("the forms of a server's console", () => {
       (await fetch(`${server.API}/photos/a`, { method: 'OPTIONS', headers: { origin, 'access-control-request-method': 'PUT' } })).status
     await button('Edit CORS rules').click()
     await button('Add a rule').click()
+    for (const wrong of ['https://app.example/', 'app.example', '*\nhttps://app.example/page']) {
+      await field('Websites').fill(wrong)
+      await expect
+        .poll(() => field('Websites').evaluate((area: HTMLTextAreaElement) => area.validationMessage))
+        .toContain(`“${wrong.split('\n').at(-1)}” would match no website`)
+    }
     await field('Websites').fill('https://app.example')
     await field('PUT').check()
     await isAccessible()

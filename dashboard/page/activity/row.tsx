@@ -15,12 +15,12 @@ export const Gap = ({ gap: { timeMs, cause, stream, lost } }: { gap: ActivityGap
   </li>
 )
 
-function Sender({ row: { api, user, accessKey, address, viaConsole } }: { row: ActivityRow }) {
+function Sender({ row: { api, user, isRoot, accessKey, address, viaConsole } }: { row: ActivityRow }) {
   if (api === 'lifecycle') return <div class="muted">{text.lifecycle}</div>
   const how = [address, viaConsole && text.inConsole, api === 'command' && text.inShell].filter(Boolean)
   return (
     <div class="muted">
-      <b>{user === undefined ? text.unknownUser : <Name of={user} />}</b>
+      <b>{user === undefined ? text.unknownUser : isRoot ? text.rootUser : <Name of={user} />}</b>
       {accessKey !== undefined && accessKey !== user && (
         <>
           {` · ${text.key} `}
@@ -38,20 +38,20 @@ function Deed({ row }: { row: ActivityRow }) {
   const path = keys.length === 1 ? keys[0] : folder
   const known = Object.hasOwn(text.operations, operation) ? text.operations[operation] : undefined
   const isSignIn = operation === 'SignIn'
-  const subjects = [
-    ...(bucket === undefined ? [] : [path ? `${bucket}/${path}` : bucket]),
-    ...Object.values(names).filter((name) => name !== bucket),
-  ]
+  const others = Object.entries(names).filter(([, value]) => value !== bucket)
+  const subjectAt = operation.endsWith('Policy') ? others.findIndex(([name]) => /^polic/i.test(name)) : 0
+  const subject = bucket === undefined ? others.splice(Math.max(subjectAt, 0), 1)[0]?.[1] : path ? `${bucket}/${path}` : bucket
   const isRepeated = count > 1 && (!effect || keys.length === 1)
   return (
     <div>
       {failure && <Badge tone="error">{failure}</Badge>}{' '}
       {effect ? text.effects[effect](isRepeated ? 1 : count) : failure ? !isSignIn && operation : (known ?? operation)}{' '}
-      {subjects.length > 0 && (
+      {subject && (
         <b>
-          <Name of={subjects.join(', ')} />
+          <Name of={subject} />
         </b>
       )}
+      {others.length > 0 && <Name of={` (${others.map(([name, value]) => `${name}: ${value}`).join(', ')})`} />}
       {isRepeated && ` (${text.times(count)})`}
     </div>
   )

@@ -1,5 +1,6 @@
 // Folds the events of the history into the rows of a page. Deleting a folder causes an event for each object, and a person needs one row,
 // whose oldest time is the state to restore.
+import { SERVER_ROOT_UID } from '../../../src/datadir/layout.ts'
 import type { ActivityEvent, ActivityGap } from '../../../src/rgw/workers/activity/events.ts'
 import type { ActivityPage, ActivityRow } from '../../contract/activity.ts'
 
@@ -69,6 +70,7 @@ export async function pageOf(items: AsyncIterable<ActivityEvent | ActivityGap>):
     const row = known ?? {
       ...item,
       count: 0,
+      isRoot: item.user === SERVER_ROOT_UID,
       firstMs: timeMs,
       keys: [],
       folder: folderOf(key ?? ''),

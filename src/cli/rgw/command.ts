@@ -23,7 +23,18 @@ function withTenant(description: Description): Description {
   return { ...description, flags: added(flags), ...(forms && { forms: forms.map(added) }) }
 }
 
-const NAMING_FLAGS = ['uid', 'subuser', 'access-key', 'role-name', 'policy-name', 'policy-arn', 'account-id', 'topic']
+const NAMING_FLAGS = [
+  'uid',
+  'subuser',
+  'access-key',
+  'role-name',
+  'policy-name',
+  'policy-arn',
+  'account-id',
+  'topic',
+  'max-size',
+  'max-objects',
+]
 
 /** Adds a command to the activity history, unless it only reads. */
 function recordChange({ activity }: Store, operation: string, given: ParsedFlags, sender: { timeMs: number; user: string }): void {

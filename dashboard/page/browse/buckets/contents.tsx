@@ -7,7 +7,6 @@ import { entryColumns, Searchable } from '../parts/listing.tsx'
 import { Paged } from '../parts/paged.tsx'
 import { type Order, Sorted } from '../parts/sorted.tsx'
 import { text } from '../texts.ts'
-import { PastButton } from './restore/past.tsx'
 import { can } from './rights/rights.tsx'
 import { SelectableTable } from './selection/table.tsx'
 import { DeepSearch } from './survey/search.tsx'
@@ -95,14 +94,7 @@ export function Contents({ bucket, prefix, chosen }: { bucket: string; prefix: s
     )
   }
   return (
-    <Searchable
-      filters={
-        <>
-          <Filters order={order} setOrder={setOrder} />
-          {can('listVersions', 'seeVersioning') && <PastButton bucket={bucket} prefix={prefix} />}
-        </>
-      }
-    >
+    <Searchable filters={<Filters order={order} setOrder={setOrder} />}>
       {(search) => (
         <DeepSearch bucket={bucket} prefix={prefix} search={search}>
           {listing(search)}

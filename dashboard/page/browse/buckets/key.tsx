@@ -8,8 +8,8 @@ import { Paged } from '../parts/paged.tsx'
 import { Prompt } from '../parts/prompt.tsx'
 import { Preview } from '../preview/preview.tsx'
 import { text } from '../texts.ts'
+import { HistorySection } from './history.tsx'
 import { LinkButton } from './link.tsx'
-import { PastButton } from './restore/past.tsx'
 import { can } from './rights/rights.tsx'
 import { type Key, remove, restore, s3Url, setTags } from './s3.ts'
 import { s3Text } from './texts.ts'
@@ -116,13 +116,9 @@ export function KeyPanel({ target, prefix }: { target: Key; prefix: string }) {
     <ItemPanel action={action} name={key.slice(prefix.length)} back={href('buckets', { bucket, prefix })}>
       {version && <Notice>{s3Text.showsVersion(version)}</Notice>}
       {isGone ? <Notice tone="warn">{s3Text.gone}</Notice> : <Loaded from={details}>{(of) => <Details target={target} of={of} />}</Loaded>}
+      <HistorySection bucket={bucket} prefix={prefix} chosen={key} />
       {(versioning !== 'Off' || !can('seeVersioning')) && can('listVersions') && (
         <Section title={s3Text.versions}>
-          {can('seeVersioning') && (
-            <div class="row">
-              <PastButton bucket={bucket} prefix={prefix} chosen={key} />
-            </div>
-          )}
           <Paged<KeyVersion> route="buckets/versions" query={{ bucket, key }}>
             {(versions) => (
               <ul class="browse-versions" aria-label={s3Text.versions}>

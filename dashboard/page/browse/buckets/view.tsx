@@ -35,6 +35,7 @@ import { KeysSection } from './access-keys.tsx'
 import { Contents } from './contents.tsx'
 import { crumbsOf } from './crumbs.ts'
 import { DocumentSection } from './documents.tsx'
+import { HistorySection } from './history.tsx'
 import { KeyPanel } from './key.tsx'
 import { LinkButton } from './link.tsx'
 import { NewBucket } from './new-bucket.tsx'
@@ -149,6 +150,7 @@ function BucketPanel({ bucket, prefix, mark }: { bucket: string; prefix: string;
   const after = (): void => go('buckets', prefix === '' ? {} : { bucket, prefix: folderOf(prefix.slice(0, -1)) })
   return (
     <Card class="browse-settings" title={<Name of={s3Url({ bucket, key: prefix })} />}>
+      <HistorySection bucket={bucket} prefix={prefix} />
       {prefix === '' && can('policy') && <PublicSection bucket={bucket} mark={mark} />}
       {can('list') && <SpaceSection bucket={bucket} prefix={prefix} />}
       {prefix === '' && can('listAll') && <KeysSection bucket={bucket} />}
@@ -201,11 +203,6 @@ function Folder({ bucket, prefix, chosen, version }: { bucket: string; prefix: s
       destination={can('write') ? destination : undefined}
       tools={
         <>
-          {can('listAll', 'readLogging') && (
-            <a class="button" href={href('activity', { bucket, prefix: chosen ?? (prefix || undefined) })}>
-              {s3Text.activity}
-            </a>
-          )}
           {can('list', 'read') && <DownloadButton label={s3Text.downloadAll} selection={{ bucket, prefix, names: 'all' }} />}
           {can('list', 'write') && <Prompt label={text.newFolder} fields={[{ label: text.name }]} change={create} />}
         </>

@@ -53,6 +53,7 @@ export const putBucketVersioning: Operation = {
       if (status === undefined) throw new S3Error('IllegalVersioningConfigurationException')
       throw new S3Error('MalformedXML')
     }
+    if (call.notes) call.notes.parameters = [['status', status]]
     await updateBucket(call, (current) => {
       const changed = withVersioning(current, status, call.store.context.env.clock.now())
       return mfa === undefined ? changed : withSetting(changed, MFA_DELETE, Buffer.from(mfa))

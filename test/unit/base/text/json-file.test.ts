@@ -22,11 +22,11 @@ test.each([
     expect(() => parseJsonFile(bytes, 'the file')).toThrow(message)
 })
 
-test('a comment or a comma before the last bracket is found on its line, whatever precedes it', () => {
+test('a comment or a comma before the last bracket is found on its line, whatever precedes it', async () => {
   const property = fc.property(fc.jsonValue(), fc.constantFrom('// note', ','), (value, mistake) => {
     const lines = JSON.stringify([value], undefined, 2).split('\n')
     const text = [...lines.slice(0, -1), mistake, ']'].join('\r\n')
     expect(() => parseJsonFile(Buffer.from(text), 'the file')).toThrow(`line ${lines.length}, column 1: JSON does not allow`)
   })
-  fc.assert(property, { seed: 1, numRuns: 200 })
+  await fc.assert(property, { seed: 1, numRuns: 200 })
 })

@@ -31,7 +31,7 @@ describe('the budget', () => {
     return { budget: new MemoryBudget(env, maxBytes), pass }
   }
 
-  test('transfers exceed it by their minimum at most, and closing their accounts releases everything', () => {
+  test('transfers exceed it by their minimum at most, and closing their accounts releases everything', async () => {
     const step = fc.record({ who: fc.nat(19), bytes: fc.integer({ min: 1, max: 4 * MIB }), isAhead: fc.boolean() })
     const property = fc.property(fc.array(step, { maxLength: 200, size: 'max' }), (steps) => {
       const { budget } = budgetOf(16 * MIB)
@@ -49,7 +49,7 @@ describe('the budget', () => {
       for (const account of accounts) account.release(1)
       expect(budget.isIdle).toBe(true)
     })
-    fc.assert(property, { seed: 1, numRuns: 30 })
+    await fc.assert(property, { seed: 1, numRuns: 30 })
   })
 
   test('reservations are granted in order, and end with their client or their timeout', async () => {
@@ -125,7 +125,7 @@ describe('the budget', () => {
   })
 })
 
-test('a chunk list keeps its bytes in order, in few chunks however small the pieces are', () => {
+test('a chunk list keeps its bytes in order, in few chunks however small the pieces are', async () => {
   const property = fc.property(fc.array(fc.oneof(fc.nat(3), fc.nat(5000), fc.constant('shift')), { size: 'large' }), (steps) => {
     const list = new ChunkList()
     const [pushed, shifted]: [Uint8Array[], Uint8Array[]] = [[], []]
@@ -136,7 +136,7 @@ test('a chunk list keeps its bytes in order, in few chunks however small the pie
     expect(Buffer.concat([...shifted, ...list.chunks]).equals(Buffer.concat(pushed))).toBe(true)
     expect(list.chunks.length).toBeLessThanOrEqual(4 + list.bytes / 512)
   })
-  fc.assert(property, { seed: 1, numRuns: 50 })
+  await fc.assert(property, { seed: 1, numRuns: 50 })
 })
 
 const STRIPE = 512 << 10

@@ -68,16 +68,16 @@ test.each([
   ...PLACEHOLDERS.map((text) => [text, 'write ${NAME} or { env: NAME }']),
 ])('the secret %s is refused: %s', (written = '', message) => expect(() => secretOf(written)).toThrow(message))
 
-test('generated secrets are no placeholders, and any secret can be written with $$', () => {
+test('generated secrets are no placeholders, and any secret can be written with $$', async () => {
   const seeded = { seed: 1, numRuns: 200 }
   const bytes = fc.uint8Array({ minLength: 12, maxLength: 40 }).map((some) => Buffer.from(some))
   const encodings = ['base64', 'base64url', 'hex'] as const
-  fc.assert(
+  await fc.assert(
     fc.property(bytes, fc.constantFrom(...encodings), (some, encoding) => placeholderIn(some.toString(encoding)) === undefined),
     seeded,
   )
   const texts = fc.array(fc.constantFrom('$', '${', 'SET', '}', '-'), { maxLength: 8 }).map((parts) => `a secret ${parts.join('')}`.trim())
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (text) => secretOf(text.split('$').join('$$')) === text),
     seeded,
   )

@@ -9,11 +9,11 @@ import { parseTree, xmlLimits } from '../../../../src/s3/xml/parser.ts'
 
 const parse = (text: string): XmlElement => parseTree(Buffer.from(text), 'a', false)
 
-test('any text survives being written and read, control characters too', () => {
+test('any text survives being written and read, control characters too', async () => {
   const text = fc.string({
     unit: fc.oneof(fc.string({ unit: 'binary', maxLength: 1 }), fc.constantFrom(...'&<>"\r\n\0;#', ']]>', '&amp;')),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(text, { minLength: 1 }), (texts) => {
       const document = xmlDocument('a', { b: texts.map((c) => ({ c })) })
       expect(parse(document).children.map((b) => b.must('c').text)).toEqual(texts)
@@ -23,7 +23,7 @@ test('any text survives being written and read, control characters too', () => {
   )
 })
 
-test('documents are read as fast-xml-parser, the parser of earlier releases, reads them', () => {
+test('documents are read as fast-xml-parser, the parser of earlier releases, reads them', async () => {
   const { element } = fc.letrec<{ element: string }>((tie) => ({
     element: fc
       .tuple(
@@ -55,7 +55,7 @@ test('documents are read as fast-xml-parser, the parser of earlier releases, rea
     content.flatMap((one) => Object.entries(one).flatMap(([name, inner]) => (name === '#text' ? [] : [name, theirs(inner as Parsed[])]))),
   ]
   const ours = ({ text, children }: XmlElement): unknown => [text, children.flatMap((child) => [child.name, ours(child)])]
-  fc.assert(
+  await fc.assert(
     fc.property(element, (content) => {
       const document = `<?xml version="1.0"?><a>${content}</a>`
       expect(ours(parse(document))).toEqual(theirs(reference.parse(document)[0].a))

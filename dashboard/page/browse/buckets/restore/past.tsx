@@ -30,7 +30,7 @@ const queryOf = ({ bucket, prefix, chosen }: Place) => (chosen ? { bucket, key: 
 
 /** The control that opens the view. It starts at the present, where the user sees a familiar state. */
 export const PastButton = (place: Place) => (
-  <button type="button" class={place.chosen ? 'small' : ''} onClick={() => go('buckets', { ...queryOf(place), at: Date.now() })}>
+  <button type="button" class="small" onClick={() => go('buckets', { ...queryOf(place), at: Date.now() })}>
     {restoreText.open}
   </button>
 )

@@ -5,6 +5,13 @@ import { rulesText } from './texts.ts'
 
 const METHODS = ['GET', 'HEAD', 'PUT', 'POST', 'DELETE']
 const SECONDS_MAX = 2 ** 31 - 1
+/** A browser sends a scheme and a host without a path, or `null`. A `*` can stand for the scheme. */
+const ORIGIN = /^(?:null|\*[^/]*|[\w+.*-]+:\/\/[^/]+)$/
+
+function problemWith(origins: string): string | undefined {
+  const wrong = origins.split('\n').find((line) => line.trim() !== '' && !ORIGIN.test(line.trim()))
+  return wrong && rulesText.cors.noOrigin(wrong)
+}
 
 export const corsKind: RuleKind<keyof typeof corsForm> = {
   list: 'CORSRules',
@@ -20,7 +27,7 @@ export const corsKind: RuleKind<keyof typeof corsForm> = {
     const text = rulesText.cors
     const headers = (label: string) => ({ label, hint: text.perLine, rows: 2, isOptional: true })
     return {
-      origins: { label: text.origins, hint: text.originsHint, rows: 2 },
+      origins: { label: text.origins, hint: text.originsHint, rows: 2, problemWith },
       methods: { label: text.methods, options: METHODS },
       headers: headers(text.headers),
       exposed: headers(text.exposed),

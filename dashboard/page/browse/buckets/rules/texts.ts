@@ -47,6 +47,7 @@ export const rulesText = texts(
     cors: {
       origins: 'Websites',
       originsHint: 'One origin on each line, such as https://app.example, or * for all.',
+      noOrigin: (line: string) => `“${line}” would match no website. Start with https:// or http://, and end without a slash or a path.`,
       methods: 'Methods',
       headers: 'Allowed request headers',
       exposed: 'Response headers that scripts may read',
@@ -100,6 +101,7 @@ export const rulesText = texts(
     cors: {
       origins: '网站',
       originsHint: '每行一个来源，例如 https://app.example；* 表示全部。',
+      noOrigin: (line) => `“${line}”不会匹配任何网站。请以 https:// 或 http:// 开头，结尾不要带斜杠或路径。`,
       methods: '方法',
       headers: '允许的请求头',
       exposed: '脚本可读取的响应头',
