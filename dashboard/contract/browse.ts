@@ -40,6 +40,14 @@ export interface Value {
 }
 
 export type Versioning = 'Off' | 'Enabled' | 'Suspended'
+
+/** A bucket's object lock. Without a duration, new versions are locked only on request. */
+export interface BucketLock {
+  readonly isEnabled: boolean
+  readonly mode?: string
+  readonly days?: number
+  readonly years?: number
+}
 /** A bucket setting that is edited as a JSON document. */
 export type DocumentName = 'policy' | 'lifecycle' | 'cors'
 export interface BucketEntry {

@@ -16,6 +16,7 @@ export const rightActions = {
     deleteBucket: 's3:DeleteBucket',
     seeVersioning: 's3:GetBucketVersioning',
     versioning: 's3:PutBucketVersioning',
+    seeLock: 's3:GetBucketObjectLockConfiguration',
     policy: 's3:PutBucketPolicy',
     lifecycle: 's3:PutLifecycleConfiguration',
     cors: 's3:PutBucketCORS',

@@ -41,9 +41,25 @@ test.skipIf(!hasChromium)('the deletion of a folder is one row, which leads to i
   await page.getByText('Changed the versioning of work (status: Enabled)').waitFor()
   expect(await barriers(page)).toEqual([])
 
+  await page.getByLabel('File, user or address').fill('reports/')
+  await refused.waitFor({ state: 'detached' })
+  await s3.putObject({ Bucket, Key: 'reports/later', Body: 'figures' })
   await row.getByRole('link', { name: 'Restore to before this' }).click()
   await page.getByRole('button', { name: 'Restore this state…' }).click()
+  await page.getByLabel('Only bring back deleted files').check()
+  await page.getByText('Will disappear').waitFor({ state: 'detached' })
   await page.getByRole('dialog').getByRole('button', { name: 'Restore', exact: true }).click()
-  await expect.poll(async () => (await s3.listObjectsV2({ Bucket })).Contents?.map(({ Key }) => Key)).toEqual(['kept', ...keys])
+  await expect
+    .poll(async () => (await s3.listObjectsV2({ Bucket })).Contents?.map(({ Key }) => Key))
+    .toEqual(['kept', ...keys, 'reports/later'])
+  await page.getByRole('button', { name: 'Done' }).click()
+  await page.getByRole('main').getByRole('link', { name: 'Activity' }).click()
+  await expect
+    .poll(async () => {
+      await page.getByRole('button', { name: 'Refresh' }).click()
+      await page.getByText('The history keeps 90 days').waitFor()
+      return page.getByText('Restored 3 objects in work/reports/').count()
+    })
+    .toBe(1)
   expect(problems).toEqual([])
 })

@@ -145,7 +145,7 @@ describe.skipIf(!hasChromium)("the forms of a server's console", () => {
     for (const wrong of ['https://app.example/', 'app.example', '*\nhttps://app.example/page']) {
       await field('Websites').fill(wrong)
       await expect
-        .poll(() => field('Websites').evaluate((area: HTMLTextAreaElement) => area.validationMessage))
+        .poll(() => field('Websites').evaluate((area: { validationMessage: string }) => area.validationMessage))
         .toContain(`“${wrong.split('\n').at(-1)}” would match no website`)
     }
     await field('Websites').fill('https://app.example')
@@ -178,6 +178,8 @@ describe.skipIf(!hasChromium)("the forms of a server's console", () => {
       'Not done: Enable the quota',
     ])
     await button('Create bucket').click()
+    await tab.page.getByText('Object lock protects each new version for 30 days. Only privileged users').waitFor()
+    expect(await button('Suspend versioning').count()).toBe(0)
     await button('Show usage and quota').click()
     await tab.page.getByText('0 B / 10 GiB').waitFor()
     const { ObjectLockConfiguration: lock } = await s3.getObjectLockConfiguration({ Bucket: 'vault' })

@@ -20,7 +20,7 @@ export const text = texts(
     refresh: 'Refresh',
     below: 'Only in',
     wholeBucket: 'Show the whole bucket',
-    chooseBucket: 'Enter the name of a bucket to see who has changed it.',
+    chooseBucket: 'Choose a bucket to see who has changed it.',
     nothing: 'No such activity is recorded.',
     earlier: 'Show earlier activity',
     keeps: (days: number) => `The history keeps ${formatNumber(days)} days. It records no downloads, and no uploads of new files.`,
@@ -31,6 +31,7 @@ export const text = texts(
     effects: {
       deleted: (count: number) => (count === 1 ? 'Deleted' : `Deleted ${objects(count)} in`),
       replaced: (count: number) => (count === 1 ? 'Replaced' : `Replaced objects ${formatNumber(count)} times in`),
+      restored: (count: number) => (count === 1 ? 'Restored' : `Restored ${objects(count)} in`),
       'version-deleted': (count: number) =>
         count === 1 ? 'Permanently deleted a version of' : `Permanently deleted ${formatNumber(count)} versions in`,
       'marker-deleted': (count: number) =>
@@ -47,6 +48,9 @@ export const text = texts(
       DeleteBucketLifecycle: 'Removed the lifecycle rules of',
       PutBucketCors: 'Changed the CORS rules of',
       DeleteBucketCors: 'Removed the CORS rules of',
+      PutPublicAccessBlock: 'Changed the public access block of',
+      PutObjectLockConfiguration: 'Changed the object lock of',
+      'backup schedule run': 'Started a backup',
       AddUser: 'Saved the user',
       RemoveUser: 'Deleted the user',
       AddCannedPolicy: 'Saved the policy',
@@ -95,7 +99,7 @@ export const text = texts(
     refresh: '刷新',
     below: '仅限',
     wholeBucket: '显示整个存储桶',
-    chooseBucket: '输入存储桶名称，查看谁更改过它。',
+    chooseBucket: '选择存储桶，查看谁更改过它。',
     nothing: '没有相应的活动记录。',
     earlier: '显示更早的活动',
     keeps: (days: number) => `记录保留 ${formatNumber(days)} 天。下载和新文件的上传不会被记录。`,
@@ -103,6 +107,7 @@ export const text = texts(
     effects: {
       deleted: (count: number) => (count === 1 ? '删除了' : `删除了 ${formatNumber(count)} 个对象，位于`),
       replaced: (count: number) => (count === 1 ? '覆盖了' : `覆盖对象 ${formatNumber(count)} 次，位于`),
+      restored: (count: number) => (count === 1 ? '恢复了' : `恢复了 ${formatNumber(count)} 个对象，位于`),
       'version-deleted': (count: number) => `永久删除了 ${formatNumber(count)} 个版本，位于`,
       'marker-deleted': (count: number) => `移除了 ${formatNumber(count)} 个删除标记，位于`,
     },
@@ -117,6 +122,9 @@ export const text = texts(
       DeleteBucketLifecycle: '移除了生命周期规则：',
       PutBucketCors: '更改了 CORS 规则：',
       DeleteBucketCors: '移除了 CORS 规则：',
+      PutPublicAccessBlock: '更改了阻止公共访问设置：',
+      PutObjectLockConfiguration: '更改了对象锁定：',
+      'backup schedule run': '启动了备份',
       AddUser: '保存了用户',
       RemoveUser: '删除了用户',
       AddCannedPolicy: '保存了策略',

@@ -1,8 +1,10 @@
-// The activity history: who has deleted, replaced or changed what. #/activity?bucket=B&prefix=P&topic=T&search=S
+// The activity history: who has deleted, replaced or changed what. #/activity?bucket=B&prefix=P
 import { useState } from 'preact/hooks'
 import type { ActivityPage } from '../../contract/activity.ts'
+import type { BucketEntry, Page } from '../../contract/browse.ts'
 import { Name } from '../browse/parts/name.tsx'
-import { Card, Empty, Field, get, go, href, Loaded, may, Notice, type Query, route, useFetched } from '../kit/mod.ts'
+import { useTyping } from '../browse/parts/typing.ts'
+import { Card, Empty, Field, get, href, Loaded, may, Notice, type Query, route, useFetched } from '../kit/mod.ts'
 import './activity.css'
 import { Gap, Row } from './row.tsx'
 import { text } from './texts.ts'
@@ -37,25 +39,34 @@ function Rows({ query, cursor }: { query: Query; cursor?: number }) {
   )
 }
 
-export function ActivityView() {
-  const { bucket = '', prefix = '', topic = '', search = '' } = Object.fromEntries(route.value.params)
-  const query = Object.fromEntries(Object.entries({ bucket, prefix, topic, search }).filter(([, value]) => value !== ''))
+/** Suggestions for the field. Without them, a name can still be typed. */
+function BucketChoices() {
+  const { value } = useFetched((signal) => get<Page<BucketEntry>>('browse/buckets/all', {}, signal), [])
+  return (
+    <datalist id="activity-buckets">
+      {value?.entries.map(({ name }) => (
+        <option key={name} value={name} />
+      ))}
+    </datalist>
+  )
+}
+
+function Activity({ first, prefix }: { first: string; prefix: string }) {
+  const [topic, setTopic] = useState('')
+  const [typedBucket, setBucket, bucket] = useTyping(first)
+  const [typedSearch, setSearch, search] = useTyping('')
   const [round, setRound] = useState(0)
+  const query = { bucket: bucket.trim(), prefix: bucket === first ? prefix : '', topic, search }
   const seesAll = may('ServerTrace')
-  function apply(form: HTMLFormElement): void {
-    const given = Object.fromEntries([...new FormData(form)].map(([name, value]) => [name, String(value).trim() || undefined]))
-    go('activity', { ...given, prefix: (given['bucket'] === bucket && prefix) || undefined }, { replace: true })
-  }
   function refresh(event: SubmitEvent): void {
     event.preventDefault()
-    apply(event.currentTarget as HTMLFormElement)
     setRound(round + 1)
   }
   return (
     <Card>
-      <form class="activity-filters" onChange={(event) => apply(event.currentTarget)} onSubmit={refresh}>
+      <form class="activity-filters" onSubmit={refresh}>
         <Field label={text.topic}>
-          <select name="topic" value={topic}>
+          <select value={topic} onChange={(event) => setTopic(event.currentTarget.value)}>
             {Object.entries(text.topics).map(([value, name]) => (
               <option key={value} value={value}>
                 {name}
@@ -64,19 +75,42 @@ export function ActivityView() {
           </select>
         </Field>
         <Field label={text.bucket}>
-          <input name="bucket" value={bucket} placeholder={seesAll ? text.anyBucket : ''} autocapitalize="off" spellcheck={false} />
+          <input
+            list="activity-buckets"
+            value={typedBucket}
+            onInput={(event) => setBucket(event.currentTarget.value)}
+            placeholder={seesAll ? text.anyBucket : ''}
+            autocapitalize="off"
+            spellcheck={false}
+          />
         </Field>
         <Field label={text.search}>
-          <input name="search" type="search" value={search} autocapitalize="off" spellcheck={false} />
+          <input
+            type="search"
+            value={typedSearch}
+            onInput={(event) => setSearch(event.currentTarget.value)}
+            autocapitalize="off"
+            spellcheck={false}
+          />
         </Field>
         <button type="submit">{text.refresh}</button>
       </form>
-      {prefix !== '' && (
+      <BucketChoices />
+      {query.prefix !== '' && (
         <p>
-          {text.below} <Name of={prefix} /> · <a href={href('activity', { ...query, prefix: undefined })}>{text.wholeBucket}</a>
+          {text.below} <Name of={prefix} /> · <a href={href('activity', { bucket })}>{text.wholeBucket}</a>
         </p>
       )}
-      {seesAll || bucket !== '' ? <Rows key={`${JSON.stringify(query)} ${round}`} query={query} /> : <Empty>{text.chooseBucket}</Empty>}
+      {seesAll || query.bucket !== '' ? (
+        <Rows key={`${JSON.stringify(query)} ${round}`} query={query} />
+      ) : (
+        <Empty>{text.chooseBucket}</Empty>
+      )}
     </Card>
   )
+}
+
+export function ActivityView() {
+  const { bucket = '', prefix = '' } = Object.fromEntries(route.value.params)
+  return <Activity key={`${bucket}/${prefix}`} first={bucket} prefix={prefix} />
 }

@@ -24,7 +24,7 @@ function commonFolder(folder: string, key: string): string {
 
 /** An object that has replaced or hidden the null version has a real version ID, so the ID shows that the old content is kept. */
 const isKept = ({ effect, versionId = 'null' }: ActivityEvent): boolean =>
-  (effect === 'deleted' || effect === 'replaced') && versionId !== 'null'
+  (effect === 'deleted' || effect === 'replaced' || effect === 'restored') && versionId !== 'null'
 
 /** Returns what the events of a row have in common, or undefined for an event that always has its own row. */
 function groupOf(event: ActivityEvent): string | undefined {

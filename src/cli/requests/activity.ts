@@ -14,6 +14,7 @@ const DEFAULT_LIMIT = 100
 const EFFECTS = {
   deleted: 'deleted',
   replaced: 'replaced',
+  restored: 'restored a version of',
   'version-deleted': 'deleted a version of',
   'marker-deleted': 'removed a delete marker of',
 }

@@ -13,8 +13,11 @@ export interface TouchedObject {
   readonly key: string
   /** The version or the delete marker that the request has created or removed. */
   readonly versionId?: string | undefined
-  /** `deleted` and `replaced` keep the previous content if there is a `versionId` other than 'null'. Undefined after an error. */
-  readonly effect?: 'deleted' | 'replaced' | 'version-deleted' | 'marker-deleted' | undefined
+  /**
+   * `restored` is the copy of a key's own version. It keeps the previous state if there is a `versionId` other than 'null', as do `deleted`
+   * and `replaced`. Undefined after an error.
+   */
+  readonly effect?: 'deleted' | 'replaced' | 'restored' | 'version-deleted' | 'marker-deleted' | undefined
   readonly error?: string | undefined
 }
 

@@ -17,6 +17,7 @@ export class StallGuard {
   readonly #rados: Pick<RgwRados, 'oldestWait'>
   #overdue = 0
 
+  /** @internal */
   constructor(timers: Timers, rados: Pick<RgwRados, 'oldestWait'>) {
     this.#timers = timers
     this.#rados = rados

@@ -54,7 +54,8 @@ export async function* stepsOf(planning: Planning): AsyncGenerator<Step> {
   for (const root of request.roots) {
     if ('atMs' in goal) {
       for await (const history of historiesOf(access, root, { previewMs, isTarget: ({ modifiedMs }) => modifiedMs <= goal.atMs }))
-        if (history.target !== history.latest) yield { ...history, gap: gapIn(history, rules, previewMs) }
+        if (history.target !== history.latest && !(goal.onlyDeleted && objectIn(history.previewed)))
+          yield { ...history, gap: gapIn(history, rules, previewMs) }
     } else {
       const sinceMs = goal.deleted === 'latest' && root.isPrefix ? await startOfDeletion(planning, root) : 0
       for await (const history of deletedKeys(planning, root)) {

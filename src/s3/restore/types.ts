@@ -7,10 +7,10 @@ export interface Root {
 }
 
 /**
- * The state to restore. A time includes the versions that were written at or before it. `deleted` only brings back deleted keys: those of
- * each root's latest deletion, or all of them.
+ * The state to restore. A time includes the versions that were written at or before it. With `onlyDeleted`, keys that exist now are left
+ * alone. `deleted` brings back the keys of each root's latest deletion, or all deleted keys.
  */
-export type Goal = { readonly atMs: number } | { readonly deleted: 'latest' | 'all' }
+export type Goal = { readonly atMs: number; readonly onlyDeleted?: boolean } | { readonly deleted: 'latest' | 'all' }
 
 export interface RestoreRequest {
   readonly bucket: string

@@ -26,6 +26,9 @@ export const s3Text = texts(
     versionings: { Off: 'Off', Enabled: 'Enabled', Suspended: 'Suspended' },
     keepsVersions: 'This bucket keeps overwritten and deleted objects as previous versions.',
     keepsNone: 'An object written without versioning cannot be recovered after it is overwritten or deleted.',
+    locksOnRequest: 'Object lock is on, so versioning cannot be suspended. A version is locked if a client requests it.',
+    locksEach: (days: number, years: number, isCompliance: boolean) =>
+      `Object lock protects each new version for ${years || days} ${years ? 'year' : 'day'}${(years || days) === 1 ? '' : 's'}. ${isCompliance ? 'Nobody' : 'Only privileged users'} can remove a lock early.`,
     enable: 'Enable versioning',
     suspend: 'Suspend versioning',
     showDeleted: 'Show deleted',
@@ -77,6 +80,9 @@ export const s3Text = texts(
     versionings: { Off: '未启用', Enabled: '已启用', Suspended: '已暂停' },
     keepsVersions: '被替换或删除的对象会作为历史版本保留在此存储桶中。',
     keepsNone: '未启用版本控制时写入的对象，被替换或删除后无法找回。',
+    locksOnRequest: '已启用对象锁定，因此无法暂停版本控制。版本仅在客户端要求时被锁定。',
+    locksEach: (days, years, isCompliance) =>
+      `对象锁定保护每个新版本 ${years || days} ${years ? '年' : '天'}。${isCompliance ? '任何人都不能' : '只有拥有绕过权限的用户可以'}提前解除锁定。`,
     enable: '启用版本控制',
     suspend: '暂停版本控制',
     showDeleted: '显示已删除',

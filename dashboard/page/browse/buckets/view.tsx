@@ -1,11 +1,10 @@
 // The bucket browser: the list of buckets, or one folder of a bucket. #/buckets?bucket=B&prefix=P&key=K&version=V
 
 import { useEffect, useState } from 'preact/hooks'
-import type { BucketEntry, BucketUsage, Versioning } from '../../../contract/browse.ts'
+import type { BucketEntry, BucketUsage } from '../../../contract/browse.ts'
 import type { PublicMark } from '../../../contract/public-access.ts'
 import {
   Action,
-  Badge,
   Card,
   type Column,
   endpoint,
@@ -23,7 +22,7 @@ import {
   useFetched,
 } from '../../kit/mod.ts'
 import { Quota } from '../../manage/quota.tsx'
-import { changed, changes, useBrowseQuery } from '../item.ts'
+import { changed, changes } from '../item.ts'
 import { Browser, Section } from '../layout.tsx'
 import { Searchable } from '../parts/listing.tsx'
 import { EntryLink, Name } from '../parts/name.tsx'
@@ -45,19 +44,18 @@ import { PastView } from './restore/past.tsx'
 import { Limits } from './rights/limits.tsx'
 import { can, WithRights } from './rights/rights.tsx'
 import { rightsText } from './rights/texts.ts'
-import { folderOf, isDenied, makeFolder, removeBucket, removeFolder, s3Url, setVersioning } from './s3.ts'
+import { folderOf, makeFolder, removeBucket, removeFolder, s3Url } from './s3.ts'
 import { DownloadButton } from './selection/download.tsx'
 import { BatchCard } from './selection/progress.tsx'
 import { Setting } from './setting.tsx'
 import { SpaceSection } from './survey/space.tsx'
 import { s3Text } from './texts.ts'
+import { VersioningBadge, VersioningSection } from './versioning.tsx'
 
 const isAdministrator = (): boolean => !session.value?.s3User
 
 /** A browser allows only six connections to the server in total. */
 const CONCURRENT_REQUESTS = 2
-
-const VersioningBadge = ({ of }: { of: Versioning }) => <Badge tone={of === 'Enabled' ? 'ok' : 'neutral'}>{s3Text.versionings[of]}</Badge>
 
 function useUsages(buckets: readonly BucketEntry[]): ReadonlyMap<string, BucketUsage | Error> {
   const [usages, setUsages] = useState(new Map<string, BucketUsage | Error>())
@@ -127,20 +125,6 @@ function AllBuckets() {
         )}
       </Searchable>
     </Browser>
-  )
-}
-
-function VersioningSection({ bucket }: { bucket: string }) {
-  const versioning = useBrowseQuery<Versioning>('buckets/versioning', { bucket })
-  const isOn = versioning.value === 'Enabled'
-  if (isDenied(versioning)) return null
-  const control = versioning.value && can('versioning') && (
-    <Action label={isOn ? s3Text.suspend : s3Text.enable} {...setVersioning(bucket, isOn ? 'Suspended' : 'Enabled')} onDone={changed} />
-  )
-  return (
-    <Setting title={s3Text.versioning} state={versioning.value && <VersioningBadge of={versioning.value} />} control={control}>
-      <Loaded from={versioning}>{() => <p class="muted">{isOn ? s3Text.keepsVersions : s3Text.keepsNone}</p>}</Loaded>
-    </Setting>
   )
 }
 

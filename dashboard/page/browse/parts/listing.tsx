@@ -1,14 +1,12 @@
 // Listing: the table of a folder or a pool, and the search and the columns that all browsers share.
 import type { ComponentChildren } from 'preact'
-import { useEffect, useState } from 'preact/hooks'
 import { type Entry, isDeleted } from '../../../contract/browse.ts'
 import { Badge, type Column, formatBytes, formatDate, type Query, Table } from '../../kit/mod.ts'
 import { changed } from '../item.ts'
 import { text } from '../texts.ts'
 import { EntryLink, Name } from './name.tsx'
 import { Paged } from './paged.tsx'
-
-const TYPING_MS = 250
+import { useTyping } from './typing.ts'
 
 export const entryColumns = <T extends Entry>(linkOf: (entry: T) => string): Column<T>[] => [
   {
@@ -39,12 +37,7 @@ export const entryColumns = <T extends Entry>(linkOf: (entry: T) => string): Col
 ]
 
 export function Searchable(props: { filters?: ComponentChildren; children(search: string): ComponentChildren }) {
-  const [typed, setTyped] = useState('')
-  const [search, setSearch] = useState('')
-  useEffect(() => {
-    const timer = setTimeout(setSearch, TYPING_MS, typed)
-    return () => clearTimeout(timer)
-  }, [typed])
+  const [typed, setTyped, search] = useTyping('')
   return (
     <>
       <div class="row browse-filters">

@@ -9,7 +9,7 @@ const ROOTS = { lifecycle: 'LifecycleConfiguration', cors: 'CORSConfiguration' }
 const MINIMUM = 'x-amz-transition-default-minimum-object-size'
 
 /** Returns undefined if the bucket does not have the setting. */
-const stored = (ask: SendS3, bucket: string, name: DocumentName) =>
+export const stored = (ask: SendS3, bucket: string, name: DocumentName | 'object-lock') =>
   ask({ method: 'GET', bucket, query: { [name]: '' } }).catch((error: Error) => {
     if (!(error instanceof HttpError && error.status === 404) || (error instanceof S3Refusal && error.s3Code === 'NoSuchBucket'))
       throw error

@@ -58,7 +58,7 @@ async function pastFolder(access: BucketAccess, call: Call): Promise<Page<PastEn
 /** @throws HttpError 400. */
 function goalOf(call: Call): Goal {
   const deleted = optional(call, 'deleted')
-  if (deleted === '') return { atMs: timeOf(call) }
+  if (deleted === '') return { atMs: timeOf(call), onlyDeleted: optional(call, 'onlyDeleted') === 'true' }
   if ((deleted === 'latest' || deleted === 'all') && !call.query.has('at')) return { deleted }
   throw new HttpError(400, `invalid value '${deleted}' for the parameter 'deleted': expected latest or all, without the parameter 'at'`)
 }

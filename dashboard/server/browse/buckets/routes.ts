@@ -13,7 +13,7 @@ import { mayReplaceIn, partOf, uploadOf } from '../upload.ts'
 import { Archives } from './archives.ts'
 import { Batches } from './batches.ts'
 import { allBuckets, ownBuckets, usageOf } from './bucket-list.ts'
-import { createBucket, setRetention } from './creation.ts'
+import { createBucket, lockOf, setRetention } from './creation.ts'
 import { readDocument, writeDocument } from './documents.ts'
 import { keyContent, keyDetails, putKey, removeFolder } from './keys.ts'
 import { keysBelow, listFolder, listVersions } from './listings.ts'
@@ -57,6 +57,7 @@ export function bucketRoutes(host: ClusterHost): Routes {
     'GET buckets/rights': (call) => rightsOf(host, call),
     'GET buckets/usage': (call) => usageOf(s3(call), bucketOf(call)),
     'PUT buckets/bucket': (call) => createBucket(s3(call), call),
+    'GET buckets/retention': (call) => lockOf(s3(call), call),
     'PUT buckets/retention': (call) => setRetention(s3(call), call),
     'DELETE buckets/bucket': (call) => change(call, { method: 'DELETE', bucket: bucketOf(call) }),
     'GET buckets/versioning': async (call) => {

@@ -37,7 +37,7 @@ export const postObject: SwiftOperation = async (call) => {
     await journalOf(s3, bucket, 'REST.PUT.OBJECT')?.({})
     const changed = await concealing(s3, bucket, {}, objects.updateHead(bucket, call.object, change))
     await scheduleExpiry(call, changed.metadata ?? {})
-    await announceWrite(s3, bucket, 'Copy', { ...changed, hasReplaced: true })
+    await announceWrite(s3, bucket, 'Copy', changed, 'replaced')
   } else {
     const { head } = await open(call)
     await copyStored(call, head, call, replaced(call, head), { ...sameStorage(head), 'if-match': head.etag })

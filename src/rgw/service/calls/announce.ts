@@ -16,10 +16,20 @@ export function announce(call: S3Call, bucket: Bucket, event: string, change: Om
   return events.isHeard(bucket) ? events.announce(call, bucket, event, { ...change, key: change.key ?? call.key }) : UNHEARD
 }
 
-/** Publishes the event of a write. @param event the part of its name after `ObjectCreated:`. */
-export function announceWrite(call: S3Call, bucket: Bucket, event: string, head: StoredHead): Promise<void> {
+/**
+ * Publishes the event of a write.
+ * @param event the part of its name after `ObjectCreated:`. @param effect what the write has done to an existing key, if the head does not say it.
+ */
+export function announceWrite(
+  call: S3Call,
+  bucket: Bucket,
+  event: string,
+  head: StoredHead,
+  effect?: 'replaced' | 'restored',
+): Promise<void> {
   const { notes, key } = call
-  if (head.hasReplaced) noteObject(notes, { bucket: bucket.name, bucketId: bucket.id, key, versionId: head.versionId, effect: 'replaced' })
+  if (effect || head.hasReplaced)
+    noteObject(notes, { bucket: bucket.name, bucketId: bucket.id, key, versionId: head.versionId, effect: effect ?? 'replaced' })
   return announce(call, bucket, `ObjectCreated:${event}`, head)
 }
 

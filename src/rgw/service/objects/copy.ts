@@ -92,12 +92,13 @@ async function copy(call: S3Call): Promise<CopiedObject> {
   permitCopy(call, bucket, source, request, metadata)
   const decision = await decideWrite(call, bucket, metadata, { condition })
   const { options } = decision
+  const isOwnKey = source.bucket.id === bucket.id && key === call.key
   // In a versioned bucket, copying a named version creates a new version and replaces nothing.
-  const inPlace = source.bucket.id === bucket.id && key === call.key && (source.versionId === undefined || bucket.versioning === '')
+  const inPlace = isOwnKey && (source.versionId === undefined || bucket.versioning === '')
   if (inPlace) checkChanges(call, request, from, options)
   const write = inPlace && bucket.versioning === '' ? replaceSource : writeCopy
   const head = await write(call, bucket, source, request.algorithm ?? algorithmOf(from), options)
-  await announceWrite(call, decision.bucket, 'Copy', inPlace ? { ...head, hasReplaced: true } : head)
+  await announceWrite(call, decision.bucket, 'Copy', head, inPlace ? 'replaced' : isOwnKey ? 'restored' : undefined)
   return { bucket: decision.bucket, head, sourceVersionId }
 }
 

@@ -2,13 +2,14 @@
 //
 // No request waits for its entry. Entries are written together about once a second, and wait in memory while the cluster is full or down.
 // Whatever may have lost entries is recorded as a gap: a full buffer, a gateway that was killed, and a time in which the history was off.
+
 import { isInterruption } from '../../../base/mod.ts'
 import { Lock, Worker } from '../../../env/mod.ts'
 import { isCode } from '../../common/errors.ts'
 import type { RequestSummary } from '../../common/request-record.ts'
 import type { FinishedRequest, NotedObject } from '../../http/notes.ts'
 import { newTag, type StoreContext } from '../../storage/buckets/context.ts'
-import { isRead } from '../requests/kinds.ts'
+import { isRead, isReplacement } from '../requests/kinds.ts'
 import type { GapCause, StreamName } from './events.ts'
 import { append, readIndex, STREAMS, type StoredEntry, type StreamSettings } from './streams.ts'
 
@@ -119,7 +120,7 @@ export class ActivityHistory {
     for (const group of groups) {
       const { bucket, bucketId, effect, error, failure } = group[0] as NotedObject
       const place = { bucket, bucketId, objects: group.map(({ key, versionId }) => ({ key, versionId })) }
-      if (effect === 'replaced') this.#push('replacements', entryOf(actor, { kind: 'replacement', effect, ...place }))
+      if (isReplacement(effect)) this.#push('replacements', entryOf(actor, { kind: 'replacement', effect, ...place }))
       else if (effect) this.#push('deletions', entryOf(actor, { kind: 'deletion', effect, ...place }))
       else if (error === 'AccessDenied')
         this.#push(

@@ -1,6 +1,6 @@
 // Decides the kind of a request, and so whether the server prints it and the history keeps it. An operation counts as a change of settings
 // unless its name marks it as a read or as a write of data, so a new operation is recorded by default.
-import type { Api, RequestKind } from '../../common/request-record.ts'
+import type { Api, RequestKind, TouchedObject } from '../../common/request-record.ts'
 import type { RequestNotes } from '../../http/notes.ts'
 
 /** The operations on data that only matter if they have removed or replaced an object. */
@@ -44,13 +44,15 @@ function kindOfFailure({ failure, user }: RequestNotes, status: number): Request
   return isRefusal(status, failure?.code) ? 'refusal' : undefined
 }
 
+export const isReplacement = (effect: TouchedObject['effect']): boolean => effect === 'replaced' || effect === 'restored'
+
 export function kindOf(notes: RequestNotes, method: string, status: number): RequestKind | undefined {
   const { api, objects, name = notes.operation } = notes
   // The status 499 alone is no failure: a client that has disconnected has still made its change.
   if (notes.failure || (status >= 400 && status !== 499)) return kindOfFailure(notes, status)
   if (objects) {
     const effect = objects.find((one) => one.effect)?.effect
-    if (effect) return effect === 'replaced' ? 'replacement' : 'deletion'
+    if (effect) return isReplacement(effect) ? 'replacement' : 'deletion'
     return objects.some(({ error }) => error === 'AccessDenied') ? 'refusal' : undefined
   }
   if (DATA_OPERATIONS.has(name) || name === '') return undefined

@@ -23,7 +23,8 @@ export class RequestOutput {
   readonly #log: Logger
   readonly #isServer: boolean
 
-  constructor(log: Logger, { logRequests = false, isServer = false }: OutputSettings) {
+  constructor(log: Logger, settings: OutputSettings) {
+    const { logRequests = false, isServer = false } = settings
     this.wantsAll = logRequests
     this.#isServer = isServer
     this.#log = isServer ? log.child({ [REQUEST_LINE]: true }) : log

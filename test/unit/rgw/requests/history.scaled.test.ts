@@ -50,6 +50,10 @@ test.for(seedsFor({ short: 4, long: 8, release: 60 }))(
         const id = (marker ?? Versions[0])?.VersionId
         if (id) expected.push(`${marker ? 'marker' : 'version'}-deleted ${key}`)
         if (id) await random.pick(removals)(key, id)
+      } else if (choice < 6 && isVersioned) {
+        const id = (await s3.listObjectVersions({ Bucket, Prefix: key })).Versions?.at(-1)?.VersionId
+        if (id) expected.push(`restored ${key}`)
+        if (id) await s3.copyObject({ Bucket, Key: key, CopySource: `${Bucket}/${key}?versionId=${id}` })
       } else {
         if (await isPresent(key)) expected.push(`${choice < 10 ? 'deleted' : 'replaced'} ${key}`)
         await random.pick<(key: string) => Promise<unknown>>(choice < 10 ? removals : writes)(key)

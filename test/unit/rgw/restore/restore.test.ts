@@ -245,3 +245,15 @@ test('every kind of write honours the condition on the latest version, and a buc
   await using plain = await World.start()
   await expect(plain.put('key', 'data', ifLatest('null'))).rejects.toMatchObject({ s3Code: 'InvalidRequest' })
 })
+
+test('with onlyDeleted, deleted keys return as they were at the time, and all other keys stay', async () => {
+  for (const key of ['deleted', 'edited', 'edited, then deleted', 'deleted, then written']) await world.put(key, 'old')
+  const atMs = world.pass()
+  for (const key of ['edited', 'edited, then deleted', 'added', 'added, then deleted']) await world.put(key, 'new')
+  for (const key of ['deleted', 'edited, then deleted', 'added, then deleted', 'deleted, then written']) await world.remove(key)
+  await world.put('deleted, then written', 'new')
+  const { outcomes } = await world.previewAndRestore(requestFor({ atMs, onlyDeleted: true }))
+  expect(outcomes).toEqual({ deleted: 'returned', 'edited, then deleted': 'returned' })
+  const keys = ['edited, then deleted', 'edited', 'added', 'deleted, then written', 'added, then deleted']
+  expect(await Promise.all(keys.map((key) => world.read(key)))).toEqual(['old|', 'new|', 'new|', 'new|', undefined])
+})

@@ -34,6 +34,7 @@ interface Props {
 }
 interface Choices {
   readonly includesUncertain: boolean
+  readonly onlyDeleted: boolean
   /** The number of files that were deleted earlier, if they are included. */
   readonly earlier: number
 }
@@ -89,6 +90,13 @@ function Preview(props: { scope: Scope; options: Query; choices: Choices; choose
           {restoreText.warnings[warning]}
         </Notice>
       ))}
+      {((counts.returned > 0 && counts.changed + counts.removed > 0) || choices.onlyDeleted) && (
+        <Choice
+          label={restoreText.onlyDeleted}
+          isOn={choices.onlyDeleted}
+          onChange={(onlyDeleted) => choose({ ...choices, onlyDeleted })}
+        />
+      )}
       {earlier > 0 && (
         <Choice
           label={restoreText.includeEarlier(formatNumber(earlier))}
@@ -140,7 +148,11 @@ function Restore(
     <>
       <output aria-busy={isRunning}>
         {isRunning && restoreText.restoring}
-        {summary && <Notice tone={isComplete ? 'ok' : 'warn'}>{isComplete ? restoreText.complete : restoreText.incomplete}</Notice>}
+        {summary && (
+          <Notice tone={isComplete ? 'ok' : 'warn'}>
+            {isComplete ? restoreText.complete : counts.failed > 0 ? restoreText.hasFailures : restoreText.incomplete}
+          </Notice>
+        )}
       </output>
       <Outcomes scope={props.scope} of={progress} isPreview={false} />
       {error && <Notice tone="error">{error}</Notice>}
@@ -156,8 +168,8 @@ function Restore(
 }
 
 /** Returns the command that previews the same restore, if there is one. It needs the server's folder, which an S3 user lacks. */
-function commandOf(scope: Scope, atMs: number | undefined, { includesUncertain }: Choices): string[] | undefined {
-  if (atMs === undefined || session.value?.s3User || ('names' in scope && scope.names !== 'all')) return undefined
+function commandOf(scope: Scope, atMs: number | undefined, { includesUncertain, onlyDeleted }: Choices): string[] | undefined {
+  if (atMs === undefined || onlyDeleted || session.value?.s3User || ('names' in scope && scope.names !== 'all')) return undefined
   const root = 'key' in scope ? option('object', scope.key) : option('prefix', scope.prefix)
   const words = ['bucket', 'restore', '--bucket', scope.bucket, ...root, '--at', new Date(atMs).toISOString()]
   return includesUncertain ? [...words, '--include-uncertain'] : words
@@ -165,16 +177,16 @@ function commandOf(scope: Scope, atMs: number | undefined, { includesUncertain }
 
 export function RestoreDialog({ scope, name, onClose, ...props }: Props) {
   const [atMs, setAtMs] = useState(props.atMs)
-  const [choices, choose] = useState<Choices>({ includesUncertain: false, earlier: 0 })
+  const [choices, choose] = useState<Choices>({ includesUncertain: false, onlyDeleted: false, earlier: 0 })
   const [confirmed, setConfirmed] = useState<{ readonly id: string; readonly attempt: number }>()
   // The folder behind the dialog is reloaded only now, because a reload can remove the button that holds the dialog.
   useEffect(() => changed, [])
-  const goal = atMs === undefined ? { deleted: choices.earlier > 0 ? 'all' : 'latest' } : { at: atMs }
+  const goal = atMs === undefined ? { deleted: choices.earlier > 0 ? 'all' : 'latest' } : { at: atMs, onlyDeleted: choices.onlyDeleted }
   const options = { ...goal, uncertain: choices.includesUncertain }
   const words = commandOf(scope, atMs, choices)
   function undo(undoMs: number): void {
     setAtMs(undoMs)
-    choose({ ...choices, earlier: 0 })
+    choose({ ...choices, onlyDeleted: false, earlier: 0 })
     setConfirmed(undefined)
   }
   return (
