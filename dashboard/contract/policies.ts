@@ -23,13 +23,17 @@ const WRITE_ACTIONS = [
   'ListMultipartUploadParts',
   'ListBucketMultipartUploads',
 ]
+/** With these, the console shows a bucket's activity, and a restore knows whether versions expire. */
+const HISTORY_ACTIONS = ['GetBucketLogging', 'GetLifecycleConfiguration']
 
 /**
- * Returns a policy for the objects of one or more buckets, and for none of their settings.
+ * Returns a policy for the objects of one or more buckets, which can change none of their settings.
  * @param buckets must be valid S3 bucket names, which cannot contain a wildcard or a variable.
  */
-export function policyForBucket(buckets: string | readonly string[], access: KeyAccess): object {
-  const Action = (access === 'read-only' ? READ_ACTIONS : [...READ_ACTIONS, ...WRITE_ACTIONS]).map((name) => `s3:${name}`)
+export function policyForBucket(buckets: string | readonly string[], access: KeyAccess, { seesHistory = false } = {}): object {
+  const Action = [...READ_ACTIONS, ...(access === 'read-only' ? [] : WRITE_ACTIONS), ...(seesHistory ? HISTORY_ACTIONS : [])].map(
+    (name) => `s3:${name}`,
+  )
   const Resource = [buckets].flat().flatMap((bucket) => [`arn:aws:s3:::${bucket}`, `arn:aws:s3:::${bucket}/*`])
   return { Version: '2012-10-17', Statement: [{ Effect: 'Allow', Action, Resource }] }
 }

@@ -244,5 +244,7 @@ describe.skipIf(!hasChromium)("the forms of a server's console", () => {
     await signIn({ accessKeyId, secretAccessKey })
     await row('inbox').getByText('Public: write').waitFor()
     expect(await tab.page.locator('tbody a').allTextContents()).toEqual(['drafts', 'inbox'])
+    await tab.show('activity', { bucket: 'drafts' })
+    await tab.page.getByText('Created the bucket drafts').waitFor()
   })
 })

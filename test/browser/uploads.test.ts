@@ -17,7 +17,7 @@ const Bucket = 'inbox'
 const LIMIT = 9 << 20
 const large = randomBytes((16 << 20) + 5)
 
-type Fault = 'cut the request' | 'lose the response' | 'hold' | 'refuse' | undefined
+type Fault = 'cut the request' | 'lose the response' | 'hold' | 'refuse' | 'sign out' | undefined
 
 describe.skipIf(!hasChromium)('an upload through a proxy', () => {
   let cluster: Cluster
@@ -46,6 +46,7 @@ describe.skipIf(!hasChromium)('an upload through a proxy', () => {
     const fault = await faultFor(incoming)
     if (fault === 'hold') return
     if (fault === 'refuse') return void incoming.resume().on('end', () => response.writeHead(413).end('<html>Too large</html>'))
+    if (fault === 'sign out') return void incoming.resume().on('end', () => response.writeHead(401).end('{}'))
     const { method, headers } = incoming
     const outgoing = request(new URL(incoming.url ?? '', cluster.dashboard.url), { method, headers, agent: false }, (answer) => {
       if (fault) return void answer.resume().on('end', () => response.writeHead(502).end())
@@ -151,6 +152,17 @@ describe.skipIf(!hasChromium)('an upload through a proxy', () => {
     await cluster.start('rgw.a')
     await reaches('Uploaded')
     expect([large.equals(await stored('killed/large')), await unfinished()]).toEqual([true, 0])
+  })
+
+  test('keeps its parts if its session ends, and continues after them', async () => {
+    await open('buckets', { bucket: Bucket, prefix: 'signed-out/' })
+    faults = { 'PUT part 1': () => 'sign out' }
+    await pick()
+    await page.getByText('You were signed out during the upload').waitFor()
+    await press('Retry')
+    await reaches('Uploaded')
+    expect(steps).toEqual(['POST upload', ...[0, 1, 1, 2].map((index) => `PUT part ${index}`), 'PUT upload'])
+    expect(large.equals(await stored('signed-out/large'))).toBe(true)
   })
 
   test('by a user who may only write replaces nothing unasked, and says that the parts remain', async () => {

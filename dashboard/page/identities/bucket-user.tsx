@@ -77,7 +77,7 @@ function Creation({ buckets, users, policies, endpoint }: Awaited<ReturnType<typ
       summary={({ access }) => <p class="muted">{text.forBuckets.about[access as KeyAccess]}</p>}
       commands={({ name, chosen, access }) => {
         const policy = unusedName(`${name}-buckets`, policies)
-        const document = JSON.stringify(policyForBucket(chosen.split('\n'), access as KeyAccess))
+        const document = JSON.stringify(policyForBucket(chosen.split('\n'), access as KeyAccess, { seesHistory: access === 'read-write' }))
         return [savedUser(name, secret, 'enabled'), savedPolicy(policy, document), attachment(true, policy, 'user', name)]
       }}
       onDone={({ name }) => setCreated(name)}

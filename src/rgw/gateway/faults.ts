@@ -5,6 +5,7 @@ import { type Env, sleep } from '../../env/mod.ts'
 import { operationNames } from '../api/s3/mod.ts'
 import { messageOf } from '../common/errors.ts'
 import type { OnFirst, Threads } from '../common/threads/mod.ts'
+import type { RequestNotes } from '../http/notes.ts'
 import type { S3Response } from '../http/response.ts'
 import { xmlDocument } from '../http/xml/mod.ts'
 
@@ -135,6 +136,7 @@ export interface FaultyCall {
   readonly operation: string
   readonly bucket: string
   readonly key: string
+  readonly notes?: RequestNotes | undefined
 }
 
 interface ActiveFault {
@@ -211,8 +213,9 @@ export class FaultPoint {
 const hasBody = ({ status, body, length }: S3Response): boolean =>
   status !== 204 && body !== undefined && (typeof body === 'string' || isBytes(body) ? body.length : (length ?? 0)) > 0
 
-function errorOf(fault: S3Fault, status: number, { id, method, rawPath }: FaultyCall): S3Response {
+function errorOf(fault: S3Fault, status: number, { id, method, rawPath, notes }: FaultyCall): S3Response {
   const code = fault.code ?? codes[status] ?? 'InternalError'
+  if (notes) notes.failure = { code, reason: `a fault was injected for '${fault.on}'` }
   if (method === 'HEAD') return { status }
   const fields = { Code: code, Message: messageOf(code) ?? code, Resource: rawPath, RequestId: id, HostId: id }
   return { status, body: xmlDocument('Error', fields, '') }

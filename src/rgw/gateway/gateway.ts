@@ -313,8 +313,8 @@ function decided({ access }: S3Call, answer: S3Response): S3Response {
   return answer
 }
 
-function faultyCallOf({ id, method, rawPath, bucket, key, query, headers }: S3Call): FaultyCall {
-  return { id, method, rawPath, bucket, key, operation: operationName(method, bucket, key, query, headers) }
+function faultyCallOf({ id, method, rawPath, bucket, key, query, headers, notes }: S3Call): FaultyCall {
+  return { id, method, rawPath, bucket, key, notes, operation: operationName(method, bucket, key, query, headers) }
 }
 
 /** Records the operation before authentication, so that rejected requests are counted under their operation too. */

@@ -80,6 +80,7 @@ export function Contents({ bucket, prefix, chosen }: { bucket: string; prefix: s
       <SelectableTable
         folder={{ bucket, prefix }}
         offersAll={hasOtherPages && search === ''}
+        showsDeleted={source.query.deleted}
         columns={columns}
         rows={entries}
         isCurrent={({ name }) => prefix + name === chosen}

@@ -64,8 +64,9 @@ async function send(upload: Upload): Promise<Upload['state']> {
     const status = error instanceof ApiError ? error.status : undefined
     // The parts are kept, so that a confirmation does not send them again.
     if (status === 412) return 'asking'
-    await discard(upload)
-    upload.failure = status === 403 ? `${text.notPermitted} ${(error as Error).message}` : (error as Error).message
+    if (status !== 401) await discard(upload)
+    const { message } = error as Error
+    upload.failure = status === 401 ? text.signedOut : status === 403 ? `${text.notPermitted} ${message}` : message
     return signal.aborted ? 'cancelled' : 'failed'
   }
 }

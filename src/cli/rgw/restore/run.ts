@@ -89,7 +89,10 @@ async function previewOrRestore(access: BucketAccess, root: Root, atMs: number, 
   const { counts, bytes, warnings, previewId, undoMs } = summary
   const at = isoOf(atMs)
   const undoAt = undoMs === undefined ? undefined : isoOf(undoMs)
-  const lines = [`${isPreview ? 'preview of' : 'restored to'} ${at}: ${countsLine(summary, isPreview)}`]
+  const isPartial = !isPreview && PROBLEMS.some((problem) => counts[problem] > 0)
+  const lines = [
+    `${isPreview ? 'preview of' : isPartial ? 'incomplete restore to' : 'restored to'} ${at}: ${countsLine(summary, isPreview)}`,
+  ]
   if (isPreview && counts.uncertain > 0) lines.push('to restore the uncertain keys from the versions that remain, add --include-uncertain')
   if (isPreview && CHANGES.some((change) => counts[change] > 0))
     lines.push('nothing has changed yet; to restore, run:', `  ${commandWith(flags, session, { at, confirm: previewId })}`)
@@ -97,7 +100,7 @@ async function previewOrRestore(access: BucketAccess, root: Root, atMs: number, 
   const fields = { at, counts, bytes, warnings, previewId, undoAt }
   printer.end(fields, lines)
   for (const warning of warnings) io.err(`warning: ${WARNINGS[warning]}`)
-  return !isPreview && PROBLEMS.some((problem) => counts[problem] > 0) ? PARTIAL : 0
+  return isPartial ? PARTIAL : 0
 }
 
 /** @returns the exit code. */

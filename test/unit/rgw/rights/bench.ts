@@ -5,6 +5,7 @@ import type { AddressInfo } from 'node:net'
 import type { ClusterHost } from '../../../../dashboard/server/host.ts'
 import { type Call, type Routes, refusalOf } from '../../../../dashboard/server/http/route.ts'
 import { routes } from '../../../../dashboard/server/s3/mod.ts'
+import { silentLogger } from '../../../../src/base/mod.ts'
 import { createNodeEnv } from '../../../../src/env/node/mod.ts'
 import { SimRandom } from '../../../../src/env/sim/mod.ts'
 import { decryptBody, encryptBody, PBKDF2_AES } from '../../../../src/rgw/api/minio/encrypted-body.ts'
@@ -73,7 +74,8 @@ export class Bench {
     const rgws = [{ id: 'a', host: '127.0.0.1', port: Number(new URL(this.#rgw.endpoint).port) }]
     const layout = () => ({ rgws, s3: { region, accessKeyId: '', secretAccessKey: '' } })
     const onStop = (stop: () => unknown) => void this.#stops.push(stop)
-    this.#dashboard = routes({ dir: '', layout, onStop, signal, settings: {}, rados: async () => this.rados } as unknown as ClusterHost)
+    const host = { dir: '', layout, log: silentLogger, onStop, signal, settings: {}, rados: async () => this.rados }
+    this.#dashboard = routes(host as unknown as ClusterHost)
   }
   async #startProvider(): Promise<void> {
     const keys = [this.#signer.publicKey.export({ format: 'jwk' })]

@@ -272,6 +272,7 @@ export const harmless: Readonly<Record<string, readonly string[]>> = {
     ),
     ...named('admin', 'GET user list, GET metadata, GET account, GET bucket, GET bucket policy, GET info, GET usage'),
   ],
+  'they show the records of requests, which hold no secret (requests/records.test.ts)': ['mc GET trace'],
   'they concern entities that the gateway never has': named(
     'iam',
     `ListAccountAliases, ListInstanceProfilesForRole, ListMFADevices, ListVirtualMFADevices, ListSSHPublicKeys, ListSigningCertificates,

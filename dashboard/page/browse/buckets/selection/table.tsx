@@ -55,16 +55,24 @@ function RestoreButton({ selection, onRestored }: { selection: Selection; onRest
   )
 }
 
-/** A restore applies to the deleted entries of the selection, and the other actions to the rest. */
-function Actions(props: { selection: Selection; rows: readonly Entry[]; offersAll: boolean; select(names: Names): void }) {
+/** A restore applies to the deleted entries of the selection and to its folders, and the other actions to the entries that exist. */
+function Actions(props: {
+  selection: Selection
+  rows: readonly Entry[]
+  offersAll: boolean
+  showsDeleted: boolean
+  select(names: Names): void
+}) {
   const { selection, rows, offersAll, select } = props
   const { names } = selection
-  function partWhere(deleted: boolean): Selection | undefined {
-    const part = rows.filter((row) => isDeleted(row) === deleted && (names === 'all' || names.includes(row.name))).map(({ name }) => name)
-    if (part.length === 0 && (deleted || names !== 'all')) return undefined
-    return names === 'all' ? selection : { ...selection, names: part }
+  function partWhere(isIn: (row: Entry) => boolean): Selection | undefined {
+    if (names === 'all') return selection
+    const part = rows.filter((row) => isIn(row) && names.includes(row.name)).map(({ name }) => name)
+    return part.length > 0 ? { ...selection, names: part } : undefined
   }
-  const [deleted, current] = [partWhere(true), partWhere(false)]
+  // A folder that exists can have lost some of its files.
+  const deleted = props.showsDeleted && partWhere((row) => isDeleted(row) || row.kind === 'folder')
+  const current = partWhere((row) => !isDeleted(row))
   return (
     <fieldset class="row browse-selection" aria-label={selectionText.selection}>
       <div class="row">
@@ -94,12 +102,13 @@ function Actions(props: { selection: Selection; rows: readonly Entry[]; offersAl
 export function SelectableTable(props: {
   folder: Omit<Selection, 'names'>
   offersAll: boolean
+  showsDeleted: boolean
   columns: readonly Column<Entry>[]
   rows: readonly Entry[]
   isCurrent(entry: Entry): boolean
   empty: string
 }) {
-  const { folder, offersAll, columns, ...table } = props
+  const { folder, offersAll, showsDeleted, columns, ...table } = props
   const [chosen, select] = useState<Names>([])
   const shown = table.rows.filter(({ name }) => name !== '').map(({ name }) => name)
   const names = shown.filter((name) => chosen === 'all' || chosen.includes(name))
@@ -108,7 +117,13 @@ export function SelectableTable(props: {
   return (
     <div class="browse-selectable">
       {names.length > 0 && (
-        <Actions selection={selection} rows={table.rows} offersAll={offersAll && names.length === shown.length} select={select} />
+        <Actions
+          selection={selection}
+          rows={table.rows}
+          offersAll={offersAll && names.length === shown.length}
+          showsDeleted={showsDeleted}
+          select={select}
+        />
       )}
       <Table
         label={text.contents}
