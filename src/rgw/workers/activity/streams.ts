@@ -55,6 +55,22 @@ export async function readIndex(
   return bytes && { bytes, index: decodeRecord(pb.RgwActivityIndex, bytes, 'the index of the activity history') as pb.RgwActivityIndex }
 }
 
+/** What the requests of a busy client have in common. They are two thirds of an entry's size. */
+const SHARED = ['kind', 'api', 'operation', 'user', 'accessKey', 'address', 'viaConsole', 'bucket', 'bucketId', 'effect'] as const
+
+const withoutRepeats = (entries: readonly StoredEntry[]): StoredEntry[] =>
+  entries.map((entry, at) => {
+    const { timeMs, id, objects, names, error, reason, lost } = entry
+    const repeats = at > 0 && SHARED.every((field) => entry[field] === entries[at - 1]?.[field])
+    return repeats ? { timeMs, id, objects, names, error, reason, lost, repeats } : entry
+  })
+
+function withRepeats(entries: pb.RgwActivityEntry[]): pb.RgwActivityEntry[] {
+  for (const [at, entry] of entries.entries())
+    if (entry.repeats) for (const field of SHARED) Object.assign(entry, { [field]: entries[at - 1]?.[field] })
+  return entries
+}
+
 function batchesOf(entries: readonly StoredEntry[], tag: string): { key: string; second: number; value: Uint8Array }[] {
   const batches: { second: number; items: number; entries: StoredEntry[] }[] = []
   const open = new Map<number, (typeof batches)[number]>()
@@ -72,7 +88,7 @@ function batchesOf(entries: readonly StoredEntry[], tag: string): { key: string;
   return batches.map(({ second, entries }, n) => ({
     key: `${prefixOf(second)}.${tag}.${n}`,
     second,
-    value: encodeRecord(pb.RgwActivity, { entries }),
+    value: encodeRecord(pb.RgwActivity, { entries: withoutRepeats(entries) }),
   }))
 }
 
@@ -156,7 +172,7 @@ export async function* secondsOf({ pools }: Context, stream: StreamName, beforeS
       entries = []
     }
     prefix = key.slice(0, SECOND_DIGITS)
-    entries.push(...(decodeRecord(pb.RgwActivity, bytes, 'the activity history').entries as pb.RgwActivityEntry[]))
+    entries.push(...withRepeats(decodeRecord(pb.RgwActivity, bytes, 'the activity history').entries as pb.RgwActivityEntry[]))
   }
   if (entries.length > 0) yield entries
 }
