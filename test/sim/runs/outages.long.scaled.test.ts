@@ -263,8 +263,10 @@ test('every radosgw-admin command and `locate` says what it has waited for', asy
       isRequired ? [`--${name}`, ...(value ? [values[value] ?? 'x'] : [])] : [],
     ),
   ]
+  // `bucket restore` opens no connection to the cluster. It is an S3 client, and prints the gateway's error.
+  const connecting = rgwTool.commands.filter(({ name }) => name !== 'bucket restore')
   const commands = [
-    ...rgwTool.commands.map((one) => [one.name, () => one.run(wordsOf(one), sessionOf(io, connect))] as const),
+    ...connecting.map((one) => [one.name, () => one.run(wordsOf(one), sessionOf(io, connect))] as const),
     ...['s3://photos/k', 'rados:default.rgw.meta/x', 'rbd:default.rgw.meta/x', 'cephfs:/x'].map(
       (name) => [name, () => locateCommand.run([name], sessionOf(io, connect))] as const,
     ),
