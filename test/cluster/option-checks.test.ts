@@ -220,11 +220,13 @@ test("one function's option is a near miss in another function only if it names 
   })
   expect([...new Set(refused)].sort()).toEqual([
     'anyCredentials s3AnyCredentials',
+    'auditWebhooks s3AuditWebhooks',
     'bucket buckets',
     'corsOrigins s3CorsOrigins',
     'disk disks',
     'domains s3Domains',
     'flag flags',
+    'logRequests s3LogRequests',
     'memory memoryBytes',
     'onEvent onS3Event',
     'region s3Region',

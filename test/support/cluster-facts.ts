@@ -24,7 +24,7 @@ const ASSIGNED = new Set(
   data_pools info up status checks next_id queued last_error summary count last_pg_merge_meta closed rgw/keys/`.split(/\s+/),
 )
 /** The autoscaler, the manager and scheduled jobs change these at any time. */
-const CHANGING = /^(?:pg_\w+|next|running|failure|problems|blocklist|mgr\/sepiola\/connection)$/
+const CHANGING = /^(?:pg_\w+|next|retry|running|failure|problems|blocklist|mgr\/sepiola\/connection)$/
 const NAMING_FIELDS = ['pool_name', 'entity', 'rule_name', 'name', 'code']
 /** The values of these keys of an image contain IDs. */
 const WITH_IDS = /^(?:name_|id_|snapshot_|snap_children_|snap_seq|object_prefix|parent|data_pool_id)/

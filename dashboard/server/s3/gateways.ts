@@ -220,7 +220,9 @@ export class Gateways {
   /** Sends a report to the first gateway that accepts it. @throws the last gateway's error. */
   async report(caller: Caller, report: ConsoleReport): Promise<void> {
     const body = Buffer.from(JSON.stringify(report))
-    const headers = { [CONSOLE_HEADER]: describeClient(caller.client, hash('sha256', body), this.#host.layout().s3.secretAccessKey) }
+    const proof = describeClient(caller.client, hash('sha256', body), this.#host.layout().s3.secretAccessKey)
+    // Reports are rare, so their connection would only stay idle.
+    const headers = { [CONSOLE_HEADER]: proof, connection: 'close' }
     let failure: unknown
     for (const { id, access } of this.#all(caller)) {
       try {

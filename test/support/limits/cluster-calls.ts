@@ -69,7 +69,11 @@ export const STALLED_CALLS: Readonly<Record<string, Call>> = {
 
 /** These wait only briefly, or hold a lock while they wait. They are called with a signal that has aborted, and must change nothing. */
 export const OTHER_CALLS: Readonly<Record<string, Call>> = {
-  ...methods('Cluster', 'cluster', `${FAULTS} kill stopDaemon addOsd addServer rebuildMonitor snapshot reset disconnect`),
+  ...methods(
+    'Cluster',
+    'cluster',
+    `${FAULTS} kill stopDaemon addOsd addServer rebuildMonitor snapshot reset disconnect requests clearRequests`,
+  ),
   ...methods('SharedCluster', 'shared', 'kill cutLink reset'),
   ...methods('Simulation', 'sim', `${FAULTS} calm`),
   ...methods('Runner', 'runner', 'stop kill pause resume partition inject'),
