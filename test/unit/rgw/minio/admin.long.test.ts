@@ -61,6 +61,7 @@ const calls: [line: string, action: string, iam: string, document?: unknown][] =
   ['DELETE delete-service-account?accessKey=extra-key', 'RemoveServiceAccount', 'DeleteAccessKey'],
   ['GET info', 'ServerInfo', ''],
   ['GET datausageinfo', 'DataUsageInfo', ''],
+  ['GET trace?s3=true', 'ServerTrace', ''],
   ['PUT set-bucket-quota?bucket=shared', 'SetBucketQuota', '', { quota: 1e9, quotatype: 'hard' }],
   ['GET get-bucket-quota?bucket=shared', 'GetBucketQuota', ''],
 ]
@@ -83,7 +84,8 @@ describe('permissions', () => {
         line,
       ).toMatch(refused)
       if (iam) expect(await sendWith(allow('admin:*'), { Effect: 'Deny', Action: `iam:${iam}`, Resource: '*' }), line).toMatch(refused)
-      expect(await sendWith(allow(`admin:${action}`, 'arn:aws:s3:::*')), line).toBe('ok')
+      // This client has no connection, which a trace asks for after the permission.
+      expect(await sendWith(allow(`admin:${action}`, 'arn:aws:s3:::*')), line).toBe(action === 'ServerTrace' ? 'NotImplemented' : 'ok')
     }
   })
 
