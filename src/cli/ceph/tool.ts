@@ -48,6 +48,7 @@ const GLOSSARY: Glossary = {
   FORCE: 'pass --force to use pools that already contain objects',
   FS: 'the file system name',
   FS_NAME: 'the file system name',
+  HISTORY: 'true for the history of backups, instead of the schedules',
   ID: 'an OSD, such as 3 or osd.3',
   IDS: 'one or more OSDs, such as 3 or osd.3, or all',
   KEY: 'the name of the key',
