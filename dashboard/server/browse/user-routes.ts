@@ -10,7 +10,7 @@ export const userBrowseRoutes: Readonly<Record<string, string>> = {
   'browse/buckets/policy': 'GET PUT',
   'browse/buckets/lifecycle': 'GET PUT',
   'browse/buckets/cors': 'GET PUT',
-  'browse/buckets/retention': 'PUT',
+  'browse/buckets/retention': 'GET PUT',
   'browse/buckets/public-marks': 'POST',
   'browse/buckets/public-change': 'GET',
   'browse/buckets/public-policy': 'PUT',

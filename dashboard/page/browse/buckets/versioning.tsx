@@ -28,7 +28,9 @@ export function VersioningSection({ bucket }: { bucket: string }) {
   return (
     <Setting title={s3Text.versioning} state={versioning.value && <VersioningBadge of={versioning.value} />} control={control}>
       <Loaded from={versioning}>{() => <p class="muted">{isOn ? s3Text.keepsVersions : s3Text.keepsNone}</p>}</Loaded>
-      {(lock.error || lock.value?.isEnabled) && <Loaded from={lock}>{(found) => <p class="muted">{lockSentence(found)}</p>}</Loaded>}
+      {asksForLock && lock.value?.isEnabled !== false && (
+        <Loaded from={lock}>{(found) => <p class="muted">{lockSentence(found)}</p>}</Loaded>
+      )}
     </Setting>
   )
 }
