@@ -230,7 +230,8 @@ test('whatever a restore or a migration lacks is of a kind that is left out, and
   const origins = new Map<string, KindId | undefined>()
   const record = async (id?: KindId): Promise<Set<string>> => {
     const facts = await describe(source)
-    for (const fact of facts) if (!origins.has(fact)) origins.set(fact, id)
+    // The history of a sample's requests is written in the background.
+    for (const fact of facts) if (!origins.has(fact)) origins.set(fact, fact.includes('.log@/activity/') ? 'activity' : id)
     return facts
   }
   let facts = await record()
