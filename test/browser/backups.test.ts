@@ -86,8 +86,11 @@ test.skipIf(!hasChromium)("'Back up now' outlasts its tab and a killed server, a
   await phone.button.click()
   await phone.comesToList(MISSING, CRASHED, OK, OK)
   expect(await barriers(phone.page)).toEqual([])
+  // The schedule also retries by itself. During the pause, the request joins such an attempt instead of following it.
+  await sepiola('osd', 'set', 'pause')
   renameSync(at('unmounted'), at('disk'))
-  await phone.button.click()
+  await sepiola('backup', 'schedule', 'run', 'server')
+  await sepiola('osd', 'unset', 'pause')
   await phone.comesToList(OK, MISSING, CRASHED, OK, OK)
 
   for (const target of ['by-hand', 'passphrase']) await sepiola('backup', 'create', at(target), '--passphrase-file', at('passphrase'))
