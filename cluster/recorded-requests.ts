@@ -36,7 +36,7 @@ export class RecordedRequests {
     if (this.#hasOverflowed)
       throw new SepiolaError(
         'E2BIG',
-        `more than ${RECORDED_MAX} requests were made; call clearRequests before those that you want to check`,
+        `more than ${RECORDED_MAX} requests were made; call clearRequests before the requests that you want to check`,
       )
     // A gateway omits a field by leaving it undefined, and a caller in another process must see the same record.
     return JSON.parse(JSON.stringify(this.#records)) as RequestRecord[]

@@ -3,9 +3,10 @@ import { useState } from 'preact/hooks'
 import { type KeyAccess, keyAccesses } from '../../contract/access-keys.ts'
 import type { BucketEntry, Page } from '../../contract/browse.ts'
 import { policyForBucket } from '../../contract/policies.ts'
+import { NewKeyFacts } from '../browse/buckets/new-key.tsx'
 import { Mark, usePublicMarks } from '../browse/buckets/public/mark.tsx'
 import { settingsText } from '../browse/buckets/settings-texts.ts'
-import { Copyable, Dialog, Facts, get, Loaded, loadEndpoint, may, Notice, useFetched } from '../kit/mod.ts'
+import { Copyable, Dialog, get, Loaded, loadEndpoint, may, useFetched } from '../kit/mod.ts'
 import { Form } from '../manage/form.tsx'
 import { attachment, namesOf, savedPolicy, savedUser } from './calls.ts'
 import { ATTACHMENT } from './parts.tsx'
@@ -52,16 +53,7 @@ function Creation({ buckets, users, policies, endpoint }: Awaited<ReturnType<typ
   if (created !== undefined)
     return (
       <>
-        <Notice tone="warn">
-          <span role="alert">{text.shownOnce}</span>
-        </Notice>
-        <Facts
-          items={[
-            [text.accessKey, <Copyable value={created} />],
-            [text.secretKey, <Copyable value={secret} />],
-            [text.forBuckets.endpoint, <Copyable value={endpoint} />],
-          ]}
-        />
+        <NewKeyFacts accessKey={created} secretKey={secret} more={[[text.forBuckets.endpoint, <Copyable value={endpoint} />]]} />
         <p class="muted">{text.forBuckets.signsIn}</p>
       </>
     )

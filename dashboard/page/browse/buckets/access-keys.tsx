@@ -9,7 +9,6 @@ import {
   Copyable,
   CopyButton,
   Dialog,
-  Facts,
   formatDate,
   get,
   href,
@@ -22,6 +21,7 @@ import {
 } from '../../kit/mod.ts'
 import { changed, changes } from '../item.ts'
 import { Name } from '../parts/name.tsx'
+import { NewKeyFacts } from './new-key.tsx'
 import { Setting } from './setting.tsx'
 import { settingsText as text } from './settings-texts.ts'
 
@@ -79,16 +79,7 @@ function Created({ created }: { created: NewKey }) {
   const settings = clientSettings(client, created)
   return (
     <>
-      <Notice tone="warn">
-        <span role="alert">{text.shownOnce}</span>
-      </Notice>
-      <Facts
-        items={[
-          [text.accessKey, <Copyable value={created.accessKey} />],
-          [text.secretKey, <Copyable value={created.secretKey} />],
-          [text.actsFor, <Name of={created.uid} />],
-        ]}
-      />
+      <NewKeyFacts accessKey={created.accessKey} secretKey={created.secretKey} more={[[text.actsFor, <Name of={created.uid} />]]} />
       <div class="row">
         <Segmented label={text.client} value={client} choices={clientNames.map((name) => [name, name])} onChange={setClient} />
         <CopyButton text={settings} />

@@ -65,7 +65,7 @@ export class Walk {
   readonly #bucket: string
   readonly #listings: readonly [Listing, ...Listing[]]
 
-  /** @param listings the wanted listing, and then those that can replace a part of it. */
+  /** @param listings the wanted listing, and then the listings that can replace a part of it. */
   constructor(ask: SendS3, bucket: string, ...listings: [Listing, ...Listing[]]) {
     this.#ask = ask
     this.#bucket = bucket
