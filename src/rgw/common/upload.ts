@@ -19,7 +19,12 @@ export interface Upload extends DirectReads {
   /** Returns undefined at the end. @throws S3Error if the body does not match its declared size or hashes. */
   next(): Promise<Uint8Array | undefined>
   /** Available after the end has been reached. */
-  digest(): { readonly md5: string; readonly checksum: StoredChecksum | undefined }
+  digest(): Digest
+}
+export interface Digest {
+  /** In hexadecimal. */
+  readonly md5: string
+  readonly checksum: StoredChecksum | undefined
 }
 export interface StoredChecksum {
   readonly algorithm: ChecksumAlgorithm

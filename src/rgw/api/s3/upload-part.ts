@@ -6,7 +6,8 @@ import { isoTime, quoted } from '../../http/response.ts'
 import { openUpload } from '../../http/verified-body.ts'
 import { xmlDocument } from '../../http/xml/mod.ts'
 import { type OperationHandler, refuseHeaders, type S3Call } from '../../service/calls/call.ts'
-import { openSource, uploadOf, withEitherPlus } from '../../service/objects/copy-source.ts'
+import { openSource, withEitherPlus } from '../../service/objects/copy-source.ts'
+import { CopyUpload } from '../../service/objects/copy-upload.ts'
 import { cryptHeaders, objectKey } from '../../service/objects/encryption.ts'
 import { existing, uploadIdOf, uploadToWrite } from '../../service/objects/multipart-access.ts'
 import { MAX_PARTS } from '../../storage/buckets/objects/multipart.ts'
@@ -89,7 +90,7 @@ const copyPart: OperationHandler = async (call) => {
     if (to > size) throw new S3Error('InvalidArgument', `Range specified is not valid for source object of size: ${size}`)
   }
   if (to - from > call.options.get('rgw_max_put_size_bytes')) throw new S3Error('EntityTooLarge')
-  const upload = uploadOf(source, from, to, (checksumAlgorithm || undefined) as ChecksumAlgorithm | undefined)
+  await using upload = new CopyUpload(source, from, to, (checksumAlgorithm || undefined) as ChecksumAlgorithm | undefined)
   const { etag, checksum, mtimeMs } = await store.multipart.putPart(bucket, key, uploadId, number, upload, signal, cryptKey, pool)
   return {
     status: 200,

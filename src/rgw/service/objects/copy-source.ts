@@ -1,10 +1,7 @@
-// The source of a copy: parses and authorizes it, checks its preconditions, and hashes its data like an upload.
+// The source of a copy: parses and authorizes it, and checks its preconditions.
 
-import { createHash } from 'node:crypto'
 import { percentDecode } from '../../../s3/signature.ts'
-import { type ChecksumAlgorithm, DEFAULT_ALGORITHM, startChecksum } from '../../common/checksum/mod.ts'
 import { S3Error } from '../../common/errors.ts'
-import type { StoredChecksum, Upload } from '../../common/upload.ts'
 import { strictText } from '../../http/request.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import type { OpenedObject } from '../../storage/buckets/objects/objects.ts'
@@ -84,34 +81,4 @@ async function readSource(call: S3Call, bucket: Bucket, key: string, versionId: 
   checkReadable(call, opened.head)
   const cryptKey = await storedKey(call, bucket, opened, COPY_SOURCE)
   return { bucket, opened, data, cryptKey, versionId }
-}
-
-/** Bytes [from, to) of the source, as an upload. */
-export function uploadOf(
-  { data, cryptKey }: CopySource,
-  from: number,
-  to: number,
-  algorithm: ChecksumAlgorithm = DEFAULT_ALGORITHM,
-): Upload {
-  const chunks = data.read(from, to, cryptKey)
-  const md5 = createHash('md5')
-  const sum = startChecksum(algorithm)
-  let result: { md5: string; checksum: StoredChecksum | undefined } | undefined
-  return {
-    size: to - from,
-    async next() {
-      const { value, done } = await chunks.next()
-      if (done) return undefined
-      md5.update(value)
-      sum.update(value)
-      return value
-    },
-    digest() {
-      result ??= {
-        md5: md5.digest('hex'),
-        checksum: { algorithm, type: 'FULL_OBJECT', value: sum.digest() },
-      }
-      return result
-    },
-  }
 }

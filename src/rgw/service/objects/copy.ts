@@ -10,7 +10,8 @@ import { actionFor } from '../calls/actions.ts'
 import { announceWrite } from '../calls/announce.ts'
 import { checkNotDenied, expectedBucket, permit, precheck } from '../calls/authorize.ts'
 import { refuseHeaders, type S3Call } from '../calls/call.ts'
-import { type CopySource, openSource, uploadOf, withEitherPlus } from './copy-source.ts'
+import { type CopySource, openSource, withEitherPlus } from './copy-source.ts'
+import { CopyUpload } from './copy-upload.ts'
 import { metadataOf } from './metadata.ts'
 import { tagsOfMetadata } from './new-object.ts'
 import { writeCondition } from './preconditions.ts'
@@ -133,8 +134,10 @@ type Write = (
   options: PutOptions,
 ) => Promise<StoredHead>
 
-const writeCopy: Write = (call, bucket, source, algorithm, options) =>
-  call.store.objects.put(bucket, call.key, uploadOf(source, 0, source.opened.head.size, algorithm), options)
+const writeCopy: Write = async (call, bucket, source, algorithm, options) => {
+  await using upload = new CopyUpload(source, 0, source.opened.head.size, algorithm)
+  return await call.store.objects.put(bucket, call.key, upload, options)
+}
 
 /** Replaces the source, unless it has changed since it was read. If its data stays the same, only the head is written. */
 const replaceSource: Write = async (call, bucket, source, algorithm, options) => {

@@ -287,6 +287,7 @@ export class Multipart {
     const manifest = encodeRecord(pb.RgwManifest, {
       pieces: parts.map((part) => ({
         ...pieceOf(part),
+        etag: part.etag,
         checksum: part.checksum?.algorithm === checksum?.algorithm ? part.checksum?.value : '',
       })),
     })
