@@ -36,6 +36,8 @@ export class Comparison<S extends Server> {
   /** Sentences about the sides, for the report. */
   readonly remarks: string[] = []
   readonly failures: string[] = []
+  /** The wanted rows, without those whose program is missing. */
+  readonly wanted: Set<string>
   /** The sides beside Sepiola. */
   readonly others: readonly SideName[]
   readonly #plan: Plan<S>
@@ -50,7 +52,8 @@ export class Comparison<S extends Server> {
     this.others = plan.contenders.slice(1).map(({ name }) => name)
     for (const name of skipped.keys())
       if (!this.others.includes(name)) throw new UsageError(`invalid side '${name}' in --skip: expected one of ${this.others.join(', ')}`)
-    const wanted = (row: string): boolean => options.wanted.has(row)
+    this.wanted = new Set(options.wanted)
+    const wanted = (row: string): boolean => this.wanted.has(row)
     this.#load = { seconds, keys, largeKeys, keepSmall, wanted, skipped, rounds, repeatsDisturbed: waits, figures: this.figures, note }
   }
 
@@ -59,6 +62,7 @@ export class Comparison<S extends Server> {
     const { wanted } = this.#load
     const isWanted = ({ rows }: Work<S>): boolean => rows.some(wanted)
     setQuietWaiting(this.#options.waits)
+    await this.#omitUnavailable()
     const sides = await this.#startAll()
     await this.#findFio()
     const watched = MEMORY_UNDER_LOAD.some(wanted) ? sides.filter(({ pids }) => pids.size > 0) : []
@@ -69,13 +73,14 @@ export class Comparison<S extends Server> {
       around: (side, turn) => watches.get(side)?.during(turn) ?? turn(),
     })
     const works = this.#plan.works.filter(isWanted)
-    if (works.length > 0) await this.#warmUp(rounds)
+    const onSides = works.filter(({ startsOwnServer }) => !startsOwnServer)
+    if (onSides.length > 0) await this.#warmUp(rounds)
     await rounds.measure(works)
     for (const [side, { peakMiB, afterMiB }] of watches) {
       this.#add('memory-peak', side, peakMiB)
       this.#add('memory-after', side, afterMiB)
     }
-    if (works.length > 0) await this.#countCalls(rounds, works)
+    if (onSides.length > 0) await this.#countCalls(rounds, onSides)
 
     const separate = new Rounds(sides.slice(0, 1), this.#load)
     const later = wanted('memory-later') ? [...watches] : []
@@ -86,6 +91,14 @@ export class Comparison<S extends Server> {
       ...later.map(async ([side, watch]) => this.#add('memory-later', side, await watch.laterMiB())),
     ])
     this.failures.push(...rounds.failures, ...separate.failures)
+  }
+
+  async #omitUnavailable(): Promise<void> {
+    for (const { rows, needs } of this.#plan.works) {
+      if (!needs || !rows.some(this.#load.wanted) || (await hasProgram(needs))) continue
+      for (const row of rows)
+        if (this.wanted.delete(row)) this.remarks.push(`The row ${row} is omitted, because ${needs} is not installed.`)
+    }
   }
 
   #add(row: string, { name }: Server, value: number): void {
@@ -149,7 +162,7 @@ export class Comparison<S extends Server> {
 
   async #trace(side: S, works: readonly Work<S>[], load: WorkOptions): Promise<void> {
     for (const work of works) {
-      if (work.startsOwnServer || !work.rows.some(load.wanted)) continue
+      if (!work.rows.some(load.wanted)) continue
       const figures = await traced([...side.pids.values()], () => work.run(side, load))
       for (const [row, figure] of Object.entries(figures)) this.figures.addTraced(row, side.name, figure)
     }

@@ -55,9 +55,11 @@ function machineSeconds(): number {
   }
 }
 
-export function residentMiB(pids: Iterable<number>): number {
+const RESIDENT = { now: /VmRSS:\s+(\d+)/, peak: /VmHWM:\s+(\d+)/ }
+
+export function residentMiB(pids: Iterable<number>, when: keyof typeof RESIDENT = 'now'): number {
   let kib = 0
-  for (const pid of pids) kib += Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1] ?? 0)
+  for (const pid of pids) kib += Number(RESIDENT[when].exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1] ?? 0)
   return kib / 1024
 }
 
@@ -125,7 +127,7 @@ export function counting(pids: ReadonlyMap<string, number>, client?: number): ()
       client: working,
       faults: [...pids.values()].reduce((sum, pid) => sum + faultsOf(pid), 0),
       calls: tracedCalls(),
-      foreign: everybodySeconds() - daemons - working - own.self,
+      foreign: everybodySeconds() - daemons - working - (client === process.pid ? 0 : own.self),
       at: performance.now(),
     }
   }
@@ -145,10 +147,14 @@ export function counting(pids: ReadonlyMap<string, number>, client?: number): ()
   }
 }
 
-/** Runs a load whose client is a child process that ends with it. */
-export async function metered<T>(pids: ReadonlyMap<string, number>, load: () => Promise<T>): Promise<{ result: T; cost: Cost }> {
+/** Runs a load whose client is a child process that ends with it, or else the process `client`. */
+export async function metered<T>(
+  pids: ReadonlyMap<string, number>,
+  load: () => Promise<T>,
+  client?: number,
+): Promise<{ result: T; cost: Cost }> {
   await quietMachine()
-  const costs = counting(pids)
+  const costs = counting(pids, client)
   const result = await load()
   return { result, cost: costs() }
 }

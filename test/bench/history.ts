@@ -19,7 +19,7 @@ async function git(...args: string[]): Promise<string> {
  * which maps a row to [Sepiola, Ceph 16] and gives memory as resident size.
  */
 export async function record(lines: readonly Line[], options: Options): Promise<void> {
-  const { isServer, sepiola, rounds, seconds, keys, largeKeys, warmUpSeconds } = options
+  const { table, sepiola, rounds, seconds, keys, largeKeys, warmUpSeconds } = options
   const changed = await git('status', '--porcelain', '--untracked-files=no', '--', 'src', 'cluster', 'proto', 'package.json')
   const commit = `${await git('rev-parse', '--short=12', 'HEAD')}${changed === '' ? '' : '+'}`
   const machine = { cores: cpus().length, cpu: cpus()[0]?.model, node: process.version }
@@ -28,7 +28,7 @@ export async function record(lines: readonly Line[], options: Options): Promise<
     Object.fromEntries(Object.entries(outcomes).map(([source, outcome]) => [source, outcome && short(outcome.median)])),
   ])
   const entry = {
-    ...{ date: new Date().toISOString().slice(0, 19), commit, machine, table: isServer ? 'server' : 'cluster' },
+    ...{ date: new Date().toISOString().slice(0, 19), commit, machine, table },
     ...{ sepiola, rounds, seconds, keys, largeKeys, warmUpSeconds, medians: Object.fromEntries(medians) },
   }
   appendFileSync(file, `${JSON.stringify(entry)}\n`)

@@ -10,14 +10,14 @@ import { stopAll } from './sides/cleanup.ts'
 import { UsageError } from './usage-error.ts'
 
 async function measure(options: Options): Promise<void> {
-  const { json, wanted } = options
+  const { json } = options
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => void stopAll().finally(() => process.exit(130)))
   await useReservedPorts()
   const comparison = options.isServer
     ? new Comparison(await serverPlan(options), options)
     : new Comparison(await clusterPlan(options), options)
   await comparison.run().finally(stopAll)
-  const { figures, remarks, failures, others } = comparison
+  const { figures, remarks, failures, others, wanted } = comparison
   const lines = options.rows.filter(({ name }) => wanted.has(name)).map((row) => lineOf(row, figures, others))
   const asJson = `${JSON.stringify(lines, undefined, 2)}\n`
   const tables = (options.isMarkdown ? pageTable : table)(lines, others) + costTable(lines, others)
@@ -31,7 +31,7 @@ async function measure(options: Options): Promise<void> {
 
 function list({ rows }: Options): string {
   const cells = rows.map((row) => [row.name, row.what, row.isOptional ? 'no' : 'yes', targetText(row)])
-  return markdown([['Scenario', 'Measurement', 'By default', 'Target ratio'], ...cells])
+  return markdown([['Scenario', 'Measurement', 'By default', 'Target'], ...cells])
 }
 
 try {

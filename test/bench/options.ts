@@ -1,12 +1,12 @@
 // The options of `npm run bench`.
 import { parseArgs } from 'node:util'
-import { clusterRows, MEMORY_UNDER_LOAD, type Row, serverRows } from './rows.ts'
+import { clusterRows, everydayRows, MEMORY_UNDER_LOAD, RESIDENT_PEAK, type Row, serverRows } from './rows.ts'
 import type { RunningCeph } from './sides/running-ceph.ts'
 import { isPeer, isRelease, isSepiola, PEERS, type PeerName, type SepiolaExtras, type SideName } from './sides/side.ts'
 import { UsageError } from './usage-error.ts'
 import { LARGE_KEYS } from './works/work.ts'
 
-export const HELP = `npm run bench -- [--server] [--peer NAMES] [--only SCENARIOS]... [options]
+export const HELP = `npm run bench -- [--server | --everyday] [--peer NAMES] [--only SCENARIOS]... [options]
 
 Starts Sepiola, its previous release and its peers on loopback, in the system's temporary folder. It warms them up, measures them in turn,
 and prints the median and the range of each figure, and the cost of a request. Progress is written to standard error. A figure that was not
@@ -15,6 +15,8 @@ measured stays empty. The exit status is 1 if a load failed. docs/reference/perf
 What is compared:
   (default)          the cluster of 'sepiola up', with three OSDs and three replicas
   --server           'sepiola server', with one copy; only S3 is measured
+  --everyday         new servers in everyday use: folders, copies, HTTPS, ranges, versions, one client, rclone and aws. Its only peer is
+                     MinIO. A --side must serve HTTPS if $HOME/.minio/certs holds a certificate
   --peer ceph        also start Ceph 20, with three OSDs and three replicas (.ci/install-ceph-20 installs it)
   --peer minio,garage,seaweedfs
                      also start some or all of these servers, with one copy; implies --server (.ci/install-clients --bench installs them)
@@ -37,7 +39,7 @@ What is measured:
                      omit them for one release, peer or --side, as in minio:s3-4k-list,cold
   --no-calls         do not count system calls, which takes one more turn under strace
   --rounds N         the number of measurements per scenario (default: 3)
-  --seconds N        the duration of each timed load (default: 3 for servers, 2 for clusters)
+  --seconds N        the duration of each timed load (default: 3 for servers, 2 for clusters); 2 with --everyday
   --keys N           the number of 4 KiB objects that an S3 round writes, reads and deletes (default: 5000 for servers, 2000 for clusters)
   --large-keys N     the same for objects of 8 MiB; a round has 6.25 times as many of 1 MiB (default: 64)
   --warm-up N        the seconds of load on each kind of daemon before measuring, and a quarter of that for peers (default: 20)
@@ -57,10 +59,13 @@ With --peer ceph, these options select a Ceph that is already running. Its start
   --keep-small       leave the 4 KiB objects of 'rados bench' in it, because deleting them takes as long as writing them
 `
 
+const TABLES = { cluster: clusterRows, server: serverRows, everyday: everydayRows }
+
 export interface Options {
   readonly show: 'help' | 'list' | undefined
   /** Whether single servers are compared, and not clusters. */
   readonly isServer: boolean
+  readonly table: keyof typeof TABLES
   readonly peers: readonly PeerName[]
   readonly hasPrevious: boolean
   /** The commits of further releases. */
@@ -101,7 +106,7 @@ function refuse(text: string): never {
 function parse(args: string[]) {
   const [flag, text, texts] = [{ type: 'boolean' }, { type: 'string' }, { type: 'string', multiple: true }] as const
   const options = {
-    ...{ help: { ...flag, short: 'h' }, list: flag, server: flag, peer: texts, 'sepiola-arg': texts, 'sepiola-env': texts },
+    ...{ help: { ...flag, short: 'h' }, list: flag, server: flag, everyday: flag, peer: texts, 'sepiola-arg': texts, 'sepiola-env': texts },
     ...{ release: texts, 'no-previous': flag, side: texts, 'no-calls': flag },
     ...{ only: texts, skip: texts, rounds: text, seconds: text, keys: text, 'large-keys': text, 'warm-up': text, 'no-wait': flag },
     ...{ markdown: flag, json: text, record: flag, 'peer-conf': text, 'peer-pids': text, 'peer-s3': text, 'keep-small': flag },
@@ -141,7 +146,7 @@ function skippedBySide(rows: readonly Row[], { skip = [] }: Values): Map<SideNam
   return skipped
 }
 
-function wantedRows(rows: readonly Row[], { only, skip = [] }: Values, hasPeer: boolean): Set<string> {
+function wantedRows(rows: readonly Row[], { only, skip = [], everyday }: Values, hasPeer: boolean): Set<string> {
   const forAllSides = skip.filter((text) => !text.includes(':'))
   const skipped = select(rows, forAllSides)
   const kept = (some: readonly Row[]): Row[] => some.filter((row) => !skipped.includes(row))
@@ -149,8 +154,8 @@ function wantedRows(rows: readonly Row[], { only, skip = [] }: Values, hasPeer: 
   const defaults = kept(rows.filter(({ name, isOptional }) => !isOptional && (hasPeer || !name.startsWith('stock-'))))
   const chosen = only ? kept(select(rows, only)) : defaults
   chosen.push(...kept(rows.filter(({ name }) => chosen.some(({ warmRow }) => warmRow === name))))
-  const isLoad = ({ name }: Row): boolean => /^(rados|stock|rbd|s3|cephfs)-/.test(name)
-  if (chosen.some(({ name }) => MEMORY_UNDER_LOAD.includes(name)) && !chosen.some(isLoad)) {
+  const isLoad = ({ name }: Row): boolean => (everyday ? !/^(gc|memory)-/.test(name) : /^(rados|stock|rbd|s3|cephfs)-/.test(name))
+  if (chosen.some(({ name }) => name === RESIDENT_PEAK || MEMORY_UNDER_LOAD.includes(name)) && !chosen.some(isLoad)) {
     if (!defaults.some(isLoad)) refuse('memory under load cannot be measured, because --skip omits every load')
     chosen.push(...defaults.filter(isLoad))
   }
@@ -163,6 +168,7 @@ function peersOf(values: Values): PeerName[] {
   const peers = PEERS.filter((peer) => names.includes(peer))
   if (peers.includes('ceph') && (peers.length > 1 || values.server || values.side))
     refuse('--peer ceph cannot be used with --server, --side or another peer')
+  if (values.everyday && peers.some((peer) => peer !== 'minio')) refuse('--everyday cannot be used with another peer than minio')
   return peers
 }
 
@@ -202,12 +208,14 @@ export function readOptions(args: string[]): Options {
   const values = parse(args)
   const peers = peersOf(values)
   const ceph = runningCephOf(values, peers)
-  const isServer = values.server === true || values.side !== undefined || peers.some((peer) => peer !== 'ceph')
-  const rows = isServer ? serverRows : clusterRows
+  const isServer = values.server === true || values.everyday === true || values.side !== undefined || peers.some((peer) => peer !== 'ceph')
+  const table = values.everyday ? 'everyday' : isServer ? 'server' : 'cluster'
+  const rows = TABLES[table]
   if (values.markdown && values.json === '-') refuse('--markdown cannot be used with --json -')
   return {
     show: values.help ? 'help' : values.list ? 'list' : undefined,
     isServer,
+    table,
     peers,
     hasPrevious: !values['no-previous'],
     releases: values.release?.map(commitOf) ?? [],
@@ -219,7 +227,7 @@ export function readOptions(args: string[]): Options {
     skipped: skippedBySide(rows, values),
     countsCalls: !values['no-calls'],
     rounds: wholeNumber(values, 'rounds', 3),
-    seconds: wholeNumber(values, 'seconds', isServer ? 3 : 2),
+    seconds: wholeNumber(values, 'seconds', table === 'server' ? 3 : 2),
     keys: wholeNumber(values, 'keys', isServer ? 5000 : 2000, KEYS_MIN),
     largeKeys: wholeNumber(values, 'large-keys', LARGE_KEYS, LARGE_KEYS_MIN),
     warmUpSeconds: wholeNumber(values, 'warm-up', 20, 0),

@@ -1,4 +1,4 @@
-// The two comparisons: single S3 servers with one copy, and clusters with three replicas.
+// The comparisons: single S3 servers with one copy, warm or in everyday use, and clusters with three replicas.
 import type { Plan } from './comparison.ts'
 import type { Options } from './options.ts'
 import { type Build, checkoutBuild, releaseBuild } from './sides/builds.ts'
@@ -14,6 +14,7 @@ import type { Server, Side } from './sides/side.ts'
 import { cephfsWorks } from './works/cephfs.ts'
 import { coldWorks } from './works/cold.ts'
 import { ecWork } from './works/ec.ts'
+import { everydayWorks } from './works/everyday/all.ts'
 import { nbdWork } from './works/nbd.ts'
 import { radosWorks, stockWorks } from './works/rados.ts'
 import { rbdWork } from './works/rbd.ts'
@@ -38,7 +39,8 @@ export async function serverPlan(options: Options): Promise<Plan<Server>> {
     ...options.peers.flatMap((name) => (name === 'ceph' ? [] : [SERVERS[name]()])),
     ...[...options.customSides].map(([name, command]) => customServer(name, command)),
   ]
-  return { contenders, works: [...s3Works, ...coldWorks(contenders)], separateWorks: [], warmUp: warmGateway }
+  const works = options.table === 'everyday' ? everydayWorks(contenders) : [...s3Works, ...coldWorks(contenders)]
+  return { contenders, works, separateWorks: [], warmUp: warmGateway }
 }
 
 export async function clusterPlan(options: Options): Promise<Plan<Side>> {

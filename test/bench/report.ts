@@ -53,11 +53,12 @@ export function lineOf(row: Row, figures: Figures, others: readonly SideName[]):
   const [own, peers] = [outcomes['sepiola'], others.filter(isPeer)]
   const ratioTo = (some: readonly SideName[]): number | undefined => {
     const medians = some.flatMap((peer) => outcomes[peer]?.median ?? [])
-    if (!own || medians.length === 0) return undefined
-    return own.median / (isRate(row) ? Math.max(...medians) : Math.min(...medians))
+    const best = isRate(row) ? Math.max(...medians) : Math.min(...medians)
+    return !own || medians.length === 0 || best === 0 ? undefined : own.median / best
   }
-  const judged = ratioTo(row.targetPeer ? [row.targetPeer] : peers)
-  const met = row.target === undefined || judged === undefined ? undefined : isRate(row) ? judged >= row.target : judged <= row.target
+  const judged = row.limit === undefined ? ratioTo(row.targetPeer ? [row.targetPeer] : peers) : own?.median
+  const bound = row.limit ?? row.target
+  const met = bound === undefined || judged === undefined ? undefined : isRate(row) ? judged >= bound : judged <= bound
   return { row, outcomes, ratio: ratioTo(peers), ratios: Object.fromEntries(others.map((side) => [side, ratioTo([side])])), met }
 }
 
@@ -65,6 +66,7 @@ const number = (value: number): string =>
   value >= 100 ? Math.round(value).toLocaleString('en') : value.toLocaleString('en', { maximumSignificantDigits: 3 })
 
 export function targetText(row: Row): string {
+  if (row.limit !== undefined) return `<= ${row.limit} ${row.unit}`
   if (row.target === undefined) return ''
   return `${isRate(row) ? '>=' : '<='} ${row.target}${row.targetPeer ? ` of ${titleOf(row.targetPeer)}` : ''}`
 }

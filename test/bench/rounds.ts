@@ -81,7 +81,7 @@ export class Rounds<S extends Server> {
   async #turn(work: Work<S>, side: S): Promise<void> {
     const { around, figures } = this.#options
     const { wanted } = this.optionsFor(side)
-    if (!work.rows.some(wanted)) return
+    if (!work.rows.some(wanted) || work.appliesTo?.(side.name) === false) return
     await this.#wake(side)
     const run = (): Promise<Record<string, Figure>> => this.#undisturbed(work, side)
     for (const [row, figure] of Object.entries(await (around?.(side, run) ?? run()))) if (wanted(row)) figures.add(row, side.name, figure)

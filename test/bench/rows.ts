@@ -1,4 +1,4 @@
-// The rows of the benchmark's tables. Every target is a ratio to a peer that was measured in the same run.
+// The rows of the benchmark's tables. A target is a ratio to a peer that was measured in the same run.
 import type { PeerName } from './sides/side.ts'
 
 /** The loads of fio, and the units of their results. */
@@ -8,9 +8,11 @@ export type DiskLoad = keyof typeof DISK_UNITS
 export interface Row {
   readonly name: string
   readonly what: string
-  readonly unit: 'op/s' | 'MiB/s' | 'GB/s' | 'µs' | 'ms' | 's' | 'MiB'
+  readonly unit: 'op/s' | 'keys/s' | 'files/s' | 'MiB/s' | 'GB/s' | 'µs' | 'ms' | 's' | 'MiB' | 'syncs' | 'per GiB'
   /** The limit for Sepiola's figure divided by the best peer's: a minimum for a rate, and otherwise a maximum. */
   readonly target?: number
+  /** The maximum for Sepiola's own figure, in a row that does not depend on the machine's speed. */
+  readonly limit?: number
   /** The peer to which the target refers, instead of the best one. */
   readonly targetPeer?: PeerName
   /** The load of fio that is shown beside a row that the disk bounds. */
@@ -56,6 +58,48 @@ export const serverRows: readonly Row[] = [
   row('cold-get', `GET 4 KiB, first ${COLD_SECONDS} seconds`, 'op/s', { warmRow: 's3-4k-get' }),
   row('start', 'Time until a new server has stored an object', 's'),
   ...memoryRows(ofMinio(0.7)),
+]
+
+export const RESIDENT_PEAK = 'memory-resident'
+
+const collections = (name: string, what: string): Row => row(`gc-${name}`, `Full garbage collections: ${what}`, 'per GiB')
+
+export const everydayRows: readonly Row[] = [
+  row('folders-idle', 'List 100 folders', 'op/s', ofMinio(0.7)),
+  row('folders-busy', 'List 100 folders while the bucket is written', 'op/s', ofMinio(0.7)),
+  row('copy-1g', 'CopyObject of 1 GiB', 'MiB/s', ofMinio(10)),
+  row('copy-1g-space', 'New disk space for that copy', 'MiB', { limit: 10 }),
+  row('copy-parts', 'UploadPartCopy of 1 GiB, 10 parts at a time', 'MiB/s'),
+  row('copy-8m', 'CopyObject of 8 MiB', 'op/s', ofMinio(1)),
+  row('https-get-1', 'HTTPS GET 8 MiB, one client', 'MiB/s', ofMinio(0.75)),
+  row('https-get-16', 'HTTPS GET 8 MiB, 16 clients', 'MiB/s', ofMinio(0.8)),
+  row('https-put-1', 'HTTPS PUT 8 MiB, one client', 'MiB/s', ofMinio(0.8)),
+  row('https-put-16', 'HTTPS PUT 8 MiB, 16 clients', 'MiB/s', ofMinio(0.8)),
+  row('range-64k', 'Ranges of 64 KiB in a multipart object, one client', 'op/s', ofMinio(1.1)),
+  row('range-1m', 'Ranges of 1 MiB in a multipart object, 4 clients', 'op/s'),
+  row('one-get', 'GET 4 KiB, one client', 'op/s', ofMinio(1)),
+  row('one-put', 'PUT 4 KiB, one client', 'op/s', ofMinio(0.8)),
+  row('versioned-1', 'Versioned PUT 4 KiB, one client', 'op/s'),
+  row('versioned-syncs', 'Syncs for each such PUT', 'syncs', { limit: 2 }),
+  row('versioned-16', 'Versioned PUT 4 KiB, 16 clients', 'op/s'),
+  row('delete-1000', 'DeleteObjects of 1,000 keys', 'keys/s', ofMinio(1.8)),
+  row('fresh-1m-put', 'PUT 1 MiB, 16 clients, new server', 'op/s', { warmRow: 's3-1m-put' }),
+  row('s3-1m-put', 'PUT 1 MiB, 16 clients, warm server', 'op/s'),
+  row('fresh-8m-put', 'PUT 8 MiB, 16 clients, new server', 'MiB/s', { warmRow: 's3-8m-put' }),
+  row('s3-8m-put', 'PUT 8 MiB, 16 clients, warm server', 'MiB/s'),
+  row('rclone-sync', '`rclone sync` of 5,000 files of 4 KiB', 'files/s'),
+  row('aws-up', '`aws s3 cp` of 1 GiB, upload', 'MiB/s'),
+  row('aws-down', '`aws s3 cp` of 1 GiB, download', 'MiB/s'),
+  row(RESIDENT_PEAK, 'Peak resident memory under these loads', 'MiB', { limit: 350 }),
+  collections('http-put', 'PUT'),
+  collections('http-get', 'GET'),
+  collections('https-put', 'HTTPS PUT'),
+  collections('https-get', 'HTTPS GET'),
+  collections('sse-put', 'PUT with SSE-S3'),
+  collections('sse-get', 'GET with SSE-S3'),
+  collections('chunked', 'PUT with an `aws-chunked` body'),
+  collections('copy-plain', 'CopyObject'),
+  collections('copy-sse', 'CopyObject that encrypts'),
 ]
 
 const fileRows = (prefix: string, client: string): Row[] => [

@@ -57,13 +57,17 @@ function attached(strace: ChildProcessWithoutNullStreams, pids: readonly number[
   })
 }
 
-/** Runs `action` while all threads of the processes are traced. @throws if they cannot be traced throughout. */
-export async function traced<T>(pids: readonly number[], action: () => Promise<T>): Promise<T> {
+/**
+ * Runs `action` while all threads of the processes are traced.
+ * @param calls the calls that count, as strace names them.
+ * @throws if the processes cannot be traced throughout.
+ */
+export async function traced<T>(pids: readonly number[], action: () => Promise<T>, calls = 'all'): Promise<T> {
   if (pids.length === 0) throw new Error('its processes are not known')
   if (!(await hasProgram('strace'))) throw new Error('strace is not installed')
   const folder = mkdtempSync(join(tmpdir(), 'sepiola-bench-'))
   const path = join(folder, 'calls')
-  const strace = spawn('strace', ['-f', '-e', 'raw=all', '-o', path, '-p', pids.join()])
+  const strace = spawn('strace', ['-f', '-e', 'raw=all', '-e', `trace=${calls}`, '-o', path, '-p', pids.join()])
   const stop = stopLater(async () => {
     strace.kill('SIGINT')
     await exited(strace)

@@ -19,6 +19,8 @@ export interface Pieces {
 }
 
 export interface SendOptions {
+  /** Further headers, which are signed. Their names are in lower case. */
+  readonly headers?: Readonly<Record<string, string>>
   /** The longest silence of the server. Default: a minute, which is longer than a server may take to answer 503. */
   readonly silenceMs?: number
   /** Receives the body of a successful reply, which is then not kept. */
@@ -31,10 +33,10 @@ export function sendS3(
   method: string,
   path: string,
   body: Buffer | string | Pieces = '',
-  { silenceMs = 60_000, onData }: SendOptions = {},
+  { silenceMs = 60_000, onData, headers: more }: SendOptions = {},
 ): Promise<Reply> {
   const content = typeof body === 'string' ? Buffer.from(body) : body
-  const headers = { ...signedHeaders(target, method, path, new Date()), 'content-length': content.length }
+  const headers = { ...signedHeaders(target, method, path, new Date(), undefined, more), 'content-length': content.length }
   return new Promise((resolve) => {
     const chunks: Buffer[] = []
     const sent = request(target.endpoint + path, { method, headers, timeout: silenceMs }, (response) => {

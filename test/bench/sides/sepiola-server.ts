@@ -17,11 +17,19 @@ export async function sepiolaServer(build: Build): Promise<Contender<Server>> {
   const node = privateNode()
   return {
     name,
-    start: () =>
-      SingleServer.start(name, (server) => {
-        const keys = { MINIO_ROOT_USER: server.s3.accessKeyId, MINIO_ROOT_PASSWORD: server.s3.secretAccessKey }
-        server.spawn(node, [program, 'server', 'data', '--address', server.address, ...args], { ...keys, ...env })
-      }),
+    start: (setup) =>
+      SingleServer.start(
+        name,
+        (server) => {
+          const keys = { MINIO_ROOT_USER: server.s3.accessKeyId, MINIO_ROOT_PASSWORD: server.s3.secretAccessKey }
+          server.spawn(
+            node,
+            [...(setup?.logsCollections ? ['--trace-gc'] : []), program, 'server', 'data', '--address', server.address, ...args],
+            { ...keys, ...env },
+          )
+        },
+        setup,
+      ),
     prepare: async () => `${startedWith('sepiola server', build)} It syncs the data and the name before it acknowledges a PUT.`,
   }
 }

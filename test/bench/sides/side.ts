@@ -25,6 +25,14 @@ export interface SepiolaExtras {
   readonly env: Readonly<Record<string, string>>
 }
 
+/** How a new single server differs from the default. */
+export interface Setup {
+  /** Its certificate is in ~/.minio/certs. */
+  readonly hasTls?: boolean
+  /** A build of Sepiola logs each garbage collection. */
+  readonly logsCollections?: boolean
+}
+
 /** A product that can be started, and is then a side. */
 export interface Contender<S extends Server> {
   readonly name: SideName
@@ -33,7 +41,7 @@ export interface Contender<S extends Server> {
   /** It is started once, and not in each round. */
   readonly isSlowToStart?: boolean
   /** Starts it with no data, and returns when it has stored an S3 object. `stopAll` stops it too. */
-  start(): Promise<S>
+  start(setup?: Setup): Promise<S>
   /** Does the setup that only the benchmark needs. @returns a sentence about the side, for the report. */
   prepare(side: S): Promise<string>
 }

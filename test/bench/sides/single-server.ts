@@ -9,8 +9,9 @@ import { exited, root, run, type S3Keys, spawn } from '../../support/program.ts'
 import { processTree, sleep } from '../cpu.ts'
 import { UsageError } from '../usage-error.ts'
 import { putProbe } from '../works/s3-requests.ts'
+import { installCertificate } from './certificates.ts'
 import { stopLater } from './cleanup.ts'
-import { isSepiola, type Server, type SideName } from './side.ts'
+import { isSepiola, type Server, type Setup, type SideName } from './side.ts'
 
 export const HOST = '127.0.0.1'
 const START_MS_MAX = 60_000
@@ -41,17 +42,18 @@ export class SingleServer implements Server {
   readonly strayFiles: string[] = []
   #child: ChildProcess | undefined
 
-  private constructor(name: SideName, port: number) {
+  private constructor(name: SideName, port: number, { hasTls }: Setup) {
     this.name = name
     this.address = `${HOST}:${port}`
     // Garage accepts only keys of this form.
     const keys = { accessKeyId: `GK${randomBytes(12).toString('hex')}`, secretAccessKey: randomBytes(32).toString('hex') }
-    this.s3 = { endpoint: `http://${this.address}`, region: 'us-east-1', ...keys }
+    this.s3 = { endpoint: `${hasTls ? 'https' : 'http'}://${this.address}`, region: 'us-east-1', ...keys }
+    if (hasTls) installCertificate(this.dir)
   }
 
   /** `launch` calls `spawn`. Returns when the server has stored an object. */
-  static async start(name: SideName, launch: (server: SingleServer) => Promise<void> | void): Promise<SingleServer> {
-    const server = new SingleServer(name, await unusedPort())
+  static async start(name: SideName, launch: (server: SingleServer) => Promise<void> | void, setup: Setup = {}): Promise<SingleServer> {
+    const server = new SingleServer(name, await unusedPort(), setup)
     try {
       await launch(server)
       await server.retry(() => putProbe(server.s3))
@@ -67,16 +69,20 @@ export class SingleServer implements Server {
     return this.#child?.pid as number
   }
 
+  get log(): string {
+    return readFileSync(join(this.dir, 'log'), 'utf8')
+  }
+
   spawn(program: string, args: readonly string[], env: NodeJS.ProcessEnv = {}): void {
     const log = openSync(join(this.dir, 'log'), 'w')
     this.#child = spawn(program, args, { cwd: this.dir, env: { ...this.env, ...env }, stdio: ['ignore', log, log] })
     closeSync(log)
   }
 
-  /** Runs an administration command in the server's folder, and expects success. @returns standard output. */
-  async admin(program: string, args: readonly string[], input?: string): Promise<string> {
+  /** Runs an administration command or a client in the server's folder, and expects success. @returns standard output. */
+  async admin(program: string, args: readonly string[], input?: string, env: NodeJS.ProcessEnv = {}): Promise<string> {
     const unset = Object.fromEntries(Object.keys(process.env).map((name) => [name, undefined]))
-    const { code, stdout, stderr } = await run(program, args, { cwd: this.dir, env: { ...unset, ...this.env }, input })
+    const { code, stdout, stderr } = await run(program, args, { cwd: this.dir, env: { ...unset, ...this.env, ...env }, input })
     if (code !== 0) throw new Error(`${program} ${args.join(' ')} failed with ${code}: ${stderr || stdout}`)
     return stdout
   }
@@ -89,7 +95,7 @@ export class SingleServer implements Server {
       } catch (cause) {
         if (this.#isRunning && performance.now() - began < START_MS_MAX) continue
         const state = this.#isRunning ? `is not serving (${cause})` : `has exited with ${this.#child?.signalCode ?? this.#child?.exitCode}`
-        throw new Error(`${this.name} ${state}: ${readFileSync(join(this.dir, 'log'), 'utf8').slice(-2000)}`)
+        throw new Error(`${this.name} ${state}: ${this.log.slice(-2000)}`)
       }
     }
   }

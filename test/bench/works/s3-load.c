@@ -1,10 +1,11 @@
 // A load on an S3 endpoint that costs so little itself that the server is what is measured: one thread and one kept-alive connection each,
-// plain HTTP, SigV4 with a signed payload. s3-requests.ts compiles it.
-//   cc -O2 -pthread -o s3-load s3-load.c
+// with SigV4. s3-requests.ts compiles it. With -DTLS it speaks HTTPS, and trusts the authority in SSL_CERT_FILE.
+//   cc -O2 -pthread -o s3-load s3-load.c [-DTLS -lssl -lcrypto]
 //   AWS_ACCESS_KEY_ID=K AWS_SECRET_ACCESS_KEY=S AWS_REGION=R s3-load HOST PORT BUCKET PREFIX VERB BYTES CONNECTIONS SECONDS KEYS
 // If SECONDS is 0, it visits each of the keys 0 to KEYS-1 once. Otherwise get, head and list choose keys at random for that time, and put and
 // delete end after it at the latest. The verb list fetches the 1,000 keys that follow. The verb put reads its payloads from standard input,
-// as `payloads` in s3-requests.ts describes.
+// as `payloads` in s3-requests.ts describes. The verb folders lists the top level of a bucket, which must hold KEYS folders and no object.
+// The verb range reads BYTES bytes at random offsets of the object PREFIX, which has KEYS bytes.
 // Prints {"ops":N,"seconds":S,"errors":N}, and exits with 1 if there were errors.
 #define _GNU_SOURCE
 #include <netdb.h>
@@ -21,6 +22,9 @@
 #include <sys/uio.h>
 #include <time.h>
 #include <unistd.h>
+#ifdef TLS
+#include <openssl/ssl.h>
+#endif
 
 // --- SHA-256 and HMAC ---
 
@@ -135,9 +139,9 @@ static void hmac(const void *key, size_t key_length, const char *text, uint8_t o
 static const char *bucket, *prefix, *access_key, *secret_key, *region;
 static char host_header[300];
 static struct addrinfo *address;
-static enum { PUT, GET, HEAD, LIST, DELETE, NO_VERB } verb;
-static const char *const VERBS[] = {"put", "get", "head", "list", "delete"};
-static const char *const METHODS[] = {"PUT", "GET", "HEAD", "GET", "DELETE"};
+static enum { PUT, GET, HEAD, LIST, DELETE, FOLDERS, RANGE, NO_VERB } verb;
+static const char *const VERBS[] = {"put", "get", "head", "list", "delete", "folders", "range"};
+static const char *const METHODS[] = {"PUT", "GET", "HEAD", "GET", "DELETE", "GET", "GET"};
 static char *payloads;
 static size_t payload_bytes;
 static char empty_hash[65];
@@ -146,6 +150,43 @@ static double seconds, deadline;
 static atomic_long issued, done, failed;
 
 enum { RECEIVE_BYTES = 8192, HEAD_BYTES = 4096, PAGE_BYTES = 2 << 20, PAGE_KEYS = 1000 };
+
+#ifdef TLS
+enum { RECORD_BYTES = 16384, READ_AHEAD_BYTES = 256 << 10 };
+static SSL_CTX *context;
+static _Thread_local SSL *session;
+
+static void prepare_transport(void) {
+  context = SSL_CTX_new(TLS_client_method());
+  SSL_CTX_set_default_verify_file(context);
+  SSL_CTX_set_verify(context, SSL_VERIFY_PEER, NULL);
+  SSL_CTX_set_read_ahead(context, 1);
+  SSL_CTX_set_default_read_buffer_len(context, READ_AHEAD_BYTES);
+}
+
+static int shake_hands(int fd) {
+  SSL_free(session);
+  session = SSL_new(context);
+  return SSL_set_fd(session, fd) == 1 && SSL_connect(session) == 1;
+}
+
+static ssize_t take(int fd, char *buffer, size_t bytes) {
+  (void)fd;
+  return SSL_read(session, buffer, (int)bytes);
+}
+
+static ssize_t give(int fd, struct iovec *parts, int count) {
+  (void)fd, (void)count;
+  int sent = SSL_write(session, parts->iov_base, (int)parts->iov_len);
+  return sent > 0 ? sent : -1;
+}
+
+static ssize_t skip(int fd, char *buffer, size_t bytes) { return take(fd, buffer, bytes < RECORD_BYTES ? bytes : RECORD_BYTES); }
+#else
+static void prepare_transport(void) {}
+static int shake_hands(int fd) { return fd >= 0; }
+static ssize_t take(int fd, char *buffer, size_t bytes) { return recv(fd, buffer, bytes, 0); }
+static ssize_t give(int fd, struct iovec *parts, int count) { return writev(fd, parts, count); }
 
 /** Linux drops what TCP has received with MSG_TRUNC, and copies nothing: so it needs no buffer. */
 static ssize_t skip(int fd, char *buffer, size_t bytes) {
@@ -156,6 +197,7 @@ static ssize_t skip(int fd, char *buffer, size_t bytes) {
   return recv(fd, buffer, bytes < RECEIVE_BYTES ? bytes : RECEIVE_BYTES, 0);
 #endif
 }
+#endif
 
 static double now(void) {
   struct timespec time;
@@ -168,7 +210,7 @@ static int dial(void) {
   struct timeval patience = {60, 0};
   setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
   setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience);
-  if (connect(fd, address->ai_addr, address->ai_addrlen) == 0) return fd;
+  if (connect(fd, address->ai_addr, address->ai_addrlen) == 0 && shake_hands(fd)) return fd;
   close(fd);
   return -1;
 }
@@ -197,8 +239,8 @@ static void renew(Signer *signer) {
   hmac(signer->key, 32, "aws4_request", signer->key);
 }
 
-/** @returns the length of the request's head. */
-static int sign(Signer *signer, char *head, const char *path, const char *query, const char *payload_hash) {
+/** `fields` are further lines of the head, which are not signed. @returns the length of the request's head. */
+static int sign(Signer *signer, char *head, const char *path, const char *query, const char *fields, const char *payload_hash) {
   renew(signer);
   const char *stamp = signer->stamp, *scope = signer->scope;
   char text[1024], hash[65];
@@ -212,14 +254,14 @@ static int sign(Signer *signer, char *head, const char *path, const char *query,
   to_hex(signature, hash);
   return snprintf(head, HEAD_BYTES,
                   "%s %s%s%s HTTP/1.1\r\nHost: %s\r\nContent-Length: %zu\r\nx-amz-date: %s\r\nx-amz-content-sha256: %.64s\r\n"
-                  "Authorization: AWS4-HMAC-SHA256 Credential=%s/%s, SignedHeaders=%s, Signature=%s\r\n\r\n",
+                  "Authorization: AWS4-HMAC-SHA256 Credential=%s/%s, SignedHeaders=%s, Signature=%s\r\n%s\r\n",
                   METHODS[verb], path, *query ? "?" : "", query, host_header, verb == PUT ? payload_bytes : 0, stamp, payload_hash, access_key,
-                  scope, names, hash);
+                  scope, names, hash, fields);
 }
 
 static int send_all(int fd, struct iovec *parts, int count) {
   while (count > 0) {
-    ssize_t sent = writev(fd, parts, count);
+    ssize_t sent = give(fd, parts, count);
     if (sent < 0) return -1;
     for (; count > 0 && (size_t)sent >= parts->iov_len; parts++, count--) sent -= (ssize_t)parts->iov_len;
     if (count > 0) {
@@ -238,25 +280,30 @@ static size_t join_chunks(char *body, size_t bytes) {
   return (size_t)(to - body);
 }
 
-/** Reads the rest of a listing, of which `got` bytes have arrived, and counts its keys. A `length` of 0 means that it is chunked. */
+static long occurrences(const char *text, const char *part) {
+  long found = 0;
+  for (const char *at = text; (at = strstr(at, part)); at++) found++;
+  return found;
+}
+
+/** Reads the rest of a listing, of which `got` bytes have arrived, and counts its entries. A `length` of 0 means that it is chunked. */
 static const char *receive_page(int fd, char *body, size_t got, size_t length) {
   while (length > 0 ? got < length : got < 7 || memcmp(body + got - 7, "\r\n0\r\n\r\n", 7) != 0) {
-    ssize_t some = recv(fd, body + got, PAGE_BYTES - got, 0);
+    ssize_t some = take(fd, body + got, PAGE_BYTES - got);
     if (some <= 0) return "the connection ended within a listing";
     got += (size_t)some;
   }
   body[length > 0 ? got : join_chunks(body, got)] = 0;
-  int found = 0;
-  for (const char *at = body; (at = strstr(at, "<Key>")); at++) found++;
-  return found == PAGE_KEYS ? NULL : "the page is not full";
+  if (verb == LIST) return occurrences(body, "<Key>") == PAGE_KEYS ? NULL : "the page is not full";
+  return occurrences(body, "<CommonPrefixes>") == keys && occurrences(body, "<Key>") == 0 ? NULL : "the listing has other entries";
 }
 
 /** Reads one answer to its end. @returns NULL when it was a good one, else what was wrong. */
-static const char *receive(int fd, char *buffer) {
+static const char *receive(int fd, char *buffer, long key) {
   size_t have = 0;
   char *body;
   for (buffer[0] = 0; !(body = strstr(buffer, "\r\n\r\n")); buffer[have] = 0) {
-    ssize_t got = have < RECEIVE_BYTES ? recv(fd, buffer + have, RECEIVE_BYTES - have, 0) : 0;
+    ssize_t got = have < RECEIVE_BYTES ? take(fd, buffer + have, RECEIVE_BYTES - have) : 0;
     if (got <= 0) return "the connection ended";
     have += (size_t)got;
   }
@@ -267,9 +314,11 @@ static const char *receive(int fd, char *buffer) {
   *body = 0;
   const char *field = strcasestr(buffer, "\r\ncontent-length:");
   size_t length = field ? strtoul(field + 17, NULL, 10) : 0, got = have - (size_t)(body - buffer);
+  const char *range = verb == RANGE ? strcasestr(buffer, "\r\ncontent-range: bytes ") : NULL;
+  if (verb == RANGE && (status != 206 || !range || atol(range + 23) != key)) return "the answer is not the requested range";
   *body = first;
-  if (verb == LIST) return receive_page(fd, body, got, length);
-  if ((verb == GET || verb == HEAD) && length != payload_bytes) return "the object has another length";
+  if (verb == LIST || verb == FOLDERS) return receive_page(fd, body, got, length);
+  if ((verb == GET || verb == HEAD || verb == RANGE) && length != payload_bytes) return "the object has another length";
   if (verb == HEAD) return NULL;
   while (got < length) {
     ssize_t some = skip(fd, buffer, length - got);
@@ -281,27 +330,35 @@ static const char *receive(int fd, char *buffer) {
 
 static void *work(void *seed) {
   char *buffer = malloc(RECEIVE_BYTES + PAGE_BYTES + 1), head[HEAD_BYTES];
-  unsigned random = (unsigned)(uintptr_t)seed;
+  unsigned random = (unsigned)(uintptr_t)seed + 1024u * (unsigned)getpid();
   Signer signer = {0};
   int fd = -1;
   for (;;) {
     long turn = atomic_fetch_add(&issued, 1);
     int visits_each_key = verb == PUT || verb == DELETE || seconds == 0;
     if ((visits_each_key && turn >= keys) || (seconds > 0 && now() >= deadline)) break;
-    long choices = verb != LIST ? keys : keys > PAGE_KEYS ? keys - PAGE_KEYS : 1;
+    long span = verb == LIST ? PAGE_KEYS : verb == RANGE ? (long)payload_bytes : 0;
+    long choices = keys > span ? keys - span : 1;
     long key = visits_each_key ? turn : rand_r(&random) % choices;
-    char path[200], query[300] = "";
+    char path[200], query[300] = "", fields[100] = "";
     if (verb == LIST) {
       snprintf(path, sizeof path, "/%s", bucket);
       int length = snprintf(query, sizeof query, "list-type=2&max-keys=%d&prefix=%.100s", PAGE_KEYS, prefix);
       if (key > 0) snprintf(query + length, sizeof query - (size_t)length, "&start-after=%.100s%07ld", prefix, key);
+    } else if (verb == FOLDERS) {
+      snprintf(path, sizeof path, "/%s", bucket);
+      strcpy(query, "delimiter=%2F&list-type=2");
+    } else if (verb == RANGE) {
+      snprintf(path, sizeof path, "/%s/%s", bucket, prefix);
+      snprintf(fields, sizeof fields, "Range: bytes=%ld-%ld\r\n", key, key + span - 1);
     } else {
       snprintf(path, sizeof path, "/%s/%s%07ld", bucket, prefix, key);
     }
     const char *hash = verb == PUT ? payloads + payload_bytes + keys + 64 * key : empty_hash;
-    struct iovec parts[2] = {{head, (size_t)sign(&signer, head, path, query, hash)}, {verb == PUT ? payloads + key : NULL, payload_bytes}};
+    struct iovec parts[2] = {{head, (size_t)sign(&signer, head, path, query, fields, hash)},
+                             {verb == PUT ? payloads + key : NULL, payload_bytes}};
     if (fd < 0) fd = dial();
-    const char *wrong = fd < 0 || send_all(fd, parts, verb == PUT ? 2 : 1) < 0 ? "no connection" : receive(fd, buffer);
+    const char *wrong = fd < 0 || send_all(fd, parts, verb == PUT ? 2 : 1) < 0 ? "no connection" : receive(fd, buffer, key);
     if (!wrong) {
       atomic_fetch_add(&done, 1);
       continue;
@@ -325,7 +382,7 @@ static const char *from_environment(const char *name) {
 
 int main(int count, char **argument) {
   if (count != 10) {
-    fprintf(stderr, "usage: s3-load HOST PORT BUCKET PREFIX put|get|head|list|delete BYTES CONNECTIONS SECONDS KEYS\n");
+    fprintf(stderr, "usage: s3-load HOST PORT BUCKET PREFIX put|get|head|list|delete|folders|range BYTES CONNECTIONS SECONDS KEYS\n");
     return 2;
   }
   access_key = from_environment("AWS_ACCESS_KEY_ID");
@@ -344,6 +401,7 @@ int main(int count, char **argument) {
     return 2;
   }
   signal(SIGPIPE, SIG_IGN);
+  prepare_transport();
   sha_hex("", 0, empty_hash);
   if (verb == PUT) {
     size_t bytes = payload_bytes + 65 * (size_t)keys;

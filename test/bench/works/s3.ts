@@ -2,13 +2,13 @@
 import { run } from '../../support/program.ts'
 import { metered } from '../cpu.ts'
 import { isCeph, type Server } from '../sides/side.ts'
-import { prepareLoad, type Verb } from './s3-requests.ts'
+import { type KeySet, prepareLoad, type Verb, visit } from './s3-requests.ts'
 import { type Figure, figure, LARGE_KEYS, type Work } from './work.ts'
 
 /** The keys in a page of a listing. */
 export const PAGE_KEYS = 1000
 const SIZES = {
-  '4k': { bytes: 4096, perLargeKey: undefined, reads: ['get', 'head', 'list'] },
+  '4k': { bytes: 4096, reads: ['get', 'head', 'list'] },
   '1m': { bytes: 1 << 20, perLargeKey: 6.25, reads: ['get'] },
   '8m': { bytes: 8 << 20, perLargeKey: 1, reads: ['get'] },
 } as const
@@ -20,20 +20,26 @@ async function collectGarbage(side: Server): Promise<void> {
 
 let turns = 0
 /** Each prefix sorts after the earlier ones, so that no listing passes over deleted keys. */
-const newPrefix = (): string => `t${Date.now()}-${String(turns++).padStart(4, '0')}-`
+export const newPrefix = (): string => `t${Date.now()}-${String(turns++).padStart(4, '0')}-`
+
+export const largeSet = (size: '1m' | '8m', largeKeys = LARGE_KEYS): KeySet => ({
+  prefix: newPrefix(),
+  keys: Math.round(largeKeys * SIZES[size].perLargeKey),
+  bytes: SIZES[size].bytes,
+})
 
 function s3Work(size: keyof typeof SIZES): Work<Server> {
-  const { bytes, perLargeKey, reads } = SIZES[size]
-  const isSmall = perLargeKey === undefined
+  const { bytes, reads } = SIZES[size]
+  const isSmall = size === '4k'
   const row = (step: string): string => `s3-${size}-${step}`
   const rowsOf = (verb: Verb): string[] => (isSmall && (verb === 'put' || verb === 'get') ? [row(verb), `${row(verb)}-cpu`] : [row(verb)])
   return {
     rows: [...rowsOf('put'), ...reads.flatMap(rowsOf), row(isSmall ? 'delete' : 'get-first')],
     isHeavy: !isSmall,
-    async run(side, { seconds, keys, largeKeys = LARGE_KEYS, wanted, keepSmall }) {
+    async run(side, { seconds, keys, largeKeys, wanted, keepSmall }) {
       const target = side.s3
       if (!target) return {}
-      const set = { prefix: newPrefix(), keys: isSmall ? keys : Math.round(largeKeys * perLargeKey), bytes }
+      const set = size === '4k' ? { prefix: newPrefix(), keys, bytes } : largeSet(size, largeKeys)
       const figures: Record<string, Figure> = {}
       const measure = async (verb: Verb, duration = 0, name = row(verb)): Promise<void> => {
         const { result, cost } = await metered(side.pids, await prepareLoad(target, verb, set, duration))
@@ -46,7 +52,7 @@ function s3Work(size: keyof typeof SIZES): Work<Server> {
       if (!isSmall && [row('get-first'), row('get')].some(wanted)) await measure('get', 0, row('get-first'))
       for (const verb of reads) if (rowsOf(verb).some(wanted)) await measure(verb, seconds)
       if (wanted(row('delete'))) await measure('delete')
-      else if (!(keepSmall && isSmall)) await (await prepareLoad(target, 'delete', set, 0))()
+      else if (!(keepSmall && isSmall)) await visit(target, 'delete', set)
       if (size === '8m') await collectGarbage(side)
       return figures
     },

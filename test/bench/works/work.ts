@@ -1,6 +1,6 @@
 // A measurement: a piece of work that is done on one side at a time and yields the figures of one or more rows.
 import type { Cost } from '../cpu.ts'
-import type { Server, Side } from '../sides/side.ts'
+import type { Server, Side, SideName } from '../sides/side.ts'
 
 export const LARGE_KEYS = 64
 
@@ -24,6 +24,10 @@ export interface Work<S extends Server = Side> {
   readonly isHeavy?: boolean
   /** It does not load the side's own processes, so its system calls are not counted. */
   readonly startsOwnServer?: boolean
+  /** Its rows are omitted if this program is not installed. */
+  readonly needs?: string
+  /** Selects the sides that have its rows. Default: all. */
+  readonly appliesTo?: (side: SideName) => boolean
   /** For what takes minutes. */
   readonly roundsMax?: number
   /** The figures of the `wanted` rows, and possibly of others. There are none if the work cannot be measured on that side. */
