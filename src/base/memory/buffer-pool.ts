@@ -6,6 +6,7 @@ import { type BufferMetadata, ensureMetadata, metadataOf } from './buffer-metada
 
 /** Pooling does not pay off for smaller buffers. */
 export const POOLED_BYTES_MIN = 32 << 10
+const DISCARDED_BYTES_MIN = 2 << 10
 const SPARES_MAX = 256
 let spareBytesMax = 16 << 20
 
@@ -114,6 +115,14 @@ export function markReceived({ buffer }: Uint8Array): void {
 export function releaseReceived({ buffer }: Uint8Array): void {
   const metadata = metadataOf(buffer)
   if (metadata?.owner === 'receiver') free(buffer as ArrayBuffer, metadata)
+}
+
+/**
+ * Frees a buffer that the runtime has allocated for the caller alone, such as a TLS record or a cipher's output. Such buffers would
+ * otherwise cause several full garbage collections in each second of a transfer. Small bytes, and a part of a buffer, are not affected.
+ */
+export function discardBuffer({ buffer, byteLength }: Uint8Array): void {
+  if (byteLength > DISCARDED_BYTES_MIN && byteLength === buffer.byteLength) (buffer as ArrayBuffer).transfer(0)
 }
 
 /** Leaves a buffer to the garbage collector: any later release has no effect. */

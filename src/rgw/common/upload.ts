@@ -2,12 +2,14 @@
 
 import type { ChecksumAlgorithm } from './checksum/mod.ts'
 
-/** A stream that can also put its bytes into the reader's own buffer. */
+/** A stream that can spare its reader a buffer for each chunk. */
 export interface DirectReads {
   /** Whether `readInto` is likely to return bytes now. */
   readonly hasArrived?: boolean
   /** Reads the next bytes without waiting, and keeps no reference to the buffer. @returns their number. After 0, call `next`. */
   readInto?(buffer: Uint8Array): number
+  /** Declares that the reader no longer needs any chunk that `next` has returned, so the last one's buffer can be reused. */
+  releaseChunk?(): void
 }
 
 /** The bytes of an upload, as a pull stream. The hashes have been verified when `next` reports the end. */

@@ -175,6 +175,11 @@ class CheckedBody implements Upload {
     }
   }
 
+  /** Several chunks of an encoded body share a buffer. */
+  releaseChunk(): void {
+    if (this.#queue.bytes === 0) this.#raw.releaseChunk?.()
+  }
+
   get hasArrived(): boolean {
     return this.#queue.bytes === 0 && this.#raw.hasArrived === true
   }

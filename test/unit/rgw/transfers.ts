@@ -39,13 +39,22 @@ const query = (compression: string): string =>
 
 const customerKey = Buffer.alloc(32, 7)
 const SSE_S3 = { 'x-amz-server-side-encryption': 'AES256' }
-const SSE_C = {
+export const SSE_C = {
   'x-amz-server-side-encryption-customer-algorithm': 'AES256',
   'x-amz-server-side-encryption-customer-key': customerKey.toString('base64'),
   'x-amz-server-side-encryption-customer-key-md5': hash('md5', customerKey, 'base64'),
 }
 const chunked = (data: Buffer): Buffer =>
   Buffer.concat([Buffer.from(`${data.length.toString(16)}\r\n`), data, Buffer.from('\r\n0\r\n\r\n')])
+
+type Given = NonNullable<SignedRequestArgs[2]>
+
+/** @param line the method and the path. */
+export function transferOf(fixture: Fixture, status: number, line: string, given: Given, expected?: Buffer): Transfer {
+  const [method = '', path = ''] = line.split(' ')
+  const lines = Object.entries(headersOf(fixture, method, path, given)).map(([name, value]) => `${name}: ${value}\r\n`)
+  return { head: Buffer.from(`${line} HTTP/1.1\r\n${lines.join('')}\r\n`), body: Buffer.from(given.body ?? ''), status, expected }
+}
 
 /** Stores the objects that the paths read. @param data what is uploaded and downloaded. */
 export async function prepareTransfers(
@@ -80,20 +89,15 @@ export async function prepareTransfers(
   await must('PUT', `${SWIFT}/static?multipart-manifest=put`, { anonymous: true, headers: token, body: manifest })
   await must('PUT', `${SWIFT}/dynamic`, { anonymous: true, headers: { ...token, 'x-object-manifest': `${BUCKET}/plain` } })
 
-  type Given = NonNullable<SignedRequestArgs[2]>
-  function transfer(status: number, line: string, given: Given, expected?: Buffer): Transfer {
-    const [method = '', path = ''] = line.split(' ')
-    const lines = Object.entries(headersOf(fixture, method, path, given)).map(([name, value]) => `${name}: ${value}\r\n`)
-    return { head: Buffer.from(`${line} HTTP/1.1\r\n${lines.join('')}\r\n`), body: Buffer.from(given.body ?? ''), status, expected }
-  }
   const s3 =
     (status: number, line: string, given: Given = {}, expected?: Buffer): Path =>
     (isRefused) =>
-      transfer(status, line, { ...given, secret: isRefused ? 'wrong' : undefined }, expected)
+      transferOf(fixture, status, line, { ...given, secret: isRefused ? 'wrong' : undefined }, expected)
   const swift =
     (status: number, line: string, { headers, body }: Given = {}, expected?: Buffer): Path =>
     (isRefused) =>
-      transfer(
+      transferOf(
+        fixture,
         status,
         line,
         { anonymous: true, body, headers: { ...(isRefused ? { 'x-auth-token': 'wrong' } : token), ...headers } },
@@ -105,10 +109,14 @@ export async function prepareTransfers(
     const part = (name: string): string => `--edge\r\nContent-Disposition: form-data; name="${name}"\r\n\r\n`
     const before = Object.entries(fields).map(([name, value]) => `${part(name)}${value}\r\n`)
     const body = Buffer.concat([Buffer.from(before.join('') + part('file')), data, Buffer.from(`\r\n${part('submit')}Go\r\n--edge--\r\n`)])
-    return transfer(204, `POST /${BUCKET}`, { anonymous: true, body, headers: { 'content-type': 'multipart/form-data; boundary=edge' } })
+    return transferOf(fixture, 204, `POST /${BUCKET}`, {
+      anonymous: true,
+      body,
+      headers: { 'content-type': 'multipart/form-data; boundary=edge' },
+    })
   }
   const website: Path = (isRefused) =>
-    transfer(200, `GET /${isRefused ? 'sse-s3' : ''}`, { anonymous: true, host: `${BUCKET}.s3-website.localhost` }, data)
+    transferOf(fixture, 200, `GET /${isRefused ? 'sse-s3' : ''}`, { anonymous: true, host: `${BUCKET}.s3-website.localhost` }, data)
 
   const sha256 = 'UNSIGNED-PAYLOAD'
   const streamed = { 'content-length': '', 'transfer-encoding': 'chunked' }

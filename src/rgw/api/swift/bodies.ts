@@ -14,6 +14,7 @@ export function bounded(body: RawBody, maxBytes: number): RawBody {
       if (left < 0) throw new SwiftError(413, `The request body is larger than the limit of ${maxBytes} bytes.`)
       return chunk
     },
+    releaseChunk: () => body.releaseChunk?.(),
   }
 }
 

@@ -8,15 +8,16 @@
 import type { OnReadOpts, Socket } from 'node:net'
 import { clearTimeout, setTimeout } from 'node:timers'
 import type { TLSSocket } from 'node:tls'
-import { allocateBytes, allocateRounded, markReceived, POOLED_BYTES_MIN } from '../../../base/mod.ts'
+import { allocateBytes, discardBuffer, POOLED_BYTES_MIN } from '../../../base/mod.ts'
 import type { Env, TimerHandle, Timers } from '../../../env/mod.ts'
 import { descriptorOf, readDirectly } from '../../../env/node/descriptors.ts'
 import { S3Error } from '../../common/errors.ts'
-import type { MemoryAccount } from '../../common/memory-account.ts'
+import { type MemoryAccount, MINIMUM_BYTES } from '../../common/memory-account.ts'
 import type { MemoryBudget } from '../../common/memory-budget.ts'
 import { newRequestId, type Peer } from '../request.ts'
 import { xmlDocument } from '../xml/mod.ts'
 import { Admission, type Admissions } from './admission.ts'
+import { type ChunkReceiver, chunkOf, flush, GATHERED_BYTES_MAX, gather, isGathering } from './body-gatherer.ts'
 import { type BodySource, IncomingBody } from './incoming-body.ts'
 import type { HttpLimits } from './limits.ts'
 import { KEEP_ALIVE_S, Reply } from './reply.ts'
@@ -57,7 +58,7 @@ const STREAMING_BYTES = 32 << 10
 /** All connections read into this buffer, unless an upload supplies its own. Bytes that must be kept are copied out immediately. */
 const sharedReadBuffer = Buffer.allocUnsafeSlow(64 << 10)
 
-export class HttpConnection implements RequestSink, BodySource {
+export class HttpConnection implements RequestSink, BodySource, ChunkReceiver {
   readonly timers: Timers
   readonly idleMs: number
   readonly peer: Peer
@@ -75,6 +76,7 @@ export class HttpConnection implements RequestSink, BodySource {
   #isPaused = false
   /** The last read was large, so more has probably arrived, and the socket can be read directly. */
   #isStreaming = false
+  #flushesSoon = false
 
   /** @param open returns the socket, which uses `onread` if it can, and emits `data` events otherwise. */
   constructor(host: ConnectionHost, open: (onread: OnReadOpts) => Socket, hasMoved = false) {
@@ -95,7 +97,10 @@ export class HttpConnection implements RequestSink, BodySource {
     const tlsVersion = secure ? (socket as TLSSocket).getProtocol()?.slice('TLSv'.length) : undefined
     const cipher = secure ? (socket as TLSSocket).getCipher()?.name : undefined
     this.peer = { address: socket.remoteAddress?.replace(/^::ffff:(?=\d+\.)/, ''), secure, tlsVersion, cipher }
-    socket.on('data', (bytes: Buffer) => this.#onBytes(bytes, bytes.byteLength))
+    socket.on('data', (bytes: Buffer) => {
+      this.#onBytes(bytes, bytes.byteLength)
+      discardBuffer(bytes)
+    })
     socket.on('error', () => {})
     // Like other servers, this one treats a half-closed connection as a disconnect.
     socket.on('end', () => this.#close())
@@ -178,7 +183,20 @@ export class HttpConnection implements RequestSink, BodySource {
       else this.#failed(error)
     }
     if (reader.isInHead && this.#state === 'idle') this.#awaitHead()
+    if (isGathering(this)) this.#endGathering()
     return at
+  }
+
+  /** Further TLS records may follow in this turn. A plain socket is read directly next, so its bytes cannot wait. */
+  #endGathering(): void {
+    if (!this.peer.secure) flush()
+    else if (!this.#flushesSoon) {
+      this.#flushesSoon = true
+      this.timers.soon(() => {
+        this.#flushesSoon = false
+        flush()
+      })
+    }
   }
 
   #pace(): void {
@@ -233,21 +251,23 @@ export class HttpConnection implements RequestSink, BodySource {
       if (this.#drainLeft < 0) this.cut()
       return
     }
-    let chunk: Uint8Array = bytes.subarray(from, to)
-    if (bytes === sharedReadBuffer) {
-      // A slow client's few bytes must not keep a shared buffer.
-      const isLarge = length >= POOLED_BYTES_MIN
-      const isWhole = length === this.#exchange?.head.length
-      const copy = isLarge ? allocateRounded(length) : isWhole ? allocateBytes(length) : Buffer.allocUnsafeSlow(length)
-      copy.set(chunk)
-      // An upload may release it. A form's parser may still need it after the upload.
-      if (isLarge && this.#exchange?.head.method === 'PUT') markReceived(copy)
-      chunk = copy
-    }
+    const piece = bytes.subarray(from, to)
+    if (length === this.#exchange?.head.length && length < POOLED_BYTES_MIN) {
+      const whole = allocateBytes(length)
+      whole.set(piece)
+      this.takeChunk(whole)
+    } else if (length >= POOLED_BYTES_MIN && !isGathering(this)) this.takeChunk(chunkOf(piece))
+    else gather(this, piece, this.#host.share() < GATHERED_BYTES_MAX ? MINIMUM_BYTES : GATHERED_BYTES_MAX)
+  }
+
+  takeChunk(chunk: Uint8Array): void {
+    if (this.#state !== 'serving') return
     this.#exchange?.body.push(chunk)
+    if (this.peer.secure) this.#pace()
   }
 
   end(): void {
+    if (isGathering(this)) flush()
     this.#stopReceiving()
     this.#exchange?.body.end()
     if (this.#state === 'draining') this.#finish()

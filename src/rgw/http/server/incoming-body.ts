@@ -1,5 +1,6 @@
 // A request body: the buffer between the connection that receives it and the operation that reads it.
 
+import { EMPTY_BYTES, releaseReceived } from '../../../base/mod.ts'
 import type { Timers } from '../../../env/mod.ts'
 import { ChunkList } from '../../common/chunk-list.ts'
 import { S3Error } from '../../common/errors.ts'
@@ -23,6 +24,8 @@ export class IncomingBody implements RawBody {
   readonly #waiting = new ChunkList()
   isWanted = false
   #bytes = 0
+  /** The chunk that `next` returned last. It stays charged while its reader works on it. */
+  #taken: Uint8Array = EMPTY_BYTES
   #ended = false
   #error: S3Error | undefined
   #wake: (() => void) | undefined
@@ -77,17 +80,28 @@ export class IncomingBody implements RawBody {
       this.#source.bodyWanted()
       this.isWanted = true
     }
+    this.#forgetTaken()
     for (;;) {
       const chunk = this.#waiting.shift()
       if (chunk) {
-        this.memory.release(chunk.byteLength)
         this.#source.bodyTaken()
+        this.#taken = chunk
         return chunk
       }
       if (this.#ended) return undefined
       if (this.#error) throw this.#error
       await this.#change()
     }
+  }
+
+  releaseChunk(): void {
+    const chunk = this.#taken
+    this.#forgetTaken()
+    releaseReceived(chunk)
+  }
+  #forgetTaken(): void {
+    if (this.#taken.byteLength > 0) this.memory.release(this.#taken.byteLength)
+    this.#taken = EMPTY_BYTES
   }
 
   #change(): Promise<void> {

@@ -3,6 +3,7 @@
 import { pb } from '../../../../proto/mod.ts'
 import { isChecksumValue, parseAlgorithm } from '../../common/checksum/mod.ts'
 import { S3Error } from '../../common/errors.ts'
+import type { Upload } from '../../common/upload.ts'
 import { decodeRecord, encodeRecord } from '../../storage/buckets/layout.ts'
 import { RETAIN_UNTIL_MS_MAX } from '../../storage/buckets/locks.ts'
 import { MAX_PARTS } from '../../storage/buckets/objects/multipart.ts'
@@ -44,10 +45,10 @@ function decodeReplica(bytes: Uint8Array): pb.RgwReplica {
   return replica
 }
 
-/** Reads the record at the start of a body. `data` yields the rest. @throws S3Error InvalidRequest, and any error of the body. */
-export async function readReplica(body: {
-  next(): Promise<Uint8Array | undefined>
-}): Promise<{ replica: pb.RgwReplica; data: AsyncIterable<Uint8Array> }> {
+/** Reads the record at the start of a body. `data` yields the rest, each chunk valid until the next is requested. @throws S3Error InvalidRequest, and any error of the body. */
+export async function readReplica(
+  body: Pick<Upload, 'next' | 'releaseChunk'>,
+): Promise<{ replica: pb.RgwReplica; data: AsyncIterable<Uint8Array> }> {
   let rest: Buffer = Buffer.alloc(0)
   const take = async (length: number): Promise<Buffer> => {
     const chunks: Uint8Array[] = [rest]
@@ -66,7 +67,10 @@ export async function readReplica(body: {
   const replica = decodeReplica(await take(length))
   async function* data(): AsyncGenerator<Uint8Array> {
     if (rest.byteLength > 0) yield rest
-    for (let chunk = await body.next(); chunk; chunk = await body.next()) yield chunk
+    for (let chunk = await body.next(); chunk; chunk = await body.next()) {
+      yield chunk
+      body.releaseChunk?.()
+    }
   }
   return { replica, data: data() }
 }

@@ -190,8 +190,8 @@ export class Imports {
     const tail = (): Piece => ({ number: 1, size: Math.max(0, size - writer.headSize), tag, stripeSize, pool })
     let mayBeStored = false
     try {
-      await this.#transfer(content, parts ?? [{ size, tag }], async (chunk) => {
-        await writer.write(chunk)
+      await this.#transfer(content, parts ?? [{ size, tag }], async (chunk, encrypt) => {
+        await writer.write(chunk, encrypt)
         if (intent) await gc.renew(intent)
       })
       await writer.finish()
@@ -233,7 +233,7 @@ export class Imports {
   async #transfer(
     { body, size, etag, parts, crypt, verifyEtag }: ImportedContent,
     runs: readonly { readonly size: number; readonly tag: string }[],
-    write: (chunk: Uint8Array) => Promise<void>,
+    write: StripeWriter['write'],
   ): Promise<void> {
     const wrongSize = (): S3Error => new S3Error('IncompleteBody', `The data does not have the expected size of ${size} bytes.`)
     const chunks = Symbol.asyncIterator in body ? body[Symbol.asyncIterator]() : body[Symbol.iterator]()
@@ -253,7 +253,7 @@ export class Imports {
           rest = rest.subarray(chunk.byteLength)
           left -= chunk.byteLength
           md5?.update(chunk)
-          await write(encrypt ? encrypt(chunk) : chunk)
+          await write(chunk, encrypt)
         }
         if (md5) md5s.push(md5.digest('hex'))
       }

@@ -3,11 +3,13 @@
 
 import { createCipheriv, createHmac } from 'node:crypto'
 import type { pb } from '../../../../../proto/mod.ts'
-import { markExclusive } from '../../../../base/mod.ts'
+import { allocateRounded, copyBytes, discardBuffer, markExclusive, POOLED_BYTES_MIN } from '../../../../base/mod.ts'
 import type { OpenedObject } from '../heads.ts'
 import type { Piece } from '../layout.ts'
 
 const BLOCK = 16
+/** A cipher allocates its output. The allocator reuses buffers of this size, whereas it maps new pages for each large buffer. */
+const STEP_BYTES = 64 << 10
 
 /** An object's encryption key, and the encryption record for its head. */
 export interface ObjectCrypt {
@@ -15,14 +17,26 @@ export interface ObjectCrypt {
   readonly record: pb.RgwCrypt.$Properties
 }
 
-/** Returns a function that encrypts or decrypts the data of a tag chunk by chunk, starting at `offset`. */
-export function keyStream(objectKey: Uint8Array, tag: string, offset = 0): (chunk: Uint8Array) => Uint8Array {
+/**
+ * Returns a function that encrypts or decrypts the data of a tag chunk by chunk, starting at `offset`. The result is in `into`, which may
+ * be the chunk itself, or else in a buffer that the caller may release.
+ */
+export function keyStream(objectKey: Uint8Array, tag: string, offset = 0): (chunk: Uint8Array, into?: Uint8Array) => Uint8Array {
   const key = createHmac('sha256', objectKey).update(`data ${tag}`).digest()
   const counter = Buffer.alloc(BLOCK)
   counter.writeBigUInt64BE(BigInt(Math.floor(offset / BLOCK)), 8)
   const cipher = createCipheriv('aes-256-ctr', key, counter)
   cipher.update(Buffer.alloc(offset % BLOCK))
-  return (chunk) => cipher.update(chunk)
+  return (chunk, into) => {
+    if (!into && chunk.length < POOLED_BYTES_MIN) return cipher.update(chunk)
+    const result = into ?? markExclusive(allocateRounded(chunk.length))
+    for (let at = 0; at < chunk.length; at += STEP_BYTES) {
+      const output = cipher.update(chunk.subarray(at, at + STEP_BYTES))
+      copyBytes(output, result.subarray(at))
+      discardBuffer(output)
+    }
+    return result
+  }
 }
 
 /** A range of an object's bytes that has its own key stream. */
@@ -55,7 +69,7 @@ export async function* decrypted(
       const { size, tag } = runs[run] ?? { size: Number.POSITIVE_INFINITY, tag: '' }
       decrypt ??= keyStream(objectKey, tag, at - before)
       const part = chunk.subarray(done, done + before + size - at)
-      plain.push(markExclusive(decrypt(part)))
+      plain.push(decrypt(part))
       done += part.byteLength
       at += part.byteLength
     }

@@ -5,6 +5,9 @@ import { type MemoryAccount, MINIMUM_BYTES } from '../../../common/memory-accoun
 /** An upload may always keep this much while it waits for its client. More is collected in a whole piece of the budget. */
 export const KEPT_BYTES = MINIMUM_BYTES / 2
 
+/** Writes the next bytes of an object, encrypted, to `into`. Undefined for a plain object. */
+export type Encrypt = ((chunk: Uint8Array, into: Uint8Array) => unknown) | undefined
+
 export class UploadBuffer {
   filled = 0
   readonly #memory: MemoryAccount
@@ -49,16 +52,17 @@ export class UploadBuffer {
     return bytes
   }
 
-  /** @returns the number of bytes that fitted. A small chunk that fills the buffer is kept instead of copied. */
-  append(chunk: Uint8Array): number {
+  /** @returns the number of bytes that fitted. A small plain chunk that fills the buffer is kept instead of copied. */
+  append(chunk: Uint8Array, encrypt?: Encrypt): number {
     const before = this.filled
-    if (this.#bytes.length === 0 && chunk.length === this.#maxBytes && chunk.buffer.byteLength < POOLED_BYTES_MIN) {
+    if (!encrypt && this.#bytes.length === 0 && chunk.length === this.#maxBytes && chunk.buffer.byteLength < POOLED_BYTES_MIN) {
       this.#memory.charge(chunk.length)
       this.#bytes = chunk
       this.filled = chunk.length
     } else {
       const space = this.space(chunk.length)
-      copyBytes(chunk.subarray(0, space.length), space)
+      const transfer = encrypt ?? copyBytes
+      transfer(chunk.subarray(0, space.length), space)
       this.filled += Math.min(chunk.length, space.length)
     }
     return this.filled - before

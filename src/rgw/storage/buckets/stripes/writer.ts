@@ -1,21 +1,19 @@
 // Cuts an upload into pieces for its head and its stripes. Several writes are in flight while the client is still sending. Memory use stays
 // within the window and the memory budget, regardless of the object size.
-import { copyBytes, type MaybePromise, PIECE_BYTES, releaseReceived, SLOT_BYTES } from '../../../../base/mod.ts'
+import { type MaybePromise, PIECE_BYTES, SLOT_BYTES } from '../../../../base/mod.ts'
 import { type MemoryAccount, MINIMUM_BYTES } from '../../../common/memory-account.ts'
 import type { Upload } from '../../../common/upload.ts'
 import type { StoreContext } from '../context.ts'
 import type { Destination, HeadData, StripeWriterOptions } from './destination.ts'
 import { SentPieces } from './sent-pieces.ts'
 import { StagedPieces } from './staged-pieces.ts'
-import { KEPT_BYTES, UploadBuffer } from './upload-buffer.ts'
+import { type Encrypt, KEPT_BYTES, UploadBuffer } from './upload-buffer.ts'
 
 /** For less data, the additional operation costs more than staging saves. */
 const STAGED_BYTES_MIN = SLOT_BYTES / 2
 
 /** A smaller upload does not queue behind large transfers. */
 const TURN_BYTES_MIN = MINIMUM_BYTES
-
-type Encrypt = ((chunk: Uint8Array) => Uint8Array) | undefined
 
 export class StripeWriter implements Disposable {
   size = 0
@@ -64,14 +62,9 @@ export class StripeWriter implements Disposable {
 
   /** Appends all bytes of an upload. @param progress is awaited whenever `size` has grown. */
   async receive(upload: Upload, encrypt: Encrypt, progress: () => MaybePromise<void>): Promise<void> {
-    let before: Uint8Array | undefined
     for (let chunk = await upload.next(); chunk; chunk = await upload.next()) {
-      // Several chunks of an encoded body can share a buffer. Small chunks between them are copies.
-      if (chunk.length >= KEPT_BYTES && chunk.buffer !== before?.buffer) {
-        if (before) releaseReceived(before)
-        before = chunk
-      }
-      await this.write(encrypt ? encrypt(chunk) : chunk)
+      await this.write(chunk, encrypt)
+      upload.releaseChunk?.()
       await progress()
       while (upload.hasArrived && this.size !== this.#options.expectedBytes) {
         if (!this.#buffer) await this.#memory.budget.turns.next()
@@ -80,7 +73,6 @@ export class StripeWriter implements Disposable {
         await progress()
       }
     }
-    if (before) releaseReceived(before)
   }
 
   /** Lets the upload put the bytes that have arrived straight into the buffer. @returns false if there were none. */
@@ -88,17 +80,17 @@ export class StripeWriter implements Disposable {
     const buffer = this.#open()
     const space = buffer.space(SLOT_BYTES)
     const length = upload.readInto?.(space) ?? 0
-    if (encrypt) copyBytes(encrypt(space.subarray(0, length)), space)
+    encrypt?.(space.subarray(0, length), space)
     buffer.filled += length
     this.#grown(length)
     return length > 0
   }
 
   /** Appends a chunk, which must not change afterwards. Resolves when the writer can accept more. */
-  async write(chunk: Uint8Array): Promise<void> {
+  async write(chunk: Uint8Array, encrypt?: Encrypt): Promise<void> {
     for (let at = 0; at < chunk.length; ) {
       if (!this.#buffer && (this.#options.expectedBytes ?? this.size) > TURN_BYTES_MIN) await this.#memory.budget.turns.next()
-      const length = this.#open().append(at === 0 ? chunk : chunk.subarray(at))
+      const length = this.#open().append(at === 0 ? chunk : chunk.subarray(at), encrypt)
       at += length
       this.#grown(length)
       if (this.size !== this.#options.expectedBytes) await this.#pace()
