@@ -62,8 +62,9 @@ export class KvView {
 
   /** Makes a change visible. */
   put(key: BinaryKey, value: Uint8Array | undefined): void {
-    this.runs.noteChange(key)
-    this.#pending.set(key, { key, value: value && toLongLived(value), generation: this.#generation })
+    const kept = value && toLongLived(value)
+    this.runs.noteChange(key, kept)
+    this.#pending.set(key, { key, value: kept, generation: this.#generation })
   }
 
   /** Yields the overlay's changes under a prefix. */

@@ -1,6 +1,7 @@
 // A small cache of omap entries in packed form. Each entry that comes from the KV store costs several objects, but a page from this cache
-// costs one copy. A run holds all entries of a key range, so it serves pages that begin anywhere in the range. A change removes its run.
-import { joinPairs, pairKeyAt } from '../../base/mod.ts'
+// costs one copy. A run holds all entries of a key range, so it serves pages that begin anywhere in the range.
+// A run collects a few changes, and the next read applies them. An omap that is both read and written thus stays in the cache.
+import { joinPairs, PAIR_OVERHEAD_BYTES, pairKeyAt, writePair } from '../../base/mod.ts'
 import type { PackedOmapPage } from '../types.ts'
 import { type BinaryKey, OMAP_PREFIX, OMAP_PREFIX_LENGTH, omapKeyOf } from './keys.ts'
 
@@ -13,14 +14,26 @@ export interface Run {
   /** The position of each pair, and of the end. */
   readonly starts: Uint32Array
 }
+interface Edits {
+  /** An undefined value deletes the key. */
+  readonly values: Map<BinaryKey, Uint8Array | undefined>
+  weight: number
+}
 interface CachedOmap {
   /** Sorted and disjoint. */
   readonly runs: Run[]
+  /** The changes that runs have collected. */
+  readonly outdated: Map<Run, Edits>
   readers: number
   changes: number
 }
 
 const RUN_OVERHEAD_BYTES = 1024
+const EDIT_OVERHEAD_BYTES = 128
+/** A run is removed if its changes weigh more than this, so a run that nobody reads soon stops costing writes anything. */
+const EDITS_WEIGHT_MAX = 128 << 10
+/** A larger run is removed by any change, which bounds the cost of applying one. */
+const EDITED_BYTES_MAX = 256 << 10
 const weightOf = ({ from, to, bytes, starts }: Run): number =>
   RUN_OVERHEAD_BYTES + from.length + to.length + bytes.length + starts.byteLength
 const prefixOf = (key: BinaryKey): BinaryKey => key.slice(0, OMAP_PREFIX_LENGTH)
@@ -50,6 +63,30 @@ function partOf(run: Run, from: BinaryKey, to: BinaryKey): Run {
   const starts = run.starts.subarray(countBefore(run, from), countBefore(run, to) + 1)
   const first = starts[0] as number
   return { from, to, bytes: run.bytes.slice(first, starts.at(-1)), starts: starts.map((start) => start - first) }
+}
+
+function edited(run: Run, { values, weight }: Edits): Run {
+  const bytes = new Uint8Array(run.bytes.length + weight)
+  const starts = new Uint32Array(run.starts.length + values.size)
+  let count = 0
+  let copied = 0
+  const copyUpTo = (end: number): void => {
+    const from = run.starts[copied] as number
+    const to = starts[count] as number
+    bytes.set(run.bytes.subarray(from, run.starts[end]), to)
+    while (copied < end) starts[++count] = (run.starts[++copied] as number) - from + to
+  }
+  for (const key of [...values.keys()].sort()) {
+    const name = omapKeyOf(key)
+    const value = values.get(key)
+    copyUpTo(countBefore(run, key))
+    if (copied < run.starts.length - 1 && pairKeyAt(run.bytes, run.starts[copied] as number) === name) copied++
+    if (!value) continue
+    starts[count + 1] = writePair(bytes, starts[count] as number, name, value)
+    count++
+  }
+  copyUpTo(run.starts.length - 1)
+  return { from: run.from, to: run.to, bytes: bytes.slice(0, starts[count]), starts: starts.slice(0, count + 1) }
 }
 
 /** Returns up to `max` entries of [from, lt). @returns undefined unless the runs hold them, and show whether more follow. */
@@ -86,7 +123,10 @@ export class RunCache {
 
   /** Like `pageOf`. */
   page(from: BinaryKey, lt: BinaryKey, max: number): PackedOmapPage | undefined {
-    const runs = this.#omaps.get(prefixOf(from))?.runs ?? []
+    const omap = this.#omaps.get(prefixOf(from))
+    if (!omap) return undefined
+    if (omap.outdated.size > 0) this.#update(omap)
+    const { runs } = omap
     const first = runs[firstEndingAfter(runs, from)]
     if (!first) return undefined
     this.#used.delete(first)
@@ -96,7 +136,7 @@ export class RunCache {
 
   /** Reads a run, and keeps it unless its omap has changed meanwhile. */
   async fill(prefix: BinaryKey, read: () => Promise<Run | undefined>): Promise<Run | undefined> {
-    const omap = this.#omaps.get(prefix) ?? { runs: [], readers: 0, changes: 0 }
+    const omap = this.#omaps.get(prefix) ?? { runs: [], outdated: new Map(), readers: 0, changes: 0 }
     this.#omaps.set(prefix, omap)
     const { changes } = omap
     omap.readers++
@@ -111,12 +151,35 @@ export class RunCache {
   }
 
   /** Must be called for each key of the KV store that is set or deleted, except for the keys of an omap that is no longer used. */
-  noteChange(key: BinaryKey): void {
+  noteChange(key: BinaryKey, value: Uint8Array | undefined): void {
     const omap = this.#omaps.size > 0 && key.startsWith(OMAP_PREFIX) ? this.#omaps.get(prefixOf(key)) : undefined
     if (!omap) return
     omap.changes++
     const run = omap.runs[firstEndingAfter(omap.runs, key)]
-    if (run && run.from <= key) this.#remove(run)
+    if (!run || run.from > key) return
+    const edits = omap.outdated.get(run) ?? { values: new Map(), weight: 0 }
+    const weight = EDIT_OVERHEAD_BYTES + PAIR_OVERHEAD_BYTES + key.length + (value?.length ?? 0)
+    if (edits.weight + weight > EDITS_WEIGHT_MAX || run.bytes.length > EDITED_BYTES_MAX) this.#remove(run)
+    else {
+      omap.outdated.set(run, edits)
+      // The copy retains no slab of other values.
+      edits.values.set(key, value && new Uint8Array(value))
+      edits.weight += weight
+      this.#bytes += weight
+      this.#trim()
+    }
+  }
+
+  /** A run grows by less than the weight of its changes, so the cache stays within its limit. */
+  #update({ runs, outdated }: CachedOmap): void {
+    for (const [run, edits] of outdated) {
+      const current = edited(run, edits)
+      runs[firstEndingAfter(runs, run.from)] = current
+      this.#used.delete(run)
+      this.#used.add(current)
+      this.#bytes += weightOf(current) - weightOf(run) - edits.weight
+    }
+    outdated.clear()
   }
 
   /** Adds the parts of a run that no other run holds. */
@@ -131,6 +194,9 @@ export class RunCache {
       }
       at = (runs[next] as Run).to
     }
+    this.#trim()
+  }
+  #trim(): void {
     for (const oldest of this.#used) {
       if (this.#bytes <= this.#bytesMax) break
       this.#remove(oldest)
@@ -141,7 +207,8 @@ export class RunCache {
     const omap = this.#omaps.get(prefix) as CachedOmap
     omap.runs.splice(firstEndingAfter(omap.runs, run.from), 1)
     this.#used.delete(run)
-    this.#bytes -= weightOf(run)
+    this.#bytes -= weightOf(run) + (omap.outdated.get(run)?.weight ?? 0)
+    omap.outdated.delete(run)
     this.#forgetIfEmpty(prefix, omap)
   }
   #forgetIfEmpty(prefix: BinaryKey, { runs, readers }: CachedOmap): void {

@@ -59,7 +59,7 @@ test.each([0x101, 0x195, 0xc3a9, 0x1c3, 0xe282])(
   },
 )
 
-test('pages within ranges that have been read do not read the KV store again', async () => {
+test('pages within ranges that have been read do not read the KV store again, even after some changes', async () => {
   const [prefix, keys] = [omapOf(1), Array.from({ length: 900 }, (_, i) => String(1000 + i))]
   let reads = 0
   const view = new KvView({
@@ -72,11 +72,17 @@ test('pages within ranges that have been read do not read the KV store again', a
   for (const key of keys) view.put(prefix + key, Uint8Array.of(1))
   await checkpoint(view)
   for (const from of ['1400', '1000', '1200', '1350']) {
+    view.put(`${prefix}1420`, undefined)
+    view.put(`${prefix}${from}x`, Uint8Array.of(2))
     const query = { ...wholeOf(prefix), from: prefix + from, max: 450 }
     const packed = await packedPage(view, prefix, query)
     expect(packed && { hex: hex(packed.bytes), more: packed.more }).toEqual(await plainPage(view, query))
   }
   expect(reads).toBe(2)
+  // A run that nobody reads does not collect changes for ever.
+  const { bytes } = view.runs
+  for (let i = 0; i < 2000; i++) view.put(`${prefix}1500-${i}`, Uint8Array.of(3))
+  expect(view.runs.bytes).toBeLessThan(bytes)
 })
 
 test('a key that is not UTF-8 and a damaged value are left to plain reads', async () => {
