@@ -50,8 +50,11 @@ export const OpCode = {
 } as const
 export type OpCode = (typeof OpCode)[keyof typeof OpCode]
 
-/** OsdOp.flags. With `fullTry`, a write is attempted even if the pool or a disk is full. */
-export const OpFlag = { write: 1, read: 2, fullTry: 4 } as const
+/**
+ * OsdOp.flags. With `fullTry`, a write is attempted even if the pool or a disk is full. With `uncommitted`, a read may see earlier writes
+ * before they are durable, instead of waiting for them.
+ */
+export const OpFlag = { write: 1, read: 2, fullTry: 4, uncommitted: 8 } as const
 
 /** Op.cmp: the required relation between the stored value and the operand. */
 export const CmpOp = { eq: 1, ne: 2, gt: 3, gte: 4, lt: 5, lte: 6 } as const

@@ -18,6 +18,8 @@ export interface CallOptions {
    * restarts, it may see those writes.
    */
   unordered?: boolean | undefined
+  /** @internal For a read: it may see earlier writes that are not durable yet, and that a crash may undo. It implies `unordered`. */
+  uncommitted?: boolean | undefined
   /** Flags that apply to the whole operation. */
   flags?: readonly OperationFlag[] | undefined
 }
@@ -26,7 +28,13 @@ export type WaitOptions = Pick<CallOptions, 'signal' | 'timeoutMs'>
 /** @internal */
 export const WAIT_OPTIONS: OptionTypes<WaitOptions> = { signal: 'signal', timeoutMs: 'number' }
 /** @internal */
-export const CALL_OPTIONS: OptionTypes<CallOptions> = { signal: 'signal', timeoutMs: 'number', flags: 'string[]', unordered: 'boolean' }
+export const CALL_OPTIONS: OptionTypes<CallOptions> = {
+  signal: 'signal',
+  timeoutMs: 'number',
+  flags: 'string[]',
+  unordered: 'boolean',
+  uncommitted: 'boolean',
+}
 /**
  * The LIBRADOS_OPERATION_* flags of librados. `full_try` and `full_force` both behave like `IoCtx.withFullTry`: a completely full OSD
  * accepts operations that free space with either flag. On Ceph, `full_force` also lets a write add data to a full pool. The other flags are

@@ -15,7 +15,7 @@ export interface ObjectTarget {
   /** The locator key, which is hashed instead of the name unless it is absent or empty. */
   readonly key?: string
 }
-export interface OpRequest extends Omit<CallOptions, 'flags' | 'unordered'> {
+export interface OpRequest extends Omit<CallOptions, 'flags' | 'unordered' | 'uncommitted'> {
   readonly target: ObjectTarget
   readonly snapContext: SnapContext
   readonly ops: readonly WireOp[]

@@ -113,6 +113,7 @@ export function acceptClientOp(
     steps: body.ops,
     data,
     isWrite,
+    isUncommitted: !isWrite && snap === 0 && (body.flags & OpFlag.uncommitted) !== 0,
     need: spaceNeed(body, traits, dialect),
     arrivedMs: host.env.clock.monotonic(),
     dialect,

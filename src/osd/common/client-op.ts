@@ -29,6 +29,8 @@ export interface ClientOp {
   readonly isWrite: boolean
   /** Whether this read goes ahead of the operations queued on the object, because they may be waiting for it. */
   readonly ahead?: boolean
+  /** Whether this read may see writes that are not durable yet. */
+  readonly isUncommitted?: boolean
   /** The monotonic time of arrival. */
   readonly arrivedMs: number
   /** How the operation is treated on a full disk. */

@@ -1,6 +1,6 @@
 // The table of a PG's objects in use, with the cached state and the lock of each. The lock is granted in order of arrival, to any number of
 // reads or to one write until that write is submitted. A read waits until earlier writes are durable on all members. A write waits only
-// until earlier writes are submitted, so writes are pipelined.
+// until earlier writes are submitted, so writes are pipelined. So does an uncommitted read.
 import { assert, ChurnMap } from '../../base/mod.ts'
 import { keyOf, type ObjectContext, type ObjectKey } from '../core/mod.ts'
 
@@ -8,6 +8,7 @@ interface Waiter {
   readonly exclusive: boolean
   /** Set for a read that must see the result of an earlier write. It is not admitted while the lock is lent. */
   readonly inOrder?: boolean
+  readonly isUncommitted?: boolean
   readonly run: () => void
 }
 
@@ -33,14 +34,17 @@ export class ObjectState {
 
   /** Calls `run` when the lock is granted, which is immediately if it is free. */
   acquire(exclusive: boolean, run: () => void, inOrder = false): void {
-    const waiter = { exclusive, inOrder, run }
-    if (this.#queue.length === 0 && this.#admits(exclusive, inOrder)) this.#admit(waiter)
-    else this.#queue.push(waiter)
+    this.#request({ exclusive, inOrder, run })
+  }
+  /** Acquires a read lock without waiting until the submitted writes are durable. */
+  acquireUncommitted(run: () => void): void {
+    this.#request({ exclusive: false, isUncommitted: true, run })
   }
   /** Acquires a read lock ahead of all waiters, because they may depend on this read. */
   acquireFirst(run: () => void): void {
-    if (this.#admits(false)) this.#admit({ exclusive: false, run })
-    else this.#queue.unshift({ exclusive: false, run })
+    const waiter = { exclusive: false, run }
+    if (this.#admits(waiter)) this.#admit(waiter)
+    else this.#queue.unshift(waiter)
   }
   release(exclusive: boolean): void {
     if (exclusive) this.#writer = false
@@ -70,9 +74,13 @@ export class ObjectState {
     if (this.inFlight === 0) this.#pump()
   }
 
-  #admits(exclusive: boolean, inOrder = false): boolean {
+  #request(waiter: Waiter): void {
+    if (this.#queue.length === 0 && this.#admits(waiter)) this.#admit(waiter)
+    else this.#queue.push(waiter)
+  }
+  #admits({ exclusive, inOrder, isUncommitted }: Waiter): boolean {
     if (this.#writer && (exclusive || inOrder || !this.#lent)) return false
-    return exclusive ? this.#readers === 0 : this.inFlight === 0
+    return exclusive ? this.#readers === 0 : isUncommitted === true || this.inFlight === 0
   }
   #admit(waiter: Waiter): void {
     if (waiter.exclusive) this.#writer = true
@@ -82,7 +90,7 @@ export class ObjectState {
   #pump(): void {
     while (this.#queue.length > 0) {
       const head = this.#queue[0] as Waiter
-      if (!this.#admits(head.exclusive, head.inOrder)) return
+      if (!this.#admits(head)) return
       this.#queue.shift()
       this.#admit(head)
     }

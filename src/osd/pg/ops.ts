@@ -139,7 +139,8 @@ export class PgOps {
     this.wake()
   }
 
-  #begin(op: ClientOp): void {
+  /** The shards of an erasure-coded object are consistent only when no write is in flight. */
+  #begin(op: ClientOp, isUncommitted = op.isUncommitted === true && !this.#pg.shards): void {
     const pg = this.#pg
     if (!op.ahead && pg.scrubber.holds(op)) return
     const state = pg.objects.get(op.oid)
@@ -147,21 +148,27 @@ export class PgOps {
     const run = (): void => {
       if (interval !== pg.interval) return
       if (op.dialect && !this.#all.has(op)) state.release(op.isWrite)
-      else this.#run(op, state, interval)
+      else this.#run(op, state, interval, isUncommitted)
     }
     if (op.ahead) state.acquireFirst(run)
+    else if (isUncommitted) state.acquireUncommitted(run)
     else state.acquire(op.isWrite, run, op.dialect !== undefined)
   }
   /** Runs an operation. An attempt that throws must have had no effect, because it is retried after a read repair. */
-  #run(op: ClientOp, state: ObjectState, interval: PgInterval): void {
+  #run(op: ClientOp, state: ObjectState, interval: PgInterval, isUncommitted: boolean): void {
     this.#pg.host.stopwatch.of(op)?.('started')
     const attempt = (): MaybePromise<void> => (op.isWrite ? this.#runWrite(op, state, interval) : this.#runRead(op, state, interval))
-    const failed = (error: unknown): void => this.#failed(op, state, interval, error)
+    const recover = (error: unknown): void => {
+      // A repair compares the replicas, so the read starts again behind the writes in flight.
+      if (isUncommitted && interval === this.#pg.interval) {
+        state.release(false)
+        this.#begin(op, false)
+      } else repairAndRetry(this.#pg, op, interval, error, attempt).catch((cause: unknown) => this.#failed(op, state, interval, cause))
+    }
     try {
-      const done = attempt()
-      if (done) done.catch((error) => repairAndRetry(this.#pg, op, interval, error, attempt)).catch(failed)
+      attempt()?.catch(recover)
     } catch (error) {
-      repairAndRetry(this.#pg, op, interval, error, attempt).catch(failed)
+      recover(error)
     }
   }
   #failed(op: ClientOp, state: ObjectState, interval: PgInterval, error: unknown): void {

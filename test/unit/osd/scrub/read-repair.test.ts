@@ -228,3 +228,24 @@ test('a replica that injectdataerr has made unreadable is found by a deep scrub,
   expect(bytes(await cluster.world.run(io.read('b')))).toBe('another')
   await allWhole(cluster)
 })
+
+test('an uncommitted read passes a write in flight, but waits for it before a repair', async () => {
+  const cluster = await cleanCluster()
+  const { io } = await fill(cluster)
+  const [primary = 0, replica = 0] = cluster.acting()
+  await rot(cluster, primary, 'b', 'data')
+  cluster.pause(replica)
+  const writing = io.omapSet('b', [['new', 'v']])
+  const answers: string[] = []
+  const options = { uncommitted: true }
+  const reads = [
+    io.operateRead('b', (op) => op.omapGetByKeys(['new']), options).then(([found]) => answers.push(...found.keys())),
+    io.operateRead('b', (op) => op.read(), options).then(([data]) => answers.push(bytes(data))),
+  ]
+  await cluster.world.run(500)
+  expect(answers).toEqual(['new'])
+  cluster.resume(replica)
+  await cluster.world.run(Promise.all([writing, ...reads]), 60_000)
+  expect(answers).toEqual(['new', 'another'])
+  await allWhole(cluster)
+})
