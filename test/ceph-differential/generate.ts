@@ -110,7 +110,7 @@ function stepTables(random: SimRandom, objects: number, current: () => { object:
         ['numops', 'absent'],
       ]),
   }
-  const reads: Omit<Arguments<ReadOp<[]>>, 'leaseOrRead'> = {
+  const reads: Omit<Arguments<ReadOp<[]>>, 'leaseOrRead' | 'omapGetGroups'> = {
     ...guards,
     stat: () => [],
     read: () => [offset(), maybe(length())],

@@ -336,6 +336,26 @@ export class Reader implements ReadOp<readonly unknown[]> {
     const { entries, more } = this.results.pop() as OmapPage
     return this.#push({ bytes: packPairs(entries), more })
   }
+  omapGetGroups(range: OmapRange, delimiter: string) {
+    const entries: OmapPage['entries'] = []
+    const max = Math.min(range.max || 1000, 1000)
+    let group: string | undefined
+    for (let { after } = range, more = true; more; ) {
+      this.omapGet({ ...range, after, max: 0 })
+      const page = this.results.pop() as OmapPage
+      for (const entry of page.entries) {
+        const [key] = entry
+        if (group !== undefined && key.startsWith(group) && !this.#pool.hasCephRules && this.#pool.omitsKey()) continue
+        if (entries.length === max) return this.#push({ bytes: packPairs(entries), more: true })
+        const at = key.indexOf(delimiter, range.prefix?.length)
+        group = at < 0 ? undefined : key.slice(0, at + delimiter.length)
+        entries.push(entry)
+      }
+      after = page.entries.at(-1)?.[0]
+      more = page.more
+    }
+    return this.#push({ bytes: packPairs(entries), more: false })
+  }
   omapGetKeys(range: OmapRange = {}) {
     this.omapGet(range)
     const { entries, more } = this.results.pop() as OmapPage

@@ -72,6 +72,8 @@ export class MemoryPool {
   readonly removedSnaps = new Set<number>()
   /** Whether guards and classes behave as on Ceph, where they differ from Sepiola's own protocol. */
   hasCephRules = false
+  /** Decides whether `omapGetGroups` omits a key that it may omit. */
+  omitsKey = (): boolean => true
   lastSnap = 0
   version = 0
   readonly id: number

@@ -66,6 +66,11 @@ export interface ReadOp<R extends readonly unknown[]> extends Guards<ReadOp<R>> 
   omapGet(range?: OmapRange): ReadOp<[...R, OmapPage]>
   /** Like `omapGet`, but returns the entries in one buffer, which is several times cheaper for a large page. */
   omapGetPacked(range?: OmapRange): ReadOp<[...R, PackedOmapPage]>
+  /**
+   * @internal Like `omapGetPacked`, but the OSD may omit keys that match an earlier key of the page up to the first delimiter after the
+   * prefix. Ceph and earlier releases omit none. `more` may be set although only such keys follow.
+   */
+  omapGetGroups(range: OmapRange, delimiter: string): ReadOp<[...R, PackedOmapPage]>
   /** Reads omap keys without their values. */
   omapGetKeys(range?: OmapRange): ReadOp<[...R, OmapKeys]>
   /** Reads the given omap keys. Keys that do not exist are omitted. */

@@ -305,6 +305,10 @@ export class ReadSteps<R extends readonly unknown[] = []> extends Steps implemen
   omapGetPacked(options: OmapRange = {}): ReadSteps<[...R, PackedOmapPage]> {
     return this.#yielding({ ...pageStep(OpCode.omapGet, options), packed: true }, decodePackedPage)
   }
+  /** @internal */
+  omapGetGroups(options: OmapRange, delimiter: string): ReadSteps<[...R, PackedOmapPage]> {
+    return this.#yielding({ ...pageStep(OpCode.omapGet, options), packed: true, delimiter }, decodePackedPage)
+  }
   omapGetKeys(options: OmapRange = {}): ReadSteps<[...R, OmapKeys]> {
     const decode = ({ pairs, more }: WireResult): OmapKeys => ({ keys: pairs.map(({ key }) => key ?? ''), more })
     return this.#yielding(pageStep(OpCode.omapGetKeys, options), decode)

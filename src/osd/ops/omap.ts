@@ -1,8 +1,9 @@
 // Steps on an object's omap, which is a header and key-value pairs in byte order.
 import { OpCode, type pb } from '../../../proto/mod.ts'
-import { compareUtf8, EMPTY_BYTES, nameStartsWith } from '../../base/mod.ts'
-import { MAX_OMAP_VALUE_BYTES, type OmapRange } from '../../store/mod.ts'
+import { compareUtf8, EMPTY_BYTES, nameStartsWith, packPairs } from '../../base/mod.ts'
+import { MAX_OMAP_VALUE_BYTES, type OmapRange, type PackedOmapPage } from '../../store/mod.ts'
 import { checkAreNames, checkOmapKey } from './names.ts'
+import { firstOfGroups } from './omap-groups.ts'
 import { type OpContext, type StepTable, valueResult } from './op-context.ts'
 import { fail, type StepResult } from './result.ts'
 
@@ -47,14 +48,29 @@ async function get(run: OpContext, after: string | undefined, prefix: string, ma
   run.mustExist()
   return valueResult({ ...(await omapPage(run, after, prefix, max)) })
 }
+async function storedPacked(run: OpContext, range: OmapRange): Promise<PackedOmapPage | undefined> {
+  const page = isUnchanged(run) ? await run.store.omapPacked?.(run.cid, run.oid, range) : undefined
+  return page && page.bytes.length <= PAGE_BYTES_MAX ? page : undefined
+}
+const packedResult = ({ bytes, more }: PackedOmapPage): StepResult => ({ result: { rval: 0, dataLen: bytes.length, more }, data: [bytes] })
+
 /** Returns the entries as data if the store can pack them, and as pairs otherwise. */
 async function getPacked(run: OpContext, after: string | undefined, prefix: string, max: number): Promise<StepResult> {
   run.mustExist()
-  const range = rangeOf(after, prefix, limitOf(max, PAGE_MAX))
-  const page = isUnchanged(run) ? await run.store.omapPacked?.(run.cid, run.oid, range) : undefined
-  return page && page.bytes.length <= PAGE_BYTES_MAX
-    ? { result: { rval: 0, dataLen: page.bytes.length, more: page.more }, data: [page.bytes] }
-    : get(run, after, prefix, max)
+  const page = await storedPacked(run, rangeOf(after, prefix, limitOf(max, PAGE_MAX)))
+  return page ? packedResult(page) : get(run, after, prefix, max)
+}
+/** Like `getPacked`, but returns only the first key of each group. */
+async function getGroups(run: OpContext, after: string | undefined, prefix: string, max: number, delimiter: string): Promise<StepResult> {
+  run.mustExist()
+  checkAreNames([prefix, delimiter])
+  const read = async (from: string | undefined, size: number): Promise<PackedOmapPage> => {
+    const packed = await storedPacked(run, rangeOf(from, prefix, size))
+    if (packed) return packed
+    const { pairs, more } = await omapPage(run, from, prefix, size)
+    return { bytes: packPairs(pairs.map(({ key, value }) => [key ?? '', value ?? EMPTY_BYTES])), more }
+  }
+  return packedResult(await firstOfGroups({ after, prefix, delimiter, max: limitOf(max, PAGE_MAX), bytesMax: PAGE_BYTES_MAX }, run, read))
 }
 async function getKeys(run: OpContext, after: string | undefined, prefix: string, max: number): Promise<StepResult> {
   run.mustExist()
@@ -135,7 +151,10 @@ function rmRange(run: OpContext, gte: string, lt: string): StepResult {
 }
 
 export const omapSteps: StepTable = {
-  [OpCode.omapGet]: (run, op) => (op.packed ? getPacked : get)(run, op.after ?? undefined, op.prefix ?? '', op.max ?? 0),
+  [OpCode.omapGet]: (run, op) =>
+    op.packed && op.delimiter
+      ? getGroups(run, op.after ?? undefined, op.prefix ?? '', op.max ?? 0, op.delimiter)
+      : (op.packed ? getPacked : get)(run, op.after ?? undefined, op.prefix ?? '', op.max ?? 0),
   [OpCode.omapGetKeys]: (run, op) => getKeys(run, op.after ?? undefined, op.prefix ?? '', op.max ?? 0),
   [OpCode.omapGetByKeys]: (run, op) => getByKeys(run, op.keys ?? []),
   [OpCode.omapGetHeader]: getHeader,

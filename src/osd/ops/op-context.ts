@@ -116,6 +116,7 @@ export class OpContext {
   omapRanges: { gte: string; lt: string }[] = []
   header: Uint8Array | undefined
   #omapKeysNamed = 0
+  groupWork = 0
 
   constructor(store: ObjectReader, cid: string, oid: ObjectKey, context: ObjectContext, limits: OpLimits, origin: OpOrigin) {
     this.store = store

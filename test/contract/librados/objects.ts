@@ -1,6 +1,6 @@
 // The contract of data, xattrs, omaps, compound operations and listings.
 import { expect, test } from 'vitest'
-import { crc32c, packPairs, utf8, xxh32, xxh64 } from '../../../src/base/mod.ts'
+import { crc32c, packPairs, unpackPairs, utf8, xxh32, xxh64 } from '../../../src/base/mod.ts'
 import { SimRandom } from '../../../src/env/sim/random.ts'
 import { exportObjects, importObjects, type ListedObject, striped } from '../../../src/librados/mod.ts'
 import { codeOf, type Scene, textOf, textPairs } from './scene.ts'
@@ -111,6 +111,9 @@ export function objectContract(scene: Scene): void {
       const [{ entries, more }, packed] = await io.operateRead('a', (op) => op.omapGet(range).omapGetPacked(range))
       expect([Buffer.from(packed.bytes).equals(packPairs(entries)), packed.more]).toEqual([true, more])
     }
+    // Only Sepiola's own protocol omits the other keys of the group 'k24'.
+    const [groups] = await io.operateRead('a', (op) => op.omapGetGroups({ after: 'k2398', prefix: 'k2' }, '4'))
+    expect([['k2399', 'k2400'], keys.slice(2399)]).toContainEqual(unpackPairs(groups.bytes).map(([key]) => key))
     expect(textPairs(await io.omapGetByKeys('a', ['é', 'absent', 'a']))).toEqual(['a=v', 'é=v'])
   })
 

@@ -65,10 +65,19 @@ export class S3Ledger {
     const shown = etag === undefined ? 'is not listed' : `is listed as write ${Number.parseInt(etag, 16)}`
     this.#check(key, begun, etag === undefined ? undefined : (write) => etagOf(write) === etag, shown)
   }
-  #check(key: string, begun: number, isFound: ((write: Write) => boolean) | undefined, shown: string): void {
+  /** Checks whether a listing that began at `begun` may show, or omit, the folder of these keys. */
+  checkFolder(keys: readonly string[], begun: number, isListed: boolean): void {
+    if (!isListed) for (const key of keys) this.checkListed(key, begun, undefined)
+    else if (!keys.some((key) => this.#possible(key, begun).possible.some(({ size }) => size !== undefined)))
+      throw new Error(`the folder of ${keys[0]} is listed, but none of its keys can exist`)
+  }
+  #possible(key: string, begun: number): { floor: number; possible: Write[] } {
     const writes = this.#writes.get(key) ?? []
     const floor = Math.max(0, ...writes.filter(({ ended }) => ended < begun).map((write) => write.begun))
-    const possible = writes.filter(({ ended }) => ended > floor)
+    return { floor, possible: writes.filter(({ ended }) => ended > floor) }
+  }
+  #check(key: string, begun: number, isFound: ((write: Write) => boolean) | undefined, shown: string): void {
+    const { floor, possible } = this.#possible(key, begun)
     const found = isFound && possible.find((write) => write.size !== undefined && isFound(write))
     if (found) this.end(found)
     else if (isFound || (floor > 0 && !possible.some(({ size = 0 }) => size < EXPIRING_BYTES)))

@@ -30,9 +30,23 @@ export async function checkListing(store: Store, ledger: S3Ledger, prefix = '', 
   return etags
 }
 
+/** Lists the top level by folders, and checks each key and folder. */
+async function checkFolders(store: Store, ledger: S3Ledger): Promise<void> {
+  const bucket = await store.buckets.get(LISTED)
+  const begun = ledger.tick()
+  const page = await listObjects(store.context, store.index, bucket, { prefix: '', delimiter: '/', after: '', max: 1000 })
+  const byFolder = Map.groupBy(LISTED_KEYS, (key) => key.slice(0, key.indexOf('/') + 1))
+  for (const [folder, keys] of byFolder) {
+    if (folder !== '') ledger.checkFolder(keys, begun, page.commonPrefixes.includes(folder))
+    else for (const key of keys) ledger.checkListed(key, begun, page.entries.find((listed) => listed.key === key)?.entry.etag)
+  }
+  ledger.count('folderListings')
+}
+
 export async function listedRequest(store: Store, ledger: S3Ledger, random: SimRandom): Promise<void> {
   const bucket = await store.buckets.get(LISTED)
   if (random.chance(0.3)) return void (await checkListing(store, ledger, random.pick(FOLDERS), random.pick([5, 1000])))
+  if (random.chance(0.25)) return checkFolders(store, ledger)
   const removes = random.pick([0.1, 0.1, 0.9])
   const one = async (key: string): Promise<void> => {
     if (random.chance(0.3)) return ledger.checkRead(key, ledger.tick(), await readData(store, bucket, key))

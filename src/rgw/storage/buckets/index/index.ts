@@ -256,6 +256,11 @@ export class BucketIndex {
     return this.#of(bucket).shards.upkeep.tidy()
   }
 
+  /** Returns about how many of a bucket's completions are queued in this gateway. */
+  backlog({ id }: Bucket): number {
+    return Math.max(this.#unindexed.get(id), this.#open.get(id)?.entries.waiting ?? 0)
+  }
+
   /** Resolves once a bucket's queued completions are in the index, so that a listing has few heads to read. */
   async catchUp({ id }: Bucket): Promise<void> {
     await Promise.all([this.#unindexed.get(id) > 0 && this.#flushOthers(id, false), this.#flush(id, false)])

@@ -1,9 +1,11 @@
 // Bucket listings. A listing merges the index with the keys that have pending entries, which it resolves by reading their heads. It
 // applies prefix, delimiter and marker as S3 defines them. Keys are sorted by their UTF-8 bytes.
+// With a delimiter, an OSD may return only the first key of each folder. Ceph and earlier releases return every key, and the listing then
+// seeks past each folder with a read of its own.
 // Pending entries are read as a packed page, which the OSD caches. A plain read would skip every removed entry until LevelDB compacts it.
 
 import { pb } from '../../../../../proto/mod.ts'
-import { compareUtf8, unpackPairs } from '../../../../base/mod.ts'
+import { compareUtf8, forEachLimit, unpackPairs } from '../../../../base/mod.ts'
 import { isCode } from '../../../common/errors.ts'
 import { logFailedRepair, type StoreContext } from '../context.ts'
 import { type Bucket, type DirEntry, decodeRecord, encodeRecord, pendingName, SESSION_PREFIX, splitTagged } from '../layout.ts'
@@ -12,7 +14,7 @@ import { decodePending } from './pending.ts'
 import { decodeSession, needsRecovery } from './sessions.ts'
 import { Directory } from './shards/directory.ts'
 import { IndexItem } from './shards/item.ts'
-import { readPage } from './shards/read.ts'
+import { readAll, readPage } from './shards/read.ts'
 
 export interface ListQuery {
   readonly prefix: string
@@ -38,11 +40,15 @@ export interface RecordListing extends ListedPage {
 }
 
 const HEADS_AT_A_TIME = 32
+/** The number of queued index changes that a listing of folders leaves in their queue. */
+const BACKLOG_MAX = 128
 const PAGE_MAX = 1000
 const LAST_CHARACTER = '\u{10ffff}'
 
 /** The size of a read that seeks past a common prefix. */
 const SEEK_SIZE = 4
+/** The size of a read that looks in a folder for a key that is not pending. */
+const PROBE_SIZE = 64
 
 /** Returns some records after a key, in order, and the position after which more may follow. */
 type Source = (after: string, max: number) => Promise<{ items: IndexItem[]; next: string | undefined }>
@@ -56,6 +62,8 @@ class Cursor {
   #skipped: string | undefined
   /** The number of skipped keys at the end of the page. */
   #passed = 0
+  /** Whether the source has returned several keys of one folder, so that a read yields fewer results than keys. */
+  #hasRepeats = false
   #size: number
 
   constructor(after: string, size: number, load: Source) {
@@ -77,6 +85,7 @@ class Cursor {
     this.#skipped = prefix
     const from = this.#at
     while (this.item?.key.startsWith(prefix)) this.#at++
+    if (this.#at - from > 1) this.#hasRepeats = true
     if (!this.needsLoad) return
     this.#passed = this.#at - from
     const past = prefix + LAST_CHARACTER
@@ -86,12 +95,9 @@ class Cursor {
   async load(wanted: number): Promise<void> {
     while (this.needsLoad) {
       // While one common prefix fills a whole read, the reads stay small. They grow when they hold several prefixes or keys.
-      const isSeeking = this.#passed > 0 && this.#passed >= Math.min(this.#items.length, 16 * SEEK_SIZE)
+      const isSeeking = this.#passed > 1 && this.#passed >= Math.min(this.#items.length, 16 * SEEK_SIZE)
       if (isSeeking) this.#size = SEEK_SIZE
-      const { items, next } = await this.#load(
-        this.#next as string,
-        this.#skipped === undefined ? Math.min(this.#size, wanted) : this.#size,
-      )
+      const { items, next } = await this.#load(this.#next as string, this.#hasRepeats ? this.#size : Math.min(this.#size, wanted))
       this.#size = Math.min(PAGE_MAX, 4 * this.#size)
       this.#items = items
       this.#at = 0
@@ -109,20 +115,32 @@ export function folderOf({ prefix, delimiter }: Pick<ListQuery, 'prefix' | 'deli
   return at < 0 ? undefined : key.slice(0, at + delimiter.length)
 }
 
+interface Sources {
+  readonly index: readonly Source[]
+  /** With a delimiter, it is read after the index, whose folders save it work. */
+  readonly heads?: Source | undefined
+  readonly nameOf?: (key: string) => string
+}
+
 /** Merges the sources into one page. */
-async function page(query: ListQuery, sources: readonly Source[], nameOf: (key: string) => string = (key) => key): Promise<RecordListing> {
+async function page({ pools }: StoreContext, query: ListQuery, { index, heads, nameOf = (key) => key }: Sources): Promise<RecordListing> {
   const { prefix, max } = query
   const items: IndexItem[] = []
   const commonPrefixes: string[] = []
   let last = ''
   if (max === 0) return { items, commonPrefixes, truncated: false, last }
   const groupOf = (key: string): string | undefined => folderOf(query, nameOf(key))
-  const cursors = sources.map((source) => new Cursor(query.after, query.delimiter === '' ? PAGE_MAX : 16 * SEEK_SIZE, source))
+  const size = query.delimiter !== '' && pools.monitors.protocol === 'ceph' ? 16 * SEEK_SIZE : PAGE_MAX
+  const cursors = [...index, ...(heads ? [heads] : [])].map((source) => new Cursor(query.after, size, source))
+  const together = query.delimiter === '' ? cursors : cursors.slice(0, index.length)
   const shown = query.after.startsWith(prefix) ? groupOf(query.after) : undefined
   if (shown !== undefined) for (const cursor of cursors) cursor.skip(shown)
   for (;;) {
-    if (cursors.some((cursor) => cursor.needsLoad))
-      await Promise.all(cursors.map((cursor) => cursor.load(max + 1 - items.length - commonPrefixes.length)))
+    if (cursors.some((cursor) => cursor.needsLoad)) {
+      const wanted = max + 1 - items.length - commonPrefixes.length
+      await Promise.all(together.map((cursor) => cursor.load(wanted)))
+      await cursors[together.length]?.load(wanted)
+    }
     let least: Cursor | undefined
     for (const cursor of cursors) {
       const key = cursor.item?.key
@@ -178,19 +196,63 @@ async function readRecords(
   query: ListQuery,
   kinds: readonly ('k' | 'o')[],
 ): Promise<RecordListing> {
-  await index.catchUp(bucket)
   // Pending keys are read before the shards, so that a change that completes between the two reads is found in the shards.
-  const open = await openKeys(context, index, bucket, query)
+  const open = await fewOpenKeys(context, index, bucket, query)
   const directory = index.directoryOf(bucket)
-  const sources = kinds.map(
-    (kind): Source =>
-      async (after, max) => {
-        const { items, next } = await readPage(directory, { kind, prefix: query.prefix, after, max })
-        return { items: open.size === 0 ? items : items.filter(({ key }) => !open.has(key)), next }
-      },
-  )
-  if (open.size > 0) sources.push(headSource(context, index, bucket, [...open].sort(compareUtf8), kinds.includes('o')))
-  return page(query, sources)
+  const { prefix, delimiter } = query
+  const indexed = new Set<string>()
+  const sources = kinds.map((kind) => {
+    const source: Source = (after, max) => readPage(directory, { kind, prefix, delimiter, after, max })
+    return open.size === 0
+      ? source
+      : withoutOpenKeys(source, query, open, indexed, (folder) => readAll(directory, kind, folder, PROBE_SIZE))
+  })
+  const isNeeded = (key: string): boolean => !indexed.has(folderOf(query, key) ?? '')
+  const heads = open.size > 0 ? headSource(context, index, bucket, [...open].sort(compareUtf8), kinds.includes('o'), isNeeded) : undefined
+  return page(context, query, { index: sources, heads })
+}
+
+/**
+ * Like `openKeys`, but first completes this gateway's queued changes if the listing would have to read many heads. That takes two durable
+ * writes. A listing of folders can usually do without them, because it reads no head in a folder that the index shows.
+ */
+async function fewOpenKeys(context: StoreContext, index: BucketIndex, bucket: Bucket, query: ListQuery): Promise<Set<string>> {
+  if (query.delimiter !== '' && index.backlog(bucket) <= BACKLOG_MAX) {
+    const open = await openKeys(context, index, bucket, query)
+    if ([...open].filter((key) => folderOf(query, key) === undefined).length <= HEADS_AT_A_TIME / 4) return open
+  }
+  await index.catchUp(bucket)
+  return openKeys(context, index, bucket, query)
+}
+
+/**
+ * Drops the entries of pending keys, which may be outdated. Such a key may stand for others that the OSD has omitted, so it is kept if
+ * its folder has a key that is not pending.
+ * @param indexed collects the folders that have such a key.
+ */
+function withoutOpenKeys(
+  source: Source,
+  query: ListQuery,
+  open: ReadonlySet<string>,
+  indexed: Set<string>,
+  keysOf: (folder: string) => AsyncIterable<IndexItem>,
+): Source {
+  const probed = new Set<string>()
+  const probe = async (folder: string): Promise<void> => {
+    probed.add(folder)
+    for await (const { key } of keysOf(folder)) if (!open.has(key)) return void indexed.add(folder)
+  }
+  return async (after, max) => {
+    const { items, next } = await source(after, max)
+    const doubtful = new Set<string>()
+    for (const { key } of items) {
+      const folder = folderOf(query, key)
+      if (folder !== undefined) (open.has(key) ? doubtful : indexed).add(folder)
+    }
+    const unknown = [...doubtful].filter((folder) => !indexed.has(folder) && !probed.has(folder))
+    await forEachLimit(unknown, HEADS_AT_A_TIME, probe)
+    return { items: items.filter(({ key }) => !open.has(key) || indexed.has(folderOf(query, key) ?? '')), next }
+  }
 }
 
 /**
@@ -207,10 +269,14 @@ export async function openKeys(
   const open = new Set<string>()
   try {
     // An OSD caches packed pages. Any other read would step over every removed entry that its store has not compacted yet.
-    const [pending, sessions] = await context.pools.index.operateRead(pendingName(bucket.id), (op) =>
-      op
-        .omapGetPacked({ prefix: `p${prefix}`, after: `p${after}`, max: PAGE_MAX })
-        .omapGetPacked({ prefix: SESSION_PREFIX, max: PAGE_MAX }),
+    const [pending, sessions] = await context.pools.index.operateRead(
+      pendingName(bucket.id),
+      (op) =>
+        op
+          .omapGetPacked({ prefix: `p${prefix}`, after: `p${after}`, max: PAGE_MAX })
+          .omapGetPacked({ prefix: SESSION_PREFIX, max: PAGE_MAX }),
+      // An entry is removed only after the index has its change, so a write in flight can hide nothing.
+      { uncommitted: true },
     )
     const abandoned = unpackPairs(sessions.bytes)
       .map(decodeSession)
@@ -233,7 +299,14 @@ export async function openKeys(
 }
 
 /** Resolves sorted keys from their heads, as far as the listing needs them. */
-function headSource(context: StoreContext, index: BucketIndex, bucket: Bucket, keys: readonly string[], markers: boolean): Source {
+function headSource(
+  context: StoreContext,
+  index: BucketIndex,
+  bucket: Bucket,
+  keys: readonly string[],
+  markers: boolean,
+  isNeeded: (key: string) => boolean,
+): Source {
   const resolve = async (key: string): Promise<IndexItem[]> => {
     const { entry, head } = (await readEntry(context, bucket, key)) ?? {}
     if (head) await index.confirm(bucket, key, head)
@@ -242,8 +315,10 @@ function headSource(context: StoreContext, index: BucketIndex, bucket: Bucket, k
   let at = 0
   return async (after, max) => {
     while (at < keys.length && compareUtf8(keys[at] as string, after) <= 0) at++
-    const some = keys.slice(at, at + Math.min(max, HEADS_AT_A_TIME))
-    return { items: (await Promise.all(some.map(resolve))).flat(), next: at + some.length < keys.length ? some.at(-1) : undefined }
+    const some: string[] = []
+    for (; at < keys.length && some.length < Math.min(max, HEADS_AT_A_TIME); at++)
+      if (isNeeded(keys[at] as string)) some.push(keys[at] as string)
+    return { items: (await Promise.all(some.map(resolve))).flat(), next: at < keys.length ? some.at(-1) : undefined }
   }
 }
 
@@ -260,11 +335,16 @@ export async function listUploads(
   query: ListQuery,
 ): Promise<{ uploads: OpenUpload[]; commonPrefixes: readonly string[]; truncated: boolean; last: string }> {
   const directory = new Directory(context, bucket.id)
-  const { items, ...rest } = await page(
-    query,
-    [(after, max) => readPage(directory, { kind: 'm', prefix: query.prefix, after, max })],
-    (name) => splitTagged(`m${name}`).key,
-  )
+  const nameOf = (name: string): string => splitTagged(`m${name}`).key
+  let { delimiter } = query
+  const source: Source = async (after, max) => {
+    const found = await readPage(directory, { kind: 'm', prefix: query.prefix, delimiter, after, max })
+    if (delimiter === '' || found.items.every(({ key }) => folderOf(query, key) === folderOf(query, nameOf(key)))) return found
+    // The delimiter occurs in an upload ID, so the OSD may have omitted other uploads of that key.
+    delimiter = ''
+    return source(after, max)
+  }
+  const { items, ...rest } = await page(context, query, { index: [source], nameOf })
   const uploads = items.map(({ key, value }) => {
     const { key: name, tag } = splitTagged(`m${key}`)
     return { key: name, uploadId: tag, upload: decodeRecord(pb.RgwUpload, value, 'an upload') }

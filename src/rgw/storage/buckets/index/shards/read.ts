@@ -11,6 +11,8 @@ export interface IndexRange {
   readonly prefix: string
   readonly after: string
   readonly max: number
+  /** If set, a page may omit the keys that follow another key of the same folder. */
+  readonly delimiter?: string
 }
 interface ShardPage {
   readonly items: IndexItem[]
@@ -22,10 +24,12 @@ interface ShardPage {
 
 const PAGE_MAX = 1000
 
-async function readObject({ context }: Directory, shard: Shard, oid: string, { kind, prefix, after, max }: IndexRange): Promise<ShardPage> {
+async function readObject({ context }: Directory, shard: Shard, oid: string, range: IndexRange): Promise<ShardPage> {
+  const { kind, prefix, after, max, delimiter } = range
+  const keys = { prefix: kind + prefix, after: kind + after, max: Math.min(max, PAGE_MAX) }
   try {
     const [xattrs, { bytes, more }] = await context.pools.index.operateRead(oid, (op) =>
-      op.getXattrs().omapGetPacked({ prefix: kind + prefix, after: kind + after, max: Math.min(max, PAGE_MAX) }),
+      delimiter ? op.getXattrs().omapGetGroups(keys, delimiter) : op.getXattrs().omapGetPacked(keys),
     )
     const items: IndexItem[] = []
     forEachPair(bytes, (keyFrom, keyTo, from, to) => items.push(new IndexItem(decodeNameAt(bytes, keyFrom + 1, keyTo), bytes, from, to)))
