@@ -102,6 +102,8 @@ export interface IoCtx {
   readonly leasing?: 'local' | 'remote' | undefined
   /** @internal Set if the only OSD is in this process. The name is used only to route the data. */
   readonly stage?: ((oid: string) => Staging) | undefined
+  /** @internal Set if linked writes (`WriteLink`) share a round trip and a sync, as they do in a cluster with one OSD. */
+  readonly pipelinesLinks?: boolean | undefined
   readonly client: RadosClient
   readonly poolId: number
   readonly poolName: string

@@ -72,6 +72,17 @@ export interface WriteOptions {
   mtime?: Date | undefined
   /** @internal Nanoseconds to add to `mtime`, below 1,000,000. */
   mtimeNs?: number | undefined
+  /** @internal Only for a pool whose `pipelinesLinks` is set. */
+  link?: WriteLink | undefined
+}
+/**
+ * @internal Stands for one write, so that later writes can follow it. A follower takes effect only after its leader has taken effect, even
+ * across a power cut, so the caller need not wait for the leader. If the leader fails, the follower fails with ECANCELED, and its outcome
+ * is unknown if that of the leader is.
+ */
+export interface WriteLink {
+  /** The link of a write that has been submitted. */
+  readonly leader?: WriteLink | undefined
 }
 export interface WriteResult {
   /** The object's user version after the write. */

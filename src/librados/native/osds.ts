@@ -37,7 +37,7 @@ class NativeSession implements OsdSession {
   get path(): PathStatus {
     return this.#session.path ?? 'open'
   }
-  operate(request: OpRequest, hash: number, { tid, attempt, map, pg }: Envelope, traceparent: string): void {
+  operate(request: OpRequest, hash: number, { tid, attempt, map, pg, leader }: Envelope, traceparent: string): void {
     const { target, ops, data, flags, snapContext, mtimeMs = 0, mtimeNs = 0 } = request
     const { name, namespace, snap, key = '' } = target
     const { client, incarnation } = this.#requester
@@ -54,6 +54,7 @@ class NativeSession implements OsdSession {
       mtimeMs,
       mtimeNs,
       traceparent,
+      leader,
     }
     this.#session.send('OsdOp', message, data)
   }
@@ -78,6 +79,7 @@ class NativeSession implements OsdSession {
 }
 
 export class NativeOsds implements OsdPort, Dispatcher {
+  readonly hasLinks = true
   readonly #messenger: Messenger
   readonly #requester: Requester
   readonly #sessions = new WeakMap<Session, NativeSession>()

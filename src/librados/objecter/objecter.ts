@@ -2,7 +2,7 @@
 // unanswered operations with the same request ID. The PG log detects duplicates.
 //
 // Operations on one object are sent, and resent, in the order of submission. While one of them has no target OSD, the later ones wait too.
-// A write also waits for the replies to earlier reads (read-order.ts).
+// A write also waits for the replies to earlier reads (read-order.ts), and may follow another write (links.ts).
 
 import { OpFlag } from '../../../proto/mod.ts'
 import { ChurnMap, chunksLength, errno, type Options, type PgId, untilAborted } from '../../base/mod.ts'
@@ -26,6 +26,7 @@ import type { ObjectTarget, OpRequest, PgListRequest } from '../ports/requests.t
 import { type CallOptions, type RadosCounters, RadosError } from '../types.ts'
 import { describeDelay, describeRequest } from './describe-request.ts'
 import type { KeepAlive } from './keep-alive.ts'
+import { Links, leaderFailed } from './links.ts'
 import { MissingPoolError } from './missing-pool.ts'
 import { ObjectOp, type OpReply, OsdQuery, osdInstanceKey, type PendingRequest, type Placement, Placements } from './pending.ts'
 import { ReadOrder } from './read-order.ts'
@@ -93,6 +94,8 @@ export class Objecter implements OsdEvents {
   readonly #flushes = new Set<{ readonly left: Set<number>; readonly resolve: () => void }>()
 
   readonly watches: Watches
+  /** @internal */
+  readonly links = new Links()
 
   constructor(context: ObjecterContext) {
     this.#context = context
@@ -130,6 +133,7 @@ export class Objecter implements OsdEvents {
     this.#map = map
     if (hasGap) this.#mapGaps++
     this.#placements = new Placements(map, this.#context.osds, this.#mapGaps)
+    this.links.useMap(map, this.#context.osds)
     const fenced = map.isBlocklisted({ host: ANY_HOST, port: 0, nonce: this.#context.incarnation })
     this.#fenced = fenced
       ? new RadosError('ESHUTDOWN', 'the cluster has blocklisted this client; open a new connection', { retriable: false })
@@ -302,6 +306,7 @@ export class Objecter implements OsdEvents {
     op.hasTimeout = limitMs > 0
     const refusal = op.hasTimeout ? undefined : this.#stalls?.refusalOf(op)
     if (refusal) throw refusal
+    if (op instanceof ObjectOp && op.link) this.links.add(op, op.link)
     if (signal || limitMs > 0) this.#limit(op, signal, limitMs)
     op.awaited = awaited
     if (awaited) this.#context.awaited?.begin()
@@ -313,6 +318,7 @@ export class Objecter implements OsdEvents {
     if (refusal) {
       this.#releaseCall(op)
       op.reject(refusal)
+      this.#endLink(op, false)
       return
     }
     this.#opsInFlight++
@@ -339,7 +345,15 @@ export class Objecter implements OsdEvents {
   }
   #fail(op: PendingRequest, reason: unknown): void {
     op.withdraw()
-    if (this.#settle(op)) op.reject(reason)
+    if (!this.#settle(op)) return
+    op.reject(reason)
+    this.#endLink(op, false)
+  }
+  #endLink(op: PendingRequest, hasSucceeded: boolean): void {
+    if (!(op instanceof ObjectOp && op.link)) return
+    const followers = this.links.end(op, op.link, hasSucceeded)
+    if (!hasSucceeded) for (const follower of followers) this.#fail(follower, leaderFailed())
+    else if (followers.some(({ session }) => !session)) this.#placeAll()
   }
   /** Removes a finished operation. @returns false if it had already settled. */
   #settle(op: PendingRequest): boolean {
@@ -419,8 +433,8 @@ export class Objecter implements OsdEvents {
       return
     }
     const session = placement && this.#sessionAt(map, placement)
-    if (!session) {
-      this.#stall(op) // a later map with a primary, or without the pause flag, places it
+    if (!session || (op instanceof ObjectOp && !this.links.maySend(op, session))) {
+      this.#stall(op) // a later map with a primary, or without the pause flag, places it, and so does the reply to its leader
       return
     }
     if (op.attempt > 0) this.#resends++
@@ -495,6 +509,7 @@ export class Objecter implements OsdEvents {
       if (result === -errno.ESHUTDOWN && epoch > (this.#map?.epoch ?? 0)) this.#context.wantMap(this.#map?.epoch ?? 0)
       this.#stalls?.answered(op)
       if (this.#settle(op)) op.answer(reply)
+      this.#endLink(op, result >= 0)
       return
     }
     // The OSD is not the right target by its own map. If its map is newer, fetch that map. Otherwise the OSD has to catch up, so retry

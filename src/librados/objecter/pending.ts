@@ -112,6 +112,9 @@ export class ObjectOp extends PendingRequest {
   /** Later writes to the object wait for this read (read-order.ts). */
   readonly isOrderedRead: boolean
   traceparent = ''
+  /** The write that must succeed before this write takes effect, until it has succeeded (links.ts). */
+  leader: ObjectOp | undefined
+  followers: ObjectOp[] | undefined
   resolve: (reply: OpReply) => void = () => {}
 
   constructor(request: OpRequest, bytes: number, hash: number) {
@@ -122,6 +125,10 @@ export class ObjectOp extends PendingRequest {
   }
   get target(): OpRequest['target'] {
     return this.#request.target
+  }
+  /** @internal */
+  get link(): OpRequest['link'] {
+    return this.#request.link
   }
   get isNotify(): boolean {
     return this.#request.ops[0]?.code === OpCode.notify
@@ -141,7 +148,8 @@ export class ObjectOp extends PendingRequest {
     return placements.ofHash(this.#request.target.pool, this.hash)
   }
   send(session: OsdSession, envelope: Envelope): void {
-    session.operate(this.#request, this.hash, envelope, this.traceparent)
+    const leader = this.leader && { tid: this.leader.tid, pg: this.leader.placement?.pg }
+    session.operate(this.#request, this.hash, leader ? { ...envelope, leader } : envelope, this.traceparent)
   }
   /** The session may still send the data, even after the caller has seen the operation succeed elsewhere. */
   override withdraw(): void {

@@ -177,6 +177,11 @@ export class PoolIoCtx implements IoCtx {
       : undefined
   }
 
+  /** @internal */
+  get pipelinesLinks(): boolean {
+    return this.objecter.links.arePipelined
+  }
+
   withNamespace(namespace: string): this {
     return this.with({ namespace })
   }
@@ -197,7 +202,7 @@ export class PoolIoCtx implements IoCtx {
   }
 
   async operate(oid: string, build: (op: WriteOp) => unknown, options: CallOptions & WriteOptions = {}): Promise<WriteResult> {
-    checkDestructiveOptions(options, { ...CALL_OPTIONS, mtime: 'object', mtimeNs: 'number' }, 'option', STAT_FIELDS)
+    checkDestructiveOptions(options, { ...CALL_OPTIONS, mtime: 'object', mtimeNs: 'number', link: 'object' }, 'option', STAT_FIELDS)
     const steps = new WriteSteps()
     assertSynchronous(build(steps))
     const staged = steps.staged?.commit(steps.ops, (sent) => this.#submit(oid, sent, OpFlag.write, options))
@@ -268,6 +273,7 @@ export class PoolIoCtx implements IoCtx {
       timeoutMs: options.timeoutMs,
       mtimeMs: timeOf(options.mtime),
       mtimeNs: options.mtimeNs,
+      link: options.link,
     })
   }
   /** @throws RadosError if the OSD returned an error. */

@@ -15,6 +15,8 @@ export interface Envelope {
   /** The map by which the request was placed. */
   readonly map: OSDMap
   readonly pg: PgId | undefined
+  /** The unanswered write that the request follows. It was sent on the same session. */
+  readonly leader?: { readonly tid: number; readonly pg: PgId | undefined } | undefined
 }
 
 interface Reply {
@@ -79,6 +81,8 @@ export interface OsdSession {
 }
 
 export interface OsdPort {
+  /** Whether the protocol transmits `Envelope.leader`. */
+  readonly hasLinks?: boolean
   connect(osd: number, addr: MapAddr, events: OsdEvents): OsdSession
   /**
    * Describes the state of a PG that matters to this protocol, beyond its primary and its acting set. When the description changes, the

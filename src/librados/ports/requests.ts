@@ -1,7 +1,7 @@
 // The requests that the Objecter accepts and passes to an OSD session.
 import type { pb } from '../../../proto/mod.ts'
 import type { Chunks } from '../../base/mod.ts'
-import type { CallOptions, SnapContext } from '../types.ts'
+import type { CallOptions, SnapContext, WriteLink } from '../types.ts'
 
 /** A step of an operation. Its payload is the next `dataLen` bytes of the request's data. */
 export type WireOp = Partial<pb.Op> & { code: number }
@@ -26,6 +26,8 @@ export interface OpRequest extends Omit<CallOptions, 'flags' | 'unordered' | 'un
   /** For a write, the modification time to set. If it is absent or 0, the OSD uses its own clock. */
   readonly mtimeMs?: number
   readonly mtimeNs?: number | undefined
+  /** @internal */
+  readonly link?: WriteLink | undefined
   /** For a read, whether it must not see writes that are submitted after it. */
   readonly isOrderedRead?: boolean
   /** Waits neither for a free slot nor for earlier reads, because other operations depend on it. */

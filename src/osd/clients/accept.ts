@@ -15,6 +15,7 @@ import type { PgHost } from '../pg/host.ts'
 import type { Pg } from '../pg/pg.ts'
 import { checkAccess } from './access.ts'
 import type { ClientGate } from './gate.ts'
+import { leaderOf } from './leader.ts'
 import type { Loans } from './loans.ts'
 import { namesUnknownSnaps, type SnapGate } from './snap-gate.ts'
 import { serveStage } from './stage.ts'
@@ -117,6 +118,7 @@ export function acceptClientOp(
     need: spaceNeed(body, traits, dialect),
     arrivedMs: host.env.clock.monotonic(),
     dialect,
+    leader: body.leader ? leaderOf(host, reqid, body.leader) : undefined,
     span,
     done,
   })

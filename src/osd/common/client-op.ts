@@ -9,6 +9,14 @@ import type { Caller } from '../ops/caller.ts'
 import type { Lender } from '../ops/op-context.ts'
 import type { Dialect } from './dialect.ts'
 
+/** The write that another write follows (clients/leader.ts). */
+export interface Leader {
+  /** Whether the leader is in this OSD's store, and no other OSD has a part in it. */
+  isOrdered(): boolean
+  /** The first call returns a promise if the leader may still be ordered. */
+  wait(): Promise<void> | undefined
+}
+
 export interface ClientOp {
   readonly session: Pick<Session, 'closed' | 'send' | 'close'>
   readonly caller: Caller
@@ -39,6 +47,8 @@ export interface ClientOp {
   readonly dialect?: Dialect | undefined
   /** @internal Set if the client may borrow blocks. */
   readonly lender?: Lender | undefined
+  /** Set if the write must not take effect before another write. */
+  readonly leader?: Leader | undefined
   /** Set if the operation is traced. */
   readonly span?: Span | undefined
   /** Called when the operation has been answered or dropped. */

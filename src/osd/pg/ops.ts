@@ -23,7 +23,17 @@ import type { ObjectState } from '../common/object-table.ts'
 import type { RunningPg } from '../common/running-pg.ts'
 import { planUnchanged, planWatchers, planWrite, type WritePlan, type WriteStamp } from '../common/write-plan.ts'
 import { type CopiedSources, type CopyingPg, copiesFrom, fetchSources } from '../copy/sources.ts'
-import { keyOf, type LogDup, type ObjectContext, type ObjectInfo, type ObjectKey, osdOf, type SnapContext } from '../core/mod.ts'
+import {
+  isSameRequest,
+  keyOf,
+  type LogDup,
+  type ObjectContext,
+  type ObjectInfo,
+  type ObjectKey,
+  osdOf,
+  type ReqId,
+  type SnapContext,
+} from '../core/mod.ts'
 import { transactionBytes } from '../disk/disk-space.ts'
 import type { PgShards } from '../ec/shards.ts'
 import { type OpOutcome, runSteps } from '../ops/mod.ts'
@@ -67,6 +77,8 @@ export class PgOps {
   /** The pending operations, in order of arrival. */
   readonly #all = new ChurnSet<ClientOp>()
   #waiting: ClientOp[] = []
+  /** The pending operations for which followers wait (clients/leader.ts). */
+  #followed: WeakMap<ClientOp, PromiseWithResolvers<void>> | undefined
   #wake: TimerHandle | undefined
   /** This PG's share of the in-flight write bytes that `DiskSpace` counts. */
   #orderedBytes = 0
@@ -81,6 +93,19 @@ export class PgOps {
   }
   get size(): number {
     return this.#all.size
+  }
+
+  /** Resolves when a write has been submitted or answered. Returns undefined if it is not pending, or is in the log already. */
+  whenDecided(reqid: ReqId): Promise<void> | undefined {
+    if (this.#pg.core.log.findRequest(reqid)) return undefined
+    for (const op of this.#all) {
+      if (!isSameRequest(op.reqid, reqid)) continue
+      const decided = this.#followed?.get(op) ?? Promise.withResolvers()
+      this.#followed ??= new WeakMap()
+      this.#followed.set(op, decided)
+      return decided.promise
+    }
+    return undefined
   }
 
   /** Called at the start of a new interval, after `stop`. */
@@ -357,8 +382,16 @@ export class PgOps {
     }
     if (changes && pg.host.disk.detachedFile !== undefined) return this.#refuse(op, state, interval, context, 'EROFS')
     const bytes = transactionBytes(outcome.changes as readonly Change[] as readonly StoreOp[])
-    const delay = pg.host.holds.delay(core.pg.pool) ?? pg.host.disk.delay(op.need, bytes, core.actingBackfill.map(osdOf), pg.host.whoami)
+    const delay =
+      op.leader?.wait() ??
+      pg.host.holds.delay(core.pg.pool) ??
+      pg.host.disk.delay(op.need, bytes, core.actingBackfill.map(osdOf), pg.host.whoami)
     if (delay) return delay.then(() => (interval === pg.interval ? this.#order(op, state, interval, context, ran, shardData) : undefined))
+    if (op.leader && !(core.actingBackfill.length === 1 && op.leader.isOrdered())) {
+      if (this.#all.delete(op)) this.#retarget(op)
+      state.release(true)
+      return
+    }
     const spaceError = pg.refusal(op.need, bytes)
     if (spaceError) {
       if (dialect?.putOffForRoom()) this.#dropFrom(op, state)
@@ -411,6 +444,7 @@ export class PgOps {
       if (isReleasedByStore) releaseReceived(op.data)
     }
     pg.writes.submit(interval, state, plan, answer, shardData, op.span?.traceparent, releaseBuffers)
+    this.#followed?.get(op)?.resolve()
     pg.watches.carryOut(op, plan.context, outcome.watchEffects, outcome.results)
     state.release(true)
   }
@@ -499,6 +533,7 @@ export class PgOps {
     created = false,
   ): void {
     if (!interval.permits('a reply to a client') || !this.#all.delete(op)) return
+    this.#followed?.get(op)?.resolve()
     // Send first, because `done` may admit an operation that completes synchronously.
     this.#send(op, rval, version, userVersion, results, created)
     op.done()
