@@ -32,7 +32,9 @@ import {
   type Watch,
   type Watcher,
   type WatchHandlers,
+  type WriteLink,
   type WriteOp,
+  type WriteOptions,
   type WriteResult,
 } from '../../src/librados/types.ts'
 import { Reader, Writer } from './memory-ops.ts'
@@ -61,6 +63,9 @@ export interface SharedCluster {
   lastNonce: number
 }
 
+/** The write of each link. It may have been applied although it has failed. */
+const linkedWrites = new WeakMap<WriteLink, { readonly result: Promise<unknown>; readonly isApplied: Promise<boolean> }>()
+
 const nonceOf = (addr: string): string => addr.slice(addr.lastIndexOf('/') + 1)
 
 export class MemoryRados implements RadosClient {
@@ -77,6 +82,8 @@ export class MemoryRados implements RadosClient {
   delay: ((notice: OpNotice) => Promise<void>) | undefined
   /** Selects the objects of which only the size is stored, not the data. */
   discard: ((pool: string, oid: string) => boolean) | undefined
+  /** Whether the pools accept linked writes, as those of a cluster with one OSD do. */
+  pipelinesLinks = false
   writes = 0
   reads = 0
 
@@ -218,12 +225,32 @@ export class MemoryIoCtx implements IoCtx {
     if (oid === '' || Buffer.byteLength(oid) > 2048) fail('EINVAL', 'object name')
     return { pool: this.#pool.name, namespace: this.namespace, oid, kind }
   }
-  operate(oid: string, build: (op: WriteOp) => unknown, options?: CallOptions & { mtime?: Date | undefined }): Promise<WriteResult> {
+  get pipelinesLinks(): boolean {
+    return this.#rados.pipelinesLinks
+  }
+  operate(oid: string, build: (op: WriteOp) => unknown, options?: CallOptions & WriteOptions): Promise<WriteResult> {
+    const link = options?.link
+    if (!link) return this.#write(oid, build, options)
+    const leader = link.leader && linkedWrites.get(link.leader)
+    const cancel = (): never => fail('ECANCELED', `the leader of ${oid} has failed`)
+    let isApplied = false
+    const write = (): Promise<WriteResult> => this.#write(oid, build, options, () => (isApplied = true))
+    const follow = async (): Promise<WriteResult> => {
+      if (!leader || !(await leader.isApplied)) return cancel()
+      return write().finally(() => leader.result.catch(cancel))
+    }
+    const result = link.leader ? follow() : write()
+    linkedWrites.set(link, { result, isApplied: Promise.allSettled([result]).then(() => isApplied) })
+    return result
+  }
+  #write(oid: string, build: (op: WriteOp) => unknown, options?: CallOptions & WriteOptions, onApplied?: () => void): Promise<WriteResult> {
     return this.#rados.perform(this.notice(oid, 'write'), options, () => {
       if (this.snap !== 0) fail('EROFS', 'a snapshot is not written to')
       const writer = new Writer(this.#pool, this.#key(oid), oid, this.#rados.discard?.(this.#pool.name, oid) ?? false)
       build(writer)
-      return writer.commit(options?.mtime?.getTime() ?? Date.now(), this.snapContext)
+      const result = writer.commit(options?.mtime?.getTime() ?? Date.now(), this.snapContext)
+      onApplied?.()
+      return result
     })
   }
   async operateRead<R extends readonly unknown[]>(oid: string, build: (op: ReadOp<[]>) => ReadOp<R>, options?: CallOptions): Promise<R> {

@@ -33,6 +33,11 @@ export class NamedLocks {
     return result
   }
 
+  /** Whether an action of this name is running. */
+  isHeld(name: string): boolean {
+    return this.#last.has(name)
+  }
+
   /** The number of names that have a running action. */
   get size(): number {
     return this.#last.size

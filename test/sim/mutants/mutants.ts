@@ -13,6 +13,7 @@ import { backupMutants } from './backup.ts'
 import { cephMutants } from './ceph.ts'
 import { cephFilesMutants } from './ceph-files.ts'
 import { intervalsMutants } from './intervals.ts'
+import { linkedWritesMutants } from './linked-writes.ts'
 import { linksMutants } from './links.ts'
 import { loansMutants } from './loans.ts'
 import { membershipMutants } from './membership.ts'
@@ -488,4 +489,5 @@ export const mutants: readonly Mutant[] = [
   ...loansMutants,
   ...intervalsMutants,
   ...linksMutants,
+  ...linkedWritesMutants,
 ]

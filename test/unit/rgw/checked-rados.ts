@@ -23,8 +23,10 @@ export function replay(steps: readonly Step[], op: WriteOp): void {
 }
 
 export class CheckedRados extends MemoryRados {
+  override pipelinesLinks = true
+
   override another(): MemoryRados {
-    return new CheckedRados(this.shared)
+    return Object.assign(new CheckedRados(this.shared), { pipelinesLinks: this.pipelinesLinks })
   }
   override async openPool(name: string, { namespace = '' }: { namespace?: string } = {}): Promise<MemoryIoCtx> {
     const pool = this.pools.get(name)

@@ -16,7 +16,7 @@ import { pb } from '../../../../proto/mod.ts'
 import { unless } from '../../../base/mod.ts'
 import { isAbsentObject } from '../../../librados/pool/holes.ts'
 import { isCode } from '../../common/errors.ts'
-import type { WriteOp } from '../../common/rados.ts'
+import { EVEN_IF_FULL, type WriteLink, type WriteOp } from '../../common/rados.ts'
 import type { StoreContext } from './context.ts'
 import { openHead } from './heads.ts'
 import { decodeRecord, encodeRecord, entryOf, headName, historyName, versionHeadName } from './layout.ts'
@@ -253,13 +253,14 @@ async function sumsAfter(
   return before && ifPossible(addSums(addSums(before, added), removed, -1))
 }
 
-/** Applies a change atomically. @returns the key's new state, or undefined if the history changed concurrently. */
+/** Applies a change atomically. @returns the key's new state, or undefined if the history changed concurrently, or if the link's leader failed. */
 export async function changeHistory(
   context: StoreContext,
   bucketId: string,
   key: string,
   now: History,
   { add, remove, replace, notes = [] }: HistoryChange,
+  link?: WriteLink,
 ): Promise<{ version: number; newest: readonly Version[]; sums: Sums | undefined; added: Version | undefined } | undefined> {
   const sums = await sumsAfter(context, bucketId, key, now, { add, remove })
   const newest = now.newest[0]
@@ -278,10 +279,13 @@ export async function changeHistory(
   }
   try {
     const hasSeveral = sums && sums.objects + sums.markers > 1
-    const { version } = await writeSealed(context, historyName(bucketId, key), hasSeveral ? sums : undefined, build)
+    const { version } = await writeSealed(context, historyName(bucketId, key), hasSeveral ? sums : undefined, build, {
+      ...EVEN_IF_FULL,
+      link,
+    })
     return { version, sums, newest: added ? [added, ...kept].sort((a, b) => (a.id < b.id ? -1 : 1)) : kept, added }
   } catch (error) {
-    if (isCode(error, 'EEXIST', 'ENOENT', 'ERANGE', 'EOVERFLOW')) return undefined
+    if (isCode(error, 'EEXIST', 'ENOENT', 'ERANGE', 'EOVERFLOW', 'ECANCELED')) return undefined
     throw error
   }
 }

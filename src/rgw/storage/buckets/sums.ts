@@ -4,7 +4,7 @@
 // other write, such as that of an earlier release, sets the current time, and thus invalidates the sums in the same operation.
 import { pb } from '../../../../proto/mod.ts'
 import { unlessMalformed } from '../../../base/mod.ts'
-import { EVEN_IF_FULL, type WriteOp } from '../../common/rados.ts'
+import { EVEN_IF_FULL, type WriteLink, type WriteOp } from '../../common/rados.ts'
 import type { StoreContext } from './context.ts'
 import { decodeRecord, encodeRecord } from './layout.ts'
 
@@ -71,7 +71,7 @@ export function writeSealed(
   oid: string,
   sums: Sums | undefined,
   build: (op: WriteOp) => unknown,
-  options: Partial<typeof EVEN_IF_FULL> = EVEN_IF_FULL,
+  options: Partial<typeof EVEN_IF_FULL> & { readonly link?: WriteLink | undefined } = EVEN_IF_FULL,
 ): Promise<{ readonly version: number }> {
   if (!sums) return pools.index.operate(oid, build, options)
   const sealedMs = 1 + (Math.floor(env.clock.now()) % SEAL_PERIOD_MS)

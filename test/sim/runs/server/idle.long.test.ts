@@ -1,15 +1,14 @@
 // A server without requests, on virtual time: it leaves its disk alone between scrubs, and few of its timers fire.
 import { expect, test } from 'vitest'
-import { SimCluster } from '../../../../cluster/simulation/sim-cluster.ts'
+import type { SimCluster } from '../../../../cluster/simulation/sim-cluster.ts'
 import type { Env } from '../../../../src/env/mod.ts'
-import { reportFailure, runScenario, step } from '../../scenario.ts'
-import { SERVER, SimServer } from './server.ts'
+import { runOnServer, SERVER, type SimServer } from './server.ts'
 
 const MINUTE_MS = 60_000
 const HOUR_MS = 60 * MINUTE_MS
 /** Short, so that the rotations after the start end soon. */
 const TICKET_MS = MINUTE_MS
-const OPTIONS = { osd_pool_default_size: 1, mon_warn_on_pool_no_redundancy: false, auth_service_ticket_ttl_ms: TICKET_MS }
+const OPTIONS = { auth_service_ticket_ttl_ms: TICKET_MS }
 /** These calls ask for what the kernel has in memory. They reveal a full disk or a removed file before a client meets it. */
 const LOOKS = ['space', 'stat', 'size', 'isDetached', 'approximateSize']
 
@@ -55,16 +54,14 @@ interface Idle {
 
 /** Runs a check on a server that has been used, and has then had time to finish its work. */
 async function onIdleServer(check: (idle: Idle) => Promise<void>): Promise<void> {
-  const cluster = new SimCluster({ seed: 1, mons: 0, osds: 0, store: 'block', commitMs: 0, rareSites: 0, options: {} })
-  const server = new SimServer(cluster, OPTIONS)
-  const meter = new Meter()
-  server.wrapEnv = meter.wrap
-  const during: Idle['during'] = async (ms) => {
-    Object.assign(meter, { timers: 0, calls: [] })
-    await cluster.world.sleep(ms)
-    return { timers: meter.timers, calls: [...new Set(meter.calls)] }
-  }
-  const run = async (): Promise<void> => {
+  const report = await runOnServer({ options: OPTIONS }, async (server, cluster) => {
+    const meter = new Meter()
+    server.wrapEnv = meter.wrap
+    const during: Idle['during'] = async (ms) => {
+      Object.assign(meter, { timers: 0, calls: [] })
+      await cluster.world.sleep(ms)
+      return { timers: meter.timers, calls: [...new Set(meter.calls)] }
+    }
     await server.create()
     // The day begins, so that no later hour of the test is on the next.
     const nowMs = (await server.inside('the time', async (_, { clock }) => clock.now())) as number
@@ -78,15 +75,8 @@ async function onIdleServer(check: (idle: Idle) => Promise<void>): Promise<void>
     cluster.world.jumpClock(SERVER, HOUR_MS)
     await cluster.world.sleep(5 * MINUTE_MS)
     await check({ server, cluster, during })
-  }
-  let isOver = false
-  const scenario = (): Promise<void> => {
-    void run()
-      .catch(reportFailure(cluster, 'the run'))
-      .finally(() => (isOver = true))
-    return step(cluster, 'the run', () => isOver, 2 * HOUR_MS)
-  }
-  expect((await runScenario(1, cluster, scenario, () => '')).report).toBe('')
+  })
+  expect(report).toBe('')
 }
 
 test('an idle server reads and writes nothing between two scrubs, and few of its timers fire', () =>

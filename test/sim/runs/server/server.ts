@@ -1,7 +1,7 @@
 // A simulated `sepiola server`: one monitor, one OSD and the gateway in one process, on one file system and with local connections.
 import { onlyReaderCheck } from '../../../../cluster/daemons/only-reader.ts'
 import { SERVER_DEFAULTS } from '../../../../cluster/daemons/start.ts'
-import type { SimCluster } from '../../../../cluster/simulation/sim-cluster.ts'
+import { SimCluster } from '../../../../cluster/simulation/sim-cluster.ts'
 import { type EntityName, fromUtf8, Options } from '../../../../src/base/mod.ts'
 import { type Env, LocalNetwork } from '../../../../src/env/mod.ts'
 import type { KillOptions } from '../../../../src/env/sim/mod.ts'
@@ -12,6 +12,7 @@ import { mkfsOsd, startOsd } from '../../../../src/osd/mod.ts'
 import { type InProcessResponse, type Rgw, startRgw } from '../../../../src/rgw/mod.ts'
 import { signedHeaders } from '../../../bench/s3-sign.ts'
 import { allowManySlots } from '../../../support/local-osds.ts'
+import { reportFailure, runScenario, step } from '../../scenario.ts'
 
 export const SERVER = 'server'
 export const BLOCK_FILE = '/data/osd.0/block'
@@ -76,7 +77,8 @@ export class SimServer {
     await mkfsOsd({ env, dataDir: '/data/osd.0', id: 0, fsid: FSID, uuid: FSID, store: 'block', logBytes: LOG_BYTES, sizeBytes: 0 })
     world.machine(SERVER).storage.settle()
     world.kill(SERVER, { powerLoss: false })
-    world.onDeath(() => {
+    world.onDeath((process) => {
+      if (process !== SERVER) return
       this.#life?.ended.resolve(undefined)
       this.#life = undefined
       void world.sleep(RESTART_MS).then(() => this.#start())
@@ -166,6 +168,26 @@ export class SimServer {
   async health(): Promise<Health> {
     return JSON.parse(await this.command({ prefix: 'health', detail: 'detail', format: 'json' })) as Health
   }
+}
+
+/**
+ * Runs a scenario on a server that it must create itself, for at most two hours of virtual time.
+ * @returns the report of its failure, or ''.
+ */
+export async function runOnServer(
+  { seed = 1, rareSites = 0, options = {} }: { seed?: number; rareSites?: number; options?: Readonly<Record<string, number>> },
+  run: (server: SimServer, cluster: SimCluster) => Promise<void>,
+): Promise<string> {
+  const cluster = new SimCluster({ seed, mons: 0, osds: 0, store: 'block', commitMs: 0, rareSites, options: {} })
+  const server = new SimServer(cluster, { osd_pool_default_size: 1, mon_warn_on_pool_no_redundancy: false, ...options })
+  let isOver = false
+  const scenario = (): Promise<void> => {
+    void run(server, cluster)
+      .catch(reportFailure(cluster, 'the run'))
+      .finally(() => (isOver = true))
+    return step(cluster, 'the run', () => isOver, 2 * 3_600_000)
+  }
+  return (await runScenario(seed, cluster, scenario, () => '')).report
 }
 
 /** Returns the text of every element with this name. */

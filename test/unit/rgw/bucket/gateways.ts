@@ -94,7 +94,7 @@ export function simulate<T>(scenario: (gateways: Gateways) => Promise<T>, gatewa
 }
 
 /** Writes an object whose ETag is its text. */
-export function putText({ store }: Gateway, bucket: Bucket, key: string, text = 'old'): Promise<StoredHead> {
+export function putText({ store }: Pick<Gateway, 'store'>, bucket: Bucket, key: string, text = 'old'): Promise<StoredHead> {
   const upload = { ...uploadOfBytes(Buffer.from(text)), digest: () => ({ md5: text, checksum: undefined }) }
   return store.objects.put(bucket, key, upload, { metadata: {}, owner: 'o' })
 }

@@ -7,7 +7,7 @@ import { pb } from '../../../../../proto/mod.ts'
 import { isInterruption, logFailure, logUnless, reportedElsewhere } from '../../../../base/mod.ts'
 import { Worker } from '../../../../env/mod.ts'
 import { isCode, S3Error } from '../../../common/errors.ts'
-import { EVEN_IF_FULL, objectExists, type WriteOp } from '../../../common/rados.ts'
+import { EVEN_IF_FULL, objectExists, type WriteLink, type WriteOp } from '../../../common/rados.ts'
 import { threadsOf } from '../../../common/threads/mod.ts'
 import { newTag, type StoreContext } from '../context.ts'
 import { type OpenedObject, openHead, tagValue } from '../heads.ts'
@@ -225,10 +225,13 @@ export class GarbageCollector {
    * Logs a version's head and pieces for removal. Call it before the history drops the version, or if the history may never have included
    * it.
    */
-  async deferVersion(owner: GcOwner & { readonly headTag: string }, pieces: readonly Piece[]): Promise<void> {
+  async deferVersion(owner: GcOwner & { readonly headTag: string }, pieces: readonly Piece[], link?: WriteLink): Promise<void> {
     const dueMs = this.#context.env.clock.now() + this.#context.limits.gcWaitMs
     const value = encodeRecord(pb.RgwGcEntry, { ...owner, pieces: [...pieces], garbage: true, version: true })
-    await this.#writer(this.#pickShard()).write((op) => op.omapSet([[entryName(dueMs, newTag(this.#context)), value]]))
+    const shard = this.#pickShard()
+    const add = (op: WriteOp): WriteOp => op.omapSet([[entryName(dueMs, newTag(this.#context)), value]])
+    // A linked write is submitted before this call returns, so that its follower can be submitted next.
+    await (link ? this.#context.pools.gc.operate(shard, add, { ...EVEN_IF_FULL, link }) : this.#writer(shard).write(add))
     this.#noteGarbage()
   }
 

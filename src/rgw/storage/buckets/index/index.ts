@@ -2,21 +2,31 @@
 //
 // 1. Prepare: a pending entry (p KEY TAG) is made durable in the bucket's pending-entries object before the change is acknowledged.
 // 2. The head is written or removed. This step commits the change. It follows step 1, except under a writer session (sessions.ts).
+//    If one OSD holds both objects, the gateway sends both writes together, and the OSD keeps their order (`follow`).
 // 3. Complete: the entry (k KEY) is written to its shard, and then the pending entry is removed. The client does not wait for this.
 //    A listing reads the head of every pending key, so it never misses an acknowledged change.
 //
 // Completions can arrive out of order, from one gateway or from several (index/shards/write.ts).
 
 import type { pb } from '../../../../../proto/mod.ts'
-import { SepiolaError } from '../../../../base/mod.ts'
+import { allEnded, SepiolaError } from '../../../../base/mod.ts'
 import { isCode, S3Error } from '../../../common/errors.ts'
-import { EVEN_IF_FULL } from '../../../common/rados.ts'
+import { EVEN_IF_FULL, type WriteLink } from '../../../common/rados.ts'
 import { type OnOthers, type Tally, threadsOf } from '../../../common/threads/mod.ts'
-import type { StoreContext } from '../context.ts'
+import { logFailedRepair, type StoreContext } from '../context.ts'
 import { abandonedKey, type Bucket, EPOCH_XATTR, epochValue, type Head, pendingName, uploadKey } from '../layout.ts'
+import { isRefusedForSpace } from '../space-pressure.ts'
 import { EntryWriter } from './entries.ts'
 import { type KeyState, readEntry } from './key-state.ts'
-import { type AheadOfEntry, type PendingEntry, PendingWriter, type Probe, pendingEntries, VERSION_KIND } from './pending.ts'
+import {
+  type AheadOfEntry,
+  type PendingEntry,
+  PendingWriter,
+  type Probe,
+  pendingEntries,
+  VERSION_KIND,
+  VersioningStartedError,
+} from './pending.ts'
 import { SessionRecovery } from './session-recovery.ts'
 import { KnownSessions, type StoredSession } from './sessions.ts'
 import { allObjects, type Directory } from './shards/directory.ts'
@@ -130,6 +140,38 @@ export class BucketIndex {
   /** Returns the fields with which a small PUT may write its head before its pending entry is durable, if a writer session allows that. */
   runAhead(bucket: Bucket, tag: string): AheadOfEntry | undefined {
     return this.#of(bucket).pendings.runAhead(tag)
+  }
+
+  /** Whether the writes of a change can `follow` its pending entry. */
+  get canFollow(): boolean {
+    return this.#context.pools.index.pipelinesLinks === true
+  }
+
+  /**
+   * Starts the writes of a change as soon as its pending entry has been sent, so that all share a round trip and a sync. Call it directly
+   * after `prepare`, and await the entry afterwards as usual.
+   * @param write must link its writes to `leader`, and must not settle before they have. They fail with ECANCELED if the entry's first write
+   * is refused, even if a second write succeeds.
+   * @returns the result of `write`, or undefined if the entry has failed.
+   * @internal
+   */
+  async follow<T>(
+    bucket: Bucket,
+    { key, tag }: Pick<PendingEntry, 'key' | 'tag'>,
+    entry: Promise<PendingEntry>,
+    write: (leader: WriteLink) => Promise<T>,
+  ): Promise<T | undefined> {
+    const writing = this.#of(bucket).pendings.whenSent(tag)?.then(write)
+    await allEnded([entry, writing])
+    try {
+      await entry
+    } catch (error) {
+      const isRefused = error instanceof VersioningStartedError || error instanceof S3Error || isRefusedForSpace(error)
+      // The entry may have been written despite the error, and then the change may have been made too.
+      if (writing && !isRefused) this.reconcile(bucket, key, tag).catch(logFailedRepair(this.#context))
+      return undefined
+    }
+    return writing
   }
 
   /** Makes sure that listings will find a head that has just been read. Returns undefined if that is known without a read. */

@@ -7,7 +7,7 @@
 
 import { pb } from '../../../../../proto/mod.ts'
 import { isCode, S3Error } from '../../../common/errors.ts'
-import { EVEN_IF_FULL } from '../../../common/rados.ts'
+import { EVEN_IF_FULL, type WriteLink } from '../../../common/rados.ts'
 import { type Tally, type Threads, threadsOf } from '../../../common/threads/mod.ts'
 import { newTag, type StoreContext } from '../context.ts'
 import {
@@ -57,6 +57,8 @@ interface QueuedPrepare {
   guard: 'unversioned' | 'versioned' | 'none'
   /** The session under which the head has run ahead. */
   session: Session | undefined
+  /** Set if the operation's writes follow the entry's write, and may thus take effect before the entry is known to be durable. */
+  onSent: ((link: WriteLink) => void) | undefined
   readonly resolve: (pending: PendingEntry) => void
   readonly reject: (error: unknown) => void
 }
@@ -172,7 +174,16 @@ export class PendingWriter {
     const pending = { key, tag, startedMs: this.#context.env.clock.now() }
     const guard = operation.kind === VERSION_KIND ? 'versioned' : 'unversioned'
     return new Promise((resolve, reject) => {
-      const queued: QueuedPrepare = { pending, operation, sequence: ++this.begun, guard, session: undefined, resolve, reject }
+      const queued: QueuedPrepare = {
+        pending,
+        operation,
+        sequence: ++this.begun,
+        guard,
+        session: undefined,
+        onSent: undefined,
+        resolve,
+        reject,
+      }
       this.#prepares.push(queued)
       if (operation.wantsSession) this.#unwritten.set(tag, queued)
       this.#pump()
@@ -186,6 +197,17 @@ export class PendingWriter {
     queued.session = session
     session.owed++
     return { session: session.tag, sequence: queued.sequence }
+  }
+
+  /** Resolves when the write of an entry has been submitted. Returns undefined if the entry is not waiting to be sent. */
+  whenSent(tag: string): Promise<WriteLink> | undefined {
+    const queued = this.#prepares.findLast(({ pending }) => pending.tag === tag)
+    return (
+      queued &&
+      new Promise((resolve) => {
+        queued.onSent = resolve
+      })
+    )
   }
 
   /** Lets no further head run ahead, and removes the session's record as soon as it owes no entry. */
@@ -312,9 +334,11 @@ export class PendingWriter {
     const ended = this.#ended.splice(0, BATCH_MAX)
     const sentMs = this.#context.env.clock.monotonic()
     const session = this.#sessionFor(prepares, sentMs)
+    const link = prepares.some(({ onSent }) => onSent) ? {} : undefined
+    if (link) for (const { onSent } of prepares) onSent?.(link)
     try {
       try {
-        await this.#write(prepares, ended, session)
+        await this.#write(prepares, ended, session, { link })
         if (session) {
           session.leaseEndMs = sentMs + this.#context.limits.writerSessionMs
           this.#known.note(session.tag, (prepares.at(-1) as QueuedPrepare).sequence)
@@ -382,7 +406,7 @@ export class PendingWriter {
     for (const one of prepares) {
       this.#refuse(one, error)
       // The entry may have been written despite the error, and its operation will not run.
-      if (!one.session) this.end(one.pending.key, one.pending.tag)
+      if (!one.session && !one.onSent) this.end(one.pending.key, one.pending.tag)
     }
     // A session that stays open costs a pass over the data pool, so its writes are repeated.
     const [owed, sessions] = [prepares.filter((one) => one.session), ended.filter((name) => name.startsWith(SESSION_PREFIX))]
@@ -405,7 +429,7 @@ export class PendingWriter {
     prepares: readonly QueuedPrepare[],
     ended: readonly string[],
     session: Session | undefined,
-    options?: typeof EVEN_IF_FULL,
+    options: Partial<typeof EVEN_IF_FULL> & { readonly link?: WriteLink | undefined },
   ): Promise<unknown> {
     const expected = this.#version
     const [first] = prepares
@@ -444,7 +468,7 @@ export class PendingWriter {
       (error: unknown) => {
         if (!isRefusedForSpace(error)) this.#version = undefined
         if (!isCode(error, 'ERANGE', 'EOVERFLOW')) throw error
-        return this.#write(prepares, ended, session, options)
+        return this.#write(prepares, ended, session, { ...options, link: undefined })
       },
     )
   }

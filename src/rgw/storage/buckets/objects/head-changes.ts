@@ -1,14 +1,14 @@
 // Changes the head of a key and keeps the index in step. Each change writes a pending entry, changes the head under a guard, and completes the entry.
 
 import { pb } from '../../../../../proto/mod.ts'
-import { reportedElsewhere } from '../../../../base/mod.ts'
+import { reportedElsewhere, unless } from '../../../../base/mod.ts'
 import { sleep } from '../../../../env/mod.ts'
 import { isCode, S3Error } from '../../../common/errors.ts'
-import { EVEN_IF_FULL, type WriteOp } from '../../../common/rados.ts'
+import { EVEN_IF_FULL, type WriteLink, type WriteOp } from '../../../common/rados.ts'
 import { logFailedRepair, newTag, type StoreContext } from '../context.ts'
 import type { GarbageCollector } from '../gc/collector.ts'
 import { type OpenedObject, removablePieces, tagValue } from '../heads.ts'
-import type { BucketIndex, PendingEntry } from '../index/index.ts'
+import type { BucketIndex, Outcome, PendingEntry } from '../index/index.ts'
 import { VersioningStartedError } from '../index/pending.ts'
 import { type Bucket, encodeRecord, entryOf, HEAD_XATTR, type Head, headName, TAG_XATTR, withFields } from '../layout.ts'
 import type { Lock } from '../locks.ts'
@@ -36,6 +36,8 @@ const ATTEMPTS = 20
 const REPLACED = { hasReplaced: true }
 const ABSENT: RemoveResult = { wasAbsent: true }
 
+const isOutdated = (error: unknown): boolean => error instanceof VersioningStartedError
+
 export class HeadChanges {
   readonly #context: StoreContext
   readonly #writer: HeadWriter
@@ -60,17 +62,43 @@ export class HeadChanges {
     try {
       return { bucket, pending: await early }
     } catch (error) {
-      if (!(error instanceof VersioningStartedError)) throw error
-      const now = await this.#given.reread(bucket)
-      // The bucket was deleted, and another has its name.
-      if (now.id !== bucket.id) throw new S3Error('NoSuchBucket', undefined, { BucketName: bucket.name })
-      const isSame = now.versioning === bucket.versioning && now.replicationEpoch === bucket.replicationEpoch
-      if (isSame) throw new S3Error('OperationAborted')
-      return this.prepare(now, key, tag, kind)
+      return this.prepare(await this.#afterRefusal(bucket, error), key, tag, kind)
     }
   }
 
-  /** Writes a head without stripes while its pending entry is in flight. @returns undefined if the current head has stripes. */
+  /** Returns the bucket's current record if a pending entry was refused because of an outdated record. Otherwise throws the error. */
+  async #afterRefusal(bucket: Bucket, error: unknown): Promise<Bucket> {
+    if (!isOutdated(error)) throw error
+    const now = await this.#given.reread(bucket)
+    // The bucket was deleted, and another has its name.
+    if (now.id !== bucket.id) throw new S3Error('NoSuchBucket', undefined, { BucketName: bucket.name })
+    const isSame = now.versioning === bucket.versioning && now.replicationEpoch === bucket.replicationEpoch
+    if (isSame) throw new S3Error('OperationAborted')
+    return now
+  }
+
+  /** Adds a version without stripes to a versioned bucket, and writes its pending entry. After an error the outcome may be unknown. */
+  async putVersion(
+    bucket: Bucket,
+    key: string,
+    record: pb.RgwHead.$Properties,
+    data: HeadData,
+    options: { condition?: HeadCondition | undefined; lock?: Lock | undefined },
+  ): Promise<StoredHead> {
+    const head = withFields(record, { mtimeMs: this.#context.env.clock.now() }) as Head
+    try {
+      const { refused, versionId, hasReplaced } = await this.#given.versions.put(bucket, key, undefined, head, data, options)
+      if (refused !== undefined) throw refused
+      return withFields(head, { versionId, hasReplaced })
+    } catch (error) {
+      return this.putVersion(await this.#afterRefusal(bucket, error), key, record, data, options)
+    }
+  }
+
+  /**
+   * Writes a head without stripes while its pending entry is in flight: at once if the head names a writer session, and otherwise as the
+   * entry's follower. @returns undefined if the current head has stripes, or if the entry's write was refused.
+   */
   async putAhead(
     bucket: Bucket,
     key: string,
@@ -79,10 +107,12 @@ export class HeadChanges {
     data: HeadData,
   ): Promise<StoredHead | undefined> {
     const head = Object.assign(record, { mtimeMs: this.#context.env.clock.now() }) as Head
-    const writing = this.#writer.write(headName(bucket.id, key), head, data, { kind: 'no tails' })
+    const write = (link?: WriteLink) => this.#writer.write(headName(bucket.id, key), head, data, { kind: 'no tails' }, link)
+    const writing = head.session ? write() : this.#index.follow(bucket, { key, tag: head.tag }, entry, (leader) => write({ leader }))
     writing.catch(reportedElsewhere)
     // If the entry fails, the session writes it later, and a listing repairs it.
-    const pending = await entry
+    const pending = await (head.session ? entry : unless(entry, isOutdated))
+    if (!pending) return undefined
     try {
       const written = await writing
       if (!written) return undefined
@@ -171,18 +201,26 @@ export class HeadChanges {
   }
 
   /** Removes an object or a version, or adds a delete marker. @throws what `condition` throws. */
-  async remove(given: Bucket, key: string, condition: HeadCondition | undefined, options: RemoveOptions): Promise<RemoveResult> {
-    const { bucket, pending } = await this.prepare(given, key, newTag(this.#context), 'delete')
-    if (bucket.versioning !== '') return this.#given.versions.remove(bucket, key, pending, { ...options, condition })
-    // In an unversioned bucket, the only version of a key has the ID `null`.
-    if ((options.versionId ?? 'null') === 'null') return this.#removeOnly(bucket, key, pending, condition)
-    this.#index.complete(bucket, pending, { kind: 'unchanged' })
-    return ABSENT
+  async remove(bucket: Bucket, key: string, condition: HeadCondition | undefined, options: RemoveOptions): Promise<RemoveResult> {
+    try {
+      if (bucket.versioning !== '') return await this.#given.versions.remove(bucket, key, { ...options, condition })
+      // In an unversioned bucket, the only version of a key has the ID `null`.
+      if ((options.versionId ?? 'null') === 'null') return await this.#removeOnly(bucket, key, condition)
+      this.#index.complete(bucket, await this.#index.prepare(bucket, key, newTag(this.#context), 'delete'), { kind: 'unchanged' })
+      return ABSENT
+    } catch (error) {
+      return this.remove(await this.#afterRefusal(bucket, error), key, condition, options)
+    }
   }
 
-  async #removeOnly(bucket: Bucket, key: string, first: PendingEntry, condition: HeadCondition | undefined): Promise<RemoveResult> {
-    let pending = first
+  async #removeOnly(bucket: Bucket, key: string, condition: HeadCondition | undefined): Promise<RemoveResult> {
     const name = headName(bucket.id, key)
+    const tag = newTag(this.#context)
+    const entry = this.#index.prepare(bucket, key, tag, 'delete')
+    const follow = (leader: WriteLink): Promise<Outcome | undefined> => this.#writer.remove(name, undefined, { leader })
+    const followed = this.#index.canFollow && !condition ? this.#index.follow(bucket, { key, tag }, entry, follow) : undefined
+    followed?.catch(reportedElsewhere)
+    let pending = await entry
     let expected: string | undefined
     try {
       for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
@@ -201,8 +239,9 @@ export class HeadChanges {
           await this.#deferTails(bucket, key, current)
           expected = tagValue(current.head)
         }
-        if (this.#index.isAging(pending)) pending = await this.#renew(bucket, pending, 'delete')
-        const outcome = await this.#writer.remove(name, expected)
+        const sent = attempt === 0 ? followed : undefined
+        if (!sent && this.#index.isAging(pending)) pending = await this.#renew(bucket, pending, 'delete')
+        const outcome = await (sent ?? this.#writer.remove(name, expected))
         if (outcome) {
           await this.#index.commit(bucket, pending, outcome)
           return outcome.kind === 'unchanged' ? ABSENT : {}

@@ -1,7 +1,7 @@
 // Replaces and removes the heads of an unversioned bucket, each in one guarded operation.
 import { pb } from '../../../../../proto/mod.ts'
 import { isCode } from '../../../common/errors.ts'
-import { EVEN_IF_FULL, type WriteOp } from '../../../common/rados.ts'
+import { EVEN_IF_FULL, type WriteLink, type WriteOp } from '../../../common/rados.ts'
 import type { StoreContext } from '../context.ts'
 import { tagValue } from '../heads.ts'
 import type { Outcome } from '../index/index.ts'
@@ -33,7 +33,7 @@ export class HeadWriter {
   }
 
   /** @returns the new head's version, or undefined if the current head is not in the expected state. */
-  async write(name: string, head: Head, data: HeadData, expected: ExpectedHead): Promise<WrittenHead | undefined> {
+  async write(name: string, head: Head, data: HeadData, expected: ExpectedHead, link?: WriteLink): Promise<WrittenHead | undefined> {
     const record = encodeRecord(pb.RgwHead, head)
     let isAbsent = expected.kind === 'absent' || (expected.kind === 'no tails' && this.#createsFirst > 0)
     const build = (op: WriteOp): void => {
@@ -48,7 +48,7 @@ export class HeadWriter {
     const deadlineMs = env.clock.now() + limits.pendingStaleMs / 8
     for (let attempt = 0; attempt < 2 && env.clock.now() <= deadlineMs; attempt++) {
       try {
-        const { version, hasCreated } = await this.#context.pools.data.operate(name, build)
+        const { version, hasCreated } = await this.#context.pools.data.operate(name, build, { link })
         if (isAbsent && expected.kind === 'no tails') this.#createsFirst = OVERWRITES
         return { version, hasReplaced: !isAbsent && !hasCreated }
       } catch (error) {
@@ -62,15 +62,18 @@ export class HeadWriter {
   }
 
   /** @param tag the expected value of TAG_XATTR. Default: any head without stripes. @returns undefined if the head is another. */
-  async remove(name: string, tag: string | undefined): Promise<Outcome | undefined> {
+  async remove(name: string, tag: string | undefined, link?: WriteLink): Promise<Outcome | undefined> {
     const build = (op: WriteOp): WriteOp =>
       (tag === undefined ? op.assertExists().cmpXattr(TAG_XATTR, 'lt', 't') : op.assertExists().cmpXattr(TAG_XATTR, 'eq', tag)).remove()
     try {
       const { data } = this.#context.pools
+      const options = { ...EVEN_IF_FULL, link }
       // A guard cannot be checked if the head's attributes are unreadable. An unconditional DELETE then removes the head anyway.
       const { version } = await data
-        .operate(name, build, EVEN_IF_FULL)
-        .catch((error: unknown) => (tag === undefined && isCode(error, 'EIO') ? data.remove(name, EVEN_IF_FULL) : Promise.reject(error)))
+        .operate(name, build, options)
+        .catch((error: unknown) =>
+          tag === undefined && isCode(error, 'EIO') ? data.operate(name, (op) => op.remove(), options) : Promise.reject(error),
+        )
       return { kind: 'delete', version }
     } catch (error) {
       if (isCode(error, 'ENOENT')) return { kind: 'unchanged' }

@@ -144,15 +144,19 @@ class Put implements Disposable {
     const { condition, signal } = this.#options
     if (this.#intent) await gc.renew(this.#intent)
     signal?.throwIfAborted()
+    // A failure leaves no stripes to decide about, so the pending entry need not be durable before the other writes are sent.
+    const mayFollow = index.canFollow && this.#isSmall && !this.#intent
+    if (mayFollow && latest.versioning !== '') return heads.putVersion(latest, this.#key, head, writer.head, { condition, lock })
     // Within a writer session, a head without stripes need not wait for its pending entry.
     const mayRunAhead = this.#isSmall && !this.#intent && !this.#placement && !condition && !isMetered
     const entry = index.prepare(latest, this.#key, this.#tag, mayRunAhead ? 'small' : 'put')
     const ahead = mayRunAhead ? index.runAhead(latest, this.#tag) : undefined
-    const written = ahead && (await heads.putAhead(latest, this.#key, entry, withFields(head, ahead), writer.head))
+    const isEarly = ahead !== undefined || (mayFollow && !condition)
+    const written = isEarly && (await heads.putAhead(latest, this.#key, entry, withFields(head, ahead ?? {}), writer.head))
     if (written) return written
     const { bucket, pending } = await heads.prepare(latest, this.#key, this.#tag, 'put', entry)
     // A small object probably replaces none with stripes, so the old head is read only if the write's guard fails.
-    const blind = this.#isSmall && !condition && !ahead
+    const blind = this.#isSmall && !condition && !isEarly
     this.#mayBeStored = true
     const { head: stored, refused } = await heads.replace(bucket, this.#key, pending, head, writer.head, { condition, lock, blind })
     if (refused === undefined) return stored

@@ -5,11 +5,24 @@
 //
 // A crash leaves a pending entry. The gateway that finds it logs the corresponding head, and the collector removes that head if no history
 // refers to it (gc/collector.ts). A gateway serialises its changes to each key, so conflicts arise only between gateways.
+//
+// The order of these writes carries every guarantee: no head exists without a pending entry, no history names a head that is missing, and
+// no version is dropped before it is logged. Waiting for each write keeps the order at the cost of a sync for each. If the cluster has one
+// OSD, the gateway instead reads the history, decides, and then sends all writes at once, each linked to the write before it (`WriteLink`).
+// The OSD applies a write only after its leader, so they share one sync, and a crash or a power cut still leaves a prefix of the same
+// sequence. Recovery, backups and gateways of earlier releases therefore meet no new state. Three things differ:
+//
+// - The history is read before the pending entry exists. Its write is guarded by the version that was read, so that read is still current.
+//   No guard covers the object from before versioning, which only a pending entry keeps from the collector. Its key takes the slow way once.
+// - A refused write cancels its followers. The change then continues from that write, one write at a time. So does a change that is refused
+//   or has no effect, because only the pending entry's write shows that the bucket still exists.
+// - If the outcome of the pending entry is unknown, so is that of the change, and the key is reconciled (`BucketIndex.follow`).
 
 import { pb } from '../../../../../proto/mod.ts'
-import { isInterruption, logFailure, reportedElsewhere } from '../../../../base/mod.ts'
+import { allEnded, isInterruption, logFailure, reportedElsewhere, unless } from '../../../../base/mod.ts'
 import { NamedLocks, sleep } from '../../../../env/mod.ts'
 import { lostData, S3Error } from '../../../common/errors.ts'
+import type { WriteLink } from '../../../common/rados.ts'
 import type { TouchedObject } from '../../../common/request-record.ts'
 import { threadsOf } from '../../../common/threads/mod.ts'
 import { logFailedRepair, newTag, type StoreContext } from '../context.ts'
@@ -25,22 +38,38 @@ import {
   type HistoryQuery,
   headOf,
   historyEntry,
+  isVersionId,
   readHistory,
   tagOf,
   type Version,
 } from '../history.ts'
-import { type BucketIndex, type Outcome, type PendingEntry, pendingEntries } from '../index/index.ts'
-import { VERSION_KIND } from '../index/pending.ts'
-import { isAbandoned, readSessions } from '../index/sessions.ts'
+import type { BucketIndex, Outcome, PendingEntry } from '../index/index.ts'
 import { type Bucket, encodeRecord, entryOf, HEAD_XATTR, type Head, headName, TAG_XATTR, versionHeadName } from '../layout.ts'
 import { checkRemoval, type Lock } from '../locks.ts'
 import { isRefusedForSpace } from '../space-pressure.ts'
 import type { HeadData } from '../stripes/destination.ts'
+import { HistoryReader } from './history-reader.ts'
 
 const ATTEMPTS = 50
 
 /** `seen` is a recent read of the key's history. `bypass` bypasses governance mode. `head` belongs to the version that is added. */
-type HistoryLookup = HistoryQuery & { readonly seen?: Promise<History>; readonly bypass?: boolean; readonly head?: Head }
+type HistoryLookup = HistoryQuery & { readonly seen?: Promise<History> | undefined; readonly bypass?: boolean; readonly head?: Head }
+type Decide = (now: History) => Promise<HistoryChange | undefined>
+/** A change that a history has accepted. */
+interface Made {
+  readonly added: Version | undefined
+  readonly changed: Version | undefined
+  readonly hasNotes: boolean
+  readonly outcome: Outcome
+}
+/** A durable pending entry, and the settled writes that have followed it. */
+interface Started {
+  readonly pending: PendingEntry
+  /** Resolves with undefined if the write was cancelled. */
+  readonly head?: Promise<unknown> | undefined
+  /** Resolves with undefined if the write was cancelled or has met a conflict. */
+  readonly made?: Promise<Made | undefined>
+}
 /** `latestId` is the ID of the key's latest version or delete marker, or '' if it has none. */
 type Condition = ((current: Head | undefined, latestId?: string) => void) | undefined
 const latestIdOf = ({ newest: [latest] }: History): string => (latest ? clientVersionId(latest) : '')
@@ -79,6 +108,7 @@ export function effectOf({ versionId, marker }: RemoveResult, asked: string | un
   return marker ? 'marker-deleted' : 'version-deleted'
 }
 
+const lockName = ({ id }: Bucket, key: string): string => `${id}_${key}`
 const hasCurrent = ({ newest: [version] }: History): boolean => version !== undefined && !version.marker
 
 export interface RemoveOptions {
@@ -102,58 +132,68 @@ export class Versions {
   readonly #replication: ReplicationHooks
   /** Orders the changes of each key. */
   readonly #changes = new NamedLocks()
+  readonly #histories: HistoryReader
 
   constructor(context: StoreContext, index: BucketIndex, gc: GarbageCollector, replication: ReplicationHooks) {
     this.#replication = replication
     this.#context = context
     this.#index = index
     this.#gc = gc
+    this.#histories = new HistoryReader(context, index)
   }
 
   /**
    * Writes a version's head and makes it the newest version. After a thrown error the outcome is unknown. If `refused` is set, nothing
    * changed.
+   * @param pending undefined if the pending entry is yet to be written. The call then also throws like `BucketIndex.prepare`.
    */
   async put(
     bucket: Bucket,
     key: string,
-    pending: PendingEntry,
+    pending: PendingEntry | undefined,
     head: Head,
     data: HeadData,
     options: { condition?: Condition; uploadId?: string | undefined; lock?: Lock | undefined; imported?: Insertion },
   ): Promise<{ refused?: unknown; versionId?: string; hasReplaced?: boolean }> {
     const { condition, uploadId = '', lock, imported } = options
-    const query = { uploadId, id: imported?.id, olderThan: imported?.olderThan }
+    const query = { head, uploadId, id: imported?.id, olderThan: imported?.olderThan }
     const oid = versionHeadName(bucket.id, key, head.tag)
     const isNull = bucket.versioning !== 'Enabled'
-    // The history is read concurrently with the write to save time. A later change of it is detected.
-    const seen = this.#look(bucket, key, query)
-    seen.catch(reportedElsewhere)
-    let isWritten = false
-    let hasReplaced = false
-    try {
-      await this.#context.pools.data.operate(oid, (op) =>
-        op
-          .create({ exclusive: true })
-          .writeFull(data)
-          .setXattr(HEAD_XATTR, encodeRecord(pb.RgwHead, head))
-          .setXattr(TAG_XATTR, tagValue(head)),
+    const write = (link?: WriteLink): Promise<unknown> =>
+      this.#context.pools.data.operate(
+        oid,
+        (op) =>
+          op
+            .create({ exclusive: true })
+            .writeFull(data)
+            .setXattr(HEAD_XATTR, encodeRecord(pb.RgwHead, head))
+            .setXattr(TAG_XATTR, tagValue(head)),
+        { link },
       )
+    let hasReplaced = false
+    const decide: Decide = async (now) => {
+      if (imported) return imported.decide(now)
+      hasReplaced = hasCurrent(now)
+      const uploaded = await this.#uploadedHead(bucket, key, now, uploadId)
+      if (uploaded) condition?.(uploaded)
+      else if (condition) condition(await this.#currentHead(bucket, key, now), latestIdOf(now))
+      const version = { isNull, uploadId, entry: entryOf(head), lock }
+      return { add: { tag: head.tag, version }, remove: isNull ? now.nullVersion : undefined }
+    }
+    const started: Started = pending ? { pending } : await this.#start(bucket, key, head.tag, query, decide, write)
+    // The history is read concurrently with the write to save time. A later change of it is detected.
+    const seen = started.made ? undefined : this.#histories.read(bucket, key, query)
+    seen?.catch(reportedElsewhere)
+    let isWritten = false
+    try {
+      if (!(await started.head)) await write()
       isWritten = true
-      const made = await this.#change(bucket, key, pending, { seen, head, ...query }, async (now) => {
-        if (imported) return imported.decide(now)
-        hasReplaced = hasCurrent(now)
-        const uploaded = await this.#uploadedHead(bucket, key, now, uploadId)
-        if (uploaded) condition?.(uploaded)
-        else if (condition) condition(await this.#currentHead(bucket, key, now), latestIdOf(now))
-        const version = { isNull, uploadId, entry: entryOf(head), lock }
-        return { add: { tag: head.tag, version }, remove: isNull ? now.nullVersion : undefined }
-      })
+      const made = await this.#change(bucket, key, started, { seen, ...query }, decide)
       return { versionId: made?.added && clientVersionId(made.added), hasReplaced }
     } catch (error) {
       this.#gc.pressure.noteError(error)
       if (!isWritten && isRefusedForSpace(error)) {
-        this.#index.complete(bucket, pending, { kind: 'unchanged' })
+        this.#index.complete(bucket, started.pending, { kind: 'unchanged' })
         return { refused: error }
       }
       if (!(error instanceof ChangeRefusal)) throw error
@@ -183,12 +223,11 @@ export class Versions {
 
   /**
    * Without `versionId`, adds a delete marker as the newest version. With `versionId`, removes that version if it exists.
-   * @throws S3Error, and any error from `condition`, which receives the head of the current or the named version.
+   * @throws like `BucketIndex.prepare`; S3Error, and any error from `condition`, which receives the head of the current or the named version.
    */
   async remove(
     bucket: Bucket,
     key: string,
-    pending: PendingEntry,
     { versionId, owner = bucket.owner, condition, check, bypass = false, isExpiry, isLocal }: RemoveOptions & { condition?: Condition },
   ): Promise<RemoveResult> {
     const isNull = bucket.versioning !== 'Enabled'
@@ -196,14 +235,15 @@ export class Versions {
     let wasPresent = false
     try {
       const query = { id: versionId === 'null' ? undefined : versionId, bypass }
-      const made = await this.#change(bucket, key, pending, query, async (now) => {
+      const tag = newTag(this.#context)
+      const decide: Decide = async (now) => {
         if (versionId === undefined) {
           condition?.(await this.#currentHead(bucket, key, now), latestIdOf(now))
           wasPresent = hasCurrent(now)
           const entry = { mtimeMs: this.#context.env.clock.now(), owner }
           const replication = isExpiry && this.#context.pools.format.isOpen ? { expiry: true } : undefined
           return {
-            add: { tag: pending.tag, version: { isNull, marker: true, entry, replication } },
+            add: { tag, version: { isNull, marker: true, entry, replication } },
             remove: isNull ? now.nullVersion : undefined,
           }
         }
@@ -212,7 +252,8 @@ export class Versions {
         condition?.(removed && (await this.#currentHead(bucket, key, { ...now, newest: [removed] })), latestIdOf(now))
         const notes = removed?.marker && !isLocal ? this.#replication.removalNotes(bucket, key, removed) : undefined
         return removed && { remove: removed, notes }
-      })
+      }
+      const made = await this.#change(bucket, key, await this.#start(bucket, key, tag, query, decide), query, decide)
       const wasAbsent = wasPresent || removed ? undefined : true
       if (versionId === undefined) return { versionId: made?.added && clientVersionId(made.added), marker: true, wasAbsent }
       return { versionId, marker: removed?.marker, wasAbsent }
@@ -224,7 +265,7 @@ export class Versions {
   /** Applies a change that needs no new head. @throws any error from `decide`. */
   async change(bucket: Bucket, key: string, pending: PendingEntry, query: HistoryQuery, decide: Insertion['decide']): Promise<void> {
     try {
-      await this.#change(bucket, key, pending, query, async (now) => decide(now))
+      await this.#change(bucket, key, { pending }, query, async (now) => decide(now))
     } catch (error) {
       throw error instanceof ChangeRefusal ? error.refused : error
     }
@@ -235,7 +276,7 @@ export class Versions {
     // A full cluster admits this as it does a deletion: it adds no version, and a lock must be lifted before its version can be deleted.
     const pending = await this.#index.prepare(bucket, key, newTag(this.#context), 'delete', false)
     try {
-      const made = await this.#change(bucket, key, pending, { id: versionId === 'null' ? undefined : versionId }, async (now) => {
+      const made = await this.#change(bucket, key, { pending }, { id: versionId === 'null' ? undefined : versionId }, async (now) => {
         const version = versionId === 'null' ? now.nullVersion : now.named
         return version && { replace: change(version) }
       })
@@ -246,18 +287,51 @@ export class Versions {
   }
 
   /**
+   * Writes the pending entry of a change. If it can, it also makes the first attempt at the change, whose writes follow that entry.
+   * @param writeHead writes the head of a new version. @throws like `BucketIndex.prepare`.
+   */
+  async #start(
+    bucket: Bucket,
+    key: string,
+    tag: string,
+    query: HistoryLookup,
+    decide: Decide,
+    writeHead?: (link: WriteLink) => Promise<unknown>,
+  ): Promise<Started> {
+    const prepare = (): Promise<PendingEntry> => this.#index.prepare(bucket, key, tag, writeHead ? 'put' : 'delete')
+    // The changes of a busy key write their entries and heads while they wait for their turn.
+    if (!this.#index.canFollow || this.#changes.isHeld(lockName(bucket, key))) return { pending: await prepare() }
+    return this.#serialized(bucket, key, async () => {
+      const now = await this.#histories.read(bucket, key, query)
+      const isGuarded = now.version !== undefined || now.newest.length === 0
+      const change = isGuarded ? await unless(this.#decide(bucket, key, now, query, decide), isChangeRefusal) : undefined
+      if (!change) return { pending: await prepare() }
+      const defer = change.remove && (await this.#deferral(bucket, key, change.remove))
+      const entry = prepare()
+      const followed = await this.#index.follow(bucket, { key, tag }, entry, async (first) => {
+        let leader = first
+        const next = (): WriteLink => (leader = { leader })
+        const head = writeHead && unless(writeHead(next()), 'ECANCELED')
+        const logged = defer && unless(defer(next()), 'ECANCELED')
+        const applied = this.#apply(bucket, key, now, change, next())
+        await allEnded([head, logged, applied])
+        // A cancelled write has an unknown outcome if its leader has, so the leader's error comes first.
+        const made = logged ? logged.then(() => applied) : applied
+        made.catch(reportedElsewhere)
+        return { head, made }
+      })
+      return { pending: await entry, ...followed }
+    })
+  }
+
+  /**
    * Applies the change that `decide` returns, retrying after conflicts, and completes the pending entry. @throws ChangeRefusal with any
    * error from `decide`.
    */
-  async #change(
-    bucket: Bucket,
-    key: string,
-    pending: PendingEntry,
-    query: HistoryLookup,
-    decide: (now: History) => Promise<HistoryChange | undefined>,
-  ): Promise<{ added: Version | undefined } | undefined> {
+  async #change(bucket: Bucket, key: string, started: Started, query: HistoryLookup, decide: Decide): Promise<Made | undefined> {
+    const { pending } = started
     try {
-      const made = await this.#serialized(`${bucket.id}_${key}`, () => this.#tryChange(bucket, key, query, decide))
+      const made = (await started.made) ?? (await this.#serialized(bucket, key, () => this.#tryChange(bucket, key, query, decide)))
       // The pending entry stays until the key is queued, so that a crash in between is found.
       if (made?.changed?.replication) await this.#replication.enqueue(bucket, key, made.changed)
       if (made?.hasNotes) await this.#replication.enqueue(bucket, key)
@@ -270,74 +344,58 @@ export class Versions {
     }
   }
 
-  async #tryChange(
-    bucket: Bucket,
-    key: string,
-    { seen, bypass = false, head, ...query }: HistoryLookup,
-    decide: (now: History) => Promise<HistoryChange | undefined>,
-  ): Promise<{ added: Version | undefined; changed: Version | undefined; hasNotes: boolean; outcome: Outcome } | undefined> {
+  async #tryChange(bucket: Bucket, key: string, query: HistoryLookup, decide: Decide): Promise<Made | undefined> {
     const deferred = new Set<string>()
     for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
-      const now = await ((attempt === 0 && seen) || this.#look(bucket, key, query))
-      let change: HistoryChange | undefined
-      try {
-        change = await decide(now)
-        checkRemoval(change?.remove?.lock, this.#context.env.clock.now(), bypass)
-      } catch (refused) {
-        throw new ChangeRefusal(refused)
-      }
+      const now = await ((attempt === 0 && query.seen) || this.#histories.read(bucket, key, query))
+      const change = await this.#decide(bucket, key, now, query, decide)
       if (!change) return undefined
-      if (change.add) change.add.version.replication ??= this.#replication.initialState(bucket, key, head)
-      if (change.remove && !deferred.has(change.remove.id)) await this.#defer(bucket, key, change.remove)
+      if (change.remove && !deferred.has(change.remove.id)) await (await this.#deferral(bucket, key, change.remove))()
       if (change.remove) deferred.add(change.remove.id)
-      const made = await changeHistory(this.#context, bucket.id, key, now, change)
-      if (made) {
-        const version = HISTORY_BASE + made.version
-        const entry = historyEntry(made)
-        const changed = made.added ?? change.replace
-        const outcome: Outcome = entry ? { kind: 'put', version, entry } : { kind: 'delete', version }
-        return { added: made.added, changed, hasNotes: Boolean(change.notes?.length), outcome }
-      }
+      const made = await this.#apply(bucket, key, now, change)
+      if (made) return made
       if (attempt > 2) await sleep(this.#context.env.timers, this.#context.env.random.below(5 * attempt))
     }
     throw new ChangeRefusal(new S3Error('OperationAborted'))
   }
 
-  async #look(bucket: Bucket, key: string, query: HistoryQuery): Promise<History> {
-    return (await readHistory(this.#context, bucket.id, key, query)) ?? (await this.#begin(bucket, key, query))
+  /** @throws ChangeRefusal. */
+  async #decide(
+    bucket: Bucket,
+    key: string,
+    now: History,
+    { bypass = false, head }: HistoryLookup,
+    decide: Decide,
+  ): Promise<HistoryChange | undefined> {
+    let change: HistoryChange | undefined
+    try {
+      change = await decide(now)
+      checkRemoval(change?.remove?.lock, this.#context.env.clock.now(), bypass)
+    } catch (refused) {
+      throw new ChangeRefusal(refused)
+    }
+    if (change?.add) change.add.version.replication ??= this.#replication.initialState(bucket, key, head)
+    return change
   }
 
-  /** Returns the content of a key's first history, after waiting for unversioned writes to the key to finish. */
-  async #begin(bucket: Bucket, key: string, { id, olderThan }: HistoryQuery): Promise<History> {
-    while (await this.#isUnversionedWritePending(bucket, key)) {
-      await this.#index.flush(bucket)
-      await sleep(this.#context.env.timers, this.#context.limits.completeLingerMs)
-    }
-    const now = await firstHistory(this.#context, bucket.id, key)
-    return { ...now, named: now.newest.find((version) => version.id === id), newer: olderThan === 'null' ? now.nullVersion : undefined }
-  }
-
-  async #isUnversionedWritePending(bucket: Bucket, key: string): Promise<boolean> {
-    const { env, limits } = this.#context
-    if (env.clock.now() - bucket.versionedMs > 2 * limits.pendingStaleMs) return false
-    // A session is read first, because it is closed only after its pending entries have been written.
-    if ((await readSessions(this.#context, bucket.id)).some((session) => !isAbandoned(this.#context, session))) return true
-    for await (const { op, startedMs } of pendingEntries(this.#context, bucket.id, { prefix: `${key}\u0000`, after: '' })) {
-      if (op !== VERSION_KIND && env.clock.now() - startedMs < limits.pendingStaleMs) return true
-    }
-    return false
+  /** @returns undefined if the history has changed since it was read, or if the link's leader has failed. */
+  async #apply(bucket: Bucket, key: string, now: History, change: HistoryChange, link?: WriteLink): Promise<Made | undefined> {
+    const made = await changeHistory(this.#context, bucket.id, key, now, change, link)
+    if (!made) return undefined
+    const version = HISTORY_BASE + made.version
+    const entry = historyEntry(made)
+    const outcome: Outcome = entry ? { kind: 'put', version, entry } : { kind: 'delete', version }
+    return { added: made.added, changed: made.added ?? change.replace, hasNotes: Boolean(change.notes?.length), outcome }
   }
 
   /**
-   * Logs a version's data for garbage collection before the history drops it. Delete markers are logged too, so that an empty history is
-   * removed.
+   * Returns the write that logs a version's data for garbage collection before the history drops it. Delete markers are logged too, so that
+   * an empty history is removed.
    */
-  async #defer(bucket: Bucket, key: string, version: Version): Promise<void> {
+  async #deferral(bucket: Bucket, key: string, version: Version): Promise<(link?: WriteLink) => Promise<void>> {
     const opened = version.marker ? undefined : await openHead(this.#context, headOf(bucket.id, key, version), key)
-    await this.#gc.deferVersion(
-      { bucketId: bucket.id, key, headTag: tagOf(version), uploadId: version.uploadId },
-      opened ? removablePieces(opened) : [],
-    )
+    const owner = { bucketId: bucket.id, key, headTag: tagOf(version), uploadId: version.uploadId }
+    return (link) => this.#gc.deferVersion(owner, opened ? removablePieces(opened) : [], link)
   }
 
   /** For an operation with an unknown outcome, logs its head so that the collector removes it unless the history refers to it, and queues its key for replication. */
@@ -350,7 +408,8 @@ export class Versions {
     }
   }
 
-  #serialized<T>(name: string, act: () => Promise<T>): Promise<T> {
+  #serialized<T>(bucket: Bucket, key: string, act: () => Promise<T>): Promise<T> {
+    const name = lockName(bucket, key)
     return this.#changes.run(name, () => threadsOf(this.#context).inTurn(act, name))
   }
 
@@ -366,23 +425,31 @@ export class Versions {
     versionId: string | undefined,
   ): Promise<OpenedObject | undefined> {
     const byId = versionId !== undefined && versionId !== 'null'
+    const read = (oid: string): Promise<OpenedObject | undefined> => openHead(this.#context, oid, key, want, signal)
     let headless: string | undefined
     for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
-      const history = await readHistory(this.#context, bucket.id, key, { id: byId ? versionId : undefined }, 1)
+      const reading = readHistory(this.#context, bucket.id, key, { id: byId ? versionId : undefined }, 1)
+      // An ID names its head, unless it was imported. A client learns the ID only after that head has been written.
+      const isNamed = attempt === 0 && byId && !bucket.foreignIds && isVersionId(versionId)
+      const named = isNamed ? versionHeadName(bucket.id, key, tagOf({ id: versionId })) : undefined
+      const early = named === undefined ? undefined : read(named)
+      if (early) await allEnded([reading, early])
+      const history = await reading
       if (!history) {
-        const opened = byId ? undefined : await openHead(this.#context, headName(bucket.id, key), key, want, signal)
+        const opened = byId ? undefined : await read(headName(bucket.id, key))
         return opened && { ...opened, versionId: 'null' }
       }
       const version = requestedVersion(history, versionId)
       if (!version) return undefined
       if (version.marker) throw markerError(version, key, versionId)
-      const opened = await openHead(this.#context, headOf(bucket.id, key, version), key, want, signal)
+      const oid = headOf(bucket.id, key, version)
+      const opened = await (oid === named ? early : read(oid))
       if (opened)
         return { ...opened, versionId: clientVersionId(version), lock: version.lock ?? undefined, replication: version.replication }
       // A head is removed only after its history has dropped it. The next read of the history shows whether that has happened.
       if (headless === version.id) {
         this.#context.onMissingData?.(bucket.name, key)
-        throw lostData(headOf(bucket.id, key, version))
+        throw lostData(oid)
       }
       headless = version.id
     }
@@ -404,6 +471,7 @@ class ChangeRefusal extends Error {
     this.refused = refused
   }
 }
+const isChangeRefusal = (error: unknown): boolean => error instanceof ChangeRefusal
 
 /**
  * The error for reading a delete marker: NoSuchKey if the request names only the key, and MethodNotAllowed if it names the marker's
