@@ -298,8 +298,8 @@ static const char *receive_page(int fd, char *body, size_t got, size_t length) {
   return occurrences(body, "<CommonPrefixes>") == keys && occurrences(body, "<Key>") == 0 ? NULL : "the listing has other entries";
 }
 
-/** Reads one answer to its end. @returns NULL when it was a good one, else what was wrong. */
-static const char *receive(int fd, char *buffer, long key) {
+/** Reads one answer to its end, and sets `is_last` if the server closes the connection after it. @returns NULL when it was a good one, else what was wrong. */
+static const char *receive(int fd, char *buffer, long key, int *is_last) {
   size_t have = 0;
   char *body;
   for (buffer[0] = 0; !(body = strstr(buffer, "\r\n\r\n")); buffer[have] = 0) {
@@ -314,6 +314,7 @@ static const char *receive(int fd, char *buffer, long key) {
   *body = 0;
   const char *field = strcasestr(buffer, "\r\ncontent-length:");
   size_t length = field ? strtoul(field + 17, NULL, 10) : 0, got = have - (size_t)(body - buffer);
+  *is_last = strcasestr(buffer, "\r\nconnection: close") != NULL;
   const char *range = verb == RANGE ? strcasestr(buffer, "\r\ncontent-range: bytes ") : NULL;
   if (verb == RANGE && (status != 206 || !range || atol(range + 23) != key)) return "the answer is not the requested range";
   *body = first;
@@ -358,14 +359,17 @@ static void *work(void *seed) {
     struct iovec parts[2] = {{head, (size_t)sign(&signer, head, path, query, fields, hash)},
                              {verb == PUT ? payloads + key : NULL, payload_bytes}};
     if (fd < 0) fd = dial();
-    const char *wrong = fd < 0 || send_all(fd, parts, verb == PUT ? 2 : 1) < 0 ? "no connection" : receive(fd, buffer, key);
+    int is_last = 0;
+    const char *wrong = fd < 0 || send_all(fd, parts, verb == PUT ? 2 : 1) < 0 ? "no connection" : receive(fd, buffer, key, &is_last);
+    if (fd >= 0 && (wrong || is_last)) {
+      close(fd);
+      fd = -1;
+    }
     if (!wrong) {
       atomic_fetch_add(&done, 1);
       continue;
     }
     if (atomic_fetch_add(&failed, 1) == 0) fprintf(stderr, "%s %s: %.500s\n", VERBS[verb], path, wrong);
-    if (fd >= 0) close(fd);
-    fd = -1;
     usleep(10000);
   }
   if (fd >= 0) close(fd);
