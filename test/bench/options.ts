@@ -39,7 +39,7 @@ What is measured:
                      omit them for one release, peer or --side, as in minio:s3-4k-list,cold
   --no-calls         do not count system calls, which takes one more turn under strace
   --rounds N         the number of measurements per scenario (default: 3)
-  --seconds N        the duration of each timed load (default: 3 for servers, 2 for clusters); 2 with --everyday
+  --seconds N        the duration of each timed load (default: 3 for servers, 2 for clusters). The everyday table uses 2
   --keys N           the number of 4 KiB objects that an S3 round writes, reads and deletes (default: 5000 for servers, 2000 for clusters)
   --large-keys N     the same for objects of 8 MiB; a round has 6.25 times as many of 1 MiB (default: 64)
   --warm-up N        the seconds of load on each kind of daemon before measuring, and a quarter of that for peers (default: 20)

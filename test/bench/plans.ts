@@ -14,7 +14,7 @@ import type { Server, Side } from './sides/side.ts'
 import { cephfsWorks } from './works/cephfs.ts'
 import { coldWorks } from './works/cold.ts'
 import { ecWork } from './works/ec.ts'
-import { everydayWorks } from './works/everyday/all.ts'
+import { everydayWorks, warmForPuts } from './works/everyday/all.ts'
 import { nbdWork } from './works/nbd.ts'
 import { radosWorks, stockWorks } from './works/rados.ts'
 import { rbdWork } from './works/rbd.ts'
@@ -39,8 +39,8 @@ export async function serverPlan(options: Options): Promise<Plan<Server>> {
     ...options.peers.flatMap((name) => (name === 'ceph' ? [] : [SERVERS[name]()])),
     ...[...options.customSides].map(([name, command]) => customServer(name, command)),
   ]
-  const works = options.table === 'everyday' ? everydayWorks(contenders) : [...s3Works, ...coldWorks(contenders)]
-  return { contenders, works, separateWorks: [], warmUp: warmGateway }
+  if (options.table === 'everyday') return { contenders, works: everydayWorks(contenders), separateWorks: [], warmUp: warmForPuts }
+  return { contenders, works: [...s3Works, ...coldWorks(contenders)], separateWorks: [], warmUp: warmGateway }
 }
 
 export async function clusterPlan(options: Options): Promise<Plan<Side>> {

@@ -1,7 +1,10 @@
 // `npm run bench`, with the shortest loads. Its figures are not judged here.
+import { mkdtempSync, rmSync, symlinkSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import type { Line } from '../bench/report.ts'
+import { everydayRows, isRate, RESIDENT_PEAK } from '../bench/rows.ts'
 import { previousRelease } from '../support/previous-release.ts'
 import { root, run } from '../support/program.ts'
 
@@ -31,4 +34,35 @@ test('an argument that the server refuses ends the benchmark with its message', 
   const { code, stderr } = await bench('--no-previous', '--only', 'start', '--sepiola-arg=--no-such-flag')
   expect(code).toBe(1)
   expect(stderr).toMatch(/sepiola has exited with 2[\s\S]*no-such-flag/)
+})
+
+test('every everyday row is measured on a server', async () => {
+  // The peak memory would run every load a second time, so the next test measures it.
+  const { code, stdout, stderr } = await bench('--everyday', '--no-previous', '--no-calls', '--large-keys', '16', '--skip', RESIDENT_PEAK)
+  expect(code, stderr).toBe(0)
+  const medians = new Map((JSON.parse(stdout) as Line[]).map(({ row, outcomes }) => [row.name, outcomes['sepiola']?.median]))
+  for (const row of everydayRows.filter(({ name }) => name !== RESIDENT_PEAK && !stderr.includes(`The row ${name} is omitted`)))
+    expect(medians.get(row.name), row.name).toBeGreaterThanOrEqual(isRate(row) ? Number.MIN_VALUE : 0)
+})
+
+test('the peak memory is that of a server under the selected everyday loads', async () => {
+  const { code, stdout, stderr } = await bench('--everyday', '--no-previous', '--only', 'one-put,memory')
+  expect(code, stderr).toBe(0)
+  const lines = JSON.parse(stdout) as Line[]
+  expect(lines.map(({ row, outcomes }) => [row.name, Number(outcomes['sepiola']?.median) > 0])).toEqual([
+    ['one-put', true],
+    [RESIDENT_PEAK, true],
+  ])
+})
+
+test('without other programs, a row that needs one is omitted with the reason, and the client in Node sends the loads', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'sepiola-test-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  symlinkSync('/bin/sh', join(folder, 'sh'))
+  vi.stubEnv('PATH', folder)
+  const { code, stdout, stderr } = await bench('--everyday', '--no-previous', '--only', 'rclone,aws-down,https-get-1,range-64k')
+  expect(code, stderr).toBe(0)
+  expect((JSON.parse(stdout) as Line[]).map(({ row }) => row.name)).toEqual(['https-get-1', 'range-64k'])
+  expect(stderr).toContain('The row rclone-sync is omitted, because rclone is not installed.')
+  expect(stderr).toContain('The row aws-down is omitted, because aws is not installed.')
 })

@@ -51,6 +51,11 @@ test('memory under load brings the default loads if none is selected', () => {
   expect(wanted('--server --only memory-peak --skip s3-4k,get')).toEqual(['memory-peak', 's3-1m-put', 's3-8m-put'])
 })
 
+test('the everyday table has its own rows, and its peak memory refers to the selected loads or to all', () => {
+  expect(wanted('--everyday --only https-get,memory')).toEqual(['https-get-1', 'https-get-16', 'memory-resident'])
+  expect(wanted('--everyday --only memory').sort()).toEqual(wanted('--everyday --skip gc').sort())
+})
+
 test('arguments and variables are passed to Sepiola', () => {
   expect(read('--sepiola-arg=--osds --sepiola-arg=2 --sepiola-env A=b=c').sepiola).toEqual({ args: ['--osds', '2'], env: { A: 'b=c' } })
 })
@@ -58,6 +63,7 @@ test('arguments and variables are passed to Sepiola', () => {
 test.each([
   ['--peer swift', 'invalid --peer swift'],
   ['--peer ceph,minio', 'cannot be used with'],
+  ['--peer garage --everyday', 'cannot be used with'],
   ['--peer ceph --server', 'cannot be used with'],
   ['--peer ceph --peer-pids pids', 'applies to a running Ceph'],
   ['--peer minio --peer-conf a.conf', 'applies to a running Ceph'],

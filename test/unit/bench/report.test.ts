@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { Figures, type Source } from '../../bench/figures.ts'
 import { costTable, lineOf, median, pageTable, table } from '../../bench/report.ts'
-import { clusterRows, type Row, serverRows } from '../../bench/rows.ts'
+import { clusterRows, everydayRows, type Row, serverRows } from '../../bench/rows.ts'
 
 const rate: Row = { name: 'a', what: 'Writes', unit: 'op/s', target: 2, disk: 'write' }
 const memory: Row = { name: 'b', what: 'Memory', unit: 'MiB', target: 0.7, targetPeer: 'minio' }
@@ -21,7 +21,7 @@ const cellsOf = (text: string): string[][] =>
   )
 
 test('the scenarios of a table have distinct names', () => {
-  for (const rows of [serverRows, clusterRows]) expect(new Set(rows.map(({ name }) => name)).size).toBe(rows.length)
+  for (const rows of [serverRows, everydayRows, clusterRows]) expect(new Set(rows.map(({ name }) => name)).size).toBe(rows.length)
 })
 
 test('a median is the middle, or between the two in the middle', () => {
@@ -38,6 +38,12 @@ test('memory is compared with the smallest peer, and judged against the peer tha
   expect(line(memory, { sepiola: [70], minio: [100], garage: [35] })).toMatchObject({ ratio: 2, met: true })
   expect(line(memory, { sepiola: [71], minio: [100] }).met).toBe(false)
   expect(line(memory, { sepiola: [70], garage: [35] }).met).toBeUndefined()
+})
+
+test("a limit judges Sepiola's own figure, and a figure of zero has no ratio to it", () => {
+  const space: Row = { name: 'c', what: 'Space', unit: 'MiB', limit: 10 }
+  expect(line(space, { sepiola: [10], minio: [0] })).toMatchObject({ ratio: undefined, met: true })
+  expect(line(space, { sepiola: [11], minio: [1000] }).met).toBe(false)
 })
 
 test('what was not measured stays empty', () => {

@@ -38,6 +38,12 @@ test('a side is not woken for work that it skips', async () => {
   expect(events).toEqual(['wake sepiola', 'sepiola'])
 })
 
+test('work runs only on the sides to which it applies', async () => {
+  const { events, work, rounds } = setUp(['sepiola', 'minio'])
+  await rounds.measure([{ ...work, appliesTo: (side) => side === 'minio' }])
+  expect(events).toEqual(['wake minio', 'minio'])
+})
+
 test('work that writes gigabytes comes last', async () => {
   const { events, work, rounds } = setUp(['sepiola'])
   const heavy: Work<Server> = { rows: ['a'], isHeavy: true, run: async () => ({ a: { value: events.push('heavy') } }) }

@@ -4,24 +4,24 @@ import { RESIDENT_PEAK } from '../../rows.ts'
 import type { Contender, Server, Setup } from '../../sides/side.ts'
 import { onNewServer } from '../new-server.ts'
 import { s3Works } from '../s3.ts'
-import type { Work } from '../work.ts'
+import { warmGateway } from '../warm-up.ts'
+import type { Work, WorkOptions } from '../work.ts'
 import { collectionWorks, httpsCollectionWork } from './collections.ts'
 import { copyWork, multipartWork } from './copies.ts'
 import { foldersWork } from './folders.ts'
+import { everyday } from './load.ts'
 import { programWorks } from './programs.ts'
 import { smallWorks } from './small.ts'
 import { freshPutWorks, httpsWorks } from './transfers.ts'
 
 const httpWorks = [...smallWorks, ...programWorks, multipartWork, copyWork, ...freshPutWorks]
 
-/** Runs the wanted ones of these works on one server, because a server keeps some memory from each load. */
-const peakUnder = (works: readonly Work<Server>[]): Work<Server> => ({
-  rows: [RESIDENT_PEAK],
-  async run(server, options) {
+/** Runs the wanted loads on one server, because a server keeps some memory from each. Works that only some sides have are no such loads. */
+const peakUnder = (works: readonly Work<Server>[]): Work<Server> =>
+  everyday([RESIDENT_PEAK], async (server, options) => {
     for (const work of works) if (work.rows.some(options.wanted) && !work.appliesTo) await work.run(server, { ...options, seconds: 1 })
-    return { [RESIDENT_PEAK]: { value: residentMiB(server.pids.values(), 'peak') } }
-  },
-})
+    return { [RESIDENT_PEAK]: async () => ({ value: residentMiB(server.pids.values(), 'peak') }) }
+  })
 
 /** A server speaks either HTTP or HTTPS, so the figure is the higher of two peaks. The side's own server has done its other loads already. */
 function memoryWork(contenders: readonly Contender<Server>[]): Work<Server> {
@@ -34,7 +34,7 @@ function memoryWork(contenders: readonly Contender<Server>[]): Work<Server> {
     async run(side, options) {
       let value = 0
       for (const work of both) value = Math.max(value, (await work.run(side, options))[RESIDENT_PEAK]?.value ?? 0)
-      return { [RESIDENT_PEAK]: { value } }
+      return Object.fromEntries(value > 0 ? [[RESIDENT_PEAK, { value }]] : [])
     },
   }
 }
@@ -51,4 +51,10 @@ export function everydayWorks(contenders: readonly Contender<Server>[]): Work<Se
     { ...foldersWork, isHeavy: true },
     memoryWork(contenders),
   ]
+}
+
+/** Only the rows for a warm server bring a warm-up. It includes small PUTs, as in the table of warm servers, and lists nothing. */
+export async function warmForPuts(side: Server, options: WorkOptions): Promise<void> {
+  if (s3Works.some(({ rows }) => rows.some(options.wanted)))
+    await warmGateway(side, { ...options, wanted: (row) => row === 's3-4k-put' || options.wanted(row) })
 }
