@@ -271,6 +271,7 @@ const GATEWAY = {
     what: "the IDs and indexes of buckets, and the gateway's background work",
     ...rebuilt('the target assigns or derives them'),
     fields: `RgwZone.* RgwUserBuckets.* RgwUserBucket.* RgwBucketChange.* RgwGateway.* RgwDirEntry.* RgwPending.* RgwWriterSession.* RgwGcEntry.*
+      RgwReference.* RgwShare.* RgwHead.share RgwPiece.share
       RgwTotals.* ${fieldsOf('RgwBucket', 'id shards pending_beside renamed_to closed replication_epoch ranged')}`,
     gateway: 'index log gc lc repairs sepiola.lost',
   },

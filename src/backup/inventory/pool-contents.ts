@@ -14,7 +14,7 @@ import type { Detector, Source } from './source.ts'
 
 /** The dashboard writes these objects to time a request, and removes them. */
 const PROBE_NAMESPACE = 'sepiola-dashboard-probe'
-const OF_BUCKET = /^(?:\.dir\.|\.ver\.)?default\.[0-9a-f]{24}[._]/
+const OF_BUCKET = /^(?:\.dir\.|\.ver\.|\.refs\.)?default\.[0-9a-f]{24}[._]/
 const OF_FILE_SYSTEM = /^(?:[0-9a-f]{1,16}\.[0-9a-f]{8}|mds\d{0,4}_)/
 const GATEWAY_NAMESPACES = Object.values(INVENTORY).flatMap(({ gateway }) => namesIn(gateway))
 

@@ -32,7 +32,7 @@ import { decodeValue, joinKey, RECORD_VERSION, splitKey } from '../pools/records
 import type { BackupRecord, CaptureContext, SectionWriter, Unreadable } from '../section.ts'
 import { BUCKET_KEY, holeAt, itemName, ONLY_VERSION, stripeKey } from './bucket-section.ts'
 import type { Cut } from './cut.ts'
-import { SavedVersion, stripesIn } from './saved-version.ts'
+import { SavedVersion, type Stripe, stripesIn } from './saved-version.ts'
 
 const PAGE = 1000
 const KEYS_AT_A_TIME = 32
@@ -63,7 +63,7 @@ interface Striped extends HeadWork {
 }
 interface StripeWork {
   readonly of: Striped
-  readonly stripe: { readonly piece: number; readonly number: number; readonly name: string; readonly pool: string }
+  readonly stripe: Stripe
 }
 
 async function* flat<T>(lists: AsyncIterable<AsyncIterable<T> | Iterable<T>>): AsyncGenerator<T> {
@@ -156,14 +156,10 @@ export class BucketCapture {
     }
   }
 
-  #capture(io: Store['context']['pools']['data'], oid: string, key: Uint8Array, pool = '') {
+  #capture(io: Store['context']['pools']['data'], oid: string, key: Uint8Array, stripe?: { name: string; pool: string }) {
     const { id } = this.#bucket
-    return this.#copier.capture(this.#context, this.#writer, {
-      io,
-      oid,
-      key,
-      fields: { name: oid.startsWith(id) ? oid.slice(id.length) : '', pool },
-    })
+    const fields = stripe ?? { name: oid.startsWith(id) ? oid.slice(id.length) : '', pool: '' }
+    return this.#copier.capture(this.#context, this.#writer, { io, oid, key, fields })
   }
 
   async #history(key: string): Promise<AsyncIterable<Work<HeadWork>> | Iterable<Work<HeadWork>>> {
@@ -226,10 +222,10 @@ export class BucketCapture {
     })()
   }
 
-  async #stripe({ of, stripe: { piece, number, name, pool } }: StripeWork): Promise<Done> {
+  async #stripe({ of, stripe: { piece, number, name, oidIn, pool } }: StripeWork): Promise<Done> {
     const io = await this.#store.context.pools.ofStripes(pool)
-    const [oid, key] = [this.#bucket.id + name, stripeKey(of.key, of.version, piece, number)]
-    const stripe = await this.#capture(io, oid, key, pool).catch(reasonOf)
+    const [oid, key] = [oidIn(this.#bucket), stripeKey(of.key, of.version, piece, number)]
+    const stripe = await this.#capture(io, oid, key, { name, pool }).catch(reasonOf)
     if (typeof stripe === 'object') return { done: stripe.record, of }
     // A stripe never changes, so it can be read from a pool that is not part of the cut until the collector removes it.
     if (!stripe && io.snap === 0)

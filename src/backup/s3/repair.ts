@@ -116,13 +116,13 @@ async function repairInPlace(context: RestoreContext, damaged: Damaged, saved: S
   await repairHead(context, damaged, saved)
   const opened = await openHead(store.context, oid, key)
   if (opened?.head.tag !== saved.head.tag) throw changed()
-  const stripes = mapAheadAndDrain(stripesIn(opened.head, opened.pieces), STRIPES_AT_A_TIME, async ({ name, pool, offset, length }) => {
+  const stripes = mapAheadAndDrain(stripesIn(opened.head, opened.pieces), STRIPES_AT_A_TIME, async ({ oidIn, pool, offset, length }) => {
     const io = await store.context.pools.ofStripes(pool)
-    const state = await stateOf(damaged, io, bucket.id + name, length)
+    const state = await stateOf(damaged, io, oidIn(bucket), length)
     if (state === 'intact') return
     const bytes = await bytesOf(saved, offset, length)
     // The garbage collector may have removed the stripe of a version that was deleted meanwhile.
-    await io.operate(bucket.id + name, (op) => (state === 'missing' ? op : op.assertExists()).writeFull(bytes))
+    await io.operate(oidIn(bucket), (op) => (state === 'missing' ? op : op.assertExists()).writeFull(bytes))
   })
   for await (const _ of stripes) context.signal.throwIfAborted()
   for (const loss of losses) await removeLoss(store.context, loss)

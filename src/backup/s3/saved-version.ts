@@ -2,6 +2,7 @@
 import { pb } from '../../../proto/mod.ts'
 import { EMPTY_BYTES, joinChunks, mapAheadAndDrain, SepiolaError } from '../../base/mod.ts'
 import {
+  type Bucket,
   decodeRecord,
   decrypted,
   HEAD_XATTR,
@@ -11,6 +12,7 @@ import {
   piecesOf,
   runsOfPieces,
   stripeName,
+  stripeOf,
   stripesOf,
   unsealKey,
 } from '../../rgw/stored-format.ts'
@@ -30,11 +32,13 @@ export interface Place {
   readonly version: string
 }
 
-interface Stripe {
+export interface Stripe {
   readonly piece: number
   readonly number: number
-  /** What follows the bucket's ID in the name of the RADOS object. */
+  /** What follows the bucket's ID in the name that a restore gives to the RADOS object. */
   readonly name: string
+  /** Returns its name in the cluster, which differs if the object is a copy that shares its data. */
+  oidIn(bucket: Pick<Bucket, 'id'>): string
   readonly pool: string
   /** The place of its bytes in the S3 object. */
   readonly offset: number
@@ -43,11 +47,13 @@ interface Stripe {
 
 export function* stripesIn({ headSize }: Pick<Head, 'headSize'>, pieces: readonly Piece[]): Generator<Stripe> {
   let offset = headSize
-  for (const [piece, { size, stripeSize, tag, pool }] of pieces.entries()) {
+  for (const [piece, stored] of pieces.entries()) {
+    const { size, stripeSize, tag, pool } = stored
     const [total, each] = [size ?? 0, stripeSize ?? 0]
     for (let number = 0; number < stripesOf(total, each); number++) {
       const length = Math.min(each, total - number * each)
-      yield { piece, number, name: stripeName('', tag ?? '', number), pool: pool ?? '', offset, length }
+      const oidIn: Stripe['oidIn'] = ({ id }) => stripeOf(id, stored, number)
+      yield { piece, number, name: stripeName('', tag ?? '', number), oidIn, pool: pool ?? '', offset, length }
       offset += length
     }
   }

@@ -56,7 +56,7 @@ export async function listDamage(rados: Rados, options: DamageOptions = {}): Pro
   ]
   if (objects.length > 0) await rados.waitForLatestOsdMap()
   const poolOf = (pgid: string): string => rados.osdMap.pools.get(Number.parseInt(pgid, 10))?.name ?? pgid
-  const resolved = new Map<DamagedObject, Resolved>()
+  const resolved = new Map<DamagedObject, Resolved[]>()
   let remaining: DamagedObject[] = []
   // A second round has only clones, so it is the last.
   for (let listed = objects; listed.length > 0; ) {
@@ -70,7 +70,7 @@ export async function listDamage(rados: Rados, options: DamageOptions = {}): Pro
     remaining = remaining.concat(kept)
     listed = clones
   }
-  const deleted = remaining.filter((object) => resolved.get(object)?.owner === 'deleted').length
+  const deleted = remaining.filter((object) => resolved.get(object)?.[0]?.owner === 'deleted').length
   return { damage: entriesOf(remaining, resolved), more, deleted_objects: deleted, warnings }
 }
 
@@ -79,7 +79,7 @@ async function runSearch(
   rados: Rados,
   searcher: Searcher,
   objects: readonly DamagedObject[],
-  resolved: Map<DamagedObject, Resolved>,
+  resolved: Map<DamagedObject, Resolved[]>,
   outer: AbortSignal,
 ): Promise<string | undefined> {
   const { clock, timers } = rados.env
@@ -93,7 +93,8 @@ async function runSearch(
   const search: Search = {
     signal,
     progress: () => void (advancedMs = clock.monotonic()),
-    found: (object, owner, ranges) => void (signal.aborted || resolved.set(object, { owner, ranges })),
+    found: (object, owner, ranges) => void (signal.aborted || resolved.set(object, [{ owner, ranges }])),
+    alsoFound: (object, owner, ranges) => void (signal.aborted || resolved.get(object)?.push({ owner, ranges })),
   }
   try {
     const aborted = new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason)))
@@ -126,11 +127,12 @@ function joinedRanges(ranges: readonly ByteRange[]): ByteRange[] {
   return joined
 }
 
-function entriesOf(objects: readonly DamagedObject[], resolved: ReadonlyMap<DamagedObject, Resolved>): DamageEntry[] {
-  const found = objects.flatMap((object) => {
-    const { owner, ranges } = resolved.get(object) ?? byRadosName(object)
-    return owner === 'deleted' ? [] : [{ object, owner, ranges }]
-  })
+function entriesOf(objects: readonly DamagedObject[], resolved: ReadonlyMap<DamagedObject, readonly Resolved[]>): DamageEntry[] {
+  const found = objects.flatMap((object) =>
+    (resolved.get(object) ?? [byRadosName(object)]).flatMap(({ owner, ranges }) =>
+      owner === 'deleted' ? [] : [{ object, owner, ranges }],
+    ),
+  )
   const entries = [...Map.groupBy(found, ({ owner }) => JSON.stringify({ ...owner, part: undefined })).values()].map(
     (group): DamageEntry => {
       const parts = [...new Set(group.flatMap(({ owner }) => owner.part ?? []))]
@@ -139,7 +141,7 @@ function entriesOf(objects: readonly DamagedObject[], resolved: ReadonlyMap<Dama
         ...(parts.length > 0 ? { part: parts.join('; ') } : {}),
         state: group.some(({ object }) => object.state === 'unfound') ? 'unfound' : 'unreadable',
         ranges: group.every(({ ranges }) => ranges) ? joinedRanges(group.flatMap(({ ranges }) => ranges ?? [])) : [],
-        objects: group.map(({ object }) => object),
+        objects: [...new Set(group.map(({ object }) => object))],
       }
     },
   )

@@ -35,6 +35,7 @@ export async function searchS3(rados: Rados, objects: readonly DamagedObject[], 
       ...search,
       found: (object, owner) =>
         owner === 'deleted' ? search.found(object, owner) : search.found(object, ownerOf(owner), owner.range && [owner.range]),
+      alsoFound: (object, owner) => search.alsoFound(object, ownerOf(owner), owner.range && [owner.range]),
     })
   } finally {
     await store.stop()

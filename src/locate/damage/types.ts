@@ -46,4 +46,6 @@ export interface Search {
   progress(): void
   /** A later call for the same object replaces an earlier one. Without `ranges`, the whole of the owner is affected. */
   found(object: DamagedObject, owner: Owner | 'deleted', ranges?: readonly ByteRange[]): void
+  /** Adds a further owner of an object that `found` has named, because copies of S3 objects share their data. */
+  alsoFound(object: DamagedObject, owner: Owner, ranges?: readonly ByteRange[]): void
 }

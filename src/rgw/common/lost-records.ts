@@ -12,6 +12,8 @@ const REPAIRS = 'repairs'
 const AT_A_TIME = 16
 /** Stands in for a bucket's ID, and means the records of all buckets and the owners' lists of buckets. */
 export const BUCKET_NAMES = ''
+/** Stands in for a bucket's ID, and means the references of all buckets to shared data. */
+export const REFERENCES = 'references'
 
 /** Each entry names an OSD and the epoch of its loss. */
 export type Losses = readonly string[]

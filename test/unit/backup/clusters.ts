@@ -12,7 +12,7 @@ import type { IoCtx } from '../../../src/librados/types.ts'
 import { Image } from '../../../src/rbd/mod.ts'
 import { memoryTarget } from '../../support/memory-target.ts'
 
-const PASSPHRASE = 'test'
+export const PASSPHRASE = 'test'
 const KINDS = [poolsKind, s3Kind]
 export type Files = Map<string, Uint8Array>
 

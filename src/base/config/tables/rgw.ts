@@ -10,6 +10,16 @@ export const rgwOptions = {
     description: 'The maximum size of a single S3 PUT.',
     takesEffect: 'immediately',
   },
+  rgw_copy_share_above_bytes: {
+    type: 'number',
+    default: 16 << 20,
+    min: 0,
+    max: 2 ** 43,
+    description:
+      'A copy of a larger S3 object shares the data of its source, and keeps its ETag. A copy of a smaller object is written again.',
+    takesEffect: 'immediately',
+    format: 5,
+  },
   rgw_stall_timeout_ms: {
     type: 'number',
     default: 0,

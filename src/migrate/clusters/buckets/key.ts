@@ -12,7 +12,8 @@ import {
   newTag,
   olderVersions,
   openHead,
-  stripeName,
+  type Piece,
+  stripeOf,
   stripesOf,
 } from '../../../rgw/stored-format.ts'
 import { Refusal } from '../../report.ts'
@@ -43,7 +44,8 @@ export interface StoredBucket {
   readonly isDeleted?: boolean
 }
 
-type Stripes = readonly [pool: string, tag: string, count: number]
+/** A piece that shares the stripes of another at the source gets its own at the target. */
+type Stripes = readonly [pool: string, tag: string, count: number, share?: Piece['share']]
 /** The RADOS objects of a key, other than its history. The names of heads lack the bucket's ID. */
 interface KeyObjects {
   readonly heads: readonly string[]
@@ -71,9 +73,9 @@ const historyOf = ({ store, bucket }: StoredBucket, key: string): Place => ({
 })
 const headIn = ({ store, bucket }: StoredBucket, name: string): Place => ({ io: store.context.pools.data, oid: bucket.id + name })
 async function* stripesIn({ store, bucket }: StoredBucket, all: readonly Stripes[]): AsyncGenerator<Place> {
-  for (const [pool, tag, count] of all) {
+  for (const [pool, tag, count, share] of all) {
     const io = await store.context.pools.ofStripes(pool)
-    for (const n of range(0, count)) yield { io, oid: stripeName(bucket.id, tag, n) }
+    for (const n of range(0, count)) yield { io, oid: stripeOf(bucket.id, { tag, share }, n) }
   }
 }
 /** Returns the size of a key that is a single RADOS object, which saves asking for it. */
@@ -101,7 +103,8 @@ async function stateOf({ report }: Job, place: StoredBucket, key: string): Promi
     heads.push(opened.oid.slice(id.length))
     stamps.push(`${head.tag}/${version}`)
     bytes += head.size
-    for (const { pool, tag, size, stripeSize } of pieces) stripes.push([pool ?? '', tag ?? '', stripesOf(size ?? 0, stripeSize ?? 0)])
+    for (const { pool, tag, size, stripeSize, share } of pieces)
+      stripes.push([pool ?? '', tag ?? '', stripesOf(size ?? 0, stripeSize ?? 0), share])
     if (head.crypt?.vault)
       report.note(`some objects need Vault's key '${head.crypt.master}', so the target's gateway must use the same Vault`)
   }

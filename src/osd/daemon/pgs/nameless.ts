@@ -73,7 +73,7 @@ function kindsOfObject({ namespace, name }: ObjectKey, attrs: ReadonlyMap<string
   const inode = OF_INODE.exec(name)?.[1]
   if (inode !== undefined) return inode.length < FILE_INODE_DIGITS ? ['fs metadata'] : size > 0 ? ['fs data'] : ['fs metadata', 'fs data']
   if (namespace !== '') return NAMESPACES.get(namespace.split('.', 1)[0] as string) ?? ['other']
-  if (name.startsWith('.dir.') || name.startsWith('.ver.')) return ['index']
+  if (['.dir.', '.ver.', '.refs.'].some((prefix) => name.startsWith(prefix))) return ['index']
   if (attrs.has('user.rgw.upload')) return ['uploads']
   if (name.startsWith('default.') && name.includes('_')) return ['s3 data']
   if (name.startsWith('mds')) return ['fs metadata']

@@ -6,8 +6,8 @@ import { isoTime, quoted } from '../../http/response.ts'
 import { openUpload } from '../../http/verified-body.ts'
 import { xmlDocument } from '../../http/xml/mod.ts'
 import { type OperationHandler, refuseHeaders, type S3Call } from '../../service/calls/call.ts'
+import { storePartCopy } from '../../service/objects/copy-data.ts'
 import { openSource, withEitherPlus } from '../../service/objects/copy-source.ts'
-import { CopyUpload } from '../../service/objects/copy-upload.ts'
 import { cryptHeaders, objectKey } from '../../service/objects/encryption.ts'
 import { existing, uploadIdOf, uploadToWrite } from '../../service/objects/multipart-access.ts'
 import { MAX_PARTS } from '../../storage/buckets/objects/multipart.ts'
@@ -67,12 +67,13 @@ export const uploadPartCopy: Operation = {
 }
 
 const copyPart: OperationHandler = async (call) => {
-  const { store, key, headers, signal } = call
+  const { headers } = call
   refuseHeaders(headers)
   const number = partNumberOf(call)
   const uploadId = uploadIdOf(call)
   const { bucket, upload: found } = await uploadToWrite(call)
-  const { checksumAlgorithm, crypt, pool } = existing(call, found)
+  const upload = existing(call, found)
+  const { checksumAlgorithm, crypt } = upload
   const cryptKey = await objectKey(call, crypt)
   const source = await openSource(call)
   const { size } = source.opened.head
@@ -90,8 +91,7 @@ const copyPart: OperationHandler = async (call) => {
     if (to > size) throw new S3Error('InvalidArgument', `Range specified is not valid for source object of size: ${size}`)
   }
   if (to - from > call.options.get('rgw_max_put_size_bytes')) throw new S3Error('EntityTooLarge')
-  await using upload = new CopyUpload(source, from, to, (checksumAlgorithm || undefined) as ChecksumAlgorithm | undefined)
-  const { etag, checksum, mtimeMs } = await store.multipart.putPart(bucket, key, uploadId, number, upload, signal, cryptKey, pool)
+  const { etag, checksum, mtimeMs } = await storePartCopy(call, { bucket, uploadId, number, upload, cryptKey }, source, from, to)
   return {
     status: 200,
     headers: {

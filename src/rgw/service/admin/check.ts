@@ -9,7 +9,8 @@ import { readEntry } from '../../storage/buckets/index/index.ts'
 import { restoreIndex } from '../../storage/buckets/index/shards/lifetime.ts'
 import { readAll } from '../../storage/buckets/index/shards/read.ts'
 import { readTotals } from '../../storage/buckets/index/totals.ts'
-import { type Bucket, type DirEntry, decodeRecord, historyName, splitHeadName, uploadName } from '../../storage/buckets/layout.ts'
+import { type Bucket, type DirEntry, decodeRecord, historyName, isCopied, splitHeadName, uploadName } from '../../storage/buckets/layout.ts'
+import { MAX_PARTS, pieceOf } from '../../storage/buckets/objects/multipart.ts'
 import { addSums, areSameSums, NO_SUMS, type Sums, sumsOfEntry, sumsOfVersion, unseal } from '../../storage/buckets/sums.ts'
 import type { Store } from '../store.ts'
 import type { BulkOptions } from './buckets.ts'
@@ -17,6 +18,7 @@ import { damageInBucket } from './damage.ts'
 import { DataCheck } from './data-check.ts'
 import { Findings, settledEntry } from './findings.ts'
 import { inWholeBucket } from './open-store.ts'
+import { checkReferences } from './shared-data.ts'
 import { objectsOf, tallyOf, uploadsOf, uploadUsage, usageJson } from './usage.ts'
 import { repairVersions } from './version-repair.ts'
 
@@ -121,6 +123,7 @@ async function danglingUploads(store: Store, bucket: Bucket, fix: boolean, findi
   const { env, limits } = store.context
   for await (const { key, uploadId, upload } of uploadsOf(store, bucket)) {
     const exists = await findings.attempt(key, () => store.multipart.has(bucket, key, uploadId), uploadName(bucket.id, key, uploadId))
+    if (exists) await findings.attempt(key, () => checkParts(store, bucket, key, uploadId, fix, findings))
     if (exists !== false) continue
     // An upload that is being created gets its record just after its index entry.
     const isNew = env.clock.now() - upload.startedMs < limits.pendingStaleMs
@@ -129,6 +132,12 @@ async function danglingUploads(store: Store, bucket: Bucket, fix: boolean, findi
     if (fix) await store.multipart.abortIfOpen(bucket, key, uploadId)
   }
   return found
+}
+
+async function checkParts(store: Store, bucket: Bucket, key: string, uploadId: string, fix: boolean, findings: Findings): Promise<void> {
+  const listed = await unless(store.multipart.listParts(bucket, key, uploadId, 0, MAX_PARTS), 'NoSuchUpload')
+  const copied = (listed?.parts ?? []).map(pieceOf).filter((piece) => isCopied(bucket.id, piece))
+  await checkReferences(store, { bucketId: bucket.id, key, uploadId }, copied, { fix, findings, instance: '' })
 }
 
 /** Returns every key that has a head, a history or an index entry, with the names of its heads. */

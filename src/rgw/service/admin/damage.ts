@@ -1,17 +1,21 @@
 // Resolves RADOS objects back to the S3 objects that they belong to. The name of a head contains its key. The name of a stripe does not,
-// so the uploads and objects of its bucket are searched for it, until all stripes have been found.
+// so the uploads and objects of its bucket are searched for it, until all stripes have been found. Shared stripes have a record that
+// names all their owners.
 import { forEachLimit, SepiolaError } from '../../../base/mod.ts'
 import type { Rados } from '../../../librados/mod.ts'
 import { knownUnreadable, stillUnreadable, type UnreadableObject } from '../../../librados/unreadable.ts'
 import { S3Error } from '../../common/errors.ts'
 import { garbageAmong, namesIn } from '../../storage/buckets/gc/early.ts'
+import type { OpenedObject } from '../../storage/buckets/heads.ts'
 import { clientVersionId, namedIn, readHistory } from '../../storage/buckets/history.ts'
-import { type Bucket, keyOfHead, splitHeadName, stripePrefix, stripePrefixOf } from '../../storage/buckets/layout.ts'
+import { type Bucket, keyOfHead, type Piece, splitHeadName, stripePrefix, stripePrefixOf } from '../../storage/buckets/layout.ts'
 import { type Loss, lossOf, versionOfLoss } from '../../storage/buckets/losses.ts'
+import { pieceOf } from '../../storage/buckets/objects/multipart.ts'
 import { extentsOf } from '../../storage/buckets/stripes/extents.ts'
 import { allVersions, type ListedVersion } from '../../storage/buckets/versions/list.ts'
 import type { Store } from '../store.ts'
 import { type DamagedVersion, UNREADABLE } from './findings.ts'
+import { type Sharer, sharersOf } from './shared-data.ts'
 import { uploadsOf } from './usage.ts'
 
 export interface RadosObject extends Pick<UnreadableObject, 'namespace' | 'oid' | 'offset' | 'length' | 'state'> {
@@ -34,7 +38,11 @@ export interface OwnerSearch<T> {
   progress(): void
   /** `deleted` stands for data that only waits for garbage collection. */
   found(object: T, owner: S3Owner | 'deleted'): void
+  /** Adds an owner to the owner that `found` has named. */
+  alsoFound(object: T, owner: S3Owner): void
 }
+
+type Range = NonNullable<S3Owner['range']>
 
 const AT_A_TIME = 32
 const PARTS_MAX = 10_000
@@ -53,6 +61,7 @@ async function attempt(search: OwnerSearch<never>, step: () => Promise<unknown>)
 
 /** Returns the ID of the bucket that a name of the gateway's data or index begins with. */
 function bucketIdOf(oid: string): string {
+  if (oid.startsWith('.refs.')) return bucketIdOf(oid.slice('.refs.'.length))
   if (oid.startsWith('.dir.')) return oid.slice(5, oid.indexOf('.', oid.indexOf('.', 5) + 1))
   return oid.slice(oid.startsWith('.ver.') ? 5 : 0, oid.indexOf('_'))
 }
@@ -65,8 +74,11 @@ export async function findS3Owners<T extends RadosObject>(
   only?: Bucket,
 ): Promise<void> {
   const records = store.context.pools.buckets
+  const buckets = only ? [only] : await bucketsOf(store, search)
+  const shared = await reportShared(store, objects, buckets, search)
   const byBucket = new Map<string, T[]>()
   for (const object of objects) {
+    if (shared.has(object)) continue
     const { pool, namespace, oid } = object
     if (pool === records.poolName && namespace === records.namespace) search.found(object, { bucket: oid, part: 'bucket record' })
     if (namespace !== '' && !lossOf(object)) continue
@@ -74,7 +86,6 @@ export async function findS3Owners<T extends RadosObject>(
     byBucket.set(bucketIdOf(oid), own)
     own.push(object)
   }
-  const buckets = only ? [only] : await bucketsOf(store, search)
   const searches = buckets.flatMap((bucket) => {
     const own = byBucket.get(bucket.id)
     byBucket.delete(bucket.id)
@@ -88,6 +99,65 @@ export async function findS3Owners<T extends RadosObject>(
   for (const one of searches) missed.push(await one.forStripes(garbage))
   // The objects of these stripes may have been deleted or overwritten during the search.
   await reportGarbage(store, missed.flat(), search)
+}
+
+/** Reports and returns the stripes that live pieces share. Stripes that only other buckets use count as deleted. */
+async function reportShared<T extends RadosObject>(
+  store: Store,
+  objects: readonly T[],
+  buckets: readonly Bucket[],
+  search: OwnerSearch<T>,
+): Promise<Set<T>> {
+  const byId = new Map(buckets.map((bucket) => [bucket.id, bucket]))
+  const shared = new Set<T>()
+  const stripes = objects.filter(({ namespace, oid }) => namespace === '' && stripePrefixOf(oid) !== undefined)
+  await forEachLimit(
+    Map.groupBy(stripes, ({ oid }) => stripePrefixOf(oid) ?? ''),
+    AT_A_TIME,
+    ([prefix, group]) =>
+      attempt(search, async () => {
+        const sharers = await sharersOf(store, prefix)
+        for (const object of sharers.length > 0 ? group : []) {
+          const [first, ...others] = sharers.flatMap((sharer) => ownerOfShared(byId.get(sharer.bucketId), sharer, object) ?? [])
+          search.found(object, first ?? 'deleted')
+          for (const owner of others) search.alsoFound(object, owner)
+          shared.add(object)
+        }
+      }),
+  )
+  return shared
+}
+
+function ownerOfShared(bucket: Bucket | undefined, sharer: Sharer, object: RadosObject): S3Owner | undefined {
+  if (!bucket) return undefined
+  const { key, piece } = sharer
+  if ('uploadId' in sharer) return { bucket: bucket.name, key, uploadId: sharer.uploadId, part: unfinishedPart(piece.number) }
+  const range = rangesIn(bucket, sharer.opened, [object], piece).get(object)
+  return { bucket: bucket.name, key, ...(bucket.versioning === '' ? {} : { versionId: sharer.versionId }), ...(range && { range }) }
+}
+
+const unfinishedPart = (number: Piece['number']): string => `part ${number} of an unfinished upload`
+
+/** Returns the bytes of an S3 object that each damaged stripe affects. @param only limits the result to one piece. */
+function rangesIn<T extends RadosObject>(
+  bucket: Bucket,
+  { head, pieces }: OpenedObject,
+  objects: readonly T[],
+  only?: Piece,
+): Map<T, Range> {
+  const byName = new Map(objects.map((object) => [object.oid, object]))
+  const ranges = new Map<T, Range>()
+  let at = head.headSize
+  for (const piece of pieces) {
+    const end = at + (piece.size ?? 0)
+    for (const { oid, length } of only && piece !== only ? [] : extentsOf(bucket.id, [piece], at, at, end)) {
+      const object = byName.get(oid)
+      if (object) ranges.set(object, { offset: at + object.offset, length: object.length || length })
+      at += length
+    }
+    at = end
+  }
+  return ranges
 }
 
 /**
@@ -115,26 +185,28 @@ export async function damageInBucket(
   const { monitors, index, data, nonEc } = store.context.pools
   if (!monitors.monCommand || !monitors.tellPg) return []
   const poolOf = (pgid: string): string => [index, data, nonEc].find(({ poolId }) => poolId === Number.parseInt(pgid, 10))?.poolName ?? ''
+  const isOwn = (oid: string): boolean => bucketIdOf(oid) === bucket.id
   const known = await knownUnreadable(monitors as Rados, signal)
   const objects = known
-    .filter(({ namespace, oid, snap }) => namespace === '' && snap === 0 && bucketIdOf(oid) === bucket.id)
+    .filter(({ namespace, oid, snap }) => namespace === '' && snap === 0 && (isOwn(oid) || stripePrefixOf(oid) !== undefined))
     .map((one) => ({ ...one, pool: poolOf(one.pgid) }))
-  const owners = new Map<RadosObject, S3Owner | 'deleted'>()
-  if (objects.length > 0)
-    await findS3Owners(store, objects, { signal, progress() {}, found: (object, owner) => owners.set(object, owner) }, bucket)
-  return (await stillUnreadable(monitors as Rados, objects, signal)).kept.flatMap((object) => {
-    const owner = owners.get(object)
-    if (owner === 'deleted') return []
-    return [
-      {
-        name: owner?.key ?? '',
-        instance: owner?.versionId ?? '',
-        upload_id: owner?.uploadId ?? '',
-        rados_object: object.oid,
-        reason: UNREADABLE,
-      },
-    ]
-  })
+  const owners = new Map<RadosObject, S3Owner[]>()
+  const search: OwnerSearch<RadosObject> = {
+    signal,
+    progress() {},
+    found: (object, owner) => owners.set(object, owner === 'deleted' ? [] : [owner]),
+    alsoFound: (object, owner) => owners.get(object)?.push(owner),
+  }
+  if (objects.length > 0) await findS3Owners(store, objects, search, bucket)
+  return (await stillUnreadable(monitors as Rados, objects, signal)).kept.flatMap((object) =>
+    (owners.get(object) ?? (isOwn(object.oid) ? [undefined] : [])).map((owner) => ({
+      name: owner?.key ?? '',
+      instance: owner?.versionId ?? '',
+      upload_id: owner?.uploadId ?? '',
+      rados_object: object.oid,
+      reason: UNREADABLE,
+    })),
+  )
 }
 
 async function bucketsOf(store: Store, search: OwnerSearch<never>): Promise<Bucket[]> {
@@ -241,28 +313,23 @@ class BucketSearch<T extends RadosObject> {
     }
     return attempt(this.#search, () => forEachLimit(needed(), AT_A_TIME, (item) => attempt(this.#search, () => visit(item))))
   }
-  #take(tag: string | null | undefined): T[] {
-    const prefix = stripePrefix(this.#bucket.id, tag ?? '')
+  #take(piece: Piece): T[] {
+    const prefix = stripePrefix(this.#bucket.id, piece)
     const objects = this.#stripes.get(prefix) ?? []
     this.#stripes.delete(prefix)
     return objects
   }
   async #inUpload({ key, uploadId }: { key: string; uploadId: string }): Promise<void> {
     const { parts } = await this.#store.multipart.listParts(this.#bucket, key, uploadId, 0, PARTS_MAX)
-    for (const { tag, number } of parts)
-      for (const object of this.#take(tag)) this.#found(object, { key, uploadId, part: `part ${number} of an unfinished upload` })
+    for (const piece of parts.map(pieceOf))
+      for (const object of this.#take(piece)) this.#found(object, { key, uploadId, part: unfinishedPart(piece.number) })
   }
   async #inObject({ key, id }: ListedVersion): Promise<void> {
     const bucket = this.#bucket
-    const { head, pieces } = await this.#store.objects.open(bucket, key, undefined, undefined, id)
-    const objects = new Map(pieces.flatMap(({ tag }) => this.#take(tag)).map((object) => [object.oid, object]))
-    if (objects.size === 0) return
+    const opened = await this.#store.objects.open(bucket, key, undefined, undefined, id)
+    const objects = opened.pieces.flatMap((piece) => this.#take(piece))
+    if (objects.length === 0) return
     const owner = { key, ...(bucket.versioning === '' ? {} : { versionId: id }) }
-    let at = head.headSize
-    for (const { oid, length } of extentsOf(bucket.id, pieces, head.headSize, head.headSize, head.size)) {
-      const object = objects.get(oid)
-      if (object) this.#found(object, { ...owner, range: { offset: at + object.offset, length: object.length || length } })
-      at += length
-    }
+    for (const [object, range] of rangesIn(bucket, opened, objects)) this.#found(object, { ...owner, range })
   }
 }

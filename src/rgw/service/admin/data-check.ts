@@ -5,13 +5,14 @@ import { EVEN_IF_FULL } from '../../common/rados.ts'
 import { type OpenedObject, openHead, tagValue } from '../../storage/buckets/heads.ts'
 import { clientVersionId, headOf, tagOf } from '../../storage/buckets/history.ts'
 import { readEntry } from '../../storage/buckets/index/index.ts'
-import { type Bucket, type Head, headName } from '../../storage/buckets/layout.ts'
+import { type Bucket, type Head, headName, stripePrefixOf } from '../../storage/buckets/layout.ts'
 import { type Loss, lossName, lossOf, lossRecords, removeLoss, versionOfLoss } from '../../storage/buckets/losses.ts'
 import { extentsOf } from '../../storage/buckets/stripes/extents.ts'
 import { readWholeHistory } from '../../storage/buckets/versions/history-records.ts'
 import { readConfigKey } from '../../storage/keys/master-keys.ts'
 import type { Store } from '../store.ts'
 import { Findings } from './findings.ts'
+import { checkReferences, sharersOf } from './shared-data.ts'
 
 interface Missing {
   readonly kind: Loss['kind']
@@ -52,6 +53,10 @@ export class DataCheck {
     const { context } = this.#store
     const step = async (): Promise<void> => {
       const opened = await openHead(context, oid, key)
+      if (opened) {
+        const owner = { bucketId: this.#bucket.id, key, headTag: opened.head.tag }
+        await checkReferences(this.#store, owner, opened.pieces, { fix: this.#fix, findings: this.#findings, instance })
+      }
       const missing = opened ? await this.#missingOf(opened, instance) : { kind: 'data' as const, oid, reason: MISSING }
       if (!missing) return
       const loss = { bucketId: this.#bucket.id, kind: missing.kind, tag, key }
@@ -96,9 +101,22 @@ export class DataCheck {
   }
 }
 
-/** Writes the loss records of one key. */
+/** Writes the loss records of one key, and of the objects that share its missing stripes. */
 export async function recordLosses(store: Store, name: string, key: string): Promise<void> {
-  const bucket = await store.buckets.get(name)
+  const prefixes = new Set((await recordLossesOf(store, await store.buckets.get(name), key)).flatMap((oid) => stripePrefixOf(oid) ?? []))
+  const keys = new Map<string, Set<string>>()
+  for (const prefix of prefixes)
+    for (const { bucketId, key } of await sharersOf(store, prefix)) keys.set(bucketId, (keys.get(bucketId) ?? new Set()).add(key))
+  for (const other of keys.size > 0 ? await store.buckets.names() : []) {
+    const bucket = await store.buckets.find(other)
+    for (const sharing of keys.get(bucket?.id ?? '') ?? []) await recordLossesOf(store, bucket as Bucket, sharing)
+  }
+}
+
+/** @returns the RADOS objects that are missing or unreadable. */
+async function recordLossesOf(store: Store, bucket: Bucket, key: string): Promise<string[]> {
   const found = await readEntry(store.context, bucket, key)
-  if (found?.entry) await new DataCheck(store, bucket, true, new Findings(undefined)).check(key, found.head)
+  const findings = new Findings(undefined)
+  if (found?.entry) await new DataCheck(store, bucket, true, findings).check(key, found.head)
+  return (findings.toJSON().damaged_objects ?? []).map(({ rados_object: oid }) => oid)
 }

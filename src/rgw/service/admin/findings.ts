@@ -5,7 +5,7 @@ import { isCode } from '../../common/errors.ts'
 import { hasLapsed } from '../../storage/buckets/context.ts'
 import { pendingEntries } from '../../storage/buckets/index/index.ts'
 import { readFirst } from '../../storage/buckets/index/shards/read.ts'
-import { type Bucket, type DirEntry, decodeRecord } from '../../storage/buckets/layout.ts'
+import { type Bucket, type DirEntry, decodeRecord, stripePrefixOf } from '../../storage/buckets/layout.ts'
 import type { Store } from '../store.ts'
 
 export interface NamedVersion {
@@ -39,11 +39,12 @@ export class Findings {
     this.beforeRemoval = beforeRemoval
   }
 
-  /** A later finding about the same RADOS object replaces an earlier finding. */
+  /** A later finding about the same RADOS object replaces an earlier finding, unless they name different objects that share a stripe. */
   addDamage(versions: readonly DamagedVersion[]): void {
     for (const version of versions) {
-      const id = version.rados_object || version.name
-      if (version.name !== '' || !this.#damaged.has(id)) this.#damaged.set(id, version)
+      const { name, instance, rados_object: oid } = version
+      const id = stripePrefixOf(oid) === undefined ? oid || name : JSON.stringify([oid, name, instance])
+      if (name !== '' || !this.#damaged.has(id)) this.#damaged.set(id, version)
     }
   }
 

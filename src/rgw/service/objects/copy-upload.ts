@@ -57,6 +57,12 @@ export class CopyUpload implements Upload, AsyncDisposable {
     return this.#digest as Digest
   }
 
+  /** Returns the digest for a copy that does not need the data. It reads the data only if it must. */
+  async digestAlone(): Promise<Digest> {
+    while (!this.#digest) await this.next()
+    return this.#digest
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#chunks.return(undefined)
   }

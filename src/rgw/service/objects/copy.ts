@@ -5,13 +5,12 @@ import { type ChecksumAlgorithm, wantedAlgorithm } from '../../common/checksum/m
 import { S3Error } from '../../common/errors.ts'
 import type { Bucket, Head, Metadata } from '../../storage/buckets/layout.ts'
 import type { PutOptions } from '../../storage/buckets/objects/objects.ts'
-import type { StoredHead } from '../../storage/buckets/versions/writes.ts'
 import { actionFor } from '../calls/actions.ts'
 import { announceWrite } from '../calls/announce.ts'
 import { checkNotDenied, expectedBucket, permit, precheck } from '../calls/authorize.ts'
 import { refuseHeaders, type S3Call } from '../calls/call.ts'
+import { algorithmOf, storeCopy } from './copy-data.ts'
 import { type CopySource, openSource, withEitherPlus } from './copy-source.ts'
-import { CopyUpload } from './copy-upload.ts'
 import { metadataOf } from './metadata.ts'
 import { tagsOfMetadata } from './new-object.ts'
 import { writeCondition } from './preconditions.ts'
@@ -69,9 +68,6 @@ const metadataOfCopy = ({ keepsMetadata, keepsTags, given }: CopyRequest, from: 
   tags: (keepsTags ? from.metadata?.tags : given.tags) ?? [],
 })
 
-const algorithmOf = ({ checksum }: Head): ChecksumAlgorithm | undefined =>
-  (checksum?.algorithm || undefined) as ChecksumAlgorithm | undefined
-
 /** @throws S3Error. */
 export const copyObject = (call: S3Call): Promise<CopiedObject> => withEitherPlus(withCanonicalDirective(call), copy)
 
@@ -97,8 +93,8 @@ async function copy(call: S3Call): Promise<CopiedObject> {
   // In a versioned bucket, copying a named version creates a new version and replaces nothing.
   const inPlace = isOwnKey && (source.versionId === undefined || bucket.versioning === '')
   if (inPlace) checkChanges(call, request, from, options)
-  const write = inPlace && bucket.versioning === '' ? replaceSource : writeCopy
-  const head = await write(call, bucket, source, request.algorithm ?? algorithmOf(from), options)
+  const write = inPlace && bucket.versioning === '' ? replaceSource : storeCopy
+  const head = await write(call, bucket, source, request.algorithm, options)
   await announceWrite(call, decision.bucket, 'Copy', head, inPlace ? 'replaced' : isOwnKey ? 'restored' : undefined)
   return { bucket: decision.bucket, head, sourceVersionId }
 }
@@ -126,30 +122,17 @@ function checkChanges({ headers }: S3Call, request: CopyRequest, from: Head, to:
   )
 }
 
-type Write = (
-  call: S3Call,
-  bucket: Bucket,
-  source: CopySource,
-  algorithm: ChecksumAlgorithm | undefined,
-  options: PutOptions,
-) => Promise<StoredHead>
-
-const writeCopy: Write = async (call, bucket, source, algorithm, options) => {
-  await using upload = new CopyUpload(source, 0, source.opened.head.size, algorithm)
-  return await call.store.objects.put(bucket, call.key, upload, options)
-}
-
 /** Replaces the source, unless it has changed since it was read. If its data stays the same, only the head is written. */
-const replaceSource: Write = async (call, bucket, source, algorithm, options) => {
+const replaceSource: typeof storeCopy = async (call, bucket, source, asked, options) => {
   const { head: from } = source.opened
   const { owner, acl, metadata, crypt, placement } = options
   const condition = (current: Head | undefined): void => {
     options.condition?.(current)
     if (current?.tag !== from.tag) throw new S3Error('ConditionalRequestConflict')
   }
-  const isPlain = from.parts === 0 && !crypt && !from.crypt && algorithm === algorithmOf(from)
+  const isPlain = from.parts === 0 && !crypt && !from.crypt && (asked === undefined || asked === algorithmOf(from))
   if (!isPlain || from.storageClass !== (placement?.storageClass ?? ''))
-    return writeCopy(call, bucket, source, algorithm, { ...options, condition })
+    return storeCopy(call, bucket, source, asked, { ...options, condition })
   await options.beforeCommit?.(from)
   return call.store.objects.updateHead(bucket, call.key, (current) => {
     condition(current)

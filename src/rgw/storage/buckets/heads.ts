@@ -48,7 +48,7 @@ export const tagValue = (head: pb.RgwHead.$Properties): string =>
 export function piecesOf(head: Head, parts: readonly Piece[]): readonly Piece[] {
   if (head.tail) return [head.tail]
   if (head.parts > 0 || head.size <= head.headSize) return parts
-  return [{ number: 1, size: head.size - head.headSize, tag: head.tag, stripeSize: head.stripeSize }]
+  return [{ number: 1, size: head.size - head.headSize, tag: head.tag, stripeSize: head.stripeSize, share: head.share }]
 }
 
 const damageOnly = (error: unknown): Error | Promise<never> => (isCode(error, 'EIO') ? (error as Error) : Promise.reject(error))

@@ -63,7 +63,24 @@ export function stripePrefixOf(oid: string): string | undefined {
   const at = oid.indexOf('_')
   return oid.startsWith('__shadow_', at) ? oid.slice(0, oid.lastIndexOf('_') + 1) : undefined
 }
-export const stripePrefix = (bucketId: string, tag: string): string => stripeName(bucketId, tag, 0).slice(0, -1)
+
+/** The bucket ID and the tag that name the stripes of a piece. */
+export interface StripesId {
+  readonly bucketId: string
+  readonly tag: string
+}
+/** Whether a piece of an object in this bucket uses the stripes of another piece. */
+export const isCopied = (bucketId: string, { share }: Piece): boolean => share?.holderId === bucketId
+export const stripesIdOf = (bucketId: string, piece: Piece): StripesId =>
+  isCopied(bucketId, piece) ? { bucketId: piece.share?.bucketId ?? '', tag: piece.share?.tag ?? '' } : { bucketId, tag: piece.tag ?? '' }
+/** Returns the name of a stripe of a piece of an object in this bucket. */
+export function stripeOf(bucketId: string, piece: Piece, stripe: number): string {
+  const id = stripesIdOf(bucketId, piece)
+  return stripeName(id.bucketId, id.tag, stripe)
+}
+export const stripePrefix = (bucketId: string, piece: Piece): string => stripeOf(bucketId, piece, 0).slice(0, -1)
+/** The object in the index pool that lists the pieces which share the stripes with this prefix. */
+export const referencesName = (prefix: string): string => `.refs.${prefix.slice(0, -1).replace('__shadow', '')}`
 export const uploadName = (bucketId: string, key: string, uploadId: string): string => `${bucketId}_${escaped(key)}.${uploadId}`
 
 /** The object whose omap lists a user's buckets. It cannot collide with a user record, because a user ID cannot contain '/'. */

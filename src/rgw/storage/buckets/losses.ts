@@ -28,7 +28,7 @@ export function lossOf({ namespace, oid }: { readonly namespace: string; readonl
 }
 
 /** Returns the ID of the version that a record is about, or undefined if that version has been overwritten or deleted. */
-export async function versionOfLoss(context: StoreContext, { bucketId, key, tag }: Loss): Promise<string | undefined> {
+export async function versionOfLoss(context: StoreContext, { bucketId, key, tag }: Omit<Loss, 'kind'>): Promise<string | undefined> {
   const named = await namedIn(context, bucketId, key, [tag])
   if (!named) return (await openHead(context, headName(bucketId, key), key))?.head.tag === tag ? 'null' : undefined
   const id = named.get(tag)

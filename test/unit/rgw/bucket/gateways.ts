@@ -37,6 +37,7 @@ export class Gateways {
   /** The cluster's format. */
   readonly osdMap = { format: 3 }
   limits: Partial<StoreLimits> = {}
+  options = new Options()
   /** Whether the gateways can see that another's process has exited. */
   isOneMachine = false
   #started = 0
@@ -62,7 +63,7 @@ export class Gateways {
       role === undefined
         ? undefined
         : new Roster({ env: { ...env, ...(processes && { processes }) }, pools, log: silentLogger }, { name: role })
-    const store = new Store({ env, pools, roster, options: new Options(), log: silentLogger, limits: { ...defaultLimits, ...this.limits } })
+    const store = new Store({ env, pools, roster, options: this.options, log: silentLogger, limits: { ...defaultLimits, ...this.limits } })
     const gateway: Gateway = { name, store, rados, sent: [], latency: () => 1 }
     const perform = rados.perform.bind(rados)
     rados.perform = async (notice, options, act) => {

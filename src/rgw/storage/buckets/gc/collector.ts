@@ -2,11 +2,12 @@
 //
 // A log entry is written before its stripes are written, or before the head that refers to them is replaced, so no data is ever leaked.
 // When an entry is due, the collector claims it, checks whether the stripes are in use, and removes them if they are not. An unnecessary
-// entry is therefore harmless. Entries are omap keys of the form TIME_TAG in a few log objects.
+// entry is therefore harmless. Stripes that copies share stay until their last piece is collected (references.ts).
+// Entries are omap keys of the form TIME_TAG in a few log objects.
 import { pb } from '../../../../../proto/mod.ts'
-import { isInterruption, logFailure, logUnless, reportedElsewhere } from '../../../../base/mod.ts'
+import { forEachLimit, isInterruption, logFailure, logUnless, reportedElsewhere } from '../../../../base/mod.ts'
 import { Worker } from '../../../../env/mod.ts'
-import { isCode, S3Error } from '../../../common/errors.ts'
+import { isCode, S3Error, UnrepairedLoss } from '../../../common/errors.ts'
 import { EVEN_IF_FULL, objectExists, type WriteLink, type WriteOp } from '../../../common/rados.ts'
 import { threadsOf } from '../../../common/threads/mod.ts'
 import { newTag, type StoreContext } from '../context.ts'
@@ -17,9 +18,10 @@ import {
   encodeRecord,
   headName,
   historyName,
+  isCopied,
   type Piece,
   partKey,
-  stripeName,
+  stripeOf,
   stripesOf,
   TAG_XATTR,
   uploadName,
@@ -28,22 +30,14 @@ import {
 import { SpacePressure } from '../space-pressure.ts'
 import { collectEarly, type GcLogEntry } from './early.ts'
 import { Readers } from './readers.ts'
+import { dropReference, type GcOwner } from './references.ts'
 import { UnreadGarbage } from './unread.ts'
 
 const SHARDS = 8
-const PIECES_PER_ENTRY = 500
+export const PIECES_PER_ENTRY = 500
 const CLAIM_MS = 10 * 60_000
+const PIECES_AT_A_TIME = 4
 const REMOVALS_AT_A_TIME = 8
-
-/** The object or upload that pieces belong to. */
-export interface GcOwner {
-  readonly bucketId: string
-  readonly key: string
-  /** A piece is in use while the head with this tag refers to it. */
-  readonly headTag?: string | undefined
-  /** A piece is in use while this upload, or the object that it created, refers to it. */
-  readonly uploadId?: string | undefined
-}
 
 /** A logged lease on stripes that are being written. */
 export interface Intent {
@@ -154,11 +148,11 @@ export class GarbageCollector {
     return shardNames[this.#context.env.random.below(SHARDS)] as string
   }
 
-  /** Logs stripes before they are written. Durable once resolved. */
-  async intend(owner: GcOwner, piece: Piece): Promise<Intent> {
+  /** Logs pieces before their stripes or references are written. Durable once resolved. */
+  async intend(owner: GcOwner, ...pieces: Piece[]): Promise<Intent> {
     const { env, limits } = this.#context
     const dueMs = env.clock.now() + limits.intentLeaseMs
-    const value = encodeRecord(pb.RgwGcEntry, { ...owner, pieces: [piece], gateway: this.#context.roster?.self })
+    const value = encodeRecord(pb.RgwGcEntry, { ...owner, pieces, gateway: this.#context.roster?.self })
     const intent: Intent = { name: entryName(dueMs, newTag(this.#context)), shard: this.#pickShard(), value, dueMs }
     this.#leases++
     await this.#writer(intent.shard).write((op) => op.omapSet([[intent.name, value]]))
@@ -235,10 +229,11 @@ export class GarbageCollector {
     this.#noteGarbage()
   }
 
-  /** Removes the stripes of a failed upload, and then its log entry. Never rejects: the collector removes what is left. */
-  async discard(bucketId: string, piece: Piece, intent: Intent): Promise<void> {
+  /** Removes the stripes or references of a failed upload, and then its log entry. Never rejects: the collector removes what is left. */
+  async discard(bucketId: string, pieces: Piece | readonly Piece[], intent: Intent): Promise<void> {
     try {
-      await this.#remove(bucketId, piece)
+      // Nothing has seen the upload's own stripes, so they cannot be shared.
+      for (const piece of [pieces].flat()) await (isCopied(bucketId, piece) ? this.#free(bucketId, piece) : this.#remove(bucketId, piece))
       this.release(intent)
     } catch (error) {
       logUnless(error, this.#context.log, 'cannot remove the data of a failed upload', isInterruption)
@@ -328,8 +323,15 @@ export class GarbageCollector {
     const entry = decodeEntry(value)
     let removed = 0
     const inUse = await this.inUse(entry)
-    for (const piece of entry.pieces ?? []) {
-      if (!inUse(piece)) removed += await this.#remove(entry.bucketId, piece)
+    try {
+      await forEachLimit(entry.pieces, PIECES_AT_A_TIME, async (piece) => {
+        const count = inUse(piece) ? 0 : await this.#free(entry.bucketId, piece)
+        removed += count
+      })
+    } catch (error) {
+      // The entry stays in the log, and is tried again when its claim expires.
+      if (error instanceof UnrepairedLoss) return removed
+      throw error
     }
     if (entry.version && !inUse({ tag: entry.headTag })) await removeVersionHead(this.#context, entry)
     await gc.omapRmKeys(shard, [claimed])
@@ -355,6 +357,10 @@ export class GarbageCollector {
     return ({ tag }) => held.has(tag ?? '')
   }
 
+  #free(bucketId: string, piece: Piece): Promise<number> {
+    return dropReference(this.#context, bucketId, piece, () => this.#remove(bucketId, piece))
+  }
+
   async #remove(bucketId: string, piece: Piece): Promise<number> {
     const count = stripesOf(piece.size ?? 0, piece.stripeSize ?? 1)
     let removed = 0
@@ -364,7 +370,7 @@ export class GarbageCollector {
         some.map(async (stripe) => {
           try {
             const data = await this.#context.pools.ofStripes(piece.pool)
-            await data.remove(stripeName(bucketId, piece.tag ?? '', stripe))
+            await data.remove(stripeOf(bucketId, piece, stripe))
             removed++
           } catch (error) {
             if (!isCode(error, 'ENOENT')) throw error
@@ -376,9 +382,9 @@ export class GarbageCollector {
   }
 }
 
-/** Returns the head that may refer to an entry's pieces. If the key has a history, the head is looked up there by tag or upload ID. */
-async function referringHead(context: StoreContext, entry: pb.RgwGcEntry): Promise<OpenedObject | undefined> {
-  const { bucketId, key, headTag, uploadId } = entry
+/** Returns the head that may refer to an owner's pieces. If the key has a history, the head is looked up there by tag or upload ID. */
+export async function referringHead(context: StoreContext, owner: GcOwner): Promise<OpenedObject | undefined> {
+  const { bucketId, key, headTag = '', uploadId = '' } = owner
   const tokens = [headTag, uploadId].filter((token) => token !== '')
   for (let headless: string | undefined; ; ) {
     const named = await namedIn(context, bucketId, key, tokens)

@@ -1,6 +1,6 @@
 // Early garbage collection, which frees space before the grace period ends. Reads in progress may fail, but no live data is lost:
 //
-// - Nothing can refer to the data of a deleted bucket, because every PUT and every completion starts with an entry in the bucket index.
+// - No piece of a deleted bucket can be in use, because every PUT and every completion starts with an entry in the bucket index.
 // - Other data is removed after three checks: the upload has ended, the key has no pending change, and its head refers to other pieces.
 //   The order matters, because a completion first writes its pending entry and then checks that its upload still exists.
 // - Stripes that are being written are kept until their lease expires, or until their gateway is gone (../roster.ts).
@@ -91,7 +91,7 @@ export async function pendingChanges(context: StoreContext, bucketId: string, ke
 }
 
 /**
- * Lists the log entries that may cover one of these RADOS objects, and whose data nothing refers to now.
+ * Lists the log entries that may cover one of these RADOS objects, and whose owners no longer refer to them. Copies may still share the data.
  * @param isForRemoval whether to leave out data that a pending change may yet refer to.
  */
 export async function* garbageAmong(
@@ -113,6 +113,6 @@ export async function* garbageAmong(
 }
 /** Returns the prefixes of an entry's stripes, and the names that its version's head may have. */
 export const namesIn = ({ bucketId, key, headTag, version, pieces }: pb.RgwGcEntry): string[] => [
-  ...(pieces ?? []).map(({ tag }) => stripePrefix(bucketId, tag ?? '')),
+  ...(pieces ?? []).map((piece) => stripePrefix(bucketId, piece)),
   ...(version ? [versionHeadName(bucketId, key, headTag), headName(bucketId, key)] : []),
 ]

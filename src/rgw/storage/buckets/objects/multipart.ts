@@ -8,7 +8,7 @@ import type { ByteBudget } from '../../../common/byte-budget.ts'
 import type { ChecksumAlgorithm, ChecksumType } from '../../../common/checksum/mod.ts'
 import { isCode, S3Error } from '../../../common/errors.ts'
 import { EVEN_IF_FULL } from '../../../common/rados.ts'
-import type { StoredChecksum, Upload } from '../../../common/upload.ts'
+import type { Digest, StoredChecksum, Upload } from '../../../common/upload.ts'
 import { newTag, type StoreContext } from '../context.ts'
 import type { GarbageCollector, Intent } from '../gc/collector.ts'
 import type { BucketIndex } from '../index/index.ts'
@@ -24,6 +24,7 @@ import type { StoredHead } from '../versions/writes.ts'
 import { decrypted, keyStream, runsOfPieces } from './key-stream.ts'
 import type { PutOptions, S3Objects } from './objects.ts'
 import { checksumOf, type GivenChecksum, sumOf } from './part-checksums.ts'
+import { SharedPieces, type SharedSource } from './shared-pieces.ts'
 import { newUploadId } from './upload-ids.ts'
 
 export const MIN_PART_SIZE = 5 << 20
@@ -36,6 +37,15 @@ export interface CompletePart {
   /** The checksums that the client sent, by algorithm. */
   readonly checksums: ReadonlyMap<ChecksumAlgorithm, string>
 }
+
+export interface StoredPart {
+  readonly etag: string
+  readonly mtimeMs: number
+  readonly checksum: StoredChecksum | undefined
+}
+
+/** After any other error, the outcome of a write is unknown. */
+const isRefusal = (error: unknown): boolean => error instanceof S3Error || isRefusedForSpace(error)
 
 export class Multipart {
   readonly #context: StoreContext
@@ -122,7 +132,7 @@ export class Multipart {
 
   /** Parts after `marker`, in order. */
   async listParts(
-    bucket: Bucket,
+    bucket: Pick<Bucket, 'id'>,
     key: string,
     uploadId: string,
     marker: number,
@@ -156,7 +166,7 @@ export class Multipart {
     signal?: AbortSignal,
     cryptKey?: Uint8Array,
     classPool?: string,
-  ): Promise<{ etag: string; mtimeMs: number; checksum: StoredChecksum | undefined }> {
+  ): Promise<StoredPart> {
     const stripeSize = this.#context.options.get('rgw_obj_stripe_size_bytes')
     const pool = classPool || dataPoolOf(bucket)
     const piece: Piece = { number, size: upload.size, tag: newTag(this.#context), stripeSize, pool }
@@ -198,15 +208,49 @@ export class Multipart {
       throw error
     }
     try {
-      const commit = (): Promise<void> => this.#setPart(bucket, key, uploadId, part)
-      const quotas = await this.#objects.gaugeOf(await this.#objects.latest(bucket))
-      await quotas.putPart(key, writer.size, { uploadId, number }, commit)
+      await this.#commitPart(bucket, key, uploadId, part)
     } catch (error) {
-      if (intent && (error instanceof S3Error || isRefusedForSpace(error))) await this.#gc.discard(bucket.id, piece, intent)
+      if (intent && isRefusal(error)) await this.#gc.discard(bucket.id, piece, intent)
       throw error
     }
     if (intent) this.#gc.release(intent)
     return { etag: part.etag ?? '', mtimeMs: part.mtimeMs ?? 0, checksum: (part.checksum ?? undefined) as StoredChecksum | undefined }
+  }
+
+  /**
+   * @internal Like `putPart`, for a part that shares a piece of another object. The caller has checked `canShare`.
+   * @returns undefined if the source has just been replaced, moved or deleted.
+   */
+  async sharePart(
+    bucket: Bucket,
+    key: string,
+    { uploadId, number }: { readonly uploadId: string; readonly number: number },
+    source: SharedSource,
+    original: Piece,
+    { md5: etag, checksum }: Digest,
+  ): Promise<StoredPart | undefined> {
+    await (await this.#objects.gaugeOf(bucket)).expect(key, original.size ?? 0, { uploadId, number })
+    const shared = new SharedPieces(this.#context, this.#gc, source, [original], { bucketId: bucket.id, key, uploadId }, { number })
+    let mayBeStored = false
+    try {
+      if (!(await shared.refer())) return undefined
+      const stored = { etag, checksum, mtimeMs: this.#context.env.clock.now() }
+      await shared.renew()
+      mayBeStored = true
+      await this.#commitPart(bucket, key, uploadId, { ...shared.pieces[0], ...stored }).catch((error: unknown) => {
+        mayBeStored = !isRefusal(error)
+        throw error
+      })
+      shared.release()
+      return stored
+    } finally {
+      if (!mayBeStored) await shared.discard()
+    }
+  }
+
+  async #commitPart(bucket: Bucket, key: string, uploadId: string, part: pb.RgwPart.$Properties): Promise<void> {
+    const quotas = await this.#objects.gaugeOf(await this.#objects.latest(bucket))
+    await quotas.putPart(key, part.size ?? 0, { uploadId, number: part.number ?? 0 }, () => this.#setPart(bucket, key, uploadId, part))
   }
 
   async #setPart(bucket: Bucket, key: string, uploadId: string, part: pb.RgwPart.$Properties): Promise<void> {
@@ -403,7 +447,14 @@ export class Multipart {
 
 class AlreadyCompleteError extends Error {}
 
-const pieceOf = ({ number, size, tag, stripeSize, pool }: pb.RgwPart): Piece => ({ number, size, tag, stripeSize, pool })
+export const pieceOf = ({ number, size, tag, stripeSize, pool, share }: pb.RgwPart): Piece => ({
+  number,
+  size,
+  tag,
+  stripeSize,
+  pool,
+  share,
+})
 
 /** Returns the stored parts that the client lists. @throws S3Error InvalidPart, InvalidPartOrder, EntityTooSmall, MalformedXML. */
 function choose(stored: readonly pb.RgwPart[], wanted: readonly CompletePart[]): pb.RgwPart[] {

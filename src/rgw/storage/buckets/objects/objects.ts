@@ -19,6 +19,8 @@ import type { RemoveOptions, RemoveResult, StoredHead, Versions } from '../versi
 import { HeadChanges, type HeadCondition } from './head-changes.ts'
 import { decrypted } from './key-stream.ts'
 import { type PutOptions, type PutParts, putObject } from './put.ts'
+import { putSharedCopy } from './shared-copy.ts'
+import type { SharedSource } from './shared-pieces.ts'
 
 export type { OpenedObject, PutOptions }
 
@@ -66,6 +68,17 @@ export class S3Objects {
   /** Durable and visible once resolved. @throws S3Error. */
   put(bucket: Bucket, key: string, upload: Upload, options: PutOptions): Promise<StoredHead> {
     return putObject(this.#parts, bucket, key, upload, options)
+  }
+
+  /** @internal See `putSharedCopy`. */
+  putShared(
+    bucket: Bucket,
+    key: string,
+    source: SharedSource,
+    firstBytes: Uint8Array,
+    options: PutOptions,
+  ): Promise<StoredHead | undefined> {
+    return putSharedCopy(this.#parts, bucket, key, source, firstBytes, options)
   }
 
   /**

@@ -60,12 +60,7 @@ export async function putObject(parts: PutParts, bucket: Bucket, key: string, up
   using put = new Put(parts, bucket, key, tag, upload, options)
   try {
     await put.receive(gauge, fits)
-    const latest = await parts.latest(bucket)
-    const decided = options.atCommit ? await options.atCommit(latest) : options
-    const head = put.head(decided)
-    if (decided.beforeCommit) await decided.beforeCommit(head)
-    const quotas = await parts.gaugeOf(latest)
-    const stored = await quotas.put(key, put.writer.size, () => put.commit(latest, head, decided.lock, quotas.isMetered))
+    const stored = await commitUnderQuota(parts, bucket, key, options, put)
     put.release()
     return stored
   } catch (error) {
@@ -74,7 +69,29 @@ export async function putObject(parts: PutParts, bucket: Bucket, key: string, up
   }
 }
 
-class Put implements Disposable {
+/** An object whose data is stored, except for its head. */
+interface Uncommitted {
+  head(decided: CommitOptions): pb.RgwHead.$Properties
+  commit(latest: Bucket, head: pb.RgwHead.$Properties, lock: Lock | undefined, isMetered: boolean): Promise<StoredHead>
+}
+
+/** Makes the last decisions on the bucket's latest record, and commits the object. */
+export async function commitUnderQuota(
+  parts: PutParts,
+  bucket: Bucket,
+  key: string,
+  options: PutOptions,
+  object: Uncommitted,
+): Promise<StoredHead> {
+  const latest = await parts.latest(bucket)
+  const decided = options.atCommit ? await options.atCommit(latest) : options
+  const head = object.head(decided)
+  if (decided.beforeCommit) await decided.beforeCommit(head)
+  const quotas = await parts.gaugeOf(latest)
+  return quotas.put(key, head.size ?? 0, () => object.commit(latest, head, decided.lock, quotas.isMetered))
+}
+
+class Put implements Uncommitted, Disposable {
   readonly writer: StripeWriter
   readonly #parts: PutParts
   readonly #bucket: Bucket

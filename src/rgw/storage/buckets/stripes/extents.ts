@@ -16,7 +16,7 @@ import { isCode, lostData, MissingData } from '../../../common/errors.ts'
 import type { MemoryAccount } from '../../../common/memory-account.ts'
 import type { IoCtx } from '../../../common/rados.ts'
 import type { StoreContext } from '../context.ts'
-import { type Piece, stripeName, stripesOf } from '../layout.ts'
+import { type Piece, stripeOf, stripesOf } from '../layout.ts'
 
 /** A byte range in one RADOS object. */
 interface Extent {
@@ -41,7 +41,7 @@ export function* extentsOf(bucketId: string, pieces: readonly Piece[], base: num
         if (at >= to) return
         const begin = Math.max(from, at)
         const end = Math.min(to, at + stripeSize, start + size)
-        yield { pool: piece.pool ?? '', oid: stripeName(bucketId, piece.tag ?? '', stripe), offset: begin - at, length: end - begin }
+        yield { pool: piece.pool ?? '', oid: stripeOf(bucketId, piece, stripe), offset: begin - at, length: end - begin }
       }
     }
     start += size
