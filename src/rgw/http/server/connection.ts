@@ -215,7 +215,7 @@ export class HttpConnection implements RequestSink, BodySource, ChunkReceiver {
 
   head(head: RequestHead): void {
     this.#endDeadline()
-    const reply = new Reply(this.#socket, head, newRequestId(this.#host.env.random))
+    const reply = new Reply(this.#socket, head, newRequestId(this.#host.env.random), this.#next)
     const memory = this.#host.memory.open()
     const admission = new Admission(this.#host.admissions, memory, head.length !== 0)
     const exchange = { head, body: new IncomingBody(this, memory), reply, connection: this, memory, admission }
@@ -308,13 +308,12 @@ export class HttpConnection implements RequestSink, BodySource, ChunkReceiver {
     this.#exchange = undefined
     this.#state = 'sending'
     if (closes) this.#close()
-    // A client that sends requests but reads no responses must not fill the memory.
-    else if (this.#socket.writableLength > 0) this.#socket.write('', () => this.#next())
     else this.#next()
   }
 
-  #next(): void {
-    if (this.#state !== 'sending') return
+  /** Begins the next request once the response has left. A client that sends requests but reads no responses must not fill the memory. */
+  readonly #next = (): void => {
+    if (this.#state !== 'sending' || this.#socket.writableLength > 0) return
     this.#state = 'idle'
     for (let bytes = this.#held[0]; bytes; bytes = this.#held[0]) {
       const at = this.#read(bytes, bytes.byteLength)

@@ -71,16 +71,28 @@ export class Reply {
   closes: boolean
   readonly #socket: Socket
   readonly #request: RequestHead
+  readonly #written: () => void
   #added: Headers | undefined
   #isChunked = false
   /** The head of a streamed response, until it is sent with the first bytes of the body. */
   #unsent = ''
 
-  constructor(socket: Socket, request: RequestHead, id: string) {
+  /** @param written called whenever the socket has completed a write. */
+  constructor(socket: Socket, request: RequestHead, id: string, written: () => void) {
     this.id = id
     this.closes = !request.keepsAlive
     this.#socket = socket
     this.#request = request
+    this.#written = written
+  }
+
+  #put(data: string | Uint8Array, sent?: () => void): void {
+    const written = this.#written
+    if (!sent) return void this.#socket.write(data, 'latin1', written)
+    this.#socket.write(data, 'latin1', () => {
+      sent()
+      written()
+    })
   }
 
   /** Adds headers to any response, including an error. The response's own headers take precedence. */
@@ -103,17 +115,17 @@ export class Reply {
     const socket = this.#socket
     const head = this.#head(status, headers, length === undefined ? '' : `Content-Length: ${length}\r\n`)
     this.isEnded = true
-    if (!body || body.byteLength === 0) socket.write(head, 'latin1')
+    if (!body || body.byteLength === 0) this.#put(head)
     else if (head.length + body.byteLength <= SMALL_BYTES) {
       const bytes = small ?? Buffer.allocUnsafeSlow(SMALL_BYTES)
       bytes.write(head, 'latin1')
       bytes.set(body, head.length)
-      socket.write(bytes.subarray(0, head.length + body.byteLength))
+      this.#put(bytes.subarray(0, head.length + body.byteLength))
       small = socket.writableLength === 0 ? bytes : undefined
     } else {
       socket.cork()
-      socket.write(head, 'latin1')
-      socket.write(body, sent)
+      this.#put(head)
+      this.#put(body, sent)
       socket.uncork()
     }
   }
@@ -140,7 +152,7 @@ export class Reply {
   }
 
   #sendHead(): void {
-    if (this.#unsent !== '') this.#socket.write(this.#unsent, 'latin1')
+    if (this.#unsent !== '') this.#put(this.#unsent)
     this.#unsent = ''
   }
 
@@ -150,15 +162,15 @@ export class Reply {
     const isChunk = this.#isChunked && bytes.byteLength > 0
     socket.cork()
     this.#sendHead()
-    if (isChunk) socket.write(`${bytes.byteLength.toString(16)}\r\n`)
-    socket.write(bytes, sent)
-    if (isChunk) socket.write('\r\n')
+    if (isChunk) this.#put(`${bytes.byteLength.toString(16)}\r\n`)
+    this.#put(bytes, sent)
+    if (isChunk) this.#put('\r\n')
     socket.uncork()
   }
 
   end(): void {
     this.#sendHead()
-    if (this.#isChunked) this.#socket.write('0\r\n\r\n')
+    if (this.#isChunked) this.#put('0\r\n\r\n')
     this.isEnded = true
   }
 }
