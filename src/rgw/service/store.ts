@@ -15,6 +15,7 @@ import type { StoreContext } from '../storage/buckets/context.ts'
 import { GarbageCollector } from '../storage/buckets/gc/collector.ts'
 import { BucketIndex } from '../storage/buckets/index/index.ts'
 import { type Bucket, decodeRecord, encodeRecord } from '../storage/buckets/layout.ts'
+import { Manifests } from '../storage/buckets/manifests.ts'
 import { Imports } from '../storage/buckets/objects/imports.ts'
 import { Multipart } from '../storage/buckets/objects/multipart.ts'
 import { S3Objects } from '../storage/buckets/objects/objects.ts'
@@ -46,6 +47,8 @@ const ZONE_OBJECT = 'zone_info.default'
 export class Store {
   readonly context: StoreContext
   readonly memory: MemoryBudget
+  /** @internal */
+  readonly manifests: Manifests
   readonly index: BucketIndex
   readonly gc: GarbageCollector
   readonly buckets: Buckets
@@ -92,6 +95,7 @@ export class Store {
     const slow = new SlowUploads(context.env.timers, context.limits.heldBytesMax, memory)
     this.context = context
     this.memory = memory
+    this.manifests = new Manifests(context.env.timers, memory)
     this.signOn = given.signOn
     this.index = new BucketIndex(
       context,

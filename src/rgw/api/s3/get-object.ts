@@ -18,6 +18,7 @@ import { expectedRangeOf, type Span, spanOf } from '../../service/objects/ranges
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import { keyStream } from '../../storage/buckets/objects/key-stream.ts'
 import type { OpenedObject } from '../../storage/buckets/objects/objects.ts'
+import { startOfPart } from '../../storage/buckets/stripes/offsets.ts'
 import { statusOf } from '../../workers/replication/states.ts'
 import type { Operation } from './operation.ts'
 
@@ -29,7 +30,7 @@ function partSpan({ head, parts }: OpenedObject, number: number): Span {
   }
   const piece = parts[number - 1]
   if (!piece) throw new S3Error('InvalidPartNumber')
-  const from = parts.slice(0, number - 1).reduce((sum, { size }) => sum + (size ?? 0), 0)
+  const from = startOfPart(parts, number - 1)
   return { from, to: from + (piece.size ?? 0), partial: (piece.size ?? 0) > 0 }
 }
 

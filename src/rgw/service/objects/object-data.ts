@@ -10,6 +10,7 @@ import { MINIMUM_BYTES, type Reclaimable } from '../../common/memory-account.ts'
 import type { ReadHold } from '../../storage/buckets/gc/readers.ts'
 import type { OpenedObject, ReadRange } from '../../storage/buckets/heads.ts'
 import type { Bucket, Head } from '../../storage/buckets/layout.ts'
+import { PART_BYTES } from '../../storage/buckets/manifests.ts'
 import { decrypted } from '../../storage/buckets/objects/key-stream.ts'
 import { UNLEASED_BYTES } from '../../storage/buckets/stripes/extents.ts'
 import { type AccessScope, openObject } from '../calls/authorize.ts'
@@ -20,8 +21,6 @@ const HEAD_TIMEOUT_MS = 2000
 const SMALL_BYTES = 512 << 10
 /** How often a head is read for its data. Each further read is needed only if a larger object has just replaced it. */
 const HEAD_READS_MAX = 4
-/** The memory that the manifest of a multipart object uses for each part. */
-const PART_BYTES = 200
 /** A head has at most this many bytes, whatever the stripe size was when it was written. */
 export const HEAD_MAX_BYTES = 64 << 20
 
@@ -68,7 +67,8 @@ function dropData({ memory }: S3Call, opened: OpenedObject): OpenedObject {
 async function openWithData(call: S3Call, bucket: Bucket, wanted: ExpectedRange, asked?: AccessScope): Promise<OpenedObject> {
   const { memory, options } = call
   const { offset, length = HEAD_MAX_BYTES } = wanted
-  if (length === 0) return openObject(call, bucket, undefined, asked)
+  const { manifests } = call.store
+  if (length === 0) return openObject(call, bucket, { offset, length, manifests }, asked)
   const { leasing } = call.store.context.pools.data
   const lease = leasing ? { length, owner: memory } : undefined
   // The size is not known yet. Unless memory is plentiful, the first attempt is for a small object.
@@ -76,7 +76,7 @@ async function openWithData(call: S3Call, bucket: Bucket, wanted: ExpectedRange,
   let guess = memory.budget.isPlentiful(whole) ? whole : Math.min(whole, Math.max(MINIMUM_BYTES, memory.budget.spare(SMALL_BYTES)))
   memory.charge(guess)
   for (let reads = 1; ; reads++) {
-    const opened = await openCharged(call, bucket, { offset, length: guess, lease }, asked)
+    const opened = await openCharged(call, bucket, { offset, length: guess, lease, manifests }, asked)
     const inHead = Math.min(length, opened.head.headSize - offset)
     if (inHead <= guess || reads === HEAD_READS_MAX) return opened
     // A remote lease is lost if its object gets another primary OSD, so memory is safer.

@@ -8,6 +8,7 @@ import type { IoCtx } from '../../common/rados.ts'
 import type { StoreContext } from './context.ts'
 import { type Bucket, decodeRecord, HEAD_XATTR, type Head, type Piece } from './layout.ts'
 import type { Lock } from './locks.ts'
+import type { Manifests } from './manifests.ts'
 import { extentsOf, type Pacing, readExtents, readLeased, takePiece, UNLEASED_BYTES } from './stripes/extents.ts'
 
 export interface OpenedObject {
@@ -37,6 +38,8 @@ export interface ReadRange {
   readonly length: number | undefined
   /** Asks for a lease on this many bytes, if the head has enough of them to be worth it. It ends with the account. */
   readonly lease?: { readonly length: number; readonly owner: MemoryAccount } | undefined
+  /** @internal Lets a cached manifest stand for the stored one. */
+  readonly manifests?: Manifests | undefined
 }
 
 const ATTEMPTS = 20
@@ -69,7 +72,7 @@ export const removablePieces = (opened: OpenedObject): readonly Piece[] =>
   opened.isManifestLost ? piecesOf(opened.head, []) : opened.pieces
 
 function readHead(pool: IoCtx, oid: string, want: ReadRange | undefined, signal: AbortSignal | undefined) {
-  if (!want) return pool.operateRead(oid, (op) => op.stat().getXattr(HEAD_XATTR), { signal })
+  if (!want || want.length === 0) return pool.operateRead(oid, (op) => op.stat().getXattr(HEAD_XATTR), { signal })
   const { offset, length, lease } = want
   // Reading a remote lease costs a round trip for each piece, so the data comes with it.
   const leaseOver = pool.leasing === 'remote' ? UNLEASED_BYTES : undefined
@@ -94,14 +97,19 @@ export async function openHead(
       const head = decodeRecord(pb.RgwHead, bytes, 'an object head')
       const [version, dataOffset] = [stat.version, want?.offset ?? 0]
       if (head.parts === 0) return { key, oid, head, version, data, dataOffset, lease, pieces: piecesOf(head, []), parts: [] }
-      const size = head.manifestSize
-      const whole = want?.offset === 0 && data.byteLength >= size
-      const manifest = whole
-        ? data.subarray(0, size)
-        : await pool.operateRead(oid, (op) => op.assertVersion(stat.version).read(0, size), { signal }).then(([read]) => read, damageOnly)
-      if (isError(manifest)) return withoutManifest({ key, oid, head, version, data: new Uint8Array(0), dataOffset }, manifest)
-      const parts = decodeRecord(pb.RgwManifest, manifest, 'a manifest').pieces ?? []
-      return { key, oid, head, version, data: new Uint8Array(0), dataOffset, pieces: piecesOf(head, parts), parts }
+      const described = { key, oid, head, version, data: EMPTY_BYTES, dataOffset }
+      let parts = want?.manifests?.get(described)
+      if (!parts) {
+        const size = head.manifestSize
+        const whole = want?.offset === 0 && data.byteLength >= size
+        const manifest = whole
+          ? data.subarray(0, size)
+          : await pool.operateRead(oid, (op) => op.assertVersion(stat.version).read(0, size), { signal }).then(([read]) => read, damageOnly)
+        if (isError(manifest)) return withoutManifest(described, manifest)
+        parts = decodeRecord(pb.RgwManifest, manifest, 'a manifest').pieces ?? []
+        want?.manifests?.add(described, parts)
+      }
+      return { key, oid, head, version, data: EMPTY_BYTES, dataOffset, pieces: piecesOf(head, parts), parts }
     } catch (error) {
       if (isCode(error, 'ENOENT', 'ENODATA')) return undefined
       if (!isCode(error, 'ERANGE', 'EOVERFLOW')) throw error

@@ -6,6 +6,7 @@ import type { pb } from '../../../../../proto/mod.ts'
 import { allocateRounded, copyBytes, discardBuffer, markExclusive, POOLED_BYTES_MIN } from '../../../../base/mod.ts'
 import type { OpenedObject } from '../heads.ts'
 import type { Piece } from '../layout.ts'
+import { partAt, startOfPart } from '../stripes/offsets.ts'
 
 const BLOCK = 16
 /** A cipher allocates its output. The allocator reuses buffers of this size, whereas it maps new pages for each large buffer. */
@@ -44,8 +45,7 @@ interface Run {
   readonly size: number
   readonly tag: string
 }
-const runsOf = ({ head, parts }: OpenedObject): readonly Run[] =>
-  head.parts === 0 ? [{ size: head.size, tag: head.tag }] : runsOfPieces(parts)
+const runsOf = ({ head, parts }: OpenedObject): readonly Piece[] => (head.parts === 0 ? [{ size: head.size, tag: head.tag }] : parts)
 export const runsOfPieces = (pieces: readonly Piece[]): Run[] => pieces.map(({ size, tag }) => ({ size: size ?? 0, tag: tag ?? '' }))
 
 /** Decrypts an object's bytes, which start at `from`. @param used called with each encrypted chunk once it is no longer needed. */
@@ -56,19 +56,21 @@ export async function* decrypted(
   objectKey: Uint8Array,
   used?: (chunk: Uint8Array) => void,
 ): AsyncGenerator<Uint8Array> {
-  const runs = 'head' in object ? runsOf(object) : object
-  let [run, before, at] = [0, 0, from]
+  const runs: readonly Piece[] = 'head' in object ? runsOf(object) : object
+  let run = partAt(runs, from)
+  let before = startOfPart(runs, run)
+  let at = from
+  const sizeOf = (index: number): number => (runs[index] ? (runs[index].size ?? 0) : Number.POSITIVE_INFINITY)
   let decrypt: ((chunk: Uint8Array) => Uint8Array) | undefined
   for await (const chunk of chunks) {
     const plain: Uint8Array[] = []
     for (let done = 0; done < chunk.byteLength; ) {
-      while (at >= before + (runs[run]?.size ?? Number.POSITIVE_INFINITY)) {
-        before += runs[run++]?.size ?? 0
+      while (at >= before + sizeOf(run)) {
+        before += sizeOf(run++)
         decrypt = undefined
       }
-      const { size, tag } = runs[run] ?? { size: Number.POSITIVE_INFINITY, tag: '' }
-      decrypt ??= keyStream(objectKey, tag, at - before)
-      const part = chunk.subarray(done, done + before + size - at)
+      decrypt ??= keyStream(objectKey, runs[run]?.tag ?? '', at - before)
+      const part = chunk.subarray(done, done + before + sizeOf(run) - at)
       plain.push(decrypt(part))
       done += part.byteLength
       at += part.byteLength

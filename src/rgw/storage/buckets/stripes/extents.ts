@@ -17,6 +17,7 @@ import type { MemoryAccount } from '../../../common/memory-account.ts'
 import type { IoCtx } from '../../../common/rados.ts'
 import type { StoreContext } from '../context.ts'
 import { type Piece, stripeOf, stripesOf } from '../layout.ts'
+import { partAt, startOfPart } from './offsets.ts'
 
 /** A byte range in one RADOS object. */
 interface Extent {
@@ -29,8 +30,10 @@ interface Extent {
 
 /** Returns the extents of bytes [from, to) of an object whose pieces start at offset `base`. */
 export function* extentsOf(bucketId: string, pieces: readonly Piece[], base: number, from: number, to: number): Generator<Extent, void> {
-  let start = base
-  for (const piece of pieces) {
+  let index = partAt(pieces, from - base)
+  let start = base + startOfPart(pieces, index)
+  for (; index < pieces.length; index++) {
+    const piece = pieces[index] as Piece
     const size = piece.size ?? 0
     const stripeSize = piece.stripeSize ?? 0
     if (start >= to) return
