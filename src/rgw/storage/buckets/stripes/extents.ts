@@ -14,7 +14,6 @@ import {
 import type { Lease } from '../../../../librados/contract/local.ts'
 import { isCode, lostData, MissingData } from '../../../common/errors.ts'
 import type { MemoryAccount } from '../../../common/memory-account.ts'
-import type { IoCtx } from '../../../common/rados.ts'
 import type { StoreContext } from '../context.ts'
 import { type Piece, stripeOf, stripesOf } from '../layout.ts'
 import { partAt, startOfPart } from './offsets.ts'
@@ -106,29 +105,62 @@ export async function* readExtents(
   signal: AbortSignal | undefined,
   pacing?: Pacing,
 ): AsyncGenerator<Uint8Array> {
-  for (let extent = extents.next().value; extent; extent = extents.next().value) {
-    const pool = await context.pools.ofStripes(extent.pool)
-    if (!pacing || pool.leasing !== 'local') return yield* readThroughOsds(context, extent, extents, signal, pacing)
-    const end = extent.offset + extent.length
-    const offset = extent.length > UNLEASED_BYTES ? yield* readLocally(pool, extent, signal, pacing) : extent.offset
-    if (offset < end) yield* readThroughOsds(context, { ...extent, offset, length: end - offset }, [].values(), signal, pacing)
-  }
+  const first = extents.next().value
+  if (!first) return
+  const isLocal = pacing && (await context.pools.ofStripes(first.pool)).leasing === 'local'
+  yield* isLocal ? readLocally(context, first, extents, signal, pacing) : readThroughOsds(context, first, extents, signal, pacing)
 }
 
 const failedRead = (oid: string) => (error: unknown) => {
   throw isCode(error, 'ENOENT') ? lostData(oid) : error
 }
 
-/** @returns as `readLeased` does. */
-async function* readLocally(pool: IoCtx, { oid, offset, length }: Extent, signal: AbortSignal | undefined, pacing: Pacing) {
-  const [lease] = await pool.operateRead(oid, (op) => op.leaseOrRead(offset, 1, length), { signal }).catch(failedRead(oid))
-  if (isBytes(lease)) return offset
-  // A consumer that fails may never end this generator.
-  pacing.memory.own(lease)
+/** Returns undefined if the extent must be read through the OSD. The account owns the lease, because a consumer may never end its read. */
+async function leaseOf(
+  { pools }: StoreContext,
+  { pool, oid, offset, length }: Extent,
+  signal: AbortSignal | undefined,
+  memory: MemoryAccount,
+): Promise<Lease | undefined> {
+  const data = await pools.ofStripes(pool)
+  if (length <= UNLEASED_BYTES || data.leasing !== 'local') return undefined
+  const [lease] = await data.operateRead(oid, (op) => op.leaseOrRead(offset, 1, length), { signal }).catch(failedRead(oid))
+  if (isBytes(lease)) return undefined
+  memory.own(lease)
+  return lease
+}
+
+/** Asks for the next extent's lease while one extent is read, if memory is plentiful. The OSD's thread then works beside this one. */
+async function* readLocally(
+  context: StoreContext,
+  first: Extent,
+  extents: Iterator<Extent, void>,
+  signal: AbortSignal | undefined,
+  pacing: Pacing,
+): AsyncGenerator<Uint8Array> {
+  const { memory } = pacing
+  const end = (lease: Lease | undefined): void => lease && memory.end(lease)
+  let ahead: Promise<Lease | undefined> | undefined
   try {
-    return yield* readLeased(lease, offset, offset + length, pacing)
+    for (let extent: Extent | undefined = first; extent; ) {
+      const lease = await (ahead ?? leaseOf(context, extent, signal, memory))
+      const next: Extent | undefined = extents.next().value ?? undefined
+      const mayReadAhead = next && pacing.pieceBytes === undefined && memory.takeAhead(0)
+      ahead = mayReadAhead ? leaseOf(context, next, signal, memory) : undefined
+      // The error is thrown when the lease is needed.
+      ahead?.catch(reportedElsewhere)
+      const to = extent.offset + extent.length
+      let { offset } = extent
+      try {
+        if (lease) offset = yield* readLeased(lease, offset, to, pacing)
+      } finally {
+        end(lease)
+      }
+      if (offset < to) yield* readThroughOsds(context, { ...extent, offset, length: to - offset }, [].values(), signal, pacing)
+      extent = next
+    }
   } finally {
-    pacing.memory.end(lease)
+    ahead?.then(end, reportedElsewhere)
   }
 }
 
