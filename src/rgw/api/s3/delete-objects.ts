@@ -15,7 +15,8 @@ import type { S3Call } from '../../service/calls/call.ts'
 import { journalRemoval } from '../../service/calls/journal.ts'
 import { logTouch, outcomeOf } from '../../service/calls/log-touch.ts'
 import { bypassOf } from '../../service/objects/locks.ts'
-import { removalCondition } from '../../service/objects/preconditions.ts'
+import { type RemovalPreconditions, removalCondition } from '../../service/objects/preconditions.ts'
+import type { Store } from '../../service/store.ts'
 import { isForeignId } from '../../storage/buckets/history.ts'
 import type { Bucket } from '../../storage/buckets/layout.ts'
 import { metadataToRemove } from '../../workers/events/removals.ts'
@@ -24,7 +25,48 @@ import type { Operation } from './operation.ts'
 
 const KEYS_MAX = 1000
 const DOCUMENT_MAX_BYTES = 4 << 20
+/** The number of deletions that every request may have in flight. */
 const AT_A_TIME = 16
+/**
+ * Deletions that are in flight together share their syncs, so the requests of one thread may have this many more between them. It also
+ * bounds the work that another client's request finds ahead of it.
+ */
+const SHARED_LANES = 112
+/** The memory that a deletion in flight uses, without the manifest of a multipart object. */
+const LANE_BYTES = 16 << 10
+const lanesInUse = new WeakMap<Store, number>()
+
+interface Entry {
+  /** Its position in the request. */
+  readonly n: number
+  readonly key: string
+  readonly version: string | undefined
+  readonly demands: RemovalPreconditions
+}
+
+/** Takes as many of the shared lanes as are free and the memory budget can spare. */
+function takeLanes({ store, memory }: S3Call, wanted: number): { readonly count: number } & Disposable {
+  const use = (lanes: number): void => {
+    lanesInUse.set(store, (lanesInUse.get(store) ?? 0) + lanes)
+    memory.charge(lanes * LANE_BYTES)
+  }
+  const free = Math.min(wanted - AT_A_TIME, SHARED_LANES - (lanesInUse.get(store) ?? 0))
+  const taken = Math.floor(memory.budget.spare(free * LANE_BYTES) / LANE_BYTES)
+  use(taken)
+  return { count: AT_A_TIME + taken, [Symbol.dispose]: () => use(-taken) }
+}
+
+/**
+ * Divides the entries into sequences that can run concurrently. The entries of one key run in the request's order, unless that order cannot
+ * matter because they name distinct versions and have no conditions.
+ */
+function sequencesOf(entries: readonly Entry[]): Entry[][] {
+  return [...Map.groupBy(entries, ({ key }) => key).values()].flatMap((same) => {
+    const plain = same.filter(({ version, demands }) => version && Object.values(demands).every((demand) => demand === undefined))
+    if (new Set(plain.map(({ version }) => version)).size < same.length) return [same]
+    return [...Map.groupBy(same, (_, n) => n % AT_A_TIME).values()]
+  })
+}
 
 /** Policy conditions on s3:if-match see the ETag of an entry. The request's own If-Match header has no effect, so it must not satisfy them. */
 function withIfMatch(call: S3Call, etag: string | undefined): S3Call {
@@ -66,7 +108,8 @@ export const deleteObjects: Operation = {
     }
     const document = parseXml(body, KEY_LIST)
     const quiet = document.one('Quiet')?.text.trim() === 'true'
-    const objects = document.all('Object').map((object) => ({
+    const objects = document.all('Object').map((object, n) => ({
+      n,
       key: object.must('Key').text,
       version: object.one('VersionId')?.text,
       demands: { etag: object.one('ETag')?.text, modified: object.one('LastModifiedTime')?.text, size: object.one('Size')?.text },
@@ -74,10 +117,11 @@ export const deleteObjects: Operation = {
     if (objects.length === 0 || objects.length > KEYS_MAX) throw new S3Error('MalformedXML')
     const bucket = await bucketNow(call, seen)
     const results: XmlNode[] = new Array(objects.length)
-    await forEachLimit(objects.entries(), AT_A_TIME, async ([n, { key, version, demands }]) => {
+    const remove = async ({ n, key, version, demands }: Entry): Promise<void> => {
       const versionId = version || undefined
       const target = { key, versionId }
       const touch = { ...target, operation: 'BATCH.DELETE.OBJECT' }
+      using memory = Object.assign(store.memory.open(), { sender: call.memory.sender })
       try {
         permit(withIfMatch(call, demands.etag), bucket, { ...target, action: actionFor('s3:DeleteObject', versionId) })
         if (key === '' || Buffer.byteLength(key) > KEY_MAX_BYTES) throw new S3Error(key === '' ? 'InvalidArgument' : 'KeyTooLongError')
@@ -87,6 +131,7 @@ export const deleteObjects: Operation = {
           versionId,
           owner: call.owner.id,
           bypass: bypassOf(call, bucket, target),
+          memory,
         })
         logTouch(call, bucket, { ...touch, status: 204 })
         await journalRemoval(call, bucket, 'REST.POST.DELETE_MULTI_OBJECT', key, removed)
@@ -102,7 +147,10 @@ export const deleteObjects: Operation = {
         logTouch(call, bucket, { ...touch, ...outcomeOf(error) })
         results[n] = { Error: { Key: key, VersionId: versionId, Code: code, Message: message } }
       }
-    })
+    }
+    const sequences = sequencesOf(objects)
+    using lanes = takeLanes(call, sequences.length)
+    await forEachLimit(sequences, lanes.count, (sequence) => forEachLimit(sequence, 1, remove))
     const shown = quiet ? results.filter((result) => result['Error'] !== undefined) : results
     const of = (name: string): XmlNode[] => shown.map((result) => result[name] as XmlNode | undefined).filter((node) => node !== undefined)
     return { status: 200, body: xmlDocument('DeleteResult', { Deleted: of('Deleted'), Error: of('Error') }) }

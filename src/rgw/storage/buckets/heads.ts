@@ -8,7 +8,7 @@ import type { IoCtx } from '../../common/rados.ts'
 import type { StoreContext } from './context.ts'
 import { type Bucket, decodeRecord, HEAD_XATTR, type Head, type Piece } from './layout.ts'
 import type { Lock } from './locks.ts'
-import type { Manifests } from './manifests.ts'
+import { type Manifests, PART_BYTES } from './manifests.ts'
 import { extentsOf, type Pacing, readExtents, readLeased, takePiece, UNLEASED_BYTES } from './stripes/extents.ts'
 
 export interface OpenedObject {
@@ -40,7 +40,12 @@ export interface ReadRange {
   readonly lease?: { readonly length: number; readonly owner: MemoryAccount } | undefined
   /** @internal Lets a cached manifest stand for the stored one. */
   readonly manifests?: Manifests | undefined
+  /** @internal Is charged for the manifest before that is read. */
+  readonly memory?: MemoryAccount | undefined
 }
+
+/** Asks for no data, and charges the manifest to an account. */
+export const chargedTo = (memory: MemoryAccount | undefined): ReadRange => ({ offset: 0, length: 0, memory })
 
 const ATTEMPTS = 20
 
@@ -101,6 +106,7 @@ export async function openHead(
       let parts = want?.manifests?.get(described)
       if (!parts) {
         const size = head.manifestSize
+        await want?.memory?.reserve(size + PART_BYTES * head.parts)
         const whole = want?.offset === 0 && data.byteLength >= size
         const manifest = whole
           ? data.subarray(0, size)

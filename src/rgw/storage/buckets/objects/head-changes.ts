@@ -7,7 +7,7 @@ import { isCode, S3Error } from '../../../common/errors.ts'
 import { EVEN_IF_FULL, type WriteLink, type WriteOp } from '../../../common/rados.ts'
 import { logFailedRepair, newTag, type StoreContext } from '../context.ts'
 import type { GarbageCollector } from '../gc/collector.ts'
-import { type OpenedObject, removablePieces, tagValue } from '../heads.ts'
+import { chargedTo, type OpenedObject, type ReadRange, removablePieces, tagValue } from '../heads.ts'
 import type { BucketIndex, Outcome, PendingEntry } from '../index/index.ts'
 import { VersioningStartedError } from '../index/pending.ts'
 import { type Bucket, encodeRecord, entryOf, HEAD_XATTR, type Head, headName, TAG_XATTR, withFields } from '../layout.ts'
@@ -27,7 +27,7 @@ interface Given {
   /** Reads a bucket's current record, bypassing the cache. */
   readonly reread: (bucket: Bucket) => Promise<Bucket>
   /** Reads the current head, if there is one. */
-  readonly find: (bucket: Bucket, key: string) => Promise<OpenedObject | undefined>
+  readonly find: (bucket: Bucket, key: string, want?: ReadRange) => Promise<OpenedObject | undefined>
   /** Reads the head of the newest or the given version. @throws S3Error NoSuchKey, NoSuchVersion. */
   readonly open: (bucket: Bucket, key: string, versionId: string | undefined) => Promise<OpenedObject>
 }
@@ -205,7 +205,7 @@ export class HeadChanges {
     try {
       if (bucket.versioning !== '') return await this.#given.versions.remove(bucket, key, { ...options, condition })
       // In an unversioned bucket, the only version of a key has the ID `null`.
-      if ((options.versionId ?? 'null') === 'null') return await this.#removeOnly(bucket, key, condition)
+      if ((options.versionId ?? 'null') === 'null') return await this.#removeOnly(bucket, key, condition, options)
       this.#index.complete(bucket, await this.#index.prepare(bucket, key, newTag(this.#context), 'delete'), { kind: 'unchanged' })
       return ABSENT
     } catch (error) {
@@ -213,7 +213,7 @@ export class HeadChanges {
     }
   }
 
-  async #removeOnly(bucket: Bucket, key: string, condition: HeadCondition | undefined): Promise<RemoveResult> {
+  async #removeOnly(bucket: Bucket, key: string, condition: HeadCondition | undefined, { memory }: RemoveOptions): Promise<RemoveResult> {
     const name = headName(bucket.id, key)
     const tag = newTag(this.#context)
     const entry = this.#index.prepare(bucket, key, tag, 'delete')
@@ -225,7 +225,7 @@ export class HeadChanges {
     try {
       for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
         if (attempt > 0 || condition) {
-          const current = await this.#given.find(bucket, key)
+          const current = await this.#given.find(bucket, key, chargedTo(memory))
           try {
             condition?.(current?.head)
           } catch (refused) {

@@ -59,7 +59,7 @@ export class S3Objects {
     this.latest = given.latest
     this.heads = new HeadChanges(context, {
       ...given,
-      find: (bucket, key) => this.#openMaybe(bucket, key),
+      find: (bucket, key, want) => this.#openMaybe(bucket, key, want),
       open: (bucket, key, versionId) => this.open(bucket, key, undefined, undefined, versionId),
     })
     this.#parts = { ...given, context, heads: this.heads }

@@ -22,12 +22,13 @@ import { pb } from '../../../../../proto/mod.ts'
 import { allEnded, isInterruption, logFailure, reportedElsewhere, unless } from '../../../../base/mod.ts'
 import { NamedLocks, sleep } from '../../../../env/mod.ts'
 import { lostData, S3Error } from '../../../common/errors.ts'
+import type { MemoryAccount } from '../../../common/memory-account.ts'
 import type { WriteLink } from '../../../common/rados.ts'
 import type { TouchedObject } from '../../../common/request-record.ts'
 import { threadsOf } from '../../../common/threads/mod.ts'
 import { logFailedRepair, newTag, type StoreContext } from '../context.ts'
 import type { GarbageCollector } from '../gc/collector.ts'
-import { type OpenedObject, openHead, removablePieces, tagValue } from '../heads.ts'
+import { chargedTo, type OpenedObject, openHead, removablePieces, tagValue } from '../heads.ts'
 import {
   changeHistory,
   clientVersionId,
@@ -53,7 +54,8 @@ import { HistoryReader } from './history-reader.ts'
 const ATTEMPTS = 50
 
 /** `seen` is a recent read of the key's history. `bypass` bypasses governance mode. `head` belongs to the version that is added. */
-type HistoryLookup = HistoryQuery & { readonly seen?: Promise<History> | undefined; readonly bypass?: boolean; readonly head?: Head }
+type HistoryLookup = HistoryQuery &
+  Pick<RemoveOptions, 'memory'> & { readonly seen?: Promise<History> | undefined; readonly bypass?: boolean; readonly head?: Head }
 type Decide = (now: History) => Promise<HistoryChange | undefined>
 /** A change that a history has accepted. */
 interface Made {
@@ -121,6 +123,8 @@ export interface RemoveOptions {
   readonly isLocal?: boolean | undefined
   /** Whether to bypass governance mode. */
   readonly bypass?: boolean | undefined
+  /** @internal Is charged for the manifest of a multipart object, until the caller closes it. */
+  readonly memory?: MemoryAccount | undefined
   /** Called with the version that `versionId` names and the key's newest versions. Throws S3Error to prevent the removal. */
   readonly check?: ((version: Version | undefined, newest: readonly Version[]) => void) | undefined
 }
@@ -217,8 +221,10 @@ export class Versions {
     return head && { ...head, versionId: now.uploaded }
   }
 
-  async #currentHead(bucket: Bucket, key: string, { newest: [version] }: History): Promise<Head | undefined> {
-    return version && !version.marker ? (await openHead(this.#context, headOf(bucket.id, key, version), key))?.head : undefined
+  async #currentHead(bucket: Bucket, key: string, { newest: [version] }: History, memory?: MemoryAccount): Promise<Head | undefined> {
+    return version && !version.marker
+      ? (await openHead(this.#context, headOf(bucket.id, key, version), key, chargedTo(memory)))?.head
+      : undefined
   }
 
   /**
@@ -228,17 +234,26 @@ export class Versions {
   async remove(
     bucket: Bucket,
     key: string,
-    { versionId, owner = bucket.owner, condition, check, bypass = false, isExpiry, isLocal }: RemoveOptions & { condition?: Condition },
+    {
+      versionId,
+      owner = bucket.owner,
+      condition,
+      check,
+      bypass = false,
+      isExpiry,
+      isLocal,
+      memory,
+    }: RemoveOptions & { condition?: Condition },
   ): Promise<RemoveResult> {
     const isNull = bucket.versioning !== 'Enabled'
     let removed: Version | undefined
     let wasPresent = false
     try {
-      const query = { id: versionId === 'null' ? undefined : versionId, bypass }
+      const query = { id: versionId === 'null' ? undefined : versionId, bypass, memory }
       const tag = newTag(this.#context)
       const decide: Decide = async (now) => {
         if (versionId === undefined) {
-          condition?.(await this.#currentHead(bucket, key, now), latestIdOf(now))
+          condition?.(await this.#currentHead(bucket, key, now, memory), latestIdOf(now))
           wasPresent = hasCurrent(now)
           const entry = { mtimeMs: this.#context.env.clock.now(), owner }
           const replication = isExpiry && this.#context.pools.format.isOpen ? { expiry: true } : undefined
@@ -249,7 +264,7 @@ export class Versions {
         }
         removed = versionId === 'null' ? now.nullVersion : now.named
         check?.(removed, now.newest)
-        condition?.(removed && (await this.#currentHead(bucket, key, { ...now, newest: [removed] })), latestIdOf(now))
+        condition?.(removed && (await this.#currentHead(bucket, key, { ...now, newest: [removed] }, memory)), latestIdOf(now))
         const notes = removed?.marker && !isLocal ? this.#replication.removalNotes(bucket, key, removed) : undefined
         return removed && { remove: removed, notes }
       }
@@ -306,7 +321,7 @@ export class Versions {
       const isGuarded = now.version !== undefined || now.newest.length === 0
       const change = isGuarded ? await unless(this.#decide(bucket, key, now, query, decide), isChangeRefusal) : undefined
       if (!change) return { pending: await prepare() }
-      const defer = change.remove && (await this.#deferral(bucket, key, change.remove))
+      const defer = change.remove && (await this.#deferral(bucket, key, change.remove, query))
       const entry = prepare()
       const followed = await this.#index.follow(bucket, { key, tag }, entry, async (first) => {
         let leader = first
@@ -350,7 +365,7 @@ export class Versions {
       const now = await ((attempt === 0 && query.seen) || this.#histories.read(bucket, key, query))
       const change = await this.#decide(bucket, key, now, query, decide)
       if (!change) return undefined
-      if (change.remove && !deferred.has(change.remove.id)) await (await this.#deferral(bucket, key, change.remove))()
+      if (change.remove && !deferred.has(change.remove.id)) await (await this.#deferral(bucket, key, change.remove, query))()
       if (change.remove) deferred.add(change.remove.id)
       const made = await this.#apply(bucket, key, now, change)
       if (made) return made
@@ -392,8 +407,8 @@ export class Versions {
    * Returns the write that logs a version's data for garbage collection before the history drops it. Delete markers are logged too, so that
    * an empty history is removed.
    */
-  async #deferral(bucket: Bucket, key: string, version: Version): Promise<(link?: WriteLink) => Promise<void>> {
-    const opened = version.marker ? undefined : await openHead(this.#context, headOf(bucket.id, key, version), key)
+  async #deferral(bucket: Bucket, key: string, version: Version, { memory }: HistoryLookup): Promise<(link?: WriteLink) => Promise<void>> {
+    const opened = version.marker ? undefined : await openHead(this.#context, headOf(bucket.id, key, version), key, chargedTo(memory))
     const owner = { bucketId: bucket.id, key, headTag: tagOf(version), uploadId: version.uploadId }
     return (link) => this.#gc.deferVersion(owner, opened ? removablePieces(opened) : [], link)
   }
