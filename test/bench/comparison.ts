@@ -94,10 +94,10 @@ export class Comparison<S extends Server> {
   }
 
   async #omitUnavailable(): Promise<void> {
-    for (const { rows, needs } of this.#plan.works) {
-      if (!needs || !rows.some(this.#load.wanted) || (await hasProgram(needs))) continue
-      for (const row of rows)
-        if (this.wanted.delete(row)) this.remarks.push(`The row ${row} is omitted, because ${needs} is not installed.`)
+    for (const [row, program] of this.#plan.works.flatMap(({ needs = {} }) => Object.entries(needs))) {
+      if (!this.wanted.has(row) || (await hasProgram(program))) continue
+      this.wanted.delete(row)
+      this.remarks.push(`The row ${row} is omitted, because ${program} is not installed.`)
     }
   }
 

@@ -38,8 +38,8 @@ What is measured:
   --skip SIDE:SCENARIOS
                      omit them for one release, peer or --side, as in minio:s3-4k-list,cold
   --no-calls         do not count system calls, which takes one more turn under strace
-  --rounds N         the number of measurements per scenario (default: 3)
-  --seconds N        the duration of each timed load (default: 3 for servers, 2 for clusters). The everyday table uses 2
+  --rounds N         the number of measurements per scenario (default: 3). Without it, --everyday runs rclone, aws and the counts once
+  --seconds N        the duration of each timed load (default: 3 for servers, 2 for clusters). The everyday table uses 1.5
   --keys N           the number of 4 KiB objects that an S3 round writes, reads and deletes (default: 5000 for servers, 2000 for clusters)
   --large-keys N     the same for objects of 8 MiB; a round has 6.25 times as many of 1 MiB (default: 64)
   --warm-up N        the seconds of load on each kind of daemon before measuring, and a quarter of that for peers (default: 20)
@@ -59,6 +59,7 @@ With --peer ceph, these options select a Ceph that is already running. Its start
   --keep-small       leave the 4 KiB objects of 'rados bench' in it, because deleting them takes as long as writing them
 `
 
+const SECONDS = { cluster: 2, server: 3, everyday: 1.5 }
 const TABLES = { cluster: clusterRows, server: serverRows, everyday: everydayRows }
 
 export interface Options {
@@ -82,6 +83,8 @@ export interface Options {
   readonly skipped: ReadonlyMap<SideName, readonly string[]>
   readonly countsCalls: boolean
   readonly rounds: number
+  /** The rounds of the everyday loads that take longest. */
+  readonly longRounds: number
   readonly seconds: number
   readonly keys: number
   readonly largeKeys: number
@@ -120,7 +123,8 @@ function parse(args: string[]) {
 type Values = ReturnType<typeof parse>
 
 function wholeNumber(values: Values, flag: 'rounds' | 'seconds' | 'keys' | 'large-keys' | 'warm-up', fallback: number, least = 1): number {
-  const n = Number(values[flag] ?? fallback)
+  if (values[flag] === undefined) return fallback
+  const n = Number(values[flag])
   return Number.isSafeInteger(n) && n >= least ? n : refuse(`invalid --${flag} ${values[flag]}: expected a whole number, ${least} or more`)
 }
 
@@ -227,7 +231,8 @@ export function readOptions(args: string[]): Options {
     skipped: skippedBySide(rows, values),
     countsCalls: !values['no-calls'],
     rounds: wholeNumber(values, 'rounds', 3),
-    seconds: wholeNumber(values, 'seconds', table === 'server' ? 3 : 2),
+    longRounds: wholeNumber(values, 'rounds', 1),
+    seconds: wholeNumber(values, 'seconds', SECONDS[table]),
     keys: wholeNumber(values, 'keys', isServer ? 5000 : 2000, KEYS_MIN),
     largeKeys: wholeNumber(values, 'large-keys', LARGE_KEYS, LARGE_KEYS_MIN),
     warmUpSeconds: wholeNumber(values, 'warm-up', 20, 0),

@@ -39,7 +39,8 @@ export async function serverPlan(options: Options): Promise<Plan<Server>> {
     ...options.peers.flatMap((name) => (name === 'ceph' ? [] : [SERVERS[name]()])),
     ...[...options.customSides].map(([name, command]) => customServer(name, command)),
   ]
-  if (options.table === 'everyday') return { contenders, works: everydayWorks(contenders), separateWorks: [], warmUp: warmForPuts }
+  if (options.table === 'everyday')
+    return { contenders, works: everydayWorks(contenders, options.longRounds), separateWorks: [], warmUp: warmForPuts }
   return { contenders, works: [...s3Works, ...coldWorks(contenders)], separateWorks: [], warmUp: warmGateway }
 }
 

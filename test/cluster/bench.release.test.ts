@@ -37,22 +37,12 @@ test('an argument that the server refuses ends the benchmark with its message', 
 })
 
 test('every everyday row is measured on a server', async () => {
-  // The peak memory would run every load a second time, so the next test measures it.
-  const { code, stdout, stderr } = await bench('--everyday', '--no-previous', '--no-calls', '--large-keys', '16', '--skip', RESIDENT_PEAK)
+  const { code, stdout, stderr } = await bench('--everyday', '--no-previous', '--no-calls', '--large-keys', '16')
   expect(code, stderr).toBe(0)
   const medians = new Map((JSON.parse(stdout) as Line[]).map(({ row, outcomes }) => [row.name, outcomes['sepiola']?.median]))
-  for (const row of everydayRows.filter(({ name }) => name !== RESIDENT_PEAK && !stderr.includes(`The row ${name} is omitted`)))
+  for (const row of everydayRows.filter(({ name }) => !stderr.includes(`The row ${name} is omitted`)))
     expect(medians.get(row.name), row.name).toBeGreaterThanOrEqual(isRate(row) ? Number.MIN_VALUE : 0)
-})
-
-test('the peak memory is that of a server under the selected everyday loads', async () => {
-  const { code, stdout, stderr } = await bench('--everyday', '--no-previous', '--only', 'one-put,memory')
-  expect(code, stderr).toBe(0)
-  const lines = JSON.parse(stdout) as Line[]
-  expect(lines.map(({ row, outcomes }) => [row.name, Number(outcomes['sepiola']?.median) > 0])).toEqual([
-    ['one-put', true],
-    [RESIDENT_PEAK, true],
-  ])
+  expect(medians.get(RESIDENT_PEAK)).toBeGreaterThan(0)
 })
 
 test('without other programs, a row that needs one is omitted with the reason, and the client in Node sends the loads', async () => {

@@ -24,8 +24,8 @@ export interface Work<S extends Server = Side> {
   readonly isHeavy?: boolean
   /** It does not load the side's own processes, so its system calls are not counted. */
   readonly startsOwnServer?: boolean
-  /** Its rows are omitted if this program is not installed. */
-  readonly needs?: string
+  /** The program that a row needs. The row is omitted if the program is not installed. */
+  readonly needs?: Readonly<Record<string, string>>
   /** Selects the sides that have its rows. Default: all. */
   readonly appliesTo?: (side: SideName) => boolean
   /** For what takes minutes. */

@@ -1,55 +1,72 @@
 // The works of the everyday table, and the server on which each of them runs.
 import { residentMiB } from '../../cpu.ts'
 import { RESIDENT_PEAK } from '../../rows.ts'
-import type { Contender, Server, Setup } from '../../sides/side.ts'
+import type { Contender, Server, Setup, SideName } from '../../sides/side.ts'
 import { onNewServer } from '../new-server.ts'
 import { s3Works } from '../s3.ts'
 import { warmGateway } from '../warm-up.ts'
-import type { Work, WorkOptions } from '../work.ts'
+import type { Figure, Work, WorkOptions } from '../work.ts'
 import { collectionWorks, httpsCollectionWork } from './collections.ts'
 import { copyWork, multipartWork } from './copies.ts'
 import { foldersWork } from './folders.ts'
-import { everyday } from './load.ts'
 import { programWorks } from './programs.ts'
-import { smallWorks } from './small.ts'
+import { deleteObjects, oneClientWorks, versionedPuts, versionedSyncs } from './small.ts'
 import { freshPutWorks, httpsWorks } from './transfers.ts'
 
-const httpWorks = [...smallWorks, ...programWorks, multipartWork, copyWork, ...freshPutWorks]
-
-/** Runs the wanted loads on one server, because a server keeps some memory from each. Works that only some sides have are no such loads. */
-const peakUnder = (works: readonly Work<Server>[]): Work<Server> =>
-  everyday([RESIDENT_PEAK], async (server, options) => {
-    for (const work of works) if (work.rows.some(options.wanted) && !work.appliesTo) await work.run(server, { ...options, seconds: 1 })
-    return { [RESIDENT_PEAK]: async () => ({ value: residentMiB(server.pids.values(), 'peak') }) }
-  })
-
-/** A server speaks either HTTP or HTTPS, so the figure is the higher of two peaks. The side's own server has done its other loads already. */
-function memoryWork(contenders: readonly Contender<Server>[]): Work<Server> {
-  const both = [peakUnder(httpWorks), onNewServer(contenders, peakUnder(httpsWorks), { hasTls: true })]
+/** Runs the wanted works one after another on the same server, which keeps some memory from each of them. */
+function together(works: readonly Work<Server>[]): Work<Server> {
+  const turns = new Map<SideName, number>()
   return {
-    rows: [RESIDENT_PEAK],
+    rows: works.flatMap(({ rows }) => rows),
+    needs: Object.assign({}, ...works.map(({ needs }) => needs)),
     isHeavy: true,
-    startsOwnServer: true,
-    roundsMax: 1,
-    async run(side, options) {
-      let value = 0
-      for (const work of both) value = Math.max(value, (await work.run(side, options))[RESIDENT_PEAK]?.value ?? 0)
-      return Object.fromEntries(value > 0 ? [[RESIDENT_PEAK, { value }]] : [])
+    async run(server, options) {
+      const turn = (turns.get(server.name) ?? 0) + 1
+      const figures: Record<string, Figure> = {}
+      for (const { rows, roundsMax = turn, run } of works)
+        if (rows.some(options.wanted) && turn <= roundsMax) Object.assign(figures, await run(server, options))
+      turns.set(server.name, turn)
+      return figures
     },
   }
 }
 
-export function everydayWorks(contenders: readonly Contender<Server>[]): Work<Server>[] {
-  const fresh = (works: readonly Work<Server>[], setup?: Setup): Work<Server>[] => works.map((work) => onNewServer(contenders, work, setup))
+/** @param longRounds the rounds of the works that take longest. */
+export function everydayWorks(contenders: readonly Contender<Server>[], longRounds: number): Work<Server>[] {
+  /** The highest peak among each side's servers. */
+  const peaks = new Map<SideName, number>()
+  function notePeak({ name, pids }: Server): number {
+    const peak = Math.max(peaks.get(name) ?? 0, residentMiB(pids.values(), 'peak'))
+    peaks.set(name, peak)
+    return peak
+  }
+  const withPeak = (work: Work<Server>): Work<Server> => ({
+    ...work,
+    async run(server, options) {
+      const figures = await work.run(server, options)
+      notePeak(server)
+      return figures
+    },
+  })
+  const fresh = (work: Work<Server>, setup?: Setup): Work<Server> => onNewServer(contenders, work, setup)
+  const long = (work: Work<Server>): Work<Server> => ({ ...work, roundsMax: longRounds })
+  const sequence = together([multipartWork, copyWork, deleteObjects, versionedPuts, ...programWorks.map(long)])
   return [
-    ...fresh(httpWorks),
-    ...fresh(httpsWorks, { hasTls: true }),
-    ...fresh(collectionWorks, { logsCollections: true }),
-    ...fresh([httpsCollectionWork], { logsCollections: true, hasTls: true }),
+    ...[...oneClientWorks, ...freshPutWorks, sequence].map((work) => fresh(withPeak(work))),
+    fresh(withPeak(together(httpsWorks)), { hasTls: true }),
+    fresh(long(versionedSyncs)),
+    ...collectionWorks.map((work) => fresh(long(work), { logsCollections: true })),
+    fresh(long(httpsCollectionWork), { logsCollections: true, hasTls: true }),
     ...s3Works,
-    // These come last, because MinIO scans its objects in the background, even during the turns of other sides.
+    // The folders come late, because MinIO scans its objects in the background, even during the turns of other sides.
     { ...foldersWork, isHeavy: true },
-    memoryWork(contenders),
+    {
+      rows: [RESIDENT_PEAK],
+      isHeavy: true,
+      startsOwnServer: true,
+      roundsMax: 1,
+      run: async (side) => ({ [RESIDENT_PEAK]: { value: notePeak(side) } }),
+    },
   ]
 }
 

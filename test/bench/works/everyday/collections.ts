@@ -12,9 +12,7 @@ import { everyday, GIB, inParallel, LARGE_BYTES, newBucket, newKeys, sendXml, st
 
 const CLIENTS = 16
 const CHUNK_BYTES = 64 << 10
-/** A server collects rarely, so each load is longer than those for rates. */
-const keysOf = (largeKeys = LARGE_KEYS): number => 2 * largeKeys
-const TRAITS = { appliesTo: isSepiola, isHeavy: true, roundsMax: 1 }
+const TRAITS = { appliesTo: isSepiola, isHeavy: true }
 
 /** `transfer` moves each object of the set once. */
 async function collectionsOf(server: SingleServer, set: KeySet, transfer: () => Promise<unknown>): Promise<Figure> {
@@ -38,8 +36,8 @@ async function encryptedBucket(server: SingleServer): Promise<string> {
 const putAndGet = (kind: 'http' | 'https' | 'sse') =>
   everyday<string>(
     [`gc-${kind}-put`, `gc-${kind}-get`],
-    async (server, { largeKeys }) => {
-      const set = newKeys(keysOf(largeKeys), LARGE_BYTES, kind === 'sse' ? await encryptedBucket(server) : undefined)
+    async (server, { largeKeys = LARGE_KEYS }) => {
+      const set = newKeys(largeKeys, LARGE_BYTES, kind === 'sse' ? await encryptedBucket(server) : undefined)
       const put = await collectionsOf(server, set, () => visit(server.s3, 'put', set))
       return {
         [`gc-${kind}-put`]: async () => put,
@@ -68,8 +66,8 @@ function chunkedUpload(data: Buffer): { body: Buffer; headers: Record<string, st
 
 const chunked = everyday(
   ['gc-chunked'],
-  async (server, { largeKeys }) => {
-    const set = newKeys(keysOf(largeKeys), LARGE_BYTES)
+  async (server, { largeKeys = LARGE_KEYS }) => {
+    const set = newKeys(largeKeys, LARGE_BYTES)
     const { body, headers } = chunkedUpload(randomBytes(LARGE_BYTES))
     const upload = (n: number) => send(server.s3, 'PUT', pathOf(set, n), body, headers)
     return { 'gc-chunked': () => collectionsOf(server, set, () => inParallel(set.keys, CLIENTS, upload)) }
@@ -79,10 +77,10 @@ const chunked = everyday(
 
 const copies = everyday(
   ['gc-copy-plain', 'gc-copy-sse'],
-  async (server, { largeKeys }) => {
+  async (server, { largeKeys = LARGE_KEYS }) => {
     const sources = await storedKeys(server, CLIENTS, LARGE_BYTES)
     function copyTo(bucket: string): Promise<Figure> {
-      const set = newKeys(keysOf(largeKeys), LARGE_BYTES, bucket)
+      const set = newKeys(largeKeys, LARGE_BYTES, bucket)
       return collectionsOf(server, set, () =>
         inParallel(set.keys, CLIENTS, (n) => copy(server, pathOf(sources, n % CLIENTS), pathOf(set, n))),
       )

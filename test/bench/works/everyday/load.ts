@@ -13,12 +13,14 @@ export const MIB = 2 ** 20
 export const GIB = 2 ** 30
 export const SMALL_BYTES = 4096
 export const LARGE_BYTES = 8 * MIB
+/** Linux counts CPU time in steps of 10 ms, which cannot show whether other programs have disturbed a shorter action. */
+const METERED_SECONDS_MIN = 0.5
 
 /** Each row's measurement. They run in this order, and only if their rows are wanted. */
 export type Steps<Row extends string> = Record<Row, () => Promise<Figure | undefined>>
 
 /**
- * A load whose rows share a setup. It can run again on the same server. A release without `sepiola server` gets no figures.
+ * A load whose rows share a setup. A release without `sepiola server` gets no figures.
  * @param prepare does the setup.
  */
 export function everyday<const Row extends string>(
@@ -92,5 +94,5 @@ export async function speedOf(server: SingleServer, amount: number, action: () =
     return (performance.now() - began) / 1000
   }
   const { result: seconds, cost } = await metered(server.pids, timed, client)
-  return figure(amount / seconds, 1, cost, server)
+  return figure(amount / seconds, 1, seconds < METERED_SECONDS_MIN ? { ...cost, foreignCores: 0 } : cost, server)
 }

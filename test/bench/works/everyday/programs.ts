@@ -55,7 +55,7 @@ const rcloneWork = everyday(
       },
     }
   },
-  { needs: 'rclone' },
+  { needs: { 'rclone-sync': 'rclone' } },
 )
 
 const awsWork = everyday(
@@ -77,7 +77,7 @@ const awsWork = everyday(
       },
     }
   },
-  { needs: 'aws', isHeavy: true },
+  { needs: { 'aws-up': 'aws', 'aws-down': 'aws' } },
 )
 
 export const programWorks = [rcloneWork, awsWork]

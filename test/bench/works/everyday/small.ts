@@ -39,7 +39,7 @@ const versionedPut = (clients: 1 | 16) =>
   }))
 
 /** Only Sepiola's syncs are counted, because MinIO also syncs by writing with `O_DSYNC`. */
-const versionedSyncs = everyday(
+export const versionedSyncs = everyday(
   ['versioned-syncs'],
   async (server) => ({
     'versioned-syncs': () =>
@@ -53,10 +53,10 @@ const versionedSyncs = everyday(
         return { value: (await traced([...server.pids.values()], count, 'fsync,fdatasync')) / TRACED_PUTS }
       }),
   }),
-  { needs: 'strace', appliesTo: isSepiola },
+  { needs: { 'versioned-syncs': 'strace' }, appliesTo: isSepiola },
 )
 
-const deleteObjects = everyday(['delete-1000'], async (server) => {
+export const deleteObjects = everyday(['delete-1000'], async (server) => {
   const set = await storedKeys(server, DELETED_KEYS, SMALL_BYTES)
   const objects = Array.from({ length: set.keys }, (_, n) => `<Object><Key>${keyOf(set, n)}</Key></Object>`)
   async function deleteAll(): Promise<void> {
@@ -73,4 +73,5 @@ const deleteObjects = everyday(['delete-1000'], async (server) => {
   }
 })
 
-export const smallWorks = [oneGet, onePut, versionedPut(1), versionedSyncs, versionedPut(16), deleteObjects]
+export const oneClientWorks = [oneGet, onePut, versionedPut(1)]
+export const versionedPuts = versionedPut(16)

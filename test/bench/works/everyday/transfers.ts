@@ -14,18 +14,14 @@ export const freshPutWorks = (['1m', '8m'] as const).map((size) =>
   ),
 )
 
-const httpsPut = everyday(
-  ['https-put-1', 'https-put-16'],
-  async (server, { largeKeys = LARGE_KEYS }) => ({
-    'https-put-1': () => rateOf(server, 'put', newKeys(Math.ceil(largeKeys / 2), LARGE_BYTES), 0, 1),
-    'https-put-16': () => rateOf(server, 'put', newKeys(largeKeys, LARGE_BYTES), 0, 16),
-  }),
-  { isHeavy: true },
-)
+const httpsPut = everyday(['https-put-1', 'https-put-16'], async (server, { largeKeys = LARGE_KEYS }) => ({
+  'https-put-1': () => rateOf(server, 'put', newKeys(Math.ceil(largeKeys / 4), LARGE_BYTES), 0, 1),
+  'https-put-16': () => rateOf(server, 'put', newKeys(Math.ceil(largeKeys / 2), LARGE_BYTES), 0, 16),
+}))
 
 const httpsGet = everyday(['https-get-1', 'https-get-16'], async (server, { seconds }) => {
   const set = await storedKeys(server, READ_KEYS, LARGE_BYTES)
   return { 'https-get-1': () => rateOf(server, 'get', set, seconds, 1), 'https-get-16': () => rateOf(server, 'get', set, seconds, 16) }
 })
 
-export const httpsWorks = [httpsGet, httpsPut]
+export const httpsWorks = [httpsPut, httpsGet]
