@@ -1,5 +1,7 @@
 // Reads the history that a change of a key starts from. A key without a history starts from its object from before versioning, if it has
 // one. That object is read only after all unversioned writes to the key have finished.
+//
+// A change that only adds a version can instead start from what this gateway has last written, because its guard detects any later change.
 import { allEnded, unless } from '../../../../base/mod.ts'
 import { sleep } from '../../../../env/mod.ts'
 import type { StoreContext } from '../context.ts'
@@ -7,21 +9,37 @@ import { firstHistory, type History, type HistoryQuery, readHistory } from '../h
 import { type BucketIndex, pendingEntries } from '../index/index.ts'
 import { VERSION_KIND } from '../index/pending.ts'
 import { isAbandoned, readSessions } from '../index/sessions.ts'
-import type { Bucket } from '../layout.ts'
+import { type Bucket, historyName } from '../layout.ts'
 
 const BUCKETS_MAX = 4096
+const REMEMBERED_MAX = 1000
 
 export class HistoryReader {
   readonly #context: StoreContext
   readonly #index: BucketIndex
   /** The IDs of newly versioned buckets in which all unversioned writes are known to have finished. */
   readonly #settled = new Set<string>()
+  readonly #remembered = new Map<string, History>()
   /** Whether the latest key had no history. New keys usually come in a series, so both reads of the next key are sent together. */
   #expectsNewKey = true
 
   constructor(context: StoreContext, index: BucketIndex) {
     this.#context = context
     this.#index = index
+  }
+
+  /** Returns the history as this gateway has last written it. It may be outdated, and shows only the newest versions and the sums. */
+  recall({ id }: Bucket, key: string): History | undefined {
+    return this.#remembered.get(historyName(id, key))
+  }
+
+  /** @param written undefined if the history's state is not known. */
+  remember({ id }: Bucket, key: string, written: Pick<History, 'version' | 'newest' | 'sums'> | undefined): void {
+    const name = historyName(id, key)
+    if (this.#remembered.size >= REMEMBERED_MAX) this.#remembered.clear()
+    if (!written?.sums) return void this.#remembered.delete(name)
+    const { version, newest, sums } = written
+    this.#remembered.set(name, { version, newest: newest.slice(0, 3), sums, nullVersion: undefined, named: undefined, uploaded: undefined })
   }
 
   async read(bucket: Bucket, key: string, query: HistoryQuery): Promise<History> {

@@ -12,7 +12,8 @@
 // The OSD applies a write only after its leader, so they share one sync, and a crash or a power cut still leaves a prefix of the same
 // sequence. Recovery, backups and gateways of earlier releases therefore meet no new state. Three things differ:
 //
-// - The history is read before the pending entry exists. Its write is guarded by the version that was read, so that read is still current.
+// - The history is read before the pending entry exists, or is remembered (history-reader.ts). Its write is guarded by the version that the
+//   gateway has seen, so an outdated history causes only a retry.
 //   No guard covers the object from before versioning, which only a pending entry keeps from the collector. Its key takes the slow way once.
 // - A refused write cancels its followers. The change then continues from that write, one write at a time. So does a change that is refused
 //   or has no effect, because only the pending entry's write shows that the bucket still exists.
@@ -53,9 +54,16 @@ import { HistoryReader } from './history-reader.ts'
 
 const ATTEMPTS = 50
 
-/** `seen` is a recent read of the key's history. `bypass` bypasses governance mode. `head` belongs to the version that is added. */
-type HistoryLookup = HistoryQuery &
-  Pick<RemoveOptions, 'memory'> & { readonly seen?: Promise<History> | undefined; readonly bypass?: boolean; readonly head?: Head }
+interface HistoryLookup extends HistoryQuery, Pick<RemoveOptions, 'memory'> {
+  /** A read of the key's history that began during this change. */
+  readonly seen?: Promise<History> | undefined
+  /** Whether to bypass governance mode. */
+  readonly bypass?: boolean
+  /** The head of the version that is added. */
+  readonly head?: Head
+  /** Whether the change adds a version, and nothing else, whatever the history holds. It can then start from an outdated history. */
+  readonly onlyAdds?: boolean
+}
 type Decide = (now: History) => Promise<HistoryChange | undefined>
 /** A change that a history has accepted. */
 interface Made {
@@ -160,9 +168,10 @@ export class Versions {
     options: { condition?: Condition; uploadId?: string | undefined; lock?: Lock | undefined; imported?: Insertion },
   ): Promise<{ refused?: unknown; versionId?: string; hasReplaced?: boolean }> {
     const { condition, uploadId = '', lock, imported } = options
-    const query = { head, uploadId, id: imported?.id, olderThan: imported?.olderThan }
     const oid = versionHeadName(bucket.id, key, head.tag)
     const isNull = bucket.versioning !== 'Enabled'
+    const onlyAdds = !isNull && !condition && !imported && uploadId === ''
+    const query = { head, onlyAdds, uploadId, id: imported?.id, olderThan: imported?.olderThan }
     const write = (link?: WriteLink): Promise<unknown> =>
       this.#context.pools.data.operate(
         oid,
@@ -185,8 +194,8 @@ export class Versions {
       return { add: { tag: head.tag, version }, remove: isNull ? now.nullVersion : undefined }
     }
     const started: Started = pending ? { pending } : await this.#start(bucket, key, head.tag, query, decide, write)
-    // The history is read concurrently with the write to save time. A later change of it is detected.
-    const seen = started.made ? undefined : this.#histories.read(bucket, key, query)
+    // The history is read concurrently with the write to save time. A later change of it is detected, and is certain for a busy key.
+    const seen = started.made || this.#changes.isHeld(lockName(bucket, key)) ? undefined : this.#histories.read(bucket, key, query)
     seen?.catch(reportedElsewhere)
     let isWritten = false
     try {
@@ -249,7 +258,8 @@ export class Versions {
     let removed: Version | undefined
     let wasPresent = false
     try {
-      const query = { id: versionId === 'null' ? undefined : versionId, bypass, memory }
+      const onlyAdds = !isNull && !condition && versionId === undefined
+      const query = { id: versionId === 'null' ? undefined : versionId, bypass, memory, onlyAdds }
       const tag = newTag(this.#context)
       const decide: Decide = async (now) => {
         if (versionId === undefined) {
@@ -317,7 +327,7 @@ export class Versions {
     // The changes of a busy key write their entries and heads while they wait for their turn.
     if (!this.#index.canFollow || this.#changes.isHeld(lockName(bucket, key))) return { pending: await prepare() }
     return this.#serialized(bucket, key, async () => {
-      const now = await this.#histories.read(bucket, key, query)
+      const now = await this.#firstLook(bucket, key, query)
       const isGuarded = now.version !== undefined || now.newest.length === 0
       const change = isGuarded ? await unless(this.#decide(bucket, key, now, query, decide), isChangeRefusal) : undefined
       if (!change) return { pending: await prepare() }
@@ -362,7 +372,7 @@ export class Versions {
   async #tryChange(bucket: Bucket, key: string, query: HistoryLookup, decide: Decide): Promise<Made | undefined> {
     const deferred = new Set<string>()
     for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
-      const now = await ((attempt === 0 && query.seen) || this.#histories.read(bucket, key, query))
+      const now = await (attempt === 0 ? this.#firstLook(bucket, key, query) : this.#histories.read(bucket, key, query))
       const change = await this.#decide(bucket, key, now, query, decide)
       if (!change) return undefined
       if (change.remove && !deferred.has(change.remove.id)) await (await this.#deferral(bucket, key, change.remove, query))()
@@ -372,6 +382,10 @@ export class Versions {
       if (attempt > 2) await sleep(this.#context.env.timers, this.#context.env.random.below(5 * attempt))
     }
     throw new ChangeRefusal(new S3Error('OperationAborted'))
+  }
+
+  #firstLook(bucket: Bucket, key: string, query: HistoryLookup): History | Promise<History> {
+    return query.seen ?? ((query.onlyAdds && this.#histories.recall(bucket, key)) || this.#histories.read(bucket, key, query))
   }
 
   /** @throws ChangeRefusal. */
@@ -396,6 +410,8 @@ export class Versions {
   /** @returns undefined if the history has changed since it was read, or if the link's leader has failed. */
   async #apply(bucket: Bucket, key: string, now: History, change: HistoryChange, link?: WriteLink): Promise<Made | undefined> {
     const made = await changeHistory(this.#context, bucket.id, key, now, change, link)
+    // After a removal, it is not known which versions are the newest.
+    this.#histories.remember(bucket, key, change.remove ? undefined : made)
     if (!made) return undefined
     const version = HISTORY_BASE + made.version
     const entry = historyEntry(made)
