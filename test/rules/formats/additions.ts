@@ -27,5 +27,6 @@ export const ignorable: Readonly<Record<string, string>> = {
     'BadLink OsdBoot.bad_links OsdStat.bad_links OsdPing.wants_probe OsdPing.path_state OsdPing.suspects PgStat.lacking',
   'Only the activity history reads it, which waits for the upgrade to be finalized.': 'OsdOpReply.created',
   'The previous release returns every key, which the field allows. The gateway then skips each folder itself.': 'Op.delimiter',
+  'The previous release waits for the writes in flight, which is only slower.': 'OpFlag.uncommitted',
   'It serves only injected faults. The previous release cuts no link of a client.': 'MsgrHello.owner_nonce',
 }
