@@ -1,13 +1,15 @@
 // Ranges of multipart objects: the cache of manifests, the search for a part, and the leases that a download takes ahead.
 import { deepStrictEqual } from 'node:assert'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { pb } from '../../../../proto/mod.ts'
 import { range } from '../../../../src/base/mod.ts'
 import { SimRandom } from '../../../../src/env/sim/mod.ts'
 import { openHead } from '../../../../src/rgw/storage/buckets/heads.ts'
 import { encodeRecord, HEAD_XATTR, type Piece } from '../../../../src/rgw/storage/buckets/layout.ts'
+import { Manifests } from '../../../../src/rgw/storage/buckets/manifests.ts'
 import { decrypted, keyStream } from '../../../../src/rgw/storage/buckets/objects/key-stream.ts'
 import { extentsOf, readExtents } from '../../../../src/rgw/storage/buckets/stripes/extents.ts'
+import { startFixture } from '../harness.ts'
 import { DATA, type Gateway, simulate } from './gateways.ts'
 
 const partsOf = (tag: string, count = 2): Piece[] => [...range(0, count)].map((n) => ({ number: n + 1, size: 10, tag, stripeSize: 4 }))
@@ -110,3 +112,20 @@ test.each([
     expect(held.size).toBe(0)
   }),
 )
+
+test('the ranges that a client requests share one manifest', async () => {
+  const { s3, rgw, stop } = await startFixture()
+  onTestFinished(stop)
+  const object = { Bucket: 'ranges', Key: 'k' }
+  await s3.createBucket({ Bucket: object.Bucket })
+  const upload = { ...object, UploadId: (await s3.createMultipartUpload(object)).UploadId }
+  const { ETag } = await s3.uploadPart({ ...upload, PartNumber: 1, Body: 'abcdef' })
+  await s3.completeMultipartUpload({ ...upload, MultipartUpload: { Parts: [{ PartNumber: 1, ETag }] } })
+  // The cache is never dropped, however slow the machine is.
+  const { timers } = rgw.store.context.env
+  Object.assign(rgw.store, { manifests: new Manifests({ ...timers, after: () => ({ cancel() {} }) }, rgw.store.memory) })
+  const decodings = vi.spyOn(pb.RgwManifest, 'decode')
+  const textOf = async (Range: string) => (await s3.getObject({ ...object, Range })).Body?.transformToString()
+  expect([await textOf('bytes=1-2'), await textOf('bytes=3-'), await textOf('bytes=-1')]).toEqual(['bc', 'def', 'f'])
+  expect(decodings).toHaveBeenCalledTimes(1)
+})
