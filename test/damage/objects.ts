@@ -1,4 +1,4 @@
-// The content of the swept server: users, versions and multipart objects. Every line of an object carries the object's number, so the
+// The content of the swept server: users, versions, multipart objects and a copy. Every line of an object carries the object's number, so the
 // block file itself shows whose data a sector holds.
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { SimRandom } from '../../src/env/sim/mod.ts'
@@ -63,21 +63,22 @@ export async function fill(server: Server, random: SimRandom, midway?: () => voi
     const content = contentOf(objects.length, bytes)
     note(bucket, key, keys, content, await ok('PUT', `/${bucket}/${key}`, content, keys))
   }
-  const putInParts = async (bucket: string, key: string): Promise<void> => {
+  /** @param source if given, the object is uploaded there and renamed, so that it has the stripes of a deleted object. */
+  const putInParts = async (bucket: string, key: string, source?: string): Promise<void> => {
+    const url = source ?? `/${bucket}/${key}`
     const content = contentOf(objects.length, PART_BYTES + 10 * 4096)
-    const [id] = tagsOf((await ok('POST', `/${bucket}/${key}?uploads=`)).body, 'UploadId')
+    const [id] = tagsOf((await ok('POST', `${url}?uploads=`)).body, 'UploadId')
     let parts = ''
     for (const [i, part] of [content.subarray(0, PART_BYTES), content.subarray(PART_BYTES)].entries()) {
-      const { headers } = await ok('PUT', `/${bucket}/${key}?partNumber=${i + 1}&uploadId=${id}`, part)
+      const { headers } = await ok('PUT', `${url}?partNumber=${i + 1}&uploadId=${id}`, part)
       parts += `<Part><PartNumber>${i + 1}</PartNumber><ETag>${headers['etag']}</ETag></Part>`
     }
-    note(
-      bucket,
-      key,
-      ROOT,
-      content,
-      await ok('POST', `/${bucket}/${key}?uploadId=${id}`, `<CompleteMultipartUpload>${parts}</CompleteMultipartUpload>`),
-    )
+    const completed = await ok('POST', `${url}?uploadId=${id}`, `<CompleteMultipartUpload>${parts}</CompleteMultipartUpload>`)
+    if (!source) return note(bucket, key, ROOT, content, completed)
+    const copied = await ok('PUT', `/${bucket}/${key}`, '', ROOT, { 'x-amz-copy-source': source })
+    if (!String(copied.body).includes('-2&quot;')) throw new Error(`the copy does not share the parts of its source: ${copied.body}`)
+    note(bucket, key, ROOT, content, copied)
+    await ok('DELETE', source)
   }
   const size = (): number => LINE_BYTES * (1 + random.below(random.chance(0.1) ? 2000 : 150))
 
@@ -93,6 +94,7 @@ export async function fill(server: Server, random: SimRandom, midway?: () => voi
     if (code !== 0) throw new Error(stderr)
     await ok('PUT', `/of-user${round}`, '', user)
     if (round === 0) {
+      await server.command(...'config set global rgw_copy_share_above_bytes 0'.split(' '))
       for (const bucket of ['plain', 'versions']) await ok('PUT', `/${bucket}`)
       await ok('PUT', '/versions?versioning=', '<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>')
     }
@@ -106,7 +108,8 @@ export async function fill(server: Server, random: SimRandom, midway?: () => voi
     await ok('PUT', `/plain/deleted-${round}`, 'deleted')
     await ok('DELETE', `/plain/deleted-${round}`)
     if (round === 0) await put('plain', 'striped', HEAD_BYTES_MAX + 10 * 4096)
-    else await putInParts(round === 1 ? 'plain' : 'versions', 'multipart')
+    else if (round === 1) await putInParts('plain', 'multipart')
+    else await putInParts('versions', 'multipart', '/plain/renamed')
   }
   await put('plain', 'whole', PART_BYTES + LINE_BYTES)
   if (await server.hasLentNo('staged_bytes')) throw new Error('the server has staged no upload')

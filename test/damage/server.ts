@@ -82,7 +82,7 @@ export class Server {
   }
 
   /** @param path with its query in canonical form. */
-  s3(method: string, path: string, body: Buffer | string = '', keys = ROOT): Promise<Reply> {
-    return sendS3({ ...keys, endpoint: this.#endpoint, region: 'us-east-1' }, method, path, body)
+  s3(method: string, path: string, body: Buffer | string = '', keys = ROOT, headers: Record<string, string> = {}): Promise<Reply> {
+    return sendS3({ ...keys, endpoint: this.#endpoint, region: 'us-east-1' }, method, path, body, { headers })
   }
 }

@@ -27,6 +27,7 @@ export interface ClusterAccess {
 
 const BUCKET = 'powercut'
 const VERSIONED_BUCKET = 'powercut-versions'
+const SOURCES_BUCKET = 'powercut-sources'
 const IMAGE_BYTES = 64 << 20
 
 /** Creates what an interface needs before the first write. */
@@ -46,8 +47,9 @@ export const prepare: Readonly<Record<ApiName, (at: ClusterAccess) => Promise<un
     await createErasurePool(rados, 'large-ec')
     await command(rados, { prefix: 'osd pool set', pool: 'large-ec', var: 'allow_ec_overwrites', val: 'true' })
   },
-  versions: async ({ s3 }) => {
-    await s3Request(s3, 'PUT', `/${VERSIONED_BUCKET}`)
+  versions: async ({ rados, s3 }) => {
+    await command(rados, { prefix: 'config set', who: 'global', name: 'rgw_copy_share_above_bytes', value: '0' })
+    for (const bucket of [VERSIONED_BUCKET, SOURCES_BUCKET]) await s3Request(s3, 'PUT', `/${bucket}`)
     const enabled = '<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>'
     await s3Request(s3, 'PUT', `/${VERSIONED_BUCKET}?versioning=`, Buffer.from(enabled))
   },
@@ -140,18 +142,29 @@ async function openLarge({ rados }: ClusterAccess, pool: string): Promise<Api> {
 async function openVersions({ s3 }: ClusterAccess): Promise<Api> {
   const path = (key: string): string => `/${VERSIONED_BUCKET}/${key}`
   const text = async (method: string, target: string): Promise<string> => (await s3Request(s3, method, target))?.toString() ?? ''
-  const uploadInParts = async (key: string, content: Buffer): Promise<unknown> => {
-    const upload = `uploadId=${/<UploadId>(\w+)</.exec(await text('POST', `${path(key)}?uploads=`))?.[1]}`
+  const uploadInParts = async (url: string, content: Buffer): Promise<unknown> => {
+    const upload = `uploadId=${/<UploadId>(\w+)</.exec(await text('POST', `${url}?uploads=`))?.[1]}`
     const parts = [content.subarray(0, PART_BYTES), content.subarray(PART_BYTES)]
-    await Promise.all(parts.map((part, i) => s3Request(s3, 'PUT', `${path(key)}?partNumber=${i + 1}&${upload}`, part)))
+    await Promise.all(parts.map((part, i) => s3Request(s3, 'PUT', `${url}?partNumber=${i + 1}&${upload}`, part)))
     const listed = parts.map((part, i) => `<Part><PartNumber>${i + 1}</PartNumber><ETag>${hash('md5', part)}</ETag></Part>`)
     const body = Buffer.from(`<CompleteMultipartUpload>${listed.join('')}</CompleteMultipartUpload>`)
-    const answer = await s3Request(s3, 'POST', `${path(key)}?${upload}`, body)
-    if (!answer?.includes('<ETag>')) throw new Error(`the upload of ${key} was not completed: ${answer}`)
+    const answer = await s3Request(s3, 'POST', `${url}?${upload}`, body)
+    if (!answer?.includes('<ETag>')) throw new Error(`the upload of ${url} was not completed: ${answer}`)
     return answer
   }
+  /** The version shares the data of its source, which is then deleted and collected. */
+  const uploadAndRename = async (key: string, content: Buffer): Promise<void> => {
+    const source = `/${SOURCES_BUCKET}/${key}`
+    await uploadInParts(source, content)
+    const answer = await s3Request(s3, 'PUT', path(key), undefined, { 'x-amz-copy-source': source })
+    if (!answer?.includes('<ETag>')) throw new Error(`${source} was not copied: ${answer}`)
+    await s3Request(s3, 'DELETE', source)
+  }
   return {
-    write: (key, content, version) => (version % 2 === 1 ? uploadInParts(key, content) : s3Request(s3, 'PUT', path(key), content)),
+    write(key, content, version) {
+      if (version % 2 === 0) return s3Request(s3, 'PUT', path(key), content)
+      return version % 4 === 1 ? uploadAndRename(key, content) : uploadInParts(path(key), content)
+    },
     remove: (key) => s3Request(s3, 'DELETE', path(key)),
     async read(key) {
       const found = new Set<number>()
@@ -191,8 +204,8 @@ async function openS3({ s3 }: ClusterAccess): Promise<Api> {
 }
 const agent = new Agent({ keepAlive: true })
 /** undefined: there is no such object. */
-function s3Request(s3: S3Keys, method: string, path: string, body?: Buffer): Promise<Buffer | undefined> {
-  const headers = { ...signedHeaders(s3, method, path, new Date()), 'content-length': String(body?.length ?? 0) }
+function s3Request(s3: S3Keys, method: string, path: string, body?: Buffer, more?: Record<string, string>): Promise<Buffer | undefined> {
+  const headers = { ...signedHeaders(s3, method, path, new Date(), undefined, more), 'content-length': String(body?.length ?? 0) }
   return new Promise((resolve, reject) => {
     const sent = request(`${s3.endpoint}${path}`, { method, headers, agent }, (response) => {
       const chunks: Buffer[] = []

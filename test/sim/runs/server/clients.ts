@@ -7,6 +7,7 @@ import { type Answer, elements, type SimServer } from './server.ts'
 
 const KEYS_PER_CLIENT = 3
 const BUCKETS_PER_CLIENT = 3
+const ACTIONS = ['put', 'put', 'put', 'upload', 'copy', 'copy', 'read', 'remove', 'remove']
 /** A third of the sizes up to this are staged. */
 export const LARGE_BYTES = 768 << 10
 
@@ -15,7 +16,7 @@ export class Clients {
   isOsdDown = false
   /** Whether an upload may have two parts, which take nearly half of the disk. */
   mayBeHuge = true
-  readonly counts = { written: 0, multipart: 0, refused: 0, deleted: 0, buckets: 0 }
+  readonly counts = { written: 0, multipart: 0, copied: 0, refused: 0, deleted: 0, buckets: 0 }
   readonly #server: SimServer
   readonly #model: Model
   readonly #random: SimRandom
@@ -53,6 +54,17 @@ export class Clients {
     return isOk(answer)
   }
 
+  /** A copy of an object with stripes shares them. Nothing is copied while the content of the source is unknown. */
+  async #copy(source: string, url: string): Promise<void> {
+    const [content, ...others] = this.#model.objects.get(source) ?? []
+    if (!content || others.length > 0 || source === url) return
+    const answer = await this.#server.request('PUT', url, undefined, { 'x-amz-copy-source': source })
+    // A slow copy reports its failure after the status.
+    const isFailed = answer.status === 200 && !answer.text.includes('<ETag>')
+    this.#model.changed(url, content, isFailed ? { ...answer, status: 503 } : answer)
+    if (isOk(answer) && !isFailed) this.counts.copied++
+  }
+
   /** Sends a request again if the server dies before it answers. */
   async #insist(method: string, url: string, body?: Uint8Array): Promise<Answer> {
     const answer = await this.#server.request(method, url, body)
@@ -83,15 +95,20 @@ export class Clients {
     return true
   }
 
-  /** Writes, reads or deletes one of a client's objects. */
+  #objectsOf(client: number, bucket: string): string[] {
+    return this.#model.urlsIn(bucket).filter((url) => url.startsWith(`/${bucket}/key-${client}-`))
+  }
+
+  /** Writes, copies, reads or deletes one of a client's objects. */
   async useObject(client: number): Promise<void> {
     const random = this.#random
     const bucket = random.chance(0.3) ? VERSIONED : PLAIN
     const url = `/${bucket}/key-${client}-${random.below(KEYS_PER_CLIENT)}`
-    const existing = this.#model.urlsIn(bucket).filter((one) => one.startsWith(`/${bucket}/key-${client}-`))
-    const action = random.pick(existing.length === 0 ? ['put', 'upload'] : ['put', 'put', 'put', 'upload', 'read', 'remove', 'remove'])
+    const existing = this.#objectsOf(client, bucket)
+    const action = random.pick(existing.length === 0 ? ['put', 'upload'] : ACTIONS)
     if (action === 'put') await this.put(url)
     else if (action === 'upload') await this.upload(url)
+    else if (action === 'copy') await this.#copy(random.pick([...existing, ...this.#objectsOf(client, PLAIN)]), url)
     else if (action === 'remove') await this.remove(random.pick(existing))
     else {
       const failed = await this.#model.read(random.pick(existing))

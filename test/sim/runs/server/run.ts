@@ -38,6 +38,7 @@ const OPTIONS = {
   mon_warn_on_pool_no_redundancy: false,
   osd_stats_interval_ms: 500,
   rgw_obj_stripe_size_bytes: 192 << 10,
+  rgw_copy_share_above_bytes: 0,
 }
 
 export interface ServerSeedResult extends Verdict {
@@ -325,10 +326,12 @@ class ServerRun {
     await this.#abortUploads()
     await this.#eventually(RELEASE_MS, async () => {
       await this.#collectGarbage()
-      const left = await this.#server.inside('rados ls', ({ rgw }) =>
-        Array.fromAsync(rgw.store.context.pools.data.list(), ({ oid }) => oid),
-      )
-      return left?.length === 0 ? undefined : `the data pool of an empty server still has ${left}`
+      const left = await this.#server.inside('rados ls', async ({ rgw }) => {
+        const { data, index } = rgw.store.context.pools
+        const references = (await Array.fromAsync(index.list())).filter(({ oid }) => oid.startsWith('.refs.'))
+        return [...(await Array.fromAsync(data.list())), ...references].map(({ oid }) => oid)
+      })
+      return left?.length === 0 ? undefined : `an empty server still has ${left}`
     })
     await this.#expectHealth('the server is empty', CLEAR_MS, ({ status }) => status === 'HEALTH_OK')
     if (!(await this.clients.put(`/${PLAIN}/last`, DATA_BYTES / 3))) this.#cluster.violation('an empty server refuses a large object')

@@ -151,9 +151,9 @@ export class SimServer {
   }
 
   /** @param url has its query in canonical order. */
-  async request(method: string, url: string, body: Uint8Array = new Uint8Array(0)): Promise<Answer> {
+  async request(method: string, url: string, body: Uint8Array = new Uint8Array(0), more?: Record<string, string>): Promise<Answer> {
     const response = await this.inside(`${method} ${url}`, ({ rgw }, { clock }) => {
-      const headers = { ...signedHeaders(KEYS, method, url, new Date(clock.now())), 'content-length': String(body.length) }
+      const headers = { ...signedHeaders(KEYS, method, url, new Date(clock.now()), undefined, more), 'content-length': String(body.length) }
       return rgw.answer({ method, url, headers, body, signal: new AbortController().signal })
     })
     return response ? { ...response, text: response.headers['content-type'] === 'application/xml' ? fromUtf8(response.body) : '' } : DIED
