@@ -8,8 +8,8 @@ import type { MemoryAccount } from '../../common/memory-account.ts'
 import type { MemoryBudget } from '../../common/memory-budget.ts'
 import type { Head, Piece } from './layout.ts'
 
-/** The memory that the manifest of a multipart object uses for each part. */
-export const PART_BYTES = 200
+/** The memory that the manifest of a multipart object uses for each part, if it is a copy. Other parts take half as much. */
+export const PART_BYTES = 350
 const ENTRY_BYTES = 4096
 /** The cache uses at most this part of its thread's share of the memory budget. */
 const BUDGET_SHARE = 1 / 16
