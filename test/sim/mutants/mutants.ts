@@ -196,7 +196,7 @@ export const mutants: readonly Mutant[] = [
   mutant(
     'a read does not wait for writes in flight',
     'src/osd/common/object-table.ts',
-    'return exclusive ? this.#readers === 0 : this.inFlight === 0',
+    'return exclusive ? this.#readers === 0 : isUncommitted === true || this.inFlight === 0',
     'return exclusive ? this.#readers === 0 : true',
   ),
   mutant(
